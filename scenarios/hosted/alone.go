@@ -1,6 +1,7 @@
 package hosted
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -21,7 +22,8 @@ type Alone struct {
 	Root, Directory string
 	Limit           time.Duration // of virtual time; 0 for one hour
 	Output          io.Writer
-	stalls          bool // goroutines stand still for some milliseconds at random places
+	stalls          bool  // goroutines stand still for some milliseconds at random places
+	rounds          int64 // in the place of aloneRounds, if not 0
 }
 
 // aloneRounds is how many rounds of loops a process alone may make without waiting: minutes of CPU time,
@@ -37,7 +39,7 @@ func (p *Program) RunAlone(a Alone) (code uint32, took time.Duration, err error)
 	if w.runtime, err = p.code.NewRuntime(); err != nil {
 		return 0, 0, err
 	}
-	w.runtime.Rounds, w.runtime.Stalls = aloneRounds, a.stalls
+	w.runtime.Rounds, w.runtime.Stalls = cmp.Or(a.rounds, aloneRounds), a.stalls
 	v, err := newVocabulary()
 	if err != nil {
 		return 0, 0, err

@@ -8,8 +8,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 
+	"raftsim/scenarios/hosted/internal/toolchain"
 	"raftsim/scenarios/hosted/overlay"
 )
 
@@ -19,17 +19,20 @@ func Program(directory string, tests bool, arguments ...string) ([]byte, error) 
 	if err := checkDirectory(directory); err != nil {
 		return nil, err
 	}
-	settings, err := command(directory, "env", "GOROOT", "GOVERSION").Output()
-	if err != nil {
-		return nil, fmt.Errorf("the go command does not run in %s: %w", directory, explained(err))
-	}
-	goroot, version, _ := strings.Cut(strings.TrimSpace(string(settings)), "\n")
 	scratch, err := os.MkdirTemp("", "hosted")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(scratch)
-	replaced, err := overlay.Write(overlayDirectory(scratch), goroot, version)
+	kept := overlayDirectory(scratch)
+	tools, err := toolchain.Find(func(arguments ...string) (string, error) {
+		output, err := command("go", directory, arguments...).Output()
+		return string(output), explained(err)
+	}, kept)
+	if err != nil {
+		return nil, fmt.Errorf("the go command does not run in %s: %w", directory, err)
+	}
+	replaced, err := overlay.Write(kept, tools.Root, tools.Version)
 	if err != nil {
 		return nil, err
 	}
@@ -39,8 +42,8 @@ func Program(directory string, tests bool, arguments ...string) ([]byte, error) 
 		verb = []string{"test", "-c"}
 	}
 	// The code must not depend on folders and commits, because seed files name the code that they fit.
-	build := command(directory, append(append(verb, "-trimpath", "-buildvcs=false", "-overlay", replaced, "-o", output), arguments...)...)
-	build.Env = append(build.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GOFLAGS=")
+	build := command(tools.Program, directory, append(append(verb, "-trimpath", "-buildvcs=false", "-overlay", replaced, "-o", output), arguments...)...)
+	build.Env = append(append(build.Environ(), tools.Env...), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GOFLAGS=")
 	if text, err := build.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("%s cannot run in the simulator: %s\n%s", directory, reasonOf(string(text)), bytes.TrimSpace(text))
 	}
@@ -65,8 +68,8 @@ func overlayDirectory(scratch string) string {
 	return kept
 }
 
-func command(directory string, arguments ...string) *exec.Cmd {
-	c := exec.Command("go", arguments...)
+func command(program, directory string, arguments ...string) *exec.Cmd {
+	c := exec.Command(program, arguments...)
 	c.Dir = directory
 	return c
 }

@@ -1,6 +1,8 @@
 package build
 
 import (
+	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -54,5 +56,28 @@ func TestRefusedPrograms(t *testing.T) {
 		if first, _, _ := strings.Cut(err.Error(), "\n"); !strings.Contains(first, c.want) {
 			t.Errorf("%s: %q does not say %q", c.name, first, c.want)
 		}
+	}
+}
+
+// The go command keeps a toolchain that it has downloaded in the module cache. The code is the same with it.
+func TestDownloadedToolchain(t *testing.T) {
+	module, modules := t.TempDir(), t.TempDir()
+	root, err := command("go", ".", "env", "GOROOT").Output()
+	downloaded := filepath.Join(modules, "toolchain")
+	if err = errors.Join(err, os.Symlink(strings.TrimSpace(string(root)), downloaded),
+		os.WriteFile(filepath.Join(module, "go.mod"), []byte("module example.com/empty\n\ngo 1.26\n"), 0o644),
+		os.WriteFile(filepath.Join(module, "main.go"), []byte("package main\n\nfunc main() {}\n"), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	want, err := Program(module, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", filepath.Join(downloaded, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"))
+	t.Setenv("GOTOOLCHAIN", "local")
+	t.Setenv("GOMODCACHE", modules)
+	t.Setenv("GOROOT", downloaded)
+	if got, err := Program(module, false); err != nil || !bytes.Equal(got, want) {
+		t.Errorf("got %d bytes of code, want the same %d: %v", len(got), len(want), err)
 	}
 }

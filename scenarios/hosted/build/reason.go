@@ -22,7 +22,6 @@ func checkDirectory(directory string) error {
 
 // reasons are what the go command says about programs that WebAssembly cannot run, and why.
 var reasons = []struct{ said, why string }{
-	{"Files beneath GOMODCACHE", "its Go toolchain is in the module cache, where the simulator cannot change the standard library; install Go 1.26 itself"},
 	{"no Go files in", "it has no Go files; name the folder of a main package"},
 	{"build constraints exclude all Go files", "a package has only files for other systems or for cgo, which WebAssembly does not have"},
 	{"Mmap", "it maps files into memory, which WebAssembly cannot do; use a store that reads and writes its file"},

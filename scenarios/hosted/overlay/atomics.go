@@ -25,12 +25,12 @@ var atomicFiles = map[string]func(text string) (string, error){
 
 // atomicBodies are the bodies of the operations, by the beginning of their names.
 var atomicBodies = []struct{ name, body string }{
-	{"Swap", "old = *addr; *addr = new; return old"},
-	{"CompareAndSwap", "if *addr != old { return false }; *addr = new; return true"},
+	{"Swap", spun + "old = *addr; *addr = new; return old"},
+	{"CompareAndSwap", "if *addr != old { " + spun + "return false }; *addr = new; return true"},
 	{"Add", "*addr += delta; return *addr"},
 	{"And", "old = *addr; *addr = old & mask; return old"},
 	{"Or", "old = *addr; *addr = old | mask; return old"},
-	{"Load", "return *addr"},
+	{"Load", spun + "return *addr"},
 	{"Store", "*addr = val"},
 }
 
@@ -53,11 +53,10 @@ func withBodies(text string) (string, error) {
 		}
 		for _, b := range atomicBodies {
 			if strings.HasPrefix(name, b.name) {
-				line += " { " + b.body + " }"
-				if fromRuntime.MatchString(name) {
-					line = "//go:linkname " + name + "\n" + line
+				if fromRuntime.MatchString(name) { // after a write barrier, where no goroutine may sleep
+					return "//go:linkname " + name + "\n" + line + " { " + strings.Replace(b.body, spun, "", 1) + " }"
 				}
-				return line
+				return line + " { " + b.body + " }"
 			}
 		}
 		unknown = fmt.Errorf("sync/atomic has the function %s", name)

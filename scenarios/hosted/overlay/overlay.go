@@ -13,7 +13,7 @@
 //   - A write to a file with O_SYNC or O_DSYNC waits for a sync.
 //   - signal.Notify waits without looking at the clock.
 //   - The program leaves its main function while it waits, and reads its clock from memory.
-//   - Atomic operations are ordinary ones, because WebAssembly has one thread.
+//   - Atomic operations are ordinary ones, because WebAssembly has one thread. A goroutine that spins on them sleeps.
 package overlay
 
 import (
@@ -249,7 +249,7 @@ func hashOf(source string, changed map[string]string) string {
 // changedFiles returns the changed files of a library, by their names in its directory.
 func changedFiles(source, version string) (map[string]string, error) {
 	changed := make(map[string]string)
-	for _, c := range changes {
+	for _, c := range slices.Concat(changes, spinChanges) {
 		text, ok := changed[c.file]
 		if !ok {
 			original, err := os.ReadFile(filepath.Join(source, c.file))

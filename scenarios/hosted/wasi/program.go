@@ -63,10 +63,11 @@ type Runtime struct {
 	memory  pool
 }
 
-// NewRuntime compiles the program, or takes the machine code from an earlier compilation.
+// NewRuntime compiles the program, or takes the machine code from an earlier compilation. wazero
+// compiles for amd64 and arm64. On other processors it interprets, which is much slower.
 func (p *Program) NewRuntime() (*Runtime, error) {
 	ctx := context.Background()
-	r := &Runtime{Rounds: p.Rounds, program: p, runtime: wazero.NewRuntimeWithConfig(ctx, wazero.NewRuntimeConfigCompiler().WithCompilationCache(p.cache))}
+	r := &Runtime{Rounds: p.Rounds, program: p, runtime: wazero.NewRuntimeWithConfig(ctx, wazero.NewRuntimeConfig().WithCompilationCache(p.cache))}
 	if err := exportCalls(ctx, r.runtime); err != nil {
 		return nil, err
 	}

@@ -18,6 +18,7 @@ import (
 
 	"raftsim/scenarios/hosted/cache"
 	"raftsim/scenarios/hosted/internal/native/overlay"
+	"raftsim/scenarios/hosted/internal/toolchain"
 )
 
 // Source names a main package.
@@ -89,8 +90,8 @@ func (b *builder) run(args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// folder returns the folder of the cache for a key.
-func folder(kind string, key ...any) (string, error) {
+// cacheFolder returns the folder in which the simulator keeps what it has built.
+func cacheFolder() (string, error) {
 	root, err := os.UserCacheDir()
 	if err == nil {
 		root = filepath.Join(root, "raftsim")
@@ -98,6 +99,15 @@ func folder(kind string, key ...any) (string, error) {
 	}
 	if err != nil {
 		return "", fmt.Errorf("the cache for built programs cannot be made (%w); set XDG_CACHE_HOME to a folder", err)
+	}
+	return root, nil
+}
+
+// folder returns the folder of the cache for a key.
+func folder(kind string, key ...any) (string, error) {
+	root, err := cacheFolder()
+	if err != nil {
+		return "", err
 	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%#v", key))
 	prefix := "native-" + kind + "-"
@@ -139,39 +149,30 @@ func (b *builder) fetch() error {
 
 // overlay writes the changed library, and returns the file for `go build -overlay`.
 func (b *builder) overlay() (string, error) {
-	text, err := b.run("env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE")
+	kept, err := cacheFolder()
+	if err != nil {
+		return "", err
+	}
+	tools, err := toolchain.Find(b.run, kept)
 	if err != nil {
 		return "", fmt.Errorf("the go command does not run in %s: %w", b.dir, err)
 	}
-	var env struct{ GOROOT, GOVERSION, GOMODCACHE string }
-	if err := json.Unmarshal([]byte(text), &env); err != nil {
-		return "", err
+	b.program, b.env = tools.Program, append(b.env, tools.Env...)
+	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
+		return "", &UnsupportedError{GoVersion, tools.Version}
 	}
-	if !strings.HasPrefix(env.GOVERSION, "go1.26") && !strings.HasPrefix(env.GOVERSION, "go1.27") {
-		return "", &UnsupportedError{GoVersion, env.GOVERSION}
-	}
-	changed, err := overlay.Files(env.GOROOT)
+	changed, err := overlay.Files(tools.Root)
 	if err != nil {
-		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", env.GOVERSION, err)}
+		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", tools.Version, err)}
 	}
-	dir, err := folder("overlay", env.GOROOT, changed)
+	dir, err := folder("overlay", tools.Root, changed)
 	if err != nil {
 		return "", err
-	}
-	// The go command refuses to replace files below GOMODCACHE, where it keeps the toolchains that it has
-	// downloaded. It compares only the names, so a link is enough.
-	if root := env.GOROOT; env.GOMODCACHE != "" && strings.HasPrefix(root, env.GOMODCACHE) {
-		env.GOROOT = filepath.Join(dir, "goroot")
-		if err := os.Symlink(root, env.GOROOT); err != nil && !errors.Is(err, os.ErrExist) {
-			return "", err
-		}
-		b.program = filepath.Join(env.GOROOT, "bin", "go")
-		b.env = append(b.env, "GOROOT="+env.GOROOT, "GOTOOLCHAIN=local")
 	}
 	replace := make(map[string]string)
 	for name, text := range changed {
 		to := filepath.Join(dir, strings.ReplaceAll(name, "/", "_"))
-		replace[filepath.Join(env.GOROOT, "src", name)] = to
+		replace[filepath.Join(tools.Root, "src", name)] = to
 		if err := writeOnce(to, []byte(text)); err != nil {
 			return "", err
 		}
