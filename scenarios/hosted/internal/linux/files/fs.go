@@ -17,6 +17,9 @@ type Model uint8
 const (
 	POSIX Model = iota
 	Ext4
+	// POSIXWithParents is POSIX, but a sync of a directory also keeps its own name, and those of the directories
+	// above it.
+	POSIXWithParents
 )
 
 // Op is a moment at which a fault can strike. All but OpSynced come before a call changes the disk.

@@ -57,6 +57,11 @@ func (c *change) inodes() [4]*inode { return [4]*inode{c.inode, c.unlinked, c.fr
 
 func (c *change) in(dir *inode) bool { return dir != nil && (c.from.dir == dir || c.to.dir == dir) }
 
+// covers reports whether a sync of one directory makes a change durable.
+func (fs *FS) covers(dir *inode, c *change) bool {
+	return c.in(dir) || fs.config.Model == POSIXWithParents && dir.below(c.inode)
+}
+
 // buildsOn reports whether c can be durable only together with an earlier change.
 func (fs *FS) buildsOn(c, earlier *change) bool {
 	about := func(s slot) bool { return s.dir != nil && (s == earlier.from || s == earlier.to) }
@@ -132,7 +137,7 @@ func (fs keeper) Synced(t vfs.Ticket) {
 	for i := range fs.syncs {
 		if s := &fs.syncs[i]; s.ticket == t {
 			if s.landed = true; len(fs.journal) > 0 && fs.journal[0].number <= s.upTo {
-				fs.commit(func(c *change) bool { return c.number <= s.upTo && (s.dir == nil || c.in(s.dir)) })
+				fs.commit(func(c *change) bool { return c.number <= s.upTo && (s.dir == nil || fs.covers(s.dir, c)) })
 			}
 			return
 		}

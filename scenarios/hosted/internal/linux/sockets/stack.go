@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"raftsim/network"
 	"raftsim/scenarios/hosted/internal/linux"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -21,6 +22,11 @@ type Config struct {
 	Timer uint8
 	// Sent is called at the end of each write to another machine. It may end the process. It may be nil.
 	Sent func()
+	// Label may be nil. It names packets in another way than the package comment says. kind is a position in Kinds.
+	// number is that of the dial among all dials of its machine, from 1, or the port to which a datagram goes.
+	Label func(kind uint8, number uint64) network.Label
+	// SlowLoopback sends TCP segments within the machine through the network, too. So they take time.
+	SlowLoopback bool
 }
 
 // Stack is the network stack of a machine in one run. It outlives processes. The machine calls Arrive and
@@ -163,11 +169,33 @@ func (s *Stack) route(from netip.Addr, a Address) (source netip.Addr, to netip.A
 func (s *Stack) transmit(to sim.ProcID, p *packet) {
 	switch links := &s.config.Run.Network; {
 	case s.off || to == 0:
-	case to == s.config.Proc:
+	case to == s.config.Proc && (!s.config.SlowLoopback || p.kind >= packetDatagram):
 		s.looped = p.append(binary.LittleEndian.AppendUint32(s.looped, uint32(headerSize+len(p.data))))
 	default:
-		links.Send(s.config.Proc, to, p.label(), p.append(links.Buffer()))
+		links.Send(s.config.Proc, to, s.label(p), p.append(links.Buffer()))
 	}
+}
+
+func (s *Stack) label(p *packet) network.Label {
+	if s.config.Label == nil {
+		return p.label()
+	}
+	number := uint64(p.dial)
+	if p.kind >= packetDatagram {
+		number = uint64(p.to.Port())
+	}
+	l := s.config.Label(p.kind, number)
+	l.Alias = p.position
+	return l
+}
+
+// nextDial returns the number of a new dial.
+func (s *Stack) nextDial(to netip.AddrPort) uint32 {
+	if s.config.Label != nil {
+		to = nowhere
+	}
+	s.dials[to]++
+	return s.dials[to]
 }
 
 // refuse answers a packet that no socket wants.

@@ -109,9 +109,8 @@ func (t *tcp) startDial(a Address) linux.Errno {
 		}
 		old.finish(0)
 	}
-	s.dials[to]++
 	t.local, t.peer, t.call, t.err = local, to, callInProgress, 0
-	t.begin(stateDialling, s.dials[to], 0)
+	t.begin(stateDialling, s.nextDial(to), 0)
 	s.settle()
 	return linux.EINPROGRESS
 }
