@@ -54,7 +54,11 @@ func withBodies(text string) (string, error) {
 		for _, b := range atomicBodies {
 			if strings.HasPrefix(name, b.name) {
 				if fromRuntime.MatchString(name) { // after a write barrier, where no goroutine may sleep
-					return "//go:linkname " + name + "\n" + line + " { " + strings.Replace(b.body, spun, "", 1) + " }"
+					line += " { " + strings.Replace(b.body, spun, "", 1) + " }"
+					if !strings.Contains(text, "//go:linknamestd "+name+"\n") { // as Go 1.27 has it
+						line = "//go:linkname " + name + "\n" + line
+					}
+					return line
 				}
 				return line + " { " + b.body + " }"
 			}
