@@ -44,6 +44,10 @@ type RunOptions struct {
 	// Stop: called from time to time; if it returns true, the run ends with a *sim.StoppedError;
 	// may be nil.
 	Stop sim.Stopper
+	// Similar: the run is likely to begin like other runs of this runner with Similar. The world may then take
+	// the common part from those, and keep memory and processes for that until Runner.Forget. Do not set it in a
+	// run that checks whether the code is deterministic.
+	Similar bool
 }
 
 // Run runs a case. It returns an error if the case is invalid, if user code of the application
@@ -70,6 +74,7 @@ func (r *Runner) run(c *Case, o RunOptions, events *record.Writer) (*Result, err
 	cfg.Record, cfg.CheckOnce, cfg.Tracer, cfg.Events = o.Record, o.CheckOnce, o.Tracer, events
 	cfg.Narrator, cfg.Meter, cfg.Bounds.Stop = o.Narrator, o.Meter, o.Stop
 	cfg.Watch, cfg.Until, cfg.Subjects, cfg.NoDigest = o.Watch, o.Until, o.Subjects, o.NoDigest
+	cfg.Similar = o.Similar
 	if o.Narrator != nil {
 		cfg.Narrator = printing{o.Narrator}
 	}
@@ -82,6 +87,15 @@ func (r *Runner) run(c *Case, o RunOptions, events *record.Writer) (*Result, err
 	}
 	judgeLength(outcome, &cfg)
 	return newResult(outcome, cfg.Window+cfg.Liveness)
+}
+
+// Forget frees what worlds have kept for RunOptions.Similar. A world that keeps something has a method Forget.
+func (r *Runner) Forget() {
+	for _, w := range r.worlds {
+		if w, ok := w.(interface{ Forget() }); ok {
+			w.Forget()
+		}
+	}
 }
 
 // printing passes lines to a narrator and quotes unprintable characters, which may come from

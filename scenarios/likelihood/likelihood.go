@@ -84,7 +84,9 @@ func Measure(ctx context.Context, c Config) (*Result, error) {
 	}
 	m := &measurement{ctx: ctx, config: &c, asked: make(map[sim.Key]sim.Time)}
 	for range c.Workers {
-		m.runners = append(m.runners, scenarios.NewRunner(c.Catalogue))
+		runner := scenarios.NewRunner(c.Catalogue)
+		defer runner.Forget()
+		m.runners = append(m.runners, runner)
 	}
 	if err := m.begin(); err != nil {
 		return nil, err
@@ -185,7 +187,7 @@ func (m *measurement) continues(r *scenarios.Runner, until sim.Time, seed uint64
 		}
 		return asked && at >= until
 	})
-	res, err := r.Run(&c, scenarios.RunOptions{Watch: watch.SelectionFor(m.signature), Until: m.signature, Stop: stopper{m.ctx}})
+	res, err := r.Run(&c, scenarios.RunOptions{Watch: watch.SelectionFor(m.signature), Until: m.signature, Similar: true, Stop: stopper{m.ctx}})
 	if err != nil {
 		return false, fmt.Errorf("a run that goes on at %v with seed %d: %w", time.Duration(until), seed, err)
 	}

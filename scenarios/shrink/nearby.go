@@ -29,6 +29,7 @@ func Nearby(ctx context.Context, c Config) (*Result, error) {
 		return nil, err
 	}
 	subjects := make(subjects)
+	defer s.forget()
 	res, err := s.runners[0].Run(c.Case, scenarios.RunOptions{Stop: stopper{ctx}, Subjects: subjects})
 	if err != nil {
 		return nil, err

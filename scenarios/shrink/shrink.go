@@ -52,6 +52,7 @@ func Do(ctx context.Context, c Config) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer s.forget()
 	if err := s.begin(); err != nil {
 		return nil, err
 	}
@@ -196,6 +197,7 @@ type search struct {
 
 	signature string
 	earlier   []string // rules that the original run broke before the one in question
+	checking  bool     // runs check that the code is deterministic, so they take nothing from earlier runs
 	anyBefore bool     // what is broken before does not matter
 
 	counting   bool // a candidate needs fewer deliveries than the best case
@@ -225,10 +227,17 @@ func newSearch(ctx context.Context, c *Config) (*search, error) {
 	return s, nil
 }
 
+// forget frees what the runners have kept for similar runs.
+func (s *search) forget() {
+	for _, r := range s.runners {
+		r.Forget()
+	}
+}
+
 // begin runs the case, and writes down everything that happened in it.
 func (s *search) begin() error {
 	c := s.config
-	res, err := s.runners[0].Run(c.Case, scenarios.RunOptions{Record: true, RecordCalm: true, Stop: stopper{s.ctx}})
+	res, err := s.runners[0].Run(c.Case, scenarios.RunOptions{Record: true, RecordCalm: true, Similar: true, Stop: stopper{s.ctx}})
 	if err != nil {
 		return err
 	}
@@ -243,7 +252,8 @@ func (s *search) begin() error {
 	s.earlier = rulesBefore(res, at)
 	s.best = c.Catalogue.ExplicitOperations(c.Case, res.Recorded)
 	s.begun, s.before = s.best, s.size(s.best)
-	s.few = s.fewestWatchers()
+	s.few, s.checking = s.fewestWatchers(), true
+	defer func() { s.checking = false }()
 	if _, ok := s.first(1, func(int) *scenarios.Case { return s.best }); !ok {
 		return fmt.Errorf("scenario %s, seed %s: the run is another one when everything that happened in it is written down: is it deterministic?",
 			c.Case.Scenario, scenarios.FormatSeed(c.Case.Seed))

@@ -92,13 +92,14 @@ func (s *search) fewestWatchers() watch.Selection {
 func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes bool) {
 	defer func() {
 		if recover() != nil { // of the application or the harness: a case in which they fail shows nothing
+			s.runners[worker].Forget()
 			s.runners[worker] = scenarios.NewRunner(s.config.Catalogue)
 			yes = false
 		}
 	}()
 	bounded := *c
 	bounded.Options.Run.MaxSteps = min(c.Options.Run.MaxSteps, 2*s.steps+1000)
-	res, err := s.runners[worker].Run(&bounded, scenarios.RunOptions{Watch: w, Until: s.signature, NoDigest: true, Stop: stopper{s.ctx}})
+	res, err := s.runners[worker].Run(&bounded, scenarios.RunOptions{Watch: w, Until: s.signature, NoDigest: true, Similar: !s.checking, Stop: stopper{s.ctx}})
 	if err != nil {
 		return false
 	}

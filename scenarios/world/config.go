@@ -84,6 +84,7 @@ type Config struct {
 	Subjects sim.SubjectListener
 	NoDigest bool   // the digest of the run means nothing
 	Until    string // signature of the violation that ends the run; "" for no such end
+	Similar  bool   // see scenarios.RunOptions
 }
 
 // Setup returns the part of the configuration that runs of all protocols share, for stage.Run.Reset.

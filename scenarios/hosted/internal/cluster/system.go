@@ -116,7 +116,7 @@ func (s *System) Counters() []runs.OwnCount {
 
 // NewWorld implements scenarios.Protocol.
 func (s *System) NewWorld() scenarios.World {
-	return &world{system: s, file: s.file, model: s.file.disk}
+	return imageWorld{&world{system: s, file: s.file, model: s.file.disk, worker: native.NewWorker()}}
 }
 
 // Describe implements scenarios.Describer.

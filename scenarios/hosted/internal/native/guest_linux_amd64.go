@@ -26,11 +26,13 @@ func Supported() error {
 // guest is the real process of a Process.
 type guest struct {
 	header *abi.SimHeader
-	mapped []byte // the header
-	memory int    // a sparse file in memory: the header, and then the mirrors of mapped files
+	mapped []byte  // the header
+	memory int     // a sparse file in memory: the header, and then the mirrors of mapped files
+	player *player // if not nil, this guest has no process, and the player answers in its place
 	pid    int
 	cpu    int           // to which it is pinned, plus 1
 	dead   chan struct{} // closed when it has died. It stays a zombie until end, so that its pid stays its own.
+	ended  chan struct{} // closed by end
 }
 
 // newGuest makes the shared memory.
@@ -40,7 +42,7 @@ func newGuest() (*guest, error) {
 		return nil, err
 	}
 	g := &guest{memory: fd}
-	if err = unix.Ftruncate(fd, 1<<62); err == nil {
+	if err = unix.Ftruncate(fd, sharedSize); err == nil {
 		g.mapped, err = unix.Mmap(fd, 0, int(unsafe.Sizeof(*g.header)), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 	}
 	if err != nil {
@@ -54,14 +56,14 @@ func newGuest() (*guest, error) {
 // start starts the process, which has the turn.
 //
 // Linux sends the signal of Pdeathsig when the parent thread ends. So each guest has a thread of its own, which
-// lasts as long as the guest does, and which also tells a waiting host of its death.
+// lasts until end. It is also the parent of all copies of the guest.
 func (g *guest) start(path string) error {
-	started := make(chan error)
-	g.dead = make(chan struct{})
+	started, dead, ended := make(chan error), make(chan struct{}), make(chan struct{})
+	g.dead, g.ended = dead, ended
+	g.header.Host = int64(unix.Getpid())
 	go func() {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		defer close(g.dead)
 		const closed = ^uintptr(0)
 		pid, err := syscall.ForkExec(path, []string{path}, &syscall.ProcAttr{
 			Dir:   "/",
@@ -70,15 +72,21 @@ func (g *guest) start(path string) error {
 			Sys: &syscall.SysProcAttr{Pdeathsig: unix.SIGKILL, Setpgid: true},
 		})
 		g.pid = pid
-		if started <- err; err != nil {
-			return
+		if started <- err; err == nil {
+			g.watch(pid, dead)
+			<-ended
 		}
-		for unix.Waitid(unix.P_PID, pid, new(unix.Siginfo), unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
-		}
-		atomic.StoreUint32(&g.header.Turn, abi.SimDead)
-		g.wake()
 	}()
 	return <-started
+}
+
+// watch tells a waiting host of the death of the process.
+func (g *guest) watch(pid int, dead chan struct{}) {
+	for unix.Waitid(unix.P_PID, pid, new(unix.Siginfo), unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
+	}
+	atomic.StoreUint32(&g.header.Turn, abi.SimDead)
+	g.wake()
+	close(dead)
 }
 
 const futexWait, futexWake = 0, 1
@@ -135,15 +143,25 @@ func (g *guest) interrupt() {
 
 // end kills the process, frees the shared memory, and says how the process has ended.
 func (g *guest) end() string {
+	how := g.kill()
+	if g.ended != nil {
+		close(g.ended)
+	}
+	_ = unix.Munmap(g.mapped)
+	unix.Close(g.memory)
+	g.header, g.mapped = nil, nil
+	return how
+}
+
+// kill ends the process, if there is one, and says how it has ended.
+func (g *guest) kill() string {
 	var status unix.WaitStatus
 	if g.pid > 0 {
 		_ = unix.Kill(g.pid, unix.SIGKILL)
 		<-g.dead
 		_, _ = unix.Wait4(g.pid, &status, 0, nil)
 	}
-	_ = unix.Munmap(g.mapped)
-	unix.Close(g.memory)
-	g.header, g.mapped = nil, nil
+	g.pid = 0
 	if status.Signaled() {
 		return "signal: " + status.Signal().String()
 	}

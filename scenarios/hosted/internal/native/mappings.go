@@ -10,6 +10,9 @@ import (
 // mirrorSize is the room of one mapped file in the shared memory, which is sparse.
 const mirrorSize = 1 << 40
 
+// sharedSize is the size of that memory.
+const sharedSize int64 = 1 << 62
+
 // mirror is the copy of a file in the shared memory. All mappings of the file show it.
 type mirror struct {
 	p          *Process
@@ -21,15 +24,29 @@ type mirror struct {
 
 func (m *mirror) Resize(size int64) {
 	if size < m.size && m.p.alive() {
-		m.p.check(m.p.guest.erase(m.base+size, m.size-size))
+		m.p.check(m.p.mirrorMemory().erase(m.base+size, m.size-size))
 	}
 	m.size = size
 }
 
 func (m *mirror) Write(b []byte, off int64) {
 	if m.p.alive() {
-		m.p.check(m.p.guest.writeAt(b, m.base+off))
+		m.p.check(m.p.mirrorMemory().writeAt(b, m.base+off))
 	}
+}
+
+// mirrorMemory is the part of the shared memory that has the mirrors.
+type mirrorMemory interface {
+	writeAt(p []byte, off int64) error
+	readAt(p []byte, off int64) error
+	erase(off, length int64) error
+}
+
+func (p *Process) mirrorMemory() mirrorMemory {
+	if p.guest.player != nil {
+		return p.guest.player
+	}
+	return p.guest
 }
 
 // check ends the process if the real machine has refused something.
@@ -61,6 +78,9 @@ func (p *Process) mapFile(c *call) int64 {
 		return failure(linux.EINVAL)
 	case m.offset > mirrorSize-m.size:
 		return failure(linux.ENOMEM)
+	}
+	if c.Args[2]&write != 0 && p.guest.player != nil { // neither a tape nor an image has the stores of a guest
+		p.check(p.guest.player.leave())
 	}
 	var errno linux.Errno
 	if m.handle, errno = o.file.Map(nil, m.writable); errno != 0 {
@@ -143,7 +163,7 @@ func (p *Process) storeMapping(m *mapping) linux.Errno {
 	b := make([]byte, min(piece, max(end-m.offset, 0)))
 	for at := m.offset; at < end && p.state == state; at += piece {
 		b = b[:min(piece, end-at)]
-		if err := p.guest.readAt(b, m.mirror.base+at); err != nil {
+		if err := p.mirrorMemory().readAt(b, m.mirror.base+at); err != nil {
 			p.check(err)
 			return linux.EIO
 		}

@@ -11,6 +11,8 @@
 // The same binary and Config give the same calls, if the machine gives the same answers. Packages with assembly
 // that reads CPUID, RDTSC or RDRAND see the real processor.
 //
+// A worker can serve a process from the tape of an earlier run, and go on from a forked image: see tape.go.
+//
 // The table in calls.go lists the system calls. The host sees stores in a writable mapping only before a read or a
 // sync of the file, and when the mapping or the process ends. A mapping has zeros after the end of its file, where
 // Linux sends SIGBUS.
@@ -57,6 +59,10 @@ type Config struct {
 	Patience time.Duration
 	// Memory is how many bytes a guest may map for writing, besides files. 0 means 2 GiB.
 	Memory int64
+
+	// Debug, if not nil, lets debuggers attach. It gets the id of the real process before each turn, until it
+	// returns true. From then on, the process has no limit of real time.
+	Debug func(pid int) bool
 }
 
 // Exit says how a process has ended.

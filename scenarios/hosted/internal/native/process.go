@@ -94,6 +94,9 @@ func (p *Process) Run() bool {
 	if h == nil {
 		return false
 	}
+	if c := &p.config; c.Debug != nil && c.Debug(p.guest.pid) {
+		c.Debug, c.Patience = nil, endless
+	}
 	monotonic, wall := p.config.Clock()
 	p.now, p.wall = max(p.now, monotonic+uptime), wall-monotonic-uptime
 	begin := p.now
@@ -102,6 +105,7 @@ func (p *Process) Run() bool {
 	case waiting:
 		p.collect()
 		n := copy(h.Events[:], p.events)
+		p.guest.player.noteEvents(n)
 		p.events = slices.Delete(p.events, 0, n)
 		h.Result, p.state = int64(n), held
 	case blocked:
@@ -136,8 +140,18 @@ func (p *Process) Run() bool {
 }
 
 func (p *Process) switchToGuest() Limit {
-	p.worker.pin.follow(p.guest)
-	p.guest.pass()
+	if player := p.guest.player; player != nil {
+		return player.exchange(p.config.Patience)
+	}
+	return p.worker.switchTo(p.guest, p.config.Patience)
+}
+
+// interrupt makes a guest that has kept the turn print its stacks, and waits for its first call.
+func (p *Process) interrupt() Limit {
+	if player := p.guest.player; player != nil {
+		return player.interrupt(p.config.Patience)
+	}
+	p.guest.interrupt()
 	return p.guest.await(p.config.Patience)
 }
 
@@ -322,8 +336,7 @@ func (p *Process) giveUp(limit Limit) {
 		if err.Amount = p.config.Patience.String(); limit == Hang {
 			err.Amount = (hangFactor * p.config.Patience).String()
 		}
-		p.guest.interrupt()
-		if p.guest.await(p.config.Patience) == 0 {
+		if p.interrupt() == 0 {
 			err.Stacks = p.listen()
 		}
 	}
@@ -349,11 +362,13 @@ func (p *Process) Stacks() string {
 	h := p.guest.header
 	hint := h.Hints[2]
 	h.Events[0], h.Result, h.Queued = abi.SimEvent{Kind: abi.SimStacks}, 1, 0
+	p.guest.player.noteEvents(1)
 	if p.switchToGuest() != 0 {
 		return ""
 	}
 	text := p.listen()
 	h.Hints[2] = hint
+	p.guest.player.noteHint(2)
 	return text
 }
 

@@ -186,6 +186,7 @@ func (p *Process) publish() {
 				}
 			}
 			h.Hints[fd] = hint
+			p.guest.player.noteHint(fd)
 		}
 	}
 	p.stale = p.stale[:0]

@@ -24,7 +24,10 @@ const (
 	uptime     = 1e12 // is added to the monotonic clock, because 0 means "never" to the runtime
 )
 
-const hangFactor = 30
+const (
+	hangFactor = 30
+	endless    = 365 * 24 * time.Hour // the patience with a guest that a debugger may stop
+)
 
 // Worker runs the guests of one world, one at a time. Workers share nothing. While a worker has guests, it
 // locks the goroutine that runs them to its thread, and that thread to a CPU.
@@ -34,12 +37,13 @@ type Worker struct{ *crew }
 type crew struct {
 	guests []*guest
 	pin    pin
+	shelf  shelf
 }
 
 // NewWorker returns a worker without guests.
 func NewWorker() *Worker {
-	w := &Worker{crew: new(crew)}
-	runtime.AddCleanup(w, (*crew).close, w.crew)
+	w := &Worker{&crew{shelf: shelf{room: usualRoom}}}
+	runtime.AddCleanup(w, (*crew).forget, w.crew)
 	return w
 }
 
@@ -56,7 +60,9 @@ func (c *crew) close() {
 func (c *crew) dismiss(g *guest) (how string) {
 	if i := slices.Index(c.guests, g); i >= 0 {
 		c.guests = slices.Delete(c.guests, i, i+1)
-		how = g.end()
+		if how = g.end(); g.player != nil {
+			how = g.player.end()
+		}
 	}
 	if len(c.guests) == 0 {
 		c.pin.release()
@@ -67,7 +73,7 @@ func (c *crew) dismiss(g *guest) (how string) {
 // Start makes a process, which is due at once. It runs no code of the program.
 func (w *Worker) Start(b *Binary, c Config) (*Process, error) { return w.start(b, c, filter) }
 
-func (w *Worker) start(b *Binary, c Config, filter func(gate uint64) []uint64) (*Process, error) {
+func (w *Worker) start(b *Binary, c Config, filter filterFunc) (*Process, error) {
 	if err := Supported(); err != nil {
 		return nil, err
 	}
@@ -86,8 +92,11 @@ func (w *Worker) start(b *Binary, c Config, filter func(gate uint64) []uint64) (
 	w.guests = append(w.guests, g)
 	p := &Process{config: c, worker: w, guest: g, state: held}
 	p.random.Seed(c.Seed, 0x6e6174697665)
-	if err = p.describe(); err == nil {
-		err = p.boot(b, filter)
+	if err = p.describe(); err == nil && w.shelf.open && c.Debug == nil {
+		err = w.play(g, b, c.Patience)
+	}
+	if err == nil && g.player == nil {
+		err = w.boot(g, b, c.Patience, filter, false)
 	}
 	if err == nil {
 		err = p.openFirst()
@@ -114,6 +123,9 @@ func (p *Process) describe() error {
 	if c.Shuffle {
 		h.Shuffle = 1
 	}
+	if c.Debug != nil {
+		h.Traceable = 1
+	}
 	p.planPause()
 	for number, call := range &calls {
 		for i, kind := range []byte(call.kinds) {
@@ -124,24 +136,31 @@ func (p *Process) describe() error {
 }
 
 // boot starts the real process, and returns when the filter is in force.
-func (p *Process) boot(b *Binary, filter func(gate uint64) []uint64) error {
-	g, h := p.guest, p.guest.header
+func (c *crew) boot(g *guest, b *Binary, patience time.Duration, filter filterFunc, forks bool) error {
+	h := g.header
 	if err := g.start(b.Path); err != nil {
 		return fmt.Errorf("%s does not start: %w", b.Path, err)
 	}
 	first := callAt(h, 0)
-	if g.await(p.config.Patience) != 0 || first.Number != abi.SimBoot {
+	if g.await(patience) != 0 || first.Number != abi.SimBoot {
 		return fmt.Errorf("%s is not a program that was built for the simulator", b.Path)
 	}
-	h.FilterLength = int64(copy(h.Filter[:], filter(uint64(first.Args[0]))))
+	h.FilterLength = int64(copy(h.Filter[:], filter(uint64(first.Args[0]), forks)))
 	h.Queued = 0
-	if p.switchToGuest() != 0 || first.Number != abi.SimFiltered {
+	if c.switchTo(g, patience) != 0 || first.Number != abi.SimFiltered {
 		return &UnsupportedError{Filter, "the process has died"}
 	}
 	if first.Args[0] != 0 {
 		return &UnsupportedError{Filter, syscall.Errno(-first.Args[0]).Error()}
 	}
 	return nil
+}
+
+// switchTo gives the turn to a real process, and waits for it. It returns 0, or the limit at which it has given up.
+func (c *crew) switchTo(g *guest, patience time.Duration) Limit {
+	c.pin.follow(g)
+	g.pass()
+	return g.await(patience)
 }
 
 // openFirst opens the working directory and the standard descriptors.
@@ -159,13 +178,16 @@ func (p *Process) openFirst() error {
 	return nil
 }
 
+type filterFunc func(gate uint64, forks bool) []uint64
+
 // filter returns the seccomp program of a guest whose only real SYSCALL is shortly after gate. That instruction
-// may make a few calls, none of which opens a file, a socket or a process. All other calls raise SIGSYS, whose
-// handler sends them to the host.
-func filter(gate uint64) []uint64 {
+// may make a few calls, none of which opens a file or a socket. All other calls raise SIGSYS, whose
+// handler sends them to the host. If forks is set, the guest may also make images, with exactly the arguments for that.
+func filter(gate uint64, forks bool) []uint64 {
 	const (
 		load, equal, above, atLeast, finish = 0x20, 0x15, 0x25, 0x35, 0x06
 		number, architecture, low, high     = 0, 4, 8, 12 // in struct seccomp_data
+		first, second                       = 16, 24      // the low halves of its arguments
 		amd64, sigreturn                    = 0xc000003e, 15
 		kill, trap, allow                   = 0x80000000, 0x30000, 0x7fff0000
 	)
@@ -196,6 +218,19 @@ func filter(gate uint64) []uint64 {
 	add(load, number, 0, 0)
 	for _, n := range allowed {
 		require(equal, n, false, allow)
+	}
+	if forks {
+		const clone, getppid, prctl, setDeathSignal = 56, 110, 157, 1
+		require(equal, getppid, false, allow)
+		add(equal, clone, 0, 4) // Linux ignores the high half of its flags
+		add(load, first, 0, 0)
+		require(equal, abi.SimForkFlags, false, allow)
+		add(finish, kill, 0, 0)
+		require(equal, prctl, true, kill)
+		add(load, first, 0, 0)
+		require(equal, setDeathSignal, true, kill)
+		add(load, second, 0, 0)
+		require(equal, uint64(SIGKILL), false, allow)
 	}
 	add(finish, kill, 0, 0)
 	return program
