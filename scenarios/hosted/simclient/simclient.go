@@ -39,7 +39,7 @@
 //	log       append     adds Value to the end of the log Key; any answer
 //	          read       all values of the log Key, as a []string
 //
-// For other operations and promises, set Client.Judge.
+// For other operations and promises, set Client.Judge. Porcupine makes one from a porcupine.Model.
 //
 // # Outside the simulator
 //
@@ -61,8 +61,8 @@ type Client struct {
 	// Operations has a function for each operation that cluster.toml names.
 	Operations map[string]Func
 	// Judge gets the operations of all clients, in the order in which they began. The first client calls
-	// it once, at the end of a run. An error is a violation; see also Contradiction. Judge may be nil with
-	// a built-in model, which judges the history in any case.
+	// it once, at the end of a run, also after a standstill. An error is a violation; see also Contradiction.
+	// Judge may be nil with a built-in model, which judges the history in any case.
 	Judge func(history []Record) error
 }
 

@@ -3,6 +3,7 @@ package cluster
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/checker"
@@ -126,6 +127,9 @@ func (n *node) noteLine(l *life) {
 		}
 	}
 	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
+	if l.gaveUp == "" && slices.ContainsFunc(r.givesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
+		l.gaveUp = briefly(string(line))
+	}
 	if r.leadsLog != "" && w.leader != n.Proc && bytes.Contains(line, []byte(r.leadsLog)) {
 		w.leader = n.Proc
 		w.note(n.Proc, kindLed, "leads", "mark", 1)

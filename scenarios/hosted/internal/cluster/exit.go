@@ -36,7 +36,7 @@ func endingOf(exit native.Exit, output string) ending {
 	}
 	message, stack, found := dump.PanicOf(output)
 	if !found || exit.Code != panicCode && exit.Signal == 0 {
-		last := dump.LastWords(complaint(output))
+		last := briefly(dump.LastWords(complaint(output)))
 		return ending{rule: "program-ended", text: "the program ended with " + how + ": " + last, reason: how + ": " + last}
 	}
 	e := ending{rule: "program-ended", text: "the program ended with " + how + ": " + dump.LastWords(output), reason: strings.TrimSpace(message), panicked: true}
@@ -46,6 +46,13 @@ func endingOf(exit native.Exit, output string) ending {
 	end := strings.LastIndex(output, message) + len(message)
 	e.lastLines = output[max(0, end-len(message)-4096):end]
 	return e
+}
+
+// briefly returns a line of a log for the text of a violation, without the stack that zap adds.
+func briefly(line string) string {
+	text, _ := readable(line)
+	text, _, _ = strings.Cut(text, " stacktrace=")
+	return text
 }
 
 // complaint returns the line with which a program has most likely explained its exit. That is the last one,
@@ -98,6 +105,9 @@ func (n *node) exited(exit native.Exit) {
 	w, l := n.world, n.life
 	n.endLine()
 	e := endingOf(exit, string(l.output.tail))
+	if l.gaveUp != "" && !e.panicked {
+		e = ending{rule: "program-ended", text: "the program gave up: " + l.gaveUp, reason: "it gave up: " + l.gaveUp}
+	}
 	n.Death, n.Downtime = stage.Halted, w.file.timeout
 	if l.stopping {
 		n.Downtime = l.down
@@ -118,7 +128,7 @@ func (n *node) exited(exit native.Exit) {
 		}
 		n.accuse(e)
 		w.overLimit = true
-		w.stage.End() // each further life could take as much real time
+		w.finish() // each further life could take as much real time
 	case limit != nil && limit.Stacks != "":
 		w.fail(n.Proc, fmt.Errorf("%w\n\n%s", limit, dump.GroupStacks(limit.Stacks)))
 	case exit.Err != nil:
@@ -126,7 +136,7 @@ func (n *node) exited(exit native.Exit) {
 	case n.isClient():
 		e.rule = "client-ended"
 		n.accuse(e)
-		w.stage.End()
+		w.finish()
 	case l.stopping && !e.panicked:
 		w.tell(n.Proc, "exits after SIGTERM")
 	case excused:
@@ -196,6 +206,7 @@ func (n *node) excused() bool {
 // faults.timeout after one. Pauses do not use up that time.
 type diskTrouble struct {
 	seen                  disk.Stats
+	syncErrors            uint64
 	awake                 int64    // the time that the process has had
 	last                  sim.Time // its last turn, or the end of its last pause
 	fullUntil, errorUntil int64    // on the scale of awake
@@ -208,10 +219,10 @@ func (t *diskTrouble) note(n *node) {
 	if s.NoSpace > t.seen.NoSpace {
 		t.fullUntil = until
 	}
-	if s.ReadErrors > t.seen.ReadErrors {
+	if s.ReadErrors > t.seen.ReadErrors || n.files.SyncErrors() > t.syncErrors {
 		t.errorUntil = until
 	}
-	t.seen = s
+	t.seen, t.syncErrors = s, n.files.SyncErrors()
 }
 
 // limit returns until when an error of this instant explains an exit.
@@ -224,9 +235,6 @@ func (t *diskTrouble) limit(n *node) int64 {
 
 // synced completes a sync of the disk.
 func (n *node) synced(payload uint32) {
-	if c, ok := n.Disk.Pending(payload); ok && c.Err != nil && n.up() && c.Incarnation == n.Disk.Incarnation() {
-		n.life.trouble.errorUntil = n.life.trouble.limit(n)
-	}
 	if n.files.Completed(payload); n.Death != stage.Alive {
 		n.bury()
 	}

@@ -46,6 +46,8 @@ func TestExits(t *testing.T) {
 		{"exit", "may_exit = true", restart, "LIVE/server-not-ready", "n1 does not"},
 		{"panic-at-term", "", term, "CRASH/program-ended", "cannot stop"},
 		{"panic-at-error", "", full, "CRASH/program-ended", "something else"},
+		{"", "gives_up = ['tick 3']", "", "CRASH/program-ended", "the program gave up: tick 3"},
+		{"stop-at-error", "", full, "LIVE/no-progress", ""},
 		{"hang", "", restart, "LIVE/server-not-ready", "n1 does not listen at port 7000 3s after"},
 	} {
 		t.Run(c.mistake+" "+c.key, func(t *testing.T) {
@@ -54,6 +56,47 @@ func TestExits(t *testing.T) {
 				t.Errorf("exemptions %v", r.exemptions())
 			}
 		})
+	}
+}
+
+// An error of the disk explains the end of the process that gets it.
+func TestExcusedEnds(t *testing.T) {
+	for _, c := range []struct{ mistake, key, lines, exemption string }{
+		{"stop-at-error", "gives_up = ['stops its work']", "no-space n1 #4 = after 0 for 100ms", "exit-on-full-disk"},
+		// The sync fails when its process is dead, so the next process gets the error.
+		{"sync-old", "", "slow-sync n1 #4 = 600ms\nsync-fails n1 #4 = yes\ncrash-at n1 #0 = at 600ms for 600ms", "exit-on-disk-error"},
+	} {
+		r := play(t, systemOf(t, c.mistake, "#server", c.key), c.lines)
+		if r.ends(t, "", ""); !slices.Contains(r.exemptions(), c.exemption) {
+			t.Errorf("%s: exemptions %v", c.mistake, r.exemptions())
+		}
+	}
+}
+
+// The limit of work is one of virtual time, so the run ends at the same step each time. Answers renew it.
+func TestBusyWithoutAnswers(t *testing.T) {
+	play(t, systemOf(t, "", "#faults", "work = '3ms'")).ends(t, "", "")
+	s := systemOf(t, "churn", "#faults", "work = '20ms'")
+	r := play(t, s, restart)
+	r.ends(t, "BOUND/busy-without-answers", "worked for 20ms of virtual time, and no client got an answer meanwhile; n1 did 9")
+	if again := play(t, s, restart); again.Digest != r.Digest || time.Duration(r.Virtual) > 650*ms {
+		t.Errorf("the run ends at %v, with the digests %x and %x", r.Virtual, r.Digest, again.Digest)
+	}
+	if stack := r.first(t, "n1", kind.Waits, "works").Str("stack"); !strings.Contains(stack, "main.afterRestart") {
+		t.Errorf("the stacks lack the loop: %s", stack)
+	}
+}
+
+func TestJudgeRunsAfterAStandstill(t *testing.T) {
+	for _, c := range []struct{ mistake, key, first string }{
+		{"hang", "", "LIVE/no-progress"}, {"hang", "ready = { port = 7000 }", "LIVE/server-not-ready"},
+		{"churn", "", "BOUND/busy-without-answers"}, {"hoard", "", "CRASH/program-too-large"},
+	} {
+		s := systemOf(t, c.mistake, "ready = { port = 7000 }", c.key, `["client"]`, `["client", "judge-rejects"]`, "#faults", "work = '20ms'")
+		r := play(t, s, restart)
+		if len(r.Violations) != 2 || r.Violations[0].Signature() != c.first || !strings.Contains(r.Violations[1].Detail, "dislikes get") {
+			t.Errorf("%s: violations %v, want %s and that of the judge", c.mistake, r.Violations, c.first)
+		}
 	}
 }
 
@@ -110,6 +153,10 @@ func TestWrongReadyKey(t *testing.T) {
 }
 
 func TestExitQuotesTheError(t *testing.T) {
+	const zap = `{"level":"fatal","ts":"1","msg":"no commit","error":"bad","stacktrace":"main.main"}`
+	if got := endingOf(native.Exit{Code: 1}, zap).reason; got != `exit code 1: fatal: no commit error="bad"` {
+		t.Error(got)
+	}
 	const usage = "\nUsage of server:\n  -peer string\n    \taddress of the backup\n"
 	for _, c := range []struct{ before, want, after string }{
 		{"", "flag provided but not defined: -per", usage},

@@ -143,6 +143,9 @@ func (n *node) survives(m moment) bool {
 	return true
 }
 
+// askPauses returns how often goroutines of this life may stand still.
+func (n *node) askPauses(p sim.Purpose) int { return int(min(n.ask(p), 1000)) }
+
 // notePauses notes the goroutines that have begun to stand still in the last turn.
 func (n *node) notePauses() {
 	for l := n.life; l.pauses < l.process.Pauses(); l.pauses++ {

@@ -30,6 +30,8 @@ func TestFaultsBite(t *testing.T) {
 		exemption        string
 	}{
 		{"isolate n1 #0 = at 300ms for 800ms both-clients", "c1", kind.Failed, "timeout", ""},
+		{"cut n1>c1 #0 = at 300ms for 800ms one-way", "c1", kind.Failed, "timeout", ""},
+		{"blackout #0 = at 500ms for 100ms side n1,n2", "n2", kind.Ended, "loses power", ""},
 		{"pause n1 #0 = at 300ms for 300ms", "n1", kind.Log, "overslept", ""},
 		{"clock-step n1 #0 = at 350ms by +1s", "n1", kind.Log, "overslept", ""},
 		{"wall-step n1 #0 = at 350ms by -1s", "n1", kind.Log, "went back", ""},
@@ -95,10 +97,7 @@ func TestKillAndPowerLossDiffer(t *testing.T) {
 	s := systemOf(t, "no-sync")
 	play(t, s, "crash-at n1 #0 = at 1.49s for 100ms").ends(t, "", "")
 	r := play(t, s, "power-at n1 #0 = at 1.49s for 100ms")
-	r.ends(t, "LIN/not-linearizable", "")
-	if v, _ := r.Primary(); strings.Contains(v.Detail, needsPOSIX) {
-		t.Errorf("ext4 loses the data, too: %v", v)
-	}
+	r.ends(t, "LIN/not-linearizable", alsoOnExt4)
 }
 
 // On ext4, the sync of a file also makes its name durable.
@@ -138,6 +137,41 @@ func TestGoroutinesStandStill(t *testing.T) {
 	t.Error("no goroutine has noticed a pause")
 }
 
+// Goroutines stand still only within the fault window. goroutine-later also waits for the first answer.
+func TestGoroutinesStandStillInTheWindow(t *testing.T) {
+	s, pauses := systemOf(t, "locks slow-start"), 0
+	for schedule := range 5 {
+		r := play(t, s, fmt.Sprint("schedule n2 t1 = ", schedule+1), "goroutine-later n2 t1 = 1000", "crash-at n1 #0 = at 1.49s for 1s")
+		for _, e := range r.events("n2", kindGoroutine, "") {
+			if pauses++; e.At < r.first(t, "c1", kind.Completed, "").At || e.At > sim.Time(1500*ms) {
+				t.Fatalf("schedule %d has a pause at %v", schedule+1, e.At)
+			}
+		}
+	}
+	if pauses == 0 {
+		t.Error("no goroutine stood still")
+	}
+}
+
+// Random faults of packets strike, and TCP hides them from the program.
+func TestPacketFaults(t *testing.T) {
+	cat := catalogueOf(t, systemOf(t, "", "#faults", "survives = ['messages']"))
+	runner := scenarios.NewRunner(cat)
+	var lost, doubled, late uint64
+	for seed := uint64(1); lost == 0 || doubled == 0 || late == 0; seed++ {
+		c, err := cat.Case("mixed", seed)
+		if err != nil || seed > 30 {
+			t.Fatalf("%d lost, %d doubled and %d late packets: %v", lost, doubled, late, err)
+		}
+		r, err := runner.Run(c, scenarios.RunOptions{})
+		if err != nil || r.Verdict != scenarios.Pass {
+			t.Fatalf("seed %d: %v, %+v", seed, err, r)
+		}
+		n := r.Counts.Network
+		lost, doubled, late = lost+n.Lost, doubled+n.Doubled, late+n.Late
+	}
+}
+
 func TestRollingUpgrade(t *testing.T) {
 	r := play(t, systemOf(t, "slow-start"), "upgrade #0 = at 400ms for 10ms forward", "upgrade #1 = at 1.1s for 10ms back")
 	r.ends(t, "", "")
@@ -173,7 +207,7 @@ func TestMixed(t *testing.T) {
 		for _, e := range rec.Events {
 			served = served || e.Kind == kind.Completed
 			switch name := e.Str("name"); {
-			case e.Kind != kind.Fault, name == "clock", name == "goroutine", e.Str("class") != "fault":
+			case e.Kind != kind.Fault, name == "clock", e.Str("class") != "fault":
 			case name == "suspend":
 				t.Errorf("seed %d has %s", seed+1, e.Str("line"))
 			case !served:

@@ -35,7 +35,8 @@ type File struct {
 	// timeout is the unit of the lengths of faults. They strike within window, and clients must have
 	// answers within recovery after that.
 	timeout, window, recovery time.Duration
-	survives                  []string // names of families
+	work                      time.Duration // see limitWork
+	survives                  []string      // names of families
 	disk                      files.Model
 	plan                      *workload.Plan
 }
@@ -51,6 +52,7 @@ type role struct {
 	readyPort  uint16
 	readyLog   string
 	leadsLog   string
+	givesUp    []string // parts of lines that count as an exit
 	restart    bool
 	mayExit    bool
 }
@@ -124,7 +126,7 @@ func (f *File) readRoles(file table, word string, most int) (processes []*role) 
 func (f *File) readRole(t table, word string) *role {
 	keys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
 	if word == "server" {
-		keys = append(keys, "ready", "leads", "restart", "may_exit", "upgrade")
+		keys = append(keys, "ready", "leads", "restart", "may_exit", "gives_up", "upgrade")
 	}
 	t.allow(keys...)
 	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true), mayExit: t.flag("may_exit", false)}
@@ -150,6 +152,9 @@ func (f *File) readRole(t table, word string) *role {
 	ready.allow("port", "log")
 	leads.allow("log")
 	r.readyPort, r.readyLog, r.leadsLog = uint16(ready.number("port", 0, 1, 65535)), ready.text("log", ""), leads.text("log", "")
+	if r.givesUp = t.list("gives_up"); slices.ContainsFunc(r.givesUp, func(part string) bool { return strings.TrimSpace(part) == "" }) {
+		t.fail("gives_up", `must list parts of lines, like ["disk has failed"]`)
+	}
 	f.checkTexts(t, "args", r.args...)
 	r.env = f.readPairs(t.table("env"), "a name without =", func(name string) bool { return name != "" && !strings.ContainsAny(name, "=\x00") })
 	r.files = f.readPairs(t.table("files"), `the whole path of a file, like "/etc/node.conf"`, func(name string) bool {
@@ -243,10 +248,11 @@ func (f *File) readSettings(all table) {
 }
 
 func (f *File) readFaults(t table) {
-	t.allow("timeout", "window", "recovery", "survives", "except")
+	t.allow("timeout", "window", "recovery", "work", "survives", "except")
 	f.timeout = t.duration("timeout", time.Second, time.Millisecond, 5*time.Minute)
 	f.window = t.duration("window", 10*f.timeout, time.Millisecond, 10*time.Hour)
 	f.recovery = t.duration("recovery", max(30*f.timeout, 2*time.Second), 2*time.Second, 10_000*time.Second)
+	f.work = t.duration("work", time.Second, time.Millisecond, 10*time.Hour)
 	known := familyNames()
 	named := func(key string) (names []string) {
 		for _, name := range t.list(key) {

@@ -38,7 +38,7 @@ func families() []family {
 		{"pause", 30, []sim.Purpose{faults.PurposePause, faults.PurposeAimPause}, func(o *scenarios.Options, d drawer) {
 			o.Faults.Pause, o.Faults.AimPause = d.always(d.servers), d.aimed("aim_pause")
 		}},
-		{"goroutine", 30, []sim.Purpose{purposeGoroutine}, nil},
+		{"goroutine", 30, []sim.Purpose{purposeGoroutine, purposeGoroutineLater}, nil},
 		{"sigterm", 30, []sim.Purpose{purposeTermAt, purposeTerm}, nil},
 		{"kill", 40, []sim.Purpose{faults.PurposeCrashAt, faults.PurposeAimCrash, faults.PurposeCrash, faults.PurposeCrashLoop}, func(o *scenarios.Options, d drawer) {
 			f := &o.Faults

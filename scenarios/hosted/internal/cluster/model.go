@@ -1,6 +1,9 @@
 package cluster
 
 import (
+	"slices"
+
+	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/sentences"
 	"raftsim/scenarios/hosted/internal/linux/files"
@@ -8,15 +11,18 @@ import (
 	"raftsim/sim"
 )
 
-// needsPOSIX ends the text of a violation that one run with the model ext4 does not have. That run takes
-// another course, so the same mistake may well show on ext4 in another case.
-const needsPOSIX = ` (with the disk model posix; one run with ext4 did not fail, which proves nothing about ext4: to find out, run a campaign with model = "ext4" under [disk] in cluster.toml)`
+// One of these ends the text of a violation that the disk model posix may have caused. The run with ext4 can
+// take another course, so a mistake that it does not show may well show on ext4 in another case.
+const (
+	needsPOSIX = ` (this case needs the disk model posix: with ext4 it does not break this rule. Other cases may: to find out, run a campaign with model = "ext4" under [disk] in cluster.toml)`
+	alsoOnExt4 = ` (this case does not need the disk model posix: with ext4 it breaks this rule, too)`
+)
 
-// judgeModel makes a failing run with a power loss again on ext4, and says so if it passes there.
-// The search for a smaller case sets Until, and does not read the text.
+// judgeModel makes a failing run again on ext4, and adds the result to each violation. The models differ only
+// in a power loss and on a full disk. The search for a smaller case sets Until, and does not read the text.
 func (w *world) judgeModel(v *sim.Vocabulary, o *runs.Outcome) error {
 	c := w.config
-	if w.model == files.Ext4 || len(o.Violations) == 0 || o.Counts.PowerLosses == 0 || c.Until != "" || w.overLimit {
+	if w.model == files.Ext4 || len(o.Violations) == 0 || o.Counts.PowerLosses+o.Counts.Disk.NoSpace == 0 || c.Until != "" || w.overLimit {
 		return nil
 	}
 	if w.onExt4 == nil {
@@ -27,10 +33,14 @@ func (w *world) judgeModel(v *sim.Vocabulary, o *runs.Outcome) error {
 	if err != nil {
 		return err
 	}
-	if len(other.Violations) == 0 && other.Unfinished == nil {
-		w.passesOnExt4 = true
-		for i := range o.Violations {
-			o.Violations[i].Detail += needsPOSIX
+	decided := other.Unfinished == nil && other.Judgement.Inconclusive == 0
+	w.passesOnExt4 = decided
+	for i := range o.Violations {
+		found := &o.Violations[i]
+		if slices.ContainsFunc(other.Violations, func(v checker.Violation) bool { return v.Signature() == found.Signature() }) {
+			found.Detail, w.passesOnExt4 = found.Detail+alsoOnExt4, false
+		} else if decided {
+			found.Detail += needsPOSIX
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -28,8 +29,9 @@ type node struct {
 	booted  int64 // the wall clock less the monotonic one
 	life    *life // nil while its process is down
 	lives   uint64
-	build   int // the position in role.builds of what it starts next
-	held    int // pauses of its process; Machine counts the suspensions
+	build   int           // the position in role.builds of what it starts next
+	worked  time.Duration // since the last answer to a client; see limitWork
+	held    int           // pauses of its process; Machine counts the suspensions
 
 	begun    bool // its turn to start has come
 	wasReady bool
@@ -44,6 +46,7 @@ type life struct {
 	logReady bool          // it has written the line of role.readyLog
 	stopping bool          // it has got SIGTERM
 	down     time.Duration // with stopping: from its exit to the next start
+	gaveUp   string        // its line with a part from role.givesUp
 	trouble  diskTrouble
 	pauses   int // of goroutines so far
 }
@@ -153,7 +156,7 @@ func (n *node) start() {
 	}
 	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
 	n.sockets.PowerOn()
-	l := &life{trouble: diskTrouble{seen: n.Disk.Stats()}}
+	l := &life{trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
 	process, err := w.worker.Start(w.system.binaries[n.role][n.build], n.processConfig(l))
 	if err != nil {
 		w.fail(n.Proc, err)
@@ -162,13 +165,20 @@ func (n *node) start() {
 	l.process, n.life = process, l
 }
 
+// ask asks the fates about this life.
+func (n *node) ask(p sim.Purpose) int64 {
+	s := &n.world.stage
+	return s.Fates.Ask(sim.MakeKey(p, sim.Subject{A: n.Proc, Epoch: n.lives}), s.Kernel.Now(), 0).N
+}
+
+// serverPatience is the real CPU time that a server may use without a system call. A client has the longer
+// default, because its judge may search.
+const serverPatience = 5 * time.Second
+
 func (n *node) processConfig(l *life) native.Config {
 	w, name := n.world, stage.NameOf(n.Proc)
-	ask := func(p sim.Purpose) int64 {
-		return w.stage.Fates.Ask(sim.MakeKey(p, sim.Subject{A: n.Proc, Epoch: n.lives}), w.stage.Kernel.Now(), 0).N
-	}
 	// Each life has other random numbers, also in a calm world. Equal election timeouts would never end.
-	schedule := ask(purposeSchedule)
+	schedule := n.ask(purposeSchedule)
 	random := sim.KeyedWords(uint64(schedule), sim.MakeKey(purposeSchedule, sim.Subject{A: n.Proc, Epoch: n.lives}))
 	c := native.Config{
 		Args: []string{path.Join("/usr/bin", n.role.name)}, Dir: "/data", Hostname: name, Seed: random.Next(), Shuffle: schedule != 0,
@@ -180,7 +190,8 @@ func (n *node) processConfig(l *life) native.Config {
 	}
 	arguments := n.role.args
 	if !n.isClient() {
-		arguments, c.Pauses = slices.Concat(arguments, w.system.serverArgs), int(min(ask(purposeGoroutine), 1000))
+		arguments, c.Pauses = slices.Concat(arguments, w.system.serverArgs), n.askPauses(purposeGoroutine)
+		c.Patience = cmp.Or(c.Patience, serverPatience)
 	}
 	for _, argument := range arguments {
 		c.Args = append(c.Args, n.expand(argument))
@@ -194,8 +205,11 @@ func (n *node) processConfig(l *life) native.Config {
 
 // run lets the program do what it can.
 func (n *node) run() {
-	for n.up() && n.held == 0 && !n.Paused() && !n.world.stage.Ended() && n.life.process.Due() {
+	w := n.world
+	for n.mayRun() && !w.stage.Ended() && n.life.process.Due() {
+		ahead := n.life.process.Ahead()
 		goesOn := n.life.process.Run()
+		n.worked += n.life.process.Ahead() - ahead
 		n.life.trouble.note(n)
 		n.notePauses()
 		switch {
@@ -203,17 +217,27 @@ func (n *node) run() {
 			n.bury()
 		case !goesOn:
 			n.exited(n.life.process.Exit())
+		case n.life.gaveUp != "":
+			n.exited(native.Exit{})
 		default:
 			n.checkReady()
+		}
+		if w.limitWork(); w.closing {
+			w.finish()
 		}
 	}
 	n.setAlarm()
 }
 
+// mayRun reports whether the process gets turns.
+func (n *node) mayRun() bool {
+	return n.up() && n.held == 0 && !n.Paused() && (!n.world.closing || n.Proc == judgeProc)
+}
+
 // setAlarm wakes the node when its program is due.
 func (n *node) setAlarm() {
 	k := &n.world.stage.Kernel
-	if !n.up() || n.held > 0 || n.Paused() {
+	if !n.mayRun() {
 		return
 	}
 	at := k.Now()

@@ -18,12 +18,13 @@ func (w *world) noise(v *sim.Vocabulary, load workload.Config) func(sim.Purpose)
 		n, spec := w.plainNoise(p, load), v.Spec(p)
 		draw := n.Draw
 		switch {
-		case draw == nil, !spec.Fault, p == faults.PurposeClock, p == purposeGoroutine: // these two come with a start
+		case draw == nil, !spec.Fault, p == faults.PurposeClock: // a clock drifts from the start
 		case spec.Timed:
 			n.Draw = func(words *sim.Words) sim.Value { return w.postponed(draw(words)) }
 		default:
 			n.Draw = func(words *sim.Words) sim.Value {
-				if !w.faultsBegun {
+				// goroutine-later is for the processes that have started before the faults began.
+				if w.faultsBegun == (p == purposeGoroutineLater) {
 					return sim.Value{}
 				}
 				return draw(words)
@@ -60,7 +61,7 @@ func (w *world) plainNoise(p sim.Purpose, load workload.Config) sim.Noise {
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} }}
 	case p == purposeSetting:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return w.file.settings[w.drawing].draw(words) }}
-	case p == purposeGoroutine && w.has(p):
+	case (p == purposeGoroutine || p == purposeGoroutineLater) && w.has(p):
 		return sim.Noise{Chance: sim.Ratio{Num: 2, Den: 3}, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, 10)} }}
 	case p == purposeTerm && w.has(p):
 		return sim.Noise{Chance: d.perMoment("term"), Weights: weights, Draw: func(words *sim.Words) sim.Value { return sim.Value{For: down(words)} }}
@@ -105,6 +106,14 @@ func (w *world) layGiven() {
 // serves takes the first answer to a client.
 func (w *world) serves() {
 	w.counts.lateAnswer = w.faultsEnded
+	for _, n := range w.servers() {
+		if !n.up() {
+			continue
+		}
+		if count := n.askPauses(purposeGoroutineLater); count > 0 {
+			n.life.process.AllowPauses(count)
+		}
+	}
 	w.beginFaults()
 }
 

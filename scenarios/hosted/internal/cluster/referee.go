@@ -24,12 +24,17 @@ const looks = 100
 
 // EndFaults implements stage.Rules.
 func (r rules) EndFaults() {
+	if r.closing {
+		return
+	}
 	r.faultsEnded, r.rolling.active = true, false
 	r.tell(0, "all faults end")
 	r.stage.EndFaults()
 	for _, n := range r.servers() {
 		n.Disk.Full(0, 0)
-		if n.begun && !n.up() && !n.GivenUp() {
+		if n.up() {
+			n.life.process.AllowPauses(0)
+		} else if n.begun && !n.GivenUp() {
 			n.ScheduleRestart(0)
 		}
 	}
@@ -43,6 +48,9 @@ func (r rules) EndFaults() {
 
 // Deadline implements stage.Rules.
 func (r rules) Deadline(number int) {
+	if r.closing {
+		return
+	}
 	late := slices.IndexFunc(r.servers(), func(n *node) bool { return n.begun && !(n.up() && n.life.ready) && !n.excused() })
 	if late < 0 && r.workload.Done() {
 		r.stage.End()
@@ -61,7 +69,46 @@ func (r rules) Deadline(number int) {
 	} else {
 		r.workload.Overdue(when)
 	}
-	r.stage.End()
+	r.finish()
+}
+
+// judgeProc is the client that runs Client.Judge.
+const judgeProc = stage.ClientBase + 1
+
+// finish ends a run that cannot go on. If the judge of the client program has not seen the history, its client
+// alone runs until it has. Otherwise a wrong answer could hide behind a standstill.
+func (w *world) finish() {
+	if w.closing = true; !w.node(judgeProc).up() || !w.workload.Close() {
+		w.stage.End()
+	}
+}
+
+// limitWork ends a run whose programs keep each other busy, and answer no client. Work is virtual time, so
+// the verdict does not depend on the speed of the real machine.
+func (w *world) limitWork() {
+	answers := w.workload.Answers()
+	var sum time.Duration
+	busiest := w.nodes[0]
+	for _, n := range w.nodes {
+		if answers != w.answers || w.workload.Judges(n.Proc) {
+			n.worked = 0
+		}
+		if sum += n.worked; n.worked > busiest.worked {
+			busiest = n
+		}
+	}
+	if w.answers = answers; sum <= w.file.work || w.closing {
+		return
+	}
+	var server sim.ProcID
+	if !busiest.isClient() {
+		server = busiest.Proc
+	}
+	w.noteStandstill()
+	w.find(checker.Bound, "busy-without-answers", server, fmt.Sprintf(
+		"the programs have worked for %v of virtual time, and no client got an answer meanwhile; %s did %d%% of that work. If they need more, raise work under [faults] in %s",
+		w.file.work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, FileName), checker.Evidence{Kind: kind.Started, Node: uint64(server)})
+	w.finish()
 }
 
 // lack says why a server is not ready.
@@ -107,7 +154,9 @@ func (w *world) noteStandstill() {
 		}
 		n.sockets.NoteWaits(func(id sim.ProcID) *sockets.Stack { return w.node(id).sockets })
 		text := "runs, and all its goroutines wait"
-		if !n.life.ready {
+		if n.life.process.Ahead() > 0 {
+			text = "works"
+		} else if !n.life.ready {
 			text = n.lack()
 		}
 		e.Add(n.Proc, kind.Waits, text, "for", "", "stack", dump.GroupStacks(n.life.process.Stacks()))

@@ -66,9 +66,9 @@ func (s *System) Compile(ctx context.Context) error {
 			binaries[r] = append(binaries[r], b)
 			fmt.Fprintln(all, b.Hash)
 		}
-		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v\n", r.name, r.args, r.env, r.files, r.readyPort, r.readyLog, r.leadsLog, r.restart, r.mayExit)
+		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.name, r.args, r.env, r.files, r.readyPort, r.readyLog, r.leadsLog, r.restart, r.mayExit, r.givesUp)
 	}
-	fmt.Fprintf(all, "%q %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery)
+	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery, f.work)
 	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])
 	return nil
 }
@@ -136,6 +136,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.Linearizability, Name: "own-judge", Doc: "The history keeps to the judge of the client program; that judge returned an error."},
 		{Property: checker.Liveness, Name: "no-progress"},
 		{Property: checker.Liveness, Name: "no-final-reads"},
+		{Property: checker.Bound, Name: "busy-without-answers", Doc: "The programs do a limited amount of work between two answers to clients; they did more."},
 		{Property: checker.Bound, Name: "zero-time-loop"},
 		{Property: checker.Bound, Name: "steps-per-run"},
 	}

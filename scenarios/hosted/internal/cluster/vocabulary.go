@@ -24,6 +24,7 @@ const (
 	purposeTerm
 	purposeUpgrade
 	purposeWallStep
+	purposeGoroutineLater
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -100,6 +101,10 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Doc:   "in one life of a server, at most this many times a goroutine stands still before a lock or a channel operation",
 			Words: lifeWords("has goroutines that stand still before a lock or a channel operation"),
 		}, {
+			Purpose: purposeGoroutineLater, Name: "goroutine-later", Fault: true, Fields: life, Value: sim.CountFormat{},
+			Doc:   "like goroutine, but only from the first answer to a client on",
+			Words: lifeWords("has goroutines that stand still before a lock or a channel operation, once the cluster serves"),
+		}, {
 			Purpose: purposeTermAt, Name: "term-at", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: sim.SpanFormat{},
 			Doc: "a server gets SIGTERM, and starts again the given time after its exit",
 			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
@@ -147,7 +152,7 @@ func (f *File) checkDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenari
 		}
 	}
 	switch client := s.A > stage.ClientBase; {
-	case client && (p == purposeGoroutine || p == purposeTermAt || p == purposeTerm || p == purposeWallStep || disk.Owns(p)):
+	case client && (p == purposeGoroutine || p == purposeGoroutineLater || p == purposeTermAt || p == purposeTerm || p == purposeWallStep || disk.Owns(p)):
 		return fmt.Errorf("%s is a client: %s is about servers", stage.NameOf(s.A), spec.Name)
 	case !client && spec.Class == sim.ClassOperation:
 		return fmt.Errorf("%s is a server: %s is about clients", stage.NameOf(s.A), spec.Name)

@@ -49,9 +49,11 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	rolling                  rolling
-	passesOnExt4             bool
-	overLimit                bool // a program has used too much real time or memory
-	stopped                  bool // the run is over
+	passesOnExt4             bool   // the run with the model ext4 has none of the violations
+	overLimit                bool   // a program has used too much real time or memory
+	answers                  uint64 // to clients, when limitWork looked last
+	closing                  bool   // see finish
+	stopped                  bool   // the run is over
 }
 
 // Run implements scenarios.World.
@@ -79,7 +81,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 // play makes the steps of the run, and ends the processes.
 func (w *world) play() error {
 	defer w.stop()
-	return w.stage.RunUntil(sim.Time(w.config.Window + w.recovery() + 1))
+	return w.stage.RunUntil(sim.Time(w.config.Window + w.recovery() + w.workload.ClosingTime()))
 }
 
 func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {

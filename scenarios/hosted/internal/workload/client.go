@@ -31,10 +31,11 @@ type client struct {
 
 	failures  int // since the last answer, and since the faults ended
 	lastError string
+	failedAt  sim.ProcID // the server of the last final operation that failed
 }
 
 const (
-	// retryPause is the time before a client repeats an operation of the first or the last phase.
+	// retryPause is the shortest time before a client repeats an operation of the first or the last phase.
 	retryPause = 100 * time.Millisecond
 	// longestSleep bounds the time until a client learns that a phase has ended.
 	longestSleep = 250 * time.Millisecond
@@ -53,9 +54,12 @@ func (c *client) instruct() reply {
 	if !c.planned || c.probing && w.serves {
 		c.plan()
 	}
-	if c.id == 1 && w.judging == judgeWaits && w.owing() == nil {
+	if c.id == 1 && w.judging == judgeWaits && (w.closed || w.owing() == nil) {
 		w.judging = judgeRuns
 		return reply{Judge: true, History: w.records()}
+	}
+	if w.closed {
+		return reply{Wait: longestSleep}
 	}
 	if c.beginAt > w.now() {
 		return reply{Wait: min(time.Duration(c.beginAt-w.now()), longestSleep)}
@@ -68,7 +72,7 @@ func (c *client) plan() {
 	w := c.workload
 	c.planned, c.probing, c.beginAt = true, false, w.now()
 	if c.failures > 0 {
-		c.beginAt = w.now().Add(retryPause)
+		c.beginAt = w.now().Add(c.pauseAfterError())
 	}
 	switch servers := w.config.Servers; {
 	case w.final:
@@ -80,6 +84,15 @@ func (c *client) plan() {
 	default:
 		c.askFates()
 	}
+}
+
+// pauseAfterError grows in the last phase, so that a standstill costs few operations.
+func (c *client) pauseAfterError() time.Duration {
+	w := c.workload
+	if !w.final {
+		return retryPause
+	}
+	return max(retryPause, min(retryPause*time.Duration(c.failures)/2, w.config.Timeout/4))
 }
 
 func (c *client) askFates() {
@@ -116,7 +129,8 @@ func (c *client) planFinal() {
 	reads := keys * len(servers)
 	for ; c.paid < reads; c.paid++ {
 		c.next = choice{verb: final[0], key: c.paid % keys, server: servers[(int(c.id)-1+c.paid/keys)%len(servers)]}
-		if w.config.Gone == nil || !w.config.Gone(c.next.server) {
+		// A server that owes no answers is asked until it fails, because its answers must be right.
+		if c.failedAt != c.next.server || w.config.Gone == nil || !w.config.Gone(c.next.server) {
 			return
 		}
 	}
@@ -202,7 +216,9 @@ func (c *client) abandon(how outcome, reason string) {
 	w, o := c.workload, c.current
 	o.outcome, c.current = how, nil
 	c.failures++
-	c.lastError = reason
+	if c.lastError = reason; o.Final {
+		c.failedAt = c.next.server
+	}
 	w.counts.operations.Abandoned++
 	means := "its outcome is unknown"
 	if how == failed {

@@ -41,13 +41,18 @@ func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario s
 	}
 }
 
-// Real programs reach the workload through package simclient.
+// Real programs reach the workload through package simclient and through the Antithesis SDK.
 func TestPrograms(t *testing.T) {
-	for mistake, signature := range map[string]string{"none": "", "repeat": "LIN/own-judge", "assertion": "CRASH/assertion-tickets-are-left"} {
+	for mistake, signature := range map[string]string{
+		"none": "", "repeat": "LIN/own-judge", "assertion": "CRASH/assertion-tickets-are-left", "antithesis": "CRASH/assertion-the-roll-has-paper",
+	} {
 		r := runnerOf(t, "testdata/tickets", mistake)("calm", 1)
 		reached := slices.ContainsFunc(r.Own, func(c world.OwnCount) bool { return c.Name == "milestone_tenth_ticket" && c.Count == 1 })
 		if r.Signature != signature || r.Verdict == scenarios.Inconclusive || !reached {
 			t.Errorf("mistake %s: violations %v, undecided %q, milestone reached: %v", mistake, r.Violations, r.Undecided, reached)
+		}
+		if v, _ := r.Primary(); mistake == "repeat" && !strings.Contains(v.Detail, "take k0 -> 9 ") {
+			t.Errorf("the violation does not name the repeated ticket: %v", v)
 		}
 	}
 }

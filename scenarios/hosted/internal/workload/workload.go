@@ -9,7 +9,7 @@
 //  3. Then it reads every key at every server, and writes. It repeats each of these until it has an answer.
 //     The reads come first, so that no write hides a loss.
 //
-// When all clients have done that, the first one gets the history, if it has a judge of its own.
+// When all clients have done that, or after Close, the first one gets the history, if it has a judge of its own.
 //
 // The package has no timers. A client asks what to do next, and gets an operation or a time to sleep.
 package workload
@@ -38,7 +38,7 @@ type Config struct {
 
 	// The functions may be nil. They are called within a system call of a guest.
 	Serves func()                                           // is called at the first answer
-	Gone   func(server sim.ProcID) bool                     // reports whether a server stays down, so that it owes no answers
+	Gone   func(server sim.ProcID) bool                     // reports whether a server owes no answers
 	Tell   func(who sim.ProcID, format string, args ...any) // tells the narrator
 }
 
@@ -52,6 +52,7 @@ type Workload struct {
 	serves  bool
 	final   bool
 	finalAt sim.Time
+	closed  bool
 	judging judging
 	verdict []checker.Violation // of the client's own judge
 	counts  counts
@@ -89,6 +90,19 @@ func (w *Workload) Done() bool {
 	return w.owing() == nil && (w.judging == noJudge || w.judging == judged)
 }
 
+// Close lets no further operation begin. It reports whether the judge of the client program still has to give
+// its verdict. The first client calls that judge within ClosingTime.
+func (w *Workload) Close() bool {
+	w.closed = true
+	return w.mistake == nil && (w.judging == judgeWaits || w.judging == judgeRuns)
+}
+
+// ClosingTime returns how long a client may need to end its operation.
+func (w *Workload) ClosingTime() time.Duration { return w.config.Timeout + stuckAfter }
+
+// Answers returns the number of operations that were answered.
+func (w *Workload) Answers() uint64 { return w.counts.operations.Completed }
+
 // Judges reports whether a process is in its Client.Judge.
 func (w *Workload) Judges(who sim.ProcID) bool {
 	return w.judging == judgeRuns && who == w.clients[0].proc
@@ -118,7 +132,7 @@ func (w *Workload) Overdue(when string) {
 	switch o := c.current; {
 	case !c.ran:
 		w.misuse(c.proc, "has not called simclient.Run %s: call it at once, and connect within the operations", when)
-	case o != nil && w.now() > max(o.began, w.finalAt).Add(w.config.Timeout+stuckAfter):
+	case o != nil && w.now() > max(o.began, w.finalAt).Add(w.ClosingTime()):
 		w.misuse(c.proc, "has not returned from %s, although its context has ended: pass the context to the library", o.what())
 	default:
 		rule, text := c.debt()

@@ -74,6 +74,25 @@ func TestLossAtOneServerShowsInTheFinalReads(t *testing.T) {
 	}
 }
 
+// A server that owes no answers may refuse them, but must not give wrong ones.
+func TestServerThatOwesNothingIsAsked(t *testing.T) {
+	for _, answer := range []message{{Is: "failed"}, ok(nil)} {
+		b, s := newBench(t, Settings{Model: "kv"}, "op c1 t7 = put k1 at n1 after 1s"), newStore()
+		b.config.Gone = func(id sim.ProcID) bool { return id == 2 }
+		o := b.play(func(o op) message {
+			if o.Final && o.Server == "n2" && o.Name == "get" {
+				return answer
+			}
+			return s.serve(o)
+		})
+		if answer.Is == "failed" {
+			wantPass(t, b, o)
+		} else {
+			wantViolation(t, o, "LIN/not-linearizable", "get k1 -> nothing")
+		}
+	}
+}
+
 func TestListedOperationsAreTheOnlyOnes(t *testing.T) {
 	b := newBench(t, Settings{Model: "kv"}, "op c2 t4 = put k2 at n1 after 1s", "op c2 t9 = cas k2 at n2 after 700ms", "op c2 t11 = delete k0 at n2 after 1h0m0s")
 	wantPass(t, b, b.play(newStore().serve))

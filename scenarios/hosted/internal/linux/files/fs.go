@@ -59,8 +59,9 @@ type FS struct {
 	changes uint64   // number of the newest change
 	chosen  []int    // buffer of commit
 
-	syncs   []syncing // under way, the oldest first
-	tickets vfs.Ticket
+	syncs      []syncing // under way, the oldest first
+	syncErrors uint64
+	tickets    vfs.Ticket
 
 	life    uint64 // rises when a process ends, which closes its files
 	waiting []waiter

@@ -97,6 +97,13 @@ func (fs *FS) Completed(payload uint32) {
 		}
 	}
 	if s.done != nil && fs.survives(OpSynced) {
+		if errno != 0 {
+			fs.syncErrors++
+		}
 		s.done(errno)
 	}
 }
+
+// SyncErrors returns how many syncs have returned an error to a process. If no process waits for a sync that
+// fails, the next sync of its file returns the error.
+func (fs *FS) SyncErrors() uint64 { return fs.syncErrors }

@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log"
 	"net"
@@ -12,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/anishathalye/porcupine"
+	"github.com/antithesishq/antithesis-sdk-go/assert"
 
 	"raftsim/scenarios/hosted/simclient"
 )
@@ -34,6 +34,7 @@ func main() {
 		if n == 10 {
 			simclient.Milestone("tenth ticket")
 			simclient.Assert(mistake != "assertion", "tickets are left", n)
+			assert.Always(mistake != "antithesis", "the roll has paper", nil)
 			if mistake == "repeat" {
 				ticket--
 			}
@@ -54,20 +55,10 @@ func take(ctx context.Context, _ simclient.Op) (any, error) {
 	return ticket, err
 }
 
-func judge(history []simclient.Record) error {
-	model := porcupine.Model{
-		Init: func() any { return 0 },
-		Step: func(state, _, output any) (bool, any) {
-			r, next := output.(simclient.Record), state.(int)+1
-			return r.Unknown || string(r.Answer) == strconv.Itoa(next), next
-		},
-	}
-	var all []porcupine.Operation
-	for _, r := range history {
-		all = append(all, porcupine.Operation{Input: r.Op, Output: r, Call: r.Call, Return: r.Return})
-	}
-	if !porcupine.CheckOperations(model, all) {
-		return errors.New("the tickets have no legal order")
-	}
-	return nil
-}
+var judge = simclient.Porcupine(porcupine.CheckOperations, porcupine.Model{
+	Init: func() any { return 0 },
+	Step: func(state, _, output any) (bool, any) {
+		r, next := output.(simclient.Record), state.(int)+1
+		return r.Unknown || string(r.Answer) == strconv.Itoa(next), next
+	},
+}, func(r simclient.Record) (input, output any) { return r.Op, r })

@@ -1,0 +1,19 @@
+package native
+
+import "time"
+
+// Ahead returns by how much the clock of the process is ahead of that of its machine. After a turn, that is the
+// virtual time of its work: its calls, its looks at the clock and its switches of goroutines.
+func (p *Process) Ahead() time.Duration {
+	now, _ := p.config.Clock()
+	return time.Duration(max(0, p.now-uptime-now))
+}
+
+// AllowPauses replaces Config.Pauses: goroutines stand still at most this often from now on. Call it between
+// two turns of the process.
+func (p *Process) AllowPauses(count int) {
+	if p.alive() {
+		p.config.Pauses = p.pauses + count
+		p.planPause()
+	}
+}
