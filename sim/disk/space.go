@@ -58,6 +58,9 @@ func (d *Disk) Fill(bytes int64, until sim.Time, late bool) bool {
 	return true
 }
 
+// Short reports whether Full or Fill limits the space now.
+func (d *Disk) Short() bool { return d.full.on && d.kernel.Now() < d.full.until }
+
 // giveBack frees the space that a removed file has taken.
 func (d *Disk) giveBack(n *node) {
 	if d.full.returns {

@@ -151,7 +151,7 @@ func (p *Process) fcntl(c *call, o *open) int64 {
 	case setDescriptor:
 		d.closeOnExec = c.Args[2]&1 != 0
 	case getFlags:
-		return int64(o.flags &^ (linux.O_CREAT | linux.O_EXCL | linux.O_TRUNC))
+		return o.statusFlags()
 	case setFlags:
 		if o.flags = o.flags&^settable | c.int(2)&settable; o.file != nil {
 			o.file.SetFlags(o.flags)
@@ -160,6 +160,11 @@ func (p *Process) fcntl(c *call, o *open) int64 {
 		return p.lock(c, o)
 	}
 	return 0
+}
+
+// statusFlags is F_GETFL.
+func (o *open) statusFlags() int64 {
+	return int64(o.flags &^ (linux.O_CREAT | linux.O_EXCL | linux.O_TRUNC))
 }
 
 func (p *Process) ioctl(c *call, o *open) int64 {
@@ -251,11 +256,7 @@ func (p *Process) scatter(parts [][2]int64, b []byte) {
 
 // write is write(2) and writev(2).
 func (p *Process) write(c *call, o *open) int64 {
-	n := outcome(o.Write(c.in[0]))
-	if c.Predicted != 0 && n != c.Result && p.state != ended && (p.config.Alive == nil || p.config.Alive()) {
-		panic("native: a socket took less than its Room")
-	}
-	return p.written(c, o, n)
+	return p.written(c, o, outcome(o.Write(c.in[0])))
 }
 
 // writeAt is pwrite(2) and pwritev(2).

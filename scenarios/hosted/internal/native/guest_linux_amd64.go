@@ -115,7 +115,9 @@ func (g *guest) await(patience time.Duration) Limit {
 			return Lost
 		}
 		// A raw call spares the scheduler of the host. Its signal for preemption still ends the call.
+		atomic.StoreUint32(&g.header.HostSleeps, 1)
 		_, _, errno := unix.RawSyscall6(unix.SYS_FUTEX, uintptr(unsafe.Pointer(&g.header.Turn)), futexWait, abi.SimGuest, uintptr(unsafe.Pointer(&timeout)), 0, 0)
+		atomic.StoreUint32(&g.header.HostSleeps, 0)
 		switch {
 		case errno != unix.ETIMEDOUT && errno != unix.EINTR:
 		case since.IsZero():

@@ -30,8 +30,9 @@ func (m *mirror) Resize(size int64) {
 }
 
 func (m *mirror) Write(b []byte, off int64) {
-	if m.p.alive() {
-		m.p.check(m.p.mirrorMemory().writeAt(b, m.base+off))
+	// A guest puts a predicted write into the mirror itself. A tape must still have it.
+	if p := m.p; p.alive() && (!p.serving || p.call.Predicted == 0 || p.guest.player != nil) {
+		p.check(p.mirrorMemory().writeAt(b, m.base+off))
 	}
 }
 
@@ -87,9 +88,8 @@ func (p *Process) mapFile(c *call) int64 {
 		return failure(errno)
 	}
 	inode := o.Stat().Inode
-	if i := slices.IndexFunc(p.mappings, func(m *mapping) bool { return m.mirror.inode == inode }); i >= 0 {
-		m.mirror = p.mappings[i].mirror
-	} else {
+	if m.mirror = p.mirrorOf(inode); m.mirror == nil {
+		p.touchFiles()
 		p.mirrors++
 		m.mirror = &mirror{p: p, inode: inode, base: p.mirrors * mirrorSize}
 		if m.mirror.feed, errno = o.file.Map(m.mirror, false); errno != 0 {
@@ -100,6 +100,16 @@ func (p *Process) mapFile(c *call) int64 {
 	m.mirror.users++
 	p.mappings = append(p.mappings, m)
 	return m.mirror.base + m.offset
+}
+
+// mirrorOf returns the mirror of a file, or nil.
+func (p *Process) mirrorOf(inode uint64) *mirror {
+	for _, m := range p.mappings {
+		if m.mirror.inode == inode {
+			return m.mirror
+		}
+	}
+	return nil
 }
 
 // unmapFiles is munmap(2) for files. A mapping ends when one call covers all of it.
@@ -119,6 +129,7 @@ func (p *Process) unmap(m *mapping) {
 	p.mappings = slices.DeleteFunc(p.mappings, func(other *mapping) bool { return other == m })
 	m.handle.Close()
 	if m.mirror.users--; m.mirror.users == 0 {
+		p.touchFiles()
 		m.mirror.feed.Close()
 		m.mirror.Resize(0)
 	}

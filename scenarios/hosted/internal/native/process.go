@@ -206,6 +206,7 @@ func (p *Process) serve(c *call) {
 		p.Kill()
 	}
 	p.serving = false
+	p.checkPrediction(c, result)
 	digest.Word(uint64(c.Number))
 	digest.Word(uint64(c.Now))
 	digest.Word(uint64(result))

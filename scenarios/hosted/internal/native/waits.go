@@ -156,38 +156,3 @@ func (p *Process) collect() {
 	}
 	p.changed = p.changed[:0]
 }
-
-// touch notes that the hints of a description are out of date.
-func (p *Process) touch(o *open) {
-	if !o.stale {
-		o.stale, p.stale = true, append(p.stale, o)
-	}
-}
-
-// publish renews the hints. Nothing else happens in the world during a turn, so they hold until its end. Files
-// have no hints, because a fault of the disk can change the result of any call.
-func (p *Process) publish() {
-	h := p.guest.header
-	for _, o := range p.stale {
-		o.stale = false
-		for _, fd := range o.numbers {
-			if fd >= abi.SimHints {
-				continue
-			}
-			var hint abi.SimHint
-			if _, ok := o.Description.(console); ok {
-				hint.Room = never
-			} else if o.socket != nil && len(o.numbers) == 1 && o.flags&linux.O_NONBLOCK != 0 {
-				received, wait := o.socket.Peek()
-				hint.Room, hint.Cut = int64(o.socket.Room()), 1<<20
-				hint.To = int64(copy(h.Inbox[fd][:], received))
-				if wait && hint.To == int64(len(received)) {
-					hint.Again = 1
-				}
-			}
-			h.Hints[fd] = hint
-			p.guest.player.noteHint(fd)
-		}
-	}
-	p.stale = p.stale[:0]
-}

@@ -29,6 +29,9 @@ const (
 	endless    = 365 * 24 * time.Hour // the patience with a guest that a debugger may stop
 )
 
+// advice is MADV_HUGEPAGE.
+const advice = 14
+
 // Worker runs the guests of one world, one at a time. Workers share nothing. While a worker has guests, it
 // locks the goroutine that runs them to its thread, and that thread to a CPU.
 type Worker struct{ *crew }
@@ -120,6 +123,7 @@ func (p *Process) describe() error {
 	h.Magic, h.Argc, h.Envc, h.Memory = abi.SimMagic, int64(len(c.Args)), int64(len(c.Env)), c.Memory
 	h.Seed, h.PauseSalt = [2]uint64{p.random.Uint64(), p.random.Uint64()}, p.random.Uint64()
 	h.LookCost, h.CallCost, h.SwitchCost, h.Slice = lookCost, callCost, switchCost, slice
+	h.Advice = advice
 	if c.Shuffle {
 		h.Shuffle = 1
 	}
@@ -191,8 +195,8 @@ func filter(gate uint64, forks bool) []uint64 {
 		amd64, sigreturn                    = 0xc000003e, 15
 		kill, trap, allow                   = 0x80000000, 0x30000, 0x7fff0000
 	)
-	// futex, mmap, mprotect, munmap, rt_sigaction, madvise, sigaltstack, arch_prctl, exit_group
-	allowed := []uint64{202, 9, 10, 11, 13, 28, 131, 158, 231}
+	// futex, mmap, mprotect, munmap, rt_sigaction, pwrite64 (of the shared memory), madvise, sigaltstack, arch_prctl, exit_group
+	allowed := []uint64{202, 9, 10, 11, 13, 18, 28, 131, 158, 231}
 	var program []uint64
 	add := func(code, value uint64, yes, no int) {
 		program = append(program, code|uint64(yes)<<16|uint64(no)<<24|value<<32)

@@ -62,6 +62,9 @@ func (d *device) Write(p []byte) (int, linux.Errno) {
 	return len(p), 0
 }
 
+// Room returns how many bytes Write takes without an error. It spares the process a wait for the result.
+func (d *device) Room() int { return maxLine - len(d.in) }
+
 // Read implements linux.Description.
 func (d *device) Read(p []byte) (int, linux.Errno) {
 	n := copy(p, d.out)

@@ -1,6 +1,9 @@
 package files
 
-import "raftsim/scenarios/hosted/internal/linux"
+import (
+	"raftsim/scenarios/hosted/internal/linux"
+	"raftsim/sim/disk"
+)
 
 // Read implements linux.Description.
 func (f *File) Read(p []byte) (int, linux.Errno) {
@@ -62,6 +65,21 @@ func (f *File) WriteAt(p []byte, off int64) (int, linux.Errno) {
 	return f.fs.write(f.inode, p[:min(int64(len(p)), maxSize-off)], off)
 }
 
+// SureWrites returns how many writes to files with PlainWrites will take all their bytes, unless a fault ends the
+// process. That holds until the next sync or event, for offsets below 1 TiB and 1 MiB in all.
+func (fs *FS) SureWrites() int {
+	if fs.large || fs.config.Disk.Short() {
+		return 0
+	}
+	return 64 // even if each adds two sectors of the largest size, no file comes to disk.MaxFile
+}
+
+// PlainWrites reports whether the file may be written, its writes do not wait for the disk, and its position is
+// far from the limit.
+func (f *File) PlainWrites() bool {
+	return f.may(linux.O_WRONLY) && !f.Synchronous() && f.offset < maxSize/2
+}
+
 func (fs *FS) write(n *inode, p []byte, off int64) (int, linux.Errno) {
 	size, stored := n.data.Size(), n.data.Stored()
 	count, err := n.data.WriteAt(p, off)
@@ -78,6 +96,7 @@ func (fs *FS) write(n *inode, p []byte, off int64) (int, linux.Errno) {
 func (fs *FS) changed(n *inode, size, stored int64) {
 	n.dirty, n.touched, n.modified = true, fs.changes, fs.config.Now()
 	now := n.data.Size()
+	fs.large = fs.large || now > maxSize/2 || n.data.Stored() > disk.MaxFile/2
 	if now != size || n.data.Stored() != stored {
 		n.grown = fs.changes
 	}

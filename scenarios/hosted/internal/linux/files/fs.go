@@ -66,6 +66,7 @@ type FS struct {
 	life    uint64 // rises when a process ends, which closes its files
 	waiting []waiter
 	buffer  []byte
+	large   bool // a file has come near a limit of its size
 }
 
 // given is a call of Put.

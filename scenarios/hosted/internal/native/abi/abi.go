@@ -73,19 +73,36 @@ const (
 // SimEvent ends a wait.
 type SimEvent struct{ Kind, Data, Result int64 }
 
-// SimHint lets the guest predict the results of read, write and writev on a descriptor.
+// SimHint lets the guest predict the results of calls on a descriptor.
 type SimHint struct {
 	Room     int64 // writes take this many bytes
 	Cut      int64 // if not 0, a write sends at most this many bytes to the host
 	From, To int64 // reads return these bytes of the inbox
 	Again    int64 // if not 0, reads then return EAGAIN
+	Sure     int64 // a set of SimCloses, ...
+	Flags    int64 // with SimFile: the result of F_GETFL
+	Mirror   int64 // with SimStores: where the file begins in the shared memory, or 0 if it is not mapped
 }
+
+// These are the members of SimHint.Sure.
+const (
+	SimCloses   = 1 << iota // close succeeds, and changes no other hint
+	SimTCP                  // the socket takes the options of TCP
+	SimPollable             // the poller of the runtime can remove it
+	SimUnpolled             // that poller can add it
+	SimFile                 // that poller refuses it, and O_NONBLOCK changes no other result
+	SimSyncs                // a sync returns SimLater, while SimHeader.DiskWrites lasts
+	SimStores               // a write below SimMaxOffset succeeds, while SimHeader.DiskWrites lasts
+)
+
+// SimMaxOffset bounds the offsets of predicted writes.
+const SimMaxOffset = 1 << 39
 
 // SimHeader is the start of the shared memory. The mapped files follow it.
 type SimHeader struct {
-	Magic uint64
-	Turn  uint32
-	_     uint32
+	Magic      uint64
+	Turn       uint32
+	HostSleeps uint32 // if 0, the host looks at Turn again before it sleeps
 
 	// The host writes these before the guest starts.
 	Seed                           [2]uint64
@@ -93,6 +110,7 @@ type SimHeader struct {
 	LookCost, SwitchCost, CallCost int64 // virtual nanoseconds
 	Slice                          int64
 	Memory                         int64
+	Advice                         int64 // of madvise, for memory that the runtime will soon use
 	PauseSalt                      uint64
 	Argc, Envc, FilterLength       int64
 	Host                           int64 // its process id
@@ -110,6 +128,7 @@ type SimHeader struct {
 	Fetch           [2]int64 // if its length is not 0, the guest copies this memory to Fetched, and waits again
 	PauseOneIn      uint64   // one place in this many asks for a pause; 0 is none
 	PauseSkip       int64    // after passing such places this often
+	DiskWrites      int64    // the disk has room for this many predicted writes, or until the next sync
 	Queued          int64
 
 	Events  [128]SimEvent

@@ -25,6 +25,8 @@ var (
 	gate string
 	//go:embed kernel.go.txt
 	kernel string
+	//go:embed predict.go.txt
+	predict string
 	//go:embed scheduler.go.txt
 	scheduler string
 )
@@ -90,6 +92,7 @@ func Files(goroot string) (map[string]string, error) {
 	l := library{source: filepath.Join(goroot, "src"), files: map[string]string{
 		"runtime/simabi.go":          strings.Replace(abi.Source, "package abi", "package runtime", 1),
 		"runtime/simkernel.go":       kernel,
+		"runtime/simpredict.go":      predict,
 		"runtime/simscheduler.go":    scheduler,
 		"runtime/time_linux_amd64.s": "// time.now is in timeasm.go.\n",
 		"internal/sync/sim.go":       declaration("simAtLock"),

@@ -13,11 +13,15 @@ import (
 )
 
 var (
-	servers    = simclient.Servers()
-	current    int
-	connection net.Conn
-	replies    *bufio.Reader
+	servers     = simclient.Servers()
+	connections = make([]*connection, len(servers))
+	current     int
 )
+
+type connection struct {
+	net.Conn
+	replies *bufio.Reader
+}
 
 func main() {
 	log.Fatal(simclient.Run(simclient.Client{Operations: map[string]simclient.Func{
@@ -32,30 +36,32 @@ func do(ctx context.Context, command string) (string, error) {
 		if err == nil && reply[0] == '=' {
 			return reply[1 : len(reply)-1], nil
 		}
-		if connection != nil {
-			connection.Close()
+		if c := connections[current]; err != nil && c != nil {
+			c.Close()
+			connections[current] = nil
 		}
-		connection, current = nil, (current+1)%len(servers)
-		if err != nil || reply[0] != '-' {
+		if current = (current + 1) % len(servers); err != nil || reply[0] != '-' {
 			return "", errors.Join(errors.New("no answer"), err)
 		}
 	}
 	return "", simclient.NoEffect(ctx.Err())
 }
 
-func ask(ctx context.Context, command string) (reply string, err error) {
-	if connection == nil {
-		if connection, err = new(net.Dialer).DialContext(ctx, "tcp", servers[current]+":8000"); err != nil {
+func ask(ctx context.Context, command string) (string, error) {
+	if connections[current] == nil {
+		c, err := new(net.Dialer).DialContext(ctx, "tcp", servers[current]+":8000")
+		if err != nil {
 			return "", err
 		}
-		replies = bufio.NewReader(connection)
+		connections[current] = &connection{c, bufio.NewReader(c)}
 	}
+	c := connections[current]
 	deadline, _ := ctx.Deadline()
-	if err := connection.SetDeadline(deadline); err != nil {
+	if err := c.SetDeadline(deadline); err != nil {
 		return "", err
 	}
-	if _, err := connection.Write([]byte(command + "\n")); err != nil {
+	if _, err := c.Write([]byte(command + "\n")); err != nil {
 		return "", err
 	}
-	return replies.ReadString('\n')
+	return c.replies.ReadString('\n')
 }
