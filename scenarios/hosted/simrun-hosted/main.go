@@ -26,7 +26,7 @@ const usage = `simrun-hosted runs Go programs in a simulated cluster.
   simrun-hosted init cluster [FOLDER]       write a cluster.toml with a small server and a client
   simrun-hosted --cluster FILE COMMAND      run the servers and clients of a cluster.toml (linux/amd64)
   simrun-hosted --program FOLDER COMMAND    run the main package in FOLDER on every server, as WebAssembly
-  simrun-hosted test [PACKAGES]             run Go tests in virtual time; test --help lists its flags
+  simrun-hosted test [--native] [PACKAGES]  run Go tests in virtual time; test --help lists its flags
 
 Without these two flags, it uses ./cluster.toml if there is one, and otherwise --program .
 With --cluster, --server-arg=ARGUMENT adds an argument for every server; it may be repeated.
@@ -35,15 +35,17 @@ COMMAND is one of simrun:
 
 `
 
-func main() {
-	if len(os.Args) > 1 && os.Args[1] == "test" {
-		os.Exit(runTests(os.Args[2:], os.Stdout))
-	}
-	os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
-}
+func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
-// run carries out every command but test, and returns the exit code.
+// run carries out a command, and returns the exit code.
 func run(arguments []string, out, complaints io.Writer) int {
+	switch {
+	case len(arguments) == 0:
+	case arguments[0] == "test":
+		return runTests(arguments[1:], out, complaints)
+	case strings.HasPrefix(arguments[0], "__complete") && complete(arguments[1:], arguments[0] == "__complete", out):
+		return cli.ExitPass
+	}
 	cat, call, rest, err := prepare(arguments, out)
 	switch {
 	case err != nil:

@@ -94,7 +94,7 @@ func awaitLeader() {
 		{". --run Stuck --timeout 1m", 1, []string{"mine.awaitLeader(", "FAIL  mine "}},
 	} {
 		var out strings.Builder
-		code := runTests(strings.Fields(c.arguments), &out)
+		code := runTests(strings.Fields(c.arguments), &out, &out)
 		if code != c.code || slices.ContainsFunc(c.want, func(s string) bool { return !strings.Contains(out.String(), s) }) {
 			t.Errorf("%s: exit code %d, want %d and %q:\n%s", c.arguments, code, c.code, c.want, &out)
 		}

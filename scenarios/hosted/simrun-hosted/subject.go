@@ -21,19 +21,29 @@ type subject struct {
 	program    string
 }
 
-// subjectOf takes the flags --cluster, --server-arg and --program from the arguments.
+// subjectFlags are the flags that simrun lacks. Each has a value.
+var subjectFlags = [...]struct{ name, wants string }{
+	{"--program", "the folder of a main package, like --program ./cmd/node"},
+	{"--cluster", "a cluster.toml or its folder, like --cluster ./cluster.toml"},
+	{"--server-arg", "an argument for the servers, like --server-arg=--no-sync"},
+}
+
+// wantedAfter describes the value of one of subjectFlags. It returns "" for other words.
+func wantedAfter(word string) string {
+	for _, f := range subjectFlags {
+		if f.name == word {
+			return f.wants
+		}
+	}
+	return ""
+}
+
+// subjectOf takes subjectFlags from the arguments.
 func subjectOf(arguments []string) (s subject, rest []string, err error) {
 	for i := 0; i < len(arguments); i++ {
 		flag, value, joined := strings.Cut(arguments[i], "=")
-		want := ""
-		switch flag {
-		case "--program":
-			want = "the folder of a main package, like --program ./cmd/node"
-		case "--cluster":
-			want = "a cluster.toml or its folder, like --cluster ./cluster.toml"
-		case "--server-arg":
-			want = "an argument for the servers, like --server-arg=--no-sync"
-		default:
+		want := wantedAfter(flag)
+		if want == "" || strings.HasPrefix(arguments[0], "__complete") && i == len(arguments)-1 {
 			rest = append(rest, arguments[i])
 			continue
 		}

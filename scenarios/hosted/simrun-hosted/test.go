@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"regexp"
 	"strings"
@@ -19,20 +18,33 @@ const testUsage = `Runs the tests of packages in virtual time. Sleeps cost nothi
 the order in which goroutines take turns. A failure is repeated with its seed.
 If no test runs, the exit code is 3.
 
+The tests run as WebAssembly. With --native, they run on the simulated Linux of
+cluster.toml, which needs linux/amd64. A seed is another run there.
+
   simrun-hosted test [PACKAGES] [flags]
 
 `
 
-// runTests is the subcommand test. It returns the exit code.
-func runTests(arguments []string, out io.Writer) int {
+// newTestFlags returns the flags of the subcommand test. They write to t.
+func newTestFlags(t *tester) *flag.FlagSet {
 	flags := flag.NewFlagSet("simrun-hosted test", flag.ContinueOnError)
-	seed := flags.Uint64("seed", 1, "the first seed")
-	runs := flags.Int("runs", 1, "number of seeds")
-	only := flags.String("run", "", "run only the tests that match this regular expression")
-	verbose := flags.Bool("v", false, "print the output of runs that pass, too")
-	short := flags.Bool("short", false, "tell long tests to be short")
-	limit := flags.Duration("timeout", time.Hour, "virtual time after which a run is stuck")
+	flags.BoolVar(&t.native, "native", false, "run the tests as a native process on a simulated Linux")
+	flags.Uint64Var(&t.seed, "seed", 1, "the first seed")
+	flags.IntVar(&t.runs, "runs", 1, "number of seeds")
+	flags.StringVar(&t.only, "run", "", "run only the tests that match this regular expression")
+	flags.StringVar(&t.skip, "skip", "", "leave out the tests that match this regular expression")
+	flags.BoolVar(&t.verbose, "v", false, "print the output of runs that pass, too")
+	flags.BoolVar(&t.short, "short", false, "tell long tests to be short")
+	flags.DurationVar(&t.limit, "timeout", time.Hour, "virtual time after which a run is stuck")
 	flags.Usage = func() { fmt.Fprint(flags.Output(), testUsage); flags.PrintDefaults() }
+	return flags
+}
+
+// runTests is the subcommand test. It returns the exit code.
+func runTests(arguments []string, out, complaints io.Writer) int {
+	t := tester{out: out, engine: wasmEngine}
+	flags := newTestFlags(&t)
+	flags.SetOutput(complaints)
 	var packages []string
 	for len(arguments) > 0 { // packages may stand before and between the flags
 		if !strings.HasPrefix(arguments[0], "-") {
@@ -46,37 +58,36 @@ func runTests(arguments []string, out io.Writer) int {
 		}
 		arguments = flags.Args()
 	}
-	if _, err := regexp.Compile(*only); err != nil {
-		fmt.Fprintln(os.Stderr, "simrun-hosted test: --run:", err)
-		return 2
+	for _, f := range [...]struct{ name, pattern string }{{"run", t.only}, {"skip", t.skip}} {
+		if _, err := regexp.Compile(f.pattern); err != nil {
+			fmt.Fprintf(complaints, "simrun-hosted test: --%s: %v\n", f.name, err)
+			return cli.ExitUsage
+		} else if f.pattern != "" {
+			t.arguments = append(t.arguments, "-test."+f.name+"="+f.pattern)
+		}
 	}
-	if *runs < 1 || *limit <= 0 {
-		fmt.Fprintln(os.Stderr, "simrun-hosted test: --runs and --timeout must be above 0")
-		return 2
+	if t.runs < 1 || t.limit <= 0 {
+		fmt.Fprintln(complaints, "simrun-hosted test: --runs and --timeout must be above 0")
+		return cli.ExitUsage
 	}
-	again := "" // the flags that a repetition needs besides its seed
+	if t.short {
+		t.arguments = append(t.arguments, "-test.short")
+	}
+	if t.native {
+		t.engine, t.again = nativeEngine, " --native"
+	}
 	flags.Visit(func(f *flag.Flag) {
-		if f.Name == "run" || f.Name == "short" || f.Name == "timeout" {
-			again += " --" + f.Name + "=" + campaign.Quoted(f.Value.String())
+		if f.Name == "run" || f.Name == "skip" || f.Name == "short" || f.Name == "timeout" {
+			t.again += " --" + f.Name + "=" + campaign.Quoted(f.Value.String())
 		}
 	})
 	directories, err := testedDirectories(packages)
+	for i := 0; err == nil && i < len(directories); i++ {
+		err = t.test(directories[i])
+	}
 	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 2
-	}
-	t := tester{out: out, seed: *seed, runs: uint64(*runs), limit: *limit, verbose: *verbose, again: again}
-	if *only != "" {
-		t.arguments = append(t.arguments, "-test.run="+*only)
-	}
-	if *short {
-		t.arguments = append(t.arguments, "-test.short")
-	}
-	for _, d := range directories {
-		if err := t.test(d); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			return cli.ExitUsage
-		}
+		fmt.Fprintln(complaints, err)
+		return cli.ExitUsage
 	}
 	switch {
 	case t.failed:

@@ -6,62 +6,68 @@ import (
 	gobuild "go/build"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 	"time"
-
-	"raftsim/scenarios/hosted"
 )
 
 // tester runs the tests of packages, and reports on each run.
 type tester struct {
-	out        io.Writer
-	seed, runs uint64
-	limit      time.Duration
-	verbose    bool
-	arguments  []string // for the tests
-	again      string   // the flags that a repetition needs besides its seed
+	native, verbose, short bool // the flags
+	seed                   uint64
+	runs                   int
+	only, skip             string
+	limit                  time.Duration
+
+	out       io.Writer
+	engine    engine
+	arguments []string // for the tests
+	again     string   // the flags that a repetition needs besides its seed
 
 	passed, failed bool // some run has
 }
 
 // test runs the tests of a package with each seed.
 func (t *tester) test(d tested) error {
-	files, err := filesOf(d.path)
+	files, err := t.engine.filesOf(d.path)
 	if err != nil {
 		return err
 	}
 	if len(files.leftOut) > 0 {
-		fmt.Fprintf(t.out, "note  %s  left out by build constraints for GOOS=wasip1: %s\n", d.name, strings.Join(files.leftOut, ", "))
+		fmt.Fprintf(t.out, "note  %s  left out by build constraints for %s: %s\n", d.name, t.engine.target, strings.Join(files.leftOut, ", "))
 	}
 	if !files.hasTests {
 		fmt.Fprintf(t.out, "none  %s  no test ran\n", d.name)
 		return nil
 	}
-	program, err := compile(d.path, true)
+	program, err := t.engine.compile(t, d)
 	if err != nil {
 		return err
 	}
 	for n := range t.runs {
-		t.run(program, d, t.seed+n, len(files.leftOut))
+		if err := t.run(program, d, t.seed+uint64(n), len(files.leftOut)); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
+// runLimit returns the limit of a run, which ends TestMain, too. Before it, at their own timeout, the tests print
+// where each goroutine waits.
+func (t *tester) runLimit() time.Duration { return max(t.limit, t.limit+time.Second) }
+
 // run runs the tests with one seed.
-func (t *tester) run(program *hosted.Program, d tested, seed uint64, leftOut int) {
+func (t *tester) run(program testProgram, d tested, seed uint64, leftOut int) error {
 	var output bytes.Buffer
 	begun := time.Now()
-	// At their own timeout, the tests print where each goroutine waits. The limit of the run ends TestMain, too.
-	exit, took, err := program.RunAlone(hosted.Alone{
-		Seed: seed, Root: d.root, Directory: d.path, Limit: max(t.limit, t.limit+time.Second), Output: &output,
-		Arguments: append([]string{"-test.timeout=" + t.limit.String(), "-test.v"}, t.arguments...),
-	})
-	failed := exit != 0 || err != nil
-	if t.verbose || failed {
+	failed, took, err := program(seed, append([]string{"-test.timeout=" + t.limit.String(), "-test.v"}, t.arguments...), &output)
+	if t.verbose || failed && err == nil || strings.Contains(output.String(), "--- FAIL: ") && err != nil {
 		_, _ = t.out.Write(output.Bytes())
 	}
-	if err != nil {
-		fmt.Fprintln(t.out, err)
+	if test := lastTest(output.String()); err != nil && test != "" {
+		return fmt.Errorf("%s, seed %d, in %s (--skip leaves out a test): %w", d.name, seed, test, err)
+	} else if err != nil {
+		return fmt.Errorf("%s, seed %d: %w", d.name, seed, err)
 	}
 	passes, skips := resultsOf(output.String())
 	result, remarks := "ok  ", fmt.Sprintf("; %d passed", passes)
@@ -83,6 +89,17 @@ func (t *tester) run(program *hosted.Program, d tested, seed uint64, leftOut int
 	if failed {
 		fmt.Fprintf(t.out, "repeat: %s test %s --seed %d%s\n", os.Args[0], d.name, seed, t.again)
 	}
+	return nil
+}
+
+var testBegins = regexp.MustCompile(`(?m)^=== (?:RUN|CONT|NAME) +(\S+)$`)
+
+// lastTest returns the test that has begun or gone on last, in the output of -test.v.
+func lastTest(output string) (name string) {
+	for _, match := range testBegins.FindAllStringSubmatch(output, -1) {
+		name = match[1]
+	}
+	return name
 }
 
 // resultsOf counts the tests and subtests that have passed and that were skipped, in the output of
@@ -100,13 +117,13 @@ type files struct {
 	leftOut  []string // test files, and other files that a build for this machine has
 }
 
-func filesOf(directory string) (f files, err error) {
+func (engine engine) filesOf(directory string) (f files, err error) {
 	entries, err := os.ReadDir(directory)
 	if err != nil {
 		return f, err
 	}
 	simulated := gobuild.Default
-	simulated.GOOS, simulated.GOARCH, simulated.CgoEnabled = "wasip1", "wasm", false
+	simulated.GOOS, simulated.GOARCH, simulated.CgoEnabled = engine.goos, engine.goarch, false
 	for _, e := range entries {
 		name := e.Name()
 		if e.IsDir() || !strings.HasSuffix(name, ".go") || name[0] == '_' || name[0] == '.' {

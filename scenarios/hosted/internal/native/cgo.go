@@ -18,7 +18,7 @@ func (b builder) list(cgo bool, format string, args ...string) ([]string, error)
 
 // explain names cgo if a package has files for it and the go command has complained about that package.
 func (b *builder) explain(failure error) error {
-	names, _ := b.list(true, "{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}", "-deps", b.source.Package)
+	names, _ := b.list(true, "{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}", "-deps", fmt.Sprint("-test=", b.source.Test), b.source.Package)
 	for _, name := range names {
 		if strings.Contains(failure.Error(), name) {
 			return &UnsupportedError{Cgo, name}

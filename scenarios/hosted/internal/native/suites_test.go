@@ -19,7 +19,7 @@ import (
 type suite struct {
 	source Source
 	limits map[string]string // what a failing test says, with the limit of the simulator behind it
-	files  [][2]string       // names and contents
+	files  []File
 }
 
 // The short form runs the tests of a small package. Each test has a machine of its own. Tests that start a program
@@ -79,7 +79,6 @@ func withoutProgress(output string) (rest string) {
 
 // install chooses the files of the machine. A package of the standard library runs in a copy of its folder.
 func (s *suite) install(t *testing.T) {
-	s.files = [][2]string{{"/etc/passwd", "root:x:0:0::/root:\n"}, {"/etc/group", "root:x:0:\n"}, {"/usr/bin/guest", ""}}
 	if s.source.Package == "" || s.source.Version != "" {
 		return
 	}
@@ -87,17 +86,17 @@ func (s *suite) install(t *testing.T) {
 	const book = "/testdata/Isaac.Newton-Opticks.txt" // beside the folder
 	text, err := os.ReadFile(source + book)
 	check(t, err)
-	s.files = append(s.files, [2]string{book, string(text)})
+	s.files = append(s.files, File{book, text})
 	folder := os.DirFS(filepath.Join(source, s.source.Package))
 	check(t, fs.WalkDir(folder, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 		case d.IsDir() && name != ".":
-			s.files = append(s.files, [2]string{"/data/" + name + "/"})
+			s.files = append(s.files, File{Name: "/data/" + name + "/"})
 		case !d.IsDir() && (!strings.Contains(name, "/") || strings.HasPrefix(name, "testdata/")):
 			var content []byte
 			content, err = fs.ReadFile(folder, name)
-			s.files = append(s.files, [2]string{"/data/" + name, string(content)})
+			s.files = append(s.files, File{"/data/" + name, content})
 		}
 		return err
 	}))
@@ -105,15 +104,10 @@ func (s *suite) install(t *testing.T) {
 
 // inside runs a test binary on a new machine.
 func (s suite) inside(t *testing.T, binary *Binary, args ...string) (string, Exit) {
-	m := newWorld(t, 1).n1
-	m.w.binary, m.config.Env = binary, []string{"HOME=/data"}
-	defer m.w.worker.Close()
-	for _, file := range s.files {
-		m.config.Files.Put(file[0], []byte(file[1]), 0o755)
-	}
-	m.start(args...)
-	m.w.pass(11 * time.Minute)
-	return m.output.String(), m.process.Exit()
+	var output strings.Builder
+	exit, _, err := Alone{Seed: 1, Args: args, Files: s.files, Limit: 11 * time.Minute, Output: &output}.Run(binary)
+	check(t, err)
+	return output.String(), exit
 }
 
 var longSuites = []suite{

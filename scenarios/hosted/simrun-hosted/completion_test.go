@@ -1,0 +1,25 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+// A shell gets the commands and flags of simrun-hosted beside those of simrun, and one last line.
+func TestCompletion(t *testing.T) {
+	t.Chdir(t.TempDir())
+	command(t, 0, "init cluster")
+	for typed, want := range map[string][]string{
+		"": {"init\t", "test\t", "campaign\t"}, "te": {"test\t"}, "init ": {"cluster\n"}, "test . --n": {"--native\t"},
+		"--": {"--cluster\t", "--format\t"}, "run --se": {"--server-arg\t", "--seed\t"}, "run --cluster": {"--cluster\t"},
+		"--cluster ": {":0\n"}, "--cluster=": {":0\n"}, "--cluster . run ": {"calm\t"},
+	} {
+		var out, complaints strings.Builder
+		code := run(strings.Split("__complete "+typed, " "), &out, &complaints)
+		for _, word := range want {
+			if text := "\n" + out.String(); code != 0 || !strings.Contains(text, "\n"+word) || strings.Count(text, "\n:") != 1 {
+				t.Errorf("%q: exit code %d, want %q:%s%s", typed, code, word, text, &complaints)
+			}
+		}
+	}
+}
