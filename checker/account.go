@@ -20,6 +20,8 @@ type Account struct {
 	// Refused: a cas found another value and changed nothing. Found is that value, if Shown is set.
 	Refused, Shown bool
 	Found          any
+	// Failed: the operation ended with an error, and had no effect. It has a Return, but no answer.
+	Failed bool
 	// Weak: the answer may be older than what other clients have seen before.
 	Weak bool
 }

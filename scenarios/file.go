@@ -89,7 +89,10 @@ const (
 // Format returns the text of a seed file. v must be the vocabulary of the case's scenario. Format
 // quotes unprintable characters in the part for people, so that ParseSeedFile can read every file
 // that it writes.
-func (f *SeedFile) Format(v *sim.Vocabulary) ([]byte, error) {
+func (f *SeedFile) Format(v *sim.Vocabulary) ([]byte, error) { return f.format(v, nil) }
+
+// format writes the options with these keys, or all if keys is nil.
+func (f *SeedFile) format(v *sim.Vocabulary, keys []string) ([]byte, error) {
 	c := f.Case
 	cf := caseFile{Version: FileVersion, Scenario: c.Scenario, Seed: seedText(FormatSeed(c.Seed)), Base: "calm", Options: c.Options, Masks: []string{}}
 	if c.Base.Noisy {
@@ -104,6 +107,9 @@ func (f *SeedFile) Format(v *sim.Vocabulary) ([]byte, error) {
 	head, err := marshal(cf)
 	if err != nil {
 		return nil, err
+	}
+	if keys != nil {
+		head = withOptions(string(head), keys)
 	}
 	var overrides []byte
 	for _, d := range c.Overrides {
@@ -243,6 +249,9 @@ func (p *fileParser) parseCase(cat *Catalogue) (*Case, error) {
 		if c.Base.Seed, err = ParseSeed(seed); err != nil {
 			return nil, p.fail(p.lineOf(sectionCase, "base"), "%v", err)
 		}
+	}
+	if err := p.checkEngine(cat, c.Options.Workload.Application); err != nil {
+		return nil, err
 	}
 	scenario, err := cat.Lookup(c.Scenario)
 	if err != nil {

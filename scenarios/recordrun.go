@@ -92,7 +92,7 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 	}
 	s.Accounts, _ = r.Accounts(c.Scenario)
 	file := SeedFile{Case: c, Expect: Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps}}
-	text, err := file.Format(v)
+	text, err := r.catalogue.FormatSeedFile(&file)
 	s.Case = string(text)
 	return s, err
 }

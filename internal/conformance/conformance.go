@@ -30,6 +30,8 @@ type Failure struct {
 	Lines shrink.Size
 	// Foreign has signatures of rules and keys of options that the system does not have.
 	Foreign []string
+	// WithoutEffect: an operation of the run ends with an error, and has no effect.
+	WithoutEffect bool
 }
 
 // trial is the state of Check.

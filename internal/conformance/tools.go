@@ -4,11 +4,14 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
+	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -52,6 +55,13 @@ func (r *trial) replay(t *testing.T) {
 	must(t, err)
 	path, err := campaign.Keep(r.cat, r.c, res, t.TempDir(), campaign.Hints{})
 	must(t, err)
+	text, err := os.ReadFile(path)
+	must(t, err)
+	for _, foreign := range r.Foreign {
+		if _, key, _ := strings.Cut(foreign, "."); key != "" && strings.Contains(string(text), "\n"+key+" = ") {
+			t.Errorf("the seed file has the option %s", foreign)
+		}
+	}
 	var report cli.Report
 	must(t, json.Unmarshal([]byte(r.command(t, cli.ExitViolation, "replay", path, "--format", "json")), &report))
 	if report.Signature != r.Rule || !r.system.Varies && report.Digest != scenarios.FormatDigest(r.plain.Digest) {
@@ -152,5 +162,13 @@ func (r *trial) export(t *testing.T) {
 	}
 	if got, want := strings.Count(jepsen.String(), ":type :invoke"), r.plain.Counts.Operations.Invoked; uint64(got) != want {
 		t.Errorf("the history for Jepsen has %d of %d operations", got, want)
+	}
+	if got := strings.Contains(jepsen.String(), ":error :no-effect"); got != r.WithoutEffect {
+		t.Errorf("the history for Jepsen has operations without effect: %v\n%s", got, &jepsen)
+	}
+	history := filepath.Join(t.TempDir(), "history.edn")
+	must(t, os.WriteFile(history, jepsen.Bytes(), 0o644))
+	if r.broken.Property != checker.Linearizability {
+		r.command(t, cli.ExitPass, "check", history, "--model", "kv")
 	}
 }

@@ -107,6 +107,7 @@ type account struct {
 	Shown   bool   `json:"shown,omitempty"`
 	Found   any    `json:"found,omitempty"`
 	Weak    bool   `json:"weak,omitempty"`
+	Failed  bool   `json:"failed,omitempty"`
 }
 
 // values is a JSON object that keeps the order of its fields.
@@ -233,7 +234,7 @@ func restored(value any) any {
 }
 
 func accountOf(a *checker.Account) account {
-	s := account{a.Client, a.Seq, a.Begun, a.Ended, a.Call, a.Return, a.Verb, stored(a.Asked), stored(a.Answer), a.Refused, a.Shown, stored(a.Found), a.Weak}
+	s := account{a.Client, a.Seq, a.Begun, a.Ended, a.Call, a.Return, a.Verb, stored(a.Asked), stored(a.Answer), a.Refused, a.Shown, stored(a.Found), a.Weak, a.Failed}
 	if a.Return == 0 {
 		s.Ended = 0
 	}
@@ -243,7 +244,7 @@ func accountOf(a *checker.Account) account {
 func (s *account) account() checker.Account {
 	a := checker.Account{
 		Client: s.Client, Seq: s.Seq, Begun: s.Begun, Ended: s.Ended, Call: s.Call, Return: s.Return, Verb: sim.Printable(s.Verb),
-		Asked: restored(s.Asked), Answer: restored(s.Answer), Refused: s.Refused, Shown: s.Shown, Found: restored(s.Found), Weak: s.Weak,
+		Asked: restored(s.Asked), Answer: restored(s.Answer), Refused: s.Refused, Shown: s.Shown, Found: restored(s.Found), Weak: s.Weak, Failed: s.Failed,
 	}
 	if s.Return == 0 {
 		a.Ended = checker.NoReturn

@@ -26,6 +26,11 @@ type Config struct {
 	// Default reports whether an option of the file ("cluster.nodes") has its default. A commit that
 	// does not know the option yet replays the file without it. nil: it skips such files.
 	Default func(key string) bool
+	// Replay is for a command that builds the program under test itself. If it is not nil, the search
+	// builds no command, and calls Replay at each commit instead. folder returns the folder of that
+	// commit for a folder of the checkout. Replay returns the output and the exit code of
+	// "replay FILE --format json". After an error, the commit is skipped.
+	Replay func(ctx context.Context, folder func(string) (string, error), file string) (report []byte, exitCode int, err error)
 }
 
 // Result is the commit that was found.
@@ -109,6 +114,7 @@ type search struct {
 	text      []byte // of the seed file
 	file      string // its copy
 	tree      string // the worktree
+	mapped    bool   // Config.Replay has asked for a folder of the repository
 	tried     int
 	passed    bool              // the run has passed at a commit
 	problem   string            // why the last commit was skipped
@@ -128,7 +134,7 @@ func (s *search) locate() (err error) {
 		return fmt.Errorf("old versions are built from their source: run this in its git repository (%w)", err)
 	}
 	s.top = filepath.FromSlash(s.top)
-	for root := dir; ; root = filepath.Dir(root) {
+	for root := dir; s.config.Replay == nil; root = filepath.Dir(root) {
 		if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
 			s.module, err = filepath.Rel(s.top, root)
 			if err != nil || strings.HasPrefix(s.module, "..") {

@@ -2,36 +2,38 @@ package bisect
 
 import (
 	"encoding/json"
-	"errors"
-	"io/fs"
-	"os"
 	"path/filepath"
 )
 
-// modfile returns flags of go build for the module in dir, a folder of the worktree. They are needed
-// if go.mod replaces a module by a folder outside of the repository: a relative path does not lead
-// there from the worktree. So the build uses a copy of go.mod with the absolute path.
-func (s *search) modfile(dir string) (flags []string, err error) {
-	goCommand := func(args ...string) ([]byte, error) { return s.command(dir, "go", args...).Output() }
-	out, err := goCommand("mod", "edit", "-json")
+// mendReplacements changes the go.mod of a module in the worktree, so that its replacements by folders lead to the
+// right place. A relative path to a folder outside of the repository does not lead there from the worktree. An
+// absolute path into the repository leads to the user's checkout. module is a folder, from the top.
+func (s *search) mendReplacements(module string) error {
+	dir := filepath.Join(s.tree, module)
+	out, err := s.command(dir, "go", "mod", "edit", "-json").Output()
 	if err != nil {
-		return nil, s.ctx.Err() // go build says what is wrong
+		return s.ctx.Err() // go build says what is wrong
 	}
 	type version struct{ Path, Version string }
 	var mod struct {
 		Replace []struct{ Old, New version }
 	}
 	if err := json.Unmarshal(out, &mod); err != nil {
-		return nil, err
+		return err
 	}
 	edit := []string{"mod", "edit"}
 	for _, r := range mod.Replace {
-		if r.New.Version != "" || filepath.IsAbs(r.New.Path) {
+		folder, absolute := filepath.FromSlash(r.New.Path), filepath.IsAbs(r.New.Path)
+		if !absolute {
+			folder = filepath.Join(s.top, module, folder)
+		}
+		below, err := filepath.Rel(s.top, folder)
+		inside := err == nil && filepath.IsLocal(below)
+		if r.New.Version != "" || inside != absolute {
 			continue
 		}
-		folder := filepath.Join(s.top, s.module, filepath.FromSlash(r.New.Path))
-		if inside, err := filepath.Rel(s.top, folder); err == nil && filepath.IsLocal(inside) {
-			continue
+		if inside {
+			folder = filepath.Join(s.tree, below)
 		}
 		old := r.Old.Path
 		if r.Old.Version != "" {
@@ -40,18 +42,7 @@ func (s *search) modfile(dir string) (flags []string, err error) {
 		edit = append(edit, "-replace="+old+"="+folder)
 	}
 	if len(edit) == 2 {
-		return nil, nil
+		return nil
 	}
-	file := filepath.Join(s.scratch, "go.mod")
-	for _, name := range []string{"go.mod", "go.sum"} { // go finds go.sum beside the other file
-		text, err := os.ReadFile(filepath.Join(dir, name))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
-		}
-		if err := os.WriteFile(filepath.Join(s.scratch, name), text, 0o600); err != nil {
-			return nil, err
-		}
-	}
-	_, err = goCommand(append(edit, file)...)
-	return []string{"-modfile=" + file}, err
+	return s.command(dir, "go", edit...).Run()
 }

@@ -39,7 +39,14 @@ func (s *search) try() (outcome, error) {
 		return unable, err
 	}
 	hash, name, _ := strings.Cut(head, " ")
-	got, err := s.replay()
+	replay := s.replay
+	if s.config.Replay != nil {
+		replay = s.rebuild
+	}
+	got, err := replay()
+	if err == nil { // with a changed go.mod, git would not go to the next commit
+		_, err = s.git(s.tree, "reset", "--quiet", "--hard")
+	}
 	if err != nil {
 		return unable, err
 	}
@@ -62,13 +69,10 @@ func (s *search) try() (outcome, error) {
 type builder func(s *search, binary string) (problem string, err error)
 
 func goBuild(s *search, binary string) (problem string, err error) {
-	dir := filepath.Join(s.tree, s.module)
-	flags, err := s.modfile(dir)
-	if err != nil {
+	if err := s.mendReplacements(s.module); err != nil {
 		return "", err
 	}
-	args := slices.Concat([]string{"build", "-buildvcs=false", "-o", binary}, flags, []string{s.config.Package})
-	if out, err := s.command(dir, "go", args...).CombinedOutput(); err != nil {
+	if out, err := s.command(filepath.Join(s.tree, s.module), "go", "build", "-buildvcs=false", "-o", binary, s.config.Package).CombinedOutput(); err != nil {
 		return "it does not build: " + cmp.Or(firstLine(out), err.Error()), s.ctx.Err()
 	}
 	return "", nil
@@ -93,9 +97,7 @@ func (s *search) replay() (got outcome, err error) {
 		if s.ctx.Err() != nil {
 			return unable, s.ctx.Err()
 		}
-		var r report
-		if json.Unmarshal(out, &r) == nil && r.Replay.Outcome != "" {
-			got, s.problem = r.judge(replay.ProcessState.ExitCode())
+		if got, read := s.judge(out, replay.ProcessState.ExitCode()); read {
 			return got, nil
 		}
 		s.problem = strings.ReplaceAll(firstLine(complaint.Bytes()), s.file, filepath.Base(s.file))
@@ -105,6 +107,16 @@ func (s *search) replay() (got outcome, err error) {
 		text = s.without(text)
 	}
 	return unable, nil
+}
+
+// judge reads the output of a replay, if that is a report.
+func (s *search) judge(output []byte, exitCode int) (got outcome, read bool) {
+	var r report
+	if json.Unmarshal(output, &r) != nil || r.Replay.Outcome == "" {
+		return unable, false
+	}
+	got, s.problem = r.judge(exitCode)
+	return got, true
 }
 
 // report is a part of the JSON report of the replay command.

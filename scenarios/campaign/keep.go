@@ -39,7 +39,7 @@ func Text(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, fi
 		expect = scenarios.Expect{Verdict: scenarios.Unstated}
 	}
 	f := scenarios.SeedFile{Human: Human(v, c, res, file, h), Case: c, Expect: expect}
-	return f.Format(v)
+	return cat.FormatSeedFile(&f)
 }
 
 // Stem returns the name of a case's seed file without its extension:

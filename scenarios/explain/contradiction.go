@@ -37,6 +37,9 @@ func contradiction(accounts []checker.Account, named []operationID) *conflict {
 	var reads []*access
 	for i := range accounts {
 		a := &accounts[i]
+		if a.Failed {
+			continue
+		}
 		pair, _ := a.Answer.([]any)
 		if len(pair) != 2 {
 			return nil // not a map of keys

@@ -40,6 +40,9 @@ func Jepsen(w io.Writer, r *explain.Recording) error {
 		if e.kind == "fail" && e.account.Shown {
 			fmt.Fprintf(out, ", :ok false, :found %s", appendEDN(nil, e.account.Found))
 		}
+		if e.kind == "fail" && e.account.Failed {
+			out.WriteString(", :error :no-effect")
+		}
 		if e.kind == "info" {
 			out.WriteString(", :error :no-answer")
 		}
@@ -70,7 +73,7 @@ func events(r *explain.Recording) (all []event) {
 		switch {
 		case a.Return == 0:
 			all = append(all, event{account: a, kind: "info", at: r.Result.Virtual, order: checker.NoReturn})
-		case a.Refused:
+		case a.Refused || a.Failed:
 			all = append(all, event{account: a, kind: "fail", at: times[a.Ended], order: a.Return})
 		default:
 			all = append(all, event{account: a, kind: "ok", at: times[a.Ended], order: a.Return})

@@ -180,6 +180,8 @@ func text(value any) string {
 
 func answerText(a *checker.Account) string {
 	switch {
+	case a.Failed:
+		return "an error, without effect"
 	case a.Refused && a.Shown:
 		return "refused, found " + text(a.Found)
 	case a.Refused:

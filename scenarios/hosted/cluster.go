@@ -2,6 +2,8 @@ package hosted
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/internal/cluster"
@@ -22,5 +24,28 @@ func ClusterScenarios(ctx context.Context, path string, serverArgs ...string) ([
 	if err := system.Compile(ctx); err != nil {
 		return nil, err
 	}
-	return system.Scenarios(), nil
+	inputs, err := file.Inputs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return system.Scenarios(), tellTestCache(inputs)
+}
+
+// tellTestCache makes go test run a test again when one of these files changes. Otherwise it would repeat "ok
+// (cached)" for a server that has got a bug, because the test does not import the server. The go command watches the
+// files that a test looks at, but only if their names begin with the folder of its module. So each name begins with
+// the working directory, even if it then goes up.
+func tellTestCache(names []string) error {
+	here, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	real, err := filepath.EvalSymlinks(here)
+	for _, name := range names {
+		if below, err := filepath.Rel(real, name); err == nil {
+			name = below
+		}
+		_, _ = os.Stat(here + string(filepath.Separator) + name)
+	}
+	return err
 }

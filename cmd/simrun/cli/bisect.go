@@ -2,9 +2,11 @@ package cli
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -41,8 +43,10 @@ run it.
 Exit codes: 0 found; 3 several candidates are left; 2 the good commit shows
 the violation, or the bad one does not.`,
 		Args: exactly(1, "a seed file"),
-		RunE: func(_ *cobra.Command, args []string) error {
-			c.File = args[0]
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if c.File = args[0]; a.builds.Rebuild != nil && !cmd.Flags().Changed("package") {
+				c.Replay = a.replayRebuilt
+			}
 			return a.bisect(c)
 		},
 	}
@@ -50,7 +54,30 @@ the violation, or the bad one does not.`,
 	flags.StringVar(&c.Good, "good", "", "a `REVISION` without the violation, like v1.2 or HEAD~50")
 	flags.StringVar(&c.Bad, "bad", "HEAD", "a `REVISION` with the violation")
 	flags.StringVar(&c.Package, "package", mainPackage(), "import `PATH` of the command to build")
+	if a.builds.Rebuild != nil {
+		cmd.Long = strings.NewReplacer("this command is built", "your program is built", "if the command does not build there or cannot read the file",
+			"if your program does not build there").Replace(cmd.Long) + rebuildHelp
+		f := flags.Lookup("package")
+		f.DefValue, f.Usage = "", "search the history of the command with this import `PATH` instead"
+	}
 	return cmd
+}
+
+const rebuildHelp = `
+
+With a cluster.toml, only the servers without a version come from each commit.
+The file and the clients are those of your checkout, and need no commit.`
+
+// replayRebuilt is a bisect.Config.Replay.
+func (a *app) replayRebuilt(ctx context.Context, folder func(string) (string, error), file string) ([]byte, int, error) {
+	cat, err := a.builds.Rebuild(ctx, folder)
+	if err != nil {
+		return nil, 0, err
+	}
+	var out bytes.Buffer
+	there := &app{cat: cat, name: a.name, out: &out, err: io.Discard, format: formatJSON}
+	err = there.replayAll([]string{file}, &replayFlags{search: similarRuns, hang: campaign.DefaultHang})
+	return out.Bytes(), there.code, err
 }
 
 // mainPackage returns the import path of the running command.
@@ -71,6 +98,9 @@ func (a *app) bisect(c bisect.Config) error {
 	}
 	if file.Expect.Verdict != scenarios.Violation {
 		return fmt.Errorf("%s: the file records no violation (section expect)", c.File)
+	}
+	if c.Replay != nil && len(file.Case.Overrides) == 0 {
+		wrap(a.err, a.name+": ", "  ", c.File+": the file lists no disturbances, so it has no similar runs, and a commit can pass by chance. Shrink the file first.")
 	}
 	changed := file.Case.Options.Differences()
 	c.Default = func(key string) bool {

@@ -34,6 +34,8 @@ type exportFlags struct {
 	pkg     string
 	catalog string
 	force   bool
+
+	scenarios, imports string // see Call.GoScenarios
 }
 
 func newExport(a *app) *cobra.Command {
@@ -58,6 +60,13 @@ changes. For a scenario or a program of your own, --catalogue is the call of a
 function that returns your *scenarios.Catalogue.`,
 		Args: exactly(1, "a seed file or a scenario"),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.export(cmd, args[0], &f) },
+	}
+	if a.builds.Rebuild != nil {
+		cmd.Long += `
+
+For a cluster.toml, the test builds the programs itself. It finds the file from
+the folder of --out. Its module must require raftsim and raftsim/scenarios/hosted:
+see docs/install.md.`
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.golang, "go", false, "write a Go test")
@@ -167,6 +176,11 @@ func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) ([]byt
 	if err != nil {
 		return nil, err
 	}
+	if f.catalog == "" && a.builds.GoScenarios != nil {
+		if f.scenarios, f.imports, err = a.builds.GoScenarios(filepath.Dir(f.out)); err != nil {
+			return nil, err
+		}
+	}
 	return goTestOf(a.cat, file, string(text), f)
 }
 
@@ -208,6 +222,8 @@ func goTestOf(cat *scenarios.Catalogue, file *scenarios.SeedFile, text string, f
 	catalogue, imports := f.catalog, ""
 	switch {
 	case catalogue != "":
+	case f.scenarios != "":
+		imports = fmt.Sprintf("\t\"raftsim/scenarios\"\n\t%q\n", f.imports)
 	case cat.IsBuiltin(file.Case.Scenario):
 		imports = "\t\"raftsim/scenarios\"\n"
 	default:
@@ -219,8 +235,13 @@ func goTestOf(cat *scenarios.Catalogue, file *scenarios.SeedFile, text string, f
 	name := "Test" + identifier(file.Case.Scenario) + identifier(file.Expect.Signature)
 	fmt.Fprintf(&b, "// %s replays a run of the scenario %s that was recorded as: %s.\nfunc %s(t *testing.T) {\n", name, file.Case.Scenario, what, name)
 	if catalogue == "" {
-		catalogue = "cat"
-		b.WriteString("\tcat, err := scenarios.NewCatalogue(scenarios.Builtin()...)\n\tif err != nil {\n\t\tt.Fatal(err)\n\t}\n")
+		const check = "\tif err != nil {\n\t\tt.Fatal(err)\n\t}\n"
+		all := "scenarios.Builtin()"
+		if catalogue = "cat"; f.scenarios != "" {
+			all = "all"
+			fmt.Fprintf(&b, "\tall, err := %s\n%s", f.scenarios, check)
+		}
+		fmt.Fprintf(&b, "\tcat, err := scenarios.NewCatalogue(%s...)\n%s", all, check)
 	}
 	fmt.Fprintf(&b, "\tsimtest.SeedFile(t, %s, %s)\n}\n", catalogue, literal)
 	source, err := format.Source(b.Bytes())

@@ -7,6 +7,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -43,10 +44,17 @@ type Options struct {
 	Call *Call
 }
 
-// Call is the part of a command that reports and seed files write into each command that they name.
+// Call describes a command that builds the program under test.
 type Call struct {
-	Environment []string // NAME=VALUE
+	// Reports and seed files write Environment (NAME=VALUE) and Arguments into each command that they name.
+	Environment []string
 	Arguments   []string
+	// Rebuild returns the catalogue with the program as another commit has it. folder returns the folder of
+	// that commit for a folder of the checkout. If Rebuild is nil, bisect builds the command itself.
+	Rebuild func(ctx context.Context, folder func(string) (string, error)) (*scenarios.Catalogue, error)
+	// GoScenarios returns a Go expression for a test in a folder, and the import path that it needs. Its values
+	// are the scenarios and an error, and it may use t. If GoScenarios is nil, export --go needs --catalogue.
+	GoScenarios func(folder string) (expression, importPath string, err error)
 }
 
 // call returns the beginning of a shell command that starts the program.
@@ -94,7 +102,7 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 		o.Name = strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")
 		command = typed(os.Args[0], o.Name)
 	}
-	a := &app{cat: cat, name: o.Name, command: command, call: o.call(command), needs: o.Call != nil, test: o.Test, out: stdout, err: stderr, colours: colourful(stdout)}
+	a := &app{cat: cat, name: o.Name, command: command, call: o.call(command), needs: o.Call != nil, builds: *cmp.Or(o.Call, new(Call)), test: o.Test, out: stdout, err: stderr, colours: colourful(stdout)}
 	root := newRoot(a)
 	root.SetArgs(args)
 	root.SetOut(stdout)
@@ -127,6 +135,7 @@ type app struct {
 	command string // to paste; the name if it is ""
 	call    string // the beginning of a command to paste, with Options.Call
 	needs   bool   // Options.Call is set
+	builds  Call   // its value
 	name    string // of the program
 	test    string // Options.Test
 	out     io.Writer

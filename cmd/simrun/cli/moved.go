@@ -26,7 +26,13 @@ func (a *app) readSeedFile(path string) (*scenarios.SeedFile, error) {
 // not show any more. If it finds it, r becomes the result of that run, and the case is written
 // beside the file. It returns the name of the new file.
 func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Replayed, f *replayFlags) (written string, err error) {
-	if f.search == 0 || file.Expect.Verdict != scenarios.Violation || r.Outcome == campaign.Reproduced || len(file.Case.Overrides) == 0 {
+	if f.search == 0 || file.Expect.Verdict != scenarios.Violation || r.Outcome == campaign.Reproduced {
+		return "", nil
+	}
+	if len(file.Case.Overrides) == 0 {
+		if a.cat.OtherBuild(file) {
+			wrap(a.err, a.name+": ", "  ", path+": the file lists no disturbances, so it has no similar runs. The bug may still be there: run a campaign, or replay a shrunk file.")
+		}
 		return "", nil
 	}
 	ctx, release := untilInterrupted()

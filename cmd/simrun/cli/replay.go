@@ -21,6 +21,9 @@ import (
 	"raftsim/sim"
 )
 
+// similarRuns is the default of --search.
+const similarRuns = 100
+
 type replayFlags struct {
 	trace    bool
 	story    bool
@@ -80,7 +83,7 @@ line that you can edit.`,
 	flags.StringVar(&f.explicit, "explicit", "", "write a seed file to `FILE` that has a line for every disturbance")
 	flags.BoolVar(&f.force, "force", false, "let --explicit replace a file with other content")
 	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace,\nor violation")
-	flags.Uint64Var(&f.search, "search", 100, "if a file does not show its violation any more, try this many\nsimilar runs; 0 for none")
+	flags.Uint64Var(&f.search, "search", similarRuns, "if a file does not show its violation any more, try this many\nsimilar runs; 0 for none")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run after this long; 0 for no limit")
 	a.addVolume(cmd)
 	return cmd

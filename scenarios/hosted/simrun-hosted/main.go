@@ -16,6 +16,7 @@ import (
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/recordfile"
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/hosted"
 	"raftsim/scenarios/hosted/build"
 	"raftsim/scenarios/hosted/internal/machinecode"
@@ -70,16 +71,33 @@ func prepare(arguments []string, out io.Writer) (cat *scenarios.Catalogue, call 
 	if !runs && (len(rest) == 0 || strings.HasPrefix(rest[0], "-")) {
 		fmt.Fprint(out, usage)
 	}
-	var all []scenarios.Scenario
-	if s.cluster != "" {
-		all, call, err = s.ofCluster(runs)
-	} else {
-		all, call, err = s.ofProgram(runs)
-	}
-	if err == nil {
-		cat, err = scenarios.NewCatalogue(all...)
+	cat, call, err = s.catalogue(false)
+	// bisect builds other commits, and export --go makes no run.
+	if err == nil && runs && rest[0] != "bisect" && !slices.Contains(rest, "--go") && !refusesSeedFile(cat, rest) {
+		cat, call, err = s.catalogue(true)
 	}
 	return cat, call, rest, err
+}
+
+// refusesSeedFile reports whether a command gets only one file, and will refuse it. The command then says why
+// without a build, which would fail for the file of another engine.
+func refusesSeedFile(cat *scenarios.Catalogue, arguments []string) bool {
+	if !slices.Contains([]string{"replay", "shrink", "explain", "likelihood", "view", "export"}, arguments[0]) {
+		return false
+	}
+	refused := false
+	for _, argument := range arguments[1:] {
+		if info, err := os.Stat(argument); err == nil {
+			// A pipe can be read only once.
+			if !info.Mode().IsRegular() {
+				return false
+			} else if _, err := campaign.Read(cat, argument); err == nil {
+				return false
+			}
+			refused = refused || argument == arguments[1] && strings.HasSuffix(argument, ".seed")
+		}
+	}
+	return refused
 }
 
 // environment returns the variables for the program, and the same as the command has them. Their order

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -90,7 +92,21 @@ func hasClusterFile() bool {
 	return err == nil
 }
 
-// ofCluster returns the scenarios of a cluster.toml. It compiles the programs if the command makes runs.
+// catalogue returns the scenarios of the subject. It compiles the programs if the command makes runs.
+func (s subject) catalogue(runs bool) (*scenarios.Catalogue, *cli.Call, error) {
+	of := s.ofProgram
+	if s.cluster != "" {
+		of = s.ofCluster
+	}
+	all, call, err := of(runs)
+	if err != nil {
+		return nil, nil, err
+	}
+	cat, err := scenarios.NewCatalogue(all...)
+	return cat, call, err
+}
+
+// ofCluster returns the scenarios of a cluster.toml.
 func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 	file, err := cluster.Load(s.cluster)
 	if err != nil {
@@ -100,7 +116,19 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("--server-arg: %w", err)
 	}
-	call := new(cli.Call)
+	call := &cli.Call{
+		GoScenarios: func(folder string) (string, string, error) { return s.goScenarios(file.Path(), folder) },
+		Rebuild: func(ctx context.Context, folder func(string) (string, error)) (*scenarios.Catalogue, error) {
+			old, err := system.WithServersFrom(folder)
+			if err == nil {
+				err = old.Compile(ctx)
+			}
+			if err != nil {
+				return nil, err
+			}
+			return scenarios.NewCatalogue(old.Scenarios()...)
+		},
+	}
 	if s.cluster != cluster.FileName {
 		call.Arguments = []string{"--cluster", s.cluster}
 	}
@@ -117,6 +145,22 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 	return system.Scenarios(), call, err
 }
 
+// goScenarios is a cli.Call.GoScenarios for a cluster.toml.
+func (s subject) goScenarios(file, folder string) (expression, importPath string, err error) {
+	file, err = filepath.Abs(file)
+	if err == nil {
+		folder, err = filepath.Abs(folder)
+	}
+	if err == nil {
+		file, err = filepath.Rel(folder, file)
+	}
+	expression = "hosted.ClusterScenarios(t.Context()"
+	for _, argument := range append([]string{filepath.ToSlash(file)}, s.serverArgs...) {
+		expression += ", " + strconv.Quote(argument)
+	}
+	return expression + ")", "raftsim/scenarios/hosted", err
+}
+
 // ofProgram is ofCluster for a program that runs as WebAssembly.
 func (s subject) ofProgram(runs bool) (_ []scenarios.Scenario, _ *cli.Call, err error) {
 	program := new(hosted.Program) // enough for a command that makes no run
@@ -130,5 +174,17 @@ func (s subject) ofProgram(runs bool) (_ []scenarios.Scenario, _ *cli.Call, err 
 		call.Arguments = []string{"--program", s.program}
 	}
 	program.Env, call.Environment = environment(os.Environ())
+	call.Rebuild = func(_ context.Context, folder func(string) (string, error)) (*scenarios.Catalogue, error) {
+		directory, err := folder(s.program)
+		if err != nil {
+			return nil, err
+		}
+		old, err := compile(directory, false)
+		if err != nil {
+			return nil, err
+		}
+		old.Name, old.Env = filepath.Base(s.program), program.Env
+		return scenarios.NewCatalogue(hosted.Scenarios(old)...)
+	}
 	return hosted.Scenarios(program), call, nil
 }

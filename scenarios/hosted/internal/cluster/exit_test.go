@@ -189,10 +189,11 @@ func TestUnsupportedIsNoViolation(t *testing.T) {
 func TestConformance(t *testing.T) {
 	s := systemOf(t, "panic")
 	conformance.Check(t, catalogueOf(t, s), conformance.Failure{
-		Seed: seedFile(s, 500*ms, "setting size = 4", "schedule n1 t1 = 5", "crash-at n2 #0 = at 300ms for 10ms"),
+		Seed: seedFile(s, 500*ms, "setting size = 4", "schedule n1 t1 = 5", "crash-at n1 #0 = at 300ms for 150ms"),
 		Rule: "CRASH/program-ended", Decides: "crash-at",
-		Needs:   []string{"n2 crashes", "The setting size is 5, and not 1.", "n1 lets its goroutines take turns"},
-		Lines:   shrink.Size{Faults: 1, Timings: 1, Settings: 1},
-		Foreign: []string{"LC/missing-commitment", "cluster.pre_vote", "faults.members"},
+		Needs:         []string{"n1 crashes", "The setting size is 5, and not 1.", "n1 lets its goroutines take turns"},
+		Lines:         shrink.Size{Faults: 1, Timings: 1, Settings: 1},
+		WithoutEffect: true,
+		Foreign:       []string{"LC/missing-commitment", "cluster.pre_vote", "faults.members"},
 	})
 }

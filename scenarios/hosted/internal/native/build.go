@@ -27,7 +27,8 @@ type Source struct {
 	Package string // a path such as ./server, or an import path; "" is the package in Dir
 	Version string // if not "", Package is fetched at this version, outside the module of Dir
 	Tags    []string
-	Test    bool // build the tests of the package
+	Test    bool     // build the tests of the package
+	Env     []string // for the go command
 }
 
 // Binary is a program that Build has made. It does not depend on the folder or the user that builds it.
@@ -53,8 +54,7 @@ func Build(ctx context.Context, s Source) (*Binary, error) {
 	if strings.HasPrefix(s.Package, "-") {
 		return nil, fmt.Errorf("%s is not a package; name a folder such as ./server, or an import path", s.Package)
 	}
-	b := &builder{ctx: ctx, source: s, dir: dir, program: "go", env: []string{
-		"GOOS=linux", "GOARCH=amd64", "GOAMD64=v1", "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOFIPS140=off"}}
+	b := newBuilder(ctx, s, dir)
 	if s.Version != "" {
 		if err := b.fetch(); err != nil {
 			return nil, err
@@ -73,6 +73,11 @@ type builder struct {
 	source       Source
 	dir, program string
 	env          []string
+}
+
+func newBuilder(ctx context.Context, s Source, dir string) *builder {
+	return &builder{ctx: ctx, source: s, dir: dir, program: "go", env: append([]string{
+		"GOOS=linux", "GOARCH=amd64", "GOAMD64=v1", "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOFIPS140=off"}, s.Env...)}
 }
 
 // run returns the standard output of the go command. Its error has what the command has said.

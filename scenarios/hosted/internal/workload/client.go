@@ -222,6 +222,8 @@ func (c *client) abandon(how outcome, reason string) {
 	w.counts.operations.Abandoned++
 	means := "its outcome is unknown"
 	if how == failed {
+		w.events++
+		o.ret, o.endedStep = w.events, w.config.Run.Kernel.Steps()
 		w.counts.failed++
 		means = "it had no effect"
 	}

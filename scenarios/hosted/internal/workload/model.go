@@ -61,7 +61,7 @@ type operation struct {
 
 	began                sim.Time
 	beganStep, endedStep uint64
-	call, ret            int64 // positions among all beginnings and answers, from 1
+	call, ret            int64 // positions among all beginnings and ends, from 1
 
 	answer json.RawMessage
 	seen   string   // the answer of reads
@@ -178,12 +178,11 @@ func (o *operation) attempt() checker.Attempt {
 	return a
 }
 
-// Accounts implements workload.Accountant. It leaves out operations without effect, and those that a
-// built-in model does not judge.
+// Accounts implements workload.Accountant. It leaves out operations that a built-in model does not judge.
 func (w *Workload) Accounts() []checker.Account {
 	var all []checker.Account
 	for _, o := range w.history {
-		if o.outcome != failed && (o.verb.does != unjudged || w.plan.model == ownModel) {
+		if o.verb.does != unjudged || w.plan.model == ownModel {
 			all = append(all, o.account())
 		}
 	}
@@ -192,7 +191,7 @@ func (w *Workload) Accounts() []checker.Account {
 
 func (o *operation) account() checker.Account {
 	a := checker.Account{Client: o.client, Seq: o.Number, Begun: o.beganStep, Ended: checker.NoReturn, Call: uint64(o.call), Verb: o.Name, Refused: o.refused()}
-	if o.outcome == answered {
+	if a.Failed = o.outcome == failed; o.outcome != unknown {
 		a.Ended, a.Return = o.endedStep, uint64(o.ret)
 	}
 	orNil := func(value string) any {

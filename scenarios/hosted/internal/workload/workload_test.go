@@ -44,8 +44,9 @@ func TestModels(t *testing.T) {
 				return s.serve(o)
 			})
 			wantPass(t, b, o)
-			if o.Judgement.Stages.OperationsJudged < 50 || len(b.Accounts()) != int(o.Judgement.Stages.OperationsJudged) {
-				t.Errorf("%d operations judged, %d accounts", o.Judgement.Stages.OperationsJudged, len(b.Accounts()))
+			judged := slices.DeleteFunc(b.Accounts(), func(a checker.Account) bool { return a.Failed })
+			if o.Judgement.Stages.OperationsJudged < 50 || len(judged) != int(o.Judgement.Stages.OperationsJudged) {
+				t.Errorf("%d operations judged, %d accounts", o.Judgement.Stages.OperationsJudged, len(judged))
 			}
 		})
 		t.Run(model+" finds servers that do not replicate", func(t *testing.T) {
