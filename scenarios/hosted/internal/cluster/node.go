@@ -157,7 +157,7 @@ func (n *node) start() {
 	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
 	n.sockets.PowerOn()
 	l := &life{trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
-	process, err := w.worker.Start(w.system.binaries[n.role][n.build], n.processConfig(l))
+	process, err := n.startProcess(l)
 	if err != nil {
 		w.fail(n.Proc, err)
 		return

@@ -38,6 +38,7 @@ type System struct {
 	binaries   map[*role][]*native.Binary // nil before Build
 	build      string
 	patience   time.Duration // see native.Config; only tests set it
+	stop       *Stop         // nil without a debugger
 }
 
 // NewSystem returns the system of a file. Each server gets serverArgs after its own arguments. They may
@@ -70,6 +71,9 @@ func (s *System) Compile(ctx context.Context) error {
 	}
 	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery, f.work)
 	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])
+	if s.stop != nil {
+		return s.stop.compile(ctx, f)
+	}
 	return nil
 }
 

@@ -25,6 +25,7 @@ import (
 type Source struct {
 	Dir     string // where the go command runs
 	Package string // a path such as ./server, or an import path; "" is the package in Dir
+	Debug   bool   // add debug information, and write Binary.Scripts
 	Version string // if not "", Package is fetched at this version, outside the module of Dir
 	Tags    []string
 	Test    bool     // build the tests of the package
@@ -206,7 +207,7 @@ func writeOnce(name string, content []byte) error {
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*Binary, error) {
 	s := b.source
-	dir, err := folder("build", b.dir, s.Package, s.Tags, s.Test)
+	dir, err := folder("build", b.dir, s.Package, s.Tags, s.Test, s.Debug)
 	if err != nil {
 		return nil, err
 	}
@@ -218,7 +219,7 @@ func (b *builder) link(replaced string) (*Binary, error) {
 		_ = os.Link(last, output) // without it, the go command links again
 	}
 	// From Go 1.27 on, the linker would refuse the call of the runtime's gate from package syscall.
-	args = append(args, "-trimpath", "-ldflags=-w -checklinkname=0", "-tags="+strings.Join(s.Tags, ","), "-overlay", replaced, "-o", output, s.Package)
+	args = append(args, "-trimpath", fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug), "-tags="+strings.Join(s.Tags, ","), "-overlay", replaced, "-o", output, s.Package)
 	if _, err := b.run(args...); err != nil {
 		return nil, b.explain(err)
 	}
@@ -237,7 +238,10 @@ func (b *builder) link(replaced string) (*Binary, error) {
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {
 		return nil, err
 	}
-	return binary, os.Rename(output, last)
+	if s.Debug {
+		err = b.writeScripts(binary)
+	}
+	return binary, errors.Join(err, os.Rename(output, last))
 }
 
 func hashOfProgram(name string) (string, error) {

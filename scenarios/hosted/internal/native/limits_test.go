@@ -102,7 +102,7 @@ func TestLimits(t *testing.T) {
 	}{
 		{"spin", 0, Spin, "200ms", "main.spin()"},
 		{"eat", 0, Memory, "128 MiB", "main.eat()"},
-		{"clocks", unix.SIGSTOP, Hang, "30ms", ""},
+		{"clocks", unix.SIGSTOP, Hang, "30ms", "time.Sleep("},
 		{"clocks", unix.SIGKILL, Lost, "signal: killed", ""},
 	} {
 		m := newWorld(t, 1).n1
@@ -197,4 +197,22 @@ func TestCloseEndsGuests(t *testing.T) {
 		t.Error("the thread stays on one CPU")
 	}
 	m.start("machine").finish(Exit{})
+}
+
+// A debugger stops a process as SIGSTOP does. Without Config.Debug, the limit would be 30 ms.
+func TestNoLimitOfRealTimeWithADebugger(t *testing.T) {
+	m, stops := newWorld(t, 1).n1, 0
+	m.config.Debug = func(pid int) bool {
+		if m.w.run.Kernel.Now().Add(-time.Second) < 0 {
+			return false
+		}
+		stops++
+		m.process.config.Patience = time.Millisecond
+		check(t, unix.Kill(pid, unix.SIGSTOP))
+		time.AfterFunc(300*time.Millisecond, func() { unix.Kill(pid, unix.SIGCONT) })
+		return true
+	}
+	if got := m.start("clocks").finish(Exit{}); stops != 1 || !strings.HasPrefix(got, "10s") {
+		t.Errorf("%d stops, and the output %q", stops, got)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 	"unsafe"
 
 	"raftsim/scenarios/hosted/internal/linux"
@@ -148,6 +149,7 @@ func (p *Process) switchToGuest() Limit {
 
 // interrupt makes a guest that has kept the turn print its stacks, and waits for its first call.
 func (p *Process) interrupt() Limit {
+	p.config.Patience = max(p.config.Patience, time.Second) // the stacks take their own time
 	if player := p.guest.player; player != nil {
 		return player.interrupt(p.config.Patience)
 	}

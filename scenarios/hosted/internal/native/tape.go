@@ -36,10 +36,11 @@ var usualRoom = room{tapes: 48, tapeBytes: 96 << 20, imageBytes: 448 << 20, spac
 
 // Savings counts the exchanges between the host and guests in the runs of FromImages.
 type Savings struct {
-	Taped    int // a tape has answered
-	Repeated int // of those, a real process has made later after all
-	Real     int // only a real process has answered
-	Resumed  int // processes that went on from an image after their start
+	Taped    int   // a tape has answered
+	Repeated int   // of those, a real process has made later after all
+	Real     int   // only a real process has answered
+	Resumed  int   // processes that went on from an image after their start
+	Kept     int64 // bytes of the tapes and images now
 }
 
 // shelf has the tapes and images of a worker.
@@ -132,7 +133,11 @@ func (c *crew) forget() {
 }
 
 // Savings returns the sums of all runs.
-func (w *Worker) Savings() Savings { return w.shelf.Savings }
+func (w *Worker) Savings() Savings {
+	s := w.shelf.Savings
+	s.Kept = w.shelf.tapeSize + w.shelf.imageSize
+	return s
+}
 
 // play gives a player to a guest whose header is filled, unless there is no room.
 func (c *crew) play(g *guest, b *Binary, patience time.Duration) (err error) {

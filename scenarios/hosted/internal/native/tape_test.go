@@ -82,7 +82,7 @@ func TestTheSameRunNeedsNoProcess(t *testing.T) {
 	worker, v := imageWorker(t), variant{args: "ledger", seed: 1, at: time.Second / 2, what: 1}
 	v.compare(t, worker)
 	first := worker.Savings()
-	if v.compare(t, worker); worker.Savings() != (Savings{Real: first.Real, Taped: first.Real}) {
+	if v.compare(t, worker); worker.Savings() != (Savings{Real: first.Real, Taped: first.Real, Kept: first.Kept}) {
 		t.Errorf("got %+v after %+v", worker.Savings(), first)
 	}
 	// Outside FromImages, the same worker neither uses nor keeps anything.
