@@ -17,27 +17,35 @@ import (
 // keyboard has the line with which the user lets a stopped run go on.
 var keyboard io.Reader = os.Stdin
 
-// debugging is the flag --debug. A nil pointer means that the command does not have it.
+// debugging is the flag --debug.
 type debugging struct {
 	place string // such as n2@1.5s
 	out   io.Writer
 	stop  *cluster.Stop
 }
 
-// arguments checks the command, and returns it without the limit of real time for a run.
-func (d *debugging) arguments(s subject, command []string) ([]string, error) {
-	switch {
-	case d == nil || slices.Contains(command, "--help") || slices.Contains(command, "-h"):
+// take takes the flag from a command. With the flag, the command gets no limit of real time for a run.
+func (d *debugging) take(s *subject, command []string) ([]string, error) {
+	i := slices.IndexFunc(command, func(a string) bool { return a == "--debug" || strings.HasPrefix(a, "--debug=") })
+	if i < 0 || strings.HasPrefix(command[0], "__complete") {
 		return command, nil
+	}
+	_, place, joined := strings.Cut(command[i], "=")
+	if command = slices.Delete(command, i, i+1); !joined && i < len(command) {
+		place = command[i]
+		command = slices.Delete(command, i, i+1)
+	}
+	switch {
+	case place == "" || len(command) == 0 || command[0] != "run" && command[0] != "replay":
+		return nil, errors.New("--debug needs a process, a virtual time, and the command run or replay, like --debug n2@1.5s replay FILE")
 	case s.cluster == "":
 		return nil, errors.New("--debug needs a cluster.toml: name it with --cluster")
-	case len(command) == 0 || command[0] != "run" && command[0] != "replay":
-		return nil, errors.New("--debug must come with the command run or replay, like --debug n2@1.5s replay FILE")
 	}
+	d.place, s.debug = place, d
 	return slices.Insert(command, 1, "--hang=0"), nil
 }
 
-// prepare makes the first run of a system stop.
+// prepare makes the first run of a system stop, unless d is nil.
 func (d *debugging) prepare(system *cluster.System) (err error) {
 	if d == nil {
 		return nil
@@ -65,7 +73,7 @@ Set breakpoints there, and continue. Then press Enter here.
 
 // report says if the run has not stopped.
 func (d *debugging) report() {
-	if d != nil && d.stop != nil && d.stop.Missed() {
+	if d.stop != nil && d.stop.Missed() {
 		fmt.Fprintf(d.out, "simrun-hosted: --debug %s: the run did not stop, because that process has no turn at or after that time\n", d.place)
 	}
 }

@@ -31,6 +31,7 @@ const usage = `simrun-hosted runs Go programs in a simulated cluster.
 
 Without these two flags, it uses ./cluster.toml if there is one, and otherwise --program .
 With --cluster, --server-arg=ARGUMENT adds an argument for every server; it may be repeated.
+With --cluster, --debug n2@1.5s makes run or replay wait there, so that a debugger can attach to n2.
 With --program, PROGRAM_NAME=VALUE in the environment becomes NAME=VALUE for the program.
 COMMAND is one of simrun:
 
@@ -47,7 +48,9 @@ func run(arguments []string, out, complaints io.Writer) int {
 	case strings.HasPrefix(arguments[0], "__complete") && complete(arguments[1:], arguments[0] == "__complete", out):
 		return cli.ExitPass
 	}
-	cat, call, rest, err := prepare(arguments, out)
+	debug := &debugging{out: complaints}
+	defer debug.report()
+	cat, call, rest, err := prepare(arguments, out, debug)
 	switch {
 	case err != nil:
 		fmt.Fprintln(complaints, "simrun-hosted:", err)
@@ -59,11 +62,14 @@ func run(arguments []string, out, complaints io.Writer) int {
 }
 
 // prepare returns what simrun needs for a command. It returns no catalogue if it has done the command.
-func prepare(arguments []string, out io.Writer) (cat *scenarios.Catalogue, call *cli.Call, rest []string, err error) {
+func prepare(arguments []string, out io.Writer, debug *debugging) (cat *scenarios.Catalogue, call *cli.Call, rest []string, err error) {
 	if len(arguments) > 1 && arguments[0] == "init" && arguments[1] == "cluster" {
 		return nil, nil, nil, initCluster(arguments[2:], out)
 	}
 	s, rest, err := subjectOf(arguments)
+	if err == nil {
+		rest, err = debug.take(&s, rest)
+	}
 	if err != nil {
 		return nil, nil, nil, err
 	}

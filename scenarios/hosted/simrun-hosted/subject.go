@@ -20,6 +20,7 @@ import (
 type subject struct {
 	cluster    string
 	serverArgs []string
+	debug      *debugging // nil without --debug
 	program    string
 }
 
@@ -115,6 +116,9 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 	system, err := cluster.NewSystem(file, s.serverArgs...)
 	if err != nil {
 		return nil, nil, fmt.Errorf("--server-arg: %w", err)
+	}
+	if err := s.debug.prepare(system); err != nil {
+		return nil, nil, err
 	}
 	call := &cli.Call{
 		GoScenarios: func(folder string) (string, string, error) { return s.goScenarios(file.Path(), folder) },

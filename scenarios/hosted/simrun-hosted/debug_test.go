@@ -1,0 +1,61 @@
+package main
+
+import (
+	"debug/elf"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/scenarios/hosted/internal/native"
+)
+
+// user looks at the stopped process, and then presses Enter.
+type user func()
+
+func (u user) Read(b []byte) (int, error) {
+	u()
+	return copy(b, "\n"), nil
+}
+
+func TestDebugStopsOnceAndChangesNothing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	command(t, cli.ExitPass, "init cluster")
+	for line, want := range map[string]string{
+		"--debug n1@1s campaign":         "run or replay",
+		"run calm --debug":               "like --debug n2@1.5s",
+		"--debug n1 run calm":            "a process and a virtual time",
+		"--debug=n1@-1s run calm":        "a process and a virtual time",
+		"--debug n9@1s run calm":         `no process "n9"; it has n1, c1`,
+		"--program . --debug n1@1s run ": "needs a cluster.toml",
+	} {
+		command(t, cli.ExitUsage, line, want)
+	}
+	if native.Supported() != nil {
+		return
+	}
+	want := command(t, cli.ExitPass, "run calm --seed 2 --twice")
+	var out, notes strings.Builder
+	stops := 0
+	defer func(old io.Reader) { keyboard = old }(keyboard)
+	keyboard = user(func() {
+		stops++
+		parts := regexp.MustCompile(`n1 is process (\d+)\. It waits for its turn at 1\.\d+s(?s:.*)gdb -p \d+ -x '(.*)'`).FindStringSubmatch(notes.String())
+		if parts == nil {
+			t.Errorf("got %q", &notes)
+			return
+		}
+		program := must(elf.Open(fmt.Sprintf("/proc/%s/exe", parts[1])))
+		defer program.Close()
+		if _, err := program.DWARF(); err != nil || !strings.Contains(string(must(os.ReadFile(parts[2]))), must(os.Getwd())) {
+			t.Errorf("a debugger does not find the source: %v", err)
+		}
+	})
+	if code := run(strings.Fields("--debug n1@1.5s run calm --seed 2 --twice"), &out, &notes); code != cli.ExitPass || stops != 1 || out.String() != want {
+		t.Errorf("exit code %d after %d stops\n%s%s\nwant\n%s", code, stops, &notes, &out, want)
+	}
+	command(t, cli.ExitPass, "run calm --debug n1@1h", "the run did not stop")
+}
