@@ -24,24 +24,17 @@ type debugging struct {
 	stop  *cluster.Stop
 }
 
-// take takes the flag from a command. With the flag, the command gets no limit of real time for a run.
+// take checks the command of a subject with the flag, and returns it without a limit of real time for a run.
 func (d *debugging) take(s *subject, command []string) ([]string, error) {
-	i := slices.IndexFunc(command, func(a string) bool { return a == "--debug" || strings.HasPrefix(a, "--debug=") })
-	if i < 0 || strings.HasPrefix(command[0], "__complete") {
-		return command, nil
-	}
-	_, place, joined := strings.Cut(command[i], "=")
-	if command = slices.Delete(command, i, i+1); !joined && i < len(command) {
-		place = command[i]
-		command = slices.Delete(command, i, i+1)
-	}
 	switch {
-	case place == "" || len(command) == 0 || command[0] != "run" && command[0] != "replay":
-		return nil, errors.New("--debug needs a process, a virtual time, and the command run or replay, like --debug n2@1.5s replay FILE")
+	case s.debugAt == "" || !needsProgram(command) && len(command) > 0:
+		return command, nil
+	case len(command) == 0 || command[0] != "run" && command[0] != "replay":
+		return nil, errors.New("--debug needs the command run or replay, like --debug n2@1.5s replay FILE")
 	case s.cluster == "":
 		return nil, errors.New("--debug needs a cluster.toml: name it with --cluster")
 	}
-	d.place, s.debug = place, d
+	d.place, s.debug = s.debugAt, d
 	return slices.Insert(command, 1, "--hang=0"), nil
 }
 

@@ -20,6 +20,7 @@ import (
 type subject struct {
 	cluster    string
 	serverArgs []string
+	debugAt    string
 	debug      *debugging // nil without --debug
 	program    string
 }
@@ -29,6 +30,7 @@ var subjectFlags = [...]struct{ name, wants string }{
 	{"--program", "the folder of a main package, like --program ./cmd/node"},
 	{"--cluster", "a cluster.toml or its folder, like --cluster ./cluster.toml"},
 	{"--server-arg", "an argument for the servers, like --server-arg=--no-sync"},
+	{"--debug", "a process and a virtual time at which it waits for a debugger, like --debug n2@1.5s"},
 }
 
 // wantedAfter describes the value of one of subjectFlags. It returns "" for other words.
@@ -61,6 +63,8 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 			s.program = value
 		case flag == "--cluster":
 			s.cluster = value
+		case flag == "--debug":
+			s.debugAt = value
 		default:
 			s.serverArgs = append(s.serverArgs, value)
 		}

@@ -7,12 +7,14 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+	"time"
 
 	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/internal/native"
 	"raftsim/scenarios/likelihood"
 	"raftsim/scenarios/shrink"
+	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 
@@ -20,12 +22,25 @@ import (
 type watched struct {
 	*System
 	workers []*native.Worker
+	plain   int // runs that were not similar ones
+}
+
+type watchedWorld struct {
+	imageWorld
+	system *watched
+}
+
+func (w watchedWorld) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
+	if !c.Similar {
+		w.system.plain++
+	}
+	return w.imageWorld.Run(v, c)
 }
 
 func (s *watched) NewWorld() scenarios.World {
 	w := s.System.NewWorld().(imageWorld)
 	s.workers = append(s.workers, w.worker)
-	return w
+	return watchedWorld{w, s}
 }
 
 func watch(t *testing.T, system *System) (*watched, *scenarios.Catalogue) {
@@ -127,7 +142,11 @@ func TestOnlySearchesUseImages(t *testing.T) {
 	if saved := s.workers[0].Savings(); saved != (native.Savings{}) {
 		t.Errorf("plain runs: %+v", saved)
 	}
-	_, err := shrink.Do(t.Context(), shrink.Config{Catalogue: cat, Case: failing, Workers: 1, Runs: 10})
+	s.plain = 0
+	_, err := shrink.Do(t.Context(), shrink.Config{Catalogue: cat, Case: failing, Workers: 1, Runs: 1})
+	if s.plain == 0 {
+		t.Error("shrink checks with images whether the run repeats")
+	}
 	if err == nil {
 		_, err = likelihood.Measure(t.Context(), likelihood.Config{Catalogue: cat, Case: failing, Workers: 1, Points: 1, Runs: 2})
 	}
@@ -138,5 +157,22 @@ func TestOnlySearchesUseImages(t *testing.T) {
 		if w := s.workers[1+i]; w.Savings().Taped == 0 || w.Savings().Kept != 0 {
 			t.Errorf("%s: %+v", tool, w.Savings())
 		}
+	}
+}
+
+func TestProgramThatIsNotDeterministicRunsFromTheStart(t *testing.T) {
+	s, cat := watch(t, systemOf(t, "unsteady"))
+	runner := scenarios.NewRunner(cat)
+	for _, window := range []time.Duration{time.Second, 2 * time.Second} {
+		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s.System, window)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if res := mustRun(t, runner, file.Case, scenarios.RunOptions{Similar: true}); res.Verdict != scenarios.Pass {
+			t.Errorf("got %+v", res)
+		}
+	}
+	if s.workers[0].FromImages(func() {}) {
+		t.Error("the worker still uses images")
 	}
 }
