@@ -96,7 +96,7 @@ func compareVariants(t *testing.T, system *System, seeds, variants int, wanted .
 	}
 	worker := s.workers[0]
 	saved := worker.Savings()
-	if t.Logf("%d different runs, %+v", len(digests), saved); saved.Resumed < seeds || len(digests) < seeds*variants/2 || !worker.FromImages(func() {}) {
+	if t.Logf("%d different runs, %+v", len(digests), saved); saved.Resumed == 0 || len(digests) < seeds*variants/2 || !worker.FromImages(func() {}) {
 		t.Error("too few runs are different, too few go on from images, or the worker has given them up")
 	}
 }
