@@ -32,7 +32,7 @@ const (
 // advice is MADV_HUGEPAGE.
 const advice = 14
 
-// Worker runs the guests of one world, one at a time. Workers share nothing. While a worker has guests, it
+// Worker runs the guests of one world, one at a time. Workers only agree on their CPUs. While a worker has guests, it
 // locks the goroutine that runs them to its thread, and that thread to a CPU.
 type Worker struct{ *crew }
 
