@@ -109,9 +109,8 @@ type op struct {
 // answer takes a message, and prepares the reply.
 func (d *device) answer(line []byte) {
 	w := d.workload
-	var m message
 	var r reply
-	if err := json.Unmarshal(line, &m); err != nil || m.Version == 0 {
+	if m, err := parseMessage(line); err != nil || m.Version == 0 {
 		w.misuse(d.proc, "writes %.40q to %s: only package simclient may use this device", line, clientPath)
 	} else if m.Version != version {
 		w.misuse(d.proc, "has a package simclient of another release: use the one that came with this simrun-hosted")
@@ -122,8 +121,7 @@ func (d *device) answer(line []byte) {
 		// The program sleeps until the run has ended. If it got an error, its exit would look like a failure.
 		r = reply{Wait: time.Hour}
 	}
-	text, _ := json.Marshal(r) // the only foreign parts are answers, which Unmarshal has checked
-	d.out = append(append(d.out, text...), '\n')
+	d.out = append(r.appendTo(d.out), '\n')
 }
 
 func (d *device) handle(m *message) reply {
