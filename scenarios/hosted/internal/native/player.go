@@ -26,6 +26,7 @@ type player struct {
 	left    bool        // nothing more is recorded
 
 	given, answer []byte
+	packer
 }
 
 // mostGiven is how many bytes of mapped files a tape takes in one exchange.
@@ -34,15 +35,12 @@ const mostGiven = 16 << 20
 var errOtherAnswer = errors.New("the program is not deterministic")
 
 func newPlayer(c *crew, t *tape, h *abi.SimHeader) *player {
-	t.busy = true
+	t.busy, c.shelf.used = true, append(c.shelf.used, t.root)
 	return &player{crew: c, tape: t, header: h, stretch: t.root, real: t.guest.pid != 0}
 }
 
 // end ends the real process, if there is one, and says how it has ended.
 func (p *player) end() string {
-	for n := p.stretch; n != nil; n = n.parent {
-		p.crew.shelf.stretches.MoveToFront(n.place)
-	}
 	g := p.tape.guest
 	how := g.kill()
 	if p.tape.busy = false; p.real {
@@ -119,10 +117,10 @@ func (p *player) exchange(patience time.Duration) Limit {
 	p.note(unsafe.Pointer(&h.Reply), int(h.Replied))
 	given := p.given
 	if p.given = given[:0]; !p.real {
-		if e := p.find(given); e != nil {
+		if e := p.find(p.pack(given)); e != nil {
 			s.Taped++
 			p.played = append(p.played, e)
-			p.take(e.answer)
+			p.take(p.unpack(e.answer))
 			return 0
 		}
 	}
@@ -150,7 +148,7 @@ func (p *player) interrupt(patience time.Duration) Limit {
 	return limit
 }
 
-// find moves on to the next exchange of the tape in which the host gives these bytes. It returns nil if there is none.
+// find moves on to the next exchange of the tape that has these packed bytes of the host. It returns nil if there is none.
 func (p *player) find(given []byte) *exchange {
 	n := p.stretch
 	if p.at == len(n.exchanges) || !bytes.Equal(n.exchanges[p.at].given, given) {
@@ -158,21 +156,26 @@ func (p *player) find(given []byte) *exchange {
 		if i < 0 {
 			return nil
 		}
-		p.stretch, p.at = n.branches[i], 0
+		p.enter(n.branches[i])
 	}
 	p.at++
 	return &p.stretch.exchanges[p.at-1]
 }
 
+func (p *player) enter(n *stretch) {
+	p.stretch, p.at, p.crew.shelf.used = n, 0, append(p.crew.shelf.used, n)
+}
+
 func (p *player) record(given, answer []byte) {
 	s := &p.crew.shelf
 	if p.at < len(p.stretch.exchanges) || p.at == stretchLength {
-		p.stretch, p.at = s.newStretch(p.tape, p.stretch, p.at), 0
+		p.enter(s.newStretch(p.tape, p.stretch, p.at))
 	}
-	both := slices.Concat(given, answer)
-	p.stretch.exchanges = append(p.stretch.exchanges, exchange{given: both[:len(given)], answer: both[len(given):]})
+	e := exchange{given: bytes.Clone(p.pack(given))}
+	e.answer = bytes.Clone(p.pack(answer))
+	p.stretch.exchanges = append(p.stretch.exchanges, e)
 	p.at++
-	s.grow(p.stretch, cap(both))
+	s.grow(p.stretch, cap(e.given)+cap(e.answer))
 }
 
 // catchUp makes a real process that has had all exchanges so far, unless there is one.
@@ -205,7 +208,7 @@ func (p *player) repeat() error {
 	// An image has no copy of the shared memory. Only the host changes the mirrors, and it renews each hint that the
 	// guest has used.
 	for _, e := range p.played[:known] {
-		if err := p.give(e.given); err != nil {
+		if err := p.give(p.unpack(e.given)); err != nil {
 			return err
 		}
 	}
@@ -214,10 +217,10 @@ func (p *player) repeat() error {
 	}
 	rest, since := p.played[known:], 0
 	for i, e := range rest {
-		if err := p.give(e.given); err != nil {
+		if err := p.give(p.unpack(e.given)); err != nil {
 			return err
 		}
-		if p.crew.switchTo(t.guest, t.start.patience) != 0 || !bytes.Equal(p.hear(), e.answer) {
+		if p.crew.switchTo(t.guest, t.start.patience) != 0 || !bytes.Equal(p.pack(p.hear()), e.answer) {
 			return errOtherAnswer
 		}
 		s.Repeated++

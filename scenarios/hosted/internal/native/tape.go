@@ -51,8 +51,9 @@ type shelf struct {
 	failed bool
 
 	byStart   map[start]*tape
-	stretches list.List // the one that was used last is the first, and each one is before its branches
-	images    list.List // in the same order, without origins
+	used      []*stretch // in this run, in its order
+	stretches list.List  // those of the last run are the first, in its order; so each one is before its branches
+	images    list.List  // without origins; the one that was used last is the first
 	tapeSize  int64
 	imageSize int64
 }
@@ -89,7 +90,7 @@ const stretchLength = 128
 
 // exchange is one switch to a guest and back. player.go has the form of its bytes.
 type exchange struct {
-	given, answer []byte
+	given, answer []byte // packed
 	image         *image // of the guest after its answer, or nil
 }
 
@@ -236,6 +237,10 @@ func (s *shelf) clear() { s.trim(0, 0) }
 
 // trim drops stretches until the rest fits. No tape may have a player.
 func (s *shelf) trim(tapes int, bytes int64) {
+	for _, n := range slices.Backward(s.used) {
+		s.stretches.MoveToFront(n.place)
+	}
+	s.used = nil
 	for len(s.byStart) > tapes || s.tapeSize > bytes {
 		n := s.stretches.Remove(s.stretches.Back()).(*stretch)
 		s.tapeSize -= n.size
