@@ -47,6 +47,9 @@ func compileWasmTests(t *tester, d tested) (testProgram, error) {
 const testPatience = time.Minute
 
 func compileNativeTests(t *tester, d tested) (testProgram, error) {
+	if err := native.Supported(); err != nil {
+		return nil, fmt.Errorf("%w (for tests: leave out --native)", err)
+	}
 	binary, err := native.Build(context.Background(), native.Source{Dir: d.path, Test: true})
 	if err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/sweep"
 )
 
 // lostWrite fails with a server of init cluster that does not sync its file, if the put ends within 20 ms.
@@ -99,6 +100,10 @@ func TestBisectServer(t *testing.T) {
 	before := state()
 	command(t, cli.ExitPass, "bisect lost.seed --good HEAD~3", culprit+" is the first commit", "delay: shows the violation")
 	command(t, cli.ExitUsage, "bisect lost.seed --good HEAD~3 --bad HEAD~1", "cannot be tried at HEAD~1", "does not build", "syntax error")
+	_, expect, _ := strings.Cut(string(must(os.ReadFile("lost.seed"))), "-- expect --")
+	wasm := filepath.Join(t.TempDir(), "wasm.seed")
+	must(0, os.WriteFile(wasm, []byte(strings.NewReplacer("native", "hosted", "operations =", "#", "op c1", "//").Replace(lostWrite)+"-- expect --"+expect), 0o644))
+	command(t, cli.ExitUsage, "--program node bisect "+wasm+" --good HEAD~3 --bad HEAD~1", "cannot be tried at HEAD~1", "syntax error")
 	if after := state(); after != before {
 		t.Errorf("the checkout was\n%s\nand is\n%s", before, after)
 	}
@@ -131,7 +136,9 @@ func TestExportedTest(t *testing.T) {
 	edit(serverFile, syncsNot, syncs)
 	tool(t, true, test...)
 	edit(serverFile, syncs, syncsNot)
-	fails("(LIN/not-linearizable), step")
+	if sweep.Long() {
+		fails("(LIN/not-linearizable), step")
+	}
 	delayStart()
 	fails("a similar run breaks LIN/not-linearizable")
 }
