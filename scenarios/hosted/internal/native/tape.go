@@ -15,6 +15,7 @@ package native
 import (
 	"bytes"
 	"container/list"
+	"runtime"
 	"slices"
 	"time"
 	"unsafe"
@@ -25,14 +26,19 @@ import (
 // room limits what a worker keeps. Between runs it drops what it has not used for the longest time. During a run,
 // tapes can take half as much again.
 type room struct {
-	tapes                 int
+	tapes, mostImages     int
 	tapeBytes, imageBytes int64
 	// A process that repeats exchanges leaves an image after each spacing of them, and at the end if it has repeated
 	// at least a sixteenth of that.
 	spacing int
 }
 
-var usualRoom = room{tapes: 48, tapeBytes: 96 << 20, imageBytes: 448 << 20, spacing: 1024}
+// usualRoom returns the room of a worker. Each tape takes a thread, a descriptor and a process, and each core may have
+// a worker. So the workers of a large machine get fewer.
+func usualRoom() room {
+	tapes := min(max(768/runtime.GOMAXPROCS(0), 8), 48)
+	return room{tapes: tapes, mostImages: 2 * tapes, tapeBytes: 64 << 20, imageBytes: 384 << 20, spacing: 1024}
+}
 
 // Savings counts the exchanges between the host and guests in the runs of FromImages.
 type Savings struct {
@@ -215,7 +221,7 @@ func (s *shelf) keepImage(t *tape, after *exchange) error {
 		return nil
 	}
 	size += pageTables
-	for s.images.Len() > 0 && (s.imageSize+size > s.imageBytes || s.images.Len() >= abi.SimBells-2) {
+	for s.images.Len() > 0 && (s.imageSize+size > s.imageBytes || s.images.Len() >= s.mostImages) {
 		s.dropImage(s.images.Back().Value.(*image))
 	}
 	i, err := t.fork()

@@ -18,7 +18,7 @@ import (
 // imageWorker returns a worker that makes images often.
 func imageWorker(t *testing.T) *Worker {
 	w := NewWorker()
-	w.shelf.spacing = 64
+	w.shelf.tapes, w.shelf.mostImages, w.shelf.spacing = 48, 96, 64
 	t.Cleanup(w.Forget)
 	return w
 }
@@ -110,11 +110,11 @@ func TestImagesKeepToTheirRoom(t *testing.T) {
 	newWorld(t, 1) // the go command is a child too
 	worker, before := imageWorker(t), children(t)
 	s := &worker.shelf
-	s.room = room{tapes: 2, tapeBytes: 3 << 20, imageBytes: 24 << 20, spacing: 16}
+	s.room = room{tapes: 2, mostImages: 4, tapeBytes: 3 << 20, imageBytes: 24 << 20, spacing: 16}
 	for i := range sweep.Size(24, 1000) {
 		variant{"ledger", uint64(i / 8), time.Duration(1+i*37%101) * 10 * time.Millisecond, i}.compare(t, worker)
 		kept := len(s.byStart) + s.images.Len()
-		if got := children(t) - before; got != kept || len(s.byStart) > s.tapes || s.tapeSize > s.tapeBytes || s.imageSize > s.imageBytes {
+		if got := children(t) - before; got != kept || len(s.byStart) > s.tapes || s.tapeSize > s.tapeBytes || s.imageSize > s.imageBytes || s.images.Len() > s.mostImages {
 			t.Fatalf("run %d: %d processes, %d tapes of %d bytes, %d images of %d bytes", i, got, len(s.byStart), s.tapeSize, s.images.Len(), s.imageSize)
 		}
 	}

@@ -45,7 +45,7 @@ type crew struct {
 
 // NewWorker returns a worker without guests.
 func NewWorker() *Worker {
-	w := &Worker{&crew{shelf: shelf{room: usualRoom}}}
+	w := &Worker{&crew{shelf: shelf{room: usualRoom()}}}
 	runtime.AddCleanup(w, (*crew).forget, w.crew)
 	return w
 }
