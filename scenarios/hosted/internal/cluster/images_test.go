@@ -102,7 +102,9 @@ func compareVariants(t *testing.T, system *System, seeds, variants int, wanted .
 }
 
 func TestRunsFromImagesEqualRunsFromTheStart(t *testing.T) {
-	compareVariants(t, systemOf(t, "mapped locks"), sweep.Size(3, 60), sweep.Size(6, 20), "kills", "power losses", "sigterms", "goroutine_pauses")
+	t.Run("program", func(t *testing.T) {
+		compareVariants(t, systemOf(t, "mapped locks"), sweep.Size(3, 60), sweep.Size(6, 20), "kills", "power losses", "sigterms", "goroutine_pauses")
+	})
 	if !sweep.Long() {
 		return
 	}
