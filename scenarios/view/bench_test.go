@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/browsertest"
 	"raftsim/scenarios/view"
 	"raftsim/scenarios/view/guest"
 )
@@ -56,28 +57,28 @@ const timeJumps = `(async () => {
 //
 //	go test ./scenarios/view -run - -bench Page -benchtime 1x -count 5
 func BenchmarkPage(b *testing.B) {
-	c := newChromium(b)
+	c := browsertest.New(b)
 	address := write(b, &view.Page{Title: "mixed", Request: guest.Request{Scenario: "mixed", Seed: "58"}})
 	text, err := os.ReadFile(strings.TrimPrefix(address, "file://"))
 	must(b, err)
 	size := compressedSize(b, text)
 	number := func(script string) float64 {
-		n, err := strconv.ParseFloat(c.run(script), 64)
+		n, err := strconv.ParseFloat(c.Run(script), 64)
 		must(b, err)
 		return n
 	}
 	for b.Loop() {
-		c.open("about:blank", 1280, 800, false)
-		c.call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": watchStart})
-		c.call("Page.navigate", map[string]any{"url": address})
-		for c.run("!!(window.seen && seen.run)") != "true" {
+		c.Open("about:blank", 1280, 800, false)
+		c.Call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": watchStart})
+		c.Call("Page.navigate", map[string]any{"url": address})
+		for c.Run("!!(window.seen && seen.run)") != "true" {
 			time.Sleep(200 * time.Millisecond) // each question takes time from the page
 		}
 		b.ReportMetric(float64(size)/1e6, "MB-compressed")
 		b.ReportMetric(number("seen.picture")/1000, "s-to-picture")
 		b.ReportMetric(number("seen.run")/1000, "s-to-whole-run")
 		b.ReportMetric(number(countFrames), "pictures/s")
-		jumps := strings.Fields(strings.Trim(c.run(timeJumps), "[]"))
+		jumps := strings.Fields(strings.Trim(c.Run(timeJumps), "[]"))
 		for i, unit := range []string{"ms/jump", "ms/slowest-jump"} {
 			ms, err := strconv.ParseFloat(jumps[i], 64)
 			must(b, err)
@@ -99,17 +100,17 @@ func compressedSize(t testing.TB, text []byte) int {
 }
 
 // memory returns how much memory the process of the page has for itself. It needs Linux.
-func memory(b *testing.B, c *chromium) float64 {
-	session := c.session
-	c.session = ""
-	defer func() { c.session = session }()
+func memory(b *testing.B, c *browsertest.Chromium) float64 {
+	session := c.Session
+	c.Session = ""
+	defer func() { c.Session = session }()
 	var info struct {
 		ProcessInfo []struct {
 			Type string
 			ID   int
 		}
 	}
-	must(b, json.Unmarshal(c.call("SystemInfo.getProcessInfo", nil), &info))
+	must(b, json.Unmarshal(c.Call("SystemInfo.getProcessInfo", nil), &info))
 	most := 0.0
 	for _, process := range info.ProcessInfo {
 		if process.Type != "renderer" {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"raftsim/internal/browsertest"
 	"raftsim/scenarios"
 	"raftsim/scenarios/view"
 	"raftsim/scenarios/view/guest"
@@ -60,69 +61,69 @@ func digestOf(t *testing.T, text string) string {
 // TestFailure opens a failure, steps back, loses a message, and replays the changed case outside the
 // page.
 func TestFailure(t *testing.T) {
-	c := newChromium(t)
-	c.open(write(t, &view.Page{Title: "a failure", Request: guest.Request{Scenario: "canary", Seed: "1"}}), 1280, 800, false)
-	c.wait("document.body && document.body.dataset.digest")
-	if got, want := c.run("document.body.dataset.digest"), digestOf(t, c.run("original.done.file")); got != want {
+	c := browsertest.New(t)
+	c.Open(write(t, &view.Page{Title: "a failure", Request: guest.Request{Scenario: "canary", Seed: "1"}}), 1280, 800, false)
+	c.Wait("document.body && document.body.dataset.digest")
+	if got, want := c.Run("document.body.dataset.digest"), digestOf(t, c.Run("original.done.file")); got != want {
 		t.Errorf("digest %s in the page, %s outside", got, want)
 	}
-	if text := c.run("$('headline').textContent"); !strings.Contains(text, "ES/term-went-back") || !strings.Contains(text, "broke a rule at 2.60017") {
+	if text := c.Run("$('headline').textContent"); !strings.Contains(text, "ES/term-went-back") || !strings.Contains(text, "broke a rule at 2.60017") {
 		t.Errorf("the page says %q", text)
 	}
-	c.wait("document.querySelector('.server.broken')")
-	c.wait("original.why && !document.getElementById('reason').hidden")
+	c.Wait("document.querySelector('.server.broken')")
+	c.Wait("original.why && !document.getElementById('reason').hidden")
 
-	broke := c.run("time")
+	broke := c.Run("time")
 	for _, key := range []string{"ArrowLeft", "ArrowLeft", "ArrowLeft", "ArrowLeft"} {
-		c.press(key)
+		c.Press(key)
 	}
-	if c.run("time < "+broke) != "true" {
+	if c.Run("time < "+broke) != "true" {
 		t.Error("the left arrow does not go back")
 	}
-	c.press("b")
-	if at := c.run("time"); at != broke {
+	c.Press("b")
+	if at := c.Run("time"); at != broke {
 		t.Errorf("B goes to %s, not to %s", at, broke)
 	}
 
-	c.run(`$("jump").value = [...$("jump").options].find((o) => o.text.includes("lose power")).value; $("jump").dispatchEvent(new Event("change"))`)
-	if at := c.run("time"); at != "2.5e+09" {
+	c.Run(`$("jump").value = [...$("jump").options].find((o) => o.text.includes("lose power")).value; $("jump").dispatchEvent(new Event("change"))`)
+	if at := c.Run("time"); at != "2.5e+09" {
 		t.Errorf("the jump to the loss of power goes to %s", at)
 	}
 
 	// Lose an append to a server while it is under way.
-	c.run("goTo(original.messages.find((m) => m.type === 'app' && m.sent > 1e9).sent + 1)")
-	c.run("$('whatif').open = true")
-	c.wait("document.querySelector('#underway button')")
-	c.run("document.querySelector('#underway button').click()")
-	c.wait("document.querySelector('#picked .offer button')")
-	c.run("document.querySelector('#picked .offer button').click()")
-	c.wait("changed && changed.done")
-	if c.run("document.querySelectorAll('svg.diagram').length") != "2" {
+	c.Run("goTo(original.messages.find((m) => m.type === 'app' && m.sent > 1e9).sent + 1)")
+	c.Run("$('whatif').open = true")
+	c.Wait("document.querySelector('#underway button')")
+	c.Run("document.querySelector('#underway button').click()")
+	c.Wait("document.querySelector('#picked .offer button')")
+	c.Run("document.querySelector('#picked .offer button').click()")
+	c.Wait("changed && changed.done")
+	if c.Run("document.querySelectorAll('svg.diagram').length") != "2" {
 		t.Error("the page does not show both runs")
 	}
-	if c.run("changed.done.digest !== original.done.digest && changed.done.differs > 1e9") != "true" {
-		t.Errorf("the lost message changes nothing: %s", c.run("JSON.stringify(changes)"))
+	if c.Run("changed.done.digest !== original.done.digest && changed.done.differs > 1e9") != "true" {
+		t.Errorf("the lost message changes nothing: %s", c.Run("JSON.stringify(changes)"))
 	}
-	if c.run("time === changed.done.differs - 1") != "true" {
-		t.Errorf("the page is at %s, and not just before the first difference at %s", c.run("time"), c.run("changed.done.differs"))
+	if c.Run("time === changed.done.differs - 1") != "true" {
+		t.Errorf("the page is at %s, and not just before the first difference at %s", c.Run("time"), c.Run("changed.done.differs"))
 	}
-	file := c.download("document.getElementById('save').click()", "canary-seed-1-changed.seed")
+	file := c.Download("document.getElementById('save').click()", "canary-seed-1-changed.seed")
 	if !strings.Contains(file, "\nlost ") {
 		t.Errorf("the seed file has no lost message:\n%s", file)
 	}
-	if got, want := c.run("document.body.dataset.digest"), digestOf(t, file); got != want {
+	if got, want := c.Run("document.body.dataset.digest"), digestOf(t, file); got != want {
 		t.Errorf("digest %s in the page, %s outside", got, want)
 	}
-	c.run("document.querySelector('#changes button').click()")
-	c.wait("!changed && document.querySelectorAll('svg.diagram').length === 1")
+	c.Run("document.querySelector('#changes button').click()")
+	c.Wait("!changed && document.querySelectorAll('svg.diagram').length === 1")
 }
 
 // TestPointer finds a message in the diagram, where many of them share one element.
 func TestPointer(t *testing.T) {
-	c := newChromium(t)
-	c.open(write(t, &view.Page{Title: "play", Request: guest.Request{Servers: 3}}), 1280, 1100, false)
-	c.wait("document.body && document.body.dataset.digest")
-	c.run("goTo(original.commits[2].at); draw()")
+	c := browsertest.New(t)
+	c.Open(write(t, &view.Page{Title: "play", Request: guest.Request{Servers: 3}}), 1280, 1100, false)
+	c.Wait("document.body && document.body.dataset.digest")
+	c.Run("goTo(original.commits[2].at); draw()")
 	const place = `(() => {
 		const [diagram, at] = [panes[0].diagram, document.querySelector(".diagram > g").getScreenCTM()];
 		window.wanted = diagram.hits.find((hit) => hit.picks?.message?.type === "app" && hit.picks.message.sent > time);
@@ -130,121 +131,121 @@ func TestPointer(t *testing.T) {
 		const point = new DOMPoint(ax + (bx - ax) * 0.6, ay + (by - ay) * 0.6).matrixTransform(at);
 		return point.x + " " + point.y;
 	})()`
-	c.click(place)
-	if c.run("picked !== null && picked.message === wanted.picks.message") != "true" {
-		t.Errorf("a click on a message picks %s", c.run("JSON.stringify(picked)"))
+	c.Click(place)
+	if c.Run("picked !== null && picked.message === wanted.picks.message") != "true" {
+		t.Errorf("a click on a message picks %s", c.Run("JSON.stringify(picked)"))
 	}
-	if got, want := c.run("document.querySelector('.diagram title').textContent"), c.run("words(wanted.picks.message)"); !strings.HasPrefix(got, want) {
+	if got, want := c.Run("document.querySelector('.diagram title').textContent"), c.Run("words(wanted.picks.message)"); !strings.HasPrefix(got, want) {
 		t.Errorf("the title of %s is %q", want, got)
 	}
-	c.wait("document.querySelector('.flight.picked')")
+	c.Wait("document.querySelector('.flight.picked')")
 }
 
 // TestPlayground crashes the leader of a calm cluster, and opens the link to that run.
 func TestPlayground(t *testing.T) {
-	c := newChromium(t)
+	c := browsertest.New(t)
 	address := write(t, &view.Page{Title: "play", Playground: true, Request: guest.Request{Servers: 3}})
-	c.open(address, 390, 844, true)
-	c.wait("document.querySelector('.server.is-leader')")
-	c.wait("original.done && document.querySelector('#menu button')")
-	if wide := c.run("document.documentElement.scrollWidth"); wide != "390" {
+	c.Open(address, 390, 844, true)
+	c.Wait("document.querySelector('.server.is-leader')")
+	c.Wait("original.done && document.querySelector('#menu button')")
+	if wide := c.Run("document.documentElement.scrollWidth"); wide != "390" {
 		t.Errorf("the page is %s pixels wide on a phone with 390", wide)
 	}
 	// A finger that taps on the leader picks it, and nothing else that comes below the finger when the
 	// page shows what can be changed. A finger that scrolls picks nothing.
-	before := c.run("time")
+	before := c.Run("time")
 	const leads = `(() => {
 		const box = document.querySelector(".server.is-leader").getBoundingClientRect();
 		return (box.x + box.width / 2) + " " + (box.y + box.height / 2);
 	})()`
-	c.touch(leads, 0)
-	c.wait("picked && picked.server === original.leaders(time)[0].proc")
-	c.run("new Promise((resolve) => setTimeout(resolve, 300))")
-	if got := c.run("time"); got != before || c.run("changes.length") != "0" {
-		t.Errorf("a tap on the leader goes from %s to %s, and makes %s changes", before, got, c.run("changes.length"))
+	c.Touch(leads, 0)
+	c.Wait("picked && picked.server === original.leaders(time)[0].proc")
+	c.Run("new Promise((resolve) => setTimeout(resolve, 300))")
+	if got := c.Run("time"); got != before || c.Run("changes.length") != "0" {
+		t.Errorf("a tap on the leader goes from %s to %s, and makes %s changes", before, got, c.Run("changes.length"))
 	}
-	c.run("leavePicked(), scrollTo(0, 0)")
-	c.touch(leads, 100)
-	c.wait("scrollY > 0")
-	if got := c.run("picked"); got != "<nil>" {
+	c.Run("leavePicked(), scrollTo(0, 0)")
+	c.Touch(leads, 100)
+	c.Wait("scrollY > 0")
+	if got := c.Run("picked"); got != "<nil>" {
 		t.Errorf("to scroll the page picks %s", got)
 	}
 
-	leader := c.run("document.querySelector('.server.is-leader').focus(), document.activeElement.dataset.name")
-	c.press("Enter")
-	c.wait("document.getElementById('picked').textContent.includes('" + leader + "')")
-	c.run("document.querySelector('#picked .offer button').click()")
-	c.wait("changed && changed.done && changed.elections.length > original.elections.length")
+	leader := c.Run("document.querySelector('.server.is-leader').focus(), document.activeElement.dataset.name")
+	c.Press("Enter")
+	c.Wait("document.getElementById('picked').textContent.includes('" + leader + "')")
+	c.Run("document.querySelector('#picked .offer button').click()")
+	c.Wait("changed && changed.done && changed.elections.length > original.elections.length")
 
 	// A client asks for something else. A mistake in what was typed keeps the last run.
-	c.run("picked = { client: 'c1' }; goTo(2.1e9)")
-	c.wait("document.querySelector('#picked input')")
-	c.run("document.querySelector('#picked input').value = 'nonsense'; document.querySelector('#picked .offer button').click()")
-	c.wait("document.getElementById('picked').textContent.includes('\"nonsense\" is not an operation')")
-	c.wait("document.querySelector('#picked input').getBoundingClientRect().bottom < innerHeight")
-	if typed := c.run("document.querySelector('#picked input').value"); typed != "nonsense" {
+	c.Run("picked = { client: 'c1' }; goTo(2.1e9)")
+	c.Wait("document.querySelector('#picked input')")
+	c.Run("document.querySelector('#picked input').value = 'nonsense'; document.querySelector('#picked .offer button').click()")
+	c.Wait("document.getElementById('picked').textContent.includes('\"nonsense\" is not an operation')")
+	c.Wait("document.querySelector('#picked input').getBoundingClientRect().bottom < innerHeight")
+	if typed := c.Run("document.querySelector('#picked input').value"); typed != "nonsense" {
 		t.Errorf("after a mistake, the field has %q", typed)
 	}
-	c.run("document.querySelector('#picked input').value = 'put k1'; document.querySelector('#picked .offer button').click()")
-	c.wait("changed && changed.done && changes.length === 2 && changed.done.file.includes('= put k1 after ')")
+	c.Run("document.querySelector('#picked input').value = 'put k1'; document.querySelector('#picked .offer button').click()")
+	c.Wait("changed && changed.done && changes.length === 2 && changed.done.file.includes('= put k1 after ')")
 	// The page goes on to that operation, and not back to the crash.
-	c.wait("time > 2e9 && changed.operations.get('c1').find((o) => o.at > time).what === 'put k1'")
+	c.Wait("time > 2e9 && changed.operations.get('c1').find((o) => o.at > time).what === 'put k1'")
 
-	c.run("document.getElementById('link').click()")
-	c.wait("document.querySelector('#linked a')")
-	link := c.run("document.querySelector('#linked a').href")
+	c.Run("document.getElementById('link').click()")
+	c.Wait("document.querySelector('#linked a')")
+	link := c.Run("document.querySelector('#linked a').href")
 	if len(link) > 2000 {
 		t.Errorf("the link has %d bytes", len(link))
 	}
-	digest := c.run("changed.done.digest")
-	c.open(link, 1280, 800, false)
-	c.wait("document.body && document.body.dataset.digest")
-	if got := c.run("document.body.dataset.digest"); got != digest {
+	digest := c.Run("changed.done.digest")
+	c.Open(link, 1280, 800, false)
+	c.Wait("document.body && document.body.dataset.digest")
+	if got := c.Run("document.body.dataset.digest"); got != digest {
 		t.Errorf("the run of the link has digest %s, not %s", got, digest)
 	}
-	c.press(" ")
-	before = c.run("time")
-	c.wait("time > " + before)
+	c.Press(" ")
+	before = c.Run("time")
+	c.Wait("time > " + before)
 
 	// Of a link without its end, the page says so, and shows its own run.
-	c.open(link[:len(link)-20], 1280, 800, false)
-	c.wait("document.body && document.body.dataset.digest")
-	if got := c.run("document.getElementById('newcomers').innerText"); !strings.HasPrefix(got, "The link is damaged") {
+	c.Open(link[:len(link)-20], 1280, 800, false)
+	c.Wait("document.body && document.body.dataset.digest")
+	if got := c.Run("document.getElementById('newcomers').innerText"); !strings.HasPrefix(got, "The link is damaged") {
 		t.Errorf("of a damaged link, the page says %q", got)
 	}
 }
 
 // TestKeyboard changes a run without a mouse: it goes to a client, and types an operation for it.
 func TestKeyboard(t *testing.T) {
-	c := newChromium(t)
-	c.open(write(t, &view.Page{Title: "play", Playground: true, Request: guest.Request{Servers: 3}}), 1280, 800, true)
-	c.wait("document.querySelector('.client') && original.done")
-	c.run("goTo(2.1e9)")
-	focused := func(what string) string { return c.run("String(document.activeElement." + what + ")") }
+	c := browsertest.New(t)
+	c.Open(write(t, &view.Page{Title: "play", Playground: true, Request: guest.Request{Servers: 3}}), 1280, 800, true)
+	c.Wait("document.querySelector('.client') && original.done")
+	c.Run("goTo(2.1e9)")
+	focused := func(what string) string { return c.Run("String(document.activeElement." + what + ")") }
 	for range 20 {
-		if c.press("Tab"); focused("dataset.name") == "c1" {
+		if c.Press("Tab"); focused("dataset.name") == "c1" {
 			break
 		}
 	}
-	c.press("Enter")
-	c.wait("document.activeElement.matches('#picked input')")
-	if changed := c.run("changes.length"); changed != "0" {
+	c.Press("Enter")
+	c.Wait("document.activeElement.matches('#picked input')")
+	if changed := c.Run("changes.length"); changed != "0" {
 		t.Errorf("Enter on a client made %s changes before anything was typed", changed)
 	}
-	c.run("document.activeElement.select()")
+	c.Run("document.activeElement.select()")
 	for _, letter := range "put k1" {
-		c.press(string(letter))
+		c.Press(string(letter))
 	}
-	c.press("Enter")
-	c.wait("changed && changed.done && changed.operation('c1', 2.2e9).what === 'put k1'")
-	c.wait("document.activeElement.matches('#picked input')") // the keyboard keeps its place
-	c.press("Escape")
+	c.Press("Enter")
+	c.Wait("changed && changed.done && changed.operation('c1', 2.2e9).what === 'put k1'")
+	c.Wait("document.activeElement.matches('#picked input')") // the keyboard keeps its place
+	c.Press("Escape")
 	if name := focused("dataset.name"); name != "c1" {
 		t.Errorf("Escape goes to %s", name)
 	}
-	before := c.run("time")
-	c.press("ArrowRight")
-	if c.run("time > "+before) != "true" {
+	before := c.Run("time")
+	c.Press("ArrowRight")
+	if c.Run("time > "+before) != "true" {
 		t.Error("the right arrow does not go on")
 	}
 }
@@ -252,14 +253,14 @@ func TestKeyboard(t *testing.T) {
 // TestText shows that the title and errors never become markup. TestForeignRecord does so for the text of a run.
 func TestText(t *testing.T) {
 	const markup = `</script><img src=x onerror="window.harmed = true">`
-	c := newChromium(t)
-	c.open(write(t, &view.Page{Title: markup, Request: guest.Request{File: "nothing", Name: markup}}), 1280, 800, false)
-	c.wait("document.getElementById('verdict') && document.getElementById('verdict').className === 'bad'")
+	c := browsertest.New(t)
+	c.Open(write(t, &view.Page{Title: markup, Request: guest.Request{File: "nothing", Name: markup}}), 1280, 800, false)
+	c.Wait("document.getElementById('verdict') && document.getElementById('verdict').className === 'bad'")
 	quoted := strconv.Quote(markup)
-	if c.run("document.title === "+quoted+" && document.getElementById('verdict').textContent.includes('onerror')") != "true" {
-		t.Errorf("the page says %s", c.run("document.getElementById('verdict').textContent"))
+	if c.Run("document.title === "+quoted+" && document.getElementById('verdict').textContent.includes('onerror')") != "true" {
+		t.Errorf("the page says %s", c.Run("document.getElementById('verdict').textContent"))
 	}
-	if c.run("document.querySelectorAll('img').length + (window.harmed ? 1 : 0)") != "0" {
+	if c.Run("document.querySelectorAll('img').length + (window.harmed ? 1 : 0)") != "0" {
 		t.Error("text of a user has become markup")
 	}
 }
@@ -292,9 +293,9 @@ var digests = flag.Int("digests", 20, "compare the digests of so many runs in th
 func TestDigests(t *testing.T) {
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	must(t, err)
-	c := newChromium(t)
-	c.open(write(t, &view.Page{Title: "digests", Request: guest.Request{Servers: 3}}), 1280, 800, false)
-	c.wait("document.body && document.body.dataset.digest")
+	c := browsertest.New(t)
+	c.Open(write(t, &view.Page{Title: "digests", Request: guest.Request{Servers: 3}}), 1280, 800, false)
+	c.Wait("document.body && document.body.dataset.digest")
 	compare := func(name string, seed uint64) {
 		made, err := cat.Case(name, seed)
 		must(t, err)
@@ -302,7 +303,7 @@ func TestDigests(t *testing.T) {
 		must(t, err)
 		request, err := json.Marshal(guest.Request{Scenario: name, Seed: scenarios.FormatSeed(seed), Brief: true})
 		must(t, err)
-		got := c.run(`new Promise((resolve) => simulator.ask("run", ` + string(request) + `,
+		got := c.Run(`new Promise((resolve) => simulator.ask("run", ` + string(request) + `,
 			(message) => resolve(message.done ? message.done.digest : message.error)))`)
 		if want := scenarios.FormatDigest(res.Digest); got != want {
 			t.Errorf("%s seed %d: digest %s in the browser, %s outside", name, seed, got, want)
@@ -316,4 +317,11 @@ func TestDigests(t *testing.T) {
 		compare(name, 1)
 	}
 	t.Logf("compared %d runs of %d scenarios, and %d stories", *digests, len(names), len(cat.Stories()))
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

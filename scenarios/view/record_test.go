@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
+	"raftsim/internal/browsertest"
 	"raftsim/internal/kind"
 	"raftsim/internal/recordfile"
 	"raftsim/internal/sweep"
@@ -37,47 +38,47 @@ func saved(t *testing.T, name string) *record.Record {
 }
 
 // play opens the page of a record in a window of 1440 by 900 pixels.
-func play(t *testing.T, rec *record.Record) *chromium {
-	c := newChromium(t)
-	c.open(writeWith(t, &view.Page{Title: "a record", Record: rec, Missing: "it is a test"}, nil), 1440, 900, false)
-	c.wait("document.querySelector('.server')")
+func play(t *testing.T, rec *record.Record) *browsertest.Chromium {
+	c := browsertest.New(t)
+	c.Open(writeWith(t, &view.Page{Title: "a record", Record: rec, Missing: "it is a test"}, nil), 1440, 900, false)
+	c.Wait("document.querySelector('.server')")
 	return c
 }
 
 // TestCauseOfMutant shows the planted bug N04 with one click: a snapshot does not replace the membership. The
 // long form plants the bug, and makes the run in the browser. The short form plays a part of its record.
 func TestCauseOfMutant(t *testing.T) {
-	var c *chromium
+	var c *browsertest.Chromium
 	others := "At index 502, n1 had members n1 n2 n3 n4."
 	if sweep.Long() {
-		c = newChromium(t)
-		c.open(writeWith(t, &view.Page{Title: "N04", Request: guest.Request{Scenario: "mixed", Seed: "116"}}, withN04(t)), 1440, 900, false)
-		c.wait("document.querySelector('.server.broken')")
+		c = browsertest.New(t)
+		c.Open(writeWith(t, &view.Page{Title: "N04", Request: guest.Request{Scenario: "mixed", Seed: "116"}}, withN04(t)), 1440, 900, false)
+		c.Wait("document.querySelector('.server.broken')")
 	} else {
 		c = play(t, saved(t, "n04"))
-		c.shows("#notice", "leaves out")
+		c.Shows("#notice", "leaves out")
 		others = "The leader n4 has members n1 n2 n3 n4 n5."
 	}
-	c.shows(".server.broken .differs", "n1 n2 n3 n4 + old n1 n2 n3 n5")
-	c.shows("#why li", "n3 installs a snapshot")
+	c.Shows(".server.broken .differs", "n1 n2 n3 n4 + old n1 n2 n3 n5")
+	c.Shows("#why li", "n3 installs a snapshot")
 	// The entry that changes the members is in one column. n3 does not have it.
-	if got := c.run(`[...document.querySelectorAll(".log")].map((log) => [...log.querySelectorAll(".change")].map((one) => one.getBoundingClientRect().x))
+	if got := c.Run(`[...document.querySelectorAll(".log")].map((log) => [...log.querySelectorAll(".change")].map((one) => one.getBoundingClientRect().x))
 		.map((places, _, all) => places.includes(all[3].at(-1))).join()`); got != "true,false,false,true,true" {
 		t.Errorf("the logs that have the last change of n4 in its column: %s", got)
 	}
 
-	c.click(middleOf("#cause"))
-	c.shows("#why .current", "n3 installs a snapshot")
-	c.shows(".server.picked", "n3")
-	c.shows(".log:nth-of-type(3) .in-snapshot", "502")
-	c.shows("#picked .new", "snapshot0 → 502")
-	c.shows("#picked p.differs", "n3 has a new snapshot, and the same members as before. "+others)
-	if c.run("document.documentElement.scrollHeight") != "900" {
+	c.Click(browsertest.MiddleOf("#cause"))
+	c.Shows("#why .current", "n3 installs a snapshot")
+	c.Shows(".server.picked", "n3")
+	c.Shows(".log:nth-of-type(3) .in-snapshot", "502")
+	c.Shows("#picked .new", "snapshot0 → 502")
+	c.Shows("#picked p.differs", "n3 has a new snapshot, and the same members as before. "+others)
+	if c.Run("document.documentElement.scrollHeight") != "900" {
 		t.Error("the page does not fit into the window")
 	}
 
-	c.click(middleOf(".server.is-leader"))
-	c.shows("#picked .state div", "votersn1 n2 n3 n4 n5")
+	c.Click(browsertest.MiddleOf(".server.is-leader"))
+	c.Shows("#picked .state div", "votersn1 n2 n3 n4 n5")
 }
 
 // withN04 compiles simrun with the planted bug N04.
@@ -104,18 +105,18 @@ func withN04(t *testing.T) *view.Program {
 // TestCauseOfHostedCrash goes from the panic of a hosted program to the bytes that a power loss took.
 func TestCauseOfHostedCrash(t *testing.T) {
 	c := play(t, saved(t, "crash"))
-	c.shows(".server.broken", "panicked")
-	c.shows("#lines .current", "panic: the log is corrupt")
-	c.click(middleOf(".server.broken"))
-	c.click(middleOf("#picked summary"))
-	c.shows("#picked pre", "main.go:65")
-	c.press("Escape")
-	c.click(middleOf("#cause"))
-	c.shows("#why .current", "n3 has zeros in 59 bytes of /log")
-	c.shows(".server.picked", "without power")
-	c.shows("#lines .later", "panic: the log is corrupt")
-	c.shows("#missing", "it is a test")
-	if got := c.run("$('simulator').textContent.length + document.querySelectorAll('.offer, #whatif:not([hidden]), #link:not([hidden])').length"); got != "0" {
+	c.Shows(".server.broken", "panicked")
+	c.Shows("#lines .current", "panic: the log is corrupt")
+	c.Click(browsertest.MiddleOf(".server.broken"))
+	c.Click(browsertest.MiddleOf("#picked summary"))
+	c.Shows("#picked pre", "main.go:65")
+	c.Press("Escape")
+	c.Click(browsertest.MiddleOf("#cause"))
+	c.Shows("#why .current", "n3 has zeros in 59 bytes of /log")
+	c.Shows(".server.picked", "without power")
+	c.Shows("#lines .later", "panic: the log is corrupt")
+	c.Shows("#missing", "it is a test")
+	if got := c.Run("$('simulator').textContent.length + document.querySelectorAll('.offer, #whatif:not([hidden]), #link:not([hidden])').length"); got != "0" {
 		t.Errorf("the page of a record has a simulator, or offers changes: %s", got)
 	}
 }
@@ -125,39 +126,39 @@ func TestCauseOfHostedAnswer(t *testing.T) {
 	rec := saved(t, "answer")
 	c := play(t, rec)
 	for range 2 { // before the click, and after it
-		c.shows(".operation-text.contradicts", "set k0 1099511627799")
-		c.shows(".operation-text.contradicts", "get k0 → (empty), from n1")
-		c.click(middleOf("#cause"))
+		c.Shows(".operation-text.contradicts", "set k0 1099511627799")
+		c.Shows(".operation-text.contradicts", "get k0 → (empty), from n1")
+		c.Click(browsertest.MiddleOf("#cause"))
 	}
 	// The cause is where n1 gives the wrong answer. The red dot is there too, and not where c1 gets the answer.
-	c.shows("#events .current", "answers c1#24: (empty)")
-	c.shows("#why .current", "c1 has the answer to c1#24")
-	c.shows(".server.picked", "n1")
-	if c.run("time < original.done.broken[0].at") != "true" {
+	c.Shows("#events .current", "answers c1#24: (empty)")
+	c.Shows("#why .current", "c1 has the answer to c1#24")
+	c.Shows(".server.picked", "n1")
+	if c.Run("time < original.done.broken[0].at") != "true" {
 		t.Error("the cause is not before the client has its answer")
 	}
-	if line, dot := c.run(`document.querySelector(".answers").getAttribute("d")`), c.run("`L${panes[0].diagram.x(time)} ${panes[0].diagram.lanes.get('n1').y}m`"); !strings.Contains(line, dot) {
+	if line, dot := c.Run(`document.querySelector(".answers").getAttribute("d")`), c.Run("`L${panes[0].diagram.x(time)} ${panes[0].diagram.lanes.get('n1').y}m`"); !strings.Contains(line, dot) {
 		t.Errorf("the lines to the answers are %s, without a dot at %s", line, dot)
 	}
-	if got := c.run(`badgeGroups([60, 61, 62, 200]).map((g) => g.text + " at " + g.middle).join()`); got != "1–3 at 61,4 at 200" {
+	if got := c.Run(`badgeGroups([60, 61, 62, 200]).map((g) => g.text + " at " + g.middle).join()`); got != "1–3 at 61,4 at 200" {
 		t.Errorf("the overview has the numbers %s", got)
 	}
-	if c.run(`typeOf({ type: "accept" })[0] === typeOf({ type: "ack" })[0]`) != "false" {
+	if c.Run(`typeOf({ type: "accept" })[0] === typeOf({ type: "ack" })[0]`) != "false" {
 		t.Error("two types of messages have one letter")
 	}
-	c.shows("#lines .current", "became leader in term 3")
+	c.Shows("#lines .current", "became leader in term 3")
 
-	c.click(middleOf("#printed input"))
+	c.Click(browsertest.MiddleOf("#printed input"))
 	for _, letter := range "N1 recovered" {
-		c.press(string(letter))
+		c.Press(string(letter))
 	}
-	c.shows("#printed output", "2 of ")
-	c.press("Enter")
-	c.shows("#lines .current", "recovered term 0")
-	c.press("Enter")
-	c.shows("#lines .current", "recovered term 1")
-	c.shows("#lines mark", "recovered")
-	if file := c.download("$('save').click()", "mixed-seed-9.seed"); file != rec.Case {
+	c.Shows("#printed output", "2 of ")
+	c.Press("Enter")
+	c.Shows("#lines .current", "recovered term 0")
+	c.Press("Enter")
+	c.Shows("#lines .current", "recovered term 1")
+	c.Shows("#lines mark", "recovered")
+	if file := c.Download("$('save').click()", "mixed-seed-9.seed"); file != rec.Case {
 		t.Errorf("the page saves %q", file)
 	}
 }
@@ -185,18 +186,18 @@ func TestForeignRecord(t *testing.T) {
 	w.AddViolation(broken)
 	c := play(t, w.Finish(record.Summary{Scenario: markup, Verdict: "violation", Steps: 2, End: 3e6, Findings: []record.Finding{{Violation: broken, Promise: markup}}}))
 
-	c.click(middleOf(".server"))
-	c.shows("#picked dd", "4611686018427387905")
+	c.Click(browsertest.MiddleOf(".server"))
+	c.Shows("#picked dd", "4611686018427387905")
 	for _, selector := range []string{"#title", "#rule", "#verdict", "#picked dd", "#lines li", "#events li", ".server"} {
-		c.shows(selector, "</script><script>window.harmed")
+		c.Shows(selector, "</script><script>window.harmed")
 	}
 	for _, what := range []string{"{ message: original.messages[0] }", "{ client: original.named('client')[0] }"} {
-		c.run("pick(" + what + ")")
-		c.shows("#picked code", `<img src=x onerror="`)
+		c.Run("pick(" + what + ")")
+		c.Shows("#picked code", `<img src=x onerror="`)
 	}
-	c.run(`$("printed").querySelector("input").value = "needle"; redraw()`)
-	c.shows("#lines mark", "needle")
-	if c.run("document.querySelectorAll('img').length + (window.harmed ? 1 : 0)") != "0" || c.run("document.documentElement.scrollWidth") != "1440" {
+	c.Run(`$("printed").querySelector("input").value = "needle"; redraw()`)
+	c.Shows("#lines mark", "needle")
+	if c.Run("document.querySelectorAll('img').length + (window.harmed ? 1 : 0)") != "0" || c.Run("document.documentElement.scrollWidth") != "1440" {
 		t.Error("text of a run has become markup, or widens the page")
 	}
 }
@@ -204,13 +205,13 @@ func TestForeignRecord(t *testing.T) {
 // TestLoading shows the title and the rule of a failure, and no cluster, until its run is complete. The
 // program of this page never starts.
 func TestLoading(t *testing.T) {
-	c := newChromium(t)
-	c.open(writeWith(t, &view.Page{Title: "mixed seed 20", Record: saved(t, "crash")}, &view.Program{}), 1440, 900, false)
-	c.wait("typeof original !== 'undefined' && original.fails")
-	c.run(`original.add({ now: 5, states: [[1, 1, "n1", "runs", { status: "up" }]], events: [], messages: [] }); draw()`)
-	c.shows("#title", "mixed seed 20")
-	c.shows("#rule", "CRASH/program-ended")
-	if got := c.run("document.querySelectorAll('.server').length"); got != "0" {
+	c := browsertest.New(t)
+	c.Open(writeWith(t, &view.Page{Title: "mixed seed 20", Record: saved(t, "crash")}, &view.Program{}), 1440, 900, false)
+	c.Wait("typeof original !== 'undefined' && original.fails")
+	c.Run(`original.add({ now: 5, states: [[1, 1, "n1", "runs", { status: "up" }]], events: [], messages: [] }); draw()`)
+	c.Shows("#title", "mixed seed 20")
+	c.Shows("#rule", "CRASH/program-ended")
+	if got := c.Run("document.querySelectorAll('.server').length"); got != "0" {
 		t.Errorf("the page shows %s servers", got)
 	}
 }

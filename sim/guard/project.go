@@ -140,6 +140,7 @@ var rooms = []room{
 	{name: "sim/guard", floor: testTool},
 	{name: "internal/fixed", floor: testTool, imports: []string{"internal/sweep"}},
 	{name: "internal/sweep", floor: testTool},
+	{name: "internal/browsertest", floor: testTool},
 	{name: "internal/conformance", floor: testTool, below: 7, imports: []string{"cmd/simrun/cli"}},
 	{name: "internal/pagetest", floor: testTool, imports: []string{"internal/sweep"}},
 	{name: "raft/vfs/vfstest", floor: testTool, imports: []string{"raft/vfs"}},

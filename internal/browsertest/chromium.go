@@ -1,4 +1,5 @@
-package view_test
+// Package browsertest lets tests use pages in a browser.
+package browsertest
 
 import (
 	"bufio"
@@ -12,14 +13,14 @@ import (
 	"time"
 )
 
-// chromium drives a browser without a window. It speaks the protocol of Chrome's developer tools over
+// Chromium drives a browser without a window. It speaks the protocol of Chrome's developer tools over
 // two pipes, so it needs no port.
-type chromium struct {
+type Chromium struct {
 	t       testing.TB
 	in      io.Writer
 	answers chan answer
 	last    int
-	session string
+	Session string // of the open page; "": calls go to the browser itself
 }
 
 type answer struct {
@@ -30,8 +31,8 @@ type answer struct {
 	} `json:"error"`
 }
 
-// newChromium starts a browser with an empty profile. Without chromium, it skips the test.
-func newChromium(t testing.TB) *chromium {
+// New starts a browser with an empty profile. Without chromium, it skips the test.
+func New(t testing.TB) *Chromium {
 	path, err := exec.LookPath("chromium")
 	if err != nil {
 		t.Skip("chromium is not installed, so the page is not tested")
@@ -58,10 +59,10 @@ func newChromium(t testing.TB) *chromium {
 	}
 	fromTest.Close()
 	toTest.Close()
-	c := &chromium{t: t, in: in, answers: make(chan answer, 16)}
+	c := &Chromium{t: t, in: in, answers: make(chan answer, 16)}
 	t.Cleanup(func() {
-		c.session = ""
-		c.call("Browser.close", nil)
+		c.Session = ""
+		c.Call("Browser.close", nil)
 		in.Close()
 		cmd.Wait()
 	})
@@ -81,13 +82,13 @@ func newChromium(t testing.TB) *chromium {
 	return c
 }
 
-// call calls a method of the protocol and returns its result.
-func (c *chromium) call(method string, parameters map[string]any) json.RawMessage {
+// Call calls a method of the protocol and returns its result.
+func (c *Chromium) Call(method string, parameters map[string]any) json.RawMessage {
 	c.t.Helper()
 	c.last++
 	message := map[string]any{"id": c.last, "method": method, "params": parameters}
-	if c.session != "" {
-		message["sessionId"] = c.session
+	if c.Session != "" {
+		message["sessionId"] = c.Session
 	}
 	text, err := json.Marshal(message)
 	if err != nil {
@@ -114,55 +115,55 @@ func (c *chromium) call(method string, parameters map[string]any) json.RawMessag
 	}
 }
 
-// open opens a page in a window of this size.
-func (c *chromium) open(address string, width, height int, dark bool) {
+// Open opens a page in a window of this size.
+func (c *Chromium) Open(address string, width, height int, dark bool) {
 	c.t.Helper()
-	c.session = ""
+	c.Session = ""
 	var target struct{ TargetID, SessionID string }
-	must(c.t, json.Unmarshal(c.call("Target.createTarget", map[string]any{"url": "about:blank"}), &target))
-	must(c.t, json.Unmarshal(c.call("Target.attachToTarget", map[string]any{"targetId": target.TargetID, "flatten": true}), &target))
-	c.session = target.SessionID
-	c.call("Emulation.setDeviceMetricsOverride", map[string]any{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 500})
+	must(c.t, json.Unmarshal(c.Call("Target.createTarget", map[string]any{"url": "about:blank"}), &target))
+	must(c.t, json.Unmarshal(c.Call("Target.attachToTarget", map[string]any{"targetId": target.TargetID, "flatten": true}), &target))
+	c.Session = target.SessionID
+	c.Call("Emulation.setDeviceMetricsOverride", map[string]any{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 500})
 	scheme := "light"
 	if dark {
 		scheme = "dark"
 	}
-	c.call("Emulation.setEmulatedMedia", map[string]any{"features": []any{map[string]any{"name": "prefers-color-scheme", "value": scheme}}})
-	c.call("Page.enable", nil)
-	c.call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": `addEventListener("error", (e) => { window.failure ??= e.error?.stack; })`})
-	c.call("Page.navigate", map[string]any{"url": address})
+	c.Call("Emulation.setEmulatedMedia", map[string]any{"features": []any{map[string]any{"name": "prefers-color-scheme", "value": scheme}}})
+	c.Call("Page.enable", nil)
+	c.Call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": `addEventListener("error", (e) => { window.failure ??= e.error?.stack; })`})
+	c.Call("Page.navigate", map[string]any{"url": address})
 }
 
-// run evaluates JavaScript in the page and returns its value as text. It fails if a script of the page has failed.
-func (c *chromium) run(script string) string {
+// Run evaluates JavaScript in the page and returns its value as text. It fails if a script of the page has failed.
+func (c *Chromium) Run(script string) string {
 	c.t.Helper()
 	var result struct {
 		Result           struct{ Value any }
 		ExceptionDetails *struct{ Exception struct{ Description string } }
 	}
-	must(c.t, json.Unmarshal(c.call("Runtime.evaluate", map[string]any{"expression": "if (window.failure) throw new Error(failure);\n" + script, "returnByValue": true, "awaitPromise": true}), &result))
+	must(c.t, json.Unmarshal(c.Call("Runtime.evaluate", map[string]any{"expression": "if (window.failure) throw new Error(failure);\n" + script, "returnByValue": true, "awaitPromise": true}), &result))
 	if result.ExceptionDetails != nil {
 		c.t.Fatalf("%s\n%s", script, result.ExceptionDetails.Exception.Description)
 	}
 	return fmt.Sprint(result.Result.Value)
 }
 
-// wait waits until an expression is true.
-func (c *chromium) wait(condition string) {
+// Wait waits until an expression is true.
+func (c *Chromium) Wait(condition string) {
 	c.t.Helper()
-	for end := time.Now().Add(3 * time.Minute); c.run("!!("+condition+")") != "true"; time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(3 * time.Minute); c.Run("!!("+condition+")") != "true"; time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
-			c.t.Fatalf("not true in 3 minutes: %s\nthe page says: %s", condition, c.run("document.body.innerText.slice(0, 1000)"))
+			c.t.Fatalf("not true in 3 minutes: %s\nthe page says: %s", condition, c.Run("document.body.innerText.slice(0, 1000)"))
 		}
 	}
 }
 
-// download returns the content of the file that a script lets the page save.
-func (c *chromium) download(script, name string) string {
+// Download returns the content of the file that a script lets the page save.
+func (c *Chromium) Download(script, name string) string {
 	c.t.Helper()
 	dir := c.t.TempDir()
-	c.call("Browser.setDownloadBehavior", map[string]any{"behavior": "allow", "downloadPath": dir})
-	c.run(script)
+	c.Call("Browser.setDownloadBehavior", map[string]any{"behavior": "allow", "downloadPath": dir})
+	c.Run(script)
 	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		// The browser writes the file under another name first.
 		if text, err := os.ReadFile(filepath.Join(dir, name)); err == nil && len(text) > 0 {
@@ -173,45 +174,45 @@ func (c *chromium) download(script, name string) string {
 	}
 }
 
-// click clicks at a place of the window, which a script returns as "x y".
-func (c *chromium) click(place string) {
+// Click clicks at a place of the window, which a script returns as "x y".
+func (c *Chromium) Click(place string) {
 	c.t.Helper()
 	var x, y float64
-	if _, err := fmt.Sscan(c.run(place), &x, &y); err != nil {
+	if _, err := fmt.Sscan(c.Run(place), &x, &y); err != nil {
 		c.t.Fatalf("%s: %v", place, err)
 	}
 	for _, kind := range []string{"mouseMoved", "mousePressed", "mouseReleased"} {
-		c.call("Input.dispatchMouseEvent", map[string]any{"type": kind, "x": x, "y": y, "button": "left", "clickCount": 1})
+		c.Call("Input.dispatchMouseEvent", map[string]any{"type": kind, "x": x, "y": y, "button": "left", "clickCount": 1})
 	}
 }
 
-// middleOf returns the script for the place of the first element that a selector finds.
-func middleOf(selector string) string {
+// MiddleOf returns the script for the place of the first element that a selector finds.
+func MiddleOf(selector string) string {
 	return fmt.Sprintf(`((box) => (box.x + box.width / 2) + " " + (box.y + box.height / 2))(document.querySelector(%q).getBoundingClientRect())`, selector)
 }
 
-// shows checks that an element with a text is in the window, and that nothing covers it.
-func (c *chromium) shows(selector, text string) {
+// Shows checks that an element with a text is in the window, and that nothing covers it.
+func (c *Chromium) Shows(selector, text string) {
 	c.t.Helper()
-	c.run("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))")
+	c.Run("new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))")
 	all := fmt.Sprintf("[...document.querySelectorAll(%q)]", selector)
-	if c.run(all+fmt.Sprintf(`.some((element) => {
+	if c.Run(all+fmt.Sprintf(`.some((element) => {
 		const box = element.getBoundingClientRect();
 		return element.textContent.includes(%q) && document.elementsFromPoint(box.x + box.width / 2, box.y + box.height / 2).includes(element);
 	})`, text)) != "true" {
-		c.t.Errorf("the window shows no %s with %q; the page has %.600s", selector, text, c.run("JSON.stringify("+all+".map((element) => element.textContent))"))
+		c.t.Errorf("the window shows no %s with %q; the page has %.600s", selector, text, c.Run("JSON.stringify("+all+".map((element) => element.textContent))"))
 	}
 }
 
-// touch puts a finger on a place of the window, as click does, moves it up by some pixels, and lifts it.
-func (c *chromium) touch(place string, up float64) {
+// Touch puts a finger on a place of the window, as Click does, moves it up by some pixels, and lifts it.
+func (c *Chromium) Touch(place string, up float64) {
 	c.t.Helper()
 	var x, y float64
-	if _, err := fmt.Sscan(c.run(place), &x, &y); err != nil {
+	if _, err := fmt.Sscan(c.Run(place), &x, &y); err != nil {
 		c.t.Fatalf("%s: %v", place, err)
 	}
 	finger := func(kind string, points ...any) {
-		c.call("Input.dispatchTouchEvent", map[string]any{"type": kind, "touchPoints": append([]any{}, points...)})
+		c.Call("Input.dispatchTouchEvent", map[string]any{"type": kind, "touchPoints": append([]any{}, points...)})
 	}
 	finger("touchStart", map[string]any{"x": x, "y": y})
 	for moved := 20.0; moved <= up; moved += 20 {
@@ -220,8 +221,8 @@ func (c *chromium) touch(place string, up float64) {
 	finger("touchEnd")
 }
 
-// press presses a key.
-func (c *chromium) press(key string) {
+// Press presses a key.
+func (c *Chromium) Press(key string) {
 	c.t.Helper()
 	text := ""
 	if len(key) == 1 {
@@ -235,7 +236,7 @@ func (c *chromium) press(key string) {
 		if kind == "keyDown" && text != "" {
 			parameters["text"] = text
 		}
-		c.call("Input.dispatchKeyEvent", parameters)
+		c.Call("Input.dispatchKeyEvent", parameters)
 	}
 }
 
