@@ -1,0 +1,155 @@
+package store
+
+import "time"
+
+// History is what a store knows, up to its last night.
+type History struct {
+	Nights   []Night    // oldest first
+	Findings []Finding  // those that count first, then by State and identity
+	Entries  []EntryUse // the known entries of the last night
+	Words    []Word     // of the latest night that has any
+	// NeverReached has the counters of the latest night with runs that are 0 in all nights, sorted.
+	NeverReached []string
+	Skipped      []Skipped // sorted by path
+}
+
+// Expect names the night that must be in a store. The zero value expects nothing.
+type Expect struct {
+	Night  string // the history ends with this night, even if no shard has written a file
+	Shards int    // a plan of the last night must have so many shards; 0: any number
+}
+
+// Night has the results of all plans with the same name of a night.
+type Night struct {
+	Name    string
+	Started time.Time // of its first shard; zero if no shard has started
+	Plans   []PlanResult
+	// Absent is the number of shards of an expected plan of which no file exists. It is 1 if the
+	// number is not known.
+	Absent  int
+	Tally   Tally
+	Replays []Replay // without duplicates
+	Verdict Verdict
+}
+
+// PlanResult says what the shards of a plan did.
+type PlanResult struct {
+	Plan
+	Missing    []int         // shards without a readable checkpoint
+	Unfinished []int         // shards that have not ended: they died, or still run
+	Failures   []Failure     // by shard
+	Used       time.Duration // by all shards
+	Tally      Tally
+	Replays    []Replay
+}
+
+// Failure is a shard that could not do its work. See [Checkpoint.Code].
+type Failure struct {
+	Shard   int    `json:"shard"`
+	Code    int    `json:"code"`
+	Problem string `json:"problem"`
+}
+
+// Verdict says whether a night is green.
+type Verdict struct {
+	Code    int      // exit code of merge and report; 0 is green
+	Reasons []Reason // why it is not green, the gravest first
+}
+
+// Reason is one fact that keeps a night from being green.
+type Reason struct {
+	Code     int
+	Identity string // of the finding, if the reason is one
+	Text     string // "shard 2 of 3 is missing"
+}
+
+// State is the state of a finding in a night.
+type State string
+
+// These are the states, in the order of a report. The package comment defines them.
+const (
+	New       State = "new"
+	BackAgain State = "back again"
+	Known     State = "known"
+	NotSeen   State = "not seen"
+	Fixed     State = "fixed"
+)
+
+// Finding is the history of one identity.
+type Finding struct {
+	Identity string
+	Rule     string // the signature: the identity without its mark
+	State    State  // in the last night
+	Counts   bool   // it keeps the last night from being green
+	// Entry is the known entry that accepted it when it was last seen. It is nil if a run or a case
+	// of that night counted. Entry.Finding is "" if only a broad entry hides the finding.
+	Entry       *Entry
+	First, Last Seen
+	FixedIn     Seen // the night in which it last became fixed; zero if it never did
+	// Its rate is Hits of Runs. Both count its scenarios only, since it was new or back again, and
+	// without the clean runs.
+	Hits, Runs uint64
+	// Clean counts the runs of its scenarios that passed on other builds since it was last seen.
+	// It is fixed after Needed of them.
+	Clean, Needed uint64
+	Scenarios     []string
+	Nights        []FindingNight // by index of History.Nights
+	// Scenario, Seed, Set and Detail describe a run that showed it, from the latest night with one.
+	// If only a stored case has shown it, Hits is 0 and Seed means nothing.
+	Scenario string
+	Seed     uint64
+	Set      []string
+	Detail   string
+	Case     *Case    // the smallest, or the latest if the smallest no longer shows it; may be nil
+	Replays  []Replay // of its cases in the last night, and of other cases that showed it
+}
+
+// Seen is a night and a build.
+type Seen struct {
+	Night string
+	Build Build
+}
+
+// FindingNight is a finding in one night.
+type FindingNight struct {
+	State State  // "" before it was first seen
+	Runs  uint64 // that showed it
+}
+
+// EntryUse says which findings a known entry hides.
+type EntryUse struct {
+	Entry
+	Runs  uint64   // in the last night
+	Hides []string // identities that it has accepted in any night, sorted
+	New   []string // those that are new in the last night
+}
+
+// Skipped is a file that could not be used.
+type Skipped struct {
+	Path  string // with the folder of its store
+	Night string // "" if it belongs to no night
+	Why   string
+}
+
+// Last returns the last night, or nil if there is none.
+func (h *History) Last() *Night {
+	if len(h.Nights) == 0 {
+		return nil
+	}
+	return &h.Nights[len(h.Nights)-1]
+}
+
+// Verdict returns the verdict of the last night. A store without nights is not green.
+func (h *History) Verdict() Verdict {
+	if last := h.Last(); last != nil {
+		return last.Verdict
+	}
+	return Verdict{Code: codeIncomplete, Reasons: []Reason{{Code: codeIncomplete, Text: "the store has no nights"}}}
+}
+
+// These are the exit codes of simrun.
+const (
+	codeFinding    = 1
+	codeIncomplete = 3
+	codeInternal   = 70
+)

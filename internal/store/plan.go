@@ -1,0 +1,80 @@
+package store
+
+import (
+	"cmp"
+	"time"
+)
+
+// Plan says which runs the shards of a campaign make. All shards must have equal plans.
+type Plan struct {
+	Night     string        `json:"night"` // see CheckNight
+	Build     Build         `json:"build"`
+	Scenarios []string      `json:"scenarios"`
+	Set       []string      `json:"set,omitempty"`
+	Seeds     string        `json:"seeds"`  // "1-200", "5-"
+	Shards    int           `json:"shards"` // at least 1
+	Time      time.Duration `json:"time_ns,omitempty"`
+	StopAt    []string      `json:"stop_at,omitempty"`
+	Known     []Entry       `json:"known,omitempty"`
+	// Inconclusive is the largest fraction of inconclusive runs in a green night.
+	Inconclusive Fraction `json:"inconclusive"`
+}
+
+// ID returns the hash that names the plan.
+func (p *Plan) ID() string { return checksum(encode(kindPlan, p)) }
+
+// Fraction is Num/Den. The zero value is 0.
+type Fraction struct {
+	Num uint64 `json:"num"`
+	Den uint64 `json:"den"`
+}
+
+// Build names the program under test. Two builds are the same if their hashes are equal. Builds
+// without a hash are compared by commit, and then by version.
+type Build struct {
+	Version string `json:"version,omitempty"`
+	Commit  string `json:"commit,omitempty"`
+	Hash    string `json:"hash,omitempty"` // of the program, or of the hosted programs
+}
+
+func (b Build) key() string { return cmp.Or(b.Hash, b.Commit, b.Version) }
+
+// String returns the shortest name that a person can look up: the commit, or the version and the
+// hash.
+func (b Build) String() string {
+	switch {
+	case b.Commit != "":
+		return b.Commit[:min(12, len(b.Commit))]
+	case b.Version != "" && b.Hash != "":
+		return b.Version + " " + b.Hash[:min(8, len(b.Hash))]
+	}
+	return cmp.Or(b.Version, b.Hash, "unknown")
+}
+
+// Entry is an entry of the list of known violations.
+type Entry struct {
+	Place    string `json:"place"` // "known.toml:12"; it names the entry within its plan
+	Rule     string `json:"rule,omitempty"`
+	Finding  string `json:"finding,omitempty"` // an identity; "" for a broad entry
+	Scenario string `json:"scenario,omitempty"`
+	Detail   string `json:"detail,omitempty"`
+	With     string `json:"with,omitempty"`
+	Reason   string `json:"reason,omitempty"`
+	Expires  string `json:"expires,omitempty"` // the last valid day, "2027-03-31"
+}
+
+// key returns the part of e that says what it matches. It stays the same when lines move.
+func (e Entry) key() Entry {
+	e.Place, e.Reason, e.Expires = "", "", ""
+	return e
+}
+
+// Word describes a counter or an exemption for people.
+type Word struct {
+	Name  string `json:"name"`
+	Group string `json:"group"` // of a counter, or GroupExemptions
+	Doc   string `json:"doc"`
+}
+
+// GroupExemptions is the group of the words for [Tally.Exempt].
+const GroupExemptions = "exemptions"

@@ -1,0 +1,108 @@
+package store
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+)
+
+// Tally has the sums of runs. [Tally.Add] is commutative and associative, so the tallies of shards
+// add up to the tally of the whole campaign. The zero value has no runs.
+type Tally struct {
+	Scenarios map[string]Runs `json:"scenarios,omitempty"`
+	// Digest is the sum, modulo 2^64, of a hash of each run's scenario, seed and digest.
+	Digest    uint64     `json:"digest"`
+	Sightings []Sighting `json:"sightings,omitempty"`
+	// The rest is by name, over all scenarios.
+	Counters map[string]uint64 `json:"-"`                // sums; a situation that was not reached has 0
+	Peaks    map[string]uint64 `json:"peaks,omitempty"`  // counters that are a maximum
+	Asked    map[string]uint64 `json:"-"`                // by counter of a fault: how often it could have struck
+	Exempt   map[string]uint64 `json:"exempt,omitempty"` // by exemption: runs that used it
+}
+
+// Runs counts runs by their verdict.
+type Runs struct {
+	Passed       uint64 `json:"pass,omitempty"` // also runs with known violations only
+	Violated     uint64 `json:"violation,omitempty"`
+	Inconclusive uint64 `json:"inconclusive,omitempty"`
+	Failed       uint64 `json:"failed,omitempty"`  // the harness failed, so there is no verdict
+	Refused      uint64 `json:"refused,omitempty"` // left out, because Plan.Set does not fit
+}
+
+// Judged returns the number of runs with a verdict.
+func (r Runs) Judged() uint64 { return plus(plus(r.Passed, r.Violated), r.Inconclusive) }
+
+func (r Runs) plus(o Runs) Runs {
+	return Runs{
+		Passed: plus(r.Passed, o.Passed), Violated: plus(r.Violated, o.Violated), Inconclusive: plus(r.Inconclusive, o.Inconclusive),
+		Failed: plus(r.Failed, o.Failed), Refused: plus(r.Refused, o.Refused),
+	}
+}
+
+// Sighting counts the runs of one scenario that showed a finding. A run belongs to at most one
+// sighting of each identity.
+type Sighting struct {
+	Identity string `json:"identity"`
+	Scenario string `json:"scenario"`
+	Known    string `json:"known,omitempty"` // Place of the entry that accepted it; "": it counts
+	Runs     uint64 `json:"runs"`
+	Seed     uint64 `json:"seed"`             // the lowest
+	Detail   string `json:"detail,omitempty"` // the violation's sentence in the run of Seed
+}
+
+// Total returns the runs of all scenarios.
+func (t *Tally) Total() (all Runs) {
+	for _, r := range t.Scenarios {
+		all = all.plus(r)
+	}
+	return all
+}
+
+// Add adds other to t. Afterwards t shares no memory with other.
+func (t *Tally) Add(other *Tally) {
+	t.Digest += other.Digest
+	combine(&t.Scenarios, other.Scenarios, Runs.plus)
+	combine(&t.Counters, other.Counters, plus)
+	combine(&t.Asked, other.Asked, plus)
+	combine(&t.Exempt, other.Exempt, plus)
+	combine(&t.Peaks, other.Peaks, func(a, b uint64) uint64 { return max(a, b) })
+	for _, s := range other.Sightings {
+		t.See(s)
+	}
+}
+
+// See adds a sighting. It keeps the sightings sorted by identity, scenario and entry.
+func (t *Tally) See(s Sighting) {
+	at, found := slices.BinarySearchFunc(t.Sightings, s, func(a, b Sighting) int {
+		return cmp.Or(strings.Compare(a.Identity, b.Identity), strings.Compare(a.Scenario, b.Scenario), strings.Compare(a.Known, b.Known))
+	})
+	if !found {
+		t.Sightings = slices.Insert(t.Sightings, at, s)
+		return
+	}
+	old := &t.Sightings[at]
+	old.Runs = plus(old.Runs, s.Runs)
+	if s.Seed < old.Seed || s.Seed == old.Seed && s.Detail < old.Detail {
+		old.Seed, old.Detail = s.Seed, s.Detail
+	}
+}
+
+func combine[V any](into *map[string]V, from map[string]V, add func(V, V) V) {
+	if len(from) > 0 && *into == nil {
+		*into = maps.Clone(from)
+		return
+	}
+	for name, v := range from {
+		(*into)[name] = add((*into)[name], v)
+	}
+}
+
+// plus adds without overflow: nanoseconds of virtual time pass 2^64 within weeks on many machines.
+func plus(a, b uint64) uint64 {
+	if a+b < a {
+		return math.MaxUint64
+	}
+	return a + b
+}
