@@ -1,5 +1,13 @@
 package store
 
+import (
+	"cmp"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+)
+
 // Case describes a seed file that shows a finding.
 type Case struct {
 	Identity    string    `json:"identity"`
@@ -30,3 +38,128 @@ type Command struct {
 
 // FileMark stands for the path of the seed file in a [Command].
 const FileMark = "{file}"
+
+// AddCase writes a seed file, its page (which may be nil) and c. It sets c.ID, c.File and c.Page.
+// If only the page cannot be written, it stores the case without it, and returns the error.
+func (s *Store) AddCase(c *Case, seedFile, page []byte) error {
+	if err := CheckNight(c.Night); err != nil {
+		return err
+	}
+	name, err := s.add(c.Night, file{kind: kindSeed}, seedFile)
+	if err != nil {
+		return err
+	}
+	c.ID, c.File, c.Page = checksum(seedFile), name, ""
+	var noPage error
+	if len(page) > 0 {
+		if name, noPage = s.add(c.Night, file{kind: kindPage}, page); noPage == nil {
+			c.Page = name
+		}
+	}
+	_, err = s.add(c.Night, file{kind: kindCase}, encode(kindCase, c))
+	return cmp.Or(err, noPage)
+}
+
+// Cases returns the cases to replay in a night: of each finding the smallest case of other nights,
+// and the smallest of the latest of them. They are sorted by identity.
+func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
+	folders, skipped := s.folders()
+	found := make(map[*folder][]storedCase)
+	for _, d := range folders {
+		if d.night != night {
+			d.visit(func() { found[d] = d.cases() })
+			skipped = append(skipped, d.skips()...)
+		}
+	}
+	slices.SortFunc(folders, oldestFirst)
+	best := shelf{}
+	for _, d := range folders {
+		best.add(found[d])
+	}
+	for _, identity := range slices.Sorted(maps.Keys(best)) {
+		b := best[identity]
+		if cases = append(cases, b.smallest.Case); b.latest.ID != b.smallest.ID {
+			cases = append(cases, b.latest.Case)
+		}
+	}
+	return cases, sortSkipped(skipped)
+}
+
+// storedCase is a case with the name of its record.
+type storedCase struct {
+	Case
+	record string
+	whole  bool // its seed file is readable
+}
+
+// smallerFirst prefers a finished search at the same size, and then a case with a page.
+func smallerFirst(a, b storedCase) int {
+	return cmp.Or(cmp.Compare(a.Size, b.Size), trueFirst(a.Shrunk, b.Shrunk), trueFirst(a.Page != "", b.Page != ""))
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}
+
+// cases returns the cases of the night that matter, smallest first. Among cases with the same
+// finding, build and entry, it ends with the first whose seed file is readable.
+func (d *folder) cases() (cases []storedCase) {
+	var all []storedCase
+	for _, f := range d.ofKind(kindCase) {
+		if c, ok := d.readCase(f); ok {
+			all = append(all, c)
+		}
+	}
+	slices.SortFunc(all, func(a, b storedCase) int { return cmp.Or(smallerFirst(a, b), strings.Compare(a.record, b.record)) })
+	have := make(map[[3]string]bool)
+	for _, c := range all {
+		key := [3]string{c.Identity, c.Build.key(), c.Known}
+		if have[key] {
+			continue
+		}
+		c.whole = d.verify(parseName(path.Base(c.File)))
+		have[key] = c.whole
+		cases = append(cases, c)
+	}
+	return cases
+}
+
+// readCase reads a record. It refuses one that names other files than a seed file and a page of its night.
+func (d *folder) readCase(f file) (c storedCase, ok bool) {
+	if !d.decode(f, &c.Case) {
+		return c, false
+	}
+	is := func(name, kind string) bool {
+		base, inside := strings.CutPrefix(name, folderOf(d.night)+"/")
+		return inside && parseName(base).kind == kind
+	}
+	if c.Night != d.night || !is(c.File, kindSeed) || c.Page != "" && !is(c.Page, kindPage) {
+		return c, d.accept(f, errRenamed)
+	}
+	c.record = f.name
+	return c, true
+}
+
+// shelf has the two cases of each identity that are replayed and never pruned. The smallest is the
+// best to read. The latest is there because an old case may take another path in a new build.
+type shelf map[string]struct{ smallest, latest storedCase }
+
+// add takes the cases of the next night, smallest first.
+func (s shelf) add(cases []storedCase) {
+	for _, c := range cases {
+		b, known := s[c.Identity]
+		if !c.whole || b.latest.Night == c.Night {
+			continue
+		}
+		if b.latest = c; !known || smallerFirst(c, b.smallest) <= 0 {
+			b.smallest = c
+		}
+		s[c.Identity] = b
+	}
+}

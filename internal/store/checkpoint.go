@@ -1,6 +1,9 @@
 package store
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Checkpoint is the state of one shard after its first Next runs.
 type Checkpoint struct {
@@ -57,4 +60,73 @@ func (r *Replay) shown() string {
 		return r.Shows
 	}
 	return ""
+}
+
+// Save writes a checkpoint, its plan and its words. If it returns nil, they are on the disk.
+func (s *Store) Save(c *Checkpoint) error {
+	p := part{
+		Night: c.Plan.Night, Plan: c.Plan.ID(), Of: c.Plan.Shards, Shards: []int{c.Shard}, Start: uint64(max(c.Started.Unix(), 0)),
+		Next: c.Next, Ended: c.Ended, Used: c.Used, Tally: c.Tally, Replays: c.Replays, state: c.State,
+	}
+	if c.Code != 0 {
+		p.Failures = []Failure{{Shard: c.Shard, Code: c.Code, Problem: c.Problem}}
+	}
+	if err := cmp.Or(CheckNight(p.Night), p.check()); err != nil {
+		return err
+	}
+	// The checkpoint is first: it dates the night, and it counts even without the other files.
+	if _, err := s.add(p.Night, p.file(kindShard), p.encode(kindShard)); err != nil {
+		return err
+	}
+	_, err := s.add(p.Night, file{kind: kindPlan}, encode(kindPlan, &c.Plan))
+	if err == nil && len(c.Words) > 0 {
+		_, err = s.add(p.Night, file{kind: kindWords}, encode(kindWords, c.Words))
+	}
+	return err
+}
+
+// Resume returns the newest readable checkpoint of a shard, or nil. After [Store.Prune] has summed
+// the shard, it returns nil too, and the sum counts in place of new checkpoints.
+func (s *Store) Resume(plan *Plan, shard int) (c *Checkpoint, _ []Skipped) {
+	d, id := s.folder(plan.Night), plan.ID()
+	d.visit(func() {
+		var p part
+		for _, f := range d.ofKind(kindShard) {
+			if f.plan != id || f.shard != uint64(shard) || !d.part(f, &p) {
+				continue
+			}
+			c = &Checkpoint{Plan: *plan, Shard: shard, Started: timeOf(p.Start), Next: p.Next, Used: p.Used, Ended: p.Ended, Replays: p.Replays}
+			p.addTo(&c.Tally)
+			if len(p.state) > 0 {
+				c.State = p.state
+			}
+			if len(p.Failures) > 0 {
+				c.Code, c.Problem = p.Failures[0].Code, p.Failures[0].Problem
+			}
+			return
+		}
+	})
+	return c, d.skips()
+}
+
+// Unfinished returns the last night of the store, if this shard of plan has started in it and has
+// not ended. Otherwise it returns "". It ignores plan.Night.
+func (s *Store) Unfinished(plan *Plan, shard int) (night string, started time.Time) {
+	folders, _ := s.ordered()
+	if len(folders) == 0 {
+		return "", time.Time{}
+	}
+	last := *plan
+	last.Night = folders[len(folders)-1].night
+	if c, _ := s.Resume(&last, shard); c != nil && !c.Ended {
+		return last.Night, c.Started
+	}
+	return "", time.Time{}
+}
+
+func timeOf(unix uint64) time.Time {
+	if unix == 0 {
+		return time.Time{}
+	}
+	return time.Unix(int64(min(unix, 253402300799)), 0).UTC() // JSON has no year after 9999
 }

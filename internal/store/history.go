@@ -90,12 +90,12 @@ type Finding struct {
 	// without the clean runs.
 	Hits, Runs uint64
 	// Clean counts the runs of its scenarios that passed on other builds since it was last seen.
-	// It is fixed after Needed of them.
+	// It is fixed after Needed of them. Then all four numbers stay as they are.
 	Clean, Needed uint64
 	Scenarios     []string
 	Nights        []FindingNight // by index of History.Nights
 	// Scenario, Seed, Set and Detail describe a run that showed it, from the latest night with one.
-	// If only a stored case has shown it, Hits is 0 and Seed means nothing.
+	// If only the replay of a case has shown it, Hits is 0 and Seed means nothing.
 	Scenario string
 	Seed     uint64
 	Set      []string
@@ -146,10 +146,3 @@ func (h *History) Verdict() Verdict {
 	}
 	return Verdict{Code: codeIncomplete, Reasons: []Reason{{Code: codeIncomplete, Text: "the store has no nights"}}}
 }
-
-// These are the exit codes of simrun.
-const (
-	codeFinding    = 1
-	codeIncomplete = 3
-	codeInternal   = 70
-)

@@ -1,55 +1,232 @@
-// Package store keeps the results of campaigns in a folder.
 package store
 
 import (
+	"bytes"
 	"errors"
-	"time"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
 )
 
 // Store is an open store. Several goroutines and processes may use one folder.
-type Store struct{ dir string }
-
-const kindPlan = "plan"
-
-func encode(string, any) []byte { return nil }
-func checksum([]byte) string    { return "" }
-
-// Open opens an existing store. An empty folder is an empty store.
-func Open(dir string) (*Store, error) { return nil, errors.ErrUnsupported }
-
-// Create opens a store, and makes its folder if necessary.
-func Create(dir string) (*Store, error) { return nil, errors.ErrUnsupported }
-
-// Close closes the folder.
-func (s *Store) Close() error { return nil }
-
-// Path returns the path of a file of the store, such as Case.File.
-func (s *Store) Path(name string) string { return s.dir }
-
-// ReadFile returns a file of the store, such as Case.File or Case.Page, and checks it.
-func (s *Store) ReadFile(name string) ([]byte, error) { return nil, errors.ErrUnsupported }
-
-// CheckNight refuses an empty name, one of more than 60 bytes, and control characters.
-func CheckNight(name string) error { return nil }
-
-// Save writes a checkpoint and its plan. If it returns nil, they are on the disk.
-func (s *Store) Save(c *Checkpoint) error { return errors.ErrUnsupported }
-
-// Resume returns the newest readable checkpoint of a shard, or nil.
-func (s *Store) Resume(p *Plan, shard int) (*Checkpoint, []Skipped) { return nil, nil }
-
-// Unfinished returns the latest night in which this shard of p has started and not ended, if that is
-// the last night with this plan. It ignores p.Night. Otherwise it returns "".
-func (s *Store) Unfinished(p *Plan, shard int) (night string, started time.Time) {
-	return "", time.Time{}
+type Store struct {
+	dir   string
+	root  *os.Root                            // no name leads out of it
+	write func(*os.File, []byte) (int, error) // tests fill the disk here
 }
 
-// AddCase writes a seed file, its page (which may be nil) and c. It sets c.ID, c.File and c.Page.
-func (s *Store) AddCase(c *Case, seedFile, page []byte) error { return errors.ErrUnsupported }
+// Open opens an existing store. An empty folder is an empty store.
+func Open(dir string) (*Store, error) {
+	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
+		return nil, fmt.Errorf("%s is a file: a store is a folder that campaign --store writes", dir)
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w: a store is a folder that campaign --store writes", dir, reason(err))
+	}
+	s := &Store{dir: dir, root: root, write: (*os.File).Write}
+	names, err := list(root, ".")
+	if err != nil {
+		s.Close()
+		return nil, fmt.Errorf("%s: %w", dir, reason(err))
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return name == "lost+found" }) // of a new volume
+	if len(names) > 0 && !slices.Contains(names, nightsFolder) && !slices.ContainsFunc(names, isMarker) {
+		s.Close()
+		return nil, fmt.Errorf("%s is not a store: it has %q, but no %s; name a folder of campaign --store, or an empty one", dir, slices.Min(names), marker)
+	}
+	return s, nil
+}
 
-// Cases returns the cases to replay in a night: of each finding the smallest case of other nights,
-// and the smallest of the latest of them.
-func (s *Store) Cases(night string) ([]Case, []Skipped) { return nil, nil }
+func isMarker(name string) bool {
+	return strings.HasPrefix(name, "simrun-store-") && strings.HasSuffix(name, ".txt")
+}
 
-// History reads the store.
-func (s *Store) History(e Expect) (*History, error) { return nil, errors.ErrUnsupported }
+// Create opens a store, and makes it if necessary.
+func Create(dir string) (*Store, error) {
+	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
+		if err := os.MkdirAll(dir, 0o777); err != nil {
+			return nil, fmt.Errorf("%s: %w", dir, reason(err))
+		}
+	}
+	s, err := Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.put(marker, []byte("This folder is a store of simrun. The command simrun report reads it.\n")); err != nil {
+		s.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// Close closes the folder.
+func (s *Store) Close() error { return s.root.Close() }
+
+// Path returns the path of a file of the store, such as Case.File.
+func (s *Store) Path(name string) string { return filepath.Join(s.dir, filepath.FromSlash(name)) }
+
+// ReadFile returns a file of the store, such as Case.File or Case.Page, and checks it.
+func (s *Store) ReadFile(name string) ([]byte, error) {
+	data, err := read(s.root, name, parseName(path.Base(name)), nil)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", s.Path(name), err)
+	}
+	return data, nil
+}
+
+// list returns the names in a folder, without hidden files and files that are being written.
+func list(root *os.Root, folder string) ([]string, error) {
+	d, err := root.Open(folder)
+	if err != nil {
+		return nil, err
+	}
+	defer d.Close()
+	names, err := d.Readdirnames(-1)
+	return slices.DeleteFunc(names, func(name string) bool {
+		return strings.HasPrefix(name, ".") || strings.HasSuffix(name, partSuffix)
+	}), err
+}
+
+// read returns the content of the file f at name, if it has the checksum of f. It may use buffer.
+func read(root *os.Root, name string, f file, buffer []byte) ([]byte, error) {
+	if f.sum == "" {
+		return nil, errForeign
+	}
+	data, err := readPlain(root, name, limitOf(f.kind), buffer)
+	if err == nil && checksum(data) != f.sum {
+		return nil, errDamaged
+	}
+	return data, err
+}
+
+func limitOf(kind string) int {
+	if kind == kindPage {
+		return maxPage
+	}
+	return maxFile
+}
+
+// readPlain refuses links, pipes and large files before it opens them.
+func readPlain(root *os.Root, name string, limit int, buffer []byte) ([]byte, error) {
+	info, err := root.Lstat(name)
+	switch {
+	case err != nil:
+		return nil, reason(err)
+	case !info.Mode().IsRegular():
+		return nil, errors.New("it is a link, a folder or a device, and not a file")
+	case info.Size() > int64(limit):
+		return nil, tooLarge(info.Size(), limit)
+	}
+	f, err := root.Open(name)
+	if err != nil {
+		return nil, reason(err)
+	}
+	defer f.Close()
+	data := slices.Grow(buffer[:0], int(info.Size()))[:info.Size()]
+	_, err = f.ReadAt(data, 0)
+	return data, reason(err)
+}
+
+func tooLarge(size int64, limit int) error {
+	return fmt.Errorf("it has %d bytes, and the limit is %d MiB", size, limit>>20)
+}
+
+// add writes a file into the folder of a night, and returns its path in the store.
+func (s *Store) add(night string, f file, data []byte) (string, error) {
+	name := folderOf(night) + "/" + f.named(data).name
+	if limit := limitOf(f.kind); len(data) > limit {
+		return "", fmt.Errorf("cannot write %s: %w", s.Path(name), tooLarge(int64(len(data)), limit))
+	}
+	_, err := s.put(name, data)
+	return name, err
+}
+
+// put makes sure that a file is on the disk. It replaces a damaged copy, and reports whether it
+// had to write. A reader sees the whole file, or no file.
+func (s *Store) put(name string, data []byte) (wrote bool, err error) {
+	if old, err := readPlain(s.root, name, len(data), nil); err == nil && bytes.Equal(old, data) {
+		return false, nil
+	}
+	if err := s.replace(name, data); err != nil {
+		return false, fmt.Errorf("cannot write %s: %w", s.Path(name), reason(err))
+	}
+	return true, nil
+}
+
+func (s *Store) replace(name string, data []byte) error {
+	folder := path.Dir(name)
+	if err := s.makeFolder(folder); err != nil {
+		return err
+	}
+	// The number is random, because processes in containers share their process IDs.
+	temporary := path.Join(folder, fmt.Sprintf("%016x%s", rand.Uint64(), partSuffix))
+	f, err := s.root.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil {
+		return err
+	}
+	if _, err = s.write(f, data); err == nil {
+		err = f.Sync()
+	}
+	if closed := f.Close(); err == nil {
+		err = closed
+	}
+	if err == nil {
+		err = s.root.Rename(temporary, name)
+	}
+	if err != nil {
+		_ = s.root.Remove(temporary) // readers ignore it if it stays
+		return err
+	}
+	s.syncFolder(folder)
+	return nil
+}
+
+// makeFolder makes a folder and its parents. It refuses links, because readers skip them.
+func (s *Store) makeFolder(folder string) error {
+	if folder == "." {
+		return nil
+	}
+	if err := s.makeFolder(path.Dir(folder)); err != nil {
+		return err
+	}
+	err := s.root.Mkdir(folder, 0o777)
+	if errors.Is(err, fs.ErrExist) {
+		return s.checkFolder(folder)
+	}
+	s.syncFolder(path.Dir(folder))
+	return err
+}
+
+func (s *Store) checkFolder(folder string) error {
+	info, err := s.root.Lstat(folder)
+	if err == nil && !info.IsDir() {
+		return fmt.Errorf("%s is a link or a file, and not a folder", path.Base(folder))
+	}
+	return reason(err)
+}
+
+// syncFolder makes new names durable. It ignores errors, because Windows and some network file
+// systems cannot sync a folder.
+func (s *Store) syncFolder(folder string) {
+	if d, err := s.root.Open(folder); err == nil {
+		_ = d.Sync()
+		d.Close()
+	}
+}
+
+// reason returns an error without its path, because the caller names the path.
+func reason(err error) error {
+	if e, ok := errors.AsType[*fs.PathError](err); ok {
+		return e.Err
+	}
+	if e, ok := errors.AsType[*os.LinkError](err); ok {
+		return e.Err
+	}
+	return err
+}

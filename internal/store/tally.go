@@ -89,7 +89,7 @@ func (t *Tally) See(s Sighting) {
 	}
 }
 
-func combine[V any](into *map[string]V, from map[string]V, add func(V, V) V) {
+func combine[K comparable, V any](into *map[K]V, from map[K]V, add func(V, V) V) {
 	if len(from) > 0 && *into == nil {
 		*into = maps.Clone(from)
 		return

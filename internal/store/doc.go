@@ -1,0 +1,62 @@
+// Package store keeps the results of campaigns in a folder: nights, totals, findings and their
+// smallest cases. It needs no simulator, so it reads the store of any program.
+//
+// # Files
+//
+// A file is written under a temporary name, synced and renamed. It never changes. Its name ends with
+// the checksum of its content (XXH64), so two files with the same name are equal. Therefore several
+// campaigns can write one store, and copying stores over each other merges them. Names have only
+// a-z, 0-9, "-", "_" and ".". Nothing depends on modification times, links or hidden files.
+//
+//	simrun-store-1.txt       marks the folder; other files beside it are ignored
+//	nights/night-NAME/       other bytes of NAME than a-z, 0-9 and "-" are written as _XX
+//	  plan-SUM.dat           a [Plan]; SUM is the PLAN of other names
+//	  words-SUM.dat          a list of [Word]
+//	  shard-PLAN-START-SHARD-NEXT-ENDED-REPLAYS-USED-SUM.dat   a [Checkpoint]
+//	  sum-PLAN-START-SUM.dat           the shards of a plan that had ended, added up by prune
+//	  dead-START-SHARDS-SUM.dat        merge expected this night, and no shard had written a file
+//	  case-SUM.dat           a [Case]
+//	  seed-SUM.seed          its seed file
+//	  page-SUM.html          its page
+//
+// START is a Unix time, and the earliest orders the nights. USED is in milliseconds.
+//
+// The first line of a .dat file is "simrun store 1 KIND", where 1 is the version. The second line is
+// JSON. A checkpoint and a sum go on with a line "NUMBER NAME" for each counter, an empty line, such
+// lines for [Tally.Asked], an empty line, and the bytes of [Checkpoint.State]. A name with a quote or
+// a line break is quoted as in Go. A file has at most 16 MiB, a page 128 MiB.
+//
+// A file that is damaged, too large, unknown or of a later version is [Skipped], and never deleted.
+//
+// # Each run counts once
+//
+// A checkpoint has the tally of all runs of its shard so far. Only the newest readable one counts:
+// the highest NEXT, then ENDED, REPLAYS and USED. A sum lists its shards, and counts in place of
+// their checkpoints, so pruned files may come back. If stores were pruned apart and two sums share
+// only some shards, the smaller sum is skipped.
+//
+// # States of a finding
+//
+// A night has seen a finding if a run, the replay of a stored case, or a case of that night shows it.
+//
+//   - New: seen for the first time.
+//   - Known: seen again, and it was not fixed.
+//   - Not seen: not seen, and not fixed.
+//   - Fixed: at its former rate p, it stayed away from 4.6/p clean runs, which a bug does with a
+//     probability of 1 %. If a stored case has reproduced it, a later replay must have happened.
+//   - Back again: seen after it was fixed. Its rate starts anew.
+//
+// A run is clean if it passed in a scenario that showed the finding, with the same --set, on a build
+// that never showed it. Each scenario counts with its own rate. If a build runs the same range of
+// seeds twice, the runs count once. A replay never proves a fix: its case may take another path.
+//
+// # Verdict of a night
+//
+// The first of these that applies is the exit code:
+//
+//   - 70, then 4: a shard ended with this code.
+//   - 1: a finding was seen that no known entry accepts, or that is back again, or that is new and
+//     accepted only by a broad entry.
+//   - 3: a shard is missing or has not ended, a file was skipped, no run passed, or too many runs are
+//     inconclusive.
+package store

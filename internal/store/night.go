@@ -1,0 +1,198 @@
+package store
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+)
+
+// contents is what the folder of a night holds.
+type contents struct {
+	*folder
+	plans []*planFiles
+	dead  int // number of shards that a merge has expected in vain
+	cases []storedCase
+}
+
+// planFiles is the result of a plan, with the files that it comes from.
+type planFiles struct {
+	PlanResult
+	id     string
+	sum    part   // of the shards that have ended
+	counts []file // the sums and checkpoints that count
+}
+
+// deadNight is the record of a night in which no shard has written a file.
+type deadNight struct {
+	Night  string `json:"night"`
+	Shards int    `json:"shards"`
+	Start  uint64 `json:"start"`
+}
+
+// contents reads the open folder. Of the checkpoints of a shard, it reads only the newest.
+func (d *folder) contents() *contents {
+	c := &contents{folder: d, cases: d.cases()}
+	plans := make(map[string]Plan)
+	for _, f := range d.ofKind(kindPlan) {
+		var p Plan
+		if d.decode(f, &p) && (p.Night == d.night && p.Shards >= 1 && p.Shards <= MaxShards || d.accept(f, errRenamed)) {
+			plans[f.sum] = p
+		}
+	}
+	for files := d.files; len(files) > 0; {
+		n := 1
+		for n < len(files) && files[n].plan == files[0].plan {
+			n++
+		}
+		if id := files[0].plan; id != "" {
+			if p := d.readPlan(id, plans[id], files[:n]); p.Shards > 0 {
+				c.plans = append(c.plans, p)
+			}
+			delete(plans, id)
+		}
+		files = files[n:]
+	}
+	for id, plan := range plans {
+		c.plans = append(c.plans, d.readPlan(id, plan, nil))
+	}
+	slices.SortFunc(c.plans, func(a, b *planFiles) int { return strings.Compare(a.id, b.id) })
+	for _, f := range d.ofKind(kindDead) {
+		var dead deadNight
+		if d.decode(f, &dead) {
+			c.dead = max(c.dead, min(dead.Shards, MaxShards))
+		}
+	}
+	for _, f := range d.ofKind("") {
+		d.verify(f)
+	}
+	return c
+}
+
+// readPlan adds up the sums and checkpoints of a plan, so that each shard counts once. plan is zero
+// if its file is lost.
+func (d *folder) readPlan(id string, plan Plan, files []file) *planFiles {
+	r := &planFiles{id: id, PlanResult: PlanResult{Plan: plan}, sum: part{Night: d.night, Plan: id, Start: d.start, Ended: true}}
+	counted := make(map[int]bool)
+	count := func(f file, p *part) {
+		if r.Shards == 0 {
+			r.Night, r.Shards = d.night, p.Of
+			if name := (file{kind: kindPlan}).withSum(id).name; d.skipped[name] == nil {
+				d.skipped[name] = errors.New("it is missing, so the build of its shards is not known")
+			}
+		}
+		if p.Of != r.Shards {
+			d.accept(f, errRenamed)
+			return
+		}
+		for _, shard := range p.Shards {
+			counted[shard] = true
+		}
+		r.counts = append(r.counts, f)
+		r.add(p)
+	}
+	for _, s := range d.sums(files) {
+		switch old := len(slices.DeleteFunc(slices.Clone(s.Shards), func(shard int) bool { return !counted[shard] })); old {
+		case 0:
+			count(s.from, &s.part)
+		case len(s.Shards):
+		default:
+			d.accept(s.from, errors.New("another sum has some of its shards: merge the stores of a night before you prune them"))
+		}
+	}
+	var p part
+	for _, f := range files {
+		if f.kind == kindShard && (f.shard > MaxShards || !counted[int(f.shard)]) && d.part(f, &p) {
+			count(f, &p)
+		}
+	}
+	for shard := 1; shard <= r.Shards; shard++ {
+		if !counted[shard] {
+			r.Missing = append(r.Missing, shard)
+		}
+	}
+	r.sum.Of = r.Shards
+	slices.Sort(r.sum.Shards)
+	r.Used += r.sum.Used
+	r.Tally.Add(&r.sum.Tally)
+	r.Replays = addReplays(r.Replays, r.sum.Replays)
+	r.Failures = append(r.Failures, r.sum.Failures...)
+	for _, failures := range [][]Failure{r.Failures, r.sum.Failures} {
+		slices.SortFunc(failures, func(a, b Failure) int { return cmp.Compare(a.Shard, b.Shard) })
+	}
+	return r
+}
+
+// add adds a part to the sum if it has ended, and to the result if not.
+func (r *planFiles) add(p *part) {
+	if s := &r.sum; p.Ended {
+		p.addTo(&s.Tally)
+		s.Shards, s.Used = append(s.Shards, p.Shards...), s.Used+p.Used
+		s.Failures, s.Replays = append(s.Failures, p.Failures...), addReplays(s.Replays, p.Replays)
+		return
+	}
+	p.addTo(&r.Tally)
+	r.Unfinished, r.Used = append(r.Unfinished, p.Shards...), r.Used+p.Used
+	r.Failures, r.Replays = append(r.Failures, p.Failures...), addReplays(r.Replays, p.Replays)
+}
+
+type storedSum struct {
+	part
+	from file
+}
+
+// sums returns the readable sums among files, those with most shards first.
+func (d *folder) sums(files []file) (all []*storedSum) {
+	for _, f := range files {
+		if f.kind != kindSum {
+			continue
+		}
+		if s := (&storedSum{from: f}); d.part(f, &s.part) {
+			all = append(all, s)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *storedSum) int { return len(b.Shards) - len(a.Shards) })
+	return all
+}
+
+// addReplays adds replays to a sorted list without duplicates.
+func addReplays(all, more []Replay) []Replay {
+	for _, r := range more {
+		at, found := slices.BinarySearchFunc(all, r, func(a, b Replay) int {
+			return slices.Compare(
+				[]string{a.Identity, a.Case, string(a.Outcome), a.Shows, a.Known, a.Scenario, a.Detail},
+				[]string{b.Identity, b.Case, string(b.Outcome), b.Shows, b.Known, b.Scenario, b.Detail})
+		})
+		if !found {
+			all = slices.Insert(all, at, r)
+		}
+	}
+	return all
+}
+
+// result returns the night without its verdict. It must have a plan with so many shards; 0: any plan.
+func (c *contents) result(shards int) Night {
+	n := Night{Name: c.night}
+	if c.begun {
+		n.Started = timeOf(c.start)
+	}
+	for _, p := range c.plans {
+		n.Plans = append(n.Plans, p.PlanResult)
+		n.Tally.Add(&p.Tally)
+		n.Replays = addReplays(n.Replays, p.Replays)
+	}
+	if !slices.ContainsFunc(c.plans, func(p *planFiles) bool { return shards == 0 || p.Shards == shards }) {
+		n.Absent = cmp.Or(shards, c.dead, 1)
+	}
+	return n
+}
+
+// tallied reports whether a tally says all that a case says about the state of its finding. It does
+// not if the campaign reported the case before earlier runs had ended, and died.
+func (c *contents) tallied(k *Case) bool {
+	return slices.ContainsFunc(c.plans, func(p *planFiles) bool {
+		return p.Build.key() == k.Build.key() && slices.ContainsFunc(p.Tally.Sightings, func(s Sighting) bool {
+			return s.Identity == k.Identity && (s.Known == "" || k.Known != "")
+		})
+	})
+}

@@ -1,0 +1,175 @@
+package store
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// Check refuses a name or a number that no night can have.
+func (e Expect) Check() error {
+	if e.Shards < 0 || e.Shards > MaxShards {
+		return fmt.Errorf("--shards %d: must be 1 to %d", e.Shards, MaxShards)
+	}
+	if err := CheckNight(e.Night); e.Night != "" && err != nil {
+		return fmt.Errorf("--night %w", err)
+	}
+	return nil
+}
+
+// History reads the store. It checks every file of the last night, and of other nights the files
+// that it needs. The only errors are those of [Expect.Check].
+func (s *Store) History(e Expect) (*History, error) {
+	if err := e.Check(); err != nil {
+		return nil, err
+	}
+	nights, skipped := s.contents()
+	if at := slices.IndexFunc(nights, func(c *contents) bool { return c.night == e.Night }); at >= 0 {
+		nights = nights[:at+1]
+	} else if e.Night != "" {
+		nights = append(nights, &contents{folder: s.folder(e.Night)})
+	}
+	h := &History{Skipped: skipped}
+	memory := newMemory(len(nights))
+	for i, c := range nights {
+		shards, unread := 0, 0
+		if i == len(nights)-1 {
+			shards = e.Shards
+			c.visit(func() {
+				for _, f := range c.files {
+					c.verify(f)
+				}
+			})
+			h.Words = latestWords(nights)
+			// Such a file may hide a later night.
+			unread = len(slices.DeleteFunc(slices.Clone(skipped), func(k Skipped) bool { return k.Night != "" }))
+		}
+		n := c.result(shards)
+		n.Verdict = judge(&n, memory.add(i, c), unread+len(c.skipped))
+		h.Nights = append(h.Nights, n)
+	}
+	for _, c := range nights {
+		h.Skipped = append(h.Skipped, c.skips()...)
+	}
+	h.Skipped = sortSkipped(h.Skipped)
+	if last := h.Last(); last != nil {
+		h.Findings, h.Entries, h.NeverReached = memory.findings(last), memory.entries(h.Nights), neverReached(h.Nights)
+	}
+	return h, nil
+}
+
+// contents reads all nights that have files, oldest first. It returns the skipped files that are in
+// none of them.
+func (s *Store) contents() ([]*contents, []Skipped) {
+	folders, skipped := s.folders()
+	all := make([]*contents, len(folders))
+	var readers sync.WaitGroup
+	step := min(runtime.GOMAXPROCS(0), 8)
+	for first := range step {
+		readers.Go(func() {
+			for i := first; i < len(folders); i += step {
+				folders[i].visit(func() { all[i] = folders[i].contents() })
+			}
+		})
+	}
+	readers.Wait()
+	for i, d := range folders {
+		if all[i] == nil {
+			for _, k := range d.skips() {
+				skipped = append(skipped, Skipped{Path: k.Path, Why: k.Why}) // its place among the nights is not known
+			}
+		}
+	}
+	all = slices.DeleteFunc(all, func(c *contents) bool { return c == nil })
+	slices.SortFunc(all, func(a, b *contents) int { return oldestFirst(a.folder, b.folder) })
+	return all, skipped
+}
+
+// latestWords returns the words of the latest night that has any.
+func latestWords(nights []*contents) (all []Word) {
+	have := make(map[[2]string]bool)
+	for _, c := range slices.Backward(nights) {
+		c.visit(func() {
+			for _, f := range c.ofKind(kindWords) {
+				var words []Word
+				if !c.decode(f, &words) {
+					continue
+				}
+				for _, w := range words {
+					if key := [2]string{w.Group, w.Name}; !have[key] {
+						all, have[key] = append(all, w), true
+					}
+				}
+			}
+		})
+		if all != nil {
+			break
+		}
+	}
+	return all
+}
+
+func neverReached(nights []Night) []string {
+	var zero map[string]uint64
+	for _, n := range slices.Backward(nights) {
+		if zero == nil && n.Tally.Total().Judged() > 0 {
+			zero = maps.Clone(n.Tally.Counters)
+		}
+		maps.DeleteFunc(zero, func(name string, _ uint64) bool { return n.Tally.Counters[name] > 0 })
+	}
+	return slices.Sorted(maps.Keys(zero))
+}
+
+// entries returns the use of the entries in the latest night that has a plan.
+func (m *memory) entries(nights []Night) (uses []EntryUse) {
+	var plans []PlanResult
+	for _, n := range slices.Backward(nights) {
+		if plans = n.Plans; len(plans) > 0 {
+			break
+		}
+	}
+	for _, p := range plans {
+		for _, e := range p.Known {
+			if slices.ContainsFunc(uses, func(u EntryUse) bool { return u.key() == e.key() }) {
+				continue
+			}
+			u := EntryUse{Entry: e, Runs: m.accepted[e.key()], Hides: slices.Sorted(maps.Keys(m.hidden[e.key()]))}
+			for _, identity := range u.Hides {
+				if m.tracks[identity].State == New {
+					u.New = append(u.New, identity)
+				}
+			}
+			uses = append(uses, u)
+		}
+	}
+	return uses
+}
+
+// findings returns all findings after the last night.
+func (m *memory) findings(last *Night) (all []Finding) {
+	for identity, t := range m.tracks {
+		f := t.Finding
+		if b, ok := m.shelf[identity]; ok {
+			if f.Case = &b.smallest.Case; m.silent[b.smallest.ID] {
+				f.Case = &b.latest.Case
+			}
+		}
+		for _, r := range last.Replays {
+			if r.Identity == identity || r.shown() == identity {
+				f.Replays = append(f.Replays, r)
+			}
+		}
+		all = append(all, f)
+	}
+	slices.SortFunc(all, gravestFirst)
+	return all
+}
+
+func gravestFirst(a, b Finding) int {
+	order := []State{New, BackAgain, Known, NotSeen, Fixed}
+	return cmp.Or(trueFirst(a.Counts, b.Counts), slices.Index(order, a.State)-slices.Index(order, b.State), strings.Compare(a.Identity, b.Identity))
+}

@@ -1,0 +1,267 @@
+package store
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+)
+
+// confidence is -ln(0.01). A finding with the rate p stays away from confidence/p runs with a
+// probability of 1 %.
+const confidence = 4.6
+
+// memory follows all findings through the nights.
+type memory struct {
+	nights   int
+	tracks   map[string]*track
+	shelf    shelf
+	silent   map[string]bool           // by Case.ID: its last replay did not show its finding
+	hidden   map[Entry]map[string]bool // by Entry.key: identities
+	accepted map[Entry]uint64          // by Entry.key: runs in the latest night
+}
+
+func newMemory(nights int) *memory {
+	return &memory{
+		nights: nights, tracks: map[string]*track{}, shelf: shelf{}, silent: map[string]bool{},
+		hidden: map[Entry]map[string]bool{}, accepted: map[Entry]uint64{},
+	}
+}
+
+// place is a scenario with the options of --set. Only runs of the same place have the same rate.
+type place struct{ scenario, set string }
+
+func placeOf(scenario string, set []string) place { return place{scenario, strings.Join(set, "\n")} }
+
+// batch names runs that repeat each other: the same build runs the same seeds.
+type batch struct {
+	place
+	build, firstSeed string
+}
+
+// track is a finding with what decides its next state.
+type track struct {
+	Finding
+	builds     map[string]bool  // that have shown it
+	hits, runs map[place]uint64 // of its rate; hits has 0 where only a case has shown it
+	since      map[place]uint64 // runs on other builds since it was last seen
+	clean      map[batch]uint64 // those of its places that passed
+	replayed   bool             // a stored case has shown it, and no replay says otherwise yet
+}
+
+// sight is a sighting in runs, in a replay or in a case.
+type sight struct {
+	Sighting
+	build  Build
+	set    []string
+	entry  *Entry // that accepted it
+	replay bool   // it has no seed
+}
+
+// add takes night i, and returns the findings that count in it.
+func (m *memory) add(i int, c *contents) (counting []Finding) {
+	m.shelf.add(c.cases)
+	clear(m.accepted)
+	seen := make(map[string][]sight)
+	for _, s := range c.sights() {
+		seen[s.Identity] = append(seen[s.Identity], s)
+		if m.tracks[s.Identity] == nil {
+			rule, _, _ := strings.Cut(s.Identity, ": ")
+			m.tracks[s.Identity] = &track{Finding: Finding{Identity: s.Identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, builds: map[string]bool{}}
+		}
+		if s.entry != nil {
+			key := s.entry.key()
+			if m.hidden[key] == nil {
+				m.hidden[key] = map[string]bool{}
+			}
+			m.hidden[key][s.Identity], m.accepted[key] = true, plus(m.accepted[key], s.Runs)
+		}
+	}
+	m.noteReplays(c)
+	for identity, t := range m.tracks {
+		if sights := seen[identity]; sights != nil {
+			t.see(c, sights, &t.Nights[i])
+		} else {
+			t.miss(c)
+		}
+		if t.Nights[i].State = t.State; t.Counts {
+			counting = append(counting, t.Finding)
+		}
+	}
+	slices.SortFunc(counting, gravestFirst)
+	return counting
+}
+
+func (m *memory) noteReplays(c *contents) {
+	var replays []Replay
+	for _, p := range c.plans {
+		replays = append(replays, p.Replays...)
+	}
+	for _, r := range replays {
+		if m.silent[r.Case] = true; m.tracks[r.Identity] != nil {
+			m.tracks[r.Identity].replayed = false
+		}
+	}
+	for _, r := range replays {
+		if t := m.tracks[r.Identity]; t != nil && r.shown() == r.Identity {
+			m.silent[r.Case], t.replayed = false, true
+		}
+	}
+}
+
+// sights returns all sightings of a night.
+func (c *contents) sights() (all []sight) {
+	for _, p := range c.plans {
+		for _, s := range p.Tally.Sightings {
+			all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, entry: p.entry(s.Known)})
+		}
+		for _, r := range p.Replays {
+			if identity := r.shown(); identity != "" {
+				s := Sighting{Identity: identity, Scenario: r.Scenario, Detail: r.Detail}
+				all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, entry: p.entry(r.Known), replay: true})
+			}
+		}
+	}
+	for _, k := range c.cases {
+		if c.tallied(&k.Case) {
+			continue
+		}
+		plan := new(Plan)
+		if at := slices.IndexFunc(c.plans, func(p *planFiles) bool { return p.Build == k.Build }); at >= 0 {
+			plan = &c.plans[at].Plan
+		}
+		s := Sighting{Identity: k.Identity, Scenario: k.Scenario, Seed: k.Seed, Detail: k.Detail}
+		all = append(all, sight{Sighting: s, build: k.Build, set: k.Set, entry: plan.entry(k.Known)})
+	}
+	return all
+}
+
+// entry returns the entry at a place, or nil for "". An entry that the plan does not have is broad.
+func (p *Plan) entry(place string) *Entry {
+	if place == "" {
+		return nil
+	}
+	if at := slices.IndexFunc(p.Known, func(e Entry) bool { return e.Place == place }); at >= 0 {
+		return &p.Known[at]
+	}
+	return &Entry{Place: place}
+}
+
+// see takes a night that has shown the finding.
+func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
+	best := slices.MinFunc(sights, func(a, b sight) int {
+		return cmp.Or(trueFirst(!a.replay, !b.replay), trueFirst(a.entry == nil, b.entry == nil), cmp.Compare(a.Seed, b.Seed))
+	})
+	t.Last = Seen{c.night, best.build}
+	switch t.State {
+	case "":
+		t.State, t.First = New, t.Last
+	case Fixed:
+		t.State = BackAgain
+	default:
+		t.State = Known
+	}
+	if t.State != Known {
+		t.hits, t.runs, t.since = map[place]uint64{}, map[place]uint64{}, map[place]uint64{}
+	}
+	if !best.replay || len(t.hits) == 0 && t.State == New {
+		t.Scenario, t.Seed, t.Set, t.Detail = best.Scenario, best.Seed, best.set, best.Detail
+	}
+
+	combine(&t.runs, t.since, plus) // they were not clean: the bug was still there
+	clear(t.since)
+	t.clean = map[batch]uint64{}
+	for _, p := range c.plans {
+		p.addRuns(t.runs)
+	}
+	for _, s := range sights {
+		at := placeOf(s.Scenario, s.set)
+		t.builds[s.build.key()], t.hits[at], tonight.Runs = true, plus(t.hits[at], s.Runs), plus(tonight.Runs, s.Runs)
+	}
+	t.measure()
+
+	// A sighting that counts wins, then an entry that names the finding.
+	t.Entry = slices.MinFunc(sights, func(a, b sight) int {
+		return cmp.Or(trueFirst(a.entry == nil, b.entry == nil), trueFirst(a.entry != nil && a.entry.Finding != "", b.entry != nil && b.entry.Finding != ""))
+	}).entry
+	t.Counts = t.Entry == nil || t.State == BackAgain || t.State == New && t.Entry.Finding == ""
+}
+
+func (p *PlanResult) addRuns(to map[place]uint64) {
+	for scenario, r := range p.Tally.Scenarios {
+		at := placeOf(scenario, p.Set)
+		to[at] = plus(to[at], r.Judged())
+	}
+}
+
+// miss takes a night that has not shown the finding.
+func (t *track) miss(c *contents) {
+	if t.Counts = false; t.State == Fixed {
+		return
+	}
+	t.State = NotSeen
+	var other Build
+	for _, p := range c.plans {
+		build := p.Build.key()
+		if build == "" { // it may be any build
+			continue
+		}
+		if t.builds[build] {
+			p.addRuns(t.runs)
+			continue
+		}
+		other = p.Build
+		p.addRuns(t.since)
+		first, _, _ := strings.Cut(p.Seeds, "-")
+		for scenario, r := range p.Tally.Scenarios {
+			b := batch{placeOf(scenario, p.Set), build, first}
+			if _, its := t.hits[b.place]; its {
+				t.clean[b] = max(t.clean[b], r.Passed)
+			}
+		}
+	}
+	if t.measure(); t.Clean >= t.Needed && !t.replayed && other != (Build{}) {
+		t.State, t.FixedIn, t.clean = Fixed, Seen{c.night, other}, nil
+	}
+}
+
+// measure sets the rate, the clean runs, and the number of them that a fix needs. Each place has its
+// own rate, so runs of a scenario that seldom showed the finding prove little.
+func (t *track) measure() {
+	places := slices.SortedFunc(maps.Keys(t.hits), func(a, b place) int {
+		return cmp.Or(strings.Compare(a.scenario, b.scenario), strings.Compare(a.set, b.set))
+	})
+	// If only cases have shown it, its rate is at most one in all runs.
+	var anyRuns uint64
+	for _, runs := range t.runs {
+		anyRuns = plus(anyRuns, runs)
+	}
+	inRuns := slices.ContainsFunc(places, func(at place) bool { return t.hits[at] > 0 })
+	clean := make(map[place]uint64)
+	for b, runs := range t.clean {
+		clean[b.place] = plus(clean[b.place], runs)
+	}
+	t.Hits, t.Runs, t.Clean, t.Scenarios = 0, 0, 0, nil
+	var expected float64 // runs among the clean ones that would have shown it
+	for _, at := range places {
+		hits, runs := t.hits[at], t.runs[at]
+		if inRuns && hits == 0 {
+			continue
+		}
+		t.Hits, t.Runs, t.Clean = plus(t.Hits, hits), plus(t.Runs, runs), plus(t.Clean, clean[at])
+		t.Scenarios = append(t.Scenarios, at.scenario)
+		if !inRuns {
+			hits, runs = 1, anyRuns
+		}
+		expected += float64(float64(clean[at]) * float64(hits) / float64(max(runs, hits)))
+	}
+	t.Scenarios = slices.Compact(t.Scenarios)
+	perHit := float64(max(anyRuns, 1))
+	if expected > 0 {
+		perHit = float64(t.Clean) / expected
+	} else if inRuns {
+		perHit = float64(max(t.Runs, t.Hits)) / float64(t.Hits)
+	}
+	t.Needed = uint64(min(math.Ceil(confidence*perHit*(1-1e-12)), 1<<63)) // a rounding error must not ask for one more run
+}
