@@ -125,6 +125,9 @@ type Violation struct {
 	Node     uint64 // the node at which it was found, or 0
 	Detail   string // one line with the values
 	Against  Evidence
+	// Mark tells this violation from others of its rule in a few words: "put answered too much". It has no
+	// values that vary between runs of one bug, such as times, indexes, servers or lines. It may be empty.
+	Mark string
 }
 
 // Evidence names what a violation contradicts, so that tools find it in the record of the run. The zero

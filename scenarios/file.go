@@ -38,6 +38,8 @@ type Expect struct {
 	// Program is the build of the program under test, if the protocol is a Builder. Commands say so if
 	// they run the file with another build.
 	Program string
+	// Identity is that of the violation, see checker.Violation.Identity. Files of older programs have none.
+	Identity string
 }
 
 // caseFile is case.toml. Seeds are strings, because TOML's integers end at 2^63.
@@ -77,6 +79,10 @@ type expectFile struct {
 	Steps     int64  `toml:"steps"` // signed, because the decoder reads -1 as 2^64-1
 	Program   string `toml:"program,omitempty"`
 }
+
+// findingComment begins the line of the section expect that has the identity. It is a comment, because
+// older programs refuse a file with a new key, and bisect gives files to older programs.
+const findingComment = "# finding:"
 
 const operationsListed = "listed"
 
@@ -123,6 +129,9 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys []string) ([]byte, error) {
 		})
 		if err != nil {
 			return nil, err
+		}
+		if f.Expect.Identity != "" {
+			expect = fmt.Appendf(expect, "%s %s\n", findingComment, sim.Printable(f.Expect.Identity))
 		}
 		sections = append(sections, txtar.File{Name: sectionExpect, Data: expect})
 	}
@@ -354,6 +363,13 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 		return e, p.fail(p.lineOf(sectionExpect, "steps"), "steps %d: must be at least 0", ef.Steps)
 	}
 	e.Signature, e.Steps, e.Program = ef.Signature, uint64(ef.Steps), ef.Program
+	for line := range strings.Lines(p.text[sectionExpect]) {
+		// After a person has changed the signature, the comment is out of date.
+		identity, ok := strings.CutPrefix(strings.TrimSpace(line), findingComment)
+		if identity = strings.TrimSpace(identity); ok && e.Signature != "" && (identity == e.Signature || strings.HasPrefix(identity, e.Signature+": ")) {
+			e.Identity = identity
+		}
+	}
 	return e, nil
 }
 

@@ -91,7 +91,7 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 		count(n.Group, n.Name, n.Count)
 	}
 	s.Accounts, _ = r.Accounts(c.Scenario)
-	file := SeedFile{Case: c, Expect: Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps}}
+	file := SeedFile{Case: c, Expect: Expect{Verdict: res.Verdict, Signature: res.Signature, Identity: res.Identity(), Digest: res.Digest, Steps: res.Steps}}
 	text, err := r.catalogue.FormatSeedFile(&file)
 	s.Case = string(text)
 	return s, err

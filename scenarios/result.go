@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"raftsim/checker"
@@ -112,6 +113,14 @@ func (r *Result) Primary() (checker.Violation, bool) {
 	return r.Violations[best], true
 }
 
+// Identity returns the identity of the primary violation, or "" if there is none.
+func (r *Result) Identity() string {
+	if v, ok := r.Primary(); ok {
+		return v.Identity()
+	}
+	return ""
+}
+
 // BrokenError says that the harness contradicts itself. It is never a finding about the system
 // under test.
 type BrokenError struct{ Problem string }
@@ -148,6 +157,7 @@ func (r *Result) judge() {
 	for _, list := range [...][]checker.Violation{r.Violations, r.Observed} {
 		for i := range list {
 			list[i].Detail = sim.Printable(list[i].Detail)
+			list[i].Mark = strings.Join(strings.Fields(sim.Printable(list[i].Mark)), " ")
 		}
 	}
 	if v, ok := r.Primary(); ok {

@@ -36,7 +36,7 @@ type RunOptions struct {
 	Narrator   world.Narrator  // gets the run as a story
 	Meter      world.Meter     // gets the clients' operations, if Description.Meters says so
 	Watch      watch.Selection // selects judges, counters and stories; by default all
-	// Until: end the run with the step that breaks the rule with this signature; "": do not.
+	// Until: end the run with the step that breaks the rule with this signature or identity; "": do not.
 	Until    string
 	Subjects sim.SubjectListener // may be nil
 	// NoDigest: do not compute the digest, to save time; Result.Digest is then meaningless.

@@ -140,6 +140,8 @@ func (r *report) judge(exitCode int) (o outcome, problem string) {
 		return shows, ""
 	case "different violation":
 		return unjudged, "the run breaks " + cmp.Or(r.Signature, "another rule") + " instead"
+	case "the same rule, but another finding":
+		return unjudged, "the run breaks the same rule, but with another finding"
 	case "passes now", "passes", "passes, as recorded", "no longer reaches it", "undecided":
 		switch {
 		case r.Verdict == "inconclusive" || r.Replay.Outcome == "undecided":

@@ -79,7 +79,10 @@ type Summary struct {
 	Digest      uint64    // of scenario, seed and digest of all runs in order
 	Wall        time.Duration
 	Totals      []Totals // by scenario
-	Findings    []Finding
+	// Findings has one finding for each identity, in the order of their first runs, and at most
+	// MaxFindingsOfARule of one rule. Surplus has the others, which get no seed file.
+	Findings []Finding
+	Surplus  []Finding
 	// ByScenario has a finding for each kind of violation in each scenario, in the order of their
 	// first runs.
 	ByScenario []Finding
@@ -87,6 +90,7 @@ type Summary struct {
 	// written.
 	Kept       []Kept
 	Known      []KnownUse // by entry of Config.Known
+	Hidden     []Hidden   // the findings that these entries cover, in the order of their first runs
 	Failed     uint64     // runs without a result, because the harness failed
 	Failures   []RunError // runs that failed or did not end, at most a hundred
 	Broken     []Broken   // in the order of their first runs
@@ -116,6 +120,7 @@ type Run struct {
 	Verdict   scenarios.Verdict
 	Signature string
 	Digest    uint64
+	Identity  string // of the primary violation, see checker.Violation.Identity
 }
 
 // Unfinished counts the runs that were too long and ended early. Why explains the first one.
@@ -131,10 +136,15 @@ type Refused struct {
 	First *RefusedError // nil if there is none
 }
 
-// Finding is a kind of violation, with the first run that showed it.
+// MaxFindingsOfARule is the most findings of one rule that a campaign keeps and shrinks. One bug that
+// damages much can have many identities.
+const MaxFindingsOfARule = 8
+
+// Finding is a kind of violation, with the first run that showed it. Violations with the same identity
+// are of one kind.
 type Finding struct {
 	Run
-	Count uint64 // number of runs with this signature
+	Count uint64 // number of runs with this identity
 }
 
 // Do makes the runs of c. If ctx is cancelled, it finishes the current runs and stops. It returns a

@@ -17,7 +17,7 @@ type collector struct {
 	digest  sim.Digest
 	next    uint64            // index of the run to add next
 	pending map[uint64]result // results of later runs
-	kinds   map[string]int    // position of a signature in Findings
+	kinds   map[string]int    // position of an identity in Findings
 	failed  *RunError         // the earliest run that failed
 	at      uint64            // its index
 	errors  int               // runs that failed in the harness
@@ -171,7 +171,8 @@ func (c *collector) hurry(now time.Time) {
 			continue
 		}
 		f := found{Finding{Run: c.run(r), Count: 1}, r.result}
-		if _, known := c.kinds[f.Signature]; known || slices.ContainsFunc(c.early, func(e Finding) bool { return e.Signature == f.Signature }) {
+		if _, known := c.kinds[f.Identity]; known || slices.ContainsFunc(c.early, func(e Finding) bool { return e.Identity == f.Identity }) ||
+			ofRule(c.summary.Findings, f.Signature)+ofRule(c.early, f.Signature) >= MaxFindingsOfARule {
 			continue
 		}
 		c.early = append(c.early, f.Finding)
@@ -206,7 +207,7 @@ func (c *collector) add(r result) {
 			// The hang is known, but no judge has checked the whole run.
 			r.result.Verdict, r.result.Unfinished, r.result.Undecided = scenarios.Inconclusive, true, r.err.Err.Error()
 		}
-		if _, known := c.kinds[r.result.Signature]; r.result.Verdict == scenarios.Violation && !known && r.index != c.next {
+		if _, known := c.kinds[r.result.Identity()]; r.result.Verdict == scenarios.Violation && !known && r.index != c.next {
 			c.waiting = append(c.waiting, waiting{r.index, time.Now()})
 		}
 	}
@@ -239,6 +240,7 @@ func (c *collector) run(r result) Run {
 	k, seed := c.team.config.at(r.index)
 	return Run{
 		Scenario: c.summary.Scenarios[k], Seed: seed, Verdict: r.result.Verdict, Signature: r.result.Signature, Digest: r.result.Digest,
+		Identity: r.result.Identity(),
 	}
 }
 
@@ -279,6 +281,7 @@ func (c *collector) sum(r result) {
 	k, _ := c.team.config.at(r.index)
 	s.Totals[k].Add(res)
 	countKnown(s.Known, run.Scenario, res)
+	s.countHidden(run, res)
 	c.virtual += time.Duration(res.Virtual)
 	if len(s.Listed) < c.team.config.KeepRuns {
 		s.Listed = append(s.Listed, run)
@@ -287,22 +290,40 @@ func (c *collector) sum(r result) {
 	if res.Verdict != scenarios.Violation {
 		return
 	}
-	place := slices.IndexFunc(s.ByScenario, func(f Finding) bool { return f.Signature == run.Signature && f.Scenario == run.Scenario })
+	place := slices.IndexFunc(s.ByScenario, func(f Finding) bool { return f.Identity == run.Identity && f.Scenario == run.Scenario })
 	if place < 0 {
 		place = len(s.ByScenario)
 		s.ByScenario = append(s.ByScenario, Finding{Run: run})
 	}
 	s.ByScenario[place].Count++
-	if at, known := c.kinds[res.Signature]; known {
+	if at, known := c.kinds[run.Identity]; known {
 		s.Findings[at].Count++
 		return
 	}
-	c.kinds[res.Signature] = len(s.Findings)
 	finding := Finding{Run: run, Count: 1}
+	if ofRule(s.Findings, run.Signature) >= MaxFindingsOfARule {
+		if at := slices.IndexFunc(s.Surplus, func(f Finding) bool { return f.Identity == run.Identity }); at >= 0 {
+			s.Surplus[at].Count++
+		} else {
+			s.Surplus = append(s.Surplus, finding)
+		}
+		return
+	}
+	c.kinds[run.Identity] = len(s.Findings)
 	s.Findings = append(s.Findings, finding)
 	if c.keeper != nil && !slices.Contains(c.early, finding) {
 		c.queue = append(c.queue, found{finding, res})
 	}
+}
+
+// ofRule counts the findings of a rule.
+func ofRule(findings []Finding, signature string) (n int) {
+	for _, f := range findings {
+		if f.Signature == signature {
+			n++
+		}
+	}
+	return n
 }
 
 // keep records the seed file of a finding.

@@ -1,12 +1,14 @@
 package campaign
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
 // Record runs c again and records its disturbances.
@@ -14,12 +16,13 @@ func Record(cat *scenarios.Catalogue, c *scenarios.Case, hang time.Duration) (*s
 	return Guarded(cat, c, scenarios.RunOptions{Record: true, CheckOnce: true}, hang)
 }
 
-// TextOf is Text for a seed file that is named after a certain rule, if the run broke several.
+// TextOf is Text for a seed file that is named after a certain rule or finding, if the run has several.
+// signature may be an identity.
 func TextOf(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, signature, file string, h Hints) ([]byte, error) {
-	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == signature })
-	if at > 0 {
+	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == signature || v.Identity() == signature })
+	if at >= 0 {
 		named := *res
-		named.Signature = signature
+		named.Signature = res.Violations[at].Signature()
 		named.Violations = append([]checker.Violation{res.Violations[at]}, slices.Delete(slices.Clone(res.Violations), at, at+1)...)
 		res = &named
 	}
@@ -34,6 +37,9 @@ func Text(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, fi
 		return nil, err
 	}
 	expect := scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps, Program: cat.Build(c.Scenario)}
+	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == res.Signature }); at >= 0 {
+		expect.Identity = res.Violations[at].Identity()
+	}
 	if res.Signature == signatureOfHang {
 		// The run did not end, so there is no result to compare with.
 		expect = scenarios.Expect{Verdict: scenarios.Unstated}
@@ -62,13 +68,18 @@ func plainName(text string) string {
 	}, text)
 }
 
-// aboutRule returns the first of these names that is the name of a seed file about a rule, as Stem
-// makes them, or "".
-func aboutRule(names []string, signature string) string {
+// aboutFinding returns the path of the first seed file about a finding among these names in a folder, or "".
+// It reads only files that Stem has named after the rule. A file without an identity is about every finding
+// of its rule.
+func aboutFinding(cat *scenarios.Catalogue, dir string, names []string, run Run) string {
 	for _, name := range names {
-		_, seed, ok := strings.Cut(name, "-"+plainName(signature)+"-")
-		if ok && seed != "" && seed[0] >= '0' && seed[0] <= '9' && strings.HasSuffix(seed, ".seed") {
-			return name
+		_, seed, ok := strings.Cut(name, "-"+plainName(run.Signature)+"-")
+		if !ok || seed == "" || seed[0] < '0' || seed[0] > '9' || !strings.HasSuffix(seed, ".seed") {
+			continue
+		}
+		path := filepath.Join(dir, name)
+		if f, err := Read(cat, path); err == nil && (f.Expect.Identity == "" || f.Expect.Identity == sim.Printable(run.Identity)) {
+			return path
 		}
 	}
 	return ""

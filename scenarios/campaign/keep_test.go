@@ -395,18 +395,38 @@ func TestHintsOfFindings(t *testing.T) {
 	}
 }
 
-// The names of older seed files say which rules they are about.
-func TestAboutRule(t *testing.T) {
-	names := []string{
-		".simrun-1", "calm-pass-7.seed", "mixed-LIVE-no-leader-here-3.seed", "mixed-LIVE-no-leader-12-small.seed", "mixed-LIVE-no-leader-12.seed",
-		"mixed-ES-two-votes-in-term-5.md", "notes",
+// An older seed file is about a finding if it has its identity, or its rule and no identity.
+func TestAboutFinding(t *testing.T) {
+	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
+	if err != nil {
+		t.Fatal(err)
 	}
-	for signature, want := range map[string]string{
-		"LIVE/no-leader": "mixed-LIVE-no-leader-12-small.seed", "LIVE/no-leader-here": "mixed-LIVE-no-leader-here-3.seed",
-		"LIVE/no": "", "ES/two-votes-in-term": "",
+	c, err := cat.Case("calm", 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, names := t.TempDir(), []string{".simrun-1", "mixed-ES-two-votes-in-term-5.md", "mixed-LIVE-no-leader-1.seed"}
+	for _, f := range [][3]string{
+		{"mixed-LIVE-no-leader-here-3.seed", "LIVE/no-leader-here", ""},
+		{"mixed-LIVE-no-leader-12-small.seed", "LIVE/no-leader", "LIVE/no-leader: a"},
+		{"mixed-LIVE-no-leader-13.seed", "LIVE/no-leader", "LIVE/no-leader: b"},
 	} {
-		if got := aboutRule(names, signature); got != want {
-			t.Errorf("%s: %q, want %q", signature, got, want)
+		text, err := cat.FormatSeedFile(&scenarios.SeedFile{Case: c, Expect: scenarios.Expect{Verdict: scenarios.Violation, Signature: f[1], Identity: f[2]}})
+		if err == nil {
+			err = WriteFile(filepath.Join(dir, f[0]), text, false)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		names = append(names, f[0])
+	}
+	for identity, want := range map[string]string{
+		"LIVE/no-leader: a": "mixed-LIVE-no-leader-12-small.seed", "LIVE/no-leader: b": "mixed-LIVE-no-leader-13.seed", "LIVE/no-leader: c": "",
+		"LIVE/no-leader-here: d": "mixed-LIVE-no-leader-here-3.seed", "LIVE/no": "", "ES/two-votes-in-term": "",
+	} {
+		signature, _, _ := strings.Cut(identity, ":")
+		if got := aboutFinding(cat, dir, names, Run{Signature: signature, Identity: identity}); strings.TrimPrefix(got, dir+string(filepath.Separator)) != want {
+			t.Errorf("%s: %q, want %q", identity, got, want)
 		}
 	}
 }

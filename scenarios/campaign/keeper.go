@@ -3,7 +3,6 @@ package campaign
 import (
 	"errors"
 	"os"
-	"path/filepath"
 	"time"
 
 	"raftsim/scenarios"
@@ -21,7 +20,7 @@ type Kept struct {
 	Problem error
 	// Before: a known violation that the run showed first, and that may have led to this one, or "".
 	Before string
-	// Earlier: a seed file about the same rule that was in the folder before the campaign, or "".
+	// Earlier: a seed file about the same finding that was in the folder before the campaign, or "".
 	Earlier string
 
 	// Small: the seed file of the smallest case with the same violation; "" if there is none.
@@ -65,9 +64,7 @@ func newKeeper(c *Config) *keeper {
 func (k *keeper) keep(f found) Kept {
 	c := k.config
 	kept := Kept{Finding: f.Finding, Result: f.result, Before: c.Known.before(f.Scenario, f.result, time.Now())}
-	if name := aboutRule(k.older, f.Signature); name != "" {
-		kept.Earlier = filepath.Join(c.Out, name)
-	}
+	kept.Earlier = aboutFinding(c.Catalogue, c.Out, k.older, f.Run)
 	made, err := Case(c.Catalogue, f.Scenario, f.Seed, c.Set)
 	if err != nil {
 		kept.Problem = err

@@ -29,6 +29,13 @@ import (
 //	expires = 2027-03-31       # the last day on which the entry is valid, in UTC
 //	detail = "n3"              # only violations whose description contains this text
 //	with = "LIVE/no-progress"  # only in runs with another known violation, of this rule
+//
+// An entry with a rule covers every finding of the rule, also those of future bugs. In place of the rule,
+// an entry can name one finding by its identity:
+//
+//	finding = "LIN/not-linearizable: put answered too much"
+//
+// It also covers later violations of that rule in the same run, because they may follow from the first.
 type Known struct{ entries []KnownEntry }
 
 // KnownEntry is one entry of the list.
@@ -42,6 +49,7 @@ type KnownEntry struct {
 	Reason  string
 	Expires time.Time // end of the entry's validity; zero: none
 	Place   string    // source of the entry: "known.toml:12", "--ignore ES"
+	Finding string    // identity of the violation; "": any of Rule
 }
 
 // KnownUse counts how often an entry matched in a campaign.
@@ -240,7 +248,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 		value := table[key]
 		text, isText := value.(string)
 		switch name := strings.ToLower(key); name {
-		case "rule", "scenario", "reason", "detail", "with":
+		case "rule", "scenario", "reason", "detail", "with", "finding":
 			if !isText {
 				return e, key, fmt.Errorf("%s: must be text in quotes", key)
 			}
@@ -248,7 +256,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 				return e, key, fmt.Errorf("%s is empty: write something, or delete the line", key)
 			}
 			*map[string]*string{
-				"rule": &e.Rule, "scenario": &e.Scenario, "reason": &e.Reason, "detail": &e.Detail, "with": &e.With,
+				"rule": &e.Rule, "scenario": &e.Scenario, "reason": &e.Reason, "detail": &e.Detail, "with": &e.With, "finding": &e.Finding,
 			}[name] = strings.TrimSpace(text)
 		case "expires":
 			day, ok := value.(time.Time)
@@ -261,11 +269,18 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 			}
 			e.Expires = time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, time.UTC)
 		default:
-			return e, key, fmt.Errorf("unknown key %q%s: an entry has rule, reason, and maybe scenario, detail, with and expires", key, didYouMean(name))
+			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe scenario, detail, with and expires", key, didYouMean(name))
 		}
 	}
+	if e.Finding != "" {
+		if err := e.nameFinding(cat); err != nil {
+			return e, written["finding"], err
+		}
+	} else if strings.Contains(e.Rule, ": ") {
+		return e, written["rule"], fmt.Errorf("this names a finding, not a rule: write finding = %q", e.Rule)
+	}
 	if e.Rule == "" {
-		return e, "", errors.New("the entry has no rule, like rule = \"ES/two-votes-in-term\"")
+		return e, "", errors.New("the entry has no rule, like rule = \"ES/two-votes-in-term\", and no finding")
 	}
 	if e.Reason == "" {
 		return e, "", errors.New("the entry has no reason: say why the violation is known")
@@ -293,9 +308,29 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 	return e, "", nil
 }
 
+// nameFinding checks the finding of an entry, gives it the form of an identity, and sets the rule.
+func (e *KnownEntry) nameFinding(cat *scenarios.Catalogue) error {
+	rule, mark, _ := strings.Cut(e.Finding, ":")
+	if rule = strings.TrimSpace(rule); !strings.Contains(rule, "/") || strings.ContainsAny(rule, "* ") {
+		return fmt.Errorf("finding %q: must be a whole name as the report prints it, like \"LIN/not-linearizable: put answered too much\"", e.Finding)
+	}
+	if err := CheckRule(cat, rule); err != nil {
+		return err
+	}
+	rule = checker.CurrentSignature(rule)
+	if e.Rule != "" && !isAbout(checker.CurrentSignature(e.Rule), rule) {
+		return fmt.Errorf("the finding is of the rule %s, but the entry has rule = %q: delete the line with the rule", rule, e.Rule)
+	}
+	e.Rule, e.Finding = rule, strings.Join(strings.Fields(rule+": "+mark), " ")
+	if strings.TrimSpace(mark) == "" {
+		e.Finding = rule
+	}
+	return nil
+}
+
 // didYouMean suggests the key that was probably meant by a misspelt one.
 func didYouMean(key string) string {
-	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with"}); near != "" {
+	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding"}); near != "" {
 		return fmt.Sprintf(" (did you mean %q?)", near)
 	}
 	return ""
@@ -325,7 +360,8 @@ func lineOfKey(text, key string) int {
 // Matches reports whether the entry applies to a violation in a run of a scenario. It ignores the
 // expiry date, and With.
 func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
-	return (e.Scenario == "" || e.Scenario == scenario) && isAbout(e.Rule, v.Signature()) && strings.Contains(v.Detail, e.Detail)
+	return (e.Scenario == "" || e.Scenario == scenario) && isAbout(e.Rule, v.Signature()) && strings.Contains(v.Detail, e.Detail) &&
+		(e.Finding == "" || e.Finding == v.Identity())
 }
 
 // follows reports whether one of these known violations allows the entry to apply. See With.
@@ -364,10 +400,17 @@ func (k *Known) Accept(scenario string, res *scenarios.Result, now time.Time) {
 	}
 	var known []checker.Violation
 	accept := func(with bool) {
+		var named []string // rules whose finding an entry has named
 		res.Accept(func(v checker.Violation) bool {
-			return slices.ContainsFunc(k.entries, func(e KnownEntry) bool {
-				return (e.With != "") == with && e.holds(now) && e.covers(scenario, v, known)
-			})
+			covered := slices.Contains(named, v.Signature())
+			for _, e := range k.entries {
+				if (e.With != "") == with && e.holds(now) && e.covers(scenario, v, known) {
+					if covered = true; e.Finding != "" {
+						named = append(named, e.Rule)
+					}
+				}
+			}
+			return covered
 		})
 	}
 	accept(false)
@@ -425,29 +468,4 @@ func (k *Known) uses(now time.Time) []KnownUse {
 		all = append(all, KnownUse{KnownEntry: e, Expired: !e.holds(now)})
 	}
 	return all
-}
-
-// countKnown adds a run to the counters of the entries. Call it after Accept.
-func countKnown(uses []KnownUse, scenario string, res *scenarios.Result) {
-	for i := range uses {
-		u := &uses[i]
-		if u.Scenario != "" && u.Scenario != scenario {
-			continue
-		}
-		if !u.follows(res.Known) {
-			continue
-		}
-		u.Tried++
-		matches := func(v checker.Violation) bool {
-			return u.covers(scenario, v, res.Known) && (u.With == "" || !slices.ContainsFunc(uses, func(o KnownUse) bool {
-				return o.With == "" && !o.Expired && o.Matches(scenario, v)
-			}))
-		}
-		if slices.ContainsFunc(res.Known, matches) || u.Expired && slices.ContainsFunc(res.Violations, matches) {
-			u.Runs++
-			if !slices.ContainsFunc(res.Violations, matches) {
-				u.Covered++
-			}
-		}
-	}
 }

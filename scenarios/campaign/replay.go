@@ -26,6 +26,9 @@ const (
 	NotReached
 	Undecided // no violation, but the run is inconclusive: see Result.Undecided
 	Moved     // the violation is not in this run, but in a similar one
+	// Another: the run breaks the expected rule, but with another identity. The cause is another bug, or
+	// a version of raftsim that marks the violation differently.
+	Another
 )
 
 // String returns the outcome in words.
@@ -45,6 +48,8 @@ func (o Outcome) String() string {
 		return "undecided"
 	case Moved:
 		return "moved"
+	case Another:
+		return "the same rule, but another finding"
 	}
 	return fmt.Sprintf("outcome %d", uint8(o))
 }
@@ -123,6 +128,9 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 func outcome(want scenarios.Expect, res *scenarios.Result, missed int) Outcome {
 	switch {
 	case res.Verdict == scenarios.Violation && broke(res, want.Signature):
+		if !has(res, want.Identity) {
+			return Another
+		}
 		return Reproduced
 	case res.Verdict == scenarios.Violation:
 		return Different
@@ -143,6 +151,11 @@ func broke(res *scenarios.Result, signature string) bool {
 	// In the notation of seed files.
 	same := func(now string) bool { return checker.SameSignature(signature, sim.Printable(now)) }
 	return same(res.Signature) || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return same(v.Signature()) })
+}
+
+// has reports whether a run has the finding that a seed file names. It is true if the file names none.
+func has(res *scenarios.Result, identity string) bool {
+	return identity == "" || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return sim.Printable(v.Identity()) == identity })
 }
 
 // maxFile is the largest size of a seed file, in bytes. It is enough for a million disturbances.

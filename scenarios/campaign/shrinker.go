@@ -42,18 +42,24 @@ func (s *shrinker) shrink(k Kept) Kept {
 	if err != nil {
 		return k
 	}
-	k.Small, k.Shrunk, k.Unkept = Smaller(ctx, c.Catalogue, made, c.Set, k.Signature, k.File, c.hints(k.Scenario), c.Hang)
+	k.Small, k.Shrunk, k.Unkept = c.Known.Smaller(ctx, c.Catalogue, made, c.Set, k.Signature, k.File, c.hints(k.Scenario), c.Hang)
 	k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
 	return k
 }
 
-// Smaller looks for the smallest case that breaks the same rule until ctx is done, and writes it
+// Smaller looks for the smallest case with the same finding as the first violation of a rule until ctx is done, and writes it
 // beside file, the seed file of the failure (see WriteSmallest). c is the case of a seed with the
 // options of set. If Smaller finds no smaller case, res and err are nil. If the file cannot be written,
 // it returns res with the error. If a run of the search takes longer than hang after ctx is done, the
 // smallest case until then counts.
 func Smaller(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case, set []string, signature, file string, h Hints, hang time.Duration) (small string, res *shrink.Result, err error) {
-	config := shrink.Config{Catalogue: cat, Case: c, Signature: signature, Workers: 1}
+	return (*Known)(nil).Smaller(ctx, cat, c, set, signature, file, h, hang)
+}
+
+// Smaller is like the function [Smaller], but it neither begins nor ends with a known violation.
+func (k *Known) Smaller(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case, set []string, signature, file string, h Hints, hang time.Duration) (small string, res *shrink.Result, err error) {
+	now := time.Now()
+	config := shrink.Config{Catalogue: cat, Case: c, Signature: signature, Workers: 1, Known: func(res *scenarios.Result) { k.Accept(c.Scenario, res, now) }}
 	found, err := search(ctx, config, hang, func(seed uint64) (*scenarios.Case, error) { return Case(cat, c.Scenario, seed, set) })
 	if len(found) == 0 {
 		return "", nil, err

@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -68,7 +69,7 @@ type smallFile struct {
 // replay records the run of the case, and reports whether the text of the file repeats the
 // violation.
 func (f *smallFile) replay(path string, hang time.Duration) (shows bool, err error) {
-	if f.recorded, err = Record(f.cat, f.small.Case, hang); err != nil || !broke(f.recorded, sim.Printable(f.small.Signature)) {
+	if f.recorded, err = Record(f.cat, f.small.Case, hang); err != nil || !broke(f.recorded, sim.Printable(f.small.Signature)) || !has(f.recorded, sim.Printable(f.small.Identity)) {
 		return false, err
 	}
 	text, err := f.text(path)
@@ -84,7 +85,7 @@ func (f *smallFile) replay(path string, hang time.Duration) (shows bool, err err
 }
 
 func (f *smallFile) text(path string) ([]byte, error) {
-	text, err := TextOf(f.cat, f.small.Case, f.recorded, f.small.Signature, path, f.hints)
+	text, err := TextOf(f.cat, f.small.Case, f.recorded, cmp.Or(f.small.Identity, f.small.Signature), path, f.hints)
 	if err != nil || f.small.Whole {
 		return text, err
 	}

@@ -83,7 +83,8 @@ func Confirm(cat *scenarios.Catalogue, c *scenarios.Case, first *scenarios.Resul
 		return nil, nil, err
 	}
 	again.Accept(func(v checker.Violation) bool {
-		return slices.ContainsFunc(first.Known, func(known checker.Violation) bool { return known.Signature() == v.Signature() })
+		return !slices.Contains(first.Violations, v) &&
+			slices.ContainsFunc(first.Known, func(known checker.Violation) bool { return known.Signature() == v.Signature() })
 	})
 	if same(first, again) {
 		return again, nil, nil

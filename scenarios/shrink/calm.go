@@ -50,7 +50,7 @@ func (s *search) cutTail() {
 // brokenAt returns when the best case breaks the rule, and what the run asked about until then.
 func (s *search) brokenAt() (time.Duration, times) {
 	asked := make(times)
-	res, err := s.runners[0].Run(s.best, scenarios.RunOptions{Until: s.signature, Subjects: asked, Stop: stopper{s.ctx}})
+	res, err := s.runners[0].Run(s.best, scenarios.RunOptions{Until: s.until, Subjects: asked, Stop: stopper{s.ctx}})
 	if err != nil {
 		return s.best.Options.Run.Window, asked
 	}

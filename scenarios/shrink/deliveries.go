@@ -127,7 +127,7 @@ func (s *search) hurry() {
 // loseMessages loses as many of the messages that arrive as it can.
 func (s *search) loseMessages() {
 	arrived := make(subjects)
-	_, err := s.runners[0].Run(s.best, scenarios.RunOptions{CheckOnce: true, Until: s.signature, Subjects: arrived, Stop: stopper{s.ctx}})
+	_, err := s.runners[0].Run(s.best, scenarios.RunOptions{CheckOnce: true, Until: s.until, Subjects: arrived, Stop: stopper{s.ctx}})
 	if err != nil {
 		return
 	}

@@ -129,7 +129,7 @@ func (s *search) atMost(runs uint64, part func()) {
 // writeDown makes everything that happened in the run of the best case a line of it. The options
 // that shape noise become those of another case.
 func (s *search) writeDown(calm *scenarios.Options) bool {
-	res, err := s.runners[0].Run(s.best, scenarios.RunOptions{Record: true, RecordCalm: true, Until: s.signature, Similar: true, Stop: stopper{s.ctx}})
+	res, err := s.runners[0].Run(s.best, scenarios.RunOptions{Record: true, RecordCalm: true, Until: s.until, Similar: true, Stop: stopper{s.ctx}})
 	if err != nil {
 		return false
 	}

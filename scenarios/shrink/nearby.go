@@ -34,6 +34,7 @@ func Nearby(ctx context.Context, c Config) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.identity, s.until = c.Identity, cmp.Or(c.Identity, c.Signature)
 	s.signature, s.steps, s.best = c.Signature, max(res.Steps, 100_000), c.Case
 	s.anyBefore = true
 	s.before = s.size(c.Case)

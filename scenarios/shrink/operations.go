@@ -33,7 +33,7 @@ type history struct {
 func (s *search) operations() (h history) {
 	h.vocabulary = s.vocabulary
 	asked := make(times)
-	if _, err := s.runners[0].Run(s.best, scenarios.RunOptions{Until: s.signature, Subjects: asked, Stop: stopper{s.ctx}}); err != nil {
+	if _, err := s.runners[0].Run(s.best, scenarios.RunOptions{Until: s.until, Subjects: asked, Stop: stopper{s.ctx}}); err != nil {
 		return h
 	}
 	for _, d := range s.best.Overrides { // sorted by key

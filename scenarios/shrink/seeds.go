@@ -23,7 +23,7 @@ func Smallest(ctx context.Context, c Config, seed uint64, caseOf func(seed uint6
 		return nil, err
 	}
 	improved := c.Improved
-	c.Signature, c.Improved = best.Signature, nil
+	c.Signature, c.Identity, c.Improved = best.Signature, best.Identity, nil
 	runner := scenarios.NewRunner(c.Catalogue)
 	for n, found := uint64(1), 1; n <= tried && found < failures && !best.After.easy() && ctx.Err() == nil; n++ {
 		if c.Case, err = caseOf(seed + n); err != nil {
@@ -31,7 +31,7 @@ func Smallest(ctx context.Context, c Config, seed uint64, caseOf func(seed uint6
 		}
 		fails := func(w watch.Selection) bool {
 			res, err := runner.Run(c.Case, scenarios.RunOptions{Watch: w, Until: c.Signature, NoDigest: true, Stop: stopper{ctx}})
-			return err == nil && res.Signature == c.Signature
+			return err == nil && c.counting(res).Identity() == c.Identity
 		}
 		if !fails(watch.SelectionFor(c.Signature)) || !fails(watch.Selection{}) {
 			continue

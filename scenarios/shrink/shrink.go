@@ -1,11 +1,14 @@
 package shrink
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/watch"
 	"raftsim/sim"
@@ -20,6 +23,12 @@ type Config struct {
 	Runs      uint64          // most runs of candidates; 0: as many as it takes
 	Fewest    Measure         // what counts in the end
 	Improved  func(*Result)   // hears of each smaller case, on the goroutine of Do; nil for none
+	// Identity is that of the finding to keep, see checker.Violation.Identity. "": that of the first violation
+	// of the rule that is not known.
+	Identity string
+	// Known removes known violations from the result of a run, see scenarios.Result.Accept. A case in which
+	// the violation is a known one does not show the bug. It may be nil, and must be safe for concurrent use.
+	Known func(*scenarios.Result)
 }
 
 // Measure is the quantity that a search minimises.
@@ -40,7 +49,8 @@ type Result struct {
 	After     Size
 	// Refuted counts smaller cases that showed the bug in the search, but not in a replay of their
 	// files. The search does not set it: campaign.WriteSmallest does.
-	Refuted int
+	Refuted  int
+	Identity string // of the violation that the case shows
 }
 
 // ErrPasses says that the run of a case breaks no rule, or not the one that was asked for.
@@ -196,6 +206,8 @@ type search struct {
 	runs   uint64
 
 	signature string
+	identity  string   // "": any of the rule
+	until     string   // runs end with this violation; "": at their end
 	earlier   []string // rules that the original run broke before the one in question
 	checking  bool     // runs check that the code is deterministic, so they take nothing from earlier runs
 	anyBefore bool     // what is broken before does not matter
@@ -241,15 +253,16 @@ func (s *search) begin() error {
 	if err != nil {
 		return err
 	}
-	if s.signature = c.Signature; s.signature == "" {
-		s.signature = res.Signature
-	}
+	s.signature, s.identity = cmp.Or(c.Signature, c.counting(res).Signature), c.Identity
 	s.steps = res.Steps
 	at := s.find(res)
 	if s.signature == "" || at < 0 {
 		return ErrPasses
 	}
-	s.earlier = rulesBefore(res, at)
+	s.identity, s.earlier = res.Violations[at].Identity(), rulesBefore(res, at)
+	if s.until = s.identity; slices.ContainsFunc(res.Violations[:at], func(v checker.Violation) bool { return v.Identity() == s.identity || v.Signature() == s.identity }) {
+		s.until = "" // a known violation would end the run too early
+	}
 	s.best = c.Catalogue.ExplicitOperations(c.Case, res.Recorded)
 	s.begun, s.before = s.best, s.size(s.best)
 	s.few, s.checking = s.fewestWatchers(), true
@@ -264,7 +277,7 @@ func (s *search) begin() error {
 // beginAgain is begin for the best case. If it fails, the best case stays.
 func (s *search) beginAgain() error {
 	best, before := s.best, s.before
-	s.config.Case, s.config.Signature = s.best, s.signature
+	s.config.Case, s.config.Signature, s.config.Identity = s.best, s.signature, s.identity
 	err := s.begin()
 	if s.before = before; err != nil {
 		s.best = best
@@ -275,7 +288,7 @@ func (s *search) beginAgain() error {
 func (s *search) result(whole bool) *Result {
 	after := s.size(s.best)
 	after.Deliveries = int(s.deliveries)
-	return &Result{Case: s.best, Signature: s.signature, Runs: s.runs, Whole: whole, Before: s.before, After: after}
+	return &Result{Case: s.best, Signature: s.signature, Identity: s.identity, Runs: s.runs, Whole: whole, Before: s.before, After: after}
 }
 
 // over reports whether the search has to end.

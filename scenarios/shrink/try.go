@@ -99,7 +99,7 @@ func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes b
 	}()
 	bounded := *c
 	bounded.Options.Run.MaxSteps = min(c.Options.Run.MaxSteps, 2*s.steps+1000)
-	res, err := s.runners[worker].Run(&bounded, scenarios.RunOptions{Watch: w, Until: s.signature, NoDigest: true, Similar: !s.checking, Stop: stopper{s.ctx}})
+	res, err := s.runners[worker].Run(&bounded, scenarios.RunOptions{Watch: w, Until: s.until, NoDigest: true, Similar: !s.checking, Stop: stopper{s.ctx}})
 	if err != nil {
 		return false
 	}
@@ -117,17 +117,27 @@ type stopper struct{ context.Context }
 // Stopped implements sim.Stopper.
 func (s stopper) Stopped() bool { return s.Err() != nil }
 
-// find returns the position of the first violation of the rule, -1 for none.
+// find returns the position of the first violation that has the rule and the identity and is not known, or -1.
 func (s *search) find(res *scenarios.Result) int {
-	for i, v := range res.Violations {
-		if v.Signature() == s.signature {
-			return i
+	for _, v := range s.config.counting(res).Violations {
+		if v.Signature() == s.signature && (s.identity == "" || v.Identity() == s.identity) {
+			return slices.Index(res.Violations, v)
 		}
 	}
 	return -1
 }
 
-// rulesBefore returns the other rules that were broken before violation at.
+// counting returns a result without its known violations. It does not change res.
+func (c *Config) counting(res *scenarios.Result) *scenarios.Result {
+	if c.Known == nil {
+		return res
+	}
+	rest := *res
+	c.Known(&rest)
+	return &rest
+}
+
+// rulesBefore returns the rules that were broken before violation at.
 func rulesBefore(res *scenarios.Result, at int) (rules []string) {
 	for _, v := range res.Violations[:at] {
 		if signature := v.Signature(); !slices.Contains(rules, signature) {

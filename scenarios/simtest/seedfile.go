@@ -33,7 +33,7 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	}
 	if len(r.Result.Violations) == 0 && f.Expect.Verdict == scenarios.Violation && len(f.Case.Overrides) > 0 && cat.OtherBuild(f) {
 		signature := checker.CurrentSignature(f.Expect.Signature)
-		_, err := shrink.Nearby(t.Context(), shrink.Config{Catalogue: cat, Case: f.Case, Signature: signature, Runs: similarRuns, Workers: 1})
+		_, err := shrink.Nearby(t.Context(), shrink.Config{Catalogue: cat, Case: f.Case, Signature: signature, Identity: f.Expect.Identity, Runs: similarRuns, Workers: 1})
 		if err == nil {
 			t.Errorf("the run passes with this build, but a similar run breaks %s: replay the seed file to get that run", signature)
 		} else if !errors.Is(err, shrink.ErrPasses) {

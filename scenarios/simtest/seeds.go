@@ -119,6 +119,7 @@ const hangsMost = 2
 // without those in known.
 func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, known *campaign.Known) (problems []string) {
 	seen := make(map[string]bool)
+	ofRule := make(map[string]int) // findings that were reported
 	runner := scenarios.NewRunner(cat)
 	undecided, first := uint64(0), ""
 	hangs, now, limit := 0, time.Now(), newLimit(t, s.hang)
@@ -150,7 +151,7 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 		known.Accept(name, res, now)
 		made.Add(res)
 		for _, v := range res.Known {
-			logged := "known " + v.Signature()
+			logged := "known " + v.Identity()
 			if seen[logged] {
 				continue
 			}
@@ -163,9 +164,10 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 			if undecided++; undecided == 1 {
 				first = fmt.Sprintf("seed %s: %s", scenarios.FormatSeed(seed), broke(res))
 			}
-		case res.Verdict == scenarios.Violation && !seen[res.Signature]:
-			seen[res.Signature] = true
-			problems = append(problems, report(t, cat, c, res, h, limit, s.shrink)+expired(name, res, known.Expired(now)))
+		case res.Verdict == scenarios.Violation && !seen[res.Identity()] && ofRule[res.Signature] < campaign.MaxFindingsOfARule:
+			seen[res.Identity()] = true
+			ofRule[res.Signature]++
+			problems = append(problems, report(t, cat, known, c, res, h, limit, s.shrink)+expired(name, res, known.Expired(now)))
 		}
 	}
 	if campaign.Exceeds(undecided, s.runs, s.share) {
@@ -189,8 +191,11 @@ func expired(scenario string, res *scenarios.Result, entries []campaign.KnownEnt
 }
 
 // report writes the seed file of a failure and returns the commands to investigate it.
-func report(t testing.TB, cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, h campaign.Hints, l limit, shrink time.Duration) string {
+func report(t testing.TB, cat *scenarios.Catalogue, known *campaign.Known, c *scenarios.Case, res *scenarios.Result, h campaign.Hints, l limit, shrink time.Duration) string {
 	head := fmt.Sprintf("%s seed %s: %s\n", c.Scenario, scenarios.FormatSeed(c.Seed), broke(res))
+	if identity := res.Identity(); identity != res.Signature {
+		head += "  finding: " + identity + "\n"
+	}
 	found, diverged, err := campaign.Confirm(cat, c, res, l.next())
 	if err != nil {
 		return head + "  running it again: " + err.Error()
@@ -208,7 +213,7 @@ func report(t testing.TB, cat *scenarios.Catalogue, c *scenarios.Case, res *scen
 	list, text, kept := h.File(file), "", []string{file}
 	if diverged == nil {
 		var small string
-		if text, small = smaller(cat, c, found.Signature, file, h, l, shrink); small != "" {
+		if text, small = smaller(cat, known, c, found.Signature, file, h, l, shrink); small != "" {
 			kept = append(kept, small)
 			// The report on the smaller case names its page.
 			list = slices.DeleteFunc(list, func(c campaign.Command) bool { return c.What == "view" })
@@ -249,7 +254,7 @@ func replay(cat *scenarios.Catalogue, file, test string, named bool, accept acce
 	switch r.Outcome {
 	case campaign.AsRecorded, campaign.PassesNow:
 		return ""
-	case campaign.Reproduced:
+	case campaign.Reproduced, campaign.Another:
 		if s, err := cat.Lookup(f.Case.Scenario); err == nil && accept(s) {
 			return ""
 		}

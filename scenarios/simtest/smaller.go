@@ -16,13 +16,13 @@ import (
 
 // smaller looks for the smallest case that shows a failure, writes it beside the failure's seed
 // file, and returns a report and the path. The path is "" if it finds none.
-func smaller(cat *scenarios.Catalogue, c *scenarios.Case, signature, file string, h campaign.Hints, l limit, longest time.Duration) (text, small string) {
+func smaller(cat *scenarios.Catalogue, known *campaign.Known, c *scenarios.Case, signature, file string, h campaign.Hints, l limit, longest time.Duration) (text, small string) {
 	if longest = l.search(longest); longest <= 0 {
 		return "", ""
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), longest)
 	defer cancel()
-	small, found, err := campaign.Smaller(ctx, cat, c, nil, signature, file, h, l.next())
+	small, found, err := known.Smaller(ctx, cat, c, nil, signature, file, h, l.next())
 	switch {
 	case err != nil && found == nil:
 		return "\n  no smaller case: " + err.Error(), ""

@@ -57,7 +57,7 @@ func (r *Report) checks() (all []check) {
 	case r.Campaign != nil:
 		return r.Campaign.checks(r)
 	case len(r.Files) > 0:
-		first := make(map[string]int) // by rule
+		first := make(map[string]int) // by finding
 		for _, file := range r.Files {
 			c := file.checks()[0]
 			if at, told := first[c.title]; c.code == ExitViolation && told {
@@ -75,8 +75,8 @@ func (r *Report) checks() (all []check) {
 		c.name = r.SeedFile
 	}
 	var lines []string
-	rule := cmp.Or(r.rule, r.Signature)
-	if at := slices.IndexFunc(r.Violations, func(v Violation) bool { return v.Signature == rule }); at >= 0 {
+	rule := cmp.Or(r.finding, r.Signature)
+	if at := slices.IndexFunc(r.Violations, func(v Violation) bool { return cmp.Or(v.Identity, v.Signature) == rule }); at >= 0 {
 		lines = append(lines, r.Violations[at].line())
 	}
 	if r.Replay != nil {
@@ -136,7 +136,7 @@ func (f *FindingReport) checks(several bool) []check {
 		}
 		if p.Scenario != f.Scenario {
 			all = append(all, check{
-				group: p.Scenario, name: f.Signature, code: ExitViolation, title: f.Signature, commands: p.Commands, told: true, again: true,
+				group: p.Scenario, name: f.Identity, code: ExitViolation, title: f.Identity, commands: p.Commands, told: true, again: true,
 				text: joined([]string{fmt.Sprintf("First in %s seed %s", p.Scenario, p.Seed), "In " + p.words()}),
 			})
 		}
@@ -162,7 +162,7 @@ func (f *FindingReport) check() check {
 		lines = append(lines, strings.Split(f.Problem, "\n")...)
 	}
 	return check{
-		group: f.Scenario, name: f.Signature, code: ExitViolation, title: f.Signature, text: joined(lines), commands: f.Commands, told: true,
+		group: f.Scenario, name: f.Identity, code: ExitViolation, title: f.Identity, text: joined(lines), commands: f.Commands, told: true,
 	}
 }
 
@@ -193,7 +193,7 @@ func joined(lines []string) string {
 func (a *app) findingReport(k campaign.Kept, set []string) FindingReport {
 	v, _ := k.Result.Primary()
 	r := FindingReport{
-		Signature: k.Signature, Runs: k.Count, Scenario: k.Scenario, Seed: scenarios.FormatSeed(k.Seed),
+		Identity: k.Identity, Signature: k.Signature, Runs: k.Count, Scenario: k.Scenario, Seed: scenarios.FormatSeed(k.Seed),
 		Digest: scenarios.FormatDigest(k.Digest), Violation: violation(v), File: k.File, Small: k.Small, Before: k.Before, Earlier: k.Earlier, Commands: a.commands(k, set),
 	}
 	if err := errors.Join(k.Problem, k.Unkept); err != nil {

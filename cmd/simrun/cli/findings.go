@@ -21,7 +21,7 @@ import (
 // names the command that shows the run in the browser, unless a smaller case follows.
 func (a *app) writeFinding(w io.Writer, k campaign.Kept, f *campaignFlags) {
 	v, _ := k.Result.Primary()
-	wrap(w, "", "  ", fmt.Sprintf("%s, first in %s seed %s", a.paint(red, k.Signature), k.Scenario, scenarios.FormatSeed(k.Seed)))
+	wrap(w, "", "  ", fmt.Sprintf("%s, first in %s seed %s", a.paint(red, k.Identity), k.Scenario, scenarios.FormatSeed(k.Seed)))
 	wrap(w, "  ", "  ", campaign.ViolationLine(v))
 	if k.Before != "" {
 		wrap(w, "  ", "  ", knownBefore(k.Before))
@@ -55,7 +55,7 @@ func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
 	if !k.Shrunk.Whole {
 		shrunk = "shrunk so far to"
 	}
-	wrap(w, "", "  ", fmt.Sprintf("%s, %s %s", k.Signature, shrunk, k.Shrunk.After))
+	wrap(w, "", "  ", fmt.Sprintf("%s, %s %s", k.Identity, shrunk, k.Shrunk.After))
 	if refuted := campaign.RefutedSentence(k.Shrunk); refuted != "" {
 		wrap(w, "  ", "  ", refuted)
 	}
@@ -75,9 +75,9 @@ func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
 // has failed.
 func (a *app) writeUnshrunk(w io.Writer, k campaign.Kept, longest time.Duration) {
 	if k.Unkept != nil {
-		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case: %v", k.Signature, k.Unkept))
+		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case: %v", k.Identity, k.Unkept))
 	} else {
-		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case found in %v", k.Signature, longest))
+		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case found in %v", k.Identity, longest))
 		writeCommands(w, "  ", []campaign.Command{a.goOnShrinking(k.File)})
 	}
 	fmt.Fprintln(w)
@@ -148,9 +148,9 @@ func keptOf(s *campaign.Summary, f campaign.Finding) campaign.Kept {
 }
 
 // places returns the scenarios in which a kind of violation occurred.
-func (a *app) places(s *campaign.Summary, signature string, set []string) (all []PlaceReport) {
+func (a *app) places(s *campaign.Summary, identity string, set []string) (all []PlaceReport) {
 	for _, f := range s.ByScenario {
-		if f.Signature == signature {
+		if f.Identity == identity {
 			all = append(all, PlaceReport{
 				Scenario: f.Scenario, Runs: f.Count, Tried: s.RunsOf(f.Scenario), Seed: scenarios.FormatSeed(f.Seed),
 				Commands: a.hints(f.Scenario).Seed(f.Scenario, f.Seed, set),
@@ -158,6 +158,47 @@ func (a *app) places(s *campaign.Summary, signature string, set []string) (all [
 		}
 	}
 	return all
+}
+
+// countedFindings reports findings that have no seed file.
+func countedFindings(findings []campaign.Finding) (all []CountedFinding) {
+	for _, f := range findings {
+		all = append(all, CountedFinding{Identity: f.Identity, Runs: f.Count, Scenario: f.Scenario, Seed: scenarios.FormatSeed(f.Seed)})
+	}
+	return all
+}
+
+// findingNotes returns a line for each of the first findings, and one that counts the others.
+func findingNotes(prefix string, findings []campaign.Finding) (notes []string) {
+	for i, f := range countedFindings(findings) {
+		if i == campaign.MaxFindingsOfARule {
+			return append(notes, fmt.Sprintf("%s %d more, see --format json", prefix, len(findings)-i))
+		}
+		notes = append(notes, fmt.Sprintf("%s %q in %s, first %s seed %s", prefix, f.Identity, counted(f.Runs, "run"), f.Scenario, f.Seed))
+	}
+	return notes
+}
+
+// hiddenNotes lists the findings that an entry without the key finding hides.
+func hiddenNotes(u campaign.KnownUse, hidden []campaign.Finding) []string {
+	if u.Finding != "" || len(hidden) == 0 || len(hidden) == 1 && hidden[0].Identity == u.Rule {
+		return nil
+	}
+	notes := findingNotes(u.Place+" hides", hidden)
+	if len(hidden) > 1 {
+		notes = slices.Insert(notes, 0, fmt.Sprintf("%s hides %d different findings: to see new ones, list each as finding = \"...\"", u.Place, len(hidden)))
+	}
+	return notes
+}
+
+// writeKnownLines prints the entries that make findings known.
+func writeKnownLines(w io.Writer, findings []campaign.Finding) {
+	if len(findings) > 0 {
+		fmt.Fprintln(w, "To list a finding as known, add its lines to the file of --known:")
+	}
+	for _, f := range findings {
+		fmt.Fprintf(w, "  %s\n", strings.Join(campaign.KnownLines(f.Identity), "\n  "))
+	}
 }
 
 // words says how often the violation occurred in the scenario, and where first.

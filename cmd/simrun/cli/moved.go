@@ -38,7 +38,7 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 	ctx, release := untilInterrupted()
 	defer release()
 	found, err := shrink.Nearby(ctx, shrink.Config{
-		Catalogue: a.cat, Case: file.Case, Signature: checker.CurrentSignature(file.Expect.Signature), Runs: f.search,
+		Catalogue: a.cat, Case: file.Case, Signature: checker.CurrentSignature(file.Expect.Signature), Identity: file.Expect.Identity, Runs: f.search,
 	})
 	switch {
 	case err == nil:

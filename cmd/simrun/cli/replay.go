@@ -44,7 +44,10 @@ func newReplay(a *app) *cobra.Command {
 		Long: `Replay seed files, or all *.seed files below a folder, and compare each result
 with the recorded one:
 
-  reproduced            the recorded rule is broken again (exit code 1)
+  reproduced            the run has the recorded finding again (exit code 1)
+  the same rule, but another finding
+                        the recorded rule is broken in another way, probably by
+                        another bug (1)
   moved                 this run does not show the violation any more, but a
                         similar run does: the code has changed. The similar run
                         is in a new file beside this one (1)
@@ -265,19 +268,31 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	return report, errors.Join(err, failed)
 }
 
-// ruleOf returns the rule that a replay is about: the one of the seed file, if the run breaks it
-// again, or the rule that counts.
-func ruleOf(res *scenarios.Result, recorded string) string {
-	recorded = checker.CurrentSignature(recorded)
-	if slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == recorded }) {
-		return recorded
+// findingOf returns the identity that a replay is about: one of the seed file's rule, if the run breaks it
+// again, or the one that counts.
+func findingOf(res *scenarios.Result, recorded scenarios.Expect) string {
+	if v, ok := violationOf(res, recorded); ok {
+		return v.Identity()
 	}
-	return res.Signature
+	return res.Identity()
+}
+
+// violationOf returns the first violation with the recorded identity, or else the first of the recorded rule.
+func violationOf(res *scenarios.Result, recorded scenarios.Expect) (checker.Violation, bool) {
+	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return sim.Printable(v.Identity()) == recorded.Identity })
+	if at < 0 {
+		rule := checker.CurrentSignature(recorded.Signature)
+		at = slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == rule })
+	}
+	if at < 0 {
+		return checker.Violation{}, false
+	}
+	return res.Violations[at], true
 }
 
 func replayCode(o campaign.Outcome) int {
 	switch o {
-	case campaign.Reproduced, campaign.Different, campaign.Moved:
+	case campaign.Reproduced, campaign.Different, campaign.Moved, campaign.Another:
 		return ExitViolation
 	case campaign.NotReached, campaign.Undecided:
 		return ExitInconclusive
@@ -311,7 +326,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	}
 	if a.document() {
 		report := runReport(file.Case, r.Result, counters)
-		report.words, report.rule = path+": "+r.Summary(), ruleOf(r.Result, file.Expect.Signature)
+		report.words, report.finding = path+": "+r.Summary(), findingOf(r.Result, file.Expect)
 		report.File, report.Commands = written, commands
 		if diverged != nil {
 			report.Problem = diverged.Error()
@@ -322,6 +337,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 		}
 		if !r.Unstated {
 			report.Replay.ExpectedVerdict, report.Replay.ExpectedSignature = file.Expect.Verdict.String(), file.Expect.Signature
+			report.Replay.ExpectedIdentity = file.Expect.Identity
 			report.Replay.ExpectedDigest = scenarios.FormatDigest(file.Expect.Digest)
 		}
 		return report, nil
@@ -334,9 +350,12 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if !r.Unstated && (r.Outcome == campaign.Different || r.Outcome == campaign.NotReached) {
 		wrap(w, "  ", "    ", "recorded was "+file.Expect.Verdict.String()+" "+file.Expect.Signature)
 	}
+	if r.Outcome == campaign.Another {
+		wrap(w, "  ", "    ", "recorded was "+file.Expect.Identity)
+	}
 	writeUndecided(w, r.Result)
-	a.writeViolations(w, r.Result, checker.CurrentSignature(file.Expect.Signature))
-	if rule := ruleOf(r.Result, file.Expect.Signature); a.several && a.code == ExitViolation {
+	a.writeViolations(w, r.Result, findingOf(r.Result, file.Expect))
+	if rule := findingOf(r.Result, file.Expect); a.several && a.code == ExitViolation {
 		a.broken[sim.Printable(rule)]++
 	}
 	writeDiverged(w, diverged)

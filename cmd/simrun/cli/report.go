@@ -58,8 +58,8 @@ type Report struct {
 	SeedFile string    `json:"seed_file,omitempty"` // that was replayed, in these
 	Problem  string    `json:"problem,omitempty"`   // why it could not be replayed
 
-	words string // the result in one line
-	rule  string // that a replay is about, see ruleOf; "": Signature
+	words   string // the result in one line
+	finding string // the identity of the violation that the report is about; "": Signature
 }
 
 // Violation is one broken property.
@@ -70,6 +70,7 @@ type Violation struct {
 	AtNS      int64  `json:"at_ns"`
 	Node      uint64 `json:"node"`
 	Detail    string `json:"detail"`
+	Identity  string `json:"identity,omitempty"` // the signature, and what tells the violation from others of its rule
 }
 
 // ReplayReport compares a run with the file it is of.
@@ -84,6 +85,7 @@ type ReplayReport struct {
 	Choices           int    `json:"choices"`               // recorded operations of clients and election timeouts
 	Unasked           int    `json:"unasked"`               // of them, not asked for in this run
 	OtherBuild        bool   `json:"other_build,omitempty"` // another build of a hosted program has written the file
+	ExpectedIdentity  string `json:"expected_identity,omitempty"`
 }
 
 // ShrinkReport is the result of the search for a smaller case.
@@ -109,29 +111,39 @@ type SizeReport struct {
 
 // CampaignReport is the result of a campaign.
 type CampaignReport struct {
-	Scenarios    []string        `json:"scenarios"`
-	Seeds        string          `json:"seeds"`
-	Shard        string          `json:"shard,omitempty"` // "2/3": the part of the seeds that was run
-	Workers      int             `json:"workers"`
-	Runs         uint64          `json:"runs"`
-	Interrupted  bool            `json:"interrupted"`
-	Stopped      bool            `json:"stopped"` // at a property of --stop-at
-	Passed       uint64          `json:"passed"`
-	Inconclusive uint64          `json:"inconclusive"`
-	Unanswered   uint64          `json:"unanswered"` // inconclusive runs in which no command, or no read of a kind, was answered
-	Violated     uint64          `json:"violated"`
-	WallNS       int64           `json:"wall_ns"`
-	Failed       uint64          `json:"failed"` // runs without a result, because the harness failed
-	Failures     []FailureReport `json:"failures"`
-	Findings     []FindingReport `json:"findings"`
-	Known        []KnownReport   `json:"known"`                 // entries of --ignore and --known
-	OlderFiles   uint64          `json:"older_files"`           // seed files in --out that this campaign did not write
-	Broken       []BrokenReport  `json:"broken"`                // every rule that runs broke, also where another one names the run
-	NeverFired   []string        `json:"never_fired,omitempty"` // kinds of faults that could have; only in campaigns of 1000 runs and more
-	SwitchedOff  []string        `json:"switched_off,omitempty"`
-	Untried      []string        `json:"untried,omitempty"` // what no run did because the consensus core cannot do it
-	FirstRuns    []RunReport     `json:"first_runs"`        // at most the first 1000
-	Refused      *RefusedReport  `json:"refused,omitempty"`
+	Scenarios    []string         `json:"scenarios"`
+	Seeds        string           `json:"seeds"`
+	Shard        string           `json:"shard,omitempty"` // "2/3": the part of the seeds that was run
+	Workers      int              `json:"workers"`
+	Runs         uint64           `json:"runs"`
+	Interrupted  bool             `json:"interrupted"`
+	Stopped      bool             `json:"stopped"` // at a property of --stop-at
+	Passed       uint64           `json:"passed"`
+	Inconclusive uint64           `json:"inconclusive"`
+	Unanswered   uint64           `json:"unanswered"` // inconclusive runs in which no command, or no read of a kind, was answered
+	Violated     uint64           `json:"violated"`
+	WallNS       int64            `json:"wall_ns"`
+	Failed       uint64           `json:"failed"` // runs without a result, because the harness failed
+	Failures     []FailureReport  `json:"failures"`
+	Findings     []FindingReport  `json:"findings"`
+	Hidden       []HiddenReport   `json:"hidden,omitempty"`      // findings that the entries of Known cover
+	Known        []KnownReport    `json:"known"`                 // entries of --ignore and --known
+	OlderFiles   uint64           `json:"older_files"`           // seed files in --out that this campaign did not write
+	Broken       []BrokenReport   `json:"broken"`                // every rule that runs broke, also where another one names the run
+	NeverFired   []string         `json:"never_fired,omitempty"` // kinds of faults that could have; only in campaigns of 1000 runs and more
+	SwitchedOff  []string         `json:"switched_off,omitempty"`
+	Untried      []string         `json:"untried,omitempty"` // what no run did because the consensus core cannot do it
+	FirstRuns    []RunReport      `json:"first_runs"`        // at most the first 1000
+	Refused      *RefusedReport   `json:"refused,omitempty"`
+	Surplus      []CountedFinding `json:"surplus,omitempty"` // findings beyond the limit for one rule; they have no seed file
+}
+
+// CountedFinding is a finding without a seed file.
+type CountedFinding struct {
+	Identity string `json:"identity"`
+	Runs     uint64 `json:"runs"`
+	Scenario string `json:"first_scenario"`
+	Seed     string `json:"first_seed"`
 }
 
 // RefusedReport counts the cases that were left out because the options of --set do not fit them.
@@ -152,6 +164,7 @@ type FailureReport struct {
 
 // FindingReport is one kind of violation and the first run that showed it.
 type FindingReport struct {
+	Identity  string             `json:"identity"`
 	Signature string             `json:"signature"`
 	Runs      uint64             `json:"runs"`
 	Scenario  string             `json:"scenario"`
@@ -163,7 +176,7 @@ type FindingReport struct {
 	Page      string             `json:"page,omitempty"`    // with --pages: shows it in the browser
 	Problem   string             `json:"problem,omitempty"` // why there is no file, or where two runs of the seed differ
 	Before    string             `json:"before,omitempty"`  // a known violation that the run showed first
-	Earlier   string             `json:"earlier,omitempty"` // a seed file about the same rule, from an earlier campaign
+	Earlier   string             `json:"earlier,omitempty"` // a seed file about the same finding, from an earlier campaign
 	Commands  []campaign.Command `json:"commands"`
 	Scenarios []PlaceReport      `json:"scenarios"` // all in which it occurred, in the order of their first runs
 
@@ -191,6 +204,13 @@ type KnownReport struct {
 	Runs     uint64 `json:"runs"`  // in which the violation occurred
 	Tried    uint64 `json:"tried"` // runs of its scenarios, and with the violation of with
 	Expired  bool   `json:"expired"`
+	Finding  string `json:"finding,omitempty"` // the identity that the entry names
+}
+
+// HiddenReport is a finding that does not count, because it is known.
+type HiddenReport struct {
+	CountedFinding
+	Place string `json:"place"` // of the entry that covers it
 }
 
 // BrokenReport is one rule that runs broke.
@@ -235,7 +255,7 @@ func (a *app) wrote(err error) error {
 func runReport(c *scenarios.Case, res *scenarios.Result, counters []campaign.Counter) *Report {
 	r := &Report{
 		Verdict: res.Verdict.String(), Digest: scenarios.FormatDigest(res.Digest), Signature: res.Signature,
-		Counts: countMap(counters), Scenario: c.Scenario, Seed: scenarios.FormatSeed(c.Seed),
+		Counts: countMap(counters), Scenario: c.Scenario, Seed: scenarios.FormatSeed(c.Seed), finding: res.Identity(),
 	}
 	for _, v := range res.Violations {
 		r.Violations = append(r.Violations, violation(v))
@@ -251,7 +271,7 @@ func runReport(c *scenarios.Case, res *scenarios.Result, counters []campaign.Cou
 }
 
 func violation(v checker.Violation) Violation {
-	return Violation{Property: v.Property.Name(), Signature: v.Signature(), Step: v.Step, AtNS: v.At, Node: v.Node, Detail: v.Detail}
+	return Violation{Property: v.Property.Name(), Signature: v.Signature(), Step: v.Step, AtNS: v.At, Node: v.Node, Detail: v.Detail, Identity: v.Identity()}
 }
 
 func countMap(counters []campaign.Counter) map[string]uint64 {

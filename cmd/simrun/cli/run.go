@@ -219,17 +219,20 @@ func writeUndecided(w io.Writer, res *scenarios.Result) {
 }
 
 // writeViolations writes the violation that counts, and which other rules were broken. With
-// --verbose the first violation of each of them is told too. named is the signature that a seed
+// --verbose the first violation of each of them is told too. named is the signature or identity that a seed
 // file gives the run; "" for the usual one.
 func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) {
 	primary, ok := res.Primary()
 	if !ok {
 		return
 	}
-	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == named }); at >= 0 {
+	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == named || v.Identity() == named }); at >= 0 {
 		primary = res.Violations[at]
 	}
 	wrap(w, "  ", "  ", campaign.ViolationLine(primary))
+	if primary.Mark != "" {
+		wrap(w, "  finding: ", "    ", sim.Printable(primary.Identity()))
+	}
 	var others []string
 	for _, v := range res.Violations {
 		if signature := v.Signature(); signature != primary.Signature() && !slices.Contains(others, signature) {

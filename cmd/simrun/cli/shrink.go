@@ -14,6 +14,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
+	"raftsim/sim"
 )
 
 type shrinkFlags struct {
@@ -87,15 +88,17 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	ctx, release := untilInterrupted()
 	defer release()
 	interrupted := &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the first run: nothing was written", path)}
-	if _, err := campaign.Guarded(a.cat, file.Case, scenarios.RunOptions{Stop: untilDone{ctx}}, f.hang); ctx.Err() != nil {
+	first, err := campaign.Guarded(a.cat, file.Case, scenarios.RunOptions{Stop: untilDone{ctx}}, f.hang)
+	if ctx.Err() != nil {
 		return interrupted
 	} else if err != nil {
 		return err
 	}
+	identity := a.findingToKeep(path, file, first, f.rule)
 	var found []*shrink.Result
 	last := ""
 	res, err := shrink.Do(ctx, shrink.Config{
-		Catalogue: a.cat, Case: file.Case, Signature: f.rule, Workers: f.workers, Runs: f.runs, Fewest: measure,
+		Catalogue: a.cat, Case: file.Case, Signature: f.rule, Identity: identity, Workers: f.workers, Runs: f.runs, Fewest: measure,
 		Improved: func(r *shrink.Result) {
 			found = append(found, r)
 			if text := r.After.String(); text != last {
@@ -132,8 +135,8 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 		return err
 	}
 	w := bufio.NewWriter(a.out)
-	fmt.Fprintf(w, "%s: %s\n", f.out, res.Signature)
-	a.writeViolations(w, recorded, res.Signature)
+	fmt.Fprintf(w, "%s: %s\n", f.out, res.Identity)
+	a.writeViolations(w, recorded, res.Identity)
 	wrap(w, "  before: ", "    ", res.Before.String())
 	wrap(w, "  after:  ", "    ", res.After.String()+fmt.Sprintf(" (%s)", counted(res.Runs, "run")))
 	if refuted := campaign.RefutedSentence(res); refuted != "" {
@@ -179,4 +182,19 @@ func checkWritable(flag, path string) error {
 	}
 	_ = trial.Close()
 	return os.Remove(trial.Name())
+}
+
+// findingToKeep returns the identity that a seed file names, if it is of this rule and the run still has it.
+// Otherwise it returns "", for the first violation of the rule.
+func (a *app) findingToKeep(path string, file *scenarios.SeedFile, res *scenarios.Result, rule string) string {
+	if rule != file.Expect.Signature || file.Expect.Identity == "" {
+		return ""
+	}
+	v, ok := violationOf(res, file.Expect)
+	if ok && sim.Printable(v.Identity()) != file.Expect.Identity {
+		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not show %q any more; this is about %q", path, file.Expect.Identity, v.Identity()))
+	} else if ok {
+		return v.Identity()
+	}
+	return ""
 }

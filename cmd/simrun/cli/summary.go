@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -30,15 +31,18 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	}
 	w := bufio.NewWriter(a.out)
 	for _, finding := range s.Findings {
-		wrap(w, "", "  ", fmt.Sprintf("%s in %d of %s", finding.Signature, finding.Count, counted(s.Runs, "run")))
+		wrap(w, "", "  ", fmt.Sprintf("%s in %d of %s", finding.Identity, finding.Count, counted(s.Runs, "run")))
 		if len(s.Scenarios) > 1 {
-			for _, place := range a.places(s, finding.Signature, f.set) {
+			for _, place := range a.places(s, finding.Identity, f.set) {
 				wrap(w, "  ", "    ", place.words())
 			}
 		}
 		if page := f.written[keptOf(s, finding).File]; page != "" {
 			wrapWords(w, "  ", "    ", []string{"page:", page})
 		}
+	}
+	if f.known != "" {
+		writeKnownLines(w, s.Findings)
 	}
 	writeNotes(w, "", campaignNotes(s, idle, off, f, a.paint(yellow, "warning:")))
 	if n := olderFiles(f.out, s); n > 0 {
@@ -55,7 +59,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 // campaignNotes returns what limits the verdict of a campaign, for reports in all formats. idle and off
 // are kinds of faults that never struck. warning is the first word of warnings.
 func campaignNotes(s *campaign.Summary, idle, off []string, f *campaignFlags, warning string) []string {
-	notes := knownNotes(s.Known)
+	notes := append(findingNotes("no seed file, because its rule has too many findings:", s.Surplus), knownNotes(s)...)
 	warn := func(format string, args ...any) { notes = append(notes, warning+" "+fmt.Sprintf(format, args...)) }
 	if len(idle) > 0 {
 		warn("switched on, but never struck in %d runs: %s", s.Runs, list(idle))
@@ -83,26 +87,27 @@ func campaignNotes(s *campaign.Summary, idle, off []string, f *campaignFlags, wa
 }
 
 // knownNotes says which known violations occurred, and which entries are to be looked at.
-func knownNotes(uses []campaign.KnownUse) (notes []string) {
-	for _, u := range uses {
+func knownNotes(s *campaign.Summary) (notes []string) {
+	for i, u := range s.Known {
 		why := u.Place
 		if u.Reason != "" {
 			why += ": " + sim.Printable(u.Reason)
 		}
-		runs := counted(u.Tried, "run")
+		runs, name := counted(u.Tried, "run"), cmp.Or(u.Finding, u.Rule)
 		switch {
 		case u.Tried == 0:
 		case u.Expired && u.Runs > 0 && u.Covered == u.Runs:
-			notes = append(notes, fmt.Sprintf("expired, but another entry covers it: %s in %d of %s (%s)", u.Rule, u.Runs, runs, why))
+			notes = append(notes, fmt.Sprintf("expired, but another entry covers it: %s in %d of %s (%s)", name, u.Runs, runs, why))
 		case u.Expired && u.Runs > 0:
-			notes = append(notes, fmt.Sprintf("expired, so it counts: %s in %d of %s (%s)", u.Rule, u.Runs, runs, why))
+			notes = append(notes, fmt.Sprintf("expired, so it counts: %s in %d of %s (%s)", name, u.Runs, runs, why))
 		case u.Expired:
-			notes = append(notes, fmt.Sprintf("expired, and did not occur in %s: %s (%s)", runs, u.Rule, why))
+			notes = append(notes, fmt.Sprintf("expired, and did not occur in %s: %s (%s)", runs, name, why))
 		case u.Runs > 0:
-			notes = append(notes, fmt.Sprintf("known, not counted: %s in %d of %s (%s)", u.Rule, u.Runs, runs, why))
+			notes = append(notes, fmt.Sprintf("known, not counted: %s in %d of %s (%s)", name, u.Runs, runs, why))
 		default:
-			notes = append(notes, fmt.Sprintf("known, but did not occur in %s: %s (%s)", runs, u.Rule, why))
+			notes = append(notes, fmt.Sprintf("known, but did not occur in %s: %s (%s)", runs, name, why))
 		}
+		notes = append(notes, hiddenNotes(u, s.HiddenBy(i))...)
 	}
 	return notes
 }
@@ -134,7 +139,7 @@ func (a *app) campaignWords(s *campaign.Summary, out string) string {
 	case violations == 0:
 		return text + fmt.Sprintf("no violation, %d inconclusive", undecided)
 	}
-	text += fmt.Sprintf("%s of %s", counted(violations, "violation"), counted(uint64(len(s.Findings)), "kind"))
+	text += fmt.Sprintf("%s of %s", counted(violations, "violation"), counted(uint64(len(s.Findings)+len(s.Surplus)), "kind"))
 	if undecided > 0 {
 		text += fmt.Sprintf(", %d inconclusive", undecided)
 	}
@@ -180,6 +185,7 @@ func (a *app) campaignReport(s *campaign.Summary, idle, off []string, f *campaig
 		Passed: s.Verdicts[scenarios.Pass], Inconclusive: s.Verdicts[scenarios.Inconclusive], Violated: s.Verdicts[scenarios.Violation], Unanswered: s.Unanswered.Count,
 		WallNS: int64(s.Wall), Findings: []FindingReport{}, Stopped: s.Stopped, Broken: []BrokenReport{}, NeverFired: idle, SwitchedOff: off, FirstRuns: []RunReport{},
 		Failed: s.Failed, Failures: []FailureReport{}, Known: []KnownReport{}, OlderFiles: olderFiles(f.out, s), Untried: s.Untried().Names(),
+		Surplus: countedFindings(s.Surplus),
 	}
 	if r := &s.Refused; r.Count > 0 {
 		c.Refused = &RefusedReport{Cases: r.Count, Scenario: r.First.Scenario, Seed: scenarios.FormatSeed(r.First.Seed), Problem: r.First.Err.Error()}
@@ -187,16 +193,20 @@ func (a *app) campaignReport(s *campaign.Summary, idle, off []string, f *campaig
 	for _, finding := range s.Findings {
 		report := a.findingReport(keptOf(s, finding), f.set)
 		report.Page = f.written[report.File]
-		report.Scenarios = a.places(s, finding.Signature, f.set)
+		report.Scenarios = a.places(s, finding.Identity, f.set)
 		c.Findings = append(c.Findings, report)
 	}
 	for _, e := range s.Failures {
 		c.Failures = append(c.Failures, FailureReport{Scenario: e.Scenario, Seed: scenarios.FormatSeed(e.Seed), Problem: e.Err.Error()})
 	}
-	for _, u := range s.Known {
+	for i, u := range s.Known {
 		c.Known = append(c.Known, KnownReport{
 			Rule: u.Rule, Scenario: u.Scenario, Detail: u.Detail, With: u.With, Reason: u.Reason, Place: u.Place, Runs: u.Runs, Tried: u.Tried, Expired: u.Expired,
+			Finding: u.Finding,
 		})
+		for _, f := range countedFindings(s.HiddenBy(i)) {
+			c.Hidden = append(c.Hidden, HiddenReport{f, u.Place})
+		}
 	}
 	for _, b := range s.Broken {
 		c.Broken = append(c.Broken, BrokenReport{

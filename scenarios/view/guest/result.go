@@ -135,7 +135,7 @@ func (d *Done) addCase(c *scenarios.Case, v *sim.Vocabulary, res *scenarios.Resu
 	file, err := (&scenarios.SeedFile{
 		Human:  scenarios.SeedFileTitle + "\n\nSaved from a page of simrun view.",
 		Case:   c,
-		Expect: scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps},
+		Expect: scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Identity: res.Identity(), Digest: res.Digest, Steps: res.Steps},
 	}).Format(v)
 	d.File = string(file)
 	return err

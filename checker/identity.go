@@ -1,0 +1,24 @@
+package checker
+
+import "strings"
+
+// markSeparator stands between the signature and the mark of an identity.
+const markSeparator = ": "
+
+// Identity names the finding that a violation belongs to: its signature and its mark, as in
+// "LIN/not-linearizable: put answered too much". Without a mark it is the signature.
+//
+// Two violations with different identities probably come from different bugs. The reverse does not
+// hold, and one bug can have several identities.
+func (v Violation) Identity() string {
+	if v.Mark == "" {
+		return v.Signature()
+	}
+	return v.Signature() + markSeparator + v.Mark
+}
+
+// SplitIdentity returns the signature and the mark of an identity.
+func SplitIdentity(identity string) (signature, mark string) {
+	signature, mark, _ = strings.Cut(identity, markSeparator)
+	return signature, mark
+}

@@ -1,0 +1,95 @@
+package campaign
+
+import (
+	"slices"
+	"strconv"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+)
+
+// countKnown adds a run to the counters of the entries. Call it after Accept.
+func countKnown(uses []KnownUse, scenario string, res *scenarios.Result) {
+	for i := range uses {
+		u := &uses[i]
+		if u.Scenario != "" && u.Scenario != scenario {
+			continue
+		}
+		if !u.follows(res.Known) {
+			continue
+		}
+		u.Tried++
+		matches := func(v checker.Violation) bool {
+			return u.covers(scenario, v, res.Known) && (u.With == "" || !slices.ContainsFunc(uses, func(o KnownUse) bool {
+				return o.With == "" && !o.Expired && o.Matches(scenario, v)
+			}))
+		}
+		if slices.ContainsFunc(res.Known, matches) || u.Expired && slices.ContainsFunc(res.Violations, matches) {
+			u.Runs++
+			if !slices.ContainsFunc(res.Violations, matches) {
+				u.Covered++
+			}
+		}
+	}
+}
+
+// Hidden is a finding that does not count, because an entry of the known violations covers it.
+type Hidden struct {
+	Finding
+	// Entry is the position in Summary.Known of the entry that names the finding, or else of the first that
+	// covers it.
+	Entry int
+}
+
+// countHidden adds the known findings of a run to the summary. Call it after Accept.
+func (s *Summary) countHidden(run Run, res *scenarios.Result) {
+	for _, h := range hiddenIn(s.Known, run.Scenario, res) {
+		run.Signature, run.Identity = h.violation.Signature(), h.violation.Identity()
+		at := slices.IndexFunc(s.Hidden, func(o Hidden) bool { return o.Entry == h.entry && o.Identity == run.Identity })
+		if at < 0 {
+			at, s.Hidden = len(s.Hidden), append(s.Hidden, Hidden{Finding{Run: run}, h.entry})
+		}
+		s.Hidden[at].Count++
+	}
+}
+
+// HiddenBy returns the findings that the entry at a position of Known has hidden.
+func (s *Summary) HiddenBy(entry int) (all []Finding) {
+	for _, h := range s.Hidden {
+		if h.Entry == entry {
+			all = append(all, h.Finding)
+		}
+	}
+	return all
+}
+
+// hidden is a finding of a run that an entry of the known violations covers.
+type hidden struct {
+	violation checker.Violation
+	entry     int // position in the list
+}
+
+// hiddenIn returns the known findings of a run: the first known violation of each rule. Each belongs to
+// one entry: the one that names it, or else the first that covers it. Call it after Accept.
+func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hidden) {
+	for _, v := range res.Known {
+		if slices.ContainsFunc(all, func(h hidden) bool { return h.violation.Signature() == v.Signature() }) {
+			continue
+		}
+		covers := func(u KnownUse) bool { return !u.Expired && u.covers(scenario, v, res.Known) }
+		at := slices.IndexFunc(uses, func(u KnownUse) bool { return u.Finding != "" && covers(u) })
+		if at < 0 {
+			at = slices.IndexFunc(uses, covers)
+		}
+		if at >= 0 {
+			all = append(all, hidden{v, at})
+		}
+	}
+	return all
+}
+
+// KnownLines returns the entry of a file of known violations that names a finding. The user has to
+// complete its reason.
+func KnownLines(identity string) []string {
+	return []string{"[[known]]", "finding = " + strconv.Quote(identity), `reason = "..."`}
+}
