@@ -1,0 +1,150 @@
+package cli
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/store"
+	"raftsim/sim"
+)
+
+func newMerge(a *app) *cobra.Command {
+	var out string
+	var expect store.Expect
+	cmd := &cobra.Command{
+		Use:   "merge STORE... --out DIR",
+		Short: "Merge the stores of shards, and judge the last night",
+		Long: `Copy the files of each STORE into the store DIR, which may be one of them. The result is the same in any order, and with duplicates. Nothing is deleted. A damaged file and a STORE that does not exist are named and left out.
+
+If all shards die before they write, the last night of the stores is an earlier one. So name the night with --night, and the number of its shards with --shards.
+
+The exit code is that of the last night: 0 green, 1 a finding counts, 3 a shard is missing or dead, 4 and 70 as a shard had them. With each of these, DIR is complete. With 2 it is not.`,
+		Example: "  " + a.name + " merge store shard-1 shard-2 --out store --night 2027-03-31 --shards 2",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			switch {
+			case len(args) == 0:
+				return fmt.Errorf("%s needs at least one store", cmd.CommandPath())
+			case out == "":
+				return errors.New("--out is missing: name the folder for the result, which may be one of the stores")
+			}
+			return a.merge(args, out, expect)
+		},
+	}
+	cmd.Flags().StringVar(&out, "out", "", "write the result to the store `DIR`")
+	cmd.Flags().StringVar(&expect.Night, "night", "", "judge the night `NAME`, even if no shard has written a file")
+	cmd.Flags().IntVar(&expect.Shards, "shards", 0, "the night must have `N` shards")
+	return cmd
+}
+
+// mergeReport is the JSON of merge.
+type mergeReport struct {
+	Command  string        `json:"command"`
+	ExitCode int           `json:"exit_code"`
+	Stores   int           `json:"stores"`
+	Copied   int           `json:"copied_files"`
+	LeftOut  []string      `json:"left_out"` // why a store could not be opened
+	Skipped  []skippedFile `json:"skipped"`
+	Night    string        `json:"night"`
+	Runs     uint64        `json:"runs"`
+	Reasons  []string      `json:"reasons"` // why the night is not green
+}
+
+type skippedFile struct {
+	Path string `json:"path"`
+	Why  string `json:"why"`
+}
+
+func (a *app) merge(dirs []string, out string, expect store.Expect) error {
+	if err := expect.Check(); err != nil {
+		return err
+	}
+	r := mergeReport{Command: "merge", LeftOut: []string{}, Reasons: []string{}}
+	var from []*store.Store
+	for _, dir := range slices.Compact(slices.Sorted(slices.Values(dirs))) {
+		s, err := store.Open(dir)
+		if err != nil {
+			r.LeftOut = append(r.LeftOut, err.Error())
+			continue
+		}
+		defer s.Close()
+		from = append(from, s)
+	}
+	if len(from) == 0 && expect.Night == "" {
+		return errors.New(r.LeftOut[0])
+	}
+	into, err := store.Create(out)
+	if err != nil {
+		return fmt.Errorf("--out: %w", err)
+	}
+	defer into.Close()
+	merged, err := into.Merge(from, expect)
+	if err != nil {
+		return err
+	}
+
+	verdict := merged.History.Verdict()
+	if len(r.LeftOut) > 0 && expect.Night == "" {
+		verdict.Add(store.Reason{Code: ExitInconclusive, Text: "a store was left out, and it may hold a later night: name the night with --night"})
+	}
+	for _, reason := range verdict.Reasons {
+		r.Reasons = append(r.Reasons, reason.Text)
+	}
+	if last := merged.History.Last(); last != nil {
+		r.Night, r.Runs = last.Name, last.Tally.Total().Judged()
+	}
+	a.code = verdict.Code
+	r.ExitCode, r.Stores, r.Copied, r.Skipped = a.code, len(from), merged.Copied, skippedFiles(merged.Skipped, merged.History.Skipped)
+	return a.writeStoreResult(r, func(w io.Writer) {
+		for _, why := range r.LeftOut {
+			wrap(w, "", "  ", "left out: "+sim.Printable(why))
+		}
+		writeSkipped(w, r.Skipped)
+		wrap(w, "", "  ", fmt.Sprintf("merged %s into %s: %s", counted(uint64(r.Stores), "store"), sim.Printable(out), counted(uint64(r.Copied), "new file")))
+		result := "green"
+		if a.code != ExitPass {
+			result = "not green"
+		}
+		wrap(w, "", "  ", a.paint(verdictColour(a.code), fmt.Sprintf("night %s: %s, %s", sim.Printable(cmp.Or(r.Night, "unknown")), counted(r.Runs, "run"), result)))
+		for _, reason := range r.Reasons {
+			wrap(w, "  ", "    ", sim.Printable(reason))
+		}
+	})
+}
+
+// skippedFiles returns each file of the lists once.
+func skippedFiles(lists ...[]store.Skipped) []skippedFile {
+	files, have := []skippedFile{}, make(map[string]bool)
+	for _, k := range slices.Concat(lists...) {
+		if !have[k.Path] {
+			files, have[k.Path] = append(files, skippedFile{k.Path, k.Why}), true
+		}
+	}
+	return files
+}
+
+func writeSkipped(w io.Writer, files []skippedFile) {
+	for _, k := range files {
+		fmt.Fprintln(w, "skipped:", sim.Printable(k.Path))
+		wrap(w, "  ", "  ", sim.Printable(k.Why))
+	}
+}
+
+// writeStoreResult prints the result of merge or prune.
+func (a *app) writeStoreResult(report any, text func(io.Writer)) error {
+	if a.json() {
+		enc := json.NewEncoder(a.out)
+		enc.SetIndent("", "  ")
+		enc.SetEscapeHTML(false)
+		return a.wrote(enc.Encode(report))
+	}
+	w := bufio.NewWriter(a.out)
+	text(w)
+	return a.wrote(w.Flush())
+}

@@ -1,0 +1,54 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/store"
+)
+
+func newPrune(a *app) *cobra.Command {
+	var keep int
+	cmd := &cobra.Command{
+		Use:   "prune STORE",
+		Short: "Make a store smaller, and keep its totals and findings",
+		Long: `Delete the checkpoints that newer ones have replaced. Older nights than the last --keep get one sum in place of their shards. Of their cases, each finding keeps its smallest and its latest. Totals, findings and their states stay the same.
+
+No other command deletes files of a store. A file that cannot be read is named, and stays. Merge the stores of a night before you prune them.`,
+		Example: "  " + a.name + " prune store --keep 30",
+		Args:    exactly(1, "one store"),
+		RunE:    func(_ *cobra.Command, args []string) error { return a.prune(args[0], keep) },
+	}
+	cmd.Flags().IntVar(&keep, "keep", 7, "keep the shards and all cases of the last `N` nights")
+	return cmd
+}
+
+// pruneReport is the JSON of prune.
+type pruneReport struct {
+	Command  string        `json:"command"`
+	ExitCode int           `json:"exit_code"`
+	Nights   int           `json:"nights"`
+	Sums     int           `json:"new_sums"`
+	Deleted  int           `json:"deleted_files"`
+	Bytes    int64         `json:"deleted_bytes"`
+	Skipped  []skippedFile `json:"skipped"`
+}
+
+func (a *app) prune(dir string, keep int) error {
+	s, err := store.Open(dir)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	p, err := s.Prune(keep)
+	if err != nil {
+		return err
+	}
+	r := pruneReport{Command: "prune", Nights: p.Nights, Sums: p.Summed, Deleted: p.Deleted, Bytes: p.Bytes, Skipped: skippedFiles(p.Skipped)}
+	return a.writeStoreResult(r, func(w io.Writer) {
+		writeSkipped(w, r.Skipped)
+		fmt.Fprintf(w, "%s: wrote %s, deleted %s of %d kB\n", counted(uint64(r.Nights), "night"), counted(uint64(r.Sums), "sum"), counted(uint64(r.Deleted), "file"), (r.Bytes+999)/1000)
+	})
+}
