@@ -100,6 +100,8 @@ func (a *app) argumentsOf(cmd *cobra.Command) cobra.CompletionFunc {
 			}
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
+	case "merge", "prune":
+		return completions{how: cobra.ShellCompDirectiveFilterDirs}.complete
 	case "list":
 		return words(lists...).complete
 	case "version", "powerloss":
@@ -126,10 +128,10 @@ func (a *app) valuesOf(cmd *cobra.Command, flag string) cobra.CompletionFunc {
 	case "known":
 		return files("toml").complete
 	case "out", "source":
-		if cmd.Name() == "run" || cmd.Name() == "campaign" || cmd.Name() == "mutants" {
+		if cmd.Name() == "run" || cmd.Name() == "campaign" || cmd.Name() == "merge" || cmd.Name() == "mutants" {
 			return completions{how: cobra.ShellCompDirectiveFilterDirs}.complete
 		}
-	case "seed", "seeds", "first-seed", "shard", "time", "hang", "workers", "sample", "runs":
+	case "seed", "seeds", "first-seed", "shard", "time", "hang", "workers", "sample", "runs", "shards":
 		return words().complete
 	}
 	return nil
