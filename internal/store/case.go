@@ -22,6 +22,8 @@ type Case struct {
 	Detail      string    `json:"detail"`          // the violation's sentence
 	Explanation string    `json:"explanation,omitempty"`
 	Commands    []Command `json:"commands,omitempty"`
+	SizeWords   string    `json:"size_words,omitempty"` // "2 disturbances, 3 operations"; "" if it was not shrunk
+	Search      []byte    `json:"search,omitempty"`     // what the campaign remembers of its search for this case
 
 	// AddCase sets the rest. The paths are relative to the store, with slashes.
 	ID   string `json:"id"`             // hash of the seed file
@@ -85,6 +87,26 @@ func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
 	return cases, sortSkipped(skipped)
 }
 
+// CasesOf returns all readable cases of a finding, from all nights, smallest first.
+func (s *Store) CasesOf(identity string) (cases []Case) {
+	var all []storedCase
+	folders, _ := s.folders()
+	for _, d := range folders {
+		d.visit(func() {
+			for _, f := range d.ofKind(kindCase) {
+				if c, ok := d.readCase(f); ok && c.Identity == identity && d.verify(parseName(path.Base(c.File))) {
+					all = append(all, c)
+				}
+			}
+		})
+	}
+	sortCases(all)
+	for _, c := range all {
+		cases = append(cases, c.Case)
+	}
+	return cases
+}
+
 // storedCase is a case with the name of its record.
 type storedCase struct {
 	Case
@@ -95,6 +117,10 @@ type storedCase struct {
 // smallerFirst prefers a finished search at the same size, and then a case with a page.
 func smallerFirst(a, b storedCase) int {
 	return cmp.Or(cmp.Compare(a.Size, b.Size), trueFirst(a.Shrunk, b.Shrunk), trueFirst(a.Page != "", b.Page != ""))
+}
+
+func sortCases(all []storedCase) {
+	slices.SortFunc(all, func(a, b storedCase) int { return cmp.Or(smallerFirst(a, b), strings.Compare(a.record, b.record)) })
 }
 
 func trueFirst(a, b bool) int {
@@ -108,7 +134,8 @@ func trueFirst(a, b bool) int {
 }
 
 // cases returns the cases of the night that matter, smallest first. Among cases with the same
-// finding, build and entry, it ends with the first whose seed file is readable.
+// finding, build and entry, it ends with the first whose seed file is readable, and with the first
+// such case that has a page.
 func (d *folder) cases() (cases []storedCase) {
 	var all []storedCase
 	for _, f := range d.ofKind(kindCase) {
@@ -116,10 +143,14 @@ func (d *folder) cases() (cases []storedCase) {
 			all = append(all, c)
 		}
 	}
-	slices.SortFunc(all, func(a, b storedCase) int { return cmp.Or(smallerFirst(a, b), strings.Compare(a.record, b.record)) })
-	have := make(map[[3]string]bool)
+	sortCases(all)
+	type group struct {
+		identity, build, known string
+		page                   bool
+	}
+	have := make(map[group]bool)
 	for _, c := range all {
-		key := [3]string{c.Identity, c.Build.key(), c.Known}
+		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, page: c.Page != ""}
 		if have[key] {
 			continue
 		}
@@ -146,19 +177,28 @@ func (d *folder) readCase(f file) (c storedCase, ok bool) {
 	return c, true
 }
 
-// shelf has the two cases of each identity that are replayed and never pruned. The smallest is the
-// best to read. The latest is there because an old case may take another path in a new build.
-type shelf map[string]struct{ smallest, latest storedCase }
+// shelf has the cases of each identity that are never pruned. The smallest is the best to read. The
+// latest is there because an old case may take another path in a new build. viewed is the smallest
+// with a page, if there is one.
+type shelf map[string]struct{ smallest, latest, viewed storedCase }
 
 // add takes the cases of the next night, smallest first.
 func (s shelf) add(cases []storedCase) {
+	improve := func(best *storedCase, c storedCase) {
+		if best.Night == "" || best.Night != c.Night && smallerFirst(c, *best) <= 0 {
+			*best = c
+		}
+	}
 	for _, c := range cases {
-		b, known := s[c.Identity]
-		if !c.whole || b.latest.Night == c.Night {
+		if !c.whole {
 			continue
 		}
-		if b.latest = c; !known || smallerFirst(c, b.smallest) <= 0 {
-			b.smallest = c
+		b := s[c.Identity]
+		if b.latest.Night != c.Night {
+			b.latest = c
+		}
+		if improve(&b.smallest, c); c.Page != "" {
+			improve(&b.viewed, c)
 		}
 		s[c.Identity] = b
 	}

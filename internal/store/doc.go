@@ -14,7 +14,7 @@
 //	  words-SUM.dat          a list of [Word]
 //	  shard-PLAN-START-SHARD-NEXT-ENDED-REPLAYS-USED-SUM.dat   a [Checkpoint]
 //	  sum-PLAN-START-SUM.dat           the shards of a plan that had ended, added up by prune
-//	  dead-START-SHARDS-SUM.dat        merge expected this night, and no shard had written a file
+//	  dead-START-SHARDS-SUM.dat        merge has found no whole checkpoint of this night
 //	  case-SUM.dat           a [Case]
 //	  seed-SUM.seed          its seed file
 //	  page-SUM.html          its page

@@ -47,8 +47,9 @@ func newStore(t failer) *Store {
 	dir, err := os.MkdirTemp("", "store")
 	must(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	s, err := Create(dir)
+	s, err := Open(dir)
 	must(t, err)
+	s.sync = func(*os.File) error { return nil } // it takes most of the time
 	t.Cleanup(func() { s.Close() })
 	return s
 }

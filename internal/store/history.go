@@ -100,8 +100,10 @@ type Finding struct {
 	Seed     uint64
 	Set      []string
 	Detail   string
-	Case     *Case    // the smallest, or the latest if the smallest no longer shows it; may be nil
-	Replays  []Replay // of its cases in the last night, and of other cases that showed it
+	// Case is the smallest, or the latest if the smallest no longer shows the finding. It may be nil.
+	// If it has no page, Case.Page is the page of another case of the finding.
+	Case    *Case
+	Replays []Replay // of its cases in the last night, and of other cases that showed it
 }
 
 // Seen is a night and a build.

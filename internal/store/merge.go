@@ -1,9 +1,6 @@
 package store
 
-import (
-	"errors"
-	"slices"
-)
+import "errors"
 
 // Merged says what [Store.Merge] did.
 type Merged struct {
@@ -16,19 +13,32 @@ type Merged struct {
 // their order or on duplicates. It leaves damaged files out, and repairs a damaged file of s that
 // another store has whole. It copies files of later versions, so that they are not lost.
 //
-// If no store has a file of the expected night, Merge records that the night is dead.
+// If no store has a whole checkpoint of the expected night, or of a night that has begun, Merge
+// records that the night is dead. Otherwise the night before would pass for the last.
 func (s *Store) Merge(from []*Store, e Expect) (*Merged, error) {
 	if err := e.Check(); err != nil {
 		return nil, err
 	}
-	m := &merge{into: s, whole: map[string]bool{}, lost: map[string]string{}}
+	m := &merge{into: s, whole: map[string]bool{}, lost: map[string]string{}, starts: map[string]uint64{}}
 	for _, other := range from {
 		if err := m.store(other); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.expect(e); err != nil {
-		return nil, err
+	for night, start := range m.starts {
+		if err := s.recordDead(deadNight{Night: night, Start: start}); err != nil {
+			return nil, err
+		}
+	}
+	if e.Night != "" {
+		// It begins after the latest night, and not now, so that the result does not depend on the clock.
+		dead := deadNight{Night: e.Night, Shards: e.Shards, Start: 1}
+		if folders, _ := s.ordered(); len(folders) > 0 {
+			dead.Start = plus(folders[len(folders)-1].start, 1)
+		}
+		if err := s.recordDead(dead); err != nil {
+			return nil, err
+		}
 	}
 	h, err := s.History(e)
 	if err != nil {
@@ -49,6 +59,7 @@ type merge struct {
 	skipped []Skipped
 	whole   map[string]bool   // by path: the result has the file
 	lost    map[string]string // by path: the night of a file that was not copied, or ""
+	starts  map[string]uint64 // by night, from the names of files
 }
 
 func (m *merge) store(from *Store) (err error) {
@@ -60,6 +71,9 @@ func (m *merge) store(from *Store) (err error) {
 	for _, d := range folders {
 		if d.visit(func() { err = m.folder(d) }); err != nil {
 			return err
+		}
+		if start, has := m.starts[d.night]; d.start > 0 && (!has || d.start < start) {
+			m.starts[d.night] = d.start
 		}
 		for name := range d.skipped {
 			m.lost[folderOf(d.night)+"/"+name] = d.night
@@ -107,20 +121,12 @@ func (m *merge) countLost(night string) (n int) {
 	return n
 }
 
-// expect records a night without results. It begins a second after the latest night, and not now, so
-// that the result of a merge does not depend on the clock.
-func (s *Store) expect(e Expect) error {
-	if e.Night == "" {
+// recordDead writes the record of a dead night, unless a file dates the night already.
+func (s *Store) recordDead(dead deadNight) error {
+	d := s.folder(dead.Night)
+	if d.visit(func() {}); d.begun || d.start > 0 {
 		return nil
 	}
-	folders, _ := s.ordered()
-	dead := deadNight{Night: e.Night, Shards: e.Shards, Start: 1}
-	if slices.ContainsFunc(folders, func(d *folder) bool { return d.night == e.Night && (d.begun || d.start > 0) }) {
-		return nil
-	}
-	if len(folders) > 0 {
-		dead.Start = plus(folders[len(folders)-1].start, 1)
-	}
-	_, err := s.add(e.Night, file{kind: kindDead, start: dead.Start, shard: uint64(dead.Shards)}, encode(kindDead, dead))
+	_, err := s.add(dead.Night, file{kind: kindDead, start: dead.Start, shard: uint64(dead.Shards)}, encode(kindDead, dead))
 	return err
 }

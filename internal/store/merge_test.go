@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/sweep"
 )
 
-// TestMain makes the properties the same in each run. They sync many files, so they are few.
+// TestMain makes the properties the same in each run. They write many files, so they are few.
 func TestMain(m *testing.M) {
 	checks := "25"
 	if sweep.Long() {
@@ -216,4 +216,22 @@ func TestTalliesAddUpInAnyOrder(t *testing.T) {
 		halves[0].Add(&halves[1])
 		same(t, "sum", want, halves[0])
 	})
+}
+
+func TestAFindingKeepsOnePage(t *testing.T) {
+	s := newStore(t)
+	for n := 1; n <= 3; n++ {
+		must(t, s.Save(checkpoint(n, 1, 1, 100).show(bugA, "calm", 1, "")))
+	}
+	viewed := addCase(t, s, 1, bugA, 20)
+	addCase(t, s, 1, bugA, 30)
+	small := &Case{Identity: bugA, Night: nightName(1), Build: viewed.Build, Size: 5}
+	must(t, s.AddCase(small, []byte("small"), nil))
+	small.Shrunk = true // the second record of a seed file wins
+	must(t, s.AddCase(small, []byte("small"), nil))
+	_, err := s.Prune(1)
+	must(t, err)
+	same(t, "cases", []Case{*small, *viewed}, s.CasesOf(bugA))
+	small.Page = viewed.Page
+	same(t, "the case of the report", small, history(t, s).Findings[0].Case)
 }

@@ -157,6 +157,7 @@ func (m *memory) findings(last *Night) (all []Finding) {
 			if f.Case = &b.smallest.Case; m.silent[b.smallest.ID] {
 				f.Case = &b.latest.Case
 			}
+			f.Case.Page = cmp.Or(f.Case.Page, b.viewed.Page)
 		}
 		for _, r := range last.Replays {
 			if r.Identity == identity || r.shown() == identity {

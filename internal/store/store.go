@@ -18,6 +18,7 @@ type Store struct {
 	dir   string
 	root  *os.Root                            // no name leads out of it
 	write func(*os.File, []byte) (int, error) // tests fill the disk here
+	sync  func(*os.File) error
 }
 
 // Open opens an existing store. An empty folder is an empty store.
@@ -29,7 +30,7 @@ func Open(dir string) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w: a store is a folder that campaign --store writes", dir, reason(err))
 	}
-	s := &Store{dir: dir, root: root, write: (*os.File).Write}
+	s := &Store{dir: dir, root: root, write: (*os.File).Write, sync: (*os.File).Sync}
 	names, err := list(root, ".")
 	if err != nil {
 		s.Close()
@@ -171,7 +172,7 @@ func (s *Store) replace(name string, data []byte) error {
 		return err
 	}
 	if _, err = s.write(f, data); err == nil {
-		err = f.Sync()
+		err = s.sync(f)
 	}
 	if closed := f.Close(); err == nil {
 		err = closed
@@ -215,7 +216,7 @@ func (s *Store) checkFolder(folder string) error {
 // systems cannot sync a folder.
 func (s *Store) syncFolder(folder string) {
 	if d, err := s.root.Open(folder); err == nil {
-		_ = d.Sync()
+		_ = s.sync(d)
 		d.Close()
 	}
 }

@@ -46,9 +46,9 @@ func TestTwoWritersCountEachRunOnce(t *testing.T) {
 	for writer := range 4 {
 		writers.Go(func() {
 			own, err := Create(s.dir)
-			for n := uint64(1); n <= 10 && err == nil; n++ {
-				c := checkpoint(1, writer%2+1, 2, 10*n)
-				c.Ended = n == 10
+			for n := uint64(1); n <= 4 && err == nil; n++ {
+				c := checkpoint(1, writer%2+1, 2, 25*n)
+				c.Ended = n == 4
 				err = own.Save(c)
 			}
 			if err != nil {
@@ -200,9 +200,9 @@ func TestANightWhoseFilesAreAllDamagedIsNotGreen(t *testing.T) {
 		must(t, os.Truncate(s.Path(only(t, s, 2, pattern)), 0))
 	}
 	same(t, "reasons", []string{"no shard of night 998 has written a result", "3 files could not be read"}, reasons(history(t, s).Verdict()))
-	if v := merged(t, newStore(t), Expect{}, s).History.Verdict(); v.Code != 3 {
-		t.Errorf("merge has lost the night, and its verdict is %v", v)
-	}
+	out := newStore(t)
+	merged(t, out, Expect{}, s)
+	same(t, "after merge", []string{"no shard of night 998 has written a result"}, reasons(history(t, out).Verdict()))
 }
 
 func TestMergeRepairsAHalfCopiedFile(t *testing.T) {
