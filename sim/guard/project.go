@@ -104,6 +104,7 @@ var rooms = []room{
 
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/store"}},
+	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign"}},
 	{name: "internal/recordfile", floor: 6, below: 6},
 	{name: "internal/store", floor: 6},
 	{name: "scenarios/measure", floor: 6, below: 6},

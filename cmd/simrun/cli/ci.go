@@ -20,6 +20,9 @@ const (
 	formatJUnit  = "junit"
 )
 
+// formatHTML is a format of report.
+const formatHTML = "html"
+
 // document reports whether stdout is for a document, so that text for people goes to stderr.
 func (a *app) document() bool { return a.format != formatText }
 
@@ -42,6 +45,7 @@ type check struct {
 	code     int      // exit code
 	title    string   // the rule, or what went wrong; "" for a pass
 	text     string   // what happened, in lines
+	long     []string // more lines, which only JUnit has room for
 	notes    []string // what limits a pass, see Report.Notes
 	commands []campaign.Command
 	told     bool // a GitHub annotation was written before
@@ -51,9 +55,11 @@ type check struct {
 	again bool
 }
 
-// checks returns what a report of run, campaign or replay has found. There is at least one check.
+// checks returns what a report of run, campaign, replay or report has found. There is at least one check.
 func (r *Report) checks() (all []check) {
 	switch {
+	case r.listed != nil:
+		return r.listed
 	case r.Campaign != nil:
 		return r.Campaign.checks(r)
 	case len(r.Files) > 0:

@@ -102,6 +102,8 @@ func (a *app) argumentsOf(cmd *cobra.Command) cobra.CompletionFunc {
 		}
 	case "merge", "prune":
 		return completions{how: cobra.ShellCompDirectiveFilterDirs}.complete
+	case "report":
+		return completions{how: cobra.ShellCompDirectiveFilterDirs}.complete
 	case "list":
 		return words(lists...).complete
 	case "version", "powerloss":

@@ -63,6 +63,8 @@ func formatsOf(cmd *cobra.Command) []string {
 	switch cmd.Name() {
 	case "explain":
 		return []string{formatText, formatJSON, formatMarkdown}
+	case "report":
+		return []string{formatText, formatJSON, formatMarkdown, formatGitHub, formatJUnit, formatHTML}
 	case "run", "campaign", "replay":
 		return []string{formatText, formatJSON, formatGitHub, formatJUnit}
 	}

@@ -67,7 +67,11 @@ func (a *app) writeGitHub(r *Report) error {
 	}
 	file, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
 	if err == nil {
-		_, err = io.WriteString(file, jobSummary(a.name+" "+r.Command+": "+r.words, checks)+summaryNotes(r.Notes))
+		summary := r.summary
+		if summary == "" {
+			summary = jobSummary(a.name+" "+r.Command+": "+r.words, checks) + summaryNotes(r.Notes)
+		}
+		_, err = io.WriteString(file, summary)
 		if e := file.Close(); err == nil {
 			err = e
 		}

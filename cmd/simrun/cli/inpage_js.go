@@ -22,3 +22,6 @@ var hangup = os.Interrupt
 type MutantsReport struct{}
 
 func newMutants(*app) *cobra.Command { return new(cobra.Command) }
+
+// newReport replaces morning.go, which would add the templates of HTML to each page.
+func newReport(*app) *cobra.Command { return new(cobra.Command) }

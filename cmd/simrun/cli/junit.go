@@ -50,7 +50,7 @@ func (a *app) writeJUnit(r *Report) error {
 		for _, command := range c.commands {
 			lines = append(lines, command.What+": "+command.Line)
 		}
-		problem := &junitProblem{Message: c.title, Text: strings.Join(lines, "\n")}
+		problem := &junitProblem{Message: c.title, Text: strings.Join(append(lines, c.long...), "\n")}
 		switch c.code {
 		case ExitPass:
 			one.Notes = joined(slices.Clone(c.notes))

@@ -44,6 +44,8 @@ type Report struct {
 
 	Scoreboard any `json:"scoreboard,omitempty"` // of mutants --scoreboard: a *scoreboard.Board
 
+	Store any `json:"store,omitempty"` // of report: a *morning.Report
+
 	Shrunk *ShrinkReport `json:"shrunk,omitempty"`
 
 	Likelihood *likelihood.Result `json:"likelihood,omitempty"`
@@ -60,6 +62,9 @@ type Report struct {
 
 	words   string // the result in one line
 	finding string // the identity of the violation that the report is about; "": Signature
+
+	listed  []check // of report: its checks
+	summary string  // of report: the summary of the job, in Markdown
 }
 
 // Violation is one broken property.

@@ -35,7 +35,7 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 		},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.checkFlags(cmd) },
 	}
-	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results: text or json; run, campaign and replay\nalso have github and junit, explain has markdown")
+	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results: text or json; run, campaign and replay\nalso have github and junit, explain has markdown, report has all these and html")
 	root.Flags().BoolVar(&version, "version", false, "print the versions of the program, its seed files and Go")
 	root.SetFlagErrorFunc(flagError)
 	root.SetHelpCommand(&cobra.Command{
@@ -49,7 +49,7 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			return cmd.Help()
 		},
 	})
-	root.AddCommand(newRun(a), newCampaign(a), newMerge(a), newPrune(a), newReplay(a), newShrink(a), newExplain(a), newLikelihood(a), newBisect(a), newExport(a), newCheck(a), newMutants(a), newPowerLoss(a), newMeasure(a), newView(a), newList(a), newVersion(a))
+	root.AddCommand(newRun(a), newCampaign(a), newMerge(a), newPrune(a), newReport(a), newReplay(a), newShrink(a), newExplain(a), newLikelihood(a), newBisect(a), newExport(a), newCheck(a), newMutants(a), newPowerLoss(a), newMeasure(a), newView(a), newList(a), newVersion(a))
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprint(".FlagUsagesWrapped ", columns)))
 	a.addCompletion(root)
 	fitHelp(root)

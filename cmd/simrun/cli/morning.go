@@ -1,0 +1,200 @@
+//go:build !js
+
+package cli
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/morning"
+	"raftsim/internal/store"
+	"raftsim/scenarios/campaign"
+)
+
+type morningFlags struct {
+	expect store.Expect
+	out    string
+}
+
+func newReport(a *app) *cobra.Command {
+	var f morningFlags
+	cmd := &cobra.Command{
+		Use:   "report STORE",
+		Short: "Say whether the last night of a store is green, and what it found",
+		Long: `Say whether the last night of a store is green, and why not. STORE is the folder
+of campaign --store, or of merge --out. The command runs no case.
+
+New findings come first, each with its explanation, the command that repeats it,
+and the lines that list it as known. Then come those that are back again, known,
+not seen and fixed, and what the night did not reach or judge.
+
+--format is text, json, markdown, junit, github or html. The HTML page also has
+plots over the nights, and needs no network. Its links to seed files and viewer
+pages are relative, so keep it together with the store:
+
+    ` + a.name + ` report store -o store/report.html
+
+The exit code is the verdict of the night, in every format: 0 green, 1 a finding
+counts, 3 the night is incomplete, 4 and 70 as in campaign.`,
+		Args: exactly(1, "the folder of one store"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if !cmd.Flags().Changed("format") {
+				a.format = formatOfFile(f.out)
+			}
+			return a.reportStore(args[0], &f)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVarP(&f.out, "out", "o", "", "write the report to `FILE`; without --format, its ending (.html, .md, .xml, .json) selects the format")
+	flags.StringVar(&f.expect.Night, "night", "", "report the night with this `name` (default: the last one); it is not green if the store lacks it")
+	flags.IntVar(&f.expect.Shards, "shards", 0, "the night is not green unless a campaign with this `number` of shards has run")
+	return cmd
+}
+
+func formatOfFile(path string) string {
+	switch strings.ToLower(filepath.Ext(path)) {
+	case ".html", ".htm":
+		return formatHTML
+	case ".md":
+		return formatMarkdown
+	case ".xml":
+		return formatJUnit
+	case ".json":
+		return formatJSON
+	}
+	return formatText
+}
+
+// checkReportFile refuses a place at which the report cannot be, or would damage the store.
+func checkReportFile(path string, s *store.Store) error {
+	if path == "" {
+		return nil
+	}
+	folder, _ := filepath.Abs(filepath.Dir(path))
+	if nights, err := os.Stat(s.Path("nights")); err == nil {
+		for _, above := range []string{folder, filepath.Dir(folder)} {
+			if info, err := os.Stat(above); err == nil && os.SameFile(info, nights) {
+				return fmt.Errorf("--out %s: only campaigns write to this folder: use a name like %s", path, s.Path("report"+filepath.Ext(path)))
+			}
+		}
+	}
+	return checkTarget("--out", path)
+}
+
+func (a *app) reportStore(dir string, f *morningFlags) error {
+	s, err := store.Open(dir)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	if err := checkReportFile(f.out, s); err != nil {
+		return err
+	}
+	h, err := s.History(f.expect)
+	if err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	m := morning.New(h, morning.Place{Store: dir, Files: root.FS(), From: filepath.Dir(f.out), Call: a.program()})
+	o := m.Outline()
+	a.code = o.Code
+	if f.out == "" {
+		return a.writeMorning(m, o, false)
+	}
+	var text bytes.Buffer
+	toFile := *a
+	toFile.out, toFile.colours = &text, false
+	if err := toFile.writeMorning(m, o, true); err != nil {
+		return err
+	}
+	if err := campaign.WriteFile(f.out, text.Bytes(), true); err != nil {
+		return a.wrote(err)
+	}
+	_, err = fmt.Fprintf(a.out, "%s: %s\n", f.out, gitHubPlain.Replace(o.Headline()))
+	return a.wrote(err)
+}
+
+// writeMorning writes the report in the format that was asked for. inFile says that its folder is known.
+func (a *app) writeMorning(m *morning.Report, o *morning.Outline, inFile bool) error {
+	switch a.format {
+	case formatText:
+		return a.writeMorningText(o)
+	case formatHTML:
+		return a.wrote(o.WriteHTML(a.out))
+	case formatMarkdown:
+		_, err := io.WriteString(a.out, o.Markdown(inFile))
+		return a.wrote(err)
+	}
+	last := m.Last()
+	r := &Report{
+		Store: m, Verdict: "inconclusive", Digest: last.Digest, words: o.Headline(),
+		Counts: map[string]uint64{
+			"runs": last.Runs(), "passed": last.Passed, "violated": last.Violated, "inconclusive": last.Inconclusive, "failed": last.Failed,
+		},
+	}
+	if m.Green {
+		r.Verdict = "pass"
+	}
+	for _, f := range m.Findings {
+		if f.Counts {
+			r.Verdict, r.Signature = "violation", f.Rule
+			break
+		}
+	}
+	if !a.json() {
+		r.listed, r.Notes, r.summary = morningChecks(m, o), morningNotes(o), o.Markdown(false)
+	}
+	return a.writeReport("report", r)
+}
+
+// morningChecks returns a check for the shards and runs of the night, and one for each finding.
+func morningChecks(m *morning.Report, o *morning.Outline) (all []check) {
+	for i := range m.Findings {
+		f := &m.Findings[i]
+		c := f.Card(true)
+		lines := []string{c.Sentence, c.Brief}
+		for _, fact := range c.Facts {
+			lines = append(lines, fact.Name+": "+fact.Text)
+		}
+		if c.Page != "" {
+			lines = append(lines, "page: "+c.Page)
+		}
+		one := check{group: "finding", name: c.Title, commands: c.Commands, notes: append([]string{c.State}, lines...)}
+		if f.Counts {
+			one.code, one.title, one.text = ExitViolation, c.State+": "+c.Title, joined(lines)
+			one.long = append(c.Explanation, c.KnownLines...)
+		}
+		all = append(all, one)
+	}
+	whole := check{group: "night", name: "all shards and runs", notes: []string{o.Summary}}
+	var lines []string
+	for _, why := range m.Reasons {
+		if why.Identity == "" {
+			lines = append(lines, why.Text)
+			whole.code, whole.title = ExitInconclusive, "shards or runs have no result"
+		}
+	}
+	whole.text = joined(lines)
+	return append([]check{whole}, all...) // GitHub shows only the first annotations
+}
+
+// morningNotes returns the lists of a report as lines.
+func morningNotes(o *morning.Outline) []string {
+	notes := []string{o.Summary}
+	for _, list := range o.Lists {
+		for _, l := range list.Lines {
+			notes = append(notes, list.Title+": "+l.Text)
+		}
+	}
+	return notes
+}

@@ -1,0 +1,202 @@
+package morning
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/store"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// Group has the findings of one state.
+type Group struct {
+	ID, Title string // "not-seen", "Not seen (2)"
+	Cards     []Card
+	More      string // says how many findings have no card; "": all have one
+}
+
+// Card is a finding in words.
+type Card struct {
+	ID, Title string
+	State     string // "known, not listed"
+	Counts    bool
+	Brief     string // the state in a sentence or two
+	Sentence  string // of the violation
+	Facts     []Fact
+	Commands  []campaign.Command
+	// Page is the path of the viewer's page. The links are relative URLs. Each may be "".
+	Page, PageLink, FileLink string
+
+	// Open says that the reader should look at the finding. Only an open card has the other fields.
+	Open        bool
+	Explanation []string
+	KnownLines  []string // the entry that would list the finding
+
+	identity string
+}
+
+// Fact is a row of a card.
+type Fact struct{ Name, Text string }
+
+func (r *Report) groups() (all []Group) {
+	open := 0
+	for _, state := range states {
+		g, n := Group{ID: strings.ReplaceAll(string(state), " ", "-")}, 0
+		for i := range r.Findings {
+			f := &r.Findings[i]
+			if f.State != state {
+				continue
+			}
+			if n++; n > mostOfAState {
+				continue
+			}
+			c := f.Card(open < mostOpen)
+			if c.Open {
+				open++
+			}
+			c.ID = fmt.Sprint("finding-", i+1)
+			g.Cards = append(g.Cards, c)
+		}
+		if n > mostOfAState {
+			g.More = leftOut(n - mostOfAState)
+		}
+		if n > 0 {
+			g.Title = fmt.Sprintf("%s%s (%d)", strings.ToUpper(string(state[:1])), state[1:], n)
+			all = append(all, g)
+		}
+	}
+	return all
+}
+
+// Card puts a finding into words. With mayOpen, the card of a finding that is new or counts is open.
+func (f *Finding) Card(mayOpen bool) Card {
+	c := Card{
+		Title: name(f.Identity), State: string(f.State), Counts: f.Counts, Brief: f.brief(), Sentence: line("%s", f.Detail),
+		Facts: f.facts(), Open: mayOpen && (f.Counts || f.State == store.New), identity: f.Identity,
+	}
+	if f.State == store.Known && f.Counts {
+		c.State = "not listed"
+	}
+	for _, command := range f.Commands {
+		// A part of a command could do something else than the whole.
+		if command.Line = sim.Printable(command.Line); len(command.Line) <= longestPaste {
+			c.Commands = append(c.Commands, command)
+		}
+	}
+	if f.Case != nil {
+		c.Page, c.PageLink, c.FileLink = line("%s", f.Case.Page), f.Case.pageLink, f.Case.fileLink
+	}
+	if !c.Open {
+		return c
+	}
+	if f.Case != nil {
+		var whole bool
+		if c.Explanation, whole = paragraphs(f.Case.Explanation); !whole {
+			c.Explanation = append(c.Explanation, "... (the command explain prints the rest)")
+		}
+	}
+	if (f.Entry == nil || f.hidden()) && len(f.Identity) <= longestLine {
+		for _, text := range campaign.KnownLines(f.Identity) {
+			c.KnownLines = append(c.KnownLines, sim.Printable(text))
+		}
+	}
+	return c
+}
+
+func (f *Finding) brief() string {
+	switch f.State {
+	case store.Fixed:
+		return line("Fixed since night %s, after %s. Last seen in night %s.", f.FixedIn.Night, count(f.Clean, "clean run"), f.Last.Night)
+	case store.NotSeen:
+		text := line("Last seen in night %s. Clean runs on other builds: %s of the %s that confirm a fix.", f.Last.Night, number(f.Clean), number(f.Needed))
+		if f.Clean >= f.Needed {
+			text = line("Last seen in night %s. It has enough clean runs (%s, %s needed), but a stored case showed it in its last replay.", f.Last.Night, number(f.Clean), number(f.Needed))
+		}
+		return text
+	}
+	text := "In " + rate(f.Runs, f.Tried) + " of this night."
+	if f.Runs == 0 {
+		text = "Only a stored case showed it in this night."
+	}
+	if f.State == store.BackAgain && f.FixedIn.Night != "" {
+		text += line(" It was fixed in night %s.", f.FixedIn.Night)
+	}
+	switch e := f.Entry; {
+	case e == nil && f.State == store.Known:
+		text += " No known entry accepts it."
+	case e == nil:
+	case f.hidden():
+		text += line(" The broad entry %s hides it%s", e.Place, because(e.Reason))
+	default:
+		text += line(" Listed in %s%s", e.Place, because(e.Reason))
+	}
+	return text
+}
+
+func because(reason string) string {
+	if reason == "" {
+		return "."
+	}
+	return " (" + reason + ")."
+}
+
+func (f *Finding) facts() (all []Fact) {
+	add := func(name, format string, args ...any) { all = append(all, Fact{name, line(format, args...)}) }
+	if f.RateHits > 0 && (f.RateHits != f.Runs || f.RateRuns != f.Tried) {
+		add("rate", "%s; seen in %s", rate(f.RateHits, f.RateRuns), count(f.Nights, "night"))
+	}
+	if f.First == f.Last {
+		add("seen", "only in night %s, build %s", f.First.Night, f.First.Build)
+	} else {
+		add("first", "night %s, build %s", f.First.Night, f.First.Build)
+		add("last", "night %s, build %s", f.Last.Night, f.Last.Build)
+	}
+	switch {
+	case f.Seed == "":
+	case len(f.Scenarios) > 1:
+		add("where", "%s; for example %s seed %s", some(f.Scenarios, 6), f.Scenario, f.Seed)
+	default:
+		add("where", "%s, for example seed %s", f.Scenario, f.Seed)
+	}
+	switch c := f.Case; {
+	case c == nil:
+		add("case", "the store has no seed file")
+	case c.Shrunk:
+		add("case", "%s", strings.TrimPrefix(c.Size+"; shrinking finished", "; "))
+	case c.Size != "":
+		add("case", "%s; shrinking did not finish", c.Size)
+	default:
+		add("case", "the whole run; it was not shrunk")
+	}
+	if outcomes := f.outcomes(); len(outcomes) > 0 {
+		add("replay", "%s", some(outcomes, 4))
+	}
+	return all
+}
+
+// outcomes says what stored cases did in the night.
+func (f *Finding) outcomes() (all []string) {
+	for _, r := range f.Replays {
+		var text string
+		switch {
+		case r.Identity != f.Identity:
+			text = "a case of " + r.Identity + " now shows it"
+		case r.Outcome == store.Reproduced || r.Outcome == store.Moved:
+			text = "a stored case still shows it"
+		case r.Outcome == store.Another:
+			text = "a stored case now shows " + r.Shows
+		case r.Outcome == store.Passes:
+			text = "a stored case passes"
+		case r.Outcome == store.OtherPath:
+			text = "a stored case takes another path, which proves nothing"
+		default:
+			text = "a stored case could not be replayed: " + r.Detail
+		}
+		if !slices.Contains(all, text) {
+			all = append(all, text)
+		}
+	}
+	return all
+}

@@ -1,0 +1,108 @@
+package morning
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+// Finding is a finding and its state in the night.
+type Finding struct {
+	Identity string       `json:"identity"`
+	Rule     string       `json:"signature"`
+	State    store.State  `json:"state"`
+	Counts   bool         `json:"counts"`          // it keeps the night from being green
+	Entry    *store.Entry `json:"entry,omitempty"` // that accepted it when it was last seen
+	Detail   string       `json:"detail"`
+	Runs     uint64       `json:"runs"`  // of the night that showed it
+	Tried    uint64       `json:"tried"` // runs of the night in its scenarios
+	// Its rate over the nights is RateHits of RateRuns.
+	RateHits  uint64   `json:"rate_hits"`
+	RateRuns  uint64   `json:"rate_runs"`
+	Nights    uint64   `json:"nights"` // in which it was seen
+	First     Seen     `json:"first"`
+	Last      Seen     `json:"last"`
+	FixedIn   Seen     `json:"fixed_in,omitzero"`
+	Clean     uint64   `json:"clean_runs"` // on other builds, since it was last seen
+	Needed    uint64   `json:"clean_runs_needed"`
+	Scenarios []string `json:"scenarios"`
+	// Scenario and Seed name a run that showed it. Seed is "" if only a stored case did.
+	Scenario string             `json:"scenario,omitempty"`
+	Seed     string             `json:"seed,omitempty"`
+	Case     *Case              `json:"case,omitempty"`
+	Replays  []store.Replay     `json:"replays,omitempty"` // of stored cases, in the night
+	Commands []campaign.Command `json:"commands"`
+}
+
+// Seen is a night and its build.
+type Seen struct {
+	Night string      `json:"night"`
+	Build store.Build `json:"build"`
+}
+
+// Case is the smallest case of a finding.
+type Case struct {
+	File        string `json:"file"`           // as commands name it
+	Page        string `json:"page,omitempty"` // of the viewer
+	Size        string `json:"size,omitempty"` // "2 disturbances, 3 operations"; "" if the case was not shrunk
+	Shrunk      bool   `json:"shrunk"`         // the search for a smaller case has finished
+	Explanation string `json:"explanation,omitempty"`
+
+	fileLink, pageLink string
+}
+
+// states are in the order of a report.
+var states = []store.State{store.New, store.BackAgain, store.Known, store.NotSeen, store.Fixed}
+
+func findings(h *store.History, p Place) []Finding {
+	all := make([]Finding, len(h.Findings))
+	for i := range h.Findings {
+		all[i] = finding(&h.Findings[i], h.Last(), p)
+	}
+	// The history has those that count first, and they stay first within their state.
+	slices.SortStableFunc(all, func(a, b Finding) int { return slices.Index(states, a.State) - slices.Index(states, b.State) })
+	return all
+}
+
+func finding(from *store.Finding, last *store.Night, p Place) Finding {
+	f := Finding{
+		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Detail: from.Detail,
+		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
+		Clean: from.Clean, Needed: from.Needed, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
+	}
+	for _, night := range from.Nights {
+		f.Runs = night.Runs // the last one stays
+		if isSeen(night.State) {
+			f.Nights++
+		}
+	}
+	for _, name := range from.Scenarios {
+		f.Tried += last.Tally.Scenarios[name].Judged()
+	}
+	if from.Hits > 0 {
+		f.Scenario, f.Seed = from.Scenario, scenarios.FormatSeed(from.Seed)
+		f.Commands = p.seedCommands(from.Scenario, from.Seed, from.Set)
+	}
+	c := from.Case
+	if c == nil {
+		return f
+	}
+	file, fileLink := p.locate(c.File)
+	if file == "" {
+		return f
+	}
+	f.Case = &Case{File: file, fileLink: fileLink, Shrunk: c.Shrunk, Explanation: c.Explanation}
+	f.Case.Page, f.Case.pageLink = p.locate(c.Page)
+	f.Detail = cmp.Or(c.Detail, f.Detail) // it fits the explanation and the commands
+	f.Commands = p.caseCommands(f.Case)
+	return f
+}
+
+// isSeen reports whether a night with this state of a finding has shown the finding.
+func isSeen(s store.State) bool { return s == store.New || s == store.BackAgain || s == store.Known }
+
+// hidden reports whether only an entry without the key finding accepts the finding.
+func (f *Finding) hidden() bool { return f.Entry != nil && f.Entry.Finding == "" }

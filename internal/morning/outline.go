@@ -1,0 +1,308 @@
+package morning
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/store"
+	"raftsim/scenarios/campaign"
+)
+
+// Outline is a report in words. Each of its strings is one printable line.
+type Outline struct {
+	Code    int
+	Title   string // "Night 2027-03-01 is not green"
+	Why     string // "1 new finding, 1 shard is missing"; "" for a green night
+	Summary string // runs, shards and build
+	Reasons []Line
+	Groups  []Group // findings by state
+	Lists   []List
+	Nights  []Night
+}
+
+// Headline returns the verdict and its reasons as one line.
+func (o *Outline) Headline() string {
+	if o.Why == "" {
+		return o.Title
+	}
+	return o.Title + ": " + o.Why
+}
+
+// Line is an item of a list.
+type Line struct {
+	Text  string
+	Card  string   // ID of the card that it is about; "": none
+	Warn  bool     // the reader should act
+	Parts []string // the items below it
+}
+
+// List is a section without findings.
+type List struct {
+	ID, Title string
+	Lines     []Line
+}
+
+// Outline puts the report into words.
+func (r *Report) Outline() *Outline {
+	o := &Outline{Code: r.code, Title: "Night " + name(r.Night) + " is green", Summary: r.summary(), Groups: r.groups(), Nights: slices.Clone(r.Nights)}
+	switch {
+	case len(r.Nights) == 0:
+		o.Title, o.Why, o.Summary = "Not green", "the store has no nights", "A campaign with --store writes the first one."
+		return o
+	case !r.Green:
+		o.Title, o.Why = "Night "+name(r.Night)+" is not green", r.why()
+	}
+	for i := range o.Nights {
+		o.Nights[i].Name = name(o.Nights[i].Name)
+	}
+	if o.Reasons = r.reasons(o.Groups); len(o.Reasons) == 1 && o.Reasons[0].Text == o.Why {
+		o.Reasons = nil
+	}
+	for _, list := range []List{
+		{"entries", "Known entries", r.entryLines()},
+		{"unjudged", "Not judged in this night", r.unjudgedLines()},
+		{"unreached", "Not reached", r.unreachedLines()},
+		{"skipped", "Files that were skipped", r.skippedLines()},
+		{"plans", "Campaigns of this night", r.planLines()},
+	} {
+		if more := len(list.Lines) - mostLines; more > 0 {
+			list.Lines = append(list.Lines[:mostLines], Line{Text: leftOut(more)})
+		}
+		if len(list.Lines) > 0 {
+			o.Lists = append(o.Lists, list)
+		}
+	}
+	return o
+}
+
+// why sums up why the night is not green.
+func (r *Report) why() string {
+	var fresh, hidden, back, unlisted, unfinished, failed, skipped int
+	for i := range r.Findings {
+		switch f := &r.Findings[i]; {
+		case !f.Counts:
+		case f.State == store.New && f.hidden():
+			hidden++
+		case f.State == store.New:
+			fresh++
+		case f.State == store.BackAgain:
+			back++
+		default:
+			unlisted++
+		}
+	}
+	missing := r.Absent
+	for _, p := range r.Plans {
+		missing, unfinished, failed = missing+len(p.Missing), unfinished+len(p.Unfinished), failed+len(p.Failures)
+	}
+	for _, s := range r.Skipped {
+		if r.affects(s) {
+			skipped++
+		}
+	}
+	var parts []string
+	add := func(n int, one, several string) {
+		if n > 0 {
+			parts = append(parts, either(n, one, several))
+		}
+	}
+	add(fresh, "new finding", "new findings")
+	add(hidden, "new finding that a broad known entry hides", "new findings that broad known entries hide")
+	add(back, "finding is back again", "findings are back again")
+	add(unlisted, "unlisted finding is still there", "unlisted findings are still there")
+	add(missing, "shard is missing", "shards are missing")
+	add(unfinished, "shard has not ended", "shards have not ended")
+	add(failed, "shard failed", "shards failed")
+	add(skipped, "file was skipped", "files were skipped")
+	if runs := r.Last().Failed; runs > 0 {
+		parts = append(parts, "the harness failed in "+count(runs, "run"))
+	}
+	if len(parts) == 0 || len(r.Plans) == 0 {
+		return line("%s", r.Reasons[0].Text)
+	}
+	return strings.Join(parts, ", ")
+}
+
+// affects reports whether a skipped file may belong to the night.
+func (r *Report) affects(s Skipped) bool { return s.Night == r.Night || s.Night == "" }
+
+func (r *Report) summary() string {
+	if len(r.Plans) == 0 {
+		return "This night has no runs."
+	}
+	shards, ended := r.Absent, 0
+	var builds []string
+	for _, p := range r.Plans {
+		shards, ended = shards+p.Shards, ended+p.Shards-len(p.Missing)-len(p.Unfinished)
+		if build := name(p.Build.String()); !slices.Contains(builds, build) {
+			builds = append(builds, build)
+		}
+	}
+	text := count(r.Last().Runs(), "run")
+	if len(builds) > 0 {
+		text += " of build " + some(builds, 3)
+	}
+	text += fmt.Sprintf(". %d of %s ended.", ended, count(shards, "shard"))
+	var found []string
+	for _, state := range states {
+		n := 0
+		for i := range r.Findings {
+			if r.Findings[i].State == state {
+				n++
+			}
+		}
+		if n > 0 {
+			found = append(found, fmt.Sprintf("%d %s", n, state))
+		}
+	}
+	if len(found) == 0 {
+		return text + " No findings."
+	}
+	return text + " Findings: " + strings.Join(found, ", ") + "."
+}
+
+// reasons returns the first reasons of the verdict. Many findings do not push out the other reasons.
+func (r *Report) reasons(groups []Group) (all []Line) {
+	cards := make(map[string]string)
+	for _, g := range groups {
+		for _, c := range g.Cards {
+			cards[c.identity] = c.ID
+		}
+	}
+	shown := make(map[bool]int) // by whether the reason is a finding
+	for _, why := range r.Reasons {
+		if shown[why.Identity != ""]++; shown[why.Identity != ""] <= mostReasons {
+			all = append(all, Line{Text: line("%s", why.Text), Card: cards[why.Identity]})
+		}
+	}
+	if more := len(r.Reasons) - len(all); more > 0 {
+		all = append(all, Line{Text: "and " + either(more, "more reason", "more reasons")})
+	}
+	return all
+}
+
+func (r *Report) entryLines() (all []Line) {
+	for _, e := range r.Entries {
+		what := name(cmp.Or(e.Finding, e.Rule))
+		for _, limit := range [][2]string{{"scenario", e.Scenario}, {"detail", e.Detail}, {"with", e.With}, {"reason", e.Reason}, {"expires", e.Expires}} {
+			if limit[1] != "" {
+				what += "; " + limit[0] + ": " + clip(limit[1], 100)
+			}
+		}
+		hides := either(len(e.Hides), "finding", "different findings")
+		l := Line{Warn: e.Finding == "" && len(e.New) > 0}
+		if l.Warn {
+			hides += fmt.Sprintf(", %d new", len(e.New))
+		}
+		l.Text = line("%s (%s) hides %s. It matched %s in this night.", name(e.Place), what, hides, count(e.Runs, "run"))
+		if e.Finding == "" {
+			l.Parts = hiddenParts(e)
+		}
+		all = append(all, l)
+	}
+	slices.SortStableFunc(all, func(a, b Line) int {
+		switch {
+		case a.Warn == b.Warn:
+			return 0
+		case a.Warn:
+			return -1
+		}
+		return 1
+	})
+	return all
+}
+
+// hiddenParts lists the findings that a broad entry hides, the new ones first.
+func hiddenParts(e Entry) (parts []string) {
+	const most = 10
+	for _, identity := range e.New {
+		parts = append(parts, "new: "+name(identity))
+	}
+	for _, identity := range e.Hides {
+		if !slices.Contains(e.New, identity) {
+			parts = append(parts, name(identity))
+		}
+	}
+	if len(parts) > most {
+		return append(parts[:most], leftOut(len(parts)-most))
+	}
+	return parts
+}
+
+func (r *Report) unjudgedLines() (all []Line) {
+	n := r.Last()
+	add := func(runs uint64, what string) {
+		if runs > 0 {
+			all = append(all, Line{Text: line("%s of %s: %s", number(runs), count(n.Runs(), "run"), what)})
+		}
+	}
+	add(n.Failed, "no result, because the harness failed")
+	add(n.Inconclusive, "inconclusive")
+	for _, e := range r.Exemptions {
+		add(e.Runs, e.Doc+" ("+e.Name+")")
+	}
+	if n.Refused > 0 {
+		all = append(all, Line{Text: count(n.Refused, "case") + " left out, because --set does not fit"})
+	}
+	return all
+}
+
+func (r *Report) unreachedLines() (all []Line) {
+	ever := "in " + count(len(r.Nights), "night")
+	for _, kind := range []struct {
+		title string
+		has   func(Unreached) bool
+	}{
+		{"Milestones never reached " + ever, func(u Unreached) bool { return u.Never && u.Group == groupMilestones }},
+		{"Situations never reached " + ever, func(u Unreached) bool { return u.Never && u.Group != groupMilestones && isSituation(u.Group) }},
+		{"Faults that are switched on, but never struck " + ever, func(u Unreached) bool { return u.Never && u.Group == campaign.GroupFaults && !u.SwitchedOff }},
+		{"Reached in earlier nights, but not in this one", func(u Unreached) bool { return !u.Never && !u.SwitchedOff }},
+		{"Faults that were switched off in this night", func(u Unreached) bool { return u.SwitchedOff }},
+	} {
+		var parts []string
+		for _, u := range r.Unreached {
+			if kind.has(u) {
+				parts = append(parts, name(u.Name+": "+u.Doc))
+			}
+		}
+		if len(parts) == 0 {
+			continue
+		}
+		l := Line{Text: fmt.Sprintf("%s: %d", kind.title, len(parts)), Parts: parts}
+		if len(parts) > mostLines {
+			l.Parts = append(parts[:mostLines], leftOut(len(parts)-mostLines))
+		}
+		all = append(all, l)
+	}
+	return all
+}
+
+func (r *Report) skippedLines() (all []Line) {
+	var older []Line
+	for _, s := range r.Skipped {
+		l := Line{Text: line("%s: %s", s.Path, s.Why), Warn: r.affects(s)}
+		if l.Warn {
+			all = append(all, l)
+		} else {
+			older = append(older, l)
+		}
+	}
+	return append(all, older...)
+}
+
+func (r *Report) planLines() (all []Line) {
+	for _, p := range r.Plans {
+		what := some(p.Scenarios, 15)
+		if len(p.Set) > 0 {
+			what += " with " + some(p.Set, 10)
+		}
+		all = append(all, Line{
+			Text: line("%s: seeds %s, build %s, %s on %s, %v in all", name(what), p.Seeds, p.Build, count(p.Runs, "run"), count(p.Shards, "shard"), p.Used.Round(time.Second)),
+			Warn: len(p.Missing)+len(p.Unfinished)+len(p.Failures) > 0,
+		})
+	}
+	return all
+}

@@ -1,0 +1,206 @@
+// Package morning makes the report about a night of a store.
+//
+// [New] takes the facts from a history. They are the JSON form of the report. [Report.Outline] puts
+// them into words, and all other forms are made from the outline. Text from a store is untrusted, so
+// the outline has only printable text of limited length.
+package morning
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+// Report has the facts about the last night of a history.
+type Report struct {
+	Night    string    `json:"night"` // "" if the store has no nights
+	Green    bool      `json:"green"`
+	Reasons  []Reason  `json:"reasons"` // why the night is not green, the gravest first
+	Plans    []Plan    `json:"plans"`
+	Absent   int       `json:"absent_shards,omitempty"` // expected, but without a plan in the store
+	Findings []Finding `json:"findings"`                // new, back again, known, not seen, fixed
+	Entries  []Entry   `json:"known"`
+	// Unreached has the situations and faults that no run of the night reached.
+	Unreached  []Unreached `json:"unreached"`
+	Exemptions []Exemption `json:"exemptions"`
+	Skipped    []Skipped   `json:"skipped"`
+	Nights     []Night     `json:"nights"` // oldest first
+
+	code int
+}
+
+// Reason is a fact that keeps the night from being green.
+type Reason struct {
+	Code     int    `json:"exit_code"`
+	Identity string `json:"identity,omitempty"` // if the reason is a finding
+	Text     string `json:"text"`
+}
+
+// Plan is one campaign of the night.
+type Plan struct {
+	Build      store.Build     `json:"build"`
+	Scenarios  []string        `json:"scenarios"`
+	Set        []string        `json:"set,omitempty"`
+	Seeds      string          `json:"seeds"`
+	Shards     int             `json:"shards"`
+	Missing    []int           `json:"missing_shards,omitempty"`
+	Unfinished []int           `json:"unfinished_shards,omitempty"` // they died, or still run
+	Failures   []store.Failure `json:"failed_shards,omitempty"`
+	Runs       uint64          `json:"runs"`
+	Used       time.Duration   `json:"used_ns"` // by all shards
+}
+
+// Night has the sums of one night.
+type Night struct {
+	Name         string    `json:"name"`
+	Started      time.Time `json:"started,omitzero"`
+	Code         int       `json:"exit_code"`
+	Digest       string    `json:"digest"`
+	Passed       uint64    `json:"passed"` // also runs with known violations only
+	Violated     uint64    `json:"violated"`
+	Inconclusive uint64    `json:"inconclusive"`
+	Failed       uint64    `json:"failed"`  // the harness failed
+	Refused      uint64    `json:"refused"` // left out, because --set does not fit
+	New          uint64    `json:"new"`     // findings, like the next two
+	BackAgain    uint64    `json:"back_again"`
+	Known        uint64    `json:"known"`
+	Reached      uint64    `json:"situations_reached"`
+	Situations   uint64    `json:"situations"`
+}
+
+// Runs returns the number of runs that were made.
+func (n Night) Runs() uint64 { return n.Passed + n.Violated + n.Inconclusive + n.Failed }
+
+// Entry is a known entry, with the findings that it hides.
+type Entry struct {
+	store.Entry
+	Runs  uint64   `json:"runs"`  // of the night
+	Hides []string `json:"hides"` // in any night
+	New   []string `json:"new"`   // those of them that are new
+}
+
+// Unreached is a counter that is 0 in the night.
+type Unreached struct {
+	store.Word
+	Never       bool `json:"never"`                  // it is 0 in all nights
+	SwitchedOff bool `json:"switched_off,omitempty"` // a fault that could not strike in the night
+}
+
+// Exemption is something that the judges did not judge in some runs of the night.
+type Exemption struct {
+	Name string `json:"name"`
+	Doc  string `json:"doc"`
+	Runs uint64 `json:"runs"`
+}
+
+// Skipped is a file of the store that could not be used.
+type Skipped struct {
+	Path  string `json:"path"`
+	Night string `json:"night,omitempty"`
+	Why   string `json:"why"`
+}
+
+// groupMilestones has the counters of the situations that hosted programs report.
+const groupMilestones = "milestones"
+
+func isSituation(group string) bool {
+	return group == campaign.GroupCases || group == campaign.GroupMoments || group == groupMilestones
+}
+
+// New returns the report about the last night of h.
+func New(h *store.History, p Place) *Report {
+	verdict := h.Verdict()
+	r := &Report{
+		Green: verdict.Code == 0, code: verdict.Code, Findings: findings(h, p), Nights: nights(h),
+		Reasons: []Reason{}, Plans: []Plan{}, Entries: []Entry{}, Unreached: []Unreached{}, Exemptions: []Exemption{}, Skipped: []Skipped{},
+	}
+	for _, why := range verdict.Reasons {
+		r.Reasons = append(r.Reasons, Reason{Code: why.Code, Identity: why.Identity, Text: why.Text})
+	}
+	for _, e := range h.Entries {
+		r.Entries = append(r.Entries, Entry{Entry: e.Entry, Runs: e.Runs, Hides: append([]string{}, e.Hides...), New: append([]string{}, e.New...)})
+	}
+	for _, s := range h.Skipped {
+		r.Skipped = append(r.Skipped, Skipped{Path: s.Path, Night: s.Night, Why: s.Why})
+	}
+	last := h.Last()
+	if last == nil {
+		return r
+	}
+	r.Night, r.Absent = last.Name, last.Absent
+	for i := range last.Plans {
+		p := &last.Plans[i]
+		runs := p.Tally.Total()
+		r.Plans = append(r.Plans, Plan{
+			Build: p.Build, Scenarios: p.Scenarios, Set: p.Set, Seeds: p.Seeds, Shards: p.Shards,
+			Missing: p.Missing, Unfinished: p.Unfinished, Failures: p.Failures, Runs: runs.Judged() + runs.Failed, Used: p.Used,
+		})
+	}
+	r.addGaps(h, &last.Tally)
+	return r
+}
+
+// Last returns the sums of the night that the report is about.
+func (r *Report) Last() Night {
+	if len(r.Nights) == 0 {
+		return Night{}
+	}
+	return r.Nights[len(r.Nights)-1]
+}
+
+// addGaps adds what the runs of a tally did not reach or judge.
+func (r *Report) addGaps(h *store.History, t *store.Tally) {
+	docs := make(map[string]string)
+	for _, w := range h.Words {
+		if w.Group == store.GroupExemptions {
+			docs[w.Name] = w.Doc
+		}
+		fault := w.Group == campaign.GroupFaults
+		if count, counted := t.Counters[w.Name]; counted && count == 0 && (fault || isSituation(w.Group)) {
+			_, never := slices.BinarySearch(h.NeverReached, w.Name)
+			r.Unreached = append(r.Unreached, Unreached{Word: w, Never: never, SwitchedOff: fault && t.Asked[w.Name] == 0})
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(t.Exempt)) {
+		if runs := t.Exempt[name]; runs > 0 {
+			r.Exemptions = append(r.Exemptions, Exemption{Name: name, Doc: cmp.Or(docs[name], name), Runs: runs})
+		}
+	}
+}
+
+func nights(h *store.History) []Night {
+	all := make([]Night, len(h.Nights))
+	for i := range h.Nights {
+		from := &h.Nights[i]
+		runs := from.Tally.Total()
+		n := Night{
+			Name: from.Name, Started: from.Started, Code: from.Verdict.Code, Digest: scenarios.FormatDigest(from.Tally.Digest),
+			Passed: runs.Passed, Violated: runs.Violated, Inconclusive: runs.Inconclusive, Failed: runs.Failed, Refused: runs.Refused,
+		}
+		for _, w := range h.Words {
+			if count, counted := from.Tally.Counters[w.Name]; counted && isSituation(w.Group) {
+				n.Situations++
+				n.Reached += min(count, 1)
+			}
+		}
+		all[i] = n
+	}
+	for _, f := range h.Findings {
+		for i, night := range f.Nights {
+			switch night.State {
+			case store.New:
+				all[i].New++
+			case store.BackAgain:
+				all[i].BackAgain++
+			case store.Known:
+				all[i].Known++
+			}
+		}
+	}
+	return all
+}
