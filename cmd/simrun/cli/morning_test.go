@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"encoding/xml"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/internal/morning"
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+)
+
+// threeNights makes the folder "store" in a new working folder. The night "green" is green, "dead" lacks a
+// shard, and "red" has a finding with nasty text.
+func threeNights(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s, err := store.Create("store")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for i, night := range []string{"green", "dead", "red"} {
+		c := &store.Checkpoint{Plan: store.Plan{Night: night, Shards: 1 + i%2}, Shard: 1, Started: time.Unix(int64(1+i), 0), Next: 9, Ended: true}
+		c.Tally.Scenarios = map[string]store.Runs{"calm": {Passed: 9}}
+		if night == "red" {
+			c.Tally.See(store.Sighting{Identity: "APP/x: " + nasty, Scenario: "calm; " + nasty, Runs: 1, Seed: 1 << 60, Detail: nasty})
+		}
+		if err := s.Save(c); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func reportOf(args ...string) (out, errs string, code int) {
+	var stdout, stderr bytes.Buffer
+	code = MainOf(new(scenarios.Catalogue), Options{Name: "simrun"}, append([]string{"report"}, args...), &stdout, &stderr)
+	return stdout.String(), stderr.String(), code
+}
+
+func TestReportHasTheVerdictInEachFormat(t *testing.T) {
+	threeNights(t)
+	t.Setenv("GITHUB_STEP_SUMMARY", "summary.md")
+	for _, format := range []string{formatText, formatJSON, formatMarkdown, formatGitHub, formatJUnit, formatHTML} {
+		for night, want := range map[string]int{"green": ExitPass, "dead": ExitInconclusive, "red": ExitViolation, "absent": ExitInconclusive} {
+			out, errs, code := reportOf("store", "--format", format, "--night", night)
+			if code != want || errs != "" || out == "" || strings.ContainsAny(out, "\x00\x1b") {
+				t.Errorf("%s of night %s: exit code %d, want %d\n%s%s", format, night, code, want, out, errs)
+			}
+			if format != formatJUnit {
+				continue
+			}
+			var read junitSuites
+			if err := xml.Unmarshal([]byte(out), &read); err != nil {
+				t.Fatal(err)
+			}
+			if s := read.Suite; (s.Failures == 1) != (want == ExitViolation) || (s.Errors == 1) != (want == ExitInconclusive) {
+				t.Errorf("JUnit of night %s:\n%s", night, out)
+			}
+		}
+	}
+	if text, _ := os.ReadFile("summary.md"); !strings.Contains(string(text), "## Night red is not green: 1 new finding\n") {
+		t.Errorf("summary of the job:\n%s", text)
+	}
+	out, _, _ := reportOf("store", "--format", formatGitHub)
+	if !strings.HasPrefix(out, "::error title=new") || strings.Count(out, "\n::") > 0 {
+		t.Errorf("annotations:\n%s", out)
+	}
+	out, _, _ = reportOf("store")
+	if !strings.HasPrefix(out, "Night red is not green: 1 new finding\n") || !strings.Contains(out, `'calm; 100%\n::error::x ##[error]y <b>&"'\''`) {
+		t.Errorf("text:\n%s", out)
+	}
+}
+
+func TestReportAsJSON(t *testing.T) {
+	threeNights(t)
+	out, _, _ := reportOf("store", "--format", formatJSON)
+	var m morning.Report
+	r := Report{Store: &m}
+	if err := json.Unmarshal([]byte(out), &r); err != nil {
+		t.Fatal(err)
+	}
+	if r.Verdict != "violation" || r.Signature != "APP/x" || r.ExitCode != 1 || r.Counts["runs"] != 9 || len(m.Nights) != 3 || len(m.Findings) != 1 {
+		t.Fatal(out)
+	}
+	if f := m.Findings[0]; f.State != store.New || !f.Counts || f.Seed != "1152921504606846976" || f.Detail != nasty {
+		t.Errorf("finding %+v", f)
+	}
+}
+
+func TestReportToFile(t *testing.T) {
+	threeNights(t)
+	for file, begins := range map[string]string{"store/r.HTML": "<!doctype", "r.md": "## Night", "r.xml": "<?xml", "r.json": "{", "r.txt": "Night"} {
+		out, errs, code := reportOf("store", "--night", "green", "-o", file)
+		text, _ := os.ReadFile(file)
+		if code != ExitPass || out != file+": Night green is green\n" || !strings.HasPrefix(string(text), begins) {
+			t.Errorf("%s: exit code %d\n%s%s%.100s", file, code, out, errs, text)
+		}
+	}
+	inNight := filepath.Join("store", "nights", "night-red", "r.html")
+	for _, args := range [][]string{{}, {"missing"}, {"r.md"}, {"store", "-o", "a/b.html"}, {"store", "-o", inNight}, {"store", "--shards", "-1"}, {"store", "--night", "a\nb"}} {
+		if out, errs, code := reportOf(args...); code != ExitUsage || out != "" || strings.Count(errs, "\n") != 1 {
+			t.Errorf("%q: exit code %d\n%s%s", args, code, out, errs)
+		}
+	}
+}
