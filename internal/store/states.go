@@ -165,7 +165,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	if t.State != Known {
 		t.hits, t.runs, t.since = map[place]uint64{}, map[place]uint64{}, map[place]uint64{}
 	}
-	if !best.replay || len(t.hits) == 0 && t.State == New {
+	if !best.replay || t.State == New {
 		t.Scenario, t.Seed, t.Set, t.Detail = best.Scenario, best.Seed, best.set, best.Detail
 	}
 

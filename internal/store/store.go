@@ -151,10 +151,15 @@ func (s *Store) add(night string, f file, data []byte) (string, error) {
 // put makes sure that a file is on the disk. It replaces a damaged copy, and reports whether it
 // had to write. A reader sees the whole file, or no file.
 func (s *Store) put(name string, data []byte) (wrote bool, err error) {
-	if old, err := readPlain(s.root, name, len(data), nil); err == nil && bytes.Equal(old, data) {
+	there := func() bool {
+		old, err := readPlain(s.root, name, len(data), nil)
+		return err == nil && bytes.Equal(old, data)
+	}
+	if there() {
 		return false, nil
 	}
-	if err := s.replace(name, data); err != nil {
+	// Windows cannot replace a file that another campaign has just written, and now reads.
+	if err := s.replace(name, data); err != nil && !there() {
 		return false, fmt.Errorf("cannot write %s: %w", s.Path(name), reason(err))
 	}
 	return true, nil

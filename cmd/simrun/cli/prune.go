@@ -14,7 +14,7 @@ func newPrune(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prune STORE",
 		Short: "Make a store smaller, and keep its totals and findings",
-		Long: `Delete the checkpoints that newer ones have replaced. Older nights than the last --keep get one sum in place of their shards. Of their cases, each finding keeps its smallest and its latest. Totals, findings and their states stay the same.
+		Long: `Delete the checkpoints that newer ones have replaced. The last --keep nights stay whole. Older nights get one sum in place of their shards. Of their cases, each finding keeps its smallest, its latest, and one with a page. Totals, findings and their states stay the same.
 
 No other command deletes files of a store. A file that cannot be read is named, and stays. Merge the stores of a night before you prune them.`,
 		Example: "  " + a.name + " prune store --keep 30",
