@@ -47,6 +47,7 @@ const (
 	ExemptDamagedServer
 	ExemptExitAllowed
 	ExemptIgnoredAssertion
+	ExemptOnlyErrors
 	exemptionEnd
 )
 
@@ -86,6 +87,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptDamagedServer:    {"damaged-server", "the exits and the progress of one server", "it has read damaged data from its disk"},
 	ExemptExitAllowed:      {"exit-allowed", "an exit of the program", "cluster.toml has may_exit, and the program did not panic"},
 	ExemptIgnoredAssertion: {"ignored-assertion", "a failed assertion", "cluster.toml has it in ignored_assertions"},
+	ExemptOnlyErrors:       {"only-errors", "one kind of operation", "it got only errors, and cluster.toml demands no answer to it"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/scenarios/hosted/internal/dump"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -81,6 +82,7 @@ func (w *world) noteStates() {
 // output is what a process writes to its standard output and error.
 type output struct {
 	tail    []byte // the last bytes, for the reason of an exit
+	lost    string // the last bytes with a panic that tail has dropped; the stacks after a panic can be long
 	open    int    // so many of them belong to a line without an end
 	dumping bool   // the Go runtime writes the stacks of a panic
 }
@@ -91,8 +93,14 @@ const outputKept = 256 << 10
 // written takes output. A panic writes its lines in many pieces.
 func (n *node) written(l *life, b []byte) {
 	o := &l.output
+	if o.open > 0 && (string(b) == "panic: " || string(b) == "fatal error: ") && o.tail[len(o.tail)-1] != '\t' {
+		n.written(l, []byte("\n")) // the runtime does not end the program's last line; it indents a second panic
+	}
 	for piece := range bytes.Lines(b) {
 		if len(o.tail) > 2*outputKept {
+			if _, _, found := dump.PanicOf(string(o.tail)); found {
+				o.lost = string(o.tail) + "\n"
+			}
 			o.tail = append(o.tail[:0], o.tail[len(o.tail)-outputKept:]...)
 		}
 		o.tail, o.open = append(o.tail, piece...), o.open+len(piece)

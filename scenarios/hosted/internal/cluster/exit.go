@@ -104,7 +104,7 @@ func whereabouts(stacks string) string {
 func (n *node) exited(exit native.Exit) {
 	w, l := n.world, n.life
 	n.endLine()
-	e := endingOf(exit, string(l.output.tail))
+	e := endingOf(exit, l.output.lost+string(l.output.tail))
 	if l.gaveUp != "" && !e.panicked {
 		e = ending{rule: "program-ended", text: "the program gave up: " + l.gaveUp, reason: "it gave up: " + l.gaveUp}
 	}

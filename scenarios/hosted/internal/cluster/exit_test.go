@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/conformance"
 	"raftsim/internal/kind"
+	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/internal/native"
 	"raftsim/scenarios/shrink"
 )
@@ -41,6 +42,9 @@ func TestExits(t *testing.T) {
 	for _, c := range []struct{ mistake, key, line, signature, part string }{
 		{"panic", "", restart, "CRASH/program-ended", "panic: cannot start again, in main.afterRestart"},
 		{"panic", "may_exit = true", restart, "CRASH/program-ended", "cannot start again"},
+		{"panic-in-file", "may_exit = true", restart, "CRASH/program-ended", "panic: cannot start again, in main.afterRestart"},
+		{"panic-in-line", "may_exit = true", restart, "CRASH/program-ended", "panic: cannot start again, in main.afterRestart"},
+		{"panic-in-crowd", "may_exit = true", restart, "CRASH/program-ended", "panic: cannot start again, in main.afterRestart"},
 		{"exit-once", "", restart, "CRASH/program-ended", "exit code 1: asks for a restart"},
 		{"exit-once", "may_exit = true", restart, "", ""},
 		{"exit", "may_exit = true", restart, "LIVE/server-not-ready", "n1 does not"},
@@ -70,6 +74,21 @@ func TestExcusedEnds(t *testing.T) {
 		if r.ends(t, "", ""); !slices.Contains(r.exemptions(), c.exemption) {
 			t.Errorf("%s: exemptions %v", c.mistake, r.exemptions())
 		}
+	}
+}
+
+// A server that is damaged before it is ever ready owes nothing. The clients start without it. If other servers
+// wait for it, nothing can be judged.
+func TestDamageBeforeTheFirstReadiness(t *testing.T) {
+	const damage = "damage n2 #0 = at 100ms for 100ms rot 0 10 01"
+	r := play(t, systemOf(t, "marker slow-start"), damage)
+	r.wrote(t, "n2", "the marker is damaged")
+	if r.ends(t, "", ""); !slices.Contains(r.exemptions(), "damaged-server") {
+		t.Errorf("exemptions %v", r.exemptions())
+	}
+	const joiner = "[[server]]\nname = 'joiner'\npackage = '.'\nafter = 'server'"
+	if r = play(t, systemOf(t, "marker slow-start", "#server", joiner), damage); r.Verdict != scenarios.Inconclusive {
+		t.Errorf("verdict %v, violations %v", r.Verdict, r.Violations)
 	}
 }
 

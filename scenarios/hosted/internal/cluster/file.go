@@ -144,7 +144,9 @@ func (f *File) readRole(t table, word string) *role {
 		r.builds = append(r.builds, f.readSource(upgrade, r.builds[0]))
 	}
 	if after := t.text("after", ""); t.has("after") {
-		if r.after = f.role(after); r.after == nil {
+		if r.after = f.role(after); r.after == nil && word == "server" {
+			t.fail("after", "%q: must be the name of an earlier table of servers", after)
+		} else if r.after == nil {
 			t.fail("after", "%q: must be the name of an earlier table", after)
 		}
 	}
@@ -152,15 +154,39 @@ func (f *File) readRole(t table, word string) *role {
 	ready.allow("port", "log")
 	leads.allow("log")
 	r.readyPort, r.readyLog, r.leadsLog = uint16(ready.number("port", 0, 1, 65535)), ready.text("log", ""), leads.text("log", "")
+	if t.has("ready") && r.readyPort == 0 && r.readyLog == "" {
+		t.fail("ready", `must be like { port = 7000 } or { log = "part of a line" }`)
+	} else if t.has("leads") && r.leadsLog == "" {
+		t.fail("leads", `must be like { log = "became leader" }`)
+	}
 	if r.givesUp = t.list("gives_up"); slices.ContainsFunc(r.givesUp, func(part string) bool { return strings.TrimSpace(part) == "" }) {
 		t.fail("gives_up", `must list parts of lines, like ["disk has failed"]`)
 	}
+	checkParts(ready, "log", r.readyLog)
+	checkParts(leads, "log", r.leadsLog)
+	checkParts(t, "gives_up", r.givesUp...)
 	f.checkTexts(t, "args", r.args...)
 	r.env = f.readPairs(t.table("env"), "a name without =", func(name string) bool { return name != "" && !strings.ContainsAny(name, "=\x00") })
 	r.files = f.readPairs(t.table("files"), `the whole path of a file, like "/etc/node.conf"`, func(name string) bool {
 		return path.IsAbs(name) && path.Clean(name) == name && name != "/"
 	})
+	for _, file := range r.files {
+		for _, other := range slices.Concat(machineFiles(), r.files) {
+			if strings.HasPrefix(other.key, file.key+"/") {
+				t.table("files").fail(file.key, "is a folder, because the machine has %s: name a file", other.key)
+			} else if !strings.HasSuffix(other.key, "/") && strings.HasPrefix(file.key, other.key+"/") {
+				t.table("files").fail(file.key, "%s is a file: name a path in a folder", other.key)
+			}
+		}
+	}
 	return r
+}
+
+// checkParts refuses parts of log lines that no line can have.
+func checkParts(t table, key string, parts ...string) {
+	if strings.ContainsAny(strings.Join(parts, ""), "\r\n") {
+		t.fail(key, "must be a part of one line, without a line end")
+	}
 }
 
 func (f *File) role(name string) *role {
@@ -207,6 +233,9 @@ func (f *File) readPairs(t table, want string, valid func(key string) bool) (all
 func (f *File) checkTexts(t table, key string, texts ...string) {
 	trial := f.trialPlace()
 	for _, text := range texts {
+		if strings.Contains(text, "\x00") && !strings.HasSuffix(t.path, ".files.") {
+			t.fail(key, "must not have a zero byte")
+		}
 		for part := range strings.Lines(text) {
 			if _, err := trial.expand(text); err == nil {
 				break
@@ -277,14 +306,14 @@ func (f *File) readWorkload(t table) {
 			all = make(map[string]int)
 		}
 		for _, name := range t.keys() {
-			all[name] = int(t.number(name, 0, 0, 1_000_000))
+			all[name] = int(t.number(name, 1, 1, 1_000_000))
 		}
 		return all
 	}
 	var err error
 	f.plan, err = workload.Settings{
 		Model: t.text("model", ""), Operations: weights(t.table("operations")), Unjudged: weights(t.table("unjudged")), Final: t.list("final"),
-		Keys: int(t.number("keys", 0, 1, 1000)), Pause: t.duration("pause", 0, time.Microsecond, time.Hour), Timeout: t.duration("timeout", 0, time.Millisecond, 30*time.Minute),
+		Keys: int(t.number("keys", 0, 1, 1000)), Pause: t.duration("pause", 0, time.Millisecond, time.Hour), Timeout: t.duration("timeout", 0, time.Millisecond, 30*time.Minute),
 		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"),
 	}.Plan()
 	if wrong := new(workload.SettingError); errors.As(err, &wrong) {

@@ -92,6 +92,11 @@ func (n *node) expand(text string) string {
 	return text
 }
 
+// machineFiles returns the names that install writes. That of a folder ends with a slash.
+func machineFiles() []pair {
+	return []pair{{key: "/data/"}, {key: "/root/"}, {key: "/tmp/"}, {key: "/etc/hosts"}, {key: "/etc/passwd"}, {key: "/etc/group"}}
+}
+
 // install writes the files that the machine has before the run.
 func (n *node) install() {
 	hosts := "127.0.0.1 localhost\n"

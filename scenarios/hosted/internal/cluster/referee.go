@@ -51,13 +51,15 @@ func (r rules) Deadline(number int) {
 	if r.closing {
 		return
 	}
+	r.startWaiting() // the clients do not wait for a damaged server any longer
 	late := slices.IndexFunc(r.servers(), func(n *node) bool { return n.begun && !(n.up() && n.life.ready) && !n.excused() })
 	if late < 0 && r.workload.Done() {
 		r.stage.End()
 		return
 	}
-	if late < 0 && !r.nodes[len(r.nodes)-1].begun { // an excused server holds up the clients
-		late = slices.IndexFunc(r.servers(), func(n *node) bool { return !n.wasReady })
+	begun := r.nodes[len(r.nodes)-1].begun
+	if late < 0 && !begun { // a server that the supervisor has given up holds up the clients
+		late = slices.IndexFunc(r.servers(), func(n *node) bool { return n.begun && !n.wasReady && !n.hasReadDamage() })
 	}
 	if number < looks {
 		return
@@ -66,7 +68,7 @@ func (r rules) Deadline(number int) {
 	if when := fmt.Sprintf("%v after all faults ended", r.recovery()); late >= 0 {
 		n := r.nodes[late]
 		r.find(checker.Liveness, "server-not-ready", n.Proc, fmt.Sprintf("%s %s %s%s", stage.NameOf(n.Proc), n.lack(), when, n.readyHint()), checker.Evidence{Kind: kind.Started, Node: uint64(n.Proc)})
-	} else {
+	} else if begun { // otherwise servers wait for a damaged one, and the run has no verdict
 		r.workload.Overdue(when)
 	}
 	r.finish()

@@ -154,7 +154,8 @@ func (w *world) locate(address netip.Addr) sim.ProcID {
 func (w *world) startWaiting() {
 	for _, n := range w.nodes {
 		holdsUp := func(other *node) bool {
-			return !other.wasReady && (other.role == n.role.after || n.isClient() && !other.isClient())
+			owesNothing := w.faultsEnded && other.hasReadDamage()
+			return !other.wasReady && (other.role == n.role.after || n.isClient() && !other.isClient() && !owesNothing)
 		}
 		if !n.begun && !slices.ContainsFunc(w.nodes, holdsUp) {
 			n.begun = true

@@ -22,13 +22,12 @@ func LastWords(output string) string {
 // PanicOf finds the last panic or fatal error in what a program wrote.
 func PanicOf(output string) (message, stack string, found bool) {
 	output = "\n" + strings.TrimSpace(output)
-	for _, begin := range [...]string{"\npanic: ", "\nfatal error: "} {
-		if at := strings.LastIndex(output, begin); at >= 0 {
-			message, stack, _ = strings.Cut(output[at+1:], "\ngoroutine ")
-			return message, stack, true
-		}
+	at := max(strings.LastIndex(output, "\npanic: "), strings.LastIndex(output, "\nfatal error: "))
+	if at < 0 {
+		return "", "", false
 	}
-	return "", "", false
+	message, stack, _ = strings.Cut(output[at+1:], "\ngoroutine ")
+	return message, stack, true
 }
 
 // placeOf returns the first function and line in the stack of a panic that are not of the runtime, of

@@ -5,6 +5,7 @@ import "testing"
 func TestLastWords(t *testing.T) {
 	for _, c := range []struct{ output, want string }{
 		{"", "it wrote nothing"},
+		{"panic: a recovered one\nserves\nfatal error: concurrent map writes\n", "fatal error: concurrent map writes"},
 		{"starts\nopen /data: no space\n", "open /data: no space"},
 		{"starts\npanic: no leader\n\ngoroutine 1 [running]:\nmain.(*server).do(0x1)\n\t/src/node/main.go:7 +0x2\nmain.main()\n\t/src/node/main.go:3 +0x2\n",
 			"panic: no leader, in main.(*server).do (main.go:7)"},

@@ -256,6 +256,11 @@ func (p *Process) scatter(parts [][2]int64, b []byte) {
 
 // write is write(2) and writev(2).
 func (p *Process) write(c *call, o *open) int64 {
+	// Only the runtime writes to descriptor 2 without a caller. A program may have led that descriptor into a file,
+	// and its panic must still show.
+	if _, shown := o.Description.(console); !shown && c.Caller == 0 && c.int(0) == 2 {
+		_, _ = console{p.config.Output}.Write(c.in[0])
+	}
 	return p.written(c, o, outcome(o.Write(c.in[0])))
 }
 

@@ -28,6 +28,7 @@ type client struct {
 	known    map[int]string // by key: the value that the client saw or wrote last
 	paid     int            // the final operations that were answered
 	finished bool           // these are all
+	served   time.Duration  // what the answered final operations have taken
 
 	failures  int // since the last answer, and since the faults ended
 	lastError string
@@ -138,6 +139,13 @@ func (c *client) planFinal() {
 		c.next = choice{verb: final[at], key: int(c.id) % keys, server: servers[(int(c.id)-1+c.failures)%len(servers)]}
 		return
 	}
+	// An operation that only gets errors has an unknown outcome each time, so the model would accept it.
+	for at := range w.plan.verbs {
+		if o := w.neverAnswered(at); o != nil && o.client == c.id && o.verb.does != unjudged {
+			c.next = choice{verb: at, key: o.key, server: servers[(int(c.id)-1+c.failures)%len(servers)]}
+			return
+		}
+	}
 	c.finished, c.beginAt = true, sim.Never
 }
 
@@ -152,6 +160,14 @@ func (c *client) debt() (rule, text string) {
 		rule = "no-final-reads"
 	}
 	return rule, fmt.Sprintf("c%d has no answer to %s k%d (for which it was told to ask n%d)", c.id, w.plan.verbs[c.next.verb].name, c.next.key, c.next.server)
+}
+
+// lacksTime reports whether the client gets its final answers, and has spent most of the last phase on them.
+// It then has more to ask than fits into that phase, which says nothing about the servers.
+func (c *client) lacksTime() bool {
+	w := c.workload
+	late := c.current != nil && w.now() > c.current.began.Add(w.config.Timeout)
+	return c.failures == 0 && !late && 2*c.served > time.Duration(w.now()-w.finalAt)
 }
 
 // failuresText returns a sentence about the failures.
@@ -199,7 +215,7 @@ func (c *client) complete(answer []byte) {
 		c.known[o.key] = value
 	}
 	if o.Final {
-		c.paid++
+		c.paid, c.served = c.paid+1, c.served+time.Duration(w.now()-o.began)
 	}
 	if w.listens() {
 		w.note(c.proc, kind.Completed, fmt.Sprintf("has the answer to %s: %s", o.name(), o.answerText()), "number", o.Number, "answer", o.answerText(), "server", o.Server)

@@ -181,6 +181,11 @@ func (d *device) run(m *message) {
 		}
 		if id == 1 && m.Judge && w.judging != judged {
 			w.judging = judgeWaits
+		} else if id > 1 && m.Judge {
+			w.unheard = d.proc
+		}
+		if w.unheard != 0 && w.clients[0].ran && w.judging == noJudge {
+			w.misuse(w.unheard, "has a Judge, but only that of c1 is called, and c1 has none: make this kind the first [[client]] of cluster.toml")
 		}
 	}
 }

@@ -7,7 +7,8 @@
 //  1. Until the cluster serves, it repeats one operation. The cluster serves from the first answer on.
 //  2. Until the faults end, it does the operations that the fates choose.
 //  3. Then it reads every key at every server, and writes. It repeats each of these until it has an answer.
-//     The reads come first, so that no write hides a loss.
+//     The reads come first, so that no write hides a loss. If an operation of a built-in model has got only
+//     errors in the run, the client that tried it first needs an answer to it, too.
 //
 // When all clients have done that, or after Close, the first one gets the history, if it has a judge of its own.
 //
@@ -15,6 +16,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -53,7 +55,9 @@ type Workload struct {
 	final   bool
 	finalAt sim.Time
 	closed  bool
+	cutOff  string // why clients that were served have not done all that they owe
 	judging judging
+	unheard sim.ProcID          // a client with a judge that is not the first one
 	verdict []checker.Violation // of the client's own judge
 	counts  counts
 	mistake error
@@ -123,13 +127,19 @@ const stuckAfter = 5 * time.Second
 
 // Overdue is for the last deadline, and for a cluster that never begins to serve. Unless Done is true, it
 // adds a violation that says what is missing. when ends its sentence: "20s after all faults ended". If the
-// client program is to blame, it sets Mistake instead.
+// client program is to blame, it sets Mistake instead. If the clients only lack time, the run has no verdict.
 func (w *Workload) Overdue(when string) {
 	c := w.owing()
 	if c == nil || w.mistake != nil {
 		return // Conclude notices a judge that has not answered
 	}
+	if at := slices.IndexFunc(w.clients, func(c client) bool { return !c.finished && !c.lacksTime() }); at >= 0 {
+		c = &w.clients[at]
+	}
 	switch o := c.current; {
+	case c.lacksTime():
+		w.cutOff = fmt.Sprintf("c%d still got answers %s, but only %d of the %d that it needs: raise recovery under [faults], or lower keys under [workload]",
+			c.id, when, c.paid, max(c.paid+1, w.config.Keys*len(w.config.Servers)+len(w.plan.final)-1))
 	case !c.ran:
 		w.misuse(c.proc, "has not called simclient.Run %s: call it at once, and connect within the operations", when)
 	case o != nil && w.now() > max(o.began, w.finalAt).Add(w.ClosingTime()):
@@ -160,11 +170,29 @@ func (w *Workload) misuse(who sim.ProcID, format string, args ...any) {
 // Conclude judges the history. It sets Judgement, Broken, Unanswered and Counts.Operations, and appends to
 // Violations and Own. So call it after the world has set Violations, Counts and Own.
 func (w *Workload) Conclude(o *world.Outcome) {
+	for at, v := range w.plan.verbs {
+		if v.does == unjudged && !slices.Contains(w.plan.final, at) && w.neverAnswered(at) != nil {
+			w.config.Run.Exempt(checker.ExemptOnlyErrors)
+		}
+	}
 	o.Judgement = w.judge()
 	o.Broken = o.Judgement.Contradiction
 	o.Violations = slices.Concat(o.Violations, o.Judgement.Violations)
 	o.Counts.Operations, o.Unanswered = w.counts.operations, w.unanswered()
 	o.Own = append(o.Own, w.plan.counters(&w.counts)...)
+}
+
+// neverAnswered returns the first operation with a verb, unless a client has had an answer to one with that verb.
+func (w *Workload) neverAnswered(verb int) (first *operation) {
+	for _, o := range w.history {
+		if o.verb != &w.plan.verbs[verb] {
+			continue
+		} else if o.outcome == answered {
+			return nil
+		}
+		first = cmp.Or(first, o)
+	}
+	return first
 }
 
 // unanswered names an operation that every run needs an answer to, and that got none.

@@ -126,6 +126,8 @@ func TestDebts(t *testing.T) {
 	}{
 		{func(op) bool { return true }, "LIVE/no-progress", "no client has had an answer in time", "operation"},
 		{func(o op) bool { return o.Name == "put" }, "LIVE/no-progress", "c1 has no answer to put k1", "put"},
+		{func(o op) bool { return o.Name == "cas" }, "LIVE/no-progress", "has no answer to cas k", ""},
+		{func(o op) bool { return o.Name == "delete" }, "LIVE/no-progress", "has no answer to delete k", ""},
 		{func(o op) bool { return o.Server == "n2" }, "LIVE/no-final-reads", `c1 has no answer to get k0 (for which it was told to ask n2) in time. c1 got only errors`, ""},
 	} {
 		s := newStore()
@@ -139,6 +141,38 @@ func TestDebts(t *testing.T) {
 			t.Errorf("unanswered %q, want %q", o.Unanswered, c.unanswered)
 		}
 	}
+}
+
+func TestOperationsWithOnlyErrors(t *testing.T) {
+	for name, exempt := range map[string]bool{"cas": false, "compact": true} {
+		b, s := newBench(t, Settings{Model: "kv", Unjudged: map[string]int{"compact": 1}}), newStore()
+		wantPass(t, b, b.play(func(o op) message {
+			if o.Name == name && !o.Final {
+				return message{Is: "unknown"}
+			}
+			return s.serve(o)
+		}))
+		if b.run.Exemptions.Has(checker.ExemptOnlyErrors) != exempt {
+			t.Errorf("%s: exemptions %v", name, b.run.Exemptions)
+		}
+	}
+}
+
+// Clients that still get their final answers at the deadline accuse no server, unless one of them gets none.
+func TestTooManyFinalReads(t *testing.T) {
+	settings := Settings{Model: "kv", Keys: 1000}
+	o := newBench(t, settings).play(newStore().serve)
+	if len(o.Violations) > 0 || o.Judgement.Inconclusive == 0 || !strings.Contains(o.Judgement.Undecided, "of the 2001 that it needs: raise recovery") {
+		t.Errorf("violations %v, judgement %+v", o.Violations, o.Judgement)
+	}
+	s := newStore()
+	o = newBench(t, settings).play(func(o op) message {
+		if o.Final && o.Client == "c2" {
+			return message{Is: "failed"}
+		}
+		return s.serve(o)
+	})
+	wantViolation(t, o, "LIVE/no-progress", "c2 has no answer")
 }
 
 func TestOwnJudge(t *testing.T) {
@@ -227,6 +261,10 @@ func TestMisuseIsNoViolation(t *testing.T) {
 		`writes "hello" to /dev/raftsim`:                func(b *bench) { b.Open(c1, clientPath).Write([]byte("hello\n")) },
 		"another release":                               func(b *bench) { b.Open(c1, clientPath).Write([]byte(`{"Version":2}` + "\n")) },
 		"more than 8 MiB":                               func(b *bench) { b.Open(c1, clientPath).Write(make([]byte, maxLine+1)) },
+		"c2 has a Judge, but only that of c1": func(b *bench) {
+			b.send(b.Open(c1+1, clientPath), message{Is: "run", Operations: run.Operations, Judge: true})
+			b.send(b.Open(c1, clientPath), run)
+		},
 		"c1 has no Judge": func(b *bench) {
 			b.plan.model = ownModel
 			b.send(b.Open(c1, clientPath), run)
