@@ -136,6 +136,8 @@ func newResult(o *world.Outcome, whole time.Duration) (*Result, error) {
 	}
 	if o.Unfinished != nil {
 		r.Unfinished, r.Undecided = true, tooLong(o, whole)
+	} else if o.CutOff != "" {
+		r.Unfinished, r.Undecided = true, o.CutOff
 	}
 	r.judge()
 	return r, nil

@@ -31,6 +31,8 @@ type Outcome struct {
 	// Unanswered names operations of which clients got no answer in the whole run, such as "command";
 	// "" if there are none. Such a run does not pass.
 	Unanswered string
+	// CutOff says why the time after the faults was too short for a verdict, and what to change; or it is "".
+	CutOff string
 }
 
 // applicationFailure returns the error of the application's own code, or nil. After such an error

@@ -92,6 +92,19 @@ func TestDamageBeforeTheFirstReadiness(t *testing.T) {
 	}
 }
 
+func TestTooManyKeysAreNoViolation(t *testing.T) {
+	s := systemOf(t, "")
+	cat := catalogueOf(t, s)
+	file, err := cat.ParseSeedFile("test.seed", []byte(strings.Replace(seedFile(s, 100*ms), "keys = 2", "keys = 1000", 1)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := scenarios.NewRunner(cat).Run(file.Case, scenarios.RunOptions{})
+	if err != nil || r.Verdict != scenarios.Inconclusive || !strings.Contains(r.Undecided, "raise recovery") {
+		t.Errorf("error %v, result %+v", err, r)
+	}
+}
+
 // The limit of work is one of virtual time, so the run ends at the same step each time. Answers renew it.
 func TestBusyWithoutAnswers(t *testing.T) {
 	play(t, systemOf(t, "", "#faults", "work = '3ms'")).ends(t, "", "")

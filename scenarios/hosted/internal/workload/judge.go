@@ -36,10 +36,6 @@ func (w *Workload) judge() workload.Judgement {
 	if j.Inconclusive = uint64(len(found.Undecided)); j.Inconclusive > 0 {
 		j.Undecided = fmt.Sprintf("the search for a legal order of %s gave up after %d steps", strings.Join(found.Undecided, ", "), found.Steps)
 	}
-	if w.cutOff != "" {
-		j.Inconclusive++
-		j.Undecided = w.cutOff
-	}
 	if w.judging == judgeWaits || w.judging == judgeRuns {
 		j.Inconclusive++
 		j.Undecided = "the run ended before the judge of the client program had a verdict"

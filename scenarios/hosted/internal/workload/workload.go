@@ -167,8 +167,9 @@ func (w *Workload) misuse(who sim.ProcID, format string, args ...any) {
 	}
 }
 
-// Conclude judges the history. It sets Judgement, Broken, Unanswered and Counts.Operations, and appends to
-// Violations and Own. So call it after the world has set Violations, Counts and Own.
+// Conclude judges the history. It sets Judgement, Broken, Unanswered, CutOff and Counts.Operations, and appends
+// to Violations and Own. It may add an exemption to the run. So call it after the world has set Violations, Counts
+// and Own, and before it reads the exemptions.
 func (w *Workload) Conclude(o *world.Outcome) {
 	for at, v := range w.plan.verbs {
 		if v.does == unjudged && !slices.Contains(w.plan.final, at) && w.neverAnswered(at) != nil {
@@ -178,7 +179,7 @@ func (w *Workload) Conclude(o *world.Outcome) {
 	o.Judgement = w.judge()
 	o.Broken = o.Judgement.Contradiction
 	o.Violations = slices.Concat(o.Violations, o.Judgement.Violations)
-	o.Counts.Operations, o.Unanswered = w.counts.operations, w.unanswered()
+	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), w.cutOff
 	o.Own = append(o.Own, w.plan.counters(&w.counts)...)
 }
 

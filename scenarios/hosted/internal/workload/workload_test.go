@@ -162,8 +162,8 @@ func TestOperationsWithOnlyErrors(t *testing.T) {
 func TestTooManyFinalReads(t *testing.T) {
 	settings := Settings{Model: "kv", Keys: 1000}
 	o := newBench(t, settings).play(newStore().serve)
-	if len(o.Violations) > 0 || o.Judgement.Inconclusive == 0 || !strings.Contains(o.Judgement.Undecided, "of the 2001 that it needs: raise recovery") {
-		t.Errorf("violations %v, judgement %+v", o.Violations, o.Judgement)
+	if len(o.Violations) > 0 || !strings.Contains(o.CutOff, "of the 2001 that it needs: raise recovery") {
+		t.Errorf("violations %v, cut off: %q", o.Violations, o.CutOff)
 	}
 	s := newStore()
 	o = newBench(t, settings).play(func(o op) message {
