@@ -45,6 +45,9 @@ const listedRuns = 1000
 // suspicious.
 const neverFiredRuns = 1000
 
+// neverFiredHostedRuns is that size for hosted and native programs, whose campaigns have few runs.
+const neverFiredHostedRuns = 20
+
 func newCampaign(a *app) *cobra.Command {
 	var f campaignFlags
 	cmd := &cobra.Command{

@@ -45,6 +45,9 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 	case ctx.Err() != nil:
 		return "", &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the search for a similar run that shows the violation", path)}
 	case errors.Is(err, shrink.ErrPasses):
+		if a.cat.OtherBuild(file) {
+			wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: a search of up to %s does not find the violation either.", path, counted(f.search, "similar run")))
+		}
 		return "", nil
 	default:
 		return "", err

@@ -127,7 +127,7 @@ type CampaignReport struct {
 	Known        []KnownReport   `json:"known"`                 // entries of --ignore and --known
 	OlderFiles   uint64          `json:"older_files"`           // seed files in --out that this campaign did not write
 	Broken       []BrokenReport  `json:"broken"`                // every rule that runs broke, also where another one names the run
-	NeverFired   []string        `json:"never_fired,omitempty"` // kinds of faults that could have; only in campaigns of 1000 runs and more
+	NeverFired   []string        `json:"never_fired,omitempty"` // kinds of faults that could have; only in campaigns of 1000 runs and more (hosted programs: 20)
 	SwitchedOff  []string        `json:"switched_off,omitempty"`
 	Untried      []string        `json:"untried,omitempty"` // what no run did because the consensus core cannot do it
 	FirstRuns    []RunReport     `json:"first_runs"`        // at most the first 1000

@@ -18,6 +18,8 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	var idle, off []string
 	if s.Runs >= neverFiredRuns {
 		idle, off = s.Silent()
+	} else if a.needs && s.Runs >= neverFiredHostedRuns {
+		idle, _ = s.Silent()
 	}
 	if a.document() {
 		report := a.campaignReport(s, idle, off, f)

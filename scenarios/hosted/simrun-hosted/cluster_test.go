@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"flag"
 	"os"
 	"path/filepath"
@@ -100,4 +101,26 @@ func TestClusterScenarios(t *testing.T) {
 	cat := must(scenarios.NewCatalogue(must(all, err)...))
 	res := must(scenarios.NewRunner(cat).Run(must(cat.Case("calm", 2)), scenarios.RunOptions{}))
 	command(t, cli.ExitPass, "run calm --seed 2", scenarios.FormatDigest(res.Digest))
+}
+
+// A fault that is permitted alone strikes in many runs. The report names a permitted fault that never struck.
+func TestFewPermittedFaults(t *testing.T) {
+	t.Chdir(t.TempDir())
+	command(t, cli.ExitPass, "init cluster")
+	if err := native.Supported(); err != nil {
+		command(t, cli.ExitUsage, "run calm", err.Error())
+		return
+	}
+	edit("cluster.toml", `except = ["rot"]`, "window = '2s'\nsurvives = ['failed-sync', 'upgrade']") // it has no second build
+	campaign := func(flags string) (report cli.Report) {
+		out := command(t, cli.ExitPass, "campaign mixed --seeds 1-20 --workers 1 --format json --quiet"+flags)
+		must(0, json.Unmarshal([]byte(out[strings.Index(out, "{\n"):]), &report))
+		return report
+	}
+	if r := campaign(""); r.Counts["syncs_failed"] < 5 || r.Campaign.NeverFired != nil {
+		t.Errorf("%d syncs failed, and these faults never struck: %v", r.Counts["syncs_failed"], r.Campaign.NeverFired)
+	}
+	if idle := campaign(" --set disk.fails=1/1000000").Campaign.NeverFired; !slices.Equal(idle, []string{"sync-fails"}) {
+		t.Errorf("these faults never struck: %v", idle)
+	}
 }

@@ -82,7 +82,7 @@ func TestNativeTests(t *testing.T) {
 	command(t, cli.ExitViolation, test+"--run Stuck|Machine --short --timeout 20m", "store.awaitLeader(", "test timed out")
 	command(t, cli.ExitViolation, test+"--run Skips --short", "store.awaitLeader(", "still runs at the limit")
 
-	out := command(t, cli.ExitViolation, test+"--run Order --runs 20", "ok    mine/store")
+	out := command(t, cli.ExitViolation, test+"--run Order --runs 20", "ok    mine/store", " of 20 seeds fail")
 	failure := regexp.MustCompile(`(?s)(order a..).*?repeat: \S+ ([^\n]+)`).FindStringSubmatch(out)
 	if failure == nil {
 		t.Fatal(out)

@@ -25,6 +25,7 @@ type tester struct {
 	again     string   // the flags that a repetition needs besides its seed
 
 	passed, failed bool // some run has
+	failures       int  // runs of the current package that have failed
 }
 
 // test runs the tests of a package with each seed.
@@ -44,10 +45,14 @@ func (t *tester) test(d tested) error {
 	if err != nil {
 		return err
 	}
+	t.failures = 0
 	for n := range t.runs {
 		if err := t.run(program, d, t.seed+uint64(n), len(files.leftOut)); err != nil {
 			return err
 		}
+	}
+	if t.runs > 1 && t.failures > 0 {
+		fmt.Fprintf(t.out, "total %s  %d of %d seeds fail\n", d.name, t.failures, t.runs)
 	}
 	return nil
 }
@@ -74,6 +79,7 @@ func (t *tester) run(program testProgram, d tested, seed uint64, leftOut int) er
 	switch {
 	case failed:
 		result, remarks, t.failed = "FAIL", "", true
+		t.failures++
 	case passes == 0:
 		result, remarks = "none", "; no test ran"
 	default:

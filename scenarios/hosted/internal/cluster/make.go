@@ -55,9 +55,9 @@ func families() []family {
 			o.Faults.Stall, o.Faults.AimStall = d.perServer("stall"), d.aimed("aim_stall")
 		}},
 		{"full-disk", 15, []sim.Purpose{disk.NoSpace}, func(o *scenarios.Options, d drawer) {
-			o.Disk.Full, o.Disk.FullMin, o.Disk.FullMax = d.oneIn("disk.full", 100, 2000), o.Faults.Timeout/5, 5*o.Faults.Timeout
+			o.Disk.Full, o.Disk.FullMin, o.Disk.FullMax = d.anyRate("disk.full"), o.Faults.Timeout/5, 5*o.Faults.Timeout
 		}},
-		{"failed-sync", 15, []sim.Purpose{disk.SyncFails}, func(o *scenarios.Options, d drawer) { o.Disk.Fails = d.oneIn("disk.fails", 100, 2000) }},
+		{"failed-sync", 15, []sim.Purpose{disk.SyncFails}, func(o *scenarios.Options, d drawer) { o.Disk.Fails = d.anyRate("disk.fails") }},
 		{"read-error", 10, []sim.Purpose{faults.PurposeReadErrors}, func(o *scenarios.Options, d drawer) { o.Faults.ReadErrors = d.always(d.servers) }},
 		{"rot", 15, []sim.Purpose{faults.PurposeDamage}, func(o *scenarios.Options, d drawer) {
 			if d.servers >= 3 { // a majority must keep its data
@@ -76,9 +76,12 @@ func familyNames() (names []string) {
 }
 
 // chosen reports whether the mixed run of a seed has a family. Each run has only some, so that no
-// fault hides the effects of the others in all runs.
+// fault hides the effects of the others in all runs. If the file permits few families, each is in more runs.
 func (f *File) chosen(seed uint64, family family) bool {
-	return slices.Contains(f.survives, family.name) && (drawer{seed: seed}).between(family.name, 0, 99) < family.percent
+	if !slices.Contains(f.survives, family.name) {
+		return false
+	}
+	return (drawer{seed: seed}).between(family.name, 0, 99) < max(family.percent, 200/int64(len(f.survives)))
 }
 
 func (f *File) makeCalm(seed uint64) *scenarios.Case {
@@ -131,6 +134,11 @@ func (d drawer) between(name string, low, high int64) int64 {
 
 func (d drawer) oneIn(name string, low, high int64) sim.Ratio {
 	return sim.Ratio{Num: 1, Den: uint64(d.between(name+".rate", low, high))}
+}
+
+// anyRate returns 1/16, 1/32 ... or 1/1024. One server makes ten syncs in a run, and another one thousands.
+func (d drawer) anyRate(name string) sim.Ratio {
+	return sim.Ratio{Num: 1, Den: 1 << d.between(name+".rate", 4, 10)}
 }
 
 // always returns slots with which that many subjects have one fault together, on average.

@@ -93,6 +93,20 @@ func (w *world) has(p sim.Purpose) bool {
 	})
 }
 
+// switchOff clears the counts of faults that the file does not permit, so that no report expects them.
+func (w *world) switchOff(counts *[256]sim.Count) {
+	for _, f := range families() {
+		if slices.Contains(w.file.survives, f.name) && (f.name != "upgrade" || w.file.upgrades()) {
+			continue
+		}
+		for _, p := range f.purposes {
+			if counts[p].Departed == 0 { // a case can list any fault
+				counts[p].Asked = 0
+			}
+		}
+	}
+}
+
 // layGiven queues the timed faults that the case lists.
 func (w *world) layGiven() {
 	w.stage.Engine.LayGiven()

@@ -75,6 +75,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		return nil, err
 	}
 	o := w.conclude()
+	w.switchOff(&o.Fates)
 	return o, w.judgeModel(v, o)
 }
 
