@@ -130,6 +130,10 @@ func (e *Explanation) choose(all bool) (rows []row) {
 		}
 	case logs:
 		c.takeKey(e.Key)
+		if e.Violation.Property == checker.Linearizability && len(e.Operations) < 2 {
+			// The judge does not say what the wrong answer contradicts, so any earlier answer may be that.
+			c.take(2*maxRowsSubject, func(e *Event) bool { return e.operation && !e.failed && !e.server })
+		}
 		c.takeWithLogs()
 	default:
 		c.takeKey(e.Key)

@@ -39,3 +39,17 @@ func TestTheEndOfAllFaultsCutsOneShort(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesOfOperationsMeanNothingForAnOwnJudge(t *testing.T) {
+	p := newPlay()
+	p.operation(1, 1, "east", "write", "4711")
+	p.operation(2, 1, "west", "read", "")
+	r := p.broken(checker.Linearizability, "")
+	if e := explanationOf(t, r); e.Why == "" {
+		t.Fatal("the built-in judge has no reason")
+	}
+	r.Findings[0].Rule = "own-judge"
+	if e := explanationOf(t, r); e.Why != "" {
+		t.Error(e.Why)
+	}
+}

@@ -143,7 +143,9 @@ func (h *history) otherOperations() []string {
 		}
 	}
 	var all []string
-	if listed := len(linesOf(&h.Summary, sim.ClassOperation)); invoked > listed && listed > 0 {
+	if listed := len(linesOf(&h.Summary, sim.ClassOperation)); invoked > listed && listed > 0 && h.ListedOperations {
+		all = append(all, fmt.Sprintf("%s, which the clients begin by themselves.", sentences.Counted(invoked-listed, "further operation")))
+	} else if invoked > listed && listed > 0 {
 		all = append(all, fmt.Sprintf("The clients go on after these operations, and begin %d in all.", invoked))
 	} else if invoked > listed {
 		all = append(all, fmt.Sprintf("The clients begin %s, as in a calm run.", sentences.Counted(invoked, "operation")))

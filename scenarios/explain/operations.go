@@ -48,7 +48,8 @@ func (h *history) operations() (all []Operation, why string) {
 			h.named = append(h.named, idOf(o.Client, o.Seq))
 		}
 	}
-	if h.finding.Property == checker.Linearizability && h.finding.At == 0 {
+	// For a judge of the user, operations with the names read and write can mean anything.
+	if h.finding.Property == checker.Linearizability && h.finding.At == 0 && h.finding.Rule != "own-judge" {
 		if found := contradiction(h.Accounts, h.named); found != nil && h.adopt(found.operations) {
 			why = found.why
 		}

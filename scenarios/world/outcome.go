@@ -31,7 +31,7 @@ type Outcome struct {
 	// Unanswered names operations of which clients got no answer in the whole run, such as "command";
 	// "" if there are none. Such a run does not pass.
 	Unanswered string
-	// CutOff says why the time after the faults was too short for a verdict, and what to change; or it is "".
+	// CutOff says which limit has kept the run from a verdict, and what to change; or it is "".
 	CutOff string
 }
 

@@ -178,6 +178,18 @@ func TestPanicOfTheJudgeIsNoViolation(t *testing.T) {
 	}
 }
 
+func TestJudgeAtALimitIsInconclusive(t *testing.T) {
+	for mistake, amount := range map[string]string{"judge-spins": "1s of real CPU time", "judge-hoards": "MiB of memory"} {
+		s := systemOf(t, "", `["client"]`, `["client", "`+mistake+`"]`)
+		if mistake == "judge-spins" {
+			s.patience = time.Second
+		}
+		if r := play(t, s); r.Verdict != scenarios.Inconclusive || !strings.Contains(r.Undecided, amount) || !strings.Contains(r.Undecided, "NoEffect") {
+			t.Errorf("%s: verdict %v, undecided %q", mistake, r.Verdict, r.Undecided)
+		}
+	}
+}
+
 func TestWrongReadyKey(t *testing.T) {
 	for _, key := range []string{"port = 7001", `log = "listens"`} {
 		play(t, systemOf(t, "", "port = 7000", key)).ends(t, "LIVE/server-not-ready", "ready = { "+key+" } of cluster.toml. It listens at port 7000")

@@ -125,6 +125,19 @@ const (
 	judged
 )
 
+// JudgeExceeds says that the judge of the client program was ended, because it needed more than an amount of
+// time or memory. The run is then inconclusive.
+func (w *Workload) JudgeExceeds(amount string) {
+	open := 0
+	for _, o := range w.history {
+		if o.outcome == unknown {
+			open++
+		}
+	}
+	w.cutOff = fmt.Sprintf("Client.Judge needed more than %s for %d operations, %d of them with an unknown outcome. Each of those can double a search: "+
+		"return simclient.NoEffect(err) for a refused connection and for a failed read, or raise pause under [workload]", amount, len(w.records()), open)
+}
+
 // record is simclient.Record.
 type record struct {
 	op

@@ -55,7 +55,7 @@ type Workload struct {
 	final   bool
 	finalAt sim.Time
 	closed  bool
-	cutOff  string // why clients that were served have not done all that they owe
+	cutOff  string // why the run has no verdict, although no program is wrong
 	judging judging
 	unheard sim.ProcID          // a client with a judge that is not the first one
 	verdict []checker.Violation // of the client's own judge
