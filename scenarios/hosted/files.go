@@ -1,280 +1,219 @@
 package hosted
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"path"
+	"strings"
 
-	"raftsim/raft/vfs"
+	"raftsim/scenarios/hosted/internal/linux"
+	"raftsim/scenarios/hosted/internal/linux/files"
 	"raftsim/scenarios/hosted/wasi"
 )
 
-// errno returns the error number of an error of the disk.
-func errno(err error) wasi.Errno {
+// This file passes the calls of a program to package files. It also has the moments of the disk, which come after
+// their calls.
+
+// diskModel returns what a power loss may take. The variable SIM_DISK in the environment of the program chooses it.
+func (p *Program) diskModel() (files.Model, error) {
+	for _, variable := range p.Env {
+		name, ok := strings.CutPrefix(variable, "SIM_DISK=")
+		switch word := strings.ToLower(strings.TrimSpace(name)); {
+		case !ok || word == "":
+		case word == "posix":
+			return files.POSIX, nil
+		case word == "ext4":
+			return files.Ext4, nil
+		default:
+			return 0, fmt.Errorf("SIM_DISK is %q in the environment of the program: it must be posix or ext4, or empty for the default", name)
+		}
+	}
+	return files.POSIXWithParents, nil
+}
+
+// opened is an open file or directory.
+type opened struct {
+	process *process
+	open    *files.File
+	// A sync is under way, or has ended with a result that the program has not taken.
+	syncing, synced bool
+	result          linux.Errno
+}
+
+// Info implements wasi.Descriptor.
+func (o *opened) Info() wasi.Info { return infoOf(o.open.Stat()) }
+
+func infoOf(s linux.Stat) wasi.Info {
+	return wasi.Info{Kind: kindOf(s.Mode), Inode: s.Inode, Size: s.Size, Modified: s.Modified - wasi.Epoch}
+}
+
+func kindOf(mode uint32) wasi.Kind {
+	switch mode & linux.ModeType {
+	case linux.ModeDirectory:
+		return wasi.KindDirectory
+	case linux.ModeLink:
+		return wasi.KindLink
+	}
+	return wasi.KindFile
+}
+
+// Ready implements wasi.Descriptor.
+func (o *opened) Ready(bool) bool { return !o.syncing }
+
+// Read implements wasi.Descriptor. Package wasi keeps the offset of a file, and calls ReadAt.
+func (*opened) Read([]byte) (int, wasi.Errno) { return 0, wasi.ErrInvalid }
+
+// Write implements wasi.Descriptor, see Read.
+func (*opened) Write([]byte) (int, wasi.Errno) { return 0, wasi.ErrInvalid }
+
+// Close implements wasi.Descriptor.
+func (o *opened) Close() { o.open.Close() }
+
+// Sync begins a sync, or returns the result of the one that was begun.
+func (o *opened) Sync() wasi.Errno {
+	p := o.process
 	switch {
-	case err == nil, errors.Is(err, io.EOF):
-		return 0
-	case errors.Is(err, fs.ErrNotExist):
-		return wasi.ErrNotFound
-	case errors.Is(err, vfs.ErrNoSpace):
-		return wasi.ErrNoSpace
-	case errors.Is(err, fs.ErrInvalid):
-		return wasi.ErrInvalid
+	case o.synced:
+		o.synced = false
+		return errno(o.result)
+	case o.syncing:
+		return wasi.ErrAgain
 	}
-	return wasi.ErrIO
-}
-
-// syncing is a sync that a program waits for. Its completion comes later.
-type syncing struct {
-	ticket vfs.Ticket // of the last one submitted; 0 if there is none
-	done   bool
-	err    error
-}
-
-// sync begins a sync, or returns the result of the one that was begun. If two goroutines sync a file
-// at once, both wait for the later sync.
-func (p *process) sync(s *syncing, submit func(vfs.Ticket)) wasi.Errno {
-	if s.ticket != 0 && s.done {
-		err := s.err
-		*s = syncing{}
-		return errno(err)
+	e := o.open.Sync(false, func(result linux.Errno) {
+		p.syncs--
+		o.syncing, o.synced, o.result = false, true, result
+	})
+	if e != linux.Later {
+		return errno(e)
 	}
-	p.tickets++
-	*s = syncing{ticket: p.tickets}
-	p.syncs = append(p.syncs, s)
-	submit(s.ticket)
+	p.syncs++
+	o.syncing = true
 	p.moment(momentSyncing)
 	return wasi.ErrAgain
 }
 
-// synced takes the completion of a sync.
-func (p *process) synced(done vfs.Completion) {
-	kept := p.syncs[:0]
-	for _, s := range p.syncs {
-		if s.ticket == done.Ticket {
-			s.done, s.err = true, done.Err
-			continue
-		}
-		kept = append(kept, s)
-	}
-	p.syncs = kept
-}
-
-// file is an open file.
+// file implements wasi.File.
 type file struct {
-	process *process
-	entry   *entry
-	open    vfs.File
-	syncing
+	opened
+	path string // as it was opened
 }
-
-// Info implements wasi.Descriptor.
-func (f *file) Info() wasi.Info {
-	size, _ := f.open.Size()
-	return wasi.Info{Kind: wasi.KindFile, Inode: f.entry.inode, Size: size, Modified: f.entry.modified}
-}
-
-// Ready implements wasi.Descriptor. A file is ready unless it syncs.
-func (f *file) Ready(bool) bool { return f.ticket == 0 || f.done }
-
-// Read implements wasi.Descriptor.
-func (f *file) Read([]byte) (int, wasi.Errno) { return 0, wasi.ErrInvalid }
-
-// Write implements wasi.Descriptor.
-func (f *file) Write([]byte) (int, wasi.Errno) { return 0, wasi.ErrInvalid }
 
 // ReadAt implements wasi.File.
 func (f *file) ReadAt(p []byte, offset int64) (int, wasi.Errno) {
-	n, err := f.open.ReadAt(p, offset)
-	return n, errno(err)
+	return counted(f.open.ReadAt(p, offset))
 }
 
 // WriteAt implements wasi.File.
 func (f *file) WriteAt(p []byte, offset int64) (int, wasi.Errno) {
-	n, err := f.open.WriteAt(p, offset)
-	f.entry.modified = f.process.Now()
-	if node := f.process.node; node.world.stage.Events != nil && errno(err) == wasi.ErrNoSpace {
-		name := node.Path(f.entry.flat)
+	n, e := f.open.WriteAt(p, offset)
+	if node := f.process.node; node.world.stage.Events != nil && (e == linux.ENOSPC || e == 0 && n < len(p)) {
+		name := "/" + f.path
 		node.world.stage.Events.Add(node.Proc, kindDiskFull, fmt.Sprintf("can write only %d of %d bytes to %s: the disk is full", n, len(p), name), "file", name)
 	}
-	f.process.moment(momentWritten)
-	return n, errno(err)
+	return n, f.process.after(momentWritten, e)
 }
 
 // Truncate implements wasi.File.
 func (f *file) Truncate(size int64) wasi.Errno {
-	err := f.open.Truncate(size)
-	f.process.moment(momentWritten)
-	return errno(err)
+	return f.process.after(momentWritten, f.open.Truncate(size))
 }
 
-// Sync implements wasi.File.
-func (f *file) Sync() wasi.Errno { return f.process.sync(&f.syncing, f.open.Sync) }
-
-// Close implements wasi.Descriptor.
-func (f *file) Close() { _ = f.open.Close() }
-
-// directory is an open directory.
-type directory struct {
-	process *process
-	entry   *entry
-	syncing
-}
-
-// Info implements wasi.Descriptor.
-func (d *directory) Info() wasi.Info { return d.entry.info() }
-
-func (e *entry) info() wasi.Info {
-	return wasi.Info{Kind: wasi.KindDirectory, Inode: e.inode, Modified: e.modified}
-}
-
-// Ready implements wasi.Descriptor.
-func (d *directory) Ready(bool) bool { return d.ticket == 0 || d.done }
-
-// Read implements wasi.Descriptor.
-func (d *directory) Read([]byte) (int, wasi.Errno) { return 0, wasi.ErrIsDir }
-
-// Write implements wasi.Descriptor.
-func (d *directory) Write([]byte) (int, wasi.Errno) { return 0, wasi.ErrIsDir }
-
-// Close implements wasi.Descriptor.
-func (d *directory) Close() {}
-
-// Sync implements wasi.DirectoryReader. It makes all names on the disk durable, as a file system with
-// a journal does.
-func (d *directory) Sync() wasi.Errno { return d.process.sync(&d.syncing, d.process.tree.disk.SyncDir) }
+// directory implements wasi.DirectoryReader.
+type directory struct{ opened }
 
 // Entries implements wasi.DirectoryReader.
 func (d *directory) Entries() (all []wasi.Entry) {
-	for _, e := range d.process.tree.list(d.entry) {
-		kind := wasi.KindFile
-		if e.isDirectory() {
-			kind = wasi.KindDirectory
+	d.open.SeekTo(0, 0)
+	d.open.ReadDir(func(e files.Entry) bool {
+		if e.Name != "." && e.Name != ".." {
+			all = append(all, wasi.Entry{Name: e.Name, Kind: kindOf(e.Type), Inode: e.Inode})
 		}
-		all = append(all, wasi.Entry{Name: e.name, Kind: kind, Inode: e.inode})
-	}
+		return true
+	})
 	return all
 }
 
-// openFile opens a path on the disk.
-func (p *process) openFile(name string, how wasi.Flags) (wasi.Descriptor, wasi.Errno) {
-	if err := p.mirror.look(p.tree, name); err != nil {
-		return nil, errno(err)
+// after passes a moment if a call has reached the disk, and returns the result of the call.
+func (p *process) after(m moment, e linux.Errno) wasi.Errno {
+	if e == 0 || e == linux.ENOSPC {
+		p.moment(m)
 	}
-	e, place, parent := p.tree.find(name)
-	switch {
-	case !parent, e == nil && how&wasi.Create == 0:
-		return nil, wasi.ErrNotFound
-	case e != nil && how&wasi.Create != 0 && how&wasi.Exclusive != 0:
-		return nil, wasi.ErrExists
-	case e != nil && e.isDirectory():
-		return &directory{process: p, entry: e}, 0
-	case e != nil && how&wasi.Directory != 0:
-		return nil, wasi.ErrNotDir
+	return errno(e)
+}
+
+// disk returns the file system, which then has these paths of the mirror.
+func (p *process) disk(names ...string) *files.FS {
+	for _, name := range names {
+		p.mirror.look(p.node.files, name)
 	}
-	var open vfs.File
-	var err error
-	if e == nil {
-		e, open, err = p.tree.create(path.Base(name), place, false)
+	return p.node.files
+}
+
+// openFile opens a path on the disk, with the flags of Linux.
+func (p *process) openFile(name string, flags int) (wasi.Descriptor, wasi.Errno) {
+	fs := p.disk(name)
+	_, before := fs.Stat(nil, name, true)
+	open, e := fs.Open(nil, name, flags, 0o666)
+	if e != 0 {
+		return nil, p.after(momentNamed, e)
+	}
+	if before == linux.ENOENT {
 		p.moment(momentNamed)
-	} else {
-		open, err = p.tree.disk.Open(e.flat)
 	}
-	if err != nil {
-		return nil, errno(err)
+	if flags&linux.O_TRUNC != 0 {
+		p.moment(momentWritten)
 	}
-	f := &file{process: p, entry: e, open: open}
-	if how&wasi.Truncate != 0 {
-		if e := f.Truncate(0); e != 0 {
-			return nil, e
-		}
+	o := opened{process: p, open: open}
+	if o.Info().Kind == wasi.KindDirectory {
+		return &directory{o}, 0
 	}
-	return f, 0
+	return &file{o, name}, 0
 }
 
 // Stat implements wasi.System.
-func (p *process) Stat(name string) (wasi.Info, wasi.Errno) {
+func (p *process) Stat(name string) (wasi.Info, wasi.Errno) { return p.stat(name, true) }
+
+// Lstat is Stat for a symbolic link itself.
+func (p *process) Lstat(name string) (wasi.Info, wasi.Errno) { return p.stat(name, false) }
+
+func (p *process) stat(name string, follow bool) (wasi.Info, wasi.Errno) {
 	if name == hostsFile {
 		return p.node.world.hosts().Info(), 0
 	}
-	if err := p.mirror.look(p.tree, name); err != nil {
-		return wasi.Info{}, errno(err)
-	}
-	e, _, _ := p.tree.find(name)
-	switch {
-	case e == nil:
-		return wasi.Info{}, wasi.ErrNotFound
-	case e.isDirectory():
-		return e.info(), 0
-	}
-	open, err := p.tree.disk.Open(e.flat)
-	if err != nil {
-		return wasi.Info{}, errno(err)
-	}
-	f := file{process: p, entry: e, open: open}
-	defer f.Close()
-	return f.Info(), 0
+	s, e := p.disk(name).Stat(nil, name, follow)
+	return infoOf(s), errno(e)
 }
 
 // Mkdir implements wasi.System.
 func (p *process) Mkdir(name string) wasi.Errno {
-	e, place, parent := p.tree.find(name)
-	switch {
-	case !parent:
-		return wasi.ErrNotFound
-	case e != nil:
-		return wasi.ErrExists
-	}
-	_, open, err := p.tree.create(path.Base(name), place, true)
-	if err != nil {
-		return errno(err)
-	}
-	_ = open.Close()
-	p.moment(momentNamed)
-	return 0
+	return p.after(momentNamed, p.disk(name).Mkdir(nil, name, 0o777))
 }
 
 // Remove implements wasi.System.
 func (p *process) Remove(name string, isDirectory bool) wasi.Errno {
-	e, place, _ := p.tree.find(name)
-	switch {
-	case e == nil:
-		return wasi.ErrNotFound
-	case e == &root:
-		return wasi.ErrInvalid
-	case isDirectory && !e.isDirectory():
-		return wasi.ErrNotDir
-	case !isDirectory && e.isDirectory():
-		return wasi.ErrIsDir
-	case isDirectory && len(p.tree.list(e)) > 0:
-		return wasi.ErrNotEmpty
-	}
-	err := p.tree.remove(place)
-	p.moment(momentNamed)
-	return errno(err)
+	return p.after(momentNamed, p.disk(name).Remove(nil, name, isDirectory))
 }
 
 // Rename implements wasi.System.
 func (p *process) Rename(from, to string) wasi.Errno {
-	e, old, _ := p.tree.find(from)
-	target, place, parent := p.tree.find(to)
-	switch {
-	case e == nil || !parent:
-		return wasi.ErrNotFound
-	case e == target:
-		return 0
-	case e == &root || target == &root:
-		return wasi.ErrInvalid
-	case target != nil && target.isDirectory() && !e.isDirectory():
-		return wasi.ErrIsDir
-	case target != nil && e.isDirectory() && !target.isDirectory():
-		return wasi.ErrNotDir
-	case target != nil && target.isDirectory() && len(p.tree.list(target)) > 0:
-		return wasi.ErrNotEmpty
-	}
-	err := p.tree.rename(old, place, path.Base(to))
-	p.moment(momentNamed)
-	return errno(err)
+	return p.after(momentNamed, p.disk(from, to).Rename(nil, from, nil, to, 0))
+}
+
+// Link gives a file a further name.
+func (p *process) Link(from, to string) wasi.Errno {
+	return p.after(momentNamed, p.disk(from, to).Link(nil, from, nil, to, false))
+}
+
+// Symlink makes a symbolic link.
+func (p *process) Symlink(target, name string) wasi.Errno {
+	return p.after(momentNamed, p.disk(name).Symlink(target, nil, name))
+}
+
+// Readlink returns the target of a symbolic link.
+func (p *process) Readlink(name string) (string, wasi.Errno) {
+	target, e := p.disk(name).Readlink(nil, name)
+	return target, errno(e)
+}
+
+// SetModified sets the time of the last change of a file, in nanoseconds since 1970.
+func (p *process) SetModified(name string, at int64) wasi.Errno {
+	return errno(p.disk(name).SetModified(nil, name, true, at))
 }

@@ -5,10 +5,8 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/network"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/build"
-	"raftsim/scenarios/hosted/wasi"
 )
 
 // story collects the story of a run.
@@ -154,17 +152,6 @@ func TestMistakesOfProgramsAreErrors(t *testing.T) {
 		if _, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: the run ended with the error %v, want %q", variable, err, want)
 		}
-	}
-}
-
-// A program cannot listen at the address of another machine, or reach one that does not exist.
-func TestAddressesOfOtherMachines(t *testing.T) {
-	_, first, _ := pair(t, 1, network.Noise{})
-	if _, err := first.stack.listen(subnet + "2:7000"); err != wasi.ErrNoAddress {
-		t.Errorf("listening at the address of machine 2: error %d", err)
-	}
-	if _, err := first.stack.dial(subnet + "3:7000"); err != wasi.ErrUnreachable {
-		t.Errorf("dialling machine 3 of 2: error %d", err)
 	}
 }
 

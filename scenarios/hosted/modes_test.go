@@ -82,7 +82,7 @@ func (m modes) testVerdicts(t *testing.T) {
 		{"O_SYNC", []string{powerLoss}, "", ""},
 		{"O_DSYNC", []string{powerLoss}, "", ""},
 		{"write-at", []string{powerLoss}, "", ""},
-		{"raw", nil, "CRASH/program-ended", "Not supported"},
+		{"raw", []string{powerLoss}, "", ""},
 		// A home that never does a command is not a standstill.
 		{"plain-error", homes, "", ""},
 		{"silent", homes, "", ""},

@@ -8,6 +8,8 @@ import (
 	"raftsim/internal/kind"
 	"raftsim/network"
 	"raftsim/scenarios/hosted/internal/dump"
+	"raftsim/scenarios/hosted/internal/linux/files"
+	"raftsim/scenarios/hosted/internal/linux/sockets"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -17,10 +19,11 @@ import (
 type node struct {
 	stage.Machine
 	world   *World
-	stack   stack
+	files   *files.FS
+	sockets *sockets.Stack
 	clock   clock
 	process *process // nil while down
-	dark    bool     // without power: it answers no packet
+	dark    bool     // without power: it takes no request
 	lives   uint64
 	// The highest index that this life of the program has reported, and whether it reports the snapshots
 	// that it restores.
@@ -37,14 +40,34 @@ type node struct {
 // afterExit is the time until a supervisor starts a program again that has ended by itself.
 const afterExit = time.Second
 
-func (n *node) up() bool { return n.process != nil }
+// eventSockets wakes the network stack of a machine.
+const eventSockets = stage.FirstProtocolEvent
 
-func (n *node) sent() { n.process.moment(momentSent) }
+func (w *World) newNode(id sim.ProcID) *node {
+	n := &node{world: w}
+	n.Machine.Reset(&w.stage, id, w.config.Disk)
+	n.files = files.New(files.Config{
+		Disk: n.Disk, Model: w.model, Now: func() int64 { return wasi.Epoch + int64(n.clock.now(w.stage.Kernel.Now())) },
+		Moment: func(op files.Op) bool { return op != files.OpSynced || n.passed(momentSynced) },
+	})
+	// Work takes no time here. So an exchange within a machine must, or it could keep the rest of the run waiting.
+	n.sockets = sockets.New(sockets.Config{
+		Run: &w.stage, Proc: id, Address: addressOf(id), Locate: w.locate, Timer: eventSockets, Label: packetLabel, SlowLoopback: true,
+		Sent: func() { n.process.moment(momentSent) },
+	})
+	return n
+}
+
+func (n *node) up() bool { return n.process != nil }
 
 // passed reports whether the process survives a moment between its own actions.
 func (n *node) passed(m moment) bool {
 	n.world.counts.Moments[m]++
-	return n.Survive(uint8(m), uint64(n.Disk.Incarnation()))
+	survives := n.Survive(uint8(m), uint64(n.Disk.Incarnation()))
+	if n.Death == stage.PowerLost { // before the end of the process closes its sockets
+		n.sockets.PowerLost()
+	}
+	return survives
 }
 
 // Deliver implements sim.Process.
@@ -55,17 +78,13 @@ func (n *node) Deliver(ev sim.Event) {
 	switch ev.Kind {
 	case stage.EventMessage:
 		n.arrive(ev.Payload)
-	case evStack:
-		n.stack.wake(ev.At)
+	case eventSockets:
+		n.sockets.Wake()
 	case stage.EventTimer:
 		n.Alarm.Rang(ev.At)
 	case stage.EventSync:
-		done, ok := n.Disk.Complete(ev.Payload)
-		if ok && n.up() && done.Incarnation == n.Disk.Incarnation() {
-			n.process.synced(done.Completion)
-			if !n.passed(momentSynced) {
-				n.bury()
-			}
+		if n.files.Completed(ev.Payload); n.Death != stage.Alive {
+			n.bury()
 		}
 	case stage.EventRestart:
 		if !n.up() && n.IsNewestRestart(ev) {
@@ -78,15 +97,16 @@ func (n *node) Deliver(ev sim.Event) {
 
 func (n *node) arrive(handle uint32) {
 	net := &n.world.stage.Network
+	if net.Packet(handle).Label.Kind != packetRequest {
+		n.sockets.Arrive(handle)
+		return
+	}
 	p := net.Arrive(handle)
 	if p == nil {
 		return
 	}
 	switch {
-	case n.dark:
-	case p.Label.Kind != packetRequest:
-		n.stack.handle(p.From, p.Bytes)
-	case !n.isNewRequest(p):
+	case n.dark, !n.isNewRequest(p):
 	case n.up() && n.process.requests != nil:
 		n.process.requests.arrived = append(n.process.requests.arrived, p.Bytes...)
 		n.process.requests.open++
@@ -112,19 +132,14 @@ func (n *node) start() {
 	n.lives++
 	n.dark = false
 	n.applied, n.led, n.restored, n.refusal = 0, 0, false, refusal{count: n.Disk.Stats().NoSpace}
-	tree, err := openTree(n.Disk.FS())
-	if err != nil { // the disk cannot be read: the machine tries again later
-		n.ScheduleRestart(afterExit)
-		return
-	}
-	p := &process{node: n, tree: tree}
+	n.sockets.PowerOn()
+	p := &process{node: n}
 	if e := w.stage.Events; e != nil {
 		text := "starts"
 		if n.lives > 1 {
 			text = "starts again"
 		}
 		e.Add(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
-		n.Path = func(flat string) string { return tree.path(flat, n.Disk) }
 	}
 	schedule := int64(0)
 	key := sim.MakeKey(PurposeSchedule, sim.Subject{A: n.Proc, Epoch: n.lives})
@@ -202,12 +217,13 @@ func (n *node) bury() {
 	w, cause := n.world, n.Death
 	n.process.endLine()
 	w.tell(n.Proc, "%s", deathText(cause))
-	n.process.instance.Kill()
-	n.gone()
 	if cause == stage.PowerLost {
 		n.dark = true
-		n.stack.forget()
+		n.sockets.PowerLost()
 	}
+	n.process.instance.Kill()
+	n.gone()
+	n.files.ProcessEnded()
 	n.EndProcess()
 	switch cause {
 	case stage.PowerLost:
@@ -266,7 +282,7 @@ func (n *node) Describe(ev sim.Event, dst []byte) []byte {
 		dst = n.world.stage.Network.Describe(ev.Payload, dst, n.world.stage.Vocabulary)
 	case stage.EventTimer:
 		dst = append(dst, "timer"...)
-	case evStack:
+	case eventSockets:
 		dst = append(dst, "timer of connections"...)
 	case stage.EventSync:
 		dst = append(dst, "sync done"...)

@@ -15,7 +15,7 @@ import (
 const operatorProc sim.ProcID = 4001
 
 // evOperate makes the operator ask again.
-const evOperate = evStack + 1
+const evOperate = eventSockets + 1
 
 // operatorPause is the time after which the operator asks again for a membership.
 const operatorPause = 200 * time.Millisecond

@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"raftsim/internal/kind"
-	"raftsim/raft/vfs"
+	"raftsim/scenarios/hosted/internal/linux"
+	"raftsim/scenarios/hosted/internal/linux/sockets"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -14,20 +15,20 @@ import (
 
 // process is one life of a server: the operating system that its program sees.
 type process struct {
-	node     *node
-	instance *wasi.Instance
-	tree     *tree
-	mirror   *mirror // nil without files of the real machine
-	tickets  vfs.Ticket
-	syncs    []*syncing
-	requests *requests // nil until the program serves clients
-	console  *console  // nil until the program listens to the operator
-	random   sim.Words
-	shuffled bool
-	output   bytes.Buffer // the last lines, for findings
-	dying    bool         // the program writes the stacks of its goroutines, which begin with the reason
-	dumping  bool         // the Go runtime itself does that
-	line     []byte       // the beginning of a line that has no end yet
+	node      *node
+	instance  *wasi.Instance
+	mirror    *mirror           // nil without files of the real machine
+	syncs     int               // under way
+	datagrams []*sockets.Socket // the open UDP sockets
+	pipe      linux.Pollable    // the end for writes of the newest pipe, until the program opens it
+	requests  *requests         // nil until the program serves clients
+	console   *console          // nil until the program listens to the operator
+	random    sim.Words
+	shuffled  bool
+	output    bytes.Buffer // the last lines, for findings
+	dying     bool         // the program writes the stacks of its goroutines, which begin with the reason
+	dumping   bool         // the Go runtime itself does that
+	line      []byte       // the beginning of a line that has no end yet
 }
 
 // outputKept is how many bytes of a program's output are kept at least.
@@ -102,29 +103,33 @@ func (p *process) noteLine(line []byte, whole bool) {
 	}
 }
 
-// Open implements wasi.System. Paths below /sim are not on the disk: they name connections, clients
-// and judges.
-func (p *process) Open(name string, how wasi.Flags) (wasi.Descriptor, wasi.Errno) {
+// Open implements wasi.System. Package wasi calls OpenFile in its place.
+func (*process) Open(string, wasi.Flags) (wasi.Descriptor, wasi.Errno) { return nil, wasi.ErrNoSystem }
+
+// OpenFile opens a path with the flags of Linux. Paths below /sim are not on the disk: they name sockets, pipes,
+// clients and judges.
+func (p *process) OpenFile(name string, flags int) (wasi.Descriptor, wasi.Errno) {
 	special, found := strings.CutPrefix(name, "sim/")
 	if name == hostsFile {
 		return p.node.world.hosts(), 0
 	}
 	if !found {
-		return p.openFile(name, how)
-	}
-	if address, ok := strings.CutPrefix(special, "listen/"); ok {
-		return p.reached(address, p.node.stack.listen)
-	}
-	if address, ok := strings.CutPrefix(special, "dial/"); ok {
-		return p.reached(address, p.node.stack.dial)
-	}
-	if address, ok := strings.CutPrefix(special, "datagrams/"); ok {
-		return p.reached(address, p.node.stack.bind)
+		return p.openFile(name, flags)
 	}
 	if request, ok := strings.CutPrefix(special, "settings/"); ok {
 		return p.node.world.openSetting(request)
 	}
 	switch special {
+	case "tcp":
+		return p.openSocket(sockets.SOCK_STREAM)
+	case "udp":
+		return p.openSocket(sockets.SOCK_DGRAM)
+	case "pipe": // the first time for reads, and the next time for writes
+		end := p.pipe
+		if p.pipe = nil; end == nil {
+			end, p.pipe = sockets.Pipe()
+		}
+		return stream{end}, 0
 	case "requests":
 		p.requests = &requests{process: p}
 		return p.requests, 0
@@ -139,19 +144,6 @@ func (p *process) Open(name string, how wasi.Flags) (wasi.Descriptor, wasi.Errno
 	return nil, wasi.ErrNotFound
 }
 
-// reached opens an address. A story says which addresses there are if the program asks for another one.
-func (p *process) reached(address string, open func(string) (wasi.Descriptor, wasi.Errno)) (wasi.Descriptor, wasi.Errno) {
-	d, err := open(address)
-	if w := p.node.world; err == wasi.ErrUnreachable || err == wasi.ErrNoAddress {
-		text := fmt.Sprintf("cannot use the address %s: the servers are %s1 to %s%d", address, subnet, subnet, w.config.Servers)
-		w.tell(p.node.Proc, "%s", text)
-		if e := w.stage.Events; e != nil {
-			e.Add(p.node.Proc, kind.Told, text)
-		}
-	}
-	return d, err
-}
-
 // hostsFile has the names of the machines. Programs find them there, because there is no DNS.
 const hostsFile = "etc/hosts"
 
@@ -159,7 +151,7 @@ const hostsFile = "etc/hosts"
 func (w *World) hosts() text {
 	lines := []byte("127.0.0.1 localhost\n")
 	for i := range w.config.Servers {
-		lines = fmt.Appendf(lines, "%s%d n%d\n", subnet, i+1, i+1)
+		lines = fmt.Appendf(lines, "%v n%d\n", addressOf(sim.ProcID(i+1)), i+1)
 	}
 	return text(lines)
 }

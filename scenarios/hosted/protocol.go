@@ -61,7 +61,7 @@ func (p protocol) Build() string {
 }
 
 // buildVersion must change with the packages guest and overlay, because they are a part of each program.
-const buildVersion = "2"
+const buildVersion = "3"
 
 // Take implements scenarios.Protocol.
 func (protocol) Take(o *scenarios.Options) {

@@ -54,7 +54,6 @@ func (w *World) Pause(id sim.ProcID) {
 func (w *World) Resume(id sim.ProcID) {
 	if n := w.node(id); n.Machine.Resume() {
 		n.refusal.extend(n.pausedAt, w.stage.Kernel.Now())
-		n.stack.arm()
 		n.run()
 	}
 }
@@ -159,7 +158,7 @@ func (r rules) Deadline(number int) {
 // stoppedByHungDisk reports whether the server with the hung disk still leads and waits for a sync, and
 // all clients wait with it. Any other standstill keeps its own rule.
 func (w *World) stoppedByHungDisk() bool {
-	return w.hung != 0 && w.Leader() == w.hung && len(w.node(w.hung).process.syncs) > 0 &&
+	return w.hung != 0 && w.Leader() == w.hung && w.node(w.hung).process.syncs > 0 &&
 		w.waiting() != nil && !slices.ContainsFunc(w.clients, (*client).done)
 }
 

@@ -37,7 +37,7 @@ func packetWords(v *sim.Vocabulary, d sim.Disturbance) string {
 	from, to := v.AppendProc(nil, s.A), v.AppendProc(nil, s.B)
 	name := [...]string{
 		packetConnect: "SYN", packetAccept: "SYN-ACK", packetData: "data segment", packetAck: "ACK", packetClose: "FIN", packetReset: "RST",
-		packetDatagram: "UDP datagram", packetUnreachable: `"port unreachable"`,
+		packetDatagram: "UDP datagram", packetUnreachable: `"port unreachable"`, packetResent: "retransmission", packetProbe: "probe",
 	}[s.Kind]
 	packet := fmt.Sprintf("TCP %s %d from %s to %s on connection %d", name, s.Ordinal+1, from, to, s.Epoch)
 	if s.Kind == packetDatagram || s.Kind == packetUnreachable {

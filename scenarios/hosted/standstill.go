@@ -2,11 +2,11 @@ package hosted
 
 import (
 	"fmt"
-	"slices"
 
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
 	"raftsim/scenarios/hosted/internal/dump"
+	"raftsim/scenarios/hosted/internal/linux/sockets"
 	"raftsim/sim"
 )
 
@@ -23,7 +23,7 @@ func (w *World) noteStandstill() {
 	}
 	for _, n := range w.nodes {
 		if n.up() {
-			n.noteConnections()
+			n.sockets.NoteWaits(func(id sim.ProcID) *sockets.Stack { return w.node(id).sockets })
 			n.noteWait()
 		}
 	}
@@ -47,7 +47,7 @@ func (c *client) noteWait() {
 func (n *node) noteWait() {
 	p := n.process
 	var facts []string
-	if len(p.syncs) > 0 {
+	if p.syncs > 0 {
 		facts = append(facts, "waits for a sync of its disk")
 	}
 	switch r := p.requests; {
@@ -56,9 +56,9 @@ func (n *node) noteWait() {
 	case r.open > 0:
 		facts = append(facts, fmt.Sprintf("has not answered %s of clients", sentences.Counted(r.open, "request")))
 	}
-	for _, s := range n.stack.sockets {
-		if len(s.waiting) > 0 {
-			facts = append(facts, fmt.Sprintf("has not read %s at port %d", sentences.Counted(len(s.waiting), "datagram"), s.port))
+	for _, k := range p.datagrams {
+		if unread, _ := k.Ready(); unread {
+			facts = append(facts, fmt.Sprintf("has not read what has arrived at UDP port %d", k.Local().IP.Port()))
 		}
 	}
 	values := []any{"for", "", "stack", dump.GroupStacks(p.instance.Stacks())}
@@ -66,44 +66,4 @@ func (n *node) noteWait() {
 		facts, values = []string{"has replied to all requests of clients"}, append(values, "mark", -1)
 	}
 	n.world.stage.Events.Add(n.Proc, kind.Waits, sentences.List(facts), values...)
-}
-
-// noteConnections writes which connections of a server hang. It counts those that hang in the same way.
-func (n *node) noteConnections() {
-	type wait struct {
-		peer sim.ProcID
-		text string
-	}
-	var waits []wait
-	counts := make(map[wait]int)
-	for _, c := range n.stack.connections {
-		if w := (wait{c.peer, c.hangs(&n.world.node(c.peer).stack)}); w.text != "" {
-			if counts[w]++; counts[w] == 1 {
-				waits = append(waits, w)
-			}
-		}
-	}
-	for _, w := range waits {
-		n.world.stage.Events.Add(n.Proc, kind.Waits, fmt.Sprintf("waits for n%d: %s (%s)", w.peer, w.text, sentences.Counted(counts[w], "connection")), "for", w.peer)
-	}
-}
-
-// hangs says why a connection does not get on, or returns "". peer has its other end.
-func (c *connection) hangs(peer *stack) string {
-	other := peer.find(c.stack.machine, c.id, !c.dialled)
-	switch {
-	case c.err != 0:
-	case !c.connected && c.retry > connectRetry:
-		return fmt.Sprintf("a dial to port %d has no answer", c.port)
-	case c.connected && len(c.underWay) > 0 && c.retry > firstRetry:
-		return fmt.Sprintf("TCP has sent data again, and waits %v for the next attempt", c.retry)
-	case other == nil && c.connected && !c.abandoned && !c.ended:
-		return fmt.Sprintf("a connection with port %d is half open, because the other machine has forgotten it", c.port)
-	case other == nil:
-	case slices.ContainsFunc(peer.listeners, func(l *listener) bool { return slices.Contains(l.waiting, other) }):
-		return fmt.Sprintf("the program there does not accept at port %d", c.port)
-	case len(other.received) > 0 && !other.abandoned:
-		return fmt.Sprintf("the program there does not read what has arrived on a connection with port %d", c.port)
-	}
-	return ""
 }

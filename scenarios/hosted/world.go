@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/network"
+	"raftsim/scenarios/hosted/internal/linux/files"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
@@ -40,6 +41,7 @@ type World struct {
 	alone   *Alone // the run of one process, or nil
 	exit    error  // with alone: why the process ended
 	config  config
+	model   files.Model
 	stage   stage.Run
 	setup   stage.Setup
 	nodes   []*node
@@ -112,10 +114,13 @@ const (
 	maxServers = 31
 )
 
-func (w *World) assemble(v *sim.Vocabulary, c *world.Config) error {
+func (w *World) assemble(v *sim.Vocabulary, c *world.Config) (err error) {
 	if c.Servers < 1 || c.Servers > maxServers || c.Plan.Clients < 1 || c.Plan.Clients > maxClients || c.Plan.Keys < 1 || c.Plan.Keys > maxKeys {
 		return fmt.Errorf("hosted: a run has 1 to %d servers, 1 to %d clients and 1 to %d keys, not %d, %d and %d",
 			maxServers, maxClients, maxKeys, c.Servers, c.Plan.Clients, c.Plan.Keys)
+	}
+	if w.model, err = w.program.diskModel(); err != nil {
+		return err
 	}
 	if w.runtime == nil {
 		runtime, err := w.program.code.NewRuntime()
@@ -167,11 +172,8 @@ func (w *World) assemble(v *sim.Vocabulary, c *world.Config) error {
 func (w *World) addProcesses() {
 	w.nodes, w.clients = w.nodes[:0], w.clients[:0]
 	for i := range w.config.Servers {
-		n := &node{world: w}
-		id := sim.ProcID(i + 1)
-		n.Machine.Reset(&w.stage, id, w.config.Disk)
-		n.stack = stack{run: &w.stage, machine: id, death: &n.Death, sent: n.sent}
-		w.stage.Host(id, n)
+		n := w.newNode(sim.ProcID(i + 1))
+		w.stage.Host(n.Proc, n)
 		w.nodes = append(w.nodes, n)
 	}
 	for i := range w.config.Clients {
@@ -223,7 +225,7 @@ func (w *World) stop() {
 	w.stopped = true
 	for _, n := range w.nodes {
 		if n.up() {
-			n.Death = stage.PowerLost // so that nothing is sent any more
+			n.sockets.PowerLost() // so that nothing is sent any more
 			n.process.noteLine(n.process.line, false)
 			n.process.instance.Kill()
 			n.gone()

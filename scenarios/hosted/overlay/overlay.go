@@ -11,6 +11,7 @@
 //     network inside one process for GOOS=wasip1.
 //   - A sync of a file stops the goroutine that called it, and not the whole process.
 //   - A write to a file with O_SYNC or O_DSYNC waits for a sync.
+//   - There are pipes, and the machine has a name.
 //   - signal.Notify waits without looking at the clock.
 //   - The program leaves its main function while it waits, and reads its clock from memory.
 //   - Atomic operations are ordinary ones, because WebAssembly has one thread. A goroutine that spins on them sleeps.
@@ -38,6 +39,9 @@ var streams string
 
 //go:embed datagrams.go.txt
 var datagrams string
+
+//go:embed calls.go.txt
+var calls string
 
 //go:embed pause.s.txt
 var pause string
@@ -143,63 +147,65 @@ func simStallAtClock() { simStall() }
 
 `},
 	{"net/fd_fake.go", "	n, err = fd.pfd.Read(p)\n", `	if fd.sotype == syscall.SOCK_DGRAM {
-		n, _, _, err = fd.simReceive(p)
+		n, _, err = fd.simReceive(p)
 		return n, err
 	}
 `},
 	{"net/fd_fake.go", "	nn, err = fd.pfd.Write(p)\n", `	if fd.sotype == syscall.SOCK_DGRAM {
-		return fd.simSend(p, [16]byte{}, 0)
+		return fd.simSend(p, simConnected)
 	}
 `},
 	{"net/fd_fake.go", "	\"runtime\"\n	\"time\"\n", "	\"syscall\"\n"},
-	{"net/sockopt_fake.go", "	if fd.fakeNetFD != nil {\n		return fd.fakeNetFD.setReadBuffer(", "	if fd.fakeNetFD == nil {\n		return nil\n	}\n"},
-	{"net/sockopt_fake.go", "	if fd.fakeNetFD != nil {\n		return fd.fakeNetFD.setWriteBuffer(", "	if fd.fakeNetFD == nil {\n		return nil\n	}\n"},
-	{"internal/poll/fd_unix.go", "	// Whether this is a file rather than a network socket.\n	isFile bool\n", "	simSyncs fdMutex // lets one goroutine at a time wait for a sync\n\n	simSynchronous bool // each write ends with a sync\n\n"},
-	{"syscall/syscall_wasip1.go", "func SetNonblock(fd int, nonblocking bool) error {\n", `// O_DSYNC does what O_SYNC does, because a simulated sync always includes the size of the file.
-const O_DSYNC = O_SYNC
-
-// SimTakeSync reports whether a descriptor has O_SYNC, and clears the flag. The caller must then sync.
-func SimTakeSync(fd int) bool {
-	flags, err := fd_fdstat_get_flags(fd)
-	const sync = FDFLAG_SYNC | FDFLAG_DSYNC
-	return err == nil && flags&sync != 0 && fd_fdstat_set_flags(int32(fd), flags&^sync) == 0
+	{"net/fd_fake.go", "	if err = netfd.init(); err != nil {\n", "	netfd.family, netfd.sotype = fd.family, fd.sotype\n	netfd.simAddresses(true)\n"},
+	option("sockopt_fake.go", "setReadBuffer(fd *netFD, bytes int)", "fd.simOption(simReceiveBuffer, bytes)"),
+	option("sockopt_fake.go", "setWriteBuffer(fd *netFD, bytes int)", "fd.simOption(simSendBuffer, bytes)"),
+	option("sockopt_fake.go", "setKeepAlive(fd *netFD, keepalive bool)", "fd.simOption(simKeepAlive, simNumber(keepalive))"),
+	option("sockopt_fake.go", "setLinger(fd *netFD, sec int)", `fd.simCall("setsockopt", syscall.SimLinger, int64(sec))`),
+	option("tcpsockopt_stub.go", "setNoDelay(fd *netFD, noDelay bool)", "fd.simOption(simNoDelay, simNumber(noDelay))"),
+	option("tcpsockopt_stub.go", "setKeepAliveIdle(fd *netFD, d time.Duration)", "fd.simSeconds(simKeepIdle, d, defaultTCPKeepAliveIdle)"),
+	option("tcpsockopt_stub.go", "setKeepAliveInterval(fd *netFD, d time.Duration)", "fd.simSeconds(simKeepInterval, d, defaultTCPKeepAliveInterval)"),
+	option("tcpsockopt_stub.go", "setKeepAliveCount(fd *netFD, n int)", "fd.simKeep(simKeepCount, n, defaultTCPKeepAliveCount)"),
+	{"syscall/net_wasip1.go", "	errno := sock_shutdown(", "	_, err := SimControl(fd, SimShutdown, int64(how-SHUT_RD))\n	return err\n"},
+	{"syscall/syscall_wasip1.go", "		return \"wasip1\", nil\n", "		return simHostname(), nil\n"},
+	{"syscall/fs_wasip1.go", "	var lflags lookupflags\n", "	fdflags &^= FDFLAG_SYNC\n"},
+	{"syscall/fs_wasip1.go", "	return int(fd), errnoErr(errno)\n", "	if errno == 0 && openmode&O_SYNC != 0 {\n		simFileOf(int(fd)).synchronous = true\n	}\n"},
+	{"syscall/fs_wasip1.go", "	errno := fd_close(int32(fd))\n", "	simClosed(fd)\n"},
+	{"syscall/fs_wasip1.go", "	errno := fd_sync(int32(fd))\n", "	return simSync(fd)\n"},
+	{"syscall/fs_wasip1.go", "	return int(nwritten), errnoErr(errno)\n}\n\nfunc Pread(", syncsWrite},
+	{"syscall/fs_wasip1.go", "	return int(nwritten), errnoErr(errno)\n}\n\nfunc Seek(", syncsWrite},
+	{"os/pipe_wasm.go", "	// Neither GOOS=js nor", `	if read, write, err := syscall.SimPipe(); err == nil {
+		return newFile(read, "|0", kindPipe, false), newFile(write, "|1", kindPipe, false), nil
+	}
+`},
+	{"runtime/netpoll_wasip1.go", "func netpollIsPollDescriptor(", `// simAwait makes the goroutine wait until a descriptor is ready for a write.
+//
+//go:linkname simAwait syscall.simAwait
+func simAwait(fd uintptr) {
+	netpollGenericInit()
+	pd, _ := poll_runtime_pollOpen(fd)
+	poll_runtime_pollWait(pd, 'w')
+	poll_runtime_pollUnblock(pd)
+	poll_runtime_pollClose(pd)
 }
 
 `},
-	{"internal/poll/fd_unix.go", "	if !pollable {\n", `	if fd.isFile && syscall.SimTakeSync(fd.Sysfd) {
-		fd.simSynchronous, pollable = true, true
-	}
-`},
-	// Write and Pwrite of the library become simWrite and simPwrite.
-	{"internal/poll/fd_unix.go", "Write(p []byte) (int, error) {\n", `Write(p []byte) (int, error) { return fd.simWritten(fd.simWrite(p)) }
-
-func (fd *FD) simWritten(n int, err error) (int, error) {
-	if fd.simSynchronous && n > 0 {
-		if failed := fd.Fsync(); err == nil {
-			err = failed
-		}
-	}
-	return n, err
 }
 
-func (fd *FD) sim`},
-	{"internal/poll/fd_unix.go", "Pwrite(p []byte, off int64) (int, error) {\n", `Pwrite(p []byte, off int64) (int, error) { return fd.simWritten(fd.simPwrite(p, off)) }
+const syncsWrite = "	if nwritten > 0 && simSynchronous(fd) {\n		return int(nwritten), simSync(fd)\n	}\n"
 
-func (fd *FD) sim`},
-	{"internal/poll/fd_fsync_posix.go", "	return ignoringEINTR(func() error {\n		return syscall.Fsync(fd.Sysfd)\n", `	if fd.pd.pollable() {
-		fd.simSyncs.rwlock(false)
-		defer fd.simSyncs.rwunlock(false)
+// option makes a function of package net call the simulator, unless the socket is inside the process. The function
+// of the library gets the prefix "fake".
+func option(file, function, call string) change {
+	name, parameters, _ := strings.Cut(function, "(")
+	value := strings.Fields(parameters)[2]
+	return change{"net/" + file, function, fmt.Sprintf(`%s error {
+	if fd.fakeNetFD != nil {
+		return fake%s(fd, %s)
 	}
-	for fd.pd.pollable() {
-		err := syscall.Fsync(fd.Sysfd)
-		if err != syscall.EAGAIN {
-			return err
-		}
-		if err = fd.pd.waitWrite(fd.isFile); err != nil {
-			return err
-		}
-	}
-`},
+	return %s
+}
+
+func fake`, function, name, value, call)}
 }
 
 // Write writes the changed files to a folder below a directory, and returns the file for `go build
@@ -272,7 +278,7 @@ func changedFiles(source, version string) (map[string]string, error) {
 			return nil, fmt.Errorf("%s is not supported: %w", version, err)
 		}
 	}
-	changed["net/sim_wasip1.go"], changed["net/simudp_wasip1.go"] = streams, datagrams
+	changed["net/sim_wasip1.go"], changed["net/simudp_wasip1.go"], changed["syscall/sim_wasip1.go"] = streams, datagrams, calls
 	return changed, nil
 }
 

@@ -56,16 +56,16 @@ var calls = map[string]struct {
 		return i.system.Rename(i.path(a[0], a[1], a[2]), i.path(a[3], a[4], a[5]))
 	}},
 	"path_filestat_get":       {"iiiii", pathFilestatGet},
-	"path_filestat_set_times": {"iiiilli", succeed},
-	"path_link":               {"iiiiiii", refuse},
-	"path_symlink":            {"iiiii", refuse},
-	"path_readlink":           {"iiiiii", func(*Instance, []uint64) Errno { return ErrInvalid }},
+	"path_filestat_set_times": {"iiiilli", pathFilestatSetTimes},
+	"path_link":               {"iiiiiii", pathLink},
+	"path_symlink":            {"iiiii", pathSymlink},
+	"path_readlink":           {"iiiiii", pathReadlink},
 	"sock_accept":             {"iii", sockAccept},
 	"sock_shutdown":           {"ii", sockShutdown},
+	"sim_control":             {"iili", simControl},
 }
 
 func succeed(*Instance, []uint64) Errno { return 0 }
-func refuse(*Instance, []uint64) Errno  { return ErrUnsupport }
 
 // exportCalls gives a runtime the module that programs import.
 func exportCalls(ctx context.Context, r wazero.Runtime) error {

@@ -1,6 +1,10 @@
 package wasi
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"raftsim/scenarios/hosted/internal/linux"
+)
 
 func fdClose(i *Instance, a []uint64) Errno {
 	h := i.handle(a[0])
@@ -64,7 +68,11 @@ func fdFilestatGet(i *Instance, a []uint64) Errno {
 }
 
 func pathFilestatGet(i *Instance, a []uint64) Errno {
-	info, err := i.system.Stat(i.path(a[0], a[2], a[3]))
+	stat := i.system.Stat
+	if a[1]&lookupFollows == 0 {
+		stat = i.system.Lstat
+	}
+	info, err := stat(i.path(a[0], a[2], a[3]))
 	if err != 0 {
 		return err
 	}
@@ -168,15 +176,20 @@ func fdSeek(i *Instance, a []uint64) Errno {
 	if h == nil || h.output {
 		return ErrBadFile
 	}
-	h.entriesSet = false
-	switch to := int64(a[1]); a[2] {
+	to := int64(a[1])
+	switch a[2] {
 	case 0:
-		h.position = to
 	case 1:
-		h.position += to
+		to += h.position
 	case 2:
-		h.position = h.info().Size + to
+		to += h.info().Size
+	default:
+		return ErrInvalid
 	}
+	if to < 0 {
+		return ErrInvalid
+	}
+	h.position, h.entriesSet = to, false
 	i.memory.WriteUint64Le(uint32(a[3]), uint64(h.position))
 	return 0
 }
@@ -239,9 +252,25 @@ func fdReaddir(i *Instance, a []uint64) Errno {
 	return 0
 }
 
+// These are a flag of paths and two rights of descriptors, as in WASI.
+const (
+	lookupFollows = 1 // a symbolic link at the end
+	rightRead     = 1 << 1
+	rightWrite    = 1 << 6
+)
+
 func pathOpen(i *Instance, a []uint64) Errno {
-	name := i.path(a[0], a[2], a[3])
-	open, err := i.system.Open(name, Flags(a[4]))
+	name, flags := i.path(a[0], a[2], a[3]), Flags(a[4]).linux()
+	if a[1]&lookupFollows == 0 {
+		flags |= linux.O_NOFOLLOW
+	}
+	switch a[5] & (rightRead | rightWrite) {
+	case rightWrite:
+		flags |= linux.O_WRONLY
+	case rightRead | rightWrite:
+		flags |= linux.O_RDWR
+	}
+	open, err := i.system.OpenFile(name, flags)
 	if err != 0 {
 		return err
 	}
@@ -277,4 +306,21 @@ func sockShutdown(i *Instance, a []uint64) Errno {
 		s.CloseWrite()
 	}
 	return 0
+}
+
+func simControl(i *Instance, a []uint64) Errno {
+	h := i.handle(a[0])
+	if h == nil {
+		return ErrBadFile
+	}
+	result, err := control(h.open, int(a[1]), int64(a[2]))
+	i.memory.WriteUint64Le(uint32(a[3]), uint64(result))
+	return err
+}
+
+func control(d Descriptor, call int, argument int64) (int64, Errno) {
+	if c, ok := d.(controller); ok {
+		return c.Control(call, argument)
+	}
+	return 0, ErrUnsupport
 }

@@ -21,8 +21,8 @@ const (
 	flagAppend   = 1
 	flagNonblock = 4
 	// With flagsSync, which are O_DSYNC and O_SYNC, a write must be durable when it returns. A system call
-	// cannot wait. So package overlay makes os.File clear these flags and sync after each write. While a
-	// file has them, writes fail.
+	// cannot wait. So package overlay leaves out these flags, and syncs after each write. While a file has
+	// them, writes fail.
 	flagsSync = 2 | 16
 )
 

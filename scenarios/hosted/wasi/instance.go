@@ -17,7 +17,7 @@ const Never int64 = math.MaxInt64
 // Instance is one running process. While it waits, its whole state is in its memory and descriptors.
 type Instance struct {
 	origin
-	system      System
+	system      fuller
 	runtime     *Runtime
 	context     context.Context
 	module      api.Module // nil before the first Run
@@ -72,7 +72,7 @@ func (c withInstance) Value(key any) any {
 
 // Start makes a process. It does nothing before the first Run.
 func (r *Runtime) Start(s System, args, env []string) *Instance {
-	i := &Instance{system: s, runtime: r}
+	i := &Instance{system: fullerOf(s), runtime: r}
 	i.origin = origin{program: r.program, args: args, env: env, limit: r.Rounds, stalls: r.Stalls, cost: max(1, int64(r.program.ClockCost))}
 	if r.program.ClockCost == 0 {
 		i.cost = 1000

@@ -2,7 +2,7 @@ package wasi
 
 // line is the system that a process sees while its questions are recorded or repeated.
 type line struct {
-	system System
+	system fuller
 	ports  []Descriptor // the open descriptors, in the order in which they were opened
 	handed int          // how many of them the process has
 	record *Record      // of this process
@@ -71,7 +71,7 @@ func (l *line) perform(x *exchange, data []byte) {
 	case askOutput:
 		l.system.Output(data)
 	case askOpen:
-		open, x.err = l.system.Open(x.rare.path, x.rare.how)
+		open, x.err = l.system.OpenFile(x.rare.path, x.size)
 		x.n = l.connect(open)
 	case askReady:
 		for n, w := range l.record.waits[x.offset:][:x.size] {
@@ -90,6 +90,22 @@ func (l *line) perform(x *exchange, data []byte) {
 		x.err = l.system.Remove(x.rare.path, x.size == 1)
 	case askRename:
 		x.err = l.system.Rename(x.rare.path, x.rare.to)
+	case askLstat:
+		var info Info
+		info, x.err = l.system.Lstat(x.rare.path)
+		x.rare = &rare{path: x.rare.path, info: info}
+	case askLink:
+		x.err = l.system.Link(x.rare.path, x.rare.to)
+	case askSymlink:
+		x.err = l.system.Symlink(x.rare.to, x.rare.path)
+	case askReadlink:
+		var target string
+		target, x.err = l.system.Readlink(x.rare.path)
+		x.rare = &rare{path: x.rare.path, to: target}
+	case askSetModified:
+		x.err = l.system.SetModified(x.rare.path, x.offset)
+	case askControl:
+		x.n, x.err = control(open, x.size, x.offset)
 	case askInfo:
 		x.rare = &rare{info: open.Info()}
 	case askRead:

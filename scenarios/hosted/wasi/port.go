@@ -1,6 +1,6 @@
 package wasi
 
-// These methods of line implement System, and those of port and the types with it Descriptor.
+// These methods of line implement fuller, and those of port and the types with it Descriptor.
 
 func (l *line) Now() int64 {
 	if l.catching {
@@ -19,37 +19,54 @@ func (l *line) Shuffled() bool {
 
 func (l *line) Output(p []byte) { l.ask(&exchange{kind: askOutput, port: -1}, p) }
 
-func (l *line) Open(path string, how Flags) (Descriptor, Errno) {
-	x := exchange{kind: askOpen, port: -1, rare: &rare{path: path, how: how}}
+func (l *line) OpenFile(path string, flags int) (Descriptor, Errno) {
+	x := exchange{kind: askOpen, port: -1, size: flags, rare: &rare{path: path}}
 	l.ask(&x, nil)
 	return l.newest(&x)
 }
 
-func (l *line) Stat(path string) (Info, Errno) {
-	x := exchange{kind: askStat, port: -1, rare: &rare{path: path}}
+// about asks about one or two paths.
+func (l *line) about(x exchange, path, to string) exchange {
+	x.port, x.rare = -1, &rare{path: path, to: to}
 	l.ask(&x, nil)
+	return x
+}
+
+func (l *line) Stat(path string) (Info, Errno) {
+	x := l.about(exchange{kind: askStat}, path, "")
 	return x.rare.info, x.err
 }
 
-func (l *line) Mkdir(path string) Errno {
-	x := exchange{kind: askMkdir, port: -1, rare: &rare{path: path}}
-	l.ask(&x, nil)
-	return x.err
+func (l *line) Lstat(path string) (Info, Errno) {
+	x := l.about(exchange{kind: askLstat}, path, "")
+	return x.rare.info, x.err
 }
 
+func (l *line) Readlink(path string) (string, Errno) {
+	x := l.about(exchange{kind: askReadlink}, path, "")
+	return x.rare.to, x.err
+}
+
+func (l *line) Mkdir(path string) Errno { return l.about(exchange{kind: askMkdir}, path, "").err }
+
 func (l *line) Remove(path string, directory bool) Errno {
-	x := exchange{kind: askRemove, port: -1, rare: &rare{path: path}}
+	x := exchange{kind: askRemove}
 	if directory {
 		x.size = 1
 	}
-	l.ask(&x, nil)
-	return x.err
+	return l.about(x, path, "").err
 }
 
-func (l *line) Rename(from, to string) Errno {
-	x := exchange{kind: askRename, port: -1, rare: &rare{path: from, to: to}}
-	l.ask(&x, nil)
-	return x.err
+func (l *line) Rename(from, to string) Errno { return l.about(exchange{kind: askRename}, from, to).err }
+
+func (l *line) Link(from, to string) Errno { return l.about(exchange{kind: askLink}, from, to).err }
+
+func (l *line) Symlink(target, path string) Errno {
+	return l.about(exchange{kind: askSymlink}, path, target).err
+}
+
+func (l *line) SetModified(path string, at int64) Errno {
+	return l.about(exchange{kind: askSetModified, offset: at}, path, "").err
 }
 
 // port is a descriptor of a process whose questions are recorded.
@@ -76,6 +93,12 @@ func (p port) Ready(write bool) bool { return p.line.ports[p.number].Ready(write
 func (p port) Close() { p.ask(askClose, nil) }
 
 func (p port) CloseWrite() { p.ask(askCloseWrite, nil) }
+
+func (p port) Control(call int, argument int64) (int64, Errno) {
+	x := exchange{kind: askControl, port: p.number, size: call, offset: argument}
+	p.line.ask(&x, nil)
+	return x.n, x.err
+}
 
 type filePort struct{ port }
 

@@ -53,7 +53,7 @@ type exchange struct {
 	kind   question
 	port   int32 // the descriptor, in the order in which they were opened; -1 for the system
 	offset int64 // with askReady: the first one in Record.waits
-	size   int   // of the buffer
+	size   int   // of the buffer; or the flags of askOpen, or the call of askControl
 	n      int64
 	err    Errno
 	data   [2]int // what the process wrote or read, in Record.data
@@ -63,7 +63,6 @@ type exchange struct {
 // rare has the parts of an exchange that most have not.
 type rare struct {
 	path, to string
-	how      Flags
 	info     Info
 	entries  []Entry
 }
@@ -91,6 +90,12 @@ const (
 	askSync
 	askEntries
 	askAccept
+	askLstat
+	askLink
+	askSymlink
+	askReadlink
+	askSetModified
+	askControl
 )
 
 // reads reports whether the data of an exchange is an answer.
@@ -153,7 +158,7 @@ func (r *Record) sameAnswer(recorded, x *exchange, data []byte) bool {
 	if x.rare == nil || recorded.rare == nil {
 		return x.rare == recorded.rare
 	}
-	if x.rare.info != recorded.rare.info || len(x.rare.entries) != len(recorded.rare.entries) {
+	if x.rare.info != recorded.rare.info || x.rare.to != recorded.rare.to || len(x.rare.entries) != len(recorded.rare.entries) {
 		return false
 	}
 	for n, e := range x.rare.entries {

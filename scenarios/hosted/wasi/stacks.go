@@ -11,7 +11,7 @@ func (i *Instance) Stacks() string {
 	if i.ended || !i.waits || i.line != nil {
 		return ""
 	}
-	last := &lastOutput{System: i.system}
+	last := &lastOutput{fuller: i.system}
 	i.system, i.failsPoll, i.waits = last, true, false
 	i.rounds.Set(uint64(i.limit))
 	_, _ = i.main.Call(i.context) // the error is its exit code
@@ -20,7 +20,7 @@ func (i *Instance) Stacks() string {
 
 // lastOutput is a system that keeps the output to itself.
 type lastOutput struct {
-	System
+	fuller
 	text strings.Builder
 }
 

@@ -39,6 +39,7 @@ const (
 	KindDirectory Kind = 3
 	KindFile      Kind = 4
 	KindStream    Kind = 6
+	KindLink      Kind = 7 // a symbolic one
 )
 
 // Info describes a file or directory. Modified is in nanoseconds since the run began.
@@ -82,6 +83,11 @@ type Entry struct {
 	Name  string
 	Kind  Kind
 	Inode uint64
+}
+
+// controller is a Descriptor with further calls. A program makes them with sim_control, which is no part of WASI.
+type controller interface {
+	Control(call int, argument int64) (int64, Errno)
 }
 
 // Listener is a Descriptor that accepts streams.

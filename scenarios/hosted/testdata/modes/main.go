@@ -63,12 +63,6 @@ func (s *server) load() {
 	check(err)
 	_, err = s.log.Seek(s.size, 0)
 	check(errors.Join(err, s.log.Truncate(s.size), root.Sync()))
-	if mode == "raw" {
-		fd, err := syscall.Open("/log", os.O_RDWR|flags, 0)
-		check(err)
-		_, err = syscall.Write(fd, []byte("\n"))
-		check(err)
-	}
 }
 
 func (s *server) handle(command []byte) ([]byte, error) {
@@ -91,12 +85,14 @@ func (s *server) handle(command []byte) ([]byte, error) {
 func (s *server) write(line []byte) (err error) {
 	if mode == "write-at" {
 		_, err = s.log.WriteAt(line, s.size)
+	} else if mode == "raw" {
+		_, err = syscall.Write(int(s.log.Fd()), line)
 	} else {
 		_, err = s.log.Write(line)
 	}
 	s.size += int64(len(line))
 	switch mode {
-	case "O_SYNC", "O_DSYNC", "write-at", "no-sync", "lags":
+	case "O_SYNC", "O_DSYNC", "write-at", "raw", "no-sync", "lags":
 		return err
 	}
 	return errors.Join(err, s.log.Sync())

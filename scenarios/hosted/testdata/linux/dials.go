@@ -1,4 +1,3 @@
-// Command dial gives up dials at all moments, and prints what a program would not expect.
 package main
 
 import (
@@ -11,12 +10,9 @@ import (
 	"time"
 )
 
-func main() {
-	l, err := net.Listen("tcp", "127.0.0.1:7000")
-	if err != nil {
-		fmt.Println(err)
-		os.Exit(1)
-	}
+// dials gives up dials at all moments, and prints what a program would not expect.
+func dials() {
+	l := must(net.Listen("tcp", "127.0.0.1:7000"))
 	go func() {
 		for {
 			c, err := l.Accept()
@@ -45,6 +41,7 @@ func main() {
 	for range 4000 { // a goroutine may stand still while it gives up the dial
 		try(1980*time.Microsecond, false)
 	}
+	os.Exit(0)
 }
 
 // try dials for at most this long, and reports whether it has a connection.
