@@ -26,7 +26,7 @@ func (p *Program) diskModel() (files.Model, error) {
 			return 0, fmt.Errorf("SIM_DISK is %q in the environment of the program: it must be posix or ext4, or empty for the default", name)
 		}
 	}
-	return files.POSIXWithParents, nil
+	return files.Lenient, nil
 }
 
 // opened is an open file or directory.

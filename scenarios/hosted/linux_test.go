@@ -47,9 +47,10 @@ func (m tries) testCalls(t *testing.T) {
 			"n1 RemoveAll keeps the target of a link: <nil> <nil>", "n1 Chtimes: <nil> true", "n1 pipe: 200000",
 		}},
 		{"TRY=power", power, []string{
-			"n2 /a/sync: " + kept, "n2 /a/raw: " + kept, "n2 /a/plain: <> <nil>", "n2 /a/unnamed: " + lost, "n2 /b/named: " + kept, "n2 /c/deep/file: " + kept,
+			"n2 /a/sync: " + kept, "n2 /a/raw: " + kept, "n2 /a/plain: <> <nil>", "n2 /a/unnamed: " + lost, "n2 /b/named: " + kept,
+			"n2 /b/below/file: " + kept, "n2 /c/deep/file: " + kept,
 		}},
-		{"TRY=power SIM_DISK=posix", power, []string{"n2 /a/unnamed: " + lost, "n2 /b/named: " + kept, "n2 /c/deep/file: " + lost}},
+		{"TRY=power SIM_DISK=posix", power, []string{"n2 /a/unnamed: " + lost, "n2 /b/named: " + kept, "n2 /b/below/file: " + lost, "n2 /c/deep/file: " + lost}},
 		{"TRY=power SIM_DISK=EXT4", power, []string{"n2 /a/plain: <> <nil>", "n2 /a/unnamed: " + kept, "n2 /c/deep/file: " + kept}},
 		{env: "TRY=addresses", want: []string{
 			"n2 two loopback addresses: 127.0.0.1:7001 127.0.0.2:7001", "n2 port in use: address already in use",
@@ -85,7 +86,7 @@ func (m tries) testCalls(t *testing.T) {
 		told := new(story)
 		first := run(r, scenarios.RunOptions{Narrator: told}, "home c1 = 1")
 		var lines []string
-		for line := range strings.Lines(strings.ReplaceAll(told.String(), "writes: ", "")) {
+		for line := range strings.Lines(strings.ReplaceAll(told.String(), "  writes: ", " ")) {
 			lines = append(lines, strings.Join(strings.Fields(line)[1:], " "))
 		}
 		missing := slices.DeleteFunc(slices.Clone(c.want), func(line string) bool { return slices.Contains(lines, line) })

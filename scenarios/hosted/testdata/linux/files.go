@@ -46,7 +46,7 @@ func powerLoss() {
 		return
 	}
 	if _, err := os.Stat("/a"); err == nil {
-		for _, name := range []string{"/a/sync", "/a/raw", "/a/plain", "/a/unnamed", "/b/named", "/c/deep/file"} {
+		for _, name := range []string{"/a/sync", "/a/raw", "/a/plain", "/a/unnamed", "/b/named", "/b/below/file", "/c/deep/file"} {
 			text, err := os.ReadFile(name)
 			say(name, "<"+string(text)+">", err)
 		}
@@ -65,7 +65,8 @@ func powerLoss() {
 	must(synchronous.WriteString("kept"))
 	must(syscall.Write(raw, []byte("kept")))
 	must(plain.WriteString("lost"))
-	for _, name := range []string{"/a/unnamed", "/b/named"} {
+	check(os.Mkdir("/b/below", 0o755))
+	for _, name := range []string{"/a/unnamed", "/b/named", "/b/below/file"} {
 		must(create(name, os.O_SYNC).WriteString("kept"))
 	}
 	sync("/b")

@@ -25,13 +25,14 @@ func pair() func() *net.TCPConn {
 }
 
 func addresses() {
+	next := pair()
 	if guest.ID() == 2 {
 		say("two loopback addresses", must(net.Listen("tcp", "127.0.0.1:7001")).Addr(), must(net.Listen("tcp", "127.0.0.2:7001")).Addr())
 		say("port in use", errorOf(net.Listen("tcp", ":7001")))
 		say("address of another machine", errorOf(net.Listen("tcp", "10.0.0.1:7002")))
 		say("IPv6 loopback", must(net.Dial("tcp", "[::1]:7001")).RemoteAddr())
 	}
-	c := pair()()
+	c := next()
 	say("connection", c.LocalAddr(), c.RemoteAddr())
 	if guest.ID() == 1 {
 		say("loopback of another machine", errorOf(net.Dial("tcp", "n2:7001")))

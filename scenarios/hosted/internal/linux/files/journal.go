@@ -59,7 +59,11 @@ func (c *change) in(dir *inode) bool { return dir != nil && (c.from.dir == dir |
 
 // covers reports whether a sync of one directory makes a change durable.
 func (fs *FS) covers(dir *inode, c *change) bool {
-	return c.in(dir) || fs.config.Model == POSIXWithParents && dir.below(c.inode)
+	if fs.config.Model != Lenient {
+		return c.in(dir)
+	}
+	inside := func(s slot) bool { return s.dir != nil && s.dir.below(dir) }
+	return inside(c.from) || inside(c.to) || dir.below(c.inode)
 }
 
 // buildsOn reports whether c can be durable only together with an earlier change.
