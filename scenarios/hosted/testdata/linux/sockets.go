@@ -120,6 +120,9 @@ func namesAndTLS() {
 
 // count sends numbers on the second connection of the first server. The second server ends if one is late.
 func count() {
+	if guest.Servers() < 2 || guest.ID() > 2 {
+		return
+	}
 	if guest.ID() == 1 {
 		net.Dial("tcp", "n2:6000") // refused
 	}
