@@ -70,9 +70,9 @@ func TestEvents(t *testing.T) {
 		{mistake: "exit", rule: "CRASH/program-ended", events: []string{"n1 log | no configuration", "n1 state status=gone"},
 			against: []string{"n1 panicked reason=exit code 3: no configuration stack= mark"}},
 		{mistake: "unsynced", lines: "power-at n1 #0 = at 300ms for 10ms", rule: "CRASH/program-ended", events: []string{
-			"n1 ended how=power", "n1 disk-loss file=/data/snap/ had=0 has=-1",
+			"n1 ended how=power", "n1 disk-loss file=/data/snap/ had=0 has=-1", "n1 disk-loss file=/data/snap/1 had=5 has=-1",
 			"n1 disk-loss file=/data/wal had=10 has=4 | loses the last 6 bytes of /data/wal, which were written but not synced",
-			"n1 disk-loss file=/data/snap/1 had=5 has=-1", "n1 log mark=-1 | goroutine 1 [running]:",
+			"n1 log mark=-1 | goroutine 1 [running]:",
 		}, against: []string{"n1 panicked reason=panic: the log has 4 bytes stack=goroutine 1 [running]:\nmain.checkFiles()"}},
 		{mistake: "errors", rule: "LIVE/no-progress", events: []string{
 			"n1 handled client=c1 number=1 does=fails", "c1 failed number=1 error=no quorum server=n1", "c1 abandoned number=1", `from n1, was "no quorum"`,
@@ -153,6 +153,7 @@ func TestWordsOfDisturbances(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"lost n1>n2 data t5 #2 = yes":                "TCP data segment 3 from n1 to n2 on connection 5 is lost",
+		"lost n1>n2 resent t5 #0 = yes":              "TCP retransmission 1 from n1 to n2 on connection 5 is lost",
 		"late n2>n1 datagram t7000 #0 = 12345us":     "UDP datagram 1 from n2 to port 7000 of n1 takes 12.3ms longer",
 		"doubled n1>n2 connect t1 #0 = 1s":           "TCP SYN 1 from n1 to n2 on connection 1 arrives twice, the second time 1s later",
 		"power n3 syncing t2 #4 = for 300ms":         "n3 loses power just after it has asked for a sync, and is back after 300ms",

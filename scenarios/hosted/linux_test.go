@@ -35,6 +35,8 @@ func (m tries) testCalls(t *testing.T) {
 		lost  = "<> no such file or directory"
 		kept  = "<kept> <nil>"
 	)
+	// The second runner follows no record, because each of its runs has another environment than the one before.
+	r, afresh := scenarios.NewRunner(m.cat), scenarios.NewRunner(m.cat)
 	for _, c := range []struct {
 		env, fault string
 		want       []string // lines that the servers write
@@ -63,8 +65,8 @@ func (m tries) testCalls(t *testing.T) {
 			"n1 options: <nil> <nil> <nil> <nil> <nil> <nil>", "n2 options: <nil> <nil> <nil> <nil> <nil> <nil>",
 			"n1 too many probes: invalid argument", "n2 after a close without lingering: connection reset by peer",
 		}},
-		{env: "TRY=stuck", want: []string{"n1 KiB written: 2304 deadline", "n2 read: 8388608"}},
 		{"TRY=silent", power, []string{"n1 read: connection reset by peer 1s"}},
+		{env: "TRY=stuck", want: []string{"n1 KiB written: 2304 deadline", "n2 read: 8388608"}},
 		{"TRY=silent", "power-at n2 #0 = at 500ms for 3s", []string{"n1 read: connection timed out 3s"}},
 		{env: "TRY=ends", want: []string{
 			"n1 close with unread data: connection reset by peer broken pipe", "n1 writes to a closed peer: <nil> broken pipe",
@@ -73,9 +75,8 @@ func (m tries) testCalls(t *testing.T) {
 		{env: "TRY=tls", want: []string{"n1 names: n1 [10.0.0.2] [127.0.0.1] true", "n2 names: n2 [10.0.0.2] [127.0.0.1] true", "n2 over TLS: secret"}},
 	} {
 		m.program.Env = strings.Fields(c.env)
-		r := scenarios.NewRunner(m.cat)
 		run := func(r *scenarios.Runner, o scenarios.RunOptions, line string) *scenarios.Result {
-			next := m.caseOf(t, 2, append(strings.FieldsFunc(c.fault, func(r rune) bool { return r == '\n' }), line)...)
+			next := m.caseOf(t, 2, slices.DeleteFunc([]string{c.fault, line}, func(s string) bool { return s == "" })...)
 			next.Options.Run.Window, next.Options.Workload.Pause = 4*time.Second, time.Second
 			res, err := r.Run(next, o)
 			if err != nil {
@@ -99,7 +100,7 @@ func (m tries) testCalls(t *testing.T) {
 			}
 		}
 		const pause = "pause n1 #0 = at 5ms for 10ms"
-		if got, want := run(r, scenarios.RunOptions{}, pause), run(scenarios.NewRunner(m.cat), scenarios.RunOptions{}, pause); got.Digest != want.Digest {
+		if got, want := run(r, scenarios.RunOptions{}, pause), run(afresh, scenarios.RunOptions{}, pause); got.Digest != want.Digest {
 			t.Errorf("%s with a pause: digest %x, and with records %x", c.env, want.Digest, got.Digest)
 		}
 	}

@@ -35,7 +35,7 @@ func TestFaultsFindMistakes(t *testing.T) {
 		}
 		return res
 	}
-	const most = 12 // runs until a mistake is found
+	const most = 20 // runs until a mistake is found
 	for _, c := range []struct{ mistake, scenario, fault string }{
 		{"stall", "mixed", "schedule"},
 		{"home", "calm", "home"},

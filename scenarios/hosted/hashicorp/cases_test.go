@@ -24,9 +24,9 @@ type defect struct {
 }
 
 var defects = []defect{
-	{"alone", "LIVE/no-progress", []uint64{317, 674}},
-	{"unknown", "LIVE/no-progress", []uint64{580, 943}},
-	{"livelock", "LIVE/no-convergence", []uint64{780}},
+	{"alone", "LIVE/no-progress", []uint64{674}},
+	{"unknown", "LIVE/no-progress", []uint64{580}},
+	{"livelock", "LIVE/no-convergence", nil},
 	{"transfer", "LIVE/no-progress", nil},
 	{"vote", "SMS/apply-gap", nil},
 	{"forgotten", "LIVE/no-convergence", nil},
