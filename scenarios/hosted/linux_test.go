@@ -46,7 +46,7 @@ func (m tries) testCalls(t *testing.T) {
 			"n1 read from a write-only file: bad file number", "n1 open a directory for writes: is a directory",
 			"n1 path through a file: not a directory", "n1 seek before 0: invalid argument 0", "n1 rename into itself: invalid argument <nil>",
 			"n1 syscall.Fsync: <nil>", "n1 links: content content a/file L---------", "n1 O_NOFOLLOW: too many symbolic links",
-			"n1 RemoveAll keeps the target of a link: <nil> <nil>", "n1 Chtimes: <nil> true", "n1 pipe: 200000",
+			"n1 RemoveAll keeps the target of a link: <nil> <nil>", "n1 Chtimes: <nil> true", "n1 a read ends after a sync: true", "n1 pipe: 200000",
 		}},
 		{"TRY=power", power, []string{
 			"n2 /a/sync: " + kept, "n2 /a/raw: " + kept, "n2 /a/plain: <> <nil>", "n2 /a/unnamed: " + lost, "n2 /b/named: " + kept,

@@ -178,12 +178,15 @@ func simStallAtClock() { simStall() }
 	}
 `},
 	{"runtime/netpoll_wasip1.go", "func netpollIsPollDescriptor(", `// simAwait makes the goroutine wait until a descriptor is ready for a write.
+// The descriptor may have a pollDesc already. So this one stays out of pds, where netpollclose looks by descriptor.
 //
 //go:linkname simAwait syscall.simAwait
 func simAwait(fd uintptr) {
 	netpollGenericInit()
 	pd, _ := poll_runtime_pollOpen(fd)
+	pds = pds[:len(pds)-1]
 	poll_runtime_pollWait(pd, 'w')
+	pd.fd = ^uintptr(0)
 	poll_runtime_pollUnblock(pd)
 	poll_runtime_pollClose(pd)
 }

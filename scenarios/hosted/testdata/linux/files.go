@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"io"
+	"net"
 	"os"
 	"syscall"
 	"time"
@@ -31,6 +33,8 @@ func smallCases() {
 	day := time.Date(2020, 2, 3, 0, 0, 0, 0, time.UTC)
 	say("Chtimes", os.Chtimes("/hard", day, day), must(os.Stat("/a/file")).ModTime().Equal(day))
 
+	say("a read ends after a sync", closeDuringRead(writing))
+
 	r, w, err := os.Pipe()
 	check(err)
 	go func() {
@@ -38,6 +42,22 @@ func smallCases() {
 		check(w.Close())
 	}()
 	say("pipe", len(must(io.ReadAll(r))))
+}
+
+// closeDuringRead closes a socket that a goroutine waits for. The runtime has used its number and its state before,
+// and uses them again.
+func closeDuringRead(f *os.File) bool {
+	check(f.Sync())
+	first, second := must(os.Open("/a/file")), must(os.Open("/a/file"))
+	check(errors.Join(first.Close(), second.Close()))
+	socket := must(net.ListenPacket("udp", ":0"))
+	go func() {
+		check(socket.Close())
+		must(os.Open("/a/file"))
+	}()
+	_, _, err := socket.ReadFrom(make([]byte, 1))
+	time.Sleep(time.Millisecond)
+	return errors.Is(err, net.ErrClosed)
 }
 
 // powerLoss writes files in the first life of the second server, and looks for them in the next one.
