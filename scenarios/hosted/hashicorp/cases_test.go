@@ -26,7 +26,7 @@ type defect struct {
 var defects = []defect{
 	{"alone", "LIVE/no-progress", []uint64{674}},
 	{"unknown", "LIVE/no-progress", []uint64{580}},
-	{"livelock", "LIVE/no-convergence", nil},
+	{"livelock", "LIVE/no-convergence", []uint64{780}},
 	{"transfer", "LIVE/no-progress", nil},
 	{"vote", "SMS/apply-gap", nil},
 	{"forgotten", "LIVE/no-convergence", nil},
