@@ -24,8 +24,8 @@ type defect struct {
 }
 
 var defects = []defect{
-	{"alone", "LIVE/no-progress", []uint64{317, 674}},
-	{"unknown", "LIVE/no-progress", []uint64{580, 943}},
+	{"alone", "LIVE/no-progress", []uint64{674}},
+	{"unknown", "LIVE/no-progress", []uint64{580}},
 	{"livelock", "LIVE/no-convergence", []uint64{780}},
 	{"transfer", "LIVE/no-progress", nil},
 	{"vote", "SMS/apply-gap", nil},

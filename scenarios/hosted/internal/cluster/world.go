@@ -75,6 +75,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		return nil, err
 	}
 	o := w.conclude()
+	w.switchOff(&o.Fates)
 	return o, w.judgeModel(v, o)
 }
 
@@ -154,7 +155,8 @@ func (w *world) locate(address netip.Addr) sim.ProcID {
 func (w *world) startWaiting() {
 	for _, n := range w.nodes {
 		holdsUp := func(other *node) bool {
-			return !other.wasReady && (other.role == n.role.after || n.isClient() && !other.isClient())
+			owesNothing := w.faultsEnded && other.hasReadDamage()
+			return !other.wasReady && (other.role == n.role.after || n.isClient() && !other.isClient() && !owesNothing)
 		}
 		if !n.begun && !slices.ContainsFunc(w.nodes, holdsUp) {
 			n.begun = true
