@@ -46,7 +46,7 @@ type Seen struct {
 // Case is the smallest case of a finding.
 type Case struct {
 	File        string `json:"file"`           // as commands name it
-	Page        string `json:"page,omitempty"` // of the viewer
+	Page        string `json:"page,omitempty"` // of the viewer; it may show another case of the finding
 	Size        string `json:"size,omitempty"` // "2 disturbances, 3 operations"; "" if the case was not shrunk
 	Shrunk      bool   `json:"shrunk"`         // the search for a smaller case has finished
 	Explanation string `json:"explanation,omitempty"`
@@ -94,7 +94,7 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	if file == "" {
 		return f
 	}
-	f.Case = &Case{File: file, fileLink: fileLink, Shrunk: c.Shrunk, Explanation: c.Explanation}
+	f.Case = &Case{File: file, fileLink: fileLink, Size: c.SizeWords, Shrunk: c.Shrunk, Explanation: c.Explanation}
 	f.Case.Page, f.Case.pageLink = p.locate(c.Page)
 	f.Detail = cmp.Or(c.Detail, f.Detail) // it fits the explanation and the commands
 	f.Commands = p.caseCommands(f.Case)

@@ -85,7 +85,7 @@ func (c *Card) markdown(links bool) string {
 		fmt.Fprintf(&b, "- [seed file](%s)\n", c.FileLink)
 	}
 	if links && c.PageLink != "" {
-		fmt.Fprintf(&b, "- [page that shows the run](%s)\n", c.PageLink)
+		fmt.Fprintf(&b, "- [page of a failing run](%s)\n", c.PageLink)
 	} else if c.Page != "" {
 		fmt.Fprintf(&b, "- page: %s\n", campaign.Markdown(c.Page))
 	}
