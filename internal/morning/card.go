@@ -49,7 +49,7 @@ func (r *Report) groups() (all []Group) {
 			if f.State != state {
 				continue
 			}
-			if n++; n > mostOfAState {
+			if n++; n > mostOfAState || n > mostFixed && state == store.Fixed && f.FixedIn.Night != r.Night {
 				continue
 			}
 			c := f.Card(open < mostOpen)
@@ -59,8 +59,8 @@ func (r *Report) groups() (all []Group) {
 			c.ID = fmt.Sprint("finding-", i+1)
 			g.Cards = append(g.Cards, c)
 		}
-		if n > mostOfAState {
-			g.More = leftOut(n - mostOfAState)
+		if n > len(g.Cards) {
+			g.More = leftOut(n - len(g.Cards))
 		}
 		if n > 0 {
 			g.Title = fmt.Sprintf("%s%s (%d)", strings.ToUpper(string(state[:1])), state[1:], n)
@@ -116,7 +116,7 @@ func (f *Finding) brief() string {
 		}
 		return text
 	}
-	text := "In " + rate(f.Runs, f.Tried) + " of this night."
+	text := "This night: " + rate(f.Runs, f.Tried) + "."
 	if f.Runs == 0 {
 		text = "Only a stored case showed it in this night."
 	}

@@ -62,8 +62,17 @@ func findings(h *store.History, p Place) []Finding {
 	for i := range h.Findings {
 		all[i] = finding(&h.Findings[i], h.Last(), p)
 	}
+	night := make(map[string]int)
+	for i := range h.Nights {
+		night[h.Nights[i].Name] = i
+	}
 	// The history has those that count first, and they stay first within their state.
-	slices.SortStableFunc(all, func(a, b Finding) int { return slices.Index(states, a.State) - slices.Index(states, b.State) })
+	slices.SortStableFunc(all, func(a, b Finding) int {
+		if a.State == store.Fixed && b.State == store.Fixed {
+			return night[b.FixedIn.Night] - night[a.FixedIn.Night]
+		}
+		return cmp.Or(slices.Index(states, a.State)-slices.Index(states, b.State), night[b.Last.Night]-night[a.Last.Night])
+	})
 	return all
 }
 

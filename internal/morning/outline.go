@@ -200,6 +200,8 @@ func (r *Report) entryLines() (all []Line) {
 		l.Text = line("%s (%s) hides %s. It matched %s in this night.", name(e.Place), what, hides, count(e.Runs, "run"))
 		if e.Finding == "" {
 			l.Parts = hiddenParts(e)
+		} else if slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Identity == e.Finding && f.State == store.Fixed }) {
+			l.Text += " The finding is fixed, so you can remove the entry."
 		}
 		all = append(all, l)
 	}

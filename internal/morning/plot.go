@@ -44,10 +44,13 @@ func plots(nights []Night) []plot {
 	}
 	verdict := func(class, word string) layer {
 		return layer{Class: class, Name: word, of: func(n Night) uint64 {
-			if verdictWord(n.Code) == word {
-				return 1
+			switch {
+			case verdictWord(n.Code) != word:
+				return 0
+			case n.Code == codeGreen:
+				return 1 // a lower bar, for readers who cannot tell green from red
 			}
-			return 0
+			return 3
 		}}
 	}
 	verdicts := newPlot("verdicts", "Verdicts", nights,

@@ -33,12 +33,12 @@ func TestOutline(t *testing.T) {
 	want := []string{
 		"Night 2027-03-05 is not green: 1 new finding, 1 new finding that a broad known entry hides, 1 finding is back again, 1 unlisted finding is still there, 1 shard is missing",
 		"1,000 runs of build c5. 1 of 2 shards ended. Findings: 2 new, 1 back again, 3 known, 1 not seen, 1 fixed.",
-		"New (2) ES/new open=true lines=3: In 10 of 1,000 runs (1 in 100) of this night.",
-		"New (2) LIN/x: hidden open=true lines=3: In 2 of 1,000 runs (1 in 500) of this night. The broad entry known.toml:5 hides it (old).",
-		"Back again (1) ES/back open=true lines=3: In 40 of 1,000 runs (1 in 25) of this night. It was fixed in night 2027-03-02.",
-		"Known (3) ES/unlisted open=true lines=3: In 20 of 1,000 runs (1 in 50) of this night. No known entry accepts it.",
-		"Known (3) ES/listed open=false lines=0: In 30 of 1,000 runs (1 in 33) of this night. Listed in known.toml:1 (issue 4).",
-		"Known (3) LIN/x: old open=false lines=0: In 5 of 1,000 runs (1 in 200) of this night. The broad entry known.toml:5 hides it (old).",
+		"New (2) ES/new open=true lines=3: This night: 10 of 1,000 runs (1 in 100).",
+		"New (2) LIN/x: hidden open=true lines=3: This night: 2 of 1,000 runs (1 in 500). The broad entry known.toml:5 hides it (old).",
+		"Back again (1) ES/back open=true lines=3: This night: 40 of 1,000 runs (1 in 25). It was fixed in night 2027-03-02.",
+		"Known (3) ES/unlisted open=true lines=3: This night: 20 of 1,000 runs (1 in 50). No known entry accepts it.",
+		"Known (3) ES/listed open=false lines=0: This night: 30 of 1,000 runs (1 in 33). Listed in known.toml:1 (issue 4).",
+		"Known (3) LIN/x: old open=false lines=0: This night: 5 of 1,000 runs (1 in 200). The broad entry known.toml:5 hides it (old).",
 		"Not seen (1) ES/rare open=false lines=0: Last seen in night 2027-03-04. Clean runs on other builds: 927 of the 4,600 that confirm a fix.",
 		"Fixed (1) ES/fixed open=false lines=0: Fixed since night 2027-03-02, after 977 clean runs. Last seen in night 2027-03-01.",
 		`entries: known.toml:5 (LIN; reason: old) hides 2 different findings, 1 new. It matched 7 runs in this night. ["new: LIN/x: hidden" "LIN/x: old"]`,
@@ -54,6 +54,31 @@ func TestOutline(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestLatestFixesComeFirst(t *testing.T) {
+	f := newFixture(t, t.TempDir())
+	for i := range 7 {
+		f.night(1, nil, seen(fmt.Sprint("ES/", i), 50, ""))
+	}
+	f.night(1, []store.Entry{{Place: "known.toml:1", Finding: "ES/0"}})
+	o := f.report(".").Outline()
+	if o.Headline() != "Night 2027-03-08 is green" || len(o.Groups) != 1 || !strings.HasSuffix(o.Lists[0].Lines[0].Text, "remove the entry.") {
+		t.Fatalf("%+v", o)
+	}
+	if g := o.Groups[0]; g.Title != "Fixed (7)" || len(g.Cards) != 5 || g.Cards[0].Title != "ES/6" || g.More != "2 more: see --format json" {
+		t.Errorf("%+v", g)
+	}
+}
+
+func TestRate(t *testing.T) {
+	for want, of := range map[string][2]uint64{
+		"1 of 9 runs": {1, 9}, "0 of 0 runs": {0, 0}, "999 of 1,000 runs (99 %)": {999, 1000}, "9 of 677,624 runs (1 in 75,000)": {9, 677_624},
+	} {
+		if got := rate(of[0], of[1]); got != want {
+			t.Errorf("%s, want %s", got, want)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package morning
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -18,6 +19,7 @@ const (
 	explanationBytes = 8000
 	mostOpen         = 25  // findings with all their details
 	mostOfAState     = 100 // findings
+	mostFixed        = 5   // findings, apart from those that became fixed in the night
 	mostLines        = 100 // of a list
 	mostReasons      = 6   // of findings, and as many others
 )
@@ -81,7 +83,11 @@ func rate(hits, runs uint64) string {
 	case hits > runs/10:
 		return fmt.Sprintf("%s (%.0f %%)", text, min(99, 100*float64(hits)/float64(runs)))
 	}
-	return fmt.Sprintf("%s (1 in %s)", text, number((runs+hits/2)/hits))
+	unit := uint64(1) // two digits are all that a few hits can tell
+	for runs/hits/unit >= 100 {
+		unit *= 10
+	}
+	return fmt.Sprintf("%s (1 in %s)", text, number(uint64(math.Round(float64(runs)/float64(hits)/float64(unit)))*unit))
 }
 
 // some joins the first words of a list, and counts the others.
