@@ -109,19 +109,13 @@ func (s *Store) Resume(plan *Plan, shard int) (c *Checkpoint, _ []Skipped) {
 	return c, d.skips()
 }
 
-// Unfinished returns the last night of the store, if this shard of plan has started in it and has
-// not ended. Otherwise it returns "". It ignores plan.Night.
-func (s *Store) Unfinished(plan *Plan, shard int) (night string, started time.Time) {
+// LastNight returns the name of the night that has started last, or "".
+func (s *Store) LastNight() string {
 	folders, _ := s.ordered()
 	if len(folders) == 0 {
-		return "", time.Time{}
+		return ""
 	}
-	last := *plan
-	last.Night = folders[len(folders)-1].night
-	if c, _ := s.Resume(&last, shard); c != nil && !c.Ended {
-		return last.Night, c.Started
-	}
-	return "", time.Time{}
+	return folders[len(folders)-1].night
 }
 
 func timeOf(unix uint64) time.Time {

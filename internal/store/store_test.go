@@ -29,9 +29,11 @@ func TestResumeReturnsTheNewestCheckpoint(t *testing.T) {
 	same(t, "skipped", 0, len(skipped))
 
 	unfinished := func(p Plan, shard int) string {
-		p.Night = "tomorrow"
-		night, _ := s.Unfinished(&p, shard)
-		return night
+		p.Night = s.LastNight()
+		if c, _ := s.Resume(&p, shard); c == nil || c.Ended {
+			return ""
+		}
+		return p.Night
 	}
 	other := c.Plan
 	other.Build.Hash = "other"

@@ -50,6 +50,8 @@ type Config struct {
 	// Unshrunk is called for each kind of violation if the search has found no smaller case in time,
 	// or has failed (Kept.Unkept). It may be nil.
 	Unshrunk func(Kept)
+
+	Journal Journal // saves the campaign, and resumes it; may be nil
 }
 
 // Progress is the progress of a campaign.
@@ -167,16 +169,25 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 		c.Workers = int(max(total, 1))
 	}
 	t := &team{config: c, total: total, begun: time.Now(), results: make(chan result, 4*c.Workers)}
+	t.today = t.begun
+	ctx, t.cancel = context.WithCancel(ctx)
+	defer t.cancel()
+	collector := newCollector(ctx, t)
+	defer collector.close()
+	if err := collector.resume(); err != nil {
+		return collector.summary, err
+	}
+	collector.save()
 	t.awake = newAwake(t.begun, t.watchEvery())
 	if c.Time > 0 {
-		t.deadline = t.begun.Add(c.Time)
+		t.deadline = t.begun.Add(c.Time - t.before)
 	}
 	for range c.Workers {
 		w := &worker{team: t}
 		t.workers = append(t.workers, w)
 		go w.work(ctx)
 	}
-	return t.collect(ctx)
+	return collector.collect(ctx)
 }
 
 // total returns the highest number of runs in the campaign. The largest number is enough for half a
@@ -238,7 +249,16 @@ type team struct {
 	next     atomic.Uint64 // index of the next run to hand out
 	stop     atomic.Bool
 	cut      atomic.Bool // a worker left because ctx was cancelled
+	cancel   context.CancelFunc
+
+	// A resumed campaign has used time before, and its first start decides which known entries have expired.
+	before    time.Duration
+	today     time.Time
+	saveEvery time.Duration // longest time between two checkpoints; 0 without a journal
 }
+
+// used returns the time that the campaign has taken, also before it was resumed.
+func (t *team) used() time.Duration { return t.before + time.Since(t.begun) }
 
 // result is the message of a worker about one run.
 type result struct {

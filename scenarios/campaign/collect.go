@@ -2,10 +2,10 @@ package campaign
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
-	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -35,6 +35,14 @@ type collector struct {
 	began     time.Time // when the current search for a smaller case began
 	waiting   []waiting // violations of new kinds that wait for earlier runs
 	early     []Finding // findings that were kept before all earlier runs had ended
+
+	// The rest is for Config.Journal.
+	results   []scenarios.Result // of the first runs of Findings, see essence
+	searched  []string           // identities whose search for a smaller case has had all its time
+	complete  bool               // an earlier process has made all runs
+	saved     time.Time          // of the last checkpoint
+	savedNext uint64
+	unsaved   error // the first error of the journal
 }
 
 // waiting is a violation that waits for the results of earlier runs.
@@ -50,9 +58,9 @@ const (
 	errorsMost  = 100
 )
 
-func (t *team) collect(ctx context.Context) (*Summary, error) {
+func newCollector(ctx context.Context, t *team) *collector {
 	c := &collector{
-		team: t, pending: make(map[uint64]result), kinds: make(map[string]int), working: len(t.workers),
+		team: t, pending: make(map[uint64]result), kinds: make(map[string]int), working: t.config.Workers,
 		summary: &Summary{
 			Scenarios: t.config.Scenarios, Seeds: t.config.Seeds, Shard: t.config.Shard, Workers: t.config.Workers,
 			Totals: make([]Totals, len(t.config.Scenarios)), Known: t.config.Known.uses(t.begun), catalogue: t.config.Catalogue,
@@ -60,12 +68,24 @@ func (t *team) collect(ctx context.Context) (*Summary, error) {
 	}
 	if t.config.Out != "" || t.config.Found != nil {
 		c.keeper = newKeeper(&t.config)
-		defer close(c.keeper.in)
 	}
 	if t.config.Out != "" && t.config.Shrink > 0 {
 		c.shrinker = newShrinker(ctx, &t.config)
-		defer close(c.shrinker.in)
 	}
+	return c
+}
+
+func (c *collector) close() {
+	if c.keeper != nil {
+		close(c.keeper.in)
+	}
+	if c.shrinker != nil {
+		close(c.shrinker.in)
+	}
+}
+
+func (c *collector) collect(ctx context.Context) (*Summary, error) {
+	t, interrupted := c.team, ctx.Done()
 	watch := time.NewTicker(t.watchEvery())
 	defer watch.Stop()
 	reported := t.begun
@@ -85,6 +105,7 @@ func (t *team) collect(ctx context.Context) (*Summary, error) {
 			shrunk = c.shrinker.out
 			if len(c.large) > 0 && !c.shrinking {
 				shrink, large = c.shrinker.in, c.large[0]
+				large.searched = slices.Contains(c.searched, large.Identity)
 			}
 		}
 		select {
@@ -107,12 +128,18 @@ func (t *team) collect(ctx context.Context) (*Summary, error) {
 			c.shrinking = false
 			if ctx.Err() != nil && (kept.Shrunk == nil || !kept.Shrunk.Whole) {
 				c.summary.ShrinkCut = true
+			} else if !kept.searched {
+				c.searched = append(c.searched, kept.Identity)
 			}
 			c.shrunk(kept)
+		case <-interrupted: // the process may be killed before the current runs end
+			interrupted = nil
+			c.save()
 		case now := <-watch.C:
 			t.awake.tick(now)
 			c.watch(ctx, t.awake.at(now))
 			c.hurry(now)
+			c.saveIfDue(now)
 			if t.config.Progress != nil && now.Sub(reported) >= t.config.Every {
 				reported = now
 				t.config.Progress(c.progress())
@@ -122,11 +149,20 @@ func (t *team) collect(ctx context.Context) (*Summary, error) {
 	if t.config.Progress != nil {
 		t.config.Progress(c.progress())
 	}
-	s := c.summary
-	s.Wall = time.Since(t.begun)
+	c.save()
+	return c.result()
+}
+
+// result completes the summary.
+func (c *collector) result() (*Summary, error) {
+	t, s := c.team, c.summary
+	s.Wall = t.used()
 	s.Digest = c.digest.Sum()
 	s.Interrupted = t.cut.Load() && s.Runs+s.Refused.Count < t.total
 	s.ShrinkCut = s.ShrinkCut && !s.Interrupted
+	if c.unsaved != nil {
+		return s, c.unsaved
+	}
 	if c.failed != nil {
 		return s, c.failed
 	}
@@ -140,6 +176,9 @@ func (t *team) watchEvery() time.Duration {
 	every := t.config.Every / 8
 	if t.config.Hang > 0 {
 		every = min(every, t.config.Hang/4)
+	}
+	if t.saveEvery > 0 {
+		every = min(every, t.saveEvery)
 	}
 	return max(every, time.Millisecond)
 }
@@ -187,22 +226,21 @@ func (c *collector) fail(index uint64, err *RunError) {
 }
 
 // signatureOfHang is the signature of a run that does not end.
-var signatureOfHang = checker.Violation{Property: checker.Bound, Rule: "run-without-end"}.Signature()
+var signatureOfHang = new(HangError).Result().Signature
 
 // add takes a result and adds up all results that are next in order.
 func (c *collector) add(r result) {
 	if r.err != nil && r.err.refused() == nil {
 		c.fail(r.index, r.err)
 		if hang, ok := r.err.Err.(*HangError); ok {
-			v := checker.Violation{Property: checker.Bound, Rule: "run-without-end", Detail: hang.Error()}
-			r.result = &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}}
+			r.result = hang.Result()
 		} else if c.errors++; !Internal(r.err) || c.errors >= errorsMost {
 			c.team.stop.Store(true)
 		}
 	}
 	if r.result != nil {
 		k, _ := c.team.config.at(r.index)
-		c.team.config.Known.Accept(c.team.config.Scenarios[k], r.result, c.team.begun)
+		c.team.config.Known.Accept(c.team.config.Scenarios[k], r.result, c.team.today)
 		if r.err != nil && r.result.Verdict == scenarios.Pass {
 			// The hang is known, but no judge has checked the whole run.
 			r.result.Verdict, r.result.Unfinished, r.result.Undecided = scenarios.Inconclusive, true, r.err.Err.Error()
@@ -249,6 +287,7 @@ func (c *collector) sum(r result) {
 	if s.Stopped {
 		return // the run began before the campaign stopped
 	}
+	c.count(r)
 	if reason := r.err.refused(); reason != nil {
 		if s.Refused.Count++; s.Refused.Count == 1 {
 			s.Refused.First = reason
@@ -283,7 +322,7 @@ func (c *collector) sum(r result) {
 	countKnown(s.Known, run.Scenario, res)
 	s.countHidden(run, res)
 	c.virtual += time.Duration(res.Virtual)
-	if len(s.Listed) < c.team.config.KeepRuns {
+	if n := len(s.Listed); n < c.team.config.KeepRuns && uint64(n) == s.Runs-1 { // a resumed list may be shorter
 		s.Listed = append(s.Listed, run)
 	}
 	c.note(run, res)
@@ -310,7 +349,7 @@ func (c *collector) sum(r result) {
 		return
 	}
 	c.kinds[run.Identity] = len(s.Findings)
-	s.Findings = append(s.Findings, finding)
+	s.Findings, c.results = append(s.Findings, finding), append(c.results, essence(res))
 	if c.keeper != nil && !slices.Contains(c.early, finding) {
 		c.queue = append(c.queue, found{finding, res})
 	}
@@ -329,6 +368,13 @@ func ofRule(findings []Finding, signature string) (n int) {
 // keep records the seed file of a finding.
 func (c *collector) keep(k Kept) {
 	c.summary.Kept = append(c.summary.Kept, k)
+	if c.lose(k.unsaved); k.unsaved == nil {
+		k.unsaved = c.save()
+	}
+	if k.unsaved != nil {
+		k.Problem = errors.Join(k.Problem, k.unsaved)
+		c.summary.Kept[len(c.summary.Kept)-1] = k
+	}
 	if c.team.config.Found != nil {
 		c.team.config.Found(k)
 	}
@@ -341,6 +387,7 @@ func (c *collector) keep(k Kept) {
 func (c *collector) shrunk(k Kept) {
 	at := slices.IndexFunc(c.summary.Kept, func(o Kept) bool { return o.Run == k.Run })
 	c.summary.Kept[at] = k
+	c.lose(k.unsaved)
 	tell := c.team.config.Shrunk
 	if k.Shrunk == nil {
 		tell = c.team.config.Unshrunk
@@ -357,7 +404,7 @@ func (c *collector) progress() Progress {
 	}
 	p := Progress{
 		Runs: c.summary.Runs, Total: total, Violations: c.summary.Verdicts[scenarios.Violation],
-		Virtual: c.virtual, Wall: time.Since(c.team.begun),
+		Virtual: c.virtual, Wall: c.team.used(),
 	}
 	if c.working == 0 {
 		p.Shrinking = len(c.large)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/scenarios/workload"
@@ -54,6 +55,12 @@ func (e *HangError) Error() string {
 		text += fmt.Sprintf("; it had made %d steps and reached %s of virtual time", e.Steps, e.Reached)
 	}
 	return text
+}
+
+// Result returns the result that stands for the run: a violation of BOUND/run-without-end.
+func (e *HangError) Result() *scenarios.Result {
+	v := checker.Violation{Property: checker.Bound, Rule: "run-without-end", Detail: e.Error()}
+	return &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}}
 }
 
 // DefaultHang is the default of the longest time that a run may take on the machine's clock. The

@@ -29,6 +29,9 @@ type Kept struct {
 	Unkept error          // why Small is missing, unless the time of the search was too short
 	// CutShort: the search for a smaller case began and did not finish, with or without a result.
 	CutShort bool
+
+	searched bool  // before the campaign was resumed, the search has had all its time
+	unsaved  error // of Config.Journal
 }
 
 // keeper records findings while the workers continue.
@@ -47,7 +50,7 @@ type found struct {
 
 func newKeeper(c *Config) *keeper {
 	k := &keeper{config: c, in: make(chan found), out: make(chan Kept)}
-	if c.Out != "" {
+	if c.Out != "" && c.Journal == nil { // a journal knows better, and the files may be from this campaign
 		entries, _ := os.ReadDir(c.Out) // it need not exist
 		for _, e := range entries {
 			k.older = append(k.older, e.Name())
@@ -55,7 +58,7 @@ func newKeeper(c *Config) *keeper {
 	}
 	go func() {
 		for f := range k.in {
-			k.out <- k.keep(f)
+			k.out <- c.journal(k.keep(f))
 		}
 	}()
 	return k

@@ -46,3 +46,6 @@ func (s Shard) seeds(r Range) (n uint64, ok bool) {
 func (s Shard) seed(r Range, i uint64) uint64 {
 	return r.First + max(s.Number, 1) - 1 + i*max(s.Count, 1)
 }
+
+// alone returns 1/1 for the zero value, which has the same seeds.
+func (s Shard) alone() Shard { return Shard{Number: max(s.Number, 1), Count: max(s.Count, 1)} }

@@ -23,7 +23,10 @@ func newShrinker(ctx context.Context, c *Config) *shrinker {
 	s := &shrinker{ctx: ctx, config: c, in: make(chan Kept), out: make(chan Kept)}
 	go func() {
 		for k := range s.in {
-			s.out <- s.shrink(k)
+			if k = s.shrink(k); k.Shrunk != nil {
+				k = c.journal(k)
+			}
+			s.out <- k
 		}
 	}()
 	return s
@@ -36,6 +39,15 @@ func (s *shrinker) canShrink(k Kept) bool {
 
 func (s *shrinker) shrink(k Kept) Kept {
 	c := s.config
+	if c.Journal != nil {
+		if r := c.Journal.Smallest(k.Identity); r != nil && (r.Whole || k.searched) {
+			k.Small, k.Shrunk, k.Unkept = writeBeside(c.Catalogue, []*shrink.Result{r}, k.File, c.hints(r.Case.Scenario), c.Hang)
+		}
+		if k.Shrunk != nil || k.searched {
+			k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
+			return k
+		}
+	}
 	ctx, cancel := context.WithTimeout(s.ctx, c.Shrink)
 	defer cancel()
 	made, err := Case(c.Catalogue, k.Scenario, k.Seed, c.Set)
@@ -60,21 +72,43 @@ func Smaller(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case, s
 func (k *Known) Smaller(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case, set []string, signature, file string, h Hints, hang time.Duration) (small string, res *shrink.Result, err error) {
 	now := time.Now()
 	config := shrink.Config{Catalogue: cat, Case: c, Signature: signature, Workers: 1, Known: func(res *scenarios.Result) { k.Accept(c.Scenario, res, now) }}
-	found, err := search(ctx, config, hang, func(seed uint64) (*scenarios.Case, error) { return Case(cat, c.Scenario, seed, set) })
+	found, err := search(ctx, config, hang, func(config shrink.Config) (*shrink.Result, error) {
+		return shrink.Smallest(ctx, config, c.Seed, func(seed uint64) (*scenarios.Case, error) { return Case(cat, c.Scenario, seed, set) })
+	})
 	if len(found) == 0 {
 		return "", nil, err
 	}
-	small, res, _, err = WriteSmallest(cat, found, strings.TrimSuffix(file, ".seed")+SmallSuffix+".seed", false, h, hang)
+	return writeBeside(cat, found, file, h, hang)
+}
+
+// writeBeside is WriteSmallest for the smaller cases of a seed file.
+func writeBeside(cat *scenarios.Catalogue, found []*shrink.Result, file string, h Hints, hang time.Duration) (string, *shrink.Result, error) {
+	small, res, _, err := WriteSmallest(cat, found, strings.TrimSuffix(file, ".seed")+SmallSuffix+".seed", false, h, hang)
 	if res != nil && err != nil {
 		return "", res, &WriteError{Folder: filepath.Dir(file), Err: err}
 	}
 	return small, res, err
 }
 
-// search is shrink.Smallest for code that may hang or panic: it also runs other seeds than the
+// Nearby is shrink.Nearby for code that may hang or panic. It returns nil if it has found no case within
+// the time of hang (0: no limit).
+func Nearby(ctx context.Context, c shrink.Config, hang time.Duration) *shrink.Result {
+	if hang > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, hang)
+		defer cancel()
+	}
+	found, _ := search(ctx, c, hang, func(c shrink.Config) (*shrink.Result, error) { return shrink.Nearby(ctx, c) })
+	if len(found) == 0 {
+		return nil
+	}
+	return found[len(found)-1]
+}
+
+// search runs a search of package shrink for code that may hang or panic: it makes other runs than the
 // campaign. It returns the cases in the order in which it has found them, and why it failed before
 // ctx was done.
-func search(ctx context.Context, c shrink.Config, hang time.Duration, caseOf func(seed uint64) (*scenarios.Case, error)) ([]*shrink.Result, error) {
+func search(ctx context.Context, c shrink.Config, hang time.Duration, do func(shrink.Config) (*shrink.Result, error)) ([]*shrink.Result, error) {
 	var mu sync.Mutex
 	var found []*shrink.Result
 	c.Improved = func(r *shrink.Result) {
@@ -87,7 +121,7 @@ func search(ctx context.Context, c shrink.Config, hang time.Duration, caseOf fun
 		err := errEnded
 		defer func() { ended <- err }()
 		var best *shrink.Result
-		if best, err = protect(func() (*shrink.Result, error) { return shrink.Smallest(ctx, c, c.Case.Seed, caseOf) }); err == nil {
+		if best, err = protect(func() (*shrink.Result, error) { return do(c) }); err == nil {
 			c.Improved(best)
 		}
 	}()

@@ -103,10 +103,12 @@ var rooms = []room{
 	{name: "scenarios", floor: 5, deterministic: true, below: 5},
 
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},
-	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/store"}},
+	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/flat"}},
 	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign"}},
 	{name: "internal/recordfile", floor: 6, below: 6},
 	{name: "internal/store", floor: 6},
+	{name: "internal/flat", floor: 6},
+	{name: "internal/night", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/explain", "scenarios/shrink"}},
 	{name: "scenarios/measure", floor: 6, below: 6},
 	{name: "scenarios/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign"}},
 	{name: "scenarios/shrink", floor: 6, below: 6},

@@ -30,12 +30,14 @@ type campaignFlags struct {
 	known           string
 	shrink          time.Duration
 	pages           bool
+	store           storeFlags
 
 	config campaign.Config
 	share  sim.Ratio
 	typed  string // the flag that gives the seeds: "seeds", "seed", or "" for none
 	// With pages: the page of each finding, by the name of its seed file.
 	written map[string]string
+	night   *storedCampaign // nil without --store
 }
 
 // listedRuns is how many runs, from the first on, are in the JSON report one by one.
@@ -78,10 +80,17 @@ excludes one rule. --known reads a list with reasons:
                                 # then rule = "*" covers all that comes after it
 
 The report lists known violations separately. It also names entries that have
-expired, and entries that matched no run.`,
+expired, and entries that matched no run.
+
+With --store, the campaign keeps its totals, findings and cases in a folder. It
+first replays the cases that the folder has. If it is killed, the same command
+goes on after the last checkpoint. See also merge and report.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if f.typed, err = typedSeedFlag(cmd); err != nil {
+				return err
+			}
+			if err := f.store.check(cmd); err != nil {
 				return err
 			}
 			return a.campaign(args, &f)
@@ -102,6 +111,7 @@ expired, and entries that matched no run.`,
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer (exit code 70); 0 for no limit")
 	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each kind of violation; 0 for no search")
 	flags.BoolVar(&f.pages, "pages", false, "also write a page for each kind of violation beside its seed files, which shows it in the browser (4 MB each; see view)")
+	f.store.add(cmd)
 	a.addVolume(cmd)
 	return cmd
 }
@@ -126,6 +136,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	f.config.Found = func(k campaign.Kept) {
 		if a.format == formatGitHub {
 			finding := a.findingReport(k, f.set)
+			finding.State = f.night.state(k.Identity)
 			show.clear()
 			annotate(a.out, finding.check()) // an error shows when the report is written
 			return
@@ -150,17 +161,27 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		a.writeUnshrunk(&text, k, f.shrink)
 		show.find(text.String())
 	}
+	if f.store.dir != "" {
+		var err error
+		if f.night, err = a.openNight(ctx, f, pages, show); err != nil {
+			return err
+		}
+		defer f.night.Close()
+	}
 	s, failed := campaign.Do(ctx, f.config)
 	show.clear()
-	mistake := failed != nil && !campaign.Internal(failed)
-	if mistake && len(s.Findings) == 0 {
-		return failed
-	}
+	mistake := failed != nil && !campaign.Internal(failed) && !isUnstored(failed)
 	a.code = campaignCode(s, f.share)
 	if mistake {
 		a.code = ExitUsage
 	} else if failed != nil {
 		a.code = ExitInternal
+	}
+	if f.night != nil {
+		failed = f.night.end(ctx, s, failed)
+	}
+	if mistake && len(s.Findings) == 0 {
+		return failed
 	}
 	if f.pages {
 		var unwritten error
@@ -295,6 +316,11 @@ func (a *app) refuses(name string, seeds campaign.Range, set []string) (first *c
 // end where --time ends the campaign.
 func (a *app) seeds(f *campaignFlags) (campaign.Range, error) {
 	switch {
+	case strings.EqualFold(f.seeds, campaign.RandomSeed) && f.store.dir != "": // the night moves them
+		if f.time > 0 {
+			return campaign.Range{First: 1, Last: 1<<64 - 1}, nil
+		}
+		return campaign.Range{First: 1, Last: 100}, nil
 	case strings.EqualFold(f.seeds, campaign.RandomSeed) && f.shard != "":
 		return campaign.Range{}, errors.New("each shard would draw other seeds: give all shards the same number")
 	case strings.EqualFold(f.seeds, campaign.RandomSeed):

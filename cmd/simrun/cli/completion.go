@@ -129,7 +129,7 @@ func (a *app) valuesOf(cmd *cobra.Command, flag string) cobra.CompletionFunc {
 		return words(a.scenarioWords(nil)...).complete
 	case "known":
 		return files("toml").complete
-	case "out", "source":
+	case "out", "source", "store":
 		if cmd.Name() == "run" || cmd.Name() == "campaign" || cmd.Name() == "merge" || cmd.Name() == "mutants" {
 			return completions{how: cobra.ShellCompDirectiveFilterDirs}.complete
 		}

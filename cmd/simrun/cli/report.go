@@ -141,6 +141,29 @@ type CampaignReport struct {
 	FirstRuns    []RunReport      `json:"first_runs"`        // at most the first 1000
 	Refused      *RefusedReport   `json:"refused,omitempty"`
 	Surplus      []CountedFinding `json:"surplus,omitempty"` // findings beyond the limit for one rule; they have no seed file
+	Store        *StoreReport     `json:"store,omitempty"`
+}
+
+// StoreReport says what a campaign with --store has done there.
+type StoreReport struct {
+	Night string `json:"night"`
+	Build string `json:"build"` // a hash of the system under test
+	// Digest does not depend on the order of the runs. The digests of all shards add up to that of the night.
+	Digest  string               `json:"digest"`
+	Resumed uint64               `json:"resumed_runs"` // runs that were made before this process started
+	Replays []StoredReplayReport `json:"replays"`
+	Skipped []string             `json:"skipped,omitempty"` // files that could not be used
+}
+
+// StoredReplayReport is the result of a stored case.
+type StoredReplayReport struct {
+	Identity string `json:"identity"`
+	File     string `json:"file"`
+	// Outcome is reproduced, moved, another finding, passes, another path, or unreadable.
+	Outcome string `json:"outcome"`
+	Shows   string `json:"shows,omitempty"` // the other finding
+	Known   string `json:"known,omitempty"` // place of the entry that covers what the case shows
+	Detail  string `json:"detail,omitempty"`
 }
 
 // CountedFinding is a finding without a seed file.
@@ -187,6 +210,8 @@ type FindingReport struct {
 
 	Shrunk         *ShrinkReport `json:"shrunk,omitempty"`           // about the case in Small
 	ShrinkCutShort bool          `json:"shrink_cut_short,omitempty"` // the search for a smaller case did not finish
+	// With --store, State is new, known or back again. If only a stored case has shown the finding, Runs is 0.
+	State string `json:"state,omitempty"`
 }
 
 // PlaceReport counts one kind of violation in one scenario.

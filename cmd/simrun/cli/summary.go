@@ -25,7 +25,8 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	if a.document() {
 		report := a.campaignReport(s, idle, off, f)
 		report.Notes = campaignNotes(s, idle, off, f, "warning:")
-		report.words = a.campaignWords(s, f.out)
+		report.words = a.campaignWords(s, f)
+		f.night.addTo(report, s)
 		return a.writeReport("campaign", report)
 	}
 	if a.quiet {
@@ -33,7 +34,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	}
 	w := bufio.NewWriter(a.out)
 	for _, finding := range s.Findings {
-		wrap(w, "", "  ", fmt.Sprintf("%s in %d of %s", finding.Identity, finding.Count, counted(s.Runs, "run")))
+		wrap(w, "", "  ", fmt.Sprintf("%s in %d of %s", finding.Identity+f.night.label(finding.Identity), finding.Count, counted(s.Runs, "run")))
 		if len(s.Scenarios) > 1 {
 			for _, place := range a.places(s, finding.Identity, f.set) {
 				wrap(w, "  ", "    ", place.words())
@@ -44,17 +45,19 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		}
 	}
 	if f.known != "" {
-		writeKnownLines(w, s.Findings)
+		writeKnownLines(w, slices.Concat(s.Findings, f.night.onlyStored(s)))
 	}
 	writeNotes(w, "", campaignNotes(s, idle, off, f, a.paint(yellow, "warning:")))
-	if n := olderFiles(f.out, s); n > 0 {
+	if f.night != nil {
+		writeCommands(w, "", []campaign.Command{{What: "all nights", Line: a.program() + " report " + campaign.Quoted(f.store.dir)}})
+	} else if n := olderFiles(f.out, s); n > 0 {
 		writeCommands(w, "", []campaign.Command{{What: counted(n, "older seed file"), Line: a.program() + " replay " + campaign.Quoted(f.out)}})
 	}
 	if a.verbose {
 		writeCampaign(w, s)
 		writeCounters(w, nonzero(s.Counters()))
 	}
-	wrap(w, "", "  ", a.paint(verdictColour(a.code), a.campaignWords(s, f.out)))
+	wrap(w, "", "  ", a.paint(verdictColour(a.code), a.campaignWords(s, f)))
 	return a.wrote(w.Flush())
 }
 
@@ -69,6 +72,7 @@ func campaignNotes(s *campaign.Summary, idle, off []string, f *campaignFlags, wa
 	if len(off) > 0 {
 		warn("switched off in all %d runs: %s", s.Runs, list(off))
 	}
+	notes = append(notes, f.night.notes(s)...)
 	exempt := s.Exempt()
 	notes = slices.Concat(notes, untriedNotes(s.Untried()), exempt.Lines(s.Runs), judgedShare(s))
 	inconclusive := func(what string, u *campaign.Unfinished) {
@@ -114,8 +118,16 @@ func knownNotes(s *campaign.Summary) (notes []string) {
 	return notes
 }
 
-// campaignWords is the verdict in a line. out is the folder of the seed files.
-func (a *app) campaignWords(s *campaign.Summary, out string) string {
+// campaignWords is the verdict in a line.
+func (a *app) campaignWords(s *campaign.Summary, f *campaignFlags) string {
+	if f.night != nil {
+		return f.night.words(s)
+	}
+	return a.runsWords(s, f.out)
+}
+
+// runsWords is the verdict of the runs of a campaign. out is the folder of the seed files.
+func (a *app) runsWords(s *campaign.Summary, out string) string {
 	violations, undecided := s.Verdicts[scenarios.Violation], s.Verdicts[scenarios.Inconclusive]
 	text := counted(s.Runs, "run") + ": "
 	switch a.code {

@@ -1,0 +1,190 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/night"
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+// storeFlags are the flags of campaign for a store.
+type storeFlags struct {
+	dir, night, build string
+	every             time.Duration
+}
+
+func (f *storeFlags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.dir, "store", "", "keep totals, findings and cases in this `folder`, replay its cases first, and resume from it")
+	flags.StringVar(&f.night, "night", "", "with --store: the `name` that all shards of a night share; the default is the date (UTC), or the last night if it has not ended")
+	flags.StringVar(&f.build, "build", "", "with --store: the `name` of the system under test, like a commit; the default is a hash of this program")
+	flags.DurationVar(&f.every, "checkpoint", 5*time.Minute, "with --store: the longest time between two checkpoints")
+}
+
+func (f *storeFlags) check(cmd *cobra.Command) error {
+	changed := cmd.Flags().Changed
+	for _, name := range []string{"night", "build", "checkpoint"} {
+		if changed(name) && !changed("store") {
+			return fmt.Errorf("--%s needs --store", name)
+		}
+	}
+	switch {
+	case !changed("store"):
+		return nil
+	case f.every <= 0:
+		return errors.New("--checkpoint: must be above 0, like 5m")
+	case changed("build") && strings.TrimSpace(f.build) == "":
+		return errors.New("--build: must be a name, like a commit")
+	}
+	if err := store.CheckNight(f.night); changed("night") && err != nil {
+		return fmt.Errorf("--night %w", err)
+	}
+	return checkFolder("--store", f.dir)
+}
+
+// storedCampaign is a campaign with --store. The methods for reports do nothing for nil.
+type storedCampaign struct {
+	*night.Shard
+	app      *app
+	flags    *campaignFlags
+	replayed []night.Replayed
+	unstored bool // the store could not be written
+}
+
+func isUnstored(err error) bool { return errors.As(err, new(*night.WriteError)) }
+
+// openNight connects the campaign with its store, and replays the stored cases.
+func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, show *progress) (*storedCampaign, error) {
+	if inside(f.out, f.store.dir) {
+		return nil, fmt.Errorf("--out %s: must be outside of the store %s, which has its own copies of the seed files", f.out, f.store.dir)
+	}
+	o := night.Options{
+		Dir: f.store.dir, Night: f.store.night, Now: time.Now(), Build: f.store.build, Environment: a.builds.Environment, Every: f.store.every,
+		Random: strings.EqualFold(f.seeds, campaign.RandomSeed), Inconclusive: f.share, Similar: similarRuns, Hints: a.portableHints,
+	}
+	if pages != nil {
+		o.Page = func(c *scenarios.Case, text []byte, name string) ([]byte, error) {
+			html, _, err := pages.pageOf(c, text, name)
+			return html, err
+		}
+	}
+	if !a.json() {
+		f.config.KeepRuns = 0 // they would be half of each checkpoint
+	}
+	shard, err := night.Open(ctx, &f.config, o)
+	if err != nil {
+		return nil, storeFailure(err)
+	}
+	n := &storedCampaign{Shard: shard, app: a, flags: f}
+	n.writeStart()
+	err = shard.Replay(func(r night.Replayed) {
+		n.replayed = append(n.replayed, r)
+		n.tell(r, show)
+	})
+	for _, file := range shard.Skipped {
+		a.complain(fmt.Errorf("skipped %s: %s", file.Path, file.Why))
+	}
+	if err != nil {
+		shard.Close()
+		return nil, storeFailure(err)
+	}
+	return n, nil
+}
+
+// inside reports whether a path is a folder, or is below it.
+func inside(path, folder string) bool {
+	path, _ = filepath.Abs(path)
+	folder, _ = filepath.Abs(folder)
+	rel, err := filepath.Rel(folder, path)
+	return err == nil && filepath.IsLocal(rel)
+}
+
+// storeFailure gives an error of writing its exit code: results that are not stored must not look like a
+// pass, or like a night that has only found something.
+func storeFailure(err error) error {
+	if isUnstored(err) {
+		return &failure{ExitInternal, err}
+	}
+	return err
+}
+
+// portableHints returns hints whose commands have no path that only this machine has.
+func (a *app) portableHints(string) campaign.Hints {
+	program := a.command
+	if program == "" || filepath.IsAbs(program) {
+		program = a.name
+	}
+	call := a.builds
+	call.Arguments = slices.Clone(call.Arguments)
+	for i, argument := range call.Arguments {
+		here, _ := filepath.Abs(".")
+		if rel, err := filepath.Rel(here, argument); filepath.IsAbs(argument) && err == nil && filepath.IsLocal(rel) {
+			call.Arguments[i] = "./" + filepath.ToSlash(rel)
+		}
+	}
+	return campaign.Hints{Program: program, Call: (&Options{Call: &call}).call(program)}
+}
+
+// writeStart says on stderr which night this is, and where it goes on.
+func (n *storedCampaign) writeStart() {
+	a, f := n.app, n.flags
+	if n.Random {
+		fmt.Fprintf(a.err, "drawn for this night and build: --seeds %s\n", f.config.Seeds)
+	}
+	text := fmt.Sprintf("night %s, build %s", n.Night, n.Build())
+	switch before := n.Resumed; {
+	case before != nil && before.Ended:
+		text += ": this campaign has ended before, so it makes no new runs; for new runs, give another --night"
+	case before != nil:
+		text += fmt.Sprintf(": goes on after %s and %s", counted(before.Next, "run"), rounded(before.Used))
+	case a.quiet:
+		return
+	}
+	wrap(a.err, "", "  ", text)
+	if f.config.Shard.Count > 1 && f.store.build == "" && night.HasPaths() && !a.quiet {
+		wrap(a.err, "", "  ", "All shards must be of one build: run copies of one program, or compile it with -trimpath.")
+	}
+}
+
+// end completes the store after the runs, and sets the exit code. failed is the error of the campaign.
+func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed error) error {
+	a := n.app
+	if a.code == ExitPass || a.code == ExitInconclusive {
+		if slices.ContainsFunc(n.replayed, func(r night.Replayed) bool { return r.Counts() }) {
+			a.code = ExitViolation
+		}
+	}
+	if n.NotDeterministic() && a.code == ExitViolation {
+		a.code = ExitNotDeterministic
+	}
+	err := failed
+	if !isUnstored(err) && ctx.Err() == nil {
+		err = n.Complete(func(identity string, err error) { a.complain(fmt.Errorf("no page for %s: %w", identity, err)) })
+	}
+	switch {
+	case isUnstored(err):
+	case ctx.Err() != nil:
+		if failed == nil {
+			a.code, s.ShrinkCut = ExitInterrupted, !s.Interrupted
+		}
+	case failed != nil:
+		err = n.End(a.code, failed.Error())
+	default:
+		err = n.End(0, "")
+	}
+	if n.unstored = isUnstored(err); n.unstored {
+		a.code = ExitInternal
+		return storeFailure(err)
+	}
+	return failed
+}

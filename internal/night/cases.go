@@ -1,0 +1,214 @@
+package night
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/explain"
+	"raftsim/scenarios/shrink"
+	"raftsim/sim"
+)
+
+// liveCase is the best case that shows a finding with this build. Its ID is "" until it is stored.
+type liveCase struct {
+	store.Case
+	made *scenarios.Case
+}
+
+// search is store.Case.Search: what a report says about the search that has found the case.
+type search struct {
+	Runs          uint64
+	Before, After shrink.Size
+	Refuted       int
+}
+
+// triedMost is the number of stored cases of a finding that a shard tries, before it shrinks a new one.
+const triedMost = 3
+
+// liveCase returns the best stored case that shows a finding with this build, or a similar one. It
+// returns nil if there is none.
+func (s *Shard) liveCase(identity string) *liveCase {
+	if live, asked := s.live[identity]; asked {
+		return live
+	}
+	var live *liveCase
+	tries := 0
+	cases := s.store.CasesOf(identity)
+	if own := slices.IndexFunc(cases, func(c store.Case) bool { return c.Build == s.plan.Build }); own > 0 && cases[own].Size == cases[0].Size {
+		cases = cases[own:] // it needs no replay
+	}
+	for _, c := range cases {
+		if c.Build == s.plan.Build {
+			if file, err := s.read(&c); err == nil {
+				live = &liveCase{Case: c, made: file.Case}
+				break
+			}
+		} else if tries++; tries <= triedMost {
+			if r := s.try(c); r.Outcome == store.Reproduced || r.Outcome == store.Moved {
+				if live = (&liveCase{Case: c, made: r.made}); r.Outcome == store.Moved {
+					live.ID = ""
+				}
+				break
+			}
+		}
+	}
+	s.live[identity] = live
+	return live
+}
+
+// Keep implements campaign.Journal.
+func (s *Shard) Keep(k campaign.Kept) error {
+	identity := sim.Printable(k.Identity)
+	s.earlier() // here it does not hold up the runs
+	s.keeping.Lock()
+	defer s.keeping.Unlock()
+	if k.Shrunk != nil {
+		return s.keepSmaller(identity, "", k.Shrunk)
+	}
+	// A finding that is ahead of slower runs is not in the next checkpoint, so only a case can tell of it.
+	counted := slices.ContainsFunc(s.sightings(), func(o store.Sighting) bool { return o.Identity == identity && o.Known == "" })
+	return s.keepFirst(store.Sighting{Identity: identity, Scenario: k.Scenario, Seed: k.Seed}, k.Result, !counted)
+}
+
+// keepFirst stores the case of a seed, if always is set or if no stored case shows its finding. res is the
+// recorded result, or nil.
+func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) error {
+	live := s.liveCase(f.Identity)
+	if live != nil && live.ID == "" {
+		live.Known = f.Known
+		if err := s.add(live, nil); err != nil {
+			return err
+		}
+	}
+	if live != nil && live.ID != "" && !always {
+		return nil
+	}
+	made, err := campaign.Case(s.config.Catalogue, f.Scenario, f.Seed, s.config.Set)
+	if err != nil {
+		return nil // the checkpoint has the seed
+	}
+	first := &liveCase{Case: store.Case{Identity: f.Identity, Set: s.config.Set, Known: f.Known}, made: made}
+	if err = s.add(first, res); first.ID != "" && (live == nil || live.ID == "") {
+		s.live[f.Identity] = first
+	}
+	return err
+}
+
+// keepSmaller stores the result of a search, unless the store has a case that is as good.
+func (s *Shard) keepSmaller(identity, known string, r *shrink.Result) error {
+	live := s.liveCase(identity)
+	if live != nil && (live.Shrunk || !r.Whole && len(live.Search) > 0 && len(live.made.Overrides) <= len(r.Case.Overrides)) {
+		return nil
+	}
+	small := &liveCase{Case: store.Case{Identity: identity, Set: s.config.Set, Known: known, Shrunk: r.Whole}, made: r.Case}
+	small.SizeWords = r.After.String()
+	small.Search, _ = json.Marshal(search{Runs: r.Runs, Before: r.Before, After: r.After, Refuted: r.Refuted}) // numbers cannot fail
+	err := s.add(small, nil)
+	if small.ID != "" {
+		s.live[identity] = small
+	}
+	return err
+}
+
+// Smallest implements campaign.Journal.
+func (s *Shard) Smallest(identity string) *shrink.Result {
+	s.keeping.Lock()
+	defer s.keeping.Unlock()
+	var found search
+	live := s.liveCase(sim.Printable(identity))
+	if live == nil || json.Unmarshal(live.Search, &found) != nil {
+		return nil
+	}
+	signature, _ := checker.SplitIdentity(identity)
+	return &shrink.Result{
+		Case: live.made, Signature: signature, Identity: identity, Whole: live.Shrunk,
+		Runs: found.Runs, Before: found.Before, After: found.After, Refuted: found.Refuted,
+	}
+}
+
+// ownName stands for the name of a stored seed file in its own text. The name is a hash of that text.
+const ownName = "THIS-FILE"
+
+// add stores a case for this night and build. res is its recorded result, or nil. A case whose run does not
+// show the finding is left out, and its ID stays "".
+func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
+	cat := s.config.Catalogue
+	if res == nil {
+		res, err = campaign.Record(cat, c.made, s.config.Hang)
+		if hang, ok := errors.AsType[*campaign.HangError](err); ok {
+			res = hang.Result()
+		} else if err != nil {
+			return nil
+		}
+	}
+	v, shows := violationOf(res, c.Identity)
+	if !shows {
+		return nil
+	}
+	hints := s.Hints(c.made.Scenario)
+	text, err := campaign.TextOf(cat, c.made, res, v.Identity(), ownName, hints)
+	if err != nil {
+		return nil
+	}
+	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
+	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
+	if !hangs(c.Identity) {
+		c.Explanation = s.explanation(c, v)
+	}
+	for _, command := range hints.Finding(ownName, ownName) {
+		if command.What != "go test" { // it would look for the file in the folder of its package
+			c.Commands = append(c.Commands, store.Command{What: command.What, Line: strings.ReplaceAll(command.Line, ownName, store.FileMark)})
+		}
+	}
+	return unwritten(s.store.AddCase(&c.Case, text, nil))
+}
+
+// hangs reports whether a finding is a run without an end. Each further run of it would take as long.
+func hangs(identity string) bool { return identity == new(campaign.HangError).Result().Identity() }
+
+// sizeOf orders the cases of a finding: those of finished searches are first, then those of other searches. Among
+// these, a case with fewer lines is smaller.
+func sizeOf(c *liveCase, res *scenarios.Result) uint64 {
+	const rank = 1_000_000_000
+	switch {
+	case c.Shrunk:
+		return uint64(len(c.made.Overrides))
+	case len(c.Search) > 0:
+		return rank + uint64(len(c.made.Overrides))
+	}
+	return 2*rank + res.Steps
+}
+
+// longestExplanation is in bytes. Only cases that were not shrunk have longer ones.
+const longestExplanation = 64 << 10
+
+// explanation returns the text of the command explain, or "" if the run cannot be explained.
+func (s *Shard) explanation(c *liveCase, v checker.Violation) string {
+	cat := s.config.Catalogue
+	if cat.CheckRepeats(c.Scenario, "explain") != nil {
+		return ""
+	}
+	rec, err := campaign.GuardedRecord(cat, c.made, nil, s.config.Hang)
+	if err != nil {
+		return ""
+	}
+	e, err := explain.FromRecord(rec, v.Signature())
+	if err != nil {
+		return ""
+	}
+	cutShort := len(c.Search) > 0 && !c.Shrunk
+	e.Shrunk = e.Shrunk && !cutShort
+	var b strings.Builder
+	e.Write(&b, explain.TextOptions{CutShort: cutShort})
+	text := b.String()
+	if len(text) > longestExplanation {
+		text = text[:strings.LastIndexByte(text[:longestExplanation], '\n')+1] + "... The command explain has the rest.\n"
+	}
+	return text
+}

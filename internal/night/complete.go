@@ -1,0 +1,116 @@
+package night
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/store"
+	"raftsim/scenarios/campaign"
+)
+
+// Complete stores what the campaign does not make itself: cases for the findings that known entries hide, and
+// pages. A page that cannot be made is left out, and lacking hears of it.
+func (s *Shard) Complete(lacking func(identity string, err error)) error {
+	s.keeping.Lock()
+	defer s.keeping.Unlock()
+	var identities []string
+	ofRule := make(map[string]int)
+	sightings := s.sightings()
+	slices.SortStableFunc(sightings, func(a, b store.Sighting) int {
+		return cmp.Or(cmp.Compare(min(len(a.Known), 1), min(len(b.Known), 1)), cmp.Compare(a.Seed, b.Seed))
+	})
+	for _, f := range sightings {
+		if slices.Contains(identities, f.Identity) {
+			continue
+		}
+		identities = append(identities, f.Identity)
+		rule, _ := checker.SplitIdentity(f.Identity)
+		if f.Known == "" || ofRule[rule] == campaign.MaxFindingsOfARule || s.ctx.Err() != nil {
+			continue
+		}
+		ofRule[rule]++
+		if err := s.keepHidden(f, rule); err != nil {
+			return err
+		}
+	}
+	for _, r := range s.last.Replays {
+		identities = append(identities, (&Replayed{Replay: r}).Finding())
+	}
+	slices.Sort(identities)
+	for _, identity := range slices.Compact(identities) {
+		if identity != "" && s.Page != nil && s.ctx.Err() == nil {
+			if err := s.addPage(identity, lacking); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// keepHidden stores and shrinks a case of a finding that a known entry hides. It does not go on with an
+// unfinished search, because a known finding is not worth that time in every night.
+func (s *Shard) keepHidden(f store.Sighting, rule string) error {
+	if err := s.keepFirst(f, nil, false); err != nil {
+		return err
+	}
+	live := s.liveCase(f.Identity)
+	if live == nil || len(live.Search) > 0 || s.config.Shrink == 0 || hangs(f.Identity) {
+		return nil
+	}
+	dir, err := os.MkdirTemp("", "simrun-")
+	if err != nil {
+		return unwritten(err)
+	}
+	defer os.RemoveAll(dir)
+	ctx, cancel := context.WithTimeout(s.ctx, s.config.Shrink)
+	defer cancel()
+	_, r, _ := campaign.Smaller(ctx, s.config.Catalogue, live.made, live.Set, rule, filepath.Join(dir, "case.seed"), campaign.Hints{}, s.config.Hang)
+	if r == nil || s.ctx.Err() != nil {
+		return nil
+	}
+	return s.keepSmaller(f.Identity, f.Known, r)
+}
+
+// addPage gives a finding a page, unless one of its cases has one.
+func (s *Shard) addPage(identity string, lacking func(string, error)) error {
+	if slices.ContainsFunc(s.store.CasesOf(identity), func(c store.Case) bool { return c.Page != "" }) {
+		return nil
+	}
+	live := s.liveCase(identity)
+	if live == nil || live.ID == "" || hangs(identity) {
+		return nil
+	}
+	text, err := s.store.ReadFile(live.File)
+	var page []byte
+	if err == nil {
+		page, err = s.Page(live.made, text, live.File)
+	}
+	if err != nil {
+		lacking(identity, err)
+		return nil
+	}
+	if live.Night != s.Night { // the entry that hides it may have changed
+		live.Night, live.Build, live.Known = s.Night, s.plan.Build, s.entryOf(identity)
+	}
+	return unwritten(s.store.AddCase(&live.Case, text, page))
+}
+
+// entryOf returns the place of the entry that hides a finding in this shard, or "" if the finding counts.
+func (s *Shard) entryOf(identity string) string {
+	var places []string
+	for _, f := range s.sightings() {
+		if f.Identity == identity {
+			places = append(places, f.Known)
+		}
+	}
+	for _, r := range s.last.Replays {
+		if (&Replayed{Replay: r}).Finding() == identity {
+			places = append(places, r.Known)
+		}
+	}
+	return slices.Min(places)
+}

@@ -1,0 +1,99 @@
+package night
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+// planOf returns the plan of a campaign, without its night and its seeds.
+func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
+	if c.Shard.Count > store.MaxShards {
+		return store.Plan{}, fmt.Errorf("--shard %s: a store takes at most %d shards", c.Shard, store.MaxShards)
+	}
+	if err := store.CheckNight(o.Night); o.Night != "" && err != nil {
+		return store.Plan{}, fmt.Errorf("--night %w", err)
+	}
+	build, err := buildOf(c.Catalogue, o)
+	p := store.Plan{
+		Build: build, Scenarios: c.Scenarios, Set: c.Set, Shards: int(max(c.Shard.Count, 1)), Time: c.Time, StopAt: c.StopAt,
+		Inconclusive: store.Fraction{Num: o.Inconclusive.Num, Den: max(o.Inconclusive.Den, 1)},
+	}
+	for _, e := range c.Known.Entries() {
+		entry := store.Entry{Place: e.Place, Rule: e.Rule, Finding: e.Finding, Scenario: e.Scenario, Detail: e.Detail, With: e.With, Reason: e.Reason}
+		if !e.Expires.IsZero() {
+			entry.Expires = e.Expires.AddDate(0, 0, -1).Format(time.DateOnly)
+		}
+		p.Known = append(p.Known, entry)
+	}
+	return p, err
+}
+
+// buildOf names the system under test by a hash of this program, of the programs that it hosts, and of
+// their settings. A commit would not do: it may be unknown, and it misses local changes, replaced modules
+// and flags of the compiler.
+func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
+	b, hash := store.Build{Version: o.Build}, xxhash.New()
+	if o.Build == "" {
+		own := campaign.ReadBuild()
+		b.Version, b.Commit = own.Module, own.Commit
+		if err := copyProgram(hash); err != nil {
+			return b, fmt.Errorf("cannot read this program to name its build: %w: name it with --build", err)
+		}
+	}
+	fmt.Fprintf(hash, "%q %q", o.Build, o.Environment)
+	var hosted []string
+	for _, s := range cat.Scenarios() {
+		if build := cat.Build(s.Name); build != "" && !slices.Contains(hosted, build) {
+			hosted = append(hosted, build)
+			fmt.Fprintf(hash, " %q", build)
+		}
+	}
+	if len(hosted) > 0 && o.Build == "" {
+		b.Version, b.Commit = "program", "" // these were of the simulator
+	}
+	b.Hash = fmt.Sprintf("%016x", hash.Sum64())
+	return b, nil
+}
+
+func copyProgram(w io.Writer) error {
+	f, err := os.Open("/proc/self/exe") // still the running program after a new build has taken its name
+	if err != nil {
+		var path string
+		if path, err = os.Executable(); err == nil {
+			f, err = os.Open(path)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(w, f)
+	return err
+}
+
+// HasPaths reports whether this program contains the folder in which it was compiled. Then the same
+// source is another build if it is compiled in another folder.
+func HasPaths() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && !slices.Contains(info.Settings, debug.BuildSetting{Key: "-trimpath", Value: "true"})
+}
+
+// drawn returns as many seeds as r has, from a first seed below 2^40, as campaign.DrawSeed has.
+func drawn(r campaign.Range, night string, b store.Build) campaign.Range {
+	first := xxhash.Sum64String(night+"\n"+b.Hash) >> 24
+	if r.Last == math.MaxUint64 {
+		return campaign.Range{First: first, Last: r.Last}
+	}
+	return campaign.Range{First: first, Last: first + r.Last - r.First}
+}

@@ -1,0 +1,247 @@
+package night
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/cespare/xxhash/v2"
+
+	"raftsim/checker"
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/shrink"
+)
+
+// Replayed is what a stored case did.
+type Replayed struct {
+	store.Replay
+	// Stored is the case that shows the finding with this build. If none does, it is the replayed case.
+	Stored store.Case
+
+	made     *scenarios.Case
+	result   *scenarios.Result // with its known violations
+	counting *campaign.Shown   // another finding of the run, beside a known one
+}
+
+// Finding returns the identity that the case has shown, or "".
+func (r *Replayed) Finding() string {
+	if r.Outcome == store.Reproduced || r.Outcome == store.Moved {
+		return r.Identity
+	}
+	return r.Shows
+}
+
+// Counts reports whether the case has shown a finding that no entry lists.
+func (r *Replayed) Counts() bool { return r.Finding() != "" && r.Known == "" }
+
+// Replay replays this shard's part of the stored cases, and calls tell when a result is in the store. After a
+// restart it tells the earlier results again.
+func (s *Shard) Replay(tell func(Replayed)) error {
+	s.keeping.Lock()
+	defer s.keeping.Unlock()
+	cases := s.cases()
+	for _, r := range s.last.Replays {
+		tell(s.recall(r, cases))
+	}
+	if s.state != nil {
+		return nil // the runs have begun
+	}
+	for _, c := range cases {
+		if xxhash.Sum64String(c.ID)%uint64(s.plan.Shards) != uint64(s.number-1) ||
+			slices.ContainsFunc(s.last.Replays, func(r store.Replay) bool { return r.Case == c.ID }) {
+			continue
+		}
+		r := s.try(c)
+		if s.ctx.Err() != nil {
+			return s.save()
+		}
+		results := []Replayed{*r}
+		if f := r.counting; f != nil {
+			results = append(results, *r)
+			results[1].shows(*f)
+		}
+		var err error
+		for i := range results {
+			if err == nil {
+				err = s.keepShown(&results[i])
+			}
+			s.last.Replays = append(s.last.Replays, results[i].Replay)
+		}
+		if err == nil && r.Finding() != "" {
+			err = s.save()
+		}
+		if err != nil {
+			return err
+		}
+		for _, r := range results {
+			tell(r)
+		}
+	}
+	return nil
+}
+
+// cases returns the cases of other nights, and those that other builds have stored in this night.
+func (s *Shard) cases() []store.Case {
+	cases, skipped := s.store.Cases(s.Night)
+	s.skip(skipped)
+	all, _ := s.store.Cases("")
+	for _, c := range all {
+		if c.Night == s.Night && c.Build != s.plan.Build && !slices.ContainsFunc(cases, func(o store.Case) bool { return o.ID == c.ID }) {
+			cases = append(cases, c)
+		}
+	}
+	return cases
+}
+
+// recall returns a result of the checkpoint with its case.
+func (s *Shard) recall(replay store.Replay, cases []store.Case) Replayed {
+	r := Replayed{Replay: replay}
+	if at := slices.IndexFunc(cases, func(c store.Case) bool { return c.ID == replay.Case }); at >= 0 {
+		r.Stored = cases[at]
+	}
+	if r.Finding() != "" && (r.Outcome != store.Reproduced || r.Stored.ID == "") {
+		if live := s.liveCase(r.Finding()); live != nil {
+			r.Stored = live.Case
+		}
+	}
+	return r
+}
+
+// keepShown stores a case for a finding that has moved, or that the case of another finding has shown.
+func (s *Shard) keepShown(r *Replayed) error {
+	if r.Outcome != store.Moved && r.Outcome != store.Another {
+		return nil
+	}
+	live := s.liveCase(r.Finding())
+	if live == nil {
+		live = &liveCase{Case: store.Case{Identity: r.Finding(), Set: r.Stored.Set}, made: r.made}
+		s.live[r.Finding()] = live
+	}
+	var err error
+	if live.ID == "" {
+		live.Known = r.Known
+		err = s.add(live, nil)
+	}
+	if live.ID != "" {
+		r.Stored = live.Case
+	}
+	return err
+}
+
+// try replays a case once in this process.
+func (s *Shard) try(c store.Case) *Replayed {
+	if r := s.tried[c.ID]; r != nil && r.Identity == c.Identity {
+		return r
+	}
+	r := &Replayed{Replay: store.Replay{Case: c.ID, Identity: c.Identity, Scenario: c.Scenario}, Stored: c}
+	if err := s.replay(r); err != nil {
+		r.Outcome, r.Detail = store.Unreadable, err.Error()
+		if e, ok := errors.AsType[*scenarios.FileError](err); ok {
+			r.Detail = e.Problem // without the path, which differs between machines
+		}
+	}
+	s.tried[c.ID] = r
+	return r
+}
+
+func (s *Shard) replay(r *Replayed) error {
+	file, err := s.read(&r.Stored)
+	if err != nil {
+		return err
+	}
+	ctx, stop := context.WithCancel(s.ctx)
+	replayed, err := campaign.Replay(s.config.Catalogue, file, scenarios.RunOptions{Stop: stopper{ctx}}, s.config.Hang)
+	stop() // a run that hangs must not keep its core
+	if hang, ok := errors.AsType[*campaign.HangError](err); ok {
+		replayed = &campaign.Replayed{Outcome: campaign.Different, Result: hang.Result()}
+	} else if err != nil {
+		return err
+	}
+	r.made, r.result = file.Case, replayed.Result
+	_, same := violationOf(r.result, r.Identity)
+	if r.Outcome = store.Reproduced; !same {
+		r.Outcome = store.Moved
+		same = r.Stored.Build != s.plan.Build && len(file.Case.Overrides) > 0 && s.findMoved(r)
+	}
+	shown := s.findings(r.Scenario, r.result)
+	switch at := slices.IndexFunc(shown, func(f campaign.Shown) bool { return nameOf(f.Violation) == r.Identity }); {
+	case same && at >= 0 && shown[at].Known != "":
+		if r.Known, r.Detail = shown[at].Known, campaign.ViolationLine(shown[at].Violation); shown[0].Known == "" {
+			r.counting = &shown[0]
+		}
+	case same && len(shown) > 0 && (at >= 0 || shown[0].Known == "" && !s.accepts(r)):
+		v, _ := violationOf(r.result, r.Identity)
+		r.Detail = campaign.ViolationLine(v)
+	case len(shown) > 0:
+		r.shows(shown[0])
+	case replayed.Outcome == campaign.PassesNow:
+		r.Outcome = store.Passes
+	default:
+		r.Outcome = store.OtherPath
+	}
+	return nil
+}
+
+// shows makes r the result of a case that shows another finding than its own.
+func (r *Replayed) shows(f campaign.Shown) {
+	r.Outcome, r.Shows, r.Known, r.Detail = store.Another, nameOf(f.Violation), f.Known, campaign.ViolationLine(f.Violation)
+}
+
+// findings returns the findings of a run, as a campaign counts them. It leaves the result unchanged.
+func (s *Shard) findings(scenario string, res *scenarios.Result) []campaign.Shown {
+	own := *res
+	return s.config.Known.Findings(scenario, &own, s.last.Started)
+}
+
+// accepts reports whether the known entries cover the violation that the case was stored for.
+func (s *Shard) accepts(r *Replayed) bool {
+	own := *r.result
+	s.config.Known.Accept(r.Scenario, &own, s.last.Started)
+	_, counts := violationOf(&own, r.Identity)
+	return !counts
+}
+
+// findMoved looks for the finding in similar runs. If one shows it, that run becomes the run of r.
+func (s *Shard) findMoved(r *Replayed) bool {
+	signature, _ := checker.SplitIdentity(r.Identity)
+	config := shrink.Config{Catalogue: s.config.Catalogue, Case: r.made, Signature: signature, Identity: r.Identity, Runs: s.Similar, Workers: s.config.Workers}
+	found := campaign.Nearby(s.ctx, config, s.config.Hang)
+	if found == nil {
+		return false
+	}
+	res, err := campaign.Guarded(s.config.Catalogue, found.Case, scenarios.RunOptions{}, s.config.Hang)
+	if err != nil {
+		return false
+	}
+	_, shows := violationOf(res, r.Identity)
+	if shows {
+		r.made, r.result = found.Case, res
+	}
+	return shows
+}
+
+func (s *Shard) read(c *store.Case) (*scenarios.SeedFile, error) {
+	text, err := s.store.ReadFile(c.File)
+	if err != nil {
+		return nil, err
+	}
+	return s.config.Catalogue.ParseSeedFile(s.store.Path(c.File), text)
+}
+
+// violationOf returns the first violation of a run that has an identity.
+func violationOf(res *scenarios.Result, identity string) (checker.Violation, bool) {
+	for _, v := range res.Violations {
+		if nameOf(v) == identity {
+			return v, true
+		}
+	}
+	return checker.Violation{}, false
+}
+
+// stopper ends a run when a context is done.
+type stopper struct{ ctx context.Context }
+
+// Stopped implements sim.Stopper.
+func (s stopper) Stopped() bool { return s.ctx.Err() != nil }

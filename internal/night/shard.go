@@ -1,0 +1,241 @@
+// Package night connects a campaign with a store. A [Shard] replays the stored cases, saves checkpoints,
+// and gives each finding a seed file, a smallest case, an explanation and a page.
+//
+// A process may be killed at any time, so each step first looks at what the store has. The same
+// command then does only what is missing.
+package night
+
+import (
+	"bytes"
+	"cmp"
+	"compress/flate"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// Options say where and how a campaign is stored.
+type Options struct {
+	Dir   string
+	Night string    // "": the date, or the last night if this shard has not ended in it
+	Now   time.Time // the start
+	// Build replaces the hash of this program in the name of the build, if it is not "".
+	Build       string
+	Environment []string      // variables that belong to the build
+	Every       time.Duration // longest time between two checkpoints
+	// Random moves the seeds to a place that follows from the night and the build. So each night has
+	// other seeds, but its shards agree, also after a restart.
+	Random       bool
+	Inconclusive sim.Ratio
+	Similar      uint64                               // most similar runs for a case that does not show its finding
+	Hints        func(scenario string) campaign.Hints // for commands that work on other machines
+	// Page makes the viewer's page of a case. If it is nil, no pages are stored.
+	Page func(c *scenarios.Case, seedFile []byte, name string) ([]byte, error)
+}
+
+// Shard is one shard of a campaign in a store. It implements [campaign.Journal].
+type Shard struct {
+	Options
+	Skipped []store.Skipped // files that could not be used
+	Resumed *store.Checkpoint
+
+	config campaign.Config
+	store  *store.Store
+	plan   store.Plan
+	number int
+	state  []byte // of Resumed, for the campaign
+	ctx    context.Context
+
+	last  store.Checkpoint // the next one to save, without its tally
+	words []store.Word     // nil after they were saved
+
+	counting sync.Mutex
+	tally    store.Tally // without counters
+
+	keeping sync.Mutex
+	live    map[string]*liveCase // by identity; nil: no stored case shows it
+	tried   map[string]*Replayed // by ID of the case
+
+	earlier func() map[string]store.State // by identity: its state before this night
+}
+
+// WriteError says that the store could not be written.
+type WriteError struct{ Err error }
+
+func (e *WriteError) Error() string {
+	return fmt.Sprintf("%v: when the store can be written again, the same command goes on", e.Err)
+}
+
+// Unwrap returns Err.
+func (e *WriteError) Unwrap() error { return e.Err }
+
+func unwritten(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &WriteError{err}
+}
+
+// Open opens the store, finds the shard's last checkpoint, and makes the shard the journal of c. With
+// Options.Random, it changes the seeds of c. Replays and searches end when ctx is done.
+func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
+	plan, err := planOf(c, &o)
+	if err != nil {
+		return nil, err
+	}
+	words, err := wordsOf(c.Catalogue)
+	if err != nil {
+		return nil, err
+	}
+	folder, err := store.Create(o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	s := &Shard{
+		Options: o, config: *c, store: folder, plan: plan, number: int(max(c.Shard.Number, 1)), ctx: ctx, words: words,
+		live: map[string]*liveCase{}, tried: map[string]*Replayed{},
+	}
+	s.earlier = sync.OnceValue(s.earlierStates)
+	if last := folder.LastNight(); o.Night != "" || last == "" || !s.enter(last, c.Seeds) || s.Resumed.Ended {
+		s.enter(cmp.Or(o.Night, o.Now.UTC().Format(time.DateOnly)), c.Seeds)
+	}
+	if s.Resumed == nil {
+		s.last = store.Checkpoint{Plan: s.plan, Shard: s.number, Started: o.Now}
+		err = s.save()
+	} else {
+		err = s.restore()
+	}
+	if err != nil {
+		folder.Close()
+		return nil, err
+	}
+	c.Seeds, c.Journal = s.config.Seeds, s
+	return s, nil
+}
+
+// enter makes the plan one of a night, and reports whether the shard has a checkpoint of it.
+func (s *Shard) enter(night string, seeds campaign.Range) bool {
+	if s.Random {
+		seeds = drawn(seeds, night, s.plan.Build)
+	}
+	s.Night, s.config.Seeds = night, seeds
+	s.plan.Night, s.plan.Seeds = night, seeds.String()
+	s.Resumed, s.Skipped = s.store.Resume(&s.plan, s.number)
+	return s.Resumed != nil
+}
+
+// maxState bounds the unpacked state of a campaign.
+const maxState = 256 << 20
+
+func (s *Shard) restore() (err error) {
+	s.last = *s.Resumed
+	before := &s.Resumed.Tally
+	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings})
+	if len(s.last.State) > 0 {
+		s.state, err = io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(s.last.State)), maxState))
+	}
+	if err != nil || s.state == nil && s.last.Next > 0 {
+		return fmt.Errorf("%s: the checkpoint of night %s cannot be resumed: name another night", s.Dir, s.Night)
+	}
+	return nil
+}
+
+// Close closes the store.
+func (s *Shard) Close() error { return s.store.Close() }
+
+// Build returns the build of the plan.
+func (s *Shard) Build() store.Build { return s.plan.Build }
+
+// Path returns the path of a file of the store.
+func (s *Shard) Path(name string) string { return s.store.Path(name) }
+
+// Resume implements campaign.Journal.
+func (s *Shard) Resume() ([]byte, time.Duration) { return s.state, s.Every }
+
+// Save implements campaign.Journal.
+func (s *Shard) Save(c *campaign.Checkpoint) error {
+	var packed bytes.Buffer
+	w, _ := flate.NewWriter(&packed, flate.BestSpeed) // only a wrong level fails, and a buffer takes all
+	w.Write(c.State)
+	w.Close()
+	s.last.Next, s.last.Used, s.last.State = c.Next, c.Used, packed.Bytes()
+	for _, k := range c.Summary.Kept {
+		if diverged, ok := errors.AsType[*campaign.DivergedError](k.Problem); ok && s.last.Code == 0 {
+			s.last.Code, s.last.Problem = codeNotDeterministic, diverged.Error()
+		}
+	}
+	var err error
+	if s.last.Tally, err = s.tallyOf(c.Summary); err != nil {
+		return err
+	}
+	return s.save()
+}
+
+// codeNotDeterministic is the exit code of simrun for a run that differs from itself.
+const codeNotDeterministic = 4
+
+// NotDeterministic reports whether a run has differed from itself, also before the campaign was resumed.
+func (s *Shard) NotDeterministic() bool { return s.last.Code == codeNotDeterministic }
+
+func (s *Shard) save() error {
+	if s.Resumed != nil && s.Resumed.Ended {
+		return nil // the store has it all
+	}
+	s.last.Words = s.words
+	if err := s.store.Save(&s.last); err != nil {
+		return unwritten(err)
+	}
+	s.words = nil
+	return nil
+}
+
+// End marks the shard as ended. code and problem are those of a campaign that could not do its
+// work; code is 0 for any other.
+func (s *Shard) End(code int, problem string) error {
+	if s.last.Ended = true; code != 0 && code != s.last.Code {
+		s.last.Code, s.last.Problem = code, problem
+	}
+	return s.save()
+}
+
+// State returns the state of a finding that this night has shown: new, known or back again.
+func (s *Shard) State(identity string) store.State {
+	switch s.earlier()[identity] {
+	case "":
+		return store.New
+	case store.Fixed:
+		return store.BackAgain
+	}
+	return store.Known
+}
+
+// earlierStates looks only at earlier nights, so the answer does not depend on how far this one is.
+func (s *Shard) earlierStates() map[string]store.State {
+	states := make(map[string]store.State)
+	h, err := s.store.History(store.Expect{Night: s.Night})
+	if err != nil || len(h.Nights) < 2 { // Open has checked the name of the night
+		return states
+	}
+	for _, f := range h.Findings {
+		states[f.Identity] = f.Nights[len(h.Nights)-2].State
+	}
+	return states
+}
+
+// skip notes files that could not be used.
+func (s *Shard) skip(files []store.Skipped) {
+	for _, f := range files {
+		if !slices.Contains(s.Skipped, f) {
+			s.Skipped = append(s.Skipped, f)
+		}
+	}
+}
