@@ -262,7 +262,6 @@ func (r *Report) unreachedLines() (all []Line) {
 		{"Situations never reached " + ever, func(u Unreached) bool { return u.Never && u.Group != groupMilestones && isSituation(u.Group) }},
 		{"Faults that are switched on, but never struck " + ever, func(u Unreached) bool { return u.Never && u.Group == campaign.GroupFaults && !u.SwitchedOff }},
 		{"Reached in earlier nights, but not in this one", func(u Unreached) bool { return !u.Never && !u.SwitchedOff }},
-		{"Faults that were switched off in this night", func(u Unreached) bool { return u.SwitchedOff }},
 	} {
 		var parts []string
 		for _, u := range r.Unreached {
@@ -278,6 +277,15 @@ func (r *Report) unreachedLines() (all []Line) {
 			l.Parts = append(parts[:mostLines], leftOut(len(parts)-mostLines))
 		}
 		all = append(all, l)
+	}
+	var off []string
+	for _, u := range r.Unreached {
+		if u.SwitchedOff {
+			off = append(off, strings.TrimPrefix(u.Name, "fault_"))
+		}
+	}
+	if len(off) > 0 {
+		all = append(all, Line{Text: line("Faults that were switched off in this night: %s", some(off, 40))})
 	}
 	return all
 }
@@ -302,7 +310,7 @@ func (r *Report) planLines() (all []Line) {
 			what += " with " + some(p.Set, 10)
 		}
 		all = append(all, Line{
-			Text: line("%s: seeds %s, build %s, %s on %s, %v in all", name(what), p.Seeds, p.Build, count(p.Runs, "run"), count(p.Shards, "shard"), p.Used.Round(time.Second)),
+			Text: line("%s: seeds %s in %s, build %s. The shards made %s in %v.", name(what), p.Seeds, count(p.Shards, "shard"), p.Build, count(p.Runs, "run"), p.Used.Round(time.Second)),
 			Warn: len(p.Missing)+len(p.Unfinished)+len(p.Failures) > 0,
 		})
 	}

@@ -68,9 +68,7 @@ func (p Place) caseCommands(c *Case) []campaign.Command {
 	if !c.Shrunk {
 		all = append(all, command("shrink", "shrink"))
 	}
-	if c.Explanation == "" {
-		all = append(all, command("explain", "explain"))
-	}
+	all = append(all, command("explain", "explain"))
 	if c.Page == "" {
 		all = append(all, command("view", "view"))
 	}

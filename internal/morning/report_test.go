@@ -49,8 +49,8 @@ func TestOutline(t *testing.T) {
 		`unreached: Situations never reached in 5 nights: 1 ["case_old_leader: two servers led at once"]`,
 		`unreached: Faults that are switched on, but never struck in 5 nights: 1 ["fault_rot: bytes on a disk change"]`,
 		`unreached: Reached in earlier nights, but not in this one: 1 ["case_early: only the first night has it"]`,
-		`unreached: Faults that were switched off in this night: 1 ["fault_stall: a disk hangs"]`,
-		`plans: stock: seeds 1-1000, build c5, 1,000 runs on 2 shards, 0s in all []`,
+		`unreached: Faults that were switched off in this night: stall []`,
+		`plans: stock: seeds 1-1000 in 2 shards, build c5. The shards made 1,000 runs in 0s. []`,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)

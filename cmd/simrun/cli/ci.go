@@ -152,6 +152,9 @@ func (f *FindingReport) checks(several bool) []check {
 
 func (f *FindingReport) check() check {
 	lines := []string{fmt.Sprintf("First in %s seed %s", f.Scenario, f.Seed), f.Violation.line()}
+	if f.State != "" {
+		lines = append(lines, "In the store: "+f.State)
+	}
 	if f.Before != "" {
 		lines = append(lines, knownBefore(f.Before))
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // threeNights makes the folder "store" in a new working folder. The night "green" is green, "dead" lacks a
-// shard, and "red" has a finding with nasty text.
+// shard, and "red" has two findings with nasty text.
 func threeNights(t *testing.T) {
 	t.Chdir(t.TempDir())
 	s, err := store.Create("store")
@@ -29,6 +29,10 @@ func threeNights(t *testing.T) {
 		c.Tally.Scenarios = map[string]store.Runs{"calm": {Passed: 9}}
 		if night == "red" {
 			c.Tally.See(store.Sighting{Identity: "APP/x: " + nasty, Scenario: "calm; " + nasty, Runs: 1, Seed: 1 << 60, Detail: nasty})
+			found := &store.Case{Identity: "APP/y", Night: night, Explanation: strings.Repeat("because\n", 30) + nasty}
+			if err := s.AddCase(found, []byte("case"), nil); err != nil {
+				t.Fatal(err)
+			}
 		}
 		if err := s.Save(c); err != nil {
 			t.Fatal(err)
@@ -58,21 +62,24 @@ func TestReportHasTheVerdictInEachFormat(t *testing.T) {
 			if err := xml.Unmarshal([]byte(out), &read); err != nil {
 				t.Fatal(err)
 			}
-			if s := read.Suite; (s.Failures == 1) != (want == ExitViolation) || (s.Errors == 1) != (want == ExitInconclusive) {
+			if s := read.Suite; (s.Failures == 2) != (want == ExitViolation) || (s.Errors == 1) != (want == ExitInconclusive) {
 				t.Errorf("JUnit of night %s:\n%s", night, out)
 			}
 		}
 	}
-	if text, _ := os.ReadFile("summary.md"); !strings.Contains(string(text), "## Night red is not green: 1 new finding\n") {
+	if text, _ := os.ReadFile("summary.md"); !strings.Contains(string(text), "## Night red is not green: 2 new findings\n") {
 		t.Errorf("summary of the job:\n%s", text)
 	}
 	out, _, _ := reportOf("store", "--format", formatGitHub)
-	if !strings.HasPrefix(out, "::error title=new") || strings.Count(out, "\n::") > 0 {
+	if !strings.HasPrefix(out, "::error title=new") || strings.Count(out, "\n::") != 1 {
 		t.Errorf("annotations:\n%s", out)
 	}
 	out, _, _ = reportOf("store")
-	if !strings.HasPrefix(out, "Night red is not green: 1 new finding\n") || !strings.Contains(out, `'calm; 100%\n::error::x ##[error]y <b>&"'\''`) {
+	if !strings.HasPrefix(out, "Night red is not green: 2 new findings\n") || !strings.Contains(out, `'calm; 100%\n::error::x ##[error]y <b>&"'\''`) {
 		t.Errorf("text:\n%s", out)
+	}
+	if !strings.Contains(out, "== Explanation of APP/y\n| because\n") || !strings.HasSuffix(out, "\nNight red is not green: 2 new findings\n") {
+		t.Errorf("end of the text:\n%s", out)
 	}
 }
 
@@ -84,7 +91,7 @@ func TestReportAsJSON(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &r); err != nil {
 		t.Fatal(err)
 	}
-	if r.Verdict != "violation" || r.Signature != "APP/x" || r.ExitCode != 1 || r.Counts["runs"] != 9 || len(m.Nights) != 3 || len(m.Findings) != 1 {
+	if r.Verdict != "violation" || r.Signature != "APP/x" || r.ExitCode != 1 || r.Counts["runs"] != 9 || len(m.Nights) != 3 || len(m.Findings) != 2 {
 		t.Fatal(out)
 	}
 	if f := m.Findings[0]; f.State != store.New || !f.Counts || f.Seed != "1152921504606846976" || f.Detail != nasty {

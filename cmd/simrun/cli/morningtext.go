@@ -10,6 +10,9 @@ import (
 	"raftsim/internal/morning"
 )
 
+// screenLines is the height of a small terminal. A longer report ends with its verdict, too.
+const screenLines = 24
+
 // writeMorningText writes the report about a night for a terminal.
 func (a *app) writeMorningText(o *morning.Outline) error {
 	w := new(strings.Builder)
@@ -30,6 +33,7 @@ func (a *app) writeMorningText(o *morning.Outline) error {
 			fmt.Fprintln(w, g.More)
 		}
 	}
+	writeExplanations(w, o.Groups)
 	for _, section := range o.Lists {
 		fmt.Fprintf(w, "\n== %s\n", section.Title)
 		for _, l := range section.Lines {
@@ -38,6 +42,10 @@ func (a *app) writeMorningText(o *morning.Outline) error {
 				wrap(w, "  - ", "    ", part)
 			}
 		}
+	}
+	if strings.Count(w.String(), "\n") > screenLines {
+		fmt.Fprintln(w)
+		wrap(w, "", "  ", a.paint(verdictColour(o.Code), o.Headline()))
 	}
 	_, err := io.WriteString(a.out, w.String())
 	return a.wrote(err)
@@ -65,10 +73,19 @@ func (a *app) writeCard(w io.Writer, c *morning.Card) {
 	if len(c.KnownLines) > 0 {
 		fmt.Fprintf(w, "  To list it as known, add to the file of --known:\n    %s\n", strings.Join(c.KnownLines, "\n    "))
 	}
-	if len(c.Explanation) > 0 {
-		fmt.Fprintln(w, "  Explanation:")
-	}
-	for _, line := range c.Explanation {
-		fmt.Fprintln(w, strings.TrimRight("  | "+line, " "))
+}
+
+// writeExplanations comes after all findings, because one explanation fills a screen.
+func writeExplanations(w io.Writer, groups []morning.Group) {
+	for _, g := range groups {
+		for _, c := range g.Cards {
+			if len(c.Explanation) > 0 {
+				fmt.Fprintln(w)
+				wrap(w, "== ", "   ", "Explanation of "+c.Title)
+			}
+			for _, line := range c.Explanation {
+				fmt.Fprintln(w, strings.TrimRight("| "+line, " "))
+			}
+		}
 	}
 }
