@@ -28,7 +28,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"simrun": main, "simrun-broken": broken, "simrun-twice": twice})
+	testscript.Main(m, map[string]func(){"simrun": main, "simrun-broken": broken, "simrun-twice": twice, "simrun-stored": stored})
 }
 
 // TestScripts runs testdata/script. $CI is the folder docs/ci. Besides what testscript knows there
