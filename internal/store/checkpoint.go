@@ -96,7 +96,9 @@ func (s *Store) Resume(plan *Plan, shard int) (c *Checkpoint, _ []Skipped) {
 				continue
 			}
 			c = &Checkpoint{Plan: *plan, Shard: shard, Started: timeOf(p.Start), Next: p.Next, Used: p.Used, Ended: p.Ended, Replays: p.Replays}
-			p.addTo(&c.Tally)
+			var t total
+			t.add(&p)
+			c.Tally = t.sum().Tally
 			if len(p.state) > 0 {
 				c.State = p.state
 			}

@@ -22,9 +22,17 @@
 // START is a Unix time, and the earliest orders the nights. USED is in milliseconds.
 //
 // The first line of a .dat file is "simrun store 1 KIND", where 1 is the version. The second line is
-// JSON. A checkpoint and a sum go on with a line "NUMBER NAME" for each counter, an empty line, such
-// lines for [Tally.Asked], an empty line, and the bytes of [Checkpoint.State]. A name with a quote or
-// a line break is quoted as in Go. A file has at most 16 MiB, a page 128 MiB.
+// JSON. A checkpoint and a sum go on with five tables, and the bytes of [Checkpoint.State]. An empty
+// line ends each table. Tabs separate the fields of a row. A text with a tab, a quote or a line break
+// is quoted as in Go.
+//
+//	scenarios   passed, violated, inconclusive, failed, refused, name
+//	sightings   runs, seed, identity, scenario, known, detail
+//	replays     case, identity, scenario, outcome, shows, known, detail
+//	counters    number, name
+//	asked       number, name
+//
+// A file has at most 16 MiB, a page 128 MiB.
 //
 // A file that is damaged, too large, unknown or of a later version is [Skipped], and never deleted.
 //

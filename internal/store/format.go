@@ -2,13 +2,12 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -75,17 +74,11 @@ type part struct {
 	Used     time.Duration `json:"used_ns"`
 	Failures []Failure     `json:"failures,omitempty"`
 	Tally    Tally         `json:"tally"`
-	Replays  []Replay      `json:"replays,omitempty"`
+	Replays  []Replay      `json:"-"`
 
-	// A year has millions of counters. So they are not JSON, and a part that was read keeps them in
-	// lists, and not in the maps of its tally.
+	// A part that was read has its counters here, and not in the maps of its tally.
 	counters, asked []count
 	state           []byte
-}
-
-type count struct {
-	name string
-	n    uint64
 }
 
 // file returns the facts that the name of p has.
@@ -101,38 +94,27 @@ func (p *part) file(kind string) file {
 }
 
 func (p *part) encode(kind string) []byte {
-	data := encode(kind, p)
-	for _, counts := range []map[string]uint64{p.Tally.Counters, p.Tally.Asked} {
-		for _, name := range slices.Sorted(maps.Keys(counts)) {
-			n := counts[name]
-			if strings.ContainsAny(name, "\n\"") {
-				name = strconv.Quote(name)
-			}
-			data = fmt.Appendf(data, "%d %s\n", n, name)
-		}
-		data = append(data, '\n')
-	}
-	return append(data, p.state...)
+	return append(p.appendTables(encode(kind, p)), p.state...)
 }
 
-// decode reads the file f of a night. It reuses the lists of p, and p.state is a part of data.
+// decode reads the file f of a night. It reuses the memory of p, and p.state is a part of data.
 func (p *part) decode(night string, f file, data []byte) error {
-	*p = part{counters: p.counters[:0], asked: p.asked[:0]}
-	rest, err := decode(f.kind, data, p)
-	if err != nil {
-		return err
+	t := Tally{Scenarios: p.Tally.Scenarios, Sightings: p.Tally.Sightings[:0]}
+	if t.Scenarios == nil {
+		t.Scenarios = make(map[string]Runs)
 	}
-	if err := p.check(); err != nil {
+	*p = part{Tally: t, Replays: p.Replays[:0], counters: p.counters, asked: p.asked}
+	rest, err := decode(f.kind, data, p)
+	if err == nil {
+		p.state, err = p.readTables(rest)
+	}
+	if err = cmp.Or(err, p.check()); err != nil {
 		return err
 	}
 	if p.Night != night || p.file(f.kind).withSum(f.sum) != f || f.kind == kindShard && len(p.Shards) > 1 {
 		return errRenamed
 	}
-	if p.counters, rest, err = decodeCounts(p.counters, rest); err != nil {
-		return err
-	}
-	p.asked, p.state, err = decodeCounts(p.asked, rest)
-	return err
+	return nil
 }
 
 func (p *part) check() error {
@@ -152,41 +134,29 @@ func (p *part) check() error {
 	return nil
 }
 
-// decodeCounts reads lines "NUMBER NAME" up to an empty line.
-func decodeCounts(counts []count, data []byte) (_ []count, rest []byte, err error) {
-	if rest, empty := bytes.CutPrefix(data, []byte("\n")); empty {
-		return counts, rest, nil
-	}
-	block, rest, ok := bytes.Cut(data, []byte("\n\n"))
-	if !ok {
-		return nil, nil, errors.New("its counters have no end")
-	}
-	for line := range strings.SplitSeq(string(block), "\n") {
-		digits, name, _ := strings.Cut(line, " ")
-		n, err := strconv.ParseUint(digits, 10, 64)
-		if err == nil && strings.HasPrefix(name, `"`) {
-			name, err = strconv.Unquote(name)
-		}
-		if err != nil {
-			return nil, nil, fmt.Errorf("counter %.40q: must be a number and a name", line)
-		}
-		counts = append(counts, count{name, n})
-	}
-	return counts, rest, nil
+// total adds up parts that were read.
+type total struct {
+	part
+	counterSum, askedSum counterSum
+	lastReplays          []Replay // the shards of a plan usually have the same
 }
 
-// addTo adds the tally of a part that was read to t.
-func (p *part) addTo(t *Tally) {
-	t.Add(&p.Tally)
-	addCounts(&t.Counters, p.counters)
-	addCounts(&t.Asked, p.asked)
+func (t *total) add(p *part) {
+	t.Shards, t.Used, t.Failures = append(t.Shards, p.Shards...), t.Used+p.Used, append(t.Failures, p.Failures...)
+	t.Tally.Add(&p.Tally)
+	t.counterSum.add(p.counters)
+	t.askedSum.add(p.asked)
+	if !slices.Equal(t.lastReplays, p.Replays) {
+		t.Replays, t.lastReplays = addReplays(t.Replays, p.Replays), slices.Clone(p.Replays)
+	}
 }
 
-func addCounts(into *map[string]uint64, counts []count) {
-	if *into == nil && len(counts) > 0 {
-		*into = make(map[string]uint64, len(counts))
-	}
-	for _, c := range counts {
-		(*into)[c.name] = plus((*into)[c.name], c.n)
-	}
+// sum returns a part with the sums, and with its counters in its tally.
+func (t *total) sum() part {
+	t.Tally.Counters, t.Tally.Asked = t.counterSum.byName(), t.askedSum.byName()
+	slices.Sort(t.Shards)
+	slices.SortFunc(t.Failures, byShard)
+	return t.part
 }
+
+func byShard(a, b Failure) int { return a.Shard - b.Shard }

@@ -72,7 +72,8 @@ func (d *folder) contents() *contents {
 // readPlan adds up the sums and checkpoints of a plan, so that each shard counts once. plan is zero
 // if its file is lost.
 func (d *folder) readPlan(id string, plan Plan, files []file) *planFiles {
-	r := &planFiles{id: id, PlanResult: PlanResult{Plan: plan}, sum: part{Night: d.night, Plan: id, Start: d.start, Ended: true}}
+	r := &planFiles{id: id, PlanResult: PlanResult{Plan: plan}}
+	var ended, unfinished total
 	counted := make(map[int]bool)
 	count := func(f file, p *part) {
 		if r.Shards == 0 {
@@ -88,8 +89,11 @@ func (d *folder) readPlan(id string, plan Plan, files []file) *planFiles {
 		for _, shard := range p.Shards {
 			counted[shard] = true
 		}
-		r.counts = append(r.counts, f)
-		r.add(p)
+		if r.counts = append(r.counts, f); p.Ended {
+			ended.add(p)
+		} else {
+			unfinished.add(p)
+		}
 	}
 	for _, s := range d.sums(files) {
 		switch old := len(slices.DeleteFunc(slices.Clone(s.Shards), func(shard int) bool { return !counted[shard] })); old {
@@ -111,29 +115,13 @@ func (d *folder) readPlan(id string, plan Plan, files []file) *planFiles {
 			r.Missing = append(r.Missing, shard)
 		}
 	}
-	r.sum.Of = r.Shards
-	slices.Sort(r.sum.Shards)
-	r.Used += r.sum.Used
+	r.sum = ended.sum()
+	r.sum.Night, r.sum.Plan, r.sum.Of, r.sum.Start, r.sum.Ended = d.night, id, r.Shards, d.start, true
+	rest := unfinished.sum()
+	r.Unfinished, r.Used, r.Tally, r.Replays = rest.Shards, rest.Used+r.sum.Used, rest.Tally, addReplays(rest.Replays, r.sum.Replays)
 	r.Tally.Add(&r.sum.Tally)
-	r.Replays = addReplays(r.Replays, r.sum.Replays)
-	r.Failures = append(r.Failures, r.sum.Failures...)
-	for _, failures := range [][]Failure{r.Failures, r.sum.Failures} {
-		slices.SortFunc(failures, func(a, b Failure) int { return cmp.Compare(a.Shard, b.Shard) })
-	}
+	r.Failures = slices.SortedFunc(slices.Values(append(rest.Failures, r.sum.Failures...)), byShard)
 	return r
-}
-
-// add adds a part to the sum if it has ended, and to the result if not.
-func (r *planFiles) add(p *part) {
-	if s := &r.sum; p.Ended {
-		p.addTo(&s.Tally)
-		s.Shards, s.Used = append(s.Shards, p.Shards...), s.Used+p.Used
-		s.Failures, s.Replays = append(s.Failures, p.Failures...), addReplays(s.Replays, p.Replays)
-		return
-	}
-	p.addTo(&r.Tally)
-	r.Unfinished, r.Used = append(r.Unfinished, p.Shards...), r.Used+p.Used
-	r.Failures, r.Replays = append(r.Failures, p.Failures...), addReplays(r.Replays, p.Replays)
 }
 
 type storedSum struct {

@@ -19,6 +19,7 @@ func TestResumeReturnsTheNewestCheckpoint(t *testing.T) {
 	c.Ended, c.Words, c.State, c.Code, c.Problem = false, nil, []byte("\n\n\x00state\n"), 4, "diverged"
 	c.Tally.Counters["with space"], c.Tally.Counters["line\n\nbreak"], c.Tally.Counters[`"`], c.Tally.Counters[""] = 1<<64-1, 2, 3, 4
 	c.Tally.Asked, c.Tally.Peaks, c.Tally.Exempt = map[string]uint64{"fault": 5}, map[string]uint64{"queue": 6}, map[string]uint64{"no-pre-vote": 7}
+	c.Tally.Sightings[0].Detail = "\"a\"\tb\n\nc"
 	must(t, s.Save(c))
 	replays(Passes, "")(c)
 	must(t, s.Save(c))
@@ -297,4 +298,35 @@ func TestOtherFilesBesideTheNights(t *testing.T) {
 	same(t, "verdict", Verdict{}, history(t, s).Verdict())
 	copyInto(t, s, map[string]string{"simrun-store-2.txt": ""})
 	same(t, "with a newer layout", []string{"1 file could not be read"}, reasons(history(t, s).Verdict()))
+}
+
+func TestShardsWithDifferentCountersAddUp(t *testing.T) {
+	s := newStore(t)
+	var want Tally
+	for i, counters := range []map[string]uint64{
+		{"a": 1, "b": 2}, {"a": 1e19, "b": 4}, {"b": 8, "c": 0}, nil, {`"b"`: 1}, {"b": 16}, {"a": 1, "b": 2, "c": 3, "d\t": 4}, {"a": 1e19, "b": 2},
+	} {
+		c := checkpoint(1, i+1, 8, 100).show(bugA, "calm", 1, "")
+		c.Tally.Counters, c.Tally.Asked = counters, counters
+		c.Tally.Scenarios[fmt.Sprint("s", i%3)] = Runs{1, 2, 3, 4, 5}
+		want.Add(&c.Tally)
+		must(t, s.Save(c))
+	}
+	same(t, "tally", want, history(t, s).Last().Tally)
+}
+
+// The checksum cannot refuse a file that a faulty program has written.
+func TestACheckpointThatIsCutAnywhereIsRefused(t *testing.T) {
+	c := checkpoint(1, 1, 1, 100).show(bugA, "calm", 1, "")
+	replays(Passes, "")(c)
+	whole := part{Night: "n", Of: 1, Shards: []int{1}, Tally: c.Tally, Replays: c.Replays}
+	data := whole.encode(kindShard)
+	f := whole.file(kindShard).named(data)
+	var p part
+	for n := range len(data) {
+		if p.decode("n", f, data[:n]) == nil {
+			t.Errorf("%q was accepted", data[:n])
+		}
+	}
+	must(t, p.decode("n", f, data))
 }

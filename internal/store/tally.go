@@ -11,10 +11,10 @@ import (
 // Tally has the sums of runs. [Tally.Add] is commutative and associative, so the tallies of shards
 // add up to the tally of the whole campaign. The zero value has no runs.
 type Tally struct {
-	Scenarios map[string]Runs `json:"scenarios,omitempty"`
+	Scenarios map[string]Runs `json:"-"`
 	// Digest is the sum, modulo 2^64, of a hash of each run's scenario, seed and digest.
 	Digest    uint64     `json:"digest"`
-	Sightings []Sighting `json:"sightings,omitempty"`
+	Sightings []Sighting `json:"-"`
 	// The rest is by name, over all scenarios.
 	Counters map[string]uint64 `json:"-"`                // sums; a situation that was not reached has 0
 	Peaks    map[string]uint64 `json:"peaks,omitempty"`  // counters that are a maximum
@@ -76,7 +76,10 @@ func (t *Tally) Add(other *Tally) {
 // See adds a sighting. It keeps the sightings sorted by identity, scenario and entry.
 func (t *Tally) See(s Sighting) {
 	at, found := slices.BinarySearchFunc(t.Sightings, s, func(a, b Sighting) int {
-		return cmp.Or(strings.Compare(a.Identity, b.Identity), strings.Compare(a.Scenario, b.Scenario), strings.Compare(a.Known, b.Known))
+		if c := strings.Compare(a.Identity, b.Identity); c != 0 {
+			return c
+		}
+		return cmp.Or(strings.Compare(a.Scenario, b.Scenario), strings.Compare(a.Known, b.Known))
 	})
 	if !found {
 		t.Sightings = slices.Insert(t.Sightings, at, s)
