@@ -27,7 +27,8 @@ const (
 	bugThree = "LIN/not-linearizable: 3 clients"
 )
 
-// buggy is the map with a judge that objects to runs with certain numbers of clients.
+// buggy is the map with a judge that objects to runs with certain numbers of clients. The number 12 is
+// another bug in runs with two clients.
 type buggy struct {
 	workload.KV
 	clients []int
@@ -50,9 +51,9 @@ func (s *buggySession) Reset(p workload.Plan) error {
 
 func (s *buggySession) Judge(order []checker.Execution, budget uint64) workload.Judgement {
 	j := s.Session.Judge(order, budget)
-	if slices.Contains(s.bugs, s.clients) {
+	if at := slices.IndexFunc(s.bugs, func(bug int) bool { return bug%10 == s.clients }); at >= 0 {
 		j.Violations = append(j.Violations, checker.Violation{
-			Property: checker.Linearizability, Rule: "not-linearizable", Mark: fmt.Sprint(s.clients, " clients"), Detail: "too many clients",
+			Property: checker.Linearizability, Rule: "not-linearizable", Mark: fmt.Sprint(s.bugs[at], " clients"), Detail: "too many clients",
 		})
 	}
 	return j
@@ -301,6 +302,68 @@ func TestAnotherBuildReplaysTheCasesOfTheSameNight(t *testing.T) {
 	p.campaign(system(nil, 2), "buggy --night 1 --build a --seeds 5 --shrink 0", 1)
 	r, _ := p.campaign(system(nil, 2), "buggy --night 1 --build b --seeds 1", 1)
 	equal(t, "replays", outcomes(r), []string{bugTwo + " reproduced"})
+}
+
+func TestACaseThatShowsAnotherFindingIsStoredForIt(t *testing.T) {
+	const other = "LIN/not-linearizable: 12 clients"
+	p := newPlace(t)
+	p.campaign(system(nil, 2), "buggy --night 1 --build a --seeds 5 --shrink 0", 1)
+	r, _ := p.campaign(system(nil, 12), "quiet --night 2 --build b --seeds 1"+p.known(fmt.Sprintf("finding = %q", bugTwo)), 1)
+	equal(t, "report", append(states(r), outcomes(r)...), []string{other + " new", bugTwo + " another finding " + other})
+	if f := p.history().Findings[0]; f.Identity != other || f.Case == nil || f.Case.Identity != other {
+		t.Errorf("finding %+v", f)
+	}
+}
+
+// The power fails a moment before the server has voted. It does so in time in a similar run.
+const tooEarly = `-- case.toml --
+version = 1
+scenario = "canary"
+seed = "1"
+base = "calm"
+[cluster]
+nodes = 1
+[disk]
+lying_sync = true
+[run]
+decode_disks = false
+-- overrides --
+blackout #0 = at 1.125s for 100ms side n1
+-- expect --
+verdict = "violation"
+signature = "ES/term-went-back"
+digest = "b12a8b90d6133900"
+steps = 248
+`
+
+func TestACaseThatHasMovedIsStoredAgain(t *testing.T) {
+	p := newPlace(t)
+	cat, err := scenarios.NewCatalogue(builtin("canary"), system(nil).Scenarios()[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.campaign(cat, "quiet --night 1 --build a --seeds 1", 0)
+	s, err := store.Open(p.store())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	first, err := cat.Case("canary", 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	res, err := scenarios.NewRunner(cat).Run(first, scenarios.RunOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &store.Case{Identity: res.Identity(), Night: "1", Build: store.Build{Hash: "old"}, Scenario: "canary", Shrunk: true, Size: 1}
+	if err := s.AddCase(c, []byte(tooEarly), nil); err != nil {
+		t.Fatal(err)
+	}
+	r, _ := p.campaign(cat, "quiet --night 2 --build b --seeds 1", 1)
+	equal(t, "second night", outcomes(r), []string{c.Identity + " moved"})
+	r, _ = p.campaign(cat, "quiet --night 3 --build b --seeds 1", 1)
+	equal(t, "third night", outcomes(r), []string{c.Identity + " reproduced"})
 }
 
 func TestCasesThatCannotBeReplayedAreNamed(t *testing.T) {

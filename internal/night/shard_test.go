@@ -1,0 +1,85 @@
+package night
+
+import (
+	"testing"
+	"time"
+
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+// hosting is a protocol that runs a program of the user.
+type hosting struct {
+	scenarios.Protocol
+	build string
+}
+
+func (h hosting) Build() string { return h.build }
+
+func catalogue(t *testing.T, name, hosted string) *scenarios.Catalogue {
+	t.Helper()
+	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
+	must(t, err)
+	s, err := cat.Lookup(name)
+	must(t, err)
+	own := *s
+	if hosted != "" {
+		own.Protocol = hosting{s.Protocol, hosted}
+	}
+	cat, err = scenarios.NewCatalogue(own)
+	must(t, err)
+	return cat
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestEachPartOfTheSystemChangesTheBuild(t *testing.T) {
+	seen := make(map[string]int)
+	for i, c := range []struct {
+		hosted string
+		Options
+	}{
+		{}, {hosted: "1"}, {hosted: "2"},
+		{Options: Options{Environment: []string{"MODE=1"}}},
+		{Options: Options{Build: "a"}}, {Options: Options{Build: "b"}}, {hosted: "1", Options: Options{Build: "a"}},
+	} {
+		b, err := buildOf(catalogue(t, "register", c.hosted), &c.Options)
+		must(t, err)
+		again, err := buildOf(catalogue(t, "register", c.hosted), &c.Options)
+		must(t, err)
+		if other, twice := seen[b.Hash]; twice || again != b {
+			t.Errorf("system %d: build %+v, then %+v; system %d has it too: %v", i, b, again, other, twice)
+		}
+		seen[b.Hash] = i
+	}
+}
+
+func TestAFindingGetsOnePage(t *testing.T) {
+	dir, pages := t.TempDir(), 0
+	for _, night := range []string{"1", "2"} {
+		c := campaign.Config{Catalogue: catalogue(t, "canary", ""), Scenarios: []string{"canary"}, Seeds: campaign.Range{First: 1, Last: 1}, Out: t.TempDir()}
+		s, err := Open(t.Context(), &c, Options{
+			Dir: dir, Night: night, Build: night, Now: time.Unix(1e9, 0), Every: time.Hour,
+			Hints: func(string) campaign.Hints { return campaign.Hints{Program: "simrun"} },
+			Page:  func(*scenarios.Case, []byte, string) ([]byte, error) { pages++; return []byte("<html>"), nil },
+		})
+		must(t, err)
+		defer s.Close()
+		must(t, s.Replay(func(Replayed) {}))
+		_, err = campaign.Do(t.Context(), c)
+		must(t, err)
+		must(t, s.Complete(func(_ string, err error) { t.Error(err) }))
+		must(t, s.End(0, ""))
+		h, err := s.store.History(store.Expect{})
+		must(t, err)
+		if f := h.Findings[0]; pages != 1 || f.Case.Page == "" {
+			t.Errorf("night %s: %d pages, case %+v", night, pages, f.Case)
+		}
+	}
+}
