@@ -5,10 +5,16 @@ import (
 	"strings"
 )
 
-// engines are the values of workload.application that need simrun-hosted, with the command that runs their files.
-var engines = map[string]struct{ runs, command string }{
-	"native": {"the native servers of a cluster.toml", "simrun-hosted --cluster cluster.toml"},
-	"hosted": {"a WebAssembly program", "simrun-hosted --program FOLDER"},
+// engineOf returns what runs with a value of workload.application, and the command for its files. They are ""
+// for a value that does not need simrun-hosted.
+func engineOf(application string) (servers, command string) {
+	switch application {
+	case "native":
+		return "the native servers of a cluster.toml", "simrun-hosted --cluster cluster.toml"
+	case "hosted":
+		return "a WebAssembly program", "simrun-hosted --program FOLDER"
+	}
+	return "", ""
 }
 
 // checkEngine refuses a file that is for another command, and names that command.
@@ -16,14 +22,14 @@ func (p *fileParser) checkEngine(cat *Catalogue, application string) error {
 	runs := func(list []Scenario) bool {
 		return slices.ContainsFunc(list, func(s Scenario) bool { return s.replicated() == application })
 	}
-	engine, known := engines[application]
-	_, hosts := engines[cat.scenarios[0].replicated()]
+	servers, command := engineOf(application)
+	hosted, _ := engineOf(cat.scenarios[0].replicated())
 	line := p.lineOf(sectionCase, "workload.application")
 	switch {
 	case runs(cat.scenarios):
-	case known:
-		return p.fail(line, "the file is for %s: use %s", engine.runs, engine.command)
-	case hosts && runs(Builtin()) && slices.ContainsFunc(keyLines(p.text[sectionCase]), func(l keyLine) bool { return l.key == "workload.application" }):
+	case servers != "":
+		return p.fail(line, "the file is for %s: use %s", servers, command)
+	case hosted != "" && runs(Builtin()) && slices.ContainsFunc(keyLines(p.text[sectionCase]), func(l keyLine) bool { return l.key == "workload.application" }):
 		return p.fail(line, "the file is for the built-in application %q: use simrun", application)
 	}
 	return nil

@@ -91,8 +91,8 @@ func (r *Runner) run(c *Case, o RunOptions, events *record.Writer) (*Result, err
 
 // Forget frees what worlds have kept for RunOptions.Similar. A world that keeps something has a method Forget.
 func (r *Runner) Forget() {
-	for _, w := range r.worlds {
-		if w, ok := w.(interface{ Forget() }); ok {
+	for i := range r.catalogue.scenarios {
+		if w, ok := r.worlds[r.catalogue.scenarios[i].Name].(interface{ Forget() }); ok {
 			w.Forget()
 		}
 	}

@@ -126,7 +126,7 @@ var rooms = []room{
 	{name: "scenarios/export", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign", "scenarios/explain"}},
 	{name: "scenarios/view/guest", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/explain", "scenarios/campaign"}},
 	{name: "scenarios/view", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/view/guest"}},
-	{name: "scenarios/simtest", floor: 6, below: 6, imports: []string{"scenarios/campaign"}},
+	{name: "scenarios/simtest", floor: 6, below: 6, imports: []string{"scenarios/campaign", "scenarios/shrink"}},
 
 	// These are real files. The package is above the deterministic ones, so that none of them can
 	// import it.
