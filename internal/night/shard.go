@@ -133,15 +133,12 @@ func (s *Shard) enter(night string, seeds campaign.Range) bool {
 	return s.Resumed != nil
 }
 
-// maxState bounds the unpacked state of a campaign.
-const maxState = 256 << 20
-
 func (s *Shard) restore() (err error) {
 	s.last = *s.Resumed
 	before := &s.Resumed.Tally
 	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings})
 	if len(s.last.State) > 0 {
-		s.state, err = io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(s.last.State)), maxState))
+		s.state, err = unpack(s.last.State)
 	}
 	if err != nil || s.state == nil && s.last.Next > 0 {
 		return fmt.Errorf("%s: the checkpoint of night %s cannot be resumed: name another night", s.Dir, s.Night)
@@ -163,11 +160,7 @@ func (s *Shard) Resume() ([]byte, time.Duration) { return s.state, s.Every }
 
 // Save implements campaign.Journal.
 func (s *Shard) Save(c *campaign.Checkpoint) error {
-	var packed bytes.Buffer
-	w, _ := flate.NewWriter(&packed, flate.BestSpeed) // only a wrong level fails, and a buffer takes all
-	w.Write(c.State)
-	w.Close()
-	s.last.Next, s.last.Used, s.last.State = c.Next, c.Used, packed.Bytes()
+	s.last.Next, s.last.Used, s.last.State = c.Next, c.Used, pack(c.State)
 	for _, k := range c.Summary.Kept {
 		if diverged, ok := errors.AsType[*campaign.DivergedError](k.Problem); ok && s.last.Code == 0 {
 			s.last.Code, s.last.Problem = codeNotDeterministic, diverged.Error()
@@ -178,6 +171,19 @@ func (s *Shard) Save(c *campaign.Checkpoint) error {
 		return err
 	}
 	return s.save()
+}
+
+func pack(state []byte) []byte {
+	var packed bytes.Buffer
+	w, _ := flate.NewWriter(&packed, flate.BestSpeed) // only a wrong level fails, and a buffer takes all
+	w.Write(state)
+	w.Close()
+	return packed.Bytes()
+}
+
+func unpack(packed []byte) ([]byte, error) {
+	const most = 64 << 20 // a state has less than a megabyte
+	return io.ReadAll(io.LimitReader(flate.NewReader(bytes.NewReader(packed)), most))
 }
 
 // codeNotDeterministic is the exit code of simrun for a run that differs from itself.

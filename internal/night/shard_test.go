@@ -32,7 +32,7 @@ func catalogue(t *testing.T, name, hosted string) *scenarios.Catalogue {
 	return cat
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
