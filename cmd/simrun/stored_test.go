@@ -276,6 +276,29 @@ func TestNightsRememberFindings(t *testing.T) {
 	equal(t, "it returns", states(r), []string{bugTwo + " back again"})
 }
 
+func TestAnUnfinishedSearchGoesOnInTheNextNight(t *testing.T) {
+	p, earlier, cat := newPlace(t), newPlace(t), system(nil, 2)
+	earlier.campaign(cat, "buggy --night 1 --build a --seeds 5 --shrink 0", 1)
+	c := earlier.history().Findings[0].Case
+	text, err := os.ReadFile(filepath.Join(earlier.store(), c.File))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := store.Create(p.store())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	c.Search = []byte(`{"Runs": 1000000}`)
+	if err := s.AddCase(c, text, nil); err != nil {
+		t.Fatal(err)
+	}
+	r, _ := p.campaign(cat, "buggy --night 2 --build a --seeds 10", 1)
+	if shrunk := r.Campaign.Findings[0].Shrunk; !shrunk.Finished || shrunk.Runs <= 1000000 || !p.history().Findings[0].Case.Shrunk {
+		t.Errorf("search %+v", shrunk)
+	}
+}
+
 func TestHiddenFindingsGetCases(t *testing.T) {
 	p := newPlace(t)
 	r, _ := p.campaign(system(nil, 2), "buggy --night 1 --seeds 5"+p.known(`rule = "LIN"`), 0)

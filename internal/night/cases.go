@@ -18,7 +18,8 @@ import (
 // liveCase is the best case that shows a finding with this build. Its ID is "" until it is stored.
 type liveCase struct {
 	store.Case
-	made *scenarios.Case
+	made  *scenarios.Case
+	moved bool // it is similar to a case of another build
 }
 
 // search is store.Case.Search: what a report says about the search that has found the case.
@@ -52,7 +53,7 @@ func (s *Shard) liveCase(identity string) *liveCase {
 		} else if tries++; tries <= triedMost {
 			if r := s.try(c); r.Outcome == store.Reproduced || r.Outcome == store.Moved {
 				if live = (&liveCase{Case: c, made: r.made}); r.Outcome == store.Moved {
-					live.ID = ""
+					live.ID, live.moved = "", true
 				}
 				break
 			}
@@ -116,20 +117,21 @@ func (s *Shard) keepSmaller(identity, known string, r *shrink.Result) error {
 	return err
 }
 
-// Smallest implements campaign.Journal.
-func (s *Shard) Smallest(identity string) *shrink.Result {
+// Smallest implements campaign.Journal. The unfinished search of an earlier night goes on. One that was
+// interrupted in this night begins again, so that it ends as it would have without the interruption.
+func (s *Shard) Smallest(identity string) (r *shrink.Result, goOn bool) {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
 	var found search
 	live := s.liveCase(sim.Printable(identity))
 	if live == nil || json.Unmarshal(live.Search, &found) != nil {
-		return nil
+		return nil, false
 	}
 	signature, _ := checker.SplitIdentity(identity)
 	return &shrink.Result{
 		Case: live.made, Signature: signature, Identity: identity, Whole: live.Shrunk,
 		Runs: found.Runs, Before: found.Before, After: found.After, Refuted: found.Refuted,
-	}
+	}, live.Night != s.Night || live.moved
 }
 
 // ownName stands for the name of a stored seed file in its own text. The name is a hash of that text.

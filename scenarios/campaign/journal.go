@@ -25,8 +25,9 @@ type Journal interface {
 	Save(c *Checkpoint) error
 	// Keep gets a finding before Config.Found does, and again before Config.Shrunk does.
 	Keep(k Kept) error
-	// Smallest returns the smallest case that an earlier search has found for a finding, or nil.
-	Smallest(identity string) *shrink.Result
+	// Smallest returns the smallest case that an earlier search has found for a finding, or nil. If that
+	// search has not finished, goOn says whether to go on with its case, or to begin again.
+	Smallest(identity string) (r *shrink.Result, goOn bool)
 }
 
 // Checkpoint is the state of a campaign after the runs that Journal.Count got.

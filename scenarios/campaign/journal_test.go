@@ -22,10 +22,10 @@ type notebook struct {
 	full    error // of Keep
 }
 
-func (n *notebook) Resume() ([]byte, time.Duration) { return n.state, time.Hour }
-func (n *notebook) Save(c *Checkpoint) error        { n.state = c.State; return nil }
-func (n *notebook) Keep(Kept) error                 { return n.full }
-func (n *notebook) Smallest(string) *shrink.Result  { return nil }
+func (n *notebook) Resume() ([]byte, time.Duration)        { return n.state, time.Hour }
+func (n *notebook) Save(c *Checkpoint) error               { n.state = c.State; return nil }
+func (n *notebook) Keep(Kept) error                        { return n.full }
+func (n *notebook) Smallest(string) (*shrink.Result, bool) { return nil, false }
 
 func (n *notebook) Count(run Run, _ []Shown, _ error) {
 	if n.counted = append(n.counted, run.Seed); n.count != nil {

@@ -39,17 +39,15 @@ func (s *shrinker) canShrink(k Kept) bool {
 
 func (s *shrinker) shrink(k Kept) Kept {
 	c := s.config
-	if c.Journal != nil {
-		if r := c.Journal.Smallest(k.Identity); r != nil && (r.Whole || k.searched) {
-			k.Small, k.Shrunk, k.Unkept = writeBeside(c.Catalogue, []*shrink.Result{r}, k.File, c.hints(r.Case.Scenario), c.Hang)
-		}
-		if k.Shrunk != nil || k.searched {
-			k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
-			return k
-		}
-	}
 	ctx, cancel := context.WithTimeout(s.ctx, c.Shrink)
 	defer cancel()
+	if found := s.fromJournal(ctx, k); len(found) > 0 {
+		k.Small, k.Shrunk, k.Unkept = writeBeside(c.Catalogue, found, k.File, c.hints(found[0].Case.Scenario), c.Hang)
+	}
+	if k.Shrunk != nil || k.searched {
+		k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
+		return k
+	}
 	made, err := Case(c.Catalogue, k.Scenario, k.Seed, c.Set)
 	if err != nil {
 		return k
@@ -57,6 +55,34 @@ func (s *shrinker) shrink(k Kept) Kept {
 	k.Small, k.Shrunk, k.Unkept = c.Known.Smaller(ctx, c.Catalogue, made, c.Set, k.Signature, k.File, c.hints(k.Scenario), c.Hang)
 	k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
 	return k
+}
+
+// fromJournal returns the case that an earlier search has found, and the smaller ones to which it leads.
+func (s *shrinker) fromJournal(ctx context.Context, k Kept) []*shrink.Result {
+	c := s.config
+	if c.Journal == nil {
+		return nil
+	}
+	r, goOn := c.Journal.Smallest(k.Identity)
+	switch {
+	case r != nil && (r.Whole || k.searched):
+		return []*shrink.Result{r}
+	case r == nil || !goOn:
+		return nil
+	}
+	now := time.Now()
+	config := shrink.Config{
+		Catalogue: c.Catalogue, Case: r.Case, Signature: k.Signature, Identity: k.Identity, Workers: 1,
+		Known: func(res *scenarios.Result) { c.Known.Accept(r.Case.Scenario, res, now) },
+	}
+	smaller, _ := search(ctx, config, c.Hang, func(c shrink.Config) (*shrink.Result, error) { return shrink.Do(ctx, c) })
+	found := []*shrink.Result{r}
+	for _, next := range smaller {
+		both := *next
+		both.Before, both.Runs = r.Before, r.Runs+next.Runs
+		found = append(found, &both)
+	}
+	return found
 }
 
 // Smaller looks for the smallest case with the same finding as the first violation of a rule until ctx is done, and writes it
