@@ -308,6 +308,21 @@ func TestHiddenFindingsGetCases(t *testing.T) {
 	}
 }
 
+func TestAFindingThatCountsDoesNotTakeAHiddenCase(t *testing.T) {
+	p, hidden := newPlace(t), system(nil, 2).Scenarios()[1]
+	other := hidden
+	other.Name = "other"
+	cat, err := scenarios.NewCatalogue(hidden, other)
+	if err != nil {
+		t.Fatal(err)
+	}
+	known := p.known("rule = 'LIN'\nscenario = 'buggy'")
+	p.campaign(cat, "buggy --night 1 --seeds 5"+known, 0)
+	r, _ := p.campaign(cat, "other --night 2 --seeds 5"+known, 1)
+	text, _ := os.ReadFile(p.dir + r.Campaign.Findings[0].Small)
+	contains(t, string(text), `scenario = "other"`)
+}
+
 func TestShardsShareTheReplays(t *testing.T) {
 	p := newPlace(t)
 	p.campaign(system(nil, 2, 3), "buggy --night 1 --build a --seeds 20-23 --shrink 0", 1)

@@ -33,7 +33,8 @@ type search struct {
 const triedMost = 3
 
 // liveCase returns the best stored case that shows a finding with this build, or a similar one. It
-// returns nil if there is none.
+// returns nil if there is none. An entry may hide only some runs of a finding. If others count, the case must
+// count too.
 func (s *Shard) liveCase(identity string) *liveCase {
 	if live, asked := s.live[identity]; asked {
 		return live
@@ -41,17 +42,18 @@ func (s *Shard) liveCase(identity string) *liveCase {
 	var live *liveCase
 	tries := 0
 	cases := s.store.CasesOf(identity)
+	mustCount := s.counts[identity] && len(s.plan.Known) > 0
 	if own := slices.IndexFunc(cases, func(c store.Case) bool { return c.Build == s.plan.Build }); own > 0 && cases[own].Size == cases[0].Size {
-		cases = cases[own:] // it needs no replay
+		cases[0], cases[own] = cases[own], cases[0] // it needs no replay
 	}
 	for _, c := range cases {
-		if c.Build == s.plan.Build {
+		if c.Build == s.plan.Build && !mustCount {
 			if file, err := s.read(&c); err == nil {
 				live = &liveCase{Case: c, made: file.Case}
 				break
 			}
-		} else if tries++; tries <= triedMost {
-			if r := s.try(c); r.Outcome == store.Reproduced || r.Outcome == store.Moved {
+		} else if tries++; tries <= triedMost || c.Build == s.plan.Build {
+			if r := s.try(c); (r.Outcome == store.Reproduced || r.Outcome == store.Moved) && (r.Known == "" || !mustCount) {
 				if live = (&liveCase{Case: c, made: r.made}); r.Outcome == store.Moved {
 					live.ID, live.moved = "", true
 				}
@@ -71,6 +73,10 @@ func (s *Shard) Keep(k campaign.Kept) error {
 	defer s.keeping.Unlock()
 	if k.Shrunk != nil {
 		return s.keepSmaller(identity, "", k.Shrunk)
+	}
+	if !s.counts[identity] {
+		s.counts[identity] = true
+		delete(s.live, identity)
 	}
 	// A finding that is ahead of slower runs is not in the next checkpoint, so only a case can tell of it.
 	counted := slices.ContainsFunc(s.sightings(), func(o store.Sighting) bool { return o.Identity == identity && o.Known == "" })

@@ -45,7 +45,7 @@ func (s *Shard) Replay(tell func(Replayed)) error {
 	for _, r := range s.last.Replays {
 		tell(s.recall(r, cases))
 	}
-	if s.state != nil {
+	if s.last.Next > 0 || s.last.Ended {
 		return nil // the runs have begun
 	}
 	for _, c := range cases {

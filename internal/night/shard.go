@@ -57,6 +57,7 @@ type Shard struct {
 
 	last  store.Checkpoint // the next one to save, without its tally
 	words []store.Word     // nil after they were saved
+	begun bool             // the campaign has taken over the checkpoint
 
 	counting sync.Mutex
 	tally    store.Tally // without counters
@@ -64,6 +65,7 @@ type Shard struct {
 	keeping sync.Mutex
 	live    map[string]*liveCase // by identity; nil: no stored case shows it
 	tried   map[string]*Replayed // by ID of the case
+	counts  map[string]bool      // by identity: a run has shown it, and no entry hides that run
 
 	earlier func() map[string]store.State // by identity: its state before this night
 }
@@ -102,7 +104,7 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 	}
 	s := &Shard{
 		Options: o, config: *c, store: folder, plan: plan, number: int(max(c.Shard.Number, 1)), ctx: ctx, words: words,
-		live: map[string]*liveCase{}, tried: map[string]*Replayed{},
+		live: map[string]*liveCase{}, tried: map[string]*Replayed{}, counts: map[string]bool{},
 	}
 	s.earlier = sync.OnceValue(s.earlierStates)
 	if last := folder.LastNight(); o.Night != "" || last == "" || !s.enter(last, c.Seeds) || s.Resumed.Ended {
@@ -160,6 +162,7 @@ func (s *Shard) Resume() ([]byte, time.Duration) { return s.state, s.Every }
 
 // Save implements campaign.Journal.
 func (s *Shard) Save(c *campaign.Checkpoint) error {
+	s.begun = true
 	s.last.Next, s.last.Used, s.last.State = c.Next, c.Used, pack(c.State)
 	for _, k := range c.Summary.Kept {
 		if diverged, ok := errors.AsType[*campaign.DivergedError](k.Problem); ok && s.last.Code == 0 {
@@ -207,6 +210,9 @@ func (s *Shard) save() error {
 // End marks the shard as ended. code and problem are those of a campaign that could not do its
 // work; code is 0 for any other.
 func (s *Shard) End(code int, problem string) error {
+	if !s.begun {
+		return nil // the program that has written the checkpoint can still resume it
+	}
 	if s.last.Ended = true; code != 0 && code != s.last.Code {
 		s.last.Code, s.last.Problem = code, problem
 	}

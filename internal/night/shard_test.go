@@ -1,6 +1,7 @@
 package night
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -60,26 +61,44 @@ func TestEachPartOfTheSystemChangesTheBuild(t *testing.T) {
 	}
 }
 
-func TestAFindingGetsOnePage(t *testing.T) {
-	dir, pages := t.TempDir(), 0
-	for _, night := range []string{"1", "2"} {
-		c := campaign.Config{Catalogue: catalogue(t, "canary", ""), Scenarios: []string{"canary"}, Seeds: campaign.Range{First: 1, Last: 1}, Out: t.TempDir()}
-		s, err := Open(t.Context(), &c, Options{
-			Dir: dir, Night: night, Build: night, Now: time.Unix(1e9, 0), Every: time.Hour,
-			Hints: func(string) campaign.Hints { return campaign.Hints{Program: "simrun"} },
-			Page:  func(*scenarios.Case, []byte, string) ([]byte, error) { pages++; return []byte("<html>"), nil },
-		})
-		must(t, err)
-		defer s.Close()
-		must(t, s.Replay(func(Replayed) {}))
-		_, err = campaign.Do(t.Context(), c)
-		must(t, err)
+// play makes one run of the canary in a night, as the command line does. It returns the number of replays.
+func play(ctx context.Context, t *testing.T, o Options) (s *Shard, replays int) {
+	t.Helper()
+	c := campaign.Config{Catalogue: catalogue(t, "canary", ""), Scenarios: []string{"canary"}, Seeds: campaign.Range{First: 1, Last: 1}, Out: t.TempDir()}
+	o.Build, o.Now, o.Every = o.Night, time.Unix(1e9, 0), time.Hour
+	o.Hints = func(string) campaign.Hints { return campaign.Hints{Program: "simrun"} }
+	s, err := Open(ctx, &c, o)
+	must(t, err)
+	t.Cleanup(func() { s.Close() })
+	must(t, s.Replay(func(Replayed) { replays++ }))
+	_, err = campaign.Do(ctx, c)
+	if must(t, err); ctx.Err() == nil {
 		must(t, s.Complete(func(_ string, err error) { t.Error(err) }))
 		must(t, s.End(0, ""))
+	}
+	return s, replays
+}
+
+func TestAFindingGetsOnePage(t *testing.T) {
+	dir, pages := t.TempDir(), 0
+	page := func(*scenarios.Case, []byte, string) ([]byte, error) { pages++; return []byte("<html>"), nil }
+	for _, night := range []string{"1", "2"} {
+		s, _ := play(t.Context(), t, Options{Dir: dir, Night: night, Page: page})
 		h, err := s.store.History(store.Expect{})
 		must(t, err)
 		if f := h.Findings[0]; pages != 1 || f.Case.Page == "" {
 			t.Errorf("night %s: %d pages, case %+v", night, pages, f.Case)
 		}
+	}
+}
+
+func TestInterruptedReplaysGoOn(t *testing.T) {
+	dir := t.TempDir()
+	play(t.Context(), t, Options{Dir: dir, Night: "1"})
+	interrupted, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, first := play(interrupted, t, Options{Dir: dir, Night: "2"})
+	if _, second := play(t.Context(), t, Options{Dir: dir, Night: "2"}); first != 0 || second != 1 {
+		t.Errorf("%d replays, and then %d; want 0 and 1", first, second)
 	}
 }
