@@ -164,9 +164,9 @@ func (f *Finding) facts() (all []Fact) {
 	case c == nil:
 		add("case", "the store has no seed file")
 	case c.Shrunk:
-		add("case", "%s", strings.TrimPrefix(c.Size+"; shrinking finished", "; "))
+		add("smallest", "%s", strings.TrimPrefix(c.Size+"; shrinking finished", "; "))
 	case c.Size != "":
-		add("case", "%s; shrinking did not finish", c.Size)
+		add("smallest", "%s; shrinking did not finish", c.Size)
 	default:
 		add("case", "the whole run; it was not shrunk")
 	}

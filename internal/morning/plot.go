@@ -62,7 +62,7 @@ func plots(nights []Night) []plot {
 	all := []plot{
 		verdicts,
 		newPlot("runs", "Runs", nights,
-			layer{Class: "plain", Name: "passed", of: func(n Night) uint64 { return n.Passed }},
+			layer{Class: "plain", Name: "passed or known", of: func(n Night) uint64 { return n.Passed }},
 			layer{Class: "warn", Name: "no verdict", of: func(n Night) uint64 { return n.Inconclusive + n.Failed }},
 			layer{Class: "bad", Name: "violations", of: func(n Night) uint64 { return n.Violated }}),
 		newPlot("findings", "Findings seen", nights,

@@ -171,6 +171,7 @@ func (r *Report) addGaps(h *store.History, t *store.Tally) {
 			r.Exemptions = append(r.Exemptions, Exemption{Name: name, Doc: cmp.Or(docs[name], name), Runs: runs})
 		}
 	}
+	slices.SortStableFunc(r.Exemptions, func(a, b Exemption) int { return cmp.Compare(b.Runs, a.Runs) })
 }
 
 func nights(h *store.History) []Night {

@@ -72,6 +72,21 @@ func TestLatestFixesComeFirst(t *testing.T) {
 	}
 }
 
+func TestSizeOfACase(t *testing.T) {
+	for want, c := range map[string]store.Case{
+		"3 operations; shrinking finished":       {SizeWords: "3 operations", Shrunk: true},
+		"9 operations; shrinking did not finish": {SizeWords: "9 operations"},
+		"the whole run; it was not shrunk":       {},
+	} {
+		c.File = "a.seed"
+		f := finding(&store.Finding{Case: &c}, new(store.Night), Place{Files: fstest.MapFS{"a.seed": {}}, Call: "simrun"})
+		card := f.Card(true)
+		if card.Facts[len(card.Facts)-1].Text != want || (card.Commands[1].Line == "simrun shrink a.seed") == c.Shrunk {
+			t.Errorf("%v %v, want %s", card.Facts, card.Commands, want)
+		}
+	}
+}
+
 func TestRate(t *testing.T) {
 	for want, of := range map[string][2]uint64{
 		"1 of 9 runs": {1, 9}, "0 of 0 runs": {0, 0}, "999 of 1,000 runs (99 %)": {999, 1000}, "9 of 677,624 runs (1 in 75,000)": {9, 677_624},
