@@ -40,6 +40,8 @@ type Cluster struct {
 	DecodedDisks bool
 
 	Findings Findings
+	// Marker returns the mark of a violation that was found at a node. It may be nil.
+	Marker func(rule string, node uint64) string
 
 	keptBack bool // see KeptBack
 
@@ -264,5 +266,9 @@ func (c *Cluster) report(p Property, rule string, node uint64, format string, va
 }
 
 func (c *Cluster) reportAgainst(e Evidence, p Property, rule string, node uint64, format string, values ...any) {
-	c.Findings.Add(Violation{Property: p, Rule: rule, Step: c.step, At: c.at, Node: node, Detail: fmt.Sprintf(format, values...), Against: e})
+	v := Violation{Property: p, Rule: rule, Step: c.step, At: c.at, Node: node, Detail: fmt.Sprintf(format, values...), Against: e}
+	if c.Marker != nil {
+		v.Mark = c.Marker(rule, node)
+	}
+	c.Findings.Add(v)
 }

@@ -31,8 +31,18 @@ func (m Misfit) Against(model Model, history []GenericOperation, order []int) (e
 // decisive returns the positions in the history of the operations that decide a refused one.
 func (m porcupineModel) decisive(history []GenericOperation, order []int, refused int) (positions []int) {
 	defer func() { _ = recover() }() // no judgement depends on these steps, so a panic only ends the list
+	before, op := m.partitionUpTo(history, order, refused)
+	for _, k := range m.deciding(before, op) {
+		positions = append(positions, before[k].Metadata.(int))
+	}
+	return positions
+}
+
+// partitionUpTo returns an operation, and those of its partition that come before it in the order. Their Metadata
+// is their position in the history. op is nil if the partitions do not show it.
+func (m porcupineModel) partitionUpTo(history []GenericOperation, order []int, last int) (before []porcupine.Operation, op *porcupine.Operation) {
 	all, ops := porcupineOperations(history), []porcupine.Operation(nil)
-	for _, at := range order[:slices.Index(order, refused)+1] {
+	for _, at := range order[:slices.Index(order, last)+1] {
 		all[at].Metadata = at
 		ops = append(ops, all[at])
 	}
@@ -41,13 +51,11 @@ func (m porcupineModel) decisive(history []GenericOperation, order []int, refuse
 		parts = m.model.Partition(ops)
 	}
 	for _, part := range parts {
-		if i := slices.IndexFunc(part, func(op porcupine.Operation) bool { return op.Metadata == refused }); i >= 0 {
-			for _, k := range m.deciding(part[:i], &part[i]) {
-				positions = append(positions, part[k].Metadata.(int))
-			}
+		if i := slices.IndexFunc(part, func(op porcupine.Operation) bool { return op.Metadata == last }); i >= 0 {
+			return part[:i], &part[i]
 		}
 	}
-	return positions
+	return nil, nil
 }
 
 // deciding returns the positions of the operations in before that decide why the model refuses op after

@@ -20,7 +20,8 @@ func (c *Checker) explain(h *History, ops []int32, budget uint64, rule string) V
 	s.shortestPrefix()
 	s.takeOutClusters()
 	s.takeOutReads()
-	return Violation{Property: Linearizability, Rule: rule, Step: s.h.ops[s.culprit].Return, Detail: s.tell(), Against: s.evidence()}
+	culprit := &h.ops[s.culprit]
+	return Violation{Property: Linearizability, Rule: rule, Step: culprit.Return, Detail: s.tell(), Against: s.evidence(), Mark: h.markOfRead(culprit)}
 }
 
 // story is an illegal history of one key that explain is shortening.

@@ -71,6 +71,7 @@ type finding struct {
 	Against     evidence `json:"against"`
 	Shows       uint64   `json:"shows"`
 	Contradicts []uint64 `json:"contradicts,omitempty"`
+	Mark        string   `json:"mark,omitempty"`
 }
 
 type evidence struct {

@@ -277,7 +277,7 @@ func (s *finding) finding() (record.Finding, error) {
 	property, known := checker.ParseProperty(code)
 	to := &s.Against
 	f := record.Finding{Promise: sim.Printable(s.Promise), Shows: s.Shows, Contradicts: s.Contradicts, Violation: checker.Violation{
-		Property: property, Rule: sim.Printable(rule), Step: s.Step, At: s.At, Node: s.Node, Detail: sim.Printable(s.Detail),
+		Property: property, Rule: sim.Printable(rule), Step: s.Step, At: s.At, Node: s.Node, Detail: sim.Printable(s.Detail), Mark: sim.Printable(s.Mark),
 		Against: checker.Evidence{Kind: to.Kind, Node: to.Node, Term: to.Term, Peer: to.Peer, Index: to.Index},
 	}}
 	for i, o := range to.Operations[:min(len(to.Operations), len(f.Against.Operations))] {

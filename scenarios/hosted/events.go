@@ -33,8 +33,13 @@ func answerText(result []byte) string { return cmp.Or(sim.Printable(string(resul
 
 // find adds a violation that contradicts an earlier event.
 func (w *World) find(p checker.Property, rule string, node uint64, detail string, against checker.Evidence) {
+	w.findMarked(p, rule, "", node, detail, against)
+}
+
+// findMarked is find for a violation with a mark.
+func (w *World) findMarked(p checker.Property, rule, mark string, node uint64, detail string, against checker.Evidence) {
 	k := &w.stage.Kernel
-	w.stage.Findings.Add(checker.Violation{Property: p, Rule: rule, Step: k.Steps(), At: int64(k.Now()), Node: node, Detail: detail, Against: against})
+	w.stage.Findings.Add(checker.Violation{Property: p, Rule: rule, Step: k.Steps(), At: int64(k.Now()), Node: node, Detail: detail, Against: against, Mark: mark})
 }
 
 // state is what is known about a server. A program reports only that it begins to lead, and what it

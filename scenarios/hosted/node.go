@@ -198,7 +198,7 @@ func (n *node) ended(err error) {
 		against := checker.Evidence{Kind: kind.Panicked, Node: uint64(n.Proc)}
 		switch err := err.(type) {
 		case wasi.Exited:
-			n.world.find(checker.Crash, "program-ended", uint64(n.Proc),
+			n.world.findMarked(checker.Crash, "program-ended", dump.Mark(n.process.output.String()), uint64(n.Proc),
 				fmt.Sprintf("the program ended with exit code %d: %s", err, dump.LastWords(n.process.output.String())), against)
 		case *wasi.Busy: // each further life would take as much real time
 			n.world.find(checker.Crash, "program-busy", uint64(n.Proc), err.Error(), against)

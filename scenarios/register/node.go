@@ -121,7 +121,7 @@ func (n *node) guarded(code func()) {
 		if events := n.world.events; events != nil {
 			events.Add(n.Proc, kind.Panicked, fmt.Sprint("fails: ", cause), "reason", fmt.Sprint(cause), "stack", panicstack.Text(), "mark", 1)
 		}
-		n.world.stage.AddFinding(checker.Crash, "panic-of-replica", uint64(n.Proc), fmt.Sprint(cause))
+		n.world.stage.AddMarked(checker.Crash, "panic-of-replica", panicstack.Mark(panicstack.Lines(), nil), uint64(n.Proc), fmt.Sprint(cause))
 		n.Panics++
 		n.Death, n.Downtime = stage.Panicked, afterHalt*n.world.config.Unit
 	}()

@@ -129,7 +129,7 @@ func (r *Run) RunUntil(until sim.Time) error {
 	return nil
 }
 
-// EndAt makes each run end at the first violation with this signature. An empty signature never
+// EndAt makes each run end at the first violation with this signature or identity. An empty signature never
 // ends a run. Call it before Reset. Judges with findings of their own must copy Findings.Added.
 func (r *Run) EndAt(signature string) {
 	r.Findings.Added, r.until, r.ended, r.setupEnds = r.added, signature, false, false
@@ -156,8 +156,13 @@ func (r *Run) Ended() bool { return r.ended }
 
 // AddFinding records a violation at the current step.
 func (r *Run) AddFinding(p checker.Property, rule string, node uint64, detail string) {
+	r.AddMarked(p, rule, "", node, detail)
+}
+
+// AddMarked is AddFinding for a violation with a mark, see checker.Violation.Mark.
+func (r *Run) AddMarked(p checker.Property, rule, mark string, node uint64, detail string) {
 	r.Findings.Add(checker.Violation{
-		Property: p, Rule: rule, Step: r.Kernel.Steps(), At: int64(r.Kernel.Now()), Node: node, Detail: detail,
+		Property: p, Rule: rule, Step: r.Kernel.Steps(), At: int64(r.Kernel.Now()), Node: node, Detail: detail, Mark: mark,
 	})
 }
 

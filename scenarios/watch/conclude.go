@@ -25,7 +25,7 @@ func (w *Watcher) Conclude() (judgement workload.Judgement) {
 		if malformed := new(workload.MalformedError); errors.As(cl.Err(), &malformed) {
 			w.addFinding(checker.Crash, "malformed-message", uint64(malformed.From), malformed.Error())
 		} else if err := cl.Err(); err != nil {
-			w.addFinding(checker.Linearizability, "answer-makes-no-sense", 0, err.Error())
+			w.addMarked(checker.Evidence{}, checker.Linearizability, "answer-makes-no-sense", markOfError(err), 0, err.Error())
 		}
 		stays, err := cl.Strayed()
 		if w.counts.Practice.Stays += stays; err != nil {

@@ -241,6 +241,7 @@ func (n *Server) SyncArrived(done disk.Completion) {
 // MessageArrived is called before the server handles a message from another server.
 func (n *Server) MessageArrived(m *raft.Message) {
 	if n != nil {
+		n.handles, n.handled = true, m.Type
 		n.watcher.story.messageArrived(n, m)
 		n.messageArrived(m)
 		if m.Type == raft.MsgReadIndex && !n.watcher.config.NoRequests {
@@ -308,6 +309,7 @@ func (n *Server) ChangeRequested(err error) {
 func (n *Server) EventHandled() {
 	if n != nil {
 		n.eventHandled()
+		n.handles = false
 	}
 }
 
@@ -368,6 +370,7 @@ func (n *Server) ApplyDeferred() {
 // Recovered is called when the server has read its disk.
 func (n *Server) Recovered(initial *raft.InitialState) {
 	if n != nil {
+		n.handles = false
 		if !n.watcher.config.NoLogs {
 			n.recovered(initial)
 		} else {

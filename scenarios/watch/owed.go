@@ -116,7 +116,7 @@ func (n *Server) proposalAnswered(index uint64, err error) {
 // judgeRefusal checks a leader that has refused a proposal because too many entries wait.
 func (n *Server) judgeRefusal() {
 	if n.isIdleLeader() {
-		n.refusedWithoutNeed("refuses a proposal because too many entries wait")
+		n.refusedWithoutNeed("a proposal", "refuses a proposal because too many entries wait")
 	}
 }
 
@@ -132,9 +132,9 @@ func (n *Server) isIdleLeader() bool {
 	return conf.IsVoter(n.id)
 }
 
-func (n *Server) refusedWithoutNeed(what string) {
+func (n *Server) refusedWithoutNeed(mark, what string) {
 	st := &n.scratch
-	n.watcher.addFinding(checker.Liveness, "refused-without-need", n.id, fmt.Sprintf(
+	n.watcher.addMarked(checker.Evidence{}, checker.Liveness, "refused-without-need", mark, n.id, fmt.Sprintf(
 		"n%d leads term %d and %s, but it has applied its whole log, up to entry %d", n.id, st.Term, what, st.Applied))
 }
 
@@ -153,7 +153,7 @@ func (n *Server) judgeRefusedChange(err error) {
 	}
 	for _, reason := range [...]error{raft.ErrNotLeader, raft.ErrTransferring, raft.ErrNoCommitInTerm, raft.ErrConfChangePending} {
 		if errors.Is(err, reason) {
-			n.refusedWithoutNeed(fmt.Sprintf("refuses to change the membership (%v)", reason))
+			n.refusedWithoutNeed("a change of the membership", fmt.Sprintf("refuses to change the membership (%v)", reason))
 		}
 	}
 }
@@ -171,7 +171,7 @@ func (n *Server) judgeRefusalOfOperator(err error) {
 	st := &n.scratch
 	n.host.ReadStatus(st)
 	if st.Role == raft.StateLeader && st.ConfIndex <= st.Commit {
-		n.watcher.addFinding(checker.Liveness, "refused-without-need", n.id, fmt.Sprintf(
+		n.watcher.addMarked(checker.Evidence{}, checker.Liveness, "refused-without-need", "a change that the configuration allows", n.id, fmt.Sprintf(
 			"n%d leads term %d and refuses a change of the membership (%v), but its configuration, of entry %d, is committed and allows the change", n.id, st.Term, err, st.ConfIndex))
 	}
 }

@@ -100,15 +100,16 @@ func (n *Server) judgeReadQuorum(r *openRead, term uint64) {
 	if hasMajority(conf.Voters, contacts) && hasMajority(conf.Outgoing, contacts) {
 		return
 	}
-	why := fmt.Sprintf("messages that it has sent since %v", since)
+	why, mark := fmt.Sprintf("messages that it has sent since %v", since), "without a lease"
 	if lease {
+		mark = "by a lease"
 		why += fmt.Sprintf(", or within a lease of %v", sim.Time(length))
 	}
 	if !conf.IsVoter(n.id) && len(conf.Voters) == 1 && len(conf.Outgoing) == 0 {
 		why += "; the only voter is another server"
 	}
-	w.addAgainst(checker.Evidence{}.With(r.client, r.seq),
-		checker.Linearizability, "read-without-quorum", n.id, fmt.Sprintf(
+	w.addMarked(checker.Evidence{}.With(r.client, r.seq),
+		checker.Linearizability, "read-without-quorum", mark, n.id, fmt.Sprintf(
 			"n%d leads term %d and confirms c%d#%d, which arrived at %v; of the voters, only %v have answered %s",
 			n.id, term, r.client, r.seq, r.arrived, contacts, why))
 }

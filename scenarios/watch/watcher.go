@@ -110,6 +110,9 @@ type Server struct {
 	proc    sim.ProcID
 	id      uint64
 
+	handles bool             // the current event is a message
+	handled raft.MessageType // of that message
+
 	scratch        raft.Status // reused by eventHandled
 	idleBefore     bool        // isIdleLeader before the last question for a change of the membership
 	asked          askedChange
@@ -193,6 +196,9 @@ func (w *Watcher) Reset(run Run, c Config) {
 	w.judges.NoStates = c.NoStates
 	w.judges.AppliedConfigurations, w.judges.EarlyChanges = c.Abilities.AppliedConfigurations, c.Abilities.EarlyChanges
 	w.judges.Findings.Added = c.Findings.Added
+	if w.judges.Marker == nil {
+		w.judges.Marker = w.mark
+	}
 	w.judges.Reset(c.Servers)
 	w.routes.Reset()
 	w.disks.reset(w)
@@ -283,7 +289,7 @@ func (w *Watcher) addFinding(p checker.Property, rule string, node uint64, detai
 
 // addAgainst is addFinding for a violation that contradicts an earlier event or an operation.
 func (w *Watcher) addAgainst(e checker.Evidence, p checker.Property, rule string, node uint64, detail string) {
-	w.findings.Add(checker.Violation{Property: p, Rule: rule, Step: w.run.Steps(), At: int64(w.run.Now()), Node: node, Detail: detail, Against: e})
+	w.addMarked(e, p, rule, w.mark(rule, node), node, detail)
 }
 
 // pendingOf names the operation for which a client waits, if the client tells it.

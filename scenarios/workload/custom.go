@@ -192,7 +192,7 @@ func (s *customSession) Complete(client, seq, step, index uint64, result []byte)
 	if errors.As(err, new(*ApplicationError)) {
 		return err
 	} else if err != nil {
-		return fmt.Errorf("%s: answer %x: %w", s.Describe(nil, client, seq), result, err)
+		return &senseless{s.operationName(at), fmt.Errorf("%s: answer %x: %w", s.Describe(nil, client, seq), result, err)}
 	}
 	s.clock++
 	s.history[at].Output, s.history[at].Return = output, s.clock
@@ -200,6 +200,18 @@ func (s *customSession) Complete(client, seq, step, index uint64, result []byte)
 	s.answered(client, at, index)
 	return nil
 }
+
+// senseless is the error of an answer that Output refuses.
+type senseless struct {
+	operation string
+	error
+}
+
+// Mark returns the mark of the violation.
+func (e *senseless) Mark() string { return e.operation }
+
+// Unwrap returns the error with the answer.
+func (e *senseless) Unwrap() error { return e.error }
 
 // output converts an answer with the application's Output.
 func (s *customSession) output(at int, result []byte) (output any, err error) {

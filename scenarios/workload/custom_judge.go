@@ -1,7 +1,10 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/raft/client"
@@ -30,8 +33,8 @@ func (s *customSession) Judge(order []checker.Execution, budget uint64) Judgemen
 		return j
 	}
 	j.Stages.PorcupineSteps = r.Steps
-	var against checker.Evidence
-	fits, misfit, why := s.try(order, &against)
+	var wrong checker.Violation
+	fits, misfit, why := s.try(order, &wrong)
 	if fits {
 		j.Stages.WitnessYes++
 	} else {
@@ -40,7 +43,7 @@ func (s *customSession) Judge(order []checker.Execution, budget uint64) Judgemen
 	violates := func(rule, detail string) {
 		v := checker.Violation{Property: checker.Linearizability, Rule: rule, Detail: "model " + name + ": " + detail}
 		if misfit != nil && misfit.At >= 0 {
-			v.Step, v.Against = s.notes[misfit.At].step, against
+			v.Step, v.Against, v.Mark = s.notes[misfit.At].step, wrong.Against, wrong.Mark
 		}
 		j.Violations = append(j.Violations, v)
 	}
@@ -102,8 +105,8 @@ func (s *customSession) search(budget uint64) (r checker.ModelReport, err error)
 }
 
 // try checks the committed order with the model. If the order fits, or the model cannot name the
-// misfit, misfit is nil and why is empty. Otherwise try sets against.
-func (s *customSession) try(order []checker.Execution, against *checker.Evidence) (fits bool, misfit *checker.Misfit, why string) {
+// misfit, misfit is nil and why is empty. Otherwise try sets the evidence and the mark of wrong.
+func (s *customSession) try(order []checker.Execution, wrong *checker.Violation) (fits bool, misfit *checker.Misfit, why string) {
 	explainer, can := s.app.Model.(checker.Explainer)
 	if !can {
 		w, ok := s.app.Model.(checker.Witness)
@@ -119,8 +122,9 @@ func (s *customSession) try(order []checker.Execution, against *checker.Evidence
 	if !found {
 		return true, nil, ""
 	}
-	*against = m.Against(explainer, judged, positions)
+	wrong.Against = m.Against(explainer, judged, positions)
 	if m.At >= 0 {
+		wrong.Mark = s.operationName(places[m.At]) + " " + m.Mark(explainer, judged, positions)
 		m.At = places[m.At]
 	}
 	if m.Kind == checker.MisfitTime {
@@ -128,6 +132,17 @@ func (s *customSession) try(order []checker.Execution, against *checker.Evidence
 	}
 	return false, &m, s.explain(&m, order)
 }
+
+// operationName returns the text of an operation's choice without its numbers: "add" for "add 3" and for "add3".
+// So one bug has one mark, although its operation has a choice for each key or amount.
+func (s *customSession) operationName(at int) string {
+	choice, _ := parted(s.notes[at].choice)
+	words := strings.Fields(s.app.Choices[choice].Text)
+	rest := slices.DeleteFunc(words[1:], func(word string) bool { return len(word) == 1 || strings.ContainsAny(word, digits) })
+	return strings.Join(append([]string{cmp.Or(strings.TrimRight(words[0], digits+"-_:="), words[0])}, rest...), " ")
+}
+
+const digits = "0123456789"
 
 // heard returns the history as if clients had received the results of all executed commands.
 func (s *customSession) heard() []checker.GenericOperation {

@@ -163,7 +163,7 @@ func (s *customSession) judgeReads(order []checker.Execution, j *Judgement) {
 			}
 		}
 		if o.read != client.ReadLog && o.index < o.floor {
-			s.breaks(j, at, s.wentBehind(at), "read-went-back", fmt.Sprintf("its answer is from the state after entry %d; its client had seen that after entry %d before it asked", o.index, o.floor))
+			s.breaks(j, at, s.wentBehind(at), "read-went-back", "", fmt.Sprintf("its answer is from the state after entry %d; its client had seen that after entry %d before it asked", o.index, o.floor))
 		}
 		if g.ReadAt = 0; o.read != client.ReadLog {
 			if o.linear() || o.index == 0 {
@@ -193,7 +193,8 @@ func (s *customSession) judgeReads(order []checker.Execution, j *Judgement) {
 		if m.State != "" {
 			detail += "; that state: " + m.State
 		}
-		s.breaks(j, at, m.Against(explainer, mixed, positions), s.notes[at].outside.read.String()+"-read-of-no-state", detail)
+		s.breaks(j, at, m.Against(explainer, mixed, positions), s.notes[at].outside.read.String()+"-read-of-no-state",
+			s.operationName(at)+" "+m.Mark(explainer, mixed, positions), detail)
 	}
 }
 
@@ -210,7 +211,7 @@ func (s *customSession) wentBehind(at int) checker.Evidence {
 }
 
 // breaks records that a read broke its guarantee.
-func (s *customSession) breaks(j *Judgement, at int, against checker.Evidence, rule, detail string) {
+func (s *customSession) breaks(j *Judgement, at int, against checker.Evidence, rule, mark, detail string) {
 	told := 0
 	for i := range j.Violations {
 		if j.Violations[i].Rule == rule {
@@ -220,7 +221,8 @@ func (s *customSession) breaks(j *Judgement, at int, against checker.Evidence, r
 	if told < checker.MaxViolationsOfARule {
 		g := &s.history[at]
 		j.Violations = append(j.Violations, checker.Violation{
-			Property: checker.SessionOrder, Rule: rule, Step: s.notes[at].step, Against: against, Detail: string(s.Describe(nil, g.Client, g.Seq)) + ": " + detail,
+			Property: checker.SessionOrder, Rule: rule, Step: s.notes[at].step, Against: against, Mark: mark,
+			Detail: string(s.Describe(nil, g.Client, g.Seq)) + ": " + detail,
 		})
 	}
 }

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"fmt"
+	"slices"
 
 	"raftsim/checker"
 	"raftsim/raft/client"
@@ -32,12 +33,14 @@ func (s *lockSession) Judge(order []checker.Execution, budget uint64) Judgement 
 		j.Stages.WitnessYes++
 	}
 	violates := func(rule, detail string) {
+		mark := ""
 		if wrong >= 0 {
 			h := &history[wrong]
+			mark = lockMark(h.Input.(checker.LockInput).Op, h.Output.(*checker.LockOutput), &right)
 			detail += string(appendLockAnswer(fmt.Appendf(s.Describe([]byte("; in the order of the log: "), h.Client, h.Seq), ", and not: "), &right))
 		}
 		j.Violations = append(j.Violations, checker.Violation{
-			Property: checker.Linearizability, Rule: rule, Step: s.lastStep, Detail: detail, Against: misfit.Against(model, history, positions),
+			Property: checker.Linearizability, Rule: rule, Step: s.lastStep, Detail: detail, Against: misfit.Against(model, history, positions), Mark: mark,
 		})
 	}
 	switch {
@@ -94,4 +97,24 @@ func (s *lockSession) settled(order []checker.Execution, st *Stages) []checker.G
 		history = append(history, h)
 	}
 	return history
+}
+
+// lockMark names an operation and the first part of its answer that is not right.
+func lockMark(op checker.LockOp, got, right *checker.LockOutput) string {
+	part := "time"
+	switch {
+	case got.Status != right.Status:
+		part = "status"
+	case got.Own != right.Own || !slices.Equal(got.Queue, right.Queue):
+		part = "queue"
+	case !slices.Equal(got.Fired, right.Fired):
+		part = "list of watches"
+	case got.Token != right.Token || got.Value != right.Value:
+		part = "resource"
+	}
+	names := map[checker.LockOp]string{
+		checker.LockAcquire: "acquire", checker.LockChildren: "children", checker.LockRelease: "release",
+		checker.LockRenew: "renew", checker.LockWrite: "write", checker.LockRead: "read",
+	}
+	return names[op] + " answered a wrong " + part
 }

@@ -134,7 +134,7 @@ func (n *node) Halt(err error) {
 		// The disk is intact, but the server was given chunks that do not fit together.
 		property = checker.Crash
 	}
-	n.world.stage.AddFinding(property, "server-halted", n.id, err.Error())
+	n.world.stage.AddMarked(property, "server-halted", haltMark(err), n.id, err.Error())
 }
 
 // startRefused handles a start that failed. After deliberate damage of its disk, a server may
@@ -153,7 +153,7 @@ func (w *World) startRefused(n *node, err error) {
 		}
 		return
 	}
-	w.stage.AddFinding(checker.Durability, "server-halted", n.id, err.Error())
+	w.stage.AddMarked(checker.Durability, "server-halted", haltMark(err), n.id, err.Error())
 }
 
 // hasFaultAsCause reports whether a fault of the case explains that a server refuses to continue.

@@ -1,7 +1,9 @@
 package world
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/checker"
@@ -36,7 +38,7 @@ func (w *World) reportPanic(node uint64, cause any, during string) {
 	if w.events != nil {
 		w.events.Add(sim.ProcID(node), kind.Panicked, "fails: "+text+during, "reason", text+during, "stack", panicstack.Text(), "mark", 1)
 	}
-	w.stage.AddFinding(checker.Crash, panicRule(text), node, text+during+panicLocation())
+	w.stage.AddMarked(checker.Crash, panicRule(text), panicMark(), node, text+during+panicLocation())
 }
 
 // reportMalformed records that a process has sent a message which the receiver cannot decode, although
@@ -99,6 +101,23 @@ func panicLocation() string {
 		return "; in " + where
 	}
 	return ""
+}
+
+// panicMark names the functions of the tested code in which the current panic began.
+func panicMark() string {
+	stack := panicstack.Lines()
+	if at := slices.IndexFunc(stack, isRecorder); at >= 0 {
+		stack = stack[:at]
+	}
+	return panicstack.Mark(stack, nil)
+}
+
+// haltMark says why a server cannot go on: the innermost error, without its values.
+func haltMark(err error) string {
+	for errors.Unwrap(err) != nil {
+		err = errors.Unwrap(err)
+	}
+	return panicstack.Gist(err.Error())
 }
 
 // Frames returns the first two functions of a stack in the format of package runtime, with file and

@@ -13,7 +13,7 @@ import (
 // A search that ran out of time is not told as a result: it ends with the command that goes on.
 func TestWriteSmaller(t *testing.T) {
 	k := campaign.Kept{Small: "out/x-small.seed", Shrunk: &shrink.Result{After: shrink.Size{Faults: 2, Servers: 3}}}
-	k.Finding = campaign.Finding{Run: campaign.Run{Signature: "ES/term-went-back", Verdict: scenarios.Violation}}
+	k.Finding = campaign.Finding{Run: campaign.Run{Identity: "ES/term-went-back", Verdict: scenarios.Violation}}
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)
@@ -35,7 +35,7 @@ func TestWriteSmaller(t *testing.T) {
 
 // A search without a result says how to go on, too.
 func TestWriteUnshrunk(t *testing.T) {
-	k := campaign.Kept{File: "out/x.seed", Finding: campaign.Finding{Run: campaign.Run{Signature: "LIVE/silent-leader"}}}
+	k := campaign.Kept{File: "out/x.seed", Finding: campaign.Finding{Run: campaign.Run{Identity: "LIVE/silent-leader"}}}
 	var b strings.Builder
 	(&app{name: "banksim"}).writeUnshrunk(&b, k, 10*time.Second)
 	want := "LIVE/silent-leader: no smaller case found in 10s\n  not finished; go on with: banksim shrink out/x.seed\n\n"

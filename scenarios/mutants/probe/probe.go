@@ -45,6 +45,8 @@ type Answer struct {
 	Undecided string        `json:"undecided,omitempty"` // why judges did not judge all of the run
 	Seen      []byte        `json:"seen,omitempty"`      // with Job.Places
 	CPU       time.Duration `json:"cpu"`                 // of the program until now
+	// Findings has the identity of the first violation of each rule.
+	Findings []string `json:"findings,omitempty"`
 	// Failed says why the run has no result: the harness failed, or the run reached a limit.
 	Failed string `json:"failed,omitempty"`
 	// Refused: the run has no result because of an error in its options, as the program sees it.

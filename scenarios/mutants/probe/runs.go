@@ -39,7 +39,10 @@ func runs(job *Job) (func(run uint64, a *Answer), error) {
 		if v, ok := res.Primary(); ok {
 			a.Detail = v.Detail
 		}
-		for _, v := range res.Violations {
+		for i, v := range res.Violations {
+			if !slices.ContainsFunc(res.Violations[:i], func(o checker.Violation) bool { return o.Signature() == v.Signature() }) {
+				a.Findings = append(a.Findings, v.Identity())
+			}
 			if rule := v.Signature(); rule != a.Rule && !slices.Contains(a.Others, rule) {
 				a.Others = append(a.Others, rule)
 			}

@@ -45,8 +45,13 @@ func (w *world) tell(who sim.ProcID, format string, args ...any) {
 
 // find adds a violation that contradicts an earlier event.
 func (w *world) find(p checker.Property, rule string, server sim.ProcID, detail string, against checker.Evidence) {
+	w.findMarked(p, rule, "", server, detail, against)
+}
+
+// findMarked is find for a violation with a mark.
+func (w *world) findMarked(p checker.Property, rule, mark string, server sim.ProcID, detail string, against checker.Evidence) {
 	k := &w.stage.Kernel
-	w.stage.Findings.Add(checker.Violation{Property: p, Rule: rule, Step: k.Steps(), At: int64(k.Now()), Node: uint64(server), Detail: detail, Against: against})
+	w.stage.Findings.Add(checker.Violation{Property: p, Rule: rule, Step: k.Steps(), At: int64(k.Now()), Node: uint64(server), Detail: detail, Against: against, Mark: mark})
 }
 
 // state is what tools draw of a server.

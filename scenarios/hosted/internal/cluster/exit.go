@@ -21,6 +21,7 @@ import (
 // ending is how a program has ended by itself.
 type ending struct {
 	rule, text    string // of the violation, if nothing excuses it
+	mark          string // of that violation
 	reason, stack string
 	panicked      bool
 	lastLines     string // the message of the panic, and the lines before it
@@ -37,9 +38,9 @@ func endingOf(exit native.Exit, output string) ending {
 	message, stack, found := dump.PanicOf(output)
 	if !found || exit.Code != panicCode && exit.Signal == 0 {
 		last := briefly(dump.LastWords(complaint(output)))
-		return ending{rule: "program-ended", text: "the program ended with " + how + ": " + last, reason: how + ": " + last}
+		return ending{rule: "program-ended", text: "the program ended with " + how + ": " + last, reason: how + ": " + last, mark: strings.TrimSpace(how + " " + dump.Mark(last))}
 	}
-	e := ending{rule: "program-ended", text: "the program ended with " + how + ": " + dump.LastWords(output), reason: strings.TrimSpace(message), panicked: true}
+	e := ending{rule: "program-ended", text: "the program ended with " + how + ": " + dump.LastWords(output), reason: strings.TrimSpace(message), panicked: true, mark: dump.Mark(output)}
 	if stack != "" {
 		e.stack = "goroutine " + stack
 	}
@@ -106,7 +107,7 @@ func (n *node) exited(exit native.Exit) {
 	n.endLine()
 	e := endingOf(exit, l.output.lost+string(l.output.tail))
 	if l.gaveUp != "" && !e.panicked {
-		e = ending{rule: "program-ended", text: "the program gave up: " + l.gaveUp, reason: "it gave up: " + l.gaveUp}
+		e = ending{rule: "program-ended", text: "the program gave up: " + l.gaveUp, reason: "it gave up: " + l.gaveUp, mark: dump.Mark("gave up: " + l.gaveUp)}
 	}
 	n.Death, n.Downtime = stage.Halted, w.file.timeout
 	if l.stopping {
@@ -168,9 +169,9 @@ func (n *node) accuse(e ending) {
 	w.note(n.Proc, kind.Panicked, "ends by itself: "+first, "reason", e.reason, "stack", e.stack, "mark", 1)
 	against := checker.Evidence{Kind: kind.Panicked, Node: uint64(n.Proc)}
 	if n.isClient() {
-		w.find(checker.Crash, e.rule, 0, stage.NameOf(n.Proc)+": "+e.text, checker.Evidence{Kind: kind.Panicked})
+		w.findMarked(checker.Crash, e.rule, e.mark, 0, stage.NameOf(n.Proc)+": "+e.text, checker.Evidence{Kind: kind.Panicked})
 	} else {
-		w.find(checker.Crash, e.rule, n.Proc, e.text, against)
+		w.findMarked(checker.Crash, e.rule, e.mark, n.Proc, e.text, against)
 	}
 	w.counts.Panics++
 	n.Panics++

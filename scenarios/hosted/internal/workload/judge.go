@@ -76,7 +76,18 @@ func (w *Workload) refusal(r *recorded.Refusal) checker.Violation {
 	for _, o := range r.Open[max(0, len(r.Open)-2):] {
 		add(w.history[o.Line])
 	}
-	return contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), named)
+	v := contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), named)
+	switch {
+	case r.Unwritten != nil && r.Unwritten.Present && wrong.verb.does != readsLog:
+		v.Mark += " saw a value that no client wrote"
+	case r.Misfit.Kind == checker.OpGet:
+		v.Mark += " missed a write"
+	case wrong.refused():
+		v.Mark += " was refused"
+	default:
+		v.Mark += " succeeded"
+	}
+	return v
 }
 
 // firstLost returns the first append that was answered before a read of its log began, and that the read
@@ -97,6 +108,7 @@ func contradiction(rule, text string, named []*operation) checker.Violation {
 		return v
 	}
 	named = named[:min(len(named), len(v.Against.Operations))]
+	v.Mark = named[0].Name
 	v.Step = max(named[0].beganStep, named[0].endedStep)
 	for _, o := range named {
 		v.Against = v.Against.With(o.client, o.Number)

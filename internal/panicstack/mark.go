@@ -1,0 +1,69 @@
+package panicstack
+
+import (
+	"slices"
+	"strings"
+)
+
+// Mark names the first two functions of a stack, for the mark of a violation: "in log.term, called by Raft.step".
+// It leaves out all that an unrelated edit can change: files, lines, folders, and the numbers of closures.
+// lines is in the format of Lines. Mark skips package runtime, and the lines for which skip is true.
+func Mark(lines []string, skip func(line string) bool) string {
+	var names []string
+	for ; len(lines) > 1 && len(names) < 2 && lines[0] != "" && !strings.HasPrefix(lines[0], "created by "); lines = lines[2:] {
+		if strings.HasPrefix(lines[0], "runtime.") || strings.HasPrefix(lines[0], "internal/") || strings.HasPrefix(lines[0], "panic(") || skip != nil && skip(lines[0]) {
+			continue
+		}
+		if name := functionName(lines[0]); name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "in " + strings.Join(names, ", called by ")
+}
+
+// functionName returns "Raft.step" for "a/raft.(*Raft).step.func1(0x1)", and "raft.open" for a function without a receiver.
+func functionName(line string) string {
+	name := line[:max(strings.LastIndexByte(line, '('), 0)]
+	name = strings.NewReplacer("[...]", "", "(*", "", ")", "").Replace(name[strings.LastIndexByte(name, '/')+1:])
+	parts := strings.Split(name, ".")
+	for i := range parts {
+		parts[i], _, _ = strings.Cut(parts[i], "-") // the body of a loop over a function
+		if word := strings.TrimRight(parts[i], "0123456789"); i > 0 && word != parts[i] && (word == "func" || word == "gowrap" || word == "deferwrap" || word == "") {
+			parts = parts[:i]
+			break
+		}
+	}
+	// The name of an inlined closure begins with the functions that it was inlined into.
+	return strings.Join(parts[max(len(parts)-2, 0):], ".")
+}
+
+// gistWords is the most words of a gist.
+const gistWords = 8
+
+// Gist returns the first words of the first line of a message without its values: words with digits or other
+// signs, and text in quotes or brackets.
+func Gist(message string) string {
+	message, _, _ = strings.Cut(strings.TrimSpace(message), "\n")
+	var words []string
+	closing := ""
+	for word := range strings.FieldsSeq(message) {
+		word = strings.TrimRight(word, ":,;.!")
+		if at := strings.IndexAny(word, `"[{(`); closing == "" && at >= 0 {
+			closing, word = map[byte]string{'"': `"`, '[': "]", '{': "}", '(': ")"}[word[at]], word[at+1:]
+		}
+		if closing != "" {
+			if strings.Contains(word, closing) {
+				closing = ""
+			}
+			continue
+		}
+		plain := !strings.ContainsFunc(word, func(r rune) bool { return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && r != '-' && r != '\'' })
+		if plain && strings.Trim(word, "-'") != "" && len(word) <= 24 && len(words) < gistWords {
+			words = append(words, word)
+		}
+	}
+	return strings.Join(words, " ")
+}
