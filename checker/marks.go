@@ -64,7 +64,9 @@ func (m porcupineModel) wrongness(history []GenericOperation, order []int, refus
 	}
 	given := reflect.ValueOf(op.Output)
 	pointer := given.Kind() == reflect.Pointer
-	given = reflect.Indirect(given)
+	if given = reflect.Indirect(given); !given.IsValid() {
+		return nothing
+	}
 	other := reflect.New(given.Type())
 	other.Elem().Set(given)
 	accepts := func() (ok bool) {

@@ -145,6 +145,7 @@ func TestFind(t *testing.T) {
 		{name: "hidden behind one that does not build", outcomes: []string{good, "broken", bad}, want: []int{1, 2}},
 		{name: "before another violation", outcomes: []string{good, bad, other, other, bad, bad}, want: []int{1}},
 		{name: "hidden behind another violation", outcomes: []string{good, good, other, "undecided", "broken", moved, bad}, want: []int{2, 3, 4, 5}},
+		{name: "hidden behind another finding", outcomes: []string{good, "the same rule, but another finding", bad}, want: []int{1, 2}},
 		{name: "another violation at the good commit", outcomes: []string{other, good, bad}, want: []int{2}},
 		{name: "no commit passes", outcomes: []string{other, bad, bad}, err: "the run breaks another rule instead; it passes at no later commit"},
 		{name: "another violation at the bad commit", outcomes: []string{good, bad, other}, err: "at HEAD: the run breaks another rule instead"},

@@ -9,12 +9,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
+	"raftsim/checker"
 	"raftsim/internal/fixed"
 	"raftsim/internal/sweep"
 	"raftsim/scenarios"
+	"raftsim/scenarios/world"
+	"raftsim/sim"
 )
 
 func builtin(t testing.TB) *scenarios.Catalogue {
@@ -196,5 +200,35 @@ func TestRapidShrinksRuns(t *testing.T) {
 	}
 	if files, err := os.ReadDir(dir); err != nil || len(files) > sweep.Size(2, 1) {
 		t.Errorf("seed files: %v, %v", files, err)
+	}
+}
+
+// twoBugs is a protocol whose runs break one rule, with another mark if their window is short.
+type twoBugs struct{ scenarios.Protocol }
+
+func (p twoBugs) NewWorld() scenarios.World { return p }
+
+func (twoBugs) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "bug", Mark: fmt.Sprint(c.Window > 3*time.Second)}}}, nil
+}
+
+func TestRapidKeepsTheFinding(t *testing.T) {
+	t.Setenv("SIM_OUT", t.TempDir())
+	register, _ := builtin(t).Lookup("register")
+	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "two", Protocol: twoBugs{register.Protocol}, Make: register.Make})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var windows []time.Duration
+	failureOf(t, func(r *recorder) {
+		fixed.Check(r, 20, func(t *rapid.T) {
+			c, _ := cat.Case("two", 1)
+			c.Options.Run.Window = time.Duration(1+drawBits(t, 6)) * time.Second
+			windows = append(windows, c.Options.Run.Window)
+			Run(t, cat, c)
+		})
+	})
+	if last := windows[len(windows)-1]; last <= 3*time.Second || last > 5*time.Second {
+		t.Errorf("rapid must end with a short window above 3s: %v", windows)
 	}
 }

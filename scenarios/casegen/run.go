@@ -35,7 +35,7 @@ type logger interface {
 // system.
 //
 // Under rapid, one inconclusive run in a hundred is skipped instead, and rapid draws another case.
-// While rapid shrinks a failure, each seed file replaces the one before.
+// While rapid shrinks a failure, each seed file replaces the one before, and the finding stays the same.
 func Run(t TB, cat *scenarios.Catalogue, c *scenarios.Case) {
 	t.Helper()
 	property, ok := t.(*rapid.T)
@@ -46,9 +46,11 @@ func Run(t TB, cat *scenarios.Catalogue, c *scenarios.Case) {
 		return
 	}
 	s, _ := searches.LoadOrStore(test{property.Name(), cat}, new(search))
-	// rapid tells failures apart by the line that reports them.
+	// rapid tells failures apart by the line that reports them. So it does not shrink one finding into another.
 	switch f := s.(*search).try(property, cat, c); {
 	case f == nil:
+	case f.another:
+		t.Fatalf("%s", f.text)
 	case f.violation:
 		t.Fatalf("%s", f.text)
 	default:
@@ -70,6 +72,7 @@ type search struct {
 	runs, undecided uint64
 	strict          bool     // too many runs were inconclusive; now each one fails, so that the tool can repeat it
 	last            *failure // under rapid
+	finding         string   // identity of the first violation
 }
 
 // try makes a run of a property, and returns its failure or nil. Most steps in which rapid shrinks
@@ -91,7 +94,8 @@ func (s *search) try(t *rapid.T, cat *scenarios.Catalogue, c *scenarios.Case) *f
 	if s.last != nil && s.last.created != "" {
 		_ = os.Remove(s.last.created) // a file too many does no harm
 	}
-	s.last = newFailure(cat, c, res)
+	s.last, s.finding = newFailure(cat, c, res), cmp.Or(s.finding, res.Identity())
+	s.last.another = s.last.violation && res.Identity() != s.finding
 	return s.last
 }
 
@@ -129,6 +133,7 @@ func inconclusive(c *scenarios.Case, res *scenarios.Result) string {
 type failure struct {
 	of        *scenarios.Case
 	violation bool   // otherwise the run is inconclusive
+	another   bool   // the violation is not the first finding of the test
 	text      string // what is wrong, and the seed file
 	created   string // the seed file, unless it was there before
 }

@@ -92,7 +92,7 @@ type traits struct {
 // ErrPasses says that a run breaks no rule, or not the one that was asked for.
 var ErrPasses = errors.New("the run breaks no rule: there is nothing to explain")
 
-// Explain runs a case and explains the first violation of the rule with this signature; "" is the
+// Explain runs a case and explains the first violation with this signature or identity; "" is the
 // rule that names the run.
 func Explain(cat *scenarios.Catalogue, c *scenarios.Case, signature string) (*Explanation, error) {
 	if err := cat.CheckRepeats(c.Scenario, "explain"); err != nil {
@@ -107,7 +107,7 @@ func Explain(cat *scenarios.Catalogue, c *scenarios.Case, signature string) (*Ex
 
 // FromRecord is Explain for the record of a run.
 func FromRecord(r *record.Record, signature string) (*Explanation, error) {
-	at := slices.IndexFunc(r.Findings, func(f record.Finding) bool { return signature == "" || f.Signature() == signature })
+	at := slices.IndexFunc(r.Findings, func(f record.Finding) bool { return signature == "" || f.Signature() == signature || f.Identity() == signature })
 	if at < 0 {
 		return nil, ErrPasses
 	}

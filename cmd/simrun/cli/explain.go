@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -65,7 +66,11 @@ func (a *app) runToExplain(path string) (explained, error) {
 		return explained{}, err
 	}
 	r, err := campaign.GuardedRecord(a.cat, file.Case, nil, campaign.DefaultHang)
-	return explained{Record: r, signature: file.Expect.Signature, cutShort: campaign.CutShort(file)}, err
+	name := file.Expect.Signature
+	if err == nil && slices.ContainsFunc(r.Findings, func(f record.Finding) bool { return f.Identity() == file.Expect.Identity }) {
+		name = file.Expect.Identity
+	}
+	return explained{Record: r, signature: name, cutShort: campaign.CutShort(file)}, err
 }
 
 func (a *app) explainFile(path string, all bool) error {

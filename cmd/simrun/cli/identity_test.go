@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"encoding/json"
+	"io"
 	"os"
 	"strconv"
 	"strings"
@@ -136,7 +137,10 @@ func TestTwoBugsOfOneRule(t *testing.T) {
 	}
 	says(t, withShelf(t, 4, 0), ExitViolation, "reproduced", "replay "+first.File)
 	says(t, withShelf(t, 0, 0), ExitPass, "passes now", "replay "+first.File)
-	later := withShelf(t, 0, 9)
+	later := fixed // with a bug in take that this run meets
+	for count := 1; Main(later, []string{"replay", first.File}, io.Discard, io.Discard) == ExitPass && count < 50; count++ {
+		later = withShelf(t, 0, count)
+	}
 	says(t, later, ExitViolation, "the same rule, but another finding recorded was "+putFinding, "replay "+first.File)
 	says(t, later, ExitPass, "does not show "+strconv.Quote(putFinding)+" any more", "shrink --runs 3 "+first.File)
 

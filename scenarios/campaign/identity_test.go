@@ -1,0 +1,88 @@
+package campaign
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+	"raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+func TestKnownFindingInAFile(t *testing.T) {
+	cat := builtin(t)
+	for lines, want := range map[string]string{
+		`finding = " LIN/not-linearizable:get   missed a write"`:              "",
+		"finding = 'LIN/not-linearizable: get missed a write'\nRule = 'LIN'":  "",
+		"finding = 'LIN/not-linearizable: get missed a write'\nrule = 'ES'":   `k.toml:3: the finding is of the rule LIN/not-linearizable, but the entry has rule = "ES"`,
+		"rule = 'LIN/not-linearizable: get missed a write'":                   `k.toml:3: this names a finding, not a rule: write finding = "LIN/`,
+		"finding = 'get missed a write'":                                      `k.toml:3: finding "get missed a write": must be a whole name`,
+		"finding = 'LIN/not-*'":                                               "must be a whole name",
+		"finding = 'LIN/not-linerizable: get missed a write'":                 `did you mean "LIN/not-linearizable"?`,
+		"findng = 'LIN/not-linearizable: get missed a write'":                 `did you mean "finding"?`,
+		KnownLines("LIN/not-linearizable: get missed a write")[1] + "\r\n# x": "",
+	} {
+		var k Known
+		err := k.Parse(cat, "k.toml", []byte("[[known]]\nreason = 'x'\n"+lines))
+		if want != "" {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%s: %v, want %s", lines, err, want)
+			}
+			continue
+		}
+		marked := func(mark string) checker.Violation {
+			return checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Mark: mark}
+		}
+		known, other := marked("get missed a write"), marked("cas missed a write")
+		for _, run := range []struct{ all, left []checker.Violation }{
+			{[]checker.Violation{known, other}, nil}, // the second one may follow from the first
+			{[]checker.Violation{other, known}, []checker.Violation{other}},
+			{[]checker.Violation{marked("")}, []checker.Violation{marked("")}},
+		} {
+			res := &scenarios.Result{Violations: run.all}
+			if k.Accept("mixed", res, time.Time{}); err != nil || !slices.Equal(res.Violations, run.left) {
+				t.Errorf("%s: %v; of %v, these count: %v", lines, err, run.all, res.Violations)
+			}
+		}
+	}
+}
+
+// noisy is a protocol whose runs break one rule, with 11 marks in turn.
+type noisy struct{ scenarios.Protocol }
+
+func (p noisy) NewWorld() scenarios.World { return p }
+
+func (noisy) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "noise", Mark: fmt.Sprint("mark ", c.Base.Seed%11)}}}, nil
+}
+
+func TestFindingsOfARuleAreLimited(t *testing.T) {
+	register, err := builtin(t).Lookup("register")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "noisy", Protocol: noisy{register.Protocol}, Make: func(seed uint64) *scenarios.Case {
+		c := register.Make(seed)
+		c.Base.Noisy, c.Base.Seed = true, seed
+		return c
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Do(t.Context(), Config{Catalogue: cat, Scenarios: []string{"noisy"}, Seeds: Range{First: 1, Last: 22}, Workers: 1, Out: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := make(map[string]bool)
+	for _, k := range s.Kept {
+		files[k.File] = true
+	}
+	twice := !slices.ContainsFunc(slices.Concat(s.Findings, s.Surplus), func(f Finding) bool { return f.Count != 2 })
+	if len(s.Findings) != MaxFindingsOfARule || len(files) != MaxFindingsOfARule || len(s.Surplus) != 11-MaxFindingsOfARule || !twice {
+		t.Errorf("findings %v, surplus %v, files %v", s.Findings, s.Surplus, files)
+	}
+}
