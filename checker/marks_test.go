@@ -34,3 +34,20 @@ func TestMarkOfAWrongAnswer(t *testing.T) {
 		}
 	}
 }
+
+func TestMarkOfAKey(t *testing.T) {
+	for text, want := range map[string]string{
+		"c1#1 put 1 a; c1#1 ok; c1#2 put 1 b; c1#2 ok; c2#1 get 1; c2#1 saw a": "get missed a write",
+		"c1#1 put 1 a; c1#1 ok; c1#2 get 1; c1#2 saw never":                    "get missed a write",
+		"c1#1 put 1 a; c1#1 ok; c1#2 cas 1 never>b; c1#2 swapped":              "cas missed a write",
+		"c1#1 cas 1 never>a; c1#1 saw never":                                   "cas refused the expected value",
+		"c1#1 append 1 a; c1#1 ok; c2#1 get 1; c2#1 saw a.a":                   "get saw an append twice",
+		"c1#1 put 1 a; c1#1 ok; c2#1 get 2; c2#1 saw a":                        "get saw a value that no client wrote",
+	} {
+		var h History
+		script(t, &h, text)
+		if r := Check(&h, nil, DefaultBudget); len(r.Violations) != 1 || r.Violations[0].Identity() != "LIN/not-linearizable: "+want {
+			t.Errorf("%s: %+v, want %q", text, r.Violations, want)
+		}
+	}
+}

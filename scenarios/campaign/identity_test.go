@@ -57,7 +57,7 @@ type noisy struct{ scenarios.Protocol }
 func (p noisy) NewWorld() scenarios.World { return p }
 
 func (noisy) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
-	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "noise", Mark: fmt.Sprint("mark ", c.Base.Seed%11)}}}, nil
+	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "noise", Mark: fmt.Sprint("mark ", c.Window)}}}, nil
 }
 
 func TestFindingsOfARuleAreLimited(t *testing.T) {
@@ -67,7 +67,7 @@ func TestFindingsOfARuleAreLimited(t *testing.T) {
 	}
 	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "noisy", Protocol: noisy{register.Protocol}, Make: func(seed uint64) *scenarios.Case {
 		c := register.Make(seed)
-		c.Base.Noisy, c.Base.Seed = true, seed
+		c.Options.Run.Window = time.Duration(1+seed%11) * time.Second
 		return c
 	}})
 	if err != nil {

@@ -209,7 +209,7 @@ type twoBugs struct{ scenarios.Protocol }
 func (p twoBugs) NewWorld() scenarios.World { return p }
 
 func (twoBugs) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
-	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "bug", Mark: fmt.Sprint(c.Window > 3*time.Second)}}}, nil
+	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "bug", Mark: fmt.Sprint(c.Window > time.Second)}}}, nil
 }
 
 func TestRapidKeepsTheFinding(t *testing.T) {
@@ -228,7 +228,7 @@ func TestRapidKeepsTheFinding(t *testing.T) {
 			Run(t, cat, c)
 		})
 	})
-	if last := windows[len(windows)-1]; last <= 3*time.Second || last > 5*time.Second {
-		t.Errorf("rapid must end with a short window above 3s: %v", windows)
+	if windows[0] == time.Second || !slices.Contains(windows, time.Second) || windows[len(windows)-1] == time.Second {
+		t.Errorf("rapid must try the shortest window, and neither begin nor end with it: %v", windows)
 	}
 }

@@ -63,6 +63,17 @@ func TestExits(t *testing.T) {
 	}
 }
 
+func TestEndsHaveMarks(t *testing.T) {
+	for output, want := range map[string]string{
+		"12:00:01 cannot open segment 17\n":                                                "exit code 2 cannot open segment",
+		"panic: lost entry 5\n\ngoroutine 1 [running]:\nmain.open()\n\t/src/a.go:4 +0x1\n": "panic lost entry, in main.open",
+	} {
+		if got := endingOf(native.Exit{Code: panicCode}, output).mark; got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
 // An error of the disk explains the end of the process that gets it.
 func TestExcusedEnds(t *testing.T) {
 	for _, c := range []struct{ mistake, key, lines, exemption string }{
