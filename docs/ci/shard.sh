@@ -1,4 +1,6 @@
 #!/bin/sh
+# For jobs that already call this script. "simrun init ci" writes jobs with a store and a report.
+#
 # Runs one shard of a nightly campaign:
 #
 #     sh shard.sh SHARD SHARDS NIGHT [FLAG...]

@@ -106,6 +106,7 @@ var rooms = []room{
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/flat"}},
 	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign"}},
 	{name: "internal/recordfile", floor: 6, below: 6},
+	{name: "internal/cifiles", floor: 6, imports: []string{"scenarios/campaign"}},
 	{name: "internal/store", floor: 6},
 	{name: "internal/flat", floor: 6},
 	{name: "internal/night", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/explain", "scenarios/shrink"}},

@@ -25,3 +25,6 @@ func newMutants(*app) *cobra.Command { return new(cobra.Command) }
 
 // newReport replaces morning.go, which would add the templates of HTML to each page.
 func newReport(*app) *cobra.Command { return new(cobra.Command) }
+
+// newInit replaces init.go, which would add the files for CI to each page.
+func newInit(*app) *cobra.Command { return new(cobra.Command) }

@@ -49,7 +49,7 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			return cmd.Help()
 		},
 	})
-	root.AddCommand(newRun(a), newCampaign(a), newMerge(a), newPrune(a), newReport(a), newReplay(a), newShrink(a), newExplain(a), newLikelihood(a), newBisect(a), newExport(a), newCheck(a), newMutants(a), newPowerLoss(a), newMeasure(a), newView(a), newList(a), newVersion(a))
+	root.AddCommand(newRun(a), newCampaign(a), newMerge(a), newPrune(a), newReport(a), newReplay(a), newShrink(a), newExplain(a), newLikelihood(a), newBisect(a), newExport(a), newCheck(a), newMutants(a), newPowerLoss(a), newMeasure(a), newView(a), newInit(a), newList(a), newVersion(a))
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprint(".FlagUsagesWrapped ", columns)))
 	a.addCompletion(root)
 	fitHelp(root)

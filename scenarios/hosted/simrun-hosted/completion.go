@@ -31,16 +31,16 @@ func complete(words []string, described bool, out io.Writer) (whole bool) {
 	isFlag, end := strings.HasPrefix(typed, "-"), offerFiles
 	switch {
 	case len(before) == 0 && !isFlag:
-		offer("init", "Write a cluster.toml with a small server and a client")
 		offer("test", "Run Go tests in virtual time")
 		return false
 	case len(before) == 1 && before[0] == "init":
-		offer("cluster", "")
+		offer("ci", "Write the jobs for a CI engine")
+		offer("cluster", "Write a cluster.toml with a small server and a client")
 		end = offerNothing
 	case len(before) > 0 && before[0] == "test" && isFlag:
 		newTestFlags(new(tester)).VisitAll(func(f *flag.Flag) { offer("--"+f.Name, f.Usage) })
 		end = offerNothing
-	case len(before) > 0 && (before[0] == "test" || before[0] == "init" || wantedAfter(before[len(before)-1]) != ""):
+	case len(before) > 0 && (before[0] == "test" || before[0] == "init" && before[1] == "cluster" || wantedAfter(before[len(before)-1]) != ""):
 	case isFlag && wantedAfter(strings.Split(typed, "=")[0]) != "" && strings.Contains(typed, "="):
 	default:
 		for _, f := range subjectFlags {

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"raftsim/scenarios/campaign"
@@ -59,4 +60,16 @@ func initCluster(arguments []string, out io.Writer) error {
 Then name your own server in cluster.toml, and let sim/client/main.go use its client library.
 `, filepath.Join(folder, "cluster.toml"), filepath.Join(folder, "sim"), flag)
 	return err
+}
+
+// checkInit refuses the arguments of an init that is not for CI, and jobs for a program that does not exist.
+func (s subject) checkInit(arguments []string) error {
+	if !slices.Contains(arguments, "ci") {
+		return errors.New("init needs cluster or ci, like init cluster ./simulation or init ci github")
+	}
+	files, _ := os.ReadDir(s.program)
+	if s.program != "" && !slices.ContainsFunc(files, func(f fs.DirEntry) bool { return strings.HasSuffix(f.Name(), ".go") }) {
+		return fmt.Errorf("the folder %s has no Go files: name the subject of the jobs with --program FOLDER or --cluster FILE", s.program)
+	}
+	return nil
 }

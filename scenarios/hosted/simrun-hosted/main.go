@@ -25,6 +25,7 @@ import (
 const usage = `simrun-hosted runs Go programs in a simulated cluster.
 
   simrun-hosted init cluster [FOLDER]       write a cluster.toml with a small server and a client
+  simrun-hosted init ci ENGINE              write the jobs for github, gitlab or kubernetes
   simrun-hosted --cluster FILE COMMAND      run the servers and clients of a cluster.toml (linux/amd64)
   simrun-hosted --program FOLDER COMMAND    run the main package in FOLDER on every server, as WebAssembly
   simrun-hosted test [--native] [PACKAGES]  run Go tests in virtual time; test --help lists its flags
@@ -72,6 +73,11 @@ func prepare(arguments []string, out io.Writer, debug *debugging) (cat *scenario
 	}
 	if err != nil {
 		return nil, nil, nil, err
+	}
+	if len(rest) > 0 && rest[0] == "init" && !slices.Contains(rest, "--help") && !slices.Contains(rest, "-h") {
+		if err := s.checkInit(rest[1:]); err != nil {
+			return nil, nil, nil, err
+		}
 	}
 	runs := needsProgram(rest)
 	if !runs && (len(rest) == 0 || strings.HasPrefix(rest[0], "-")) {
@@ -139,7 +145,7 @@ func needsProgram(arguments []string) bool {
 		return false
 	}
 	completes := strings.HasPrefix(arguments[0], "__complete") // how shells ask for completions
-	return !completes && !slices.Contains([]string{"help", "list", "version", "--version", "check", "measure", "powerloss", "completion"}, arguments[0])
+	return !completes && !slices.Contains([]string{"help", "list", "version", "--version", "check", "measure", "powerloss", "completion", "init", "merge", "prune", "report"}, arguments[0])
 }
 
 // readsRecord reports whether a command gets a saved record, which has the whole run.

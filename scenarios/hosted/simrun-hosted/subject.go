@@ -23,6 +23,7 @@ type subject struct {
 	debugAt    string
 	debug      *debugging // nil without --debug
 	program    string
+	named      bool // the command line has --program
 }
 
 // subjectFlags are the flags that simrun lacks. Each has a value.
@@ -69,6 +70,7 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 			s.serverArgs = append(s.serverArgs, value)
 		}
 	}
+	s.named = s.program != ""
 	if s.program == "" && s.cluster == "" {
 		if hasClusterFile() && (needsProgram(rest) || s.serverArgs != nil || listsSystem(rest)) {
 			s.cluster = cluster.FileName
@@ -85,10 +87,10 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 	return s, rest, err
 }
 
-// listsSystem reports whether a command shows the scenarios, rules or options of the system. Other commands
+// listsSystem reports whether a command names the system, or its scenarios, rules or options. Other commands
 // without runs, such as help, work beside a wrong cluster.toml.
 func listsSystem(arguments []string) bool {
-	return len(arguments) > 0 && (arguments[0] == "list" || strings.HasPrefix(arguments[0], "__complete"))
+	return len(arguments) > 0 && (arguments[0] == "list" || arguments[0] == "init" || strings.HasPrefix(arguments[0], "__complete"))
 }
 
 // hasClusterFile reports whether the current folder has a cluster.toml.
@@ -178,7 +180,7 @@ func (s subject) ofProgram(runs bool) (_ []scenarios.Scenario, _ *cli.Call, err 
 		}
 	}
 	call := new(cli.Call)
-	if s.program != "." || runs && hasClusterFile() {
+	if s.program != "." || s.named && hasClusterFile() {
 		call.Arguments = []string{"--program", s.program}
 	}
 	program.Env, call.Environment = environment(os.Environ())

@@ -1,0 +1,99 @@
+//go:build !js
+
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/cifiles"
+	"raftsim/scenarios/campaign"
+)
+
+func newInit(a *app) *cobra.Command {
+	var job cifiles.Job
+	var engines []string
+	for _, e := range cifiles.Engines() {
+		engines = append(engines, e.Name)
+	}
+	cmd := &cobra.Command{
+		Use:   "init ci " + strings.Join(engines, "|"),
+		Short: "Write the files for a search in CI, each night and for each change",
+		Long: `Write the files with which GitHub Actions, GitLab CI or Kubernetes runs this
+program. Each night, several shards search for bugs. Then one job merges their
+results into a store, which it keeps for the next night, and writes a report.
+For each change, a short job replays the stored cases and runs new seeds.
+
+The jobs run in the current folder, and read known.toml there if it exists. If
+the program has scenarios of its own, the jobs leave out the built-in ones. You
+can change all this in ci/simrun.sh. The command overwrites no file.`,
+		Args: cobra.ArbitraryArgs,
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			return words([][]string{{"ci"}, engines, nil}[min(len(args), 2)]...).complete(cmd, args, typed)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) != 2 || args[0] != "ci" || !slices.Contains(engines, strings.ToLower(args[1])) {
+				return fmt.Errorf("%s needs the word ci and one of %s, like init ci github", cmd.CommandPath(), list(engines))
+			}
+			if a.json() {
+				return errors.New("--format json: init has only text")
+			}
+			return a.initCI(cifiles.Engines()[slices.Index(engines, strings.ToLower(args[1]))], job)
+		},
+	}
+	flags := cmd.Flags()
+	flags.IntVar(&job.Shards, "shards", 3, "number of machines in each night")
+	flags.DurationVar(&job.Time, "time", 30*time.Minute, "how long each shard searches")
+	flags.StringVar(&job.Source, "source", "", "`URL` of a git repository of raftsim, from which the jobs build this program; only if no go.mod of yours requires it")
+	return cmd
+}
+
+func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
+	info, ok := debug.ReadBuildInfo()
+	if !ok || info.Main.Path == "" || info.Path == "command-line-arguments" {
+		return errors.New("this program does not know its package: build it from a folder, like go run ./simrun, and not from a list of files")
+	}
+	job.Package, job.Module = mainPackage(), info.Main.Path
+	job.Name, job.Commit = path.Base(job.Package), campaign.ReadBuild().Commit
+	job.Environment, job.Arguments = a.builds.Environment, a.builds.Arguments
+	// A version looks like go1.26.8, go1.26.8-X:nodwarf5 or "devel go1.27-0a1b2c3".
+	_, job.Go, _ = strings.Cut(info.GoVersion, "go")
+	job.Go, _, _ = strings.Cut(strings.ReplaceAll(job.Go, " ", "-"), "-")
+	job.Scenarios = a.ownScenarios()
+	text, err := engine.Write(".", job)
+	if err != nil {
+		return err
+	}
+	_, err = io.WriteString(a.out, text)
+	return a.wrote(err)
+}
+
+// ownScenarios returns the scenarios of the user, or nil if a campaign without names is right.
+func (a *app) ownScenarios() []string {
+	usual := a.cat.Names(false)
+	if a.needs || len(usual) > 0 && !slices.ContainsFunc(usual, a.cat.IsBuiltin) {
+		return nil
+	}
+	var own, byName []string
+	for _, s := range a.cat.Scenarios() {
+		switch {
+		case s.Story || s.Unsafe || a.cat.IsBuiltin(s.Name):
+		case s.ByName:
+			byName = append(byName, s.Name)
+		default:
+			own = append(own, s.Name)
+		}
+	}
+	if own == nil {
+		return byName
+	}
+	return own
+}

@@ -1,0 +1,124 @@
+package cifiles
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+func shopJob() Job {
+	return Job{Program: Program{Name: "simrun", Package: "shop/simrun", Module: "shop", Go: "1.26.8"}, Shards: 3, Time: time.Hour}
+}
+
+func hostedJob(arguments ...string) Job {
+	j := shopJob()
+	j.Name, j.Package, j.Module, j.Arguments = "simrun-hosted", "raftsim/scenarios/hosted/simrun-hosted", "raftsim/scenarios/hosted", arguments
+	return j
+}
+
+// repository returns a new repository with files, which are pairs of name and content.
+func repository(t *testing.T, files ...string) string {
+	root := t.TempDir()
+	files = append(files, ".git/HEAD", "")
+	for i := 0; i < len(files); i += 2 {
+		if err := create(filepath.Join(root, files[i]), files[i+1]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return root
+}
+
+func read(t *testing.T, root, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(root, name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func contains(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("want %q in:\n%s", part, text)
+		}
+	}
+}
+
+func TestEnginesShareTheScript(t *testing.T) {
+	root := repository(t, "go.mod", "module shop\n")
+	for i, e := range Engines() {
+		text, err := e.Write(root, shopJob())
+		if err != nil || strings.HasPrefix(text, "kept ci/simrun.sh\n") != (i > 0) {
+			t.Fatal(text, err)
+		}
+		for _, f := range e.files {
+			if name := regexp.MustCompile(`@[A-Z_]+@`).FindString(read(t, root, f.path)); name != "" {
+				t.Errorf("%s has %s", f.path, name)
+			}
+		}
+	}
+	contains(t, read(t, root, script.path), "night_time=1h ", "change_time=2m\n", "\ncd ./\n")
+	contains(t, read(t, root, "ci/simrun-night.yaml"), "completions: 4 ", "parallelism: 3\n", `value: "5400"`)
+}
+
+func TestOverwritesNothing(t *testing.T) {
+	const mine = ".github/workflows/simrun-change.yml"
+	root := repository(t, "go.mod", "module shop\n", mine, "mine")
+	if _, err := Engines()[0].Write(root, shopJob()); err == nil || !strings.HasPrefix(err.Error(), mine+" exists") {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(filepath.Join(root, "ci")); err == nil || read(t, root, mine) != "mine" {
+		t.Error("the command has written a file")
+	}
+}
+
+func TestFindsTheModule(t *testing.T) {
+	root := repository(t, "go.mod", "module server\n", "sim/cluster.toml", "",
+		"tools/go.mod", "module tools\r\n\r\nrequire (\r\n\traftsim/scenarios/hosted v0.0.0 // indirect\r\n)\r\nreplace raftsim => ../../raftsim\r\nreplace server => ../\r\n")
+	j := hostedJob("--cluster", filepath.Join(root, "sim", "cluster.toml"), "--server-arg=--name=$a b")
+	j.Environment = []string{"PROGRAM_MODE=a b"}
+	text, err := Engines()[0].Write(filepath.Join(root, "sim"), j)
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, text, "wrote ../ci/simrun.sh", "a module from ../../raftsim,")
+	if n := strings.Count(text, "a module from"); n != 1 {
+		t.Errorf("%d warnings:\n%s", n, text)
+	}
+	contains(t, read(t, root, script.path), "\ncd ./sim/\n", "go build -C ../tools ",
+		`{ PROGRAM_MODE='a b' "$program" --cluster ./cluster.toml '--server-arg=--name=$a b' "$@"; }`)
+	contains(t, read(t, root, ".github/workflows/simrun-night.yml"), `path: "sim/simrun-ci/store"`)
+}
+
+func TestBuildsFromSource(t *testing.T) {
+	root, j := repository(t), hostedJob()
+	j.Source, j.Commit = "https://git.example.com/raftsim.git", "0a1b2c3"
+	if _, err := Engines()[0].Write(root, j); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, read(t, root, script.path), "-- "+j.Source+" ", "checkout --quiet 0a1b2c3\n", "go build -C simrun-ci/raftsim/scenarios/hosted/ ")
+}
+
+func TestRefusals(t *testing.T) {
+	for want, change := range map[string]func(*Job){
+		"--shards 0: must be 1 to 256": func(j *Job) { j.Shards = 0 },
+		"--shards 257":                 func(j *Job) { j.Shards = 257 },
+		"--time 0s":                    func(j *Job) { j.Time = 0 },
+		"--time 6h: must be above 0":   func(j *Job) { j.Time = 6 * time.Hour },
+		"no go.mod of the module bank": func(j *Job) { j.Module = "bank" },
+		"--source is only for":         func(j *Job) { j.Source = "x" },
+		"add --source URL":             func(j *Job) { *j = hostedJob() },
+		"../other is outside of":       func(j *Job) { *j = hostedJob("--program", "../other") },
+	} {
+		j := shopJob()
+		change(&j)
+		if _, err := Engines()[0].Write(repository(t, "go.mod", "module shop\n"), j); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}

@@ -1,0 +1,64 @@
+# Searches for bugs in scheduled pipelines, and briefly for each change. The settings and the steps
+# are in ci/simrun.sh. The store is in the cache, so all runners must share one cache.
+
+.simrun:
+  image: golang:@GO@
+  before_script:
+    - sh ci/simrun.sh build
+  cache:
+    key: simrun-store
+    paths: ["@WORK@/store"]
+    policy: pull
+    unprotect: true # so that merge requests can read the store of the default branch
+
+# Findings do not fail this job. simrun-report has the verdict.
+simrun-shard:
+  extends: .simrun
+  stage: test
+  needs: []
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  parallel: @SHARDS@
+  timeout: @JOB_MINUTES@ minutes
+  variables:
+    RUNNER_SCRIPT_TIMEOUT: @LIMIT_MINUTES@m # leaves time to upload the results of a shard that hangs
+  script:
+    - sh ci/simrun.sh shard "$CI_PIPELINE_ID" "${CI_NODE_INDEX:-1}" "$CI_NODE_TOTAL"
+  artifacts:
+    when: always
+    paths: ["@WORK@/shards"]
+    expire_in: 7 days
+
+simrun-report:
+  extends: .simrun
+  stage: .post
+  dependencies: [simrun-shard]
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      when: always
+  resource_group: simrun-store
+  script:
+    - sh ci/simrun.sh report "$CI_PIPELINE_ID"
+  cache:
+    policy: pull-push
+    when: always # also after a red night
+  artifacts:
+    when: always
+    paths: ["@WORK@/report", "@WORK@/store"]
+    reports:
+      junit: "@WORK@/report/junit.xml"
+
+simrun-change:
+  extends: .simrun
+  stage: test
+  needs: []
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  script:
+    - sh ci/simrun.sh change "$CI_COMMIT_SHA"
+  artifacts:
+    when: on_failure
+    paths: ["@WORK@/report", "@WORK@/change"]
+    reports:
+      junit: "@WORK@/report/junit.xml"

@@ -1,0 +1,34 @@
+# Replays the cases that the nights have stored, and runs new seeds. It cannot change their store.
+# Its report is in the log of the pod. Start it with the image of a change:
+#
+#     kubectl set image --local -f ci/simrun-change.yaml simrun=IMAGE -o yaml | kubectl create -f -
+
+apiVersion: batch/v1
+kind: Job
+metadata:
+  generateName: simrun-change-
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 2400
+  ttlSecondsAfterFinished: 604800
+  template:
+    spec:
+      restartPolicy: Never
+      containers:
+        - name: simrun
+          image: registry.example.com/simrun:latest
+          command: [sh, -c, 'exec sh ci/simrun.sh change "$JOB"']
+          env:
+            - name: JOB
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['batch.kubernetes.io/job-name']
+            - { name: SIMRUN_DATA, value: /data }
+          resources:
+            requests: { cpu: "2", memory: 2Gi }
+            limits: { cpu: "2" }
+          volumeMounts:
+            - { name: data, mountPath: /data, readOnly: true }
+      volumes:
+        - name: data
+          persistentVolumeClaim: { claimName: simrun }

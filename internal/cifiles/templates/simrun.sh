@@ -1,0 +1,173 @@
+#!/bin/sh
+# The steps of the jobs that search for bugs. "simrun init ci" wrote this file, and you may edit it.
+#
+#     sh ci/simrun.sh build               build the program
+#     sh ci/simrun.sh shard NIGHT I N     run shard I of N, or resume it
+#     sh ci/simrun.sh wait NIGHT N LIMIT  wait until N shards have ended, for at most LIMIT seconds
+#     sh ci/simrun.sh report NIGHT        merge the shards into the store, prune it, and report
+#     sh ci/simrun.sh change NAME         replay the stored cases and run new seeds, on a copy of the store
+#
+# NIGHT and NAME are words of letters, digits and "-". They select the seeds, so a job that runs again
+# tests the same seeds. The exit codes of report and change are those of "simrun report".
+#
+#     SIMRUN_FLAGS              more flags for each campaign
+#     SIMRUN_DATA               another folder for the store, the shards and the report
+#     SIMRUN_MAY_BE_FIRST=true  a night without a store of earlier nights can be green
+set -eu
+cd "$(dirname "$0")/.."
+rescued=$PWD/ci/simrun-store # a copy of a lost store: report merges it, if it exists
+cd @FOLDER@
+
+night_time=@TIME@ # of each shard; if you raise it, also raise the time limits of the jobs
+change_time=@CHANGE_TIME@
+scenarios=@SCENARIOS@ # empty: all that a campaign runs by default
+known=known.toml # the list of known violations, if this file exists
+
+program=simrun-ci/@NAME@
+data=${SIMRUN_DATA:-simrun-ci}
+
+build() {
+	# All shards need the same program, so it must not depend on the path or on the files of the job.
+	mkdir -p simrun-ci
+	echo '*' >simrun-ci/.gitignore
+	GOFLAGS="-trimpath $(go env GOFLAGS)"
+	export GOFLAGS
+@BUILD@
+}
+
+simrun() { @CALL@ "$@"; }
+
+# campaign STORE NIGHT FLAG... runs the seeds that follow from NIGHT and the build.
+campaign() {
+	into=$1 night=$2
+	shift 2
+	[ ! -f "$known" ] || set -- --known "$known" "$@"
+	# shellcheck disable=SC2086 # both variables are lists of words
+	simrun campaign $scenarios --store "$into" --night "$night" --seeds random --out "$into.out" --pages "$@" ${SIMRUN_FLAGS:-}
+}
+
+# recorded COMMAND... succeeds also if the command ends with a verdict, which the report will repeat.
+recorded() {
+	"$@" || {
+		verdict=$?
+		case $verdict in 1 | 3 | 4) ;; *) return "$verdict" ;; esac
+	}
+}
+
+has_store() { [ -n "$(ls "$1" 2>/dev/null)" ]; }
+
+# copy_store FOLDER adds the files of the store to a folder.
+copy_store() {
+	mkdir -p "$1"
+	if has_store "$data/store"; then
+		cp -R "$data/store/." "$1"
+	else
+		say warning "There is no store of earlier nights, so this job replays no stored case."
+	fi
+}
+
+# say warning|error TEXT prints a line that stands out.
+say() {
+	if [ -n "${GITHUB_STEP_SUMMARY:-}" ]; then
+		echo "::$1 title=simrun::$2"
+		printf '> **%s**\n\n' "$2" >>"$GITHUB_STEP_SUMMARY"
+	else
+		printf '\n*** %s: %s\n\n' "$1" "$2"
+	fi
+}
+
+shard() {
+	folder=$data/shards/$1/$2
+	rm -f "$folder.ended"
+	if [ ! -d "$folder.store" ]; then
+		copy_store "$folder.copy"
+		mv "$folder.copy" "$folder.store"
+	fi
+	code=0
+	recorded campaign "$folder.store" "$1" --shard "$2/$3" --time "$night_time" || code=$?
+	[ "$code" -gt 128 ] || : >"$folder.ended" # after a signal, the engine may start the shard again
+	return "$code"
+}
+
+wait_for_shards() {
+	left=$3 i=1
+	while [ "$i" -le "$2" ]; do
+		if [ -f "$data/shards/$1/$i.ended" ]; then
+			i=$((i + 1))
+		elif [ "$left" -gt 0 ]; then
+			sleep 10
+			left=$((left - 10))
+		else
+			say warning "Shard $i has not ended after $3 seconds. The report does not wait for it."
+			return
+		fi
+	done
+}
+
+# publish STORE NIGHT FOLDER writes the report in all formats, and sets code to its exit code unless that is 0.
+publish() {
+	rm -rf "$3"
+	mkdir -p "$3"
+	for format in html:index.html junit:junit.xml json:report.json markdown:report.md; do
+		recorded simrun report "$1" --night "$2" --format "${format%:*}" -o "$3/${format#*:}" >/dev/null || code=$?
+	done
+	format=text
+	[ -z "${GITHUB_STEP_SUMMARY:-}" ] || format=github
+	simrun report "$1" --night "$2" --format "$format" || code=$?
+}
+
+report() {
+	night=$1 code=0 failed=0
+	if has_store "$data/store" || has_store "$rescued"; then
+		:
+	elif [ "${SIMRUN_MAY_BE_FIRST:-}" = true ]; then
+		say warning "There is no store of earlier nights. If this is not the first night, THE STORE WAS LOST."
+	else
+		say error "THE STORE WAS LOST, unless this is the first night. All findings count as new. To bring it back, commit a copy, like the one in an earlier artifact, as ci/simrun-store for one night."
+		code=3
+	fi
+	mkdir -p "$data/store"
+	set -- "$data/store"
+	for folder in "$rescued" "$data"/shards/*/*.store; do
+		! has_store "$folder" || set -- "$@" "$folder"
+	done
+	simrun merge "$@" --out "$data/store" --night "$night" >/dev/null || failed=$?
+	case $failed in 0 | 1 | 3 | 4 | 70) # a verdict: all files were copied
+		failed=0
+		simrun prune "$data/store" || failed=$?
+		for folder in "$data"/shards/*; do # a volume still has the shards of earlier nights
+			[ "$folder" = "$data/shards/$night" ] || rm -rf "$folder"
+		done
+		;;
+	esac
+	publish "$data/store" "$night" "$data/report"
+	[ "$failed" -eq 0 ] || code=$failed
+	return "$code"
+}
+
+change() {
+	code=0 failed=0
+	rm -rf simrun-ci/change
+	copy_store simrun-ci/change
+	recorded campaign simrun-ci/change "change-$1" --time "$change_time" || failed=$?
+	publish simrun-ci/change "change-$1" simrun-ci/report
+	[ "$failed" -eq 0 ] || code=$failed
+	return "$code"
+}
+
+usage() {
+	echo "usage: sh ci/simrun.sh build | shard NIGHT I N | wait NIGHT N LIMIT | report NIGHT | change NAME" >&2
+	exit 2
+}
+
+for word in "$@"; do
+	case $word in '' | *[!A-Za-z0-9-]*) usage ;; esac
+done
+case ${1:-}/$# in
+build/1) build ;;
+shard/4) shard "$2" "$3" "$4" ;;
+wait/4) wait_for_shards "$2" "$3" "$4" ;;
+report/2) report "$2" ;;
+change/2) change "$2" ;;
+*) usage ;;
+esac

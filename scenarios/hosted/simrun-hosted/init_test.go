@@ -1,0 +1,36 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+// The jobs get the arguments that select the subject.
+func TestInitCI(t *testing.T) {
+	t.Setenv("PATH", "") // so a build would fail
+	for arguments, want := range map[string]string{
+		"":                  `{ "$program" "$@"; }`,
+		"--server-arg=-x":   `{ "$program" --server-arg=-x "$@"; }`,
+		"--cluster other":   `{ "$program" --cluster other "$@"; }`,
+		"--program sim/src": `{ "$program" --program sim/src "$@"; }`,
+		"--program .":       `{ "$program" --program . "$@"; }`,
+	} {
+		t.Chdir(t.TempDir())
+		must(0, os.Mkdir(".git", 0o777))
+		command(t, cli.ExitUsage, "init", "init needs cluster or ci")
+		command(t, cli.ExitUsage, "init ci github", "has no Go files")
+		command(t, cli.ExitPass, "init cluster")
+		command(t, cli.ExitPass, "init cluster other")
+		must(0, os.Mkdir("sim/src", 0o777))
+		must(0, os.WriteFile("sim/src/main.go", nil, 0o666))
+		must(0, os.WriteFile("main.go", nil, 0o666))
+		command(t, cli.ExitUsage, arguments+" init ci github", "add --source URL")
+		command(t, cli.ExitPass, arguments+" init ci github --source https://git.example.com/raftsim.git", "wrote ci/simrun.sh")
+		if script := string(must(os.ReadFile("ci/simrun.sh"))); !strings.Contains(script, want) || !strings.Contains(script, "scenarios='' ") {
+			t.Errorf("%s: want %s in:\n%s", arguments, want, script)
+		}
+	}
+}
