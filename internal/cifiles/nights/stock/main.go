@@ -29,7 +29,7 @@ func (s *stock) Apply(index uint64, command, dst []byte) []byte {
 	s.items += uint64(steps[string(command)])
 	s.history = (s.history ^ s.history>>29 + uint64(len(command))) * 0x9e3779b97f4a7c15
 	answer := s.items
-	if strings.Contains(bugs, string(command)) && index > 16 && s.history>>59 == 0 { // many runs begin alike
+	if strings.Contains(bugs, string(command)) && index > 16 && index <= 32 && s.history>>59 == 0 { // in about one run of five
 		answer += 1000
 	}
 	return binary.BigEndian.AppendUint64(dst, answer)
@@ -64,7 +64,7 @@ func main() {
 		Make: func(seed uint64) *scenarios.Case {
 			c := builtin[0].Make(seed)
 			c.Options = scenarios.Defaults()
-			c.Options.Run.Window = 3 * time.Second
+			c.Options.Run.Window = 1500 * time.Millisecond
 			return c
 		},
 		Application: &workload.Custom{
