@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"raftsim/internal/sweep"
 )
 
 // morning is the part of report.json that the tests read.
@@ -136,9 +138,8 @@ func TestFiveNightsOnGitHub(t *testing.T) {
 }
 
 func TestBadNightsOnGitHub(t *testing.T) {
-	g := &github{project: newProject(t, "github", "take")}
+	g := &github{project: newProject(t, "github", "put")}
 	morning := func(w want) { t.Helper(); w.check(g.night(), g.artifacts["simrun-report"]) }
-	g.write(module+"/known.toml", "")
 	g.search("400") // it passes
 
 	g.dies = only(1, 2, 3)
@@ -150,7 +151,7 @@ func TestBadNightsOnGitHub(t *testing.T) {
 	// Each shard uploads the store of a green night, but cannot start its campaign.
 	g.write(module+"/known.toml", "[[")
 	morning(want{code: 3, nights: 3, says: "has written a result"})
-	g.write(module+"/known.toml", "")
+	g.list()
 
 	g.caches = nil
 	morning(want{code: 3, nights: 1, runs: 1, says: "THE STORE WAS LOST"})
@@ -165,7 +166,12 @@ func TestGitLab(t *testing.T) {
 		return w.check(g.night(), filepath.Join(g.artifacts["simrun-report"], work)).Findings
 	}
 	g.search("1-15")
+	g.whole = sweep.Long() // the machines have different folders, but need the same build
 	g.list(morning(want{code: 1, nights: 1, runs: 15, findings: `"put new"`, says: "THE STORE WAS LOST"})...)
+	if pages := must(filepath.Glob(filepath.Join(g.artifacts["simrun-report"], work, "store/nights/*/page-*"))); g.whole != (pages != nil) {
+		t.Errorf("pages in the store: %q", pages)
+	}
+	g.whole = false
 
 	// With the seeds of the script, and a time that ends the campaign.
 	g.flags = "--time 1ns"

@@ -17,7 +17,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	_ "raftsim/cmd/simrun/cli" // so that go test runs again after a change of the command
-	"raftsim/internal/sweep"
 )
 
 // shared has the programs that the tests have built, and a go command that builds each only once.
@@ -44,6 +43,7 @@ type project struct {
 	*testing.T
 	root  string
 	flags string // of each campaign
+	whole bool   // each machine builds its own program, and campaigns write pages
 	// dies reports whether the machine of a shard is lost, so that none of its files arrive.
 	dies func(shard int) bool
 }
@@ -115,18 +115,13 @@ func (m *machine) run(script string, variables map[string]string) int {
 			cmd.Env = append(cmd.Env, v)
 		}
 	}
-	flags := "--workers 1 --shrink 0 "
-	if !sweep.Long() { // both would compile all packages again
-		flags += "--pages=false "
-		cmd.Env = append(cmd.Env, "GOFLAGS=-trimpath=false -buildvcs=false")
-	} else {
-		cmd.Env = append(cmd.Env, "GOFLAGS=-buildvcs=false")
-	}
-	cmd.Env = append(cmd.Env, "SIMRUN_FLAGS="+flags+m.flags, "GOWORK=off")
-	if !sweep.Long() { // in the long form, each machine builds its own program
+	flags, goFlags := "--workers 1 --shrink 0 ", "-buildvcs=false"
+	if !m.whole { // pages and -trimpath would each compile all packages again
+		flags, goFlags = flags+"--pages=false ", goFlags+" -trimpath=false"
 		source := sha256.Sum256([]byte(read(m.path(module + "/stock/main.go"))))
 		cmd.Env = append(cmd.Env, fmt.Sprintf("SOURCE=%x", source), "REAL_GO="+must(exec.LookPath("go")), "PATH="+shared+":"+os.Getenv("PATH"))
 	}
+	cmd.Env = append(cmd.Env, "SIMRUN_FLAGS="+flags+m.flags, "GOFLAGS="+goFlags, "GOWORK=off")
 	for name, value := range variables {
 		cmd.Env = append(cmd.Env, name+"="+value)
 	}
