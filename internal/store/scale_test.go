@@ -12,7 +12,7 @@ import (
 
 var (
 	yearFolder      = flag.String("year", "", "folder that keeps the stores of BenchmarkYear, so that a second process can measure its memory")
-	yearCheckpoints = flag.Int("checkpoints", 1, "checkpoints of each shard in BenchmarkYear")
+	yearCheckpoints = flag.Int("checkpoints", 1, "checkpoints of each shard in BenchmarkYear/unpruned")
 )
 
 // BenchmarkYear reads 365 nights of 256 shards: as campaigns have written them, and after prune.
@@ -26,8 +26,10 @@ func BenchmarkYear(b *testing.B) {
 			must(b, err)
 			defer s.Close()
 			if _, err := s.root.Stat(nightsFolder); err != nil {
-				writeYear(b, s)
-				if name == "pruned" {
+				if name == "unpruned" {
+					writeYear(b, s, *yearCheckpoints)
+				} else {
+					writeYear(b, s, 1)
 					_, err = s.Prune(7)
 					must(b, err)
 				}
@@ -44,7 +46,7 @@ func BenchmarkYear(b *testing.B) {
 // writeYear writes a year with 12 scenarios and 400 counters. A new finding comes every nine nights,
 // and shows in four scenarios of each shard for a month. Each shard replays the cases of all
 // findings so far. It does not sync, because that would take hours.
-func writeYear(b *testing.B, s *Store) {
+func writeYear(b *testing.B, s *Store, checkpoints int) {
 	random := rand.New(rand.NewPCG(1, 2))
 	var words []Word
 	for i := range 400 {
@@ -87,7 +89,7 @@ func writeYear(b *testing.B, s *Store) {
 			folder := s.Path(folderOf(p.Night))
 			must(b, os.WriteFile(filepath.Join(folder, f.name), data, 0o666))
 			// Only the names of replaced checkpoints are read, apart from the last night. Links save the disk.
-			for i := 1; i < *yearCheckpoints && n < 365; i++ {
+			for i := 1; i < checkpoints && n < 365; i++ {
 				older := f
 				older.next, older.ended = uint64(i), 0
 				must(b, os.Link(filepath.Join(folder, f.name), filepath.Join(folder, older.withSum(f.sum).name)))
