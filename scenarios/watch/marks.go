@@ -19,7 +19,7 @@ func (w *Watcher) mark(rule string, node uint64) string {
 	}
 	switch rule {
 	// The server breaks these in the step in which it makes the mistake.
-	case "term-went-back", "later-term-ignored", "vote-against-leader", "vote-for-older-log", "vote-not-on-disk", "term-not-on-disk",
+	case "term-went-back", "later-term-ignored", "vote-against-leader", "vote-not-on-disk", "term-not-on-disk",
 		"acknowledged-before-durable", "commit-went-back", "committed-truncated":
 		if n.handles {
 			return "on the message " + n.handled.String()

@@ -230,9 +230,6 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 		primary = res.Violations[at]
 	}
 	wrap(w, "  ", "  ", campaign.ViolationLine(primary))
-	if primary.Mark != "" {
-		wrap(w, "  finding: ", "    ", sim.Printable(primary.Identity()))
-	}
 	var others []string
 	for _, v := range res.Violations {
 		if signature := v.Signature(); signature != primary.Signature() && !slices.Contains(others, signature) {
@@ -243,6 +240,9 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	}
 	if len(others) > 0 && !a.verbose {
 		wrap(w, "  also broken: ", "    ", list(others))
+	}
+	if primary.Mark != "" {
+		wrap(w, "  finding: ", "    ", sim.Printable(primary.Identity()))
 	}
 }
 

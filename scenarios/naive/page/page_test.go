@@ -35,7 +35,7 @@ func TestManualListsTheMistakes(t *testing.T) {
 		}
 		return list
 	}
-	want := rules(`(?m)^    (\S+), first in `, page(t))
+	want := rules(`(?m)^    ([^\s:]+)(?:: .*)?, first in `, page(t))
 	got := rules("(?m)^\\| [^|]+ \\| `([A-Z]+/[a-z-]+)` \\|", read(t, "../../../docs/your-own-raft.md"))
 	if len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("the manual has the rules %q, want %q", got, want)
