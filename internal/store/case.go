@@ -179,8 +179,8 @@ func (d *folder) readCase(f file) (c storedCase, ok bool) {
 
 // shelf has the cases of each identity that are never pruned. The smallest is the best to read. The
 // latest is there because an old case may take another path in a new build. viewed is the smallest
-// with a page, if there is one.
-type shelf map[string]struct{ smallest, latest, viewed storedCase }
+// with a page, and counted is the smallest that no known entry has accepted. Both may be zero.
+type shelf map[string]struct{ smallest, latest, viewed, counted storedCase }
 
 // add takes the cases of the next night, smallest first.
 func (s shelf) add(cases []storedCase) {
@@ -199,6 +199,9 @@ func (s shelf) add(cases []storedCase) {
 		}
 		if improve(&b.smallest, c); c.Page != "" {
 			improve(&b.viewed, c)
+		}
+		if c.Known == "" {
+			improve(&b.counted, c)
 		}
 		s[c.Identity] = b
 	}

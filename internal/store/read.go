@@ -157,6 +157,9 @@ func (m *memory) findings(last *Night) (all []Finding) {
 			if f.Case = &b.smallest.Case; m.silent[b.smallest.ID] {
 				f.Case = &b.latest.Case
 			}
+			if f.Entry == nil && f.Case.Known != "" && b.counted.whole && !m.silent[b.counted.ID] {
+				f.Case = &b.counted.Case // an entry accepts only some runs, and the others need a look
+			}
 			f.Case.Page = cmp.Or(f.Case.Page, b.viewed.Page)
 		}
 		for _, r := range last.Replays {

@@ -202,3 +202,15 @@ func TestVerdictsOfShards(t *testing.T) {
 		same(t, fmt.Sprint("code of ", test.reasons), test.code, h.Verdict().Code)
 	}
 }
+
+func TestAFindingThatCountsShowsACaseThatCounts(t *testing.T) {
+	s := newStore(t)
+	for n := 1; n <= 2; n++ {
+		must(t, s.Save(checkpoint(n, 1, 1, 100).show(bugA, "calm", 1, "")))
+	}
+	counts := addCase(t, s, 1, bugA, 20)
+	must(t, s.AddCase(&Case{Identity: bugA, Night: counts.Night, Build: counts.Build, Known: broad.Place, Size: 5}, []byte("accepted"), []byte("page")))
+	_, err := s.Prune(1)
+	must(t, err)
+	same(t, "the case of the report", counts, history(t, s).Findings[0].Case)
+}
