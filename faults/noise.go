@@ -59,10 +59,10 @@ func (pop *Population) members() membership {
 }
 
 // drawMeeting draws whether a fault begins near MeetAt instead. It takes two words after all
-// others, so the rest of the value does not change.
+// others, so the rest of the value does not change. A calm value stays calm: a time alone is no valid fault.
 func (k *Knobs) drawMeeting(w *sim.Words, v *sim.Value) {
 	meets, after := w.Chance(k.Meet), w.Below(uint64(2*max(k.Timeout, 0)))
-	if meets {
+	if meets && !v.Calm() {
 		v.At = max(min(int64(k.MeetAt)+int64(after), int64(k.Window)-1), 0)
 	}
 }

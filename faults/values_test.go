@@ -285,6 +285,25 @@ func TestMeetShiftsNothing(t *testing.T) {
 	}
 }
 
+// A draw that finds no subject, such as a blackout of absent servers, gets no time from a meeting.
+func TestCalmDrawsDoNotMeet(t *testing.T) {
+	meeting, alone, pop, calm := busy(), busy(), Population{Present: SideOf(1)}, 0
+	alone.Meet = sim.Ratio{}
+	for p := range purposes {
+		for seed := range uint64(200) {
+			a, b := sim.KeyedWords(seed, sim.MakeKey(p, sim.Subject{})), sim.KeyedWords(seed, sim.MakeKey(p, sim.Subject{}))
+			if v, w := meeting.For(p, pop).Draw(&a), alone.For(p, pop).Draw(&b); w.Calm() {
+				if calm++; !v.Calm() {
+					t.Errorf("%s: %+v where faults meet, else calm", purposeName(p), v)
+				}
+			}
+		}
+	}
+	if calm == 0 {
+		t.Error("no draw was calm")
+	}
+}
+
 // TestSplitsAreManned: with three servers or more, both sides of every split hold one.
 func TestSplitsAreManned(t *testing.T) {
 	w := sim.KeyedWords(1, sim.Key{Hi: 1})

@@ -18,7 +18,7 @@ type sample struct {
 }
 
 func TestDecodeIsTheInverseOfEncode(t *testing.T) {
-	want := &sample{Number: 1<<64 - 1, negative: -7, Text: "\xff\x00ü", yes: true, counts: [3]uint8{1, 0, 255}, Empty: []string{}, Inner: []struct{ a, B int }{{1, 2}, {3, 4}}}
+	want := &sample{Number: 1<<64 - 1, negative: -7, Text: "\xff\x00ü", yes: true, no: false, counts: [3]uint8{1, 0, 255}, Empty: []string{}, Inner: []struct{ a, B int }{{1, 2}, {3, 4}}}
 	data := Encode(want)
 	if got, err := Decode[sample](data); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, %v; want %+v", got, err, want)
