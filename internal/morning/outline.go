@@ -104,6 +104,9 @@ func (r *Report) why() string {
 		}
 	}
 	var parts []string
+	if r.Lost {
+		parts = append(parts, "the store was lost")
+	}
 	add := func(n int, one, several string) {
 		if n > 0 {
 			parts = append(parts, either(n, one, several))
@@ -120,7 +123,7 @@ func (r *Report) why() string {
 	if runs := r.Last().Failed; runs > 0 {
 		parts = append(parts, "the harness failed in "+count(runs, "run"))
 	}
-	if len(parts) == 0 || len(r.Plans) == 0 {
+	if len(parts) == 0 || len(r.Plans) == 0 && !r.Lost {
 		return line("%s", r.Reasons[0].Text)
 	}
 	return strings.Join(parts, ", ")

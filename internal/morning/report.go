@@ -23,6 +23,7 @@ type Report struct {
 	Reasons  []Reason  `json:"reasons"` // why the night is not green, the gravest first
 	Plans    []Plan    `json:"plans"`
 	Absent   int       `json:"absent_shards,omitempty"` // expected, but without a plan in the store
+	Lost     bool      `json:"store_lost,omitempty"`    // earlier nights were expected, but the store has none
 	Findings []Finding `json:"findings"`                // new, back again, known, not seen, fixed
 	Entries  []Entry   `json:"known"`
 	// Unreached has the situations and faults that no run of the night reached.
@@ -132,7 +133,7 @@ func New(h *store.History, p Place) *Report {
 	if last == nil {
 		return r
 	}
-	r.Night, r.Absent = last.Name, last.Absent
+	r.Night, r.Absent, r.Lost = last.Name, last.Absent, last.Lost
 	for i := range last.Plans {
 		p := &last.Plans[i]
 		runs := p.Tally.Total()

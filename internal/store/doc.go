@@ -15,6 +15,7 @@
 //	  shard-PLAN-START-SHARD-NEXT-ENDED-REPLAYS-USED-SUM.dat   a [Checkpoint]
 //	  sum-PLAN-START-SUM.dat           the shards of a plan that had ended, added up by prune
 //	  dead-START-SHARDS-SUM.dat        merge has found no whole checkpoint of this night
+//	  lost-SUM.dat           merge has expected an earlier night, and found none
 //	  case-SUM.dat           a [Case]
 //	  seed-SUM.seed          its seed file
 //	  page-SUM.html          its page
@@ -65,6 +66,6 @@
 //   - 70, then 4: a shard ended with this code.
 //   - 1: a finding was seen that no known entry accepts, or that is back again, or that is new and
 //     accepted only by a broad entry.
-//   - 3: a shard is missing or has not ended, a file was skipped, no run passed, or too many runs are
-//     inconclusive.
+//   - 3: a shard is missing or has not ended, a file was skipped, no run passed, too many runs are
+//     inconclusive, or the earlier nights were lost.
 package store

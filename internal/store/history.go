@@ -17,6 +17,8 @@ type History struct {
 type Expect struct {
 	Night  string // the history ends with this night, even if no shard has written a file
 	Shards int    // a plan of the last night must have so many shards; 0: any number
+	// NotFirst says that a night must come before the last one. Only [Store.Merge] reads it.
+	NotFirst bool
 }
 
 // Night has the results of all plans with the same name of a night.
@@ -27,6 +29,7 @@ type Night struct {
 	// Absent is the number of shards of an expected plan of which no file exists. It is 1 if the
 	// number is not known.
 	Absent  int
+	Lost    bool // a merge has expected an earlier night, and the store still has none
 	Tally   Tally
 	Replays []Replay // without duplicates
 	Verdict Verdict

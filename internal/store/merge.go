@@ -1,6 +1,9 @@
 package store
 
-import "errors"
+import (
+	"cmp"
+	"errors"
+)
 
 // Merged says what [Store.Merge] did.
 type Merged struct {
@@ -14,7 +17,8 @@ type Merged struct {
 // another store has whole. It copies files of later versions, so that they are not lost.
 //
 // If no store has a whole checkpoint of the expected night, or of a night that has begun, Merge
-// records that the night is dead. Otherwise the night before would pass for the last.
+// records that the night is dead. Otherwise the night before would pass for the last. It also records
+// that the earlier nights are lost, if it expects some and finds none.
 func (s *Store) Merge(from []*Store, e Expect) (*Merged, error) {
 	if err := e.Check(); err != nil {
 		return nil, err
@@ -39,6 +43,9 @@ func (s *Store) Merge(from []*Store, e Expect) (*Merged, error) {
 		if err := s.recordDead(dead); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.recordLoss(e); err != nil {
+		return nil, err
 	}
 	h, err := s.History(e)
 	if err != nil {
@@ -128,5 +135,19 @@ func (s *Store) recordDead(dead deadNight) error {
 		return nil
 	}
 	_, err := s.add(dead.Night, file{kind: kindDead, start: dead.Start, shard: uint64(dead.Shards)}, encode(kindDead, dead))
+	return err
+}
+
+// recordLoss marks the last night, if it is the first although it must not be.
+func (s *Store) recordLoss(e Expect) error {
+	if !e.NotFirst {
+		return nil
+	}
+	folders, _ := s.ordered()
+	if len(folders) == 0 || folders[0].night != cmp.Or(e.Night, folders[len(folders)-1].night) {
+		return nil
+	}
+	night := folders[0].night
+	_, err := s.add(night, file{kind: kindLost}, encode(kindLost, map[string]string{"night": night}))
 	return err
 }

@@ -65,7 +65,7 @@ func merged(t failer, into *Store, e Expect, from ...*Store) *Merged {
 func TestMergeDoesNotDependOnOrderOrDuplicates(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		stores := drawStores(t)
-		expect := rapid.SampledFrom([]Expect{{}, {nightName(4), 3}, {"dead", 3}}).Draw(t, "expect")
+		expect := rapid.SampledFrom([]Expect{{}, {Night: nightName(4), Shards: 3}, {Night: "dead", Shards: 3}}).Draw(t, "expect")
 		plain, copied := newStore(t), newStore(t)
 		want := merged(t, plain, expect, stores...).History.Verdict()
 
@@ -182,8 +182,8 @@ func TestSumsOfStoresThatWerePrunedApart(t *testing.T) {
 func TestADeadNightStaysInTheStore(t *testing.T) {
 	s := newStore(t)
 	must(t, s.Save(checkpoint(1, 1, 1, 100)))
-	merged(t, s, Expect{nightName(2), 2})
-	merged(t, s, Expect{nightName(3), 2})
+	merged(t, s, Expect{Night: nightName(2), Shards: 2})
+	merged(t, s, Expect{Night: nightName(3), Shards: 2})
 	same(t, "without an expectation", []string{"all 2 shards of night 997 are missing"}, reasons(history(t, s).Verdict()))
 
 	must(t, s.Save(checkpoint(3, 1, 1, 100)))

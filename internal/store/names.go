@@ -16,6 +16,7 @@ const (
 	kindShard = "shard"
 	kindSum   = "sum"
 	kindDead  = "dead"
+	kindLost  = "lost"
 	kindCase  = "case"
 	kindSeed  = "seed"
 	kindPage  = "page"
@@ -105,7 +106,7 @@ func parseName(name string) file {
 		if f.plan, rest, _ = strings.Cut(rest, "-"); !isChecksum(f.plan) {
 			return unknown
 		}
-	case kindPlan, kindWords, kindDead, kindCase, kindSeed, kindPage:
+	case kindPlan, kindWords, kindDead, kindLost, kindCase, kindSeed, kindPage:
 	default:
 		return unknown
 	}

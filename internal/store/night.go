@@ -11,7 +11,8 @@ import (
 type contents struct {
 	*folder
 	plans []*planFiles
-	dead  int // number of shards that a merge has expected in vain
+	dead  int  // number of shards that a merge has expected in vain
+	lost  bool // a merge has expected an earlier night in vain
 	cases []storedCase
 }
 
@@ -32,7 +33,7 @@ type deadNight struct {
 
 // contents reads the open folder. Of the checkpoints of a shard, it reads only the newest.
 func (d *folder) contents() *contents {
-	c := &contents{folder: d, cases: d.cases()}
+	c := &contents{folder: d, cases: d.cases(), lost: len(d.ofKind(kindLost)) > 0}
 	plans := make(map[string]Plan)
 	for _, f := range d.ofKind(kindPlan) {
 		var p Plan

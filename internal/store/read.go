@@ -49,6 +49,7 @@ func (s *Store) History(e Expect) (*History, error) {
 			unread = len(slices.DeleteFunc(slices.Clone(skipped), func(k Skipped) bool { return k.Night != "" }))
 		}
 		n := c.result(shards)
+		n.Lost = c.lost && i == 0
 		n.Verdict = judge(&n, memory.add(i, c), unread+len(c.skipped))
 		h.Nights = append(h.Nights, n)
 	}

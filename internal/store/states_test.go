@@ -173,7 +173,7 @@ func TestVerdictsOfShards(t *testing.T) {
 		code    int
 		reasons []string
 	}{
-		{shards: []change{passes, passes}, expect: Expect{nightName(1), 2}},
+		{shards: []change{passes, passes}, expect: Expect{Night: nightName(1), Shards: 2}},
 		{shards: []change{nil, nil, passes, nil, dies}, code: 3, reasons: []string{"shards 1-2, 4 of 5 are missing", "shard 5 of 5 has not ended: dead, or still running"}},
 		{shards: []change{shows(bugA, 1), nil}, code: 1, reasons: []string{"new: " + bugA, "shard 2 of 2 is missing"}},
 		{shards: []change{shows(bugA, 1), fails(4)}, code: 4, reasons: []string{"shard 2 of 2 has failed: broken", "new: " + bugA}},
@@ -184,7 +184,7 @@ func TestVerdictsOfShards(t *testing.T) {
 		{shards: []change{only(Runs{Passed: 97, Inconclusive: 3}), passes}, code: 3, reasons: []string{"3 of 200 runs are inconclusive"}},
 		{shards: []change{only(Runs{})}, code: 3, reasons: []string{"no run has passed"}},
 		{shards: []change{passes}, expect: Expect{Shards: 3}, code: 3, reasons: []string{"no campaign of night 999 has 3 shards"}},
-		{shards: []change{passes}, expect: Expect{"today", 3}, code: 3, reasons: []string{"all 3 shards of night today are missing"}},
+		{shards: []change{passes}, expect: Expect{Night: "today", Shards: 3}, code: 3, reasons: []string{"all 3 shards of night today are missing"}},
 		{shards: []change{passes}, expect: Expect{Night: "today"}, code: 3, reasons: []string{"no shard of night today has written a result"}},
 		{code: 3, reasons: []string{"the store has no nights"}},
 	} {

@@ -39,6 +39,9 @@ func judge(n *Night, findings []Finding, skipped int) (v Verdict) {
 		}
 		v.Code, v.Reasons = codeFinding, append(v.Reasons, Reason{Code: codeFinding, Identity: f.Identity, Text: text + ": " + f.Identity})
 	}
+	if n.Lost {
+		v.addf(codeIncomplete, "the store has no night before %s: unless this is the first night, it was lost, and all findings count as new", n.Name)
+	}
 	switch {
 	case n.Absent == 0:
 	case len(n.Plans) > 0:

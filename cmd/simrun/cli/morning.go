@@ -184,6 +184,9 @@ func morningChecks(m *morning.Report, o *morning.Outline) (all []check) {
 			whole.code, whole.title = ExitInconclusive, "shards or runs have no result"
 		}
 	}
+	if m.Lost {
+		whole.title = "the store was lost"
+	}
 	whole.text = joined(lines)
 	return append([]check{whole}, all...) // GitHub shows only the first annotations
 }

@@ -115,3 +115,22 @@ func TestReportToFile(t *testing.T) {
 		}
 	}
 }
+
+func TestALostStoreIsNotGreenInAnyFormat(t *testing.T) {
+	threeNights(t)
+	t.Setenv("GITHUB_STEP_SUMMARY", "summary.md")
+	var said bytes.Buffer
+	merge := strings.Fields("merge store --out store --night green --not-first")
+	if code := MainOf(new(scenarios.Catalogue), Options{Name: "simrun"}, merge, &said, &said); code != ExitInconclusive {
+		t.Fatalf("exit code %d\n%s", code, &said)
+	}
+	for _, format := range []string{formatText, formatJSON, formatMarkdown, formatGitHub, formatJUnit, formatHTML} {
+		out, _, code := reportOf("store", "--format", format, "--night", "green")
+		if code != ExitInconclusive || !strings.Contains(out, "the store has no night before green") || strings.Contains(out, "is green") {
+			t.Errorf("%s: exit code %d\n%s", format, code, out)
+		}
+	}
+	if text, _ := os.ReadFile("summary.md"); !strings.Contains(string(text), "## Night green is not green: the store was lost\n") {
+		t.Errorf("summary of the job:\n%s", text)
+	}
+}

@@ -74,7 +74,7 @@ func (w want) check(m *machine, folder string) morning {
 	}
 	junit, page := read(filepath.Join(folder, "report", "junit.xml")), read(filepath.Join(folder, "report", "index.html"))
 	failed := strings.Contains(junit, "<failure") || strings.Contains(junit, "<error")
-	if got.Green == failed || got.Green != (w.code == 0) && !lost {
+	if got.Green == failed || got.Green != (w.code == 0) {
 		m.Fatalf("exit code %d, but green is %v, and JUnit has:\n%s", w.code, got.Green, junit)
 	}
 	for _, f := range got.Findings {
@@ -155,6 +155,7 @@ func TestBadNightsOnGitHub(t *testing.T) {
 
 	g.caches = nil
 	morning(want{code: 3, nights: 1, runs: 1, says: "THE STORE WAS LOST"})
+	want{code: 3, nights: 1, runs: 1, says: "THE STORE WAS LOST"}.check(g.again(1), g.artifacts["simrun-report"])
 	copyFiles(rescued, filepath.Join(g.root, "ci/simrun-store"))
 	morning(want{code: 0, nights: 4, runs: 1})
 }

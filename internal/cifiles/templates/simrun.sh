@@ -117,21 +117,18 @@ publish() {
 }
 
 report() {
-	night=$1 code=0 failed=0
-	if has_store "$data/store" || has_store "$rescued"; then
-		:
-	elif [ "${SIMRUN_MAY_BE_FIRST:-}" = true ]; then
-		say warning "There is no store of earlier nights. If this is not the first night, THE STORE WAS LOST."
-	else
-		say error "THE STORE WAS LOST, unless this is the first night. All findings count as new. To bring it back, commit a copy, like the one in an earlier artifact, as ci/simrun-store for one night."
-		code=3
+	night=$1 code=0 failed=0 not_first=true
+	if [ "${SIMRUN_MAY_BE_FIRST:-}" = true ]; then
+		not_first=false
+		has_store "$data/store" || has_store "$rescued" ||
+			say warning "There is no store of earlier nights. If this is not the first night, THE STORE WAS LOST."
 	fi
 	mkdir -p "$data/store"
 	set -- "$data/store"
 	for folder in "$rescued" "$data"/shards/*/*.store; do
 		! has_store "$folder" || set -- "$@" "$folder"
 	done
-	simrun merge "$@" --out "$data/store" --night "$night" >/dev/null || failed=$?
+	simrun merge "$@" --out "$data/store" --night "$night" --not-first="$not_first" >/dev/null || failed=$?
 	case $failed in 0 | 1 | 3 | 4 | 70) # a verdict: all files were copied
 		failed=0
 		simrun prune "$data/store" || failed=$?
@@ -141,6 +138,9 @@ report() {
 		;;
 	esac
 	publish "$data/store" "$night" "$data/report"
+	if grep -qs '^ *"store_lost": true' "$data/report/report.json"; then
+		say error "THE STORE WAS LOST, unless this is the first night. To bring it back, commit a copy, like the one in an earlier artifact, as ci/simrun-store for one night."
+	fi
 	[ "$failed" -eq 0 ] || code=$failed
 	return "$code"
 }
