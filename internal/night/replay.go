@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -192,13 +193,22 @@ func (r *Replayed) shows(f campaign.Shown) {
 // findings returns the findings of a run, as a campaign counts them. It leaves the result unchanged.
 func (s *Shard) findings(scenario string, res *scenarios.Result) []campaign.Shown {
 	own := *res
-	return s.config.Known.Findings(scenario, &own, s.last.Started)
+	return s.config.Known.Findings(scenario, &own, s.today())
+}
+
+// today is the time that decides which known entries have expired. The start can be ahead of the clock: see
+// store.Store.Start.
+func (s *Shard) today() time.Time {
+	if s.Now.Before(s.last.Started) {
+		return s.Now
+	}
+	return s.last.Started
 }
 
 // accepts reports whether the known entries cover the violation that the case was stored for.
 func (s *Shard) accepts(r *Replayed) bool {
 	own := *r.result
-	s.config.Known.Accept(r.Scenario, &own, s.last.Started)
+	s.config.Known.Accept(r.Scenario, &own, s.today())
 	_, counts := violationOf(&own, r.Identity)
 	return !counts
 }

@@ -111,7 +111,7 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 		s.enter(cmp.Or(o.Night, o.Now.UTC().Format(time.DateOnly)), c.Seeds)
 	}
 	if s.Resumed == nil {
-		s.last = store.Checkpoint{Plan: s.plan, Shard: s.number, Started: o.Now}
+		s.last = store.Checkpoint{Plan: s.plan, Shard: s.number, Started: folder.Start(s.Night, o.Now)}
 		err = s.save()
 	} else {
 		err = s.restore()

@@ -102,3 +102,13 @@ func TestInterruptedReplaysGoOn(t *testing.T) {
 		t.Errorf("%d replays, and then %d; want 0 and 1", first, second)
 	}
 }
+
+func TestANewNightIsTheLastOne(t *testing.T) {
+	dir := t.TempDir()
+	for _, night := range []string{"9", "10", "1"} { // all begin in the same second
+		s, _ := play(t.Context(), t, Options{Dir: dir, Night: night})
+		if last := s.store.LastNight(); last != night {
+			t.Errorf("after night %s, the last night is %s", night, last)
+		}
+	}
+}

@@ -120,6 +120,18 @@ func (s *Store) LastNight() string {
 	return folders[len(folders)-1].night
 }
 
+// Start returns the start of a shard that begins now. It is after the start of every other night, so a
+// new night is the last one, also within one second or after a machine with a wrong clock.
+func (s *Store) Start(night string, now time.Time) time.Time {
+	folders, _ := s.ordered()
+	for _, d := range folders {
+		if after := timeOf(plus(d.start, 1)); d.night != night && after.After(now) {
+			now = after
+		}
+	}
+	return now
+}
+
 func timeOf(unix uint64) time.Time {
 	if unix == 0 {
 		return time.Time{}
