@@ -20,6 +20,7 @@ type contents struct {
 type planFiles struct {
 	PlanResult
 	id     string
+	start  uint64 // Unix time of its first shard; only names decide it
 	sum    part   // of the shards that have ended
 	counts []file // the sums and checkpoints that count
 }
@@ -74,6 +75,9 @@ func (d *folder) contents() *contents {
 // if its file is lost.
 func (d *folder) readPlan(id string, plan Plan, files []file) *planFiles {
 	r := &planFiles{id: id, PlanResult: PlanResult{Plan: plan}}
+	if len(files) > 0 {
+		r.start = slices.MinFunc(files, func(a, b file) int { return cmp.Compare(a.start, b.start) }).start
+	}
 	var ended, unfinished total
 	counted := make(map[int]bool)
 	count := func(f file, p *part) {
@@ -117,7 +121,7 @@ func (d *folder) readPlan(id string, plan Plan, files []file) *planFiles {
 		}
 	}
 	r.sum = ended.sum()
-	r.sum.Night, r.sum.Plan, r.sum.Of, r.sum.Start, r.sum.Ended = d.night, id, r.Shards, d.start, true
+	r.sum.Night, r.sum.Plan, r.sum.Of, r.sum.Start, r.sum.Ended = d.night, id, r.Shards, r.start, true
 	rest := unfinished.sum()
 	r.Unfinished, r.Used, r.Tally, r.Replays = rest.Shards, rest.Used+r.sum.Used, rest.Tally, addReplays(rest.Replays, r.sum.Replays)
 	r.Tally.Add(&r.sum.Tally)
@@ -174,6 +178,14 @@ func (c *contents) result(shards int) Night {
 		n.Absent = cmp.Or(shards, c.dead, 1)
 	}
 	return n
+}
+
+// latest returns the start of the plan that began last.
+func (c *contents) latest() (start uint64) {
+	for _, p := range c.plans {
+		start = max(start, p.start)
+	}
+	return start
 }
 
 // tallied reports whether a tally says all that a case says about the state of its finding. It does

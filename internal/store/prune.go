@@ -89,7 +89,7 @@ func (c *contents) replaced(plan *planFiles) (files []file) {
 	counts := make(map[uint64]file) // by shard
 	dated := false
 	for _, f := range plan.counts {
-		if dated = dated || f.start == c.start; f.kind == kindShard {
+		if dated = dated || f.start == plan.start; f.kind == kindShard {
 			counts[f.shard] = f
 		}
 	}
@@ -101,7 +101,7 @@ func (c *contents) replaced(plan *planFiles) (files []file) {
 	for _, f := range c.files {
 		switch newest, single := counts[f.shard]; {
 		case f.plan != plan.id:
-		case f.start == c.start && !dated: // it dates the night
+		case f.start == plan.start && !dated: // it dates the plan
 		case f.kind == kindShard && single && newestFirst(newest, f) < 0,
 			f.kind == kindShard && !single && summed(int(f.shard)),
 			f.kind == kindSum && !slices.Contains(plan.counts, f) && c.part(f, &sum) && !slices.ContainsFunc(sum.Shards, func(shard int) bool { return !summed(shard) }):

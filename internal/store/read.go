@@ -53,6 +53,9 @@ func (s *Store) History(e Expect) (*History, error) {
 		n.Verdict = judge(&n, memory.add(i, c), unread+len(c.skipped))
 		h.Nights = append(h.Nights, n)
 	}
+	if e.Night == "" {
+		h.doubtLast(nights)
+	}
 	for _, c := range nights {
 		h.Skipped = append(h.Skipped, c.skips()...)
 	}
@@ -61,6 +64,19 @@ func (s *Store) History(e Expect) (*History, error) {
 		h.Findings, h.Entries, h.NeverReached = memory.findings(last), memory.entries(h.Nights), neverReached(h.Nights)
 	}
 	return h, nil
+}
+
+// doubtLast keeps the last night from being green if the reader may mean another night.
+func (h *History) doubtLast(nights []*contents) {
+	for i, c := range nights[:max(len(nights)-1, 0)] {
+		last, v := nights[len(nights)-1], &h.Last().Verdict
+		switch began := c.latest(); {
+		case c.start == 0 && !c.begun:
+			v.addf(codeIncomplete, "night %s has no checkpoint, so it may be the last: copy the rest of %s, or delete it", c.night, folderOf(c.night))
+		case began > last.start && began >= last.latest() && h.Nights[i].Verdict.Code != 0:
+			v.addf(codeIncomplete, "the latest campaign belongs to the earlier night %s, which is not green: report it with --night", c.night)
+		}
+	}
 }
 
 // contents reads all nights that have files, oldest first. It returns the skipped files that are in

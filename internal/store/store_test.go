@@ -330,3 +330,37 @@ func TestACheckpointThatIsCutAnywhereIsRefused(t *testing.T) {
 	}
 	must(t, p.decode("n", f, data))
 }
+
+func TestAHalfCopiedNightMayBeTheLast(t *testing.T) {
+	s := newStore(t)
+	must(t, s.Save(checkpoint(1, 1, 1, 100)))
+	must(t, s.Save(checkpoint(2, 1, 1, 100).show(bugA, "calm", 1, "")))
+	must(t, s.root.Remove(only(t, s, 2, "shard-*")))
+	want := []string{"night 998 has no checkpoint, so it may be the last: copy the rest of nights/night-998, or delete it"}
+	same(t, "reasons", want, reasons(history(t, s).Verdict()))
+	same(t, "after merge", want, reasons(merged(t, newStore(t), Expect{}, s).History.Verdict()))
+	h, err := s.History(Expect{Night: nightName(1)})
+	must(t, err)
+	same(t, "a night by its name", Verdict{}, h.Verdict())
+}
+
+func TestTheNameOfAnEarlierNightDoesNotHideACampaign(t *testing.T) {
+	s := newStore(t)
+	again := func(n int) *Checkpoint {
+		c := checkpoint(n, 1, 1, 100)
+		c.Plan.Night = nightName(1)
+		return c
+	}
+	must(t, s.Save(checkpoint(1, 1, 1, 100)))
+	must(t, s.Save(checkpoint(2, 1, 1, 100)))
+	must(t, s.Save(again(3)))
+	same(t, "without a finding", Verdict{}, history(t, s).Verdict())
+	must(t, s.Save(again(4).show(bugA, "calm", 1, "")))
+	want := []string{"the latest campaign belongs to the earlier night 999, which is not green: report it with --night"}
+	same(t, "with a finding", want, reasons(history(t, s).Verdict()))
+	_, err := s.Prune(1)
+	must(t, err)
+	same(t, "after prune", want, reasons(history(t, s).Verdict()))
+	must(t, s.Save(checkpoint(5, 1, 1, 100)))
+	same(t, "the next night", Verdict{}, history(t, s).Verdict())
+}
