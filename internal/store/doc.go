@@ -56,8 +56,9 @@
 //   - Back again: seen after it was fixed. Its rate starts anew.
 //
 // A run is clean if it passed in a scenario that showed the finding, with the same --set, on a build
-// that never showed it. Each scenario counts with its own rate. If a build runs the same range of
-// seeds twice, the runs count once. A replay never proves a fix: its case may take another path.
+// that never showed it, and without a known finding of the same rule. Each scenario counts with its
+// own rate. Ranges with the same first seed count once, also on different builds. A replay never
+// proves a fix: its case may take another path.
 //
 // # Verdict of a night
 //
@@ -67,5 +68,6 @@
 //   - 1: a finding was seen that no known entry accepts, or that is back again, or that is new and
 //     accepted only by a broad entry.
 //   - 3: a shard is missing or has not ended, a file was skipped, no run passed, too many runs are
-//     inconclusive, or the earlier nights were lost.
+//     inconclusive, or the earlier nights were lost. If no night was named, also: another night has
+//     files but no checkpoint, or the latest plan belongs to an earlier night that is not green.
 package store

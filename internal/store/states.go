@@ -34,10 +34,11 @@ type place struct{ scenario, set string }
 
 func placeOf(scenario string, set []string) place { return place{scenario, strings.Join(set, "\n")} }
 
-// batch names runs that repeat each other: the same build runs the same seeds.
+// batch names runs that may repeat each other, because they have the same seeds. Most edits give a new
+// build with the same runs.
 type batch struct {
 	place
-	build, firstSeed string
+	firstSeed string
 }
 
 // track is a finding with what decides its next state.
@@ -195,6 +196,17 @@ func (p *PlanResult) addRuns(to map[place]uint64) {
 	}
 }
 
+// accepted returns the number of runs with a known finding of a rule. They pass, but they cannot show
+// another finding of that rule.
+func (p *PlanResult) accepted(scenario, rule string) (runs uint64) {
+	for _, s := range p.Tally.Sightings {
+		if its, _, _ := strings.Cut(s.Identity, ": "); s.Known != "" && s.Scenario == scenario && its == rule {
+			runs = plus(runs, s.Runs)
+		}
+	}
+	return runs
+}
+
 // miss takes a night that has not shown the finding.
 func (t *track) miss(c *contents) {
 	if t.Counts = false; t.State == Fixed {
@@ -215,9 +227,9 @@ func (t *track) miss(c *contents) {
 		p.addRuns(t.since)
 		first, _, _ := strings.Cut(p.Seeds, "-")
 		for scenario, r := range p.Tally.Scenarios {
-			b := batch{placeOf(scenario, p.Set), build, first}
+			b := batch{placeOf(scenario, p.Set), first}
 			if _, its := t.hits[b.place]; its {
-				t.clean[b] = max(t.clean[b], r.Passed)
+				t.clean[b] = max(t.clean[b], r.Passed-min(p.accepted(scenario, t.Rule), r.Passed))
 			}
 		}
 	}

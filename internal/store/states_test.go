@@ -53,6 +53,15 @@ func TestStatesOfFindings(t *testing.T) {
 		"the same seeds count once": {
 			first, is("not seen 30/46 exit 0", build("b"), sameSeeds, runs("calm", 30)), is("not seen 30/46 exit 0", build("b"), sameSeeds, runs("calm", 30)),
 		},
+		"the same seeds count once on all builds": {
+			first, is("not seen 30/46 exit 0", sameSeeds, runs("calm", 30)), is("not seen 30/46 exit 0", sameSeeds, runs("calm", 30)),
+		},
+		"a known finding of its rule may hide it": {
+			first, is("not seen 40/46 exit 0", runs("calm", 50), hides(Entry{Place: "known.toml:9", Finding: bugB}, bugB)),
+		},
+		"a known finding of another rule does not": {
+			first, is("fixed 50/46 exit 0", runs("calm", 50), hides(Entry{Place: "known.toml:9", Finding: "LIVE/no-leader"}, "LIVE/no-leader")),
+		},
 		"its scenario no longer runs": {first, is("not seen 0/46 exit 0", runs("calm", 0), runs("storm", 9000), replays(Unreadable, ""))},
 		"its best scenario no longer runs": {
 			is("new 0/460 exit 1", shows(bugA, 10), runs("storm", 1000), func(c *Checkpoint) { c.show(bugA, "storm", 1, "") }),
