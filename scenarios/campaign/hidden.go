@@ -91,5 +91,5 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 // KnownLines returns the entry of a file of known violations that names a finding. The user has to
 // complete its reason.
 func KnownLines(identity string) []string {
-	return []string{"[[known]]", "finding = " + strconv.Quote(identity), `reason = "..."`}
+	return []string{"[[known]]", "finding = " + strconv.Quote(asListed(identity)), `reason = "..."`}
 }

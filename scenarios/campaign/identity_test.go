@@ -9,6 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/scenarios"
+	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -84,5 +85,29 @@ func TestFindingsOfARuleAreLimited(t *testing.T) {
 	twice := !slices.ContainsFunc(slices.Concat(s.Findings, s.Surplus), func(f Finding) bool { return f.Count != 2 })
 	if len(s.Findings) != MaxFindingsOfARule || len(files) != MaxFindingsOfARule || len(s.Surplus) != 11-MaxFindingsOfARule || !twice {
 		t.Errorf("findings %v, surplus %v, files %v", s.Findings, s.Surplus, files)
+	}
+}
+
+// ownJudge stands for an application whose judge has rules of its own.
+type ownJudge struct{ workload.KV }
+
+func TestThePrintedEntryCoversItsFinding(t *testing.T) {
+	own := scenarios.Builtin()[0]
+	own.Application = ownJudge{}
+	cat, err := scenarios.NewCatalogue(own)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, rule := range []string{"not-linearizable", "stock is negative"} {
+		for _, mark := range []string{"", "two  spaces ", "a\ttab", "a\u200cb\u00a0c", "\a\xff", `"a\b": größer`} {
+			v := checker.Violation{Property: checker.Linearizability, Rule: rule, Mark: mark}
+			for _, identity := range []string{v.Identity(), sim.Printable(v.Identity())} { // of a campaign, and of a store
+				var k Known
+				err := k.Parse(cat, "k.toml", []byte(strings.Join(KnownLines(identity), "\n")))
+				if err != nil || !k.entries[0].Matches(own.Name, v) {
+					t.Errorf("%q: entries %+v, error %v", identity, k.entries, err)
+				}
+			}
+		}
 	}
 }

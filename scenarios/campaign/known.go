@@ -311,7 +311,8 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 // nameFinding checks the finding of an entry, gives it the form of an identity, and sets the rule.
 func (e *KnownEntry) nameFinding(cat *scenarios.Catalogue) error {
 	rule, mark, _ := strings.Cut(e.Finding, ":")
-	if rule = strings.TrimSpace(rule); !strings.Contains(rule, "/") || strings.ContainsAny(rule, "* ") {
+	rule = strings.TrimSpace(rule)
+	if !strings.Contains(rule, "/") || strings.Contains(rule, "*") || strings.Contains(rule, " ") && (cat == nil || !hasOwnRules(cat)) {
 		return fmt.Errorf("finding %q: must be a whole name as the report prints it, like \"LIN/not-linearizable: put answered too much\"", e.Finding)
 	}
 	if err := CheckRule(cat, rule); err != nil {
@@ -321,7 +322,7 @@ func (e *KnownEntry) nameFinding(cat *scenarios.Catalogue) error {
 	if e.Rule != "" && !isAbout(checker.CurrentSignature(e.Rule), rule) {
 		return fmt.Errorf("the finding is of the rule %s, but the entry has rule = %q: delete the line with the rule", rule, e.Rule)
 	}
-	e.Rule, e.Finding = rule, strings.Join(strings.Fields(rule+": "+mark), " ")
+	e.Rule, e.Finding = rule, asListed(strings.Join(strings.Fields(rule+": "+mark), " "))
 	if strings.TrimSpace(mark) == "" {
 		e.Finding = rule
 	}
@@ -361,7 +362,12 @@ func lineOfKey(text, key string) int {
 // expiry date, and With.
 func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 	return (e.Scenario == "" || e.Scenario == scenario) && isAbout(e.Rule, v.Signature()) && strings.Contains(v.Detail, e.Detail) &&
-		(e.Finding == "" || e.Finding == v.Identity())
+		(e.Finding == "" || e.Finding == asListed(v.Identity()))
+}
+
+// asListed returns an identity as an entry has it: as reports print it, and with single spaces.
+func asListed(identity string) string {
+	return strings.Join(strings.Fields(sim.Printable(identity)), " ")
 }
 
 // follows reports whether one of these known violations allows the entry to apply. See With.
