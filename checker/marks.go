@@ -1,8 +1,9 @@
 package checker
 
 import (
-	"reflect"
 	"slices"
+
+	"raftsim/internal/wronganswer"
 )
 
 // This file makes the marks of wrong answers. It runs only after a violation.
@@ -50,8 +51,7 @@ func (m Misfit) Mark(model Model, history []GenericOperation, order []int) strin
 	return "answered wrongly"
 }
 
-// wrongness says how a refused answer differs from one that the model accepts, or returns "". A model does not
-// tell the right answer, so wrongness tries similar ones.
+// wrongness says how a refused answer differs from one that the model accepts, or returns "".
 func (m porcupineModel) wrongness(history []GenericOperation, order []int, refused int) string {
 	defer func() { _ = recover() }() // the model need not expect these answers
 	before, op := m.partitionUpTo(history, order, refused)
@@ -62,69 +62,8 @@ func (m porcupineModel) wrongness(history []GenericOperation, order []int, refus
 	for i := range before {
 		_, state = step(state, before[i].Input, before[i].Output)
 	}
-	given := reflect.ValueOf(op.Output)
-	pointer := given.Kind() == reflect.Pointer
-	if given = reflect.Indirect(given); !given.IsValid() {
-		return nothing
-	}
-	other := reflect.New(given.Type())
-	other.Elem().Set(given)
-	accepts := func() (ok bool) {
-		if pointer {
-			ok, _ = step(state, op.Input, other.Interface())
-		} else {
-			ok, _ = step(state, op.Input, other.Elem().Interface())
-		}
+	return wronganswer.How(op.Output, func(other any) bool {
+		ok, _ := step(state, op.Input, other)
 		return ok
-	}
-	if given.Kind() != reflect.Struct {
-		return vary(other.Elem(), accepts)
-	}
-	for i := range given.NumField() {
-		if field := other.Elem().Field(i); field.CanSet() {
-			if how := vary(field, accepts); how != "" && how != nothing { // an empty field may well be right
-				return how + " in " + given.Type().Field(i).Name
-			}
-			field.Set(given.Field(i))
-		}
-	}
-	return ""
-}
-
-// nothing describes an empty answer.
-const nothing = "nothing"
-
-// nearby is how far vary looks from a number.
-const nearby = 1 << 10
-
-// vary changes a value until the model accepts it, and says what was wrong with it. It returns "" if it does not
-// find out.
-func vary(v reflect.Value, accepts func() bool) string {
-	switch {
-	case v.CanInt() || v.CanUint():
-		given := reflect.ValueOf(v.Interface())
-		for distance := int64(1); distance <= nearby; distance++ {
-			for i, d := range [...]int64{-distance, distance} {
-				if v.CanInt() {
-					v.SetInt(given.Int() + d)
-				} else {
-					v.SetUint(given.Uint() + uint64(d))
-				}
-				if accepts() {
-					return [...]string{"too much", "too little"}[i]
-				}
-			}
-		}
-	case v.Kind() == reflect.Bool:
-		if v.SetBool(!v.Bool()); accepts() {
-			return map[bool]string{true: "false", false: "true"}[v.Bool()]
-		}
-	case v.IsZero() || v.Kind() == reflect.Slice && v.Len() == 0:
-		return nothing
-	default:
-		if v.SetZero(); accepts() {
-			return "something in place of nothing"
-		}
-	}
-	return ""
+	})
 }

@@ -90,7 +90,8 @@ func list(root *os.Root, folder string) ([]string, error) {
 	defer d.Close()
 	names, err := d.Readdirnames(-1)
 	return slices.DeleteFunc(names, func(name string) bool {
-		return strings.HasPrefix(name, ".") || strings.HasSuffix(name, partSuffix)
+		return strings.HasPrefix(name, ".") || strings.HasSuffix(name, partSuffix) ||
+			strings.EqualFold(name, "Thumbs.db") || strings.EqualFold(name, "desktop.ini") // hidden on Windows
 	}), err
 }
 

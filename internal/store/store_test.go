@@ -294,7 +294,7 @@ func TestOtherFilesBesideTheNights(t *testing.T) {
 	s := newStore(t)
 	must(t, s.Save(checkpoint(1, 1, 1, 100)))
 	night := folderOf(nightName(1))
-	copyInto(t, s, map[string]string{"report.html": "", night + "/.DS_Store": "", night + "/0123" + partSuffix: "simrun"})
+	copyInto(t, s, map[string]string{"report.html": "", night + "/.DS_Store": "", "nights/Thumbs.db": "", night + "/0123" + partSuffix: "simrun"})
 	same(t, "verdict", Verdict{}, history(t, s).Verdict())
 	copyInto(t, s, map[string]string{"simrun-store-2.txt": ""})
 	same(t, "with a newer layout", []string{"1 file could not be read"}, reasons(history(t, s).Verdict()))

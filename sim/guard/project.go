@@ -12,13 +12,14 @@ func Project() (patterns []string, rules Rules) {
 			"github.com/cespare/xxhash/v2",
 		},
 		PackageImports: map[string][]string{
-			"sim":                 {noiseGenerator},
-			"checker":             {porcupine, "context"}, // for users' models: a context that never ends
-			"scenarios/world":     {porcupine},
-			"scenarios/workload":  {porcupine},
-			"internal/panicstack": {"runtime/debug"}, // the stack of a caught panic, for people only
-			"internal/fieldtags":  {"reflect"},       // of types, whose fields have an order
-			"scenarios":           {porcupine, "golang.org/x/tools/txtar", "github.com/BurntSushi/toml", "embed"},
+			"sim":                  {noiseGenerator},
+			"checker":              {porcupine, "context"}, // for users' models: a context that never ends
+			"scenarios/world":      {porcupine},
+			"scenarios/workload":   {porcupine},
+			"internal/panicstack":  {"runtime/debug"}, // the stack of a caught panic, for people only
+			"internal/fieldtags":   {"reflect"},       // of types, whose fields have an order
+			"internal/wronganswer": {"reflect"},       // of answers; it reads no map
+			"scenarios":            {porcupine, "golang.org/x/tools/txtar", "github.com/BurntSushi/toml", "embed"},
 		},
 		SingleFileImports: map[string]string{noiseGenerator: "sim/noise.go"},
 		Layers:            map[string][]string{},
@@ -65,7 +66,8 @@ var rooms = []room{
 	{name: "raft/statemachine", floor: 0, deterministic: true},
 	{name: "raft/statemachine/lock", floor: 0, deterministic: true},
 	{name: "raft/client", floor: 0, deterministic: true},
-	{name: "checker", floor: 0, deterministic: true, imports: []string{"internal/kind"}},
+	{name: "checker", floor: 0, deterministic: true, imports: []string{"internal/kind", "internal/wronganswer"}},
+	{name: "internal/wronganswer", floor: 0, deterministic: true},
 	{name: "internal/fieldtags", floor: 0, deterministic: true},
 	{name: "internal/kind", floor: 0, deterministic: true},
 	{name: "internal/panicstack", floor: 0, deterministic: true},
