@@ -124,6 +124,8 @@ func (f *Finding) brief() string {
 		text += line(" It was fixed in night %s.", f.FixedIn.Night)
 	}
 	switch e := f.Entry; {
+	case f.expired != "":
+		text += line(" Its known entry %s has expired.", f.expired)
 	case e == nil && f.State == store.Known:
 		text += " No known entry accepts it."
 	case e == nil:

@@ -35,6 +35,8 @@ type Finding struct {
 	Case     *Case              `json:"case,omitempty"`
 	Replays  []store.Replay     `json:"replays,omitempty"` // of stored cases, in the night
 	Commands []campaign.Command `json:"commands"`
+
+	expired string // the place of an entry that no longer accepts it
 }
 
 // Seen is a night and its build.

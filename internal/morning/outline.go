@@ -195,6 +195,10 @@ func (r *Report) entryLines() (all []Line) {
 				what += "; " + limit[0] + ": " + clip(limit[1], 100)
 			}
 		}
+		if e.Expired {
+			all = append(all, Line{Text: line("%s (%s) has expired, and hides nothing. Renew it or remove it.", name(e.Place), what), Warn: true})
+			continue
+		}
 		hides := either(len(e.Hides), "finding", "different findings")
 		l := Line{Warn: e.Finding == "" && len(e.New) > 0}
 		if l.Warn {

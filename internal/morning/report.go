@@ -80,9 +80,10 @@ func (n Night) Runs() uint64 { return n.Passed + n.Violated + n.Inconclusive + n
 // Entry is a known entry, with the findings that it hides.
 type Entry struct {
 	store.Entry
-	Runs  uint64   `json:"runs"`  // of the night
-	Hides []string `json:"hides"` // in any night
-	New   []string `json:"new"`   // those of them that are new
+	Expired bool     `json:"expired"` // before the night began; then it hides nothing
+	Runs    uint64   `json:"runs"`    // of the night
+	Hides   []string `json:"hides"`   // in any night
+	New     []string `json:"new"`     // those of them that are new
 }
 
 // Unreached is a counter that is 0 in the night.
@@ -124,7 +125,7 @@ func New(h *store.History, p Place) *Report {
 		r.Reasons = append(r.Reasons, Reason{Code: why.Code, Identity: why.Identity, Text: why.Text})
 	}
 	for _, e := range h.Entries {
-		r.Entries = append(r.Entries, Entry{Entry: e.Entry, Runs: e.Runs, Hides: append([]string{}, e.Hides...), New: append([]string{}, e.New...)})
+		r.addEntry(e, h.Last().Started)
 	}
 	for _, s := range h.Skipped {
 		r.Skipped = append(r.Skipped, Skipped{Path: s.Path, Night: s.Night, Why: s.Why})
@@ -144,6 +145,20 @@ func New(h *store.History, p Place) *Report {
 	}
 	r.addGaps(h, &last.Tally)
 	return r
+}
+
+// addEntry adds an entry of a night that began at a time, which may be zero.
+func (r *Report) addEntry(e store.EntryUse, began time.Time) {
+	if e.Expires == "" || e.Expires >= began.UTC().Format(time.DateOnly) || e.Runs > 0 {
+		r.Entries = append(r.Entries, Entry{Entry: e.Entry, Runs: e.Runs, Hides: append([]string{}, e.Hides...), New: append([]string{}, e.New...)})
+		return
+	}
+	r.Entries = append(r.Entries, Entry{Entry: e.Entry, Expired: true, Hides: []string{}, New: []string{}})
+	for i := range r.Findings {
+		if f := &r.Findings[i]; f.Entry == nil && (f.Identity == e.Finding || slices.Contains(e.Hides, f.Identity)) {
+			f.expired = e.Place
+		}
+	}
 }
 
 // Last returns the sums of the night that the report is about.

@@ -151,7 +151,10 @@ func (m *memory) entries(nights []Night) (uses []EntryUse) {
 	}
 	for _, p := range plans {
 		for _, e := range p.Known {
-			if slices.ContainsFunc(uses, func(u EntryUse) bool { return u.key() == e.key() }) {
+			if at := slices.IndexFunc(uses, func(u EntryUse) bool { return u.key() == e.key() }); at >= 0 {
+				if old := uses[at].Expires; old != "" && (e.Expires == "" || e.Expires > old) {
+					uses[at].Entry = e // it renews the other
+				}
 				continue
 			}
 			u := EntryUse{Entry: e, Runs: m.accepted[e.key()], Hides: slices.Sorted(maps.Keys(m.hidden[e.key()]))}

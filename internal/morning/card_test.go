@@ -1,0 +1,33 @@
+package morning
+
+import (
+	"strings"
+	"testing"
+
+	"raftsim/internal/store"
+)
+
+// says fails unless the Markdown of the last night has all these texts.
+func (f *fixture) says(texts ...string) {
+	f.t.Helper()
+	got := strings.ReplaceAll(f.report(".").Outline().Markdown(false), `\`, "")
+	for _, text := range texts {
+		if !strings.Contains(got, text) {
+			f.t.Errorf("want %q in:\n%s", text, got)
+		}
+	}
+}
+
+func TestAnExpiredEntryHidesNothing(t *testing.T) {
+	f := newFixture(t, t.TempDir())
+	known := []store.Entry{{Place: "k:1", Finding: "ES/a", Expires: "2027-03-01"}, {Place: "k:5", Rule: "LIN", Expires: "2027-03-01"}}
+	f.night(1, known, seen("LIN/b", 9, "k:5"))
+	f.says("(ES/a; expires: 2027-03-01) hides 0 different findings") // its last day
+	f.night(1, known, seen("ES/a", 9, ""), seen("LIN/b", 9, ""))
+	f.says("k:1 (ES/a; expires: 2027-03-01) has expired, and hides nothing.", "Its known entry k:1 has expired.", "Its known entry k:5 has expired.")
+	if e := f.report(".").Entries[1]; !e.Expired || len(e.Hides) > 0 {
+		t.Errorf("%+v", e)
+	}
+	f.night(1, append(known, store.Entry{Place: "k:9", Finding: "ES/a"}), seen("ES/a", 9, "k:9"))
+	f.says("k:9 (ES/a) hides 1 finding.")
+}
