@@ -39,16 +39,14 @@ type Build struct {
 
 func (b Build) key() string { return cmp.Or(b.Hash, b.Commit, b.Version) }
 
-// String returns the shortest name that a person can look up: the commit, or the version and the
-// hash.
+// String returns a name that a person can look up: the commit or the version, and the start of the
+// hash. One commit can have several builds.
 func (b Build) String() string {
-	switch {
-	case b.Commit != "":
-		return b.Commit[:min(12, len(b.Commit))]
-	case b.Version != "" && b.Hash != "":
-		return b.Version + " " + b.Hash[:min(8, len(b.Hash))]
+	name := cmp.Or(b.Commit[:min(12, len(b.Commit))], b.Version)
+	if name != "" && b.Hash != "" {
+		return name + " " + b.Hash[:min(8, len(b.Hash))]
 	}
-	return cmp.Or(b.Version, b.Hash, "unknown")
+	return cmp.Or(name, b.Hash, "unknown")
 }
 
 // Entry is an entry of the list of known violations.
