@@ -267,7 +267,7 @@ func TestNightsRememberFindings(t *testing.T) {
 
 	r, said := p.campaign(system(nil, 2), "quiet --night 3 --build b --seeds 1", 1)
 	equal(t, "only the case shows it", []any{r.Verdict, states(r), r.Campaign.Violated}, []any{"violation", []string{bugTwo + " known"}, uint64(0)})
-	contains(t, said, bugTwo+" (known), in a stored case")
+	contains(t, said, bugTwo+" (seen before), in a stored case")
 	p.campaign(system(nil, 2), "quiet --night 4 --build b --seeds 1"+p.known(fmt.Sprintf("finding = %q", bugTwo)), 0)
 
 	r, _ = p.campaign(system(nil), "buggy --night 5 --build c --seeds 1-30", 0)

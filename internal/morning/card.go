@@ -20,7 +20,7 @@ type Group struct {
 // Card is a finding in words.
 type Card struct {
 	ID, Title string
-	State     string // "known, not listed"
+	State     string // "seen before but not listed"
 	Counts    bool
 	Brief     string // the state in a sentence or two
 	Sentence  string // of the violation
@@ -40,16 +40,35 @@ type Card struct {
 // Fact is a row of a card.
 type Fact struct{ Name, Text string }
 
+const (
+	unlistedWords = "seen before but not listed"
+	listedWords   = "seen before and listed"
+)
+
+// headings has the results of [Finding.heading], in the order of a report.
+var headings = []string{string(store.New), string(store.BackAgain), unlistedWords, listedWords, string(store.NotSeen), string(store.Fixed)}
+
+// heading returns the state of a finding for people.
+func (f *Finding) heading() string {
+	switch {
+	case f.State != store.Known:
+		return string(f.State)
+	case f.Counts:
+		return unlistedWords
+	}
+	return listedWords
+}
+
 func (r *Report) groups() (all []Group) {
 	open := 0
-	for _, state := range states {
-		g, n := Group{ID: strings.ReplaceAll(string(state), " ", "-")}, 0
+	for _, state := range headings {
+		g, n := Group{ID: strings.ReplaceAll(state, " ", "-")}, 0
 		for i := range r.Findings {
 			f := &r.Findings[i]
-			if f.State != state {
+			if f.heading() != state {
 				continue
 			}
-			if n++; n > mostOfAState || n > mostFixed && state == store.Fixed && f.FixedIn.Night != r.Night {
+			if n++; n > mostOfAState || n > mostFixed && f.State == store.Fixed && f.FixedIn.Night != r.Night {
 				continue
 			}
 			c := f.Card(open < mostOpen)
@@ -63,7 +82,7 @@ func (r *Report) groups() (all []Group) {
 			g.More = leftOut(n - len(g.Cards))
 		}
 		if n > 0 {
-			g.Title = fmt.Sprintf("%s%s (%d)", strings.ToUpper(string(state[:1])), state[1:], n)
+			g.Title = fmt.Sprintf("%s%s (%d)", strings.ToUpper(state[:1]), state[1:], n)
 			all = append(all, g)
 		}
 	}
@@ -73,11 +92,8 @@ func (r *Report) groups() (all []Group) {
 // Card puts a finding into words. With mayOpen, the card of a finding that is new or counts is open.
 func (f *Finding) Card(mayOpen bool) Card {
 	c := Card{
-		Title: name(f.Identity), State: string(f.State), Counts: f.Counts, Brief: f.brief(), Sentence: line("%s", f.Detail),
+		Title: name(f.Identity), State: f.heading(), Counts: f.Counts, Brief: f.brief(), Sentence: line("%s", f.Detail),
 		Facts: f.facts(), Open: mayOpen && (f.Counts || f.State == store.New), identity: f.Identity,
-	}
-	if f.State == store.Known && f.Counts {
-		c.State = "not listed"
 	}
 	for _, command := range f.Commands {
 		// A part of a command could do something else than the whole.

@@ -3,7 +3,7 @@ package morning
 import "slices"
 
 // nightColumns are the headings for [Outline.NightRows].
-var nightColumns = []string{"night", "verdict", "runs", "violations", "no verdict", "new", "back again", "known", "situations"}
+var nightColumns = []string{"night", "verdict", "runs", "violations", "no verdict", "new", "back again", "seen before", "situations"}
 
 // NightRows returns the table of the last nights, the latest first.
 func (o *Outline) NightRows(most int) (rows [][]string) {

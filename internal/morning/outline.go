@@ -150,10 +150,10 @@ func (r *Report) summary() string {
 	}
 	text += fmt.Sprintf(". %d of %s ended.", ended, count(shards, "shard"))
 	var found []string
-	for _, state := range states {
+	for _, state := range headings {
 		n := 0
 		for i := range r.Findings {
-			if r.Findings[i].State == state {
+			if r.Findings[i].heading() == state {
 				n++
 			}
 		}

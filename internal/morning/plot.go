@@ -66,7 +66,7 @@ func plots(nights []Night) []plot {
 			layer{Class: "warn", Name: "no verdict", of: func(n Night) uint64 { return n.Inconclusive + n.Failed }},
 			layer{Class: "bad", Name: "violations", of: func(n Night) uint64 { return n.Violated }}),
 		newPlot("findings", "Findings seen", nights,
-			layer{Class: "plain", Name: "known", of: func(n Night) uint64 { return n.Known }},
+			layer{Class: "plain", Name: "seen before", of: func(n Night) uint64 { return n.Known }},
 			layer{Class: "back", Name: "back again", of: func(n Night) uint64 { return n.BackAgain }},
 			layer{Class: "bad", Name: "new", of: func(n Night) uint64 { return n.New }}),
 	}

@@ -32,13 +32,13 @@ func TestOutline(t *testing.T) {
 	}
 	want := []string{
 		"Night 2027-03-05 is not green: 1 new finding, 1 new finding that a broad known entry hides, 1 finding is back again, 1 unlisted finding is still there, 1 shard is missing",
-		"1,000 runs of build c5. 1 of 2 shards ended. Findings: 2 new, 1 back again, 3 known, 1 not seen, 1 fixed.",
+		"1,000 runs of build c5. 1 of 2 shards ended. Findings: 2 new, 1 back again, 1 seen before but not listed, 2 seen before and listed, 1 not seen, 1 fixed.",
 		"New (2) ES/new open=true lines=3: This night: 10 of 1,000 runs (1 in 100).",
 		"New (2) LIN/x: hidden open=true lines=3: This night: 2 of 1,000 runs (1 in 500). The broad entry known.toml:5 hides it (old).",
 		"Back again (1) ES/back open=true lines=3: This night: 40 of 1,000 runs (1 in 25). It was fixed in night 2027-03-02.",
-		"Known (3) ES/unlisted open=true lines=3: This night: 20 of 1,000 runs (1 in 50). No known entry accepts it.",
-		"Known (3) ES/listed open=false lines=0: This night: 30 of 1,000 runs (1 in 33). Listed in known.toml:1 (issue 4).",
-		"Known (3) LIN/x: old open=false lines=0: This night: 5 of 1,000 runs (1 in 200). The broad entry known.toml:5 hides it (old).",
+		"Seen before but not listed (1) ES/unlisted open=true lines=3: This night: 20 of 1,000 runs (1 in 50). No known entry accepts it.",
+		"Seen before and listed (2) ES/listed open=false lines=0: This night: 30 of 1,000 runs (1 in 33). Listed in known.toml:1 (issue 4).",
+		"Seen before and listed (2) LIN/x: old open=false lines=0: This night: 5 of 1,000 runs (1 in 200). The broad entry known.toml:5 hides it (old).",
 		"Not seen (1) ES/rare open=false lines=0: Last seen in night 2027-03-04. Clean runs on other builds: 927 of the 4,600 that confirm a fix.",
 		"Fixed (1) ES/fixed open=false lines=0: Fixed since night 2027-03-02, after 977 clean runs. Last seen in night 2027-03-01.",
 		`entries: known.toml:5 (LIN; reason: old) hides 2 different findings, 1 new. It matched 7 runs in this night. ["new: LIN/x: hidden" "LIN/x: old"]`,

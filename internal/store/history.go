@@ -78,6 +78,14 @@ const (
 	Fixed     State = "fixed"
 )
 
+// Words returns the state for people, to whom "known" means: in the list of known violations.
+func (s State) Words() string {
+	if s == Known {
+		return "seen before"
+	}
+	return string(s)
+}
+
 // Finding is the history of one identity.
 type Finding struct {
 	Identity string

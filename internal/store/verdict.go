@@ -33,7 +33,7 @@ func judge(n *Night, findings []Finding, skipped int) (v Verdict) {
 		text := string(f.State)
 		switch {
 		case f.State == Known:
-			text = "seen again, and not in the known violations"
+			text = "seen before, and not in the known violations"
 		case f.State == New && f.Entry != nil:
 			text = "new, and hidden by the broad entry at " + f.Entry.Place
 		}

@@ -31,8 +31,8 @@ func newReport(a *app) *cobra.Command {
 of campaign --store, or of merge --out. The command runs no case.
 
 New findings come first, each with its explanation, the command that repeats it,
-and the lines that list it as known. Then come those that are back again, known,
-not seen and fixed, and what the night did not reach or judge.
+and the lines that list it as known. Then come those that are back again, seen
+before, not seen and fixed, and what the night did not reach or judge.
 
 --format is text, json, markdown, junit, github or html. The HTML page also has
 plots over the nights, and needs no network. Its links to seed files and viewer

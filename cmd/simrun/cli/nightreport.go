@@ -26,7 +26,7 @@ func (n *storedCampaign) label(identity string) string {
 	if n == nil {
 		return ""
 	}
-	return " (" + n.state(identity) + ")"
+	return " (" + store.State(n.state(identity)).Words() + ")"
 }
 
 // tell prints the result of a stored case at once, if it counts or if the case cannot be replayed.
