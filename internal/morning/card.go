@@ -35,6 +35,7 @@ type Card struct {
 	KnownLines  []string // the entry that would list the finding
 
 	identity string
+	seen     bool // in the night
 }
 
 // Fact is a row of a card.
@@ -93,7 +94,7 @@ func (r *Report) groups() (all []Group) {
 func (f *Finding) Card(mayOpen bool) Card {
 	c := Card{
 		Title: name(f.Identity), State: f.heading(), Counts: f.Counts, Brief: f.brief(), Sentence: line("%s", f.Detail),
-		Facts: f.facts(), Open: mayOpen && (f.Counts || f.State == store.New), identity: f.Identity,
+		Facts: f.facts(), Open: mayOpen && (f.Counts || f.State == store.New), identity: f.Identity, seen: isSeen(f.State),
 	}
 	for _, command := range f.Commands {
 		// A part of a command could do something else than the whole.
@@ -151,6 +152,14 @@ func (f *Finding) brief() string {
 		text += line(" Listed in %s%s", e.Place, because(e.Reason))
 	}
 	return text
+}
+
+// Replay returns the one command that a card shows if it is not open. It may return none.
+func (c *Card) Replay() []campaign.Command {
+	if !c.seen {
+		return nil
+	}
+	return c.Commands[:min(1, len(c.Commands))]
 }
 
 func because(reason string) string {

@@ -38,8 +38,11 @@ func (o *Outline) markdownParts(links bool) (parts []string) {
 		for _, c := range g.Cards {
 			if c.Open {
 				add("%s", c.markdown(links))
-			} else {
-				add("- **%s**  \n  %s\n", campaign.Markdown(c.Title), campaign.Markdown(c.Brief))
+				continue
+			}
+			add("- **%s**  \n  %s\n", campaign.Markdown(c.Title), campaign.Markdown(c.Brief))
+			for _, command := range c.Replay() {
+				add("  %s\n", strings.Replace(fenced("sh", []string{command.Line}), "\n", "\n  ", 2))
 			}
 		}
 		if g.More != "" {

@@ -138,8 +138,8 @@ func TestMarkdownKeepsText(t *testing.T) {
 			if strings.HasPrefix(strings.TrimSpace(line), fence) {
 				fence = ""
 			}
-		case strings.HasPrefix(line, "```"):
-			fence, blocks = strings.TrimRight(line, "abcdefghijklmnopqrstuvwxyz"), blocks+1
+		case strings.HasPrefix(strings.TrimPrefix(line, "  "), "```"):
+			fence, blocks = strings.TrimRight(strings.TrimSpace(line), "abcdefghijklmnopqrstuvwxyz"), blocks+1
 		case strings.ContainsAny(own.ReplaceAllString(line, ""), "<>[]`$"):
 			t.Errorf("not escaped: %s", line)
 		}

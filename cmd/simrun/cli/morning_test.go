@@ -134,3 +134,26 @@ func TestALostStoreIsNotGreenInAnyFormat(t *testing.T) {
 		t.Errorf("summary of the job:\n%s", text)
 	}
 }
+
+func TestAListedFindingHasItsCommand(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s, err := store.Create("store")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for i, night := range []string{"a", "b"} {
+		plan := store.Plan{Night: night, Shards: 1, Known: []store.Entry{{Place: "k:1", Finding: "APP/x"}}}
+		c := &store.Checkpoint{Plan: plan, Shard: 1, Started: time.Unix(int64(1+i), 0), Next: 9, Ended: true}
+		c.Tally.Scenarios = map[string]store.Runs{"calm": {Passed: 9}}
+		c.Tally.See(store.Sighting{Identity: "APP/x", Scenario: "calm", Runs: 1, Seed: 7, Known: "k:1"})
+		if err := s.Save(c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for format, want := range map[string]string{formatText: "k:1.\n  reproduce: simrun run ", formatMarkdown: "\n  ```sh\n  simrun run "} {
+		if out, _, code := reportOf("store", "--format", format); code != ExitPass || !strings.Contains(out, want) {
+			t.Errorf("%s: exit code %d\n%s", format, code, out)
+		}
+	}
+}

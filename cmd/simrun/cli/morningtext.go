@@ -59,6 +59,7 @@ func (a *app) writeCard(w io.Writer, c *morning.Card) {
 	wrap(w, "", "    ", title)
 	if !c.Open {
 		wrap(w, "  ", "  ", c.Brief)
+		writeCommands(w, "  ", c.Replay())
 		return
 	}
 	wrap(w, "  ", "  ", c.Sentence)
