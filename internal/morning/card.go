@@ -172,7 +172,11 @@ func because(reason string) string {
 func (f *Finding) facts() (all []Fact) {
 	add := func(name, format string, args ...any) { all = append(all, Fact{name, line(format, args...)}) }
 	if f.RateHits > 0 && (f.RateHits != f.Runs || f.RateRuns != f.Tried) {
-		add("rate", "%s; seen in %s", rate(f.RateHits, f.RateRuns), count(f.Nights, "night"))
+		period := ""
+		if f.backIn != "" {
+			period = "since it came back in night " + f.backIn + ": "
+		}
+		add("rate", "%s%s; seen in %s", period, rate(f.RateHits, f.RateRuns), count(f.rateNights, "night"))
 	}
 	if f.First == f.Last {
 		add("seen", "only in night %s, build %s", f.First.Night, f.First.Build)

@@ -31,3 +31,14 @@ func TestAnExpiredEntryHidesNothing(t *testing.T) {
 	f.night(1, append(known, store.Entry{Place: "k:9", Finding: "ES/a"}), seen("ES/a", 9, "k:9"))
 	f.says("k:9 (ES/a) hides 1 finding.")
 }
+
+func TestARateHasOnePeriod(t *testing.T) {
+	f := newFixture(t, t.TempDir())
+	f.night(1, nil, seen("ES/a", 50, ""))
+	f.night(1, nil, seen("ES/a", 50, ""))
+	f.says("rate: 100 of 2,000 runs (1 in 20); seen in 2 nights\n")
+	f.night(1, nil)
+	f.night(1, nil, seen("ES/a", 10, ""))
+	f.night(1, nil, seen("ES/a", 10, ""))
+	f.says("rate: since it came back in night 2027-03-04: 20 of 2,000 runs (1 in 100); seen in 2 nights\n")
+}

@@ -19,7 +19,7 @@ type Finding struct {
 	Detail   string       `json:"detail"`
 	Runs     uint64       `json:"runs"`  // of the night that showed it
 	Tried    uint64       `json:"tried"` // runs of the night in its scenarios
-	// Its rate over the nights is RateHits of RateRuns.
+	// Its rate since it was new or back again is RateHits of RateRuns.
 	RateHits  uint64   `json:"rate_hits"`
 	RateRuns  uint64   `json:"rate_runs"`
 	Nights    uint64   `json:"nights"` // in which it was seen
@@ -36,7 +36,9 @@ type Finding struct {
 	Replays  []store.Replay     `json:"replays,omitempty"` // of stored cases, in the night
 	Commands []campaign.Command `json:"commands"`
 
-	expired string // the place of an entry that no longer accepts it
+	expired    string // the place of an entry that no longer accepts it
+	backIn     string // the night in which it was last back again
+	rateNights uint64 // in which it was seen since it was new or back again
 }
 
 // Seen is a night and its build.
@@ -63,6 +65,11 @@ func findings(h *store.History, p Place) []Finding {
 	all := make([]Finding, len(h.Findings))
 	for i := range h.Findings {
 		all[i] = finding(&h.Findings[i], h.Last(), p)
+		for n, night := range h.Findings[i].Nights {
+			if night.State == store.BackAgain {
+				all[i].backIn = h.Nights[n].Name
+			}
+		}
 	}
 	night := make(map[string]int)
 	for i := range h.Nights {
@@ -86,8 +93,12 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	}
 	for _, night := range from.Nights {
 		f.Runs = night.Runs // the last one stays
+		if night.State == store.BackAgain {
+			f.rateNights = 0
+		}
 		if isSeen(night.State) {
 			f.Nights++
+			f.rateNights++
 		}
 	}
 	for _, name := range from.Scenarios {
