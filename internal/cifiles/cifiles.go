@@ -126,9 +126,7 @@ func (e Engine) Write(folder string, j Job) (text string, err error) {
 	}
 	try := "sh " + campaign.Quoted(p.shown(script.path))
 	text += fmt.Sprintf("\nprogram    %s\nscenarios  %s\nshards     %d, of %s each\nknown      known.toml in this folder, if it exists\n\n", j.Package, which, j.Shards, short(j.Time))
-	for _, outside := range p.outside {
-		text += fmt.Sprintf("A job cannot build this yet: go.mod takes a module from %s,\nwhich is outside of the repository. Replace it by a version on a git server.\n\n", outside)
-	}
+	text += p.outsideAdvice()
 	return text + fmt.Sprintf("Try the job for a change here:\n\n  %s build && %[1]s change try\n\n%s", try, e.next), nil
 }
 

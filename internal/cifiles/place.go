@@ -33,7 +33,8 @@ type place struct {
 	folder  string // the same from root, with slashes
 	build   string // the commands that build the program
 	call    string // the command that starts it
-	outside []string
+	module  string // the folder of the go.mod that builds it, from current
+	outside []replacement
 }
 
 // locate finds the repository around a folder, and the module that can build a program. Without a
@@ -153,19 +154,43 @@ func (p *place) buildInModule(program Program) error {
 		return fmt.Errorf("%s has no go.mod of the module %s: run the command in the repository of %s", p.root, program.Module, program.Name)
 	}
 	p.build = fmt.Sprintf(`	go build -C %s -o "$PWD/$program" %s`, campaign.Quoted(relative(p.current, best.folder)), campaign.Quoted(program.Package))
-	for _, folder := range best.folders {
-		if filepath.IsAbs(folder) || !p.contains(best.folder, folder) {
-			p.outside = append(p.outside, folder)
+	p.module = relative(p.current, best.folder)
+	for _, r := range best.replaced {
+		if filepath.IsAbs(r.folder) || !p.contains(best.folder, r.folder) {
+			p.outside = append(p.outside, r)
 		}
 	}
 	return nil
 }
 
+// outsideAdvice says how to mend the replacements that a job would not have, or is "".
+func (p *place) outsideAdvice() string {
+	if len(p.outside) == 0 {
+		return ""
+	}
+	text, commands, in := "", "", ""
+	if p.module != "." {
+		in = " -C " + campaign.Quoted(p.module)
+	}
+	for _, r := range p.outside {
+		text += fmt.Sprintf("A job cannot build this yet: go.mod takes a module from %s,\nwhich is outside of the repository.\n", r.folder)
+		remote := "git.example.com/team/REPOSITORY.git"
+		if name, _, _ := strings.Cut(r.module, "@"); strings.HasPrefix(name+"/", "raftsim/") {
+			remote = "git.example.com/team/raftsim.git" + strings.TrimPrefix(name, "raftsim")
+		}
+		commands += fmt.Sprintf("  go%s mod edit -replace %s=%s@VERSION\n", in, campaign.Quoted(r.module), remote)
+	}
+	return fmt.Sprintf("%sTake it from your git server. VERSION is a tag, a branch or a commit:\n\n%s  go%s mod tidy\n\n", text, commands, in)
+}
+
+// replacement is a line of a go.mod that takes a module, maybe with @version, from a folder.
+type replacement struct{ module, folder string }
+
 // module is a go.mod.
 type module struct {
 	folder, path string
 	requires     []string
-	folders      []string // that replace modules
+	replaced     []replacement
 }
 
 func readModule(name string) (*module, error) {
@@ -175,7 +200,7 @@ func readModule(name string) (*module, error) {
 	for line := range strings.Lines(strings.ReplaceAll(string(text), `"`, "")) {
 		line, _, _ = strings.Cut(line, "//")
 		words := strings.Fields(block + " " + line)
-		_, target, _ := strings.Cut(line, "=>")
+		from, target, _ := strings.Cut(line, "=>")
 		switch target = strings.TrimSpace(target); {
 		case len(words) < 2:
 		case words[1] == "(":
@@ -187,7 +212,7 @@ func readModule(name string) (*module, error) {
 		case words[0] == "require":
 			m.requires = append(m.requires, words[1])
 		case strings.HasPrefix(target, ".") || filepath.IsAbs(target):
-			m.folders = append(m.folders, target)
+			m.replaced = append(m.replaced, replacement{strings.Join(strings.Fields(strings.TrimPrefix(strings.TrimSpace(block+" "+from), "replace")), "@"), target})
 		}
 	}
 	return m, err
