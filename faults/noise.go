@@ -59,7 +59,8 @@ func (pop *Population) members() membership {
 }
 
 // drawMeeting draws whether a fault begins near MeetAt instead. It takes two words after all
-// others, so the rest of the value does not change. A calm value stays calm: a time alone is no valid fault.
+// others, so the rest of the value does not change. It leaves a calm value unchanged, because a seed file
+// cannot hold a fault that has only a time.
 func (k *Knobs) drawMeeting(w *sim.Words, v *sim.Value) {
 	meets, after := w.Chance(k.Meet), w.Below(uint64(2*max(k.Timeout, 0)))
 	if meets && !v.Calm() {

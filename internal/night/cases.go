@@ -33,8 +33,7 @@ type search struct {
 const triedMost = 3
 
 // liveCase returns the best stored case that shows a finding with this build, or a similar one. It
-// returns nil if there is none. An entry may hide only some runs of a finding. If others count, the case must
-// count too.
+// returns nil without such a case. If a run of the finding counts, it takes no case that a known entry hides.
 func (s *Shard) liveCase(identity string) *liveCase {
 	if live, asked := s.live[identity]; asked {
 		return live
