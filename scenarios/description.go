@@ -29,6 +29,8 @@ type Description struct {
 	Records bool
 	// Build names the build of the program under test, as Builder does.
 	Build string
+	// Flags are the flags of the command that have chosen this system, each on one line. Seed files remember them.
+	Flags []string
 }
 
 // Describer is a Protocol that describes itself. It needs to be no RuleLister, OperationLister or

@@ -10,6 +10,7 @@ import (
 	"github.com/BurntSushi/toml"
 	"golang.org/x/tools/txtar"
 
+	"raftsim/internal/seedflags"
 	"raftsim/sim"
 )
 
@@ -95,10 +96,10 @@ const (
 // Format returns the text of a seed file. v must be the vocabulary of the case's scenario. Format
 // quotes unprintable characters in the part for people, so that ParseSeedFile can read every file
 // that it writes.
-func (f *SeedFile) Format(v *sim.Vocabulary) ([]byte, error) { return f.format(v, nil) }
+func (f *SeedFile) Format(v *sim.Vocabulary) ([]byte, error) { return f.format(v, nil, nil) }
 
 // format writes the options with these keys, or all if keys is nil.
-func (f *SeedFile) format(v *sim.Vocabulary, keys []string) ([]byte, error) {
+func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, error) {
 	c := f.Case
 	cf := caseFile{Version: FileVersion, Scenario: c.Scenario, Seed: seedText(FormatSeed(c.Seed)), Base: "calm", Options: c.Options, Masks: []string{}}
 	if c.Base.Noisy {
@@ -117,6 +118,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys []string) ([]byte, error) {
 	if keys != nil {
 		head = withOptions(string(head), keys)
 	}
+	head = append(seedflags.Append(nil, flags), head...)
 	var overrides []byte
 	for _, d := range c.Overrides {
 		overrides = append(v.AppendLine(overrides, d), '\n')

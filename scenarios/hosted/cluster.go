@@ -13,7 +13,20 @@ import (
 // has for it. With them, package simtest runs seeds and seed files in a Go test. path names the file or its
 // folder. Each server gets serverArgs after its own arguments. It needs linux/amd64.
 func ClusterScenarios(ctx context.Context, path string, serverArgs ...string) ([]scenarios.Scenario, error) {
+	return ClusterScenariosWith(ctx, path, nil, serverArgs...)
+}
+
+// ClusterScenariosWith is ClusterScenarios with those flags of simrun-hosted that seed files remember, such as
+// "--server-version=v1.2.3" or "--setting=cache=10". A relative --server-dir begins at the folder of the cluster.toml.
+func ClusterScenariosWith(ctx context.Context, path string, flags []string, serverArgs ...string) ([]scenarios.Scenario, error) {
 	file, err := cluster.Load(path)
+	if err != nil {
+		return nil, err
+	}
+	choices, err := file.ParseChoices(flags)
+	if err == nil {
+		err = file.Choose(choices)
+	}
 	if err != nil {
 		return nil, err
 	}

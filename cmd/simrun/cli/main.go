@@ -69,6 +69,8 @@ func (o *Options) call(command string) string {
 	for _, argument := range extra.Arguments {
 		if !strings.HasPrefix(argument, "-") {
 			argument = campaign.Quoted(argument)
+		} else if flag, value, _ := strings.Cut(argument, "="); campaign.Quoted("="+value) != "="+value {
+			argument = flag + "=" + campaign.Quoted(value)
 		}
 		words = append(words, argument)
 	}

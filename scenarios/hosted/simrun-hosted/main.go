@@ -32,6 +32,11 @@ const usage = `simrun-hosted runs Go programs in a simulated cluster.
 
 Without these two flags, it uses ./cluster.toml if there is one, and otherwise --program .
 With --cluster, --server-arg=ARGUMENT adds an argument for every server; it may be repeated.
+With --cluster, these flags change the file for one command. Seed files remember them; the value default undoes that.
+  --server-version v1.2.3, --server-dir CHECKOUT    another build of the system under test, without the upgrade of the file
+  --upgrade-version v1.3.0                          the build to which seeds upgrade
+  --setting NAME=VALUE                              the same value in all runs; it may be repeated, and has no default
+  --faults kill,partition, --disk-model posix       in place of survives and except, and of the model of the disk
 With --cluster, --debug n2@1.5s makes run or replay wait there, so that a debugger can attach to n2.
 With --program, PROGRAM_NAME=VALUE in the environment becomes NAME=VALUE for the program.
 COMMAND is one of simrun:
@@ -94,7 +99,7 @@ func prepare(arguments []string, out io.Writer, debug *debugging) (cat *scenario
 // refusesSeedFile reports whether a command gets only one file, and will refuse it. The command then says why
 // without a build, which would fail for the file of another engine.
 func refusesSeedFile(cat *scenarios.Catalogue, arguments []string) bool {
-	if !slices.Contains([]string{"replay", "shrink", "explain", "likelihood", "view", "export"}, arguments[0]) {
+	if !takesSeedFile(arguments[0]) {
 		return false
 	}
 	refused := false

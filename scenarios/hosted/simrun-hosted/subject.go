@@ -20,6 +20,8 @@ import (
 type subject struct {
 	cluster    string
 	serverArgs []string
+	choices    cluster.Choices
+	seedFiles  []string // that the command reads
 	debugAt    string
 	debug      *debugging // nil without --debug
 	program    string
@@ -31,6 +33,12 @@ var subjectFlags = [...]struct{ name, wants string }{
 	{"--program", "the folder of a main package, like --program ./cmd/node"},
 	{"--cluster", "a cluster.toml or its folder, like --cluster ./cluster.toml"},
 	{"--server-arg", "an argument for the servers, like --server-arg=--no-sync"},
+	{cluster.FlagVersion, "a version of the system under test, like --server-version v1.2.3"},
+	{cluster.FlagCheckout, "a checkout of the system under test, like --server-dir ../etcd"},
+	{cluster.FlagUpgrade, "the version to which seeds upgrade, like --upgrade-version v1.3.0"},
+	{cluster.FlagSetting, "a setting and its value for all runs, like --setting cache=10"},
+	{cluster.FlagFaults, "the permitted faults, like --faults kill,partition"},
+	{cluster.FlagDisk, "posix or ext4, like --disk-model posix"},
 	{"--debug", "a process and a virtual time at which it waits for a debugger, like --debug n2@1.5s"},
 }
 
@@ -46,6 +54,8 @@ func wantedAfter(word string) string {
 
 // subjectOf takes subjectFlags from the arguments.
 func subjectOf(arguments []string) (s subject, rest []string, err error) {
+	s.choices = make(cluster.Choices)
+	forCluster := "" // a flag that needs a cluster.toml
 	for i := 0; i < len(arguments); i++ {
 		flag, value, joined := strings.Cut(arguments[i], "=")
 		want := wantedAfter(flag)
@@ -66,13 +76,18 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 			s.cluster = value
 		case flag == "--debug":
 			s.debugAt = value
+		case flag == "--server-arg":
+			s.serverArgs, forCluster = append(s.serverArgs, value), flag
 		default:
-			s.serverArgs = append(s.serverArgs, value)
+			if err := s.choices.Set(flag, value); err != nil {
+				return s, nil, err
+			}
+			forCluster = flag
 		}
 	}
-	s.named = s.program != ""
+	s.named, s.seedFiles = s.program != "", seedFilesOf(rest)
 	if s.program == "" && s.cluster == "" {
-		if hasClusterFile() && (needsProgram(rest) || s.serverArgs != nil || listsSystem(rest)) {
+		if hasClusterFile() && (needsProgram(rest) || forCluster != "" || listsSystem(rest)) {
 			s.cluster = cluster.FileName
 		} else {
 			s.program = "."
@@ -81,8 +96,8 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 	switch {
 	case s.program != "" && s.cluster != "":
 		err = errors.New("give --cluster or --program, not both")
-	case s.program != "" && s.serverArgs != nil:
-		err = errors.New("--server-arg needs a cluster.toml: name it with --cluster")
+	case s.program != "" && forCluster != "":
+		err = errors.New(forCluster + " needs a cluster.toml: name it with --cluster")
 	}
 	return s, rest, err
 }
@@ -116,6 +131,9 @@ func (s subject) catalogue(runs bool) (*scenarios.Catalogue, *cli.Call, error) {
 // ofCluster returns the scenarios of a cluster.toml.
 func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 	file, err := cluster.Load(s.cluster)
+	if err == nil {
+		err = s.choose(file)
+	}
 	if err != nil {
 		return nil, nil, err
 	}
@@ -127,7 +145,7 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 		return nil, nil, err
 	}
 	call := &cli.Call{
-		GoScenarios: func(folder string) (string, string, error) { return s.goScenarios(file.Path(), folder) },
+		GoScenarios: func(folder string) (string, string, error) { return s.goScenarios(file.Path(), file.Flags(), folder) },
 		Rebuild: func(ctx context.Context, folder func(string) (string, error)) (*scenarios.Catalogue, error) {
 			old, err := system.WithServersFrom(folder)
 			if err == nil {
@@ -141,6 +159,9 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 	}
 	if s.cluster != cluster.FileName {
 		call.Arguments = []string{"--cluster", s.cluster}
+	}
+	for _, flag := range file.Choices().Flags() {
+		call.Arguments = append(call.Arguments, strings.SplitN(flag, "=", 2)...)
 	}
 	for _, argument := range s.serverArgs {
 		call.Arguments = append(call.Arguments, "--server-arg="+argument)
@@ -156,7 +177,7 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 }
 
 // goScenarios is a cli.Call.GoScenarios for a cluster.toml.
-func (s subject) goScenarios(file, folder string) (expression, importPath string, err error) {
+func (s subject) goScenarios(file string, flags []string, folder string) (expression, importPath string, err error) {
 	file, err = filepath.Abs(file)
 	if err == nil {
 		folder, err = filepath.Abs(folder)
@@ -164,8 +185,11 @@ func (s subject) goScenarios(file, folder string) (expression, importPath string
 	if err == nil {
 		file, err = filepath.Rel(folder, file)
 	}
-	expression = "hosted.ClusterScenarios(t.Context()"
-	for _, argument := range append([]string{filepath.ToSlash(file)}, s.serverArgs...) {
+	expression = fmt.Sprintf("hosted.ClusterScenarios(t.Context(), %q", filepath.ToSlash(file))
+	if flags != nil {
+		expression = fmt.Sprintf("hosted.ClusterScenariosWith(t.Context(), %q, %#v", filepath.ToSlash(file), flags)
+	}
+	for _, argument := range s.serverArgs {
 		expression += ", " + strconv.Quote(argument)
 	}
 	return expression + ")", "raftsim/scenarios/hosted", err

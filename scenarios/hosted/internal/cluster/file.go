@@ -39,6 +39,7 @@ type File struct {
 	survives                  []string      // names of families
 	disk                      files.Model
 	plan                      *workload.Plan
+	choices                   Choices
 }
 
 // role is one kind of process.
@@ -126,7 +127,7 @@ func (f *File) readRoles(file table, word string, most int) (processes []*role) 
 func (f *File) readRole(t table, word string) *role {
 	keys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
 	if word == "server" {
-		keys = append(keys, "ready", "leads", "restart", "may_exit", "gives_up", "upgrade")
+		keys = append(keys, "ready", "leads", "restart", "may_exit", "gives_up", "upgrade", "module", "require")
 	}
 	t.allow(keys...)
 	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true), mayExit: t.flag("may_exit", false)}
@@ -199,6 +200,7 @@ func (f *File) role(name string) *role {
 // readSource returns s with the keys that a table has.
 func (f *File) readSource(t table, s native.Source) native.Source {
 	s.Package, s.Version = strings.TrimSpace(t.text("package", s.Package)), strings.TrimSpace(t.text("version", s.Version))
+	readModules(t, &s)
 	if t.has("tags") {
 		s.Tags = t.list("tags")
 	}
@@ -209,8 +211,8 @@ func (f *File) readSource(t table, s native.Source) native.Source {
 	}
 	if strings.HasPrefix(s.Package, "-") || strings.Contains(s.Package, "@") {
 		t.fail("package", `must be a folder or an import path; a version has its own key, like version = "v1.2.3"`)
-	} else if s.Version != "" && strings.HasPrefix(s.Package, ".") {
-		t.fail("version", `needs an import path as the package; a folder has no versions`)
+	} else if s.Version != "" && s.Module == "" && strings.HasPrefix(s.Package, ".") {
+		t.fail("version", `needs an import path as the package, or the key module; a folder has no versions`)
 	}
 	return s
 }

@@ -21,17 +21,18 @@ import (
 // node is the machine of a server or a client.
 type node struct {
 	stage.Machine
-	world   *world
-	role    *role
-	files   *files.FS
-	sockets *sockets.Stack
-	clock   localclock.Clock
-	booted  int64 // the wall clock less the monotonic one
-	life    *life // nil while its process is down
-	lives   uint64
-	build   int           // the position in role.builds of what it starts next
-	worked  time.Duration // since the last answer to a client; see limitWork
-	held    int           // pauses of its process; Machine counts the suspensions
+	world     *world
+	role      *role
+	files     *files.FS
+	sockets   *sockets.Stack
+	clock     localclock.Clock
+	booted    int64 // the wall clock less the monotonic one
+	life      *life // nil while its process is down
+	lives     uint64
+	build     int           // the position in role.builds of what it starts next
+	installed int           // the build for which its files are written
+	worked    time.Duration // since the last answer to a client; see limitWork
+	held      int           // pauses of its process; Machine counts the suspensions
 
 	begun    bool // its turn to start has come
 	wasReady bool
@@ -85,7 +86,7 @@ func (n *node) now() int64 { return n.clock.Shows(n.world.stage.Kernel.Now()) }
 // expand replaces placeholders. Load and NewSystem have checked them.
 func (n *node) expand(text string) string {
 	w := n.world
-	text, err := place{n.Proc, w.config.Servers, w.file.settings, w.values}.expand(text)
+	text, err := place{n.Proc, w.config.Servers, w.file.settings, w.values, n.release()}.expand(text)
 	if err != nil {
 		w.fail(n.Proc, err)
 	}
@@ -114,6 +115,7 @@ func (n *node) install() {
 	put("/etc/hosts", hosts, 0o644)
 	put("/etc/passwd", "root:x:0:0::/root:\n", 0o644)
 	put("/etc/group", "root:x:0:\n", 0o644)
+	n.installed = n.build
 	for _, f := range n.role.files {
 		put(f.key, n.expand(f.value), 0o600)
 	}
@@ -160,6 +162,7 @@ func (n *node) start() {
 		text += ", with " + buildWords(n.build)
 	}
 	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
+	n.renewFiles()
 	n.sockets.PowerOn()
 	l := &life{trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
 	process, err := n.startProcess(l)
@@ -199,7 +202,9 @@ func (n *node) processConfig(l *life) native.Config {
 		c.Patience = cmp.Or(c.Patience, serverPatience)
 	}
 	for _, argument := range arguments {
-		c.Args = append(c.Args, n.expand(argument))
+		if text := n.expand(argument); text != "" || argument == "" {
+			c.Args = append(c.Args, text)
+		}
 	}
 	for _, variable := range n.role.env { // of two with one name, Go takes the first
 		c.Env = append(c.Env, variable.key+"="+n.expand(variable.value))

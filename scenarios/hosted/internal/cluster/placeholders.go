@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
+	"raftsim/scenarios/hosted/internal/native"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -17,10 +19,11 @@ type place struct {
 	proc     sim.ProcID
 	servers  int
 	settings []setting
-	values   []string // of the settings
+	values   []string       // of the settings
+	release  native.Release // of the build that starts
 }
 
-const placeholders = "${name}, ${number}, ${address}, ${count}, ${setting NAME}, ${servers PATTERN} and ${others PATTERN}; write $${ for a plain ${"
+const placeholders = "${name}, ${number}, ${address}, ${count}, ${setting NAME}, ${servers PATTERN}, ${others PATTERN}, ${since VERSION TEXT} and ${before VERSION TEXT}; write $${ for a plain ${"
 
 // expand replaces the placeholders in a text.
 func (p place) expand(text string) (string, error) {
@@ -68,6 +71,8 @@ func (p place) lookUp(placeholder string) (string, error) {
 	switch word, rest = strings.ToLower(word), strings.TrimSpace(rest); {
 	case word == "servers", word == "others":
 		return p.each(rest, word == "servers")
+	case word == "since", word == "before":
+		return p.byVersion(word, rest)
 	case word == "setting":
 		if at := slices.IndexFunc(p.settings, func(s setting) bool { return strings.EqualFold(s.name, rest) }); at >= 0 {
 			return p.values[at], nil
@@ -84,6 +89,46 @@ func (p place) lookUp(placeholder string) (string, error) {
 		return strconv.Itoa(p.servers), nil
 	}
 	return "", fmt.Errorf("${%s} is unknown: the placeholders are %s", placeholder, placeholders)
+}
+
+// byVersion returns the text of ${since VERSION TEXT} or ${before VERSION TEXT}, or nothing.
+func (p place) byVersion(word, rest string) (string, error) {
+	end := strings.IndexFunc(rest, unicode.IsSpace)
+	if end < 0 || native.ReleaseOf(rest[:end]) == nil {
+		return "", fmt.Errorf("${%s %s} must have a version with three numbers and a text, like ${%[1]s v1.2.0 --fast}", word, rest)
+	}
+	text, err := p.expand(strings.TrimSpace(rest[end:])) // also if it is left out, to find its mistakes
+	if p.release.Before(native.ReleaseOf(rest[:end])) != (word == "before") {
+		text = ""
+	}
+	return text, err
+}
+
+// release returns the release of the build that a server starts next. A client gets that of the first server.
+func (n *node) release() native.Release {
+	r, build := n.role, n.build
+	if n.isClient() {
+		r, build = n.world.file.underTest()[0], 0
+	}
+	return native.ReleaseOf(n.world.system.binaries[r][build].Version)
+}
+
+// renewFiles writes those files again that differ for the build that starts, as an operator does in an upgrade.
+func (n *node) renewFiles() {
+	if n.installed == n.build {
+		return
+	}
+	next := n.build
+	for _, f := range n.role.files {
+		n.build = n.installed
+		old := n.expand(f.value)
+		if n.build = next; n.expand(f.value) != old {
+			if errno := n.files.Put(f.key, []byte(n.expand(f.value)), 0o600); errno != 0 {
+				n.world.fail(n.Proc, fmt.Errorf("the file %s cannot be written: %v", f.key, errno))
+			}
+		}
+	}
+	n.installed = next
 }
 
 // each expands a pattern for each server.

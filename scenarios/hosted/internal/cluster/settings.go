@@ -15,6 +15,7 @@ type setting struct {
 	name      string
 	values    []string
 	low, high int64
+	pinned    []string // the value of --setting, or nil
 }
 
 // kindSetting is the event of a setting. Values: name, value.
@@ -27,6 +28,9 @@ func (s setting) word() string { return strings.ReplaceAll(s.name, "_", "-") }
 func (s setting) steps() int64 { return max(int64(len(s.values)-1), s.high-s.low) }
 
 func (s setting) value(distance int64) string {
+	if s.pinned != nil {
+		return s.pinned[0]
+	}
 	if s.values != nil {
 		return s.values[distance]
 	}
@@ -35,6 +39,9 @@ func (s setting) value(distance int64) string {
 
 // draw draws a distance. In a range of numbers, each power of two is equally likely.
 func (s setting) draw(w *sim.Words) sim.Value {
+	if s.pinned != nil {
+		return sim.Value{}
+	}
 	if s.values != nil {
 		return sim.Value{N: w.Between(0, s.steps())}
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"raftsim/scenarios/hosted/internal/native"
 )
@@ -15,16 +16,23 @@ import (
 // folder returns the other folder for one of today.
 func (s *System) WithServersFrom(folder func(string) (string, error)) (*System, error) {
 	f, err := Load(s.file.name)
+	if err == nil {
+		err = f.Choose(s.file.choices)
+	}
 	if err != nil {
 		return nil, err
 	}
 	for _, r := range f.roles {
 		for i := range r.builds {
 			source := &r.builds[i]
-			if source.Version != "" || !slices.Contains(f.servers, r) {
+			if source.Version != "" && source.Module == "" || !slices.Contains(f.servers, r) {
 				continue
 			}
-			if source.Dir, err = folder(source.Dir); err != nil {
+			moved := &source.Dir
+			if source.Checkout != "" {
+				moved = &source.Checkout
+			}
+			if *moved, err = folder(*moved); err != nil {
 				return nil, fmt.Errorf("%s:%d: %s: %w", f.name, r.line, r.name, err)
 			}
 			if work := os.Getenv("GOWORK"); work != "" && work != "off" { // it would lead back to the folders of today
@@ -33,6 +41,20 @@ func (s *System) WithServersFrom(folder func(string) (string, error)) (*System, 
 		}
 	}
 	return NewSystem(f, s.serverArgs...)
+}
+
+// readModules reads the keys module and require of a server.
+func readModules(t table, s *native.Source) {
+	if s.Module = strings.TrimSpace(t.text("module", s.Module)); t.has("module") && (s.Module == "" || strings.ContainsAny(s.Module, "@ ") || strings.ContainsAny(s.Module[:1], "-./")) {
+		t.fail("module", `must be the path of a module as go.mod has it, without a version, like "example.com/raft/v2"`)
+	}
+	for _, wanted := range t.list("require") {
+		wanted = strings.TrimSpace(wanted)
+		if name, version, _ := strings.Cut(wanted, "@"); name == "" || name[0] == '-' || native.ReleaseOf(version) == nil {
+			t.fail("require", `%q must be a module and its lowest version, like "example.com/sdk@v1.2.3"`, wanted)
+		}
+		s.Require = append(s.Require, wanted)
+	}
 }
 
 // Path returns the name of the file.

@@ -70,6 +70,7 @@ func (s *System) Compile(ctx context.Context) error {
 		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.name, r.args, r.env, r.files, r.readyPort, r.readyLog, r.leadsLog, r.restart, r.mayExit, r.givesUp)
 	}
 	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery, f.work)
+	fmt.Fprint(all, f.choices[FlagFaults])
 	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])
 	if s.stop != nil {
 		return s.stop.compile(ctx, f)
@@ -125,7 +126,7 @@ func (s *System) NewWorld() scenarios.World {
 
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, ListsOperations: true, Build: s.build, Rules: ownRules(), Options: ownOptions()}
+	return scenarios.Description{Records: true, ListsOperations: true, Build: s.build, Flags: s.file.Flags(), Rules: ownRules(), Options: ownOptions()}
 }
 
 func ownRules() []checker.Rule {

@@ -26,16 +26,21 @@ type Source struct {
 	Dir     string // where the go command runs
 	Package string // a path such as ./server, or an import path; "" is the package in Dir
 	Debug   bool   // add debug information, and write Binary.Scripts
-	Version string // if not "", Package is fetched at this version, outside the module of Dir
-	Tags    []string
-	Test    bool     // build the tests of the package
-	Env     []string // for the go command
+	// The module under test is Module, or else that of Package. At most one of Version and Checkout replaces what the
+	// go.mod of Dir says about it. Without Module, Package is then built outside the module of Dir.
+	Module, Version, Checkout string
+	Require                   []string // MODULE@VERSION: with Version or Checkout, the lowest versions of dependencies
+	Tags                      []string
+	Test                      bool     // build the tests of the package
+	Env                       []string // for the go command
 }
 
 // Binary is a program that Build has made. It does not depend on the folder or the user that builds it.
 type Binary struct {
 	Path string // in the user's cache, which keeps it for some days
 	Hash string // SHA-256 of the file, in hex
+	// Module is the module under test. Its Version is "" if it is in a local folder.
+	Module, Version string
 }
 
 // Build compiles a program for the simulator. If nothing has changed, it neither compiles nor links again.
@@ -56,10 +61,8 @@ func Build(ctx context.Context, s Source) (*Binary, error) {
 		return nil, fmt.Errorf("%s is not a package; name a folder such as ./server, or an import path", s.Package)
 	}
 	b := newBuilder(ctx, s, dir)
-	if s.Version != "" {
-		if err := b.fetch(); err != nil {
-			return nil, err
-		}
+	if err := b.selectModules(); err != nil {
+		return nil, err
 	}
 	replaced, err := b.overlay()
 	if err != nil {
@@ -74,6 +77,7 @@ type builder struct {
 	source       Source
 	dir, program string
 	env          []string
+	modFile      string // if not "", the go command reads and completes this file in place of go.mod
 }
 
 func newBuilder(ctx context.Context, s Source, dir string) *builder {
@@ -86,6 +90,9 @@ func (b *builder) run(args ...string) (string, error) {
 	c := exec.CommandContext(b.ctx, b.program, args...)
 	c.Dir = b.dir
 	c.Env = append(c.Environ(), b.env...)
+	if b.modFile != "" {
+		c.Env = append(c.Env, "GOFLAGS=-buildvcs=false -mod=mod '-modfile="+b.modFile+"'")
+	}
 	out, err := c.Output()
 	if b.ctx.Err() != nil {
 		return "", b.ctx.Err()
@@ -118,39 +125,6 @@ func folder(kind string, key ...any) (string, error) {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%#v", key))
 	prefix := "native-" + kind + "-"
 	return cache.Use(root, prefix, prefix+hex.EncodeToString(sum[:8]))
-}
-
-// fetch moves the builder into a module that requires only the package. `go install` would refuse
-// modules with replace directives, as etcd has them.
-func (b *builder) fetch() error {
-	version, err := b.run("env", "GOVERSION")
-	if err != nil {
-		return fmt.Errorf("the go command does not run in %s: %w", b.dir, err)
-	}
-	wanted := b.source.Package + "@" + b.source.Version
-	kept, err := folder("module", wanted, version, b.source.Test)
-	if err != nil {
-		return err
-	}
-	b.env = append(b.env, "GOWORK=off")
-	module := filepath.Join(kept, "module")
-	if _, err := os.Stat(module); err != nil {
-		if b.dir, err = os.MkdirTemp(kept, "new"); err != nil {
-			return err
-		}
-		defer os.RemoveAll(b.dir)
-		if _, err = b.run("mod", "init", "guest"); err == nil {
-			_, err = b.run("get", fmt.Sprint("-t=", b.source.Test), wanted)
-		}
-		if err != nil {
-			return fmt.Errorf("%s cannot be fetched; check the package and the version: %w", wanted, err)
-		}
-		if err := os.Rename(b.dir, module); err != nil && !errors.Is(err, os.ErrExist) {
-			return err
-		}
-	}
-	b.dir = module
-	return nil
 }
 
 // overlay writes the changed library, and returns the file for `go build -overlay`.
@@ -207,7 +181,7 @@ func writeOnce(name string, content []byte) error {
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*Binary, error) {
 	s := b.source
-	dir, err := folder("build", b.dir, s.Package, s.Tags, s.Test, s.Debug)
+	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Debug)
 	if err != nil {
 		return nil, err
 	}
@@ -241,7 +215,7 @@ func (b *builder) link(replaced string) (*Binary, error) {
 	if s.Debug {
 		err = b.writeScripts(binary)
 	}
-	return binary, errors.Join(err, os.Rename(output, last))
+	return binary, errors.Join(err, os.Rename(output, last), b.readVersion(binary))
 }
 
 func hashOfProgram(name string) (string, error) {

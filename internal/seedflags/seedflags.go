@@ -1,0 +1,27 @@
+// Package seedflags writes and reads the lines of a seed file that remember flags of the command, such as the version
+// of a server. They are comments in case.toml, because older programs refuse a new key, and because a command needs
+// them before it has the catalogue that can parse the file.
+package seedflags
+
+import "strings"
+
+const prefix = "# flag:"
+
+// Append appends a line for each flag. A flag has no line end.
+func Append(text []byte, flags []string) []byte {
+	for _, flag := range flags {
+		text = append(text, prefix+" "+flag+"\n"...)
+	}
+	return text
+}
+
+// Read returns the flags in the text of a seed file. It leaves out the part for people.
+func Read(text string) (flags []string) {
+	_, text, _ = strings.Cut(text, "-- case.toml --")
+	for line := range strings.Lines(text) {
+		if flag, ok := strings.CutPrefix(strings.TrimSpace(line), prefix); ok {
+			flags = append(flags, strings.TrimSpace(flag))
+		}
+	}
+	return flags
+}
