@@ -48,6 +48,8 @@ const (
 	ExemptExitAllowed
 	ExemptIgnoredAssertion
 	ExemptOnlyErrors
+	ExemptLeftOutByJudge
+	ExemptRetiredServer
 	exemptionEnd
 )
 
@@ -88,6 +90,8 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptExitAllowed:      {"exit-allowed", "an exit of the program", "cluster.toml has may_exit, and the program did not panic"},
 	ExemptIgnoredAssertion: {"ignored-assertion", "a failed assertion", "cluster.toml has it in ignored_assertions"},
 	ExemptOnlyErrors:       {"only-errors", "one kind of operation", "it got only errors, and cluster.toml demands no answer to it"},
+	ExemptLeftOutByJudge:   {"left-out-by-judge", "a promise", "the judge of the client program called simclient.Exempt; the record of the run has its reason"},
+	ExemptRetiredServer:    {"retired-server", "the exits and the progress of one server", "a client has retired it, to remove it from the cluster"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

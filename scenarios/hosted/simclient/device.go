@@ -27,10 +27,13 @@ type message struct {
 	Operations []string        `json:",omitempty"`
 	Judge      bool            `json:",omitempty"`
 	Calls      []int64         `json:",omitempty"`
+	More       bool            `json:",omitempty"` // the verdict goes on
+	Args       []string        `json:",omitempty"`
 }
 
 type reply struct {
 	Servers []string
+	Faults  []string
 	Op      *Op
 	Timeout time.Duration
 	Wait    time.Duration

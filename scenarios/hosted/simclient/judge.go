@@ -2,9 +2,9 @@ package simclient
 
 import (
 	"encoding/json"
-	"errors"
 	"reflect"
 	"sort"
+	"time"
 )
 
 // Record is an operation that has ended, for Client.Judge. An operation without effect has no record.
@@ -15,6 +15,10 @@ type Record struct {
 	Call, Return int64
 	Unknown      bool            // the operation may have taken effect or not
 	Answer       json.RawMessage // null with Unknown
+	Error        string          // with Unknown: the text of the error; "" if the operation is still under way
+	// Began and Ended are the true times since the start of the run, which no fault of a clock changes. With
+	// Unknown, Ended is when the client gave up, or else the time of the verdict. The effect may come later.
+	Began, Ended time.Duration
 }
 
 // Porcupine returns a Client.Judge that checks the history against any porcupine.Model. This package does not
@@ -67,33 +71,4 @@ func Porcupine[Model, Operation any](check func(Model, []Operation) bool, model 
 		}
 		return Contradiction("the operations have no legal order", wrong...)
 	}
-}
-
-// Contradiction returns an error for Client.Judge that names the operations which contradict each other.
-// The one with the wrong answer comes first. The commands explain and view show the first six.
-func Contradiction(text string, records ...Record) error {
-	c := &contradiction{text: text}
-	for _, r := range records {
-		c.calls = append(c.calls, r.Call)
-	}
-	return c
-}
-
-type contradiction struct {
-	text  string
-	calls []int64
-}
-
-func (c *contradiction) Error() string { return c.text }
-
-// verdict returns the report of what a judge has returned.
-func verdict(err error) message {
-	if err == nil {
-		return message{Is: "accepted"}
-	}
-	m := message{Is: "rejected", Text: err.Error()}
-	if c := (*contradiction)(nil); errors.As(err, &c) {
-		m.Calls = c.calls
-	}
-	return m
 }

@@ -41,18 +41,28 @@
 //
 // For other operations and promises, set Client.Judge. Porcupine makes one from a porcupine.Model.
 //
+// A client may keep goroutines between its operations, such as watches. What they see reaches the judge as
+// the answer of a later operation, and of a final one.
+//
+// # Changes of the membership
+//
+// An operation can do what an operator does to the machines: see Retire, Reinstate, Replace and Restart.
+//
 // # Outside the simulator
 //
-// Assert and Milestone do nothing, so they can stay in a server. Servers returns nil, and Run returns
-// an error.
+// Run returns an error. The other functions that need the simulator do nothing, or return nil. So Assert and
+// Milestone can stay in a server.
 package simclient
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"sort"
+	"strconv"
 	"time"
 )
 
@@ -61,7 +71,7 @@ type Client struct {
 	// Operations has a function for each operation that cluster.toml names.
 	Operations map[string]Func
 	// Judge gets the operations of all clients, in the order in which they began. The first client calls
-	// it once, at the end of a run, also after a standstill. An error is a violation; see also Contradiction.
+	// it once, at the end of a run, also after a standstill. An error is a violation; see Broken and Undecided.
 	// Judge may be nil with a built-in model, which judges the history in any case.
 	Judge func(history []Record) error
 }
@@ -80,6 +90,20 @@ type Op struct {
 	Value  string // what a write writes; no other operation of the run has the same
 	Old    string // what a cas expects: the value of Key that this client saw or wrote last; "" for no value
 	Final  bool   // all faults have ended
+	// Draw has 24 random bits for Choose. A seed file has them, so shrink keeps them. They are 0 in the first
+	// and the final operations, and in those of a calm base.
+	Draw uint32
+}
+
+// Choose returns a number from 0 to n-1 for an option of the operation, like op.Choose("limit", 4). It depends
+// only on Draw and the word, and different words give independent numbers. It is 0 if Draw is 0, so let 0 stand
+// for the plainest choice. Take all options from Choose: other random numbers change when shrink removes operations.
+func (op Op) Choose(word string, n int) int {
+	if op.Draw == 0 || n < 2 {
+		return 0
+	}
+	sum := sha256.Sum256([]byte(strconv.FormatUint(uint64(op.Draw), 10) + " " + word))
+	return int(binary.BigEndian.Uint64(sum[:]) % uint64(n))
 }
 
 // Run carries out the operations that the simulator chooses, one at a time. In the simulator it does not

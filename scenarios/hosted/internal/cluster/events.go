@@ -65,7 +65,7 @@ func (w *world) noteStates() {
 	for _, n := range w.servers() {
 		s := state{"up", w.leader == n.Proc}
 		switch {
-		case !n.up() && n.GivenUp():
+		case !n.up() && (n.GivenUp() || n.retired):
 			s.status = "gone"
 		case !n.up():
 			s.status = "down"

@@ -188,6 +188,8 @@ func (n *node) exemption(e ending) (checker.Exemption, bool) {
 	switch {
 	case n.hasReadDamage():
 		return checker.ExemptDamagedServer, true
+	case n.retired && !e.panicked:
+		return checker.ExemptRetiredServer, true
 	case explains(t.fullUntil, "no space left on device"):
 		return checker.ExemptExitOnFullDisk, true
 	case explains(t.errorUntil, "input/output error"):
@@ -196,14 +198,20 @@ func (n *node) exemption(e ending) (checker.Exemption, bool) {
 	return checker.ExemptExitAllowed, n.role.mayExit && !e.panicked
 }
 
-func (n *node) hasReadDamage() bool {
+func (n *node) hasReadDamage() bool { return n.damagedReads() > n.oldDamage }
+
+func (n *node) damagedReads() uint64 {
 	s := n.Disk.Stats()
-	return s.DamagedReads+s.UnreadableReads > 0
+	return s.DamagedReads + s.UnreadableReads
 }
 
 // excused reports whether a server owes nothing after the faults. If the supervisor has given up a server
 // without damage, the run has a violation already.
 func (n *node) excused() bool {
+	if n.retired {
+		n.world.stage.Exempt(checker.ExemptRetiredServer)
+		return true
+	}
 	if n.hasReadDamage() {
 		n.world.stage.Exempt(checker.ExemptDamagedServer)
 		return true

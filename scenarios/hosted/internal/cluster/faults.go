@@ -29,6 +29,7 @@ func (w *world) Disturb(d sim.Disturbance) {
 	if w.config.Narrator != nil {
 		w.tell(0, "%s", w.stage.Vocabulary.Line(d))
 	}
+	w.disturbed[d.Key.Purpose()] = true
 	switch down := time.Duration(d.Value.For); d.Key.Purpose() {
 	case purposeTermAt:
 		n := w.node(d.Key.Subject().A)
@@ -53,7 +54,7 @@ func (w *world) Up(id sim.ProcID) bool { return w.node(id).up() }
 
 func (w *world) Leader() sim.ProcID { return w.leader }
 
-func (w *world) Members() (voters, learners faults.Side) { return faults.SideOf(w.stage.Servers...), 0 }
+func (w *world) Members() (voters, learners faults.Side) { return w.members(), 0 }
 
 func (w *world) Crash(id sim.ProcID, down time.Duration) { w.node(id).kill(stage.Crashed, down) }
 
@@ -108,6 +109,9 @@ func (w *world) FailReads(id sim.ProcID, what faults.ReadErrors, length time.Dur
 }
 
 func (w *world) Damage(id sim.ProcID, what faults.Damage) bool {
+	if members := w.members(); len(w.memberships) > 0 && members.Has(id) && members.Len() < 3 {
+		return false // an operator has left too few members for a majority to keep its data
+	}
 	switch d := w.node(id).Disk; what.Kind {
 	case faults.DamageRot:
 		return d.Rot(what.File, what.Place, uint64(what.Bits))
@@ -182,7 +186,7 @@ type rolling struct {
 // roll gives the build to the next server, if the one before is ready.
 func (w *world) roll() {
 	r := &w.rolling
-	if !r.active || r.last != nil && !(r.last.up() && r.last.life.ready) {
+	if !r.active || r.last != nil && !r.last.retired && !(r.last.up() && r.last.life.ready) {
 		return
 	}
 	at := slices.IndexFunc(w.servers(), func(n *node) bool { return len(n.role.builds) > 1 && n.build != r.build })
@@ -193,6 +197,10 @@ func (w *world) roll() {
 	n.build, r.last = r.build, n
 	w.counts.upgrades++
 	w.note(n.Proc, kindUpgraded, fmt.Sprintf("gets %s for its next start", buildWords(n.build)), "build", n.build+1, "mark", 1)
+	if n.retired {
+		w.roll()
+		return
+	}
 	n.terminate(r.down)
 	n.setAlarm()
 }

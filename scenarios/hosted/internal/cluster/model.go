@@ -37,13 +37,18 @@ func (w *world) judgeModel(v *sim.Vocabulary, o *runs.Outcome) error {
 	w.passesOnExt4 = decided
 	for i := range o.Violations {
 		found := &o.Violations[i]
-		if slices.ContainsFunc(other.Violations, func(v checker.Violation) bool { return v.Signature() == found.Signature() }) {
+		if slices.ContainsFunc(other.Violations, func(v checker.Violation) bool { return sameRule(v, *found) }) {
 			found.Detail, w.passesOnExt4 = found.Detail+alsoOnExt4, false
 		} else if decided {
 			found.Detail += needsPOSIX
 		}
 	}
 	return nil
+}
+
+// sameRule reports whether two violations break one rule. For the judge of a client program, that is one promise.
+func sameRule(a, b checker.Violation) bool {
+	return a.Signature() == b.Signature() && (a.Rule != "own-judge" || a.Mark == b.Mark)
 }
 
 // Words implements scenarios.Wording, so that explain names the model, too.

@@ -34,6 +34,10 @@ type node struct {
 	worked    time.Duration // since the last answer to a client; see limitWork
 	held      int           // pauses of its process; Machine counts the suspensions
 
+	retired     bool     // see operator.go
+	furtherArgs []string // from its last replacement
+	oldDamage   uint64   // the damaged reads of the disks that were replaced
+
 	begun    bool // its turn to start has come
 	wasReady bool
 	noted    state
@@ -136,7 +140,7 @@ func (n *node) Deliver(ev sim.Event) {
 	case stage.EventSync:
 		n.synced(ev.Payload)
 	case stage.EventRestart:
-		if !n.up() && n.IsNewestRestart(ev) {
+		if !n.up() && !n.retired && n.IsNewestRestart(ev) {
 			n.start()
 		}
 	case eventGraceOver:
@@ -206,6 +210,7 @@ func (n *node) processConfig(l *life) native.Config {
 			c.Args = append(c.Args, text)
 		}
 	}
+	c.Args = append(c.Args, n.furtherArgs...)
 	for _, variable := range n.role.env { // of two with one name, Go takes the first
 		c.Env = append(c.Env, variable.key+"="+n.expand(variable.value))
 	}
@@ -232,6 +237,7 @@ func (n *node) run() {
 		default:
 			n.checkReady()
 		}
+		w.obey()
 		if w.limitWork(); w.closing {
 			w.finish()
 		}
@@ -291,6 +297,7 @@ func (n *node) bury() {
 	case stage.Crashed:
 		w.counts.Crashes++
 		w.tell(n.Proc, "is killed")
+	case stage.Removed:
 	default:
 		restarts = !n.GivenUp() && !n.isClient() && (n.role.restart || n.life.stopping || w.faultsEnded)
 	}

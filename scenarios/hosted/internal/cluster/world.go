@@ -49,11 +49,13 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	rolling                  rolling
-	passesOnExt4             bool   // the run with the model ext4 has none of the violations
-	overLimit                bool   // a program has used too much real time or memory
-	answers                  uint64 // to clients, when limitWork looked last
-	closing                  bool   // see finish
-	stopped                  bool   // the run is over
+	disturbed                [256]bool     // by purpose: a timed fault has had its time
+	memberships              []faults.Side // the members after each action that took one away
+	passesOnExt4             bool          // the run with the model ext4 has none of the violations
+	overLimit                bool          // a program has used too much real time or memory
+	answers                  uint64        // to clients, when limitWork looked last
+	closing                  bool          // see finish
+	stopped                  bool          // the run is over
 }
 
 // Run implements scenarios.World.
@@ -100,7 +102,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	w.run = run{config: c}
 	load := workload.Config{
 		Run: &w.stage, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
-		Budget: c.Budget, Serves: w.serves, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+		Budget: c.Budget, Serves: w.serves, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
 	}
 	if c.Narrator != nil {
 		load.Tell = w.tell
@@ -219,9 +221,9 @@ func (w *world) Accounts() []checker.Account { return w.workload.Accounts() }
 // counts counts the events of a run.
 type counts struct {
 	runs.Counts
-	terms, forced, upgrades, excused, goroutines uint64
-	moments                                      [moments]uint64
-	lateAnswer                                   bool // the first answer came after the faults
+	terms, forced, upgrades, replaced, excused, goroutines uint64
+	moments                                                [moments]uint64
+	lateAnswer                                             bool // the first answer came after the faults
 }
 
 func (c *counts) own() []runs.OwnCount {
@@ -229,6 +231,7 @@ func (c *counts) own() []runs.OwnCount {
 		{Group: "servers", Name: "sigterms", Count: c.terms, Doc: "times that a server got SIGTERM"},
 		{Group: "servers", Name: "sigterms_unheeded", Count: c.forced, Doc: "times that a server was killed, because it did not exit after SIGTERM"},
 		{Group: "servers", Name: "upgrades", Count: c.upgrades, Doc: "times that a server was given its other build"},
+		{Group: "servers", Name: "replacements", Count: c.replaced, Doc: "times that a client gave a server an empty disk"},
 		{Group: "servers", Name: "goroutine_pauses", Count: c.goroutines, Doc: "times that a goroutine stood still before a lock or a channel operation"},
 		{Group: "servers", Name: "exits_excused", Count: c.excused, Doc: "exits of servers that an exemption explains"},
 	}

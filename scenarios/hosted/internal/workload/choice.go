@@ -18,15 +18,20 @@ const PurposeOperation sim.Purpose = 80
 type choice struct {
 	verb, key int
 	server    sim.ProcID
+	draw      uint32 // below maxDraw
 }
+
+const maxDraw = 1 << 24
 
 // number packs a choice. It is above 0, because servers count from 1.
 func (c choice) number() int64 {
-	return (int64(c.server)*maxKeys+int64(c.key))*maxVerbs + int64(c.verb)
+	return ((int64(c.draw)*int64(stage.ClientBase)+int64(c.server))*maxKeys+int64(c.key))*maxVerbs + int64(c.verb)
 }
 
 func choiceOf(n int64) choice {
-	return choice{verb: int(n % maxVerbs), key: int(n / maxVerbs % maxKeys), server: sim.ProcID(n / maxVerbs / maxKeys)}
+	const servers = int64(stage.ClientBase)
+	rest := n / maxVerbs / maxKeys
+	return choice{verb: int(n % maxVerbs), key: int(n / maxVerbs % maxKeys), server: sim.ProcID(rest % servers), draw: uint32(rest / servers % maxDraw)}
 }
 
 // Specs returns the purposes of the workload, for the vocabulary.
@@ -41,7 +46,9 @@ func (p *Plan) Specs() []sim.Spec {
 func (p *Plan) Noise(c Config) sim.Noise {
 	return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(w *sim.Words) sim.Value {
 		chosen := choice{verb: p.verbAt(w.Below(p.weight)), key: int(w.Below(uint64(c.Keys))), server: c.Servers[w.Below(uint64(len(c.Servers)))]}
-		return sim.Value{N: chosen.number(), For: w.Between(0, int64(2*c.Pace.Pause))}
+		pause := w.Between(0, int64(2*c.Pace.Pause))
+		chosen.draw = uint32(w.Below(maxDraw))
+		return sim.Value{N: chosen.number(), For: pause}
 	}}
 }
 
@@ -80,12 +87,13 @@ func hostNames(servers []sim.ProcID) []string {
 	return all
 }
 
-// choiceFormat is the text of a choice with the pause before it: "put k1 at n2 after 12ms".
+// choiceFormat is the text of a choice with the pause before it: "put k1 at n2 after 12ms". A draw other than 0
+// follows: "put k1 at n2 after 12ms with 4711".
 type choiceFormat struct{ plan *Plan }
 
 // Form implements sim.ValueFormat.
 func (f choiceFormat) Form() string {
-	return fmt.Sprintf("an operation (%s), a key, a server and a pause, like: %s k0 at n1 after 12ms", names(f.plan.verbs), f.plan.verbs[0].name)
+	return fmt.Sprintf("an operation (%s), a key, a server, a pause and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
 }
 
 // Append implements sim.ValueFormat.
@@ -94,7 +102,11 @@ func (f choiceFormat) Append(dst []byte, v sim.Value) []byte {
 	if v.Calm() || c.verb < 0 || c.verb >= len(f.plan.verbs) {
 		return append(dst, "calm"...)
 	}
-	return fmt.Appendf(dst, "%s k%d at n%d after %v", f.plan.verbs[c.verb].name, c.key, c.server, time.Duration(v.For))
+	dst = fmt.Appendf(dst, "%s k%d at n%d after %v", f.plan.verbs[c.verb].name, c.key, c.server, time.Duration(v.For))
+	if c.draw != 0 {
+		dst = fmt.Appendf(dst, " with %d", c.draw)
+	}
+	return dst
 }
 
 // Parse implements sim.ValueFormat.
@@ -102,8 +114,16 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 	if s == "calm" {
 		return sim.Value{}, nil
 	}
-	if w := strings.Fields(s); len(w) == 6 && w[2] == "at" && w[4] == "after" {
-		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1])}
+	w := strings.Fields(s)
+	var draw uint64
+	if len(w) == 8 && w[6] == "with" {
+		var err error
+		if draw, err = strconv.ParseUint(w[7], 10, 32); err == nil && draw < maxDraw {
+			w = w[:6]
+		}
+	}
+	if len(w) == 6 && w[2] == "at" && w[4] == "after" {
+		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1]), draw: uint32(draw)}
 		server := numberAfter("n", w[3])
 		pause, err := time.ParseDuration(w[5])
 		if c.server = sim.ProcID(server); err == nil && pause >= 0 && c.verb >= 0 && c.key >= 0 && server >= 1 && server < int(stage.ClientBase) {

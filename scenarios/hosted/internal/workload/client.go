@@ -186,7 +186,7 @@ func (c *client) begin() *op {
 	o := &operation{
 		op: op{
 			Client: stage.NameOf(c.proc), Number: c.begun, Name: w.plan.verbs[c.next.verb].name, Server: stage.NameOf(c.next.server),
-			Key: fmt.Sprintf("k%d", c.next.key), Value: fmt.Sprintf("c%d-%d", c.id, c.begun), Old: c.known[c.next.key], Final: w.final,
+			Key: fmt.Sprintf("k%d", c.next.key), Value: fmt.Sprintf("c%d-%d", c.id, c.begun), Old: c.known[c.next.key], Final: w.final, Draw: c.next.draw,
 		},
 		client: c.id, verb: &w.plan.verbs[c.next.verb], key: c.next.key,
 		began: w.now(), beganStep: w.config.Run.Kernel.Steps(), call: w.events,
@@ -209,7 +209,7 @@ func (c *client) complete(answer []byte) {
 	}
 	w.events++
 	o.outcome, o.ret, o.endedStep = answered, w.events, w.config.Run.Kernel.Steps()
-	c.current, c.failures = nil, 0
+	o.ended, c.current, c.failures = w.now(), nil, 0
 	w.counts.operations.Completed++
 	if value, known := o.leaves(); known {
 		c.known[o.key] = value
@@ -230,7 +230,7 @@ func (c *client) complete(answer []byte) {
 // abandon ends the current operation without an answer.
 func (c *client) abandon(how outcome, reason string) {
 	w, o := c.workload, c.current
-	o.outcome, c.current = how, nil
+	o.outcome, o.ended, o.reason, c.current = how, w.now(), fmt.Sprintf("%.500s", reason), nil
 	c.failures++
 	if c.lastError = reason; o.Final {
 		c.failedAt = c.next.server

@@ -88,10 +88,13 @@ type message struct {
 	Operations []string
 	Judge      bool
 	Calls      []int64
+	More       bool
+	Args       []string
 }
 
 type reply struct {
 	Servers []string      `json:",omitempty"`
+	Faults  []string      `json:",omitempty"`
 	Op      *op           `json:",omitempty"`
 	Timeout time.Duration `json:",omitempty"`
 	Wait    time.Duration `json:",omitempty"`
@@ -104,6 +107,7 @@ type op struct {
 	Number                        uint64
 	Name, Server, Key, Value, Old string
 	Final                         bool
+	Draw                          uint32 `json:",omitempty"`
 }
 
 // answer takes a message, and prepares the reply.
@@ -131,6 +135,18 @@ func (d *device) handle(m *message) reply {
 	switch {
 	case m.Is == "servers":
 		return reply{Servers: hostNames(w.config.Servers)}
+	case m.Is == "retired":
+		return reply{Servers: hostNames(w.retiredServers())}
+	case m.Is == "faults" && w.config.Faults == nil:
+		return reply{}
+	case m.Is == "faults":
+		return reply{Faults: w.config.Faults()}
+	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart}, Action(m.Is)):
+		w.order(d.proc, m)
+		return reply{}
+	case m.Is == "exempt":
+		w.exempt(d.proc, m.Text)
+		return reply{}
 	case m.Is == "assertion":
 		w.assertion(d.proc, m.Name, m.Text)
 		return reply{}
@@ -147,10 +163,10 @@ func (d *device) handle(m *message) reply {
 		c.abandon(failed, m.Text)
 	case m.Is == "unknown" && busy:
 		c.abandon(unknown, m.Text)
-	case m.Is == "rejected" && judges:
-		w.reject(m.Text, m.Calls)
-		w.judging = judged
-	case m.Is == "accepted" && judges:
+	case (m.Is == "accepted" || m.Is == "rejected" || m.Is == "undecided") && judges:
+		if w.takeVerdict(m); m.More {
+			return reply{}
+		}
 		w.judging = judged
 	case m.Is != "next" || c == nil || busy:
 		w.misuse(d.proc, "writes %.40q to %s out of turn: only package simclient may use this device", m.Is, clientPath)

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -8,7 +9,9 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/recorded"
+	"raftsim/internal/kind"
 	"raftsim/scenarios/workload"
+	"raftsim/sim"
 )
 
 // judge judges the history with the built-in model, and adds the verdict of the client's own judge.
@@ -35,6 +38,10 @@ func (w *Workload) judge() workload.Judgement {
 	j.Violations = append(j.Violations, w.verdict...)
 	if j.Inconclusive = uint64(len(found.Undecided)); j.Inconclusive > 0 {
 		j.Undecided = fmt.Sprintf("the search for a legal order of %s gave up after %d steps", strings.Join(found.Undecided, ", "), found.Steps)
+	}
+	if len(w.undecided) > 0 {
+		j.Inconclusive += uint64(len(w.undecided))
+		j.Undecided = fmt.Sprintf("the judge of the client program cannot decide: %.500s", sim.Printable(w.undecided[0]))
 	}
 	if w.judging == judgeWaits || w.judging == judgeRuns {
 		j.Inconclusive++
@@ -156,6 +163,8 @@ type record struct {
 	Call, Return int64
 	Unknown      bool
 	Answer       json.RawMessage
+	Error        string `json:",omitempty"`
+	Began, Ended sim.Time
 }
 
 // records returns the history for the judge of the client program.
@@ -164,25 +173,56 @@ func (w *Workload) records() []record {
 	for _, o := range w.history {
 		switch o.outcome {
 		case answered:
-			all = append(all, record{op: o.op, Call: o.call, Return: o.ret, Answer: o.answer})
+			all = append(all, record{op: o.op, Call: o.call, Return: o.ret, Answer: o.answer, Began: o.began, Ended: o.ended})
 		case unknown:
-			all = append(all, record{op: o.op, Call: o.call, Return: w.events + 1, Unknown: true})
+			all = append(all, record{op: o.op, Call: o.call, Return: w.events + 1, Unknown: true, Error: o.reason, Began: o.began, Ended: cmp.Or(o.ended, w.now())})
 		}
 	}
 	return all
 }
 
-// reject takes the error of the client's own judge, and the calls of the operations that it names.
-func (w *Workload) reject(text string, calls []int64) {
+// takeVerdict takes a part of the verdict of the client's own judge.
+func (w *Workload) takeVerdict(m *message) {
+	switch m.Is {
+	case "undecided":
+		w.undecided = append(w.undecided, m.Text)
+	case "rejected":
+		w.reject(slug(m.Name), m.Text, m.Calls)
+	}
+}
+
+// reject takes an error of that judge, and the calls of the operations that it names. The name of the promise
+// is the mark. It may be empty.
+func (w *Workload) reject(promise, text string, calls []int64) {
 	var named []*operation
 	for _, call := range calls {
 		if at := slices.IndexFunc(w.history, func(o *operation) bool { return o.call == call }); at >= 0 {
 			named = append(named, w.history[at])
 		}
 	}
-	v := contradiction("own-judge", fmt.Sprintf("the judge of the client program says: %.500s", text), named)
-	if len(named) == 0 || named[0].outcome != answered {
+	says := "the judge of the client program says"
+	if promise != "" {
+		says += " that " + promise + " is broken"
+	}
+	v := contradiction("own-judge", fmt.Sprintf("%s: %.500s", says, text), named)
+	if v.Mark = cmp.Or(promise, v.Mark); len(named) == 0 || named[0].outcome != answered {
 		v.Step, v.At = w.config.Run.Kernel.Steps(), int64(w.now())
 	}
-	w.verdict = append(w.verdict, v)
+	same := 0
+	for _, other := range w.verdict {
+		if other.Mark == v.Mark {
+			same++
+		}
+	}
+	if same < checker.MaxViolationsOfARule {
+		w.verdict = append(w.verdict, v)
+	}
+}
+
+// exempt takes what a judge has left out.
+func (w *Workload) exempt(who sim.ProcID, what string) {
+	if w.config.Run.Exempt(checker.ExemptLeftOutByJudge); w.listens() && !slices.Contains(w.exempted, what) {
+		w.exempted = append(w.exempted, what)
+		w.note(who, kind.Told, fmt.Sprintf("does not judge this: %.500s", what))
+	}
 }

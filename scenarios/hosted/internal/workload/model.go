@@ -59,10 +59,11 @@ type operation struct {
 	key     int
 	outcome outcome
 
-	began                sim.Time
+	began, ended         sim.Time
 	beganStep, endedStep uint64
 	call, ret            int64 // positions among all beginnings and ends, from 1
 
+	reason string // the error
 	answer json.RawMessage
 	seen   string   // the answer of reads
 	list   []string // of readsLog

@@ -41,31 +41,36 @@ type Config struct {
 	// The functions may be nil. They are called within a system call of a guest.
 	Serves func()                                           // is called at the first answer
 	Gone   func(server sim.ProcID) bool                     // reports whether a server owes no answers
+	Faults func() []string                                  // returns the families of faults that have struck
 	Tell   func(who sim.ProcID, format string, args ...any) // tells the narrator
 }
 
 // Workload is the workload of one run.
 type Workload struct {
-	plan    *Plan
-	config  Config
-	clients []client
-	history []*operation // by invocation
-	events  int64        // beginnings and ends of operations so far
-	serves  bool
-	final   bool
-	finalAt sim.Time
-	closed  bool
-	cutOff  string // why the run has no verdict, although no program is wrong
-	judging judging
-	unheard sim.ProcID          // a client with a judge that is not the first one
-	verdict []checker.Violation // of the client's own judge
-	counts  counts
-	mistake error
+	plan      *Plan
+	config    Config
+	clients   []client
+	history   []*operation // by invocation
+	events    int64        // beginnings and ends of operations so far
+	serves    bool
+	final     bool
+	finalAt   sim.Time
+	closed    bool
+	cutOff    string // why the run has no verdict, although no program is wrong
+	judging   judging
+	unheard   sim.ProcID          // a client with a judge that is not the first one
+	verdict   []checker.Violation // of the client's own judge
+	undecided []string            // what that judge could not decide
+	exempted  []string            // what judges have left out
+	retired   []bool              // by position in Config.Servers
+	orders    []Order
+	counts    counts
+	mistake   error
 }
 
 // New returns the workload of a run. Call it after the Reset of c.Run.
 func (p *Plan) New(c Config) *Workload {
-	w := &Workload{plan: p, config: c, clients: make([]client, c.Clients)}
+	w := &Workload{plan: p, config: c, clients: make([]client, c.Clients), retired: make([]bool, len(c.Servers))}
 	w.counts.named = make([]uint64, len(p.milestones))
 	for i := range w.clients {
 		w.clients[i].reset(w, i+1)
@@ -74,6 +79,14 @@ func (p *Plan) New(c Config) *Workload {
 }
 
 func (w *Workload) now() sim.Time { return w.config.Run.Kernel.Now() }
+
+// clientOf returns the client on a machine, or nil.
+func (w *Workload) clientOf(who sim.ProcID) *client {
+	if id := int(who) - int(stage.ClientBase); id >= 1 && id <= len(w.clients) {
+		return &w.clients[id-1]
+	}
+	return nil
+}
 
 // Serves reports whether a client has had an answer.
 func (w *Workload) Serves() bool { return w.serves }
