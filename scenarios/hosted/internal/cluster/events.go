@@ -139,6 +139,9 @@ func (n *node) noteLine(l *life) {
 			e.Add(n.Proc, kind.Log, text)
 		}
 	}
+	if w.cues.watching {
+		n.logged(line)
+	}
 	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
 	if l.gaveUp == "" && slices.ContainsFunc(r.givesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
 		l.gaveUp = briefly(string(line))

@@ -29,8 +29,15 @@ func (w *world) Disturb(d sim.Disturbance) {
 	if w.config.Narrator != nil {
 		w.tell(0, "%s", w.stage.Vocabulary.Line(d))
 	}
+	w.strike(d)
+}
+
+func (w *world) strike(d sim.Disturbance) {
 	w.disturbed[d.Key.Purpose()] = true
 	switch down := time.Duration(d.Value.For); d.Key.Purpose() {
+	case purposeGoroutine: // it has begun in the turn of the server
+	case purposeAimed:
+		w.strikeAimed(d)
 	case purposeTermAt:
 		n := w.node(d.Key.Subject().A)
 		n.terminate(down)
@@ -56,6 +63,11 @@ func (w *world) Leader() sim.ProcID { return w.leader }
 
 func (w *world) Members() (voters, learners faults.Side) { return w.members(), 0 }
 
+func (w *world) Unblock(from, to sim.ProcID) {
+	w.Links.Unblock(from, to)
+	w.node(to).recovers(recoveryHeal)
+}
+
 func (w *world) Crash(id sim.ProcID, down time.Duration) { w.node(id).kill(stage.Crashed, down) }
 
 func (w *world) PowerLoss(id sim.ProcID, down time.Duration) { w.node(id).kill(stage.PowerLost, down) }
@@ -71,6 +83,7 @@ func (w *world) Resume(id sim.ProcID) {
 	n := w.node(id)
 	if n.held--; n.held == 0 {
 		w.note(id, kind.Resumed, "goes on")
+		n.recovers(recoveryResume)
 		n.wake()
 	}
 }
@@ -145,17 +158,6 @@ func (n *node) survives(m moment) bool {
 		}
 	}
 	return true
-}
-
-// askPauses returns how often goroutines of this life may stand still.
-func (n *node) askPauses(p sim.Purpose) int { return int(min(n.ask(p), 1000)) }
-
-// notePauses notes the goroutines that have begun to stand still in the last turn.
-func (n *node) notePauses() {
-	for l := n.life; l.pauses < l.process.Pauses(); l.pauses++ {
-		n.world.counts.goroutines++
-		n.world.note(n.Proc, kindGoroutine, "has a goroutine that stands still before a lock or a channel operation")
-	}
 }
 
 // terminate sends SIGTERM. The server starts again the given time after its exit.

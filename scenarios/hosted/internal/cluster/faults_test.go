@@ -3,7 +3,6 @@
 package cluster
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -118,38 +117,6 @@ func TestRot(t *testing.T) {
 	r.wrote(t, "n1", "the log is damaged")
 	if !slices.Contains(r.exemptions(), "damaged-server") || len(r.events("n1", kind.Panicked, "")) > 0 {
 		t.Errorf("exemptions %v, violations %v", r.exemptions(), r.Violations)
-	}
-}
-
-// The schedule chooses the places in the code, so the test tries until it has those of watchLocks.
-func TestGoroutinesStandStill(t *testing.T) {
-	s := systemOf(t, "locks")
-	for schedule := range 60 {
-		r := play(t, s, fmt.Sprint("schedule n1 t1 = ", schedule+1), "goroutine n1 t1 = 10")
-		if r.ends(t, "", ""); len(r.events("n2", kind.Log, "held up")) > 0 {
-			t.Error("n2 has a pause without the fault")
-		}
-		if len(r.events("n1", kind.Log, "held up")) > 0 {
-			r.first(t, "n1", kindGoroutine, "")
-			return
-		}
-	}
-	t.Error("no goroutine has noticed a pause")
-}
-
-// Goroutines stand still only within the fault window. goroutine-later also waits for the first answer.
-func TestGoroutinesStandStillInTheWindow(t *testing.T) {
-	s, pauses := systemOf(t, "locks slow-start"), 0
-	for schedule := range 5 {
-		r := play(t, s, fmt.Sprint("schedule n2 t1 = ", schedule+1), "goroutine-later n2 t1 = 1000", "crash-at n1 #0 = at 1.49s for 1s")
-		for _, e := range r.events("n2", kindGoroutine, "") {
-			if pauses++; e.At < r.first(t, "c1", kind.Completed, "").At || e.At > sim.Time(1500*ms) {
-				t.Fatalf("schedule %d has a pause at %v", schedule+1, e.At)
-			}
-		}
-	}
-	if pauses == 0 {
-		t.Error("no goroutine stood still")
 	}
 }
 

@@ -1,7 +1,9 @@
 package cluster
 
 import (
+	"bytes"
 	"encoding/json"
+	"iter"
 	"slices"
 	"strings"
 )
@@ -50,4 +52,50 @@ func fieldsOf(line string) (level, message, rest string) {
 		}
 	}
 	return level, message, rest
+}
+
+// templateWords is the most words of a template.
+const templateWords = 8
+
+// template yields the words that lines of one kind have in common: the first ones of the message, without those
+// that have a digit, and up to the first value.
+func template(line []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		if _, message, found := bytes.Cut(line, []byte(`"msg":"`)); found && line[0] == '{' {
+			line, _, _ = bytes.Cut(message, []byte(`"`))
+		} else if _, message, found := bytes.Cut(line, []byte(" msg=")); found {
+			line = message
+		}
+		count := 0
+		for word := range bytes.FieldsSeq(line) {
+			if count > 0 && bytes.IndexByte(word, '=') >= 0 || count == templateWords {
+				return
+			}
+			if bytes.ContainsAny(word, "0123456789") {
+				continue
+			}
+			if count++; !yield(word) {
+				return
+			}
+		}
+	}
+}
+
+// logged is the cue of a line.
+func (n *node) logged(line []byte) {
+	hash := uint64(hashStart)
+	for word := range template(line) {
+		hash = hashOf(hash, word)
+	}
+	n.cue(cueLog, hash, 0, func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) })
+}
+
+const hashStart = 14695981039346656037
+
+// hashOf adds a text to a hash (FNV-1a).
+func hashOf[Text string | []byte](hash uint64, text Text) uint64 {
+	for i := range len(text) {
+		hash = (hash ^ uint64(text[i])) * 1099511628211
+	}
+	return hash
 }

@@ -38,7 +38,8 @@ func families() []family {
 		{"pause", 30, []sim.Purpose{faults.PurposePause, faults.PurposeAimPause}, func(o *scenarios.Options, d drawer) {
 			o.Faults.Pause, o.Faults.AimPause = d.always(d.servers), d.aimed("aim_pause")
 		}},
-		{"goroutine", 30, []sim.Purpose{purposeGoroutine, purposeGoroutineLater}, nil},
+		{"goroutine", 60, []sim.Purpose{purposeGoroutine}, nil},
+		{"aimed", 60, []sim.Purpose{purposeAimed}, nil},
 		{"sigterm", 30, []sim.Purpose{purposeTermAt, purposeTerm}, nil},
 		{"kill", 40, []sim.Purpose{faults.PurposeCrashAt, faults.PurposeAimCrash, faults.PurposeCrash, faults.PurposeCrashLoop}, func(o *scenarios.Options, d drawer) {
 			f := &o.Faults
@@ -100,13 +101,18 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 		Timeout: t, Window: f.window, CutMin: t / 2, CutMax: 10 * t, OnDeadline: sim.Ratio{Num: 1, Den: 4},
 		DownMin: t / 10, DownMax: 3 * t, PauseMin: t / 5, PauseMax: 5 * t, StallMin: t, StallMax: 10 * t,
 	}
-	d := drawer{seed, int64(len(f.servers)), slices.ContainsFunc(f.servers, func(r *role) bool { return r.leadsLog != "" })}
+	d := drawer{seed, int64(len(f.servers)), f.logsLeader()}
 	for _, family := range families() {
 		if family.set != nil && f.chosen(seed, family) {
 			family.set(&c.Options, d)
 		}
 	}
 	return c
+}
+
+// logsLeader reports whether the log says which server leads.
+func (f *File) logsLeader() bool {
+	return slices.ContainsFunc(f.servers, func(r *role) bool { return r.leadsLog != "" })
 }
 
 func setMessages(o *scenarios.Options, d drawer) {

@@ -53,6 +53,9 @@ func sameRule(a, b checker.Violation) bool {
 
 // Words implements scenarios.Wording, so that explain names the model, too.
 func (w *world) Words(d sim.Disturbance) string {
+	if words := w.cueWords(d); words != "" {
+		return words
+	}
 	switch d.Key.Purpose() {
 	case faults.PurposePower, faults.PurposePowerAt, faults.PurposeBlackout:
 		if w.passesOnExt4 {

@@ -53,7 +53,6 @@ type life struct {
 	down     time.Duration // with stopping: from its exit to the next start
 	gaveUp   string        // its line with a part from role.givesUp
 	trouble  diskTrouble
-	pauses   int // of goroutines so far
 }
 
 const (
@@ -175,6 +174,9 @@ func (n *node) start() {
 		return
 	}
 	l.process, n.life = process, l
+	if process.Watch(w.cues.watching); n.lives > 1 {
+		n.recovers(recoveryStart)
+	}
 }
 
 // ask asks the fates about this life.
@@ -202,7 +204,7 @@ func (n *node) processConfig(l *life) native.Config {
 	}
 	arguments := n.role.args
 	if !n.isClient() {
-		arguments, c.Pauses = slices.Concat(arguments, w.system.serverArgs), n.askPauses(purposeGoroutine)
+		arguments, c.AtPlace = slices.Concat(arguments, w.system.serverArgs), n.atPlace
 		c.Patience = cmp.Or(c.Patience, serverPatience)
 	}
 	for _, argument := range arguments {
@@ -226,7 +228,6 @@ func (n *node) run() {
 		goesOn := n.life.process.Run()
 		n.worked += n.life.process.Ahead() - ahead
 		n.life.trouble.note(n)
-		n.notePauses()
 		switch {
 		case n.Death != stage.Alive:
 			n.bury()
@@ -268,7 +269,9 @@ func (n *node) checkReady() {
 	if l.ready || l.stopping || r.readyLog != "" && !l.logReady || r.readyPort != 0 && !n.sockets.Listens(r.readyPort) {
 		return
 	}
-	l.ready, n.wasReady = true, true
+	if l.ready, n.wasReady = true, true; n.lives > 1 {
+		n.recovers(recoveryReady)
+	}
 	if r.readyLog != "" || r.readyPort != 0 {
 		n.world.note(n.Proc, kindReady, "is ready", "mark", -1)
 	}

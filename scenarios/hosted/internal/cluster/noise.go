@@ -19,12 +19,12 @@ func (w *world) noise(v *sim.Vocabulary, load workload.Config) func(sim.Purpose)
 		draw := n.Draw
 		switch {
 		case draw == nil, !spec.Fault, p == faults.PurposeClock: // a clock drifts from the start
+		case p == purposeGoroutine, p == purposeAimed: // they are asked about only while faults strike
 		case spec.Timed:
 			n.Draw = func(words *sim.Words) sim.Value { return w.postponed(draw(words)) }
 		default:
 			n.Draw = func(words *sim.Words) sim.Value {
-				// goroutine-later is for the processes that have started before the faults began.
-				if w.faultsBegun == (p == purposeGoroutineLater) {
+				if !w.faultsBegun {
 					return sim.Value{}
 				}
 				return draw(words)
@@ -61,8 +61,12 @@ func (w *world) plainNoise(p sim.Purpose, load workload.Config) sim.Noise {
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} }}
 	case p == purposeSetting:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return w.file.settings[w.drawing].draw(words) }}
-	case (p == purposeGoroutine || p == purposeGoroutineLater) && w.has(p):
-		return sim.Noise{Chance: sim.Ratio{Num: 2, Den: 3}, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, 10)} }}
+	case p == purposeEarly && k.Window > 0:
+		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 8}, Draw: func(*sim.Words) sim.Value { return sim.Value{N: 1} }}
+	case p == purposeGoroutine && w.has(p):
+		return sim.Noise{Chance: always, Draw: w.drawStall}
+	case p == purposeAimed && w.has(p):
+		return sim.Noise{Chance: always, Draw: w.drawAimed}
 	case p == purposeTerm && w.has(p):
 		return sim.Noise{Chance: d.perMoment("term"), Weights: weights, Draw: func(words *sim.Words) sim.Value { return sim.Value{For: down(words)} }}
 	case p == purposeTermAt && w.has(p):
@@ -120,14 +124,6 @@ func (w *world) layGiven() {
 // serves takes the first answer to a client.
 func (w *world) serves() {
 	w.counts.lateAnswer = w.faultsEnded
-	for _, n := range w.servers() {
-		if !n.up() {
-			continue
-		}
-		if count := n.askPauses(purposeGoroutineLater); count > 0 {
-			n.life.process.AllowPauses(count)
-		}
-	}
 	w.beginFaults()
 }
 
@@ -140,6 +136,7 @@ func (w *world) beginFaults() {
 		return
 	}
 	w.faultsBegun = true
+	w.watch(true)
 	w.stage.Engine.LayDrawn()
 	for w.drawing = 0; w.drawing < ownSlots; w.drawing++ {
 		keys := []sim.Key{sim.MakeKey(purposeUpgrade, sim.Subject{Ordinal: uint32(w.drawing)})}

@@ -29,12 +29,11 @@ func (r rules) EndFaults() {
 	}
 	r.faultsEnded, r.rolling.active = true, false
 	r.tell(0, "all faults end")
+	r.watch(false)
 	r.stage.EndFaults()
 	for _, n := range r.servers() {
 		n.Disk.Full(0, 0)
-		if n.up() {
-			n.life.process.AllowPauses(0)
-		} else if n.begun && !n.GivenUp() {
+		if !n.up() && n.begun && !n.GivenUp() {
 			n.ScheduleRestart(0)
 		}
 	}

@@ -24,7 +24,8 @@ const (
 	purposeTerm
 	purposeUpgrade
 	purposeWallStep
-	purposeGoroutineLater
+	purposeAimed
+	purposeEarly
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -91,19 +92,15 @@ func (f *File) specs() []sim.Spec {
 func ownSpecs(momentNames []string) []sim.Spec {
 	const life = sim.FieldA | sim.FieldEpoch
 	return []sim.Spec{
-		wallStepSpec(),
+		wallStepSpec(), stallSpec(), aimedSpec(),
 		{
 			Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Fields: life, Value: sim.CountFormat{},
 			Doc:   "the goroutines of a process take turns in a random order, and it gets other random numbers",
 			Words: lifeWords("lets its goroutines take turns in a random order"),
 		}, {
-			Purpose: purposeGoroutine, Name: "goroutine", Fault: true, Fields: life, Value: sim.CountFormat{},
-			Doc:   "in one life of a server, at most this many times a goroutine stands still before a lock or a channel operation",
-			Words: lifeWords("has goroutines that stand still before a lock or a channel operation"),
-		}, {
-			Purpose: purposeGoroutineLater, Name: "goroutine-later", Fault: true, Fields: life, Value: sim.CountFormat{},
-			Doc:   "like goroutine, but only from the first answer to a client on",
-			Words: lifeWords("has goroutines that stand still before a lock or a channel operation, once the cluster serves"),
+			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},
+			Doc:   "random faults, stalls and aimed faults begin at the start, and not with the first answer to a client",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "faults can strike before the cluster serves" },
 		}, {
 			Purpose: purposeTermAt, Name: "term-at", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: sim.SpanFormat{},
 			Doc: "a server gets SIGTERM, and starts again the given time after its exit",
@@ -152,7 +149,7 @@ func (f *File) checkDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenari
 		}
 	}
 	switch client := s.A > stage.ClientBase; {
-	case client && (p == purposeGoroutine || p == purposeGoroutineLater || p == purposeTermAt || p == purposeTerm || p == purposeWallStep || disk.Owns(p)):
+	case client && (p == purposeGoroutine || p == purposeAimed || p == purposeTermAt || p == purposeTerm || p == purposeWallStep || disk.Owns(p)):
 		return fmt.Errorf("%s is a client: %s is about servers", stage.NameOf(s.A), spec.Name)
 	case !client && spec.Class == sim.ClassOperation:
 		return fmt.Errorf("%s is a server: %s is about clients", stage.NameOf(s.A), spec.Name)

@@ -49,6 +49,7 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	rolling                  rolling
+	cues                     cues
 	disturbed                [256]bool     // by purpose: a timed fault has had its time
 	memberships              []faults.Side // the members after each action that took one away
 	passesOnExt4             bool          // the run with the model ext4 has none of the violations
@@ -69,7 +70,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		n.install()
 	}
 	w.layGiven()
-	if c.Noisy && (drawer{seed: c.Seed}).between("faults at the start", 0, 7) == 0 {
+	if !w.stage.Fates.Ask(sim.MakeKey(purposeEarly, sim.Subject{}), 0, 0).Calm() {
 		w.beginFaults()
 	}
 	w.startWaiting()
@@ -102,7 +103,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	w.run = run{config: c}
 	load := workload.Config{
 		Run: &w.stage, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
-		Budget: c.Budget, Serves: w.serves, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+		Budget: c.Budget, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
 	}
 	if c.Narrator != nil {
 		load.Tell = w.tell
@@ -232,7 +233,7 @@ func (c *counts) own() []runs.OwnCount {
 		{Group: "servers", Name: "sigterms_unheeded", Count: c.forced, Doc: "times that a server was killed, because it did not exit after SIGTERM"},
 		{Group: "servers", Name: "upgrades", Count: c.upgrades, Doc: "times that a server was given its other build"},
 		{Group: "servers", Name: "replacements", Count: c.replaced, Doc: "times that a client gave a server an empty disk"},
-		{Group: "servers", Name: "goroutine_pauses", Count: c.goroutines, Doc: "times that a goroutine stood still before a lock or a channel operation"},
+		{Group: "servers", Name: "goroutine_pauses", Count: c.goroutines, Doc: "times that a goroutine stood still before a lock, a channel operation or a call of the disk"},
 		{Group: "servers", Name: "exits_excused", Count: c.excused, Doc: "exits of servers that an exemption explains"},
 	}
 	for m, row := range momentRows() {

@@ -45,6 +45,8 @@ func kindOf(letter byte) byte {
 		return abi.SimSized + 32
 	case 'm': // struct msghdr
 		return abi.SimSized + 56
+	case 'f': // the callers of a place
+		return abi.SimSized + 8*abi.SimFrames
 	}
 	return letter // abi.SimNumber, ...
 }
@@ -59,7 +61,7 @@ var calls = [abi.SimCalls]struct {
 	abi.SimBoot:     {kinds: "n"},
 	abi.SimFiltered: {kinds: "n"},
 	abi.SimWait:     {"n", (*Process).wait},
-	abi.SimPause:    {"n", (*Process).pause},
+	abi.SimPlace:    {"fnn", (*Process).atPlace},
 	abi.SimNoMemory: {"", (*Process).noMemory},
 	abi.SimKilled:   {"n", func(p *Process, c *call) int64 { return p.end(Exit{Signal: Signal(c.int(0))}) }},
 

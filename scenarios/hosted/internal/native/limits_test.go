@@ -143,7 +143,7 @@ func TestNoGuestOutlivesItsHost(t *testing.T) {
 		worker.FromImages(func() { v.play(t, worker) })
 		worker.FromImages(func() {
 			other := newWorld(t, 1)
-			other.worker, other.n1.config.Pauses = worker, 3
+			other.worker, other.n1.config.AtPlace = worker, stallFirst(3)
 			tape := other.n1.start("ledger").process.guest.player.tape
 			other.pass(v.at + time.Second/4)
 			fmt.Println(tape.origin.pid, worker.shelf.images.Front().Value.(*image).pid, tape.guest.pid)

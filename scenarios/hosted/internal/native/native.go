@@ -36,9 +36,10 @@ type Config struct {
 
 	Seed    uint64 // of all randomness in the process
 	Shuffle bool   // ready goroutines run in a random order
-	// Pauses is how often at most a goroutine stands still before a lock or a channel operation, for up to
-	// half a second. The seed chooses a few places in the code, and the moments.
-	Pauses int
+	// AtPlace is called when a goroutine comes to a place for the first time since Process.Watch. It returns for
+	// how long the goroutine stands still, and from which time of the monotonic clock on it wants the next call
+	// for this place. It may be called earlier, because a place can have several callers.
+	AtPlace func(*Place) (stall time.Duration, again int64)
 
 	Files   *files.FS
 	Sockets *sockets.Stack

@@ -13,7 +13,7 @@ import (
 // player stands between a Process and its tape. The process has a header of its own, which no guest sees.
 //
 // What the host gives in an exchange is a list of changes to the shared memory: an offset, a length, and the bytes.
-// A negative length erases. An answer has PauseSkip and Queued, and then the queue or the fetched bytes.
+// A negative length erases. An answer has Queued, and then the queue or the fetched bytes.
 type player struct {
 	crew   *crew
 	tape   *tape
@@ -254,7 +254,7 @@ func (p *player) give(changes []byte) (err error) {
 // hear returns the answer of the real process. It is valid until the next call.
 func (p *player) hear() []byte {
 	h := p.tape.guest.header
-	p.answer = le.AppendUint64(le.AppendUint64(p.answer[:0], uint64(h.PauseSkip)), uint64(h.Queued))
+	p.answer = le.AppendUint64(p.answer[:0], uint64(h.Queued))
 	if h.Fetch[1] != 0 {
 		p.answer = append(p.answer, h.Fetched[:min(uint64(h.Fetch[1]), abi.SimMaxIO)]...)
 		return p.answer
@@ -276,9 +276,9 @@ func clearPadding(input []byte) { clear(input[len(input) : (len(input)+7)&^7]) }
 // take writes an answer to the header of the process.
 func (p *player) take(answer []byte) {
 	h := p.header
-	if h.PauseSkip, h.Queued = word(answer, 0), word(answer, 1); h.Fetch[1] != 0 {
-		copy(h.Fetched[:], answer[16:])
+	if h.Queued = word(answer, 0); h.Fetch[1] != 0 {
+		copy(h.Fetched[:], answer[8:])
 	} else {
-		copy(h.Queue[:], answer[16:])
+		copy(h.Queue[:], answer[8:])
 	}
 }

@@ -20,7 +20,7 @@ type Process struct {
 	worker *Worker
 	guest  *guest
 	random rand.PCG
-	pauses int
+	binary *Binary
 
 	state    state
 	serving  bool // the host is inside a call

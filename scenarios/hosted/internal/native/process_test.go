@@ -38,7 +38,7 @@ func trace(t *testing.T, seed uint64, change func(*Config)) string {
 }
 
 func TestSameSeedSameRun(t *testing.T) {
-	withPauses := func(c *Config) { c.Pauses = 3 }
+	withPauses := func(c *Config) { c.AtPlace = stallFirst(3) }
 	want := trace(t, 1, withPauses)
 	var done atomic.Bool
 	var busy sync.WaitGroup
@@ -70,26 +70,48 @@ func TestSameSeedSameRun(t *testing.T) {
 	}
 }
 
-// The places of pauses depend on the binary, so the test searches for a seed.
-func TestPausesOpenARace(t *testing.T) {
-	shows := func(seed uint64, pauses int) bool {
-		m := newWorld(t, seed).n1
-		m.config.Pauses = pauses
-		output := m.start("race").finish(Exit{})
-		if m.process.Pauses() > pauses {
-			t.Errorf("seed %d: %d pauses, want at most %d", seed, m.process.Pauses(), pauses)
+// stallFirst lets goroutines stand still at the first places of the test program.
+func stallFirst(count int) func(*Place) (time.Duration, int64) {
+	return func(p *Place) (time.Duration, int64) {
+		if p.Package != "main" || count == 0 {
+			return 0, never
 		}
-		return output == "true\n"
+		count--
+		return 3 * time.Millisecond, 0
 	}
-	for seed := range uint64(500) {
-		if shows(seed, 0) {
-			t.Fatalf("seed %d shows the race without pauses", seed)
+}
+
+// The program has two locks, and a race shows if a goroutine stands still before the second one.
+func TestAStallOpensARace(t *testing.T) {
+	var names []string
+	shows := func(stalled int) bool {
+		m := newWorld(t, 1).n1
+		names = nil
+		m.config.AtPlace = func(p *Place) (stall time.Duration, again int64) {
+			if !strings.HasPrefix(p.Name, "main.race.func1 (main.go:") {
+				return 0, never
+			}
+			if names = append(names, p.Name); len(names) == stalled {
+				stall = 5 * time.Millisecond
+			}
+			return stall, never
 		}
-		if shows(seed, 5) {
-			return
-		}
+		return m.start("race").finish(Exit{}) == "true\n"
 	}
-	t.Error("no seed shows the race")
+	if shows(0) || shows(1) || !shows(2) || len(names) != 2 || names[0] == names[1] {
+		t.Errorf("the race must show only with a stall at the second of two places; the places are %q", names)
+	}
+}
+
+func TestPlacesOfTheDisk(t *testing.T) {
+	m, found := newWorld(t, 1).n1, false
+	m.config.AtPlace = func(p *Place) (time.Duration, int64) {
+		found = found || p.Disk && p.Package == "main"
+		return 0, never
+	}
+	if m.start("churn").finish(Exit{}); !found {
+		t.Error("no call of the disk was a place of the program")
+	}
 }
 
 func TestTLSBetweenMachines(t *testing.T) {

@@ -35,7 +35,7 @@ type variant struct {
 func (v variant) play(t *testing.T, worker *Worker) string {
 	w := newWorld(t, v.seed)
 	m, stacks := w.n1, ""
-	w.worker, m.config.Pauses = worker, 3
+	w.worker, m.config.AtPlace = worker, stallFirst(3)
 	m.start(strings.Fields(v.args)...)
 	switch w.pass(v.at); v.what % 4 {
 	case 0:

@@ -8,12 +8,3 @@ func (p *Process) Ahead() time.Duration {
 	now, _ := p.config.Clock()
 	return time.Duration(max(0, p.now-uptime-now))
 }
-
-// AllowPauses replaces Config.Pauses: goroutines stand still at most this often from now on. Call it between
-// two turns of the process.
-func (p *Process) AllowPauses(count int) {
-	if p.alive() {
-		p.config.Pauses = p.pauses + count
-		p.planPause()
-	}
-}

@@ -93,7 +93,7 @@ func (w *Worker) start(b *Binary, c Config, filter filterFunc) (*Process, error)
 		return nil, fmt.Errorf("the memory of a guest cannot be made: %w", err)
 	}
 	w.guests = append(w.guests, g)
-	p := &Process{config: c, worker: w, guest: g, state: held}
+	p := &Process{config: c, worker: w, guest: g, binary: b, state: held}
 	p.random.Seed(c.Seed, 0x6e6174697665)
 	if err = p.describe(); err == nil && w.shelf.open && c.Debug == nil {
 		err = w.play(g, b, c.Patience)
@@ -121,7 +121,7 @@ func (p *Process) describe() error {
 	}
 	copy(h.Strings[:], text)
 	h.Magic, h.Argc, h.Envc, h.Memory = abi.SimMagic, int64(len(c.Args)), int64(len(c.Env)), c.Memory
-	h.Seed, h.PauseSalt = [2]uint64{p.random.Uint64(), p.random.Uint64()}, p.random.Uint64()
+	h.Seed = [2]uint64{p.random.Uint64(), p.random.Uint64()}
 	h.LookCost, h.CallCost, h.SwitchCost, h.Slice = lookCost, callCost, switchCost, slice
 	h.Advice = advice
 	if c.Shuffle {
@@ -130,7 +130,6 @@ func (p *Process) describe() error {
 	if c.Debug != nil {
 		h.Traceable = 1
 	}
-	p.planPause()
 	for number, call := range &calls {
 		for i, kind := range []byte(call.kinds) {
 			h.Kinds[number][i] = kindOf(kind)
@@ -238,29 +237,4 @@ func filter(gate uint64, forks bool) []uint64 {
 	}
 	add(finish, kill, 0, 0)
 	return program
-}
-
-// planPause tells the guest when it next asks for a pause. The distances range from one passage of a chosen
-// place to thousands, so that pauses come at the start and later.
-func (p *Process) planPause() {
-	h := p.guest.header
-	if h.PauseOneIn = 0; p.pauses < p.config.Pauses {
-		h.PauseOneIn, h.PauseSkip = 8, p.spread(14)
-	}
-}
-
-// pause answers a goroutine that has come to a chosen place.
-func (p *Process) pause(*call) int64 {
-	p.pauses++
-	p.planPause()
-	return 1000 * (1 + p.spread(19))
-}
-
-// Pauses returns how often a goroutine has stood still because of Config.Pauses.
-func (p *Process) Pauses() int { return p.pauses }
-
-// spread draws a number below 1<<bits whose length in bits is about uniform.
-func (p *Process) spread(bits uint64) int64 {
-	length := 1 + p.random.Uint64()%bits
-	return int64(p.random.Uint64() >> (64 - length))
 }

@@ -107,6 +107,7 @@ func (m *machine) start(args ...string) *machine {
 	p, err := m.w.worker.Start(m.w.binary, m.config)
 	check(m.w.t, err)
 	m.process = p
+	p.Watch(true)
 	m.poke()
 	return m
 }

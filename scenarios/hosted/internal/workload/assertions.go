@@ -38,7 +38,9 @@ func (w *Workload) assertion(who sim.ProcID, name, details string) {
 }
 
 func (w *Workload) milestone(who sim.ProcID, name string) {
-	w.counts.milestones++
+	if w.counts.milestones++; w.config.Reached != nil {
+		w.config.Reached(who, name)
+	}
 	if at := slices.Index(w.plan.milestones, name); at >= 0 {
 		w.counts.named[at]++
 	}

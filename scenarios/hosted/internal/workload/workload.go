@@ -39,10 +39,11 @@ type Config struct {
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
 
 	// The functions may be nil. They are called within a system call of a guest.
-	Serves func()                                           // is called at the first answer
-	Gone   func(server sim.ProcID) bool                     // reports whether a server owes no answers
-	Faults func() []string                                  // returns the families of faults that have struck
-	Tell   func(who sim.ProcID, format string, args ...any) // tells the narrator
+	Serves  func()                                           // is called at the first answer
+	Reached func(who sim.ProcID, milestone string)           // is called at each milestone
+	Gone    func(server sim.ProcID) bool                     // reports whether a server owes no answers
+	Faults  func() []string                                  // returns the families of faults that have struck
+	Tell    func(who sim.ProcID, format string, args ...any) // tells the narrator
 }
 
 // Workload is the workload of one run.

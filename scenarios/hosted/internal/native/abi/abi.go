@@ -22,11 +22,20 @@ const (
 	SimBoot     = 500 + iota // (address of the guest's only SYSCALL); the host then writes the filter
 	SimFiltered              // (result of seccomp)
 	SimWait                  // (deadline or 0); the result is the number of events
-	SimPause                 // (place in the code); the result is for how long the goroutine stands still
+	SimPlace                 // (SimFrames return addresses, kind, address of the time of the next such call); the result is for how long the goroutine stands still
 	SimNoMemory              // (): the guest is at its limit
 	SimKilled                // (signal): the program does not handle a signal that ends it
 	SimCalls    = 512
 )
+
+// These are the kinds of places in the code.
+const (
+	SimAtLock = iota // before a lock or a channel operation
+	SimAtDisk        // before a call that opens, syncs, resizes, renames or removes a file
+)
+
+// SimFrames is the most callers that a place has.
+const SimFrames = 12
 
 // SimLater is the error number that parks the calling goroutine until an event names it.
 const SimLater = 1000
@@ -111,7 +120,6 @@ type SimHeader struct {
 	Slice                          int64
 	Memory                         int64
 	Advice                         int64 // of madvise, for memory that the runtime will soon use
-	PauseSalt                      uint64
 	Argc, Envc, FilterLength       int64
 	Host                           int64 // its process id
 	Traceable                      int64 // if not 0, any debugger of the same user may attach
@@ -126,8 +134,7 @@ type SimHeader struct {
 	Now, Wall       int64 // Wall is the time since 1970, less Now
 	Result, Replied int64
 	Fetch           [2]int64 // if its length is not 0, the guest copies this memory to Fetched, and waits again
-	PauseOneIn      uint64   // one place in this many asks for a pause; 0 is none
-	PauseSkip       int64    // after passing such places this often
+	Depths          [2]int64 // so many callers tell places apart, by SimAtLock and SimAtDisk; with 0, they make no SimPlace
 	DiskWrites      int64    // the disk has room for this many predicted writes, or until the next sync
 	Queued          int64
 

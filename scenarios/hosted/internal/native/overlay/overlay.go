@@ -5,7 +5,7 @@
 //   - The runtime has one thread. No signal preempts a goroutine, and LockOSThread does nothing.
 //   - The collector stops the world.
 //   - The clock moves only when the program reads it, switches goroutines, makes a call, or waits.
-//   - Ready goroutines can run in a seeded order, and stand still before locks and channel operations.
+//   - Ready goroutines can run in a seeded order, and stand still before locks, channel operations and calls of the disk.
 //
 // Each change of the overlay compiles all packages of all guests again.
 package overlay
@@ -25,6 +25,8 @@ var (
 	gate string
 	//go:embed kernel.go.txt
 	kernel string
+	//go:embed places.go.txt
+	places string
 	//go:embed predict.go.txt
 	predict string
 	//go:embed scheduler.go.txt
@@ -33,6 +35,8 @@ var (
 
 // gated are the files whose SYSCALL instructions become calls of simGate.
 var gated = []string{"runtime/sys_linux_amd64.s", "syscall/asm_linux_amd64.s", "internal/runtime/syscall/linux/asm_linux_amd64.s"}
+
+const diskCalls = "syscall/zsyscall_linux_amd64.go"
 
 // change names the only place in a file where anchor stands.
 type change struct{ file, anchor, text string }
@@ -64,13 +68,22 @@ var insertions = []change{
 	{"runtime/lock_futex.go", "func beforeIdle(", "simIdle(); return nil, true"},
 	{"runtime/netpoll_epoll.go", "func netpollinit() ", "return"},
 	{"runtime/netpoll_epoll.go", "func netpollBreak() ", "return"},
-	// Pauses.
-	{"runtime/chan.go", "func chansend1(", "simAt(sys.GetCallerPC())"},
-	{"runtime/chan.go", "func chanrecv1(", "simAt(sys.GetCallerPC())"},
-	{"runtime/chan.go", "func chanrecv2(", "simAt(sys.GetCallerPC())"},
-	{"runtime/select.go", "func selectgo(", "simAt(sys.GetCallerPC())"},
+	// Places.
+	{"runtime/chan.go", "func chansend1(", "simAtLock()"},
+	{"runtime/chan.go", "func chanrecv1(", "simAtLock()"},
+	{"runtime/chan.go", "func chanrecv2(", "simAtLock()"},
+	{"runtime/chan.go", "func selectnbsend(", "simAtLock()"},
+	{"runtime/chan.go", "func closechan(", "simAtLock()"},
+	{"runtime/select.go", "func selectgo(", "simAtLock()"},
 	{"internal/sync/mutex.go", "func (m *Mutex) Lock() ", "simAtLock()"},
 	{"sync/rwmutex.go", "func (rw *RWMutex) RLock() ", "simAtReadLock()"},
+	{diskCalls, "func openat(", "simAtDisk()"},
+	{diskCalls, "func Mkdirat(", "simAtDisk()"},
+	{diskCalls, "func Fsync(", "simAtDisk()"},
+	{diskCalls, "func Fdatasync(", "simAtDisk()"},
+	{diskCalls, "func Ftruncate(", "simAtDisk()"},
+	{diskCalls, "func Renameat(", "simAtDisk()"},
+	{diskCalls, "func unlinkat(", "simAtDisk()"},
 	// The collector.
 	{"runtime/mgc.go", "func gcinit() ", "debug.gcstoptheworld, debug.asyncpreemptoff, debug.gcshrinkstackoff = 2, 1, 1"},
 	{"runtime/mgcscavenge.go", "func (s *scavengerState) wake() ", "return"},
@@ -92,11 +105,13 @@ func Files(goroot string) (map[string]string, error) {
 	l := library{source: filepath.Join(goroot, "src"), files: map[string]string{
 		"runtime/simabi.go":          strings.Replace(abi.Source, "package abi", "package runtime", 1),
 		"runtime/simkernel.go":       kernel,
+		"runtime/simplaces.go":       places,
 		"runtime/simpredict.go":      predict,
 		"runtime/simscheduler.go":    scheduler,
 		"runtime/time_linux_amd64.s": "// time.now is in timeasm.go.\n",
-		"internal/sync/sim.go":       declaration("simAtLock"),
-		"sync/sim.go":                declaration("simAtReadLock"),
+		"internal/sync/sim.go":       declaration("sync", "simAtLock"),
+		"sync/sim.go":                declaration("sync", "simAtReadLock"),
+		"syscall/sim.go":             declaration("syscall", "simAtDisk"),
 	}}
 	for _, name := range gated {
 		l.files[name] = strings.ReplaceAll(l.read(name), "\tSYSCALL\n", "\tCALL runtime·simGate(SB)\n")
@@ -113,9 +128,9 @@ func Files(goroot string) (map[string]string, error) {
 	return l.files, l.err
 }
 
-// declaration returns a file that lets a package sync call a function of the runtime.
-func declaration(name string) string {
-	return fmt.Sprintf("package sync\n\nimport _ \"unsafe\"\n\n//go:linkname %s\nfunc %[1]s()\n", name)
+// declaration returns a file that lets a package call a function of the runtime.
+func declaration(pkg, name string) string {
+	return fmt.Sprintf("package %s\n\nimport _ \"unsafe\"\n\n//go:linkname %s\nfunc %[2]s()\n", pkg, name)
 }
 
 // library holds the files that have been changed, and the first error.
