@@ -206,6 +206,14 @@ func (k *Kernel) Lay(d Disturbance) {
 	k.waiting.push(d)
 }
 
+// NextDisturbance returns the time of the first disturbance that waits, or Never.
+func (k *Kernel) NextDisturbance() Time {
+	if len(k.waiting) == 0 {
+		return Never
+	}
+	return Time(k.waiting[0].Value.At)
+}
+
 // LookAt queues a silent wake-up of generator slot n.
 func (k *Kernel) LookAt(at Time, n uint32) { k.looks.push(look{at: at, slot: n}) }
 

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -20,7 +21,7 @@ type Stop struct {
 
 	proc     sim.ProcID
 	at       time.Duration
-	binaries []*native.Binary // with debug information
+	binaries map[*role][]*native.Binary // with debug information
 	reached  bool
 	over     atomic.Bool // the first run has ended
 }
@@ -32,7 +33,7 @@ func (s *System) StopAt(place string) (*Stop, error) {
 	if err != nil || at < 0 {
 		return nil, fmt.Errorf("%q must be a process and a virtual time, like n2@1.5s", place)
 	}
-	ids := serverIDs(len(s.file.servers))
+	ids := serverIDs(slices.Max(s.file.serverCounts()))
 	for i := range s.file.clients {
 		ids = append(ids, stage.ClientBase+sim.ProcID(i+1))
 	}
@@ -51,14 +52,20 @@ func (s *Stop) Missed() bool { return s.over.Load() && !s.reached }
 
 // compile links the programs of the process again, with debug information. Their code and data stay the same.
 func (s *Stop) compile(ctx context.Context, f *File) error {
-	s.binaries = nil
-	for _, source := range f.roleOf(s.proc).builds {
-		source.Debug = true
-		b, err := native.Build(ctx, source)
-		if err != nil {
-			return err
+	s.binaries = make(map[*role][]*native.Binary)
+	for _, servers := range f.serverCounts() {
+		if s.proc < stage.ClientBase && int(s.proc) > servers {
+			continue
 		}
-		s.binaries = append(s.binaries, b)
+		r := f.roleOf(s.proc, servers)
+		for _, source := range r.builds[len(s.binaries[r]):] {
+			source.Debug = true
+			b, err := native.Build(ctx, source)
+			if err != nil {
+				return err
+			}
+			s.binaries[r] = append(s.binaries[r], b)
+		}
 	}
 	return nil
 }
@@ -69,7 +76,7 @@ func (n *node) startProcess(l *life) (*native.Process, error) {
 	binary, c := w.system.binaries[n.role][n.build], n.processConfig(l)
 	// A world with another disk model makes a second run inside the first one: see judgeModel.
 	if s := w.system.stop; s != nil && s.proc == n.Proc && !s.over.Load() && !s.reached && w.model == w.file.disk {
-		binary = s.binaries[n.build]
+		binary = s.binaries[n.role][n.build]
 		c.Debug = func(pid int) bool {
 			now := time.Duration(w.stage.Kernel.Now())
 			if s.reached = now >= s.at; s.reached {

@@ -16,8 +16,6 @@ import (
 	"raftsim/scenarios/hosted/internal/linux/files"
 	"raftsim/scenarios/hosted/internal/native"
 	"raftsim/scenarios/hosted/internal/workload"
-	"raftsim/scenarios/stage"
-	"raftsim/sim"
 )
 
 // FileName is the usual name of a File.
@@ -29,7 +27,8 @@ const fileVersion = 1
 // File is the content of a cluster.toml.
 type File struct {
 	name             string
-	servers, clients []*role // one for each process
+	servers, clients []*role   // one for each process, with the usual number of servers
+	lineups          [][]*role // like servers, for each number in the list of the key count
 	roles            []*role
 	settings         []setting
 	// timeout is the unit of the lengths of faults. They strike within window, and clients must have
@@ -93,41 +92,26 @@ func parse(name string, data []byte) (*File, error) {
 	}
 	f := &File{name: name}
 	f.readSettings(t.table("settings"))
-	f.servers = f.readRoles(t, "server", maxServers)
-	f.clients = f.readRoles(t, "client", maxClients)
+	f.lineups = f.readRoles(t, "server", maxServers)
+	f.servers, f.clients = f.lineups[0], f.readRoles(t, "client", maxClients)[0]
 	f.readFaults(t.table("faults"))
 	disk := t.table("disk")
 	if disk.allow("model"); disk.word("model", "posix", "ext4") == "ext4" {
 		f.disk = files.Ext4
 	}
-	f.readWorkload(t.table("workload"))
+	f.readWorkload(t.table("workload"), t.tables("client"))
 	if t.err != nil {
 		return nil, t.err
 	}
 	return f, nil
 }
 
-// readRoles reads the tables of servers or clients, and returns the role of each process.
-func (f *File) readRoles(file table, word string, most int) (processes []*role) {
-	tables := file.tables(word)
-	if len(tables) == 0 {
-		file.failAt(len(file.lines), `the file needs a table [[%s]] with package = "./%s"`, word, word)
-	}
-	for _, t := range tables {
-		r := f.readRole(t, word)
-		processes = append(processes, slices.Repeat([]*role{r}, int(t.number("count", 1, 1, int64(most))))...)
-		if len(processes) > most {
-			t.fail("count", "all kinds together may have at most %d %ss", most, word)
-		}
-		f.roles = append(f.roles, r)
-	}
-	return processes
-}
-
 func (f *File) readRole(t table, word string) *role {
 	keys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
 	if word == "server" {
 		keys = append(keys, "ready", "leads", "restart", "may_exit", "gives_up", "upgrade", "module", "require")
+	} else {
+		keys = append(keys, "operations", "final", "pause")
 	}
 	t.allow(keys...)
 	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true), mayExit: t.flag("may_exit", false)}
@@ -301,8 +285,8 @@ func (f *File) readFaults(t table) {
 	f.survives = slices.DeleteFunc(f.survives, func(name string) bool { return slices.Contains(except, name) })
 }
 
-func (f *File) readWorkload(t table) {
-	t.allow("model", "operations", "unjudged", "final", "keys", "pause", "timeout", "milestones", "ignored_assertions")
+func (f *File) readWorkload(t table, clients []table) {
+	t.allow("model", "operations", "unjudged", "always", "final", "keys", "pause", "timeout", "milestones", "ignored_assertions")
 	weights := func(t table) (all map[string]int) {
 		if t.values != nil {
 			all = make(map[string]int)
@@ -312,23 +296,27 @@ func (f *File) readWorkload(t table) {
 		}
 		return all
 	}
+	var kinds []workload.ClientSettings
+	for _, c := range clients {
+		kinds = append(kinds, workload.ClientSettings{
+			Count: readCounts(c, "client", maxClients)[0], Operations: c.list("operations"), Final: c.list("final"), Pause: c.duration("pause", 0, time.Millisecond, time.Hour),
+		})
+		if c.has("operations") && len(c.list("operations")) == 0 {
+			c.fail("operations", `must name operations, like ["add-member"]; without the key, these clients do all that no table names`)
+		}
+	}
 	var err error
 	f.plan, err = workload.Settings{
 		Model: t.text("model", ""), Operations: weights(t.table("operations")), Unjudged: weights(t.table("unjudged")), Final: t.list("final"),
 		Keys: int(t.number("keys", 0, 1, 1000)), Pause: t.duration("pause", 0, time.Millisecond, time.Hour), Timeout: t.duration("timeout", 0, time.Millisecond, 30*time.Minute),
-		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"),
+		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"), Always: t.list("always"), Clients: kinds,
 	}.Plan()
 	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
+		if wrong.Client > 0 {
+			t = clients[wrong.Client-1]
+		}
 		t.failAt(t.lineOf(wrong.Key), "%v", err)
 	}
-}
-
-// roleOf returns the role of a server or client.
-func (f *File) roleOf(id sim.ProcID) *role {
-	if id > stage.ClientBase {
-		return f.clients[id-stage.ClientBase-1]
-	}
-	return f.servers[id-1]
 }
 
 // upgrades reports whether a server has a second build.

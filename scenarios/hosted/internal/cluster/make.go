@@ -88,7 +88,7 @@ func (f *File) chosen(seed uint64, family family) bool {
 func (f *File) makeCalm(seed uint64) *scenarios.Case {
 	o, d := scenarios.Defaults(), drawer{seed: seed}
 	o.Cluster.Nodes, o.Workload.Clients = len(f.servers), len(f.clients)
-	o.Workload.Keys, o.Workload.Pause, o.Workload.OperationTimeout = f.plan.Keys, f.plan.Pause, f.plan.Timeout
+	o.Workload.Keys, o.Workload.Pause, o.Workload.OperationTimeout = int(d.between("workload.keys", 1, int64(f.plan.Keys))), f.plan.Pause, f.plan.Timeout
 	o.Workload.AttemptTimeout = min(o.Workload.AttemptTimeout, f.plan.Timeout) // unused, but must not be longer
 	o.Disk.SyncLatency = time.Duration(d.between("disk.sync_latency", int64(100*time.Microsecond), int64(4*time.Millisecond)))
 	o.Run.Window, o.Run.LivenessTimeouts = f.window, int((max(f.recovery, 4*f.plan.Timeout)+time.Second-1)/time.Second)
@@ -101,7 +101,8 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 		Timeout: t, Window: f.window, CutMin: t / 2, CutMax: 10 * t, OnDeadline: sim.Ratio{Num: 1, Den: 4},
 		DownMin: t / 10, DownMax: 3 * t, PauseMin: t / 5, PauseMax: 5 * t, StallMin: t, StallMax: 10 * t,
 	}
-	d := drawer{seed, int64(len(f.servers)), f.logsLeader()}
+	c.Options.Cluster.Nodes = f.drawServers(seed)
+	d := drawer{seed, int64(c.Options.Cluster.Nodes), f.logsLeader()}
 	for _, family := range families() {
 		if family.set != nil && f.chosen(seed, family) {
 			family.set(&c.Options, d)

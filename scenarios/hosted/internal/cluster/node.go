@@ -67,7 +67,7 @@ const (
 )
 
 func (w *world) addNode(id sim.ProcID) {
-	n := &node{world: w, role: w.file.roleOf(id), clock: localclock.StartingAt(uptime), booted: booted}
+	n := &node{world: w, role: w.file.roleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: booted}
 	n.Machine.Reset(&w.stage, id, w.config.Disk)
 	n.files = files.New(files.Config{
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(moment(op)) },

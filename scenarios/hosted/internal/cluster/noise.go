@@ -13,9 +13,9 @@ import (
 
 // noise returns how often purposes depart from calm. Random faults wait for beginFaults. Their draws
 // depend on its time, but a recorded case has the values that they got, and repeats the run.
-func (w *world) noise(v *sim.Vocabulary, load workload.Config) func(sim.Purpose) sim.Noise {
+func (w *world) noise(v *sim.Vocabulary) func(sim.Purpose) sim.Noise {
 	return func(p sim.Purpose) sim.Noise {
-		n, spec := w.plainNoise(p, load), v.Spec(p)
+		n, spec := w.plainNoise(p), v.Spec(p)
 		draw := n.Draw
 		switch {
 		case draw == nil, !spec.Fault, p == faults.PurposeClock: // a clock drifts from the start
@@ -46,7 +46,7 @@ func (w *world) postponed(v sim.Value) sim.Value {
 	return v
 }
 
-func (w *world) plainNoise(p sim.Purpose, load workload.Config) sim.Noise {
+func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 	c, always := &w.config, sim.Ratio{Num: 1, Den: 1}
 	k, d := &c.Faults, drawer{seed: c.Seed}
 	var weights []uint32
@@ -56,7 +56,7 @@ func (w *world) plainNoise(p sim.Purpose, load workload.Config) sim.Noise {
 	down := func(words *sim.Words) int64 { return max(1, words.Between(int64(k.DownMin), int64(k.DownMax))) }
 	switch {
 	case p == workload.PurposeOperation:
-		return w.file.plan.Noise(load)
+		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return w.workload.Draw(words) }}
 	case p == purposeSchedule:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} }}
 	case p == purposeSetting:

@@ -152,7 +152,7 @@ func ownOptions() []scenarios.Option {
 	const leader, slots = "the leader, which the key leads of cluster.toml finds", ", as COUNT x CHANCE"
 	const moment = " at a call of its disk or after a send; rare calls are up to 400 times as likely"
 	return []scenarios.Option{
-		{Key: "cluster.nodes", Doc: "servers; must be as many as cluster.toml has"},
+		{Key: "cluster.nodes", Doc: "servers; must be a number that count in cluster.toml permits"},
 		{Key: "workload.application", Doc: `must be "native"; every scenario sets it`},
 		{Key: "workload.clients", Doc: "clients, at most as many as cluster.toml has"},
 		{Key: "workload.attempt_timeout", Doc: "only a lower limit of operation_timeout; a client library has its own attempts"},

@@ -93,22 +93,24 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	switch {
 	case w.system.binaries == nil:
 		return errors.New("the programs are not compiled")
-	case c.Servers != len(f.servers):
-		return fmt.Errorf("cluster.nodes is %d: it must be %d, as in %s", c.Servers, len(f.servers), f.name)
+	case f.lineup(c.Servers) == nil:
+		return fmt.Errorf("cluster.nodes is %d: it must be %s, as in %s", c.Servers, f.serverCountWords(), f.name)
 	case c.Plan.Clients < 1 || c.Plan.Clients > len(f.clients):
 		return fmt.Errorf("workload.clients is %d: it must be 1 to %d, as in %s", c.Plan.Clients, len(f.clients), f.name)
+	case !f.plan.CanServe(c.Plan.Clients):
+		return fmt.Errorf("workload.clients is %d: it must include a client without the key operations in %s", c.Plan.Clients, f.name)
 	case w.worker == nil:
 		w.worker = native.NewWorker()
 	}
 	w.run = run{config: c}
 	load := workload.Config{
-		Run: &w.stage, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
+		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Budget: c.Budget, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
 	}
 	if c.Narrator != nil {
 		load.Tell = w.tell
 	}
-	w.setup = c.Setup(w.noise(v, load))
+	w.setup = c.Setup(w.noise(v))
 	if err := w.stage.Reset(v, w, w.setup); err != nil {
 		return err
 	}
@@ -171,7 +173,7 @@ func (w *world) startWaiting() {
 // fail ends the run without an outcome.
 func (w *world) fail(who sim.ProcID, err error) {
 	if w.err == nil {
-		w.err = fmt.Errorf("%s (%s): %w", stage.NameOf(who), w.file.roleOf(who).name, err)
+		w.err = fmt.Errorf("%s (%s): %w", stage.NameOf(who), w.file.roleOf(who, w.config.Servers).name, err)
 	}
 	w.stage.End()
 }

@@ -27,7 +27,11 @@ type bench struct {
 	next    [2]message
 }
 
-const benchWindow = 5 * time.Second
+const (
+	benchWindow = 5 * time.Second
+	// benchSeed has all operations, and no slow client.
+	benchSeed = 8
+)
 
 func newBench(t *testing.T, s Settings, listed ...string) *bench {
 	t.Helper()
@@ -40,10 +44,10 @@ func newBench(t *testing.T, s Settings, listed ...string) *bench {
 		t.Fatal(err)
 	}
 	b := &bench{t: t}
-	c := Config{Run: &b.run, Servers: []sim.ProcID{1, 2}, Clients: 2, Keys: p.Keys, Timeout: p.Timeout, Pace: workload.Pace{Pause: p.Pause, Listed: listed != nil}}
+	c := Config{Run: &b.run, Seed: benchSeed, Window: benchWindow, Servers: []sim.ProcID{1, 2}, Clients: 2, Keys: p.Keys, Timeout: p.Timeout, Pace: workload.Pace{Pause: p.Pause, Listed: listed != nil}}
 	b.setup = stage.Setup{Noisy: listed == nil, Seed: 1, Record: true, Window: benchWindow, Noise: func(purpose sim.Purpose) sim.Noise {
 		if purpose == PurposeOperation {
-			return p.Noise(c)
+			return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(w *sim.Words) sim.Value { return b.Draw(w) }}
 		}
 		return sim.Noise{}
 	}}

@@ -42,24 +42,6 @@ func (p *Plan) Specs() []sim.Spec {
 	}}
 }
 
-// Noise returns the noise of PurposeOperation in a run.
-func (p *Plan) Noise(c Config) sim.Noise {
-	return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(w *sim.Words) sim.Value {
-		chosen := choice{verb: p.verbAt(w.Below(p.weight)), key: int(w.Below(uint64(c.Keys))), server: c.Servers[w.Below(uint64(len(c.Servers)))]}
-		pause := w.Between(0, int64(2*c.Pace.Pause))
-		chosen.draw = uint32(w.Below(maxDraw))
-		return sim.Value{N: chosen.number(), For: pause}
-	}}
-}
-
-// verbAt returns the verb that has a share of the weights.
-func (p *Plan) verbAt(share uint64) (at int) {
-	for ; share >= p.verbs[at].weight; at++ {
-		share -= p.verbs[at].weight
-	}
-	return at
-}
-
 // CheckDisturbance returns an error if an operation does not fit a run with these servers and keys. It
 // accepts all other purposes.
 func (p *Plan) CheckDisturbance(d sim.Disturbance, servers []sim.ProcID, keys int) error {
@@ -71,6 +53,8 @@ func (p *Plan) CheckDisturbance(d sim.Disturbance, servers []sim.ProcID, keys in
 	case d.Value.Calm():
 	case d.Value.N < 0 || c.verb >= len(p.verbs):
 		return fmt.Errorf("the operation does not exist: there are %s", names(p.verbs))
+	case !p.chooses(p.kindOf(uint64(who-stage.ClientBase)), c.verb):
+		return fmt.Errorf("%s does not do %s: see the key operations in the tables of clients", stage.NameOf(who), p.verbs[c.verb].name)
 	case c.key >= keys:
 		return fmt.Errorf("operation about k%d: there are keys k0..k%d", c.key, keys-1)
 	case !slices.Contains(servers, c.server):

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -14,6 +15,8 @@ type client struct {
 	workload *Workload
 	proc     sim.ProcID
 	id       uint64
+	kind     clientKind
+	habits   *habits  // nil until the noise needs them
 	ran      bool     // a process has called simclient.Run
 	listed   []uint64 // with Pace.Listed: the numbers of the operations in the case that are still to do
 	asked    uint64   // operations that the fates have chosen
@@ -26,7 +29,8 @@ type client struct {
 	begun    uint64         // operations
 	current  *operation     // nil between operations
 	known    map[int]string // by key: the value that the client saw or wrote last
-	paid     int            // the final operations that were answered
+	settled  int            // the final operations of its own table that were answered
+	paid     int            // the other final operations that were answered
 	finished bool           // these are all
 	served   time.Duration  // what the answered final operations have taken
 
@@ -43,7 +47,7 @@ const (
 )
 
 func (c *client) reset(w *Workload, id int) {
-	*c = client{workload: w, proc: stage.ClientBase + sim.ProcID(id), id: uint64(id), known: map[int]string{}}
+	*c = client{workload: w, proc: stage.ClientBase + sim.ProcID(id), id: uint64(id), kind: w.plan.kindOf(uint64(id)), known: map[int]string{}}
 	if w.config.Pace.Listed {
 		c.listed = w.config.Run.Fates.Epochs(nil, PurposeOperation, c.proc)
 	}
@@ -78,6 +82,8 @@ func (c *client) plan() {
 	switch servers := w.config.Servers; {
 	case w.final:
 		c.planFinal()
+	case !w.serves && c.kind.only != nil:
+		c.probing, c.beginAt = true, sim.Never
 	case !w.serves:
 		c.next, c.probing = choice{verb: w.plan.final[0], server: servers[(c.id-1+c.begun)%uint64(len(servers))]}, true
 	case w.config.Pace.Listed && len(c.listed) == 0:
@@ -104,18 +110,11 @@ func (c *client) askFates() {
 	}
 	key := sim.MakeKey(PurposeOperation, sim.Subject{A: c.proc, Epoch: c.asked})
 	var v sim.Value
-	if fates.Active(PurposeOperation) {
+	if w.asking = c; fates.Active(PurposeOperation) {
 		v = fates.Ask(key, w.now(), 0)
 	}
 	if v.Calm() {
-		// A write and a read of each key take turns.
-		final, servers := w.plan.final, w.config.Servers
-		calm := choice{
-			verb:   final[(c.asked+1)%uint64(len(final))],
-			key:    int((c.id + c.asked/uint64(len(final))) % uint64(w.config.Keys)),
-			server: servers[(c.id+c.asked)%uint64(len(servers))],
-		}
-		if v = (sim.Value{N: calm.number(), For: int64(pace.Pause)}); pace.RecordCalm {
+		if v = (sim.Value{N: c.calmChoice().number(), For: int64(c.usualPause())}); pace.RecordCalm {
 			fates.RecordCalm(key, v, 0)
 		}
 	}
@@ -123,52 +122,25 @@ func (c *client) askFates() {
 	c.next, c.beginAt = choiceOf(v.N), w.now().Add(time.Duration(v.For))
 }
 
-// planFinal chooses the first operation that the client still owes.
-func (c *client) planFinal() {
+// calmChoice lets a write and a read of each key take turns, or the operations of the client's own table.
+func (c *client) calmChoice() choice {
 	w := c.workload
-	keys, servers, final := w.config.Keys, w.config.Servers, w.plan.final
-	reads := keys * len(servers)
-	for ; c.paid < reads; c.paid++ {
-		c.next = choice{verb: final[0], key: c.paid % keys, server: servers[(int(c.id)-1+c.paid/keys)%len(servers)]}
-		// A server that owes no answers is asked until it fails, because its answers must be right.
-		if c.failedAt != c.next.server || w.config.Gone == nil || !w.config.Gone(c.next.server) {
-			return
-		}
+	verbs, servers := w.plan.final, w.config.Servers
+	if c.kind.only != nil {
+		verbs = c.kind.only
 	}
-	if at := c.paid - reads + 1; at < len(final) {
-		c.next = choice{verb: final[at], key: int(c.id) % keys, server: servers[(int(c.id)-1+c.failures)%len(servers)]}
-		return
+	return choice{
+		verb:   verbs[(c.asked+1)%uint64(len(verbs))],
+		key:    int((c.id + c.asked/uint64(len(verbs))) % uint64(w.config.Keys)),
+		server: servers[(c.id+c.asked)%uint64(len(servers))],
 	}
-	// An operation that only gets errors has an unknown outcome each time, so the model would accept it.
-	for at := range w.plan.verbs {
-		if o := w.neverAnswered(at); o != nil && o.client == c.id && o.verb.does != unjudged {
-			c.next = choice{verb: at, key: o.key, server: servers[(int(c.id)-1+c.failures)%len(servers)]}
-			return
-		}
-	}
-	c.finished, c.beginAt = true, sim.Never
 }
 
-// debt returns the rule that the client breaks if it gets no further answer, and a text about it.
-func (c *client) debt() (rule, text string) {
-	w := c.workload
-	if !w.serves {
-		return "no-progress", "no client has had an answer"
-	}
-	rule = "no-progress"
-	if c.paid > 0 && c.next.verb == w.plan.final[0] {
-		rule = "no-final-reads"
-	}
-	return rule, fmt.Sprintf("c%d has no answer to %s k%d (for which it was told to ask n%d)", c.id, w.plan.verbs[c.next.verb].name, c.next.key, c.next.server)
+func (c *client) usualPause() time.Duration {
+	return cmp.Or(c.kind.pause, c.workload.config.Pace.Pause)
 }
 
-// lacksTime reports whether the client gets its final answers, and has spent most of the last phase on them.
-// It then has more to ask than fits into that phase, which says nothing about the servers.
-func (c *client) lacksTime() bool {
-	w := c.workload
-	late := c.current != nil && w.now() > c.current.began.Add(w.config.Timeout)
-	return c.failures == 0 && !late && 2*c.served > time.Duration(w.now()-w.finalAt)
-}
+func (c *client) name() string { return stage.NameOf(c.proc) }
 
 // failuresText returns a sentence about the failures.
 func (c *client) failuresText() string {
@@ -185,7 +157,7 @@ func (c *client) begin() *op {
 	w.events++
 	o := &operation{
 		op: op{
-			Client: stage.NameOf(c.proc), Number: c.begun, Name: w.plan.verbs[c.next.verb].name, Server: stage.NameOf(c.next.server),
+			Client: c.name(), Number: c.begun, Name: w.plan.verbs[c.next.verb].name, Server: stage.NameOf(c.next.server),
 			Key: fmt.Sprintf("k%d", c.next.key), Value: fmt.Sprintf("c%d-%d", c.id, c.begun), Old: c.known[c.next.key], Final: w.final, Draw: c.next.draw,
 		},
 		client: c.id, verb: &w.plan.verbs[c.next.verb], key: c.next.key,
@@ -215,7 +187,7 @@ func (c *client) complete(answer []byte) {
 		c.known[o.key] = value
 	}
 	if o.Final {
-		c.paid, c.served = c.paid+1, c.served+time.Duration(w.now()-o.began)
+		c.pay(o)
 	}
 	if w.listens() {
 		w.note(c.proc, kind.Completed, fmt.Sprintf("has the answer to %s: %s", o.name(), o.answerText()), "number", o.Number, "answer", o.answerText(), "server", o.Server)

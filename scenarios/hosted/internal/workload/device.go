@@ -180,7 +180,14 @@ func (d *device) handle(m *message) reply {
 // run takes the first message of simclient.Run.
 func (d *device) run(m *message) {
 	w, id := d.workload, int(d.proc)-int(stage.ClientBase)
-	missing := slices.IndexFunc(w.plan.verbs, func(v verb) bool { return !slices.Contains(m.Operations, v.name) })
+	missing := -1
+	if c := w.clientOf(d.proc); c != nil {
+		for at, v := range slices.Backward(w.plan.verbs) {
+			if (w.plan.chooses(c.kind, at) || slices.Contains(c.kind.final, at)) && !slices.Contains(m.Operations, v.name) {
+				missing = at
+			}
+		}
+	}
 	switch {
 	case id < 1 || id > len(w.clients):
 		w.misuse(d.proc, "calls simclient.Run, but only a client may: a server may call Assert and Milestone")

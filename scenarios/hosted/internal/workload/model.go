@@ -32,16 +32,18 @@ const (
 func verbsOf(model string) []verb {
 	switch model {
 	case "register":
-		return []verb{{"read", reads, 1}, {"write", writes, 1}, {"cas", swaps, 1}}
+		return []verb{judgedVerb("read", reads), judgedVerb("write", writes), judgedVerb("cas", swaps)}
 	case "kv":
-		return []verb{{"get", reads, 1}, {"put", writes, 1}, {"delete", deletes, 1}, {"cas", swaps, 1}}
+		return []verb{judgedVerb("get", reads), judgedVerb("put", writes), judgedVerb("delete", deletes), judgedVerb("cas", swaps)}
 	case "lock":
-		return []verb{{"release", releases, 1}, {"acquire", acquires, 1}}
+		return []verb{judgedVerb("release", releases), judgedVerb("acquire", acquires)}
 	case "log":
-		return []verb{{"read", readsLog, 1}, {"append", appends, 1}}
+		return []verb{judgedVerb("read", readsLog), judgedVerb("append", appends)}
 	}
 	return nil
 }
+
+func judgedVerb(name string, does effect) verb { return verb{name: name, does: does, weight: 1} }
 
 type outcome uint8
 

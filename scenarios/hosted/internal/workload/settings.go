@@ -17,9 +17,11 @@ type Settings struct {
 	Operations map[string]int `toml:"operations"`
 	// Unjudged has the weights of further operations, which change nothing that the model sees.
 	Unjudged map[string]int `toml:"unjudged"`
+	// Always names the operations that every run has. Each seed draws which of the others it has.
+	Always []string `toml:"always"`
 	// Final is for the model own: the operations that must be answered after the faults. A client does the
-	// first one for every key at every server, and the others once. It also repeats the first one until the
-	// cluster serves. Without Final, these are all operations, in the order of their names.
+	// first one for every key at every server, the others once, and the first one again. It also repeats the first one
+	// until the cluster serves. Without Final, these are all operations that no client reserves, in the order of their names.
 	Final []string `toml:"final"`
 	// Keys, Pause and Timeout are the defaults of the options of a run. Pause is the mean time between two
 	// operations of a client. Timeout ends the context of an operation.
@@ -30,15 +32,30 @@ type Settings struct {
 	Milestones []string `toml:"milestones"`
 	// IgnoredAssertions are the names of assertions whose failure is no violation.
 	IgnoredAssertions []string `toml:"ignored_assertions"`
+	// Clients has the tables [[client]] in their order. It may be empty.
+	Clients []ClientSettings `toml:"-"`
 }
 
-// SettingError says what is wrong with a key of the table [workload].
-type SettingError struct{ Key, Problem string }
+// SettingError says what is wrong with a key of the table [workload], or of a table [[client]].
+type SettingError struct {
+	Key, Problem string
+	Client       int // the number of that table, from 1; 0 for [workload]
+}
 
-func (e *SettingError) Error() string { return "workload." + e.Key + " " + e.Problem }
+func (e *SettingError) Error() string {
+	if e.Client > 0 {
+		return "client." + e.Key + " " + e.Problem
+	}
+	return "workload." + e.Key + " " + e.Problem
+}
+
+func (e *SettingError) ofClient(position int) *SettingError {
+	e.Client = position + 1
+	return e
+}
 
 func wrong(key, format string, args ...any) *SettingError {
-	return &SettingError{key, fmt.Sprintf(format, args...)}
+	return &SettingError{Key: key, Problem: fmt.Sprintf(format, args...)}
 }
 
 // Plan is what all runs of one cluster.toml share. It does not change.
@@ -48,18 +65,20 @@ type Plan struct {
 	Pause, Timeout time.Duration
 
 	model      string
-	verbs      []verb // by name
-	weight     uint64 // of all verbs
-	final      []int  // positions in verbs
+	verbs      []verb       // by name
+	kinds      []clientKind // of c1, c2, ...
+	final      []int        // positions in verbs
 	milestones []string
 	ignored    []string
 }
 
 // verb is a kind of operation.
 type verb struct {
-	name   string
-	does   effect
-	weight uint64
+	name     string
+	does     effect
+	weight   uint64
+	always   bool // every seed has it
+	reserved bool // only clients whose table names it do it
 }
 
 const (
@@ -100,6 +119,9 @@ func (s Settings) Plan() (*Plan, error) {
 	if err := p.chooseFinal(&s); err != nil {
 		return nil, err
 	}
+	if err := cmp.Or(p.addKinds(&s), p.markAlways(&s)); err != nil {
+		return nil, err
+	}
 	return p, nil
 }
 
@@ -119,7 +141,7 @@ func (p *Plan) addVerbs(s *Settings) *SettingError {
 			weight, at := table.weights[name], position(known, name)
 			v := verb{name: name, weight: uint64(weight)}
 			switch {
-			case name == "" || strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-_") != "":
+			case !validName(name):
 				return wrong(table.key, "has %q: a name consists of a-z, 0-9, '-' and '_'", name)
 			case weight < 1 || weight > maxWeight:
 				return wrong(table.key, "gives %s the weight %d: it must be from 1 to %d", name, weight, maxWeight)
@@ -135,9 +157,28 @@ func (p *Plan) addVerbs(s *Settings) *SettingError {
 			p.verbs = append(p.verbs, v)
 		}
 	}
+	if err := p.addClientVerbs(s); err != nil {
+		return err
+	}
 	slices.SortFunc(p.verbs, func(a, b verb) int { return strings.Compare(a.name, b.name) })
-	for _, v := range p.verbs {
-		p.weight += v.weight
+	return nil
+}
+
+func validName(name string) bool {
+	return name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
+}
+
+// markAlways also marks the write of a built-in model, without which a run would show nothing.
+func (p *Plan) markAlways(s *Settings) *SettingError {
+	for _, name := range s.Always {
+		at := position(p.verbs, name)
+		if at < 0 {
+			return wrong("always", "has %s, but there are only the operations %s", name, names(p.verbs))
+		}
+		p.verbs[at].always = true
+	}
+	if p.model != ownModel {
+		p.verbs[p.final[1]].always = true
 	}
 	return nil
 }
@@ -150,7 +191,10 @@ func (p *Plan) chooseFinal(s *Settings) *SettingError {
 	case p.model != ownModel:
 		final = []string{known[0].name, known[1].name}
 	case len(final) == 0:
-		final = slices.Sorted(maps.Keys(s.Operations))
+		final = slices.DeleteFunc(slices.Sorted(maps.Keys(s.Operations)), func(name string) bool { return p.verbs[position(p.verbs, name)].reserved })
+	}
+	if len(final) == 0 {
+		return wrong("operations", "has only operations that tables of clients reserve: the other clients need one, too")
 	}
 	for _, name := range final {
 		at := position(p.verbs, name)
@@ -158,6 +202,9 @@ func (p *Plan) chooseFinal(s *Settings) *SettingError {
 			return wrong("final", "has %s, but there are only the operations %s", name, names(p.verbs))
 		} else if at < 0 {
 			return wrong("operations", "lacks %s, which the model %s needs", name, p.model)
+		}
+		if p.verbs[at].reserved && !slices.ContainsFunc(s.Clients, func(c ClientSettings) bool { return slices.Contains(c.Operations, name) }) {
+			return wrong("final", "has %s, which needs a weight in workload.operations", name)
 		}
 		p.final = append(p.final, at)
 	}

@@ -6,9 +6,12 @@
 //
 //  1. Until the cluster serves, it repeats one operation. The cluster serves from the first answer on.
 //  2. Until the faults end, it does the operations that the fates choose.
-//  3. Then it reads every key at every server, and writes. It repeats each of these until it has an answer.
+//  3. Then it reads every key at every server, writes, and reads again. It repeats each of these until it has an answer.
 //     The reads come first, so that no write hides a loss. If an operation of a built-in model has got only
 //     errors in the run, the client that tried it first needs an answer to it, too.
+//
+// A client with operations of its own (see ClientSettings) only waits in the first phase. In the last one it does only
+// its own final operations, and the other clients wait for them.
 //
 // When all clients have done that, or after Close, the first one gets the history, if it has a judge of its own.
 //
@@ -30,9 +33,11 @@ import (
 
 // Config describes the workload of one run.
 type Config struct {
-	Run     *stage.Run   // Noise does not need it
-	Servers []sim.ProcID // those that clients ask; at least one
-	Clients int          // they are the processes stage.ClientBase+1, ...
+	Run     *stage.Run
+	Seed    uint64        // of the noise
+	Window  time.Duration // of the faults
+	Servers []sim.ProcID  // those that clients ask; at least one
+	Clients int           // they are the processes stage.ClientBase+1, ...
 	Keys    int
 	Pace    workload.Pace // Pause, Listed and RecordCalm count
 	Timeout time.Duration // of an operation
@@ -56,6 +61,8 @@ type Workload struct {
 	serves    bool
 	final     bool
 	finalAt   sim.Time
+	settledAt sim.Time // since then no client waits for another one; see planFinal
+	asking    *client  // see Draw
 	closed    bool
 	cutOff    string // why the run has no verdict, although no program is wrong
 	judging   judging
@@ -150,10 +157,11 @@ func (w *Workload) Overdue(when string) {
 	if at := slices.IndexFunc(w.clients, func(c client) bool { return !c.finished && !c.lacksTime() }); at >= 0 {
 		c = &w.clients[at]
 	}
+	c = cmp.Or(w.settling(), c)
 	switch o := c.current; {
 	case c.lacksTime():
 		w.cutOff = fmt.Sprintf("c%d still got answers %s, but only %d of the %d that it needs: raise recovery under [faults], or lower keys under [workload]",
-			c.id, when, c.paid, max(c.paid+1, w.config.Keys*len(w.config.Servers)+len(w.plan.final)-1))
+			c.id, when, c.paid, max(c.paid+1, w.finalOperations()))
 	case !c.ran:
 		w.misuse(c.proc, "has not called simclient.Run %s: call it at once, and connect within the operations", when)
 	case o != nil && w.now() > max(o.began, w.finalAt).Add(w.ClosingTime()):

@@ -162,7 +162,7 @@ func TestOperationsWithOnlyErrors(t *testing.T) {
 func TestTooManyFinalReads(t *testing.T) {
 	settings := Settings{Model: "kv", Keys: 1000}
 	o := newBench(t, settings).play(newStore().serve)
-	if len(o.Violations) > 0 || !strings.Contains(o.CutOff, "of the 2001 that it needs: raise recovery") {
+	if len(o.Violations) > 0 || !strings.Contains(o.CutOff, "of the 2002 that it needs: raise recovery") {
 		t.Errorf("violations %v, cut off: %q", o.Violations, o.CutOff)
 	}
 	s := newStore()

@@ -1,0 +1,99 @@
+package workload
+
+import (
+	"slices"
+	"time"
+)
+
+// ClientSettings is what a table [[client]] of cluster.toml says about the workload.
+type ClientSettings struct {
+	Count int
+	// Operations are the only ones that these clients do, and clients without the key do not do them. One that
+	// the table [workload] lacks has the weight 1, and no built-in model judges it.
+	Operations []string
+	// Final are the operations that each of these clients must get answered after the faults, before any client
+	// begins the final operations of the table [workload]. The table [workload] need not have them.
+	Final []string
+	Pause time.Duration // 0: that of the run
+}
+
+// clientKind is the plan of some clients. The numbers are positions in Plan.verbs.
+type clientKind struct {
+	only  []int // nil: all verbs that are not reserved
+	final []int
+	pause time.Duration
+}
+
+// kindOf returns the plan of a client.
+func (p *Plan) kindOf(id uint64) clientKind {
+	if id <= uint64(len(p.kinds)) {
+		return p.kinds[id-1]
+	}
+	return clientKind{}
+}
+
+// chooses reports whether a client of a kind may do an operation before the faults end.
+func (p *Plan) chooses(k clientKind, verb int) bool {
+	if k.only != nil {
+		return slices.Contains(k.only, verb)
+	}
+	return !p.verbs[verb].reserved
+}
+
+// addClientVerbs adds the operations that only tables of clients name, and reserves those that they keep for themselves.
+func (p *Plan) addClientVerbs(s *Settings) *SettingError {
+	for i, c := range s.Clients {
+		for _, name := range slices.Concat(c.Operations, c.Final) {
+			key, only := "final", slices.Contains(c.Operations, name)
+			if only {
+				key = "operations"
+			}
+			at := position(p.verbs, name)
+			switch {
+			case at >= 0:
+			case !validName(name):
+				return wrong(key, "has %q: a name consists of a-z, 0-9, '-' and '_'", name).ofClient(i)
+			case position(verbsOf(p.model), name) >= 0:
+				return wrong(key, "has %s, which the model judges: give it a weight in workload.operations", name).ofClient(i)
+			case len(p.verbs) == maxVerbs:
+				return wrong(key, "has too many operations: a workload has at most %d", maxVerbs).ofClient(i)
+			default:
+				at, p.verbs = len(p.verbs), append(p.verbs, verb{name: name, weight: 1, reserved: true})
+			}
+			p.verbs[at].reserved = p.verbs[at].reserved || only
+		}
+	}
+	return nil
+}
+
+// addKinds needs the verbs in their last order, and the final operations.
+func (p *Plan) addKinds(s *Settings) *SettingError {
+	if len(s.Clients) > 0 && !slices.ContainsFunc(s.Clients, func(c ClientSettings) bool { return len(c.Operations) == 0 }) {
+		return wrong("operations", "is in every table of clients: one table must lack it, so that its clients do the first and the final operations").ofClient(0)
+	}
+	for i, c := range s.Clients {
+		k := clientKind{pause: c.Pause}
+		for _, name := range c.Operations {
+			at := position(p.verbs, name)
+			if slices.Contains(p.final, at) {
+				return wrong("operations", "has %s, which the other clients need as a final operation: remove it here", name).ofClient(i)
+			}
+			k.only = append(k.only, at)
+		}
+		for _, name := range c.Final {
+			k.final = append(k.final, position(p.verbs, name))
+		}
+		p.kinds = append(p.kinds, slices.Repeat([]clientKind{k}, c.Count)...)
+	}
+	return nil
+}
+
+// CanServe reports whether one of the first clients does the first and the final operations.
+func (p *Plan) CanServe(clients int) bool {
+	for id := range uint64(clients) {
+		if p.kindOf(id+1).only == nil {
+			return true
+		}
+	}
+	return false
+}

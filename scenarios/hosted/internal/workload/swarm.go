@@ -1,0 +1,94 @@
+package workload
+
+// Each seed has only some of the operations, with weights of its own, so that no operation hides the effects of
+// others in all runs (Groce and others, "Swarm Testing", 2012). Each client has habits of its own. All this only
+// shapes the noise: a recorded case lists the operations, and needs none of it.
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/sim"
+)
+
+// habits are those of one client in one run.
+type habits struct {
+	weights []uint64 // by position in Plan.verbs
+	weight  uint64   // their sum; with 0 the client rests
+	usual   int64    // the pause of cluster.toml
+	pause   int64    // the mean pause of this client, in the long run
+	burst   uint64   // the mean number of operations that follow each other with hardly a pause
+	stay    uint64   // so many operations go to one server
+	eager   bool     // it is busy just before each timed fault
+	most    uint64   // operations
+}
+
+// drawWeights returns the weight of each verb in the runs of a seed. It is 0 for those that they lack.
+func (p *Plan) drawWeights(seed uint64) []uint64 {
+	words := sim.KnobWords(seed, "operations")
+	percent := oneOf[uint64](&words, 100, 75, 50, 33)
+	weights, some := make([]uint64, len(p.verbs)), false
+	for at, v := range p.verbs {
+		words := sim.KnobWords(seed, "operation "+v.name)
+		if words.Below(100) < percent || v.always {
+			weights[at], some = v.weight<<words.Below(4), some || !v.reserved
+		}
+	}
+	for at, v := range p.verbs {
+		if !some && !v.reserved {
+			weights[at] = v.weight
+		}
+	}
+	return weights
+}
+
+func (c *client) drawHabits(weights []uint64) *habits {
+	w := c.workload
+	h := &habits{weights: slices.Clone(weights), usual: max(1, int64(c.usualPause()))}
+	for at := range h.weights {
+		if !w.plan.chooses(c.kind, at) {
+			h.weights[at] = 0
+		}
+		h.weight += h.weights[at]
+	}
+	words, window := sim.KnobWords(w.config.Seed, "habits of "+c.name()), int64(w.config.Window)
+	expected := uint64(window / h.usual)
+	h.pause = min(h.usual*oneOf[int64](&words, 1, 2, 4, 4, 4, 8, 16, 64)/4, max(h.usual, window/4))
+	h.burst = max(1, min(oneOf[uint64](&words, 1, 1, 1, 4, 16, 64), uint64(window/max(1, h.pause)/4)))
+	h.stay, h.eager, h.most = oneOf[uint64](&words, 1, 1, 8, 64), words.Below(2) == 0, 4*expected+4
+	return h
+}
+
+func oneOf[T any](words *sim.Words, values ...T) T { return values[words.Below(uint64(len(values)))] }
+
+// Draw is the noise of PurposeOperation. It chooses for the client that asks the fates.
+func (w *Workload) Draw(words *sim.Words) sim.Value {
+	c, servers := w.asking, w.config.Servers
+	if c.habits == nil {
+		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed))
+	}
+	h := c.habits
+	if h.weight == 0 || c.asked >= h.most {
+		// A client without a line would do calm operations in the recorded case. This one waits until the faults end.
+		return sim.Value{N: c.calmChoice().number(), For: int64(max(w.config.Window, time.Hour))}
+	}
+	visit := sim.KeyedWords(w.config.Seed, sim.MakeKey(PurposeOperation, sim.Subject{A: c.proc, Epoch: c.asked / h.stay, Ordinal: 1}))
+	chosen := choice{key: int(words.Below(uint64(w.config.Keys))), server: oneOf(&visit, servers...), draw: uint32(words.Below(maxDraw))}
+	for share := words.Below(h.weight); share >= h.weights[chosen.verb]; chosen.verb++ {
+		share -= h.weights[chosen.verb]
+	}
+	return sim.Value{N: chosen.number(), For: h.drawPause(words, int64(w.config.Run.Kernel.NextDisturbance()-w.now()))}
+}
+
+// drawPause returns the pause before an operation. The next timed fault comes after untilFault.
+func (h *habits) drawPause(words *sim.Words, untilFault int64) int64 {
+	short, lead := words.Between(0, min(h.pause, h.usual)/16), h.usual/4
+	pause := short
+	if words.Below(h.burst) == 0 {
+		pause = words.Between(0, 2*h.pause*int64(h.burst))
+	}
+	if h.eager && pause > untilFault-lead {
+		return max(short, untilFault-words.Between(lead/4, lead))
+	}
+	return pause
+}
