@@ -150,6 +150,9 @@ func (d *device) handle(m *message) reply {
 	case m.Is == "assertion":
 		w.assertion(d.proc, m.Name, m.Text)
 		return reply{}
+	case m.Is == "agree" && len(m.Args) == 2:
+		w.agree(d.proc, m.Name, m.Args[0], m.Args[1])
+		return reply{}
 	case m.Is == "milestone":
 		w.milestone(d.proc, m.Name)
 		return reply{}

@@ -74,6 +74,8 @@ type Workload struct {
 	orders    []Order
 	counts    counts
 	mistake   error
+
+	agreements agreements
 }
 
 // New returns the workload of a run. Call it after the Reset of c.Run.
