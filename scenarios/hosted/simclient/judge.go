@@ -16,6 +16,7 @@ type Record struct {
 	Unknown      bool            // the operation may have taken effect or not
 	Answer       json.RawMessage // null with Unknown
 	Error        string          // with Unknown: the text of the error; "" if the operation is still under way
+	Attempt      json.RawMessage // with Unknown: what the client gave to Partial; otherwise empty
 	// Began and Ended are the true times since the start of the run, which no fault of a clock changes. With
 	// Unknown, Ended is when the client gave up, or else the time of the verdict. The effect may come later.
 	Began, Ended time.Duration

@@ -139,14 +139,19 @@ func carryOut(f Func, op Op, timeout time.Duration) message {
 	answer, err := f(ctx, op)
 	if errors.As(err, new(noEffect)) {
 		return message{Is: "failed", Text: err.Error()}
-	} else if err != nil {
-		return message{Is: "unknown", Text: err.Error()}
 	}
-	encoded, err := json.Marshal(withStrings(answer))
+	m := message{Is: "ok"}
 	if err != nil {
+		var p partial
+		if m = (message{Is: "unknown", Text: err.Error()}); !errors.As(err, &p) {
+			return m
+		}
+		answer = p.attempt
+	}
+	if m.Answer, err = json.Marshal(withStrings(answer)); err != nil {
 		return message{Is: "mistake", Text: fmt.Sprintf("answers %s with a value that package json cannot encode: %v", op.Name, err)}
 	}
-	return message{Is: "ok", Answer: encoded}
+	return m
 }
 
 // withStrings turns bytes into strings, which package json would encode in base64.
@@ -176,6 +181,22 @@ func NoEffect(err error) error {
 type noEffect struct{ error }
 
 func (e noEffect) Unwrap() error { return e.error }
+
+// Partial adds to the error of an operation what the operation has tried, or how far it came. The outcome stays
+// that of err. If it is unknown, the judge gets attempt as Record.Attempt. Partial(nil, attempt) is nil.
+func Partial(err error, attempt any) error {
+	if err == nil {
+		return nil
+	}
+	return partial{err, attempt}
+}
+
+type partial struct {
+	error
+	attempt any
+}
+
+func (e partial) Unwrap() error { return e.error }
 
 // Servers returns the host names of the servers: "n1", "n2", ...
 func Servers() []string {

@@ -41,6 +41,9 @@ func TestOutcomes(t *testing.T) {
 		{nil, NoEffect(nil), `"ok","Answer":null`},
 		{"v", io.EOF, `"unknown","Text":"EOF"`},
 		{nil, fmt.Errorf("dial: %w", NoEffect(io.EOF)), `"failed","Text":"dial: EOF"`},
+		{"v", Partial(io.EOF, []int{7}), `"unknown","Text":"EOF","Answer":[7]`},
+		{nil, Partial(NoEffect(io.EOF), 7), `"failed","Text":"EOF"}`},
+		{"v", Partial(nil, 7), `"ok","Answer":"v"`},
 		{make(chan int), nil, `"mistake","Text":"answers get with a value that package json cannot encode`},
 	} {
 		sent := script(t, `{"Wait":1}`, `{"Op":{"Name":"get","Key":"k1"},"Timeout":1000000000}`)
@@ -62,6 +65,49 @@ func TestJudgeNamesOperations(t *testing.T) {
 	_ = Run(Client{Judge: func(h []Record) error { return fmt.Errorf("k0: %w", Contradiction("twice", h[1], h[0])) }})
 	if want := `"Is":"rejected","Text":"k0: twice","Calls":[3,1]}`; !strings.Contains(sent.String(), want) {
 		t.Errorf("got %swant %s", sent, want)
+	}
+}
+
+// joined is what errors.Join returns in later versions of Go.
+type joined []error
+
+func (j joined) Error() string   { return "several" }
+func (j joined) Unwrap() []error { return j }
+
+func TestEachJoinedErrorIsAFinding(t *testing.T) {
+	sent := script(t, `{"Judge":true,"History":[{"Call":1}]}`, "{}", "{}", "{}")
+	_ = Run(Client{Judge: func(h []Record) error {
+		return joined{Broken("ordered", "b before a", h[0]), fmt.Errorf("k1: %w", joined{Undecided("too long"), io.EOF}), fmt.Errorf("k2: %w", Undecided("too wide"))}
+	}})
+	want := `{"Version":1,"Is":"rejected","Name":"ordered","Text":"b before a","Calls":[1],"More":true}
+{"Version":1,"Is":"undecided","Text":"k1: too long","More":true}
+{"Version":1,"Is":"rejected","Text":"k1: EOF","More":true}
+{"Version":1,"Is":"undecided","Text":"k2: too wide"}
+`
+	if !strings.HasSuffix(sent.String(), want) {
+		t.Errorf("got %swant %s", sent, want)
+	}
+}
+
+func TestChoose(t *testing.T) {
+	var pairs [3][3]int
+	for draw := uint32(1); draw <= 900; draw++ {
+		op := Op{Draw: draw}
+		pairs[op.Choose("limit", 3)][op.Choose("order", 3)]++
+	}
+	for _, row := range pairs {
+		for _, n := range row {
+			if n < 70 || n > 130 {
+				t.Fatalf("two words are not independent: %v", pairs)
+			}
+		}
+	}
+	if plain, none := (Op{}).Choose("limit", 1000), (Op{Draw: 5}).Choose("limit", 0); plain != 0 || none != 0 {
+		t.Errorf("without a draw: %d; without choices: %d", plain, none)
+	}
+	// Seed files depend on this number.
+	if got := (Op{Draw: 4711}).Choose("limit", 1000000); got != 108563 {
+		t.Errorf("got %d", got)
 	}
 }
 

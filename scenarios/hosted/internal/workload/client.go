@@ -214,6 +214,8 @@ func (c *client) abandon(how outcome, reason string) {
 		o.ret, o.endedStep = w.events, w.config.Run.Kernel.Steps()
 		w.counts.failed++
 		means = "it had no effect"
+	} else if o.tried != nil && w.listens() {
+		means += fmt.Sprintf("; it tried %.200s", o.tried)
 	}
 	if w.listens() {
 		w.note(c.proc, kind.Failed, fmt.Sprintf("gets an error for %s at %s: %.200s", o.name(), o.Server, reason), "number", o.Number, "error", fmt.Sprintf("%.200s", reason), "server", o.Server)

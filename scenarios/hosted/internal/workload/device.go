@@ -165,6 +165,7 @@ func (d *device) handle(m *message) reply {
 	case m.Is == "failed" && busy:
 		c.abandon(failed, m.Text)
 	case m.Is == "unknown" && busy:
+		c.current.tried = m.Answer
 		c.abandon(unknown, m.Text)
 	case (m.Is == "accepted" || m.Is == "rejected" || m.Is == "undecided") && judges:
 		if w.takeVerdict(m); m.More {

@@ -163,7 +163,8 @@ type record struct {
 	Call, Return int64
 	Unknown      bool
 	Answer       json.RawMessage
-	Error        string `json:",omitempty"`
+	Error        string          `json:",omitempty"`
+	Attempt      json.RawMessage `json:",omitempty"`
 	Began, Ended sim.Time
 }
 
@@ -175,7 +176,7 @@ func (w *Workload) records() []record {
 		case answered:
 			all = append(all, record{op: o.op, Call: o.call, Return: o.ret, Answer: o.answer, Began: o.began, Ended: o.ended})
 		case unknown:
-			all = append(all, record{op: o.op, Call: o.call, Return: w.events + 1, Unknown: true, Error: o.reason, Began: o.began, Ended: cmp.Or(o.ended, w.now())})
+			all = append(all, record{op: o.op, Call: o.call, Return: w.events + 1, Unknown: true, Error: o.reason, Attempt: o.tried, Began: o.began, Ended: cmp.Or(o.ended, w.now())})
 		}
 	}
 	return all

@@ -65,7 +65,8 @@ type operation struct {
 	beganStep, endedStep uint64
 	call, ret            int64 // positions among all beginnings and ends, from 1
 
-	reason string // the error
+	tried  json.RawMessage // see simclient.Partial
+	reason string          // the error
 	answer json.RawMessage
 	seen   string   // the answer of reads
 	list   []string // of readsLog
