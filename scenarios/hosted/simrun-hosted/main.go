@@ -37,6 +37,8 @@ With --cluster, these flags change the file for one command. Seed files remember
   --upgrade-version v1.3.0                          the build to which seeds upgrade
   --setting NAME=VALUE                              the same value in all runs; it may be repeated, and has no default
   --faults kill,partition, --disk-model posix       in place of survives and except, and of the model of the disk
+With --cluster, --cover FILE builds the servers with Go's coverage, reports what no run of the command has reached,
+and writes a profile. --cover-packages PATTERNS names other packages than those of the module under test.
 With --cluster, --debug n2@1.5s makes run or replay wait there, so that a debugger can attach to n2.
 With --program, PROGRAM_NAME=VALUE in the environment becomes NAME=VALUE for the program.
 COMMAND is one of simrun:
@@ -56,32 +58,41 @@ func run(arguments []string, out, complaints io.Writer) int {
 	}
 	debug := &debugging{out: complaints}
 	defer debug.report()
-	cat, call, rest, err := prepare(arguments, out, debug)
-	switch {
-	case err != nil:
+	code, err := runSimrun(arguments, out, complaints, debug)
+	if err != nil {
 		fmt.Fprintln(complaints, "simrun-hosted:", err)
 		return cli.ExitUsage
-	case cat == nil:
-		return cli.ExitPass
 	}
-	return cli.MainOf(cat, cli.Options{Call: call}, rest, out, complaints)
+	return code
 }
 
-// prepare returns what simrun needs for a command. It returns no catalogue if it has done the command.
-func prepare(arguments []string, out io.Writer, debug *debugging) (cat *scenarios.Catalogue, call *cli.Call, rest []string, err error) {
+// runSimrun carries out init cluster, or a command of simrun.
+func runSimrun(arguments []string, out, complaints io.Writer, debug *debugging) (code int, err error) {
 	if len(arguments) > 1 && arguments[0] == "init" && arguments[1] == "cluster" {
-		return nil, nil, nil, initCluster(arguments[2:], out)
+		return cli.ExitPass, initCluster(arguments[2:], out)
 	}
 	s, rest, err := subjectOf(arguments)
 	if err == nil {
 		rest, err = debug.take(&s, rest)
 	}
 	if err != nil {
-		return nil, nil, nil, err
+		return 0, err
 	}
+	cat, call, err := s.prepare(rest, out)
+	if err != nil {
+		return 0, err
+	}
+	if code = cli.MainOf(cat, cli.Options{Call: call}, rest, out, complaints); code != cli.ExitUsage {
+		err = s.cover.report(rest, out, complaints)
+	}
+	return code, err
+}
+
+// prepare returns what simrun needs for a command.
+func (s subject) prepare(rest []string, out io.Writer) (cat *scenarios.Catalogue, call *cli.Call, err error) {
 	if len(rest) > 0 && rest[0] == "init" && !slices.Contains(rest, "--help") && !slices.Contains(rest, "-h") {
 		if err := s.checkInit(rest[1:]); err != nil {
-			return nil, nil, nil, err
+			return nil, nil, err
 		}
 	}
 	runs := needsProgram(rest)
@@ -93,7 +104,7 @@ func prepare(arguments []string, out io.Writer, debug *debugging) (cat *scenario
 	if err == nil && runs && rest[0] != "bisect" && !slices.Contains(rest, "--go") && !refusesSeedFile(cat, rest) {
 		cat, call, err = s.catalogue(true)
 	}
-	return cat, call, rest, err
+	return cat, call, err
 }
 
 // refusesSeedFile reports whether a command gets only one file, and will refuse it. The command then says why

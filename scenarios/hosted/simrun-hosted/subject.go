@@ -22,6 +22,7 @@ type subject struct {
 	serverArgs []string
 	choices    cluster.Choices
 	seedFiles  []string // that the command reads
+	cover      *covering
 	debugAt    string
 	debug      *debugging // nil without --debug
 	program    string
@@ -39,6 +40,8 @@ var subjectFlags = [...]struct{ name, wants string }{
 	{cluster.FlagSetting, "a setting and its value for all runs, like --setting cache=10"},
 	{cluster.FlagFaults, "the permitted faults, like --faults kill,partition"},
 	{cluster.FlagDisk, "posix or ext4, like --disk-model posix"},
+	{"--cover", "a file for the coverage profile of the servers, like --cover cover.out"},
+	{"--cover-packages", "the packages of the profile, like --cover-packages example.com/db/...,example.com/raft"},
 	{"--debug", "a process and a virtual time at which it waits for a debugger, like --debug n2@1.5s"},
 }
 
@@ -54,7 +57,7 @@ func wantedAfter(word string) string {
 
 // subjectOf takes subjectFlags from the arguments.
 func subjectOf(arguments []string) (s subject, rest []string, err error) {
-	s.choices = make(cluster.Choices)
+	s.choices, s.cover = make(cluster.Choices), new(covering)
 	forCluster := "" // a flag that needs a cluster.toml
 	for i := 0; i < len(arguments); i++ {
 		flag, value, joined := strings.Cut(arguments[i], "=")
@@ -76,6 +79,10 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 			s.cluster = value
 		case flag == "--debug":
 			s.debugAt = value
+		case flag == "--cover":
+			s.cover.profile, forCluster = value, flag
+		case flag == "--cover-packages":
+			s.cover.packages, forCluster = value, flag
 		case flag == "--server-arg":
 			s.serverArgs, forCluster = append(s.serverArgs, value), flag
 		default:
@@ -98,6 +105,8 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 		err = errors.New("give --cluster or --program, not both")
 	case s.program != "" && forCluster != "":
 		err = errors.New(forCluster + " needs a cluster.toml: name it with --cluster")
+	default:
+		err = s.cover.check(rest)
 	}
 	return s, rest, err
 }
@@ -166,7 +175,12 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 	for _, argument := range s.serverArgs {
 		call.Arguments = append(call.Arguments, "--server-arg="+argument)
 	}
+	call.Arguments = append(call.Arguments, s.cover.arguments()...)
 	if runs {
+		if s.cover.profile != "" {
+			system.Cover(s.cover.packages)
+			s.cover.system = system
+		}
 		slow := time.AfterFunc(5*time.Second, func() {
 			fmt.Fprintf(os.Stderr, "compiling the programs of %s; the first time, that can take minutes\n", s.cluster)
 		})

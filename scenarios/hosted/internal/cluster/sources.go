@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/scenarios/hosted/internal/coverage"
 	"raftsim/scenarios/hosted/internal/native"
 )
 
@@ -41,6 +42,31 @@ func (s *System) WithServersFrom(folder func(string) (string, error)) (*System, 
 		}
 	}
 	return NewSystem(f, s.serverArgs...)
+}
+
+// Version returns the version of the system under test. It is "" before Compile, and for code in a local folder.
+func (s *System) Version() string {
+	if binaries := s.binaries[s.file.underTest()[0]]; binaries != nil {
+		return binaries[0].Version
+	}
+	return ""
+}
+
+// Cover makes Compile build the system under test with Go's coverage, but not its upgrade. packages has patterns of the
+// go command with commas, or is "" for the module under test.
+func (s *System) Cover(packages string) {
+	for _, r := range s.file.underTest() {
+		r.builds[0].Cover, r.builds[0].CoverPackages = true, packages
+	}
+}
+
+// Coverage returns what the runs have reached since Cover and Compile.
+func (s *System) Coverage() (*coverage.Result, error) {
+	var programs []*coverage.Program
+	for _, r := range s.file.underTest() {
+		programs = append(programs, s.binaries[r][0].Coverage)
+	}
+	return coverage.Merge(programs)
 }
 
 // readModules reads the keys module and require of a server.

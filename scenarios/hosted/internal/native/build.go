@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"raftsim/scenarios/hosted/cache"
+	"raftsim/scenarios/hosted/internal/coverage"
 	"raftsim/scenarios/hosted/internal/native/overlay"
 	"raftsim/scenarios/hosted/internal/toolchain"
 )
@@ -30,9 +31,12 @@ type Source struct {
 	// go.mod of Dir says about it. Without Module, Package is then built outside the module of Dir.
 	Module, Version, Checkout string
 	Require                   []string // MODULE@VERSION: with Version or Checkout, the lowest versions of dependencies
-	Tags                      []string
-	Test                      bool     // build the tests of the package
-	Env                       []string // for the go command
+	// Cover builds with Go's coverage of CoverPackages, which are patterns with commas. "" is the module under test.
+	Cover         bool
+	CoverPackages string
+	Tags          []string
+	Test          bool     // build the tests of the package
+	Env           []string // for the go command
 }
 
 // Binary is a program that Build has made. It does not depend on the folder or the user that builds it.
@@ -41,6 +45,7 @@ type Binary struct {
 	Hash string // SHA-256 of the file, in hex
 	// Module is the module under test. Its Version is "" if it is in a local folder.
 	Module, Version string
+	Coverage        *coverage.Program // with Source.Cover: it gets the counters of each process that ends
 }
 
 // Build compiles a program for the simulator. If nothing has changed, it neither compiles nor links again.
@@ -181,7 +186,7 @@ func writeOnce(name string, content []byte) error {
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*Binary, error) {
 	s := b.source
-	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Debug)
+	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Debug, s.Cover, s.CoverPackages)
 	if err != nil {
 		return nil, err
 	}
@@ -191,6 +196,13 @@ func (b *builder) link(replaced string) (*Binary, error) {
 	if !s.Test {
 		args = []string{"build"}
 		_ = os.Link(last, output) // without it, the go command links again
+	}
+	if s.Cover {
+		patterns, err := b.covered()
+		if err != nil {
+			return nil, err
+		}
+		args = append(args, "-cover", "-covermode=set", "-coverpkg="+patterns)
 	}
 	// From Go 1.27 on, the linker would refuse the call of the runtime's gate from package syscall.
 	args = append(args, "-trimpath", fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug), "-tags="+strings.Join(s.Tags, ","), "-overlay", replaced, "-o", output, s.Package)
@@ -215,7 +227,35 @@ func (b *builder) link(replaced string) (*Binary, error) {
 	if s.Debug {
 		err = b.writeScripts(binary)
 	}
+	if s.Cover && err == nil {
+		binary.Coverage, err = b.openCoverage(binary)
+	}
 	return binary, errors.Join(err, os.Rename(output, last), b.readVersion(binary))
+}
+
+// covered returns the patterns of the packages that get counters.
+func (b *builder) covered() (string, error) {
+	s := b.source
+	if s.CoverPackages != "" {
+		return s.CoverPackages, nil
+	} else if s.Module != "" {
+		return s.Module + "/...", nil
+	}
+	modules, err := b.list(false, "{{with .Module}}{{.Path}}/...{{end}}", s.Package)
+	return strings.Join(modules, ","), err
+}
+
+func (b *builder) openCoverage(binary *Binary) (*coverage.Program, error) {
+	lines, err := b.list(false, "{{.ImportPath}} {{.Dir}}", "-deps", b.source.Package)
+	if err != nil {
+		return nil, err
+	}
+	folders := make(map[string]string)
+	for _, line := range lines {
+		name, dir, _ := strings.Cut(line, " ")
+		folders[name] = dir
+	}
+	return coverage.Open(binary.Path, folders)
 }
 
 func hashOfProgram(name string) (string, error) {

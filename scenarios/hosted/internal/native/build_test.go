@@ -3,9 +3,6 @@
 package native
 
 import (
-	"archive/zip"
-	"bytes"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -78,21 +75,7 @@ func TestBinaryDependsOnNoFolder(t *testing.T) {
 
 func TestPackageAtAVersion(t *testing.T) {
 	ownCache(t)
-	var archive bytes.Buffer
-	z := zip.NewWriter(&archive)
-	for _, name := range []string{"go.mod", "main.go"} {
-		f, err := z.Create("example.test/hello@v1.0.0/" + name)
-		check(t, err)
-		f.Write([]byte(hello[name]))
-	}
-	check(t, z.Close())
-	const at = "example.test/hello/@v/v1.0.0"
-	modules := t.TempDir()
-	defer filepath.WalkDir(modules, func(name string, _ fs.DirEntry, _ error) error { return os.Chmod(name, 0o755) })
-	t.Setenv("GOPROXY", "file://"+folderWith(t, map[string]string{at + ".zip": archive.String(), at + ".mod": hello["go.mod"], at + ".info": `{"Version":"v1.0.0"}`}))
-	t.Setenv("GOMODCACHE", modules)
-	t.Setenv("GOSUMDB", "off")
-
+	serveModules(t, map[string]map[string]string{"example.test/hello@v1.0.0": {"go.mod": hello["go.mod"], "main.go": hello["main.go"]}})
 	w := newWorld(t, 1)
 	w.binary = build(t, Source{Dir: t.TempDir(), Package: "example.test/hello", Version: "v1.0.0"})
 	if got := w.n1.start().finish(Exit{}); got != "hello\n" {

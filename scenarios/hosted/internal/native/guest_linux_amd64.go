@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/cpu"
 	"golang.org/x/sys/unix"
 
+	"raftsim/scenarios/hosted/internal/coverage"
 	"raftsim/scenarios/hosted/internal/native/abi"
 )
 
@@ -25,14 +26,15 @@ func Supported() error {
 
 // guest is the real process of a Process.
 type guest struct {
-	header *abi.SimHeader
-	mapped []byte  // the header
-	memory int     // a sparse file in memory: the header, and then the mirrors of mapped files
-	player *player // if not nil, this guest has no process, and the player answers in its place
-	pid    int
-	cpu    int           // to which it is pinned, plus 1
-	dead   chan struct{} // closed when it has died. It stays a zombie until end, so that its pid stays its own.
-	ended  chan struct{} // closed by end
+	header   *abi.SimHeader
+	mapped   []byte  // the header
+	memory   int     // a sparse file in memory: the header, and then the mirrors of mapped files
+	player   *player // if not nil, this guest has no process, and the player answers in its place
+	pid      int
+	coverage *coverage.Program // gets the counters of the process at its end; may be nil
+	cpu      int               // to which it is pinned, plus 1
+	dead     chan struct{}     // closed when it has died. It stays a zombie until end, so that its pid stays its own.
+	ended    chan struct{}     // closed by end
 }
 
 // newGuest makes the shared memory.

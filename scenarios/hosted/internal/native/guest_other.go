@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"raftsim/scenarios/hosted/internal/coverage"
 	"raftsim/scenarios/hosted/internal/native/abi"
 )
 
@@ -14,10 +15,11 @@ func Supported() error { return &UnsupportedError{Platform, runtime.GOOS + "/" +
 
 // guest never exists on this platform.
 type guest struct {
-	header *abi.SimHeader
-	mapped []byte
-	player *player
-	pid    int
+	header   *abi.SimHeader
+	mapped   []byte
+	player   *player
+	pid      int
+	coverage *coverage.Program // gets the counters of the process at its end; may be nil
 }
 
 func newGuest() (*guest, error)            { return nil, Supported() }

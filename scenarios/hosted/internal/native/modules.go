@@ -50,6 +50,10 @@ func (b *builder) selectModules() error {
 	case s.Version == "" && s.Checkout == "":
 		return nil
 	case s.Module != "":
+		// The version of go.mod gives the same program as without a version.
+		if have, _ := b.run("list", "-m", "-f", "{{if not .Replace}}{{.Version}}{{end}}", s.Module); s.Checkout == "" && have == s.Version {
+			return nil
+		}
 		if s.Checkout != "" && local[s.Module] == "" {
 			return fmt.Errorf("%s has no go.mod of the module %s; name a checkout of that module", s.Checkout, s.Module)
 		}

@@ -63,6 +63,7 @@ func (c *crew) close() {
 func (c *crew) dismiss(g *guest) (how string) {
 	if i := slices.Index(c.guests, g); i >= 0 {
 		c.guests = slices.Delete(c.guests, i, i+1)
+		g.coverage.Collect(g.pid)
 		if how = g.end(); g.player != nil {
 			how = g.player.end()
 		}
@@ -99,6 +100,7 @@ func (w *Worker) start(b *Binary, c Config, filter filterFunc) (*Process, error)
 		err = w.play(g, b, c.Patience)
 	}
 	if err == nil && g.player == nil {
+		g.coverage = b.Coverage
 		err = w.boot(g, b, c.Patience, filter, false)
 	}
 	if err == nil {

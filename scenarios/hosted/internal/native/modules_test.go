@@ -1,0 +1,96 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"archive/zip"
+	"bytes"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// serveModules lets the go command see only these modules. The key is MODULE@VERSION, and the value has the files.
+func serveModules(t *testing.T, all map[string]map[string]string) {
+	served := make(map[string]string)
+	for module, files := range all {
+		var archive bytes.Buffer
+		z := zip.NewWriter(&archive)
+		for name, text := range files {
+			f, err := z.Create(module + "/" + name)
+			check(t, err)
+			f.Write([]byte(text))
+		}
+		check(t, z.Close())
+		name, version, _ := strings.Cut(module, "@")
+		at := name + "/@v/" + version
+		served[at+".zip"], served[at+".mod"], served[at+".info"] = archive.String(), files["go.mod"], `{"Version":"`+version+`"}`
+	}
+	modules := t.TempDir()
+	t.Cleanup(func() {
+		filepath.WalkDir(modules, func(name string, _ fs.DirEntry, _ error) error { return os.Chmod(name, 0o755) })
+	})
+	t.Setenv("GOPROXY", "file://"+folderWith(t, served))
+	t.Setenv("GOMODCACHE", modules)
+	t.Setenv("GOSUMDB", "off")
+}
+
+func TestModuleUnderTest(t *testing.T) {
+	ownCache(t)
+	dep := func(says string) map[string]string {
+		return map[string]string{"go.mod": "module example.test/dep\n", "dep.go": "package dep\n\nconst Says = `" + says + "`\n"}
+	}
+	lib := func(says, depVersion string) map[string]string {
+		return map[string]string{
+			"go.mod":      "module example.test/lib\n\ngo 1.26\n\nrequire example.test/dep " + depVersion + "\n",
+			"lib.go":      "package lib\n\nimport \"example.test/dep\"\n\nconst Says = `" + says + " ` + dep.Says\n",
+			"cmd/main.go": "package main\n\nimport \"example.test/lib\"\n\nfunc main() { print(lib.Says) }\n",
+		}
+	}
+	serveModules(t, map[string]map[string]string{
+		"example.test/dep@v1.0.0": dep("dep0"), "example.test/dep@v1.1.0": dep("dep1"),
+		"example.test/lib@v1.0.0": lib("lib0", "v1.0.0"), "example.test/lib@v1.1.0": lib("lib1", "v1.1.0"),
+	})
+	const ownMod = "module own\n\ngo 1.26\n\nrequire example.test/lib v1.1.0\n\nrequire example.test/dep v1.1.0 // indirect\n"
+	own := folderWith(t, map[string]string{"go.mod": ownMod, "main.go": lib("", "")["cmd/main.go"]})
+	files := map[string]string{"dep/go.mod": dep("")["go.mod"], "dep/dep.go": dep("mine")["dep.go"]}
+	for name, text := range lib("local", "v1.0.0\n\nreplace example.test/dep => ../dep") {
+		files["lib/"+name] = text
+	}
+	checkout, least := folderWith(t, files), []string{"example.test/dep@v1.1.0", "example.test/unused@v1.0.0"}
+	const module, command = "example.test/lib", "example.test/lib/cmd"
+
+	for _, c := range []struct {
+		Source
+		want string // the output and the version, or an error
+	}{
+		{Source{Module: module, Version: "v1.0.0"}, "lib0 dep0 v1.0.0"},
+		{Source{Module: module, Checkout: checkout}, "local mine "},
+		{Source{Package: command, Checkout: checkout}, "local mine "},
+		{Source{Package: command, Checkout: folderWith(t, lib("local", "v1.0.0")), Require: least}, "local dep1 "},
+		{Source{Package: command, Version: "v1.0.0", Require: least}, "lib0 dep1 v1.0.0"},
+		{Source{Module: module, Version: "v1.0.0", Require: []string{module + "@v1.1.0"}}, "has example.test/lib v1.1.0 and not v1.0.0"},
+		{Source{Module: module, Version: "v1.2.0"}, "example.test/lib@v1.2.0 cannot be fetched"},
+		{Source{Module: module, Checkout: own}, "has no go.mod of the module example.test/lib"},
+		{Source{Package: command, Checkout: own}, "names a module with the package"},
+	} {
+		c.Dir = own
+		b, err := Build(t.Context(), c.Source)
+		if err != nil {
+			if !strings.Contains(err.Error(), c.want) {
+				t.Errorf("%+v: %v", c, err)
+			}
+			continue
+		}
+		w := newWorld(t, 1)
+		w.binary = b
+		if got := w.n1.start().finish(Exit{}) + " " + b.Version; got != c.want || b.Module != module {
+			t.Errorf("%+v: got %q of %s", c, got, b.Module)
+		}
+	}
+	if text, _ := os.ReadFile(filepath.Join(own, "go.mod")); string(text) != ownMod {
+		t.Errorf("go.mod has changed:\n%s", text)
+	}
+}

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/hosted/internal/cluster"
+)
+
+// covering is the flags --cover and --cover-packages.
+type covering struct {
+	profile, packages string
+	system            *cluster.System // once it is compiled
+}
+
+// check refuses the flags before the builds and the runs take their time.
+func (c *covering) check(command []string) error {
+	switch {
+	case c.profile == "" && c.packages != "":
+		return errors.New("--cover-packages needs --cover, like --cover cover.out")
+	case c.profile == "" || !needsProgram(command):
+		return nil
+	case command[0] == "bisect":
+		return errors.New("--cover does not work with bisect, which builds many programs")
+	}
+	if info, err := os.Stat(c.profile); err == nil && info.IsDir() {
+		return fmt.Errorf("--cover %s: must be a file, not a folder", c.profile)
+	} else if info, err := os.Stat(filepath.Dir(c.profile)); err != nil || !info.IsDir() {
+		return fmt.Errorf("--cover %s: the folder %s does not exist", c.profile, filepath.Dir(c.profile))
+	}
+	return nil
+}
+
+// arguments returns the flags for the commands of reports. A run needs the same build again, but must not replace the profile.
+func (c *covering) arguments() (words []string) {
+	if c.profile != "" {
+		words = []string{"--cover", os.DevNull}
+	}
+	if c.packages != "" {
+		words = append(words, "--cover-packages", c.packages)
+	}
+	return words
+}
+
+// report writes the profile and the gaps. If the command may have written a document to out, the gaps go to complaints.
+func (c *covering) report(command []string, out, complaints io.Writer) error {
+	if c.system == nil || c.profile == "" || c.profile == os.DevNull {
+		return nil
+	}
+	result, err := c.system.Coverage()
+	if err == nil {
+		err = os.WriteFile(c.profile, result.Profile(), 0o644)
+	}
+	if err != nil {
+		return fmt.Errorf("--cover: %w", err)
+	}
+	if command[0] == "export" || slices.ContainsFunc(command, func(word string) bool { return strings.HasPrefix(word, "--format") }) {
+		out = complaints
+	}
+	fmt.Fprintln(out)
+	result.WriteGaps(out)
+	fmt.Fprintf(out, "\nall functions: go tool cover -func=%s\nall lines:     go tool cover -html=%[1]s\n", campaign.Quoted(c.profile))
+	return nil
+}
