@@ -1,0 +1,200 @@
+package main
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/BurntSushi/toml"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+	"raftsim/scenarios/record"
+)
+
+// system is an example with a cluster.toml.
+type system struct {
+	name, dir string
+	bugs      []*bug
+}
+
+// bug is a row of a bugs.toml. docs/known-bugs.md explains the keys.
+type bug struct {
+	ID, Title, Link string
+	Version, Fixed  string
+	Flags           []string
+	Effort          string
+	Case            string
+	Missed, Why     string
+	Sign            []sign
+}
+
+// sign tells the hits of a bug from other findings.
+type sign struct {
+	Rule         string
+	Mark, Detail pattern
+	Record       []pattern
+}
+
+// pattern is a regular expression. The zero value matches all texts.
+type pattern struct{ compiled *regexp.Regexp }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (p *pattern) UnmarshalText(text []byte) (err error) {
+	p.compiled, err = regexp.Compile(string(text))
+	return err
+}
+
+func (p pattern) matches(text string) bool { return p.compiled == nil || p.compiled.MatchString(text) }
+
+func (p pattern) String() string {
+	if p.compiled == nil {
+		return ""
+	}
+	return p.compiled.String()
+}
+
+// readSystems reads all examples in a folder.
+func readSystems(examples string) (all []*system, err error) {
+	entries, err := os.ReadDir(examples)
+	for _, e := range entries {
+		s := &system{name: e.Name(), dir: filepath.Join(examples, e.Name())}
+		if _, missing := os.Stat(filepath.Join(s.dir, "cluster.toml")); missing != nil {
+			continue
+		}
+		if err := s.readBugs(); err != nil {
+			return nil, err
+		}
+		all = append(all, s)
+	}
+	if len(all) == 0 {
+		err = fmt.Errorf("no folder in %s has a cluster.toml: name the examples with --examples", examples)
+	}
+	return all, err
+}
+
+func (s *system) readBugs() error {
+	name := filepath.Join(s.dir, "bugs.toml")
+	data, err := os.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	text, err := scenarios.DecodeText(name, data)
+	if err != nil {
+		return err
+	}
+	var file struct{ Bug []*bug }
+	meta, err := toml.Decode(text, &file)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	// wrong returns an error for the line of the nth match.
+	wrong := func(expression string, n int, problem string) error {
+		e := &scenarios.FileError{File: name, Problem: problem}
+		if at := regexp.MustCompile(`(?mi)^[ \t]*`+expression).FindAllStringIndex(text, -1); n < len(at) {
+			e.Line = 1 + strings.Count(text[:at[n][0]], "\n")
+		}
+		return e
+	}
+	if keys := meta.Undecoded(); len(keys) > 0 {
+		return wrong(regexp.QuoteMeta(keys[0][len(keys[0])-1])+`\s*=`, 0, fmt.Sprintf("the key %s is unknown: docs/known-bugs.md lists the keys", keys[0]))
+	}
+	for i, b := range file.Bug {
+		if problem := s.problemOf(b); problem != "" {
+			return wrong(`\[\[\s*bug\s*\]\]`, i, problem)
+		}
+		s.bugs = append(s.bugs, b)
+	}
+	return nil
+}
+
+var plainID = regexp.MustCompile(`^[\w-]+$`)
+
+func (s *system) problemOf(b *bug) string {
+	_, missing := os.Stat(filepath.Join(s.dir, b.Case))
+	switch {
+	case !plainID.MatchString(b.ID) || b.Title == "" || b.Version == "" || b.Why == "":
+		return `a bug needs a title, a version, a why, and an id of letters and digits, like "E2"`
+	case slices.ContainsFunc(s.bugs, func(other *bug) bool { return strings.EqualFold(other.ID, b.ID) }):
+		return b.ID + " is the id of an earlier bug"
+	case (b.Case == "") == (b.Missed == ""):
+		return b.ID + ": a bug that is found has the key case, and any other has the key missed"
+	case b.Case == "" && !slices.Contains([]string{"workload", "fault", "judge", "search"}, b.Missed):
+		return b.ID + ": missed must be workload, fault, judge or search"
+	case missing != nil:
+		return fmt.Sprintf("%s: the case %s does not exist", b.ID, b.Case)
+	case b.Case != "" && len(b.Sign) == 0:
+		return b.ID + ": a bug that is found needs a [[bug.sign]]"
+	case slices.ContainsFunc(b.Sign, func(s sign) bool { return !strings.Contains(s.Rule, "/") }):
+		return b.ID + `: each sign needs a rule, like "LIN/own-judge"`
+	}
+	if _, _, err := b.target(s).open(nil, false); err != nil {
+		return fmt.Sprintf("%s: %v", b.ID, err)
+	}
+	return ""
+}
+
+func (b *bug) target(s *system) target {
+	return target{system: s, version: b.Version, flags: b.Flags}
+}
+
+// findable reports whether a longer campaign could hit the bug.
+func (b *bug) findable() bool {
+	return len(b.Sign) > 0 && cmp.Or(b.Missed, "search") == "search"
+}
+
+// signsHash changes with the signs, because hits by other signs do not count.
+func (b *bug) signsHash() string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", b.Sign))
+	return fmt.Sprintf("%x", sum[:4])
+}
+
+// mayHave reports whether a violation with an identity may be a hit.
+func (b *bug) mayHave(identity string) bool {
+	return slices.ContainsFunc(b.Sign, func(s sign) bool { return s.fitsIdentity(identity) })
+}
+
+func (s sign) fitsIdentity(identity string) bool {
+	rule, mark := checker.SplitIdentity(identity)
+	return rule == s.Rule && s.Mark.matches(mark)
+}
+
+// hitIn returns the identity of the violation with which a run shows the bug. If that is "", lacks says why.
+func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
+	lacks = "no violation has the rule, the mark and the detail of a sign"
+	for _, s := range b.Sign {
+		at := slices.IndexFunc(r.result.Violations, func(v checker.Violation) bool { return s.fitsIdentity(v.Identity()) && s.Detail.matches(v.Detail) })
+		if at < 0 {
+			continue
+		}
+		if len(s.Record) > 0 {
+			if err := r.recordEvents(); err != nil {
+				return "", "", err
+			}
+		}
+		absent := slices.IndexFunc(s.Record, func(p pattern) bool { return !slices.ContainsFunc(r.events, p.matches) })
+		if absent < 0 {
+			return r.result.Violations[at].Identity(), "", nil
+		}
+		lacks = fmt.Sprintf("no event matches %q", s.Record[absent])
+	}
+	return "", lacks, nil
+}
+
+// eventLine returns an event as signs see it: "n1 started life=2 mark=1: starts again".
+func eventLine(e *record.Event) string {
+	line := []byte(strings.TrimSpace(e.Proc + " " + e.Kind))
+	for _, v := range e.Values {
+		line = fmt.Appendf(line, " %s=%v", v.Name, v.Is)
+	}
+	return string(line) + ": " + e.Text
+}

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// check reports whether the case of a bug shows it on its version, and whether the fixed release is free of it. A change
+// of the code can move a run away from the bug, so that release also gets similar runs. Their count on the version with
+// the bug says how much this proves.
+func (o *options) check(s *system, b *bug, out io.Writer) (ok bool, err error) {
+	t := b.target(s)
+	subject, c, err := t.open(&b.Case, true)
+	if err != nil {
+		return false, err
+	}
+	r, err := subject.run(c, scenarios.RunOptions{Record: true})
+	if err == nil && o.verbose {
+		err = r.recordEvents()
+	}
+	if err != nil {
+		return false, err
+	}
+	for _, line := range r.events {
+		fmt.Fprintln(out, line)
+	}
+	identity, lacks, err := b.hitIn(r)
+	if identity == "" {
+		fmt.Fprintf(out, "FAIL  %s: %s does not show it on %s: %s\n", b.ID, b.Case, subject.version, lacks)
+		for _, v := range r.result.Violations {
+			fmt.Fprintf(out, "      the run has %s: %s\n", v.Identity(), v.Detail)
+		}
+		return false, err
+	}
+	if b.Fixed == "" {
+		fmt.Fprintf(out, "ok    %s: the case shows it on %s\n", b.ID, subject.version)
+		return true, nil
+	}
+	if c.Base.Noisy {
+		c = c.Explicit(r.result.Recorded)
+	}
+	before, err := subject.countHits(b, c, 1, o.similar)
+	if err != nil {
+		return false, err
+	}
+	t.version = b.Fixed
+	fixed, _, err := t.open(&b.Case, true)
+	if err != nil {
+		return false, err
+	}
+	after, err := fixed.countHits(b, c, 0, o.similar)
+	if err != nil {
+		return false, err
+	}
+	word := "ok  "
+	if after > 0 {
+		word = "FAIL"
+	}
+	fmt.Fprintf(out, "%s  %s: the case and %d similar runs show it %d times on %s, and %d times on %s\n", word, b.ID, o.similar, before+1, subject.version, after, fixed.version)
+	return after == 0, nil
+}
+
+// countHits counts the similar runs with these numbers that show a bug.
+func (s *subject) countHits(b *bug, c *scenarios.Case, first, last uint64) (hits int, err error) {
+	v, err := s.catalogue.Vocabulary(c.Scenario)
+	for n := first; n <= last && err == nil; n++ {
+		var r *trial
+		var identity string
+		if r, err = s.run(similar(v, c, n), scenarios.RunOptions{}); err == nil {
+			identity, _, err = b.hitIn(r)
+		}
+		if identity != "" {
+			hits++
+		}
+	}
+	return hits, err
+}
+
+// similar returns a case with the same faults and operations; with n = 0, the case itself. Syncs take another time, and each
+// fault comes up to 10 ms later. With an even n, processes also get other random numbers, which can elect another leader.
+func similar(v *sim.Vocabulary, c *scenarios.Case, n uint64) *scenarios.Case {
+	if n == 0 {
+		return c
+	}
+	other, words := *c, sim.KnobWords(n, "similar run")
+	other.Options.Disk.SyncLatency = c.Options.Disk.SyncLatency * time.Duration(words.Between(900, 1100)) / 1000
+	other.Overrides = slices.Clone(c.Overrides)
+	most := int64(10*time.Millisecond) >> words.Between(0, 8)
+	for i, d := range other.Overrides {
+		switch spec, value := v.Spec(d.Key.Purpose()), &other.Overrides[i].Value; {
+		case spec.Timed:
+			value.At += words.Between(0, most)
+		case spec.Name == "schedule" && n%2 == 0:
+			value.N = words.Between(1, 1<<30)
+		}
+	}
+	return &other
+}

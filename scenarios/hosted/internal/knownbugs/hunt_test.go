@@ -1,0 +1,57 @@
+//go:build linux && amd64
+
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+const rejected = `
+[[bug]]
+id = "X"
+title = "rejected"
+version = "default"
+flags = ["--server-arg=unused"]
+missed = "search"
+why = "the judge rejects it"
+[[bug.sign]]
+rule = "LIN/own-judge"
+record = ['^n1 started life=1', 'NEVER']
+`
+
+func TestFromCampaignsToThePage(t *testing.T) {
+	enterExample(t, rejected+missedBug)
+	page := func(flags string, parts ...string) {
+		t.Helper()
+		command(t, 0, "table --page page.md"+flags)
+		for _, part := range parts {
+			if text := string(must(os.ReadFile("page.md"))); !strings.Contains(text, part) {
+				t.Fatalf("the page lacks %q:\n%s", part, text)
+			}
+		}
+	}
+	// This budget allows one run. Its violation is no hit, because no event fits.
+	command(t, 0, "measure --store store --budget 1ns -v", "unused-3: finished; 1 runs", "1 x LIN/own-judge", "seed 1020000000")
+	page(" --store store", "before\n", "log: 0 of 2 found", "| no: search | **more than ", "| no: judge |  |", "after\n")
+
+	// Results by other signs do not count. The campaigns find the hits among their earlier runs.
+	bugs := strings.Replace(rejected, ", 'NEVER'", "", 1)
+	write("examples/log/bugs.toml", bugs)
+	page("", "not measured")
+	command(t, 0, "measure --store store", "unused-1: finished; 1 runs", "unused-3: X after")
+
+	bugs = strings.Replace(bugs, `missed = "search"`, `case = "X.seed"`, 1)
+	write("examples/log/X.seed", string(must(os.ReadFile("store/log-default-server-arg-unused-1/X.seed"))))
+	write("examples/log/bugs.toml", bugs)
+	page(" --store store", "1 of 1 found", " s** (", "[not shrunk](examples/log/X.seed)")
+	command(t, 0, "check", "ok    X")
+	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "fixed = 'default'\nwhy", 1))
+	command(t, 1, "check --similar 2", "FAIL  X: the case and 2 similar runs show it 3 times")
+	write("examples/log/bugs.toml", strings.Replace(bugs, "life=1", "life=99", 1))
+	command(t, 1, "check", `no event matches "^n1 started life=99"`)
+
+	command(t, 0, "search --store store --budget 1ns", "log-default-search: finished; 1 runs", "1 x LIN/own-judge")
+	command(t, 0, "status --store store log", "log-default-search: not finished; 1 runs")
+}

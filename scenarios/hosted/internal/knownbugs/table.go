@@ -1,0 +1,237 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// The command writes the part of the page between these lines.
+const (
+	tableBegins = "<!-- knownbugs table writes the lines from here -->\n"
+	tableEnds   = "<!-- to here -->\n"
+)
+
+// results are the campaigns of the table, by name.
+type results map[string]totals
+
+func (o *options) resultsFile() string { return filepath.Join(o.examples, "results.json") }
+
+func (o *options) readResults() (results, error) {
+	var list []totals
+	data, err := os.ReadFile(o.resultsFile())
+	if err == nil {
+		err = json.Unmarshal(data, &list)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s: %w", o.resultsFile(), err)
+	}
+	all := make(results)
+	for _, t := range list {
+		all[t.Name] = t
+	}
+	return all, nil
+}
+
+func (o *options) writeTable() error {
+	if o.store != "" {
+		if err := o.copyResults(); err != nil {
+			return err
+		}
+	}
+	page, err := o.currentPage()
+	if err != nil {
+		return err
+	}
+	return campaign.WriteFile(o.page, page, true)
+}
+
+// copyResults replaces the results of the selected campaigns that the store has. The file has a line for each.
+func (o *options) copyResults() error {
+	if _, err := os.Stat(o.store); err != nil {
+		return fmt.Errorf("--store: %w", err)
+	}
+	all, err := o.readResults()
+	if err != nil {
+		return err
+	}
+	for _, h := range append(o.measurements(), o.searches()...) {
+		if err := h.load(); err != nil {
+			return err
+		}
+		if h.Runs > 0 {
+			h.CPU = math.Round(10*h.CPU) / 10
+			for id, at := range h.Hits {
+				h.Hits[id] = moment{at.Seed, math.Round(10*at.CPU) / 10}
+			}
+			all[h.Name] = h.totals
+		}
+	}
+	var lines [][]byte
+	everything := options{systems: o.systems}
+	for _, h := range append(everything.measurements(), everything.searches()...) {
+		if t, ok := all[h.Name]; ok {
+			line, _ := json.Marshal(t) // it has only plain values
+			lines = append(lines, line)
+		}
+	}
+	return campaign.WriteFile(o.resultsFile(), fmt.Appendf(nil, "[\n%s\n]\n", bytes.Join(lines, []byte(",\n"))), true)
+}
+
+// currentPage returns the page with the table of today's rows and results.
+func (o *options) currentPage() ([]byte, error) {
+	old, err := os.ReadFile(o.page)
+	if err != nil {
+		return nil, err
+	}
+	head, rest, _ := strings.Cut(strings.ReplaceAll(string(old), "\r\n", "\n"), tableBegins)
+	_, tail, ok := strings.Cut(rest, tableEnds)
+	if !ok {
+		return nil, fmt.Errorf("%s needs the line %q, and after it %q", o.page, tableBegins, tableEnds)
+	}
+	all, err := o.readResults()
+	if err != nil {
+		return nil, err
+	}
+	page := bytes.NewBufferString(head + tableBegins)
+	for _, s := range o.systems {
+		if err := o.writeSystem(page, s, all); err != nil {
+			return nil, err
+		}
+	}
+	page.WriteString("\n" + tableEnds + tail)
+	return page.Bytes(), nil
+}
+
+func (o *options) writeSystem(page *bytes.Buffer, s *system, all results) error {
+	if len(s.bugs) == 0 {
+		return nil
+	}
+	var rows, notes strings.Builder
+	found := 0
+	for _, b := range s.bugs {
+		state, size := "no: "+b.Missed, ""
+		if b.Case != "" {
+			var err error
+			if size, err = o.caseCell(s, b); err != nil {
+				return err
+			}
+			state, found = "yes", found+1
+		}
+		name, version := b.ID, b.Version
+		if b.Link != "" {
+			name = "[" + b.ID + "](" + b.Link + ")"
+		}
+		if len(b.Flags) > 0 {
+			version += " with `" + strings.Join(b.Flags, " ") + "`"
+		}
+		for _, cell := range []string{name + " " + b.Title, version, b.Fixed, state, all.timeCell(s, b), size, b.Effort} {
+			rows.WriteString("| " + strings.ReplaceAll(oneLine(cell), "|", `\|`) + " ")
+		}
+		rows.WriteString("|\n")
+		fmt.Fprintf(&notes, "- **%s:** %s\n", b.ID, oneLine(b.Why))
+	}
+	fmt.Fprintf(page, "\n## %s: %d of %d found\n\n", s.name, found, len(s.bugs))
+	page.WriteString("| bug | version | fixed in | found | CPU time to the first hit | smallest case | effort of others |\n|---|---|---|---|---|---|---|\n")
+	page.WriteString(rows.String() + "\n" + notes.String())
+	if t, ok := all[newHunt("", target{system: s, version: today}, "search", nil).Name]; ok {
+		fmt.Fprintf(page, "\nThe search on %s has made %d runs in %s of CPU time.\n", cmp.Or(t.Version, "today's code"), t.Runs, seconds(t.CPU))
+	}
+	return nil
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// caseCell returns the size of a case, with a link to it.
+func (o *options) caseCell(s *system, b *bug) (string, error) {
+	subject, c, err := b.target(s).open(&b.Case, false)
+	if err != nil {
+		return "", err
+	}
+	v, err := subject.catalogue.Vocabulary(c.Scenario)
+	if err != nil {
+		return "", err
+	}
+	counts := make(map[sim.Class]int)
+	for _, d := range c.Overrides {
+		counts[v.Spec(d.Key.Purpose()).Class]++
+	}
+	counted := func(n int, noun string) string {
+		if n != 1 {
+			noun += "s"
+		}
+		return fmt.Sprint(n, " ", noun)
+	}
+	size := counted(counts[sim.ClassFault], "fault") + ", " + counted(counts[sim.ClassOperation], "operation")
+	if c.Base.Noisy {
+		size = "not shrunk"
+	} else if !c.ListedOperations {
+		size = counted(counts[sim.ClassFault], "fault") + ", all operations"
+	}
+	from, _ := filepath.Abs(filepath.Dir(o.page))
+	name, _ := filepath.Abs(filepath.Join(s.dir, b.Case))
+	name, err = filepath.Rel(from, name)
+	return "[" + size + "](" + filepath.ToSlash(name) + ")", err
+}
+
+// span is the time to a hit, or a time that was not enough.
+type span struct {
+	cpu      float64
+	hit, cut bool
+}
+
+func (s span) String() string {
+	if s.hit {
+		return seconds(s.cpu)
+	}
+	return "more than " + seconds(s.cpu)
+}
+
+// timeCell returns the median, and the time of each campaign.
+func (all results) timeCell(s *system, b *bug) string {
+	if !b.findable() {
+		return ""
+	}
+	var spans []span
+	var words []string
+	for n := range campaigns {
+		t := all[newHunt("", b.target(s), fmt.Sprint(n+1), nil).Name]
+		if t.Signs[b.ID] != b.signsHash() {
+			continue
+		}
+		at, hit := t.Hits[b.ID]
+		one := span{at.CPU, true, false}
+		if !hit {
+			one = span{t.CPU, false, t.CutShort}
+		}
+		spans, words = append(spans, one), append(words, one.String())
+		if one.cut {
+			words[len(words)-1] += ", cut short"
+		}
+	}
+	switch len(spans) {
+	case 0:
+		return "not measured"
+	case campaigns:
+		return fmt.Sprintf("**%v** (%s)", median(spans), strings.Join(words, "; "))
+	}
+	return "no median (" + strings.Join(words, "; ") + ")"
+}
+
+// median is a lower limit if a campaign without a hit has had no more time than the middle one. It could still be faster or slower.
+func median(spans []span) span {
+	spans = slices.SortedStableFunc(slices.Values(spans), func(a, b span) int { return cmp.Compare(a.cpu, b.cpu) })
+	middle := len(spans) / 2
+	return span{cpu: spans[middle].cpu, hit: !slices.ContainsFunc(spans[:middle+1], func(s span) bool { return !s.hit })}
+}

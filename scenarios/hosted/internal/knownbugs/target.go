@@ -1,0 +1,156 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/seedflags"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/hosted/internal/cluster"
+)
+
+const (
+	scenario = "mixed"
+	today    = "default" // the version that the go.mod of the example has
+	hang     = 10 * time.Minute
+)
+
+// target is a version of a system with the flags of its campaigns.
+type target struct {
+	system  *system
+	version string
+	flags   []string // of simrun-hosted, as FLAG=VALUE or as two words
+}
+
+var notInNames = regexp.MustCompile(`[^\w.]+`)
+
+// name can be that of a folder.
+func (t target) name() string {
+	return notInNames.ReplaceAllString(strings.Join(append([]string{t.system.name, t.version}, t.flags...), "-"), "-")
+}
+
+// bugs returns the rows that a campaign on the target is for.
+func (t target) bugs() []*bug {
+	return slices.DeleteFunc(slices.Clone(t.system.bugs), func(b *bug) bool { return b.target(t.system).name() != t.name() })
+}
+
+// subject is a target with its programs.
+type subject struct {
+	catalogue *scenarios.Catalogue
+	version   string // that the build has
+	hints     campaign.Hints
+	runner    *scenarios.Runner
+}
+
+// open returns the subject of the target, and the case of a seed file, unless that is nil. Only runs need compile.
+func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.Case, error) {
+	file, err := cluster.Load(t.system.dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	var flags, serverArgs []string
+	if seedFile != nil {
+		data, _ := os.ReadFile(filepath.Join(t.system.dir, *seedFile)) // campaign.Read reports its errors
+		text, _ := scenarios.DecodeText(*seedFile, data)
+		flags = seedflags.Read(text)
+	}
+	flags = append(flags, cluster.FlagVersion+"="+t.version)
+	for i := 0; i < len(t.flags); i++ {
+		flag := t.flags[i]
+		if !strings.Contains(flag, "=") && i+1 < len(t.flags) {
+			i++
+			flag += "=" + t.flags[i]
+		}
+		if argument, ok := strings.CutPrefix(flag, "--server-arg="); ok {
+			serverArgs = append(serverArgs, argument)
+		} else {
+			flags = append(flags, flag)
+		}
+	}
+	choices, err := file.ParseChoices(flags)
+	if err == nil {
+		err = file.Choose(choices)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	system, err := cluster.NewSystem(file, serverArgs...)
+	if err == nil && compile {
+		err = system.Compile(context.Background())
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	s := &subject{version: system.Version(), hints: campaign.Hints{Program: "simrun-hosted", Call: "simrun-hosted --cluster " + campaign.Quoted(t.system.dir)}}
+	for _, argument := range serverArgs {
+		s.hints.Call += " --server-arg=" + campaign.Quoted(argument)
+	}
+	if s.catalogue, err = scenarios.NewCatalogue(system.Scenarios()...); err != nil || seedFile == nil {
+		return s, nil, err
+	}
+	f, err := campaign.Read(s.catalogue, filepath.Join(t.system.dir, *seedFile))
+	if err != nil {
+		return nil, nil, err
+	}
+	return s, f.Case, nil
+}
+
+// trial is a run that has been made.
+type trial struct {
+	*subject
+	made   *scenarios.Case
+	result *scenarios.Result
+	events []string // after recordEvents
+}
+
+func (s *subject) run(c *scenarios.Case, o scenarios.RunOptions) (*trial, error) {
+	if s.runner == nil {
+		s.runner = scenarios.NewRunner(s.catalogue)
+	}
+	result, err := campaign.GuardedBy(s.runner, c, o, hang)
+	if err != nil {
+		s.runner = nil
+	}
+	return &trial{subject: s, made: c, result: result}, err
+}
+
+func (s *subject) runSeed(seed uint64) (*trial, error) {
+	c, err := s.catalogue.Case(scenario, seed)
+	if err != nil {
+		return nil, err
+	}
+	return s.run(c, scenarios.RunOptions{})
+}
+
+// recordEvents makes the run again for its events, once.
+func (r *trial) recordEvents() error {
+	if r.events != nil {
+		return nil
+	}
+	rec, err := campaign.GuardedRecord(r.catalogue, r.made, nil, hang)
+	if err != nil {
+		return err
+	} else if rec.Digest != r.result.Digest {
+		return fmt.Errorf("the seed %d gives another run when it is recorded", r.made.Seed)
+	}
+	for i := range rec.Events {
+		r.events = append(r.events, eventLine(&rec.Events[i]))
+	}
+	return nil
+}
+
+// save writes the seed file of the run, about one of its findings.
+func (r *trial) save(name, identity string) error {
+	text, err := campaign.TextOf(r.catalogue, r.made, r.result, identity, name, r.hints)
+	if err != nil {
+		return err
+	}
+	return campaign.WriteFile(name, text, true)
+}
