@@ -51,7 +51,8 @@ func TestVersion1(t *testing.T) {
 		{texts, []string{"--name=n2", "--peers=n1=10.0.0.1:7000,n3=10.0.0.3:7000", "--cache=17", "2 of 3", "servers { 10.0.0.1,10.0.0.2,10.0.0.3 } mode = fast ${HOME}"}},
 		{[]any{first.readyPort, first.readyLog, first.leadsLog, first.restart, first.mayExit}, []any{uint16(7000), "serves", "became leader", true, false}},
 		{[]any{joiner.givesUp, f.work}, []any{[]string{"disk has failed"}, 3 * time.Second}},
-		{[]any{joiner.after, joiner.restart, joiner.mayExit, len(f.servers), len(f.clients)}, []any{first, false, true, 3, 2}},
+		{[]any{joiner.after, joiner.restart, joiner.mayExit, len(f.servers), len(f.clients)}, []any{first, false, true, 3, 3}},
+		{[]any{f.serverCounts(), f.roleOf(3, 5), f.roleOf(4, 5)}, []any{[]int{3, 5}, first, joiner}},
 		{f.settings, []setting{{name: "cache", low: 1, high: 1000}, {name: "mode", values: []string{"safe", "fast"}}}},
 		{[]time.Duration{f.timeout, f.window, f.recovery, f.plan.Pause, f.plan.Timeout}, []time.Duration{2e9, 15e9, 60e9, 30e6, 2e9}},
 		{[]any{f.survives, f.disk, f.plan.Keys}, []any{[]string{"partition", "kill", "power"}, files.Ext4, 5}},
@@ -71,10 +72,11 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 	want := mustParse(t, text)
 	for name, saved := range map[string]string{
 		"byte-order mark and CRLF": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
-		"capitals and blanks":      strings.NewReplacer("[[server]]", "  [[Server]] ", "count", "Count", `"ext4"`, `"Ext4 "`, `"kill"`, `"Kill"`, "[[client]]", "[client]").Replace(text),
+		"capitals and blanks":      strings.NewReplacer("[[server]]", "  [[Server]] ", "count", "Count", `"ext4"`, `"Ext4 "`, `"kill"`, `"Kill"`).Replace(text),
+		"a single table":           strings.Replace(text[:strings.LastIndex(text, "[[client]]")], "[[client]]\npackage = \"./client\"\ncount = 2", "[client]\npackage = \"./client\"\ncount = 3", 1) + text[strings.Index(text, "[settings]"):],
 	} {
 		got := mustParse(t, saved)
-		if len(got.servers) != 3 || len(got.clients) != 2 || got.disk != want.disk || !slices.Equal(got.survives, want.survives) {
+		if len(got.servers) != 3 || len(got.clients) != 3 || got.disk != want.disk || !slices.Equal(got.survives, want.survives) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -91,6 +93,17 @@ func TestMistakes(t *testing.T) {
 		{"count = 2\nafter", "count = \"2\"\nafter", "a whole number from 1 to 31"},
 		{"count = 2\nafter", "count = 31\nafter", "at most 31 servers"},
 		{"count = 2\n\n", "count = 0\n\n", "client.count: must be a whole number from 1 to 30"},
+		{"count = 2\nafter", "count = [2, 4]\nafter", "only one table may have a list"},
+		{`[1, 3, 1]`, `[1, 0]`, "or a list of such numbers"},
+		{`[1, 3, 1]`, `["1"]`, "or a list of such numbers"},
+		{`[1, 3, 1]`, `[]`, "or a list of such numbers"},
+		{"count = 2\n\n", "count = [2, 3]\n\n", "client.count: must be a whole number"},
+		{`["compact", "add-member"]`, `[]`, "must name operations"},
+		{`["compact", "add-member"]`, `["Add member"]`, "client.operations has \"Add member\": a name consists"},
+		{`["compact", "add-member"]`, `["put"]`, "the other clients need"},
+		{`["settle"]`, `["cas"]`, "give it a weight in workload.operations"},
+		{`pause = "1s"`, `pause = 1`, "a duration"},
+		{`always = ["compact"]`, `always = ["compress"]`, "there are only the operations"},
 		{`after = "first"`, `after = "joiner"`, "an earlier table"},
 		{`name = "joiner"`, `name = "First"`, "its own name"},
 		{`version = "v1.2.3"`, `version = 3`, "text in quotes"},
@@ -152,7 +165,7 @@ func catalogueOf(t *testing.T, s *System) *scenarios.Catalogue {
 
 // All cases of seeds are valid, at each time scale and size.
 func TestCasesAreValid(t *testing.T) {
-	for _, change := range [][]string{{`timeout = "2s"` + "\nwindow", `timeout = "1ms"` + "\nwindow"}, {`"2s"`, `"5m"`, "count = 2", "count = 30"}, {`"2s"`, `"10ms"`, "count = 2", "count = 1"}} {
+	for _, change := range [][]string{{`timeout = "2s"` + "\nwindow", `timeout = "1ms"` + "\nwindow"}, {`"2s"`, `"5m"`, "count = 2", "count = 28"}, {`"2s"`, `"10ms"`, "count = 2", "count = 1"}} {
 		text := strings.NewReplacer(append(change, "survives", "#", "except", "#")...).Replace(sample(t))
 		cat := catalogueOf(t, &System{file: mustParse(t, text)})
 		for seed := range uint64(50) {
@@ -164,6 +177,22 @@ func TestCasesAreValid(t *testing.T) {
 				t.Fatalf("%v, seed %d: %v", change, seed, err)
 			}
 		}
+	}
+}
+
+func TestSeedsDrawServersAndKeys(t *testing.T) {
+	f := mustParse(t, sample(t))
+	var servers, keys [6]int
+	for seed := range uint64(300) {
+		o := f.makeMixed(seed).Options
+		servers[o.Cluster.Nodes]++
+		keys[o.Workload.Keys]++
+		if calm := f.makeCalm(seed).Options.Cluster.Nodes; calm != 3 {
+			t.Fatalf("calm has %d servers", calm)
+		}
+	}
+	if servers[3]+servers[5] != 300 || servers[5] < 70 || servers[5] > 130 || keys[0] > 0 || slices.Contains(keys[1:], 0) {
+		t.Errorf("runs by servers: %v, by keys: %v", servers, keys)
 	}
 }
 

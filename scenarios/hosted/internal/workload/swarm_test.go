@@ -1,0 +1,164 @@
+package workload
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// operated has an operator as c2.
+func operated() Settings {
+	return Settings{Model: "kv", Always: []string{"cas"}, Clients: []ClientSettings{
+		{Count: 1}, {Count: 1, Operations: []string{"move"}, Final: []string{"settle"}, Pause: time.Second},
+	}}
+}
+
+func TestSeedsDiffer(t *testing.T) {
+	var lacksGet, lacksMove, fast, slow, sticky int
+	for seed := range uint64(60) {
+		b := newBench(t, operated())
+		b.config.Seed = seed
+		wantPass(t, b, b.play(newStore().serve))
+		all := slices.DeleteFunc(slices.Clone(b.history), func(o *operation) bool { return o.Final || o.Draw == 0 })
+		count := func(is func(o *operation) bool) int {
+			return len(slices.DeleteFunc(slices.Clone(all), func(o *operation) bool { return !is(o) }))
+		}
+		add := func(sum *int, yes bool) {
+			if yes {
+				*sum++
+			}
+		}
+		own := count(func(o *operation) bool { return o.client == 1 })
+		if count(func(o *operation) bool { return (o.client == 2) != (o.Name == "move") }) > 0 || own > 4*50+4 {
+			t.Fatalf("seed %d: a client does what it must not, or %d operations", seed, own)
+		}
+		if weights := b.plan.drawWeights(seed); weights[position(b.plan.verbs, "cas")] == 0 || weights[position(b.plan.verbs, "put")] == 0 {
+			t.Fatalf("seed %d has the weights %v", seed, weights)
+		}
+		add(&lacksGet, own > 30 && count(func(o *operation) bool { return o.Name == "get" }) == 0)
+		add(&lacksMove, own == len(all))
+		add(&fast, own > 80)
+		add(&slow, own < 10)
+		add(&sticky, own > 30 && count(func(o *operation) bool { return o.client == 1 && o.Server != all[0].Server }) == 0)
+
+		// The recorded lines repeat the run on a calm base.
+		var lines []string
+		for _, d := range b.run.Fates.Recorded() {
+			lines = append(lines, b.run.Vocabulary.Line(d))
+		}
+		again := newBench(t, operated(), lines...)
+		again.config.Pace.Listed = false
+		if again.play(newStore().serve); !slices.EqualFunc(b.history, again.history, func(a, b *operation) bool { return a.op == b.op && a.began == b.began }) {
+			t.Fatalf("seed %d: the recorded operations make another run", seed)
+		}
+	}
+	if sums := []int{lacksGet, lacksMove, fast, slow, sticky}; slices.Min(sums) == 0 || slices.Max(sums) > 40 {
+		t.Errorf("runs without get, without move, with a fast, a slow and a sticky client: %v", sums)
+	}
+}
+
+func TestEagerClientIsBusyBeforeAFault(t *testing.T) {
+	const ms = int64(time.Millisecond)
+	h := habits{usual: 100 * ms, pause: 10_000 * ms, burst: 1, eager: true}
+	for seed := range uint64(20) {
+		words := sim.KnobWords(seed, "test")
+		if far, near := h.drawPause(&words, 50*ms), h.drawPause(&words, 5*ms); far < 25*ms || far > 50*ms || near > 7*ms {
+			t.Errorf("pauses of %v and %v", time.Duration(far), time.Duration(near))
+		}
+	}
+}
+
+func TestOperatorSettlesFirst(t *testing.T) {
+	for _, fails := range []uint64{3, 1000} {
+		b, s := newBench(t, operated(), "op c1 t0 = put k0 at n1 after 1s"), newStore()
+		o := b.play(func(o op) message {
+			if o.Name == "settle" && o.Number <= fails {
+				return message{Is: "unknown"}
+			}
+			return s.serve(o)
+		})
+		var final []string
+		for _, o := range b.history[2:] {
+			final = append(final, o.Client+" "+o.Name)
+		}
+		want := []string{"c2 settle", "c1 get", "c1 put", "c1 get"}
+		if fails == 3 {
+			wantPass(t, b, o)
+		} else {
+			want = want[:1]
+			wantViolation(t, o, "LIVE/no-progress", "c2 has no answer to settle")
+		}
+		if final = slices.Compact(final); !slices.Equal(final, want) {
+			t.Errorf("got %q, want %q", final, want)
+		}
+	}
+}
+
+func TestFinalWriteIsReadBack(t *testing.T) {
+	s := newStore()
+	o := newBench(t, Settings{Model: "kv"}, "op c1 t0 = put k0 at n1 after 1s").play(func(o op) message {
+		if o.Final && o.Name == "put" {
+			return ok(nil)
+		}
+		return s.serve(o)
+	})
+	wantViolation(t, o, "LIN/not-linearizable", "-> nothing")
+}
+
+func TestVerdicts(t *testing.T) {
+	play := func(verdict ...message) (*bench, []string, string) {
+		b := newBench(t, Settings{Model: "own", Operations: map[string]int{"next": 1}}, "op c1 t0 = next k0 at n1 after 1s with 4711")
+		b.judge = func(h []record) message {
+			r := h[2]
+			if r.Draw != 4711 || r.Began != sim.Time(1020*time.Millisecond) || r.Ended != sim.Time(1040*time.Millisecond) || r.Error != "late" || string(r.Attempt) != "7" {
+				t.Errorf("record %+v", r)
+			}
+			for _, m := range verdict[:len(verdict)-1] {
+				m.More = true
+				b.send(b.devices[0], m)
+			}
+			return verdict[len(verdict)-1]
+		}
+		o := b.play(func(o op) message {
+			if o.Draw != 0 {
+				return message{Is: "unknown", Text: "late", Answer: []byte("7")}
+			}
+			return ok(1)
+		})
+		var identities []string
+		for _, v := range o.Violations {
+			identities = append(identities, v.Identity())
+		}
+		return b, identities, o.Judgement.Undecided
+	}
+	_, got, _ := play(message{Is: "rejected", Name: "Watch ordered", Calls: []int64{1}}, message{Is: "undecided"}, message{Is: "rejected", Name: "unique"})
+	if want := []string{"LIN/own-judge: watch-ordered", "LIN/own-judge: unique"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	b, got, undecided := play(message{Is: "exempt", Text: "leases"}, message{Is: "undecided", Text: "too long"})
+	if len(got) > 0 || !strings.HasSuffix(undecided, "too long") || !b.run.Exemptions.Has(checker.ExemptLeftOutByJudge) {
+		t.Errorf("violations %q, undecided %q, exemptions %v", got, undecided, b.run.Exemptions)
+	}
+}
+
+func TestMisuseOfTheOperator(t *testing.T) {
+	b := newBench(t, operated())
+	if b.send(b.Open(stage.ClientBase+2, clientPath), message{Is: "retire", Name: "n1"}); b.Mistake() == nil || !strings.Contains(b.Mistake().Error(), "simclient.Retire outside an operation") {
+		t.Error(b.Mistake())
+	}
+	b = newBench(t, operated())
+	b.play(func(op) message { return message{Is: "replace", Name: "n3"} })
+	if b.Mistake() == nil || !strings.Contains(b.Mistake().Error(), `simclient.Replace for "n3": the servers are n1, n2`) {
+		t.Error(b.Mistake())
+	}
+	for _, line := range []string{"op c1 t0 = move k0 at n1 after 1s", "op c2 t0 = get k0 at n1 after 1s", "op c2 t0 = settle k0 at n1 after 1s", "op c1 t0 = get k0 at n1 after 1s with 16777216"} {
+		if d, err := b.run.Vocabulary.ParseLine(line); err == nil && b.plan.CheckDisturbance(d, b.config.Servers, 3) == nil {
+			t.Errorf("%s is accepted", line)
+		}
+	}
+}
