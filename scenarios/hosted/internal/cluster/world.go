@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/sentences"
 	"raftsim/scenarios/hosted/internal/linux/files"
 	"raftsim/scenarios/hosted/internal/native"
 	"raftsim/scenarios/hosted/internal/workload"
@@ -124,6 +125,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	w.workload = f.plan.New(load)
 	if e := w.stage.Events; e != nil {
 		e.AfterStep(w.noteStates)
+		e.Words = func(d sim.Disturbance) string { return cmp.Or(sim.Printable(w.cueWords(d)), sentences.Of(v, d)) }
 	}
 	w.referee = stage.Referee{Run: &w.stage, Rules: rules{w}}
 	w.stage.Kernel.Host(stage.RefereeProc, &w.referee)

@@ -1,0 +1,171 @@
+package cluster
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/faults"
+	"raftsim/internal/kind"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// drawnStall searches for a run in which a goroutine stands still in watchLocks, and returns the number of that
+// place. It also checks when random stalls strike.
+func drawnStall(t *testing.T) uint32 {
+	t.Helper()
+	cat := catalogueOf(t, systemOf(t, "locks", "#faults", "survives = ['goroutine']"))
+	runner := scenarios.NewRunner(cat)
+	for seed := range uint64(40) {
+		c, err := cat.Case("mixed", seed+1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		rec, res, err := runner.Record(c, nil, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := trial{res, rec}
+		for _, e := range r.events("n1", kindGoroutine, "") {
+			if e.At.Add(time.Duration(e.Int("for"))) > sim.Time(c.Options.Run.Window) {
+				t.Errorf("seed %d: %s, after the fault window", seed+1, e.Text)
+			}
+		}
+		for _, e := range r.events("", kind.Fault, "a goroutine of n1 stands still") {
+			var place uint32
+			if _, err := fmt.Sscanf(e.Str("line"), "goroutine n1 #%d", &place); err == nil && strings.Contains(e.Text, "in main.watchLocks (main.go:") {
+				return place
+			}
+		}
+	}
+	t.Fatal("no seed has a stall in watchLocks")
+	return 0
+}
+
+func cueNumber(words ...string) uint32 { return ordinalOf(hashOf(hashStart, strings.Join(words, ""))) }
+
+func TestStalls(t *testing.T) {
+	s, place := systemOf(t, "locks"), drawnStall(t)
+	stall := fmt.Sprintf("goroutine n1 #%d = at 600ms for 70ms", place)
+
+	r := play(t, s, stall)
+	r.ends(t, "", "")
+	began := time.Duration(r.first(t, "n1", kindGoroutine, "main.watchLocks").At)
+	if began < 600*ms || began > 625*ms || r.wrote(t, "n1", "held up") < began+70*ms {
+		t.Errorf("the stall begins at %v, and the program notices it at %v", began, r.wrote(t, "n1", "held up"))
+	}
+	if len(r.events("n1", kind.Log, "held up")) != 1 || len(r.events("n2", kind.Log, "held up"))+len(r.events("n1", kind.Log, "overslept")) > 0 {
+		t.Error("the stall must hold up one goroutine of n1, once")
+	}
+	if noticed := play(t, s, stall+" times 3").wrote(t, "n1", "held up"); noticed < began+210*ms || noticed > began+220*ms {
+		t.Errorf("three stalls from %v on end at %v", began, noticed)
+	}
+
+	for cue, want := range map[string]time.Duration{fmt.Sprint("stall #", place): began, fmt.Sprint("stall-end #", place): began + 70*ms} {
+		r = play(t, s, stall, "aimed n1 "+cue+" = at 0s for 100ms kill itself after 0s")
+		if at := r.restartOf(t, "n1") - 100*ms; at < want || at > want+ms || len(r.events("n1", kind.Log, "held up")) > 0 {
+			t.Errorf("%s: the kill comes at %v; want %v, before the goroutine goes on", cue, at, want)
+		}
+	}
+	r = play(t, s, stall, fmt.Sprintf("aimed n1 milestone #%d = at 0s for 100ms kill itself after 0s", cueNumber("held up")))
+	if at := r.restartOf(t, "n1") - 100*ms; at != r.wrote(t, "n1", "held up")+1 {
+		t.Errorf("the kill at the milestone comes at %v", at)
+	}
+}
+
+// restartOf returns when a server has first started again, or 0.
+func (r trial) restartOf(t *testing.T, server string) time.Duration {
+	t.Helper()
+	if all := r.events(server, kind.Started, "starts again"); len(all) > 0 {
+		return time.Duration(all[0].At)
+	}
+	return 0
+}
+
+func TestAimedFaults(t *testing.T) {
+	s := systemOf(t, "", "#server", "leads = { log = 'tick 3' }")
+	aimed := func(what string) trial {
+		r := play(t, s, fmt.Sprintf("aimed n1 log #%d = at 550ms for 200ms %s after 7ms", cueNumber("tick"), what))
+		r.ends(t, "", "")
+		return r
+	}
+	r := aimed("kill itself")
+	fault := r.first(t, "", kind.Fault, `7ms after n1 logs a line like "tick", n1 is killed, and is back after 200ms`)
+	if want := r.wrote(t, "n1", "tick 6") + 7*ms; time.Duration(fault.At) != want || r.restartOf(t, "n1") != want+200*ms || r.Counts.Crashes != 1 {
+		t.Errorf("%d kills, the first at %v; want one at %v", r.Counts.Crashes, fault.At, want)
+	}
+	leader := r.events("n1", kindLed, "")[0].At < r.events("n2", kindLed, "")[0].At || r.first(t, "n2", kindLed, "").Number > r.first(t, "n1", kindLed, "").Number
+	for target, want := range map[string][2]bool{"others": {false, true}, "all": {true, true}, "leader": {!leader, leader}} {
+		r := aimed("power " + target)
+		if got := [2]bool{r.restartOf(t, "n1") > 0, r.restartOf(t, "n2") > 0}; got != want || r.Counts.PowerLosses == 0 {
+			t.Errorf("%s: n1 and n2 lose power: %v, want %v", target, got, want)
+		}
+	}
+	aimed("term itself").first(t, "n1", kind.Log, "has got SIGTERM")
+	aimed("pause itself").first(t, "n1", kind.Log, "has overslept")
+	if r := aimed("stall itself"); r.Digest == play(t, s).Digest || r.Counts.Faults.Of(faults.PurposeStall) != 1 {
+		t.Error("the disk does not stall")
+	}
+	for blow, want := range map[string][]string{"isolate": {"n1", "n2"}, "deafen": {"n2"}, "mute": {"n1"}} {
+		var senders []string
+		for _, e := range aimed(blow + " itself").record.Events {
+			if e.Kind == kind.Link && e.Int("cut") == 1 {
+				senders = append(senders, e.Proc)
+			}
+		}
+		if !slices.Equal(senders, want) {
+			t.Errorf("%s cuts the links from %v, want %v", blow, senders, want)
+		}
+	}
+}
+
+func TestFaultsAimAtRecoveries(t *testing.T) {
+	s := systemOf(t, "slow-start")
+	for step, first := range []struct {
+		fault string
+		at    time.Duration
+	}{
+		recoveryStart: {"crash-at n1 #0 = at 500ms for 100ms", 600 * ms}, recoveryReady: {"crash-at n1 #0 = at 500ms for 100ms", 900 * ms},
+		recoveryResume: {"pause n1 #0 = at 500ms for 100ms", 600 * ms}, recoveryHeal: {"isolate n1 #0 = at 500ms for 100ms both", 600 * ms},
+	} {
+		r := play(t, s, first.fault, fmt.Sprintf("aimed n1 recovery #%d = at 0s for 100ms kill others after 0s", step))
+		if at := r.restartOf(t, "n2") - 100*ms; at < first.at || at > first.at+50*ms {
+			t.Errorf("step %d: n2 is killed at %v, want soon after %v", step, at, first.at)
+		}
+	}
+}
+
+func TestTemplatesOfLogLines(t *testing.T) {
+	for line, want := range map[string]string{
+		`{"level":"info","ts":"2027-01-01T00:00:01Z","msg":"8e9e05c5 became leader at term 2","id":"x"}`: "became leader at term",
+		`2027-01-01T00:00:01.000Z [INFO]  raft: entering follower state: follower="Node at n1" leader=`:  "[INFO] raft: entering follower state:",
+		`time=2027-01-01T00:00:01Z level=INFO msg="saved a snapshot" index=7`:                            `"saved a snapshot"`,
+		`[100] 2027/01/01 00:00:00.1 [INF] a b c d e f g h i`:                                            "[INF] a b c d e f g",
+		"": "",
+	} {
+		if got := bytes.Join(slices.Collect(template([]byte(line))), []byte(" ")); string(got) != want {
+			t.Errorf("%s has the template %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestValuesOfStallsAndAims(t *testing.T) {
+	for format, texts := range map[sim.ValueFormat]map[string]bool{
+		stallFormat{}: {"at 1s for 2ms": true, "at 0s for 2ms times 1000": true, "calm": true, "at 1s for 2ms times 1": false, "at 1s for 2ms times 1001": false, "calm times 2": false, "3": false},
+		aimFormat{}: {
+			"at 0s for 1s kill itself after 0s": true, "at 1s for 1s stall all after 24h0m0s": true, "calm": true,
+			"at 0s for 1s kill itself after -1s": false, "at 0s for 1s burn itself after 0s": false, "at 0s for 1s kill n2 after 0s": false, "at 0s for 1s kill": false,
+		},
+	} {
+		for text, legal := range texts {
+			v, err := format.Parse(text)
+			if again := string(format.Append(nil, v)); legal && (err != nil || again != text) || !legal && (err == nil || !strings.Contains(err.Error(), format.Form())) {
+				t.Errorf("%q: %q, %v", text, again, err)
+			}
+		}
+	}
+}
