@@ -57,7 +57,6 @@ const (
 // blow is what an aimed fault does.
 type blow struct {
 	name, words string
-	family      string
 	purpose     sim.Purpose // of the timed fault that it becomes
 	n           int64       // of that fault
 	weight      uint64
@@ -65,14 +64,15 @@ type blow struct {
 
 func blows() []blow {
 	return []blow{
-		{"kill", "is killed, and is back after %s", "kill", faults.PurposeCrashAt, 0, 4},
-		{"power", "loses power, and is back after %s", "power", faults.PurposePowerAt, 0, 4},
-		{"term", "gets SIGTERM, and is back %s after its exit", "sigterm", purposeTermAt, 0, 2},
-		{"pause", "stands still for %s", "pause", faults.PurposePause, 0, 2},
-		{"isolate", "is cut off from the other servers for %s", "partition", faults.PurposeIsolate, 0, 2},
-		{"deafen", "gets nothing from the other servers for %s", "partition", faults.PurposeIsolate, 1, 1},
-		{"mute", "cannot reach the other servers for %s", "partition", faults.PurposeIsolate, 2, 1},
-		{"stall", "completes no sync for %s", "slow-disk", faults.PurposeStall, 0, 1},
+		{"kill", "is killed, and is back after %s", faults.PurposeCrashAt, 0, 4},
+		{"power", "loses power, and is back after %s", faults.PurposePowerAt, 0, 4},
+		{"term", "gets SIGTERM, and is back %s after its exit", purposeTermAt, 0, 2},
+		{"pause", "stands still for %s", faults.PurposePause, 0, 2},
+		{"isolate", "is cut off from the other servers for %s", faults.PurposeIsolate, 0, 2},
+		{"deafen", "gets nothing from the other servers for %s", faults.PurposeIsolate, 1, 1},
+		{"mute", "cannot reach the other servers for %s", faults.PurposeIsolate, 2, 1},
+		{"stall", "completes no sync for %s", faults.PurposeStall, 0, 1},
+		{"reset", "has its connections with the other servers reset%.0s", purposeReset, resetServers, 2},
 	}
 }
 
@@ -235,7 +235,7 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 	if words.Below(2) == 0 {
 		a.delay = time.Duration(logBelow(words, int64(k.Timeout), 11))
 	}
-	length := logBelow(words, int64(k.CutMax)/2, 3)
+	length := logBelow(words, int64(k.PauseMax), 3)
 	if p := blows()[a.blow].purpose; p == faults.PurposeCrashAt || p == faults.PurposePowerAt || p == purposeTermAt {
 		length = logBelow(words, int64(k.DownMax), 5)
 	}

@@ -156,6 +156,7 @@ func TestTemplatesOfLogLines(t *testing.T) {
 func TestValuesOfStallsAndAims(t *testing.T) {
 	for format, texts := range map[sim.ValueFormat]map[string]bool{
 		stallFormat{}: {"at 1s for 2ms": true, "at 0s for 2ms times 1000": true, "calm": true, "at 1s for 2ms times 1": false, "at 1s for 2ms times 1001": false, "calm times 2": false, "3": false},
+		resetFormat{}: {"at 0s half": true, "calm": true, "at 1s": false, "at -1s servers": false},
 		aimFormat{}: {
 			"at 0s for 1s kill itself after 0s": true, "at 1s for 1s stall all after 24h0m0s": true, "calm": true,
 			"at 0s for 1s kill itself after -1s": false, "at 0s for 1s burn itself after 0s": false, "at 0s for 1s kill n2 after 0s": false, "at 0s for 1s kill": false,
@@ -166,6 +167,18 @@ func TestValuesOfStallsAndAims(t *testing.T) {
 			if again := string(format.Append(nil, v)); legal && (err != nil || again != text) || !legal && (err == nil || !strings.Contains(err.Error(), format.Form())) {
 				t.Errorf("%q: %q, %v", text, again, err)
 			}
+		}
+	}
+}
+
+// A reset ends the connection on which a client waits for its answer.
+func TestResets(t *testing.T) {
+	s := systemOf(t, "")
+	for which, wanted := range map[string]bool{"clients": true, "servers": false} {
+		r := play(t, s, "pause n1 #0 = at 500ms for 300ms", "reset n1 #0 = at 700ms "+which)
+		r.ends(t, "", "")
+		if got := len(r.events("c1", kind.Failed, "connection reset by peer")) > 0; got != wanted {
+			t.Errorf("%s: the client gets a reset: %v", which, got)
 		}
 	}
 }

@@ -42,6 +42,8 @@ func (w *world) strike(d sim.Disturbance) {
 		n := w.node(d.Key.Subject().A)
 		n.terminate(down)
 		n.setAlarm()
+	case purposeReset:
+		w.node(d.Key.Subject().A).reset(d.Value.N)
 	case purposeWallStep:
 		w.node(d.Key.Subject().A).booted += d.Value.N
 	case purposeUpgrade:

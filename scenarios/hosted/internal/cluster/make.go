@@ -29,6 +29,7 @@ func families() []family {
 				f.Isolate, f.AimIsolate, f.Split = d.perServer("isolate"), d.aimed("aim_isolate"), d.slots("split", 1)
 				f.Cut, f.Partition, f.Hold = d.slots("cut", d.servers*d.servers), d.slots("partition", 2), d.slots("hold", 2*d.servers)
 			}},
+		{"reset", 35, []sim.Purpose{purposeReset}, nil},
 		{"clock", 25, []sim.Purpose{faults.PurposeClock, faults.PurposeClockStep, faults.PurposeClockRate, purposeWallStep}, func(o *scenarios.Options, d drawer) {
 			f := &o.Faults
 			f.ClockDrift, f.ClockStep, f.ClockRate = 500, d.perServer("clock_step"), d.perServer("clock_rate")
@@ -96,10 +97,12 @@ func (f *File) makeCalm(seed uint64) *scenarios.Case {
 }
 
 func (f *File) makeMixed(seed uint64) *scenarios.Case {
-	c, t := f.makeCalm(seed), f.timeout
+	c, t, storm := f.makeCalm(seed), f.timeout, stormOf(seed)
+	longest := max(10*t/time.Duration(storm.density), 4*t) // so that dense faults leave time between them
+	c.Options.Run.Window *= time.Duration(storm.length)
 	c.Options.Faults = faults.Knobs{
-		Timeout: t, Window: f.window, CutMin: t / 2, CutMax: 10 * t, OnDeadline: sim.Ratio{Num: 1, Den: 4},
-		DownMin: t / 10, DownMax: 3 * t, PauseMin: t / 5, PauseMax: 5 * t, StallMin: t, StallMax: 10 * t,
+		Timeout: t, Window: c.Options.Run.Window, CutMin: t / 2, CutMax: longest, OnDeadline: sim.Ratio{Num: 1, Den: 4},
+		DownMin: t / 10, DownMax: 3 * longest / 10, PauseMin: t / 5, PauseMax: max(longest/2, 3*t), StallMin: t, StallMax: longest,
 	}
 	c.Options.Cluster.Nodes = f.drawServers(seed)
 	d := drawer{seed, int64(c.Options.Cluster.Nodes), f.logsLeader()}
@@ -110,6 +113,21 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	}
 	return c
 }
+
+// storm says how long the faults of a run last, in windows of the file, and how densely the timed ones strike.
+type storm struct{ length, density int64 }
+
+// stormOf draws the storm of a seed. A mistake that needs several changes of the leader needs a long or a dense one.
+func stormOf(seed uint64) storm {
+	all := [...]storm{{1, 1}, {1, 1}, {1, 1}, {1, 2}, {1, 2}, {1, 3}, {2, 1}, {2, 1}, {2, 2}, {3, 1}}
+	return all[(drawer{seed: seed}).between("storm", 0, int64(len(all))-1)]
+}
+
+// faults returns by how much the storm multiplies the number of timed faults.
+func (s storm) faults() uint32 { return uint32(s.length * s.density) }
+
+// usualSlots is the number of slots of a timed fault in the mildest storm.
+const usualSlots = 2
 
 // logsLeader reports whether the log says which server leads.
 func (f *File) logsLeader() bool {
@@ -148,9 +166,9 @@ func (d drawer) anyRate(name string) sim.Ratio {
 	return sim.Ratio{Num: 1, Den: 1 << d.between(name+".rate", 4, 10)}
 }
 
-// always returns slots with which that many subjects have one fault together, on average.
-func (drawer) always(subjects int64) faults.Slots {
-	return faults.Slots{Count: 2, Chance: sim.Ratio{Num: 1, Den: uint64(2 * subjects)}}
+// always returns slots with which that many subjects have one fault together on average, in the mildest storm.
+func (d drawer) always(subjects int64) faults.Slots {
+	return faults.Slots{Count: usualSlots * stormOf(d.seed).faults(), Chance: sim.Ratio{Num: 1, Den: uint64(2 * subjects)}}
 }
 
 // slots is like always for half of the seeds, and returns no slots for the others.

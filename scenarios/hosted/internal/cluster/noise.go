@@ -73,6 +73,10 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 		return sim.Noise{Chance: d.always(int64(c.Servers)).Chance, Draw: func(words *sim.Words) sim.Value {
 			return sim.Value{At: words.Between(0, int64(k.Window)-1), For: down(words)}
 		}}
+	case p == purposeReset && w.has(p):
+		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 2}, Draw: func(words *sim.Words) sim.Value {
+			return sim.Value{At: words.Between(0, int64(k.Window)-1), N: 1 + words.Between(0, 3)%3}
+		}}
 	case p == purposeWallStep && w.has(p):
 		return sim.Noise{Chance: d.always(int64(c.Servers)).Chance, Draw: func(words *sim.Words) sim.Value {
 			return sim.Value{At: words.Between(0, int64(k.Window)-1), N: drawStep(words, k.Timeout)}
@@ -115,7 +119,7 @@ func (w *world) switchOff(counts *[256]sim.Count) {
 func (w *world) layGiven() {
 	w.stage.Engine.LayGiven()
 	for _, d := range w.stage.Fates.Overrides() {
-		if p := d.Key.Purpose(); p == purposeTermAt || p == purposeUpgrade || p == purposeWallStep {
+		if p := d.Key.Purpose(); p == purposeTermAt || p == purposeUpgrade || p == purposeWallStep || p == purposeReset {
 			w.lay(d.Key)
 		}
 	}
@@ -127,9 +131,6 @@ func (w *world) serves() {
 	w.beginFaults()
 }
 
-// ownSlots is the number of slots of each timed fault of this package.
-const ownSlots = 2
-
 // beginFaults lets random faults strike from now on.
 func (w *world) beginFaults() {
 	if w.faultsBegun || w.faultsEnded {
@@ -138,11 +139,14 @@ func (w *world) beginFaults() {
 	w.faultsBegun = true
 	w.watch(true)
 	w.stage.Engine.LayDrawn()
-	for w.drawing = 0; w.drawing < ownSlots; w.drawing++ {
-		keys := []sim.Key{sim.MakeKey(purposeUpgrade, sim.Subject{Ordinal: uint32(w.drawing)})}
+	for w.drawing = 0; w.drawing < usualSlots*int(stormOf(w.config.Seed).faults()); w.drawing++ {
+		var keys []sim.Key
+		if w.drawing < usualSlots {
+			keys = append(keys, sim.MakeKey(purposeUpgrade, sim.Subject{Ordinal: uint32(w.drawing)}))
+		}
 		for _, id := range w.stage.Servers {
 			slot := sim.Subject{A: id, Ordinal: uint32(w.drawing)}
-			keys = append(keys, sim.MakeKey(purposeTermAt, slot), sim.MakeKey(purposeWallStep, slot))
+			keys = append(keys, sim.MakeKey(purposeTermAt, slot), sim.MakeKey(purposeWallStep, slot), sim.MakeKey(purposeReset, slot))
 		}
 		for _, key := range keys {
 			if !slices.ContainsFunc(w.stage.Fates.Overrides(), func(d sim.Disturbance) bool { return d.Key == key }) {

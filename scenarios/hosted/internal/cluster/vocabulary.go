@@ -26,6 +26,7 @@ const (
 	purposeWallStep
 	purposeAimed
 	purposeEarly
+	purposeReset
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -92,7 +93,7 @@ func (f *File) specs() []sim.Spec {
 func ownSpecs(momentNames []string) []sim.Spec {
 	const life = sim.FieldA | sim.FieldEpoch
 	return []sim.Spec{
-		wallStepSpec(), stallSpec(), aimedSpec(),
+		wallStepSpec(), stallSpec(), aimedSpec(), resetSpec(),
 		{
 			Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Fields: life, Value: sim.CountFormat{},
 			Doc:   "the goroutines of a process take turns in a random order, and it gets other random numbers",
@@ -149,7 +150,7 @@ func (f *File) checkDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenari
 		}
 	}
 	switch client := s.A > stage.ClientBase; {
-	case client && (p == purposeGoroutine || p == purposeAimed || p == purposeTermAt || p == purposeTerm || p == purposeWallStep || disk.Owns(p)):
+	case client && (p == purposeGoroutine || p == purposeAimed || p == purposeTermAt || p == purposeTerm || p == purposeWallStep || p == purposeReset || disk.Owns(p)):
 		return fmt.Errorf("%s is a client: %s is about servers", stage.NameOf(s.A), spec.Name)
 	case !client && spec.Class == sim.ClassOperation:
 		return fmt.Errorf("%s is a server: %s is about clients", stage.NameOf(s.A), spec.Name)

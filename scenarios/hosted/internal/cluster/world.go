@@ -226,15 +226,16 @@ func (w *world) Accounts() []checker.Account { return w.workload.Accounts() }
 // counts counts the events of a run.
 type counts struct {
 	runs.Counts
-	terms, forced, upgrades, replaced, excused, goroutines uint64
-	moments                                                [moments]uint64
-	lateAnswer                                             bool // the first answer came after the faults
+	resets, terms, forced, upgrades, replaced, excused, goroutines uint64
+	moments                                                        [moments]uint64
+	lateAnswer                                                     bool // the first answer came after the faults
 }
 
 func (c *counts) own() []runs.OwnCount {
 	all := []runs.OwnCount{
 		{Group: "servers", Name: "sigterms", Count: c.terms, Doc: "times that a server got SIGTERM"},
 		{Group: "servers", Name: "sigterms_unheeded", Count: c.forced, Doc: "times that a server was killed, because it did not exit after SIGTERM"},
+		{Group: "servers", Name: "connections_reset", Count: c.resets, Doc: "TCP connections that a fault has reset"},
 		{Group: "servers", Name: "upgrades", Count: c.upgrades, Doc: "times that a server was given its other build"},
 		{Group: "servers", Name: "replacements", Count: c.replaced, Doc: "times that a client gave a server an empty disk"},
 		{Group: "servers", Name: "goroutine_pauses", Count: c.goroutines, Doc: "times that a goroutine stood still before a lock, a channel operation or a call of the disk"},

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/scenarios/hosted/internal/linux"
+	"raftsim/sim"
 )
 
 // This file has the beginning and the end of a TCP connection.
@@ -163,6 +164,17 @@ func (s *Stack) expire() {
 	if over > 0 {
 		s.lingering = slices.Delete(s.lingering, 0, over)
 	}
+}
+
+// Reset resets the open connections with other machines that chosen accepts, oldest first, as a firewall does. Both ends
+// lose what they have not received.
+func (s *Stack) Reset(chosen func(peer sim.ProcID) bool) {
+	for _, t := range slices.Clone(s.active) {
+		if t.state == stateOpen && !s.owns(t.peer.Addr()) && chosen(t.machine) {
+			t.abort(linux.ECONNRESET)
+		}
+	}
+	s.settle()
 }
 
 // abort resets the connection.
