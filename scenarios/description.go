@@ -31,6 +31,9 @@ type Description struct {
 	Build string
 	// Flags are the flags of the command that have chosen this system, each on one line. Seed files remember them.
 	Flags []string
+	// FindingsOfARule raises the number of findings of one rule that get a seed file in a campaign. It is for a system
+	// whose rules each stand for many promises.
+	FindingsOfARule int
 }
 
 // Describer is a Protocol that describes itself. It needs to be no RuleLister, OperationLister or

@@ -139,7 +139,7 @@ type Refused struct {
 }
 
 // MaxFindingsOfARule is the most findings of one rule that a campaign keeps and shrinks. One bug that
-// damages much can have many identities.
+// damages much can have many identities. scenarios.Description.FindingsOfARule can raise it.
 const MaxFindingsOfARule = 8
 
 // Finding is a kind of violation, with the first run that showed it. Violations with the same identity

@@ -211,7 +211,7 @@ func (c *collector) hurry(now time.Time) {
 		}
 		f := found{Finding{Run: c.run(r), Count: 1}, r.result}
 		if _, known := c.kinds[f.Identity]; known || slices.ContainsFunc(c.early, func(e Finding) bool { return e.Identity == f.Identity }) ||
-			ofRule(c.summary.Findings, f.Signature)+ofRule(c.early, f.Signature) >= MaxFindingsOfARule {
+			ofRule(c.summary.Findings, f.Signature)+ofRule(c.early, f.Signature) >= c.mostOfARule(f.Scenario) {
 			continue
 		}
 		c.early = append(c.early, f.Finding)
@@ -340,7 +340,7 @@ func (c *collector) sum(r result) {
 		return
 	}
 	finding := Finding{Run: run, Count: 1}
-	if ofRule(s.Findings, run.Signature) >= MaxFindingsOfARule {
+	if ofRule(s.Findings, run.Signature) >= c.mostOfARule(run.Scenario) {
 		if at := slices.IndexFunc(s.Surplus, func(f Finding) bool { return f.Identity == run.Identity }); at >= 0 {
 			s.Surplus[at].Count++
 		} else {
@@ -353,6 +353,12 @@ func (c *collector) sum(r result) {
 	if c.keeper != nil && !slices.Contains(c.early, finding) {
 		c.queue = append(c.queue, found{finding, res})
 	}
+}
+
+// mostOfARule returns how many findings of one rule get a seed file.
+func (c *collector) mostOfARule(scenario string) int {
+	d, _ := c.team.config.Catalogue.Describe(scenario) // it has made a run, so it exists
+	return max(MaxFindingsOfARule, d.FindingsOfARule)
 }
 
 // ofRule counts the findings of a rule.

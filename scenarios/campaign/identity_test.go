@@ -61,12 +61,27 @@ func (noisy) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
 	return &world.Outcome{Violations: []checker.Violation{{Property: checker.Crash, Rule: "noise", Mark: fmt.Sprint("mark ", c.Window)}}}, nil
 }
 
+// roomy is noisy with its own limit of findings.
+type roomy struct {
+	noisy
+	most int
+}
+
+func (p roomy) Describe() scenarios.Description {
+	return scenarios.Description{FindingsOfARule: p.most}
+}
+
 func TestFindingsOfARuleAreLimited(t *testing.T) {
+	checkLimitOfFindings(t, 0, MaxFindingsOfARule)
+	checkLimitOfFindings(t, 10, 10)
+}
+
+func checkLimitOfFindings(t *testing.T, stated, most int) {
 	register, err := builtin(t).Lookup("register")
 	if err != nil {
 		t.Fatal(err)
 	}
-	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "noisy", Protocol: noisy{register.Protocol}, Make: func(seed uint64) *scenarios.Case {
+	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "noisy", Protocol: roomy{noisy{register.Protocol}, stated}, Make: func(seed uint64) *scenarios.Case {
 		c := register.Make(seed)
 		c.Options.Run.Window = time.Duration(1+seed%11) * time.Second
 		return c
@@ -83,7 +98,7 @@ func TestFindingsOfARuleAreLimited(t *testing.T) {
 		files[k.File] = true
 	}
 	twice := !slices.ContainsFunc(slices.Concat(s.Findings, s.Surplus), func(f Finding) bool { return f.Count != 2 })
-	if len(s.Findings) != MaxFindingsOfARule || len(files) != MaxFindingsOfARule || len(s.Surplus) != 11-MaxFindingsOfARule || !twice {
+	if len(s.Findings) != most || len(files) != most || len(s.Surplus) != 11-most || !twice {
 		t.Errorf("findings %v, surplus %v, files %v", s.Findings, s.Surplus, files)
 	}
 }

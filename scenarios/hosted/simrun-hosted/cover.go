@@ -6,8 +6,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/hosted/internal/cluster"
@@ -60,7 +58,7 @@ func (c *covering) report(command []string, out, complaints io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("--cover: %w", err)
 	}
-	if command[0] == "export" || slices.ContainsFunc(command, func(word string) bool { return strings.HasPrefix(word, "--format") }) {
+	if command[0] == "export" || hasFlag(command, "--format") {
 		out = complaints
 	}
 	fmt.Fprintln(out)

@@ -48,7 +48,7 @@ COMMAND is one of simrun:
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
 // run carries out a command, and returns the exit code.
-func run(arguments []string, out, complaints io.Writer) int {
+func run(arguments []string, out, complaints io.Writer) (code int) {
 	switch {
 	case len(arguments) == 0:
 	case arguments[0] == "test":
@@ -58,26 +58,37 @@ func run(arguments []string, out, complaints io.Writer) int {
 	}
 	debug := &debugging{out: complaints}
 	defer debug.report()
-	code, err := runSimrun(arguments, out, complaints, debug)
-	if err != nil {
-		fmt.Fprintln(complaints, "simrun-hosted:", err)
-		return cli.ExitUsage
+	note := func(result int, err error) {
+		if err != nil {
+			fmt.Fprintln(complaints, "simrun-hosted:", err)
+			result = cli.ExitUsage
+		}
+		code = worseCode(code, result)
 	}
-	return code
-}
-
-// runSimrun carries out init cluster, or a command of simrun.
-func runSimrun(arguments []string, out, complaints io.Writer, debug *debugging) (code int, err error) {
 	if len(arguments) > 1 && arguments[0] == "init" && arguments[1] == "cluster" {
-		return cli.ExitPass, initCluster(arguments[2:], out)
+		note(cli.ExitPass, initCluster(arguments[2:], out))
+		return code
 	}
 	s, rest, err := subjectOf(arguments)
 	if err == nil {
 		rest, err = debug.take(&s, rest)
 	}
-	if err != nil {
-		return 0, err
+	var commands [][]string
+	if err == nil {
+		commands, err = s.splitByFlags(rest)
 	}
+	note(cli.ExitPass, err)
+	for _, command := range commands {
+		if code != cli.ExitInterrupted {
+			note(s.run(command, out, complaints))
+		}
+	}
+	return code
+}
+
+// run carries out a command of simrun.
+func (s subject) run(rest []string, out, complaints io.Writer) (code int, err error) {
+	s.seedFiles = seedFilesOf(rest)
 	cat, call, err := s.prepare(rest, out)
 	if err != nil {
 		return 0, err
@@ -170,8 +181,7 @@ func readsRecord(arguments []string) bool {
 		return false
 	}
 	for i, argument := range arguments[1:] {
-		written := arguments[i] == "-o" || arguments[i] == "--out"
-		if !written && !strings.HasPrefix(argument, "-") && recordfile.Is(argument) {
+		if !writesTo(arguments[i]) && !strings.HasPrefix(argument, "-") && recordfile.Is(argument) {
 			return true
 		}
 	}

@@ -3,38 +3,92 @@ package main
 import (
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/internal/cluster"
 )
 
-// choose applies the flags of the command to a file, over those that its seed files remember.
-func (s subject) choose(file *cluster.File) error {
-	choices, first := s.choices, ""
-	for _, name := range s.seedFiles {
-		data, _ := os.ReadFile(name) // the command reports a file that it cannot read
-		text, _ := scenarios.DecodeText(name, data)
-		remembered, err := file.ParseChoices(seedflags.Read(text))
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		all := s.choices.Over(remembered)
-		if first != "" && !slices.Equal(all.Flags(), choices.Flags()) {
-			return fmt.Errorf("%s and %s remember different flags, such as the version of the server: give them to separate commands", first, name)
-		}
-		choices, first = all, name
+// choicesFor returns the flags of the command, over those that a seed file remembers.
+func (s subject) choicesFor(file *cluster.File, seedFile string) (cluster.Choices, error) {
+	data, _ := os.ReadFile(seedFile) // the command reports a file that it cannot read
+	text, _ := scenarios.DecodeText(seedFile, data)
+	remembered, err := file.ParseChoices(seedflags.Read(text))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", seedFile, err)
 	}
-	err := file.Choose(choices)
-	if err != nil && len(choices) > len(s.choices) {
-		err = fmt.Errorf("with the flags that %s remembers: %w", first, err)
+	return s.choices.Over(remembered), nil
+}
+
+// choose changes a file as the command and its seed files say. See splitByFlags.
+func (s subject) choose(file *cluster.File) error {
+	if len(s.seedFiles) == 0 {
+		return file.Choose(s.choices)
+	}
+	choices, err := s.choicesFor(file, s.seedFiles[0])
+	if err != nil {
+		return err
+	}
+	if err = file.Choose(choices); err != nil && len(choices) > len(s.choices) {
+		err = fmt.Errorf("with the flags that %s remembers: %w", s.seedFiles[0], err)
 	}
 	return err
 }
+
+// splitByFlags returns the command, or one replay for each group of seed files that remember the same flags.
+func (s subject) splitByFlags(command []string) (commands [][]string, err error) {
+	if s.cluster == "" || len(s.seedFiles) < 2 || command[0] != "replay" {
+		return [][]string{command}, nil
+	}
+	file, err := cluster.Load(s.cluster)
+	if err != nil {
+		return nil, err
+	}
+	others := []string{command[0]}
+	for i, argument := range command[1:] {
+		if writesTo(command[i]) || seedFilesOf([]string{command[0], argument}) == nil {
+			others = append(others, argument)
+		}
+	}
+	var groups []cluster.Choices
+	for _, name := range s.seedFiles {
+		choices, err := s.choicesFor(file, name)
+		if err != nil {
+			return nil, err
+		}
+		at := slices.IndexFunc(groups, func(other cluster.Choices) bool { return maps.Equal(other, choices) })
+		if at < 0 {
+			at, groups, commands = len(groups), append(groups, choices), append(commands, slices.Clone(others))
+		}
+		commands[at] = append(commands[at], name)
+	}
+	if len(commands) == 1 {
+		return [][]string{command}, nil
+	} else if hasFlag(command, "--format") || hasFlag(command, "--explicit") || s.cover.profile != "" || s.debugAt != "" {
+		return nil, fmt.Errorf("%s and %s remember different flags, such as the version of the server: for --format, --explicit, --cover or --debug, replay them one by one",
+			commands[0][len(others)], commands[1][len(others)])
+	}
+	return commands, nil
+}
+
+// worseCode returns the exit code of a replay of several files.
+func worseCode(a, b int) int {
+	order := []int{cli.ExitPass, cli.ExitInconclusive, cli.ExitViolation, cli.ExitNotDeterministic, cli.ExitUsage, cli.ExitInternal, cli.ExitInterrupted}
+	return order[max(slices.Index(order, a), slices.Index(order, b))]
+}
+
+func hasFlag(command []string, flag string) bool {
+	return slices.ContainsFunc(command, func(word string) bool { return word == flag || strings.HasPrefix(word, flag+"=") })
+}
+
+// writesTo reports whether the value of a flag is a file that the command writes.
+func writesTo(flag string) bool { return flag == "-o" || flag == "--out" || flag == "--explicit" }
 
 // seedFilesOf returns the files that a command may read as seed files. It leaves out pipes, which can be read only once.
 func seedFilesOf(command []string) (names []string) {
@@ -44,8 +98,8 @@ func seedFilesOf(command []string) (names []string) {
 	for i, argument := range command[1:] {
 		info, err := os.Stat(argument)
 		switch {
-		case err != nil || slices.Contains([]string{"-o", "--out", "--explicit"}, command[i]):
-		case info.Mode().IsRegular() && strings.EqualFold(filepath.Ext(argument), ".seed"), info.Mode().IsRegular() && len(names) == 0:
+		case err != nil || writesTo(command[i]):
+		case info.Mode().IsRegular():
 			names = append(names, argument)
 		case info.IsDir() && command[0] == "replay":
 			_ = filepath.WalkDir(argument+string(filepath.Separator), func(name string, d fs.DirEntry, err error) error {

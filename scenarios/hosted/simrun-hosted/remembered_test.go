@@ -25,8 +25,10 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	}
 
 	must(0, os.WriteFile("b.seed", must(os.ReadFile("a.seed")), 0o644))
+	edit("b.seed", "--setting=folder=/nowhere", "--setting=folder=/data")
+	command(t, cli.ExitViolation, "replay . --search 0", "a.seed: reproduced", "b.seed: passes now")
 	edit("b.seed", "--setting=folder", "--setting=place")
-	command(t, cli.ExitUsage, "replay .", "a.seed and b.seed remember different flags")
+	command(t, cli.ExitUsage, "replay . --format json", "a.seed and b.seed remember different flags")
 	command(t, cli.ExitUsage, "explain b.seed", `b.seed remembers: --setting: cluster.toml has no setting "place"`)
 	command(t, cli.ExitUsage, "--program . --faults kill list", "--faults needs a cluster.toml")
 }

@@ -124,9 +124,12 @@ func (s *System) NewWorld() scenarios.World {
 	return imageWorld{&world{system: s, file: s.file, model: s.file.disk, worker: native.NewWorker()}}
 }
 
+// findingsOfARule is high, because all panics of a server break one rule, and all promises of a client's judge another.
+const findingsOfARule = 32
+
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, ListsOperations: true, Build: s.build, Flags: s.file.Flags(), Rules: ownRules(), Options: ownOptions()}
+	return scenarios.Description{Records: true, ListsOperations: true, Build: s.build, Flags: s.file.Flags(), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
 }
 
 func ownRules() []checker.Rule {
