@@ -195,7 +195,14 @@ func (n *node) exemption(e ending) (checker.Exemption, bool) {
 	case explains(t.errorUntil, "input/output error"):
 		return checker.ExemptExitOnDiskError, true
 	}
-	return checker.ExemptExitAllowed, n.role.mayExit && !e.panicked
+	return checker.ExemptExitAllowed, !e.panicked && (n.role.mayExit || n.life.output.endsWith(n.role.exitsWith))
+}
+
+// endsWith reports whether one of the last ten lines has one of some parts.
+func (o *output) endsWith(parts []string) bool {
+	lines := strings.Split(strings.TrimSpace(string(o.tail)), "\n")
+	last := strings.Join(lines[max(0, len(lines)-10):], "\n")
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(last, part) })
 }
 
 func (n *node) hasReadDamage() bool { return n.damagedReads() > n.oldDamage }

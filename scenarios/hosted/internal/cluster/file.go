@@ -55,6 +55,7 @@ type role struct {
 	givesUp    []string // parts of lines that count as an exit
 	restart    bool
 	mayExit    bool
+	exitsWith  []string // parts of lines that excuse an exit
 }
 
 type pair struct{ key, value string }
@@ -114,7 +115,8 @@ func (f *File) readRole(t table, word string) *role {
 		keys = append(keys, "operations", "final", "pause")
 	}
 	t.allow(keys...)
-	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true), mayExit: t.flag("may_exit", false)}
+	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true)}
+	r.readMayExit(t)
 	if f.role(r.name) != nil {
 		t.fail("name", "%q is the name of an earlier table: give each kind its own name", r.name)
 	}
@@ -165,6 +167,16 @@ func (f *File) readRole(t table, word string) *role {
 		}
 	}
 	return r
+}
+
+func (r *role) readMayExit(t table) {
+	const want = `true, false, or a list of parts of lines, like ["cannot reach a peer"]`
+	if _, isList := t.value("may_exit").([]any); !isList {
+		r.mayExit = typed(t, "may_exit", false, want)
+	} else if r.exitsWith = t.list("may_exit"); slices.ContainsFunc(r.exitsWith, func(part string) bool { return strings.TrimSpace(part) == "" }) {
+		t.fail("may_exit", "must be %s", want)
+	}
+	checkParts(t, "may_exit", r.exitsWith...)
 }
 
 // checkParts refuses parts of log lines that no line can have.

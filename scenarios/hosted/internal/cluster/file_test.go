@@ -104,6 +104,8 @@ func TestMistakes(t *testing.T) {
 		{`["settle"]`, `["cas"]`, "give it a weight in workload.operations"},
 		{`pause = "1s"`, `pause = 1`, "a duration"},
 		{`always = ["compact"]`, `always = ["compress"]`, "there are only the operations"},
+		{`["cannot reach a peer"]`, `"cannot reach a peer"`, "true, false, or a list"},
+		{`["cannot reach a peer"]`, `[" "]`, "true, false, or a list"},
 		{`after = "first"`, `after = "joiner"`, "an earlier table"},
 		{`name = "joiner"`, `name = "First"`, "its own name"},
 		{`version = "v1.2.3"`, `version = 3`, "text in quotes"},

@@ -68,6 +68,9 @@ func (s *System) Compile(ctx context.Context) error {
 			fmt.Fprintln(all, b.Hash)
 		}
 		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.name, r.args, r.env, r.files, r.readyPort, r.readyLog, r.leadsLog, r.restart, r.mayExit, r.givesUp)
+		for _, part := range r.exitsWith {
+			fmt.Fprintln(all, part)
+		}
 	}
 	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery, f.work)
 	fmt.Fprint(all, f.choices[FlagFaults])
