@@ -1,0 +1,129 @@
+package main
+
+import (
+	"context"
+	"io"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
+
+	"raftsim/scenarios/hosted/examples/etcd/history"
+)
+
+// patience returns a context with the timeout that the operation has drawn.
+func (o *operation) patience() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(o.ctx, pick(o, "patience", time.Second, 200*time.Millisecond, 200*time.Millisecond, 500*time.Millisecond, time.Minute))
+}
+
+// ask sends a request as root to the server of the operation.
+func (o *operation) ask(request history.Request) (*history.Response, error) {
+	return o.call(history.Call{Server: o.Server, Request: request})
+}
+
+// call sends a request once, and adds it to the report. After a refusal, it returns neither a response nor an error.
+func (o *operation) call(c history.Call) (*history.Response, error) {
+	ctx, cancel := o.patience()
+	defer cancel()
+	got, header, err := o.send(context.WithValue(ctx, userKey{}, c.User), o.members[c.Server], c.Request)
+	o.Lock()
+	defer o.Unlock()
+	if c.Refusal = refusalOf(err); c.Refusal != "" {
+		err = nil
+	} else if err == nil {
+		got.Revision = header.GetRevision()
+		c.Response = &got
+		o.remember(got)
+	} else if hadNoEffect(err) || c.Range != nil || c.TimeToLive != 0 {
+		return nil, err
+	}
+	o.report.Calls = append(o.report.Calls, c)
+	return c.Response, err
+}
+
+func refusalOf(err error) history.Refusal {
+	switch {
+	case is(err, rpctypes.ErrGRPCCompacted):
+		return history.Compacted
+	case is(err, rpctypes.ErrGRPCFutureRev):
+		return history.FutureRevision
+	case is(err, rpctypes.ErrGRPCKeyNotFound):
+		return history.NoKey
+	case is(err, rpctypes.ErrGRPCLeaseNotFound):
+		return history.NoLease
+	case is(err, rpctypes.ErrGRPCPermissionDenied):
+		return history.Denied
+	}
+	return ""
+}
+
+// remember keeps what later requests compare with.
+func (c *client) remember(got history.Response) {
+	c.newest = max(c.newest, got.Revision)
+	for _, kv := range got.KVs {
+		c.seen[kv.Key] = kv
+	}
+	for _, part := range got.Responses {
+		c.remember(part)
+	}
+}
+
+func (o *operation) send(ctx context.Context, to *member, r history.Request) (history.Response, *pb.ResponseHeader, error) {
+	switch {
+	case r.Range != nil:
+		m, err := o.sendRange(ctx, to, rangeRequest(r.Range))
+		return rangeResponse(m, r.Range), m.GetHeader(), err
+	case r.Put != nil:
+		m, err := to.Put(ctx, putRequest(r.Put))
+		return putResponse(m), m.GetHeader(), err
+	case r.Delete != nil:
+		m, err := to.DeleteRange(ctx, deleteRequest(r.Delete))
+		return deleteResponse(m), m.GetHeader(), err
+	case r.Txn != nil:
+		m, err := to.Txn(ctx, txnRequest(r.Txn))
+		return txnResponse(m, r.Txn), m.GetHeader(), err
+	case r.Compact != nil:
+		m, err := to.Compact(ctx, &pb.CompactionRequest{Revision: r.Compact.Revision, Physical: r.Compact.Physical})
+		return history.Response{}, m.GetHeader(), err
+	case r.Grant != nil:
+		m, err := to.LeaseGrant(ctx, &pb.LeaseGrantRequest{ID: r.Grant.ID, TTL: r.Grant.TTL})
+		return history.Response{TTL: m.GetTTL()}, m.GetHeader(), err
+	case r.Revoke != 0:
+		m, err := to.LeaseRevoke(ctx, &pb.LeaseRevokeRequest{ID: r.Revoke})
+		return history.Response{}, m.GetHeader(), err
+	}
+	m, err := to.LeaseTimeToLive(ctx, &pb.LeaseTimeToLiveRequest{ID: r.TimeToLive, Keys: true})
+	if err == nil && m.GrantedTTL == 0 {
+		err = rpctypes.ErrGRPCLeaseNotFound
+	}
+	got := history.Response{TTL: m.GetGrantedTTL(), Left: m.GetTTL()}
+	for _, key := range m.GetKeys() {
+		got.KVs = append(got.KVs, history.KV{Key: string(key)})
+	}
+	return got, m.GetHeader(), err
+}
+
+// sendRange reads some ranges as a stream. It falls back to Range if the release or the request does not permit that,
+// or if a compaction ends the stream.
+func (o *operation) sendRange(ctx context.Context, from *member, r *pb.RangeRequest) (*pb.RangeResponse, error) {
+	if len(r.RangeEnd) == 0 || !o.oneIn("as a stream", 4) {
+		return from.Range(ctx, r)
+	}
+	whole := &pb.RangeResponse{}
+	parts, err := from.RangeStream(o.signed(ctx), r)
+	for err == nil {
+		var part *pb.RangeStreamResponse
+		if part, err = parts.Recv(); err == nil {
+			proto.Merge(whole, part.RangeResponse)
+		}
+	}
+	if err == io.EOF {
+		return whole, nil
+	} else if status.Code(err) == codes.Unimplemented || is(err, rpctypes.ErrGRPCCompacted) {
+		return from.Range(ctx, r)
+	}
+	return nil, err
+}

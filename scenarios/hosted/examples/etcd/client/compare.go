@@ -1,0 +1,132 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+
+	"raftsim/scenarios/hosted/examples/etcd/history"
+)
+
+// This file has the operations that compare the members.
+
+// hash asks all members for the hash and the keys of one revision. A member that does not answer is left out.
+func hash(o *operation) error {
+	if _, err := o.ask(history.Request{Range: &history.Range{Span: history.Everything()}}); err != nil {
+		return err
+	}
+	revision := draft{o: o}.revision("revision")
+	ctx, cancel := context.WithTimeout(o.ctx, 200*time.Millisecond)
+	defer cancel()
+	o.ctx = ctx
+	var all sync.WaitGroup
+	for _, server := range o.servers {
+		all.Go(func() {
+			if m, err := o.members[server].HashKV(ctx, &pb.HashKVRequest{Revision: revision}); err == nil {
+				o.Lock()
+				o.report.Hashes = append(o.report.Hashes, history.Hash{Server: server, Revision: revision, Compacted: m.CompactRevision, Sum: m.Hash})
+				o.Unlock()
+			}
+			_, _ = o.call(history.Call{Server: server, Request: history.Request{Range: &history.Range{Span: history.Everything(), Serializable: true}}})
+		})
+	}
+	all.Wait()
+	return nil
+}
+
+// compare compares the keys of the members. After the faults it first waits for the watches that are behind, and lets
+// them say how far they are. The first client then also compares all else that the members have.
+func compare(o *operation) error {
+	if !o.Final {
+		return hash(o)
+	}
+	o.Lock()
+	for _, s := range o.streams {
+		s.restsUntil = time.Time{}
+	}
+	o.Unlock()
+	sleep(o.ctx, 200*time.Millisecond)
+	_ = progress(o)
+	if sleep(o.ctx, 20*time.Millisecond); o.Client != "c1" {
+		return nil
+	}
+	if err := o.compareLists(); err != nil {
+		return err
+	}
+	return hash(o)
+}
+
+// compareLists reads the lists of all members, and then those of the first one again. It reports each kind of list
+// that has not changed meanwhile.
+func (o *operation) compareLists() error {
+	var all [][]history.List
+	for _, server := range append(slices.Clone(o.servers), o.servers[0]) {
+		lists, err := o.lists(server)
+		if err != nil {
+			return err
+		}
+		all = append(all, lists)
+	}
+	first, again := all[0], all[len(all)-1]
+	for kind := range first {
+		if slices.Equal(first[kind].Items, again[kind].Items) {
+			for _, lists := range all[:len(all)-1] {
+				o.report.Lists = append(o.report.Lists, lists[kind])
+			}
+		}
+	}
+	return nil
+}
+
+// lists returns the lists of a member. The first request is linearizable, so the member is up to date for the others.
+func (o *operation) lists(server string) ([]history.List, error) {
+	ctx, cancel := o.patience()
+	defer cancel()
+	at := o.members[server]
+	var members, leases, alarms, accounts []string
+	memberList, err1 := at.MemberList(ctx, &pb.MemberListRequest{Linearizable: true})
+	for _, m := range memberList.GetMembers() {
+		members = append(members, fmt.Sprintf("%x at %v, learner: %v", m.ID, m.PeerURLs, m.IsLearner))
+	}
+	leaseList, err2 := at.LeaseLeases(ctx, &pb.LeaseLeasesRequest{})
+	for _, l := range leaseList.GetLeases() {
+		leases = append(leases, fmt.Sprint(l.ID))
+	}
+	alarmList, err3 := at.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_GET})
+	for _, a := range alarmList.GetAlarms() {
+		alarms = append(alarms, fmt.Sprintf("%v of %x", a.Alarm, a.MemberID))
+	}
+	accounts, err4 := accountsAt(ctx, at)
+	list := func(what string, items []string) history.List {
+		return history.List{Server: server, What: what, Items: slices.Sorted(slices.Values(items))}
+	}
+	return []history.List{list("members", members), list("leases", leases), list("alarms", alarms), list("users-and-roles", accounts)}, cmp.Or(err1, err2, err3, err4)
+}
+
+// accountsAt returns the users with their roles, and the roles with their permissions.
+func accountsAt(ctx context.Context, at *member) ([]string, error) {
+	status, err := at.AuthStatus(ctx, &pb.AuthStatusRequest{})
+	all := []string{fmt.Sprintf("enabled: %v, revision %d", status.GetEnabled(), status.GetAuthRevision())}
+	if err != nil || status.AuthRevision <= 1 {
+		return all, err
+	}
+	userList, err1 := at.UserList(ctx, &pb.AuthUserListRequest{})
+	for _, name := range userList.GetUsers() {
+		user, err := at.UserGet(ctx, &pb.AuthUserGetRequest{Name: name})
+		all, err1 = append(all, fmt.Sprint("user ", name, user.GetRoles())), cmp.Or(err1, err)
+	}
+	roleList, err2 := at.RoleList(ctx, &pb.AuthRoleListRequest{})
+	for _, name := range roleList.GetRoles() {
+		role, err := at.RoleGet(ctx, &pb.AuthRoleGetRequest{Role: name})
+		all, err2 = append(all, "role "+name), cmp.Or(err2, err)
+		for _, p := range role.GetPerm() {
+			all = append(all, fmt.Sprintf("role %s: %v %s", name, p.PermType, p.Key))
+		}
+	}
+	return all, cmp.Or(err1, err2)
+}

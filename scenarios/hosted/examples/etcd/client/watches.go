@@ -1,0 +1,87 @@
+package main
+
+import (
+	"slices"
+	"time"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+
+	"raftsim/scenarios/hosted/examples/etcd/history"
+)
+
+// This file has the operations on watches. They only send a request, and later reports have the responses.
+
+// maxWatchers bounds the watches of a stream, and so the cost of a write.
+const maxWatchers = 4
+
+// watch adds a watch to the stream to a server. A full stream loses its oldest watch.
+func watch(o *operation) error {
+	d := draft{o: o}
+	w := &watcher{Watch: history.Watch{
+		Span: d.wideSpan(), PrevKV: d.oneIn("previous", 2), NoPut: d.oneIn("no put", 8), NoDelete: d.oneIn("no delete", 8),
+		Fragment: d.oneIn("fragment", 2), Notify: d.oneIn("notify", 3),
+	}}
+	if o.Choose("from now on", 4) > 0 {
+		w.Start = d.revision("start")
+	}
+	o.Lock()
+	defer o.Unlock()
+	s := o.chosenStream()
+	if s == nil || s.server != o.Server && len(o.streams) < 3 {
+		o.openStream(o.Server, w).moves = o.oneIn("moves", 2)
+		return nil
+	}
+	if len(s.watchers) == maxWatchers {
+		s.cancel(s.watchers[0])
+	}
+	s.watchers = append(s.watchers, w)
+	s.create(w)
+	return nil
+}
+
+// unwatch cancels a watch, breaks a stream so that its watches resume, or closes it.
+func unwatch(o *operation) error {
+	o.Lock()
+	defer o.Unlock()
+	switch s, how := o.chosenStream(), pick(o, "how", "cancel", "break", "close"); {
+	case s == nil:
+	case how == "cancel" && len(s.watchers) > 0:
+		s.cancel(pick(o, "watch", s.watchers...))
+	case how == "break":
+		s.hangUp()
+	default:
+		s.close()
+	}
+	return nil
+}
+
+// progress asks for a progress notification on all streams.
+func progress(o *operation) error {
+	o.Lock()
+	defer o.Unlock()
+	for _, s := range o.streams {
+		s.send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}})
+	}
+	return nil
+}
+
+// lag lets the reader of a stream rest.
+func lag(o *operation) error {
+	o.Lock()
+	defer o.Unlock()
+	if s := o.chosenStream(); s != nil {
+		s.restsUntil = time.Now().Add(pick(o, "for", 100*time.Millisecond, time.Second, 4*time.Second))
+	}
+	return nil
+}
+
+// chosenStream returns the stream to the server of the operation, or else any stream, or nil. It leaves out the witness.
+func (o *operation) chosenStream() *stream {
+	all := slices.DeleteFunc(slices.Clone(o.streams), func(s *stream) bool { return s.witness })
+	if at := slices.IndexFunc(all, func(s *stream) bool { return s.server == o.Server }); at >= 0 {
+		return all[at]
+	} else if len(all) == 0 {
+		return nil
+	}
+	return pick(o, "stream", all...)
+}

@@ -1,0 +1,36 @@
+package judge
+
+import (
+	"testing"
+	"time"
+
+	. "raftsim/scenarios/hosted/examples/etcd/history"
+)
+
+func TestLeases(t *testing.T) {
+	attach := func(key string) step { return asks(Request{Put: &Put{Key: key, Value: key, Lease: 7}}) }
+	with := func(steps ...step) []step {
+		grant := asks(Request{Grant: &Grant{ID: 7, TTL: 2}}).gets(Response{Revision: 1, TTL: 2})
+		return append([]step{grant, attach("a").at(2), attach("b").at(3)}, steps...)
+	}
+	sees := func(all ...Event) step { return watches(Watch{Span: Everything(), Start: 4}, events(all...)) }
+	expires, revoke, ttl := sees(gone("a", 4), gone("b", 4)), asks(Request{Revoke: 7}), asks(Request{TimeToLive: 7})
+	renews := step{Report: Report{Renewals: []Renewal{{Lease: 7, TTL: 2}}}}
+	tell(t,
+		legal("a lease expires", with(expires.after(2*time.Second))...),
+		legal("a lease is revoked", with(revoke.at(4), expires)...),
+		legal("a lease may be revoked", with(revoke, expires)...),
+		legal("an old member does not know it", with(ttl.refused(NoLease))...),
+		story{name: "a clock is wrong", steps: with(expires), faults: []string{"clock"}},
+		breaks("lease-lasts-its-ttl", "it expires early", with(expires.after(time.Second))...),
+		breaks("lease-lasts-its-ttl", "a keep-alive does not help", with(renews.after(time.Second), expires.after(time.Second))...),
+		breaks("lease-lasts-its-ttl", "a put does not find it", with(attach("c").refused(NoLease))...),
+		breaks("expired-lease-stays-expired", "a late keep-alive is confirmed", with(expires.after(2*time.Second), renews)...),
+		breaks("lease-takes-its-keys", "the keys stay", with(revoke.at(3))...),
+		breaks("lease-takes-its-keys", "a key is attached later", with(expires.after(2*time.Second), attach("c").at(5))...),
+		breaks("change-has-a-cause", "one key stays", with(sees(gone("a", 4)).after(2*time.Second))...),
+		legal("a time to live", with(ttl.gets(Response{TTL: 2, Left: 3, KVs: []KV{{Key: "a"}}}))...),
+		breaks("time-to-live-is-true", "it is endless", with(ttl.gets(Response{TTL: 2, Left: 1 << 33}))...),
+		breaks("time-to-live-is-true", "it has another key", with(ttl.gets(Response{TTL: 2, KVs: []KV{{Key: "z"}}}))...),
+	)
+}

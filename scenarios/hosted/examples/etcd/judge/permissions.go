@@ -1,0 +1,120 @@
+package judge
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/scenarios/hosted/examples/etcd/history"
+)
+
+// facts has the changes of each fact about users and roles, in the order in which the one operator made them.
+type facts struct {
+	changes map[history.Fact][]factChange
+	roles   []string
+}
+
+type factChange struct {
+	to, unknown bool
+	in          *report
+}
+
+// checkPermissions checks that a user gets an answer only with all permissions that the request needs, and a refusal
+// only without one. A serializable read may be judged by old permissions, and a lease brings in the permissions for
+// its other keys. So the judge leaves out such reads, and such refusals.
+func (r *run) checkPermissions() {
+	if r.unfinished {
+		return
+	}
+	f := r.facts()
+	for _, c := range r.calls {
+		if !c.aboutKeys() || !c.linearizable() {
+			continue
+		}
+		needs, enabled := needsOf(c.Request), history.Fact{}
+		switch {
+		case c.Refusal == history.Denied && c.User == "":
+			r.broken("permission-is-honored", of(c.in), "%s denied root %s", c.Server, show(c.Request))
+		case c.Refusal == history.Denied && c.lease() == 0:
+			if !f.mayBe(enabled, true, c.in) || !slices.ContainsFunc(needs, func(n history.Fact) bool { return f.mayLack(c, n) }) {
+				r.broken("permission-is-honored", of(c.in), "%s denied %s a request that it has the permissions for: %s", c.Server, c.User, show(c.Request))
+			}
+		case c.Response != nil && c.User != "" && !f.mayBe(enabled, false, c.in):
+			if at := slices.IndexFunc(needs, func(n history.Fact) bool { return !f.mayHave(c, n) }); at >= 0 {
+				r.broken("permission-is-needed", of(c.in), "%s answered %s without the permission %s: %s", c.Server, c.User, show(needs[at]), show(c.Request))
+			}
+		}
+	}
+}
+
+func (r *run) facts() *facts {
+	f := &facts{changes: map[history.Fact][]factChange{}}
+	for _, in := range r.reports {
+		for _, c := range in.AuthChanges {
+			for _, fact := range slices.Concat(c.Set, c.Clear) {
+				f.changes[fact] = append(f.changes[fact], factChange{to: slices.Contains(c.Set, fact), unknown: c.Unknown, in: in})
+				if fact.Role != "" && !slices.Contains(f.roles, fact.Role) {
+					f.roles = append(f.roles, fact.Role)
+				}
+			}
+		}
+	}
+	return f
+}
+
+// mayBe reports whether a fact may have had a value at some time during an operation. All facts begin as false.
+func (f *facts) mayBe(fact history.Fact, value bool, in *report) bool {
+	before := false
+	for _, c := range f.changes[fact] {
+		if !c.unknown && c.in.Return < in.Call {
+			before = c.to
+		} else if c.to == value && c.in.Call < in.Return {
+			return true
+		}
+	}
+	return before == value
+}
+
+// mayHave reports whether a role of the user may have given a permission.
+func (f *facts) mayHave(c call, need history.Fact) bool {
+	return slices.ContainsFunc(f.roles, func(role string) bool {
+		need.Role = role
+		return f.mayBe(history.Fact{User: c.User, Role: role}, true, c.in) && f.mayBe(need, true, c.in)
+	})
+}
+
+// mayLack reports whether the user may have had no role that gives a permission.
+func (f *facts) mayLack(c call, need history.Fact) bool {
+	return !slices.ContainsFunc(f.roles, func(role string) bool {
+		need.Role = role
+		return !f.mayBe(history.Fact{User: c.User, Role: role}, false, c.in) && !f.mayBe(need, false, c.in)
+	})
+}
+
+// needsOf returns the permissions for both branches of a request, without roles. Each span of a user is within one
+// prefix, which ends before the first slash.
+func needsOf(request history.Request) (needs []history.Fact) {
+	need := func(key string, read, write bool) {
+		prefix, _, _ := strings.Cut(key, "/")
+		if read {
+			needs = append(needs, history.Fact{Prefix: prefix})
+		}
+		if write {
+			needs = append(needs, history.Fact{Prefix: prefix, Write: true})
+		}
+	}
+	for _, part := range parts(request) {
+		switch {
+		case part.Range != nil:
+			need(part.Range.Key, true, false)
+		case part.Put != nil:
+			need(part.Put.Key, part.Put.PrevKV, true)
+		case part.Delete != nil:
+			need(part.Delete.Key, part.Delete.PrevKV, true)
+		case part.Txn != nil:
+			for _, c := range part.Txn.If {
+				need(c.Key, true, false)
+			}
+		}
+	}
+	return needs
+}
