@@ -8,7 +8,11 @@ import (
 	"slices"
 
 	"github.com/hashicorp/raft"
+
+	"raftsim/scenarios/hosted/simclient"
 )
+
+// Each rare change of a store is a milestone, so that faults can strike between two changes.
 
 type logStore struct {
 	raft.LogStore
@@ -28,6 +32,9 @@ func (s logStore) StoreLogs(entries []*raft.Log) error {
 	}
 	stored()
 	for _, e := range entries {
+		if e.Type == raft.LogConfiguration || e.Type == raft.LogNoop {
+			simclient.Milestone("stores a " + e.Type.String())
+		}
 		j.agree(logsMatch, position{e.Index, e.Term}.String(), fmt.Sprintf("%v %08x", e.Type, crc32.ChecksumIEEE(e.Data)))
 	}
 	return nil
@@ -39,7 +46,11 @@ func (s logStore) DeleteRange(from, to uint64) error {
 	<-j.started
 	snapshot, commit := j.latestSnapshot().index, j.node.CommitIndex()
 	j.assert(max(from, snapshot+1) > min(to, commit), keepsCommitted, "it deletes", from, "to", to, "with a snapshot up to", snapshot, "and the commit index", commit)
-	return s.LogStore.DeleteRange(from, to)
+	err := s.LogStore.DeleteRange(from, to)
+	if to > snapshot {
+		simclient.Milestone("cuts the end of its log")
+	}
+	return err
 }
 
 // The keys of the library in its stable store.
@@ -81,7 +92,13 @@ func (s *stableStore) SetUint64(key []byte, term uint64) error {
 			j.voted(savedVote, term, candidate)
 		}
 	}
+	simclient.Milestone("saves " + string(key))
 	return nil
+}
+
+func (s *stableStore) Set(key, value []byte) error {
+	defer simclient.Milestone("saves " + string(key))
+	return s.StableStore.Set(key, value)
 }
 
 func (s *stableStore) Get(key []byte) ([]byte, error) {
@@ -132,6 +149,7 @@ func (s sink) Close() error {
 	err := s.SnapshotSink.Close()
 	if err == nil {
 		s.judge.hasSnapshot(s.last)
+		simclient.Milestone("saves a snapshot")
 	}
 	return err
 }
