@@ -3,18 +3,22 @@
 package workload_test
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"raftsim/internal/sweep"
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/hosted/internal/cluster"
 	"raftsim/scenarios/world"
 )
 
-// runnerOf compiles a cluster, and returns a function that runs a seed of one of its scenarios.
+// runnerOf compiles a cluster, and returns a function that runs a seed of one of its scenarios. The
+// violations in the known.toml of an example do not count.
 func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario string, seed uint64) *scenarios.Result {
 	t.Helper()
 	check := func(err error) {
@@ -30,6 +34,12 @@ func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario s
 	check(system.Compile(t.Context()))
 	cat, err := scenarios.NewCatalogue(system.Scenarios()...)
 	check(err)
+	var known campaign.Known
+	if list := filepath.Join(filepath.Dir(folder), "known.toml"); filepath.Base(folder) == cluster.FileName {
+		if _, err := os.Stat(list); err == nil {
+			check(known.ReadKnown(cat, list))
+		}
+	}
 	runner := scenarios.NewRunner(cat)
 	return func(scenario string, seed uint64) *scenarios.Result {
 		t.Helper()
@@ -37,6 +47,7 @@ func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario s
 		check(err)
 		result, err := runner.Run(c, scenarios.RunOptions{})
 		check(err)
+		known.Accept(scenario, result, time.Time{})
 		return result
 	}
 }
