@@ -1,0 +1,129 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// consumer is a durable pull consumer. No two have the same name.
+type consumer struct {
+	config    jetstream.ConsumerConfig
+	confirmed bool
+	deleting  bool
+	deleted   bool
+	end       finalState
+}
+
+const mostConsumers = 2 // of one stream at a time
+
+func (s *stream) usableConsumers() []*consumer {
+	return slices.DeleteFunc(slices.Clone(s.consumers), func(o *consumer) bool { return !o.confirmed || o.deleting })
+}
+
+func addConsumer(c *call) error {
+	s, _, err := c.pickOwn(isPlain)
+	if err == nil {
+		_, err = c.createConsumer(s)
+	}
+	return err
+}
+
+func (c *call) createConsumer(s *stream) (*consumer, error) {
+	existing := s.usableConsumers()
+	filter := oneOf(c.Op, "filter", "", "", c.drawSubject(s))
+	overlaps := func(o *consumer) bool { return filter == "" || cmp.Or(o.config.FilterSubject, filter) == filter }
+	if len(existing) >= mostConsumers || len(s.consumers) >= mostCreations || s.policy.Retention == workQueue && slices.ContainsFunc(existing, overlaps) {
+		return nil, errors.New("the stream has enough consumers")
+	}
+	o := &consumer{config: jetstream.ConsumerConfig{Durable: c.Value, FilterSubject: filter, AckPolicy: jetstream.AckExplicitPolicy}}
+	c.drawPace(&o.config)
+	s.consumers = append(s.consumers, o)
+	_, err := c.js.CreateConsumer(c.ctx, s.name, o.config)
+	o.confirmed = err == nil
+	return o, c.changed(s, change{Does: addsConsumer, Consumer: c.Value, Subject: filter}, err)
+}
+
+func (c *call) drawPace(config *jetstream.ConsumerConfig) {
+	config.AckWait = oneOf(c.Op, "ack-wait", 3*time.Second, time.Second, 10*time.Second)
+	config.MaxAckPending = oneOf(c.Op, "max-ack-pending", 1000, 1000, 5)
+}
+
+// pickConsumer returns a consumer of this client. If the stream has none, it creates one.
+func (c *call) pickConsumer() (*stream, *consumer, jetstream.Consumer, error) {
+	s, err := c.pickFrom(own, false)
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	if len(s.usableConsumers()) == 0 {
+		if _, err = c.js.Stream(c.ctx, s.name); err == nil {
+			_, err = c.createConsumer(s)
+		}
+		if err != nil {
+			return nil, nil, nil, err
+		}
+	}
+	o := oneOf(c.Op, "consumer", s.usableConsumers()...)
+	handle, err := c.js.Consumer(c.ctx, s.name, o.config.Durable)
+	return s, o, handle, err
+}
+
+func updateConsumer(c *call) error {
+	s, o, _, err := c.pickConsumer()
+	if err != nil {
+		return err
+	}
+	c.drawPace(&o.config)
+	_, err = c.js.UpdateConsumer(c.ctx, s.name, o.config)
+	return c.changed(s, change{Does: updatesConsumer, Consumer: o.config.Durable}, err)
+}
+
+func deleteConsumer(c *call) error {
+	s, o, _, err := c.pickConsumer()
+	if err != nil {
+		return err
+	}
+	err = c.js.DeleteConsumer(c.ctx, s.name, o.config.Durable)
+	o.deleting, o.deleted = true, err == nil
+	return c.changed(s, change{Does: deletesConsumer, Consumer: o.config.Durable}, err)
+}
+
+// fetch takes some messages from a consumer. It acknowledges them, refuses them, or leaves them to be delivered again.
+func fetch(c *call) error {
+	s, _, handle, err := c.pickConsumer()
+	if err != nil {
+		return err
+	}
+	return c.take(s, handle, oneOf(c.Op, "count", 1, 4, 15))
+}
+
+func (c *call) take(s *stream, handle jetstream.Consumer, count int) error {
+	batch, err := handle.Fetch(count, jetstream.FetchMaxWait(200*time.Millisecond))
+	if err != nil {
+		return err
+	}
+	for m := range batch.Messages() {
+		meta, failure := m.Metadata()
+		if failure != nil {
+			return failure
+		}
+		d := delivery{Stream: s.id, Consumer: meta.Consumer, message: message{meta.Sequence.Stream, m.Subject(), valueOf(m.Data(), m.Headers())}}
+		s.saw(d.message)
+		switch oneOf(c.Op, "reply-"+d.Value, "confirm", "confirm", "confirm", "confirm", "ack", "term", "nak", "none") {
+		case "confirm":
+			failure = m.DoubleAck(c.ctx)
+			d.Acked, d.Confirmed = true, failure == nil
+		case "ack":
+			d.Acked, failure = true, m.Ack()
+		case "term":
+			d.Acked, failure = true, m.Term()
+		case "nak":
+			failure = m.Nak()
+		}
+		c.Deliveries, err = append(c.Deliveries, d), cmp.Or(err, failure)
+	}
+	return cmp.Or(err, batch.Error())
+}

@@ -1,0 +1,216 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// After the faults, each client checks its own streams. An answer may come from a server that has not caught up yet.
+// So the client repeats a check that fails, and reports the failure only when its patience ends.
+const (
+	patience      = 60 * time.Second
+	shortPatience = 15 * time.Second // for a stream or consumer that need not exist
+)
+
+// finalState says how far the checks of a stream or a consumer are.
+type finalState struct {
+	failing time.Time // since when the current check fails
+	closed  bool      // there is nothing left to check
+	writes  bool      // the stream has answered a write
+	written uint64    // the sequence of that write, unless the stream is full
+	readAt  []string  // the servers whose replicas were checked
+}
+
+// problem is the error of a check, with the state that it stands for if it lasts.
+type problem struct {
+	is state
+	error
+}
+
+// conclude takes the result of a check. It returns an error if the check must be repeated.
+func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) error {
+	if err == nil {
+		f.failing = time.Time{}
+		return nil
+	}
+	wait, p := patience, problem{is: stuck}
+	if errors.As(err, &p); p.is == absent && !mustExist {
+		wait = shortPatience
+	}
+	if f.failing.IsZero() {
+		f.failing = time.Now()
+	}
+	if time.Since(f.failing) < wait {
+		return fmt.Errorf("%s: %w", cmp.Or(e.Consumer, e.Stream), err)
+	}
+	e.Is, e.Detail, f.closed = p.is, err.Error(), true
+	c.Endings = append(c.Endings, e)
+	return nil
+}
+
+// eachOwn checks all streams of this client at once, so that one without answers does not use up the time of the others.
+func (c *call) eachOwn(check func(*call, *stream) error) error {
+	calls, errs := make([]call, len(own)), make([]error, len(own))
+	var checks sync.WaitGroup
+	for i, s := range own {
+		if calls[i] = (call{ctx: c.ctx, Op: c.Op, connection: c.connection}); !s.end.closed {
+			checks.Go(func() { errs[i] = check(&calls[i], s) })
+		}
+	}
+	checks.Wait()
+	for i := range calls {
+		c.add(calls[i].report)
+	}
+	if cmp.Or(errs...) != nil {
+		<-c.ctx.Done() // fewer attempts cost less CPU time
+	}
+	return cmp.Or(errs...)
+}
+
+// readAtEnd checks that the streams exist and take writes, and reads their replicas on the server.
+func readAtEnd(c *call) error {
+	return c.eachOwn(func(c *call, s *stream) error {
+		if slices.Contains(s.end.readAt, c.Server) {
+			return nil
+		}
+		return c.conclude(&s.end, ending{Stream: s.id}, s.confirmed, c.checkStream(s))
+	})
+}
+
+func (c *call) checkStream(s *stream) error {
+	info, err := c.infoOf(s)
+	switch p := (problem{}); {
+	case s.deleting && errors.As(err, &p), s.deleting && !s.deleted && err != nil:
+		s.end.closed = true
+		return nil
+	case err != nil:
+		return err
+	case s.deleted:
+		return problem{present, errors.New("the stream exists")}
+	case !s.end.writes:
+		if info, err = c.writeLast(s); err != nil {
+			return err
+		}
+	}
+	if slices.Contains(peersOf(info), c.nc.ConnectedServerName()) {
+		err = c.compareReplica(s, info)
+	}
+	if err == nil {
+		s.end.readAt = append(s.end.readAt, c.Server)
+	}
+	return err
+}
+
+// infoOf returns what the leader of a stream says about it.
+func (c *call) infoOf(s *stream) (*jetstream.StreamInfo, error) {
+	handle, err := c.js.Stream(c.ctx, s.name)
+	switch {
+	case errors.Is(err, jetstream.ErrStreamNotFound):
+		return nil, problem{absent, err}
+	case err != nil:
+		return nil, err
+	case !slices.Contains(handle.CachedInfo().Config.Subjects, s.subject(">")):
+		return nil, problem{absent, errOtherStream}
+	case peersOf(handle.CachedInfo()) == nil:
+		return nil, errNoLeader
+	}
+	return handle.CachedInfo(), nil
+}
+
+// writeLast publishes a message. Its acknowledgement shows that the leader has applied all earlier writes. A full stream
+// refuses it, and must then have current replicas.
+func (c *call) writeLast(s *stream) (*jetstream.StreamInfo, error) {
+	if err := c.send(s, write{Stream: s.id, message: message{Subject: s.subject("end"), Value: c.Value}}); err != nil {
+		return nil, err
+	}
+	info, err := c.infoOf(s)
+	if err == nil && c.Writes[len(c.Writes)-1].Refused && !healthy(info) {
+		err = errors.New("the stream is full, and not all its replicas are current")
+	}
+	s.end.writes, s.end.written = err == nil, c.Writes[len(c.Writes)-1].Seq
+	s.confirmed = s.confirmed || err == nil
+	return info, err
+}
+
+// compareReplica reads the whole replica, and compares it with what the leader says before and after.
+func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
+	r, err := c.readReplica(s, math.MaxUint64)
+	if err != nil {
+		return problem{unserved, fmt.Errorf("the replica on %s: %w", c.Server, err)}
+	}
+	after, err := c.infoOf(s)
+	if err != nil {
+		return err
+	}
+	r.Leader = &extent{after.State.Msgs, after.State.LastSeq}
+	if *r.Leader != (extent{before.State.Msgs, before.State.LastSeq}) || r.Leader.Last < s.end.written {
+		return errors.New("the state of the leader is not final")
+	}
+	if uint64(len(r.Messages)) != r.Leader.Messages || r.To > r.Leader.Last {
+		err = problem{unequal, fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d messages up to sequence %d",
+			after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages), r.To)}
+	}
+	if err == nil || !s.end.hopes() {
+		c.Reads = append(c.Reads, r)
+	}
+	return err
+}
+
+// hopes reports whether the client will repeat the current check if it fails.
+func (f *finalState) hopes() bool { return f.failing.IsZero() || time.Since(f.failing) < patience }
+
+// drain takes and acknowledges all messages of the consumers of this client. It does that only after the faults.
+func drain(c *call) error {
+	if !c.Final {
+		return fetch(c)
+	}
+	return c.eachOwn(func(c *call, s *stream) error {
+		for _, o := range s.consumers {
+			if o.end.closed || s.deleting {
+				continue
+			}
+			if err := c.conclude(&o.end, ending{Stream: s.id, Consumer: o.config.Durable}, true, c.drainConsumer(s, o)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (c *call) drainConsumer(s *stream, o *consumer) error {
+	for {
+		handle, err := c.js.Consumer(c.ctx, s.name, o.config.Durable)
+		switch missing := errors.Is(err, jetstream.ErrConsumerNotFound); {
+		case missing && (o.deleting || !o.confirmed):
+			o.end.closed = true
+			return nil
+		case missing:
+			return problem{absent, err}
+		case err != nil:
+			return err
+		case o.deleted:
+			return problem{present, errors.New("the consumer exists")}
+		}
+		// A replica of the consumer may lag behind the stream, so an empty one counts only after a fetch.
+		before, info := len(c.Deliveries), handle.CachedInfo()
+		if err := c.take(s, handle, 100); err != nil {
+			return err
+		}
+		if len(c.Deliveries) > before {
+			continue
+		}
+		if info.NumPending > 0 || info.NumAckPending > 0 || info.Cluster == nil || info.Cluster.Leader == "" {
+			return fmt.Errorf("the consumer delivers nothing, with %d new messages and %d without an acknowledgement", info.NumPending, info.NumAckPending)
+		}
+		o.end.closed = true
+		c.Endings = append(c.Endings, ending{Stream: s.id, Consumer: o.config.Durable, Is: drained})
+		return nil
+	}
+}

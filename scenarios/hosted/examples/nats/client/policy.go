@@ -1,0 +1,61 @@
+package main
+
+import (
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"raftsim/scenarios/hosted/simclient"
+)
+
+// drawPolicy draws the settings of a new stream or bucket.
+func drawPolicy(op simclient.Op, bucket bool) policy {
+	all := len(simclient.Servers())
+	p := policy{
+		Bucket: bucket, Replicas: oneOf(op, "replicas", all, all, all, 3, 3, 3, 3, 1),
+		Memory: op.Choose("memory", 8) == 7, Compressed: op.Choose("compressed", 8) == 7,
+	}
+	if bucket {
+		p.PerSubject, p.Bytes, p.DiscardNew = oneOf[int64](op, "history", 1, 2, 10), oneOf[int64](op, "bytes", 0, 120_000), true
+		return p
+	}
+	p.Retention = oneOf(op, "retention", limits, limits, limits, interest, workQueue)
+	p.drawLimits(op)
+	return p
+}
+
+// drawLimits draws the limits of a stream. A limit of bytes also makes the blocks of its files small.
+func (p *policy) drawLimits(op simclient.Op) {
+	p.Messages = oneOf[int64](op, "messages", 0, 0, 0, 0, 5, 40)
+	p.Bytes = oneOf[int64](op, "bytes", 0, 0, 120_000, 1_000_000)
+	p.PerSubject = oneOf[int64](op, "per-subject", 0, 0, 0, 0, 1, 5)
+	p.Age = oneOf(op, "age", 0, 0, 0, 0, 0, 0, 0, 20*time.Second)
+	p.DiscardNew = op.Choose("discard", 4) == 3
+}
+
+// config returns the configuration of a stream for the server of a connection.
+func (s *stream) config(p policy, at *connection) jetstream.StreamConfig {
+	c := jetstream.StreamConfig{
+		Name: s.name, Subjects: []string{s.subject(">")}, Replicas: p.Replicas, AllowDirect: true,
+		MaxMsgs: p.Messages, MaxBytes: p.Bytes, MaxMsgsPerSubject: p.PerSubject, MaxAge: p.Age,
+		AllowRollup: true, DenyDelete: p.Bucket, AllowAtomicPublish: !p.Bucket && at.since(12),
+	}
+	switch p.Retention {
+	case interest:
+		c.Retention = jetstream.InterestPolicy
+	case workQueue:
+		c.Retention = jetstream.WorkQueuePolicy
+	}
+	if p.Memory {
+		c.Storage = jetstream.MemoryStorage
+	} else if p.Compressed {
+		c.Compression = jetstream.S2Compression
+	}
+	if p.DiscardNew {
+		c.Discard = jetstream.DiscardNew
+	}
+	return c
+}
+
+// duplicateWindow is the default of the server. A limit of age shortens it to that age.
+const duplicateWindow = 2 * time.Minute
