@@ -20,6 +20,9 @@ type Description struct {
 	Options []Option
 	// Varies says that two runs of one case can differ. Tools that compare runs then refuse to work.
 	Varies bool
+	// Chaotic says that a small change of a case changes all the rest of its run, and that runs are costly. A search
+	// for a smaller case then tries deletions at random, and looks at no other seeds.
+	Chaotic bool
 	// ListsOperations is true if its clients support workload.Pace.Listed and RecordCalm.
 	ListsOperations bool
 	// Meters is true if its world calls world.Config.Meter. If not, a meter gets nothing.

@@ -20,6 +20,9 @@
 //
 // The smallest case counts. One with at most three servers is smaller than any with more.
 //
+// Real servers are chaotic (see scenarios.Description), and have a search of their own: it cuts the run at the
+// violation, and then deletes drawn pieces until many in a row have failed.
+//
 // # The same bug
 //
 // A smaller case may fail for another reason than the original. A candidate counts as the same bug

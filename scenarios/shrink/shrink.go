@@ -68,6 +68,8 @@ func Do(ctx context.Context, c Config) (*Result, error) {
 	}
 	if c.Fewest == Deliveries {
 		s.fewestDeliveries()
+	} else if s.chaotic {
+		s.fewestInChaos()
 	} else {
 		s.fewestDisturbances()
 	}
@@ -205,6 +207,9 @@ type search struct {
 	before Size
 	runs   uint64
 
+	chaotic bool   // see fewestInChaos
+	course  course // of the best case, when that search looked last
+
 	signature string
 	identity  string   // "": any of the rule
 	until     string   // runs end with this violation; "": at their end
@@ -232,7 +237,11 @@ func newSearch(ctx context.Context, c *Config) (*search, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &search{ctx: ctx, config: c, vocabulary: v}
+	system, err := c.Catalogue.Describe(c.Case.Scenario)
+	if err != nil {
+		return nil, err
+	}
+	s := &search{ctx: ctx, config: c, vocabulary: v, chaotic: system.Chaotic}
 	for range c.Workers {
 		s.runners, s.counted = append(s.runners, scenarios.NewRunner(c.Catalogue)), append(s.counted, 0)
 	}

@@ -132,7 +132,7 @@ const findingsOfARule = 32
 
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, ListsOperations: true, Build: s.build, Flags: s.file.Flags(), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
+	return scenarios.Description{Records: true, Chaotic: true, ListsOperations: true, Build: s.build, Flags: s.file.Flags(), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
 }
 
 func ownRules() []checker.Rule {
