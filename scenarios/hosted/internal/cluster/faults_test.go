@@ -61,6 +61,13 @@ func TestFaultsBite(t *testing.T) {
 	}
 }
 
+func TestWallClocksDiffer(t *testing.T) {
+	r := play(t, systemOf(t, "tells-time"))
+	if a, b := r.first(t, "n1", kind.Log, "the time is").Text, r.first(t, "n2", kind.Log, "the time is").Text; a == b {
+		t.Errorf("both servers say %q", a)
+	}
+}
+
 // The tenth tick of a server is due after one second on its own clock.
 func TestClocks(t *testing.T) {
 	s := systemOf(t, "")

@@ -60,14 +60,16 @@ const (
 	eventGraceOver // the payload is the life
 )
 
-// A run begins at 2027-01-01 00:00 UTC, on machines that have been up for an hour.
+// A run begins at 2027-01-01 00:00 UTC, on machines that have been up for an hour. No two wall clocks agree to the
+// nanosecond: programs that seed their election timeouts with the time would otherwise split every vote.
 const (
+	apart  = int64(101 * time.Nanosecond)
 	uptime = int64(time.Hour)
 	booted = 1_798_761_600*int64(time.Second) - uptime
 )
 
 func (w *world) addNode(id sim.ProcID) {
-	n := &node{world: w, role: w.file.roleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: booted}
+	n := &node{world: w, role: w.file.roleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: booted + int64(id)*apart}
 	n.Machine.Reset(&w.stage, id, w.config.Disk)
 	n.files = files.New(files.Config{
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(moment(op)) },

@@ -40,7 +40,8 @@ type bug struct {
 type sign struct {
 	Rule         string
 	Mark, Detail pattern
-	Record       []pattern
+	Record       []pattern // each matches an event
+	Absent       []pattern // none matches an event
 }
 
 // pattern is a regular expression. The zero value matches all texts.
@@ -176,16 +177,19 @@ func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
 		if at < 0 {
 			continue
 		}
-		if len(s.Record) > 0 {
+		if len(s.Record)+len(s.Absent) > 0 {
 			if err := r.recordEvents(); err != nil {
 				return "", "", err
 			}
 		}
-		absent := slices.IndexFunc(s.Record, func(p pattern) bool { return !slices.ContainsFunc(r.events, p.matches) })
-		if absent < 0 {
+		shows := func(p pattern) bool { return slices.ContainsFunc(r.events, p.matches) }
+		if i := slices.IndexFunc(s.Record, func(p pattern) bool { return !shows(p) }); i >= 0 {
+			lacks = fmt.Sprintf("no event matches %q", s.Record[i])
+		} else if i := slices.IndexFunc(s.Absent, shows); i >= 0 {
+			lacks = fmt.Sprintf("an event matches %q, which must be absent", s.Absent[i])
+		} else {
 			return r.result.Violations[at].Identity(), "", nil
 		}
-		lacks = fmt.Sprintf("no event matches %q", s.Record[absent])
 	}
 	return "", lacks, nil
 }

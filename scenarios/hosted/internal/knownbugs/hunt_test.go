@@ -51,6 +51,8 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	command(t, 1, "check --similar 2", "FAIL  X: the case and 2 similar runs show it 3 times")
 	write("examples/log/bugs.toml", strings.Replace(bugs, "life=1", "life=99", 1))
 	command(t, 1, "check", `no event matches "^n1 started life=99"`)
+	write("examples/log/bugs.toml", strings.Replace(bugs, "record =", "absent =", 1))
+	command(t, 1, "check", `an event matches "^n1 started life=1", which must be absent`)
 
 	command(t, 0, "search --store store --budget 1ns", "log-default-search: finished; 1 runs", "1 x LIN/own-judge")
 	command(t, 0, "status --store store log", "log-default-search: not finished; 1 runs")
