@@ -71,6 +71,7 @@ var rooms = []room{
 	{name: "internal/fieldtags", floor: 0, deterministic: true},
 	{name: "internal/kind", floor: 0, deterministic: true},
 	{name: "internal/panicstack", floor: 0, deterministic: true},
+	{name: "internal/seedflags", floor: 0, deterministic: true},
 
 	{name: "raft", floor: 1, deterministic: true, imports: []string{"raft/quorum"}},
 	{name: "raft/front", floor: 1, deterministic: true, imports: []string{"raft/client"}},
