@@ -38,10 +38,10 @@ type cueRow struct {
 
 func cueRows() []cueRow {
 	return []cueRow{
-		cueLog:       {"log", "%s logs a line like %q", 128},
+		cueLog:       {"log", "%s logs a line like %q", 256},
 		cueMilestone: {"milestone", "%s reaches the milestone %q", 16},
-		cueStall:     {"stall", "a goroutine of %s begins to stand still in %s", 2048},
-		cueStallEnd:  {"stall-end", "a goroutine of %s is about to go on in %s", 1024},
+		cueStall:     {"stall", "a goroutine of %s begins to stand still in %s", 8192},
+		cueStallEnd:  {"stall-end", "a goroutine of %s is about to go on in %s", 2048},
 		cueRecovery:  {"recovery", "%s %s", 16},
 	}
 }
@@ -110,6 +110,7 @@ type cues struct {
 	names    map[sim.Key]string    // of those that are not calm
 	place    *native.Place         // that the fates are asked about
 	kind     cue                   // the same
+	starting bool                  // their server is not ready
 }
 
 // watch begins or ends the time in which stalls and aimed faults strike.
@@ -140,7 +141,7 @@ func (n *node) cue(kind cue, id uint64, after time.Duration, name func() string)
 	key, now := sim.MakeKey(purposeAimed, sim.Subject{A: n.Proc, Kind: uint8(kind), Ordinal: ordinalOf(id)}), w.stage.Kernel.Now()
 	v, asked := w.cues.aims[key]
 	if !asked {
-		w.cues.kind = kind
+		w.cues.kind, w.cues.starting = kind, kind != cueRecovery && !(n.up() && n.life.ready)
 		if v = w.stage.Fates.Ask(key, now, 0); !v.Calm() {
 			w.cues.names[key] = name()
 		}
@@ -182,31 +183,34 @@ func (w *world) strikeAimed(d sim.Disturbance) {
 	}
 }
 
-// isRare reports whether a cue that comes for the first time now is no part of the server's steady work.
+// isRare reports whether a cue that comes for the first time now is no part of the server's start or its steady work.
 func (w *world) isRare() bool {
-	return w.stage.Kernel.Now() > w.cues.since.Add(w.config.Faults.Timeout)
+	return !w.cues.starting && w.stage.Kernel.Now() > w.cues.since.Add(w.config.Faults.Timeout)
 }
 
 // drawCue chooses one in so many places or cues, and the time from which it counts. A rare one is more likely, and
-// often counts at once, because it may never come again.
+// often counts at once, because it may never come again. A start has hundreds, so each of them is less likely.
 func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
 	if w.isRare() {
 		odds = max(odds/2, 1)
+	} else if w.cues.starting {
+		odds *= 2
 	}
 	if words.Below(uint64(odds)) != 0 {
 		return 0, false
 	}
 	now := int64(w.stage.Kernel.Now())
-	if w.isRare() && words.Below(3) != 0 {
+	if (w.isRare() || w.cues.starting) && words.Below(3) != 0 {
 		return 0, true
 	}
 	return words.Between(now, max(now, int64(w.config.Faults.Window)-1)), true
 }
 
-// drawAimed draws the fate of the cue that is asked about. It takes only faults that the run has.
+// drawAimed draws the fate of the cue that is asked about. It takes any fault that the file permits, because a run
+// with few other faults is the best ground for it.
 func (w *world) drawAimed(words *sim.Words) sim.Value {
 	k, kind := &w.config.Faults, w.cues.kind
-	odds, isStall := cueRows()[kind].odds>>(drawer{seed: w.config.Seed}).between("aimed.rate", 0, 3), kind == cueStall || kind == cueStallEnd
+	odds, isStall := cueRows()[kind].odds>>(drawer{seed: w.config.Seed}).between("aimed.rate", 0, 2), kind == cueStall || kind == cueStallEnd
 	if isStall {
 		odds = max(odds/w.stallRarity(), 1)
 	}
@@ -216,7 +220,7 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 	}
 	a, sum := aim{}, uint64(0)
 	for i, b := range blows() {
-		if w.has(b.purpose) {
+		if w.file.permits(b.purpose) {
 			if sum += b.weight; words.Below(sum) < b.weight {
 				a.blow = uint8(i)
 			}

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
@@ -227,12 +228,12 @@ func (n *node) excused() bool {
 }
 
 // diskTrouble has the last errors that a disk has given to a process. The program may give up within
-// faults.timeout after one. Pauses do not use up that time.
+// faults.timeout after one. Pauses and stalls do not use up that time.
 type diskTrouble struct {
 	seen                  disk.Stats
 	syncErrors            uint64
 	awake                 int64    // the time that the process has had
-	last                  sim.Time // its last turn, or the end of its last pause
+	last                  sim.Time // its last turn, or the end of its last pause or stall
 	fullUntil, errorUntil int64    // on the scale of awake
 }
 
@@ -251,10 +252,16 @@ func (t *diskTrouble) note(n *node) {
 
 // limit returns until when an error of this instant explains an exit.
 func (t *diskTrouble) limit(n *node) int64 {
-	if now := n.world.stage.Kernel.Now(); n.held == 0 {
+	if now := n.world.stage.Kernel.Now(); n.held == 0 && now > t.last {
 		t.awake, t.last = t.awake+int64(now-t.last), now
 	}
 	return t.awake + int64(n.world.file.timeout)
+}
+
+// skip leaves out the time of a stall that begins now.
+func (t *diskTrouble) skip(n *node, length time.Duration) {
+	t.limit(n)
+	t.last = max(t.last, n.world.stage.Kernel.Now().Add(length))
 }
 
 // synced completes a sync of the disk.
@@ -267,7 +274,7 @@ func (n *node) synced(payload uint32) {
 // wake ends a pause or a suspension.
 func (n *node) wake() {
 	if n.up() {
-		n.life.trouble.last = n.world.stage.Kernel.Now()
+		n.life.trouble.last = max(n.life.trouble.last, n.world.stage.Kernel.Now())
 	}
 	n.setAlarm()
 }

@@ -13,7 +13,7 @@ import (
 // family is a group of faults, which a system survives or not.
 type family struct {
 	name     string // in cluster.toml
-	percent  int64  // of the mixed runs have it
+	percent  int64  // of the mixed runs with the broadest storm have it
 	purposes []sim.Purpose
 	// set turns it on in the options. It may be nil. The noise of a purpose without an option looks at world.has.
 	set func(o *scenarios.Options, d drawer)
@@ -83,7 +83,16 @@ func (f *File) chosen(seed uint64, family family) bool {
 	if !slices.Contains(f.survives, family.name) {
 		return false
 	}
-	return (drawer{seed: seed}).between(family.name, 0, 99) < max(family.percent, 200/int64(len(f.survives)))
+	percent := family.percent
+	if !slices.Contains([]string{"torn", "goroutine", "aimed"}, family.name) { // these stop no server for long
+		percent = percent * stormOf(seed).breadth / 100
+	}
+	return (drawer{seed: seed}).between(family.name, 0, 99) < max(percent, 150/int64(len(f.survives)))
+}
+
+// permits reports whether the system is meant to survive the faults of a purpose.
+func (f *File) permits(p sim.Purpose) bool {
+	return slices.ContainsFunc(families(), func(of family) bool { return slices.Contains(of.purposes, p) && slices.Contains(f.survives, of.name) })
 }
 
 func (f *File) makeCalm(seed uint64) *scenarios.Case {
@@ -106,6 +115,9 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	}
 	c.Options.Cluster.Nodes = f.drawServers(seed)
 	d := drawer{seed, int64(c.Options.Cluster.Nodes), f.logsLeader()}
+	if k := &c.Options.Faults; d.between("faults.meet", 0, 2) == 0 { // the cluster works for a while, and then much happens at once
+		k.Meet, k.MeetAt = sim.Ratio{Num: 3, Den: 4}, time.Duration(d.between("faults.meet_at", int64(k.Window/8), int64(k.Window*3/4)))
+	}
 	for _, family := range families() {
 		if family.set != nil && f.chosen(seed, family) {
 			family.set(&c.Options, d)
@@ -114,12 +126,20 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	return c
 }
 
-// storm says how long the faults of a run last, in windows of the file, and how densely the timed ones strike.
-type storm struct{ length, density int64 }
+// storm is the shape of the faults of a run.
+type storm struct {
+	length  int64 // in windows of the file
+	density int64 // of the timed faults
+	breadth int64 // the percentage of the usual chance that a family has
+}
 
-// stormOf draws the storm of a seed. A mistake that needs several changes of the leader needs a long or a dense one.
+// stormOf draws the storm of a seed. A cluster that is down all the time has nothing to lose, so most storms have few
+// families. A mistake that needs several changes of the leader needs a long or a dense one.
 func stormOf(seed uint64) storm {
-	all := [...]storm{{1, 1}, {1, 1}, {1, 1}, {1, 2}, {1, 2}, {1, 3}, {2, 1}, {2, 1}, {2, 2}, {3, 1}}
+	all := [...]storm{
+		{1, 1, 30}, {1, 1, 30}, {1, 1, 30}, {1, 1, 55}, {1, 1, 55}, {1, 1, 100},
+		{2, 1, 30}, {2, 1, 30}, {2, 1, 55}, {3, 1, 30}, {1, 2, 30}, {2, 2, 30},
+	}
 	return all[(drawer{seed: seed}).between("storm", 0, int64(len(all))-1)]
 }
 

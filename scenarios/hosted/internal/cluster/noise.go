@@ -34,11 +34,15 @@ func (w *world) noise(v *sim.Vocabulary) func(sim.Purpose) sim.Noise {
 	}
 }
 
-// postponed moves a fault from the whole window into the part of it that is left.
+// postponed moves a fault from the whole window into the part of it that is left. In most runs, the clients
+// first get a quiet time in which they write something that can be lost.
 func (w *world) postponed(v sim.Value) sim.Value {
 	begin, window := int64(w.stage.Kernel.Now())+1, int64(w.config.Faults.Window)
 	if v.Calm() || begin >= window {
 		return sim.Value{}
+	}
+	if w.workload.Serves() {
+		begin += (window - begin) * (drawer{seed: w.config.Seed}).between("quiet time", 0, 2) / 10
 	}
 	high, low := bits.Mul64(uint64(min(v.At, window)), uint64(window-begin))
 	after, _ := bits.Div64(high, low, uint64(window))

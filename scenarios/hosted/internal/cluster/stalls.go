@@ -35,7 +35,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	key := sim.MakeKey(purposeGoroutine, sim.Subject{A: n.Proc, Ordinal: ordinalOf(p.ID)})
 	s, asked := w.cues.stalls[key]
 	if !asked {
-		w.cues.place = p
+		w.cues.place, w.cues.starting = p, !n.life.ready
 		if v := w.stage.Fates.Ask(key, now, 0); !v.Calm() {
 			s = &stall{Disturbance: sim.Disturbance{Key: key, Value: v}}
 			w.cues.names[key] = p.Name
@@ -51,6 +51,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 		length = time.Duration(min(s.Value.For, int64(left)))
 	}
 	w.counts.goroutines++
+	n.life.trouble.skip(n, length)
 	if s.passed++; s.passed == 1 {
 		w.layAfter(0, s.Disturbance)
 		w.note(n.Proc, kindGoroutine, fmt.Sprintf("has a goroutine that stands still for %s in %s", sentences.Roughly(length), p.Name), "place", p.Name, "for", int64(length))
@@ -62,7 +63,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 
 // stallRarity returns one in how many places of this run have a stall.
 func (w *world) stallRarity() int64 {
-	return 1 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 2, 6)
+	return 1 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 3, 7)
 }
 
 // drawStall draws the fate of the place that is asked about. A run has many short stalls or a few long ones.
@@ -76,12 +77,12 @@ func (w *world) drawStall(words *sim.Words) sim.Value {
 	if !chosen {
 		return sim.Value{}
 	}
-	longest := timeout * rarity / 8
+	longest := timeout * rarity / 32
 	if w.isRare() {
-		longest = 8 * timeout
+		longest = min(4*longest, 8*timeout)
 	}
 	v := sim.Value{At: at, For: logBelow(words, longest, 9)}
-	if words.Below(4) == 0 { // a slow place, which makes queues grow
+	if words.Below(512) < uint64(rarity) { // a slow place, which makes queues grow
 		v.N = min(logBelow(words, 4*timeout, 4)/v.For, mostPassages-1)
 	}
 	return v
