@@ -14,9 +14,14 @@ import (
 	"raftsim/scenarios/hosted/examples/etcd/history"
 )
 
-// patience returns a context with the timeout that the operation has drawn.
+// patience returns a context with the timeout that the operation has drawn. Most are short, so that a member that hangs
+// does not stop the load on the others.
 func (o *operation) patience() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(o.ctx, pick(o, "patience", time.Second, 200*time.Millisecond, 200*time.Millisecond, 500*time.Millisecond, time.Minute))
+	const ms = time.Millisecond
+	if o.oneIn("patient", 16) {
+		return context.WithCancel(o.ctx)
+	}
+	return context.WithTimeout(o.ctx, pick(o, "patience", 1000*ms, 100*ms, 100*ms, 200*ms, 200*ms, 200*ms))
 }
 
 // ask sends a request as root to the server of the operation.

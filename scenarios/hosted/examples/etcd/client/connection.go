@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
@@ -28,6 +29,7 @@ type member struct {
 	pb.ClusterClient
 	pb.MaintenanceClient
 	pb.AuthClient
+	conn *grpc.ClientConn
 }
 
 func (c *client) connect(server string) *member {
@@ -43,7 +45,18 @@ func (c *client) connect(server string) *member {
 	if err != nil {
 		log.Fatal(err)
 	}
-	return &member{pb.NewKVClient(conn), pb.NewWatchClient(conn), pb.NewLeaseClient(conn), pb.NewClusterClient(conn), pb.NewMaintenanceClient(conn), pb.NewAuthClient(conn)}
+	return &member{pb.NewKVClient(conn), pb.NewWatchClient(conn), pb.NewLeaseClient(conn), pb.NewClusterClient(conn), pb.NewMaintenanceClient(conn), pb.NewAuthClient(conn), conn}
+}
+
+// reachable returns this server, or the next one if the client cannot connect to it.
+func (c *client) reachable(server string) string {
+	for range c.servers {
+		if c.members[server].conn.GetState() != connectivity.TransientFailure {
+			break
+		}
+		server = c.after(server)
+	}
+	return server
 }
 
 // userKey is the key of the user in a context. Without one, a request is made as root.

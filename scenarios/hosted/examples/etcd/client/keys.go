@@ -12,7 +12,7 @@ import (
 
 func get(o *operation) error {
 	d := o.draft("")
-	return d.send(history.Request{Range: d.read()})
+	return d.send(history.Request{Range: d.read(4)})
 }
 
 func put(o *operation) error {
@@ -39,7 +39,7 @@ func burst(o *operation) error {
 		d := o.draft(fmt.Sprint("-", i))
 		request := history.Request{Put: d.put(d.key())}
 		if i%4 < reads {
-			request = history.Request{Range: d.read()}
+			request = history.Request{Range: d.read(4)}
 		}
 		all.Go(func() { errs[i] = d.send(request) })
 	}
@@ -128,9 +128,10 @@ func (d draft) revision(word string) int64 {
 	return max(1, option(d, word, n, n, n, n, n-1, n-2, n-5, n-20, n-100, n+1, n+5, c, c, c-1, c+1))
 }
 
-func (d draft) read() *history.Range {
+// read returns a range. One in so many is at a past revision, whose refusal would fail a whole transaction.
+func (d draft) read(past int) *history.Range {
 	r := &history.Range{Span: d.wideSpan(), Serializable: d.oneIn("serializable", 5)}
-	if d.oneIn("past", 4) {
+	if d.oneIn("past", past) {
 		r.Revision = d.revision("revision")
 	}
 	if !d.oneIn("options", 3) {
@@ -174,7 +175,7 @@ func (d draft) branch(keys []string, depth int, lengths ...int) (all []history.R
 	for i, key := range keys[:min(len(keys), option(d, "length", lengths...))] {
 		switch p := d.in("", i); option(p, "kind", "put", "put", "put", "range", "range", "delete", "delete", "txn") {
 		case "range":
-			all = append(all, history.Request{Range: p.read()})
+			all = append(all, history.Request{Range: p.read(24)})
 		case "delete":
 			all = append(all, history.Request{Delete: &history.Delete{Span: history.Span{Key: key}, PrevKV: p.oneIn("previous", 3)}})
 		case "txn":
