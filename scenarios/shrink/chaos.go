@@ -20,7 +20,7 @@ const (
 	patience     = 16
 	longPatience = 96
 	fewFaults    = 5
-	// fewLines is the number of lines from which the search no longer tries each one alone.
+	// fewLines is the most operations that the search tries one by one. Other lines may be four times as many.
 	fewLines = 32
 )
 
@@ -37,11 +37,12 @@ func (s *search) fewestInChaos() {
 		}
 		s.scatterFaults(longPatience)
 		s.scatterOperations()
-		s.fewerProcesses()
+		s.cutAtViolation()
 		s.calmOptions()
+		s.fewerProcesses()
 		s.thinFew(sim.ClassFault)
 		s.thinFew(sim.ClassSetting, sim.ClassTiming)
-		if size := s.size(s.best); size.Operations <= fewLines {
+		if s.size(s.best).Operations <= fewLines {
 			s.thinOperations()
 		}
 		if !s.simpler(s.best, before) && s.size(s.best).parts() <= fewDisturbances {

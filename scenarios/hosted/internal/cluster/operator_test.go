@@ -115,7 +115,7 @@ func TestShrinkKeepsToAPromise(t *testing.T) {
 	s := withOperator(t, "", "count = 2\nready", "count = [3, 1]\nready", `["client"]`, `["client", "judge-promises"]`)
 	cat, c := listedCase(t, s, "power-at n1 #0 = at 300ms for 10ms", "crash-at n2 #0 = at 600ms for 10ms")
 	const identity = "LIN/own-judge: after-power"
-	small, err := shrink.Do(t.Context(), shrink.Config{Catalogue: cat, Case: c, Signature: "LIN/own-judge", Identity: identity, Workers: 1, Runs: 15})
+	small, err := shrink.Do(t.Context(), shrink.Config{Catalogue: cat, Case: c, Signature: "LIN/own-judge", Identity: identity, Workers: 1, Runs: 30})
 	if err != nil || small.Identity != identity || small.After.Faults != 1 || small.After.Servers != 1 {
 		t.Errorf("%+v, %v", small, err)
 	}
