@@ -187,7 +187,7 @@ func (f *Fates) Ask(k Key, at Time, alias uint64) Value {
 	v := p.noise.Draw(&f.words)
 	when := at
 	if p.timed {
-		when = Time(v.At)
+		when = max(at, Time(v.At)) // a fault that waits for a cue can count from before the question
 	}
 	for i := range f.masks {
 		if f.masks[i].covers(k, when) {
