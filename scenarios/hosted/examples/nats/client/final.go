@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
@@ -16,7 +16,7 @@ import (
 // So the client repeats a check that fails, and reports the failure only when its patience ends.
 const (
 	patience      = 60 * time.Second
-	shortPatience = 15 * time.Second // for a stream or consumer that need not exist
+	shortPatience = 15 * time.Second // for what no promise demands
 )
 
 // finalState says how far the checks of a stream or a consumer are.
@@ -41,7 +41,7 @@ func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) erro
 		return nil
 	}
 	wait, p := patience, problem{is: stuck}
-	if errors.As(err, &p); p.is == absent && !mustExist {
+	if errors.As(err, &p); p.is == absent && !mustExist || p.is == unread {
 		wait = shortPatience
 	}
 	if f.failing.IsZero() {
@@ -50,7 +50,10 @@ func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) erro
 	if time.Since(f.failing) < wait {
 		return fmt.Errorf("%s: %w", cmp.Or(e.Consumer, e.Stream), err)
 	}
-	e.Is, e.Detail, f.closed = p.is, err.Error(), true
+	e.Is, e.Detail = p.is, err.Error()
+	if f.closed = p.is != unread; !f.closed {
+		f.failing, f.readAt = time.Time{}, append(f.readAt, c.Server)
+	}
 	c.Endings = append(c.Endings, e)
 	return nil
 }
@@ -141,8 +144,11 @@ func (c *call) writeLast(s *stream) (*jetstream.StreamInfo, error) {
 
 // compareReplica reads the whole replica, and compares it with what the leader says before and after.
 func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
-	r, err := c.readReplica(s, math.MaxUint64)
-	if err != nil {
+	r := reading{Stream: s.id, From: 1, To: before.State.LastSeq}
+	var err error
+	if r.Messages, err = c.getRange(s, r.From, r.To+1); errors.Is(err, nats.ErrNoResponders) && healthy(before) {
+		return problem{unread, err}
+	} else if err != nil {
 		return problem{unserved, fmt.Errorf("the replica on %s: %w", c.Server, err)}
 	}
 	after, err := c.infoOf(s)
@@ -153,9 +159,9 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	if *r.Leader != (extent{before.State.Msgs, before.State.LastSeq}) || r.Leader.Last < s.end.written {
 		return errors.New("the state of the leader is not final")
 	}
-	if uint64(len(r.Messages)) != r.Leader.Messages || r.To > r.Leader.Last {
-		err = problem{unequal, fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d messages up to sequence %d",
-			after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages), r.To)}
+	if uint64(len(r.Messages)) != r.Leader.Messages || r.has(r.To+1) {
+		err = problem{unequal, fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d",
+			after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages))}
 	}
 	if err == nil || !s.end.hopes() {
 		c.Reads = append(c.Reads, r)

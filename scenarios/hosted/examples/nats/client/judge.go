@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/scenarios/hosted/simclient"
 )
@@ -145,21 +146,37 @@ func (l *ledger) breaks(promise, text string, records ...*simclient.Record) {
 	l.verdict.broken = append(l.verdict.broken, b)
 }
 
-// name describes the stream: "stream c1-1 (3 replicas, interest, memory)".
+// name describes the stream and its life: "stream c1-1 (3 replicas, interest, memory; purge, update)".
 func (l *ledger) name() string {
 	p := l.policies[0]
 	kind, traits := "stream", fmt.Sprint(p.Replicas, " replicas")
 	if p.Bucket {
 		kind = "bucket"
 	}
-	if slices.ContainsFunc(l.policies, func(o policy) bool { return o.Replicas != p.Replicas }) {
-		traits += ", scaled"
-	}
 	if p.Retention != limits {
 		traits += ", " + string(p.Retention)
 	}
 	if p.Memory {
 		traits += ", memory"
+	} else if p.Compressed {
+		traits += ", compressed"
+	}
+	var life []string
+	for _, c := range l.changes {
+		switch c := c.is; {
+		case c.Does == updates && c.Policy.Replicas != p.Replicas:
+			life = append(life, "scale")
+		case c.Does == purges && c.Keep > 0 && !p.Bucket:
+			life = append(life, "purge-keep")
+		case c.Does != creates && c.Does != movesLeader && c.Consumer == "":
+			life = append(life, string(c.Does))
+		}
+	}
+	if l.serverRemoved {
+		life = append(life, string(removesServer))
+	}
+	if slices.Sort(life); len(life) > 0 {
+		traits += "; " + strings.Join(slices.Compact(life), ", ")
 	}
 	return fmt.Sprintf("%s %s (%s)", kind, l.id, traits)
 }

@@ -58,6 +58,8 @@ func (l *ledger) checkReplicas() {
 			} else {
 				l.breaks("replicas-differ", e.is.Detail, e.Record)
 			}
+		case unread:
+			l.verdict.leaveOut("a replica that is current, and takes no direct gets")
 		case unserved:
 			l.breaks("replica-stuck", fmt.Sprintf("a replica does not answer for %v after the faults: %s", patience, e.is.Detail), e.Record)
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"raftsim/scenarios/hosted/simclient"
 )
 
 // stepDown asks the leader of a stream or of a consumer to hand over.
@@ -34,6 +36,8 @@ func removePeer(c *call) error {
 	peers := peersOf(info)
 	if len(peers) == 0 {
 		return errNoLeader
+	} else if c.since(15) && len(peers) == len(simclient.Servers()) {
+		return errors.New("no server is free to take the place of a peer")
 	}
 	ch, verb := change{Does: removesPeer, Server: oneOf(c.Op, "peer", peers...)}, "REMOVE"
 	if c.since(15) && c.Choose("evacuate", 2) == 1 {

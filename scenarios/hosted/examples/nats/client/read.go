@@ -54,16 +54,20 @@ func (c *call) readReplica(s *stream, count uint64) (reading, error) {
 	// The replica has applied all earlier sequences, so each of them is there or was removed.
 	r.To = last[0].Seq
 	r.From = r.To - min(count, r.To) + 1
-	var requests []string
-	for seq := r.From; seq < r.To; seq++ {
-		requests = append(requests, fmt.Sprintf(`{"seq":%d}`, seq))
-	}
-	r.Messages, err = c.getDirect(s, requests...)
+	r.Messages, err = c.getRange(s, r.From, r.To-1)
 	r.Messages = append(r.Messages, last...)
 	for _, m := range r.Messages {
 		s.saw(m)
 	}
 	return r, err
+}
+
+func (c *call) getRange(s *stream, from, to uint64) ([]message, error) {
+	var requests []string
+	for seq := from; seq <= to; seq++ {
+		requests = append(requests, fmt.Sprintf(`{"seq":%d}`, seq))
+	}
+	return c.getDirect(s, requests...)
 }
 
 var errOtherStream = errors.New("another stream has this name now")
@@ -83,6 +87,8 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 		m.Seq, _ = strconv.ParseUint(reply.Header.Get(jetstream.SequenceHeader), 10, 64)
 		switch status := reply.Header.Get("Status"); {
 		case status == "404":
+		case status == "503":
+			return nil, nats.ErrNoResponders
 		case status != "":
 			return nil, fmt.Errorf("a direct get has the status %s", status)
 		case idOf(m.Subject) != s.id:

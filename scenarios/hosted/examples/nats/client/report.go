@@ -140,5 +140,6 @@ const (
 	stuck    state = "stuck"    // it gives no answers, or its consumer does not get to the end
 	unequal  state = "unequal"  // a replica differs from its leader
 	unserved state = "unserved" // a replica gives no answers
+	unread   state = "unread"   // a replica is current, and leaves direct gets to the others
 	drained  state = "drained"  // the consumer has nothing left to deliver
 )
