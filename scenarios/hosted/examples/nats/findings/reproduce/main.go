@@ -1,0 +1,65 @@
+// Command reproduce shows defects of nats-server without the simulator. It starts real servers on 127.0.0.1.
+//
+//	go build -o /tmp/nats-server github.com/nats-io/nats-server/v2
+//	go run ./findings/reproduce /tmp/nats-server purge-keep-undone
+//
+// The exit code is 1 if the defect shows.
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+
+	"github.com/nats-io/nats.go/jetstream"
+)
+
+// Each function reports whether its defect has shown.
+var defects = map[string]func(program string) bool{
+	"purge-keep-undone":       purgeKeepUndone,
+	"limited-messages-return": limitedMessagesReturn,
+}
+
+func main() {
+	if len(os.Args) != 3 || defects[os.Args[2]] == nil {
+		fmt.Fprintln(os.Stderr, "usage: reproduce NATS-SERVER NAME, with one of the names", slices.Sorted(maps.Keys(defects)))
+		os.Exit(2)
+	}
+	if defects[os.Args[2]](os.Args[1]) {
+		fmt.Println("the defect shows")
+		os.Exit(1)
+	}
+	fmt.Println("the defect does not show")
+}
+
+// differAfterKill prints the messages of each server before and after a kill of the first one, and compares them.
+func (c *cluster) differAfterKill() bool {
+	before := c.messages()
+	c.kill(0)
+	c.start(0)
+	after := c.messages()
+	fmt.Println("messages on each server:", before, "and after a kill of the first one:", after)
+	return !slices.Equal(before, after)
+}
+
+func purgeKeepUndone(program string) bool {
+	c := startCluster(program, 3, "always")
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{Replicas: 3})
+	c.publish(10)
+	check(s.Purge(context.Background(), jetstream.WithPurgeKeep(3)))
+	c.publish(2)
+	return c.differAfterKill()
+}
+
+func limitedMessagesReturn(program string) bool {
+	c := startCluster(program, 1, "always")
+	defer c.close()
+	c.create(jetstream.StreamConfig{MaxMsgs: 5})
+	c.publish(10)
+	s := c.create(jetstream.StreamConfig{})
+	check(s.Purge(context.Background(), jetstream.WithPurgeSequence(9)))
+	return c.differAfterKill()
+}
