@@ -15,7 +15,7 @@ import (
 // After the faults, each client checks its own streams. An answer may come from a server that has not caught up yet.
 // So the client repeats a check that fails, and reports the failure only when its patience ends.
 const (
-	patience      = 60 * time.Second
+	patience      = 45 * time.Second
 	shortPatience = 15 * time.Second // for what no promise demands
 )
 
@@ -32,6 +32,7 @@ type finalState struct {
 type problem struct {
 	is state
 	error
+	reads []reading // they count only if it lasts
 }
 
 // conclude takes the result of a check. It returns an error if the check must be repeated.
@@ -41,7 +42,9 @@ func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) erro
 		return nil
 	}
 	wait, p := patience, problem{is: stuck}
-	if errors.As(err, &p); p.is == absent && !mustExist || p.is == unread {
+	errors.As(err, &p)
+	legal := p.is == unread || p.is == uneven
+	if legal || p.is == absent && !mustExist {
 		wait = shortPatience
 	}
 	if f.failing.IsZero() {
@@ -50,11 +53,11 @@ func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) erro
 	if time.Since(f.failing) < wait {
 		return fmt.Errorf("%s: %w", cmp.Or(e.Consumer, e.Stream), err)
 	}
-	e.Is, e.Detail = p.is, err.Error()
-	if f.closed = p.is != unread; !f.closed {
+	if f.closed = !legal; legal {
 		f.failing, f.readAt = time.Time{}, append(f.readAt, c.Server)
 	}
-	c.Endings = append(c.Endings, e)
+	e.Is, e.Detail = p.is, err.Error()
+	c.add(report{Endings: []ending{e}, Reads: p.reads})
 	return nil
 }
 
@@ -96,7 +99,7 @@ func (c *call) checkStream(s *stream) error {
 	case err != nil:
 		return err
 	case s.deleted:
-		return problem{present, errors.New("the stream exists")}
+		return problem{is: present, error: errors.New("the stream exists")}
 	case !s.end.writes:
 		if info, err = c.writeLast(s); err != nil {
 			return err
@@ -116,11 +119,11 @@ func (c *call) infoOf(s *stream) (*jetstream.StreamInfo, error) {
 	handle, err := c.js.Stream(c.ctx, s.name)
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
-		return nil, problem{absent, err}
+		return nil, problem{is: absent, error: err}
 	case err != nil:
 		return nil, err
 	case !slices.Contains(handle.CachedInfo().Config.Subjects, s.subject(">")):
-		return nil, problem{absent, errOtherStream}
+		return nil, problem{is: absent, error: errOtherStream}
 	case peersOf(handle.CachedInfo()) == nil:
 		return nil, errNoLeader
 	}
@@ -147,9 +150,9 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	r := reading{Stream: s.id, From: 1, To: before.State.LastSeq}
 	var err error
 	if r.Messages, err = c.getRange(s, r.From, r.To+1); errors.Is(err, nats.ErrNoResponders) && healthy(before) {
-		return problem{unread, err}
+		return problem{is: unread, error: err}
 	} else if err != nil {
-		return problem{unserved, fmt.Errorf("the replica on %s: %w", c.Server, err)}
+		return problem{is: unserved, error: fmt.Errorf("the replica on %s: %w", c.Server, err)}
 	}
 	after, err := c.infoOf(s)
 	if err != nil {
@@ -159,18 +162,17 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	if *r.Leader != (extent{before.State.Msgs, before.State.LastSeq}) || r.Leader.Last < s.end.written {
 		return errors.New("the state of the leader is not final")
 	}
-	if uint64(len(r.Messages)) != r.Leader.Messages || r.has(r.To+1) {
-		err = problem{unequal, fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d",
-			after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages))}
-	}
-	if err == nil || !s.end.hopes() {
+	if uint64(len(r.Messages)) == r.Leader.Messages && !r.has(r.To+1) {
 		c.Reads = append(c.Reads, r)
+		return nil
 	}
-	return err
+	p := problem{unequal, fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d",
+		after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages)), []reading{r}}
+	if s.policy.Retention != limits && healthy(after) {
+		p.is = uneven
+	}
+	return p
 }
-
-// hopes reports whether the client will repeat the current check if it fails.
-func (f *finalState) hopes() bool { return f.failing.IsZero() || time.Since(f.failing) < patience }
 
 // drain takes and acknowledges all messages of the consumers of this client. It does that only after the faults.
 func drain(c *call) error {
@@ -198,11 +200,11 @@ func (c *call) drainConsumer(s *stream, o *consumer) error {
 			o.end.closed = true
 			return nil
 		case missing:
-			return problem{absent, err}
+			return problem{is: absent, error: err}
 		case err != nil:
 			return err
 		case o.deleted:
-			return problem{present, errors.New("the consumer exists")}
+			return problem{is: present, error: errors.New("the consumer exists")}
 		}
 		// A replica of the consumer may lag behind the stream, so an empty one counts only after a fetch.
 		before, info := len(c.Deliveries), handle.CachedInfo()

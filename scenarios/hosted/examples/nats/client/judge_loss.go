@@ -60,13 +60,15 @@ func (l *ledger) checkReplicas() {
 			}
 		case unread:
 			l.verdict.leaveOut("a replica that is current, and takes no direct gets")
+		case uneven:
+			l.verdict.leaveOut("whether all replicas remove the messages that are consumed")
 		case unserved:
 			l.breaks("replica-stuck", fmt.Sprintf("a replica does not answer for %v after the faults: %s", patience, e.is.Detail), e.Record)
 		}
 	}
 	for i, b := range l.reads {
 		for _, a := range l.reads[:i] {
-			if a.is.Leader != nil && b.is.Leader != nil && *a.is.Leader == *b.is.Leader && !slices.Equal(a.is.Messages, b.is.Messages) && !l.agesApart() {
+			if a.is.Leader != nil && b.is.Leader != nil && *a.is.Leader == *b.is.Leader && !slices.Equal(l.unconsumed(a, b), l.unconsumed(b, b)) && !l.agesApart() {
 				l.breaks("replicas-differ", fmt.Sprintf("%s and %s have different messages after the faults", a.Server, b.Server), b.Record, a.Record)
 			}
 			if a.is.Replica == b.is.Replica && a.is.To > b.is.To && a.is.Last && b.is.Last && before(a.Record, b.Record) {
@@ -74,6 +76,16 @@ func (l *ledger) checkReplicas() {
 			}
 		}
 	}
+}
+
+// unconsumed returns the messages of a reading that the retention cannot have removed by the end of another one.
+func (l *ledger) unconsumed(r, by event[reading]) (kept []message) {
+	for _, s := range l.stored {
+		if r.is.has(s.Seq) && !l.consumed(s, by.Record) {
+			kept = append(kept, s.message)
+		}
+	}
+	return kept
 }
 
 // agesApart reports whether the replicas may disagree on the age of a message. Each one uses its own clock.

@@ -1,8 +1,8 @@
 package main
 
 import (
+	"crypto/sha256"
 	"errors"
-	"slices"
 
 	"raftsim/scenarios/hosted/simclient"
 )
@@ -54,11 +54,22 @@ func removeServer(c *call) error {
 		simclient.Retire(r.server)
 	}
 	// Old servers confirm a removal before it is committed. So it counts when they say that the server is no member.
-	err := c.request("SERVER.REMOVE", fields{"peer": r.server})
+	err := c.request("SERVER.REMOVE", fields{"peer_id": peerID(r.server)})
 	if r.removed = codeOf(err) == codeNotMember; r.removed {
 		return nil
 	}
 	return c.ordered(change{Does: removesServer, Server: r.server}, err)
+}
+
+// peerID returns the id that Raft derives from the name of a server. A leader that has started after the end of that
+// server does not know its name.
+func peerID(name string) string {
+	const alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+	sum, id := sha256.Sum256([]byte(name)), ""
+	for _, b := range sum[:8] {
+		id += string(alphabet[int(b)%len(alphabet)])
+	}
+	return id
 }
 
 // returnServer starts the removed server with an empty disk. It gets a new name, because the others refuse the old one
@@ -75,9 +86,7 @@ func returnServer(c *call) error {
 			return errors.New("the removal of the server is under way")
 		}
 	}
-	if slices.Contains(simclient.Retired(), r.server) {
-		simclient.Replace(r.server, "--name", r.server+"-new")
-	}
+	simclient.Replace(r.server, "--name", r.server+"-new")
 	r.returned = true
 	return nil
 }

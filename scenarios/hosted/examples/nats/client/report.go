@@ -141,5 +141,6 @@ const (
 	unequal  state = "unequal"  // a replica differs from its leader
 	unserved state = "unserved" // a replica gives no answers
 	unread   state = "unread"   // a replica is current, and leaves direct gets to the others
+	uneven   state = "uneven"   // a replica is current, and differs; it may remove consumed messages minutes later
 	drained  state = "drained"  // the consumer has nothing left to deliver
 )

@@ -60,6 +60,8 @@ func limitedMessagesReturn(program string) bool {
 	c.create(jetstream.StreamConfig{MaxMsgs: 5})
 	c.publish(10)
 	s := c.create(jetstream.StreamConfig{})
-	check(s.Purge(context.Background(), jetstream.WithPurgeSequence(9)))
+	for range 2 {
+		check(s.Purge(context.Background(), jetstream.WithPurgeSequence(9)))
+	}
 	return c.differAfterKill()
 }
