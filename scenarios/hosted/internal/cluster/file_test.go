@@ -110,6 +110,8 @@ func TestMistakes(t *testing.T) {
 		{`name = "joiner"`, `name = "First"`, "its own name"},
 		{`version = "v1.2.3"`, `version = 3`, "text in quotes"},
 		{`package = "./cmd/db"`, `package = "db@v1"`, "its own key"},
+		{`module = "example.com/db"`, `module = "example.com/db@v1"`, "without a version"},
+		{`require = ["example.com/sdk@v1.4.0"]`, `require = ["example.com/sdk"]`, "its lowest version"},
 		{`package = "./client"`, `package = ./client`, "a line looks like"},
 		{`package = "./client"`, "package = \u201c./client\u201d", "straight quotes"},
 		{`"--cache=${setting cache}"`, "\"--cache=${setting cash}\"", "must have the key cash"},
