@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"time"
 
 	"go.etcd.io/etcd/api/v3/authpb"
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
@@ -18,7 +19,7 @@ func prefixes() []string { return []string{"k0", "k1", "k2", "k3"} } // as many 
 
 // changeAuth enables authentication if it is not enabled. Otherwise it makes one change.
 func changeAuth(o *operation) error {
-	ctx, cancel := o.patience()
+	ctx, cancel := context.WithTimeout(o.ctx, time.Second)
 	defer cancel()
 	a := &admin{o: o, ctx: ctx, at: o.members[o.Server]}
 	user, role := pick(o, "user", users()...), pick(o, "role", roles()...)

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"raftsim/scenarios/hosted/examples/etcd/history"
+	"raftsim/scenarios/hosted/simclient"
 )
 
 // patience returns a context with the timeout that the operation has drawn. Most are short, so that a member that hangs
@@ -37,7 +38,9 @@ func (o *operation) call(c history.Call) (*history.Response, error) {
 	o.Lock()
 	defer o.Unlock()
 	if c.Refusal = refusalOf(err); c.Refusal != "" {
-		err = nil
+		if err = nil; c.Txn != nil && (c.Refusal == history.Compacted || c.Refusal == history.FutureRevision) {
+			simclient.Milestone("a transaction was refused for a revision")
+		}
 	} else if err == nil {
 		got.Revision = header.GetRevision()
 		c.Response = &got

@@ -47,14 +47,15 @@ func burst(o *operation) error {
 	return cmp.Or(errs...)
 }
 
-// compact removes the history before the newest revision, or before another one.
+// compact removes the history before the newest revision, or before another one. It may learn that revision from a
+// request of its own, as a program does that frees space.
 func compact(o *operation) error {
-	if !o.oneIn("without a read", 2) {
-		if _, err := o.ask(history.Request{Range: &history.Range{Span: history.Span{Key: o.Key}}}); err != nil {
+	if first := pick(o, "first", get, nil, put, remove); first != nil {
+		if err := first(o); err != nil {
 			return err
 		}
 	}
-	c := &history.Compact{Revision: o.draft("").revision("revision"), Physical: o.oneIn("physical", 3)}
+	c := &history.Compact{Revision: o.draft("").revision("compaction"), Physical: o.oneIn("physical", 3)}
 	got, err := o.ask(history.Request{Compact: c})
 	if got != nil {
 		o.Lock()

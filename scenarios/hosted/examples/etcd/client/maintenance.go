@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"io"
 	"time"
 
@@ -67,12 +66,17 @@ func alarm(o *operation) error {
 		return err
 	}
 	_, err = at.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, Alarm: pb.AlarmType_NOSPACE, MemberID: status.Header.MemberId})
-	sleep(ctx, pick(o, "for", 0, 100*time.Millisecond))
-	return errors.Join(err, disarm(ctx, at))
+	for sleep(o.ctx, pick(o, "for", 10*time.Millisecond, 100*time.Millisecond)) && o.disarm() != nil {
+		o.Server = o.after(o.Server)
+	}
+	return err
 }
 
 // disarm ends the alarms of a full database. The alarm of corruption means that etcd has found members that differ.
-func disarm(ctx context.Context, at *member) error {
+func (o *operation) disarm() error {
+	ctx, cancel := context.WithTimeout(o.ctx, time.Second)
+	defer cancel()
+	at := o.members[o.Server]
 	list, err := at.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_GET})
 	for _, a := range list.GetAlarms() {
 		simclient.Assert(a.Alarm != pb.AlarmType_CORRUPT, "etcd raises no alarm of corruption", "member", a.MemberID)
@@ -88,7 +92,5 @@ func settle(o *operation) error {
 	if err := o.goOnReplacing(); err != nil {
 		return err
 	}
-	ctx, cancel := o.patience()
-	defer cancel()
-	return disarm(ctx, o.members[o.Server])
+	return o.disarm()
 }
