@@ -19,8 +19,9 @@ type operator struct {
 	servers  []string
 	replaced map[string]string // by host: the address of the server that has replaced the first one
 
-	owed  api.Answer // after the faults: what every member must apply
-	since time.Time  // when that was committed
+	owed   api.Answer // after the faults: what every member must apply
+	since  time.Time  // when that was committed
+	offers int        // of the leadership, after the faults
 }
 
 // change is an answered change of the membership.
@@ -93,6 +94,17 @@ func (o *operator) catchUp(ctx context.Context, op simclient.Op) (any, error) {
 	}
 	simclient.Assert(late == nil, "every member catches up", late)
 	return o.owed.History, nil
+}
+
+// tour offers the leadership to each voter, and commits an entry after each offer. So a server cannot hide behind
+// the last leader that it is unable to lead. A transfer may fail.
+func (o *operator) tour(ctx context.Context, op simclient.Op) (any, error) {
+	for all := voters(latest(o.owed)); ; o.offers++ {
+		if _, err := atLeader(ctx, op.Server, api.Request{Verb: "get", Way: "log"}); err != nil || o.offers >= len(all) {
+			return nil, err
+		}
+		_, _ = atLeader(ctx, op.Server, api.Request{Verb: "transfer", Server: all[o.offers]})
+	}
 }
 
 // lagging returns an error if a member has not applied what it owes.
