@@ -12,11 +12,12 @@ import (
 
 // The names of the rules.
 const (
-	oneLeader  = "a term has one leader"
-	sameEntry  = "replicas apply the same commands"
-	noGap      = "a replica skips no entry"
-	sameState  = "replicas have the same state"
-	atMostOnce = "a command is applied at most once"
+	oneLeader   = "a term has one leader"
+	rightLeader = "a node names the leader of its term"
+	sameEntry   = "replicas apply the same commands"
+	noGap       = "a replica skips no entry"
+	sameState   = "replicas have the same state"
+	atMostOnce  = "a command is applied at most once"
 )
 
 // rules checks the promises of the library inside a server.
@@ -39,16 +40,21 @@ func (r rules) applies(s *state, index uint64, c api.Command) {
 	r.assert(!slices.Contains(s.Done, c.ID), atMostOnce, c.ID, "comes again as", position)
 }
 
-func (r rules) leads(term, leader uint64) {
+// leads takes what a node says about the leader of a term.
+func (r rules) leads(node, term, leader uint64) {
+	subject, value := fmt.Sprint("term ", term), fmt.Sprint("node ", leader)
+	if leader == node {
+		r.agree(oneLeader, subject, value)
+	}
 	if leader != raftio.NoLeader {
-		r.agree(oneLeader, fmt.Sprint("term ", term), fmt.Sprint("node ", leader))
+		r.agree(rightLeader, subject, value)
 	}
 }
 
 // events takes the events of the library. Faults can aim at their milestones.
 type events struct{}
 
-func (events) LeaderUpdated(l raftio.LeaderInfo) { simulator().leads(l.Term, l.LeaderID) }
+func (events) LeaderUpdated(l raftio.LeaderInfo) { simulator().leads(l.NodeID, l.Term, l.LeaderID) }
 
 func (events) NodeReady(raftio.NodeInfo)                 { simclient.Milestone("node ready") }
 func (events) NodeUnloaded(raftio.NodeInfo)              { simclient.Milestone("node unloaded") }
