@@ -112,7 +112,7 @@ func (o *operator) restart(_ context.Context, op simclient.Op) (any, error) {
 }
 
 // patience is how long a member may take to catch up, once the group answers after the faults.
-const patience = 20 * time.Second
+const patience = 15 * time.Second
 
 // catchUp finishes the pending change. Then each member with a state machine must answer a linearizable read.
 func (o *operator) catchUp(ctx context.Context, op simclient.Op) (any, error) {

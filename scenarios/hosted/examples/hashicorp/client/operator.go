@@ -70,7 +70,7 @@ func (o *operator) replace(ctx context.Context, op simclient.Op) (any, error) {
 
 // patience is how long a member may take to catch up after the faults. The leader waits up to 10 seconds between two
 // tries, and one try can take the timeout of the transport.
-const patience = 30 * time.Second
+const patience = 25 * time.Second
 
 // catchUp commits an entry, and waits until every member has applied it. It answers with all configurations.
 func (o *operator) catchUp(ctx context.Context, op simclient.Op) (any, error) {

@@ -73,8 +73,8 @@ func (j *Judge) install(r *raft.InstallSnapshotRequest) func(any) {
 		if a, _ := answer.(*raft.InstallSnapshotResponse); a == nil || !a.Success || !known {
 			return
 		}
-		if end, err := j.logs.LastIndex(); err == nil && end > last.index && j.node.CurrentTerm() == r.Term {
-			j.assert(continues || covered, dropsConflict, "its log did not have", last, "and still goes on to index", end)
+		if end, err := j.logs.LastIndex(); err == nil && end >= last.index && j.node.CurrentTerm() == r.Term {
+			j.assert(continues || covered, dropsConflict, "its log did not have", last, "and still reaches index", end)
 			if continues || covered {
 				j.usesLatestConfiguration(last.index, end, r.Term)
 			}
