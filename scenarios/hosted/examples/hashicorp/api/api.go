@@ -21,6 +21,7 @@ type Request struct {
 	// Verb is one of these:
 	//
 	//	get, put, delete, cas                    the map
+	//	burst                                    Count commands without effect, which do not wait for each other
 	//	add-voter, add-nonvoter, demote, remove  the membership
 	//	join                                     like add-voter, for a server that has never been a member
 	//	transfer, snapshot, reload               maintenance
@@ -29,6 +30,7 @@ type Request struct {
 
 	Key, Value, Old string `json:",omitempty"`
 	Way             string `json:",omitempty"` // of a get: log, barrier or verify
+	Count           int    `json:",omitempty"` // of a burst
 
 	Server string `json:",omitempty"` // the Raft address of a server, which is also its ID
 	After  uint64 `json:",omitempty"` // if not 0, a change needs this configuration to be the latest one

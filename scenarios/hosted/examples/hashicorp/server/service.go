@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -52,6 +53,8 @@ func (s *service) do(r api.Request) (api.Answer, error) {
 		return s.apply(r)
 	case "put", "delete", "cas":
 		return s.apply(r)
+	case "burst":
+		return api.Answer{}, s.burst(r)
 	case "add-voter":
 		return changed(s.node.AddVoter(id, address, r.After, *timeout))
 	case "add-nonvoter":
@@ -86,6 +89,19 @@ func (s *service) apply(r api.Request) (api.Answer, error) {
 		return api.Answer{}, err
 	}
 	return f.Response().(api.Answer), nil
+}
+
+// burst has many commands under way at once. It fills the batches and the pipelines, as many clients would.
+func (s *service) burst(r api.Request) (err error) {
+	data, _ := json.Marshal(r)
+	var futures []raft.Future
+	for range min(r.Count, 1000) {
+		futures = append(futures, s.node.Apply(data, *timeout))
+	}
+	for _, f := range futures {
+		err = cmp.Or(f.Error(), err)
+	}
+	return err
 }
 
 // read answers from the state machine of the leader. As in Consul, VerifyLeader is enough once the leader has
