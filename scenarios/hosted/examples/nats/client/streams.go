@@ -11,7 +11,7 @@ import (
 
 // A client has at most mostStreams streams at a time. It stops creating streams after mostCreations attempts.
 const (
-	mostStreams   = 2
+	mostStreams   = 3
 	mostCreations = 12
 )
 
