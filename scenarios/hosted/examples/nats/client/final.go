@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
@@ -149,7 +148,7 @@ func (c *call) writeLast(s *stream) (*jetstream.StreamInfo, error) {
 func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	r := reading{Stream: s.id, From: 1, To: before.State.LastSeq}
 	var err error
-	if r.Messages, err = c.getRange(s, r.From, r.To+1); errors.Is(err, nats.ErrNoResponders) && healthy(before) {
+	if r.Messages, err = c.getRange(s, r.From, r.To+1); err != nil && healthy(before) {
 		return problem{is: unread, error: err}
 	} else if err != nil {
 		return problem{is: unserved, error: fmt.Errorf("the replica on %s: %w", c.Server, err)}

@@ -62,9 +62,9 @@ func peersOf(info *jetstream.StreamInfo) []string {
 	return names
 }
 
-// healthy reports whether a stream has all its replicas, and whether its leader takes them for current.
+// healthy reports whether a stream has a leader that takes all its peers for current.
 func healthy(info *jetstream.StreamInfo) bool {
-	return len(peersOf(info)) == info.Config.Replicas && !slices.ContainsFunc(info.Cluster.Replicas, func(p *jetstream.PeerInfo) bool { return !p.Current })
+	return peersOf(info) != nil && !slices.ContainsFunc(info.Cluster.Replicas, func(p *jetstream.PeerInfo) bool { return !p.Current })
 }
 
 // regrouping says how far the last change of the peers of a stream is.
@@ -85,7 +85,7 @@ func (r *regrouping) begin(err error) error {
 }
 
 func (r *regrouping) observe(info *jetstream.StreamInfo) {
-	if *r == underWay && healthy(info) {
+	if *r == underWay && healthy(info) && len(peersOf(info)) == info.Config.Replicas {
 		*r = regrouped
 	}
 }

@@ -87,8 +87,6 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 		m.Seq, _ = strconv.ParseUint(reply.Header.Get(jetstream.SequenceHeader), 10, 64)
 		switch status := reply.Header.Get("Status"); {
 		case status == "404":
-		case status == "503":
-			return nil, nats.ErrNoResponders
 		case status != "":
 			return nil, fmt.Errorf("a direct get has the status %s", status)
 		case idOf(m.Subject) != s.id:
