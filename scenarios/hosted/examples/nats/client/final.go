@@ -165,6 +165,12 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 		c.Reads = append(c.Reads, r)
 		return nil
 	}
+	// A server with damaged files gets no second chance to answer, but a gap in its replica counts at once.
+	if s.end.failing.IsZero() {
+		if sofar, err := c.readReplica(s, r.To); err == nil {
+			c.Reads = append(c.Reads, sofar)
+		}
+	}
 	p := problem{unequal, fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d",
 		after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages)), []reading{r}}
 	if s.policy.Retention != limits && healthy(after) {
