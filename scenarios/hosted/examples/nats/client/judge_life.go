@@ -10,7 +10,7 @@ import (
 // mayForget says why the stream has no promise to keep its messages, or returns "".
 func (l *ledger) mayForget() string {
 	if l.lostPeers() {
-		return "a stream that may have lost a majority of its replicas to the removal of a server"
+		return "a stream that may have lost a majority of its replicas to the removal of a server, or to damage"
 	}
 	if l.policies[0].Memory && l.struck("kill", "power", "sigterm", "upgrade", "full-disk", "failed-sync", "read-error", "rot") {
 		return "the messages of a stream in memory, after a fault that can restart a server"
@@ -19,7 +19,8 @@ func (l *ledger) mayForget() string {
 }
 
 func (l *ledger) lostPeers() bool {
-	return l.serverRemoved && (l.first(removesPeer, "") != nil || slices.ContainsFunc(l.policies, func(p policy) bool { return p.Replicas < 3 }))
+	few := slices.ContainsFunc(l.policies, func(p policy) bool { return p.Replicas < 3 })
+	return few && (l.serverRemoved || l.struck("rot")) || l.serverRemoved && l.first(removesPeer, "") != nil
 }
 
 // checkExistence checks that a stream or a consumer exists and answers after the faults, unless it was deleted.

@@ -188,12 +188,15 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-func TestOnlyARestartExcusesMemory(t *testing.T) {
+func TestFewFaultsExcuseALoss(t *testing.T) {
 	for _, test := range []struct {
-		memory        bool
+		policy        policy
 		fault, broken string
-	}{{true, "kill", ""}, {true, "partition", "message-lost"}, {false, "power", "message-lost"}} {
-		broken, exempt := judged(t, []step{made(policy{Memory: test.memory}), put("1a"), left(0)}, test.fault)
+	}{
+		{policy{Memory: true}, "kill", ""}, {policy{Memory: true}, "partition", "message-lost"}, {policy{}, "power", "message-lost"},
+		{policy{Replicas: 1}, "rot", ""}, {policy{Replicas: 1}, "power", "message-lost"}, {policy{}, "rot", "message-lost"},
+	} {
+		broken, exempt := judged(t, []step{made(test.policy), put("1a"), left(0)}, test.fault)
 		if broken != test.broken || exempt != (broken == "") {
 			t.Errorf("%+v: the judge finds %q, and its exemption is %v", test, broken, exempt)
 		}
