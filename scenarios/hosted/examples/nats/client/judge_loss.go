@@ -68,7 +68,7 @@ func (l *ledger) checkReplicas() {
 	}
 	for i, b := range l.reads {
 		for _, a := range l.reads[:i] {
-			if a.is.Leader != nil && b.is.Leader != nil && *a.is.Leader == *b.is.Leader && !slices.Equal(l.unconsumed(a, b), l.unconsumed(b, b)) && !l.agesApart() {
+			if a.is.Leader != nil && b.is.Leader != nil && *a.is.Leader == *b.is.Leader && !slices.Equal(l.unconsumed(a, b), l.unconsumed(b, b)) {
 				l.breaks("replicas-differ", fmt.Sprintf("%s and %s have different messages after the faults", a.Server, b.Server), b.Record, a.Record)
 			}
 			if a.is.Replica == b.is.Replica && a.is.To > b.is.To && a.is.Last && b.is.Last && before(a.Record, b.Record) {
@@ -78,10 +78,11 @@ func (l *ledger) checkReplicas() {
 	}
 }
 
-// unconsumed returns the messages of a reading that the retention cannot have removed by the end of another one.
+// unconsumed returns the messages of a reading that cannot have been consumed or have expired by the end of another one.
+// Each replica removes those in its own time.
 func (l *ledger) unconsumed(r, by event[reading]) (kept []message) {
 	for _, s := range l.stored {
-		if r.is.has(s.Seq) && !l.consumed(s, by.Record) {
+		if r.is.has(s.Seq) && !l.consumed(s, by.Record) && !l.expired(s, by.Record) {
 			kept = append(kept, s.message)
 		}
 	}

@@ -24,10 +24,16 @@ func (l *ledger) discardable(s *stored, by *simclient.Record) bool {
 	}
 	later, bytes := l.after(s, "")
 	ofSubject, _ := l.after(s, s.Subject)
-	return slices.ContainsFunc(l.policies, func(p policy) bool {
+	return l.expired(s, by) || slices.ContainsFunc(l.policies, func(p policy) bool {
 		return p.Messages > 0 && later >= p.Messages || p.PerSubject > 0 && ofSubject >= p.PerSubject ||
-			p.Bytes > 0 && bytes+sizeOf(s.write.is) > p.Bytes ||
-			p.Age > 0 && (by.Ended-s.write.Began > p.Age-time.Second || l.struck("clock"))
+			p.Bytes > 0 && bytes+sizeOf(s.write.is) > p.Bytes
+	})
+}
+
+// expired reports whether a message may have reached a limit of age.
+func (l *ledger) expired(s *stored, by *simclient.Record) bool {
+	return slices.ContainsFunc(l.policies, func(p policy) bool {
+		return p.Age > 0 && (by.Ended-s.write.Began > p.Age-time.Second || l.struck("clock"))
 	})
 }
 

@@ -162,6 +162,7 @@ func TestJudge(t *testing.T) {
 		{"a replica goes back", "reads-go-back", []step{plain, put("1a"), put("2b"), seen("1a", "2b"), seen("1a")}},
 		{"replicas keep different messages", "replicas-differ", []step{plain, put("1a"), put("2b"), tried(change{Does: purges}), left(2, "1a"), left(2, "2b")}},
 		{"a replica keeps consumed work", "", []step{made(policy{Retention: workQueue}), added, put("1a"), put("2b"), got("1a", acked), got("2b", acked), left(2, "1a"), left(2, "2b"), ends("", uneven)}},
+		{"a replica keeps an expired message", "", []step{made(policy{Age: time.Minute}), put("1a"), put("2b"), later(time.Minute, left(2, "1a")), left(2, "2b")}},
 		{"a replica differs from its leader", "replicas-differ", []step{plain, ends("", unequal)}},
 		{"a replica gives no answers", "replica-stuck", []step{plain, ends("", unserved)}},
 

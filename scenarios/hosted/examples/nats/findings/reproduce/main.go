@@ -20,6 +20,7 @@ import (
 var defects = map[string]func(program string) bool{
 	"purge-keep-undone":       purgeKeepUndone,
 	"limited-messages-return": limitedMessagesReturn,
+	"compressed-block-cut":    compressedBlockCut,
 }
 
 func main() {
@@ -63,5 +64,16 @@ func limitedMessagesReturn(program string) bool {
 	for range 2 {
 		check(s.Purge(context.Background(), jetstream.WithPurgeSequence(9)))
 	}
+	return c.differAfterKill()
+}
+
+func compressedBlockCut(program string) bool {
+	c := startCluster(program, 3, "always")
+	defer c.close()
+	c.create(jetstream.StreamConfig{Replicas: 3, Compression: jetstream.S2Compression, MaxBytes: 120_000}) // blocks of 32 KB
+	c.publish(10)
+	c.restart(0) // it makes a snapshot within the first block
+	c.messages()
+	c.publish(50)
 	return c.differAfterKill()
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -68,6 +69,12 @@ func (c *cluster) kill(i int) {
 	c.processes[i] = nil
 }
 
+// restart ends a server cleanly, and starts it again.
+func (c *cluster) restart(i int) {
+	_, _ = c.processes[i].Process.Signal(os.Interrupt), c.processes[i].Wait()
+	c.start(i)
+}
+
 func (c *cluster) close() {
 	for i := range c.processes {
 		c.kill(i)
@@ -83,7 +90,10 @@ func (c *cluster) create(config jetstream.StreamConfig) jetstream.Stream {
 
 func (c *cluster) publish(count int) {
 	for range count {
-		must(c.js.Publish(context.Background(), "s", []byte("message")))
+		id := jetstream.WithMsgID(rand.Text())
+		retry(func(ctx context.Context) (*jetstream.PubAck, error) {
+			return c.js.Publish(ctx, "s", make([]byte, 1000), id)
+		})
 	}
 }
 
