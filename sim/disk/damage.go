@@ -89,6 +89,20 @@ func (d *Disk) Damaged() bool {
 	return false
 }
 
+// Damageable calls add for each file that Rot and Unreadable can strike, in the order of their numbers. The name is
+// the one that a program sees. It is "" for a removed file that a power loss could bring back.
+func (d *Disk) Damageable(add func(name string, bytes int64)) {
+	seen := make(map[*node]string)
+	for _, e := range d.listing() {
+		seen[e.node] = e.name
+	}
+	for _, e := range d.durable {
+		if bytes := e.node.damageable(); bytes > 0 {
+			add(seen[e.node], bytes)
+		}
+	}
+}
+
 func checkPlace(thousandth int64) {
 	if thousandth < 0 || thousandth > 999 {
 		panic(fmt.Sprintf("disk: a place at %d thousandths, but must be 0 to 999", thousandth))

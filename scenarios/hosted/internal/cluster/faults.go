@@ -123,23 +123,6 @@ func (w *world) FailReads(id sim.ProcID, what faults.ReadErrors, length time.Dur
 	return stage.FailReads(w.node(id).Disk, what, w.stage.Kernel.Now().Add(length))
 }
 
-func (w *world) Damage(id sim.ProcID, what faults.Damage) bool {
-	if members := w.members(); len(w.memberships) > 0 && members.Has(id) && members.Len() < 3 {
-		return false // an operator has left too few members for a majority to keep its data
-	}
-	switch d := w.node(id).Disk; what.Kind {
-	case faults.DamageRot:
-		return d.Rot(what.File, what.Place, uint64(what.Bits))
-	case faults.DamageUnreadable:
-		return d.Unreadable(what.File, what.Place)
-	case faults.DamageLoseWrite:
-		d.LoseWrite(what.Place)
-	case faults.DamageMisdirect:
-		d.Misdirect(what.Place, what.To)
-	}
-	return true
-}
-
 // survives lets a fault strike a server at a moment, and reports whether its process goes on.
 func (n *node) survives(m moment) bool {
 	w := n.world

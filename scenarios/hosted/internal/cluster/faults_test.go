@@ -122,6 +122,11 @@ func TestRot(t *testing.T) {
 	lines := []string{"damage n1 #0 = at 1s for 100ms rot 0 10 01"}
 	r := play(t, systemOf(t, ""), lines...)
 	r.wrote(t, "n1", "the log is damaged")
+	r.first(t, "n1", kindDamaged, "has changed bits in /data/log")
+	// Numbers from 128 on go by the bytes of the files. The marker is the first of two, and the smaller one.
+	for file, want := range map[string]string{"126": "/data/marker", "128": "/data/marker", "200": "/data/log"} {
+		play(t, systemOf(t, "marker"), "damage n1 #0 = at 1s rot "+file+" 10 01").first(t, "n1", kindDamaged, want)
+	}
 	if !slices.Contains(r.exemptions(), "damaged-server") || len(r.events("n1", kind.Panicked, "")) > 0 {
 		t.Errorf("exemptions %v, violations %v", r.exemptions(), r.Violations)
 	}

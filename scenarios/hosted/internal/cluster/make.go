@@ -61,11 +61,7 @@ func families() []family {
 		}},
 		{"failed-sync", 15, []sim.Purpose{disk.SyncFails}, func(o *scenarios.Options, d drawer) { o.Disk.Fails = d.anyRate("disk.fails") }},
 		{"read-error", 10, []sim.Purpose{faults.PurposeReadErrors}, func(o *scenarios.Options, d drawer) { o.Faults.ReadErrors = d.always(d.servers) }},
-		{"rot", 15, []sim.Purpose{faults.PurposeDamage}, func(o *scenarios.Options, d drawer) {
-			if d.servers >= 3 { // a majority must keep its data
-				o.Faults.Damage, o.Faults.Damageable = d.always(1), faults.SideOf(sim.ProcID(d.between("damageable", 1, d.servers)))
-			}
-		}},
+		{"rot", 15, []sim.Purpose{faults.PurposeDamage}, setRot},
 		{"upgrade", 60, []sim.Purpose{purposeUpgrade}, nil},
 	}
 }
