@@ -96,11 +96,11 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// findLoss looks for a write that etcd loses without syncs. About one run in 15 shows one.
+// findLoss looks for a write that etcd loses without syncs.
 func findLoss(t *testing.T, file string) {
 	run := runnerOf(t, file, "--unsafe-no-fsync")
 	for seed := range uint64(400) {
-		if run("mixed", seed+1).Signature == "LIN/not-linearizable" {
+		if run("mixed", seed+1).Signature == "LIN/own-judge" {
 			return
 		}
 	}
