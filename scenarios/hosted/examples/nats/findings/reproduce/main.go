@@ -75,5 +75,9 @@ func compressedBlockCut(program string) bool {
 	c.restart(0) // it makes a snapshot within the first block
 	c.messages()
 	c.publish(50)
-	return c.differAfterKill()
+	c.differAfterKill()
+	c.publish(5)
+	counts := c.messages()
+	fmt.Println("after five more messages:", counts)
+	return counts[0] != counts[1]
 }
