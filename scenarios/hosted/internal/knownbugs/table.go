@@ -119,7 +119,7 @@ func (o *options) writeSystem(page *bytes.Buffer, s *system, all results) error 
 		return nil
 	}
 	var rows, notes strings.Builder
-	found := 0
+	var listed, found, further int
 	for _, b := range s.bugs {
 		state, size := "no: "+b.Missed, ""
 		if b.Case != "" {
@@ -127,7 +127,15 @@ func (o *options) writeSystem(page *bytes.Buffer, s *system, all results) error 
 			if size, err = o.caseCell(s, b); err != nil {
 				return err
 			}
-			state, found = "yes", found+1
+			state = "yes"
+		}
+		switch {
+		case b.Further && b.Case != "":
+			state, further = "yes, further", further+1
+		case b.Case != "":
+			listed, found = listed+1, found+1
+		case !b.Further:
+			listed++
 		}
 		name, version := b.ID, b.Version
 		if b.Link != "" {
@@ -142,7 +150,10 @@ func (o *options) writeSystem(page *bytes.Buffer, s *system, all results) error 
 		rows.WriteString("|\n")
 		fmt.Fprintf(&notes, "- **%s:** %s\n", b.ID, oneLine(b.Why))
 	}
-	fmt.Fprintf(page, "\n## %s: %d of %d found\n\n", s.name, found, len(s.bugs))
+	if fmt.Fprintf(page, "\n## %s: %d of %d found", s.name, found, listed); further > 0 {
+		fmt.Fprintf(page, ", and %d further", further)
+	}
+	page.WriteString("\n\n")
 	page.WriteString("| bug | version | fixed in | found | CPU time to the first hit | smallest case | effort of others |\n|---|---|---|---|---|---|---|\n")
 	page.WriteString(rows.String() + "\n" + notes.String())
 	if t, ok := all[newHunt("", target{system: s, version: today}, "search", nil).Name]; ok {
