@@ -25,7 +25,7 @@ type ending struct {
 	mark          string // of that violation
 	reason, stack string
 	panicked      bool
-	lastLines     string // the message of the panic, and the lines before it
+	lastLines     string // the message of the panic, the lines before it, and earlier lines with that message
 }
 
 // panicCode is the exit code of a Go program after a panic or a fatal error.
@@ -47,6 +47,13 @@ func endingOf(exit native.Exit, output string) ending {
 	}
 	end := strings.LastIndex(output, message) + len(message)
 	e.lastLines = output[max(0, end-len(message)-4096):end]
+	// A logger writes the message with its error before it panics. Deferred calls may write much in between.
+	first, _, _ := strings.Cut(strings.TrimPrefix(e.reason, "panic: "), "\n")
+	for line := range strings.Lines(output[:end-len(message)]) {
+		if first != "" && strings.Contains(line, first) {
+			e.lastLines += "\n" + line
+		}
+	}
 	return e
 }
 

@@ -255,3 +255,13 @@ func TestConformance(t *testing.T) {
 		Foreign:       []string{"LC/missing-commitment", "cluster.pre_vote", "faults.members"},
 	})
 }
+
+// A logger names the error of a panic long before the runtime writes the panic. Another line with the error explains nothing.
+func TestPanicWithAnEarlierError(t *testing.T) {
+	rest := strings.Repeat("stops a part\n", 500) + "panic: cannot save\n\ngoroutine 1 [running]:\nmain.save()\n\t/src/a.go:4 +0x1\n"
+	for line, want := range map[string]bool{"cannot save: no space left\n": true, "cannot rotate: no space left\n": false} {
+		if got := strings.Contains(endingOf(native.Exit{Code: panicCode}, line+rest).lastLines, "no space left"); got != want {
+			t.Errorf("after %q, the panic names the error: %v", line, got)
+		}
+	}
+}

@@ -58,9 +58,8 @@ func (s *stream) saw(m message) {
 	s.last, s.revision[m.Subject] = max(s.last, m.Seq), max(s.revision[m.Subject], m.Seq)
 }
 
-func anyKind(*stream) bool    { return true }
-func isBucket(s *stream) bool { return s.bucket }
-func isPlain(s *stream) bool  { return !s.bucket }
+func anyKind(*stream) bool   { return true }
+func isPlain(s *stream) bool { return !s.bucket }
 
 // usable returns the streams of a kind that have existed, and that this client has not tried to delete.
 func usable(streams []*stream, kind func(*stream) bool) []*stream {
