@@ -57,6 +57,16 @@ func (s *search) fewestInChaos() {
 	}
 }
 
+// opens reports whether the seed file of a case would open. Real clients differ, so one may not be able to take the
+// operations of another. Beside a run of real servers, this check costs nothing.
+func (s *search) opens(c *scenarios.Case) bool {
+	text, err := s.config.Catalogue.FormatSeedFile(&scenarios.SeedFile{Case: c, Expect: scenarios.Expect{Verdict: scenarios.Unstated}})
+	if err == nil {
+		_, err = s.config.Catalogue.ParseSeedFile("", text)
+	}
+	return err == nil
+}
+
 // thinFew deletes lines of some classes: down to single ones if there are few, and otherwise large pieces.
 func (s *search) thinFew(classes ...sim.Class) {
 	about := func(d *sim.Disturbance) bool { return slices.Contains(classes, s.vocabulary.Class(*d)) }

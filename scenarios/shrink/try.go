@@ -64,7 +64,7 @@ func (s *search) unheard(part func()) {
 // has only the judges that can see the violation. A second run has all of them, to find out whether
 // another rule is broken before.
 func (s *search) shows(worker int, c *scenarios.Case) (yes bool) {
-	if c == nil || s.config.Catalogue.Check(c) != nil {
+	if c == nil || s.config.Catalogue.Check(c) != nil || s.chaotic && !s.opens(c) {
 		return false
 	}
 	return s.breaks(worker, c, s.few) && (s.few == watch.Selection{} || s.breaks(worker, c, watch.Selection{}))

@@ -120,3 +120,12 @@ func TestShrinkKeepsToAPromise(t *testing.T) {
 		t.Errorf("%+v, %v", small, err)
 	}
 }
+
+// The program of c1 could restart a server, too. But a seed file that gives it this operation would not open.
+func TestShrinkLeavesTheOperatorItsOperations(t *testing.T) {
+	cat, c := listedCase(t, withOperator(t, "exit", `["client"]`, `["client", "operator"]`), "op c2 t0 = restart k0 at n1 after 100ms")
+	small, err := shrink.Do(t.Context(), shrink.Config{Catalogue: cat, Case: c, Workers: 1, Runs: 40})
+	if err != nil || small.After.Clients != 2 {
+		t.Errorf("%+v, %v", small, err)
+	}
+}
