@@ -126,7 +126,7 @@ func TestLateRunsDelayNoFinding(t *testing.T) {
 		v := checker.Violation{Property: checker.Durability, Rule: rule}
 		return &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}}
 	}
-	config := Config{Scenarios: []string{"calm"}, Seeds: Range{1, 9}}
+	config := Config{Catalogue: builtin(t), Scenarios: []string{"calm"}, Seeds: Range{1, 9}}
 	c := collector{
 		team: &team{config: config}, summary: &Summary{Scenarios: config.Scenarios, Totals: make([]Totals, 1)},
 		pending: map[uint64]result{}, kinds: map[string]int{}, keeper: &keeper{},
