@@ -11,7 +11,7 @@ trap 'rm -rf "$work"' EXIT
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/cifiles/nights docs/counter)
-examples=(scenarios/hosted/examples/*/) # modules whose servers take minutes to build; .ci/nightly runs them
+examples=(scenarios/hosted/examples/*/) # modules whose servers take minutes to build; only .ci/nightly starts those
 
 # run_stages stop|continue [NAME...] runs the named stages, or all in $stages, and prints a summary. The first argument says what
 # happens after a stage fails.
