@@ -33,7 +33,7 @@ type bug struct {
 	Effort          string
 	Case            string
 	Missed, Why     string
-	Further bool // it was not on the list when the workload was written
+	Further         bool // it was not on the list when the workload was written
 	Sign            []sign
 }
 
