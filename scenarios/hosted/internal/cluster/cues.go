@@ -132,10 +132,15 @@ func (w *world) watch(on bool) {
 // ordinalOf makes a hash fit into a key.
 func ordinalOf(hash uint64) uint32 { return uint32((hash ^ hash>>32) % 10_000_000) }
 
+// hasCues reports whether a fault can be aimed at what the node shows now.
+func (n *node) hasCues() bool {
+	return n.world.cues.watching && !n.isClient() && n.world.stage.Fates.Active(purposeAimed)
+}
+
 // cue lays the fault that is aimed at a cue, which comes after the given time.
 func (n *node) cue(kind cue, id uint64, after time.Duration, name func() string) {
 	w := n.world
-	if !w.cues.watching || n.isClient() || !w.stage.Fates.Active(purposeAimed) {
+	if !n.hasCues() {
 		return
 	}
 	key, now := sim.MakeKey(purposeAimed, sim.Subject{A: n.Proc, Kind: uint8(kind), Ordinal: ordinalOf(id)}), w.stage.Kernel.Now()

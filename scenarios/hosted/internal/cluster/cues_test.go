@@ -11,6 +11,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/kind"
 	"raftsim/scenarios"
+	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
 
@@ -30,7 +31,11 @@ func drawnStall(t *testing.T) uint32 {
 			t.Fatal(err)
 		}
 		r := trial{res, rec}
+		early := r.Fates[purposeEarly].Departed > 0
 		for _, e := range r.events("n1", kindGoroutine, "") {
+			if !early && !slices.ContainsFunc(rec.Events, func(a record.Event) bool { return a.Kind == kind.Completed && a.At <= e.At }) {
+				t.Errorf("seed %d: %s, before the first answer", seed+1, e.Text)
+			}
 			if e.At.Add(time.Duration(e.Int("for"))) > sim.Time(c.Options.Run.Window) {
 				t.Errorf("seed %d: %s, after the fault window", seed+1, e.Text)
 			}

@@ -139,7 +139,7 @@ func (n *node) noteLine(l *life) {
 			e.Add(n.Proc, kind.Log, text)
 		}
 	}
-	if w.cues.watching {
+	if n.hasCues() {
 		n.logged(line)
 	}
 	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
