@@ -71,7 +71,7 @@ func (c *call) pick(bucket bool) (*stream, error) {
 	return c.pickFrom(slices.Concat(own, others), bucket)
 }
 
-// pickFrom returns one of some streams. If there is none of that kind, it creates one.
+// pickFrom chooses a stream of a kind. It creates one if that kind has none.
 func (c *call) pickFrom(streams []*stream, bucket bool) (*stream, error) {
 	found := usable(streams, func(s *stream) bool { return s.bucket == bucket })
 	if len(found) == 0 {

@@ -53,7 +53,7 @@ func removeServer(c *call) error {
 		r.server = oneOf(c.Op, "server", simclient.Servers()...)
 		simclient.Retire(r.server)
 	}
-	// Old servers confirm a removal before it is committed. So it counts when they say that the server is no member.
+	// Old servers confirm a removal before it is committed. So it counts only once they refuse it with "not a member".
 	err := c.request("SERVER.REMOVE", fields{"peer_id": peerID(r.server)})
 	if r.removed = codeOf(err) == codeNotMember; r.removed {
 		return nil

@@ -51,7 +51,7 @@ const (
 	removesServer   action = "remove-server"
 )
 
-// policy has the settings of a stream. A limit of 0 is no limit.
+// policy has the settings of a stream. For a limit, 0 means unlimited.
 type policy struct {
 	Replicas   int
 	Bucket     bool          `json:",omitempty"`
