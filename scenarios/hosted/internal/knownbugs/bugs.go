@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,9 +13,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftsim/checker"
 	"raftsim/scenarios"
-	"raftsim/scenarios/record"
 )
 
 // system is an example with a cluster.toml.
@@ -35,32 +32,6 @@ type bug struct {
 	Missed, Why     string
 	Further         bool // it was not on the list when the workload was written
 	Sign            []sign
-}
-
-// sign tells the hits of a bug from other findings.
-type sign struct {
-	Rule         string
-	Mark, Detail pattern
-	Record       []pattern // each matches an event
-	Absent       []pattern // none matches an event
-}
-
-// pattern is a regular expression. The zero value matches all texts.
-type pattern struct{ compiled *regexp.Regexp }
-
-// UnmarshalText implements encoding.TextUnmarshaler.
-func (p *pattern) UnmarshalText(text []byte) (err error) {
-	p.compiled, err = regexp.Compile(string(text))
-	return err
-}
-
-func (p pattern) matches(text string) bool { return p.compiled == nil || p.compiled.MatchString(text) }
-
-func (p pattern) String() string {
-	if p.compiled == nil {
-		return ""
-	}
-	return p.compiled.String()
 }
 
 // readSystems reads all examples in a folder.
@@ -138,6 +109,8 @@ func (s *system) problemOf(b *bug) string {
 		return b.ID + ": a bug that is found needs a [[bug.sign]]"
 	case slices.ContainsFunc(b.Sign, func(s sign) bool { return !strings.Contains(s.Rule, "/") }):
 		return b.ID + `: each sign needs a rule, like "LIN/own-judge"`
+	case slices.ContainsFunc(b.Sign, func(s sign) bool { return len(s.Order) > 0 && s.Order[0].forbids() }):
+		return b.ID + ": the first pattern of order must not begin with !"
 	}
 	if _, _, err := b.target(s).open(nil, false); err != nil {
 		return fmt.Sprintf("%s: %v", b.ID, err)
@@ -152,54 +125,4 @@ func (b *bug) target(s *system) target {
 // findable reports whether a longer campaign could hit the bug.
 func (b *bug) findable() bool {
 	return len(b.Sign) > 0 && cmp.Or(b.Missed, "search") == "search"
-}
-
-// signsHash changes with the signs, because hits by other signs do not count.
-func (b *bug) signsHash() string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q", b.Sign))
-	return fmt.Sprintf("%x", sum[:4])
-}
-
-// mayHave reports whether a violation with an identity may be a hit.
-func (b *bug) mayHave(identity string) bool {
-	return slices.ContainsFunc(b.Sign, func(s sign) bool { return s.fitsIdentity(identity) })
-}
-
-func (s sign) fitsIdentity(identity string) bool {
-	rule, mark := checker.SplitIdentity(identity)
-	return rule == s.Rule && s.Mark.matches(mark)
-}
-
-// hitIn returns the identity of the violation with which a run shows the bug. If that is "", lacks says why.
-func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
-	lacks = "no violation has the rule, the mark and the detail of a sign"
-	for _, s := range b.Sign {
-		at := slices.IndexFunc(r.result.Violations, func(v checker.Violation) bool { return s.fitsIdentity(v.Identity()) && s.Detail.matches(v.Detail) })
-		if at < 0 {
-			continue
-		}
-		if len(s.Record)+len(s.Absent) > 0 {
-			if err := r.recordEvents(); err != nil {
-				return "", "", err
-			}
-		}
-		shows := func(p pattern) bool { return slices.ContainsFunc(r.events, p.matches) }
-		if i := slices.IndexFunc(s.Record, func(p pattern) bool { return !shows(p) }); i >= 0 {
-			lacks = fmt.Sprintf("no event matches %q", s.Record[i])
-		} else if i := slices.IndexFunc(s.Absent, shows); i >= 0 {
-			lacks = fmt.Sprintf("an event matches %q, which must be absent", s.Absent[i])
-		} else {
-			return r.result.Violations[at].Identity(), "", nil
-		}
-	}
-	return "", lacks, nil
-}
-
-// eventLine returns an event as signs see it: "n1 started life=2 mark=1: starts again".
-func eventLine(e *record.Event) string {
-	line := []byte(strings.TrimSpace(e.Proc + " " + e.Kind))
-	for _, v := range e.Values {
-		line = fmt.Appendf(line, " %s=%v", v.Name, v.Is)
-	}
-	return string(line) + ": " + e.Text
 }

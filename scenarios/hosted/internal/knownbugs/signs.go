@@ -1,0 +1,132 @@
+package main
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/scenarios/record"
+)
+
+// sign tells the hits of a bug from other findings.
+type sign struct {
+	Rule         string
+	Mark, Detail pattern
+	Record       []pattern // each matches an event
+	Order        []pattern // they match events in this order; one with ! matches none since the event before
+	Absent       []pattern // none matches an event
+}
+
+// anyServer stands for the number of one server, the same in all patterns of a sign.
+const anyServer = "{N}"
+
+// pattern is a regular expression. The zero value matches all texts.
+type pattern string
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (p *pattern) UnmarshalText(text []byte) error {
+	*p = pattern(text)
+	_, err := regexp.Compile(p.about(1))
+	return err
+}
+
+func (p pattern) forbids() bool { return strings.HasPrefix(string(p), "!") }
+
+func (p pattern) about(server int) string {
+	return strings.ReplaceAll(strings.TrimPrefix(string(p), "!"), anyServer, strconv.Itoa(server))
+}
+
+func (p pattern) matcher(server int) func(string) bool {
+	return regexp.MustCompile(p.about(server)).MatchString
+}
+
+// signsHash changes with the signs, because hits by other signs do not count.
+func (b *bug) signsHash() string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", b.Sign))
+	return fmt.Sprintf("%x", sum[:4])
+}
+
+// mayHave reports whether a violation with an identity may be a hit.
+func (b *bug) mayHave(identity string) bool {
+	return slices.ContainsFunc(b.Sign, func(s sign) bool { return s.fitsIdentity(identity) })
+}
+
+func (s sign) fitsIdentity(identity string) bool {
+	rule, mark := checker.SplitIdentity(identity)
+	return rule == s.Rule && s.Mark.matcher(1)(mark)
+}
+
+// hitIn returns the identity of the violation with which a run shows the bug. If that is "", lacks says why.
+func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
+	lacks = "no violation has the rule, the mark and the detail of a sign"
+	for _, s := range b.Sign {
+		for server := 1; server <= r.made.Options.Cluster.Nodes; server++ {
+			at := slices.IndexFunc(r.result.Violations, func(v checker.Violation) bool {
+				return s.fitsIdentity(v.Identity()) && s.Detail.matcher(server)(v.Detail)
+			})
+			if at < 0 {
+				continue
+			}
+			if len(s.Record)+len(s.Order)+len(s.Absent) > 0 {
+				if err := r.recordEvents(); err != nil {
+					return "", "", err
+				}
+			}
+			if lacks = s.lacksIn(r.events, server); lacks == "" {
+				return r.result.Violations[at].Identity(), "", nil
+			}
+		}
+	}
+	return "", lacks, nil
+}
+
+// lacksIn says why the events do not fit the sign for one server, or returns "".
+func (s sign) lacksIn(events []string, server int) string {
+	shows := func(p pattern) bool { return slices.ContainsFunc(events, p.matcher(server)) }
+	if i := slices.IndexFunc(s.Record, func(p pattern) bool { return !shows(p) }); i >= 0 {
+		return fmt.Sprintf("no event matches %q", s.Record[i])
+	} else if i := slices.IndexFunc(s.Absent, shows); i >= 0 {
+		return fmt.Sprintf("an event matches %q, which must be absent", s.Absent[i])
+	} else if !inOrder(s.Order, events, server) {
+		return fmt.Sprintf("the events do not have the order %q", s.Order)
+	}
+	return ""
+}
+
+// inOrder reports whether the events have the order of the patterns.
+func inOrder(order []pattern, events []string, server int) bool {
+	type step struct {
+		matches func(string) bool
+		ends    []func(string) bool // the wait for the next step
+		reached bool
+	}
+	steps := []step{{reached: true}}
+	for _, p := range order {
+		if last := &steps[len(steps)-1]; p.forbids() {
+			last.ends = append(last.ends, p.matcher(server))
+		} else {
+			steps = append(steps, step{matches: p.matcher(server)})
+		}
+	}
+	for _, e := range events {
+		for i := len(steps) - 1; i > 0; i-- { // backwards, so that one event makes one step
+			s := &steps[i]
+			s.reached = steps[i-1].reached && s.matches(e) ||
+				s.reached && !slices.ContainsFunc(s.ends, func(ends func(string) bool) bool { return ends(e) })
+		}
+	}
+	return steps[len(steps)-1].reached
+}
+
+// eventLine returns an event as signs see it: "n1 started life=2 mark=1: starts again".
+func eventLine(e *record.Event) string {
+	line := []byte(strings.TrimSpace(e.Proc + " " + e.Kind))
+	for _, v := range e.Values {
+		line = fmt.Appendf(line, " %s=%v", v.Name, v.Is)
+	}
+	return string(line) + ": " + e.Text
+}
