@@ -7,6 +7,7 @@ package cluster
 // The fates are asked once about each cue of a server, so rare cues get as many faults as frequent ones.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -59,20 +60,20 @@ type blow struct {
 	name, words string
 	purpose     sim.Purpose // of the timed fault that it becomes
 	n           int64       // of that fault
-	weight      uint64
+	weights     [4]uint64   // by focus
 }
 
 func blows() []blow {
 	return []blow{
-		{"kill", "is killed, and is back after %s", faults.PurposeCrashAt, 0, 4},
-		{"power", "loses power, and is back after %s", faults.PurposePowerAt, 0, 4},
-		{"term", "gets SIGTERM, and is back %s after its exit", purposeTermAt, 0, 2},
-		{"pause", "stands still for %s", faults.PurposePause, 0, 2},
-		{"isolate", "is cut off from the other servers for %s", faults.PurposeIsolate, 0, 2},
-		{"deafen", "gets nothing from the other servers for %s", faults.PurposeIsolate, 1, 1},
-		{"mute", "cannot reach the other servers for %s", faults.PurposeIsolate, 2, 1},
-		{"stall", "completes no sync for %s", faults.PurposeStall, 0, 1},
-		{"reset", "has its connections with the other servers reset%.0s", purposeReset, resetServers, 2},
+		{"kill", "is killed, and is back after %s", faults.PurposeCrashAt, 0, [...]uint64{4, 1, 4, 1}},
+		{"power", "loses power, and is back after %s", faults.PurposePowerAt, 0, [...]uint64{4, 1, 4, 2}},
+		{"term", "gets SIGTERM, and is back %s after its exit", purposeTermAt, 0, [...]uint64{2, 0, 1, 0}},
+		{"pause", "stands still for %s", faults.PurposePause, 0, [...]uint64{2, 0, 2, 4}},
+		{"isolate", "is cut off from the other servers for %s", faults.PurposeIsolate, 0, [...]uint64{2, 0, 2, 2}},
+		{"deafen", "gets nothing from the other servers for %s", faults.PurposeIsolate, 1, [...]uint64{1, 0, 1, 1}},
+		{"mute", "cannot reach the other servers for %s", faults.PurposeIsolate, 2, [...]uint64{1, 0, 1, 1}},
+		{"stall", "completes no sync for %s", faults.PurposeStall, 0, [...]uint64{1, 0, 1, 2}},
+		{"reset", "has its connections with the other servers reset%.0s", purposeReset, resetServers, [...]uint64{2, 0, 1, 0}},
 	}
 }
 
@@ -179,7 +180,7 @@ func (w *world) layAfter(wait time.Duration, d sim.Disturbance) {
 
 // strikeAimed turns an aimed fault into timed faults of its targets.
 func (w *world) strikeAimed(d sim.Disturbance) {
-	a, self := aimOf(d.Value), d.Key.Subject().A
+	a, self := aimOf(d.Value), cmp.Or(d.Key.Subject().A, w.sends.senders[d.Key])
 	b := blows()[a.blow]
 	for _, id := range w.stage.Servers {
 		if [...]bool{targetSelf: id == self, targetLeader: id == w.leader, targetOthers: id != self, targetAll: true}[a.target] {
@@ -198,6 +199,8 @@ func (w *world) isRare() bool {
 func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
 	if w.isRare() {
 		odds = max(odds/2, 1)
+	} else if w.cues.starting && w.focus != noFocus { // each of its many restarts could otherwise end early
+		odds *= 6
 	} else if w.cues.starting {
 		odds *= 2
 	}
@@ -215,23 +218,29 @@ func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
 // with few other faults is the best ground for it.
 func (w *world) drawAimed(words *sim.Words) sim.Value {
 	k, kind := &w.config.Faults, w.cues.kind
+	if w.focus == focusPlaces && kind == cueStallEnd {
+		blow, _ := w.blowOfFocus(words, focusPlaces)
+		return sim.Value{N: aim{blow: blow}.number(), For: logBelow(words, int64(k.DownMax), 5)}
+	}
 	odds, isStall := cueRows()[kind].odds>>(drawer{seed: w.config.Seed}).between("aimed.rate", 0, 2), kind == cueStall || kind == cueStallEnd
-	if isStall {
+	focused := w.focus == focusLog && !isStall
+	switch {
+	case isStall:
 		odds = max(odds/w.stallRarity(), 1)
+	case focused && kind == cueLog:
+		odds /= 4
 	}
 	at, chosen := w.drawCue(words, odds)
 	if !chosen {
 		return sim.Value{}
 	}
-	a, sum := aim{}, uint64(0)
-	for i, b := range blows() {
-		if w.file.permits(b.purpose) {
-			if sum += b.weight; words.Below(sum) < b.weight {
-				a.blow = uint8(i)
-			}
-		}
+	a, some := aim{}, false
+	if focused {
+		a.blow, some = w.blowOfFocus(words, focusLog)
+	} else {
+		a.blow, some = w.file.drawBlow(words, noFocus)
 	}
-	if sum == 0 {
+	if !some {
 		return sim.Value{}
 	}
 	a.target = [...]target{targetLeader, targetLeader, targetOthers, targetAll, 9: targetSelf}[words.Below(10)]
@@ -242,7 +251,7 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 		at = 0 // a stall has one cue
 	}
 	if words.Below(2) == 0 {
-		a.delay = time.Duration(logBelow(words, int64(k.Timeout), 11))
+		a.delay = drawDelay(words, k.Timeout)
 	}
 	length := logBelow(words, int64(k.PauseMax), 3)
 	if p := blows()[a.blow].purpose; p == faults.PurposeCrashAt || p == faults.PurposePowerAt || p == purposeTermAt {
@@ -251,15 +260,22 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 	return sim.Value{N: a.number(), At: at, For: length}
 }
 
+// drawDelay draws the time from a cue to its fault.
+func drawDelay(words *sim.Words, timeout time.Duration) time.Duration {
+	return time.Duration(logBelow(words, int64(timeout), 11))
+}
+
 // cueWords returns the words of a stall or an aimed fault, or "". Its key has only a hash of the place or cue.
 func (w *world) cueWords(d sim.Disturbance) string {
 	switch name := w.cues.names[d.Key]; {
+	case d.Key.Purpose() == purposeAtSend:
+		return w.atSendWords(d)
 	case name == "":
 		return ""
 	case d.Key.Purpose() == purposeGoroutine:
 		return stallWords(d, name)
 	default:
-		return aimedWords(d, name)
+		return atCueWords(d, name)
 	}
 }
 
@@ -268,7 +284,7 @@ func aimedSpec() sim.Spec {
 		Purpose: purposeAimed, Name: "aimed", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldKind | sim.FieldOrdinal, Value: aimFormat{},
 		Doc: "a fault strikes when a server next shows a cue, from the given time on; the number is a hash of the cue",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
-			return aimedWords(d, fmt.Sprint("#", d.Key.Subject().Ordinal))
+			return atCueWords(d, fmt.Sprint("#", d.Key.Subject().Ordinal))
 		},
 	}
 	for _, row := range cueRows() {
@@ -277,14 +293,20 @@ func aimedSpec() sim.Spec {
 	return s
 }
 
-func aimedWords(d sim.Disturbance, name string) string {
-	s, a, when := d.Key.Subject(), aimOf(d.Value), "when "
+func atCueWords(d sim.Disturbance, name string) string {
+	s := d.Key.Subject()
+	server := stage.NameOf(s.A)
+	return aimedWords(d, fmt.Sprintf(cueRows()[int(s.Kind)%len(cueRows())].words, server, name), server)
+}
+
+// aimedWords returns the words of a fault at an event of a server.
+func aimedWords(d sim.Disturbance, event, server string) string {
+	a, when := aimOf(d.Value), "when "
 	if a.delay > 0 {
 		when = sentences.Roughly(a.delay) + " after "
 	}
-	server := stage.NameOf(s.A)
 	who := [...]string{targetSelf: server, targetLeader: "the leader", targetOthers: "each other server", targetAll: "each server"}[a.target]
-	return fmt.Sprintf("%s"+cueRows()[int(s.Kind)%len(cueRows())].words+", %s "+blows()[a.blow].words, when, server, name, who, lengthOf(d))
+	return fmt.Sprintf("%s%s, %s "+blows()[a.blow].words, when, event, who, lengthOf(d))
 }
 
 // aimFormat is "at 1.2s for 300ms kill itself after 2ms".

@@ -15,12 +15,13 @@ import (
 
 // These are the kinds of events that these runs have besides those of package kind.
 const (
-	kindReady     = "ready"     // a server is ready, as cluster.toml defines it
-	kindLed       = "led"       // a server writes the line that the key leads names
-	kindSignalled = "signalled" // Values: signal (SIGTERM or SIGKILL).
-	kindGoroutine = "goroutine" // a goroutine begins to stand still
-	kindUpgraded  = "upgraded"  // a server will start with another build. Values: build (1 or 2).
-	kindExcused   = "excused"   // a server ends by itself, and may. Values: exemption, reason.
+	kindReady        = "ready"          // a server is ready, as cluster.toml defines it
+	kindLed          = "led"            // a server writes the line that the key leads names
+	kindSignalled    = "signalled"      // Values: signal (SIGTERM or SIGKILL).
+	kindGoroutine    = "goroutine"      // a goroutine begins to stand still
+	kindStalledAtEnd = "stalled-at-end" // a process ends while a goroutine stands still
+	kindUpgraded     = "upgraded"       // a server will start with another build. Values: build (1 or 2).
+	kindExcused      = "excused"        // a server ends by itself, and may. Values: exemption, reason.
 )
 
 // note adds an event to the record, and tells it to the narrator.

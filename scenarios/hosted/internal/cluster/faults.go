@@ -20,6 +20,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/kind"
 	"raftsim/scenarios/hosted/internal/native"
+	"raftsim/scenarios/hosted/internal/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -36,7 +37,7 @@ func (w *world) strike(d sim.Disturbance) {
 	w.disturbed[d.Key.Purpose()] = true
 	switch down := time.Duration(d.Value.For); d.Key.Purpose() {
 	case purposeGoroutine: // it has begun in the turn of the server
-	case purposeAimed:
+	case purposeAimed, purposeAtSend:
 		w.strikeAimed(d)
 	case purposeTermAt:
 		n := w.node(d.Key.Subject().A)
@@ -52,9 +53,28 @@ func (w *world) strike(d sim.Disturbance) {
 			w.rolling.build = 1
 		}
 		w.roll()
+	case faults.PurposePause, faults.PurposeSuspend, faults.PurposeIsolate, faults.PurposeStall, faults.PurposeCrashAt, faults.PurposePowerAt:
+		w.returns = append(w.returns, workload.Turn{At: w.stage.Kernel.Now().Add(down), Server: d.Key.Subject().A})
+		fallthrough
 	default:
 		w.stage.Engine.Disturb(d)
 	}
+}
+
+// nextTurn implements workload.Config.NextTurn.
+func (w *world) nextTurn() workload.Turn {
+	k := &w.stage.Kernel
+	next := workload.Turn{At: k.NextDisturbance()}
+	if s := w.sends.waiting; len(s) > 0 && sim.Time(s[0].Value.At) > k.Now() {
+		next.At = min(next.At, sim.Time(s[0].Value.At))
+	}
+	w.returns = slices.DeleteFunc(w.returns, func(t workload.Turn) bool { return t.At <= k.Now() })
+	for _, t := range w.returns {
+		if t.At < next.At {
+			next = t
+		}
+	}
+	return next
 }
 
 // The methods below implement faults.World, together with stage.Links and faults.Basic.

@@ -40,7 +40,7 @@ func families() []family {
 			o.Faults.Pause, o.Faults.AimPause = d.always(d.servers), d.aimed("aim_pause")
 		}},
 		{"goroutine", 60, []sim.Purpose{purposeGoroutine}, nil},
-		{"aimed", 60, []sim.Purpose{purposeAimed}, nil},
+		{"aimed", 60, []sim.Purpose{purposeAimed, purposeAtSend}, nil},
 		{"sigterm", 30, []sim.Purpose{purposeTermAt, purposeTerm}, nil},
 		{"kill", 40, []sim.Purpose{faults.PurposeCrashAt, faults.PurposeAimCrash, faults.PurposeCrash, faults.PurposeCrashLoop}, func(o *scenarios.Options, d drawer) {
 			f := &o.Faults
@@ -71,19 +71,6 @@ func familyNames() (names []string) {
 		names = append(names, f.name)
 	}
 	return names
-}
-
-// chosen reports whether the mixed run of a seed has a family. Each run has only some, so that no
-// fault hides the effects of the others in all runs. If the file permits few families, each is in more runs.
-func (f *File) chosen(seed uint64, family family) bool {
-	if !slices.Contains(f.survives, family.name) {
-		return false
-	}
-	percent := family.percent
-	if !slices.Contains([]string{"torn", "goroutine", "aimed"}, family.name) { // these stop no server for long
-		percent = percent * stormOf(seed).breadth / 100
-	}
-	return (drawer{seed: seed}).between(family.name, 0, 99) < max(percent, 150/int64(len(f.survives)))
 }
 
 // permits reports whether the system is meant to survive the faults of a purpose.
@@ -121,29 +108,6 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	}
 	return c
 }
-
-// storm is the shape of the faults of a run.
-type storm struct {
-	length  int64 // in windows of the file
-	density int64 // of the timed faults
-	breadth int64 // the percentage of the usual chance that a family has
-}
-
-// stormOf draws the storm of a seed. A cluster that is down all the time has nothing to lose, so most storms have few
-// families. A mistake that needs several changes of the leader needs a long or a dense one.
-func stormOf(seed uint64) storm {
-	all := [...]storm{
-		{1, 1, 30}, {1, 1, 30}, {1, 1, 30}, {1, 1, 55}, {1, 1, 55}, {1, 1, 100},
-		{2, 1, 30}, {2, 1, 30}, {2, 1, 55}, {3, 1, 30}, {1, 2, 30}, {2, 2, 30},
-	}
-	return all[(drawer{seed: seed}).between("storm", 0, int64(len(all))-1)]
-}
-
-// faults returns by how much the storm multiplies the number of timed faults.
-func (s storm) faults() uint32 { return uint32(s.length * s.density) }
-
-// usualSlots is the number of slots of a timed fault in the mildest storm.
-const usualSlots = 2
 
 // logsLeader reports whether the log says which server leads.
 func (f *File) logsLeader() bool {

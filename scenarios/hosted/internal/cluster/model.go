@@ -54,7 +54,7 @@ func sameRule(a, b checker.Violation) bool {
 // Words implements scenarios.Wording, so that explain names the model, too.
 func (w *world) Words(d sim.Disturbance) string {
 	if words := w.cueWords(d); words != "" {
-		if w.passesOnExt4 && d.Key.Purpose() == purposeAimed && blows()[aimOf(d.Value).blow].purpose == faults.PurposePowerAt {
+		if w.passesOnExt4 && d.Key.Purpose() != purposeGoroutine && blows()[aimOf(d.Value).blow].purpose == faults.PurposePowerAt {
 			words += needsPOSIX
 		}
 		return words

@@ -53,6 +53,7 @@ type life struct {
 	down     time.Duration // with stopping: from its exit to the next start
 	gaveUp   string        // its line with a part from role.givesUp
 	trouble  diskTrouble
+	stalled  []stalled // only in a run that is recorded or told
 }
 
 const (
@@ -75,7 +76,7 @@ func (w *world) addNode(id sim.ProcID) {
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(moment(op)) },
 	})
 	n.sockets = sockets.New(sockets.Config{
-		Run: &w.stage, Proc: id, Address: addressOf(id), Locate: w.locate, Timer: eventSockets, Sent: func() { n.survives(momentSent) },
+		Run: &w.stage, Proc: id, Address: addressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
 	})
 	w.stage.Host(id, n)
 	w.nodes = append(w.nodes, n)
@@ -293,6 +294,7 @@ func (n *node) kill(cause stage.DeathCause, down time.Duration) {
 func (n *node) bury() {
 	w, cause := n.world, n.Death
 	n.endLine()
+	n.noteStalled()
 	restarts := true
 	switch cause {
 	case stage.PowerLost:

@@ -71,6 +71,8 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 		return sim.Noise{Chance: always, Draw: w.drawStall}
 	case p == purposeAimed && w.has(p):
 		return sim.Noise{Chance: always, Draw: w.drawAimed}
+	case p == purposeAtSend && w.has(p):
+		return sim.Noise{Chance: always, Draw: w.drawAtSend}
 	case p == purposeTerm && w.has(p):
 		return sim.Noise{Chance: d.perMoment("term"), Weights: weights, Draw: func(words *sim.Words) sim.Value { return sim.Value{For: down(words)} }}
 	case p == purposeTermAt && w.has(p):
@@ -125,6 +127,8 @@ func (w *world) layGiven() {
 	for _, d := range w.stage.Fates.Overrides() {
 		if p := d.Key.Purpose(); p == purposeTermAt || p == purposeUpgrade || p == purposeWallStep || p == purposeReset {
 			w.lay(d.Key)
+		} else if p == purposeAtSend {
+			w.askAtSend(d.Key)
 		}
 	}
 }
@@ -153,11 +157,21 @@ func (w *world) beginFaults() {
 			keys = append(keys, sim.MakeKey(purposeTermAt, slot), sim.MakeKey(purposeWallStep, slot), sim.MakeKey(purposeReset, slot))
 		}
 		for _, key := range keys {
-			if !slices.ContainsFunc(w.stage.Fates.Overrides(), func(d sim.Disturbance) bool { return d.Key == key }) {
+			if !w.isGiven(key) {
 				w.lay(key)
 			}
 		}
 	}
+	for w.drawing = 0; w.drawing < w.sendSlots(); w.drawing++ {
+		if key := sim.MakeKey(purposeAtSend, sim.Subject{Ordinal: uint32(w.drawing)}); !w.isGiven(key) {
+			w.askAtSend(key)
+		}
+	}
+}
+
+// isGiven reports whether the case lists a key.
+func (w *world) isGiven(key sim.Key) bool {
+	return slices.ContainsFunc(w.stage.Fates.Overrides(), func(d sim.Disturbance) bool { return d.Key == key })
 }
 
 func (w *world) lay(key sim.Key) {

@@ -52,6 +52,9 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	}
 	w.counts.goroutines++
 	n.life.trouble.skip(n, length)
+	if w.stage.Events != nil || w.config.Narrator != nil {
+		n.life.stalled = append(n.life.stalled, stalled{p.Name, now.Add(length)})
+	}
 	if s.passed++; s.passed == 1 {
 		w.layAfter(0, s.Disturbance)
 		w.note(n.Proc, kindGoroutine, fmt.Sprintf("has a goroutine that stands still for %s in %s", sentences.Roughly(length), p.Name), "place", p.Name, "for", int64(length))
@@ -61,8 +64,26 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	return length, 0
 }
 
+// stalled is a goroutine that has begun to stand still.
+type stalled struct {
+	place string
+	until sim.Time
+}
+
+// noteStalled names the goroutines that stand still when their process ends.
+func (n *node) noteStalled() {
+	for _, s := range n.life.stalled {
+		if s.until >= n.world.stage.Kernel.Now() {
+			n.world.note(n.Proc, kindStalledAtEnd, "ends while a goroutine stands still in "+s.place, "place", s.place)
+		}
+	}
+}
+
 // stallRarity returns one in how many places of this run have a stall.
 func (w *world) stallRarity() int64 {
+	if w.focus == focusPlaces {
+		return int64(w.config.Servers) * 16 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 0, 2)
+	}
 	return 1 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 3, 7)
 }
 
@@ -76,6 +97,9 @@ func (w *world) drawStall(words *sim.Words) sim.Value {
 	at, chosen := w.drawCue(words, odds)
 	if !chosen {
 		return sim.Value{}
+	}
+	if w.focus == focusPlaces {
+		return sim.Value{At: at, For: logBelow(words, timeout, 6)}
 	}
 	longest := timeout * rarity / 32
 	if w.isRare() {

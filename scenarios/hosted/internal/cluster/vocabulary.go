@@ -27,6 +27,7 @@ const (
 	purposeAimed
 	purposeEarly
 	purposeReset
+	purposeAtSend
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -93,7 +94,7 @@ func (f *File) specs() []sim.Spec {
 func ownSpecs(momentNames []string) []sim.Spec {
 	const life = sim.FieldA | sim.FieldEpoch
 	return []sim.Spec{
-		wallStepSpec(), stallSpec(), aimedSpec(), resetSpec(),
+		wallStepSpec(), stallSpec(), aimedSpec(), atSendSpec(), resetSpec(),
 		{
 			Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Fields: life, Value: sim.CountFormat{},
 			Doc:   "the goroutines of a process take turns in a random order, and it gets other random numbers",

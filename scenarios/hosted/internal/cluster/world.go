@@ -51,13 +51,16 @@ type run struct {
 	leader                   sim.ProcID
 	rolling                  rolling
 	cues                     cues
-	disturbed                [256]bool     // by purpose: a timed fault has had its time
-	memberships              []faults.Side // the members after each action that took one away
-	passesOnExt4             bool          // the run with the model ext4 has none of the violations
-	overLimit                bool          // a program has used too much real time or memory
-	answers                  uint64        // to clients, when limitWork looked last
-	closing                  bool          // see finish
-	stopped                  bool          // the run is over
+	sends                    sends
+	focus                    focus           // of the noise
+	returns                  []workload.Turn // when servers come back from their faults
+	disturbed                [256]bool       // by purpose: a timed fault has had its time
+	memberships              []faults.Side   // the members after each action that took one away
+	passesOnExt4             bool            // the run with the model ext4 has none of the violations
+	overLimit                bool            // a program has used too much real time or memory
+	answers                  uint64          // to clients, when limitWork looked last
+	closing                  bool            // see finish
+	stopped                  bool            // the run is over
 }
 
 // Run implements scenarios.World.
@@ -103,10 +106,13 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	case w.worker == nil:
 		w.worker = native.NewWorker()
 	}
-	w.run = run{config: c}
+	w.run = run{config: c, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
+	if c.Faults.Window > 0 {
+		w.focus = f.focusOf(c.Seed)
+	}
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
-		Budget: c.Budget, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
 	}
 	if c.Narrator != nil {
 		load.Tell = w.tell

@@ -19,7 +19,7 @@ type habits struct {
 	pause   int64    // the mean pause of this client, in the long run
 	burst   uint64   // the mean number of operations that follow each other with hardly a pause
 	stay    uint64   // so many operations go to one server
-	eager   bool     // it is busy just before each timed fault
+	eager   bool     // it is busy just before each Turn
 	most    uint64   // operations
 }
 
@@ -54,6 +54,9 @@ func (c *client) drawHabits(weights []uint64) *habits {
 	words, window := sim.KnobWords(w.config.Seed, "habits of "+c.name()), int64(w.config.Window)
 	expected := uint64(window / h.usual)
 	h.pause = min(h.usual*oneOf[int64](&words, 1, 2, 4, 4, 4, 8, 16, 64)/4, max(h.usual, window/4))
+	if c.kind.pause == 0 {
+		h.pause = min(h.pause*max(1, w.config.Thinning), max(h.pause, window/4))
+	}
 	h.burst = max(1, min(oneOf[uint64](&words, 1, 1, 1, 4, 16, 64), uint64(window/max(1, h.pause)/4)))
 	h.stay, h.eager, h.most = oneOf[uint64](&words, 1, 1, 8, 64), words.Below(2) == 0, 4*expected+4
 	return h
@@ -77,18 +80,38 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	for share := words.Below(h.weight); share >= h.weights[chosen.verb]; chosen.verb++ {
 		share -= h.weights[chosen.verb]
 	}
-	return sim.Value{N: chosen.number(), For: h.drawPause(words, int64(w.config.Run.Kernel.NextDisturbance()-w.now()))}
+	chosen.draw = w.narrowed(chosen)
+	turn := Turn{At: sim.Never}
+	if w.config.NextTurn != nil {
+		turn = w.config.NextTurn()
+	}
+	pause, atTurn := h.drawPause(words, int64(turn.At-w.now()))
+	if atTurn && slices.Contains(servers, turn.Server) && words.Below(2) == 0 {
+		chosen.server = turn.Server
+	}
+	return sim.Value{N: chosen.number(), For: pause}
 }
 
-// drawPause returns the pause before an operation. The next timed fault comes after untilFault.
-func (h *habits) drawPause(words *sim.Words, untilFault int64) int64 {
+// narrowed returns the draw of an operation. In half of the runs, most verbs have only a few draws. So a run lacks some
+// options, and repeats combinations that are otherwise rare.
+func (w *Workload) narrowed(c choice) uint32 {
+	words := sim.KnobWords(w.config.Seed, "options of "+w.plan.verbs[c.verb].name)
+	draws := oneOf[uint32](&words, 1, 2, 4, 8, maxDraw)
+	if run := sim.KnobWords(w.config.Seed, "options"); run.Below(2) == 0 {
+		return c.draw
+	}
+	return (uint32(words.Below(maxDraw)) + c.draw%draws) % maxDraw
+}
+
+// drawPause returns the pause before an operation, and whether that comes just before the next Turn.
+func (h *habits) drawPause(words *sim.Words, untilTurn int64) (pause int64, atTurn bool) {
 	short, lead := words.Between(0, min(h.pause, h.usual)/16), h.usual/4
-	pause := short
+	pause = short
 	if words.Below(h.burst) == 0 {
 		pause = words.Between(0, 2*h.pause*int64(h.burst))
 	}
-	if h.eager && pause > untilFault-lead {
-		return max(short, untilFault-words.Between(lead/4, lead))
+	if h.eager && pause > untilTurn-lead {
+		return max(short, untilTurn-words.Between(lead/4, lead)), true
 	}
-	return pause
+	return pause, false
 }

@@ -42,13 +42,22 @@ type Config struct {
 	Pace    workload.Pace // Pause, Listed and RecordCalm count
 	Timeout time.Duration // of an operation
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
+	// Thinning multiplies the drawn pauses of the clients whose table has no pause; 0 is 1.
+	Thinning int64
 
 	// The functions may be nil. They are called within a system call of a guest.
-	Serves  func()                                           // is called at the first answer
-	Reached func(who sim.ProcID, milestone string)           // is called at each milestone
-	Gone    func(server sim.ProcID) bool                     // reports whether a server owes no answers
-	Faults  func() []string                                  // returns the families of faults that have struck
-	Tell    func(who sim.ProcID, format string, args ...any) // tells the narrator
+	Serves   func()                                           // is called at the first answer
+	Reached  func(who sim.ProcID, milestone string)           // is called at each milestone
+	Gone     func(server sim.ProcID) bool                     // reports whether a server owes no answers
+	Faults   func() []string                                  // returns the families of faults that have struck
+	NextTurn func() Turn                                      // returns the next one that is known; only the noise uses it
+	Tell     func(who sim.ProcID, format string, args ...any) // tells the narrator
+}
+
+// Turn is the time at which a fault strikes, or at which a server comes back from one.
+type Turn struct {
+	At     sim.Time   // sim.Never if there is none
+	Server sim.ProcID // that comes back, or 0
 }
 
 // Workload is the workload of one run.

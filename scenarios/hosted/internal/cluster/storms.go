@@ -1,0 +1,103 @@
+package cluster
+
+// A storm is the shape of the faults of a run. Operations cost most of the CPU time, and idle virtual time costs little.
+// So a storm with a focus has a long window, a thin load, and many faults of one kind that are aimed in one way.
+
+import (
+	"slices"
+
+	"raftsim/sim"
+)
+
+type storm struct {
+	length  int64 // in windows of the file
+	density int64 // of the timed faults
+	breadth int64 // the percentage of the usual chance that a family has
+	focus   focus
+}
+
+// focus says at what a storm aims most of its faults.
+type focus uint8
+
+const (
+	noFocus     focus = iota
+	focusPlaces       // a server ends at a place, after its other goroutines have gone on for a while
+	focusLog          // at log lines, milestones and recoveries
+	focusLeader       // at one leader after the other, just after it has sent data
+)
+
+// stormOf draws the storm of a seed. A cluster that is down all the time has nothing to lose, so most storms have few
+// families. A mistake that needs several changes of the leader needs a long or a dense one.
+func stormOf(seed uint64) storm {
+	all := [...]storm{
+		{1, 1, 30, noFocus}, {1, 1, 30, noFocus}, {1, 1, 55, noFocus}, {1, 1, 100, noFocus},
+		{2, 1, 30, noFocus}, {2, 1, 55, noFocus}, {1, 2, 30, noFocus}, {2, 2, 30, noFocus},
+		{3, 1, 10, focusPlaces}, {3, 1, 10, focusPlaces}, {2, 1, 10, focusPlaces},
+		{3, 1, 10, focusLog}, {2, 1, 10, focusLog},
+		{3, 1, 10, focusLeader}, {3, 1, 10, focusLeader}, {3, 1, 10, focusLeader},
+	}
+	return all[(drawer{seed: seed}).between("storm", 0, int64(len(all))-1)]
+}
+
+// faults returns by how much the storm multiplies the number of timed faults.
+func (s storm) faults() uint32 { return uint32(s.length * s.density) }
+
+// usualSlots is the number of slots of a timed fault in the mildest storm.
+const usualSlots = 2
+
+// focusOf returns the focus of a seed, if the file permits its faults.
+func (f *File) focusOf(seed uint64) focus {
+	focus := stormOf(seed).focus
+	if _, some := f.drawBlow(new(sim.Words), focus); !some || !f.permits(purposeAimed) || focus == focusPlaces && !f.permits(purposeGoroutine) {
+		return noFocus
+	}
+	return focus
+}
+
+// chosen reports whether the mixed run of a seed has a family. Each run has only some, so that no
+// fault hides the effects of the others in all runs. If the file permits few families, each is in more runs.
+func (f *File) chosen(seed uint64, family family) bool {
+	if !slices.Contains(f.survives, family.name) {
+		return false
+	}
+	percent, focus := family.percent, f.focusOf(seed)
+	if focus != noFocus && family.name == "aimed" || focus == focusPlaces && family.name == "goroutine" {
+		return true
+	}
+	if !slices.Contains([]string{"torn", "goroutine", "aimed"}, family.name) { // these stop no server for long
+		percent = percent * stormOf(seed).breadth / 100
+	}
+	if focus == noFocus {
+		percent = max(percent, 150/int64(len(f.survives)))
+	}
+	return (drawer{seed: seed}).between(family.name, 0, 99) < percent
+}
+
+// drawBlow draws one of the blows that the file permits, with the weights of a focus.
+func (f *File) drawBlow(words *sim.Words, focus focus) (blow uint8, some bool) {
+	var sum uint64
+	for i, b := range blows() {
+		if weight := b.weights[focus]; weight > 0 && f.permits(b.purpose) {
+			if sum += weight; words.Below(sum) < weight {
+				blow = uint8(i)
+			}
+		}
+	}
+	return blow, sum > 0
+}
+
+// blowOfFocus draws a blow at what the storm aims at. Two of three storms have only one.
+func (w *world) blowOfFocus(words *sim.Words, focus focus) (blow uint8, some bool) {
+	if same := sim.KnobWords(w.config.Seed, "focus.blow"); same.Below(3) != 0 {
+		words = &same
+	}
+	return w.file.drawBlow(words, focus)
+}
+
+// thinning returns by how much the storm multiplies the pauses of the clients.
+func (w *world) thinning() int64 {
+	if w.focus == noFocus {
+		return 1
+	}
+	return 2 << (drawer{seed: w.config.Seed}).between("focus.load", 0, 2)
+}
