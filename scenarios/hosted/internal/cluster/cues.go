@@ -16,6 +16,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/sentences"
 	"raftsim/scenarios/hosted/internal/native"
+	"raftsim/scenarios/hosted/internal/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -194,15 +195,29 @@ func (w *world) isRare() bool {
 	return !w.cues.starting && w.stage.Kernel.Now() > w.cues.since.Add(w.config.Faults.Timeout)
 }
 
+// isCrippled reports whether faults hold up several servers.
+func (w *world) isCrippled() bool {
+	first := slices.IndexFunc(w.returns, func(t workload.Turn) bool { return t.At > w.stage.Kernel.Now() })
+	return first >= 0 && slices.ContainsFunc(w.returns, func(t workload.Turn) bool {
+		return t.At > w.stage.Kernel.Now() && t.Server != w.returns[first].Server
+	})
+}
+
 // drawCue chooses one in so many places or cues, and the time from which it counts. A rare one is more likely, and
-// often counts at once, because it may never come again. A start has hundreds, so each of them is less likely.
+// often counts at once, because it may never come again.
+//
+// Each fault brings new cues, so faults could keep a cluster down for the whole run. Therefore only one run in three has
+// many at the start of a server, and the cues of a crippled cluster are less likely.
 func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
-	if w.isRare() {
-		odds = max(odds/2, 1)
-	} else if w.cues.starting && w.focus != noFocus { // each of its many restarts could otherwise end early
-		odds *= 6
-	} else if w.cues.starting {
+	switch {
+	case w.cues.starting && (drawer{seed: w.config.Seed}).between("starts", 0, 2) != 0:
+		odds *= 24
+	case w.cues.starting:
+		odds *= 3
+	case w.isCrippled():
 		odds *= 2
+	case w.isRare():
+		odds = max(odds/2, 1)
 	}
 	if words.Below(uint64(odds)) != 0 {
 		return 0, false

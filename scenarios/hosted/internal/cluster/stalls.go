@@ -9,6 +9,7 @@ package cluster
 import (
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -95,7 +96,7 @@ func (w *world) drawStall(words *sim.Words) sim.Value {
 		odds *= 8
 	}
 	at, chosen := w.drawCue(words, odds)
-	if !chosen {
+	if !chosen || initializes.MatchString(w.cues.place.Name) {
 		return sim.Value{}
 	}
 	if w.focus == focusPlaces {
@@ -111,6 +112,9 @@ func (w *world) drawStall(words *sim.Words) sim.Value {
 	}
 	return v
 }
+
+// initializes matches the places at which packages are initialized. No other goroutine runs there.
+var initializes = regexp.MustCompile(`\.init(\.\d+)? \(`)
 
 // isPlumbing reports whether a package is the standard library, or a common one for calls, logs or metrics. A stall
 // there mostly delays a message, which other faults do, too.

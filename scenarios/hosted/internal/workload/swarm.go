@@ -85,7 +85,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	if w.config.NextTurn != nil {
 		turn = w.config.NextTurn()
 	}
-	pause, atTurn := h.drawPause(words, int64(turn.At-w.now()))
+	pause, atTurn := h.drawPause(words, c.failures, int64(turn.At-w.now()))
 	if atTurn && slices.Contains(servers, turn.Server) && words.Below(2) == 0 {
 		chosen.server = turn.Server
 	}
@@ -103,12 +103,17 @@ func (w *Workload) narrowed(c choice) uint32 {
 	return (uint32(words.Below(maxDraw)) + c.draw%draws) % maxDraw
 }
 
-// drawPause returns the pause before an operation, and whether that comes just before the next Turn.
-func (h *habits) drawPause(words *sim.Words, untilTurn int64) (pause int64, atTurn bool) {
+// drawPause returns the pause before an operation, and whether that comes just before the next Turn. A client
+// slows down after errors in a row, which keeps its operations for a cluster that serves.
+func (h *habits) drawPause(words *sim.Words, failures int, untilTurn int64) (pause int64, atTurn bool) {
 	short, lead := words.Between(0, min(h.pause, h.usual)/16), h.usual/4
 	pause = short
 	if words.Below(h.burst) == 0 {
 		pause = words.Between(0, 2*h.pause*int64(h.burst))
+	}
+	if failures > 2 {
+		short = h.usual * int64(min(failures-2, 8)) / 2
+		pause = max(pause, short)
 	}
 	if h.eager && pause > untilTurn-lead {
 		return max(short, untilTurn-words.Between(lead/4, lead)), true

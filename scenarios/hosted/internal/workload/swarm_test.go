@@ -67,8 +67,8 @@ func TestEagerClientIsBusyBeforeAFault(t *testing.T) {
 	h := habits{usual: 100 * ms, pause: 10_000 * ms, burst: 1, eager: true}
 	for seed := range uint64(20) {
 		words := sim.KnobWords(seed, "test")
-		far, _ := h.drawPause(&words, 50*ms)
-		if near, _ := h.drawPause(&words, 5*ms); far < 25*ms || far > 50*ms || near > 7*ms {
+		far, _ := h.drawPause(&words, 0, 50*ms)
+		if near, _ := h.drawPause(&words, 0, 5*ms); far < 25*ms || far > 50*ms || near > 7*ms {
 			t.Errorf("pauses of %v and %v", time.Duration(far), time.Duration(near))
 		}
 	}
