@@ -39,14 +39,13 @@ func check(records []simclient.Record, faults []string) (*run, error) {
 	}
 	r.checkMembers()
 	r.checkPermissions()
-	if r.sortRevisions() {
-		r.replay()
-		r.checkOrder()
-		r.checkAnswers()
-		r.checkRefusals()
-		r.checkWatches()
-		r.checkLeases()
-	}
+	r.sortRevisions()
+	r.replay()
+	r.checkOrder()
+	r.checkAnswers()
+	r.checkRefusals()
+	r.checkWatches()
+	r.checkLeases()
 	return r, nil
 }
 
@@ -56,8 +55,8 @@ type run struct {
 	reports []*report // in the order in which their operations began
 	calls   []call
 	watches []*watch
-	// unfinished says that the run has ended within an operation. Its requests are not known, so it explains any change.
-	unfinished bool
+	// unfinished has the operations within which the run has ended. They have no report.
+	unfinished []simclient.Record
 
 	order
 	revisions []revision // by number; a contradiction ends them
@@ -104,7 +103,7 @@ func (r *run) read(records []simclient.Record) error {
 		in, text := &report{Record: record}, record.Answer
 		if record.Unknown {
 			if text = record.Attempt; len(text) == 0 {
-				r.unfinished = true
+				r.unfinished = append(r.unfinished, record)
 				continue
 			}
 		}
@@ -120,7 +119,11 @@ func (r *run) read(records []simclient.Record) error {
 			r.watches = append(r.watches, byID[asked.ID])
 		}
 		for i, d := range in.Deliveries {
-			byID[d.Watch].deliveries = append(byID[d.Watch].deliveries, delivery{&in.Deliveries[i], in})
+			if w := byID[d.Watch]; w != nil {
+				w.deliveries = append(w.deliveries, delivery{&in.Deliveries[i], in})
+			} else {
+				r.broken("watch-ordered", of(in), "%s got a response for its watch %d before the response \"created\"", in.Client, d.Watch)
+			}
 		}
 	}
 	return nil
@@ -142,11 +145,19 @@ func (r *run) broken(promise string, in []*report, format string, args ...any) {
 
 func of(reports ...*report) []*report { return reports }
 
-// show returns a value for the text of a finding.
-func show(value any) string {
-	text, _ := json.Marshal(value) // the types of package history have no errors
-	if len(text) > 160 {
-		return string(text[:160]) + "..."
+// leaveOut notes a check that the judge does not make in this run.
+func (r *run) leaveOut(what string) {
+	if !slices.Contains(r.leftOut, what) {
+		r.leftOut = append(r.leftOut, what)
 	}
-	return string(text)
+}
+
+// excused reports whether an unfinished operation had begun when another one returned. Its requests are not known, so it
+// explains any change. The report of the run then says so.
+func (r *run) excused(in *report) bool {
+	if len(r.unfinished) == 0 || r.unfinished[0].Call > in.Return {
+		return false
+	}
+	r.leaveOut("the run ended within an operation, and the judge took that for the cause of a change that it could not explain")
+	return true
 }

@@ -43,12 +43,16 @@ func (r *run) checkLeases() {
 	r.checkTimesToLive(lives)
 	for _, in := range r.reports {
 		for _, n := range in.Renewals {
+			if l := lives[n.Lease]; len(l) > 0 && l[0].ttl != time.Duration(n.TTL)*time.Second {
+				r.broken("time-to-live-is-true", of(in, l[0].in), "%s renewed lease %d for %ds, but %v had been granted %v", n.Server, n.Lease, n.TTL, l[0].in, l[0].ttl)
+			}
 			lives[n.Lease] = append(lives[n.Lease], life{in.Ended - n.Ago, time.Duration(n.TTL) * time.Second, n.Server, in})
 		}
 	}
 	for _, e := range r.endings {
 		r.checkKeysEnd(e)
-		if at, asked := revoked[e.lease]; !r.unfinished && (!asked || at > e.by) {
+		r.checkRevokes(e)
+		if at, asked := revoked[e.lease]; !asked || at > e.by {
 			r.checkExpiry(e, lives[e.lease])
 		}
 	}
@@ -57,26 +61,33 @@ func (r *run) checkLeases() {
 func (r *run) checkKeysEnd(e ending) {
 	for n := e.revision; n > 0 && n < int64(len(r.revisions)); n++ {
 		if left := r.revisions[n].keys.attachedTo(e.lease); len(left) > 0 {
-			r.broken("lease-takes-its-keys", of(e.in, r.revisions[n].cause), "lease %d had ended at revision %d, but revision %d has %s", e.lease, e.revision, n, show(left))
+			r.broken("lease-takes-its-keys", of(e.in, r.revisions[n].cause), "lease %d had ended by revision %d, but revision %d has %s", e.lease, e.revision, n, keyText(&left[0]))
 			return
+		}
+	}
+}
+
+// checkRevokes checks that no client can revoke a lease after its end.
+func (r *run) checkRevokes(e ending) {
+	for _, c := range r.calls {
+		if c.Revoke == e.lease && c.Revoke != 0 && c.Response != nil && c.in != e.in && c.in.Began > e.by {
+			r.broken("expired-lease-stays-expired", of(c.in, e.in), "%v succeeded at %s, but that lease had ended by %s", c, timeText(c.in.Ended), timeText(e.by))
 		}
 	}
 }
 
 // checkExpiry checks a lease that has ended although no client had revoked it. A TTL means nothing on a wrong clock.
 func (r *run) checkExpiry(e ending, lives []life) {
-	const clockExcuse = "a lease expired early in a run with faults of the clocks"
-	at := slices.IndexFunc(lives, func(l life) bool { return l.sent+l.ttl > e.by })
-	if at < 0 {
-		return
-	}
-	switch l := lives[at]; {
-	case l.sent > e.by:
-		r.broken("expired-lease-stays-expired", of(l.in, e.in), "lease %d had expired at %v, but %s confirmed a keep-alive that was sent at %v", e.lease, e.by, l.server, l.sent)
-	case !slices.Contains(r.faults, "clock"):
-		r.broken("lease-lasts-its-ttl", of(e.in, l.in), "lease %d had expired at %v, but %s gave it %v in answer to a request of %v", e.lease, e.by, l.server, l.ttl, l.sent)
-	case !slices.Contains(r.leftOut, clockExcuse):
-		r.leftOut = append(r.leftOut, clockExcuse)
+	for _, l := range lives {
+		switch {
+		case l.sent+l.ttl <= e.by || r.excused(e.in):
+		case l.sent > e.by:
+			r.broken("expired-lease-stays-expired", of(l.in, e.in), "%s confirmed a keep-alive that %s sent at %s, but lease %d had expired by %s", l.server, l.in.Client, timeText(l.sent), e.lease, timeText(e.by))
+		case slices.Contains(r.faults, "clock"):
+			r.leaveOut("a lease expired early in a run with faults of the clocks")
+		default:
+			r.broken("lease-lasts-its-ttl", of(e.in, l.in), "lease %d had expired by %s, but %s had confirmed a TTL of %v for a request that %s sent at %s", e.lease, timeText(e.by), l.server, l.ttl, l.in.Client, timeText(l.sent))
+		}
 	}
 }
 
@@ -97,9 +108,11 @@ func (r *run) checkTimesToLive(grants map[int64][]life) {
 			continue
 		}
 		grant, got := grants[c.TimeToLive][0], c.Response
-		stranger := slices.ContainsFunc(got.KVs, func(kv history.KV) bool { return !attached[history.KV{Key: kv.Key, Lease: c.TimeToLive}] })
-		if time.Duration(got.TTL)*time.Second != grant.ttl || got.Left > got.TTL+extension || stranger && !r.unfinished {
-			r.broken("time-to-live-is-true", of(c.in, grant.in), "%s says %s about lease %d, which was granted for %v", c.Server, show(got), c.TimeToLive, grant.ttl)
+		stranger := slices.IndexFunc(got.KVs, func(kv history.KV) bool { return !attached[history.KV{Key: kv.Key, Lease: c.TimeToLive}] })
+		if time.Duration(got.TTL)*time.Second != grant.ttl || got.Left > got.TTL+extension {
+			r.broken("time-to-live-is-true", of(c.in, grant.in), "%v got %ds left of %ds, but %v had been granted %v", c, got.Left, got.TTL, grant.in, grant.ttl)
+		} else if stranger >= 0 && !r.excused(c.in) {
+			r.broken("time-to-live-is-true", of(c.in, grant.in), "%v got the key %s, but no client had put it with that lease", c, got.KVs[stranger].Key)
 		}
 	}
 }

@@ -15,13 +15,19 @@ func TestLeases(t *testing.T) {
 	}
 	sees := func(all ...Event) step { return watches(Watch{Span: Everything(), Start: 4}, events(all...)) }
 	expires, revoke, ttl := sees(gone("a", 4), gone("b", 4)), asks(Request{Revoke: 7}), asks(Request{TimeToLive: 7})
-	renews := step{Report: Report{Renewals: []Renewal{{Lease: 7, TTL: 2}}}}
+	renews := step{Report: Report{Renewals: []Renewal{{Server: "n1", Lease: 7, TTL: 2}}}}
 	tell(t,
 		legal("a lease expires", with(expires.after(2*time.Second))...),
 		legal("a lease is revoked", with(revoke.at(4), expires)...),
 		legal("a lease may be revoked", with(revoke, expires)...),
 		legal("an old member does not know it", with(ttl.refused(NoLease))...),
-		story{name: "a clock is wrong", steps: with(expires), faults: []string{"clock"}},
+		story{name: "a clock is wrong", steps: with(expires), faults: []string{"clock"}, omits: "faults of the clocks"},
+		story{name: "a wrong clock revives no lease", steps: with(expires, renews.after(time.Second)), faults: []string{"clock"}, breaks: []string{"expired-lease-stays-expired"}},
+		legal("an unfinished operation may revoke it", with(unfinished(), expires)...).omitting("within an operation"),
+		breaks("lease-lasts-its-ttl", "an unfinished operation began later", with(expires, unfinished())...),
+		breaks("expired-lease-stays-expired", "it is revoked after its end", with(expires.after(2*time.Second), revoke.at(4).after(time.Second))...),
+		breaks("time-to-live-is-true", "a keep-alive has another TTL", with(step{Report: Report{Renewals: []Renewal{{Server: "n1", Lease: 7, TTL: 1}}}})...),
+		breaks("time-to-live-is-true", "it has another TTL", with(ttl.gets(Response{TTL: 3}))...),
 		breaks("lease-lasts-its-ttl", "it expires early", with(expires.after(time.Second))...),
 		breaks("lease-lasts-its-ttl", "a keep-alive does not help", with(renews.after(time.Second), expires.after(time.Second))...),
 		breaks("lease-lasts-its-ttl", "a put does not find it", with(attach("c").refused(NoLease))...),

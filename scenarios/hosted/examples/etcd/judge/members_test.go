@@ -7,18 +7,22 @@ import (
 )
 
 func TestMembers(t *testing.T) {
-	hashed := func(compacted int64, sum uint32) step {
-		return step{Report: Report{Hashes: []Hash{{Revision: 9, Compacted: compacted, Sum: sum}}}}
+	hashed := func(server string, compacted int64, sum uint32) step {
+		return step{Report: Report{Hashes: []Hash{{Server: server, Revision: 9, Compacted: compacted, Sum: sum}}}}
 	}
-	leases := func(first, second string) step {
-		return step{Report: Report{Lists: []List{{What: "alarms"}, {What: "leases", Items: []string{first}}, {What: "leases", Items: []string{second}}}}}
+	lists := func(what, first, second string) step {
+		return step{Report: Report{Lists: []List{{Server: "n1", What: what, Items: []string{first}}, {Server: "n2", What: what, Items: []string{second}}}}}
 	}
 	tell(t,
-		legal("equal members", hashed(3, 1), hashed(3, 1), leases("7", "7")),
-		legal("hashes after other compactions", hashed(3, 1), hashed(4, 2)),
-		breaks("same-hash", "the hashes differ", hashed(3, 1), hashed(3, 2)),
-		breaks("same-leases", "the lists differ", leases("7", "8")),
+		legal("equal members", hashed("n1", 3, 1), hashed("n2", 3, 1), lists("leases", "7", "7")),
+		legal("hashes after other compactions", hashed("n1", 3, 1), hashed("n2", 4, 2)),
+		legal("a list is missing", lists("members", "7", "7")).omitting("the leases changed"),
+		legal("a hash is missing", lists("members", "7", "7")).omitting("no hash"),
+		breaks("same-hash", "the hashes differ", hashed("n1", 3, 1), hashed("n2", 3, 2)),
 	)
+	for _, what := range []string{"members", "leases", "alarms", "users-and-roles"} {
+		tell(t, breaks("same-"+what, "the lists differ", lists(what, "7", "8")))
+	}
 }
 
 func TestPermissions(t *testing.T) {
@@ -33,9 +37,14 @@ func TestPermissions(t *testing.T) {
 		legal("a user lacks one", permit, get("a").as("ann").refused(Denied)),
 		legal("a change overlaps", permit, forbid, write.at(2).overlapping()),
 		legal("a change may happen", permit, changes(AuthChange{Clear: []Fact{writes}, Unknown: true}), write.at(2), write.refused(Denied)),
-		breaks("permission-is-needed", "a user has lost the role", permit, forbid, write.at(2)),
+		breaks("permission-is-needed", "a user has lost the role", permit, forbid, write.at(2)).
+			saying("c1#3 put a/1=1 as ann at n1 succeeded, but ann may not write a*"),
+		breaks("permission-is-needed", "an unfinished operation began later", permit, forbid, write.at(2), unfinished()),
+		legal("an unfinished operation may give the role", permit, forbid, unfinished(), write.at(2)).omitting("within an operation"),
 		breaks("permission-is-needed", "a writer reads", permit, get("a").as("ann").finds(1)),
-		breaks("permission-is-needed", "a nested transaction", permit, nested.gets(Response{Revision: 1, Succeeded: true})),
+		breaks("permission-is-needed", "a nested transaction", permit, nested.gets(Response{Revision: 1, Succeeded: true})).
+			saying("c1#2 nested txn as ann at n1 succeeded, but ann may not write b*"),
+		breaks("permission-is-honored", "root may not compact", permit, compact(1).refused(Denied)),
 		breaks("permission-is-honored", "a user is denied", permit, write.refused(Denied)),
 		breaks("permission-is-honored", "root is denied", permit, put("a", "1").refused(Denied)),
 	)

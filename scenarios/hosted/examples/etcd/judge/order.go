@@ -23,8 +23,8 @@ type sighting struct {
 	in       *report
 }
 
-// sortRevisions fills the order. It returns false if the revisions are too high for a replay.
-func (r *run) sortRevisions() bool {
+// sortRevisions fills the order.
+func (r *run) sortRevisions() {
 	var seen []sighting
 	for _, c := range r.calls {
 		if c.Response != nil {
@@ -33,9 +33,11 @@ func (r *run) sortRevisions() bool {
 	}
 	for _, w := range r.watches {
 		for _, d := range w.deliveries {
-			if n := len(d.Events); n > 0 {
-				seen = append(seen, sighting{d.Events[n-1].Mod, w.Server, d.in})
+			revision := max(d.Created, d.Progress)
+			for _, e := range d.Events {
+				revision = max(revision, e.Mod)
 			}
+			seen = append(seen, sighting{revision, w.Server, d.in})
 		}
 	}
 	slices.SortStableFunc(seen, func(a, b sighting) int { return cmp.Compare(a.in.Return, b.in.Return) })
@@ -51,12 +53,6 @@ func (r *run) sortRevisions() bool {
 		}
 	}
 	slices.Reverse(r.lows)
-	// A call makes at most one revision: a write at once, and a grant when its lease ends.
-	if s := r.newest(); s.revision > int64(1+len(r.calls)) && !r.unfinished {
-		r.broken("change-has-a-cause", of(s.in), "%s has revision %d after only %d requests", s.server, s.revision, len(r.calls))
-		return false
-	}
-	return true
 }
 
 // found returns the revision on which an answered call has worked.
@@ -83,9 +79,9 @@ func (o *order) ceiling(in *report) (revision int64, known bool) {
 	return o.lows[at].revision, true
 }
 
-// firstSight returns the first report that showed this revision or a higher one.
-func (o *order) firstSight(revision int64) *report {
-	return o.news[sort.Search(len(o.news), func(i int) bool { return o.news[i].revision >= revision })].in
+// firstSight returns the first sighting of this revision or a higher one.
+func (o *order) firstSight(revision int64) sighting {
+	return o.news[sort.Search(len(o.news), func(i int) bool { return o.news[i].revision >= revision })]
 }
 
 // checkOrder checks that a linearizable call works on the newest revision that a client had seen, or on a later one.
@@ -98,9 +94,9 @@ func (r *run) checkOrder() {
 		switch floor := r.floor(c.in); {
 		case c.found() >= floor.revision:
 		case c.wrote():
-			r.broken("revision-rises", of(c.in, floor.in), "%s gave a write revision %d, after %s had shown revision %d", c.Server, c.Response.Revision, floor.server, floor.revision)
+			r.broken("revision-rises", of(c.in, floor.in), "%v got revision %d, but %v", c, c.Response.Revision, floor)
 		default:
-			r.broken("read-is-current", of(c.in, floor.in), "%s answered at revision %d, after %s had shown revision %d", c.Server, c.Response.Revision, floor.server, floor.revision)
+			r.broken("read-is-current", of(c.in, floor.in), "%v was answered at revision %d, but %v", c, c.Response.Revision, floor)
 		}
 	}
 }
@@ -112,23 +108,25 @@ func (r *run) checkRefusals() {
 	for _, c := range r.calls {
 		switch {
 		case c.Refusal == history.Compacted:
-			if oldest := c.oldestNeeded(); !r.unfinished && compactions.possible(c.in) <= oldest {
-				r.broken("compaction-keeps-later-revisions", of(c.in), "%s says that revision %d is compacted, but no client had asked for that", c.Server, oldest)
+			if highest := compactions.possible(c.in); highest <= c.oldestNeeded() && !r.excused(c.in) {
+				r.broken("compaction-keeps-later-revisions", of(c.in), "%v was refused as compacted, but no client had asked for a compaction above revision %d", c, highest)
 			}
 		case !c.linearizable():
 		case c.Refusal == history.FutureRevision && c.Compact != nil:
 			if floor := r.floor(c.in); c.Compact.Revision <= floor.revision {
-				r.broken("read-is-current", of(c.in, floor.in), "%s says that revision %d is in the future, after %s had shown revision %d", c.Server, c.Compact.Revision, floor.server, floor.revision)
+				r.broken("read-is-current", of(c.in, floor.in), "%v was refused with %q, but %v", c, c.Refusal, floor)
 			}
 		case c.Refusal == history.FutureRevision || c.Refusal == history.NoKey:
 			if floor := r.floor(c.in); !r.mayRefuse(c) {
-				r.broken("read-is-current", of(c.in, floor.in), "%s refused %s with %q, after %s had shown revision %d", c.Server, show(c.Request), c.Refusal, floor.server, floor.revision)
+				r.broken("read-is-current", of(c.in, floor.in), "%v was refused with %q, which fits no revision during the request. %v", c, c.Refusal, floor)
 			}
+		case c.Response != nil && c.Compact != nil && c.Compact.Revision > c.Response.Revision:
+			r.broken("answer-fits-revision", of(c.in), "%v succeeded, but the store had only revision %d", c, c.Response.Revision)
 		case c.Response != nil:
 			eachDone(c.Request, *c.Response, func(part history.Request, _ history.Response) {
 				if oldest, needs := needed(part); needs {
 					if done := compactions.certain(c.in); done.in != nil && oldest < done.Compact.Revision {
-						r.broken("compaction-lasts", of(c.in, done.in), "%s answered %s, after a compaction at revision %d", c.Server, show(part), done.Compact.Revision)
+						r.broken("compaction-lasts", of(c.in, done.in), "%v succeeded and needs revision %d, but %v had removed that", c, oldest, done)
 					}
 				}
 			})

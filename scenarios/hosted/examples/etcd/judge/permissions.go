@@ -22,25 +22,27 @@ type factChange struct {
 // only without one. A serializable read may be judged by old permissions, and a lease brings in the permissions for
 // its other keys. So the judge leaves out such reads, and such refusals.
 func (r *run) checkPermissions() {
-	if r.unfinished {
-		return
-	}
 	f := r.facts()
 	for _, c := range r.calls {
-		if !c.aboutKeys() || !c.linearizable() {
+		if !c.linearizable() {
 			continue
 		}
 		needs, enabled := needsOf(c.Request), history.Fact{}
 		switch {
 		case c.Refusal == history.Denied && c.User == "":
-			r.broken("permission-is-honored", of(c.in), "%s denied root %s", c.Server, show(c.Request))
+			r.broken("permission-is-honored", of(c.in), "%v was denied, but root may do everything", c)
 		case c.Refusal == history.Denied && c.lease() == 0:
-			if !f.mayBe(enabled, true, c.in) || !slices.ContainsFunc(needs, func(n history.Fact) bool { return f.mayLack(c, n) }) {
-				r.broken("permission-is-honored", of(c.in), "%s denied %s a request that it has the permissions for: %s", c.Server, c.User, show(c.Request))
+			mayDeny := f.mayBe(enabled, true, c.in) && slices.ContainsFunc(needs, func(n history.Fact) bool { return f.mayLack(c, n) })
+			if !mayDeny && !r.excused(c.in) {
+				r.broken("permission-is-honored", of(c.in), "%v was denied, but %s may do that", c, c.User)
 			}
 		case c.Response != nil && c.User != "" && !f.mayBe(enabled, false, c.in):
-			if at := slices.IndexFunc(needs, func(n history.Fact) bool { return !f.mayHave(c, n) }); at >= 0 {
-				r.broken("permission-is-needed", of(c.in), "%s answered %s without the permission %s: %s", c.Server, c.User, show(needs[at]), show(c.Request))
+			if at := slices.IndexFunc(needs, func(n history.Fact) bool { return !f.mayHave(c, n) }); at >= 0 && !r.excused(c.in) {
+				verb := "read"
+				if needs[at].Write {
+					verb = "write"
+				}
+				r.broken("permission-is-needed", of(c.in), "%v succeeded, but %s may not %s %s*", c, c.User, verb, needs[at].Prefix)
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"fmt"
 	"reflect"
 	"slices"
 
@@ -27,6 +28,14 @@ type witness struct {
 	first  delivery // the earliest one of that revision
 }
 
+// text returns an addition to a sentence about the revision. w may be nil.
+func (w *witness) text() string {
+	if w == nil {
+		return ""
+	}
+	return fmt.Sprintf(". At %s it is %s", w.server, listText(w.events, fullEventText))
+}
+
 // replay learns the revisions one after the other. An answered write says which revision it has made. Any other revision
 // comes from a write with an unknown outcome, or from the end of a lease, and a witness shows which. Without a witness,
 // the keys are not known until a client has read them all.
@@ -42,13 +51,20 @@ func (r *run) replay() {
 			readers[cmp.Or(c.Range.Revision, c.Response.Revision)] = c
 		}
 	}
-	witnesses, gaps := r.witnesses(), false
+	witnesses, causes := r.witnesses(), r.silentCauses()
 	r.revisions = []revision{{}, {known: true}}
 	for n := int64(2); n <= r.newest().revision; n++ {
 		next, fits := revision{}, true
+		if len(writers[n]) == 0 {
+			if seen := r.firstSight(n); len(causes) == 0 || causes[0] > seen.in.Return {
+				r.broken("change-has-a-cause", of(seen.in), "%v, but no request and no end of a lease is left to make revision %d%s", seen, n, witnesses[n].text())
+				return
+			}
+			causes = causes[1:]
+		}
 		switch all, w := writers[n], witnesses[n]; {
 		case len(all) > 1:
-			r.broken("revision-rises", of(all[1].in, all[0].in), "%s gave a write revision %d, which %s had given another write", all[1].Server, n, all[0].Server)
+			r.broken("revision-rises", of(all[1].in, all[0].in), "%v got revision %d, and so did %v", all[1], n, all[0])
 			fits = false
 		case !r.knows(n - 1):
 		case len(all) == 1:
@@ -63,11 +79,26 @@ func (r *run) replay() {
 		if c, read := readers[n]; read && !next.known {
 			next.keys, next.known = c.Response.KVs, true
 		}
-		r.revisions, gaps = append(r.revisions, next), gaps || next.events == nil
+		if r.revisions = append(r.revisions, next); next.events == nil {
+			r.leaveOut("no watch saw some revisions, so the judge checked only the order of the answers until the next read of all keys")
+		}
 	}
-	if gaps {
-		r.leftOut = append(r.leftOut, "no watch saw some revisions, so the judge checked only the order of the answers until the next read of all keys")
+}
+
+// silentCauses returns the beginnings of all that can make one revision without an answer that says so: a write with an
+// unknown outcome, and a lease, when it ends. They are sorted.
+func (r *run) silentCauses() (begins []int64) {
+	const requests = 100 // more than any operation sends
+	for _, c := range r.calls {
+		if c.unknown() && c.aboutKeys() || c.Grant != nil {
+			begins = append(begins, c.in.Call)
+		}
 	}
+	for _, record := range r.unfinished {
+		begins = append(begins, slices.Repeat([]int64{record.Call}, requests)...)
+	}
+	slices.Sort(begins)
+	return begins
 }
 
 // witnesses returns the most complete witness of each revision.
@@ -106,7 +137,7 @@ func byRevision(events []history.Event) (groups [][]history.Event) {
 // explain finds the cause of the events of revision n. A write of a new value can be a cause only once. Other writes
 // stay among the unknown ones, because another one may have had the same effect.
 func (r *run) explain(n int64, w *witness, unknown *[]call) (next revision, fits bool) {
-	before, seen := r.revisions[n-1].keys, r.firstSight(n)
+	before, seen := r.revisions[n-1].keys, r.firstSight(n).in
 	for i, c := range *unknown {
 		if c.in.Call > seen.Return {
 			break
@@ -121,10 +152,12 @@ func (r *run) explain(n int64, w *witness, unknown *[]call) (next revision, fits
 			return revision{o.keys, true, o.events, c.in}, true
 		}
 	}
-	if old := before.get(w.events[0].Key); old != nil && old.Lease != 0 && sameEvents(w.events, deletions(before.attachedTo(old.Lease), n)) {
+	switch old := before.get(w.events[0].Key); {
+	case r.excused(seen):
+	case old != nil && old.Lease != 0 && sameEvents(w.events, deletions(before.attachedTo(old.Lease), n)):
 		r.endings = append(r.endings, ending{lease: old.Lease, revision: n, by: w.first.arrived(), in: w.first.in})
-	} else if !r.unfinished {
-		r.broken("change-has-a-cause", of(w.first.in, r.revisions[n-1].cause), "%s has %s at revision %d, but no request and no end of a lease does that", w.server, show(w.events), n)
+	default:
+		r.broken("change-has-a-cause", of(w.first.in, r.revisions[n-1].cause), "no request and no end of a lease explains revision %d%s", n, w.text())
 		return next, false
 	}
 	next = revision{keys: before, known: true, events: w.events}
@@ -147,25 +180,12 @@ func (r *run) checkAnswer(c call, o *outcome) bool {
 	if o.refusal == "" && reflect.DeepEqual(o.response, *c.Response) {
 		return true
 	}
-	got, want := firstDifference(*c.Response, o.response)
+	in := of(c.in, r.revisions[c.found()].cause)
 	if o.refusal != "" {
-		want = o.refusal
+		r.broken("answer-fits-revision", in, "%v succeeded, but at revision %d it must fail with %q", c, c.found(), o.refusal)
+		return false
 	}
-	r.broken("answer-fits-revision", of(c.in, r.revisions[c.found()].cause), "at revision %d, %s answered %s, but the writes up to there give %s", c.found(), c.Server, show(got), show(want))
+	got, want := differenceText(*c.Response, o.response)
+	r.broken("answer-fits-revision", in, "%v got %s, but the writes up to revision %d give %s", c, got, c.found(), want)
 	return false
-}
-
-// firstDifference returns the innermost parts in which two responses differ.
-func firstDifference(got, want history.Response) (any, any) {
-	for i := range min(len(got.Responses), len(want.Responses)) {
-		if got.Succeeded == want.Succeeded && !reflect.DeepEqual(got.Responses[i], want.Responses[i]) {
-			return firstDifference(got.Responses[i], want.Responses[i])
-		}
-	}
-	for i := range min(len(got.KVs), len(want.KVs)) {
-		if got.KVs[i] != want.KVs[i] {
-			return got.KVs[i], want.KVs[i]
-		}
-	}
-	return got, want
 }

@@ -3,6 +3,7 @@ package judge
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +16,7 @@ type step struct {
 	Report
 	wait     time.Duration // before it
 	overlaps bool          // it began before the step before it
+	endless  bool          // the run ends within it
 }
 
 // story is a history, and the promises that it breaks.
@@ -23,6 +25,18 @@ type story struct {
 	breaks []string
 	steps  []step
 	faults []string
+	says   string // the text of the first finding, if it is not ""
+	omits  string // a part of a text about a check that the judge has left out, if it is not ""
+}
+
+func (s story) saying(text string) story {
+	s.says = text
+	return s
+}
+
+func (s story) omitting(text string) story {
+	s.omits = text
+	return s
 }
 
 func legal(name string, steps ...step) story { return story{name: name, steps: steps} }
@@ -40,9 +54,17 @@ func tell(t *testing.T, stories ...story) {
 			if got = append(got, f.promise); len(f.records) == 0 {
 				t.Errorf("%s: %s names no operation", s.name, f.promise)
 			}
+			if t.Logf("%s: %s", f.promise, f.text); strings.ContainsAny(f.text, "{%") {
+				t.Errorf("%s: %q is not a plain sentence", s.name, f.text)
+			}
 		}
 		if !slices.Equal(got, s.breaks) {
 			t.Errorf("%s: breaks %q, want %q", s.name, got, s.breaks)
+		} else if s.says != "" && r.findings[0].text != s.says {
+			t.Errorf("%s: says %q, want %q", s.name, r.findings[0].text, s.says)
+		}
+		if !strings.Contains(strings.Join(r.leftOut, "\n"), s.omits) {
+			t.Errorf("%s: leaves out %q, want %q", s.name, r.leftOut, s.omits)
 		}
 	}
 }
@@ -57,9 +79,12 @@ func (s story) judge(t *testing.T) *run {
 			t.Fatal(err)
 		}
 		now += one.wait + 100*time.Millisecond
-		record := simclient.Record{Call: int64(10*i + 10), Return: int64(10*i + 15), Began: now - 100*time.Millisecond, Ended: now, Answer: text}
+		record := simclient.Record{Op: simclient.Op{Client: "c1", Number: i + 1}, Call: int64(10*i + 10), Return: int64(10*i + 15), Began: now - 100*time.Millisecond, Ended: now, Answer: text}
 		if len(one.Calls) == 1 && (call{Call: &one.Calls[0]}).unknown() {
 			record.Unknown, record.Return, record.Attempt, record.Answer = true, 1000, text, nil
+		}
+		if one.endless {
+			record.Unknown, record.Return, record.Answer = true, 1000, nil
 		}
 		if records = append(records, record); one.overlaps {
 			records[i].Call -= 11
@@ -72,6 +97,8 @@ func (s story) judge(t *testing.T) *run {
 	}
 	return r
 }
+
+func unfinished() step { return step{endless: true} }
 
 func asks(r Request) step { return step{Report: Report{Calls: []Call{{Server: "n1", Request: r}}}} }
 
@@ -122,6 +149,7 @@ func gone(key string, revision int64) Event {
 func events(all ...Event) Delivery { return Delivery{Events: all} }
 
 func watches(w Watch, deliveries ...Delivery) step {
+	w.Server = "n2"
 	return step{Report: Report{Watches: []Watch{w}, Deliveries: deliveries}}
 }
 

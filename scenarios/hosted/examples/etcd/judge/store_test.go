@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	. "raftsim/scenarios/hosted/examples/etcd/history"
-	"raftsim/scenarios/hosted/simclient"
 )
 
 func TestOrder(t *testing.T) {
@@ -19,7 +18,9 @@ func TestOrder(t *testing.T) {
 		breaks("read-is-current", "a read misses a write", put("a", "1").at(2), get("a").finds(1)),
 		breaks("read-is-current", "a value that was read is lost", put("a", "1"), old.finds(2, a), get("a").finds(1)),
 		breaks("read-is-current", "an event is lost", put("a", "1"), witnessed(Event{KV: a}), get("a").finds(1)),
-		breaks("revision-rises", "a later write has a lower revision", put("a", "1").at(3), put("b", "2").at(2)),
+		breaks("revision-rises", "a later write has a lower revision", put("z", "0"), put("a", "1").at(3), put("b", "2").at(2)).
+			saying("c1#3 put b=2 at n1 got revision 2, but c1#2 had seen revision 3 at n1"),
+		breaks("read-is-current", "a notified revision is lost", put("a", "1"), watches(Watch{Span: Span{Key: "b"}, Start: 1}, Delivery{Progress: 2}), get("a").finds(1)),
 		breaks("revision-rises", "two writes share a revision", put("a", "1").at(2), put("b", "2").at(2).overlapping()),
 		legal("a key is missing", keep.refused(NoKey), put("a", "1").at(2)),
 		breaks("read-is-current", "a key is not missing", put("a", "1").at(2), keep.refused(NoKey), get("a").finds(2, a)),
@@ -34,7 +35,10 @@ func TestUnknownOutcomes(t *testing.T) {
 	tell(t,
 		legal("a write never takes effect", put("a", "1"), get("a").finds(1)),
 		legal("a write takes effect late", put("a", "1"), get("a").finds(1), witnessed(Event{KV: a}), get("a").finds(2, a)),
-		breaks("answer-fits-revision", "a read lacks it", put("a", "1"), witnessed(Event{KV: a}), get("a").finds(2)),
+		breaks("answer-fits-revision", "a read lacks it", put("a", "1"), witnessed(Event{KV: a}), get("a").finds(2)).
+			saying("c1#3 get a at n1 got no key, but the writes up to revision 2 give a=1 (created 2, modified 2, version 1)"),
+		breaks("answer-fits-revision", "a serializable read lacks it", put("a", "1").at(2), read(Range{Span: Span{Key: "a"}, Serializable: true}).finds(2)),
+		breaks("answer-fits-revision", "a read of the future", read(Range{Span: Span{Key: "a"}, Revision: 2}).finds(1)),
 		breaks("change-has-a-cause", "no client wrote the value", put("a", "9"), witnessed(Event{KV: a})),
 		breaks("change-has-a-cause", "a refused write takes effect", put("a", "1").refused(NoLease), witnessed(Event{KV: a})),
 		breaks("change-has-a-cause", "the write began too late", witnessed(Event{KV: a}), put("a", "1")),
@@ -42,12 +46,20 @@ func TestUnknownOutcomes(t *testing.T) {
 		breaks("change-has-a-cause", "the revision leaps", put("a", "1").at(1<<40)),
 		breaks("answer-fits-revision", "a read of all keys ends a gap", put("a", "1"), read(Range{Span: Everything()}).finds(2, a), put("b", "2").at(3), get("a").finds(3)),
 	)
-	if r := legal("", put("a", "1"), get("a").finds(2, a)).judge(t); len(r.findings) > 0 || len(r.leftOut) != 1 {
-		t.Errorf("a revision without a witness: findings %v, left out %q", r.findings, r.leftOut)
-	}
-	if r, err := check([]simclient.Record{{Unknown: true}}, nil); err != nil || !r.unfinished {
-		t.Errorf("an operation under way: %v", err)
-	}
+}
+
+func TestGaps(t *testing.T) {
+	a := fresh("a", "1", 2)
+	tell(t,
+		legal("a revision has no witness", put("a", "1"), get("a").finds(2, a)).omitting("no watch saw"),
+		breaks("change-has-a-cause", "two revisions have one cause", put("a", "1"), get("a").finds(3, a)).
+			saying("c1#2 had seen revision 3 at n1, but no request and no end of a lease is left to make revision 3"),
+		breaks("change-has-a-cause", "the cause comes too late", get("a").finds(2, a), put("a", "1")),
+		breaks("change-has-a-cause", "a progress notification leaps", watches(Watch{Span: Span{Key: "a"}, Start: 1}, Delivery{Progress: 9})),
+		legal("an unfinished operation explains a change", unfinished(), witnessed(Event{KV: a})).omitting("within an operation"),
+		breaks("change-has-a-cause", "it explains no earlier one", put("a", "9"), witnessed(Event{KV: a}), unfinished()),
+		breaks("change-has-a-cause", "it explains no leap", unfinished(), put("a", "1").at(1<<40)),
+	)
 }
 
 func TestRanges(t *testing.T) {
@@ -106,6 +118,8 @@ func TestCompaction(t *testing.T) {
 		legal("history may be compacted", with(compact(3), past.finds(3, a), past.refused(Compacted))...),
 		legal("the revision of a compaction stays", with(compact(2).at(3), past.finds(3, a))...),
 		breaks("compaction-keeps-later-revisions", "it is gone", with(compact(2).at(3), past.refused(Compacted))...),
+		breaks("compaction-keeps-later-revisions", "an unfinished operation began later", with(past.refused(Compacted), unfinished())...),
+		breaks("answer-fits-revision", "a compaction of the future", with(compact(4).at(3))...),
 		breaks("compaction-lasts", "history comes back", with(compact(3).at(3), past.finds(3, a))...),
 		breaks("compaction-lasts", "a compaction succeeds twice", with(compact(3).at(3), compact(3).at(3))...),
 	)

@@ -43,13 +43,18 @@ func (c *cursor) take() bool {
 	case d.Created > 0 && c.watch.Start == 0:
 		c.next = d.Created + 1
 	case d.Compacted > 0:
-		asked := c.run.unfinished || c.compactions.at(d.Compacted, d.in) != nil
-		if !asked || d.Compacted <= max(c.watch.Start, c.last+1) {
-			return c.broken("compaction-keeps-later-revisions", 0, "was canceled for a compaction at revision %d, which takes nothing from it or which no client had asked for", d.Compacted)
+		if needs := max(c.watch.Start, c.last+1); d.Compacted <= needs {
+			return c.broken("compaction-keeps-later-revisions", 0, "was canceled for a compaction at revision %d, but it needs no revision before %d", d.Compacted, needs)
+		} else if c.compactions.at(d.Compacted, d.in) == nil && !c.run.excused(d.in) {
+			return c.broken("compaction-keeps-later-revisions", 0, "was canceled for a compaction at revision %d, but no client had asked for that", d.Compacted)
 		}
 	case d.Progress > 0:
 		if missing := c.firstMissing(d.Progress + 1); missing > 0 {
-			return c.lacks("watch-bookmarkable", missing, fmt.Sprintf("got a progress notification for revision %d", d.Progress))
+			what := "got a progress notification"
+			if c.watch.beginsWith(d) {
+				what += " as its first response,"
+			}
+			return c.lacks("watch-bookmarkable", missing, fmt.Sprintf("%s for revision %d", what, d.Progress))
 		}
 		c.bookmark, c.next = max(c.bookmark, d.Progress), max(c.next, d.Progress+1)
 	}
@@ -69,7 +74,7 @@ func (c *cursor) take() bool {
 func (c *cursor) checkPlace(e history.Event) bool {
 	switch missing := c.firstMissing(e.Mod); {
 	case c.delivered[change{e.Key, e.Mod}]:
-		return c.broken("watch-unique", e.Mod, "got the event of %s at revision %d again", e.Key, e.Mod)
+		return c.broken("watch-unique", e.Mod, "got %s of revision %d again", eventText(e), e.Mod)
 	case e.Mod < c.last:
 		return c.broken("watch-ordered", e.Mod, "got revision %d after revision %d", e.Mod, c.last)
 	case e.Mod == c.last:
@@ -94,11 +99,11 @@ func (c *cursor) checkEvents(got []history.Event) bool {
 		same := func(other history.Event) bool { return sameEvent(e, other) }
 		switch {
 		case !c.wants(e):
-			return c.broken("watch-filter", n, "got %s, which it did not ask for", show(e))
+			return c.broken("watch-filter", n, "got %s of revision %d, but it did not ask for that", eventText(e), n)
 		case slices.ContainsFunc(got[:i], same):
-			return c.broken("watch-unique", n, "got the event of %s at revision %d twice", e.Key, n)
+			return c.broken("watch-unique", n, "got %s of revision %d twice in one response", eventText(e), n)
 		case known && !slices.ContainsFunc(want, same):
-			return c.broken("watch-event-is-true", n, "got %s, but revision %d is %s", show(e), n, show(c.run.revisions[n].events))
+			return c.broken("watch-event-is-true", n, "got %s, but revision %d is %s", fullEventText(e), n, listText(c.run.revisions[n].events, fullEventText))
 		}
 		c.checkPrevious(e)
 	}
@@ -118,10 +123,19 @@ func (c *cursor) checkPrevious(e history.Event) {
 	}
 	switch want := c.run.revisions[e.Mod-1].keys.get(e.Key); {
 	case e.Prev != nil && (want == nil || *e.Prev != *want):
-		c.broken("watch-previous-value", e.Mod, "got the previous value %s at revision %d, but that was %s", show(e.Prev), e.Mod, show(want))
-	case e.Prev == nil && want != nil && c.watch.PrevKV && !c.run.unfinished && c.compactions.possible(c.delivery.in) < e.Mod:
-		c.broken("watch-previous-value", e.Mod, "got no previous value of %s at revision %d, although it was not compacted", e.Key, e.Mod)
+		c.broken("watch-previous-value", e.Mod, "got the previous value %s with revision %d, but revision %d has %s", keyText(e.Prev), e.Mod, e.Mod-1, keyText(want))
+	case e.Prev == nil && want != nil && c.watch.PrevKV && c.compactions.possible(c.delivery.in) < e.Mod && !c.run.excused(c.delivery.in):
+		where := "a later response"
+		if c.watch.beginsWith(c.delivery) {
+			where = "its first response"
+		}
+		c.broken("watch-previous-value", e.Mod, "got no previous value in %s, for %s of revision %d, but revision %d was not compacted", where, eventText(e), e.Mod, e.Mod-1)
 	}
+}
+
+// beginsWith reports whether a delivery is the first one after "created".
+func (w *watch) beginsWith(d delivery) bool {
+	return w.deliveries[slices.IndexFunc(w.deliveries, func(first delivery) bool { return first.Created == 0 })] == d
 }
 
 func (c *cursor) wants(e history.Event) bool {
@@ -157,12 +171,14 @@ func (c *cursor) firstMissing(end int64) int64 {
 // this very revision, the finding names the promise of the compaction.
 func (c *cursor) lacks(promise string, revision int64, what string) bool {
 	events, _ := c.owed(revision)
-	what += fmt.Sprintf(", and lacks events of revision %d: %s", revision, show(events))
+	if what += fmt.Sprint(", but it lacks events of revision ", revision); len(events) > 0 {
+		what += " (" + listText(events, eventText) + ")"
+	}
 	late := slices.ContainsFunc(c.watch.deliveries, func(d delivery) bool {
 		return d.Compacted > revision || d.Delivery != c.delivery.Delivery && slices.ContainsFunc(d.Events, func(e history.Event) bool { return e.Mod == revision })
 	})
 	if !late && c.compactions.at(revision, c.delivery.in) != nil && slices.ContainsFunc(events, func(e history.Event) bool { return e.Deleted }) {
-		promise, what = "compaction-keeps-its-revision", what+". That is the revision of a compaction"
+		promise, what = "compaction-keeps-its-revision", what+". A client had compacted at that revision"
 	}
 	return c.broken(promise, revision, "%s", what)
 }
@@ -172,6 +188,6 @@ func (c *cursor) broken(promise string, revision int64, format string, args ...a
 	if c.run.knows(revision) {
 		in = append(in, c.run.revisions[revision].cause)
 	}
-	c.run.broken(promise, in, "a watch at %s %s. The watch is %s", c.watch.Server, fmt.Sprintf(format, args...), show(c.watch.Watch))
+	c.run.broken(promise, in, "%v %s", c.watch, fmt.Sprintf(format, args...))
 	return false
 }

@@ -33,14 +33,21 @@ func TestWatches(t *testing.T) {
 		breaks("watch-atomic", "a revision is split", with(from(3, events(b), events(c)))...),
 		breaks("watch-resumable", "the first event is missing", with(from(4, events(d)))...),
 		breaks("watch-resumable", "an event after the creation is missing", with(from(0, Delivery{Created: 3}, events(d)))...),
-		breaks("watch-bookmarkable", "progress overtakes an event", with(from(2, events(a), Delivery{Progress: 3}, events(b, c)))...),
+		breaks("watch-bookmarkable", "progress overtakes an event", with(from(2, events(a), Delivery{Progress: 3}, events(b, c)))...).
+			saying("c1's watch of a..z from revision 2 at n2 got a progress notification for revision 3, but it lacks events of revision 3 (put b=2, put c=3)"),
+		breaks("watch-bookmarkable", "progress overtakes the first event", with(from(2, Delivery{Created: 5}, Delivery{Progress: 5}, events(a)))...).
+			saying("c1's watch of a..z from revision 2 at n2 got a progress notification as its first response, for revision 5, but it lacks events of revision 2 (put a=1)"),
+		breaks("watch-bookmarkable", "an event comes after its bookmark", with(from(0, Delivery{Created: 4}, Delivery{Progress: 4}, events(noA)))...),
+		breaks("watch-ordered", "an event comes before the creation", with(step{Report: Report{Deliveries: []Delivery{events(a)}}})...),
+		breaks("watch-atomic", "a revision is incomplete", with(from(3, events(b), events(noA)))...),
 		breaks("watch-starts-at-revision", "an event before the start", with(from(5, events(noA)))...),
 		breaks("watch-filter", "another key", with(watches(Watch{Span: Span{Key: "b"}, Start: 3}, events(b, c)))...),
 		breaks("watch-filter", "a deletion", with(watches(Watch{Span: Span{Key: "a"}, Start: 4, NoDelete: true}, events(noA)))...),
 		breaks("watch-event-is-true", "a new key seems old", with(from(5, events(Event{KV: KV{Key: "d", Value: "4", Create: 2, Mod: 5, Version: 2}})))...),
 		legal("a previous value", with(previous(&a.KV))...),
 		legal("it is compacted", with(compact(4), previous(nil))...),
-		breaks("watch-previous-value", "it is missing", with(previous(nil))...),
+		breaks("watch-previous-value", "it is missing", with(previous(nil))...).
+			saying("c1's watch of a from revision 4 at n2 got no previous value in its first response, for delete a of revision 4, but revision 3 was not compacted"),
 		breaks("watch-previous-value", "it is wrong", with(previous(&b.KV))...),
 		legal("a watch is compacted", with(compact(4).at(5), from(3, Delivery{Compacted: 4}))...),
 		breaks("compaction-keeps-later-revisions", "without a need", with(compact(4).at(5), from(4, Delivery{Compacted: 4}))...),
