@@ -67,7 +67,9 @@ func (f *File) chosen(seed uint64, family family) bool {
 	if !slices.Contains([]string{"torn", "goroutine", "aimed"}, family.name) { // these stop no server for long
 		percent = percent * stormOf(seed).breadth / 100
 	}
-	if focus == noFocus {
+	if len(f.survives) <= 3 {
+		percent = 90
+	} else if focus == noFocus {
 		percent = max(percent, 150/int64(len(f.survives)))
 	}
 	return (drawer{seed: seed}).between(family.name, 0, 99) < percent

@@ -38,9 +38,10 @@ type totals struct {
 	Errors    uint64            `json:"errors,omitempty"` // runs without a result
 	CPU       float64           `json:"cpu_seconds"`
 	Budget    float64           `json:"budget_seconds"`
-	CutShort  bool              `json:"cut_short"` // it has neither all hits nor used its budget
-	Signs     map[string]string `json:"signs"`     // by bug: the hash of the signs with which all runs were compared
-	Hits      map[string]moment `json:"hits"`      // by bug
+	CutShort  bool              `json:"cut_short"`         // it has neither all hits nor used its budget
+	Signs     map[string]string `json:"signs"`             // by bug: the hash of the signs with which all runs were compared
+	Hits      map[string]moment `json:"hits"`              // by bug
+	Failing   map[string]int    `json:"failing,omitempty"` // in a search: the runs with each finding
 }
 
 // moment is the end of a run.
@@ -59,7 +60,8 @@ type finding struct {
 // hunt is one general campaign. A folder of the store has its state and its seed files.
 type hunt struct {
 	totals
-	Findings []*finding `json:"findings"`
+	Findings  []*finding `json:"findings"`
+	Continued bool       `json:"continued,omitempty"` // it goes on from the results, so Findings lacks its first runs
 
 	target target
 	dir    string
@@ -68,7 +70,7 @@ type hunt struct {
 
 func newHunt(store string, t target, suffix string, bugs []*bug) *hunt {
 	name := t.name() + "-" + suffix
-	return &hunt{totals: totals{Name: name, Signs: map[string]string{}, Hits: map[string]moment{}}, target: t, dir: filepath.Join(store, name), bugs: bugs}
+	return &hunt{totals: totals{Name: name, Signs: map[string]string{}, Hits: map[string]moment{}, Failing: map[string]int{}}, target: t, dir: filepath.Join(store, name), bugs: bugs}
 }
 
 func (h *hunt) load() error {
@@ -108,10 +110,15 @@ func (h *hunt) done(budget float64) bool {
 	return !waits || h.CPU >= budget
 }
 
+// claimOf returns the folder that says that a range of seeds is taken.
+func (h *hunt) claimOf(first uint64) string {
+	return filepath.Join(filepath.Dir(h.dir), fmt.Sprint(".seeds-", first))
+}
+
 // claimSeeds takes the first range of the store that no campaign has.
 func (h *hunt) claimSeeds() error {
 	for first := uint64(firstSeed); h.FirstSeed == 0; first += rangeSize {
-		err := os.Mkdir(filepath.Join(filepath.Dir(h.dir), fmt.Sprint(".seeds-", first)), 0o755)
+		err := os.Mkdir(h.claimOf(first), 0o755)
 		if err == nil {
 			h.FirstSeed = first
 		} else if !errors.Is(err, fs.ErrExist) {
@@ -179,7 +186,12 @@ func (h *hunt) finding(identity string, at moment) *finding {
 		i, h.Findings = len(h.Findings), append(h.Findings, &finding{Identity: identity})
 	}
 	f := h.Findings[i]
-	f.Runs = slices.Compact(append(f.Runs, at))
+	if slices.Contains(f.Runs, at) {
+		return f
+	}
+	if f.Runs = append(f.Runs, at); h.bugs == nil {
+		h.Failing[identity]++
+	}
 	return f
 }
 
@@ -210,8 +222,8 @@ func (h *hunt) compareEarlierRuns(s *subject, out io.Writer) error {
 				runs = append(runs, f.Runs...)
 			}
 		}
-		if len(runs) > 0 && len(h.Builds) > 1 {
-			return fmt.Errorf("%s: %s has new signs, and other programs have made the earlier runs: delete %s", h.Name, b.ID, h.dir)
+		if h.Continued || len(runs) > 0 && len(h.Builds) > 1 {
+			return fmt.Errorf("%s: %s has new signs, and the earlier runs cannot be made again: delete %s", h.Name, b.ID, h.dir)
 		}
 		slices.SortFunc(runs, func(a, b moment) int { return int(a.Seed - b.Seed) })
 		delete(h.Hits, b.ID)

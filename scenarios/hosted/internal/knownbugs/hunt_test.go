@@ -3,6 +3,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -56,4 +57,11 @@ func TestFromCampaignsToThePage(t *testing.T) {
 
 	command(t, 0, "search --store store --budget 1ns", "log-default-search: finished; 1 runs", "1 x LIN/own-judge")
 	command(t, 0, "status --store store log", "log-default-search: not finished; 1 runs")
+
+	// Another store goes on after the runs of the results.
+	command(t, 0, "table --page page.md --store store")
+	command(t, 0, "search --store other --continue --budget 1ns", "log-default-search: finished; 1 runs")
+	spent := must((&options{examples: "examples"}).readResults())["log-default-search"].CPU
+	command(t, 0, fmt.Sprintf("search --store other --budget %.6fs", spent+1e-6), "log-default-search: finished; 2 runs", "seed 1030000001")
+	command(t, 2, "measure --store other", "X has new signs, and the earlier runs cannot be made again")
 }

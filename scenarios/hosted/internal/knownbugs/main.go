@@ -40,7 +40,7 @@ type options struct {
 	examples, store, page string
 	time, budget          time.Duration
 	similar               uint64
-	verbose               bool
+	verbose, continues    bool
 	only                  []string
 	systems               []*system
 }
@@ -61,6 +61,7 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 	flags.StringVar(&o.store, "store", "", "the `folder` from which campaigns resume; several commands may share it")
 	flags.DurationVar(&o.time, "time", 0, "start no run after this real time; 0 for no limit")
 	flags.DurationVar(&o.budget, "budget", time.Hour, "CPU time of each campaign")
+	flags.BoolVar(&o.continues, "continue", false, "a campaign that the store lacks goes on from the results, and not from its start")
 	flags.Uint64Var(&o.similar, "similar", 30, "similar runs of check")
 	flags.BoolVar(&o.verbose, "v", false, "list all findings; with check, print the events that signs see")
 	var words []string
@@ -118,6 +119,11 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	}
 	if o.store == "" || o.budget <= 0 || o.time < 0 {
 		return false, errors.New(command + " needs --store FOLDER, and times above 0")
+	}
+	if o.continues {
+		if err := o.continueResults(); err != nil {
+			return false, err
+		}
 	}
 	if command != "status" {
 		err = o.takeTurns(ctx, hunts, out)

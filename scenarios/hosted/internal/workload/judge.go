@@ -108,6 +108,13 @@ func (w *Workload) firstLost(read *operation) *operation {
 	return nil
 }
 
+// ownJudge is the rule of the judge of the client program. That judge has its own words for the answers, so its
+// violations repeat only those of up to shortAnswer bytes.
+const (
+	ownJudge    = "own-judge"
+	shortAnswer = 60
+)
+
 // contradiction returns a violation that names operations. The first one has the wrong answer.
 func contradiction(rule, text string, named []*operation) checker.Violation {
 	v := checker.Violation{Property: checker.Linearizability, Rule: rule, Detail: text}
@@ -123,7 +130,9 @@ func contradiction(rule, text string, named []*operation) checker.Violation {
 	var lines []string
 	for _, o := range slices.SortedFunc(slices.Values(named), func(a, b *operation) int { return int(a.call - b.call) }) {
 		end := fmt.Sprintf("unknown [step %d, ...]", o.beganStep)
-		if o.outcome == answered {
+		if o.outcome == answered && rule == ownJudge && len(o.answer) > shortAnswer {
+			end = fmt.Sprintf("answered [step %d, %d]", o.beganStep, o.endedStep)
+		} else if o.outcome == answered {
 			end = fmt.Sprintf("%s [step %d, %d]", o.answerText(), o.beganStep, o.endedStep)
 		} else if o.outcome == failed {
 			end = fmt.Sprintf("no effect [step %d]", o.beganStep)
@@ -205,7 +214,7 @@ func (w *Workload) reject(promise, text string, calls []int64) {
 	if promise != "" {
 		says += " that " + promise + " is broken"
 	}
-	v := contradiction("own-judge", fmt.Sprintf("%s: %.500s", says, text), named)
+	v := contradiction(ownJudge, fmt.Sprintf("%s: %.500s", says, text), named)
 	if v.Mark = cmp.Or(promise, v.Mark); len(named) == 0 || named[0].outcome != answered {
 		v.Step, v.At = w.config.Run.Kernel.Steps(), int64(w.now())
 	}
