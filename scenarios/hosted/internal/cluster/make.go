@@ -98,6 +98,15 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	}
 	c.Options.Cluster.Nodes = f.drawServers(seed)
 	d := drawer{seed, int64(c.Options.Cluster.Nodes), f.logsLeader()}
+	// Slow links and disks make all windows of races wider.
+	if slow := int64(min(t, f.plan.Timeout) / 100); slow > int64(time.Millisecond) {
+		if o := &c.Options; d.between("slow links", 0, 4) == 0 {
+			o.Network.Delay = time.Duration(d.between("network.delay", int64(time.Millisecond), slow))
+		}
+		if o := &c.Options; d.between("slow disks", 0, 4) == 0 {
+			o.Disk.SyncLatency = time.Duration(d.between("disk.sync_latency", slow/2, 2*slow))
+		}
+	}
 	if k := &c.Options.Faults; d.between("faults.meet", 0, 2) == 0 { // the cluster works for a while, and then much happens at once
 		k.Meet, k.MeetAt = sim.Ratio{Num: 3, Den: 4}, time.Duration(d.between("faults.meet_at", int64(k.Window/8), int64(k.Window*3/4)))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/scenarios/record"
+	"raftsim/sim"
 )
 
 // sign tells the hits of a bug from other findings.
@@ -19,6 +20,7 @@ type sign struct {
 	Record       []pattern // each matches an event
 	Order        []pattern // they match events in this order; one with ! matches none since the event before
 	Absent       []pattern // none matches an event
+	Cause        pattern   // matches an event at the time of the last fault that the violation needs
 }
 
 // anyServer stands for the number of one server, the same in all patterns of a sign.
@@ -71,12 +73,17 @@ func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
 			if at < 0 {
 				continue
 			}
-			if len(s.Record)+len(s.Order)+len(s.Absent) > 0 {
+			if len(s.Record)+len(s.Order)+len(s.Absent)+len(s.Cause) > 0 {
 				if err := r.recordEvents(); err != nil {
 					return "", "", err
 				}
 			}
-			if lacks = s.lacksIn(r.events, server); lacks == "" {
+			if lacks = s.lacksIn(r.events, server); lacks == "" && s.Cause != "" {
+				lacks, err = s.lacksCause(r, server)
+			}
+			if err != nil {
+				return "", "", err
+			} else if lacks == "" {
 				return r.result.Violations[at].Identity(), "", nil
 			}
 		}
@@ -95,6 +102,32 @@ func (s sign) lacksIn(events []string, server int) string {
 		return fmt.Sprintf("the events do not have the order %q", s.Order)
 	}
 	return ""
+}
+
+// lacksCause says why no event is the cause of the violation, or returns "". The run must break the rule if its faults end
+// with that event, and must not if they end just before it. Up to there, both runs equal the first one.
+func (s sign) lacksCause(r *trial, server int) (string, error) {
+	breaks := func(until sim.Time) (bool, error) {
+		cut, err := r.withFaultsBefore(until)
+		return err == nil && slices.ContainsFunc(cut.result.Violations, func(v checker.Violation) bool { return s.fitsIdentity(v.Identity()) }), err
+	}
+	matches := s.Cause.matcher(server)
+	for i, line := range r.events {
+		if !matches(line) {
+			continue
+		}
+		if after, err := breaks(r.record[i].At + 1); err != nil {
+			return "", err
+		} else if !after {
+			continue
+		}
+		before, err := breaks(r.record[i].At)
+		if !before {
+			return "", err
+		}
+		break
+	}
+	return fmt.Sprintf("no event that matches %q comes with the last fault that the violation needs", s.Cause), nil
 }
 
 // inOrder reports whether the events have the order of the patterns.

@@ -10,10 +10,13 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/kind"
 	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/hosted/internal/cluster"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
 )
 
 const (
@@ -107,7 +110,9 @@ type trial struct {
 	*subject
 	made   *scenarios.Case
 	result *scenarios.Result
-	events []string // after recordEvents
+	record []record.Event  // after recordEvents
+	events []string        // the same, as signs see them
+	listed *scenarios.Case // see withFaultsBefore
 }
 
 func (s *subject) run(c *scenarios.Case, o scenarios.RunOptions) (*trial, error) {
@@ -140,10 +145,37 @@ func (r *trial) recordEvents() error {
 	} else if rec.Digest != r.result.Digest {
 		return fmt.Errorf("the seed %d gives another run when it is recorded", r.made.Seed)
 	}
+	r.record = rec.Events
 	for i := range rec.Events {
 		r.events = append(r.events, eventLine(&rec.Events[i]))
 	}
 	return nil
+}
+
+// withFaultsBefore makes the run again without the faults from a time on. Call recordEvents before.
+func (r *trial) withFaultsBefore(until sim.Time) (*trial, error) {
+	v, err := r.catalogue.Vocabulary(r.made.Scenario)
+	if err != nil {
+		return nil, err
+	}
+	if r.listed == nil {
+		again, err := r.run(r.made, scenarios.RunOptions{Record: true, RecordCalm: true})
+		if err != nil {
+			return nil, err
+		}
+		r.listed = r.catalogue.ExplicitOperations(r.made, again.result.Recorded)
+	}
+	earlier := make(map[sim.Key]bool)
+	for i := range r.record {
+		if e := &r.record[i]; e.Kind == kind.Fault && e.At < until {
+			if d, err := v.ParseLine(e.Str("line")); err == nil {
+				earlier[d.Key] = true
+			}
+		}
+	}
+	cut := *r.listed
+	cut.Overrides = slices.DeleteFunc(slices.Clone(cut.Overrides), func(d sim.Disturbance) bool { return v.Class(d) == sim.ClassFault && !earlier[d.Key] })
+	return r.run(&cut, scenarios.RunOptions{})
 }
 
 // save writes the seed file of the run, about one of its findings.
