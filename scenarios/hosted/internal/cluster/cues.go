@@ -69,12 +69,13 @@ func blows() []blow {
 		{"kill", "is killed, and is back after %s", faults.PurposeCrashAt, 0, [...]uint64{4, 1, 4, 1}},
 		{"power", "loses power, and is back after %s", faults.PurposePowerAt, 0, [...]uint64{4, 1, 4, 2}},
 		{"term", "gets SIGTERM, and is back %s after its exit", purposeTermAt, 0, [...]uint64{2, 0, 1, 0}},
-		{"pause", "stands still for %s", faults.PurposePause, 0, [...]uint64{2, 0, 2, 4}},
+		{"pause", "stands still for %s", faults.PurposePause, 0, [...]uint64{1, 0, 1, 1}},
 		{"isolate", "is cut off from the other servers for %s", faults.PurposeIsolate, 0, [...]uint64{2, 0, 2, 2}},
 		{"deafen", "gets nothing from the other servers for %s", faults.PurposeIsolate, 1, [...]uint64{1, 0, 1, 1}},
 		{"mute", "cannot reach the other servers for %s", faults.PurposeIsolate, 2, [...]uint64{1, 0, 1, 1}},
 		{"stall", "completes no sync for %s", faults.PurposeStall, 0, [...]uint64{1, 0, 1, 2}},
 		{"reset", "has its connections with the other servers reset%.0s", purposeReset, resetServers, [...]uint64{2, 0, 1, 0}},
+		{"freeze", "stands still for %s, and gets the packets of the other servers only after that, in any order", faults.PurposePause, frozen, [...]uint64{1, 0, 1, 4}},
 	}
 }
 
@@ -185,7 +186,12 @@ func (w *world) strikeAimed(d sim.Disturbance) {
 	b := blows()[a.blow]
 	for _, id := range w.stage.Servers {
 		if [...]bool{targetSelf: id == self, targetLeader: id == w.leader, targetOthers: id != self, targetAll: true}[a.target] {
-			w.strike(sim.Disturbance{Key: sim.MakeKey(b.purpose, sim.Subject{A: id}), Value: sim.Value{N: b.n, At: d.Value.At, For: d.Value.For}})
+			v := sim.Value{N: b.n, At: d.Value.At, For: d.Value.For}
+			if b.purpose == faults.PurposePause && b.n == frozen {
+				w.node(id).freeze(v)
+				v.N = 0
+			}
+			w.strike(sim.Disturbance{Key: sim.MakeKey(b.purpose, sim.Subject{A: id}), Value: v})
 		}
 	}
 }

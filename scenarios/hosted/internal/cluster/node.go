@@ -33,6 +33,8 @@ type node struct {
 	installed int           // the build for which its files are written
 	worked    time.Duration // since the last answer to a client; see limitWork
 	held      int           // pauses of its process; Machine counts the suspensions
+	frozen    freeze
+	heard     sim.Time // when its last packet has arrived
 
 	retired     bool     // see operator.go
 	furtherArgs []string // from its last replacement
@@ -134,6 +136,10 @@ func (n *node) Deliver(ev sim.Event) {
 	}
 	switch ev.Kind {
 	case stage.EventMessage:
+		if n.holdsBack(ev) {
+			return
+		}
+		n.heard = n.world.stage.Kernel.Now()
 		n.sockets.Arrive(ev.Payload)
 	case eventSockets:
 		n.sockets.Wake()

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -31,13 +32,16 @@ func (w *world) askAtSend(key sim.Key) {
 	}
 }
 
+// reaction is the longest time from a packet to a send that counts. Sends at other times are mostly idle heartbeats.
+const reaction = 10 * time.Millisecond
+
 // sent is called after each write of a node to another machine.
 func (n *node) sent() {
 	w := n.world
 	s, now := &w.sends, w.stage.Kernel.Now()
 	switch {
 	case !n.survives(momentSent), len(s.waiting) == 0, now < sim.Time(s.waiting[0].Value.At), n.isClient(), w.faultsEnded:
-	case w.file.logsLeader() && w.leader != n.Proc:
+	case w.file.logsLeader() && w.leader != n.Proc, now > n.heard.Add(reaction):
 	case now < s.quiet && (s.last == n.Proc || !w.file.logsLeader()):
 	default:
 		d := s.waiting[0]
@@ -53,7 +57,7 @@ func (w *world) sendSlots() int {
 	if w.focus != focusLeader {
 		return int(stormOf(w.config.Seed).faults())
 	}
-	gaps := [...]int64{1, 3, 3, 4, 4, 6}
+	gaps := [...]int64{1, 3, 4, 4, 5, 6}
 	return int(int64(k.Window/max(k.Timeout, 1)) / gaps[(drawer{seed: w.config.Seed}).between("focus.gap", 0, int64(len(gaps))-1)])
 }
 
@@ -73,13 +77,13 @@ func (w *world) drawAtSend(words *sim.Words) sim.Value {
 		a.delay = drawDelay(words, k.Timeout)
 	}
 	gap, slot := int64(k.Window)/int64(w.sendSlots()), int64(w.drawing)
-	return sim.Value{N: a.number(), At: words.Between(slot*gap, (slot+1)*gap-1), For: words.Between(int64(k.Timeout), 4*int64(k.Timeout))}
+	return sim.Value{N: a.number(), At: words.Between(slot*gap, (slot+1)*gap-1), For: words.Between(int64(k.Timeout), 5*int64(k.Timeout))}
 }
 
 func atSendSpec() sim.Spec {
 	return sim.Spec{
 		Purpose: purposeAtSend, Name: "at-send", Fault: true, Timed: true, Fields: sim.FieldOrdinal, Value: aimFormat{},
-		Doc: "a fault strikes when the leader next sends data, from the given time on",
+		Doc: "a fault strikes when the leader next sends data just after it has got a packet, from the given time on",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			return aimedWords(d, "the leader has sent data", "it")
 		},
