@@ -158,101 +158,26 @@ func (s *search) shorterWindow() {
 	}
 }
 
-func (s *search) faultsByTime() []sim.Key {
-	keys := s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassFault) })
-	slices.SortStableFunc(keys, func(a, b sim.Key) int { return cmp.Compare(s.course.struck[a], s.course.struck[b]) })
-	return keys
-}
-
-func (s *search) withoutKeys(gone []sim.Key) *scenarios.Case {
-	return s.without(func(_ int, d *sim.Disturbance) bool { return slices.Contains(gone, d.Key) })
-}
-
-// dropLateFaults bisects for the last fault that the bug needs. The run stays the same up to the first fault that goes, so
-// these tries are not left to chance.
-func (s *search) dropLateFaults() {
-	byTime := s.faultsByTime()
-	for low, high := 0, len(byTime); low < high && !s.over(); {
-		middle := (low + high) / 2
-		if _, ok := s.first(1, func(int) *scenarios.Case { return s.withoutKeys(byTime[middle:]) }); ok {
-			high = middle
-		} else {
-			low = middle + 1
-		}
-	}
-}
-
-// dropEarlyFaults keeps only the last faults, or those that last until shortly before the last one. They then meet
-// another cluster, so each piece gets several tries.
-func (s *search) dropEarlyFaults() {
-	for byTime := s.faultsByTime(); len(byTime) > fewFaults && !s.over(); byTime = s.faultsByTime() {
-		last := s.course.struck[byTime[len(byTime)-1]]
-		_, ok := s.first(3*patience, func(i int) *scenarios.Case {
-			words := sim.KnobWords(uint64(len(byTime))<<32|uint64(i), "shrink.early")
-			var c *scenarios.Case
-			if piece := i % 6; piece%2 == 0 {
-				c = s.withoutKeys(byTime[:len(byTime)-[...]int{2, 3, fewFaults}[piece/2]])
-			} else {
-				since := last.Add(-s.best.Options.Faults.Timeout * [...]time.Duration{0, 1, 4}[piece/2])
-				c = s.without(func(_ int, d *sim.Disturbance) bool {
-					return s.is(*d, sim.ClassFault) && s.course.struck[d.Key].Add(time.Duration(d.Value.For)) < since
-				})
-			}
-			if c == nil || i < 6 {
-				return c
-			}
-			return s.vary(c, &words)
-		})
-		if !ok {
-			return
-		}
-		s.cutAtViolation()
-	}
-}
-
-// vary gives a candidate another chance. Without an earlier fault another server may lead, so it may also rotate the
-// names of the servers.
-func (s *search) vary(c *scenarios.Case, words *sim.Words) *scenarios.Case {
-	s.nudge(c, words)
-	servers := upTo(c.Options.Cluster.Nodes + c.Options.Cluster.Spares)
-	if by := words.Below(uint64(len(servers))); by > 0 && c.Options.Cluster.Spares == 0 {
-		return s.renumber(c, "n", slices.Concat(servers[by:], servers[:by]))
-	}
-	return c
-}
-
-// scatterFaults deletes drawn pieces of the faults.
-func (s *search) scatterFaults(tries int) {
-	for !s.over() {
-		byKind := s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassFault) })
-		byTime := s.faultsByTime()
-		if len(byKind) <= fewFaults {
-			tries = min(tries, patience, 3*len(byKind))
-		}
-		if !s.scatter(tries, byTime, byKind, s.withoutKeys, s.vary) {
-			return
-		}
-		if slices.ContainsFunc(s.faultsByTime(), func(k sim.Key) bool { return !slices.Contains(byTime, k) }) {
-			_, _ = s.trace() // the servers have other names; after an error, the faults only have no order
-		}
-	}
-}
-
 // scatterOperations deletes drawn pieces of the operations.
 func (s *search) scatterOperations() {
 	all := s.operations()
 	for !s.over() {
 		byClient := s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassOperation) })
 		byTime := slices.DeleteFunc(slices.Clone(all.keys), func(k sim.Key) bool { return !slices.Contains(byClient, k) })
-		if len(byTime) <= fewOperations || !s.scatter(patience, byTime, byClient, func(gone []sim.Key) *scenarios.Case { return all.without(gone, s.best) }, s.nudge) {
+		if len(byTime) <= fewOperations || !s.scatter(patience, byTime, byClient, func(gone []sim.Key, words *sim.Words, again bool) *scenarios.Case {
+			if again {
+				return s.nudge(all.without(gone, s.best), words)
+			}
+			return all.without(gone, s.best)
+		}) {
 			return
 		}
 	}
 }
 
-// scatter tries to delete one piece of some lines, which it has in two orders. It reports whether it did. A piece
-// that it has tried before gets another chance from vary.
-func (s *search) scatter(tries int, byTime, byKey []sim.Key, without func(gone []sim.Key) *scenarios.Case, vary func(*scenarios.Case, *sim.Words) *scenarios.Case) bool {
+// scatter tries to delete one piece of some lines, which it has in two orders. It reports whether it did. For a
+// piece that it has tried before, again is true.
+func (s *search) scatter(tries int, byTime, byKey []sim.Key, without func(gone []sim.Key, words *sim.Words, again bool) *scenarios.Case) bool {
 	if len(byTime) == 0 {
 		return false
 	}
@@ -268,12 +193,10 @@ func (s *search) scatter(tries int, byTime, byKey []sim.Key, without func(gone [
 		begin := int(words.Below(uint64(len(lines))))
 		gone := slices.Concat(lines[begin:], lines[:begin])[:size]
 		slices.SortFunc(gone, sim.Key.Compare)
-		c, name := without(gone), fmt.Sprint(gone)
-		if tried[name] {
-			c = vary(c, &words)
-		}
+		name := fmt.Sprint(gone)
+		again := tried[name]
 		tried[name] = true
-		return c
+		return without(gone, &words, again)
 	})
 	return ok
 }

@@ -31,11 +31,16 @@ type history struct {
 
 // operations returns the operations of the best case.
 func (s *search) operations() (h history) {
-	h.vocabulary = s.vocabulary
 	asked := make(times)
 	if _, err := s.runners[0].Run(s.best, scenarios.RunOptions{Until: s.until, Subjects: asked, Stop: stopper{s.ctx}}); err != nil {
-		return h
+		return history{vocabulary: s.vocabulary}
 	}
+	return s.historyOf(asked)
+}
+
+// historyOf returns the operations of the best case, from the times at which its run has asked about them.
+func (s *search) historyOf(asked times) (h history) {
+	h.vocabulary = s.vocabulary
 	for _, d := range s.best.Overrides { // sorted by key
 		if !s.is(d, sim.ClassOperation) {
 			continue
