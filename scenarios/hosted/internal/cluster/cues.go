@@ -251,6 +251,9 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 	case focused && kind == cueLog:
 		odds /= 4
 	}
+	if w.focus != noFocus && !focused { // the focus needs a cluster that works
+		odds *= 6
+	}
 	at, chosen := w.drawCue(words, odds)
 	if !chosen {
 		return sim.Value{}

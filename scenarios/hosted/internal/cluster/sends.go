@@ -19,6 +19,7 @@ type sends struct {
 	senders map[sim.Key]sim.ProcID // of those that have found their send
 	last    sim.ProcID             // its sends do not count before quiet
 	quiet   sim.Time               // the end of the last of these faults
+	drawn   int64                  // the noise draws the next slot after this time
 }
 
 // askAtSend asks the fates about a slot.
@@ -51,17 +52,16 @@ func (n *node) sent() {
 	}
 }
 
-// sendSlots returns the number of slots that the noise fills. With the shortest gap, each new leader is struck at once.
+// sendSlots returns the number of slots that the noise may fill.
 func (w *world) sendSlots() int {
-	k := &w.config.Faults
-	if w.focus != focusLeader {
-		return int(stormOf(w.config.Seed).faults())
+	if k := &w.config.Faults; w.focus == focusLeader {
+		return int(k.Window / max(k.Timeout, 1))
 	}
-	gaps := [...]int64{1, 3, 4, 4, 5, 6}
-	return int(int64(k.Window/max(k.Timeout, 1)) / gaps[(drawer{seed: w.config.Seed}).between("focus.gap", 0, int64(len(gaps))-1)])
+	return int(stormOf(w.config.Seed).faults())
 }
 
-// drawAtSend draws the fate of the slot that is asked about. Most of these faults last longer than an election.
+// drawAtSend draws the fate of the slot that is asked about. Most of these faults last longer than an election. Most storms
+// with this focus let the cluster recover after each one. The others strike each new leader at once.
 func (w *world) drawAtSend(words *sim.Words) sim.Value {
 	k, a, some := &w.config.Faults, aim{}, false
 	if w.focus != focusLeader && words.Below(2) == 0 {
@@ -76,8 +76,18 @@ func (w *world) drawAtSend(words *sim.Words) sim.Value {
 	if words.Below(4) == 0 {
 		a.delay = drawDelay(words, k.Timeout)
 	}
-	gap, slot := int64(k.Window)/int64(w.sendSlots()), int64(w.drawing)
-	return sim.Value{N: a.number(), At: words.Between(slot*gap, (slot+1)*gap-1), For: words.Between(int64(k.Timeout), 5*int64(k.Timeout))}
+	timeout := int64(k.Timeout)
+	v := sim.Value{N: a.number(), At: words.Between(0, int64(k.Window)-1), For: words.Between(timeout, 5*timeout)}
+	if w.focus == focusLeader {
+		v.At = w.sends.drawn + words.Between(timeout/2, 3*timeout/2)
+		if w.sends.drawn = v.At; (drawer{seed: w.config.Seed}).between("focus.hurry", 0, 3) != 0 {
+			w.sends.drawn += v.For
+		}
+	}
+	if v.At >= int64(k.Window) {
+		return sim.Value{}
+	}
+	return v
 }
 
 func atSendSpec() sim.Spec {

@@ -19,6 +19,8 @@ type Settings struct {
 	Unjudged map[string]int `toml:"unjudged"`
 	// Always names the operations that every run has. Each seed draws which of the others it has.
 	Always []string `toml:"always"`
+	// Seldom names the operations that only one run in five has, because they hinder the others.
+	Seldom []string `toml:"seldom"`
 	// Final is for the model own: the operations that must be answered after the faults. A client does the
 	// first one for every key at every server, the others once, and the first one again. It also repeats the first one
 	// until the cluster serves. Without Final, these are all operations that no client reserves, in the order of their names.
@@ -78,6 +80,7 @@ type verb struct {
 	does     effect
 	weight   uint64
 	always   bool // every seed has it
+	seldom   bool
 	reserved bool // only clients whose table names it do it
 }
 
@@ -119,7 +122,7 @@ func (s Settings) Plan() (*Plan, error) {
 	if err := p.chooseFinal(&s); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(p.addKinds(&s), p.markAlways(&s)); err != nil {
+	if err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s)); err != nil {
 		return nil, err
 	}
 	return p, nil
@@ -168,8 +171,8 @@ func validName(name string) bool {
 	return name != "" && strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
 }
 
-// markAlways also marks the write of a built-in model, without which a run would show nothing.
-func (p *Plan) markAlways(s *Settings) *SettingError {
+// markFrequencies reads Always and Seldom. Every run has the write of a built-in model, or it would show nothing.
+func (p *Plan) markFrequencies(s *Settings) *SettingError {
 	for _, name := range s.Always {
 		at := position(p.verbs, name)
 		if at < 0 {
@@ -179,6 +182,15 @@ func (p *Plan) markAlways(s *Settings) *SettingError {
 	}
 	if p.model != ownModel {
 		p.verbs[p.final[1]].always = true
+	}
+	for _, name := range s.Seldom {
+		at := position(p.verbs, name)
+		if at < 0 {
+			return wrong("seldom", "has %s, but there are only the operations %s", name, names(p.verbs))
+		} else if p.verbs[at].always {
+			return wrong("seldom", "has %s, which every run must have: remove it here", name)
+		}
+		p.verbs[at].seldom = true
 	}
 	return nil
 }

@@ -30,7 +30,7 @@ func (p *Plan) drawWeights(seed uint64) []uint64 {
 	weights, some := make([]uint64, len(p.verbs)), false
 	for at, v := range p.verbs {
 		words := sim.KnobWords(seed, "operation "+v.name)
-		if words.Below(100) < percent || v.always {
+		if share := words.Below(100); v.seldom && share < 20 || !v.seldom && share < percent || v.always {
 			weights[at], some = v.weight<<words.Below(4), some || !v.reserved
 		}
 	}
