@@ -72,6 +72,7 @@ func TestStalls(t *testing.T) {
 
 	for cue, want := range map[string]time.Duration{fmt.Sprint("stall #", place): began, fmt.Sprint("stall-end #", place): began + 70*ms} {
 		r = play(t, s, stall, "aimed n1 "+cue+" = at 0s for 100ms kill itself after 0s")
+		r.first(t, "n1", kindStalledAtEnd, "main.watchLocks")
 		if at := r.restartOf(t, "n1") - 100*ms; at < want || at > want+ms || len(r.events("n1", kind.Log, "held up")) > 0 {
 			t.Errorf("%s: the kill comes at %v; want %v, before the goroutine goes on", cue, at, want)
 		}

@@ -65,3 +65,41 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	command(t, 0, fmt.Sprintf("search --store other --budget %.6fs", spent+1e-6), "log-default-search: finished; 2 runs", "seed 1030000001")
 	command(t, 2, "measure --store other", "X has new signs, and the earlier runs cannot be made again")
 }
+
+// The server panics after its first restart. So the kill is the cause, and the pause before it and the panic after it are not.
+func TestCauseOfAViolation(t *testing.T) {
+	const bugs = `
+[[bug]]
+id = "X"
+title = "panics"
+version = "default"
+flags = ["--server-arg=panic"]
+case = "X.seed"
+why = "it cannot start again"
+[[bug.sign]]
+rule = "CRASH/program-ended"
+cause = '^n{N} ended'
+`
+	enterExample(t, bugs)
+	write("examples/log/X.seed", `-- case.toml --
+version = 1
+scenario = "mixed"
+seed = 1
+base = "calm"
+[cluster]
+nodes = 1
+[workload]
+application = "native"
+clients = 1
+[run]
+window = "1s"
+-- overrides --
+pause n1 #0 = at 100ms for 50ms
+crash-at n1 #0 = at 300ms for 50ms
+`)
+	command(t, 0, "check", "ok    X")
+	for _, other := range []string{"paused", "panicked"} {
+		write("examples/log/bugs.toml", strings.Replace(bugs, "} ended", "} "+other, 1))
+		command(t, 1, "check", "comes with the last fault that the violation needs")
+	}
+}

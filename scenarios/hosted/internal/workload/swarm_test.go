@@ -163,3 +163,53 @@ func TestMisuseOfTheOperator(t *testing.T) {
 		}
 	}
 }
+
+func TestClientSlowsDownAfterErrors(t *testing.T) {
+	h, words := habits{usual: 1000, pause: 10, burst: 1}, sim.KnobWords(1, "test")
+	for failures, want := range map[int][2]int64{2: {0, 20}, 4: {1000, 1000}, 100: {4000, 4000}} {
+		if pause, _ := h.drawPause(&words, failures, 1<<60); pause < want[0] || pause > want[1] {
+			t.Errorf("after %d errors, the pause is %d; want %v", failures, pause, want)
+		}
+	}
+}
+
+func TestSeldomOperationsAndFewOptions(t *testing.T) {
+	settings := operated()
+	settings.Seldom = []string{"move"}
+	b := newBench(t, settings)
+	moves, narrow := 0, 0
+	for seed := range uint64(200) {
+		if b.plan.drawWeights(seed)[position(b.plan.verbs, "move")] > 0 {
+			moves++
+		}
+		w, draws := &Workload{plan: b.plan, config: Config{Seed: seed}}, make(map[uint32]bool)
+		for draw := range uint32(100) {
+			draws[w.narrowed(choice{draw: draw})] = true
+		}
+		if len(draws) <= 8 {
+			narrow++
+		}
+	}
+	if moves < 20 || moves > 60 || narrow < 50 || narrow > 110 {
+		t.Errorf("of 200 runs, %d have the seldom operation, and %d few draws", moves, narrow)
+	}
+}
+
+func TestEagerClientAsksTheServerThatReturns(t *testing.T) {
+	b := newBench(t, operated())
+	b.play(newStore().serve)
+	w, asked := b.Workload, 0
+	w.asking, w.config.NextTurn = &w.clients[0], func() Turn { return Turn{At: w.now().Add(time.Second), Server: 2} }
+	w.asking.asked, w.asking.habits = 0, &habits{weights: []uint64{1}, weight: 1, usual: 1e8, pause: 1e12, burst: 1, stay: 1, eager: true, most: 1}
+	usual := sim.KeyedWords(w.config.Seed, sim.MakeKey(PurposeOperation, sim.Subject{A: w.asking.proc, Ordinal: 1}))
+	w.config.Servers = []sim.ProcID{1, 1}
+	w.config.Servers[1-usual.Below(2)] = 2 // the client would ask n1
+	for seed := range uint64(100) {
+		if words := sim.KnobWords(seed, "test"); choiceOf(w.Draw(&words).N).server == 2 {
+			asked++
+		}
+	}
+	if asked < 30 || asked > 70 {
+		t.Errorf("%d of 100 operations go to n2", asked)
+	}
+}

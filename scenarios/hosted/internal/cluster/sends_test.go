@@ -1,0 +1,76 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/internal/kind"
+	"raftsim/scenarios"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+func TestFaultAtASend(t *testing.T) {
+	r := play(t, systemOf(t, "gossip"), "at-send #0 = at 500ms for 200ms kill itself after 0s", "at-send #1 = at 510ms for 50ms pause others after 0s")
+	r.ends(t, "", "")
+	// n2 sends all the time, but only n1 reacts to a packet.
+	kill := r.first(t, "", kind.Fault, "when n1 has sent data, n1 is killed, and is back after 200ms")
+	if !slices.ContainsFunc(r.events("c1", kind.Completed, ""), func(e record.Event) bool { return e.At > kill.At && e.At < kill.At.Add(5*ms) }) || kill.At < sim.Time(500*ms) {
+		t.Errorf("the kill at %v must come while an answer is on its way", kill.At)
+	}
+	if pause := r.first(t, "n2", kind.Paused, ""); pause.At < kill.At.Add(200*ms) {
+		t.Errorf("the second fault at %v must wait for the end of the first one", pause.At)
+	}
+	r = play(t, systemOf(t, "", "#server", "leads = { log = 'never' }"), "at-send #0 = at 500ms for 200ms kill itself after 0s")
+	if r.Counts.Crashes > 0 {
+		t.Error("the fault strikes a server that does not lead")
+	}
+}
+
+func TestFreezeReordersThePast(t *testing.T) {
+	for blow, reorders := range map[string]bool{"pause": false, "freeze": true} {
+		r := play(t, systemOf(t, "gossip"), "at-send #0 = at 500ms for 300ms "+blow+" itself after 0s")
+		r.ends(t, "", "")
+		heard := r.events("n1", kind.Log, "heard")
+		if sorted := slices.IsSortedFunc(heard, func(a, b record.Event) int { return strings.Compare(a.Text, b.Text) }); sorted == reorders || len(heard) < 70 {
+			t.Errorf("%s: n1 has heard %d numbers; in their order: %v", blow, len(heard), sorted)
+		}
+	}
+}
+
+// Each focus gives its faults, in a longer window.
+func TestFocusOfAStorm(t *testing.T) {
+	s := systemOf(t, "locks")
+	cat := catalogueOf(t, s)
+	for focus, words := range map[focus]string{focusPlaces: "is about to go on in", focusLog: "logs a line like", focusLeader: "has sent data"} {
+		found := 0
+		for seed, runs := uint64(1), 0; runs < 24 && found == 0; seed++ {
+			if s.file.focusOf(seed) != focus {
+				continue
+			}
+			runs++
+			c, err := cat.Case("mixed", seed)
+			if err != nil || c.Options.Run.Window < 4*time.Second {
+				t.Fatalf("seed %d: %v, or a short window", seed, err)
+			}
+			rec, res, err := scenarios.NewRunner(cat).Record(c, nil, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			found += len(trial{res, rec}.events("", kind.Fault, words))
+		}
+		if found == 0 {
+			t.Errorf("focus %d: no fault with %q", focus, words)
+		}
+	}
+	few := systemOf(t, "", "#faults", "survives = ['kill']")
+	for seed := range uint64(50) {
+		if few.file.focusOf(seed) != noFocus {
+			t.Fatalf("seed %d has a focus, but the file permits no aimed faults", seed)
+		}
+	}
+}
