@@ -26,11 +26,25 @@ type habits struct {
 // drawWeights returns the weight of each verb in the runs of a seed. It is 0 for those that they lack.
 func (p *Plan) drawWeights(seed uint64) []uint64 {
 	words := sim.KnobWords(seed, "operations")
-	percent := oneOf[uint64](&words, 100, 75, 50, 33)
+	percent, narrow := oneOf[uint64](&words, 100, 75, 50, 33), words.Below(3) == 0
 	weights, some := make([]uint64, len(p.verbs)), false
+	var total uint64
+	for _, v := range p.verbs {
+		if !v.reserved {
+			total += v.weight
+		}
+	}
 	for at, v := range p.verbs {
-		words := sim.KnobWords(seed, "operation "+v.name)
-		if share := words.Below(100); v.seldom && share < 20 || !v.seldom && share < percent || v.always {
+		words, chance := sim.KnobWords(seed, "operation "+v.name), percent
+		switch {
+		case v.seldom:
+			chance = 20
+		case narrow && v.reserved:
+			chance = 25
+		case narrow: // about three verbs, mostly the heavy ones
+			chance = min(300*v.weight/max(total, 1), 75)
+		}
+		if words.Below(100) < chance || v.always {
 			weights[at], some = v.weight<<words.Below(4), some || !v.reserved
 		}
 	}
