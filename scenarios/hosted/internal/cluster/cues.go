@@ -75,7 +75,7 @@ func blows() []blow {
 		{"mute", "cannot reach the other servers for %s", faults.PurposeIsolate, 2, [...]uint64{1, 0, 1, 1}},
 		{"stall", "completes no sync for %s", faults.PurposeStall, 0, [...]uint64{1, 0, 1, 2}},
 		{"reset", "has its connections with the other servers reset%.0s", purposeReset, resetServers, [...]uint64{2, 0, 1, 0}},
-		{"freeze", "stands still for %s, and gets the packets of the other servers only after that, in any order", faults.PurposePause, frozen, [...]uint64{1, 0, 1, 4}},
+		{"freeze", "stands still for %s, and gets the packets of the other servers only after that", faults.PurposePause, frozen, [...]uint64{1, 0, 1, 4}},
 	}
 }
 

@@ -13,26 +13,28 @@ import (
 // frozen is blow.n of the pause that is a freeze.
 const frozen = 1
 
-// freeze is the last freeze of a node.
+// freeze is the last freeze of a node. Each link delivers its packets in their order, after a lag of its own.
 type freeze struct {
-	until  sim.Time
-	spread int64     // the packets arrive within so many nanoseconds after that
-	words  sim.Words // they depend only on the length, so a case without noise has the same
+	from, until sim.Time
+	spread      int64 // the longest lag, and the time in which a link delivers its packets
 }
 
+// freeze takes its random numbers from the length, so that a case without noise has the same.
 func (n *node) freeze(v sim.Value) {
-	k, f := &n.world.config.Faults, &n.frozen
-	f.until, f.words = max(f.until, sim.Time(min(v.At+v.For, int64(n.world.config.Window)))), sim.KnobWords(uint64(v.For), "freeze")
-	f.spread = logBelow(&f.words, int64(k.Timeout/10), 4)
+	words := sim.KnobWords(uint64(v.For), "freeze")
+	n.frozen = freeze{sim.Time(v.At), sim.Time(min(v.At+v.For, int64(n.world.config.Window))), logBelow(&words, int64(n.world.config.Faults.Timeout/100), 3)}
 }
 
 // holdsBack lets a packet arrive after the freeze, and reports whether it did.
 func (n *node) holdsBack(ev sim.Event) bool {
-	s, f := &n.world.stage, &n.frozen
+	s, f := &n.world.stage, n.frozen
 	if s.Kernel.Now() >= f.until || s.Network.Packet(ev.Payload).From > stage.ClientBase {
 		return false
 	}
-	ev.At = f.until.Add(time.Duration(f.words.Between(0, f.spread)))
+	const steps = 1024
+	words := sim.KnobWords(uint64(f.spread), "lag of "+stage.NameOf(s.Network.Packet(ev.Payload).From))
+	step := int64(s.Kernel.Now()-f.from) / (int64(f.until-f.from)/steps + 1)
+	ev.At = f.until.Add(time.Duration(words.Between(0, f.spread) + f.spread*step/steps))
 	s.Kernel.Schedule(ev)
 	return true
 }

@@ -4,7 +4,6 @@ package cluster
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -31,13 +30,14 @@ func TestFaultAtASend(t *testing.T) {
 	}
 }
 
-func TestFreezeReordersThePast(t *testing.T) {
-	for blow, reorders := range map[string]bool{"pause": false, "freeze": true} {
+func TestFreezeDelaysThePast(t *testing.T) {
+	for blow, delays := range map[string]bool{"pause": false, "freeze": true} {
 		r := play(t, systemOf(t, "gossip"), "at-send #0 = at 500ms for 300ms "+blow+" itself after 0s")
 		r.ends(t, "", "")
-		heard := r.events("n1", kind.Log, "heard")
-		if sorted := slices.IsSortedFunc(heard, func(a, b record.Event) int { return strings.Compare(a.Text, b.Text) }); sorted == reorders || len(heard) < 70 {
-			t.Errorf("%s: n1 has heard %d numbers; in their order: %v", blow, len(heard), sorted)
+		resumed := r.first(t, "n1", kind.Resumed, "").At
+		heard := slices.DeleteFunc(r.events("n1", kind.Log, "heard"), func(e record.Event) bool { return e.At < resumed })
+		if last := heard[13].At; (last > resumed) != delays || last > resumed.Add(4*ms) {
+			t.Errorf("%s: n1 goes on at %v, and has the packets of that time at %v", blow, resumed, last)
 		}
 	}
 }
