@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -71,6 +72,37 @@ func lag(o *operation) error {
 	defer o.Unlock()
 	if s := o.chosenStream(); s != nil {
 		s.restsUntil = time.Now().Add(pick(o, "for", 100*time.Millisecond, time.Second, 4*time.Second))
+	}
+	return nil
+}
+
+// flood fills the buffers of a stream whose reader rests. The server must then set its watches aside, and serve them later.
+func flood(o *operation) error {
+	o.Lock()
+	s := o.openStream(o.Server, &watcher{Watch: history.Watch{Span: history.Prefix(o.Key)}})
+	for range maxWatchers - 1 {
+		s.watchers = append(s.watchers, &watcher{Watch: history.Watch{Span: history.Prefix(o.Key), PrevKV: o.oneIn("previous", 2)}})
+	}
+	o.Unlock()
+	sleep(o.ctx, 50*time.Millisecond)
+	rest := pick(o, "for", time.Second, 3*time.Second)
+	o.Lock()
+	s.restsUntil = time.Now().Add(rest)
+	o.Unlock()
+	time.AfterFunc(rest+time.Second, func() {
+		o.Lock()
+		defer o.Unlock()
+		s.close()
+	})
+	// The first values fill the windows of gRPC. The server keeps 128 further responses of a stream.
+	for i := range 44 {
+		put := &history.Put{Key: o.Key, Value: fmt.Sprint(o.Value, "-", i)}
+		if i < 4 {
+			put.Value += "+20000"
+		}
+		if _, err := o.ask(history.Request{Put: put}); err != nil {
+			return err
+		}
 	}
 	return nil
 }
