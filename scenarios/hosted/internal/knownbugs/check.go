@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -44,7 +45,7 @@ func (o *options) check(s *system, b *bug, out io.Writer) (ok bool, err error) {
 	if c.Base.Noisy {
 		c = c.Explicit(r.result.Recorded)
 	}
-	before, err := subject.countHits(b, c, 1, o.similar)
+	before, _, err := subject.countHits(b, c, 1, o.similar)
 	if err != nil {
 		return false, err
 	}
@@ -53,7 +54,7 @@ func (o *options) check(s *system, b *bug, out io.Writer) (ok bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	after, err := fixed.countHits(b, c, 0, o.similar)
+	after, others, err := fixed.countHits(b, c, 0, o.similar)
 	if err != nil {
 		return false, err
 	}
@@ -62,11 +63,40 @@ func (o *options) check(s *system, b *bug, out io.Writer) (ok bool, err error) {
 		word = "FAIL"
 	}
 	fmt.Fprintf(out, "%s  %s: the case and %d similar runs show it %d times on %s, and %d times on %s\n", word, b.ID, o.similar, before+1, subject.version, after, fixed.version)
-	return after == 0, nil
+	if others > 0 {
+		fmt.Fprintf(out, "      on %s, %d of them break the same rule without the sign\n", fixed.version, others)
+	}
+	idle, err := fixed.idleFaults(c)
+	for _, line := range idle {
+		fmt.Fprintf(out, "      on %s, this fault does not strike, which makes the check weak: %s\n", fixed.version, line)
+	}
+	return after == 0, err
 }
 
-// countHits counts the similar runs with these numbers that show a bug.
-func (s *subject) countHits(b *bug, c *scenarios.Case, first, last uint64) (hits int, err error) {
+// idleFaults returns the lines of the faults of a case that its run lacks. Another release may not have their places.
+func (s *subject) idleFaults(c *scenarios.Case) (lines []string, err error) {
+	v, err := s.catalogue.Vocabulary(c.Scenario)
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.run(c, scenarios.RunOptions{})
+	if err == nil {
+		err = r.recordEvents()
+	}
+	if err != nil {
+		return nil, err
+	}
+	struck := r.faultsBefore(v, sim.Never)
+	for _, d := range c.Overrides {
+		if v.Class(d) == sim.ClassFault && !struck[d.Key] {
+			lines = append(lines, v.Line(d))
+		}
+	}
+	return lines, nil
+}
+
+// countHits counts the similar runs with these numbers that show a bug, and the others that break a rule of its signs.
+func (s *subject) countHits(b *bug, c *scenarios.Case, first, last uint64) (hits, others int, err error) {
 	v, err := s.catalogue.Vocabulary(c.Scenario)
 	for n := first; n <= last && err == nil; n++ {
 		var r *trial
@@ -76,9 +106,11 @@ func (s *subject) countHits(b *bug, c *scenarios.Case, first, last uint64) (hits
 		}
 		if identity != "" {
 			hits++
+		} else if err == nil && slices.ContainsFunc(r.result.Violations, func(v checker.Violation) bool { return b.mayHave(v.Identity()) }) {
+			others++
 		}
 	}
-	return hits, err
+	return hits, others, err
 }
 
 // similar returns a case with the same faults and operations; with n = 0, the case itself. Syncs take another time, and each

@@ -98,6 +98,9 @@ pause n1 #0 = at 100ms for 50ms
 crash-at n1 #0 = at 300ms for 50ms
 `)
 	command(t, 0, "check", "ok    X")
+	write("examples/log/X.seed", string(must(os.ReadFile("examples/log/X.seed")))+"goroutine n1 #1 = at 0s for 1ms\n")
+	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "fixed = 'default'\nwhy", 1))
+	command(t, 1, "check --similar 0", "does not strike, which makes the check weak: goroutine n1 #1")
 	for _, other := range []string{"paused", "panicked"} {
 		write("examples/log/bugs.toml", strings.Replace(bugs, "} ended", "} "+other, 1))
 		command(t, 1, "check", "comes with the last fault that the violation needs")

@@ -165,6 +165,14 @@ func (r *trial) withFaultsBefore(until sim.Time) (*trial, error) {
 		}
 		r.listed = r.catalogue.ExplicitOperations(r.made, again.result.Recorded)
 	}
+	earlier := r.faultsBefore(v, until)
+	cut := *r.listed
+	cut.Overrides = slices.DeleteFunc(slices.Clone(cut.Overrides), func(d sim.Disturbance) bool { return v.Class(d) == sim.ClassFault && !earlier[d.Key] })
+	return r.run(&cut, scenarios.RunOptions{})
+}
+
+// faultsBefore returns the faults that have struck before a time. Call recordEvents before.
+func (r *trial) faultsBefore(v *sim.Vocabulary, until sim.Time) map[sim.Key]bool {
 	earlier := make(map[sim.Key]bool)
 	for i := range r.record {
 		if e := &r.record[i]; e.Kind == kind.Fault && e.At < until {
@@ -173,9 +181,7 @@ func (r *trial) withFaultsBefore(until sim.Time) (*trial, error) {
 			}
 		}
 	}
-	cut := *r.listed
-	cut.Overrides = slices.DeleteFunc(slices.Clone(cut.Overrides), func(d sim.Disturbance) bool { return v.Class(d) == sim.ClassFault && !earlier[d.Key] })
-	return r.run(&cut, scenarios.RunOptions{})
+	return earlier
 }
 
 // save writes the seed file of the run, about one of its findings.
