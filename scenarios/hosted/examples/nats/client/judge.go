@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/scenarios/hosted/simclient"
 )
@@ -21,20 +20,20 @@ func judge(history []simclient.Record) error {
 	}
 	var all []error
 	for _, b := range v.broken {
-		all = append(all, simclient.Broken(b.promise, b.text, b.records...))
+		all = append(all, simclient.Broken(b.promise+b.after, b.text, b.records...))
 	}
 	return errors.Join(all...)
 }
 
-// verdict has the first breach of each promise, and what the judge has left out.
+// verdict has the first breach of each promise by each stream, and what the judge has left out.
 type verdict struct {
 	broken []breach
 	exempt []string
 }
 
 type breach struct {
-	promise, text string
-	records       []simclient.Record
+	promise, after, text string
+	records              []simclient.Record
 }
 
 func check(history []simclient.Record, faults []string) (*verdict, error) {
@@ -83,6 +82,7 @@ type ledger struct {
 	serverRemoved bool
 	unreported    []string // the values of operations that were still under way at the end
 	stored        []*stored
+	broken        []string // promises
 	verdict       *verdict
 }
 
@@ -134,51 +134,17 @@ func ledgersOf(history []simclient.Record, faults []string, v *verdict) (all []*
 
 // breaks notes that a promise is broken. The record with the wrong answer comes first.
 func (l *ledger) breaks(promise, text string, records ...*simclient.Record) {
-	if slices.ContainsFunc(l.verdict.broken, func(b breach) bool { return b.promise == promise }) {
+	if slices.Contains(l.broken, promise) {
 		return
 	}
-	b := breach{promise: promise, text: fmt.Sprintf("%s: %s", l.name(), text)}
+	l.broken = append(l.broken, promise)
+	b := breach{promise: promise, after: l.circumstance(promise), text: fmt.Sprintf("%s: %s", l.name(), text)}
 	for i, r := range records {
 		if r != nil && !slices.Contains(records[:i], r) {
 			b.records = append(b.records, *r)
 		}
 	}
 	l.verdict.broken = append(l.verdict.broken, b)
-}
-
-// name describes the stream and its life: "stream c1-1 (3 replicas, interest, memory; purge, update)".
-func (l *ledger) name() string {
-	p := l.policies[0]
-	kind, traits := "stream", fmt.Sprint(p.Replicas, " replicas")
-	if p.Bucket {
-		kind = "bucket"
-	}
-	if p.Retention != limits {
-		traits += ", " + string(p.Retention)
-	}
-	if p.Memory {
-		traits += ", memory"
-	} else if p.Compressed {
-		traits += ", compressed"
-	}
-	var life []string
-	for _, c := range l.changes {
-		switch c := c.is; {
-		case c.Does == updates && c.Policy.Replicas != p.Replicas:
-			life = append(life, "scale")
-		case c.Does == purges && c.Keep > 0 && !p.Bucket:
-			life = append(life, "purge-keep")
-		case c.Does != creates && c.Does != movesLeader && c.Consumer == "":
-			life = append(life, string(c.Does))
-		}
-	}
-	if l.serverRemoved {
-		life = append(life, string(removesServer))
-	}
-	if slices.Sort(life); len(life) > 0 {
-		traits += "; " + strings.Join(slices.Compact(life), ", ")
-	}
-	return fmt.Sprintf("%s %s (%s)", kind, l.id, traits)
 }
 
 // first returns the first change of a kind, or nil.

@@ -53,9 +53,7 @@ func (l *ledger) checkReplicas() {
 	for _, e := range l.endings {
 		switch e.is.Is {
 		case unequal:
-			if l.agesApart() {
-				l.verdict.leaveOut("replicas with a limit of age, after a fault of a clock")
-			} else {
+			if !l.agesApart() {
 				l.breaks("replicas-differ", e.is.Detail, e.Record)
 			}
 		case unread:
@@ -89,11 +87,6 @@ func (l *ledger) unconsumed(r, by event[reading]) (kept []message) {
 	return kept
 }
 
-// agesApart reports whether the replicas may disagree on the age of a message. Each one uses its own clock.
-func (l *ledger) agesApart() bool {
-	return l.struck("clock", "suspend") && slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 })
-}
-
 // checkStepBack judges two readings from one process, of which the later one ends earlier.
 func (l *ledger) checkStepBack(a, b event[reading]) {
 	at := slices.IndexFunc(l.stored, func(s *stored) bool { return s.Seq == a.is.To })
@@ -106,20 +99,26 @@ func (l *ledger) checkStepBack(a, b event[reading]) {
 	}
 }
 
-// checkRemovals checks that a message stays away after a confirmed purge or deletion.
+// checkRemovals checks that messages stay away after a confirmed purge or deletion. Of those that were stored before
+// it, a replica may have only as many as a purge was to keep. The purge of a key keeps only its own marker.
 func (l *ledger) checkRemovals() {
 	for _, c := range l.changes {
-		if !c.is.Done || c.is.Keep > 0 {
-			continue
-		}
-		for _, s := range l.stored {
-			if !c.is.covers(s.message) || !before(s.told, c.Record) {
+		for _, r := range l.reads {
+			if !c.is.Done || r.is.Leader == nil {
 				continue
 			}
-			for _, r := range l.reads {
-				if r.is.Leader != nil && r.is.has(s.Seq) {
-					l.breaks("removed-message-returned", fmt.Sprintf("%s has %v after a %s", r.Server, s.message, c.is.Does), r.Record, c.Record)
+			keep := c.is.Keep
+			if l.policies[0].Bucket {
+				keep = 0
+			}
+			var left []*stored
+			for _, s := range l.stored {
+				if c.is.covers(s.message) && before(s.told, c.Record) && r.is.has(s.Seq) {
+					left = append(left, s)
 				}
+			}
+			if uint64(len(left)) > keep {
+				l.breaks("removed-message-returned", fmt.Sprintf("%s has %v after a %s", r.Server, left[0].message, c.is.Does), r.Record, c.Record)
 			}
 		}
 	}

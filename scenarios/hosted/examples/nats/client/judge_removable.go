@@ -32,9 +32,23 @@ func (l *ledger) discardable(s *stored, by *simclient.Record) bool {
 
 // expired reports whether a message may have reached a limit of age.
 func (l *ledger) expired(s *stored, by *simclient.Record) bool {
-	return slices.ContainsFunc(l.policies, func(p policy) bool {
-		return p.Age > 0 && (by.Ended-s.write.Began > p.Age-time.Second || l.struck("clock"))
-	})
+	if slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 && by.Ended-s.write.Began > p.Age-time.Second }) {
+		return true
+	}
+	return l.agesApart()
+}
+
+// clocksApart reports whether the servers may disagree on the time. A machine's clock lags after it was suspended.
+func (l *ledger) clocksApart() bool { return l.struck("clock", "suspend") }
+
+// agesApart reports whether the replicas may disagree on the age of a message, and names that exemption. The leader
+// stamps a message, and each replica compares the stamp with its own clock.
+func (l *ledger) agesApart() bool {
+	apart := l.clocksApart() && slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 })
+	if apart {
+		l.verdict.leaveOut("a limit of age, after a fault of a clock")
+	}
+	return apart
 }
 
 // covers reports whether a change removes a message, if that is there.

@@ -11,6 +11,9 @@ import (
 // drawPolicy draws the settings of a new stream or bucket.
 func drawPolicy(op simclient.Op, bucket bool) policy {
 	all := len(simclient.Servers())
+	if plainStreams() {
+		return policy{Replicas: oneOf(op, "replicas", all, 3)}
+	}
 	p := policy{
 		Bucket: bucket, Replicas: oneOf(op, "replicas", all, all, all, 3, 3, 3, 3, 1),
 		Memory: op.Choose("memory", 8) == 7, Compressed: op.Choose("compressed", 8) == 7,
