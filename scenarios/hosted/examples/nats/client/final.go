@@ -22,6 +22,7 @@ const (
 type finalState struct {
 	failing time.Time // since when the current check fails
 	closed  bool      // there is nothing left to check
+	differs bool      // one replica has used up the patience
 	writes  bool      // the stream has answered a write
 	written uint64    // the sequence of that write, unless the stream is full
 	readAt  []string  // the servers whose replicas were checked
@@ -42,6 +43,10 @@ func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) erro
 	}
 	wait, p := patience, problem{is: stuck}
 	errors.As(err, &p)
+	if f.differs { // the judge only needs to know which replicas have a message
+		f.readAt, c.Reads = append(f.readAt, c.Server), append(c.Reads, p.reads...)
+		return nil
+	}
 	legal := p.is == unread || p.is == uneven
 	if legal || p.is == absent && !mustExist {
 		wait = shortPatience
@@ -52,7 +57,8 @@ func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) erro
 	if time.Since(f.failing) < wait {
 		return fmt.Errorf("%s: %w", cmp.Or(e.Consumer, e.Stream), err)
 	}
-	if f.closed = !legal; legal {
+	f.differs = p.is == unequal
+	if f.closed = !legal && !f.differs; !f.closed {
 		f.failing, f.readAt = time.Time{}, append(f.readAt, c.Server)
 	}
 	e.Is, e.Detail = p.is, err.Error()

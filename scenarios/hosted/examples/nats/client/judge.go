@@ -80,6 +80,7 @@ type ledger struct {
 	policies      []policy // all that the stream may have had
 	faults        []string
 	serverRemoved bool
+	updated       bool     // it may have got other limits
 	unreported    []string // the values of operations that were still under way at the end
 	stored        []*stored
 	broken        []string // promises
@@ -126,10 +127,12 @@ func ledgersOf(history []simclient.Record, faults []string, v *verdict) (all []*
 		}
 	}
 	removed := of("").first(removesServer, "") != nil
+	all = slices.DeleteFunc(all, func(l *ledger) bool { return len(l.policies) == 0 })
 	for _, l := range all {
 		l.serverRemoved, l.unreported = removed, unreported
+		l.updated = slices.Contains(l.life(), string(updates))
 	}
-	return slices.DeleteFunc(all, func(l *ledger) bool { return len(l.policies) == 0 }), nil
+	return all, nil
 }
 
 // breaks notes that a promise is broken. The record with the wrong answer comes first.

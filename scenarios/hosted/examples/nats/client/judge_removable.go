@@ -25,9 +25,29 @@ func (l *ledger) discardable(s *stored, by *simclient.Record) bool {
 	later, bytes := l.after(s, "")
 	ofSubject, _ := l.after(s, s.Subject)
 	return l.expired(s, by) || slices.ContainsFunc(l.policies, func(p policy) bool {
+		p = l.binding(p)
 		return p.Messages > 0 && later >= p.Messages || p.PerSubject > 0 && ofSubject >= p.PerSubject ||
 			p.Bytes > 0 && bytes+sizeOf(s.write.is) > p.Bytes
 	})
+}
+
+// binding returns a policy without the limits that cannot remove a message. A stream that discards new messages keeps the
+// old ones, and a limit for each subject can keep a stream below its other limits. Neither holds while an update lowers them.
+func (l *ledger) binding(p policy) policy {
+	if l.updated {
+		return p
+	}
+	if most := p.PerSubject * mostSubjects; p.DiscardNew {
+		p.Messages, p.Bytes = 0, 0
+	} else if most > 0 {
+		if most <= p.Messages {
+			p.Messages = 0
+		}
+		if most*sizeOf(write{Size: mostPadding}) <= p.Bytes {
+			p.Bytes = 0
+		}
+	}
+	return p
 }
 
 // expired reports whether a message may have reached a limit of age.

@@ -124,6 +124,9 @@ func TestJudge(t *testing.T) {
 		{"a purge goes too far", "message-lost", []step{plain, put("1a"), put("2b"), done(change{Does: purges, Seq: 2}), left(2)}},
 		{"a purge keeps one", "", []step{plain, put("1a"), put("2b"), done(change{Does: purges, Keep: 1}), left(2, "2b")}},
 		{"a purge keeps too few", "message-lost", []step{plain, put("1a"), put("2b"), done(change{Does: purges, Keep: 2}), left(2, "2b")}},
+		{"a purge keeps too many", "removed-message-returned", []step{plain, put("1a"), put("2b"), done(change{Does: purges, Keep: 1}), left(2, "1a", "2b")}},
+		{"it keeps an older one", "", []step{plain, put("1a"), put("2b"), tried(change{Does: deletesMessage, Seq: 2}), done(change{Does: purges, Keep: 1}), put("3c"), left(3, "1a", "3c")}},
+		{"a purged key is back", "removed-message-returned", []step{made(policy{Bucket: true}), put("1a"), done(change{Does: purges, Subject: "s.a", Keep: 1}), left(2, "1a")}},
 		{"a deleted message", "", []step{plain, put("1a"), done(change{Does: deletesMessage, Seq: 1}), left(1)}},
 		{"it comes back", "removed-message-returned", []step{plain, put("1a"), done(change{Does: deletesMessage, Seq: 1}), left(1, "1a")}},
 
@@ -131,6 +134,9 @@ func TestJudge(t *testing.T) {
 		{"it is not reached", "message-lost", []step{made(policy{Messages: 2}), put("1a"), put("0c"), put("2b"), left(2, "2b")}},
 		{"a limit by subject", "", []step{made(policy{PerSubject: 1}), put("1a"), put("2b"), left(2, "2b")}},
 		{"it takes another subject", "message-lost", []step{made(policy{PerSubject: 1}), put("1a"), put("2B"), left(2, "2B")}},
+		{"that limit keeps the stream below another one", "message-lost", []step{made(policy{PerSubject: 1, Messages: 4}), put("1A"), put("2a"), put("3b"), put("4c"), put("5d"), left(5, "5d")}},
+		{"a full stream refuses new messages", "message-lost", []step{made(policy{PerSubject: 1, Bytes: 600, DiscardNew: true}), put("1A"), put("2a"), put("3b"), left(3, "3b")}},
+		{"an update lowers its limit", "", []step{plain, put("1a"), put("2b"), done(change{Does: updates, Policy: &policy{Messages: 1, DiscardNew: true}}), left(2, "2b")}},
 		{"a limit of bytes", "", []step{made(policy{Bytes: 1000}), put("1a"), sent("2b", write{Size: 900}), left(2, "2b")}},
 		{"a limit of age", "", []step{made(policy{Age: time.Minute}), put("1a"), later(time.Minute, left(1))}},
 		{"it comes early", "message-lost", []step{made(policy{Age: time.Minute}), put("1a"), left(1)}},
@@ -195,12 +201,42 @@ func TestFewFaultsExcuseALoss(t *testing.T) {
 		fault, broken string
 	}{
 		{policy{Memory: true}, "kill", ""}, {policy{Memory: true}, "partition", "message-lost"}, {policy{}, "power", "message-lost"},
+		{policy{Age: time.Minute}, "clock", ""}, {policy{Age: time.Minute}, "suspend", ""}, {policy{Age: time.Minute}, "pause", "message-lost"}, {policy{}, "suspend", "message-lost"},
 		{policy{Replicas: 1}, "rot", ""}, {policy{Replicas: 1}, "power", "message-lost"}, {policy{}, "rot", "message-lost"},
 	} {
 		broken, exempt := judged(t, []step{made(test.policy), put("1a"), left(0)}, test.fault)
 		if broken != test.broken || exempt != (broken == "") {
 			t.Errorf("%+v: the judge finds %q, and its exemption is %v", test, broken, exempt)
 		}
+	}
+}
+
+func TestNamesTellTheCircumstance(t *testing.T) {
+	differs, stalls := ends("", unequal), ends("", stuck)
+	limited, scaled := done(change{Does: updates, Policy: &policy{Replicas: 3, Messages: 5}}), done(change{Does: updates, Policy: &policy{Replicas: 5}})
+	for _, test := range []struct {
+		steps       []step
+		fault, name string
+	}{
+		{[]step{differs}, "kill", "replicas-differ"},
+		{[]step{limited, done(change{Does: purges, Keep: 1}), differs}, "kill", "replicas-differ-after-purge-with-keep"},
+		{[]step{scaled, limited, differs}, "kill", "replicas-differ-after-new-limits"},
+		{[]step{scaled, differs}, "kill", "replicas-differ-after-new-peers"},
+		{[]step{limited, stalls}, "kill", "stream-stuck"},
+		{[]step{scaled, stalls}, "full-disk", "stream-stuck-after-disk-error"},
+	} {
+		v, _ := check(historyOf(append([]step{made(policy{})}, test.steps...)), []string{test.fault})
+		if len(v.broken) != 1 || v.broken[0].promise+v.broken[0].after != test.name {
+			t.Errorf("the judge finds %+v, want %s", v.broken, test.name)
+		}
+	}
+}
+
+func TestOneStreamDoesNotHideAnother(t *testing.T) {
+	second, gone := made(policy{}), ends("", absent)
+	second.Changes[0].Stream, gone.Endings[0].Stream = "t", "t"
+	if v, _ := check(historyOf([]step{made(policy{}), second, ends("", absent), gone}), nil); len(v.broken) != 2 {
+		t.Errorf("the judge finds %+v, want two breaches", v.broken)
 	}
 }
 

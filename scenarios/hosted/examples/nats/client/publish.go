@@ -12,9 +12,14 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
+const (
+	mostPadding  = 20_000 // bytes of a message
+	mostSubjects = 4      // of a stream: those of drawKey, and that of the last write
+)
+
 // draft returns a write to a stream.
 func (c *call) draft(s *stream) write {
-	size := oneOf(c.Op, "size", 0, 0, 0, 0, 0, 300, 5_000, 20_000)
+	size := oneOf(c.Op, "size", 0, 0, 0, 0, 0, 300, 5_000, mostPadding)
 	return write{Stream: s.id, message: message{Subject: c.drawSubject(s), Value: c.Value}, Size: size}
 }
 

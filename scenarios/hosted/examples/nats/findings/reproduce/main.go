@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -18,9 +19,12 @@ import (
 
 // Each function reports whether its defect has shown.
 var defects = map[string]func(program string) bool{
-	"purge-keep-undone":       purgeKeepUndone,
-	"limited-messages-return": limitedMessagesReturn,
-	"compressed-block-cut":    compressedBlockCut,
+	"purge-keep-undone":        purgeKeepUndone,
+	"limited-messages-return":  limitedMessagesReturn,
+	"compressed-block-cut":     compressedBlockCut,
+	"limits-take-live-message": limitsTakeLiveMessage,
+	"replay-under-new-limits":  replayUnderNewLimits,
+	"block-without-key":        blockWithoutKey,
 }
 
 func main() {
@@ -46,7 +50,7 @@ func (c *cluster) differAfterKill() bool {
 }
 
 func purgeKeepUndone(program string) bool {
-	c := startCluster(program, 3, "always")
+	c := startCluster(program, 3)
 	defer c.close()
 	s := c.create(jetstream.StreamConfig{Replicas: 3})
 	c.publish(10)
@@ -56,7 +60,7 @@ func purgeKeepUndone(program string) bool {
 }
 
 func limitedMessagesReturn(program string) bool {
-	c := startCluster(program, 1, "always")
+	c := startCluster(program, 1)
 	defer c.close()
 	c.create(jetstream.StreamConfig{MaxMsgs: 5})
 	c.publish(10)
@@ -68,7 +72,7 @@ func limitedMessagesReturn(program string) bool {
 }
 
 func compressedBlockCut(program string) bool {
-	c := startCluster(program, 3, "always")
+	c := startCluster(program, 3)
 	defer c.close()
 	c.create(jetstream.StreamConfig{Replicas: 3, Compression: jetstream.S2Compression, MaxBytes: 120_000}) // blocks of 32 KB
 	c.publish(10)
@@ -80,4 +84,37 @@ func compressedBlockCut(program string) bool {
 	counts := c.messages()
 	fmt.Println("after five more messages:", counts)
 	return counts[0] != counts[1]
+}
+
+func limitsTakeLiveMessage(program string) bool {
+	c := startCluster(program, 1)
+	defer c.close()
+	c.create(jetstream.StreamConfig{MaxMsgs: 5, MaxMsgsPerSubject: 1})
+	must(c.js.Publish(context.Background(), "rare", []byte("value")))
+	c.publish(5)
+	return c.differAfterKill()
+}
+
+func replayUnderNewLimits(program string) bool {
+	c := startCluster(program, 3)
+	defer c.close()
+	c.create(jetstream.StreamConfig{Replicas: 3, MaxMsgs: 5})
+	c.publish(10)
+	c.create(jetstream.StreamConfig{Replicas: 3})
+	return c.differAfterKill()
+}
+
+// blockWithoutKey does not wait for a kill in the right millisecond. It makes the empty file that such a kill leaves.
+func blockWithoutKey(program string) bool {
+	c := startCluster(program, 1, "key: secret")
+	defer c.close()
+	c.create(jetstream.StreamConfig{})
+	c.publish(10)
+	c.kill(0)
+	check(os.WriteFile(filepath.Join(c.dir, "n1/jetstream/APP/streams/S/msgs/2.blk"), nil, 0o600))
+	c.start(0)
+	first := c.messages()
+	c.restart(0)
+	fmt.Println("messages after the first start:", first, "and after the second:", c.messages())
+	return first[0] != 10
 }

@@ -24,8 +24,8 @@ type cluster struct {
 	js           jetstream.JetStream
 }
 
-// startCluster starts the servers. One server has no cluster.
-func startCluster(program string, count int, sync string) *cluster {
+// startCluster starts the servers, with further options of JetStream. One server has no cluster.
+func startCluster(program string, count int, options ...string) *cluster {
 	c := &cluster{program: program, dir: must(os.MkdirTemp("", "nats")), processes: make([]*exec.Cmd, count)}
 	var urls, routes []string
 	for i := range count {
@@ -36,8 +36,8 @@ func startCluster(program string, count int, sync string) *cluster {
 		config := fmt.Sprintf(`server_name: n%d, listen: "127.0.0.1:%d"
 			accounts { APP { jetstream: enabled, users: [{user: app, password: app}] }, SYS { users: [{user: operator, password: operator}] } }
 			system_account: SYS
-			jetstream { store_dir: %q, sync_interval: %q }
-			`, i+1, c.ports[i], filepath.Join(c.dir, fmt.Sprint("n", i+1)), sync)
+			jetstream { store_dir: %q, sync_interval: always, %s }
+			`, i+1, c.ports[i], filepath.Join(c.dir, fmt.Sprint("n", i+1)), strings.Join(options, ", "))
 		if count > 1 {
 			config += fmt.Sprintf("cluster { name: c, listen: %q, routes: %s }\n", strings.TrimPrefix(routes[i], "nats://"), must(json.Marshal(routes)))
 		}
@@ -84,7 +84,7 @@ func (c *cluster) close() {
 
 // create makes the stream S, as soon as the servers have a leader.
 func (c *cluster) create(config jetstream.StreamConfig) jetstream.Stream {
-	config.Name, config.Subjects = "S", []string{"s"}
+	config.Name, config.Subjects = "S", []string{"s", "rare"}
 	return retry(func(ctx context.Context) (jetstream.Stream, error) { return c.js.CreateOrUpdateStream(ctx, config) })
 }
 
