@@ -74,6 +74,8 @@ func (l *ledger) circumstance(promise string) string {
 		return "-after-purge-with-keep"
 	case content && had(updates):
 		return "-after-new-limits"
+	case strings.HasSuffix(promise, "-stuck") && l.policies[0].Compressed && !l.policies[0].Memory:
+		return "-with-compression"
 	case l.struck("full-disk", "failed-sync", "read-error"):
 		return "-after-disk-error"
 	case had(scales, movesPeer, removesPeer, removesServer):
