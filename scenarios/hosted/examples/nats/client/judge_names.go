@@ -69,13 +69,20 @@ func (l *ledger) circumstance(promise string) string {
 		return slices.ContainsFunc(words, func(w action) bool { return slices.Contains(life, string(w)) })
 	}
 	content := promise == "replicas-differ" || promise == "removed-message-returned" || strings.Contains(promise, "lost")
+	p := l.policies[0]
 	switch {
 	case content && had(purgesKeep):
 		return "-after-purge-with-keep"
 	case content && had(updates):
 		return "-after-new-limits"
-	case strings.HasSuffix(promise, "-stuck") && l.policies[0].Compressed && !l.policies[0].Memory:
+	case content && p.PerSubject > 0 && p.Messages+p.Bytes > 0 && !p.DiscardNew:
+		return "-with-two-limits"
+	case promise == "delivered-after-confirmed-ack" && slices.ContainsFunc(l.policies, func(p policy) bool { return p.Replicas == 1 }):
+		return "-with-one-replica"
+	case strings.HasSuffix(promise, "-stuck") && p.Compressed && !p.Memory:
 		return "-with-compression"
+	case strings.HasPrefix(promise, "consumer-") && l.struck("sigterm", "upgrade"):
+		return "-after-sigterm"
 	case l.struck("full-disk", "failed-sync", "read-error"):
 		return "-after-disk-error"
 	case had(scales, movesPeer, removesPeer, removesServer):

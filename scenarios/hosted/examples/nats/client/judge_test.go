@@ -222,6 +222,7 @@ func TestNamesTellTheCircumstance(t *testing.T) {
 		{[]step{limited, done(change{Does: purges, Keep: 1}), differs}, "kill", "replicas-differ-after-purge-with-keep"},
 		{[]step{scaled, limited, differs}, "kill", "replicas-differ-after-new-limits"},
 		{[]step{scaled, differs}, "kill", "replicas-differ-after-new-peers"},
+		{[]step{done(change{Does: addsConsumer, Consumer: "o"}), ends("o", absent)}, "upgrade", "consumer-disappeared-after-sigterm"},
 		{[]step{limited, stalls}, "kill", "stream-stuck"},
 		{[]step{scaled, stalls}, "full-disk", "stream-stuck-after-disk-error"},
 	} {

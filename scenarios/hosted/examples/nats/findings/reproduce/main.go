@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 )
@@ -25,6 +26,8 @@ var defects = map[string]func(program string) bool{
 	"limits-take-live-message": limitsTakeLiveMessage,
 	"replay-under-new-limits":  replayUnderNewLimits,
 	"block-without-key":        blockWithoutKey,
+	"shutdown-drops-consumers": shutdownDropsConsumers,
+	"confirmed-ack-forgotten":  confirmedAckForgotten,
 }
 
 func main() {
@@ -117,4 +120,49 @@ func blockWithoutKey(program string) bool {
 	c.restart(0)
 	fmt.Println("messages after the first start:", first, "and after the second:", c.messages())
 	return first[0] != 10
+}
+
+// shutdownDropsConsumers stops a server at several times after its start, so that one of them is during its recovery.
+func shutdownDropsConsumers(program string) bool {
+	c := startCluster(program, 3)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{Replicas: 3})
+	for delay := 100 * time.Millisecond; delay < 300*time.Millisecond; delay += 5 * time.Millisecond {
+		config := jetstream.ConsumerConfig{Durable: fmt.Sprint("C", delay.Milliseconds()), Replicas: 3}
+		retry(func(ctx context.Context) (jetstream.Consumer, error) { return s.CreateOrUpdateConsumer(ctx, config) })
+		c.kill(0)
+		c.start(0)
+		time.Sleep(delay)
+		c.restart(0)
+		time.Sleep(time.Second)
+	}
+	time.Sleep(30 * time.Second) // until it looks for orphans
+	var counts []uint64
+	for _, u := range c.usage() {
+		counts = append(counts, u.Consumers)
+	}
+	fmt.Println("consumers on each server:", counts)
+	return counts[0] != counts[1]
+}
+
+func confirmedAckForgotten(program string) bool {
+	c := startCluster(program, 1)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{})
+	c.publish(10)
+	consumer := must(s.CreateConsumer(context.Background(), jetstream.ConsumerConfig{Durable: "C", AckWait: time.Second}))
+	take := func() (count int) {
+		for m := range retry(func(context.Context) (jetstream.MessageBatch, error) { return consumer.FetchNoWait(10) }).Messages() {
+			check(m.DoubleAck(context.Background()))
+			count++
+		}
+		return count
+	}
+	before := take()
+	c.kill(0)
+	c.start(0)
+	c.messages()
+	after := take()
+	fmt.Println("confirmed acknowledgements:", before, "and deliveries after a kill:", after)
+	return after > 0
 }

@@ -111,14 +111,24 @@ func (c *cluster) ask(ctx context.Context, i int, subject, body string) ([]byte,
 	return reply.Data, nil
 }
 
-// messages returns how many messages each server has in its replica of S, once all have had time to catch up.
-func (c *cluster) messages() (counts []uint64) {
+type usage struct{ Messages, Consumers uint64 }
+
+// usage returns what each server holds, once all have had time to catch up.
+func (c *cluster) usage() (all []usage) {
 	time.Sleep(15 * time.Second)
 	for i := range c.processes {
-		var reply struct{ Data struct{ Messages uint64 } }
+		var reply struct{ Data usage }
 		data := retry(func(ctx context.Context) ([]byte, error) { return c.ask(ctx, i, "$SYS.REQ.SERVER.SELF.JSZ", "") })
 		check(json.Unmarshal(data, &reply))
-		counts = append(counts, reply.Data.Messages)
+		all = append(all, reply.Data)
+	}
+	return all
+}
+
+// messages returns how many messages each server has in its replica of S.
+func (c *cluster) messages() (counts []uint64) {
+	for _, u := range c.usage() {
+		counts = append(counts, u.Messages)
 	}
 	return counts
 }
