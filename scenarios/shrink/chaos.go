@@ -31,7 +31,9 @@ func (s *search) fewestInChaos() {
 		before := s.best
 		s.cutAtViolation()
 		if round == 0 {
+			s.dropLateFaults()
 			s.shorterWindow()
+			s.dropEarlyFaults()
 			s.scatterFaults(patience)
 			s.deleteKinds()
 		}
@@ -102,11 +104,16 @@ func (c *course) Disturbed(at sim.Time, line []byte) {
 	}
 }
 
+// trace makes the run of the best case for its course.
+func (s *search) trace() (*scenarios.Result, error) {
+	s.course = course{vocabulary: s.vocabulary, asked: make(times), struck: make(times)}
+	return s.runners[0].Run(s.best, scenarios.RunOptions{Until: s.until, Subjects: s.course.asked, Tracer: &s.course, Stop: stopper{s.ctx}})
+}
+
 // cutAtViolation ends the faults just after the step of the violation, and deletes the lines that have had no
 // effect until then. The run stays the same up to there.
 func (s *search) cutAtViolation() {
-	s.course = course{vocabulary: s.vocabulary, asked: make(times), struck: make(times)}
-	res, err := s.runners[0].Run(s.best, scenarios.RunOptions{Until: s.until, Subjects: s.course.asked, Tracer: &s.course, Stop: stopper{s.ctx}})
+	res, err := s.trace()
 	if err != nil || s.find(res) < 0 {
 		return
 	}
@@ -151,38 +158,26 @@ func (s *search) shorterWindow() {
 	}
 }
 
-// scatterFaults deletes drawn pieces of the faults.
-func (s *search) scatterFaults(tries int) {
-	for !s.over() {
-		byKind := s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassFault) })
-		byTime := slices.Clone(byKind)
-		slices.SortStableFunc(byTime, func(a, b sim.Key) int { return cmp.Compare(s.course.struck[a], s.course.struck[b]) })
-		if len(byKind) <= fewFaults {
-			tries = min(tries, patience, 3*len(byKind))
-		}
-		if !s.scatter(tries, byTime, byKind, func(gone []sim.Key) *scenarios.Case {
-			return s.without(func(_ int, d *sim.Disturbance) bool { return slices.Contains(gone, d.Key) })
-		}) {
-			return
-		}
-	}
-}
-
 // scatterOperations deletes drawn pieces of the operations.
 func (s *search) scatterOperations() {
 	all := s.operations()
 	for !s.over() {
 		byClient := s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassOperation) })
 		byTime := slices.DeleteFunc(slices.Clone(all.keys), func(k sim.Key) bool { return !slices.Contains(byClient, k) })
-		if len(byTime) <= fewOperations || !s.scatter(patience, byTime, byClient, func(gone []sim.Key) *scenarios.Case { return all.without(gone, s.best) }) {
+		if len(byTime) <= fewOperations || !s.scatter(patience, byTime, byClient, func(gone []sim.Key, words *sim.Words, again bool) *scenarios.Case {
+			if again {
+				return s.nudge(all.without(gone, s.best), words)
+			}
+			return all.without(gone, s.best)
+		}) {
 			return
 		}
 	}
 }
 
-// scatter tries to delete one piece of some lines, which it has in two orders. It reports whether it did. A piece
-// that it has tried before gets another chance with a fault at another time.
-func (s *search) scatter(tries int, byTime, byKey []sim.Key, without func(gone []sim.Key) *scenarios.Case) bool {
+// scatter tries to delete one piece of some lines, which it has in two orders. It reports whether it did. For a
+// piece that it has tried before, again is true.
+func (s *search) scatter(tries int, byTime, byKey []sim.Key, without func(gone []sim.Key, words *sim.Words, again bool) *scenarios.Case) bool {
 	if len(byTime) == 0 {
 		return false
 	}
@@ -198,19 +193,17 @@ func (s *search) scatter(tries int, byTime, byKey []sim.Key, without func(gone [
 		begin := int(words.Below(uint64(len(lines))))
 		gone := slices.Concat(lines[begin:], lines[:begin])[:size]
 		slices.SortFunc(gone, sim.Key.Compare)
-		c, name := without(gone), fmt.Sprint(gone)
-		if tried[name] {
-			s.nudge(c, &words)
-		}
+		name := fmt.Sprint(gone)
+		again := tried[name]
 		tried[name] = true
-		return c
+		return without(gone, &words, again)
 	})
 	return ok
 }
 
 // nudge moves one timed fault of a candidate by up to a tenth of a second. In half of the tries that is the last
 // one, which most often has to meet something.
-func (s *search) nudge(c *scenarios.Case, words *sim.Words) {
+func (s *search) nudge(c *scenarios.Case, words *sim.Words) *scenarios.Case {
 	var timed []*sim.Disturbance
 	for i := range c.Overrides {
 		if d := &c.Overrides[i]; s.vocabulary.Spec(d.Key.Purpose()).Timed {
@@ -218,7 +211,7 @@ func (s *search) nudge(c *scenarios.Case, words *sim.Words) {
 		}
 	}
 	if len(timed) == 0 {
-		return
+		return c
 	}
 	d := timed[words.Below(uint64(len(timed)))]
 	if words.Below(2) == 0 {
@@ -226,4 +219,5 @@ func (s *search) nudge(c *scenarios.Case, words *sim.Words) {
 	}
 	most := int64(100*time.Millisecond) >> words.Below(12)
 	d.Value.At = max(0, d.Value.At+words.Between(0, 2*most)-most)
+	return c
 }

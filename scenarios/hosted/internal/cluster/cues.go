@@ -16,6 +16,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/sentences"
 	"raftsim/scenarios/hosted/internal/native"
+	"raftsim/scenarios/hosted/internal/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -68,12 +69,13 @@ func blows() []blow {
 		{"kill", "is killed, and is back after %s", faults.PurposeCrashAt, 0, [...]uint64{4, 1, 4, 1}},
 		{"power", "loses power, and is back after %s", faults.PurposePowerAt, 0, [...]uint64{4, 1, 4, 2}},
 		{"term", "gets SIGTERM, and is back %s after its exit", purposeTermAt, 0, [...]uint64{2, 0, 1, 0}},
-		{"pause", "stands still for %s", faults.PurposePause, 0, [...]uint64{2, 0, 2, 4}},
+		{"pause", "stands still for %s", faults.PurposePause, 0, [...]uint64{1, 0, 1, 1}},
 		{"isolate", "is cut off from the other servers for %s", faults.PurposeIsolate, 0, [...]uint64{2, 0, 2, 2}},
 		{"deafen", "gets nothing from the other servers for %s", faults.PurposeIsolate, 1, [...]uint64{1, 0, 1, 1}},
 		{"mute", "cannot reach the other servers for %s", faults.PurposeIsolate, 2, [...]uint64{1, 0, 1, 1}},
 		{"stall", "completes no sync for %s", faults.PurposeStall, 0, [...]uint64{1, 0, 1, 2}},
 		{"reset", "has its connections with the other servers reset%.0s", purposeReset, resetServers, [...]uint64{2, 0, 1, 0}},
+		{"freeze", "stands still for %s, and gets the packets of the other servers only after that, in any order", faults.PurposePause, frozen, [...]uint64{1, 0, 1, 4}},
 	}
 }
 
@@ -184,7 +186,12 @@ func (w *world) strikeAimed(d sim.Disturbance) {
 	b := blows()[a.blow]
 	for _, id := range w.stage.Servers {
 		if [...]bool{targetSelf: id == self, targetLeader: id == w.leader, targetOthers: id != self, targetAll: true}[a.target] {
-			w.strike(sim.Disturbance{Key: sim.MakeKey(b.purpose, sim.Subject{A: id}), Value: sim.Value{N: b.n, At: d.Value.At, For: d.Value.For}})
+			v := sim.Value{N: b.n, At: d.Value.At, For: d.Value.For}
+			if b.purpose == faults.PurposePause && b.n == frozen {
+				w.node(id).freeze(v)
+				v.N = 0
+			}
+			w.strike(sim.Disturbance{Key: sim.MakeKey(b.purpose, sim.Subject{A: id}), Value: v})
 		}
 	}
 }
@@ -194,15 +201,29 @@ func (w *world) isRare() bool {
 	return !w.cues.starting && w.stage.Kernel.Now() > w.cues.since.Add(w.config.Faults.Timeout)
 }
 
+// isCrippled reports whether faults hold up several servers.
+func (w *world) isCrippled() bool {
+	first := slices.IndexFunc(w.returns, func(t workload.Turn) bool { return t.At > w.stage.Kernel.Now() })
+	return first >= 0 && slices.ContainsFunc(w.returns, func(t workload.Turn) bool {
+		return t.At > w.stage.Kernel.Now() && t.Server != w.returns[first].Server
+	})
+}
+
 // drawCue chooses one in so many places or cues, and the time from which it counts. A rare one is more likely, and
-// often counts at once, because it may never come again. A start has hundreds, so each of them is less likely.
+// often counts at once, because it may never come again.
+//
+// Each fault brings new cues, so faults could keep a cluster down for the whole run. Therefore only one run in three has
+// many at the start of a server, and the cues of a crippled cluster are less likely.
 func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
-	if w.isRare() {
-		odds = max(odds/2, 1)
-	} else if w.cues.starting && w.focus != noFocus { // each of its many restarts could otherwise end early
-		odds *= 6
-	} else if w.cues.starting {
+	switch {
+	case w.cues.starting && (drawer{seed: w.config.Seed}).between("starts", 0, 2) != 0:
+		odds *= 24
+	case w.cues.starting:
+		odds *= 3
+	case w.isCrippled():
 		odds *= 2
+	case w.isRare():
+		odds = max(odds/2, 1)
 	}
 	if words.Below(uint64(odds)) != 0 {
 		return 0, false
@@ -229,6 +250,9 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 		odds = max(odds/w.stallRarity(), 1)
 	case focused && kind == cueLog:
 		odds /= 4
+	}
+	if w.focus != noFocus && !focused { // the focus needs a cluster that works
+		odds *= 6
 	}
 	at, chosen := w.drawCue(words, odds)
 	if !chosen {
