@@ -28,6 +28,7 @@ var defects = map[string]func(program string) bool{
 	"block-without-key":        blockWithoutKey,
 	"shutdown-drops-consumers": shutdownDropsConsumers,
 	"confirmed-ack-forgotten":  confirmedAckForgotten,
+	"restart-forgets-ids":      restartForgetsIDs,
 }
 
 func main() {
@@ -165,4 +166,21 @@ func confirmedAckForgotten(program string) bool {
 	after := take()
 	fmt.Println("confirmed acknowledgements:", before, "and deliveries after a kill:", after)
 	return after > 0
+}
+
+func restartForgetsIDs(program string) bool {
+	c := startCluster(program, 1)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{})
+	send := func(ctx context.Context) (*jetstream.PubAck, error) {
+		return c.js.Publish(ctx, "s", nil, jetstream.WithMsgID("id"))
+	}
+	retry(send)
+	check(s.Purge(context.Background()))
+	before := retry(send).Duplicate
+	c.restart(0)
+	c.messages()
+	after := retry(send).Duplicate
+	fmt.Println("the message counts as a duplicate:", before, "and after a restart:", after)
+	return before && !after
 }
