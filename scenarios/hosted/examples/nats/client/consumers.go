@@ -16,6 +16,16 @@ type consumer struct {
 	deleting  bool
 	deleted   bool
 	end       finalState
+	drained   map[uint64]bool // the sequences that it has delivered after the faults
+}
+
+// progresses takes deliveries after the faults. A new message renews the patience, because a slow consumer is not stuck.
+func (o *consumer) progresses(deliveries []delivery) {
+	for _, d := range deliveries {
+		if !o.drained[d.Seq] {
+			o.drained[d.Seq], o.end.failing = true, time.Time{}
+		}
+	}
 }
 
 const mostConsumers = 2 // of one stream at a time
@@ -39,7 +49,7 @@ func (c *call) createConsumer(s *stream) (*consumer, error) {
 	if len(existing) >= mostConsumers || len(s.consumers) >= mostCreations || s.policy.Retention == workQueue && slices.ContainsFunc(existing, overlaps) {
 		return nil, errors.New("the stream has enough consumers")
 	}
-	o := &consumer{config: jetstream.ConsumerConfig{Durable: c.Value, FilterSubject: filter, AckPolicy: jetstream.AckExplicitPolicy}}
+	o := &consumer{drained: map[uint64]bool{}, config: jetstream.ConsumerConfig{Durable: c.Value, FilterSubject: filter, AckPolicy: jetstream.AckExplicitPolicy}}
 	c.drawPace(&o.config)
 	s.consumers = append(s.consumers, o)
 	_, err := c.js.CreateConsumer(c.ctx, s.name, o.config)
@@ -115,7 +125,9 @@ func (c *call) take(s *stream, handle jetstream.Consumer, count int) error {
 		switch oneOf(c.Op, "reply-"+d.Value, "confirm", "confirm", "confirm", "confirm", "ack", "term", "nak", "none") {
 		case "confirm":
 			failure = m.DoubleAck(c.ctx)
-			d.Acked, d.Confirmed = true, failure == nil
+			if d.Acked, d.Confirmed = true, failure == nil; failure != nil && c.Final {
+				_ = m.Ack() // otherwise each drain would wait for the redelivery of what the last one had no time for
+			}
 		case "ack":
 			d.Acked, failure = true, m.Ack()
 		case "term":

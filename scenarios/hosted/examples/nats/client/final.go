@@ -219,7 +219,8 @@ func (c *call) drainConsumer(s *stream, o *consumer) error {
 		}
 		// A replica of the consumer may lag behind the stream, so an empty one counts only after a fetch.
 		before, info := len(c.Deliveries), handle.CachedInfo()
-		if err := c.take(s, handle, 100); err != nil {
+		err = c.take(s, handle, 100)
+		if o.progresses(c.Deliveries[before:]); err != nil {
 			return err
 		}
 		if len(c.Deliveries) > before {

@@ -241,6 +241,16 @@ func TestOneStreamDoesNotHideAnother(t *testing.T) {
 	}
 }
 
+func TestOnlyNewDeliveriesRenewThePatience(t *testing.T) {
+	o := consumer{drained: map[uint64]bool{}}
+	for _, renews := range []bool{true, false} {
+		o.end.failing = time.Now()
+		if o.progresses([]delivery{{message: msg("1a")}}); o.end.failing.IsZero() != renews {
+			t.Errorf("the patience is renewed: %v, want %v", !renews, renews)
+		}
+	}
+}
+
 // judged returns the first broken promise, and whether the judge has left something out.
 func judged(t *testing.T, steps []step, faults ...string) (broken string, exempt bool) {
 	v, err := check(historyOf(steps), faults)
