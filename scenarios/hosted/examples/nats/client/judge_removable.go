@@ -25,16 +25,50 @@ func (l *ledger) discardable(s *stored, by *simclient.Record) bool {
 	later, bytes := l.after(s, "")
 	ofSubject, _ := l.after(s, s.Subject)
 	return l.expired(s, by) || slices.ContainsFunc(l.policies, func(p policy) bool {
+		p = l.binding(p)
 		return p.Messages > 0 && later >= p.Messages || p.PerSubject > 0 && ofSubject >= p.PerSubject ||
 			p.Bytes > 0 && bytes+sizeOf(s.write.is) > p.Bytes
 	})
 }
 
+// binding returns a policy without the limits that cannot remove a message. A stream that discards new messages keeps the
+// old ones, and a limit for each subject can keep a stream below its other limits. Neither holds while an update lowers them.
+func (l *ledger) binding(p policy) policy {
+	if l.updated {
+		return p
+	}
+	if most := p.PerSubject * mostSubjects; p.DiscardNew {
+		p.Messages, p.Bytes = 0, 0
+	} else if most > 0 {
+		if most <= p.Messages {
+			p.Messages = 0
+		}
+		if most*sizeOf(write{Size: mostPadding}) <= p.Bytes {
+			p.Bytes = 0
+		}
+	}
+	return p
+}
+
 // expired reports whether a message may have reached a limit of age.
 func (l *ledger) expired(s *stored, by *simclient.Record) bool {
-	return slices.ContainsFunc(l.policies, func(p policy) bool {
-		return p.Age > 0 && (by.Ended-s.write.Began > p.Age-time.Second || l.struck("clock"))
-	})
+	if slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 && by.Ended-s.write.Began > p.Age-time.Second }) {
+		return true
+	}
+	return l.agesApart()
+}
+
+// clocksApart reports whether the servers may disagree on the time. A machine's clock lags after it was suspended.
+func (l *ledger) clocksApart() bool { return l.struck("clock", "suspend") }
+
+// agesApart reports whether the replicas may disagree on the age of a message, and names that exemption. The leader
+// stamps a message, and each replica compares the stamp with its own clock.
+func (l *ledger) agesApart() bool {
+	apart := l.clocksApart() && slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 })
+	if apart {
+		l.verdict.leaveOut("a limit of age, after a fault of a clock")
+	}
+	return apart
 }
 
 // covers reports whether a change removes a message, if that is there.

@@ -11,16 +11,24 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 )
 
 // Each function reports whether its defect has shown.
 var defects = map[string]func(program string) bool{
-	"purge-keep-undone":       purgeKeepUndone,
-	"limited-messages-return": limitedMessagesReturn,
-	"compressed-block-cut":    compressedBlockCut,
+	"purge-keep-undone":        purgeKeepUndone,
+	"limited-messages-return":  limitedMessagesReturn,
+	"compressed-block-cut":     compressedBlockCut,
+	"limits-take-live-message": limitsTakeLiveMessage,
+	"replay-under-new-limits":  replayUnderNewLimits,
+	"block-without-key":        blockWithoutKey,
+	"shutdown-drops-consumers": shutdownDropsConsumers,
+	"confirmed-ack-forgotten":  confirmedAckForgotten,
+	"restart-forgets-ids":      restartForgetsIDs,
 }
 
 func main() {
@@ -46,7 +54,7 @@ func (c *cluster) differAfterKill() bool {
 }
 
 func purgeKeepUndone(program string) bool {
-	c := startCluster(program, 3, "always")
+	c := startCluster(program, 3)
 	defer c.close()
 	s := c.create(jetstream.StreamConfig{Replicas: 3})
 	c.publish(10)
@@ -56,7 +64,7 @@ func purgeKeepUndone(program string) bool {
 }
 
 func limitedMessagesReturn(program string) bool {
-	c := startCluster(program, 1, "always")
+	c := startCluster(program, 1)
 	defer c.close()
 	c.create(jetstream.StreamConfig{MaxMsgs: 5})
 	c.publish(10)
@@ -68,7 +76,7 @@ func limitedMessagesReturn(program string) bool {
 }
 
 func compressedBlockCut(program string) bool {
-	c := startCluster(program, 3, "always")
+	c := startCluster(program, 3)
 	defer c.close()
 	c.create(jetstream.StreamConfig{Replicas: 3, Compression: jetstream.S2Compression, MaxBytes: 120_000}) // blocks of 32 KB
 	c.publish(10)
@@ -80,4 +88,99 @@ func compressedBlockCut(program string) bool {
 	counts := c.messages()
 	fmt.Println("after five more messages:", counts)
 	return counts[0] != counts[1]
+}
+
+func limitsTakeLiveMessage(program string) bool {
+	c := startCluster(program, 1)
+	defer c.close()
+	c.create(jetstream.StreamConfig{MaxMsgs: 5, MaxMsgsPerSubject: 1})
+	must(c.js.Publish(context.Background(), "rare", []byte("value")))
+	c.publish(5)
+	return c.differAfterKill()
+}
+
+func replayUnderNewLimits(program string) bool {
+	c := startCluster(program, 3)
+	defer c.close()
+	c.create(jetstream.StreamConfig{Replicas: 3, MaxMsgs: 5})
+	c.publish(10)
+	c.create(jetstream.StreamConfig{Replicas: 3})
+	return c.differAfterKill()
+}
+
+// blockWithoutKey does not wait for a kill in the right millisecond. It makes the empty file that such a kill leaves.
+func blockWithoutKey(program string) bool {
+	c := startCluster(program, 1, "key: secret")
+	defer c.close()
+	c.create(jetstream.StreamConfig{})
+	c.publish(10)
+	c.kill(0)
+	check(os.WriteFile(filepath.Join(c.dir, "n1/jetstream/APP/streams/S/msgs/2.blk"), nil, 0o600))
+	c.start(0)
+	first := c.messages()
+	c.restart(0)
+	fmt.Println("messages after the first start:", first, "and after the second:", c.messages())
+	return first[0] != 10
+}
+
+// shutdownDropsConsumers stops a server at several times after its start, so that one of them is during its recovery.
+func shutdownDropsConsumers(program string) bool {
+	c := startCluster(program, 3)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{Replicas: 3})
+	for delay := 100 * time.Millisecond; delay < 300*time.Millisecond; delay += 5 * time.Millisecond {
+		config := jetstream.ConsumerConfig{Durable: fmt.Sprint("C", delay.Milliseconds()), Replicas: 3}
+		retry(func(ctx context.Context) (jetstream.Consumer, error) { return s.CreateOrUpdateConsumer(ctx, config) })
+		c.kill(0)
+		c.start(0)
+		time.Sleep(delay)
+		c.restart(0)
+		time.Sleep(time.Second)
+	}
+	time.Sleep(30 * time.Second) // until it looks for orphans
+	var counts []uint64
+	for _, u := range c.usage() {
+		counts = append(counts, u.Consumers)
+	}
+	fmt.Println("consumers on each server:", counts)
+	return counts[0] != counts[1]
+}
+
+func confirmedAckForgotten(program string) bool {
+	c := startCluster(program, 1)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{})
+	c.publish(10)
+	consumer := must(s.CreateConsumer(context.Background(), jetstream.ConsumerConfig{Durable: "C", AckWait: time.Second}))
+	take := func() (count int) {
+		for m := range retry(func(context.Context) (jetstream.MessageBatch, error) { return consumer.FetchNoWait(10) }).Messages() {
+			check(m.DoubleAck(context.Background()))
+			count++
+		}
+		return count
+	}
+	before := take()
+	c.kill(0)
+	c.start(0)
+	c.messages()
+	after := take()
+	fmt.Println("confirmed acknowledgements:", before, "and deliveries after a kill:", after)
+	return after > 0
+}
+
+func restartForgetsIDs(program string) bool {
+	c := startCluster(program, 1)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{})
+	send := func(ctx context.Context) (*jetstream.PubAck, error) {
+		return c.js.Publish(ctx, "s", nil, jetstream.WithMsgID("id"))
+	}
+	retry(send)
+	check(s.Purge(context.Background()))
+	before := retry(send).Duplicate
+	c.restart(0)
+	c.messages()
+	after := retry(send).Duplicate
+	fmt.Println("the message counts as a duplicate:", before, "and after a restart:", after)
+	return before && !after
 }
