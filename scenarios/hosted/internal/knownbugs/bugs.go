@@ -20,6 +20,13 @@ import (
 type system struct {
 	name, dir string
 	bugs      []*bug
+	defects   []*defect
+}
+
+// defect is a defect of today's release whose violations look like those of others.
+type defect struct {
+	Text string // the file that describes it
+	Sign []sign
 }
 
 // bug is a row of a bugs.toml. docs/known-bugs.md explains the keys.
@@ -65,7 +72,10 @@ func (s *system) readBugs() error {
 	if err != nil {
 		return err
 	}
-	var file struct{ Bug []*bug }
+	var file struct {
+		Bug    []*bug
+		Defect []*defect
+	}
 	meta, err := toml.Decode(text, &file)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -87,6 +97,12 @@ func (s *system) readBugs() error {
 		}
 		s.bugs = append(s.bugs, b)
 	}
+	for i, d := range file.Defect {
+		if _, missing := os.Stat(filepath.Join(s.dir, d.Text)); missing != nil || d.Text == "" || len(d.Sign) == 0 {
+			return wrong(`\[\[\s*defect\s*\]\]`, i, `a defect needs a [[defect.sign]], and a text that exists, like "findings/lost.md"`)
+		}
+	}
+	s.defects = file.Defect
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -166,9 +167,18 @@ func (h *hunt) work(s *subject, commit string, budget float64, enough func() boo
 
 // note takes the violations of a run.
 func (h *hunt) note(r *trial, at moment, out io.Writer) (err error) {
+	labels := make(map[string]string) // by identity
 	for _, v := range r.result.Violations {
-		if f := h.finding(v.Identity(), at); f.File == "" && len(h.Findings) <= mostFiles {
-			name := notInNames.ReplaceAllString(v.Identity(), "-")
+		label := v.Identity()
+		if h.bugs == nil && !strings.HasPrefix(labels[label], "like ") {
+			var failure error
+			if labels[label], failure = h.target.system.labelOf(r, v); failure != nil {
+				return failure
+			}
+		}
+		label = cmp.Or(labels[label], label)
+		if f := h.finding(label, at); f.File == "" && len(h.Findings) <= mostFiles {
+			name := notInNames.ReplaceAllString(label, "-")
 			f.File = fmt.Sprintf("%s-%d.seed", name[:min(len(name), 80)], at.Seed)
 			err = errors.Join(err, r.save(filepath.Join(h.dir, f.File), v.Identity()))
 		}

@@ -58,6 +58,12 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	command(t, 0, "search --store store --budget 1ns", "log-default-search: finished; 1 runs", "1 x LIN/own-judge")
 	command(t, 0, "status --store store log", "log-default-search: not finished; 1 runs")
 
+	for sign, label := range map[string]string{"life=1": "1 x like bugs.toml", "life=99": "1 x LIN/own-judge"} {
+		write("examples/log/bugs.toml", bugs+"[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['"+sign+"']\n")
+		command(t, 0, "search --budget 1ns --store "+sign, label)
+	}
+	write("examples/log/bugs.toml", strings.Replace(bugs, "record =", "absent =", 1))
+
 	// Another store goes on after the runs of the results.
 	command(t, 0, "table --page page.md --store store")
 	command(t, 0, "search --store other --continue --budget 1ns", "log-default-search: finished; 1 runs")

@@ -64,10 +64,25 @@ func (s sign) fitsIdentity(identity string) bool {
 
 // hitIn returns the identity of the violation with which a run shows the bug. If that is "", lacks says why.
 func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
+	return firstFit(b.Sign, r, r.result.Violations)
+}
+
+// labelOf returns the identity of a violation, or "like TEXT" if it fits a sign of a defect.
+func (s *system) labelOf(r *trial, v checker.Violation) (string, error) {
+	for _, d := range s.defects {
+		if identity, _, err := firstFit(d.Sign, r, []checker.Violation{v}); identity != "" || err != nil {
+			return "like " + d.Text, err
+		}
+	}
+	return v.Identity(), nil
+}
+
+// firstFit is hitIn for some signs and violations.
+func firstFit(signs []sign, r *trial, violations []checker.Violation) (identity, lacks string, err error) {
 	lacks = "no violation has the rule, the mark and the detail of a sign"
-	for _, s := range b.Sign {
+	for _, s := range signs {
 		for server := 1; server <= r.made.Options.Cluster.Nodes; server++ {
-			at := slices.IndexFunc(r.result.Violations, func(v checker.Violation) bool {
+			at := slices.IndexFunc(violations, func(v checker.Violation) bool {
 				return s.fitsIdentity(v.Identity()) && s.Detail.matcher(server)(v.Detail)
 			})
 			if at < 0 {
@@ -84,7 +99,7 @@ func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
 			if err != nil {
 				return "", "", err
 			} else if lacks == "" {
-				return r.result.Violations[at].Identity(), "", nil
+				return violations[at].Identity(), "", nil
 			}
 		}
 	}

@@ -85,6 +85,7 @@ func TestWrongRows(t *testing.T) {
 		{`"no judge"`, `"x"` + missedBug, "bugs.toml:8: M is the id of an earlier bug"},
 		{`"no judge"`, "'x'\nflags = ['--faults', 'luck']", `M: --faults: "luck" is unknown`},
 		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nmark = '('", "line 10"},
+		{`"no judge"`, "'x'\n[[defect]]\ntext = 'lost.md'", "bugs.toml:8: a defect needs"},
 		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\norder = ['!a']", "must not begin with !"},
 	} {
 		write("examples/log/bugs.toml", strings.Replace(missedBug, c.old, c.with, 1))
