@@ -16,6 +16,7 @@ import (
 // knows the members.
 type operator struct {
 	*caller
+	assert  func(ok bool, name string, details ...any)
 	members members
 	pending *api.Request // a change without an answer
 	since   time.Time    // the first answer after the faults
@@ -24,7 +25,7 @@ type operator struct {
 type members map[uint64]api.Member
 
 func newOperator(c *caller) *operator {
-	o := &operator{caller: c, members: members{}}
+	o := &operator{caller: c, assert: simclient.Assert, members: members{}}
 	for i, host := range c.servers {
 		o.members[uint64(i+1)] = api.Member{Host: host, Role: api.Voter}
 	}
@@ -54,16 +55,16 @@ func (o *operator) member(ctx context.Context, op simclient.Op) (any, error) {
 func (o *operator) look(ctx context.Context, host string) (uint64, error) {
 	a, err := o.anywhere(ctx, host, api.Request{Command: api.Command{Verb: "members"}}, true)
 	if err == nil {
-		o.saw(simclient.Assert, a.Members)
+		o.saw(a.Members)
 	}
 	return a.Number, err
 }
 
-func (o *operator) saw(assert func(bool, string, ...any), got members) {
+func (o *operator) saw(got members) {
 	if o.pending != nil && maps.Equal(got, o.members.after(o.pending)) {
 		o.members, o.pending = got, nil
 	}
-	assert(maps.Equal(got, o.members), "an answered change of the membership is kept", "the members are", got, "and not", o.members)
+	o.assert(maps.Equal(got, o.members), "an answered change of the membership is kept", "the members are", got, "and not", o.members)
 }
 
 // finish asks for the pending change. The library rejects a late copy of one that has happened.
@@ -136,6 +137,6 @@ func (o *operator) catchUp(ctx context.Context, op simclient.Op) (any, error) {
 	if err != nil && time.Since(o.since) < patience {
 		return nil, simclient.NoEffect(err)
 	}
-	simclient.Assert(err == nil, "every member catches up", err)
+	o.assert(err == nil, "every member catches up", err)
 	return o.members, nil
 }

@@ -27,7 +27,8 @@ func TestAnsweredChangesAreKept(t *testing.T) {
 		"done, and not asked for": {operator{members: both}, one, false},
 	} {
 		legal := verdict(true)
-		if c.saw(legal.assert, c.got); legal != c.legal {
+		c.assert = legal.assert
+		if c.saw(c.got); legal != c.legal {
 			t.Errorf("%s: the verdict is %v", name, legal)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 // operator changes the membership. Only one client does so. A removed server runs on, and can be added again.
 type operator struct {
 	servers  []string
+	assert   func(ok bool, name string, details ...any)
 	replaced map[string]string // by host: the address of the server that has replaced the first one
 
 	owed   api.Answer // after the faults: what every member must apply
@@ -92,7 +93,7 @@ func (o *operator) catchUp(ctx context.Context, op simclient.Op) (any, error) {
 	if late != nil && time.Since(o.since) < patience {
 		return nil, simclient.NoEffect(late)
 	}
-	simclient.Assert(late == nil, "every member catches up", late)
+	o.assert(late == nil, "every member catches up", late)
 	return o.owed.History, nil
 }
 
