@@ -3,8 +3,11 @@
 package findings
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
 	"io"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -22,11 +25,12 @@ type server struct {
 	machine   raft.MockFSM
 }
 
-// store calls a function before each write of a term or an entry.
+// store calls a function before each write of a term or of entries, and before each read of an entry.
 type store struct {
 	*raft.InmemStore
 	beforeTerm  func(uint64)
 	beforeEntry func() error
+	beforeRead  func() error
 }
 
 func (s *store) SetUint64(key []byte, term uint64) error {
@@ -41,6 +45,20 @@ func (s *store) StoreLog(e *raft.Log) error {
 	return s.InmemStore.StoreLog(e)
 }
 
+func (s *store) StoreLogs(entries []*raft.Log) error {
+	if err := s.beforeEntry(); err != nil {
+		return err
+	}
+	return s.InmemStore.StoreLogs(entries)
+}
+
+func (s *store) GetLog(index uint64, e *raft.Log) error {
+	if err := s.beforeRead(); err != nil {
+		return err
+	}
+	return s.InmemStore.GetLog(index, e)
+}
+
 // wire has the fast path for heartbeats, as the TCP transport does.
 type wire struct {
 	*raft.InmemTransport
@@ -53,7 +71,7 @@ func newServer(id string) *server {
 	c := raft.DefaultConfig()
 	c.LocalID, c.LogOutput, c.HeartbeatTimeout, c.ElectionTimeout = raft.ServerID(id), io.Discard, time.Hour, time.Hour
 	_, transport := raft.NewInmemTransport(raft.ServerAddress(id))
-	s := &store{raft.NewInmemStore(), func(uint64) {}, func() error { return nil }}
+	s := &store{raft.NewInmemStore(), func(uint64) {}, func() error { return nil }, func() error { return nil }}
 	return &server{config: c, store: s, snapshots: raft.NewInmemSnapshotStore(), wire: &wire{InmemTransport: transport}}
 }
 
@@ -179,6 +197,73 @@ func TestOwnSnapshotHidesTheCommonEntry(t *testing.T) {
 			if accepts("c", 3, logOf(1, 2, 3, 3, 3), previous) {
 				t.Errorf("the follower accepts entries after index %d: the defect is gone", previous)
 			}
+		}
+	})
+}
+
+// The leader a stores a command that no other server gets. The next leader's first request to a meets one slow read
+// that fails. The second request has a new commit index, and still ends where the first one did.
+func TestFollowerCommitsStaleEntry(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b, c := newServer("a"), newServer("b"), newServer("c")
+		a.config.HeartbeatTimeout, a.config.ElectionTimeout, a.config.LeaderLeaseTimeout = time.Minute, time.Minute, time.Minute
+		var readFails atomic.Bool
+		a.store.beforeRead = func() error {
+			if readFails.Load() && a.State() == raft.Follower && readFails.Swap(false) {
+				time.Sleep(100 * time.Millisecond)
+				return errors.New("input/output error")
+			}
+			return nil
+		}
+		b.store.beforeEntry = func() error { time.Sleep(time.Millisecond); return nil }
+		c.store.beforeEntry = b.store.beforeEntry
+		connect(a.start(t), b.start(t), c.start(t))
+		must(t, a.BootstrapCluster(voters("a", "b", "c")).Error())
+		<-a.LeaderCh()
+		must(t, a.Apply([]byte("first"), 0).Error())
+		time.Sleep(time.Second)
+
+		a.wire.DisconnectAll() // the others still reach a
+		a.Apply([]byte("stale"), 0)
+		readFails.Store(true)
+		for _, s := range []*server{b, c} {
+			quick := s.ReloadableConfig()
+			quick.HeartbeatTimeout, quick.ElectionTimeout = time.Second, time.Second
+			must(t, s.ReloadConfig(quick))
+		}
+		time.Sleep(20 * time.Second)
+		if b.Apply([]byte("last"), 0).Error() != nil {
+			must(t, c.Apply([]byte("last"), 0).Error())
+		}
+		time.Sleep(time.Second)
+		if got := fmt.Sprintf("%s %s", a.machine.Logs(), b.machine.Logs()); got != "[first stale last] [first last]" {
+			t.Errorf("a and b have applied %s: the defect is gone", got)
+		}
+	})
+}
+
+// A follower has a configuration at index 3. It gets a snapshot up to index 2, and then index 3 again.
+func TestSnapshotTakesTheConfigurationBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, old := newServer("a"), voters("a", "b", "c")
+		must(t, a.start(t).BootstrapCluster(old).Error())
+		b, header := a.peer("b")
+		log := []*raft.Log{{Index: 2, Term: 2}, {Index: 3, Term: 2, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(voters("a", "b", "c", "d"))}}
+		members := func(previous, term uint64, entries []*raft.Log) int {
+			var answer raft.AppendEntriesResponse
+			must(t, b.AppendEntries("a", "a", &raft.AppendEntriesRequest{RPCHeader: header, Term: 2, PrevLogEntry: previous, PrevLogTerm: term, Entries: entries}, &answer))
+			if !answer.Success {
+				t.Fatal("the follower refuses the entries after index", previous)
+			}
+			return len(a.GetConfiguration().Configuration().Servers)
+		}
+		before, empty := members(1, 1, log), []byte{0x90} // a list without elements, in the MessagePack of MockFSM
+		must(t, b.InstallSnapshot("a", "a", &raft.InstallSnapshotRequest{
+			RPCHeader: header, SnapshotVersion: raft.SnapshotVersionMax, Term: 2, LastLogIndex: 2, LastLogTerm: 2,
+			Configuration: raft.EncodeConfiguration(old), ConfigurationIndex: 1, Size: 1,
+		}, new(raft.InstallSnapshotResponse), bytes.NewReader(empty)))
+		if after := members(2, 2, log[1:]); before != 4 || after != 3 {
+			t.Errorf("the follower had %d members, and has %d: the defect is gone", before, after)
 		}
 	})
 }
