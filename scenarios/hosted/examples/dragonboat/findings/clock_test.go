@@ -1,4 +1,4 @@
-// Package findings shows a defect of dragonboat v3.3.8 without the simulator.
+// Package findings shows defects of dragonboat v3.3.8 without the simulator.
 package findings
 
 import (
