@@ -43,6 +43,7 @@ type totals struct {
 	Signs     map[string]string `json:"signs"`             // by bug: the hash of the signs with which all runs were compared
 	Hits      map[string]moment `json:"hits"`              // by bug
 	Failing   map[string]int    `json:"failing,omitempty"` // in a search: the runs with each finding
+	Counted   uint64            `json:"counted,omitempty"` // the last runs, which Failing covers
 }
 
 // moment is the end of a run.
@@ -148,6 +149,9 @@ func (h *hunt) work(s *subject, commit string, budget float64, enough func() boo
 		r, err := s.runSeed(seed)
 		h.Runs, h.CPU = h.Runs+1, h.CPU+cpuSeconds()-before
 		at := moment{seed, h.CPU}
+		if h.bugs == nil {
+			h.Counted++
+		}
 		if err == nil {
 			failed, err = 0, h.note(r, at, out)
 		}
