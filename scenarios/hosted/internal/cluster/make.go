@@ -99,7 +99,7 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	c.Options.Cluster.Nodes = f.drawServers(seed)
 	d := drawer{seed, int64(c.Options.Cluster.Nodes), f.logsLeader()}
 	// Slow links and disks make all windows of races wider.
-	if slow := int64(min(t, f.plan.Timeout) / 100); slow > int64(time.Millisecond) {
+	if slow := int64(min(t, f.plan.Timeout, 2*time.Second) / 100); slow > int64(time.Millisecond) {
 		if o := &c.Options; d.between("slow links", 0, 4) == 0 {
 			o.Network.Delay = time.Duration(d.between("network.delay", int64(time.Millisecond), slow))
 		}
