@@ -56,7 +56,7 @@ type Config struct {
 
 // Turn is the time at which a fault strikes, or at which a server comes back from one.
 type Turn struct {
-	At     sim.Time   // sim.Never if there is none
+	At     sim.Time   // sim.Never if no turn is known
 	Server sim.ProcID // that comes back, or 0
 }
 
