@@ -100,6 +100,10 @@ func (s *system) readBugs() error {
 	for i, d := range file.Defect {
 		if _, missing := os.Stat(filepath.Join(s.dir, d.Text)); missing != nil || d.Text == "" || len(d.Sign) == 0 {
 			return wrong(`\[\[\s*defect\s*\]\]`, i, `a defect needs a [[defect.sign]], and a text that exists, like "findings/lost.md"`)
+		} else if problem := problemOfSigns(d.Sign); problem != "" {
+			return wrong(`\[\[\s*defect\s*\]\]`, i, d.Text+": "+problem)
+		} else if slices.ContainsFunc(d.Sign, func(s sign) bool { return s.Cause != "" }) {
+			return wrong(`\[\[\s*defect\s*\]\]`, i, d.Text+": only the sign of a bug can have a cause; use order")
 		}
 	}
 	s.defects = file.Defect
@@ -123,13 +127,21 @@ func (s *system) problemOf(b *bug) string {
 		return fmt.Sprintf("%s: the case %s does not exist", b.ID, b.Case)
 	case b.Case != "" && len(b.Sign) == 0:
 		return b.ID + ": a bug that is found needs a [[bug.sign]]"
-	case slices.ContainsFunc(b.Sign, func(s sign) bool { return !strings.Contains(s.Rule, "/") }):
-		return b.ID + `: each sign needs a rule, like "LIN/own-judge"`
-	case slices.ContainsFunc(b.Sign, func(s sign) bool { return len(s.Order) > 0 && s.Order[0].forbids() }):
-		return b.ID + ": the first pattern of order must not begin with !"
+	case problemOfSigns(b.Sign) != "":
+		return b.ID + ": " + problemOfSigns(b.Sign)
 	}
 	if _, _, err := b.target(s).open(nil, false); err != nil {
 		return fmt.Sprintf("%s: %v", b.ID, err)
+	}
+	return ""
+}
+
+func problemOfSigns(signs []sign) string {
+	switch {
+	case slices.ContainsFunc(signs, func(s sign) bool { return !strings.Contains(s.Rule, "/") }):
+		return `each sign needs a rule, like "LIN/own-judge"`
+	case slices.ContainsFunc(signs, func(s sign) bool { return len(s.Order) > 0 && s.Order[0].forbids() }):
+		return "the first pattern of order must not begin with !"
 	}
 	return ""
 }

@@ -33,7 +33,7 @@ func (o *options) check(s *system, b *bug, out io.Writer) (ok bool, err error) {
 	identity, lacks, err := b.hitIn(r)
 	if identity == "" {
 		fmt.Fprintf(out, "FAIL  %s: %s does not show it on %s: %s\n", b.ID, b.Case, subject.version, lacks)
-		for _, v := range r.result.Violations {
+		for _, v := range r.violations {
 			fmt.Fprintf(out, "      the run has %s: %s\n", v.Identity(), v.Detail)
 		}
 		return false, err
@@ -106,7 +106,7 @@ func (s *subject) countHits(b *bug, c *scenarios.Case, first, last uint64) (hits
 		}
 		if identity != "" {
 			hits++
-		} else if err == nil && slices.ContainsFunc(r.result.Violations, func(v checker.Violation) bool { return b.mayHave(v.Identity()) }) {
+		} else if err == nil && slices.ContainsFunc(r.violations, func(v checker.Violation) bool { return b.mayHave(v.Identity()) }) {
 			others++
 		}
 	}

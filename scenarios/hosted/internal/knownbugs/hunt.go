@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )
 
@@ -42,7 +40,7 @@ type totals struct {
 	CutShort  bool              `json:"cut_short"`         // it has neither all hits nor used its budget
 	Signs     map[string]string `json:"signs"`             // by bug: the hash of the signs with which all runs were compared
 	Hits      map[string]moment `json:"hits"`              // by bug
-	Failing   map[string]int    `json:"failing,omitempty"` // in a search: the runs with each finding
+	Failing   map[string]int    `json:"failing,omitempty"` // on today's release: the runs with each label
 	Counted   uint64            `json:"counted,omitempty"` // the last runs, which Failing covers
 }
 
@@ -64,6 +62,9 @@ type hunt struct {
 	totals
 	Findings  []*finding `json:"findings"`
 	Continued bool       `json:"continued,omitempty"` // it goes on from the results, so Findings lacks its first runs
+	// On today's release: the labels of each failing run by its seed, and the hash of the signs that gave them.
+	Labels     map[uint64][]string `json:"labels,omitempty"`
+	LabelledBy string              `json:"labelled_by,omitempty"`
 
 	target target
 	dir    string
@@ -72,7 +73,7 @@ type hunt struct {
 
 func newHunt(store string, t target, suffix string, bugs []*bug) *hunt {
 	name := t.name() + "-" + suffix
-	return &hunt{totals: totals{Name: name, Signs: map[string]string{}, Hits: map[string]moment{}, Failing: map[string]int{}}, target: t, dir: filepath.Join(store, name), bugs: bugs}
+	return &hunt{totals: totals{Name: name, Signs: map[string]string{}, Hits: map[string]moment{}, Failing: map[string]int{}}, Labels: map[uint64][]string{}, target: t, dir: filepath.Join(store, name), bugs: bugs}
 }
 
 func (h *hunt) load() error {
@@ -81,7 +82,8 @@ func (h *hunt) load() error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	} else if err == nil {
-		clear(h.Hits) // another command may have removed one
+		clear(h.Hits) // another command may have removed some
+		clear(h.Failing)
 		err = json.Unmarshal(data, h)
 	}
 	if err != nil {
@@ -141,15 +143,15 @@ func (h *hunt) work(s *subject, commit string, budget float64, enough func() boo
 	if !slices.Contains(h.Commits, commit) {
 		h.Commits = append(h.Commits, commit)
 	}
-	if err := errors.Join(h.claimSeeds(), h.compareEarlierRuns(s, out), h.save()); err != nil {
+	if err := errors.Join(h.claimSeeds(), h.compareEarlierRuns(s, out), h.relabel(), h.save()); err != nil {
 		return err
 	}
 	for failed := 0; !h.done(budget); {
 		seed, before := h.FirstSeed+h.Runs, cpuSeconds()
-		r, err := s.runSeed(seed)
+		r, err := s.runSeed(seed, h.target.surveys())
 		h.Runs, h.CPU = h.Runs+1, h.CPU+cpuSeconds()-before
 		at := moment{seed, h.CPU}
-		if h.bugs == nil {
+		if h.target.surveys() {
 			h.Counted++
 		}
 		if err == nil {
@@ -157,7 +159,9 @@ func (h *hunt) work(s *subject, commit string, budget float64, enough func() boo
 		}
 		if err != nil {
 			text, _, _ := strings.Cut(err.Error(), "\n")
-			h.finding("error: "+text, at)
+			if h.finding("error: "+text, at); h.target.surveys() {
+				h.setLabels(seed, []string{"error: " + text})
+			}
 			if h.Errors, failed = h.Errors+1, failed+1; failed == mostErrors {
 				return fmt.Errorf("%s: %d runs in a row have no result; seed %d: %w", h.Name, failed, seed, err)
 			}
@@ -171,21 +175,15 @@ func (h *hunt) work(s *subject, commit string, budget float64, enough func() boo
 
 // note takes the violations of a run.
 func (h *hunt) note(r *trial, at moment, out io.Writer) (err error) {
-	labels := make(map[string]string) // by identity
-	for _, v := range r.result.Violations {
-		label := v.Identity()
-		if h.bugs == nil && !strings.HasPrefix(labels[label], "like ") {
-			var failure error
-			if labels[label], failure = h.target.system.labelOf(r, v); failure != nil {
-				return failure
-			}
-		}
-		label = cmp.Or(labels[label], label)
-		if f := h.finding(label, at); f.File == "" && len(h.Findings) <= mostFiles {
-			name := notInNames.ReplaceAllString(label, "-")
+	for _, v := range r.violations {
+		if f := h.finding(v.Identity(), at); f.File == "" && len(h.Findings) <= mostFiles {
+			name := notInNames.ReplaceAllString(f.Identity, "-")
 			f.File = fmt.Sprintf("%s-%d.seed", name[:min(len(name), 80)], at.Seed)
-			err = errors.Join(err, r.save(filepath.Join(h.dir, f.File), v.Identity()))
+			err = errors.Join(err, r.save(filepath.Join(h.dir, f.File), f.Identity))
 		}
+	}
+	if h.target.surveys() {
+		err = errors.Join(err, h.survey(r, at.Seed))
 	}
 	for _, b := range h.bugs {
 		err = errors.Join(err, h.compare(b, r, at, out))
@@ -200,18 +198,15 @@ func (h *hunt) finding(identity string, at moment) *finding {
 		i, h.Findings = len(h.Findings), append(h.Findings, &finding{Identity: identity})
 	}
 	f := h.Findings[i]
-	if slices.Contains(f.Runs, at) {
-		return f
-	}
-	if f.Runs = append(f.Runs, at); h.bugs == nil {
-		h.Failing[identity]++
+	if !slices.Contains(f.Runs, at) {
+		f.Runs = append(f.Runs, at)
 	}
 	return f
 }
 
 // compare notes a run if it is the first hit of a bug.
 func (h *hunt) compare(b *bug, r *trial, at moment, out io.Writer) error {
-	if _, hit := h.Hits[b.ID]; hit || r.result.Verdict != scenarios.Violation {
+	if _, hit := h.Hits[b.ID]; hit || len(r.violations) == 0 {
 		return nil
 	}
 	identity, _, err := b.hitIn(r)
@@ -242,7 +237,7 @@ func (h *hunt) compareEarlierRuns(s *subject, out io.Writer) error {
 		slices.SortFunc(runs, func(a, b moment) int { return int(a.Seed - b.Seed) })
 		delete(h.Hits, b.ID)
 		for _, at := range slices.Compact(runs) {
-			r, err := s.runSeed(at.Seed)
+			r, err := s.runSeed(at.Seed, false)
 			if err == nil {
 				err = h.compare(b, r, at, out)
 			}
@@ -269,8 +264,10 @@ func (h *hunt) describe(out io.Writer, budget float64, findings bool) {
 		}
 	}
 	fmt.Fprintf(out, "%s: %s; %d runs in %s, %d without a result; %d findings%s\n", h.Name, state, h.Runs, seconds(h.CPU), h.Errors, len(h.Findings), hits)
-	for _, f := range h.Findings {
-		if findings {
+	if findings && h.target.surveys() {
+		h.describeLabels(out)
+	} else if findings {
+		for _, f := range h.Findings {
 			fmt.Fprintf(out, "%7d x %s\n          first after %s, seed %d: %s\n", len(f.Runs), f.Identity, seconds(f.Runs[0].CPU), f.Runs[0].Seed, filepath.Join(h.dir, f.File))
 		}
 	}

@@ -58,9 +58,15 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	command(t, 0, "search --store store --budget 1ns", "log-default-search: finished; 1 runs", "1 x LIN/own-judge")
 	command(t, 0, "status --store store log", "log-default-search: not finished; 1 runs")
 
-	for sign, label := range map[string]string{"life=1": "1 x like bugs.toml", "life=99": "1 x LIN/own-judge"} {
-		write("examples/log/bugs.toml", bugs+"[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['"+sign+"']\n")
-		command(t, 0, "search --budget 1ns --store "+sign, label)
+	// New signs label the runs that a store has kept, as they label new runs.
+	for _, c := range []struct{ sign, label, page string }{
+		{"life=1", "like bugs.toml", "defect:** [bugs.toml](examples/log/bugs.toml) 1.\n- **no sign:** none."},
+		{"life=99", "LIN/own-judge", "defect:** none.\n- **no sign:** `LIN/own-judge"},
+	} {
+		write("examples/log/bugs.toml", bugs+"[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['"+c.sign+"']\n")
+		command(t, 0, "search --budget 1ns --store "+c.sign, "1 x "+c.label, "seeds 1000000000")
+		command(t, 0, "status -v --store life=1", "1 x "+c.label)
+		page(" --store life=1", "Of the last 1,", c.page)
 	}
 	write("examples/log/bugs.toml", strings.Replace(bugs, "record =", "absent =", 1))
 
@@ -68,7 +74,7 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	command(t, 0, "table --page page.md --store store")
 	command(t, 0, "search --store other --continue --budget 1ns", "log-default-search: finished; 1 runs")
 	spent := must((&options{examples: "examples"}).readResults())["log-default-search"].CPU
-	command(t, 0, fmt.Sprintf("search --store other --budget %.6fs", spent+1e-6), "log-default-search: finished; 2 runs", "seed 1030000001")
+	command(t, 0, fmt.Sprintf("search --store other --budget %.6fs", spent+1e-6), "log-default-search: finished; 2 runs", "seeds 1030000001")
 	command(t, 2, "measure --store other", "X has new signs, and the earlier runs cannot be made again")
 }
 

@@ -129,8 +129,11 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 		err = o.takeTurns(ctx, hunts, out)
 	}
 	for _, h := range hunts {
-		err = cmp.Or(err, h.load())
-		h.describe(out, o.budget.Seconds(), o.verbose || command == "search")
+		findings := o.verbose || command == "search"
+		if err = cmp.Or(err, h.load()); findings {
+			err = cmp.Or(err, h.relabel())
+		}
+		h.describe(out, o.budget.Seconds(), findings)
 	}
 	return true, err
 }

@@ -64,24 +64,14 @@ func (s sign) fitsIdentity(identity string) bool {
 
 // hitIn returns the identity of the violation with which a run shows the bug. If that is "", lacks says why.
 func (b *bug) hitIn(r *trial) (identity, lacks string, err error) {
-	return firstFit(b.Sign, r, r.result.Violations)
-}
-
-// labelOf returns the identity of a violation, or "like TEXT" if it fits a sign of a defect.
-func (s *system) labelOf(r *trial, v checker.Violation) (string, error) {
-	for _, d := range s.defects {
-		if identity, _, err := firstFit(d.Sign, r, []checker.Violation{v}); identity != "" || err != nil {
-			return "like " + d.Text, err
-		}
-	}
-	return v.Identity(), nil
+	return firstFit(b.Sign, r, r.violations)
 }
 
 // firstFit is hitIn for some signs and violations.
 func firstFit(signs []sign, r *trial, violations []checker.Violation) (identity, lacks string, err error) {
 	lacks = "no violation has the rule, the mark and the detail of a sign"
 	for _, s := range signs {
-		for server := 1; server <= r.made.Options.Cluster.Nodes; server++ {
+		for server := 1; server <= r.servers; server++ {
 			at := slices.IndexFunc(violations, func(v checker.Violation) bool {
 				return s.fitsIdentity(v.Identity()) && s.Detail.matcher(server)(v.Detail)
 			})
@@ -124,19 +114,19 @@ func (s sign) lacksIn(events []string, server int) string {
 func (s sign) lacksCause(r *trial, server int) (string, error) {
 	breaks := func(until sim.Time) (bool, error) {
 		cut, err := r.withFaultsBefore(until)
-		return err == nil && slices.ContainsFunc(cut.result.Violations, func(v checker.Violation) bool { return s.fitsIdentity(v.Identity()) }), err
+		return err == nil && slices.ContainsFunc(cut.violations, func(v checker.Violation) bool { return s.fitsIdentity(v.Identity()) }), err
 	}
 	matches := s.Cause.matcher(server)
 	for i, line := range r.events {
 		if !matches(line) {
 			continue
 		}
-		if after, err := breaks(r.record[i].At + 1); err != nil {
+		if after, err := breaks(r.record.Events[i].At + 1); err != nil {
 			return "", err
 		} else if !after {
 			continue
 		}
-		before, err := breaks(r.record[i].At)
+		before, err := breaks(r.record.Events[i].At)
 		if !before {
 			return "", err
 		}

@@ -67,7 +67,7 @@ func (o *options) copyResults() error {
 		return err
 	}
 	for _, h := range append(o.measurements(), o.searches()...) {
-		if err := h.load(); err != nil {
+		if err := cmp.Or(h.load(), h.relabel()); err != nil {
 			return err
 		}
 		if h.Runs > 0 {
@@ -172,10 +172,52 @@ func (o *options) writeSystem(page *bytes.Buffer, s *system, all results) error 
 	page.WriteString("\n\n")
 	page.WriteString("| bug | version | fixed in | found | CPU time to the first hit | smallest case | effort of others |\n|---|---|---|---|---|---|---|\n")
 	page.WriteString(rows.String() + "\n" + notes.String())
-	if t, ok := all[newHunt("", target{system: s, version: today}, "search", nil).Name]; ok {
-		fmt.Fprintf(page, "\nThe search on %s has made %d runs in %s of CPU time.\n", cmp.Or(t.Version, "today's code"), t.Runs, seconds(t.CPU))
-	}
+	o.writeSurvey(page, s, all)
 	return nil
+}
+
+// writeSurvey adds up the campaigns on today's release.
+func (o *options) writeSurvey(page *bytes.Buffer, s *system, all results) {
+	sum, own := totals{Failing: map[string]int{}}, options{systems: []*system{s}}
+	for _, h := range append(own.measurements(), own.searches()...) {
+		if t := all[h.Name]; h.target.surveys() {
+			sum.Version, sum.Runs, sum.Counted, sum.CPU = cmp.Or(t.Version, sum.Version), sum.Runs+t.Runs, sum.Counted+t.Counted, sum.CPU+t.CPU
+			for name, n := range t.Failing {
+				sum.Failing[name] += n
+			}
+		}
+	}
+	if sum.Runs == 0 {
+		return
+	}
+	fmt.Fprintf(page, "\nThe campaigns on %s have made %d runs in %s of CPU time.", cmp.Or(sum.Version, "today's code"), sum.Runs, seconds(sum.CPU))
+	var known, others []string
+	for _, name := range byCount(sum.Failing) {
+		text, ok := strings.CutPrefix(name, like)
+		if slices.ContainsFunc(s.defects, func(d *defect) bool { return d.Text == text }) {
+			text = fmt.Sprintf("[%s](%s)", strings.TrimSuffix(filepath.Base(text), ".md"), o.linkTo(s, text))
+		}
+		if ok {
+			known = append(known, fmt.Sprint(text, " ", sum.Failing[name]))
+		} else {
+			others = append(others, fmt.Sprint("`", strings.ReplaceAll(name, "`", "'"), "` ", sum.Failing[name]))
+		}
+	}
+	if len(sum.Failing) > 0 {
+		fmt.Fprintf(page, " Of the last %d, so many have a violation that fits\n\n", sum.Counted)
+		fmt.Fprintf(page, "- **the sign of a defect:** %s.\n- **no sign:** %s.", cmp.Or(strings.Join(known, ", "), "none"), cmp.Or(strings.Join(others, ", "), "none"))
+	}
+	page.WriteString("\n")
+}
+
+// linkTo returns the way from the page to a file of a system.
+func (o *options) linkTo(s *system, file string) string {
+	from, _ := filepath.Abs(filepath.Dir(o.page))
+	name, _ := filepath.Abs(filepath.Join(s.dir, file))
+	if way, err := filepath.Rel(from, name); err == nil {
+		name = way
+	}
+	return filepath.ToSlash(name)
 }
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
@@ -206,10 +248,7 @@ func (o *options) caseCell(s *system, b *bug) (string, error) {
 	} else if !c.ListedOperations {
 		size = counted(counts[sim.ClassFault], "fault") + ", all operations"
 	}
-	from, _ := filepath.Abs(filepath.Dir(o.page))
-	name, _ := filepath.Abs(filepath.Join(s.dir, b.Case))
-	name, err = filepath.Rel(from, name)
-	return "[" + size + "](" + filepath.ToSlash(name) + ")", err
+	return "[" + size + "](" + o.linkTo(s, b.Case) + ")", nil
 }
 
 // span is the time to a hit, or a time that was not enough.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
@@ -108,11 +109,14 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.Case,
 // trial is a run that has been made.
 type trial struct {
 	*subject
-	made   *scenarios.Case
-	result *scenarios.Result
-	record []record.Event  // after recordEvents
-	events []string        // the same, as signs see them
-	listed *scenarios.Case // see withFaultsBefore
+	made       *scenarios.Case
+	digest     uint64
+	violations []checker.Violation
+	result     *scenarios.Result // nil for a run that was recorded at once
+	servers    int
+	record     *record.Record  // after recordEvents
+	events     []string        // its events, as signs see them
+	listed     *scenarios.Case // see withFaultsBefore
 }
 
 func (s *subject) run(c *scenarios.Case, o scenarios.RunOptions) (*trial, error) {
@@ -122,34 +126,56 @@ func (s *subject) run(c *scenarios.Case, o scenarios.RunOptions) (*trial, error)
 	result, err := campaign.GuardedBy(s.runner, c, o, hang)
 	if err != nil {
 		s.runner = nil
+		return nil, err
 	}
-	return &trial{subject: s, made: c, result: result}, err
+	return &trial{subject: s, made: c, digest: result.Digest, violations: result.Violations, result: result, servers: c.Options.Cluster.Nodes}, nil
 }
 
-func (s *subject) runSeed(seed uint64) (*trial, error) {
+// runSeed makes a run. If many runs need their events, it is cheaper to record all.
+func (s *subject) runSeed(seed uint64, recorded bool) (*trial, error) {
 	c, err := s.catalogue.Case(scenario, seed)
 	if err != nil {
 		return nil, err
+	} else if !recorded {
+		return s.run(c, scenarios.RunOptions{})
 	}
-	return s.run(c, scenarios.RunOptions{})
+	rec, err := campaign.GuardedRecord(s.catalogue, c, nil, hang)
+	if err != nil {
+		return nil, err
+	}
+	r := trialOf(rec)
+	r.subject, r.made = s, c
+	return r, nil
 }
 
-// recordEvents makes the run again for its events, once.
+// recordEvents provides the record and the events. It makes the run again if it was not recorded.
 func (r *trial) recordEvents() error {
-	if r.events != nil {
-		return nil
+	if r.record == nil {
+		rec, err := campaign.GuardedRecord(r.catalogue, r.made, nil, hang)
+		if err != nil {
+			return err
+		} else if rec.Digest != r.digest {
+			return r.differs()
+		}
+		r.record = rec
 	}
-	rec, err := campaign.GuardedRecord(r.catalogue, r.made, nil, hang)
-	if err != nil {
-		return err
-	} else if rec.Digest != r.result.Digest {
-		return fmt.Errorf("the seed %d gives another run when it is recorded", r.made.Seed)
-	}
-	r.record = rec.Events
-	for i := range rec.Events {
-		r.events = append(r.events, eventLine(&rec.Events[i]))
+	for i := len(r.events); i < len(r.record.Events); i++ {
+		r.events = append(r.events, eventLine(&r.record.Events[i]))
 	}
 	return nil
+}
+
+func (r *trial) differs() error {
+	return fmt.Errorf("the seed %d gives another run when it is recorded", r.made.Seed)
+}
+
+// trialOf returns what signs without a cause need of a run.
+func trialOf(rec *record.Record) *trial {
+	r := &trial{digest: rec.Digest, servers: rec.Servers, record: rec}
+	for _, f := range rec.Findings {
+		r.violations = append(r.violations, f.Violation)
+	}
+	return r
 }
 
 // withFaultsBefore makes the run again without the faults from a time on. Call recordEvents before.
@@ -174,8 +200,8 @@ func (r *trial) withFaultsBefore(until sim.Time) (*trial, error) {
 // faultsBefore returns the faults that have struck before a time. Call recordEvents before.
 func (r *trial) faultsBefore(v *sim.Vocabulary, until sim.Time) map[sim.Key]bool {
 	earlier := make(map[sim.Key]bool)
-	for i := range r.record {
-		if e := &r.record[i]; e.Kind == kind.Fault && e.At < until {
+	for i := range r.record.Events {
+		if e := &r.record.Events[i]; e.Kind == kind.Fault && e.At < until {
 			if d, err := v.ParseLine(e.Str("line")); err == nil {
 				earlier[d.Key] = true
 			}
@@ -186,6 +212,15 @@ func (r *trial) faultsBefore(v *sim.Vocabulary, until sim.Time) map[sim.Key]bool
 
 // save writes the seed file of the run, about one of its findings.
 func (r *trial) save(name, identity string) error {
+	if r.result == nil {
+		again, err := r.run(r.made, scenarios.RunOptions{})
+		if err != nil {
+			return err
+		} else if again.digest != r.digest {
+			return r.differs()
+		}
+		r.result = again.result
+	}
 	text, err := campaign.TextOf(r.catalogue, r.made, r.result, identity, name, r.hints)
 	if err != nil {
 		return err
