@@ -101,8 +101,25 @@ func (j *Judge) committed(index uint64) {
 		needed, valid := max(index, o.first), o.since(index)
 		j.assert(slices.ContainsFunc(valid, func(c configuration) bool {
 			return majority(c.Configuration, func(id raft.ServerID) bool { return o.has[id] >= needed })
-		}), majorityHas, "index", index, "is committed;", o.describe(valid[0]))
+		}), majorityHas, "index", index, o.commitWords(index), o.describe(valid[0]))
 	})
+}
+
+// commitWords sets apart the entry that ends the time of a single voter, because v1.7.2 commits that one too early.
+func (o *office) commitWords(index uint64) string {
+	voters := func(c configuration) (n int) {
+		for _, s := range c.Servers {
+			if s.Suffrage == raft.Voter {
+				n++
+			}
+		}
+		return n
+	}
+	all := o.configurations
+	if at := len(all) - len(o.since(index)); at > 0 && all[at].index == index && voters(all[at-1]) == 1 && voters(all[at]) == 2 {
+		return "adds a second voter, and is committed;"
+	}
+	return "is committed;"
 }
 
 // since returns the configuration at an index, and all later ones.
