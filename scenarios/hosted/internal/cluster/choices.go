@@ -156,8 +156,10 @@ func (f *File) pin(name, value string) error {
 func (f *File) chooseFaults(list string) error {
 	f.survives = nil
 	for name := range strings.SplitSeq(list, ",") {
-		if !slices.Contains(familyNames(), name) {
-			return fmt.Errorf("%q is unknown: the faults are %s", name, strings.Join(familyNames(), ", "))
+		if name == "all" {
+			f.survives = familyNames()
+		} else if !slices.Contains(familyNames(), name) {
+			return fmt.Errorf("%q is unknown: the faults are %s, or all", name, strings.Join(familyNames(), ", "))
 		} else if !slices.Contains(f.survives, name) {
 			f.survives = append(f.survives, name)
 		}

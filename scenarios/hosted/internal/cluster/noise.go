@@ -15,11 +15,20 @@ import (
 // depend on its time, but a recorded case has the values that they got, and repeats the run.
 func (w *world) noise(v *sim.Vocabulary) func(sim.Purpose) sim.Noise {
 	return func(p sim.Purpose) sim.Noise {
+		if n, used := w.roundNoise(p); used {
+			return n
+		}
 		n, spec := w.plainNoise(p), v.Spec(p)
 		draw := n.Draw
 		switch {
 		case draw == nil, !spec.Fault, p == faults.PurposeClock: // a clock drifts from the start
 		case p == purposeGoroutine, p == purposeAimed: // they are asked about only while faults strike
+		case p == faults.PurposeDamage && !w.file.permits(faults.PurposePowerAt):
+			n.Draw = func(words *sim.Words) sim.Value {
+				v := draw(words)
+				v.For = 0 // the time without power
+				return w.postponed(v)
+			}
 		case spec.Timed:
 			n.Draw = func(words *sim.Words) sim.Value { return w.postponed(draw(words)) }
 		default:
@@ -147,6 +156,9 @@ func (w *world) beginFaults() {
 	w.faultsBegun = true
 	w.watch(true)
 	w.stage.Engine.LayDrawn()
+	if w.focus == focusMajorities {
+		w.layRounds()
+	}
 	for w.drawing = 0; w.drawing < usualSlots*int(stormOf(w.config.Seed).faults()); w.drawing++ {
 		var keys []sim.Key
 		if w.drawing < usualSlots {

@@ -48,7 +48,7 @@ func TestFocusOfAStorm(t *testing.T) {
 	cat := catalogueOf(t, s)
 	for focus, words := range map[focus]string{focusPlaces: "is about to go on in", focusLog: "logs a line like", focusLeader: "has sent data"} {
 		found := 0
-		for seed, runs := uint64(1), 0; runs < 24 && found == 0; seed++ {
+		for seed, runs := uint64(1), 0; runs < 80 && found == 0; seed++ {
 			if s.file.focusOf(seed) != focus {
 				continue
 			}
@@ -67,7 +67,7 @@ func TestFocusOfAStorm(t *testing.T) {
 			t.Errorf("focus %d: no fault with %q", focus, words)
 		}
 	}
-	few := systemOf(t, "", "#faults", "survives = ['kill']")
+	few := systemOf(t, "", "#faults", "survives = ['power']")
 	for seed := range uint64(50) {
 		if few.file.focusOf(seed) != noFocus {
 			t.Fatalf("seed %d has a focus, but the file permits no aimed faults", seed)

@@ -113,9 +113,8 @@ func (w *world) drawStall(words *sim.Words) sim.Value {
 	return v
 }
 
-// initializes matches places in functions with the name init, also in such methods. While a package is initialized, a
-// stall mostly only delays the start.
-var initializes = regexp.MustCompile(`\.init(\.\d+)? \(`)
+// initializes matches places in the initializer of a package, where a stall mostly only delays the start.
+var initializes = regexp.MustCompile(`(^| )[^. ]+\.init(\.\d+)? \(`)
 
 // isPlumbing reports whether a package is the standard library, or a common one for calls, logs or metrics. A stall
 // there mostly delays a message, which other faults do, too.

@@ -20,10 +20,11 @@ type storm struct {
 type focus uint8
 
 const (
-	noFocus     focus = iota
-	focusPlaces       // a server ends at a place, after its other goroutines have gone on for a while
-	focusLog          // at log lines, milestones and recoveries
-	focusLeader       // at one leader after the other, just after it has sent data
+	noFocus         focus = iota
+	focusPlaces           // a server ends at a place, after its other goroutines have gone on for a while
+	focusLog              // at log lines, milestones and recoveries
+	focusLeader           // at one leader after the other, just after it has sent data
+	focusMajorities       // at the one server that two majorities share; see layRounds
 )
 
 // stormOf draws the storm of a seed. A cluster that is down all the time has nothing to lose, so most storms have few
@@ -35,6 +36,7 @@ func stormOf(seed uint64) storm {
 		{3, 1, 10, focusPlaces}, {3, 1, 10, focusPlaces}, {2, 1, 10, focusPlaces},
 		{3, 1, 10, focusLog}, {2, 1, 10, focusLog},
 		{3, 1, 10, focusLeader}, {3, 1, 10, focusLeader}, {3, 1, 10, focusLeader},
+		{3, 1, 10, focusMajorities}, {3, 1, 10, focusMajorities}, {2, 1, 10, focusMajorities}, {2, 1, 10, focusMajorities},
 	}
 	return all[(drawer{seed: seed}).between("storm", 0, int64(len(all))-1)]
 }
@@ -48,6 +50,12 @@ const usualSlots = 2
 // focusOf returns the focus of a seed, if the file permits its faults.
 func (f *File) focusOf(seed uint64) focus {
 	focus := stormOf(seed).focus
+	if focus == focusMajorities {
+		if slices.ContainsFunc(waysOut(), f.permits) {
+			return focus
+		}
+		return noFocus
+	}
 	if _, some := f.drawBlow(new(sim.Words), focus); !some || !f.permits(purposeAimed) || focus == focusPlaces && !f.permits(purposeGoroutine) {
 		return noFocus
 	}
@@ -61,7 +69,12 @@ func (f *File) chosen(seed uint64, family family) bool {
 		return false
 	}
 	percent, focus := family.percent, f.focusOf(seed)
-	if focus != noFocus && family.name == "aimed" || focus == focusPlaces && family.name == "goroutine" {
+	switch draw := (drawer{seed: seed}).between(family.name, 0, 99); {
+	case focus == focusMajorities && family.name == "rot":
+		return draw < 75
+	case focus == focusMajorities && (family.name == "aimed" || family.name == "goroutine"): // a bare majority has no server to spare
+		return draw < 30
+	case focus != noFocus && family.name == "aimed", focus == focusPlaces && family.name == "goroutine":
 		return true
 	}
 	if !slices.Contains([]string{"torn", "goroutine", "aimed"}, family.name) { // these stop no server for long

@@ -53,6 +53,7 @@ type run struct {
 	cues                     cues
 	sends                    sends
 	focus                    focus           // of the noise
+	planned                  sim.Value       // the fault of a round that the fates are asked about
 	returns                  []workload.Turn // when servers come back from their faults
 	disturbed                [256]bool       // by purpose: a timed fault has had its time
 	memberships              []faults.Side   // the members after each action that took one away
