@@ -76,8 +76,9 @@ func hasLogs(events []Event) bool {
 type choice struct {
 	events []Event
 	chosen []bool
-	left   int            // rows
-	struck map[string]int // the disturbances by name
+	left   int             // rows
+	struck map[string]int  // the disturbances by name
+	usual  map[string]bool // see findUsual
 }
 
 // take chooses the newest events that fit.

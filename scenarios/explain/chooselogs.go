@@ -36,6 +36,7 @@ func withoutEnds(events []Event) (all []Event) {
 // takeWithLogs chooses the events of a program that writes log lines. The lines say why its servers act, so
 // they get most rows: first those around the moments that the violation is about, then rare ones.
 func (c *choice) takeWithLogs() {
+	c.findUsual()
 	handled := make(map[operationID]int) // of each operation, the last attempt counts
 	c.take(2*maxRowsSubject, func(e *Event) bool {
 		if e.server && e.of.number > 0 {
@@ -67,7 +68,9 @@ func (c *choice) takeWithLogs() {
 	for i, lives := len(c.events)-1, 0; i >= 0 && lives < 6; i-- {
 		if e := &c.events[i]; c.chosen[i] && e.life {
 			c.takeNear(i, -1, 2)
-			c.takeNear(i, +1, 2)
+			if c.takeNear(i, +1, 2); c.usual != nil && lives < 2 {
+				c.takeNear(i, +1, 4)
+			}
 			lives++
 		}
 	}
@@ -77,6 +80,19 @@ func (c *choice) takeWithLogs() {
 	c.takeRare(moments)
 	last := &c.events[len(c.events)-1] // if the program writes little, what its server did last has to do
 	c.take(maxRowsStruck/2, func(e *Event) bool { return e.server && !e.Log && !e.Disturbance && slices.Equal(e.Procs, last.Procs) })
+}
+
+// findUsual notes the shapes that say little in a program with levels: those that it writes before the first disturbance,
+// such as the lines of each start.
+func (c *choice) findUsual() {
+	first := slices.IndexFunc(c.events, func(e Event) bool { return e.Disturbance && e.At > 0 })
+	if first < 0 || !slices.ContainsFunc(c.events, func(e Event) bool { return e.Log && e.mark < 0 }) {
+		return
+	}
+	c.usual = make(map[string]bool)
+	for _, e := range c.events[:first] {
+		c.usual[e.same] = e.Log
+	}
 }
 
 // takeNear chooses the log lines of different shapes that the servers of an event write last before it
@@ -93,7 +109,7 @@ func (c *choice) takeNear(at, direction, most int) {
 			if e.life {
 				break
 			}
-			if e.Log {
+			if e.Log && !c.usual[e.same] {
 				if seen++; !slices.Contains(shapes, e.same) {
 					shapes = append(shapes, e.same)
 					c.add(i)
@@ -139,6 +155,9 @@ func (c *choice) takeRare(moments []int) {
 			distance *= 2
 		}
 		cost := bits.Len(uint(count[e.same])) + rank + distance
+		if c.usual[e.same] {
+			cost += 2
+		}
 		switch {
 		case e.subject && rank < mostCost:
 			all = append(all, candidate{i, min(cost, 3+rank)})
@@ -147,7 +166,19 @@ func (c *choice) takeRare(moments []int) {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(a.cost, b.cost) })
-	for _, one := range all {
-		c.add(one.at)
+	// One action of a server can write many lines. Those of other actions come first.
+	type action struct {
+		proc string
+		at   sim.Time
+	}
+	taken := make(map[action]int)
+	for _, most := range [...]int{3, len(all)} {
+		for _, one := range all {
+			e := &c.events[one.at]
+			if a := (action{e.statement()[0], e.At}); !c.chosen[one.at] && (taken[a] < most || e.subject || c.usual == nil) {
+				taken[a]++
+				c.add(one.at)
+			}
+		}
 	}
 }

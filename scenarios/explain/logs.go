@@ -39,11 +39,14 @@ func (h *history) lastLines(servers []string, most int) (all []Event) {
 
 func isDigit(r rune) bool { return '0' <= r && r <= '9' }
 
-// shape returns a log line with one sign for each word that has a digit. The lines of one statement in a
-// program mostly have one shape.
+// shape returns a log line with one sign for each word that has a digit, and without values like key=value after its
+// message. The lines of one statement in a program mostly have one shape.
 func shape(line string) string {
 	var b strings.Builder
 	number := false
+	if head, _, found := strings.Cut(line, "="); found && strings.Count(head, " ") >= 3 { // a message, and then its values
+		line = head[:strings.LastIndexByte(head, ' ')]
+	}
 	for word := range strings.FieldsFuncSeq(line, func(r rune) bool { return strings.ContainsRune(" =:,()[]{}\"", r) }) {
 		if was := number; strings.ContainsFunc(word, isDigit) {
 			if word, number = "#", true; was {
@@ -92,8 +95,11 @@ func (h *history) findNumbers(operations []Operation) {
 	}
 }
 
-// withoutTime returns a log line without the date and the time at its beginning. The event has the time.
+// withoutTime returns a log line without the date and the time at its beginning, and a process id before them. The event has the time.
 func withoutTime(line string) string {
+	if pid, rest, _ := strings.Cut(line, "] "); len(pid) > 1 && strings.TrimRightFunc(pid, isDigit) == "[" && withoutTime(rest) != rest {
+		line = rest
+	}
 	for range 2 {
 		word, rest, found := strings.Cut(line, " ")
 		word = strings.Trim(strings.TrimPrefix(word, "time="), `[]"`)

@@ -22,6 +22,9 @@ type Operation struct {
 	Wrong        bool     // its answer shows the violation
 }
 
+// ownJudge is the rule of a judge that the user has written.
+const ownJudge = "own-judge"
+
 // operationID names an operation. The zero value names none.
 type operationID struct {
 	client string
@@ -49,7 +52,7 @@ func (h *history) operations() (all []Operation, why string) {
 		}
 	}
 	// For a judge of the user, operations with the names read and write can mean anything.
-	if h.finding.Property == checker.Linearizability && h.finding.At == 0 && h.finding.Rule != "own-judge" {
+	if h.finding.Property == checker.Linearizability && h.finding.At == 0 && h.finding.Rule != ownJudge {
 		if found := contradiction(h.Accounts, h.named); found != nil && h.adopt(found.operations) {
 			why = found.why
 		}

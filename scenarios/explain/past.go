@@ -148,7 +148,7 @@ func tells(e *record.Event) bool {
 	case kind.Step, kind.Sent, kind.Delivered, kind.Lost, kind.Link, kind.State, kind.Situation, kind.Violation, kind.Waits, kind.Paused:
 		return false
 	case kind.Log:
-		return e.Text != "" && e.Int("mark") >= 0 // not the traceback of a panic
+		return e.Text != "" && (e.Int("mark") >= 0 || e.Int("info") > 0) // not the traceback of a panic
 	}
 	return e.Text != ""
 }

@@ -169,6 +169,8 @@ func (e *Explanation) writeOperations(p *page) {
 	switch {
 	case len(e.Operations) == 0:
 		return
+	case e.Violation.Rule == ownJudge:
+		p.head("The operations that the judge names")
 	case len(e.Operations) > 1 && slices.ContainsFunc(e.Operations, func(o Operation) bool { return o.Wrong }):
 		p.head("The operations that contradict each other")
 	default:
@@ -184,6 +186,8 @@ func (e *Explanation) writeOperations(p *page) {
 				text += "no answer"
 			case o.Answer == "":
 				ended, text = seconds(o.Ended), text+"an empty answer"
+			case e.Violation.Rule == ownJudge: // the evidence can be anywhere in the answer
+				ended, text = seconds(o.Ended), text+p.short(o.Answer, 6*most)
 			default:
 				ended, text = seconds(o.Ended), text+p.short(o.Answer, most)
 			}

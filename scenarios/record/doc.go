@@ -14,7 +14,7 @@
 //	abandoned  number                     the client gives up
 //	waits      for, [since], [stack]      at a standstill, a process waits for another one
 //	state      status, ...                the state of a process from now on
-//	log                                   the program writes a line
+//	log        [info]                     the program writes a line; info is 1 below the level of a warning
 //
 // A system may add kinds of its own, such as "voted" with a term and a peer. Any event may have the
 // value "mark". With 1 it is a milestone, such as an election, and tools show it first. With -1 it is

@@ -45,7 +45,7 @@ func (a *app) writeFinding(w io.Writer, k campaign.Kept, f *campaignFlags) {
 
 // knownBefore says how to list a violation that may follow from a known one.
 func knownBefore(rule string) string {
-	return fmt.Sprintf("Before that, the run broke %s, which is known. If that is the reason, add an entry with = %q to the list.", sim.Printable(rule), rule)
+	return fmt.Sprintf("Before that, the run broke %s, which is known. If that is the reason, list this violation with the line: with = %q", sim.Printable(rule), rule)
 }
 
 // writeSmaller tells of the smallest case of a finding, or of a smaller one if the search was not

@@ -134,8 +134,10 @@ func (n *node) noteLine(l *life) {
 	}
 	if e := w.stage.Events; e != nil {
 		text, routine := readable(string(line))
-		if o.dumping = o.dumping || strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: "); o.dumping || routine {
+		if o.dumping = o.dumping || strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: "); o.dumping {
 			e.Add(n.Proc, kind.Log, text, "mark", -1)
+		} else if routine {
+			e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1)
 		} else {
 			e.Add(n.Proc, kind.Log, text)
 		}

@@ -2,10 +2,12 @@ package cluster
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"raftsim/faults"
 	"raftsim/scenarios"
+	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
@@ -22,6 +24,15 @@ func setRot(o *scenarios.Options, d drawer) {
 		o.Faults.Damageable |= faults.SideOf(sim.ProcID((first+i)%d.servers + 1))
 	}
 	o.Faults.Damage = faults.Slots{Count: 2 * stormOf(d.seed).faults() << d.between("damage.rate", 0, 2), Chance: sim.Ratio{Num: 1, Den: 2}}
+}
+
+// damageWords leaves the file to the event kindDamaged, because the case has only its number.
+func damageWords(_ *sim.Vocabulary, d sim.Disturbance) string {
+	server := stage.NameOf(d.Key.Subject().A)
+	if d.Value.For > 0 {
+		return fmt.Sprintf("%s loses power, and is back with a damaged disk after %s", server, lengthOf(d))
+	}
+	return fmt.Sprintf("the disk of %s is damaged", server)
 }
 
 // Damage implements faults.World.

@@ -144,7 +144,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.Liveness, Name: "server-not-ready", Doc: "After the faults each server gets ready, as cluster.toml defines it; one did not."},
 		{Property: checker.Linearizability, Name: "not-linearizable"},
 		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
-		{Property: checker.Linearizability, Name: "own-judge", Doc: "The history keeps to the judge of the client program; that judge returned an error."},
+		{Property: checker.Linearizability, Name: "own-judge", Doc: "The answers keep each promise that the judge of the client program checks. The violation names the broken promise, and says how."},
 		{Property: checker.Liveness, Name: "no-progress"},
 		{Property: checker.Liveness, Name: "no-final-reads"},
 		{Property: checker.Bound, Name: "busy-without-answers", Doc: "The programs do a limited amount of work between two answers to clients; they did more."},

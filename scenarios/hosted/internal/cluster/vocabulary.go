@@ -82,6 +82,8 @@ func (f *File) specs() []sim.Spec {
 			s.Words = momentWords("is killed")
 		case faults.PurposePower:
 			s.Words = momentWords("loses power")
+		case faults.PurposeDamage:
+			s.Words = damageWords
 		}
 		all = append(all, s)
 	}

@@ -1,0 +1,43 @@
+package explain
+
+import (
+	"strings"
+	"testing"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+)
+
+// Servers write what they decide at the level info. Such a line must outweigh the lines of every start, and warnings that
+// differ only in their values.
+func TestRareLinesOfTheLevelInfoAreShown(t *testing.T) {
+	p := newPlay()
+	info := func(text string) { p.add("west", kind.Log, "[7] 2000/01/01 00:00:01 "+text, "mark", -1, "info", 1) }
+	starts := func() {
+		for i := range 60 {
+			p.timer("west")
+			info("loading the part " + strings.Repeat("x", i+1))
+		}
+	}
+	starts()
+	p.timer("west")
+	p.add("west", kind.Fault, "west is slow", "name", "slow")
+	p.timer("west")
+	info("installing a snapshot")
+	for i := range 60 {
+		p.timer("west")
+		p.log("west", "warn: lost a stream name=%s", strings.Repeat("y", i+1))
+	}
+	starts()
+	p.add("west", kind.Log, "goroutine 1 [running]:", "mark", -1)
+	e := explanationOf(t, p.broken(checker.Crash, "west"))
+	var page, all strings.Builder
+	e.Write(&page, TextOptions{})
+	e.Write(&all, TextOptions{All: true})
+	if !strings.Contains(page.String(), "> installing a snapshot") || strings.Count(page.String(), "lost a stream") > 12 {
+		t.Error(page.String())
+	}
+	if strings.Count(all.String(), "loading the part") < 120 || strings.Contains(all.String(), "goroutine 1") {
+		t.Error("--all must have each line of the log, and no traceback:\n", all.String())
+	}
+}
