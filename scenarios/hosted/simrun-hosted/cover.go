@@ -32,6 +32,23 @@ func (c *covering) check(command []string) error {
 	} else if info, err := os.Stat(filepath.Dir(c.profile)); err != nil || !info.IsDir() {
 		return fmt.Errorf("--cover %s: the folder %s does not exist", c.profile, filepath.Dir(c.profile))
 	}
+	return c.checkContent()
+}
+
+// checkContent refuses to replace a file that is not a profile, as in "replay --cover a.seed b.seed".
+func (c *covering) checkContent() error {
+	if info, err := os.Stat(c.profile); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	file, err := os.OpenFile(c.profile, os.O_RDWR, 0)
+	if err != nil {
+		return fmt.Errorf("--cover: %w", err)
+	}
+	defer file.Close()
+	const begin = "mode: "
+	if head, _ := io.ReadAll(io.LimitReader(file, int64(len(begin)))); len(head) > 0 && string(head) != begin {
+		return fmt.Errorf("--cover %s: the file exists, and is not a coverage profile: name a new file, like --cover cover.out", c.profile)
+	}
 	return nil
 }
 

@@ -27,5 +27,6 @@ func TestCover(t *testing.T) {
 	}
 	command(t, cli.ExitViolation, "run calm --server-arg=-data=/nowhere --cover cover.out", "--cover /dev/null run calm")
 	command(t, cli.ExitUsage, "run calm --cover nowhere/cover.out", "the folder nowhere does not exist")
+	command(t, cli.ExitUsage, "run calm --cover cluster.toml", "is not a coverage profile")
 	command(t, cli.ExitUsage, "run calm --cover-packages sim/...", "needs --cover")
 }
