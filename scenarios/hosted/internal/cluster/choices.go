@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"raftsim/scenarios/hosted/internal/linux/files"
 	"raftsim/scenarios/hosted/internal/native"
@@ -37,6 +39,8 @@ func (c Choices) Set(flag, value string) error {
 		name, pinned, ok := strings.Cut(value, "=")
 		if !ok || strings.ContainsAny(pinned, "\x00\r\n") {
 			return fmt.Errorf("%s %q: must be NAME=VALUE on one line, like %[1]s cache=10", flag, value)
+		} else if !fitsComment(pinned) {
+			return fmt.Errorf("%s %q: a seed file cannot keep a control character, or a space at the end: remove it, or put the value into %s", flag, value, FileName)
 		}
 		c[flag+" "+strings.ReplaceAll(strings.ToLower(strings.TrimSpace(name)), "-", "_")] = pinned
 		return nil
@@ -55,10 +59,25 @@ func (c Choices) Set(flag, value string) error {
 		value = strings.ToLower(strings.ReplaceAll(value, " ", ""))
 	case FlagCheckout:
 	default:
-		return fmt.Errorf("%s is not a flag that changes a %s", flag, FileName)
+		flags := []string{FlagVersion, FlagCheckout, FlagUpgrade, FlagSetting, FlagFaults, FlagDisk}
+		return fmt.Errorf("%s is not a flag that changes a %s: those are %s", flag, FileName, strings.Join(flags, ", "))
 	}
 	c[flag] = value
 	return nil
+}
+
+// fitsComment reports whether a text can end a comment of TOML, and is read back as it is.
+func fitsComment(text string) bool {
+	return utf8.ValidString(text) && text == strings.TrimRightFunc(text, unicode.IsSpace) &&
+		!strings.ContainsFunc(text, func(c rune) bool { return unicode.IsControl(c) && c != '\t' })
+}
+
+// asFolder keeps the name of a folder apart from the value asInFile.
+func asFolder(path string) string {
+	if path == asInFile {
+		return "./" + path
+	}
+	return path
 }
 
 // ParseChoices reads flags in the form of Flags. A relative checkout begins at the folder of the file.
@@ -66,8 +85,8 @@ func (f *File) ParseChoices(flags []string) (Choices, error) {
 	c := make(Choices)
 	for _, flag := range flags {
 		name, value, _ := strings.Cut(flag, "=")
-		if name == FlagCheckout && value != "" && !filepath.IsAbs(value) {
-			value = filepath.Join(filepath.Dir(f.name), value)
+		if name == FlagCheckout && value != "" && value != asInFile && !filepath.IsAbs(value) {
+			value = asFolder(filepath.Join(filepath.Dir(f.name), value))
 		}
 		if err := c.Set(name, value); err != nil {
 			return nil, err
@@ -107,7 +126,7 @@ func (f *File) Flags() []string {
 		from, _ := filepath.Abs(filepath.Dir(f.name))
 		checkout, _ = filepath.Abs(checkout)
 		relative, _ := filepath.Rel(from, checkout)
-		c[FlagCheckout] = cmp.Or(filepath.ToSlash(relative), checkout)
+		c[FlagCheckout] = asFolder(cmp.Or(filepath.ToSlash(relative), checkout))
 	}
 	return c.Flags()
 }
@@ -140,6 +159,18 @@ func (f *File) Choose(c Choices) error {
 		}
 	}
 	return nil
+}
+
+// Idle returns a sentence for each choice that has no effect on random faults. A case can still list any fault.
+func (f *File) Idle() (sentences []string) {
+	chosen := func(flag string) bool { return f.choices[flag] != "" && f.choices[flag] != asInFile }
+	switch permitted := slices.Contains(f.survives, "upgrade"); {
+	case chosen(FlagUpgrade) && !permitted:
+		sentences = append(sentences, "no run upgrades, because the fault upgrade is not permitted: add it to "+FlagFaults)
+	case chosen(FlagFaults) && permitted && !f.upgrades():
+		sentences = append(sentences, "no run upgrades, because the servers have no second build: name one with "+FlagUpgrade)
+	}
+	return sentences
 }
 
 func (f *File) pin(name, value string) error {

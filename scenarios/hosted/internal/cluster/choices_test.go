@@ -69,6 +69,8 @@ func TestOtherChoices(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--setting=size=1":                       `no setting "size"; it has cache_size`,
 		"--setting=cache_size":                   "must be NAME=VALUE",
+		"--setting=cache_size=\x1b":              "a seed file cannot keep",
+		"--setting=cache_size=\xff":              "a seed file cannot keep",
 		"--faults=kil":                           `--faults: "kil" is unknown: the faults are`,
 		"--disk-model=xfs":                       "must be posix or ext4",
 		"--server-version=-x":                    "must be a version",
@@ -81,6 +83,39 @@ func TestOtherChoices(t *testing.T) {
 	}
 	if _, err := chosen(t, "--server-version=v1.0.0", "example.com/db", "./db", `upgrade = { version = "v1.3.0" }`, ""); err == nil || !strings.Contains(err.Error(), ":2: the folder ./db has no versions") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestSeedFilesKeepTheMeaningOfChoices(t *testing.T) {
+	if err := make(Choices).Set(FlagSetting, "cache=1 "); err == nil {
+		t.Error("a setting may end with a space, which its seed file loses")
+	}
+	for flags, want := range map[string]string{
+		"--server-dir=default":                           "[]",
+		"--server-dir=./default":                         "[--server-dir=./default]",
+		"--server-version=default":                       "[]",
+		"--server-version=main":                          "[--server-version=v1.0.1-0.20270101000000-0123456789ab]",
+		"--server-version=v1.0.0 --upgrade-version=v1.1": "[--server-version=v1.0.0 --upgrade-version=v1.1.7]",
+	} {
+		f, err := chosen(t, flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := &System{file: f, binaries: map[*role][]*native.Binary{f.servers[0]: {{Version: "v1.0.1-0.20270101000000-0123456789ab"}, {Version: "v1.1.7"}}}}
+		if s.settleVersions(); fmt.Sprint(s.Describe().Flags) != want {
+			t.Errorf("%s: a seed file has %v, want %s", flags, s.Describe().Flags, want)
+		}
+	}
+}
+
+func TestIdleChoices(t *testing.T) {
+	for flags, want := range map[string]int{
+		"": 0, "--faults=kill": 0, "--faults=upgrade": 0, "--server-version=v1.0.0": 0, "--upgrade-version=v1.1.0": 0,
+		"--server-version=v1.0.0 --faults=kill,upgrade": 1, "--upgrade-version=v1.1.0 --faults=kill": 1,
+	} {
+		if f, err := chosen(t, flags); err != nil || len(f.Idle()) != want {
+			t.Errorf("%s: got %q, %v", flags, f.Idle(), err)
+		}
 	}
 }
 

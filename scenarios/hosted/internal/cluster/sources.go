@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -50,6 +51,18 @@ func (s *System) Version() string {
 		return binaries[0].Version
 	}
 	return ""
+}
+
+// settleVersions replaces a choice such as a branch or "v1.2" by the version of its build. That name can mean another
+// commit on another day or machine, so seed files must not remember it.
+func (s *System) settleVersions() {
+	binaries, settled := s.binaries[s.file.underTest()[0]], maps.Clone(s.file.choices)
+	for flag, b := range map[string]*native.Binary{FlagVersion: binaries[0], FlagUpgrade: binaries[len(binaries)-1]} {
+		if name := settled[flag]; name != "" && name != asInFile && native.ReleaseOf(name) == nil && b.Version != "" {
+			settled[flag] = b.Version
+		}
+	}
+	s.file.choices = settled
 }
 
 // Cover makes Compile build the system under test with Go's coverage, but not its upgrade. packages has patterns of the

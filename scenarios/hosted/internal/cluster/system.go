@@ -75,6 +75,7 @@ func (s *System) Compile(ctx context.Context) error {
 	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery, f.work)
 	fmt.Fprint(all, f.choices[FlagFaults])
 	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])
+	s.settleVersions()
 	if s.stop != nil {
 		return s.stop.compile(ctx, f)
 	}
