@@ -73,6 +73,11 @@ func run(arguments []string, out, complaints io.Writer) (code int) {
 	if err == nil {
 		rest, err = debug.take(&s, rest)
 	}
+	if err == nil {
+		var done func()
+		rest, done, err = s.readPipes(rest)
+		defer done()
+	}
 	var commands [][]string
 	if err == nil {
 		commands, err = s.splitByFlags(rest)
@@ -88,7 +93,7 @@ func run(arguments []string, out, complaints io.Writer) (code int) {
 
 // run carries out a command of simrun.
 func (s subject) run(rest []string, out, complaints io.Writer) (code int, err error) {
-	s.seedFiles = seedFilesOf(rest)
+	s.seedFiles, s.notices = seedFilesOf(rest), complaints
 	cat, call, err := s.prepare(rest, out)
 	if err != nil {
 		return 0, err

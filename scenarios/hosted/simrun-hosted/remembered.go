@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -13,17 +15,71 @@ import (
 	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted/internal/cluster"
+	"raftsim/sim"
 )
 
 // choicesFor returns the flags of the command, over those that a seed file remembers.
 func (s subject) choicesFor(file *cluster.File, seedFile string) (cluster.Choices, error) {
-	data, _ := os.ReadFile(seedFile) // the command reports a file that it cannot read
+	data, piped := s.piped[seedFile]
+	if !piped {
+		data, _ = os.ReadFile(seedFile) // the command reports a file that it cannot read
+	}
 	text, _ := scenarios.DecodeText(seedFile, data)
-	remembered, err := file.ParseChoices(seedflags.Read(text))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", seedFile, err)
+	remembered := make(cluster.Choices)
+	for _, flag := range seedflags.Read(text) {
+		one, err := file.ParseChoices([]string{flag})
+		if err != nil {
+			line := 1 + slices.IndexFunc(strings.Split(text, "\n"), func(line string) bool {
+				return slices.Equal(seedflags.Read("-- case.toml --\n"+line), []string{flag})
+			})
+			return nil, &scenarios.FileError{File: seedFile, Line: line, Problem: sim.Printable(err.Error())}
+		}
+		maps.Copy(remembered, one)
 	}
 	return s.choices.Over(remembered), nil
+}
+
+// mostPiped is the number of bytes of a pipe in which its flags must be.
+const mostPiped = 16 << 20
+
+// readPipes reads the seed files that are pipes, because the build needs their flags. A pipe can be read only once, so the
+// command gets a new one with the same content. Call the second result after the command.
+func (s *subject) readPipes(command []string) (changed []string, done func(), err error) {
+	var opened []*os.File
+	done = func() {
+		for _, f := range opened {
+			f.Close()
+		}
+	}
+	changed, s.piped = slices.Clone(command), make(map[string][]byte)
+	for i, name := range command {
+		if s.cluster == "" || !slices.Contains(s.seedFiles, name) || hasValue(command[max(i-1, 0)]) {
+			continue
+		} else if info, err := os.Stat(name); err != nil || info.Mode().IsRegular() {
+			continue
+		}
+		pipe, err := os.Open(name)
+		if err != nil {
+			return nil, done, err
+		}
+		opened = append(opened, pipe)
+		head, err := io.ReadAll(io.LimitReader(pipe, mostPiped))
+		if err != nil {
+			return nil, done, err
+		}
+		from, to, err := os.Pipe()
+		if err != nil {
+			return nil, done, err
+		}
+		go func() {
+			defer to.Close()
+			_, _ = io.Copy(to, io.MultiReader(bytes.NewReader(head), pipe)) // the command reports a file that is cut
+		}()
+		opened, changed[i] = append(opened, from), fmt.Sprint("/dev/fd/", from.Fd())
+		s.piped[changed[i]] = head
+	}
+	s.seedFiles = seedFilesOf(changed)
+	return changed, done, nil
 }
 
 // choose changes a file as the command and its seed files say. See splitByFlags.
@@ -52,7 +108,7 @@ func (s subject) splitByFlags(command []string) (commands [][]string, err error)
 	}
 	others := []string{command[0]}
 	for i, argument := range command[1:] {
-		if writesTo(command[i]) || seedFilesOf([]string{command[0], argument}) == nil {
+		if hasValue(command[i]) || seedFilesOf([]string{command[0], argument}) == nil {
 			others = append(others, argument)
 		}
 	}
@@ -90,7 +146,15 @@ func hasFlag(command []string, flag string) bool {
 // writesTo reports whether the value of a flag is a file that the command writes.
 func writesTo(flag string) bool { return flag == "-o" || flag == "--out" || flag == "--explicit" }
 
-// seedFilesOf returns the files that a command may read as seed files. It leaves out pipes, which can be read only once.
+// hasValue reports whether the next word is the value of a flag, in a command that reads seed files. A file may have the
+// same name, as in bisect --good main.
+func hasValue(flag string) bool {
+	return writesTo(flag) || slices.Contains([]string{
+		"--bad", "--catalogue", "--fewest", "--format", "--good", "--hang", "--package", "--points", "--rule", "--runs", "--search", "--seed", "--set", "--stop-at", "--workers",
+	}, flag)
+}
+
+// seedFilesOf returns the files that a command may read as seed files.
 func seedFilesOf(command []string) (names []string) {
 	if len(command) == 0 || !takesSeedFile(command[0]) && command[0] != "bisect" {
 		return nil
@@ -98,8 +162,8 @@ func seedFilesOf(command []string) (names []string) {
 	for i, argument := range command[1:] {
 		info, err := os.Stat(argument)
 		switch {
-		case err != nil || writesTo(command[i]):
-		case info.Mode().IsRegular():
+		case err != nil || hasValue(command[i]):
+		case info.Mode().IsRegular() || info.Mode()&fs.ModeNamedPipe != 0:
 			names = append(names, argument)
 		case info.IsDir() && command[0] == "replay":
 			_ = filepath.WalkDir(argument+string(filepath.Separator), func(name string, d fs.DirEntry, err error) error {

@@ -3,7 +3,9 @@
 package main
 
 import (
+	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -18,6 +20,15 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	const flags = "--disk-model ext4 --server-dir sim --setting folder=/nowhere"
 	command(t, cli.ExitViolation, flags+" run calm --save a.seed", "chdir /nowhere", "--server-dir sim")
 	command(t, cli.ExitViolation, "replay a.seed", "this is the same run")
+	command(t, cli.ExitViolation, "--format text --search=0 replay a.seed", "this is the same run")
+	must(0, os.WriteFile("text", nil, 0o644))
+	command(t, cli.ExitViolation, "replay --format text a.seed", "this is the same run")
+	pipe, to, err := os.Pipe()
+	must(0, err)
+	defer pipe.Close()
+	go func(text []byte) { _, _ = to.Write(text); to.Close() }(must(os.ReadFile("a.seed")))
+	command(t, cli.ExitViolation, fmt.Sprint("replay --search 0 /dev/fd/", pipe.Fd()), "this is the same run")
+	command(t, cli.ExitPass, "--faults upgrade run calm", "no run upgrades")
 	command(t, cli.ExitPass, "replay a.seed --setting folder=/data", "passes now")
 	command(t, cli.ExitPass, "export a.seed --go -o a_test.go")
 	if text := string(must(os.ReadFile("a_test.go"))); !strings.Contains(text, `"--server-dir=sim", "--setting=folder=/nowhere"`) {
@@ -31,4 +42,20 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	command(t, cli.ExitUsage, "replay . --format json", "a.seed and b.seed remember different flags")
 	command(t, cli.ExitUsage, "explain b.seed", `b.seed remembers: --setting: cluster.toml has no setting "place"`)
 	command(t, cli.ExitUsage, "--program . --faults kill list", "--faults needs a cluster.toml")
+	edit("b.seed", "--setting=place", "--seting=place")
+	head, _, _ := strings.Cut(string(must(os.ReadFile("b.seed"))), "--seting")
+	command(t, cli.ExitUsage, "explain b.seed", fmt.Sprintf("b.seed:%d: --seting is not a flag", 1+strings.Count(head, "\n")), "--setting")
+}
+
+func TestValuesOfFlagsAreKnown(t *testing.T) {
+	t.Chdir(t.TempDir())
+	flag := regexp.MustCompile(`(?m)^ +(?:(-\w), )?(--[\w-]+)( \S)?`)
+	for _, name := range []string{"replay", "shrink", "explain", "likelihood", "view", "export", "bisect"} {
+		_, flags, _ := strings.Cut(command(t, cli.ExitPass, name+" --help", "\nFlags:"), "\nFlags:")
+		for _, m := range flag.FindAllStringSubmatch(flags, -1) {
+			if want := m[3] != ""; len(m[0])-len(strings.TrimLeft(m[0], " ")) < 8 && (hasValue(m[2]) != want || m[1] != "" && hasValue(m[1]) != want) {
+				t.Errorf("%s %s: hasValue must be %v", name, m[2], want)
+			}
+		}
+	}
 }

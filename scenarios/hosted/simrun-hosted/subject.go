@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,7 +23,9 @@ type subject struct {
 	cluster    string
 	serverArgs []string
 	choices    cluster.Choices
-	seedFiles  []string // that the command reads
+	seedFiles  []string          // that the command reads
+	piped      map[string][]byte // the beginnings of those that are pipes
+	notices    io.Writer
 	cover      *covering
 	debugAt    string
 	debug      *debugging // nil without --debug
@@ -57,7 +61,7 @@ func wantedAfter(word string) string {
 
 // subjectOf takes subjectFlags from the arguments.
 func subjectOf(arguments []string) (s subject, rest []string, err error) {
-	s.choices, s.cover = make(cluster.Choices), new(covering)
+	s.choices, s.cover, s.notices = make(cluster.Choices), new(covering), io.Discard
 	forCluster := "" // a flag that needs a cluster.toml
 	for i := 0; i < len(arguments); i++ {
 		flag, value, joined := strings.Cut(arguments[i], "=")
@@ -92,6 +96,7 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 			forCluster = flag
 		}
 	}
+	rest = commandFirst(rest)
 	s.named, s.seedFiles = s.program != "", seedFilesOf(rest)
 	if s.program == "" && s.cluster == "" {
 		if hasClusterFile() && (needsProgram(rest) || forCluster != "" || listsSystem(rest)) {
@@ -109,6 +114,20 @@ func subjectOf(arguments []string) (s subject, rest []string, err error) {
 		err = s.cover.check(rest)
 	}
 	return s, rest, err
+}
+
+// commandFirst moves the name of the command before the flags, as in "--format json replay FILE". Like simrun, it takes
+// the word after such a flag for its value.
+func commandFirst(words []string) []string {
+	for i := 0; i < len(words) && !slices.Contains([]string{"--help", "-h", "--version", "--"}, words[i]); i++ {
+		switch word := words[i]; {
+		case !strings.HasPrefix(word, "-"):
+			return slices.Concat(words[i:i+1], words[:i], words[i+1:])
+		case !strings.Contains(word, "=") && (strings.HasPrefix(word, "--") || len(word) == 2):
+			i++
+		}
+	}
+	return words
 }
 
 // listsSystem reports whether a command names the system, or its scenarios, rules or options. Other commands
@@ -166,6 +185,20 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 			return scenarios.NewCatalogue(old.Scenarios()...)
 		},
 	}
+	if runs {
+		if s.cover.profile != "" {
+			system.Cover(s.cover.packages)
+			s.cover.system = system
+		}
+		slow := time.AfterFunc(5*time.Second, func() {
+			fmt.Fprintf(os.Stderr, "compiling the programs of %s; the first time, that can take minutes\n", s.cluster)
+		})
+		defer slow.Stop()
+		asked := file.Choices()
+		if err = system.Compile(context.Background()); err == nil {
+			s.tellChoices(file, asked)
+		}
+	}
 	if s.cluster != cluster.FileName {
 		call.Arguments = []string{"--cluster", s.cluster}
 	}
@@ -176,18 +209,21 @@ func (s subject) ofCluster(runs bool) ([]scenarios.Scenario, *cli.Call, error) {
 		call.Arguments = append(call.Arguments, "--server-arg="+argument)
 	}
 	call.Arguments = append(call.Arguments, s.cover.arguments()...)
-	if runs {
-		if s.cover.profile != "" {
-			system.Cover(s.cover.packages)
-			s.cover.system = system
-		}
-		slow := time.AfterFunc(5*time.Second, func() {
-			fmt.Fprintf(os.Stderr, "compiling the programs of %s; the first time, that can take minutes\n", s.cluster)
-		})
-		defer slow.Stop()
-		err = system.Compile(context.Background())
-	}
 	return system.Scenarios(), call, err
+}
+
+// tellChoices says where the runs may differ from what the flags suggest.
+func (s subject) tellChoices(file *cluster.File, asked cluster.Choices) {
+	for _, flag := range []string{cluster.FlagVersion, cluster.FlagUpgrade} {
+		if built := file.Choices()[flag]; built != asked[flag] {
+			fmt.Fprintf(s.notices, "simrun-hosted: %s %s is %s. The cache keeps that meaning; for a newer one, name its commit.\n", flag, asked[flag], built)
+		}
+	}
+	if len(s.seedFiles) == 0 {
+		for _, sentence := range file.Idle() {
+			fmt.Fprintln(s.notices, "simrun-hosted:", sentence)
+		}
+	}
 }
 
 // goScenarios is a cli.Call.GoScenarios for a cluster.toml.
