@@ -14,6 +14,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/hosted/internal/cluster"
 )
 
 // system is an example with a cluster.toml.
@@ -89,7 +90,16 @@ func (s *system) readBugs() error {
 		return e
 	}
 	if keys := meta.Undecoded(); len(keys) > 0 {
-		return wrong(regexp.QuoteMeta(keys[0][len(keys[0])-1])+`\s*=`, 0, fmt.Sprintf("the key %s is unknown: docs/known-bugs.md lists the keys", keys[0]))
+		// The same word may be a right key in an earlier table.
+		word, earlier := keys[0][len(keys[0])-1], 0
+		for _, key := range meta.Keys() {
+			if slices.Equal(key, keys[0]) {
+				break
+			} else if strings.EqualFold(key[len(key)-1], word) {
+				earlier++
+			}
+		}
+		return wrong(`(\[[\[\w. ]*)?\b`+regexp.QuoteMeta(word)+`\s*[=\]]`, earlier, fmt.Sprintf("the key %s is unknown: docs/known-bugs.md lists the keys", keys[0]))
 	}
 	for i, b := range file.Bug {
 		if problem := s.problemOf(b); problem != "" {
@@ -98,9 +108,13 @@ func (s *system) readBugs() error {
 		s.bugs = append(s.bugs, b)
 	}
 	for i, d := range file.Defect {
+		subject, _, err := target{system: s, version: today}.open(nil, false)
+		if err != nil {
+			return err
+		}
 		if _, missing := os.Stat(filepath.Join(s.dir, d.Text)); missing != nil || d.Text == "" || len(d.Sign) == 0 {
 			return wrong(`\[\[\s*defect\s*\]\]`, i, `a defect needs a [[defect.sign]], and a text that exists, like "findings/lost.md"`)
-		} else if problem := problemOfSigns(d.Sign); problem != "" {
+		} else if problem := subject.problemOfSigns(d.Sign); problem != "" {
 			return wrong(`\[\[\s*defect\s*\]\]`, i, d.Text+": "+problem)
 		} else if slices.ContainsFunc(d.Sign, func(s sign) bool { return s.Cause != "" }) {
 			return wrong(`\[\[\s*defect\s*\]\]`, i, d.Text+": only the sign of a bug can have a cause; use order")
@@ -127,24 +141,47 @@ func (s *system) problemOf(b *bug) string {
 		return fmt.Sprintf("%s: the case %s does not exist", b.ID, b.Case)
 	case b.Case != "" && len(b.Sign) == 0:
 		return b.ID + ": a bug that is found needs a [[bug.sign]]"
-	case problemOfSigns(b.Sign) != "":
-		return b.ID + ": " + problemOfSigns(b.Sign)
+	case slices.ContainsFunc(b.Flags, func(flag string) bool {
+		return strings.HasPrefix(flag, cluster.FlagVersion) || strings.HasPrefix(flag, cluster.FlagCheckout)
+	}):
+		return b.ID + ": the keys version and fixed name the builds, so flags must not"
 	}
-	if _, _, err := b.target(s).open(nil, false); err != nil {
+	t := b.target(s)
+	for _, other := range s.bugs {
+		if o := other.target(s); o.name() == t.name() && (o.version != t.version || strings.Join(o.flags, "=") != strings.Join(t.flags, "=")) {
+			return fmt.Sprintf("%s: it would share the campaigns %s with %s: give both the same version and flags, or let them differ in a letter", b.ID, t.name(), other.ID)
+		}
+	}
+	subject, _, err := t.open(nil, false)
+	if err != nil {
 		return fmt.Sprintf("%s: %v", b.ID, err)
+	} else if problem := subject.problemOfSigns(b.Sign); problem != "" {
+		return b.ID + ": " + problem
 	}
 	return ""
 }
 
-func problemOfSigns(signs []sign) string {
-	switch {
-	case slices.ContainsFunc(signs, func(s sign) bool { return !strings.Contains(s.Rule, "/") }):
-		return `each sign needs a rule, like "LIN/own-judge"`
-	case slices.ContainsFunc(signs, func(s sign) bool { return len(s.Order) > 0 && s.Order[0].forbids() }):
-		return "the first pattern of order must not begin with !"
+// problemOfSigns names the first mistake that would make a sign fit no run, or the wrong ones.
+func (s *subject) problemOfSigns(signs []sign) string {
+	for _, one := range signs {
+		_, known := s.catalogue.RuleOf(scenario, one.Rule)
+		switch {
+		case !strings.Contains(one.Rule, "/"):
+			return `each sign needs a rule, like "LIN/own-judge"`
+		case !known && !strings.HasPrefix(one.Rule, "CRASH/assertion-") || !plainRule.MatchString(one.Rule):
+			return fmt.Sprintf(`the rule %q is unknown: copy it from a finding, like "LIN/own-judge"`, one.Rule)
+		case len(one.Order) > 0 && one.Order[0].forbids():
+			return "the first pattern of order must not begin with !"
+		case slices.ContainsFunc(slices.Concat(one.Record, one.Absent, []pattern{one.Mark, one.Detail, one.Cause}), pattern.forbids):
+			return `only a pattern of order may begin with !: use absent, or write \! for that character`
+		case strings.Contains(string(one.Mark), anyServer):
+			return "a mark must not have " + anyServer + ": use detail"
+		}
 	}
 	return ""
 }
+
+var plainRule = regexp.MustCompile(`^[A-Z]+/[a-z0-9-]+$`)
 
 func (b *bug) target(s *system) target {
 	return target{system: s, version: b.Version, flags: b.Flags}

@@ -1,12 +1,13 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
 	"time"
 
-	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -14,7 +15,7 @@ import (
 // check reports whether the case of a bug shows it on its version, and whether the fixed release is free of it. A change
 // of the code can move a run away from the bug, so that release also gets similar runs. Their count on the version with
 // the bug says how much this proves.
-func (o *options) check(s *system, b *bug, out io.Writer) (ok bool, err error) {
+func (o *options) check(ctx context.Context, s *system, b *bug, out io.Writer) (ok bool, err error) {
 	t := b.target(s)
 	subject, c, err := t.open(&b.Case, true)
 	if err != nil {
@@ -45,7 +46,7 @@ func (o *options) check(s *system, b *bug, out io.Writer) (ok bool, err error) {
 	if c.Base.Noisy {
 		c = c.Explicit(r.result.Recorded)
 	}
-	before, _, err := subject.countHits(b, c, 1, o.similar)
+	before, err := subject.countHits(ctx, b, c, 1, o.similar)
 	if err != nil {
 		return false, err
 	}
@@ -54,23 +55,26 @@ func (o *options) check(s *system, b *bug, out io.Writer) (ok bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	after, others, err := fixed.countHits(b, c, 0, o.similar)
+	after, err := fixed.countHits(ctx, b, c, 0, o.similar)
 	if err != nil {
 		return false, err
 	}
 	word := "ok  "
-	if after > 0 {
+	if after.hits > 0 {
 		word = "FAIL"
 	}
-	fmt.Fprintf(out, "%s  %s: the case and %d similar runs show it %d times on %s, and %d times on %s\n", word, b.ID, o.similar, before+1, subject.version, after, fixed.version)
-	if others > 0 {
-		fmt.Fprintf(out, "      on %s, %d of them break the same rule without the sign\n", fixed.version, others)
+	fmt.Fprintf(out, "%s  %s: the case and %d similar runs show it %d times on %s, and %d times on %s\n", word, b.ID, o.similar, before.hits+1, subject.version, after.hits, fixed.version)
+	if after.sameRule > 0 {
+		fmt.Fprintf(out, "      on %s, %d of them break the same rule without the sign\n", fixed.version, after.sameRule)
+	}
+	if after.unclear > 0 {
+		fmt.Fprintf(out, "      on %s, %d of them break another rule or are inconclusive, which makes the check weak\n", fixed.version, after.unclear)
 	}
 	idle, err := fixed.idleFaults(c)
 	for _, line := range idle {
 		fmt.Fprintf(out, "      on %s, this fault does not strike, which makes the check weak: %s\n", fixed.version, line)
 	}
-	return after == 0, err
+	return after.hits == 0, err
 }
 
 // idleFaults returns the lines of the faults of a case that its run lacks. Another release may not have their places.
@@ -95,8 +99,11 @@ func (s *subject) idleFaults(c *scenarios.Case) (lines []string, err error) {
 	return lines, nil
 }
 
-// countHits counts the similar runs with these numbers that show a bug, and the others that break a rule of its signs.
-func (s *subject) countHits(b *bug, c *scenarios.Case, first, last uint64) (hits, others int, err error) {
+// tally has the runs that show a bug, those that only break a rule of its signs, and the others that do not pass.
+type tally struct{ hits, sameRule, unclear int }
+
+// countHits makes the similar runs with these numbers.
+func (s *subject) countHits(ctx context.Context, b *bug, c *scenarios.Case, first, last uint64) (t tally, err error) {
 	v, err := s.catalogue.Vocabulary(c.Scenario)
 	for n := first; n <= last && err == nil; n++ {
 		var r *trial
@@ -104,13 +111,17 @@ func (s *subject) countHits(b *bug, c *scenarios.Case, first, last uint64) (hits
 		if r, err = s.run(similar(v, c, n), scenarios.RunOptions{}); err == nil {
 			identity, _, err = b.hitIn(r)
 		}
-		if identity != "" {
-			hits++
-		} else if err == nil && slices.ContainsFunc(r.violations, func(v checker.Violation) bool { return b.mayHave(v.Identity()) }) {
-			others++
+		switch err = cmp.Or(ctx.Err(), err); {
+		case err != nil:
+		case identity != "":
+			t.hits++
+		case b.mayShowIn(r):
+			t.sameRule++
+		case r.result.Verdict != scenarios.Pass:
+			t.unclear++
 		}
 	}
-	return hits, others, err
+	return t, err
 }
 
 // similar returns a case with the same faults and operations; with n = 0, the case itself. Syncs take another time, and each

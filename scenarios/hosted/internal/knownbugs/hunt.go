@@ -1,11 +1,14 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -73,20 +76,37 @@ type hunt struct {
 
 func newHunt(store string, t target, suffix string, bugs []*bug) *hunt {
 	name := t.name() + "-" + suffix
-	return &hunt{totals: totals{Name: name, Signs: map[string]string{}, Hits: map[string]moment{}, Failing: map[string]int{}}, Labels: map[uint64][]string{}, target: t, dir: filepath.Join(store, name), bugs: bugs}
+	h := &hunt{totals: totals{Name: name}, target: t, dir: filepath.Join(store, name), bugs: bugs}
+	h.forget()
+	return h
 }
 
+// forget returns to the state before the first run.
+func (h *hunt) forget() {
+	blank := totals{Name: filepath.Base(h.dir), Signs: map[string]string{}, Hits: map[string]moment{}, Failing: map[string]int{}}
+	*h = hunt{totals: blank, Labels: map[uint64][]string{}, target: h.target, dir: h.dir, bugs: h.bugs}
+}
+
+// load replaces the whole state by that of the store.
 func (h *hunt) load() error {
+	h.forget()
 	name := filepath.Join(h.dir, "state.json")
 	data, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
-	} else if err == nil {
-		clear(h.Hits) // another command may have removed some
-		clear(h.Failing)
-		err = json.Unmarshal(data, h)
+	} else if err != nil {
+		return err
+	}
+	switch err = json.Unmarshal(data, h); {
+	case err != nil:
+	case h.Name != filepath.Base(h.dir):
+		err = fmt.Errorf("it is the state of %q", h.Name)
+	case h.FirstSeed == 0 || h.Signs == nil || h.Hits == nil || h.Failing == nil || h.Labels == nil ||
+		slices.ContainsFunc(h.Findings, func(f *finding) bool { return f == nil || len(f.Runs) == 0 }):
+		err = errors.New("it lacks a part of the state")
 	}
 	if err != nil {
+		h.forget()
 		return fmt.Errorf("%s: %w; delete its folder to begin this campaign again", name, err)
 	}
 	return nil
@@ -119,37 +139,59 @@ func (h *hunt) claimOf(first uint64) string {
 	return filepath.Join(filepath.Dir(h.dir), fmt.Sprint(".seeds-", first))
 }
 
-// claimSeeds takes the first range of the store that no campaign has.
+// claimSeeds takes the first range of the store that no campaign has. It also reads the states, because a copy of a
+// store may lack the claims: they are hidden and empty.
 func (h *hunt) claimSeeds() error {
+	if h.FirstSeed != 0 {
+		return nil
+	}
+	store, taken := filepath.Dir(h.dir), make(map[uint64]bool)
+	folders, err := os.ReadDir(store)
+	if err != nil {
+		return err
+	}
+	for _, folder := range folders {
+		var other totals
+		if data, err := os.ReadFile(filepath.Join(store, folder.Name(), "state.json")); err == nil && json.Unmarshal(data, &other) == nil {
+			taken[other.FirstSeed] = true
+		}
+	}
 	for first := uint64(firstSeed); h.FirstSeed == 0; first += rangeSize {
 		err := os.Mkdir(h.claimOf(first), 0o755)
-		if err == nil {
+		if err == nil && !taken[first] {
 			h.FirstSeed = first
-		} else if !errors.Is(err, fs.ErrExist) {
+		} else if err != nil && !errors.Is(err, fs.ErrExist) {
 			return err
 		}
 	}
 	return nil
 }
 
-// work makes runs until the campaign is done or enough returns true. It saves the state after each run.
-func (h *hunt) work(s *subject, commit string, budget float64, enough func() bool, out io.Writer) error {
+// work makes runs until the campaign is done or enough returns true. It saves the state after each run. It drops the run
+// within which ctx ends, because the signal may have reached the programs, too.
+func (h *hunt) work(ctx context.Context, s *subject, commit string, budget float64, enough func() bool, out io.Writer) error {
+	if h.Runs > 0 && h.Version != s.version {
+		return fmt.Errorf("%s: its runs are of %s, and the build is %s now: delete %s to begin again", h.Name, h.Version, s.version, h.dir)
+	}
 	h.Version, h.Budget = s.version, budget
-	if build := s.catalogue.Build(scenario); !slices.Contains(h.Builds, build) {
-		if h.Builds = append(h.Builds, build); len(h.Builds) > 1 {
-			fmt.Fprintf(out, "%s: the programs have changed since its last run. It goes on; delete %s to begin again.\n", h.Name, h.dir)
-		}
-	}
-	if !slices.Contains(h.Commits, commit) {
-		h.Commits = append(h.Commits, commit)
-	}
-	if err := errors.Join(h.claimSeeds(), h.compareEarlierRuns(s, out), h.relabel(), h.save()); err != nil {
+	// After an error here, the store keeps the state that fits the earlier signs.
+	if err := h.compareEarlierRuns(ctx, s, out); err != nil {
+		return err
+	} else if err := h.relabel(); err != nil {
+		return err
+	} else if err := h.claimSeeds(); err != nil {
+		return err
+	} else if err := h.save(); err != nil {
 		return err
 	}
 	for failed := 0; !h.done(budget); {
 		seed, before := h.FirstSeed+h.Runs, cpuSeconds()
 		r, err := s.runSeed(seed, h.target.surveys())
+		if ctx.Err() != nil {
+			return nil
+		}
 		h.Runs, h.CPU = h.Runs+1, h.CPU+cpuSeconds()-before
+		h.noteMaker(s, commit, out)
 		at := moment{seed, h.CPU}
 		if h.target.surveys() {
 			h.Counted++
@@ -157,7 +199,9 @@ func (h *hunt) work(s *subject, commit string, budget float64, enough func() boo
 		if err == nil {
 			failed, err = 0, h.note(r, at, out)
 		}
-		if err != nil {
+		if err != nil && ctx.Err() != nil {
+			return nil
+		} else if err != nil {
 			text, _, _ := strings.Cut(err.Error(), "\n")
 			if h.finding("error: "+text, at); h.target.surveys() {
 				h.setLabels(seed, []string{"error: " + text})
@@ -171,6 +215,22 @@ func (h *hunt) work(s *subject, commit string, budget float64, enough func() boo
 		}
 	}
 	return nil
+}
+
+// noteMaker notes the build and the commit that have made a run, and that it is compared only with today's bugs.
+func (h *hunt) noteMaker(s *subject, commit string, out io.Writer) {
+	if build := s.catalogue.Build(scenario); !slices.Contains(h.Builds, build) {
+		if h.Builds = append(h.Builds, build); len(h.Builds) > 1 {
+			fmt.Fprintf(out, "%s: the programs have changed since its last run. It goes on; delete %s to begin again.\n", h.Name, h.dir)
+		}
+	}
+	if !slices.Contains(h.Commits, commit) {
+		h.Commits = append(h.Commits, commit)
+	}
+	maps.DeleteFunc(h.Signs, func(id, _ string) bool {
+		_, hit := h.Hits[id]
+		return !hit && !slices.ContainsFunc(h.bugs, func(b *bug) bool { return b.ID == id })
+	})
 }
 
 // note takes the violations of a run.
@@ -220,7 +280,7 @@ func (h *hunt) compare(b *bug, r *trial, at moment, out io.Writer) error {
 }
 
 // compareEarlierRuns makes those runs again that may be hits by new signs.
-func (h *hunt) compareEarlierRuns(s *subject, out io.Writer) error {
+func (h *hunt) compareEarlierRuns(ctx context.Context, s *subject, out io.Writer) error {
 	for _, b := range h.bugs {
 		if h.Signs[b.ID] == b.signsHash() {
 			continue
@@ -231,14 +291,17 @@ func (h *hunt) compareEarlierRuns(s *subject, out io.Writer) error {
 				runs = append(runs, f.Runs...)
 			}
 		}
-		if h.Continued || len(runs) > 0 && len(h.Builds) > 1 {
-			return fmt.Errorf("%s: %s has new signs, and the earlier runs cannot be made again: delete %s", h.Name, b.ID, h.dir)
+		lost := fmt.Errorf("%s: %s has new signs, and the earlier runs cannot be made again: delete %s", h.Name, b.ID, h.dir)
+		if h.Continued || len(runs) > 0 && !slices.Equal(h.Builds, []string{s.catalogue.Build(scenario)}) {
+			return lost
 		}
 		slices.SortFunc(runs, func(a, b moment) int { return int(a.Seed - b.Seed) })
 		delete(h.Hits, b.ID)
 		for _, at := range slices.Compact(runs) {
 			r, err := s.runSeed(at.Seed, false)
-			if err == nil {
+			if err = cmp.Or(ctx.Err(), err); err == nil && !b.mayShowIn(r) {
+				return lost // the hash of a build covers neither the simulator nor the workload
+			} else if err == nil {
 				err = h.compare(b, r, at, out)
 			}
 			if _, hit := h.Hits[b.ID]; err != nil {

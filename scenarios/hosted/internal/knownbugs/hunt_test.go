@@ -3,8 +3,12 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -110,6 +114,7 @@ pause n1 #0 = at 100ms for 50ms
 crash-at n1 #0 = at 300ms for 50ms
 `)
 	command(t, 0, "check", "ok    X")
+	command(t, 3, "check --time 1ns", "X: not checked")
 	write("examples/log/X.seed", string(must(os.ReadFile("examples/log/X.seed")))+"goroutine n1 #1 = at 0s for 1ms\n")
 	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "fixed = 'default'\nwhy", 1))
 	command(t, 1, "check --similar 0", "does not strike, which makes the check weak: goroutine n1 #1")
@@ -117,4 +122,82 @@ crash-at n1 #0 = at 300ms for 50ms
 		write("examples/log/bugs.toml", strings.Replace(bugs, "} ended", "} "+other, 1))
 		command(t, 1, "check", "comes with the last fault that the violation needs")
 	}
+}
+
+// workOn makes at most one run of the first campaign of the store.
+func workOn(ctx context.Context) (*hunt, error) {
+	h := (&options{systems: must(readSystems("examples")), store: "store"}).measurements()[0]
+	s, _, err := h.target.open(nil, true)
+	must(0, errors.Join(err, os.MkdirAll(h.dir, 0o755), h.load()))
+	err = h.work(ctx, s, "commit", 1000, func() bool { return true }, io.Discard)
+	must(0, h.load())
+	return h, err
+}
+
+func TestStoreStaysTrue(t *testing.T) {
+	other := strings.Replace(rejected, `"X"`, `"Y"`, 1)
+	enterExample(t, rejected+other)
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	if h := must(workOn(ended)); h.Runs != 0 || len(h.Builds) != 0 {
+		t.Errorf("a run counts that a signal may have changed: %+v", h.totals)
+	}
+	must(workOn(t.Context()))
+
+	write("examples/log/bugs.toml", rejected)
+	h := must(workOn(t.Context()))
+	if h.Runs != 2 || h.Signs["Y"] != "" {
+		t.Errorf("the second run was not compared with Y: %+v", h.totals)
+	}
+
+	// A campaign that cannot go on keeps its state.
+	stateFile := filepath.Join(h.dir, "state.json")
+	refuses := func(name, old, with, want string) {
+		t.Helper()
+		right := string(must(os.ReadFile(name)))
+		write(name, strings.Replace(right, old, with, 1))
+		defer write(name, right)
+		state := string(must(os.ReadFile(stateFile)))
+		if _, err := workOn(t.Context()); err == nil || !strings.Contains(err.Error(), want) || string(must(os.ReadFile(stateFile))) != state {
+			t.Errorf("with %s: got %v, want %q and the same state", with, err, want)
+		}
+	}
+	refuses(stateFile, `"version":""`, `"version":"v1.0.0"`, "its runs are of v1.0.0")
+	write("examples/log/bugs.toml", strings.Replace(rejected, ", 'NEVER'", "", 1))
+	refuses("examples/log/cluster.toml", `"judge-rejects"`, `"judge-rejects", "more"`, "cannot be made again")
+	write("examples/log/bugs.toml", strings.Replace(rejected, "LIN/own-judge", "LIVE/no-progress", 1))
+	refuses(stateFile, `"identity":"LIN/own-judge`, `"identity":"LIVE/no-progress`, "cannot be made again")
+	write("examples/log/bugs.toml", strings.Replace(rejected, ", 'NEVER'", "", 1))
+	if h = must(workOn(t.Context())); h.Hits["X"].Seed != firstSeed {
+		t.Errorf("the first run is not the hit: %+v", h.totals)
+	}
+
+	// cp -r store/* leaves out the claims.
+	must(0, os.Remove(h.claimOf(firstSeed)))
+	second := newHunt("store", h.target, "2", nil)
+	if must(0, second.claimSeeds()); second.FirstSeed != firstSeed+rangeSize {
+		t.Errorf("the second campaign begins with %d", second.FirstSeed)
+	}
+
+	// The runs on a fixed release must not pass for clean if they fail in another way.
+	s, _, err := h.target.open(nil, true)
+	must(0, err)
+	b := &bug{Sign: []sign{{Rule: "LIVE/no-final-reads"}}}
+	if got := must(s.countHits(t.Context(), b, must(s.catalogue.Case(scenario, firstSeed)), 0, 0)); got != (tally{unclear: 1}) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestRunsWithoutRecordsLoseADoubtfulLabel(t *testing.T) {
+	const defect = "[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['life=1']\n"
+	enterExample(t, defect)
+	command(t, 0, "search --store store --budget 1ns", "1 x like bugs.toml")
+	h := (&options{systems: must(readSystems("examples")), store: "store"}).searches()[0]
+	must(0, h.load())
+	h.setLabels(firstSeed+1, []string{"like bugs.toml"})
+	must(0, h.save())
+	write("examples/log/bugs.toml", strings.Replace(defect, "life=1", "life=", 1))
+	command(t, 0, "status -v --store store", "2 x like bugs.toml")
+	write("examples/log/bugs.toml", strings.Replace(defect, "life=1", "life=99", 1))
+	command(t, 0, "status -v --store store", "1 x LIN/own-judge", "1 x "+unsure+"bugs.toml")
 }

@@ -43,6 +43,7 @@ type options struct {
 	verbose, continues    bool
 	only                  []string
 	systems               []*system
+	unchecked             bool // --time has ended a check
 }
 
 func main() {
@@ -87,6 +88,8 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 		return cli.ExitUsage
 	case !ok:
 		return cli.ExitViolation
+	case o.unchecked:
+		return cli.ExitInconclusive
 	}
 	return cli.ExitPass
 }
@@ -100,6 +103,8 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 			return names(word, s, nil) || slices.ContainsFunc(s.bugs, func(b *bug) bool { return names(word, s, b) })
 		}) {
 			return false, fmt.Errorf("%q must name a system, a version or a bug, like etcd, etcd@v3.5.2 or E2", word)
+		} else if problem := o.idle(command, word); problem != "" {
+			return false, fmt.Errorf("%s %s: %s", command, word, problem)
 		}
 	}
 	var hunts []*hunt
@@ -120,6 +125,9 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	if o.store == "" || o.budget <= 0 || o.time < 0 {
 		return false, errors.New(command + " needs --store FOLDER, and times above 0")
 	}
+	if _, err := os.Stat(o.store); err != nil && command == "status" && !o.continues {
+		return false, fmt.Errorf("--store: %w", err)
+	}
 	if o.continues {
 		if err := o.continueResults(); err != nil {
 			return false, err
@@ -129,13 +137,34 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 		err = o.takeTurns(ctx, hunts, out)
 	}
 	for _, h := range hunts {
-		findings := o.verbose || command == "search"
-		if err = cmp.Or(err, h.load()); findings {
-			err = cmp.Or(err, h.relabel())
+		findings, damage := o.verbose || command == "search", h.load()
+		if damage == nil && findings {
+			damage = h.relabel()
 		}
-		h.describe(out, o.budget.Seconds(), findings)
+		if err = cmp.Or(err, damage); damage == nil {
+			h.describe(out, o.budget.Seconds(), findings)
+		} else {
+			fmt.Fprintf(out, "%s: cannot be read\n", h.Name)
+		}
 	}
 	return true, err
+}
+
+// idle says why a command would do nothing for a word, or returns "".
+func (o *options) idle(command, word string) string {
+	one := options{systems: o.systems, only: []string{word}}
+	hasCase := func(s *system) bool {
+		return slices.ContainsFunc(s.bugs, func(b *bug) bool { return b.Case != "" && one.selects(s, b) })
+	}
+	switch {
+	case command == "search" && len(one.searches()) == 0:
+		return "name a system, like etcd; measure takes versions and bugs"
+	case command == "measure" && len(one.measurements()) == 0:
+		return `a campaign looks only for a bug that has a sign, and a case or missed = "search"`
+	case command == "check" && !slices.ContainsFunc(o.systems, hasCase):
+		return "only a bug with a case can be checked"
+	}
+	return ""
 }
 
 // names reports whether a word of the command line names a system, or a bug of it. b may be nil.
@@ -174,16 +203,12 @@ func (o *options) searches() (all []*hunt) {
 // takeTurns always continues the campaign that has had the least time, so that a store is even whenever the command ends.
 // It leaves out a campaign that another command is making, and one that has failed.
 func (o *options) takeTurns(ctx context.Context, hunts []*hunt, out io.Writer) (failures error) {
-	if o.time > 0 {
-		var cancel func()
-		ctx, cancel = context.WithTimeout(ctx, o.time)
-		defer cancel()
-	}
+	late := o.deadline()
 	subjects, commit, budget := make(map[string]*subject), currentCommit(), o.budget.Seconds()
-	for open := slices.Clone(hunts); ctx.Err() == nil; {
+	for open := slices.Clone(hunts); ctx.Err() == nil && !late(); {
 		for _, h := range open {
 			if err := h.load(); err != nil {
-				return err
+				return errors.Join(failures, err)
 			}
 		}
 		open = slices.DeleteFunc(open, func(h *hunt) bool { return h.done(budget) })
@@ -197,13 +222,19 @@ func (o *options) takeTurns(ctx context.Context, hunts []*hunt, out io.Writer) (
 			subjects[name], _, err = h.target.open(nil, true)
 		}
 		if until := h.CPU + turn; err == nil {
-			err = h.work(subjects[name], commit, budget, func() bool { return ctx.Err() != nil || h.CPU >= until }, out)
+			err = h.work(ctx, subjects[name], commit, budget, func() bool { return ctx.Err() != nil || late() || h.CPU >= until }, out)
 		}
 		if lock.Close(); err != nil {
 			failures, open = errors.Join(failures, err), slices.DeleteFunc(open, func(other *hunt) bool { return other == h })
 		}
 	}
 	return failures
+}
+
+// deadline returns a function that reports whether --time has passed since this call.
+func (o *options) deadline() func() bool {
+	began := time.Now()
+	return func() bool { return o.time > 0 && time.Since(began) >= o.time }
 }
 
 // lockFirst returns the first campaign that no other command is making, or nil.
@@ -229,12 +260,17 @@ func currentCommit() string {
 }
 
 func (o *options) checkAll(ctx context.Context, out io.Writer) (bool, error) {
-	all := true
+	all, late := true, o.deadline()
 	var failures error
 	for _, s := range o.systems {
 		for _, b := range s.bugs {
-			if b.Case != "" && o.selects(s, b) && ctx.Err() == nil {
-				ok, err := o.check(s, b, out)
+			switch {
+			case b.Case == "" || !o.selects(s, b) || ctx.Err() != nil:
+			case late():
+				o.unchecked = true
+				fmt.Fprintf(out, "?     %s: not checked, because --time has passed\n", b.ID)
+			default:
+				ok, err := o.check(ctx, s, b, out)
 				if all = all && ok; err != nil {
 					failures = errors.Join(failures, fmt.Errorf("%s: %w", b.ID, err))
 				}

@@ -26,14 +26,21 @@ type sign struct {
 // anyServer stands for the number of one server, the same in all patterns of a sign.
 const anyServer = "{N}"
 
+// mostServers is the limit of a cluster.toml.
+const mostServers = 31
+
 // pattern is a regular expression. The zero value matches all texts.
 type pattern string
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (p *pattern) UnmarshalText(text []byte) error {
 	*p = pattern(text)
-	_, err := regexp.Compile(p.about(1))
-	return err
+	for server := 1; server == 1 || server <= mostServers && strings.Contains(string(text), anyServer); server++ {
+		if _, err := regexp.Compile(p.about(server)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (p pattern) forbids() bool { return strings.HasPrefix(string(p), "!") }
@@ -55,6 +62,11 @@ func (b *bug) signsHash() string {
 // mayHave reports whether a violation with an identity may be a hit.
 func (b *bug) mayHave(identity string) bool {
 	return slices.ContainsFunc(b.Sign, func(s sign) bool { return s.fitsIdentity(identity) })
+}
+
+// mayShowIn reports whether a run has a violation with the rule and the mark of a sign.
+func (b *bug) mayShowIn(r *trial) bool {
+	return slices.ContainsFunc(r.violations, func(v checker.Violation) bool { return b.mayHave(v.Identity()) })
 }
 
 func (s sign) fitsIdentity(identity string) bool {

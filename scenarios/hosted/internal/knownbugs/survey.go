@@ -26,6 +26,9 @@ import (
 // like begins the label of a defect. Its id or the name of its text follows.
 const like = "like "
 
+// unsure begins the label of a run without a record, if other runs have lost its label to new signs.
+const unsure = "unsure, by earlier signs: "
+
 // mostRecords is the number of runs of one defect whose records a campaign keeps. A record takes about 1 MB.
 const mostRecords = 30
 
@@ -114,9 +117,12 @@ func (h *hunt) relabel() error {
 	if hash == h.LabelledBy {
 		return nil
 	}
-	for seed := range h.Labels {
+	var unrecorded []uint64
+	lost := make(map[string]bool)
+	for seed, old := range h.Labels {
 		r, err := readTrial(h.recordOf(seed))
 		if errors.Is(err, fs.ErrNotExist) {
+			unrecorded = append(unrecorded, seed)
 			continue
 		} else if err != nil {
 			return err
@@ -124,6 +130,18 @@ func (h *hunt) relabel() error {
 		names, err := labelsOf(r, labels)
 		if err != nil {
 			return err
+		}
+		for _, name := range old {
+			lost[name] = lost[name] || !slices.Contains(names, name)
+		}
+		h.setLabels(seed, names)
+	}
+	for _, seed := range unrecorded {
+		names := slices.Clone(h.Labels[seed])
+		for i, name := range names {
+			if text, ok := strings.CutPrefix(name, like); ok && lost[name] {
+				names[i] = unsure + text
+			}
 		}
 		h.setLabels(seed, names)
 	}

@@ -44,6 +44,21 @@ func (o *options) readResults() (results, error) {
 	return all, nil
 }
 
+// checkSeeds refuses two campaigns on one target that have made the same runs. Each store begins with the same seeds.
+func (o *options) checkSeeds(all results) error {
+	everything, first := options{systems: o.systems}, make(map[string]string)
+	for _, h := range append(everything.measurements(), everything.searches()...) {
+		if t := all[h.Name]; t.Runs > 0 {
+			key := fmt.Sprint(h.target.name(), " ", t.FirstSeed)
+			if first[key] != "" {
+				return fmt.Errorf("%s and %s both begin with the seed %d, so their runs would count twice: make one of them again in the store of the other", first[key], h.Name, t.FirstSeed)
+			}
+			first[key] = h.Name
+		}
+	}
+	return nil
+}
+
 func (o *options) writeTable() error {
 	if o.store != "" {
 		if err := o.copyResults(); err != nil {
@@ -77,6 +92,9 @@ func (o *options) copyResults() error {
 			}
 			all[h.Name] = h.totals
 		}
+	}
+	if err := o.checkSeeds(all); err != nil {
+		return err
 	}
 	var lines [][]byte
 	everything := options{systems: o.systems}
@@ -117,7 +135,7 @@ func (o *options) currentPage() ([]byte, error) {
 		return nil, fmt.Errorf("%s needs the line %q, and after it %q", o.page, tableBegins, tableEnds)
 	}
 	all, err := o.readResults()
-	if err != nil {
+	if err = cmp.Or(err, o.checkSeeds(all)); err != nil {
 		return nil, err
 	}
 	page := bytes.NewBufferString(head + tableBegins)
@@ -179,9 +197,13 @@ func (o *options) writeSystem(page *bytes.Buffer, s *system, all results) error 
 // writeSurvey adds up the campaigns on today's release.
 func (o *options) writeSurvey(page *bytes.Buffer, s *system, all results) {
 	sum, own := totals{Failing: map[string]int{}}, options{systems: []*system{s}}
+	var versions []string
 	for _, h := range append(own.measurements(), own.searches()...) {
-		if t := all[h.Name]; h.target.surveys() {
-			sum.Version, sum.Runs, sum.Counted, sum.CPU = cmp.Or(t.Version, sum.Version), sum.Runs+t.Runs, sum.Counted+t.Counted, sum.CPU+t.CPU
+		if t := all[h.Name]; h.target.surveys() && t.Runs > 0 {
+			if version := cmp.Or(t.Version, "today's code"); !slices.Contains(versions, version) {
+				versions = append(versions, version)
+			}
+			sum.Runs, sum.Counted, sum.CPU = sum.Runs+t.Runs, sum.Counted+t.Counted, sum.CPU+t.CPU
 			for name, n := range t.Failing {
 				sum.Failing[name] += n
 			}
@@ -190,18 +212,21 @@ func (o *options) writeSurvey(page *bytes.Buffer, s *system, all results) {
 	if sum.Runs == 0 {
 		return
 	}
-	fmt.Fprintf(page, "\nThe campaigns on %s have made %d runs in %s of CPU time.", cmp.Or(sum.Version, "today's code"), sum.Runs, seconds(sum.CPU))
+	fmt.Fprintf(page, "\nThe campaigns on %s have made %d runs in %s of CPU time.", strings.Join(versions, " and "), sum.Runs, seconds(sum.CPU))
 	var known, others []string
 	for _, name := range byCount(sum.Failing) {
 		text, ok := strings.CutPrefix(name, like)
 		if slices.ContainsFunc(s.defects, func(d *defect) bool { return d.Text == text }) {
 			text = fmt.Sprintf("[%s](%s)", strings.TrimSuffix(filepath.Base(text), ".md"), o.linkTo(s, text))
 		}
-		if ok {
-			known = append(known, fmt.Sprint(text, " ", sum.Failing[name]))
-		} else {
-			others = append(others, fmt.Sprint("`", strings.ReplaceAll(name, "`", "'"), "` ", sum.Failing[name]))
+		n := sum.Failing[name]
+		if slices.ContainsFunc(s.labels(), func(l label) bool { return l.name == name }) {
+			known = append(known, fmt.Sprint(text, " ", n))
+			continue
+		} else if ok {
+			name = unsure + text
 		}
+		others = append(others, fmt.Sprint("`", strings.ReplaceAll(name, "`", "'"), "` ", n))
 	}
 	if len(sum.Failing) > 0 {
 		fmt.Fprintf(page, " Of the last %d, so many have a violation that fits\n\n", sum.Counted)
@@ -279,11 +304,15 @@ func (all results) timeCell(s *system, b *bug) string {
 		at, hit := t.Hits[b.ID]
 		one := span{at.CPU, true, false}
 		if !hit {
-			one = span{t.CPU, false, t.CutShort}
+			// A campaign also ends early if it did not wait for this bug. The results have rounded times.
+			one = span{t.CPU, false, t.CutShort || t.CPU+0.1 < t.Budget}
 		}
 		spans, words = append(spans, one), append(words, one.String())
 		if one.cut {
 			words[len(words)-1] += ", cut short"
+		}
+		if !hit && t.Errors > 0 {
+			words[len(words)-1] += fmt.Sprintf(", %d of %d runs without a result", t.Errors, t.Runs)
 		}
 	}
 	switch len(spans) {

@@ -87,14 +87,64 @@ func TestWrongRows(t *testing.T) {
 		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nmark = '('", "line 10"},
 		{`"no judge"`, "'x'\n[[defect]]\ntext = 'lost.md'", "bugs.toml:8: a defect needs"},
 		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\norder = ['!a']", "must not begin with !"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-jugde'", `bugs.toml:2: M: the rule "LIN/own-jugde" is unknown`},
+		{`"no judge"`, "'x'\n[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'CRASH/assertion-a b'", "bugs.toml:8: bugs.toml: the rule"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nrecord = ['!a']", "only a pattern of order"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nmark = 'n{N}'", "a mark must not have {N}"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\ndetail = 'n[{N}-3]'", "line 10"},
+		{`"no judge"`, "'x'\n[[bug.signs]]\nrule = 'LIN/own-judge'", "bugs.toml:8: the key bug.signs is unknown"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nwhy = 'x'", "bugs.toml:10: the key bug.sign.why is unknown"},
+		{`"no judge"`, "'x'\nflags = ['--server-version=v1.0.0']", "so flags must not"},
+		{`"no judge"`, "'x'\nflags = ['--server-arg=1']" + strings.Replace(missedBug, `"M"`, "'N'\nflags = ['--server-arg=-1']", 1), "N: it would share the campaigns"},
 	} {
 		write("examples/log/bugs.toml", strings.Replace(missedBug, c.old, c.with, 1))
 		command(t, 2, "table --page page.md", c.want)
 	}
 	write("examples/log/bugs.toml", "\ufeff"+strings.ReplaceAll(missedBug, "\n", "\r\n"))
 	command(t, 0, "table --page page.md")
+	wide := []byte{0xff, 0xfe} // UTF-16, as PowerShell writes it
+	for _, c := range []byte(missedBug) {
+		wide = append(wide, c, 0)
+	}
+	write("examples/log/bugs.toml", string(wide))
+	command(t, 2, "table --page page.md", "bugs.toml: the file is saved as UTF-16 LE: save it as UTF-8")
+	write("examples/log/bugs.toml", missedBug)
+	command(t, 2, "check M", "only a bug with a case")
+	command(t, 2, "measure --store store M", "only for a bug that has a sign")
+	command(t, 2, "search --store store log@default", "name a system")
+	command(t, 2, "status --store nowhere", "--store: ")
 	command(t, 2, "measure", "needs --store")
 	command(t, 2, "check E99", `"E99" must name a system`)
+}
+
+func TestDamagedState(t *testing.T) {
+	enterExample(t, missedBug)
+	const whole = `{"name":"log-default-search","first_seed":1,"runs":1,"signs":{},"hits":{},"findings":null}`
+	for old, with := range map[string]string{
+		`null}`: `[`, `"hits":{}`: `"hits":null`, `:null`: `:[null]`, `null`: `[{"identity":"x"}]`, `-search`: `-1`, whole: `{}`,
+	} {
+		write("store/log-default-search/state.json", strings.Replace(whole, old, with, 1))
+		command(t, 2, "status -v --store store", "log-default-search: cannot be read", "state.json: ", "delete its folder")
+	}
+	write("store/log-default-search/state.json", whole)
+	command(t, 0, "status -v --store store", "1 runs")
+}
+
+func TestPageSaysWhatResultsLack(t *testing.T) {
+	enterExample(t, strings.Replace(missedBug, `"judge"`, `"search"`, 1)+"[[bug.sign]]\nrule = 'LIN/own-judge'\n")
+	hash := must(readSystems("examples"))[0].bugs[0].signsHash()
+	results := `[
+{"name":"log-default-1","version":"v1.0.0","first_seed":1,"runs":9,"errors":8,"cpu_seconds":50,"budget_seconds":50,"signs":{"M":"` + hash + `"}},
+{"name":"log-default-2","version":"v1.0.1","first_seed":2,"runs":9,"cpu_seconds":20,"budget_seconds":50,"signs":{"M":"` + hash + `"},"failing":{"like gone.md":2}}]`
+	write("examples/results.json", results)
+	command(t, 0, "table --page page.md")
+	for _, part := range []string{"50 s, 8 of 9 runs without a result;", "20 s, cut short", "on v1.0.0 and v1.0.1 have", "no sign:** `" + unsure + "gone.md` 2"} {
+		if page := string(must(os.ReadFile("page.md"))); !strings.Contains(page, part) {
+			t.Errorf("the page lacks %q:\n%s", part, page)
+		}
+	}
+	write("examples/results.json", strings.Replace(results, `"first_seed":2`, `"first_seed":1`, 1))
+	command(t, 2, "table --page page.md", "both begin with the seed 1")
 }
 
 func TestMedian(t *testing.T) {
