@@ -163,11 +163,10 @@ func (f *File) Choose(c Choices) error {
 
 // Idle returns a sentence for each choice that has no effect on random faults. A case can still list any fault.
 func (f *File) Idle() (sentences []string) {
-	chosen := func(flag string) bool { return f.choices[flag] != "" && f.choices[flag] != asInFile }
-	switch permitted := slices.Contains(f.survives, "upgrade"); {
-	case chosen(FlagUpgrade) && !permitted:
+	switch {
+	case cmp.Or(f.choices[FlagUpgrade], asInFile) != asInFile && !slices.Contains(f.survives, "upgrade"):
 		sentences = append(sentences, "no run upgrades, because the fault upgrade is not permitted: add it to "+FlagFaults)
-	case chosen(FlagFaults) && permitted && !f.upgrades():
+	case strings.Contains(f.choices[FlagFaults], "upgrade") && !f.upgrades():
 		sentences = append(sentences, "no run upgrades, because the servers have no second build: name one with "+FlagUpgrade)
 	}
 	return sentences

@@ -110,7 +110,7 @@ func TestSeedFilesKeepTheMeaningOfChoices(t *testing.T) {
 
 func TestIdleChoices(t *testing.T) {
 	for flags, want := range map[string]int{
-		"": 0, "--faults=kill": 0, "--faults=upgrade": 0, "--server-version=v1.0.0": 0, "--upgrade-version=v1.1.0": 0,
+		"": 0, "--server-version=v1.0.0 --faults=all": 0, "--faults=kill": 0, "--faults=upgrade": 0, "--server-version=v1.0.0": 0, "--upgrade-version=v1.1.0": 0,
 		"--server-version=v1.0.0 --faults=kill,upgrade": 1, "--upgrade-version=v1.1.0 --faults=kill": 1,
 	} {
 		if f, err := chosen(t, flags); err != nil || len(f.Idle()) != want {
