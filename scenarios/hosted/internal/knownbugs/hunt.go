@@ -31,20 +31,21 @@ const (
 
 // totals is the part of a campaign that the table needs. All times are CPU seconds of the runs alone.
 type totals struct {
-	Name      string            `json:"name"`
-	Version   string            `json:"version"` // that the build has
-	Commits   []string          `json:"commits"` // that have made its runs
-	Builds    []string          `json:"builds"`
-	FirstSeed uint64            `json:"first_seed"`
-	Runs      uint64            `json:"runs"`
-	Errors    uint64            `json:"errors,omitempty"` // runs without a result
-	CPU       float64           `json:"cpu_seconds"`
-	Budget    float64           `json:"budget_seconds"`
-	CutShort  bool              `json:"cut_short"`         // it has neither all hits nor used its budget
-	Signs     map[string]string `json:"signs"`             // by bug: the hash of the signs with which all runs were compared
-	Hits      map[string]moment `json:"hits"`              // by bug
-	Failing   map[string]int    `json:"failing,omitempty"` // on today's release: the runs with each label
-	Counted   uint64            `json:"counted,omitempty"` // the last runs, which Failing covers
+	Name         string            `json:"name"`
+	Version      string            `json:"version"` // that the build has
+	Commits      []string          `json:"commits"` // that have made its runs
+	Builds       []string          `json:"builds"`
+	FirstSeed    uint64            `json:"first_seed"`
+	Runs         uint64            `json:"runs"`
+	Errors       uint64            `json:"errors,omitempty"` // runs without a result
+	Inconclusive uint64            `json:"inconclusive,omitempty"`
+	CPU          float64           `json:"cpu_seconds"`
+	Budget       float64           `json:"budget_seconds"`
+	CutShort     bool              `json:"cut_short"`         // it has neither all hits nor used its budget
+	Signs        map[string]string `json:"signs"`             // by bug: the hash of the signs with which all runs were compared
+	Hits         map[string]moment `json:"hits"`              // by bug
+	Failing      map[string]int    `json:"failing,omitempty"` // on today's release: the runs with each label
+	Counted      uint64            `json:"counted,omitempty"` // the last runs, which Failing covers
 }
 
 // moment is the end of a run.
@@ -235,6 +236,9 @@ func (h *hunt) noteMaker(s *subject, commit string, out io.Writer) {
 
 // note takes the violations of a run.
 func (h *hunt) note(r *trial, at moment, out io.Writer) (err error) {
+	if r.inconclusive {
+		h.Inconclusive++
+	}
 	for _, v := range r.violations {
 		if f := h.finding(v.Identity(), at); f.File == "" && len(h.Findings) <= mostFiles {
 			name := notInNames.ReplaceAllString(f.Identity, "-")
@@ -326,7 +330,7 @@ func (h *hunt) describe(out io.Writer, budget float64, findings bool) {
 			hits += fmt.Sprintf("; %s after %s", b.ID, seconds(at.CPU))
 		}
 	}
-	fmt.Fprintf(out, "%s: %s; %d runs in %s, %d without a result; %d findings%s\n", h.Name, state, h.Runs, seconds(h.CPU), h.Errors, len(h.Findings), hits)
+	fmt.Fprintf(out, "%s: %s; %d runs in %s; inconclusive: %d, errors: %d, findings: %d%s\n", h.Name, state, h.Runs, seconds(h.CPU), h.Inconclusive, h.Errors, len(h.Findings), hits)
 	if findings && h.target.surveys() {
 		h.describeLabels(out)
 	} else if findings {

@@ -60,17 +60,17 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	command(t, 1, "check", `an event matches "^n1 started life=1", which must be absent`)
 
 	command(t, 0, "search --store store --budget 1ns", "log-default-search: finished; 1 runs", "1 x LIN/own-judge")
-	command(t, 0, "status --store store log", "log-default-search: not finished; 1 runs")
+	command(t, 0, "status --store store log", "log-default-search: finished; 1 runs")
 
 	// New signs label the runs that a store has kept, as they label new runs.
 	for _, c := range []struct{ sign, label, page string }{
-		{"life=1", "like bugs.toml", "defect:** [bugs.toml](examples/log/bugs.toml) 1.\n- **no sign:** none."},
-		{"life=99", "LIN/own-judge", "defect:** none.\n- **no sign:** `LIN/own-judge"},
+		{"life=1", "like bugs.toml", "defect:** [bugs.toml](examples/log/bugs.toml) 1.\n- **Others:** none."},
+		{"life=99", "LIN/own-judge", "defect:** none.\n- **Others:** `LIN/own-judge"},
 	} {
 		write("examples/log/bugs.toml", bugs+"[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['"+c.sign+"']\n")
 		command(t, 0, "search --budget 1ns --store "+c.sign, "1 x "+c.label, "seeds 1000000000")
 		command(t, 0, "status -v --store life=1", "1 x "+c.label)
-		page(" --store life=1", "Of the last 1,", c.page)
+		page(" --store life=1", "among the last 1.", c.page)
 	}
 	write("examples/log/bugs.toml", strings.Replace(bugs, "record =", "absent =", 1))
 
@@ -200,4 +200,14 @@ func TestRunsWithoutRecordsLoseADoubtfulLabel(t *testing.T) {
 	command(t, 0, "status -v --store store", "2 x like bugs.toml")
 	write("examples/log/bugs.toml", strings.Replace(defect, "life=1", "life=99", 1))
 	command(t, 0, "status -v --store store", "1 x LIN/own-judge", "1 x "+unsure+"bugs.toml")
+}
+
+func TestAShortCampaignDoesNotReplaceALongOne(t *testing.T) {
+	enterExample(t, missedBug)
+	write("examples/results.json", `[{"name":"log-default-search","first_seed":7,"runs":500,"cpu_seconds":300}]`)
+	command(t, 0, "search --store store --budget 1ns")
+	command(t, 0, "table --store store --page page.md", "the results keep a campaign of 300 s")
+	if text := string(must(os.ReadFile("page.md"))); !strings.Contains(text, "500 runs") {
+		t.Error(text)
+	}
 }

@@ -110,7 +110,7 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	var hunts []*hunt
 	switch command {
 	case "table":
-		return true, o.writeTable()
+		return true, o.writeTable(out)
 	case "check":
 		return o.checkAll(ctx, out)
 	case "measure":
@@ -122,8 +122,10 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	default:
 		return false, fmt.Errorf("%q must be measure, search, status, check or table", command)
 	}
-	if o.store == "" || o.budget <= 0 || o.time < 0 {
-		return false, errors.New(command + " needs --store FOLDER, and times above 0")
+	if o.store == "" {
+		return false, errors.New(command + " needs --store FOLDER")
+	} else if o.budget <= 0 || o.time < 0 {
+		return false, errors.New("--budget and --time must be above 0, like 20m")
 	}
 	if _, err := os.Stat(o.store); err != nil && command == "status" && !o.continues {
 		return false, fmt.Errorf("--store: %w", err)
@@ -142,7 +144,7 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 			damage = h.relabel()
 		}
 		if err = cmp.Or(err, damage); damage == nil {
-			h.describe(out, o.budget.Seconds(), findings)
+			h.describe(out, cmp.Or(h.Budget, o.budget.Seconds()), findings)
 		} else {
 			fmt.Fprintf(out, "%s: cannot be read\n", h.Name)
 		}

@@ -95,7 +95,9 @@ func firstFit(signs []sign, r *trial, violations []checker.Violation) (identity,
 					return "", "", err
 				}
 			}
-			if lacks = s.lacksIn(r.events, server); lacks == "" && s.Cause != "" {
+			if len(s.Absent)+len(s.Order) > 0 && r.record.Dropped > 0 {
+				lacks = "the run is too long for its record, so no event is surely absent"
+			} else if lacks = s.lacksIn(r.events, server); lacks == "" && s.Cause != "" {
 				lacks, err = s.lacksCause(r, server)
 			}
 			if err != nil {

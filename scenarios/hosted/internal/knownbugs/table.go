@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"math"
 	"os"
@@ -59,9 +60,9 @@ func (o *options) checkSeeds(all results) error {
 	return nil
 }
 
-func (o *options) writeTable() error {
+func (o *options) writeTable(out io.Writer) error {
 	if o.store != "" {
-		if err := o.copyResults(); err != nil {
+		if err := o.copyResults(out); err != nil {
 			return err
 		}
 	}
@@ -72,8 +73,8 @@ func (o *options) writeTable() error {
 	return campaign.WriteFile(o.page, page, true)
 }
 
-// copyResults replaces the results of the selected campaigns that the store has. The file has a line for each.
-func (o *options) copyResults() error {
+// copyResults replaces the results of the selected campaigns that the store has, unless they say more. The file has a line for each.
+func (o *options) copyResults(out io.Writer) error {
 	if _, err := os.Stat(o.store); err != nil {
 		return fmt.Errorf("--store: %w", err)
 	}
@@ -85,7 +86,9 @@ func (o *options) copyResults() error {
 		if err := cmp.Or(h.load(), h.relabel()); err != nil {
 			return err
 		}
-		if h.Runs > 0 {
+		if old := all[h.Name]; h.Runs > 0 && h.CPU+0.1 < old.CPU && !h.done(old.CPU) {
+			fmt.Fprintf(out, "%s: the results keep a campaign of %s, because the store has only %s. To replace it, delete its line in %s.\n", h.Name, seconds(old.CPU), seconds(h.CPU), o.resultsFile())
+		} else if h.Runs > 0 {
 			h.CPU = math.Round(10*h.CPU) / 10
 			for id, at := range h.Hits {
 				h.Hits[id] = moment{at.Seed, math.Round(10*at.CPU) / 10}
@@ -204,6 +207,7 @@ func (o *options) writeSurvey(page *bytes.Buffer, s *system, all results) {
 				versions = append(versions, version)
 			}
 			sum.Runs, sum.Counted, sum.CPU = sum.Runs+t.Runs, sum.Counted+t.Counted, sum.CPU+t.CPU
+			sum.Inconclusive += t.Inconclusive
 			for name, n := range t.Failing {
 				sum.Failing[name] += n
 			}
@@ -213,6 +217,9 @@ func (o *options) writeSurvey(page *bytes.Buffer, s *system, all results) {
 		return
 	}
 	fmt.Fprintf(page, "\nThe campaigns on %s have made %d runs in %s of CPU time.", strings.Join(versions, " and "), sum.Runs, seconds(sum.CPU))
+	if sum.Inconclusive > 0 {
+		fmt.Fprintf(page, " Inconclusive runs: %d.", sum.Inconclusive)
+	}
 	var known, others []string
 	for _, name := range byCount(sum.Failing) {
 		text, ok := strings.CutPrefix(name, like)
@@ -229,8 +236,8 @@ func (o *options) writeSurvey(page *bytes.Buffer, s *system, all results) {
 		others = append(others, fmt.Sprint("`", strings.ReplaceAll(name, "`", "'"), "` ", n))
 	}
 	if len(sum.Failing) > 0 {
-		fmt.Fprintf(page, " Of the last %d, so many have a violation that fits\n\n", sum.Counted)
-		fmt.Fprintf(page, "- **the sign of a defect:** %s.\n- **no sign:** %s.", cmp.Or(strings.Join(known, ", "), "none"), cmp.Or(strings.Join(others, ", "), "none"))
+		fmt.Fprintf(page, " The lists count failing runs among the last %d. A run can be in several counts.\n\n", sum.Counted)
+		fmt.Fprintf(page, "- **Like a known defect:** %s.\n- **Others:** %s.", cmp.Or(strings.Join(known, ", "), "none"), cmp.Or(strings.Join(others, ", "), "none"))
 	}
 	page.WriteString("\n")
 }

@@ -109,14 +109,15 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.Case,
 // trial is a run that has been made.
 type trial struct {
 	*subject
-	made       *scenarios.Case
-	digest     uint64
-	violations []checker.Violation
-	result     *scenarios.Result // nil for a run that was recorded at once
-	servers    int
-	record     *record.Record  // after recordEvents
-	events     []string        // its events, as signs see them
-	listed     *scenarios.Case // see withFaultsBefore
+	made         *scenarios.Case
+	digest       uint64
+	inconclusive bool
+	violations   []checker.Violation
+	result       *scenarios.Result // nil for a run that was recorded at once
+	servers      int
+	record       *record.Record  // after recordEvents
+	events       []string        // its events, as signs see them
+	listed       *scenarios.Case // see withFaultsBefore
 }
 
 func (s *subject) run(c *scenarios.Case, o scenarios.RunOptions) (*trial, error) {
@@ -128,7 +129,7 @@ func (s *subject) run(c *scenarios.Case, o scenarios.RunOptions) (*trial, error)
 		s.runner = nil
 		return nil, err
 	}
-	return &trial{subject: s, made: c, digest: result.Digest, violations: result.Violations, result: result, servers: c.Options.Cluster.Nodes}, nil
+	return &trial{subject: s, made: c, digest: result.Digest, inconclusive: result.Verdict == scenarios.Inconclusive, violations: result.Violations, result: result, servers: c.Options.Cluster.Nodes}, nil
 }
 
 // runSeed makes a run. If many runs need their events, it is cheaper to record all.
@@ -171,7 +172,7 @@ func (r *trial) differs() error {
 
 // trialOf returns what signs without a cause need of a run.
 func trialOf(rec *record.Record) *trial {
-	r := &trial{digest: rec.Digest, servers: rec.Servers, record: rec}
+	r := &trial{digest: rec.Digest, inconclusive: rec.Verdict == scenarios.Inconclusive.String(), servers: rec.Servers, record: rec}
 	for _, f := range rec.Findings {
 		r.violations = append(r.violations, f.Violation)
 	}
