@@ -138,7 +138,7 @@ func TestPageSaysWhatResultsLack(t *testing.T) {
 {"name":"log-default-2","version":"v1.0.1","first_seed":2,"runs":9,"cpu_seconds":20,"budget_seconds":50,"signs":{"M":"` + hash + `"},"failing":{"like gone.md":2}}]`
 	write("examples/results.json", results)
 	command(t, 0, "table --page page.md")
-	for _, part := range []string{"50 s, 8 of 9 runs without a result;", "20 s, cut short", "on v1.0.0 and v1.0.1 have", "no sign:** `" + unsure + "gone.md` 2"} {
+	for _, part := range []string{"50 s, 8 of 9 runs without a result;", "20 s, cut short", "on v1.0.0 and v1.0.1 have", "Others:** `" + unsure + "gone.md` 2"} {
 		if page := string(must(os.ReadFile("page.md"))); !strings.Contains(page, part) {
 			t.Errorf("the page lacks %q:\n%s", part, page)
 		}
