@@ -133,14 +133,14 @@ func (s *system) problemOf(b *bug) string {
 		return `a bug needs a title, a version, a why, and an id of letters and digits, like "E2"`
 	case slices.ContainsFunc(s.bugs, func(other *bug) bool { return strings.EqualFold(other.ID, b.ID) }):
 		return b.ID + " is the id of an earlier bug"
-	case (b.Case == "") == (b.Missed == ""):
+	case b.Case == "" && b.Missed == "":
 		return b.ID + ": a bug that is found has the key case, and any other has the key missed"
-	case b.Case == "" && !slices.Contains([]string{"workload", "fault", "judge", "search"}, b.Missed):
+	case b.Missed != "" && !slices.Contains([]string{"workload", "fault", "judge", "search"}, b.Missed):
 		return b.ID + ": missed must be workload, fault, judge or search"
 	case missing != nil:
 		return fmt.Sprintf("%s: the case %s does not exist", b.ID, b.Case)
 	case b.Case != "" && len(b.Sign) == 0:
-		return b.ID + ": a bug that is found needs a [[bug.sign]]"
+		return b.ID + ": a bug with a case needs a [[bug.sign]]"
 	case slices.ContainsFunc(b.Flags, func(flag string) bool {
 		return strings.HasPrefix(flag, cluster.FlagVersion) || strings.HasPrefix(flag, cluster.FlagCheckout)
 	}):

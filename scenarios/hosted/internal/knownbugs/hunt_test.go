@@ -47,8 +47,12 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	page("", "not measured")
 	command(t, 0, "measure --store store", "unused-1: finished; 1 runs", "unused-3: X after")
 
-	bugs = strings.Replace(bugs, `missed = "search"`, `case = "X.seed"`, 1)
+	// A case alone does not make a bug found.
 	write("examples/log/X.seed", string(must(os.ReadFile("store/log-default-server-arg-unused-1/X.seed"))))
+	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "case = 'X.seed'\nwhy", 1))
+	page("", "0 of 1 found", "| no: search |", "(examples/log/X.seed)")
+
+	bugs = strings.Replace(bugs, `missed = "search"`, `case = "X.seed"`, 1)
 	write("examples/log/bugs.toml", bugs)
 	page(" --store store", "1 of 1 found", " s** (", "[not shrunk](examples/log/X.seed)")
 	command(t, 0, "check", "ok    X")

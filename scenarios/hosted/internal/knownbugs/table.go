@@ -164,13 +164,12 @@ func (o *options) writeSystem(page *bytes.Buffer, s *system, all results) error 
 			if size, err = o.caseCell(s, b); err != nil {
 				return err
 			}
-			state = "yes"
 		}
 		switch {
-		case b.Further && b.Case != "":
+		case b.Further && b.Missed == "":
 			state, further = "yes, further", further+1
-		case b.Case != "":
-			listed, found = listed+1, found+1
+		case b.Missed == "":
+			state, listed, found = "yes", listed+1, found+1
 		case !b.Further:
 			listed++
 		}
