@@ -49,6 +49,7 @@ func endingOf(exit native.Exit, output string) ending {
 	e.lastLines = output[max(0, end-len(message)-4096):end]
 	// A logger writes the message with its error before it panics. Deferred calls may write much in between.
 	first, _, _ := strings.Cut(strings.TrimPrefix(e.reason, "panic: "), "\n")
+	first, _, _ = strings.Cut(first, " [recovered") // the runtime adds this if a deferred call has panicked again
 	for line := range strings.Lines(output[:end-len(message)]) {
 		if first != "" && strings.Contains(line, first) {
 			e.lastLines += "\n" + line

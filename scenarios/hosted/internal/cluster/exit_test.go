@@ -263,5 +263,9 @@ func TestPanicWithAnEarlierError(t *testing.T) {
 		if got := strings.Contains(endingOf(native.Exit{Code: panicCode}, line+rest).lastLines, "no space left"); got != want {
 			t.Errorf("after %q, the panic names the error: %v", line, got)
 		}
+		again := strings.Replace(rest, "cannot save", "cannot save [recovered, repanicked]", 1)
+		if got := strings.Contains(endingOf(native.Exit{Code: panicCode}, line+again).lastLines, "no space left"); got != want {
+			t.Errorf("after %q, the repeated panic names the error: %v", line, got)
+		}
 	}
 }
