@@ -12,6 +12,9 @@ import (
 	"raftsim/scenarios/hosted/simclient"
 )
 
+// A test replaces these functions, because they leave no trace outside the simulator.
+var assert, exempt = simclient.Assert, simclient.Exempt
+
 func defragment(o *operation) error {
 	ctx, cancel := o.patience()
 	defer cancel()
@@ -35,7 +38,7 @@ func snapshot(o *operation) error {
 		return err
 	}
 	sum := sha256.Sum256(all[:max(0, len(all)-sha256.Size)])
-	simclient.Assert(bytes.HasSuffix(all, sum[:]), "a backup ends with its hash", o.Server)
+	assert(bytes.HasSuffix(all, sum[:]), "a backup ends with its hash", o.Server)
 	return nil
 }
 
@@ -66,25 +69,32 @@ func alarm(o *operation) error {
 		return err
 	}
 	_, err = at.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, Alarm: pb.AlarmType_NOSPACE, MemberID: status.Header.MemberId})
-	for sleep(o.ctx, pick(o, "for", 10*time.Millisecond, 100*time.Millisecond)) && o.disarm() != nil {
+	if err != nil && !hadNoEffect(err) {
+		o.alarmUnknown = true
+	}
+	for sleep(o.ctx, pick(o, "for", 10*time.Millisecond, 100*time.Millisecond)) {
+		if _, err := o.disarm(o.ctx, o.Server); err == nil {
+			break
+		}
 		o.Server = o.after(o.Server)
 	}
 	return err
 }
 
-// disarm ends the alarms of a full database. The alarm of corruption means that etcd has found members that differ.
-func (o *operation) disarm() error {
-	ctx, cancel := context.WithTimeout(o.ctx, time.Second)
+// disarm ends the alarms of a full database, and says whether it has found one. The alarm of corruption means that etcd
+// has found members that differ.
+func (c *client) disarm(ctx context.Context, server string) (found bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	at := o.members[o.Server]
+	at := c.members[server]
 	list, err := at.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_GET})
 	for _, a := range list.GetAlarms() {
-		simclient.Assert(a.Alarm != pb.AlarmType_CORRUPT, "etcd raises no alarm of corruption", "member", a.MemberID)
+		assert(a.Alarm != pb.AlarmType_CORRUPT, "etcd raises no alarm of corruption", "member", a.MemberID)
 		if _, err := at.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_DEACTIVATE, Alarm: a.Alarm, MemberID: a.MemberID}); err != nil {
-			return err
+			return true, err
 		}
 	}
-	return err
+	return len(list.GetAlarms()) > 0, err
 }
 
 // settle is the last operation of the operator. It finishes a change of the members, and ends all alarms.
@@ -92,5 +102,20 @@ func settle(o *operation) error {
 	if err := o.goOnReplacing(); err != nil {
 		return err
 	}
-	return o.disarm()
+	_, err := o.disarm(o.ctx, o.Server)
+	if err == nil && o.alarmUnknown {
+		o.alarmUnknown = false
+		go o.endLateAlarm(o.lifetime, o.Server)
+	}
+	return err
+}
+
+// endLateAlarm ends an alarm that comes after the last operation of the operator. A request with an unknown outcome can
+// take effect at any later time, for example when a peer gets a forwarded proposal after a long cut.
+func (c *client) endLateAlarm(ctx context.Context, server string) {
+	for ; sleep(ctx, time.Second); server = c.after(server) {
+		if found, _ := c.disarm(ctx, server); found {
+			exempt("an alarm came after the faults, and a request with an unknown outcome may have raised it")
+		}
+	}
 }
