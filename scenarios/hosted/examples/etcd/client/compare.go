@@ -61,21 +61,31 @@ func compare(o *operation) error {
 	return hash(o)
 }
 
-// compareLists reads the lists of all members, and then those of the first one again. It reports each kind of list
-// that has not changed meanwhile.
+// compareLists reads the lists of the first member, of the others, and of the first one again. It reports each kind of
+// list that has not changed meanwhile. Most requests go through the log, so it asks the others at once: one after the
+// other, five members with slow links need more time than an operation has.
 func (o *operation) compareLists() error {
-	var all [][]history.List
-	for _, server := range append(slices.Clone(o.servers), o.servers[0]) {
-		lists, err := o.lists(server)
-		if err != nil {
-			return err
-		}
-		all = append(all, lists)
+	first, err := o.lists(o.servers[0])
+	if err != nil {
+		return err
 	}
-	first, again := all[0], all[len(all)-1]
+	all, errs := make([][]history.List, len(o.servers)), make([]error, len(o.servers))
+	all[0] = first
+	var others sync.WaitGroup
+	for i := 1; i < len(o.servers); i++ {
+		others.Go(func() { all[i], errs[i] = o.lists(o.servers[i]) })
+	}
+	others.Wait()
+	if err := cmp.Or(errs...); err != nil {
+		return err
+	}
+	again, err := o.lists(o.servers[0])
+	if err != nil {
+		return err
+	}
 	for kind := range first {
 		if slices.Equal(first[kind].Items, again[kind].Items) {
-			for _, lists := range all[:len(all)-1] {
+			for _, lists := range all {
 				o.report.Lists = append(o.report.Lists, lists[kind])
 			}
 		}
@@ -85,9 +95,7 @@ func (o *operation) compareLists() error {
 
 // lists returns the lists of a member. The first request is linearizable, so the member is up to date for the others.
 func (o *operation) lists(server string) ([]history.List, error) {
-	ctx, cancel := o.patience()
-	defer cancel()
-	at := o.members[server]
+	ctx, at := o.ctx, o.members[server]
 	var members, leases, alarms, accounts []string
 	memberList, err1 := at.MemberList(ctx, &pb.MemberListRequest{Linearizable: true})
 	for _, m := range memberList.GetMembers() {
