@@ -20,15 +20,17 @@ import (
 
 // Each function reports whether its defect has shown.
 var defects = map[string]func(program string) bool{
-	"purge-keep-undone":        purgeKeepUndone,
-	"limited-messages-return":  limitedMessagesReturn,
-	"compressed-block-cut":     compressedBlockCut,
-	"limits-take-live-message": limitsTakeLiveMessage,
-	"replay-under-new-limits":  replayUnderNewLimits,
-	"block-without-key":        blockWithoutKey,
-	"shutdown-drops-consumers": shutdownDropsConsumers,
-	"confirmed-ack-forgotten":  confirmedAckForgotten,
-	"restart-forgets-ids":      restartForgetsIDs,
+	"purge-keep-undone":         purgeKeepUndone,
+	"limited-messages-return":   limitedMessagesReturn,
+	"compressed-block-cut":      compressedBlockCut,
+	"limits-take-live-message":  limitsTakeLiveMessage,
+	"replay-under-new-limits":   replayUnderNewLimits,
+	"block-without-key":         blockWithoutKey,
+	"shutdown-drops-consumers":  shutdownDropsConsumers,
+	"confirmed-ack-forgotten":   confirmedAckForgotten,
+	"restart-forgets-ids":       restartForgetsIDs,
+	"interest-without-consumer": interestWithoutConsumer,
+	"scale-up-cuts-stream":      scaleUpCutsStream,
 }
 
 func main() {
@@ -183,4 +185,64 @@ func restartForgetsIDs(program string) bool {
 	after := retry(send).Duplicate
 	fmt.Println("the message counts as a duplicate:", before, "and after a restart:", after)
 	return before && !after
+}
+
+// interestWithoutConsumer moves a stream, and publishes meanwhile. No server is killed.
+func interestWithoutConsumer(program string) bool {
+	c := startCluster(program, 3)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{Retention: jetstream.InterestPolicy})
+	must(s.CreateConsumer(context.Background(), jetstream.ConsumerConfig{Durable: "C"}))
+	c.publish(10)
+	from := fmt.Sprintf(`{"server": %q}`, s.CachedInfo().Cluster.Leader)
+	retry(func(ctx context.Context) ([]byte, error) {
+		return c.ask(ctx, 0, "$JS.API.ACCOUNT.STREAM.MOVE.APP.S", from)
+	})
+	time.Sleep(2 * time.Second)
+	c.publish(10)
+	time.Sleep(15 * time.Second)
+	counts := c.messages()
+	fmt.Println("acknowledged messages: 20; consumed: 0; on each server after the move:", counts)
+	return slices.Max(counts) < 20
+}
+
+// scaleUpCutsStream kills the only server of a stream at several times after a request for three replicas.
+func scaleUpCutsStream(program string) bool {
+	for delay := 100 * time.Millisecond; delay <= 200*time.Millisecond; delay += 20 * time.Millisecond {
+		if killDuringScaleUp(program, delay) {
+			return true
+		}
+	}
+	return false
+}
+
+func killDuringScaleUp(program string, delay time.Duration) bool {
+	c := startCluster(program, 3)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{})
+	server := int(s.CachedInfo().Cluster.Leader[1] - '1')
+	ctx, stop := context.WithCancel(context.Background())
+	last := make(chan uint64)
+	go func() {
+		var seq uint64
+		for ctx.Err() == nil {
+			if ack, err := c.js.Publish(ctx, "s", nil); err == nil {
+				seq = ack.Sequence
+			}
+			time.Sleep(2 * time.Millisecond)
+		}
+		last <- seq
+	}()
+	config := s.CachedInfo().Config
+	config.Replicas = 3
+	go c.js.UpdateStream(ctx, config)
+	time.Sleep(delay)
+	c.kill(server)
+	stop()
+	acknowledged := <-last
+	c.start(server)
+	time.Sleep(15 * time.Second)
+	counts := c.messages()
+	fmt.Println("a kill after", delay, "- acknowledged messages:", acknowledged, "and on each server:", counts)
+	return slices.Max(counts) < acknowledged
 }
