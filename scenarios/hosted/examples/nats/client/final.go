@@ -167,7 +167,7 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	if *r.Leader != (extent{before.State.Msgs, before.State.LastSeq}) || r.Leader.Last < s.end.written {
 		return errors.New("the state of the leader is not final")
 	}
-	if uint64(len(r.Messages)) == r.Leader.Messages && !r.has(r.To+1) {
+	if r.agrees(after.State.FirstSeq, s.end.written, s.policy.Retention) {
 		c.Reads = append(c.Reads, r)
 		return nil
 	}
@@ -179,10 +179,22 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	}
 	p := problem{unequal, fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d",
 		after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages)), []reading{r}}
+	if uint64(len(r.Messages)) == r.Leader.Messages {
+		p.error = fmt.Errorf("%w other ones", p.error)
+	}
 	if s.policy.Retention != limits && healthy(after) {
 		p.is = uneven
 	}
 	return p
+}
+
+// agrees reports whether a reading fits the leader, which begins at first and has acknowledged the sequence written.
+// The number of messages is not enough: under a limit, a replica that lags has as many as the leader.
+func (r reading) agrees(first, written uint64, kept retention) bool {
+	if uint64(len(r.Messages)) != r.Leader.Messages || r.has(r.To+1) {
+		return false
+	}
+	return len(r.Messages) == 0 || r.has(first) && (written < first || kept == interest || r.has(written))
 }
 
 // drain takes and acknowledges all messages of the consumers of this client. It does that only after the faults.
