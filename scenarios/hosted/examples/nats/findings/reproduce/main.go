@@ -30,6 +30,7 @@ var defects = map[string]func(program string) bool{
 	"confirmed-ack-forgotten":   confirmedAckForgotten,
 	"restart-forgets-ids":       restartForgetsIDs,
 	"interest-without-consumer": interestWithoutConsumer,
+	"purge-takes-later-message": purgeTakesLaterMessage,
 	"scale-up-cuts-stream":      scaleUpCutsStream,
 }
 
@@ -245,4 +246,18 @@ func killDuringScaleUp(program string, delay time.Duration) bool {
 	counts := c.messages()
 	fmt.Println("a kill after", delay, "- acknowledged messages:", acknowledged, "and on each server:", counts)
 	return slices.Max(counts) < acknowledged
+}
+
+func purgeTakesLaterMessage(program string) bool {
+	c := startCluster(program, 1)
+	defer c.close()
+	ctx, s := context.Background(), c.create(jetstream.StreamConfig{})
+	c.publish(2)
+	check(s.DeleteMsg(ctx, 2))
+	check(s.Purge(ctx, jetstream.WithPurgeSequence(2)))
+	c.publish(1)
+	check(s.Purge(ctx, jetstream.WithPurgeSequence(3)))
+	left := must(s.Info(ctx)).State.Msgs
+	fmt.Println("messages after a purge that must keep message 3:", left)
+	return left == 0
 }
