@@ -164,6 +164,9 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 		return err
 	}
 	r.Leader = &extent{after.State.Msgs, after.State.LastSeq}
+	if s.policy.Memory && r.Leader.Last < s.end.written {
+		s.end.writes = false // a server has restarted since that write; the judge decides whether the stream may forget it
+	}
 	if *r.Leader != (extent{before.State.Msgs, before.State.LastSeq}) || r.Leader.Last < s.end.written {
 		return errors.New("the state of the leader is not final")
 	}
