@@ -197,7 +197,7 @@ func (r reading) agrees(first, written uint64, kept retention) bool {
 	if uint64(len(r.Messages)) != r.Leader.Messages || r.has(r.To+1) {
 		return false
 	}
-	return len(r.Messages) == 0 || r.has(first) && (written < first || kept == interest || r.has(written))
+	return len(r.Messages) == 0 || r.Messages[0].Seq == first && (written < first || kept == interest || r.has(written))
 }
 
 // drain takes and acknowledges all messages of the consumers of this client. It does that only after the faults.

@@ -17,6 +17,7 @@ func TestReadingAgreesWithLeader(t *testing.T) {
 		{"it has an old message in place of the first", limits, []string{"1a", "4d"}, false},
 		{"it is ahead", limits, []string{"2b", "5e"}, false},
 		{"no consumer has an interest in the last write", interest, []string{"2b", "3c"}, true},
+		{"it lags under a limit, with interest", interest, []string{"1a", "2b"}, false},
 	} {
 		r := seen(test.texts...).Reads[0]
 		r.To, r.Leader = 4, &extent{Messages: 2, Last: 4}
