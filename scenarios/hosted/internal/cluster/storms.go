@@ -68,8 +68,8 @@ func (f *File) chosen(seed uint64, family family) bool {
 	if !slices.Contains(f.survives, family.name) {
 		return false
 	}
-	percent, focus := family.percent, f.focusOf(seed)
-	switch draw := (drawer{seed: seed}).between(family.name, 0, 99); {
+	percent, focus, draw := family.percent, f.focusOf(seed), (drawer{seed: seed}).between(family.name, 0, 99)
+	switch {
 	case focus == focusMajorities && family.name == "rot":
 		return draw < 75
 	case focus == focusMajorities && (family.name == "aimed" || family.name == "goroutine"): // a bare majority has no server to spare
@@ -85,7 +85,7 @@ func (f *File) chosen(seed uint64, family family) bool {
 	} else if focus == noFocus {
 		percent = max(percent, 150/int64(len(f.survives)))
 	}
-	return (drawer{seed: seed}).between(family.name, 0, 99) < percent
+	return draw < percent
 }
 
 // drawBlow draws one of the blows that the file permits, with the weights of a focus.
