@@ -32,6 +32,10 @@ var defects = map[string]func(program string) bool{
 	"interest-without-consumer": interestWithoutConsumer,
 	"purge-takes-later-message": purgeTakesLaterMessage,
 	"scale-up-cuts-stream":      scaleUpCutsStream,
+	"skipped-id-expires-early":  skippedIDExpiresEarly,
+	"zeros-fit-empty-index":     zerosFitEmptyIndex,
+	"consumer-without-group":    consumerWithoutGroup,
+	"removed-peer-forgotten":    removedPeerForgotten,
 }
 
 func main() {
@@ -149,24 +153,26 @@ func shutdownDropsConsumers(program string) bool {
 	return counts[0] != counts[1]
 }
 
+// take fetches up to 10 messages, and returns how many acknowledgements the server has confirmed.
+func take(consumer jetstream.Consumer) (count int) {
+	for m := range retry(func(context.Context) (jetstream.MessageBatch, error) { return consumer.FetchNoWait(10) }).Messages() {
+		check(m.DoubleAck(context.Background()))
+		count++
+	}
+	return count
+}
+
 func confirmedAckForgotten(program string) bool {
 	c := startCluster(program, 1)
 	defer c.close()
 	s := c.create(jetstream.StreamConfig{})
 	c.publish(10)
 	consumer := must(s.CreateConsumer(context.Background(), jetstream.ConsumerConfig{Durable: "C", AckWait: time.Second}))
-	take := func() (count int) {
-		for m := range retry(func(context.Context) (jetstream.MessageBatch, error) { return consumer.FetchNoWait(10) }).Messages() {
-			check(m.DoubleAck(context.Background()))
-			count++
-		}
-		return count
-	}
-	before := take()
+	before := take(consumer)
 	c.kill(0)
 	c.start(0)
 	c.messages()
-	after := take()
+	after := take(consumer)
 	fmt.Println("confirmed acknowledgements:", before, "and deliveries after a kill:", after)
 	return after > 0
 }
@@ -260,4 +266,89 @@ func purgeTakesLaterMessage(program string) bool {
 	left := must(s.Info(ctx)).State.Msgs
 	fmt.Println("messages after a purge that must keep message 3:", left)
 	return left == 0
+}
+
+func skippedIDExpiresEarly(program string) bool {
+	c := startCluster(program, 1)
+	defer c.close()
+	c.create(jetstream.StreamConfig{Retention: jetstream.InterestPolicy, Duplicates: 10 * time.Second})
+	duplicate := func(id string) bool {
+		return must(c.js.Publish(context.Background(), "s", nil, jetstream.WithMsgID(id))).Duplicate
+	}
+	duplicate("first")
+	time.Sleep(9 * time.Second)
+	duplicate("second")
+	before := duplicate("second")
+	time.Sleep(2 * time.Second)
+	after := duplicate("second")
+	fmt.Println("with a window of 10 seconds, the message counts as a duplicate at once:", before, "and after 2 seconds:", after)
+	return before && !after
+}
+
+// zerosFitEmptyIndex does not cut the power. It writes the zeros that a power loss can leave at the end of a block.
+func zerosFitEmptyIndex(program string) bool {
+	c := startCluster(program, 3)
+	defer c.close()
+	c.create(jetstream.StreamConfig{Replicas: 3})
+	c.messages()
+	c.restart(0) // it writes the index of its empty store
+	c.messages()
+	c.publish(10)
+	before := c.messages()
+	c.kill(0)
+	name := filepath.Join(c.dir, "n1/jetstream/APP/streams/S/msgs/1.blk")
+	block := must(os.ReadFile(name))
+	clear(block[8192:])
+	check(os.WriteFile(name, block, 0o600))
+	c.start(0)
+	after := c.messages()
+	fmt.Println("messages on each server:", before, "and after the first one has lost the end of its block:", after)
+	return !slices.Equal(before, after)
+}
+
+// consumerWithoutGroup has no disk that refuses a read. It puts a folder in the place of a file of the consumer's Raft group.
+func consumerWithoutGroup(program string) bool {
+	c := startCluster(program, 3)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{Replicas: 3})
+	c.publish(10)
+	consumer := must(s.CreateConsumer(context.Background(), jetstream.ConsumerConfig{Durable: "C"}))
+	c.messages()
+	c.kill(0)
+	name := must(filepath.Glob(filepath.Join(c.dir, "n1/jetstream/SYS/_js_/C-*/peers.idx")))[0]
+	check(os.Remove(name))
+	check(os.MkdirAll(filepath.Join(name, "unreadable"), 0o700))
+	c.start(0)
+	c.messages()
+	c.kill(1)
+	c.kill(2)
+	time.Sleep(10 * time.Second)
+	before := take(consumer)
+	c.kill(0)
+	c.start(1)
+	c.start(2)
+	time.Sleep(20 * time.Second)
+	after := take(consumer)
+	fmt.Println("acknowledgements that one server of three has confirmed alone:", before, "and deliveries by the other two:", after)
+	return before > 0 && after > 0
+}
+
+// removedPeerForgotten has four servers, so only the first removed peer can take the place of the second one.
+func removedPeerForgotten(program string) bool {
+	c := startCluster(program, 4)
+	defer c.close()
+	s := c.create(jetstream.StreamConfig{Replicas: 3})
+	c.publish(10)
+	c.messages()
+	group := must(s.Info(context.Background())).Cluster
+	leader := int(group.Leader[1] - '1')
+	c.kill(leader)
+	time.Sleep(15 * time.Second) // the metadata may need a new leader
+	c.removePeer(group.Replicas[0].Name)
+	c.removePeer(group.Replicas[1].Name)
+	c.start(leader)
+	time.Sleep(time.Minute)
+	_, err := c.js.Publish(context.Background(), "s", nil)
+	fmt.Println("messages on each server:", c.messages(), "and the error of a write:", err)
+	return err != nil
 }

@@ -97,6 +97,14 @@ func (c *cluster) publish(count int) {
 	}
 }
 
+// removePeer takes the stream S from a server.
+func (c *cluster) removePeer(server string) {
+	reply := retry(func(ctx context.Context) (*nats.Msg, error) {
+		return c.js.Conn().RequestWithContext(ctx, "$JS.API.STREAM.PEER.REMOVE.S", fmt.Appendf(nil, `{"peer": %q}`, server))
+	})
+	fmt.Printf("the removal of %s: %s\n", server, reply.Data)
+}
+
 // ask sends a request of the system account to a server.
 func (c *cluster) ask(ctx context.Context, i int, subject, body string) ([]byte, error) {
 	nc, err := nats.Connect(c.url(i), nats.UserInfo("operator", "operator"))
