@@ -284,3 +284,31 @@ func TestBootstrapOfTwoWrites(t *testing.T) {
 		}
 	})
 }
+
+func TestLastEntryOutlivesTheLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, members := newServer("a"), voters("a", "b", "c")
+		a.config.TrailingLogs = 0
+		must(t, a.start(t).BootstrapCluster(members).Error())
+		b, header := a.peer("b")
+		var appended raft.AppendEntriesResponse
+		must(t, b.AppendEntries("a", "a", &raft.AppendEntriesRequest{
+			RPCHeader: header, Term: 2, PrevLogEntry: 1, PrevLogTerm: 1, Entries: []*raft.Log{{Index: 2, Term: 2}},
+		}, &appended))
+		must(t, b.InstallSnapshot("a", "a", &raft.InstallSnapshotRequest{
+			RPCHeader: header, SnapshotVersion: raft.SnapshotVersionMax, Term: 4, LastLogIndex: 2, LastLogTerm: 4,
+			Configuration: raft.EncodeConfiguration(members), ConfigurationIndex: 1, Size: 1,
+		}, new(raft.InstallSnapshotResponse), bytes.NewReader([]byte{0x90})))
+		if last, _ := a.store.LastIndex(); !appended.Success || last != 0 {
+			t.Fatalf("the follower has accepted its entry: %v; its log ends at %d, and must be empty", appended.Success, last)
+		}
+		var next raft.AppendEntriesResponse
+		must(t, b.AppendEntries("a", "a", &raft.AppendEntriesRequest{RPCHeader: header, Term: 4, PrevLogEntry: 2, PrevLogTerm: 4}, &next))
+		c, header := a.peer("c")
+		var vote raft.RequestVoteResponse
+		must(t, c.RequestVote("a", "a", &raft.RequestVoteRequest{RPCHeader: header, Term: 5, LastLogIndex: 2, LastLogTerm: 2, LeadershipTransfer: true}, &vote))
+		if next.Success || !vote.Granted {
+			t.Errorf("the follower accepts the next append: %v, and votes for an older log: %v: the defect is gone", next.Success, vote.Granted)
+		}
+	})
+}
