@@ -312,3 +312,37 @@ func TestLastEntryOutlivesTheLog(t *testing.T) {
 		}
 	})
 }
+
+func TestUnsavedConfigurationStays(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, members := newServer("a"), voters("a", "b")
+		members.Servers[1].Suffrage = raft.Nonvoter
+		var fails atomic.Bool
+		a.store.beforeEntry = func() error {
+			if fails.Swap(false) {
+				return errors.New("input/output error")
+			}
+			return nil
+		}
+		must(t, a.start(t).BootstrapCluster(members).Error())
+		leads := func() {
+			time.Sleep(3 * time.Hour)
+			must(t, a.Barrier(0).Error())
+		}
+		leads()
+		fails.Store(true)
+		if a.RemoveServer("b", 0, 0).Error() == nil {
+			t.Fatal("the removal succeeds without its entry")
+		}
+		leads()
+		for index := uint64(2); index <= a.LastIndex(); index++ {
+			var e raft.Log
+			if must(t, a.store.GetLog(index, &e)); e.Type == raft.LogConfiguration {
+				t.Fatal("the log has a change at index", index)
+			}
+		}
+		if now := a.GetConfiguration().Configuration().Servers; len(now) != 1 {
+			t.Errorf("the leader uses %v: the defect is gone", now)
+		}
+	})
+}
