@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftsim/internal/paxos/cluster"
 	"raftsim/raft/server"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -249,6 +250,8 @@ func Builtin() []Scenario {
 		{Name: "clocks", Doc: "mixed, with clocks that jump and run up to twice as fast; lease reads may be old, but no other rule may break", Make: makeClocks},
 		{Name: "damage", Doc: "mixed, and the disks of a minority lose or change data", Make: makeDamage},
 		{Name: "register", Doc: "not Raft: a register without a leader (read and write quorums), with all faults that do not target a leader", Make: makeRegister, Protocol: registerProtocol{}},
+		{Name: "epaxos", Doc: "not Raft: EPaxos, in which every server commits its own commands, with faults of links, servers, disks and clocks", Make: makeEPaxos, Protocol: paxosProtocol{cluster.EPaxos}},
+		{Name: "sdpaxos", Doc: "not Raft: SDPaxos, in which every server commits its own commands and a sequencer orders them, with the same faults", Make: makeSDPaxos, Protocol: paxosProtocol{cluster.SDPaxos}},
 		{Name: "locks", Doc: "mixed, with a lock service instead of the map: clients hold locks, stall and crash while they hold them, and write with fencing tokens", Make: makeLocks, Application: workload.Lock{}},
 		{Name: "harsh", Doc: "mixed, with more kinds of faults, such as servers that reach only some others", Make: makeHarsh},
 		{Name: "limits", Doc: "mixed, with small limits, down to 1: servers accept, write, send and apply little at a time", Make: makeLimits, smallCommands: true},

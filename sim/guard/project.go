@@ -103,6 +103,13 @@ var rooms = []room{
 	{name: "scenarios/watch", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "scenarios/ledger"}},
 	{name: "scenarios/world", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "scenarios/ledger", "scenarios/watch"}},
 
+	// These are two more protocols. Of Raft they use only the clients, the map and the file system.
+	{name: "internal/paxos", floor: 1, deterministic: true, imports: []string{"raft/statemachine"}},
+	{name: "internal/paxos/epaxos", floor: 2, deterministic: true, imports: []string{"internal/paxos"}},
+	{name: "internal/paxos/sdpaxos", floor: 2, deterministic: true, imports: []string{"internal/paxos", "raft/statemachine"}},
+	{name: "internal/paxos/server", floor: 2, deterministic: true, imports: []string{"internal/paxos", "raft/client", "raft/vfs"}},
+	{name: "internal/paxos/cluster", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "scenarios/watch", "scenarios/world"}},
+
 	{name: "scenarios", floor: 5, deterministic: true, below: 5},
 
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},

@@ -1,0 +1,192 @@
+package cluster
+
+import (
+	"fmt"
+
+	"raftsim/checker"
+	"raftsim/faults"
+	"raftsim/internal/kind"
+	"raftsim/internal/paxos"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// referee ends the faults, and demands progress in two steps. The run ends as soon as it has seen both.
+//
+// In the first half of the last phase, a minority may stay down, and all clients write to one key. Each client must
+// get some answers. Then each running server must execute all that is committed by then, while the load continues.
+// A livelock of EPaxos would end with the load, so a quiet cluster cannot show it.
+//
+// Then the minority returns, and the clients read all keys. All servers must reach the same state.
+type referee struct {
+	world      *World
+	began      sim.Time
+	answered   bool
+	due        paxos.Vector // the commands that were committed when all clients had their answers
+	progressed bool
+	converged  bool
+}
+
+// answersDue is the number of new writes that each client must complete.
+const answersDue = 2
+
+// EndFaults implements stage.Rules.
+func (r *referee) EndFaults() {
+	w := r.world
+	w.stage.EndFaults()
+	r.began = w.stage.Kernel.Now()
+	absent := r.absent()
+	w.counts.Absences += uint64(absent.Len())
+	for _, n := range w.nodes {
+		if absent.Has(n.Proc) {
+			n.kill(stage.Crashed, 0)
+			n.CancelRestart()
+		} else {
+			n.restart()
+		}
+	}
+	w.stage.BeginQuietEnd(w.unit() / 2)
+}
+
+func (n *node) restart() {
+	if !n.up && !n.GivenUp() {
+		n.ScheduleRestart(0)
+	}
+}
+
+// absent returns the servers that stay down after the faults. A majority must be left.
+func (r *referee) absent() faults.Side {
+	w := r.world
+	absent := w.config.Absent & faults.SideOf(w.stage.Servers...)
+	if w.counts.Panics > 0 || absent.Len() > w.options.Servers-w.options.Majority() {
+		return 0
+	}
+	return absent
+}
+
+// Deadline implements stage.Rules. The referee looks twice in each timeout.
+func (r *referee) Deadline(int) {
+	w := r.world
+	k, limit := &w.stage.Kernel, w.config.Liveness
+	if !r.progressed {
+		limit /= 2
+	}
+	late := k.Now() >= r.began.Add(limit)
+	if r.progressed {
+		r.converged = r.demandConvergence(late)
+	} else if r.progressed = r.demandProgress(late); r.progressed {
+		late = false
+		for _, n := range w.nodes {
+			n.restart()
+		}
+	}
+	if late || r.converged {
+		w.stage.End()
+		return
+	}
+	k.ScheduleTimer(sim.Event{At: min(k.Now().Add(w.unit()/2), r.began.Add(w.config.Liveness)), To: stage.RefereeProc, Kind: stage.EventDeadline})
+}
+
+// demandProgress reports whether the first step is complete. If it is not, and time is up, that is a violation.
+func (r *referee) demandProgress(late bool) bool {
+	w := r.world
+	for _, cl := range w.clients {
+		if answers := w.session.clients[cl.ID()].answers; answers < answersDue {
+			if late {
+				r.recordWaits()
+				w.violate(checker.Liveness, "no-progress", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()),
+					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, answersDue, w.config.Liveness/2)
+			}
+			return false
+		}
+	}
+	if !r.answered {
+		r.answered, r.due = true, w.decisions.highest
+	}
+	for _, n := range w.nodes {
+		if n.up && !r.hasExecuted(n, &r.due, late, "stuck-under-load", "while the clients go on writing") {
+			return false
+		}
+	}
+	return true
+}
+
+// demandConvergence is like demandProgress for the second step.
+func (r *referee) demandConvergence(late bool) bool {
+	w := r.world
+	for _, cl := range w.clients {
+		if !w.session.finished(cl.ID()) {
+			if late {
+				r.recordWaits()
+				w.violate(checker.Liveness, "operation-without-end", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()), "c%d has not read all keys at the end of the run", cl.ID())
+			}
+			return false
+		}
+	}
+	all := w.decisions.highest
+	for _, n := range w.nodes {
+		if n.up {
+			all.Merge(&n.replica().High)
+		} else if !n.GivenUp() {
+			if late {
+				w.violate(checker.Liveness, "server-missing", n.id(), checker.Evidence{Kind: kind.Ended, Node: uint64(n.Proc)}, "n%d does not run at the end of the run", n.Proc)
+			}
+			return false
+		}
+	}
+	var first *node
+	for _, n := range w.nodes {
+		switch {
+		case !n.up:
+		case !r.hasExecuted(n, &all, late, "server-behind", "at the end of the run"):
+			return false
+		case first == nil:
+			first = n
+		case first.replica().Store.Hash() != n.replica().Store.Hash():
+			w.violate(checker.StateMachineSafety, "different-state", n.id(), checker.Evidence{Kind: kindInstalled},
+				"n%d and n%d have executed the same commands, but their maps differ", first.Proc, n.Proc)
+		}
+	}
+	return true
+}
+
+// hasExecuted reports whether a server has executed some commands. If it has not, and time is up, that breaks a rule.
+func (r *referee) hasExecuted(n *node, due *paxos.Vector, late bool, rule, when string) bool {
+	for s, number := range n.replica().Executed {
+		if id := (paxos.ID{Server: s, Number: number + 1}); due.Has(id) {
+			if late {
+				r.recordWaits()
+				r.world.violate(checker.Liveness, rule, n.id(), about(kindCommitted, 0, id), "n%d has not executed %v %s, %v after all faults ended; %s",
+					n.Proc, id, when, r.world.stage.Kernel.Now().Sub(r.began), n.stateOf(id))
+			}
+			return false
+		}
+	}
+	return true
+}
+
+func (n *node) stateOf(id paxos.ID) string {
+	if in := n.replica().Get(id); in != nil && in.Phase != paxos.Unknown {
+		return fmt.Sprintf("it has %v it", in.Phase)
+	}
+	return "it lacks that command"
+}
+
+// recordWaits writes which clients wait for which servers, and the oldest command that each server waits for.
+func (r *referee) recordWaits() {
+	w := r.world
+	for _, cl := range w.clients {
+		cl.RecordWaits()
+	}
+	for _, n := range w.nodes {
+		if !n.up || w.stage.Events == nil {
+			continue
+		}
+		for in := range n.replica().Unexecuted() {
+			if in.Phase != paxos.Committed {
+				w.stage.Events.Add(n.Proc, kind.Waits, fmt.Sprintf("waits for the commit of %v, which is %v there", in.ID, in.Phase), "for", sim.ProcID(in.ID.Server))
+				break
+			}
+		}
+	}
+}

@@ -1,0 +1,131 @@
+package scenarios
+
+import (
+	"time"
+
+	"raftsim/faults"
+	"raftsim/internal/paxos/cluster"
+	"raftsim/scenarios/workload"
+	"raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// paxosProtocol is EPaxos or SDPaxos.
+type paxosProtocol struct{ cluster.Protocol }
+
+// Name implements Protocol.
+func (p paxosProtocol) Name() string { return p.String() }
+
+// Describe implements Describer.
+func (p paxosProtocol) Describe() Description {
+	aim := "the server that began the last recovery"
+	options := []Option{
+		{Key: "cluster.nodes", Doc: "number of servers, 1 to 7"},
+		{Key: "cluster.election_timeout", Doc: "shortest time after which a server recovers a command, or replaces a silent sequencer"},
+		{Key: "cluster.heartbeat_interval", Doc: "time after which a server asks again; below election_timeout"},
+		{Key: "cluster.max_uncommitted", Doc: "most commands of one server from its oldest unexecuted one on"},
+		{Key: "cluster.retain_entries", Doc: "executed commands that each log keeps; a server that is further behind gets a snapshot"},
+		{Key: "cluster.segment_bytes", Doc: "bytes by which a file grows before a checkpoint replaces it, at least 64"},
+	}
+	if p.Protocol == cluster.SDPaxos {
+		aim, options = "the sequencer", append(options, Option{Key: "cluster.initial_leader", Doc: "number of the first sequencer; 0: n1"})
+	}
+	for _, fault := range [...][2]string{{"isolate", "isolations"}, {"crash", "crashes"}, {"power", "power losses"}, {"pause", "pauses"}, {"stall", "stalls of the disk"}} {
+		options = append(options, Option{Key: "faults.aim_" + fault[0], Doc: fault[1] + " of " + aim + ", as COUNT x CHANCE"})
+	}
+	return Description{ListsOperations: true, Meters: true, Records: true, Rules: cluster.Rules(p.Protocol), Options: options}
+}
+
+// Take implements Protocol. The clients have one operation under way at a time, and read through the logs.
+func (p paxosProtocol) Take(o *Options) {
+	registerProtocol{}.Take(o)
+	c, w, f := &o.Cluster, &o.Workload, &o.Faults
+	c.HeartbeatInterval, c.MaxUncommitted, c.RetainEntries = 0, 0, 0
+	if p.Protocol == cluster.SDPaxos {
+		c.InitialLeader = 0
+	}
+	w.Classes, w.Sticky, o.Run.DecodeDisks = nil, false, false
+	for _, s := range paxosSlots(f) {
+		*s = faults.Slots{}
+	}
+	f.ClockDrift, f.RateMax, f.StepMin, f.StepMax = 0, 0, 0, 0
+}
+
+// paxosSlots returns the faults that these protocols have and the register does not.
+func paxosSlots(f *faults.Knobs) []*faults.Slots {
+	return []*faults.Slots{&f.AimIsolate, &f.AimCrash, &f.AimPower, &f.AimPause, &f.AimStall, &f.ClockStep, &f.ClockRate, &f.Partition, &f.Hold, &f.CrashLoop}
+}
+
+// NewVocabulary implements Protocol.
+func (paxosProtocol) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
+	return cluster.NewVocabulary(extra...)
+}
+
+// CheckDisturbance implements Protocol.
+func (paxosProtocol) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *Options) error {
+	return cluster.CheckDisturbance(v, d, o.Cluster.Nodes, workload.Plan{Clients: o.Workload.Clients, Keys: o.Workload.Keys})
+}
+
+// Counters implements Protocol.
+func (p paxosProtocol) Counters() []world.OwnCount { return cluster.Counters(p.Protocol) }
+
+// NewWorld implements Protocol.
+func (p paxosProtocol) NewWorld() World { return cluster.NewWorld(p.Protocol) }
+
+func makeEPaxos(seed uint64) *Case { return makePaxos(seed, 5, 3, 1) }
+
+// makeSDPaxos prefers five servers, which have a rule of their own.
+func makeSDPaxos(seed uint64) *Case { return makePaxos(seed, 3, 6, 1) }
+
+// makePaxos draws servers, clients and faults. sizes has the weights of 3, 5 and 7 servers. There are few keys, so
+// that commands conflict.
+func makePaxos(seed uint64, sizes ...uint64) *Case {
+	const t = 100 * time.Millisecond
+	k := knobs{seed}
+	o := Defaults()
+	c, w, n := &o.Cluster, &o.Workload, &o.Network
+	c.Nodes = pick(k, "cluster.nodes", []int{3, 5, 7}, sizes...)
+	if k.chance("cluster.nodes other", 1, 20) {
+		c.Nodes = pick(k, "cluster.nodes", []int{1, 2, 4, 6}, 1, 1, 3, 3)
+	}
+	c.ElectionTimeout, c.HeartbeatInterval = t, k.duration("cluster.heartbeat_interval", t/4, t*3/4)
+	c.MaxUncommitted = pick(k, "cluster.max_uncommitted", []int{1, 4, 16, 64}, 1, 3, 3, 1)
+	c.RetainEntries = pick(k, "cluster.retain_entries", []int{0, 2, 20, 100}, 1, 1, 2, 1)
+	c.SegmentBytes = pick(k, "cluster.segment_bytes", []int{256, 2048, 64 << 10}, 1, 1, 1)
+	w.Clients, w.Keys = int(k.between("workload.clients", 2, 8)), int(k.between("workload.keys", 1, 3))
+	if k.chance("workload.hot", 1, 2) {
+		w.Hot = sim.Ratio{Num: 1, Den: 2}
+	}
+	w.Classes = []string{pick(k, "workload.class", []string{workload.ClassRegister, workload.ClassCAS, workload.ClassAppend, workload.ClassMixed}, 3, 1, 1, 2)}
+	w.Pause = k.duration("workload.pause", t/5, t)
+	n.Delay, n.Spread = k.duration("network.delay", t/300, t/20), k.duration("network.spread", t/300, t/20)
+	o.Disk.SyncLatency = k.duration("disk.sync_latency", 100*time.Microsecond, t/50)
+	o.Disk.SectorSize = pick(k, "disk.sector_size", []int{64, 512, 4096}, 1, 2, 1)
+	o.Run.Window = k.duration("run.window", 15*t, 25*t)
+	if k.chance("workload.busy", 1, 4) { // the commands of all servers overlap
+		w.Pause, o.Run.Window = k.duration("workload.pause", 0, t/20), o.Run.Window/3
+	}
+	operations := uint64(w.Clients) * uint64(o.Run.Window/(w.Pause+t/4))
+
+	// The faults are those of Raft, without the kinds that need elections, memberships or an operator.
+	raft := o
+	k.disturb(&raft, faults.ProfileHarsh, max(1, 8*operations*uint64(c.Nodes)))
+	o.Network, o.Disk, o.Faults, o.Run.Absent = raft.Network, raft.Disk, raft.Faults, raft.Run.Absent
+	f := &o.Faults
+	for _, s := range [...]*faults.Slots{
+		&f.Members, &f.AimMembers, &f.Transfer, &f.AimTransfer, &f.Snapshot, &f.AimSnapshot, &f.SnapshotNoSpace, &f.Suspend, &f.Slow, &f.Pair, &f.AskLeaders, &f.SplitAtChange,
+	} {
+		*s = faults.Slots{}
+	}
+	f.ShortTimeouts, f.Winner, f.Reader = sim.Ratio{}, sim.Ratio{}, sim.Ratio{}
+	if f.ClockDrift > 0 && k.chance("network.stormy", 1, 2) {
+		// A recovery begins only if a command is overdue, and it is hard only if others disturb it.
+		n.FIFO = false
+		n.Lost = pick(k, "network.lost stormy", []sim.Ratio{{}, {Num: 1, Den: 5}, {Num: 2, Den: 5}, {Num: 3, Den: 5}}, 1, 2, 2, 1)
+		n.Late = pick(k, "network.late stormy", []sim.Ratio{{}, {Num: 1, Den: 4}, {Num: 3, Den: 4}}, 1, 1, 1)
+		n.LateMean = k.duration("network.late_mean stormy", t/4, 2*t)
+	}
+	w.Sticky, w.AttemptTimeout, w.OperationTimeout = true, k.duration("workload.attempt_timeout", t, 3*t), 5*t
+	o.Run.LivenessTimeouts = 100 // the run ends sooner if all is well
+	return noisy(seed, o)
+}
