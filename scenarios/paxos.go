@@ -125,6 +125,12 @@ func makePaxos(seed uint64, sizes ...uint64) *Case {
 		n.Late = pick(k, "network.late stormy", []sim.Ratio{{}, {Num: 1, Den: 4}, {Num: 3, Den: 4}}, 1, 1, 1)
 		n.LateMean = k.duration("network.late_mean stormy", t/4, 2*t)
 	}
+	if f.ClockDrift > 0 && k.chance("faults.flaky", 1, 2) {
+		// At any time, each server reaches only some others. So recoveries of one command hear different majorities.
+		f.CutMin, f.CutMax = t/2, k.duration("faults.cut_max flaky", 2*t, 8*t)
+		f.Cut = faults.Slots{Count: uint32(o.Run.Window/f.CutMax) + 1, Chance: sim.Ratio{Num: uint64(k.between("faults.cut flaky", 2, 6)), Den: 6}}
+		n.Hold = pick(k, "network.hold flaky", []int{0, 64}, 3, 1)
+	}
 	w.Sticky, w.AttemptTimeout, w.OperationTimeout = true, k.duration("workload.attempt_timeout", t, 3*t), 5*t
 	o.Run.LivenessTimeouts = 100 // the run ends sooner if all is well
 	return noisy(seed, o)

@@ -184,7 +184,7 @@ func (r *Replica) commit(in *Instance, v Value, why Event) {
 	in.Round.Stage = Idle
 	if v.Noop && in.Asked {
 		in.Asked = false
-		r.propose(in.Payload, ProposedAgain) // if the window is full, the client's retry does it
+		r.Env.Dropped(&in.Command)
 	}
 }
 

@@ -57,6 +57,8 @@ type Env interface {
 	SaveLater(record *Message)
 	// Answer gives the result of a command, and the version of its key that a read has seen. It waits like a message.
 	Answer(c *Command, version uint32, result []byte)
+	// Dropped says that a command of Propose has become a no-op.
+	Dropped(c *Command)
 	Note(n *Note)
 }
 
@@ -134,23 +136,17 @@ func (r *Replica) Start() {
 	r.advance()
 }
 
-// Propose begins a command with a payload. It returns false if the window is full.
-func (r *Replica) Propose(now int64, payload []byte) bool {
-	r.Now = now
-	defer r.advance()
-	return r.propose(payload, Proposed)
-}
+// HasRoom reports whether the window allows another command.
+func (r *Replica) HasRoom() bool { return int(r.High[r.Self]-r.Executed[r.Self]) < r.Window }
 
-func (r *Replica) propose(payload []byte, why Event) bool {
-	if int(r.High[r.Self]-r.Executed[r.Self]) >= r.Window {
-		return false
-	}
+// Propose begins a command with a payload, at the time Now. why is Proposed or ProposedAgain.
+func (r *Replica) Propose(payload []byte, why Event) {
 	in := r.reach(ID{r.Self, r.High[r.Self] + 1})
 	in.learn(payload)
 	in.Asked = true
 	r.Tell(why, in)
 	r.protocol.Begin(in)
-	return true
+	r.advance()
 }
 
 // Receive handles a message.

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"raftsim/internal/kind"
+	"raftsim/raft/statemachine"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
@@ -113,7 +114,10 @@ func (s *session) Abandon(client, seq, step uint64) {
 
 // Interpret implements workload.Interpreter.
 func (s *session) Interpret(dst []byte, client, seq uint64, result []byte) []byte {
-	return s.Session.(workload.Interpreter).Interpret(dst, client, seq, result)
+	if r, err := statemachine.DecodeResult(result); err == nil {
+		return r.AppendText(dst)
+	}
+	return dst
 }
 
 // takeRead reports whether a read was answered from a version of its key. It does so only once.

@@ -35,7 +35,7 @@ func (c *Core) visit(in *paxos.Instance) bool {
 		c.Want(paxos.ID{Server: server, Number: in.Deps[server]}) // so the server recovers all that is missing at once
 	}
 	for server := 1; server <= c.Servers; server++ {
-		for number := c.Executed[server] + 1; number <= in.Deps[server]; number++ {
+		for number := in.Deps[server]; number > c.Executed[server]; number-- { // a new command is most likely to be open
 			switch other := c.Get(paxos.ID{Server: server, Number: number}); {
 			case other == nil:
 				return false

@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"raftsim/internal/paxos"
-	"raftsim/raft/client"
 	"raftsim/raft/vfs"
 )
 
@@ -42,9 +41,6 @@ func MomentNames() []string {
 // maxOutbox is the number of messages that may wait for the disk. With more, the server ignores its input.
 const maxOutbox = 4096
 
-// session is the id of all sessions. The store finds retries by client and number, so a session needs no command.
-const session = 1
-
 // Server is one process. The zero value is ready for Start, and a later Start reuses its memory.
 type Server struct {
 	Replica *paxos.Replica
@@ -54,10 +50,9 @@ type Server struct {
 	dead    bool
 	outbox  []letter
 	letters []byte
-	waiting []request // the newest request of each client
+	clients clients
 
 	message paxos.Message
-	payload []byte
 }
 
 // letter is a message that waits for the disk.
@@ -68,15 +63,11 @@ type letter struct {
 	after       uint64 // the number of records that must be durable
 }
 
-type request struct {
-	client, seq uint64
-	attempt     uint32
-}
-
 // Start reads the disk, and begins a new file. fileBytes is the least number of bytes by which a file grows
 // before the next one replaces it. After an error, the process has ended.
 func (s *Server) Start(now int64, p paxos.Protocol, c paxos.Config, fs vfs.FS, fileBytes int64, host Host) error {
-	s.host, s.dead, s.outbox, s.letters, s.waiting = host, false, s.outbox[:0], s.letters[:0], s.waiting[:0]
+	s.host, s.dead, s.outbox, s.letters = host, false, s.outbox[:0], s.letters[:0]
+	s.clients.reset()
 	s.Replica = paxos.Reset(p, c, env{s}, now)
 	records, err := s.disk.open(fs, fileBytes)
 	if err != nil {
@@ -102,40 +93,6 @@ func (s *Server) Receive(now int64, message []byte) {
 	}
 }
 
-// Request handles an attempt of a client. Each attempt becomes a command, and reads do so too.
-func (s *Server) Request(now int64, r *client.Request) {
-	if s.full() {
-		return
-	}
-	reply := client.Reply{Client: r.Client, Seq: r.Seq, Attempt: r.Attempt, Leader: uint64(s.Replica.Self)}
-	if r.Kind == client.KindOpen {
-		reply.Status, reply.Session = client.ReplyOK, session
-		s.reply(&reply)
-	} else if w := s.requestOf(r.Client); r.Seq >= w.seq {
-		*w = request{r.Client, r.Seq, r.Attempt}
-		s.payload = paxos.AppendPayload(s.payload[:0], r.Client, r.Seq, r.Command)
-		if reply.Status = client.ReplyBusy; !s.Replica.Propose(now, s.payload) {
-			s.reply(&reply)
-		}
-	}
-	s.flush()
-}
-
-func (s *Server) requestOf(id uint64) *request {
-	for i := range s.waiting {
-		if s.waiting[i].client == id {
-			return &s.waiting[i]
-		}
-	}
-	s.waiting = append(s.waiting, request{client: id})
-	return &s.waiting[len(s.waiting)-1]
-}
-
-func (s *Server) reply(r *client.Reply) {
-	s.letters = client.AppendReply(s.letters, r)
-	s.outbox = append(s.outbox, letter{client: r.Client, seq: r.Seq, end: len(s.letters), after: s.disk.saved})
-}
-
 // Deadline returns when the server needs the next Tick, on its own clock.
 func (s *Server) Deadline() int64 {
 	if s.full() {
@@ -157,8 +114,9 @@ func (s *Server) Synced(now int64, done vfs.Completion) {
 	s.flush()
 }
 
-// flush sends the messages whose records are durable, and writes new records.
+// flush proposes the requests that have room, sends the messages whose records are durable, and writes new records.
 func (s *Server) flush() {
+	s.admit()
 	sent, from := 0, 0
 	for ; !s.dead && sent < len(s.outbox) && s.outbox[sent].after <= s.disk.durable; sent++ {
 		l := s.outbox[sent]
@@ -168,6 +126,7 @@ func (s *Server) flush() {
 		case s.Replica.Self:
 			paxos.DecodeMessage(bytes, &s.message)
 			s.Replica.Receive(s.Replica.Now, &s.message)
+			s.admit()
 			continue
 		case 0:
 			s.host.Reply(l.client, l.seq, bytes)
@@ -208,15 +167,6 @@ func (e env) Save(record *paxos.Message) {
 
 func (e env) SaveLater(record *paxos.Message) {
 	e.disk.batch = paxos.AppendMessage(e.disk.batch, record)
-}
-
-func (e env) Answer(c *paxos.Command, version uint32, result []byte) {
-	if w := e.requestOf(c.Client); w.seq == c.Seq && w.attempt != 0 {
-		e.reply(&client.Reply{
-			Client: c.Client, Seq: c.Seq, Attempt: w.attempt, Status: client.ReplyOK, Leader: uint64(e.Replica.Self), Index: uint64(version), Result: result,
-		})
-		w.attempt = 0
-	}
 }
 
 func (e env) Note(n *paxos.Note) { e.host.Note(n) }
