@@ -72,7 +72,7 @@ func (p paxosProtocol) Counters() []world.OwnCount { return cluster.Counters(p.P
 // NewWorld implements Protocol.
 func (p paxosProtocol) NewWorld() World { return cluster.NewWorld(p.Protocol) }
 
-func makeEPaxos(seed uint64) *Case { return makePaxos(seed, 5, 3, 1) }
+func makeEPaxos(seed uint64) *Case { return makePaxos(seed, 4, 5, 1) }
 
 // makeSDPaxos prefers five servers, which have a rule of their own.
 func makeSDPaxos(seed uint64) *Case { return makePaxos(seed, 3, 6, 1) }
@@ -104,6 +104,9 @@ func makePaxos(seed uint64, sizes ...uint64) *Case {
 	o.Run.Window = k.duration("run.window", 15*t, 25*t)
 	if k.chance("workload.busy", 1, 4) { // the commands of all servers overlap
 		w.Pause, o.Run.Window = k.duration("workload.pause", 0, t/20), o.Run.Window/3
+		if k.chance("workload.crowded", 1, 8) { // and new ones come all the time
+			w.Clients, o.Run.Window = int(k.between("workload.clients", 16, 30)), o.Run.Window/3
+		}
 	}
 	operations := uint64(w.Clients) * uint64(o.Run.Window/(w.Pause+t/4))
 
@@ -129,6 +132,12 @@ func makePaxos(seed uint64, sizes ...uint64) *Case {
 		// At any time, each server reaches only some others. So recoveries of one command hear different majorities.
 		f.CutMin, f.CutMax = t/2, k.duration("faults.cut_max flaky", 2*t, 8*t)
 		f.Cut = faults.Slots{Count: uint32(o.Run.Window/f.CutMax) + 1, Chance: sim.Ratio{Num: uint64(k.between("faults.cut flaky", 2, 6)), Den: 6}}
+		n.Hold = pick(k, "network.hold flaky", []int{0, 64}, 3, 1)
+	}
+	if f.ClockDrift > 0 && k.chance("faults.restless", 1, 2) {
+		// Coordinators leave while their commands are under way, and return while others recover them.
+		f.CutMin, f.CutMax = t, max(f.CutMax, 6*t)
+		f.Isolate = faults.Slots{Count: uint32(o.Run.Window/(4*t)) + 1, Chance: sim.Ratio{Num: uint64(k.between("faults.isolate restless", 1, 3)), Den: 4}}
 		n.Hold = pick(k, "network.hold flaky", []int{0, 64}, 3, 1)
 	}
 	w.Sticky, w.AttemptTimeout, w.OperationTimeout = true, k.duration("workload.attempt_timeout", t, 3*t), 5*t

@@ -16,6 +16,8 @@ type decisions struct {
 	highest  paxos.Vector                     // has all committed commands
 	keys     []keyHistory
 	slots    []slot
+	answered []paxos.ID // SDPaxos: the commands that were answered before their execution
+	settled  int        // so many of the first of these are executed
 	firsts   []paxos.ID // the commands that took effect, in the order of their first executions
 }
 
@@ -25,6 +27,7 @@ type decision struct {
 	value       paxos.Value
 	client, seq uint64
 	writes      bool
+	after       int  // SDPaxos: the number of answered commands when it was proposed
 	announced   bool // a Commit has left a server
 
 	executedBy int
@@ -41,6 +44,7 @@ type slot struct{ by, server int }
 
 func (d *decisions) reset(w *World) {
 	d.world, d.highest, d.slots, d.firsts = w, paxos.Vector{}, d.slots[:0], d.firsts[:0]
+	d.answered, d.settled = d.answered[:0], 0
 	for s := range d.commands {
 		d.commands[s] = d.commands[s][:0]
 	}
@@ -143,6 +147,7 @@ func (d *decisions) executed(server int, in *paxos.Instance, e *paxos.Execution)
 		} else if c.Writes() {
 			k.writes = append(k.writes, in.ID)
 		}
+		d.judgeAnswered(server, in.ID)
 		if !e.Retry {
 			d.firsts = append(d.firsts, in.ID)
 		}
@@ -152,6 +157,18 @@ func (d *decisions) executed(server int, in *paxos.Instance, e *paxos.Execution)
 	case first.result != result:
 		w.violate(checker.StateMachineSafety, "different-result", server, about(kindExecuted, first.executedBy, in.ID),
 			"n%d executes %v after the same writes of k%d as n%d, but with another result", server, in.ID, c.Key, first.executedBy)
+	}
+}
+
+// judgeAnswered checks that a command executes after all that were answered before it was proposed, on any key.
+func (d *decisions) judgeAnswered(server int, id paxos.ID) {
+	for d.settled < len(d.answered) && d.of(d.answered[d.settled]).executedBy != 0 {
+		d.settled++
+	}
+	if d.settled < d.of(id).after {
+		early := d.answered[d.settled]
+		d.world.violate(checker.Linearizability, "answered-too-early", server, about(kindsOfAnswers, early.Server, early),
+			"n%d executes %v before %v, although n%d had answered that one before %v was proposed", server, id, early, early.Server, id)
 	}
 }
 

@@ -27,6 +27,7 @@ const (
 	kindOrdered     = "ordered"
 	kindVoted       = "accepted"
 	kindInstalled   = "installed"
+	kindsOfAnswers  = "answered_early answered_with_two"
 	kindsOfPromises = "accepted promised pre_accepted checked follows"
 )
 

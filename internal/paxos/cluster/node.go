@@ -232,6 +232,10 @@ func (h host) Note(note *paxos.Note) {
 		w.decisions.executed(h.id(), note.Instance, &note.Execution)
 	case paxos.Ordered:
 		w.decisions.ordered(h.id(), note.Last, note.Peer)
+	case paxos.Proposed, paxos.ProposedAgain:
+		w.decisions.of(note.Instance.ID).after = len(w.decisions.answered)
+	case paxos.AnsweredWithMajority, paxos.AnsweredWithTwo:
+		w.decisions.answered = append(w.decisions.answered, note.Instance.ID)
 	case paxos.Recovers:
 		w.recoverer = h.Proc
 	}

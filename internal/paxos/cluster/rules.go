@@ -13,7 +13,9 @@ func Rules(p Protocol) []checker.Rule {
 			checker.Rule{Property: safety, Name: "different-dependencies", Doc: "All servers commit a command with the same dependencies; two servers differ."},
 			checker.Rule{Property: safety, Name: "conflict-without-order", Doc: "Of two committed commands that conflict, one depends on the other; neither does."})
 	} else {
-		all = append(all, checker.Rule{Property: safety, Name: "different-slots", Doc: "All servers commit a slot for the same server; two servers differ."})
+		all = append(all,
+			checker.Rule{Property: safety, Name: "different-slots", Doc: "All servers commit a slot for the same server; two servers differ."},
+			checker.Rule{Property: checker.Linearizability, Name: "answered-too-early", Doc: "A write that is answered before its execution comes before all later commands; one has overtaken it."})
 	}
 	return append(all, []checker.Rule{
 		{Property: safety, Name: "executed-without-commit", Doc: "A server executes only committed commands; no server had committed this one."},
