@@ -7,7 +7,7 @@
 //   - A packet is what one Send puts on a link: bytes, and a label that names them for fates and
 //     traces.
 //   - The calm delay of a link is fixed. It follows from the two process ids, so that links differ
-//     and another process changes no link.
+//     and another process changes no link. With [Sites], it includes the distance between them.
 //
 // Three things can happen to a packet: it is lost; it is doubled, and the copy arrives some time
 // after the original should have; it is late. These are three purposes of one subject, so each can

@@ -15,6 +15,7 @@ type Checksum interface{ Of(bytes []byte) uint32 }
 type Config struct {
 	Delay  time.Duration // undisturbed delay of the fastest link; must be above 0
 	Spread time.Duration // every link is slower than Delay by less than this
+	Sites  Sites         // a link between two sites is also slower by half of their round trip
 	// FIFO makes links keep the order of sending: a late packet delays the packets that were sent
 	// after it. The copy of a doubled packet arrives after the original and delays no other packet.
 	FIFO bool
@@ -198,7 +199,7 @@ func (n *Network) CalmDelay(from, to sim.ProcID) time.Duration {
 	x = (x ^ x>>31 ^ 0x9e3779b97f4a7c15) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 	more, _ := bits.Mul64(x^x>>31, uint64(n.config.Spread))
-	return n.config.Delay + time.Duration(more)
+	return n.config.Delay + time.Duration(more) + n.config.Sites.delay(from, to)
 }
 
 // Buffer returns an empty buffer for the bytes of the next Send.

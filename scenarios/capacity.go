@@ -49,8 +49,11 @@ func (o *Options) slowness() watch.Slowness {
 // requests returns how many operations of clients can be under way at the same time.
 func (o *Options) requests() int { return o.Workload.Clients * o.Workload.Window }
 
-// hop returns the mean time of a message.
-func (o *Options) hop() time.Duration { return o.Network.Delay + o.Network.Spread/2 }
+// hop returns the mean time of a message. Of several sites it takes the two that are farthest apart,
+// because the leader may be at one of them, and a client or a needed follower at the other.
+func (o *Options) hop() time.Duration {
+	return o.Network.Delay + o.Network.Spread/2 + o.longestTrip()/2
+}
 
 // commitTime returns the time from a proposal to its commitment.
 func (o *Options) commitTime() time.Duration {

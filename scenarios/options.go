@@ -99,7 +99,7 @@ func checkAll(limits []limit) error {
 // Validate returns an error of one sentence if o is invalid.
 func (o *Options) Validate() error {
 	for _, check := range [...]func() error{
-		o.validateCluster, o.validateTiming, o.validateCosts, o.validateRun, o.validateWorkload, o.validateNetwork, o.validateDisk,
+		o.validateCluster, o.validateSites, o.validateTiming, o.validateCosts, o.validateRun, o.validateWorkload, o.validateNetwork, o.validateDisk,
 		o.validateRouting, o.validateFaults,
 	} {
 		if err := check(); err != nil {
@@ -136,7 +136,7 @@ func (o *Options) validateTiming() error {
 // an hour count as an hour, so that the sum cannot overflow. Election timeouts are not longer
 // either.
 func (o *Options) roundTrip() time.Duration {
-	return 2 * (min(o.Network.Delay, time.Hour) + min(o.Network.Spread, time.Hour))
+	return 2*(min(o.Network.Delay, time.Hour)+min(o.Network.Spread, time.Hour)) + o.longestTrip()
 }
 
 // smallMessage is the approximate size of a message or record without entries, in bytes.

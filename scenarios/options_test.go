@@ -67,6 +67,9 @@ func TestImpossibleOptions(t *testing.T) {
 		{"network.bandwidth", func(o *Options) { o.Network.Bandwidth = -1 }},
 		// 100 ms for a heartbeat and its answer.
 		{"network.bandwidth", func(o *Options) { o.Network.Bandwidth = 2000 }},
+		{"network.round_trips", func(o *Options) { o.Network.RoundTrips = "20 52; 68" }},
+		{"network.round_trips", func(o *Options) { o.Cluster.Nodes, o.Network.RoundTrips = 1, "20ms" }},
+		{"cluster.heartbeat_interval", func(o *Options) { o.Network.RoundTrips = "20ms 52ms; 95ms" }},
 		{"network.queue", func(o *Options) { o.Network.Queue = -1 }},
 		{"network.queue_policy", func(o *Options) { o.Network.QueuePolicy = "lifo" }},
 		{"cluster.step_cost", func(o *Options) { o.Cluster.StepCost = -1 }},
@@ -346,6 +349,7 @@ func TestOptionsThatValidateRun(t *testing.T) {
 			"reads": func() {
 				o.Workload.ReadLog, o.Workload.ReadLease, o.Workload.ReadStale = 0, rapid.Uint64Range(0, 2).Draw(rt, "lease"), 1
 			},
+			"sites":   func() { o.Network.RoundTrips = fmt.Sprintf("%v %v; 1ms", duration("a"), duration("b")) },
 			"hold":    func() { o.Network.Hold = size("n") },
 			"sectors": func() { o.Disk.SectorSize = 1 << rapid.IntRange(3, 17).Draw(rt, "n") },
 			"full":    func() { o.Disk.Full, o.Disk.FullMin, o.Disk.FullMax = ratio("r"), duration("l"), duration("h") },
@@ -353,7 +357,7 @@ func TestOptionsThatValidateRun(t *testing.T) {
 		}
 		names := []string{"nodes", "leader", "heartbeat", "election", "quorum", "pre-vote", "jitter", "tiny", "clients", "keys", "pause", "interval",
 			"attempt", "delay", "lost", "late", "doubled", "sync", "slow", "crash", "cuts", "liveness", "spares", "plan", "flow", "log", "apply", "async",
-			"appends", "snapshot", "files", "sessions", "leases", "window", "reads", "hold", "sectors", "full", "tickets"}
+			"appends", "snapshot", "files", "sessions", "leases", "window", "reads", "sites", "hold", "sectors", "full", "tickets"}
 		for range rapid.IntRange(1, 4).Draw(rt, "changes") {
 			change[rapid.SampledFrom(names).Draw(rt, "change")]()
 		}

@@ -57,7 +57,7 @@ func (c *Case) config(app workload.Application) world.Config {
 		},
 		Pace: workload.Pace{Listed: c.ListedOperations, Interval: o.Workload.Interval, Pause: o.Workload.Pause, Walk: o.Cluster.ElectionTimeout / 2, MaxCommand: o.maxCommand(), SessionTTL: o.Cluster.SessionTTL},
 		Network: network.Config{
-			Delay: o.Network.Delay, Spread: o.Network.Spread, FIFO: o.Network.FIFO, Hold: o.Network.Hold,
+			Delay: o.Network.Delay, Spread: o.Network.Spread, Sites: o.sites(), FIFO: o.Network.FIFO, Hold: o.Network.Hold,
 			Bandwidth: o.Network.Bandwidth, Queue: o.Network.Queue, Policy: network.Policy(slices.Index(network.PolicyNames(), o.Network.QueuePolicy)),
 		},
 		Noise: network.Noise{
