@@ -19,6 +19,7 @@ type bench struct {
 	catalogue *scenarios.Catalogue
 	seed      uint64
 	window    time.Duration // of the runs whose table does not set another
+	sites     *Sites        // of the table wan
 }
 
 // The measurement begins when the cluster has a leader that the clients know. It ends with the
@@ -113,30 +114,11 @@ func (c *collector) Ended(clients client.Counters) { c.out.clients = clients }
 // run runs a case and measures the operations for whose text wanted returns true. A nil wanted
 // selects all operations.
 func (b *bench) run(o scenarios.Options, wanted func(text string) bool, lines ...string) (*outcome, error) {
-	v, err := b.catalogue.Vocabulary("calm")
-	if err != nil {
-		return nil, err
-	}
 	c := &scenarios.Case{Scenario: "calm", Seed: b.seed, Options: o, Base: scenarios.Base{Noisy: true, Seed: b.seed}}
-	for _, line := range lines {
-		d, err := v.ParseLine(line)
-		if err != nil {
-			return nil, err
-		}
-		c.Overrides = append(c.Overrides, d)
-	}
 	m := &collector{wanted: wanted, from: warm, to: sim.Time(o.Run.Window), texts: make(map[int64]bool), lastEnd: warm}
-	r, err := b.runner.Run(c, scenarios.RunOptions{Meter: m})
+	r, err := b.runCase(c, m, lines...)
 	if err != nil {
 		return nil, err
-	}
-	if r.Verdict == scenarios.Violation {
-		return nil, fmt.Errorf("the run is a violation: %v", r.Violations[0])
-	}
-	for i, hits := range r.Hits {
-		if hits == 0 {
-			return nil, fmt.Errorf("%q found no subject", lines[i])
-		}
 	}
 	out := &m.out
 	out.result = r
@@ -149,12 +131,41 @@ func (b *bench) run(o scenarios.Options, wanted func(text string) bool, lines ..
 	return out, nil
 }
 
+// runCase adds the disturbances of the lines to a case and runs it. Each of them must strike.
+func (b *bench) runCase(c *scenarios.Case, m world.Meter, lines ...string) (*scenarios.Result, error) {
+	v, err := b.catalogue.Vocabulary(c.Scenario)
+	if err != nil {
+		return nil, err
+	}
+	before := len(c.Overrides)
+	for _, line := range lines {
+		d, err := v.ParseLine(line)
+		if err != nil {
+			return nil, err
+		}
+		c.Overrides = append(c.Overrides, d)
+	}
+	r, err := b.runner.Run(c, scenarios.RunOptions{Meter: m})
+	if err != nil {
+		return nil, err
+	}
+	if r.Verdict == scenarios.Violation {
+		return nil, fmt.Errorf("the run is a violation: %v", r.Violations[0])
+	}
+	for i, hits := range r.Hits[before:] {
+		if hits == 0 {
+			return nil, fmt.Errorf("%q found no subject", lines[i])
+		}
+	}
+	return r, nil
+}
+
 func (o *outcome) sort() { slices.Sort(o.times) }
 
 // percentile returns the time within which p percent of the operations ended.
-func (o *outcome) percentile(p int) int64 {
-	return int64(o.times[(len(o.times)*p-1)/100])
-}
+func (o *outcome) percentile(p int) int64 { return percentile(o.times, p) }
+
+func percentile(sorted []time.Duration, p int) int64 { return int64(sorted[(len(sorted)*p-1)/100]) }
 
 // perSecond returns the number of operations that ended per second.
 func (o *outcome) perSecond() int64 { return o.finished * int64(time.Second) / int64(o.length) }

@@ -26,11 +26,11 @@ func (t *Table) WriteText(w io.Writer) error {
 	for i := range all {
 		all[i] = i
 	}
-	if whole := t.grid(all, pageWidth, barWidth); whole.width() <= pageWidth {
+	if whole := t.grid(all, pageWidth, barWidth); whole.width() <= pageWidth && t.beside(all) == len(all) {
 		whole.write(&b)
 	} else {
 		for len(all) > 0 {
-			n := len(all)
+			n := t.beside(all)
 			for n > 1 && t.grid(all[:n], headerLeast, 0).width() > pageWidth {
 				n--
 			}
@@ -42,6 +42,16 @@ func (t *Table) WriteText(w io.Writer) error {
 	paragraphs(&b, "  ", t.Notes)
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// beside returns how many of the first columns may stand beside each other.
+func (t *Table) beside(columns []int) int {
+	for n, i := range columns {
+		if n > 0 && t.Columns[i].Below {
+			return n
+		}
+	}
+	return len(columns)
 }
 
 // paragraphs writes lines that fit the page. It joins a line that ends in a semicolon with the next

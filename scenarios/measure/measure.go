@@ -31,6 +31,7 @@ func makers() []maker {
 		{"reads", "kinds of reads: latency, messages, log entries, old answers", makeReads},
 		{"blocking", "the delay that an operation without a majority causes for later ones on other keys", makeBlocking},
 		{"queue", "queues of a slow link: unlimited, limited, or with replaced messages", makeQueue},
+		{WAN, "Raft, EPaxos and SDPaxos at distant sites: latency, and the time without service after the loss of a site", makeWAN},
 	}
 }
 
@@ -46,9 +47,14 @@ func Tables() (all []Described) {
 }
 
 // Make makes the table with this name. Its runs use the given seed.
-func Make(name string, seed uint64) (*Table, error) { return makeTable(name, seed, window) }
+func Make(name string, seed uint64) (*Table, error) { return PaperSites().Make(name, seed) }
 
-func makeTable(name string, seed uint64, window time.Duration) (*Table, error) {
+// Make is like the function Make, but the table wan uses these sites.
+func (s *Sites) Make(name string, seed uint64) (*Table, error) {
+	return makeTable(name, seed, window, s)
+}
+
+func makeTable(name string, seed uint64, window time.Duration, sites *Sites) (*Table, error) {
 	var names []string
 	for _, m := range makers() {
 		if m.name != name {
@@ -59,7 +65,7 @@ func makeTable(name string, seed uint64, window time.Duration) (*Table, error) {
 		if err != nil {
 			return nil, err
 		}
-		t, err := m.make(&bench{runner: scenarios.NewRunner(cat), catalogue: cat, seed: seed, window: window})
+		t, err := m.make(&bench{runner: scenarios.NewRunner(cat), catalogue: cat, seed: seed, window: window, sites: sites})
 		if err != nil {
 			return nil, fmt.Errorf("table %s: %w", name, err)
 		}

@@ -21,7 +21,7 @@ func table(t *testing.T, name string) *Table {
 	if !sweep.Long() && name != "blocking" {
 		length = 1250 * time.Millisecond
 	}
-	m, err := makeTable(name, 1, length)
+	m, err := makeTable(name, 1, length, PaperSites())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,6 +21,7 @@ type Column struct {
 	Heading string `json:"-"` // instead of Name in the text; "" for Name
 	Unit    Unit   `json:"unit"`
 	Bar     bool   `json:"-"` // the text has a bar for each value
+	Below   bool   `json:"-"` // in the text, this column and the next ones stand below the earlier ones
 }
 
 // Row has the figures of one variant. -1 means that a figure is missing.

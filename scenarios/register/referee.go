@@ -102,7 +102,7 @@ func (r *referee) demandReplicas() {
 // not, an operation may have just begun at the end.
 func (w *World) finishes() bool {
 	c := &w.config
-	each := min(c.Pause, c.Liveness) + 2*c.Network.Delay + c.Network.Spread
+	each := min(c.Pause, c.Liveness) + 2*c.Network.Delay + c.Network.Spread + 2*c.Network.Sites.Longest(c.Servers)
 	return each < c.Liveness/time.Duration(2*c.Keys)
 }
 

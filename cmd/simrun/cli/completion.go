@@ -127,6 +127,8 @@ func (a *app) valuesOf(cmd *cobra.Command, flag string) cobra.CompletionFunc {
 		return a.completeRule
 	case "scenario":
 		return words(a.scenarioWords(nil)...).complete
+	case "sites":
+		return files("csv", "tsv", "txt").complete
 	case "known":
 		return files("toml").complete
 	case "out", "source", "store":

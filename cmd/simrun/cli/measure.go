@@ -2,17 +2,28 @@ package cli
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/measure"
 )
 
+// wanFlags are the flags of the table wan.
+type wanFlags struct {
+	sites, plot string
+	force       bool
+}
+
 func newMeasure(a *app) *cobra.Command {
 	var seed string
+	var wan wanFlags
 	var help strings.Builder
 	var names []string
 	for _, t := range measure.Tables() {
@@ -22,11 +33,17 @@ func newMeasure(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "measure [TABLE...]",
 		Short: "Compare designs by latency and throughput in virtual time",
-		Long: `Compare optimisations, reads, ways to find the leader, and queues by their latency and throughput in virtual time.
+		Long: `Compare optimisations, reads, ways to find the leader, queues and protocols by their latency and throughput in virtual time.
 
 Links, disks and servers need time for each byte or event. Each table states these costs. The figures are the same on every machine. Without arguments, the command prints all tables:
 
-` + help.String(),
+` + help.String() + `
+The file of --sites has the round trips between 3 to 7 sites in milliseconds, as a full table or as one triangle. If the two directions differ, their mean counts. Raft's leader and the sequencer of SDPaxos begin at the first site:
+
+  ,Paris,Virginia,Tokyo
+  Paris,,80,220
+  Virginia,,,150
+`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := a.oneSeed(cmd, seed)
 			if err != nil {
@@ -35,25 +52,67 @@ Links, disks and servers need time for each byte or event. Each table states the
 			if len(args) == 0 {
 				args = names
 			}
-			return a.measure(args, n)
+			if err := wan.check(cmd, args); err != nil {
+				return err
+			}
+			return a.measure(args, n, &wan)
 		},
 	}
 	cmd.Flags().StringVar(&seed, "seed", "1", "`seed` of the runs")
+	cmd.Flags().StringVar(&wan.sites, "sites", "", "take the sites of the table wan and their round trips from a CSV `FILE`")
+	cmd.Flags().StringVar(&wan.plot, "plot", "", "draw the table wan into an SVG `FILE`")
+	cmd.Flags().BoolVar(&wan.force, "force", false, "let --plot replace a file that is not such a plot")
 	addSeedNames(cmd, "seed")
 	return cmd
 }
 
-func (a *app) measure(names []string, seed uint64) error {
+// check refuses flags that would have no effect on these tables, and a plot that cannot be written.
+func (f *wanFlags) check(cmd *cobra.Command, tables []string) error {
+	for _, name := range []string{"sites", "plot"} {
+		switch flag := cmd.Flags().Lookup(name); {
+		case !flag.Changed:
+		case flag.Value.String() == "":
+			return fmt.Errorf("--%s: must name a file", name)
+		case !slices.Contains(tables, measure.WAN):
+			return fmt.Errorf("--%s is only for the table %s", name, measure.WAN)
+		}
+	}
+	switch {
+	case f.plot == "" && f.force:
+		return errors.New("--force is only for --plot")
+	case f.plot == "":
+		return nil
+	}
+	if info, err := os.Stat(f.plot); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !f.force {
+		if old, err := os.ReadFile(f.plot); err != nil || !measure.IsPlot(old) {
+			return fmt.Errorf("%s: it exists, and is not a plot of this command: --force replaces it", f.plot)
+		}
+	}
+	return checkTarget("--plot", f.plot)
+}
+
+func (a *app) measure(names []string, seed uint64, wan *wanFlags) (err error) {
+	sites := measure.PaperSites()
+	if wan.sites != "" {
+		if sites, err = measure.ReadSites(wan.sites); err != nil {
+			return err
+		}
+	}
 	var tables []*measure.Table
 	for _, name := range names {
-		t, err := measure.Make(name, seed)
+		t, err := sites.Make(name, seed)
 		if err != nil {
 			return err
+		}
+		if name == measure.WAN && wan.plot != "" {
+			if err := campaign.WriteFile(wan.plot, sites.Plot(t), true); err != nil {
+				return err
+			}
 		}
 		tables = append(tables, t)
 	}
 	if a.json() {
-		return a.writeJSON("measure", &Report{Seed: scenarios.FormatSeed(seed), Tables: tables, Counts: map[string]uint64{"tables": uint64(len(tables))}})
+		return a.writeJSON("measure", &Report{Seed: scenarios.FormatSeed(seed), Tables: tables, File: wan.plot, Counts: map[string]uint64{"tables": uint64(len(tables))}})
 	}
 	w := bufio.NewWriter(a.out)
 	for i, t := range tables {

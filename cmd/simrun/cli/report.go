@@ -29,7 +29,7 @@ type Report struct {
 	Scenario   string             `json:"scenario,omitempty"`
 	Seed       string             `json:"seed,omitempty"` // decimal: JSON's numbers end at 2^53
 	Violations []Violation        `json:"violations,omitempty"`
-	File       string             `json:"file,omitempty"` // seed file written
+	File       string             `json:"file,omitempty"` // the seed file, page or plot that was written
 	Commands   []campaign.Command `json:"commands,omitempty"`
 
 	// NotJudged has the exemptions that the judges used. Notes says in sentences what limits the

@@ -1,0 +1,123 @@
+package measure
+
+import (
+	"bytes"
+	"encoding/xml"
+	"flag"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+var rewrite = flag.Bool("rewrite", false, "write the table and the plot of docs/wan.md anew")
+
+var paperOnce = sync.OnceValues(func() (*Table, error) { return Make(WAN, 1) })
+
+// paperTable returns the table wan of the built-in sites.
+func paperTable(t *testing.T) *Table {
+	t.Helper()
+	m, err := paperOnce()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// Without conflicts, the latencies follow from the round trips. EPaxos waits for the second nearest
+// other server. SDPaxos waits for that one and for the sequencer. Raft adds the round trip to the
+// leader to the leader's own wait.
+func TestLatenciesWithoutConflicts(t *testing.T) {
+	t.Parallel()
+	m := paperTable(t)
+	for row, computed := range map[string]int64{
+		"CA: EPaxos": 52, "CA: SDPaxos": 52, "CA: Raft": 52,
+		"OR: EPaxos": 68, "OR: SDPaxos": 68, "OR: Raft": 72,
+		"OH: EPaxos": 68, "OH: SDPaxos": 68, "OH: Raft": 104,
+		"IRE: EPaxos": 125, "IRE: SDPaxos": 139, "IRE: Raft": 191,
+		"SEL: EPaxos": 146, "SEL: SDPaxos": 146, "SEL: Raft": 198,
+	} {
+		for _, column := range []string{"0% p50", "0% p99"} {
+			if got := m.Value(row, column); got < computed*milli || got > (computed+5)*milli {
+				t.Errorf("%s, %s: %v, want at most 5 ms above %d ms", row, column, time.Duration(got), computed)
+			}
+		}
+	}
+}
+
+// An operation that is given up is not an answer, and an outage may last until the end.
+func TestLongestGap(t *testing.T) {
+	operations := []world.Metered{{To: 50}, {To: 60}, {To: 70}, {To: 80, Unknown: true}, {To: 100}, {To: 200}}
+	for to, want := range map[sim.Time]time.Duration{110: 30, 150: 50} {
+		if got := longestGap(operations, 65, to); got != want {
+			t.Errorf("until %d: %d, want %d", to, got, want)
+		}
+	}
+}
+
+// The page has the text of the table after the command, and the plot beside it.
+func TestPageIsCurrent(t *testing.T) {
+	t.Parallel()
+	const page, plot, command = "../../docs/wan.md", "../../docs/wan.svg", "$ simrun measure wan --plot wan.svg\n"
+	m := paperTable(t)
+	old, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, rest, _ := strings.Cut(string(old), command)
+	_, after, found := strings.Cut(rest, "```")
+	if !found {
+		t.Fatalf("%s has no block of code with %q", page, command)
+	}
+	text := bytes.NewBufferString(before + command)
+	if err := m.WriteText(text); err != nil {
+		t.Fatal(err)
+	}
+	text.WriteString("```" + after)
+	for path, want := range map[string][]byte{page: text.Bytes(), plot: PaperSites().Plot(m)} {
+		if *rewrite {
+			if err := os.WriteFile(path, want, 0o644); err != nil {
+				t.Fatal(err)
+			}
+		}
+		got, _ := os.ReadFile(path)
+		if diff := cmp.Diff(string(got), string(want)); diff != "" {
+			t.Errorf("%s is out of date: go test ./scenarios/measure -run TestPageIsCurrent -rewrite renews it (-old +new):\n%s", path, diff)
+		}
+	}
+}
+
+// Three sites of a user, whose names look like markup. A majority is the nearest other site.
+func TestOwnSites(t *testing.T) {
+	t.Parallel()
+	const name = `<b>R&D "1"</b>`
+	sites, err := ParseSites("own.csv", []byte("\tB\t東京\n"+name+"\t4\t10\nB\t\t12\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m, err := sites.Make(WAN, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for row, computed := range map[string]int64{name + ": Raft": 4, "東京: Raft": 14, "東京: EPaxos": 10, "東京: SDPaxos": 10} {
+		if got := m.Value(row, "0% p50"); got < computed*milli || got > (computed+3)*milli {
+			t.Errorf("%s: %v, want a little more than %d ms", row, time.Duration(got), computed)
+		}
+	}
+	var drawn struct {
+		Texts []string `xml:"text"`
+	}
+	plot := sites.Plot(m)
+	if err := xml.Unmarshal(plot, &drawn); err != nil || !IsPlot(plot) {
+		t.Fatalf("%v:\n%s", err, plot)
+	}
+	if all := strings.Join(drawn.Texts, "\n"); !strings.Contains(all, name+"\nB\n東京\n") {
+		t.Errorf("the plot does not name the sites:\n%s", all)
+	}
+}
