@@ -29,12 +29,8 @@ type Sites struct {
 const clientBase, frontBase, otherBase = 1024, 2048, 3072
 
 // ParseSites parses the upper triangle of a table of round trips. Semicolons separate the rows. Row
-// i has the round trips from site i to the later sites: "20ms 52ms; 68ms" has three sites. An empty
-// text gives the zero value.
+// i has the round trips from site i to the later sites: "20ms 52ms; 68ms" has three sites.
 func ParseSites(text string) (Sites, error) {
-	if text == "" {
-		return Sites{}, nil
-	}
 	s := Sites{count: strings.Count(text, ";") + 2}
 	if s.count > MaxSites {
 		return Sites{}, fmt.Errorf("%d rows: must be at most %d, for %d sites", s.count-1, MaxSites-1, MaxSites)

@@ -14,7 +14,7 @@ import (
 type Network struct {
 	Delay        time.Duration `toml:"delay" doc:"delay of the fastest link in a calm network, above 0"`
 	Spread       time.Duration `toml:"spread" doc:"upper bound of the extra delay of slower links"`
-	RoundTrips   string        `toml:"round_trips" doc:"round trips from each site to the later ones, like \"20ms 52ms; 68ms\"; server i is at site i, and a client at the site of its first server; links add half"`
+	RoundTrips   string        `toml:"round_trips" doc:"round trips from each site to the later ones, like \"20ms 52ms; 68ms\", or off; server i is at site i, a client at the site of its first server; links add half"`
 	FIFO         bool          `toml:"fifo" doc:"links deliver packets in the order in which they were sent"`
 	Hold         int           `toml:"hold" doc:"most packets that a cut link keeps until it works again, 0 to 65536; others are lost"`
 	Lost         sim.Ratio     `toml:"lost" doc:"fraction of packets that are lost"`
@@ -70,12 +70,21 @@ func (o *Options) validateNetwork() error {
 	return nil
 }
 
+// noSites means that all processes are at one site, and so does an empty text.
+const noSites = "off"
+
+// hasSites reports whether there are several sites.
+func (n *Network) hasSites() bool { return n.RoundTrips != noSites && n.RoundTrips != "" }
+
 // validateSites checks the round trips between sites. validateTiming compares them with the timeouts.
 func (o *Options) validateSites() error {
+	if !o.Network.hasSites() {
+		return nil
+	}
 	if _, err := network.ParseSites(o.Network.RoundTrips); err != nil {
 		return bad("network.round_trips", "%v", err)
 	}
-	if o.Network.RoundTrips != "" && o.Cluster.Nodes+o.Cluster.Spares == 1 {
+	if o.Cluster.Nodes+o.Cluster.Spares == 1 {
 		return bad("network.round_trips", "has no effect on one server, because its clients are at the same site")
 	}
 	return nil
@@ -83,6 +92,9 @@ func (o *Options) validateSites() error {
 
 // sites returns the sites of valid options.
 func (o *Options) sites() network.Sites {
+	if !o.Network.hasSites() {
+		return network.Sites{}
+	}
 	s, _ := network.ParseSites(o.Network.RoundTrips)
 	s.Servers = o.Cluster.Nodes
 	if o.Routing.Refresh == 0 { // clients know the spares too
@@ -93,9 +105,6 @@ func (o *Options) sites() network.Sites {
 
 // longestTrip returns the longest round trip between two sites that have servers.
 func (o *Options) longestTrip() time.Duration {
-	if o.Network.RoundTrips == "" {
-		return 0
-	}
 	s := o.sites()
 	return s.Longest(o.Cluster.Nodes + o.Cluster.Spares)
 }

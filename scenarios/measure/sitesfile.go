@@ -125,7 +125,7 @@ func (p *sitesParser) addName(names []string, name, of string, line int) ([]stri
 	case utf8.RuneCountInString(name) > nameMost:
 		return nil, p.fail(line, "the name %.*q... must have at most %d characters", nameMost, name, nameMost)
 	case sim.Printable(name) != name:
-		return nil, p.fail(line, "the name %q must not have control characters", name)
+		return nil, p.fail(line, "the name %q must not have control or invisible characters", name)
 	case indexOf(names, name) >= 0:
 		return nil, p.fail(line, "two %ss have the name %q: each site must have one row and one column", of, name)
 	case len(names) == network.MaxSites:

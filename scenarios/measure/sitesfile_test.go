@@ -66,7 +66,7 @@ func TestWrongSites(t *testing.T) {
 		",Tokyo,B,C\nTokio,1,1,2\nB,1,,3\nC,2,3,1\n": `:1: "Tokyo" has a column, but no row`,
 		",A,B\nA,,20\nB,20,\n":                       ":1: 2 sites: the table must have 3 to 7",
 		",A,B,C,D,E,F,G,H\nA,,1\n":                   `:1: "H" is column 8: the table must have 3 to 7 sites`,
-		",A,B,C\x1b[0m\nA,,20,52\n":                  `:1: the name "C\x1b[0m" must not have control characters`,
+		",A,B,C\x1b[0m\nA,,20,52\n":                  `:1: the name "C\x1b[0m" must not have control or invisible characters`,
 		",A," + strings.Repeat("B", 41) + "\nA,,1\n": `:1: the name "` + strings.Repeat("B", 40) + `"... must have at most 40`,
 		",A,B,C\nA,,20,52\nS\xe3o,,,68\n":            ":3: byte 0xe3 is not UTF-8",
 
