@@ -22,21 +22,11 @@ func (t *Table) WriteText(w io.Writer) error {
 	var b strings.Builder
 	paragraphs(&b, "", []string{t.Name + ": " + t.Title})
 	paragraphs(&b, "  ", t.Model)
-	all := make([]int, len(t.Columns))
-	for i := range all {
-		all[i] = i
-	}
-	if whole := t.grid(all, pageWidth, barWidth); whole.width() <= pageWidth && t.beside(all) == len(all) {
-		whole.write(&b)
-	} else {
-		for len(all) > 0 {
-			n := t.beside(all)
-			for n > 1 && t.grid(all[:n], headerLeast, 0).width() > pageWidth {
-				n--
-			}
-			room := pageWidth - t.grid(all[:n], headerLeast, 0).width() - 2
-			t.grid(all[:n], headerLeast, min(room, barWidth)).write(&b)
-			all = all[n:]
+	var columns []int
+	for i := range t.Columns {
+		if columns = append(columns, i); i == len(t.Columns)-1 || t.Columns[i+1].Below {
+			t.writeColumns(&b, columns)
+			columns = nil
 		}
 	}
 	paragraphs(&b, "  ", t.Notes)
@@ -44,14 +34,21 @@ func (t *Table) WriteText(w io.Writer) error {
 	return err
 }
 
-// beside returns how many of the first columns may stand beside each other.
-func (t *Table) beside(columns []int) int {
-	for n, i := range columns {
-		if n > 0 && t.Columns[i].Below {
-			return n
-		}
+// writeColumns writes some columns, as many beside each other as fit.
+func (t *Table) writeColumns(b *strings.Builder, all []int) {
+	if whole := t.grid(all, pageWidth, barWidth); whole.width() <= pageWidth {
+		whole.write(b)
+		return
 	}
-	return len(columns)
+	for len(all) > 0 {
+		n := len(all)
+		for n > 1 && t.grid(all[:n], headerLeast, 0).width() > pageWidth {
+			n--
+		}
+		room := pageWidth - t.grid(all[:n], headerLeast, 0).width() - 2
+		t.grid(all[:n], headerLeast, min(room, barWidth)).write(b)
+		all = all[n:]
+	}
 }
 
 // paragraphs writes lines that fit the page. It joins a line that ends in a semicolon with the next

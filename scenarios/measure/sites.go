@@ -43,8 +43,3 @@ func (s *Sites) option() string {
 
 // longest returns the longest round trip.
 func (s *Sites) longest() time.Duration { return slices.Max(slices.Concat(s.trips...)) }
-
-// nearest returns the round trip from a site to the nearest other one.
-func (s *Sites) nearest(site int) time.Duration {
-	return slices.Min(slices.Concat(s.trips[site][:site], s.trips[site][site+1:]))
-}

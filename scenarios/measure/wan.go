@@ -48,11 +48,11 @@ func makeWAN(b *bench) (*Table, error) {
 	t := &Table{Title: "Raft with forwarding, EPaxos and SDPaxos at distant sites"}
 	for _, conflicts := range conflictRates() {
 		for _, p := range []int{50, 99} {
-			t.Columns = append(t.Columns, Column{Name: latencyColumn(conflicts, p), Unit: Nanoseconds})
+			t.Columns = append(t.Columns, Column{Name: latencyColumn(conflicts, p), Heading: fmt.Sprintf("%d%%: p%d", conflicts, p), Unit: Nanoseconds})
 		}
 	}
 	for i, l := range losses() {
-		t.Columns = append(t.Columns, Column{Name: l.column(), Heading: fmt.Sprintf("%s lost, %d%%", w.sites.names[l.site], l.conflicts), Unit: Nanoseconds, Below: i == 0})
+		t.Columns = append(t.Columns, Column{Name: l.column(), Heading: fmt.Sprintf("%s lost %d%%", w.sites.names[l.site], l.conflicts), Unit: Nanoseconds, Below: i == 0})
 	}
 	all := protocols()
 	for site := range w.sites.names {
@@ -93,14 +93,16 @@ func makeWAN(b *bench) (*Table, error) {
 // describe returns the model and the notes of the table.
 func (w *wideArea) describe(samples int) (model, notes []string) {
 	s := w.sites
-	return []string{
-			fmt.Sprintf("one server at each of %d sites, with round trips of up to %v (%s); each message takes %v more, and a sync takes %v;",
-				len(s.names), s.longest().Round(time.Microsecond), s.source, localDelay, wanSync),
-			fmt.Sprintf("Raft's leader and the sequencer of SDPaxos begin at %s; heartbeat %v, timeout %v", s.names[0], w.heartbeat, w.timeout),
-			"clients send puts to the server of their site; 5% means that 5% of the puts conflict: they go to one shared key, and the others to the client's own key",
-		}, []string{
-			fmt.Sprintf("p50, p99: time from a put to its answer, over at least %d puts of the site; each site has %d clients; a client begins a put every %v to %v, but waits for the answer to the last one",
-				samples, w.clientsPerSite(), w.heartbeat, 2*w.heartbeat),
-			fmt.Sprintf("lost: the server of that site crashes and stays down; each site has one client that puts without a pause, but at most every %v; the figure is its longest time without an answer, as the median of %d runs", w.lossInterval(), lossRuns),
-		}
+	model = []string{
+		fmt.Sprintf("one server at each of %d sites, with round trips of up to %v (%s); each message takes %v more, and a sync takes %v;",
+			len(s.names), s.longest().Round(time.Microsecond), s.source, localDelay, wanSync),
+		fmt.Sprintf("Raft's leader and the sequencer of SDPaxos begin at %s; heartbeat %v, timeout %v", s.names[0], w.heartbeat, w.timeout),
+		fmt.Sprintf("each site has %d clients, which ask its server; a client begins a put every %v to %v, but waits for the answer to the last one",
+			w.clientsPerSite(), w.heartbeat, 2*w.heartbeat),
+		"5%: this share of the puts conflicts, because it goes to one shared key; the others go to the client's own key",
+	}
+	return model, []string{
+		fmt.Sprintf("p50, p99: time from a put to its answer, over at least %d puts of the site", samples),
+		fmt.Sprintf("lost: the server of that site crashes and stays down; the figure is the longest time that a put then waits for its answer, as the median of %d runs", lossRuns),
+	}
 }

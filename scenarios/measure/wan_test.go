@@ -51,11 +51,11 @@ func TestLatenciesWithoutConflicts(t *testing.T) {
 	}
 }
 
-// An operation that is given up is not an answer, and an outage may last until the end.
-func TestLongestGap(t *testing.T) {
-	operations := []world.Metered{{To: 50}, {To: 60}, {To: 70}, {To: 80, Unknown: true}, {To: 100}, {To: 200}}
+// An operation counts if it ends after the loss, also if it gets no answer until the end.
+func TestLongestWait(t *testing.T) {
+	operations := []world.Metered{{From: 0, To: 50}, {From: 50, To: 80}, {From: 100, To: 200, Unknown: true}, {From: 160, To: 300}}
 	for to, want := range map[sim.Time]time.Duration{110: 30, 150: 50} {
-		if got := longestGap(operations, 65, to); got != want {
+		if got := longestWait(operations, 65, to); got != want {
 			t.Errorf("until %d: %d, want %d", to, got, want)
 		}
 	}
@@ -90,6 +90,39 @@ func TestPageIsCurrent(t *testing.T) {
 		if diff := cmp.Diff(string(got), string(want)); diff != "" {
 			t.Errorf("%s is out of date: go test ./scenarios/measure -run TestPageIsCurrent -rewrite renews it (-old +new):\n%s", path, diff)
 		}
+	}
+}
+
+// The figures support each sentence with which the page recommends a protocol.
+func TestAdviceOfThePage(t *testing.T) {
+	t.Parallel()
+	m := paperTable(t)
+	doubled := 0
+	for i, site := range PaperSites().names {
+		of := func(protocol, column string) int64 { return m.Value(site+": "+protocol, column) }
+		raft := of("Raft", "0% p50")
+		saved := raft - of("SDPaxos", "0% p50")
+		const first, second, firstShared, secondShared = "site 1 lost, 0%", "site 2 lost, 0%", "site 1 lost, 100%", "site 2 lost, 100%"
+		for sentence, holds := range map[string]bool{
+			"near the leader, the others save less than 5 ms": i > 1 || max(saved, raft-of("EPaxos", "0% p50")) < 5*milli,
+			"SDPaxos saves 35 to 55 ms at distant sites":      i <= 1 || saved >= 35*milli && saved <= 55*milli,
+			"conflicts cost SDPaxos nothing":                  of("SDPaxos", "100% p99") < of("SDPaxos", "0% p99")+milli,
+			"EPaxos waits at most 200 ms after a loss":        max(of("EPaxos", first), of("EPaxos", second)) <= 200*milli,
+			"the others stop for more than the timeout":       i == 0 || min(of("Raft", first), of("SDPaxos", first)) > 1000*milli,
+			"at 5 %, the median of EPaxos stays":              of("EPaxos", "5% p50") < of("EPaxos", "0% p50")+milli,
+			"at 100 %, EPaxos is the slowest":                 of("EPaxos", "100% p50") > max(of("Raft", "100% p99"), of("SDPaxos", "100% p99")),
+			"then it waits for a recovery after each loss":    (i == 0 || of("EPaxos", firstShared) > 1000*milli) && (i == 1 || of("EPaxos", secondShared) > 1000*milli),
+		} {
+			if !holds {
+				t.Errorf("%s: not true: %s", site, sentence)
+			}
+		}
+		if tenths := 10 * of("EPaxos", "5% p99") / of("EPaxos", "0% p99"); tenths >= 17 && tenths <= 23 {
+			doubled++
+		}
+	}
+	if doubled < 2 {
+		t.Errorf("at 5 %%, the 99th percentile of EPaxos about doubles at %d sites", doubled)
 	}
 }
 

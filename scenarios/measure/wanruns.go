@@ -23,7 +23,7 @@ const (
 	// These times are in timeouts.
 	warmTimeouts     = 2 // before a measurement: the leader is elected, and sessions are open
 	patienceTimeouts = 8 // before a client asks the server of another site
-	lossTimeouts     = 8 // from a loss to the end of the measurement
+	lossTimeouts     = 6 // from a loss to the end of the measurement
 )
 
 // wideArea makes the runs of the table wan. All its times grow with the longest round trip.
@@ -40,15 +40,10 @@ func newWideArea(b *bench) *wideArea {
 
 func (w *wideArea) clientsPerSite() int { return clientsMost / len(w.sites.names) }
 
-// lossInterval bounds the number of puts in a run with a loss, if some sites are very close.
-func (w *wideArea) lossInterval() time.Duration { return w.timeout / 100 }
-
-// load says what the clients of a run do.
+// load says what the clients of a run do. A client begins a put every one to two heartbeats, but waits
+// for the answer to the last one.
 type load struct {
-	perSite   int           // clients
-	conflicts int           // percentage of the puts that go to the shared key
-	interval  time.Duration // least time from the beginning of a client's put to that of its next one
-	pause     time.Duration // longest random time that a client waits in addition
+	conflicts int // percentage of the puts that go to the shared key
 	window    time.Duration
 }
 
@@ -60,8 +55,9 @@ func (w *wideArea) newCase(p protocol, l load, seed uint64) (*scenarios.Case, er
 	o.Network.Delay, o.Network.Spread, o.Network.RoundTrips = localDelay, 0, w.sites.option()
 	o.Disk.SyncLatency = wanSync
 	c := &o.Workload
-	c.Clients, c.Keys, c.Classes = l.perSite*sites, l.perSite*sites+1, []string{workload.ClassRegister}
-	c.Sticky, c.Interval, c.Pause = true, l.interval, 0
+	c.Clients = w.clientsPerSite() * sites
+	c.Keys, c.Classes = c.Clients+1, []string{workload.ClassRegister}
+	c.Sticky, c.Interval, c.Pause = true, w.heartbeat, 0
 	c.AttemptTimeout, c.OperationTimeout = patienceTimeouts*w.timeout, patienceTimeouts*w.timeout
 	o.Run.Window, o.Run.LivenessTimeouts = l.window, 4*patienceTimeouts
 	o.Run.DecodeDisks, o.Run.MaxSteps = false, 20_000_000
@@ -78,9 +74,8 @@ func (w *wideArea) newCase(p protocol, l load, seed uint64) (*scenarios.Case, er
 			return nil, err
 		}
 		words := sim.KnobWords(seed, fmt.Sprint("wan puts of client ", id))
-		// No put is faster than the round trip to the nearest site, so the list lasts for the window.
-		for k := range uint64(l.window/max(l.interval, w.sites.nearest(id%sites)) + 1) {
-			put := sim.Value{N: own, For: words.Between(0, int64(l.pause))}
+		for k := range uint64(l.window/w.heartbeat + 1) {
+			put := sim.Value{N: own, For: words.Between(0, int64(w.heartbeat))}
 			if words.Below(100) < uint64(l.conflicts) {
 				put.N = shared
 			}
@@ -120,8 +115,7 @@ func (w *wideArea) operations(p protocol, l load, seed uint64, lines ...string) 
 // latencies returns the sorted durations of the puts of each site, in a run without faults.
 func (w *wideArea) latencies(p protocol, conflicts int) ([][]time.Duration, error) {
 	from := warmTimeouts * w.timeout
-	l := load{perSite: w.clientsPerSite(), conflicts: conflicts, interval: w.heartbeat, pause: w.heartbeat}
-	l.window = from + time.Duration(putsPerSite/l.perSite)*(l.interval+l.pause/2)
+	l := load{conflicts: conflicts, window: from + time.Duration(putsPerSite/w.clientsPerSite())*w.heartbeat*3/2}
 	m, err := w.operations(p, l, w.seed)
 	if err != nil {
 		return nil, err
@@ -144,25 +138,25 @@ func (w *wideArea) latencies(p protocol, conflicts int) ([][]time.Duration, erro
 	return times, nil
 }
 
-// outages returns for each site the longest time without an answer after the loss of a site, as the
+// outages returns for each site the longest wait for an answer after the loss of a site, as the
 // median of several runs. The lost site has -1.
 func (w *wideArea) outages(p protocol, lost loss) ([]int64, error) {
-	gaps := make([][]time.Duration, len(w.sites.names))
+	waits := make([][]time.Duration, len(w.sites.names))
 	words := sim.KnobWords(w.seed, "wan losses")
 	for range lossRuns {
 		at := warmTimeouts*w.timeout + time.Duration(words.Between(0, int64(w.timeout)))
 		down := lossTimeouts * w.timeout
-		l := load{perSite: 1, conflicts: lost.conflicts, interval: w.lossInterval(), window: at + down}
+		l := load{conflicts: lost.conflicts, window: at + down}
 		m, err := w.operations(p, l, words.Next(), fmt.Sprintf("crash-at n%d #0 = at %v for %v", lost.site+1, at, down))
 		if err != nil {
 			return nil, err
 		}
 		for site, operations := range m {
-			gaps[site] = append(gaps[site], longestGap(operations, sim.Time(at), sim.Time(l.window)))
+			waits[site] = append(waits[site], longestWait(operations, sim.Time(at), sim.Time(l.window)))
 		}
 	}
-	medians := make([]int64, len(gaps))
-	for site, all := range gaps {
+	medians := make([]int64, len(waits))
+	for site, all := range waits {
 		slices.Sort(all)
 		medians[site] = percentile(all, 50)
 	}
@@ -170,18 +164,13 @@ func (w *wideArea) outages(p protocol, lost loss) ([]int64, error) {
 	return medians, nil
 }
 
-// longestGap returns the longest time between two answers that ends after from. The time to ends the
-// last one.
-func longestGap(operations []world.Metered, from, to sim.Time) (longest time.Duration) {
-	var last sim.Time
+// longestWait returns the longest duration of the operations that end after from. It counts no time
+// after to.
+func longestWait(operations []world.Metered, from, to sim.Time) (longest time.Duration) {
 	for _, o := range operations {
-		if o.Unknown || o.To > to {
-			continue
-		}
 		if o.To > from {
-			longest = max(longest, o.To.Sub(last))
+			longest = max(longest, min(o.To, to).Sub(o.From))
 		}
-		last = o.To
 	}
-	return max(longest, to.Sub(last))
+	return longest
 }
