@@ -113,6 +113,8 @@ func (o *Options) Validate() error {
 func (o *Options) validateTiming() error {
 	c, n, d := &o.Cluster, &o.Network, &o.Disk
 	roundTrip := o.roundTrip()
+	// The register has no heartbeats, and refuses their option. So they must not limit its sites.
+	registerAtSites := n.hasSites() && o.Workload.Application == registerProtocol{}.Name()
 	switch {
 	case c.HeartbeatInterval <= 0 || c.HeartbeatInterval >= c.ElectionTimeout:
 		return bad("cluster.heartbeat_interval", "%v: must be above 0 and below election_timeout (%v)", c.HeartbeatInterval, c.ElectionTimeout)
@@ -120,7 +122,9 @@ func (o *Options) validateTiming() error {
 		return bad("cluster.heartbeat_interval", "%v: must be below keep_alive (%v)", c.HeartbeatInterval, c.KeepAlive)
 	case n.Delay <= 0 || n.Spread < 0:
 		return bad("network.delay", "the delay must be above 0 and the spread at least 0, not %v and %v", n.Delay, n.Spread)
-	case c.HeartbeatInterval <= roundTrip:
+	case registerAtSites && 2*roundTrip > c.ElectionTimeout:
+		return bad("network.round_trips", "the longest calm round trip (%v) must be at most half of cluster.election_timeout (%v)", roundTrip, c.ElectionTimeout)
+	case !registerAtSites && c.HeartbeatInterval <= roundTrip:
 		return bad("cluster.heartbeat_interval", "the heartbeat interval (%v) must be below the keep-alive (%v) and above the calm round trip (%v)", c.HeartbeatInterval, c.KeepAlive, roundTrip)
 	case c.ElectionTimeout > time.Hour:
 		return bad("cluster.election_timeout", "%v: must be at most 1h", c.ElectionTimeout)

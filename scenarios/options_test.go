@@ -69,6 +69,7 @@ func TestImpossibleOptions(t *testing.T) {
 		{"network.bandwidth", func(o *Options) { o.Network.Bandwidth = 2000 }},
 		{"network.round_trips", func(o *Options) { o.Network.RoundTrips = "20 52; 68" }},
 		{"network.round_trips", func(o *Options) { o.Cluster.Nodes, o.Network.RoundTrips = 1, "20ms" }},
+		{"network.round_trips", func(o *Options) { o.Workload.Application, o.Network.RoundTrips = "register", "500ms" }},
 		{"cluster.heartbeat_interval", func(o *Options) { o.Network.RoundTrips = "20ms 52ms; 95ms" }},
 		{"network.queue", func(o *Options) { o.Network.Queue = -1 }},
 		{"network.queue_policy", func(o *Options) { o.Network.QueuePolicy = "lifo" }},

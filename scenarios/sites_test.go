@@ -60,6 +60,9 @@ func TestSitesInEveryProtocol(t *testing.T) {
 				t.Fatal(err)
 			}
 			trip := (c.Options.Cluster.HeartbeatInterval - c.Options.roundTrip()) / 2
+			if name == "register" { // it has no heartbeats
+				trip = c.Options.Cluster.ElectionTimeout / 4
+			}
 			if err := c.Options.Set("network.round_trips=" + trip.String()); err != nil {
 				t.Fatal(err)
 			}

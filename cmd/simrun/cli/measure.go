@@ -69,11 +69,7 @@ The file of --sites has the round trips between 3 to 7 sites in milliseconds, as
 // check refuses flags that would have no effect on these tables, and a plot that cannot be written.
 func (f *wanFlags) check(cmd *cobra.Command, tables []string) error {
 	for _, name := range []string{"sites", "plot"} {
-		switch flag := cmd.Flags().Lookup(name); {
-		case !flag.Changed:
-		case flag.Value.String() == "":
-			return fmt.Errorf("--%s: must name a file", name)
-		case !slices.Contains(tables, measure.WAN):
+		if cmd.Flags().Changed(name) && !slices.Contains(tables, measure.WAN) {
 			return fmt.Errorf("--%s is only for the table %s", name, measure.WAN)
 		}
 	}
