@@ -46,7 +46,7 @@ func Defaults() Options {
 			Window: 1, ReadLog: 1, LockTTL: time.Second,
 		},
 		Routing: Routing{Strategy: world.StrategyNames()[world.StrategyDirect], Fronts: 1, Queue: 256},
-		Network: Network{Delay: time.Millisecond, Spread: 2 * time.Millisecond, LateShape: network.Exponential, LostKinds: allKinds, DoubledKinds: allKinds, LateKinds: allKinds, QueuePolicy: network.PolicyNames()[network.PolicyFIFO]},
+		Network: Network{Delay: time.Millisecond, Spread: 2 * time.Millisecond, RoundTrips: noSites, LateShape: network.Exponential, LostKinds: allKinds, DoubledKinds: allKinds, LateKinds: allKinds, QueuePolicy: network.PolicyNames()[network.PolicyFIFO]},
 		Disk:    Disk{SyncLatency: time.Millisecond, SectorSize: 512, FullBytes: 4096, FullMin: 100 * time.Millisecond, FullMax: time.Second},
 		Run: RunLimits{
 			Window: 3 * time.Second, LivenessTimeouts: 20, MaxSteps: 2_000_000, MaxInstantSteps: 100_000, SearchSteps: 30_000, DecodeDisks: true,
@@ -99,7 +99,7 @@ func checkAll(limits []limit) error {
 // Validate returns an error of one sentence if o is invalid.
 func (o *Options) Validate() error {
 	for _, check := range [...]func() error{
-		o.validateCluster, o.validateTiming, o.validateCosts, o.validateRun, o.validateWorkload, o.validateNetwork, o.validateDisk,
+		o.validateCluster, o.validateSites, o.validateTiming, o.validateCosts, o.validateRun, o.validateWorkload, o.validateNetwork, o.validateDisk,
 		o.validateRouting, o.validateFaults,
 	} {
 		if err := check(); err != nil {
@@ -113,6 +113,8 @@ func (o *Options) Validate() error {
 func (o *Options) validateTiming() error {
 	c, n, d := &o.Cluster, &o.Network, &o.Disk
 	roundTrip := o.roundTrip()
+	// The register has no heartbeats, and refuses their option. So they must not limit its sites.
+	registerAtSites := n.hasSites() && o.Workload.Application == registerProtocol{}.Name()
 	switch {
 	case c.HeartbeatInterval <= 0 || c.HeartbeatInterval >= c.ElectionTimeout:
 		return bad("cluster.heartbeat_interval", "%v: must be above 0 and below election_timeout (%v)", c.HeartbeatInterval, c.ElectionTimeout)
@@ -120,7 +122,9 @@ func (o *Options) validateTiming() error {
 		return bad("cluster.heartbeat_interval", "%v: must be below keep_alive (%v)", c.HeartbeatInterval, c.KeepAlive)
 	case n.Delay <= 0 || n.Spread < 0:
 		return bad("network.delay", "the delay must be above 0 and the spread at least 0, not %v and %v", n.Delay, n.Spread)
-	case c.HeartbeatInterval <= roundTrip:
+	case registerAtSites && 2*roundTrip > c.ElectionTimeout:
+		return bad("network.round_trips", "the longest calm round trip (%v) must be at most half of cluster.election_timeout (%v)", roundTrip, c.ElectionTimeout)
+	case !registerAtSites && c.HeartbeatInterval <= roundTrip:
 		return bad("cluster.heartbeat_interval", "the heartbeat interval (%v) must be below the keep-alive (%v) and above the calm round trip (%v)", c.HeartbeatInterval, c.KeepAlive, roundTrip)
 	case c.ElectionTimeout > time.Hour:
 		return bad("cluster.election_timeout", "%v: must be at most 1h", c.ElectionTimeout)
@@ -136,7 +140,7 @@ func (o *Options) validateTiming() error {
 // an hour count as an hour, so that the sum cannot overflow. Election timeouts are not longer
 // either.
 func (o *Options) roundTrip() time.Duration {
-	return 2 * (min(o.Network.Delay, time.Hour) + min(o.Network.Spread, time.Hour))
+	return 2*(min(o.Network.Delay, time.Hour)+min(o.Network.Spread, time.Hour)) + o.longestTrip()
 }
 
 // smallMessage is the approximate size of a message or record without entries, in bytes.
