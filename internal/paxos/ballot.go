@@ -86,14 +86,15 @@ func (r *Replica) promise(in *Instance, ballot uint32) {
 		return
 	}
 	in.Promised = ballot
-	r.postpone(in)
+	r.Postpone(in)
 	if in.Round.Stage != Idle && in.Round.Ballot < ballot {
 		r.Tell(GaveWay, in)
 		in.Round.Stage = Idle
 	}
 }
 
-func (r *Replica) postpone(in *Instance) { in.due = r.Now + r.Patience(in.ID.Server, in.Promised) }
+// Postpone gives a command that has made progress more time before this server recovers it.
+func (r *Replica) Postpone(in *Instance) { in.due = r.Now + r.Patience(in.ID.Server, in.Promised) }
 
 // Enter begins a stage of the round, in which no server has answered yet.
 func (r *Replica) Enter(in *Instance, s Stage) { in.Round.Stage, in.Round.Answered = s, 0 }
@@ -153,6 +154,7 @@ func (r *Replica) accept(in *Instance, m *Message) {
 	if in.Phase != Accepted || in.Voted != m.Ballot {
 		r.promise(in, m.Ballot)
 		in.Phase, in.Voted, in.Value = Accepted, m.Ballot, m.Value
+		r.Postpone(in)
 		r.Save(in)
 		r.Tell(Voted, in)
 	}

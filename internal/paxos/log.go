@@ -65,7 +65,7 @@ func (r *Replica) reach(id ID) *Instance {
 		r.free = r.free[:len(r.free)-1]
 		r.High[id.Server]++
 		*in = Instance{ID: ID{id.Server, r.High[id.Server]}, Payload: in.Payload[:0], Round: Round{Obstacles: in.Round.Obstacles[:0]}}
-		r.postpone(in)
+		r.Postpone(in)
 		l.held = append(l.held, in)
 	}
 	return r.Get(id)

@@ -123,7 +123,9 @@ func (c *Core) collectPreAccept(in *paxos.Instance, m *paxos.Message) {
 	case round.Unchanged != round.Answered:
 		c.Offer(in, round.Value, paxos.SlowPath)
 	default:
-		round.Asked = c.Now // the rest of a fast quorum has time until Repeat
+		// The rest of a fast quorum has time until Repeat. That must come before a recovery, which would end in a no-op.
+		round.Asked = c.Now - int64(c.Resend-min(c.Resend, c.Timeout/8))
+		c.Postpone(in)
 	}
 }
 
