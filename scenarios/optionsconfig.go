@@ -65,7 +65,7 @@ func (c *Case) config(app workload.Application) world.Config {
 			Delay:        network.Delays{Shape: o.Network.LateShape, Mean: o.Network.LateMean},
 			DoubledDelay: network.Delays{Shape: network.Exponential, Mean: o.Network.DoubledDelay},
 			Corrupt:      o.Network.Corrupt,
-			LostKinds:    kindSet(o.Network.LostKinds), DoubledKinds: kindSet(o.Network.DoubledKinds), LateKinds: kindSet(o.Network.LateKinds),
+			LostKinds:    o.kindSet(o.Network.LostKinds), DoubledKinds: o.kindSet(o.Network.DoubledKinds), LateKinds: o.kindSet(o.Network.LateKinds),
 		},
 		Disk:   disk.Options{SyncLatency: o.Disk.SyncLatency, SyncPerByte: o.Disk.SyncPerByte, LyingSync: o.Disk.LyingSync, SectorSize: o.Disk.SectorSize},
 		Torn:   o.Disk.Torn,

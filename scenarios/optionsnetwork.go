@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/paxos/cluster"
 	"raftsim/network"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
@@ -49,8 +50,8 @@ func (o *Options) validateNetwork() error {
 	}{{"network.lost_kinds", n.LostKinds}, {"network.doubled_kinds", n.DoubledKinds}, {"network.late_kinds", n.LateKinds}} {
 		kinds := kindsIn(option.kinds)
 		for i, kind := range kinds {
-			if !slices.Contains(world.MessageKinds(), kind) {
-				return bad(option.key, "unknown kind of message %q: must be among %s", kind, strings.Join(world.MessageKinds(), ", "))
+			if !slices.Contains(o.messageKinds(), kind) {
+				return bad(option.key, "unknown kind of message %q: must be among %s", kind, strings.Join(o.messageKinds(), ", "))
 			}
 			if slices.Contains(kinds[:i], kind) {
 				return bad(option.key, "%s appears twice", kind)
@@ -120,10 +121,18 @@ func kindsIn(list string) []string {
 	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
+// messageKinds returns the names of the kinds of messages, by number.
+func (o *Options) messageKinds() []string {
+	if app := o.Workload.Application; app == cluster.EPaxos.String() || app == cluster.SDPaxos.String() {
+		return cluster.KindNames()
+	}
+	return world.MessageKinds()
+}
+
 // kindSet returns the set of the kinds in a list: bit i stands for kind i.
-func kindSet(list string) (set uint64) {
+func (o *Options) kindSet(list string) (set uint64) {
 	for _, kind := range kindsIn(list) {
-		set |= 1 << slices.Index(world.MessageKinds(), kind)
+		set |= 1 << slices.Index(o.messageKinds(), kind)
 	}
 	return set
 }

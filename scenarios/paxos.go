@@ -1,6 +1,9 @@
 package scenarios
 
 import (
+	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	"raftsim/faults"
@@ -25,6 +28,7 @@ func (p paxosProtocol) Describe() Description {
 		{Key: "cluster.heartbeat_interval", Doc: "time after which a server asks again; below election_timeout"},
 		{Key: "cluster.max_uncommitted", Doc: "most commands of one server from its oldest unexecuted one on"},
 		{Key: "cluster.retain_entries", Doc: "executed commands that each log keeps; a server that is further behind gets a snapshot"},
+		{Key: "network.lost_kinds", Doc: `kinds of messages that lost is about, like "accept, commit"; or all`},
 		{Key: "cluster.segment_bytes", Doc: "bytes by which a file grows before a checkpoint replaces it, at least 64"},
 	}
 	if p.Protocol == cluster.SDPaxos {
@@ -44,6 +48,7 @@ func (p paxosProtocol) Take(o *Options) {
 	if p.Protocol == cluster.SDPaxos {
 		c.InitialLeader = 0
 	}
+	o.Network = Network{QueuePolicy: o.Network.QueuePolicy}
 	w.Classes, w.Sticky, o.Run.DecodeDisks = nil, false, false
 	for _, s := range paxosSlots(f) {
 		*s = faults.Slots{}
@@ -72,14 +77,14 @@ func (p paxosProtocol) Counters() []world.OwnCount { return cluster.Counters(p.P
 // NewWorld implements Protocol.
 func (p paxosProtocol) NewWorld() World { return cluster.NewWorld(p.Protocol) }
 
-func makeEPaxos(seed uint64) *Case { return makePaxos(seed, 4, 5, 1) }
+func makeEPaxos(seed uint64) *Case { return makePaxos(seed, cluster.EPaxos, 4, 5, 1) }
 
 // makeSDPaxos prefers five servers, which have a rule of their own.
-func makeSDPaxos(seed uint64) *Case { return makePaxos(seed, 3, 6, 1) }
+func makeSDPaxos(seed uint64) *Case { return makePaxos(seed, cluster.SDPaxos, 2, 6, 2) }
 
 // makePaxos draws servers, clients and faults. sizes has the weights of 3, 5 and 7 servers. There are few keys, so
 // that commands conflict.
-func makePaxos(seed uint64, sizes ...uint64) *Case {
+func makePaxos(seed uint64, p cluster.Protocol, sizes ...uint64) *Case {
 	const t = 100 * time.Millisecond
 	k := knobs{seed}
 	o := Defaults()
@@ -127,6 +132,9 @@ func makePaxos(seed uint64, sizes ...uint64) *Case {
 		n.Lost = pick(k, "network.lost stormy", []sim.Ratio{{}, {Num: 1, Den: 5}, {Num: 2, Den: 5}, {Num: 3, Den: 5}}, 1, 2, 2, 1)
 		n.Late = pick(k, "network.late stormy", []sim.Ratio{{}, {Num: 1, Den: 4}, {Num: 3, Den: 4}}, 1, 1, 1)
 		n.LateMean = k.duration("network.late_mean stormy", t/4, 2*t)
+		if k.chance("network.lost_kinds", 1, 2) {
+			n.LostKinds, n.Lost = k.someKinds("network.lost_kinds kinds", p), pick(k, "network.lost stormy", []sim.Ratio{{Num: 1, Den: 2}, {Num: 3, Den: 4}, {Num: 9, Den: 10}}, 1, 1, 1)
+		}
 	}
 	if f.ClockDrift > 0 && k.chance("faults.flaky", 1, 2) {
 		// At any time, each server reaches only some others. So recoveries of one command hear different majorities.
@@ -143,4 +151,11 @@ func makePaxos(seed uint64, sizes ...uint64) *Case {
 	w.Sticky, w.AttemptTimeout, w.OperationTimeout = true, k.duration("workload.attempt_timeout", t, 3*t), 5*t
 	o.Run.LivenessTimeouts = 100 // the run ends sooner if all is well
 	return noisy(seed, o)
+}
+
+// someKinds draws about a third of the kinds of messages between the servers of a protocol.
+func (k knobs) someKinds(name string, p cluster.Protocol) string {
+	w := k.words(name)
+	kinds := slices.DeleteFunc(p.Kinds(), func(string) bool { return w.Below(3) != 0 })
+	return cmp.Or(strings.Join(kinds, ", "), allKinds)
 }

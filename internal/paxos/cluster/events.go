@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"slices"
+
 	"raftsim/internal/paxos"
 	"raftsim/scenarios/world"
 )
@@ -120,8 +122,9 @@ func (c *counts) own(p Protocol) (all []world.OwnCount) {
 			}
 		}
 	}
+	kinds := p.Kinds()
 	for k, name := range paxos.KindNames() {
-		if k := paxos.Kind(k); k < paxos.PreAccept || k >= paxos.Prepare == (p == SDPaxos) {
+		if slices.Contains(kinds, name) {
 			all = append(all, world.OwnCount{Group: "sent", Name: "sent_" + name, Count: c.sent[k], Doc: "messages of the kind " + name})
 		}
 	}

@@ -27,8 +27,9 @@ type referee struct {
 	converged  bool
 }
 
-// answersDue is the number of new writes that each client must complete.
-const answersDue = 2
+// answersDue returns the number of new writes that each client must complete. All clients begin at the same
+// time, and many need some rounds until their commands form a steady stream.
+func (r *referee) answersDue() int { return max(2, len(r.world.clients)/2) }
 
 // EndFaults implements stage.Rules.
 func (r *referee) EndFaults() {
@@ -91,11 +92,11 @@ func (r *referee) Deadline(int) {
 func (r *referee) demandProgress(late bool) bool {
 	w := r.world
 	for _, cl := range w.clients {
-		if answers := w.session.clients[cl.ID()].answers; answers < answersDue {
+		if answers := w.session.clients[cl.ID()].answers; answers < r.answersDue() {
 			if late {
 				r.recordWaits()
 				w.violate(checker.Liveness, "no-progress", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()),
-					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, answersDue, w.config.Liveness/2)
+					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, r.answersDue(), w.config.Liveness/2)
 			}
 			return false
 		}
