@@ -148,6 +148,9 @@ func makePaxos(seed uint64, p cluster.Protocol, sizes ...uint64) *Case {
 		f.Isolate = faults.Slots{Count: uint32(o.Run.Window/(4*t)) + 1, Chance: sim.Ratio{Num: uint64(k.between("faults.isolate restless", 1, 3)), Den: 4}}
 		n.Hold = pick(k, "network.hold flaky", []int{0, 64}, 3, 1)
 	}
+	if f.ClockDrift > 0 && k.chance("faults.clock_drift", 1, 3) {
+		f.ClockDrift = 400_000 // servers lose their patience out of turn
+	}
 	w.Sticky, w.AttemptTimeout, w.OperationTimeout = true, k.duration("workload.attempt_timeout", t, 3*t), 5*t
 	o.Run.LivenessTimeouts = 100 // the run ends sooner if all is well
 	return noisy(seed, o)

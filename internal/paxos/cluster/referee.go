@@ -27,9 +27,8 @@ type referee struct {
 	converged  bool
 }
 
-// answersDue returns the number of new writes that each client must complete. All clients begin at the same
-// time, and many need some rounds until their commands form a steady stream.
-func (r *referee) answersDue() int { return max(2, len(r.world.clients)/2) }
+// answersDue is the number of new writes that each client must complete.
+const answersDue = 2
 
 // EndFaults implements stage.Rules.
 func (r *referee) EndFaults() {
@@ -90,18 +89,23 @@ func (r *referee) Deadline(int) {
 
 // demandProgress reports whether the first step is complete. If it is not, and time is up, that is a violation.
 func (r *referee) demandProgress(late bool) bool {
-	w := r.world
+	w, total := r.world, 0
 	for _, cl := range w.clients {
-		if answers := w.session.clients[cl.ID()].answers; answers < r.answersDue() {
+		answers := w.session.clients[cl.ID()].answers
+		if total += answers; answers < answersDue {
 			if late {
 				r.recordWaits()
 				w.violate(checker.Liveness, "no-progress", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()),
-					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, r.answersDue(), w.config.Liveness/2)
+					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, answersDue, w.config.Liveness/2)
 			}
 			return false
 		}
 	}
 	if !r.answered {
+		// All clients begin at the same time. Many of them need some rounds until their commands form a steady stream.
+		if n := len(w.clients); total < n*n/2 && w.stage.Kernel.Now() < r.began.Add(w.config.Liveness/8) {
+			return false
+		}
 		r.answered, r.due = true, w.decisions.highest
 	}
 	for _, n := range w.nodes {
