@@ -60,6 +60,7 @@ func (w *World) noise() func(sim.Purpose) sim.Noise {
 		Present:       stage.Present(c.Servers, c.Plan.Clients),
 		MomentWeights: stage.MomentWeights(len(server.MomentNames()), server.MomentBegun, server.MomentRemoved),
 	}
+	who.MomentWeights[server.MomentRecovered] = 200 // it is rare, and it leaves the next recovery the most to find out
 	return func(p sim.Purpose) sim.Noise {
 		if p == workload.PurposeOperation {
 			pause := int64(2 * c.Pace.Pause)

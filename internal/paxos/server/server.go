@@ -31,11 +31,12 @@ const (
 	MomentSynced
 	MomentRemoved
 	MomentSent
+	MomentRecovered // a recovery has committed a command, and no other server knows that yet
 )
 
 // MomentNames returns the names of the moments, by number.
 func MomentNames() []string {
-	return []string{"written", "submitted", "begun", "synced", "removed", "sent"}
+	return []string{"written", "submitted", "begun", "synced", "removed", "sent", "recovered"}
 }
 
 // maxOutbox is the number of messages that may wait for the disk. With more, the server ignores its input.
@@ -169,4 +170,8 @@ func (e env) SaveLater(record *paxos.Message) {
 	e.disk.batch = paxos.AppendMessage(e.disk.batch, record)
 }
 
-func (e env) Note(n *paxos.Note) { e.host.Note(n) }
+func (e env) Note(n *paxos.Note) {
+	if e.host.Note(n); n.Event == paxos.Decided && n.Instance.Round.Ballot > 0 {
+		e.pass(MomentRecovered)
+	}
+}
