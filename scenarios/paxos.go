@@ -107,10 +107,15 @@ func makePaxos(seed uint64, p cluster.Protocol, sizes ...uint64) *Case {
 	o.Disk.SyncLatency = k.duration("disk.sync_latency", 100*time.Microsecond, t/50)
 	o.Disk.SectorSize = pick(k, "disk.sector_size", []int{64, 512, 4096}, 1, 2, 1)
 	o.Run.Window = k.duration("run.window", 15*t, 25*t)
+	distant := c.Nodes > 1 && k.chance("network.round_trips", 1, 4)
+	if distant {
+		n.Delay, n.Spread, n.RoundTrips = t/300, t/300, k.roundTrips(c.Nodes, t/10, t/4)
+		c.HeartbeatInterval = max(c.HeartbeatInterval, t/3)
+	}
 	if k.chance("workload.busy", 1, 4) { // the commands of all servers overlap
 		w.Pause, o.Run.Window = k.duration("workload.pause", 0, t/20), o.Run.Window/3
-		if k.chance("workload.crowded", 1, 8) { // and new ones come all the time
-			w.Clients, o.Run.Window = int(k.between("workload.clients", 16, 30)), o.Run.Window/3
+		if distant && k.chance("workload.crowded", 1, 2) { // and new ones come all the time
+			w.Clients, o.Run.Window = int(k.between("workload.clients", 16, 30)), o.Run.Window/2
 		}
 	}
 	operations := uint64(w.Clients) * uint64(o.Run.Window/(w.Pause+t/4))
@@ -161,4 +166,16 @@ func (k knobs) someKinds(name string, p cluster.Protocol) string {
 	w := k.words(name)
 	kinds := slices.DeleteFunc(p.Kinds(), func(string) bool { return w.Below(3) != 0 })
 	return cmp.Or(strings.Join(kinds, ", "), allKinds)
+}
+
+// roundTrips draws the round trips between the sites of some servers.
+func (k knobs) roundTrips(servers int, shortest, longest time.Duration) string {
+	w := k.words("network.round_trips times")
+	rows := make([]string, servers-1)
+	for i := range rows {
+		for range servers - 1 - i {
+			rows[i] += " " + time.Duration(w.Between(int64(shortest), int64(longest))).Truncate(100*time.Microsecond).String()
+		}
+	}
+	return strings.TrimSpace(strings.Join(rows, ";"))
 }

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/faults"
@@ -45,7 +46,11 @@ func (r *referee) EndFaults() {
 			n.restart()
 		}
 	}
-	w.stage.BeginQuietEnd(w.unit() / 2)
+	k := &w.stage.Kernel
+	for i, id := range w.stage.Clients { // one after the other, so that their writes form a steady stream
+		k.Schedule(sim.Event{At: r.began.Add(w.unit() * time.Duration(i) / time.Duration(len(w.clients))), To: id, Kind: stage.EventLastOperations})
+	}
+	k.ScheduleTimer(sim.Event{At: r.began.Add(w.unit()), To: stage.RefereeProc, Kind: stage.EventDeadline})
 }
 
 func (n *node) restart() {
@@ -89,10 +94,9 @@ func (r *referee) Deadline(int) {
 
 // demandProgress reports whether the first step is complete. If it is not, and time is up, that is a violation.
 func (r *referee) demandProgress(late bool) bool {
-	w, total := r.world, 0
+	w := r.world
 	for _, cl := range w.clients {
-		answers := w.session.clients[cl.ID()].answers
-		if total += answers; answers < answersDue {
+		if answers := w.session.clients[cl.ID()].answers; answers < answersDue {
 			if late {
 				r.recordWaits()
 				w.violate(checker.Liveness, "no-progress", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()),
@@ -102,10 +106,6 @@ func (r *referee) demandProgress(late bool) bool {
 		}
 	}
 	if !r.answered {
-		// All clients begin at the same time. Many of them need some rounds until their commands form a steady stream.
-		if n := len(w.clients); total < n*n/2 && w.stage.Kernel.Now() < r.began.Add(w.config.Liveness/8) {
-			return false
-		}
 		r.answered, r.due = true, w.decisions.highest
 	}
 	for _, n := range w.nodes {
