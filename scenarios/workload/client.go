@@ -54,7 +54,7 @@ type Client struct {
 
 	asked     uint64   // operations chosen before the final phase
 	listed    []uint64 // with Pace.Listed: the numbers of these operations
-	idle      bool     // with Pace.Listed: the client has done them all
+	idle      bool     // the client has done them all, or its session has no final operation for it
 	finals    uint64   // operations begun in the final phase
 	choice    int64    // the operation to begin next
 	beginAt   sim.Time // when to begin it; Never if no operation is chosen
@@ -340,7 +340,7 @@ func (c *Client) plan(from sim.Time) {
 func (c *Client) planFinal(from sim.Time) {
 	c.blocked = false
 	choice, ok := c.session.Final(c.id, c.finals)
-	if !ok {
+	if c.idle = !ok; c.idle { // another event of the kind Final asks again
 		c.beginAt = sim.Never
 		return
 	}

@@ -14,22 +14,20 @@ import (
 
 // referee ends the faults, and demands progress in two steps. The run ends as soon as it has seen both.
 //
-// In the first half of the last phase, a minority may stay down, and all clients write to one key. Each client must
-// get some answers. Then each running server must execute all that is committed by then, while the load continues.
+// In the first half of the last phase, a minority may stay down. Each client must complete a write. Then all clients
+// write to one key without end. When each has an answer, all running servers must execute what is committed by then.
 // A livelock of EPaxos would end with the load, so a quiet cluster cannot show it.
 //
 // Then the minority returns, and the clients read all keys. All servers must reach the same state.
 type referee struct {
 	world      *World
 	began      sim.Time
+	loaded     bool // the clients write without end
 	answered   bool
 	due        paxos.Vector // the commands that were committed when all clients had their answers
 	progressed bool
 	converged  bool
 }
-
-// answersDue is the number of new writes that each client must complete.
-const answersDue = 2
 
 // EndFaults implements stage.Rules.
 func (r *referee) EndFaults() {
@@ -46,11 +44,7 @@ func (r *referee) EndFaults() {
 			n.restart()
 		}
 	}
-	k := &w.stage.Kernel
-	for i, id := range w.stage.Clients { // one after the other, so that their writes form a steady stream
-		k.Schedule(sim.Event{At: r.began.Add(w.unit() * time.Duration(i) / time.Duration(len(w.clients))), To: id, Kind: stage.EventLastOperations})
-	}
-	k.ScheduleTimer(sim.Event{At: r.began.Add(w.unit()), To: stage.RefereeProc, Kind: stage.EventDeadline})
+	w.stage.BeginQuietEnd(w.unit() / 2)
 }
 
 func (n *node) restart() {
@@ -95,21 +89,39 @@ func (r *referee) Deadline(int) {
 // demandProgress reports whether the first step is complete. If it is not, and time is up, that is a violation.
 func (r *referee) demandProgress(late bool) bool {
 	w := r.world
-	for _, cl := range w.clients {
-		if answers := w.session.clients[cl.ID()].answers; answers < answersDue {
-			if late {
-				r.recordWaits()
-				w.violate(checker.Liveness, "no-progress", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()),
-					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, answersDue, w.config.Liveness/2)
-			}
-			return false
+	if !r.hasAnswers(1, late) {
+		return false
+	}
+	if k := &w.stage.Kernel; !r.loaded {
+		r.loaded = true
+		for i, id := range w.stage.Clients { // one after the other, so that their writes form a steady stream
+			k.Schedule(sim.Event{At: k.Now().Add(w.unit() / 2 * time.Duration(i) / time.Duration(len(w.clients))), To: id, Kind: stage.EventLastOperations})
 		}
+	}
+	if !r.hasAnswers(2, late) {
+		return false
 	}
 	if !r.answered {
 		r.answered, r.due = true, w.decisions.highest
 	}
 	for _, n := range w.nodes {
 		if n.up && !r.hasExecuted(n, &r.due, late, "stuck-under-load", "while the clients go on writing") {
+			return false
+		}
+	}
+	return true
+}
+
+// hasAnswers reports whether each client has completed so many new writes. If not, and time is up, that breaks a rule.
+func (r *referee) hasAnswers(due int, late bool) bool {
+	w := r.world
+	for _, cl := range w.clients {
+		if answers := w.session.clients[cl.ID()].answers; answers < due {
+			if late {
+				r.recordWaits()
+				w.violate(checker.Liveness, "no-progress", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()),
+					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, due, w.config.Liveness/2)
+			}
 			return false
 		}
 	}

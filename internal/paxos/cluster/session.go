@@ -13,7 +13,7 @@ import (
 
 // session is the key-value workload with its own last phase, and with events for the record.
 //
-// After the faults, all clients write to key 0 again and again. They stop only when the servers have shown
+// After the faults, each client writes to key 0 once, and then again and again. They stop only when the servers have shown
 // progress under this load. Then each client reads every key.
 type session struct {
 	workload.Session
@@ -61,7 +61,7 @@ func (s *session) Final(client, k uint64) (int64, bool) {
 		p.writes = int(k)
 	}
 	if p.writes == 0 {
-		return s.put, true
+		return s.put, k == 0 || s.world.referee.loaded
 	}
 	key := int(k) - p.writes
 	return s.gets[min(key, len(s.gets)-1)], key < s.world.config.Plan.Keys
