@@ -19,14 +19,21 @@ type Instance struct {
 	Round    Round
 	// Rival is the highest Count with which a recovery of this command has announced that it waits (EPaxos).
 	Rival uint32
-	// Visit is for the search of cycles in EPaxos.
-	Visit struct {
-		Pass       uint64
-		Index, Low int
-		Stuck      bool
-	}
+	Visit Visit
 
 	due int64 // when this server recovers it; when it learned of the commit, once it is committed
+}
+
+// Visit is the state of a command in EPaxos' search for commands that can execute.
+type Visit struct {
+	Depth, Low int // on the stack, from 1, and the lowest one that it reaches; 0 if it is not on the stack
+	Blocker    Blocker
+}
+
+// Blocker is an uncommitted command that has stopped a search.
+type Blocker struct {
+	ID    ID
+	Known bool
 }
 
 // Known reports whether the server has the payload.

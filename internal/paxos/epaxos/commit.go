@@ -18,12 +18,12 @@ import "raftsim/internal/paxos"
 // Core is one server. Pass it to paxos.Reset.
 type Core struct {
 	paxos.Replica
-	pass  uint64 // the number of the last search for commands that can execute
-	stack []*paxos.Instance
+	stack   []*paxos.Instance // of the search for commands that can execute
+	blocker paxos.Blocker
 }
 
 // Clear implements paxos.Protocol.
-func (c *Core) Clear() {}
+func (c *Core) Clear() { c.stack = c.stack[:0] }
 
 // Hear implements paxos.Protocol. All messages of EPaxos are about a command.
 func (c *Core) Hear(*paxos.Message) {}

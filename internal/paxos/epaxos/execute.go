@@ -8,51 +8,63 @@ import (
 )
 
 // Advance implements paxos.Protocol. A command executes when all commands that it reaches through dependencies
-// are committed. Cost: O(k²) for k unexecuted commands.
+// are committed. Cost: O(k) for k unexecuted commands, and up to O(k²) after a commit that others wait for.
 func (c *Core) Advance() {
-	c.pass++
 	for in := range c.Unexecuted() {
-		switch {
-		case in.Round.Stage == paxos.Obstructed:
+		if in.Round.Stage == paxos.Obstructed {
 			c.watchObstacles(in)
-		case in.Phase != paxos.Committed || in.Visit.Pass == c.pass:
-		case !c.visit(in):
+		} else if in.Phase == paxos.Committed && !c.visit(in) {
 			for _, waits := range c.stack {
-				waits.Visit.Stuck = true
+				waits.Visit = paxos.Visit{Blocker: c.blocker}
 			}
 			c.stack = c.stack[:0]
 		}
 	}
 }
 
-// visit executes a committed command and all that it reaches, by Tarjan's search for strongly connected
-// components. It returns false if it meets a command that is not committed. All commands on the stack reach that one.
+// blocks reports whether a command that has stopped an earlier search is still as it was.
+func (c *Core) blocks(b paxos.Blocker) bool {
+	if c.Executed.Has(b.ID) {
+		return false
+	}
+	in := c.Want(b.ID)
+	return in == nil || in.Phase != paxos.Committed && in.Known() == b.Known
+}
+
+// visit executes a committed command and all that it reaches, by Tarjan's search for strongly connected components.
+// If it meets a command that is not committed, it sets c.blocker and returns false. The whole stack reaches that one.
 func (c *Core) visit(in *paxos.Instance) bool {
 	v := &in.Visit
-	v.Pass, v.Index, v.Low, v.Stuck = c.pass, len(c.stack), len(c.stack), false
+	if c.blocker = v.Blocker; c.blocks(v.Blocker) {
+		return false
+	}
 	c.stack = append(c.stack, in)
+	*v = paxos.Visit{Depth: len(c.stack), Low: len(c.stack)}
 	for server := 1; server <= c.Servers; server++ {
 		c.Want(paxos.ID{Server: server, Number: in.Deps[server]}) // so the server recovers all that is missing at once
 	}
 	for server := 1; server <= c.Servers; server++ {
-		for number := in.Deps[server]; number > c.Executed[server]; number-- { // a new command is most likely to be open
-			switch other := c.Get(paxos.ID{Server: server, Number: number}); {
+		for id := (paxos.ID{Server: server, Number: in.Deps[server]}); !c.Executed.Has(id); id.Number-- {
+			switch other := c.Get(id); {
 			case other == nil:
+				c.blocker = paxos.Blocker{ID: id}
 				return false
 			case other == in || other.Executed || other.Phase == paxos.Committed && other.Noop:
 			case other.Known() && !other.Command.Conflicts(&in.Command): // it makes no difference how it commits
 			case other.Phase != paxos.Committed:
+				c.blocker = paxos.Blocker{ID: id, Known: other.Known()}
 				return false
-			case other.Visit.Pass != c.pass && !c.visit(other), other.Visit.Stuck:
+			case other.Visit.Depth == 0 && !c.visit(other):
 				return false
 			case !other.Executed:
 				v.Low = min(v.Low, other.Visit.Low)
 			}
 		}
 	}
-	if v.Low == v.Index {
-		c.executeComponent(c.stack[v.Index:])
-		c.stack = c.stack[:v.Index]
+	if v.Low == v.Depth {
+		below := v.Depth - 1
+		c.executeComponent(c.stack[below:])
+		c.stack = c.stack[:below]
 	}
 	return true
 }
@@ -68,6 +80,7 @@ func (c *Core) executeComponent(component []*paxos.Instance) {
 		c.Env.Note(n)
 	}
 	for _, in := range component {
+		in.Visit = paxos.Visit{}
 		c.Execute(in)
 	}
 }
