@@ -22,12 +22,17 @@ import (
 type referee struct {
 	world      *World
 	began      sim.Time
-	loaded     bool // the clients write without end
-	answered   bool
+	loaded     bool         // the clients write without end
+	answered   sim.Time     // when each client had an answer under load; 0: not yet
 	due        paxos.Vector // the commands that were committed when all clients had their answers
 	progressed bool
 	converged  bool
+	failed     bool
 }
+
+// executionTimeouts is the time for those executions. A server waits up to eight timeouts before a recovery, and one
+// recovery may wait for another.
+const executionTimeouts = 20
 
 // EndFaults implements stage.Rules.
 func (r *referee) EndFaults() {
@@ -79,7 +84,7 @@ func (r *referee) Deadline(int) {
 			n.restart()
 		}
 	}
-	if late || r.converged {
+	if late || r.converged || r.failed {
 		w.stage.End()
 		return
 	}
@@ -101,9 +106,11 @@ func (r *referee) demandProgress(late bool) bool {
 	if !r.hasAnswers(2, late) {
 		return false
 	}
-	if !r.answered {
-		r.answered, r.due = true, w.decisions.highest
+	now := w.stage.Kernel.Now()
+	if r.answered == 0 {
+		r.answered, r.due = now, w.decisions.highest
 	}
+	late = late || now >= r.answered.Add(executionTimeouts*w.unit())
 	for _, n := range w.nodes {
 		if n.up && !r.hasExecuted(n, &r.due, late, "stuck-under-load", "while the clients go on writing") {
 			return false
@@ -172,6 +179,7 @@ func (r *referee) hasExecuted(n *node, due *paxos.Vector, late bool, rule, when 
 	for s, number := range n.replica().Executed {
 		if id := (paxos.ID{Server: s, Number: number + 1}); due.Has(id) {
 			if late {
+				r.failed = true
 				r.recordWaits()
 				r.world.violate(checker.Liveness, rule, n.id(), about(kindCommitted, 0, id), "n%d has not executed %v %s, %v after all faults ended; %s",
 					n.Proc, id, when, r.world.stage.Kernel.Now().Sub(r.began), n.stateOf(id))
