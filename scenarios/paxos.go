@@ -124,6 +124,9 @@ func makePaxos(seed uint64, p cluster.Protocol, sizes ...uint64) *Case {
 	raft := o
 	k.disturb(&raft, faults.ProfileHarsh, max(1, 8*operations*uint64(c.Nodes)))
 	o.Network, o.Disk, o.Faults, o.Run.Absent = raft.Network, raft.Disk, raft.Faults, raft.Run.Absent
+	if distant {
+		o.Disk.SyncLatency = min(o.Disk.SyncLatency, t/20)
+	}
 	f := &o.Faults
 	for _, s := range [...]*faults.Slots{
 		&f.Members, &f.AimMembers, &f.Transfer, &f.AimTransfer, &f.Snapshot, &f.AimSnapshot, &f.SnapshotNoSpace, &f.Suspend, &f.Slow, &f.Pair, &f.AskLeaders, &f.SplitAtChange,
@@ -155,6 +158,9 @@ func makePaxos(seed uint64, p cluster.Protocol, sizes ...uint64) *Case {
 	}
 	if f.ClockDrift > 0 && k.chance("faults.clock_drift", 1, 3) {
 		f.ClockDrift = 400_000 // servers lose their patience out of turn
+	}
+	if f.ClockDrift > 0 && k.chance("network.corrupt", 1, 10) {
+		n.Corrupt = sim.Ratio{Num: 1, Den: 50}
 	}
 	w.Sticky, w.AttemptTimeout, w.OperationTimeout = true, k.duration("workload.attempt_timeout", t, 3*t), 5*t
 	o.Run.LivenessTimeouts = 100 // the run ends sooner if all is well

@@ -110,22 +110,23 @@ type counts struct {
 // Counters returns the counters that only a protocol has, all zero.
 func Counters(p Protocol) []world.OwnCount { return new(counts).own(p) }
 
+// own returns the counters. Campaigns add them up by name, so each name begins with that of the protocol.
 func (c *counts) own(p Protocol) (all []world.OwnCount) {
 	for _, recovery := range [...]bool{false, true} {
 		group := p.String()
 		if recovery {
-			group += " recovery"
+			group = "recovery"
 		}
 		for e := range paxos.Events {
 			if row := eventOf(e); row.protocols&p != 0 && row.recovery == recovery && row.text != "" {
-				all = append(all, world.OwnCount{Group: group, Name: row.name, Count: c.events[e], Doc: row.doc})
+				all = append(all, world.OwnCount{Group: group, Name: p.String() + "_" + row.name, Count: c.events[e], Doc: row.doc})
 			}
 		}
 	}
 	kinds := p.Kinds()
 	for k, name := range paxos.KindNames() {
 		if slices.Contains(kinds, name) {
-			all = append(all, world.OwnCount{Group: "sent", Name: "sent_" + name, Count: c.sent[k], Doc: "messages of the kind " + name})
+			all = append(all, world.OwnCount{Group: "sent", Name: p.String() + "_sent_" + name, Count: c.sent[k], Doc: "messages of the kind " + name})
 		}
 	}
 	return all
