@@ -134,14 +134,14 @@ func makePaxos(seed uint64, p cluster.Protocol, sizes ...uint64) *Case {
 		*s = faults.Slots{}
 	}
 	f.ShortTimeouts, f.Winner, f.Reader = sim.Ratio{}, sim.Ratio{}, sim.Ratio{}
-	if f.ClockDrift > 0 && k.chance("network.stormy", 1, 2) {
+	if f.ClockDrift > 0 && k.chance("network.stormy", 2, 3) {
 		// A recovery begins only if a command is overdue, and it is hard only if others disturb it.
 		n.FIFO = false
 		n.Lost = pick(k, "network.lost stormy", []sim.Ratio{{}, {Num: 1, Den: 5}, {Num: 2, Den: 5}, {Num: 3, Den: 5}}, 1, 2, 2, 1)
 		n.Late = pick(k, "network.late stormy", []sim.Ratio{{}, {Num: 1, Den: 4}, {Num: 3, Den: 4}}, 1, 1, 1)
 		n.LateMean = k.duration("network.late_mean stormy", t/4, 2*t)
-		if k.chance("network.lost_kinds", 1, 2) {
-			n.LostKinds, n.Lost = k.someKinds("network.lost_kinds kinds", p), pick(k, "network.lost stormy", []sim.Ratio{{Num: 1, Den: 2}, {Num: 3, Den: 4}, {Num: 9, Den: 10}}, 1, 1, 1)
+		if k.chance("network.lost_kinds", 2, 3) {
+			n.LostKinds, n.Lost = k.someKinds("network.lost_kinds kinds", p), pick(k, "network.lost stormy", []sim.Ratio{{Num: 1, Den: 2}, {Num: 3, Den: 4}, {Num: 9, Den: 10}}, 1, 3, 1)
 		}
 	}
 	if f.ClockDrift > 0 && k.chance("faults.flaky", 1, 2) {
@@ -167,10 +167,16 @@ func makePaxos(seed uint64, p cluster.Protocol, sizes ...uint64) *Case {
 	return noisy(seed, o)
 }
 
-// someKinds draws about a third of the kinds of messages between the servers of a protocol.
+// someKinds draws some kinds of messages between the servers of a protocol. It prefers those whose loss leaves the
+// servers with different knowledge, but lets a recovery begin.
 func (k knobs) someKinds(name string, p cluster.Protocol) string {
 	w := k.words(name)
-	kinds := slices.DeleteFunc(p.Kinds(), func(string) bool { return w.Below(3) != 0 })
+	kinds := slices.DeleteFunc(p.Kinds(), func(kind string) bool {
+		if slices.Contains([]string{"pre-accept", "pre-accept-ok", "accept", "commit", "recover-ok", "order"}, kind) {
+			return w.Below(3) == 0
+		}
+		return w.Below(6) != 0
+	})
 	return cmp.Or(strings.Join(kinds, ", "), allKinds)
 }
 
