@@ -122,7 +122,7 @@ on_32_bits() {
 		return
 	fi
 	packages=$(go list ./sim/... ./raft/... ./network/... ./faults/... ./checker/... \
-		./scenarios ./scenarios/{ledger,stage,watch,workload,world} ./scenarios/register/... | grep -v '/guard$')
+		./scenarios ./scenarios/{ledger,stage,watch,workload,world} ./scenarios/register/... ./internal/paxos/... | grep -v '/guard$')
 	# shellcheck disable=SC2086 # one word per package
 	CGO_ENABLED=0 GOARCH=$arch go test -timeout="$2" $packages
 	CGO_ENABLED=0 GOARCH=$arch build simrun-32

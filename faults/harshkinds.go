@@ -76,6 +76,15 @@ func harshKindOf(p sim.Purpose) kind {
 			},
 			plot: (*Engine).splitAtChanges, first: splitOrdinal,
 		}
+	case PurposeRotation:
+		return kind{
+			name: "rotation", doc: "one split follows the other, each for at most this time, and each leaves another smallest majority of the voters", scope: ofRun, family: cuts,
+			slots: func(k *Knobs) *Slots { return &k.Rotation }, format: func() sim.ValueFormat { return pickFormat{choices: []string{"any"}} },
+			draw: func(k *Knobs, _ *Population, w *sim.Words) sim.Value {
+				return sim.Value{At: k.begin(w) / 8, For: w.Between(int64(k.Timeout), int64(3*k.Timeout)), N: encodePick(0, w.Below(picksMax), false)}
+			},
+			plot: (*Engine).rotate, first: rotationOrdinal,
+		}
 	case PurposeShortTimeouts:
 		return kind{
 			name: "short-timeouts", doc: "all election timeouts of a server are at most this much above the minimum", scope: ofStart, family: pauses,

@@ -126,4 +126,5 @@ const (
 	pairOrdinal      = 300_000 // the faults of a pair
 	askOrdinal       = 400_000 // the requests to new leaders
 	splitOrdinal     = 500_000 // the splits at changes of the membership
+	rotationOrdinal  = 600_000 // the splits of a rotation
 )

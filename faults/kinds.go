@@ -53,6 +53,7 @@ const (
 	PurposePair
 	PurposeAskLeaders
 	PurposeSplitAtChange
+	PurposeRotation
 	purposesEnd
 )
 
@@ -117,6 +118,7 @@ type Knobs struct {
 	CrashLoop       Slots `toml:"crash_loop" doc:"times in which a server crashes again soon after each start, as COUNT x CHANCE"`
 	AskLeaders      Slots `toml:"ask_leaders" doc:"times in which an operator asks each new leader for another membership as soon as it is elected, as COUNT x CHANCE"`
 	SplitAtChange   Slots `toml:"split_at_change" doc:"splits of the cluster just after a leader has appended a change of the membership, as COUNT x CHANCE; requires cut_max"`
+	Rotation        Slots `toml:"rotation" doc:"series of 16 splits, each of which leaves another smallest majority, as COUNT x CHANCE"`
 
 	Damageable Side `toml:"damageable" doc:"servers whose disks may lose data, less than half of the first membership, like n1,n3"`
 

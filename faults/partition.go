@@ -57,6 +57,21 @@ func (e *Engine) cutGradually(a *aim, from, to sim.ProcID, pick uint64) {
 	e.aimed(a, 0, PurposeCut, sim.Subject{A: from, B: to}, sim.Value{At: e.nextInstant() + begin, For: max(end-begin, 1), N: cutOneWay})
 }
 
+// rotate lays the next split of a rotation. So work that one majority has begun is continued by others. Clients
+// reach all servers.
+func (e *Engine) rotate(a *aim) time.Duration {
+	_, pick, _ := decodePick(a.what.Value.N)
+	voters, lot := e.membership().voters, hash(pick<<8|uint64(a.step))
+	length := max(1, a.what.Value.For/4+int64(lot%1000)*(a.what.Value.For*3/4)/1000)
+	if minority := chooseMany(voters, lot%picksMax, (voters.Len()-1)/2); minority != 0 {
+		e.aimed(a, a.step, PurposeSplit, sim.Subject{}, sim.Value{At: e.nextInstant(), For: length, N: int64(minority | ClientsBoth)})
+	}
+	if a.step++; a.step == seriesMax {
+		return 0
+	}
+	return time.Duration(length)
+}
+
 // inOrder returns the servers of s in a pseudo-random order.
 func inOrder(s Side, pick uint64) (order []sim.ProcID) {
 	for s != 0 {

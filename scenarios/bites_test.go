@@ -92,6 +92,7 @@ func operatorBites() []bite {
 			change: withSpares(1), context: []string{"crash-at n1 #0 = at 800ms for 100ms"},
 		},
 		{fault: "split-at-change #0 = at 500ms for 200ms once 1", effect: faultCount(faults.PurposeSplit), resolves: "split #500001 = at 60", context: leaving},
+		{fault: "rotation #0 = at 500ms for 200ms any 1", effect: faultCount(faults.PurposeSplit), resolves: "split #600002 = at "},
 		{fault: "split-at-change #1 = at 500ms for 200ms thrice 2", effect: faultCount(faults.PurposeSplit), resolves: "split #500017 = at 60", context: leaving},
 
 		{fault: "transfer #0 = at 600ms to n2", effect: transferred},

@@ -11,7 +11,7 @@ import (
 
 func TestBuiltinNames(t *testing.T) {
 	cat := builtin(t)
-	want := []string{"calm", "partitions", "crashes", "mixed", "routing", "membership", "clocks", "damage", "register", "locks", "harsh", "limits"}
+	want := []string{"calm", "partitions", "crashes", "mixed", "routing", "membership", "clocks", "damage", "register", "epaxos", "sdpaxos", "locks", "harsh", "limits"}
 	if got := cat.Names(false); !slices.Equal(got, want) {
 		t.Errorf("within the contract: %v, want %v", got, want)
 	}
@@ -26,7 +26,7 @@ func TestBuiltinNames(t *testing.T) {
 }
 
 // known is how errors list the scenarios.
-const known = "calm, partitions, crashes, mixed, routing, membership, clocks, damage, register, locks, harsh, limits, harm, long-faults, canary, and stories like case-1-commit"
+const known = "calm, partitions, crashes, mixed, routing, membership, clocks, damage, register, epaxos, sdpaxos, locks, harsh, limits, harm, long-faults, canary, and stories like case-1-commit"
 
 func TestUnknownScenarios(t *testing.T) {
 	cat := builtin(t)

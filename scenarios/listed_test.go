@@ -26,7 +26,7 @@ func operationsOf(v *sim.Vocabulary, all []sim.Disturbance, client string) (line
 // its place.
 func TestDeletedOperations(t *testing.T) {
 	cat := builtin(t)
-	for _, name := range []string{"calm", "mixed", "locks", "register", "routing"} {
+	for _, name := range []string{"calm", "mixed", "locks", "register", "epaxos", "sdpaxos", "routing"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := NewRunner(cat)

@@ -72,7 +72,7 @@ const smallestWrite = 17
 func (o *Options) validateCluster() error {
 	c := &o.Cluster
 	if err := checkAll([]limit{
-		{"cluster.nodes", int64(c.Nodes), "servers", 1, serversMax},
+		{"cluster.nodes", int64(c.Nodes), "servers", 1, o.mostServers()},
 		{"cluster.max_entries_per_message", int64(c.MaxEntriesPerMessage), "", 1, unbounded},
 		{"cluster.max_inflight", int64(c.MaxInflight), "", 1, unbounded},
 		{"cluster.max_uncommitted", int64(c.MaxUncommitted), "", 1, unbounded},

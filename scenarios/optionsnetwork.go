@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/paxos/cluster"
 	"raftsim/network"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
@@ -51,7 +50,8 @@ func (o *Options) validateNetwork() error {
 		kinds := kindsIn(option.kinds)
 		for i, kind := range kinds {
 			if !slices.Contains(o.messageKinds(), kind) {
-				return bad(option.key, "unknown kind of message %q: must be among %s", kind, strings.Join(o.messageKinds(), ", "))
+				known := slices.DeleteFunc(o.messageKinds(), func(name string) bool { return name == "" })
+				return bad(option.key, "unknown kind of message %q: must be among %s", kind, strings.Join(known, ", "))
 			}
 			if slices.Contains(kinds[:i], kind) {
 				return bad(option.key, "%s appears twice", kind)
@@ -123,8 +123,8 @@ func kindsIn(list string) []string {
 
 // messageKinds returns the names of the kinds of messages, by number.
 func (o *Options) messageKinds() []string {
-	if app := o.Workload.Application; app == cluster.EPaxos.String() || app == cluster.SDPaxos.String() {
-		return cluster.KindNames()
+	if p, ok := o.paxos(); ok {
+		return p.KindNames()
 	}
 	return world.MessageKinds()
 }

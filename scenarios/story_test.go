@@ -178,6 +178,9 @@ func TestAnyRunCanBeTold(t *testing.T) {
 			if name == "register" { // register has no leader
 				want = "; a majority has it"
 			}
+			if strings.HasSuffix(name, "paxos") {
+				want = " executes "
+			}
 			if !strings.Contains(told.String(), want) {
 				t.Errorf("%s %d: %q is never told", name, seed, want)
 			}

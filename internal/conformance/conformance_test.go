@@ -73,6 +73,18 @@ func registerFailure() Failure {
 
 func TestRegister(t *testing.T) { Check(t, builtin(t, "register", nil), registerFailure()) }
 
+func TestPaxos(t *testing.T) {
+	for _, name := range []string{"epaxos", "sdpaxos"} {
+		t.Run(name, func(t *testing.T) {
+			Check(t, builtin(t, name, nil), Failure{
+				Seed: forgetful(name, name, "decode_disks = false", ""), Rule: "SMS/different-commands", Decides: "power-at",
+				Needs: []string{"n1 loses power", "disk.lying_sync = true"},
+				Lines: shrink.Size{Faults: 1}, Foreign: []string{"ES/two-leaders-in-term", "cluster.pre_vote"},
+			})
+		})
+	}
+}
+
 // varying is a protocol which says that its runs vary.
 type varying struct{ scenarios.Protocol }
 

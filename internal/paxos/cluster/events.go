@@ -1,8 +1,6 @@
 package cluster
 
 import (
-	"slices"
-
 	"raftsim/internal/paxos"
 	"raftsim/scenarios/world"
 )
@@ -123,9 +121,8 @@ func (c *counts) own(p Protocol) (all []world.OwnCount) {
 			}
 		}
 	}
-	kinds := p.Kinds()
-	for k, name := range paxos.KindNames() {
-		if slices.Contains(kinds, name) {
+	for k, name := range p.KindNames()[:kindRequest] {
+		if name != "" {
 			all = append(all, world.OwnCount{Group: "sent", Name: p.String() + "_sent_" + name, Count: c.sent[k], Doc: "messages of the kind " + name})
 		}
 	}

@@ -21,29 +21,30 @@ const (
 	kindReply
 )
 
-// KindNames returns the names of the kinds of messages, by number.
-func KindNames() []string { return append(paxos.KindNames(), "request", "reply") }
-
-// Kinds returns the names of the kinds of messages that the servers of a protocol send each other.
-func (p Protocol) Kinds() []string {
-	all := paxos.KindNames()
+// KindNames returns the names of the kinds of messages, by number. Those of the other protocol are "".
+func (p Protocol) KindNames() []string {
+	all := allKinds()
 	if p == EPaxos {
-		return all[:paxos.Prepare]
+		clear(all[paxos.Prepare:kindRequest])
+	} else {
+		clear(all[paxos.PreAccept:paxos.Prepare])
 	}
-	return append(all[:paxos.PreAccept], all[paxos.Prepare:]...)
+	return all
 }
+
+func allKinds() []string { return append(paxos.KindNames(), "request", "reply") }
 
 // NewVocabulary returns the vocabulary of these runs. extra has user-defined purposes.
 func NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 	machines := slices.DeleteFunc(append(faults.Specs(server.MomentNames()), disk.Specs()...), func(s sim.Spec) bool { return !survived(s.Purpose) })
-	return sim.NewVocabulary(stage.ProcNames(), slices.Concat(network.Specs(KindNames()), machines, workload.Specs(workload.KV{}), extra)...)
+	return sim.NewVocabulary(stage.ProcNames(), slices.Concat(network.Specs(allKinds()), machines, workload.Specs(workload.KV{}), extra)...)
 }
 
 // survived reports whether the servers must survive a fault. They assume that a disk keeps what it has synced.
 // Clocks decide only when they try again.
 func survived(p sim.Purpose) bool {
 	switch p {
-	case faults.PurposeIsolate, faults.PurposeSplit, faults.PurposeCut, faults.PurposePartition, faults.PurposeHold,
+	case faults.PurposeIsolate, faults.PurposeSplit, faults.PurposeCut, faults.PurposePartition, faults.PurposeHold, faults.PurposeRotation,
 		faults.PurposeCrashAt, faults.PurposePowerAt, faults.PurposeBlackout, faults.PurposeCrash, faults.PurposePower, faults.PurposeCrashLoop,
 		faults.PurposePause, faults.PurposeStall, faults.PurposeReadErrors, faults.PurposeClock, faults.PurposeClockStep, faults.PurposeClockRate,
 		faults.PurposeAimIsolate, faults.PurposeAimCrash, faults.PurposeAimPower, faults.PurposeAimPause, faults.PurposeAimStall,
@@ -88,7 +89,7 @@ func CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, servers int, plan wo
 	fromClient, toClient := s.A > stage.ClientBase, s.B > stage.ClientBase
 	switch p := d.Key.Purpose(); {
 	case network.Owns(p) && (s.A == s.B || fromClient != (s.Kind == kindRequest) || toClient != (s.Kind == kindReply)):
-		return fmt.Errorf("no message of kind %s goes from %s to %s", KindNames()[s.Kind], stage.NameOf(s.A), stage.NameOf(s.B))
+		return fmt.Errorf("no message of kind %s goes from %s to %s", allKinds()[s.Kind], stage.NameOf(s.A), stage.NameOf(s.B))
 	case disk.Owns(p) && fromClient:
 		return fmt.Errorf("%s is a client: %s is about servers", stage.NameOf(s.A), spec.Name)
 	case p == workload.PurposeOperation && !fromClient:

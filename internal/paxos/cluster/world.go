@@ -82,9 +82,6 @@ func (w *World) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
 }
 
 func (w *World) assemble(v *sim.Vocabulary, c world.Config) error {
-	if c.Servers > paxos.MaxServers {
-		return fmt.Errorf("cluster.nodes is %d: must be at most %d", c.Servers, paxos.MaxServers)
-	}
 	for _, d := range c.Overrides {
 		if err := CheckDisturbance(v, d, c.Servers, c.Plan); err != nil {
 			return err

@@ -1,0 +1,166 @@
+package scenarios
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/faults"
+	"raftsim/internal/sweep"
+	"raftsim/sim"
+)
+
+// In runs of EPaxos and SDPaxos every fault strikes, everything that they count happens, and nothing breaks.
+func TestPaxosSurvivesItsFaults(t *testing.T) {
+	// These branches need thousands of runs. Package internal/paxos has a prepared case for each.
+	rare := []string{"epaxos_obstacle_committed", "epaxos_obstacle_waits"}
+	seeds := uint64(300)
+	if sweep.Long() {
+		rare, seeds = nil, 20_000
+	}
+	for _, name := range []string{"epaxos", "sdpaxos"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cat := builtin(t)
+			v, err := cat.Vocabulary(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r := NewRunner(cat)
+			var struck [256]uint64
+			counted := make(map[string]uint64)
+			for seed := uint64(1); seed <= seeds; seed++ {
+				res, err := r.Run(mustCase(t, cat, name, seed), RunOptions{CheckOnce: seed <= 50})
+				if err != nil {
+					t.Fatal(err)
+				}
+				if res.Verdict != Pass || res.Stages.WitnessNo > 0 || res.Stages.WitnessYes == 0 {
+					t.Errorf("seed %d: %v %v, %+v", seed, res.Verdict, res.Violations, res.Stages)
+				}
+				for _, n := range res.Own {
+					counted[n.Name] += n.Count
+				}
+				for _, s := range v.Specs() {
+					if faults.Counted(s.Purpose) {
+						struck[s.Purpose] += res.Counts.Faults.Of(s.Purpose)
+					} else {
+						struck[s.Purpose] += res.Fates[s.Purpose].Departed
+					}
+				}
+			}
+			for _, s := range v.Specs() {
+				if v.Class(sim.Disturbance{Key: sim.MakeKey(s.Purpose, sim.Subject{})}) == sim.ClassFault && struck[s.Purpose] == 0 {
+					t.Errorf("%s never struck", s.Name)
+				}
+			}
+			for counter, n := range counted {
+				if n == 0 && !slices.Contains(rare, counter) {
+					t.Errorf("%s is 0", counter)
+				}
+			}
+		})
+	}
+}
+
+func TestEverySeedOfPaxosMakesAValidCase(t *testing.T) {
+	cat := builtin(t)
+	for seed := range few(10_000, 1000) {
+		mustCase(t, cat, "epaxos", seed)
+		mustCase(t, cat, "sdpaxos", seed)
+	}
+}
+
+// Options and lines that would do nothing are refused.
+func TestPaxosRefusesWhatItHasNot(t *testing.T) {
+	cat := builtin(t)
+	for set, want := range map[string]string{
+		"cluster.pre_vote=false":      "cluster.pre_vote: scenario epaxos does not use it",
+		"cluster.initial_leader=1":    "cluster.initial_leader: scenario epaxos does not use it",
+		"workload.window=2":           "workload.window: scenario epaxos does not use it",
+		"network.lost_kinds=pre-vote": `unknown kind of message "pre-vote": must be among accept,`,
+		"network.lost_kinds=order":    `unknown kind of message "order"`,
+		"cluster.nodes=8":             "1 to 7",
+	} {
+		c := &Case{Scenario: "epaxos", Options: Defaults()}
+		c.Options.Workload.Application = "epaxos"
+		err := c.Options.Set(set)
+		if err == nil {
+			err = cat.Check(c)
+		}
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", set, err)
+		}
+	}
+	v, _ := cat.Vocabulary("epaxos")
+	for line, want := range map[string]string{
+		"op c1 t0 = get-leader k0 after 1ms": "read only through their logs",
+		"lost n1>c1 accept t1.1 #0 = yes":   "no message of kind accept goes from n1 to c1",
+		"crash-at n4 #0 = at 1s for 1s":      "n4 does not exist",
+	} {
+		d, err := v.ParseLine(line)
+		if o := Defaults(); err == nil {
+			err = paxosProtocol{}.CheckDisturbance(v, d, &o)
+		}
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
+// The coordinator crashes before its first command commits. The story has each step of the recovery, in order.
+func TestRecoveriesAreTold(t *testing.T) {
+	cat := builtin(t)
+	for name, steps := range map[string][]string{
+		"epaxos": {
+			"proposes c1#2 put k0 as n2.1", "n2          crashes", "begins to recover n2.1 in ballot 3", "promises ballot 3 for n2.1, and reports that it has pre-accepted {} unchanged",
+			"the fast path may have committed it", "reports no obstacle for n2.1", "so it proposes n2.1 with {}", "commits n2.1 with {} in ballot 3", "executes n2.1",
+		},
+		"sdpaxos": {
+			"proposes c1#2 put k0 as n2.1", "n2          crashes", "gives slot 1 to n2.1", "begins to recover n2.1 in ballot 3", "reports its vote of ballot 0",
+			"the newest vote is that of n3 in ballot 0", "commits n2.1 in ballot 3", "executes n2.1",
+		},
+	} {
+		c := &Case{Scenario: name, Options: Defaults(), ListedOperations: true}
+		c.Options.Workload.Application, c.Options.Workload.Clients, c.Options.Run.Window = name, 1, 3*time.Second
+		v, _ := cat.Vocabulary(name)
+		for _, line := range []string{"op c1 t0 = put k0 after 1ms", "crash n2 sent t1 #2 = for 1h"} {
+			d, err := v.ParseLine(line)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.Overrides = append(c.Overrides, d)
+		}
+		var told page
+		if res, err := NewRunner(cat).Run(c, RunOptions{Narrator: &told}); err != nil || res.Verdict != Pass {
+			t.Fatal(res, err)
+		}
+		rest := told.String()
+		for _, step := range steps {
+			var found bool
+			if _, rest, found = strings.Cut(rest, step); !found {
+				t.Fatalf("%s: %q is not told in its place:\n%.3000s", name, step, told.String())
+			}
+		}
+	}
+}
+
+// BenchmarkProtocols compares the costs of whole runs with their faults and judges.
+func BenchmarkProtocols(b *testing.B) {
+	for _, name := range []string{"mixed", "epaxos", "sdpaxos"} {
+		b.Run(name, func(b *testing.B) {
+			cat, _ := NewCatalogue(Builtin()...)
+			r := NewRunner(cat)
+			var operations uint64
+			for seed := uint64(1); b.Loop(); seed++ {
+				c, _ := cat.Case(name, seed)
+				res, err := r.Run(c, RunOptions{})
+				if err != nil {
+					b.Fatal(err)
+				}
+				operations += res.Counts.Operations.Completed
+			}
+			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(operations), "µs/answer")
+		})
+	}
+}
