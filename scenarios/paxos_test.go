@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -145,22 +146,37 @@ func TestRecoveriesAreTold(t *testing.T) {
 	}
 }
 
-// BenchmarkProtocols compares the costs of whole runs with their faults and judges.
+// BenchmarkProtocols compares the costs of whole runs with all judges: those of campaigns, and calm ones with the
+// same servers and clients.
 func BenchmarkProtocols(b *testing.B) {
-	for _, name := range []string{"mixed", "epaxos", "sdpaxos"} {
+	cat, _ := NewCatalogue(Builtin()...)
+	bench := func(name string, caseOf func(seed uint64) *Case) {
 		b.Run(name, func(b *testing.B) {
-			cat, _ := NewCatalogue(Builtin()...)
 			r := NewRunner(cat)
-			var operations uint64
+			var answers uint64
 			for seed := uint64(1); b.Loop(); seed++ {
-				c, _ := cat.Case(name, seed)
-				res, err := r.Run(c, RunOptions{})
+				res, err := r.Run(caseOf(seed), RunOptions{})
 				if err != nil {
 					b.Fatal(err)
 				}
-				operations += res.Counts.Operations.Completed
+				answers += res.Counts.Operations.Completed
 			}
-			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(operations), "µs/answer")
+			b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(answers), "µs/answer")
 		})
+	}
+	for _, name := range []string{"mixed", "epaxos", "sdpaxos"} {
+		bench("campaign/"+name, func(seed uint64) *Case {
+			c, _ := cat.Case(name, seed)
+			return c
+		})
+		for _, servers := range []int{3, 5} {
+			bench(fmt.Sprintf("calm-%d/%s", servers, name), func(seed uint64) *Case {
+				c := noisy(seed, Defaults())
+				made, _ := cat.Case(name, 1)
+				o := &c.Options
+				c.Scenario, o.Workload.Application, o.Cluster.Nodes, o.Run.Window = name, made.Options.Workload.Application, servers, 5*time.Second
+				return c
+			})
+		}
 	}
 }

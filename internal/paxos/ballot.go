@@ -19,6 +19,7 @@ type Round struct {
 	Ballot   uint32
 	Answered Set   // in this stage
 	Asked    int64 // when it last sent its question
+	repeats  int
 	// Value is the proposal. Until there is one, it is the newest vote, which has the ballot Voted and the voter Voter.
 	Value     Value
 	Voted     uint32
@@ -97,7 +98,9 @@ func (r *Replica) promise(in *Instance, ballot uint32) {
 func (r *Replica) Postpone(in *Instance) { in.due = r.Now + r.Patience(in.ID.Server, in.Promised) }
 
 // Enter begins a stage of the round, in which no server has answered yet.
-func (r *Replica) Enter(in *Instance, s Stage) { in.Round.Stage, in.Round.Answered = s, 0 }
+func (r *Replica) Enter(in *Instance, s Stage) {
+	in.Round.Stage, in.Round.Answered, in.Round.repeats = s, 0, 0
+}
 
 // Question returns an empty question of the round, for Ask.
 func (r *Replica) Question(k Kind, in *Instance) *Message {

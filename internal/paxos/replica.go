@@ -7,7 +7,8 @@ type Config struct {
 	Self, Servers int
 	// Timeout is the shortest time after which a server recovers a command, or replaces a silent sequencer.
 	Timeout time.Duration
-	// Resend is the time between two ticks. At a tick, a server repeats questions that have no answer.
+	// Resend is the time between two ticks. At a tick, a server repeats questions that have no answer, with
+	// twice the pause each time.
 	Resend time.Duration
 	// Window is the highest number of a server's own commands from its oldest unexecuted one on, at least 1.
 	// It also keeps EPaxos from a livelock: only an endless chain of unexecuted commands can delay one for ever.
@@ -175,7 +176,8 @@ func (r *Replica) Tick(now int64) {
 		case in.Phase == Committed:
 		case now >= in.due:
 			r.recover(in)
-		case in.Round.Stage != Idle && now-in.Round.Asked >= int64(r.Resend):
+		case in.Round.Stage != Idle && now-in.Round.Asked >= int64(r.Resend)<<in.Round.repeats:
+			in.Round.repeats++ // the next recovery begins long before this overflows
 			r.repeat(in)
 		}
 	}
