@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/sentences"
 	"raftsim/internal/sweep"
 	"raftsim/sim"
 )
@@ -96,7 +97,7 @@ func TestPaxosRefusesWhatItHasNot(t *testing.T) {
 	v, _ := cat.Vocabulary("epaxos")
 	for line, want := range map[string]string{
 		"op c1 t0 = get-leader k0 after 1ms": "read only through their logs",
-		"lost n1>c1 accept t1.1 #0 = yes":   "no message of kind accept goes from n1 to c1",
+		"lost n1>c1 accept t1.1 #0 = yes":    "no message of kind accept goes from n1 to c1",
 		"crash-at n4 #0 = at 1s for 1s":      "n4 does not exist",
 	} {
 		d, err := v.ParseLine(line)
@@ -142,6 +143,22 @@ func TestRecoveriesAreTold(t *testing.T) {
 			if _, rest, found = strings.Cut(rest, step); !found {
 				t.Fatalf("%s: %q is not told in its place:\n%.3000s", name, step, told.String())
 			}
+		}
+	}
+}
+
+func TestDisturbancesOfPaxosHaveTheirOwnWords(t *testing.T) {
+	v, _ := builtin(t).Vocabulary("sdpaxos")
+	for line, want := range map[string]string{
+		"lost n3>n2 commit t2.4 #1 = yes":      "the 2nd commit for n2.4 from n3 to n2 is lost",
+		"lost n3>n2 vote t7 #0 = yes":          "the vote from n3 to n2 in view 7 is lost",
+		"lost n3>n2 status t0 #0 = yes":        "the status from n3 to n2 is lost",
+		"lost n3>c2 reply t2.4 #0 = yes":       "the reply to c2#4 from n3 to c2 is lost",
+		"crash n1 recovered t2 #0 = for 100ms": "in a recovery, and has told no other server",
+	} {
+		d, err := v.ParseLine(line)
+		if got := sentences.Of(v, d); err != nil || !strings.Contains(got, want) || strings.Contains(got, "term") {
+			t.Errorf("%s: %q, %v", line, got, err)
 		}
 	}
 }

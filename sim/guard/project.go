@@ -108,7 +108,7 @@ var rooms = []room{
 	{name: "internal/paxos/epaxos", floor: 2, deterministic: true, imports: []string{"internal/paxos"}},
 	{name: "internal/paxos/sdpaxos", floor: 2, deterministic: true, imports: []string{"internal/paxos", "raft/statemachine"}},
 	{name: "internal/paxos/server", floor: 2, deterministic: true, imports: []string{"internal/paxos", "raft/client", "raft/vfs"}},
-	{name: "internal/paxos/cluster", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "scenarios/watch", "scenarios/world"}},
+	{name: "internal/paxos/cluster", floor: 4, deterministic: true, below: 4, imports: []string{"scenarios/workload", "scenarios/watch", "scenarios/world", "internal/sentences"}},
 
 	{name: "scenarios", floor: 5, deterministic: true, below: 5},
 

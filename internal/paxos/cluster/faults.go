@@ -37,7 +37,13 @@ func allKinds() []string { return append(paxos.KindNames(), "request", "reply") 
 // NewVocabulary returns the vocabulary of these runs. extra has user-defined purposes.
 func NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 	machines := slices.DeleteFunc(append(faults.Specs(server.MomentNames()), disk.Specs()...), func(s sim.Spec) bool { return !survived(s.Purpose) })
-	return sim.NewVocabulary(stage.ProcNames(), slices.Concat(network.Specs(allKinds()), machines, workload.Specs(workload.KV{}), extra)...)
+	specs := slices.Concat(network.Specs(allKinds()), machines, workload.Specs(workload.KV{}))
+	plain, err := sim.NewVocabulary(stage.ProcNames(), slices.Clone(specs)...)
+	if err != nil {
+		return nil, err
+	}
+	addWords(specs, plain)
+	return sim.NewVocabulary(stage.ProcNames(), append(specs, extra...)...)
 }
 
 // survived reports whether the servers must survive a fault. They assume that a disk keeps what it has synced.
