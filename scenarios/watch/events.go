@@ -242,6 +242,7 @@ func (n *Server) SyncArrived(done disk.Completion) {
 func (n *Server) MessageArrived(m *raft.Message) {
 	if n != nil {
 		n.handles, n.handled = true, m.Type
+		n.requestBegins(m)
 		n.watcher.story.messageArrived(n, m)
 		n.messageArrived(m)
 		if m.Type == raft.MsgReadIndex && !n.watcher.config.NoRequests {
@@ -258,6 +259,7 @@ func (n *Server) MessageHandled(m *raft.Message) {
 	if n == nil {
 		return
 	}
+	n.requestEnds(m)
 	if !n.watcher.config.NoReactions {
 		n.messageOver(m)
 		n.judgeTerm(m)
@@ -272,6 +274,7 @@ func (n *Server) MessageHandled(m *raft.Message) {
 func (n *Server) RequestArrived(r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.requestHops = r.Hops
+		n.clientAsked(r)
 		n.watcher.requestArrived(n, r)
 		n.readArrived(r)
 		if !n.watcher.config.NoDuties {
@@ -301,6 +304,7 @@ func (n *Server) ChangeBegins() {
 // the server's answer.
 func (n *Server) ChangeRequested(err error) {
 	if n != nil {
+		n.changeDecided(err)
 		n.changeRequested(err)
 	}
 }
@@ -339,6 +343,7 @@ func (n *Server) MessageEncoded(m *raft.Message, encoded []byte) {
 // RequestForwarded is called when the server forwards a request.
 func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests {
+		n.clientWaits(r)
 		n.requestForwarded(to, r)
 	}
 }
@@ -346,6 +351,7 @@ func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 // ReplySent is called when the server answers a client.
 func (n *Server) ReplySent(r *client.Reply) {
 	if n != nil && !n.watcher.config.NoRequests {
+		n.judgeReplyClaims(r)
 		n.replySent(r)
 	}
 }
@@ -403,6 +409,7 @@ func (n *Server) Configured(conf *raft.ConfState) {
 	if n != nil {
 		n.committedAt = n.watcher.run.Now()
 		n.watcher.counts.Configurations++
+		n.configurationApplied(conf)
 		if len(conf.Outgoing) > 0 {
 			n.watcher.counts.JointConfigurations++
 		}
@@ -412,6 +419,7 @@ func (n *Server) Configured(conf *raft.ConfState) {
 // ReadConfirmed is called when the server knows which state a read must see.
 func (n *Server) ReadConfirmed(client, seq, term uint64) {
 	if n != nil && !n.watcher.config.NoRequests {
+		n.readMayWait()
 		n.readConfirmed(client, seq, term)
 	}
 }
@@ -421,6 +429,7 @@ func (n *Server) ReadConfirmed(client, seq, term uint64) {
 // Proposed is called when the core has accepted a proposal as the entry at index, or refused it.
 func (n *Server) Proposed(index uint64, err error) {
 	if n != nil && !n.watcher.config.NoRequests {
+		n.proposalDecided(err)
 		n.proposalAnswered(index, err)
 	}
 }
@@ -445,6 +454,7 @@ func (n *Server) SnapshotTaken(meta *raft.SnapshotMeta) {
 		n.watcher.counts.Snapshots++
 		n.watcher.story.snapshotTaken(n, meta)
 		n.judgeSnapshotDue(meta)
+		n.snapshotBegun(meta)
 		if len(meta.ConfState.Outgoing) > 0 {
 			n.watcher.counts.JointSnapshots++
 		}
@@ -462,6 +472,7 @@ func (n *Server) SnapshotSaved() {
 func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
 	if n != nil && !n.watcher.config.NoLogs {
 		n.upkeep.saved = meta.Index
+		n.snapshotEnded(meta, false)
 		n.watcher.story.snapshotDurable(n, meta.Index)
 		n.judgeCompaction(meta)
 	}
@@ -471,6 +482,7 @@ func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
 func (n *Server) SnapshotInstalled(meta *raft.SnapshotMeta, hash uint64) {
 	if n != nil {
 		n.watcher.counts.Installations++
+		n.snapshotEnded(meta, true)
 		n.taken = takenSnapshot{meta.Index, n.disk.Stats().NoSpace}
 		if !n.watcher.config.NoLogs {
 			n.watcher.judges.Restored(n.id, meta.Index, meta.Term, hash)

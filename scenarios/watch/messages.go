@@ -63,6 +63,8 @@ func (n *Server) messageSent(m *raft.Message) {
 	w.counts.Messages[m.Type]++
 	if m.Type != raft.MsgSnap && m.Type != raft.MsgSnapResp {
 		n.sent.messages++
+	} else if m.Type == raft.MsgSnap {
+		n.beliefs.seen.chunks++
 	}
 	if w.story != nil {
 		w.story.messageSent(n, m)

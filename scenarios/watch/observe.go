@@ -38,6 +38,7 @@ func (n *Server) recovered(initial *raft.InitialState) {
 		n.watcher.counts.DamageRecognised++
 	}
 	n.timeoutBegins()
+	n.beliefsBegin(initial)
 	n.watcher.story.recovered(n, initial)
 }
 
@@ -75,6 +76,7 @@ func (n *Server) readyReceived(rd *raft.Ready, st *raft.Status) {
 	n.watcher.judges.KeptBack(false)
 	n.writeSubmitted(rd, st.Handed)
 	n.observeLog(st)
+	n.judgeReady(rd, st)
 	n.observed = true
 }
 
@@ -89,6 +91,7 @@ func (n *Server) applied(e *raft.Entry, outcomes []statemachine.Outcome, hash ui
 		w.addFinding(checker.SessionOrder, "no-outcome", n.id, fmt.Sprintf(
 			"n%d has applied entry %d, and its sessions do not say what became of it", n.id, e.Index))
 	}
+	n.stateAdvanced(e.Index, outcomes)
 	w.story.applied(n, e.Index)
 	if w.states != nil {
 		n.traceEntry(e, outcomes, hash)
@@ -166,6 +169,7 @@ func (n *Server) judgeRest() {
 func (n *Server) observe(st *raft.Status) {
 	n.observeRole(st)
 	n.observeLog(st)
+	n.judgeStatus(st)
 }
 
 func (n *Server) observeLog(st *raft.Status) {
@@ -195,6 +199,7 @@ func (n *Server) observeLog(st *raft.Status) {
 		conf := n.host.Configuration()
 		n.configurationChanged(max(len(conf.Voters), len(conf.Outgoing)))
 		n.membershipChanged(st.ConfIndex, &conf)
+		n.configurationInForce(&conf)
 		n.leavesJoint = len(conf.Outgoing) > 0 && conf.AutoLeave
 		if len(conf.Voters) > 0 {
 			j.Configured(n.id, st.ConfIndex, checker.Configuration{

@@ -50,6 +50,9 @@ func SelectionFor(signature string) Selection {
 	few := Selection{NoRequests: true, NoPromises: true, NoReactions: true, NoStates: true, NoDisks: true, NoRecoveries: true, NoAnswers: true, NoSituations: true}
 	answers := few
 	answers.NoStates, answers.NoAnswers, answers.NoSecondJudge = false, false, true
+	if comparesWithTruth(rule.Name) {
+		return Selection{NoDisks: true, NoRecoveries: true, NoAnswers: true}
+	}
 	switch rule.Property {
 	case checker.ElectionSafety:
 		few.NoPromises = rule.Name == "two-leaders-in-term" || rule.Name == "elected-again"

@@ -47,8 +47,8 @@ func (n *Server) transferChanged(st *raft.Status) {
 	t.began = n.host.LocalTime()
 }
 
-// judgeTransferTime is called when a leader has given up a transfer, and goes on leading. It refuses all
-// proposals during a transfer, so it must not wait for longer than an election timeout.
+// judgeTransferTime is called during a transfer, and when a leader has given it up and goes on leading. It
+// refuses all proposals during a transfer, so it must not wait for longer than an election timeout.
 func (n *Server) judgeTransferTime() {
 	w, timeout := n.watcher, n.watcher.config.Raft.ElectionTimeout
 	if w.config.NoSituations || w.clocksBroken {
@@ -74,6 +74,9 @@ func (n *Server) electionAsked(m *raft.Message) {
 // judgeTransfer checks a running server from time to time.
 func (n *Server) judgeTransfer() {
 	t, now := &n.transfer, n.watcher.run.Now()
+	if n.status.Transferee != raft.None && n.leads(t.term) {
+		n.judgeTransferTime() // it may never give up
+	}
 	if t.asked == sim.Never || t.to == raft.None || now <= t.asked.Add(n.timeouts(transferTimeouts)) {
 		return
 	}

@@ -35,6 +35,7 @@ func (n *Server) judgeUpkeep(c *server.Counters) {
 	if w.config.NoRequests || w.config.NoDuties {
 		return
 	}
+	n.judgeCounters(c)
 	if c.Dropped != u.told && w.config.Server.MaxWaiting >= manyWaiting {
 		w.addFinding(checker.Routing, "loss-not-reported", n.id, fmt.Sprintf(
 			"n%d knew of %d lost commands of its clients, and reported %d as lost", n.id, c.Dropped, u.told))

@@ -79,6 +79,7 @@ type Watcher struct {
 	encoding   encodingJudge
 	calm       calm
 	progress   progressJudge
+	truths     truths
 	story      *story          // nil without a Narrator and without Events
 	states     sim.StateTracer // the tracer of the run, if it implements this
 	counts     Counts
@@ -154,6 +155,7 @@ type Server struct {
 	followers   []follower // by id - 1, while it leads
 	duty        duty       // after the message that it handles
 	overtaking  overtaking
+	beliefs     beliefs
 	standing    standing
 	readRounds  readRounds
 	rounds      [roundsKept]sentRound
@@ -201,6 +203,7 @@ func (w *Watcher) Reset(run Run, c Config) {
 	}
 	w.judges.Reset(c.Servers)
 	w.routes.Reset()
+	w.truths.reset(&w.config.Selection)
 	w.disks.reset(w)
 	w.clocksBroken, w.leasesVoid, w.lastStamped, w.nextLook, w.shedAt = false, false, 0, 0, 0
 	w.commitTimes = w.commitTimes[:0]

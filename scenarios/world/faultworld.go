@@ -146,7 +146,9 @@ func (w *World) Transfer(to sim.ProcID) bool {
 	if n == nil || n.Paused() || w.lacks(w.abilities.Transfer, UntriedTransfers) {
 		return false
 	}
+	n.watch.TransferWanted(uint64(to))
 	err := n.call(callTransfer, uint32(to), disk.Completion{})
+	n.watch.TransferDecided(err)
 	n.finishEvent()
 	return err == nil
 }
@@ -160,6 +162,7 @@ func (w *World) Snapshot(id sim.ProcID) bool {
 	n.watch.SnapshotAsked(true)
 	err := n.call(callSnapshot, 0, disk.Completion{})
 	n.watch.SnapshotAsked(false)
+	n.watch.SnapshotDecided(err)
 	n.finishEvent()
 	return err == nil
 }

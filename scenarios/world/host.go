@@ -72,6 +72,7 @@ func (n *node) ApplyLater() {
 func (n *node) SendBeacon(to uint64, b *client.Beacon) {
 	w := n.world
 	n.watch.BeaconSent()
+	n.watch.BeaconMade(b)
 	w.stage.Network.Send(n.Proc, sim.ProcID(to), network.Label{Kind: msgBeacon, Epoch: b.Term}, client.AppendBeacon(w.stage.Network.Buffer(), b))
 }
 

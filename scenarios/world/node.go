@@ -246,6 +246,7 @@ func (n *node) finishEvent() {
 // nil, the change is in the log.
 func (n *node) requestChange() error {
 	n.watch.ChangeBegins()
+	n.watch.ChangeWanted(&n.world.operator.change)
 	err := n.call(callChange, 0, disk.Completion{})
 	n.watch.ChangeRequested(err)
 	n.finishEvent()

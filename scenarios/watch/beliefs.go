@@ -1,0 +1,203 @@
+package watch
+
+import (
+	"fmt"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/raft"
+)
+
+// This file compares what a server believes about itself with the truth: its status, its hard state
+// and the number of its start. claims.go, claimedanswers.go and claimedreplies.go do so for what it
+// tells others, and outcomes.go and handovers.go for what it tells an operator.
+
+// truths has the facts of a run with which the judges compare the beliefs of all servers.
+type truths struct {
+	judged         bool // the run has all watchers that these judges need
+	configurations []appliedConfiguration
+	changes        []wantedChange
+}
+
+func (t *truths) reset(s *Selection) {
+	*t = truths{judged: !s.NoReactions && !s.NoRequests && !s.NoStates, configurations: t.configurations[:0], changes: t.changes[:0]}
+}
+
+// comparesWithTruth reports whether one of these judges reports the rule.
+func comparesWithTruth(rule string) bool {
+	switch rule {
+	case "append-not-from-log", "log-overstated", "uncommitted-announced", "incarnation-repeated", "commit-understated", "commit-not-learned",
+		"fitting-append-refused", "vote-refused-without-reason", "lost-election-continued", "accepted-during-transfer", "transfer-not-as-asked",
+		"transfer-disregarded", "snapshot-not-as-asked", "change-differs", "committed-config-differs", "leader-not-elected":
+		return true
+	}
+	return strings.HasSuffix(rule, "-untrue")
+}
+
+// beliefs has the facts about one process.
+type beliefs struct {
+	incarnation uint64
+	startedAt   int64          // by the clock of its machine
+	hardState   raft.HardState // the last one that it was asked to write
+	lead        uint64         // of its last status
+	commit      uint64         // of its last Ready
+	applied     uint64         // the last entry in its state machine
+	configured  bool           // its state machine has a configuration
+	inForce     roles          // its newest configuration that the judges know
+	learner     bool           // it is a learner there
+
+	lost    raft.EntryID // its log is older than this entry, which its disk has lost
+	outside bool         // it joins, and its log has no configuration from after that
+	joining bool         // it joins, and may not know that it is a member
+
+	request  *raft.Message // the message that it handles
+	unsynced bool          // writes were under way when that arrived
+	early    earlyRounds
+	received receivedPart
+	ballots  ballots
+	wanted   handover // during the call of the operator
+	handover handover // that has begun
+	snapshot ownSnapshot
+	clients  clientFacts
+	seen     seenCounts
+}
+
+// untrue reports a violation of a server.
+func (n *Server) untrue(p checker.Property, rule, format string, values ...any) {
+	n.watcher.addFinding(p, rule, n.id, fmt.Sprintf("n%d ", n.id)+fmt.Sprintf(format, values...))
+}
+
+// beliefsBegin is called when a process has recovered.
+func (n *Server) beliefsBegin(initial *raft.InitialState) {
+	if !n.watcher.truths.judged {
+		return
+	}
+	if before := n.beliefs.incarnation; initial.Incarnation <= before && !n.health.damaged {
+		n.untrue(checker.Durability, "incarnation-repeated", "starts as incarnation %d, and it has run as incarnation %d before", initial.Incarnation, before)
+	}
+	last := initial.Offset + uint64(len(initial.Entries))
+	joining := initial.ConfState.IsEmpty() || initial.JoinedAfter > 0
+	n.beliefs = beliefs{
+		incarnation: initial.Incarnation, startedAt: n.host.LocalTime(), hardState: initial.HardState, applied: initial.Applied,
+		lost: initial.Lost, joining: joining, outside: joining && last <= initial.JoinedAfter,
+		snapshot: ownSnapshot{newest: initial.Snapshot.Index},
+	}
+	n.beliefs.hardState.Commit = min(initial.HardState.Commit, last) // damage may have taken committed entries
+	n.stateRestored(initial.Applied, &initial.ConfState)
+}
+
+// configurationInForce is called when another configuration is in force at the server.
+func (n *Server) configurationInForce(conf *raft.ConfState) {
+	n.beliefs.inForce, n.beliefs.learner = rolesOf(conf), conf.IsMember(n.id) && !conf.IsVoter(n.id)
+}
+
+// judgeReady is called with each Ready, after the judges know the new state.
+func (n *Server) judgeReady(rd *raft.Ready, st *raft.Status) {
+	if !n.watcher.truths.judged {
+		return
+	}
+	b := &n.beliefs
+	n.judgeStatus(st)
+	if rd.Ticket != 0 && n.watcher.config.OwnCore {
+		n.judgeHardState(rd, st)
+	}
+	for i := range rd.Chunks {
+		b.received.add(&rd.Chunks[i])
+	}
+	if rd.Snapshot != nil {
+		b.snapshot.installing = true
+	}
+	for i := range rd.Messages {
+		n.judgeClaims(&rd.Messages[i], st)
+	}
+	for i := range rd.Dependent {
+		n.judgeClaims(&rd.Dependent[i], st)
+	}
+	if b.ballots.asking {
+		n.judgeAskedVoters(st)
+	}
+	b.commit = st.Commit
+}
+
+// judgeStatus compares a status with what the server has done and got.
+func (n *Server) judgeStatus(st *raft.Status) {
+	w, b := n.watcher, &n.beliefs
+	if !w.truths.judged {
+		return
+	}
+	if st.Lead != b.lead {
+		b.lead = st.Lead
+		if st.Lead != raft.None && st.Lead != w.judges.Leader(st.Term) && st.Role != raft.StateLeader {
+			n.untrue(checker.Routing, "leader-not-elected", "takes n%d for the leader of term %d, but that server was not the winner of this term", st.Lead, st.Term)
+		}
+	}
+	if !w.config.OwnCore {
+		return
+	}
+	if h := &b.handover; h.to != raft.None && st.Transferee == raft.None && st.Role == raft.StateLeader && st.Term == h.term {
+		n.judgeHandoverEnd()
+	}
+	if b.joining || b.lost.Term != 0 {
+		n.noteReturn(st)
+	}
+	if field := n.wrongField(st); field != "" {
+		n.watcher.addMarked(checker.Evidence{}, checker.Liveness, "status-untrue", field, n.id, fmt.Sprintf(
+			"n%d reports a status whose field %s is wrong: %+v; its state machine is at entry %d", n.id, field, *st, b.applied))
+	}
+}
+
+// noteReturn follows a server that abstains on its way back to a vote.
+func (n *Server) noteReturn(st *raft.Status) {
+	b := &n.beliefs
+	if !b.lost.NewerThan(raft.EntryID{Index: st.LastIndex, Term: st.LastTerm}) {
+		b.lost = raft.EntryID{}
+	}
+	if b.joining && st.ConfIndex > n.joinedAfter {
+		b.outside = false
+		b.joining = !n.knowsConfiguration(st) || !b.inForce.members().Has(n.proc)
+	}
+}
+
+// knowsConfiguration reports whether beliefs.inForce is the configuration of this status.
+func (n *Server) knowsConfiguration(st *raft.Status) bool {
+	return st.ConfIndex == n.reported.conf && st.Handed == st.LastIndex && !st.Replacing
+}
+
+// wrongField returns the name of a field of the status that is not as raft.Status documents, or "".
+func (n *Server) wrongField(st *raft.Status) string {
+	b, leads := &n.beliefs, st.Role == raft.StateLeader
+	switch {
+	case st.ID != n.id:
+		return "ID"
+	case leads != (st.Lead == n.id), st.Lead != raft.None && !leads && st.Role != raft.StateFollower:
+		return "Lead"
+	case st.Transferee != raft.None && !leads:
+		return "Transferee"
+	case st.Applied != b.applied:
+		return "Applied"
+	case st.Handed > st.LastIndex:
+		return "Handed"
+	case st.FirstIndex == 0, st.FirstIndex > st.Commit+1:
+		return "FirstIndex"
+	case st.Abstaining && !b.joining && b.lost.Term == 0, !st.Abstaining && (b.outside || b.lost.Term != 0):
+		return "Abstaining"
+	case st.Stalled && len(n.writes) == 0 && st.Applied == st.Commit:
+		return "Stalled"
+	case st.Learner != b.learner && n.knowsConfiguration(st):
+		return "Learner"
+	}
+	return ""
+}
+
+// judgeHardState checks a Ready that has something to write. See raft.Ready.HardStateChanged.
+func (n *Server) judgeHardState(rd *raft.Ready, st *raft.Status) {
+	before, hs := n.beliefs.hardState, rd.HardState
+	changed := hs.Term != before.Term || hs.Vote != before.Vote || len(rd.Entries) > 0 && hs.Commit != before.Commit
+	if rd.HardStateChanged != changed || hs.Term != st.Term || hs.Vote != st.Vote || hs.Commit > st.Commit {
+		n.untrue(checker.Liveness, "hard-state-untrue", "writes %d entries in term %d, and says that the hard state %+v has changed: %t; the one before was %+v",
+			len(rd.Entries), st.Term, hs, rd.HardStateChanged, before)
+	}
+	if rd.HardStateChanged {
+		n.beliefs.hardState = hs
+	}
+}

@@ -1,0 +1,177 @@
+package watch
+
+import (
+	"raftsim/checker"
+	"raftsim/faults"
+	"raftsim/raft"
+	"raftsim/raft/client"
+	"raftsim/raft/server"
+	"raftsim/raft/statemachine"
+	"raftsim/sim"
+)
+
+// This file compares with the truth what a server tells clients and fronts, and what its counters say.
+
+// clientFacts says what the clients of a process have asked. The sets have a bit for each client.
+type clientFacts struct {
+	newest [32]newestAttempt // by client modulo the length
+	// mayWait has all clients that wait here for a command. mustWait has only such clients.
+	mayWait, mustWait uint32
+	readsUntil        uint64 // no read waits for an entry after this one
+	// When the current message arrived, it was certain that a client waited for a commitment (owed), or
+	// that no client did (idle).
+	owed, idle bool
+}
+
+// newestAttempt is the last attempt of a client's newest operation.
+type newestAttempt struct {
+	seq, via uint64
+	attempt  uint32
+	certain  bool // all attempts came in order and from the client, and the server refused none
+}
+
+func bitOfClient(id uint64) uint32 { return 1 << (id % 32) }
+
+// seenCounts counts what a process was seen to do.
+type seenCounts struct {
+	replies                                          [client.ReplyWho + 1]uint64 // by status
+	proposed, forwards, snapshots, installed, chunks uint64
+}
+
+// clientAsked is called before the server handles a request.
+func (n *Server) clientAsked(r *client.Request) {
+	c := &n.beliefs.clients
+	switch r.Kind {
+	case client.KindWho:
+		return
+	case client.KindRead:
+		n.readMayWait()
+	default:
+		c.mayWait |= bitOfClient(r.Client)
+	}
+	c.mustWait &^= bitOfClient(r.Client)
+	if a := &c.newest[r.Client%32]; r.Seq >= a.seq {
+		inOrder := r.Seq > a.seq || a.certain && (r.Attempt > a.attempt || r.Attempt == a.attempt && r.Via == a.via)
+		*a = newestAttempt{r.Seq, r.Via, r.Attempt, inOrder && r.Hops == 0}
+	}
+}
+
+// readMayWait is called when a read may begin to wait for a committed entry.
+func (n *Server) readMayWait() { n.beliefs.clients.readsUntil = n.watcher.judges.LedgerEnd() }
+
+// clientWaits is called when the server forwards a request, so that it must answer the client later.
+func (n *Server) clientWaits(r *client.Request) {
+	n.beliefs.seen.forwards++
+	if n.watcher.config.Server.MaxWaiting >= manyWaiting {
+		n.beliefs.clients.mustWait |= bitOfClient(r.Client)
+	}
+}
+
+// stateAdvanced is called when the state machine has executed an entry.
+func (n *Server) stateAdvanced(index uint64, outcomes []statemachine.Outcome) {
+	c := &n.beliefs.clients
+	n.beliefs.applied = index
+	for i := range outcomes {
+		o := &outcomes[i]
+		c.mustWait &^= bitOfClient(o.Client)
+		if o.Status == statemachine.StatusApplied && o.Seq >= c.newest[o.Client%32].seq {
+			c.mayWait &^= bitOfClient(o.Client)
+		}
+	}
+}
+
+// judgeReplyClaims checks a reply against the comments of client.Reply.
+func (n *Server) judgeReplyClaims(r *client.Reply) {
+	w, b := n.watcher, &n.beliefs
+	if !w.truths.judged || r.Status > client.ReplyWho {
+		return
+	}
+	b.seen.replies[r.Status]++
+	if r.Status == client.ReplyWho {
+		if term := n.host.Status().Term; r.Term != term {
+			n.untrue(checker.Routing, "reply-untrue", "tells c%d that it is in term %d; it is in term %d", r.Client, r.Term, term)
+		}
+		n.judgeMembers(r.Members)
+		return
+	}
+	b.clients.mustWait &^= bitOfClient(r.Client)
+	a := &b.clients.newest[r.Client%32]
+	switch ok := r.Status == client.ReplyOK; {
+	case (ok || r.Status == client.ReplyExpired) && r.Index != b.applied:
+		n.untrue(checker.Routing, "reply-untrue", "answers c%d#%d and names entry %d as the last that it has applied; that is entry %d", r.Client, r.Seq, r.Index, b.applied)
+	case ok && a.seq == r.Seq && a.certain && (r.Attempt != a.attempt || r.Via != a.via):
+		n.untrue(checker.Routing, "reply-untrue", "answers attempt %d of c%d#%d by way of %d; the newest attempt is %d, and came by way of %d", r.Attempt, r.Client, r.Seq, r.Via, a.attempt, a.via)
+	case ok && r.Leader == raft.None:
+		if lead := n.host.Status().Lead; lead != raft.None {
+			n.untrue(checker.Routing, "reply-untrue", "answers c%d#%d and says that it knows no leader, but it knows n%d", r.Client, r.Seq, lead)
+		}
+	case r.Status == client.ReplyUnavailable && n.kept.current == operationID{r.Client, r.Seq} && n.response == requestResponse{} && w.config.Server.MaxWaiting >= manyWaiting && !w.config.NoDuties:
+		if lead := n.host.Status().Lead; lead != raft.None && lead != n.id {
+			n.untrue(checker.Routing, "reply-untrue", "refuses c%d#%d because it knows no leader, but it follows n%d", r.Client, r.Seq, lead)
+		}
+	}
+	if a.seq == r.Seq {
+		a.certain = false
+	}
+}
+
+// BeaconMade is called with a beacon that the server sends to a front.
+func (n *Server) BeaconMade(b *client.Beacon) {
+	if n == nil || !n.watcher.truths.judged {
+		return
+	}
+	if st := n.host.Status(); b.Leader != n.id || st.Role != raft.StateLeader || b.Term != st.Term {
+		n.untrue(checker.Routing, "reply-untrue", "tells a frontend that n%d leads term %d; it is a %v in term %d", b.Leader, b.Term, st.Role, st.Term)
+	}
+	n.judgeMembers(b.Members)
+}
+
+// judgeMembers checks a list of members. It is that of the configuration after the last applied entry.
+func (n *Server) judgeMembers(list client.Members) {
+	b := &n.beliefs
+	var listed, members faults.Side
+	for i := range list.Len() {
+		listed |= faults.SideOf(sim.ProcID(list.ID(i)))
+	}
+	index := uint64(0)
+	if b.configured {
+		members, index = n.watcher.truths.configurationAt(b.applied).members(), b.applied
+	}
+	if listed != members || list.Len() != members.Len() || list.Index() != index {
+		n.untrue(checker.Routing, "members-untrue", "lists %d members, %v, as of entry %d; after entry %d, which it has applied last, it knows the members %v",
+			list.Len(), listed, list.Index(), b.applied, members)
+	}
+}
+
+// judgeCounters compares the counters of a process with what it was seen to do.
+func (n *Server) judgeCounters(c *server.Counters) {
+	if !n.watcher.truths.judged {
+		return
+	}
+	s := &n.beliefs.seen
+	for _, k := range [...]struct {
+		name               string
+		count, least, most uint64
+	}{
+		{"Answered, AnsweredFromSession and Reads", c.Answered + c.AnsweredFromSession + c.Reads, s.replies[client.ReplyOK], s.replies[client.ReplyOK]},
+		{"Redirected", c.Redirected, s.replies[client.ReplyRedirect], s.replies[client.ReplyRedirect]},
+		{"Busy", c.Busy, s.replies[client.ReplyBusy], s.replies[client.ReplyBusy]},
+		{"Expired", c.Expired, s.replies[client.ReplyExpired], s.replies[client.ReplyExpired]},
+		{"TooLarge", c.TooLarge, s.replies[client.ReplyTooLarge], s.replies[client.ReplyTooLarge]},
+		{"Told", c.Told, s.replies[client.ReplyWho], s.replies[client.ReplyWho]},
+		{"Unavailable, ReadsRefused and Dropped", c.Unavailable + c.ReadsRefused + c.Dropped, s.refusals(), s.refusals()},
+		{"Proposed", c.Proposed, s.proposed, s.proposed},
+		{"Forwarded", c.Forwarded, s.forwards - min(s.forwards, c.Reforwarded), s.forwards},                       // it may forward to itself
+		{"SnapshotsTaken", c.SnapshotsTaken, s.snapshots - min(s.snapshots, c.SnapshotsPostponed+1), s.snapshots}, // it may halt at the last one
+		{"SnapshotsInstalled", c.SnapshotsInstalled, s.installed, s.installed},
+		{"ChunksSent", c.ChunksSent, s.chunks, s.chunks},
+	} {
+		if k.count < k.least || k.count > k.most {
+			n.untrue(checker.Liveness, "counter-untrue", "counts %d as %s; the judges have seen from %d to %d", k.count, k.name, k.least, k.most)
+		}
+	}
+}
+
+func (s *seenCounts) refusals() uint64 {
+	return s.replies[client.ReplyUnavailable] + s.replies[client.ReplyDropped]
+}

@@ -1,0 +1,254 @@
+package watch
+
+import (
+	"errors"
+	"fmt"
+
+	"raftsim/checker"
+	"raftsim/faults"
+	"raftsim/raft"
+	"raftsim/raft/server"
+	"raftsim/raft/vfs"
+	"raftsim/sim"
+)
+
+// This file judges the outcome of what an operator asks for: a change of the membership or a snapshot.
+// It also checks the reasons that a server gives for a refusal. handovers.go has the transfers.
+
+// roles is a configuration.
+type roles struct {
+	voters, outgoing, learners, learnersNext faults.Side
+	autoLeave                                bool
+}
+
+func rolesOf(c *raft.ConfState) roles {
+	return roles{sideOfIDs(c.Voters), sideOfIDs(c.Outgoing), sideOfIDs(c.Learners), sideOfIDs(c.LearnersNext), c.AutoLeave}
+}
+
+func sideOfIDs(ids []uint64) (s faults.Side) {
+	for _, id := range ids {
+		s |= faults.SideOf(sim.ProcID(id))
+	}
+	return s
+}
+
+func (r roles) members() faults.Side { return r.voters | r.outgoing | r.learners | r.learnersNext }
+
+// left returns the configuration that follows a joint one, and any other one unchanged.
+func (r roles) left() roles { return roles{voters: r.voters, learners: r.learners | r.learnersNext} }
+
+func (r roles) String() string {
+	s := fmt.Sprintf("voters [%v], learners [%v]", r.voters, r.learners)
+	if r.outgoing != 0 {
+		s += fmt.Sprintf(", joint with [%v], next learners [%v], ends by itself: %t", r.outgoing, r.learnersNext, r.autoLeave)
+	}
+	return s
+}
+
+// appliedConfiguration is the configuration that a committed entry has made.
+type appliedConfiguration struct {
+	index uint64
+	roles
+}
+
+// configurationAt returns the configuration after an entry that a server has applied.
+func (t *truths) configurationAt(index uint64) roles {
+	for i := len(t.configurations) - 1; i >= 0; i-- {
+		if t.configurations[i].index <= index {
+			return t.configurations[i].roles
+		}
+	}
+	return roles{}
+}
+
+// wantedChange is a change that a leader was asked for, and the entry that it takes.
+type wantedChange struct {
+	entry                     raft.EntryID
+	voters, learners, removed faults.Side
+	transition                raft.ConfTransition
+}
+
+// after returns the configuration that the change makes, as raft.ConfChange documents.
+func (c *wantedChange) after(before roles) roles {
+	named := c.voters | c.learners | c.removed
+	if named == 0 {
+		return before.left()
+	}
+	r := roles{voters: before.voters&^named | c.voters, learners: before.learners&^named | c.learners}
+	if c.transition == raft.ConfTransitionAuto && (r.voters^before.voters).Len() <= 1 {
+		return r
+	}
+	return roles{r.voters, before.voters, r.learners &^ before.voters, r.learners & before.voters, c.transition != raft.ConfTransitionExplicit}
+}
+
+// ChangeWanted is called after ChangeBegins, with the change that the operator asks for.
+func (n *Server) ChangeWanted(c *raft.ConfChange) {
+	if n == nil || !n.watcher.truths.judged {
+		return
+	}
+	st := n.host.Status()
+	wanted := wantedChange{entry: raft.EntryID{Index: st.LastIndex + 1, Term: st.Term}, transition: c.Transition}
+	for _, single := range c.Changes {
+		switch side := faults.SideOf(sim.ProcID(single.ID)); single.Type {
+		case raft.ConfChangeAddVoter:
+			wanted.voters |= side
+		case raft.ConfChangeAddLearner:
+			wanted.learners |= side
+		default:
+			wanted.removed |= side
+		}
+	}
+	n.watcher.truths.changes = append(n.watcher.truths.changes, wanted)
+}
+
+// changeDecided is called with the answer to that. After an error, the change is not in any log.
+func (n *Server) changeDecided(err error) {
+	if t := &n.watcher.truths; err != nil && len(t.changes) > 0 {
+		t.changes = t.changes[:len(t.changes)-1]
+	}
+	n.judgeReason("a change of the membership", err)
+}
+
+// configurationApplied is called when the server has applied an entry that makes a configuration. At the
+// first server, it compares the configuration with the change that the operator asked for.
+func (n *Server) configurationApplied(conf *raft.ConfState) {
+	w, t, index := n.watcher, &n.watcher.truths, n.beliefs.applied
+	if !t.judged || len(t.configurations) == 0 {
+		return
+	}
+	n.beliefs.configured = true
+	before, got := t.configurations[len(t.configurations)-1], rolesOf(conf)
+	if index <= before.index {
+		n.judgeConfigurationAt(index, conf, "applies a change")
+		return
+	}
+	t.configurations = append(t.configurations, appliedConfiguration{index, got})
+	line, _ := w.judges.LedgerAt(index)
+	for i := len(t.changes) - 1; i >= 0; i-- {
+		if c := &t.changes[i]; c.entry == (raft.EntryID{Index: index, Term: line.EntryTerm}) {
+			// Other cores choose by themselves whether they need a joint configuration.
+			if want := c.after(before.roles); got.left() != want.left() || got != want && w.config.OwnCore {
+				n.untrue(checker.ConfigurationSafety, "change-differs", "applies entry %d, which makes %v; the operator has asked for %v", index, got, want)
+			}
+			return
+		}
+	}
+	if w.config.OwnCore && !before.autoLeave {
+		n.untrue(checker.ConfigurationSafety, "change-differs", "applies entry %d, which makes %v of %v; no leader has accepted such a change from the operator", index, got, before.roles)
+	}
+}
+
+// judgeConfigurationAt checks a configuration that the server names as the one after a committed entry.
+func (n *Server) judgeConfigurationAt(index uint64, conf *raft.ConfState, doing string) {
+	if got, want := rolesOf(conf), n.watcher.truths.configurationAt(index); got != want {
+		n.untrue(checker.ConfigurationSafety, "committed-config-differs", "%s, and says that the configuration after entry %d has %v; it has %v", doing, index, got, want)
+	}
+}
+
+// stateRestored is called when the state machine begins again after an entry.
+func (n *Server) stateRestored(index uint64, conf *raft.ConfState) {
+	t, b := &n.watcher.truths, &n.beliefs
+	b.applied, b.configured, b.clients.mustWait = index, !conf.IsEmpty(), 0
+	switch {
+	case !b.configured || !t.judged:
+	case len(t.configurations) == 0:
+		t.configurations = append(t.configurations, appliedConfiguration{index, rolesOf(conf)})
+	default:
+		n.judgeConfigurationAt(index, conf, "restores its state")
+	}
+}
+
+// proposalDecided is called when the core has accepted a proposal, or has refused it.
+func (n *Server) proposalDecided(err error) {
+	if err == nil {
+		n.beliefs.seen.proposed++
+	}
+	n.judgeReason("a proposal", err)
+}
+
+// judgeReason checks the answer of a core to a proposal or a change.
+func (n *Server) judgeReason(what string, err error) {
+	w := n.watcher
+	if err == nil && n.status.Transferee == raft.None || !w.truths.judged || !w.config.OwnCore || !n.isAlive() {
+		return
+	}
+	st := &n.scratch
+	n.host.ReadStatus(st)
+	line, _ := w.judges.LedgerAt(st.Commit)
+	leads := st.Role == raft.StateLeader
+	switch {
+	case err == nil && st.Transferee != raft.None:
+		n.untrue(checker.Liveness, "accepted-during-transfer", "leads term %d and accepts %s while it transfers its leadership to n%d", st.Term, what, st.Transferee)
+	case errors.Is(err, raft.ErrNotLeader) && leads,
+		errors.Is(err, raft.ErrTransferring) && st.Transferee == raft.None,
+		errors.Is(err, raft.ErrNoCommitInTerm) && (!leads || line.EntryTerm == st.Term),
+		errors.Is(err, raft.ErrConfChangePending) && !leads,
+		errors.Is(err, server.ErrNotRunning):
+		n.untrue(checker.Liveness, "reason-untrue", "refuses %s (%v), but its status is %+v", what, err, *st)
+	}
+}
+
+// ownSnapshot says what a process does about snapshots.
+type ownSnapshot struct {
+	newest     uint64 // the last entry of its newest durable snapshot
+	saving     bool   // it has begun to save one, which is not durable yet
+	noSpace    uint64 // how often the disk had been full by then
+	installing bool
+	asked      bool // it has taken one during the call of the operator
+}
+
+// snapshotBegun is called when the state machine has made a snapshot.
+func (n *Server) snapshotBegun(meta *raft.SnapshotMeta) {
+	b := &n.beliefs
+	if !n.watcher.truths.judged {
+		return
+	}
+	if meta.Index != b.applied || n.isBusyWithSnapshot() {
+		n.untrue(checker.Liveness, "snapshot-not-as-asked", "takes a snapshot up to entry %d. It has applied entry %d, and another snapshot is under way: %t", meta.Index, b.applied, n.isBusyWithSnapshot())
+	}
+	b.seen.snapshots++
+	b.snapshot.saving, b.snapshot.asked, b.snapshot.noSpace = true, n.snapshotAsked, n.disk.Stats().NoSpace
+	if b.configured {
+		n.judgeConfigurationAt(meta.Index, &meta.ConfState, "takes a snapshot")
+	}
+}
+
+// isBusyWithSnapshot reports whether the server is certain to save or install a snapshot. It gives up its
+// own one if the disk is full.
+func (n *Server) isBusyWithSnapshot() bool {
+	s := &n.beliefs.snapshot
+	return s.installing || s.saving && s.noSpace == n.disk.Stats().NoSpace
+}
+
+// snapshotEnded is called when a snapshot is durable. The server has received it, or has taken it.
+func (n *Server) snapshotEnded(meta *raft.SnapshotMeta, received bool) {
+	b := &n.beliefs
+	b.snapshot.newest = max(b.snapshot.newest, meta.Index)
+	if !received {
+		b.snapshot.saving = false
+		return
+	}
+	b.snapshot.installing = false
+	b.seen.installed++
+	n.stateRestored(meta.Index, &meta.ConfState)
+}
+
+// SnapshotDecided is called after SnapshotAsked, with the server's answer.
+func (n *Server) SnapshotDecided(err error) {
+	if n == nil || !n.watcher.truths.judged || !n.isAlive() {
+		return
+	}
+	b, s := &n.beliefs, &n.beliefs.snapshot
+	taken, needless := s.asked, b.applied == s.newest
+	s.asked = false
+	switch {
+	case err == nil && (!taken || needless),
+		errors.Is(err, server.ErrNothingNew) && !needless,
+		errors.Is(err, server.ErrSnapshotPending) && (taken || !s.saving && !s.installing),
+		errors.Is(err, server.ErrSnapshotTooLarge) && taken,
+		errors.Is(err, vfs.ErrNoSpace) && (!taken || s.noSpace == n.disk.Stats().NoSpace),
+		errors.Is(err, server.ErrNotRunning):
+		n.untrue(checker.Liveness, "snapshot-not-as-asked", "is asked for a snapshot and returns the error %v. It has applied entry %d, has a snapshot up to entry %d, and has begun a new one: %t",
+			err, b.applied, s.newest, taken)
+	}
+}
