@@ -28,7 +28,8 @@ func comparesWithTruth(rule string) bool {
 	switch rule {
 	case "append-not-from-log", "log-overstated", "uncommitted-announced", "incarnation-repeated", "commit-understated", "commit-not-learned",
 		"fitting-append-refused", "vote-refused-without-reason", "lost-election-continued", "accepted-during-transfer", "transfer-not-as-asked",
-		"transfer-disregarded", "snapshot-not-as-asked", "change-differs", "committed-config-differs", "leader-not-elected":
+		"transfer-disregarded", "snapshot-not-as-asked", "snapshot-not-finished", "commit-told-otherwise",
+		"change-differs", "committed-config-differs", "leader-not-elected", "answered-twice":
 		return true
 	}
 	return strings.HasSuffix(rule, "-untrue")
@@ -37,6 +38,7 @@ func comparesWithTruth(rule string) bool {
 // beliefs has the facts about one process.
 type beliefs struct {
 	incarnation uint64
+	syncs       uint64         // of the disk that it has handled, or that were submitted before it began
 	startedAt   int64          // by the clock of its machine
 	hardState   raft.HardState // the last one that it was asked to write
 	lead        uint64         // of its last status
@@ -78,7 +80,7 @@ func (n *Server) beliefsBegin(initial *raft.InitialState) {
 	last := initial.Offset + uint64(len(initial.Entries))
 	joining := initial.ConfState.IsEmpty() || initial.JoinedAfter > 0
 	n.beliefs = beliefs{
-		incarnation: initial.Incarnation, startedAt: n.host.LocalTime(), hardState: initial.HardState, applied: initial.Applied,
+		incarnation: initial.Incarnation, syncs: n.beliefs.syncs, startedAt: n.host.LocalTime(), hardState: initial.HardState, applied: initial.Applied,
 		lost: initial.Lost, joining: joining, outside: joining && last <= initial.JoinedAfter,
 		snapshot: ownSnapshot{newest: initial.Snapshot.Index},
 	}
@@ -115,6 +117,9 @@ func (n *Server) judgeReady(rd *raft.Ready, st *raft.Status) {
 	}
 	if b.ballots.asking {
 		n.judgeAskedVoters(st)
+	}
+	if st.Commit > b.commit && st.Commit == st.LastIndex && st.Role == raft.StateLeader && n.watcher.config.OwnCore {
+		n.judgeUntoldCommit(st)
 	}
 	b.commit = st.Commit
 }

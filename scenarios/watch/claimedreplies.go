@@ -25,9 +25,10 @@ type clientFacts struct {
 
 // newestAttempt is the last attempt of a client's newest operation.
 type newestAttempt struct {
-	seq, via uint64
-	attempt  uint32
-	certain  bool // all attempts came in order and from the client, and the server refused none
+	seq, via   uint64
+	attempt    uint32
+	unanswered int  // requests for the operation, less its results
+	certain    bool // all attempts came in order and from the client, and the server refused none
 }
 
 func bitOfClient(id uint64) uint32 { return 1 << (id % 32) }
@@ -52,7 +53,10 @@ func (n *Server) clientAsked(r *client.Request) {
 	c.mustWait &^= bitOfClient(r.Client)
 	if a := &c.newest[r.Client%32]; r.Seq >= a.seq {
 		inOrder := r.Seq > a.seq || a.certain && (r.Attempt > a.attempt || r.Attempt == a.attempt && r.Via == a.via)
-		*a = newestAttempt{r.Seq, r.Via, r.Attempt, inOrder && r.Hops == 0}
+		if r.Seq > a.seq {
+			a.unanswered = 0
+		}
+		*a = newestAttempt{r.Seq, r.Via, r.Attempt, a.unanswered + 1, inOrder && r.Hops == 0}
 	}
 }
 
@@ -110,8 +114,14 @@ func (n *Server) judgeReplyClaims(r *client.Reply) {
 			n.untrue(checker.Routing, "reply-untrue", "refuses c%d#%d because it knows no leader, but it follows n%d", r.Client, r.Seq, lead)
 		}
 	}
-	if a.seq == r.Seq {
-		a.certain = false
+	if a.seq != r.Seq {
+		return
+	}
+	a.certain = false
+	if r.Status == client.ReplyOK {
+		if a.unanswered--; a.unanswered < 0 {
+			n.untrue(checker.Routing, "answered-twice", "sends the result of c%d#%d more often than it was asked for it", r.Client, r.Seq)
+		}
 	}
 }
 

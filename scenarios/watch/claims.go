@@ -71,8 +71,48 @@ func (n *Server) judgeAppendClaims(m *raft.Message) {
 	if m.Commit < n.beliefs.commit {
 		n.untrue(checker.Liveness, "commit-understated", "leads term %d and sends n%d an append with the commit index %d; its own is %d", m.Term, m.To, m.Commit, n.beliefs.commit)
 	}
+	n.judgeToldCommit(m)
 	if m.Quiet && len(m.Entries) > 0 || !m.Quiet && m.Round == 0 {
 		n.untrue(checker.Liveness, "request-untrue", "leads term %d and sends n%d an append with %d entries in round %d, which is quiet: %t", m.Term, m.To, len(m.Entries), m.Round, m.Quiet)
+	}
+}
+
+// toldCommit is what a leader knows about the commit index of a follower.
+type toldCommit struct {
+	index   uint64 // appends have told it that the entries up to here are committed
+	patient bool   // by its newest answer; see raft.Message.Patient
+}
+
+// answered is called when an answer of the follower arrives.
+func (t *toldCommit) answered(f *follower, m *raft.Message) {
+	if m.Round >= f.round && (m.Type == raft.MsgHeartbeatResp || m.Type == raft.MsgAppResp && m.Index >= f.acked) {
+		t.patient = m.Patient
+	}
+	if m.Reject || m.Type == raft.MsgSnapResp {
+		t.index = 0 // the appends may be lost
+	}
+}
+
+// judgeToldCommit checks that a quiet append has news for a follower that waits for them.
+func (n *Server) judgeToldCommit(m *raft.Message) {
+	if m.To > uint64(len(n.followers)) {
+		return
+	}
+	f, commit := &n.followers[m.To-1], min(m.Commit, m.Index+uint64(len(m.Entries)))
+	if m.Quiet && f.epoch == m.Epoch && !f.away && (f.told.patient || commit <= f.told.index && f.snapshot == 0) {
+		n.untrue(checker.Liveness, "commit-told-otherwise", "leads term %d and sends n%d an append only to say that entry %d is committed. It has told it of entry %d before, and n%d is patient: %t",
+			m.Term, m.To, commit, f.told.index, m.To, f.told.patient)
+	}
+	f.told.index = max(f.told.index, commit)
+}
+
+// judgeUntoldCommit is called when a leader has committed its whole log. It says that at once to each follower
+// that has acknowledged all of it and is not patient.
+func (n *Server) judgeUntoldCommit(st *raft.Status) {
+	for i := range n.followers {
+		if f := &n.followers[i]; f.told.index < st.Commit && !f.told.patient && f.acked == st.Commit && f.last == f.acked && f.waiting == 0 && !f.asked && !f.away {
+			n.untrue(checker.Liveness, "commit-told-otherwise", "leads term %d and does not tell n%d that entry %d is committed, although n%d has that entry and is not patient", st.Term, i+1, st.Commit, i+1)
+		}
 	}
 }
 

@@ -41,6 +41,8 @@
 //     leadership, and snapshots.go when snapshots are taken.
 //   - standing.go judges what followers do about a silent leader, overtaking.go what they do with
 //     appends that overtake each other, and readrounds.go how many messages reads cost.
+//   - beliefs.go, claims.go, claimedanswers.go and claimedreplies.go compare with the truth what servers
+//     believe and tell. outcomes.go and handovers.go judge what an operator gets.
 //   - periodic.go checks what a cluster must do without being asked.
 //   - deadlines.go checks what must be true after the faults, conclude.go what remains at the end.
 //

@@ -234,6 +234,7 @@ func (n *Server) ProcessEnded(how stage.DeathCause) {
 // SyncArrived is called before the server handles a completed sync.
 func (n *Server) SyncArrived(done disk.Completion) {
 	if n != nil {
+		n.beliefs.syncs++
 		n.writeCompleted(done)
 	}
 }

@@ -22,6 +22,7 @@ type follower struct {
 	// then sends it an append without entries, and waits for the answer.
 	asked   bool
 	refusal refusedAppend
+	told    toldCommit
 	waiting int // appends with entries since its last answer
 	// sent is the last entry that it was sent since it last refused an append, and last is the last
 	// entry of the newest append.
@@ -84,6 +85,7 @@ func (n *Server) followerAnswered(m *raft.Message) {
 		return
 	}
 	f.waiting = 0
+	f.told.answered(f, m)
 	switch {
 	case m.Type == raft.MsgHeartbeatResp:
 		f.repeats.excused()

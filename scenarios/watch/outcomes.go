@@ -220,6 +220,14 @@ func (n *Server) isBusyWithSnapshot() bool {
 	return s.installing || s.saving && s.noSpace == n.disk.Stats().NoSpace
 }
 
+// judgeSnapshotUnderWay checks a running server from time to time. A snapshot becomes durable by one sync
+// after the other. If the server waits for no sync, it will never finish the snapshot.
+func (n *Server) judgeSnapshotUnderWay() {
+	if s := &n.beliefs.snapshot; (s.saving || s.installing) && n.isBusyWithSnapshot() && n.beliefs.syncs == n.disk.Stats().Syncs {
+		n.untrue(checker.Liveness, "snapshot-not-finished", "has begun to save or to install a snapshot, which is not durable, but it waits for no sync of its disk")
+	}
+}
+
 // snapshotEnded is called when a snapshot is durable. The server has received it, or has taken it.
 func (n *Server) snapshotEnded(meta *raft.SnapshotMeta, received bool) {
 	b := &n.beliefs

@@ -54,6 +54,7 @@ func (w *Watcher) judgePeriodically() {
 			continue
 		}
 		n.judgeTransfer()
+		n.judgeSnapshotUnderWay()
 		n.judgeStall()
 		n.judgeStanding()
 		n.judgeJoint()

@@ -23,7 +23,7 @@ func (n *Server) processStarting(repaired bool) {
 	}
 	n.counted, n.upkeep = server.Counters{}, upkeep{idle: n.disk.IdleSyncs()}
 	n.kept = keptRequests{}
-	n.beliefs = beliefs{incarnation: n.beliefs.incarnation}
+	n.beliefs = beliefs{incarnation: n.beliefs.incarnation, syncs: n.disk.Stats().Syncs}
 	n.watcher.disks.processStarting(n)
 }
 
