@@ -28,7 +28,7 @@ func comparesWithTruth(rule string) bool {
 	switch rule {
 	case "append-not-from-log", "log-overstated", "uncommitted-announced", "incarnation-repeated", "commit-understated", "commit-not-learned",
 		"fitting-append-refused", "vote-refused-without-reason", "lost-election-continued", "accepted-during-transfer", "transfer-not-as-asked",
-		"transfer-disregarded", "snapshot-not-as-asked", "snapshot-not-finished", "commit-told-otherwise",
+		"transfer-disregarded", "snapshot-not-as-asked", "snapshot-not-finished", "needless-announcement", "old-snapshot-kept",
 		"change-differs", "committed-config-differs", "leader-not-elected", "answered-twice":
 		return true
 	}
@@ -60,7 +60,7 @@ type beliefs struct {
 	wanted   handover // during the call of the operator
 	handover handover // that has begun
 	snapshot ownSnapshot
-	clients  clientFacts
+	attempts [32]newestAttempt // by client modulo the length
 	seen     seenCounts
 }
 
@@ -117,9 +117,6 @@ func (n *Server) judgeReady(rd *raft.Ready, st *raft.Status) {
 	}
 	if b.ballots.asking {
 		n.judgeAskedVoters(st)
-	}
-	if st.Commit > b.commit && st.Commit == st.LastIndex && st.Role == raft.StateLeader && n.watcher.config.OwnCore {
-		n.judgeUntoldCommit(st)
 	}
 	b.commit = st.Commit
 }

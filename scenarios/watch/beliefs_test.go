@@ -8,6 +8,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
+	"raftsim/raft/storage"
 	"raftsim/sim/disk"
 )
 
@@ -18,13 +19,16 @@ func (followingHost) Dying() bool         { return false }
 func (followingHost) LocalTime() int64    { return 0 }
 func (followingHost) Status() raft.Status { return raft.Status{ID: 1, Term: 3, Lead: 2} }
 
-// countingDisk is a disk that has only counters.
+// countingDisk is a disk that has only counters and names.
 type countingDisk struct {
 	Disk
 	stats disk.Stats
+	names []string
 }
 
-func (d *countingDisk) Stats() disk.Stats { return d.stats }
+func (d *countingDisk) Stats() disk.Stats                      { return d.stats }
+func (d *countingDisk) ViewFiles() int                         { return len(d.names) }
+func (d *countingDisk) ViewFile(i int) (string, []byte, int64) { return d.names[i], nil, 0 }
 
 // The rules about what a server says besides its core. Package scenarios/world has cores that break the others.
 func TestClaimsOfServers(t *testing.T) {
@@ -40,11 +44,19 @@ func TestClaimsOfServers(t *testing.T) {
 		n.judgeReplyClaims(&client.Reply{Status: client.ReplyWho, Term: term, Members: client.AppendMembers(nil, index, ids)})
 	}
 	snapshot := func(n *Server) {
-		n.stateAdvanced(8, nil)
+		n.beliefs.applied = 8
 		n.SnapshotAsked(true)
 		n.snapshotBegun(&raft.SnapshotMeta{Index: 8, ConfState: conf})
 		n.SnapshotAsked(false)
 		n.SnapshotDecided(nil)
+	}
+	saved := func(n *Server, d *countingDisk, files ...uint64) {
+		snapshot(n)
+		n.snapshotEnded(&raft.SnapshotMeta{Index: 8}, false)
+		for _, index := range files {
+			d.names = append(d.names, storage.SnapshotName(index, 3))
+		}
+		n.judgeSnapshotsAtRest()
 	}
 	for _, tc := range []struct {
 		name, want string
@@ -77,15 +89,19 @@ func TestClaimsOfServers(t *testing.T) {
 			snapshot(n)
 			d.stats.Syncs++
 			n.SnapshotDecided(server.ErrSnapshotPending)
-			n.judgeSnapshotUnderWay()
+			n.judgeSnapshotsAtRest()
 		}},
-		{"a snapshot on a full disk", "", func(n *Server, d *countingDisk) { snapshot(n); d.stats.NoSpace++; n.judgeSnapshotUnderWay() }},
-		{"a snapshot that waits for nothing", "LIVE/snapshot-not-finished", func(n *Server, _ *countingDisk) { snapshot(n); n.judgeSnapshotUnderWay() }},
+		{"a snapshot on a full disk", "", func(n *Server, d *countingDisk) { snapshot(n); d.stats.NoSpace++; n.judgeSnapshotsAtRest() }},
+		{"a snapshot that waits for nothing", "LIVE/snapshot-not-finished", func(n *Server, _ *countingDisk) { snapshot(n); n.judgeSnapshotsAtRest() }},
+		{"only the new snapshot", "", func(n *Server, d *countingDisk) { saved(n, d, 8) }},
+		{"an old snapshot", "BOUND/old-snapshot-kept", func(n *Server, d *countingDisk) { saved(n, d, 7, 8) }},
+		{"an old snapshot of a leader", "", func(n *Server, d *countingDisk) { n.status.Role = raft.StateLeader; saved(n, d, 7, 8) }},
 		{"two snapshots at once", "LIVE/snapshot-not-as-asked", func(n *Server, _ *countingDisk) { snapshot(n); snapshot(n) }},
-		{"success without a snapshot", "LIVE/snapshot-not-as-asked", func(n *Server, _ *countingDisk) { n.stateAdvanced(8, nil); n.SnapshotDecided(nil) }},
+		{"success without a snapshot", "LIVE/snapshot-not-as-asked", func(n *Server, _ *countingDisk) { n.beliefs.applied = 8; n.SnapshotDecided(nil) }},
 		{"a wrong reason", "LIVE/snapshot-not-as-asked", func(n *Server, _ *countingDisk) { n.SnapshotDecided(server.ErrSnapshotPending) }},
 	} {
 		w, _, _ := newWaitingRun()
+		w.config.OwnCore = true
 		w.truths.reset(&Selection{})
 		n, d := w.servers[0], &countingDisk{}
 		n.host, n.disk = followingHost{}, d

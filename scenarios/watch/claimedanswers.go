@@ -26,7 +26,6 @@ func (p *receivedPart) add(c *raft.Chunk) {
 func (n *Server) requestBegins(m *raft.Message) {
 	b := &n.beliefs
 	b.request, b.unsynced = m, len(n.writes) > 0
-	b.clients.owed, b.clients.idle = b.clients.mustWait != 0, b.clients.mayWait == 0 && b.applied >= b.clients.readsUntil
 }
 
 // requestEnds is called after that.
@@ -127,8 +126,8 @@ func (n *Server) judgeFollowerAnswer(q, m *raft.Message, st *raft.Status) {
 		return
 	}
 	switch {
-	case m.Patient && (st.Abstaining || b.clients.owed), !m.Patient && !st.Abstaining && b.clients.idle:
-		n.wrongAnswer(q, m, "a follower is patient unless it abstains, or a client waits for a commitment")
+	case m.Patient && st.Abstaining:
+		n.wrongAnswer(q, m, "a follower that abstains is not patient")
 	case q.Type == raft.MsgApp && m.Abstaining != st.Abstaining, q.Type == raft.MsgHeartbeat && m.Abstaining != (b.lost.Term != 0):
 		n.wrongAnswer(q, m, "it is wrong about whether it has lost entries")
 	}

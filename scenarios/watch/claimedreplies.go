@@ -6,22 +6,10 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
-	"raftsim/raft/statemachine"
 	"raftsim/sim"
 )
 
 // This file compares with the truth what a server tells clients and fronts, and what its counters say.
-
-// clientFacts says what the clients of a process have asked. The sets have a bit for each client.
-type clientFacts struct {
-	newest [32]newestAttempt // by client modulo the length
-	// mayWait has all clients that wait here for a command. mustWait has only such clients.
-	mayWait, mustWait uint32
-	readsUntil        uint64 // no read waits for an entry after this one
-	// When the current message arrived, it was certain that a client waited for a commitment (owed), or
-	// that no client did (idle).
-	owed, idle bool
-}
 
 // newestAttempt is the last attempt of a client's newest operation.
 type newestAttempt struct {
@@ -31,8 +19,6 @@ type newestAttempt struct {
 	certain    bool // all attempts came in order and from the client, and the server refused none
 }
 
-func bitOfClient(id uint64) uint32 { return 1 << (id % 32) }
-
 // seenCounts counts what a process was seen to do.
 type seenCounts struct {
 	replies                                          [client.ReplyWho + 1]uint64 // by status
@@ -41,46 +27,12 @@ type seenCounts struct {
 
 // clientAsked is called before the server handles a request.
 func (n *Server) clientAsked(r *client.Request) {
-	c := &n.beliefs.clients
-	switch r.Kind {
-	case client.KindWho:
-		return
-	case client.KindRead:
-		n.readMayWait()
-	default:
-		c.mayWait |= bitOfClient(r.Client)
-	}
-	c.mustWait &^= bitOfClient(r.Client)
-	if a := &c.newest[r.Client%32]; r.Seq >= a.seq {
+	if a := &n.beliefs.attempts[r.Client%32]; r.Kind != client.KindWho && r.Seq >= a.seq {
 		inOrder := r.Seq > a.seq || a.certain && (r.Attempt > a.attempt || r.Attempt == a.attempt && r.Via == a.via)
 		if r.Seq > a.seq {
 			a.unanswered = 0
 		}
 		*a = newestAttempt{r.Seq, r.Via, r.Attempt, a.unanswered + 1, inOrder && r.Hops == 0}
-	}
-}
-
-// readMayWait is called when a read may begin to wait for a committed entry.
-func (n *Server) readMayWait() { n.beliefs.clients.readsUntil = n.watcher.judges.LedgerEnd() }
-
-// clientWaits is called when the server forwards a request, so that it must answer the client later.
-func (n *Server) clientWaits(r *client.Request) {
-	n.beliefs.seen.forwards++
-	if n.watcher.config.Server.MaxWaiting >= manyWaiting {
-		n.beliefs.clients.mustWait |= bitOfClient(r.Client)
-	}
-}
-
-// stateAdvanced is called when the state machine has executed an entry.
-func (n *Server) stateAdvanced(index uint64, outcomes []statemachine.Outcome) {
-	c := &n.beliefs.clients
-	n.beliefs.applied = index
-	for i := range outcomes {
-		o := &outcomes[i]
-		c.mustWait &^= bitOfClient(o.Client)
-		if o.Status == statemachine.StatusApplied && o.Seq >= c.newest[o.Client%32].seq {
-			c.mayWait &^= bitOfClient(o.Client)
-		}
 	}
 }
 
@@ -98,8 +50,7 @@ func (n *Server) judgeReplyClaims(r *client.Reply) {
 		n.judgeMembers(r.Members)
 		return
 	}
-	b.clients.mustWait &^= bitOfClient(r.Client)
-	a := &b.clients.newest[r.Client%32]
+	a := &b.attempts[r.Client%32]
 	switch ok := r.Status == client.ReplyOK; {
 	case (ok || r.Status == client.ReplyExpired) && r.Index != b.applied:
 		n.untrue(checker.Routing, "reply-untrue", "answers c%d#%d and names entry %d as the last that it has applied; that is entry %d", r.Client, r.Seq, r.Index, b.applied)

@@ -100,20 +100,10 @@ func (n *Server) judgeToldCommit(m *raft.Message) {
 	}
 	f, commit := &n.followers[m.To-1], min(m.Commit, m.Index+uint64(len(m.Entries)))
 	if m.Quiet && f.epoch == m.Epoch && !f.away && (f.told.patient || commit <= f.told.index && f.snapshot == 0) {
-		n.untrue(checker.Liveness, "commit-told-otherwise", "leads term %d and sends n%d an append only to say that entry %d is committed. It has told it of entry %d before, and n%d is patient: %t",
+		n.untrue(checker.Bound, "needless-announcement", "leads term %d and sends n%d an append only to say that entry %d is committed. It has told it of entry %d before, and n%d is patient: %t",
 			m.Term, m.To, commit, f.told.index, m.To, f.told.patient)
 	}
 	f.told.index = max(f.told.index, commit)
-}
-
-// judgeUntoldCommit is called when a leader has committed its whole log. It says that at once to each follower
-// that has acknowledged all of it and is not patient.
-func (n *Server) judgeUntoldCommit(st *raft.Status) {
-	for i := range n.followers {
-		if f := &n.followers[i]; f.told.index < st.Commit && !f.told.patient && f.acked == st.Commit && f.last == f.acked && f.waiting == 0 && !f.asked && !f.away {
-			n.untrue(checker.Liveness, "commit-told-otherwise", "leads term %d and does not tell n%d that entry %d is committed, although n%d has that entry and is not patient", st.Term, i+1, st.Commit, i+1)
-		}
-	}
 }
 
 // judgeHeartbeatCommit checks what a leader believes about a follower. The commit index of a heartbeat

@@ -344,7 +344,7 @@ func (n *Server) MessageEncoded(m *raft.Message, encoded []byte) {
 // RequestForwarded is called when the server forwards a request.
 func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests {
-		n.clientWaits(r)
+		n.beliefs.seen.forwards++
 		n.requestForwarded(to, r)
 	}
 }
@@ -420,7 +420,6 @@ func (n *Server) Configured(conf *raft.ConfState) {
 // ReadConfirmed is called when the server knows which state a read must see.
 func (n *Server) ReadConfirmed(client, seq, term uint64) {
 	if n != nil && !n.watcher.config.NoRequests {
-		n.readMayWait()
 		n.readConfirmed(client, seq, term)
 	}
 }

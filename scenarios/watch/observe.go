@@ -91,7 +91,7 @@ func (n *Server) applied(e *raft.Entry, outcomes []statemachine.Outcome, hash ui
 		w.addFinding(checker.SessionOrder, "no-outcome", n.id, fmt.Sprintf(
 			"n%d has applied entry %d, and its sessions do not say what became of it", n.id, e.Index))
 	}
-	n.stateAdvanced(e.Index, outcomes)
+	n.beliefs.applied = e.Index
 	w.story.applied(n, e.Index)
 	if w.states != nil {
 		n.traceEntry(e, outcomes, hash)

@@ -8,6 +8,7 @@ import (
 	"raftsim/faults"
 	"raftsim/raft"
 	"raftsim/raft/server"
+	"raftsim/raft/storage"
 	"raftsim/raft/vfs"
 	"raftsim/sim"
 )
@@ -148,7 +149,7 @@ func (n *Server) judgeConfigurationAt(index uint64, conf *raft.ConfState, doing 
 // stateRestored is called when the state machine begins again after an entry.
 func (n *Server) stateRestored(index uint64, conf *raft.ConfState) {
 	t, b := &n.watcher.truths, &n.beliefs
-	b.applied, b.configured, b.clients.mustWait = index, !conf.IsEmpty(), 0
+	b.applied, b.configured = index, !conf.IsEmpty()
 	switch {
 	case !b.configured || !t.judged:
 	case len(t.configurations) == 0:
@@ -194,6 +195,7 @@ type ownSnapshot struct {
 	saving     bool   // it has begun to save one, which is not durable yet
 	noSpace    uint64 // how often the disk had been full by then
 	installing bool
+	alone      bool // the disk must have no older snapshot than newest, and the judge has not looked yet
 	asked      bool // it has taken one during the call of the operator
 }
 
@@ -220,11 +222,23 @@ func (n *Server) isBusyWithSnapshot() bool {
 	return s.installing || s.saving && s.noSpace == n.disk.Stats().NoSpace
 }
 
-// judgeSnapshotUnderWay checks a running server from time to time. A snapshot becomes durable by one sync
-// after the other. If the server waits for no sync, it will never finish the snapshot.
-func (n *Server) judgeSnapshotUnderWay() {
-	if s := &n.beliefs.snapshot; (s.saving || s.installing) && n.isBusyWithSnapshot() && n.beliefs.syncs == n.disk.Stats().Syncs {
+// judgeSnapshotsAtRest checks a running server from time to time. A snapshot becomes durable by one sync
+// after the other. If the server waits for no sync, it will never finish the snapshot. A durable one
+// replaces the older ones.
+func (n *Server) judgeSnapshotsAtRest() {
+	s := &n.beliefs.snapshot
+	if (s.saving || s.installing) && n.isBusyWithSnapshot() && n.beliefs.syncs == n.disk.Stats().Syncs {
 		n.untrue(checker.Liveness, "snapshot-not-finished", "has begun to save or to install a snapshot, which is not durable, but it waits for no sync of its disk")
+	}
+	if !s.alone || s.saving {
+		return
+	}
+	s.alone = false
+	for i := range n.disk.ViewFiles() {
+		name, _, _ := n.disk.ViewFile(i)
+		if index, _, ok := storage.ParseSnapshotName(name); ok && index < s.newest {
+			n.untrue(checker.Bound, "old-snapshot-kept", "has a durable snapshot up to entry %d and sent no other one, but it keeps that of entry %d", s.newest, index)
+		}
 	}
 }
 
@@ -232,6 +246,7 @@ func (n *Server) judgeSnapshotUnderWay() {
 func (n *Server) snapshotEnded(meta *raft.SnapshotMeta, received bool) {
 	b := &n.beliefs
 	b.snapshot.newest = max(b.snapshot.newest, meta.Index)
+	b.snapshot.alone = n.watcher.truths.judged && n.watcher.config.OwnCore && n.status.Role != raft.StateLeader
 	if !received {
 		b.snapshot.saving = false
 		return

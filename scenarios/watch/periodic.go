@@ -54,7 +54,7 @@ func (w *Watcher) judgePeriodically() {
 			continue
 		}
 		n.judgeTransfer()
-		n.judgeSnapshotUnderWay()
+		n.judgeSnapshotsAtRest()
 		n.judgeStall()
 		n.judgeStanding()
 		n.judgeJoint()
