@@ -37,10 +37,18 @@ type Scenario struct {
 	Unsafe bool
 	// ByName marks a scenario that campaigns run only if it is named.
 	ByName bool
+	// Weight is its share of the runs of a campaign that only the time ends, 0 to 1000. 0 means UsualWeight.
+	Weight int
 	// smallCommands: Make limits commands to the size that the built-in map needs. Others may be
 	// larger, so Catalogue.Case lifts the limit for them.
 	smallCommands bool
 }
+
+// UsualWeight is the weight of a scenario without one. The built-in weights follow the scoreboard: see
+// TestWeightsFollowTheScoreboard.
+const UsualWeight = 4
+
+const weightMax = 1000
 
 func (s *Scenario) application() workload.Application {
 	if s.Application == nil {
@@ -104,6 +112,9 @@ func NewCatalogue(scenarios ...Scenario) (*Catalogue, error) {
 		}
 		if !workload.IsWord(s.Name) {
 			return nil, fmt.Errorf("scenario %d: name %q must be one word of letters, digits, '-', '_' and '.'", i+1, s.Name)
+		}
+		if s.Weight < 0 || s.Weight > weightMax {
+			return nil, fmt.Errorf("scenario %q: weight %d must be 0 to %d", s.Name, s.Weight, weightMax)
 		}
 		if first, _ := c.Lookup(s.Name); first != s {
 			return nil, fmt.Errorf("scenario %q appears twice", s.Name)

@@ -16,12 +16,14 @@ import (
 // Config says which runs a campaign makes, and how.
 type Config struct {
 	Catalogue *scenarios.Catalogue
-	Scenarios []string      // in the order of the runs; at least one
-	Seeds     Range         // of every scenario
-	Shard     Shard         // the part of Seeds to run; the zero value runs all
-	Time      time.Duration // start no new runs after this time; at least one is made; 0: no limit
-	Workers   int           // 0: one per core
-	Set       []string      // assignments of options, in the format of scenarios.Options.Set
+	Scenarios []string // in the order of the runs; at least one
+	Seeds     Range    // of every scenario
+	Shard     Shard    // the part of Seeds to run; the zero value runs all
+	// Time: start no new runs after this time; at least one is made; 0: no limit. If Seeds has no end, the
+	// scenarios then share the runs by their weights.
+	Time    time.Duration
+	Workers int      // 0: one per core
+	Set     []string // assignments of options, in the format of scenarios.Options.Set
 	// Hang: report a run that takes longer, and continue with the others; 0: no limit.
 	Hang time.Duration
 	// StopAt has properties ("ES") and rules ("ES/two-votes-in-term"). The campaign ends with the
@@ -168,7 +170,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	if uint64(c.Workers) > total {
 		c.Workers = int(max(total, 1))
 	}
-	t := &team{config: c, total: total, begun: time.Now(), results: make(chan result, 4*c.Workers)}
+	t := &team{config: c, total: total, turns: c.round(), begun: time.Now(), results: make(chan result, 4*c.Workers)}
 	t.today = t.begun
 	ctx, t.cancel = context.WithCancel(ctx)
 	defer t.cancel()
@@ -207,12 +209,6 @@ func (c *Config) total() uint64 {
 	return low
 }
 
-// at returns the scenario and the seed of run i.
-func (c *Config) at(i uint64) (scenario int, seed uint64) {
-	k := uint64(len(c.Scenarios))
-	return int(i % k), c.Shard.seed(c.Seeds, i/k)
-}
-
 // Case makes the case of a scenario and a seed, and sets options. An error is a mistake of the
 // caller. It is a *RefusedError if only the options in set do not fit this case.
 func Case(cat *scenarios.Catalogue, scenario string, seed uint64, set []string) (*scenarios.Case, error) {
@@ -241,6 +237,7 @@ func Exceeds(part, whole uint64, share sim.Ratio) bool {
 type team struct {
 	config   Config
 	total    uint64
+	turns    []turn
 	begun    time.Time
 	awake    *awake // for how long the runs could run since then
 	deadline time.Time

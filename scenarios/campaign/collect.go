@@ -191,7 +191,7 @@ func (c *collector) watch(ctx context.Context, now time.Duration) {
 		if !gone {
 			continue
 		}
-		k, seed := t.config.at(index)
+		k, seed := t.at(index)
 		c.add(result{index: index, err: &RunError{Scenario: t.config.Scenarios[k], Seed: seed, Err: &HangError{After: t.config.Hang, Where: placeOf(w.name)}}})
 		if c.hanging++; c.hanging >= hangingMost {
 			t.stop.Store(true)
@@ -239,7 +239,7 @@ func (c *collector) add(r result) {
 		}
 	}
 	if r.result != nil {
-		k, _ := c.team.config.at(r.index)
+		k, _ := c.team.at(r.index)
 		c.team.config.Known.Accept(c.team.config.Scenarios[k], r.result, c.team.today)
 		if r.err != nil && r.result.Verdict == scenarios.Pass {
 			// The hang is known, but no judge has checked the whole run.
@@ -275,7 +275,7 @@ func (c *collector) addRest() {
 }
 
 func (c *collector) run(r result) Run {
-	k, seed := c.team.config.at(r.index)
+	k, seed := c.team.at(r.index)
 	return Run{
 		Scenario: c.summary.Scenarios[k], Seed: seed, Verdict: r.result.Verdict, Signature: r.result.Signature, Digest: r.result.Digest,
 		Identity: r.result.Identity(),
@@ -317,7 +317,7 @@ func (c *collector) sum(r result) {
 			s.Unanswered.First, s.Unanswered.Why = run, res.Undecided
 		}
 	}
-	k, _ := c.team.config.at(r.index)
+	k, _ := c.team.at(r.index)
 	s.Totals[k].Add(res)
 	countKnown(s.Known, run.Scenario, res)
 	s.countHidden(run, res)

@@ -80,7 +80,7 @@ func (c *collector) count(r result) {
 		return
 	}
 	if r.result == nil {
-		k, seed := c.team.config.at(r.index)
+		k, seed := c.team.at(r.index)
 		journal.Count(Run{Scenario: c.summary.Scenarios[k], Seed: seed}, nil, r.err)
 		return
 	}

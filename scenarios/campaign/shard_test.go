@@ -14,7 +14,7 @@ func TestShardsMakeAllRuns(t *testing.T) {
 	}
 	runs := func(c Config) (all []run) {
 		for i := range c.total() {
-			scenario, seed := c.at(i)
+			scenario, seed := (&team{config: c, turns: c.round()}).at(i)
 			all = append(all, run{scenario, seed})
 		}
 		return all
@@ -46,11 +46,11 @@ func TestShardsOfOpenRanges(t *testing.T) {
 	for number := uint64(1); number <= 3; number++ {
 		c := Config{Seeds: Range{7, math.MaxUint64}, Shard: Shard{number, 3}, Scenarios: []string{"calm"}}
 		for i := range uint64(5) {
-			if _, seed := c.at(i); seed != 6+number+3*i {
+			if _, seed := (&team{config: c, turns: c.round()}).at(i); seed != 6+number+3*i {
 				t.Errorf("shard %s: run %d has seed %d, want %d", c.Shard, i, seed, 6+number+3*i)
 			}
 		}
-		if _, last := c.at(c.total() - 1); last < math.MaxUint64-2 {
+		if _, last := (&team{config: c, turns: c.round()}).at(c.total() - 1); last < math.MaxUint64-2 {
 			t.Errorf("shard %s ends at seed %d", c.Shard, last)
 		}
 	}

@@ -72,7 +72,7 @@ func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, index 
 			return
 		}
 		c := &w.team.config
-		k, seed := c.at(index)
+		k, seed := w.team.at(index)
 		w.team.results <- result{index: index, err: &RunError{Scenario: c.Scenarios[k], Seed: seed, Err: errEnded}}
 		go w.work(ctx)
 	}()
@@ -83,7 +83,7 @@ func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, index 
 
 func (w *worker) make(runner *scenarios.Runner, index uint64) (*scenarios.Result, *RunError) {
 	c := &w.team.config
-	k, seed := c.at(index)
+	k, seed := w.team.at(index)
 	name := c.Scenarios[k]
 	res, err := protect(func() (*scenarios.Result, error) {
 		made, err := Case(c.Catalogue, name, seed, c.Set)

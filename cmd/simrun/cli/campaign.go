@@ -100,7 +100,7 @@ goes on after the last checkpoint. See also merge and report.`,
 	flags.StringVar(&f.seeds, "seeds", "1-100", "`range` of seeds: A-B, A- (from A on), one seed, or random; with --time, the default is 1-")
 	addSeedNames(cmd, "seeds")
 	flags.StringVar(&f.shard, "shard", "", "run only part `I/N` of the seeds, like 2/3; together, the parts 1/N to N/N make all runs")
-	flags.DurationVar(&f.time, "time", 0, "start no new runs after this long (at least one is made)")
+	flags.DurationVar(&f.time, "time", 0, "start no new runs after this long (at least one is made); without a last seed, scenarios that find more bugs get more runs")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
 	flags.StringVar(&f.out, "out", "simrun-out", "`folder` for seed files; created with the first file")
 	flags.StringArrayVar(&f.ignore, "ignore", nil, "do not count violations of these `rules` or properties, like LIVE/no-leader,BOUND; may be repeated")
