@@ -210,14 +210,18 @@ func (r *Replica) recover(in *Instance) {
 
 // report answers Recover with the state of the command.
 func (r *Replica) report(in *Instance, m *Message) {
-	if m.Ballot > in.Promised {
+	higher := m.Ballot > in.Promised
+	if higher {
 		r.promise(in, m.Ballot)
 		r.Save(in)
-		r.Tell(Promised, in)
 	}
 	answer := r.Draft(RecoverOK, in, m.Ballot)
 	answer.State, answer.Bytes = in.State, in.Payload
 	r.Env.Send(m.From, answer)
+	if n := r.Noting(Promised, in); higher {
+		n.Report = &answer.State
+		r.Env.Note(n)
+	}
 }
 
 // collect notes an answer to Recover. A value that was committed in a lower ballot is the newest vote in each majority.

@@ -65,7 +65,8 @@ type Note struct {
 	Instance  *Instance // nil if the event is about no command
 	Value     Value
 	Execution Execution
-	Other     ID // an obstacle
+	Report    *State // in an answer to Recover
+	Other     ID     // an obstacle
 	Peer      int
 	Servers   Set
 	// First and Last are slots.

@@ -85,3 +85,24 @@ func TestSlotWithoutACommand(t *testing.T) {
 	g.wantEvent(2, paxos.FoundNothing)
 	g.wantOrder(2, y)
 }
+
+// The old sequencer gets a snapshot whose slots have another order than its own. Its last slot names no new command.
+func TestOldSlotsBehindASnapshotInventNoCommand(t *testing.T) {
+	g := settled(t, 3)
+	for range 6 {
+		g.put(1, 1)
+	}
+	g.deliver(only(paxos.Accept, g.put(3, 1), 1, 2))
+	g.timeout(2)
+	g.deliver(among(2, 3))
+	for range 5 {
+		g.put(2, 1)
+		g.deliver(among(2, 3))
+	}
+	g.servers[2].SendSnapshot(1)
+	g.deliver(func(l letter) bool { return l.kind == paxos.Snapshot })
+	g.wantEvent(1, paxos.Installed)
+	if g.timeout(1); g.servers[1].High[3] != 1 {
+		t.Errorf("n3 has proposed one command, and n1 knows of %v", g.servers[1].High)
+	}
+}

@@ -99,14 +99,14 @@ func checkForm(rule string) error {
 }
 
 // CheckRule returns an error if no run can break this property ("ES") or rule
-// ("ES/two-votes-in-term"). It refuses rules that are not in [checker.Rules], unless the catalogue
+// ("ES/two-votes-in-term"). It refuses rules that no built-in system has, unless the catalogue
 // has a user-defined protocol or application, whose judges may have their own rules. A nil
 // catalogue means the built-in one.
 func CheckRule(cat *scenarios.Catalogue, rule string) error {
 	if err := checkForm(rule); err != nil {
 		return err
 	}
-	some := strings.HasSuffix(rule, "*") && slices.ContainsFunc(checker.Rules(), func(r checker.Rule) bool { return isAbout(rule, r.Signature()) })
+	some := slices.ContainsFunc(builtinRules(), func(r checker.Rule) bool { return isAbout(rule, r.Signature()) })
 	if _, ok := checker.RuleOf(rule); ok || some || !strings.Contains(rule, "/") || cat != nil && hasOwnRules(cat) {
 		return nil
 	}
@@ -114,6 +114,17 @@ func CheckRule(cat *scenarios.Catalogue, rule string) error {
 		return fmt.Errorf("no judge has the rule %q: did you mean %q?", rule, near)
 	}
 	return fmt.Errorf("no judge has the rule %q: simrun list --rules shows all rules", rule)
+}
+
+// builtinRules returns the rules of package checker, and those of the built-in protocols.
+func builtinRules() []checker.Rule {
+	all := checker.Rules()
+	for _, s := range scenarios.Builtin() {
+		if own, ok := s.Protocol.(scenarios.Describer); ok {
+			all = append(all, own.Describe().Rules...)
+		}
+	}
+	return all
 }
 
 // hasOwnRules reports whether a scenario has a user-defined protocol or application. Built-in rules
@@ -135,7 +146,7 @@ func hasOwnRules(cat *scenarios.Catalogue) bool {
 func meant(rule string) string {
 	name := rule[strings.IndexByte(rule, '/')+1:]
 	var signatures []string
-	for _, r := range checker.Rules() {
+	for _, r := range builtinRules() {
 		if r.Name == name {
 			return r.Signature()
 		}

@@ -127,7 +127,7 @@ func (p *sitesParser) addName(names []string, name, of string, line int) ([]stri
 	case sim.Printable(name) != name:
 		return nil, p.fail(line, "the name %q must not have control or invisible characters", name)
 	case indexOf(names, name) >= 0:
-		return nil, p.fail(line, "two %ss have the name %q: each site must have one row and one column", of, name)
+		return nil, p.fail(line, "two %ss have the name %q: the table must be a matrix, with one row and one column for each site", of, name)
 	case len(names) == network.MaxSites:
 		return nil, p.fail(line, "%q is %s %d: the table must have %d to %d sites", name, of, len(names)+1, sitesLeast, network.MaxSites)
 	}
@@ -186,6 +186,9 @@ func (p *sitesParser) readTrips() error {
 			trip, problem := parseTrip(row.cell(i+1), p.sheet.separator)
 			if problem != "" {
 				return p.fail(row.line, "the round trip from %s to %s is %.*q: %s", p.names[a], p.names[b], nameMost, row.cell(i+1), problem)
+			}
+			if back := p.trips[b][a]; min(trip, back) > 0 && max(trip, back) > 2*min(trip, back)+5*time.Millisecond {
+				return p.fail(row.line, "the round trip from %s to %s is %v, but that from %[2]s to %[1]s is %[4]v: both must be about the same", p.names[a], p.names[b], trip, back)
 			}
 			p.trips[a][b] = trip
 			p.full = p.full || trip > 0 && p.trips[b][a] > 0

@@ -60,6 +60,7 @@ func TestWrongSites(t *testing.T) {
 		"\n,A,B,C\nA,,20,52\n\nB,20,,68\nC,,68,\n":   ":6: the round trip from C to A is missing",
 		",A,B,C\nA\nB,20\nC,,68\n":                   ":4: the round trip from C to A is missing",
 		",A,B,a\nA,,20,52\nB,,,68\n":                 `:1: two columns have the name "a"`,
+		",A,B,C\nA,,80,52\nB,800,,68\n":              `:3: the round trip from B to A is 800ms, but that from A to B is 80ms`,
 		",A,B,C\nA,,20,52\nA,,,68\n":                 `:3: two rows have the name "A"`,
 		",A,B,C\nA,,20,52\n,,,68\n":                  ":3: a row has no name",
 		",A,B,Tokyo\nA,,1,2\nB,1,,3\nTokio,2,3,1\n":  `:4: "Tokio" has a row, but no column: the columns are A, B, Tokyo`,

@@ -14,6 +14,7 @@ type decisions struct {
 	world    *World
 	commands [paxos.MaxServers + 1][]decision // by coordinator and number
 	highest  paxos.Vector                     // has all committed commands
+	proposed paxos.Vector
 	keys     []keyHistory
 	slots    []slot
 	answered []paxos.ID // SDPaxos: the commands that were answered before their execution
@@ -44,7 +45,7 @@ type slot struct{ by, server int }
 
 func (d *decisions) reset(w *World) {
 	d.world, d.highest, d.slots, d.firsts = w, paxos.Vector{}, d.slots[:0], d.firsts[:0]
-	d.answered, d.settled = d.answered[:0], 0
+	d.answered, d.settled, d.proposed = d.answered[:0], 0, paxos.Vector{}
 	for s := range d.commands {
 		d.commands[s] = d.commands[s][:0]
 	}

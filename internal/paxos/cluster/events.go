@@ -14,7 +14,7 @@ type event struct {
 	kind      string // in the record; "": the name
 	// text has these words in braces: id and ballot of the command; op, its operation; value, its state here;
 	// proposal, of the round; quorum, voter, voted, unchanged, first, obstacles, of the round too; view, of the
-	// server; and the fields of the note: other, peer, servers, executed (Value), from (First), last.
+	// server; and the fields of the note: other, peer, servers, report, executed (Value), from (First), last.
 	text string
 }
 

@@ -73,7 +73,7 @@ func (n *node) Deliver(ev sim.Event) {
 	case stage.EventTimer:
 		if n.Alarm.Rang(ev.At); n.up && n.now() >= n.server.Deadline() {
 			n.call(func() { n.server.Tick(n.now()) })
-			n.judgeMemory()
+			n.judgeLogs()
 		}
 	case stage.EventSync:
 		if done, ok := n.Disk.Complete(ev.Payload); ok && n.up && done.Incarnation == n.Disk.Incarnation() {
@@ -183,9 +183,14 @@ func (n *node) kill(how stage.DeathCause, down time.Duration) {
 	}
 }
 
-// judgeMemory checks that pruning works.
-func (n *node) judgeMemory() {
-	o := &n.world.options
+// judgeLogs checks that pruning works, and that the logs have only commands that exist. A place for a future
+// command would put that one before commands that are already answered.
+func (n *node) judgeLogs() {
+	o, high := &n.world.options, &n.replica().High
+	if proposed := &n.world.decisions.proposed; n.up && !proposed.Covers(high) {
+		n.world.violate(checker.StateMachineSafety, "command-invented", n.id(), checker.Evidence{Kind: kindInstalled, Node: uint64(n.Proc)},
+			"n%d has logs up to %v, but the servers have proposed only %v", n.Proc, *high, *proposed)
+	}
 	if held, most := n.replica().Held(), n.loaded+o.Servers*(o.Retain+o.Span()); n.up && held > most {
 		n.world.violate(checker.Bound, "too-many-commands", n.id(), checker.Evidence{}, "n%d holds %d commands; its options allow %d", n.Proc, held, most)
 	}
@@ -233,6 +238,7 @@ func (h host) Note(note *paxos.Note) {
 	case paxos.Ordered:
 		w.decisions.ordered(h.id(), note.Last, note.Peer)
 	case paxos.Proposed, paxos.ProposedAgain:
+		w.decisions.proposed.Add(note.Instance.ID)
 		w.decisions.of(note.Instance.ID).after = len(w.decisions.answered)
 	case paxos.AnsweredWithMajority, paxos.AnsweredWithTwo:
 		w.decisions.answered = append(w.decisions.answered, note.Instance.ID)

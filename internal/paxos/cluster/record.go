@@ -93,6 +93,8 @@ func (n *node) word(name string, note *paxos.Note) any {
 		return note.First
 	case "last":
 		return note.Last
+	case "report":
+		return n.reportText(note.Report)
 	case "other":
 		if note.Other.Server == 0 {
 			return "no obstacle"
@@ -123,8 +125,6 @@ func (n *node) wordOfCommand(name string, in *paxos.Instance, e paxos.Event) any
 		return n.valueText(&in.Value)
 	case "proposal":
 		return n.valueText(&round.Value)
-	case "report":
-		return n.reportText(in)
 	case "quorum":
 		return round.Quorum
 	case "unchanged":
@@ -151,7 +151,7 @@ func (n *node) valueText(v *paxos.Value) string {
 	return "with " + v.Deps.String()
 }
 
-func (n *node) reportText(in *paxos.Instance) string {
+func (n *node) reportText(in *paxos.State) string {
 	switch {
 	case in.Phase == paxos.Accepted:
 		return fmt.Sprintf("its vote of ballot %d %s", in.Voted, n.valueText(&in.Value))
@@ -199,7 +199,7 @@ func (n *node) recordState() {
 	case n.Paused():
 		status, text = "paused", "paused"
 	case n.leads():
-		text, values = fmt.Sprintf("sequencer of view %d; %s%s", r.View, n.slotsText(), n.openText()), []any{"role", "leader"}
+		text, values = fmt.Sprintf("sequencer of view %d; %s%s", r.View, n.slotsText(), n.openText()), []any{"role", "leader", "term", r.View}
 	case n.world.protocol == SDPaxos:
 		text = fmt.Sprintf("view %d; %s%s", r.View, n.slotsText(), n.openText())
 	default:

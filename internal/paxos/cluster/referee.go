@@ -14,14 +14,18 @@ import (
 
 // referee ends the faults, and demands progress in two steps. The run ends as soon as it has seen both.
 //
-// In the first half of the last phase, a minority may stay down. Each client must complete a write. Then all clients
+// Time is up when no answer that it waits for has come for half of the last phase. So slow servers break no rule.
+//
+// At first, a minority may stay down. Each client must complete a write. Then all clients
 // write to one key without end. When each has an answer, all running servers must execute what is committed by then.
 // A livelock of EPaxos would end with the load, so a quiet cluster cannot show it.
 //
-// Then the minority returns, and the clients read all keys. All servers must reach the same state.
+// Then the minority returns, and the clients read. All servers must reach the same state.
 type referee struct {
 	world      *World
 	began      sim.Time
+	steps      int          // answers that it has waited for
+	stepped    sim.Time     // when it saw the last one
 	loaded     bool         // the clients write without end
 	answered   sim.Time     // when each client had an answer under load; 0: not yet
 	due        paxos.Vector // the commands that were committed when all clients had their answers
@@ -38,9 +42,12 @@ const executionTimeouts = 20
 func (r *referee) EndFaults() {
 	w := r.world
 	w.stage.EndFaults()
-	r.began = w.stage.Kernel.Now()
+	r.began, r.stepped = w.stage.Kernel.Now(), w.stage.Kernel.Now()
 	absent := r.absent()
 	w.counts.Absences += uint64(absent.Len())
+	if absent != 0 && w.stage.Events != nil {
+		w.stage.Events.Add(0, kind.KeptDown, fmt.Sprintf("%v must stay down for a while: the other servers must make progress alone", absent), "servers", absent.String(), "mark", 1)
+	}
 	for _, n := range w.nodes {
 		if absent.Has(n.Proc) {
 			n.kill(stage.Crashed, 0)
@@ -71,15 +78,15 @@ func (r *referee) absent() faults.Side {
 // Deadline implements stage.Rules. The referee looks twice in each timeout.
 func (r *referee) Deadline(int) {
 	w := r.world
-	k, limit := &w.stage.Kernel, w.config.Liveness
-	if !r.progressed {
-		limit /= 2
+	k := &w.stage.Kernel
+	if steps := w.session.steps(); steps > r.steps {
+		r.steps, r.stepped = steps, k.Now()
 	}
-	late := k.Now() >= r.began.Add(limit)
+	late := k.Now() >= r.stepped.Add(w.config.Liveness/2)
 	if r.progressed {
 		r.converged = r.demandConvergence(late)
 	} else if r.progressed = r.demandProgress(late); r.progressed {
-		late = false
+		late, r.stepped = false, k.Now()
 		for _, n := range w.nodes {
 			n.restart()
 		}
@@ -88,7 +95,7 @@ func (r *referee) Deadline(int) {
 		w.stage.End()
 		return
 	}
-	k.ScheduleTimer(sim.Event{At: min(k.Now().Add(w.unit()/2), r.began.Add(w.config.Liveness)), To: stage.RefereeProc, Kind: stage.EventDeadline})
+	k.ScheduleTimer(sim.Event{At: k.Now().Add(w.unit() / 2), To: stage.RefereeProc, Kind: stage.EventDeadline})
 }
 
 // demandProgress reports whether the first step is complete. If it is not, and time is up, that is a violation.
@@ -127,7 +134,7 @@ func (r *referee) hasAnswers(due int, late bool) bool {
 			if late {
 				r.recordWaits()
 				w.violate(checker.Liveness, "no-progress", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()),
-					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, due, w.config.Liveness/2)
+					"c%d completed %d of %d new writes within %v after all faults ended", cl.ID(), answers, due, w.stage.Kernel.Now().Sub(r.began))
 			}
 			return false
 		}
@@ -142,7 +149,7 @@ func (r *referee) demandConvergence(late bool) bool {
 		if !w.session.finished(cl.ID()) {
 			if late {
 				r.recordWaits()
-				w.violate(checker.Liveness, "operation-without-end", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()), "c%d has not read all keys at the end of the run", cl.ID())
+				w.violate(checker.Liveness, "operation-without-end", 0, checker.Evidence{}.With(cl.ID(), cl.Pending()), "c%d has not done its last reads at the end of the run", cl.ID())
 			}
 			return false
 		}

@@ -18,6 +18,7 @@ func Rules(p Protocol) []checker.Rule {
 			checker.Rule{Property: checker.Linearizability, Name: "answered-too-early", Doc: "A write that is answered before its execution comes before all later commands; one has overtaken it."})
 	}
 	return append(all, []checker.Rule{
+		{Property: safety, Name: "command-invented", Doc: "A log has only commands that their coordinators have proposed; it has another one."},
 		{Property: safety, Name: "executed-without-commit", Doc: "A server executes only committed commands; no server had committed this one."},
 		{Property: safety, Name: "different-order", Doc: "All servers execute commands that conflict in one order, and each one once; two executions differ."},
 		{Property: safety, Name: "different-result", Doc: "A command has the same result on all servers; two results differ."},

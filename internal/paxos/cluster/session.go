@@ -2,11 +2,11 @@ package cluster
 
 import (
 	"fmt"
-	"math"
 
 	"raftsim/internal/kind"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios/stage"
+	"raftsim/scenarios/watch"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -14,7 +14,7 @@ import (
 // session is the key-value workload with its own last phase, and with events for the record.
 //
 // After the faults, each client writes to key 0 once, and then again and again. They stop only when the servers have shown
-// progress under this load. Then each client reads every key.
+// progress under this load. Then each client reads some keys.
 type session struct {
 	workload.Session
 	world   *World
@@ -63,17 +63,32 @@ func (s *session) Final(client, k uint64) (int64, bool) {
 	if p.writes == 0 {
 		return s.put, k == 0 || s.world.referee.loaded
 	}
-	key := int(k) - p.writes
-	return s.gets[min(key, len(s.gets)-1)], key < s.world.config.Plan.Keys
+	read := int(k) - p.writes
+	return s.gets[(int(client-1)*maxReads+read)%s.world.config.Plan.Keys], read < s.reads()
+}
+
+// maxReads is the highest number of keys that a client reads at the end.
+const maxReads = 8
+
+func (s *session) reads() int { return min(s.world.config.Plan.Keys, maxReads) }
+
+// steps counts the answers that the referee waits for.
+func (s *session) steps() (sum int) {
+	for _, p := range s.clients {
+		if sum += min(p.answers, 2); p.writes > 0 {
+			sum += max(0, p.answers-p.writes)
+		}
+	}
+	return sum
 }
 
 // Finals implements workload.Session.
-func (s *session) Finals() (owed, brisk uint64) { return 1, math.MaxUint64 }
+func (s *session) Finals() (owed, brisk uint64) { return 1, 1 }
 
-// finished reports whether a client has read all keys.
+// finished reports whether a client has done its last reads.
 func (s *session) finished(client uint64) bool {
 	p := &s.clients[client]
-	return p.writes > 0 && p.answers == p.writes+s.world.config.Plan.Keys
+	return p.writes > 0 && p.answers == p.writes+s.reads()
 }
 
 // Invoke implements workload.Session.
@@ -94,7 +109,7 @@ func (s *session) Complete(client, seq, step, version uint64, result []byte) err
 	}
 	err := s.Session.Complete(client, seq, step, 0, result)
 	if w := s.world; w.told() {
-		answer := string(s.Interpret(nil, client, seq, result))
+		answer := string(s.Session.(watch.Answerer).Answer(nil, client, seq))
 		values := []any{"number", seq, "answer", answer}
 		if events := w.stage.Events; events != nil && events.Current() != nil {
 			values = append(values, "server", events.Current().Str("from"))

@@ -138,6 +138,7 @@ func (w *World) addClients() error {
 		cfg.Servers = append(cfg.Servers, uint64(n.Proc))
 	}
 	kinds := workload.EventKinds{Message: stage.EventMessage, Timer: stage.EventTimer, Final: stage.EventLastOperations}
+	c.Pace.Walk = min(max(c.Pace.Pause, w.unit()/50), w.unit()/2) // the pause in the last phase
 	w.clients = resize(w.clients, c.Plan.Clients)
 	for i, cl := range w.clients {
 		proc := stage.ClientBase + sim.ProcID(i+1)
@@ -165,6 +166,9 @@ func (w *World) conclude() *world.Outcome {
 		order = w.decisions.order(&w.session)
 	}
 	o := &world.Outcome{Steps: k.Steps(), End: k.Now(), Unfinished: w.stage.Unfinished, Judgement: w.session.Judge(order, w.config.Budget)}
+	if !w.referee.converged && !w.stage.Ended() {
+		o.CutOff = "the servers still made progress when the last phase ended. Use a larger run.liveness_timeouts"
+	}
 	o.Broken = o.Judgement.Contradiction
 	o.Violations = append(append(o.Violations, w.stage.Findings.All()...), o.Judgement.Violations...)
 	o.Counts, o.Own = w.counts.Counts, w.counts.own(w.protocol)

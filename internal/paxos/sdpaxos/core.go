@@ -63,10 +63,14 @@ func (c *Core) length() uint32 { return c.pruned + uint32(len(c.slots)) }
 // after returns the slots after one, which must not be below the last pruned one.
 func (c *Core) after(slot uint32) []byte { return c.slots[slot-c.pruned:] }
 
-// placed returns the commands that have a slot in the log.
+// placed returns the commands that have a slot in the log. Uncommitted slots of an earlier view do not count: behind
+// a snapshot of a later view, they could name commands that do not exist.
 func (c *Core) placed() paxos.Vector {
-	all := c.Executed
-	for _, server := range c.after(all.Len()) {
+	all, last := c.Executed, c.length()
+	if c.accepted != c.View {
+		last = c.commit
+	}
+	for _, server := range c.after(all.Len())[:last-all.Len()] {
 		all[server]++
 	}
 	return all
