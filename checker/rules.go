@@ -449,7 +449,7 @@ var rules = [...]row{
 	{Routing, "reply-untrue", toAnswer,
 		"A reply or beacon has the term, the leader and the last applied entry of its server, and a result goes to the newest attempt; this one does not."},
 	{Routing, "answered-twice", toAnswer,
-		"A server sends the result of an operation at most once for each request; it sent it more often."},
+		"A server sends the result of a read that bypasses the log at most once for each request; it sent it more often."},
 	{Routing, "members-untrue", toAnswer,
 		"A server lists the members as of the last entry that it has applied; it listed others."},
 	{Routing, "request-swallowed", toAnswer,

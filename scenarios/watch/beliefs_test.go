@@ -35,7 +35,7 @@ func TestClaimsOfServers(t *testing.T) {
 	conf := raft.ConfState{Voters: []uint64{1, 2}, Learners: []uint64{3}}
 	start := raft.InitialState{ConfState: conf, Applied: 7, Snapshot: raft.SnapshotMeta{Index: 7}, Incarnation: 4}
 	ask := func(n *Server, attempt uint32) {
-		n.clientAsked(&client.Request{Kind: client.KindCommand, Client: 1, Seq: 5, Attempt: attempt})
+		n.clientAsked(&client.Request{Kind: client.KindRead, Client: 1, Seq: 5, Attempt: attempt})
 	}
 	result := func(n *Server, attempt uint32, leader, index uint64) {
 		n.judgeReplyClaims(&client.Reply{Status: client.ReplyOK, Client: 1, Seq: 5, Attempt: attempt, Leader: leader, Index: index})

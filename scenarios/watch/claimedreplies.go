@@ -16,6 +16,7 @@ type newestAttempt struct {
 	seq, via   uint64
 	attempt    uint32
 	unanswered int  // requests for the operation, less its results
+	read       bool // it bypasses the log
 	certain    bool // all attempts came in order and from the client, and the server refused none
 }
 
@@ -32,7 +33,7 @@ func (n *Server) clientAsked(r *client.Request) {
 		if r.Seq > a.seq {
 			a.unanswered = 0
 		}
-		*a = newestAttempt{r.Seq, r.Via, r.Attempt, a.unanswered + 1, inOrder && r.Hops == 0}
+		*a = newestAttempt{r.Seq, r.Via, r.Attempt, a.unanswered + 1, r.Kind == client.KindRead, inOrder && r.Hops == 0}
 	}
 }
 
@@ -69,7 +70,7 @@ func (n *Server) judgeReplyClaims(r *client.Reply) {
 		return
 	}
 	a.certain = false
-	if r.Status == client.ReplyOK {
+	if a.read && r.Status == client.ReplyOK { // a leader may answer a command once more for a copy that it has kept
 		if a.unanswered--; a.unanswered < 0 {
 			n.untrue(checker.Routing, "answered-twice", "sends the result of c%d#%d more often than it was asked for it", r.Client, r.Seq)
 		}

@@ -88,7 +88,7 @@ func TestWaysAreJudged(t *testing.T) {
 		p.newFindings()
 		tc.do()
 		// These replies are made up, and have only the fields that say where they go.
-		found := slices.DeleteFunc(p.newFindings(), func(s string) bool { return strings.HasSuffix(s, "-untrue") || s == "ROUTE/answered-twice" })
+		found := slices.DeleteFunc(p.newFindings(), func(s string) bool { return strings.HasSuffix(s, "-untrue") })
 		if got := strings.Join(found, " "); got != tc.want {
 			t.Errorf("%s: found %q, want %q", tc.name, got, tc.want)
 		}
