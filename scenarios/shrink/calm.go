@@ -14,7 +14,7 @@ func (s *search) cutTail() {
 	broken, asked := s.brokenAt()
 	late := func(window time.Duration) func(int, *sim.Disturbance) bool {
 		return func(_ int, d *sim.Disturbance) bool {
-			if s.vocabulary.Spec(d.Key.Purpose()).Timed {
+			if s.timed(d) {
 				return d.Value.At > int64(window)
 			}
 			_, yes := asked[d.Key]
@@ -54,6 +54,7 @@ func (s *search) brokenAt() (time.Duration, times) {
 	if err != nil {
 		return s.best.Options.Run.Window, asked
 	}
+	s.reach = res.Steps
 	if at := s.find(res); at >= 0 && res.Violations[at].At > 0 {
 		return time.Duration(res.Violations[at].At), asked
 	}
@@ -124,7 +125,7 @@ func (s *search) simplifyValues() {
 	})
 	for i := range s.best.Overrides {
 		for _, field := range fields {
-			if s.over() {
+			if s.over() || i >= len(s.best.Overrides) { // see take
 				return
 			}
 			simpler := rounded(*field(&s.best.Overrides[i].Value))

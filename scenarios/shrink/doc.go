@@ -7,6 +7,9 @@
 // servers and operations cost less. Each candidate is run. It replaces the best case so far only if
 // it still shows the same bug.
 //
+// A long noisy run is first replaced by a short one: the timed faults keep their order and move
+// together, and the rest is drawn anew. In the first round each pass has a budget of steps.
+//
 // Deleting ends at a case of which no part can go alone, and that case may be a long one, or need
 // five servers where three would do. Then the search looks for other runs that show the bug, and
 // deletes their lines:

@@ -109,23 +109,6 @@ func (s *search) smallest(n int, other func(i int) *scenarios.Case) {
 	}
 }
 
-// drawnSteps bounds how many steps one way to look for other runs may take: about ten seconds.
-const drawnSteps = 10_000_000
-
-// affordable returns how many candidates may be tried, at most n, if their runs are as long as that
-// of the best case.
-func (s *search) affordable(n uint64) uint64 { return min(n, 1+drawnSteps/(s.steps+1)) }
-
-// atMost makes a part of the search that runs at most so many candidates.
-func (s *search) atMost(runs uint64, part func()) {
-	limit := s.config.Runs
-	if s.config.Runs = s.runs + runs; limit > 0 {
-		s.config.Runs = min(limit, s.config.Runs)
-	}
-	part()
-	s.config.Runs = limit
-}
-
 // writeDown makes everything that happened in the run of the best case a line of it. The options
 // that shape noise become those of another case.
 func (s *search) writeDown(calm *scenarios.Options) bool {
@@ -159,7 +142,7 @@ func (s *search) templates(steps uint64) (all []template) {
 	}
 	for _, c := range cases {
 		t := template{Case: *c}
-		t.Overrides = slices.DeleteFunc(slices.Clone(c.Overrides), func(d sim.Disturbance) bool { return !s.vocabulary.Spec(d.Key.Purpose()).Timed })
+		t.Overrides = slices.DeleteFunc(slices.Clone(c.Overrides), func(d sim.Disturbance) bool { return !s.timed(&d) })
 		t.ListedOperations = false
 		drawn := s.vocabulary.Purposes(sim.ClassOperation, sim.ClassTiming)
 		t.Masks = []sim.Mask{s.quietBut(append(drawn, network.PurposeLost, network.PurposeDoubled, network.PurposeLate, network.PurposeCorrupt)...)}

@@ -53,9 +53,10 @@ func (s *search) deleteKinds() {
 
 // deleteLines deletes single lines: faults first, then operations, then what is left.
 func (s *search) deleteLines() {
-	s.thin(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassFault) })
-	s.thinOperations()
-	s.thin(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassTiming) })
+	class := func(c sim.Class) func() {
+		return func() { s.thin(func(d *sim.Disturbance) bool { return s.is(*d, c) }) }
+	}
+	s.inTurn(class(sim.ClassFault), s.thinOperations, class(sim.ClassTiming))
 	if len(s.best.Overrides) <= 64 {
 		s.thin(func(*sim.Disturbance) bool { return true })
 	}

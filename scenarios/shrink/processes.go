@@ -12,9 +12,14 @@ import (
 
 // fewerProcesses takes away servers, clients and keys, and numbers the rest from 1.
 func (s *search) fewerProcesses() {
-	s.shorterPlan()
-	for !s.over() && (s.fewerServers() || !s.rough && s.fewerServersAtAnotherTime()) {
-	}
+	s.inTurn(s.shorterPlan, func() {
+		for !s.over() && (s.fewerServers() || !s.rough && s.fewerServersAtAnotherTime()) {
+		}
+	}, s.fewerClients, s.fewerKeys)
+}
+
+// fewerClients takes away half of the clients, all but one, or one, as long as it can.
+func (s *search) fewerClients() {
 	for !s.over() {
 		clients := s.best.Options.Workload.Clients
 		var sets [][]int
@@ -31,7 +36,6 @@ func (s *search) fewerProcesses() {
 			break
 		}
 	}
-	s.fewerKeys()
 }
 
 // fewerKeys lets clients use fewer keys: one, or one less.

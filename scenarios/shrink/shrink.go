@@ -88,8 +88,10 @@ func (s *search) fewestDisturbances() {
 		s.cutTail()
 		if before == s.begun {
 			s.deleteKinds()
+			s.shorten()
 			s.deleteRoughly()
-			s.lowerOptions()
+			s.within(passSteps, s.lowerOptions)
+			s.within(4*passSteps, s.deleteLines) // a small case spares the search in other seeds
 			if s.config.Fewest == Disturbances {
 				cases := fewCases
 				if s.size(s.best).parts() > hard {
@@ -140,7 +142,7 @@ func (s *search) deleteRoughly() {
 		before := s.size(s.best)
 		s.fewerProcesses()
 		s.deleteLines()
-		s.calmOptions()
+		s.inTurn(s.calmOptions)
 		if after := s.size(s.best); after.parts() > before.parts()/2 && after.Servers == before.Servers {
 			break
 		}
@@ -206,6 +208,10 @@ type search struct {
 	rough  bool            // only large pieces are taken away
 	before Size
 	runs   uint64
+	trials []trial // one a worker
+	spent  uint64  // steps of the runs of candidates
+	budget uint64  // the present part of the search ends when spent reaches it; 0: no limit
+	reach  uint64  // steps of the best case until the violation; cutTail and take set it
 
 	chaotic bool   // see fewestInChaos
 	course  course // of the best case, when that search looked last
@@ -220,7 +226,6 @@ type search struct {
 	counting   bool // a candidate needs fewer deliveries than the best case
 	ties       bool // or as many
 	deliveries uint64
-	counted    []uint64        // deliveries of the last run of each worker
 	steps      uint64          // of the original run
 	few        watch.Selection // watchers of the first run of a candidate
 	limits     []serverLimit   // of the scenario; nil until they are needed
@@ -243,7 +248,7 @@ func newSearch(ctx context.Context, c *Config) (*search, error) {
 	}
 	s := &search{ctx: ctx, config: c, vocabulary: v, chaotic: system.Chaotic}
 	for range c.Workers {
-		s.runners, s.counted = append(s.runners, scenarios.NewRunner(c.Catalogue)), append(s.counted, 0)
+		s.runners, s.trials = append(s.runners, scenarios.NewRunner(c.Catalogue)), append(s.trials, trial{})
 	}
 	return s, nil
 }
@@ -302,5 +307,5 @@ func (s *search) result(whole bool) *Result {
 
 // over reports whether the search has to end.
 func (s *search) over() bool {
-	return s.ctx.Err() != nil || s.config.Runs > 0 && s.runs >= s.config.Runs
+	return s.ctx.Err() != nil || s.spentAll() || s.config.Runs > 0 && s.runs >= s.config.Runs
 }

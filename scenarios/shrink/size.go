@@ -90,6 +90,9 @@ func (s Size) disturbances() int { return s.Faults + s.Elections + s.Timings + s
 // is reports whether a disturbance has a class.
 func (s *search) is(d sim.Disturbance, c sim.Class) bool { return s.vocabulary.Class(d) == c }
 
+// timed reports whether a disturbance has a time of its own.
+func (s *search) timed(d *sim.Disturbance) bool { return s.vocabulary.Spec(d.Key.Purpose()).Timed }
+
 // simpler reports whether a case has fewer parts than another one, or as many and rounder times.
 func (s *search) simpler(c, than *scenarios.Case) bool {
 	return cmp.Or(

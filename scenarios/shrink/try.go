@@ -7,6 +7,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/watch"
+	"raftsim/sim"
 )
 
 // first tries up to n candidates in order and makes the first one that still shows the bug the best
@@ -16,7 +17,7 @@ func (s *search) first(n int, candidate func(i int) *scenarios.Case) (index int,
 	if limit := s.config.Runs; limit > 0 {
 		n = int(min(uint64(n), limit-min(limit, s.runs)))
 	}
-	for begin := 0; begin < n && s.ctx.Err() == nil; begin += len(s.runners) {
+	for begin := 0; begin < n && s.ctx.Err() == nil && !s.spentAll(); begin += len(s.runners) {
 		wave := make([]*scenarios.Case, 0, len(s.runners))
 		for i := begin; i < min(n, begin+len(s.runners)); i++ {
 			wave = append(wave, candidate(i))
@@ -28,20 +29,47 @@ func (s *search) first(n int, candidate func(i int) *scenarios.Case) (index int,
 		}
 		shows[0] = s.shows(0, wave[0])
 		done.Wait()
-		if at := slices.Index(shows, true); at >= 0 {
-			s.runs += uint64(begin + at + 1)
-			if s.counting {
-				s.deliveries = s.counted[at]
+		for at := range wave {
+			if s.spentAll() {
+				break
 			}
-			if s.best != wave[at] {
-				s.best = wave[at]
-				s.tell()
+			s.runs++
+			s.spent += s.trials[at].cost
+			if shows[at] {
+				s.take(wave[at], s.trials[at])
+				return begin + at, true
 			}
-			return begin + at, true
 		}
 	}
-	s.runs += uint64(n)
 	return 0, false
+}
+
+// trial is what a worker has learned from its last candidate.
+type trial struct {
+	cost       uint64   // steps of all its runs
+	steps      uint64   // of its last run
+	deliveries uint64   // of that run
+	hits       []uint32 // of that run, by line
+}
+
+// take makes a candidate that has shown the bug the best case. If many of its lines have found no
+// subject, it tries the case without them at once.
+func (s *search) take(c *scenarios.Case, t trial) {
+	if s.counting {
+		s.deliveries = t.deliveries
+	}
+	if s.reach = t.steps; s.best == c {
+		return
+	}
+	s.best = c
+	s.tell()
+	if s.chaotic || s.counting || s.anyBefore || len(t.hits) != len(c.Overrides) {
+		return
+	}
+	used := s.without(func(i int, d *sim.Disturbance) bool { return t.hits[i] == 0 && !s.is(*d, sim.ClassOperation) })
+	if used != nil && !c.Base.Noisy && len(c.Overrides)-len(used.Overrides) > fewDisturbances {
+		s.first(1, func(int) *scenarios.Case { return used })
+	}
 }
 
 // tell tells Config.Improved of the best case.
@@ -64,6 +92,7 @@ func (s *search) unheard(part func()) {
 // has only the judges that can see the violation. A second run has all of them, to find out whether
 // another rule is broken before.
 func (s *search) shows(worker int, c *scenarios.Case) (yes bool) {
+	s.trials[worker] = trial{}
 	if c == nil || s.config.Catalogue.Check(c) != nil || s.chaotic && !s.opens(c) {
 		return false
 	}
@@ -99,12 +128,16 @@ func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes b
 	}()
 	bounded := *c
 	bounded.Options.Run.MaxSteps = min(c.Options.Run.MaxSteps, 2*s.steps+1000)
+	if s.rough && !s.chaotic {
+		bounded.Options.Run.MaxSteps = min(bounded.Options.Run.MaxSteps, s.reach*3/2+1000)
+	}
 	res, err := s.runners[worker].Run(&bounded, scenarios.RunOptions{Watch: w, Until: s.until, NoDigest: true, Similar: !s.checking, Stop: stopper{s.ctx}})
 	if err != nil {
 		return false
 	}
-	s.counted[worker] = res.Counts.Network.Delivered
-	if n := s.counted[worker]; s.counting && (n > s.deliveries || n == s.deliveries && !s.ties) {
+	t := &s.trials[worker]
+	*t = trial{cost: t.cost + res.Steps, steps: res.Steps, deliveries: res.Counts.Network.Delivered, hits: res.Hits}
+	if n := t.deliveries; s.counting && (n > s.deliveries || n == s.deliveries && !s.ties) {
 		return false
 	}
 	at := s.find(res)
