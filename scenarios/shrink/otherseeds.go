@@ -3,6 +3,7 @@ package shrink
 import (
 	"time"
 
+	"raftsim/internal/fieldtags"
 	"raftsim/scenarios"
 )
 
@@ -38,7 +39,7 @@ func (s *search) trySeeds(n int) {
 	s.steps = steps
 }
 
-// withServers returns the case of a seed with other options, and with at most so many servers. It
+// withServers returns the case of a seed with some options of the best case, and with at most so many servers. It
 // returns nil if the scenario has no such case. One or two of the servers may join later.
 func (s *search) withServers(most int, seed uint64, options []scenarios.Difference) *scenarios.Case {
 	c, err := s.config.Catalogue.Case(s.best.Scenario, seed)
@@ -48,7 +49,7 @@ func (s *search) withServers(most int, seed uint64, options []scenarios.Differen
 	o := &c.Options.Cluster
 	c.Options.Run.Window = min(c.Options.Run.Window, otherWindow)
 	for _, d := range options {
-		_ = c.Options.Set(d.Key + "=" + d.Value) // the check of the case has the last word
+		fieldtags.Copy(&c.Options, &s.best.Options, d.Key) // the check of the case has the last word
 	}
 	if o.Nodes+o.Spares <= most {
 		return c

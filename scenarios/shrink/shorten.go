@@ -22,6 +22,21 @@ const (
 	shortenCost  = 48
 )
 
+// shortenAndDelete takes large pieces from a shorter run. That run may show the bug only by luck, and
+// need most of its noise. Then the long run gets its turn, and the smaller result counts.
+func (s *search) shortenAndDelete() {
+	long, reach := s.best, s.reach
+	s.shorten()
+	shortened := s.best != long
+	s.deleteRoughly()
+	if shortened && s.size(s.best).parts() > hard/2 {
+		s.instead(long, func() {
+			s.reach = reach
+			s.within(8*passSteps, s.deleteRoughly)
+		})
+	}
+}
+
 // shorten replaces a case that is hard to follow by smaller ones whose violation comes earlier.
 func (s *search) shorten() {
 	next := uint64(1) // seed

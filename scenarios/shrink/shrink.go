@@ -88,10 +88,11 @@ func (s *search) fewestDisturbances() {
 		s.cutTail()
 		if before == s.begun {
 			s.deleteKinds()
-			s.shorten()
-			s.deleteRoughly()
+			s.shortenAndDelete()
 			s.within(passSteps, s.lowerOptions)
-			s.within(4*passSteps, s.deleteLines) // a small case spares the search in other seeds
+			if s.size(s.best).parts() <= hard { // a small case spares the search in other seeds
+				s.within(4*passSteps, s.deleteLines)
+			}
 			if s.config.Fewest == Disturbances {
 				cases := fewCases
 				if s.size(s.best).parts() > hard {
@@ -153,12 +154,10 @@ func (s *search) deleteRoughly() {
 // otherOrder deletes from the beginning in another order, if the best case has more than three
 // servers: first what happens, then servers. What can go depends on what has gone before.
 func (s *search) otherOrder() {
-	best := s.best
-	if s.size(best).Servers <= 3 {
+	if s.size(s.best).Servers <= 3 {
 		return
 	}
-	s.unheard(func() {
-		s.best = s.begun
+	s.instead(s.begun, func() {
 		s.atMost(s.affordable(orderRuns), func() {
 			s.cutTail()
 			s.deleteKinds()
@@ -170,10 +169,18 @@ func (s *search) otherOrder() {
 			s.fewerProcesses()
 		})
 	})
+}
+
+// instead makes a part of the search from another case. Its result counts if it is smaller than the
+// best case.
+func (s *search) instead(from *scenarios.Case, part func()) {
+	best, reach := s.best, s.reach
+	s.best = from
+	s.unheard(part)
 	if s.size(s.best).compare(s.size(best)) < 0 {
 		s.tell()
 	} else {
-		s.best = best
+		s.best, s.reach = best, reach
 	}
 }
 
