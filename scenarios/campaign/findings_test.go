@@ -128,7 +128,7 @@ func TestLateRunsDelayNoFinding(t *testing.T) {
 	}
 	config := Config{Catalogue: builtin(t), Scenarios: []string{"calm"}, Seeds: Range{1, 9}}
 	c := collector{
-		team: &team{config: config}, summary: &Summary{Scenarios: config.Scenarios, Totals: make([]Totals, 1)},
+		team: &team{config: config, turns: config.round()}, summary: &Summary{Scenarios: config.Scenarios, Totals: make([]Totals, 1)},
 		pending: map[uint64]result{}, kinds: map[string]int{}, keeper: &keeper{},
 	}
 	c.add(result{index: 1, result: violated("a")})

@@ -67,7 +67,7 @@ func TestProgressWithoutEnd(t *testing.T) {
 			t.Fatal(err)
 		}
 		config := Config{Scenarios: []string{"calm", "mixed"}, Seeds: r}
-		c := collector{team: &team{config: config, total: config.total()}, summary: &Summary{}}
+		c := collector{team: &team{config: config, total: config.total(), turns: config.round()}, summary: &Summary{}}
 		if got := c.progress().Total; got != want {
 			t.Errorf("%s: %d runs in all, want %d", seeds, got, want)
 		}

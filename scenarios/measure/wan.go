@@ -103,6 +103,6 @@ func (w *wideArea) describe(samples int) (model, notes []string) {
 	}
 	return model, []string{
 		fmt.Sprintf("p50, p99: time from a put to its answer, over at least %d puts of the site", samples),
-		fmt.Sprintf("lost: the server of that site crashes and stays down; the figure is the longest time that a put then waits for its answer, as the median of %d runs", lossRuns),
+		fmt.Sprintf("lost: the server of that site crashes and stays down; the figure is the longest time that a put then waits for its answer, up to %d timeouts, as the median of %d runs", lossTimeouts, lossRuns),
 	}
 }
