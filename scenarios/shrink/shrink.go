@@ -88,8 +88,11 @@ func (s *search) fewestDisturbances() {
 		s.cutTail()
 		if before == s.begun {
 			s.deleteKinds()
-			s.deleteRoughly()
-			s.lowerOptions()
+			s.shortenAndDelete()
+			s.within(passSteps, s.lowerOptions)
+			if s.size(s.best).parts() <= hard { // a small case spares the search in other seeds
+				s.within(4*passSteps, s.deleteLines)
+			}
 			if s.config.Fewest == Disturbances {
 				cases := fewCases
 				if s.size(s.best).parts() > hard {
@@ -140,7 +143,7 @@ func (s *search) deleteRoughly() {
 		before := s.size(s.best)
 		s.fewerProcesses()
 		s.deleteLines()
-		s.calmOptions()
+		s.inTurn(s.calmOptions)
 		if after := s.size(s.best); after.parts() > before.parts()/2 && after.Servers == before.Servers {
 			break
 		}
@@ -151,12 +154,10 @@ func (s *search) deleteRoughly() {
 // otherOrder deletes from the beginning in another order, if the best case has more than three
 // servers: first what happens, then servers. What can go depends on what has gone before.
 func (s *search) otherOrder() {
-	best := s.best
-	if s.size(best).Servers <= 3 {
+	if s.size(s.best).Servers <= 3 {
 		return
 	}
-	s.unheard(func() {
-		s.best = s.begun
+	s.instead(s.begun, func() {
 		s.atMost(s.affordable(orderRuns), func() {
 			s.cutTail()
 			s.deleteKinds()
@@ -168,10 +169,18 @@ func (s *search) otherOrder() {
 			s.fewerProcesses()
 		})
 	})
+}
+
+// instead makes a part of the search from another case. Its result counts if it is smaller than the
+// best case.
+func (s *search) instead(from *scenarios.Case, part func()) {
+	best, reach := s.best, s.reach
+	s.best = from
+	s.unheard(part)
 	if s.size(s.best).compare(s.size(best)) < 0 {
 		s.tell()
 	} else {
-		s.best = best
+		s.best, s.reach = best, reach
 	}
 }
 
@@ -206,6 +215,10 @@ type search struct {
 	rough  bool            // only large pieces are taken away
 	before Size
 	runs   uint64
+	trials []trial // one a worker
+	spent  uint64  // steps of the runs of candidates
+	budget uint64  // the present part of the search ends when spent reaches it; 0: no limit
+	reach  uint64  // steps of the best case until the violation; cutTail and take set it
 
 	chaotic bool   // see fewestInChaos
 	course  course // of the best case, when that search looked last
@@ -220,7 +233,6 @@ type search struct {
 	counting   bool // a candidate needs fewer deliveries than the best case
 	ties       bool // or as many
 	deliveries uint64
-	counted    []uint64        // deliveries of the last run of each worker
 	steps      uint64          // of the original run
 	few        watch.Selection // watchers of the first run of a candidate
 	limits     []serverLimit   // of the scenario; nil until they are needed
@@ -243,7 +255,7 @@ func newSearch(ctx context.Context, c *Config) (*search, error) {
 	}
 	s := &search{ctx: ctx, config: c, vocabulary: v, chaotic: system.Chaotic}
 	for range c.Workers {
-		s.runners, s.counted = append(s.runners, scenarios.NewRunner(c.Catalogue)), append(s.counted, 0)
+		s.runners, s.trials = append(s.runners, scenarios.NewRunner(c.Catalogue)), append(s.trials, trial{})
 	}
 	return s, nil
 }
@@ -302,5 +314,5 @@ func (s *search) result(whole bool) *Result {
 
 // over reports whether the search has to end.
 func (s *search) over() bool {
-	return s.ctx.Err() != nil || s.config.Runs > 0 && s.runs >= s.config.Runs
+	return s.ctx.Err() != nil || s.spentAll() || s.config.Runs > 0 && s.runs >= s.config.Runs
 }
