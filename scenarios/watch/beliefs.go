@@ -100,8 +100,14 @@ func (n *Server) judgeReady(rd *raft.Ready, st *raft.Status) {
 	}
 	b := &n.beliefs
 	n.judgeStatus(st)
-	if rd.Ticket != 0 && n.watcher.config.OwnCore {
-		n.judgeHardState(rd, st)
+	if n.watcher.config.OwnCore {
+		if field := n.wrongField(st); field != "" {
+			n.watcher.addMarked(checker.Evidence{}, checker.Liveness, "status-untrue", field, n.id, fmt.Sprintf(
+				"n%d reports a status whose field %s is wrong: %+v; its state machine is at entry %d", n.id, field, *st, b.applied))
+		}
+		if rd.Ticket != 0 {
+			n.judgeHardState(rd, st)
+		}
 	}
 	for i := range rd.Chunks {
 		b.received.add(&rd.Chunks[i])
@@ -121,7 +127,7 @@ func (n *Server) judgeReady(rd *raft.Ready, st *raft.Status) {
 	b.commit = st.Commit
 }
 
-// judgeStatus compares a status with what the server has done and got.
+// judgeStatus is called with each status, also without a Ready. It checks the leader and the transfer there.
 func (n *Server) judgeStatus(st *raft.Status) {
 	w, b := n.watcher, &n.beliefs
 	if !w.truths.judged {
@@ -130,7 +136,7 @@ func (n *Server) judgeStatus(st *raft.Status) {
 	if st.Lead != b.lead {
 		b.lead = st.Lead
 		if st.Lead != raft.None && st.Lead != w.judges.Leader(st.Term) && st.Role != raft.StateLeader {
-			n.untrue(checker.Routing, "leader-not-elected", "takes n%d for the leader of term %d, but that server was not the winner of this term", st.Lead, st.Term)
+			n.untrue(checker.Liveness, "leader-not-elected", "takes n%d for the leader of term %d, but that server was not the winner of this term", st.Lead, st.Term)
 		}
 	}
 	if !w.config.OwnCore {
@@ -141,10 +147,6 @@ func (n *Server) judgeStatus(st *raft.Status) {
 	}
 	if b.joining || b.lost.Term != 0 {
 		n.noteReturn(st)
-	}
-	if field := n.wrongField(st); field != "" {
-		n.watcher.addMarked(checker.Evidence{}, checker.Liveness, "status-untrue", field, n.id, fmt.Sprintf(
-			"n%d reports a status whose field %s is wrong: %+v; its state machine is at entry %d", n.id, field, *st, b.applied))
 	}
 }
 

@@ -84,7 +84,7 @@ func lies() []lie {
 			bug: sending(raft.MsgApp, func(m *raft.Message) { m.LogTerm = m.Term * min(m.Index, 1) })},
 		{name: "a candidate names a longer log", rule: "LC/log-overstated", anyCore: true,
 			bug: sending(raft.MsgVote, func(m *raft.Message) { m.Index++ })},
-		{name: "a follower takes its candidate for the leader", rule: "ROUTE/leader-not-elected", anyCore: true,
+		{name: "a follower takes its candidate for the leader", rule: "LIVE/leader-not-elected", anyCore: true,
 			bug: reporting(func(st *raft.Status) {
 				if st.Role == raft.StateFollower && st.Lead == raft.None {
 					st.Lead = st.Vote
