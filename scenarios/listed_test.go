@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/scenarios/workload"
+	"raftsim/faults"
 	"raftsim/sim"
 )
 
@@ -49,6 +50,9 @@ func TestDeletedOperations(t *testing.T) {
 			for seed := range few(4, 2) {
 				c := mustCase(t, cat, name, seed)
 				c.Options.Run.Window, c.Options.Workload.Interval = time.Second, 0
+				if strings.HasSuffix(name, "paxos") { // most of their runs lose so many messages that clients do little
+					c.Options.Network.Lost, c.Options.Faults = sim.Ratio{}, faults.Knobs{}
+				}
 				if seed == 0 { // no operation is drawn
 					c.Base = Base{}
 				}

@@ -14,7 +14,7 @@ import (
 type Network struct {
 	Delay        time.Duration `toml:"delay" doc:"delay of the fastest link in a calm network, above 0"`
 	Spread       time.Duration `toml:"spread" doc:"upper bound of the extra delay of slower links"`
-	RoundTrips   string        `toml:"round_trips" doc:"round trips between sites, or off; each row has those from one site to the later ones, like \"20ms 52ms; 68ms\"; server i is at site i, a client at the site of its first server; links add half"`
+	RoundTrips   string        `toml:"round_trips" doc:"round trips between sites, or off; from each site to the later ones, like \"20ms 52ms; 68ms\"; server i is at site i, a client at that of its first server"`
 	FIFO         bool          `toml:"fifo" doc:"links deliver packets in the order in which they were sent"`
 	Hold         int           `toml:"hold" doc:"most packets that a cut link keeps until it works again, 0 to 65536; others are lost"`
 	Lost         sim.Ratio     `toml:"lost" doc:"fraction of packets that are lost"`
