@@ -16,6 +16,7 @@ type aim struct {
 	// Of an aim that becomes several faults: how far it is, and the server that it is about.
 	step    int
 	subject sim.ProcID
+	asked   int      // requests of the current step
 	awaits  Event    // it looks again when this happens
 	next    sim.Time // it looks again then, whatever happens before
 }

@@ -13,9 +13,12 @@ import (
 type Event uint8
 
 const (
-	NoEvent         Event = iota
-	LeaderElected         // a server has begun to lead
-	ChangeRequested       // a leader has appended a change of the membership to its log
+	NoEvent          Event = iota
+	LeaderElected          // a server has begun to lead
+	ChangeRequested        // a leader has appended a change of the membership to its log
+	ChunkStored            // a server has stored a chunk of a snapshot
+	SnapshotReceived       // a server has all chunks of a snapshot, which are not durable yet
+	SnapshotDurable        // a received snapshot is durable
 )
 
 // Happened tells the faults that wait for an event that it has happened.
@@ -24,6 +27,16 @@ func (e *Engine) Happened(what Event) {
 	for i := range e.aims {
 		if a := &e.aims[i]; a.awaits == what && !a.done {
 			e.kernel.LookAt(now, uint32(i))
+		}
+	}
+}
+
+// HappenedTo is Happened for an event of one server. A fault that waits for it is told once.
+func (e *Engine) HappenedTo(id sim.ProcID, what Event) {
+	for i := range e.aims {
+		if a := &e.aims[i]; a.awaits == what && !a.done {
+			a.awaits, a.subject = NoEvent, id
+			e.kernel.LookAt(e.kernel.Now(), uint32(i))
 		}
 	}
 }

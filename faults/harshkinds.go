@@ -2,7 +2,7 @@ package faults
 
 import "raftsim/sim"
 
-// harshKindOf continues kindOf with the kinds that only runs of ProfileHarsh have.
+// harshKindOf continues kindOf with the kinds that only runs of ProfileHarsh have, or that scenarios set.
 func harshKindOf(p sim.Purpose) kind {
 	switch p {
 	case PurposePartition:
@@ -84,6 +84,36 @@ func harshKindOf(p sim.Purpose) kind {
 				return sim.Value{At: k.begin(w) / 8, For: w.Between(int64(k.Timeout), int64(3*k.Timeout)), N: encodePick(0, w.Below(picksMax), false)}
 			},
 			plot: (*Engine).rotate, first: rotationOrdinal,
+		}
+	case PurposeComeback:
+		return kind{
+			name: "comeback", doc: "a server leaves this role for this time and returns to it, up to 8 times; meanwhile it may crash, lose power, stand still or be cut off", scope: ofRun, family: memberships,
+			slots: func(k *Knobs) *Slots { return &k.Comeback }, format: func() sim.ValueFormat { return pickFormat{choices: formerRoles(), joint: true} },
+			draw: func(k *Knobs, _ *Population, w *sim.Words) sim.Value {
+				at, away := k.begin(w)/3, logBetween(w, k.Timeout/3, 3*k.Timeout)
+				return sim.Value{At: at, For: away, N: encodePick(int64(w.Below(4)%3), w.Below(picksMax), drawJoint(w))}
+			},
+			plot: (*Engine).comeback, first: comebackOrdinal,
+		}
+	case PurposeAtSnapshot:
+		return kind{
+			name: "at-snapshot", doc: "a member is away for this time, and the next snapshot that a server receives meets this event, up to 8 times", scope: ofRun, family: operations,
+			slots: func(k *Knobs) *Slots { return &k.AtSnapshot }, format: func() sim.ValueFormat { return pickFormat{choices: encounters()} },
+			draw: func(k *Knobs, _ *Population, w *sim.Words) sim.Value {
+				at, away, what := k.begin(w)/4, logBetween(w, 2*k.Timeout/3, 2*k.Timeout), int64(w.Below(2*encountersEnd))
+				if what >= encountersEnd {
+					what = meetAny
+				}
+				return sim.Value{At: at, For: away, N: encodePick(what, w.Below(picksMax), false)}
+			},
+			plot: (*Engine).atSnapshot, first: atSnapshotOrdinal,
+		}
+	case PurposeDrill:
+		return kind{
+			name: "drill", doc: "an operator makes a new cluster from copies of the disks of these servers, as after the loss of a majority", scope: ofRun, family: operations,
+			slots: func(k *Knobs) *Slots { return &k.Drill }, format: func() sim.ValueFormat { return drillFormat{} },
+			names: func(n int64) (named, all Side) { return decodeDrill(n).From, serverBits }, draw: drawDrill,
+			strike: (*Engine).drill,
 		}
 	case PurposeShortTimeouts:
 		return kind{

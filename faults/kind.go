@@ -121,10 +121,12 @@ const (
 	AimedOrdinal = 1000
 	AgainOrdinal = 2000
 
-	partitionOrdinal = 100_000 // the cuts of a partition
-	crashLoopOrdinal = 200_000 // the crashes of a crash loop
-	pairOrdinal      = 300_000 // the faults of a pair
-	askOrdinal       = 400_000 // the requests to new leaders
-	splitOrdinal     = 500_000 // the splits at changes of the membership
-	rotationOrdinal  = 600_000 // the splits of a rotation
+	partitionOrdinal  = 100_000 // the cuts of a partition
+	crashLoopOrdinal  = 200_000 // the crashes of a crash loop
+	pairOrdinal       = 300_000 // the faults of a pair
+	askOrdinal        = 400_000 // the requests to new leaders
+	splitOrdinal      = 500_000 // the splits at changes of the membership
+	rotationOrdinal   = 600_000 // the splits of a rotation
+	comebackOrdinal   = 700_000 // the steps of a comeback
+	atSnapshotOrdinal = 800_000 // the faults around received snapshots
 )

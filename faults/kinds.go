@@ -54,6 +54,9 @@ const (
 	PurposeAskLeaders
 	PurposeSplitAtChange
 	PurposeRotation
+	PurposeComeback
+	PurposeAtSnapshot
+	PurposeDrill
 	purposesEnd
 )
 
@@ -119,6 +122,9 @@ type Knobs struct {
 	AskLeaders      Slots `toml:"ask_leaders" doc:"times in which an operator asks each new leader for another membership as soon as it is elected, as COUNT x CHANCE"`
 	SplitAtChange   Slots `toml:"split_at_change" doc:"splits of the cluster just after a leader has appended a change of the membership, as COUNT x CHANCE; requires cut_max"`
 	Rotation        Slots `toml:"rotation" doc:"series of 16 splits, each of which leaves another smallest majority, as COUNT x CHANCE"`
+	Comeback        Slots `toml:"comeback" doc:"series in which a server leaves its role as leader, voter or member, and returns to it, as COUNT x CHANCE"`
+	AtSnapshot      Slots `toml:"at_snapshot" doc:"series in which servers fall behind, and the snapshots that they receive meet other events, as COUNT x CHANCE"`
+	Drill           Slots `toml:"drill" doc:"recoveries of a new cluster from copies of some disks, as after the loss of a majority, as COUNT x CHANCE"`
 
 	Damageable Side `toml:"damageable" doc:"servers whose disks may lose data, less than half of the first membership, like n1,n3"`
 

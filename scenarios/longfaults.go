@@ -11,14 +11,18 @@ import (
 // last for longer than a client may wait. No message is lost at random, so the other servers and links
 // work, and nothing switches the rule off.
 func makeLongFaults(seed uint64) *Case {
-	k := knobs{seed}
+	return knobs{seed}.longFaults(24, 48)
+}
+
+// longFaults makes such a case, whose faults last for shortest to longest election timeouts.
+func (k knobs) longFaults(shortest, longest time.Duration) *Case {
 	o := k.options(pace{fast: true, fewest: 2, most: 4, shortest: 20 * time.Millisecond, longest: 120 * time.Millisecond})
 	c, t := &o.Cluster, o.Cluster.ElectionTimeout
 	c.Nodes = pick(k, "long.nodes", []int{3, 5, 4}, 2, 2, 1)
 	c.PreVote, c.CheckQuorum = true, true
 	k.drawRouting(&o, 4, 1, 1, 1, 1, 1, 1)
 	o.Run.Window = time.Duration(k.between("long.window", 60, 90)) * t
-	least, most := 24*t, 48*t
+	least, most := shortest*t, longest*t
 	o.Faults = faults.Knobs{
 		Timeout: t, Window: o.Run.Window / 2, ClockDrift: int64(c.ClockDrift), Winner: sim.Ratio{Num: 1, Den: 3},
 		CutMin: least, CutMax: most, DownMin: least, DownMax: most, PauseMin: least, PauseMax: most, StallMin: least, StallMax: most,
@@ -33,5 +37,5 @@ func makeLongFaults(seed uint64) *Case {
 	if k.chance("long.cuts", 1, 3) {
 		f.Cut = faults.Slots{Count: 1, Chance: sim.Ratio{Num: 1, Den: uint64(2 * c.Nodes)}}
 	}
-	return noisy(seed, o)
+	return noisy(k.seed, o)
 }

@@ -52,7 +52,8 @@ type pace struct {
 	fewest, most      int64         // clients of a short run
 	shortest, longest time.Duration // pause of its clients between two operations
 	// fast: the servers have the shortest election timeouts, so that much happens in a short run.
-	fast bool
+	fast        bool
+	fewestNodes int
 }
 
 // usual is the pace of most scenarios.
@@ -75,6 +76,7 @@ func (k knobs) options(p pace) Options {
 	o := Defaults()
 	c, w, n := &o.Cluster, &o.Workload, &o.Network
 	c.Nodes = pick(k, "cluster.nodes", []int{3, 5, 4, 1, 2, 6, 7}, 200, 100, 60, 10, 10, 10, 10)
+	c.Nodes = max(c.Nodes, p.fewestNodes)
 	profile := pick(k, "cluster.profile", raft.Profiles(), 3, 1, 1).Config
 	if p.fast {
 		profile = raft.ProfileFast().Config
@@ -236,17 +238,14 @@ func makeCanary(seed uint64) *Case {
 	return c
 }
 
-// makeMixed makes the case of scenario mixed.
-func makeMixed(seed uint64) *Case { return makeEverythingAt(quick(), seed, faults.ProfileMixed) }
-
-// MakeMixed makes a case with all faults of scenario mixed, and with more operations. Use it for
-// your own scenarios with another application or core: the bugs of a state machine need operations.
+// MakeMixed makes a case like those of scenario mixed that have no theme, with more operations. Use it
+// for your own scenarios with another application or core: the bugs of a state machine need operations.
 func MakeMixed(seed uint64) *Case { return makeEverything(seed, faults.ProfileMixed) }
 
 // MakeHarsh makes the case of MakeMixed with the same seed, and adds more kinds of faults.
 func MakeHarsh(seed uint64) *Case { return makeHarshAt(usual(), seed) }
 
-// makeHarsh makes the case of scenario harsh: that of mixed with the same seed, and more kinds of
+// makeHarsh makes the case of scenario harsh: a case of mixed without a theme, and more kinds of
 // faults.
 func makeHarsh(seed uint64) *Case { return makeHarshAt(quick(), seed) }
 

@@ -41,13 +41,15 @@ func parseMembership(text string, servers int) (m world.Membership, err error) {
 // makeMembership makes a case in which the membership changes often: while leaders change, by a plan,
 // or at random.
 func makeMembership(seed uint64) *Case {
-	if (knobs{seed}).chance("membership.contested", 1, 2) {
-		return makeContestedMembership(seed)
+	k, of := knobs{seed}, makePlannedMembership
+	if k.chance("membership.contested", 1, 2) {
+		of = makeContestedMembership
+	} else if k.chance("membership.random", 1, 4) {
+		of = makeRandomMembership
 	}
-	if (knobs{seed}).chance("membership.random", 1, 4) {
-		return makeRandomMembership(seed)
-	}
-	return makePlannedMembership(seed)
+	c := of(seed)
+	c.Options.Cluster.KeepDisks = k.chance("cluster.keep_disks", 1, 4)
+	return c
 }
 
 // makeContestedMembership makes a short case in which a change of the membership is often not
@@ -74,7 +76,7 @@ func makeContestedMembership(seed uint64) *Case {
 	o.Workload.Window = min(o.Workload.Window, 2)
 	o.Workload.Interval, o.Workload.Pause = 0, k.duration("membership.pause", t/20, t/5)
 	k.drawRefresh(o)
-	o.Workload.keepAsking(k)
+	o.Workload.keepAsking(k, usual())
 	o.Run.LivenessTimeouts = max(o.Run.LivenessTimeouts, 40)
 	o.Cluster.letJoin()
 	return c
@@ -93,7 +95,7 @@ func makeRandomMembership(seed uint64) *Case {
 	o.Workload.Window = min(o.Workload.Window, 2)
 	// Most of the servers that a client asks may be gone, and each costs it the time of an attempt.
 	k.drawRefresh(o)
-	o.Workload.keepAsking(k)
+	o.Workload.keepAsking(k, usual())
 	o.Run.LivenessTimeouts = max(o.Run.LivenessTimeouts, 40)
 	o.Cluster.letJoin()
 	return c
@@ -129,7 +131,7 @@ func makePlannedMembership(seed uint64) *Case {
 	}
 	o.Cluster.Memberships = plan
 	o.Run.Settle = true
-	o.Workload.keepAsking(k)
+	o.Workload.keepAsking(k, usual())
 	t := o.Cluster.ElectionTimeout
 	o.Run.Window = 60 * t
 	o.Run.LivenessTimeouts = 60
@@ -150,7 +152,7 @@ func (c *Cluster) letJoin() {
 }
 
 // keepAsking makes clients repeat lost operations, with the usual timeouts.
-func (w *Workload) keepAsking(k knobs) {
-	base := k.base().Workload
+func (w *Workload) keepAsking(k knobs, p pace) {
+	base := k.options(p).Workload
 	w.GiveUpDropped, w.AttemptTimeout, w.OperationTimeout = false, base.AttemptTimeout, base.OperationTimeout
 }

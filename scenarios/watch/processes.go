@@ -56,8 +56,7 @@ func (n *Server) processEnded(how stage.DeathCause) {
 	n.openReads, n.saved = n.openReads[:0], savedSnapshot{}
 	n.taken, n.snapshotAsked = takenSnapshot{}, false
 	switch how {
-	case stage.Removed:
-		return
+	case stage.Removed: // it may return with its disk
 	case stage.PowerLost:
 		w.disks.powerLost(n)
 		w.counts.PowerLosses++

@@ -41,6 +41,7 @@ type Config struct {
 	Memberships []Membership // memberships that the operator brings about one after the other
 	Transition  Transition   // how the operator changes memberships
 	Impatient   bool         // the operator asks for the next change while one is in progress
+	KeepDisks   bool         // former members return with their disks
 	Settle      bool         // the last membership must be reached in the liveness phase
 
 	Application workload.Application

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"raftsim/faults"
 	"raftsim/network"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -18,6 +19,12 @@ func (n *node) Moment(m server.Moment, term uint64) bool {
 		return false
 	}
 	n.watch.MomentReached(m)
+	switch m {
+	case server.MomentChunk:
+		n.world.stage.Engine.HappenedTo(n.Proc, faults.ChunkStored)
+	case server.MomentSnapshotInstalled:
+		n.world.stage.Engine.HappenedTo(n.Proc, faults.SnapshotDurable)
+	}
 	return n.Survive(uint8(m), term)
 }
 
@@ -84,6 +91,9 @@ func (n *node) Turn(rd *raft.Ready, st *raft.Status) {
 		panic(endlessTurns(n.turns - 1))
 	}
 	n.watch.ReadyReceived(rd, st)
+	if rd.Snapshot != nil {
+		n.world.stage.Engine.HappenedTo(n.Proc, faults.SnapshotReceived)
+	}
 	if st.Role == raft.StateLeader && (st.Term != n.led.term || st.ConfIndex > n.led.conf) {
 		n.reportEvents(st)
 	}
@@ -93,6 +103,7 @@ func (n *node) Turn(rd *raft.Ready, st *raft.Status) {
 func (n *node) Applied(e *raft.Entry, outcomes []statemachine.Outcome, hash uint64) {
 	n.spendTime(n.world.config.ApplyCost)
 	n.watch.Applied(e, outcomes, hash)
+	n.world.noteApplied(e, hash)
 }
 
 // Configured implements server.Observer.

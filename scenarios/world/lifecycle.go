@@ -172,8 +172,14 @@ func (n *node) hasFaultAsCause(err error) bool {
 
 // join gives the machine the empty disk of a new member and starts it. It does nothing if the
 // machine is already joining. after is an index at which a configuration without this server is
-// committed.
+// committed. With Config.KeepDisks, a former member with a sound disk goes on as it is.
 func (n *node) join(after uint64) {
+	if was := n.state; n.world.config.KeepDisks && (was == member || was == removed) && !n.diskDamaged && !n.diskLost {
+		if n.state = joining; was == removed {
+			n.start()
+			n.finishEvent()
+		}
+	}
 	if n.state != joining {
 		n.kill(stage.Removed, 0)
 		n.Disk.Wipe()

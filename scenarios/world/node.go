@@ -54,7 +54,7 @@ type memberState uint8
 
 const (
 	spare memberState = iota // has never run
-	// Runs on the empty disk of a new member, but is not known to be a member yet.
+	// Runs on the empty disk of a new member, or on its old one, but is not known to be a member yet.
 	joining
 	member  // has been a member since it last got an empty disk
 	removed // was taken away by the operator, and still has its disk

@@ -45,6 +45,7 @@ type World struct {
 		voters, learners faults.Side
 		all              faults.Side // all members, of both halves if it is joint
 	}
+	applied  []appliedEntry // by index - 1, in runs with drills
 	frontIDs []sim.ProcID
 	events   *record.Writer // nil unless the run writes its own events
 }
@@ -111,6 +112,7 @@ func (w *World) reset(v *sim.Vocabulary, c Config) error {
 	w.links = stage.LinksOf(&w.stage)
 	w.ordinals.Reset()
 	w.disks.Reset()
+	w.applied = w.applied[:0]
 	w.members.index, w.members.voters, w.members.learners = 0, sideOf(serverIDs(c.Servers)), 0
 	w.members.all = w.members.voters
 	if err := w.addServers(); err != nil {

@@ -103,7 +103,8 @@ func (*System) Take(o *scenarios.Options) {
 	*f = faults.Knobs{
 		Members: f.Members, AimMembers: f.AimMembers, Transfer: f.Transfer, AimTransfer: f.AimTransfer, Snapshot: f.Snapshot, AimSnapshot: f.AimSnapshot,
 		Wipe: f.Wipe, Outage: f.Outage, SnapshotNoSpace: f.SnapshotNoSpace, Slow: f.Slow, Pair: f.Pair, AskLeaders: f.AskLeaders,
-		SplitAtChange: f.SplitAtChange, Rotation: f.Rotation, ShortTimeouts: f.ShortTimeouts, Winner: f.Winner, Reader: f.Reader,
+		SplitAtChange: f.SplitAtChange, Rotation: f.Rotation, Comeback: f.Comeback, AtSnapshot: f.AtSnapshot, Drill: f.Drill,
+		ShortTimeouts: f.ShortTimeouts, Winner: f.Winner, Reader: f.Reader,
 	}
 	r.Window, r.LivenessTimeouts, r.MaxSteps, r.MaxInstantSteps, r.SearchSteps = 0, 0, 0, 0, 0
 }
