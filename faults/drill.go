@@ -10,7 +10,7 @@ import (
 // majority. The old cluster is not touched, so a drill is legal at any time.
 type Drill struct {
 	From   Side // the servers whose disks are left
-	Backup bool // only their newest snapshots are left
+	Backup bool // only copies of their last snapshots are left
 	Second bool // the new cluster has a second voter, with an empty disk
 	// Interrupted is above 0 if the first attempt ends when it waits for its disk for this time,
 	// counted from 1.
@@ -48,7 +48,7 @@ func drawDrill(k *Knobs, pop *Population, w *sim.Words) sim.Value {
 		d.Interrupted = uint8(n)
 	}
 	if d.From == 0 {
-		d.From = SideOf(1)
+		return sim.Value{}
 	}
 	return sim.Value{At: at, N: d.encode()}
 }

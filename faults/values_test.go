@@ -218,6 +218,10 @@ func TestDrawsAreLegal(t *testing.T) {
 			if (voters | learners).Has(4) {
 				recruits++
 			}
+		case PurposeDrill:
+			if cut := decodeDrill(v.N); decodeDrill(w.N).From != cut.From&present {
+				t.Errorf("%v cut down to %v is %v", cut.From, present, decodeDrill(w.N).From)
+			}
 		case PurposeTransfer:
 		default:
 			if v != w {

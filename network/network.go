@@ -273,6 +273,7 @@ func (n *Network) Send(from, to sim.ProcID, label Label, bytes []byte) {
 	p.changed, p.sum = changed, sum
 	if l.cuts > 0 {
 		n.stats.Held++
+		p.arrives = 0 // the memory has the time of an earlier packet, perhaps of an earlier run
 		l.held = append(l.held, handle)
 		if again.For > 0 {
 			n.stats.Doubled++

@@ -514,6 +514,20 @@ func TestReplay(t *testing.T) {
 }
 
 // TestBytesStayWhileHeld checks that a receiver may send while it still reads a packet.
+// A packet that waits for the end of a cut has no arrival yet, whatever its memory was used for before.
+func TestHeldPacketHasNoArrival(t *testing.T) {
+	c := plain
+	c.Hold = 1
+	b := newBench(t, c, sim.FatesConfig{})
+	b.send(1, 2, "earlier")
+	b.Release(0)
+	b.Block(1, 2)
+	b.send(1, 2, "held")
+	if at := b.NextArrival(1, 3); at != sim.Never {
+		t.Errorf("it arrives at %v", at)
+	}
+}
+
 func TestBytesStayWhileHeld(t *testing.T) {
 	b := newBench(t, plain, sim.FatesConfig{})
 	b.send(1, 2, "held")

@@ -94,7 +94,8 @@ func exemptionNames(used checker.Exemptions) string {
 }
 
 func TestRunsNameTheirExemptions(t *testing.T) {
-	cat, runner := builtinRunner(t)
+	cat := unthemed(t)
+	runner := NewRunner(cat)
 	for _, tc := range exemptRuns {
 		if tc.long && !sweep.Long() {
 			continue

@@ -140,7 +140,7 @@ func TestEveryLimitIsDrawn(t *testing.T) {
 		}
 	}
 	cat := builtin(t)
-	for seed := range uint64(300) {
+	for seed := range uint64(1000) {
 		for _, scenario := range []string{"limits", "harsh"} {
 			c := mustCase(t, cat, scenario, seed)
 			made := c.config(workload.KV{})
@@ -165,7 +165,7 @@ func TestEveryLimitIsDrawn(t *testing.T) {
 
 // Each of these options changes some run, and no run breaks a rule.
 func TestLimitsHaveAnEffect(t *testing.T) {
-	cat := builtin(t)
+	cat := unthemed(t)
 	r := NewRunner(cat)
 	for _, set := range []string{
 		"cluster.snapshot_bytes=1", "cluster.max_snapshot_bytes=1", "cluster.max_waiting=1", "cluster.max_reads=1", "cluster.max_command=17",

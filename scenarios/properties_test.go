@@ -295,7 +295,7 @@ func TestAnotherServerChangesNoAnswer(t *testing.T) {
 	}
 	asked := func(d sim.Disturbance) bool {
 		p := d.Key.Purpose()
-		return p == faults.PurposeMembers || p == faults.PurposeTransfer
+		return p == faults.PurposeMembers || p == faults.PurposeTransfer || p == faults.PurposeDrill
 	}
 	common, slots := 0, 0
 	for seed := uint64(1); seed <= 25; seed++ {
@@ -460,6 +460,8 @@ func TestEveryPurposeHappens(t *testing.T) {
 		elsewhere[p] = []string{"harsh"}
 	}
 	elsewhere[faults.PurposeAskLeaders], elsewhere[faults.PurposeSplitAtChange] = []string{"membership"}, []string{"membership"}
+	// Some themes of mixed have these, too.
+	themes := []sim.Purpose{faults.PurposeDamage, faults.PurposeWipe, faults.PurposePartition, faults.PurposeHold, faults.PurposeSlow}
 	// In clocks as well.
 	clocks := []sim.Purpose{faults.PurposeClock, faults.PurposeClockStep, faults.PurposeClockRate}
 	happensIn := func(p sim.Purpose, scenario string) bool {
@@ -468,7 +470,7 @@ func TestEveryPurposeHappens(t *testing.T) {
 		}
 		return scenario == "mixed" || scenario == "clocks" && slices.Contains(clocks, p)
 	}
-	for name, seeds := range map[string]uint64{"mixed": 60, "clocks": 20, "damage": 60, "harsh": 60, "membership": 10} {
+	for name, seeds := range map[string]uint64{"mixed": 120, "clocks": 20, "damage": 60, "harsh": 60, "membership": 10} {
 		var departed [256]uint64
 		missing := func(s *sim.Spec) bool { return happensIn(s.Purpose, name) && departed[s.Purpose] == 0 }
 		for seed := uint64(1); seed <= seeds; seed++ {
@@ -484,7 +486,7 @@ func TestEveryPurposeHappens(t *testing.T) {
 			if missing(s) {
 				t.Errorf("%s: calm in all runs of %s", s.Name, name)
 			}
-			if _, other := elsewhere[s.Purpose]; other && departed[s.Purpose] > 0 && !happensIn(s.Purpose, name) {
+			if _, other := elsewhere[s.Purpose]; other && departed[s.Purpose] > 0 && !happensIn(s.Purpose, name) && (name != "mixed" || !slices.Contains(themes, s.Purpose)) {
 				t.Errorf("%s: happens in %s", s.Name, name)
 			}
 		}

@@ -52,7 +52,7 @@ func TestRecordedRunIsTheRun(t *testing.T) {
 // In this run a blackout is drawn that would meet no server.
 func TestRecordWithoutAnEmptyBlackout(t *testing.T) {
 	t.Parallel()
-	cat := builtin(t)
+	cat := unthemed(t)
 	sameAsItsRecord(t, cat, NewRunner(cat), mustCase(t, cat, "mixed", 23))
 }
 
@@ -93,7 +93,7 @@ func differences(t testing.TB, cat *Catalogue, a, b *Case) (sim.Difference, bool
 	return sim.FirstDifference(&trails[0], &trails[1])
 }
 
-// One run in eight lasts 30 s and has 500 operations or more, with any faults. The others are
+// One run in sixteen lasts 30 s and has 500 operations or more, with any faults. The others are
 // short.
 func TestLongRunsAskEnough(t *testing.T) {
 	t.Parallel()
@@ -104,7 +104,7 @@ func TestLongRunsAskEnough(t *testing.T) {
 	for seed := uint64(1); seed <= seeds; seed++ {
 		c := mustCase(t, cat, "mixed", seed)
 		if c.Options.Run.Window < 30*time.Second {
-			if c.Options.Run.Window > 3500*time.Millisecond {
+			if c.Options.Run.Window > 4200*time.Millisecond {
 				t.Errorf("seed %d: a fault window of %v is neither short nor long", seed, c.Options.Run.Window)
 			}
 			continue
@@ -120,7 +120,7 @@ func TestLongRunsAskEnough(t *testing.T) {
 			t.Errorf("seed %d: %d operations in %v", seed, n, c.Options.Run.Window)
 		}
 	}
-	if long < seeds/12 || long > seeds/6 {
+	if long < seeds/24 || long > seeds/12 {
 		t.Errorf("%d of %d runs are long", long, seeds)
 	}
 }

@@ -1,6 +1,8 @@
 package watch
 
 import (
+	"slices"
+
 	"fmt"
 
 	"raftsim/internal/kind"
@@ -51,7 +53,7 @@ func (s *story) appendSent(n *Server, m *raft.Message, to string) {
 	}
 	first, last := m.Entries[0].Index, m.Entries[len(m.Entries)-1].Index
 	s.startLine(n.proc)
-	if s.stores.last > 0 || len(s.sends.to) > 0 && (first != s.sends.first || last != s.sends.last) {
+	if s.stores.last > 0 || len(s.sends.to) > 0 && (first != s.sends.first || last != s.sends.last || slices.Contains(s.sends.to, to)) {
 		s.addGathered()
 	}
 	s.sends.first, s.sends.last = first, last

@@ -143,6 +143,7 @@ func (c callbacks) SnapshotSaved(meta raft.SnapshotMeta) {
 	c.world.stage.Code = sim.HarnessCode
 	c.watch.SnapshotSaved()
 	c.watch.SnapshotDurable(&meta)
+	c.backUp(&meta)
 	c.world.stage.Code = sim.TestedCode
 }
 

@@ -39,6 +39,9 @@ type diskCopy struct {
 	files *vfs.Mem
 	state storage.State
 	last  raft.EntryID
+	// Of a folder of backups: the file that must be used, and how many files the operator must be warned of.
+	backup   string
+	unusable int
 }
 
 // appliedEntry is an entry that a server has applied, and the hash of the state after it.
@@ -83,7 +86,10 @@ func (d *drill) fail(rule, format string, args ...any) bool {
 func (d *drill) copyDisks() {
 	w := d.world
 	for _, n := range w.nodes[:w.slots()] {
-		if !d.From.Has(n.Proc) || n.state == spare || n.Disk.Damaged() {
+		if d.Backup && d.From.Has(n.Proc) && n.backups[0].content != nil {
+			d.copies = append(d.copies, n.copyBackups())
+		}
+		if d.Backup || !d.From.Has(n.Proc) || n.state == spare || n.Disk.Damaged() {
 			continue
 		}
 		c := diskCopy{node: n, files: new(vfs.Mem)}
@@ -97,42 +103,52 @@ func (d *drill) copyDisks() {
 			err = log.Close()
 		}
 		w.stage.Code = sim.HarnessCode
-		if err != nil || d.Backup && state.Snapshot.Index == 0 {
+		if err != nil {
 			continue
 		}
 		c.state, c.last = state, raft.EntryID{Index: state.Offset, Term: state.OffsetTerm}
 		if n := len(state.Entries); n > 0 {
 			c.last = raft.EntryID{Index: state.Entries[n-1].Index, Term: state.Entries[n-1].Term}
 		}
-		if d.Backup {
-			c.keepOnlySnapshot()
-		}
 		d.copies = append(d.copies, c)
 	}
 }
 
-// A folder of backups has the valid snapshot under a name of the operator's choice. A damaged copy and
-// an archive lie beside it, and the operator must be told of both.
-const (
-	backupName      = "weekly"
-	unusableBackups = 2
-)
+// backup is the copy of a snapshot file that a server has saved.
+type backup struct {
+	last    raft.EntryID
+	content []byte
+}
 
-// keepOnlySnapshot turns the copy into a folder of backups.
-func (c *diskCopy) keepOnlySnapshot() {
-	meta := c.state.Snapshot
-	name := storage.SnapshotName(meta.Index, meta.Term)
-	content, _ := c.node.Disk.DurableBytes(name)
-	damaged := slices.Clone(content)
-	if len(damaged) > 0 {
-		damaged[meta.Index*7%uint64(len(damaged))] ^= 1
+// backUp copies a new snapshot, if the run can have drills. The last two copies are kept.
+func (n *node) backUp(meta *raft.SnapshotMeta) {
+	if !n.world.stage.Fates.Active(faults.PurposeDrill) || n.Disk.Damaged() || meta.Index <= n.backups[0].last.Index {
+		return
 	}
-	c.files, c.last = new(vfs.Mem), raft.EntryID{Index: meta.Index, Term: meta.Term}
-	c.state = storage.State{Snapshot: meta, ConfState: c.state.ConfState, HardState: raft.HardState{Commit: meta.Index}}
-	lend(c.files, backupName, content)
-	lend(c.files, name, damaged)
+	if content, ok := n.Disk.DurableBytes(storage.SnapshotName(meta.Index, meta.Term)); ok {
+		n.backups = [2]backup{{raft.EntryID{Index: meta.Index, Term: meta.Term}, slices.Clone(content)}, n.backups[0]}
+	}
+}
+
+// copyBackups returns a folder with the backups of a server. The older one has a name of the operator's
+// choice. Other files lie beside them. If the newer one has an odd index, one of its bits is flipped.
+func (n *node) copyBackups() diskCopy {
+	newer, older := n.backups[0], n.backups[1]
+	c := diskCopy{node: n, files: new(vfs.Mem), last: newer.last, backup: storage.SnapshotName(newer.last.Index, newer.last.Term), unusable: 1}
+	content := slices.Clone(newer.content)
+	lend(c.files, c.backup, content)
 	lend(c.files, "older.tar", []byte("an archive"))
 	lend(c.files, "notes.txt", bytes.Repeat([]byte("not a snapshot\n"), 8))
+	if older.content != nil {
+		lend(c.files, "weekly", older.content)
+		if newer.last.Index%2 == 1 {
+			w := sim.KnobWords(uint64(n.world.stage.Kernel.Now()), "flipped bit")
+			content[len(content)-1-int(w.Below(uint64(min(len(content), 128))))] ^= 1 << w.Below(8) // near the footer
+			c.last, c.backup, c.unusable, c.state.Lost = older.last, "weekly", 2, newer.last
+		}
+	}
+	c.state.HardState.Commit = c.last.Index
+	return c
 }
 
 func lend(files *vfs.Mem, name string, content []byte) {
@@ -206,7 +222,7 @@ func (d *drill) newest() (last raft.EntryID) {
 // knowsNoMembers reports whether a newest copy is of a server that has joined and has received no
 // configuration yet.
 func (d *drill) knowsNoMembers() bool {
-	return slices.ContainsFunc(d.copies, func(c diskCopy) bool {
+	return !d.Backup && slices.ContainsFunc(d.copies, func(c diskCopy) bool {
 		return c.last == d.newest() && len(c.state.ConfState.Voters) == 0 &&
 			!slices.ContainsFunc(c.state.Entries, func(e raft.Entry) bool { return e.Type == raft.EntryConfChange })
 	})
@@ -232,14 +248,14 @@ func (d *drill) judgeReport(done *server.Recovered) bool {
 	switch newest := d.newest(); {
 	case c == nil || c.last != newest || from.Last != newest:
 		return d.fail(rule, "the log of n%d up to entry %d/t%d is used, but the newest log ends with %d/t%d", from.ID, from.Last.Index, from.Last.Term, newest.Index, newest.Term)
-	case from.Commit != c.state.HardState.Commit || from.Lost != c.state.Lost:
+	case from.Commit != c.state.HardState.Commit || from.Lost != c.state.Lost && (!d.Backup || from.Lost.Index != 0):
 		return d.fail(rule, "n%d is said to have committed entry %d and lost entry %d, but its disk says %d and %d", from.ID, from.Commit, from.Lost.Index, c.state.HardState.Commit, c.state.Lost.Index)
 	case done.Complete && !left:
 		return d.fail(rule, "the operator is told that nothing is lost, but no majority of %v has left its logs", sideOf(from.Conf.Voters))
 	case !done.Complete && sound:
 		return d.fail(rule, "the operator is told that writes may be lost, but a majority of %v has left its logs", sideOf(from.Conf.Voters))
-	case d.Backup && (from.Backup != backupName || len(from.Unusable) != unusableBackups):
-		return d.fail(rule, "the file %q is used, and these are not: %v; the folder has %q, a damaged copy and an archive", from.Backup, from.Unusable, backupName)
+	case d.Backup && (from.Backup != c.backup || len(from.Unusable) != c.unusable):
+		return d.fail(rule, "the file %q is used, with the warnings %v; the newest valid file is %q, and %d others may be newer", from.Backup, from.Unusable, c.backup, c.unusable)
 	}
 	used := sideOf(slices.Concat(from.Conf.Voters, from.Conf.Outgoing, from.Conf.Learners))
 	for _, c := range d.copies {

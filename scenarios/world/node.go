@@ -38,6 +38,7 @@ type node struct {
 	starts    uint64        // how often a process has started here
 	turns     uint64        // turns (Ready values) of the current call
 	queue     workQueue
+	backups   [2]backup // for drills, the newer one first
 
 	// The newest term that it led, and the index of its newest configuration then.
 	led struct{ term, conf uint64 }
