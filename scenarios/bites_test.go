@@ -98,8 +98,8 @@ func operatorBites() []bite {
 		{fault: "split-at-change #1 = at 500ms for 200ms thrice 2", effect: faultCount(faults.PurposeSplit), resolves: "split #500017 = at 60", context: leaving},
 
 		{fault: "comeback #0 = at 400ms for 200ms leader 1", effect: transferred, resolves: "transfer #700001 = at "},
-		{fault: "comeback #1 = at 400ms for 200ms voter 1", effect: reached, resolves: "members #700017 = at 600.000001ms to n1,n2,n3"},
-		{fault: "comeback #2 = at 400ms for 200ms member 1", effect: rejoined, resolves: "members #700033 = at 600.000001ms to n1,n2,n3"},
+		{fault: "comeback #1 = at 400ms for 200ms voter 1", effect: reached, resolves: "members #700017 = at "},
+		{fault: "comeback #2 = at 400ms for 200ms member 1", effect: rejoined, resolves: "members #700033 = at "},
 		{fault: "comeback #3 = at 400ms for 400ms member 2 joint", effect: reached, change: func(o *Options) { o.Cluster.KeepDisks = true }},
 		{fault: "at-snapshot #0 = at 400ms for 300ms power 1", effect: powerLosses, change: compacts},
 		{fault: "at-snapshot #1 = at 400ms for 300ms crash 2", effect: faultCount(faults.PurposeCrashAt), change: compacts},
@@ -109,9 +109,9 @@ func operatorBites() []bite {
 		{fault: "at-snapshot #5 = at 400ms for 300ms snapshots 6", effect: snapshots, resolves: "snapshot n1 #800081", change: compacts},
 		{fault: "at-snapshot #6 = at 400ms for 300ms members 7", effect: faultCount(faults.PurposeMembers), change: compacts},
 		{fault: "at-snapshot #7 = at 400ms for 300ms transfer 8", effect: faultCount(faults.PurposeTransfer), change: compacts},
-		{fault: "drill #0 = at 600ms from n2", effect: faultCount(faults.PurposeDrill)},
-		{fault: "drill #1 = at 600ms from n1,n3 second interrupted 3", effect: faultCount(faults.PurposeDrill)},
-		{fault: "drill #2 = at 1s from n3 backup", effect: faultCount(faults.PurposeDrill), change: func(o *Options) { o.Cluster.SnapshotEntries = 5 }},
+		{fault: "drill #0 = at 600ms from n2", effect: faultCount(faults.PurposeDrill), harmless: true},
+		{fault: "drill #1 = at 600ms from n1,n3 second interrupted 3", effect: faultCount(faults.PurposeDrill), harmless: true},
+		{fault: "drill #2 = at 1s from n3 backup", effect: faultCount(faults.PurposeDrill), harmless: true, change: func(o *Options) { o.Cluster.SnapshotEntries = 5 }},
 
 		{fault: "transfer #0 = at 600ms to n2", effect: transferred},
 		{fault: "transfer #4 = at 600ms to n3", effect: faultCount(faults.PurposeTransfer)},

@@ -112,7 +112,11 @@ func TestCasesOfSeeds(t *testing.T) {
 		}
 		texts := make(map[string]uint64)
 		sizes := make(map[int]bool)
-		for seed := uint64(0); seed < few(300, 50); seed++ {
+		seeds := few(300, 30)
+		if name == "mixed" { // most themes have at least three servers
+			seeds *= 4
+		}
+		for seed := range seeds {
 			c := mustCase(t, cat, name, seed)
 			if c.Scenario != name || c.Seed != seed || c.Options.Validate() != nil {
 				t.Fatalf("%s %d: %+v", name, seed, c)

@@ -46,7 +46,7 @@ func TestDeletedOperations(t *testing.T) {
 				return res
 			}
 			tried := 0
-			for seed := range few(4, 2) {
+			for seed := uint64(0); seed < few(4, 2) || tried < 2 && seed < 10; seed++ {
 				c := mustCase(t, cat, name, seed)
 				c.Options.Run.Window, c.Options.Workload.Interval = time.Second, 0
 				if seed == 0 { // no operation is drawn

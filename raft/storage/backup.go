@@ -39,6 +39,9 @@ func FindBackup(fsys vfs.FS, member uint64) (b Backup, err error) {
 		named := strings.HasSuffix(strings.ToLower(name), snapshotEnding)
 		switch last, err := claimedEntry(fsys, name); {
 		case err == nil:
+			if byName := (raft.EntryID{Index: index, Term: term}); byName.NewerThan(last) && verifyCopy(fsys, name, member, last) != nil {
+				last = byName // damage of the footer must not make the file look older
+			}
 			copies = append(copies, Backup{File: name, Last: last})
 		case err == errOtherFile && named: // its end may be cut off
 			copies = append(copies, Backup{File: name, Last: raft.EntryID{Index: index, Term: term}})
