@@ -7,7 +7,7 @@ import "raftsim/raft/server"
 // go through the log instead.
 func Basic(newCore server.NewCore) []Scenario {
 	var list []Scenario
-	for _, s := range Builtin() {
+	for _, s := range builtinScenarios() {
 		switch s.Name {
 		case "calm", "partitions", "crashes":
 			s.NewCore, s.Make = newCore, withoutReadIndex(s.Make)
@@ -33,7 +33,7 @@ func withoutReadIndex(of func(seed uint64) *Case) func(seed uint64) *Case {
 // this project's own core.
 func With(newCore server.NewCore, can server.Abilities) []Scenario {
 	var list []Scenario
-	for _, s := range Builtin() {
+	for _, s := range builtinScenarios() {
 		if s.Story || s.Protocol != nil || s.Name == "membership" && !can.ChangesMembers() || s.Name == "damage" && !can.LostEntries {
 			continue
 		}

@@ -42,6 +42,9 @@ type Scenario struct {
 	// smallCommands: Make limits commands to the size that the built-in map needs. Others may be
 	// larger, so Catalogue.Case lifts the limit for them.
 	smallCommands bool
+	// apart is a number of its own, with which Builtin changes the seed for Make. Otherwise scenarios
+	// would draw the same cluster, clients and noise for a seed.
+	apart uint64
 }
 
 // UsualWeight is the weight of a scenario without one. The built-in weights follow the scoreboard: see
@@ -251,23 +254,34 @@ func (c *Catalogue) Check(made *Case) error {
 
 // Builtin returns the built-in scenarios.
 func Builtin() []Scenario {
+	all := builtinScenarios()
+	for i := range all {
+		if of, apart := all[i].Make, all[i].apart; apart != 0 {
+			all[i].Make = func(seed uint64) *Case { return of(seed ^ apart<<40) }
+		}
+	}
+	return all
+}
+
+// builtinScenarios returns the built-in scenarios, each of which draws from the seed itself.
+func builtinScenarios() []Scenario {
 	return append([]Scenario{
 		{Name: "calm", Doc: "no faults: delays, timeouts and operations vary", Make: makeCalm},
-		{Name: "partitions", Doc: "messages are lost, duplicated, late and out of order; servers, groups and links are cut off", Make: apart(1, makePartitions)},
-		{Name: "crashes", Doc: "messages are disturbed; servers crash and lose power, one at a time or all at once", Make: apart(2, makeCrashes)},
+		{Name: "partitions", Doc: "messages are lost, duplicated, late and out of order; servers, groups and links are cut off", Make: makePartitions, apart: 1},
+		{Name: "crashes", Doc: "messages are disturbed; servers crash and lose power, one at a time or all at once", Make: makeCrashes, apart: 2},
 		{Name: "mixed", Doc: "each run has its own selection and rates of faults; half of the runs have a theme, such as received snapshots, small limits, or servers that return to a former role", Make: makeMixed},
-		{Name: "routing", Doc: "mixed, with every way to find the leader (hints, forwarding, frontends, load balancers, asking all servers, a registry); leaders are cut off, and frontends, balancers and registries fail", Make: apart(3, makeRouting)},
-		{Name: "membership", Doc: "a cluster grows from one server to five, replaces every member and shrinks to one, or changes its members at random while links are cut, under load and crashes", Make: apart(4, makeMembership)},
-		{Name: "clocks", Doc: "mixed, with clocks that jump and run up to twice as fast; lease reads may be old, but no other rule may break", Make: apart(5, makeClocks)},
-		{Name: "damage", Doc: "mixed, and the disks of a minority lose or change data", Make: apart(6, makeDamage)},
+		{Name: "routing", Doc: "mixed, with every way to find the leader (hints, forwarding, frontends, load balancers, asking all servers, a registry); leaders are cut off, and frontends, balancers and registries fail", Make: makeRouting, apart: 3},
+		{Name: "membership", Doc: "a cluster grows from one server to five, replaces every member and shrinks to one, or changes its members at random while links are cut, under load and crashes", Make: makeMembership, apart: 4},
+		{Name: "clocks", Doc: "mixed, with clocks that jump and run up to twice as fast; lease reads may be old, but no other rule may break", Make: makeClocks, apart: 5},
+		{Name: "damage", Doc: "mixed, and the disks of a minority lose or change data", Make: makeDamage, apart: 6},
 		{Name: "register", Doc: "not Raft: a register without a leader (read and write quorums), with all faults that do not target a leader", Make: makeRegister, Protocol: registerProtocol{}},
 		{Name: "epaxos", Doc: "not Raft: EPaxos, in which every server commits its own commands, with faults of links, servers, disks and clocks", Make: makeEPaxos, Protocol: paxosProtocol{cluster.EPaxos}},
 		{Name: "sdpaxos", Doc: "not Raft: SDPaxos, in which every server commits its own commands and a sequencer orders them, with the same faults", Make: makeSDPaxos, Protocol: paxosProtocol{cluster.SDPaxos}},
-		{Name: "locks", Doc: "mixed, with a lock service instead of the map: clients hold locks, stall and crash while they hold them, and write with fencing tokens", Make: apart(7, makeLocks), Application: workload.Lock{}},
-		{Name: "harsh", Doc: "mixed, with more kinds of faults, such as servers that reach only some others", Make: apart(8, makeHarsh)},
-		{Name: "limits", Doc: "mixed, with small limits, down to 1: servers accept, write, send and apply little at a time", Make: apart(9, makeLimits), smallCommands: true},
-		{Name: "harm", Doc: "short runs with faults that follow each other closely, so that a mistake of the servers soon gives clients a wrong answer, or none", Make: apart(10, makeHarm), ByName: true},
-		{Name: "long-faults", Doc: "one or two faults that last for 24 to 48 election timeouts, so that the other servers must answer clients meanwhile", Make: apart(11, makeLongFaults), ByName: true},
+		{Name: "locks", Doc: "mixed, with a lock service instead of the map: clients hold locks, stall and crash while they hold them, and write with fencing tokens", Make: makeLocks, apart: 7, Application: workload.Lock{}},
+		{Name: "harsh", Doc: "mixed, with more kinds of faults, such as servers that reach only some others", Make: makeHarsh, apart: 8},
+		{Name: "limits", Doc: "mixed, with small limits, down to 1: servers accept, write, send and apply little at a time", Make: makeLimits, apart: 9, smallCommands: true},
+		{Name: "harm", Doc: "short runs with faults that follow each other closely, so that a mistake of the servers soon gives clients a wrong answer, or none", Make: makeHarm, apart: 10, ByName: true},
+		{Name: "long-faults", Doc: "one or two faults that last for 24 to 48 election timeouts, so that the other servers must answer clients meanwhile", Make: makeLongFaults, apart: 11, ByName: true},
 		{Name: "canary", Doc: "disks report syncs that they did not make, and all servers lose power: every run is a violation, to test the reports", Make: makeCanary, Unsafe: true},
 	}, stories()...)
 }

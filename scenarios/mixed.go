@@ -97,9 +97,3 @@ func withRotation(k knobs) *Case {
 	c.Options.Faults.Rotation = always(1)
 	return c
 }
-
-// apart returns the function that makes the cases of a scenario from other seeds than the scenarios with
-// other numbers. Otherwise they would all draw the same cluster, clients and noise for a seed.
-func apart(number uint64, of func(seed uint64) *Case) func(seed uint64) *Case {
-	return func(seed uint64) *Case { return of(seed ^ number<<40) }
-}

@@ -13,15 +13,10 @@ import (
 // mixed without themes. Tests that need one particular case use it.
 func unthemed(t *testing.T) *Catalogue {
 	t.Helper()
-	makers := map[string]func(uint64) *Case{
-		"partitions": makePartitions, "crashes": makeCrashes, "routing": makeRouting, "clocks": makeClocks, "damage": makeDamage,
-		"locks": makeLocks, "harsh": makeHarsh, "limits": makeLimits, "membership": makeMembership,
-		"mixed": func(seed uint64) *Case { return makeEverythingAt(quick(), seed, faults.ProfileMixed) },
-	}
-	all := Builtin()
+	all := builtinScenarios()
 	for i := range all {
-		if of := makers[all[i].Name]; of != nil {
-			all[i].Make = of
+		if all[i].Name == "mixed" {
+			all[i].Make = func(seed uint64) *Case { return makeEverythingAt(quick(), seed, faults.ProfileMixed) }
 		}
 	}
 	cat, err := NewCatalogue(all...)
