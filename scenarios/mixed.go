@@ -9,7 +9,7 @@ import (
 // others are short and have a theme: events that a selection rarely brings together.
 func makeMixed(seed uint64) *Case {
 	k := knobs{seed}
-	theme := pick(k, "mixed.theme", []func(knobs) *Case{
+	theme := pick(k, "mixed.has theme", []func(knobs) *Case{
 		nil, withReceivedSnapshots, withComebacks, withSmallLimits, withSteadyFault, withDamage, withRotation,
 	}, 16, 5, 4, 3, 2, 1, 1)
 	if theme == nil {

@@ -181,7 +181,7 @@ func TestPlay(t *testing.T) {
 // TestDelete takes one random fault away, and leaves the others.
 func TestDelete(t *testing.T) {
 	ask := conversation(t)
-	before := ask(guest.Request{Scenario: "partitions", Seed: "5"})
+	before := ask(guest.Request{Scenario: "mixed", Seed: "1"})
 	if before.Error != "" {
 		t.Fatal(before.Error)
 	}
@@ -193,7 +193,7 @@ func TestDelete(t *testing.T) {
 		}
 	}
 	key, _, _ := strings.Cut(line, " = ")
-	after := ask(guest.Request{Scenario: "partitions", Seed: "5", Compare: true, Changes: []string{key + " = calm"}})
+	after := ask(guest.Request{Scenario: "mixed", Seed: "1", Compare: true, Changes: []string{key + " = calm"}})
 	if after.Error != "" || after.Done.Differs < 0 {
 		t.Fatalf("without %q: %q, first difference at %d", line, after.Error, after.Done.Differs)
 	}
