@@ -3,6 +3,7 @@ package shrink
 import (
 	"time"
 
+	"raftsim/faults"
 	"raftsim/scenarios"
 )
 
@@ -58,6 +59,11 @@ func (s *search) withServers(most int, seed uint64, options []scenarios.Differen
 	keep := upTo(members)
 	for n := o.Nodes + 1; n <= o.Nodes+o.Spares && len(keep) < most; n++ {
 		keep = append(keep, n)
+	}
+	if f := &c.Options.Faults; f.Damageable != 0 { // it must stay a minority
+		if f.Damageable = faults.SideOf(1); members < 3 {
+			f.Damageable, f.Damage, f.Wipe = 0, faults.Slots{}, faults.Slots{}
+		}
 	}
 	return s.renumber(c, "n", keep)
 }
