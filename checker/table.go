@@ -2,101 +2,94 @@ package checker
 
 import "math/bits"
 
-// pairTable maps pairs of numbers to small numbers. It is a hash table with open addressing and
-// linear probing, at most half full. To empty it costs O(1), because each block has the number of
-// the generation that wrote it. Pairs are never removed. The zero value is ready.
+// pairTable maps pairs of numbers to small numbers. Pairs are never removed. The zero value is ready.
+//
+// The blocks are in the order of their creation, so those that a run uses at one time are close to each other in
+// memory. A small hash table finds them: open addressing, linear probing, at most half full. To empty it costs O(1),
+// because each slot has the number of the generation that wrote it.
 type pairTable struct {
 	blocks     []pairBlock
-	shift      uint8 // 64 - log2(len(blocks))
-	generation uint32
-	used       int // blocks
+	slots      []pairSlot
+	shift      uint8 // 64 - log2(len(slots))
+	generation uint16
+}
+
+// pairSlot points to a block.
+type pairSlot struct {
+	generation uint16
+	tag        uint16 // bits of the block's hash, so that a search reads hardly any other block
+	at         uint32
 }
 
 // pairBlock has the pairs that differ only in the lowest bits of b. Consecutive values of b are
-// mostly stored and looked up one after the other, and eight of them share a cache line.
+// mostly stored and looked up one after the other.
 type pairBlock struct {
-	a, b       uint64 // b without its lowest bits
-	generation uint32
-	held       uint8 // bit i is set if the pair with the lowest bits i has a value
-	values     [pairsPerBlock]uint32
-	_          [8]byte // fills a cache line
+	a, b   uint64 // b without its lowest bits
+	held   uint8  // bit i is set if the pair with the lowest bits i has a value
+	values [pairsPerBlock]uint32
 }
 
 const (
 	pairsPerBlock = 8
-	pairTableMin  = 16 // blocks
+	pairTableMin  = 16 // slots
 )
 
 func (t *pairTable) reset() {
-	t.used = 0
+	t.blocks = t.blocks[:0]
 	t.generation++
-	if t.generation == 0 { // overflow: old blocks could look current
-		clear(t.blocks)
+	if t.generation == 0 { // overflow: old slots could look current
+		clear(t.slots)
 		t.generation = 1
 	}
 }
 
 // find returns the value of (a, b). Expected O(1).
 func (t *pairTable) find(a, b uint64) (value uint32, ok bool) {
-	if t.used == 0 {
+	if len(t.blocks) == 0 {
 		return 0, false
 	}
-	high, low := b/pairsPerBlock, b%pairsPerBlock
-	mask := len(t.blocks) - 1
-	for i := t.home(a, high); ; i = (i + 1) & mask {
-		p := &t.blocks[i]
-		if p.generation != t.generation {
-			return 0, false
-		}
-		if p.a == a && p.b == high {
-			return p.values[low], p.held>>low&1 != 0
-		}
+	s, _ := t.slot(a, b/pairsPerBlock)
+	if s.generation != t.generation {
+		return 0, false
 	}
+	p, low := &t.blocks[s.at], b%pairsPerBlock
+	return p.values[low], p.held>>low&1 != 0
 }
 
 // put sets the value of (a, b). Amortised expected O(1). It allocates only when the table grows.
 func (t *pairTable) put(a, b uint64, value uint32) {
-	if 2*(t.used+1) > len(t.blocks) {
+	if 2*(len(t.blocks)+1) > len(t.slots) {
 		t.grow()
 	}
-	p, low := t.block(a, b/pairsPerBlock), b%pairsPerBlock
+	s, tag := t.slot(a, b/pairsPerBlock)
+	if s.generation != t.generation {
+		*s = pairSlot{generation: t.generation, tag: tag, at: uint32(len(t.blocks))}
+		t.blocks = append(t.blocks, pairBlock{a: a, b: b / pairsPerBlock})
+	}
+	p, low := &t.blocks[s.at], b%pairsPerBlock
 	p.values[low] = value
 	p.held |= 1 << low
 }
 
-// block returns the block of these pairs, and adds it if necessary.
-func (t *pairTable) block(a, high uint64) *pairBlock {
-	mask := len(t.blocks) - 1
-	for i := t.home(a, high); ; i = (i + 1) & mask {
-		p := &t.blocks[i]
-		if p.generation != t.generation {
-			*p = pairBlock{a: a, b: high, generation: t.generation}
-			t.used++
-			return p
-		}
-		if p.a == a && p.b == high {
-			return p
+// slot returns the slot of a block, or the free slot where it belongs, and its tag.
+func (t *pairTable) slot(a, high uint64) (s *pairSlot, tag uint16) {
+	hash := (bits.RotateLeft64(a*0x9e3779b97f4a7c15, 32) ^ high) * 0xd6e8feb86659fd93
+	tag = uint16(hash >> 24)
+	for i := int(hash >> (t.shift & 63)); ; i = (i + 1) & (len(t.slots) - 1) {
+		s = &t.slots[i]
+		if s.generation != t.generation || s.tag == tag && t.blocks[s.at].a == a && t.blocks[s.at].b == high {
+			return s, tag
 		}
 	}
 }
 
-// home returns the position where the search for a block begins.
-func (t *pairTable) home(a, high uint64) int {
-	return int((bits.RotateLeft64(a*0x9e3779b97f4a7c15, 32) ^ high) * 0xd6e8feb86659fd93 >> t.shift)
-}
-
 func (t *pairTable) grow() {
-	old, generation := t.blocks, t.generation
-	size := max(pairTableMin, 2*len(old))
-	t.blocks = make([]pairBlock, size)
+	size := max(pairTableMin, 2*len(t.slots))
+	t.slots, t.generation = make([]pairSlot, size), 1
 	t.shift = uint8(64 - bits.TrailingZeros(uint(size)))
-	t.generation = 1
-	t.used = 0
-	for i := range old {
-		if p := &old[i]; p.generation == generation && generation != 0 {
-			moved := t.block(p.a, p.b)
-			moved.held, moved.values = p.held, p.values
-		}
+	for i := range t.blocks {
+		s, tag := t.slot(t.blocks[i].a, t.blocks[i].b)
+		*s = pairSlot{generation: t.generation, tag: tag, at: uint32(i)}
 	}
 }
 

@@ -39,7 +39,7 @@ func TestPairTableEqualsMap(t *testing.T) {
 func TestPairTableSurvivesGenerationWrap(t *testing.T) {
 	var table pairTable
 	table.put(1, 2, 3)
-	table.generation = ^uint32(0)
+	table.generation = ^uint16(0)
 	table.put(4, 5, 6)
 	table.reset()
 	for _, k := range [][2]uint64{{1, 2}, {4, 5}} {

@@ -5,24 +5,30 @@ package sim
 // used twice. Each subject is counted once, even if it is lost or several purposes ask about it.
 // The zero value is ready.
 type Ordinals struct {
-	blocks []ordinalBlock // open addressing, linear probing, at most half full, no deletion
-	used   int
+	// The blocks are in the order of their creation, so those that a run uses at one time are close to each other in memory.
+	blocks []ordinalBlock
+	slots  []ordinalSlot // open addressing, linear probing, at most half full, no deletion
+}
+
+// ordinalSlot points to a block.
+type ordinalSlot struct {
+	tag uint32 // bits of the block's hash, so that a search reads hardly any other block; 0 only in a free slot
+	at  uint32
 }
 
 // ordinalBlock has the counts of subjects that differ only in the lowest bits of their epoch. The
 // operations of a client have consecutive epochs, so most counts are in memory that was used just
 // before.
 type ordinalBlock struct {
-	hi, lo uint64 // of the keys, lo without those bits; hi is 0 only in a free block
+	hi, lo uint64 // of the keys, lo without those bits
 	next   [ordinalEpochs]uint32
-	_      [16]byte // fills a cache line
 }
 
 const ordinalEpochs = 8
 
 // Reset forgets all counts and keeps the memory that it needs.
 func (o *Ordinals) Reset() {
-	o.blocks, o.used = emptied(o.blocks, o.used), 0
+	o.blocks, o.slots = o.blocks[:0], emptied(o.slots, len(o.blocks))
 }
 
 // Next returns the key of s without a purpose (use WithPurpose). Its ordinal is the number of
@@ -40,28 +46,33 @@ func (o *Ordinals) Next(space uint8, s Subject) Key {
 // block returns the block of these keys, and adds it if necessary. The result is valid until the
 // next call.
 func (o *Ordinals) block(hi, lo uint64) *ordinalBlock {
-	if 2*(o.used+1) > len(o.blocks) {
+	if 2*(len(o.blocks)+1) > len(o.slots) {
 		o.grow()
 	}
-	mask := uint64(len(o.blocks) - 1)
-	for i := hashKey(Key{Hi: hi, Lo: lo}) & mask; ; i = (i + 1) & mask {
-		switch b := &o.blocks[i]; {
-		case b.hi == hi && b.lo == lo:
-			return b
-		case b.hi == 0:
-			b.hi, b.lo = hi, lo
-			o.used++
-			return b
+	s, tag := o.slot(hi, lo)
+	if s.tag == 0 {
+		*s = ordinalSlot{tag: tag, at: uint32(len(o.blocks))}
+		o.blocks = append(o.blocks, ordinalBlock{hi: hi, lo: lo})
+	}
+	return &o.blocks[s.at]
+}
+
+// slot returns the slot of a block, or the free slot where it belongs, and its tag.
+func (o *Ordinals) slot(hi, lo uint64) (s *ordinalSlot, tag uint32) {
+	hash := hashKey(Key{Hi: hi, Lo: lo})
+	tag = uint32(hash>>32) | 1
+	for ; ; hash++ {
+		s = &o.slots[hash&uint64(len(o.slots)-1)]
+		if s.tag == 0 || s.tag == tag && o.blocks[s.at].hi == hi && o.blocks[s.at].lo == lo {
+			return s, tag
 		}
 	}
 }
 
 func (o *Ordinals) grow() {
-	old := o.blocks
-	o.blocks, o.used = make([]ordinalBlock, max(16, 2*len(old))), 0
-	for i := range old {
-		if b := &old[i]; b.hi != 0 {
-			*o.block(b.hi, b.lo) = *b
-		}
+	o.slots = make([]ordinalSlot, max(16, 2*len(o.slots)))
+	for i := range o.blocks {
+		s, tag := o.slot(o.blocks[i].hi, o.blocks[i].lo)
+		*s = ordinalSlot{tag: tag, at: uint32(i)}
 	}
 }

@@ -55,7 +55,9 @@ func (c *Clock) Shows(now sim.Time) int64 {
 	}
 	elapsed := int64(now - c.since)
 	gained := int64(0)
-	if c.rate >= 0 {
+	if uint64(elapsed) < 1<<38 && c.rate < 1<<24 { // the product fits, so one division is enough
+		gained = elapsed * c.rate / million
+	} else if c.rate >= 0 {
 		gained = scaled(elapsed, c.rate, million)
 	} else {
 		gained = -scaled(elapsed, -c.rate, million)
