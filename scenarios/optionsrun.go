@@ -10,6 +10,7 @@ import (
 type RunLimits struct {
 	Window           time.Duration `toml:"window" doc:"length of the first phase, which has faults, at most 10h"`
 	LivenessTimeouts int           `toml:"liveness_timeouts" doc:"length of the last phase, which has no faults, in election timeouts, 2 to 10000"`
+	EarlyEnd         bool          `toml:"early_end" doc:"the last phase of a run of Raft ends as soon as the cluster has shown all that it must show"`
 	Absent           faults.Side   `toml:"absent" doc:"servers that stay down for the first half of the last phase if they are a minority, like n1,n3"`
 	MaxSteps         uint64        `toml:"max_steps" doc:"most events in a run"`
 	MaxInstantSteps  uint64        `toml:"max_instant_steps" doc:"most events at the same virtual time; a run with more breaks BOUND/zero-time-loop"`

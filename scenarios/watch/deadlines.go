@@ -182,7 +182,7 @@ func (w *Watcher) judgeKnownMembers() {
 		return
 	}
 	voters, learners := w.run.Members()
-	changed := w.run.Now().Add(-w.config.Liveness) // the faults ended then
+	changed := sim.Time(w.config.Window) // the faults ended then
 	for _, n := range w.servers {
 		if (voters | learners).Has(n.proc) {
 			changed = max(changed, n.configuredAt, n.committedAt)

@@ -132,6 +132,7 @@ func (n *Server) replySent(r *client.Reply) {
 		switch {
 		case found:
 			w.counts.Reads++
+			n.followerRead.answered = w.run.Now()
 			n.finalRead.answered = n.finalRead.answered || n.finalRead.asked > 0
 			if read.lease && w.leasesVoid {
 				read.floor = 0

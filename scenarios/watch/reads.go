@@ -25,6 +25,9 @@ type finalRead struct {
 	answered bool
 }
 
+// followerRead says when a server last got a follower read, and when it last answered a read.
+type followerRead struct{ asked, answered sim.Time }
+
 // readArrived records a read that the server has to answer.
 func (n *Server) readArrived(r *client.Request) {
 	if r.Kind != client.KindRead {
@@ -41,6 +44,9 @@ func (n *Server) readArrived(r *client.Request) {
 	}
 	if r.Read == client.ReadFollower && n.watcher.end.halfOver && n.finalRead.asked == 0 {
 		n.finalRead = finalRead{asked: n.watcher.run.Now(), floor: n.watcher.judges.LedgerEnd()}
+	}
+	if r.Read == client.ReadFollower {
+		n.followerRead.asked = n.watcher.run.Now()
 	}
 	asked := n.watcher.firstRead(r.Client, r.Seq)
 	if len(n.openReads) == maxOpenReads {

@@ -81,11 +81,24 @@ func (w *Watcher) isCalm(leader *Server, members faults.Side) bool {
 
 // judgeMessages compares the number of messages with the needs of the followers.
 func (w *Watcher) judgeMessages(leader *Server, members faults.Side) {
+	sent, allowed, most, by := w.countMessages(leader, members)
+	if sent > allowed && w.exempt(checker.ExemptDoubledMessages, w.config.Slowness.Doubled) {
+		allowed *= 2
+	}
+	if sent > allowed {
+		w.addFinding(checker.Bound, "messages-without-need", by.id, fmt.Sprintf(
+			"the members have sent each other %d messages since %v, and n%d most of them, %d. Heartbeats, entries and reads need at most %d",
+			sent, w.calm.since, by.id, most, allowed))
+	}
+}
+
+// countMessages returns how many messages the members have sent in the calm, and how many they needed at most.
+// It also returns the most that one server has sent, and that server.
+func (w *Watcher) countMessages(leader *Server, members faults.Side) (sent, allowed, most uint64, by *Server) {
 	beats := uint64(w.run.Now().Sub(w.calm.since)/w.config.Raft.HeartbeatInterval) + 1
 	reads := leader.sent.reads - leader.sentBefore.reads
 	needs := beats // a former member may ask for votes
-	var sent, most uint64
-	by := leader
+	by = leader
 	for _, n := range w.servers {
 		if !members.Has(n.proc) {
 			continue
@@ -98,15 +111,7 @@ func (w *Watcher) judgeMessages(leader *Server, members faults.Side) {
 			needs += beats + reads + leader.status.LastIndex - min(n.lastBefore, leader.status.LastIndex)
 		}
 	}
-	allowed := needMessages * needs
-	if sent > allowed && w.exempt(checker.ExemptDoubledMessages, w.config.Slowness.Doubled) {
-		allowed *= 2
-	}
-	if sent > allowed {
-		w.addFinding(checker.Bound, "messages-without-need", by.id, fmt.Sprintf(
-			"the members have sent each other %d messages since %v, and n%d most of them, %d. Heartbeats, entries and reads need at most %d",
-			sent, w.calm.since, by.id, most, allowed))
-	}
+	return sent, needMessages * needs, most, by
 }
 
 // judgeBytes compares the data that a leader has sent with the data that its followers lacked. A core

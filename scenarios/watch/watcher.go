@@ -127,6 +127,7 @@ type Server struct {
 	writes         []write    // in progress, oldest first
 	openReads      []openRead // reads that the server has yet to answer
 	finalRead      finalRead
+	followerRead   followerRead
 	response       requestResponse
 	requestHops    uint8             // of the last request that it was given
 	announcedAt    int64             // when it last sent something as a leader, by its own clock

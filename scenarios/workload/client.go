@@ -157,6 +157,14 @@ func (c *Client) Owed() (n uint64) {
 	return n
 }
 
+// Served reports whether the client has completed all final operations at the usual pace, and waits for no
+// answer.
+func (c *Client) Served() bool {
+	_, brisk := c.session.Finals()
+	n := c.core.Counters()
+	return c.wrote && (c.idle || c.finals >= brisk) && n.Operations == n.Completed+n.Abandoned
+}
+
 // Undone returns the numbers of the abandoned operations that certainly have no effect. The caller
 // must not change the slice.
 func (c *Client) Undone() []uint64 { return c.undone }

@@ -64,6 +64,7 @@ type Config struct {
 
 	Window   time.Duration // duration of the fault window
 	Liveness time.Duration // duration of the liveness phase
+	EarlyEnd bool          // the liveness phase ends as soon as its demands are met
 	// A minority that stays down for half of the liveness phase, unless it may be needed.
 	Absent faults.Side
 

@@ -11,7 +11,7 @@
 //  4. The liveness phase lasts 20 election timeouts by default (Config.Liveness). After half of it
 //     a leader must exist, and every client must have completed a new write.
 //  5. At the end, every member must run, and must have applied everything that was committed or be
-//     visibly catching up.
+//     visibly catching up. With Config.EarlyEnd, the run ends as soon as all this has been shown.
 //
 // A minority of the servers may stay down until half of the liveness phase is over (Config.Absent).
 // So the run shows that the other servers can agree without them. All servers return at once if the

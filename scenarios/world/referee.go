@@ -9,13 +9,59 @@ import (
 // referee ends the fault window. Watchers check the deadlines after it.
 type referee struct {
 	stage.Referee
-	world *World
+	world  *World
+	absent faults.Side // the servers that it keeps down
 }
+
+// flagEarly marks the deadlines at which the referee only looks whether the run may end early.
+const flagEarly = 1
 
 // Deliver implements sim.Process.
 func (r *referee) Deliver(ev sim.Event) {
 	r.world.watch.EventStarted()
+	if ev.Flags == flagEarly {
+		r.tryEarlyEnd()
+		return
+	}
 	r.Referee.Deliver(ev)
+}
+
+// Describe implements sim.Process.
+func (r *referee) Describe(ev sim.Event, dst []byte) []byte {
+	if ev.Flags == flagEarly {
+		return append(dst, "may the run end?"...)
+	}
+	return r.Referee.Describe(ev, dst)
+}
+
+// tryEarlyEnd lets the absent servers return when the others have shown progress, and ends the run when all has
+// been shown. After a quarter of the liveness phase, absent servers wait for its middle. Their return may cause
+// an election, and the first deadline demands a leader.
+func (r *referee) tryEarlyEnd() {
+	w := r.world
+	if r.absent != 0 && w.stage.Kernel.Now() <= sim.Time(w.config.Window+w.config.Liveness/4) && w.watch.ProgressShown() {
+		for _, n := range w.nodes[:w.slots()] {
+			if r.absent.Has(n.Proc) && !n.up() {
+				n.ScheduleRestart(0)
+			}
+		}
+		r.absent = 0
+	}
+	if w.operator.done() && w.watch.AllShown() {
+		w.watch.EndedEarly()
+		w.stage.Kernel.Stop()
+		return
+	}
+	r.scheduleEarlyEnd()
+}
+
+// scheduleEarlyEnd schedules the next call of tryEarlyEnd. There is none in the last election timeout, which the
+// last two deadlines need.
+func (r *referee) scheduleEarlyEnd() {
+	c, k := &r.world.config, &r.world.stage.Kernel
+	if at := k.Now().Add(c.Raft.ElectionTimeout / 3); c.EarlyEnd && at > k.Now() && at < sim.Time(c.Window+c.Liveness-c.Raft.ElectionTimeout) {
+		k.ScheduleTimer(sim.Event{At: at, To: stage.RefereeProc, Kind: stage.EventDeadline, Flags: flagEarly})
+	}
 }
 
 // Deadline implements stage.Rules.
@@ -25,9 +71,9 @@ func (r *referee) Deadline(number int) { r.world.watch.DeadlineReached(number) }
 func (r *referee) EndFaults() {
 	w := r.world
 	w.stage.EndFaults()
-	absent := w.serversKeptDown()
+	r.absent = w.serversKeptDown()
 	for _, n := range w.nodes[:w.slots()] {
-		if absent.Has(n.Proc) {
+		if r.absent.Has(n.Proc) {
 			n.crashFor(w.config.Liveness / 2)
 			continue
 		}
@@ -40,6 +86,7 @@ func (r *referee) EndFaults() {
 	}
 	length := w.config.Liveness
 	w.stage.BeginQuietEnd(length/2, length-w.config.Raft.ElectionTimeout, length)
+	r.scheduleEarlyEnd()
 }
 
 // serversKeptDown returns the servers that stay down after the faults. The other servers are a

@@ -246,18 +246,21 @@ func TestRefereeDemands(t *testing.T) {
 		if tc.change != nil {
 			tc.change(&c.Options)
 		}
-		res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{CheckOnce: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		var got []string
-		for _, v := range res.Violations {
-			if s := v.Signature(); !slices.Contains(got, s) {
-				got = append(got, s)
+		for _, early := range []bool{false, true} {
+			c.Options.Run.EarlyEnd = early
+			res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{CheckOnce: true})
+			if err != nil {
+				t.Fatal(err)
 			}
-		}
-		if !slices.Equal(got, tc.want) {
-			t.Errorf("%s: %v, want %v", tc.name, got, tc.want)
+			var got []string
+			for _, v := range res.Violations {
+				if s := v.Signature(); !slices.Contains(got, s) {
+					got = append(got, s)
+				}
+			}
+			if !slices.Equal(got, tc.want) {
+				t.Errorf("%s, early end %t: %v, want %v", tc.name, early, got, tc.want)
+			}
 		}
 	}
 }
@@ -311,16 +314,19 @@ func TestAbsentMinority(t *testing.T) {
 		}
 		c := quietCase(t, cat, "calm", tc.lines...)
 		c.Options.Run.Absent = tc.absent
-		res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{CheckOnce: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		broken := ""
-		if len(res.Violations) > 0 {
-			broken = res.Violations[0].Signature()
-		}
-		if broken != tc.broken || res.Missed() > 0 || res.Counts.Absences != tc.want {
-			t.Errorf("%s: %v, %d missed, %d absent; want %q, %d absent", tc.name, res.Violations, res.Missed(), res.Counts.Absences, tc.broken, tc.want)
+		for _, early := range []bool{false, true} {
+			c.Options.Run.EarlyEnd = early
+			res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{CheckOnce: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			broken := ""
+			if len(res.Violations) > 0 {
+				broken = res.Violations[0].Signature()
+			}
+			if broken != tc.broken || res.Missed() > 0 || res.Counts.Absences != tc.want {
+				t.Errorf("%s, early end %t: %v, %d missed, %d absent; want %q, %d absent", tc.name, early, res.Violations, res.Missed(), res.Counts.Absences, tc.broken, tc.want)
+			}
 		}
 	}
 }
