@@ -85,15 +85,17 @@ func LockModel() Model {
 	return PorcupineModel("lock", porcupine.Model{
 		Init: func() any { return new(lockState) },
 		Step: func(state, input, output any) (bool, any) {
-			in, next := input.(LockInput), state.(*lockState).clone()
+			in, before := input.(LockInput), state.(*lockState)
 			if output == nil {
+				next := before.clone()
 				next.step(&in, max(in.At, next.now))
 				return in.At == 0 || in.At == next.now, next
 			}
 			out := output.(*LockOutput)
-			if in.At != 0 && in.At != out.At || out.At < next.now {
-				return false, next
+			if in.At != 0 && in.At != out.At || out.At < before.now {
+				return false, before
 			}
+			next := before.clone()
 			got := next.step(&in, out.At)
 			return got.equal(out), next
 		},

@@ -9,6 +9,8 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"raftsim/internal/fieldtags"
+
 	"raftsim/sim"
 )
 
@@ -246,14 +248,17 @@ func valueAt(tree map[string]any, key toml.Key, fold bool) (value any) {
 // durationWithoutUnit returns the first duration option with a bare number as its value, or "". The
 // decoder would read the number as nanoseconds.
 func durationWithoutUnit(meta toml.MetaData) string {
-	options := optionLines(Defaults())
+	var options []fieldtags.Field
 	for _, key := range meta.Keys() {
 		if meta.Type(key...) != "Integer" {
 			continue
 		}
+		if options == nil {
+			options = fieldtags.Sections(Options{})
+		}
 		for _, known := range options {
-			if strings.EqualFold(known.key, key.String()) && known.duration() {
-				return known.key
+			if known.Duration && strings.EqualFold(known.Key, key.String()) {
+				return known.Key
 			}
 		}
 	}

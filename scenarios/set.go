@@ -21,8 +21,9 @@ func (o *Options) Set(assignment string) error {
 	if strings.ContainsAny(assignment, "\r\n") {
 		return fmt.Errorf("--set %q: must be one line", assignment)
 	}
-	known := knownKey(key)
-	if !slices.Contains(optionKeys(), known) {
+	keys := optionKeys()
+	at := slices.IndexFunc(keys, func(known string) bool { return strings.EqualFold(known, key) })
+	if at < 0 {
 		hint := suggestKey(key)
 		if hint == "" {
 			hint = ": simrun list --options shows all options"
@@ -31,7 +32,7 @@ func (o *Options) Set(assignment string) error {
 	}
 	// The value may be TOML, or text without its quotes. Try both on copies, so that a failure
 	// changes nothing.
-	var problem string
+	known, problem := keys[at], ""
 	syntax := false
 	for i, form := range [...]string{value, quote(value)} {
 		copied := *o

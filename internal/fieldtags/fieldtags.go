@@ -2,10 +2,16 @@
 // only deterministic package that may use reflection, because its results depend on types alone.
 package fieldtags
 
-import "reflect"
+import (
+	"reflect"
+	"time"
+)
 
 // Field is a field of a section: the names of both in files, and the doc tag.
-type Field struct{ Key, Doc string }
+type Field struct {
+	Key, Doc string
+	Duration bool // its type is time.Duration
+}
 
 // Sections returns the fields of the structs that are fields of v, in order: "cluster.nodes" for the field tagged toml:"nodes" in the
 // struct tagged toml:"cluster". It panics if v is not a struct of structs.
@@ -14,8 +20,9 @@ func Sections(v any) (all []Field) {
 	for i := range sections.NumField() {
 		section := sections.Field(i)
 		for j := range section.Type.NumField() {
-			tag := section.Type.Field(j).Tag
-			all = append(all, Field{Key: section.Tag.Get("toml") + "." + tag.Get("toml"), Doc: tag.Get("doc")})
+			field := section.Type.Field(j)
+			tag, duration := field.Tag, field.Type == reflect.TypeFor[time.Duration]()
+			all = append(all, Field{Key: section.Tag.Get("toml") + "." + tag.Get("toml"), Doc: tag.Get("doc"), Duration: duration})
 		}
 	}
 	return all
