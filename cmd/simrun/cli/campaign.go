@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -168,6 +169,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		}
 		defer f.night.Close()
 	}
+	defer runtime.KeepAlive(make([]byte, ballastBytes))
 	s, failed := campaign.Do(ctx, f.config)
 	show.clear()
 	mistake := failed != nil && !campaign.Internal(failed) && !isUnstored(failed)
@@ -190,6 +192,10 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	}
 	return errors.Join(a.reportCampaign(s, f), failed)
 }
+
+// ballastBytes is the size of a block that a campaign allocates and never touches. Runs keep only a few megabytes, so
+// the garbage collector would start every few runs. Unlike a higher GOGC, the block does not multiply a large heap.
+const ballastBytes = 32 << 20
 
 // checkCampaign makes the configuration, or says what is wrong with the command line.
 func (a *app) checkCampaign(names []string, f *campaignFlags) error {
