@@ -36,7 +36,7 @@ func TestMembersAreKnownAfterTheFaults(t *testing.T) {
 	}{{31 * time.Second, 0}, {33 * time.Second, 1}} {
 		w, _, _ := newWaitingRun()
 		w.run = &settledRun{clock{now: sim.Time(36 * time.Second)}}
-		w.config.Liveness, w.config.Raft = 6*time.Second, raft.Config{ElectionTimeout: time.Second}
+		w.config.Window, w.config.Raft = 30*time.Second, raft.Config{ElectionTimeout: time.Second}
 		w.servers[1].committedAt = sim.Time(29 * time.Second)
 		w.clients = []Client{&asking{last: sim.Time(tc.last)}}
 		w.judgeKnownMembers()
