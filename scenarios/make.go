@@ -91,6 +91,7 @@ func (k knobs) options(p pace) Options {
 		c.MaxUncommitted = int(k.between("cluster.max_uncommitted", 3, 20))
 	}
 	long := k.chance("run.long", p.long.Num, p.long.Den)
+	o.Run.EarlyEnd = !long && k.chance("run.early_end", 3, 4) // some bugs show only after a long calm
 	k.features(&o, long)
 	if profile.DisablePipeline {
 		c.Pipeline, c.MaxEntriesPerMessage, c.MaxBytesPerMessage, c.MaxInflightBytes = false, profile.MaxEntriesPerMessage, 1<<20, 16<<20
