@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/scenarios/workload"
 	"raftsim/faults"
+	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
