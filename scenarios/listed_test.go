@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/faults"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -46,9 +47,12 @@ func TestDeletedOperations(t *testing.T) {
 				return res
 			}
 			tried := 0
-			for seed := range few(4, 2) {
+			for seed := uint64(0); seed < few(4, 2) || tried < 2 && seed < 10; seed++ {
 				c := mustCase(t, cat, name, seed)
 				c.Options.Run.Window, c.Options.Workload.Interval = time.Second, 0
+				if strings.HasSuffix(name, "paxos") { // most of their runs lose so many messages that clients do little
+					c.Options.Network.Lost, c.Options.Faults = sim.Ratio{}, faults.Knobs{}
+				}
 				if seed == 0 { // no operation is drawn
 					c.Base = Base{}
 				}

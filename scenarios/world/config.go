@@ -41,6 +41,7 @@ type Config struct {
 	Memberships []Membership // memberships that the operator brings about one after the other
 	Transition  Transition   // how the operator changes memberships
 	Impatient   bool         // the operator asks for the next change while one is in progress
+	KeepDisks   bool         // former members return with their disks
 	Settle      bool         // the last membership must be reached in the liveness phase
 
 	Application workload.Application
@@ -64,6 +65,7 @@ type Config struct {
 
 	Window   time.Duration // duration of the fault window
 	Liveness time.Duration // duration of the liveness phase
+	EarlyEnd bool          // the liveness phase ends as soon as its demands are met
 	// A minority that stays down for half of the liveness phase, unless it may be needed.
 	Absent faults.Side
 
