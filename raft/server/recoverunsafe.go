@@ -194,6 +194,10 @@ func readDisk(s Survivor) (*diskState, error) {
 	if b != nil && state.Snapshot.Index == 0 {
 		return nil, errors.Join(fmt.Errorf("%s: %w: %q has changed while it was read", where, ErrBadBackup, b.found.File), log.Close())
 	}
+	if state.Offset == 0 && state.Snapshot.ConfState.IsEmpty() {
+		// A server that joins may take a snapshot without a configuration. No log can begin with that one.
+		state.Snapshot = raft.SnapshotMeta{}
+	}
 	d := &diskState{log: log, state: state}
 	d.ID, d.Commit, d.Lost, d.Conf = s.ID, state.HardState.Commit, state.Lost, state.ConfState
 	if b != nil {

@@ -118,6 +118,7 @@ func (d *drill) copyDisks() {
 type backup struct {
 	last    raft.EntryID
 	content []byte
+	voters  []uint64
 }
 
 // backUp copies a new snapshot, if the run can have drills. The last two copies are kept.
@@ -126,7 +127,7 @@ func (n *node) backUp(meta *raft.SnapshotMeta) {
 		return
 	}
 	if content, ok := n.Disk.DurableBytes(storage.SnapshotName(meta.Index, meta.Term)); ok {
-		n.backups = [2]backup{{raft.EntryID{Index: meta.Index, Term: meta.Term}, slices.Clone(content)}, n.backups[0]}
+		n.backups = [2]backup{{raft.EntryID{Index: meta.Index, Term: meta.Term}, slices.Clone(content), slices.Clone(meta.ConfState.Voters)}, n.backups[0]}
 	}
 }
 
@@ -136,6 +137,7 @@ func (n *node) copyBackups() diskCopy {
 	newer, older := n.backups[0], n.backups[1]
 	c := diskCopy{node: n, files: new(vfs.Mem), last: newer.last, backup: storage.SnapshotName(newer.last.Index, newer.last.Term), unusable: 1}
 	content := slices.Clone(newer.content)
+	c.state.ConfState.Voters = newer.voters
 	lend(c.files, c.backup, content)
 	lend(c.files, "older.tar", []byte("an archive"))
 	lend(c.files, "notes.txt", bytes.Repeat([]byte("not a snapshot\n"), 8))
@@ -145,6 +147,7 @@ func (n *node) copyBackups() diskCopy {
 			w := sim.KnobWords(uint64(n.world.stage.Kernel.Now()), "flipped bit")
 			content[len(content)-1-int(w.Below(uint64(min(len(content), 128))))] ^= 1 << w.Below(8) // near the footer
 			c.last, c.backup, c.unusable, c.state.Lost = older.last, "weekly", 2, newer.last
+			c.state.ConfState.Voters = older.voters
 		}
 	}
 	c.state.HardState.Commit = c.last.Index
@@ -222,7 +225,7 @@ func (d *drill) newest() (last raft.EntryID) {
 // knowsNoMembers reports whether a newest copy is of a server that has joined and has received no
 // configuration yet.
 func (d *drill) knowsNoMembers() bool {
-	return !d.Backup && slices.ContainsFunc(d.copies, func(c diskCopy) bool {
+	return slices.ContainsFunc(d.copies, func(c diskCopy) bool {
 		return c.last == d.newest() && len(c.state.ConfState.Voters) == 0 &&
 			!slices.ContainsFunc(c.state.Entries, func(e raft.Entry) bool { return e.Type == raft.EntryConfChange })
 	})
