@@ -244,6 +244,7 @@ func (n *Server) MessageArrived(m *raft.Message) {
 		n.handles, n.handled = true, m.Type
 		n.watcher.story.messageArrived(n, m)
 		n.messageArrived(m)
+		n.accountArrival(m)
 		if m.Type == raft.MsgReadIndex && !n.watcher.config.NoRequests {
 			n.readForwarded(m)
 		}
@@ -261,6 +262,7 @@ func (n *Server) MessageHandled(m *raft.Message) {
 	if !n.watcher.config.NoReactions {
 		n.messageOver(m)
 		n.judgeTerm(m)
+		n.accountAnswer(m)
 	}
 	if !n.watcher.config.NoRequests {
 		n.watcher.appendAcknowledged(n, m)
@@ -277,6 +279,7 @@ func (n *Server) RequestArrived(r *client.Request) {
 		if !n.watcher.config.NoDuties {
 			n.routedRequestArrived(r)
 			n.kept.arrived(r)
+			n.accountRequest(r)
 		}
 	}
 }
@@ -286,6 +289,7 @@ func (n *Server) RequestHandled(r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests && !n.watcher.config.NoDuties {
 		n.judgeSwallowedRequest(r)
 		n.countHeld()
+		n.accountHandled(r)
 	}
 }
 
@@ -326,6 +330,7 @@ func (n *Server) MomentReached(m server.Moment) {
 func (n *Server) MessageSent(m *raft.Message) {
 	if n != nil {
 		n.messageSent(m)
+		n.accountMessage(m)
 	}
 }
 
@@ -340,6 +345,7 @@ func (n *Server) MessageEncoded(m *raft.Message, encoded []byte) {
 func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.requestForwarded(to, r)
+		n.accountForward(r)
 	}
 }
 
@@ -347,6 +353,7 @@ func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 func (n *Server) ReplySent(r *client.Reply) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.replySent(r)
+		n.accountReply(r)
 	}
 }
 
@@ -373,6 +380,7 @@ func (n *Server) Recovered(initial *raft.InitialState) {
 		n.handles = false
 		if !n.watcher.config.NoLogs {
 			n.recovered(initial)
+			n.openAccounts(initial)
 		} else {
 			n.watcher.story.started(n)
 		}
@@ -386,6 +394,7 @@ func (n *Server) Recovered(initial *raft.InitialState) {
 // ReadyReceived is called when the core has returned a Ready, before the server acts on it.
 func (n *Server) ReadyReceived(rd *raft.Ready, st *raft.Status) {
 	if n != nil && !n.watcher.config.NoLogs {
+		n.accountReady(rd, st)
 		n.readyReceived(rd, st)
 	}
 }
@@ -394,6 +403,7 @@ func (n *Server) ReadyReceived(rd *raft.Ready, st *raft.Status) {
 func (n *Server) Applied(e *raft.Entry, outcomes []statemachine.Outcome, hash uint64) {
 	if n != nil && !n.watcher.config.NoStates {
 		n.applied(e, outcomes, hash)
+		n.accountEntry(e, outcomes)
 	}
 }
 
@@ -413,6 +423,7 @@ func (n *Server) Configured(conf *raft.ConfState) {
 func (n *Server) ReadConfirmed(client, seq, term uint64) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.readConfirmed(client, seq, term)
+		n.accountConfirmation(client, seq)
 	}
 }
 
@@ -422,6 +433,7 @@ func (n *Server) ReadConfirmed(client, seq, term uint64) {
 func (n *Server) Proposed(index uint64, err error) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.proposalAnswered(index, err)
+		n.accountProposal(index, err)
 	}
 }
 
@@ -430,12 +442,16 @@ func (n *Server) ReadAsked(context uint64, err error) {
 	if n != nil && err == nil && !n.watcher.config.NoRequests {
 		n.readTaken(n.id, context)
 	}
+	if n != nil {
+		n.accountQuestion(context, err)
+	}
 }
 
 // SnapshotAsked is called before an operator asks the server for a snapshot, and after its answer.
 func (n *Server) SnapshotAsked(begins bool) {
 	if n != nil {
 		n.snapshotAsked = begins
+		n.accounts.snapshots.asked = true
 	}
 }
 
@@ -464,6 +480,7 @@ func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
 		n.upkeep.saved = meta.Index
 		n.watcher.story.snapshotDurable(n, meta.Index)
 		n.judgeCompaction(meta)
+		n.accountSaved(meta)
 	}
 }
 
@@ -471,7 +488,7 @@ func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
 func (n *Server) SnapshotInstalled(meta *raft.SnapshotMeta, hash uint64) {
 	if n != nil {
 		n.watcher.counts.Installations++
-		n.taken = takenSnapshot{meta.Index, n.disk.Stats().NoSpace}
+		n.accountInstalled(meta.Index)
 		if !n.watcher.config.NoLogs {
 			n.watcher.judges.Restored(n.id, meta.Index, meta.Term, hash)
 		}

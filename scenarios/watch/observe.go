@@ -146,6 +146,7 @@ func (n *Server) eventHandled() {
 	n.observed = false
 	if running {
 		n.judgeRest()
+		n.judgeAccounts()
 	}
 	if n.upkeep.saved > 0 {
 		n.judgeCompacted()

@@ -54,7 +54,7 @@ func (n *Server) processEnded(how stage.DeathCause) {
 	n.heard, n.refusal, n.transfer = heard{}, refusal{}, transfer{asked: sim.Never}
 	n.overtaking, n.standing, n.duty = overtaking{}, standing{}, duty{}
 	n.openReads, n.saved = n.openReads[:0], savedSnapshot{}
-	n.taken, n.snapshotAsked = takenSnapshot{}, false
+	n.accounts.open, n.snapshotAsked = false, false
 	switch how {
 	case stage.Removed:
 		return

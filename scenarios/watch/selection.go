@@ -111,6 +111,8 @@ func SelectionFor(signature string) Selection {
 		few.NoPromises = rule.Name != "message-differs"
 	case checker.SessionOrder:
 		switch rule.Name {
+		case "session-limit-missed":
+			few.NoRequests, few.NoStates, few.NoPromises, few.NoReactions = false, false, false, false
 		case "out-of-order":
 			few.NoStates = false
 		case "number-skipped", "log-time-leapt", "read-ahead-of-state", "session-ended-early":
@@ -132,6 +134,9 @@ func SelectionFor(signature string) Selection {
 			"read-rounds-without-answer", "joint-not-left", "member-left-behind", "needless-snapshot", "appends-without-answer",
 			"lease-missing", "repeated-too-often", "entries-sent-again", "messages-without-need":
 			few.NoPromises, few.NoReactions, few.NoSituations = false, false, false // these need every message and every change of the status
+		case "reply-missing", "read-left-open", "message-without-answer", "leads-without-quorum", "leads-without-answers", "stopped-below-limit",
+			"limit-exceeded", "snapshot-too-early", "snapshot-missing":
+			few.NoPromises, few.NoReactions, few.NoSituations = false, false, false // the accounts need the same
 		case "no-convergence":
 			few.NoPromises, few.NoReactions = false, false // parts of snapshots may be progress
 		}

@@ -79,6 +79,7 @@ type Watcher struct {
 	encoding   encodingJudge
 	calm       calm
 	progress   progressJudge
+	sessions   sessionBook
 	story      *story          // nil without a Narrator and without Events
 	states     sim.StateTracer // the tracer of the run, if it implements this
 	counts     Counts
@@ -117,7 +118,7 @@ type Server struct {
 	idleBefore     bool        // isIdleLeader before the last question for a change of the membership
 	asked          askedChange
 	saved          savedSnapshot
-	taken          takenSnapshot
+	accounts       accounts
 	snapshotAsked  bool            // an operator asks for a snapshot now
 	status         raft.Status     // the last one seen
 	observed       bool            // the judges have seen the state after the last Ready
@@ -216,6 +217,7 @@ func (w *Watcher) Reset(run Run, c Config) {
 	w.exemptions = 0
 	w.exemptByOptions(c.DecodeDisks)
 	w.progress.reset(w)
+	w.sessions = sessionBook{}
 }
 
 // WrapForStory returns the session and the tracer that the run must use. They report to the story
@@ -244,7 +246,7 @@ func (w *Watcher) AddServer(host Host, disk Disk) *Server {
 	*n = Server{
 		watcher: w, host: host, disk: disk, proc: sim.ProcID(i + 1), id: uint64(i + 1),
 		writes: n.writes[:0], openReads: n.openReads[:0], owed: owed{reads: n.owed.reads[:0], due: sim.Never}, reported: reportedLog{unwrittenTerms: n.reported.unwrittenTerms[:0]},
-		announced: n.announced[:0],
+		announced: n.announced[:0], accounts: n.accounts.emptied(),
 		followers: n.followers[:0], transfer: transfer{asked: sim.Never},
 	}
 	w.servers = append(w.servers, n)

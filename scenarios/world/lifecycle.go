@@ -94,6 +94,7 @@ func (n *node) startProcess() {
 	if machine == nil {
 		return
 	}
+	n.watch.OptionsChosen(&sc, machine)
 	w.stage.Code = sim.TestedCode
 	s, err := server.Restart(sc, n.Disk.CalledFS(&w.stage.Code), callbacks{n}, callbacks{n}, noteCalls(machine, &n.asked))
 	w.stage.Code = sim.HarnessCode

@@ -1,0 +1,94 @@
+package watch
+
+import (
+	"fmt"
+
+	"raftsim/checker"
+	"raftsim/raft"
+)
+
+// This file judges the promise of raft.Raft.ReadIndex: each question gets an answer, which may be a
+// refusal. The core answers at once when the leader's answer arrives, and when its term or its leader
+// changes. A follower refuses after an election timeout. owed.go has the deadline of a leader.
+
+// question is a question for a read index that the core has taken from its host.
+type question struct {
+	context    uint64
+	term, lead uint64 // of the core at that time
+	at         int64  // by the clock of the machine
+	name       uint64 // in the message to the leader
+	sent       bool
+	answered   bool // the answer of the leader has arrived
+}
+
+func (n *Server) questionTaken(context uint64) {
+	if a := &n.accounts; len(a.questions) < maxAccounted {
+		st := n.freshStatus()
+		a.questions = append(a.questions, question{context: context, term: st.Term, lead: st.Lead, at: n.host.LocalTime()})
+	}
+}
+
+// questionSent is called when the core passes its newest question on to the leader.
+func (n *Server) questionSent(m *raft.Message) {
+	if all := n.accounts.questions; len(all) > 0 && !all[len(all)-1].sent {
+		all[len(all)-1].name, all[len(all)-1].sent = m.Context, true
+	}
+}
+
+// indexArrived is called before the core handles the answer of a leader.
+func (n *Server) indexArrived(m *raft.Message) {
+	for i := range n.accounts.questions {
+		if q := &n.accounts.questions[i]; q.sent && q.name == m.Context && q.term == m.Term {
+			q.answered = true
+		}
+	}
+}
+
+func (n *Server) questionsAnswered(answers []raft.ReadState) {
+	a := &n.accounts
+	for _, answer := range answers {
+		for i := range a.questions {
+			if a.questions[i].context == answer.Context {
+				a.questions = append(a.questions[:i], a.questions[i+1:]...)
+				break
+			}
+		}
+	}
+}
+
+// judgeQuestions checks the questions that are open after an event, also those of other servers.
+func (n *Server) judgeQuestions() {
+	a, st := &n.accounts, &n.status
+	if led := a.tenure.term; led != 0 && !n.leads(led) {
+		a.tenure = tenure{}
+		if o := &n.owed; o.term == led && len(o.reads) > 0 {
+			n.indexMissing(o.reads[0].from, "it has stepped down")
+		}
+	}
+	for i := range a.questions {
+		q, why := &a.questions[i], ""
+		switch {
+		case q.answered:
+			why = "the answer of the leader has arrived"
+		case q.term != st.Term || q.lead != st.Lead:
+			if now := n.freshStatus(); q.term != now.Term || q.lead != now.Lead {
+				why = "its term or its leader has changed"
+			}
+		case q.lead == n.id:
+		case !q.sent:
+			why = "it has not asked the leader"
+		case i == 0 && n.isLate(q.at+int64(n.timeouts(1))):
+			why = "an election timeout has passed"
+		}
+		if why != "" {
+			n.indexMissing(n.id, why)
+			a.questions = a.questions[:0]
+			return
+		}
+	}
+}
+
+func (n *Server) indexMissing(asker uint64, why string) {
+	n.watcher.addMarked(checker.Evidence{}, checker.Liveness, "read-left-open", why, n.id, fmt.Sprintf(
+		"n%d has taken a read of n%d, and neither answers nor refuses it, although %s", n.id, asker, why))
+}
