@@ -54,7 +54,7 @@ const (
 )
 
 var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
-	ExemptNoPreVote:        {"no-pre-vote", "progress during the faults", "pre-vote or check-quorum is off"},
+	ExemptNoPreVote:        {"no-pre-vote", "progress during a part of the faults", "pre-vote or check-quorum is off"},
 	ExemptShortFaults:      {"short-faults", "progress during the faults", "they end sooner than a client may wait"},
 	ExemptIdleClients:      {"idle-clients", "progress during a part of the faults", "no client had a command under way"},
 	ExemptOnlyAfterFaults:  {"only-after-faults", "progress during the faults", "this system has no judge for it"},

@@ -18,6 +18,7 @@ import (
 //	questions.go                 questions of a host for a read index
 //	answers.go                   answers to other servers
 //	windows.go                   limits of appends and of parts of snapshots
+//	awaited.go                   commitments that a follower waits for
 //	pages.go                     limits of proposals, writes and entries to apply
 //	snapshots.go                 the distance of snapshots, and the entries that a log retains
 //	tenure.go                    how long a leader leads without answers
@@ -147,6 +148,8 @@ func (n *Server) accountArrival(m *raft.Message) {
 	switch m.Type {
 	case raft.MsgAppResp:
 		a.tenure.moved = true
+		n.windowAnswered(m)
+	case raft.MsgHeartbeatResp:
 		n.windowAnswered(m)
 	case raft.MsgSnapResp:
 		a.tenure.moved = true

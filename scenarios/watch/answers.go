@@ -20,6 +20,7 @@ type owedAnswers struct {
 	current  owedAnswer   // to the message that the server handles; to is 0 if there is none, or it was sent
 	leaderAt int64        // when a leader was last heard or the process started, by the clock of the machine
 	durable  uint64       // a term in which it has answered a leader, so that the term is on its disk
+	atOnce   bool         // the last heartbeat had this term
 	piled    int          // messages since the list was last empty
 }
 
@@ -77,7 +78,7 @@ func (n *Server) answerAsked(m *raft.Message) {
 	if m.Type == raft.MsgApp {
 		l.current.index = m.Index + uint64(len(m.Entries))
 	} else if m.Type == raft.MsgHeartbeat {
-		l.current.round = m.Round
+		l.current.round, l.atOnce = m.Round, l.durable == m.Term
 	}
 }
 
@@ -90,6 +91,9 @@ func (n *Server) answerSent(m *raft.Message) {
 	}
 	if l.current.isMetBy(m, a.ownCore) {
 		l.current.to = 0
+		if a.ownCore && m.Type == raft.MsgHeartbeatResp && !m.Reject && l.atOnce {
+			n.judgePatience(m)
+		}
 	}
 	for i := len(l.list) - 1; i >= 0; i-- {
 		if l.list[i].isMetBy(m, a.ownCore) {

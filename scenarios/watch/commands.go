@@ -249,10 +249,8 @@ func (w *Watcher) executedBy(id operationID, index uint64) bool {
 func (n *Server) commandReplied(r *client.Reply) {
 	a := &n.accounts
 	l, id := &a.commands, operationID{r.Client, r.Seq}
-	if r.Status == client.ReplyBusy && !l.refused && !l.incomplete {
-		if placed, _ := l.others(id); placed < a.options.MaxWaiting {
-			n.stoppedBelowLimit("a waiting operation", fmt.Sprintf("refuses c%d#%d as busy while at most %d operations wait", r.Client, r.Seq, placed))
-		}
+	if r.Status != client.ReplyOK && !l.incomplete {
+		n.judgeLackOfRoom(r)
 	}
 	l.refused = false
 	i := l.find(id)
@@ -270,6 +268,21 @@ func (n *Server) commandReplied(r *client.Reply) {
 	}
 	n.judgeAttempt(r, c.attempt, c.due)
 	l.remove(i)
+}
+
+// judgeLackOfRoom checks a server that refuses an operation because it has no place for it, or because it
+// cannot keep it for the next leader.
+func (n *Server) judgeLackOfRoom(r *client.Reply) {
+	a := &n.accounts
+	l, o, id := &a.commands, &a.options, operationID{r.Client, r.Seq}
+	placed, _ := l.others(id)
+	switch {
+	case placed >= o.MaxWaiting:
+	case r.Status == client.ReplyBusy && !l.refused:
+		n.stoppedBelowLimit("a waiting operation", fmt.Sprintf("refuses c%d#%d as busy while at most %d operations wait", r.Client, r.Seq, placed))
+	case r.Status == client.ReplyUnavailable && id == a.request.id && !l.due && o.Forward && placed < o.Reforward && (placed+1)*l.largest <= o.Raft.MaxUncommittedBytes:
+		n.stoppedBelowLimit("a kept request", fmt.Sprintf("does not keep c%d#%d for the next leader while at most %d operations wait", r.Client, r.Seq, placed))
+	}
 }
 
 // judgeCommandReplies is called after an event in which replies have become due.

@@ -57,6 +57,7 @@ type Counts struct {
 	// Virtual time of the faults, and the part of it in which LIVE/quorum-without-answer could report a
 	// client.
 	FaultMillis, JudgedMillis uint64
+	JudgedRuns                uint64 // 1 if that part is not empty
 
 	// ReadsBy counts the answered operations by kind of read. All operations that went through the
 	// log count as ReadLog.
@@ -98,6 +99,7 @@ func (c *Counts) Numbers() []Number {
 		{"cluster", "executed", &c.Executed, "commands that took effect"},
 		{"cluster", "faults_ms", &c.FaultMillis, "virtual time of the phase with faults, in milliseconds"},
 		{"cluster", "progress_judged_ms", &c.JudgedMillis, "the part of this time in which a judge could report a client that has waited for too long"},
+		{"cluster", "progress_judged_runs", &c.JudgedRuns, "runs that have such a part"},
 		{"clients", "redirects", &c.Redirects, "a server that does not lead redirected a client or front to another server"},
 		{"clients", "forwards", &c.Forwards, "a request that a server forwarded to the leader"},
 		{"clients", "repeats", &c.Repeats, "a second copy of an executed command was committed, counted at each server"},

@@ -121,7 +121,7 @@ func (n *Server) Slowed(until sim.Time) {
 // Without pre-vote, one server can disturb the cluster for ever.
 func (n *Server) PreVoteVaries() {
 	if n != nil {
-		n.watcher.progress.next = sim.Never
+		n.watcher.progress.noPreVote = n.watcher.exempt(checker.ExemptNoPreVote, true)
 	}
 }
 

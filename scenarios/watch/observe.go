@@ -227,6 +227,7 @@ func (n *Server) observeLog(st *raft.Status) {
 	}
 	if st.Transferee != n.status.Transferee {
 		n.transferChanged(st)
+		n.transferredAt = n.watcher.run.Now()
 	}
 	n.status = *st
 }

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -20,9 +21,9 @@ import (
 // commands of clients take effect: then the cluster works and has too much to do. Reads do not count,
 // because some of them need no leader.
 //
-// The rule does not apply without pre-vote or check-quorum, because then one server outside of the
-// quorum can disturb it for ever (thesis §6.2 and §9.6). It does not apply while the membership
-// changes, and not after a clock has exceeded its bound.
+// Without pre-vote or check-quorum, one server outside of the quorum can disturb it for ever (thesis §6.2
+// and §9.6). Then the rule applies only while no server can. It does not apply while the voters change, and
+// not after a clock has exceeded its bound. steady.go has a shorter bound for the time without elections.
 
 // answerTimeouts is the number of election timeouts that a client may wait. The last leader may be
 // outside of the quorum, and its disk may hang: it steps down after 4. The others notice that
@@ -39,6 +40,10 @@ const (
 // under way, and each may ask such a server in vain, for one timeout, as above.
 const outsiderTimeouts = 2
 
+// splitTimeouts is the number of election timeouts that a client may wait longer without pre-vote.
+// Servers that cannot win begin terms, and many in a row may end without a leader.
+const splitTimeouts = 24
+
 // waitSamples is the number of samples that the judge looks back. Clients that also read, or pause,
 // do not wait for commands all the time.
 const waitSamples = 4 * answerTimeouts
@@ -53,20 +58,25 @@ func (w *Watcher) sampleInterval() time.Duration {
 func (w *Watcher) patience() time.Duration {
 	election, outsiders := w.config.Raft.ElectionTimeout, len(w.servers)-w.run.Voters().Len()
 	asking := time.Duration(askedServers+outsiderTimeouts*outsiders) * max(election, w.config.AttemptTimeout)
+	if w.config.Raft.DisablePreVote || w.progress.noPreVote && w.config.ChangesOptions {
+		asking += splitTimeouts * election
+	}
 	return min((answerTimeouts-askedServers)*election+asking, (waitSamples-1)*w.sampleInterval())
 }
 
 // progressJudge takes samples, each of which costs O(clients). Only a client that has waited for too
 // long makes it look for a quorum.
 type progressJudge struct {
-	next    sim.Time // when to take the next sample
-	taken   int
-	times   [waitSamples]sim.Time // of the last samples, as a ring
-	waited  []waitTimes           // by client
-	late    []sim.Time            // by client: when a command that it had given up last took effect
-	settled sim.Time              // the membership has not changed since then
-	judged  time.Duration         // of the faults, see countJudgedTime
-	active  sim.Time              // the last sample before which a client had waited for a command
+	next      sim.Time // when to take the next sample
+	taken     int
+	times     [waitSamples]sim.Time // of the last samples, as a ring
+	waited    []waitTimes           // by client
+	late      []sim.Time            // by client: when a command that it had given up last took effect
+	settled   sim.Time              // the membership has not changed since then
+	judged    time.Duration         // of the faults, see countJudgedTime
+	active    sim.Time              // the last sample before which a client had waited for a command
+	noPreVote bool                  // a server lacks pre-vote or check-quorum
+	newest    uint64                // index of the newest configuration of a running server, at the last sample
 	// How many commands had taken effect at the last sample, and the last sample with more than
 	// before.
 	executed int
@@ -79,8 +89,12 @@ type waitTimes [waitSamples]time.Duration
 func (p *progressJudge) reset(w *Watcher) {
 	*p = progressJudge{waited: p.waited[:0], late: p.late[:0], next: sim.Time(w.sampleInterval())}
 	c := &w.config
-	if c.NoRequests && !c.Waits || c.NoStates || w.exempt(checker.ExemptNoPreVote, c.Raft.DisablePreVote || c.Raft.DisableCheckQuorum) ||
-		w.exempt(checker.ExemptSlowInFaults, c.Slowness.Faults || c.Slowness.Snapshots) {
+	if c.NoRequests && !c.Waits || c.NoStates {
+		p.next = sim.Never
+		return
+	}
+	p.noPreVote = w.exempt(checker.ExemptNoPreVote, c.Raft.DisablePreVote || c.Raft.DisableCheckQuorum)
+	if w.exempt(checker.ExemptSlowInFaults, c.Slowness.Faults || c.Slowness.Snapshots) {
 		p.next = sim.Never
 	}
 }
@@ -93,7 +107,7 @@ func (w *Watcher) judgeWaits() {
 		p.next = sim.Never
 		return
 	}
-	if !w.run.MembershipSettled() {
+	if !w.run.MembershipSettled() && w.votersChange() {
 		p.settled = now
 	}
 	if executed := len(w.judges.Executions()); executed > p.executed {
@@ -112,15 +126,19 @@ func (w *Watcher) judgeWaits() {
 	}
 	p.times[p.taken%waitSamples] = now
 	patience := w.patience()
-	w.countJudgedTime(patience)
+	leader, steady := w.steadyLeader()
+	w.countJudgedTime(patience, leader)
 	for i, cl := range w.clients {
 		since, waited := p.longWait(&p.waited[i], patience, interval)
 		waits := cl.Waits()
 		answered := max(waits.Answered, p.late[i], min(waits.Busy, p.served))
+		if leader != nil && w.judgeSteadyWait(leader, cl, &p.waited[i], max(answered, steady)) {
+			leader = nil // one client is enough
+		}
 		if waited == 0 || since < max(answered, p.settled) {
 			continue
 		}
-		if quorum := w.workingQuorum(cl, since); quorum != 0 && !w.excusesLongWait(quorum, since) {
+		if quorum := w.workingQuorum(cl, since); quorum != 0 && (!p.noPreVote || w.isUndisturbed(quorum, since)) && !w.excusesLongWait(quorum, since) {
 			w.addAgainst(pendingOf(cl),
 				checker.Liveness, "quorum-without-answer", 0, fmt.Sprintf(
 					"c%d has had no answer for %v, since %v. In this time it could reach %v, which worked, reached each other, and are a majority of %v%s",
@@ -132,15 +150,36 @@ func (w *Watcher) judgeWaits() {
 	p.taken++
 }
 
+// votersChange reports whether a change of the membership has an effect on the servers: the newest configuration
+// that one of them has is new, is joint, or has other voters than the committed one. An operator who only waits
+// changes nothing, and may wait for a cluster that stands still.
+func (w *Watcher) votersChange() bool {
+	var holder *Server
+	before, newest := w.progress.newest, uint64(0)
+	for _, n := range w.servers {
+		if n.host.Running() {
+			if index := n.freshStatus().ConfIndex; holder == nil || index > newest {
+				holder, newest = n, index
+			}
+		}
+	}
+	if w.progress.newest = newest; holder == nil || newest != before {
+		return true
+	}
+	conf, voters := holder.host.Configuration(), w.run.Voters()
+	return len(conf.Outgoing) > 0 || len(conf.Voters) != voters.Len() ||
+		slices.ContainsFunc(conf.Voters, func(id uint64) bool { return !voters.Has(sim.ProcID(id)) })
+}
+
 // countJudgedTime counts the time since the last sample, if the judge could report a standstill now that
 // ends with the faults. It notes why the judge could not.
-func (w *Watcher) countJudgedTime(patience time.Duration) {
+func (w *Watcher) countJudgedTime(patience time.Duration, leader *Server) {
 	p, now := &w.progress, w.run.Now()
-	switch {
-	case now > sim.Time(w.config.Window) || now < sim.Time(patience) || w.config.LossyLinks:
-	case w.exempt(checker.ExemptChangingMembers, now < p.settled.Add(patience)):
-	case w.exempt(checker.ExemptIdleClients, now > p.active.Add(patience)):
-	case p.taken > 0:
+	if now > sim.Time(w.config.Window) || w.config.LossyLinks || p.taken == 0 {
+		return
+	}
+	withElections := now >= sim.Time(patience) && !p.noPreVote && !w.exempt(checker.ExemptChangingMembers, now < p.settled.Add(patience))
+	if (withElections || w.hasLedLongEnough(leader)) && !w.exempt(checker.ExemptIdleClients, now > p.active.Add(patience)) {
 		p.judged += now.Sub(p.times[(p.taken-1)%waitSamples])
 	}
 }
@@ -150,7 +189,8 @@ func (w *Watcher) countJudgedTime(patience time.Duration) {
 func (w *Watcher) concludeWaits() {
 	p, faults := &w.progress, min(w.config.Window, time.Duration(w.run.Now()))
 	w.counts.FaultMillis, w.counts.JudgedMillis = uint64(faults.Milliseconds()), uint64(p.judged.Milliseconds())
-	w.exempt(checker.ExemptShortFaults, p.judged == 0 && p.next != sim.Never && faults == w.config.Window &&
+	w.counts.JudgedRuns = min(uint64(p.judged), 1)
+	w.exempt(checker.ExemptShortFaults, p.judged == 0 && p.next != sim.Never && !p.noPreVote && faults == w.config.Window &&
 		!w.config.LossyLinks && !w.exemptions.Has(checker.ExemptChangingMembers) && !w.exemptions.Has(checker.ExemptIdleClients))
 }
 

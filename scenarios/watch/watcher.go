@@ -150,25 +150,27 @@ type Server struct {
 	heard    heard // the newest message of its leader
 	followed followed
 	// joinedAfter is the index that it was given with its disk, as in Host.
-	joinedAfter uint64
-	refusal     refusal    // the last request for a vote, if it must refuse that
-	followers   []follower // by id - 1, while it leads
-	duty        duty       // after the message that it handles
-	overtaking  overtaking
-	standing    standing
-	readRounds  readRounds
-	rounds      [roundsKept]sentRound
-	newestRound uint64   // of its messages as the leader
-	electedAt   sim.Time // when it last began to lead
-	transfer    transfer
-	handedOver  uint64 // the last term in which it asked another server to stand for election
-	leaseless   int    // election timeouts without a lease that it should have
-	lag         lag
-	pieces      uint64 // parts of snapshots that it has got
-	sent        traffic
-	sentBefore  traffic  // when the calm began
-	lastBefore  uint64   // the last entry of its log at that time
-	jointSince  sim.Time // when it was first seen to be able to leave its joint configuration
+	joinedAfter   uint64
+	refusal       refusal    // the last request for a vote, if it must refuse that
+	followers     []follower // by id - 1, while it leads
+	duty          duty       // after the message that it handles
+	overtaking    overtaking
+	standing      standing
+	readRounds    readRounds
+	rounds        [roundsKept]sentRound
+	newestRound   uint64   // of its messages as the leader
+	electedAt     sim.Time // when it last began to lead
+	transfer      transfer
+	transferredAt sim.Time // when it last began or ended a transfer
+	handedOver    uint64   // the last term in which it asked another server to stand for election
+	leaseless     int      // election timeouts without a lease that it should have
+	lag           lag
+	movement      movement
+	pieces        uint64 // parts of snapshots that it has got
+	sent          traffic
+	sentBefore    traffic  // when the calm began
+	lastBefore    uint64   // the last entry of its log at that time
+	jointSince    sim.Time // when it was first seen to be able to leave its joint configuration
 	// leavesJoint says that its configuration is joint and ends by itself.
 	leavesJoint bool
 	upkeep      upkeep

@@ -22,6 +22,10 @@ type window struct {
 	flights        []flight
 	appends, empty int // in flights, with and without entries
 	bytes          int
+
+	told   uint64 // the highest commit index that appends have brought, as far as their entries reached
+	round  uint64 // the newest that the follower has answered
+	awaits bool   // its answers since the last heartbeat say that a client waits for a commitment
 }
 
 // flight stands for the unanswered appends that end with an entry.
@@ -59,7 +63,7 @@ func (n *Server) windowOf(m *raft.Message) *window {
 	return w
 }
 
-// windowAnswered is called before a leader handles the answer to an append.
+// windowAnswered is called before a leader handles the answer to an append or a heartbeat.
 func (n *Server) windowAnswered(m *raft.Message) {
 	a := &n.accounts
 	if m.From == 0 || m.From > uint64(len(a.windows)) {
@@ -67,6 +71,10 @@ func (n *Server) windowAnswered(m *raft.Message) {
 	}
 	w := &a.windows[m.From-1]
 	if w.term != m.Term || w.epoch != m.Epoch {
+		return
+	}
+	w.awaits = !m.Patient && (w.awaits || m.Type == raft.MsgHeartbeatResp && m.Round >= w.round)
+	if w.round = max(w.round, m.Round); m.Type == raft.MsgHeartbeatResp {
 		return
 	}
 	if m.Reject {
@@ -95,8 +103,11 @@ func (n *Server) judgeWindows(messages []raft.Message, st *raft.Status) {
 			w.clear()
 			w.streams, w.before, w.snapshot = false, math.MaxUint64, m.Index
 			n.judgeChunk(m)
-		case m.Type == raft.MsgApp && !m.Quiet:
-			n.judgeAppend(n.windowOf(m), m)
+		case m.Type == raft.MsgApp:
+			w := n.windowOf(m)
+			if w.told = max(w.told, min(m.Commit, m.Index+uint64(len(m.Entries)))); !m.Quiet {
+				n.judgeAppend(w, m)
+			}
 		}
 	}
 }
@@ -159,8 +170,11 @@ func (n *Server) judgeIdleWindows() {
 	c := &a.options.Raft
 	for i := range a.windows {
 		w, to := &a.windows[i], uint64(i+1)
-		if w.last >= n.status.LastIndex || !w.streams || w.term != n.status.Term || w.appends+w.empty >= c.MaxInflight {
+		if !w.streams || w.term != n.status.Term || w.appends+w.empty >= c.MaxInflight {
 			continue
+		}
+		if w.awaits && w.told < min(n.status.Commit, w.last) {
+			n.judgeUntoldCommit(w, to)
 		}
 		if next, ok := n.nextToSend(w); !ok || w.bytes > 0 && w.bytes+next > c.MaxInflightBytes {
 			continue

@@ -2,8 +2,10 @@ package watch
 
 import (
 	"math/bits"
+	"slices"
 
 	"raftsim/faults"
+	"raftsim/raft"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -45,14 +47,10 @@ func (n *Server) runsSince(at sim.Time) bool {
 // workingQuorum returns a quorum that has worked since a time and that the client has reached since
 // then, 0 if there is none.
 func (w *Watcher) workingQuorum(cl Client, since sim.Time) faults.Side {
-	askers := append(w.askers[:0], stage.ClientBase+sim.ProcID(cl.ID()))
-	for _, f := range w.fronts {
-		if f.out || f.worksSince > since || !w.linked(f.proc, askers[0], since) {
-			return 0
-		}
-		askers = append(askers, f.proc)
+	askers := w.workingAskers(cl, since)
+	if askers == nil {
+		return 0
 	}
-	w.askers = askers
 	voters := w.run.Voters()
 	var working uint32 // bit i stands for server i
 	var links [32]uint32
@@ -76,6 +74,42 @@ func (w *Watcher) workingQuorum(cl Client, since sim.Time) faults.Side {
 		working |= 1 << n.id
 	}
 	return faults.Side(connected(&links, working, voters.Len()/2+1))
+}
+
+// workingAskers returns the client and all fronts. It returns nil unless the fronts, and their links with the
+// client, have worked since a time.
+func (w *Watcher) workingAskers(cl Client, since sim.Time) []sim.ProcID {
+	w.askers = append(w.askers[:0], stage.ClientBase+sim.ProcID(cl.ID()))
+	for _, f := range w.fronts {
+		if f.out || f.worksSince > since || !w.linked(f.proc, w.askers[0], since) {
+			return nil
+		}
+		w.askers = append(w.askers, f.proc)
+	}
+	return w.askers
+}
+
+// isUndisturbed reports whether no server has been able to disturb a working quorum since a time. Each other
+// server is a voter that works and has links with the quorum and with all such voters, or it is down, or
+// none of its messages reaches them. Without check-quorum it must not lead, because it would keep clients.
+func (w *Watcher) isUndisturbed(quorum faults.Side, since sim.Time) bool {
+	group, voters := quorum, w.run.Voters()
+	for _, n := range w.servers {
+		lacksLink := func(o *Server) bool { return group.Has(o.proc) && !w.linked(n.proc, o.proc, since) }
+		if !group.Has(n.proc) && voters.Has(n.proc) && n.worksSince(since) && !slices.ContainsFunc(w.servers, lacksLink) {
+			group |= faults.SideOf(n.proc)
+		}
+	}
+	for _, n := range w.servers {
+		if group.Has(n.proc) || !n.host.Up() && n.health.down <= since {
+			continue
+		}
+		hears := func(o *Server) bool { return group.Has(o.proc) && w.run.CutSince(n.proc, o.proc) > since }
+		if w.config.Raft.DisableCheckQuorum && (!n.runsSince(since) || n.host.Status().Role == raft.StateLeader) || slices.ContainsFunc(w.servers, hears) {
+			return false
+		}
+	}
+	return true
 }
 
 // reached reports whether all links between the askers and a server have worked since a time.

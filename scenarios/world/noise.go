@@ -92,7 +92,8 @@ func OnlyNamed(p sim.Purpose) bool {
 }
 
 // losesMost reports whether random faults lose or delay more than half of the messages of some
-// kinds. They do so until the faults end.
+// kinds. They do so until the faults end. Only delays of more than a heartbeat interval count. If the
+// mean is at most half of that, most delays are shorter.
 func (c *Config) losesMost() bool {
-	return c.Noisy && (c.Noise.Lost.AboveHalf() || c.Noise.Late.AboveHalf())
+	return c.Noisy && (c.Noise.Lost.AboveHalf() || c.Noise.Late.AboveHalf() && c.Noise.Delay.Mean > c.Raft.HeartbeatInterval/2)
 }
