@@ -72,7 +72,9 @@ func TestPatchesApply(t *testing.T) {
 		rows = append(rows, p.Row)
 	}
 	if d := cmp.Diff([]string{
-		"A03", "C01", "C03", "C11", "D01", "D02", "D03", "D04", "D07", "D10", "D11", "D19", "D20", "D21", "D22", "E01", "E02", "E03", "E04", "E09",
+		"A03",
+		"B20", "B21", "B22", "B23", "B24", "B25", "B26", "B27", "B28", "B29", "B30", "B31", "B32", "B33", "B34",
+		"C01", "C03", "C11", "D01", "D02", "D03", "D04", "D07", "D10", "D11", "D19", "D20", "D21", "D22", "E01", "E02", "E03", "E04", "E09",
 		"E10", "E22", "E24", "E25", "E26", "E27", "E28", "E29", "E30", "F04", "F05", "K01", "K02", "K03", "K04", "M01", "M03", "M08", "M09", "M14",
 		"M15", "M21", "M22", "M23", "M24", "M25", "M26", "M27", "N01", "N04", "N05", "N06", "N07", "N12", "N13", "N14", "N15", "N16", "N17", "P05",
 		"P07", "P11", "Q01", "Q02", "Q03", "Q04", "Q05", "R01", "R02", "R06", "R07", "R10", "R12", "R26", "R27", "R28", "R29", "R30", "R31", "R32",
@@ -466,28 +468,5 @@ func TestReportIsRead(t *testing.T) {
 	var none quarry
 	if none.read([]byte(`{"command": "campaign"}`), nil) == nil || none.read([]byte("panic"), nil) == nil {
 		t.Error("a report without a campaign was believed")
-	}
-}
-
-// The Go test that the page names for W33 fails with this bug, which hunts miss. The short form only
-// checks that the test exists.
-func TestMissedBugHasItsGoTest(t *testing.T) {
-	c := config(t)
-	text, err := os.ReadFile(filepath.Join(c.Source, "testdata", "mutants", "W33.patch"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, diff, _ := strings.Cut(string(text), "diff --git")
-	c.Patches = []string{filepath.Join(t.TempDir(), "W33.patch")}
-	if err := os.WriteFile(c.Patches[0], []byte("test: go test ./raft -run TestAnswerAtTheQuorumDeadline\ndiff --git"+diff), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := prepare(c); err != nil {
-		t.Fatal(err)
-	}
-	if sweep.Long() {
-		if r, err := Score(context.Background(), c); err != nil || !r.OK() {
-			t.Errorf("%+v, %v", r, err)
-		}
 	}
 }

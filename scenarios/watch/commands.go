@@ -139,7 +139,9 @@ func (n *Server) commandHandled() {
 	}
 	c := &l.list[i]
 	if q.replied {
-		if q.first {
+		if a.options.HoldBack > 0 {
+			c.placed = true // it may have been held back and refused in the same event
+		} else if q.first {
 			l.remove(i)
 		}
 		return
@@ -276,6 +278,9 @@ func (n *Server) judgeLackOfRoom(r *client.Reply) {
 	a := &n.accounts
 	l, o, id := &a.commands, &a.options, operationID{r.Client, r.Seq}
 	placed, _ := l.others(id)
+	if i := l.find(a.request.id); i >= 0 && a.request.id != id && !l.list[i].placed {
+		placed++ // the request that the server handles has released this one
+	}
 	switch {
 	case placed >= o.MaxWaiting:
 	case r.Status == client.ReplyBusy && !l.refused:
