@@ -20,7 +20,7 @@ var exemptRuns = []struct {
 	long     bool
 }{
 	{"calm", 1, "run.window=5s", "", false},
-	{"calm", 1, "run.window=1s", "short-faults", false},
+	{"calm", 1, "run.window=400ms", "short-faults", false},
 	{"calm", 1, "run.window=1s cluster.pre_vote=false", "no-pre-vote", false},
 	{"calm", 1, "run.window=5s network.lost=1 network.lost_kinds=snap", "lossy-links", false},
 	{"calm", 1, "run.window=5s workload.pause=1h", "idle-clients", false},

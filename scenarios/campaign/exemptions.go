@@ -24,7 +24,7 @@ func (x *ExemptRuns) merge(other *ExemptRuns) {
 
 // Lines returns a line for each exemption that one of so many runs used:
 //
-//	progress during the faults not judged in 12 of 200 runs: pre-vote or check-quorum is off (no-pre-vote)
+//	progress during a part of the faults not judged in 12 of 200 runs: pre-vote or check-quorum is off (no-pre-vote)
 func (x *ExemptRuns) Lines(runs uint64) (lines []string) {
 	for e := range checker.AllExemptions.All() {
 		if x[e] == 0 {

@@ -35,20 +35,12 @@ func plantedBugs(t *testing.T) (patches []*mutants.Patch) {
 	return patches
 }
 
-// missed reports whether a note of the patch says that hunts do not catch its bug.
-func missed(p *mutants.Patch) bool {
-	return slices.ContainsFunc(p.Notes, func(note string) bool { return strings.HasPrefix(note, "hunts miss this bug") })
-}
-
 // rowOf returns the row of a patch in the table of bugs.
 func rowOf(p *mutants.Patch) string {
 	violates := "`" + strings.Join(p.Judges(), "`, `") + "`"
 	in := "`" + strings.ReplaceAll(cmp.Or(p.Scenario, mutants.DefaultScenario), ", ", "`, `") + "`"
-	switch {
-	case p.Test != mutants.Test{}:
+	if (p.Test != mutants.Test{}) {
 		violates, in = "-", fmt.Sprintf("`%v`", p.Test)
-	case missed(p):
-		in += ", [not caught](../../docs/planted-bugs.md#a-bug-that-the-runs-miss)"
 	}
 	return fmt.Sprintf("| [%s](%[1]s.patch) | %s%s. | %s | %s |\n", p.Row, strings.ToUpper(p.Title[:1]), p.Title[1:], violates, in)
 }
@@ -101,8 +93,6 @@ func sourceOf(p *mutants.Patch) string {
 func showsIn(p *mutants.Patch) string {
 	isStory := func(s scenarios.Scenario) bool { return s.Story && s.Name == p.Scenario }
 	switch {
-	case missed(p):
-		return "[missed by the runs](#a-bug-that-the-runs-miss)"
 	case p.Test != mutants.Test{}:
 		return "only in a Go test"
 	case slices.ContainsFunc(scenarios.Builtin(), isStory):

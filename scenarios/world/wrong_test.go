@@ -420,6 +420,17 @@ func buggyCoreCases() []buggyCoreCase {
 			want: []string{"LIVE/read-without-answer"},
 		},
 		{
+			// The answers to appends keep the leader in office, so clients notice nothing.
+			name: "a follower does not answer heartbeats",
+			bug: bug{ready: func(w *buggyCore, rd *raft.Ready) {
+				if w.id == 2 {
+					answers := func(m raft.Message) bool { return m.Type == raft.MsgHeartbeatResp }
+					rd.Messages, rd.Dependent = slices.DeleteFunc(rd.Messages, answers), slices.DeleteFunc(rd.Dependent, answers)
+				}
+			}},
+			want: []string{"LIVE/message-without-answer"}, also: []string{"LIVE/"},
+		},
+		{
 			name: "a leader loses proposals",
 			bug:  bug{propose: func(*buggyCore) (lost bool, err error) { return true, nil }},
 			want: []string{"LIVE/proposal-without-commit"},
