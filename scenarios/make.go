@@ -51,8 +51,6 @@ type pace struct {
 	long              sim.Ratio     // fraction of long runs
 	fewest, most      int64         // clients of a short run
 	shortest, longest time.Duration // pause of its clients between two operations
-	// timeouts is the fewest election timeouts that the faults last. Progress cannot be judged in less than 5.
-	timeouts int64
 	// fast: the servers have the shortest election timeouts, so that much happens in a short run.
 	fast bool
 }
@@ -66,7 +64,7 @@ func usual() pace {
 // times as much as a short one, and finds less than three times as much. Half of the operations
 // find nearly as many bugs.
 func quick() pace {
-	return pace{long: sim.Ratio{Num: 1, Den: 8}, fewest: 2, most: 6, shortest: 20 * time.Millisecond, longest: 120 * time.Millisecond, timeouts: 7}
+	return pace{long: sim.Ratio{Num: 1, Den: 8}, fewest: 2, most: 6, shortest: 20 * time.Millisecond, longest: 120 * time.Millisecond}
 }
 
 // base draws the options that every scenario varies, at the usual pace.
@@ -127,11 +125,6 @@ func (k knobs) options(p pace) Options {
 	} else {
 		o.Run.Window = k.duration("run.window", 2500*time.Millisecond, 3500*time.Millisecond)
 		w.Pause = k.duration("workload.pause", p.shortest, p.longest)
-		if least := time.Duration(p.timeouts) * t; least > o.Run.Window {
-			// The clients pause longer, so that the run has no more operations.
-			w.Pause = w.Pause * (least / time.Millisecond) / (o.Run.Window / time.Millisecond)
-			o.Run.Window = least
-		}
 	}
 	return o
 }
