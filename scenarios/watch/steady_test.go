@@ -10,11 +10,11 @@ import (
 	"raftsim/sim"
 )
 
-// ledRun is a run with three voters in which server 1 leads.
-type ledRun struct{ *calmRun }
+// steadyRun is a run with three voters in which server 1 leads.
+type steadyRun struct{ *calmRun }
 
-func (ledRun) Leader() sim.ProcID                      { return 1 }
-func (ledRun) Members() (voters, learners faults.Side) { return faults.SideOf(1, 2, 3), 0 }
+func (steadyRun) Leader() sim.ProcID                      { return 1 }
+func (steadyRun) Members() (voters, learners faults.Side) { return faults.SideOf(1, 2, 3), 0 }
 
 // stillHost is a server that applies nothing.
 type stillHost struct{ leadingHost }
@@ -40,7 +40,7 @@ func TestStandstillUnderASteadyLeader(t *testing.T) {
 		"the leader has no quorum": {func(w *Watcher) { w.servers[1].health.damaged, w.servers[2].health.damaged = true, true }, false},
 	} {
 		w, run, clients := newWaitingRun()
-		w.run, w.nextLook, w.config.AttemptTimeout = ledRun{run}, sim.Never, time.Second
+		w.run, w.nextLook, w.config.AttemptTimeout = steadyRun{run}, sim.Never, time.Second
 		for _, n := range w.servers {
 			n.host = &stillHost{leadingHost{conf: raft.ConfState{Voters: []uint64{1, 2, 3}}}}
 		}
