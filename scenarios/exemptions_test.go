@@ -29,7 +29,7 @@ var exemptRuns = []struct {
 	{"calm", 1, "run.window=5s cluster.change_options=1/2", "changing-options", false},
 	{"calm", 1, "run.window=5s cluster.apply_cost=1us", "work-takes-time", false},
 	{"calm", 1, "run.window=5s cluster.step_cost=100us", "", false},
-	{"calm", 1, "cluster.step_cost=5ms", "overload", false},
+	{"calm", 1, "cluster.step_cost=5ms", "overload work-takes-time", false},
 	{"calm", 3, "cluster.step_cost=5ms", "overload work-takes-time", true},
 	{"partitions", 1, "cluster.step_cost=5ms", "lossy-links", true},
 	// Each link loses 29 % of its messages. The leader commits all the time, but one client's forwarded
@@ -40,7 +40,7 @@ var exemptRuns = []struct {
 	{"partitions", 1, "network.bandwidth=5000", "slow-in-faults lossy-links slow-answers", true},
 	{"limits", 2, "disk.sync_per_byte=2500us", "slow-in-faults slow-answers", true},
 	{"calm", 4, "disk.sync_per_byte=2500us", "slow-in-faults slow-leader slow-answers", false},
-	{"routing", 6, "disk.sync_per_byte=500us", "slow-in-faults lossy-links slow-catch-up", false},
+	{"routing", 6, "disk.sync_per_byte=500us", "slow-in-faults slow-catch-up", false},
 	{"calm", 1, "cluster.spares=20", "slow-in-faults slow-answers", true},
 	{"limits", 3, "workload.clients=30", "short-faults few-places", false},
 	{"harsh", 3, "workload.clients=30", "short-faults few-places", true},

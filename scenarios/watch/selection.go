@@ -136,7 +136,7 @@ func SelectionFor(signature string) Selection {
 			few.NoPromises, few.NoReactions, few.NoSituations = false, false, false // these need every message and every change of the status
 		case "reply-missing", "read-left-open", "message-without-answer", "leads-without-quorum", "leads-without-answers", "stopped-below-limit",
 			"leader-without-effect", "commit-held-back", "waiting-misreported", "limit-exceeded", "snapshot-too-early", "snapshot-missing":
-			few.NoPromises, few.NoReactions, few.NoSituations = false, false, false // the accounts need the same
+			few.NoPromises, few.NoReactions, few.NoSituations, few.NoStates = false, false, false, false // and what servers apply
 		case "no-convergence":
 			few.NoPromises, few.NoReactions = false, false // parts of snapshots may be progress
 		}

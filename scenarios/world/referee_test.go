@@ -162,7 +162,7 @@ func TestRefereeDemands(t *testing.T) {
 				r, err := raft.New(cfg, now, initial)
 				return &partialCore{Raft: r, id: cfg.ID, noPropose: true}, err
 			},
-			want: []string{"LIVE/refused-without-need", "LIVE/quorum-without-answer", "LIVE/no-progress"},
+			want: []string{"LIVE/refused-without-need", "LIVE/leader-without-effect", "LIVE/quorum-without-answer", "LIVE/no-progress"},
 		},
 		{
 			name: "n3 applies nothing",

@@ -55,6 +55,7 @@ func TestWaysAreJudged(t *testing.T) {
 	ok := client.Reply{Client: r.Client, Seq: seq, Attempt: 1, Status: client.ReplyOK, Session: 1}
 	named, misnamed := ok, ok
 	named.Leader, misnamed.Leader = lead, elsewhere
+	redirect := &client.Reply{Client: r.Client, Seq: seq, Attempt: 1, Status: client.ReplyRedirect, Leader: lead}
 	busy := &client.Reply{Client: r.Client, Seq: seq, Attempt: 1, Status: client.ReplyBusy}
 	for _, tc := range []struct {
 		name string
@@ -62,7 +63,8 @@ func TestWaysAreJudged(t *testing.T) {
 		want string
 	}{
 		{"passed on", func() { follower.RequestArrived(r); follower.RequestForwarded(lead, r); follower.RequestHandled(r) }, ""},
-		{"refused", func() { follower.RequestArrived(r); follower.ReplySent(busy); follower.RequestHandled(r) }, ""},
+		{"refused", func() { follower.RequestArrived(r); follower.ReplySent(redirect); follower.RequestHandled(r) }, ""},
+		{"refused with free places", func() { follower.RequestArrived(r); follower.ReplySent(busy); follower.RequestHandled(r) }, "LIVE/stopped-below-limit"},
 		{"passed on to somebody else", func() { follower.RequestArrived(r); follower.RequestForwarded(elsewhere, r) }, "ROUTE/forwarded-elsewhere"},
 		{"passed on twice", func() { follower.RequestArrived(&forwarded); follower.RequestForwarded(lead, &forwarded) }, "ROUTE/forwarded-twice"},
 		{"dropped", func() { follower.RequestArrived(r); follower.RequestHandled(r) }, "ROUTE/request-swallowed"},

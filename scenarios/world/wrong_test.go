@@ -433,7 +433,7 @@ func buggyCoreCases() []buggyCoreCase {
 		{
 			name: "a leader loses proposals",
 			bug:  bug{propose: func(*buggyCore) (lost bool, err error) { return true, nil }},
-			want: []string{"LIVE/proposal-without-commit"},
+			want: []string{"LIVE/proposal-without-commit"}, also: []string{"LIVE/leader-without-effect"},
 		},
 		{
 			name: "a leader refuses proposals although no entry waits",
