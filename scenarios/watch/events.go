@@ -121,7 +121,7 @@ func (n *Server) Slowed(until sim.Time) {
 // Without pre-vote, one server can disturb the cluster for ever.
 func (n *Server) PreVoteVaries() {
 	if n != nil {
-		n.watcher.progress.next = sim.Never
+		n.watcher.progress.noPreVote = n.watcher.exempt(checker.ExemptNoPreVote, true)
 	}
 }
 
@@ -246,6 +246,7 @@ func (n *Server) MessageArrived(m *raft.Message) {
 		n.requestBegins(m)
 		n.watcher.story.messageArrived(n, m)
 		n.messageArrived(m)
+		n.accountArrival(m)
 		if m.Type == raft.MsgReadIndex && !n.watcher.config.NoRequests {
 			n.readForwarded(m)
 		}
@@ -264,6 +265,7 @@ func (n *Server) MessageHandled(m *raft.Message) {
 	if !n.watcher.config.NoReactions {
 		n.messageOver(m)
 		n.judgeTerm(m)
+		n.accountAnswer(m)
 	}
 	if !n.watcher.config.NoRequests {
 		n.watcher.appendAcknowledged(n, m)
@@ -281,6 +283,7 @@ func (n *Server) RequestArrived(r *client.Request) {
 		if !n.watcher.config.NoDuties {
 			n.routedRequestArrived(r)
 			n.kept.arrived(r)
+			n.accountRequest(r)
 		}
 	}
 }
@@ -290,6 +293,7 @@ func (n *Server) RequestHandled(r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests && !n.watcher.config.NoDuties {
 		n.judgeSwallowedRequest(r)
 		n.countHeld()
+		n.accountHandled(r)
 	}
 }
 
@@ -331,6 +335,7 @@ func (n *Server) MomentReached(m server.Moment) {
 func (n *Server) MessageSent(m *raft.Message) {
 	if n != nil {
 		n.messageSent(m)
+		n.accountMessage(m)
 	}
 }
 
@@ -346,6 +351,7 @@ func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.beliefs.seen.forwards++
 		n.requestForwarded(to, r)
+		n.accountForward(r)
 	}
 }
 
@@ -354,6 +360,7 @@ func (n *Server) ReplySent(r *client.Reply) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.judgeReplyClaims(r)
 		n.replySent(r)
+		n.accountReply(r)
 	}
 }
 
@@ -380,6 +387,7 @@ func (n *Server) Recovered(initial *raft.InitialState) {
 		n.handles = false
 		if !n.watcher.config.NoLogs {
 			n.recovered(initial)
+			n.openAccounts(initial)
 		} else {
 			n.watcher.story.started(n)
 		}
@@ -393,6 +401,7 @@ func (n *Server) Recovered(initial *raft.InitialState) {
 // ReadyReceived is called when the core has returned a Ready, before the server acts on it.
 func (n *Server) ReadyReceived(rd *raft.Ready, st *raft.Status) {
 	if n != nil && !n.watcher.config.NoLogs {
+		n.accountReady(rd, st)
 		n.readyReceived(rd, st)
 	}
 }
@@ -401,6 +410,7 @@ func (n *Server) ReadyReceived(rd *raft.Ready, st *raft.Status) {
 func (n *Server) Applied(e *raft.Entry, outcomes []statemachine.Outcome, hash uint64) {
 	if n != nil && !n.watcher.config.NoStates {
 		n.applied(e, outcomes, hash)
+		n.accountEntry(e, outcomes)
 	}
 }
 
@@ -421,6 +431,7 @@ func (n *Server) Configured(conf *raft.ConfState) {
 func (n *Server) ReadConfirmed(client, seq, term uint64) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.readConfirmed(client, seq, term)
+		n.accountConfirmation(client, seq)
 	}
 }
 
@@ -431,6 +442,7 @@ func (n *Server) Proposed(index uint64, err error) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.proposalDecided(err)
 		n.proposalAnswered(index, err)
+		n.accountProposal(index, err)
 	}
 }
 
@@ -439,12 +451,16 @@ func (n *Server) ReadAsked(context uint64, err error) {
 	if n != nil && err == nil && !n.watcher.config.NoRequests {
 		n.readTaken(n.id, context)
 	}
+	if n != nil {
+		n.accountQuestion(context, err)
+	}
 }
 
 // SnapshotAsked is called before an operator asks the server for a snapshot, and after its answer.
 func (n *Server) SnapshotAsked(begins bool) {
 	if n != nil {
 		n.snapshotAsked = begins
+		n.accounts.snapshots.asked = true
 	}
 }
 
@@ -475,6 +491,7 @@ func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
 		n.snapshotEnded(meta, false)
 		n.watcher.story.snapshotDurable(n, meta.Index)
 		n.judgeCompaction(meta)
+		n.accountSaved(meta)
 	}
 }
 
@@ -484,6 +501,7 @@ func (n *Server) SnapshotInstalled(meta *raft.SnapshotMeta, hash uint64) {
 		n.watcher.counts.Installations++
 		n.snapshotEnded(meta, true)
 		n.taken = takenSnapshot{meta.Index, n.disk.Stats().NoSpace}
+		n.accountInstalled(meta.Index)
 		if !n.watcher.config.NoLogs {
 			n.watcher.judges.Restored(n.id, meta.Index, meta.Term, hash)
 		}

@@ -149,6 +149,7 @@ func (n *Server) eventHandled() {
 	n.observed = false
 	if running {
 		n.judgeRest()
+		n.judgeAccounts()
 	}
 	if n.upkeep.saved > 0 {
 		n.judgeCompacted()
@@ -231,6 +232,7 @@ func (n *Server) observeLog(st *raft.Status) {
 	}
 	if st.Transferee != n.status.Transferee {
 		n.transferChanged(st)
+		n.transferredAt = n.watcher.run.Now()
 	}
 	n.status = *st
 }

@@ -80,6 +80,7 @@ type Watcher struct {
 	calm       calm
 	progress   progressJudge
 	truths     truths
+	sessions   sessionBook
 	story      *story          // nil without a Narrator and without Events
 	states     sim.StateTracer // the tracer of the run, if it implements this
 	counts     Counts
@@ -118,7 +119,7 @@ type Server struct {
 	idleBefore     bool        // isIdleLeader before the last question for a change of the membership
 	asked          askedChange
 	saved          savedSnapshot
-	taken          takenSnapshot
+	accounts       accounts
 	snapshotAsked  bool            // an operator asks for a snapshot now
 	status         raft.Status     // the last one seen
 	observed       bool            // the judges have seen the state after the last Ready
@@ -151,26 +152,28 @@ type Server struct {
 	heard    heard // the newest message of its leader
 	followed followed
 	// joinedAfter is the index that it was given with its disk, as in Host.
-	joinedAfter uint64
-	refusal     refusal    // the last request for a vote, if it must refuse that
-	followers   []follower // by id - 1, while it leads
-	duty        duty       // after the message that it handles
-	overtaking  overtaking
-	beliefs     beliefs
-	standing    standing
-	readRounds  readRounds
-	rounds      [roundsKept]sentRound
-	newestRound uint64   // of its messages as the leader
-	electedAt   sim.Time // when it last began to lead
-	transfer    transfer
-	handedOver  uint64 // the last term in which it asked another server to stand for election
-	leaseless   int    // election timeouts without a lease that it should have
-	lag         lag
-	pieces      uint64 // parts of snapshots that it has got
-	sent        traffic
-	sentBefore  traffic  // when the calm began
-	lastBefore  uint64   // the last entry of its log at that time
-	jointSince  sim.Time // when it was first seen to be able to leave its joint configuration
+	joinedAfter   uint64
+	refusal       refusal    // the last request for a vote, if it must refuse that
+	followers     []follower // by id - 1, while it leads
+	duty          duty       // after the message that it handles
+	overtaking    overtaking
+	beliefs       beliefs
+	standing      standing
+	readRounds    readRounds
+	rounds        [roundsKept]sentRound
+	newestRound   uint64   // of its messages as the leader
+	electedAt     sim.Time // when it last began to lead
+	transfer      transfer
+	handedOver    uint64 // the last term in which it asked another server to stand for election
+	leaseless     int    // election timeouts without a lease that it should have
+	lag           lag
+	pieces        uint64 // parts of snapshots that it has got
+	sent          traffic
+	sentBefore    traffic  // when the calm began
+	lastBefore    uint64   // the last entry of its log at that time
+	jointSince    sim.Time // when it was first seen to be able to leave its joint configuration
+	transferredAt sim.Time // when it last began or ended a transfer
+	movement      movement
 	// leavesJoint says that its configuration is joint and ends by itself.
 	leavesJoint bool
 	upkeep      upkeep
@@ -220,6 +223,7 @@ func (w *Watcher) Reset(run Run, c Config) {
 	w.exemptions = 0
 	w.exemptByOptions(c.DecodeDisks)
 	w.progress.reset(w)
+	w.sessions = sessionBook{}
 }
 
 // WrapForStory returns the session and the tracer that the run must use. They report to the story
@@ -248,7 +252,7 @@ func (w *Watcher) AddServer(host Host, disk Disk) *Server {
 	*n = Server{
 		watcher: w, host: host, disk: disk, proc: sim.ProcID(i + 1), id: uint64(i + 1),
 		writes: n.writes[:0], openReads: n.openReads[:0], owed: owed{reads: n.owed.reads[:0], due: sim.Never}, reported: reportedLog{unwrittenTerms: n.reported.unwrittenTerms[:0]},
-		announced: n.announced[:0],
+		announced: n.announced[:0], accounts: n.accounts.emptied(),
 		followers: n.followers[:0], transfer: transfer{asked: sim.Never},
 	}
 	w.servers = append(w.servers, n)
