@@ -27,7 +27,7 @@ func TestReportedRulesAreInTheTable(t *testing.T) {
 		judging := dir == filepath.Join("..", "checker") || slices.ContainsFunc(files, func(f *ast.File) bool {
 			return slices.ContainsFunc(f.Imports, func(i *ast.ImportSpec) bool { return i.Path.Value == `"raftsim/checker"` })
 		})
-		if !judging {
+		if !judging || dir == filepath.Join("..", "internal", "paxos", "cluster") { // it has a table of its own
 			continue
 		}
 		p := &judges{t: t, dir: dir, files: files, takes: make(map[string]int), constants: make(map[string]string)}

@@ -6,10 +6,16 @@ import (
 
 	"raftsim/checker"
 	"raftsim/scenarios/watch"
+	"raftsim/sim"
 )
 
+// digests has the digest of a run after each step.
+type digests []uint64
+
+func (d *digests) Step(_ uint64, _ sim.Event, _ []byte, digest uint64) { *d = append(*d, digest) }
+
 // Runs of all scenarios have the same course with all watchers, with some, and without any.
-// Watchers that are left out make the others find nothing new.
+// Only all watchers together end a run early. Watchers that are left out make the others find nothing new.
 func TestWatchersChangeNoRun(t *testing.T) {
 	cat := builtin(t)
 	names := cat.Names(true)
@@ -18,7 +24,8 @@ func TestWatchersChangeNoRun(t *testing.T) {
 	for i := range runs {
 		name, seed := names[i%len(names)], uint64(1000+i/len(names))
 		c := mustCase(t, cat, name, seed)
-		all, err := r.Run(c, RunOptions{})
+		var course digests
+		all, err := r.Run(c, RunOptions{Tracer: &course})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -29,11 +36,13 @@ func TestWatchersChangeNoRun(t *testing.T) {
 			{NoRequests: true, NoStates: true, NoAnswers: true}, watch.SelectionFor("LIN/not-linearizable"), watch.SelectionFor("LIVE/quorum-without-answer"), watch.SelectionFor("LIN/read-behind-commit"),
 		}
 		for _, selection := range []watch.Selection{{None: true}, selections[i%len(selections)]} {
-			res, err := r.Run(c, RunOptions{Watch: selection})
+			var its digests
+			res, err := r.Run(c, RunOptions{Watch: selection, Tracer: &its})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if res.Digest != all.Digest || res.Steps != all.Steps {
+			goesOn := c.Options.Run.EarlyEnd && len(its) > len(course) && slices.Equal(its[:len(course)], course)
+			if !goesOn && (res.Digest != all.Digest || res.Steps != all.Steps) {
 				t.Errorf("%s, seed %d: digest %x after %d steps with watchers %+v, %x after %d with all",
 					name, seed, res.Digest, res.Steps, selection, all.Digest, all.Steps)
 			}

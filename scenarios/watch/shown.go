@@ -14,20 +14,15 @@ import (
 //
 // A bug that shows only after a longer calm needs a run without an early end.
 
-// steadyTimeouts is the number of election timeouts for which one leader must have led, while all servers
+// shownTimeouts is the number of election timeouts for which one leader must have led, while all servers
 // worked and reached it. In this time, each server's election timeout ends once, unless the leader resets it,
 // and the leader checks its quorum.
-const steadyTimeouts = 2
+const shownTimeouts = 2
 
-// ProgressShown reports whether the demands of the first deadline are met: there is a leader, and every
-// client has completed a new write.
-func (w *Watcher) ProgressShown() bool {
-	return w != nil && w.run.Leader() != 0 && !slices.ContainsFunc(w.clients, func(cl Client) bool { return !cl.Wrote() })
-}
-
-// AllShown reports whether the demands of all deadlines are met, and no server or client has work left.
+// AllShown reports whether the demands of all deadlines are met, and no server or client has work left. The run
+// must have a leader. Only all watchers together can say that.
 func (w *Watcher) AllShown() bool {
-	if !w.ProgressShown() || !w.run.MembershipSettled() || w.run.PendingMembership() != "" {
+	if w == nil || w.config.Selection != (Selection{}) || !w.run.MembershipSettled() || w.run.PendingMembership() != "" {
 		return false
 	}
 	leader := w.server(w.run.Leader())
@@ -39,7 +34,7 @@ func (w *Watcher) AllShown() bool {
 		}
 	}
 	now := w.run.Now()
-	if steady == sim.Never || now < steady.Add(leader.timeouts(steadyTimeouts)) || !leader.owesNothing(members) {
+	if steady == sim.Never || now < steady.Add(leader.timeouts(shownTimeouts)) || !leader.owesNothing(members) {
 		return false
 	}
 	// Clients read at one server after the other, twice in an election timeout. Some routes never lead to a follower.

@@ -1,8 +1,11 @@
 package world
 
 import (
+	"slices"
+
 	"raftsim/faults"
 	"raftsim/scenarios/stage"
+	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
 
@@ -39,7 +42,8 @@ func (r *referee) Describe(ev sim.Event, dst []byte) []byte {
 // an election, and the first deadline demands a leader.
 func (r *referee) tryEarlyEnd() {
 	w := r.world
-	if r.absent != 0 && w.stage.Kernel.Now() <= sim.Time(w.config.Window+w.config.Liveness/4) && w.watch.ProgressShown() {
+	progress := w.Leader() != 0 && !slices.ContainsFunc(w.clients[:w.config.Plan.Clients], func(cl *workload.Client) bool { return !cl.Wrote() })
+	if r.absent != 0 && w.stage.Kernel.Now() <= sim.Time(w.config.Window+w.config.Liveness/4) && progress {
 		for _, n := range w.nodes[:w.slots()] {
 			if r.absent.Has(n.Proc) && !n.up() {
 				n.ScheduleRestart(0)
@@ -47,7 +51,7 @@ func (r *referee) tryEarlyEnd() {
 		}
 		r.absent = 0
 	}
-	if w.operator.done() && w.watch.AllShown() {
+	if progress && w.operator.done() && w.watch.AllShown() {
 		w.watch.EndedEarly()
 		w.stage.Kernel.Stop()
 		return
