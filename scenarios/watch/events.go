@@ -234,6 +234,7 @@ func (n *Server) ProcessEnded(how stage.DeathCause) {
 // SyncArrived is called before the server handles a completed sync.
 func (n *Server) SyncArrived(done disk.Completion) {
 	if n != nil {
+		n.beliefs.syncs++
 		n.writeCompleted(done)
 	}
 }
@@ -242,6 +243,7 @@ func (n *Server) SyncArrived(done disk.Completion) {
 func (n *Server) MessageArrived(m *raft.Message) {
 	if n != nil {
 		n.handles, n.handled = true, m.Type
+		n.requestBegins(m)
 		n.watcher.story.messageArrived(n, m)
 		n.messageArrived(m)
 		n.accountArrival(m)
@@ -259,6 +261,7 @@ func (n *Server) MessageHandled(m *raft.Message) {
 	if n == nil {
 		return
 	}
+	n.requestEnds(m)
 	if !n.watcher.config.NoReactions {
 		n.messageOver(m)
 		n.judgeTerm(m)
@@ -274,6 +277,7 @@ func (n *Server) MessageHandled(m *raft.Message) {
 func (n *Server) RequestArrived(r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests {
 		n.requestHops = r.Hops
+		n.clientAsked(r)
 		n.watcher.requestArrived(n, r)
 		n.readArrived(r)
 		if !n.watcher.config.NoDuties {
@@ -305,6 +309,7 @@ func (n *Server) ChangeBegins() {
 // the server's answer.
 func (n *Server) ChangeRequested(err error) {
 	if n != nil {
+		n.changeDecided(err)
 		n.changeRequested(err)
 	}
 }
@@ -344,6 +349,7 @@ func (n *Server) MessageEncoded(m *raft.Message, encoded []byte) {
 // RequestForwarded is called when the server forwards a request.
 func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 	if n != nil && !n.watcher.config.NoRequests {
+		n.beliefs.seen.forwards++
 		n.requestForwarded(to, r)
 		n.accountForward(r)
 	}
@@ -352,6 +358,7 @@ func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 // ReplySent is called when the server answers a client.
 func (n *Server) ReplySent(r *client.Reply) {
 	if n != nil && !n.watcher.config.NoRequests {
+		n.judgeReplyClaims(r)
 		n.replySent(r)
 		n.accountReply(r)
 	}
@@ -413,6 +420,7 @@ func (n *Server) Configured(conf *raft.ConfState) {
 	if n != nil {
 		n.committedAt = n.watcher.run.Now()
 		n.watcher.counts.Configurations++
+		n.configurationApplied(conf)
 		if len(conf.Outgoing) > 0 {
 			n.watcher.counts.JointConfigurations++
 		}
@@ -432,6 +440,7 @@ func (n *Server) ReadConfirmed(client, seq, term uint64) {
 // Proposed is called when the core has accepted a proposal as the entry at index, or refused it.
 func (n *Server) Proposed(index uint64, err error) {
 	if n != nil && !n.watcher.config.NoRequests {
+		n.proposalDecided(err)
 		n.proposalAnswered(index, err)
 		n.accountProposal(index, err)
 	}
@@ -461,6 +470,7 @@ func (n *Server) SnapshotTaken(meta *raft.SnapshotMeta) {
 		n.watcher.counts.Snapshots++
 		n.watcher.story.snapshotTaken(n, meta)
 		n.judgeSnapshotDue(meta)
+		n.snapshotBegun(meta)
 		if len(meta.ConfState.Outgoing) > 0 {
 			n.watcher.counts.JointSnapshots++
 		}
@@ -478,6 +488,7 @@ func (n *Server) SnapshotSaved() {
 func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
 	if n != nil && !n.watcher.config.NoLogs {
 		n.upkeep.saved = meta.Index
+		n.snapshotEnded(meta, false)
 		n.watcher.story.snapshotDurable(n, meta.Index)
 		n.judgeCompaction(meta)
 		n.accountSaved(meta)
@@ -488,6 +499,8 @@ func (n *Server) SnapshotDurable(meta *raft.SnapshotMeta) {
 func (n *Server) SnapshotInstalled(meta *raft.SnapshotMeta, hash uint64) {
 	if n != nil {
 		n.watcher.counts.Installations++
+		n.snapshotEnded(meta, true)
+		n.taken = takenSnapshot{meta.Index, n.disk.Stats().NoSpace}
 		n.accountInstalled(meta.Index)
 		if !n.watcher.config.NoLogs {
 			n.watcher.judges.Restored(n.id, meta.Index, meta.Term, hash)

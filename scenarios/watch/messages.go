@@ -63,6 +63,8 @@ func (n *Server) messageSent(m *raft.Message) {
 	w.counts.Messages[m.Type]++
 	if m.Type != raft.MsgSnap && m.Type != raft.MsgSnapResp {
 		n.sent.messages++
+	} else if m.Type == raft.MsgSnap {
+		n.beliefs.seen.chunks++
 	}
 	if w.story != nil {
 		w.story.messageSent(n, m)
@@ -132,6 +134,7 @@ func (n *Server) replySent(r *client.Reply) {
 		switch {
 		case found:
 			w.counts.Reads++
+			n.followerRead.answered = w.run.Now()
 			n.finalRead.answered = n.finalRead.answered || n.finalRead.asked > 0
 			if read.lease && w.leasesVoid {
 				read.floor = 0

@@ -23,6 +23,7 @@ func (n *Server) processStarting(repaired bool) {
 	}
 	n.counted, n.upkeep = server.Counters{}, upkeep{idle: n.disk.IdleSyncs()}
 	n.kept = keptRequests{}
+	n.beliefs = beliefs{incarnation: n.beliefs.incarnation, syncs: n.disk.Stats().Syncs}
 	n.watcher.disks.processStarting(n)
 }
 
@@ -56,8 +57,7 @@ func (n *Server) processEnded(how stage.DeathCause) {
 	n.openReads, n.saved = n.openReads[:0], savedSnapshot{}
 	n.accounts.open, n.snapshotAsked = false, false
 	switch how {
-	case stage.Removed:
-		return
+	case stage.Removed: // it may return with its disk
 	case stage.PowerLost:
 		w.disks.powerLost(n)
 		w.counts.PowerLosses++

@@ -79,6 +79,7 @@ type Watcher struct {
 	encoding   encodingJudge
 	calm       calm
 	progress   progressJudge
+	truths     truths
 	sessions   sessionBook
 	story      *story          // nil without a Narrator and without Events
 	states     sim.StateTracer // the tracer of the run, if it implements this
@@ -128,6 +129,7 @@ type Server struct {
 	writes         []write    // in progress, oldest first
 	openReads      []openRead // reads that the server has yet to answer
 	finalRead      finalRead
+	followerRead   followerRead
 	response       requestResponse
 	requestHops    uint8             // of the last request that it was given
 	announcedAt    int64             // when it last sent something as a leader, by its own clock
@@ -155,22 +157,23 @@ type Server struct {
 	followers     []follower // by id - 1, while it leads
 	duty          duty       // after the message that it handles
 	overtaking    overtaking
+	beliefs       beliefs
 	standing      standing
 	readRounds    readRounds
 	rounds        [roundsKept]sentRound
 	newestRound   uint64   // of its messages as the leader
 	electedAt     sim.Time // when it last began to lead
 	transfer      transfer
-	transferredAt sim.Time // when it last began or ended a transfer
-	handedOver    uint64   // the last term in which it asked another server to stand for election
-	leaseless     int      // election timeouts without a lease that it should have
+	handedOver    uint64 // the last term in which it asked another server to stand for election
+	leaseless     int    // election timeouts without a lease that it should have
 	lag           lag
-	movement      movement
 	pieces        uint64 // parts of snapshots that it has got
 	sent          traffic
 	sentBefore    traffic  // when the calm began
 	lastBefore    uint64   // the last entry of its log at that time
 	jointSince    sim.Time // when it was first seen to be able to leave its joint configuration
+	transferredAt sim.Time // when it last began or ended a transfer
+	movement      movement
 	// leavesJoint says that its configuration is joint and ends by itself.
 	leavesJoint bool
 	upkeep      upkeep
@@ -204,6 +207,7 @@ func (w *Watcher) Reset(run Run, c Config) {
 	}
 	w.judges.Reset(c.Servers)
 	w.routes.Reset()
+	w.truths.reset(&w.config.Selection)
 	w.disks.reset(w)
 	w.clocksBroken, w.leasesVoid, w.lastStamped, w.nextLook, w.shedAt = false, false, 0, 0, 0
 	w.commitTimes = w.commitTimes[:0]

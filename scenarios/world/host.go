@@ -1,6 +1,7 @@
 package world
 
 import (
+	"raftsim/faults"
 	"raftsim/network"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -18,6 +19,12 @@ func (n *node) Moment(m server.Moment, term uint64) bool {
 		return false
 	}
 	n.watch.MomentReached(m)
+	switch m {
+	case server.MomentChunk:
+		n.world.stage.Engine.HappenedTo(n.Proc, faults.ChunkStored)
+	case server.MomentSnapshotInstalled:
+		n.world.stage.Engine.HappenedTo(n.Proc, faults.SnapshotDurable)
+	}
 	return n.Survive(uint8(m), term)
 }
 
@@ -72,6 +79,7 @@ func (n *node) ApplyLater() {
 func (n *node) SendBeacon(to uint64, b *client.Beacon) {
 	w := n.world
 	n.watch.BeaconSent()
+	n.watch.BeaconMade(b)
 	w.stage.Network.Send(n.Proc, sim.ProcID(to), network.Label{Kind: msgBeacon, Epoch: b.Term}, client.AppendBeacon(w.stage.Network.Buffer(), b))
 }
 
@@ -84,6 +92,9 @@ func (n *node) Turn(rd *raft.Ready, st *raft.Status) {
 		panic(endlessTurns(n.turns - 1))
 	}
 	n.watch.ReadyReceived(rd, st)
+	if rd.Snapshot != nil {
+		n.world.stage.Engine.HappenedTo(n.Proc, faults.SnapshotReceived)
+	}
 	if st.Role == raft.StateLeader && (st.Term != n.led.term || st.ConfIndex > n.led.conf) {
 		n.reportEvents(st)
 	}
@@ -93,6 +104,7 @@ func (n *node) Turn(rd *raft.Ready, st *raft.Status) {
 func (n *node) Applied(e *raft.Entry, outcomes []statemachine.Outcome, hash uint64) {
 	n.spendTime(n.world.config.ApplyCost)
 	n.watch.Applied(e, outcomes, hash)
+	n.world.noteApplied(e, hash)
 }
 
 // Configured implements server.Observer.

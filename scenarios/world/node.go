@@ -38,6 +38,7 @@ type node struct {
 	starts    uint64        // how often a process has started here
 	turns     uint64        // turns (Ready values) of the current call
 	queue     workQueue
+	backups   [2]backup // for drills, the newer one first
 
 	// The newest term that it led, and the index of its newest configuration then.
 	led struct{ term, conf uint64 }
@@ -54,7 +55,7 @@ type memberState uint8
 
 const (
 	spare memberState = iota // has never run
-	// Runs on the empty disk of a new member, but is not known to be a member yet.
+	// Runs on the empty disk of a new member, or on its old one, but is not known to be a member yet.
 	joining
 	member  // has been a member since it last got an empty disk
 	removed // was taken away by the operator, and still has its disk
@@ -246,6 +247,7 @@ func (n *node) finishEvent() {
 // nil, the change is in the log.
 func (n *node) requestChange() error {
 	n.watch.ChangeBegins()
+	n.watch.ChangeWanted(&n.world.operator.change)
 	err := n.call(callChange, 0, disk.Completion{})
 	n.watch.ChangeRequested(err)
 	n.finishEvent()
