@@ -500,7 +500,6 @@ func (n *Server) SnapshotInstalled(meta *raft.SnapshotMeta, hash uint64) {
 	if n != nil {
 		n.watcher.counts.Installations++
 		n.snapshotEnded(meta, true)
-		n.taken = takenSnapshot{meta.Index, n.disk.Stats().NoSpace}
 		n.accountInstalled(meta.Index)
 		if !n.watcher.config.NoLogs {
 			n.watcher.judges.Restored(n.id, meta.Index, meta.Term, hash)

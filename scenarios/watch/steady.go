@@ -16,9 +16,9 @@ import (
 // other servers are far, and may do anything. The rule reports a client that has no answer while no near
 // server stores, commits or applies anything.
 
-// steadyTimeouts is the number of election timeouts that a steady leader has for a command. It may have to
+// commandTimeouts is the number of election timeouts that a steady leader has for a command. It may have to
 // notice a lost append with the next heartbeat, and two writes of half a timeout may follow each other.
-const steadyTimeouts = 2
+const commandTimeouts = 2
 
 // movement says when the log or the state of a server last changed, as seen by samples.
 type movement struct {
@@ -29,7 +29,7 @@ type movement struct {
 // steadyPatience returns how long a client may wait under a steady leader. An attempt may have been lost
 // before. Each of its two commands may ask each far server in vain.
 func (w *Watcher) steadyPatience(far int) time.Duration {
-	return steadyTimeouts*w.config.Raft.ElectionTimeout + time.Duration(1+2*far)*w.config.AttemptTimeout
+	return commandTimeouts*w.config.Raft.ElectionTimeout + time.Duration(1+2*far)*w.config.AttemptTimeout
 }
 
 // steadyLeader takes a sample. It returns the leader, nil if there is none, and the time since which that is

@@ -48,7 +48,7 @@ func TestStandstillUnderASteadyLeader(t *testing.T) {
 		w.servers[0].owes().committed = 0
 		for second := range answerTimeouts / 2 {
 			tc.each(w)
-			if run.pass(w, clients, 1); second <= steadyTimeouts && len(signatures(w)) > 0 {
+			if run.pass(w, clients, 1); second <= commandTimeouts && len(signatures(w)) > 0 {
 				t.Errorf("%s: reported at %v", name, run.now)
 			}
 		}
