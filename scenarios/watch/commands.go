@@ -193,6 +193,8 @@ func (n *Server) accountProposal(index uint64, err error) {
 			c.index = 0
 		}
 	}
+	// If the server proposes the request after another one, it has held it back. It then counts as a second copy.
+	q.newer = false
 }
 
 // commandsDecided is called with the outcomes of an entry.
