@@ -60,7 +60,7 @@ func TestEveryWayIsTaken(t *testing.T) {
 	sessions := []string{"sequential_waited", "reordered", "held_back", "detours", "repeats", "gaps_given_up"}
 	var sum world.Counts
 	var missing []string
-	for seed := uint64(1); seed <= 120; seed++ {
+	for seed := uint64(1); seed <= 400; seed++ {
 		c := mustRun(t, r, shortCase(t, cat, "mixed", seed)).Counts
 		sum.Add(&c)
 		missing = missing[:0]

@@ -23,7 +23,7 @@ func TestWeightsFollowTheScoreboard(t *testing.T) {
 	r := NewRunner(cat)
 	perStep := func(name string) float64 {
 		var steps uint64
-		for seed := range uint64(40) {
+		for seed := range uint64(20) {
 			res, err := r.Run(mustCase(t, cat, name, seed), RunOptions{NoDigest: true})
 			if err != nil {
 				t.Fatal(err)

@@ -331,7 +331,7 @@ func TestKnownViolations(t *testing.T) {
 	}
 	t.Setenv("SIM_OUT", t.TempDir())
 	problems := seeds(t, cat, "canary", settings{seed: 1, runs: 1}, known)
-	if len(problems) != 1 || !strings.Contains(problems[0], "DUR/acknowledged-entry-lost") {
+	if len(problems) != 1 || !strings.Contains(problems[0], "DUR/incarnation-repeated") {
 		t.Errorf("problems %q", problems)
 	}
 	known = new(campaign.Known)

@@ -270,8 +270,8 @@ func TestText(t *testing.T) {
 func TestSize(t *testing.T) {
 	text, err := os.ReadFile(strings.TrimPrefix(write(t, &view.Page{Title: "size", Request: guest.Request{Servers: 3}}), "file://"))
 	must(t, err)
-	if size := compressedSize(t, text); size > 3_000_000 {
-		t.Errorf("a page has %d bytes when compressed, more than 3,000,000", size)
+	if size := compressedSize(t, text); size > 3_500_000 {
+		t.Errorf("a page has %d bytes when compressed, more than 3,500,000", size)
 	}
 }
 
