@@ -31,7 +31,7 @@ type Cluster struct {
 	Memberships         []string      `toml:"memberships" doc:"memberships that the operator requests, in this order, like \"n1,n2\" or \"n1,n2 learners n3 joint\""`
 	Transition          string        `toml:"transition" doc:"how the operator changes the membership: steps (one server at a time, or a joint configuration where the membership says joint), auto (all servers at once; the leader decides how), explicit (all servers at once; the operator ends the joint configuration)"`
 	Impatient           bool          `toml:"impatient" doc:"the operator requests the next change while one is under way; the leader must refuse it"`
-	KeepDisks           bool          `toml:"keep_disks" doc:"a former member that is added again keeps its disk, and its process if that still runs; if false, it gets an empty disk"`
+	KeepDisks           bool          `toml:"keep_disks" doc:"a former member that is added again keeps its disk, and its process if that still runs; if false, or with another core, it gets an empty disk"`
 	MaxInflightBytes    int           `toml:"max_inflight_bytes" doc:"most bytes of unanswered entries to one follower, at least 1"`
 	MaxUncommittedBytes int           `toml:"max_uncommitted_bytes" doc:"bytes of uncommitted entries at which a leader refuses more, at least 1"`
 	MaxBytesPerMessage  int           `toml:"max_bytes_per_message" doc:"most bytes of entries in one append, at least 1; a larger entry is sent alone"`

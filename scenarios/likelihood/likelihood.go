@@ -187,7 +187,11 @@ func (m *measurement) continues(r *scenarios.Runner, until sim.Time, seed uint64
 		}
 		return asked && at >= until
 	})
-	res, err := r.Run(&c, scenarios.RunOptions{Watch: watch.SelectionFor(m.signature), Until: m.signature, Similar: true, Stop: stopper{m.ctx}})
+	var judges watch.Selection
+	if !c.Options.Run.EarlyEnd { // with fewer judges, the run would go on past its early end
+		judges = watch.SelectionFor(m.signature)
+	}
+	res, err := r.Run(&c, scenarios.RunOptions{Watch: judges, Until: m.signature, Similar: true, Stop: stopper{m.ctx}})
 	if err != nil {
 		return false, fmt.Errorf("a run that goes on at %v with seed %d: %w", time.Duration(until), seed, err)
 	}

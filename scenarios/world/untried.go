@@ -36,6 +36,9 @@ func (u Untried) Names() (names []string) {
 // methods in this file when their time comes.
 func (w *World) adapt(c *Config) {
 	w.untried, w.abilities = 0, server.AllAbilities()
+	if c.NewCore != nil { // Abilities.ReusedIDs promises an empty disk
+		c.KeepDisks = false
+	}
 	if c.Abilities == nil {
 		return
 	}
