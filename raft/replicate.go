@@ -154,7 +154,9 @@ func (r *Raft) handleAppend(m *Message) {
 		r.refuseAppend(m, last)
 		return
 	}
-	r.agreed = agreed{r.term, m.Epoch}
+	if r.agreed.term != r.term || r.agreed.epoch < m.Epoch { // a late append of a former membership changes nothing
+		r.agreed = agreed{r.term, m.Epoch}
+	}
 	if next := r.overtook(m.Epoch); next != nil {
 		if end, ok := r.accept(next); ok && end >= last {
 			last, m = end, next
