@@ -110,6 +110,9 @@ func (k knobs) storms(o *Options, p cluster.Protocol) {
 		// At any time, each server reaches only some others. So recoveries of one command hear different majorities.
 		f.CutMin, f.CutMax = t/2, k.duration("faults.cut_max flaky", 2*t, 8*t)
 		f.Cut = faults.Slots{Count: uint32(o.Run.Window/f.CutMax) + 1, Chance: sim.Ratio{Num: uint64(k.between("faults.cut flaky", 2, 6)), Den: 6}}
+		if f.Cut.Chance.Num == f.Cut.Chance.Den { // a seed file has "1"
+			f.Cut.Chance = sim.Ratio{Num: 1, Den: 1}
+		}
 		n.Hold = pick(k, "network.hold flaky", []int{0, 64}, 3, 1)
 	}
 	if k.chance("faults.restless", 1, 2) {
