@@ -17,7 +17,7 @@ import (
 // owedAnswers is the account of answers to other servers.
 type owedAnswers struct {
 	list     []owedAnswer // one for each sender and type
-	current  owedAnswer   // to the message that the server handles; to is 0 if there is none, or it was sent
+	current  owedAnswer   // to the message that the server handles; to is 0 if no answer is owed
 	leaderAt int64        // when a leader was last heard or the process started, by the clock of the machine
 	durable  uint64       // a term in which it has answered a leader, so that the term is on its disk
 	atOnce   bool         // the last heartbeat had this term

@@ -10,7 +10,7 @@ import (
 // This file follows the request that a server handles, and passes it and all replies on to the accounts
 // of commands and of reads.
 
-// handledRequest is the request of a client that a server handles now. The zero value is none.
+// handledRequest is the request of a client that a server handles now. The zero value means no request.
 type handledRequest struct {
 	id      operationID
 	attempt uint32

@@ -23,7 +23,7 @@ type sessionBook struct {
 }
 
 type bookedSession struct {
-	id     uint64 // 0: there is none
+	id     uint64 // 0: the client has no session
 	opened uint64 // number of the request for it
 	ack    uint64
 	active int64 // log time of its last entry

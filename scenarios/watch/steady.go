@@ -32,7 +32,7 @@ func (w *Watcher) steadyPatience(far int) time.Duration {
 	return commandTimeouts*w.config.Raft.ElectionTimeout + time.Duration(1+2*far)*w.config.AttemptTimeout
 }
 
-// steadyLeader takes a sample. It returns the leader, nil if there is none, and the time since which that is
+// steadyLeader takes a sample. It returns the leader or nil, and the time since which that is
 // steady, which may be sim.Never.
 func (w *Watcher) steadyLeader() (leader *Server, since sim.Time) {
 	if c := &w.config; c.NoLogs || c.NoRequests || c.NoReactions || c.NoDuties || c.Costs {

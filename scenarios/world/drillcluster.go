@@ -94,7 +94,7 @@ func (m *newMember) start() bool {
 	return err == nil
 }
 
-// step delivers all events that wait. If there is none, the time advances to the next deadline.
+// step delivers all events that wait. If no event waits, the time advances to the next deadline.
 func (c *newCluster) step() {
 	sent, idle, next := c.sent, len(c.sent) == 0, int64(sim.Never)
 	c.sent = nil
