@@ -9,7 +9,8 @@ import (
 
 // Mask switches off noise: the subjects that it covers are calm unless they are overridden. The
 // zero value of a field covers everything. A timed disturbance is covered if its own time is in the
-// window. The time of the question does not count.
+// window. If that time is before the question, as for a fault that waits for a cue, the time of the
+// question counts.
 //
 // Its text is "quiet PURPOSES PROCS FROM..UNTIL", with "*" for everything: "quiet lost,late n1>n2
 // 0s..1.2s", "quiet * n3 *".

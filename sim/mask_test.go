@@ -81,7 +81,7 @@ func slowCovers(m Mask, k Key, at Time) bool {
 }
 
 // Masks make the noise that they cover calm. They change no other noise and no override. A timed
-// disturbance is covered if its own time is in the window.
+// disturbance is covered if its own time is in the window, or the time of a later question.
 func TestMasksBite(t *testing.T) {
 	v := toyVocabulary(t)
 	always := func(p Purpose) Noise {
@@ -105,7 +105,7 @@ func TestMasksBite(t *testing.T) {
 			want := plain.Ask(k, at, 0)
 			lies := at
 			if spec.Timed {
-				lies = Time(want.At)
+				lies = max(at, Time(want.At))
 			}
 			covered := false
 			for _, m := range masks {
@@ -130,4 +130,25 @@ func TestMasksBite(t *testing.T) {
 		t.Fatalf("%d silenced, %d spared: the test must have both", silenced, spared)
 	}
 	rapid.Check(t, property)
+}
+
+// A fault that waits for a cue is asked about after its own time. Then the time of the question decides.
+func TestMaskOfALateQuestion(t *testing.T) {
+	v := toyVocabulary(t)
+	early := Value{At: 100 * millisecond, For: millisecond}
+	noise := func(Purpose) Noise { return Noise{Chance: Ratio{1, 1}, Draw: func(*Words) Value { return early }} }
+	pause, err := v.ParseLine("pause n3 #0 = at 100ms for 1ms")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for line, want := range map[string]Value{"quiet * * 0s..300ms": early, "quiet * * 300ms..": {}} {
+		m, err := v.ParseMask(line)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f := newFates(t, FatesConfig{Vocabulary: v, Noisy: true, Noise: noise, Masks: []Mask{m}})
+		if got := f.Ask(pause.Key, Time(300*millisecond), 0); got != want {
+			t.Errorf("%s: %+v, want %+v", line, got, want)
+		}
+	}
 }
