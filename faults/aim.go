@@ -35,7 +35,7 @@ const (
 // queueAim queues the first look of an aim. It does nothing if the case has an override for the
 // fault that the aim became. The override replaces the aim, whichever server it names.
 func (e *Engine) queueAim(d sim.Disturbance) {
-	if e.replaced(d) {
+	if e.tellEffect(d.Key, false); e.replaced(d) {
 		return
 	}
 	at := sim.Time(d.Value.At)
@@ -72,7 +72,18 @@ func (k *kind) firstOf(d sim.Disturbance) uint32 { return k.first + d.Key.Subjec
 func (e *Engine) aimed(from *aim, number int, p sim.Purpose, subject sim.Subject, v sim.Value) {
 	k := kindOf(from.what.Key.Purpose())
 	subject.Ordinal = k.firstOf(from.what) + uint32(number)
-	e.kernel.Resolve(sim.Disturbance{Key: sim.MakeKey(p, subject), Value: v})
+	e.become(from.what.Key, sim.Disturbance{Key: sim.MakeKey(p, subject), Value: v})
+}
+
+// become lays a fault that an aim becomes.
+func (e *Engine) become(aim sim.Key, fault sim.Disturbance) {
+	if e.kernel.Fates().EffectListener() != nil {
+		if e.origins == nil {
+			e.origins = make(map[sim.Key]sim.Key)
+		}
+		e.origins[fault.Key] = aim
+	}
+	e.kernel.Resolve(fault)
 }
 
 // resolved returns the key of the fault that an aim becomes when its target is id. A fault of the
@@ -152,10 +163,10 @@ func (e *Engine) resolve(d sim.Disturbance, target sim.ProcID) {
 	now, later := k.resolve(e, d, target)
 	key := resolved(d, target)
 	if !now.Calm() {
-		e.kernel.Resolve(sim.Disturbance{Key: key, Value: now})
+		e.become(d.Key, sim.Disturbance{Key: key, Value: now})
 	}
 	if !later.Calm() {
-		e.kernel.Resolve(sim.Disturbance{Key: key.WithOrdinal(AgainOrdinal + d.Key.Subject().Ordinal), Value: later})
+		e.become(d.Key, sim.Disturbance{Key: key.WithOrdinal(AgainOrdinal + d.Key.Subject().Ordinal), Value: later})
 	}
 }
 

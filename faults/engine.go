@@ -64,6 +64,7 @@ type Engine struct {
 	aims    []aim
 	clocks  []clock // by id
 	counts  Counts
+	origins map[sim.Key]sim.Key // the aim that a fault came from; only for a sim.EffectListener
 }
 
 // Reset makes e the engine of the run of k, which must have been reset before, and keeps the memory
@@ -248,12 +249,25 @@ func (e *Engine) Disturb(d sim.Disturbance) {
 	if k.strike == nil {
 		panic(fmt.Sprintf("faults: purpose %d is not a timed fault", p))
 	}
-	if !k.strike(e, d) {
+	struck := k.strike(e, d)
+	if e.tellEffect(d.Key, struck); !struck {
 		return
 	}
 	e.counts.add(p)
 	if k.end != nil {
 		e.endLater(d)
+	}
+}
+
+// tellEffect tells a listener whether a fault has changed anything. An aim has if one of its faults has.
+func (e *Engine) tellEffect(key sim.Key, yes bool) {
+	l := e.kernel.Fates().EffectListener()
+	if l == nil {
+		return
+	}
+	l.TookEffect(key, yes)
+	if aim, ok := e.origins[key]; ok && yes {
+		l.TookEffect(aim, true)
 	}
 }
 

@@ -18,6 +18,8 @@ type Scenario struct {
 	// Make makes the case of a seed. It must depend only on the seed. Catalogue.Case fills in
 	// Scenario and Seed.
 	Make func(seed uint64) *Case
+	// Theme names the kind of case that Make draws for a seed, for the story of the run. It may be nil, or return "".
+	Theme func(seed uint64) string
 	// Application is the replicated application. nil: the key-value map.
 	Application workload.Application
 	// NewCore makes the consensus cores. nil: this project's own Raft.
@@ -269,7 +271,7 @@ func builtinScenarios() []Scenario {
 		{Name: "calm", Doc: "no faults: delays, timeouts and operations vary", Make: makeCalm, Weight: 1},
 		{Name: "partitions", Doc: "messages are lost, duplicated, late and out of order; servers, groups and links are cut off", Make: makePartitions, apart: 1, Weight: 1},
 		{Name: "crashes", Doc: "messages are disturbed; servers crash and lose power, one at a time or all at once", Make: makeCrashes, apart: 2, Weight: 1},
-		{Name: "mixed", Doc: "each run has its own selection and rates of faults; half of the runs have a theme, such as received snapshots, small limits, or servers that return to a former role", Make: makeMixed, Weight: 32},
+		{Name: "mixed", Doc: "each run has its own selection and rates of faults; half of the runs have a theme, such as received snapshots, small limits, or servers that return to a former role", Make: makeMixed, Theme: themeOfMixed, Weight: 32},
 		{Name: "routing", Doc: "mixed, with every way to find the leader (hints, forwarding, frontends, load balancers, asking all servers, a registry); leaders are cut off, and frontends, balancers and registries fail", Make: makeRouting, apart: 3, Weight: 1},
 		{Name: "membership", Doc: "a cluster grows from one server to five, replaces every member and shrinks to one, or changes its members at random while links are cut, under load and crashes", Make: makeMembership, apart: 4, Weight: 2},
 		{Name: "clocks", Doc: "mixed, with clocks that jump and run up to twice as fast; lease reads may be old, but no other rule may break", Make: makeClocks, apart: 5, Weight: 1},

@@ -9,18 +9,32 @@ import (
 // others are short and have a theme: events that a selection rarely brings together.
 func makeMixed(seed uint64) *Case {
 	k := knobs{seed}
-	theme := pick(k, "mixed.has theme", []func(knobs) *Case{
-		nil, withReceivedSnapshots, withComebacks, withSmallLimits, withSteadyFault, withDamage, withRotation,
-	}, 16, 5, 4, 3, 2, 1, 1)
-	if theme == nil {
+	theme := k.theme()
+	if theme.make == nil {
 		return makeEverythingAt(quick(), seed, faults.ProfileMixed)
 	}
-	c := theme(k)
+	c := theme.make(k)
 	if f := &c.Options.Faults; f.Window > 0 && k.chance("faults.drill", 1, 2) {
 		f.Drill = always(2)
 	}
 	return c
 }
+
+// theme is a kind of case of scenario mixed. The zero value is the selection of all faults.
+type theme struct {
+	name string // as in docs/scenarios.md
+	make func(knobs) *Case
+}
+
+func (k knobs) theme() theme {
+	return pick(k, "mixed.has theme", []theme{
+		{}, {"received snapshots", withReceivedSnapshots}, {"comebacks", withComebacks}, {"small limits", withSmallLimits},
+		{"a steady fault", withSteadyFault}, {"damage", withDamage}, {"rotation", withRotation},
+	}, 16, 5, 4, 3, 2, 1, 1)
+}
+
+// themeOfMixed implements Scenario.Theme.
+func themeOfMixed(seed uint64) string { return knobs{seed}.theme().name }
 
 // short is the pace of quick without long runs.
 func short() pace {

@@ -37,6 +37,13 @@ type SubjectListener interface {
 	Asked(k Key, at Time, alias uint64)
 }
 
+// EffectListener is a SubjectListener that also learns whether a timed fault has changed anything. A
+// crash of a server that is down does not. The last call for a key counts.
+type EffectListener interface {
+	SubjectListener
+	TookEffect(k Key, yes bool)
+}
+
 // Fates is the decision function of a run. It is not safe for concurrent use. A run has one thread.
 type Fates struct {
 	vocabulary *Vocabulary
@@ -289,6 +296,12 @@ func (f *Fates) RecordCalm(k Key, v Value, alias uint64) {
 		d.Value = Value{}
 	}
 	f.record = append(f.record, d)
+}
+
+// EffectListener returns FatesConfig.Subjects if it is one, and otherwise nil.
+func (f *Fates) EffectListener() EffectListener {
+	l, _ := f.listener.(EffectListener)
+	return l
 }
 
 // Hits returns how often the run asked for override i: 0 or 1.

@@ -67,7 +67,20 @@ type Replayed struct {
 	Choices    int      // number of other overrides: operations of clients and election timeouts
 	Unasked    int      // number of choices that were not needed, because the run took another path
 	Lost       []string // the lines of the faults that found no subject, at most ten
+	// Idle has the lines of the other faults that changed nothing, such as the crash of a server that was
+	// down. They do not count for Outcome: a recorded run may have such faults. It is empty if
+	// RunOptions.Subjects was set.
+	Idle []string
 }
+
+// effects says for each timed fault whether it has changed anything.
+type effects map[sim.Key]bool
+
+// Asked implements sim.SubjectListener.
+func (effects) Asked(sim.Key, sim.Time, uint64) {}
+
+// TookEffect implements sim.EffectListener.
+func (e effects) TookEffect(k sim.Key, yes bool) { e[k] = yes }
 
 // String returns the outcome in words. It does not mention a comparison if the file has no recorded
 // result.
@@ -97,7 +110,10 @@ func (r *Replayed) Summary() string {
 
 // Replay runs the case of a seed file.
 func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
-	o.CheckOnce = true
+	took := make(effects)
+	if o.CheckOnce = true; o.Subjects == nil {
+		o.Subjects = took
+	}
 	res, err := Guarded(cat, f.Case, o, hang)
 	if err != nil {
 		return nil, err
@@ -119,6 +135,8 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 			if none == &r.Missed && len(r.Lost) < 10 {
 				r.Lost = append(r.Lost, v.Line(d))
 			}
+		} else if yes, known := took[d.Key]; known && !yes && all == &r.Faults {
+			r.Idle = append(r.Idle, v.Line(d))
 		}
 	}
 	r.Outcome = outcome(f.Expect, res, r.Missed)

@@ -49,6 +49,7 @@ func (w *Watcher) AllShown() bool {
 
 // EndedEarly is called instead of the last two deadlines, if AllShown is true.
 func (w *Watcher) EndedEarly() {
+	w.Tell("the cluster has shown all that it must show, so the run ends early")
 	w.judgePeriodically()
 	w.recordApplied()
 	w.judgeConvergence()

@@ -101,6 +101,16 @@ func (s *story) snapshotDurable(n *Server, index uint64) {
 	}
 }
 
+// Tells reports whether the run has a story or a record, so that Tell has an effect.
+func (w *Watcher) Tells() bool { return w != nil && w.story != nil }
+
+// Tell adds a remark that belongs to no process to the story or the record.
+func (w *Watcher) Tell(text string) {
+	if w.Tells() {
+		w.story.remark(as(kind.Told), "%s", text)
+	}
+}
+
 // RecordViolations writes the new violations that the judges of package checker have found into the record,
 // if there is one. Package stage writes the others. Hosts call it after each step.
 func (w *Watcher) RecordViolations() {

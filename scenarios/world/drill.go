@@ -62,6 +62,7 @@ func (w *World) Drill(how faults.Drill) bool {
 	}
 	d := &drill{Drill: how, world: w}
 	if d.copyDisks(); len(d.copies) == 0 {
+		w.watch.Tell("the drill ends: no disk or backup of these servers can be read")
 		return false
 	}
 	if w.watch == nil || w.config.Watch.OnlyClients {
@@ -70,10 +71,26 @@ func (w *World) Drill(how faults.Drill) bool {
 	w.stage.Code = sim.TestedCode
 	done, ok := d.recover()
 	w.stage.Code = sim.HarnessCode
+	if ok && w.watch.Tells() {
+		w.watch.Tell(d.describe(&done))
+	}
 	if ok && d.judgeReport(&done) {
 		d.startCluster(&done)
 	}
 	return true
+}
+
+// describe says what the operator has made, and what the operator is told.
+func (d *drill) describe(done *server.Recovered) string {
+	source, loss := "log", "writes may be lost"
+	if d.Backup {
+		source = "backup"
+	}
+	if done.Complete {
+		loss = "nothing is lost"
+	}
+	return fmt.Sprintf("the drill makes a new cluster from the %s of n%d, up to %d/t%d; the operator is told that %s",
+		source, done.From.ID, done.From.Last.Index, done.From.Last.Term, loss)
 }
 
 // fail reports a violation, and returns false.
@@ -172,6 +189,7 @@ func (d *drill) recover() (done server.Recovered, ok bool) {
 	}
 	switch _, err := server.RecoverUnsafe(r); {
 	case errors.Is(err, server.ErrNoSurvivor) && d.knowsNoMembers():
+		d.world.watch.Tell("the drill ends: the newest log has no configuration")
 		return done, false
 	case !errors.Is(err, server.ErrFormerID):
 		return done, d.fail("recovery-failed", "the id of n%d must be refused, but the error is: %v", r.ID, err)

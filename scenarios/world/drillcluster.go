@@ -63,6 +63,9 @@ func (d *drill) startCluster(done *server.Recovered) {
 		m.server.Close()
 	}
 	w.stage.Code = sim.HarnessCode
+	if !c.failed {
+		w.watch.Tell("the new cluster elects a leader and applies that log; the old cluster goes on")
+	}
 }
 
 // report reports the first violation of the cluster.

@@ -333,7 +333,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 		}
 		report.Replay = &ReplayReport{
 			Outcome: r.String(), SameDigest: r.SameDigest, Faults: r.Faults, Missed: r.Missed, Choices: r.Choices, Unasked: r.Unasked,
-			OtherBuild: a.cat.OtherBuild(file),
+			Idle: len(r.Idle), OtherBuild: a.cat.OtherBuild(file),
 		}
 		if !r.Unstated {
 			report.Replay.ExpectedVerdict, report.Replay.ExpectedSignature = file.Expect.Verdict.String(), file.Expect.Signature
@@ -393,14 +393,29 @@ func writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campaign.Repla
 		recorded = ""
 	}
 	if r.Faults > 0 {
-		fmt.Fprintf(w, "  %sfaults: %d, %s\n", recorded, r.Faults, allOrNot(r.Missed, "all took effect", "had no effect"))
+		fmt.Fprintf(w, "  %sfaults: %d, %s\n", recorded, r.Faults, effectOfFaults(r))
 	}
 	for _, line := range r.Lost {
 		wrapWords(w, "    ", "      ", []string{"no effect:", line})
 	}
+	for _, line := range r.Idle[:min(len(r.Idle), 10)] {
+		wrapWords(w, "    ", "      ", []string{"changed nothing:", line})
+	}
 	if r.Choices > 0 {
 		fmt.Fprintf(w, "  %soperations and election timeouts: %d, %s\n", recorded, r.Choices, allOrNot(r.Unasked, "all used", "not used"))
 	}
+}
+
+// effectOfFaults says how many faults of a seed file found no subject, and how many changed nothing.
+func effectOfFaults(r *campaign.Replayed) string {
+	missed := allOrNot(r.Missed, "all took effect", "had no effect")
+	switch {
+	case len(r.Idle) == 0:
+		return missed
+	case r.Missed == 0:
+		return fmt.Sprintf("%d of them changed nothing", len(r.Idle))
+	}
+	return fmt.Sprintf("%s, and %d more changed nothing", missed, len(r.Idle))
 }
 
 // allOrNot says how many lines of a seed file were left over.

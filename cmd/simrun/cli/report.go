@@ -91,6 +91,7 @@ type ReplayReport struct {
 	Unasked           int    `json:"unasked"`               // of them, not asked for in this run
 	OtherBuild        bool   `json:"other_build,omitempty"` // another build of a hosted program has written the file
 	ExpectedIdentity  string `json:"expected_identity,omitempty"`
+	Idle              int    `json:"idle"` // faults that had a subject, but changed nothing
 }
 
 // ShrinkReport is the result of the search for a smaller case.
