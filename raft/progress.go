@@ -51,8 +51,10 @@ type progress struct {
 	// this term.
 	contact uint64
 	// round is the newest answered round, or 0 if there is none in this term.
-	round    uint64
-	inflight inflight
+	round uint64
+	// lossRound is the newest round of a refusal that said that the follower may have lost entries, or 0.
+	lossRound uint64
+	inflight  inflight
 	// sending is the snapshot that is being sent, in progressSnapshot. It is nil after the leader
 	// has given up, until the follower answers again.
 	sending *sending
@@ -78,8 +80,17 @@ func (pr *progress) resetForTerm(next uint64) {
 	pr.patient = false
 	pr.contact = 0
 	pr.sending = nil
-	pr.round = 0
+	pr.round, pr.lossRound = 0, 0
 	pr.inflight.reset()
+}
+
+// reportsLoss records a refusal of a follower that abstains. It returns false if the leader has had
+// one of that round or a later one. The leader would otherwise begin again for each late refusal, and
+// the appends that it sends again would cause more refusals. A new loss shows in a later round.
+func (pr *progress) reportsLoss(round uint64) bool {
+	news := round > pr.lossRound
+	pr.lossRound = max(pr.lossRound, round)
+	return news
 }
 
 // forgotten records that the follower has lost entries that it acknowledged. It may still have the

@@ -281,7 +281,7 @@ func (r *Raft) handleAppendResp(m *Message) error {
 		// skips its own entries after the hint in the same way. So a divergent end of the log costs
 		// one round trip per term, and not one per entry.
 		hint, _ := r.log.conflictByTerm(m.RejectHint, m.LogTerm)
-		if m.Abstaining && pr.match > 0 {
+		if m.Abstaining && pr.reportsLoss(m.Round) && pr.match > 0 {
 			pr.forgotten(min(hint, m.Index))
 			r.sendAppend(pr, true)
 			return nil

@@ -41,6 +41,12 @@ const (
 
 	RefusedStart = "refused-start" // value: error
 	KeptDown     = "kept-down"     // value: servers
+
+	// A drill, which makes a new cluster from copies of disks, and the end of a run before its last deadline.
+	DrillGivenUp   = "drill-given-up"
+	DrillRecovered = "drill-recovered" // values: peer (whose log or backup is used), index and term (its last entry), complete (1 or 0)
+	DrillPassed    = "drill-passed"
+	EndedEarly     = "ended-early"
 )
 
 // The register writes these. Their values are key, index (the position of the key, from 1), and the

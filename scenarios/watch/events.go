@@ -242,7 +242,7 @@ func (n *Server) SyncArrived(done disk.Completion) {
 // MessageArrived is called before the server handles a message from another server.
 func (n *Server) MessageArrived(m *raft.Message) {
 	if n != nil {
-		n.handles, n.handled = true, m.Type
+		n.handles, n.handled, n.hearsOfLoss = true, m.Type, n.isNewLoss(m)
 		n.requestBegins(m)
 		n.watcher.story.messageArrived(n, m)
 		n.messageArrived(m)

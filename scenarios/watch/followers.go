@@ -20,10 +20,13 @@ type follower struct {
 	refused bool   // the follower has refused an append
 	// asked: the follower has said that it may have lost entries, even if that was long ago. The leader
 	// then sends it an append without entries, and waits for the answer.
-	asked   bool
-	refusal refusedAppend
-	told    toldCommit
-	waiting int // appends with entries since its last answer
+	asked bool
+	// lossRound is the newest round of a refusal that said so. A leader of package raft begins again only
+	// for the first of these refusals in a round, and not for late ones.
+	lossRound uint64
+	refusal   refusedAppend
+	told      toldCommit
+	waiting   int // appends with entries since its last answer
 	// sent is the last entry that it was sent since it last refused an append, and last is the last
 	// entry of the newest append.
 	sent, last uint64
@@ -73,6 +76,14 @@ func (n *Server) forgetFollowers() {
 	n.electedAt = n.watcher.run.Now()
 }
 
+// isNewLoss reports whether a message tells a leader for the first time that a follower may have lost entries.
+func (n *Server) isNewLoss(m *raft.Message) bool {
+	if m.Type != raft.MsgAppResp || !m.Reject || !m.Abstaining {
+		return false
+	}
+	return !n.watcher.config.OwnCore || m.From == 0 || m.From > uint64(len(n.followers)) || m.Round > n.followers[m.From-1].lossRound
+}
+
 // followerAnswered is called when an answer of a follower arrives.
 func (n *Server) followerAnswered(m *raft.Message) {
 	if !n.leads(m.Term) || m.From > uint64(len(n.followers)) {
@@ -100,10 +111,10 @@ func (n *Server) followerAnswered(m *raft.Message) {
 	default:
 		f.refused, f.sent, f.last, f.reached = true, 0, 0, 0
 		f.repeats.excused()
-		if m.Abstaining {
-			f.acked = 0 // it may have lost entries
+		if n.hearsOfLoss {
+			f.acked, f.lossRound = 0, m.Round
 		}
-		if m.Abstaining || m.Index > f.acked {
+		if n.hearsOfLoss || m.Index > f.acked {
 			n.duty = duty{to: m.From, lacks: true, has: max(m.RejectHint, f.acked)}
 			f.refusal.at = m.Index
 		}

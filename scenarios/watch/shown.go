@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/faults"
+	"raftsim/internal/kind"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -49,7 +50,7 @@ func (w *Watcher) AllShown() bool {
 
 // EndedEarly is called instead of the last two deadlines, if AllShown is true.
 func (w *Watcher) EndedEarly() {
-	w.Tell("the cluster has shown all that it must show, so the run ends early")
+	w.Tell(kind.EndedEarly, "the cluster has shown all that it must show, so the run ends early")
 	w.judgePeriodically()
 	w.recordApplied()
 	w.judgeConvergence()

@@ -101,13 +101,11 @@ func (s *story) snapshotDurable(n *Server, index uint64) {
 	}
 }
 
-// Tells reports whether the run has a story or a record, so that Tell has an effect.
-func (w *Watcher) Tells() bool { return w != nil && w.story != nil }
-
-// Tell adds a remark that belongs to no process to the story or the record.
-func (w *Watcher) Tell(text string) {
-	if w.Tells() {
-		w.story.remark(as(kind.Told), "%s", text)
+// Tell adds a remark that belongs to no process to the story or the record, if the run has one. kind is that
+// of its event, and values are pairs of a name and a value.
+func (w *Watcher) Tell(kind, text string, values ...any) {
+	if w != nil && w.story != nil {
+		w.story.remark(as(kind, values...), "%s", text)
 	}
 }
 

@@ -112,8 +112,9 @@ type Server struct {
 	proc    sim.ProcID
 	id      uint64
 
-	handles bool             // the current event is a message
-	handled raft.MessageType // of that message
+	handles     bool             // the current event is a message
+	handled     raft.MessageType // of that message
+	hearsOfLoss bool             // isNewLoss of that message
 
 	scratch        raft.Status // reused by eventHandled
 	idleBefore     bool        // isIdleLeader before the last question for a change of the membership

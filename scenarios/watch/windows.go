@@ -78,7 +78,7 @@ func (n *Server) windowAnswered(m *raft.Message) {
 		return
 	}
 	if m.Reject {
-		if w.streams = false; m.Abstaining {
+		if w.streams = false; n.hearsOfLoss {
 			w.clear()
 		}
 		return

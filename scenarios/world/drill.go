@@ -8,6 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/kind"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/raft/storage"
@@ -62,7 +63,7 @@ func (w *World) Drill(how faults.Drill) bool {
 	}
 	d := &drill{Drill: how, world: w}
 	if d.copyDisks(); len(d.copies) == 0 {
-		w.watch.Tell("the drill ends: no disk or backup of these servers can be read")
+		w.watch.Tell(kind.DrillGivenUp, "the drill ends: no disk or backup of these servers can be read")
 		return false
 	}
 	if w.watch == nil || w.config.Watch.OnlyClients {
@@ -71,8 +72,8 @@ func (w *World) Drill(how faults.Drill) bool {
 	w.stage.Code = sim.TestedCode
 	done, ok := d.recover()
 	w.stage.Code = sim.HarnessCode
-	if ok && w.watch.Tells() {
-		w.watch.Tell(d.describe(&done))
+	if ok {
+		d.tell(&done)
 	}
 	if ok && d.judgeReport(&done) {
 		d.startCluster(&done)
@@ -80,8 +81,8 @@ func (w *World) Drill(how faults.Drill) bool {
 	return true
 }
 
-// describe says what the operator has made, and what the operator is told.
-func (d *drill) describe(done *server.Recovered) string {
+// tell says what the operator has made, and what the operator is told.
+func (d *drill) tell(done *server.Recovered) {
 	source, loss := "log", "writes may be lost"
 	if d.Backup {
 		source = "backup"
@@ -89,8 +90,9 @@ func (d *drill) describe(done *server.Recovered) string {
 	if done.Complete {
 		loss = "nothing is lost"
 	}
-	return fmt.Sprintf("the drill makes a new cluster from the %s of n%d, up to %d/t%d; the operator is told that %s",
-		source, done.From.ID, done.From.Last.Index, done.From.Last.Term, loss)
+	from, last := done.From.ID, done.From.Last
+	text := fmt.Sprintf("the drill makes a new cluster from the %s of n%d, up to %d/t%d; the operator is told that %s", source, from, last.Index, last.Term, loss)
+	d.world.watch.Tell(kind.DrillRecovered, text, "peer", sim.ProcID(from), "index", last.Index, "term", last.Term, "complete", done.Complete)
 }
 
 // fail reports a violation, and returns false.
@@ -189,7 +191,7 @@ func (d *drill) recover() (done server.Recovered, ok bool) {
 	}
 	switch _, err := server.RecoverUnsafe(r); {
 	case errors.Is(err, server.ErrNoSurvivor) && d.knowsNoMembers():
-		d.world.watch.Tell("the drill ends: the newest log has no configuration")
+		d.world.watch.Tell(kind.DrillGivenUp, "the drill ends: the newest log has no configuration")
 		return done, false
 	case !errors.Is(err, server.ErrFormerID):
 		return done, d.fail("recovery-failed", "the id of n%d must be refused, but the error is: %v", r.ID, err)

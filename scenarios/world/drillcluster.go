@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"raftsim/internal/kind"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
@@ -64,7 +65,7 @@ func (d *drill) startCluster(done *server.Recovered) {
 	}
 	w.stage.Code = sim.HarnessCode
 	if !c.failed {
-		w.watch.Tell("the new cluster elects a leader and applies that log; the old cluster goes on")
+		w.watch.Tell(kind.DrillPassed, "the new cluster elects a leader and applies that log; the old cluster goes on")
 	}
 }
 
