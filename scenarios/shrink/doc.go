@@ -8,7 +8,8 @@
 // it still shows the same bug.
 //
 // A long noisy run is first replaced by a short one: the timed faults keep their order and move
-// together, and the rest is drawn anew. In the first round each pass has a budget of steps.
+// together, and the rest is drawn anew. Many late messages are replaced by a few that are later. In
+// the first round each pass has a budget of steps.
 //
 // Deleting ends at a case of which no part can go alone, and that case may be a long one, or need
 // five servers where three would do. Then the search looks for other runs that show the bug, and
@@ -21,7 +22,7 @@
 //   - other operations
 //   - short runs in which messages are lost and late at random
 //
-// The smallest case counts. One with at most three servers is smaller than any with more.
+// The smallest case counts. Each server after the third counts like 24 disturbances.
 //
 // Real servers are chaotic (see scenarios.Description), and have a search of their own: it cuts the run at the
 // violation, and then deletes drawn pieces until many in a row have failed.

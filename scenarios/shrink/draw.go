@@ -92,6 +92,7 @@ func (s *search) smallest(n int, other func(i int) *scenarios.Case) {
 			s.atMost(s.affordable(smallerRuns), func() {
 				s.cutTail()
 				s.deleteKinds()
+				s.dilute()
 				s.deleteRoughly()
 				s.deleteLines()
 			})

@@ -27,6 +27,7 @@ const (
 func (s *search) shortenAndDelete() {
 	long, reach := s.best, s.reach
 	s.shorten()
+	s.dilute()
 	shortened := s.best != long
 	s.deleteRoughly()
 	if shortened && s.size(s.best).parts() > hard/2 {
@@ -39,39 +40,41 @@ func (s *search) shortenAndDelete() {
 
 // shorten replaces a case that is hard to follow by smaller ones whose violation comes earlier.
 func (s *search) shorten() {
-	next := uint64(1) // seed
-	for s.reach > shortRun && s.size(s.best).parts() > hard/2 && !s.over() {
-		found := false
-		s.unheard(func() { next, found = s.drawShorter(next) })
-		if !found {
-			return
-		}
-		s.tell()
-		s.deleteKinds()
+	for next, found := uint64(1), true; found && s.reach > shortRun && s.size(s.best).parts() > hard/2 && !s.over(); {
+		o := s.outline()
+		next, found = s.drawSmallerThanBest(next, shortenDraws, shortenCost*s.reach, func(seed uint64) *scenarios.Case { return s.shortened(o, seed) })
 	}
 }
 
-// drawShorter tries seeds until one gives a shorter and smaller case. It returns the next seed.
-func (s *search) drawShorter(seed uint64) (next uint64, found bool) {
-	best, reach, o := s.best, s.reach, s.outline()
-	end, giveUp := seed+shortenDraws, s.spent+shortenCost*reach
-	for seed < end && s.spent < giveUp {
-		at := 0
-		s.within(giveUp-s.spent, func() {
-			at, found = s.first(int(end-seed), func(i int) *scenarios.Case { return s.shortened(o, seed+uint64(i)) })
-		})
-		if !found {
-			break
-		}
-		seed += uint64(at) + 1
-		if s.writeDown(&best.Options) {
-			if s.cutTail(); s.size(s.best).compare(s.size(best)) < 0 {
-				return seed, true
+// drawSmallerThanBest tries the noisy cases of some seeds until one shows the bug and is smaller than the best
+// case. It gives up after so many draws or steps. It returns the next seed.
+func (s *search) drawSmallerThanBest(seed, draws, steps uint64, draw func(seed uint64) *scenarios.Case) (next uint64, found bool) {
+	best, reach := s.best, s.reach
+	end, giveUp := seed+draws, s.spent+steps
+	s.unheard(func() {
+		for seed < end && s.spent < giveUp {
+			at, shows := 0, false
+			s.within(giveUp-s.spent, func() {
+				at, shows = s.first(int(end-seed), func(i int) *scenarios.Case { return draw(seed + uint64(i)) })
+			})
+			if !shows {
+				return
 			}
+			seed += uint64(at) + 1
+			if s.writeDown(&best.Options) {
+				s.cutTail()
+				if found = s.size(s.best).compare(s.size(best)) < 0; found {
+					return
+				}
+			}
+			s.best, s.reach = best, reach
 		}
-		s.best, s.reach = best, reach
+	})
+	if found {
+		s.tell()
+		s.deleteKinds()
 	}
-	return seed, false
+	return seed, found
 }
 
 // outline is what shorten keeps of the best case.

@@ -270,12 +270,12 @@ func (s *search) forget() {
 // begin runs the case, and writes down everything that happened in it.
 func (s *search) begin() error {
 	c := s.config
-	res, err := s.runners[0].Run(c.Case, scenarios.RunOptions{Record: true, RecordCalm: true, Similar: true, Stop: stopper{s.ctx}})
+	s.signature, s.identity = c.Signature, c.Identity
+	res, err := s.record()
 	if err != nil {
 		return err
 	}
-	s.signature, s.identity = cmp.Or(c.Signature, c.counting(res).Signature), c.Identity
-	s.steps = res.Steps
+	s.signature = cmp.Or(c.Signature, c.counting(res).Signature)
 	at := s.find(res)
 	if s.signature == "" || at < 0 {
 		return ErrPasses
@@ -293,6 +293,36 @@ func (s *search) begin() error {
 			c.Case.Scenario, scenarios.FormatSeed(c.Case.Seed))
 	}
 	return nil
+}
+
+// stormSteps is far more than the steps of a usual run.
+const stormSteps = 200_000
+
+// record makes the run of the case with all that happens in it, and sets s.steps. A bug may cause a storm of
+// messages after its violation. Such a run is cut short, because it would take most of the time of a search.
+func (s *search) record() (*scenarios.Result, error) {
+	run := func(steps uint64) (*scenarios.Result, error) {
+		c := *s.config.Case
+		c.Options.Run.MaxSteps = steps
+		res, err := s.runners[0].Run(&c, scenarios.RunOptions{Record: true, RecordCalm: true, Similar: true, Stop: stopper{s.ctx}})
+		if err == nil {
+			s.steps = res.Steps
+		}
+		return res, err
+	}
+	whole := s.config.Case.Options.Run.MaxSteps
+	if s.signature == "" || s.chaotic || whole <= stormSteps {
+		return run(whole)
+	}
+	res, err := run(stormSteps)
+	if err != nil || res.Steps < stormSteps {
+		return res, err
+	}
+	if at := s.find(res); at >= 0 && res.Violations[at].Step > 0 && res.Violations[at].Step < stormSteps/4 {
+		s.steps = max(4*res.Violations[at].Step, otherSteps)
+		return res, nil
+	}
+	return run(whole)
 }
 
 // beginAgain is begin for the best case. If it fails, the best case stays.

@@ -69,11 +69,14 @@ func (s *search) size(c *scenarios.Case) Size {
 	return size
 }
 
-// compare orders cases by how hard they are to understand. More than three servers are the worst,
-// because a reader can follow three at a glance, and few bugs need more.
+// serverParts is what each server after the third costs a reader, who can follow three at a glance.
+const serverParts = 2 * fewDisturbances
+
+// compare orders cases by how hard they are to understand.
 func (s Size) compare(t Size) int {
+	cost := func(s Size) int { return s.parts() + serverParts*max(0, s.Servers-3) }
 	return cmp.Or(
-		cmp.Compare(max(3, s.Servers), max(3, t.Servers)),
+		cmp.Compare(cost(s), cost(t)),
 		cmp.Compare(s.parts(), t.parts()),
 		cmp.Compare(s.Operations, t.Operations),
 		cmp.Compare(s.Servers, t.Servers), cmp.Compare(s.Options, t.Options), cmp.Compare(s.Clients, t.Clients),
