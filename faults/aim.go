@@ -77,6 +77,9 @@ func (e *Engine) aimed(from *aim, number int, p sim.Purpose, subject sim.Subject
 
 // become lays a fault that an aim becomes.
 func (e *Engine) become(aim sim.Key, fault sim.Disturbance) {
+	if voters, _, _ := decodeMembers(fault.Value.N); fault.Key.Purpose() == PurposeMembers && !e.knobs.survivesDamage(voters) {
+		return
+	}
 	if e.kernel.Fates().EffectListener() != nil {
 		if e.origins == nil {
 			e.origins = make(map[sim.Key]sim.Key)

@@ -9,8 +9,9 @@ import (
 // Damage of disks. A server may have promised data that its disk has lost. It must not vote or
 // acknowledge as if it still had them. So damage is legal only while a quorum of every
 // configuration stays undamaged. The options therefore fix before the run which servers may be
-// damaged, and the engine damages less than half of the first members in any case. Explicit
-// disturbances are exempt from this: DamagedBy tells which servers they damage.
+// damaged, and the engine damages less than half of the first members in any case. Random changes
+// of the membership ask for more than twice as many voters. Explicit disturbances are exempt from this:
+// DamagedBy tells which servers they damage.
 
 // Damage says which bytes of a disk are lost, and how. File is a number among the files that hold
 // durable bytes, in the order of their names; after the last one comes the first again. Places are
@@ -90,6 +91,11 @@ func (e *Engine) damageable() (s Side) {
 		}
 	}
 	return s
+}
+
+// survivesDamage reports whether so many voters have a majority without the servers that slots may damage.
+func (k *Knobs) survivesDamage(voters Side) bool {
+	return k.Damageable == 0 || voters.Len() > 2*k.Damageable.Len()
 }
 
 // damage damages the disk of a server. With a length the server loses power before.

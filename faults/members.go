@@ -137,8 +137,11 @@ func namesSuccessor(n int64) (named, all Side) { return SideOf(sim.ProcID(n)), s
 // drawMembers draws a membership: the first one after a drawn change.
 func drawMembers(k *Knobs, pop *Population, w *sim.Words) sim.Value {
 	at, c, pick := sim.Time(k.begin(w)), drawChange(w), w.Below(picksMax)
-	m := pop.members().changedBy(c, pick, 0)
-	return MembersValue(at, m.voters, m.learners, drawJoint(w) || c == changeSwap)
+	m, joint := pop.members().changedBy(c, pick, 0), drawJoint(w)
+	if !k.survivesDamage(m.voters) {
+		return sim.Value{}
+	}
+	return MembersValue(at, m.voters, m.learners, joint || c == changeSwap)
 }
 
 // drawAimMembers draws a change of the membership that will be in force when it strikes.

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -91,5 +92,34 @@ func TestThemesLeaveOutWhatACoreLacks(t *testing.T) {
 	}
 	if len(lacking) < 5 {
 		t.Errorf("only the seeds %d have these themes", lacking)
+	}
+}
+
+// Random changes of the membership leave a majority beside the servers whose disks may be damaged.
+func TestChangesLeaveRoomForDamage(t *testing.T) {
+	cat, runner := builtinRunner(t)
+	v, err := cat.Vocabulary("damage")
+	if err != nil {
+		t.Fatal(err)
+	}
+	changes := 0
+	for seed := range uint64(20) {
+		c := caseWith(t, cat, "damage", seed, "faults.members=6_x_1 faults.aim_members=6_x_1 run.window=3s")
+		res, err := runner.Run(c, RunOptions{Record: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range res.Recorded {
+			if damageable := c.Options.Faults.Damageable.Len(); d.Key.Purpose() == faults.PurposeMembers && damageable > 0 {
+				changes++
+				_, voters, _ := strings.Cut(v.Line(d), " to ")
+				if strings.Count(strings.Fields(voters)[0], "n") <= 2*damageable {
+					t.Errorf("seed %d, with damage of %v: %s", seed, c.Options.Faults.Damageable, v.Line(d))
+				}
+			}
+		}
+	}
+	if changes < 20 {
+		t.Errorf("only %d changes", changes)
 	}
 }
