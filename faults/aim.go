@@ -35,7 +35,7 @@ const (
 // queueAim queues the first look of an aim. It does nothing if the case has an override for the
 // fault that the aim became. The override replaces the aim, whichever server it names.
 func (e *Engine) queueAim(d sim.Disturbance) {
-	if e.tellEffect(d.Key, false); e.replaced(d) {
+	if e.replaced(d) {
 		return
 	}
 	at := sim.Time(d.Value.At)
@@ -77,7 +77,7 @@ func (e *Engine) aimed(from *aim, number int, p sim.Purpose, subject sim.Subject
 
 // become lays a fault that an aim becomes.
 func (e *Engine) become(aim sim.Key, fault sim.Disturbance) {
-	if voters, _, _ := decodeMembers(fault.Value.N); fault.Key.Purpose() == PurposeMembers && !e.knobs.survivesDamage(voters) {
+	if voters, _, _ := decodeMembers(fault.Value.N); fault.Key.Purpose() == PurposeMembers && !e.knobs.survivesDamage(voters) && !e.isOverridden(aim) {
 		return
 	}
 	if e.kernel.Fates().EffectListener() != nil {

@@ -64,6 +64,7 @@ type Engine struct {
 	aims    []aim
 	clocks  []clock // by id
 	counts  Counts
+	stops   int                 // of servers
 	origins map[sim.Key]sim.Key // the aim that a fault came from; only for a sim.EffectListener
 }
 
@@ -119,11 +120,16 @@ func (e *Engine) LayDrawn() {
 			continue
 		}
 		e.forSlots(p, func(key sim.Key) {
-			if !slices.ContainsFunc(fates.Overrides(), func(d sim.Disturbance) bool { return d.Key == key }) {
+			if !e.isOverridden(key) {
 				e.layOut(key)
 			}
 		})
 	}
+}
+
+// isOverridden reports whether the case has a line for a key.
+func (e *Engine) isOverridden(key sim.Key) bool {
+	return slices.ContainsFunc(e.kernel.Fates().Overrides(), func(d sim.Disturbance) bool { return d.Key == key })
 }
 
 // forSlots visits the slots of p that the knobs provide.
@@ -224,6 +230,7 @@ func (e *Engine) layOut(key sim.Key) {
 		return
 	}
 	d := sim.Disturbance{Key: key, Value: v}
+	e.tellEffect(key, false) // until it strikes
 	if isAim(key.Purpose()) {
 		e.queueAim(d)
 	} else {
@@ -249,8 +256,9 @@ func (e *Engine) Disturb(d sim.Disturbance) {
 	if k.strike == nil {
 		panic(fmt.Sprintf("faults: purpose %d is not a timed fault", p))
 	}
+	stops := e.stops
 	struck := k.strike(e, d)
-	if e.tellEffect(d.Key, struck); !struck {
+	if e.tellEffect(d.Key, struck || e.stops > stops); !struck { // some faults stop a server before they fail
 		return
 	}
 	e.counts.add(p)
@@ -284,7 +292,7 @@ func (e *Engine) stopServer(id sim.ProcID, power bool, down time.Duration) bool 
 	if !e.world.Up(id) {
 		return false
 	}
-	if power {
+	if e.stops++; power {
 		e.world.PowerLoss(id, down)
 	} else {
 		e.world.Crash(id, down)

@@ -72,6 +72,29 @@ func TestLeaderForgetsWhatWasLost(t *testing.T) {
 	}
 }
 
+// A leader begins again only for the first such refusal of a round. A later round or term counts anew.
+func TestLateRefusalsDoNotRestartACatchUp(t *testing.T) {
+	c := newCluster(3, testConfig())
+	c.elect(1)
+	c.settle(nil, nil)
+	r := c.node(1).r
+	refuse := func(what string, round uint64, forgets bool) {
+		t.Helper()
+		last := r.log.lastIndex()
+		c.tell(Message{Type: MsgAppResp, From: 2, Term: r.term, Index: last, Round: 1})
+		c.tell(Message{Type: MsgAppResp, From: 2, Term: r.term, Reject: true, Abstaining: true, Index: last, Round: round})
+		if match := r.tracker.peer(2).match; match == 0 != forgets {
+			t.Errorf("%s: match %d", what, match)
+		}
+	}
+	refuse("the first refusal", 5, true)
+	refuse("a copy", 5, false)
+	refuse("a late refusal", 4, false)
+	refuse("a second loss", 6, true)
+	r.tracker.peer(2).resetForTerm(r.log.lastIndex() + 1)
+	refuse("a loss in a later term", 1, true)
+}
+
 // A follower restarts without entries that it had acknowledged, and no client sends anything. Its
 // leader gives it these entries again. Otherwise the cluster would count on a copy that does not
 // exist, and the follower could not vote.

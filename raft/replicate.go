@@ -291,7 +291,7 @@ func (r *Raft) handleAppendResp(m *Message) error {
 		}
 		return nil
 	}
-	wasPaused := pr.paused
+	wasPaused := pr.paused || pr.inflight.full() // the answer to a heartbeat ends a pause, but frees no place
 	news := pr.acked(m.Index)
 	switch pr.state {
 	case progressProbe:

@@ -64,7 +64,7 @@ func (o *Options) validateNetwork() error {
 	case n.DoubledDelay < 0 || n.LateMean < 0:
 		return bad("network.late_mean", "delays must not be negative")
 	case n.Late.Num > 0 && n.LateMean == 0:
-		return bad("network.late_mean", "must be above 0 if late is set")
+		return bad("network.late_mean", "must be above 0 if late is set: set it too, like network.late_mean=20ms")
 	case n.Doubled.Num > 0 && n.DoubledDelay == 0:
 		return bad("network.doubled_delay", "must be above 0 if doubled is set")
 	}

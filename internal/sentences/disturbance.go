@@ -134,6 +134,8 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 		return "the operator asks for the membership " + members
 	case "transfer":
 		return "the operator asks the leader to hand over to " + last
+	case "drill":
+		return drill(value)
 	case "election":
 		return fmt.Sprintf("an election timeout of %s%s is %s above the shortest", a, term, long)
 	}
@@ -220,4 +222,22 @@ func Counted(n int, noun string) string {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// drill describes the value of a drill: "at 2s from n1,n3 backup second interrupted 3".
+func drill(value string) string {
+	_, how, _ := strings.Cut(value, " from ")
+	servers, how, _ := strings.Cut(how, " ")
+	copies := "copies of the disks"
+	if strings.Contains(how, "backup") {
+		copies = "the backups"
+	}
+	text := fmt.Sprintf("the operator uses %s of %s to make a new cluster of member 101", copies, servers)
+	if strings.Contains(how, "second") {
+		text += " and the empty member 102"
+	}
+	if _, wait, ok := strings.Cut(how, "interrupted "); ok {
+		text += ", and repeats the command if it ends at wait " + wait + " for the disk"
+	}
+	return text
 }

@@ -32,11 +32,22 @@ func (c *collector) note(run Run, res *scenarios.Result) {
 			s.Broken = append(s.Broken, Broken{Signature: signature, FirstRun: s.Runs, Scenario: run.Scenario, Seed: run.Seed})
 		}
 		s.Broken[at].Runs++
-		if stop := c.team.config.StopAt; slices.ContainsFunc(stop, func(name string) bool {
-			return isAbout(checker.CurrentSignature(name), signature)
-		}) {
+		if stopsAt(c.team.config.StopAt, signature) {
 			s.Stopped = true
 			c.team.stop.Store(true)
 		}
 	}
+}
+
+// stopsAt reports whether one of the properties and rules of Config.StopAt covers a signature.
+func stopsAt(names []string, signature string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return isAbout(checker.CurrentSignature(name), signature) })
+}
+
+// StoppedBy returns the rule that has ended a campaign with this Config.StopAt, or nil. Another rule may name that run.
+func (s *Summary) StoppedBy(stopAt []string) *Broken {
+	if at := slices.IndexFunc(s.Broken, func(b Broken) bool { return stopsAt(stopAt, b.Signature) }); s.Stopped && at >= 0 {
+		return &s.Broken[at]
+	}
+	return nil
 }

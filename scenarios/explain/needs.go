@@ -62,7 +62,7 @@ func onlySize(key string) bool {
 		"workload.classes", "workload.hot", "workload.interval", "workload.pause", "workload.attempt_timeout", "workload.operation_timeout":
 		return true
 	}
-	return strings.HasPrefix(key, "run.")
+	return strings.HasPrefix(key, "run.") && key != "run.absent"
 }
 
 // needs says in sentences what a case has that a calm run does not have. It leaves out what strikes

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"fmt"
 
 	"raftsim/raft"
@@ -36,7 +37,7 @@ func (s *story) show(e *raft.Entry) shownEntry {
 }
 
 func membersText(c *raft.ConfState) string {
-	text := "members " + serversText(c.Voters)
+	text := "members " + cmp.Or(serversText(c.Voters), "unknown")
 	if len(c.Outgoing) > 0 {
 		text += " jointly with " + serversText(c.Outgoing)
 	}

@@ -63,7 +63,11 @@ func (w *World) Drill(how faults.Drill) bool {
 	}
 	d := &drill{Drill: how, world: w}
 	if d.copyDisks(); len(d.copies) == 0 {
-		w.watch.Tell(kind.DrillGivenUp, "the drill ends: no disk or backup of these servers can be read")
+		why := "the drill ends: no disk of these servers can be read"
+		if d.Backup {
+			why = "the drill ends: these servers have no backup of a snapshot yet"
+		}
+		w.watch.Tell(kind.DrillGivenUp, why)
 		return false
 	}
 	if w.watch == nil || w.config.Watch.OnlyClients {
@@ -277,8 +281,10 @@ func (d *drill) judgeReport(done *server.Recovered) bool {
 		return d.fail(rule, "the operator is told that nothing is lost, but no majority of %v has left its logs", sideOf(from.Conf.Voters))
 	case !done.Complete && sound:
 		return d.fail(rule, "the operator is told that writes may be lost, but a majority of %v has left its logs", sideOf(from.Conf.Voters))
-	case d.Backup && (from.Backup != c.backup || len(from.Unusable) != c.unusable):
-		return d.fail(rule, "the file %q is used, with the warnings %v; the newest valid file is %q, and %d others may be newer", from.Backup, from.Unusable, c.backup, c.unusable)
+	case d.Backup && from.Backup != c.backup:
+		return d.fail(rule, "the backup %q is used, but the newest valid one is %q", from.Backup, c.backup)
+	case d.Backup && len(from.Unusable) != c.unusable:
+		return d.fail(rule, "the folder of backups has %d damaged or packed files that may be newer than the one used, but the operator is warned of %d: %v", c.unusable, len(from.Unusable), from.Unusable)
 	}
 	used := sideOf(slices.Concat(from.Conf.Voters, from.Conf.Outgoing, from.Conf.Learners))
 	for _, c := range d.copies {

@@ -59,7 +59,7 @@ with the recorded one:
   no longer reaches it  no rule is broken, but some faults in the file had
                         no effect: the code has changed, and the run takes
                         another path, or a line names a message that is never
-                        sent (3)
+                        sent; only for a file that records a result (3)
   undecided             no broken rule was found, but the search for a legal
                         order of the operations was too long, or clients got no
                         answer (3)

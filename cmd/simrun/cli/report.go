@@ -117,32 +117,33 @@ type SizeReport struct {
 
 // CampaignReport is the result of a campaign.
 type CampaignReport struct {
-	Scenarios    []string         `json:"scenarios"`
-	Seeds        string           `json:"seeds"`
-	Shard        string           `json:"shard,omitempty"` // "2/3": the part of the seeds that was run
-	Workers      int              `json:"workers"`
-	Runs         uint64           `json:"runs"`
-	Interrupted  bool             `json:"interrupted"`
-	Stopped      bool             `json:"stopped"` // at a property of --stop-at
-	Passed       uint64           `json:"passed"`
-	Inconclusive uint64           `json:"inconclusive"`
-	Unanswered   uint64           `json:"unanswered"` // inconclusive runs in which no command, or no read of a kind, was answered
-	Violated     uint64           `json:"violated"`
-	WallNS       int64            `json:"wall_ns"`
-	Failed       uint64           `json:"failed"` // runs without a result, because the harness failed
-	Failures     []FailureReport  `json:"failures"`
-	Findings     []FindingReport  `json:"findings"`
-	Hidden       []HiddenReport   `json:"hidden,omitempty"`      // findings that the entries of Known cover
-	Known        []KnownReport    `json:"known"`                 // entries of --ignore and --known
-	OlderFiles   uint64           `json:"older_files"`           // seed files in --out that this campaign did not write
-	Broken       []BrokenReport   `json:"broken"`                // every rule that runs broke, also where another one names the run
-	NeverFired   []string         `json:"never_fired,omitempty"` // kinds of faults that could have; only in campaigns of 1000 runs and more (hosted programs: 20)
-	SwitchedOff  []string         `json:"switched_off,omitempty"`
-	Untried      []string         `json:"untried,omitempty"` // what no run did because the consensus core cannot do it
-	FirstRuns    []RunReport      `json:"first_runs"`        // at most the first 1000
-	Refused      *RefusedReport   `json:"refused,omitempty"`
-	Surplus      []CountedFinding `json:"surplus,omitempty"` // findings beyond the limit for one rule; they have no seed file
-	Store        *StoreReport     `json:"store,omitempty"`
+	Scenarios      []string          `json:"scenarios"`
+	Seeds          string            `json:"seeds"`
+	Shard          string            `json:"shard,omitempty"` // "2/3": the part of the seeds that was run
+	Workers        int               `json:"workers"`
+	Runs           uint64            `json:"runs"`
+	Interrupted    bool              `json:"interrupted"`
+	Stopped        bool              `json:"stopped"` // at a property of --stop-at
+	Passed         uint64            `json:"passed"`
+	Inconclusive   uint64            `json:"inconclusive"`
+	Unanswered     uint64            `json:"unanswered"` // inconclusive runs in which no command, or no read of a kind, was answered
+	Violated       uint64            `json:"violated"`
+	WallNS         int64             `json:"wall_ns"`
+	Failed         uint64            `json:"failed"` // runs without a result, because the harness failed
+	Failures       []FailureReport   `json:"failures"`
+	Findings       []FindingReport   `json:"findings"`
+	Hidden         []HiddenReport    `json:"hidden,omitempty"`      // findings that the entries of Known cover
+	Known          []KnownReport     `json:"known"`                 // entries of --ignore and --known
+	OlderFiles     uint64            `json:"older_files"`           // seed files in --out that this campaign did not write
+	Broken         []BrokenReport    `json:"broken"`                // every rule that runs broke, also where another one names the run
+	NeverFired     []string          `json:"never_fired,omitempty"` // kinds of faults that could have; only in campaigns of 1000 runs and more (hosted programs: 20)
+	SwitchedOff    []string          `json:"switched_off,omitempty"`
+	Untried        []string          `json:"untried,omitempty"` // what no run did because the consensus core cannot do it
+	FirstRuns      []RunReport       `json:"first_runs"`        // at most the first 1000
+	Refused        *RefusedReport    `json:"refused,omitempty"`
+	Surplus        []CountedFinding  `json:"surplus,omitempty"` // findings beyond the limit for one rule; they have no seed file
+	RunsByScenario map[string]uint64 `json:"runs_by_scenario"`
+	Store          *StoreReport      `json:"store,omitempty"`
 }
 
 // StoreReport says what a campaign with --store has done there.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/scenarios"
@@ -71,6 +72,9 @@ func campaignNotes(s *campaign.Summary, idle, off []string, f *campaignFlags, wa
 	}
 	if len(off) > 0 {
 		warn("switched off in all %d runs: %s", s.Runs, list(off))
+	}
+	if b := s.StoppedBy(f.stopAt); b != nil {
+		notes = append(notes, fmt.Sprintf("ended by --stop-at: %s seed %s broke %s", b.Scenario, scenarios.FormatSeed(b.Seed), sim.Printable(b.Signature)))
 	}
 	notes = append(notes, f.night.notes(s)...)
 	exempt := s.Exempt()
@@ -174,6 +178,13 @@ func writeCampaign(w io.Writer, s *campaign.Summary) {
 	wrap(w, "campaign ", "  ", list(s.Scenarios)+", "+seeds)
 	fmt.Fprintf(w, "  runs %d: pass %d, violation %d, inconclusive %d\n", s.Runs, s.Verdicts[scenarios.Pass],
 		s.Verdicts[scenarios.Violation], s.Verdicts[scenarios.Inconclusive])
+	if len(s.Scenarios) > 1 {
+		shares := make([]string, len(s.Totals))
+		for i := range s.Totals {
+			shares[i] = fmt.Sprintf("%s %d", s.Scenarios[i], s.Totals[i].Runs)
+		}
+		wrap(w, "  ", "    ", "by scenario: "+strings.Join(shares, ", "))
+	}
 	fmt.Fprintf(w, "  digest %s\n", scenarios.FormatDigest(s.Digest))
 	steps, virtual := s.Work()
 	fmt.Fprintf(w, "  speed %s runs/s, %s virtual s/s, %s steps/s with %d workers in %s\n", rate(s.Runs, s.Wall),
@@ -199,7 +210,10 @@ func (a *app) campaignReport(s *campaign.Summary, idle, off []string, f *campaig
 		Passed: s.Verdicts[scenarios.Pass], Inconclusive: s.Verdicts[scenarios.Inconclusive], Violated: s.Verdicts[scenarios.Violation], Unanswered: s.Unanswered.Count,
 		WallNS: int64(s.Wall), Findings: []FindingReport{}, Stopped: s.Stopped, Broken: []BrokenReport{}, NeverFired: idle, SwitchedOff: off, FirstRuns: []RunReport{},
 		Failed: s.Failed, Failures: []FailureReport{}, Known: []KnownReport{}, OlderFiles: olderFiles(f.out, s), Untried: s.Untried().Names(),
-		Surplus: countedFindings(s.Surplus),
+		Surplus: countedFindings(s.Surplus), RunsByScenario: make(map[string]uint64),
+	}
+	for i := range s.Totals {
+		c.RunsByScenario[s.Scenarios[i]] += s.Totals[i].Runs
 	}
 	if r := &s.Refused; r.Count > 0 {
 		c.Refused = &RefusedReport{Cases: r.Count, Scenario: r.First.Scenario, Seed: scenarios.FormatSeed(r.First.Seed), Problem: r.First.Err.Error()}
