@@ -199,3 +199,39 @@ func TestLimitsHaveAnEffect(t *testing.T) {
 		}
 	}
 }
+
+// A member that returns with an empty disk accepts its old entries again, one by one. Its leader waits for that,
+// and owes no commitment meanwhile.
+func TestSlowCatchUpOfAMemberThatReturns(t *testing.T) {
+	cat, runner := builtinRunner(t)
+	file, err := cat.ParseSeedFile("returns.seed", []byte(`-- case.toml --
+version = 1
+scenario = "calm"
+seed = "1"
+base = "calm"
+[cluster]
+nodes = 2
+initial_leader = 1
+election_timeout = "150ms"
+heartbeat_interval = "50ms"
+keep_alive = "150ms"
+max_entries_per_message = 1
+max_inflight = 1
+[workload]
+clients = 6
+pause = "10ms"
+attempt_timeout = "150ms"
+operation_timeout = "500ms"
+[run]
+window = "20s"
+-- overrides --
+members #0 = at 4s to n1
+members #1 = at 4.5s to n1,n2
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if res, err := runner.Run(file.Case, RunOptions{}); err != nil || res.Verdict != Pass || res.Counts.Rejoined == 0 {
+		t.Errorf("%v, %v", res.Violations, err)
+	}
+}

@@ -25,8 +25,9 @@ type situationTracker struct {
 	notCounted acknowledgedIndex
 }
 
-// acknowledgedIndex is the last index that a follower has acknowledged to the leader of a term.
-type acknowledgedIndex struct{ term, index uint64 }
+// acknowledgedIndex is the last index that a follower has acknowledged to the leader of a term. A member
+// that returns has a later epoch, and may begin with an empty log.
+type acknowledgedIndex struct{ term, epoch, index uint64 }
 
 func (v *situationTracker) reset(servers int) {
 	*v = situationTracker{proposals: v.proposals[:0], ledTerms: v.ledTerms[:0], acknowledged: v.acknowledged[:0]}
@@ -73,10 +74,10 @@ func (w *Watcher) appendAcknowledged(n *Server, m *raft.Message) {
 	slots := len(w.servers)
 	row := w.situations.acknowledged[int(n.id-1)*slots : int(n.id)*slots]
 	at := &row[m.From-1]
-	if at.term != st.Term {
-		*at = acknowledgedIndex{term: st.Term}
+	if at.term != st.Term || at.epoch < m.Epoch {
+		*at = acknowledgedIndex{term: st.Term, epoch: m.Epoch}
 	}
-	if m.Index <= at.index {
+	if m.Index <= at.index || m.Epoch < at.epoch {
 		return
 	}
 	at.index = m.Index
@@ -92,7 +93,7 @@ func (w *Watcher) appendAcknowledged(n *Server, m *raft.Message) {
 			have++
 		}
 	}
-	if found := (acknowledgedIndex{st.Term, m.Index}); 2*have > w.run.Voters().Len() && w.situations.notCounted != found {
+	if found := (acknowledgedIndex{term: st.Term, index: m.Index}); 2*have > w.run.Voters().Len() && w.situations.notCounted != found {
 		w.situations.notCounted = found
 		w.story.oldTermNotCounted(n, m.Index)
 		w.countSituation(n, SituationOldTermNotCounted)
