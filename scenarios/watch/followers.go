@@ -31,8 +31,8 @@ type follower struct {
 	// entry of the newest append.
 	sent, last uint64
 	repeats    repeats
-	// snapshot is the last entry of the snapshot that was last sent. A part of it may be sent again when
-	// the follower no longer needs it.
+	// snapshot is the last entry of the snapshot that was last sent. Other cores may send a part of it again
+	// when the follower no longer needs it.
 	snapshot uint64
 	answered sentRound // the newest round that it has answered
 	round    uint64    // its number. Rounds that begin at the same time share answered.
@@ -174,7 +174,7 @@ func (n *Server) judgeReplication(m *raft.Message) {
 	switch {
 	case m.Type == raft.MsgSnap:
 		f.last, f.reached = 0, 0
-		if m.Index != f.snapshot {
+		if m.Index != f.snapshot || n.watcher.config.OwnCore && f.acked+1 >= n.status.FirstIndex {
 			f.snapshot = m.Index
 			n.judgeSnapshotNeeded(f, m)
 		}
@@ -293,7 +293,7 @@ func (n *Server) maxWaiting() int {
 	return limit + 16
 }
 
-// judgeSnapshotNeeded checks a leader that begins to send a snapshot. Its log must lack an entry that
+// judgeSnapshotNeeded checks a leader that begins to send a snapshot, or goes on with it. Its log must lack an entry that
 // the follower needs. So the follower has not acknowledged all entries before the first one of the
 // log. And if the leader has had the log since its election, the follower has refused an append,
 // because the leader begins with an append after its last entry (paper §5.3). Other cores may begin
