@@ -31,7 +31,7 @@ var exemptRuns = []struct {
 	{"calm", 1, "run.window=5s cluster.step_cost=100us", "", false},
 	{"calm", 1, "cluster.step_cost=5ms", "overload work-takes-time", false},
 	{"calm", 3, "cluster.step_cost=5ms", "overload work-takes-time", true},
-	{"partitions", 1, "cluster.step_cost=5ms", "lossy-links", true},
+	{"partitions", 1, "cluster.step_cost=5ms", "lossy-links work-takes-time", true},
 	// Each link loses 29 % of its messages. The leader commits all the time, but one client's forwarded
 	// requests are lost six times in a row. The followers send each other nothing, so their links work.
 	{"partitions", 91002599, "", "lossy-forwarding", false},
@@ -46,7 +46,7 @@ var exemptRuns = []struct {
 	{"harsh", 3, "workload.clients=30", "short-faults few-places", true},
 	{"crashes", 3, "cluster.max_uncommitted=1 workload.clients=30 workload.window=4", "few-places", true},
 	{"clocks", 3, "cluster.max_waiting=1 faults.clock_drift=900000", "broken-clocks void-leases", false},
-	{"limits", 3, "disk.sync_per_byte=100us", "short-faults", true},
+	{"limits", 3, "disk.sync_per_byte=100us", "", true},
 	{"mixed", 4, "workload.clients=30 disk.sync_latency=200ms", "short-faults few-places", true},
 	{"calm", 1, "disk.slow=1 disk.slow_min=1s disk.slow_max=1s", "slow-in-faults", true},
 	{"partitions", 3, "faults.aim_transfer=1000_x_1", "slow-in-faults", true},

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"math"
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -232,6 +233,22 @@ members #1 = at 4.5s to n1,n2
 		t.Fatal(err)
 	}
 	if res, err := runner.Run(file.Case, RunOptions{}); err != nil || res.Verdict != Pass || res.Counts.Rejoined == 0 {
+		t.Errorf("%v, %v", res.Violations, err)
+	}
+}
+
+// A run does not end early while a server owes an answer that the last deadline demands.
+func TestEarlyEndWaitsForAReadDuringRecovery(t *testing.T) {
+	cat, runner := builtinRunner(t)
+	text, err := os.ReadFile("testdata/read-during-recovery.seed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	file, err := cat.ParseSeedFile("read-during-recovery.seed", text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if res, err := runner.Run(file.Case, RunOptions{}); err != nil || res.Verdict != Pass || !file.Case.Options.Run.EarlyEnd {
 		t.Errorf("%v, %v", res.Violations, err)
 	}
 }

@@ -79,8 +79,12 @@ func (n *Server) isLevelWith(leader *Server) bool {
 }
 
 // readsShown reports whether a server's process has answered a read since the faults ended. If clients have had
-// time to visit all servers, it is enough that the process got no read.
+// time to visit all servers, it is enough that the process got no read. A read that came while it recovered counts,
+// because the last deadline demands an answer.
 func (n *Server) readsShown(visited bool) bool {
+	if n.finalRead.asked != 0 && !n.finalRead.answered {
+		return false
+	}
 	since := max(sim.Time(n.watcher.config.Window), n.health.since)
 	return n.followerRead.answered >= since || visited && n.followerRead.asked < since
 }

@@ -95,6 +95,9 @@ func (w *Watcher) judgeSteadyWait(leader *Server, cl Client, times *waitTimes, f
 			return false
 		}
 		if far <= allowed {
+			if w.exempt(checker.ExemptOverload, w.shedWithin(waited) && leader.followerRead.answered >= since) { // reads take all its time
+				return false
+			}
 			w.addAgainst(pendingOf(cl), checker.Liveness, "leader-without-effect", leader.id, fmt.Sprintf(
 				"c%d has had no answer for %v, since %v. In this time it could reach n%d, which led term %d and reached a working majority, but nothing was committed or applied",
 				cl.ID(), waited, since, leader.id, leader.status.Term))
