@@ -170,8 +170,7 @@ func failureOf(t *testing.T, test func(*recorder)) string {
 	return r.text
 }
 
-// rapid shrinks a run whose disks lie to one that needs no fault: even a vote is not on disk. It
-// leaves one seed file.
+// rapid shrinks a run whose disks lie to a small one with the same finding. It leaves one seed file.
 func TestRapidShrinksRuns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("rapid replays a failing run many times")
@@ -193,7 +192,7 @@ func TestRapidShrinksRuns(t *testing.T) {
 	})
 	want := ".seed"
 	if sweep.Long() {
-		want = "DUR/vote-not-on-disk"
+		want = "ES/term-went-back"
 	}
 	if !strings.Contains(text, want) || !small() || !last.Options.Disk.LyingSync {
 		t.Fatalf("seed %d, %d overrides, options %v\n%s", last.Seed, len(last.Overrides), unusual(last), text)

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -95,7 +96,8 @@ func (w *Watcher) judgeSteadyWait(leader *Server, cl Client, times *waitTimes, f
 			return false
 		}
 		if far <= allowed {
-			if w.exempt(checker.ExemptOverload, w.shedWithin(waited) && leader.followerRead.answered >= since) { // reads take all its time
+			servesReads := slices.ContainsFunc(w.servers, func(n *Server) bool { return n.followerRead.answered >= since })
+			if w.exempt(checker.ExemptOverload, servesReads && w.shedWithin(waited)) {
 				return false
 			}
 			w.addAgainst(pendingOf(cl), checker.Liveness, "leader-without-effect", leader.id, fmt.Sprintf(
