@@ -75,10 +75,12 @@ func (e *Engine) aimed(from *aim, number int, p sim.Purpose, subject sim.Subject
 	e.become(from.what.Key, sim.Disturbance{Key: sim.MakeKey(p, subject), Value: v})
 }
 
-// become lays a fault that an aim becomes.
+// become lays a fault that an aim becomes. A random aim lays no membership that damage could leave without a majority.
 func (e *Engine) become(aim sim.Key, fault sim.Disturbance) {
-	if voters, _, _ := decodeMembers(fault.Value.N); fault.Key.Purpose() == PurposeMembers && !e.knobs.survivesDamage(voters) && !e.isOverridden(aim) {
-		return
+	if fault.Key.Purpose() == PurposeMembers {
+		if voters, _, _ := decodeMembers(fault.Value.N); !e.knobs.survivesDamage(voters) && !e.isOverridden(aim) {
+			return
+		}
 	}
 	if e.kernel.Fates().EffectListener() != nil {
 		if e.origins == nil {

@@ -64,7 +64,7 @@ type Engine struct {
 	aims    []aim
 	clocks  []clock // by id
 	counts  Counts
-	stops   int                 // of servers
+	stops   int                 // number of crashes and power losses that stopServer has made
 	origins map[sim.Key]sim.Key // the aim that a fault came from; only for a sim.EffectListener
 }
 
@@ -258,7 +258,8 @@ func (e *Engine) Disturb(d sim.Disturbance) {
 	}
 	stops := e.stops
 	struck := k.strike(e, d)
-	if e.tellEffect(d.Key, struck || e.stops > stops); !struck { // some faults stop a server before they fail
+	e.tellEffect(d.Key, struck || e.stops > stops) // some faults stop a server before they fail
+	if !struck {
 		return
 	}
 	e.counts.add(p)
@@ -292,7 +293,8 @@ func (e *Engine) stopServer(id sim.ProcID, power bool, down time.Duration) bool 
 	if !e.world.Up(id) {
 		return false
 	}
-	if e.stops++; power {
+	e.stops++
+	if power {
 		e.world.PowerLoss(id, down)
 	} else {
 		e.world.Crash(id, down)

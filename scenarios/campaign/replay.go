@@ -111,7 +111,8 @@ func (r *Replayed) Summary() string {
 // Replay runs the case of a seed file.
 func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
 	took := make(effects)
-	if o.CheckOnce = true; o.Subjects == nil {
+	o.CheckOnce = true
+	if o.Subjects == nil {
 		o.Subjects = took
 	}
 	res, err := Guarded(cat, f.Case, o, hang)

@@ -44,8 +44,7 @@ func (n *Server) requestEnds(m *raft.Message) {
 			e.first, e.last = min(e.first, m.Round), max(e.last, m.Round)
 		}
 		if (b.joining || b.lost.Term != 0) && n.isAlive() { // the log may change without a Ready
-			n.host.ReadStatus(&n.scratch)
-			n.noteReturn(&n.scratch)
+			n.noteReturn(n.freshStatus())
 		}
 		if m.Quiet && m.Commit > b.commit && n.isAlive() {
 			n.judgeQuietAppend(m)
@@ -62,8 +61,7 @@ func (n *Server) requestEnds(m *raft.Message) {
 			n.judgeBallots(m)
 		}
 		if m.Commit > b.commit {
-			n.host.ReadStatus(&n.scratch)
-			n.judgeSharedCommitLearned(m, &n.scratch)
+			n.judgeSharedCommitLearned(m, n.freshStatus())
 		}
 	}
 }
@@ -232,8 +230,7 @@ func (n *Server) mayHavePromised(q *raft.Message) bool {
 
 // judgeQuietAppend is called when a server has handled an append that it does not answer.
 func (n *Server) judgeQuietAppend(q *raft.Message) {
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.freshStatus()
 	if st.Commit < min(q.Commit, q.Index) && st.Term == q.Term && st.Lead == q.From && (n.joinedAfter == 0 || q.Epoch > n.joinedAfter) && n.hasEntry(q.Index, q.LogTerm) {
 		n.judgeCommitLearned(q, min(q.Commit, q.Index), st)
 	}

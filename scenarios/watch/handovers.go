@@ -101,8 +101,7 @@ func (n *Server) judgeHandoverEnd() {
 // judgeInvitation is called when a server of package raft has handled its leader's request to stand for
 // election, or the request for a vote that follows from that. Both begin the next term at once.
 func (n *Server) judgeInvitation(m *raft.Message) {
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.freshStatus()
 	switch {
 	case n.mayBeSilent():
 	case m.Type == raft.MsgVote:

@@ -173,8 +173,7 @@ func (n *Server) judgeReason(what string, err error) {
 	if err == nil && n.status.Transferee == raft.None || !w.truths.judged || !w.config.OwnCore || !n.isAlive() {
 		return
 	}
-	st := &n.scratch
-	n.host.ReadStatus(st)
+	st := n.freshStatus()
 	line, _ := w.judges.LedgerAt(st.Commit)
 	leads := st.Role == raft.StateLeader
 	switch {

@@ -2,7 +2,6 @@ package watch
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -166,9 +165,8 @@ func (w *Watcher) votersChange() bool {
 	if w.progress.newest = newest; holder == nil || newest != before {
 		return true
 	}
-	conf, voters := holder.host.Configuration(), w.run.Voters()
-	return len(conf.Outgoing) > 0 || len(conf.Voters) != voters.Len() ||
-		slices.ContainsFunc(conf.Voters, func(id uint64) bool { return !voters.Has(sim.ProcID(id)) })
+	conf := holder.host.Configuration()
+	return len(conf.Outgoing) > 0 || sideOfIDs(conf.Voters) != w.run.Voters()
 }
 
 // countJudgedTime counts the time since the last sample, if the judge could report a standstill now that

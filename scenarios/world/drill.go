@@ -76,10 +76,11 @@ func (w *World) Drill(how faults.Drill) bool {
 	w.stage.Code = sim.TestedCode
 	done, ok := d.recover()
 	w.stage.Code = sim.HarnessCode
-	if ok {
-		d.tell(&done)
+	if !ok {
+		return true
 	}
-	if ok && d.judgeReport(&done) {
+	d.tell(&done)
+	if d.judgeReport(&done) {
 		d.startCluster(&done)
 	}
 	return true
@@ -239,7 +240,7 @@ func (d *drill) attempt(r server.Recovery) (server.Recovered, error) {
 // newest returns the last entry of the newest copy.
 func (d *drill) newest() (last raft.EntryID) {
 	for _, c := range d.copies {
-		if c.last.Term > last.Term || c.last.Term == last.Term && c.last.Index > last.Index {
+		if c.last.NewerThan(last) {
 			last = c.last
 		}
 	}

@@ -72,7 +72,7 @@ func (a *app) run(scenario string, f *runFlags) error {
 	if told, err := scenarios.ReadStory(scenario); err == nil && f.story && !a.document() {
 		fmt.Fprintln(a.out, strings.TrimSpace(told.Text)+"\n")
 	}
-	if s, err := a.cat.Lookup(scenario); err == nil && s.Theme != nil && s.Theme(c.Seed) != "" && f.story && !a.document() {
+	if s, err := a.cat.Lookup(scenario); err == nil && f.story && !a.document() && s.Theme != nil && s.Theme(c.Seed) != "" {
 		fmt.Fprintf(a.out, "The theme of this seed: %s.\n\n", sim.Printable(s.Theme(c.Seed)))
 	}
 	var res *scenarios.Result
