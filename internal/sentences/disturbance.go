@@ -237,7 +237,7 @@ func drill(value string) string {
 		text += " and the empty member 102"
 	}
 	if _, wait, ok := strings.Cut(how, "interrupted "); ok {
-		text += ", and repeats the command if it ends at wait " + wait + " for the disk"
+		text += "; the first attempt is interrupted at its wait number " + wait + " for the disk"
 	}
 	return text
 }
