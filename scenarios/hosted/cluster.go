@@ -5,8 +5,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios"
-	"raftsim/scenarios/hosted/internal/cluster"
 )
 
 // ClusterScenarios compiles the programs of a cluster.toml, and returns the scenarios that simrun-hosted

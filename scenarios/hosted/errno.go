@@ -1,7 +1,7 @@
 package hosted
 
 import (
-	"raftsim/scenarios/hosted/internal/linux"
+	"raftsim/internal/servers/linux"
 	"raftsim/scenarios/hosted/wasi"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
-	"raftsim/scenarios/hosted/internal/dump"
+	"raftsim/internal/servers/dump"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/scenarios/hosted/internal/dump"
+	"raftsim/internal/servers/dump"
 	"raftsim/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/scenarios/hosted/internal/linux"
-	"raftsim/scenarios/hosted/internal/linux/files"
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
 	"raftsim/scenarios/hosted/wasi"
 )
 

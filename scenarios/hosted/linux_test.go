@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/servers/linux/sockets"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/hosted/internal/linux/sockets"
 )
 
 // tries runs the program in testdata/linux.

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"raftsim/scenarios/hosted/internal/linux"
-	"raftsim/scenarios/hosted/internal/linux/files"
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
 )
 
 // mirror copies files of the real machine to the disk when a process first looks for them. It never

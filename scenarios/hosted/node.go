@@ -6,10 +6,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/linux/sockets"
 	"raftsim/network"
-	"raftsim/scenarios/hosted/internal/dump"
-	"raftsim/scenarios/hosted/internal/linux/files"
-	"raftsim/scenarios/hosted/internal/linux/sockets"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -4,8 +4,8 @@ import (
 	"net/netip"
 	"slices"
 
+	"raftsim/internal/servers/linux/sockets"
 	"raftsim/network"
-	"raftsim/scenarios/hosted/internal/linux/sockets"
 	"raftsim/sim"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftsim/internal/kind"
-	"raftsim/scenarios/hosted/internal/linux"
-	"raftsim/scenarios/hosted/internal/linux/sockets"
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/sockets"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"raftsim/internal/kind"
-	"raftsim/scenarios/hosted/internal/linux"
-	"raftsim/scenarios/hosted/internal/linux/sockets"
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/sockets"
 	"raftsim/scenarios/hosted/wasi"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
-	"raftsim/scenarios/hosted/internal/dump"
-	"raftsim/scenarios/hosted/internal/linux/sockets"
+	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/linux/sockets"
 	"raftsim/sim"
 )
 

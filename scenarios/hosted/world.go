@@ -6,8 +6,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/servers/linux/files"
 	"raftsim/network"
-	"raftsim/scenarios/hosted/internal/linux/files"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"

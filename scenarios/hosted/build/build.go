@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"raftsim/scenarios/hosted/internal/toolchain"
+	"raftsim/internal/servers/toolchain"
 	"raftsim/scenarios/hosted/overlay"
 )
 

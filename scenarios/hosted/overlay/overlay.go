@@ -31,7 +31,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/hosted/cache"
+	"raftsim/internal/servers/cache"
 )
 
 //go:embed streams.go.txt

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/native"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted"
-	"raftsim/scenarios/hosted/internal/native"
 )
 
 var rewrite = flag.Bool("rewrite", false, "copy the module simclient into the folder start")

@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/hosted/internal/cluster"
 )
 
 // covering is the flags --cover and --cover-packages.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/scenarios/hosted/internal/cluster"
-	"raftsim/scenarios/hosted/internal/native"
+	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/native"
 )
 
 // keyboard has the line with which the user lets a stopped run go on.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/scenarios/hosted/internal/native"
+	"raftsim/internal/servers/native"
 )
 
 // user looks at the stopped process, and then presses Enter.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/servers/native"
 	"raftsim/scenarios/hosted"
-	"raftsim/scenarios/hosted/internal/native"
 )
 
 // engine runs the tests of packages as WebAssembly, or as native processes.

@@ -13,8 +13,8 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios"
-	"raftsim/scenarios/hosted/internal/cluster"
 	"raftsim/sim"
 )
 

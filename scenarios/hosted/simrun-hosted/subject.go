@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted"
-	"raftsim/scenarios/hosted/internal/cluster"
 )
 
 // subject is what the command tests: a cluster.toml, or else a program.

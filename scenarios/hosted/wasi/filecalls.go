@@ -3,7 +3,7 @@ package wasi
 import (
 	"encoding/binary"
 
-	"raftsim/scenarios/hosted/internal/linux"
+	"raftsim/internal/servers/linux"
 )
 
 func fdClose(i *Instance, a []uint64) Errno {

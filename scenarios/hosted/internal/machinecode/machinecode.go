@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"raftsim/scenarios/hosted/cache"
+	"raftsim/internal/servers/cache"
 )
 
 // Folder returns the folder for the machine code of a program, or nothing if it cannot be kept.

@@ -1,0 +1,240 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/native"
+	"raftsim/sim"
+)
+
+// Choices are the flags that change a cluster.toml for one command. Seed files remember them. The key is the name of
+// a flag. For a setting, a space and the name of the setting follow.
+type Choices map[string]string
+
+// The flags of Choices.
+const (
+	FlagVersion  = "--server-version"
+	FlagCheckout = "--server-dir"
+	FlagUpgrade  = "--upgrade-version"
+	FlagSetting  = "--setting"
+	FlagFaults   = "--faults"
+	FlagDisk     = "--disk-model"
+)
+
+// asInFile is the value that undoes the choice of a seed file.
+const asInFile = "default"
+
+// Set adds a flag. It replaces an earlier one with the same purpose.
+func (c Choices) Set(flag, value string) error {
+	if flag == FlagSetting {
+		name, pinned, ok := strings.Cut(value, "=")
+		if !ok || strings.ContainsAny(pinned, "\x00\r\n") {
+			return fmt.Errorf("%s %q: must be NAME=VALUE on one line, like %[1]s cache=10", flag, value)
+		} else if !fitsComment(pinned) {
+			return fmt.Errorf("%s %q: a seed file cannot keep a control character, or a space at the end: remove it, or put the value into %s", flag, value, FileName)
+		}
+		c[flag+" "+strings.ReplaceAll(strings.ToLower(strings.TrimSpace(name)), "-", "_")] = pinned
+		return nil
+	}
+	if value = strings.TrimSpace(value); value == "" || sim.Printable(value) != value {
+		return fmt.Errorf("%s %q: must be a value on one line", flag, value)
+	}
+	switch flag {
+	case FlagVersion, FlagUpgrade:
+		if numbers := "v" + strings.TrimPrefix(value, "V"); native.ReleaseOf(numbers) != nil {
+			value = numbers
+		} else if strings.ContainsAny(value, "@ ") || value[0] == '-' {
+			return fmt.Errorf("%s %q: must be a version, a branch or a commit, like v1.2.3", flag, value)
+		}
+	case FlagFaults, FlagDisk:
+		value = strings.ToLower(strings.ReplaceAll(value, " ", ""))
+	case FlagCheckout:
+	default:
+		flags := []string{FlagVersion, FlagCheckout, FlagUpgrade, FlagSetting, FlagFaults, FlagDisk}
+		return fmt.Errorf("%s is not a flag that changes a %s: those are %s", flag, FileName, strings.Join(flags, ", "))
+	}
+	c[flag] = value
+	return nil
+}
+
+// fitsComment reports whether a text can end a comment of TOML, and is read back as it is.
+func fitsComment(text string) bool {
+	return utf8.ValidString(text) && text == strings.TrimRightFunc(text, unicode.IsSpace) &&
+		!strings.ContainsFunc(text, func(c rune) bool { return unicode.IsControl(c) && c != '\t' })
+}
+
+// asFolder keeps the name of a folder apart from the value asInFile.
+func asFolder(path string) string {
+	if path == asInFile {
+		return "./" + path
+	}
+	return path
+}
+
+// ParseChoices reads flags in the form of Flags. A relative checkout begins at the folder of the file.
+func (f *File) ParseChoices(flags []string) (Choices, error) {
+	c := make(Choices)
+	for _, flag := range flags {
+		name, value, _ := strings.Cut(flag, "=")
+		if name == FlagCheckout && value != "" && value != asInFile && !filepath.IsAbs(value) {
+			value = asFolder(filepath.Join(filepath.Dir(f.name), value))
+		}
+		if err := c.Set(name, value); err != nil {
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+// Over returns c, and those of the earlier choices that c does not replace.
+func (c Choices) Over(earlier Choices) Choices {
+	all := make(Choices)
+	maps.Copy(all, earlier)
+	if c[FlagVersion]+c[FlagCheckout] != "" {
+		delete(all, FlagVersion)
+		delete(all, FlagCheckout)
+	}
+	maps.Copy(all, c)
+	return all
+}
+
+// Flags returns each choice as FLAG=VALUE, in a fixed order.
+func (c Choices) Flags() (flags []string) {
+	for _, key := range slices.Sorted(maps.Keys(c)) {
+		flags = append(flags, strings.Replace(key, " ", "=", 1)+"="+c[key])
+	}
+	return flags
+}
+
+// Choices returns the choices that have changed the file.
+func (f *File) Choices() Choices { return f.choices }
+
+// Flags returns the choices of the file for a seed file, which may be read in another folder.
+func (f *File) Flags() []string {
+	c := maps.Clone(f.choices)
+	maps.DeleteFunc(c, func(flag, value string) bool { return value == asInFile && !strings.HasPrefix(flag, FlagSetting) })
+	if checkout := c[FlagCheckout]; checkout != "" && !filepath.IsAbs(checkout) {
+		from, _ := filepath.Abs(filepath.Dir(f.name))
+		checkout, _ = filepath.Abs(checkout)
+		relative, _ := filepath.Rel(from, checkout)
+		c[FlagCheckout] = asFolder(cmp.Or(filepath.ToSlash(relative), checkout))
+	}
+	return c.Flags()
+}
+
+// Choose changes the file. Call it at most once, before NewSystem.
+func (f *File) Choose(c Choices) error {
+	f.choices = c
+	for _, key := range slices.Sorted(maps.Keys(c)) {
+		var err error
+		flag, name, _ := strings.Cut(key, " ")
+		value := c[key]
+		if value == asInFile && flag != FlagSetting {
+			continue
+		}
+		switch flag {
+		case FlagSetting:
+			err = f.pin(name, value)
+		case FlagFaults:
+			err = f.chooseFaults(value)
+		case FlagDisk:
+			model, ok := map[string]files.Model{"posix": files.POSIX, "ext4": files.Ext4}[value]
+			if f.disk = model; !ok {
+				err = fmt.Errorf("%q must be posix or ext4", value)
+			}
+		default:
+			err = f.chooseBuild(flag, value)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", flag, err)
+		}
+	}
+	return nil
+}
+
+// Idle returns a sentence for each choice that has no effect on random faults. A case can still list any fault.
+func (f *File) Idle() (sentences []string) {
+	switch {
+	case cmp.Or(f.choices[FlagUpgrade], asInFile) != asInFile && !slices.Contains(f.survives, "upgrade"):
+		sentences = append(sentences, "no run upgrades, because the fault upgrade is not permitted: add it to "+FlagFaults)
+	case strings.Contains(f.choices[FlagFaults], "upgrade") && !f.upgrades():
+		sentences = append(sentences, "no run upgrades, because the servers have no second build: name one with "+FlagUpgrade)
+	}
+	return sentences
+}
+
+func (f *File) pin(name, value string) error {
+	var names []string
+	for i, s := range f.settings {
+		if names = append(names, s.name); s.word() == (setting{name: name}).word() {
+			f.settings[i].pinned = []string{value}
+			return nil
+		}
+	}
+	return fmt.Errorf("%s has no setting %q; it has %s", f.name, name, cmp.Or(strings.Join(names, ", "), "no settings"))
+}
+
+func (f *File) chooseFaults(list string) error {
+	f.survives = nil
+	for name := range strings.SplitSeq(list, ",") {
+		if name == "all" {
+			f.survives = familyNames()
+		} else if !slices.Contains(familyNames(), name) {
+			return fmt.Errorf("%q is unknown: the faults are %s, or all", name, strings.Join(familyNames(), ", "))
+		} else if !slices.Contains(f.survives, name) {
+			f.survives = append(f.survives, name)
+		}
+	}
+	return nil
+}
+
+// chooseBuild changes the builds of the system under test. Another first build drops the upgrade of the file, because
+// that upgrade may not be a supported one any more. FlagUpgrade comes last in the order of the flags.
+func (f *File) chooseBuild(flag, value string) error {
+	if f.choices[FlagVersion] != "" && f.choices[FlagCheckout] != "" {
+		return errors.New("give it or " + FlagVersion + ", not both")
+	}
+	for _, r := range f.underTest() {
+		source := r.builds[0]
+		own := source.Module == "" && strings.HasPrefix(source.Package, ".")
+		source.Version, source.Checkout = "", ""
+		switch {
+		case flag == FlagCheckout && own:
+			source.Dir = value
+		case flag == FlagCheckout:
+			source.Checkout = value
+		case own:
+			return fmt.Errorf(`%s:%d: the folder %s has no versions: name the module under test there, like module = "example.com/raft"`, f.name, r.line, source.Package)
+		default:
+			source.Version = value
+		}
+		if flag == FlagUpgrade {
+			r.builds = []native.Source{r.builds[0], source}
+		} else {
+			r.builds = []native.Source{source}
+		}
+	}
+	return nil
+}
+
+// underTest returns the kinds of servers that are the system under test: those with the module of the first kind that
+// names one, or else those with the package of the first kind.
+func (f *File) underTest() (kinds []*role) {
+	at := slices.IndexFunc(f.servers, func(r *role) bool { return r.builds[0].Module != "" })
+	first := f.servers[max(at, 0)].builds[0]
+	for _, r := range f.roles {
+		if b := r.builds[0]; slices.Contains(f.servers, r) && b.Module == first.Module && (at >= 0 || b.Package == first.Package) {
+			kinds = append(kinds, r)
+		}
+	}
+	return kinds
+}

@@ -1,0 +1,134 @@
+package cluster
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"raftsim/internal/servers/native"
+)
+
+const threeKinds = `version = 1
+[[server]]
+name = "a"
+package = "example.com/db"
+upgrade = { version = "v1.3.0" }
+#a
+[[server]]
+name = "b"
+package = "example.com/db"
+[[server]]
+name = "proxy"
+package = "./proxy"
+#proxy
+[[client]]
+package = "./client"
+[settings]
+cache_size = { min = 1, max = 9 }
+[workload]
+model = "kv"
+operations = { get = 1, put = 1 }
+`
+
+func chosen(t *testing.T, flags string, replace ...string) (*File, error) {
+	f := mustParse(t, strings.NewReplacer(replace...).Replace(threeKinds))
+	c, err := f.ParseChoices(strings.Fields(flags))
+	if err == nil {
+		err = f.Choose(c)
+	}
+	return f, err
+}
+
+func TestChosenBuilds(t *testing.T) {
+	for _, c := range []struct{ flags, proxy, want string }{
+		{"", "", "a: a:v1.3.0 b: proxy: client:"},
+		{"--server-version=default", "", "a: a:v1.3.0 b: proxy: client:"},
+		{"--server-version=1.0.0", "", "a:v1.0.0 b:v1.0.0 proxy: client:"},
+		{"--upgrade-version=v1.1.0 --server-dir=db", "", "a:db a:v1.1.0 b:db b:v1.1.0 proxy: client:"},
+		{"--server-version=main", `module = "example.com/lib"`, "a: a:v1.3.0 b: proxy:main client:"},
+	} {
+		f, err := chosen(t, c.flags, "#proxy", c.proxy)
+		var got []string
+		for _, r := range f.roles {
+			for _, b := range r.builds {
+				got = append(got, r.name+":"+b.Version+b.Checkout)
+			}
+		}
+		if err != nil || strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %v, %v; want %s", c.flags, got, err, c.want)
+		}
+	}
+}
+
+func TestOtherChoices(t *testing.T) {
+	f, err := chosen(t, "--setting=Cache-Size=a=b --faults=Kill,rot,kill --disk-model=ext4")
+	got := fmt.Sprint(f.settings[0].value(3), f.survives, f.disk != 0, f.Flags(), err)
+	if want := "a=b[kill rot] true [--disk-model=ext4 --faults=kill,rot,kill --setting=cache_size=a=b] <nil>"; got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+	for flags, want := range map[string]string{
+		"--setting=size=1":                       `no setting "size"; it has cache_size`,
+		"--setting=cache_size":                   "must be NAME=VALUE",
+		"--setting=cache_size=\x1b":              "a seed file cannot keep",
+		"--setting=cache_size=\xff":              "a seed file cannot keep",
+		"--faults=kil":                           `--faults: "kil" is unknown: the faults are`,
+		"--disk-model=xfs":                       "must be posix or ext4",
+		"--server-version=-x":                    "must be a version",
+		"--server-version=v1.0.0 --server-dir=x": "not both",
+		"--cluster=x":                            "--cluster is not a flag that changes",
+	} {
+		if _, err := chosen(t, flags); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", flags, err, want)
+		}
+	}
+	if _, err := chosen(t, "--server-version=v1.0.0", "example.com/db", "./db", `upgrade = { version = "v1.3.0" }`, ""); err == nil || !strings.Contains(err.Error(), ":2: the folder ./db has no versions") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestSeedFilesKeepTheMeaningOfChoices(t *testing.T) {
+	if err := make(Choices).Set(FlagSetting, "cache=1 "); err == nil {
+		t.Error("a setting may end with a space, which its seed file loses")
+	}
+	for flags, want := range map[string]string{
+		"--server-dir=default":                           "[]",
+		"--server-dir=./default":                         "[--server-dir=./default]",
+		"--server-version=default":                       "[]",
+		"--server-version=main":                          "[--server-version=v1.0.1-0.20270101000000-0123456789ab]",
+		"--server-version=v1.0.0 --upgrade-version=v1.1": "[--server-version=v1.0.0 --upgrade-version=v1.1.7]",
+	} {
+		f, err := chosen(t, flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := &System{file: f, binaries: map[*role][]*native.Binary{f.servers[0]: {{Version: "v1.0.1-0.20270101000000-0123456789ab"}, {Version: "v1.1.7"}}}}
+		if s.settleVersions(); fmt.Sprint(s.Describe().Flags) != want {
+			t.Errorf("%s: a seed file has %v, want %s", flags, s.Describe().Flags, want)
+		}
+	}
+}
+
+func TestIdleChoices(t *testing.T) {
+	for flags, want := range map[string]int{
+		"": 0, "--server-version=v1.0.0 --faults=all": 0, "--faults=kill": 0, "--faults=upgrade": 0, "--server-version=v1.0.0": 0, "--upgrade-version=v1.1.0": 0,
+		"--server-version=v1.0.0 --faults=kill,upgrade": 1, "--upgrade-version=v1.1.0 --faults=kill": 1,
+	} {
+		if f, err := chosen(t, flags); err != nil || len(f.Idle()) != want {
+			t.Errorf("%s: got %q, %v", flags, f.Idle(), err)
+		}
+	}
+}
+
+func TestTextsByVersion(t *testing.T) {
+	const text = "${before v3.6.0 --old=${number}}${since v3.6.0 --new}${since v3.5.10 ${before v3.7.0 +}}"
+	for version, want := range map[string]string{"v3.5.2": "--old=2", "v3.5.12": "--old=2+", "v3.6.0-rc.1": "--new+", "v3.10.0": "--new", "": "--new"} {
+		if got, err := (place{proc: 2, release: native.ReleaseOf(version)}).expand(text); got != want || err != nil {
+			t.Errorf("%s: got %q, %v; want %q", version, got, err, want)
+		}
+	}
+	for _, wrong := range []string{"${since 3.6 x}", "${since v3.6.0}", "${before v1.0.0 ${nmae}}"} {
+		if _, err := (place{}).expand(wrong); err == nil {
+			t.Errorf("%s is accepted", wrong)
+		}
+	}
+}

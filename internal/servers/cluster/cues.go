@@ -1,0 +1,371 @@
+package cluster
+
+// A cue is something that any program shows: a kind of log line, a milestone, a stall, or its recovery from a fault.
+// An aimed fault strikes at a cue, or a given time after it. So it keeps its place in the work of the server when
+// shrink or a change of the code moves that work.
+//
+// The fates are asked once about each cue of a server, so rare cues get as many faults as frequent ones.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/faults"
+	"raftsim/internal/sentences"
+	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/workload"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// cue is a kind of cue.
+type cue uint8
+
+const (
+	cueLog cue = iota
+	cueMilestone
+	cueStall
+	cueStallEnd
+	cueRecovery
+)
+
+type cueRow struct {
+	name  string
+	words string // of the server and the name of the cue
+	odds  int64  // one in so many cues has a fault, in a run with the lowest rate
+}
+
+func cueRows() []cueRow {
+	return []cueRow{
+		cueLog:       {"log", "%s logs a line like %q", 256},
+		cueMilestone: {"milestone", "%s reaches the milestone %q", 16},
+		cueStall:     {"stall", "a goroutine of %s begins to stand still in %s", 8192},
+		cueStallEnd:  {"stall-end", "a goroutine of %s is about to go on in %s", 2048},
+		cueRecovery:  {"recovery", "%s %s", 16},
+	}
+}
+
+// These are the cues of the kind cueRecovery.
+const (
+	recoveryStart = iota
+	recoveryReady
+	recoveryResume
+	recoveryHeal
+)
+
+// blow is what an aimed fault does.
+type blow struct {
+	name, words string
+	purpose     sim.Purpose // of the timed fault that it becomes
+	n           int64       // of that fault
+	weights     [4]uint64   // by focus
+}
+
+func blows() []blow {
+	return []blow{
+		{"kill", "is killed, and is back after %s", faults.PurposeCrashAt, 0, [...]uint64{4, 1, 4, 1}},
+		{"power", "loses power, and is back after %s", faults.PurposePowerAt, 0, [...]uint64{4, 1, 4, 2}},
+		{"term", "gets SIGTERM, and is back %s after its exit", purposeTermAt, 0, [...]uint64{2, 0, 1, 0}},
+		{"pause", "stands still for %s", faults.PurposePause, 0, [...]uint64{1, 0, 1, 1}},
+		{"isolate", "is cut off from the other servers for %s", faults.PurposeIsolate, 0, [...]uint64{2, 0, 2, 2}},
+		{"deafen", "gets nothing from the other servers for %s", faults.PurposeIsolate, 1, [...]uint64{1, 0, 1, 1}},
+		{"mute", "cannot reach the other servers for %s", faults.PurposeIsolate, 2, [...]uint64{1, 0, 1, 1}},
+		{"stall", "completes no sync for %s", faults.PurposeStall, 0, [...]uint64{1, 0, 1, 2}},
+		{"reset", "has its connections with the other servers reset%.0s", purposeReset, resetServers, [...]uint64{2, 0, 1, 0}},
+		{"freeze", "stands still for %s, and gets the packets of the other servers only after that", faults.PurposePause, frozen, [...]uint64{1, 0, 1, 4}},
+	}
+}
+
+// target says whom an aimed fault strikes.
+type target uint8
+
+const (
+	targetSelf target = iota
+	targetLeader
+	targetOthers
+	targetAll
+)
+
+func targetNames() []string { return []string{"itself", "leader", "others", "all"} }
+
+// aim is what Value.N of an aimed fault holds. Value.At is the time from which the cue counts.
+type aim struct {
+	blow   uint8
+	target target
+	delay  time.Duration
+}
+
+func (a aim) number() int64 { return int64(a.delay)<<8 | int64(a.target)<<4 | int64(a.blow) }
+
+func aimOf(v sim.Value) aim {
+	return aim{uint8(v.N&15) % uint8(len(blows())), target(v.N >> 4 & 3), time.Duration(v.N >> 8)}
+}
+
+// cues has the fates of the places and cues that a run has asked about.
+type cues struct {
+	watching bool
+	since    sim.Time
+	stalls   map[sim.Key]*stall    // nil if calm
+	aims     map[sim.Key]sim.Value // calm after the fault has struck
+	names    map[sim.Key]string    // of those that are not calm
+	place    *native.Place         // that the fates are asked about
+	kind     cue                   // the same
+	starting bool                  // their server is not ready
+}
+
+// watch begins or ends the time in which stalls and aimed faults strike.
+func (w *world) watch(on bool) {
+	if w.cues.watching == on {
+		return
+	}
+	if on {
+		w.cues = cues{since: w.stage.Kernel.Now(), stalls: map[sim.Key]*stall{}, aims: map[sim.Key]sim.Value{}, names: map[sim.Key]string{}}
+	}
+	w.cues.watching = on
+	for _, n := range w.servers() {
+		if n.up() {
+			n.life.process.Watch(on)
+		}
+	}
+}
+
+// ordinalOf makes a hash fit into a key.
+func ordinalOf(hash uint64) uint32 { return uint32((hash ^ hash>>32) % 10_000_000) }
+
+// hasCues reports whether a fault can be aimed at what the node shows now.
+func (n *node) hasCues() bool {
+	return n.world.cues.watching && !n.isClient() && n.world.stage.Fates.Active(purposeAimed)
+}
+
+// cue lays the fault that is aimed at a cue, which comes after the given time.
+func (n *node) cue(kind cue, id uint64, after time.Duration, name func() string) {
+	w := n.world
+	if !n.hasCues() {
+		return
+	}
+	key, now := sim.MakeKey(purposeAimed, sim.Subject{A: n.Proc, Kind: uint8(kind), Ordinal: ordinalOf(id)}), w.stage.Kernel.Now()
+	v, asked := w.cues.aims[key]
+	if !asked {
+		w.cues.kind, w.cues.starting = kind, kind != cueRecovery && !(n.up() && n.life.ready)
+		if v = w.stage.Fates.Ask(key, now, 0); !v.Calm() {
+			w.cues.names[key] = name()
+		}
+		w.cues.aims[key] = v
+	}
+	if !v.Calm() && now >= sim.Time(v.At) {
+		w.cues.aims[key] = sim.Value{}
+		w.layAfter(after+aimOf(v).delay, sim.Disturbance{Key: key, Value: v})
+	}
+}
+
+// reached is the cue of a milestone.
+func (w *world) reached(who sim.ProcID, name string) {
+	w.node(who).cue(cueMilestone, hashOf(hashStart, name), 0, func() string { return fmt.Sprintf("%.200s", name) })
+}
+
+// recovers is the cue of a step with which a server gets over a fault.
+func (n *node) recovers(step uint64) {
+	n.cue(cueRecovery, step, 0, func() string {
+		return [...]string{"starts again", "is ready again", "goes on after a pause", "is reached again after a cut"}[step]
+	})
+}
+
+// layAfter queues a disturbance whose cue has come. It is no fault of this step, so it strikes after the turn of the server.
+func (w *world) layAfter(wait time.Duration, d sim.Disturbance) {
+	if d.Value.At = int64(w.stage.Kernel.Now().Add(max(wait, 1))); d.Value.At < int64(w.config.Window) {
+		w.stage.Kernel.Lay(d)
+	}
+}
+
+// strikeAimed turns an aimed fault into timed faults of its targets.
+func (w *world) strikeAimed(d sim.Disturbance) {
+	a, self := aimOf(d.Value), cmp.Or(d.Key.Subject().A, w.sends.senders[d.Key])
+	b := blows()[a.blow]
+	for _, id := range w.stage.Servers {
+		if [...]bool{targetSelf: id == self, targetLeader: id == w.leader, targetOthers: id != self, targetAll: true}[a.target] {
+			v := sim.Value{N: b.n, At: d.Value.At, For: d.Value.For}
+			if b.purpose == faults.PurposePause && b.n == frozen {
+				w.node(id).freeze(v)
+				v.N = 0
+			}
+			w.strike(sim.Disturbance{Key: sim.MakeKey(b.purpose, sim.Subject{A: id}), Value: v})
+		}
+	}
+}
+
+// isRare reports whether a cue that comes for the first time now is no part of the server's start or its steady work.
+func (w *world) isRare() bool {
+	return !w.cues.starting && w.stage.Kernel.Now() > w.cues.since.Add(w.config.Faults.Timeout)
+}
+
+// isCrippled reports whether faults hold up several servers.
+func (w *world) isCrippled() bool {
+	first := slices.IndexFunc(w.returns, func(t workload.Turn) bool { return t.At > w.stage.Kernel.Now() })
+	return first >= 0 && slices.ContainsFunc(w.returns, func(t workload.Turn) bool {
+		return t.At > w.stage.Kernel.Now() && t.Server != w.returns[first].Server
+	})
+}
+
+// drawCue chooses one in so many places or cues, and the time from which it counts. A rare one is more likely, and
+// often counts at once, because it may never come again.
+//
+// Each fault brings new cues, so faults could keep a cluster down for the whole run. Therefore only one run in three has
+// many at the start of a server, and the cues of a crippled cluster are less likely.
+func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
+	switch {
+	case w.cues.starting && (drawer{seed: w.config.Seed}).between("starts", 0, 2) != 0:
+		odds *= 24
+	case w.cues.starting:
+		odds *= 3
+	case w.isCrippled():
+		odds *= 2
+	case w.isRare():
+		odds = max(odds/2, 1)
+	}
+	if words.Below(uint64(odds)) != 0 {
+		return 0, false
+	}
+	now := int64(w.stage.Kernel.Now())
+	if (w.isRare() || w.cues.starting) && words.Below(3) != 0 {
+		return 0, true
+	}
+	return words.Between(now, max(now, int64(w.config.Faults.Window)-1)), true
+}
+
+// drawAimed draws the fate of the cue that is asked about. It takes any fault that the file permits, because a run
+// with few other faults is the best ground for it.
+func (w *world) drawAimed(words *sim.Words) sim.Value {
+	k, kind := &w.config.Faults, w.cues.kind
+	if w.focus == focusPlaces && kind == cueStallEnd {
+		blow, _ := w.blowOfFocus(words, focusPlaces)
+		return sim.Value{N: aim{blow: blow}.number(), For: logBelow(words, int64(k.DownMax), 5)}
+	}
+	odds, isStall := cueRows()[kind].odds>>(drawer{seed: w.config.Seed}).between("aimed.rate", 0, 2), kind == cueStall || kind == cueStallEnd
+	focused := w.focus == focusLog && !isStall
+	switch {
+	case isStall:
+		odds = max(odds/w.stallRarity(), 1)
+	case focused && kind == cueLog:
+		odds /= 4
+	}
+	if w.focus != noFocus && !focused { // the focus needs a cluster that works
+		odds *= 6
+	}
+	at, chosen := w.drawCue(words, odds)
+	if !chosen {
+		return sim.Value{}
+	}
+	a, some := aim{}, false
+	if focused {
+		a.blow, some = w.blowOfFocus(words, focusLog)
+	} else {
+		a.blow, some = w.file.drawBlow(words, noFocus)
+	}
+	if !some {
+		return sim.Value{}
+	}
+	a.target = [...]target{targetLeader, targetLeader, targetOthers, targetAll, 9: targetSelf}[words.Below(10)]
+	if a.target == targetLeader && !w.file.logsLeader() {
+		a.target = targetSelf
+	}
+	if isStall {
+		at = 0 // a stall has one cue
+	}
+	if words.Below(2) == 0 {
+		a.delay = drawDelay(words, k.Timeout)
+	}
+	length := logBelow(words, int64(k.PauseMax), 3)
+	if p := blows()[a.blow].purpose; p == faults.PurposeCrashAt || p == faults.PurposePowerAt || p == purposeTermAt {
+		length = logBelow(words, int64(k.DownMax), 5)
+	}
+	return sim.Value{N: a.number(), At: at, For: length}
+}
+
+// drawDelay draws the time from a cue to its fault.
+func drawDelay(words *sim.Words, timeout time.Duration) time.Duration {
+	return time.Duration(logBelow(words, int64(timeout), 11))
+}
+
+// cueWords returns the words of a stall or an aimed fault, or "". Its key has only a hash of the place or cue.
+func (w *world) cueWords(d sim.Disturbance) string {
+	switch name := w.cues.names[d.Key]; {
+	case d.Key.Purpose() == purposeAtSend:
+		return w.atSendWords(d)
+	case name == "":
+		return ""
+	case d.Key.Purpose() == purposeGoroutine:
+		return stallWords(d, name)
+	default:
+		return atCueWords(d, name)
+	}
+}
+
+func aimedSpec() sim.Spec {
+	s := sim.Spec{
+		Purpose: purposeAimed, Name: "aimed", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldKind | sim.FieldOrdinal, Value: aimFormat{},
+		Doc: "a fault strikes when a server next shows a cue, from the given time on; the number is a hash of the cue",
+		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
+			return atCueWords(d, fmt.Sprint("#", d.Key.Subject().Ordinal))
+		},
+	}
+	for _, row := range cueRows() {
+		s.Kinds = append(s.Kinds, row.name)
+	}
+	return s
+}
+
+func atCueWords(d sim.Disturbance, name string) string {
+	s := d.Key.Subject()
+	server := stage.NameOf(s.A)
+	return aimedWords(d, fmt.Sprintf(cueRows()[int(s.Kind)%len(cueRows())].words, server, name), server)
+}
+
+// aimedWords returns the words of a fault at an event of a server.
+func aimedWords(d sim.Disturbance, event, server string) string {
+	a, when := aimOf(d.Value), "when "
+	if a.delay > 0 {
+		when = sentences.Roughly(a.delay) + " after "
+	}
+	who := [...]string{targetSelf: server, targetLeader: "the leader", targetOthers: "each other server", targetAll: "each server"}[a.target]
+	return fmt.Sprintf("%s%s, %s "+blows()[a.blow].words, when, event, who, lengthOf(d))
+}
+
+// aimFormat is "at 1.2s for 300ms kill itself after 2ms".
+type aimFormat struct{}
+
+// Form implements sim.ValueFormat.
+func (aimFormat) Form() string {
+	var names []string
+	for _, b := range blows() {
+		names = append(names, b.name)
+	}
+	return fmt.Sprintf("at 1.2s for 300ms %s %s after 2ms", strings.Join(names, "|"), strings.Join(targetNames(), "|"))
+}
+
+// Append implements sim.ValueFormat.
+func (aimFormat) Append(dst []byte, v sim.Value) []byte {
+	if dst = (sim.SpanFormat{}).Append(dst, v); v.Calm() {
+		return dst
+	}
+	a := aimOf(v)
+	return fmt.Appendf(dst, " %s %s after %v", blows()[a.blow].name, targetNames()[a.target], a.delay)
+}
+
+// Parse implements sim.ValueFormat.
+func (f aimFormat) Parse(s string) (sim.Value, error) {
+	if s == "calm" {
+		return sim.Value{}, nil
+	}
+	if w := strings.Fields(s); len(w) == 8 && w[6] == "after" {
+		v, err := sim.SpanFormat{}.Parse(strings.Join(w[:4], " "))
+		does, whom := slices.IndexFunc(blows(), func(b blow) bool { return b.name == w[4] }), slices.Index(targetNames(), w[5])
+		if delay, bad := time.ParseDuration(w[7]); err == nil && bad == nil && does >= 0 && whom >= 0 && delay >= 0 && delay <= 24*time.Hour {
+			v.N = aim{uint8(does), target(whom), delay}.number()
+			return v, nil
+		}
+	}
+	return sim.Value{}, fmt.Errorf("value %q: must be %s, or calm", s, f.Form())
+}

@@ -1,0 +1,89 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"raftsim/internal/servers/native"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// Stop is a place where the first run of a system waits for a debugger: before the first turn of a process at or
+// after a virtual time. From there on, that process has no limit of real time. The run is the same as without a stop.
+type Stop struct {
+	// Wait returns when the run may go on. pid is the real process.
+	Wait func(at time.Duration, pid int, program *native.Binary)
+
+	proc     sim.ProcID
+	at       time.Duration
+	binaries map[*role][]*native.Binary // with debug information
+	reached  bool
+	over     atomic.Bool // the first run has ended
+}
+
+// StopAt reads a place such as n2@1.5s. The caller sets Wait, and then calls Compile.
+func (s *System) StopAt(place string) (*Stop, error) {
+	name, text, _ := strings.Cut(strings.ToLower(strings.TrimSpace(place)), "@")
+	at, err := time.ParseDuration(text)
+	if err != nil || at < 0 {
+		return nil, fmt.Errorf("%q must be a process and a virtual time, like n2@1.5s", place)
+	}
+	ids := serverIDs(slices.Max(s.file.serverCounts()))
+	for i := range s.file.clients {
+		ids = append(ids, stage.ClientBase+sim.ProcID(i+1))
+	}
+	var names []string
+	for _, id := range ids {
+		if names = append(names, stage.NameOf(id)); stage.NameOf(id) == name {
+			s.stop = &Stop{proc: id, at: at}
+			return s.stop, nil
+		}
+	}
+	return nil, fmt.Errorf("%s has no process %q; it has %s", s.file.name, name, strings.Join(names, ", "))
+}
+
+// Missed reports whether the first run has ended without the stop.
+func (s *Stop) Missed() bool { return s.over.Load() && !s.reached }
+
+// compile links the programs of the process again, with debug information. Their code and data stay the same.
+func (s *Stop) compile(ctx context.Context, f *File) error {
+	s.binaries = make(map[*role][]*native.Binary)
+	for _, servers := range f.serverCounts() {
+		if s.proc < stage.ClientBase && int(s.proc) > servers {
+			continue
+		}
+		r := f.roleOf(s.proc, servers)
+		for _, source := range r.builds[len(s.binaries[r]):] {
+			source.Debug = true
+			b, err := native.Build(ctx, source)
+			if err != nil {
+				return err
+			}
+			s.binaries[r] = append(s.binaries[r], b)
+		}
+	}
+	return nil
+}
+
+// startProcess starts the program of a life.
+func (n *node) startProcess(l *life) (*native.Process, error) {
+	w := n.world
+	binary, c := w.system.binaries[n.role][n.build], n.processConfig(l)
+	// A world with another disk model makes a second run inside the first one: see judgeModel.
+	if s := w.system.stop; s != nil && s.proc == n.Proc && !s.over.Load() && !s.reached && w.model == w.file.disk {
+		binary = s.binaries[n.role][n.build]
+		c.Debug = func(pid int) bool {
+			now := time.Duration(w.stage.Kernel.Now())
+			if s.reached = now >= s.at; s.reached {
+				s.Wait(now, pid, binary)
+			}
+			return s.reached
+		}
+	}
+	return w.worker.Start(binary, c)
+}

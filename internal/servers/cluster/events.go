@@ -1,0 +1,156 @@
+package cluster
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/internal/servers/dump"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// These are the kinds of events that these runs have besides those of package kind.
+const (
+	kindReady        = "ready"          // a server is ready, as cluster.toml defines it
+	kindLed          = "led"            // a server writes the line that the key leads names
+	kindSignalled    = "signalled"      // Values: signal (SIGTERM or SIGKILL).
+	kindGoroutine    = "goroutine"      // a goroutine begins to stand still
+	kindStalledAtEnd = "stalled-at-end" // a process ends while a goroutine stands still
+	kindUpgraded     = "upgraded"       // a server will start with another build. Values: build (1 or 2).
+	kindExcused      = "excused"        // a server ends by itself, and may. Values: exemption, reason.
+)
+
+// note adds an event to the record, and tells it to the narrator.
+func (w *world) note(who sim.ProcID, kind, text string, values ...any) {
+	w.tell(who, "%s", text)
+	if e := w.stage.Events; e != nil {
+		e.Add(who, kind, text, values...)
+	}
+}
+
+// tell tells the narrator what a process does, or with 0 what the world does.
+func (w *world) tell(who sim.ProcID, format string, args ...any) {
+	if w.config.Narrator == nil {
+		return
+	}
+	name, micros := "!", w.stage.Kernel.Now()/1000
+	if who != 0 {
+		name = stage.NameOf(who)
+	}
+	w.config.Narrator.Tell(fmt.Appendf(nil, "%3d.%06d  %-11s %s", micros/1_000_000, micros%1_000_000, name, fmt.Sprintf(format, args...)))
+}
+
+// find adds a violation that contradicts an earlier event.
+func (w *world) find(p checker.Property, rule string, server sim.ProcID, detail string, against checker.Evidence) {
+	w.findMarked(p, rule, "", server, detail, against)
+}
+
+// findMarked is find for a violation with a mark.
+func (w *world) findMarked(p checker.Property, rule, mark string, server sim.ProcID, detail string, against checker.Evidence) {
+	k := &w.stage.Kernel
+	w.stage.Findings.Add(checker.Violation{Property: p, Rule: rule, Step: k.Steps(), At: int64(k.Now()), Node: uint64(server), Detail: detail, Against: against, Mark: mark})
+}
+
+// state is what tools draw of a server.
+type state struct {
+	status string
+	leads  bool
+}
+
+// noteStates writes the states that have changed.
+func (w *world) noteStates() {
+	for _, n := range w.servers() {
+		s := state{"up", w.leader == n.Proc}
+		switch {
+		case !n.up() && (n.GivenUp() || n.retired):
+			s.status = "gone"
+		case !n.up():
+			s.status = "down"
+		case n.held > 0 || n.Paused():
+			s.status = "paused"
+		}
+		if s == n.noted || w.stopped || n.lives == 0 {
+			continue
+		}
+		n.noted = s
+		text, values := strings.Replace(s.status, "up", "runs", 1), []any{"status", s.status}
+		if s.leads {
+			text, values = text+", leads", append(values, "role", "leader")
+		}
+		w.stage.Events.Add(n.Proc, kind.State, text, values...)
+	}
+}
+
+// output is what a process writes to its standard output and error.
+type output struct {
+	tail    []byte // the last bytes, for the reason of an exit
+	lost    string // the last bytes with a panic that tail has dropped; the stacks after a panic can be long
+	open    int    // so many of them belong to a line without an end
+	dumping bool   // the Go runtime writes the stacks of a panic
+}
+
+// outputKept is how many bytes of an output are kept at least, and the length of the longest line.
+const outputKept = 256 << 10
+
+// written takes output. A panic writes its lines in many pieces.
+func (n *node) written(l *life, b []byte) {
+	o := &l.output
+	if o.open > 0 && (string(b) == "panic: " || string(b) == "fatal error: ") && o.tail[len(o.tail)-1] != '\t' {
+		n.written(l, []byte("\n")) // the runtime does not end the program's last line; it indents a second panic
+	}
+	for piece := range bytes.Lines(b) {
+		if len(o.tail) > 2*outputKept {
+			if _, _, found := dump.PanicOf(string(o.tail)); found {
+				o.lost = string(o.tail) + "\n"
+			}
+			o.tail = append(o.tail[:0], o.tail[len(o.tail)-outputKept:]...)
+		}
+		o.tail, o.open = append(o.tail, piece...), o.open+len(piece)
+		if piece[len(piece)-1] == '\n' || o.open >= outputKept {
+			n.noteLine(l)
+		}
+	}
+}
+
+// endLine takes the last line of a process, if it has no line end.
+func (n *node) endLine() {
+	if n.life.output.open > 0 {
+		n.noteLine(n.life)
+	}
+}
+
+// noteLine takes the open line. The lines of a panic are routine, because the event of the panic has
+// them, too.
+func (n *node) noteLine(l *life) {
+	w, o, r := n.world, &l.output, n.role
+	line := bytes.TrimRight(o.tail[len(o.tail)-o.open:], "\r\n")
+	o.open = 0
+	if w.config.Narrator != nil {
+		w.tell(n.Proc, "writes: %s", line)
+	}
+	if e := w.stage.Events; e != nil {
+		text, routine := readable(string(line))
+		if o.dumping = o.dumping || strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: "); o.dumping {
+			e.Add(n.Proc, kind.Log, text, "mark", -1)
+		} else if routine {
+			e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1)
+		} else {
+			e.Add(n.Proc, kind.Log, text)
+		}
+	}
+	if n.hasCues() {
+		n.logged(line)
+	}
+	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
+	if l.gaveUp == "" && slices.ContainsFunc(r.givesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
+		l.gaveUp = briefly(string(line))
+	}
+	if r.leadsLog != "" && w.leader != n.Proc && bytes.Contains(line, []byte(r.leadsLog)) {
+		w.leader = n.Proc
+		w.note(n.Proc, kindLed, "leads", "mark", 1)
+	}
+}

@@ -1,0 +1,288 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/native"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+	"raftsim/sim/disk"
+)
+
+// ending is how a program has ended by itself.
+type ending struct {
+	rule, text    string // of the violation, if nothing excuses it
+	mark          string // of that violation
+	reason, stack string
+	panicked      bool
+	lastLines     string // the message of the panic, the lines before it, and earlier lines with that message
+}
+
+// panicCode is the exit code of a Go program after a panic or a fatal error.
+const panicCode = 2
+
+func endingOf(exit native.Exit, output string) ending {
+	how := fmt.Sprintf("exit code %d", exit.Code)
+	if exit.Signal != 0 {
+		how = fmt.Sprintf("signal %d", exit.Signal)
+	}
+	message, stack, found := dump.PanicOf(output)
+	if !found || exit.Code != panicCode && exit.Signal == 0 {
+		last := briefly(dump.LastWords(complaint(output)))
+		return ending{rule: "program-ended", text: "the program ended with " + how + ": " + last, reason: how + ": " + last, mark: strings.TrimSpace(how + " " + dump.Mark(last))}
+	}
+	e := ending{rule: "program-ended", text: "the program ended with " + how + ": " + dump.LastWords(output), reason: strings.TrimSpace(message), panicked: true, mark: dump.Mark(output)}
+	if stack != "" {
+		e.stack = "goroutine " + stack
+	}
+	end := strings.LastIndex(output, message) + len(message)
+	e.lastLines = output[max(0, end-len(message)-4096):end]
+	// A logger writes the message with its error before it panics. Deferred calls may write much in between.
+	first, _, _ := strings.Cut(strings.TrimPrefix(e.reason, "panic: "), "\n")
+	first, _, _ = strings.Cut(first, " [recovered") // the runtime adds this if a deferred call has panicked again
+	for line := range strings.Lines(output[:end-len(message)]) {
+		if first != "" && strings.Contains(line, first) {
+			e.lastLines += "\n" + line
+		}
+	}
+	return e
+}
+
+// briefly returns a line of a log for the text of a violation, without the stack that zap adds.
+func briefly(line string) string {
+	text, _ := readable(line)
+	text, _, _ = strings.Cut(text, " stacktrace=")
+	return text
+}
+
+// complaint returns the line with which a program has most likely explained its exit. That is the last one,
+// unless the program has refused its arguments and has then written its usage.
+func complaint(output string) string {
+	lines := strings.Split(strings.TrimSpace(output), "\n")
+	last := lines[len(lines)-1]
+	for _, line := range slices.Backward(lines[max(0, len(lines)-longestUsage):]) {
+		if flagError.MatchString(line) {
+			return line
+		}
+	}
+	if strings.TrimLeft(last, " \t") != last { // as in a list of flags
+		for i, line := range slices.Backward(lines) {
+			if strings.HasPrefix(line, "Usage") {
+				before := strings.TrimSpace(strings.Join(lines[:i], "\n"))
+				return cmp.Or(before[strings.LastIndexByte(before, '\n')+1:], line)
+			}
+		}
+	}
+	return last
+}
+
+// longestUsage is in lines.
+const longestUsage = 1000
+
+// flagError matches the errors of the packages flag and pflag.
+var flagError = regexp.MustCompile(`^(\S+: )?(flag provided but not defined: |flag needs an argument: |bad flag syntax: |unknown (shorthand )?flag: |invalid (boolean )?(value|argument) ".*" for (flag |")?-)`)
+
+// whereabouts returns the innermost calls of the goroutine that ran when a limit ended its program. The limit is one
+// of real time, so another run may name another line of the same loop.
+func whereabouts(stacks string) string {
+	for block := range strings.SplitSeq(stacks, "\n\n") {
+		if head, _, _ := strings.Cut(block, "\n"); !strings.Contains(head, "[running") {
+			continue
+		}
+		var calls []string
+		for lines := strings.Split(dump.GroupStacks(block), "\n")[1:]; len(lines) >= 2 && len(calls) < 3; lines = lines[2:] {
+			calls = append(calls, lines[0]+" ("+path.Base(strings.TrimSpace(lines[1]))+")")
+		}
+		if len(calls) > 0 {
+			return ". It was in " + strings.Join(calls, ", called by ")
+		}
+	}
+	return ""
+}
+
+// exited judges a process that has ended without a kill or a power loss.
+func (n *node) exited(exit native.Exit) {
+	w, l := n.world, n.life
+	n.endLine()
+	e := endingOf(exit, l.output.lost+string(l.output.tail))
+	if l.gaveUp != "" && !e.panicked {
+		e = ending{rule: "program-ended", text: "the program gave up: " + l.gaveUp, reason: "it gave up: " + l.gaveUp, mark: dump.Mark("gave up: " + l.gaveUp)}
+	}
+	n.Death, n.Downtime = stage.Halted, w.file.timeout
+	if l.stopping {
+		n.Downtime = l.down
+	}
+	var limit *native.LimitError
+	switch exemption, excused := n.exemption(e); {
+	case w.workload.Judges(n.Proc) && errors.As(exit.Err, &limit) && (limit.Limit == native.Spin || limit.Limit == native.Memory):
+		used := limit.Amount + " of real CPU time"
+		if limit.Limit == native.Memory {
+			used = limit.Amount + " of memory"
+		}
+		w.workload.JudgeExceeds(used)
+		w.overLimit = true
+		w.stage.End()
+	case w.workload.Judges(n.Proc): // without a verdict, nothing is known about the servers
+		if errors.As(exit.Err, &limit) {
+			e.text = limit.Error() + whereabouts(limit.Stacks)
+		} else if exit.Err != nil {
+			e.text = exit.Err.Error()
+		}
+		w.fail(n.Proc, errors.New("Client.Judge gave no verdict: "+e.text))
+	case errors.As(exit.Err, &limit) && (limit.Limit == native.Spin || limit.Limit == native.Memory):
+		e = ending{rule: "program-busy", text: limit.Error() + whereabouts(limit.Stacks), reason: limit.Error(), stack: limit.Stacks}
+		if limit.Limit == native.Memory {
+			e.rule = "program-too-large"
+		}
+		n.accuse(e)
+		w.overLimit = true
+		w.finish() // each further life could take as much real time
+	case limit != nil && limit.Stacks != "":
+		w.fail(n.Proc, fmt.Errorf("%w\n\n%s", limit, dump.GroupStacks(limit.Stacks)))
+	case exit.Err != nil:
+		w.fail(n.Proc, exit.Err)
+	case n.isClient():
+		e.rule = "client-ended"
+		n.accuse(e)
+		w.finish()
+	case l.stopping && !e.panicked:
+		w.tell(n.Proc, "exits after SIGTERM")
+	case excused:
+		w.stage.Exempt(exemption)
+		w.counts.excused++
+		if exemption == checker.ExemptDamagedServer {
+			n.Panics++ // the damage stays, so the supervisor gives up at some time
+		}
+		first, _, _ := strings.Cut(e.reason, "\n")
+		w.note(n.Proc, kindExcused, fmt.Sprintf("ends by itself, which is excused (%s): %s", exemption, first), "exemption", exemption.String(), "reason", e.reason, "mark", 1)
+	default:
+		n.accuse(e)
+	}
+	n.bury()
+}
+
+// accuse reports the end of a program as a violation.
+func (n *node) accuse(e ending) {
+	w := n.world
+	first, _, _ := strings.Cut(e.reason, "\n")
+	w.note(n.Proc, kind.Panicked, "ends by itself: "+first, "reason", e.reason, "stack", e.stack, "mark", 1)
+	against := checker.Evidence{Kind: kind.Panicked, Node: uint64(n.Proc)}
+	if n.isClient() {
+		w.findMarked(checker.Crash, e.rule, e.mark, 0, stage.NameOf(n.Proc)+": "+e.text, checker.Evidence{Kind: kind.Panicked})
+	} else {
+		w.findMarked(checker.Crash, e.rule, e.mark, n.Proc, e.text, against)
+	}
+	w.counts.Panics++
+	n.Panics++
+	n.Death = stage.Panicked
+}
+
+// exemption returns why a server may end. An error of the disk explains a panic only if the program has
+// named the error.
+func (n *node) exemption(e ending) (checker.Exemption, bool) {
+	t := &n.life.trouble
+	explains := func(until int64, errorText string) bool {
+		return t.awake < until && (!e.panicked || strings.Contains(strings.ToLower(e.lastLines), errorText))
+	}
+	switch {
+	case n.hasReadDamage():
+		return checker.ExemptDamagedServer, true
+	case n.retired && !e.panicked:
+		return checker.ExemptRetiredServer, true
+	case explains(t.fullUntil, "no space left on device"):
+		return checker.ExemptExitOnFullDisk, true
+	case explains(t.errorUntil, "input/output error"):
+		return checker.ExemptExitOnDiskError, true
+	}
+	return checker.ExemptExitAllowed, !e.panicked && (n.role.mayExit || n.life.output.endsWith(n.role.exitsWith))
+}
+
+// endsWith reports whether one of the last ten lines has one of some parts.
+func (o *output) endsWith(parts []string) bool {
+	lines := strings.Split(strings.TrimSpace(string(o.tail)), "\n")
+	last := strings.Join(lines[max(0, len(lines)-10):], "\n")
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(last, part) })
+}
+
+func (n *node) hasReadDamage() bool { return n.damagedReads() > n.oldDamage }
+
+func (n *node) damagedReads() uint64 {
+	s := n.Disk.Stats()
+	return s.DamagedReads + s.UnreadableReads
+}
+
+// excused reports whether a server owes nothing after the faults. If the supervisor has given up a server
+// without damage, the run has a violation already.
+func (n *node) excused() bool {
+	if n.retired {
+		n.world.stage.Exempt(checker.ExemptRetiredServer)
+		return true
+	}
+	if n.hasReadDamage() {
+		n.world.stage.Exempt(checker.ExemptDamagedServer)
+		return true
+	}
+	return n.GivenUp()
+}
+
+// diskTrouble has the last errors that a disk has given to a process. The program may give up within
+// faults.timeout after one. Pauses and stalls do not use up that time.
+type diskTrouble struct {
+	seen                  disk.Stats
+	syncErrors            uint64
+	awake                 int64    // the time that the process has had
+	last                  sim.Time // its last turn, or the end of its last pause or stall
+	fullUntil, errorUntil int64    // on the scale of awake
+}
+
+// note looks at the disk after a turn.
+func (t *diskTrouble) note(n *node) {
+	s := n.Disk.Stats()
+	until := t.limit(n)
+	if s.NoSpace > t.seen.NoSpace {
+		t.fullUntil = until
+	}
+	if s.ReadErrors > t.seen.ReadErrors || n.files.SyncErrors() > t.syncErrors {
+		t.errorUntil = until
+	}
+	t.seen, t.syncErrors = s, n.files.SyncErrors()
+}
+
+// limit returns until when an error of this instant explains an exit.
+func (t *diskTrouble) limit(n *node) int64 {
+	if now := n.world.stage.Kernel.Now(); n.held == 0 && now > t.last {
+		t.awake, t.last = t.awake+int64(now-t.last), now
+	}
+	return t.awake + int64(n.world.file.timeout)
+}
+
+// skip leaves out the time of a stall that begins now.
+func (t *diskTrouble) skip(n *node, length time.Duration) {
+	t.limit(n)
+	t.last = max(t.last, n.world.stage.Kernel.Now().Add(length))
+}
+
+// synced completes a sync of the disk.
+func (n *node) synced(payload uint32) {
+	if n.files.Completed(payload); n.Death != stage.Alive {
+		n.bury()
+	}
+}
+
+// wake ends a pause or a suspension.
+func (n *node) wake() {
+	if n.up() {
+		n.life.trouble.last = max(n.life.trouble.last, n.world.stage.Kernel.Now())
+	}
+	n.setAlarm()
+}

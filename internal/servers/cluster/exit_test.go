@@ -1,0 +1,271 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/internal/conformance"
+	"raftsim/internal/kind"
+	"raftsim/internal/servers/native"
+	"raftsim/scenarios"
+	"raftsim/scenarios/shrink"
+)
+
+const restart = "crash-at n1 #0 = at 500ms for 100ms"
+
+func TestProcessesGetTheirSettings(t *testing.T) {
+	s := systemOf(t, "added-${number}", "#server", `args = ["${others ${name}}", "${setting size}"]`+"\nenv = { ID = '${name}' }\nfiles = { '/etc/conf' = 'at ${address}' }")
+	r := play(t, s, "setting size = 4")
+	r.wrote(t, "n2", `arguments ["n1" "5" "added-2"], ID=n2, conf "at 10.0.0.2"`)
+	r.wrote(t, "n2", "runs as root")
+}
+
+func TestOrderOfStart(t *testing.T) {
+	const joiner = "[[server]]\nname = 'joiner'\npackage = '.'\nafter = 'server'\nready = { log = 'serves' }\nleads = { log = 'tick 1' }"
+	r := play(t, systemOf(t, "slow-start", "#server", joiner), "aim-crash #0 = at 1s for 100ms leader")
+	r.ends(t, "", "")
+	for proc, want := range map[string]time.Duration{"n1": 0, "n2": 0, "n3": 300 * ms, "c1": 600 * ms} {
+		if at := time.Duration(r.first(t, proc, kind.Started, "").At); at < want || at > want+50*ms {
+			t.Errorf("%s starts at %v, want %v", proc, at, want)
+		}
+	}
+	r.first(t, "n3", kind.Ended, "crashes")
+}
+
+func TestExits(t *testing.T) {
+	const term, full = "term-at n1 #0 = at 500ms for 100ms", "no-space n1 #4 = after 0 for 100ms"
+	for _, c := range []struct{ mistake, key, line, signature, part string }{
+		{"panic", "", restart, "CRASH/program-ended", "panic: cannot start again, in main.afterRestart"},
+		{"panic", "may_exit = true", restart, "CRASH/program-ended", "cannot start again"},
+		{"panic-in-file", "may_exit = true", restart, "CRASH/program-ended", "panic: cannot start again, in main.afterRestart"},
+		{"panic-in-line", "may_exit = true", restart, "CRASH/program-ended", "panic: cannot start again, in main.afterRestart"},
+		{"panic-in-crowd", "may_exit = true", restart, "CRASH/program-ended", "panic: cannot start again, in main.afterRestart"},
+		{"exit-once", "", restart, "CRASH/program-ended", "exit code 1: asks for a restart"},
+		{"exit-once", "may_exit = true", restart, "", ""},
+		{"exit-once", "may_exit = ['for a restart']", restart, "", ""},
+		{"exit-once", "may_exit = ['for a break']", restart, "CRASH/program-ended", "asks for a restart"},
+		{"panic", "may_exit = ['cannot start']", restart, "CRASH/program-ended", "cannot start again"},
+		{"exit", "may_exit = true", restart, "LIVE/server-not-ready", "n1 does not"},
+		{"panic-at-term", "", term, "CRASH/program-ended", "cannot stop"},
+		{"panic-at-error", "", full, "CRASH/program-ended", "something else"},
+		{"", "gives_up = ['tick 3']", "", "CRASH/program-ended", "the program gave up: tick 3"},
+		{"stop-at-error", "", full, "LIVE/no-progress", ""},
+		{"hang", "", restart, "LIVE/server-not-ready", "n1 does not listen at port 7000 3s after"},
+	} {
+		t.Run(c.mistake+" "+c.key, func(t *testing.T) {
+			r := play(t, systemOf(t, c.mistake, "#server", c.key), c.line)
+			if r.ends(t, c.signature, c.part); c.signature == "" && !slices.Contains(r.exemptions(), "exit-allowed") {
+				t.Errorf("exemptions %v", r.exemptions())
+			}
+		})
+	}
+}
+
+func TestEndsHaveMarks(t *testing.T) {
+	for output, want := range map[string]string{
+		"12:00:01 cannot open segment 17\n":                                                "exit code 2 cannot open segment",
+		"panic: lost entry 5\n\ngoroutine 1 [running]:\nmain.open()\n\t/src/a.go:4 +0x1\n": "panic lost entry, in main.open",
+	} {
+		if got := endingOf(native.Exit{Code: panicCode}, output).mark; got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
+// An error of the disk explains the end of the process that gets it.
+func TestExcusedEnds(t *testing.T) {
+	for _, c := range []struct{ mistake, key, lines, exemption string }{
+		{"stop-at-error", "gives_up = ['stops its work']", "no-space n1 #4 = after 0 for 100ms", "exit-on-full-disk"},
+		// The sync fails when its process is dead, so the next process gets the error.
+		{"sync-old", "", "slow-sync n1 #4 = 600ms\nsync-fails n1 #4 = yes\ncrash-at n1 #0 = at 600ms for 600ms", "exit-on-disk-error"},
+	} {
+		r := play(t, systemOf(t, c.mistake, "#server", c.key), c.lines)
+		if r.ends(t, "", ""); !slices.Contains(r.exemptions(), c.exemption) {
+			t.Errorf("%s: exemptions %v", c.mistake, r.exemptions())
+		}
+	}
+}
+
+// A server that is damaged before it is ever ready owes nothing. The clients start without it. If other servers
+// wait for it, nothing can be judged.
+func TestDamageBeforeTheFirstReadiness(t *testing.T) {
+	const damage = "damage n2 #0 = at 100ms for 100ms rot 0 10 01"
+	r := play(t, systemOf(t, "marker slow-start"), damage)
+	r.wrote(t, "n2", "the marker is damaged")
+	if r.ends(t, "", ""); !slices.Contains(r.exemptions(), "damaged-server") {
+		t.Errorf("exemptions %v", r.exemptions())
+	}
+	const joiner = "[[server]]\nname = 'joiner'\npackage = '.'\nafter = 'server'"
+	if r = play(t, systemOf(t, "marker slow-start", "#server", joiner), damage); r.Verdict != scenarios.Inconclusive {
+		t.Errorf("verdict %v, violations %v", r.Verdict, r.Violations)
+	}
+}
+
+func TestTooManyKeysAreNoViolation(t *testing.T) {
+	s := systemOf(t, "")
+	cat := catalogueOf(t, s)
+	file, err := cat.ParseSeedFile("test.seed", []byte(strings.Replace(seedFile(s, 100*ms), "keys = 2", "keys = 1000", 1)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := scenarios.NewRunner(cat).Run(file.Case, scenarios.RunOptions{})
+	if err != nil || r.Verdict != scenarios.Inconclusive || !strings.Contains(r.Undecided, "raise recovery") {
+		t.Errorf("error %v, result %+v", err, r)
+	}
+}
+
+// The limit of work is one of virtual time, so the run ends at the same step each time. Answers renew it.
+func TestBusyWithoutAnswers(t *testing.T) {
+	play(t, systemOf(t, "", "#faults", "work = '3ms'")).ends(t, "", "")
+	s := systemOf(t, "churn", "#faults", "work = '20ms'")
+	r := play(t, s, restart)
+	r.ends(t, "BOUND/busy-without-answers", "worked for 20ms of virtual time, and no client got an answer meanwhile; n1 did 9")
+	if again := play(t, s, restart); again.Digest != r.Digest || time.Duration(r.Virtual) > 650*ms {
+		t.Errorf("the run ends at %v, with the digests %x and %x", r.Virtual, r.Digest, again.Digest)
+	}
+	if stack := r.first(t, "n1", kind.Waits, "works").Str("stack"); !strings.Contains(stack, "main.afterRestart") {
+		t.Errorf("the stacks lack the loop: %s", stack)
+	}
+}
+
+func TestJudgeRunsAfterAStandstill(t *testing.T) {
+	for _, c := range []struct{ mistake, key, first string }{
+		{"hang", "", "LIVE/no-progress"}, {"hang", "ready = { port = 7000 }", "LIVE/server-not-ready"},
+		{"churn", "", "BOUND/busy-without-answers"}, {"hoard", "", "CRASH/program-too-large"},
+	} {
+		s := systemOf(t, c.mistake, "ready = { port = 7000 }", c.key, `["client"]`, `["client", "judge-rejects"]`, "#faults", "work = '20ms'")
+		r := play(t, s, restart)
+		if len(r.Violations) != 2 || r.Violations[0].Signature() != c.first || !strings.Contains(r.Violations[1].Detail, "dislikes get") {
+			t.Errorf("%s: violations %v, want %s and that of the judge", c.mistake, r.Violations, c.first)
+		}
+	}
+}
+
+func TestSupervisor(t *testing.T) {
+	for key, want := range map[string]time.Duration{"restart = true": 800 * ms, "restart = false": 1500 * ms} {
+		starts := play(t, systemOf(t, "exit-once", "#server", "may_exit = true\n"+key), restart).events("n1", kind.Started, "")
+		if len(starts) != 3 || time.Duration(starts[2].At) < want || time.Duration(starts[2].At) > want+50*ms {
+			t.Errorf("%s: starts %+v, want the third at %v", key, starts, want)
+		}
+	}
+	r := play(t, systemOf(t, "ignore-term"), "term-at n1 #0 = at 200ms for 100ms")
+	r.ends(t, "", "")
+	if at := time.Duration(r.first(t, "n1", kindSignalled, "SIGKILL").At); at != 1200*ms {
+		t.Errorf("the kill comes at %v", at)
+	}
+}
+
+// Panics, limits and standstills show where the program is.
+func TestStacks(t *testing.T) {
+	for _, c := range []struct{ mistake, signature, kind string }{
+		{"panic", "CRASH/program-ended", kind.Panicked}, {"spin", "CRASH/program-busy", kind.Panicked},
+		{"hoard", "CRASH/program-too-large", kind.Panicked}, {"hang", "LIVE/server-not-ready", kind.Waits},
+	} {
+		s := systemOf(t, c.mistake)
+		if c.mistake == "spin" {
+			s.patience = time.Second
+		}
+		r := play(t, s, restart)
+		if r.ends(t, c.signature, ""); c.kind == kind.Panicked {
+			r.ends(t, c.signature, "in main.afterRestart (main.go:")
+		}
+		all := r.events("n1", c.kind, "")
+		if len(all) == 0 || !strings.Contains(all[len(all)-1].Str("stack"), "main.afterRestart") {
+			t.Errorf("%s: %+v", c.mistake, all)
+		}
+	}
+}
+
+func TestClientThatEnds(t *testing.T) {
+	play(t, systemOf(t, "", `["client"]`, `["client", "panic"]`)).ends(t, "CRASH/client-ended", "c1: the program ended with exit code 2: panic: the client gives up")
+}
+
+func TestPanicOfTheJudgeIsNoViolation(t *testing.T) {
+	_, err := tryRun(t, systemOf(t, "", `["client"]`, `["client", "judge-panics"]`))
+	if err == nil || !strings.Contains(err.Error(), "Client.Judge gave no verdict: the program ended with exit code 2: panic: the judge gives up, in main.") {
+		t.Errorf("%v", err)
+	}
+}
+
+func TestJudgeAtALimitIsInconclusive(t *testing.T) {
+	for mistake, amount := range map[string]string{"judge-spins": "1s of real CPU time", "judge-hoards": "MiB of memory"} {
+		s := systemOf(t, "", `["client"]`, `["client", "`+mistake+`"]`)
+		if mistake == "judge-spins" {
+			s.patience = time.Second
+		}
+		if r := play(t, s); r.Verdict != scenarios.Inconclusive || !strings.Contains(r.Undecided, amount) || !strings.Contains(r.Undecided, "NoEffect") {
+			t.Errorf("%s: verdict %v, undecided %q", mistake, r.Verdict, r.Undecided)
+		}
+	}
+}
+
+func TestWrongReadyKey(t *testing.T) {
+	for _, key := range []string{"port = 7001", `log = "listens"`} {
+		play(t, systemOf(t, "", "port = 7000", key)).ends(t, "LIVE/server-not-ready", "ready = { "+key+" } of cluster.toml. It listens at port 7000")
+	}
+}
+
+func TestExitQuotesTheError(t *testing.T) {
+	const zap = `{"level":"fatal","ts":"1","msg":"no commit","error":"bad","stacktrace":"main.main"}`
+	if got := endingOf(native.Exit{Code: 1}, zap).reason; got != `exit code 1: fatal: no commit error="bad"` {
+		t.Error(got)
+	}
+	const usage = "\nUsage of server:\n  -peer string\n    \taddress of the backup\n"
+	for _, c := range []struct{ before, want, after string }{
+		{"", "flag provided but not defined: -per", usage},
+		{"", `invalid value "x" for flag -n: parse error`, "\nserver [flags]\nSee the manual.\n"},
+		{"", "Error: unknown flag: --per", "\nRun 'server --help' for usage.\n"},
+		{"starts\n", "-peer is missing", "\n" + usage},
+		{"", "Usage: server [flags]", "\n  -peer string\n"},
+		{"starts" + usage, "-peer is missing", "\n"},
+		{"starts\nUsage of the disk: 99%\n", "no space", "\n"},
+	} {
+		if got := endingOf(native.Exit{Code: 2}, c.before+c.want+c.after).reason; got != "exit code 2: "+c.want {
+			t.Errorf("%q, want %q", got, c.want)
+		}
+	}
+}
+
+// Without the key ready, only the clients notice a server that hangs.
+func TestStandstill(t *testing.T) {
+	r := play(t, systemOf(t, "hang", "ready = { port = 7000 }", ""), restart)
+	r.ends(t, "LIVE/no-progress", "connection refused")
+}
+
+func TestUnsupportedIsNoViolation(t *testing.T) {
+	_, err := tryRun(t, systemOf(t, "exec"), restart)
+	if !errors.As(err, new(*native.UnsupportedError)) || !strings.Contains(err.Error(), "n1") {
+		t.Errorf("%v", err)
+	}
+}
+
+func TestConformance(t *testing.T) {
+	s := systemOf(t, "panic")
+	conformance.Check(t, catalogueOf(t, s), conformance.Failure{
+		Seed: seedFile(s, 500*ms, "setting size = 4", "schedule n1 t1 = 5", "crash-at n1 #0 = at 300ms for 150ms"),
+		Rule: "CRASH/program-ended", Decides: "crash-at",
+		Needs:         []string{"n1 crashes", "The setting size is 5, and not 1.", "n1 lets its goroutines take turns"},
+		Lines:         shrink.Size{Faults: 1, Timings: 1, Settings: 1},
+		WithoutEffect: true,
+		Foreign:       []string{"LC/missing-commitment", "cluster.pre_vote", "faults.members"},
+	})
+}
+
+// A logger names the error of a panic long before the runtime writes the panic. Another line with the error explains nothing.
+func TestPanicWithAnEarlierError(t *testing.T) {
+	rest := strings.Repeat("stops a part\n", 500) + "panic: cannot save\n\ngoroutine 1 [running]:\nmain.save()\n\t/src/a.go:4 +0x1\n"
+	for line, want := range map[string]bool{"cannot save: no space left\n": true, "cannot rotate: no space left\n": false} {
+		if got := strings.Contains(endingOf(native.Exit{Code: panicCode}, line+rest).lastLines, "no space left"); got != want {
+			t.Errorf("after %q, the panic names the error: %v", line, got)
+		}
+		again := strings.Replace(rest, "cannot save", "cannot save [recovered, repanicked]", 1)
+		if got := strings.Contains(endingOf(native.Exit{Code: panicCode}, line+again).lastLines, "no space left"); got != want {
+			t.Errorf("after %q, the repeated panic names the error: %v", line, got)
+		}
+	}
+}

@@ -1,0 +1,217 @@
+package cluster
+
+// Which faults are legal, and why a server must survive them. Package faults has those of links, clocks,
+// kills and power losses, and package sim/disk those of disks.
+//
+// SIGTERM. An operator may stop a server at any time. The server may do what it likes until it exits,
+// and must start again from what it leaves. A supervisor kills it if it takes too long.
+//
+// Pauses. A process stands still while its machine goes on: the kernel accepts connections and
+// acknowledges data. A suspended machine does nothing, and its clocks stand still.
+//
+// Upgrades. An operator replaces the build of one server after the other, and waits until each is ready
+// again. So both builds must work together, and read each other's files.
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/faults"
+	"raftsim/internal/kind"
+	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/workload"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// Disturb implements sim.World.
+func (w *world) Disturb(d sim.Disturbance) {
+	if w.config.Narrator != nil {
+		w.tell(0, "%s", w.stage.Vocabulary.Line(d))
+	}
+	w.strike(d)
+}
+
+func (w *world) strike(d sim.Disturbance) {
+	w.disturbed[d.Key.Purpose()] = true
+	switch down := time.Duration(d.Value.For); d.Key.Purpose() {
+	case purposeGoroutine: // it has begun in the turn of the server
+	case purposeAimed, purposeAtSend:
+		w.strikeAimed(d)
+	case purposeTermAt:
+		n := w.node(d.Key.Subject().A)
+		n.terminate(down)
+		n.setAlarm()
+	case purposeReset:
+		w.node(d.Key.Subject().A).reset(d.Value.N)
+	case purposeWallStep:
+		w.node(d.Key.Subject().A).booted += d.Value.N
+	case purposeUpgrade:
+		w.rolling.active, w.rolling.down, w.rolling.build = true, down, 0
+		if d.Value.N == upgradeForward {
+			w.rolling.build = 1
+		}
+		w.roll()
+	case faults.PurposePause, faults.PurposeSuspend, faults.PurposeIsolate, faults.PurposeStall, faults.PurposeCrashAt, faults.PurposePowerAt:
+		w.returns = append(w.returns, workload.Turn{At: w.stage.Kernel.Now().Add(down), Server: d.Key.Subject().A})
+		fallthrough
+	default:
+		w.stage.Engine.Disturb(d)
+	}
+}
+
+// nextTurn implements workload.Config.NextTurn.
+func (w *world) nextTurn() workload.Turn {
+	k := &w.stage.Kernel
+	next := workload.Turn{At: k.NextDisturbance()}
+	if s := w.sends.waiting; len(s) > 0 && sim.Time(s[0].Value.At) > k.Now() {
+		next.At = min(next.At, sim.Time(s[0].Value.At))
+	}
+	w.returns = slices.DeleteFunc(w.returns, func(t workload.Turn) bool { return t.At <= k.Now() })
+	for _, t := range w.returns {
+		if t.At < next.At {
+			next = t
+		}
+	}
+	return next
+}
+
+// The methods below implement faults.World, together with stage.Links and faults.Basic.
+
+func (w *world) Up(id sim.ProcID) bool { return w.node(id).up() }
+
+func (w *world) Leader() sim.ProcID { return w.leader }
+
+func (w *world) Members() (voters, learners faults.Side) { return w.members(), 0 }
+
+func (w *world) Unblock(from, to sim.ProcID) {
+	w.Links.Unblock(from, to)
+	w.node(to).recovers(recoveryHeal)
+}
+
+func (w *world) Crash(id sim.ProcID, down time.Duration) { w.node(id).kill(stage.Crashed, down) }
+
+func (w *world) PowerLoss(id sim.ProcID, down time.Duration) { w.node(id).kill(stage.PowerLost, down) }
+
+func (w *world) Pause(id sim.ProcID) {
+	n := w.node(id)
+	if n.held++; n.held == 1 {
+		w.note(id, kind.Paused, "stands still")
+	}
+}
+
+func (w *world) Resume(id sim.ProcID) {
+	n := w.node(id)
+	if n.held--; n.held == 0 {
+		w.note(id, kind.Resumed, "goes on")
+		n.recovers(recoveryResume)
+		n.wake()
+	}
+}
+
+func (w *world) Suspend(id sim.ProcID) {
+	n := w.node(id)
+	n.clock.Stop(w.stage.Kernel.Now())
+	n.Pause()
+}
+
+func (w *world) Wake(id sim.ProcID) {
+	n := w.node(id)
+	n.clock.Start(w.stage.Kernel.Now())
+	n.Resume()
+	n.wake()
+}
+
+func (w *world) SetClockRate(id sim.ProcID, ppm int64) {
+	n := w.node(id)
+	n.clock.SetRate(w.stage.Kernel.Now(), ppm)
+	n.setAlarm()
+}
+
+func (w *world) StepClock(id sim.ProcID, by time.Duration) {
+	n := w.node(id)
+	n.clock.Step(w.stage.Kernel.Now(), int64(by))
+	n.setAlarm()
+}
+
+func (w *world) StallDisk(id sim.ProcID, d time.Duration) {
+	w.node(id).Disk.Stall(w.stage.Kernel.Now().Add(d))
+}
+
+func (w *world) FailReads(id sim.ProcID, what faults.ReadErrors, length time.Duration) bool {
+	return stage.FailReads(w.node(id).Disk, what, w.stage.Kernel.Now().Add(length))
+}
+
+// survives lets a fault strike a server at a moment, and reports whether its process goes on.
+func (n *node) survives(m moment) bool {
+	w := n.world
+	if !n.up() || n.isClient() || w.stopped || n.Death != stage.Alive {
+		return true // what a dying process has stored in mapped files reaches them
+	}
+	w.counts.moments[m]++
+	if !n.Survive(uint8(m), n.lives) {
+		if n.Death == stage.PowerLost {
+			n.sockets.PowerLost()
+		}
+		return false
+	}
+	if fates := &w.stage.Fates; fates.Active(purposeTerm) {
+		key := w.terms.Next(1, sim.Subject{A: n.Proc, Kind: uint8(m), Epoch: n.lives}).WithPurpose(purposeTerm)
+		if v := fates.Ask(key, w.stage.Kernel.Now(), 0); !v.Calm() {
+			n.terminate(time.Duration(v.For))
+		}
+	}
+	return true
+}
+
+// terminate sends SIGTERM. The server starts again the given time after its exit.
+func (n *node) terminate(down time.Duration) {
+	w := n.world
+	if !n.up() || n.life.stopping {
+		return
+	}
+	w.counts.terms++
+	n.life.stopping, n.life.down, n.life.ready = true, down, false
+	w.note(n.Proc, kindSignalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
+	n.life.process.Signal(native.SIGTERM)
+	k := &w.stage.Kernel
+	k.ScheduleTimer(sim.Event{At: k.Now().Add(w.file.grace()), To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})
+}
+
+// grace returns the time from SIGTERM to the kill. It leaves most of the recovery to the next start.
+func (f *File) grace() time.Duration { return min(10*f.timeout, f.recovery/3) }
+
+// rolling is an upgrade or a rollback that is under way.
+type rolling struct {
+	active bool
+	build  int
+	down   time.Duration
+	last   *node // it got the build last, and the next server waits until it is ready
+}
+
+// roll gives the build to the next server, if the one before is ready.
+func (w *world) roll() {
+	r := &w.rolling
+	if !r.active || r.last != nil && !r.last.retired && !(r.last.up() && r.last.life.ready) {
+		return
+	}
+	at := slices.IndexFunc(w.servers(), func(n *node) bool { return len(n.role.builds) > 1 && n.build != r.build })
+	if r.active = at >= 0; !r.active {
+		return
+	}
+	n := w.nodes[at]
+	n.build, r.last = r.build, n
+	w.counts.upgrades++
+	w.note(n.Proc, kindUpgraded, fmt.Sprintf("gets %s for its next start", buildWords(n.build)), "build", n.build+1, "mark", 1)
+	if n.retired {
+		w.roll()
+		return
+	}
+	n.terminate(r.down)
+	n.setAlarm()
+}
+
+func buildWords(build int) string {
+	return [...]string{"its first build", "the build of the upgrade"}[build]
+}

@@ -1,0 +1,337 @@
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/workload"
+	"raftsim/scenarios"
+)
+
+// FileName is the usual name of a File.
+const FileName = "cluster.toml"
+
+// fileVersion is the version of the format. New keys do not change it.
+const fileVersion = 1
+
+// File is the content of a cluster.toml.
+type File struct {
+	name             string
+	servers, clients []*role   // one for each process, with the usual number of servers
+	lineups          [][]*role // like servers, for each number in the list of the key count
+	roles            []*role
+	settings         []setting
+	// timeout is the unit of the lengths of faults. They strike within window, and clients must have
+	// answers within recovery after that.
+	timeout, window, recovery time.Duration
+	work                      time.Duration // see limitWork
+	survives                  []string      // names of families
+	disk                      files.Model
+	plan                      *workload.Plan
+	choices                   Choices
+}
+
+// role is one kind of process.
+type role struct {
+	name       string
+	line       int
+	builds     []native.Source // the first one, and that of an upgrade
+	args       []string
+	env, files []pair
+	after      *role // nil: it waits for no other kind
+	readyPort  uint16
+	readyLog   string
+	leadsLog   string
+	givesUp    []string // parts of lines that count as an exit
+	restart    bool
+	mayExit    bool
+	exitsWith  []string // parts of lines that excuse an exit
+}
+
+type pair struct{ key, value string }
+
+// maxServers and maxClients are what a faults.Side can hold.
+const (
+	maxServers = 31
+	maxClients = 30
+)
+
+// Load reads a cluster.toml, or that of a folder. Its error is a *scenarios.FileError.
+func Load(name string) (*File, error) {
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		name = filepath.Join(name, FileName)
+	}
+	data, err := os.ReadFile(name)
+	var reason *fs.PathError
+	if errors.As(err, &reason) {
+		return nil, &scenarios.FileError{File: name, Problem: fmt.Sprintf("%v: `simrun-hosted init cluster` writes a %s", reason.Err, FileName)}
+	}
+	return parse(name, data)
+}
+
+func parse(name string, data []byte) (*File, error) {
+	t, err := parseTables(name, data)
+	if err != nil {
+		return nil, err
+	}
+	if v := t.number("version", 0, 1, 1<<30); v > fileVersion {
+		t.fail("version", "%d is from a newer simrun-hosted: this one reads version = %d", v, fileVersion)
+	}
+	t.allow("version", "server", "client", "settings", "faults", "disk", "workload")
+	if !t.has("version") {
+		t.failAt(1, "the file must begin with version = %d", fileVersion)
+	}
+	f := &File{name: name}
+	f.readSettings(t.table("settings"))
+	f.lineups = f.readRoles(t, "server", maxServers)
+	f.servers, f.clients = f.lineups[0], f.readRoles(t, "client", maxClients)[0]
+	f.readFaults(t.table("faults"))
+	disk := t.table("disk")
+	if disk.allow("model"); disk.word("model", "posix", "ext4") == "ext4" {
+		f.disk = files.Ext4
+	}
+	f.readWorkload(t.table("workload"), t.tables("client"))
+	if t.err != nil {
+		return nil, t.err
+	}
+	return f, nil
+}
+
+func (f *File) readRole(t table, word string) *role {
+	keys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
+	if word == "server" {
+		keys = append(keys, "ready", "leads", "restart", "may_exit", "gives_up", "upgrade", "module", "require")
+	} else {
+		keys = append(keys, "operations", "final", "pause")
+	}
+	t.allow(keys...)
+	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true)}
+	r.readMayExit(t)
+	if f.role(r.name) != nil {
+		t.fail("name", "%q is the name of an earlier table: give each kind its own name", r.name)
+	}
+	r.builds = []native.Source{f.readSource(t, native.Source{Dir: filepath.Dir(f.name)})}
+	if r.builds[0].Package == "" {
+		t.fail("package", `must name a main package, like "./cmd/node"`)
+	}
+	if upgrade := t.table("upgrade"); t.has("upgrade") {
+		if upgrade.allow("package", "dir", "version", "tags"); len(upgrade.values) == 0 {
+			t.fail("upgrade", `must name another build, like { version = "v1.2.3" }`)
+		}
+		r.builds = append(r.builds, f.readSource(upgrade, r.builds[0]))
+	}
+	if after := t.text("after", ""); t.has("after") {
+		if r.after = f.role(after); r.after == nil && word == "server" {
+			t.fail("after", "%q: must be the name of an earlier table of servers", after)
+		} else if r.after == nil {
+			t.fail("after", "%q: must be the name of an earlier table", after)
+		}
+	}
+	ready, leads := t.table("ready"), t.table("leads")
+	ready.allow("port", "log")
+	leads.allow("log")
+	r.readyPort, r.readyLog, r.leadsLog = uint16(ready.number("port", 0, 1, 65535)), ready.text("log", ""), leads.text("log", "")
+	if t.has("ready") && r.readyPort == 0 && r.readyLog == "" {
+		t.fail("ready", `must be like { port = 7000 } or { log = "part of a line" }`)
+	} else if t.has("leads") && r.leadsLog == "" {
+		t.fail("leads", `must be like { log = "became leader" }`)
+	}
+	if r.givesUp = t.list("gives_up"); slices.ContainsFunc(r.givesUp, func(part string) bool { return strings.TrimSpace(part) == "" }) {
+		t.fail("gives_up", `must list parts of lines, like ["disk has failed"]`)
+	}
+	checkParts(ready, "log", r.readyLog)
+	checkParts(leads, "log", r.leadsLog)
+	checkParts(t, "gives_up", r.givesUp...)
+	f.checkTexts(t, "args", r.args...)
+	r.env = f.readPairs(t.table("env"), "a name without =", func(name string) bool { return name != "" && !strings.ContainsAny(name, "=\x00") })
+	r.files = f.readPairs(t.table("files"), `the whole path of a file, like "/etc/node.conf"`, func(name string) bool {
+		return path.IsAbs(name) && path.Clean(name) == name && name != "/"
+	})
+	for _, file := range r.files {
+		for _, other := range slices.Concat(machineFiles(), r.files) {
+			if strings.HasPrefix(other.key, file.key+"/") {
+				t.table("files").fail(file.key, "is a folder, because the machine has %s: name a file", other.key)
+			} else if !strings.HasSuffix(other.key, "/") && strings.HasPrefix(file.key, other.key+"/") {
+				t.table("files").fail(file.key, "%s is a file: name a path in a folder", other.key)
+			}
+		}
+	}
+	return r
+}
+
+func (r *role) readMayExit(t table) {
+	const want = `true, false, or a list of parts of lines, like ["cannot reach a peer"]`
+	if _, isList := t.value("may_exit").([]any); !isList {
+		r.mayExit = typed(t, "may_exit", false, want)
+	} else if r.exitsWith = t.list("may_exit"); slices.ContainsFunc(r.exitsWith, func(part string) bool { return strings.TrimSpace(part) == "" }) {
+		t.fail("may_exit", "must be %s", want)
+	}
+	checkParts(t, "may_exit", r.exitsWith...)
+}
+
+// checkParts refuses parts of log lines that no line can have.
+func checkParts(t table, key string, parts ...string) {
+	if strings.ContainsAny(strings.Join(parts, ""), "\r\n") {
+		t.fail(key, "must be a part of one line, without a line end")
+	}
+}
+
+func (f *File) role(name string) *role {
+	if at := slices.IndexFunc(f.roles, func(r *role) bool { return strings.EqualFold(r.name, name) }); at >= 0 {
+		return f.roles[at]
+	}
+	return nil
+}
+
+// readSource returns s with the keys that a table has.
+func (f *File) readSource(t table, s native.Source) native.Source {
+	s.Package, s.Version = strings.TrimSpace(t.text("package", s.Package)), strings.TrimSpace(t.text("version", s.Version))
+	readModules(t, &s)
+	if t.has("tags") {
+		s.Tags = t.list("tags")
+	}
+	if dir := t.text("dir", ""); dir != "" {
+		if s.Dir = dir; !filepath.IsAbs(dir) {
+			s.Dir = filepath.Join(filepath.Dir(f.name), dir)
+		}
+	}
+	if strings.HasPrefix(s.Package, "-") || strings.Contains(s.Package, "@") {
+		t.fail("package", `must be a folder or an import path; a version has its own key, like version = "v1.2.3"`)
+	} else if s.Version != "" && s.Module == "" && strings.HasPrefix(s.Package, ".") {
+		t.fail("version", `needs an import path as the package, or the key module; a folder has no versions`)
+	}
+	return s
+}
+
+func (f *File) readPairs(t table, want string, valid func(key string) bool) (all []pair) {
+	for _, key := range t.keys() {
+		value, ok := scalar(t.values[key])
+		if !valid(key) {
+			t.fail(key, "the key must be %s", want)
+		} else if !ok {
+			t.fail(key, "must be text in quotes")
+		}
+		f.checkTexts(t, key, value)
+		all = append(all, pair{key, value})
+	}
+	return all
+}
+
+// checkTexts refuses wrong placeholders, so that no run meets one.
+func (f *File) checkTexts(t table, key string, texts ...string) {
+	trial := f.trialPlace()
+	for _, text := range texts {
+		if strings.Contains(text, "\x00") && !strings.HasSuffix(t.path, ".files.") {
+			t.fail(key, "must not have a zero byte")
+		}
+		for part := range strings.Lines(text) {
+			if _, err := trial.expand(text); err == nil {
+				break
+			} else if _, here := trial.expand(part); here != nil {
+				line := t.find(t.lineOf(key), func(line string) bool { return strings.Contains(line, strings.TrimSpace(part)) })
+				t.failAt(line, "%s%s: %v", t.path, key, err)
+			}
+		}
+	}
+}
+
+func (f *File) trialPlace() place {
+	return place{proc: 1, servers: 1, settings: f.settings, values: make([]string, len(f.settings))}
+}
+
+var settingName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
+
+// maxSettings is the number of kinds that a key can have.
+const maxSettings = 255
+
+func (f *File) readSettings(all table) {
+	for _, name := range all.keys() {
+		t := all.table(name)
+		t.allow("values", "min", "max")
+		s := setting{name: strings.ToLower(name), values: t.list("values"), low: t.number("min", 0, 0, 1<<40)}
+		s.high = t.number("max", s.low, s.low, 1<<40)
+		switch {
+		case !settingName.MatchString(s.name):
+			all.fail(name, "a name has letters, digits, _ and -, and begins with a letter")
+		case (len(s.values) > 0) == t.has("max") || t.has("min") != t.has("max"):
+			all.fail(name, `must be like { values = ["a", "b"] } or { min = 1, max = 100 }`)
+		case slices.ContainsFunc(f.settings, func(other setting) bool { return other.word() == s.word() }):
+			all.fail(name, "another setting has this name: rename one")
+		case len(f.settings) == maxSettings:
+			all.fail(name, "there may be at most %d settings", maxSettings)
+		}
+		f.settings = append(f.settings, s)
+	}
+}
+
+func (f *File) readFaults(t table) {
+	t.allow("timeout", "window", "recovery", "work", "survives", "except")
+	f.timeout = t.duration("timeout", time.Second, time.Millisecond, 5*time.Minute)
+	f.window = t.duration("window", 10*f.timeout, time.Millisecond, 10*time.Hour)
+	f.recovery = t.duration("recovery", max(30*f.timeout, 2*time.Second), 2*time.Second, 10_000*time.Second)
+	f.work = t.duration("work", time.Second, time.Millisecond, 10*time.Hour)
+	known := familyNames()
+	named := func(key string) (names []string) {
+		for _, name := range t.list(key) {
+			if name = strings.ToLower(strings.TrimSpace(name)); !slices.Contains(known, name) {
+				t.fail(key, "%q is unknown: the faults are %s", name, strings.Join(known, ", "))
+			}
+			names = append(names, name)
+		}
+		return names
+	}
+	if f.survives = named("survives"); !t.has("survives") {
+		f.survives = familyNames()
+	}
+	except := named("except")
+	f.survives = slices.DeleteFunc(f.survives, func(name string) bool { return slices.Contains(except, name) })
+}
+
+func (f *File) readWorkload(t table, clients []table) {
+	t.allow("model", "operations", "unjudged", "always", "seldom", "final", "keys", "pause", "timeout", "milestones", "ignored_assertions")
+	weights := func(t table) (all map[string]int) {
+		if t.values != nil {
+			all = make(map[string]int)
+		}
+		for _, name := range t.keys() {
+			all[name] = int(t.number(name, 1, 1, 1_000_000))
+		}
+		return all
+	}
+	var kinds []workload.ClientSettings
+	for _, c := range clients {
+		kinds = append(kinds, workload.ClientSettings{
+			Count: readCounts(c, "client", maxClients)[0], Operations: c.list("operations"), Final: c.list("final"), Pause: c.duration("pause", 0, time.Millisecond, time.Hour),
+		})
+		if c.has("operations") && len(c.list("operations")) == 0 {
+			c.fail("operations", `must name operations, like ["add-member"]; without the key, these clients do all that no table names`)
+		}
+	}
+	var err error
+	f.plan, err = workload.Settings{
+		Model: t.text("model", ""), Operations: weights(t.table("operations")), Unjudged: weights(t.table("unjudged")), Final: t.list("final"),
+		Keys: int(t.number("keys", 0, 1, 1000)), Pause: t.duration("pause", 0, time.Millisecond, time.Hour), Timeout: t.duration("timeout", 0, time.Millisecond, 30*time.Minute),
+		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"), Always: t.list("always"), Seldom: t.list("seldom"), Clients: kinds,
+	}.Plan()
+	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
+		if wrong.Client > 0 {
+			t = clients[wrong.Client-1]
+		}
+		t.failAt(t.lineOf(wrong.Key), "%v", err)
+	}
+}
+
+// upgrades reports whether a server has a second build.
+func (f *File) upgrades() bool {
+	return slices.ContainsFunc(f.roles, func(r *role) bool { return len(r.builds) > 1 })
+}

@@ -1,0 +1,351 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"time"
+
+	"raftsim/internal/kind"
+	"raftsim/internal/localclock"
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/workload"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// node is the machine of a server or a client.
+type node struct {
+	stage.Machine
+	world     *world
+	role      *role
+	files     *files.FS
+	sockets   *sockets.Stack
+	clock     localclock.Clock
+	booted    int64 // the wall clock less the monotonic one
+	life      *life // nil while its process is down
+	lives     uint64
+	build     int           // the position in role.builds of what it starts next
+	installed int           // the build for which its files are written
+	worked    time.Duration // since the last answer to a client; see limitWork
+	held      int           // pauses of its process; Machine counts the suspensions
+	frozen    freeze
+	heard     sim.Time // when its last packet has arrived
+
+	retired     bool     // see operator.go
+	furtherArgs []string // from its last replacement
+	oldDamage   uint64   // the damaged reads of the disks that were replaced
+
+	begun    bool // its turn to start has come
+	wasReady bool
+	noted    state
+}
+
+// life is one process of a node.
+type life struct {
+	process  *native.Process
+	output   output
+	ready    bool
+	logReady bool          // it has written the line of role.readyLog
+	stopping bool          // it has got SIGTERM
+	down     time.Duration // with stopping: from its exit to the next start
+	gaveUp   string        // its line with a part from role.givesUp
+	trouble  diskTrouble
+	stalled  []stalled // only in a run that is recorded or told
+}
+
+const (
+	eventSockets   = stage.FirstProtocolEvent + iota
+	eventGraceOver // the payload is the life
+)
+
+// A run begins at 2027-01-01 00:00 UTC, on machines that have been up for an hour. No two wall clocks agree to the
+// nanosecond: programs that seed their election timeouts with the time would otherwise split every vote.
+const (
+	apart  = int64(101 * time.Nanosecond)
+	uptime = int64(time.Hour)
+	booted = 1_798_761_600*int64(time.Second) - uptime
+)
+
+func (w *world) addNode(id sim.ProcID) {
+	n := &node{world: w, role: w.file.roleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: booted + int64(id)*apart}
+	n.Machine.Reset(&w.stage, id, w.config.Disk)
+	n.files = files.New(files.Config{
+		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(moment(op)) },
+	})
+	n.sockets = sockets.New(sockets.Config{
+		Run: &w.stage, Proc: id, Address: addressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
+	})
+	w.stage.Host(id, n)
+	w.nodes = append(w.nodes, n)
+}
+
+func (n *node) up() bool { return n.life != nil }
+
+func (n *node) isClient() bool { return n.Proc > stage.ClientBase }
+
+// now returns the time on the monotonic clock of the machine.
+func (n *node) now() int64 { return n.clock.Shows(n.world.stage.Kernel.Now()) }
+
+// expand replaces placeholders. Load and NewSystem have checked them.
+func (n *node) expand(text string) string {
+	w := n.world
+	text, err := place{n.Proc, w.config.Servers, w.file.settings, w.values, n.release()}.expand(text)
+	if err != nil {
+		w.fail(n.Proc, err)
+	}
+	return text
+}
+
+// machineFiles returns the names that install writes. That of a folder ends with a slash.
+func machineFiles() []pair {
+	return []pair{{key: "/data/"}, {key: "/root/"}, {key: "/tmp/"}, {key: "/etc/hosts"}, {key: "/etc/passwd"}, {key: "/etc/group"}}
+}
+
+// install writes the files that the machine has before the run.
+func (n *node) install() {
+	hosts := "127.0.0.1 localhost\n"
+	for _, other := range n.world.nodes {
+		hosts += fmt.Sprintf("%v %s\n", addressOf(other.Proc), stage.NameOf(other.Proc))
+	}
+	put := func(name, content string, mode uint32) {
+		if errno := n.files.Put(name, []byte(content), mode); errno != 0 {
+			n.world.fail(n.Proc, fmt.Errorf("the file %s cannot be written: %v", name, errno))
+		}
+	}
+	put("/data/", "", 0o700)
+	put("/root/", "", 0o700)
+	put("/tmp/", "", 0o1777)
+	put("/etc/hosts", hosts, 0o644)
+	put("/etc/passwd", "root:x:0:0::/root:\n", 0o644)
+	put("/etc/group", "root:x:0:\n", 0o644)
+	n.installed = n.build
+	for _, f := range n.role.files {
+		put(f.key, n.expand(f.value), 0o600)
+	}
+}
+
+// Deliver implements sim.Process.
+func (n *node) Deliver(ev sim.Event) {
+	if n.Defer(&ev) {
+		return
+	}
+	switch ev.Kind {
+	case stage.EventMessage:
+		if n.holdsBack(ev) {
+			return
+		}
+		n.heard = n.world.stage.Kernel.Now()
+		n.sockets.Arrive(ev.Payload)
+	case eventSockets:
+		n.sockets.Wake()
+	case stage.EventTimer:
+		n.Alarm.Rang(ev.At)
+	case stage.EventSync:
+		n.synced(ev.Payload)
+	case stage.EventRestart:
+		if !n.up() && !n.retired && n.IsNewestRestart(ev) {
+			n.start()
+		}
+	case eventGraceOver:
+		if n.up() && ev.Payload == uint32(n.lives) {
+			n.world.counts.forced++
+			n.world.note(n.Proc, kindSignalled, fmt.Sprintf("gets SIGKILL, because it still runs %v after SIGTERM", n.world.file.grace()), "signal", "SIGKILL", "mark", 1)
+			n.kill(stage.Crashed, n.life.down)
+		}
+	}
+	n.run()
+}
+
+// start starts the program on what the disk holds.
+func (n *node) start() {
+	w := n.world
+	n.lives++
+	text := "starts"
+	if n.lives > 1 {
+		w.counts.Restarts++
+		text = "starts again"
+	}
+	if len(n.role.builds) > 1 {
+		text += ", with " + buildWords(n.build)
+	}
+	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
+	n.renewFiles()
+	n.sockets.PowerOn()
+	l := &life{trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
+	process, err := n.startProcess(l)
+	if err != nil {
+		w.fail(n.Proc, err)
+		return
+	}
+	l.process, n.life = process, l
+	if process.Watch(w.cues.watching); n.lives > 1 {
+		n.recovers(recoveryStart)
+	}
+}
+
+// ask asks the fates about this life.
+func (n *node) ask(p sim.Purpose) int64 {
+	s := &n.world.stage
+	return s.Fates.Ask(sim.MakeKey(p, sim.Subject{A: n.Proc, Epoch: n.lives}), s.Kernel.Now(), 0).N
+}
+
+// serverPatience is the real CPU time that a server may use without a system call. A client has the longer
+// default, because its judge may search.
+const serverPatience = 5 * time.Second
+
+func (n *node) processConfig(l *life) native.Config {
+	w, name := n.world, stage.NameOf(n.Proc)
+	// Each life has other random numbers, also in a calm world. Equal election timeouts would never end.
+	schedule := n.ask(purposeSchedule)
+	random := sim.KeyedWords(uint64(schedule), sim.MakeKey(purposeSchedule, sim.Subject{A: n.Proc, Epoch: n.lives}))
+	c := native.Config{
+		Args: []string{path.Join("/usr/bin", n.role.name)}, Dir: "/data", Hostname: name, Seed: random.Next(), Shuffle: schedule != 0,
+		Files: n.files, Sockets: n.sockets, Digest: w.stage.Kernel.Digest(), Patience: w.system.patience,
+		Clock:   func() (monotonic, wall int64) { now := n.now(); return now, n.booted + now },
+		Output:  func(b []byte) { n.written(l, b) },
+		Devices: func(path string) linux.Description { return w.workload.Open(n.Proc, path) },
+		Alive:   func() bool { return n.Death == stage.Alive },
+	}
+	arguments := n.role.args
+	if !n.isClient() {
+		arguments, c.AtPlace = slices.Concat(arguments, w.system.serverArgs), n.atPlace
+		c.Patience = cmp.Or(c.Patience, serverPatience)
+	}
+	for _, argument := range arguments {
+		if text := n.expand(argument); text != "" || argument == "" {
+			c.Args = append(c.Args, text)
+		}
+	}
+	c.Args = append(c.Args, n.furtherArgs...)
+	for _, variable := range n.role.env { // of two with one name, Go takes the first
+		c.Env = append(c.Env, variable.key+"="+n.expand(variable.value))
+	}
+	c.Env = append(c.Env, "HOME=/root", "HOSTNAME="+name, workload.Env)
+	return c
+}
+
+// run lets the program do what it can.
+func (n *node) run() {
+	w := n.world
+	for n.mayRun() && !w.stage.Ended() && n.life.process.Due() {
+		ahead := n.life.process.Ahead()
+		goesOn := n.life.process.Run()
+		n.worked += n.life.process.Ahead() - ahead
+		n.life.trouble.note(n)
+		switch {
+		case n.Death != stage.Alive:
+			n.bury()
+		case !goesOn:
+			n.exited(n.life.process.Exit())
+		case n.life.gaveUp != "":
+			n.exited(native.Exit{})
+		default:
+			n.checkReady()
+		}
+		w.obey()
+		if w.limitWork(); w.closing {
+			w.finish()
+		}
+	}
+	n.setAlarm()
+}
+
+// mayRun reports whether the process gets turns.
+func (n *node) mayRun() bool {
+	return n.up() && n.held == 0 && !n.Paused() && (!n.world.closing || n.Proc == judgeProc)
+}
+
+// setAlarm wakes the node when its program is due.
+func (n *node) setAlarm() {
+	k := &n.world.stage.Kernel
+	if !n.mayRun() {
+		return
+	}
+	at := k.Now()
+	if p := n.life.process; !p.Due() {
+		at = n.clock.When(at, p.Deadline())
+	}
+	n.Alarm.Set(k, n.Proc, stage.EventTimer, at)
+}
+
+func (n *node) checkReady() {
+	l, r := n.life, n.role
+	if l.ready || l.stopping || r.readyLog != "" && !l.logReady || r.readyPort != 0 && !n.sockets.Listens(r.readyPort) {
+		return
+	}
+	if l.ready, n.wasReady = true, true; n.lives > 1 {
+		n.recovers(recoveryReady)
+	}
+	if r.readyLog != "" || r.readyPort != 0 {
+		n.world.note(n.Proc, kindReady, "is ready", "mark", -1)
+	}
+	n.world.startWaiting()
+	n.world.roll()
+}
+
+// kill ends the process between events.
+func (n *node) kill(cause stage.DeathCause, down time.Duration) {
+	if n.up() {
+		n.Death, n.Downtime = cause, down
+		n.bury()
+	}
+}
+
+// bury ends the process in the way that Death says, and schedules the next start.
+func (n *node) bury() {
+	w, cause := n.world, n.Death
+	n.endLine()
+	n.noteStalled()
+	restarts := true
+	switch cause {
+	case stage.PowerLost:
+		w.counts.PowerLosses++
+		w.tell(n.Proc, "loses power")
+		n.sockets.PowerLost()
+	case stage.Crashed:
+		w.counts.Crashes++
+		w.tell(n.Proc, "is killed")
+	case stage.Removed:
+	default:
+		restarts = !n.GivenUp() && !n.isClient() && (n.role.restart || n.life.stopping || w.faultsEnded)
+	}
+	n.life.process.Kill()
+	n.life = nil
+	n.files.ProcessEnded()
+	n.EndProcess()
+	if w.leader == n.Proc {
+		w.leader = 0
+	}
+	if w.faultsEnded {
+		n.Downtime = min(n.Downtime, w.file.timeout)
+	}
+	if restarts {
+		n.ScheduleRestart(n.Downtime)
+	}
+}
+
+// Fold implements sim.Process.
+func (n *node) Fold(ev sim.Event, d *sim.Digest) {
+	if ev.Kind == stage.EventMessage {
+		n.world.stage.Network.Fold(ev.Payload, d)
+	}
+}
+
+// Describe implements sim.Process.
+func (n *node) Describe(ev sim.Event, dst []byte) []byte {
+	s := &n.world.stage
+	dst = append(s.Vocabulary.AppendProc(dst, n.Proc), ' ')
+	if ev.Kind == stage.EventMessage {
+		return n.AppendRemarks(s.Network.Describe(ev.Payload, dst, s.Vocabulary), ev)
+	}
+	what := [...]string{
+		stage.EventTimer: "timer", stage.EventSync: "sync done", stage.EventRestart: "start", stage.EventLastOperations: "last operations",
+		eventSockets: "timer of connections", eventGraceOver: "end of the time after SIGTERM",
+	}
+	return n.AppendRemarks(append(dst, what[ev.Kind]...), ev)
+}

@@ -1,0 +1,98 @@
+package cluster
+
+// A client can act as the operator of the servers, see simclient/operator.go. These actions are no faults: they
+// follow from its operations, and can also come after the faults.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/faults"
+	"raftsim/internal/servers/workload"
+	"raftsim/scenarios/stage"
+)
+
+// kindOperated is the event of an action of an operator. Values: action, client.
+const kindOperated = "operated"
+
+// obey carries out what a client has asked for in its last turn.
+func (w *world) obey() {
+	for _, o := range w.workload.Orders() {
+		n := w.node(o.Server)
+		note := func(text string) {
+			w.note(n.Proc, kindOperated, fmt.Sprintf(text, stage.NameOf(o.Client)), "action", string(o.Action), "client", stage.NameOf(o.Client), "mark", 1)
+		}
+		switch o.Action {
+		case workload.Retire:
+			note("is retired by %s: it is no member any more")
+			n.retired = true
+			w.noteMembers()
+		case workload.Reinstate:
+			note("is reinstated by %s: it is a member again")
+			if n.retired && !n.up() && !n.GivenUp() {
+				n.ScheduleRestart(0)
+			}
+			n.retired = false
+		case workload.Replace:
+			note("is replaced by %s: it gets an empty disk" + strings.ReplaceAll(argumentWords(o.Args), "%", "%%"))
+			n.replace(o.Args)
+		case workload.Restart:
+			note("is restarted by %s")
+			n.terminate(w.file.timeout / 10)
+			n.setAlarm()
+		}
+		w.roll()
+	}
+}
+
+func argumentWords(args []string) string {
+	if len(args) == 0 {
+		return ""
+	}
+	return ", and the further arguments " + strings.Join(args, " ")
+}
+
+// replace starts the server on an empty disk.
+func (n *node) replace(args []string) {
+	w := n.world
+	n.retired = true // until it has caught up, the others must do without it
+	w.noteMembers()
+	n.kill(stage.Removed, 0)
+	n.Disk.Wipe()
+	n.retired, n.furtherArgs, n.Panics, n.oldDamage = false, args, 0, n.damagedReads()
+	w.counts.replaced++
+	n.ScheduleRestart(0)
+}
+
+// members returns the servers that are not retired.
+func (w *world) members() (ids faults.Side) {
+	for _, n := range w.servers() {
+		if !n.retired {
+			ids |= faults.SideOf(n.Proc)
+		}
+	}
+	return ids
+}
+
+func (w *world) noteMembers() {
+	if now := w.members(); !slices.Contains(w.memberships, now) {
+		w.memberships = append(w.memberships, now)
+	}
+}
+
+// majorityLost reports whether an operator has left so few members at some time that the damaged ones are half
+// of them. The cluster may then stand still for ever.
+func (w *world) majorityLost() bool {
+	return slices.ContainsFunc(w.memberships, func(members faults.Side) bool {
+		var damaged, intact int
+		for _, n := range w.servers() {
+			if members.Has(n.Proc) && n.hasReadDamage() {
+				damaged++
+			} else if members.Has(n.Proc) {
+				intact++
+			}
+		}
+		return damaged > 0 && damaged >= intact
+	})
+}

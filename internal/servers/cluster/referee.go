@@ -1,0 +1,167 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/linux/sockets"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// rules are the demands after the faults: all servers get ready, and all clients get their answers.
+type rules struct{ *world }
+
+// looks is how often the referee looks during the recovery whether all demands are met.
+const looks = 100
+
+// EndFaults implements stage.Rules.
+func (r rules) EndFaults() {
+	if r.closing {
+		return
+	}
+	r.faultsEnded, r.rolling.active = true, false
+	r.tell(0, "all faults end")
+	r.watch(false)
+	r.stage.EndFaults()
+	for _, n := range r.servers() {
+		n.Disk.Full(0, 0)
+		if !n.up() && n.begun && !n.GivenUp() {
+			n.ScheduleRestart(0)
+		}
+	}
+	r.workload.BeginFinal()
+	deadlines := make([]time.Duration, looks)
+	for i := range deadlines {
+		deadlines[i] = r.recovery() * time.Duration(i+1) / looks
+	}
+	r.stage.BeginQuietEnd(deadlines...)
+}
+
+// Deadline implements stage.Rules.
+func (r rules) Deadline(number int) {
+	if r.closing {
+		return
+	}
+	r.startWaiting() // the clients do not wait for a damaged server any longer
+	late := slices.IndexFunc(r.servers(), func(n *node) bool { return n.begun && !(n.up() && n.life.ready) && !n.excused() })
+	if late < 0 && r.workload.Done() {
+		r.stage.End()
+		return
+	}
+	begun := r.nodes[len(r.nodes)-1].begun
+	if late < 0 && !begun { // a server that the supervisor has given up holds up the clients
+		late = slices.IndexFunc(r.servers(), func(n *node) bool { return n.begun && !n.wasReady && !n.hasReadDamage() })
+	}
+	if number < looks {
+		return
+	}
+	r.noteStandstill()
+	if when := fmt.Sprintf("%v after all faults ended", r.recovery()); r.majorityLost() {
+		r.stage.Exempt(checker.ExemptMajorityLost)
+	} else if late >= 0 {
+		n := r.nodes[late]
+		r.find(checker.Liveness, "server-not-ready", n.Proc, fmt.Sprintf("%s %s %s%s", stage.NameOf(n.Proc), n.lack(), when, n.readyHint()), checker.Evidence{Kind: kind.Started, Node: uint64(n.Proc)})
+	} else if begun { // otherwise servers wait for a damaged one, and the run has no verdict
+		r.workload.Overdue(when)
+	}
+	r.finish()
+}
+
+// judgeProc is the client that runs Client.Judge.
+const judgeProc = stage.ClientBase + 1
+
+// finish ends a run that cannot go on. If the judge of the client program has not seen the history, its client
+// alone runs until it has. Otherwise a wrong answer could hide behind a standstill.
+func (w *world) finish() {
+	if w.closing = true; !w.node(judgeProc).up() || !w.workload.Close() {
+		w.stage.End()
+	}
+}
+
+// limitWork ends a run whose programs keep each other busy, and answer no client. Work is virtual time, so
+// the verdict does not depend on the speed of the real machine.
+func (w *world) limitWork() {
+	answers := w.workload.Answers()
+	var sum time.Duration
+	busiest := w.nodes[0]
+	for _, n := range w.nodes {
+		if answers != w.answers || w.workload.Judges(n.Proc) {
+			n.worked = 0
+		}
+		if sum += n.worked; n.worked > busiest.worked {
+			busiest = n
+		}
+	}
+	if w.answers = answers; sum <= w.file.work || w.closing {
+		return
+	}
+	var server sim.ProcID
+	if !busiest.isClient() {
+		server = busiest.Proc
+	}
+	w.noteStandstill()
+	w.find(checker.Bound, "busy-without-answers", server, fmt.Sprintf(
+		"the programs have worked for %v of virtual time, and no client got an answer meanwhile; %s did %d%% of that work. If they need more, raise work under [faults] in %s",
+		w.file.work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, FileName), checker.Evidence{Kind: kind.Started, Node: uint64(server)})
+	w.finish()
+}
+
+// lack says why a server is not ready.
+func (n *node) lack() string {
+	switch r := n.role; {
+	case !n.up():
+		return "does not run"
+	case r.readyLog != "" && !n.life.logReady:
+		return fmt.Sprintf("has written no line with %q", r.readyLog)
+	case r.readyPort != 0 && !n.life.stopping:
+		return fmt.Sprintf("does not listen at port %d", r.readyPort)
+	}
+	return "is not ready"
+}
+
+// readyHint names the key that a running server does not meet, and its ports, because the key may be wrong.
+func (n *node) readyHint() string {
+	if !n.up() || n.life.stopping {
+		return ""
+	}
+	key := fmt.Sprintf("port = %d", n.role.readyPort)
+	if n.role.readyLog != "" && !n.life.logReady {
+		key = fmt.Sprintf("log = %q", n.role.readyLog)
+	}
+	var ports []string
+	for port := range math.MaxUint16 + 1 {
+		if n.sockets.Listens(uint16(port)) {
+			ports = append(ports, fmt.Sprint("port ", port))
+		}
+	}
+	return fmt.Sprintf(". So it does not meet ready = { %s } of %s. It listens at %s", key, FileName, cmp.Or(strings.Join(ports, ", "), "no TCP port"))
+}
+
+// noteStandstill writes what each process waits for, with the stacks of its goroutines.
+func (w *world) noteStandstill() {
+	e := w.stage.Events
+	if e == nil {
+		return
+	}
+	for _, n := range w.nodes {
+		if !n.up() {
+			continue
+		}
+		n.sockets.NoteWaits(func(id sim.ProcID) *sockets.Stack { return w.node(id).sockets })
+		text := "runs, and all its goroutines wait"
+		if n.life.process.Ahead() > 0 {
+			text = "works"
+		} else if !n.life.ready {
+			text = n.lack()
+		}
+		e.Add(n.Proc, kind.Waits, text, "for", "", "stack", dump.GroupStacks(n.life.process.Stacks()))
+	}
+}

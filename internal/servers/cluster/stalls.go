@@ -1,0 +1,181 @@
+package cluster
+
+// Stalls. A goroutine may stand still for any time at any place, because a thread may lose its processor. The
+// places before locks, channel operations and calls of the disk are those at which others can notice it.
+//
+// The fates are asked once about each place of a server. So a place that a run passes once gets a stall as often as
+// one that it passes a million times.
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/internal/sentences"
+	"raftsim/internal/servers/native"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// stall is the fate of a place. It strikes at the first passages from Value.At on, and Value.N counts those after
+// the first one.
+type stall struct {
+	sim.Disturbance
+	passed int64
+}
+
+const mostPassages = 1000
+
+// atPlace implements native.Config.AtPlace.
+func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
+	w, now := n.world, n.world.stage.Kernel.Now()
+	key := sim.MakeKey(purposeGoroutine, sim.Subject{A: n.Proc, Ordinal: ordinalOf(p.ID)})
+	s, asked := w.cues.stalls[key]
+	if !asked {
+		w.cues.place, w.cues.starting = p, !n.life.ready
+		if v := w.stage.Fates.Ask(key, now, 0); !v.Calm() {
+			s = &stall{Disturbance: sim.Disturbance{Key: key, Value: v}}
+			w.cues.names[key] = p.Name
+		}
+		w.cues.stalls[key] = s
+	}
+	switch left := sim.Time(w.config.Window) - now; {
+	case s == nil || s.passed > s.Value.N || left <= 0:
+		return 0, math.MaxInt64
+	case now < sim.Time(s.Value.At):
+		return 0, n.now() + s.Value.At - int64(now)
+	default:
+		length = time.Duration(min(s.Value.For, int64(left)))
+	}
+	w.counts.goroutines++
+	n.life.trouble.skip(n, length)
+	if w.stage.Events != nil || w.config.Narrator != nil {
+		n.life.stalled = append(n.life.stalled, stalled{p.Name, now.Add(length)})
+	}
+	if s.passed++; s.passed == 1 {
+		w.layAfter(0, s.Disturbance)
+		w.note(n.Proc, kindGoroutine, fmt.Sprintf("has a goroutine that stands still for %s in %s", sentences.Roughly(length), p.Name), "place", p.Name, "for", int64(length))
+		n.cue(cueStall, p.ID, 0, func() string { return p.Name })
+		n.cue(cueStallEnd, p.ID, length, func() string { return p.Name })
+	}
+	return length, 0
+}
+
+// stalled is a goroutine that has begun to stand still.
+type stalled struct {
+	place string
+	until sim.Time
+}
+
+// noteStalled names the goroutines that stand still when their process ends.
+func (n *node) noteStalled() {
+	for _, s := range n.life.stalled {
+		if s.until >= n.world.stage.Kernel.Now() {
+			n.world.note(n.Proc, kindStalledAtEnd, "ends while a goroutine stands still in "+s.place, "place", s.place)
+		}
+	}
+}
+
+// stallRarity returns one in how many places of this run have a stall.
+func (w *world) stallRarity() int64 {
+	if w.focus == focusPlaces {
+		return int64(w.config.Servers) * 16 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 0, 2)
+	}
+	return 1 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 3, 7)
+}
+
+// drawStall draws the fate of the place that is asked about. A run has many short stalls or a few long ones.
+func (w *world) drawStall(words *sim.Words) sim.Value {
+	rarity, timeout := w.stallRarity(), int64(w.config.Faults.Timeout)
+	odds := rarity
+	if isPlumbing(w.cues.place.Package) {
+		odds *= 8
+	}
+	at, chosen := w.drawCue(words, odds)
+	if !chosen || initializes.MatchString(w.cues.place.Name) {
+		return sim.Value{}
+	}
+	if w.focus == focusPlaces {
+		return sim.Value{At: at, For: logBelow(words, timeout, 6)}
+	}
+	longest := timeout * rarity / 32
+	if w.isRare() {
+		longest = min(4*longest, 8*timeout)
+	}
+	v := sim.Value{At: at, For: logBelow(words, longest, 9)}
+	if words.Below(512) < uint64(rarity) { // a slow place, which makes queues grow
+		v.N = min(logBelow(words, 4*timeout, 4)/v.For, mostPassages-1)
+	}
+	return v
+}
+
+// initializes matches places in the initializer of a package, where a stall mostly only delays the start.
+var initializes = regexp.MustCompile(`(^| )[^. ]+\.init(\.\d+)? \(`)
+
+// isPlumbing reports whether a package is the standard library, or a common one for calls, logs or metrics. A stall
+// there mostly delays a message, which other faults do, too.
+func isPlumbing(pkg string) bool {
+	return pkg == "" || slices.ContainsFunc([]string{
+		"golang.org/x/", "google.golang.org/", "go.uber.org/", "go.opentelemetry.io/", "github.com/prometheus/", "github.com/grpc-ecosystem/",
+		"github.com/sirupsen/logrus", "github.com/hashicorp/go-hclog", "github.com/hashicorp/go-metrics", "github.com/armon/go-metrics",
+		"raftsim/scenarios/hosted/simclient",
+	}, func(prefix string) bool { return strings.HasPrefix(pkg, prefix) })
+}
+
+// logBelow draws a length of time up to longest. So many powers of two are equally likely.
+func logBelow(words *sim.Words, longest int64, powers uint64) int64 {
+	high := max(longest>>words.Below(powers), 2)
+	return words.Between(high/2, high)
+}
+
+func stallSpec() sim.Spec {
+	return sim.Spec{
+		Purpose: purposeGoroutine, Name: "goroutine", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: stallFormat{},
+		Doc: "from the given time on, the next goroutines that come to a place in the code stand still; the number is a hash of the place",
+		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
+			return stallWords(d, fmt.Sprint("the place ", d.Key.Subject().Ordinal))
+		},
+	}
+}
+
+func stallWords(d sim.Disturbance, place string) string {
+	text := fmt.Sprintf("a goroutine of %s stands still for %s in %s", stage.NameOf(d.Key.Subject().A), lengthOf(d), place)
+	if d.Value.N > 0 {
+		text += fmt.Sprintf(", up to %d times", d.Value.N+1)
+	}
+	return text
+}
+
+// stallFormat is "at 1.2s for 30ms", with "times 5" for more than one passage.
+type stallFormat struct{}
+
+// Form implements sim.ValueFormat.
+func (stallFormat) Form() string {
+	return fmt.Sprintf("at 1.2s for 30ms, which may end with times 2 to times %d", mostPassages)
+}
+
+// Append implements sim.ValueFormat.
+func (stallFormat) Append(dst []byte, v sim.Value) []byte {
+	if dst = (sim.SpanFormat{}).Append(dst, v); v.N != 0 {
+		dst = fmt.Append(dst, " times ", v.N+1)
+	}
+	return dst
+}
+
+// Parse implements sim.ValueFormat.
+func (f stallFormat) Parse(s string) (sim.Value, error) {
+	span, count, repeats := strings.Cut(strings.Join(strings.Fields(s), " "), " times ")
+	v, err := sim.SpanFormat{}.Parse(span)
+	if err == nil && repeats {
+		v.N, err = strconv.ParseInt(count, 10, 64)
+		v.N--
+	}
+	if err != nil || repeats && (v.N < 1 || v.N >= mostPassages || v.For == 0) {
+		return sim.Value{}, fmt.Errorf("value %q: must be %s, or calm", s, f.Form())
+	}
+	return v, nil
+}

@@ -1,0 +1,185 @@
+// Package cluster runs real servers and their clients, as a cluster.toml describes them. It is the
+// protocol "native" of package scenarios. Every process is an unmodified Go program on its own simulated
+// Linux machine: the servers are n1, n2, ... at 10.0.0.1, ..., and the clients c1, ... at 10.0.1.1, ...
+//
+// A run has three phases:
+//
+//  1. The servers start in the order that the file gives, and the clients when all servers are ready.
+//  2. Random faults begin with the first answer to a client. In one of eight runs they begin at once,
+//     to test the start. A fault that a case lists strikes at its own time.
+//  3. When the fault window closes, all servers run again, and each client must get its answers.
+//
+// A server that ends by itself breaks a rule, unless an exemption says why it may (see exit.go). A
+// program that needs something that the simulator lacks is an error of the run, and never a violation.
+//
+// testdata/version1.toml shows every key of the file.
+package cluster
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/faults"
+	"raftsim/internal/servers/native"
+	"raftsim/scenarios"
+	"raftsim/scenarios/stage"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// System is a cluster with its programs. It implements scenarios.Protocol.
+type System struct {
+	file       *File
+	serverArgs []string
+	binaries   map[*role][]*native.Binary // nil before Build
+	build      string
+	patience   time.Duration // see native.Config; only tests set it
+	stop       *Stop         // nil without a debugger
+}
+
+// NewSystem returns the system of a file. Each server gets serverArgs after its own arguments. They may
+// have placeholders.
+func NewSystem(f *File, serverArgs ...string) (*System, error) {
+	for _, argument := range serverArgs {
+		if _, err := f.trialPlace().expand(argument); err != nil {
+			return nil, err
+		}
+	}
+	return &System{file: f, serverArgs: serverArgs}, nil
+}
+
+// Compile builds all programs. Only runs need them.
+func (s *System) Compile(ctx context.Context) error {
+	if err := native.Supported(); err != nil {
+		return err
+	}
+	f, binaries, all := s.file, make(map[*role][]*native.Binary), sha256.New()
+	for _, r := range f.roles {
+		for _, source := range r.builds {
+			b, err := native.Build(ctx, source)
+			if err != nil {
+				return fmt.Errorf("%s:%d: %s: %w", f.name, r.line, r.name, err)
+			}
+			binaries[r] = append(binaries[r], b)
+			fmt.Fprintln(all, b.Hash)
+		}
+		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.name, r.args, r.env, r.files, r.readyPort, r.readyLog, r.leadsLog, r.restart, r.mayExit, r.givesUp)
+		for _, part := range r.exitsWith {
+			fmt.Fprintln(all, part)
+		}
+	}
+	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery, f.work)
+	fmt.Fprint(all, f.choices[FlagFaults])
+	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])
+	s.settleVersions()
+	if s.stop != nil {
+		return s.stop.compile(ctx, f)
+	}
+	return nil
+}
+
+// Scenarios returns the scenarios of the system.
+func (s *System) Scenarios() []scenarios.Scenario {
+	return []scenarios.Scenario{
+		{Name: "calm", Doc: "no faults: delays, operations, settings and the turns of goroutines vary", Make: s.file.makeCalm, Protocol: s},
+		{Name: "mixed", Doc: "the faults that cluster.toml says the system survives; each run has its own selection and rates", Make: s.file.makeMixed, Protocol: s},
+	}
+}
+
+// Name implements scenarios.Protocol.
+func (*System) Name() string { return "native" }
+
+// Take implements scenarios.Protocol.
+func (*System) Take(o *scenarios.Options) {
+	w, f, r, n := &o.Workload, &o.Faults, &o.Run, &o.Network
+	o.Cluster.Nodes = 0
+	w.Application, w.Clients, w.Keys, w.Pause, w.AttemptTimeout, w.OperationTimeout = "", 0, 0, 0, 0, 0
+	o.Network = scenarios.Network{QueuePolicy: n.QueuePolicy, LostKinds: n.LostKinds, DoubledKinds: n.DoubledKinds, LateKinds: n.LateKinds, Corrupt: n.Corrupt}
+	o.Disk = scenarios.Disk{}
+	*f = faults.Knobs{
+		Members: f.Members, AimMembers: f.AimMembers, Transfer: f.Transfer, AimTransfer: f.AimTransfer, Snapshot: f.Snapshot, AimSnapshot: f.AimSnapshot,
+		Wipe: f.Wipe, Outage: f.Outage, SnapshotNoSpace: f.SnapshotNoSpace, Slow: f.Slow, Pair: f.Pair, AskLeaders: f.AskLeaders,
+		SplitAtChange: f.SplitAtChange, Rotation: f.Rotation, Comeback: f.Comeback, AtSnapshot: f.AtSnapshot, Drill: f.Drill,
+		ShortTimeouts: f.ShortTimeouts, Winner: f.Winner, Reader: f.Reader,
+	}
+	r.Window, r.LivenessTimeouts, r.MaxSteps, r.MaxInstantSteps, r.SearchSteps = 0, 0, 0, 0, 0
+}
+
+// NewVocabulary implements scenarios.Protocol.
+func (s *System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
+	return sim.NewVocabulary(stage.ProcNames(), append(s.file.specs(), extra...)...)
+}
+
+// CheckDisturbance implements scenarios.Protocol.
+func (s *System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
+	return s.file.checkDisturbance(v, d, o)
+}
+
+// Counters implements scenarios.Protocol.
+func (s *System) Counters() []runs.OwnCount {
+	return append(new(counts).own(), s.file.plan.Counters()...)
+}
+
+// NewWorld implements scenarios.Protocol.
+func (s *System) NewWorld() scenarios.World {
+	return imageWorld{&world{system: s, file: s.file, model: s.file.disk, worker: native.NewWorker()}}
+}
+
+// findingsOfARule is high, because all panics of a server break one rule, and all promises of a client's judge another.
+const findingsOfARule = 32
+
+// Describe implements scenarios.Describer.
+func (s *System) Describe() scenarios.Description {
+	return scenarios.Description{Records: true, Chaotic: true, ListsOperations: true, Build: s.build, Flags: s.file.Flags(), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
+}
+
+func ownRules() []checker.Rule {
+	return []checker.Rule{
+		{Property: checker.Crash, Name: "program-ended", Doc: "A server does not end by itself; it ended without a fault."},
+		{Property: checker.Crash, Name: "client-ended", Doc: "A client program does not end; it ended or panicked."},
+		{Property: checker.Crash, Name: "program-busy", Doc: "A program waits from time to time; it calculated without a pause."},
+		{Property: checker.Crash, Name: "program-too-large", Doc: "A program keeps to the limit of memory; it asked for more."},
+		{Property: checker.Liveness, Name: "server-not-ready", Doc: "After the faults each server gets ready, as cluster.toml defines it; one did not."},
+		{Property: checker.Linearizability, Name: "not-linearizable"},
+		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
+		{Property: checker.Linearizability, Name: "own-judge", Doc: "The answers keep each promise that the judge of the client program checks. The violation names the broken promise, and says how."},
+		{Property: checker.Liveness, Name: "no-progress"},
+		{Property: checker.Liveness, Name: "no-final-reads"},
+		{Property: checker.Bound, Name: "busy-without-answers", Doc: "The programs do a limited amount of work between two answers to clients; they did more."},
+		{Property: checker.Bound, Name: "zero-time-loop"},
+		{Property: checker.Bound, Name: "steps-per-run"},
+	}
+}
+
+// ownOptions returns the options whose usual text speaks of raftsim's own Raft.
+func ownOptions() []scenarios.Option {
+	const leader, slots = "the leader, which the key leads of cluster.toml finds", ", as COUNT x CHANCE"
+	const moment = " at a call of its disk or after a send; rare calls are up to 400 times as likely"
+	return []scenarios.Option{
+		{Key: "cluster.nodes", Doc: "servers; must be a number that count in cluster.toml permits"},
+		{Key: "workload.application", Doc: `must be "native"; every scenario sets it`},
+		{Key: "workload.clients", Doc: "clients, at most as many as cluster.toml has"},
+		{Key: "workload.attempt_timeout", Doc: "only a lower limit of operation_timeout; a client library has its own attempts"},
+		{Key: "workload.operation_timeout", Doc: "time after which the context of an operation ends"},
+		{Key: "disk.sync_latency", Doc: "time that a sync (fsync) of a file or directory takes"},
+		{Key: "disk.lying_sync", Doc: "syncs report success and make nothing durable, which no program can survive"},
+		{Key: "faults.timeout", Doc: "the time from which faults derive some of their lengths; above 0 if there are timed faults"},
+		{Key: "faults.window", Doc: "time before which all timed faults begin; with 0 there are also no random SIGTERMs, upgrades, steps of wall clocks and pauses of goroutines"},
+		{Key: "faults.aim_isolate", Doc: "isolations of " + leader + slots + "; requires cut_max"},
+		{Key: "faults.aim_crash", Doc: "kills of " + leader + slots},
+		{Key: "faults.aim_power", Doc: "power losses of " + leader + slots},
+		{Key: "faults.aim_pause", Doc: "pauses of " + leader + slots + "; requires pause_max"},
+		{Key: "faults.aim_stall", Doc: "times in which no sync completes on the disk of " + leader + slots + "; requires stall_max"},
+		{Key: "faults.crash", Doc: "probability that a server is killed" + moment},
+		{Key: "faults.power", Doc: "probability that a server loses power" + moment},
+		{Key: "faults.clock_step", Doc: "forward jumps of each server's clocks" + slots + "; requires step_max"},
+		{Key: "faults.clock_rate", Doc: "times in which each server's clocks run faster or slower" + slots + "; requires rate_max"},
+		{Key: "faults.on_deadline", Doc: "fraction of cuts that end within 1 ms of a multiple of faults.timeout"},
+		{Key: "run.liveness_timeouts", Doc: "seconds after the faults in which each client must get its answers; a run has at least faults.recovery of cluster.toml"},
+		{Key: "faults.meet", Doc: "fraction of timed faults that begin within twice faults.timeout after meet_at"},
+	}
+}

@@ -1,0 +1,176 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/faults"
+	"raftsim/internal/sentences"
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/linux/sockets"
+	"raftsim/scenarios"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+	"raftsim/sim/disk"
+)
+
+// The draws of a seed depend on these numbers. Package workload has those from 80 to 84.
+const (
+	purposeSchedule sim.Purpose = 85 + iota
+	purposeSetting
+	purposeGoroutine
+	purposeTermAt
+	purposeTerm
+	purposeUpgrade
+	purposeWallStep
+	purposeAimed
+	purposeEarly
+	purposeReset
+	purposeAtSend
+)
+
+// moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
+// the disk, as files.Op numbers them.
+type moment uint8
+
+const (
+	momentSent = moment(files.OpSynced) + 1
+	moments    = momentSent + 1
+)
+
+// momentRows returns the name of each moment, how likely a fault is there, and its words.
+func momentRows() [moments]momentRow {
+	return [...]momentRow{
+		files.OpCreate: {"create", 200, "before it creates a file"},
+		files.OpWrite:  {"write", 3, "before it writes to a file"},
+		files.OpResize: {"resize", 100, "before it changes the size of a file"},
+		files.OpRename: {"rename", 400, "before it renames a file"},
+		files.OpRemove: {"remove", 200, "before it removes a file"},
+		files.OpSync:   {"sync", 10, "before it begins a sync"},
+		files.OpSynced: {"synced", 10, "just after a sync is done"},
+		momentSent:     {"sent", 1, "just after it has sent data"},
+	}
+}
+
+// Rare calls have large weights, so that faults strike there, too.
+type momentRow struct {
+	name   string
+	weight uint32
+	words  string
+}
+
+// These are the choices of an upgrade.
+const (
+	upgradeForward = 0
+	upgradeBack    = 1
+)
+
+// specs declares all disturbances. A case may name a fault that the system is not meant to survive.
+func (f *File) specs() []sim.Spec {
+	var names []string
+	for _, row := range momentRows() {
+		names = append(names, row.name)
+	}
+	all := slices.Concat(sockets.Specs(), f.plan.Specs(), ownSpecs(names))
+	for _, s := range append(faults.Specs(names), disk.Specs()...) {
+		if !slices.ContainsFunc(families(), func(f family) bool { return slices.Contains(f.purposes, s.Purpose) }) {
+			continue
+		}
+		switch s.Purpose {
+		case faults.PurposeCrash:
+			s.Words = momentWords("is killed")
+		case faults.PurposePower:
+			s.Words = momentWords("loses power")
+		case faults.PurposeDamage:
+			s.Words = damageWords
+		}
+		all = append(all, s)
+	}
+	if len(f.settings) > 0 {
+		all = append(all, settingSpec(f.settings))
+	}
+	return all
+}
+
+func ownSpecs(momentNames []string) []sim.Spec {
+	const life = sim.FieldA | sim.FieldEpoch
+	return []sim.Spec{
+		wallStepSpec(), stallSpec(), aimedSpec(), atSendSpec(), resetSpec(),
+		{
+			Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Fields: life, Value: sim.CountFormat{},
+			Doc:   "the goroutines of a process take turns in a random order, and it gets other random numbers",
+			Words: lifeWords("lets its goroutines take turns in a random order"),
+		}, {
+			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},
+			Doc:   "random faults, stalls and aimed faults begin at the start, and not with the first answer to a client",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "faults can strike before the cluster serves" },
+		}, {
+			Purpose: purposeTermAt, Name: "term-at", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: sim.SpanFormat{},
+			Doc: "a server gets SIGTERM, and starts again the given time after its exit",
+			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
+				return fmt.Sprintf("%s gets SIGTERM, and is back %s after its exit", stage.NameOf(d.Key.Subject().A), lengthOf(d))
+			},
+		}, {
+			Purpose: purposeTerm, Name: "term", Fault: true, Fields: life | sim.FieldKind | sim.FieldOrdinal, Kinds: momentNames, Value: sim.SpanFormat{NoTime: true},
+			Doc: "a server gets SIGTERM between two of its actions, and starts again the given time after its exit", Words: momentWords("gets SIGTERM"),
+		}, {
+			Purpose: purposeUpgrade, Name: "upgrade", Fault: true, Timed: true, Fields: sim.FieldOrdinal,
+			Value: sim.SpanFormat{Choices: []string{upgradeForward: "forward", upgradeBack: "back"}},
+			Doc:   "one server after the other gets SIGTERM, stays down for the given time, and starts with its other build",
+			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
+				what := [...]string{upgradeForward: "upgrade", upgradeBack: "rollback"}[d.Value.N&1]
+				return fmt.Sprintf("a rolling %s begins, in which each server is down for %s", what, lengthOf(d))
+			},
+		},
+	}
+}
+
+func lengthOf(d sim.Disturbance) string { return sentences.Roughly(time.Duration(d.Value.For)) }
+
+func lifeWords(does string) func(*sim.Vocabulary, sim.Disturbance) string {
+	return func(_ *sim.Vocabulary, d sim.Disturbance) string {
+		s := d.Key.Subject()
+		return fmt.Sprintf("%s %s (in its life %d)", stage.NameOf(s.A), does, s.Epoch)
+	}
+}
+
+func momentWords(what string) func(*sim.Vocabulary, sim.Disturbance) string {
+	return func(_ *sim.Vocabulary, d sim.Disturbance) string {
+		s := d.Key.Subject()
+		return fmt.Sprintf("%s %s %s, and is back after %s", stage.NameOf(s.A), what, momentRows()[moment(s.Kind)%moments].words, lengthOf(d))
+	}
+}
+
+// checkDisturbance returns an error if a disturbance cannot strike in a run with these options.
+func (f *File) checkDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
+	servers, clients := o.Cluster.Nodes, o.Workload.Clients
+	p, s := d.Key.Purpose(), d.Key.Subject()
+	spec, present := v.Spec(p), stage.Present(servers, clients)
+	for i, id := range [...]sim.ProcID{s.A, s.B} {
+		if spec.Fields&[...]sim.Fields{sim.FieldA, sim.FieldB}[i] != 0 && !present.Has(id) {
+			return fmt.Errorf("%s does not exist: there are servers n1..n%d and clients c1..c%d", v.AppendProc(nil, id), servers, clients)
+		}
+	}
+	switch client := s.A > stage.ClientBase; {
+	case client && (p == purposeGoroutine || p == purposeAimed || p == purposeTermAt || p == purposeTerm || p == purposeWallStep || p == purposeReset || disk.Owns(p)):
+		return fmt.Errorf("%s is a client: %s is about servers", stage.NameOf(s.A), spec.Name)
+	case !client && spec.Class == sim.ClassOperation:
+		return fmt.Errorf("%s is a server: %s is about clients", stage.NameOf(s.A), spec.Name)
+	case p == purposeSetting && (d.Value.N < 0 || d.Value.N > f.settings[s.Kind].steps()):
+		return fmt.Errorf("%d: the setting %s has the steps 0 to %d", d.Value.N, f.settings[s.Kind].name, f.settings[s.Kind].steps())
+	case p == purposeUpgrade && !f.upgrades():
+		return fmt.Errorf("no server has the key upgrade in %s", f.name)
+	}
+	if err := f.plan.CheckDisturbance(d, serverIDs(servers), o.Workload.Keys); err != nil {
+		return err
+	}
+	return faults.Check(d, present)
+}
+
+func serverIDs(count int) (ids []sim.ProcID) {
+	for i := range count {
+		ids = append(ids, sim.ProcID(i+1))
+	}
+	return ids
+}

@@ -1,0 +1,255 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/faults"
+	"raftsim/internal/sentences"
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/workload"
+	"raftsim/scenarios/stage"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// world runs cases, one at a time. It implements scenarios.World.
+type world struct {
+	faults.Basic
+	stage.Links
+
+	system *System
+	file   *File
+	model  files.Model
+	worker *native.Worker
+	stage  stage.Run
+	terms  sim.Ordinals // of the moments at which SIGTERM can come
+	values []string     // of the settings
+	onExt4 *world       // see judgeModel
+
+	run
+}
+
+// run is the part of a world that each case begins anew.
+type run struct {
+	config   runs.Config
+	setup    stage.Setup
+	nodes    []*node // the servers, and then the clients
+	workload *workload.Workload
+	referee  stage.Referee
+	counts   counts
+	err      error // why the run cannot go on; it has no outcome then
+
+	faultsBegun, faultsEnded bool
+	drawing                  int // the setting or the slot that the fates are asked about
+	leader                   sim.ProcID
+	rolling                  rolling
+	cues                     cues
+	sends                    sends
+	focus                    focus           // of the noise
+	planned                  sim.Value       // the fault of a round that the fates are asked about
+	returns                  []workload.Turn // when servers come back from their faults
+	disturbed                [256]bool       // by purpose: a timed fault has had its time
+	memberships              []faults.Side   // the members after each action that took one away
+	passesOnExt4             bool            // the run with the model ext4 has none of the violations
+	overLimit                bool            // a program has used too much real time or memory
+	answers                  uint64          // to clients, when limitWork looked last
+	closing                  bool            // see finish
+	stopped                  bool            // the run is over
+}
+
+// Run implements scenarios.World.
+func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
+	if err := w.assemble(v, c); err != nil {
+		return nil, err
+	}
+	w.referee.Schedule(c.Window)
+	w.drawSettings()
+	for _, n := range w.nodes {
+		n.install()
+	}
+	w.layGiven()
+	if !w.stage.Fates.Ask(sim.MakeKey(purposeEarly, sim.Subject{}), 0, 0).Calm() {
+		w.beginFaults()
+	}
+	w.startWaiting()
+	if err := cmp.Or(w.play(), w.err, w.workload.Mistake()); err != nil {
+		return nil, err
+	}
+	o := w.conclude()
+	w.switchOff(&o.Fates)
+	return o, w.judgeModel(v, o)
+}
+
+// play makes the steps of the run, and ends the processes.
+func (w *world) play() error {
+	defer w.stop()
+	return w.stage.RunUntil(sim.Time(w.config.Window + w.recovery() + w.workload.ClosingTime()))
+}
+
+func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
+	f := w.file
+	switch {
+	case w.system.binaries == nil:
+		return errors.New("the programs are not compiled")
+	case f.lineup(c.Servers) == nil:
+		return fmt.Errorf("cluster.nodes is %d: it must be %s, as in %s", c.Servers, f.serverCountWords(), f.name)
+	case c.Plan.Clients < 1 || c.Plan.Clients > len(f.clients):
+		return fmt.Errorf("workload.clients is %d: it must be 1 to %d, as in %s", c.Plan.Clients, len(f.clients), f.name)
+	case !f.plan.CanServe(c.Plan.Clients):
+		return fmt.Errorf("workload.clients is %d: it must include a client without the key operations in %s", c.Plan.Clients, f.name)
+	case w.worker == nil:
+		w.worker = native.NewWorker()
+	}
+	w.run = run{config: c, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
+	if c.Faults.Window > 0 {
+		w.focus = f.focusOf(c.Seed)
+	}
+	load := workload.Config{
+		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
+		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+	}
+	if c.Narrator != nil {
+		load.Tell = w.tell
+	}
+	w.setup = c.Setup(w.noise(v))
+	if err := w.stage.Reset(v, w, w.setup); err != nil {
+		return err
+	}
+	w.Links = stage.LinksOf(&w.stage)
+	for i := range c.Servers {
+		w.addNode(sim.ProcID(i + 1))
+	}
+	for i := range c.Plan.Clients {
+		w.addNode(stage.ClientBase + sim.ProcID(i+1))
+	}
+	w.workload = f.plan.New(load)
+	if e := w.stage.Events; e != nil {
+		e.AfterStep(w.noteStates)
+		e.Words = func(d sim.Disturbance) string { return cmp.Or(sim.Printable(w.cueWords(d)), sentences.Of(v, d)) }
+	}
+	w.referee = stage.Referee{Run: &w.stage, Rules: rules{w}}
+	w.stage.Kernel.Host(stage.RefereeProc, &w.referee)
+	w.terms.Reset()
+	w.stage.Hazards.Reset(&w.stage.Fates)
+	w.stage.Engine.Reset(&w.stage.Kernel, w, c.Faults)
+	return nil
+}
+
+// recovery returns the time after the faults. The option cannot lower that of the file, or shrink could
+// turn a slow cluster into one that stands still.
+func (w *world) recovery() time.Duration { return max(w.file.recovery, w.config.Liveness) }
+
+func (w *world) servers() []*node { return w.nodes[:w.config.Servers] }
+
+func (w *world) node(id sim.ProcID) *node {
+	if id > stage.ClientBase {
+		return w.nodes[w.config.Servers+int(id-stage.ClientBase)-1]
+	}
+	return w.nodes[id-1]
+}
+
+// locate returns the machine that has an address, or 0.
+func (w *world) locate(address netip.Addr) sim.ProcID {
+	for _, n := range w.nodes {
+		if addressOf(n.Proc) == address {
+			return n.Proc
+		}
+	}
+	return 0
+}
+
+// startWaiting starts each process for the first time whose turn has come.
+func (w *world) startWaiting() {
+	for _, n := range w.nodes {
+		holdsUp := func(other *node) bool {
+			owesNothing := w.faultsEnded && other.hasReadDamage()
+			return !other.wasReady && (other.role == n.role.after || n.isClient() && !other.isClient() && !owesNothing)
+		}
+		if !n.begun && !slices.ContainsFunc(w.nodes, holdsUp) {
+			n.begun = true
+			n.ScheduleRestart(0)
+		}
+	}
+}
+
+// fail ends the run without an outcome.
+func (w *world) fail(who sim.ProcID, err error) {
+	if w.err == nil {
+		w.err = fmt.Errorf("%s (%s): %w", stage.NameOf(who), w.file.roleOf(who, w.config.Servers).name, err)
+	}
+	w.stage.End()
+}
+
+// stop ends the processes that still run.
+func (w *world) stop() {
+	if w.stage.Events != nil {
+		w.noteStates()
+	}
+	w.stopped = true
+	for _, n := range w.nodes {
+		if n.up() {
+			n.sockets.PowerLost() // so that nothing is sent any more
+			n.life.process.Kill()
+			n.files.ProcessEnded()
+		}
+	}
+	w.worker.Close()
+}
+
+// conclude judges the answers.
+func (w *world) conclude() *runs.Outcome {
+	s := &w.stage
+	o := &runs.Outcome{Steps: s.Kernel.Steps(), End: s.Kernel.Now(), Unfinished: s.Unfinished, Violations: s.Findings.All()}
+	o.Counts, o.Own = w.counts.Counts, w.counts.own()
+	for _, n := range w.servers() {
+		n.Disk.Fold(s.Kernel.Digest())
+		stats := n.Disk.Stats()
+		o.Counts.Disk.Add(&stats)
+		o.Counts.Delayed += n.Delayed
+	}
+	o.Digest = s.Kernel.Digest().Sum()
+	o.Counts.Network, o.Counts.Faults = s.Network.Stats(), s.Engine.Counts()
+	o.Counts.Faults.Add(s.Hazards.Counts())
+	w.workload.Conclude(o)
+	s.Exempt(checker.ExemptOnlyAfterFaults)
+	if w.counts.lateAnswer {
+		s.Exempt(checker.ExemptNoAnswerInFaults)
+	}
+	o.Exemptions = s.Exemptions
+	o.Fates, o.Recorded, o.Hits = s.Disturbances(&w.setup)
+	return o
+}
+
+// Accounts implements workload.Accountant of package scenarios.
+func (w *world) Accounts() []checker.Account { return w.workload.Accounts() }
+
+// counts counts the events of a run.
+type counts struct {
+	runs.Counts
+	resets, terms, forced, upgrades, replaced, excused, goroutines uint64
+	moments                                                        [moments]uint64
+	lateAnswer                                                     bool // the first answer came after the faults
+}
+
+func (c *counts) own() []runs.OwnCount {
+	all := []runs.OwnCount{
+		{Group: "servers", Name: "sigterms", Count: c.terms, Doc: "times that a server got SIGTERM"},
+		{Group: "servers", Name: "sigterms_unheeded", Count: c.forced, Doc: "times that a server was killed, because it did not exit after SIGTERM"},
+		{Group: "servers", Name: "connections_reset", Count: c.resets, Doc: "TCP connections that a fault has reset"},
+		{Group: "servers", Name: "upgrades", Count: c.upgrades, Doc: "times that a server was given its other build"},
+		{Group: "servers", Name: "replacements", Count: c.replaced, Doc: "times that a client gave a server an empty disk"},
+		{Group: "servers", Name: "goroutine_pauses", Count: c.goroutines, Doc: "times that a goroutine stood still before a lock, a channel operation or a call of the disk"},
+		{Group: "servers", Name: "exits_excused", Count: c.excused, Doc: "exits of servers that an exemption explains"},
+	}
+	for m, row := range momentRows() {
+		all = append(all, runs.OwnCount{Group: "moments", Name: "moment_" + row.name, Count: c.moments[m], Doc: "times that a fault could strike a server " + row.words})
+	}
+	return all
+}

@@ -1,0 +1,162 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// command runs the tool, which must end with this exit code and write these parts.
+func command(t *testing.T, code int, line string, parts ...string) string {
+	t.Helper()
+	var out strings.Builder
+	got := run(t.Context(), strings.Fields(line), &out, &out)
+	for _, part := range append(parts, "") {
+		if got != code || !strings.Contains(out.String(), part) {
+			t.Fatalf("%s: exit code %d, want %d and %q\n%s", line, got, code, part, &out)
+		}
+	}
+	return out.String()
+}
+
+func write(name, text string) {
+	must(0, os.MkdirAll(filepath.Dir(name), 0o755))
+	must(0, os.WriteFile(name, []byte(text), 0o644))
+}
+
+// enterExample makes a folder with one system the working directory. Its judge rejects every history.
+func enterExample(t *testing.T, bugs string) {
+	program := filepath.ToSlash(must(filepath.Abs("../cluster/testdata/program")))
+	t.Chdir(t.TempDir())
+	write("page.md", "before\n"+tableBegins+tableEnds+"after\n")
+	write("examples/log/bugs.toml", bugs)
+	write("examples/log/cluster.toml", strings.ReplaceAll(`version = 1
+[[server]]
+dir = "PROGRAM"
+package = "."
+ready = { port = 7000 }
+[[client]]
+dir = "PROGRAM"
+package = "."
+args = ["client", "judge-rejects"]
+[workload]
+model = "kv"
+operations = { get = 1, put = 1 }
+timeout = "500ms"
+[faults]
+timeout = "100ms"
+survives = ["kill"]
+`, "PROGRAM", program))
+}
+
+const missedBug = `
+[[bug]]
+id = "M"
+title = "missed"
+version = "default"
+missed = "judge"
+why = "no judge"
+`
+
+// The rows of the examples are valid, their cases open, and the page has them.
+func TestPageIsCurrent(t *testing.T) {
+	o := options{examples: "../../../scenarios/hosted/examples", page: "../../../docs/known-bugs.md"}
+	o.systems = must(readSystems(o.examples))
+	if string(must(o.currentPage())) != strings.ReplaceAll(string(must(os.ReadFile(o.page))), "\r\n", "\n") {
+		t.Error("docs/known-bugs.md is out of date: run go run ./internal/servers/knownbugs table")
+	}
+}
+
+func TestWrongRows(t *testing.T) {
+	enterExample(t, "")
+	for _, c := range [...]struct{ old, with, want string }{
+		{`missed = "judge"`, "", "bugs.toml:2: M: a bug that is found has the key case"},
+		{`"judge"`, `"luck"`, "missed must be workload, fault, judge or search"},
+		{`missed = "judge"`, `case = "M.seed"`, "the case M.seed does not exist"},
+		{`why =`, "cause =", "bugs.toml:7: the key bug.cause is unknown"},
+		{`"no judge"`, `"x"` + missedBug, "bugs.toml:8: M is the id of an earlier bug"},
+		{`"no judge"`, "'x'\nflags = ['--faults', 'luck']", `M: --faults: "luck" is unknown`},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nmark = '('", "line 10"},
+		{`"no judge"`, "'x'\n[[defect]]\ntext = 'lost.md'", "bugs.toml:8: a defect needs"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\norder = ['!a']", "must not begin with !"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-jugde'", `bugs.toml:2: M: the rule "LIN/own-jugde" is unknown`},
+		{`"no judge"`, "'x'\n[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'CRASH/assertion-a b'", "bugs.toml:8: bugs.toml: the rule"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nrecord = ['!a']", "only a pattern of order"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nmark = 'n{N}'", "a mark must not have {N}"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\ndetail = 'n[{N}-3]'", "line 10"},
+		{`"no judge"`, "'x'\n[[bug.signs]]\nrule = 'LIN/own-judge'", "bugs.toml:8: the key bug.signs is unknown"},
+		{`"no judge"`, "'x'\n[[bug.sign]]\nrule = 'LIN/own-judge'\nwhy = 'x'", "bugs.toml:10: the key bug.sign.why is unknown"},
+		{`"no judge"`, "'x'\nflags = ['--server-version=v1.0.0']", "so flags must not"},
+		{`"no judge"`, "'x'\nflags = ['--server-arg=1']" + strings.Replace(missedBug, `"M"`, "'N'\nflags = ['--server-arg=-1']", 1), "N: it would share the campaigns"},
+	} {
+		write("examples/log/bugs.toml", strings.Replace(missedBug, c.old, c.with, 1))
+		command(t, 2, "table --page page.md", c.want)
+	}
+	write("examples/log/bugs.toml", "\ufeff"+strings.ReplaceAll(missedBug, "\n", "\r\n"))
+	command(t, 0, "table --page page.md")
+	wide := []byte{0xff, 0xfe} // UTF-16, as PowerShell writes it
+	for _, c := range []byte(missedBug) {
+		wide = append(wide, c, 0)
+	}
+	write("examples/log/bugs.toml", string(wide))
+	command(t, 2, "table --page page.md", "bugs.toml: the file is saved as UTF-16 LE: save it as UTF-8")
+	write("examples/log/bugs.toml", missedBug)
+	command(t, 2, "check M", "only a bug with a case")
+	command(t, 2, "measure --store store M", "only for a bug that has a sign")
+	command(t, 2, "search --store store log@default", "name a system")
+	command(t, 2, "status --store nowhere", "--store: ")
+	command(t, 2, "measure", "needs --store")
+	command(t, 2, "check E99", `"E99" must name a system`)
+}
+
+func TestDamagedState(t *testing.T) {
+	enterExample(t, missedBug)
+	const whole = `{"name":"log-default-search","first_seed":1,"runs":1,"signs":{},"hits":{},"findings":null}`
+	for old, with := range map[string]string{
+		`null}`: `[`, `"hits":{}`: `"hits":null`, `:null`: `:[null]`, `null`: `[{"identity":"x"}]`, `-search`: `-1`, whole: `{}`,
+	} {
+		write("store/log-default-search/state.json", strings.Replace(whole, old, with, 1))
+		command(t, 2, "status -v --store store", "log-default-search: cannot be read", "state.json: ", "delete its folder")
+	}
+	write("store/log-default-search/state.json", whole)
+	command(t, 0, "status -v --store store", "1 runs")
+}
+
+func TestPageSaysWhatResultsLack(t *testing.T) {
+	enterExample(t, strings.Replace(missedBug, `"judge"`, `"search"`, 1)+"[[bug.sign]]\nrule = 'LIN/own-judge'\n")
+	hash := must(readSystems("examples"))[0].bugs[0].signsHash()
+	results := `[
+{"name":"log-default-1","version":"v1.0.0","first_seed":1,"runs":9,"errors":8,"cpu_seconds":50,"budget_seconds":50,"signs":{"M":"` + hash + `"}},
+{"name":"log-default-2","version":"v1.0.1","first_seed":2,"runs":9,"cpu_seconds":20,"budget_seconds":50,"signs":{"M":"` + hash + `"},"failing":{"like gone.md":2}}]`
+	write("examples/results.json", results)
+	command(t, 0, "table --page page.md")
+	for _, part := range []string{"50 s, 8 of 9 runs without a result;", "20 s, cut short", "on v1.0.0 and v1.0.1 have", "Others:** `" + unsure + "gone.md` 2"} {
+		if page := string(must(os.ReadFile("page.md"))); !strings.Contains(page, part) {
+			t.Errorf("the page lacks %q:\n%s", part, page)
+		}
+	}
+	write("examples/results.json", strings.Replace(results, `"first_seed":2`, `"first_seed":1`, 1))
+	command(t, 2, "table --page page.md", "both begin with the seed 1")
+}
+
+func TestMedian(t *testing.T) {
+	hit, miss := func(s float64) span { return span{cpu: s, hit: true} }, func(s float64) span { return span{cpu: s} }
+	for want, spans := range map[string][]span{
+		"20 s":             {hit(30), hit(10), hit(20)},
+		"30 s":             {hit(30), miss(3600), hit(20)},
+		"more than 60 min": {hit(30), miss(3600), miss(3601)},
+		"more than 20 s":   {hit(30), miss(10), hit(20)},
+	} {
+		if got := median(spans).String(); got != want {
+			t.Errorf("%v: got %s, want %s", spans, got, want)
+		}
+	}
+}

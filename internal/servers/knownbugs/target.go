@@ -1,0 +1,230 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/cluster"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+const (
+	scenario = "mixed"
+	today    = "default" // the version that the go.mod of the example has
+	hang     = 10 * time.Minute
+)
+
+// target is a version of a system with the flags of its campaigns.
+type target struct {
+	system  *system
+	version string
+	flags   []string // of simrun-hosted, as FLAG=VALUE or as two words
+}
+
+var notInNames = regexp.MustCompile(`[^\w.]+`)
+
+// name can be that of a folder.
+func (t target) name() string {
+	return notInNames.ReplaceAllString(strings.Join(append([]string{t.system.name, t.version}, t.flags...), "-"), "-")
+}
+
+// bugs returns the rows that a campaign on the target is for.
+func (t target) bugs() []*bug {
+	return slices.DeleteFunc(slices.Clone(t.system.bugs), func(b *bug) bool { return b.target(t.system).name() != t.name() })
+}
+
+// subject is a target with its programs.
+type subject struct {
+	catalogue *scenarios.Catalogue
+	version   string // that the build has
+	hints     campaign.Hints
+	runner    *scenarios.Runner
+}
+
+// open returns the subject of the target, and the case of a seed file, unless that is nil. Only runs need compile.
+func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.Case, error) {
+	file, err := cluster.Load(t.system.dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	var flags, serverArgs []string
+	if seedFile != nil {
+		data, _ := os.ReadFile(filepath.Join(t.system.dir, *seedFile)) // campaign.Read reports its errors
+		text, _ := scenarios.DecodeText(*seedFile, data)
+		flags = seedflags.Read(text)
+	}
+	flags = append(flags, cluster.FlagVersion+"="+t.version)
+	for i := 0; i < len(t.flags); i++ {
+		flag := t.flags[i]
+		if !strings.Contains(flag, "=") && i+1 < len(t.flags) {
+			i++
+			flag += "=" + t.flags[i]
+		}
+		if argument, ok := strings.CutPrefix(flag, "--server-arg="); ok {
+			serverArgs = append(serverArgs, argument)
+		} else {
+			flags = append(flags, flag)
+		}
+	}
+	choices, err := file.ParseChoices(flags)
+	if err == nil {
+		err = file.Choose(choices)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	system, err := cluster.NewSystem(file, serverArgs...)
+	if err == nil && compile {
+		err = system.Compile(context.Background())
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	s := &subject{version: system.Version(), hints: campaign.Hints{Program: "simrun-hosted", Call: "simrun-hosted --cluster " + campaign.Quoted(t.system.dir)}}
+	for _, argument := range serverArgs {
+		s.hints.Call += " --server-arg=" + campaign.Quoted(argument)
+	}
+	if s.catalogue, err = scenarios.NewCatalogue(system.Scenarios()...); err != nil || seedFile == nil {
+		return s, nil, err
+	}
+	f, err := campaign.Read(s.catalogue, filepath.Join(t.system.dir, *seedFile))
+	if err != nil {
+		return nil, nil, err
+	}
+	return s, f.Case, nil
+}
+
+// trial is a run that has been made.
+type trial struct {
+	*subject
+	made         *scenarios.Case
+	digest       uint64
+	inconclusive bool
+	violations   []checker.Violation
+	result       *scenarios.Result // nil for a run that was recorded at once
+	servers      int
+	record       *record.Record  // after recordEvents
+	events       []string        // its events, as signs see them
+	listed       *scenarios.Case // see withFaultsBefore
+}
+
+func (s *subject) run(c *scenarios.Case, o scenarios.RunOptions) (*trial, error) {
+	if s.runner == nil {
+		s.runner = scenarios.NewRunner(s.catalogue)
+	}
+	result, err := campaign.GuardedBy(s.runner, c, o, hang)
+	if err != nil {
+		s.runner = nil
+		return nil, err
+	}
+	return &trial{subject: s, made: c, digest: result.Digest, inconclusive: result.Verdict == scenarios.Inconclusive, violations: result.Violations, result: result, servers: c.Options.Cluster.Nodes}, nil
+}
+
+// runSeed makes a run. If many runs need their events, it is cheaper to record all.
+func (s *subject) runSeed(seed uint64, recorded bool) (*trial, error) {
+	c, err := s.catalogue.Case(scenario, seed)
+	if err != nil {
+		return nil, err
+	} else if !recorded {
+		return s.run(c, scenarios.RunOptions{})
+	}
+	rec, err := campaign.GuardedRecord(s.catalogue, c, nil, hang)
+	if err != nil {
+		return nil, err
+	}
+	r := trialOf(rec)
+	r.subject, r.made = s, c
+	return r, nil
+}
+
+// recordEvents provides the record and the events. It makes the run again if it was not recorded.
+func (r *trial) recordEvents() error {
+	if r.record == nil {
+		rec, err := campaign.GuardedRecord(r.catalogue, r.made, nil, hang)
+		if err != nil {
+			return err
+		} else if rec.Digest != r.digest {
+			return r.differs()
+		}
+		r.record = rec
+	}
+	for i := len(r.events); i < len(r.record.Events); i++ {
+		r.events = append(r.events, eventLine(&r.record.Events[i]))
+	}
+	return nil
+}
+
+func (r *trial) differs() error {
+	return fmt.Errorf("the seed %d gives another run when it is recorded", r.made.Seed)
+}
+
+// trialOf returns what signs without a cause need of a run.
+func trialOf(rec *record.Record) *trial {
+	r := &trial{digest: rec.Digest, inconclusive: rec.Verdict == scenarios.Inconclusive.String(), servers: rec.Servers, record: rec}
+	for _, f := range rec.Findings {
+		r.violations = append(r.violations, f.Violation)
+	}
+	return r
+}
+
+// withFaultsBefore makes the run again without the faults from a time on. Call recordEvents before.
+func (r *trial) withFaultsBefore(until sim.Time) (*trial, error) {
+	v, err := r.catalogue.Vocabulary(r.made.Scenario)
+	if err != nil {
+		return nil, err
+	}
+	if r.listed == nil {
+		again, err := r.run(r.made, scenarios.RunOptions{Record: true, RecordCalm: true})
+		if err != nil {
+			return nil, err
+		}
+		r.listed = r.catalogue.ExplicitOperations(r.made, again.result.Recorded)
+	}
+	earlier := r.faultsBefore(v, until)
+	cut := *r.listed
+	cut.Overrides = slices.DeleteFunc(slices.Clone(cut.Overrides), func(d sim.Disturbance) bool { return v.Class(d) == sim.ClassFault && !earlier[d.Key] })
+	return r.run(&cut, scenarios.RunOptions{})
+}
+
+// faultsBefore returns the faults that have struck before a time. Call recordEvents before.
+func (r *trial) faultsBefore(v *sim.Vocabulary, until sim.Time) map[sim.Key]bool {
+	earlier := make(map[sim.Key]bool)
+	for i := range r.record.Events {
+		if e := &r.record.Events[i]; e.Kind == kind.Fault && e.At < until {
+			if d, err := v.ParseLine(e.Str("line")); err == nil {
+				earlier[d.Key] = true
+			}
+		}
+	}
+	return earlier
+}
+
+// save writes the seed file of the run, about one of its findings.
+func (r *trial) save(name, identity string) error {
+	if r.result == nil {
+		again, err := r.run(r.made, scenarios.RunOptions{})
+		if err != nil {
+			return err
+		} else if again.digest != r.digest {
+			return r.differs()
+		}
+		r.result = again.result
+	}
+	text, err := campaign.TextOf(r.catalogue, r.made, r.result, identity, name, r.hints)
+	if err != nil {
+		return err
+	}
+	return campaign.WriteFile(name, text, true)
+}

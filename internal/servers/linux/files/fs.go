@@ -1,0 +1,213 @@
+package files
+
+import (
+	"errors"
+	"path"
+	"slices"
+	"strings"
+
+	"raftsim/internal/servers/linux"
+	"raftsim/raft/vfs"
+	"raftsim/sim/disk"
+)
+
+// Model says what a power loss may take. The package comment has the rules.
+type Model uint8
+
+const (
+	POSIX Model = iota
+	Ext4
+	// Lenient is POSIX, but a sync of a directory also keeps all names below it, its own name, and those of the
+	// directories above it.
+	Lenient
+)
+
+// Op is a moment at which a fault can strike. All but OpSynced come before a call changes the disk.
+type Op uint8
+
+const (
+	OpCreate Op = iota // of a file, a directory or a link
+	OpWrite
+	OpResize
+	OpRename
+	OpRemove
+	OpSync
+	OpSynced // a sync is complete, and the process has not heard of it
+)
+
+// Config describes a file system.
+type Config struct {
+	Disk  *disk.Disk   // empty, after Reset
+	Now   func() int64 // nanoseconds since 1970
+	Model Model
+	// Moment may be nil. If it returns false, a fault has ended the process. The call then has no effect and
+	// returns EIO; after OpSynced, the process never hears of the sync.
+	Moment func(Op) (alive bool)
+}
+
+// FS is the file system of one machine, for one run. It outlives processes. Calls with a path take the
+// directory that a relative path begins in; nil stands for the root.
+type FS struct {
+	config Config
+	root   *inode
+	inodes []*inode // all that are not freed, by number
+	last   uint64   // number of the newest inode
+	umask  uint32
+	given  []given
+
+	journal []change // of names, not yet durable
+	changes uint64   // number of the newest change
+	chosen  []int    // buffer of commit
+
+	syncs      []syncing // under way, the oldest first
+	syncErrors uint64
+	tickets    vfs.Ticket
+
+	life    uint64 // rises when a process ends, which closes its files
+	waiting []waiter
+	buffer  []byte
+	large   bool // a file has come near a limit of its size
+}
+
+// given is a call of Put.
+type given struct {
+	path    string
+	content []byte
+	mode    uint32
+}
+
+const (
+	BlockSize = 4096
+	MaxName   = 255
+
+	maxSize    = 1<<44 - BlockSize // of a file, as in ext4
+	usualUmask = 0o022
+)
+
+// New returns a file system that has only its root.
+func New(c Config) *FS {
+	fs := &FS{config: c, umask: usualUmask}
+	ext4 := c.Model == Ext4
+	c.Disk.Keep(keeper{fs}, disk.Promises{WholeSectors: ext4, OwnBytes: ext4, InPlace: ext4})
+	fs.format()
+	return fs
+}
+
+// format makes the root and the files of Put on an empty disk.
+func (fs *FS) format() {
+	fs.inodes, fs.journal, fs.syncs = nil, nil, nil
+	fs.setup(func() linux.Errno {
+		fs.root, _ = fs.newInode(linux.ModeDirectory | 0o755)
+		fs.root.parent, fs.root.links, fs.root.holds = fs.root, 1, 1
+		for _, g := range fs.given {
+			fs.put(g)
+		}
+		return 0
+	})
+}
+
+// setup calls f, in which the disk has no faults.
+func (fs *FS) setup(f func() linux.Errno) (errno linux.Errno) {
+	_ = fs.config.Disk.Setup(func(vfs.FS) error { errno = f(); return nil })
+	return errno
+}
+
+// Put makes a durable file, or replaces it, and the directories above it. A path that ends with a slash is a
+// directory. The file takes no damage until a process changes it, and is there again after a wipe of the
+// disk. Call Put while no process runs.
+func (fs *FS) Put(path string, content []byte, mode uint32) linux.Errno {
+	g := given{path, content, mode & permissions}
+	errno := fs.setup(func() linux.Errno { return fs.put(g) })
+	if errno == 0 {
+		fs.given = append(fs.given, g)
+	}
+	return errno
+}
+
+func (fs *FS) put(g given) linux.Errno {
+	dir, parts := fs.root, strings.Split(path.Clean("/" + g.path)[1:], "/")
+	for i, name := range parts {
+		if name == "" {
+			break
+		}
+		n, mode := dir.names.find(name), uint32(linux.ModeDirectory|0o755)
+		if i == len(parts)-1 {
+			if mode = linux.ModeDirectory | g.mode; !strings.HasSuffix(g.path, "/") {
+				mode = linux.ModeFile | g.mode
+			}
+		}
+		isFile := mode&linux.ModeType == linux.ModeFile
+		switch {
+		case n != nil && n.isDirectory() && isFile:
+			return linux.EISDIR
+		case n != nil && !n.isDirectory() && !isFile:
+			return linux.ENOTDIR
+		case n == nil || isFile:
+			n, _ = fs.newInode(mode)
+			fs.change(change{to: slot{dir, name}, inode: n})
+			fs.commit(func(c *change) bool { return c.number == fs.changes })
+		}
+		if dir = n; isFile {
+			if _, err := n.data.WriteAt(g.content, 0); err != nil {
+				return errnoOf(err)
+			}
+			n.data.Sync(0)
+		}
+	}
+	return 0
+}
+
+// ProcessEnded closes all files. Locks and mappings go, and waiting calls never return. Syncs under way
+// continue. Call it at every end of a process, before or after the disk learns of it.
+func (fs *FS) ProcessEnded() {
+	fs.life++
+	fs.umask, fs.waiting = usualUmask, nil
+	for i := range fs.syncs {
+		fs.syncs[i].done = nil
+	}
+	for _, n := range slices.Clone(fs.inodes) {
+		n.locks, n.mappings = nil, nil
+		for n.opened > 0 {
+			fs.closed(n)
+		}
+	}
+}
+
+// Umask sets the permissions that new files do not get. Each process begins with 022.
+func (fs *FS) Umask(mask uint32) (old uint32) {
+	old, fs.umask = fs.umask, mask&0o777
+	return old
+}
+
+// Space is what statfs(2) reports, in blocks of BlockSize bytes.
+type Space struct {
+	Type         int64
+	Blocks, Free uint64
+}
+
+// Statfs reports an ext4 of 256 GiB. It does not foretell that a fault will fill the disk.
+func (fs *FS) Statfs() Space {
+	s := Space{Type: 0xef53, Blocks: 256 << 30 / BlockSize}
+	s.Free = s.Blocks
+	for _, n := range fs.inodes {
+		if n.links > 0 || n.opened > 0 {
+			s.Free -= min(s.Free, uint64(n.data.Stored()+BlockSize-1)/BlockSize)
+		}
+	}
+	return s
+}
+
+// survives reports whether the process survives a moment.
+func (fs *FS) survives(op Op) bool { return fs.config.Moment == nil || fs.config.Moment(op) }
+
+func errnoOf(err error) linux.Errno {
+	switch {
+	case err == nil:
+		return 0
+	case errors.Is(err, disk.ErrNoSpace):
+		return linux.ENOSPC
+	case errors.Is(err, disk.ErrFileTooLarge):
+		return linux.EFBIG
+	}
+	return linux.EIO
+}

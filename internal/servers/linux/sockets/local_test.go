@@ -1,0 +1,134 @@
+package sockets
+
+import (
+	"testing"
+
+	"raftsim/internal/servers/linux"
+)
+
+// fileNames is a file system that has only sockets.
+type fileNames struct {
+	inodes map[string]uint64
+	last   uint64
+}
+
+func (f *fileNames) Create(path string) (uint64, linux.Errno) {
+	if f.inodes[path] != 0 {
+		return 0, linux.EEXIST
+	}
+	if f.inodes == nil {
+		f.inodes = make(map[string]uint64)
+	}
+	f.last++
+	f.inodes[path] = f.last
+	return f.last, 0
+}
+
+func (f *fileNames) Find(path string) (uint64, linux.Errno) {
+	if f.inodes[path] == 0 {
+		return 0, linux.ENOENT
+	}
+	return f.inodes[path], 0
+}
+
+// fill writes until the description takes no more, and returns how many bytes it took.
+func fill(w *world, d linux.Description) (total int) {
+	for p := make([]byte, 10_000); ; w.pass(soon) {
+		n, err := d.Write(p)
+		if total += n; err != 0 {
+			w.want("write", err, linux.EAGAIN)
+			return total
+		}
+	}
+}
+
+func TestAReadWakesTheWriterOfAFullBuffer(t *testing.T) {
+	w := calm(t)
+	r, pipe := Pipe()
+	a, b, _ := w.n1.Pair(AF_UNIX, SOCK_STREAM, 0)
+	sender, receiver, _ := w.n1.Pair(AF_UNIX, SOCK_DGRAM, 0)
+	l := w.listen(w.n1, "127.0.0.1:80", 1)
+	client := w.dial(w.n1, "127.0.0.1:80")
+	server, _ := l.Accept()
+	for _, c := range []struct {
+		name           string
+		writer, reader linux.Pollable
+		capacity       int
+	}{{"pipe", pipe, r, 64 << 10}, {"pair", a, b, 208 << 10}, {"datagrams", sender, receiver, 200_000}, {"loopback", client, server, 2<<20 + 256<<10}} {
+		if n := fill(w, c.writer); n != c.capacity {
+			t.Errorf("%s takes %d bytes, want %d", c.name, n, c.capacity)
+		}
+		woken := false
+		c.writer.Watch(func() { woken = true })
+		_, before := c.writer.Ready()
+		c.reader.Read(make([]byte, 1<<20))
+		if _, after := c.writer.Ready(); before || !after || !woken {
+			t.Errorf("%s: ready before the read: %v, after it: %v, woken: %v", c.name, before, after, woken)
+		}
+	}
+}
+
+func TestAPipeDoesNotSplitASmallWrite(t *testing.T) {
+	w := calm(t)
+	_, pipe := Pipe()
+	pipe.Write(make([]byte, pipeCapacity-2))
+	w.write(pipe, "abc", linux.EAGAIN)
+	w.write(pipe, "ab", 0)
+}
+
+func TestUnixNamesWithoutAFileSystem(t *testing.T) {
+	for name, missing := range map[string]linux.Errno{"/run/x": linux.ENOENT, "\x00x": linux.ECONNREFUSED} {
+		w := calm(t)
+		address := Address{Family: AF_UNIX, Path: name}
+		if parsed, _ := ParseAddress(address.Append(nil)); parsed != address {
+			t.Errorf("%q comes back as %q", name, parsed.Path)
+		}
+		l := w.socket(w.n1, AF_UNIX, SOCK_STREAM)
+		w.want("bind", l.Bind(address), 0)
+		w.want("listen", l.Listen(1), 0)
+		w.want("second bind", w.socket(w.n1, AF_UNIX, SOCK_STREAM).Bind(address), linux.EADDRINUSE)
+		w.want("connect", w.socket(w.n1, AF_UNIX, SOCK_STREAM).Connect(address), 0)
+		w.want("connect from another machine", w.socket(w.n2, AF_UNIX, SOCK_STREAM).Connect(address), missing)
+		l.Close()
+		w.want("connect after close", w.socket(w.n1, AF_UNIX, SOCK_STREAM).Connect(address), missing)
+	}
+}
+
+func TestAQuestionToAMissingNameServerFailsAtOnce(t *testing.T) {
+	w := calm(t)
+	k := w.socket(w.n1, AF_INET, SOCK_DGRAM)
+	w.want("connect", k.Connect(at("127.0.0.1:53")), 0)
+	w.write(k, "question", 0)
+	w.read(k, "", linux.ECONNREFUSED)
+	w.want("connect to the world outside", w.socket(w.n1, AF_INET, SOCK_DGRAM).Connect(at("192.0.2.1:53")), linux.ENETUNREACH)
+	_, err := w.n1.Socket(AF_INET6, SOCK_DGRAM, 0)
+	w.want("IPv6", err, linux.EAFNOSUPPORT)
+}
+
+func TestDatagramsBetweenMachines(t *testing.T) {
+	w := calm(t)
+	a, b := w.socket(w.n1, AF_INET, SOCK_DGRAM), w.socket(w.n2, AF_INET, SOCK_DGRAM)
+	w.want("bind", b.Bind(at("0.0.0.0:7946")), 0)
+	w.want("connect", a.Connect(at("10.0.0.2:7946")), 0)
+	for range 1000 {
+		w.write(a, "gossip", 0)
+	}
+	w.pass(soon)
+	kept := 0
+	for p := make([]byte, 10); ; kept++ {
+		n, from, _, err := b.ReceiveFrom(p, 0)
+		if err != 0 {
+			break
+		}
+		if string(p[:n]) != "gossip" || from != at("10.0.0.1:32768") {
+			t.Fatalf("%q from %v", p[:n], from)
+		}
+	}
+	if kept < 200 || kept > 300 {
+		t.Errorf("the socket has kept %d of 1,000 datagrams; Linux keeps about 256", kept)
+	}
+	b.Close()
+	w.write(a, "gossip", 0)
+	w.pass(soon)
+	w.read(a, "", linux.ECONNREFUSED)
+}

@@ -1,0 +1,121 @@
+package sockets
+
+import (
+	"encoding/binary"
+	"net/netip"
+
+	"raftsim/internal/servers/linux"
+)
+
+const (
+	largestDatagram = 65507
+	// datagramCost is roughly what Linux charges a receive buffer for a datagram, besides its data.
+	datagramCost = 768
+	// datagramHead is the size of the sender's address and the length. They precede each datagram in
+	// Socket.received.
+	datagramHead = endpointSize + 2
+)
+
+// udp is a UDP socket.
+type udp struct {
+	Socket
+	datagrams int // in received
+}
+
+func (u *udp) bind(a Address) linux.Errno { return u.stack.udpPorts.bind(&u.Socket, a) }
+
+func (u *udp) listen() linux.Errno { return linux.EOPNOTSUPP }
+
+func (u *udp) connect(a Address) linux.Errno {
+	if !u.stack.udpPorts.ensure(&u.Socket) {
+		return linux.EAGAIN
+	}
+	source, to, err := u.stack.route(u.local.Addr(), a)
+	if err == 0 {
+		u.local, u.peer = netip.AddrPortFrom(source, u.local.Port()), to
+	}
+	return err
+}
+
+func (u *udp) shutdown(read, write bool) linux.Errno {
+	if u.shut(read, write); !u.peer.IsValid() {
+		return linux.ENOTCONN
+	}
+	return 0
+}
+
+func (u *udp) send(p []byte, a Address) (int, linux.Errno) {
+	s := u.stack
+	switch {
+	case !s.udpPorts.ensure(&u.Socket):
+		return 0, linux.EAGAIN
+	case a.Family == AF_UNSPEC && !u.peer.IsValid():
+		return 0, linux.EDESTADDRREQ
+	case a.Family == AF_UNSPEC:
+		a = Inet(u.peer)
+	case a.Family == AF_INET && a.IP.Port() == 0:
+		return 0, linux.EINVAL
+	}
+	source, to, err := s.route(u.local.Addr(), a)
+	switch {
+	case err != 0:
+		return 0, err
+	case len(p) > largestDatagram:
+		return 0, linux.EMSGSIZE
+	case u.err != 0 || u.shutWrite:
+		return 0, u.takeError(linux.EPIPE)
+	}
+	machine := s.locate(to.Addr())
+	s.transmit(machine, &packet{kind: packetDatagram, from: netip.AddrPortFrom(source, u.local.Port()), to: to, data: p})
+	s.wrote(machine)
+	return len(p), 0
+}
+
+// receiveDatagram takes a datagram, or the news that one has found no socket. Only a connected socket hears that.
+func (s *Stack) receiveDatagram(p *packet) {
+	switch k := s.udpPorts.receiver(p); {
+	case p.kind == packetUnreachable:
+		if k != nil && k.peer.IsValid() {
+			k.err = linux.ECONNREFUSED
+			k.notify()
+		}
+	case k == nil:
+		s.refuse(p, packetUnreachable)
+	default:
+		k.protocol.(*udp).take(p)
+	}
+}
+
+// take keeps a datagram for the program, unless the buffer is full.
+func (u *udp) take(p *packet) {
+	if u.received.size()+u.datagrams*datagramCost > u.number(optionReceiveBuffer) {
+		return
+	}
+	var head [datagramHead]byte
+	u.received.push(binary.LittleEndian.AppendUint16(appendEndpoint(head[:0], p.from), uint16(len(p.data))))
+	u.received.push(p.data)
+	u.datagrams++
+	u.notify()
+}
+
+func (u *udp) receive(p []byte, peek bool) (n int, from Address, cut bool, err linux.Errno) {
+	if u.err != 0 || u.datagrams == 0 {
+		return 0, Address{}, false, u.takeError(linux.EAGAIN)
+	}
+	first := u.received.bytes()
+	size := int(binary.LittleEndian.Uint16(first[endpointSize:]))
+	n, from = copy(p, first[datagramHead:][:size]), Inet(decodeEndpoint(first))
+	if !peek {
+		u.received.drop(datagramHead + size)
+		u.datagrams--
+	}
+	return n, from, n < size, 0
+}
+
+func (u *udp) ready() (read, write bool) { return u.err != 0 || u.datagrams > 0, true }
+
+func (u *udp) addresses() (local, peer Address, connected bool) {
+	return Inet(u.local), Inet(u.peer), u.peer.Port() != 0
+}
+
+func (u *udp) close() { u.stack.udpPorts.release(&u.Socket) }

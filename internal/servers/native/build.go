@@ -1,0 +1,274 @@
+package native
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"raftsim/internal/servers/cache"
+	"raftsim/internal/servers/coverage"
+	"raftsim/internal/servers/native/overlay"
+	"raftsim/internal/servers/toolchain"
+)
+
+// Source names a main package.
+type Source struct {
+	Dir     string // where the go command runs
+	Package string // a path such as ./server, or an import path; "" is the package in Dir
+	Debug   bool   // add debug information, and write Binary.Scripts
+	// The module under test is Module, or else that of Package. At most one of Version and Checkout replaces what the
+	// go.mod of Dir says about it. Without Module, Package is then built outside the module of Dir.
+	Module, Version, Checkout string
+	Require                   []string // MODULE@VERSION: with Version or Checkout, the lowest versions of dependencies
+	// Cover builds with Go's coverage of CoverPackages, which are patterns with commas. "" is the module under test.
+	Cover         bool
+	CoverPackages string
+	Tags          []string
+	Test          bool     // build the tests of the package
+	Env           []string // for the go command
+}
+
+// Binary is a program that Build has made. It does not depend on the folder or the user that builds it.
+type Binary struct {
+	Path string // in the user's cache, which keeps it for some days
+	Hash string // SHA-256 of the file, in hex
+	// Module is the module under test. Its Version is "" if it is in a local folder.
+	Module, Version string
+	Coverage        *coverage.Program // with Source.Cover: it gets the counters of each process that ends
+}
+
+// Build compiles a program for the simulator. If nothing has changed, it neither compiles nor links again.
+// Several processes may build at the same time.
+func Build(ctx context.Context, s Source) (*Binary, error) {
+	if err := Supported(); err != nil {
+		return nil, err
+	}
+	dir, err := filepath.Abs(s.Dir)
+	if err != nil {
+		return nil, err
+	}
+	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+		return nil, fmt.Errorf("the folder %s does not exist; name the folder of a main package", dir)
+	}
+	s.Package = cmp.Or(s.Package, ".")
+	if strings.HasPrefix(s.Package, "-") {
+		return nil, fmt.Errorf("%s is not a package; name a folder such as ./server, or an import path", s.Package)
+	}
+	b := newBuilder(ctx, s, dir)
+	if err := b.selectModules(); err != nil {
+		return nil, err
+	}
+	replaced, err := b.overlay()
+	if err != nil {
+		return nil, err
+	}
+	return b.link(replaced)
+}
+
+// builder runs the go command for one Source.
+type builder struct {
+	ctx          context.Context
+	source       Source
+	dir, program string
+	env          []string
+	modFile      string // if not "", the go command reads and completes this file in place of go.mod
+}
+
+func newBuilder(ctx context.Context, s Source, dir string) *builder {
+	return &builder{ctx: ctx, source: s, dir: dir, program: "go", env: append([]string{
+		"GOOS=linux", "GOARCH=amd64", "GOAMD64=v1", "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOFIPS140=off"}, s.Env...)}
+}
+
+// run returns the standard output of the go command. Its error has what the command has said.
+func (b *builder) run(args ...string) (string, error) {
+	c := exec.CommandContext(b.ctx, b.program, args...)
+	c.Dir = b.dir
+	c.Env = append(c.Environ(), b.env...)
+	if b.modFile != "" {
+		c.Env = append(c.Env, "GOFLAGS=-buildvcs=false -mod=mod '-modfile="+b.modFile+"'")
+	}
+	out, err := c.Output()
+	if b.ctx.Err() != nil {
+		return "", b.ctx.Err()
+	}
+	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) && len(exit.Stderr) > 0 {
+		err = errors.New(string(bytes.TrimSpace(exit.Stderr)))
+	}
+	return strings.TrimSpace(string(out)), err
+}
+
+// cacheFolder returns the folder in which the simulator keeps what it has built.
+func cacheFolder() (string, error) {
+	root, err := os.UserCacheDir()
+	if err == nil {
+		root = filepath.Join(root, "raftsim")
+		err = os.MkdirAll(root, 0o755)
+	}
+	if err != nil {
+		return "", fmt.Errorf("the cache for built programs cannot be made (%w); set XDG_CACHE_HOME to a folder", err)
+	}
+	return root, nil
+}
+
+// folder returns the folder of the cache for a key.
+func folder(kind string, key ...any) (string, error) {
+	root, err := cacheFolder()
+	if err != nil {
+		return "", err
+	}
+	sum := sha256.Sum256(fmt.Appendf(nil, "%#v", key))
+	prefix := "native-" + kind + "-"
+	return cache.Use(root, prefix, prefix+hex.EncodeToString(sum[:8]))
+}
+
+// overlay writes the changed library, and returns the file for `go build -overlay`.
+func (b *builder) overlay() (string, error) {
+	kept, err := cacheFolder()
+	if err != nil {
+		return "", err
+	}
+	tools, err := toolchain.Find(b.run, kept)
+	if err != nil {
+		return "", fmt.Errorf("the go command does not run in %s: %w", b.dir, err)
+	}
+	b.program, b.env = tools.Program, append(b.env, tools.Env...)
+	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
+		return "", &UnsupportedError{GoVersion, tools.Version}
+	}
+	changed, err := overlay.Files(tools.Root)
+	if err != nil {
+		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", tools.Version, err)}
+	}
+	dir, err := folder("overlay", tools.Root, changed)
+	if err != nil {
+		return "", err
+	}
+	replace := make(map[string]string)
+	for name, text := range changed {
+		to := filepath.Join(dir, strings.ReplaceAll(name, "/", "_"))
+		replace[filepath.Join(tools.Root, "src", name)] = to
+		if err := writeOnce(to, []byte(text)); err != nil {
+			return "", err
+		}
+	}
+	list, err := json.Marshal(map[string]any{"Replace": replace})
+	if err != nil {
+		return "", err
+	}
+	file := filepath.Join(dir, "overlay.json")
+	return file, writeOnce(file, list)
+}
+
+// writeOnce makes a file in one step, unless it exists.
+func writeOnce(name string, content []byte) error {
+	if _, err := os.Stat(name); err == nil {
+		return nil
+	}
+	draft := name + rand.Text()
+	if err := os.WriteFile(draft, content, 0o644); err != nil {
+		return err
+	}
+	return os.Rename(draft, name)
+}
+
+// link builds the program. The go command finds the last binary of the same source at its output, and leaves
+// it there if it is up to date.
+func (b *builder) link(replaced string) (*Binary, error) {
+	s := b.source
+	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Debug, s.Cover, s.CoverPackages)
+	if err != nil {
+		return nil, err
+	}
+	last, output := filepath.Join(dir, "last"), filepath.Join(dir, rand.Text())
+	defer os.Remove(output)
+	args := []string{"test", "-c", "-vet=off"}
+	if !s.Test {
+		args = []string{"build"}
+		_ = os.Link(last, output) // without it, the go command links again
+	}
+	if s.Cover {
+		patterns, err := b.covered()
+		if err != nil {
+			return nil, err
+		}
+		args = append(args, "-cover", "-covermode=set", "-coverpkg="+patterns)
+	}
+	// From Go 1.27 on, the linker would refuse the call of the runtime's gate from package syscall.
+	args = append(args, "-trimpath", fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug), "-tags="+strings.Join(s.Tags, ","), "-overlay", replaced, "-o", output, s.Package)
+	if _, err := b.run(args...); err != nil {
+		return nil, b.explain(err)
+	}
+	if err := b.checkCgo(); err != nil {
+		return nil, err
+	}
+	hash, err := hashOfProgram(output)
+	if err != nil {
+		return nil, fmt.Errorf("%s in %s is not a program; name a main package: %w", s.Package, b.dir, err)
+	}
+	kept, err := folder("program", hash)
+	if err != nil {
+		return nil, err
+	}
+	binary := &Binary{Path: filepath.Join(kept, "guest"), Hash: hash}
+	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {
+		return nil, err
+	}
+	if s.Debug {
+		err = b.writeScripts(binary)
+	}
+	if s.Cover && err == nil {
+		binary.Coverage, err = b.openCoverage(binary)
+	}
+	return binary, errors.Join(err, os.Rename(output, last), b.readVersion(binary))
+}
+
+// covered returns the patterns of the packages that get counters.
+func (b *builder) covered() (string, error) {
+	s := b.source
+	if s.CoverPackages != "" {
+		return s.CoverPackages, nil
+	} else if s.Module != "" {
+		return s.Module + "/...", nil
+	}
+	modules, err := b.list(false, "{{with .Module}}{{.Path}}/...{{end}}", s.Package)
+	return strings.Join(modules, ","), err
+}
+
+func (b *builder) openCoverage(binary *Binary) (*coverage.Program, error) {
+	lines, err := b.list(false, "{{.ImportPath}} {{.Dir}}", "-deps", b.source.Package)
+	if err != nil {
+		return nil, err
+	}
+	folders := make(map[string]string)
+	for _, line := range lines {
+		name, dir, _ := strings.Cut(line, " ")
+		folders[name] = dir
+	}
+	return coverage.Open(binary.Path, folders)
+}
+
+func hashOfProgram(name string) (string, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	var magic [4]byte
+	if _, err := f.ReadAt(magic[:], 0); err != nil || string(magic[:]) != "\x7fELF" {
+		return "", errors.New("the go command has made a library")
+	}
+	h := sha256.New()
+	_, err = io.Copy(h, f)
+	return hex.EncodeToString(h.Sum(nil)), err
+}

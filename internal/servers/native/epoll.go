@@ -1,0 +1,201 @@
+package native
+
+import (
+	"slices"
+
+	"raftsim/internal/servers/linux"
+)
+
+// These are the operations and events of epoll_ctl(2).
+const (
+	epollAdd, epollDelete, epollModify = 1, 2, 3
+	epollIn, epollOut                  = 1, 4
+	epollOnce, epollEdge               = 1 << 30, 1 << 31
+)
+
+// runtimePoller is the descriptor that the runtime passes to epoll_ctl. It never calls epoll_wait.
+const runtimePoller = -1
+
+// epoll is a set that the program has made itself. It reports only EPOLLIN and EPOLLOUT.
+type epoll struct {
+	device
+	interests []*interest
+}
+
+// interest is a member of a set.
+type interest struct {
+	set, member *open
+	fd          int
+	events      uint32
+	data        uint64
+	fresh       bool // the member has changed since the last report
+}
+
+func (i *interest) ready() (events uint32) {
+	read, write := i.member.pollable.Ready()
+	if read {
+		events |= epollIn
+	}
+	if write {
+		events |= epollOut
+	}
+	if i.events&epollEdge != 0 && !i.fresh {
+		return 0
+	}
+	return events & i.events
+}
+
+func (i *interest) remove() {
+	same := func(other *interest) bool { return other == i }
+	e := i.set.Description.(*epoll)
+	e.interests, i.member.interests = slices.DeleteFunc(e.interests, same), slices.DeleteFunc(i.member.interests, same)
+}
+
+func (e *epoll) Ready() (read, write bool) {
+	return slices.ContainsFunc(e.interests, func(i *interest) bool { return i.ready() != 0 }), false
+}
+
+// Watch needs no function, because Process.notice goes from a member to its sets.
+func (e *epoll) Watch(func()) {}
+
+func (e *epoll) Close() {
+	for len(e.interests) > 0 {
+		e.interests[0].remove()
+	}
+}
+
+func (p *Process) epollCreate(c *call) int64 {
+	return p.install(p.newOpen(new(epoll), linux.O_RDWR), 0, c.int(0))
+}
+
+func (p *Process) epollControl(c *call) int64 {
+	operation, fd, event := c.int(1), c.int(2), c.in[0]
+	member := p.open(fd)
+	switch {
+	case member == nil:
+		return failure(linux.EBADF)
+	case member.pollable == nil:
+		return failure(linux.EPERM)
+	case operation != epollDelete && len(event) == 0:
+		return failure(linux.EFAULT)
+	case c.int(0) != runtimePoller:
+		return p.changeSet(p.open(c.int(0)), member, c)
+	}
+	d := &p.descriptors[fd]
+	if d.token != 0 {
+		if operation == epollAdd {
+			return failure(linux.EEXIST)
+		}
+		d.token = 0
+		member.polled--
+	}
+	if operation != epollDelete {
+		d.token, member.full = int64(le.Uint64(event[4:])), true
+		member.polled++
+		p.notice(member)
+	}
+	return 0
+}
+
+func (p *Process) changeSet(set, member *open, c *call) int64 {
+	if set == nil {
+		return failure(linux.EBADF)
+	}
+	e, ok := set.Description.(*epoll)
+	if _, nested := member.Description.(*epoll); !ok || nested {
+		return failure(linux.EINVAL)
+	}
+	at := slices.IndexFunc(e.interests, func(i *interest) bool { return i.member == member && i.fd == c.int(2) })
+	switch operation := c.int(1); {
+	case operation == epollAdd && at >= 0:
+		return failure(linux.EEXIST)
+	case operation == epollAdd:
+		i := &interest{set: set, member: member, fd: c.int(2)}
+		at, e.interests, member.interests = len(e.interests), append(e.interests, i), append(member.interests, i)
+	case at < 0:
+		return failure(linux.ENOENT)
+	case operation == epollDelete:
+		e.interests[at].remove()
+		return 0
+	case operation != epollModify:
+		return failure(linux.EINVAL)
+	}
+	i := e.interests[at]
+	i.events, i.data, i.fresh = le.Uint32(c.in[0]), le.Uint64(c.in[0][4:]), true
+	p.notice(set)
+	return 0
+}
+
+func (p *Process) epollWait(c *call, set *open) int64 {
+	const size = 12
+	e, ok := set.Description.(*epoll)
+	if !ok || c.int(2) <= 0 {
+		return failure(linux.EINVAL)
+	}
+	out := p.buffer(int64(c.int(2)) * size)[:0]
+	for _, i := range e.interests {
+		if events := i.ready(); events != 0 && len(out)/size < c.int(2) {
+			out = le.AppendUint64(le.AppendUint32(out, events), i.data)
+			if i.fresh = false; i.events&epollOnce != 0 {
+				i.events = 0
+			}
+		}
+	}
+	// A call that is made again keeps its first timeout.
+	first := slices.IndexFunc(p.sleepers, func(s sleeper) bool { return s.caller == c.Caller })
+	if len(out) > 0 || c.int(3) == 0 {
+		if first >= 0 {
+			p.sleepers = slices.Delete(p.sleepers, first, first+1)
+		}
+		return p.put(c.Args[1], out) / size
+	}
+	if first < 0 && c.int(3) > 0 {
+		p.sleepers = append(p.sleepers, sleeper{c.Caller, p.now + int64(c.int(3))*1e6, set})
+	}
+	set.blocked = append(set.blocked, c.Caller)
+	return later
+}
+
+// counter is an eventfd.
+type counter struct {
+	device
+	value     uint64
+	semaphore bool
+	changed   func()
+}
+
+func (p *Process) eventfd(c *call) int64 {
+	e := &counter{value: uint64(uint32(c.Args[0])), semaphore: c.Args[1]&1 != 0}
+	return p.install(p.newOpen(e, linux.O_RDWR|c.int(1)&linux.O_NONBLOCK), 0, c.int(1))
+}
+
+func (e *counter) Ready() (read, write bool) { return e.value > 0, e.value < 1<<64-2 }
+func (e *counter) Watch(changed func())      { e.changed = changed }
+
+func (e *counter) Read(b []byte) (int, linux.Errno) {
+	taken := e.value
+	switch {
+	case len(b) < 8:
+		return 0, linux.EINVAL
+	case taken == 0:
+		return 0, linux.EAGAIN
+	case e.semaphore:
+		taken = 1
+	}
+	e.value -= taken
+	le.PutUint64(b, taken)
+	e.changed()
+	return 8, 0
+}
+
+func (e *counter) Write(b []byte) (int, linux.Errno) {
+	switch {
+	case len(b) < 8 || le.Uint64(b) == 1<<64-1:
+		return 0, linux.EINVAL
+	case le.Uint64(b) > 1<<64-2-e.value:
+		return 0, linux.EAGAIN
+	}
+	e.value += le.Uint64(b)
+	e.changed()
+	return 8, 0
+}

@@ -1,0 +1,297 @@
+package native
+
+import (
+	"strings"
+
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
+)
+
+// These are arguments of the calls whose names end with "at".
+const (
+	atWorkingDirectory = -100
+	atNoFollow         = 0x100
+	atRemoveDirectory  = 0x200
+	atFollow           = 0x400
+	atEmptyPath        = 0x1000
+)
+
+// place is a path with the directory at which it begins.
+type place struct {
+	dir  *files.File
+	path string
+}
+
+func (p *Process) place(fd int, path []byte) (place, linux.Errno) {
+	at := place{p.directory, string(path)}
+	switch o := p.open(fd); {
+	case len(path) >= 4096:
+		return at, linux.ENAMETOOLONG
+	case fd == atWorkingDirectory || strings.HasPrefix(at.path, "/"):
+	case o == nil:
+		return at, linux.EBADF
+	case o.file == nil:
+		return at, linux.ENOTDIR
+	default:
+		at.dir = o.file
+	}
+	return at, 0
+}
+
+func (p *Process) openAt(c *call, at place) int64 {
+	flags := c.int(2)
+	if o := p.standardStream(at.path); o != nil {
+		return p.install(o, 0, flags)
+	}
+	if d := p.special(at.path); d != nil {
+		return p.install(p.newOpen(d, flags), 0, flags)
+	}
+	f, errno := p.config.Files.Open(at.dir, at.path, flags, uint32(c.Args[3]))
+	if errno != 0 {
+		return failure(errno)
+	}
+	return p.install(p.newOpen(f, flags), 0, flags)
+}
+
+func (p *Process) statOf(at place, follow bool) (linux.Stat, linux.Errno) {
+	if o := p.standardStream(at.path); o != nil {
+		return o.Stat(), 0
+	}
+	if d := p.special(at.path); d != nil {
+		defer d.Close()
+		return d.Stat(), 0
+	}
+	return p.config.Files.Stat(at.dir, at.path, follow)
+}
+
+func (p *Process) statAt(c *call) int64 {
+	if o := p.open(c.int(0)); o != nil && len(c.in[0]) == 0 && c.Args[3]&atEmptyPath != 0 {
+		return p.putStat(c.Args[2], o.Stat())
+	}
+	at, errno := p.place(c.int(0), c.in[0])
+	if errno != 0 {
+		return failure(errno)
+	}
+	s, errno := p.statOf(at, c.Args[3]&atNoFollow == 0)
+	if errno != 0 {
+		return failure(errno)
+	}
+	return p.putStat(c.Args[2], s)
+}
+
+func (p *Process) putStat(at int64, s linux.Stat) int64 {
+	disk := int64(1)
+	if kind := s.Mode & linux.ModeType; kind == linux.ModeDevice || kind == linux.ModePipe {
+		disk = 2
+	}
+	sec, nsec := s.Modified/1e9, s.Modified%1e9
+	return p.putWords(at, disk, int64(s.Inode), int64(s.Links), int64(s.Mode), 0, 0, s.Size, files.BlockSize,
+		(s.Size+files.BlockSize-1)/files.BlockSize*(files.BlockSize/512), sec, nsec, sec, nsec, sec, nsec, 0, 0, 0)
+}
+
+// exists answers the calls that only need a path to exist: all files belong to root, who may do anything.
+func (p *Process) exists(_ *call, at place) int64 {
+	_, errno := p.statOf(at, true)
+	return failure(errno)
+}
+
+func (p *Process) changeOwner(c *call, at place) int64 {
+	_, errno := p.statOf(at, c.Args[4]&atNoFollow == 0)
+	return failure(errno)
+}
+
+func (p *Process) statfs(c *call) int64 {
+	s := p.config.Files.Statfs()
+	return p.putWords(c.Args[1], s.Type, files.BlockSize, int64(s.Blocks), int64(s.Free), int64(s.Free),
+		1<<20, 1<<19, 0, files.MaxName, files.BlockSize, 0, 0, 0, 0, 0)
+}
+
+func (p *Process) statfsAt(c *call, at place) int64 {
+	if failed := p.exists(c, at); failed != 0 {
+		return failed
+	}
+	return p.statfs(c)
+}
+
+func (p *Process) mkdir(c *call, at place) int64 {
+	return failure(p.config.Files.Mkdir(at.dir, at.path, uint32(c.Args[2])))
+}
+
+func (p *Process) unlink(c *call, at place) int64 {
+	return failure(p.config.Files.Remove(at.dir, at.path, c.Args[2]&atRemoveDirectory != 0))
+}
+
+// renameOrLink is renameat(2), renameat2(2) and linkat(2).
+func (p *Process) renameOrLink(c *call, from place) int64 {
+	to, errno := p.place(c.int(2), c.in[1])
+	switch {
+	case errno != 0:
+		return failure(errno)
+	case c.Number == sysLinkat:
+		return failure(p.config.Files.Link(from.dir, from.path, to.dir, to.path, c.Args[4]&atFollow != 0))
+	}
+	return failure(p.config.Files.Rename(from.dir, from.path, to.dir, to.path, c.int(4)))
+}
+
+func (p *Process) symlink(c *call) int64 {
+	at, errno := p.place(c.int(1), c.in[1])
+	if errno == 0 {
+		errno = p.config.Files.Symlink(string(c.in[0]), at.dir, at.path)
+	}
+	return failure(errno)
+}
+
+func (p *Process) readlink(c *call, at place) int64 {
+	target, errno := p.config.Files.Readlink(at.dir, at.path)
+	if at.path == "/proc/self/exe" {
+		target, errno = "/usr/bin/"+p.name(), 0
+	}
+	if errno != 0 {
+		return failure(errno)
+	}
+	b := p.buffer(c.Args[3])
+	return p.put(c.Args[2], b[:copy(b, target)])
+}
+
+// chmod is fchmodat(2) and fchmodat2(2).
+func (p *Process) chmod(c *call, at place) int64 {
+	if c.Args[3]&atNoFollow != 0 {
+		if s, _ := p.statOf(at, false); s.Mode&linux.ModeType == linux.ModeLink {
+			return failure(linux.EOPNOTSUPP)
+		}
+	}
+	return failure(p.config.Files.Chmod(at.dir, at.path, uint32(c.Args[2])))
+}
+
+func (p *Process) truncate(c *call, at place) int64 {
+	return failure(p.config.Files.Truncate(at.dir, at.path, c.Args[1]))
+}
+
+// setTimes is utimensat(2). Files have only the time of their last change.
+func (p *Process) setTimes(c *call) int64 {
+	const now, omit = 1<<30 - 1, 1<<30 - 2
+	modified := p.now + p.wall
+	if times := c.in[1]; len(times) > 0 && word(times, 3) != now {
+		modified = word(times, 2)*1e9 + word(times, 3)
+	}
+	at, errno := p.place(c.int(0), c.in[0])
+	follow := c.Args[3]&atNoFollow == 0
+	switch {
+	case errno != 0:
+	case len(c.in[1]) > 0 && word(c.in[1], 3) == omit:
+	case c.Args[1] == 0:
+		errno = at.dir.SetModified(modified)
+	default:
+		errno = p.config.Files.SetModified(at.dir, at.path, follow, modified)
+	}
+	return failure(errno)
+}
+
+func (p *Process) changeDirectory(_ *call, at place) int64 {
+	dir, errno := p.config.Files.Open(at.dir, at.path, linux.O_DIRECTORY, 0)
+	if errno == 0 {
+		p.directory.Close()
+		p.directory = dir
+	}
+	return failure(errno)
+}
+
+func (p *Process) workingDirectory(c *call) int64 {
+	path, errno := p.directory.Path()
+	switch {
+	case errno != 0:
+		return failure(errno)
+	case int64(len(path)) >= c.Args[1]:
+		return failure(linux.ERANGE)
+	}
+	return p.put(c.Args[0], append([]byte(path), 0))
+}
+
+func (p *Process) readDirectory(c *call, f *files.File) int64 {
+	const head = 19
+	b, used, refused := p.buffer(c.Args[2]), 0, false
+	errno := f.ReadDir(func(e files.Entry) bool {
+		size := (head + len(e.Name) + 8) &^ 7
+		if refused = used+size > len(b); refused {
+			return false
+		}
+		entry := b[used : used+size]
+		clear(entry)
+		le.PutUint64(entry, e.Inode)
+		le.PutUint64(entry[8:], uint64(e.Next))
+		le.PutUint16(entry[16:], uint16(size))
+		entry[18] = byte(e.Type >> 12)
+		copy(entry[head:], e.Name)
+		used += size
+		return true
+	})
+	if refused && used == 0 {
+		errno = linux.EINVAL
+	}
+	return outcome(p.put(c.Args[1], b[:used]), errno)
+}
+
+func (p *Process) seek(c *call, o *open) int64 {
+	if o.file != nil {
+		return outcome(o.file.SeekTo(c.Args[1], c.int(2)))
+	}
+	if t, ok := o.Description.(*text); ok && c.int(2) == 0 && c.Args[1] >= 0 {
+		t.at = int(min(c.Args[1], int64(len(t.content))))
+		return c.Args[1]
+	}
+	if o.Stat().Mode&linux.ModeType == linux.ModeDevice {
+		return 0
+	}
+	return failure(linux.ESPIPE)
+}
+
+// sync is fsync(2) and fdatasync(2).
+func (p *Process) sync(c *call, f *files.File) int64 {
+	if p.store(f); p.state == ended {
+		return 0
+	}
+	return p.await(c, 0, func(done func(linux.Errno)) linux.Errno { return f.Sync(c.Number == sysFdatasync, done) })
+}
+
+func (p *Process) syncAll(c *call) int64 {
+	if p.storeAll(); p.state == ended {
+		return 0
+	}
+	return p.await(c, 0, p.config.Files.Sync)
+}
+
+func (p *Process) flock(c *call, f *files.File) int64 {
+	return p.await(c, 0, func(done func(linux.Errno)) linux.Errno { return f.Flock(c.int(1), done) })
+}
+
+// lock is the part of fcntl(2) for record locks.
+func (p *Process) lock(c *call, o *open) int64 {
+	const get, set, setAndWait, ofDescription, unlocked = 5, 6, 7, 31, 2
+	command := c.int(1)
+	l := files.Lock{Description: command > setAndWait}
+	if l.Description {
+		command -= ofDescription
+	}
+	if command < get || command > setAndWait || o.file == nil {
+		return failure(linux.EINVAL)
+	}
+	raw := p.fetch(c.Args[2], 32)
+	l.Type, l.Whence, l.Start, l.Length = int16(le.Uint16(raw)), int16(le.Uint16(raw[2:])), word(raw, 1), word(raw, 2)
+	switch command {
+	case set:
+		return failure(o.file.SetLock(l, nil))
+	case setAndWait:
+		return p.await(c, 0, func(done func(linux.Errno)) linux.Errno { return o.file.SetLock(l, done) })
+	}
+	l, errno := o.file.GetLock(l)
+	owner := word(raw, 3)
+	if l.Type != unlocked {
+		if owner = pid; l.Description {
+			owner = 1<<32 - 1
+		}
+	}
+	if errno == 0 {
+		p.putWords(c.Args[2], int64(l.Type)|int64(l.Whence)<<16, l.Start, l.Length, owner)
+	}
+	return failure(errno)
+}

@@ -1,0 +1,193 @@
+package native
+
+import (
+	"fmt"
+	"runtime"
+	"sync/atomic"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/cpu"
+	"golang.org/x/sys/unix"
+
+	"raftsim/internal/servers/coverage"
+	"raftsim/internal/servers/native/abi"
+)
+
+// Supported returns an *UnsupportedError if this machine cannot run guests.
+func Supported() error {
+	x := &cpu.X86
+	if !(x.HasAES && x.HasAVX && x.HasAVX2 && x.HasBMI1 && x.HasBMI2 && x.HasFMA && x.HasPCLMULQDQ && x.HasPOPCNT && x.HasSSE42) {
+		return &UnsupportedError{Processor, "x86-64-v3 and AES"}
+	}
+	return nil
+}
+
+// guest is the real process of a Process.
+type guest struct {
+	header   *abi.SimHeader
+	mapped   []byte  // the header
+	memory   int     // a sparse file in memory: the header, and then the mirrors of mapped files
+	player   *player // if not nil, this guest has no process, and the player answers in its place
+	pid      int
+	coverage *coverage.Program // gets the counters of the process at its end; may be nil
+	cpu      int               // to which it is pinned, plus 1
+	dead     chan struct{}     // closed when it has died. It stays a zombie until end, so that its pid stays its own.
+	ended    chan struct{}     // closed by end
+}
+
+// newGuest makes the shared memory.
+func newGuest() (*guest, error) {
+	fd, err := unix.MemfdCreate("guest", unix.MFD_CLOEXEC)
+	if err != nil {
+		return nil, err
+	}
+	g := &guest{memory: fd}
+	if err = unix.Ftruncate(fd, sharedSize); err == nil {
+		g.mapped, err = unix.Mmap(fd, 0, int(unsafe.Sizeof(*g.header)), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	}
+	if err != nil {
+		unix.Close(fd)
+		return nil, err
+	}
+	g.header = (*abi.SimHeader)(unsafe.Pointer(&g.mapped[0]))
+	return g, nil
+}
+
+// start starts the process, which has the turn.
+//
+// Linux sends the signal of Pdeathsig when the parent thread ends. So each guest has a thread of its own, which
+// lasts until end. It is also the parent of all copies of the guest.
+func (g *guest) start(path string) error {
+	started, dead, ended := make(chan error), make(chan struct{}), make(chan struct{})
+	g.dead, g.ended = dead, ended
+	g.header.Host = int64(unix.Getpid())
+	go func() {
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+		const closed = ^uintptr(0)
+		pid, err := syscall.ForkExec(path, []string{path}, &syscall.ProcAttr{
+			Dir:   "/",
+			Files: []uintptr{closed, closed, closed, abi.SimMemoryFD: uintptr(g.memory)},
+			// In a group of its own, the guest does not get the terminal's signals.
+			Sys: &syscall.SysProcAttr{Pdeathsig: unix.SIGKILL, Setpgid: true},
+		})
+		g.pid = pid
+		if started <- err; err == nil {
+			g.watch(pid, dead)
+			<-ended
+		}
+	}()
+	return <-started
+}
+
+// watch tells a waiting host of the death of the process.
+func (g *guest) watch(pid int, dead chan struct{}) {
+	for unix.Waitid(unix.P_PID, pid, new(unix.Siginfo), unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
+	}
+	atomic.StoreUint32(&g.header.Turn, abi.SimDead)
+	g.wake()
+	close(dead)
+}
+
+const futexWait, futexWake = 0, 1
+
+func (g *guest) wake() {
+	unix.RawSyscall(unix.SYS_FUTEX, uintptr(unsafe.Pointer(&g.header.Turn)), futexWake, 1)
+}
+
+// pass gives the turn to the guest.
+func (g *guest) pass() {
+	if atomic.CompareAndSwapUint32(&g.header.Turn, abi.SimHost, abi.SimGuest) {
+		g.wake()
+	}
+}
+
+// await waits for the turn. It returns 0, or the limit at which it has given up.
+func (g *guest) await(patience time.Duration) Limit {
+	var since time.Time
+	var used time.Duration
+	timeout := unix.Timespec{Nsec: 50e6}
+	for {
+		switch atomic.LoadUint32(&g.header.Turn) {
+		case abi.SimHost:
+			return 0
+		case abi.SimDead:
+			return Lost
+		}
+		// A raw call spares the scheduler of the host. Its signal for preemption still ends the call.
+		atomic.StoreUint32(&g.header.HostSleeps, 1)
+		_, _, errno := unix.RawSyscall6(unix.SYS_FUTEX, uintptr(unsafe.Pointer(&g.header.Turn)), futexWait, abi.SimGuest, uintptr(unsafe.Pointer(&timeout)), 0, 0)
+		atomic.StoreUint32(&g.header.HostSleeps, 0)
+		switch {
+		case errno != unix.ETIMEDOUT && errno != unix.EINTR:
+		case since.IsZero():
+			since, used = time.Now(), g.used()
+		case g.used()-used > patience:
+			return Spin
+		case time.Since(since) > hangFactor*patience && atomic.LoadUint32(&g.header.Turn) == abi.SimGuest:
+			return Hang
+		}
+	}
+}
+
+// used returns the CPU time of the process.
+func (g *guest) used() time.Duration {
+	var t unix.Timespec
+	_ = unix.ClockGettime(int32(^g.pid<<3|2), &t) // it fails only for a dead process, which await notices
+	return time.Duration(t.Nano())
+}
+
+// interrupt makes the runtime of a running guest print its stacks and exit.
+func (g *guest) interrupt() {
+	_ = unix.Kill(g.pid, unix.SIGSTKFLT)
+	_ = unix.Kill(g.pid, unix.SIGCONT)
+}
+
+// end kills the process, frees the shared memory, and says how the process has ended.
+func (g *guest) end() string {
+	how := g.kill()
+	if g.ended != nil {
+		close(g.ended)
+	}
+	_ = unix.Munmap(g.mapped)
+	unix.Close(g.memory)
+	g.header, g.mapped = nil, nil
+	return how
+}
+
+// kill ends the process, if there is one, and says how it has ended.
+func (g *guest) kill() string {
+	var status unix.WaitStatus
+	if g.pid > 0 {
+		_ = unix.Kill(g.pid, unix.SIGKILL)
+		<-g.dead
+		_, _ = unix.Wait4(g.pid, &status, 0, nil)
+	}
+	g.pid = 0
+	if status.Signaled() {
+		return "signal: " + status.Signal().String()
+	}
+	return fmt.Sprint("exit code ", status.ExitStatus())
+}
+
+func (g *guest) writeAt(p []byte, off int64) error {
+	for len(p) > 0 {
+		n, err := unix.Pwrite(g.memory, p, off)
+		if err != nil {
+			return err
+		}
+		p, off = p[n:], off+int64(n)
+	}
+	return nil
+}
+
+func (g *guest) readAt(p []byte, off int64) error {
+	_, err := unix.Pread(g.memory, p, off)
+	return err
+}
+
+func (g *guest) erase(off, length int64) error {
+	return unix.Fallocate(g.memory, unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, off, length)
+}

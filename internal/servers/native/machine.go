@@ -1,0 +1,206 @@
+package native
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"strings"
+
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/native/abi"
+)
+
+// The simulated machine has one CPU and this much memory. The process belongs to root.
+const (
+	totalMemory = 8 << 30
+	pid         = abi.SimPID
+	release     = "6.1.0"
+)
+
+// device is /dev/null if fill is nil.
+type device struct {
+	inode uint64
+	fill  func([]byte)
+}
+
+func (d device) Read(b []byte) (int, linux.Errno) {
+	if d.fill == nil {
+		return 0, 0
+	}
+	d.fill(b)
+	return len(b), 0
+}
+
+func (device) Write(b []byte) (int, linux.Errno) { return len(b), 0 }
+func (device) Close()                            {}
+
+func (d device) Stat() linux.Stat {
+	return linux.Stat{Inode: 1 + d.inode, Mode: linux.ModeDevice | 0o666, Links: 1}
+}
+
+// console is the standard output and error.
+type console struct{ output func([]byte) }
+
+func (console) Read([]byte) (int, linux.Errno) { return 0, linux.EBADF }
+func (console) Stat() linux.Stat               { return linux.Stat{Mode: linux.ModePipe | 0o600, Links: 1} }
+func (console) Close()                         {}
+
+func (c console) Write(b []byte) (int, linux.Errno) {
+	if c.output != nil && len(b) > 0 {
+		c.output(b)
+	}
+	return len(b), 0
+}
+
+// text is a file of /proc.
+type text struct {
+	content string
+	at      int
+}
+
+func (*text) Write([]byte) (int, linux.Errno) { return 0, linux.EACCES }
+func (*text) Stat() linux.Stat                { return linux.Stat{Mode: linux.ModeFile | 0o444, Links: 1} }
+func (*text) Close()                          {}
+
+func (t *text) Read(b []byte) (int, linux.Errno) {
+	n := copy(b, t.content[t.at:])
+	t.at += n
+	return n, 0
+}
+
+func (p *Process) standardStream(name string) *open {
+	switch name {
+	case "/dev/stdin":
+		return p.open(0)
+	case "/dev/stdout":
+		return p.open(1)
+	case "/dev/stderr":
+		return p.open(2)
+	}
+	return nil
+}
+
+// special opens a device or a file of /proc, or returns nil. These cannot be listed. There is nothing in /sys:
+// the runtime and libraries take that for a machine without cgroups and huge pages.
+func (p *Process) special(name string) linux.Description {
+	switch {
+	case name == "/dev/null":
+		return device{}
+	case name == "/dev/zero":
+		return device{1, func(b []byte) { clear(b) }}
+	case name == "/dev/urandom", name == "/dev/random":
+		return device{2, func(b []byte) {
+			for i := range b {
+				b[i] = byte(p.random.Uint64())
+			}
+		}}
+	case strings.HasPrefix(name, "/dev/") && p.config.Devices != nil:
+		return p.config.Devices(name)
+	case strings.HasPrefix(name, "/proc/"):
+		if content := p.procFile(strings.Replace(name[len("/proc/"):], fmt.Sprint(pid, "/"), "self/", 1)); content != "" {
+			return &text{content: content + "\n"}
+		}
+	}
+	return nil
+}
+
+func (p *Process) procFile(name string) string {
+	switch name {
+	case "sys/net/core/somaxconn":
+		return "4096"
+	case "sys/kernel/hostname":
+		return p.hostname()
+	case "sys/kernel/osrelease":
+		return release
+	case "meminfo":
+		return fmt.Sprintf("MemTotal: %d kB\nMemFree: %d kB\nMemAvailable: %[2]d kB\nBuffers: 0 kB\nCached: 0 kB", totalMemory>>10, totalMemory>>11)
+	case "cpuinfo":
+		return "processor\t: 0\nmodel name\t: simulated\ncpu MHz\t\t: 2000.000\ncpu cores\t: 1\n"
+	case "stat":
+		return fmt.Sprint("cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime ", p.wall/1e9)
+	case "uptime":
+		return fmt.Sprintf("%d.00 0.00", p.now/1e9)
+	case "loadavg":
+		return fmt.Sprint("0.00 0.00 0.00 1/1 ", pid)
+	case "self/stat":
+		return fmt.Sprintf("%d (%s) R 1 %[1]d %[1]d 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 67108864 8192%[3]s", pid, p.name(), strings.Repeat(" 0", 28))
+	case "self/statm":
+		return "16384 8192 0 0 0 0 0"
+	case "self/cmdline":
+		return strings.Join(p.config.Args, "\x00") + "\x00"
+	}
+	return ""
+}
+
+func (p *Process) name() string     { return path.Base(p.config.Args[0]) }
+func (p *Process) hostname() string { return cmp.Or(p.config.Hostname, "localhost") }
+
+func (p *Process) uname(c *call) int64 {
+	const field = 65
+	b := p.buffer(6 * field)
+	clear(b)
+	for i, s := range []string{"Linux", p.hostname(), release, "#1", "x86_64", "(none)"} {
+		copy(b[i*field:][:field-1], s)
+	}
+	p.put(c.Args[0], b)
+	return 0
+}
+
+// limit writes a struct rlimit. Limits cannot be changed.
+func (p *Process) limit(resource int, at int64) int64 {
+	const descriptors = 7
+	if resource == descriptors {
+		return p.putWords(at, maxDescriptors, maxDescriptors)
+	}
+	return p.putWords(at, -1, -1)
+}
+
+func (p *Process) clock(c *call) int64 {
+	t := p.now
+	switch c.int(0) {
+	case 0, 5, 11: // CLOCK_REALTIME, its coarse form, CLOCK_TAI
+		t += p.wall
+	case 2, 3: // the CPU time of the process and of the thread
+		t = 0
+	}
+	return p.putWords(c.Args[1], t/1e9, t%1e9)
+}
+
+func (p *Process) clockSleep(c *call) int64 {
+	const absolute = 1
+	if c.Args[1]&absolute == 0 || len(c.in[0]) == 0 {
+		return p.sleep(c, c.in[0])
+	}
+	left := word(c.in[0], 0)*1e9 + word(c.in[0], 1) - p.now
+	if c.int(0) == 0 {
+		left -= p.wall
+	}
+	left = max(left, 0)
+	return p.sleep(c, le.AppendUint64(le.AppendUint64(nil, uint64(left/1e9)), uint64(left%1e9)))
+}
+
+// kill is kill(2). The machine has no other process.
+func (p *Process) kill(c *call) int64 {
+	switch target, s := c.int(0), Signal(c.int(1)); {
+	case target != pid && target != 0 && target != -pid:
+		return failure(linux.ESRCH)
+	case s == SIGKILL:
+		p.end(Exit{Signal: s})
+	default:
+		p.Signal(s)
+	}
+	return 0
+}
+
+// killThread is tgkill(2). The runtime calls it to die of a signal.
+func (p *Process) killThread(c *call) int64 {
+	if s := Signal(c.int(2)); c.Caller == 0 && (s == 6 || s == 13) { // SIGABRT, SIGPIPE
+		return p.end(Exit{Signal: s})
+	}
+	p.Signal(Signal(c.int(2)))
+	return 0
+}
+
+func (p *Process) exec(c *call) int64 {
+	return p.end(Exit{Err: &UnsupportedError{Exec, cmp.Or(string(c.in[0]), nameOf(c.Number))}})
+}

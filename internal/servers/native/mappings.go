@@ -1,0 +1,186 @@
+package native
+
+import (
+	"slices"
+
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
+)
+
+// mirrorSize is the room of one mapped file in the shared memory, which is sparse.
+const mirrorSize = 1 << 40
+
+// sharedSize is the size of that memory.
+const sharedSize int64 = 1 << 62
+
+// mirror is the copy of a file in the shared memory. All mappings of the file show it.
+type mirror struct {
+	p          *Process
+	inode      uint64
+	base, size int64
+	feed       *files.Mapping // keeps it current
+	users      int
+}
+
+func (m *mirror) Resize(size int64) {
+	if size < m.size && m.p.alive() {
+		m.p.check(m.p.mirrorMemory().erase(m.base+size, m.size-size))
+	}
+	m.size = size
+}
+
+func (m *mirror) Write(b []byte, off int64) {
+	// A guest puts a predicted write into the mirror itself. A tape must still have it.
+	if p := m.p; p.alive() && (!p.serving || p.call.Predicted == 0 || p.guest.player != nil) {
+		p.check(p.mirrorMemory().writeAt(b, m.base+off))
+	}
+}
+
+// mirrorMemory is the part of the shared memory that has the mirrors.
+type mirrorMemory interface {
+	writeAt(p []byte, off int64) error
+	readAt(p []byte, off int64) error
+	erase(off, length int64) error
+}
+
+func (p *Process) mirrorMemory() mirrorMemory {
+	if p.guest.player != nil {
+		return p.guest.player
+	}
+	return p.guest
+}
+
+// check ends the process if the real machine has refused something.
+func (p *Process) check(err error) {
+	if err != nil && p.state != ended {
+		p.state, p.exit = ended, Exit{Err: &LimitError{Limit: Lost, Amount: err.Error()}}
+	}
+}
+
+// mapping is a range of the guest's addresses that shows a file.
+type mapping struct {
+	at, size, offset int64
+	mirror           *mirror
+	handle           *files.Mapping
+	writable         bool
+}
+
+// mapFile is mmap(2) for a file. The guest has chosen the address. The result is the offset in the shared memory.
+func (p *Process) mapFile(c *call) int64 {
+	const shared, write = 1, 2
+	o := p.open(c.int(4))
+	m := &mapping{at: c.Args[0], size: c.Args[1], offset: c.Args[5], writable: c.Args[2]&write != 0 && c.Args[3]&shared != 0}
+	switch {
+	case o == nil:
+		return failure(linux.EBADF)
+	case o.file == nil:
+		return failure(linux.ENODEV)
+	case m.offset < 0 || m.offset%4096 != 0:
+		return failure(linux.EINVAL)
+	case m.offset > mirrorSize-m.size:
+		return failure(linux.ENOMEM)
+	}
+	if c.Args[2]&write != 0 && p.guest.player != nil { // neither a tape nor an image has the stores of a guest
+		p.check(p.guest.player.leave())
+	}
+	var errno linux.Errno
+	if m.handle, errno = o.file.Map(nil, m.writable); errno != 0 {
+		return failure(errno)
+	}
+	inode := o.Stat().Inode
+	if m.mirror = p.mirrorOf(inode); m.mirror == nil {
+		p.touchFiles()
+		p.mirrors++
+		m.mirror = &mirror{p: p, inode: inode, base: p.mirrors * mirrorSize}
+		if m.mirror.feed, errno = o.file.Map(m.mirror, false); errno != 0 {
+			m.handle.Close()
+			return failure(errno)
+		}
+	}
+	m.mirror.users++
+	p.mappings = append(p.mappings, m)
+	return m.mirror.base + m.offset
+}
+
+// mirrorOf returns the mirror of a file, or nil.
+func (p *Process) mirrorOf(inode uint64) *mirror {
+	for _, m := range p.mappings {
+		if m.mirror.inode == inode {
+			return m.mirror
+		}
+	}
+	return nil
+}
+
+// unmapFiles is munmap(2) for files. A mapping ends when one call covers all of it.
+func (p *Process) unmapFiles(c *call) int64 {
+	from, to := c.Args[0], c.Args[0]+(c.Args[1]+4095)&^4095
+	for _, m := range slices.Clone(p.mappings) {
+		if m.at < to && from < m.at+m.size {
+			if p.storeMapping(m); from <= m.at && m.at+m.size <= to {
+				p.unmap(m)
+			}
+		}
+	}
+	return 0
+}
+
+func (p *Process) unmap(m *mapping) {
+	p.mappings = slices.DeleteFunc(p.mappings, func(other *mapping) bool { return other == m })
+	m.handle.Close()
+	if m.mirror.users--; m.mirror.users == 0 {
+		p.touchFiles()
+		m.mirror.feed.Close()
+		m.mirror.Resize(0)
+	}
+}
+
+// syncMapping is msync(2).
+func (p *Process) syncMapping(c *call) int64 {
+	const synchronous = 4
+	for _, m := range p.mappings {
+		if m.at <= c.Args[0] && c.Args[0] < m.at+m.size {
+			if errno := p.storeMapping(m); errno != 0 || c.Args[2]&synchronous == 0 || p.state == ended {
+				return failure(errno)
+			}
+			return p.await(c, 0, m.handle.Sync)
+		}
+	}
+	return 0
+}
+
+// store writes to a file what the guest has stored in its mappings. The host does not see stores when they happen.
+// It looks for them before a read or a sync of the file, and when a mapping or the process ends.
+func (p *Process) store(f *files.File) {
+	for _, m := range p.mappings {
+		if m.writable && m.mirror.inode == f.Stat().Inode {
+			p.storeMapping(m)
+		}
+	}
+}
+
+func (p *Process) storeAll() {
+	for _, m := range p.mappings {
+		p.storeMapping(m)
+	}
+}
+
+func (p *Process) storeMapping(m *mapping) linux.Errno {
+	const piece = 1 << 20
+	if !m.writable || p.guest.header == nil {
+		return 0
+	}
+	state, end := p.state, min(m.offset+m.size, m.mirror.size)
+	b := make([]byte, min(piece, max(end-m.offset, 0)))
+	for at := m.offset; at < end && p.state == state; at += piece {
+		b = b[:min(piece, end-at)]
+		if err := p.mirrorMemory().readAt(b, m.mirror.base+at); err != nil {
+			p.check(err)
+			return linux.EIO
+		}
+		if errno := m.handle.Store(b, at); errno != 0 {
+			return errno
+		}
+	}
+	return 0
+}

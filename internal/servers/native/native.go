@@ -1,0 +1,158 @@
+// Package native builds unmodified Go programs for linux/amd64, and runs them on a simulated Linux.
+//
+// A guest is a real process with one thread. Its runtime is changed (see package overlay), so that each system
+// call reaches the host through shared memory (see package abi). A seccomp filter keeps the guest from real
+// files and the real network. The filter stops accidents; it is not built against hostile code.
+//
+// Either the host or one guest runs, never both. A turn of a guest lasts until all its goroutines wait, or
+// until it has used a millisecond of virtual time. Its calls take effect at the time at which the turn began.
+// Its own clock runs ahead within a turn, and it gets its next turn no earlier than that clock says.
+//
+// The same binary and Config give the same calls, if the machine gives the same answers. Packages with assembly
+// that reads CPUID, RDTSC or RDRAND see the real processor.
+//
+// A worker can serve a process from the tape of an earlier run, and go on from a forked image: see tape.go.
+//
+// The table in calls.go lists the system calls. The host sees stores in a writable mapping only before a read or a
+// sync of the file, and when the mapping or the process ends. A mapping has zeros after the end of its file, where
+// Linux sends SIGBUS.
+package native
+
+import (
+	"time"
+
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/linux/sockets"
+	"raftsim/sim"
+)
+
+// Config describes a process and its machine. Files, Sockets and Clock are required.
+type Config struct {
+	Args     []string // with the name of the program first
+	Env      []string // NAME=value
+	Dir      string   // the working directory, which must exist; "" is the root
+	Hostname string
+
+	Seed    uint64 // of all randomness in the process
+	Shuffle bool   // ready goroutines run in a random order
+	// AtPlace is called when a goroutine comes to a place for the first time since Process.Watch. It returns for
+	// how long the goroutine stands still, and from which time of the monotonic clock on it wants the next call
+	// for this place. It may be called earlier, because a place can have several callers.
+	AtPlace func(*Place) (stall time.Duration, again int64)
+
+	Files   *files.FS
+	Sockets *sockets.Stack
+	// Clock returns the clocks of the machine in nanoseconds: one that never goes back and is not negative,
+	// and the time since 1970.
+	Clock func() (monotonic, wall int64)
+	// Output gets what the process writes to its standard output and error. It must not keep the bytes.
+	Output func([]byte)
+	// Devices opens a path below /dev that the engine does not know, or returns nil.
+	Devices func(path string) linux.Description
+	// Digest gets each call with its time, arguments, bytes and result.
+	Digest *sim.Digest
+	// Alive is asked after each call. If it returns false, a fault has ended the process in that call.
+	// The fault may also call Kill.
+	Alive func() bool
+
+	// Patience is how much real CPU time a guest may use without a system call. 0 means 10 seconds.
+	Patience time.Duration
+	// Memory is how many bytes a guest may map for writing, besides files. 0 means 2 GiB.
+	Memory int64
+
+	// Debug, if not nil, lets debuggers attach. It gets the id of the real process before each turn, until it
+	// returns true. From then on, the process has no limit of real time.
+	Debug func(pid int) bool
+}
+
+// Exit says how a process has ended.
+type Exit struct {
+	Code   int    // the argument of exit
+	Signal Signal // if not 0, this signal has ended the process. Kill gives SIGKILL.
+	// Err is an *UnsupportedError or a *LimitError if the simulator could not go on with the process.
+	// That is no violation.
+	Err error
+}
+
+// Signal is a signal of Linux.
+type Signal int
+
+// These are the signals that an operator sends.
+const (
+	SIGHUP  Signal = 1
+	SIGINT  Signal = 2
+	SIGKILL Signal = 9
+	SIGTERM Signal = 15
+)
+
+// UnsupportedError says that a program needs something that the simulator does not have.
+type UnsupportedError struct {
+	Feature Feature
+	Name    string // of the platform, Go version, package, file, program or system call
+}
+
+// Feature is a kind of thing that the simulator may lack.
+type Feature uint8
+
+// These are the values of UnsupportedError.Feature.
+const (
+	Platform Feature = iota + 1
+	Processor
+	Filter
+	GoVersion
+	Cgo
+	Exec
+	SystemCall
+	CgoFile
+)
+
+func (e *UnsupportedError) Error() string {
+	switch e.Feature {
+	case Platform:
+		return "native servers need linux/amd64, and this is " + e.Name + "; use a virtual machine, or --program for WebAssembly"
+	case Processor:
+		return "native servers need a processor with " + e.Name + "; use another machine, or --program for WebAssembly"
+	case Filter:
+		return "the kernel refuses the seccomp filter that keeps servers from real files and networks (" + e.Name + "); use a machine or container that allows seccomp"
+	case GoVersion:
+		return "native servers need Go 1.26 or 1.27, and this is " + e.Name + "; choose one of them with GOTOOLCHAIN"
+	case Cgo:
+		return "the package " + e.Name + " needs cgo, which the simulator does not have; choose a replacement in pure Go, for example with a build tag"
+	case CgoFile:
+		return "the file " + e.Name + " needs cgo, which the simulator does not have; give its package a replacement in pure Go, in a file with //go:build !cgo"
+	case Exec:
+		return "the program starts another program (" + e.Name + "), which the simulator cannot do; switch that off, or run the other program as a process of the cluster"
+	}
+	return "the program makes the system call " + e.Name + ", which the simulator does not have; switch off the feature that needs it"
+}
+
+// LimitError says that the simulator has ended a guest at a limit.
+type LimitError struct {
+	Limit  Limit
+	Amount string // the limit, with its unit
+	Stacks string // of the goroutines, if the guest could still print them
+}
+
+// Limit is a kind of limit.
+type Limit uint8
+
+// These are the values of LimitError.Limit.
+const (
+	Spin   Limit = iota + 1 // Config.Patience
+	Hang                    // 30 times Config.Patience of real time
+	Memory                  // Config.Memory
+	Lost                    // the real process has died, for example because the real machine had no memory left
+)
+
+func (e *LimitError) Error() string {
+	switch e.Limit {
+	case Spin:
+		return "the program computed for " + e.Amount + " of real CPU time without a pause; a loop that waits for another goroutine must block or call runtime.Gosched"
+	case Hang:
+		return "the program did not answer for " + e.Amount + " of real time; check whether its process was stopped"
+	case Memory:
+		return "the program needs more than " + e.Amount + " of memory; make its caches smaller, or look for a leak"
+	}
+	return "the real process of the program ended unexpectedly (" + e.Amount + "); check whether this machine has enough memory"
+}

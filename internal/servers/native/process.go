@@ -1,0 +1,404 @@
+package native
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+	"unsafe"
+
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/native/abi"
+)
+
+// Process is a running program.
+type Process struct {
+	config Config
+	worker *Worker
+	guest  *guest
+	random rand.PCG
+	binary *Binary
+
+	state    state
+	serving  bool // the host is inside a call
+	exit     Exit
+	now      int64 // the guest's monotonic clock
+	wall     int64 // the time since 1970, less now
+	deadline int64 // of the guest's first timer
+	call     call  // the last one
+	events   []abi.SimEvent
+	release  abi.SimEvent // ends the state blocked, if it has a kind
+	sleepers []sleeper
+	spare    []*waiter
+
+	descriptors []descriptor
+	stale       []*open // whose hints are out of date
+	changed     []*open // that may have become ready
+	directory   *files.File
+	mappings    []*mapping
+	mirrors     int64 // how many there have been
+	scratch     []byte
+}
+
+// state says why a process does not run.
+type state uint8
+
+const (
+	waiting state = iota // for an event or its deadline
+	held                 // it has its answer, but its clock is ahead
+	blocked              // in a call whose goroutine cannot be parked
+	ended
+)
+
+const never = math.MaxInt64
+
+func (p *Process) alive() bool { return p.state != ended && p.guest.header != nil }
+
+// Due reports whether the process wants a turn now.
+func (p *Process) Due() bool {
+	now, _ := p.config.Clock()
+	return p.Deadline() <= now
+}
+
+// Deadline returns when the process is due, on the monotonic clock of its machine, or math.MaxInt64. That time
+// can be in the past. It can change with each event of the machine's files, sockets and devices.
+func (p *Process) Deadline() int64 {
+	at := int64(never)
+	switch {
+	case p.guest.header == nil:
+		return never
+	case p.state == ended, p.state == held, p.state == blocked && p.release.Kind != 0:
+		at = 0
+	case p.state == waiting && (len(p.events) > 0 || slices.ContainsFunc(p.changed, (*open).hasNews)):
+		at = 0
+	case p.state == waiting:
+		at = p.deadline
+	}
+	for _, s := range p.sleepers {
+		if p.state == waiting || s.caller == 0 {
+			at = min(at, s.until)
+		}
+	}
+	if at == never {
+		return never
+	}
+	return max(at, p.now, uptime) - uptime
+}
+
+// Run gives the process a turn. It returns false if the process has ended. Its descriptors are then closed, and
+// the caller calls Files.ProcessEnded.
+func (p *Process) Run() bool {
+	h := p.guest.header
+	if h == nil {
+		return false
+	}
+	if c := &p.config; c.Debug != nil && c.Debug(p.guest.pid) {
+		c.Debug, c.Patience = nil, endless
+	}
+	monotonic, wall := p.config.Clock()
+	p.now, p.wall = max(p.now, monotonic+uptime), wall-monotonic-uptime
+	begin := p.now
+	p.wakeSleepers()
+	switch p.state {
+	case waiting:
+		p.collect()
+		n := copy(h.Events[:], p.events)
+		p.guest.player.noteEvents(n)
+		p.events = slices.Delete(p.events, 0, n)
+		h.Result, p.state = int64(n), held
+	case blocked:
+		if p.release.Kind == 0 {
+			return true
+		}
+		release := p.release
+		h.Result, p.release, p.state = release.Result, abi.SimEvent{}, held
+		if release.Kind == abi.SimRetry {
+			p.serve(&p.call)
+		}
+	}
+	// A goroutine that only makes raw calls never yields, so the host ends its turn.
+	for p.state == held && p.now-begin < 20*slice {
+		p.publish()
+		h.Now, h.Wall, h.Queued = p.now, p.wall, 0
+		if limit := p.switchToGuest(); limit != 0 {
+			p.giveUp(limit)
+		}
+		for at := int64(0); p.state == held && at < h.Queued; {
+			if at = p.call.read(h, at); at < 0 {
+				p.giveUp(Lost)
+			} else {
+				p.serve(&p.call)
+			}
+		}
+	}
+	if p.state == ended {
+		p.free()
+	}
+	return p.state != ended
+}
+
+func (p *Process) switchToGuest() Limit {
+	if player := p.guest.player; player != nil {
+		return player.exchange(p.config.Patience)
+	}
+	return p.worker.switchTo(p.guest, p.config.Patience)
+}
+
+// interrupt makes a guest that has kept the turn print its stacks, and waits for its first call.
+func (p *Process) interrupt() Limit {
+	p.config.Patience = max(p.config.Patience, time.Second) // the stacks take their own time
+	if player := p.guest.player; player != nil {
+		return player.interrupt(p.config.Patience)
+	}
+	p.guest.interrupt()
+	return p.guest.await(p.config.Patience)
+}
+
+// call is a system call of the guest.
+type call struct {
+	abi.SimCall
+	in [2][]byte // what the arguments point to, in their order
+}
+
+const callSize = int64(unsafe.Sizeof(abi.SimCall{}))
+
+func callAt(h *abi.SimHeader, at int64) *abi.SimCall {
+	return (*abi.SimCall)(unsafe.Pointer(&h.Queue[at]))
+}
+
+// read takes a call from the queue. It returns where the next one begins, or -1 if the guest has damaged the queue.
+func (c *call) read(h *abi.SimHeader, at int64) int64 {
+	end := min(h.Queued, int64(len(h.Queue)))
+	if at+callSize > end {
+		return -1
+	}
+	c.SimCall = *callAt(h, at)
+	at += callSize
+	for i, n := range c.Lengths {
+		if n < 0 || n > end-at {
+			return -1
+		}
+		c.in[i] = h.Queue[at : at+n]
+		at += (n + 7) &^ 7
+	}
+	return at
+}
+
+// int returns an argument of the C type int.
+func (c *call) int(i int) int { return int(int32(c.Args[i])) }
+
+// serve makes a call, and writes its answer.
+func (p *Process) serve(c *call) {
+	h, digest := p.guest.header, p.config.Digest
+	p.now, h.Replied = max(p.now, c.Now), 0
+	result := failure(linux.ENOSYS)
+	p.serving = true
+	if uint64(c.Number) < abi.SimCalls && calls[c.Number].serve != nil {
+		result = calls[c.Number].serve(p, c)
+		for _, a := range c.Args[:len(calls[c.Number].kinds)] {
+			digest.Word(uint64(a))
+		}
+	} else {
+		p.end(Exit{Err: &UnsupportedError{SystemCall, nameOf(c.Number)}})
+	}
+	if p.state != ended && p.config.Alive != nil && !p.config.Alive() {
+		p.Kill()
+	}
+	p.serving = false
+	p.checkPrediction(c, result)
+	digest.Word(uint64(c.Number))
+	digest.Word(uint64(c.Now))
+	digest.Word(uint64(result))
+	for _, b := range [...][]byte{c.in[0], c.in[1], h.Reply[:h.Replied]} {
+		if len(b) > 0 {
+			digest.Bytes(b)
+		}
+	}
+	if h.Result = result; result == later && c.Caller == 0 && p.state == held {
+		p.state = blocked
+	}
+}
+
+// buffer returns room for up to n bytes that go to the guest. A call of put with a prefix of it copies nothing.
+func (p *Process) buffer(n int64) []byte {
+	h := p.guest.header
+	return h.Reply[h.Replied+16:][:min(max(n, 0), abi.SimMaxIO)]
+}
+
+// put asks the guest to copy bytes to an address, unless that is 0. It returns their number.
+func (p *Process) put(at int64, b []byte) int64 {
+	if h := p.guest.header; at != 0 && len(b) > 0 {
+		to := h.Reply[h.Replied:]
+		le.PutUint64(to, uint64(at))
+		le.PutUint64(to[8:], uint64(len(b)))
+		if &to[16] != &b[0] {
+			copy(to[16:], b)
+		}
+		size := (16 + len(b) + 7) &^ 7
+		clear(to[16+len(b) : size])
+		h.Replied += int64(size)
+	}
+	return int64(len(b))
+}
+
+// putWords is put for a structure of 64-bit numbers. It returns 0.
+func (p *Process) putWords(at int64, words ...int64) int64 {
+	b := p.buffer(int64(8 * len(words)))
+	for i, w := range words {
+		le.PutUint64(b[8*i:], uint64(w))
+	}
+	p.put(at, b)
+	return 0
+}
+
+// fetch returns memory of the guest, which is valid until the next fetch. It costs a switch.
+func (p *Process) fetch(at, n int64) []byte {
+	h := p.guest.header
+	b := h.Fetched[:min(max(n, 0), abi.SimMaxIO)]
+	if clear(b); at != 0 && len(b) > 0 && p.state != ended {
+		queued := h.Queued
+		h.Fetch = [2]int64{at, int64(len(b))}
+		if limit := p.switchToGuest(); limit != 0 || h.Queued != queued {
+			p.end(Exit{Err: &LimitError{Limit: Lost, Amount: "a system call had a bad address"}})
+		}
+		h.Fetch = [2]int64{}
+		p.config.Digest.Bytes(b)
+	}
+	return b
+}
+
+// wait ends the turn.
+func (p *Process) wait(c *call) int64 {
+	if p.state, p.deadline = waiting, c.Args[0]; p.deadline == 0 {
+		p.deadline = never
+	}
+	return 0
+}
+
+// Exit says how the process has ended.
+func (p *Process) Exit() Exit {
+	if p.state != ended && !p.alive() {
+		return Exit{Signal: SIGKILL}
+	}
+	return p.exit
+}
+
+// Signal sends a signal, which the process gets in its next turn. Use Kill for SIGKILL.
+func (p *Process) Signal(s Signal) {
+	if s > 0 && s < 65 {
+		p.events = append(p.events, abi.SimEvent{Kind: abi.SimSignal, Data: int64(s)})
+	}
+}
+
+// Kill ends the process, and closes its descriptors. The caller then calls Files.ProcessEnded. What the process
+// has stored in mapped files reaches those files now, so call Kill before the disk loses power.
+//
+// A fault may call Kill during a call of the process. The descriptors are then closed when Run returns.
+func (p *Process) Kill() {
+	if p.guest.header != nil {
+		p.end(Exit{Signal: SIGKILL})
+		if !p.serving {
+			p.free()
+		}
+	}
+}
+
+func (p *Process) end(e Exit) int64 {
+	if p.state != ended {
+		p.state, p.exit = ended, e
+		p.storeAll()
+	}
+	return 0
+}
+
+// free gives back all that an ended process has.
+func (p *Process) free() {
+	for len(p.mappings) > 0 {
+		p.unmap(p.mappings[0])
+	}
+	for fd := range p.descriptors {
+		p.closeDescriptor(fd)
+	}
+	if p.directory != nil {
+		p.directory.Close()
+		p.directory = nil
+	}
+	how := p.worker.dismiss(p.guest)
+	if limit, ok := p.exit.Err.(*LimitError); ok && limit.Amount == "" {
+		limit.Amount = how
+	}
+}
+
+// giveUp ends a guest that has not passed the turn back.
+func (p *Process) giveUp(limit Limit) {
+	err := &LimitError{Limit: limit}
+	if limit != Lost {
+		if err.Amount = p.config.Patience.String(); limit == Hang {
+			err.Amount = (hangFactor * p.config.Patience).String()
+		}
+		if p.interrupt() == 0 {
+			err.Stacks = p.listen()
+		}
+	}
+	p.end(Exit{Err: err})
+}
+
+// noMemory ends a guest that is at its limit. The runtime prints its stacks when it hears that there is no memory.
+func (p *Process) noMemory(*call) int64 {
+	err := &LimitError{Limit: Memory, Amount: fmt.Sprint(p.config.Memory>>20, " MiB")}
+	p.guest.header.Queued = 0
+	if p.switchToGuest() == 0 {
+		err.Stacks = p.listen()
+	}
+	return p.end(Exit{Err: err})
+}
+
+// Stacks returns the stacks of the goroutines, or "" if the process has ended or is in the middle of a call.
+// It does not change the run.
+func (p *Process) Stacks() string {
+	if !p.alive() || p.state != waiting {
+		return ""
+	}
+	h := p.guest.header
+	hint := h.Hints[2]
+	h.Events[0], h.Result, h.Queued = abi.SimEvent{Kind: abi.SimStacks}, 1, 0
+	p.guest.player.noteEvents(1)
+	if p.switchToGuest() != 0 {
+		return ""
+	}
+	text := p.listen()
+	h.Hints[2] = hint
+	p.guest.player.noteHint(2)
+	return text
+}
+
+// listen returns the stacks that the guest prints until it waits or exits. No call has an effect meanwhile.
+func (p *Process) listen() string {
+	const mostBytes, mostSwitches = 1 << 20, 1 << 16
+	var text []byte
+	h := p.guest.header
+	for range mostSwitches {
+		var c call
+		for at := int64(0); at >= 0 && at < h.Queued; {
+			if at = c.read(h, at); c.Number == sysWrite && c.Args[0] == 2 && len(text) < mostBytes {
+				text = append(text, c.in[0]...)
+			}
+		}
+		if c.Number == abi.SimWait || c.Number == sysExitGroup {
+			break
+		}
+		h.Result, h.Replied, h.Queued = c.Lengths[0], 0, 0
+		if p.switchToGuest() != 0 {
+			break
+		}
+	}
+	// Before the stacks comes the signal, and after them the registers.
+	if _, stacks, ok := strings.Cut(string(text), "\ngoroutine "); ok {
+		stacks, _, _ = strings.Cut(stacks, "\nrax ")
+		return "goroutine " + stacks
+	}
+	return ""
+}

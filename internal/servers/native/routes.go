@@ -1,0 +1,82 @@
+package native
+
+import (
+	"net/netip"
+
+	"raftsim/internal/servers/linux"
+)
+
+const afNetlink = 16
+
+// routes is a netlink socket that lists the interfaces lo and eth0 and their addresses, as net.Interfaces asks
+// for them. All other lists are empty.
+type routes struct {
+	device
+	address netip.Addr
+	answer  []byte
+}
+
+func (p *Process) routesCall(c *call, r *routes) int64 {
+	name := le.AppendUint64(le.AppendUint32(nil, afNetlink), pid)
+	switch c.Number {
+	case sysBind:
+		return 0
+	case sysGetsockname:
+		p.putSized(c.Args[1], c.Args[2], c.in[0], name)
+		return 0
+	case sysSendto:
+		return outcome(r.Write(c.in[0]))
+	case sysRecvfrom:
+		if len(r.answer) == 0 {
+			return failure(linux.EAGAIN)
+		}
+		n := p.put(c.Args[1], r.answer[:min(max(c.Args[2], 0), int64(len(r.answer)))])
+		r.answer = nil
+		clear(name[4:]) // the kernel has sent it
+		p.putSized(c.Args[4], c.Args[5], c.in[0], name)
+		return n
+	}
+	return failure(linux.EOPNOTSUPP)
+}
+
+// Write takes a request.
+func (r *routes) Write(request []byte) (int, linux.Errno) {
+	const done, link, getLinks, address, getAddresses = 3, 16, 18, 20, 22
+	if len(request) < 17 {
+		return 0, linux.EINVAL
+	}
+	add := func(kind uint16, body []byte) {
+		const multipart = 2
+		r.answer = le.AppendUint16(le.AppendUint16(le.AppendUint32(r.answer, uint32(16+len(body))), kind), multipart)
+		r.answer = append(le.AppendUint32(append(r.answer, request[8:12]...), pid), body...)
+	}
+	ip := r.address.As4()
+	for i, face := range []struct {
+		name               string
+		hardware           uint16
+		flags, mtu, prefix uint32
+		ip                 [4]byte
+		mac                [6]byte
+	}{
+		{"lo", 772, 0x49, 65536, 8, [4]byte{127, 0, 0, 1}, [6]byte{}},
+		{"eth0", 1, 0x1043, 1500, 16, ip, [6]byte{2, 0, ip[0], ip[1], ip[2], ip[3]}},
+	} {
+		index := uint32(i + 1)
+		switch kind, family := le.Uint16(request[4:]), request[16]; {
+		case kind == getLinks: // struct ifinfomsg; IFLA_ADDRESS, IFLA_IFNAME, IFLA_MTU
+			b := le.AppendUint64(le.AppendUint32(le.AppendUint16([]byte{0, 0}, face.hardware), index), uint64(face.flags))
+			b = attribute(attribute(b, 1, face.mac[:]), 3, append([]byte(face.name), 0))
+			add(link, attribute(b, 4, le.AppendUint32(nil, face.mtu)))
+		case kind == getAddresses && family <= 2: // struct ifaddrmsg; IFA_ADDRESS, IFA_LOCAL
+			b := le.AppendUint32([]byte{2, byte(face.prefix), 0, 0}, index)
+			add(address, attribute(attribute(b, 1, face.ip[:]), 2, face.ip[:]))
+		}
+	}
+	add(done, make([]byte, 4))
+	return len(request), 0
+}
+
+func attribute(b []byte, kind uint16, value []byte) []byte {
+	b = append(le.AppendUint16(le.AppendUint16(b, uint16(4+len(value))), kind), value...)
+	return append(b, make([]byte, -len(b)&3)...)
+}

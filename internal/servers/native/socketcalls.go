@@ -1,0 +1,193 @@
+package native
+
+import (
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/sockets"
+)
+
+const msgDontWait = 0x40
+
+// socketFlags returns the flags of a new socket. SOCK_NONBLOCK and SOCK_CLOEXEC have the numbers of open(2).
+func socketFlags(flags int) int { return linux.O_RDWR | flags&linux.O_NONBLOCK }
+
+func (p *Process) socket(c *call) int64 {
+	if c.int(0) == afNetlink && c.int(2) == 0 {
+		return p.install(p.newOpen(&routes{address: p.config.Sockets.Address()}, socketFlags(c.int(1))), 0, c.int(1))
+	}
+	s, errno := p.config.Sockets.Socket(c.int(0), c.int(1), c.int(2))
+	if errno != 0 {
+		return failure(errno)
+	}
+	return p.install(p.newOpen(s, socketFlags(c.int(1))), 0, c.int(1))
+}
+
+func (p *Process) socketPair(c *call) int64 {
+	a, b, errno := p.config.Sockets.Pair(c.int(0), c.int(1), c.int(2))
+	if errno != 0 {
+		return failure(errno)
+	}
+	flags := socketFlags(c.int(1))
+	return p.installPair(p.newOpen(a, flags), p.newOpen(b, flags), c.Args[3], c.int(1))
+}
+
+func (p *Process) bind(c *call, o *open) int64 {
+	a, errno := sockets.ParseAddress(c.in[0])
+	if errno == 0 {
+		errno = o.socket.Bind(a)
+	}
+	return failure(errno)
+}
+
+func (p *Process) connect(c *call, o *open) int64 {
+	a, errno := sockets.ParseAddress(c.in[0])
+	if errno != 0 {
+		return failure(errno)
+	}
+	again := o.connecting
+	errno = o.socket.Connect(a)
+	o.connecting = (errno == linux.EINPROGRESS || errno == linux.EALREADY) && o.flags&linux.O_NONBLOCK == 0
+	switch o.full = true; {
+	case o.connecting:
+		if _, write := o.socket.Ready(); write { // on loopback the answer is there already
+			return p.connect(c, o)
+		}
+		errno = linux.EAGAIN
+	case again && errno == linux.EISCONN:
+		errno = 0
+	}
+	return p.block(c, o, failure(errno))
+}
+
+// accept is accept(2) and accept4(2).
+func (p *Process) accept(c *call, o *open) int64 {
+	s, errno := o.socket.Accept()
+	if errno != 0 {
+		return p.block(c, o, failure(errno))
+	}
+	p.putAddress(c.Args[1], c.Args[2], c.in[0], s.Accepted())
+	return p.install(p.newOpen(s, socketFlags(c.int(3))), 0, c.int(3))
+}
+
+// putAddress writes an address, and its length in the place that says how much room there is.
+func (p *Process) putAddress(at, lengthAt int64, room []byte, a sockets.Address) {
+	p.putSized(at, lengthAt, room, a.Append(p.buffer(128)[:0]))
+}
+
+func (p *Process) putSized(at, lengthAt int64, room, b []byte) {
+	if len(room) >= 4 && at != 0 {
+		p.put(at, b[:min(uint32(len(b)), le.Uint32(room))])
+		p.putInt(lengthAt, len(b))
+	}
+}
+
+func (p *Process) localAddress(c *call, o *open) int64 {
+	p.putAddress(c.Args[1], c.Args[2], c.in[0], o.socket.Local())
+	return 0
+}
+
+func (p *Process) peerAddress(c *call, o *open) int64 {
+	a, errno := o.socket.Peer()
+	if errno == 0 {
+		p.putAddress(c.Args[1], c.Args[2], c.in[0], a)
+	}
+	return failure(errno)
+}
+
+func (p *Process) option(c *call, o *open) int64 {
+	if len(c.in[0]) < 4 {
+		return failure(linux.EFAULT)
+	}
+	b := p.buffer(int64(min(le.Uint32(c.in[0]), 4096)))
+	clear(b)
+	n, errno := o.socket.Option(c.int(1), c.int(2), b)
+	if errno == 0 {
+		p.putSized(c.Args[3], c.Args[4], c.in[0], b[:n])
+	}
+	return failure(errno)
+}
+
+func (p *Process) sendTo(c *call, o *open) int64 { return p.send(c, o, c.in[0], c.in[1], c.int(3)) }
+
+func (p *Process) send(c *call, o *open, b, address []byte, flags int) int64 {
+	var to sockets.Address
+	if len(address) > 0 {
+		var errno linux.Errno
+		if to, errno = sockets.ParseAddress(address); errno != 0 {
+			return failure(errno)
+		}
+	}
+	n := outcome(o.socket.SendTo(b, to))
+	if o.full = o.full || n < int64(len(b)); flags&msgDontWait != 0 {
+		return n
+	}
+	return p.block(c, o, n)
+}
+
+// These are the words of struct msghdr.
+const (
+	messageName = iota
+	messageNameLength
+	messageVector
+	messageVectorLength
+	messageControl
+	messageControlLength
+	messageFlags
+)
+
+// sendMessage is sendmsg(2), without control messages.
+func (p *Process) sendMessage(c *call, o *open) int64 {
+	m := c.in[0]
+	if len(m) == 0 {
+		return failure(linux.EFAULT)
+	}
+	if word(m, messageControlLength) != 0 {
+		return failure(linux.EOPNOTSUPP)
+	}
+	parts, b := p.vector(word(m, messageVector), word(m, messageVectorLength))
+	b = b[:0]
+	for _, part := range parts {
+		b = append(b, p.fetch(part[0], part[1])...)
+	}
+	var address []byte
+	if at := word(m, messageName); at != 0 {
+		address = p.fetch(at, int64(int32(word(m, messageNameLength))))
+	}
+	return p.send(c, o, b, address, c.int(2))
+}
+
+func (p *Process) receive(c *call, o *open, b []byte, flags int) (n int64, from sockets.Address, cut bool) {
+	count, from, cut, errno := o.socket.ReceiveFrom(b, flags)
+	if n = outcome(count, errno); flags&msgDontWait == 0 {
+		n = p.block(c, o, n)
+	}
+	return n, from, cut
+}
+
+func (p *Process) receiveFrom(c *call, o *open) int64 {
+	b := p.buffer(c.Args[2])
+	n, from, _ := p.receive(c, o, b, c.int(3))
+	if n >= 0 {
+		p.put(c.Args[1], b[:min(n, int64(len(b)))])
+		p.putAddress(c.Args[4], c.Args[5], c.in[0], from)
+	}
+	return n
+}
+
+func (p *Process) receiveMessage(c *call, o *open) int64 {
+	m, at := c.in[0], c.Args[1]
+	if len(m) == 0 {
+		return failure(linux.EFAULT)
+	}
+	parts, b := p.vector(word(m, messageVector), word(m, messageVectorLength))
+	n, from, cut := p.receive(c, o, b, c.int(2))
+	if n < 0 {
+		return n
+	}
+	p.scatter(parts, b[:min(n, int64(len(b)))])
+	p.putAddress(word(m, messageName), at+8*messageNameLength, m[8*messageNameLength:], from)
+	p.putWords(at+8*messageControlLength, 0)
+	if p.putInt(at+8*messageFlags, 0); cut {
+		p.putInt(at+8*messageFlags, sockets.MSG_TRUNC)
+	}
+	return n
+}

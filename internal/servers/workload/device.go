@@ -1,0 +1,218 @@
+package workload
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"raftsim/internal/servers/linux"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+const (
+	clientPath     = "/dev/raftsim"
+	antithesisPath = "/dev/antithesis"
+	// Env belongs into the environment of every process. It makes the Antithesis SDK report to the workload.
+	Env = "ANTITHESIS_SDK_LOCAL_OUTPUT=" + antithesisPath
+
+	version = 1       // of the messages of package simclient
+	maxLine = 8 << 20 // bytes of a message
+)
+
+// Open opens a device for a process. It returns nil if the path is not one of the workload. A device never
+// makes its process wait. The engine must let ftruncate succeed on it, which the Antithesis SDK calls.
+func (w *Workload) Open(proc sim.ProcID, path string) linux.Description {
+	d := &device{workload: w, proc: proc}
+	switch path {
+	case clientPath:
+		d.take = d.answer
+	case antithesisPath:
+		d.take = func(line []byte) { w.antithesis(proc, line) }
+	default:
+		return nil
+	}
+	return d
+}
+
+// device takes lines from a process.
+type device struct {
+	workload *Workload
+	proc     sim.ProcID
+	take     func(line []byte)
+	in, out  []byte
+	client   *client // after the process has called simclient.Run
+}
+
+// Write implements linux.Description.
+func (d *device) Write(p []byte) (int, linux.Errno) {
+	for rest := p; len(rest) > 0; {
+		part, after, whole := bytes.Cut(rest, []byte("\n"))
+		if d.in, rest = append(d.in, part...), after; len(d.in) > maxLine {
+			d.workload.misuse(d.proc, "reports more than %d MiB at once: make the answer or the details shorter", maxLine>>20)
+			d.in = nil
+			return 0, linux.EINVAL
+		}
+		if whole {
+			d.take(d.in)
+			d.in = d.in[:0]
+		}
+	}
+	return len(p), 0
+}
+
+// Room returns how many bytes Write takes without an error. It spares the process a wait for the result.
+func (d *device) Room() int { return maxLine - len(d.in) }
+
+// Read implements linux.Description.
+func (d *device) Read(p []byte) (int, linux.Errno) {
+	n := copy(p, d.out)
+	d.out = d.out[n:]
+	return n, 0
+}
+
+// Stat implements linux.Description.
+func (d *device) Stat() linux.Stat { return linux.Stat{Mode: linux.ModeDevice | 0o666, Links: 1} }
+
+// Close implements linux.Description. An operation under way keeps its unknown outcome. The next process of
+// the machine goes on where this one has ended.
+func (d *device) Close() {}
+
+// message, reply and op are those of package simclient.
+type message struct {
+	Version    int
+	Is         string
+	Name, Text string
+	Answer     json.RawMessage
+	Operations []string
+	Judge      bool
+	Calls      []int64
+	More       bool
+	Args       []string
+}
+
+type reply struct {
+	Servers []string      `json:",omitempty"`
+	Faults  []string      `json:",omitempty"`
+	Op      *op           `json:",omitempty"`
+	Timeout time.Duration `json:",omitempty"`
+	Wait    time.Duration `json:",omitempty"`
+	Judge   bool          `json:",omitempty"`
+	History []record      `json:",omitempty"`
+}
+
+type op struct {
+	Client                        string
+	Number                        uint64
+	Name, Server, Key, Value, Old string
+	Final                         bool
+	Draw                          uint32 `json:",omitempty"`
+}
+
+// answer takes a message, and prepares the reply.
+func (d *device) answer(line []byte) {
+	w := d.workload
+	var r reply
+	if m, err := parseMessage(line); err != nil || m.Version == 0 {
+		w.misuse(d.proc, "writes %.40q to %s: only package simclient may use this device", line, clientPath)
+	} else if m.Version != version {
+		w.misuse(d.proc, "has a package simclient of another release: use the one that came with this simrun-hosted")
+	} else if w.mistake == nil {
+		r = d.handle(&m)
+	}
+	if w.mistake != nil {
+		// The program sleeps until the run has ended. If it got an error, its exit would look like a failure.
+		r = reply{Wait: time.Hour}
+	}
+	d.out = append(r.appendTo(d.out), '\n')
+}
+
+func (d *device) handle(m *message) reply {
+	w, c := d.workload, d.client
+	busy := c != nil && c.current != nil
+	judges := c != nil && c.id == 1 && w.judging == judgeRuns
+	switch {
+	case m.Is == "servers":
+		return reply{Servers: hostNames(w.config.Servers)}
+	case m.Is == "retired":
+		return reply{Servers: hostNames(w.retiredServers())}
+	case m.Is == "faults" && w.config.Faults == nil:
+		return reply{}
+	case m.Is == "faults":
+		return reply{Faults: w.config.Faults()}
+	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart}, Action(m.Is)):
+		w.order(d.proc, m)
+		return reply{}
+	case m.Is == "exempt":
+		w.exempt(d.proc, m.Text)
+		return reply{}
+	case m.Is == "assertion":
+		w.assertion(d.proc, m.Name, m.Text)
+		return reply{}
+	case m.Is == "agree" && len(m.Args) == 2:
+		w.agree(d.proc, m.Name, m.Args[0], m.Args[1])
+		return reply{}
+	case m.Is == "milestone":
+		w.milestone(d.proc, m.Name)
+		return reply{}
+	case m.Is == "mistake":
+		w.misuse(d.proc, "%.300s", sim.Printable(m.Text))
+	case m.Is == "run":
+		d.run(m)
+	case m.Is == "ok" && busy:
+		c.complete(m.Answer)
+	case m.Is == "failed" && busy:
+		c.abandon(failed, m.Text)
+	case m.Is == "unknown" && busy:
+		c.current.tried = m.Answer
+		c.abandon(unknown, m.Text)
+	case (m.Is == "accepted" || m.Is == "rejected" || m.Is == "undecided") && judges:
+		if w.takeVerdict(m); m.More {
+			return reply{}
+		}
+		w.judging = judged
+	case m.Is != "next" || c == nil || busy:
+		w.misuse(d.proc, "writes %.40q to %s out of turn: only package simclient may use this device", m.Is, clientPath)
+	}
+	if w.mistake != nil {
+		return reply{}
+	}
+	return d.client.instruct()
+}
+
+// run takes the first message of simclient.Run.
+func (d *device) run(m *message) {
+	w, id := d.workload, int(d.proc)-int(stage.ClientBase)
+	missing := -1
+	if c := w.clientOf(d.proc); c != nil {
+		for at, v := range slices.Backward(w.plan.verbs) {
+			if (w.plan.chooses(c.kind, at) || slices.Contains(c.kind.final, at)) && !slices.Contains(m.Operations, v.name) {
+				missing = at
+			}
+		}
+	}
+	switch {
+	case id < 1 || id > len(w.clients):
+		w.misuse(d.proc, "calls simclient.Run, but only a client may: a server may call Assert and Milestone")
+	case d.client != nil:
+		w.misuse(d.proc, "calls simclient.Run twice: for more operations at a time, raise the number of clients in cluster.toml")
+	case missing >= 0:
+		w.misuse(d.proc, "has no function for the operation %s: add one, or list only the others in workload.operations of cluster.toml", w.plan.verbs[missing].name)
+	case id == 1 && w.plan.model == ownModel && !m.Judge:
+		w.misuse(d.proc, "has no Judge, so nothing would judge the model own: set Judge in simclient.Client")
+	default:
+		c := &w.clients[id-1]
+		if d.client, c.ran = c, true; c.current != nil {
+			c.abandon(unknown, "the process of the client has ended")
+		}
+		if id == 1 && m.Judge && w.judging != judged {
+			w.judging = judgeWaits
+		} else if id > 1 && m.Judge {
+			w.unheard = d.proc
+		}
+		if w.unheard != 0 && w.clients[0].ran && w.judging == noJudge {
+			w.misuse(w.unheard, "has a Judge, but only that of c1 is called, and c1 has none: make this kind the first [[client]] of cluster.toml")
+		}
+	}
+}

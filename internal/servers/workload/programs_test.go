@@ -1,0 +1,108 @@
+//go:build linux && amd64
+
+package workload_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/internal/servers/cluster"
+	"raftsim/internal/sweep"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/world"
+)
+
+// runnerOf compiles a cluster, and returns a function that runs a seed of one of its scenarios. The
+// violations in the known.toml of an example do not count.
+func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario string, seed uint64) *scenarios.Result {
+	t.Helper()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	file, err := cluster.Load(folder)
+	check(err)
+	system, err := cluster.NewSystem(file, serverArgs...)
+	check(err)
+	check(system.Compile(t.Context()))
+	cat, err := scenarios.NewCatalogue(system.Scenarios()...)
+	check(err)
+	var known campaign.Known
+	if list := filepath.Join(filepath.Dir(folder), "known.toml"); filepath.Base(folder) == cluster.FileName {
+		if _, err := os.Stat(list); err == nil {
+			check(known.ReadKnown(cat, list))
+		}
+	}
+	runner := scenarios.NewRunner(cat)
+	return func(scenario string, seed uint64) *scenarios.Result {
+		t.Helper()
+		c, err := cat.Case(scenario, seed)
+		check(err)
+		result, err := runner.Run(c, scenarios.RunOptions{})
+		check(err)
+		known.Accept(scenario, result, time.Time{})
+		return result
+	}
+}
+
+// Real programs reach the workload through package simclient and through the Antithesis SDK.
+func TestPrograms(t *testing.T) {
+	for mistake, signature := range map[string]string{
+		"none": "", "repeat": "LIN/own-judge", "assertion": "CRASH/assertion-tickets-are-left", "antithesis": "CRASH/assertion-the-roll-has-paper",
+	} {
+		r := runnerOf(t, "testdata/tickets", mistake)("calm", 1)
+		reached := slices.ContainsFunc(r.Own, func(c world.OwnCount) bool { return c.Name == "milestone_tenth_ticket" && c.Count == 1 })
+		if r.Signature != signature || r.Verdict == scenarios.Inconclusive || !reached {
+			t.Errorf("mistake %s: violations %v, undecided %q, milestone reached: %v", mistake, r.Violations, r.Undecided, reached)
+		}
+		if v, _ := r.Primary(); mistake == "repeat" && !strings.Contains(v.Detail, "take k0 -> 9 ") {
+			t.Errorf("the violation does not name the repeated ticket: %v", v)
+		}
+	}
+}
+
+// To compile an example takes minutes. So the short form only reads the files.
+func TestExamples(t *testing.T) {
+	files, _ := filepath.Glob("../../../scenarios/hosted/examples/*/" + cluster.FileName)
+	if len(files) == 0 {
+		t.Fatal("there are no examples")
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(filepath.Dir(file)), func(t *testing.T) {
+			if _, err := cluster.Load(file); err != nil {
+				t.Fatal(err)
+			}
+			if !sweep.Long() {
+				return
+			}
+			run := runnerOf(t, file)
+			if r := run("calm", 1); r.Verdict != scenarios.Pass {
+				t.Errorf("without faults: violations %v, undecided %q", r.Violations, r.Undecided)
+			}
+			if first, second := run("mixed", 1), run("mixed", 1); first.Digest != second.Digest {
+				t.Errorf("one case has the digests %x and %x", first.Digest, second.Digest)
+			}
+			if strings.Contains(file, "etcd") {
+				findLoss(t, file)
+			}
+		})
+	}
+}
+
+// findLoss looks for a write that etcd loses without syncs.
+func findLoss(t *testing.T, file string) {
+	run := runnerOf(t, file, "--unsafe-no-fsync")
+	for seed := range uint64(400) {
+		if run("mixed", seed+1).Signature == "LIN/own-judge" {
+			return
+		}
+	}
+	t.Error("with --unsafe-no-fsync, no run loses a write")
+}
