@@ -12,14 +12,16 @@ func Project() (patterns []string, rules Rules) {
 			"github.com/cespare/xxhash/v2",
 		},
 		PackageImports: map[string][]string{
-			"sim":                  {noiseGenerator},
-			"checker":              {porcupine, "context"}, // for users' models: a context that never ends
-			"scenarios/world":      {porcupine},
-			"scenarios/workload":   {porcupine},
-			"internal/panicstack":  {"runtime/debug"}, // the stack of a caught panic, for people only
-			"internal/fieldtags":   {"reflect"},       // of types, whose fields have an order
-			"internal/wronganswer": {"reflect"},       // of answers; it reads no map
-			"scenarios":            {porcupine, "golang.org/x/tools/txtar", "github.com/BurntSushi/toml", "embed"},
+			"sim":                            {noiseGenerator},
+			"checker":                        {porcupine, "context"}, // for users' models: a context that never ends
+			"scenarios/world":                {porcupine},
+			"scenarios/workload":             {porcupine},
+			"internal/panicstack":            {"runtime/debug"}, // the stack of a caught panic, for people only
+			"internal/fieldtags":             {"reflect"},       // of types, whose fields have an order
+			"internal/wronganswer":           {"reflect"},       // of answers; it reads no map
+			"internal/servers/linux/files":   {"path"},
+			"internal/servers/linux/sockets": {"net/netip"},
+			"scenarios":                      {porcupine, "golang.org/x/tools/txtar", "github.com/BurntSushi/toml", "embed"},
 		},
 		SingleFileImports: map[string]string{noiseGenerator: "sim/noise.go"},
 		Layers:            map[string][]string{},
@@ -147,8 +149,29 @@ var rooms = []room{
 	// import it.
 	{name: "raft/vfs/osfs", floor: 6, imports: []string{"raft/vfs"}},
 
+	// These run real servers. The packages of the simulated Linux also serve WebAssembly programs.
+	{name: "internal/servers/linux", floor: 6, deterministic: true},
+	{name: "internal/servers/linux/files", floor: 6, deterministic: true, imports: []string{"internal/servers/linux", "raft/vfs", "sim/disk"}},
+	{name: "internal/servers/linux/sockets", floor: 6, deterministic: true, below: 5, imports: []string{"internal/servers/linux"}},
+	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{"internal/servers/linux", "checker/recorded"}},
+	{name: "internal/servers/cache", floor: 6},
+	{name: "internal/servers/coverage", floor: 6},
+	{name: "internal/servers/dump", floor: 6, imports: []string{"internal/panicstack"}},
+	{name: "internal/servers/toolchain", floor: 6, imports: []string{"internal/servers/cache"}},
+	{name: "internal/servers/native/abi", floor: 6},
+	{name: "internal/servers/native/overlay", floor: 6, imports: []string{"internal/servers/native/abi"}},
+	{name: "internal/servers/native", floor: 6, below: 5, imports: []string{
+		"internal/servers/cache", "internal/servers/coverage", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
+		"internal/servers/native/abi", "internal/servers/native/overlay", "internal/servers/toolchain",
+	}},
+	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
+		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
+		"internal/servers/native", "internal/servers/workload",
+	}},
+
 	{name: "cmd/simrun/cli", floor: 7, below: 7},
 	{name: "cmd/simrun", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
+	{name: "internal/servers/knownbugs", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
 	// The example of docs/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 7, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 

@@ -101,22 +101,22 @@ func (k *Socket) hasLevel(level int) bool {
 	return level == levelSocket || k.family == AF_INET && (level == levelIP || level == levelTCP && k.kind == SOCK_STREAM)
 }
 
-func ruleOf(level, name int) *rule {
-	for i := range rules {
-		if r := &rules[i]; r.level == level && r.name == name {
-			return r
+func ruleOf(level, name int) (_ rule, known bool) {
+	for _, r := range rules {
+		if r.level == level && r.name == name {
+			return r, true
 		}
 	}
-	return nil
+	return rule{}, false
 }
 
 // SetOption is setsockopt(2).
 func (k *Socket) SetOption(level, name int, value []byte) linux.Errno {
-	r := ruleOf(level, name)
+	r, known := ruleOf(level, name)
 	switch {
 	case k.family == AF_UNIX && level != levelSocket:
 		return linux.EOPNOTSUPP
-	case r == nil || !k.hasLevel(level):
+	case !known || !k.hasLevel(level):
 		return linux.ENOPROTOOPT
 	case len(value) < 4 || r.option == optionLinger && len(value) < 8:
 		return linux.EINVAL
@@ -151,7 +151,7 @@ func (k *Socket) Option(level, name int, value []byte) (int, linux.Errno) {
 		return 0, linux.EOPNOTSUPP
 	}
 	var n int32
-	if r := ruleOf(level, name); r != nil {
+	if r, known := ruleOf(level, name); known {
 		n = k.options[r.option]
 	} else if fact, ok := k.fact(level, name); ok {
 		n = int32(fact)

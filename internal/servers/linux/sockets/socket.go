@@ -87,7 +87,7 @@ func (s *Stack) Socket(family, kind, protocol int) (*Socket, linux.Errno) {
 func (s *Stack) newSocket(p protocol, family, kind int) Socket {
 	s.inodes++
 	return Socket{
-		protocol: p, stack: s, family: family, kind: kind, inode: s.inodes, options: defaults(family, kind), local: nowhere,
+		protocol: p, stack: s, family: family, kind: kind, inode: s.inodes, options: defaults(family, kind), local: nowhere(),
 	}
 }
 

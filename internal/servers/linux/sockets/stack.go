@@ -122,10 +122,8 @@ func (s *Stack) Listens(port uint16) bool {
 
 func (s *Stack) now() sim.Time { return s.config.Run.Kernel.Now() }
 
-var (
-	loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
-	nowhere  = netip.AddrPortFrom(netip.IPv4Unspecified(), 0)
-)
+func loopback() netip.Addr    { return netip.AddrFrom4([4]byte{127, 0, 0, 1}) }
+func nowhere() netip.AddrPort { return netip.AddrPortFrom(netip.IPv4Unspecified(), 0) }
 
 // owns reports whether ip is an address of this machine.
 func (s *Stack) owns(ip netip.Addr) bool { return ip.IsLoopback() || ip == s.config.Address }
@@ -149,7 +147,7 @@ func (s *Stack) route(from netip.Addr, a Address) (source netip.Addr, to netip.A
 	ip := a.IP.Addr()
 	if ip.IsUnspecified() {
 		if ip = from; ip.IsUnspecified() {
-			ip = loopback
+			ip = loopback()
 		}
 	}
 	switch {
@@ -158,7 +156,7 @@ func (s *Stack) route(from netip.Addr, a Address) (source netip.Addr, to netip.A
 	case from.IsLoopback() && !s.owns(ip):
 		err = linux.EINVAL
 	case from.IsUnspecified() && ip.IsLoopback():
-		from = loopback
+		from = loopback()
 	case from.IsUnspecified():
 		from = s.config.Address
 	}
@@ -192,7 +190,7 @@ func (s *Stack) label(p *packet) network.Label {
 // nextDial returns the number of a new dial.
 func (s *Stack) nextDial(to netip.AddrPort) uint32 {
 	if s.config.Label != nil {
-		to = nowhere
+		to = nowhere()
 	}
 	s.dials[to]++
 	return s.dials[to]
