@@ -1,8 +1,25 @@
-// Package sweep lets a test choose between its short form, which "go test" makes, and its long form,
-// which .ci/nightly makes. Only tests import it.
+// Package sweep tells a test how much to do. Only tests import it. There are three levels:
+//
+//	go test      the short forms, without the tests that build programs or drive a browser
+//	.ci/run      the short forms of all tests (RAFTSIM_FULL=1)
+//	.ci/nightly  the long forms of all tests (RAFTSIM_NIGHTLY=1)
 package sweep
 
-import "os"
+import (
+	"os"
+	"testing"
+)
+
+// Full reports whether the costly tests run too. They do if RAFTSIM_FULL is 1, or if [Long].
+func Full() bool { return os.Getenv("RAFTSIM_FULL") == "1" || Long() }
+
+// Costly skips the test unless [Full]. The reason completes "this test", as in "builds programs".
+func Costly(t testing.TB, reason string) {
+	t.Helper()
+	if !Full() {
+		t.Skipf("this test %s: .ci/run runs it, and so does RAFTSIM_FULL=1 go test", reason)
+	}
+}
 
 // Long reports whether tests make their long sweeps. They do if RAFTSIM_NIGHTLY is 1.
 func Long() bool { return os.Getenv("RAFTSIM_NIGHTLY") == "1" }
