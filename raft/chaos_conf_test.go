@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	_ "raftsim/internal/fixed" // fixes the draws of rapid
 )
 
 // confChaos is the test of chaos_test.go with changes of the membership, transfers of leadership,

@@ -1,14 +1,17 @@
-// Package fixed runs properties of pgregory.net/rapid with draws that never change. It is for tests
-// only.
+// Package fixed fixes the draws of pgregory.net/rapid, so that no test fails by chance. It is for tests only.
 //
-// rapid.Check makes new draws in every process. So a test that counts how often something happened
-// would fail by chance. Such a test counts under Check of this package, where the count is always
-// the same, and explores with rapid.Check too.
+// Each package whose tests use rapid imports it, if only for its side effect: rapid.Check then makes the same draws in every
+// process. The long form of the tests makes new draws, and rapid prints their seed with a failure. The flag -rapid.seed and the
+// variable RAPID_SEED come first in both forms; -rapid.seed=0 asks for new draws.
+//
+// A test that counts how often something happened needs the same draws in the long form too. It counts under [Check], and explores
+// with rapid.Check as well.
 package fixed
 
 import (
 	"flag"
 	"fmt"
+	"os"
 	"strconv"
 	"testing"
 
@@ -23,6 +26,15 @@ const steps = 30
 // usualChecks is the default of -rapid.checks.
 const usualChecks = 100
 
+// usualSeed is the default of -rapid.seed in the short form. It is far from the seed of Check, so the two share no case.
+const usualSeed = 1 << 30
+
+func init() {
+	if !sweep.Long() && os.Getenv("RAPID_SEED") == "" {
+		set("rapid.seed", usualSeed) // package testing parses the command line later
+	}
+}
+
 // Check is rapid.Check over this many cases that are always the same ones. A failure is made smaller and reported as by
 // rapid.Check, and the seed it names finds it again under a rapid.Check of the same property.
 func Check(t rapid.TB, cases int, property func(*rapid.T)) {
@@ -33,8 +45,8 @@ func Check(t rapid.TB, cases int, property func(*rapid.T)) {
 	})
 }
 
-// Explore is rapid.Check, with new draws in every process. In the short form of a test it makes only this many cases, unless
-// -rapid.checks asks for another number than the usual one. No other test that uses rapid may run at the same time.
+// Explore is rapid.Check. In the short form of a test it makes only this many cases, unless -rapid.checks asks for another number
+// than the usual one. No other test that uses rapid may run at the same time.
 func Explore(t rapid.TB, short int, property func(*rapid.T)) {
 	t.Helper()
 	if !sweep.Long() && flag.Lookup("rapid.checks").Value.String() == strconv.Itoa(usualChecks) {

@@ -3,6 +3,8 @@ package fixed_test
 import (
 	"flag"
 	"fmt"
+	"os"
+	"os/exec"
 	"strings"
 	"testing"
 
@@ -48,6 +50,28 @@ func TestSameDrawsEveryTime(t *testing.T) {
 	}
 	if diff := cmp.Diff(first[:5], drawn(t, 5)); diff != "" {
 		t.Errorf("fewer cases are not the first of more:\n%s", diff)
+	}
+}
+
+// Plain rapid.Check has a fixed seed in the short form only, and the user's seed comes first.
+func TestSeedOfPlainChecks(t *testing.T) {
+	if os.Getenv("FIXED_PRINTS") == "1" {
+		fmt.Println(flag.Lookup("rapid.seed").Value)
+		return
+	}
+	for _, tc := range []struct{ variable, flag, want string }{
+		{variable: "RAFTSIM_FULL=1", want: "1073741824"},
+		{variable: "RAFTSIM_NIGHTLY=1", want: "0"},
+		{variable: "RAPID_SEED=5", want: "5"},
+		{variable: "RAPID_SEED=5", flag: "-rapid.seed=7", want: "7"},
+		{variable: "RAFTSIM_FULL=1", flag: "-rapid.seed=0", want: "0"},
+	} {
+		child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", tc.flag)
+		child.Env = []string{"FIXED_PRINTS=1", tc.variable}
+		out, err := child.Output()
+		if got, _, _ := strings.Cut(string(out), "\n"); err != nil || got != tc.want {
+			t.Errorf("with %s %s the seed is %s, want %s; error: %v", tc.variable, tc.flag, got, tc.want, err)
+		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+	_ "raftsim/internal/fixed" // fixes the draws of rapid
 	"raftsim/sim"
 )
 

@@ -6,6 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
+
+	_ "raftsim/internal/fixed" // fixes the draws of rapid
 )
 
 func TestMessagesDecodeAsTheyWere(t *testing.T) {

@@ -10,16 +10,17 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "raftsim/internal/fixed" // fixes the draws of rapid
 	"raftsim/internal/sweep"
 )
 
-// TestMain makes the properties the same in each run. They write many files, so they are few.
+// TestMain makes few cases of each property, because they write many files.
 func TestMain(m *testing.M) {
 	checks := "25"
 	if sweep.Long() {
 		checks = "500"
 	}
-	for name, value := range map[string]string{"rapid.seed": "1", "rapid.checks": checks, "rapid.nofailfile": "true"} {
+	for name, value := range map[string]string{"rapid.checks": checks, "rapid.nofailfile": "true"} {
 		if err := flag.Set(name, value); err != nil {
 			panic(err)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	_ "raftsim/internal/fixed" // fixes the draws of rapid
 	"raftsim/raft/server"
 )
 

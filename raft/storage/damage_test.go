@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	_ "raftsim/internal/fixed" // fixes the draws of rapid
 	"raftsim/internal/sweep"
 	"raftsim/raft"
 	"raftsim/raft/vfs"

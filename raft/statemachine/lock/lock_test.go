@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"pgregory.net/rapid"
 
+	_ "raftsim/internal/fixed" // fixes the draws of rapid
 	"raftsim/raft/statemachine"
 	"raftsim/raft/statemachine/statemachinetest"
 )

@@ -146,6 +146,9 @@ func (m *panics) Apply(index uint64, command, dst []byte) []byte {
 	return m.register.Apply(index, command, dst)
 }
 
+// chance is shared by all replicas, so each gets other numbers.
+var chance = rand.New(rand.NewPCG(1, 2))
+
 // lateChance draws its hash at every 10th command.
 type lateChance struct {
 	register
@@ -155,7 +158,7 @@ type lateChance struct {
 func (m *lateChance) Apply(index uint64, command, dst []byte) []byte {
 	dst = m.register.Apply(index, command, dst)
 	if m.applied++; m.applied%10 == 0 {
-		m.sum = rand.Uint64()
+		m.sum = chance.Uint64()
 	}
 	return dst
 }
@@ -163,7 +166,7 @@ func (m *lateChance) Apply(index uint64, command, dst []byte) []byte {
 // chanceInQuery draws its answers.
 type chanceInQuery struct{ good }
 
-func (m *chanceInQuery) Query(_, dst []byte) []byte { return append(dst, byte(rand.Uint64())) }
+func (m *chanceInQuery) Query(_, dst []byte) []byte { return append(dst, byte(chance.Uint64())) }
 
 // mapOrder returns its keys in the order of a range over a map (A01).
 type mapOrder struct {
