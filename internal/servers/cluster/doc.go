@@ -1,0 +1,53 @@
+// Package cluster runs real servers and their clients, as a cluster.toml describes them. It is the
+// protocol "native" of package scenarios. Every process is an unmodified Go program on its own simulated
+// Linux machine: the servers are n1, n2, ... at 10.0.0.1, ..., and the clients c1, ... at 10.0.1.1, ...
+// docs/cluster-toml.md explains the keys of the file, and testdata/version1.toml shows them.
+//
+// A run has three phases:
+//
+//  1. The servers start in the order that the file gives, and the clients when all servers are ready.
+//  2. Random faults begin with the first answer to a client. In one of eight runs they begin at once,
+//     to test the start. A fault that a case lists strikes at its own time.
+//  3. When the fault window closes, all servers run again, and each client must get its answers.
+//
+// A server that ends by itself breaks a rule, unless an exemption says why it may (see exit.go). A
+// program that needs something that the simulator lacks is an error of the run, and never a violation.
+//
+// # What a seed draws
+//
+// Most runs have only a few of the permitted faults. One run in five has slow links, and one in five slow
+// syncs, of about a hundredth of faults.timeout, or of 2 seconds if that is less. If "power" is permitted,
+// most faults of "rot" come with a power loss.
+//
+// One run in three has only about three operations, mostly those with high weights. In half of the runs, most
+// operations repeat a few sets of options. Each client is up to 4 times as fast or 16 times as slow as
+// workload.pause, sends in bursts or not, and asks one server or all. A busy client sends just before a fault
+// begins or ends. A client slows down after errors, and does at most about 4 times the operations that
+// workload.pause gives.
+//
+// # How the search aims its faults
+//
+// A place is a lock, a channel operation or a call of the disk, with its two innermost callers outside the
+// standard library. A cue is a kind of log line, a simclient.Milestone of a server, the beginning or the end
+// of a stall, or a step of the recovery from a fault. A seed draws once for each place and cue, so a rare one
+// is about as likely to be hit as a busy one. The command explain names both:
+//
+//	a goroutine of n1 stands still for 70ms in main.watchLocks (main.go:123)
+//	7ms after n1 logs a line like "saved a snapshot", n1 is killed, and is back after 200ms
+//
+// An aimed fault kills, stops, pauses or cuts off that server, the leader, the others or all. An aimed pause
+// can be a freeze: the packets of the other servers arrive only after it, each link with a lag of its own.
+// A seed file has a hash of the functions and of the lines within them, or of the first words of the log line.
+// So the fault keeps its place when other code changes.
+//
+// Three runs in five have a focus. They last two or three windows, have a thin load, and repeat one way of aiming:
+//
+//   - Places: a goroutine stands still while the others go on. Then its server is killed, or loses power.
+//     This does the work of failpoints. It needs the faults "aimed", "goroutine", and "kill" or "power".
+//   - Log: faults strike at log lines, milestones and recoveries. It needs "aimed".
+//   - Leader: a fault strikes one leader after the other, just after it has reacted to a packet. It needs
+//     "aimed". Without the key leads, it strikes any server.
+//   - Majorities: only a bare majority works, and then another one that shares one server with it. That server
+//     often restarts in between, with "rot" also from a damaged disk. What it forgets is lost for the cluster.
+//     It needs "partition", "pause" or "kill".
+package cluster
