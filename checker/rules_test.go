@@ -74,3 +74,11 @@ func TestDecisionsHaveRules(t *testing.T) {
 		t.Errorf("a rule that is not in the table judges when %s", d)
 	}
 }
+
+func TestConditionsBelongToRules(t *testing.T) {
+	for signature, want := range conditions {
+		if r, _ := RuleOf(signature); r.Conditions() != want {
+			t.Errorf("%s has conditions, but is not a rule", signature)
+		}
+	}
+}
