@@ -20,33 +20,29 @@ import (
 // system is an example with a cluster.toml.
 type system struct {
 	name, dir string
+	release   string // the server and its version, for the tables
 	bugs      []*bug
 	defects   []*defect
 }
 
-// defect is a defect of today's release whose violations look like those of others.
-type defect struct {
-	Text string // the file that describes it
-	Sign []sign
-}
-
-// bug is a row of a bugs.toml. docs/known-bugs.md explains the keys.
+// bug is a [[bug]] of a bugs.toml. The package comment explains the keys.
 type bug struct {
-	ID, Title, Link string
-	Version, Fixed  string
-	Flags           []string
-	Effort          string
-	Case            string
-	Missed, Why     string
-	Further         bool // it was not on the list when the workload was written
-	Sign            []sign
+	ID, Title, Link  string
+	Version, Fixed   string
+	FirstFixed       string `toml:"first_fixed"`
+	Flags            []string
+	Effort           string
+	Case, Origin     string
+	Missed, Why      string
+	Further, Control bool
+	Sign             []sign
 }
 
 // readSystems reads all examples in a folder.
 func readSystems(examples string) (all []*system, err error) {
 	entries, err := os.ReadDir(examples)
 	for _, e := range entries {
-		s := &system{name: e.Name(), dir: filepath.Join(examples, e.Name())}
+		s := &system{name: e.Name(), release: e.Name(), dir: filepath.Join(examples, e.Name())}
 		if _, missing := os.Stat(filepath.Join(s.dir, "cluster.toml")); missing != nil {
 			continue
 		}
@@ -74,8 +70,9 @@ func (s *system) readBugs() error {
 		return err
 	}
 	var file struct {
-		Bug    []*bug
-		Defect []*defect
+		Release string
+		Bug     []*bug
+		Defect  []*defect
 	}
 	meta, err := toml.Decode(text, &file)
 	if err != nil {
@@ -99,7 +96,7 @@ func (s *system) readBugs() error {
 				earlier++
 			}
 		}
-		return wrong(`(\[[\[\w. ]*)?\b`+regexp.QuoteMeta(word)+`\s*[=\]]`, earlier, fmt.Sprintf("the key %s is unknown: docs/known-bugs.md lists the keys", keys[0]))
+		return wrong(`(\[[\[\w. ]*)?\b`+regexp.QuoteMeta(word)+`\s*[=\]]`, earlier, fmt.Sprintf("the key %s is unknown: go doc ./internal/servers/knownbugs lists the keys", keys[0]))
 	}
 	for i, b := range file.Bug {
 		if problem := s.problemOf(b); problem != "" {
@@ -108,19 +105,11 @@ func (s *system) readBugs() error {
 		s.bugs = append(s.bugs, b)
 	}
 	for i, d := range file.Defect {
-		subject, _, err := target{system: s, version: today}.open(nil, false)
-		if err != nil {
-			return err
-		}
-		if _, missing := os.Stat(filepath.Join(s.dir, d.Text)); missing != nil || d.Text == "" || len(d.Sign) == 0 {
-			return wrong(`\[\[\s*defect\s*\]\]`, i, `a defect needs a [[defect.sign]], and a text that exists, like "findings/lost.md"`)
-		} else if problem := subject.problemOfSigns(d.Sign); problem != "" {
-			return wrong(`\[\[\s*defect\s*\]\]`, i, d.Text+": "+problem)
-		} else if slices.ContainsFunc(d.Sign, func(s sign) bool { return s.Cause != "" }) {
-			return wrong(`\[\[\s*defect\s*\]\]`, i, d.Text+": only the sign of a bug can have a cause; use order")
+		if problem := s.problemOfDefect(d); problem != "" {
+			return wrong(`\[\[\s*defect\s*\]\]`, i, problem)
 		}
 	}
-	s.defects = file.Defect
+	s.release, s.defects = cmp.Or(file.Release, s.release), file.Defect
 	return nil
 }
 
@@ -139,6 +128,8 @@ func (s *system) problemOf(b *bug) string {
 		return b.ID + ": missed must be workload, fault, judge or search"
 	case missing != nil:
 		return fmt.Sprintf("%s: the case %s does not exist", b.ID, b.Case)
+	case b.Case != "" && !slices.Contains(origins, b.Origin):
+		return b.ID + ": " + originRule
 	case b.Case != "" && len(b.Sign) == 0:
 		return b.ID + ": a bug with a case needs a [[bug.sign]]"
 	case slices.ContainsFunc(b.Flags, func(flag string) bool {
@@ -152,11 +143,16 @@ func (s *system) problemOf(b *bug) string {
 			return fmt.Sprintf("%s: it would share the campaigns %s with %s: give both the same version and flags, or let them differ in a letter", b.ID, t.name(), other.ID)
 		}
 	}
+	return t.problemOfSigns(b.ID, b.Sign)
+}
+
+// problemOfSigns is that of the target's subject, for a row with a name.
+func (t target) problemOfSigns(row string, signs []sign) string {
 	subject, _, err := t.open(nil, false)
 	if err != nil {
-		return fmt.Sprintf("%s: %v", b.ID, err)
-	} else if problem := subject.problemOfSigns(b.Sign); problem != "" {
-		return b.ID + ": " + problem
+		return fmt.Sprintf("%s: %v", row, err)
+	} else if problem := subject.problemOfSigns(signs); problem != "" {
+		return row + ": " + problem
 	}
 	return ""
 }

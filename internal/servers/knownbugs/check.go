@@ -17,10 +17,11 @@ import (
 // the bug says how much this proves.
 func (o *options) check(ctx context.Context, s *system, b *bug, out io.Writer) (ok bool, err error) {
 	t := b.target(s)
-	subject, c, err := t.open(&b.Case, true)
+	subject, f, err := t.open(&b.Case, true)
 	if err != nil {
 		return false, err
 	}
+	c := f.Case
 	r, err := subject.run(c, scenarios.RunOptions{Record: true})
 	if err == nil && o.verbose {
 		err = r.recordEvents()
@@ -33,10 +34,7 @@ func (o *options) check(ctx context.Context, s *system, b *bug, out io.Writer) (
 	}
 	identity, lacks, err := b.hitIn(r)
 	if identity == "" {
-		fmt.Fprintf(out, "FAIL  %s: %s does not show it on %s: %s\n", b.ID, b.Case, subject.version, lacks)
-		for _, v := range r.violations {
-			fmt.Fprintf(out, "      the run has %s: %s\n", v.Identity(), v.Detail)
-		}
+		r.complain(out, fmt.Sprintf("%s: %s does not show it on %s: %s", b.ID, b.Case, subject.version, lacks))
 		return false, err
 	}
 	if b.Fixed == "" {
@@ -75,6 +73,14 @@ func (o *options) check(ctx context.Context, s *system, b *bug, out io.Writer) (
 		fmt.Fprintf(out, "      on %s, this fault does not strike, which makes the check weak: %s\n", fixed.version, line)
 	}
 	return after.hits == 0, err
+}
+
+// complain writes why a case fails, and the violations that its run has.
+func (r *trial) complain(out io.Writer, problem string) {
+	fmt.Fprintln(out, "FAIL ", problem)
+	for _, v := range r.violations {
+		fmt.Fprintf(out, "      the run has %s: %s\n", v.Identity(), v.Detail)
+	}
 }
 
 // idleFaults returns the lines of the faults of a case that its run lacks. Another release may not have their places.

@@ -9,8 +9,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
+
+	"raftsim/internal/sweep"
 )
 
 const rejected = `
@@ -27,19 +30,16 @@ record = ['^n1 started life=1', 'NEVER']
 `
 
 func TestFromCampaignsToThePage(t *testing.T) {
+	sweep.Costly(t, "builds programs")
 	enterExample(t, rejected+missedBug)
 	page := func(flags string, parts ...string) {
 		t.Helper()
-		command(t, 0, "table --page page.md"+flags)
-		for _, part := range parts {
-			if text := string(must(os.ReadFile("page.md"))); !strings.Contains(text, part) {
-				t.Fatalf("the page lacks %q:\n%s", part, text)
-			}
-		}
+		command(t, 0, "table"+flags)
+		pageHas(t, "page.md", parts...)
 	}
 	// This budget allows one run. Its violation is no hit, because no event fits.
 	command(t, 0, "measure --store store --budget 1ns -v", "unused-3: finished; 1 runs", "1 x LIN/own-judge", "seed 1020000000")
-	page(" --store store", "before\n", "log: 0 of 2 found", "| no: search | **more than ", "| no: judge |  |", "after\n")
+	page(" --store store", "before\n", "log: 0 of 2 known bugs found", "| no: search | **more than ", "| no: judge |  |", "after\n")
 
 	// Results by other signs do not count. The campaigns find the hits among their earlier runs.
 	bugs := strings.Replace(rejected, ", 'NEVER'", "", 1)
@@ -49,12 +49,12 @@ func TestFromCampaignsToThePage(t *testing.T) {
 
 	// A case alone does not make a bug found.
 	write("examples/log/X.seed", string(must(os.ReadFile("store/log-default-server-arg-unused-1/X.seed"))))
-	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "case = 'X.seed'\nwhy", 1))
-	page("", "0 of 1 found", "| no: search |", "(examples/log/X.seed)")
+	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "case = 'X.seed'\norigin = 'search'\nwhy", 1))
+	page("", "log: 0 of 1", "| no: search |", "(examples/log/X.seed)")
 
-	bugs = strings.Replace(bugs, `missed = "search"`, `case = "X.seed"`, 1)
+	bugs = strings.Replace(bugs, `missed = "search"`, "case = 'X.seed'\norigin = 'search'", 1)
 	write("examples/log/bugs.toml", bugs)
-	page(" --store store", "1 of 1 found", " s** (", "[not shrunk](examples/log/X.seed)")
+	page(" --store store", "log: 1 of 1", "found 1, 1 and 1.", " s** (", "[search: not shrunk](examples/log/X.seed)")
 	command(t, 0, "check", "ok    X")
 	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "fixed = 'default'\nwhy", 1))
 	command(t, 1, "check --similar 2", "FAIL  X: the case and 2 similar runs show it 3 times")
@@ -67,19 +67,20 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	command(t, 0, "status --store store log", "log-default-search: finished; 1 runs")
 
 	// New signs label the runs that a store has kept, as they label new runs.
-	for _, c := range []struct{ sign, label, page string }{
-		{"life=1", "like bugs.toml", "defect:** [bugs.toml](examples/log/bugs.toml) 1.\n- **Others:** none."},
-		{"life=99", "LIN/own-judge", "defect:** none.\n- **Others:** `LIN/own-judge"},
+	for _, c := range []struct{ sign, label, row, others string }{
+		{"life=1", "like bugs.toml", "[lost](bugs.toml) | defect | no | 1 |", "runs: none."},
+		{"life=99", "LIN/own-judge", "[lost](bugs.toml) | defect | no | 0 |", "runs: `LIN/own-judge"},
 	} {
-		write("examples/log/bugs.toml", bugs+"[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['"+c.sign+"']\n")
+		write("examples/log/bugs.toml", bugs+listedDefect+"[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['"+c.sign+"']\n")
 		command(t, 0, "search --budget 1ns --store "+c.sign, "1 x "+c.label, "seeds 1000000000")
 		command(t, 0, "status -v --store life=1", "1 x "+c.label)
-		page(" --store life=1", "among the last 1.", c.page)
+		page(" --store life=1")
+		pageHas(t, "examples/log/README.md", "of the last 1.", c.row, c.others)
 	}
 	write("examples/log/bugs.toml", strings.Replace(bugs, "record =", "absent =", 1))
 
 	// Another store goes on after the runs of the results.
-	command(t, 0, "table --page page.md --store store")
+	command(t, 0, "table --store store")
 	command(t, 0, "search --store other --continue --budget 1ns", "log-default-search: finished; 1 runs")
 	spent := must((&options{examples: "examples"}).readResults())["log-default-search"].CPU
 	command(t, 0, fmt.Sprintf("search --store other --budget %.6fs", spent+1e-6), "log-default-search: finished; 2 runs", "seeds 1030000001")
@@ -88,6 +89,7 @@ func TestFromCampaignsToThePage(t *testing.T) {
 
 // The server panics after its first restart. So the kill is the cause, and the pause before it and the panic after it are not.
 func TestCauseOfAViolation(t *testing.T) {
+	sweep.Costly(t, "builds programs")
 	const bugs = `
 [[bug]]
 id = "X"
@@ -95,6 +97,7 @@ title = "panics"
 version = "default"
 flags = ["--server-arg=panic"]
 case = "X.seed"
+origin = "prepared"
 why = "it cannot start again"
 [[bug.sign]]
 rule = "CRASH/program-ended"
@@ -128,6 +131,31 @@ crash-at n1 #0 = at 300ms for 50ms
 	}
 }
 
+func TestReplayDemandsTheRecordedFinding(t *testing.T) {
+	sweep.Costly(t, "builds programs")
+	const name, list = "examples/log/findings/X.seed", listedDefect + "cases = { 'findings/X.seed' = 'search' }\n"
+	enterExample(t, "")
+	command(t, 0, "search --store store --budget 1ns")
+	seed := string(must(os.ReadFile(must(filepath.Glob("store/*/*.seed"))[0])))
+	write("examples/log/bugs.toml", list)
+
+	// The run breaks the recorded rule, but with another finding. Renewal does not hide that.
+	other := strings.Replace(seed, "# finding: LIN/own-judge", "# finding: LIN/own-judge: other", 1)
+	write(name, other)
+	command(t, 1, "replay --renew", "the run lacks the recorded finding", "the run has LIN/own-judge")
+	pageHas(t, name, other)
+
+	write(name, regexp.MustCompile(`digest = "\w+"`).ReplaceAllString(seed, `digest = "0000000000000001"`))
+	command(t, 0, "replay", "in another run than the recorded one")
+	command(t, 0, "replay --renew", "renewed")
+	_, sections, _ := strings.Cut(seed, "-- case.toml --")
+	pageHas(t, name, "reproduce: simrun replay "+name+"\n", sections)
+	command(t, 2, "replay --renew --examples "+must(filepath.Abs("examples")), "must be a relative path")
+
+	write("examples/log/bugs.toml", list+"[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['life=99']\n")
+	command(t, 1, "replay", `no event matches "life=99"`)
+}
+
 // workOn makes at most one run of the first campaign of the store.
 func workOn(ctx context.Context) (*hunt, error) {
 	h := (&options{systems: must(readSystems("examples")), store: "store"}).measurements()[0]
@@ -139,6 +167,7 @@ func workOn(ctx context.Context) (*hunt, error) {
 }
 
 func TestStoreStaysTrue(t *testing.T) {
+	sweep.Costly(t, "builds programs")
 	other := strings.Replace(rejected, `"X"`, `"Y"`, 1)
 	enterExample(t, rejected+other)
 	ended, cancel := context.WithCancel(t.Context())
@@ -193,7 +222,8 @@ func TestStoreStaysTrue(t *testing.T) {
 }
 
 func TestRunsWithoutRecordsLoseADoubtfulLabel(t *testing.T) {
-	const defect = "[[defect]]\ntext = 'bugs.toml'\n[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['life=1']\n"
+	sweep.Costly(t, "builds programs")
+	const defect = listedDefect + "[[defect.sign]]\nrule = 'LIN/own-judge'\nrecord = ['life=1']\n"
 	enterExample(t, defect)
 	command(t, 0, "search --store store --budget 1ns", "1 x like bugs.toml")
 	h := (&options{systems: must(readSystems("examples")), store: "store"}).searches()[0]
@@ -207,11 +237,10 @@ func TestRunsWithoutRecordsLoseADoubtfulLabel(t *testing.T) {
 }
 
 func TestAShortCampaignDoesNotReplaceALongOne(t *testing.T) {
+	sweep.Costly(t, "builds programs")
 	enterExample(t, missedBug)
 	write("examples/results.json", `[{"name":"log-default-search","first_seed":7,"runs":500,"cpu_seconds":300}]`)
 	command(t, 0, "search --store store --budget 1ns")
-	command(t, 0, "table --store store --page page.md", "the results keep a campaign of 300 s")
-	if text := string(must(os.ReadFile("page.md"))); !strings.Contains(text, "500 runs") {
-		t.Error(text)
-	}
+	command(t, 0, "table --store store", "the results keep a campaign of 300 s")
+	pageHas(t, "examples/log/README.md", "500 runs")
 }

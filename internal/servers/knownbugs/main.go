@@ -1,5 +1,3 @@
-// Command knownbugs measures how long general campaigns take to find the known bugs of the examples, and writes
-// docs/known-bugs.md. That page is its manual. Run it in the folder scenarios/hosted.
 package main
 
 import (
@@ -12,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -20,13 +19,16 @@ import (
 	"raftsim/cmd/simrun/cli"
 )
 
-const usage = `usage: knownbugs COMMAND [FLAGS] [SYSTEM | SYSTEM@VERSION | BUG ...]
+const usage = `usage: knownbugs COMMAND [FLAGS] [SYSTEM | SYSTEM@VERSION | BUG | DEFECT ...]
 
+  replay    replay each stored case; it must show its recorded finding, and a list must name it
+  check     the case of each bug must show it; on the fixed release, the case and similar runs must not
   measure   make three campaigns on each version with known bugs, on one core
-  search    make one campaign on today's release of each system, and list its findings
+  search    make one campaign on the release of each example, and list its findings
   status    show the campaigns of the store
-  check     replay each case on its version and on the fixed release
-  table     write the page; with --store, first copy the campaigns of that store into the results
+  table     write the tables; with --store, first copy its campaigns into the results, unless those have had more time
+
+go doc ./internal/servers/knownbugs has the keys of bugs.toml.
 
 `
 
@@ -37,13 +39,16 @@ const campaigns = 3
 const turn = 60
 
 type options struct {
-	examples, store, page string
-	time, budget          time.Duration
-	similar               uint64
-	verbose, continues    bool
-	only                  []string
-	systems               []*system
-	unchecked             bool // --time has ended a check
+	examples, store    string
+	page, readme       string
+	time, budget       time.Duration
+	similar            uint64
+	verbose, continues bool
+	renew              bool
+	only               []string
+	systems            []*system
+	subjects           map[string]*subject // of replay, by system and flags
+	unchecked          bool                // --time has ended a check
 }
 
 func main() {
@@ -58,7 +63,9 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 	flags.SetOutput(complaints)
 	flags.Usage = func() { fmt.Fprint(complaints, usage); flags.PrintDefaults() }
 	flags.StringVar(&o.examples, "examples", "scenarios/hosted/examples", "the `folder` with the systems and the results")
-	flags.StringVar(&o.page, "page", "docs/known-bugs.md", "the `file` with the table")
+	flags.StringVar(&o.page, "page", "docs/findings.md", "the `file` with the tables of known bugs")
+	flags.StringVar(&o.readme, "readme", "README.md", "the `file` with the counts")
+	flags.BoolVar(&o.renew, "renew", false, "replay writes the build, the digest and the description anew into each file that passes")
 	flags.StringVar(&o.store, "store", "", "the `folder` from which campaigns resume; several commands may share it")
 	flags.DurationVar(&o.time, "time", 0, "start no run after this real time; 0 for no limit")
 	flags.DurationVar(&o.budget, "budget", time.Hour, "CPU time of each campaign")
@@ -100,9 +107,9 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	}
 	for _, word := range o.only {
 		if !slices.ContainsFunc(o.systems, func(s *system) bool {
-			return names(word, s, nil) || slices.ContainsFunc(s.bugs, func(b *bug) bool { return names(word, s, b) })
+			return names(word, s, nil) || slices.ContainsFunc(s.rows(), func(b *bug) bool { return names(word, s, b) })
 		}) {
-			return false, fmt.Errorf("%q must name a system, a version or a bug, like etcd, etcd@v3.5.2 or E2", word)
+			return false, fmt.Errorf("%q must name a system, a version, a bug or a defect with a case, like etcd, etcd@v3.5.2, E2 or old-database", word)
 		} else if problem := o.idle(command, word); problem != "" {
 			return false, fmt.Errorf("%s %s: %s", command, word, problem)
 		}
@@ -112,7 +119,12 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	case "table":
 		return true, o.writeTable(out)
 	case "check":
-		return o.checkAll(ctx, out)
+		return o.eachCase(ctx, out, func(s *system) []*bug { return s.bugs }, o.check)
+	case "replay":
+		if o.renew && filepath.IsAbs(o.examples) {
+			return false, errors.New("--renew writes the paths into the files, so --examples must be a relative path")
+		}
+		return o.replayAll(ctx, out)
 	case "measure":
 		hunts = o.measurements()
 	case "search":
@@ -120,7 +132,7 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	case "status":
 		hunts = append(o.measurements(), o.searches()...)
 	default:
-		return false, fmt.Errorf("%q must be measure, search, status, check or table", command)
+		return false, fmt.Errorf("%q must be replay, check, measure, search, status or table", command)
 	}
 	if o.store == "" {
 		return false, errors.New(command + " needs --store FOLDER")
@@ -156,14 +168,18 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 func (o *options) idle(command, word string) string {
 	one := options{systems: o.systems, only: []string{word}}
 	hasCase := func(s *system) bool {
-		return slices.ContainsFunc(s.bugs, func(b *bug) bool { return b.Case != "" && one.selects(s, b) })
+		rows := s.bugs
+		if command == "replay" {
+			rows = s.rows()
+		}
+		return slices.ContainsFunc(rows, func(b *bug) bool { return b.Case != "" && one.selects(s, b) })
 	}
 	switch {
 	case command == "search" && len(one.searches()) == 0:
 		return "name a system, like etcd; measure takes versions and bugs"
 	case command == "measure" && len(one.measurements()) == 0:
 		return `a campaign looks only for a bug that has a sign, and a case or missed = "search"`
-	case command == "check" && !slices.ContainsFunc(o.systems, hasCase):
+	case (command == "check" || command == "replay") && !slices.ContainsFunc(o.systems, hasCase):
 		return "only a bug with a case can be checked"
 	}
 	return ""
@@ -261,19 +277,21 @@ func currentCommit() string {
 	return cmp.Or(strings.TrimSpace(string(out)), "unknown")
 }
 
-func (o *options) checkAll(ctx context.Context, out io.Writer) (bool, error) {
+// eachCase reports whether all selected rows with a case pass a test.
+func (o *options) eachCase(ctx context.Context, out io.Writer, rows func(*system) []*bug, test func(context.Context, *system, *bug, io.Writer) (bool, error)) (bool, error) {
 	all, late := true, o.deadline()
 	var failures error
 	for _, s := range o.systems {
-		for _, b := range s.bugs {
+		for _, b := range rows(s) {
 			switch {
 			case b.Case == "" || !o.selects(s, b) || ctx.Err() != nil:
 			case late():
 				o.unchecked = true
 				fmt.Fprintf(out, "?     %s: not checked, because --time has passed\n", b.ID)
 			default:
-				ok, err := o.check(ctx, s, b, out)
-				if all = all && ok; err != nil {
+				ok, err := test(ctx, s, b, out)
+				all = all && ok
+				if err != nil {
 					failures = errors.Join(failures, fmt.Errorf("%s: %w", b.ID, err))
 				}
 			}

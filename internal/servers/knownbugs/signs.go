@@ -35,8 +35,9 @@ type pattern string
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (p *pattern) UnmarshalText(text []byte) error {
 	*p = pattern(text)
-	for server := 1; server == 1 || server <= mostServers && strings.Contains(string(text), anyServer); server++ {
-		if _, err := regexp.Compile(p.about(server)); err != nil {
+	// Only a range or a repeat count can be wrong for some servers. These have the extreme digits and numbers.
+	for _, server := range []int{1, 9, 10, mostServers} {
+		if _, err := regexp.Compile(p.about(server)); err != nil || !strings.Contains(string(text), anyServer) {
 			return err
 		}
 	}

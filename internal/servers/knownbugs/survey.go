@@ -44,7 +44,9 @@ type label struct {
 // labels returns the defects, and then the listed bugs of today's release. A sign with a cause needs new runs, so it is left out.
 func (s *system) labels() (all []label) {
 	for _, d := range s.defects {
-		all = append(all, label{like + d.Text, d.Sign})
+		if len(d.Sign) > 0 {
+			all = append(all, label{like + d.Text, d.Sign})
+		}
 	}
 	for _, b := range s.bugs {
 		if b.target(s).surveys() && b.Case != "" {

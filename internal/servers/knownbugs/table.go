@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
@@ -18,10 +19,10 @@ import (
 	"raftsim/sim"
 )
 
-// The command writes the part of the page between these lines.
+// The command writes the part of each page between these lines.
 const (
-	tableBegins = "<!-- knownbugs table writes the lines from here -->\n"
-	tableEnds   = "<!-- to here -->\n"
+	tableBegins = "<!-- findings: begin -->\n"
+	tableEnds   = "<!-- findings: end -->\n"
 )
 
 // results are the campaigns of the table, by name.
@@ -66,11 +67,11 @@ func (o *options) writeTable(out io.Writer) error {
 			return err
 		}
 	}
-	page, err := o.currentPage()
-	if err != nil {
-		return err
+	pages, err := o.currentPages()
+	for name, text := range pages {
+		err = errors.Join(err, campaign.WriteFile(name, text, true))
 	}
-	return campaign.WriteFile(o.page, page, true)
+	return err
 }
 
 // copyResults replaces the results of the selected campaigns that the store has, unless they say more. The file has a line for each.
@@ -126,78 +127,106 @@ func (o *options) continueResults() error {
 	return err
 }
 
-// currentPage returns the page with the table of today's rows and results.
-func (o *options) currentPage() ([]byte, error) {
-	old, err := os.ReadFile(o.page)
-	if err != nil {
-		return nil, err
-	}
-	head, rest, _ := strings.Cut(strings.ReplaceAll(string(old), "\r\n", "\n"), tableBegins)
-	_, tail, ok := strings.Cut(rest, tableEnds)
-	if !ok {
-		return nil, fmt.Errorf("%s needs the line %q, and after it %q", o.page, tableBegins, tableEnds)
-	}
+// currentPages returns each file that has a table, with the table of today's lists and results.
+func (o *options) currentPages() (map[string][]byte, error) {
 	all, err := o.readResults()
 	if err = cmp.Or(err, o.checkSeeds(all)); err != nil {
 		return nil, err
 	}
-	page := bytes.NewBufferString(head + tableBegins)
-	for _, s := range o.systems {
-		if err := o.writeSystem(page, s, all); err != nil {
+	tables := map[string]*bytes.Buffer{o.readme: {}, o.page: {}}
+	o.writeCounts(tables[o.readme], o.readme)
+	o.writeCounts(tables[o.page], o.page)
+	for _, s := range o.byBugs() {
+		own := new(bytes.Buffer)
+		tables[filepath.Join(s.dir, "README.md")] = own
+		if err := errors.Join(s.writeDefects(own, all), o.writeBugs(tables[o.page], s, all)); err != nil {
 			return nil, err
 		}
 	}
-	page.WriteString("\n" + tableEnds + tail)
-	return page.Bytes(), nil
+	pages := make(map[string][]byte)
+	for _, name := range slices.Sorted(maps.Keys(tables)) {
+		old, problem := os.ReadFile(name)
+		head, rest, _ := strings.Cut(strings.ReplaceAll(string(old), "\r\n", "\n"), tableBegins)
+		if _, tail, ok := strings.Cut(rest, tableEnds); ok {
+			pages[name] = fmt.Appendf(nil, "%s%s\n%s\n%s%s", head, tableBegins, tables[name], tableEnds, tail)
+		} else {
+			err = errors.Join(err, cmp.Or(problem, fmt.Errorf("%s needs the line %q, and after it %q", name, tableBegins, tableEnds)))
+		}
+	}
+	return pages, err
 }
 
-func (o *options) writeSystem(page *bytes.Buffer, s *system, all results) error {
+// byBugs returns the systems, the one with the most known bugs first.
+func (o *options) byBugs() []*system {
+	return slices.SortedStableFunc(slices.Values(o.systems), func(a, b *system) int { return len(b.bugs) - len(a.bugs) })
+}
+
+// counts reports whether the bug is one of those that the search was meant to find.
+func (b *bug) counts() bool { return !b.Further && !b.Control }
+
+// score says how many of the known bugs any campaign has found: "9 of 11".
+func (s *system) score() string {
+	var listed, found int
+	for _, b := range s.bugs {
+		if b.counts() {
+			listed++
+		}
+		if b.counts() && b.Missed == "" {
+			found++
+		}
+	}
+	return fmt.Sprintf("%d of %d", found, listed)
+}
+
+// writeBugs writes the table of the known bugs of a system.
+func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 	if len(s.bugs) == 0 {
 		return nil
 	}
-	var rows, notes strings.Builder
-	var listed, found, further int
+	fmt.Fprintf(page, "\n### %s: %s known bugs found\n\n", s.name, s.score())
+	page.WriteString("| bug | version | fixed in | found | CPU time to the first hit | stored case | effort of others |\n|---|---|---|---|---|---|---|\n")
+	var single [campaigns]int
 	for _, b := range s.bugs {
-		state, size := "no: "+b.Missed, ""
-		if b.Case != "" {
-			var err error
-			if size, err = o.caseCell(s, b); err != nil {
-				return err
+		state := "yes"
+		switch {
+		case b.Missed != "":
+			state = "no: " + b.Missed
+		case b.Further:
+			state = "yes, further"
+		case b.Control:
+			state = "yes, control"
+		default:
+			for n := range single {
+				if _, hit := all.campaignOf(s, b, n).Hits[b.ID]; hit {
+					single[n]++
+				}
 			}
 		}
-		switch {
-		case b.Further && b.Missed == "":
-			state, further = "yes, further", further+1
-		case b.Missed == "":
-			state, listed, found = "yes", listed+1, found+1
-		case !b.Further:
-			listed++
+		size, err := o.caseCell(s, b)
+		if err != nil {
+			return err
 		}
-		name, version := b.ID, b.Version
-		if b.Link != "" {
-			name = "[" + b.ID + "](" + b.Link + ")"
-		}
+		version := b.Version
 		if len(b.Flags) > 0 {
 			version += " with `" + strings.Join(b.Flags, " ") + "`"
 		}
-		for _, cell := range []string{name + " " + b.Title, version, b.Fixed, state, all.timeCell(s, b), size, b.Effort} {
-			rows.WriteString("| " + strings.ReplaceAll(oneLine(cell), "|", `\|`) + " ")
-		}
-		rows.WriteString("|\n")
-		fmt.Fprintf(&notes, "- **%s:** %s\n", b.ID, oneLine(b.Why))
+		writeRow(page, link(b.ID, b.Link)+" "+b.Title, version, cmp.Or(b.FirstFixed, b.Fixed), state, all.timeCell(s, b), size, b.Effort)
 	}
-	if fmt.Fprintf(page, "\n## %s: %d of %d found", s.name, found, listed); further > 0 {
-		fmt.Fprintf(page, ", and %d further", further)
-	}
-	page.WriteString("\n\n")
-	page.WriteString("| bug | version | fixed in | found | CPU time to the first hit | smallest case | effort of others |\n|---|---|---|---|---|---|---|\n")
-	page.WriteString(rows.String() + "\n" + notes.String())
-	o.writeSurvey(page, s, all)
+	fmt.Fprintf(page, "\nThe first, second and third campaigns alone found %d, %d and %d.", single[0], single[1], single[2])
+	fmt.Fprintf(page, " %s has the mechanism of each bug, or the cause of the miss.\n", link("The list", wayTo(o.page, s, "bugs.toml")))
 	return nil
 }
 
-// writeSurvey adds up the campaigns on today's release.
-func (o *options) writeSurvey(page *bytes.Buffer, s *system, all results) {
+// campaignOf returns one of the campaigns that measure a bug, if it has had today's signs. n counts from 0.
+func (all results) campaignOf(s *system, b *bug, n int) totals {
+	if t := all[newHunt("", b.target(s), fmt.Sprint(n+1), nil).Name]; t.Signs[b.ID] == b.signsHash() {
+		return t
+	}
+	return totals{}
+}
+
+// survey adds up the campaigns on the release of an example.
+func (all results) survey(s *system) totals {
 	sum, own := totals{Failing: map[string]int{}}, options{systems: []*system{s}}
 	var versions []string
 	for _, h := range append(own.measurements(), own.searches()...) {
@@ -212,38 +241,13 @@ func (o *options) writeSurvey(page *bytes.Buffer, s *system, all results) {
 			}
 		}
 	}
-	if sum.Runs == 0 {
-		return
-	}
-	fmt.Fprintf(page, "\nThe campaigns on %s have made %d runs in %s of CPU time.", strings.Join(versions, " and "), sum.Runs, seconds(sum.CPU))
-	if sum.Inconclusive > 0 {
-		fmt.Fprintf(page, " Inconclusive runs: %d.", sum.Inconclusive)
-	}
-	var known, others []string
-	for _, name := range byCount(sum.Failing) {
-		text, ok := strings.CutPrefix(name, like)
-		if slices.ContainsFunc(s.defects, func(d *defect) bool { return d.Text == text }) {
-			text = fmt.Sprintf("[%s](%s)", strings.TrimSuffix(filepath.Base(text), ".md"), o.linkTo(s, text))
-		}
-		n := sum.Failing[name]
-		if slices.ContainsFunc(s.labels(), func(l label) bool { return l.name == name }) {
-			known = append(known, fmt.Sprint(text, " ", n))
-			continue
-		} else if ok {
-			name = unsure + text
-		}
-		others = append(others, fmt.Sprint("`", strings.ReplaceAll(name, "`", "'"), "` ", n))
-	}
-	if len(sum.Failing) > 0 {
-		fmt.Fprintf(page, " The lists count failing runs among the last %d. A run can be in several counts.\n\n", sum.Counted)
-		fmt.Fprintf(page, "- **Like a known defect:** %s.\n- **Others:** %s.", cmp.Or(strings.Join(known, ", "), "none"), cmp.Or(strings.Join(others, ", "), "none"))
-	}
-	page.WriteString("\n")
+	sum.Version = strings.Join(versions, " and ")
+	return sum
 }
 
-// linkTo returns the way from the page to a file of a system.
-func (o *options) linkTo(s *system, file string) string {
-	from, _ := filepath.Abs(filepath.Dir(o.page))
+// wayTo returns the path from a page to a file of a system.
+func wayTo(page string, s *system, file string) string {
+	from, _ := filepath.Abs(filepath.Dir(page))
 	name, _ := filepath.Abs(filepath.Join(s.dir, file))
 	if way, err := filepath.Rel(from, name); err == nil {
 		name = way
@@ -251,14 +255,30 @@ func (o *options) linkTo(s *system, file string) string {
 	return filepath.ToSlash(name)
 }
 
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+func link(text, address string) string {
+	if address == "" {
+		return text
+	}
+	return "[" + text + "](" + address + ")"
+}
 
-// caseCell returns the size of a case, with a link to it.
+func writeRow(page *bytes.Buffer, cells ...string) {
+	for _, cell := range cells {
+		page.WriteString("| " + strings.ReplaceAll(strings.Join(strings.Fields(cell), " "), "|", `\|`) + " ")
+	}
+	page.WriteString("|\n")
+}
+
+// caseCell returns the origin and the size of a case, with a link to it.
 func (o *options) caseCell(s *system, b *bug) (string, error) {
-	subject, c, err := b.target(s).open(&b.Case, false)
+	if b.Case == "" {
+		return "", nil
+	}
+	subject, f, err := b.target(s).open(&b.Case, false)
 	if err != nil {
 		return "", err
 	}
+	c := f.Case
 	v, err := subject.catalogue.Vocabulary(c.Scenario)
 	if err != nil {
 		return "", err
@@ -279,7 +299,7 @@ func (o *options) caseCell(s *system, b *bug) (string, error) {
 	} else if !c.ListedOperations {
 		size = counted(counts[sim.ClassFault], "fault") + ", all operations"
 	}
-	return "[" + size + "](" + o.linkTo(s, b.Case) + ")", nil
+	return link(b.Origin+": "+size, wayTo(o.page, s, b.Case)), nil
 }
 
 // span is the time to a hit, or a time that was not enough.
@@ -303,8 +323,8 @@ func (all results) timeCell(s *system, b *bug) string {
 	var spans []span
 	var words []string
 	for n := range campaigns {
-		t := all[newHunt("", b.target(s), fmt.Sprint(n+1), nil).Name]
-		if t.Signs[b.ID] != b.signsHash() {
+		t := all.campaignOf(s, b, n)
+		if t.Name == "" {
 			continue
 		}
 		at, hit := t.Hits[b.ID]

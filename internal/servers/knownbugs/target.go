@@ -29,8 +29,8 @@ const (
 // target is a version of a system with the flags of its campaigns.
 type target struct {
 	system  *system
-	version string
-	flags   []string // of simrun-hosted, as FLAG=VALUE or as two words
+	version string   // "" for that of a seed file
+	flags   []string // of simrun, as FLAG=VALUE or as two words
 }
 
 var notInNames = regexp.MustCompile(`[^\w.]+`)
@@ -53,19 +53,19 @@ type subject struct {
 	runner    *scenarios.Runner
 }
 
-// open returns the subject of the target, and the case of a seed file, unless that is nil. Only runs need compile.
-func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.Case, error) {
+// open returns the subject of the target, and a seed file, unless that is nil. Only runs need compile.
+func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedFile, error) {
 	file, err := cluster.Load(t.system.dir)
 	if err != nil {
 		return nil, nil, err
 	}
 	var flags, serverArgs []string
 	if seedFile != nil {
-		data, _ := os.ReadFile(filepath.Join(t.system.dir, *seedFile)) // campaign.Read reports its errors
-		text, _ := scenarios.DecodeText(*seedFile, data)
-		flags = seedflags.Read(text)
+		flags = flagsIn(filepath.Join(t.system.dir, *seedFile))
 	}
-	flags = append(flags, cluster.FlagVersion+"="+t.version)
+	if t.version != "" {
+		flags = append(flags, cluster.FlagVersion+"="+t.version)
+	}
 	for i := 0; i < len(t.flags); i++ {
 		flag := t.flags[i]
 		if !strings.Contains(flag, "=") && i+1 < len(t.flags) {
@@ -92,7 +92,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.Case,
 	if err != nil {
 		return nil, nil, err
 	}
-	s := &subject{version: system.Version(), hints: campaign.Hints{Program: "simrun-hosted", Call: "simrun-hosted --cluster " + campaign.Quoted(t.system.dir)}}
+	s := &subject{version: system.Version(), hints: campaign.Hints{Program: "simrun", Call: "simrun --cluster " + campaign.Quoted(t.system.dir)}}
 	for _, argument := range serverArgs {
 		s.hints.Call += " --server-arg=" + campaign.Quoted(argument)
 	}
@@ -100,10 +100,14 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.Case,
 		return s, nil, err
 	}
 	f, err := campaign.Read(s.catalogue, filepath.Join(t.system.dir, *seedFile))
-	if err != nil {
-		return nil, nil, err
-	}
-	return s, f.Case, nil
+	return s, f, err
+}
+
+// flagsIn returns the flags that a seed file remembers. It leaves the errors of the file to campaign.Read.
+func flagsIn(name string) []string {
+	data, _ := os.ReadFile(name)
+	text, _ := scenarios.DecodeText(name, data)
+	return seedflags.Read(text)
 }
 
 // trial is a run that has been made.

@@ -1,0 +1,156 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// defect is a [[defect]] of a bugs.toml: a finding in the release that the example tests.
+type defect struct {
+	Title, Verdict   string
+	Text             string            // the file that describes it
+	Cases            map[string]string // the origin of each seed file
+	Search           bool
+	WithoutSimulator bool `toml:"without_simulator"`
+	Sign             []sign
+}
+
+const (
+	verdictDefect   = "defect"
+	verdictDoubtful = "defect or limit"
+	verdictSmall    = "small defect"
+	verdictLimit    = "limit"
+	verdictEffect   = "effect"
+)
+
+// verdicts has the order of the tables.
+var verdicts = []string{verdictDefect, verdictDoubtful, verdictSmall, verdictLimit, verdictEffect}
+
+var origins = []string{"search", "edited", "prepared"}
+
+const originRule = "the origin of a case must be search, edited or prepared"
+
+func (s *system) problemOfDefect(d *defect) string {
+	_, missing := os.Stat(filepath.Join(s.dir, d.Text))
+	switch {
+	case missing != nil || d.Text == "" || d.Title == "":
+		return `a defect needs a title, and a text that exists, like "findings/lost.md"`
+	case !slices.Contains(verdicts, d.Verdict):
+		return fmt.Sprintf("%s: the verdict must be one of %q", d.Text, verdicts)
+	case slices.ContainsFunc(d.Sign, func(s sign) bool { return s.Cause != "" }):
+		return d.Text + ": only the sign of a bug can have a cause; use order"
+	}
+	for _, name := range slices.Sorted(maps.Keys(d.Cases)) {
+		if _, missing := os.Stat(filepath.Join(s.dir, name)); missing != nil {
+			return fmt.Sprintf("%s: the case %s does not exist", d.Text, name)
+		} else if !slices.Contains(origins, d.Cases[name]) {
+			return d.Text + ": " + originRule
+		}
+	}
+	return target{system: s, version: today}.problemOfSigns(d.Text, d.Sign)
+}
+
+// rows returns the bugs, and each case of a defect as a bug with the name of its text.
+func (s *system) rows() []*bug {
+	all := slices.Clone(s.bugs)
+	for _, d := range s.defects {
+		for _, name := range slices.Sorted(maps.Keys(d.Cases)) {
+			all = append(all, &bug{ID: strings.TrimSuffix(filepath.Base(d.Text), ".md"), Version: today, Case: name, Sign: d.Sign})
+		}
+	}
+	return all
+}
+
+// unlisted returns the stored cases and the texts of findings that the list does not name.
+func (s *system) unlisted() (names []string) {
+	listed := make(map[string]bool)
+	for _, b := range s.rows() {
+		listed[filepath.Join(s.dir, b.Case)] = true
+	}
+	for _, d := range s.defects {
+		listed[filepath.Join(s.dir, d.Text)] = true
+	}
+	for _, pattern := range []string{"bugs/*.seed", "findings/*.seed", "findings/*.md"} {
+		files, _ := filepath.Glob(filepath.Join(s.dir, pattern)) // the patterns are valid
+		names = append(names, files...)
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return listed[name] })
+}
+
+// writeDefects writes the table of an example's README, and the other failing runs of the campaigns on its release.
+func (s *system) writeDefects(page *bytes.Buffer, all results) error {
+	sum := all.survey(s)
+	others := maps.Clone(sum.Failing)
+	page.WriteString("| finding | verdict | found by search | runs like it | stored case | shown without the simulator |\n|---|---|---|---|---|---|\n")
+	for _, d := range slices.SortedStableFunc(slices.Values(s.defects), func(a, b *defect) int {
+		return cmp.Or(slices.Index(verdicts, a.Verdict)-slices.Index(verdicts, b.Verdict), sum.Failing[like+b.Text]-sum.Failing[like+a.Text])
+	}) {
+		runs := sum.Failing[like+d.Text]
+		if d.Search && runs+len(d.Cases) == 0 {
+			return fmt.Errorf("%s: search = true needs a case, or a run like it in the results", filepath.Join(s.dir, d.Text))
+		}
+		delete(others, like+d.Text)
+		var cases []string
+		for _, name := range slices.Sorted(maps.Keys(d.Cases)) {
+			cases = append(cases, link(d.Cases[name], name))
+		}
+		writeRow(page, link(d.Title, d.Text), d.Verdict, yesOrNo(d.Search), fmt.Sprint(runs), strings.Join(cases, ", "), yesOrNo(d.WithoutSimulator))
+	}
+	if sum.Runs == 0 {
+		return nil
+	}
+	fmt.Fprintf(page, "\nThe campaigns on %s have made %d runs in %s of CPU time.", sum.Version, sum.Runs, seconds(sum.CPU))
+	if sum.Inconclusive > 0 {
+		fmt.Fprintf(page, " Inconclusive runs: %d.", sum.Inconclusive)
+	}
+	var counts []string
+	for _, name := range byCount(others) {
+		text := name
+		if rest, ok := strings.CutPrefix(name, like); ok && !slices.ContainsFunc(s.labels(), func(l label) bool { return l.name == name }) {
+			text = unsure + rest
+		}
+		counts = append(counts, fmt.Sprint("`", strings.ReplaceAll(text, "`", "'"), "` ", others[name]))
+	}
+	fmt.Fprintf(page, " The counts are of the last %d. A run can be in several counts.\n", sum.Counted)
+	fmt.Fprintf(page, "Other failing runs: %s.\n", cmp.Or(strings.Join(counts, ", "), "none"))
+	return nil
+}
+
+func yesOrNo(yes bool) string {
+	if yes {
+		return "yes"
+	}
+	return "no"
+}
+
+// writeCounts writes a row for each system, the one with the most known bugs first. It counts only what a search has found.
+func (o *options) writeCounts(page *bytes.Buffer, pageFile string) {
+	page.WriteString("| server | defects found by search | also without simulator | known bugs found (not blind) |\n|---|---|---|---|\n")
+	for _, s := range o.byBugs() {
+		found, outside, byVerdict := 0, 0, make(map[string]int)
+		for _, d := range s.defects {
+			if !d.Search || d.Verdict == verdictLimit || d.Verdict == verdictEffect {
+				continue
+			}
+			found++
+			byVerdict[d.Verdict]++
+			if d.WithoutSimulator {
+				outside++
+			}
+		}
+		count := fmt.Sprint(found)
+		if n := byVerdict[verdictSmall]; n > 0 {
+			count += fmt.Sprintf(" (%d small)", n)
+		}
+		if n := byVerdict[verdictDoubtful]; n > 0 {
+			count += fmt.Sprintf(" (%d arguable)", n)
+		}
+		writeRow(page, link(s.release, wayTo(pageFile, s, "README.md#findings")), count, fmt.Sprint(outside), s.score())
+	}
+}

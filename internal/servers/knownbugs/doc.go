@@ -1,0 +1,58 @@
+// Command knownbugs keeps the evidence of the examples true. It replays their stored cases, measures how long general
+// campaigns take to find their known bugs, and writes the tables of docs/findings.md, of the README and of each example.
+// Run it in the root of the repository. Without arguments, it lists its commands.
+//
+// # Campaigns
+//
+// A command uses one core. A signal ends it, and so does --time. The next command resumes from the store, and several can
+// share one. A campaign of measure ends when it has hit all bugs that it can find, or has used --budget. It saves the first
+// hit of each bug and of each other finding. A campaign of search counts each violation of a run, not only the first.
+//
+// The result of check is weak if few similar runs show the bug on its own version, or if a fault does not strike on the
+// fixed release. The command prints both. If --time leaves a case out, check and replay exit with code 3.
+//
+// # bugs.toml
+//
+// Each example has one list. A [[bug]] was known before the search. A sign tells its hits from other failing runs:
+//
+//	release = "etcd v3.7.4"       # the server and the version of the defects
+//
+//	[[bug]]
+//	id = "E2"
+//	title = "The periodic commit saves the applied index without the effect of its entry"
+//	link = "https://github.com/etcd-io/etcd/issues/13766"
+//	version = "v3.5.2"            # "default" is that of go.mod
+//	fixed = "v3.5.3"              # a release with the fix, which check tries
+//	first_fixed = "v3.5.3"        # for the table, if the fix came before that release
+//	flags = []                    # of the campaign, such as "--setting=sync=2m"; only for documented settings
+//	effort = "..."                # of others
+//	further = false               # true if it was not on the list when the workload was written
+//	control = false               # true for documented behaviour that must fail; it is not counted
+//	case = "bugs/E2.seed"         # a run that shows it; a bug that is found must have one
+//	origin = "edited"             # of the case: "search" (also if shrunk), "edited" from a hit, or "prepared"
+//	# missed = "search"           # if it is not found: "workload", "fault", "judge" or "search"
+//	why = "..."                   # the mechanism, or the cause of the miss
+//	[[bug.sign]]                  # a run is a hit if one sign fits
+//	rule = "LIN/own-judge"
+//	mark = "hashes-differ"        # optional regular expressions for the name of the finding after its rule, and for its text
+//	detail = "revision"
+//	record = ['^n\d started life=2']  # each must match an event of the run; check -v prints the events
+//	order = ['^n{N} goroutine', '!^n{N} started', '^n{N} ended']  # events in this order, and none with ! between them
+//	cause = '^n{N} ended'         # it matches the last fault that the violation needs; further runs find that fault
+//	absent = ['rename .* is undone']  # none may match; these rule out other bugs with the same symptom
+//
+// {N} is the number of one server, the same in all patterns of a sign. A [[defect]] is a finding in the release of go.mod:
+//
+//	[[defect]]
+//	title = "A power loss after a snapshot gives a member old data that claims to be current"
+//	text = "findings/old-database.md"
+//	verdict = "defect"            # or "small defect", "defect or limit"; "limit" and "effect" are not counted
+//	search = true                 # a campaign with today's workload has found it
+//	cases = { "findings/old-database.seed" = "edited" }  # each with its origin
+//	without_simulator = true      # a script or a test also shows it
+//	[[defect.sign]]               # as above, but without a cause
+//
+// Campaigns on that release count a violation as "like" the first defect whose sign fits, and any other by its own name.
+// The store keeps each run with such another violation as SEED.record.gz, and 30 runs of each defect. Unpack one for
+// simrun explain. New signs count these runs again.
+package main

@@ -1,0 +1,91 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// replayAll replays the selected cases. A file that no list names is a failure, because no command would check it.
+func (o *options) replayAll(ctx context.Context, out io.Writer) (bool, error) {
+	o.subjects = make(map[string]*subject)
+	ok, err := o.eachCase(ctx, out, (*system).rows, o.replay)
+	for _, s := range o.systems {
+		if !o.selects(s, nil) {
+			continue
+		}
+		for _, name := range s.unlisted() {
+			ok = false
+			fmt.Fprintf(out, "FAIL  %s: bugs.toml does not name this file\n", name)
+		}
+	}
+	return ok, err
+}
+
+// replay reports whether a case shows the finding that its file records, and whether a sign of its row fits the run.
+// Like simrun, it takes the version and the flags from the file.
+func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (ok bool, err error) {
+	name := filepath.Join(s.dir, b.Case)
+	build := fmt.Sprint(s.name, flagsIn(name))
+	if o.subjects[build] == nil {
+		if o.subjects[build], _, err = (target{system: s}).open(&b.Case, true); err != nil {
+			return false, err
+		}
+	}
+	subject := o.subjects[build]
+	f, err := campaign.Read(subject.catalogue, name)
+	if err != nil {
+		return false, err
+	}
+	r, err := subject.run(f.Case, scenarios.RunOptions{Record: true})
+	if err != nil {
+		return false, err
+	}
+	own := slices.DeleteFunc(slices.Clone(r.violations), func(v checker.Violation) bool { return sim.Printable(v.Identity()) != f.Expect.Identity })
+	identity, lacks := "", fmt.Sprintf("the run lacks the recorded finding %q", f.Expect.Identity)
+	if len(own) > 0 && len(b.Sign) == 0 {
+		identity = own[0].Identity()
+	} else if len(own) > 0 {
+		identity, lacks, err = firstFit(b.Sign, r, own)
+	}
+	if identity == "" {
+		r.complain(out, fmt.Sprintf("%s does not show %s: %s", name, b.ID, lacks))
+		return false, err
+	}
+	note := ""
+	if o.renew {
+		note, err = " (renewed)", r.renew(name, identity)
+	} else if r.digest != f.Expect.Digest {
+		note = " (in another run than the recorded one)"
+	}
+	fmt.Fprintf(out, "ok    %s: %s%s\n", name, identity, note)
+	return true, err
+}
+
+// renew replaces the description and the result in the seed file of the run. It keeps the case, and the note of a shrink.
+func (r *trial) renew(name, identity string) error {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	fresh, err := campaign.TextOf(r.catalogue, r.made, r.result, identity, filepath.ToSlash(name), campaign.Hints{Program: "simrun"})
+	if err != nil {
+		return err
+	}
+	at := func(file []byte, line string) int { return bytes.Index(file, []byte("\n"+line)) }
+	const head, body, result = "Broke: ", "-- case.toml --", "-- expect --"
+	if at(text, head) < 0 {
+		return fmt.Errorf("%s: no line begins with %q: write the file with simrun", name, head)
+	}
+	text = slices.Concat(text[:at(text, head)], fresh[at(fresh, head):at(fresh, body)], text[at(text, body):at(text, result)], fresh[at(fresh, result):])
+	return campaign.WriteFile(name, text, true)
+}
