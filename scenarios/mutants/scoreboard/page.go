@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,45 +28,53 @@ func (b *Board) Write(out io.Writer, command string) error {
 	}
 	fmt.Fprintf(w, `# Scoreboard
 
-This table says how fast the judges find the [planted bugs](planted-bugs.md). These bugs are a regression suite, so the
-number of caught ones is not a rate of detection. This command measured and wrote the table:
+This page says how fast the judges find the [planted bugs](planted-bugs.md) that a run can show. These bugs are a
+regression suite, so the number of caught ones is not a rate of detection. This command measured and wrote the page:
 
     %s
 
-The command hunted each bug from %s. A hunt ended when a run broke a rule that the bug violates. Without such
+It hunted each bug from %s. A hunt ended when a run broke a rule that the bug violates. Without such
 a run, it ended after at least %s of CPU time. A bug is caught if more than half of its hunts found it.
-Longer hunts may catch the others. The time of builds does not count. Bugs that only a Go test shows are not in the
-table.
+Longer hunts may catch the others.
 
 | | |
 |---|---|
 | Bugs caught | %d of %d |
 | Half of them are caught within | %s |
 | 90 %% of them are caught within | %s |
-| Bugs that clients can notice | %d |
+| Bugs that clients can notice: a wrong answer, or no answer | %d |
 | Of these, hunted with the judges of clients alone | %d |
 | Of these, caught by the judges of clients alone | %d |
 
 - **Found by** is the rule that ended most hunts.
-- **Runs** and **CPU** are the figures of the median hunt.
-- **Clients notice** says whether the bug can give clients a wrong answer, or leave them without an answer.
-- **Judges of clients alone** see only the requests of clients, the answers, and their times. The last three columns
-  belong to one more hunt, with only these judges. It makes runs of the bug's scenario and of [harm](scenarios.md) in
-  turn. The columns are empty if there was no such hunt.
-
-| bug | found by | in | runs | CPU | clients notice | judges of clients alone | runs | CPU |
-|---|---|---|---|---|---|---|---|---|
+- **Runs** and **seconds** belong to the median hunt. The seconds are CPU time, without builds.
+- **Judges of clients alone** see only requests, answers and their times. One more hunt uses only these judges. It makes
+  runs of the bug's scenario and of [harm](scenarios.md) in turn.
 `, command, seeds, b.Time, t.Caught, t.Bugs, b.limit(t.Median), b.limit(t.Ninety), t.Noticeable, t.HuntedAlone, t.Alone)
-	for i := range b.Scores {
-		s := &b.Scores[i]
-		fmt.Fprintf(w, "| %s | %s | %s | %d | %s |", s.Bug, judge(s.Judge), "`"+s.Scenario+"`", s.Runs, seconds(s.CPU))
-		if s.Alone == nil {
-			fmt.Fprintf(w, " %s | | | |\n", s.Clients)
-		} else {
-			fmt.Fprintf(w, " %s | %s | %d | %s |\n", s.Clients, judge(s.Alone.Judge), s.Alone.Runs, seconds(s.Alone.CPU))
-		}
-	}
+	b.writeTable(w, "yes", "Bugs that clients can notice")
+	b.writeTable(w, "no", "Bugs that clients cannot notice")
+	b.writeTable(w, "", "Bugs whose patch does not say whether clients notice them")
 	return w.Flush()
+}
+
+// writeTable writes the bugs with this value of Score.Clients, if there are any.
+func (b *Board) writeTable(w io.Writer, clients, title string) {
+	scores := slices.DeleteFunc(slices.Clone(b.Scores), func(s Score) bool { return s.Clients != clients })
+	if len(scores) == 0 {
+		return
+	}
+	head := "| bug | found by | in | runs | seconds |"
+	if slices.ContainsFunc(scores, func(s Score) bool { return s.Alone != nil }) {
+		head += " judges of clients alone | runs | seconds |"
+	}
+	fmt.Fprintf(w, "\n## %s\n\n%s\n|%s\n", title, head, strings.Repeat("---|", strings.Count(head, "|")-1))
+	for _, s := range scores {
+		fmt.Fprintf(w, "| %s | %s | `%s` | %d | %.2f |", s.Bug, judge(s.Judge), s.Scenario, s.Runs, s.CPU.Seconds())
+		if s.Alone != nil {
+			fmt.Fprintf(w, " %s | %d | %.2f |", judge(s.Alone.Judge), s.Alone.Runs, s.Alone.CPU.Seconds())
+		}
+		fmt.Fprintln(w)
+	}
 }
 
 func judge(rule string) string {
@@ -75,13 +84,11 @@ func judge(rule string) string {
 	return "`" + rule + "`"
 }
 
-func seconds(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds()) }
-
 func (b *Board) limit(d time.Duration) string {
 	if d == 0 {
 		return "more than " + b.Time.String() + " of CPU time"
 	}
-	return seconds(d) + " of CPU time"
+	return fmt.Sprintf("%.2f s of CPU time", d.Seconds())
 }
 
 // CheckTarget returns an error if writing a page to this file would replace something else.
@@ -115,6 +122,10 @@ func ReadTime(path string) time.Duration {
 	return 0
 }
 
+// bugRow matches a row about a bug, with its name and its rule. All versions of the page begin a row with these, the
+// scenario, and the number of runs.
+var bugRow = regexp.MustCompile("(?m)^\\| *([^|]+?) *\\| *([^|]+?) *\\| *`[^|]+` *\\| *\\d+ *\\|")
+
 // ReadCaught returns the bugs that a page calls caught. Errors are *scenarios.FileError.
 func ReadCaught(path string) (names []string, err error) {
 	text, err := os.ReadFile(path)
@@ -123,18 +134,15 @@ func ReadCaught(path string) (names []string, err error) {
 	} else if err != nil {
 		return nil, err
 	}
-	rows := 0
-	for line := range strings.SplitSeq(string(text), "\n") {
-		cells := strings.Split(line, "|")
-		if len(cells) != 11 || cells[0] != "" || strings.HasPrefix(cells[1], "---") || strings.TrimSpace(cells[1]) == "bug" {
-			continue
-		}
-		if rows++; strings.TrimSpace(cells[2]) != notCaught {
-			names = append(names, strings.TrimSpace(cells[1]))
-		}
-	}
-	if rows == 0 {
+	rows := bugRow.FindAllStringSubmatch(string(text), -1)
+	if len(rows) == 0 {
 		return nil, &scenarios.FileError{File: path, Problem: "it has no table of planted bugs: name a page that --scoreboard wrote"}
+	}
+	for _, row := range rows {
+		name, rule := row[1], row[2]
+		if rule != notCaught {
+			names = append(names, name)
+		}
 	}
 	return names, nil
 }

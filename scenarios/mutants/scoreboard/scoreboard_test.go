@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"raftsim/internal/sweep"
 )
 
 // small is a source tree that builds in a moment. A run with an odd seed breaks the rule that Run
@@ -67,9 +69,7 @@ var bugs = map[string]string{
 
 func config(t *testing.T) Config {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	sweep.Costly(t, "builds programs")
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -222,6 +222,20 @@ func TestReadCaught(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := ReadCaught(file); err == nil || !strings.Contains(err.Error(), "no table of planted bugs") {
+		t.Error(err)
+	}
+}
+
+// The first form of the page has one table for all bugs. Users still have such pages.
+func TestPageWithOneTableIsRead(t *testing.T) {
+	const file = "testdata/one-table.txt"
+	if caught, err := ReadCaught(file); err != nil || !slices.Equal(caught, []string{"A03", "B20", "C01"}) {
+		t.Errorf("the page calls %v caught, %v", caught, err)
+	}
+	if d := ReadTime(file); d != 15*time.Second {
+		t.Errorf("the page says %v for each hunt", d)
+	}
+	if err := CheckTarget(file); err != nil {
 		t.Error(err)
 	}
 }
