@@ -7,10 +7,13 @@ import (
 	"raftsim/internal/pagetest"
 )
 
-// TestPage runs the commands that docs/found-in-the-wild.md has for this folder.
+// TestPage runs the commands that the pages about findings have for this folder.
 func TestPage(t *testing.T) {
-	pagetest.Check(t, "docs/found-in-the-wild.md", "scenarios/etcdraft", pagetest.Options{
+	opts := pagetest.Options{
 		Long:          func(command string) bool { return strings.Contains(command, " campaign ") },
 		CampaignFlags: "--shrink 0",
-	})
+	}
+	pagetest.Check(t, "docs/found-in-the-wild.md", "scenarios/etcdraft", opts)
+	pagetest.Complete(t, "scenarios/etcdraft/README.md")
+	pagetest.Check(t, "scenarios/etcdraft/README.md", "scenarios/etcdraft", opts)
 }
