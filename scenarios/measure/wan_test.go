@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"raftsim/internal/sweep"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -61,26 +62,16 @@ func TestLongestWait(t *testing.T) {
 	}
 }
 
-// The page has the text of the table after the command, and the plot beside it.
+// The page links to the text of the table, and shows the plot.
 func TestPageIsCurrent(t *testing.T) {
 	t.Parallel()
-	const page, plot, command = "../../docs/wan.md", "../../docs/wan.svg", "$ simrun measure wan --plot wan.svg\n"
+	const table, plot = "testdata/wan.txt", "../../docs/wan.svg"
 	m := paperTable(t)
-	old, err := os.ReadFile(page)
-	if err != nil {
+	var text bytes.Buffer
+	if err := m.WriteText(&text); err != nil {
 		t.Fatal(err)
 	}
-	before, rest, _ := strings.Cut(string(old), command)
-	_, after, found := strings.Cut(rest, "```")
-	if !found {
-		t.Fatalf("%s has no block of code with %q", page, command)
-	}
-	text := bytes.NewBufferString(before + command)
-	if err := m.WriteText(text); err != nil {
-		t.Fatal(err)
-	}
-	text.WriteString("```" + after)
-	for path, want := range map[string][]byte{page: text.Bytes(), plot: PaperSites().Plot(m)} {
+	for path, want := range map[string][]byte{table: text.Bytes(), plot: PaperSites().Plot(m)} {
 		if *rewrite {
 			if err := os.WriteFile(path, want, 0o644); err != nil {
 				t.Fatal(err)
@@ -128,6 +119,7 @@ func TestAdviceOfThePage(t *testing.T) {
 
 // Three sites of a user, whose names look like markup. A majority is the nearest other site.
 func TestOwnSites(t *testing.T) {
+	sweep.Costly(t, "measures a whole table")
 	t.Parallel()
 	const name = `<b>R&D "1"</b>`
 	sites, err := ParseSites("own.csv", []byte("\tB\t東京\n"+name+"\t4\t10\nB\t\t12\n"))
