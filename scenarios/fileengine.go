@@ -3,14 +3,16 @@ package scenarios
 import (
 	"slices"
 	"strings"
+
+	"raftsim/internal/seedflags"
 )
 
 // engineOf returns what runs with a value of workload.application, and the command for its files. They are ""
-// for a value that does not need simrun-hosted.
+// for a system that is compiled into the command.
 func engineOf(application string) (servers, command string) {
 	switch application {
 	case "native":
-		return "the native servers of a cluster.toml", "simrun-hosted --cluster cluster.toml"
+		return "the native servers of a cluster.toml", "simrun --cluster cluster.toml"
 	case "hosted":
 		return "a WebAssembly program", "simrun-hosted --program FOLDER"
 	}
@@ -27,10 +29,12 @@ func (p *fileParser) checkEngine(cat *Catalogue, application string) error {
 	line := p.lineOf(sectionCase, "workload.application")
 	switch {
 	case runs(cat.scenarios):
+	case application == "native":
+		return &seedflags.NeedsCluster{Err: p.fail(line, "the file is for %s: use %s", servers, command)}
 	case servers != "":
 		return p.fail(line, "the file is for %s: use %s", servers, command)
 	case hosted != "" && runs(Builtin()) && slices.ContainsFunc(keyLines(p.text[sectionCase]), func(l keyLine) bool { return l.key == "workload.application" }):
-		return p.fail(line, "the file is for the built-in application %q: use simrun", application)
+		return p.fail(line, "the file is for the built-in application %q: use simrun without --cluster", application)
 	}
 	return nil
 }

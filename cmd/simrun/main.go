@@ -1,12 +1,13 @@
 //go:build !js
 
-// Command simrun runs Raft in virtual time, disturbs it, judges it, and writes each failure to a
-// file that replays it.
+// Command simrun runs Go servers and Raft cores in virtual time, disturbs them, judges them, and writes each
+// failure to a file that replays it.
 package main
 
 import (
-	"raftsim/cmd/simrun/cli"
-	"raftsim/scenarios"
+	"os"
+
+	"raftsim/internal/servers/command"
 )
 
-func main() { cli.Run(scenarios.Builtin()...) }
+func main() { os.Exit(command.Main(nil, os.Args[1:], os.Stdout, os.Stderr)) }

@@ -149,6 +149,9 @@ func (r *Report) summary() string {
 		text += " of build " + some(builds, 3)
 	}
 	text += fmt.Sprintf(". %d of %s ended.", ended, count(shards, "shard"))
+	if len(r.Tested) > 0 {
+		text += " " + line("Tested: %s.", strings.Join(r.Tested, "; "))
+	}
 	var found []string
 	for _, state := range headings {
 		n := 0

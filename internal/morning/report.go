@@ -22,6 +22,7 @@ type Report struct {
 	Green    bool      `json:"green"`
 	Reasons  []Reason  `json:"reasons"` // why the night is not green, the gravest first
 	Plans    []Plan    `json:"plans"`
+	Tested   []string  `json:"tested,omitempty"`        // older stores do not say it
 	Absent   int       `json:"absent_shards,omitempty"` // expected, but without a plan in the store
 	Lost     bool      `json:"store_lost,omitempty"`    // earlier nights were expected, but the store has none
 	Findings []Finding `json:"findings"`                // new, back again, known, not seen, fixed
@@ -142,6 +143,11 @@ func New(h *store.History, p Place) *Report {
 			Build: p.Build, Scenarios: p.Scenarios, Set: p.Set, Seeds: p.Seeds, Shards: p.Shards,
 			Missing: p.Missing, Unfinished: p.Unfinished, Failures: p.Failures, Runs: runs.Judged() + runs.Failed, Used: p.Used,
 		})
+	}
+	for _, w := range h.Words {
+		if w.Group == store.GroupTested {
+			r.Tested = append(r.Tested, w.Name)
+		}
 	}
 	r.addGaps(h, &last.Tally)
 	return r

@@ -31,6 +31,7 @@ type Options struct {
 	// Build replaces the hash of this program in the name of the build, if it is not "".
 	Build       string
 	Environment []string      // variables that belong to the build
+	Tested      string        // what the runs test, for the report
 	Every       time.Duration // longest time between two checkpoints
 	// Random moves the seeds to a place that follows from the night and the build. So each night has
 	// other seeds, but its shards agree, also after a restart.
@@ -97,6 +98,9 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 	words, err := wordsOf(c.Catalogue)
 	if err != nil {
 		return nil, err
+	}
+	if o.Tested != "" {
+		words = append(words, store.Word{Name: o.Tested, Group: store.GroupTested})
 	}
 	folder, err := store.Create(o.Dir)
 	if err != nil {

@@ -25,3 +25,9 @@ func Read(text string) (flags []string) {
 	}
 	return flags
 }
+
+// NeedsCluster wraps the error of a catalogue that gets a seed file for the servers of a cluster.toml, and has none.
+type NeedsCluster struct{ Err error }
+
+func (e *NeedsCluster) Error() string { return e.Err.Error() }
+func (e *NeedsCluster) Unwrap() error { return e.Err }

@@ -76,3 +76,6 @@ type Word struct {
 
 // GroupExemptions is the group of the words for [Tally.Exempt].
 const GroupExemptions = "exemptions"
+
+// GroupTested is the group of the words whose names say what the campaigns of a night have tested.
+const GroupTested = "tested"

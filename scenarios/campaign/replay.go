@@ -2,8 +2,6 @@ package campaign
 
 import (
 	"fmt"
-	"io"
-	"os"
 	"slices"
 	"time"
 
@@ -177,34 +175,11 @@ func has(res *scenarios.Result, identity string) bool {
 	return identity == "" || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return sim.Printable(v.Identity()) == identity })
 }
 
-// maxFile is the largest size of a seed file, in bytes. It is enough for a million disturbances.
-const maxFile = 64 << 20
-
 // Read reads a seed file. Its errors name the file, and the line if possible.
 func Read(cat *scenarios.Catalogue, path string) (*scenarios.SeedFile, error) {
-	data, err := readBounded(path)
-	if recordfile.Begins(data) {
-		return nil, &scenarios.FileError{File: path, Problem: "it is a record, which only explain, view and export read: name the seed file of the run"}
-	}
-	if err != nil {
-		problem := reason(err)
-		if info, e := os.Stat(path); e == nil && info.IsDir() {
-			problem = "it is a folder: name a seed file"
-		}
-		return nil, &scenarios.FileError{File: path, Problem: problem}
-	}
-	return cat.ParseSeedFile(path, data)
-}
-
-func readBounded(path string) ([]byte, error) {
-	f, err := os.Open(path)
+	data, err := recordfile.ReadSeedFile(path)
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxFile+1))
-	if err == nil && len(data) > maxFile {
-		err = fmt.Errorf("not a seed file: it has more than %d bytes", maxFile)
-	}
-	return data, err
+	return cat.ParseSeedFile(path, data)
 }

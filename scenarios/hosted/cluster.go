@@ -2,63 +2,23 @@ package hosted
 
 import (
 	"context"
-	"os"
-	"path/filepath"
+	"slices"
 
 	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios"
+	"raftsim/scenarios/servers"
 )
 
-// ClusterScenarios compiles the programs of a cluster.toml, and returns the scenarios that simrun-hosted
-// has for it. With them, package simtest runs seeds and seed files in a Go test. path names the file or its
-// folder. Each server gets serverArgs after its own arguments. It needs linux/amd64.
+// ClusterScenarios is [servers.Scenarios], which new code should call. Each server gets serverArgs after its own arguments.
 func ClusterScenarios(ctx context.Context, path string, serverArgs ...string) ([]scenarios.Scenario, error) {
 	return ClusterScenariosWith(ctx, path, nil, serverArgs...)
 }
 
-// ClusterScenariosWith is ClusterScenarios with those flags of simrun-hosted that seed files remember, such as
-// "--server-version=v1.2.3" or "--setting=cache=10". A relative --server-dir begins at the folder of the cluster.toml.
+// ClusterScenariosWith is ClusterScenarios with the flags of [servers.Scenarios].
 func ClusterScenariosWith(ctx context.Context, path string, flags []string, serverArgs ...string) ([]scenarios.Scenario, error) {
-	file, err := cluster.Load(path)
-	if err != nil {
-		return nil, err
+	flags = slices.Clone(flags)
+	for _, argument := range serverArgs {
+		flags = append(flags, cluster.FlagLine(cluster.FlagServerArg, argument))
 	}
-	choices, err := file.ParseChoices(flags)
-	if err == nil {
-		err = file.Choose(choices)
-	}
-	if err != nil {
-		return nil, err
-	}
-	system, err := cluster.NewSystem(file, serverArgs...)
-	if err != nil {
-		return nil, err
-	}
-	if err := system.Compile(ctx); err != nil {
-		return nil, err
-	}
-	inputs, err := file.Inputs(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return system.Scenarios(), tellTestCache(inputs)
-}
-
-// tellTestCache makes go test run a test again when one of these files changes. Otherwise it would repeat "ok
-// (cached)" for a server that has got a bug, because the test does not import the server. The go command watches the
-// files that a test looks at, but only if their names begin with the folder of its module. So each name begins with
-// the working directory, even if it then goes up.
-func tellTestCache(names []string) error {
-	here, err := os.Getwd()
-	if err != nil {
-		return err
-	}
-	real, err := filepath.EvalSymlinks(here)
-	for _, name := range names {
-		if below, err := filepath.Rel(real, name); err == nil {
-			name = below
-		}
-		_, _ = os.Stat(here + string(filepath.Separator) + name)
-	}
-	return err
+	return servers.Scenarios(ctx, path, flags...)
 }

@@ -117,6 +117,7 @@ var rooms = []room{
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/flat"}},
 	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign"}},
+	{name: "internal/subject", floor: 6, imports: []string{"scenarios"}},
 	{name: "internal/recordfile", floor: 6, below: 6},
 	{name: "internal/cifiles", floor: 6, imports: []string{"scenarios/campaign"}},
 	{name: "internal/store", floor: 6},
@@ -170,7 +171,9 @@ var rooms = []room{
 	}},
 
 	{name: "cmd/simrun/cli", floor: 7, below: 7},
-	{name: "cmd/simrun", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
+	{name: "cmd/simrun", floor: 7, below: 7, imports: []string{"cmd/simrun/cli", "internal/servers/command"}},
+	{name: "internal/servers/command", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
+	{name: "scenarios/servers", floor: 7, imports: []string{"scenarios", "internal/servers/cluster"}},
 	{name: "internal/servers/knownbugs", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
 	// The example of docs/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 7, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},

@@ -44,29 +44,26 @@ Exit codes: 0 found; 3 several candidates are left; 2 the good commit shows
 the violation, or the bad one does not.`,
 		Args: exactly(1, "a seed file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if c.File = args[0]; a.builds.Rebuild != nil && !cmd.Flags().Changed("package") {
-				c.Replay = a.replayRebuilt
-			}
-			return a.bisect(c)
+			c.File = args[0]
+			return a.bisect(c, cmd.Flags().Changed("package"))
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&c.Good, "good", "", "a `REVISION` without the violation, like v1.2 or HEAD~50")
 	flags.StringVar(&c.Bad, "bad", "HEAD", "a `REVISION` with the violation")
 	flags.StringVar(&c.Package, "package", mainPackage(), "import `PATH` of the command to build")
-	if a.builds.Rebuild != nil {
-		cmd.Long = strings.NewReplacer("this command is built", "your program is built", "if the command does not build there or cannot read the file",
-			"if your program does not build there").Replace(cmd.Long) + rebuildHelp
-		f := flags.Lookup("package")
-		f.DefValue, f.Usage = "", "search the history of the command with this import `PATH` instead"
+	if a.builds.Rebuild != nil || a.source != nil {
+		cmd.Long += rebuildHelp
 	}
 	return cmd
 }
 
 const rebuildHelp = `
 
-With a cluster.toml, only the servers without a version come from each commit.
-The file and the clients are those of your checkout, and need no commit.`
+For real servers and WebAssembly programs, your program is built at each commit
+instead of this command, unless --package is given. With a cluster.toml, only
+the servers without a version come from each commit. The file and the clients
+are those of your checkout, and need no commit.`
 
 // replayRebuilt is a bisect.Config.Replay.
 func (a *app) replayRebuilt(ctx context.Context, folder func(string) (string, error), file string) ([]byte, int, error) {
@@ -75,7 +72,7 @@ func (a *app) replayRebuilt(ctx context.Context, folder func(string) (string, er
 		return nil, 0, err
 	}
 	var out bytes.Buffer
-	there := &app{cat: cat, name: a.name, out: &out, err: io.Discard, format: formatJSON}
+	there := &app{cat: cat, own: cat, name: a.name, out: &out, err: io.Discard, format: formatJSON}
 	err = there.replayAll([]string{file}, &replayFlags{search: similarRuns, hang: campaign.DefaultHang})
 	return out.Bytes(), there.code, err
 }
@@ -88,13 +85,17 @@ func mainPackage() string {
 	return "raftsim/cmd/simrun"
 }
 
-func (a *app) bisect(c bisect.Config) error {
+// bisect searches the history of the program under test, or with ofCommand that of Config.Package.
+func (a *app) bisect(c bisect.Config, ofCommand bool) error {
 	if c.Good == "" {
 		return errors.New("--good: name a commit that does not show the violation, like --good HEAD~50")
 	}
-	file, err := campaign.Read(a.cat, c.File)
+	file, err := a.openSeedFile(c.File, false)
 	if err != nil {
 		return err
+	}
+	if a.builds.Rebuild != nil && !ofCommand {
+		c.Replay = a.replayRebuilt
 	}
 	if file.Expect.Verdict != scenarios.Violation {
 		return fmt.Errorf("%s: the file records no violation (section expect)", c.File)
@@ -120,7 +121,10 @@ func (a *app) bisect(c bisect.Config) error {
 		a.code = ExitInconclusive
 	}
 	if a.json() {
-		return a.writeJSON("bisect", &Report{Signature: file.Expect.Signature, Scenario: file.Case.Scenario, Seed: scenarios.FormatSeed(file.Case.Seed), Bisect: r})
+		return a.writeJSON("bisect", &Report{
+			Signature: file.Expect.Signature, Scenario: file.Case.Scenario, Seed: scenarios.FormatSeed(file.Case.Seed), Bisect: r,
+			Tested: a.tested(file.Case.Scenario),
+		})
 	}
 	w := bufio.NewWriter(a.out)
 	if r.Commit != "" {
@@ -138,5 +142,6 @@ func (a *app) bisect(c bisect.Config) error {
 			}
 		}
 	}
+	writeTested(w, "", a.tested(file.Case.Scenario))
 	return a.wrote(w.Flush())
 }

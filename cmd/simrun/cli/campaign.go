@@ -253,6 +253,12 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) error {
 	if names, err = a.accepting(names, named, seeds, f.set); err != nil {
 		return err
 	}
+	if err := a.compileFor(names...); err != nil {
+		return err
+	}
+	if a.subject.Unused != "" && (a.quiet || f.time > 0) { // the report comes late, or never
+		wrap(a.err, a.name+": ", "  ", "this campaign tests "+a.tested(names...))
+	}
 	f.config = campaign.Config{
 		Catalogue: a.cat, Scenarios: names, Seeds: seeds, Shard: shard, Time: f.time, Workers: f.workers, Set: f.set, Hang: f.hang,
 		StopAt: f.stopAt, KeepRuns: listedRuns, Known: known, Out: f.out, Hints: a.hints, Shrink: f.shrink,

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"raftsim/internal/subject"
 	"raftsim/scenarios/measure"
 )
 
@@ -35,11 +36,11 @@ func files(endings ...cobra.Completion) completions {
 func (a *app) addCompletion(root *cobra.Command) {
 	for _, cmd := range root.Commands() {
 		if complete := a.argumentsOf(cmd); complete != nil {
-			cmd.ValidArgsFunction = complete
+			cmd.ValidArgsFunction = a.withSubject(complete)
 		}
 		cmd.Flags().VisitAll(func(f *pflag.Flag) {
 			if complete := a.valuesOf(cmd, f.Name); complete != nil {
-				_ = cmd.RegisterFlagCompletionFunc(f.Name, complete) // fails for flags that have one
+				_ = cmd.RegisterFlagCompletionFunc(f.Name, a.withSubject(complete)) // fails for flags that have one
 			}
 		})
 	}
@@ -61,6 +62,17 @@ func (a *app) addCompletion(root *cobra.Command) {
 		for _, shell := range cmd.Commands() {
 			fitHelp(shell)
 		}
+	}
+}
+
+// withSubject lets a completion offer the scenarios, rules and options of the subject that the typed flags select.
+func (a *app) withSubject(complete cobra.CompletionFunc) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, typed string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		a.cmd = cmd
+		if err := a.open(subject.Request{}); err != nil {
+			return nil, cobra.ShellCompDirectiveDefault // the command itself will report it
+		}
+		return complete(cmd, args, typed)
 	}
 }
 

@@ -90,8 +90,13 @@ func (a *app) explainFile(path string, all bool) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	e.Shrunk = e.Shrunk && !run.cutShort
+	tested := testedInRecord(&run.Summary)
+	if !run.saved {
+		tested = a.tested(run.Scenario)
+	}
 	if a.json() {
 		report := explainReport(&run.Summary, e)
+		report.Tested = tested
 		if !run.saved {
 			report.Commands = a.hints(run.Scenario).File(path)
 		}
@@ -110,6 +115,12 @@ func (a *app) explainFile(path string, all bool) error {
 	}
 	w := bufio.NewWriter(a.out)
 	e.Write(w, o)
+	if o.Markdown {
+		fmt.Fprintf(w, "\nTested: %s\n", campaign.Markdown(tested))
+	} else {
+		fmt.Fprintln(w)
+		writeTested(w, "", tested)
+	}
 	switch {
 	case o.Markdown && run.saved && run.Case != "":
 		a.attach(w, &run, strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))+".seed", portable(run.Case))

@@ -61,12 +61,11 @@ function that returns your *scenarios.Catalogue.`,
 		Args: exactly(1, "a seed file or a scenario"),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.export(cmd, args[0], &f) },
 	}
-	if a.builds.Rebuild != nil {
+	if a.builds.GoScenarios != nil || a.source != nil {
 		cmd.Long += `
 
 For a cluster.toml, the test builds the programs itself. It finds the file from
-the folder of --out. Its module must require raftsim and raftsim/scenarios/hosted:
-see docs/install.md.`
+the folder of --out. Its module must require raftsim: see docs/install.md.`
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.golang, "go", false, "write a Go test")
@@ -168,7 +167,7 @@ func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) ([]byt
 	if recordfile.Is(path) {
 		return nil, fmt.Errorf("%s: it is a record, and a Go test needs a seed file", path)
 	}
-	file, err := campaign.Read(a.cat, path)
+	file, err := a.openSeedFile(path, false)
 	if err != nil {
 		return nil, err
 	}

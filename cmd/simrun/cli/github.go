@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"raftsim/scenarios/campaign"
@@ -56,7 +55,7 @@ func (a *app) writeGitHub(r *Report) error {
 			}
 		}
 	}
-	for _, line := range append(slices.Clone(r.Notes), r.words) {
+	for _, line := range append(r.remarks(), r.words) {
 		if _, err := fmt.Fprintln(a.out, gitHubPlain.Replace(sim.Printable(line))); err != nil {
 			return a.wrote(err)
 		}
@@ -69,7 +68,7 @@ func (a *app) writeGitHub(r *Report) error {
 	if err == nil {
 		summary := r.summary
 		if summary == "" {
-			summary = jobSummary(a.name+" "+r.Command+": "+r.words, checks) + summaryNotes(r.Notes)
+			summary = jobSummary(a.name+" "+r.Command+": "+r.words, checks) + summaryNotes(r.remarks())
 		}
 		_, err = io.WriteString(file, summary)
 		if e := file.Close(); err == nil {

@@ -41,7 +41,11 @@ can change all this in ci/simrun.sh. The command overwrites no file.`,
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) != 2 || args[0] != "ci" || !slices.Contains(engines, strings.ToLower(args[1])) {
-				return fmt.Errorf("%s needs the word ci and one of %s, like init ci github", cmd.CommandPath(), list(engines))
+				others := ""
+				for _, other := range cmd.Commands() {
+					others += "; or the word " + other.Name()
+				}
+				return fmt.Errorf("%s needs the word ci and one of %s, like init ci github%s", cmd.CommandPath(), list(engines), others)
 			}
 			if a.json() {
 				return errors.New("--format json: init has only text")
@@ -71,6 +75,9 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	text, err := engine.Write(".", job)
 	if err != nil {
 		return err
+	}
+	if a.subject.Unused != "" {
+		wrap(a.err, a.name+": ", "  ", "these jobs test "+a.tested(a.cat.Names(false)...))
 	}
 	_, err = io.WriteString(a.out, text)
 	return a.wrote(err)

@@ -40,7 +40,7 @@ type (
 
 // writeJUnit writes one XML document.
 func (a *app) writeJUnit(r *Report) error {
-	suite := junitSuite{Name: a.name + " " + r.Command, Notes: joined(slices.Clone(r.Notes))}
+	suite := junitSuite{Name: a.name + " " + r.Command, Notes: joined(r.remarks())}
 	if r.Campaign != nil {
 		suite.Time = time.Duration(r.Campaign.WallNS).Round(time.Millisecond).Seconds()
 	}

@@ -73,10 +73,12 @@ func (a *app) likelihood(path string, c likelihood.Config) error {
 	if a.json() {
 		return a.writeJSON("likelihood", &Report{
 			Verdict: scenarios.Violation.String(), Signature: r.Signature, Scenario: file.Case.Scenario, Seed: scenarios.FormatSeed(file.Case.Seed), Likelihood: r,
+			Tested: a.tested(file.Case.Scenario),
 		})
 	}
 	w := bufio.NewWriter(a.out)
 	writeLikelihood(w, r)
+	writeTested(w, "", a.tested(file.Case.Scenario))
 	return a.wrote(w.Flush())
 }
 

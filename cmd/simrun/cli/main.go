@@ -7,7 +7,6 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +14,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -42,20 +44,13 @@ type Options struct {
 	Test string
 	// Call is what the program needs besides the arguments of simrun. nil: nothing.
 	Call *Call
+	// Source is for the commands of this project, whose flags and seed files select real servers. Leave it nil.
+	Source subject.Source
 }
 
-// Call describes a command that builds the program under test.
-type Call struct {
-	// Reports and seed files write Environment (NAME=VALUE) and Arguments into each command that they name.
-	Environment []string
-	Arguments   []string
-	// Rebuild returns the catalogue with the program as another commit has it. folder returns the folder of
-	// that commit for a folder of the checkout. If Rebuild is nil, bisect builds the command itself.
-	Rebuild func(ctx context.Context, folder func(string) (string, error)) (*scenarios.Catalogue, error)
-	// GoScenarios returns a Go expression for a test in a folder, and the import path that it needs. Its values
-	// are the scenarios and an error, and it may use t. If GoScenarios is nil, export --go needs --catalogue.
-	GoScenarios func(folder string) (expression, importPath string, err error)
-}
+// Call describes a command that builds the program under test: the Environment and the Arguments that reports write into
+// each command, and the functions with which bisect (Rebuild) and export --go (GoScenarios) reach that program.
+type Call = subject.Call
 
 // call returns the beginning of a shell command that starts the program.
 func (o *Options) call(command string) string {
@@ -104,12 +99,22 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 		o.Name = strings.TrimSuffix(filepath.Base(os.Args[0]), ".exe")
 		command = typed(os.Args[0], o.Name)
 	}
-	a := &app{cat: cat, name: o.Name, command: command, call: o.call(command), needs: o.Call != nil, builds: *cmp.Or(o.Call, new(Call)), test: o.Test, out: stdout, err: stderr, colours: colourful(stdout)}
+	a := &app{
+		cat: cat, own: cat, source: o.Source, name: o.Name, command: command, call: o.call(command), test: o.Test,
+		needs: o.Call != nil, builds: *cmp.Or(o.Call, new(Call)), out: stdout, err: stderr, colours: colourful(stdout),
+	}
 	root := newRoot(a)
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
-	if err := root.Execute(); err != nil {
+	cmd, err := root.ExecuteC()
+	if err != nil {
+		a.code = a.explain(err)
+	}
+	if a.source == nil || a.code == ExitUsage {
+		return a.code
+	}
+	if err := a.source.Finish(cmd); err != nil {
 		return a.explain(err)
 	}
 	return a.code
@@ -133,13 +138,18 @@ func (a *app) program() string { return cmp.Or(a.call, campaign.Program(cmp.Or(a
 // app holds the state that all commands share. A command leaves its exit code in code, or returns
 // an error.
 type app struct {
-	cat     *scenarios.Catalogue
-	command string // to paste; the name if it is ""
-	call    string // the beginning of a command to paste, with Options.Call
-	needs   bool   // Options.Call is set
-	builds  Call   // its value
-	name    string // of the program
-	test    string // Options.Test
+	own     *scenarios.Catalogue // with which the program was built
+	source  subject.Source       // may be nil
+	cmd     *cobra.Command       // that runs
+	subject subject.Subject      // that the source has opened last
+
+	cat     *scenarios.Catalogue // of the subject
+	command string               // to paste; the name if it is ""
+	call    string               // the beginning of a command to paste, with Options.Call
+	needs   bool                 // the subject has a Call, or Options.Call is set
+	builds  Call                 // its value
+	name    string               // of the program
+	test    string               // Options.Test
 	out     io.Writer
 	err     io.Writer
 	colours bool   // out shows them
@@ -208,7 +218,10 @@ func (a *app) after(err error) error {
 // explain prints an error and returns the exit code it stands for.
 func (a *app) explain(err error) int {
 	var panicked *campaign.PanicError
+	var exit subject.Exit
 	switch {
+	case errors.As(err, &exit):
+		return int(exit)
 	case a.format == formatGitHub:
 		io.WriteString(a.err, annotation(a.name, joined(strings.Split(err.Error(), "\n"))))
 	case errors.As(err, new(*campaign.DivergedError)):
@@ -217,6 +230,8 @@ func (a *app) explain(err error) int {
 			indent := line[:len(line)-len(text)]
 			wrap(a.err, indent, indent+"  ", text)
 		}
+	case errors.As(err, new(*subject.BuildError)):
+		fmt.Fprintln(a.err, a.name+":", err)
 	case errors.As(err, &panicked):
 		a.complain(err)
 		fmt.Fprintf(a.err, "%s", panicked.Stack)

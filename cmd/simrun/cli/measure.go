@@ -33,7 +33,7 @@ func newMeasure(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "measure [TABLE...]",
 		Short: "Compare designs by latency and throughput in virtual time",
-		Long: `Compare optimisations, reads, ways to find the leader, queues and protocols by their latency and throughput in virtual time.
+		Long: `Compare optimisations, reads, ways to find the leader, queues and the built-in protocols by their latency and throughput in virtual time.
 
 Links, disks and servers need time for each byte or event. Each table states these costs. The figures are the same on every machine. Without arguments, the command prints all tables:
 
@@ -108,7 +108,9 @@ func (a *app) measure(names []string, seed uint64, wan *wanFlags) (err error) {
 		tables = append(tables, t)
 	}
 	if a.json() {
-		return a.writeJSON("measure", &Report{Seed: scenarios.FormatSeed(seed), Tables: tables, File: wan.plot, Counts: map[string]uint64{"tables": uint64(len(tables))}})
+		return a.writeJSON("measure", &Report{
+			Tested: builtinProtocols, Seed: scenarios.FormatSeed(seed), Tables: tables, File: wan.plot, Counts: map[string]uint64{"tables": uint64(len(tables))},
+		})
 	}
 	w := bufio.NewWriter(a.out)
 	for i, t := range tables {
@@ -119,5 +121,6 @@ func (a *app) measure(names []string, seed uint64, wan *wanFlags) (err error) {
 			return a.wrote(err)
 		}
 	}
+	writeTested(w, "", builtinProtocols)
 	return a.wrote(w.Flush())
 }

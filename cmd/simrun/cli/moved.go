@@ -14,7 +14,7 @@ import (
 
 // readSeedFile reads a file whose case the command will run. It says so if another build has written it.
 func (a *app) readSeedFile(path string) (*scenarios.SeedFile, error) {
-	file, err := campaign.Read(a.cat, path)
+	file, err := a.openSeedFile(path, true)
 	if err == nil && a.cat.OtherBuild(file) {
 		wrap(a.err, a.name+": ", "  ", path+": the file is from another build of the program, or from other settings, so the run can differ. "+
 			"The commands at the top of the file have the settings.")

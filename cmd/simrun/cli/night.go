@@ -71,6 +71,7 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 	o := night.Options{
 		Dir: f.store.dir, Night: f.store.night, Now: time.Now(), Build: f.store.build, Environment: a.builds.Environment, Every: f.store.every,
 		Random: strings.EqualFold(f.seeds, campaign.RandomSeed), Inconclusive: f.share, Similar: similarRuns, Hints: a.portableHints,
+		Tested: a.tested(f.config.Scenarios...),
 	}
 	if pages != nil {
 		o.Page = func(c *scenarios.Case, text []byte, name string) ([]byte, error) {

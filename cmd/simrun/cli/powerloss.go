@@ -17,8 +17,8 @@ func newPowerLoss(a *app) *cobra.Command {
 	var seed string
 	cmd := &cobra.Command{
 		Use:   "powerloss",
-		Short: "Try every power loss that can strike the log",
-		Long: `Test whether the write-ahead log survives a power loss at any moment, in every state that the disk can then be in.
+		Short: "Try every power loss that can strike its log",
+		Long: `Test whether the write-ahead log of the built-in Raft survives a power loss at any moment, in every state that the disk can then be in.
 
 The command first records a workload of the log: appends, truncations, compactions, snapshots sent and received, and restarts. Then
 it cuts the power before and after every change and sync of the disk. For each power loss it creates the states that the disk may be
@@ -57,7 +57,7 @@ Exit codes: 0 the log survived every power loss; 1 it did not survive one, and t
 func (a *app) powerLoss(o powerloss.Options) error {
 	begun := time.Now()
 	r, failure := powerloss.Enumerate(o)
-	report := Report{Verdict: scenarios.Pass.String(), Seed: scenarios.FormatSeed(o.Seed), Counts: map[string]uint64{
+	report := Report{Verdict: scenarios.Pass.String(), Tested: "the log of " + builtinRaft, Seed: scenarios.FormatSeed(o.Seed), Counts: map[string]uint64{
 		"operations": uint64(r.Operations), "power_losses": uint64(r.Points), "states_tried": uint64(r.Tried),
 		"states_different": uint64(r.States), "states_after_a_second_loss": uint64(r.Nested), "states_with_a_torn_tail": uint64(r.Torn),
 		"unsynced_sectors_at_most": uint64(r.MaxSectors), "unsynced_names_at_most": uint64(r.MaxNames),
@@ -77,6 +77,7 @@ func (a *app) powerLoss(o powerloss.Options) error {
 	wrap(w, "", "  ", fmt.Sprintf("power loss: %d states of the disk tried, %d of them different, for %d losses in %d operations", r.Tried, r.States, r.Points, r.Operations))
 	fmt.Fprintf(w, "  %d more states after a second loss, during recovery\n", r.Nested)
 	fmt.Fprintf(w, "  %d states with a torn tail; at most %d sectors and %d names were not synced\n", r.Torn, r.MaxSectors, r.MaxNames)
+	writeTested(w, "", report.Tested)
 	if failure != nil {
 		fmt.Fprintf(w, "not survived: %v\n", failure)
 	} else {

@@ -34,6 +34,7 @@ type replayFlags struct {
 	hang     time.Duration
 
 	exempt campaign.ExemptRuns // of the files that were replayed
+	tested []string            // by them
 }
 
 func newReplay(a *app) *cobra.Command {
@@ -144,7 +145,7 @@ func (a *app) replayAll(args []string, f *replayFlags) error {
 	}
 	text, notes := replayedWords(len(files), codes), f.exempt.Lines(uint64(len(files)))
 	if a.document() {
-		whole := &Report{Verdict: scenarios.Pass.String(), Files: reports, Notes: notes, words: text}
+		whole := &Report{Verdict: scenarios.Pass.String(), Tested: strings.Join(f.tested, "; "), Files: reports, Notes: notes, words: text}
 		whole.setNotJudged(f.exempt)
 		switch a.code {
 		case ExitViolation:
@@ -167,6 +168,7 @@ func (a *app) replayAll(args []string, f *replayFlags) error {
 		}
 	}
 	writeNotes(w, "", notes)
+	writeTested(w, "", strings.Join(f.tested, "; "))
 	fmt.Fprintln(w, a.paint(verdictColour(a.code), text))
 	return a.wrote(w.Flush())
 }
@@ -241,6 +243,7 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 		return nil, err
 	}
 	f.exempt.Add(r.Result.Exemptions)
+	f.tested = appendNew(f.tested, a.tested(file.Case.Scenario))
 	moved, failed := a.findMoved(path, file, r, f)
 	a.code = replayCode(r.Outcome)
 	var diverged *campaign.DivergedError
@@ -327,7 +330,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if a.document() {
 		report := runReport(file.Case, r.Result, counters)
 		report.words, report.finding = path+": "+r.Summary(), findingOf(r.Result, file.Expect)
-		report.File, report.Commands = written, commands
+		report.File, report.Commands, report.Tested = written, commands, a.tested(file.Case.Scenario)
 		if diverged != nil {
 			report.Problem = diverged.Error()
 		}
@@ -360,6 +363,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	}
 	writeDiverged(w, diverged)
 	if !a.quiet && !a.several {
+		writeTested(w, "  ", a.tested(file.Case.Scenario))
 		writeReplayFigures(w, file, r, diverged != nil)
 		writeNotes(w, "  ", runNotes(r.Result))
 	}

@@ -26,6 +26,9 @@ type Report struct {
 	Counts    map[string]uint64 `json:"counts"`    // what happened, by names as in the text report
 	ExitCode  int               `json:"exit_code"`
 
+	// Tested names the code that the runs have tested, for people: "the built-in Raft", "the servers of etcd/cluster.toml".
+	Tested string `json:"tested,omitempty"`
+
 	Scenario   string             `json:"scenario,omitempty"`
 	Seed       string             `json:"seed,omitempty"` // decimal: JSON's numbers end at 2^53
 	Violations []Violation        `json:"violations,omitempty"`
@@ -281,6 +284,14 @@ func (a *app) wrote(err error) error {
 		return nil
 	}
 	return &failure{ExitInternal, fmt.Errorf("writing results: %w", err)}
+}
+
+// remarks returns what was tested and the notes, for CI systems.
+func (r *Report) remarks() []string {
+	if r.Tested == "" {
+		return slices.Clone(r.Notes)
+	}
+	return append(slices.Clone(r.Notes), "tested: "+r.Tested)
 }
 
 // runReport reports one run.

@@ -8,20 +8,46 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/subject"
 	"raftsim/sim"
 )
+
+// These are the groups of commands in the help.
+const (
+	groupSearch   = "search"
+	groupSeedFile = "seed file"
+	groupStore    = "store"
+	groupBuiltin  = "built-in"
+)
+
+// addCommands adds the commands, in groups by what a user has.
+func (a *app) addCommands(root *cobra.Command) {
+	add := func(id, title string, commands ...*cobra.Command) {
+		root.AddGroup(&cobra.Group{ID: id, Title: title})
+		for _, cmd := range commands {
+			cmd.GroupID = id
+		}
+		root.AddCommand(commands...)
+	}
+	add(subject.GroupOwnCode, "With your own code, or a history that it has recorded:", newInit(a), newCheck(a))
+	add(groupSearch, "With a system to test:", newCampaign(a), newRun(a), newList(a))
+	add(groupSeedFile, "With a seed file:", newReplay(a), newShrink(a), newExplain(a), newView(a), newLikelihood(a), newBisect(a), newExport(a))
+	add(groupStore, "With the store of a campaign:", newReport(a), newMerge(a), newPrune(a))
+	add(groupBuiltin, "Only for the built-in Raft:", newMutants(a), newPowerLoss(a), newMeasure(a))
+	root.AddCommand(newVersion(a))
+}
 
 func newRoot(a *app) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
 		Use:   a.name,
 		Short: "Test Raft by deterministic simulation with faults",
-		Long: a.name + ` tests Raft servers by deterministic simulation with faults. A scenario and a seed make one run, which is the same on every machine.
+		Long: a.name + ` tests Go servers and Raft cores by deterministic simulation with faults. A scenario and a seed make one run, which is the same on every machine.
 
 Exit codes: 0 pass, 1 violation, 2 invalid command line, file, or user-defined scenario or application, 3 inconclusive,
 4 not deterministic, 70 the harness failed or a run did not end, 130 interrupted. Results go to stdout, progress and errors to stderr.
 
-The commands mutants and bisect build programs. They need Go and a clone of the repository. The command view needs Go and the source of ` + a.name + `, except in a release. The other commands need only ` + a.name + `.`,
+The commands mutants and bisect build programs. They need Go and a clone of the repository. The command view needs Go and the source of ` + a.name + `, except in a release. Real servers need Go. All else needs only ` + a.name + `.`,
 		SilenceUsage: true, SilenceErrors: true, DisableSuggestions: true,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -33,7 +59,12 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			}
 			return unknownCommand(cmd, args[0])
 		},
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.checkFlags(cmd) },
+		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
+			if err := a.checkFlags(cmd); err != nil {
+				return err
+			}
+			return a.selectSubject(cmd, args)
+		},
 	}
 	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results: text or json; run, campaign and replay\nalso have github and junit, explain has markdown, report has all these and html")
 	root.Flags().BoolVar(&version, "version", false, "print the versions of the program, its seed files and Go")
@@ -49,7 +80,8 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			return cmd.Help()
 		},
 	})
-	root.AddCommand(newRun(a), newCampaign(a), newMerge(a), newPrune(a), newReport(a), newReplay(a), newShrink(a), newExplain(a), newLikelihood(a), newBisect(a), newExport(a), newCheck(a), newMutants(a), newPowerLoss(a), newMeasure(a), newView(a), newInit(a), newList(a), newVersion(a))
+	a.addCommands(root)
+	a.extend(root)
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprint(".FlagUsagesWrapped ", columns)))
 	a.addCompletion(root)
 	fitHelp(root)

@@ -122,6 +122,9 @@ func (a *app) runCase(scenario string, f *runFlags) (*scenarios.Case, error) {
 			return nil, err
 		}
 	}
+	if err := a.compileFor(scenario); err != nil {
+		return nil, err
+	}
 	return campaign.Case(a.cat, scenario, f.parsed, f.set)
 }
 
@@ -173,7 +176,7 @@ func (a *app) reportRun(c *scenarios.Case, res *scenarios.Result, diverged *camp
 	title := fmt.Sprintf("%s seed %s: %s", c.Scenario, scenarios.FormatSeed(c.Seed), a.paint(verdictColour(a.code), verdictWords(res)))
 	if a.document() {
 		r := runReport(c, res, counters)
-		r.words = title
+		r.words, r.Tested = title, a.tested(c.Scenario)
 		r.File, r.Commands = file, commands
 		if diverged != nil {
 			r.Problem = diverged.Error()
@@ -191,6 +194,7 @@ func (a *app) reportRun(c *scenarios.Case, res *scenarios.Result, diverged *camp
 	a.writeViolations(w, res, "")
 	writeDiverged(w, diverged)
 	if !a.quiet {
+		writeTested(w, "  ", a.tested(c.Scenario))
 		writeRunFigures(w, res)
 		writeNotes(w, "  ", runNotes(res))
 		if twice {

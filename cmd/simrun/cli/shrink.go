@@ -128,6 +128,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	if a.json() {
 		r := runReport(res.Case, recorded, nil)
 		r.File, r.Shrunk, r.Problem = f.out, shrinkReport(res), campaign.RefutedSentence(res)
+		r.Tested = a.tested(res.Case.Scenario)
 		return a.writeJSON("shrink", r)
 	}
 	v, err := a.cat.Vocabulary(res.Case.Scenario)
@@ -137,6 +138,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	w := bufio.NewWriter(a.out)
 	fmt.Fprintf(w, "%s: %s\n", f.out, res.Identity)
 	a.writeViolations(w, recorded, res.Identity)
+	writeTested(w, "  ", a.tested(res.Case.Scenario))
 	wrap(w, "  before: ", "    ", res.Before.String())
 	wrap(w, "  after:  ", "    ", res.After.String()+fmt.Sprintf(" (%s)", counted(res.Runs, "run")))
 	if refuted := campaign.RefutedSentence(res); refuted != "" {

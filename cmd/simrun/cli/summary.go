@@ -26,7 +26,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	if a.document() {
 		report := a.campaignReport(s, idle, off, f)
 		report.Notes = campaignNotes(s, idle, off, f, "warning:")
-		report.words = a.campaignWords(s, f)
+		report.words, report.Tested = a.campaignWords(s, f), a.tested(s.Scenarios...)
 		f.night.addTo(report, s)
 		return a.writeReport("campaign", report)
 	}
@@ -58,6 +58,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		writeCampaign(w, s)
 		writeCounters(w, nonzero(s.Counters()))
 	}
+	writeTested(w, "", a.tested(s.Scenarios...))
 	wrap(w, "", "  ", a.paint(verdictColour(a.code), a.campaignWords(s, f)))
 	return a.wrote(w.Flush())
 }

@@ -179,6 +179,9 @@ func (a *app) namedCase(cmd *cobra.Command, name, drawn string, set []string) (*
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := a.compileFor(name); err != nil {
+		return nil, nil, err
+	}
 	c, err := campaign.Case(a.cat, name, seed, set)
 	if err != nil {
 		return nil, nil, err

@@ -30,8 +30,8 @@ const (
 	FlagDisk     = "--disk-model"
 )
 
-// asInFile is the value that undoes the choice of a seed file.
-const asInFile = "default"
+// AsInFile is the value that undoes the choice of a seed file.
+const AsInFile = "default"
 
 // Set adds a flag. It replaces an earlier one with the same purpose.
 func (c Choices) Set(flag, value string) error {
@@ -72,9 +72,9 @@ func fitsComment(text string) bool {
 		!strings.ContainsFunc(text, func(c rune) bool { return unicode.IsControl(c) && c != '\t' })
 }
 
-// asFolder keeps the name of a folder apart from the value asInFile.
+// asFolder keeps the name of a folder apart from the value AsInFile.
 func asFolder(path string) string {
-	if path == asInFile {
+	if path == AsInFile {
 		return "./" + path
 	}
 	return path
@@ -85,7 +85,7 @@ func (f *File) ParseChoices(flags []string) (Choices, error) {
 	c := make(Choices)
 	for _, flag := range flags {
 		name, value, _ := strings.Cut(flag, "=")
-		if name == FlagCheckout && value != "" && value != asInFile && !filepath.IsAbs(value) {
+		if name == FlagCheckout && value != "" && value != AsInFile && !filepath.IsAbs(value) {
 			value = asFolder(filepath.Join(filepath.Dir(f.name), value))
 		}
 		if err := c.Set(name, value); err != nil {
@@ -121,7 +121,7 @@ func (f *File) Choices() Choices { return f.choices }
 // Flags returns the choices of the file for a seed file, which may be read in another folder.
 func (f *File) Flags() []string {
 	c := maps.Clone(f.choices)
-	maps.DeleteFunc(c, func(flag, value string) bool { return value == asInFile && !strings.HasPrefix(flag, FlagSetting) })
+	maps.DeleteFunc(c, func(flag, value string) bool { return value == AsInFile && !strings.HasPrefix(flag, FlagSetting) })
 	if checkout := c[FlagCheckout]; checkout != "" && !filepath.IsAbs(checkout) {
 		from, _ := filepath.Abs(filepath.Dir(f.name))
 		checkout, _ = filepath.Abs(checkout)
@@ -138,7 +138,7 @@ func (f *File) Choose(c Choices) error {
 		var err error
 		flag, name, _ := strings.Cut(key, " ")
 		value := c[key]
-		if value == asInFile && flag != FlagSetting {
+		if value == AsInFile && flag != FlagSetting {
 			continue
 		}
 		switch flag {
@@ -164,7 +164,7 @@ func (f *File) Choose(c Choices) error {
 // Idle returns a sentence for each choice that has no effect on random faults. A case can still list any fault.
 func (f *File) Idle() (sentences []string) {
 	switch {
-	case cmp.Or(f.choices[FlagUpgrade], asInFile) != asInFile && !slices.Contains(f.survives, "upgrade"):
+	case cmp.Or(f.choices[FlagUpgrade], AsInFile) != AsInFile && !slices.Contains(f.survives, "upgrade"):
 		sentences = append(sentences, "no run upgrades, because the fault upgrade is not permitted: add it to "+FlagFaults)
 	case strings.Contains(f.choices[FlagFaults], "upgrade") && !f.upgrades():
 		sentences = append(sentences, "no run upgrades, because the servers have no second build: name one with "+FlagUpgrade)
@@ -187,9 +187,9 @@ func (f *File) chooseFaults(list string) error {
 	f.survives = nil
 	for name := range strings.SplitSeq(list, ",") {
 		if name == "all" {
-			f.survives = familyNames()
-		} else if !slices.Contains(familyNames(), name) {
-			return fmt.Errorf("%q is unknown: the faults are %s, or all", name, strings.Join(familyNames(), ", "))
+			f.survives = FaultNames()
+		} else if !slices.Contains(FaultNames(), name) {
+			return fmt.Errorf("%q is unknown: the faults are %s, or all", name, strings.Join(FaultNames(), ", "))
 		} else if !slices.Contains(f.survives, name) {
 			f.survives = append(f.survives, name)
 		}

@@ -74,7 +74,7 @@ func Load(name string) (*File, error) {
 	data, err := os.ReadFile(name)
 	var reason *fs.PathError
 	if errors.As(err, &reason) {
-		return nil, &scenarios.FileError{File: name, Problem: fmt.Sprintf("%v: `simrun-hosted init cluster` writes a %s", reason.Err, FileName)}
+		return nil, &scenarios.FileError{File: name, Problem: fmt.Sprintf("%v: `simrun init cluster` writes a %s", reason.Err, FileName)}
 	}
 	return parse(name, data)
 }
@@ -85,7 +85,7 @@ func parse(name string, data []byte) (*File, error) {
 		return nil, err
 	}
 	if v := t.number("version", 0, 1, 1<<30); v > fileVersion {
-		t.fail("version", "%d is from a newer simrun-hosted: this one reads version = %d", v, fileVersion)
+		t.fail("version", "%d is from a newer simrun: this one reads version = %d", v, fileVersion)
 	}
 	t.allow("version", "server", "client", "settings", "faults", "disk", "workload")
 	if !t.has("version") {
@@ -280,7 +280,7 @@ func (f *File) readFaults(t table) {
 	f.window = t.duration("window", 10*f.timeout, time.Millisecond, 10*time.Hour)
 	f.recovery = t.duration("recovery", max(30*f.timeout, 2*time.Second), 2*time.Second, 10_000*time.Second)
 	f.work = t.duration("work", time.Second, time.Millisecond, 10*time.Hour)
-	known := familyNames()
+	known := FaultNames()
 	named := func(key string) (names []string) {
 		for _, name := range t.list(key) {
 			if name = strings.ToLower(strings.TrimSpace(name)); !slices.Contains(known, name) {
@@ -291,7 +291,7 @@ func (f *File) readFaults(t table) {
 		return names
 	}
 	if f.survives = named("survives"); !t.has("survives") {
-		f.survives = familyNames()
+		f.survives = FaultNames()
 	}
 	except := named("except")
 	f.survives = slices.DeleteFunc(f.survives, func(name string) bool { return slices.Contains(except, name) })

@@ -88,7 +88,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 // Each mistake is in the line that has the new text.
 func TestMistakes(t *testing.T) {
 	for _, c := range []struct{ old, wrong, says string }{
-		{"version = 1\n", "version = 2\n", "newer simrun-hosted"},
+		{"version = 1\n", "version = 2\n", "newer simrun"},
 		{"count = 2\nafter", "cuont = 2\nafter", "the keys here are name, package"},
 		{"count = 2\nafter", "count = \"2\"\nafter", "a whole number from 1 to 31"},
 		{"count = 2\nafter", "count = 31\nafter", "at most 31 servers"},

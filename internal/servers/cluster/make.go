@@ -66,7 +66,8 @@ func families() []family {
 	}
 }
 
-func familyNames() (names []string) {
+// FaultNames returns the faults that cluster.toml and --faults can name.
+func FaultNames() (names []string) {
 	for _, f := range families() {
 		names = append(names, f.name)
 	}

@@ -58,7 +58,7 @@ func (s *System) Version() string {
 func (s *System) settleVersions() {
 	binaries, settled := s.binaries[s.file.underTest()[0]], maps.Clone(s.file.choices)
 	for flag, b := range map[string]*native.Binary{FlagVersion: binaries[0], FlagUpgrade: binaries[len(binaries)-1]} {
-		if name := settled[flag]; name != "" && name != asInFile && native.ReleaseOf(name) == nil && b.Version != "" {
+		if name := settled[flag]; name != "" && name != AsInFile && native.ReleaseOf(name) == nil && b.Version != "" {
 			settled[flag] = b.Version
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -35,6 +36,7 @@ import (
 type System struct {
 	file       *File
 	serverArgs []string
+	pathFlag   []string                   // see RememberPath
 	binaries   map[*role][]*native.Binary // nil before Build
 	build      string
 	patience   time.Duration // see native.Config; only tests set it
@@ -134,7 +136,7 @@ const findingsOfARule = 32
 
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, Chaotic: true, ListsOperations: true, Build: s.build, Flags: s.file.Flags(), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
+	return scenarios.Description{Records: true, Chaotic: true, ListsOperations: true, Build: s.build, Flags: slices.Concat(s.pathFlag, s.Flags()), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
 }
 
 func ownRules() []checker.Rule {

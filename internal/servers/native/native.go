@@ -110,9 +110,9 @@ const (
 func (e *UnsupportedError) Error() string {
 	switch e.Feature {
 	case Platform:
-		return "native servers need linux/amd64, and this is " + e.Name + "; use a virtual machine, or --program for WebAssembly"
+		return "native servers need linux/amd64, and this is " + e.Name + "; use a virtual machine, or WebAssembly with simrun-hosted"
 	case Processor:
-		return "native servers need a processor with " + e.Name + "; use another machine, or --program for WebAssembly"
+		return "native servers need a processor with " + e.Name + "; use another machine, or WebAssembly with simrun-hosted"
 	case Filter:
 		return "the kernel refuses the seccomp filter that keeps servers from real files and networks (" + e.Name + "); use a machine or container that allows seccomp"
 	case GoVersion:

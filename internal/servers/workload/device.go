@@ -117,7 +117,7 @@ func (d *device) answer(line []byte) {
 	if m, err := parseMessage(line); err != nil || m.Version == 0 {
 		w.misuse(d.proc, "writes %.40q to %s: only package simclient may use this device", line, clientPath)
 	} else if m.Version != version {
-		w.misuse(d.proc, "has a package simclient of another release: use the one that came with this simrun-hosted")
+		w.misuse(d.proc, "has a package simclient of another release: use the one that came with this simrun")
 	} else if w.mistake == nil {
 		r = d.handle(&m)
 	}

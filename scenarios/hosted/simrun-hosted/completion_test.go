@@ -8,9 +8,9 @@ import (
 // A shell gets the commands and flags of simrun-hosted beside those of simrun, and one last line.
 func TestCompletion(t *testing.T) {
 	t.Chdir(t.TempDir())
-	command(t, 0, "init cluster")
+	hostedCommand(t, 0, "init cluster")
 	for typed, want := range map[string][]string{
-		"": {"init\t", "test\t", "campaign\t"}, "te": {"test\t"}, "init ": {"cluster\t", "ci\t"}, "init ci ": {"gitlab\n"}, "test . --n": {"--native\t"},
+		"": {"init\t", "test\t", "campaign\t"}, "te": {"test\t"}, "init ": {"cluster\t", "ci\n"}, "init ci ": {"gitlab\n"}, "test . --n": {"--native\t"},
 		"--": {"--cluster\t", "--format\t"}, "run --se": {"--server-arg\t", "--seed\t"}, "run --cluster": {"--cluster\t"},
 		"--cluster ": {":0\n"}, "--cluster=": {":0\n"}, "--cluster . run ": {"calm\t"},
 	} {

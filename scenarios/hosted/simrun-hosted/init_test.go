@@ -20,15 +20,16 @@ func TestInitCI(t *testing.T) {
 	} {
 		t.Chdir(t.TempDir())
 		must(0, os.Mkdir(".git", 0o777))
-		command(t, cli.ExitUsage, "init", "init needs cluster or ci")
-		command(t, cli.ExitUsage, "init ci github", "has no Go files")
-		command(t, cli.ExitPass, "init cluster")
-		command(t, cli.ExitPass, "init cluster other")
+		hostedCommand(t, cli.ExitUsage, "init", "has no Go files")
+		hostedCommand(t, cli.ExitUsage, "init ci github", "has no Go files")
+		hostedCommand(t, cli.ExitPass, "init cluster")
+		hostedCommand(t, cli.ExitPass, "init cluster other")
+		hostedCommand(t, cli.ExitUsage, "init", "the word ci", "the word cluster")
 		must(0, os.Mkdir("sim/src", 0o777))
 		must(0, os.WriteFile("sim/src/main.go", nil, 0o666))
 		must(0, os.WriteFile("main.go", nil, 0o666))
-		command(t, cli.ExitUsage, arguments+" init ci github", "add --source URL")
-		command(t, cli.ExitPass, arguments+" init ci github --source https://git.example.com/raftsim.git", "wrote ci/simrun.sh")
+		hostedCommand(t, cli.ExitUsage, arguments+" init ci github", "add --source URL")
+		hostedCommand(t, cli.ExitPass, arguments+" init ci github --source https://git.example.com/raftsim.git", "wrote ci/simrun.sh")
 		if script := string(must(os.ReadFile("ci/simrun.sh"))); !strings.Contains(script, want) || !strings.Contains(script, "scenarios='' ") {
 			t.Errorf("%s: want %s in:\n%s", arguments, want, script)
 		}

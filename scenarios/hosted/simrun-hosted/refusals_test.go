@@ -15,7 +15,7 @@ import (
 // refused runs a command that must end with one line.
 func refused(t *testing.T, line string, parts ...string) {
 	t.Helper()
-	if out := command(t, cli.ExitUsage, line, parts...); strings.Count(out, "\n") != 1 {
+	if out := hostedCommand(t, cli.ExitUsage, line, parts...); strings.Count(out, "\n") != 1 {
 		t.Errorf("%s: more than one line: %s", line, out)
 	}
 }
@@ -23,9 +23,9 @@ func refused(t *testing.T, line string, parts ...string) {
 func TestSeedFileOfAnotherEngine(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("PATH", "") // so a build would fail
-	command(t, cli.ExitPass, "init cluster")
+	hostedCommand(t, cli.ExitPass, "init cluster")
 	builtin := must(scenarios.NewCatalogue(scenarios.Builtin()...))
-	commands := map[string]string{"native": "simrun-hosted --cluster cluster.toml", "hosted": "simrun-hosted --program FOLDER", "kv": "simrun"}
+	commands := map[string]string{"native": "simrun --cluster cluster.toml", "hosted": "simrun-hosted --program FOLDER", "kv": "simrun without --cluster"}
 	for application, right := range commands {
 		text := "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'calm'\n[workload]\napplication = '" + application + "'\n-- overrides --\n"
 		must(0, os.WriteFile("a.seed", []byte(text), 0o644))
@@ -46,7 +46,7 @@ func TestSeedFileOfAnotherEngine(t *testing.T) {
 // On other platforms, the platform is the first thing that is missing.
 func TestUnsupportedIsRefused(t *testing.T) {
 	enterModule(t, map[string]string{"a_test.go": "package mine\n"})
-	command(t, cli.ExitPass, "init cluster")
+	hostedCommand(t, cli.ExitPass, "init cluster")
 	both := func(parts ...string) {
 		t.Helper()
 		refused(t, "campaign mixed", parts...)

@@ -1,4 +1,4 @@
-package main
+package command
 
 import (
 	"bytes"
@@ -20,7 +20,8 @@ type tester struct {
 	limit                  time.Duration
 
 	out       io.Writer
-	engine    engine
+	program   string // begins a command
+	engine    Engine
 	arguments []string // for the tests
 	again     string   // the flags that a repetition needs besides its seed
 
@@ -29,19 +30,19 @@ type tester struct {
 }
 
 // test runs the tests of a package with each seed.
-func (t *tester) test(d tested) error {
-	files, err := t.engine.filesOf(d.path)
+func (t *tester) test(d Package) error {
+	files, err := t.engine.filesOf(d.Path)
 	if err != nil {
 		return err
 	}
 	if len(files.leftOut) > 0 {
-		fmt.Fprintf(t.out, "note  %s  left out by build constraints for %s: %s\n", d.name, t.engine.target, strings.Join(files.leftOut, ", "))
+		fmt.Fprintf(t.out, "note  %s  left out by build constraints for %s: %s\n", d.Name, t.engine.Target, strings.Join(files.leftOut, ", "))
 	}
 	if !files.hasTests {
-		fmt.Fprintf(t.out, "none  %s  no test ran\n", d.name)
+		fmt.Fprintf(t.out, "none  %s  no test ran\n", d.Name)
 		return nil
 	}
-	program, err := t.engine.compile(t, d)
+	program, err := t.engine.Compile(d, t.runLimit(), t.out)
 	if err != nil {
 		return err
 	}
@@ -52,7 +53,7 @@ func (t *tester) test(d tested) error {
 		}
 	}
 	if t.runs > 1 && t.failures > 0 {
-		fmt.Fprintf(t.out, "total %s  %d of %d seeds fail\n", d.name, t.failures, t.runs)
+		fmt.Fprintf(t.out, "total %s  %d of %d seeds fail\n", d.Name, t.failures, t.runs)
 	}
 	return nil
 }
@@ -62,7 +63,7 @@ func (t *tester) test(d tested) error {
 func (t *tester) runLimit() time.Duration { return max(t.limit, t.limit+time.Second) }
 
 // run runs the tests with one seed.
-func (t *tester) run(program testProgram, d tested, seed uint64, leftOut int) error {
+func (t *tester) run(program TestProgram, d Package, seed uint64, leftOut int) error {
 	var output bytes.Buffer
 	begun := time.Now()
 	failed, took, err := program(seed, append([]string{"-test.timeout=" + t.limit.String(), "-test.v"}, t.arguments...), &output)
@@ -70,9 +71,9 @@ func (t *tester) run(program testProgram, d tested, seed uint64, leftOut int) er
 		_, _ = t.out.Write(output.Bytes())
 	}
 	if test := lastTest(output.String()); err != nil && test != "" {
-		return fmt.Errorf("%s, seed %d, in %s (--skip leaves out a test): %w", d.name, seed, test, err)
+		return fmt.Errorf("%s, seed %d, in %s (--skip leaves out a test): %w", d.Name, seed, test, err)
 	} else if err != nil {
-		return fmt.Errorf("%s, seed %d: %w", d.name, seed, err)
+		return fmt.Errorf("%s, seed %d: %w", d.Name, seed, err)
 	}
 	passes, skips := resultsOf(output.String())
 	result, remarks := "ok  ", fmt.Sprintf("; %d passed", passes)
@@ -91,9 +92,9 @@ func (t *tester) run(program testProgram, d tested, seed uint64, leftOut int) er
 	if leftOut > 0 {
 		remarks += fmt.Sprintf("; files left out: %d", leftOut)
 	}
-	fmt.Fprintf(t.out, "%s  %s  seed %d: %v of virtual time in %v%s\n", result, d.name, seed, took.Round(time.Millisecond), time.Since(begun).Round(time.Millisecond), remarks)
+	fmt.Fprintf(t.out, "%s  %s  seed %d: %v of virtual time in %v%s\n", result, d.Name, seed, took.Round(time.Millisecond), time.Since(begun).Round(time.Millisecond), remarks)
 	if failed {
-		fmt.Fprintf(t.out, "repeat: %s test %s --seed %d%s\n", os.Args[0], d.name, seed, t.again)
+		fmt.Fprintf(t.out, "repeat: %s test %s --seed %d%s\n", t.program, d.Name, seed, t.again)
 	}
 	return nil
 }
@@ -123,13 +124,13 @@ type files struct {
 	leftOut  []string // test files, and other files that a build for this machine has
 }
 
-func (engine engine) filesOf(directory string) (f files, err error) {
+func (engine Engine) filesOf(directory string) (f files, err error) {
 	entries, err := os.ReadDir(directory)
 	if err != nil {
 		return f, err
 	}
 	simulated := gobuild.Default
-	simulated.GOOS, simulated.GOARCH, simulated.CgoEnabled = engine.goos, engine.goarch, false
+	simulated.GOOS, simulated.GOARCH, simulated.CgoEnabled = engine.GOOS, engine.GOARCH, false
 	for _, e := range entries {
 		name := e.Name()
 		if e.IsDir() || !strings.HasSuffix(name, ".go") || name[0] == '_' || name[0] == '.' {

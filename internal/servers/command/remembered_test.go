@@ -1,11 +1,10 @@
 //go:build linux && amd64
 
-package main
+package command
 
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -13,6 +12,7 @@ import (
 )
 
 func TestSeedFilesRememberFlags(t *testing.T) {
+	buildsServers(t)
 	t.Chdir(t.TempDir())
 	command(t, cli.ExitPass, "init cluster")
 	edit("cluster.toml", "-data=/data", `-data=${setting folder}", "${before v1.0.0 -unknown}`)
@@ -38,24 +38,12 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	must(0, os.WriteFile("b.seed", must(os.ReadFile("a.seed")), 0o644))
 	edit("b.seed", "--setting=folder=/nowhere", "--setting=folder=/data")
 	command(t, cli.ExitViolation, "replay . --search 0", "a.seed: reproduced", "b.seed: passes now")
+	simrun(t, cli.ExitViolation, "replay . --search 0 --format json", `"outcome": "reproduced"`, `"outcome": "passes now"`)
+	command(t, cli.ExitUsage, "replay . --search 0 --cover cover.out", "b.seed remembers other flags")
 	edit("b.seed", "--setting=folder", "--setting=place")
-	command(t, cli.ExitUsage, "replay . --format json", "a.seed and b.seed remember different flags")
 	command(t, cli.ExitUsage, "explain b.seed", `b.seed remembers: --setting: cluster.toml has no setting "place"`)
 	command(t, cli.ExitUsage, "--program . --faults kill list", "--faults needs a cluster.toml")
 	edit("b.seed", "--setting=place", "--seting=place")
 	head, _, _ := strings.Cut(string(must(os.ReadFile("b.seed"))), "--seting")
 	command(t, cli.ExitUsage, "explain b.seed", fmt.Sprintf("b.seed:%d: --seting is not a flag", 1+strings.Count(head, "\n")), "--setting")
-}
-
-func TestValuesOfFlagsAreKnown(t *testing.T) {
-	t.Chdir(t.TempDir())
-	flag := regexp.MustCompile(`(?m)^ +(?:(-\w), )?(--[\w-]+)( \S)?`)
-	for _, name := range []string{"replay", "shrink", "explain", "likelihood", "view", "export", "bisect"} {
-		_, flags, _ := strings.Cut(command(t, cli.ExitPass, name+" --help", "\nFlags:"), "\nFlags:")
-		for _, m := range flag.FindAllStringSubmatch(flags, -1) {
-			if want := m[3] != ""; len(m[0])-len(strings.TrimLeft(m[0], " ")) < 8 && (hasValue(m[2]) != want || m[1] != "" && hasValue(m[1]) != want) {
-				t.Errorf("%s %s: hasValue must be %v", name, m[2], want)
-			}
-		}
-	}
 }

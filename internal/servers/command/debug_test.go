@@ -1,4 +1,4 @@
-package main
+package command
 
 import (
 	"debug/elf"
@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/servers/native"
 )
 
 // user looks at the stopped process, and then presses Enter.
@@ -25,18 +24,16 @@ func TestDebugStopsOnceAndChangesNothing(t *testing.T) {
 	t.Chdir(t.TempDir())
 	command(t, cli.ExitPass, "init cluster")
 	for line, want := range map[string]string{
-		"--debug n1@1s campaign":         "run or replay",
-		"run calm --debug":               "like --debug n2@1.5s",
-		"--debug n1 run calm":            "a process and a virtual time",
-		"--debug=n1@-1s run calm":        "a process and a virtual time",
-		"--debug n9@1s run calm":         `no process "n9"; it has n1, c1`,
-		"--program . --debug n1@1s run ": "needs a cluster.toml",
+		"--debug n1@1s campaign":             "run or replay",
+		"run calm --debug":                   "--debug needs a value",
+		"--debug n1 run calm":                "a process and a virtual time",
+		"--debug=n1@-1s run calm":            "a process and a virtual time",
+		"--debug n9@1s run calm":             `no process "n9"; it has n1, c1`,
+		"--program . --debug n1@1s run calm": "needs a cluster.toml",
 	} {
 		command(t, cli.ExitUsage, line, want)
 	}
-	if native.Supported() != nil {
-		return
-	}
+	buildsServers(t)
 	want := command(t, cli.ExitPass, "run calm --seed 2 --twice")
 	var out, notes strings.Builder
 	stops := 0

@@ -1,6 +1,6 @@
 //go:build linux && amd64
 
-package main
+package command
 
 import (
 	"os"
@@ -13,6 +13,7 @@ import (
 
 // The server of init cluster never exits, so all counters come from killed processes.
 func TestCover(t *testing.T) {
+	buildsServers(t)
 	t.Chdir(t.TempDir())
 	command(t, cli.ExitPass, "init cluster")
 	edit("sim/server/main.go", "func main() {", "func unused(n int) int {\n\tn++\n\tn++\n\treturn n\n}\n\nfunc main() {")

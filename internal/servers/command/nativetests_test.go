@@ -1,6 +1,6 @@
 //go:build linux && amd64
 
-package main
+package command
 
 import (
 	"os"
@@ -67,6 +67,7 @@ func TestCalls(t *testing.T)  { syscall.Sethostname([]byte("a")) }
 `
 
 func TestNativeTests(t *testing.T) {
+	buildsServers(t)
 	enterModule(t, map[string]string{
 		"store/store_test.go": nativeTests, "store/a_windows_test.go": "package store\n", "fixtures/a.txt": "real\n", "large": "",
 		"withc/c.go": "package withc\n\nimport \"C\"\n", "usesc/a_test.go": "package usesc\n\nimport _ \"mine/withc\"\n",
@@ -77,13 +78,14 @@ func TestNativeTests(t *testing.T) {
 	if text := string(must(os.ReadFile("fixtures/a.txt"))); text != "real\n" {
 		t.Errorf("the real file has %q", text)
 	}
+	simrun(t, cli.ExitPass, "test ./store -run Machine", "ok    mine/store  seed 1: 10m0")
 	command(t, cli.ExitInconclusive, test+"--run Skips|Order --skip Order", "none  mine/store", "no test ran; 1 skipped")
 	command(t, cli.ExitViolation, test+"--run Machine|Exits", "os.Exit(0)", "FAIL  mine/store")
 	command(t, cli.ExitViolation, test+"--run Stuck|Machine --short --timeout 20m", "store.awaitLeader(", "test timed out")
 	command(t, cli.ExitViolation, test+"--run Skips --short", "store.awaitLeader(", "still runs at the limit")
 
 	out := command(t, cli.ExitViolation, test+"--run Order --runs 20", "ok    mine/store", " of 20 seeds fail")
-	failure := regexp.MustCompile(`(?s)(order a..).*?repeat: \S+ ([^\n]+)`).FindStringSubmatch(out)
+	failure := regexp.MustCompile(`(?s)(order a..).*?repeat: [^\n]*? (test [^\n]+)`).FindStringSubmatch(out)
 	if failure == nil {
 		t.Fatal(out)
 	}

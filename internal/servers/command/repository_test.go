@@ -1,6 +1,6 @@
 //go:build linux && amd64
 
-package main
+package command
 
 import (
 	"os"
@@ -51,6 +51,7 @@ func tool(t *testing.T, succeeds bool, line ...string) string {
 
 // enterProject makes the module of a user the working directory. It has the server of init cluster.
 func enterProject(t *testing.T) {
+	buildsServers(t)
 	enterModule(t, map[string]string{"case.seed": lostWrite})
 	command(t, cli.ExitPass, "init cluster")
 	must(0, os.Rename("sim/server", "node"))
@@ -98,12 +99,8 @@ func TestBisectServer(t *testing.T) {
 		return tool(t, true, "git", "status", "--short") + tool(t, true, "git", "diff") + tool(t, true, "git", "worktree", "list")
 	}
 	before := state()
-	command(t, cli.ExitPass, "bisect lost.seed --good HEAD~3", culprit+" is the first commit", "delay: shows the violation")
+	simrun(t, cli.ExitPass, "bisect lost.seed --good HEAD~3", "tested: the servers of cluster.toml", culprit+" is the first commit", "delay: shows the violation")
 	command(t, cli.ExitUsage, "bisect lost.seed --good HEAD~3 --bad HEAD~1", "cannot be tried at HEAD~1", "does not build", "syntax error")
-	_, expect, _ := strings.Cut(string(must(os.ReadFile("lost.seed"))), "-- expect --")
-	wasm := filepath.Join(t.TempDir(), "wasm.seed")
-	must(0, os.WriteFile(wasm, []byte(strings.NewReplacer("native", "hosted", "operations =", "#", "op c1", "//").Replace(lostWrite)+"-- expect --"+expect), 0o644))
-	command(t, cli.ExitUsage, "--program node bisect "+wasm+" --good HEAD~3 --bad HEAD~1", "cannot be tried at HEAD~1", "syntax error")
 	if after := state(); after != before {
 		t.Errorf("the checkout was\n%s\nand is\n%s", before, after)
 	}
@@ -114,18 +111,17 @@ func TestBisectServer(t *testing.T) {
 	command(t, cli.ExitUsage, "--cluster "+outside+" bisect lost.seed --good HEAD~3", "no source of the program under test is in the git repository")
 }
 
-// The test is in another module than the server, so only ClusterScenarios can tell go test that the server has changed.
+// The test is in another module than the server, so only servers.Scenarios can tell go test that the server has changed.
 func TestExportedTest(t *testing.T) {
-	hosted := must(filepath.Abs(".."))
+	root := must(filepath.Abs("../../.."))
 	enterProject(t)
 	plantBug(t)
 	command(t, cli.ExitPass, "--server-arg=-cache=false export lost.seed --go -o sim/lost_test.go")
-	if text := string(must(os.ReadFile("sim/lost_test.go"))); !strings.Contains(text, `"../cluster.toml", "-cache=false")`) {
+	if text := string(must(os.ReadFile("sim/lost_test.go"))); !strings.Contains(text, `"../cluster.toml", "--server-arg=-cache=false")`) {
 		t.Error(text)
 	}
-	must(0, os.WriteFile("sim/go.sum", must(os.ReadFile(filepath.Join(hosted, "go.sum"))), 0o644))
-	tool(t, true, "go", "-C", "sim", "mod", "edit", "-require=raftsim/scenarios/hosted@v0.0.0",
-		"-replace=raftsim/scenarios/hosted="+hosted, "-replace=raftsim="+filepath.Join(hosted, "..", ".."))
+	must(0, os.WriteFile("sim/go.sum", must(os.ReadFile(filepath.Join(root, "go.sum"))), 0o644))
+	tool(t, true, "go", "-C", "sim", "mod", "edit", "-require=raftsim@v0.0.0", "-replace=raftsim="+root)
 	test := []string{"go", "-C", "sim", "test", "-mod=mod", "-vet=off", "-ldflags=-w", "."}
 	fails := func(how string) {
 		t.Helper()

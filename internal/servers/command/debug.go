@@ -1,4 +1,4 @@
-package main
+package command
 
 import (
 	"bufio"
@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/native"
@@ -24,25 +25,25 @@ type debugging struct {
 	stop  *cluster.Stop
 }
 
-// take checks the command of a subject with the flag, and returns it without a limit of real time for a run.
-func (d *debugging) take(s *subject, command []string) ([]string, error) {
+// check refuses a command that cannot wait, and lifts the limit of real time for a run.
+func (d *debugging) check(cmd *cobra.Command) error {
 	switch {
-	case s.debugAt == "" || !needsProgram(command) && len(command) > 0:
-		return command, nil
-	case len(command) == 0 || command[0] != "run" && command[0] != "replay":
-		return nil, errors.New("--debug needs the command run or replay, like --debug n2@1.5s replay FILE")
-	case s.cluster == "":
-		return nil, errors.New("--debug needs a cluster.toml: name it with --cluster")
-	}
-	d.place, s.debug = s.debugAt, d
-	return slices.Insert(command, 1, "--hang=0"), nil
-}
-
-// prepare makes the first run of a system stop, unless d is nil.
-func (d *debugging) prepare(system *cluster.System) (err error) {
-	if d == nil {
+	case d.place == "" || !makesRuns(cmd):
+		return nil
+	case cmd.Name() != "run" && cmd.Name() != "replay":
+		return errors.New("--debug needs the command run or replay, like --debug n2@1.5s replay FILE")
+	case cmd.Flags().Changed("hang"):
 		return nil
 	}
+	return cmd.Flags().Set("hang", "0")
+}
+
+// prepare makes the first run of a system stop.
+func (d *debugging) prepare(cmd *cobra.Command, system *cluster.System) (err error) {
+	if d.place == "" {
+		return nil
+	}
+	d.out = cmd.ErrOrStderr()
 	if d.stop, err = system.StopAt(d.place); err != nil {
 		return fmt.Errorf("--debug: %w", err)
 	}
@@ -65,8 +66,8 @@ Set breakpoints there, and continue. Then press Enter here.
 }
 
 // report says if the run has not stopped.
-func (d *debugging) report() {
+func (d *debugging) report(cmd *cobra.Command) {
 	if d.stop != nil && d.stop.Missed() {
-		fmt.Fprintf(d.out, "simrun-hosted: --debug %s: the run did not stop, because that process has no turn at or after that time\n", d.place)
+		fmt.Fprintf(d.out, "%s: --debug %s: the run did not stop, because that process has no turn at or after that time\n", cmd.Root().Name(), d.place)
 	}
 }

@@ -1,4 +1,4 @@
-package main
+package command
 
 import (
 	"errors"
@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/spf13/cobra"
+
 	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios/campaign"
 )
@@ -14,17 +16,16 @@ import (
 // covering is the flags --cover and --cover-packages.
 type covering struct {
 	profile, packages string
-	system            *cluster.System // once it is compiled
 }
 
 // check refuses the flags before the builds and the runs take their time.
-func (c *covering) check(command []string) error {
+func (c *covering) check(cmd *cobra.Command) error {
 	switch {
 	case c.profile == "" && c.packages != "":
 		return errors.New("--cover-packages needs --cover, like --cover cover.out")
-	case c.profile == "" || !needsProgram(command):
+	case c.profile == "" || !makesRuns(cmd):
 		return nil
-	case command[0] == "bisect":
+	case cmd.Name() == "bisect":
 		return errors.New("--cover does not work with bisect, which builds many programs")
 	}
 	if info, err := os.Stat(c.profile); err == nil && info.IsDir() {
@@ -63,20 +64,21 @@ func (c *covering) arguments() (words []string) {
 	return words
 }
 
-// report writes the profile and the gaps. If the command may have written a document to out, the gaps go to complaints.
-func (c *covering) report(command []string, out, complaints io.Writer) error {
-	if c.system == nil || c.profile == "" || c.profile == os.DevNull {
+// report writes the profile and the gaps. If the command may have written a document to stdout, the gaps go to stderr.
+func (c *covering) report(cmd *cobra.Command, system *cluster.System) error {
+	if c.profile == "" || c.profile == os.DevNull {
 		return nil
 	}
-	result, err := c.system.Coverage()
+	result, err := system.Coverage()
 	if err == nil {
 		err = os.WriteFile(c.profile, result.Profile(), 0o644)
 	}
 	if err != nil {
 		return fmt.Errorf("--cover: %w", err)
 	}
-	if command[0] == "export" || hasFlag(command, "--format") {
-		out = complaints
+	out := cmd.OutOrStdout()
+	if cmd.Name() == "export" || cmd.Flags().Changed("format") {
+		out = cmd.ErrOrStderr()
 	}
 	fmt.Fprintln(out)
 	result.WriteGaps(out)

@@ -1,4 +1,4 @@
-package main
+package command
 
 import (
 	"context"
@@ -13,59 +13,33 @@ import (
 	"time"
 
 	"raftsim/internal/servers/native"
-	"raftsim/scenarios/hosted"
 )
 
-// engine runs the tests of packages as WebAssembly, or as native processes.
-type engine struct {
-	goos, goarch string
-	target       string // the same in a report
-	compile      func(t *tester, d tested) (testProgram, error)
-}
-
-// testProgram runs the tests of a package with one seed. It writes the reason of a failure to the output. After an
-// error, the run has no verdict.
-type testProgram func(seed uint64, arguments []string, output io.Writer) (failed bool, took time.Duration, err error)
-
-var (
-	wasmEngine   = engine{"wasip1", "wasm", "GOOS=wasip1", compileWasmTests}
-	nativeEngine = engine{"linux", "amd64", "linux/amd64 without cgo", compileNativeTests}
-)
-
-func compileWasmTests(t *tester, d tested) (testProgram, error) {
-	program, err := compile(d.path, true)
-	return func(seed uint64, arguments []string, output io.Writer) (bool, time.Duration, error) {
-		exit, took, err := program.RunAlone(hosted.Alone{Seed: seed, Root: d.root, Directory: d.path, Limit: t.runLimit(), Output: output, Arguments: arguments})
-		if err != nil {
-			fmt.Fprintln(output, err)
-		}
-		return exit != 0 || err != nil, took, nil
-	}, err
-}
+var nativeEngine = Engine{GOOS: "linux", GOARCH: "amd64", Target: "linux/amd64 without cgo", Compile: compileNativeTests}
 
 // testPatience is how long a native test may calculate without a system call.
 const testPatience = time.Minute
 
-func compileNativeTests(t *tester, d tested) (testProgram, error) {
+func compileNativeTests(d Package, limit time.Duration, notes io.Writer) (TestProgram, error) {
 	if err := native.Supported(); err != nil {
-		return nil, fmt.Errorf("%w (for tests: leave out --native)", err)
+		return nil, err
 	}
-	binary, err := native.Build(context.Background(), native.Source{Dir: d.path, Test: true})
+	binary, err := native.Build(context.Background(), native.Source{Dir: d.Path, Test: true})
 	if err != nil {
 		return nil, err
 	}
-	module := moduleCopy{root: d.root, room: moduleRoom}
+	module := moduleCopy{root: d.Root, room: moduleRoom}
 	// The package comes first, so that large files elsewhere leave room for its own.
-	if err := errors.Join(module.add(d.path, ""), module.add(d.root, d.path)); err != nil {
+	if err := errors.Join(module.add(d.Path, ""), module.add(d.Root, d.Path)); err != nil {
 		return nil, err
 	}
 	if n := len(module.leftOut); n > 0 {
-		fmt.Fprintf(t.out, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n", d.name, moduleRoom>>20, n, module.leftOut[0])
+		fmt.Fprintf(notes, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n", d.Name, moduleRoom>>20, n, module.leftOut[0])
 	}
 	return func(seed uint64, arguments []string, output io.Writer) (bool, time.Duration, error) {
 		exit, took, err := native.Alone{
-			Seed: seed, Args: append(arguments, "-test.paniconexit0"), Dir: module.inside(d.path), Files: module.files,
-			Limit: t.runLimit(), Patience: testPatience, Output: output,
+			Seed: seed, Args: append(arguments, "-test.paniconexit0"), Dir: module.inside(d.Path), Files: module.files,
+			Limit: limit, Patience: testPatience, Output: output,
 		}.Run(binary)
 		limit, _ := errors.AsType[*native.LimitError](exit.Err)
 		switch {

@@ -1,0 +1,59 @@
+package cluster
+
+import (
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// Seed files remember these flags besides the Choices.
+const (
+	FlagCluster   = "--cluster"
+	FlagServerArg = "--server-arg"
+)
+
+// Flags returns the flags that make the system from its file, each as FLAG=VALUE on one line.
+func (s *System) Flags() []string {
+	flags := s.file.Flags()
+	for _, argument := range s.serverArgs {
+		flags = append(flags, FlagLine(FlagServerArg, argument))
+	}
+	return flags
+}
+
+// RememberPath makes the seed files of the system name its file, unless that is ./cluster.toml. A path below the current
+// folder becomes relative, so that it also holds on other machines.
+func (s *System) RememberPath() {
+	path := filepath.Clean(s.file.name)
+	here, _ := filepath.Abs(".")
+	if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {
+		path = below
+	}
+	if path != FileName {
+		s.pathFlag = []string{FlagLine(FlagCluster, filepath.ToSlash(path))}
+	}
+}
+
+// FlagLine returns FLAG=VALUE. It quotes a value as Go does, if a line of a seed file cannot keep it.
+func FlagLine(flag, value string) string {
+	if !fitsComment(value) || strings.HasPrefix(value, `"`) {
+		value = strconv.Quote(value)
+	}
+	return flag + "=" + value
+}
+
+// TakeFlag returns the values of one flag among results of FlagLine, and the other lines.
+func TakeFlag(lines []string, flag string) (values, rest []string) {
+	for _, line := range lines {
+		value, ok := strings.CutPrefix(line, flag+"=")
+		if !ok {
+			rest = append(rest, line)
+			continue
+		}
+		if unquoted, err := strconv.Unquote(value); err == nil && value[0] == '"' {
+			value = unquoted
+		}
+		values = append(values, value)
+	}
+	return values, rest
+}

@@ -1,0 +1,155 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/internal/servers/cluster"
+	"raftsim/internal/subject"
+	"raftsim/scenarios"
+)
+
+// openedCluster is a cluster.toml with the flags of a command and of a seed file.
+type openedCluster struct {
+	path       string // as the user has named it
+	file       *cluster.File
+	serverArgs []string
+	system     *cluster.System
+	catalogue  *scenarios.Catalogue
+	compiled   bool
+	failure    error // of the compilation
+}
+
+// openCluster returns the subject for a cluster.toml. Seed files that remember the same flags share its programs.
+func (s *source) openCluster(r subject.Request, path string, m remembered) (*subject.Subject, error) {
+	key := fmt.Sprintf("%q %q %q", path, m.serverArgs, m.others)
+	c := s.opened[key]
+	if c == nil {
+		var err error
+		if c, err = s.load(path, m); err != nil {
+			return nil, err
+		}
+		if s.opened == nil {
+			s.opened = make(map[string]*openedCluster)
+		}
+		s.opened[key] = c
+	}
+	if r.Runs && !c.compiled {
+		c.compiled, c.failure = true, s.compile(r, c)
+	}
+	if c.failure != nil {
+		return nil, c.failure
+	}
+	flags := c.flags()
+	call := subject.Call{GoScenarios: c.goScenarios, Rebuild: c.rebuild}
+	if s.wasm == nil || path != cluster.FileName {
+		call.Arguments = []string{cluster.FlagCluster, path}
+	}
+	call.Arguments = append(append(call.Arguments, flags...), s.cover.arguments()...)
+	name := "the servers of " + c.file.Path()
+	if len(flags) > 0 {
+		name += " with " + strings.Join(flags, " ")
+	}
+	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: name}, nil
+}
+
+func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
+	c = &openedCluster{path: path, serverArgs: m.argumentsUnder(s.serverArgs)}
+	if c.file, err = cluster.Load(path); err != nil {
+		return nil, err
+	}
+	if err := m.choose(c.file, s.choices); err != nil {
+		return nil, err
+	}
+	if c.system, err = cluster.NewSystem(c.file, c.serverArgs...); err != nil {
+		return nil, fmt.Errorf("%s: %w", cluster.FlagServerArg, err)
+	}
+	c.system.RememberPath()
+	c.catalogue, err = scenarios.NewCatalogue(c.system.Scenarios()...)
+	return c, err
+}
+
+// slowBuild is the time after which the command says that it compiles.
+const slowBuild = 5 * time.Second
+
+// compile builds the programs, and says where the runs may differ from what the flags suggest.
+func (s *source) compile(r subject.Request, c *openedCluster) error {
+	if len(s.compiled) > 0 && (s.cover.profile != "" || s.debug.place != "") {
+		return fmt.Errorf("%s remembers other flags than the files before it, such as the version of the server: for --cover or --debug, replay them one by one", r.SeedFile)
+	}
+	if err := s.debug.prepare(r.Command, c.system); err != nil {
+		return err
+	}
+	if s.cover.profile != "" {
+		c.system.Cover(s.cover.packages)
+	}
+	notices, name := r.Command.ErrOrStderr(), r.Command.Root().Name()
+	told := make(chan struct{})
+	slow := time.AfterFunc(slowBuild, func() {
+		defer close(told)
+		fmt.Fprintf(notices, "compiling the programs of %s; the first time, that can take minutes\n", c.path)
+	})
+	asked := c.file.Choices()
+	err := c.system.Compile(context.Background())
+	if !slow.Stop() {
+		<-told
+	}
+	if err != nil {
+		return &subject.BuildError{Err: err}
+	}
+	s.compiled = append(s.compiled, c.system)
+	for _, flag := range [...]string{cluster.FlagVersion, cluster.FlagUpgrade} {
+		if built := c.file.Choices()[flag]; built != asked[flag] {
+			fmt.Fprintf(notices, "%s: %s %s is %s. The cache keeps that meaning; for a newer one, name its commit.\n", name, flag, asked[flag], built)
+		}
+	}
+	if r.SeedFile == "" {
+		for _, sentence := range c.file.Idle() {
+			fmt.Fprintln(notices, name+":", sentence)
+		}
+	}
+	return nil
+}
+
+// flags returns the words of a command line that change the file in the same way.
+func (c *openedCluster) flags() (words []string) {
+	for _, flag := range c.file.Choices().Flags() {
+		words = append(words, strings.SplitN(flag, "=", 2)...)
+	}
+	for _, argument := range c.serverArgs {
+		words = append(words, cluster.FlagServerArg+"="+argument)
+	}
+	return words
+}
+
+// rebuild is a subject.Call.Rebuild.
+func (c *openedCluster) rebuild(ctx context.Context, folder func(string) (string, error)) (*scenarios.Catalogue, error) {
+	old, err := c.system.WithServersFrom(folder)
+	if err != nil {
+		return nil, err
+	}
+	if err := old.Compile(ctx); err != nil {
+		return nil, err
+	}
+	return scenarios.NewCatalogue(old.Scenarios()...)
+}
+
+// goScenarios is a subject.Call.GoScenarios.
+func (c *openedCluster) goScenarios(folder string) (expression, importPath string, err error) {
+	file, err := filepath.Abs(c.file.Path())
+	if err == nil {
+		folder, err = filepath.Abs(folder)
+	}
+	if err == nil {
+		file, err = filepath.Rel(folder, file)
+	}
+	expression = fmt.Sprintf("servers.Scenarios(t.Context(), %q", filepath.ToSlash(file))
+	for _, flag := range c.system.Flags() {
+		expression += ", " + strconv.Quote(flag)
+	}
+	return expression + ")", "raftsim/scenarios/servers", err
+}

@@ -1,0 +1,136 @@
+package command
+
+import (
+	"encoding/json"
+	"flag"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/native"
+)
+
+var rewrite = flag.Bool("rewrite", false, "copy the module simclient into the folder start")
+
+func TestCopyOfSimclient(t *testing.T) {
+	var want []string
+	for _, name := range must(filepath.Glob("../../../scenarios/hosted/simclient/*.*")) {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		copied, content := filepath.Join("start", "sim", "simclient", filepath.Base(name)+".txt"), must(os.ReadFile(name))
+		if want = append(want, copied); *rewrite {
+			must(0, os.WriteFile(copied, content, 0o644))
+		} else if has, _ := os.ReadFile(copied); string(has) != string(content) {
+			t.Errorf("%s differs from %s: run this test with -rewrite", copied, name)
+		}
+	}
+	if got := must(filepath.Glob("start/sim/simclient/*")); !slices.Equal(got, want) {
+		t.Errorf("the copy has %v, want %v", got, want)
+	}
+}
+
+// The files of init cluster pass. The report and the seed file of a violation keep the flags of the command.
+func TestStartRuns(t *testing.T) {
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster mine", "--cluster mine campaign")
+	if err := native.Supported(); err != nil {
+		simrun(t, cli.ExitUsage, "--cluster mine run calm", err.Error())
+		return
+	}
+	simrun(t, cli.ExitPass, "--cluster mine campaign mixed --seeds 1-3 --workers 1 --store store", "tested: the servers of mine/cluster.toml")
+	simrun(t, cli.ExitPass, "report store", "Tested: the servers of mine/cluster.toml.")
+	simrun(t, cli.ExitViolation, "--cluster mine --server-arg=-data=/nowhere run calm --save a.seed", "chdir /nowhere", "--cluster mine --server-arg=-data=/nowhere replay")
+	simrun(t, cli.ExitViolation, "replay a.seed", "this is the same run", "tested: the servers of mine/cluster.toml with --server-arg=-data=/nowhere")
+	simrun(t, cli.ExitPass, "replay a.seed --server-arg=default --search 0", "passes now")
+}
+
+// Without --cluster, simrun tests the built-in Raft, and says so.
+func TestClusterFileAloneChangesNothing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("PATH", "") // so a build would fail
+	const campaign, hint = "campaign calm --seeds 1", "the built-in Raft; for the servers of cluster.toml, add --cluster ."
+	simrun(t, cli.ExitPass, campaign, "tested: the built-in Raft\n")
+	simrun(t, cli.ExitPass, "init cluster")
+	for _, flags := range []string{"", " --quiet", " --format json", " --format junit", " --format github"} {
+		t.Setenv("GITHUB_STEP_SUMMARY", "")
+		simrun(t, cli.ExitPass, campaign+flags, hint)
+	}
+	simrun(t, cli.ExitPass, "run calm", hint)
+	simrun(t, cli.ExitUsage, campaign+" --faults kill", "--faults needs a cluster.toml: name it with --cluster")
+	for _, name := range []string{"powerloss", "measure", "mutants"} {
+		simrun(t, cli.ExitUsage, "--cluster . "+name, name+" tests only the built-in Raft, so it takes no --cluster")
+	}
+	simrun(t, cli.ExitUsage, "--cluster . campaign mixde", `did you mean "mixed"`)
+}
+
+// One parser knows all flags. The help of a command has those that it uses.
+func TestHelpAndCompletion(t *testing.T) {
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster")
+	simrun(t, cli.ExitPass, "--help", "With a seed file:", "Only for the built-in Raft:", "--cluster file", " test ")
+	simrun(t, cli.ExitPass, "campaign --help", "--cluster file", "--server-version version", "--cover file")
+	simrun(t, cli.ExitPass, "init --help", "init cluster writes", "init ci writes")
+	if help := simrun(t, cli.ExitPass, "powerloss --help"); strings.Contains(help, "--cluster") {
+		t.Errorf("powerloss offers a flag that it refuses:\n%s", help)
+	}
+	simrun(t, cli.ExitPass, "__complete campaign --clu", "--cluster\t")
+	simrun(t, cli.ExitPass, "__complete run --disk-model e", "ext4\n")
+	simrun(t, cli.ExitPass, "__complete --cluster . campaign --ignore L", "LIVE/server-not-ready\t")
+}
+
+// Commands that make no run do not wait for a build, and a saved record needs no cluster.toml.
+func TestNoBuildWithoutRuns(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("PATH", "") // so a build would fail
+	simrun(t, cli.ExitPass, "export canary --record -o a.record")
+	simrun(t, cli.ExitPass, "init cluster")
+	command(t, cli.ExitPass, "list", "the faults that cluster.toml says")
+	edit("cluster.toml", "count = 1", "count = many")
+	command(t, cli.ExitPass, "explain a.record", "tested: a recorded run of the built-in Raft")
+	command(t, cli.ExitPass, "view -o a.html a.record")
+	command(t, cli.ExitPass, "export a.record --perfetto")
+	command(t, cli.ExitUsage, "export mixed --record -o a.record --force", "cluster.toml:9")
+}
+
+func TestSeedFileFindsItsCluster(t *testing.T) {
+	enterModule(t, map[string]string{"a/cluster.toml": "", "a/b/c/x.seed": "", "a/d/other.toml": "", "e/cluster.toml": "", "out/x.seed": ""})
+	for _, c := range []struct{ folder, seedFile, remembered, want string }{
+		{".", "a/b/c/x.seed", "", "a/cluster.toml"},
+		{"a/b/c", "x.seed", "", "../../cluster.toml"},
+		{"e", "../a/b/c/x.seed", "", "cluster.toml"},
+		{".", "a/b/c/x.seed", "gone/cluster.toml", "a/cluster.toml"},
+		{".", "out/x.seed", "a/d/other.toml", "a/d/other.toml"},
+		{"e", "../out/x.seed", "a/d/other.toml", "../a/d/other.toml"},
+		{".", "out/x.seed", "", ""},
+	} {
+		t.Run(c.folder, func(t *testing.T) {
+			t.Chdir(c.folder)
+			if got := filepath.ToSlash(findCluster(c.seedFile, c.remembered)); got != c.want {
+				t.Errorf("%+v: got %q", c, got)
+			}
+		})
+	}
+}
+
+// A fault that is permitted alone strikes in many runs. The report names a permitted fault that never struck.
+func TestFewPermittedFaults(t *testing.T) {
+	buildsServers(t)
+	t.Chdir(t.TempDir())
+	command(t, cli.ExitPass, "init cluster")
+	edit("cluster.toml", `except = ["rot"]`, "window = '2s'\nsurvives = ['failed-sync', 'upgrade']") // it has no second build
+	campaign := func(flags string) (report cli.Report) {
+		out := command(t, cli.ExitPass, "campaign mixed --seeds 1-20 --workers 1 --format json --quiet"+flags)
+		must(0, json.Unmarshal([]byte(out[strings.Index(out, "{\n"):]), &report))
+		return report
+	}
+	if r := campaign(""); r.Counts["syncs_failed"] < 5 || r.Campaign.NeverFired != nil {
+		t.Errorf("%d syncs failed, and these faults never struck: %v", r.Counts["syncs_failed"], r.Campaign.NeverFired)
+	}
+	if idle := campaign(" --set disk.fails=1/1000000").Campaign.NeverFired; !slices.Equal(idle, []string{"sync-fails"}) {
+		t.Errorf("these faults never struck: %v", idle)
+	}
+}

@@ -1,0 +1,150 @@
+// Package command adds real servers to the command line of package cli: the flag --cluster and its companions, init cluster,
+// and test. simrun and simrun-hosted both consist of it.
+package command
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/cluster"
+	"raftsim/internal/subject"
+	"raftsim/scenarios"
+)
+
+// WebAssembly is the engine that simrun-hosted adds. With it, a command never tests the built-in scenarios. Without
+// flags, it tests ./cluster.toml, or else the program in the current folder.
+type WebAssembly struct {
+	// Open returns the subject for the main package in a folder. It compiles the program only for runs.
+	Open func(folder string, runs bool) (*subject.Subject, error)
+	// Tests is the engine of the command test without --native.
+	Tests Engine
+}
+
+// Main runs the command line args, and returns the exit code. wasm may be nil.
+func Main(wasm *WebAssembly, args []string, stdout, stderr io.Writer) int {
+	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
+	if err != nil {
+		fmt.Fprintln(stderr, "simrun:", err)
+		return cli.ExitInternal
+	}
+	return cli.MainOf(cat, cli.Options{Source: &source{wasm: wasm}}, args, stdout, stderr)
+}
+
+// source implements subject.Source for one command.
+type source struct {
+	wasm *WebAssembly
+	flags
+	opened   map[string]*openedCluster // by their flags
+	compiled []*cluster.System
+	built    *subject.Subject // the WebAssembly program, once it is compiled
+}
+
+const serversHelp = `
+
+Your own Go servers run unmodified on a simulated Linux (linux/amd64). init cluster writes a cluster.toml, and
+--cluster makes a command test its servers. Their seed files need no flag.`
+
+const wasmHelp = `
+
+--program runs a main package on every server, as WebAssembly. PROGRAM_NAME=VALUE in the environment becomes NAME=VALUE
+for it. Without --cluster and --program, a command tests ./cluster.toml if there is one, and otherwise --program .`
+
+// Extend implements subject.Source.
+func (s *source) Extend(root *cobra.Command) {
+	root.Long += serversHelp
+	if s.wasm != nil {
+		root.Long += wasmHelp
+		root.PersistentFlags().StringVar(&s.program, "program", "", "test the main package in this `folder`, as WebAssembly")
+	} else {
+		root.Long += " Otherwise a command tests the built-in Raft."
+	}
+	s.flags.add(root)
+	root.AddCommand(newTest(s.wasm))
+	for _, cmd := range root.Commands() {
+		if cmd.Name() == "init" {
+			addInitCluster(cmd)
+		}
+	}
+}
+
+// Open implements subject.Source.
+func (s *source) Open(r subject.Request) (*subject.Subject, error) {
+	if err := s.flags.check(r.Command); err != nil {
+		return nil, err
+	}
+	if s.program != "" {
+		return s.openProgram(r, s.program)
+	}
+	remembered, err := readRemembered(r)
+	if err != nil {
+		return nil, err
+	}
+	path := s.cluster
+	if path == "" && r.RealServers {
+		path = findCluster(r.SeedFile, remembered.cluster)
+	}
+	// The report of a store needs the flags only for its commands, so it also works beside a wrong file.
+	needsFile := r.Command.Name() != "report" || s.forCluster != ""
+	if path == "" && s.wasm != nil && isFile(cluster.FileName) && needsFile {
+		path = cluster.FileName
+	}
+	switch {
+	case path != "":
+		return s.openCluster(r, path, remembered)
+	case r.RealServers:
+		return nil, &scenarios.FileError{File: r.SeedFile, Problem: "the file is for real servers, and there is no cluster.toml here or above it: name theirs with --cluster"}
+	case s.forCluster != "":
+		return nil, s.needsCluster()
+	case s.wasm != nil:
+		return s.openProgram(r, ".")
+	case isFile(cluster.FileName) && r.SeedFile == "":
+		return &subject.Subject{Unused: "for the servers of cluster.toml, add --cluster ."}, nil
+	}
+	return new(subject.Subject), nil
+}
+
+// openProgram returns the subject for a WebAssembly program.
+func (s *source) openProgram(r subject.Request, folder string) (*subject.Subject, error) {
+	if s.built != nil {
+		return s.built, nil
+	}
+	if r.Command.Name() == "init" && !hasGoFiles(folder) {
+		return nil, fmt.Errorf("the folder %s has no Go files: name the subject of the jobs with --program FOLDER or --cluster FILE", folder)
+	}
+	program, err := s.wasm.Open(folder, r.Runs)
+	if err != nil {
+		return nil, &subject.BuildError{Err: err}
+	}
+	if folder != "." || s.program != "" && isFile(cluster.FileName) {
+		program.Call.Arguments = []string{"--program", folder}
+	}
+	if r.Runs {
+		s.built = program
+	}
+	return program, nil
+}
+
+// Finish implements subject.Source.
+func (s *source) Finish(cmd *cobra.Command) error {
+	if len(s.compiled) == 0 {
+		return nil
+	}
+	s.debug.report(cmd)
+	return s.cover.report(cmd, s.compiled[0])
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.IsDir()
+}
+
+func hasGoFiles(folder string) bool {
+	files, _ := os.ReadDir(folder)
+	return slices.ContainsFunc(files, func(f os.DirEntry) bool { return strings.HasSuffix(f.Name(), ".go") })
+}

@@ -1,0 +1,121 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"raftsim/internal/servers/cluster"
+)
+
+// flags are the flags that select and change the servers.
+type flags struct {
+	cluster, program string
+	serverArgs       []string
+	settings         []string
+	cover            covering
+	debug            debugging
+
+	choices    cluster.Choices // nil before check
+	forCluster string          // the name of a given flag that needs a cluster.toml, or ""
+}
+
+// choiceFlags have one value each, and become cluster.Choices.
+var choiceFlags = [...]struct {
+	name, usage string
+	words       []string // that a shell offers
+}{
+	{name: cluster.FlagVersion, usage: "build this `version` of the servers, like v1.2.3"},
+	{name: cluster.FlagCheckout, usage: "build the servers from the checkout in this `folder`"},
+	{name: cluster.FlagUpgrade, usage: "let seeds upgrade the servers to this `version`"},
+	{name: cluster.FlagFaults, usage: "permit only these `faults`, like kill,partition, or all", words: append(cluster.FaultNames(), "all")},
+	{name: cluster.FlagDisk, usage: "the `model` of what a power loss takes: posix or ext4", words: []string{"posix", "ext4"}},
+}
+
+// bare returns the name of a flag without its dashes.
+func bare(flag string) string { return flag[len("--"):] }
+
+func (f *flags) add(root *cobra.Command) {
+	set := root.PersistentFlags()
+	set.StringVar(&f.cluster, bare(cluster.FlagCluster), "", "test the servers of this cluster.toml: the `file` or its folder")
+	set.StringArrayVar(&f.serverArgs, bare(cluster.FlagServerArg), nil, "give each server this further `argument`; may be repeated")
+	set.StringArrayVar(&f.settings, bare(cluster.FlagSetting), nil, "give a setting of cluster.toml one value in all runs, `NAME=VALUE`; may be repeated")
+	set.StringVar(&f.cover.profile, "cover", "", "report which code of the servers no run reached, and write Go's coverage profile to this `file`")
+	set.StringVar(&f.cover.packages, "cover-packages", "", "with --cover: these `patterns` of packages instead of the module under test")
+	set.StringVar(&f.debug.place, "debug", "", "let run or replay wait for a debugger at `PROCESS@TIME`, like n2@1.5s")
+	for _, choice := range choiceFlags {
+		set.String(bare(choice.name), "", choice.usage)
+		if choice.words != nil {
+			_ = root.RegisterFlagCompletionFunc(bare(choice.name), cobra.FixedCompletions(choice.words, cobra.ShellCompDirectiveNoFileComp))
+		}
+	}
+}
+
+// check reads the flags after they are parsed, and refuses wrong ones before builds and runs take their time.
+func (f *flags) check(cmd *cobra.Command) error {
+	if f.choices != nil {
+		return nil
+	}
+	if err := f.readChoices(cmd); err != nil {
+		return err
+	}
+	for _, name := range [...]string{cluster.FlagServerArg, cluster.FlagSetting, "--cover", "--cover-packages", "--debug"} {
+		if cmd.Flags().Changed(bare(name)) {
+			f.forCluster = name
+		}
+	}
+	switch {
+	case f.program != "" && f.cluster != "":
+		return errors.New("give --cluster or --program, not both")
+	case f.program != "" && f.forCluster != "":
+		return f.needsCluster()
+	case slices.Contains(f.serverArgs, ""):
+		return errors.New("--server-arg: name an argument for the servers, like --server-arg=--no-sync")
+	}
+	if err := f.cover.check(cmd); err != nil {
+		return err
+	}
+	return f.debug.check(cmd)
+}
+
+func (f *flags) readChoices(cmd *cobra.Command) error {
+	f.choices = make(cluster.Choices)
+	for _, setting := range f.settings {
+		if err := f.choices.Set(cluster.FlagSetting, setting); err != nil {
+			return err
+		}
+	}
+	for _, choice := range choiceFlags {
+		given := cmd.Flags().Lookup(bare(choice.name))
+		if !given.Changed {
+			continue
+		}
+		f.forCluster = choice.name
+		if err := f.choices.Set(choice.name, given.Value.String()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *flags) needsCluster() error {
+	return errors.New(f.forCluster + " needs a cluster.toml: name it with --cluster")
+}
+
+// makesRuns reports whether a command can make runs.
+func makesRuns(cmd *cobra.Command) bool {
+	return !slices.Contains([]string{"list", "init", "report"}, cmd.Name())
+}
+
+// refuseInherited is for a command that takes none of the flags that all others have.
+func refuseInherited(cmd *cobra.Command) (err error) {
+	cmd.InheritedFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Changed {
+			err = fmt.Errorf("%s takes no --%s", cmd.CommandPath(), f.Name)
+		}
+	})
+	return err
+}

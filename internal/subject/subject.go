@@ -1,0 +1,72 @@
+// Package subject connects the command line with systems that flags or seed files select, such as the servers of a
+// cluster.toml. Package cli cannot import their engines, because it is also built for browsers.
+package subject
+
+import (
+	"context"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/scenarios"
+)
+
+// Source selects what a command tests.
+type Source interface {
+	// Extend adds flags and commands. The flags are persistent flags of root.
+	Extend(root *cobra.Command)
+	// Open returns the subject of a command whose flags are parsed. A command may call it several times.
+	Open(Request) (*Subject, error)
+	// Finish writes what follows the report of a command, such as the coverage of its runs.
+	Finish(*cobra.Command) error
+}
+
+// Request is what a command knows when it needs its scenarios.
+type Request struct {
+	Command *cobra.Command
+	Runs    bool // the command will make runs, so programs must be compiled
+
+	SeedFile    string // the name of the file whose case it will run, or ""
+	SeedText    []byte
+	RealServers bool // that file is for the servers of a cluster.toml
+}
+
+// Subject is what a command tests.
+type Subject struct {
+	// Catalogue is nil for the scenarios with which the program was built. Then only Unused has a meaning.
+	Catalogue *scenarios.Catalogue
+	Call      Call
+	Name      string // for reports: "the servers of etcd/cluster.toml"
+	// Unused says how to test another subject, which the user may have meant.
+	Unused string
+}
+
+// Call describes a command that builds the program under test.
+type Call struct {
+	// Reports and seed files write Environment (NAME=VALUE) and Arguments into each command that they name.
+	Environment []string
+	Arguments   []string
+	// Rebuild returns the catalogue with the program as another commit has it. folder returns the folder of
+	// that commit for a folder of the checkout. If Rebuild is nil, bisect builds the command itself.
+	Rebuild func(ctx context.Context, folder func(string) (string, error)) (*scenarios.Catalogue, error)
+	// GoScenarios returns a Go expression for a test in a folder, and the import path that it needs. Its values
+	// are the scenarios and an error, and it may use t. If GoScenarios is nil, export --go needs --catalogue.
+	GoScenarios func(folder string) (expression, importPath string, err error)
+}
+
+// GroupOwnCode is the cobra.Command.GroupID of the commands with which users bring their own code.
+const GroupOwnCode = "own"
+
+// Program is the key among the annotations of the root command that says how the user starts the program.
+const Program = "program"
+
+// Exit is the error of a command that has written its report, and ends with this exit code.
+type Exit int
+
+func (e Exit) Error() string { return "exit code " + strconv.Itoa(int(e)) }
+
+// BuildError is an error whose lines must stay apart, such as the output of a compiler.
+type BuildError struct{ Err error }
+
+func (e *BuildError) Error() string { return e.Err.Error() }
+func (e *BuildError) Unwrap() error { return e.Err }

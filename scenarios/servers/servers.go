@@ -1,0 +1,64 @@
+// Package servers gives Go tests the scenarios of real servers, as simrun --cluster has them. With them, package simtest
+// runs seeds and seed files. simrun export --go writes such a test.
+package servers
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"raftsim/internal/servers/cluster"
+	"raftsim/scenarios"
+)
+
+// Scenarios compiles the programs of a cluster.toml, and returns its scenarios. path names the file or its folder.
+//
+// flags are those that seed files remember, each as FLAG=VALUE: "--server-version=v1.2.3", "--setting=cache=10",
+// "--server-arg=-no-sync". A relative --server-dir begins at the folder of the cluster.toml.
+//
+// It returns an error for a wrong file or flag, for a program that does not compile, and on other platforms than linux/amd64.
+func Scenarios(ctx context.Context, path string, flags ...string) ([]scenarios.Scenario, error) {
+	serverArgs, flags := cluster.TakeFlag(flags, cluster.FlagServerArg)
+	file, err := cluster.Load(path)
+	if err != nil {
+		return nil, err
+	}
+	choices, err := file.ParseChoices(flags)
+	if err == nil {
+		err = file.Choose(choices)
+	}
+	if err != nil {
+		return nil, err
+	}
+	system, err := cluster.NewSystem(file, serverArgs...)
+	if err != nil {
+		return nil, err
+	}
+	if err := system.Compile(ctx); err != nil {
+		return nil, err
+	}
+	inputs, err := file.Inputs(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return system.Scenarios(), tellTestCache(inputs)
+}
+
+// tellTestCache makes go test run a test again when one of these files changes. Otherwise it would repeat "ok
+// (cached)" for a server that has got a bug, because the test does not import the server. The go command watches the
+// files that a test looks at, but only if their names begin with the folder of its module. So each name begins with
+// the working directory, even if it then goes up.
+func tellTestCache(names []string) error {
+	here, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	real, err := filepath.EvalSymlinks(here)
+	for _, name := range names {
+		if below, err := filepath.Rel(real, name); err == nil {
+			name = below
+		}
+		_, _ = os.Stat(here + string(filepath.Separator) + name)
+	}
+	return err
+}
