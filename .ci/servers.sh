@@ -16,13 +16,13 @@ memory_limit=1024 # MiB
 
 replay_servers() {
 	local name condition conditions=(busy folder) equal total=0 failed=0
-	go -C scenarios/hosted build -o "$work/simrun-hosted" ./simrun-hosted
+	build simrun
 	copy_examples "$work/folder"
 	if [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null; then
 		conditions+=(user)
 		copy_examples "$work/user"
 		chmod a+x "$work"
-		chmod a+rx "$work/simrun-hosted"
+		chmod a+rx "$work/simrun"
 		chown -R nobody "$work/user"
 	else
 		skip "replays as another user" "they need root and setpriv"
@@ -61,7 +61,7 @@ copy_examples() {
 campaign() {
 	local window=5s
 	[ "$1" != nats ] || window=20s
-	"${before[@]}" "$work/simrun-hosted" --cluster "$2/examples/$1" campaign mixed --seeds "1-$4" --set run.window=$window --set faults.window=$window \
+	"${before[@]}" "$work/simrun" --cluster "$2/examples/$1" campaign mixed --seeds "1-$4" --set run.window=$window --set faults.window=$window \
 		--shrink 0 --hang 30m --out "$3" --format json --quiet "${@:5}" || [[ $? == [13] ]]
 }
 before=()

@@ -73,6 +73,13 @@ in_modules() {
 # note_browser says so if the tests cannot open pages.
 note_browser() { command -v chromium >/dev/null || skip "pages of simrun view" "chromium is not installed"; }
 
+# has_native WHAT fails, and notes a skipped check, if real servers cannot run here.
+has_native() {
+	[ "$(go env GOHOSTOS)/$(go env GOHOSTARCH)" != linux/amd64 ] || return 0
+	skip "$1" "they need linux/amd64"
+	return 1
+}
+
 # tool PACKAGE builds a program that tools/go.mod lists, in $work.
 tool() { go build -modfile=tools/go.mod -o "$work/" "$1"; }
 
@@ -122,7 +129,7 @@ on_32_bits() {
 		return
 	fi
 	packages=$(go list ./sim/... ./raft/... ./network/... ./faults/... ./checker/... \
-		./scenarios ./scenarios/{ledger,stage,watch,workload,world} ./scenarios/register/... ./internal/paxos/... | grep -v '/guard$')
+		./scenarios ./scenarios/{ledger,stage,watch,workload,world} ./scenarios/register/... ./internal/paxos/... ./internal/servers/linux/... | grep -v '/guard$')
 	# shellcheck disable=SC2086 # one word per package
 	CGO_ENABLED=0 GOARCH=$arch go test -timeout="$2" $packages
 	CGO_ENABLED=0 GOARCH=$arch build simrun-32
