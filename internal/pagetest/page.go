@@ -13,6 +13,8 @@
 // "cd" names the folder of all later commands, from the root of the repository. The command must print
 // the words of the result in this order. Spaces and line ends do not count. The word "..." stands for any
 // words, and the output may have more words before and after the result.
+//
+// A fence for go or toml is a listing, which has no commands.
 package pagetest
 
 import (
@@ -34,15 +36,24 @@ type command struct {
 // page has the commands of a page.
 type page struct {
 	commands []command
-	stray    []string // says where the page has code that may be a command, but is not written as one
+	listings map[string][]string // by language
+	stray    []string            // says where the page has code that may be a command, but is not written as one
 }
 
 // inline matches a command within a sentence.
 var inline = regexp.MustCompile("`(\\$ |go\\s+(run|test|build|tool)\\s|simrun\\S*\\s)[^`]*`")
 
+// listing matches a fence with its language and its text.
+var listing = regexp.MustCompile("(?ms)^```(go|toml)\r?\n(.*?)^```")
+
 // parse finds the commands in the text of a page.
 func parse(text string) (p page) {
 	folder, open, continued := ".", false, false // open: the next line of the block belongs to the last command
+	p.listings = map[string][]string{}
+	for _, m := range listing.FindAllStringSubmatch(text, -1) {
+		p.listings[m[1]] = append(p.listings[m[1]], m[2])
+		text = strings.Replace(text, m[0], strings.Repeat("\n", strings.Count(m[0], "\n")), 1)
+	}
 	for i, line := range strings.Split(text, "\n") {
 		code, indented := strings.CutPrefix(line, "    ")
 		code = strings.TrimSpace(code)

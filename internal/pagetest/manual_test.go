@@ -1,0 +1,136 @@
+package pagetest
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/native"
+	"raftsim/internal/sweep"
+)
+
+// These pages are followed from top to bottom, as a reader does, in a copy of the repository.
+var frontPages = []string{"README.md", "docs/first-failure.md", "docs/real-servers.md"}
+
+func TestFrontPagesHaveNoOtherCommands(t *testing.T) {
+	for _, name := range frontPages {
+		_, p := load(t, name)
+		if len(p.commands) == 0 {
+			t.Errorf("%s has no command", name)
+		}
+		for _, problem := range p.stray {
+			t.Errorf("no test runs %s:%s", name, problem)
+		}
+	}
+}
+
+func TestCommandsOfTheFrontPages(t *testing.T) {
+	sweep.Costly(t, "builds programs")
+	for _, name := range frontPages {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			root, p := load(t, name)
+			var r *reader
+			for _, c := range p.commands {
+				if reason := leftOut(c.text); reason != "" {
+					t.Logf("%s:%d: %s: %s", name, c.line, c.text, reason)
+					continue
+				}
+				if r == nil {
+					r = newReader(t, root)
+				}
+				if err := r.follow(c); err != nil {
+					t.Fatalf("%s:%d: %s\n%v", name, c.line, c.text, err)
+				}
+			}
+		})
+	}
+}
+
+// leftOut says why this process does not run a command, or is "".
+func leftOut(command string) string {
+	etcd := strings.Contains(command, "examples/etcd")
+	realServers := etcd || strings.Contains(command, "demo") || strings.HasPrefix(command, "simrun ")
+	switch {
+	case strings.HasPrefix(command, "go test ./... "):
+		return ".ci/run runs it"
+	case realServers && native.Supported() != nil:
+		return native.Supported().Error()
+	case realServers && !strings.HasPrefix(runtime.Version(), "go1.26"):
+		return "the page shows the runs of servers that Go 1.26 has built"
+	case (etcd || strings.Contains(command, "--seeds 1-200")) && !sweep.Long():
+		return ".ci/nightly runs it"
+	}
+	return ""
+}
+
+// reader has a copy of the repository, and simrun in its PATH.
+type reader struct {
+	root string
+	env  []string
+}
+
+func newReader(t *testing.T, root string) *reader {
+	t.Helper()
+	r, bin := &reader{root: t.TempDir()}, t.TempDir()
+	if err := os.CopyFS(r.root, sources{os.DirFS(root)}); err != nil {
+		t.Fatal(err)
+	}
+	// With -trimpath, Go's cache serves every copy.
+	r.env = append(os.Environ(), "GOFLAGS=-trimpath -buildvcs=false", "GOWORK=off", "GOBIN="+bin,
+		"GIT_CEILING_DIRECTORIES="+filepath.Dir(r.root), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	if err := r.follow(command{text: "go install ./cmd/simrun"}); err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// follow runs a command. One without a stated result must succeed.
+func (r *reader) follow(c command) error {
+	shell := exec.Command("sh", "-c", c.text)
+	shell.Dir, shell.Env = filepath.Join(r.root, c.folder), r.env
+	output, err := shell.CombinedOutput()
+	if c.result == "" && err == nil {
+		return nil
+	}
+	return c.compare(string(output))
+}
+
+// sources is a repository without hidden files, and without what the commands of the manual leave in it.
+type sources struct{ fs.FS }
+
+func (s sources) ReadDir(name string) ([]fs.DirEntry, error) {
+	entries, err := fs.ReadDir(s.FS, name)
+	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool {
+		return e.Name()[0] == '.' || slices.Contains([]string{"simrun-out", "demo", "dist", "bin"}, e.Name())
+	}), err
+}
+
+// The README has a whole cluster.toml and the starter's client. The tutorial has another table for the server.
+func TestListingsOfTheFrontPages(t *testing.T) {
+	root, readme := load(t, "README.md")
+	_, tutorial := load(t, "docs/real-servers.md")
+	whole := readme.listings["toml"][0]
+	_, rest, _ := strings.Cut(whole, "[[client]]")
+	for _, text := range []string{whole, "version = 1\n" + tutorial.listings["toml"][0] + "[[client]]" + rest} {
+		file := filepath.Join(t.TempDir(), "cluster.toml")
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := cluster.Load(file); err != nil {
+			t.Errorf("%v, in:\n%s", err, text)
+		}
+	}
+	client, err := os.ReadFile(filepath.Join(root, "internal/servers/command/start/sim/client/main.go.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := (command{result: readme.listings["go"][0]}).compare(string(client)); err != nil {
+		t.Errorf("the client of the README is not that of the starter: %v", err)
+	}
+}
