@@ -48,6 +48,8 @@ type ListedRule struct {
 	Signature string `json:"signature"` // "ES/two-leaders-in-term"
 	Doc       string `json:"doc"`
 	Decision  string `json:"decision,omitempty"` // that the rule judges: "a server grants a vote"
+	// Conditions say when the rule applies and how it counts, if Doc does not say all.
+	Conditions string `json:"conditions,omitempty"`
 }
 
 // ListedCounter is a counter of reports.
@@ -99,7 +101,7 @@ func newList(a *app) *cobra.Command {
 	cmd.Flags().BoolVar(&disturbances, "disturbances", false, "the kinds of disturbances, as lines of a seed file")
 	cmd.Flags().BoolVar(&options, "options", false, "the options of --set and of seed files, with their defaults")
 	cmd.Flags().BoolVar(&counters, "counters", false, "the counters of reports and what they count")
-	cmd.Flags().BoolVar(&rules, "rules", false, "the rules that runs are judged by: what each promises, and what a violation means; ES, a rule or words of a decision after it select some")
+	cmd.Flags().BoolVar(&rules, "rules", false, "the rules that runs are judged by: what each promises, what a violation means, and its conditions; ES, a rule or words of a decision after it select some")
 	cmd.Flags().BoolVar(&exemptions, "exemptions", false, "the reasons for which judges leave something out; reports name those that runs used")
 	return cmd
 }
@@ -298,7 +300,7 @@ func (a *app) listRules(only string) error {
 		}
 	}
 	for _, r := range rules {
-		all = append(all, ListedRule{Property: r.Property.Name(), Rule: r.Name, Signature: r.Signature(), Doc: r.Doc, Decision: r.Decision()})
+		all = append(all, ListedRule{Property: r.Property.Name(), Rule: r.Name, Signature: r.Signature(), Doc: r.Doc, Decision: r.Decision(), Conditions: r.Conditions()})
 	}
 	return a.writeList("rules", len(all), all, func(w io.Writer) {
 		for i, r := range all {
@@ -312,6 +314,9 @@ func (a *app) listRules(only string) error {
 			wrap(w, "      ", "      ", r.Doc)
 			if r.Decision != "" {
 				wrap(w, "      ", "      ", "Judged when "+r.Decision+".")
+			}
+			if r.Conditions != "" {
+				wrap(w, "      ", "      ", r.Conditions)
 			}
 		}
 		wrap(w, "\n", "", "A rule without \"Judged when\" judges the effect of many decisions, such as the answers to clients.")
