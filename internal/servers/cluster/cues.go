@@ -40,11 +40,11 @@ type cueRow struct {
 
 func cueRows() []cueRow {
 	return []cueRow{
-		cueLog:       {"log", "%s logs a line like %q", 256},
-		cueMilestone: {"milestone", "%s reaches the milestone %q", 16},
-		cueStall:     {"stall", "a goroutine of %s begins to stand still in %s", 8192},
-		cueStallEnd:  {"stall-end", "a goroutine of %s is about to go on in %s", 2048},
-		cueRecovery:  {"recovery", "%s %s", 16},
+		cueLog:       {name: "log", odds: 256, words: "%s logs a line like %q"},
+		cueMilestone: {name: "milestone", odds: 16, words: "%s reaches the milestone %q"},
+		cueStall:     {name: "stall", odds: 8192, words: "a goroutine of %s begins to stand still in %s"},
+		cueStallEnd:  {name: "stall-end", odds: 2048, words: "a goroutine of %s is about to go on in %s"},
+		cueRecovery:  {name: "recovery", odds: 16, words: "%s %s"},
 	}
 }
 
@@ -61,21 +61,34 @@ type blow struct {
 	name, words string
 	purpose     sim.Purpose // of the timed fault that it becomes
 	n           int64       // of that fault
-	weights     [4]uint64   // by focus
+	weights     byFocus
 }
+
+// byFocus has a weight for each focus that draws blows.
+type byFocus [focusLeader + 1]uint64
 
 func blows() []blow {
 	return []blow{
-		{"kill", "is killed, and is back after %s", faults.PurposeCrashAt, 0, [...]uint64{4, 1, 4, 1}},
-		{"power", "loses power, and is back after %s", faults.PurposePowerAt, 0, [...]uint64{4, 1, 4, 2}},
-		{"term", "gets SIGTERM, and is back %s after its exit", purposeTermAt, 0, [...]uint64{2, 0, 1, 0}},
-		{"pause", "stands still for %s", faults.PurposePause, 0, [...]uint64{1, 0, 1, 1}},
-		{"isolate", "is cut off from the other servers for %s", faults.PurposeIsolate, 0, [...]uint64{2, 0, 2, 2}},
-		{"deafen", "gets nothing from the other servers for %s", faults.PurposeIsolate, 1, [...]uint64{1, 0, 1, 1}},
-		{"mute", "cannot reach the other servers for %s", faults.PurposeIsolate, 2, [...]uint64{1, 0, 1, 1}},
-		{"stall", "completes no sync for %s", faults.PurposeStall, 0, [...]uint64{1, 0, 1, 2}},
-		{"reset", "has its connections with the other servers reset%.0s", purposeReset, resetServers, [...]uint64{2, 0, 1, 0}},
-		{"freeze", "stands still for %s, and gets the packets of the other servers only after that", faults.PurposePause, frozen, [...]uint64{1, 0, 1, 4}},
+		{name: "kill", purpose: faults.PurposeCrashAt, weights: byFocus{noFocus: 4, focusPlaces: 1, focusLog: 4, focusLeader: 1},
+			words: "is killed, and is back after %s"},
+		{name: "power", purpose: faults.PurposePowerAt, weights: byFocus{noFocus: 4, focusPlaces: 1, focusLog: 4, focusLeader: 2},
+			words: "loses power, and is back after %s"},
+		{name: "term", purpose: purposeTermAt, weights: byFocus{noFocus: 2, focusLog: 1},
+			words: "gets SIGTERM, and is back %s after its exit"},
+		{name: "pause", purpose: faults.PurposePause, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 1},
+			words: "stands still for %s"},
+		{name: "isolate", purpose: faults.PurposeIsolate, weights: byFocus{noFocus: 2, focusLog: 2, focusLeader: 2},
+			words: "is cut off from the other servers for %s"},
+		{name: "deafen", purpose: faults.PurposeIsolate, n: 1, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 1},
+			words: "gets nothing from the other servers for %s"},
+		{name: "mute", purpose: faults.PurposeIsolate, n: 2, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 1},
+			words: "cannot reach the other servers for %s"},
+		{name: "stall", purpose: faults.PurposeStall, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 2},
+			words: "completes no sync for %s"},
+		{name: "reset", purpose: purposeReset, n: resetServers, weights: byFocus{noFocus: 2, focusLog: 1},
+			words: "has its connections with the other servers reset%.0s"},
+		{name: "freeze", purpose: faults.PurposePause, n: frozen, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 4},
+			words: "stands still for %s, and gets the packets of the other servers only after that"},
 	}
 }
 

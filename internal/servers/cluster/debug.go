@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
+	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 
@@ -68,6 +69,17 @@ func (s *Stop) compile(ctx context.Context, f *File) error {
 		}
 	}
 	return nil
+}
+
+// stoppedWorld is a world that tells the stop of its system when the first run has ended.
+type stoppedWorld struct{ *world }
+
+// Run implements scenarios.World.
+func (w stoppedWorld) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
+	if s := w.system.stop; s != nil {
+		defer s.over.Store(true)
+	}
+	return w.world.Run(v, c)
 }
 
 // startProcess starts the program of a life.

@@ -10,6 +10,7 @@ import (
 )
 
 type storm struct {
+	percent int64 // of the seeds have it
 	length  int64 // in windows of the file
 	density int64 // of the timed faults
 	breadth int64 // the percentage of the usual chance that a family has
@@ -27,18 +28,36 @@ const (
 	focusMajorities       // at the one server that two majorities share; see layRounds
 )
 
-// stormOf draws the storm of a seed. A cluster that is down all the time has nothing to lose, so most storms have few
-// families. A mistake that needs several changes of the leader needs a long or a dense one.
+// storms has each storm with its share of the seeds. A cluster that is down all the time has nothing to lose, so most
+// storms have few families. A mistake that needs several changes of the leader needs a long or a dense one.
+var storms = [...]storm{
+	{percent: 10, length: 1, density: 1, breadth: 30},
+	{percent: 5, length: 1, density: 1, breadth: 55},
+	{percent: 5, length: 1, density: 1, breadth: 100},
+	{percent: 5, length: 2, density: 1, breadth: 30},
+	{percent: 5, length: 2, density: 1, breadth: 55},
+	{percent: 5, length: 1, density: 2, breadth: 30},
+	{percent: 5, length: 2, density: 2, breadth: 30},
+	{percent: 10, length: 3, density: 1, breadth: 10, focus: focusPlaces},
+	{percent: 5, length: 2, density: 1, breadth: 10, focus: focusPlaces},
+	{percent: 5, length: 3, density: 1, breadth: 10, focus: focusLog},
+	{percent: 5, length: 2, density: 1, breadth: 10, focus: focusLog},
+	{percent: 15, length: 3, density: 1, breadth: 10, focus: focusLeader},
+	{percent: 10, length: 3, density: 1, breadth: 10, focus: focusMajorities},
+	{percent: 10, length: 2, density: 1, breadth: 10, focus: focusMajorities},
+}
+
+// stormOf draws the storm of a seed.
 func stormOf(seed uint64) storm {
-	all := [...]storm{
-		{1, 1, 30, noFocus}, {1, 1, 30, noFocus}, {1, 1, 55, noFocus}, {1, 1, 100, noFocus},
-		{2, 1, 30, noFocus}, {2, 1, 55, noFocus}, {1, 2, 30, noFocus}, {2, 2, 30, noFocus},
-		{3, 1, 10, focusPlaces}, {3, 1, 10, focusPlaces}, {2, 1, 10, focusPlaces},
-		{3, 1, 10, focusLog}, {2, 1, 10, focusLog},
-		{3, 1, 10, focusLeader}, {3, 1, 10, focusLeader}, {3, 1, 10, focusLeader},
-		{3, 1, 10, focusMajorities}, {3, 1, 10, focusMajorities}, {2, 1, 10, focusMajorities}, {2, 1, 10, focusMajorities},
+	const step = 5 // of the shares
+	draw := step * (drawer{seed: seed}).between("storm", 0, 100/step-1)
+	for _, s := range storms {
+		draw -= s.percent
+		if draw < 0 {
+			return s
+		}
 	}
-	return all[(drawer{seed: seed}).between("storm", 0, int64(len(all))-1)]
+	panic("the shares of the storms must add up to 100")
 }
 
 // faults returns by how much the storm multiplies the number of timed faults.

@@ -1,18 +1,3 @@
-// Package cluster runs real servers and their clients, as a cluster.toml describes them. It is the
-// protocol "native" of package scenarios. Every process is an unmodified Go program on its own simulated
-// Linux machine: the servers are n1, n2, ... at 10.0.0.1, ..., and the clients c1, ... at 10.0.1.1, ...
-//
-// A run has three phases:
-//
-//  1. The servers start in the order that the file gives, and the clients when all servers are ready.
-//  2. Random faults begin with the first answer to a client. In one of eight runs they begin at once,
-//     to test the start. A fault that a case lists strikes at its own time.
-//  3. When the fault window closes, all servers run again, and each client must get its answers.
-//
-// A server that ends by itself breaks a rule, unless an exemption says why it may (see exit.go). A
-// program that needs something that the simulator lacks is an error of the run, and never a violation.
-//
-// testdata/version1.toml shows every key of the file.
 package cluster
 
 import (
@@ -24,7 +9,6 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/faults"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
@@ -95,20 +79,29 @@ func (s *System) Scenarios() []scenarios.Scenario {
 // Name implements scenarios.Protocol.
 func (*System) Name() string { return "native" }
 
-// Take implements scenarios.Protocol.
+// Take implements scenarios.Protocol. It names each option that runs use, so they refuse a new option of another system.
 func (*System) Take(o *scenarios.Options) {
-	w, f, r, n := &o.Workload, &o.Faults, &o.Run, &o.Network
-	o.Cluster.Nodes = 0
-	w.Application, w.Clients, w.Keys, w.Pause, w.AttemptTimeout, w.OperationTimeout = "", 0, 0, 0, 0, 0
-	o.Network = scenarios.Network{QueuePolicy: n.QueuePolicy, LostKinds: n.LostKinds, DoubledKinds: n.DoubledKinds, LateKinds: n.LateKinds, Corrupt: n.Corrupt}
-	o.Disk = scenarios.Disk{}
-	*f = faults.Knobs{
-		Members: f.Members, AimMembers: f.AimMembers, Transfer: f.Transfer, AimTransfer: f.AimTransfer, Snapshot: f.Snapshot, AimSnapshot: f.AimSnapshot,
-		Wipe: f.Wipe, Outage: f.Outage, SnapshotNoSpace: f.SnapshotNoSpace, Slow: f.Slow, Pair: f.Pair, AskLeaders: f.AskLeaders,
-		SplitAtChange: f.SplitAtChange, Rotation: f.Rotation, Comeback: f.Comeback, AtSnapshot: f.AtSnapshot, Drill: f.Drill,
-		ShortTimeouts: f.ShortTimeouts, Winner: f.Winner, Reader: f.Reader,
+	w, n, d, f, r := &o.Workload, &o.Network, &o.Disk, &o.Faults, &o.Run
+	zero(&o.Cluster.Nodes, &w.Clients, &w.Keys, &n.Hold, &n.Queue, &d.SectorSize, &r.LivenessTimeouts)
+	zero(&w.Application, &n.RoundTrips)
+	zero(&n.FIFO, &d.LyingSync)
+	zero(&n.Bandwidth, &d.FullBytes, &f.ClockDrift, &f.RateMax)
+	zero(&n.LateShape)
+	zero(&f.Damageable)
+	zero(&n.Lost, &n.Doubled, &n.Late, &d.Torn, &d.Slow, &d.Fails, &d.Full, &f.Crash, &f.Power, &f.OnDeadline, &f.Meet)
+	zero(&w.Pause, &w.AttemptTimeout, &w.OperationTimeout, &n.Delay, &n.Spread, &n.DoubledDelay, &n.LateMean, &r.Window)
+	zero(&d.SyncLatency, &d.SlowMin, &d.SlowMax, &d.SyncPerByte, &d.FullMin, &d.FullMax)
+	zero(&f.Timeout, &f.Window, &f.MeetAt, &f.CutMin, &f.CutMax, &f.DownMin, &f.DownMax)
+	zero(&f.PauseMin, &f.PauseMax, &f.StallMin, &f.StallMax, &f.StepMin, &f.StepMax)
+	zero(&f.Isolate, &f.AimIsolate, &f.Split, &f.Cut, &f.Partition, &f.Hold, &f.ClockStep, &f.ClockRate, &f.Suspend, &f.Pause, &f.AimPause)
+	zero(&f.CrashAt, &f.AimCrash, &f.CrashLoop, &f.PowerAt, &f.AimPower, &f.Blackout, &f.Stall, &f.AimStall, &f.Damage, &f.ReadErrors)
+	r.MaxSteps, r.MaxInstantSteps, r.SearchSteps = 0, 0, 0
+}
+
+func zero[T any](options ...*T) {
+	for _, option := range options {
+		*option = *new(T)
 	}
-	r.Window, r.LivenessTimeouts, r.MaxSteps, r.MaxInstantSteps, r.SearchSteps = 0, 0, 0, 0, 0
 }
 
 // NewVocabulary implements scenarios.Protocol.
@@ -128,7 +121,7 @@ func (s *System) Counters() []runs.OwnCount {
 
 // NewWorld implements scenarios.Protocol.
 func (s *System) NewWorld() scenarios.World {
-	return imageWorld{&world{system: s, file: s.file, model: s.file.disk, worker: native.NewWorker()}}
+	return stoppedWorld{&world{system: s, file: s.file, model: s.file.disk, worker: native.NewWorker()}}
 }
 
 // findingsOfARule is high, because all panics of a server break one rule, and all promises of a client's judge another.

@@ -67,8 +67,11 @@ func (s *source) Extend(root *cobra.Command) {
 	s.flags.add(root)
 	root.AddCommand(newTest(s.wasm))
 	for _, cmd := range root.Commands() {
-		if cmd.Name() == "init" {
+		switch cmd.Name() {
+		case "init":
 			addInitCluster(cmd)
+		case "list":
+			addListCalls(cmd)
 		}
 	}
 }

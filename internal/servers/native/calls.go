@@ -51,157 +51,147 @@ func kindOf(letter byte) byte {
 	return letter // abi.SimNumber, ...
 }
 
-// calls has the system calls by their numbers, each with a letter for each argument. Arguments without a letter
-// are 0, and at most two send bytes. A call that is not here ends the process with an *UnsupportedError.
-// The guest itself answers those for memory, signal handlers, getpid and getrandom.
-var calls = [abi.SimCalls]struct {
+// callRow says how to make a call. kinds has a letter for each argument. Arguments without a letter are 0, and at
+// most two send bytes.
+type callRow struct {
 	kinds string
 	serve handler
-}{
+}
+
+// calls has all calls by their numbers. A call that is not here ends the process with an *UnsupportedError.
+var calls = [abi.SimCalls]callRow{
 	abi.SimBoot:     {kinds: "n"},
 	abi.SimFiltered: {kinds: "n"},
 	abi.SimWait:     {"n", (*Process).wait},
 	abi.SimPlace:    {"fnn", (*Process).atPlace},
 	abi.SimNoMemory: {"", (*Process).noMemory},
 	abi.SimKilled:   {"n", func(p *Process, c *call) int64 { return p.end(Exit{Signal: Signal(c.int(0))}) }},
-
-	// Descriptors.
-	0:        {"nnn", onOpen((*Process).read)},
-	sysWrite: {"nbn", onOpen((*Process).write)},
-	3:        {"n", onOpen((*Process).close)},
-	5:        {"nn", onOpen(func(p *Process, c *call, o *open) int64 { return p.putStat(c.Args[1], o.Stat()) })},
-	8:        {"nnn", onOpen((*Process).seek)},
-	16:       {"nnn", onOpen((*Process).ioctl)},
-	17:       {"nnnn", onOpen((*Process).readAt)},
-	18:       {"nbnn", onOpen((*Process).writeAt)},
-	sysReadv: {"nnn", onOpen((*Process).readVector)},
-	20:       {"nvn", onOpen((*Process).write)},
-	22:       {"n", (*Process).pipe},
-	32:       {"n", onOpen(func(p *Process, _ *call, o *open) int64 { return p.install(o, 0, 0) })},
-	33:       {"nn", onOpen((*Process).duplicateTo)},
-	72:       {"nnn", onOpen((*Process).fcntl)},
-	213:      {"", (*Process).epollCreate},
-	232:      {"nnnn", onOpen((*Process).epollWait)},
-	233:      {"nnne", (*Process).epollControl},
-	281:      {"nnnn", onOpen((*Process).epollWait)},
-	290:      {"nn", (*Process).eventfd},
-	291:      {"n", (*Process).epollCreate},
-	sysDup3:  {"nnn", onOpen((*Process).duplicateTo)},
-	293:      {"nn", (*Process).pipe},
-	295:      {"nnnn", onOpen((*Process).readVector)},
-	296:      {"nvnn", onOpen((*Process).writeAt)},
-
-	// Open files.
-	9:            {"nnnnnn", (*Process).mapFile},
-	11:           {"nn", (*Process).unmapFiles},
-	26:           {"nnn", (*Process).syncMapping},
-	73:           {"nn", onFile(linux.EINVAL, (*Process).flock)},
-	74:           {"n", onFile(linux.EINVAL, (*Process).sync)},
-	sysFdatasync: {"n", onFile(linux.EINVAL, (*Process).sync)},
-	77:           {"nn", onFile(linux.EINVAL, func(_ *Process, c *call, f *files.File) int64 { return failure(f.Truncate(c.Args[1])) })},
-	81:           {"n", onFile(linux.ENOTDIR, func(p *Process, c *call, f *files.File) int64 { return p.changeDirectory(c, place{f, "."}) })},
-	91:           {"nn", onFile(0, func(_ *Process, c *call, f *files.File) int64 { return failure(f.Chmod(uint32(c.Args[1]))) })},
-	93:           {"n", onOpen(func(*Process, *call, *open) int64 { return 0 })}, // fchown
-	138:          {"nn", onOpen(func(p *Process, c *call, _ *open) int64 { return p.statfs(c) })},
-	162:          {"", (*Process).syncAll},
-	217:          {"nnn", onFile(linux.ENOTDIR, (*Process).readDirectory)},
-	285: {"nnnn", onFile(linux.ESPIPE, func(_ *Process, c *call, f *files.File) int64 {
-		return failure(f.Allocate(c.int(1), c.Args[2], c.Args[3]))
-	})},
-	306: {"n", (*Process).syncAll},
-
-	// Paths.
-	76:        {"sn", onPath((*Process).truncate)},
-	79:        {"nn", (*Process).workingDirectory},
-	80:        {"s", onPath((*Process).changeDirectory)},
-	95:        {"n", func(p *Process, c *call) int64 { return int64(p.config.Files.Umask(uint32(c.Args[0]))) }},
-	137:       {"sn", onPath((*Process).statfsAt)},
-	257:       {"nsnn", onPathAt((*Process).openAt)},
-	258:       {"nsn", onPathAt((*Process).mkdir)},
-	260:       {"nsnnn", onPathAt((*Process).changeOwner)},
-	262:       {"nsnn", (*Process).statAt},
-	263:       {"nsn", onPathAt((*Process).unlink)},
-	264:       {"nsns", onPathAt((*Process).renameOrLink)},
-	sysLinkat: {"nsnsn", onPathAt((*Process).renameOrLink)},
-	266:       {"sns", (*Process).symlink},
-	267:       {"nsnn", onPathAt((*Process).readlink)},
-	268:       {"nsn", onPathAt((*Process).chmod)},
-	269:       {"ns", onPathAt((*Process).exists)}, // faccessat
-	280:       {"nsTn", (*Process).setTimes},
-	316:       {"nsnsn", onPathAt((*Process).renameOrLink)},
-	439:       {"ns", onPathAt((*Process).exists)}, // faccessat2
-	452:       {"nsnn", onPathAt((*Process).chmod)},
-
-	// Sockets.
-	41:             {"nnn", (*Process).socket},
-	42:             {"nbn", onSocket((*Process).connect)},
-	43:             {"nni", onSocket((*Process).accept)},
-	sysSendto:      {"nbnnbn", onSocket((*Process).sendTo)},
-	sysRecvfrom:    {"nnnnni", onSocket((*Process).receiveFrom)},
-	46:             {"nmn", onSocket((*Process).sendMessage)},
-	47:             {"nmn", onSocket((*Process).receiveMessage)},
-	48:             {"nn", onSocket(func(_ *Process, c *call, o *open) int64 { return failure(o.socket.Shutdown(c.int(1))) })},
-	sysBind:        {"nbn", onSocket((*Process).bind)},
-	50:             {"nn", onSocket(func(_ *Process, c *call, o *open) int64 { return failure(o.socket.Listen(c.int(1))) })},
-	sysGetsockname: {"nni", onSocket((*Process).localAddress)},
-	52:             {"nni", onSocket((*Process).peerAddress)},
-	53:             {"nnnn", (*Process).socketPair},
-	54: {"nnnbn", onSocket(func(_ *Process, c *call, o *open) int64 {
-		return failure(o.socket.SetOption(c.int(1), c.int(2), c.in[0]))
-	})},
-	55:  {"nnnni", onSocket((*Process).option)},
-	288: {"nnin", onSocket((*Process).accept)},
-
-	// Time, the process and the machine.
-	35: {"t", func(p *Process, c *call) int64 { return p.sleep(c, c.in[0]) }},
-	56: {"", (*Process).exec}, // clone
-	57: {"", (*Process).exec}, // fork
-	58: {"", (*Process).exec}, // vfork
-	59: {"s", (*Process).exec},
-	62: {"nn", (*Process).kill},
-	63: {"n", (*Process).uname},
-	96: {"n", func(p *Process, c *call) int64 {
-		return p.putWords(c.Args[0], (p.now+p.wall)/1e9, (p.now+p.wall)%1e9/1e3)
-	}},
-	97: {"nn", func(p *Process, c *call) int64 { return p.limit(c.int(0), c.Args[1]) }},
-	98: {"nn", func(p *Process, c *call) int64 { return p.putWords(c.Args[1], make([]int64, 18)...) }}, // getrusage
-	99: {"n", func(p *Process, c *call) int64 {
-		return p.putWords(c.Args[0], p.now/1e9, 0, 0, 0, totalMemory, totalMemory/2, 0, 0, 0, 0, 1, 0, 0, 1)
-	}}, // sysinfo
-	201:          {"n", func(p *Process, c *call) int64 { return p.putWords(c.Args[0], (p.now+p.wall)/1e9) + (p.now+p.wall)/1e9 }}, // time
-	204:          {"nnn", func(p *Process, c *call) int64 { return p.putWords(c.Args[2], 1) + 8 }},                                 // sched_getaffinity
-	228:          {"nn", (*Process).clock},
-	229:          {"nn", func(p *Process, c *call) int64 { return p.putWords(c.Args[1], 0, 1) }}, // clock_getres
-	230:          {"nnt", (*Process).clockSleep},
-	sysExitGroup: {"n", func(p *Process, c *call) int64 { return p.end(Exit{Code: c.int(0) & 255}) }},
-	234:          {"nnn", (*Process).killThread},
-	302:          {"nnnn", func(p *Process, c *call) int64 { return p.limit(c.int(1), c.Args[3]) }},
-	435:          {"", (*Process).exec}, // clone3
 }
 
-// init adds the calls that always have the same result.
+// systemCalls has the calls of Linux that have an effect or an answer. Those with a fixed result are in supportRows.
+var systemCalls = map[string]callRow{
+	// Descriptors.
+	"read":          {"nnn", onOpen((*Process).read)},
+	"write":         {"nbn", onOpen((*Process).write)},
+	"close":         {"n", onOpen((*Process).close)},
+	"fstat":         {"nn", onOpen(func(p *Process, c *call, o *open) int64 { return p.putStat(c.Args[1], o.Stat()) })},
+	"lseek":         {"nnn", onOpen((*Process).seek)},
+	"ioctl":         {"nnn", onOpen((*Process).ioctl)},
+	"pread64":       {"nnnn", onOpen((*Process).readAt)},
+	"pwrite64":      {"nbnn", onOpen((*Process).writeAt)},
+	"readv":         {"nnn", onOpen((*Process).readVector)},
+	"writev":        {"nvn", onOpen((*Process).write)},
+	"pipe":          {"n", (*Process).pipe},
+	"dup":           {"n", onOpen(func(p *Process, _ *call, o *open) int64 { return p.install(o, 0, 0) })},
+	"dup2":          {"nn", onOpen((*Process).duplicateTo)},
+	"fcntl":         {"nnn", onOpen((*Process).fcntl)},
+	"epoll_create":  {"", (*Process).epollCreate},
+	"epoll_wait":    {"nnnn", onOpen((*Process).epollWait)},
+	"epoll_ctl":     {"nnne", (*Process).epollControl},
+	"epoll_pwait":   {"nnnn", onOpen((*Process).epollWait)},
+	"eventfd2":      {"nn", (*Process).eventfd},
+	"epoll_create1": {"n", (*Process).epollCreate},
+	"dup3":          {"nnn", onOpen((*Process).duplicateTo)},
+	"pipe2":         {"nn", (*Process).pipe},
+	"preadv":        {"nnnn", onOpen((*Process).readVector)},
+	"pwritev":       {"nvnn", onOpen((*Process).writeAt)},
+
+	// Open files.
+	"mmap":       {"nnnnnn", (*Process).mapFile},
+	"munmap":     {"nn", (*Process).unmapFiles},
+	"msync":      {"nnn", (*Process).syncMapping},
+	"flock":      {"nn", onFile(linux.EINVAL, (*Process).flock)},
+	"fsync":      {"n", onFile(linux.EINVAL, (*Process).sync)},
+	"fdatasync":  {"n", onFile(linux.EINVAL, (*Process).sync)},
+	"ftruncate":  {"nn", onFile(linux.EINVAL, func(_ *Process, c *call, f *files.File) int64 { return failure(f.Truncate(c.Args[1])) })},
+	"fchdir":     {"n", onFile(linux.ENOTDIR, func(p *Process, c *call, f *files.File) int64 { return p.changeDirectory(c, place{f, "."}) })},
+	"fchmod":     {"nn", onFile(0, func(_ *Process, c *call, f *files.File) int64 { return failure(f.Chmod(uint32(c.Args[1]))) })},
+	"fchown":     {"n", onOpen(func(*Process, *call, *open) int64 { return 0 })},
+	"fstatfs":    {"nn", onOpen(func(p *Process, c *call, _ *open) int64 { return p.statfs(c) })},
+	"sync":       {"", (*Process).syncAll},
+	"getdents64": {"nnn", onFile(linux.ENOTDIR, (*Process).readDirectory)},
+	"fallocate": {"nnnn", onFile(linux.ESPIPE, func(_ *Process, c *call, f *files.File) int64 {
+		return failure(f.Allocate(c.int(1), c.Args[2], c.Args[3]))
+	})},
+	"syncfs": {"n", (*Process).syncAll},
+
+	// Paths.
+	"truncate":   {"sn", onPath((*Process).truncate)},
+	"getcwd":     {"nn", (*Process).workingDirectory},
+	"chdir":      {"s", onPath((*Process).changeDirectory)},
+	"umask":      {"n", func(p *Process, c *call) int64 { return int64(p.config.Files.Umask(uint32(c.Args[0]))) }},
+	"statfs":     {"sn", onPath((*Process).statfsAt)},
+	"openat":     {"nsnn", onPathAt((*Process).openAt)},
+	"mkdirat":    {"nsn", onPathAt((*Process).mkdir)},
+	"fchownat":   {"nsnnn", onPathAt((*Process).changeOwner)},
+	"newfstatat": {"nsnn", (*Process).statAt},
+	"unlinkat":   {"nsn", onPathAt((*Process).unlink)},
+	"renameat":   {"nsns", onPathAt((*Process).renameOrLink)},
+	"linkat":     {"nsnsn", onPathAt((*Process).renameOrLink)},
+	"symlinkat":  {"sns", (*Process).symlink},
+	"readlinkat": {"nsnn", onPathAt((*Process).readlink)},
+	"fchmodat":   {"nsn", onPathAt((*Process).chmod)},
+	"faccessat":  {"ns", onPathAt((*Process).exists)},
+	"utimensat":  {"nsTn", (*Process).setTimes},
+	"renameat2":  {"nsnsn", onPathAt((*Process).renameOrLink)},
+	"faccessat2": {"ns", onPathAt((*Process).exists)},
+	"fchmodat2":  {"nsnn", onPathAt((*Process).chmod)},
+
+	// Sockets.
+	"socket":      {"nnn", (*Process).socket},
+	"connect":     {"nbn", onSocket((*Process).connect)},
+	"accept":      {"nni", onSocket((*Process).accept)},
+	"sendto":      {"nbnnbn", onSocket((*Process).sendTo)},
+	"recvfrom":    {"nnnnni", onSocket((*Process).receiveFrom)},
+	"sendmsg":     {"nmn", onSocket((*Process).sendMessage)},
+	"recvmsg":     {"nmn", onSocket((*Process).receiveMessage)},
+	"shutdown":    {"nn", onSocket(func(_ *Process, c *call, o *open) int64 { return failure(o.socket.Shutdown(c.int(1))) })},
+	"bind":        {"nbn", onSocket((*Process).bind)},
+	"listen":      {"nn", onSocket(func(_ *Process, c *call, o *open) int64 { return failure(o.socket.Listen(c.int(1))) })},
+	"getsockname": {"nni", onSocket((*Process).localAddress)},
+	"getpeername": {"nni", onSocket((*Process).peerAddress)},
+	"socketpair":  {"nnnn", (*Process).socketPair},
+	"setsockopt": {"nnnbn", onSocket(func(_ *Process, c *call, o *open) int64 {
+		return failure(o.socket.SetOption(c.int(1), c.int(2), c.in[0]))
+	})},
+	"getsockopt": {"nnnni", onSocket((*Process).option)},
+	"accept4":    {"nnin", onSocket((*Process).accept)},
+
+	// Time, the process and the machine.
+	"nanosleep": {"t", func(p *Process, c *call) int64 { return p.sleep(c, c.in[0]) }},
+	"clone":     {"", (*Process).exec},
+	"fork":      {"", (*Process).exec},
+	"vfork":     {"", (*Process).exec},
+	"execve":    {"s", (*Process).exec},
+	"kill":      {"nn", (*Process).kill},
+	"uname":     {"n", (*Process).uname},
+	"gettimeofday": {"n", func(p *Process, c *call) int64 {
+		return p.putWords(c.Args[0], (p.now+p.wall)/1e9, (p.now+p.wall)%1e9/1e3)
+	}},
+	"getrlimit": {"nn", func(p *Process, c *call) int64 { return p.limit(c.int(0), c.Args[1]) }},
+	"getrusage": {"nn", func(p *Process, c *call) int64 { return p.putWords(c.Args[1], make([]int64, 18)...) }},
+	"sysinfo": {"n", func(p *Process, c *call) int64 {
+		return p.putWords(c.Args[0], p.now/1e9, 0, 0, 0, totalMemory, totalMemory/2, 0, 0, 0, 0, 1, 0, 0, 1)
+	}},
+	"time":              {"n", func(p *Process, c *call) int64 { return p.putWords(c.Args[0], (p.now+p.wall)/1e9) + (p.now+p.wall)/1e9 }},
+	"sched_getaffinity": {"nnn", func(p *Process, c *call) int64 { return p.putWords(c.Args[2], 1) + 8 }},
+	"clock_gettime":     {"nn", (*Process).clock},
+	"clock_getres":      {"nn", func(p *Process, c *call) int64 { return p.putWords(c.Args[1], 0, 1) }},
+	"clock_nanosleep":   {"nnt", (*Process).clockSleep},
+	"exit_group":        {"n", func(p *Process, c *call) int64 { return p.end(Exit{Code: c.int(0) & 255}) }},
+	"tgkill":            {"nnn", (*Process).killThread},
+	"prlimit64":         {"nnnn", func(p *Process, c *call) int64 { return p.limit(c.int(1), c.Args[3]) }},
+	"clone3":            {"", (*Process).exec},
+}
+
 func init() {
-	for _, same := range []struct {
-		result int64
-		names  string
-	}{
-		// Advice, and settings without an effect here. sync_file_range makes nothing durable.
-		{0, `getuid geteuid getgid getegid getgroups fadvise64 readahead sync_file_range mlock munlock mlockall munlockall
-			setrlimit setpriority sched_setaffinity setitimer`},
-		{1, "getppid"},
-		{20, "getpriority"},
-		{pid, "getpgid getpgrp getsid"},
-		// Go and common libraries try these, and go on without them.
-		{failure(linux.ENOSYS), `sendfile copy_file_range statx openat2 pidfd_open pidfd_send_signal inotify_init
-			inotify_init1 io_uring_setup timer_create membarrier memfd_create mincore close_range`},
-		{failure(linux.EINVAL), "prctl splice"},
-		{failure(linux.ECHILD), "wait4 waitid"},
-		{failure(linux.EOPNOTSUPP), `setxattr lsetxattr fsetxattr getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr
-			removexattr lremovexattr fremovexattr`},
-	} {
-		for name := range strings.FieldsSeq(same.names) {
-			calls[slices.Index(names, name)].serve = func(*Process, *call) int64 { return same.result }
+	for _, row := range supportRows {
+		for name := range strings.FieldsSeq(row.names) {
+			calls[slices.Index(names, name)].serve = func(*Process, *call) int64 { return row.result }
 		}
+	}
+	for name, row := range systemCalls {
+		calls[slices.Index(names, name)] = row
 	}
 }
 

@@ -91,7 +91,6 @@ func (p *Process) closeDescriptor(fd int) {
 	}
 	if p.descriptors[fd] = (descriptor{}); fd < abi.SimHints && p.guest.header != nil {
 		p.guest.header.Hints[fd] = abi.SimHint{}
-		p.guest.player.noteHint(fd)
 	}
 	o.numbers = slices.DeleteFunc(o.numbers, func(n int) bool { return n == fd })
 	if o.file != nil {

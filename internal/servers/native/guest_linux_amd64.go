@@ -27,9 +27,8 @@ func Supported() error {
 // guest is the real process of a Process.
 type guest struct {
 	header   *abi.SimHeader
-	mapped   []byte  // the header
-	memory   int     // a sparse file in memory: the header, and then the mirrors of mapped files
-	player   *player // if not nil, this guest has no process, and the player answers in its place
+	mapped   []byte // the header
+	memory   int    // a sparse file in memory: the header, and then the mirrors of mapped files
 	pid      int
 	coverage *coverage.Program // gets the counters of the process at its end; may be nil
 	cpu      int               // to which it is pinned, plus 1
@@ -58,7 +57,7 @@ func newGuest() (*guest, error) {
 // start starts the process, which has the turn.
 //
 // Linux sends the signal of Pdeathsig when the parent thread ends. So each guest has a thread of its own, which
-// lasts until end. It is also the parent of all copies of the guest.
+// lasts until end.
 func (g *guest) start(path string) error {
 	started, dead, ended := make(chan error), make(chan struct{}), make(chan struct{})
 	g.dead, g.ended = dead, ended

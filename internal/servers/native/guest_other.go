@@ -17,7 +17,6 @@ func Supported() error { return &UnsupportedError{Platform, runtime.GOOS + "/" +
 type guest struct {
 	header   *abi.SimHeader
 	mapped   []byte
-	player   *player
 	pid      int
 	coverage *coverage.Program // gets the counters of the process at its end; may be nil
 }
@@ -32,11 +31,6 @@ func (*guest) writeAt([]byte, int64) error { return Supported() }
 func (*guest) readAt([]byte, int64) error  { return Supported() }
 func (*guest) erase(int64, int64) error    { return Supported() }
 func (*guest) kill() string                { return "" }
-
-func (*guest) fork(int32, time.Duration) (int, error) { return 0, Supported() }
-func (*guest) resume(int, int32, time.Duration) error { return Supported() }
-func (*guest) discard(int, int32)                     {}
-func ownMemory(int) int64                             { return 0 }
 
 type pin struct{}
 

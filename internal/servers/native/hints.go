@@ -36,7 +36,6 @@ func (p *Process) publish() {
 		for _, fd := range o.numbers {
 			if fd < abi.SimHints {
 				h.Hints[fd] = p.hint(o, fd)
-				p.guest.player.noteHint(fd)
 			}
 		}
 	}

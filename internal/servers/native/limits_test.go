@@ -50,7 +50,7 @@ func TestGuestReachesNothingReal(t *testing.T) {
 
 func TestNoStartWithoutTheFilter(t *testing.T) {
 	w := newWorld(t, 1)
-	_, err := w.worker.start(w.binary, w.n1.config, func(uint64, bool) []uint64 { return nil })
+	_, err := w.worker.start(w.binary, w.n1.config, func(uint64) []uint64 { return nil })
 	wantUnsupported(t, err, Filter, "invalid argument")
 	if len(w.worker.guests) > 0 {
 		t.Error("a guest is left")
@@ -131,25 +131,15 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// The test starts itself as a host with a guest that waits, an origin, an image, a copy of that, and a guest that
-// spins. It kills that host.
+// The test starts itself as a host with a guest that waits, and one that spins. It kills that host.
 func TestNoGuestOutlivesItsHost(t *testing.T) {
 	const variable = "RAFTSIM_TEST_GUEST"
 	if path := os.Getenv(variable); path != "" {
 		buildGuest = func() (*Binary, error) { return &Binary{Path: path}, nil }
 		w := newWorld(t, 1)
 		w.n2.config.Patience = time.Hour
-		worker, v := imageWorker(t), variant{args: "ledger", seed: 1, at: time.Second / 2}
-		worker.FromImages(func() { v.play(t, worker) })
-		worker.FromImages(func() {
-			other := newWorld(t, 1)
-			other.worker, other.n1.config.AtPlace = worker, stallFirst(3)
-			tape := other.n1.start("ledger").process.guest.player.tape
-			other.pass(v.at + time.Second/4)
-			fmt.Println(tape.origin.pid, worker.shelf.images.Front().Value.(*image).pid, tape.guest.pid)
-			fmt.Println(w.n1.start("sleep").process.guest.pid, w.n2.start("spin").process.guest.pid)
-			w.pass(time.Second)
-		})
+		fmt.Println(w.n1.start("sleep").process.guest.pid, w.n2.start("spin").process.guest.pid)
+		w.pass(time.Second)
 		t.Fatal("the guest does not spin")
 	}
 	host := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
@@ -159,7 +149,7 @@ func TestNoGuestOutlivesItsHost(t *testing.T) {
 	check(t, host.Start())
 	defer host.Wait()
 	defer host.Process.Kill()
-	var pids [5]int
+	var pids [2]int
 	for i := range pids {
 		_, err = fmt.Fscan(out, &pids[i])
 		check(t, err)

@@ -24,30 +24,16 @@ type mirror struct {
 
 func (m *mirror) Resize(size int64) {
 	if size < m.size && m.p.alive() {
-		m.p.check(m.p.mirrorMemory().erase(m.base+size, m.size-size))
+		m.p.check(m.p.guest.erase(m.base+size, m.size-size))
 	}
 	m.size = size
 }
 
 func (m *mirror) Write(b []byte, off int64) {
-	// A guest puts a predicted write into the mirror itself. A tape must still have it.
-	if p := m.p; p.alive() && (!p.serving || p.call.Predicted == 0 || p.guest.player != nil) {
-		p.check(p.mirrorMemory().writeAt(b, m.base+off))
+	// A guest puts a predicted write into the mirror itself.
+	if p := m.p; p.alive() && (!p.serving || p.call.Predicted == 0) {
+		p.check(p.guest.writeAt(b, m.base+off))
 	}
-}
-
-// mirrorMemory is the part of the shared memory that has the mirrors.
-type mirrorMemory interface {
-	writeAt(p []byte, off int64) error
-	readAt(p []byte, off int64) error
-	erase(off, length int64) error
-}
-
-func (p *Process) mirrorMemory() mirrorMemory {
-	if p.guest.player != nil {
-		return p.guest.player
-	}
-	return p.guest
 }
 
 // check ends the process if the real machine has refused something.
@@ -79,9 +65,6 @@ func (p *Process) mapFile(c *call) int64 {
 		return failure(linux.EINVAL)
 	case m.offset > mirrorSize-m.size:
 		return failure(linux.ENOMEM)
-	}
-	if c.Args[2]&write != 0 && p.guest.player != nil { // neither a tape nor an image has the stores of a guest
-		p.check(p.guest.player.leave())
 	}
 	var errno linux.Errno
 	if m.handle, errno = o.file.Map(nil, m.writable); errno != 0 {
@@ -174,7 +157,7 @@ func (p *Process) storeMapping(m *mapping) linux.Errno {
 	b := make([]byte, min(piece, max(end-m.offset, 0)))
 	for at := m.offset; at < end && p.state == state; at += piece {
 		b = b[:min(piece, end-at)]
-		if err := p.mirrorMemory().readAt(b, m.mirror.base+at); err != nil {
+		if err := p.guest.readAt(b, m.mirror.base+at); err != nil {
 			p.check(err)
 			return linux.EIO
 		}

@@ -11,9 +11,7 @@
 // The same binary and Config give the same calls, if the machine gives the same answers. Packages with assembly
 // that reads CPUID, RDTSC or RDRAND see the real processor.
 //
-// A worker can serve a process from the tape of an earlier run, and go on from a forked image: see tape.go.
-//
-// The table in calls.go lists the system calls. The host sees stores in a writable mapping only before a read or a
+// [Calls] lists the system calls. The host sees stores in a writable mapping only before a read or a
 // sync of the file, and when the mapping or the process ends. A mapping has zeros after the end of its file, where
 // Linux sends SIGBUS.
 package native

@@ -106,7 +106,6 @@ func (p *Process) Run() bool {
 	case waiting:
 		p.collect()
 		n := copy(h.Events[:], p.events)
-		p.guest.player.noteEvents(n)
 		p.events = slices.Delete(p.events, 0, n)
 		h.Result, p.state = int64(n), held
 	case blocked:
@@ -141,18 +140,12 @@ func (p *Process) Run() bool {
 }
 
 func (p *Process) switchToGuest() Limit {
-	if player := p.guest.player; player != nil {
-		return player.exchange(p.config.Patience)
-	}
 	return p.worker.switchTo(p.guest, p.config.Patience)
 }
 
 // interrupt makes a guest that has kept the turn print its stacks, and waits for its first call.
 func (p *Process) interrupt() Limit {
 	p.config.Patience = max(p.config.Patience, time.Second) // the stacks take their own time
-	if player := p.guest.player; player != nil {
-		return player.interrupt(p.config.Patience)
-	}
 	p.guest.interrupt()
 	return p.guest.await(p.config.Patience)
 }
@@ -365,13 +358,11 @@ func (p *Process) Stacks() string {
 	h := p.guest.header
 	hint := h.Hints[2]
 	h.Events[0], h.Result, h.Queued = abi.SimEvent{Kind: abi.SimStacks}, 1, 0
-	p.guest.player.noteEvents(1)
 	if p.switchToGuest() != 0 {
 		return ""
 	}
 	text := p.listen()
 	h.Hints[2] = hint
-	p.guest.player.noteHint(2)
 	return text
 }
 

@@ -40,13 +40,12 @@ type Worker struct{ *crew }
 type crew struct {
 	guests []*guest
 	pin    pin
-	shelf  shelf
 }
 
 // NewWorker returns a worker without guests.
 func NewWorker() *Worker {
-	w := &Worker{&crew{shelf: shelf{room: usualRoom()}}}
-	runtime.AddCleanup(w, (*crew).forget, w.crew)
+	w := &Worker{new(crew)}
+	runtime.AddCleanup(w, (*crew).close, w.crew)
 	return w
 }
 
@@ -64,9 +63,7 @@ func (c *crew) dismiss(g *guest) (how string) {
 	if i := slices.Index(c.guests, g); i >= 0 {
 		c.guests = slices.Delete(c.guests, i, i+1)
 		g.coverage.Collect(g.pid)
-		if how = g.end(); g.player != nil {
-			how = g.player.end()
-		}
+		how = g.end()
 	}
 	if len(c.guests) == 0 {
 		c.pin.release()
@@ -96,12 +93,9 @@ func (w *Worker) start(b *Binary, c Config, filter filterFunc) (*Process, error)
 	w.guests = append(w.guests, g)
 	p := &Process{config: c, worker: w, guest: g, binary: b, state: held}
 	p.random.Seed(c.Seed, 0x6e6174697665)
-	if err = p.describe(); err == nil && w.shelf.open && c.Debug == nil {
-		err = w.play(g, b, c.Patience)
-	}
-	if err == nil && g.player == nil {
+	if err = p.describe(); err == nil {
 		g.coverage = b.Coverage
-		err = w.boot(g, b, c.Patience, filter, false)
+		err = w.boot(g, b, c.Patience, filter)
 	}
 	if err == nil {
 		err = p.openFirst()
@@ -141,7 +135,7 @@ func (p *Process) describe() error {
 }
 
 // boot starts the real process, and returns when the filter is in force.
-func (c *crew) boot(g *guest, b *Binary, patience time.Duration, filter filterFunc, forks bool) error {
+func (c *crew) boot(g *guest, b *Binary, patience time.Duration, filter filterFunc) error {
 	h := g.header
 	if err := g.start(b.Path); err != nil {
 		return fmt.Errorf("%s does not start: %w", b.Path, err)
@@ -150,7 +144,7 @@ func (c *crew) boot(g *guest, b *Binary, patience time.Duration, filter filterFu
 	if g.await(patience) != 0 || first.Number != abi.SimBoot {
 		return fmt.Errorf("%s is not a program that was built for the simulator", b.Path)
 	}
-	h.FilterLength = int64(copy(h.Filter[:], filter(uint64(first.Args[0]), forks)))
+	h.FilterLength = int64(copy(h.Filter[:], filter(uint64(first.Args[0]))))
 	h.Queued = 0
 	if c.switchTo(g, patience) != 0 || first.Number != abi.SimFiltered {
 		return &UnsupportedError{Filter, "the process has died"}
@@ -183,16 +177,15 @@ func (p *Process) openFirst() error {
 	return nil
 }
 
-type filterFunc func(gate uint64, forks bool) []uint64
+type filterFunc func(gate uint64) []uint64
 
 // filter returns the seccomp program of a guest whose only real SYSCALL is shortly after gate. That instruction
 // may make a few calls, none of which opens a file or a socket. All other calls raise SIGSYS, whose
-// handler sends them to the host. If forks is set, the guest may also make images, with exactly the arguments for that.
-func filter(gate uint64, forks bool) []uint64 {
+// handler sends them to the host.
+func filter(gate uint64) []uint64 {
 	const (
 		load, equal, above, atLeast, finish = 0x20, 0x15, 0x25, 0x35, 0x06
 		number, architecture, low, high     = 0, 4, 8, 12 // in struct seccomp_data
-		first, second                       = 16, 24      // the low halves of its arguments
 		amd64, sigreturn                    = 0xc000003e, 15
 		kill, trap, allow                   = 0x80000000, 0x30000, 0x7fff0000
 	)
@@ -223,19 +216,6 @@ func filter(gate uint64, forks bool) []uint64 {
 	add(load, number, 0, 0)
 	for _, n := range allowed {
 		require(equal, n, false, allow)
-	}
-	if forks {
-		const clone, getppid, prctl, setDeathSignal = 56, 110, 157, 1
-		require(equal, getppid, false, allow)
-		add(equal, clone, 0, 4) // Linux ignores the high half of its flags
-		add(load, first, 0, 0)
-		require(equal, abi.SimForkFlags, false, allow)
-		add(finish, kill, 0, 0)
-		require(equal, prctl, true, kill)
-		add(load, first, 0, 0)
-		require(equal, setDeathSignal, true, kill)
-		add(load, second, 0, 0)
-		require(equal, uint64(SIGKILL), false, allow)
 	}
 	add(finish, kill, 0, 0)
 	return program

@@ -17,7 +17,6 @@ import (
 var modes = map[string]func(){
 	"churn": churn, "race": race, "files": useFiles, "descriptors": useDescriptors, "machine": useMachine,
 	"server": serve, "client": fetch, "probe": probe, "store": store, "echo": echo, "ping": ping,
-	"ledger": ledger, "unsteady": unsteady,
 	"busy":    busy,
 	"exec":    func() { exec.Command("uname").Run() },
 	"unknown": func() { syscall.Sethostname([]byte("other")) },

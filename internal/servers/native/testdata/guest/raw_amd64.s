@@ -8,10 +8,3 @@ TEXT ·raw(SB),NOSPLIT,$0-32
 	SYSCALL
 	MOVQ	AX, ret+24(FP)
 	RET
-
-TEXT ·ticks(SB),$0-8
-	RDTSC
-	SHLQ	$32, DX
-	ORQ	DX, AX
-	MOVQ	AX, ret+0(FP)
-	RET
