@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/kind"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -58,6 +59,7 @@ var compiled = sync.OnceValues(func() ([]*native.Binary, error) {
 // systemOf returns testFile with some texts replaced. Its servers make these mistakes.
 func systemOf(t *testing.T, mistakes string, replace ...string) *System {
 	t.Helper()
+	sweep.Costly(t, "builds programs")
 	binaries, err := compiled()
 	if err != nil {
 		t.Fatal(err)

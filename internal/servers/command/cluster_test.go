@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/servers/native"
 )
 
 var rewrite = flag.Bool("rewrite", false, "copy the module simclient into the folder start")
@@ -37,10 +36,7 @@ func TestCopyOfSimclient(t *testing.T) {
 func TestStartRuns(t *testing.T) {
 	t.Chdir(t.TempDir())
 	simrun(t, cli.ExitPass, "init cluster mine", "--cluster mine campaign")
-	if err := native.Supported(); err != nil {
-		simrun(t, cli.ExitUsage, "--cluster mine run calm", err.Error())
-		return
-	}
+	needsSimulatedLinux(t, "mine")
 	simrun(t, cli.ExitPass, "--cluster mine campaign mixed --seeds 1-3 --workers 1 --store store", "tested: the servers of mine/cluster.toml")
 	simrun(t, cli.ExitPass, "report store", "Tested: the servers of mine/cluster.toml.")
 	simrun(t, cli.ExitViolation, "--cluster mine --server-arg=-data=/nowhere run calm --save a.seed", "chdir /nowhere", "--cluster mine --server-arg=-data=/nowhere replay")

@@ -112,8 +112,8 @@ func makesRuns(cmd *cobra.Command) bool {
 
 // refuseInherited is for a command that takes none of the flags that all others have.
 func refuseInherited(cmd *cobra.Command) (err error) {
-	cmd.InheritedFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Changed {
+	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) {
+		if cmd.Flags().Changed(f.Name) {
 			err = fmt.Errorf("%s takes no --%s", cmd.CommandPath(), f.Name)
 		}
 	})

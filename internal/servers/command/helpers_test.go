@@ -5,12 +5,15 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
 	"raftsim/internal/sweep"
+	"raftsim/scenarios"
+	"raftsim/scenarios/servers"
 )
 
 // run is simrun-hosted without its second engine. So ./cluster.toml needs no flag.
@@ -56,6 +59,21 @@ func buildsServers(t *testing.T) {
 	if err := native.Supported(); err != nil {
 		t.Skip(err)
 	}
+}
+
+// needsSimulatedLinux skips a test if this platform, kernel or version of Go cannot run the servers in a folder.
+func needsSimulatedLinux(t *testing.T, folder string) {
+	t.Helper()
+	all, err := servers.Scenarios(t.Context(), folder)
+	if err == nil {
+		cat := must(scenarios.NewCatalogue(all...))
+		_, err = scenarios.NewRunner(cat).Run(must(cat.Case("calm", 1)), scenarios.RunOptions{})
+	}
+	lacks, ok := errors.AsType[*native.UnsupportedError](err)
+	if ok && slices.Contains([]native.Feature{native.Platform, native.Processor, native.Filter, native.GoVersion}, lacks.Feature) {
+		t.Skip(err)
+	}
+	must(0, err)
 }
 
 func must[T any](v T, err error) T {

@@ -22,6 +22,7 @@ func TestGoSpellingOfFlags(t *testing.T) {
 	if want := strings.Fields("--v ./a --run -short --skip -v --seed=3 --short ./b -unknown"); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+	t.Chdir(t.TempDir())
 	simrun(t, 0, "test -h", "--runs", "simulated Linux")
 	simrun(t, 0, "help test", "--runs")
 	simrun(t, 2, "test --timeuot 3", "did you mean --timeout?")

@@ -22,6 +22,7 @@ var hello = map[string]string{
 }
 
 func folderWith(t *testing.T, files map[string]string) string {
+	sweep.Costly(t, "builds programs")
 	dir := t.TempDir()
 	for name, text := range files {
 		name = filepath.Join(dir, name)
@@ -133,6 +134,7 @@ func TestFilesForCgo(t *testing.T) {
 
 // The long form also builds the guest with the next version of Go, which the go command downloads.
 func TestToolchains(t *testing.T) {
+	sweep.Costly(t, "builds programs")
 	toolchains := []string{goEnv(t, "GOTOOLCHAIN")}
 	if sweep.Long() {
 		toolchains = append(toolchains, "go1.27.3")

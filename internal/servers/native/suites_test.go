@@ -25,6 +25,7 @@ type suite struct {
 // The short form runs the tests of a small package. Each test has a machine of its own. Tests that start a program
 // end with an UnsupportedError, and are only counted.
 func TestSuites(t *testing.T) {
+	sweep.Costly(t, "builds programs")
 	suites := []suite{{source: Source{Dir: "testdata/suite"}}}
 	if sweep.Long() {
 		suites = append(suites, longSuites...)

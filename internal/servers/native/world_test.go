@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/sweep"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 	"raftsim/sim/disk"
@@ -46,6 +47,7 @@ const socketTimer = stage.FirstProtocolEvent
 
 func newWorld(t testing.TB, seed uint64) *world {
 	t.Helper()
+	sweep.Costly(t, "builds programs")
 	binary, err := buildGuest()
 	check(t, err)
 	w := &world{t: t, binary: binary, worker: NewWorker()}

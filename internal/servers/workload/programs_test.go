@@ -21,6 +21,7 @@ import (
 // violations in the known.toml of an example do not count.
 func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario string, seed uint64) *scenarios.Result {
 	t.Helper()
+	sweep.Costly(t, "builds programs")
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

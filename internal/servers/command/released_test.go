@@ -1,0 +1,56 @@
+package command
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+const storedFinding = "LIN/not-linearizable: get missed a write"
+
+// enterReleased enters a copy of files that commit 42a42530 has written. Their server is that of init cluster, without the
+// sync of its file.
+func enterReleased(t *testing.T) {
+	released := must(filepath.Abs("testdata/42a42530"))
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster")
+	must(0, os.Remove("cluster.toml"))
+	must(0, os.CopyFS(".", os.DirFS(released)))
+	edit("sim/server/main.go", "check(f.Sync())", "")
+}
+
+func TestReleasedFilesOpen(t *testing.T) {
+	enterReleased(t)
+	t.Setenv("PATH", "") // so a build would fail
+	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-27", "8 runs", storedFinding, "What broke")
+	simrun(t, cli.ExitPass, "explain lost.record", "LIN/not-linearizable", "n1 loses power", "a recorded run of simrun-hosted --faults power")
+	simrun(t, cli.ExitPass, "export lost.seed --go", `servers.Scenarios(t.Context(), "cluster.toml", "--faults=power")`)
+}
+
+// Real servers take the options that they took then, and none that only the built-in Raft has.
+func TestOptionsOfServers(t *testing.T) {
+	enterReleased(t)
+	var report struct{ List []cli.ListedOption }
+	must(0, json.Unmarshal([]byte(simrun(t, cli.ExitPass, "--cluster . list --options --format json")), &report))
+	var got []string
+	for _, option := range report.List {
+		got = append(got, option.Key)
+	}
+	if want := strings.Fields(string(must(os.ReadFile("options.txt")))); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	simrun(t, cli.ExitUsage, "--cluster . campaign mixed --set faults.wipe=1x1/2", "faults.wipe")
+}
+
+func TestReleasedCasesReplay(t *testing.T) {
+	buildsServers(t)
+	enterReleased(t)
+	simrun(t, cli.ExitViolation, "replay lost.seed --search 0", "lost.seed: reproduced", storedFinding)
+	simrun(t, cli.ExitViolation, "--cluster . --faults power campaign calm --seeds 1 --store store --night 2026-12-28 --format json", `"outcome": "reproduced"`)
+	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-28", "1 seen before", "Tested: the servers of cluster.toml with --faults power.")
+}
