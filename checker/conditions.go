@@ -2,7 +2,7 @@ package checker
 
 // Conditions returns sentences that say when the rule applies and how it counts, or "" if Doc says all.
 // docs/judges.md#progress-during-faults defines when a server, a link or a majority "works".
-func (r Rule) Conditions() string { return conditions[r.Signature()] }
+func (r Rule) Conditions() string { return conditions()[r.Signature()] }
 
 // Conditions that several rules share.
 const (
@@ -20,49 +20,51 @@ const (
 	onlyInScoreboard  = "Only the hunts for the scoreboard have this rule, because other judges know the log itself."
 )
 
-var conditions = map[string]string{
-	"LIN/index-went-back":        onlyInScoreboard,
-	"LIN/index-taken-twice":      onlyInScoreboard,
-	"LIN/states-differ-at-index": onlyInScoreboard,
-	"LIN/index-without-state":    "Stale reads count too. " + onlyInScoreboard,
+func conditions() map[string]string {
+	return map[string]string{
+		"LIN/index-went-back":        onlyInScoreboard,
+		"LIN/index-taken-twice":      onlyInScoreboard,
+		"LIN/states-differ-at-index": onlyInScoreboard,
+		"LIN/index-without-state":    "Stale reads count too. " + onlyInScoreboard,
 
-	"LIVE/quorum-without-answer": "Time counts only while the client waits for an answer to a command. It is enough if the command takes effect " +
-		"after the client has given it up. A refusal by a busy leader is an answer as long as commands of clients take effect. " +
-		"The bound is a sum: a leader with a hung disk steps down after 4 timeouts, the others notice that within 2, three elections take up to " +
-		"2 each, and the client asks 4 other servers for 1 timeout each. Clients may still ask removed servers, hence the 2 more. " +
-		"A long attempt_timeout raises the bound. " +
-		"The rule does not apply after a clock has exceeded its bound, or while servers have a new, joint or uncommitted set of voters. " +
-		"An operator who only waits for a change does not switch it off. " +
-		"If the options switch off pre-vote or check-quorum, one server can disturb the majority for ever. Then the rule applies only while each " +
-		"other server works with the majority, is down, or is cut off from it, and without pre-vote the bound is 24 timeouts longer. " +
-		"The whole rule applies to a core that does not have these two features at all.",
-	"LIVE/leader-without-effect": "All the time, one server leads, has committed an entry of its term, transfers nothing, and reaches a working " +
-		"majority. The client reaches it. No member that works and reaches both of them stores, commits or applies anything, except new entries " +
-		"of the leader. The bound has one attempt_timeout, and two more for each other server. The rule also applies without pre-vote and " +
-		"check-quorum, and between the steps of a change of the membership. The exemption overload applies if, during the wait, a server dropped " +
-		"a request and a server answered a read.",
-	"LIVE/read-without-answer":     "The read comes from a client of the leader, or from a server that asks for a read index. " + whileLeaderWorks,
-	"LIVE/proposal-without-commit": whileLeaderWorks,
-	"LIVE/refused-without-need": "A leader that has applied its whole log has neither reason. In package raft, an earlier change is a reason only " +
-		"until it is committed, and a leader accepts each change that its configuration allows.",
-	"LIVE/reply-missing": "A server learns the outcome when it executes the command, finds its session ended, applies another entry in its place, " +
-		"or loads a snapshot with its result. The reply names the latest attempt. A server whose places are all taken may drop a waiting " +
-		"operation, so the judge demands no reply to those that it may have dropped.",
-	"LIVE/message-without-answer": "The answers are due when no write is under way. Other cores have an election timeout more. Package raft also " +
-		"answers parts of snapshots, requests for votes and requests of earlier terms, and its answer to a heartbeat does not wait for entries.",
-	"LIVE/vote-against-leader":       "The rule covers pre-votes too, and applies to a Raft with lease reads.",
-	"LIVE/stepped-down-without-need": "The leader has reached a working majority for 6 election timeouts.",
-	"LIVE/lease-missing":             "The rule applies to a Raft that says whether it has a lease (LeaseHeld).",
-	"LIVE/joint-not-left":            "The leader has 2 election timeouts after the joint configuration is committed.",
-	"LIVE/early-append-lost":         onlyFirstEarly,
-	"LIVE/stopped-below-limit": judgedLimits + " The requests that a server keeps for the next leader count too. The judge does not see the size " +
-		"of a refused proposal, and assumes the largest command so far.",
+		"LIVE/quorum-without-answer": "Time counts only while the client waits for an answer to a command. It is enough if the command takes effect " +
+			"after the client has given it up. A refusal by a busy leader is an answer as long as commands of clients take effect. " +
+			"The bound is a sum: a leader with a hung disk steps down after 4 timeouts, the others notice that within 2, three elections take up to " +
+			"2 each, and the client asks 4 other servers for 1 timeout each. Clients may still ask removed servers, hence the 2 more. " +
+			"A long attempt_timeout raises the bound. " +
+			"The rule does not apply after a clock has exceeded its bound, or while servers have a new, joint or uncommitted set of voters. " +
+			"An operator who only waits for a change does not switch it off. " +
+			"If the options switch off pre-vote or check-quorum, one server can disturb the majority for ever. Then the rule applies only while each " +
+			"other server works with the majority, is down, or is cut off from it, and without pre-vote the bound is 24 timeouts longer. " +
+			"The whole rule applies to a core that does not have these two features at all.",
+		"LIVE/leader-without-effect": "All the time, one server leads, has committed an entry of its term, transfers nothing, and reaches a working " +
+			"majority. The client reaches it. No member that works and reaches both of them stores, commits or applies anything, except new entries " +
+			"of the leader. The bound has one attempt_timeout, and two more for each other server. The rule also applies without pre-vote and " +
+			"check-quorum, and between the steps of a change of the membership. The exemption overload applies if, during the wait, a server dropped " +
+			"a request and a server answered a read.",
+		"LIVE/read-without-answer":     "The read comes from a client of the leader, or from a server that asks for a read index. " + whileLeaderWorks,
+		"LIVE/proposal-without-commit": whileLeaderWorks,
+		"LIVE/refused-without-need": "A leader that has applied its whole log has neither reason. In package raft, an earlier change is a reason only " +
+			"until it is committed, and a leader accepts each change that its configuration allows.",
+		"LIVE/reply-missing": "A server learns the outcome when it executes the command, finds its session ended, applies another entry in its place, " +
+			"or loads a snapshot with its result. The reply names the latest attempt. A server whose places are all taken may drop a waiting " +
+			"operation, so the judge demands no reply to those that it may have dropped.",
+		"LIVE/message-without-answer": "The answers are due when no write is under way. Other cores have an election timeout more. Package raft also " +
+			"answers parts of snapshots, requests for votes and requests of earlier terms, and its answer to a heartbeat does not wait for entries.",
+		"LIVE/vote-against-leader":       "The rule covers pre-votes too, and applies to a Raft with lease reads.",
+		"LIVE/stepped-down-without-need": "The leader has reached a working majority for 6 election timeouts.",
+		"LIVE/lease-missing":             "The rule applies to a Raft that says whether it has a lease (LeaseHeld).",
+		"LIVE/joint-not-left":            "The leader has 2 election timeouts after the joint configuration is committed.",
+		"LIVE/early-append-lost":         onlyFirstEarly,
+		"LIVE/stopped-below-limit": judgedLimits + " The requests that a server keeps for the next leader count too. The judge does not see the size " +
+			"of a refused proposal, and assumes the largest command so far.",
 
-	"BOUND/limit-exceeded":        judgedLimits + " The size of a snapshot counts too.",
-	"BOUND/needless-refusal":      onlyFirstEarly,
-	"BOUND/messages-without-need": "The bound is 6 messages for each follower and each heartbeat interval, entry and read. " + whileUndisturbed,
-	"BOUND/entries-sent-again":    "The bound is twice the data of the entries that the follower lacks. " + whileUndisturbed,
+		"BOUND/limit-exceeded":        judgedLimits + " The size of a snapshot counts too.",
+		"BOUND/needless-refusal":      onlyFirstEarly,
+		"BOUND/messages-without-need": "The bound is 6 messages for each follower and each heartbeat interval, entry and read. " + whileUndisturbed,
+		"BOUND/entries-sent-again":    "The bound is twice the data of the entries that the follower lacks. " + whileUndisturbed,
 
-	"ROUTE/request-not-kept":       onlyWithReforward,
-	"ROUTE/forwarded-after-answer": onlyWithReforward,
+		"ROUTE/request-not-kept":       onlyWithReforward,
+		"ROUTE/forwarded-after-answer": onlyWithReforward,
+	}
 }

@@ -76,7 +76,7 @@ func TestDecisionsHaveRules(t *testing.T) {
 }
 
 func TestConditionsBelongToRules(t *testing.T) {
-	for signature, want := range conditions {
+	for signature, want := range conditions() {
 		if r, _ := RuleOf(signature); r.Conditions() != want {
 			t.Errorf("%s has conditions, but is not a rule", signature)
 		}

@@ -3,7 +3,7 @@ package guard
 import "slices"
 
 // Project returns the patterns of raftsim's deterministic packages, and the rules for all its
-// packages. ARCHITECTURE.md lists them for people. Enter a new package here and there.
+// packages. Enter a new package here.
 func Project() (patterns []string, rules Rules) {
 	rules = Rules{
 		Imports: []string{
