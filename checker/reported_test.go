@@ -27,7 +27,9 @@ func TestReportedRulesAreInTheTable(t *testing.T) {
 		judging := dir == filepath.Join("..", "checker") || slices.ContainsFunc(files, func(f *ast.File) bool {
 			return slices.ContainsFunc(f.Imports, func(i *ast.ImportSpec) bool { return i.Path.Value == `"raftsim/checker"` })
 		})
-		if !judging || dir == filepath.Join("..", "internal", "paxos", "cluster") { // it has a table of its own
+		name := filepath.ToSlash(dir)
+		ownTable := name == "../internal/paxos/cluster" || strings.HasPrefix(name, "../internal/servers/")
+		if !judging || ownTable {
 			continue
 		}
 		p := &judges{t: t, dir: dir, files: files, takes: make(map[string]int), constants: make(map[string]string)}

@@ -19,14 +19,15 @@ import (
 	"raftsim/scenarios"
 )
 
+const signalledVariable = "RAFTSIM_TEST_SIGNALLED"
+
 // signalled makes a campaign in a process of its own, which repeats the calling test. That process
 // calls send in its first run, or in the first run of its search for a smaller case.
 func signalled(t *testing.T, format string, shrinking bool, send func()) (report string, status syscall.WaitStatus) {
-	const variable = "RAFTSIM_TEST_SIGNALLED"
-	out := os.Getenv(variable)
+	out := os.Getenv(signalledVariable)
 	if out == "" {
 		child := exec.Command(os.Args[0], "-test.run=^"+strings.ReplaceAll(t.Name(), "/", "$/^")+"$")
-		child.Env = append(os.Environ(), variable+"="+t.TempDir(), "GITHUB_STEP_SUMMARY=")
+		child.Env = append(os.Environ(), signalledVariable+"="+t.TempDir(), "GITHUB_STEP_SUMMARY=")
 		text, err := child.Output()
 		if !errors.As(err, new(*exec.ExitError)) {
 			t.Fatalf("%v\n%s", err, text)
@@ -81,7 +82,9 @@ func TestCampaignUnderTimeoutKeepsItsReport(t *testing.T) {
 }
 
 func TestSecondCtrlCEndsTheProgram(t *testing.T) {
-	if signal.Ignored(os.Interrupt) { // in a background job; a child inherits that, unless its parent catches the signal
+	// A background job ignores the signal, and a child inherits that unless its parent catches it. signal.Ignored cannot tell:
+	// it is false once an earlier test has caught the signal.
+	if os.Getenv(signalledVariable) == "" {
 		caught := make(chan os.Signal, 1)
 		signal.Notify(caught, os.Interrupt)
 		defer signal.Stop(caught)
