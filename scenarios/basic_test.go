@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"raftsim/internal/sweep"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios/world"
@@ -70,6 +71,7 @@ func TestBasicScenarios(t *testing.T) {
 
 // A run does not use features that a core lacks, and reports what it left out.
 func TestWithoutAbilities(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	cat, err := NewCatalogue(With(newEssential, server.Abilities{})...)
 	if err != nil {

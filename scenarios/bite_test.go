@@ -231,7 +231,10 @@ func TestEveryFaultBites(t *testing.T) {
 	tried := make(map[string]bool)
 	for _, b := range bites() {
 		name, _, _ := strings.Cut(b.fault, " ")
-		b.brief = tried[name] && !sweep.Long() // the short form makes all runs for one line of each kind of fault
+		if tried[name] && !sweep.Full() { // go test tries one line of each kind of fault
+			continue
+		}
+		b.brief = tried[name] && !sweep.Long() // .ci/run makes all runs for that line only
 		tried[name] = true
 		for _, problem := range b.complaints(t, cat, r) {
 			t.Errorf("%s: %s", b.fault, problem)

@@ -3,14 +3,14 @@ package scenarios
 import (
 	"strings"
 	"testing"
+
+	"raftsim/internal/sweep"
 )
 
 // Costs change the speed of a run, and not its guarantees. Random runs pass with each cost and with
 // all of them. The costs have an effect, and the recorded disturbances repeat the run.
 func TestCostsUnderSwarm(t *testing.T) {
-	if testing.Short() {
-		t.Skip("this test runs each scenario under each cost")
-	}
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)

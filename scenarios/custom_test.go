@@ -151,6 +151,7 @@ func TestOwnApplicationIsTold(t *testing.T) {
 
 // The scenarios of the house take a user's application, too: those that replicate the map.
 func TestOwnApplicationInBuiltin(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	var own []scenarios.Scenario
 	for _, s := range scenarios.Builtin() {
 		if s.Application == nil && s.Protocol == nil && !s.Story && !s.Unsafe {
@@ -210,6 +211,7 @@ func TestOwnCommandsFitTheLimits(t *testing.T) {
 // log. It checks each answer against the guarantee of its kind. So the user's model also detects a
 // core that confirms reads with its own commit index.
 func TestOwnReads(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	for _, hasty := range []bool{false, true} {
 		s := counterScenario(false)

@@ -84,6 +84,7 @@ func drawStrainedCase(t *testing.T, cat *Catalogue, number uint64) (c *Case, com
 // No options let a Raft pass that cannot do what the correct Raft does with them. A Raft that commits
 // nothing does not pass even if all its violations are known.
 func TestDeadRafts(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	var dead []Scenario
 	for _, d := range deadRafts {
 		dead = append(dead, Scenario{Name: d.name, Doc: "a dead Raft", Make: makeCalm, NewCore: func(cfg raft.Config, now int64, in raft.InitialState) (server.Core, error) {

@@ -136,6 +136,7 @@ func leaseReads(n int) (lines []string) {
 // A fault reveals a mistake: with it, the judges find a violation in some of the seeds, and without
 // it in none. The core without the mistake is silent in both.
 func TestHarshFaultsRevealMistakes(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	for _, tc := range []struct {
 		name    string

@@ -3,11 +3,14 @@ package scenarios
 import (
 	"strings"
 	"testing"
+
+	"raftsim/internal/sweep"
 )
 
 // The lock service keeps its promises in every run, each run is its own record, and everything that
 // can happen to locks happens.
 func TestLocks(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	runner := NewRunner(cat)

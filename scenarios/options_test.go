@@ -13,6 +13,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/fixed"
+	"raftsim/internal/sweep"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -291,6 +292,7 @@ func TestMemberships(t *testing.T) {
 // Validate accepts only options that can be run without a panic or an error. Invalid options are
 // refused before the run starts.
 func TestOptionsThatValidateRun(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat := builtin(t)
 	r := NewRunner(cat)
 	ran := 0

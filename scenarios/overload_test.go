@@ -29,6 +29,7 @@ func (l *load) Operation(o world.Metered) {
 // until they offer twice the best throughput. The cluster must keep its first leader, and 80 % of this
 // throughput. With -v, the test prints the figures of docs/figures.md.
 func TestOverload(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	const seconds = 20
 	cat, runner := builtinRunner(t)
 	for _, seed := range []uint64{1, 201, 202, 203, 204, 205, 206, 207, 208, 209, 210}[:sweep.Size(1, 11)] {

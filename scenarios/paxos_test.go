@@ -15,6 +15,7 @@ import (
 
 // In runs of EPaxos and SDPaxos every fault strikes, everything that they count happens, and nothing breaks.
 func TestPaxosSurvivesItsFaults(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	// These branches need thousands of runs. Package internal/paxos has a prepared case for each.
 	rare := []string{"epaxos_obstacle_committed", "epaxos_obstacle_waits"}
 	seeds := uint64(300)

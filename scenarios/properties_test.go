@@ -276,6 +276,7 @@ func clipped(a, b sim.Value) bool { return a.For != b.For && a.At == b.At && a.N
 // depend on the number of servers. Only sides are limited to the existing processes, and an
 // operator asks only for possible changes.
 func TestAnotherServerChangesNoAnswer(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)
@@ -367,6 +368,7 @@ func recordedRuns(t testing.TB, cat *Catalogue, seeds uint64) (runs []recordedRu
 // Any subset of the recorded disturbances is a case. It runs without a panic, the disturbances
 // whose subjects exist take effect, and the result names the others. Shrinking depends on this.
 func TestPartOfRecordIsCase(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat := builtin(t)
 	runs := recordedRuns(t, cat, few(6, 3))
 	r := NewRunner(cat)
@@ -442,6 +444,7 @@ func TestPartOfRecordIsCase(t *testing.T) {
 // the bound of leases, and the faults of harsh and membership have their own scenarios. Faults that change bytes during a write or
 // read need explicit disturbances.
 func TestEveryPurposeHappens(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)

@@ -32,11 +32,9 @@ type place struct{ scenario, set string }
 // The statements about scenarios in REQUIREMENTS.md are true: the runs pass, and the event of each
 // row occurs in them. In the calm world it does not, unless the row says so.
 func TestRequirementsHappen(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat := catalogue(t)
 	all := requirements(t)
-	if testing.Short() {
-		all = slices.DeleteFunc(all, func(r mutants.Requirement) bool { return r.Line%6 != 0 })
-	}
 	said := make(map[place][]string) // to happen
 	calm := place{"calm", ""}
 	for _, r := range all {

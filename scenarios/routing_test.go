@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/sweep"
 	"raftsim/raft/client"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
@@ -48,9 +49,7 @@ func TestStrategies(t *testing.T) {
 // of every kind are answered, and some sequential ones have to wait; members are learnt of in all
 // ways there are.
 func TestEveryWayIsTaken(t *testing.T) {
-	if testing.Short() {
-		t.Skip("this test runs many seeds until everything has happened")
-	}
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)

@@ -61,6 +61,7 @@ func (c *laterCounter) Restore(b []byte) error {
 // violation if the versions agree, and one if they do not. Where all servers have version 2, its
 // mistakes are invisible.
 func TestTwoVersionsOfAStateMachine(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	for _, tc := range []struct {
 		name string

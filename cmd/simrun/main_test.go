@@ -19,6 +19,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/sweep"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -31,8 +32,8 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"simrun": main, "simrun-broken": broken, "simrun-twice": twice, "simrun-stored": stored})
 }
 
-// TestScripts runs testdata/script. $CI is the folder docs/ci. Besides what testscript knows there
-// are
+// TestScripts runs testdata/script. $CI is the folder docs/ci. The conditions [full] and [long] are the
+// levels of package sweep. Besides the commands of testscript there are
 //
 //	exits CODE COMMAND...    run a command that must end with this exit code
 //	lines FILE N             stdout, stderr or a file has so many lines
@@ -50,6 +51,13 @@ func TestScripts(t *testing.T) {
 			files, err := filepath.Abs("../../docs/ci")
 			env.Setenv("CI", files)
 			return err
+		},
+		Condition: func(name string) (bool, error) {
+			holds, known := map[string]bool{"full": sweep.Full(), "long": sweep.Long()}[name]
+			if !known {
+				return false, fmt.Errorf("unknown condition %q", name)
+			}
+			return holds, nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": cmdExits, "lines": cmdLines, "json": cmdJSON, "killed": cmdKilled, "narrow": cmdNarrow,

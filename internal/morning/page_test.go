@@ -8,9 +8,11 @@ import (
 	"testing/fstest"
 
 	"raftsim/internal/browsertest"
+	"raftsim/internal/sweep"
 )
 
 func TestPage(t *testing.T) {
+	sweep.Costly(t, "drives a browser")
 	c := browsertest.New(t)
 	open := func(address string, width, height int, dark bool) {
 		c.Open(address, width, height, dark)

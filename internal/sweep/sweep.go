@@ -13,10 +13,10 @@ import (
 // Full reports whether the costly tests run too. They do if RAFTSIM_FULL is 1, or if [Long].
 func Full() bool { return os.Getenv("RAFTSIM_FULL") == "1" || Long() }
 
-// Costly skips the test unless [Full]. The reason completes "this test", as in "builds programs".
+// Costly skips the test unless [Full], and also with -short. The reason completes "this test", as in "builds programs".
 func Costly(t testing.TB, reason string) {
 	t.Helper()
-	if !Full() {
+	if !Full() || testing.Short() {
 		t.Skipf("this test %s: .ci/run runs it, and so does RAFTSIM_FULL=1 go test", reason)
 	}
 }

@@ -124,9 +124,7 @@ func repository(t *testing.T, outcomes []string) (module string, commits []strin
 }
 
 func TestFind(t *testing.T) {
-	if testing.Short() {
-		t.Skip("this test compiles a program for each commit")
-	}
+	sweep.Costly(t, "builds a program for each commit")
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("no git")
 	}

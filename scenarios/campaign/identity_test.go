@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -72,6 +73,7 @@ func (p roomy) Describe() scenarios.Description {
 }
 
 func TestFindingsOfARuleAreLimited(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	checkLimitOfFindings(t, 0, MaxFindingsOfARule)
 	checkLimitOfFindings(t, 10, 10)
 }

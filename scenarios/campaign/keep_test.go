@@ -274,9 +274,7 @@ func TestCountersAreExplained(t *testing.T) {
 // The counters of a campaign show the damage to disks, each kind of it, and what servers have read
 // of it.
 func TestDamageIsCounted(t *testing.T) {
-	if testing.Short() {
-		t.Skip("this test runs many seeds until everything has happened")
-	}
+	sweep.Costly(t, "makes many runs")
 	cat := builtin(t)
 	missing := []string{
 		"fault_damage", "fault_wipe", "places_rotted", "sectors_made_unreadable", "sectors_not_written", "sectors_misdirected", "disks_emptied",

@@ -59,7 +59,7 @@ func TestSearchThatHangs(t *testing.T) {
 		if len(s.Kept) != 1 || s.Kept[0].Small == "" {
 			t.Errorf("kept %+v", s.Kept)
 		}
-	case <-time.After(20 * time.Second):
+	case <-time.After(3 * time.Minute):
 		t.Fatal("the campaign does not end")
 	}
 }

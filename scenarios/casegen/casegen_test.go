@@ -172,9 +172,7 @@ func failureOf(t *testing.T, test func(*recorder)) string {
 
 // rapid shrinks a run whose disks lie to a small one with the same finding. It leaves one seed file.
 func TestRapidShrinksRuns(t *testing.T) {
-	if testing.Short() {
-		t.Skip("rapid replays a failing run many times")
-	}
+	sweep.Costly(t, "replays a failing run many times")
 	dir := t.TempDir()
 	t.Setenv("SIM_OUT", dir)
 	cat := builtin(t)

@@ -64,6 +64,7 @@ func TestJepsen(t *testing.T) {
 // TestSameVerdict judges exported histories with the reader of recorded histories. It must refuse the
 // same keys as the judge of the run, and no others but those that the run left undecided.
 func TestSameVerdict(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	verdicts := make(map[checker.Verdict]int)
 	for seed := range uint64(sweep.Size(10, 200)) {

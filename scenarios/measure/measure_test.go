@@ -83,9 +83,7 @@ func TestOptimisationsGain(t *testing.T) {
 }
 
 func TestReads(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the tables of the other tests are enough to see that tables work")
-	}
+	sweep.Costly(t, "measures a whole table")
 	t.Parallel()
 	m := table(t, "reads")
 	// A lease, and a state that may be old, cost the way to the server and back; a read index a
@@ -109,6 +107,7 @@ func TestReads(t *testing.T) {
 
 // An operation that cannot reach a majority blocks all later ones in the log, for any key.
 func TestBlocking(t *testing.T) {
+	sweep.Costly(t, "measures a whole table")
 	t.Parallel()
 	m := table(t, "blocking")
 	for row, cut := range map[string]int64{
@@ -137,9 +136,7 @@ func TestQueue(t *testing.T) {
 // After the leader's crash, no client is served for about an election timeout, however clients look
 // for the next leader. Redirects and forwards occur only in the rows that use them.
 func TestLeader(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the tables of the other tests are enough to see that tables work")
-	}
+	sweep.Costly(t, "measures a whole table")
 	t.Parallel()
 	m := table(t, "leader")
 	for _, r := range m.Rows {

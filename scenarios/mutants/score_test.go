@@ -33,9 +33,7 @@ func source(t *testing.T) string {
 // their findings or their number of runs, also on a slow machine.
 func config(t *testing.T) Config {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	sweep.Costly(t, "builds programs")
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)

@@ -93,6 +93,7 @@ func TestShrinksToWhatTheBugNeeds(t *testing.T) {
 // Of two bugs, the one that was asked for is kept, and the small case is free of the other one if
 // it can be.
 func TestStaysWithItsBug(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat := catalogue(t, 4, 9)
 	for _, signature := range []string{"LIN/not-linearizable", "CRASH/panic-counter-the-value-is-too-large"} {
 		res := shrunk(t, cat, 3, signature, 2, uint64(sweep.Size(100, 0)))
@@ -132,6 +133,7 @@ func TestEnds(t *testing.T) {
 
 // Shrinking a small case again gives the same case.
 func TestShrinkingTwiceChangesNothing(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)
@@ -160,6 +162,7 @@ func TestShrinkingTwiceChangesNothing(t *testing.T) {
 // bug does not need are lost. The result is the same with one worker and with two, and when it is
 // shrunk again.
 func TestFewestDeliveries(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)
@@ -198,6 +201,7 @@ func TestFewestDeliveries(t *testing.T) {
 
 // A search for the fewest deliveries that is ended early returns a case that still shows the bug.
 func TestFewestDeliveriesEnds(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"raftsim/internal/browsertest"
+	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/view"
 	"raftsim/scenarios/view/guest"
@@ -21,6 +22,12 @@ import (
 var program = sync.OnceValues(func() (*view.Program, error) {
 	return view.Build(context.Background(), "raftsim/cmd/simrun", ".")
 })
+
+func browser(t *testing.T) *browsertest.Chromium {
+	t.Helper()
+	sweep.Costly(t, "drives a browser")
+	return browsertest.New(t)
+}
 
 // write writes a page and returns its address.
 func write(t testing.TB, p *view.Page) string {
@@ -61,7 +68,7 @@ func digestOf(t *testing.T, text string) string {
 // TestFailure opens a failure, steps back, loses a message, and replays the changed case outside the
 // page.
 func TestFailure(t *testing.T) {
-	c := browsertest.New(t)
+	c := browser(t)
 	c.Open(write(t, &view.Page{Title: "a failure", Request: guest.Request{Scenario: "canary", Seed: "1"}}), 1280, 800, false)
 	c.Wait("document.body && document.body.dataset.digest")
 	if got, want := c.Run("document.body.dataset.digest"), digestOf(t, c.Run("original.done.file")); got != want {
@@ -120,7 +127,7 @@ func TestFailure(t *testing.T) {
 
 // TestPointer finds a message in the diagram, where many of them share one element.
 func TestPointer(t *testing.T) {
-	c := browsertest.New(t)
+	c := browser(t)
 	c.Open(write(t, &view.Page{Title: "play", Request: guest.Request{Servers: 3}}), 1280, 1100, false)
 	c.Wait("document.body && document.body.dataset.digest")
 	c.Run("goTo(original.commits[2].at); draw()")
@@ -143,7 +150,7 @@ func TestPointer(t *testing.T) {
 
 // TestPlayground crashes the leader of a calm cluster, and opens the link to that run.
 func TestPlayground(t *testing.T) {
-	c := browsertest.New(t)
+	c := browser(t)
 	address := write(t, &view.Page{Title: "play", Playground: true, Request: guest.Request{Servers: 3}})
 	c.Open(address, 390, 844, true)
 	c.Wait("document.querySelector('.server.is-leader')")
@@ -217,7 +224,7 @@ func TestPlayground(t *testing.T) {
 
 // TestKeyboard changes a run without a mouse: it goes to a client, and types an operation for it.
 func TestKeyboard(t *testing.T) {
-	c := browsertest.New(t)
+	c := browser(t)
 	c.Open(write(t, &view.Page{Title: "play", Playground: true, Request: guest.Request{Servers: 3}}), 1280, 800, true)
 	c.Wait("document.querySelector('.client') && original.done")
 	c.Run("goTo(2.1e9)")
@@ -253,7 +260,7 @@ func TestKeyboard(t *testing.T) {
 // TestText shows that the title and errors never become markup. TestForeignRecord does so for the text of a run.
 func TestText(t *testing.T) {
 	const markup = `</script><img src=x onerror="window.harmed = true">`
-	c := browsertest.New(t)
+	c := browser(t)
 	c.Open(write(t, &view.Page{Title: markup, Request: guest.Request{File: "nothing", Name: markup}}), 1280, 800, false)
 	c.Wait("document.getElementById('verdict') && document.getElementById('verdict').className === 'bad'")
 	quoted := strconv.Quote(markup)
@@ -268,6 +275,7 @@ func TestText(t *testing.T) {
 // TestSize keeps pages small enough for artifacts and mail. Most of a page is the program: packages
 // that it does not need, such as parsers of Go, belong behind the constant inPage of package cli.
 func TestSize(t *testing.T) {
+	sweep.Costly(t, "builds the program for browsers")
 	text, err := os.ReadFile(strings.TrimPrefix(write(t, &view.Page{Title: "size", Request: guest.Request{Servers: 3}}), "file://"))
 	must(t, err)
 	if size := compressedSize(t, text); size > 3_500_000 {
@@ -285,7 +293,7 @@ func TestBuildMistake(t *testing.T) {
 
 // digests is the number of runs that TestDigests compares. More of them:
 //
-//	go test ./scenarios/view -run Digests -digests 200
+//	RAFTSIM_FULL=1 go test ./scenarios/view -run Digests -digests 200
 var digests = flag.Int("digests", 20, "compare the digests of so many runs in the browser and outside")
 
 // TestDigests makes runs of all scenarios in the browser and outside. One worker makes all of them,
@@ -293,7 +301,7 @@ var digests = flag.Int("digests", 20, "compare the digests of so many runs in th
 func TestDigests(t *testing.T) {
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	must(t, err)
-	c := browsertest.New(t)
+	c := browser(t)
 	c.Open(write(t, &view.Page{Title: "digests", Request: guest.Request{Servers: 3}}), 1280, 800, false)
 	c.Wait("document.body && document.body.dataset.digest")
 	compare := func(name string, seed uint64) {

@@ -39,7 +39,7 @@ func saved(t *testing.T, name string) *record.Record {
 
 // play opens the page of a record in a window of 1440 by 900 pixels.
 func play(t *testing.T, rec *record.Record) *browsertest.Chromium {
-	c := browsertest.New(t)
+	c := browser(t)
 	c.Open(writeWith(t, &view.Page{Title: "a record", Record: rec, Missing: "it is a test"}, nil), 1440, 900, false)
 	c.Wait("document.querySelector('.server')")
 	return c
@@ -51,7 +51,7 @@ func TestCauseOfMutant(t *testing.T) {
 	var c *browsertest.Chromium
 	others := "At index 502, n1 had members n1 n2 n3 n4."
 	if sweep.Long() {
-		c = browsertest.New(t)
+		c = browser(t)
 		c.Open(writeWith(t, &view.Page{Title: "N04", Request: guest.Request{Scenario: "mixed", Seed: "116"}}, withN04(t)), 1440, 900, false)
 		c.Wait("document.querySelector('.server.broken')")
 	} else {
@@ -205,7 +205,7 @@ func TestForeignRecord(t *testing.T) {
 // TestLoading shows the title and the rule of a failure, and no cluster, until its run is complete. The
 // program of this page never starts.
 func TestLoading(t *testing.T) {
-	c := browsertest.New(t)
+	c := browser(t)
 	c.Open(writeWith(t, &view.Page{Title: "mixed seed 20", Record: saved(t, "crash")}, &view.Program{}), 1440, 900, false)
 	c.Wait("typeof original !== 'undefined' && original.fails")
 	c.Run(`original.add({ now: 5, states: [[1, 1, "n1", "runs", { status: "up" }]], events: [], messages: [] }); draw()`)

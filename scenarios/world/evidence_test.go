@@ -9,6 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -58,6 +59,7 @@ func contradicts(t *testing.T, rec *record.Record, signature, detail, want strin
 }
 
 func TestViolationsNameWhatTheyContradict(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	type rule struct{ signature, detail, want string }
 	for _, c := range []struct {
 		bug   string

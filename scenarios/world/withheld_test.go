@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 	"raftsim/internal/fixed"
+	"raftsim/internal/sweep"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -49,6 +50,7 @@ func countUnwritten(p *play) (leading, following *int) {
 // It is not a violation if entries were not handed out for writing. The judges count them as part
 // of a leader's log, and ignore them on a follower.
 func TestWithheldAppendsAreNoFinding(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	for _, pending := range []int{0, 1, 2} {
 		for _, decode := range []bool{true, false} {
 			for _, parallel := range []bool{true, false} {
@@ -68,9 +70,7 @@ func TestWithheldAppendsAreNoFinding(t *testing.T) {
 
 // Nor are they if the leader dies, is deposed, or hands over, at any instant.
 func TestWithheldAppendsAreLostWell(t *testing.T) {
-	if testing.Short() {
-		t.Skip("this test runs many seeds until everything has happened")
-	}
+	sweep.Costly(t, "makes many runs")
 	withheld := 0
 	property := func(rt *rapid.T) {
 		at := time.Duration(rapid.Int64Range(int64(150*ms), int64(600*ms)).Draw(rt, "at"))

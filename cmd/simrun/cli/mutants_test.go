@@ -11,6 +11,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 )
 
@@ -44,9 +45,7 @@ func TestMutantsHelpFitsTheTerminal(t *testing.T) {
 
 // The exit code and the report tell a patch that does not compile from a bug that is not caught.
 func TestMutantsExitCodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	sweep.Costly(t, "builds programs")
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)

@@ -149,9 +149,7 @@ var errMedium = errors.New("medium error")
 // What a file system may do without breaking a promise is survived: more syncs than asked for,
 // writes in pieces.
 func TestKindFileSystems(t *testing.T) {
-	if testing.Short() {
-		t.Skip("this test enumerates the power losses of several file systems")
-	}
+	sweep.Costly(t, "enumerates the power losses of several file systems")
 	for _, tt := range []struct {
 		name string
 		v    variant

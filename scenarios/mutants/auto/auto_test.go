@@ -114,9 +114,7 @@ func tree(t *testing.T, files map[string]string) string {
 
 func config(t *testing.T, root string) Config {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("builds programs")
-	}
+	sweep.Costly(t, "builds programs")
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
