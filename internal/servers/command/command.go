@@ -62,7 +62,7 @@ func (s *source) Extend(root *cobra.Command) {
 		root.Long += wasmHelp
 		root.PersistentFlags().StringVar(&s.program, "program", "", "test the main package in this `folder`, as WebAssembly")
 	} else {
-		root.Long += " Otherwise a command tests the built-in Raft."
+		root.Long += " Without --cluster or such a file, a command tests the built-in Raft."
 	}
 	s.flags.add(root)
 	root.AddCommand(newTest(s.wasm))

@@ -24,7 +24,7 @@ var start embed.FS
 
 // addInitCluster adds the subcommand cluster to the command init.
 func addInitCluster(parent *cobra.Command) {
-	parent.Short = "Write a cluster.toml for your servers, or the jobs for a search in CI"
+	parent.Short = "Write a cluster.toml for your servers, or the jobs for CI"
 	parent.Long = "init cluster writes a cluster.toml, with a small server and a client.\n\n" + strings.Replace(parent.Long, "Write", "init ci writes", 1)
 	parent.AddCommand(&cobra.Command{
 		Use:   "cluster [FOLDER]",

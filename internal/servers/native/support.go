@@ -35,11 +35,11 @@ type supportRow struct {
 
 var supportRows = []supportRow{
 	{names: "openat", support: Partial, note: "no O_TMPFILE"},
-	{names: "mmap", support: Partial, note: "stores reach the file at a read, a sync, munmap or the end of the process"},
+	{names: "mmap", support: Partial, note: "stores reach the file only at a read, a sync, munmap or exit"},
 	{names: "fallocate", support: Partial, note: "no modes that move bytes"},
 	{names: "fcntl", support: Partial, note: "duplicates, flags and locks"},
 	{names: "ioctl", support: Partial, note: "FIONBIO, and FIONREAD of sockets"},
-	{names: "socket", support: Partial, note: "TCP and UDP over IPv4, Unix sockets, and netlink to list the interfaces"},
+	{names: "socket", support: Partial, note: "TCP and UDP over IPv4, Unix sockets, netlink for interfaces"},
 	{names: "getsockopt setsockopt", support: Partial, note: "the common options"},
 	{names: "sendmsg recvmsg", support: Partial, note: "no control messages"},
 	{names: "kill tgkill", support: Partial, note: "the machine has no other process"},
