@@ -23,7 +23,7 @@
 //	link = "https://github.com/etcd-io/etcd/issues/13766"
 //	version = "v3.5.2"            # "default" is that of go.mod
 //	fixed = "v3.5.3"              # a release with the fix, which check tries
-//	first_fixed = "v3.5.3"        # for the table, if the fix came before that release
+//	# first_fixed = "..."         # for the table, if an earlier release has the fix
 //	flags = []                    # of the campaign, such as "--setting=sync=2m"; only for documented settings
 //	effort = "..."                # of others
 //	further = false               # true if it was not on the list when the workload was written

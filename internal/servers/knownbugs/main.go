@@ -21,7 +21,7 @@ import (
 
 const usage = `usage: knownbugs COMMAND [FLAGS] [SYSTEM | SYSTEM@VERSION | BUG | DEFECT ...]
 
-  replay    replay each stored case; it must show its recorded finding, and a list must name it
+  replay    replay each stored case: a list must name it, its run must have the recorded finding, and that must fit a sign of its row
   check     the case of each bug must show it; on the fixed release, the case and similar runs must not
   measure   make three campaigns on each version with known bugs, on one core
   search    make one campaign on the release of each example, and list its findings

@@ -77,7 +77,7 @@ func (r *trial) renew(name, identity string) error {
 	if err != nil {
 		return err
 	}
-	fresh, err := campaign.TextOf(r.catalogue, r.made, r.result, identity, filepath.ToSlash(name), campaign.Hints{Program: "simrun"})
+	fresh, err := campaign.TextOf(r.catalogue, r.made, r.result, identity, filepath.ToSlash(name), hints)
 	if err != nil {
 		return err
 	}

@@ -26,6 +26,9 @@ const (
 	hang     = 10 * time.Minute
 )
 
+// hints are for the commands in seed files. They need no flags, because the files remember those.
+var hints = campaign.Hints{Program: "simrun"}
+
 // target is a version of a system with the flags of its campaigns.
 type target struct {
 	system  *system
@@ -49,7 +52,6 @@ func (t target) bugs() []*bug {
 type subject struct {
 	catalogue *scenarios.Catalogue
 	version   string // that the build has
-	hints     campaign.Hints
 	runner    *scenarios.Runner
 }
 
@@ -59,11 +61,12 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	if err != nil {
 		return nil, nil, err
 	}
-	var flags, serverArgs []string
+	var flags []string
 	if seedFile != nil {
-		flags = flagsIn(filepath.Join(t.system.dir, *seedFile))
+		_, flags = cluster.TakeFlag(flagsIn(filepath.Join(t.system.dir, *seedFile)), cluster.FlagCluster)
 	}
 	if t.version != "" {
+		_, flags = cluster.TakeFlag(flags, cluster.FlagServerArg) // the target has its own
 		flags = append(flags, cluster.FlagVersion+"="+t.version)
 	}
 	for i := 0; i < len(t.flags); i++ {
@@ -72,12 +75,9 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 			i++
 			flag += "=" + t.flags[i]
 		}
-		if argument, ok := strings.CutPrefix(flag, "--server-arg="); ok {
-			serverArgs = append(serverArgs, argument)
-		} else {
-			flags = append(flags, flag)
-		}
+		flags = append(flags, flag)
 	}
+	serverArgs, flags := cluster.TakeFlag(flags, cluster.FlagServerArg)
 	choices, err := file.ParseChoices(flags)
 	if err == nil {
 		err = file.Choose(choices)
@@ -92,10 +92,8 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	if err != nil {
 		return nil, nil, err
 	}
-	s := &subject{version: system.Version(), hints: campaign.Hints{Program: "simrun", Call: "simrun --cluster " + campaign.Quoted(t.system.dir)}}
-	for _, argument := range serverArgs {
-		s.hints.Call += " --server-arg=" + campaign.Quoted(argument)
-	}
+	system.RememberPath()
+	s := &subject{version: system.Version()}
 	if s.catalogue, err = scenarios.NewCatalogue(system.Scenarios()...); err != nil || seedFile == nil {
 		return s, nil, err
 	}
@@ -226,7 +224,7 @@ func (r *trial) save(name, identity string) error {
 		}
 		r.result = again.result
 	}
-	text, err := campaign.TextOf(r.catalogue, r.made, r.result, identity, name, r.hints)
+	text, err := campaign.TextOf(r.catalogue, r.made, r.result, identity, name, hints)
 	if err != nil {
 		return err
 	}
