@@ -223,6 +223,7 @@ func TestAttemptsAgree(t *testing.T) {
 
 // TestLongerAttemptsAgree compares verdicts on histories that are too long to try all orders.
 func TestLongerAttemptsAgree(t *testing.T) {
+	sweep.Costly(t, "judges many histories")
 	histories := sweep.Size(250, 4_000)
 	seed := uint64(1 << 34)
 	c := &chance{next: func() uint64 { seed++; return seed }}

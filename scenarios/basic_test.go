@@ -41,6 +41,7 @@ func (e essential) ConfState(index uint64) raft.ConfState         { return e.bas
 
 // The basic scenarios ask nothing of a core that server.Basic lacks, and it passes them.
 func TestBasicScenarios(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	cat, err := NewCatalogue(Basic(newEssential)...)
 	if err != nil {

@@ -83,6 +83,7 @@ func counterScenario(forgetful bool) scenarios.Scenario {
 
 // A state machine and a checker model of a user's own take the place of the map's in any scenario.
 func TestOwnApplication(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	t.Parallel()
 	seeds := sweep.Size(4, 15)
 	for _, forgetful := range []bool{false, true} {

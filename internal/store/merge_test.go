@@ -90,6 +90,7 @@ func TestMergeDoesNotDependOnOrderOrDuplicates(t *testing.T) {
 }
 
 func TestPruneKeepsTheHistory(t *testing.T) {
+	sweep.Costly(t, "writes many files")
 	rapid.Check(t, func(t *rapid.T) {
 		s := newStore(t)
 		merged(t, s, Expect{}, drawStores(t)...)

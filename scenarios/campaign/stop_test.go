@@ -20,6 +20,7 @@ import (
 // A campaign that waits for a property ends at the first run that breaks it, and notes every rule
 // that runs broke; one that waits for something else makes all its runs.
 func TestStopAt(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)
@@ -89,6 +90,7 @@ func (m *forgetful) Hash() uint64 { return m.touched }
 // A lost update has one name, whether or not clients happened to see answers that another order
 // explains. A seed file or a script with the name of former releases means the same.
 func TestLostUpdateHasOneName(t *testing.T) {
+	sweep.Costly(t, "makes many runs")
 	cat := catalogue(t, scenarios.Scenario{Name: "forgetful", Make: scenarios.MakeMixed, Application: &workload.Custom{
 		AppName: "forgetful",
 		Machine: func() statemachine.StateMachine { return new(forgetful) },

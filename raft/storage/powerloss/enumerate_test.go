@@ -38,6 +38,7 @@ func TestPowerLosses(t *testing.T) {
 }
 
 func TestSameOptionsSameReport(t *testing.T) {
+	sweep.Costly(t, "enumerates power losses twice")
 	o := Options{Seed: 7, Operations: 25, Sector: 128}
 	first, err := Enumerate(o)
 	if err != nil {
