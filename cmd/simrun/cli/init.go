@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -66,7 +67,7 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 		return errors.New("this program does not know its package: build it from a folder, like go run ./simrun, and not from a list of files")
 	}
 	job.Package, job.Module = mainPackage(), info.Main.Path
-	job.Name, job.Commit = path.Base(job.Package), campaign.ReadBuild().Commit
+	job.Name, job.Commit = path.Base(job.Package), revisionOf(campaign.ReadBuild())
 	job.Environment, job.Arguments = a.builds.Environment, a.builds.Arguments
 	// A version looks like go1.26.8, go1.26.8-X:nodwarf5 or "devel go1.27-0a1b2c3".
 	_, job.Go, _ = strings.Cut(info.GoVersion, "go")
@@ -81,6 +82,20 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	}
 	_, err = io.WriteString(a.out, text)
 	return a.wrote(err)
+}
+
+// pseudoVersion is how Go names a commit without a tag.
+var pseudoVersion = regexp.MustCompile(`\d{14}-([0-9a-f]{12})$`)
+
+// revisionOf returns the commit or the tag from which a program was built, or "".
+func revisionOf(b campaign.Build) string {
+	if b.Commit != "" || !strings.HasPrefix(b.Module, "v") {
+		return b.Commit
+	}
+	if parts := pseudoVersion.FindStringSubmatch(b.Module); parts != nil {
+		return parts[1]
+	}
+	return b.Module
 }
 
 // ownScenarios returns the scenarios of the user, or nil if a campaign without names is right.

@@ -43,7 +43,7 @@ func (a *app) systemOf(name string) string {
 	case err != nil:
 		return name
 	case s.Protocol != nil && a.cat.IsBuiltin(name):
-		return builtinWords + "protocol " + s.Protocol.Name()
+		return builtinWords + s.Protocol.Name()
 	case s.Protocol != nil:
 		return "the protocol " + s.Protocol.Name() + " of " + mainPackage()
 	case s.NewCore != nil:

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/subject"
@@ -63,12 +64,18 @@ func newTest(wasm *WebAssembly) *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
+	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		if name == "v" { // Go's flags take --v too
+			return "verbose"
+		}
+		return pflag.NormalizedName(name)
+	})
 	flags.BoolVar(&t.native, "native", false, "run the tests as a native process on a simulated Linux")
 	flags.Uint64Var(&t.seed, "seed", 1, "the first seed")
 	flags.IntVar(&t.runs, "runs", 1, "number of seeds")
 	flags.StringVar(&t.only, "run", "", "run only the tests that match this regular `expression`")
 	flags.StringVar(&t.skip, "skip", "", "leave out the tests that match this regular `expression`")
-	flags.BoolVarP(&t.verbose, "v", "v", false, "print the output of runs that pass, too")
+	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the output of runs that pass, too")
 	flags.BoolVar(&t.short, "short", false, "tell long tests to be short")
 	flags.DurationVar(&t.limit, "timeout", time.Hour, "virtual time after which a run is stuck")
 	if wasm == nil {
