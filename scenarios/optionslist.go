@@ -13,8 +13,9 @@ type Option struct{ Key, Default, Doc string }
 
 // ListOptions returns all options in the order of the seed file.
 func ListOptions() (all []Option) {
-	for _, l := range optionLines(Defaults()) {
-		all = append(all, Option{Key: l.key, Default: l.value, Doc: optionDoc(l.key)})
+	tagged := fieldtags.Sections(Options{}) // in the same order
+	for i, l := range optionLines(Defaults()) {
+		all = append(all, Option{Key: l.key, Default: l.value, Doc: tagged[i].Doc})
 	}
 	return all
 }

@@ -24,6 +24,7 @@ var paperOnce = sync.OnceValues(func() (*Table, error) { return Make(WAN, 1) })
 // paperTable returns the table wan of the built-in sites.
 func paperTable(t *testing.T) *Table {
 	t.Helper()
+	sweep.Costly(t, "measures all protocols at all sites")
 	m, err := paperOnce()
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +80,7 @@ func TestPageIsCurrent(t *testing.T) {
 		}
 		got, _ := os.ReadFile(path)
 		if diff := cmp.Diff(string(got), string(want)); diff != "" {
-			t.Errorf("%s is out of date: go test ./scenarios/measure -run TestPageIsCurrent -rewrite renews it (-old +new):\n%s", path, diff)
+			t.Errorf("%s is out of date: RAFTSIM_FULL=1 go test ./scenarios/measure -run TestPageIsCurrent -rewrite renews it (-old +new):\n%s", path, diff)
 		}
 	}
 }
