@@ -18,26 +18,14 @@ import (
 //
 // It returns an error for a wrong file or flag, for a program that does not compile, and on other platforms than linux/amd64.
 func Scenarios(ctx context.Context, path string, flags ...string) ([]scenarios.Scenario, error) {
-	serverArgs, flags := cluster.TakeFlag(flags, cluster.FlagServerArg)
-	file, err := cluster.Load(path)
-	if err != nil {
-		return nil, err
-	}
-	choices, err := file.ParseChoices(flags)
-	if err == nil {
-		err = file.Choose(choices)
-	}
-	if err != nil {
-		return nil, err
-	}
-	system, err := cluster.NewSystem(file, serverArgs...)
+	system, err := cluster.Open(path, flags)
 	if err != nil {
 		return nil, err
 	}
 	if err := system.Compile(ctx); err != nil {
 		return nil, err
 	}
-	inputs, err := file.Inputs(ctx)
+	inputs, err := system.Inputs(ctx)
 	if err != nil {
 		return nil, err
 	}

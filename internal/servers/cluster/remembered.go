@@ -12,6 +12,23 @@ const (
 	FlagServerArg = "--server-arg"
 )
 
+// Open returns the system of a file with flags in the form of [System.Flags].
+func Open(path string, flags []string) (*System, error) {
+	file, err := Load(path)
+	if err != nil {
+		return nil, err
+	}
+	serverArgs, flags := TakeFlag(flags, FlagServerArg)
+	choices, err := file.ParseChoices(flags)
+	if err != nil {
+		return nil, err
+	}
+	if err := file.Choose(choices); err != nil {
+		return nil, err
+	}
+	return NewSystem(file, serverArgs...)
+}
+
 // Flags returns the flags that make the system from its file, each as FLAG=VALUE on one line.
 func (s *System) Flags() []string {
 	flags := s.file.Flags()

@@ -100,13 +100,13 @@ func readModules(t table, s *native.Source) {
 func (f *File) Path() string { return f.name }
 
 // Inputs returns the file, and the local files and folders from which its programs are built.
-func (f *File) Inputs(ctx context.Context) ([]string, error) {
-	name, err := filepath.Abs(f.name)
+func (s *System) Inputs(ctx context.Context) ([]string, error) {
+	name, err := filepath.Abs(s.file.name)
 	if err != nil {
 		return nil, err
 	}
 	all := []string{name}
-	for _, r := range f.roles {
+	for _, r := range s.file.roles {
 		for _, source := range r.builds {
 			names, err := native.Inputs(ctx, source)
 			if err != nil {

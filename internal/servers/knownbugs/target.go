@@ -57,10 +57,6 @@ type subject struct {
 
 // open returns the subject of the target, and a seed file, unless that is nil. Only runs need compile.
 func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedFile, error) {
-	file, err := cluster.Load(t.system.dir)
-	if err != nil {
-		return nil, nil, err
-	}
 	var flags []string
 	if seedFile != nil {
 		_, flags = cluster.TakeFlag(flagsIn(filepath.Join(t.system.dir, *seedFile)), cluster.FlagCluster)
@@ -77,15 +73,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 		}
 		flags = append(flags, flag)
 	}
-	serverArgs, flags := cluster.TakeFlag(flags, cluster.FlagServerArg)
-	choices, err := file.ParseChoices(flags)
-	if err == nil {
-		err = file.Choose(choices)
-	}
-	if err != nil {
-		return nil, nil, err
-	}
-	system, err := cluster.NewSystem(file, serverArgs...)
+	system, err := cluster.Open(t.system.dir, flags)
 	if err == nil && compile {
 		err = system.Compile(context.Background())
 	}
