@@ -98,7 +98,8 @@ func TestSeedFileFindsItsCluster(t *testing.T) {
 	for _, c := range []struct{ folder, seedFile, remembered, want string }{
 		{".", "a/b/c/x.seed", "", "a/cluster.toml"},
 		{"a/b/c", "x.seed", "", "../../cluster.toml"},
-		{"e", "../a/b/c/x.seed", "", "cluster.toml"},
+		{"e", "../out/x.seed", "", "cluster.toml"},
+		{"a", "b/c/x.seed", "", "cluster.toml"},
 		{".", "a/b/c/x.seed", "gone/cluster.toml", "a/cluster.toml"},
 		{".", "out/x.seed", "a/d/other.toml", "a/d/other.toml"},
 		{"e", "../out/x.seed", "a/d/other.toml", "../a/d/other.toml"},
@@ -106,10 +107,17 @@ func TestSeedFileFindsItsCluster(t *testing.T) {
 	} {
 		t.Run(c.folder, func(t *testing.T) {
 			t.Chdir(c.folder)
-			if got := filepath.ToSlash(findCluster(c.seedFile, c.remembered)); got != c.want {
-				t.Errorf("%+v: got %q", c, got)
+			if got, err := clusterOf(c.seedFile, c.remembered, false); err != nil || filepath.ToSlash(got) != c.want {
+				t.Errorf("%+v: got %q, %v", c, got, err)
 			}
 		})
+	}
+	t.Chdir("e")
+	if got, err := clusterOf("../a/b/c/x.seed", "", false); err == nil || !strings.Contains(err.Error(), "name one with --cluster") {
+		t.Errorf("simrun in another project: got %q, %v", got, err)
+	}
+	if got, err := clusterOf("../a/b/c/x.seed", "", true); err != nil || got != "cluster.toml" {
+		t.Errorf("simrun-hosted in another project: got %q, %v", got, err)
 	}
 }
 

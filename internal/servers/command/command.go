@@ -90,7 +90,9 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 	}
 	path := s.cluster
 	if path == "" && r.RealServers {
-		path = findCluster(r.SeedFile, remembered.cluster)
+		if path, err = clusterOf(r.SeedFile, remembered.cluster, s.wasm != nil); err != nil {
+			return nil, err
+		}
 	}
 	// The report of a store needs the flags only for its commands, so it also works beside a wrong file.
 	needsFile := r.Command.Name() != "report" || s.forCluster != ""

@@ -1,8 +1,10 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -77,26 +79,41 @@ func (m *remembered) argumentsUnder(given []string) []string {
 	return given
 }
 
-// findCluster returns the cluster.toml for a seed file, or "". It tries the path that the file remembers, and then
-// the name cluster.toml. Each may begin at the current folder, or else at a folder above the file.
-func findCluster(seedFile, remembered string) string {
-	if filepath.IsAbs(remembered) && isCluster(remembered) {
-		return remembered
-	}
-	folders := append([]string{"."}, foldersAbove(seedFile)...)
+// findClusters returns the cluster.toml that a seed file means if its path begins at the current folder, and the nearest
+// one if it begins at a folder above the file. Each may be "". It tries the path that the file remembers, and then the name
+// cluster.toml.
+func findClusters(seedFile, remembered string) (here, above string) {
 	for _, name := range [...]string{remembered, cluster.FileName} {
-		for _, folder := range folders {
-			if path := filepath.Join(folder, name); name != "" && isCluster(path) {
-				return path
+		if isFile(name) {
+			here = name
+		}
+		for _, folder := range foldersAbove(seedFile) {
+			if path := filepath.Join(folder, name); above == "" && isFile(path) {
+				above = path
 			}
 		}
+		if here != "" || above != "" {
+			break
+		}
 	}
-	return ""
+	return here, above
 }
 
-// isCluster reports whether a path is a file, or a folder with a cluster.toml.
-func isCluster(path string) bool {
-	return isFile(path) || isFile(filepath.Join(path, cluster.FileName))
+// clusterOf returns the cluster.toml for a seed file, or "". A run with the servers of another project could pass by mistake,
+// so it refuses a choice between two files, unless the current folder is the default.
+func clusterOf(seedFile, remembered string, hereIsDefault bool) (string, error) {
+	here, above := findClusters(seedFile, remembered)
+	if here == "" || above == "" || hereIsDefault || sameFile(here, above) {
+		return cmp.Or(here, above), nil
+	}
+	problem := fmt.Sprintf("the file can be for the servers of %s or of %s: name one with --cluster", here, above)
+	return "", &scenarios.FileError{File: seedFile, Problem: sim.Printable(problem)}
+}
+
+func sameFile(a, b string) bool {
+	first, _ := os.Stat(a)
+	second, _ := os.Stat(b)
+	return os.SameFile(first, second)
 }
 
 // foldersAbove returns the folders that contain a file, the nearest first. They are relative if its path is.
