@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"raftsim/internal/seedflags"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -110,6 +111,10 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 		Options: o, config: *c, store: folder, plan: plan, number: int(max(c.Shard.Number, 1)), ctx: ctx, words: words,
 		live: map[string]*liveCase{}, tried: map[string]*Replayed{}, counts: map[string]bool{},
 	}
+	if err := s.checkSystem(); err != nil {
+		folder.Close()
+		return nil, err
+	}
 	s.earlier = sync.OnceValue(s.earlierStates)
 	if last := folder.LastNight(); o.Night != "" || last == "" || !s.enter(last, c.Seeds) || s.Resumed.Ended {
 		s.enter(cmp.Or(o.Night, o.Now.UTC().Format(time.DateOnly)), c.Seeds)
@@ -126,6 +131,18 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 	}
 	c.Seeds, c.Journal = s.config.Seeds, s
 	return s, nil
+}
+
+// checkSystem refuses a store of real servers for a campaign without them. Its runs would count as clean ones, and
+// call the findings of the servers fixed.
+func (s *Shard) checkSystem() error {
+	cases, _ := s.store.Cases("") // Replay reports the files that cannot be read
+	for i := range cases {
+		if _, err := s.read(&cases[i]); errors.As(err, new(*seedflags.NeedsCluster)) {
+			return fmt.Errorf("--store %s: it has cases of real servers: name their cluster.toml with --cluster, or use another store", s.Dir)
+		}
+	}
+	return nil
 }
 
 // enter makes the plan one of a night, and reports whether the shard has a checkpoint of it.

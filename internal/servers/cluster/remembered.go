@@ -38,11 +38,11 @@ func (s *System) Flags() []string {
 	return flags
 }
 
-// RememberPath makes the seed files of the system name its file, unless that is ./cluster.toml. A path below the current
-// folder becomes relative, so that it also holds on other machines.
-func (s *System) RememberPath() {
-	path := filepath.Clean(s.file.name)
+// RememberPath makes the seed files of the system name its file by this path, unless that is ./cluster.toml. A path below
+// the current folder becomes relative, so that it also holds on other machines. Any other becomes absolute.
+func (s *System) RememberPath(path string) {
 	here, _ := filepath.Abs(".")
+	path, _ = filepath.Abs(path)
 	if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {
 		path = below
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -17,26 +18,27 @@ import (
 type openedCluster struct {
 	path       string // as the user has named it
 	file       *cluster.File
-	serverArgs []string
+	serverArgs []string // of --server-arg, or of the seed file
+	asked      []string // the flags that made the system, before Compile settled their versions
 	system     *cluster.System
 	catalogue  *scenarios.Catalogue
 	compiled   bool
 	failure    error // of the compilation
 }
 
-// openCluster returns the subject for a cluster.toml. Seed files that remember the same flags share its programs.
+// openCluster returns the subject for a cluster.toml. Seed files with the same flags share its programs.
 func (s *source) openCluster(r subject.Request, path string, m remembered) (*subject.Subject, error) {
-	key := fmt.Sprintf("%q %q %q", path, m.serverArgs, m.others)
-	c := s.opened[key]
-	if c == nil {
-		var err error
-		if c, err = s.load(path, m); err != nil {
-			return nil, err
-		}
-		if s.opened == nil {
-			s.opened = make(map[string]*openedCluster)
-		}
-		s.opened[key] = c
+	c, err := s.load(path, m)
+	if err != nil {
+		return nil, err
+	}
+	same := slices.IndexFunc(s.opened, func(other *openedCluster) bool {
+		return sameFile(other.file.Path(), c.file.Path()) && slices.Equal(other.asked, c.asked)
+	})
+	if same < 0 {
+		s.opened = append(s.opened, c)
+	} else {
+		c = s.opened[same]
 	}
 	if r.Runs && !c.compiled {
 		c.compiled, c.failure = true, s.compile(r, c)
@@ -58,17 +60,30 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 }
 
 func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
-	c = &openedCluster{path: path, serverArgs: m.argumentsUnder(s.serverArgs)}
+	c = &openedCluster{path: path, serverArgs: s.serverArgs}
+	from := cluster.FlagServerArg
+	if s.serverArgs == nil {
+		c.serverArgs, from = m.serverArgs, m.file+": "+from
+	}
+	arguments := c.serverArgs
+	if m.undoneBy(s.serverArgs) {
+		arguments = nil
+	}
 	if c.file, err = cluster.Load(path); err != nil {
 		return nil, err
 	}
 	if err := m.choose(c.file, s.choices); err != nil {
 		return nil, err
 	}
-	if c.system, err = cluster.NewSystem(c.file, c.serverArgs...); err != nil {
-		return nil, fmt.Errorf("%s: %w", cluster.FlagServerArg, err)
+	if c.system, err = cluster.NewSystem(c.file, arguments...); err != nil {
+		return nil, fmt.Errorf("%s: %w", from, err)
 	}
-	c.system.RememberPath()
+	c.asked = c.system.Flags()
+	if s.cluster == "" && m.cluster != "" && path != cluster.FileName {
+		c.system.RememberPath(m.cluster) // so a smaller case finds it from the same folders
+	} else {
+		c.system.RememberPath(c.file.Path())
+	}
 	c.catalogue, err = scenarios.NewCatalogue(c.system.Scenarios()...)
 	return c, err
 }

@@ -42,6 +42,10 @@ func TestStartRuns(t *testing.T) {
 	simrun(t, cli.ExitViolation, "--cluster mine --server-arg=-data=/nowhere run calm --save a.seed", "chdir /nowhere", "--cluster mine --server-arg=-data=/nowhere replay")
 	simrun(t, cli.ExitViolation, "replay a.seed", "this is the same run", "tested: the servers of mine/cluster.toml with --server-arg=-data=/nowhere")
 	simrun(t, cli.ExitPass, "replay a.seed --server-arg=default --search 0", "passes now")
+	t.Chdir("mine")
+	simrun(t, cli.ExitViolation, "replay ../a.seed --explicit ../b.seed")
+	t.Chdir("..")
+	simrun(t, cli.ExitViolation, "replay b.seed", "this is the same run")
 }
 
 // Without --cluster, simrun tests the built-in Raft, and says so.
@@ -93,31 +97,34 @@ func TestNoBuildWithoutRuns(t *testing.T) {
 	command(t, cli.ExitUsage, "export mixed --record -o a.record --force", "cluster.toml:9")
 }
 
+// simrun refuses to guess between the servers of two projects. simrun-hosted keeps its default, ./cluster.toml.
 func TestSeedFileFindsItsCluster(t *testing.T) {
 	enterModule(t, map[string]string{"a/cluster.toml": "", "a/b/c/x.seed": "", "a/d/other.toml": "", "e/cluster.toml": "", "out/x.seed": ""})
-	for _, c := range []struct{ folder, seedFile, remembered, want string }{
-		{".", "a/b/c/x.seed", "", "a/cluster.toml"},
-		{"a/b/c", "x.seed", "", "../../cluster.toml"},
-		{"e", "../out/x.seed", "", "cluster.toml"},
-		{"a", "b/c/x.seed", "", "cluster.toml"},
-		{".", "a/b/c/x.seed", "gone/cluster.toml", "a/cluster.toml"},
-		{".", "out/x.seed", "a/d/other.toml", "a/d/other.toml"},
-		{"e", "../out/x.seed", "a/d/other.toml", "../a/d/other.toml"},
-		{".", "out/x.seed", "", ""},
-	} {
+	type search struct{ folder, seedFile, remembered, simrun, hosted string } // "" for a refusal
+	all := []search{
+		{".", "a/b/c/x.seed", "", "a/cluster.toml", "a/cluster.toml"},
+		{"a/b/c", "x.seed", "", "../../cluster.toml", "../../cluster.toml"},
+		{"a", "b/c/x.seed", "", "cluster.toml", "cluster.toml"},
+		{"e", "../out/x.seed", "", "cluster.toml", "cluster.toml"},
+		{"e", "../a/b/c/x.seed", "", "", "cluster.toml"},
+		{"e", "../out/x.seed", "gone/cluster.toml", "", "cluster.toml"},
+		{".", "out/x.seed", "a/d/other.toml", "a/d/other.toml", "a/d/other.toml"},
+		{"e", "../out/x.seed", "a/d/other.toml", "../a/d/other.toml", "../a/d/other.toml"},
+		{".", "out/x.seed", "", "", ""},
+	}
+	if os.Symlink("../a/b/c", "e/link") == nil {
+		all = append(all, search{".", "e/link/x.seed", "", "a/cluster.toml", "a/cluster.toml"})
+	}
+	for _, c := range all {
 		t.Run(c.folder, func(t *testing.T) {
 			t.Chdir(c.folder)
-			if got, err := clusterOf(c.seedFile, c.remembered, false); err != nil || filepath.ToSlash(got) != c.want {
-				t.Errorf("%+v: got %q, %v", c, got, err)
+			m := remembered{file: c.seedFile, cluster: c.remembered}
+			for hosted, want := range map[bool]string{false: c.simrun, true: c.hosted} {
+				if got, err := m.findCluster(hosted); filepath.ToSlash(got) != want || (err != nil) != (want == "") {
+					t.Errorf("%+v, hosted %v: got %q, %v", c, hosted, got, err)
+				}
 			}
 		})
-	}
-	t.Chdir("e")
-	if got, err := clusterOf("../a/b/c/x.seed", "", false); err == nil || !strings.Contains(err.Error(), "name one with --cluster") {
-		t.Errorf("simrun in another project: got %q, %v", got, err)
-	}
-	if got, err := clusterOf("../a/b/c/x.seed", "", true); err != nil || got != "cluster.toml" {
-		t.Errorf("simrun-hosted in another project: got %q, %v", got, err)
 	}
 }
 

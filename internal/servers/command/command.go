@@ -40,7 +40,7 @@ func Main(wasm *WebAssembly, args []string, stdout, stderr io.Writer) int {
 type source struct {
 	wasm *WebAssembly
 	flags
-	opened   map[string]*openedCluster // by their flags
+	opened   []*openedCluster
 	compiled []*cluster.System
 	built    *subject.Subject // the WebAssembly program, once it is compiled
 }
@@ -90,7 +90,7 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 	}
 	path := s.cluster
 	if path == "" && r.RealServers {
-		if path, err = clusterOf(r.SeedFile, remembered.cluster, s.wasm != nil); err != nil {
+		if path, err = remembered.findCluster(s.wasm != nil); err != nil {
 			return nil, err
 		}
 	}
@@ -102,8 +102,6 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 	switch {
 	case path != "":
 		return s.openCluster(r, path, remembered)
-	case r.RealServers:
-		return nil, &scenarios.FileError{File: r.SeedFile, Problem: "the file is for real servers, and there is no cluster.toml here or above it: name theirs with --cluster"}
 	case s.forCluster != "":
 		return nil, s.needsCluster()
 	case s.wasm != nil:
@@ -119,7 +117,7 @@ func (s *source) openProgram(r subject.Request, folder string) (*subject.Subject
 	if s.built != nil {
 		return s.built, nil
 	}
-	if r.Command.Name() == "init" && !hasGoFiles(folder) {
+	if r.Command.Name() == "init" && r.Command.Flags().Arg(0) == "ci" && !hasGoFiles(folder) {
 		return nil, fmt.Errorf("the folder %s has no Go files: name the subject of the jobs with --program FOLDER or --cluster FILE", folder)
 	}
 	program, err := s.wasm.Open(folder, r.Runs)

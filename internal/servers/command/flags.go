@@ -62,10 +62,13 @@ func (f *flags) check(cmd *cobra.Command) error {
 	if err := f.readChoices(cmd); err != nil {
 		return err
 	}
-	for _, name := range [...]string{cluster.FlagServerArg, cluster.FlagSetting, "--cover", "--cover-packages", "--debug"} {
+	for _, name := range [...]string{cluster.FlagServerArg, cluster.FlagSetting, "--cover", "--cover-packages"} {
 		if cmd.Flags().Changed(bare(name)) {
 			f.forCluster = name
 		}
+	}
+	if f.debug.place != "" && makesRuns(cmd) {
+		f.forCluster = "--debug"
 	}
 	switch {
 	case f.program != "" && f.cluster != "":

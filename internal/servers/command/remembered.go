@@ -68,46 +68,36 @@ func (m *remembered) choose(file *cluster.File, given cluster.Choices) error {
 	return err
 }
 
-// argumentsUnder returns the arguments for the servers. Those of the command replace those of the seed file.
-func (m *remembered) argumentsUnder(given []string) []string {
+// undoneBy reports whether the values of --server-arg only remove those of the seed file.
+func (m *remembered) undoneBy(given []string) bool {
+	return m.file != "" && slices.Equal(given, []string{cluster.AsInFile})
+}
+
+// findCluster returns the cluster.toml of the seed file. The path that the file remembers, or else the name cluster.toml, may
+// begin at the current folder or at a folder above the file. A run with the servers of another project could pass by
+// mistake. So if both lead to a file, they must agree, unless the current folder is the default.
+func (m *remembered) findCluster(hereIsDefault bool) (string, error) {
+	name := cmp.Or(m.cluster, cluster.FileName)
+	above := ""
+	for _, folder := range foldersAbove(m.file) {
+		if path := filepath.Join(folder, name); above == "" && isFile(path) {
+			above = path
+		}
+	}
+	var problem string
 	switch {
-	case given == nil:
-		return m.serverArgs
-	case m.file != "" && slices.Equal(given, []string{cluster.AsInFile}):
-		return nil
+	case isFile(name) && (above == "" || hereIsDefault || sameFile(name, above)):
+		return name, nil
+	case isFile(name):
+		problem = fmt.Sprintf("the file can be for the servers of %s or of %s: name one with --cluster", name, above)
+	case above != "":
+		return above, nil
+	case hereIsDefault && isFile(cluster.FileName):
+		return cluster.FileName, nil
+	default:
+		problem = fmt.Sprintf("the file is for real servers, and there is no %s here or above it: name their file with --cluster", name)
 	}
-	return given
-}
-
-// findClusters returns the cluster.toml that a seed file means if its path begins at the current folder, and the nearest
-// one if it begins at a folder above the file. Each may be "". It tries the path that the file remembers, and then the name
-// cluster.toml.
-func findClusters(seedFile, remembered string) (here, above string) {
-	for _, name := range [...]string{remembered, cluster.FileName} {
-		if isFile(name) {
-			here = name
-		}
-		for _, folder := range foldersAbove(seedFile) {
-			if path := filepath.Join(folder, name); above == "" && isFile(path) {
-				above = path
-			}
-		}
-		if here != "" || above != "" {
-			break
-		}
-	}
-	return here, above
-}
-
-// clusterOf returns the cluster.toml for a seed file, or "". A run with the servers of another project could pass by mistake,
-// so it refuses a choice between two files, unless the current folder is the default.
-func clusterOf(seedFile, remembered string, hereIsDefault bool) (string, error) {
-	here, above := findClusters(seedFile, remembered)
-	if here == "" || above == "" || hereIsDefault || sameFile(here, above) {
-		return cmp.Or(here, above), nil
-	}
-	problem := fmt.Sprintf("the file can be for the servers of %s or of %s: name one with --cluster", here, above)
-	return "", &scenarios.FileError{File: seedFile, Problem: sim.Printable(problem)}
+	return "", &scenarios.FileError{File: m.file, Problem: sim.Printable(problem)}
 }
 
 func sameFile(a, b string) bool {
@@ -118,6 +108,9 @@ func sameFile(a, b string) bool {
 
 // foldersAbove returns the folders that contain a file, the nearest first. They are relative if its path is.
 func foldersAbove(path string) (folders []string) {
+	if real, err := filepath.EvalSymlinks(path); err == nil {
+		path = real
+	}
 	for folder := filepath.Dir(path); ; folder = filepath.Join(folder, "..") {
 		folders = append(folders, folder)
 		whole, err := filepath.Abs(folder)

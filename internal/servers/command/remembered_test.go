@@ -40,6 +40,7 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	command(t, cli.ExitViolation, "replay . --search 0", "a.seed: reproduced", "b.seed: passes now")
 	simrun(t, cli.ExitViolation, "replay . --search 0 --format json", `"outcome": "reproduced"`, `"outcome": "passes now"`)
 	command(t, cli.ExitUsage, "replay . --search 0 --cover cover.out", "b.seed remembers other flags")
+	command(t, cli.ExitPass, "replay . --search 0 --cover cover.out --setting folder=/data", "2 seed files: 2 pass")
 	edit("b.seed", "--setting=folder", "--setting=place")
 	command(t, cli.ExitUsage, "explain b.seed", `b.seed remembers: --setting: cluster.toml has no setting "place"`)
 	command(t, cli.ExitUsage, "--program . --faults kill list", "--faults needs a cluster.toml")

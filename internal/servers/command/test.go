@@ -2,6 +2,7 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -65,10 +66,8 @@ func newTest(wasm *WebAssembly) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == "v" { // Go's flags take --v too
-			return "verbose"
-		}
-		return pflag.NormalizedName(name)
+		long := map[string]string{"v": "verbose", "h": "help"} // Go's flags take --v too
+		return pflag.NormalizedName(cmp.Or(long[name], name))
 	})
 	flags.BoolVar(&t.native, "native", false, "run the tests as a native process on a simulated Linux")
 	flags.Uint64Var(&t.seed, "seed", 1, "the first seed")
@@ -93,11 +92,11 @@ func withTwoDashes(cmd *cobra.Command, args []string) (changed []string) {
 	for _, word := range args {
 		name, _, joined := strings.Cut(strings.TrimLeft(word, "-"), "=")
 		flag := cmd.Flags().Lookup(name)
-		isFlag := !isValue && strings.HasPrefix(word, "-") && flag != nil
+		isFlag := !isValue && strings.HasPrefix(word, "-") && name != ""
 		if isFlag {
 			word = "--" + strings.TrimLeft(word, "-")
 		}
-		isValue = isFlag && !joined && flag.NoOptDefVal == ""
+		isValue = isFlag && !joined && flag != nil && flag.NoOptDefVal == ""
 		changed = append(changed, word)
 	}
 	return changed

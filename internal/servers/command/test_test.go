@@ -19,13 +19,14 @@ func TestTestedDirectories(t *testing.T) {
 // Flags may have one dash, and stand between packages. A value stays as it is.
 func TestGoSpellingOfFlags(t *testing.T) {
 	got := withTwoDashes(newTest(nil), strings.Fields("-v ./a -run -short --skip -v -seed=3 -short ./b -unknown"))
-	if want := strings.Fields("--v ./a --run -short --skip -v --seed=3 --short ./b -unknown"); !slices.Equal(got, want) {
+	if want := strings.Fields("--v ./a --run -short --skip -v --seed=3 --short ./b --unknown"); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	t.Chdir(t.TempDir())
 	simrun(t, 0, "test -h", "--runs", "simulated Linux")
 	simrun(t, 0, "help test", "--runs")
 	simrun(t, 2, "test --timeuot 3", "did you mean --timeout?")
+	simrun(t, 2, "test -count=1", "unknown flag: --count")
 	simrun(t, 2, "test -runs 0", "must be above 0")
 	simrun(t, 2, "--cluster . test", "test takes no --cluster")
 }

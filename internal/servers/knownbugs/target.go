@@ -80,7 +80,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	if err != nil {
 		return nil, nil, err
 	}
-	system.RememberPath()
+	system.RememberPath(filepath.Join(t.system.dir, cluster.FileName))
 	s := &subject{version: system.Version()}
 	if s.catalogue, err = scenarios.NewCatalogue(system.Scenarios()...); err != nil || seedFile == nil {
 		return s, nil, err

@@ -20,11 +20,10 @@ func TestInitCI(t *testing.T) {
 	} {
 		t.Chdir(t.TempDir())
 		must(0, os.Mkdir(".git", 0o777))
-		hostedCommand(t, cli.ExitUsage, "init", "has no Go files")
+		hostedCommand(t, cli.ExitUsage, "init", "the word ci", "the word cluster")
 		hostedCommand(t, cli.ExitUsage, "init ci github", "has no Go files")
 		hostedCommand(t, cli.ExitPass, "init cluster")
 		hostedCommand(t, cli.ExitPass, "init cluster other")
-		hostedCommand(t, cli.ExitUsage, "init", "the word ci", "the word cluster")
 		must(0, os.Mkdir("sim/src", 0o777))
 		must(0, os.WriteFile("sim/src/main.go", nil, 0o666))
 		must(0, os.WriteFile("main.go", nil, 0o666))
