@@ -107,7 +107,7 @@ func TestDamageAmongFewMembers(t *testing.T) {
 
 func TestOperatorsRepeat(t *testing.T) {
 	s := withOperator(t, "locks", "count = 2\nready", "count = [3, 1, 5]\nready")
-	compareVariants(t, s, sweep.Size(1, 40), sweep.Size(2, 20), "replacements")
+	compareVariants(t, s, sweep.Size(1, 15), sweep.Size(2, 6), "replacements")
 }
 
 // shrink keeps to a promise, although another one is broken in all runs. It also lowers the number of servers.

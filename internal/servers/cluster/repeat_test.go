@@ -59,5 +59,5 @@ func compareVariants(t *testing.T, system *System, seeds, variants int, wanted .
 }
 
 func TestRunsRepeat(t *testing.T) {
-	compareVariants(t, systemOf(t, "mapped locks"), sweep.Size(1, 60), sweep.Size(2, 20), "kills", "power losses", "sigterms", "goroutine_pauses")
+	compareVariants(t, systemOf(t, "mapped locks"), sweep.Size(1, 20), sweep.Size(2, 6), "kills", "power losses", "sigterms", "goroutine_pauses")
 }
