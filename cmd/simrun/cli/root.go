@@ -47,7 +47,7 @@ func newRoot(a *app) *cobra.Command {
 Exit codes: 0 pass, 1 violation, 2 invalid command line, file, or user-defined scenario or application, 3 inconclusive,
 4 not deterministic, 70 the harness failed or a run did not end, 130 interrupted. Results go to stdout, progress and errors to stderr.
 
-The commands mutants and bisect build programs. They need Go and a clone of the repository. The command view needs Go and the source of ` + a.name + `, except in a release. Real servers need Go. All else needs only ` + a.name + `.`,
+The commands mutants and bisect build programs. They need Go and a clone of the repository. The command view needs Go and the source of ` + a.name + `, except in a release. Real servers need Go, too.`,
 		SilenceUsage: true, SilenceErrors: true, DisableSuggestions: true,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
