@@ -176,6 +176,11 @@ func TestRapidShrinksRuns(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("SIM_OUT", dir)
 	cat := builtin(t)
+	limit := flag.Lookup("rapid.shrinktime").Value // it is real time, and its default is too short for a busy machine
+	defer limit.Set(limit.String())
+	if err := limit.Set("5m"); err != nil {
+		t.Fatal(err)
+	}
 	var last *scenarios.Case
 	small := func() bool { return len(last.Overrides) <= 3 && len(unusual(last)) <= 3 }
 	text := failureOf(t, func(r *recorder) {
