@@ -3,6 +3,7 @@ package morning
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -62,6 +63,7 @@ func (r *Report) Outline() *Outline {
 		o.Reasons = nil
 	}
 	for _, list := range []List{
+		{"unreplayed", "Stored cases that were not replayed", r.unreplayedLines()},
 		{"entries", "Known entries", r.entryLines()},
 		{"unjudged", "Not judged in this night", r.unjudgedLines()},
 		{"unreached", "Not reached", r.unreachedLines()},
@@ -112,6 +114,7 @@ func (r *Report) why() string {
 			parts = append(parts, either(n, one, several))
 		}
 	}
+	add(int(min(r.Gap, math.MaxInt32)), "night was lost", "nights were lost")
 	add(fresh, "new finding", "new findings")
 	add(hidden, "new finding that a broad known entry hides", "new findings that broad known entries hide")
 	add(back, "finding is back again", "findings are back again")
@@ -120,6 +123,7 @@ func (r *Report) why() string {
 	add(unfinished, "shard has not ended", "shards have not ended")
 	add(failed, "shard failed", "shards failed")
 	add(skipped, "file was skipped", "files were skipped")
+	add(len(r.Unreplayed), "stored case could not be replayed", "stored cases could not be replayed")
 	if runs := r.Last().Failed; runs > 0 {
 		parts = append(parts, "the harness failed in "+count(runs, "run"))
 	}
@@ -186,6 +190,13 @@ func (r *Report) reasons(groups []Group) (all []Line) {
 	}
 	if more := len(r.Reasons) - len(all); more > 0 {
 		all = append(all, Line{Text: "and " + either(more, "more reason", "more reasons")})
+	}
+	return all
+}
+
+func (r *Report) unreplayedLines() (all []Line) {
+	for _, c := range r.Unreplayed {
+		all = append(all, Line{Text: line("%s", c.Failure()), Warn: true})
 	}
 	return all
 }

@@ -18,15 +18,17 @@ import (
 
 // Report has the facts about the last night of a history.
 type Report struct {
-	Night    string    `json:"night"` // "" if the store has no nights
-	Green    bool      `json:"green"`
-	Reasons  []Reason  `json:"reasons"` // why the night is not green, the gravest first
-	Plans    []Plan    `json:"plans"`
-	Tested   []string  `json:"tested,omitempty"`        // older stores do not say it
-	Absent   int       `json:"absent_shards,omitempty"` // expected, but without a plan in the store
-	Lost     bool      `json:"store_lost,omitempty"`    // earlier nights were expected, but the store has none
-	Findings []Finding `json:"findings"`                // new, back again, known, not seen, fixed
-	Entries  []Entry   `json:"known"`
+	Night      string         `json:"night"` // "" if the store has no nights
+	Green      bool           `json:"green"`
+	Reasons    []Reason       `json:"reasons"` // why the night is not green, the gravest first
+	Plans      []Plan         `json:"plans"`
+	Tested     []string       `json:"tested,omitempty"`        // older stores do not say it
+	Absent     int            `json:"absent_shards,omitempty"` // expected, but without a plan in the store
+	Lost       bool           `json:"store_lost,omitempty"`    // earlier nights were expected, but the store has none
+	Gap        uint64         `json:"nights_lost,omitempty"`   // right before this one
+	Unreplayed []store.Replay `json:"unreadable_cases,omitempty"`
+	Findings   []Finding      `json:"findings"` // new, back again, known, not seen, fixed
+	Entries    []Entry        `json:"known"`
 	// Unreached has the situations and faults that no run of the night reached.
 	Unreached  []Unreached `json:"unreached"`
 	Exemptions []Exemption `json:"exemptions"`
@@ -135,7 +137,8 @@ func New(h *store.History, p Place) *Report {
 	if last == nil {
 		return r
 	}
-	r.Night, r.Absent, r.Lost = last.Name, last.Absent, last.Lost
+	r.Night, r.Absent, r.Lost, r.Gap = last.Name, last.Absent, last.Lost, last.Gap
+	r.Unreplayed = slices.DeleteFunc(slices.Clone(last.Replays), func(c store.Replay) bool { return c.Outcome != store.Unreadable })
 	for i := range last.Plans {
 		p := &last.Plans[i]
 		runs := p.Tally.Total()
@@ -185,7 +188,8 @@ func (r *Report) addGaps(h *store.History, t *store.Tally) {
 		fault := w.Group == campaign.GroupFaults
 		if count, counted := t.Counters[w.Name]; counted && count == 0 && (fault || isSituation(w.Group)) {
 			_, never := slices.BinarySearch(h.NeverReached, w.Name)
-			r.Unreached = append(r.Unreached, Unreached{Word: w, Never: never, SwitchedOff: fault && t.Asked[w.Name] == 0})
+			permitted := slices.Contains(h.Words, store.Word{Name: w.Name, Group: store.GroupPermitted})
+			r.Unreached = append(r.Unreached, Unreached{Word: w, Never: never, SwitchedOff: fault && !permitted && t.Asked[w.Name] == 0})
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.Exempt)) {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -14,6 +15,7 @@ import (
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
+	"raftsim/sim"
 )
 
 // planOf returns the plan of a campaign, without its night and its seeds.
@@ -39,6 +41,14 @@ func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
 	return p, err
 }
 
+// configured is a protocol of real servers.
+type configured interface {
+	// Configuration returns a hash of all that its cluster.toml and its flags say.
+	Configuration() string
+	// Permits reports whether they let seeds draw a fault.
+	Permits(sim.Purpose) bool
+}
+
 // buildOf names the system under test by a hash of this program, of the programs that it hosts, and of
 // their settings. A commit would not do: it may be unknown, and it misses local changes, replaced modules
 // and flags of the compiler.
@@ -51,14 +61,26 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 			return b, fmt.Errorf("cannot read this program to name its build: %w: name it with --build", err)
 		}
 	}
-	fmt.Fprintf(hash, "%q %q", o.Build, o.Environment)
-	var hosted []string
+	programs := fmt.Sprintf("%q %q", o.Build, o.Environment)
+	var hosted, files []string
 	for _, s := range cat.Scenarios() {
 		if build := cat.Build(s.Name); build != "" && !slices.Contains(hosted, build) {
 			hosted = append(hosted, build)
-			fmt.Fprintf(hash, " %q", build)
+			programs += fmt.Sprintf(" %q", build)
+		}
+		if servers, ok := s.Protocol.(configured); ok {
+			files = append(files, servers.Configuration())
 		}
 	}
+	fmt.Fprint(hash, programs)
+	switch len(files) {
+	case 0:
+	case len(cat.Scenarios()): // this program has no part of the system under test
+		b.Programs = fmt.Sprintf("%016x", xxhash.Sum64String(programs))
+	default:
+		b.Programs = fmt.Sprintf("%016x", hash.Sum64())
+	}
+	fmt.Fprint(hash, strings.Join(files, " "))
 	if len(hosted) > 0 && o.Build == "" {
 		b.Version, b.Commit = "program", "" // these were of the simulator
 	}

@@ -161,6 +161,7 @@ func (s *Shard) replay(r *Replayed) error {
 		return err
 	}
 	r.made, r.result = file.Case, replayed.Result
+	r.SamePrograms = s.plan.Build.Programs != "" && file.Expect.Program != "" && !s.config.Catalogue.OtherBuild(file)
 	_, same := violationOf(r.result, r.Identity)
 	if r.Outcome = store.Reproduced; !same {
 		r.Outcome = store.Moved

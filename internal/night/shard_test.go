@@ -5,9 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
+	"raftsim/sim"
 )
 
 // hosting is a protocol that runs a program of the user.
@@ -58,6 +60,47 @@ func TestEachPartOfTheSystemChangesTheBuild(t *testing.T) {
 			t.Errorf("system %d: build %+v, then %+v; system %d has it too: %v", i, b, again, other, twice)
 		}
 		seen[b.Hash] = i
+	}
+}
+
+// servers is a protocol with a cluster.toml.
+type servers struct {
+	hosting
+	file string
+}
+
+func (s servers) Configuration() string  { return s.file }
+func (servers) Permits(sim.Purpose) bool { return false }
+
+func TestAnotherClusterFileIsAnotherBuildOfTheSamePrograms(t *testing.T) {
+	build := func(programs, file, name string) store.Build {
+		s := catalogue(t, "register", programs).Scenarios()[0]
+		s.Protocol = servers{s.Protocol.(hosting), file}
+		cat, err := scenarios.NewCatalogue(s)
+		must(t, err)
+		b, err := buildOf(cat, &Options{Build: name})
+		must(t, err)
+		return b
+	}
+	first, edited, mended := build("1", "a", ""), build("1", "b", ""), build("2", "a", "")
+	if edited.Hash == first.Hash || edited.Programs != first.Programs || mended.Programs == first.Programs {
+		t.Errorf("builds %#v, %#v and %#v", first, edited, mended)
+	}
+	older, err := buildOf(catalogue(t, "register", "1"), &Options{Build: "v1"})
+	if must(t, err); build("1", "a", "v1").Programs != older.Hash {
+		t.Error("the programs have another name than in an older store")
+	}
+}
+
+func TestARunWithAKnownCrashIsNotWhole(t *testing.T) {
+	var s Shard
+	for _, property := range []checker.Property{checker.Crash, checker.Liveness, checker.Bound, checker.Linearizability} {
+		known := campaign.Shown{Violation: checker.Violation{Property: property, Rule: "any"}, Known: "known.toml:1"}
+		s.Count(campaign.Run{Verdict: scenarios.Pass}, []campaign.Shown{known}, nil)
+	}
+	s.Count(campaign.Run{Verdict: scenarios.Pass}, nil, nil)
+	if got := s.tally.Total(); got != (store.Runs{Passed: 5, Whole: 2}) {
+		t.Errorf("runs %+v", got)
 	}
 }
 

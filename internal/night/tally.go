@@ -31,6 +31,9 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 		runs.Inconclusive++
 	default:
 		runs.Passed++
+		if !slices.ContainsFunc(shown, func(f campaign.Shown) bool { return store.CutsShort(f.Violation.Identity()) }) {
+			runs.Whole++
+		}
 	}
 	if s.tally.Scenarios[run.Scenario] = runs; err != nil {
 		return
@@ -88,7 +91,7 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 			}
 		}
 		for _, k := range totals.FaultKinds(v) {
-			t.Asked["fault_"+strings.ReplaceAll(k.Name, "-", "_")] += k.Asked
+			t.Asked[counterOf(k.Name)] += k.Asked
 		}
 	}
 	exempt := summary.Exempt()
@@ -103,6 +106,26 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 	return t, nil
 }
 
+// counterOf returns the name of the counter of a fault.
+func counterOf(fault string) string { return "fault_" + strings.ReplaceAll(fault, "-", "_") }
+
+// permittedFaults names the faults that real servers may get. A few runs do not draw all of them.
+func permittedFaults(cat *scenarios.Catalogue) (words []store.Word) {
+	for _, s := range cat.Scenarios() {
+		servers, ok := s.Protocol.(configured)
+		v, err := cat.Vocabulary(s.Name)
+		if !ok || err != nil { // wordsOf has that error
+			continue
+		}
+		for _, spec := range v.Specs() {
+			if servers.Permits(spec.Purpose) {
+				words = append(words, store.Word{Name: counterOf(spec.Name), Group: store.GroupPermitted})
+			}
+		}
+	}
+	return words
+}
+
 // wordsOf describes all counters and exemptions.
 func wordsOf(cat *scenarios.Catalogue) (words []store.Word, err error) {
 	counters, err := campaign.ListCounters(cat)
@@ -112,5 +135,5 @@ func wordsOf(cat *scenarios.Catalogue) (words []store.Word, err error) {
 	for e := range checker.AllExemptions.All() {
 		words = append(words, store.Word{Name: e.String(), Group: store.GroupExemptions, Doc: e.Subject() + " not judged: " + e.Reason()})
 	}
-	return words, err
+	return append(words, permittedFaults(cat)...), err
 }

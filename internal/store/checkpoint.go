@@ -36,6 +36,9 @@ type Replay struct {
 	Shows    string  `json:"shows,omitempty"`  // with Another: the identity that the case shows now
 	Known    string  `json:"known,omitempty"`  // Place of the entry that accepts what the case shows
 	Detail   string  `json:"detail,omitempty"` // the violation's sentence, or the error
+	// SamePrograms says that the case is from the real servers of this build. It is the only sign of that
+	// in older stores, which have no Build.Programs.
+	SamePrograms bool `json:"-"`
 }
 
 // Outcome says what a stored case did.
@@ -60,6 +63,11 @@ func (r *Replay) shown() string {
 		return r.Shows
 	}
 	return ""
+}
+
+// Failure is the sentence for the outcome Unreadable.
+func (r *Replay) Failure() string {
+	return "the stored case seed-" + r.Case + ".seed of " + r.Identity + " could not be replayed: " + r.Detail
 }
 
 // Save writes a checkpoint, its plan and its words. If it returns nil, they are on the disk.

@@ -16,6 +16,7 @@
 //	  sum-PLAN-START-SUM.dat           the shards of a plan that had ended, added up by prune
 //	  dead-START-SHARDS-SUM.dat        merge has found no whole checkpoint of this night
 //	  lost-SUM.dat           merge has expected an earlier night, and found none
+//	  order-SUM.dat          the number of the night in its series
 //	  case-SUM.dat           a [Case]
 //	  seed-SUM.seed          its seed file
 //	  page-SUM.html          its page
@@ -25,11 +26,11 @@
 // The first line of a .dat file is "simrun store 1 KIND", where 1 is the version. The second line is
 // JSON. A checkpoint and a sum go on with five tables, and the bytes of [Checkpoint.State]. An empty
 // line ends each table. Tabs separate the fields of a row. A text with a tab, a quote or a line break
-// is quoted as in Go.
+// is quoted as in Go. Older files lack the last field of scenarios and replays.
 //
-//	scenarios   passed, violated, inconclusive, failed, refused, name
+//	scenarios   passed, violated, inconclusive, failed, refused, name, whole
 //	sightings   runs, seed, identity, scenario, known, detail
-//	replays     case, identity, scenario, outcome, shows, known, detail
+//	replays     case, identity, scenario, outcome, shows, known, detail, same programs
 //	counters    number, name
 //	asked       number, name
 //
@@ -55,10 +56,10 @@
 //     probability of 1 %. If a stored case has reproduced it, a later replay must have happened.
 //   - Back again: seen after it was fixed. Its rate starts anew.
 //
-// A run is clean if it passed in a scenario that showed the finding, with the same --set, on a build
-// that never showed it, and without a known finding of the same rule. Each scenario counts with its
-// own rate. Ranges with the same first seed count once, also on different builds. A replay never
-// proves a fix: its case may take another path.
+// A run is clean if it passed in a scenario that showed the finding, with the same --set, with programs
+// that never showed it ([Build.Programs]), and without a known finding that has the same rule or
+// [CutsShort]. Each scenario counts with its own rate. Ranges with the same first seed count once, also
+// on different builds. A replay never proves a fix: its case may take another path.
 //
 // # Verdict of a night
 //
@@ -68,6 +69,7 @@
 //   - 1: a finding was seen that no known entry accepts, or that is back again, or that is new and
 //     accepted only by a broad entry.
 //   - 3: a shard is missing or has not ended, a file was skipped, no run passed, too many runs are
-//     inconclusive, or the earlier nights were lost. If no night was named, also: another night has
-//     files but no checkpoint, or the latest plan belongs to an earlier night that is not green.
+//     inconclusive, a stored case has become unreadable, or earlier nights were lost. If no night was
+//     named, also: another night has files but no checkpoint, or the latest plan belongs to an earlier
+//     night that is not green.
 package store

@@ -19,6 +19,8 @@ type Expect struct {
 	Shards int    // a plan of the last night must have so many shards; 0: any number
 	// NotFirst says that a night must come before the last one. Only [Store.Merge] reads it.
 	NotFirst bool
+	// Number is the place of the night in a series 1, 2, 3 ..., or 0. Only [Store.Merge] reads it.
+	Number uint64
 }
 
 // Night has the results of all plans with the same name of a night.
@@ -29,7 +31,8 @@ type Night struct {
 	// Absent is the number of shards of an expected plan of which no file exists. It is 1 if the
 	// number is not known.
 	Absent  int
-	Lost    bool // a merge has expected an earlier night, and the store still has none
+	Lost    bool   // a merge has expected an earlier night, and the store still has none
+	Gap     uint64 // nights that its series has right before it, and that the store lacks
 	Tally   Tally
 	Replays []Replay // without duplicates
 	Verdict Verdict

@@ -47,6 +47,11 @@ func (s *Store) Merge(from []*Store, e Expect) (*Merged, error) {
 	if err := s.recordLoss(e); err != nil {
 		return nil, err
 	}
+	if e.Number > 0 {
+		if _, err := s.add(e.Night, file{kind: kindOrder}, encode(kindOrder, numberedNight{Number: e.Number})); err != nil {
+			return nil, err
+		}
+	}
 	h, err := s.History(e)
 	if err != nil {
 		return nil, err

@@ -17,6 +17,7 @@ const (
 	kindSum   = "sum"
 	kindDead  = "dead"
 	kindLost  = "lost"
+	kindOrder = "order"
 	kindCase  = "case"
 	kindSeed  = "seed"
 	kindPage  = "page"
@@ -106,7 +107,7 @@ func parseName(name string) file {
 		if f.plan, rest, _ = strings.Cut(rest, "-"); !isChecksum(f.plan) {
 			return unknown
 		}
-	case kindPlan, kindWords, kindDead, kindLost, kindCase, kindSeed, kindPage:
+	case kindPlan, kindWords, kindDead, kindLost, kindOrder, kindCase, kindSeed, kindPage:
 	default:
 		return unknown
 	}

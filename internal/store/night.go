@@ -10,10 +10,11 @@ import (
 // contents is what the folder of a night holds.
 type contents struct {
 	*folder
-	plans []*planFiles
-	dead  int  // number of shards that a merge has expected in vain
-	lost  bool // a merge has expected an earlier night in vain
-	cases []storedCase
+	plans  []*planFiles
+	dead   int    // number of shards that a merge has expected in vain
+	lost   bool   // a merge has expected an earlier night in vain
+	number uint64 // see Expect.Number
+	cases  []storedCase
 }
 
 // planFiles is the result of a plan, with the files that it comes from.
@@ -30,6 +31,11 @@ type deadNight struct {
 	Night  string `json:"night"`
 	Shards int    `json:"shards"`
 	Start  uint64 `json:"start"`
+}
+
+// numberedNight is the record of [Expect.Number].
+type numberedNight struct {
+	Number uint64 `json:"number"`
 }
 
 // contents reads the open folder. Of the checkpoints of a shard, it reads only the newest.
@@ -63,6 +69,12 @@ func (d *folder) contents() *contents {
 		var dead deadNight
 		if d.decode(f, &dead) {
 			c.dead = max(c.dead, min(dead.Shards, MaxShards))
+		}
+	}
+	for _, f := range d.ofKind(kindOrder) {
+		var order numberedNight
+		if d.decode(f, &order) {
+			c.number = max(c.number, order.Number)
 		}
 	}
 	for _, f := range d.ofKind("") {
@@ -178,6 +190,20 @@ func (c *contents) result(shards int) Night {
 		n.Absent = cmp.Or(shards, c.dead, 1)
 	}
 	return n
+}
+
+// gap returns the number of nights that are missing between the earlier nights and this one.
+func (c *contents) gap(earlier []*contents) uint64 {
+	var nearest uint64
+	for _, e := range earlier {
+		if e.number < c.number {
+			nearest = max(nearest, e.number)
+		}
+	}
+	if nearest == 0 {
+		return 0
+	}
+	return c.number - nearest - 1
 }
 
 // latest returns the start of the plan that began last.

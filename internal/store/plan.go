@@ -35,9 +35,15 @@ type Build struct {
 	Version string `json:"version,omitempty"`
 	Commit  string `json:"commit,omitempty"`
 	Hash    string `json:"hash,omitempty"` // of the program, or of the hosted programs
+	// Programs is a hash of real servers and their settings. Unlike Hash, it stays the same with another
+	// simulator, workload or choice of faults in cluster.toml, because these mend no bug.
+	Programs string `json:"programs,omitempty"`
 }
 
 func (b Build) key() string { return cmp.Or(b.Hash, b.Commit, b.Version) }
+
+// programs is equal for two builds that have the same bugs.
+func (b Build) programs() string { return cmp.Or(b.Programs, b.key()) }
 
 // String returns a name that a person can look up: the commit or the version, and the start of the
 // hash. One commit can have several builds.
@@ -76,6 +82,9 @@ type Word struct {
 
 // GroupExemptions is the group of the words for [Tally.Exempt].
 const GroupExemptions = "exemptions"
+
+// GroupPermitted is the group of the words that name the counters of faults which a cluster.toml permits.
+const GroupPermitted = "permitted"
 
 // GroupTested is the group of the words whose names say what the campaigns of a night have tested.
 const GroupTested = "tested"

@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"runtime"
@@ -14,6 +15,9 @@ import (
 func (e Expect) Check() error {
 	if e.Shards < 0 || e.Shards > MaxShards {
 		return fmt.Errorf("--shards %d: must be 1 to %d", e.Shards, MaxShards)
+	}
+	if e.Number > 0 && e.Night == "" {
+		return errors.New("--number needs --night")
 	}
 	if err := CheckNight(e.Night); e.Night != "" && err != nil {
 		return fmt.Errorf("--night %w", err)
@@ -35,6 +39,7 @@ func (s *Store) History(e Expect) (*History, error) {
 	}
 	h := &History{Skipped: skipped}
 	memory := newMemory(len(nights))
+	unreadable := make(map[string]bool)
 	for i, c := range nights {
 		shards, unread := 0, 0
 		if i == len(nights)-1 {
@@ -50,7 +55,9 @@ func (s *Store) History(e Expect) (*History, error) {
 		}
 		n := c.result(shards)
 		n.Lost = c.lost && i == 0
+		n.Gap = c.gap(nights[:i])
 		n.Verdict = judge(&n, memory.add(i, c), unread+len(c.skipped))
+		n.judgeReplays(unreadable)
 		h.Nights = append(h.Nights, n)
 	}
 	if e.Night == "" {

@@ -34,7 +34,7 @@ func (p *part) appendTables(data []byte) []byte {
 	t := &p.Tally
 	for _, name := range slices.Sorted(maps.Keys(t.Scenarios)) {
 		r := t.Scenarios[name]
-		data = appendRow(data, []uint64{r.Passed, r.Violated, r.Inconclusive, r.Failed, r.Refused}, name)
+		data = appendRow(data, []uint64{r.Passed, r.Violated, r.Inconclusive, r.Failed, r.Refused}, name, strconv.FormatUint(r.Whole, 10))
 	}
 	data = append(data, '\n')
 	for _, s := range t.Sightings {
@@ -42,7 +42,7 @@ func (p *part) appendTables(data []byte) []byte {
 	}
 	data = append(data, '\n')
 	for _, r := range p.Replays {
-		data = appendRow(data, nil, r.Case, r.Identity, r.Scenario, string(r.Outcome), r.Shows, r.Known, r.Detail)
+		data = appendRow(data, nil, r.Case, r.Identity, r.Scenario, string(r.Outcome), r.Shows, r.Known, r.Detail, strconv.FormatBool(r.SamePrograms))
 	}
 	data = append(data, '\n')
 	for _, counts := range []map[string]uint64{t.Counters, t.Asked} {
@@ -60,7 +60,11 @@ func (p *part) readTables(data []byte) (rest []byte, err error) {
 	clear(p.Tally.Scenarios)
 	for in.table(); in.row(); {
 		r := Runs{Passed: in.number(), Violated: in.number(), Inconclusive: in.number(), Failed: in.number(), Refused: in.number()}
-		p.Tally.Scenarios[in.text()] = r
+		name := in.text()
+		if in.fields != "" {
+			r.Whole = in.number()
+		}
+		p.Tally.Scenarios[name] = r
 	}
 	for in.table(); in.row(); {
 		s := Sighting{Runs: in.number(), Seed: in.number(), Identity: in.text(), Scenario: in.text(), Known: in.text(), Detail: in.text()}
@@ -69,6 +73,7 @@ func (p *part) readTables(data []byte) (rest []byte, err error) {
 	for in.table(); in.row(); {
 		p.Replays = append(p.Replays, Replay{
 			Case: in.text(), Identity: in.text(), Scenario: in.text(), Outcome: Outcome(in.text()), Shows: in.text(), Known: in.text(), Detail: in.text(),
+			SamePrograms: in.text() == "true",
 		})
 	}
 	p.counters, p.asked = in.counts(p.counters), in.counts(p.asked)

@@ -44,7 +44,7 @@ type batch struct {
 // track is a finding with what decides its next state.
 type track struct {
 	Finding
-	builds     map[string]bool  // that have shown it
+	builds     map[string]bool  // that have shown it, by Build.programs
 	hits, runs map[place]uint64 // of its rate; hits has 0 where only a case has shown it
 	since      map[place]uint64 // runs on other builds since it was last seen
 	clean      map[batch]uint64 // those of its places that passed
@@ -98,9 +98,14 @@ func (m *memory) noteReplays(c *contents) {
 	var replays []Replay
 	for _, p := range c.plans {
 		replays = append(replays, p.Replays...)
+		for _, r := range p.Replays {
+			if t := m.tracks[r.Identity]; t != nil && r.SamePrograms {
+				t.builds[p.Build.programs()] = true
+			}
+		}
 	}
 	for _, r := range replays {
-		if m.silent[r.Case] = true; m.tracks[r.Identity] != nil {
+		if m.silent[r.Case] = true; m.tracks[r.Identity] != nil && r.Outcome != Unreadable {
 			m.tracks[r.Identity].replayed = false
 		}
 	}
@@ -173,12 +178,16 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	combine(&t.runs, t.since, plus) // they were not clean: the bug was still there
 	clear(t.since)
 	t.clean = map[batch]uint64{}
-	for _, p := range c.plans {
-		p.addRuns(t.runs)
-	}
 	for _, s := range sights {
 		at := placeOf(s.Scenario, s.set)
-		t.builds[s.build.key()], t.hits[at], tonight.Runs = true, plus(t.hits[at], s.Runs), plus(tonight.Runs, s.Runs)
+		t.builds[s.build.programs()], t.hits[at], tonight.Runs = true, plus(t.hits[at], s.Runs), plus(tonight.Runs, s.Runs)
+	}
+	for _, p := range c.plans {
+		if t.builds[p.Build.programs()] {
+			p.addRuns(t.runs)
+		} else {
+			p.addRuns(t.since) // this build may have the fix
+		}
 	}
 	t.measure()
 
@@ -196,15 +205,22 @@ func (p *PlanResult) addRuns(to map[place]uint64) {
 	}
 }
 
-// accepted returns the number of runs with a known finding of a rule. They pass, but they cannot show
-// another finding of that rule.
-func (p *PlanResult) accepted(scenario, rule string) (runs uint64) {
+// clean returns the number of passed runs that could have shown a finding of a rule: no known finding has
+// cut them short, and none has that rule. Where the tally cannot tell, each sighting counts as a run of its own.
+func (p *PlanResult) clean(scenario, rule string) uint64 {
+	var cutShort, sameRule uint64
 	for _, s := range p.Tally.Sightings {
-		if its, _, _ := strings.Cut(s.Identity, ": "); s.Known != "" && s.Scenario == scenario && its == rule {
-			runs = plus(runs, s.Runs)
+		switch its, _, _ := strings.Cut(s.Identity, ": "); {
+		case s.Known == "" || s.Scenario != scenario:
+		case CutsShort(s.Identity):
+			cutShort = plus(cutShort, s.Runs)
+		case its == rule:
+			sameRule = plus(sameRule, s.Runs)
 		}
 	}
-	return runs
+	r := p.Tally.Scenarios[scenario]
+	whole := max(r.Whole, r.Passed-min(cutShort, r.Passed))
+	return whole - min(sameRule, whole)
 }
 
 // miss takes a night that has not shown the finding.
@@ -215,7 +231,7 @@ func (t *track) miss(c *contents) {
 	t.State = NotSeen
 	var other Build
 	for _, p := range c.plans {
-		build := p.Build.key()
+		build := p.Build.programs()
 		if build == "" { // it may be any build
 			continue
 		}
@@ -226,10 +242,10 @@ func (t *track) miss(c *contents) {
 		other = p.Build
 		p.addRuns(t.since)
 		first, _, _ := strings.Cut(p.Seeds, "-")
-		for scenario, r := range p.Tally.Scenarios {
+		for scenario := range p.Tally.Scenarios {
 			b := batch{placeOf(scenario, p.Set), first}
 			if _, its := t.hits[b.place]; its {
-				t.clean[b] = max(t.clean[b], r.Passed-min(p.accepted(scenario, t.Rule), r.Passed))
+				t.clean[b] = max(t.clean[b], p.clean(scenario, t.Rule))
 			}
 		}
 	}

@@ -25,6 +25,19 @@ func hides(e Entry, identity string) change {
 
 func build(hash string) change { return func(c *Checkpoint) { c.Plan.Build.Hash = hash } }
 
+func programs(hash string) change { return func(c *Checkpoint) { c.Plan.Build.Programs = hash } }
+
+// cutsShort gives 10 runs each of three known findings.
+func cutsShort(c *Checkpoint) {
+	for _, identity := range []string{"CRASH/program-ended: exit code 1", "LIVE/no-final-reads", "BOUND/busy-without-answers"} {
+		hides(Entry{Place: identity, Finding: identity}, identity)(c)
+	}
+}
+
+func whole(n uint64) change {
+	return func(c *Checkpoint) { c.Tally.Scenarios["calm"] = Runs{Passed: c.Tally.Total().Passed, Whole: n} }
+}
+
 func replays(outcome Outcome, shows string) change {
 	return func(c *Checkpoint) {
 		c.Replays = append(c.Replays, Replay{Case: "a", Identity: bugA, Scenario: "calm", Outcome: outcome, Shows: shows})
@@ -60,9 +73,25 @@ func TestStatesOfFindings(t *testing.T) {
 			first, is("not seen 40/46 exit 0", runs("calm", 50), hides(Entry{Place: "known.toml:9", Finding: bugB}, bugB)),
 		},
 		"a known finding of another rule does not": {
-			first, is("fixed 50/46 exit 0", runs("calm", 50), hides(Entry{Place: "known.toml:9", Finding: "LIVE/no-leader"}, "LIVE/no-leader")),
+			first, is("fixed 50/46 exit 0", runs("calm", 50), hides(Entry{Place: "known.toml:9", Finding: "ES/two-leaders"}, "ES/two-leaders")),
 		},
-		"its scenario no longer runs": {first, is("not seen 0/46 exit 0", runs("calm", 0), runs("storm", 9000), replays(Unreadable, ""))},
+		"runs that were cut short are not clean":   {first, is("not seen 40/46 exit 0", runs("calm", 50), cutsShort, whole(40))},
+		"an older checkpoint counts each sighting": {first, is("not seen 20/46 exit 0", runs("calm", 50), cutsShort)},
+		"another cluster.toml mends nothing": {
+			is("new 0/46 exit 1", shows(bugA, 10), programs("p")), is("not seen 0/92 exit 0", programs("p")), is("fixed 100/92 exit 0", programs("q")),
+		},
+		"an older store names its programs by the hash": {first, is("not seen 0/92 exit 0", programs("build1"))},
+		"or by its cases": {
+			first, is("not seen 0/92 exit 0", programs("p"), replays(OtherPath, ""), func(c *Checkpoint) { c.Replays[0].SamePrograms = true }),
+			is("not seen 0/138 exit 0", programs("p")),
+		},
+		"its scenario no longer runs": {
+			first, is("not seen 0/46 exit 3", runs("calm", 0), runs("storm", 9000), replays(Unreadable, "")),
+			is("not seen 0/46 exit 0", runs("calm", 0), runs("storm", 9000), replays(Unreadable, "")),
+		},
+		"an unreadable case has not stopped to show it": {
+			first, is("known 0/92 exit 1", replays(Reproduced, "")), is("not seen 100/92 exit 3", replays(Unreadable, "")),
+		},
 		"its best scenario no longer runs": {
 			is("new 0/460 exit 1", shows(bugA, 10), runs("storm", 1000), func(c *Checkpoint) { c.show(bugA, "storm", 1, "") }),
 			is("not seen 1000/4600 exit 0", runs("calm", 0), runs("storm", 1000)),
@@ -134,6 +163,17 @@ func TestAFindingHasItsNightsBuildsAndRate(t *testing.T) {
 	h, err := s.History(Expect{Night: nightName(2)})
 	must(t, err)
 	same(t, "an earlier night", []string{"new: " + bugA}, reasons(h.Verdict()))
+}
+
+func TestAFixInTheSameNightDoesNotLowerTheRate(t *testing.T) {
+	s, mended := newStore(t), checkpoint(1, 1, 1, 900)
+	build("mended")(mended)
+	must(t, s.Save(checkpoint(1, 1, 1, 100).show(bugA, "calm", 10, "")))
+	must(t, s.Save(mended))
+	same(t, "runs", uint64(100), finding(t, history(t, s), bugA).Runs)
+
+	must(t, s.Save(checkpoint(2, 1, 1, 100).show(bugA, "calm", 10, "")))
+	same(t, "runs, if it was no fix", uint64(1100), finding(t, history(t, s), bugA).Runs)
 }
 
 func TestABroadEntryTellsWhatItHides(t *testing.T) {

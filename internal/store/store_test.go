@@ -308,7 +308,7 @@ func TestShardsWithDifferentCountersAddUp(t *testing.T) {
 	} {
 		c := checkpoint(1, i+1, 8, 100).show(bugA, "calm", 1, "")
 		c.Tally.Counters, c.Tally.Asked = counters, counters
-		c.Tally.Scenarios[fmt.Sprint("s", i%3)] = Runs{1, 2, 3, 4, 5}
+		c.Tally.Scenarios[fmt.Sprint("s", i%3)] = Runs{1, 2, 3, 4, 5, 1}
 		want.Add(&c.Tally)
 		must(t, s.Save(c))
 	}

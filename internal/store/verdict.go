@@ -42,6 +42,9 @@ func judge(n *Night, findings []Finding, skipped int) (v Verdict) {
 	if n.Lost {
 		v.addf(codeIncomplete, "the store has no night before %s: unless this is the first night, it was lost, and all findings count as new", n.Name)
 	}
+	if n.Gap > 0 {
+		v.addf(codeIncomplete, "the store lacks %s right before night %s, with all findings: the store was not saved then, or no report was made", counted(n.Gap, "night"), n.Name)
+	}
 	switch {
 	case n.Absent == 0:
 	case len(n.Plans) > 0:
@@ -62,6 +65,17 @@ func judge(n *Night, findings []Finding, skipped int) (v Verdict) {
 		v.addf(codeIncomplete, "%s could not be read", counted(skipped, "file"))
 	}
 	return v
+}
+
+// judgeReplays adds a reason for each stored case that can no longer be replayed. It does so once, because a
+// case may stay unreadable for ever. unreadable has the last outcome by Case.ID, and is updated.
+func (n *Night) judgeReplays(unreadable map[string]bool) {
+	for _, r := range n.Replays {
+		if r.Outcome == Unreadable && !unreadable[r.Case] {
+			n.Verdict.addf(codeIncomplete, "%s", r.Failure())
+		}
+		unreadable[r.Case] = r.Outcome == Unreadable
+	}
 }
 
 // judge adds the reasons of a plan. of tells it from the other plans of its night.

@@ -186,6 +186,8 @@ func morningChecks(m *morning.Report, o *morning.Outline) (all []check) {
 	}
 	if m.Lost {
 		whole.title = "the store was lost"
+	} else if m.Gap > 0 {
+		whole.title = "the store has lost a night"
 	}
 	whole.text = joined(lines)
 	return append([]check{whole}, all...) // GitHub shows only the first annotations

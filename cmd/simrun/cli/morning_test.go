@@ -6,6 +6,7 @@ import (
 	"encoding/xml"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -80,6 +81,37 @@ func TestReportHasTheVerdictInEachFormat(t *testing.T) {
 	}
 	if !strings.Contains(out, "== Explanation of APP/y\n| because\n") || !strings.HasSuffix(out, "\nNight red is not green: 2 new findings\n") {
 		t.Errorf("end of the text:\n%s", out)
+	}
+}
+
+func TestEachFormatNamesWhatWasLost(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s, err := store.Create("store")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	for _, night := range []struct {
+		number uint64
+		code   int
+		says   string
+	}{{1, ExitInconclusive, "unknown purpose"}, {2, ExitPass, "unknown purpose"}, {4, ExitInconclusive, "lacks 1 night"}} {
+		name := strconv.FormatUint(night.number, 10)
+		c := &store.Checkpoint{Plan: store.Plan{Night: name, Shards: 1}, Shard: 1, Started: time.Unix(int64(night.number), 0), Next: 9, Ended: true}
+		c.Tally.Scenarios = map[string]store.Runs{"calm": {Passed: 9}}
+		c.Replays = []store.Replay{{Case: "a1", Identity: "APP/x", Outcome: store.Unreadable, Detail: "unknown purpose"}}
+		if err := s.Save(c); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := s.Merge(nil, store.Expect{Night: name, Number: night.number}); err != nil {
+			t.Fatal(err)
+		}
+		for _, format := range []string{formatText, formatJSON, formatMarkdown, formatGitHub, formatJUnit, formatHTML} {
+			out, _, code := reportOf("store", "--format", format)
+			if code != night.code || !strings.Contains(strings.Join(strings.Fields(out), " "), night.says) {
+				t.Errorf("%s of night %s: exit code %d\n%.2000s", format, name, code, out)
+			}
+		}
 	}
 }
 

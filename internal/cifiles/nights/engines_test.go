@@ -4,6 +4,7 @@ package nights
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"strconv"
 )
@@ -70,6 +71,7 @@ func (g *gitlab) job(name string, index int) *machine {
 		}
 	}
 	variables := map[string]string{"CI_PIPELINE_ID": strconv.Itoa(1000 + g.pipeline), "CI_COMMIT_SHA": "0a1b0a1b0a1b", "CI_NODE_TOTAL": strconv.Itoa(max(job.Parallel, 1))}
+	variables["CI_PIPELINE_CREATED_AT"] = fmt.Sprintf("2027-03-%02dT02:17:00Z", g.pipeline)
 	if index > 0 {
 		variables["CI_NODE_INDEX"] = strconv.Itoa(index)
 	}

@@ -91,7 +91,7 @@ var expression = regexp.MustCompile(`\$\{\{ (.*?) \}\}`)
 func (g *github) job(w workflow, job githubJob, shard int) *machine {
 	context := map[string]any{
 		"github.run_id": 21000000000 + g.run, "github.run_attempt": g.attempt, "github.run_number == 1": g.run == 1,
-		"matrix.shard": shard, "strategy.job-total": len(job.Strategy.Matrix.Shard),
+		"github.run_number": g.run, "matrix.shard": shard, "strategy.job-total": len(job.Strategy.Matrix.Shard),
 	}
 	expand := func(lists ...map[string]string) map[string]string {
 		all := map[string]string{}

@@ -157,7 +157,11 @@ func TestBadNightsOnGitHub(t *testing.T) {
 	morning(want{code: 3, nights: 1, runs: 1, says: "THE STORE WAS LOST"})
 	want{code: 3, nights: 1, runs: 1, says: "THE STORE WAS LOST"}.check(g.again(1), g.artifacts["simrun-report"])
 	copyFiles(rescued, filepath.Join(g.root, "ci/simrun-store"))
+	// That copy lacks the third night, but the store has a later one.
 	morning(want{code: 0, nights: 4, runs: 1})
+
+	g.caches = g.caches[:len(g.caches)-1] // it was not saved
+	morning(want{code: 3, nights: 4, runs: 1, says: "LACKS THE NIGHT BEFORE"})
 }
 
 func TestGitLab(t *testing.T) {
@@ -183,7 +187,8 @@ func TestGitLab(t *testing.T) {
 
 	g.dies = only(3)
 	g.search("1-15")
-	morning(want{code: 3, nights: 2, runs: 10, findings: `"put known and listed"`, missing: []int{3}})
+	g.pipeline++ // a night whose cache was not saved
+	morning(want{code: 3, nights: 2, runs: 10, findings: `"put known and listed"`, missing: []int{3}, says: "LACKS THE NIGHT BEFORE"})
 }
 
 func TestKubernetes(t *testing.T) {

@@ -72,6 +72,7 @@ jobs:
       - run: sh ci/simrun.sh report "$NIGHT"
         env:
           SIMRUN_MAY_BE_FIRST: ${{ github.run_number == 1 }}
+          SIMRUN_NUMBER: ${{ github.run_number }} # if a cache was not saved, an older one comes back
       # A cache cannot be changed, so each attempt saves a new one, also after a red night.
       # GitHub deletes a cache that was not used for 7 days. The artifact has a copy of the store.
       - uses: actions/cache/save@v5

@@ -38,7 +38,9 @@ simrun-report:
       when: always
   resource_group: simrun-store
   script:
-    - sh ci/simrun.sh report "$CI_PIPELINE_ID"
+    # If a cache was not saved, an older one comes back. Pipelines have no numbers without gaps, so the
+    # day stands in. Remove SIMRUN_NUMBER if the schedule leaves out days.
+    - SIMRUN_NUMBER=$(($(date -d "${CI_PIPELINE_CREATED_AT:-now}" +%s) / 86400)) sh ci/simrun.sh report "$CI_PIPELINE_ID"
   cache:
     policy: pull-push
     when: always # also after a red night

@@ -13,6 +13,7 @@
 #     SIMRUN_FLAGS              more flags for each campaign
 #     SIMRUN_DATA               another folder for the store, the shards and the report
 #     SIMRUN_MAY_BE_FIRST=true  a night without a store of earlier nights can be green
+#     SIMRUN_NUMBER             the number of the night: report notices if the store lacks the one before
 set -eu
 cd "$(dirname "$0")/.."
 rescued=$PWD/ci/simrun-store # a copy of a lost store: report merges it, if it exists
@@ -128,7 +129,7 @@ report() {
 	for folder in "$rescued" "$data"/shards/*/*.store; do
 		! has_store "$folder" || set -- "$@" "$folder"
 	done
-	simrun merge "$@" --out "$data/store" --night "$night" --not-first="$not_first" >/dev/null || failed=$?
+	simrun merge "$@" --out "$data/store" --night "$night" --not-first="$not_first" --number "${SIMRUN_NUMBER:-0}" >/dev/null || failed=$?
 	case $failed in 0 | 1 | 3 | 4 | 70) # a verdict: all files were copied
 		failed=0
 		simrun prune "$data/store" || failed=$?
@@ -140,6 +141,8 @@ report() {
 	publish "$data/store" "$night" "$data/report"
 	if grep -qs '^ *"store_lost": true' "$data/report/report.json"; then
 		say error "THE STORE WAS LOST, unless this is the first night. To bring it back, commit a copy, like the one in an earlier artifact, as ci/simrun-store for one night."
+	elif grep -qs '^ *"nights_lost"' "$data/report/report.json"; then
+		say error "THE STORE LACKS THE NIGHT BEFORE. If that night has an artifact, commit its store as ci/simrun-store for one night."
 	fi
 	[ "$failed" -eq 0 ] || code=$failed
 	return "$code"

@@ -1,0 +1,60 @@
+package cluster
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"raftsim/network"
+	"raftsim/sim"
+)
+
+// Configuration returns a hash of the parsed file with its flags. It has every field of File, so a new key needs no code here.
+func (s *System) Configuration() string {
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %s", s.serverArgs, spell(reflect.ValueOf(s.file)))))
+}
+
+// Permits reports whether the file and its flags let seeds draw a fault.
+func (s *System) Permits(p sim.Purpose) bool {
+	switch p {
+	case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
+		return slices.Contains(s.file.survives, "messages")
+	case purposeUpgrade:
+		return s.file.permits(p) && s.file.upgrades()
+	}
+	return s.file.permits(p)
+}
+
+// placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
+// have the effects of choices.
+var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds"}
+
+// spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.
+func spell(v reflect.Value) string {
+	var parts []string
+	switch v.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		return spell(v.Elem())
+	case reflect.Struct:
+		for field, value := range v.Fields() {
+			if !slices.Contains(placeFields, v.Type().Name()+"."+field.Name) {
+				parts = append(parts, spell(value))
+			}
+		}
+	case reflect.Slice, reflect.Array:
+		for _, element := range v.Seq2() {
+			parts = append(parts, spell(element))
+		}
+	case reflect.Map:
+		for key, value := range v.Seq2() {
+			parts = append(parts, spell(key)+":"+spell(value))
+		}
+		slices.Sort(parts)
+	case reflect.Func, reflect.Chan: // only an address
+	default:
+		return fmt.Sprintf("%#v", v)
+	}
+	return "{" + strings.Join(parts, ",") + "}"
+}
