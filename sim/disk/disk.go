@@ -47,7 +47,8 @@
 //
 // # Other file systems
 //
-// A Keeper has its own names, such as directories and links, and stores files with holes.
+// A Keeper has its own names, such as directories and links, and stores files with holes. It can let
+// pages and sizes reach the disk without a sync (EarlyPages, EarlySize).
 //
 // # Simplifications
 //

@@ -7,8 +7,8 @@ import (
 )
 
 // Purposes of a disk. Field A of every subject is the owner of the disk. The disk asks about a
-// purpose at a power loss, when a sync is submitted, or at the first change of a process. It never
-// asks per write or per sector.
+// purpose at a power loss, when a sync is submitted, or at the first change of a process. Only a
+// Keeper makes it ask per write.
 const (
 	// Torn decides which unsynced bytes of a file survive a power loss. Epoch is the number of the
 	// power loss on this disk, from 1. Ordinal is the position of the file among the files with
@@ -43,6 +43,10 @@ const (
 	// Freeze names the change before which a process is stopped. Epoch is the number of the
 	// process, from 1.
 	Freeze
+	// EarlySize and EarlyPages decide what Sparse.WriteBack writes. Epoch is the number of the file, from 1.
+	// Ordinal counts the questions about this file, from 0.
+	EarlySize
+	EarlyPages
 
 	purposesEnd
 )
@@ -50,7 +54,7 @@ const (
 // Owns reports whether p is one of the purposes of disks.
 func Owns(p sim.Purpose) bool { return p >= Torn && p < purposesEnd }
 
-// Specs declares the purposes of disks.
+// Specs declares the purposes of disks, except those of WriteBackSpecs.
 func Specs() []sim.Spec {
 	const (
 		owner    = sim.FieldA

@@ -211,7 +211,7 @@ func TestThousandthsAreEven(t *testing.T) {
 
 func TestSpecsAreFaultsOfThisPackage(t *testing.T) {
 	next := Torn
-	for _, s := range Specs() {
+	for _, s := range append(Specs(), WriteBackSpecs()...) {
 		if s.Purpose != next || !Owns(s.Purpose) || !s.Fault || s.Doc == "" || s.Fields&sim.FieldA == 0 {
 			t.Errorf("spec %+v, want purpose %d, a fault of the owner, with a doc", s, next)
 		}

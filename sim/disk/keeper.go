@@ -48,6 +48,7 @@ func (d *Disk) NewSparse() (Sparse, error) {
 	d.made++
 	n := d.newNode()
 	n.name, n.spared = fmt.Sprintf("%012d", d.made), d.setup
+	n.number, n.writeBacks = d.made, 0
 	d.view, d.durable = append(d.view, nameEntry{n.name, n}), append(d.durable, nameEntry{n.name, n})
 	d.changes.note(nil)
 	return Sparse{d, n}, nil

@@ -28,6 +28,9 @@ type node struct {
 	forgot bool    // a sync has failed, so a block may have bytes that are neither dirty nor durable
 	spared bool    // Setup made it, and no process has changed it: it takes no damage
 
+	number     uint64 // of a Sparse file, from 1
+	writeBacks uint32 // how often WriteBack has asked about it
+
 	opened  int  // number of open handles of the current process
 	touched bool // set by Disk.touch
 	exposed bool // set by Disk.expose

@@ -81,6 +81,7 @@ func (f *File) PlainWrites() bool {
 }
 
 func (fs *FS) write(n *inode, p []byte, off int64) (int, linux.Errno) {
+	n.writeBack()
 	size, stored := n.data.Size(), n.data.Stored()
 	count, err := n.data.WriteAt(p, off)
 	if count > 0 {
@@ -92,13 +93,19 @@ func (fs *FS) write(n *inode, p []byte, off int64) (int, linux.Errno) {
 	return partly(count, err)
 }
 
+// tick is the longest step of the clock from which Linux takes the times of files, in nanoseconds.
+const tick = 10_000_000
+
 // changed notes a change of a file that had this size and these stored bytes.
 func (fs *FS) changed(n *inode, size, stored int64) {
-	n.dirty, n.touched, n.modified = true, fs.changes, fs.config.Now()
+	if fs.config.Now()/tick != n.modified/tick {
+		n.touched = fs.changes
+	}
+	n.dirty, n.modified = true, fs.config.Now()
 	now := n.data.Size()
 	fs.large = fs.large || now > maxSize/2 || n.data.Stored() > disk.MaxFile/2
 	if now != size || n.data.Stored() != stored {
-		n.grown = fs.changes
+		n.touched, n.grown = fs.changes, fs.changes
 	}
 	for i := 0; now != size && i < len(n.mappings); i++ {
 		n.mappings[i].mirror.Resize(now)
@@ -125,6 +132,7 @@ func (fs *FS) truncate(n *inode, size int64) linux.Errno {
 }
 
 func (fs *FS) resize(n *inode, size int64) linux.Errno {
+	n.writeBack()
 	old, stored := n.data.Size(), n.data.Stored()
 	if err := n.data.Truncate(size); err != nil {
 		return errnoOf(err)
@@ -174,6 +182,9 @@ func (f *File) Allocate(mode int, off, length int64) linux.Errno {
 	}
 	if mode&keepSize == 0 && end > size {
 		return fs.resize(n, end)
+	}
+	if n.dirty && end < size {
+		n.data.WriteBack(end) // ext4 lets the size on the disk grow as far as the range
 	}
 	return 0
 }

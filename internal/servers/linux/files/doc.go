@@ -11,7 +11,11 @@
 //   - A completed fsync or fdatasync keeps the bytes and the size of its file. So does a write with O_SYNC or
 //     O_DSYNC, and msync. sync keeps everything. [1, 2]
 //   - Of the other writes, any sectors may survive, in any order, with the old or the new size. [4]
-//   - A rename survives as a whole or not at all. Changes of one name survive in their order.
+//   - The kernel may write a page or a size at any time (disk.EarlyPages, disk.EarlySize). So each can survive as
+//     it was at some time since the last sync. A size can also end with a page, or with a range of fallocate. A
+//     truncation that is lost may still have cleared the rest of its last page. [8]
+//   - A rename survives as a whole or not at all, and also without the bytes of its file. Changes of one name
+//     survive in their order. [4, 8]
 //   - A failed sync drops the bytes that it covered. Processes still read them, and the next sync succeeds
 //     without them, unless a later write has touched their page of 4096 bytes. [6]
 //
@@ -22,20 +26,23 @@
 //   - A new name, a rename or a removal is durable after a sync of its own directory. A sync of the file, or of
 //     another directory, does not keep it. A rename needs a sync of either of its directories. [1]
 //   - A file is lost with its directory, if the name of that directory is not durable.
-//   - Changes of different names survive in any order. A rename may survive without the bytes of its file. [4]
+//   - Changes of different names survive in any order. [4]
 //   - A sector may survive in part. Where a file grew, lost data may read as garbage or as another file. [4]
 //   - On a full disk, any write can fail, as on file systems that never write in place.
 //
 // # Ext4
 //
-// This is ext4 with its default options: data=ordered, delalloc, auto_da_alloc, barriers, and no fast_commit.
+// This is ext4 with its default options: data=ordered, delalloc, auto_da_alloc, dioread_nolock, barriers, and
+// no fast_commit.
 //
 //   - Changes of names are in one journal, and survive in their order, across all directories. [3, 4]
 //   - fsync of a file or a directory commits the journal up to its last change. So it keeps the name of a new
 //     file, and the directories above it. fdatasync commits the journal only up to the last change of the
-//     file's size or blocks, or its creation. [5]
-//   - If a rename replaces a file, it survives only with the bytes that were written before it. A rename to a
-//     new name has no such promise. [3]
+//     file's size or blocks, or its creation. An overwrite counts for fsync only if it changes the time of the
+//     file, which moves in steps of 10 ms. [5, 8]
+//   - A rename that replaces a file starts to write the new one, and that can fail as a sync does. But since
+//     Linux 5.6 the journal does not wait for these bytes, although [3] says so. The file then has zeros, or it
+//     is empty if it was preallocated. [8]
 //   - A sector survives as a whole or not at all. That is a promise of the device. Lost data reads as zeros or
 //     as the old bytes, never as another file, nor as bytes that a surviving truncation removed. [3]
 //   - On a full disk, a write below the size of a file succeeds. So preallocation protects a log. [7]
@@ -58,4 +65,5 @@
 //  5. ext4_sync_file in fs/ext4/fsync.c of Linux.
 //  6. Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
 //  7. fallocate(2) of Linux.
+//  8. Copies of a real ext4 on a loop device: TestAllowsWhatExt4Leaves, which .ci/nightly ext4 runs.
 package files

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/linux"
-	"raftsim/raft/vfs"
 	"raftsim/sim/disk"
 )
 
@@ -27,7 +26,6 @@ type inode struct {
 	holds  int    // durable names, changes in the journal, and open descriptions; at 0 it is freed
 
 	dirty  bool        // changed since the last sync began
-	synced vfs.Ticket  // of the last sync
 	failed linux.Errno // of a sync that nobody waited for: the next one reports it
 	// The newest change of names when the inode last changed, and when its size or its blocks did.
 	touched, grown uint64
@@ -40,6 +38,14 @@ const permissions = 0o7777
 
 func (n *inode) isDirectory() bool { return n.mode&linux.ModeType == linux.ModeDirectory }
 func (n *inode) isLink() bool      { return n.mode&linux.ModeType == linux.ModeLink }
+
+// writeBack lets the present state of a file reach the disk without a sync, as the fates decide. Call it before a
+// change or a power loss ends that state.
+func (n *inode) writeBack() {
+	if n.dirty {
+		n.data.WriteBack(n.data.Size())
+	}
+}
 
 func (fs *FS) newInode(mode uint32) (*inode, linux.Errno) {
 	data, err := fs.config.Disk.NewSparse()

@@ -19,8 +19,7 @@ type change struct {
 	number   uint64 // from 1
 	from, to slot
 	inode    *inode
-	unlinked *inode     // what loses a name for good, or nil
-	after    vfs.Ticket // the change cannot be durable before this sync has ended
+	unlinked *inode // what loses a name for good, or nil
 }
 
 // change makes a change in what processes see, and adds it to the journal.
@@ -140,7 +139,7 @@ func (fs keeper) List(add func(path string, f disk.Sparse)) {
 func (fs keeper) Synced(t vfs.Ticket) {
 	for i := range fs.syncs {
 		if s := &fs.syncs[i]; s.ticket == t {
-			if s.landed = true; len(fs.journal) > 0 && fs.journal[0].number <= s.upTo {
+			if len(fs.journal) > 0 && fs.journal[0].number <= s.upTo {
 				fs.commit(func(c *change) bool { return c.number <= s.upTo && (s.dir == nil || fs.covers(s.dir, c)) })
 			}
 			return
@@ -148,15 +147,7 @@ func (fs keeper) Synced(t vfs.Ticket) {
 	}
 }
 
-// Unsynced leaves out the changes from the first one on that waits for a sync.
-func (fs keeper) Unsynced() int {
-	for i := range fs.journal {
-		if slices.ContainsFunc(fs.syncs, func(s syncing) bool { return s.ticket == fs.journal[i].after && !s.landed }) {
-			return i
-		}
-	}
-	return len(fs.journal)
-}
+func (fs keeper) Unsynced() int { return len(fs.journal) }
 
 func (fs keeper) BuildsOn(later, earlier int) bool {
 	return fs.buildsOn(&fs.journal[later], &fs.journal[earlier])
@@ -174,6 +165,7 @@ func (fs keeper) PowerLost(kept []bool) {
 	}
 	fs.journal, fs.syncs = nil, nil
 	for _, n := range fs.inodes {
+		n.writeBack()
 		n.names, n.links, n.dirty, n.failed = nil, 0, false, 0
 	}
 	fs.root.links = 1

@@ -25,7 +25,7 @@ type machine struct {
 }
 
 var vocabulary = func() *sim.Vocabulary {
-	v, err := sim.NewVocabulary([]sim.ProcName{{Prefix: "n", First: 1, Last: 1}}, disk.Specs()...)
+	v, err := sim.NewVocabulary([]sim.ProcName{{Prefix: "n", First: 1, Last: 1}}, append(disk.Specs(), disk.WriteBackSpecs()...)...)
 	if err != nil {
 		panic(err)
 	}

@@ -115,14 +115,10 @@ func (fs *FS) Rename(oldDir *File, oldPath string, newDir *File, newPath string,
 	if !fs.survives(OpRename) {
 		return linux.EIO
 	}
-	c := change{from: from.slot, to: to.slot, inode: n}
-	if fs.config.Model == Ext4 && replaced != nil {
-		if n.dirty {
-			fs.begin(syncing{file: n})
-		}
-		c.after = n.synced
+	if fs.config.Model == Ext4 && replaced != nil && n.dirty {
+		fs.begin(syncing{file: n, flush: true})
 	}
-	fs.change(c)
+	fs.change(change{from: from.slot, to: to.slot, inode: n})
 	return 0
 }
 

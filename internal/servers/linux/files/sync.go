@@ -13,10 +13,10 @@ type syncing struct {
 	ticket vfs.Ticket
 	file   *inode // whose bytes it writes, or nil
 	// It makes the changes of names up to this number durable: those in dir, or all if dir is nil.
-	upTo   uint64
-	dir    *inode
-	landed bool              // it has had its effect
-	done   func(linux.Errno) // nil if nobody waits
+	upTo  uint64
+	dir   *inode
+	flush bool              // it only starts to write the file, and makes nothing durable
+	done  func(linux.Errno) // nil if nobody waits
 }
 
 // Sync is fsync(2), or fdatasync(2). It returns Later, and calls done when the sync has ended.
@@ -75,12 +75,15 @@ func (fs *FS) begin(s syncing) {
 	fs.tickets++
 	s.ticket = fs.tickets
 	fs.syncs = append(fs.syncs, s)
-	if s.file == nil {
+	switch {
+	case s.file == nil:
 		fs.config.Disk.SyncNames(s.ticket)
-		return
+	case s.flush:
+		s.file.data.Flush(s.ticket)
+	default:
+		s.file.dirty = false
+		s.file.data.Sync(s.ticket)
 	}
-	s.file.dirty, s.file.synced = false, s.ticket
-	s.file.data.Sync(s.ticket)
 }
 
 // Completed takes the payload of an event of the disk, also while no process lives.
