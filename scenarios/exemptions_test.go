@@ -26,7 +26,7 @@ var exemptRuns = []struct {
 	{"calm", 1, "run.window=5s workload.pause=1h", "idle-clients", false},
 	{"calm", 1, "run.window=5s run.decode_disks=false", "undecoded-disks", false},
 	{"calm", 1, "run.window=5s cluster.heartbeat_interval=80ms", "short-timeout", false},
-	{"calm", 1, "run.window=5s cluster.change_options=1/2", "changing-options", false},
+	{"calm", 1, "run.window=5s cluster.change_options=1/2", "", false},
 	{"calm", 1, "run.window=5s cluster.apply_cost=1us", "work-takes-time", false},
 	{"calm", 1, "run.window=5s cluster.step_cost=100us", "", false},
 	{"calm", 1, "cluster.step_cost=5ms", "overload work-takes-time", false},
@@ -111,10 +111,10 @@ func TestRunsNameTheirExemptions(t *testing.T) {
 	}
 }
 
-// TestDeadRafts uses other-core, TestRunsEndAtAViolation uses selected-judges, and package watch tests
-// lost-reads. The module scenarios/hosted tests the exemptions of its judges.
+// TestDeadRafts uses other-core, TestRunsEndAtAViolation uses selected-judges, and package world uses lost-reads and
+// changing-options. The module scenarios/hosted tests the exemptions of its judges.
 func TestEachExemptionOfRaftHasARun(t *testing.T) {
-	named := []string{"other-core", "selected-judges", "lost-reads"}
+	named := []string{"other-core", "selected-judges", "lost-reads", "changing-options"}
 	for _, tc := range exemptRuns {
 		if !tc.long {
 			named = append(named, strings.Fields(tc.want)...)

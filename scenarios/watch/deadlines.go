@@ -2,6 +2,7 @@ package watch
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -18,6 +19,7 @@ type quietEnd struct {
 	pieces  []uint64 // parts of snapshots that each server had got then
 	// Last index committed at that time; servers may not have heard of later entries.
 	committed uint64
+	pieceAt   sim.Time // when a server last got a part of a snapshot
 }
 
 // judgeDeadline judges what must be true at a deadline after the faults.
@@ -99,7 +101,7 @@ func (w *Watcher) recordApplied() {
 func (w *Watcher) judgeConvergence() {
 	last, slow := w.judges.LedgerEnd(), &w.config.Slowness
 	if wanted := w.run.PendingMembership(); wanted != "" &&
-		!w.exempt(checker.ExemptSlowLeader, slow.Leaders) && !w.exempt(checker.ExemptSlowSnapshots, slow.Snapshots) {
+		!w.exempt(checker.ExemptSlowLeader, slow.Leaders) && !w.excusesBySnapshot() {
 		w.addFinding(checker.Liveness, "membership-not-reached", 0, wanted+w.formerVoterLeads())
 	}
 	w.judgeFinalReads()
@@ -136,7 +138,7 @@ func (w *Watcher) judgeFinalReads() {
 		if !n.host.Running() || n.host.GivenUp() || !(voters | learners).Has(n.proc) || v.asked == 0 || v.answered {
 			continue
 		}
-		if w.caughtUp(n, v.floor) && w.readIsOverdue(v.asked, 2*w.config.Raft.ElectionTimeout) && !w.excusesSilentServer() {
+		if w.caughtUp(n, v.floor) && w.readIsOverdue(v.asked, 2*w.config.Raft.ElectionTimeout, n.lackedPlaces()) && !w.excusesSilentServer() {
 			w.addFinding(checker.Liveness, "server-answers-no-reads", n.id,
 				fmt.Sprintf("n%d got a read at %v and has not answered any", n.id, time.Duration(v.asked))+w.formerVoterLeads())
 			break
@@ -145,8 +147,9 @@ func (w *Watcher) judgeFinalReads() {
 	// A client may try every server before it finds the only one that answers. The others may be
 	// spares, or may have lost their disks.
 	round := time.Duration(len(w.servers)+2) * w.config.AttemptTimeout
+	full := slices.ContainsFunc(w.servers, (*Server).lackedPlaces)
 	for i, cl := range w.clients {
-		if owed := cl.Owed(); owed > 0 && cl.Wrote() && w.readIsOverdue(cl.LastBegin(), round) && !w.excusesWait(cl) {
+		if owed := cl.Owed(); owed > 0 && cl.Wrote() && w.readIsOverdue(cl.LastBegin(), round, full) && !w.excusesWait(cl) {
 			w.addAgainst(pendingOf(cl),
 				checker.Liveness, "no-final-reads", 0,
 				fmt.Sprintf("c%d still waits for %d of its reads %v after all faults ended", i+1, owed, w.config.Liveness)+w.formerVoterLeads())
@@ -164,10 +167,10 @@ const (
 )
 
 // readIsOverdue reports whether a read has waited for longer than patience. If the case gives servers
-// few places for reads, it may also wait until lost reads have given up theirs.
-func (w *Watcher) readIsOverdue(asked sim.Time, patience time.Duration) bool {
+// few places for reads, and they were full, it may also wait until lost reads have given up theirs.
+func (w *Watcher) readIsOverdue(asked sim.Time, patience time.Duration, full bool) bool {
 	late, most := w.run.Now().Sub(asked)-patience, w.config.Server.MaxReads
-	return late > 0 && !w.exempt(checker.ExemptLostReads, most > 0 && most < manyReads && late <= lostReadTimeouts*w.config.Raft.ElectionTimeout)
+	return late > 0 && !w.exempt(checker.ExemptLostReads, full && most > 0 && most < manyReads && late <= lostReadTimeouts*w.config.Raft.ElectionTimeout)
 }
 
 // caughtUp reports whether a server had applied the entry at index one election timeout before the

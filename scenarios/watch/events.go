@@ -247,6 +247,9 @@ func (n *Server) MessageArrived(m *raft.Message) {
 		n.watcher.story.messageArrived(n, m)
 		n.messageArrived(m)
 		n.accountArrival(m)
+		if m.Type == raft.MsgSnap {
+			n.watcher.end.pieceAt = n.watcher.run.Now()
+		}
 		if m.Type == raft.MsgReadIndex && !n.watcher.config.NoRequests {
 			n.readForwarded(m)
 		}
@@ -357,6 +360,9 @@ func (n *Server) RequestForwarded(to uint64, r *client.Request) {
 
 // ReplySent is called when the server answers a client.
 func (n *Server) ReplySent(r *client.Reply) {
+	if n != nil && r.Status == client.ReplyBusy {
+		n.fullAt = n.watcher.run.Now()
+	}
 	if n != nil && !n.watcher.config.NoRequests {
 		n.judgeReplyClaims(r)
 		n.replySent(r)
@@ -376,6 +382,7 @@ func (n *Server) BeaconSent() {
 func (n *Server) ApplyDeferred() {
 	if n != nil {
 		n.watcher.counts.Practice.AppliedLater++
+		n.batchAt = n.watcher.run.Now()
 	}
 }
 

@@ -38,7 +38,6 @@ func (w *Watcher) exemptByOptions(decodeDisks bool) {
 	w.exempt(checker.ExemptLossyLinks, c.LossyLinks)
 	w.exempt(checker.ExemptWorkTakesTime, c.Costs)
 	w.exempt(checker.ExemptShortTimeout, !w.timeoutOutlastsHeartbeats() || c.Raft.LeaseReads && !w.leasesOutlastHeartbeats())
-	w.exempt(checker.ExemptChangingOptions, c.ChangesOptions && c.OwnCore)
 	w.exempt(checker.ExemptOtherCore, !c.OwnCore)
 	w.exempt(checker.ExemptUndecodedDisks, !decodeDisks)
 }
@@ -50,9 +49,13 @@ func (w *Watcher) excusesMissingLeader() bool {
 
 // excusesWait reports whether a client may still wait for an answer after the faults.
 func (w *Watcher) excusesWait(cl Client) bool {
-	slow := &w.config.Slowness
-	return w.exempt(checker.ExemptSlowAnswers, slow.Answers) || w.exempt(checker.ExemptSlowSnapshots, slow.Snapshots) ||
+	return w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers) || w.excusesBySnapshot() ||
 		w.exempt(checker.ExemptFewPlaces, w.outOfLuck(cl)) || w.excusesByOverload()
+}
+
+// excusesBySnapshot reports whether snapshots are slow, and a server has got a part of one since the faults ended.
+func (w *Watcher) excusesBySnapshot() bool {
+	return w.exempt(checker.ExemptSlowSnapshots, w.config.Slowness.Snapshots && w.end.pieceAt > sim.Time(w.config.Window))
 }
 
 // excusesByOverload reports whether a server has dropped a request in the last quarter of the quiet end,
@@ -68,9 +71,11 @@ func (w *Watcher) shedWithin(d time.Duration) bool {
 
 // excusesSilentServer reports whether a server may have answered no read after the faults.
 func (w *Watcher) excusesSilentServer() bool {
-	slow := &w.config.Slowness
-	return w.exempt(checker.ExemptSlowAnswers, slow.Leaders) || w.exempt(checker.ExemptSlowSnapshots, slow.Snapshots) || w.excusesByOverload()
+	return w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Leaders) || w.excusesBySnapshot() || w.excusesByOverload()
 }
+
+// lackedPlaces reports whether a server has refused a request as busy since the faults ended.
+func (n *Server) lackedPlaces() bool { return n.fullAt > sim.Time(n.watcher.config.Window) }
 
 // excusesLongWait reports whether a client that has reached a working quorum since a time may be without
 // an answer during the faults. In both cases, commands of other clients take effect.

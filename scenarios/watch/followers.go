@@ -213,7 +213,10 @@ func (n *Server) judgeRefused(f *follower, m *raft.Message) {
 // the next heartbeat.
 func (n *Server) judgeNewEntries(rd *raft.Ready) {
 	w := n.watcher
-	if len(rd.Entries) == 0 || w.config.NoReactions || !w.config.OwnCore || w.config.Raft.DisableParallelAppend || w.config.ChangesOptions || !n.leads(n.status.Term) {
+	if len(rd.Entries) == 0 || w.config.NoReactions || !w.config.OwnCore || w.config.Raft.DisableParallelAppend || !n.leads(n.status.Term) {
+		return
+	}
+	if w.exempt(checker.ExemptChangingOptions, n.accounts.options.Raft.DisableParallelAppend) {
 		return
 	}
 	newest := &rd.Entries[len(rd.Entries)-1]

@@ -35,8 +35,15 @@ func (w *Watcher) outOfLuck(cl Client) bool {
 // or has got more than this number of parts of snapshots. That is progress only if it takes long.
 func (n *Server) catchesUp(pieces uint64) bool {
 	w, slow := n.watcher, &n.watcher.config.Slowness
-	return w.exempt(checker.ExemptSlowCatchUp, slow.Leaders || slow.Writes && len(n.writes) > 0 || slow.Applies && n.reported.commit > n.appliedIndex()) ||
+	return w.exempt(checker.ExemptSlowCatchUp, slow.Leaders || slow.Writes && len(n.writes) > 0 || slow.Applies && n.applies()) ||
 		w.exempt(checker.ExemptSlowSnapshots, slow.Snapshots && n.pieces > pieces)
+}
+
+// applies reports whether a server has committed entries that wait for its disk or its state machine. A batch takes
+// less than leadingTimeouts, unless the options excuse a missing leader too.
+func (n *Server) applies() bool {
+	works := len(n.writes) > 0 || n.watcher.run.Now() <= n.batchAt.Add(n.timeouts(leadingTimeouts))
+	return works && n.reported.commit > n.appliedIndex()
 }
 
 // majorityLost reports whether servers that do not run, because a fault has damaged their disks,

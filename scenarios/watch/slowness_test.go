@@ -40,6 +40,7 @@ func TestProgressOfSlowClusters(t *testing.T) {
 		wrote  bool     // the second client
 		busy   sim.Time // when a server last refused the first client
 		shed   sim.Time // when a server last dropped a request
+		piece  sim.Time // when a server last got a part of a snapshot
 		want   []string
 		exempt []checker.Exemption
 	}{
@@ -47,7 +48,8 @@ func TestProgressOfSlowClusters(t *testing.T) {
 		{name: "slow answers", slow: Slowness{Answers: true}, want: []string{"LIVE/no-leader"}, exempt: []checker.Exemption{checker.ExemptSlowAnswers}},
 		{name: "slow answers, but only during the faults", slow: Slowness{Faults: true}, leader: 1, want: []string{"LIVE/no-progress"}},
 		{name: "slow heartbeats", slow: Slowness{Answers: true, Leaders: true}, exempt: []checker.Exemption{checker.ExemptSlowLeader, checker.ExemptSlowAnswers}},
-		{name: "slow snapshots", slow: Slowness{Snapshots: true}, leader: 1, exempt: []checker.Exemption{checker.ExemptSlowSnapshots}},
+		{name: "slow snapshots", slow: Slowness{Snapshots: true}, leader: 1, piece: now, exempt: []checker.Exemption{checker.ExemptSlowSnapshots}},
+		{name: "slow snapshots, and none is sent", slow: Slowness{Snapshots: true}, leader: 1, want: []string{"LIVE/no-progress"}},
 		{name: "few places", slow: Slowness{Turns: true}, leader: 1, wrote: true, busy: now, exempt: []checker.Exemption{checker.ExemptFewPlaces}},
 		{name: "overload", leader: 1, wrote: true, shed: now, exempt: []checker.Exemption{checker.ExemptOverload}},
 		{name: "overload long ago", leader: 1, wrote: true, shed: now.Add(-6 * timeout), want: []string{"LIVE/no-progress"}},
@@ -60,6 +62,7 @@ func TestProgressOfSlowClusters(t *testing.T) {
 		w.run = &ledRun{clock{now: now}, tc.leader}
 		w.config.Slowness, w.config.Raft = tc.slow, raft.Config{ElectionTimeout: timeout}
 		w.config.Liveness, w.shedAt, w.exemptions, w.servers[0].host = 20*timeout, tc.shed, 0, voterHost{}
+		w.config.Window, w.end.pieceAt = timeout, tc.piece
 		refused := &writer{}
 		refused.waits.Busy = tc.busy
 		w.clients = []Client{refused, &writer{wrote: tc.wrote}}
@@ -89,7 +92,7 @@ func TestLostReadsExcuseAWait(t *testing.T) {
 		w, _, _ := newWaitingRun()
 		w.run, w.exemptions = &ledRun{clock: clock{now: sim.Time(time.Duration(tc.waited) * timeout)}}, 0
 		w.config.Raft.ElectionTimeout, w.config.Server.MaxReads = timeout, tc.places
-		if overdue := w.readIsOverdue(0, 2*timeout); overdue != tc.overdue || w.exemptions.Has(checker.ExemptLostReads) != tc.exempt {
+		if overdue := w.readIsOverdue(0, 2*timeout, true); overdue != tc.overdue || w.exemptions.Has(checker.ExemptLostReads) != tc.exempt {
 			t.Errorf("%+v: overdue %v, exemptions %v", tc, overdue, slices.Collect(w.exemptions.All()))
 		}
 	}

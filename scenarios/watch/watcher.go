@@ -144,6 +144,8 @@ type Server struct {
 	slowWrite   sim.Time // when a slow write was last completed
 	syncedAt    sim.Time // when a write was last completed
 	resumedAt   sim.Time // when its machine last went on after a pause
+	fullAt      sim.Time // when it last refused a request as busy
+	batchAt     sim.Time // when it last left entries for its state machine to apply later
 	// configuredAt is the time since which its configuration is in force.
 	configuredAt sim.Time
 	committedAt  sim.Time // when it learned that a configuration is committed
