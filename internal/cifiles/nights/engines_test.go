@@ -6,7 +6,10 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
+	"strings"
+	"testing"
 )
 
 type gitlabJob struct {
@@ -75,7 +78,10 @@ func (g *gitlab) job(name string, index int) *machine {
 	if index > 0 {
 		variables["CI_NODE_INDEX"] = strconv.Itoa(index)
 	}
-	for _, line := range append(base.BeforeScript, job.Script...) {
+	if job.BeforeScript == nil {
+		job.BeforeScript = base.BeforeScript
+	}
+	for _, line := range append(job.BeforeScript, job.Script...) {
 		if m.run(line, variables) != 0 {
 			break
 		}
@@ -102,9 +108,13 @@ type kubernetesJob struct {
 		Completions int
 		Template    struct {
 			Spec struct {
+				Security   security `yaml:"securityContext"`
+				Volumes    []map[string]any
+				Others     map[string]any `yaml:",inline"`
 				Containers []struct {
-					Command []string
-					Env     []struct {
+					Security security `yaml:"securityContext"`
+					Command  []string
+					Env      []struct {
 						Name, Value string
 						From        struct {
 							Field struct {
@@ -121,10 +131,38 @@ type kubernetesJob struct {
 	}
 }
 
+// security is the securityContext of a pod or a container.
+type security struct {
+	NonRoot      bool                  `yaml:"runAsNonRoot"`
+	User         int                   `yaml:"runAsUser"`
+	VolumeGroup  int                   `yaml:"fsGroup"`
+	Seccomp      struct{ Type string } `yaml:"seccompProfile"`
+	Escalation   *bool                 `yaml:"allowPrivilegeEscalation"`
+	Capabilities struct{ Add, Drop []string }
+	Privileged   bool
+}
+
+// checkRestricted checks the fields of the Pod Security Standard "restricted", and that the pod has the user of the image.
+func (job kubernetesJob) checkRestricted(t *testing.T, dockerfile string) {
+	t.Helper()
+	spec := job.Spec.Template.Spec
+	if s := spec.Security; !s.NonRoot || s.User == 0 || s.VolumeGroup == 0 || s.Seccomp.Type != "RuntimeDefault" || !strings.Contains(dockerfile, fmt.Sprintf("\nUSER %d:", s.User)) {
+		t.Errorf("the pod has %+v", s)
+	}
+	for _, c := range spec.Containers {
+		if s := c.Security; s.Escalation == nil || *s.Escalation || s.Privileged || s.Capabilities.Add != nil || !slices.Equal(s.Capabilities.Drop, []string{"ALL"}) {
+			t.Errorf("a container has %+v", s)
+		}
+	}
+	if len(spec.Volumes) != 1 || spec.Volumes[0]["persistentVolumeClaim"] == nil || len(spec.Others) != 1 || spec.Others["restartPolicy"] == nil {
+		t.Errorf("volumes %v and fields %v: the standard forbids some, such as those of the host", spec.Volumes, spec.Others)
+	}
+}
+
 // pod runs the container of a job in an image. The folder volume takes the place of its volume.
 func pod(image *machine, job kubernetesJob, name, volume string, variables map[string]string) *machine {
 	c := job.Spec.Template.Spec.Containers[0]
-	all := map[string]string{}
+	all := map[string]string{"GOPROXY": "off"}
 	for _, v := range c.Env {
 		switch all[v.Name] = v.Value; {
 		case v.From.Field.Path == "metadata.labels['batch.kubernetes.io/job-name']":

@@ -202,11 +202,15 @@ func TestKubernetes(t *testing.T) {
 	p.decode("ci/simrun-night.yaml", &cron)
 	p.decode("ci/simrun-change.yaml", &change)
 	image := p.machine()
-	for line := range strings.Lines(read(image.path("ci/simrun.Dockerfile"))) {
+	dockerfile := read(image.path("ci/simrun.Dockerfile"))
+	cron.Spec.Job.checkRestricted(t, dockerfile)
+	change.checkRestricted(t, dockerfile)
+	for line := range strings.Lines(dockerfile) {
 		if command, ok := strings.CutPrefix(line, "RUN "); ok && image.run(command, nil) != 0 {
 			t.Fatal(&image.log)
 		}
 	}
+	source := sum(image.home)
 	night := func(name string) (last *machine) {
 		for i := range cron.Spec.Job.Spec.Completions {
 			if !p.dies(i + 1) {
@@ -222,8 +226,8 @@ func TestKubernetes(t *testing.T) {
 		t.Error("the report waits for a shard that has ended")
 	}
 
-	before := sum(volume)
-	want{code: 1, nights: 2, runs: 15, findings: `"put known"`}.check(pod(image, change, "simrun-change-x7", volume, nil), image.path(work))
+	before, temporary := sum(volume), t.TempDir()
+	want{code: 1, nights: 2, runs: 15, findings: `"put known"`}.check(pod(image, change, "simrun-change-x7", volume, map[string]string{"SIMRUN_WORK": temporary}), temporary)
 	if sum(volume) != before {
 		t.Error("the job for a change has written to the volume")
 	}
@@ -232,5 +236,8 @@ func TestKubernetes(t *testing.T) {
 	want{code: 1, nights: 2, runs: 10, findings: `"put known"`, missing: []int{1}, says: "Shard 1 has not ended"}.check(night("simrun-2"), volume)
 	if _, err := os.Stat(filepath.Join(volume, "shards", "simrun-1")); err == nil {
 		t.Error("the volume keeps the shards of the night before")
+	}
+	if sum(image.home) != source {
+		t.Error("a pod has written to the source")
 	}
 }

@@ -58,7 +58,7 @@ jobs:
         with:
           go-version: "@GO@"
           cache-dependency-path: "**/go.sum"
-      - run: sh ci/simrun.sh build
+      - run: sh ci/simrun.sh program
       - uses: actions/cache/restore@v5
         with:
           path: "@WORK@/store"

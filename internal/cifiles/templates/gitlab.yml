@@ -37,6 +37,8 @@ simrun-report:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       when: always
   resource_group: simrun-store
+  before_script:
+    - sh ci/simrun.sh program # a server that does not compile must not stop the report
   script:
     # If a cache was not saved, an older one comes back. Pipelines have no numbers without gaps, so the
     # day stands in. Remove SIMRUN_NUMBER if the schedule leaves out days.

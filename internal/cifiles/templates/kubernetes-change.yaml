@@ -14,6 +14,13 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      securityContext: # with that of the container, it meets the Pod Security Standard "restricted"
+        runAsNonRoot: true
+        runAsUser: 65532 # it owns the caches of the image
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
       containers:
         - name: simrun
           image: registry.example.com/simrun:latest
@@ -24,9 +31,13 @@ spec:
                 fieldRef:
                   fieldPath: metadata.labels['batch.kubernetes.io/job-name']
             - { name: SIMRUN_DATA, value: /data }
+            - { name: SIMRUN_WORK, value: /tmp/simrun }
           resources:
             requests: { cpu: "2", memory: 2Gi }
             limits: { cpu: "2" }
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: data, mountPath: /data, readOnly: true }
       volumes:

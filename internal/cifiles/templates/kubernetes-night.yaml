@@ -39,6 +39,13 @@ spec:
       template:
         spec:
           restartPolicy: Never
+          securityContext: # with that of the container, it meets the Pod Security Standard "restricted"
+            runAsNonRoot: true
+            runAsUser: 65532 # it owns the caches of the image
+            runAsGroup: 65532
+            fsGroup: 65532
+            fsGroupChangePolicy: OnRootMismatch
+            seccompProfile: { type: RuntimeDefault }
           containers:
             - name: simrun
               image: registry.example.com/simrun:latest # built from ci/simrun.Dockerfile
@@ -63,6 +70,9 @@ spec:
               resources:
                 requests: { cpu: "2", memory: 2Gi }
                 limits: { cpu: "2" } # a campaign has one worker for each of these cores
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities: { drop: [ALL] }
               volumeMounts:
                 - { name: data, mountPath: /data }
           volumes:

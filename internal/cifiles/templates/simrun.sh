@@ -1,7 +1,8 @@
 #!/bin/sh
 # The steps of the jobs that search for bugs. "simrun init ci" wrote this file, and you may edit it.
 #
-#     sh ci/simrun.sh build               build the program
+#     sh ci/simrun.sh build               build the program, and all that its campaigns would download and compile
+#     sh ci/simrun.sh program             build only the program, which is enough for report
 #     sh ci/simrun.sh shard NIGHT I N     run shard I of N, or resume it
 #     sh ci/simrun.sh wait NIGHT N LIMIT  wait until N shards have ended, for at most LIMIT seconds
 #     sh ci/simrun.sh report NIGHT        merge the shards into the store, prune it, and report
@@ -12,6 +13,7 @@
 #
 #     SIMRUN_FLAGS              more flags for each campaign
 #     SIMRUN_DATA               another folder for the store, the shards and the report
+#     SIMRUN_WORK               another folder for the store and the report of change
 #     SIMRUN_MAY_BE_FIRST=true  a night without a store of earlier nights can be green
 #     SIMRUN_NUMBER             the number of the night: report notices if the store lacks the one before
 set -eu
@@ -27,7 +29,7 @@ known=known.toml # the list of known violations, if this file exists
 program=simrun-ci/@NAME@
 data=${SIMRUN_DATA:-simrun-ci}
 
-build() {
+build_program() {
 	# All shards need the same program, so it must not depend on the path or on the files of the job.
 	mkdir -p simrun-ci
 	echo '*' >simrun-ci/.gitignore
@@ -38,10 +40,20 @@ build() {
 
 simrun() { @CALL@ "$@"; }
 
+# build runs a shard without seeds, which only compiles.
+build() {
+	(build_program)
+	rm -rf simrun-ci/build
+	# shellcheck disable=SC2086 # both variables are lists of words
+	simrun campaign $scenarios --store simrun-ci/build/store --out simrun-ci/build/out --pages ${SIMRUN_FLAGS:-} --seeds 1 --shard 2/2 --quiet >/dev/null
+}
+
 # campaign STORE NIGHT FLAG... runs the seeds that follow from NIGHT and the build.
 campaign() {
 	into=$1 night=$2
 	shift 2
+	# An image can be older than the 5 days for which the cache keeps the go.mod of a server's version.
+	touch -c "${XDG_CACHE_HOME:-${HOME:-}/.cache}"/raftsim/native-module-* 2>/dev/null || true
 	[ ! -f "$known" ] || set -- --known "$known" "$@"
 	# shellcheck disable=SC2086 # both variables are lists of words
 	simrun campaign $scenarios --store "$into" --night "$night" --seeds random --out "$into.out" --pages "$@" ${SIMRUN_FLAGS:-}
@@ -149,17 +161,17 @@ report() {
 }
 
 change() {
-	code=0 failed=0
-	rm -rf simrun-ci/change
-	copy_store simrun-ci/change
-	recorded campaign simrun-ci/change "change-$1" --time "$change_time" || failed=$?
-	publish simrun-ci/change "change-$1" simrun-ci/report
+	code=0 failed=0 work=${SIMRUN_WORK:-simrun-ci}
+	rm -rf "$work/change"
+	copy_store "$work/change"
+	recorded campaign "$work/change" "change-$1" --time "$change_time" || failed=$?
+	publish "$work/change" "change-$1" "$work/report"
 	[ "$failed" -eq 0 ] || code=$failed
 	return "$code"
 }
 
 usage() {
-	echo "usage: sh ci/simrun.sh build | shard NIGHT I N | wait NIGHT N LIMIT | report NIGHT | change NAME" >&2
+	echo "usage: sh ci/simrun.sh build | program | shard NIGHT I N | wait NIGHT N LIMIT | report NIGHT | change NAME" >&2
 	exit 2
 }
 
@@ -168,6 +180,7 @@ for word in "$@"; do
 done
 case ${1:-}/$# in
 build/1) build ;;
+program/1) build_program ;;
 shard/4) shard "$2" "$3" "$4" ;;
 wait/4) wait_for_shards "$2" "$3" "$4" ;;
 report/2) report "$2" ;;

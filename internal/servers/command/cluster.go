@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
 )
@@ -103,6 +104,9 @@ func (s *source) compile(r subject.Request, c *openedCluster) error {
 		c.system.Cover(s.cover.packages)
 	}
 	notices, name := r.Command.ErrOrStderr(), r.Command.Root().Name()
+	if ignored := native.IgnoredFlags(context.Background()); ignored != "" && len(s.compiled) == 0 {
+		fmt.Fprintf(notices, "%s: %s; for build tags, %s has the key tags\n", name, ignored, cluster.FileName)
+	}
 	told := make(chan struct{})
 	slow := time.AfterFunc(slowBuild, func() {
 		defer close(told)

@@ -146,3 +146,13 @@ func TestFewPermittedFaults(t *testing.T) {
 		t.Errorf("these faults never struck: %v", idle)
 	}
 }
+
+// The step build of the jobs for CI relies on this.
+func TestShardWithoutSeedsCompiles(t *testing.T) {
+	buildsServers(t)
+	t.Chdir(t.TempDir())
+	t.Setenv("GOFLAGS", "-tags=prod")
+	command(t, cli.ExitPass, "init cluster")
+	edit("sim/server/main.go", "check(f.Sync())", "missing()")
+	command(t, cli.ExitUsage, "campaign --seeds 1 --shard 2/2", "undefined: missing", "without -tags=prod of your GOFLAGS")
+}

@@ -28,6 +28,9 @@ func compileNativeTests(d Package, limit time.Duration, notes io.Writer) (TestPr
 	if err != nil {
 		return nil, err
 	}
+	if ignored := native.IgnoredFlags(context.Background()); ignored != "" {
+		fmt.Fprintf(notes, "note  %s  %s\n", d.Name, ignored)
+	}
 	module := moduleCopy{root: d.Root, room: moduleRoom}
 	// The package comes first, so that large files elsewhere leave room for its own.
 	if err := errors.Join(module.add(d.Path, ""), module.add(d.Root, d.Path)); err != nil {

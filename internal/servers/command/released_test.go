@@ -55,4 +55,12 @@ func TestReleasedCasesReplay(t *testing.T) {
 	simrun(t, cli.ExitViolation, "replay lost.seed --search 0", "lost.seed: reproduced", storedFinding)
 	simrun(t, cli.ExitViolation, "--cluster . --faults power campaign calm --seeds 1 --store store --night 2026-12-28 --format json", `"outcome": "reproduced"`)
 	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-28", "1 seen before", "Tested: the servers of cluster.toml with --faults power.")
+
+	// An edit of the file lets the ended campaign run again.
+	const calm = "--cluster . --faults power campaign calm --seeds 1 --store store --night 2026-12-28"
+	simrun(t, cli.ExitViolation, calm, "has ended before")
+	edit("cluster.toml", "# always", "always")
+	if out := simrun(t, cli.ExitViolation, calm); strings.Contains(out, "has ended before") {
+		t.Error(out)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"raftsim/internal/sweep"
@@ -153,5 +154,44 @@ func TestToolchains(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestWorkspaceWithoutTheModule(t *testing.T) {
+	t.Setenv("GOWORK", "")
+	const uses = "package main\n\nimport _ \"example.test/lib\"\n\nfunc main() {}\n"
+	dir := folderWith(t, map[string]string{
+		"go.work":    "go 1.26\n\nuse (\n./lib\n./listed\n)\n",
+		"lib/go.mod": "module example.test/lib\n\ngo 1.26\n", "lib/lib.go": "package lib\n",
+		"listed/go.mod": "module example.test/listed\n\ngo 1.26\n", "listed/main.go": uses,
+		"apart/go.mod": hello["go.mod"], "apart/main.go": hello["main.go"],
+	})
+	build(t, Source{Dir: dir, Package: "./listed"}) // it needs the workspace
+	apart := Source{Dir: filepath.Join(dir, "apart")}
+	build(t, apart)
+	if names, err := Inputs(t.Context(), apart); err != nil || len(names) == 0 {
+		t.Errorf("inputs %q: %v", names, err)
+	}
+}
+
+func TestIgnoredFlagsAreNamed(t *testing.T) {
+	t.Setenv("GOFLAGS", "-buildvcs=false -count=1 -trimpath")
+	if got := IgnoredFlags(t.Context()); got != "" {
+		t.Error(got)
+	}
+	t.Setenv("GOFLAGS", "-tags=prod -trimpath --mod=vendor -modfile=other.mod -ldflags=-X=main.mode=fast")
+	if got := IgnoredFlags(t.Context()); !strings.Contains(got, "without -tags=prod --mod=vendor -modfile=other.mod -ldflags=-X=main.mode=fast of") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestLimitOfFilesIsNamed(t *testing.T) {
+	var old syscall.Rlimit
+	check(t, syscall.Getrlimit(syscall.RLIMIT_FSIZE, &old))
+	check(t, syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: 1 << 40, Max: old.Max}))
+	_, err := Build(t.Context(), Source{})
+	check(t, syscall.Setrlimit(syscall.RLIMIT_FSIZE, &old))
+	if err == nil || !strings.Contains(err.Error(), "ulimit -f unlimited") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -21,6 +21,10 @@ func Supported() error {
 	if !(x.HasAES && x.HasAVX && x.HasAVX2 && x.HasBMI1 && x.HasBMI2 && x.HasFMA && x.HasPCLMULQDQ && x.HasPOPCNT && x.HasSSE42) {
 		return &UnsupportedError{Processor, "x86-64-v3 and AES"}
 	}
+	var limit unix.Rlimit
+	if unix.Getrlimit(unix.RLIMIT_FSIZE, &limit) == nil && limit.Cur < uint64(sharedSize) {
+		return fmt.Errorf("ulimit -f limits files to %d bytes, but each process needs a huge sparse file in memory: run ulimit -f unlimited", limit.Cur)
+	}
 	return nil
 }
 

@@ -48,8 +48,10 @@ func (b *builder) selectModules() error {
 	}
 	switch {
 	case s.Version == "" && s.Checkout == "":
+		b.leaveWorkspace()
 		return nil
 	case s.Module != "":
+		b.leaveWorkspace()
 		// The version of go.mod gives the same program as without a version.
 		if have, _ := b.run("list", "-m", "-f", "{{if not .Replace}}{{.Version}}{{end}}", s.Module); s.Checkout == "" && have == s.Version {
 			return nil
@@ -70,7 +72,8 @@ func (b *builder) selectModules() error {
 		}
 		holder = holder[:at]
 	}
-	if b.dir = local[holder]; len(b.tooOld()) == 0 {
+	b.dir = local[holder]
+	if b.leaveWorkspace(); len(b.tooOld()) == 0 {
 		return nil
 	}
 	return b.withOwnModFile(func() error { return nil })

@@ -1,0 +1,41 @@
+package native
+
+import (
+	"context"
+	"os/exec"
+	"slices"
+	"strings"
+)
+
+// harmlessFlags change nothing that a program does. Build has its own -buildvcs and -trimpath.
+var harmlessFlags = []string{"a", "buildvcs", "count", "failfast", "json", "modcacherw", "p", "timeout", "trimpath", "v", "vet", "x"}
+
+// IgnoredFlags returns a sentence that names the user's GOFLAGS which Build leaves out, or "".
+func IgnoredFlags(ctx context.Context) string {
+	out, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output() // Build reports a go command that fails
+	ignored := slices.DeleteFunc(strings.Fields(string(out)), func(flag string) bool {
+		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
+		return slices.Contains(harmlessFlags, name)
+	})
+	if len(ignored) == 0 {
+		return ""
+	}
+	return "the programs are built without " + strings.Join(ignored, " ") + " of your GOFLAGS, so they may differ from those that you ship"
+}
+
+// leaveWorkspace builds without a go.work that does not list the module of the package.
+func (b *builder) leaveWorkspace() {
+	if work, _ := b.run("env", "GOWORK"); work == "" || work == "off" {
+		return
+	}
+	alone := *b
+	alone.env = append(slices.Clip(b.env), "GOWORK=off")
+	if !b.findsPackage() && alone.findsPackage() {
+		b.env = alone.env
+	}
+}
+
+func (b *builder) findsPackage() bool {
+	_, err := b.run("list", "-find", "-tags="+strings.Join(b.source.Tags, ","), b.source.Package)
+	return err == nil
+}
