@@ -1,49 +1,50 @@
 #!/bin/bash
-# Shows the defect of false-corruption.md on three real processes, without the simulator. It needs curl, and the ports
-# 23791 to 23793 and 23801 to 23803 of this machine. It shows both forms, each with one key left and with no key left.
-#
-#     go build -o /tmp/etcd go.etcd.io/etcd/server/v3 && findings/false-corruption.sh /tmp/etcd
-set -eu
-etcd=$(realpath "$1")
-work=$(mktemp -d)
-cd "$work"
-trap 'kill -9 $(jobs -p); wait 2>/dev/null; rm -rf "$work"' EXIT
+# Shows both forms of the defect of false-corruption.md. common.sh has the usage and the exit codes.
+source "$(dirname "$0")/common.sh" || exit 2
 
-# The small batches let a short history stand for a long one.
-for n in 1 2 3; do
-	"$etcd" --name "n$n" --corrupt-check-time 500ms --compaction-batch-limit 5 \
-		--initial-cluster n1=http://127.0.0.1:23801,n2=http://127.0.0.1:23802,n3=http://127.0.0.1:23803 \
-		--listen-client-urls "http://127.0.0.1:2379$n" --advertise-client-urls "http://127.0.0.1:2379$n" \
-		--listen-peer-urls "http://127.0.0.1:2380$n" --initial-advertise-peer-urls "http://127.0.0.1:2380$n" 2>"n$n.log" &
-done
-call() { curl -s --noproxy '*' --max-time 20 "http://127.0.0.1:23791/v3/$1" -d "$2"; }
-until call kv/range '{"key":"AA=="}' >/dev/null || ((SECONDS > 20)); do sleep 1; done
-revision() { grep -o '"revision":"[0-9]*"' | tr -dc 0-9; }
-hash_of() { call maintenance/hashkv "{\"revision\":$1}" | grep -oE '"(hash|compact_revision)":"?[0-9]*' | xargs -d '\n' | tr -d '"'; }
+delete_from() { call 1 kv/deleterange "{\"key\":\"$1\",\"range_end\":\"/w==\"}" | field revision; }
+compact() { ask 1 kv/compaction "{\"revision\":$1,\"physical\":$2}" >/dev/null; }
+hash_of() { ask 1 maintenance/hashkv "{\"revision\":$1}" | field hash; }
+alarm() { ask 1 maintenance/alarm '{}' | grep -q CORRUPT; }
 
-echo "The stored hash"
-for first in 1001 1000; do
-	call kv/put '{"key":"1000"}' >/dev/null
-	call kv/compaction "{\"revision\":$(call kv/put '{"key":"1001"}' | revision),\"physical\":true}" >/dev/null
-	revision=$(call kv/deleterange "{\"key\":\"$first\",\"range_end\":\"/w==\"}" | revision)
-	echo "keys left: $((first - 1000))"
-	echo "  revision $revision before its compaction: $(hash_of "$revision")"
-	call kv/compaction "{\"revision\":$revision,\"physical\":true}" >/dev/null
-	echo "  revision $revision after its compaction:  $(hash_of "$revision")"
-done
+# compacted REVISION notes a hash, and succeeds when the answer is the one that the finished compaction has stored.
+compacted() {
+	answer=$(call 1 maintenance/hashkv "{\"revision\":$1}")
+	(($(field compact_revision <<<"$answer") == $1)) || return 0
+	field hash <<<"$answer" >>hashes
+	return 1
+}
 
-echo "The hash during a compaction"
-puts=$(for key in $(seq 1000 1099); do printf '{"request_put":{"key":"%s"}},' "$key"; done) # four digits are valid base64
-for first in 1001 1000; do
-	for _ in $(seq 15); do call kv/txn "{\"success\":[${puts%,}]}" >/dev/null; done
-	revision=$(call kv/deleterange "{\"key\":\"$first\",\"range_end\":\"/w==\"}" | revision)
-	echo "keys left: $(call kv/range '{"key":"AA==","range_end":"AA==","keys_only":true}' | grep -o '"key"' | wc -l)"
-	call kv/compaction "{\"revision\":$revision}" >/dev/null
-	for _ in 1 2 3 4; do
-		echo "  hash of n1 for revision $revision: $(call maintenance/hashkv "{\"revision\":$revision}" | grep -o '"hash":[0-9]*' | tr -dc 0-9)"
-		sleep 0.5
-	done
-	sleep 4
-	echo "  alarms: $(call maintenance/alarm '{}' | grep -o '"alarm":"[A-Z]*"' | sort -u)"
-	echo "  a put: $(call kv/put '{"key":"1000"}' | grep -o '"message":"[^"]*"' || echo succeeds)"
-done
+# compact_from KEY deletes that key and all later ones, and compacts their history. It counts the hashes of one revision meanwhile.
+compact_from() {
+	puts=$(printf '{"request_put":{"key":"%s"}},' $(seq 1000 1099))
+	for _ in $(seq 15); do call 1 kv/txn "{\"success\":[${puts%,}]}" >/dev/null; done
+	revision=$(delete_from "$1")
+	compact "$revision" false
+	: >hashes
+	await compacted "$revision"
+	(($(wc -l <hashes) > 3)) || missed "the compaction was too quick"
+	different=$(sort -u hashes | wc -l)
+	echo "keys left: $(($1 - 1000)); hashes of revision $revision during its compaction: $different"
+}
+
+try() {
+	# The small batches let a short history stand for a long one.
+	for n in 1 2 3; do start $n --corrupt-check-time 500ms --compaction-batch-limit 5; done
+	put 1 1000
+	compact "$(call 1 kv/put '{"key":"1001"}' | field revision)" true
+	revision=$(delete_from 1000)
+	before=$(hash_of "$revision")
+	compact "$revision" true
+	after=$(hash_of "$revision")
+	echo "keys left: 0; hash of revision $revision before its compaction: $before, and stored by it: $after"
+
+	compact_from 1001
+	! alarm || missed "the alarm has come while a key was left"
+	compact_from 1000
+	! alarm || shows "the cluster has the alarm CORRUPT"
+	((different == 1)) || missed "the hash has changed, but the check has not compared it"
+	((before == after)) || shows "the stored hash differs"
+	absent "each revision has one hash"
+}
+tries 5

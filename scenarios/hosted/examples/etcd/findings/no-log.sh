@@ -1,17 +1,15 @@
 #!/bin/bash
-# Shows the defect of no-log.md on a real process, without the simulator. It needs strace, and the ports 23791 and 23801
-# of this machine. strace lets each sync of the folder "member" fail.
-#
-#     go build -o /tmp/etcd go.etcd.io/etcd/server/v3 && findings/no-log.sh /tmp/etcd
-set -eu
-etcd=$(realpath "$1")
-work=$(realpath "$(mktemp -d)")
-cd "$work"
-trap 'rm -rf "$work"' EXIT
+# Shows the defect of no-log.md. strace lets each sync of the folder "member" fail. common.sh has the usage and the exit codes.
+source "$(dirname "$0")/common.sh" || exit 2
+need strace
+members=1
 
-strace -f -o /dev/null -P "$work/data/member" -e trace=fsync -e inject=fsync:error=EIO \
-	timeout 10 "$etcd" --data-dir data --initial-cluster default=http://127.0.0.1:23801 \
-	--listen-client-urls http://127.0.0.1:23791 --advertise-client-urls http://127.0.0.1:23791 \
-	--listen-peer-urls http://127.0.0.1:23801 --initial-advertise-peer-urls http://127.0.0.1:23801 2>log || true
-grep -oE '"msg":"failed to (fsync|create WAL).*|^panic: .*|wal\.\(\*WAL\)\.Save\(0x0' log
-echo "the folder has:" $(ls data/member)
+try() {
+	tracer=(strace -D -f -o calls -e trace=fsync -e inject=fsync:error=EIO -P "$work/n1.etcd/member")
+	start 1
+	await ended 1
+	logged 1 'failed to fsync the parent data directory' || missed "the sync has not failed"
+	logged 1 'wal\.\(\*WAL\)\.Save\(0x0' || absent "the member has ended without a call of a nil log"
+	shows "the member has panicked in WAL.Save, and its folder has:" $(ls n1.etcd/member)
+}
+tries 3

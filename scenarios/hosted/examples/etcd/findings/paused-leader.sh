@@ -1,43 +1,32 @@
 #!/bin/bash
-# Shows the defect of paused-leader.md on three real processes, without the simulator. It needs curl, and the ports
-# 23791 to 23793 and 23801 to 23803 of this machine. It makes at most 20 tries of about 9 seconds.
-#
-#     go build -o /tmp/etcd go.etcd.io/etcd/server/v3 && findings/paused-leader.sh /tmp/etcd
-set -u
-etcd=$(realpath "$1")
-work=$(mktemp -d)
-cd "$work" || exit
-pids=()
-trap 'kill -KILL "${pids[@]}"; wait; rm -rf "$work"' EXIT
+# Shows the defect of paused-leader.md. It stops the leader with SIGSTOP for longer than the TTL of a lease. A race inside the
+# leader then decides, so a lease that lives proves nothing, and the exit code is never 0. common.sh has the usage and the exit codes.
+source "$(dirname "$0")/common.sh" || exit 2
+ttl=5
 
-for n in 1 2 3; do
-	"$etcd" --name "n$n" --initial-cluster n1=http://127.0.0.1:23801,n2=http://127.0.0.1:23802,n3=http://127.0.0.1:23803 \
-		--listen-client-urls "http://127.0.0.1:2379$n" --advertise-client-urls "http://127.0.0.1:2379$n" \
-		--listen-peer-urls "http://127.0.0.1:2380$n" --initial-advertise-peer-urls "http://127.0.0.1:2380$n" 2>"log$n" &
-	pids[n]=$!
-done
-exec 2>/dev/null
-ask() { curl -s --noproxy '*' --max-time 0.5 "http://127.0.0.1:2379$1/v3/$2" -d "$3"; }
-sleep 5
+leads() { call "$1" maintenance/status '{}' | grep -qE '"member_id":"([0-9]+)".*"leader":"\1"'; }
 
-for try in $(seq 20); do
-	leader=
-	for n in 1 2 3; do
-		ask $n maintenance/status '{}' | grep -qE '"member_id":"([0-9]+)".*"leader":"\1"' && leader=$n
-	done
-	[ -n "$leader" ] || { sleep 1; continue; }
+# renew notes when it has sent the last keep-alive that was confirmed.
+renew() {
+	local sent=$SECONDS
+	! patience=0.5 ask "$follower" lease/keepalive '{"ID":1}' | grep -q "\"TTL\":\"$ttl\"" || renewed=$sent
+}
+outlasted() { renew && ((renewed > paused + ttl + 1)); }
+
+try() {
+	for n in 1 2 3; do start $n; done
+	call 1 lease/grant "{\"ID\":1,\"TTL\":$ttl}" >/dev/null
+	for leader in 1 2 3; do ! leads $leader || break; done
 	follower=$((leader % 3 + 1))
-	ask $follower lease/grant "{\"ID\":$try,\"TTL\":5}" | grep -q '"TTL":"5"' || continue
-	kill -STOP "${pids[leader]}"
-	for ((end = SECONDS + 7; SECONDS < end; )); do
-		renewed=$(ask $follower lease/keepalive "{\"ID\":$try}")
-		sleep 0.1
+	kill -STOP "${pid[leader]}"
+	paused=$SECONDS renewed=0
+	await outlasted
+	kill -CONT "${pid[leader]}"
+	while ((SECONDS < renewed + ttl - 2)); do
+		left=$(call $follower lease/timetolive '{"ID":1}' | field TTL)
+		((left != -1 || SECONDS >= renewed + ttl)) || shows "the lease is gone about $((SECONDS - renewed)) s after a keep-alive for $ttl s"
+		sleep 0.2
 	done
-	kill -CONT "${pids[leader]}"
-	sleep 1
-	if grep -q '"TTL":"5"' <<<"$renewed" && ask $follower lease/timetolive "{\"ID\":$try}" | grep -q '"TTL":"-1"'; then
-		echo "try $try: the lease is gone, about 1 second after n$follower has confirmed a TTL of 5 seconds"
-		exit 1
-	fi
-	echo "try $try: the lease lives"
-done
+	missed "the lease has outlived the pause"
+}
+tries 40

@@ -1,52 +1,47 @@
 #!/bin/bash
-# Shows the defect of snapshot-order.md on three real processes, without the simulator. It needs curl, python3, and the
-# ports 23791 to 23793 and 23801 to 23803 of this machine. It delays one call of n3, as a slow disk would.
-#
-#     go build -o /tmp/etcd go.etcd.io/etcd/server/v3 && findings/snapshot-order.sh /tmp/etcd
-set -eu
-etcd=$(realpath "$1")
-work=$(mktemp -d)
-cd "$work"
-trap 'kill -9 $(jobs -p) 2>/dev/null; wait 2>/dev/null; rm -rf "$work"' EXIT
+# Shows the defect of snapshot-order.md. It delays one call of n3, as a slow disk would. common.sh has the usage and the exit codes.
+source "$(dirname "$0")/common.sh" || exit 2
+need python3
 
-start() {
-	"$etcd" --name "n$1" --snapshot-catchup-entries 1 "${@:2}" \
-		--initial-cluster n1=http://127.0.0.1:23801,n2=http://127.0.0.1:23802,n3=http://127.0.0.1:23803 \
-		--listen-client-urls "http://127.0.0.1:2379$1" --advertise-client-urls "http://127.0.0.1:2379$1" \
-		--listen-peer-urls "http://127.0.0.1:2380$1" --initial-advertise-peer-urls "http://127.0.0.1:2380$1" 2>"n$1.log" &
-}
-call() { curl -s --noproxy '*' --max-time 20 --retry 10 --retry-delay 1 --retry-connrefused "http://127.0.0.1:2379$1/v3/$2" -d "$3"; }
-put() { for _ in $(seq "$2"); do call "$1" kv/put '{"key":"YQ=="}' >/dev/null; done; }
-status() { call 3 maintenance/status '{}' | grep -o "\"$1\":\"[0-9]*\"" | tr -dc 0-9; }
-
-stop() { kill $! && wait $! 2>/dev/null || true; }
-
-start 1
-start 2
-put 1 1
-start 3
-put 3 20
-own=$(printf 'n3.etcd/member/snap/%016x-%016x.snap' "$(status raftTerm)" "$(status raftIndex)")
-stop
-put 1 120 # n3 now needs a snapshot from the leader
-
-# With the lower count, n3 begins a snapshot of its own at its start. A lease on that file delays its open.
-python3 - "$own" <<'END' &
+# hold FILE takes a lease on a file, so that an open of that file waits until this process ends.
+hold() {
+	exec python3 - "$1" >held <<'END'
 import fcntl, os, signal, sys, time
-signal.signal(signal.SIGIO, signal.SIG_IGN)
+signal.signal(signal.SIGIO, lambda *_: print("an open waits", flush=True))
 fcntl.fcntl(os.open(sys.argv[1], os.O_RDONLY | os.O_CREAT, 0o600), fcntl.F_SETLEASE, fcntl.F_RDLCK)
-for _ in range(100):
-    time.sleep(0.1)
-    if "applied incoming Raft snapshot" in open("n3.log").read():
-        break
+print("leased", flush=True)
+time.sleep(600)
 END
-sleep 1
-start 3 --snapshot-count 10
-put 3 1
-grep -E 'applied incoming Raft snapshot|saved snapshot to disk' n3.log
+}
 
-echo "n3 gets SIGTERM, and starts again."
-stop
-start 3
-sleep 3
-grep -o '"msg":"failed to read WAL[^}]*len(ents): [0-9]*' n3.log || echo "n3 has read its log"
+try() {
+	start 1 --snapshot-catchup-entries 1
+	start 2 --snapshot-catchup-entries 1
+	put 1 1000
+	start 3
+	for _ in $(seq 20); do put 3 1000; done
+	status=$(call 3 maintenance/status '{}')
+	index=$(field raftIndex <<<"$status")
+	stop 3 TERM
+	for _ in $(seq 120); do put 1 1000; done # n3 now needs a snapshot from the leader
+
+	hold "$(printf 'n3.etcd/member/snap/%016x-%016x.snap' "$(field raftTerm <<<"$status")" "$index")" &
+	pid[4]=$!
+	await grep -qs leased held
+	kill -STOP "${pid[1]}" "${pid[2]}"
+	start 3 --snapshot-count 10 # with this count, it begins a snapshot of its own at once
+	await grep -q waits held
+	kill -CONT "${pid[1]}" "${pid[2]}"
+	await logged 3 'applied incoming Raft snapshot'
+	stop 4
+	put 3 1000
+	stop 3 TERM
+	grep -E 'applied incoming Raft snapshot|saved snapshot to disk' n3.log | tail -1 | grep -q "\"snapshot-index\":$index}" ||
+		missed "the own snapshot of n3 is not its last one"
+
+	start 3
+	await logged 3 "$ready|failed to read WAL"
+	! logged 3 "$ready" || absent "n3 has saved its own snapshot last, and has started again"
+	shows "n3 ends with $(grep -o '"failed to read WAL[^}]*len(ents): [0-9]*' n3.log)"
+}
+tries 10

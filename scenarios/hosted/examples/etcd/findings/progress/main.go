@@ -1,5 +1,5 @@
 // Command progress shows the defect of ../progress.md without the simulator. Give it the client address of an etcd
-// that is yours to write to. It exits with code 1 if it has seen the defect.
+// that is yours to write to. The exit code is 1 if the defect shows, 0 if it is absent, and 2 if the program cannot tell.
 package main
 
 import (
@@ -21,6 +21,17 @@ func main() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	conn := must(grpc.NewClient(os.Args[1], grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithStaticStreamWindowSize(1<<16)))
+	for range 10 { // the server chooses at random between its two channels
+		try(ctx, conn)
+	}
+	log.Print(`cannot tell: "created" has not overtaken the notification in any try`)
+	os.Exit(2)
+}
+
+// try ends the program if it has a verdict.
+func try(ctx context.Context, conn *grpc.ClientConn) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	put := func(key string, size int) int64 {
 		return must(pb.NewKVClient(conn).Put(ctx, &pb.PutRequest{Key: []byte(key), Value: make([]byte, size)})).Header.Revision
 	}
@@ -38,7 +49,7 @@ func main() {
 	}
 	send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}})
 	create(2, "quiet", old)
-	time.Sleep(time.Second)
+	put("busy", 1) // the server gets this request after those two
 
 	for created := false; ; {
 		switch r := must(stream.Recv()); {
@@ -46,9 +57,11 @@ func main() {
 			created = true
 		case r.WatchId == -1 && created:
 			log.Fatalf("watch 2 was created, and then told of progress up to revision %d. Its event of revision %d had not come.", r.Header.Revision, old)
-		case r.WatchId == 2:
-			log.Print("watch 2 got its event in time")
+		case r.WatchId == -1:
 			return
+		case r.WatchId == 2:
+			log.Print("watch 2 got its event before any notification")
+			os.Exit(0)
 		}
 	}
 }
