@@ -2,6 +2,7 @@ package etcdraft
 
 import (
 	"fmt"
+	"slices"
 
 	etcd "go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -12,13 +13,14 @@ import (
 
 // Core adapts etcd's RawNode to the interface of raft/server. It uses etcd's asynchronous mode:
 // etcd returns the data to write and the messages that wait for it. The server writes the data and
-// reports back.
+// reports back. All other messages leave at once, as etcd's documentation allows.
 //
 // etcd normally counts ticks and draws election timeouts from crypto/rand. Here a leader gets a
 // tick whenever heartbeats are due, and steps down after ElectionTick of them without a quorum. The
 // adapter tells the other servers when to campaign. This avoids a weakness of programs that give
 // ticks to all servers. There, each new term restarts the election timeout. Without pre-vote, a
-// candidate that cannot win can so keep the others from campaigning.
+// candidate that cannot win can so keep the others from campaigning. The scenario bare has this
+// weakness: see [Scenarios].
 type Core struct {
 	// Basic is not used. It stays so that programs that name it still compile.
 	Basic server.Basic
@@ -31,25 +33,26 @@ type Core struct {
 	members   members
 	snapshots snapshots
 	leads     uint64 // the term that it leads, 0 for none
+	bare      bool   // it runs in the scenario bare
 
 	hs       raft.HardState // the newest hard state
 	written  raft.HardState // the newest hard state that was handed out to be written
-	durable  raft.HardState // the newest durable hard state
 	last     raft.EntryID   // the last entry of the log
 	handed   uint64         // the last entry that was handed out to be written
 	ticket   uint64         // the last issued
 	writing  []batch        // issued and not acknowledged, oldest first
 	applying []*raftpb.Message
+	halfDone *raftpb.Message // a request to write; its entries were handed out, and its commit index was not
 }
 
-// batch has the state and messages that wait for a ticket.
+// batch has the entries and messages that wait for a ticket.
 type batch struct {
 	ticket    uint64
-	hs        raft.HardState
+	entries   []*raftpb.Entry
 	responses []*raftpb.Message // messages of etcd to itself
 }
 
-// storage is the log as it was handed out to be written, and the configuration of the start.
+// storage is the durable log, and the configuration of the start.
 type storage struct {
 	*etcd.MemoryStorage
 	conf *raftpb.ConfState
@@ -78,7 +81,7 @@ func NewCore(cfg raft.Config, now int64, initial raft.InitialState) (server.Core
 	hs.Commit = max(hs.Commit, initial.Applied) // the disk may know of a snapshot, but not of the commitments in it
 	c := &Core{
 		cfg: cfg, store: &storage{etcd.NewMemoryStorage(), toConfState(&initial.ConfState)}, timer: server.NewTimer(cfg, now, hs),
-		hs: hs, written: hs, durable: hs, reads: newReadNames(cfg.ID, initial.Incarnation),
+		hs: hs, written: hs, reads: newReadNames(cfg.ID, initial.Incarnation),
 		last: raft.EntryID{Index: initial.Offset, Term: initial.OffsetTerm},
 	}
 	c.members.now = configuration{index: initial.Snapshot.Index, state: initial.ConfState}
@@ -131,7 +134,7 @@ func (c *Core) appended(term uint64) { c.last = raft.EntryID{Index: c.last.Index
 // Step implements server.Core.
 func (c *Core) Step(now int64, m *raft.Message) error {
 	switch {
-	case c.snapshots.installing != 0 && (m.Type == raft.MsgApp || m.Type == raft.MsgSnap):
+	case c.snapshots.installing != 0 && m.Type == raft.MsgSnap:
 		return nil // the log is being replaced
 	case m.Type == raft.MsgSnap:
 		err := c.pieceArrived(m)
@@ -148,7 +151,11 @@ func (c *Core) Step(now int64, m *raft.Message) error {
 	if (m.Type == raft.MsgVote || m.Type == raft.MsgPreVote) && c.timer.Silent(now) {
 		_ = c.raw.ForgetLeader() // without ticks, etcd does not notice that the leader is silent
 	}
+	term := c.raw.BasicStatus().GetTerm()
 	err = c.raw.Step(e)
+	if st := c.Status(); c.bare && st.Term != term {
+		c.timer = server.NewTimer(c.cfg, now, raft.HardState{Term: st.Term}) // as etcd's own timer does
+	}
 	c.observe(now, m)
 	return err
 }
@@ -193,17 +200,20 @@ func (c *Core) Propose(_ int64, data []byte) (index, term uint64, err error) {
 // HasReady implements server.Core.
 func (c *Core) HasReady() bool {
 	s := &c.snapshots
-	return s.installing == 0 && (c.raw.HasReady() || len(s.chunks)+len(s.messages) > 0 || s.complete != nil && len(c.writing) == 0)
+	if s.installing != 0 {
+		return false
+	}
+	return c.halfDone != nil || c.raw.HasReady() || len(s.chunks)+len(s.messages) > 0 || s.complete != nil && len(c.writing) == 0
 }
 
 // Ready implements server.Core.
 func (c *Core) Ready() *raft.Ready {
+	if c.halfDone != nil {
+		return c.writeCommit()
+	}
 	c.install()
 	s := &c.snapshots
-	rd, from := &raft.Ready{Chunks: s.chunks}, c.raw.Ready()
-	for _, m := range s.messages {
-		c.say(rd, m)
-	}
+	rd, from := &raft.Ready{Chunks: s.chunks, Messages: s.messages}, c.raw.Ready()
 	s.chunks, s.messages = nil, nil
 	for _, r := range from.ReadStates {
 		if answer, ok := c.reads.answered(r); ok {
@@ -228,41 +238,51 @@ func (c *Core) Ready() *raft.Ready {
 			c.applying = append(c.applying, m)
 		default:
 			if m.GetType() == raftpb.MsgSnap {
-				c.say(rd, c.sendSnapshot(m.GetTo(), m.GetTerm()))
+				rd.Messages = append(rd.Messages, c.sendSnapshot(m.GetTo(), m.GetTerm()))
 			} else {
-				c.say(rd, fromEtcd(m))
+				rd.Messages = append(rd.Messages, fromEtcd(m))
 			}
 		}
 	}
 	return rd
 }
 
-// say lets a message leave. It waits for the term and the vote: a candidate that has won by the votes of others could otherwise win
-// the same term again after a loss of power, with another log.
-func (c *Core) say(rd *raft.Ready, m raft.Message) {
-	out := &rd.Messages
-	if c.hs.Term != c.durable.Term || c.hs.Vote != c.durable.Vote {
-		out = &rd.Dependent
+// write turns a request to the append thread into a ticket, if there is anything to write: a commit index alone is a hint that needs no
+// write of its own.
+//
+// etcd does not demand that entries and their commit index become durable together. That matters only for changes of the membership, since
+// the commit index decides which of them is in effect after a restart. So there the commit index gets a second write.
+func (c *Core) write(rd *raft.Ready, m *raftpb.Message) {
+	entries, hs := m.GetEntries(), c.hs
+	isChange := func(e *raftpb.Entry) bool { return e.GetType() == raftpb.EntryConfChangeV2 }
+	switch {
+	case !etcd.IsEmptySnap(m.GetSnapshot()):
+		c.replace(rd, m.GetSnapshot())
+	case hs.Commit != c.written.Commit && slices.ContainsFunc(entries, isChange):
+		hs.Commit = c.written.Commit
+		c.issue(rd, hs, entries)
+		c.halfDone = m
+		return
+	case len(entries) > 0 || hs.Term != c.written.Term || hs.Vote != c.written.Vote:
+		c.issue(rd, hs, entries)
 	}
-	*out = append(*out, m)
+	c.respond(rd, m)
 }
 
-// write turns a request to the append thread into a ticket, if there is anything to write: a commit index alone is a hint that needs no
-// write of its own. What etcd wants to hear after the write it hears, if there is none, after the one before.
-func (c *Core) write(rd *raft.Ready, m *raftpb.Message) {
-	if snapshot := m.GetSnapshot(); !etcd.IsEmptySnap(snapshot) {
-		c.replace(rd, snapshot)
-	} else if entries := m.GetEntries(); len(entries) > 0 || c.hs.Term != c.written.Term || c.hs.Vote != c.written.Vote {
-		c.ticket++
-		c.writing = append(c.writing, batch{ticket: c.ticket, hs: c.hs})
-		rd.Ticket, rd.HardStateChanged, rd.HardState, c.written = c.ticket, true, c.hs, c.hs
-		must(c.store.Append(entries))
-		for _, e := range entries {
-			rd.Entries = append(rd.Entries, fromEntry(e))
-			c.last = raft.EntryID{Index: e.GetIndex(), Term: e.GetTerm()}
-			c.handed = c.last.Index
-		}
+// issue hands out a hard state and entries to be written.
+func (c *Core) issue(rd *raft.Ready, hs raft.HardState, entries []*raftpb.Entry) {
+	c.ticket++
+	c.writing = append(c.writing, batch{ticket: c.ticket, entries: entries})
+	rd.Ticket, rd.HardStateChanged, rd.HardState, c.written = c.ticket, true, hs, hs
+	for _, e := range entries {
+		rd.Entries = append(rd.Entries, fromEntry(e))
+		c.last = raft.EntryID{Index: e.GetIndex(), Term: e.GetTerm()}
+		c.handed = c.last.Index
 	}
+}
+
+// respond delivers the responses of a request to write when all writes so far are durable.
+func (c *Core) respond(rd *raft.Ready, m *raftpb.Message) {
 	for _, r := range m.GetResponses() {
 		switch n := len(c.writing); {
 		case r.GetTo() != c.cfg.ID:
@@ -280,7 +300,7 @@ func (c *Core) write(rd *raft.Ready, m *raftpb.Message) {
 func (c *Core) Advance(now int64, ticket uint64) {
 	done := 0
 	for ; done < len(c.writing) && c.writing[done].ticket <= ticket; done++ {
-		c.durable = c.writing[done].hs
+		must(c.store.Append(c.writing[done].entries))
 		for _, m := range c.writing[done].responses {
 			_ = c.raw.Step(m)
 		}

@@ -22,6 +22,8 @@ func TestFound(t *testing.T) {
 		"single-voter-reads-behind-commit": "LIN/read-behind-commit",
 		"removed-leader-refuses-vote":      "LIVE/no-leader",
 		"removal-forgotten":                "LIVE/no-leader",
+		"leader-before-its-vote":           "DUR/vote-not-on-disk",
+		"answer-of-an-outsider":            "LIVE/later-term-ignored",
 		"leader-with-hanging-disk":         "LIVE/quorum-without-answer",
 		"leader-without-appends":           "LIVE/quorum-without-answer",
 		"removed-voter-owes-a-read":        "LIVE/read-without-answer",

@@ -57,3 +57,17 @@ func TestLeaderWithoutAppendsGoesOn(t *testing.T) {
 		t.Errorf("after 100 election timeouts, it is %v: the defect is gone", st.RaftState)
 	}
 }
+
+// A new server takes a snapshot only if the configuration of the snapshot has that server.
+func TestSnapshotWithoutItsReceiverIsRefused(t *testing.T) {
+	for _, voters := range [][]uint64{{1}, {1, 2}} {
+		raw, _ := voter(t, 2, nil, nil, 0)
+		about := &raftpb.SnapshotMetadata{Index: new(uint64(5)), Term: new(uint64(1)), ConfState: &raftpb.ConfState{Voters: voters}}
+		must(raw.Step(&raftpb.Message{
+			Type: raftpb.MsgSnap.Enum(), From: new(uint64(1)), To: new(uint64(2)), Term: new(uint64(1)), Snapshot: &raftpb.Snapshot{Metadata: about},
+		}))
+		if taken := !etcd.IsEmptySnap(raw.Ready().Snapshot); taken != (len(voters) == 2) {
+			t.Errorf("n2 takes a snapshot of the voters %v: %v", voters, taken)
+		}
+	}
+}

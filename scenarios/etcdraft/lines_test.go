@@ -10,15 +10,15 @@ import (
 	"testing"
 )
 
-// linesMax is how much code it may take to run another Raft under the harness, and extrasMax how much more for read indexes, snapshots
-// and changes of the membership. If that is not enough, raft/server asks too much of a core.
+// linesMax is how much code it may take to run another Raft under the harness, and extrasMax how much more for read indexes, snapshots,
+// changes of the membership and the scenario bare. If that is not enough, raft/server asks too much of a core.
 const (
 	linesMax  = 400
 	extrasMax = 400
 )
 
 // extras are what elections and replication do without.
-var extras = []string{"reads.go", "members.go", "snapshots.go"}
+var extras = []string{"reads.go", "members.go", "snapshots.go", "scenarios.go"}
 
 // The plain loop, which the adapter is compared with, needs none of it.
 var plainLoop = []string{"plain.go", "queue.go", "seeded.go"}

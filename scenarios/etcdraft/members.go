@@ -37,31 +37,36 @@ func (c *Core) ConfState(index uint64) raft.ConfState {
 }
 
 // ProposeConfChange implements server.Core. etcd puts an empty entry in the place of a change that it
-// refuses, so this method refuses the same changes first.
+// refuses, so this method refuses the same changes first. A bare core lets etcd decide whether
+// another change is pending.
 func (c *Core) ProposeConfChange(now int64, cc *raft.ConfChange) (index, term uint64, err error) {
 	st := c.Status()
+	pending := c.members.pending > c.raw.BasicStatus().Applied
+	own := raft.ConfChange{Transition: cc.Transition, Changes: cc.Changes}
+	own.Result, err = after(&c.members.now.state, toChange(cc))
 	switch {
 	case st.Role != raft.StateLeader:
 		return 0, 0, raft.ErrNotLeader
 	case st.Transferee != raft.None:
 		return 0, 0, raft.ErrTransferring
-	case c.members.pending > c.raw.BasicStatus().Applied, c.members.now.state.IsJoint() != (len(cc.Changes) == 0):
+	case pending && (!c.bare || err != nil), c.members.now.state.IsJoint() != (len(cc.Changes) == 0):
 		if c.members.pending > c.last.Index && c.raw.Propose(nil) == nil { // etcd waits for an entry that it has dropped
 			c.appended(st.Term)
 		}
 		return 0, 0, raft.ErrConfChangePending
-	}
-	own := raft.ConfChange{Transition: cc.Transition, Changes: cc.Changes}
-	if own.Result, err = after(&c.members.now.state, toChange(cc)); err != nil {
+	case err != nil:
 		return 0, 0, err
 	}
-	change := toChange(&own)
-	change.Context = raft.AppendConfChange(nil, &own)
-	if c.raw.ProposeConfChange(change) != nil {
+	entry := toChangeEntry(&raft.Entry{Data: raft.AppendConfChange(nil, &own)})
+	proposal := &raftpb.Message{Type: raftpb.MsgProp.Enum(), Entries: []*raftpb.Entry{entry}}
+	if c.raw.Step(proposal) != nil {
 		c.members.pending = c.last.Index + 1 // too many bytes are uncommitted; etcd counts the change as pending all the same
 		return 0, 0, raft.ErrProposalDropped
 	}
 	c.appended(st.Term)
+	if proposal.Entries[0] != entry { // etcd has put an empty entry in its place
+		return 0, 0, raft.ErrConfChangePending
+	}
 	c.members.pending = c.last.Index
 	c.observe(now, nil)
 	return c.last.Index, st.Term, nil
@@ -135,6 +140,15 @@ func (c *Core) configure(index uint64) {
 		}
 		m.now = next
 	}
+}
+
+// writeCommit returns the second write of a request with a change of the membership. See write.
+func (c *Core) writeCommit() *raft.Ready {
+	rd := new(raft.Ready)
+	c.issue(rd, c.hs, nil)
+	c.respond(rd, c.halfDone)
+	c.halfDone = nil
+	return rd
 }
 
 // leavesJoint reports whether etcd's leader appends the end of a joint configuration once it knows that

@@ -29,7 +29,7 @@ func runs(cat *scenarios.Catalogue) (list []numbered) {
 
 func catalogue(t *testing.T) *scenarios.Catalogue {
 	t.Helper()
-	cat, err := scenarios.NewCatalogue(scenarios.With(NewCore, Abilities())...)
+	cat, err := scenarios.NewCatalogue(Scenarios()...)
 	if err != nil {
 		t.Fatal(err)
 	}

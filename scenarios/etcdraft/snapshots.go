@@ -124,7 +124,7 @@ func (c *Core) pieceArrived(m *raft.Message) error {
 		// etcd refuses a snapshot from before the server was added, and expects its host to take a newer one.
 		// The cluster may need this server to apply anything newer, so it begins as a learner.
 		about := metadata(&s.arriving)
-		if !s.arriving.ConfState.IsMember(c.cfg.ID) {
+		if !c.bare && !s.arriving.ConfState.IsMember(c.cfg.ID) {
 			about.ConfState.Learners = append(about.ConfState.Learners, c.cfg.ID)
 		}
 		s.complete = &raftpb.Message{
@@ -152,7 +152,7 @@ func (c *Core) replace(rd *raft.Ready, snapshot *raftpb.Snapshot) {
 	s := &c.snapshots
 	meta := s.arriving
 	c.ticket++
-	c.writing = append(c.writing, batch{ticket: c.ticket, hs: c.hs})
+	c.writing = append(c.writing, batch{ticket: c.ticket})
 	rd.Ticket, rd.Snapshot, s.installing, s.last = c.ticket, &meta, c.ticket, meta
 	must(c.store.ApplySnapshot(snapshot))
 	c.last = raft.EntryID{Index: meta.Index, Term: meta.Term}

@@ -3,8 +3,7 @@ package main
 
 import (
 	"raftsim/cmd/simrun/cli"
-	"raftsim/scenarios"
 	"raftsim/scenarios/etcdraft"
 )
 
-func main() { cli.Run(scenarios.With(etcdraft.NewCore, etcdraft.Abilities())...) }
+func main() { cli.Run(etcdraft.Scenarios()...) }
