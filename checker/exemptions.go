@@ -50,6 +50,7 @@ const (
 	ExemptOnlyErrors
 	ExemptLeftOutByJudge
 	ExemptRetiredServer
+	ExemptRecoveredPanic
 	exemptionEnd
 )
 
@@ -92,6 +93,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptOnlyErrors:       {"only-errors", "one kind of operation", "it got only errors, and cluster.toml demands no answer to it"},
 	ExemptLeftOutByJudge:   {"left-out-by-judge", "a promise", "the judge of the client program called simclient.Exempt; the record of the run has its reason"},
 	ExemptRetiredServer:    {"retired-server", "the exits and the progress of one server", "a client has retired it, to remove it from the cluster"},
+	ExemptRecoveredPanic:   {"recovered-panic", "a panic that the program has recovered", "cluster.toml has may_recover, and it was not a runtime error"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -17,6 +17,11 @@ func (v Violation) Identity() string {
 	return v.Signature() + markSeparator + v.Mark
 }
 
+// HasIdentity reports whether a violation has an identity, or had it in an earlier version.
+func (v Violation) HasIdentity(identity string) bool {
+	return identity == v.Identity() || identity != "" && identity == v.Former
+}
+
 // SplitIdentity returns the signature and the mark of an identity.
 func SplitIdentity(identity string) (signature, mark string) {
 	signature, mark, _ = strings.Cut(identity, markSeparator)

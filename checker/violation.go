@@ -128,6 +128,9 @@ type Violation struct {
 	// Mark tells this violation from others of its rule in a few words: "put answered too much". It has no
 	// values that vary between runs of one bug, such as times, indexes, servers or lines. It may be empty.
 	Mark string
+	// Former is the identity that commit 42a42530 gave this violation, or "" if that is the same. Lists, stores and
+	// seed files of that time have it. Several findings can have one former identity.
+	Former string
 }
 
 // Evidence names what a violation contradicts, so that tools find it in the record of the run. The zero
@@ -186,7 +189,8 @@ func (v Violation) String() string {
 
 // A judge continues after the first violation, and a broken rule often breaks again at every later
 // step. These limits restrict how many violations are stored. With the second one, many violations
-// of one rule do not hide another rule.
+// of one rule do not hide another rule. The first violation of a finding may exceed both, up to four times
+// MaxViolations.
 const (
 	MaxViolations        = 64 // stored in total
 	MaxViolationsOfARule = 8  // stored per signature
@@ -208,22 +212,25 @@ func (f *Findings) Reset() {
 	f.total = 0
 }
 
+const maxFindings = 4 * MaxViolations
+
 // Add counts v, and stores it unless a limit is reached.
 func (f *Findings) Add(v Violation) {
 	f.total++
 	if f.Added != nil {
 		f.Added(v)
 	}
-	if len(f.kept) >= MaxViolations {
+	if len(f.kept) >= maxFindings {
 		return
 	}
-	same := 0
+	same, first := 0, true
 	for i := range f.kept {
 		if f.kept[i].Property == v.Property && f.kept[i].Rule == v.Rule {
 			same++
+			first = first && f.kept[i].Mark != v.Mark
 		}
 	}
-	if same < MaxViolationsOfARule {
+	if first || same < MaxViolationsOfARule && len(f.kept) < MaxViolations {
 		f.kept = append(f.kept, v)
 	}
 }

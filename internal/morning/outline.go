@@ -3,11 +3,13 @@ package morning
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"raftsim/internal/kind"
 	"raftsim/internal/store"
 	"raftsim/scenarios/campaign"
 )
@@ -63,6 +65,7 @@ func (r *Report) Outline() *Outline {
 		o.Reasons = nil
 	}
 	for _, list := range []List{
+		{"also", "Other violations of the failing runs", r.alsoLines()},
 		{"unreplayed", "Stored cases that were not replayed", r.unreplayedLines()},
 		{"entries", "Known entries", r.entryLines()},
 		{"unjudged", "Not judged in this night", r.unjudgedLines()},
@@ -194,6 +197,13 @@ func (r *Report) reasons(groups []Group) (all []Line) {
 	return all
 }
 
+func (r *Report) alsoLines() (all []Line) {
+	for _, identity := range slices.Sorted(maps.Keys(r.Also)) {
+		all = append(all, Line{Text: line("%s, in %s", name(identity), count(r.Also[identity], "run"))})
+	}
+	return all
+}
+
 func (r *Report) unreplayedLines() (all []Line) {
 	for _, c := range r.Unreplayed {
 		all = append(all, Line{Text: line("%s", c.Failure()), Warn: true})
@@ -220,6 +230,9 @@ func (r *Report) entryLines() (all []Line) {
 		}
 		l.Text = line("%s (%s) hides %s. It matched %s in this night.", name(e.Place), what, hides, count(e.Runs, "run"))
 		if e.Finding == "" {
+			l.Parts = hiddenParts(e)
+		} else if slices.ContainsFunc(e.Hides, func(identity string) bool { return identity != e.Finding }) {
+			l.Text += " It has the name of an earlier version, which can hide several bugs. List these in its place:"
 			l.Parts = hiddenParts(e)
 		} else if slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Identity == e.Finding && f.State == store.Fixed }) {
 			l.Text += " The finding is fixed, so you can remove the entry."
@@ -275,10 +288,11 @@ func (r *Report) unjudgedLines() (all []Line) {
 
 func (r *Report) unreachedLines() (all []Line) {
 	ever := "in " + count(len(r.Nights), "night")
-	for _, kind := range []struct {
+	for _, list := range []struct {
 		title string
 		has   func(Unreached) bool
 	}{
+		{"Assertions that no run has met " + ever, func(u Unreached) bool { return u.Never && u.Group == kind.GroupAssertions }},
 		{"Milestones never reached " + ever, func(u Unreached) bool { return u.Never && u.Group == groupMilestones }},
 		{"Situations never reached " + ever, func(u Unreached) bool { return u.Never && u.Group != groupMilestones && isSituation(u.Group) }},
 		{"Faults that are switched on, but never struck " + ever, func(u Unreached) bool { return u.Never && u.Group == campaign.GroupFaults && !u.SwitchedOff }},
@@ -286,14 +300,14 @@ func (r *Report) unreachedLines() (all []Line) {
 	} {
 		var parts []string
 		for _, u := range r.Unreached {
-			if kind.has(u) {
+			if list.has(u) {
 				parts = append(parts, name(u.Name+": "+u.Doc))
 			}
 		}
 		if len(parts) == 0 {
 			continue
 		}
-		l := Line{Text: fmt.Sprintf("%s: %d", kind.title, len(parts)), Parts: parts}
+		l := Line{Text: fmt.Sprintf("%s: %d", list.title, len(parts)), Parts: parts}
 		if len(parts) > mostLines {
 			l.Parts = append(parts[:mostLines], leftOut(len(parts)-mostLines))
 		}

@@ -9,8 +9,10 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
+	"raftsim/internal/kind"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -28,7 +30,9 @@ type Report struct {
 	Gap        uint64         `json:"nights_lost,omitempty"`   // right before this one
 	Unreplayed []store.Replay `json:"unreadable_cases,omitempty"`
 	Findings   []Finding      `json:"findings"` // new, back again, known, not seen, fixed
-	Entries    []Entry        `json:"known"`
+	// Also has the violations that runs had only besides the one for which they count, with the numbers of those runs.
+	Also    map[string]uint64 `json:"also,omitempty"`
+	Entries []Entry           `json:"known"`
 	// Unreached has the situations and faults that no run of the night reached.
 	Unreached  []Unreached `json:"unreached"`
 	Exemptions []Exemption `json:"exemptions"`
@@ -152,6 +156,10 @@ func New(h *store.History, p Place) *Report {
 			r.Tested = append(r.Tested, w.Name)
 		}
 	}
+	r.Also = maps.Clone(last.Tally.Also)
+	for _, s := range last.Tally.Sightings {
+		delete(r.Also, s.Identity)
+	}
 	r.addGaps(h, &last.Tally)
 	return r
 }
@@ -190,6 +198,12 @@ func (r *Report) addGaps(h *store.History, t *store.Tally) {
 			_, never := slices.BinarySearch(h.NeverReached, w.Name)
 			permitted := slices.Contains(h.Words, store.Word{Name: w.Name, Group: store.GroupPermitted})
 			r.Unreached = append(r.Unreached, Unreached{Word: w, Never: never, SwitchedOff: fault && !permitted && t.Asked[w.Name] == 0})
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(t.Counters)) {
+		if strings.HasPrefix(name, kind.AssertionPrefix) && t.Counters[name] == 0 {
+			_, never := slices.BinarySearch(h.NeverReached, name)
+			r.Unreached = append(r.Unreached, Unreached{Word: store.Word{Name: name, Group: kind.GroupAssertions, Doc: "never reached, or never true for Sometimes"}, Never: never})
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.Exempt)) {

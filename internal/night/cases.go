@@ -68,6 +68,7 @@ func (s *Shard) liveCase(identity string) *liveCase {
 func (s *Shard) Keep(k campaign.Kept) error {
 	identity := sim.Printable(k.Identity)
 	s.earlier() // here it does not hold up the runs
+	s.noteFormers(k.Result)
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
 	if k.Shrunk != nil {
@@ -205,7 +206,7 @@ func (s *Shard) explanation(c *liveCase, v checker.Violation) string {
 	if err != nil {
 		return ""
 	}
-	e, err := explain.FromRecord(rec, v.Signature())
+	e, err := explain.FromRecord(rec, v.Identity())
 	if err != nil {
 		return ""
 	}

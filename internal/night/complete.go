@@ -33,7 +33,7 @@ func (s *Shard) Complete(lacking func(identity string, err error)) error {
 			continue
 		}
 		ofRule[rule]++
-		if err := s.keepHidden(f, rule); err != nil {
+		if err := s.keepHidden(f); err != nil {
 			return err
 		}
 	}
@@ -53,7 +53,7 @@ func (s *Shard) Complete(lacking func(identity string, err error)) error {
 
 // keepHidden stores and shrinks a case of a finding that a known entry hides. It does not go on with an
 // unfinished search, because a known finding is not worth that time in every night.
-func (s *Shard) keepHidden(f store.Sighting, rule string) error {
+func (s *Shard) keepHidden(f store.Sighting) error {
 	if err := s.keepFirst(f, nil, false); err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (s *Shard) keepHidden(f store.Sighting, rule string) error {
 	defer os.RemoveAll(dir)
 	ctx, cancel := context.WithTimeout(s.ctx, s.config.Shrink)
 	defer cancel()
-	_, r, _ := campaign.Smaller(ctx, s.config.Catalogue, live.made, live.Set, rule, filepath.Join(dir, "case.seed"), campaign.Hints{}, s.config.Hang)
+	_, r, _ := campaign.Smaller(ctx, s.config.Catalogue, live.made, live.Set, f.Identity, filepath.Join(dir, "case.seed"), campaign.Hints{}, s.config.Hang)
 	if r == nil || s.ctx.Err() != nil {
 		return nil
 	}

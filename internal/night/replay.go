@@ -110,14 +110,18 @@ func (s *Shard) recall(replay store.Replay, cases []store.Case) Replayed {
 	return r
 }
 
-// keepShown stores a case for a finding that has moved, or that the case of another finding has shown.
+// keepShown stores a case for a finding that has moved, that has a new identity, or that the case of another finding has shown.
 func (s *Shard) keepShown(r *Replayed) error {
-	if r.Outcome != store.Moved && r.Outcome != store.Another {
+	renamed := r.Outcome == store.Reproduced && r.Identity != r.Stored.Identity
+	if r.Outcome != store.Moved && r.Outcome != store.Another && !renamed {
 		return nil
 	}
 	live := s.liveCase(r.Finding())
 	if live == nil {
 		live = &liveCase{Case: store.Case{Identity: r.Finding(), Set: r.Stored.Set}, made: r.made}
+		if renamed {
+			live.Shrunk, live.Search, live.SizeWords = r.Stored.Shrunk, r.Stored.Search, r.Stored.SizeWords
+		}
 		s.live[r.Finding()] = live
 	}
 	var err error
@@ -133,7 +137,7 @@ func (s *Shard) keepShown(r *Replayed) error {
 
 // try replays a case once in this process.
 func (s *Shard) try(c store.Case) *Replayed {
-	if r := s.tried[c.ID]; r != nil && r.Identity == c.Identity {
+	if r := s.tried[c.ID]; r != nil && r.Stored.Identity == c.Identity {
 		return r
 	}
 	r := &Replayed{Replay: store.Replay{Case: c.ID, Identity: c.Identity, Scenario: c.Scenario}, Stored: c}
@@ -166,6 +170,10 @@ func (s *Shard) replay(r *Replayed) error {
 	if r.Outcome = store.Reproduced; !same {
 		r.Outcome = store.Moved
 		same = r.Stored.Build != s.plan.Build && len(file.Case.Overrides) > 0 && s.findMoved(r)
+	}
+	s.noteFormers(r.result)
+	if v, ok := violationOf(r.result, r.Identity); ok {
+		r.Identity = nameOf(v) // the case may have a former one
 	}
 	shown := s.findings(r.Scenario, r.result)
 	switch at := slices.IndexFunc(shown, func(f campaign.Shown) bool { return nameOf(f.Violation) == r.Identity }); {
@@ -244,7 +252,7 @@ func (s *Shard) read(c *store.Case) (*scenarios.SeedFile, error) {
 // violationOf returns the first violation of a run that has an identity.
 func violationOf(res *scenarios.Result, identity string) (checker.Violation, bool) {
 	for _, v := range res.Violations {
-		if nameOf(v) == identity {
+		if nameOf(v) == identity || v.HasIdentity(identity) {
 			return v, true
 		}
 	}

@@ -159,7 +159,7 @@ func (s *Shard) enter(night string, seeds campaign.Range) bool {
 func (s *Shard) restore() (err error) {
 	s.last = *s.Resumed
 	before := &s.Resumed.Tally
-	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings})
+	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Former: before.Former})
 	if len(s.last.State) > 0 {
 		s.state, err = unpack(s.last.State)
 	}
@@ -242,7 +242,10 @@ func (s *Shard) End(code int, problem string) error {
 
 // State returns the state of a finding that this night has shown: new, known or back again.
 func (s *Shard) State(identity string) store.State {
-	switch s.earlier()[identity] {
+	earlier := s.earlier()
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	switch cmp.Or(earlier[identity], earlier[s.tally.Former[identity]]) {
 	case "":
 		return store.New
 	case store.Fixed:
@@ -258,7 +261,7 @@ func (s *Shard) earlierStates() map[string]store.State {
 	if err != nil || len(h.Nights) < 2 { // Open has checked the name of the night
 		return states
 	}
-	for _, f := range h.Findings {
+	for _, f := range slices.Concat(h.Findings, h.Renamed) {
 		states[f.Identity] = f.Nights[len(h.Nights)-2].State
 	}
 	return states

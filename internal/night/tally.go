@@ -45,6 +45,7 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 	s.tally.Digest += d.Sum()
 	for i, f := range shown {
 		identity := nameOf(f.Violation)
+		s.noteFormer(f.Violation)
 		if !slices.ContainsFunc(shown[:i], func(o campaign.Shown) bool { return nameOf(o.Violation) == identity }) {
 			s.tally.See(store.Sighting{Identity: identity, Scenario: run.Scenario, Known: f.Known, Runs: 1, Seed: run.Seed, Detail: campaign.ViolationLine(f.Violation)})
 		}
@@ -53,6 +54,22 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 
 // nameOf returns the identity of a violation as the store has it. A user's rule can contain any bytes.
 func nameOf(v checker.Violation) string { return sim.Printable(v.Identity()) }
+
+// noteFormer lets the store find the past of a finding that earlier versions named differently. The caller holds s.counting.
+func (s *Shard) noteFormer(v checker.Violation) {
+	if v.Former != "" {
+		s.tally.Add(&store.Tally{Former: map[string]string{nameOf(v): v.Former}})
+	}
+}
+
+// noteFormers is noteFormer for the violations of a run that Count has not got.
+func (s *Shard) noteFormers(res *scenarios.Result) {
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	for _, v := range res.Violations {
+		s.noteFormer(v)
+	}
+}
 
 // sightings returns what the runs have shown until now.
 func (s *Shard) sightings() []store.Sighting {
@@ -93,6 +110,9 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 		for _, k := range totals.FaultKinds(v) {
 			t.Asked[counterOf(k.Name)] += k.Asked
 		}
+	}
+	for _, a := range summary.Also {
+		t.Add(&store.Tally{Also: map[string]uint64{sim.Printable(a.Identity): a.Count}})
 	}
 	exempt := summary.Exempt()
 	for e := range checker.AllExemptions.All() {

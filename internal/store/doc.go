@@ -61,6 +61,9 @@
 // [CutsShort]. Each scenario counts with its own rate. Ranges with the same first seed count once, also
 // on different builds. A replay never proves a fix: its case may take another path.
 //
+// A finding with a former identity ([Tally.Former]) begins with the state and the rate that earlier nights have given
+// to that. The former identity then leaves the list of findings.
+//
 // # Verdict of a night
 //
 // The first of these that applies is the exit code:

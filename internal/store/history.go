@@ -6,6 +6,7 @@ import "time"
 type History struct {
 	Nights   []Night    // oldest first
 	Findings []Finding  // those that count first, then by State and identity
+	Renamed  []Finding  // those of earlier versions that have other identities now
 	Entries  []EntryUse // the known entries of the last night
 	Words    []Word     // of the latest night that has any
 	// NeverReached has the counters of the latest night with runs that are 0 in all nights, sorted.

@@ -68,7 +68,8 @@ func (s *Store) History(e Expect) (*History, error) {
 	}
 	h.Skipped = sortSkipped(h.Skipped)
 	if last := h.Last(); last != nil {
-		h.Findings, h.Entries, h.NeverReached = memory.findings(last), memory.entries(h.Nights), neverReached(h.Nights)
+		h.Findings, h.Entries, h.NeverReached = memory.findings(last, false), memory.entries(h.Nights), neverReached(h.Nights)
+		h.Renamed = memory.findings(last, true)
 	}
 	return h, nil
 }
@@ -165,6 +166,7 @@ func (m *memory) entries(nights []Night) (uses []EntryUse) {
 				continue
 			}
 			u := EntryUse{Entry: e, Runs: m.accepted[e.key()], Hides: slices.Sorted(maps.Keys(m.hidden[e.key()]))}
+			u.Hides = slices.DeleteFunc(u.Hides, func(identity string) bool { return m.tracks[identity].renamed })
 			for _, identity := range u.Hides {
 				if m.tracks[identity].State == New {
 					u.New = append(u.New, identity)
@@ -176,9 +178,12 @@ func (m *memory) entries(nights []Night) (uses []EntryUse) {
 	return uses
 }
 
-// findings returns all findings after the last night.
-func (m *memory) findings(last *Night) (all []Finding) {
+// findings returns all findings after the last night: those that have other identities now, or the rest.
+func (m *memory) findings(last *Night, renamed bool) (all []Finding) {
 	for identity, t := range m.tracks {
+		if t.renamed != renamed {
+			continue
+		}
 		f := t.Finding
 		if b, ok := m.shelf[identity]; ok {
 			if f.Case = &b.smallest.Case; m.silent[b.smallest.ID] {

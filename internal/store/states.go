@@ -49,6 +49,7 @@ type track struct {
 	since      map[place]uint64 // runs on other builds since it was last seen
 	clean      map[batch]uint64 // those of its places that passed
 	replayed   bool             // a stored case has shown it, and no replay says otherwise yet
+	renamed    bool             // its identity is a former one, and other tracks have its findings
 }
 
 // sight is a sighting in runs, in a replay or in a case.
@@ -64,12 +65,11 @@ type sight struct {
 func (m *memory) add(i int, c *contents) (counting []Finding) {
 	m.shelf.add(c.cases)
 	clear(m.accepted)
-	seen := make(map[string][]sight)
+	seen, former := make(map[string][]sight), c.formerNames()
 	for _, s := range c.sights() {
 		seen[s.Identity] = append(seen[s.Identity], s)
 		if m.tracks[s.Identity] == nil {
-			rule, _, _ := strings.Cut(s.Identity, ": ")
-			m.tracks[s.Identity] = &track{Finding: Finding{Identity: s.Identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, builds: map[string]bool{}}
+			m.tracks[s.Identity] = m.newTrack(s.Identity, m.tracks[former[s.Identity]])
 		}
 		if s.entry != nil {
 			key := s.entry.key()
@@ -79,6 +79,7 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 			m.hidden[key][s.Identity], m.accepted[key] = true, plus(m.accepted[key], s.Runs)
 		}
 	}
+	m.rename(seen, former)
 	m.noteReplays(c)
 	for identity, t := range m.tracks {
 		if sights := seen[identity]; sights != nil {
@@ -86,7 +87,7 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 		} else {
 			t.miss(c)
 		}
-		if t.Nights[i].State = t.State; t.Counts {
+		if t.Nights[i].State = t.State; t.Counts && !t.renamed {
 			counting = append(counting, t.Finding)
 		}
 	}

@@ -20,6 +20,8 @@ type Tally struct {
 	Peaks    map[string]uint64 `json:"peaks,omitempty"`  // counters that are a maximum
 	Asked    map[string]uint64 `json:"-"`                // by counter of a fault: how often it could have struck
 	Exempt   map[string]uint64 `json:"exempt,omitempty"` // by exemption: runs that used it
+	Also     map[string]uint64 `json:"also,omitempty"`   // by identity: failing runs that had it, and count for another finding
+	Former   map[string]string `json:"former,omitempty"` // by identity: its name in the nights of earlier versions
 }
 
 // Runs counts runs by their verdict.
@@ -75,6 +77,8 @@ func (t *Tally) Add(other *Tally) {
 	combine(&t.Counters, other.Counters, plus)
 	combine(&t.Asked, other.Asked, plus)
 	combine(&t.Exempt, other.Exempt, plus)
+	combine(&t.Also, other.Also, plus)
+	combine(&t.Former, other.Former, func(a, b string) string { return max(a, b) })
 	combine(&t.Peaks, other.Peaks, func(a, b uint64) uint64 { return max(a, b) })
 	for _, s := range other.Sightings {
 		t.See(s)

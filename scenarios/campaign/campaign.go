@@ -87,6 +87,7 @@ type Summary struct {
 	// MaxFindingsOfARule of one rule. Surplus has the others, which get no seed file.
 	Findings []Finding
 	Surplus  []Finding
+	Also     []Also // the other violations of the failing runs
 	// ByScenario has a finding for each kind of violation in each scenario, in the order of their
 	// first runs.
 	ByScenario []Finding

@@ -329,6 +329,7 @@ func (c *collector) sum(r result) {
 	if res.Verdict != scenarios.Violation {
 		return
 	}
+	s.countAlso(run, res)
 	place := slices.IndexFunc(s.ByScenario, func(f Finding) bool { return f.Identity == run.Identity && f.Scenario == run.Scenario })
 	if place < 0 {
 		place = len(s.ByScenario)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/kind"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -138,7 +139,10 @@ func (t *Totals) ownCounters() (all []Counter) {
 	c := &t.Counts
 	if t.Own != nil {
 		for _, n := range t.Own {
-			all = append(all, Counter{n.Group, underscored(n.Name), n.Count, n.Doc})
+			if n.Group != kind.GroupAssertions {
+				n.Name = underscored(n.Name)
+			}
+			all = append(all, Counter{n.Group, n.Name, n.Count, n.Doc})
 		}
 		return all
 	}

@@ -69,15 +69,18 @@ type hidden struct {
 	entry     int // position in the list
 }
 
-// hiddenIn returns the known findings of a run: the first known violation of each rule. Each belongs to
+// hiddenIn returns the known findings of a run: the first known violation of each identity. Each belongs to
 // one entry: the one that names it, or else the first that covers it. Call it after Accept.
 func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hidden) {
 	for _, v := range res.Known {
-		if slices.ContainsFunc(all, func(h hidden) bool { return h.violation.Signature() == v.Signature() }) {
+		if slices.ContainsFunc(all, func(h hidden) bool { return h.violation.Identity() == v.Identity() }) {
 			continue
 		}
 		covers := func(u KnownUse) bool { return !u.Expired && u.covers(scenario, v, res.Known) }
-		at := slices.IndexFunc(uses, func(u KnownUse) bool { return u.Finding != "" && covers(u) })
+		at := slices.IndexFunc(uses, func(u KnownUse) bool { return u.names(v) && covers(u) })
+		if at < 0 {
+			at = slices.IndexFunc(uses, func(u KnownUse) bool { return u.Finding != "" && covers(u) })
+		}
 		if at < 0 {
 			at = slices.IndexFunc(uses, covers)
 		}

@@ -19,7 +19,7 @@ func Record(cat *scenarios.Catalogue, c *scenarios.Case, hang time.Duration) (*s
 // TextOf is Text for a seed file that is named after a certain rule or finding, if the run has several.
 // signature may be an identity.
 func TextOf(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, signature, file string, h Hints) ([]byte, error) {
-	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == signature || v.Identity() == signature })
+	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == signature || v.HasIdentity(signature) })
 	if at >= 0 {
 		named := *res
 		named.Signature = res.Violations[at].Signature()

@@ -35,7 +35,7 @@ import (
 //
 //	finding = "LIN/not-linearizable: put answered too much"
 //
-// It also covers later violations of that rule in the same run, because they may follow from the first.
+// It covers no other finding. The identity of an earlier version covers the findings that had it.
 type Known struct{ entries []KnownEntry }
 
 // KnownEntry is one entry of the list.
@@ -264,7 +264,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 				return e, key, fmt.Errorf("%s: must be text in quotes", key)
 			}
 			if strings.TrimSpace(text) == "" {
-				return e, key, fmt.Errorf("%s is empty: write something, or delete the line", key)
+				return e, key, fmt.Errorf("%s is empty: %s", key, adviceIfEmpty(name))
 			}
 			*map[string]*string{
 				"rule": &e.Rule, "scenario": &e.Scenario, "reason": &e.Reason, "detail": &e.Detail, "with": &e.With, "finding": &e.Finding,
@@ -317,6 +317,17 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 		}
 	}
 	return e, "", nil
+}
+
+// adviceIfEmpty says how to mend a key without text.
+func adviceIfEmpty(key string) string {
+	switch key {
+	case "reason":
+		return "say why the violation is known"
+	case "rule", "finding":
+		return `in its place, write a rule like rule = "LIVE/no-leader", or the line with finding that the report prints`
+	}
+	return "write something, or delete the line"
 }
 
 // nameFinding checks the finding of an entry, gives it the form of an identity, and sets the rule.
@@ -373,8 +384,11 @@ func lineOfKey(text, key string) int {
 // expiry date, and With.
 func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 	return (e.Scenario == "" || e.Scenario == scenario) && isAbout(e.Rule, v.Signature()) && strings.Contains(v.Detail, e.Detail) &&
-		(e.Finding == "" || e.Finding == asListed(v.Identity()))
+		(e.Finding == "" || e.names(v) || e.Finding == v.Former)
 }
+
+// names reports whether the entry has the identity of a violation.
+func (e *KnownEntry) names(v checker.Violation) bool { return e.Finding == asListed(v.Identity()) }
 
 // asListed returns an identity as an entry has it: as reports print it, and with single spaces.
 func asListed(identity string) string {
@@ -417,17 +431,8 @@ func (k *Known) Accept(scenario string, res *scenarios.Result, now time.Time) {
 	}
 	var known []checker.Violation
 	accept := func(with bool) {
-		var named []string // rules whose finding an entry has named
 		res.Accept(func(v checker.Violation) bool {
-			covered := slices.Contains(named, v.Signature())
-			for _, e := range k.entries {
-				if (e.With != "") == with && e.holds(now) && e.covers(scenario, v, known) {
-					if covered = true; e.Finding != "" {
-						named = append(named, e.Rule)
-					}
-				}
-			}
-			return covered
+			return slices.ContainsFunc(k.entries, func(e KnownEntry) bool { return (e.With != "") == with && e.holds(now) && e.covers(scenario, v, known) })
 		})
 	}
 	accept(false)

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 )
@@ -89,7 +90,7 @@ func (s *shrinker) fromJournal(ctx context.Context, k Kept) []*shrink.Result {
 // beside file, the seed file of the failure (see WriteSmallest). c is the case of a seed with the
 // options of set. If Smaller finds no smaller case, res and err are nil. If the file cannot be written,
 // it returns res with the error. If a run of the search takes longer than hang after ctx is done, the
-// smallest case until then counts.
+// smallest case until then counts. signature may be an identity, to keep that finding.
 func Smaller(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case, set []string, signature, file string, h Hints, hang time.Duration) (small string, res *shrink.Result, err error) {
 	return (*Known)(nil).Smaller(ctx, cat, c, set, signature, file, h, hang)
 }
@@ -98,6 +99,9 @@ func Smaller(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case, s
 func (k *Known) Smaller(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case, set []string, signature, file string, h Hints, hang time.Duration) (small string, res *shrink.Result, err error) {
 	now := time.Now()
 	config := shrink.Config{Catalogue: cat, Case: c, Signature: signature, Workers: 1, Known: func(res *scenarios.Result) { k.Accept(c.Scenario, res, now) }}
+	if rule, mark := checker.SplitIdentity(signature); mark != "" {
+		config.Signature, config.Identity = rule, signature
+	}
 	found, err := search(ctx, config, hang, func(config shrink.Config) (*shrink.Result, error) {
 		return shrink.Smallest(ctx, config, c.Seed, func(seed uint64) (*scenarios.Case, error) { return Case(cat, c.Scenario, seed, set) })
 	})

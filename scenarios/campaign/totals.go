@@ -3,6 +3,7 @@ package campaign
 import (
 	"slices"
 
+	"raftsim/internal/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -47,15 +48,25 @@ func (t *Totals) Merge(other *Totals) {
 	}
 }
 
+// mostOwn bounds the counters of a program that puts values into the names of its assertions.
+const mostOwn = 5000
+
 func (t *Totals) addOwn(own []world.OwnCount) {
 	if t.Own == nil {
 		t.Own = slices.Clone(own)
 		return
 	}
-	for i := range own {
-		if t.Own[i].Name != own[i].Name {
-			panic("campaign: numbers of two protocols are added: " + t.Own[i].Name + " and " + own[i].Name)
+	for i, c := range own {
+		if i >= len(t.Own) || t.Own[i].Name != c.Name {
+			if c.Group != kind.GroupAssertions {
+				panic("campaign: numbers of two protocols are added: " + c.Name + " is of only one")
+			}
+			i = slices.IndexFunc(t.Own, func(o world.OwnCount) bool { return o.Name == c.Name })
 		}
-		t.Own[i].Count += own[i].Count
+		if i >= 0 {
+			t.Own[i].Count += c.Count
+		} else if len(t.Own) < mostOwn {
+			t.Own = append(t.Own, c)
+		}
 	}
 }

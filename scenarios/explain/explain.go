@@ -108,7 +108,7 @@ func Explain(cat *scenarios.Catalogue, c *scenarios.Case, signature string) (*Ex
 // FromRecord is Explain for the record of a run.
 func FromRecord(r *record.Record, signature string) (*Explanation, error) {
 	at := slices.IndexFunc(r.Findings, func(f record.Finding) bool {
-		return signature == "" || f.Signature() == signature || f.Identity() == signature
+		return signature == "" || f.Signature() == signature || f.HasIdentity(signature)
 	})
 	if at < 0 {
 		return nil, ErrPasses

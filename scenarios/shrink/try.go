@@ -153,7 +153,7 @@ func (s stopper) Stopped() bool { return s.Err() != nil }
 // find returns the position of the first violation that has the rule and the identity and is not known, or -1.
 func (s *search) find(res *scenarios.Result) int {
 	for _, v := range s.config.counting(res).Violations {
-		if v.Signature() == s.signature && (s.identity == "" || v.Identity() == s.identity) {
+		if v.Signature() == s.signature && (s.identity == "" || v.HasIdentity(s.identity)) {
 			return slices.Index(res.Violations, v)
 		}
 	}

@@ -140,7 +140,7 @@ func (r *Run) added(v checker.Violation) {
 	if r.recorder != nil {
 		r.recorder.found.Add(v)
 	}
-	if r.until != "" && (v.Signature() == r.until || v.Identity() == r.until) {
+	if r.until != "" && (v.Signature() == r.until || v.HasIdentity(r.until)) {
 		r.End()
 	}
 }

@@ -158,6 +158,9 @@ func (f *FindingReport) check() check {
 	if f.Before != "" {
 		lines = append(lines, knownBefore(f.Before))
 	}
+	if len(f.Also) > 0 {
+		lines = append(lines, alsoWords(f.Also))
+	}
 	if f.Earlier != "" {
 		lines = append(lines, "Found before: "+f.Earlier)
 	}

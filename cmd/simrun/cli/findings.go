@@ -179,13 +179,24 @@ func findingNotes(prefix string, findings []campaign.Finding) (notes []string) {
 	return notes
 }
 
-// hiddenNotes lists the findings that an entry without the key finding hides.
+// alsoWords names the other violations in the runs of a finding.
+func alsoWords(also []CountedFinding) string {
+	var parts []string
+	for _, f := range also {
+		parts = append(parts, fmt.Sprintf("%s (%d, first seed %s)", sim.Printable(f.Identity), f.Runs, f.Seed))
+	}
+	return "also in these runs: " + strings.Join(parts, "; ")
+}
+
+// hiddenNotes lists the findings that an entry hides, unless it names just them.
 func hiddenNotes(u campaign.KnownUse, hidden []campaign.Finding) []string {
-	if u.Finding != "" || len(hidden) == 0 || len(hidden) == 1 && hidden[0].Identity == u.Rule {
+	if len(hidden) == 0 || len(hidden) == 1 && sim.Printable(hidden[0].Identity) == cmp.Or(u.Finding, u.Rule) {
 		return nil
 	}
 	notes := findingNotes(u.Place+" hides", hidden)
-	if len(hidden) > 1 {
+	if u.Finding != "" {
+		notes = slices.Insert(notes, 0, u.Place+` has the name of an earlier version, which can hide several bugs: list each of these as finding = "..."`)
+	} else if len(hidden) > 1 {
 		notes = slices.Insert(notes, 0, fmt.Sprintf("%s hides %d different findings: to see new ones, list each as finding = \"...\"", u.Place, len(hidden)))
 	}
 	return notes

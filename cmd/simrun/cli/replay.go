@@ -282,7 +282,9 @@ func findingOf(res *scenarios.Result, recorded scenarios.Expect) string {
 
 // violationOf returns the first violation with the recorded identity, or else the first of the recorded rule.
 func violationOf(res *scenarios.Result, recorded scenarios.Expect) (checker.Violation, bool) {
-	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return sim.Printable(v.Identity()) == recorded.Identity })
+	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool {
+		return sim.Printable(v.Identity()) == recorded.Identity || v.HasIdentity(recorded.Identity)
+	})
 	if at < 0 {
 		rule := checker.CurrentSignature(recorded.Signature)
 		at = slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == rule })

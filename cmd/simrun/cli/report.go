@@ -211,7 +211,8 @@ type FindingReport struct {
 	Before    string             `json:"before,omitempty"`  // a known violation that the run showed first
 	Earlier   string             `json:"earlier,omitempty"` // a seed file about the same finding, from an earlier campaign
 	Commands  []campaign.Command `json:"commands"`
-	Scenarios []PlaceReport      `json:"scenarios"` // all in which it occurred, in the order of their first runs
+	Scenarios []PlaceReport      `json:"scenarios"`      // all in which it occurred, in the order of their first runs
+	Also      []CountedFinding   `json:"also,omitempty"` // the other violations of its runs
 
 	Shrunk         *ShrinkReport `json:"shrunk,omitempty"`           // about the case in Small
 	ShrinkCutShort bool          `json:"shrink_cut_short,omitempty"` // the search for a smaller case did not finish

@@ -225,7 +225,7 @@ func writeUndecided(w io.Writer, res *scenarios.Result) {
 	}
 }
 
-// writeViolations writes the violation that counts, and which other rules were broken. With
+// writeViolations writes the violation that counts, and the other findings of the run. With
 // --verbose the first violation of each of them is told too. named is the signature or identity that a seed
 // file gives the run; "" for the usual one.
 func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) {
@@ -233,20 +233,18 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	if !ok {
 		return
 	}
-	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == named || v.Identity() == named }); at >= 0 {
+	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == named || v.HasIdentity(named) }); at >= 0 {
 		primary = res.Violations[at]
 	}
 	wrap(w, "  ", "  ", campaign.ViolationLine(primary))
 	var others []string
-	for _, v := range res.Violations {
-		if signature := v.Signature(); signature != primary.Signature() && !slices.Contains(others, signature) {
-			if others = append(others, signature); a.verbose {
-				wrap(w, "  also: ", "    ", campaign.ViolationLine(v))
-			}
+	for _, v := range campaign.Others(res.Violations, primary.Identity()) {
+		if others = append(others, sim.Printable(v.Identity())); a.verbose {
+			wrap(w, "  also: ", "    ", campaign.ViolationLine(v))
 		}
 	}
 	if len(others) > 0 && !a.verbose {
-		wrap(w, "  also broken: ", "    ", list(others))
+		wrap(w, "  also broken: ", "    ", strings.Join(others, "; "))
 	}
 	if primary.Mark != "" {
 		wrap(w, "  finding: ", "    ", sim.Printable(primary.Identity()))

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -40,6 +41,9 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 			for _, place := range a.places(s, finding.Identity, f.set) {
 				wrap(w, "  ", "    ", place.words())
 			}
+		}
+		if also := countedFindings(s.Besides(finding.Identity)); len(also) > 0 {
+			wrap(w, "  ", "    ", alsoWords(also))
 		}
 		if page := f.written[keptOf(s, finding).File]; page != "" {
 			wrapWords(w, "  ", "    ", []string{"page:", page})
@@ -74,6 +78,9 @@ func campaignNotes(s *campaign.Summary, idle, off []string, f *campaignFlags, wa
 	if len(off) > 0 {
 		warn("switched off in all %d runs: %s", s.Runs, list(off))
 	}
+	if unmet := unmetAssertions(s); len(unmet) > 0 {
+		warn("assertions that no run reached, or that were never true for Sometimes: %s", strings.Join(unmet, "; "))
+	}
 	if b := s.StoppedBy(f.stopAt); b != nil {
 		notes = append(notes, fmt.Sprintf("ended by --stop-at: %s seed %s broke %s", b.Scenario, scenarios.FormatSeed(b.Seed), sim.Printable(b.Signature)))
 	}
@@ -95,6 +102,16 @@ func campaignNotes(s *campaign.Summary, idle, off []string, f *campaignFlags, wa
 		warn("more than %s of the runs are inconclusive", f.share)
 	}
 	return notes
+}
+
+// unmetAssertions returns the names of the assertions that no run has met.
+func unmetAssertions(s *campaign.Summary) (names []string) {
+	for _, c := range s.Counters() {
+		if c.Group == kind.GroupAssertions && c.Count == 0 {
+			names = append(names, strings.TrimPrefix(c.Name, kind.AssertionPrefix))
+		}
+	}
+	return names
 }
 
 // knownNotes says which known violations occurred, and which entries are to be looked at.
@@ -223,6 +240,7 @@ func (a *app) campaignReport(s *campaign.Summary, idle, off []string, f *campaig
 		report := a.findingReport(keptOf(s, finding), f.set)
 		report.Page = f.written[report.File]
 		report.Scenarios = a.places(s, finding.Identity, f.set)
+		report.Also = countedFindings(s.Besides(finding.Identity))
 		c.Findings = append(c.Findings, report)
 	}
 	for _, e := range s.Failures {

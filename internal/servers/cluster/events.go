@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
@@ -46,13 +47,13 @@ func (w *world) tell(who sim.ProcID, format string, args ...any) {
 
 // find adds a violation that contradicts an earlier event.
 func (w *world) find(p checker.Property, rule string, server sim.ProcID, detail string, against checker.Evidence) {
-	w.findMarked(p, rule, "", server, detail, against)
+	w.add(checker.Violation{Property: p, Rule: rule, Node: uint64(server), Detail: detail, Against: against})
 }
 
-// findMarked is find for a violation with a mark.
-func (w *world) findMarked(p checker.Property, rule, mark string, server sim.ProcID, detail string, against checker.Evidence) {
-	k := &w.stage.Kernel
-	w.stage.Findings.Add(checker.Violation{Property: p, Rule: rule, Step: k.Steps(), At: int64(k.Now()), Node: uint64(server), Detail: detail, Against: against, Mark: mark})
+// add adds a violation of the current step.
+func (w *world) add(v checker.Violation) {
+	v.Step, v.At = w.stage.Kernel.Steps(), int64(w.stage.Kernel.Now())
+	w.stage.Findings.Add(v)
 }
 
 // state is what tools draw of a server.
@@ -91,6 +92,18 @@ type output struct {
 	lost    string // the last bytes with a panic that tail has dropped; the stacks after a panic can be long
 	open    int    // so many of them belong to a line without an end
 	dumping bool   // the Go runtime writes the stacks of a panic
+
+	crashing bool // like dumping, but a line of the program does not set it
+	unjudged int  // so many of the last bytes are new to judgeRecovered
+	lines    int
+	times    [256]int64 // of the last lines, by their number; see diskTrouble.now
+}
+
+// ageOfLine returns how long the process has run since it wrote the line that so many lines follow.
+func (n *node) ageOfLine(later int) time.Duration {
+	o := &n.life.output
+	number := max(o.lines-1-min(later, len(o.times)-1), 0)
+	return time.Duration(n.life.trouble.now(n) - o.times[number%len(o.times)])
 }
 
 // outputKept is how many bytes of an output are kept at least, and the length of the longest line.
@@ -99,9 +112,12 @@ const outputKept = 256 << 10
 // written takes output. A panic writes its lines in many pieces.
 func (n *node) written(l *life, b []byte) {
 	o := &l.output
-	if o.open > 0 && (string(b) == "panic: " || string(b) == "fatal error: ") && o.tail[len(o.tail)-1] != '\t' {
-		n.written(l, []byte("\n")) // the runtime does not end the program's last line; it indents a second panic
+	if string(b) == "panic: " || string(b) == "fatal error: " {
+		if o.crashing = true; o.open > 0 && o.tail[len(o.tail)-1] != '\t' {
+			n.written(l, []byte("\n")) // the runtime does not end the program's last line; it indents a second panic
+		}
 	}
+	o.unjudged += len(b)
 	for piece := range bytes.Lines(b) {
 		if len(o.tail) > 2*outputKept {
 			if _, _, found := dump.PanicOf(string(o.tail)); found {
@@ -129,6 +145,8 @@ func (n *node) noteLine(l *life) {
 	w, o, r := n.world, &l.output, n.role
 	line := bytes.TrimRight(o.tail[len(o.tail)-o.open:], "\r\n")
 	o.open = 0
+	o.times[o.lines%len(o.times)] = l.trouble.now(n)
+	o.lines++
 	if w.config.Narrator != nil {
 		w.tell(n.Proc, "writes: %s", line)
 	}
@@ -147,7 +165,7 @@ func (n *node) noteLine(l *life) {
 	}
 	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
 	if l.gaveUp == "" && slices.ContainsFunc(r.givesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
-		l.gaveUp = briefly(string(line))
+		l.gaveUp = string(line)
 	}
 	if r.leadsLog != "" && w.leader != n.Proc && bytes.Contains(line, []byte(r.leadsLog)) {
 		w.leader = n.Proc

@@ -1,12 +1,9 @@
 package cluster
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path"
-	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,79 +15,6 @@ import (
 	"raftsim/sim"
 	"raftsim/sim/disk"
 )
-
-// ending is how a program has ended by itself.
-type ending struct {
-	rule, text    string // of the violation, if nothing excuses it
-	mark          string // of that violation
-	reason, stack string
-	panicked      bool
-	lastLines     string // the message of the panic, the lines before it, and earlier lines with that message
-}
-
-// panicCode is the exit code of a Go program after a panic or a fatal error.
-const panicCode = 2
-
-func endingOf(exit native.Exit, output string) ending {
-	how := fmt.Sprintf("exit code %d", exit.Code)
-	if exit.Signal != 0 {
-		how = fmt.Sprintf("signal %d", exit.Signal)
-	}
-	message, stack, found := dump.PanicOf(output)
-	if !found || exit.Code != panicCode && exit.Signal == 0 {
-		last := briefly(dump.LastWords(complaint(output)))
-		return ending{rule: "program-ended", text: "the program ended with " + how + ": " + last, reason: how + ": " + last, mark: strings.TrimSpace(how + " " + dump.Mark(last))}
-	}
-	e := ending{rule: "program-ended", text: "the program ended with " + how + ": " + dump.LastWords(output), reason: strings.TrimSpace(message), panicked: true, mark: dump.Mark(output)}
-	if stack != "" {
-		e.stack = "goroutine " + stack
-	}
-	end := strings.LastIndex(output, message) + len(message)
-	e.lastLines = output[max(0, end-len(message)-4096):end]
-	// A logger writes the message with its error before it panics. Deferred calls may write much in between.
-	first, _, _ := strings.Cut(strings.TrimPrefix(e.reason, "panic: "), "\n")
-	first, _, _ = strings.Cut(first, " [recovered") // the runtime adds this if a deferred call has panicked again
-	for line := range strings.Lines(output[:end-len(message)]) {
-		if first != "" && strings.Contains(line, first) {
-			e.lastLines += "\n" + line
-		}
-	}
-	return e
-}
-
-// briefly returns a line of a log for the text of a violation, without the stack that zap adds.
-func briefly(line string) string {
-	text, _ := readable(line)
-	text, _, _ = strings.Cut(text, " stacktrace=")
-	return text
-}
-
-// complaint returns the line with which a program has most likely explained its exit. That is the last one,
-// unless the program has refused its arguments and has then written its usage.
-func complaint(output string) string {
-	lines := strings.Split(strings.TrimSpace(output), "\n")
-	last := lines[len(lines)-1]
-	for _, line := range slices.Backward(lines[max(0, len(lines)-longestUsage):]) {
-		if flagError.MatchString(line) {
-			return line
-		}
-	}
-	if strings.TrimLeft(last, " \t") != last { // as in a list of flags
-		for i, line := range slices.Backward(lines) {
-			if strings.HasPrefix(line, "Usage") {
-				before := strings.TrimSpace(strings.Join(lines[:i], "\n"))
-				return cmp.Or(before[strings.LastIndexByte(before, '\n')+1:], line)
-			}
-		}
-	}
-	return last
-}
-
-// longestUsage is in lines.
-const longestUsage = 1000
-
-// flagError matches the errors of the packages flag and pflag.
-var flagError = regexp.MustCompile(`^(\S+: )?(flag provided but not defined: |flag needs an argument: |bad flag syntax: |unknown (shorthand )?flag: |invalid (boolean )?(value|argument) ".*" for (flag |")?-)`)
 
 // whereabouts returns the innermost calls of the goroutine that ran when a limit ended its program. The limit is one
 // of real time, so another run may name another line of the same loop.
@@ -114,10 +38,11 @@ func whereabouts(stacks string) string {
 func (n *node) exited(exit native.Exit) {
 	w, l := n.world, n.life
 	n.endLine()
-	e := endingOf(exit, l.output.lost+string(l.output.tail))
-	if l.gaveUp != "" && !e.panicked {
-		e = ending{rule: "program-ended", text: "the program gave up: " + l.gaveUp, reason: "it gave up: " + l.gaveUp, mark: dump.Mark("gave up: " + l.gaveUp)}
+	e := endingOf(exit, l.output.lost+string(l.output.tail), n.ageOfLine, w.file.timeout)
+	if l.gaveUp != "" && e.panic == nil {
+		e = gaveUpWith(l.gaveUp)
 	}
+	n.judgeRecovered(&e)
 	n.Death, n.Downtime = stage.Halted, w.file.timeout
 	if l.stopping {
 		n.Downtime = l.down
@@ -155,7 +80,7 @@ func (n *node) exited(exit native.Exit) {
 		e.rule = "client-ended"
 		n.accuse(e)
 		w.finish()
-	case l.stopping && !e.panicked:
+	case l.stopping && e.panic == nil:
 		w.tell(n.Proc, "exits after SIGTERM")
 	case excused:
 		w.stage.Exempt(exemption)
@@ -176,42 +101,48 @@ func (n *node) accuse(e ending) {
 	w := n.world
 	first, _, _ := strings.Cut(e.reason, "\n")
 	w.note(n.Proc, kind.Panicked, "ends by itself: "+first, "reason", e.reason, "stack", e.stack, "mark", 1)
-	against := checker.Evidence{Kind: kind.Panicked, Node: uint64(n.Proc)}
-	if n.isClient() {
-		w.findMarked(checker.Crash, e.rule, e.mark, 0, stage.NameOf(n.Proc)+": "+e.text, checker.Evidence{Kind: kind.Panicked})
-	} else {
-		w.findMarked(checker.Crash, e.rule, e.mark, n.Proc, e.text, against)
-	}
+	n.findCrash(e)
 	w.counts.Panics++
 	n.Panics++
 	n.Death = stage.Panicked
 }
 
-// exemption returns why a server may end. An error of the disk explains a panic only if the program has
-// named the error.
+// findCrash adds the violation of the last event of the kind Panicked.
+func (n *node) findCrash(e ending) {
+	v := checker.Violation{Property: checker.Crash, Rule: e.rule, Detail: e.text, Mark: e.formerMark}
+	if e.formerMark != "" {
+		v.Former = v.Identity()
+	}
+	v.Mark = e.mark
+	if n.isClient() {
+		v.Detail = stage.NameOf(n.Proc) + ": " + e.text
+	} else {
+		v.Node = uint64(n.Proc)
+	}
+	v.Against = checker.Evidence{Kind: kind.Panicked, Node: v.Node}
+	n.world.add(v)
+}
+
+// exemption returns why a server may end. Nothing excuses a runtime error. An error of the disk explains another
+// panic only if the program has named the error with it.
 func (n *node) exemption(e ending) (checker.Exemption, bool) {
-	t := &n.life.trouble
+	t, planned := &n.life.trouble, e.panic == nil
 	explains := func(until int64, errorText string) bool {
-		return t.awake < until && (!e.panicked || strings.Contains(strings.ToLower(e.lastLines), errorText))
+		return t.awake < until && (planned || strings.Contains(strings.ToLower(e.panic.Text), errorText))
 	}
 	switch {
+	case !planned && e.panic.OfRuntime():
+		return 0, false
 	case n.hasReadDamage():
 		return checker.ExemptDamagedServer, true
-	case n.retired && !e.panicked:
+	case n.retired && planned:
 		return checker.ExemptRetiredServer, true
 	case explains(t.fullUntil, "no space left on device"):
 		return checker.ExemptExitOnFullDisk, true
 	case explains(t.errorUntil, "input/output error"):
 		return checker.ExemptExitOnDiskError, true
 	}
-	return checker.ExemptExitAllowed, !e.panicked && (n.role.mayExit || n.life.output.endsWith(n.role.exitsWith))
-}
-
-// endsWith reports whether one of the last ten lines has one of some parts.
-func (o *output) endsWith(parts []string) bool {
-	lines := strings.Split(strings.TrimSpace(string(o.tail)), "\n")
-	last := strings.Join(lines[max(0, len(lines)-10):], "\n")
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(last, part) })
+	return checker.ExemptExitAllowed, planned && n.role.mayExit.covers(strings.Join(e.lastLines, "\n"))
 }
 
 func (n *node) hasReadDamage() bool { return n.damagedReads() > n.oldDamage }
@@ -259,16 +190,19 @@ func (t *diskTrouble) note(n *node) {
 }
 
 // limit returns until when an error of this instant explains an exit.
-func (t *diskTrouble) limit(n *node) int64 {
+func (t *diskTrouble) limit(n *node) int64 { return t.now(n) + int64(n.world.file.timeout) }
+
+// now returns the time that the process has had.
+func (t *diskTrouble) now(n *node) int64 {
 	if now := n.world.stage.Kernel.Now(); n.held == 0 && now > t.last {
 		t.awake, t.last = t.awake+int64(now-t.last), now
 	}
-	return t.awake + int64(n.world.file.timeout)
+	return t.awake
 }
 
 // skip leaves out the time of a stall that begins now.
 func (t *diskTrouble) skip(n *node, length time.Duration) {
-	t.limit(n)
+	t.now(n)
 	t.last = max(t.last, n.world.stage.Kernel.Now().Add(length))
 }
 

@@ -66,13 +66,20 @@ func TestExits(t *testing.T) {
 	}
 }
 
+// endedWith returns the ending of a program that has written all its output just before.
+func endedWith(code int, output string) ending {
+	return endingOf(native.Exit{Code: code}, output, func(int) time.Duration { return 0 }, time.Second)
+}
+
 func TestEndsHaveMarks(t *testing.T) {
-	for output, want := range map[string]string{
-		"12:00:01 cannot open segment 17\n":                                                "exit code 2 cannot open segment",
-		"panic: lost entry 5\n\ngoroutine 1 [running]:\nmain.open()\n\t/src/a.go:4 +0x1\n": "panic lost entry, in main.open",
+	for output, want := range map[string][2]string{
+		"12:00:01 cannot open segment 17\n": {"exit code 2: cannot open segment", "exit code 2 cannot open segment"},
+		"level=ERROR msg=\"no segment\"\n":  {"exit code 2: no segment", "exit code 2"},
+		"":                                  {"exit code 2 for an unknown reason", "exit code 2 it wrote nothing"},
+		"panic: lost entry 5\n\ngoroutine 1 [running]:\nmain.open()\n\t/src/a.go:4 +0x1\n": {"panic: lost entry, in main.open", "panic lost entry, in main.open"},
 	} {
-		if got := endingOf(native.Exit{Code: panicCode}, output).mark; got != want {
-			t.Errorf("%q, want %q", got, want)
+		if e := endedWith(panicCode, output); e.mark != want[0] || e.formerMark != want[1] {
+			t.Errorf("%q, formerly %q; want %q", e.mark, e.formerMark, want)
 		}
 	}
 }
@@ -212,7 +219,7 @@ func TestWrongReadyKey(t *testing.T) {
 
 func TestExitQuotesTheError(t *testing.T) {
 	const zap = `{"level":"fatal","ts":"1","msg":"no commit","error":"bad","stacktrace":"main.main"}`
-	if got := endingOf(native.Exit{Code: 1}, zap).reason; got != `exit code 1: fatal: no commit error="bad"` {
+	if got := endedWith(1, zap).reason; got != `exit code 1: fatal: no commit error="bad"` {
 		t.Error(got)
 	}
 	const usage = "\nUsage of server:\n  -peer string\n    \taddress of the backup\n"
@@ -225,7 +232,7 @@ func TestExitQuotesTheError(t *testing.T) {
 		{"starts" + usage, "-peer is missing", "\n"},
 		{"starts\nUsage of the disk: 99%\n", "no space", "\n"},
 	} {
-		if got := endingOf(native.Exit{Code: 2}, c.before+c.want+c.after).reason; got != "exit code 2: "+c.want {
+		if got := endedWith(2, c.before+c.want+c.after).reason; got != "exit code 2: "+c.want {
 			t.Errorf("%q, want %q", got, c.want)
 		}
 	}
@@ -260,11 +267,11 @@ func TestConformance(t *testing.T) {
 func TestPanicWithAnEarlierError(t *testing.T) {
 	rest := strings.Repeat("stops a part\n", 500) + "panic: cannot save\n\ngoroutine 1 [running]:\nmain.save()\n\t/src/a.go:4 +0x1\n"
 	for line, want := range map[string]bool{"cannot save: no space left\n": true, "cannot rotate: no space left\n": false} {
-		if got := strings.Contains(endingOf(native.Exit{Code: panicCode}, line+rest).lastLines, "no space left"); got != want {
+		if got := strings.Contains(endedWith(panicCode, line+rest).panic.Text, "no space left"); got != want {
 			t.Errorf("after %q, the panic names the error: %v", line, got)
 		}
 		again := strings.Replace(rest, "cannot save", "cannot save [recovered, repanicked]", 1)
-		if got := strings.Contains(endingOf(native.Exit{Code: panicCode}, line+again).lastLines, "no space left"); got != want {
+		if got := strings.Contains(endedWith(panicCode, line+again).panic.Text, "no space left"); got != want {
 			t.Errorf("after %q, the repeated panic names the error: %v", line, got)
 		}
 	}

@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -54,9 +55,17 @@ type role struct {
 	leadsLog   string
 	givesUp    []string // parts of lines that count as an exit
 	restart    bool
-	mayExit    bool
-	exitsWith  []string // parts of lines that excuse an exit
+	mayExit    permission
+	mayRecover permission
 }
+
+// permission is the value of a key that excuses something: always, or with one of some parts of lines.
+type permission struct {
+	always bool
+	parts  []string
+}
+
+func (p permission) covers(lines string) bool { return p.always || hasPart(lines, p.parts) }
 
 type pair struct{ key, value string }
 
@@ -71,12 +80,22 @@ func Load(name string) (*File, error) {
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		name = filepath.Join(name, FileName)
 	}
-	data, err := os.ReadFile(name)
+	data, err := readStart(name)
 	var reason *fs.PathError
 	if errors.As(err, &reason) {
 		return nil, &scenarios.FileError{File: name, Problem: fmt.Sprintf("%v: `simrun init cluster` writes a %s", reason.Err, FileName)}
 	}
 	return parse(name, data)
+}
+
+// readStart returns enough of a file to see that it is too large, also in UTF-16.
+func readStart(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, maxEncodedBytes+1))
 }
 
 func parse(name string, data []byte) (*File, error) {
@@ -110,13 +129,13 @@ func parse(name string, data []byte) (*File, error) {
 func (f *File) readRole(t table, word string) *role {
 	keys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
 	if word == "server" {
-		keys = append(keys, "ready", "leads", "restart", "may_exit", "gives_up", "upgrade", "module", "require")
+		keys = append(keys, "ready", "leads", "restart", "may_exit", "may_recover", "gives_up", "upgrade", "module", "require")
 	} else {
 		keys = append(keys, "operations", "final", "pause")
 	}
 	t.allow(keys...)
 	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true)}
-	r.readMayExit(t)
+	r.mayExit, r.mayRecover = readPermission(t, "may_exit"), readPermission(t, "may_recover")
 	if f.role(r.name) != nil {
 		t.fail("name", "%q is the name of an earlier table: give each kind its own name", r.name)
 	}
@@ -169,14 +188,15 @@ func (f *File) readRole(t table, word string) *role {
 	return r
 }
 
-func (r *role) readMayExit(t table) {
+func readPermission(t table, key string) (p permission) {
 	const want = `true, false, or a list of parts of lines, like ["cannot reach a peer"]`
-	if _, isList := t.value("may_exit").([]any); !isList {
-		r.mayExit = typed(t, "may_exit", false, want)
-	} else if r.exitsWith = t.list("may_exit"); slices.ContainsFunc(r.exitsWith, func(part string) bool { return strings.TrimSpace(part) == "" }) {
-		t.fail("may_exit", "must be %s", want)
+	if _, isList := t.value(key).([]any); !isList {
+		p.always = typed(t, key, false, want)
+	} else if p.parts = t.list(key); slices.ContainsFunc(p.parts, func(part string) bool { return strings.TrimSpace(part) == "" }) {
+		t.fail(key, "must be %s", want)
 	}
-	checkParts(t, "may_exit", r.exitsWith...)
+	checkParts(t, key, p.parts...)
+	return p
 }
 
 // checkParts refuses parts of log lines that no line can have.
@@ -234,14 +254,18 @@ func (f *File) checkTexts(t table, key string, texts ...string) {
 		if strings.Contains(text, "\x00") && !strings.HasSuffix(t.path, ".files.") {
 			t.fail(key, "must not have a zero byte")
 		}
+		_, err := trial.expand(text)
+		if err == nil {
+			continue
+		}
 		for part := range strings.Lines(text) {
-			if _, err := trial.expand(text); err == nil {
-				break
-			} else if _, here := trial.expand(part); here != nil {
+			if _, here := trial.expand(part); here != nil {
 				line := t.find(t.lineOf(key), func(line string) bool { return strings.Contains(line, strings.TrimSpace(part)) })
 				t.failAt(line, "%s%s: %v", t.path, key, err)
+				return
 			}
 		}
+		t.fail(key, "%v", err)
 	}
 }
 

@@ -49,9 +49,9 @@ func TestVersion1(t *testing.T) {
 	for _, c := range []struct{ got, want any }{
 		{first.builds, []native.Source{db, newer}},
 		{texts, []string{"--name=n2", "--peers=n1=10.0.0.1:7000,n3=10.0.0.3:7000", "--cache=17", "2 of 3", "servers { 10.0.0.1,10.0.0.2,10.0.0.3 } mode = fast ${HOME}"}},
-		{[]any{first.readyPort, first.readyLog, first.leadsLog, first.restart, first.mayExit}, []any{uint16(7000), "serves", "became leader", true, false}},
+		{[]any{first.readyPort, first.readyLog, first.leadsLog, first.restart, first.mayExit.always}, []any{uint16(7000), "serves", "became leader", true, false}},
 		{[]any{joiner.givesUp, f.work}, []any{[]string{"disk has failed"}, 3 * time.Second}},
-		{[]any{joiner.after, joiner.restart, joiner.mayExit, len(f.servers), len(f.clients)}, []any{first, false, true, 3, 3}},
+		{[]any{joiner.after, joiner.restart, joiner.mayExit.always, len(f.servers), len(f.clients)}, []any{first, false, true, 3, 3}},
 		{[]any{f.serverCounts(), f.roleOf(3, 5), f.roleOf(4, 5)}, []any{[]int{3, 5}, first, joiner}},
 		{f.settings, []setting{{name: "cache", low: 1, high: 1000}, {name: "mode", values: []string{"safe", "fast"}}}},
 		{[]time.Duration{f.timeout, f.window, f.recovery, f.plan.Pause, f.plan.Timeout}, []time.Duration{2e9, 15e9, 60e9, 30e6, 2e9}},

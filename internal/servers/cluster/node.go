@@ -245,6 +245,9 @@ func (n *node) run() {
 		case n.life.gaveUp != "":
 			n.exited(native.Exit{})
 		default:
+			if !n.life.output.crashing {
+				n.judgeRecovered(nil)
+			}
 			n.checkReady()
 		}
 		w.obey()
@@ -300,6 +303,7 @@ func (n *node) kill(cause stage.DeathCause, down time.Duration) {
 func (n *node) bury() {
 	w, cause := n.world, n.Death
 	n.endLine()
+	n.judgeRecovered(nil)
 	n.noteStalled()
 	restarts := true
 	switch cause {

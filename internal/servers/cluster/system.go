@@ -53,8 +53,8 @@ func (s *System) Compile(ctx context.Context) error {
 			binaries[r] = append(binaries[r], b)
 			fmt.Fprintln(all, b.Hash)
 		}
-		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.name, r.args, r.env, r.files, r.readyPort, r.readyLog, r.leadsLog, r.restart, r.mayExit, r.givesUp)
-		for _, part := range r.exitsWith {
+		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.name, r.args, r.env, r.files, r.readyPort, r.readyLog, r.leadsLog, r.restart, r.mayExit.always, r.givesUp)
+		for _, part := range r.mayExit.parts {
 			fmt.Fprintln(all, part)
 		}
 	}
@@ -135,6 +135,7 @@ func (s *System) Describe() scenarios.Description {
 func ownRules() []checker.Rule {
 	return []checker.Rule{
 		{Property: checker.Crash, Name: "program-ended", Doc: "A server does not end by itself; it ended without a fault."},
+		{Property: checker.Crash, Name: "program-panicked", Doc: "A server does not panic; its log has a panic that it recovered, as net/http does."},
 		{Property: checker.Crash, Name: "client-ended", Doc: "A client program does not end; it ended or panicked."},
 		{Property: checker.Crash, Name: "program-busy", Doc: "A program waits from time to time; it calculated without a pause."},
 		{Property: checker.Crash, Name: "program-too-large", Doc: "A program keeps to the limit of memory; it asked for more."},

@@ -33,20 +33,24 @@ type table struct {
 
 // maxFileBytes and maxNesting bound a file, because the time of the decoder grows with the square of the depth.
 const (
-	maxFileBytes = 1 << 20
-	maxNesting   = 1000
+	maxFileBytes    = 1 << 20
+	maxEncodedBytes = 4 * maxFileBytes // UTF-16 and its line ends take more bytes than the text
+	maxNesting      = 1000
 )
 
 // parseTables returns the table of a whole file.
 func parseTables(name string, data []byte) (table, error) {
+	tooLarge := &scenarios.FileError{File: name, Problem: fmt.Sprintf("the file is too large for a cluster.toml: it may have %d bytes and %d nested tables", maxFileBytes, maxNesting)}
+	if len(data) > maxEncodedBytes {
+		return table{}, tooLarge
+	}
 	text, err := scenarios.DecodeText(name, data)
 	if err != nil {
 		return table{}, err
 	}
 	t := table{document: &document{name: name, lines: strings.Split(text, "\n")}, line: 1}
 	if len(text) > maxFileBytes || strings.Count(text, "{")-strings.Count(text, "}") > maxNesting || strings.Contains(text, strings.Repeat("[", maxNesting)) {
-		t.failAt(0, "the file is too large for a cluster.toml: it may have %d bytes and %d nested tables", maxFileBytes, maxNesting)
-		return t, t.err
+		return t, tooLarge
 	}
 	var syntax toml.ParseError
 	if _, err := toml.Decode(text, &t.values); errors.As(err, &syntax) {
@@ -76,6 +80,9 @@ func (d *document) failAt(line int, format string, args ...any) {
 
 // fail notes a mistake in the value of a key.
 func (t table) fail(key, format string, args ...any) {
+	if t.err != nil {
+		return // to find the line takes time
+	}
 	t.failAt(t.lineOf(key), "%s%s: %s", t.path, key, fmt.Sprintf(format, args...))
 }
 

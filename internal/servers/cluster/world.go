@@ -115,6 +115,9 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
 	}
+	for _, r := range f.roles {
+		load.Assertions = append(load.Assertions, w.system.binaries[r][0].Assertions...)
+	}
 	if c.Narrator != nil {
 		load.Tell = w.tell
 	}
@@ -195,6 +198,7 @@ func (w *world) stop() {
 	w.stopped = true
 	for _, n := range w.nodes {
 		if n.up() {
+			n.judgeRecovered(nil)
 			n.sockets.PowerLost() // so that nothing is sent any more
 			n.life.process.Kill()
 			n.files.ProcessEnded()

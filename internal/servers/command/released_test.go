@@ -64,3 +64,40 @@ func TestReleasedCasesReplay(t *testing.T) {
 		t.Error(out)
 	}
 }
+
+// Commit 42a42530 gave one name to three exits, and none to an assertion in Russian.
+func TestReleasedIdentitiesLeadToTheNewOnes(t *testing.T) {
+	buildsServers(t)
+	released := must(filepath.Abs("testdata/42a42530-exits"))
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster")
+	must(0, os.Remove("cluster.toml"))
+	must(0, os.CopyFS(".", os.DirFS(released)))
+	must(0, os.Rename("fail.go.txt", "sim/server/fail.go"))
+	const log, snapshot = "CRASH/program-ended: exit code 1: cannot go on: no log", "CRASH/program-ended: exit code 1: cannot go on: no snapshot"
+	const campaign = "--cluster . campaign calm --workers 1 --shrink 0 "
+	simrun(t, cli.ExitViolation, "replay old.seed --search 0", "old.seed: reproduced")
+	simrun(t, cli.ExitPass, campaign+"--seeds 1-8 --store store --night 2026-12-28 --known known.toml", "known.toml:1 has the name of an earlier version", log, snapshot)
+
+	var report struct {
+		Store struct {
+			Findings []struct{ Identity, State string }
+		}
+	}
+	must(0, json.Unmarshal([]byte(simrun(t, cli.ExitPass, "report store --format json")), &report))
+	var got []string
+	for _, f := range report.Store.Findings {
+		got = append(got, f.State+" "+f.Identity)
+	}
+	want := []string{"known CRASH/assertion-without-name: журнал цел", "known " + log, "known " + snapshot, "known CRASH/program-ended: exit code 1: cannot go on: no журнал"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	// An entry with a new name covers only that finding, also in one run.
+	must(0, os.WriteFile("known.toml", []byte("[[known]]\nreason = 'x'\nfinding = '"+log+"'"), 0o644))
+	simrun(t, cli.ExitPass, campaign+"--seeds 1 --setting missing=log --known known.toml")
+	simrun(t, cli.ExitViolation, campaign+"--seeds 1 --setting missing=snapshot --known known.toml", snapshot)
+	simrun(t, cli.ExitViolation, campaign+"--seeds 1 --setting missing=журнал --store other", "also in these runs: CRASH/program-ended: exit code 1: cannot go on: no журнал (1, first seed 1)")
+	simrun(t, cli.ExitViolation, "report other", "Other violations of the failing runs", "no журнал, in 1 run")
+}

@@ -15,17 +15,30 @@ func Mark(output string) string {
 		output = strings.TrimSpace(output)
 		return panicstack.Gist(output[strings.LastIndex(output, "\n")+1:])
 	}
-	lines := strings.Split(stack, "\n")[1:]
+	_, frames, _ := strings.Cut(stack, "\n")
+	return strings.TrimSuffix(panicstack.Gist(message)+", "+Place(frames), ", ")
+}
+
+// Place names the first functions below a panic: "in log.term, called by Raft.step". frames is a stack without its line "goroutine".
+// Functions with one of some parts in their names do not count.
+func Place(frames string, leftOut ...string) string {
+	lines := strings.Split(frames, "\n")
 	if end := slices.Index(lines, ""); end >= 0 {
 		lines = lines[:end] // other goroutines follow
 	}
 	// A panic that was recovered and raised again began below the last call of panic.
 	for i, line := range slices.Backward(lines) {
-		if strings.HasPrefix(line, "panic(") {
+		if strings.HasPrefix(line, "panic(") || line == "runtime.gopanic" {
 			lines = lines[i:]
 			break
 		}
 	}
-	where := panicstack.Mark(lines, func(line string) bool { return strings.HasPrefix(line, guestPackage) || isLogger(line) })
-	return strings.TrimSuffix(panicstack.Gist(message)+", "+where, ", ")
+	for i := 0; i < len(lines); i += 2 {
+		if lines[i] != "" && !strings.HasSuffix(lines[i], ")") && !strings.Contains(lines[i], " ") {
+			lines[i] += "()" // zap leaves out the arguments
+		}
+	}
+	return panicstack.Mark(lines, func(line string) bool {
+		return strings.HasPrefix(line, guestPackage) || isLogger(line) || slices.ContainsFunc(leftOut, func(part string) bool { return strings.Contains(line, part) })
+	})
 }

@@ -12,7 +12,6 @@ import (
 	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
-	"raftsim/sim"
 )
 
 // replayAll replays the selected cases. A file that no list names is a failure, because no command would check it.
@@ -50,7 +49,7 @@ func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (o
 	if err != nil {
 		return false, err
 	}
-	own := slices.DeleteFunc(slices.Clone(r.violations), func(v checker.Violation) bool { return sim.Printable(v.Identity()) != f.Expect.Identity })
+	own := slices.DeleteFunc(slices.Clone(r.violations), func(v checker.Violation) bool { return !v.HasIdentity(f.Expect.Identity) })
 	identity, lacks := "", fmt.Sprintf("the run lacks the recorded finding %q", f.Expect.Identity)
 	if len(own) > 0 && len(b.Sign) == 0 {
 		identity = own[0].Identity()

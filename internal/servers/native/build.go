@@ -46,6 +46,8 @@ type Binary struct {
 	// Module is the module under test. Its Version is "" if it is in a local folder.
 	Module, Version string
 	Coverage        *coverage.Program // with Source.Cover: it gets the counters of each process that ends
+	// Assertions has the names of those assertions of the Antithesis SDK that some run must reach.
+	Assertions []string
 }
 
 // Build compiles a program for the simulator. If nothing has changed, it neither compiles nor links again.
@@ -230,7 +232,7 @@ func (b *builder) link(replaced string) (*Binary, error) {
 	if s.Cover && err == nil {
 		binary.Coverage, err = b.openCoverage(binary)
 	}
-	return binary, errors.Join(err, os.Rename(output, last), b.readVersion(binary))
+	return binary, errors.Join(err, os.Rename(output, last), b.readVersion(binary), b.findAssertions(binary))
 }
 
 // covered returns the patterns of the packages that get counters.

@@ -4,18 +4,22 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/logs"
 	"raftsim/scenarios/stage"
+	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 
-// assertion takes an assertion that has failed. Its name makes the rule, so that a campaign tells failed
-// assertions apart.
+// assertion takes an assertion that has failed. Its name makes the rule, and also the mark if the rule
+// cannot hold all of it. So a campaign tells failed assertions apart.
 func (w *Workload) assertion(who sim.ProcID, name, details string) {
 	text := fmt.Sprintf("fails the assertion %.200q", name)
 	if details != "" {
@@ -29,12 +33,49 @@ func (w *Workload) assertion(who sim.ProcID, name, details string) {
 	}
 	w.note(who, kind.Told, text, "mark", 1)
 	v := w.violation(checker.Crash, "assertion-"+cmp.Or(slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
+	if !isPlain(name) {
+		v.Former, v.Mark = v.Identity(), logs.Shortened(name)
+	}
 	if id := int(who) - int(stage.ClientBase); id < 1 {
 		v.Node = uint64(who)
 	} else if id <= len(w.clients) && w.clients[id-1].current != nil {
 		v.Against = v.Against.With(uint64(id), w.clients[id-1].begun)
 	}
 	w.config.Run.Findings.Add(v)
+}
+
+// plainName matches names that slug keeps whole, and that no longer name begins with.
+var plainName = regexp.MustCompile(`^[a-zA-Z0-9]+([ _-][a-zA-Z0-9]+){0,10}$`)
+
+// isPlain reports whether the slug of a name is enough for its finding.
+func isPlain(name string) bool { return name == "" || plainName.MatchString(name) }
+
+// mostAssertions bounds the counters of a program that puts values into names.
+const mostAssertions = 1000
+
+// noteAssertion counts an assertion that some run must meet.
+func (w *Workload) noteAssertion(name string, met bool) {
+	if w.counts.met == nil {
+		w.counts.met = make(map[string]bool)
+	}
+	if before, known := w.counts.met[name]; known || len(w.counts.met) < mostAssertions {
+		w.counts.met[name] = before || met
+	}
+}
+
+// assertionCounters returns a counter for each assertion, which is 1 if the run has met it.
+func (w *Workload) assertionCounters() (all []world.OwnCount) {
+	for _, name := range w.config.Assertions {
+		w.noteAssertion(name, false)
+	}
+	for _, name := range slices.Sorted(maps.Keys(w.counts.met)) {
+		c := world.OwnCount{Group: kind.GroupAssertions, Name: kind.AssertionPrefix + sim.Printable(logs.Shortened(name)), Doc: "runs that reached the assertion, or in which a Sometimes was true"}
+		if w.counts.met[name] {
+			c.Count = 1
+		}
+		all = append(all, c)
+	}
+	return all
 }
 
 func (w *Workload) milestone(who sim.ProcID, name string) {
@@ -72,10 +113,15 @@ func (w *Workload) antithesis(who sim.ProcID, line []byte) {
 		} `json:"antithesis_assert"`
 	}
 	a := &l.Assert
-	if json.Unmarshal(line, &l) != nil || !a.Hit || a.ID == cgoAssertion {
+	if json.Unmarshal(line, &l) != nil || a.ID == cgoAssertion {
 		return
 	}
-	switch name := cmp.Or(a.Message, a.ID); {
+	name := cmp.Or(a.Message, a.ID)
+	if a.Type == "Always" || a.Type == "Sometimes" || a.Type == "Reachable" {
+		w.noteAssertion(name, a.Hit && (a.Condition || a.Type != "Sometimes"))
+	}
+	switch {
+	case !a.Hit: // a catalogue of the SDK's instrumentor
 	case a.Type == "Unreachable", !a.Condition && (a.Type == "Always" || a.Type == "AlwaysOrUnreachable"):
 		details := fmt.Sprintf("%s at %s:%d", a.Type, path.Base(a.Location.File), a.Location.Line)
 		if len(a.Details) > 0 && string(a.Details) != "null" {

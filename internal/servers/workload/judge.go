@@ -10,6 +10,7 @@ import (
 	"raftsim/checker"
 	"raftsim/checker/recorded"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/logs"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -197,13 +198,14 @@ func (w *Workload) takeVerdict(m *message) {
 	case "undecided":
 		w.undecided = append(w.undecided, m.Text)
 	case "rejected":
-		w.reject(slug(m.Name), m.Text, m.Calls)
+		w.reject(m.Name, m.Text, m.Calls)
 	}
 }
 
 // reject takes an error of that judge, and the calls of the operations that it names. The name of the promise
 // is the mark. It may be empty.
-func (w *Workload) reject(promise, text string, calls []int64) {
+func (w *Workload) reject(name, text string, calls []int64) {
+	promise := slug(name)
 	var named []*operation
 	for _, call := range calls {
 		if at := slices.IndexFunc(w.history, func(o *operation) bool { return o.call == call }); at >= 0 {
@@ -217,6 +219,9 @@ func (w *Workload) reject(promise, text string, calls []int64) {
 	v := contradiction(ownJudge, fmt.Sprintf("%s: %.500s", says, text), named)
 	if v.Mark = cmp.Or(promise, v.Mark); len(named) == 0 || named[0].outcome != answered {
 		v.Step, v.At = w.config.Run.Kernel.Steps(), int64(w.now())
+	}
+	if !isPlain(name) {
+		v.Former, v.Mark = v.Identity(), "the promise "+logs.Shortened(name)
 	}
 	same := 0
 	for _, other := range w.verdict {

@@ -3,6 +3,7 @@
 package workload_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -106,4 +107,16 @@ func findLoss(t *testing.T, file string) {
 		}
 	}
 	t.Error("with --unsafe-no-fsync, no run loses a write")
+}
+
+func TestAssertionsThatNoRunMeets(t *testing.T) {
+	var got []string
+	for _, c := range runnerOf(t, "testdata/tickets", "none")("calm", 1).Own {
+		if c.Group == "assertions" {
+			got = append(got, fmt.Sprint(c.Name, " ", c.Count))
+		}
+	}
+	if want := []string{"assertion a ticket comes twice 0", "assertion the first ticket is taken 0", "assertion the roll has paper 1"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

@@ -145,6 +145,10 @@ func TestVerdicts(t *testing.T) {
 	if len(got) > 0 || !strings.HasSuffix(undecided, "too long") || !b.run.Exemptions.Has(checker.ExemptLeftOutByJudge) {
 		t.Errorf("violations %q, undecided %q, exemptions %v", got, undecided, b.run.Exemptions)
 	}
+	b, got, _ = play(message{Is: "exempt", Text: "leases"}, message{Is: "rejected", Name: "leases"})
+	if len(got) != 1 || !b.run.Exemptions.Has(checker.ExemptLeftOutByJudge) {
+		t.Errorf("beside what the judge leaves out: violations %q, exemptions %v", got, b.run.Exemptions)
+	}
 }
 
 func TestMisuseOfTheOperator(t *testing.T) {

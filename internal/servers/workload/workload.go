@@ -44,6 +44,8 @@ type Config struct {
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
 	// Thinning multiplies the drawn pauses of the clients whose table has no pause; 0 is 1.
 	Thinning int64
+	// Assertions has names that get a counter, also if no program reports them.
+	Assertions []string
 
 	// The functions may be nil. They are called within a system call of a guest.
 	Serves   func()                                           // is called at the first answer
@@ -213,7 +215,7 @@ func (w *Workload) Conclude(o *world.Outcome) {
 	o.Broken = o.Judgement.Contradiction
 	o.Violations = slices.Concat(o.Violations, o.Judgement.Violations)
 	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), w.cutOff
-	o.Own = append(o.Own, w.plan.counters(&w.counts)...)
+	o.Own = slices.Concat(o.Own, w.plan.counters(&w.counts), w.assertionCounters())
 }
 
 // neverAnswered returns the first operation with a verb, unless a client has had an answer to one with that verb.
@@ -259,7 +261,8 @@ func (w *Workload) listens() bool { return w.config.Run.Events != nil || w.confi
 type counts struct {
 	operations                  workload.Operations
 	failed, milestones, ignored uint64
-	named                       []uint64 // by position in Plan.milestones
+	named                       []uint64        // by position in Plan.milestones
+	met                         map[string]bool // by the name of an assertion: it was reached, and true if it is a Sometimes
 }
 
 // Counters returns the counters that Conclude appends, without counts.

@@ -212,6 +212,7 @@ func TestOwnJudge(t *testing.T) {
 
 func TestAssertionsAndMilestones(t *testing.T) {
 	b := newBench(t, Settings{Model: "kv", Milestones: []string{"Sent a snapshot"}, IgnoredAssertions: []string{"write error"}})
+	b.config.Assertions = []string{"holds", "in the source"}
 	sdk := b.Open(2, antithesisPath)
 	for _, a := range []struct {
 		message, kind  string
@@ -219,7 +220,7 @@ func TestAssertionsAndMilestones(t *testing.T) {
 	}{
 		{cgoAssertion, "Always", true, false}, {"not reached", "Always", false, false}, {"holds", "Always", true, true},
 		{"Sent a snapshot", "Sometimes", true, false}, {"Sent a snapshot", "Sometimes", true, true}, {"here", "Reachable", true, true},
-		{"write error", "Unreachable", true, false},
+		{"write error", "Unreachable", true, false}, {"never true", "Sometimes", true, false},
 		{"WAL truncate lost commits", "AlwaysOrUnreachable", true, false}, {"two leaders", "Unreachable", true, false}, {"sorted", "Always", true, false},
 	} {
 		sdk.Write(fmt.Appendf(nil, `{"antithesis_assert":{"id":%q,"message":%[1]q,"display_type":%q,"hit":%v,"condition":%v,"location":{"file":"/src/raft.go","begin_line":7},"details":{"index":3}}}`+"\n{}\n",
@@ -237,12 +238,51 @@ func TestAssertionsAndMilestones(t *testing.T) {
 	for _, c := range o.Own[1:] {
 		got = append(got, fmt.Sprint(c.Name, " ", c.Count))
 	}
-	want := []string{"assertion-two-leaders 2", "assertion-sorted 2", "assertion-terms-rise 3", "milestones 3", "assertions_ignored 1", "milestone_sent_a_snapshot 2"}
+	want := []string{
+		"assertion-two-leaders 2", "assertion-sorted 2", "assertion-terms-rise 3", "milestones 3", "assertions_ignored 1", "milestone_sent_a_snapshot 2",
+		"assertion Sent a snapshot 1", "assertion here 1", "assertion holds 1", "assertion in the source 0", "assertion never true 0", "assertion not reached 0", "assertion sorted 1",
+	}
 	if !slices.Equal(got, want) || o.Unanswered == "" {
 		t.Errorf("got %q, want %q; unanswered %q", got, want, o.Unanswered)
 	}
 	if !b.run.Exemptions.Has(checker.ExemptIgnoredAssertion) {
 		t.Error("the run does not name the exemption for the ignored assertion")
+	}
+}
+
+func TestNamesCountWhole(t *testing.T) {
+	const twelve = "after a restart the state of a member has all that is"
+	names := []string{twelve, twelve + " in its log", twelve + " in its snapshot", "任期不会倒退", "日志没有空洞", "term <= index", "term >= index", strings.Repeat("x", 300) + "!", strings.Repeat("x", 300) + "?"}
+	b := newBench(t, Settings{Model: "kv"})
+	for _, name := range names {
+		b.assertion(1, name, "")
+		b.reject(name, "", nil)
+	}
+	all := slices.Concat(b.run.Findings.All(), b.verdict)
+	for i, v := range all {
+		if v.Former == "" || slices.ContainsFunc(all, func(o checker.Violation) bool { return o != all[i] && o.HasIdentity(v.Identity()) }) {
+			t.Errorf("%q, formerly %q, also names another violation", v.Identity(), v.Former)
+		}
+	}
+	if len(all) != 2*len(names) {
+		t.Errorf("%d violations", len(all))
+	}
+}
+
+// An operation that gets only errors, or that no model judges, excuses no wrong answer of another one.
+func TestWrongAnswerBesideAnExcusedOperation(t *testing.T) {
+	b, s := newBench(t, Settings{Model: "kv", Unjudged: map[string]int{"compact": 1}}), newStore()
+	o := b.play(func(o op) message {
+		switch {
+		case o.Name == "compact":
+			return message{Is: "unknown"}
+		case o.Name == "get" && o.Final:
+			return ok("")
+		}
+		return s.serve(o)
+	})
+	if wantViolation(t, o, "LIN/not-linearizable", ""); !b.run.Exemptions.Has(checker.ExemptOnlyErrors) {
+		t.Errorf("exemptions %v", b.run.Exemptions)
 	}
 }
 

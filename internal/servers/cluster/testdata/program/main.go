@@ -73,9 +73,14 @@ func main() {
 	conf, _ := os.ReadFile("/etc/conf")
 	log.Printf("%s build, arguments %q, ID=%s, conf %q", build, os.Args[1:], os.Getenv("ID"), conf)
 	log.Print("runs as ", must(user.Current()).Username)
-	go watchClock()
+	if !has("quiet") {
+		go watchClock()
+	}
 	if has("locks") {
 		go watchLocks()
+	}
+	if name, _ := os.Hostname(); name == "n1" && strings.Contains(strings.Join(os.Args, " "), "later:") {
+		time.AfterFunc(750*time.Millisecond, func() { plant("later") })
 	}
 	if has("gossip") {
 		go gossip()
@@ -86,7 +91,10 @@ func main() {
 		checkMarker()
 	}
 	if name, _ := os.Hostname(); name == "n2" && has("n2-leaves") {
-		time.AfterFunc(time.Second, func() { log.Fatal("was removed") })
+		time.AfterFunc(time.Second, func() {
+			plant("at-leaving")
+			log.Fatal("was removed")
+		})
 	}
 	if has("hang-as-new") && has("joins") {
 		time.Sleep(time.Hour)
@@ -101,6 +109,7 @@ func main() {
 		if log.Print("has got SIGTERM"); has("panic-at-term") {
 			panic("cannot stop")
 		} else if !has("ignore-term") {
+			plant("at-term")
 			return
 		}
 	}
@@ -114,6 +123,7 @@ func checkMarker() {
 		must(f.WriteString(text))
 		must(0, f.Sync())
 	} else if string(old) != text {
+		plant("at-damage")
 		log.Fatal("the marker is damaged")
 	}
 }
@@ -266,6 +276,9 @@ func (s *store) answer(c net.Conn) {
 	if words[0] == "put" {
 		if _, err = s.file.WriteString(record(words[1], words[2])); err == nil && !has("no-sync") {
 			err = s.file.Sync()
+		}
+		if err != nil {
+			plantAfter(err)
 		}
 		if err != nil && has("panic-at-error") {
 			panic("something else")

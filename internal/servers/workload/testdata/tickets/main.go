@@ -35,7 +35,10 @@ func main() {
 			simclient.Milestone("tenth ticket")
 			simclient.Assert(mistake != "assertion", "tickets are left", n)
 			assert.Always(mistake != "antithesis", "the roll has paper", nil)
+			assert.Sometimes(n == 0, "the first ticket is taken", nil)
 			if mistake == "repeat" {
+				assert.Reachable("a ticket comes twice", nil)
+				assert.AlwaysOrUnreachable(true, "this one is optional", nil)
 				ticket--
 			}
 		}

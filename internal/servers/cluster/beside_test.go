@@ -1,0 +1,175 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+)
+
+// besides has a row for each thing that real servers may do, with bugs right beside it. The arguments of the
+// servers are those of testdata/program/planted.go.
+var besides = []struct {
+	exemption string // "" if the report names none
+	base      string // arguments of the excused run and of each bug
+	excused   string // further arguments of the excused run
+	replace   []string
+	lines     []string
+	bugs      map[string]string // by further arguments: the beginning of the finding
+}{
+	{
+		exemption: "exit-on-full-disk", excused: "at-error:log-error at-error:exit", lines: []string{"no-space n1 #4 = after 0 for 100ms"},
+		bugs: bugsAfterAnError,
+	},
+	{
+		exemption: "exit-on-disk-error", excused: "at-error:panic-with-error", lines: []string{"sync-fails n1 #4 = yes"},
+		bugs: bugsAfterAnError,
+	},
+	{
+		exemption: "exit-on-full-disk", excused: "at-error:log=no_more at-error:wait=1h", lines: []string{"no-space n1 #4 = after 0 for 100ms"},
+		replace: []string{"#server", "gives_up = ['no more']"},
+		bugs: map[string]string{
+			"at-error:wait=300ms at-error:log=no_more": ended + "gave up: no more",
+			"at-error:log=no_more at-error:nil-map":    ended + nilMap,
+		},
+	},
+	{
+		exemption: "damaged-server", base: "marker", excused: "at-damage:panic=bad_checksum", lines: []string{"damage n2 #0 = at 100ms for 100ms rot 0 10 01"},
+		bugs: map[string]string{
+			"at-damage:nil-map":          ended + nilMap,
+			"at-damage:unlock":           ended + "fatal error: sync unlock of unlocked mutex",
+			"at-damage:recover-nil-map":  ended + "exit after a panic",
+			"later:log=a_gap later:exit": ended + "exit code 1: a gap", // of the other server
+		},
+	},
+	{
+		exemption: "exit-allowed", excused: "later:exit", replace: []string{"#server", "may_exit = true"},
+		bugs: map[string]string{
+			"later:panic=a_gap":                    ended + "panic: a gap",
+			"later:recover-panic=a_gap later:exit": ended + "exit after a panic",
+		},
+	},
+	{
+		exemption: "exit-allowed", excused: "later:log=ERROR_wants_a_restart later:log=goodbye later:exit", replace: []string{"#server", "may_exit = ['wants a restart']"},
+		bugs: map[string]string{
+			"later:log=wants_a_restart later:log=FATAL_a_gap later:exit": ended + "exit code 1: a gap",
+			"later:log=wants_a_restart later:panic=wants_a_restart":      ended + "panic: wants a restart",
+		},
+	},
+	{
+		exemption: "recovered-panic", excused: "later:recover-panic=bad_request", replace: []string{"#server", "may_recover = ['bad request']"},
+		bugs: map[string]string{
+			"later:recover-panic=bad_request later:recover-panic=a_gap": "CRASH/program-panicked: a handler has crashed a gap, in main.commit",
+			"later:panic-again=bad_request":                             ended + "panic: bad request",
+		},
+	},
+	{
+		exemption: "recovered-panic", excused: "later:recover-panic=a_gap", replace: []string{"#server", "may_recover = true"},
+		bugs: map[string]string{"later:recover-nil-map": "CRASH/program-panicked: a handler has crashed assignment to entry in nil map"},
+	},
+	{
+		exemption: "ignored-assertion", base: "later:assert=write_error", replace: []string{"keys = 2", "keys = 2\nignored_assertions = ['write error']"},
+		bugs: map[string]string{
+			"later:assert=write_error_twice": "CRASH/assertion-write-error-twice",
+			"later:assert=write_error!":      "CRASH/assertion-write-error: write error!",
+		},
+	},
+	{
+		excused: "at-term:exit", lines: []string{"term-at n1 #0 = at 500ms for 100ms"},
+		bugs: map[string]string{"at-term:nil-map": ended + nilMap, "at-term:recover-panic=a_gap": ended + "exit after a panic"},
+	},
+	{
+		replace: []string{"#server", "restart = false"},
+		bugs:    map[string]string{"later:log=a_gap later:exit": ended + "exit code 1: a gap"},
+	},
+	{
+		exemption: "retired-server", base: "n2-leaves", replace: []string{"count = 2\n[settings]", operatorTable}, lines: []string{retireN2},
+		bugs: map[string]string{
+			"at-leaving:panic=was_removed": ended + "panic: was removed",
+			"later:log=a_gap later:exit":   ended + "exit code 1: a gap", // of the other server
+		},
+	},
+	{
+		exemption: "majority-lost", base: "marker", replace: []string{"count = 2\nready", "count = 3\nready", "count = 2\n[settings]", operatorTable},
+		lines: []string{"op c1 t0 = put k0 at n1 after 10ms", "op c2 t0 = retire k0 at n2 after 900ms", "damage n1 #0 = at 600ms for 100ms rot 0 10 01"},
+		bugs:  map[string]string{"at-damage:assert=a_gap": "CRASH/assertion-a-gap"}, // it switches off all demands for progress
+	},
+	{
+		exemption: "only-after-faults", lines: []string{restart},
+		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
+	},
+	{
+		exemption: "no-answer-in-faults", base: "slow-start", lines: []string{"crash-at n1 #0 = at 100ms for 2s"},
+		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
+	},
+}
+
+const (
+	ended  = "CRASH/program-ended: "
+	nilMap = "panic: assignment to entry in nil map, in main.commit"
+)
+
+var bugsAfterAnError = map[string]string{
+	"at-error:log-error at-error:nil-map":                       ended + nilMap,
+	"at-error:log-error at-error:unlock":                        ended + "fatal error",
+	"at-error:log-error at-error:panic=a_gap":                   ended + "panic: a gap",
+	"at-error:log-error at-error:recover-nil-map at-error:exit": ended + "exit after a panic",
+	"at-error:fatal-soon=300ms":                                 ended + "exit code 1: the log has a gap", // after the timeout
+}
+
+func TestBugsBesideWhatIsExcused(t *testing.T) {
+	for _, c := range besides {
+		t.Run(c.exemption, func(t *testing.T) {
+			run := func(arguments string) trial {
+				s := systemOf(t, c.base+" "+arguments, c.replace...)
+				if slices.Contains(c.replace, operatorTable) {
+					return operate(t, s, c.lines...)
+				}
+				return play(t, s, c.lines...)
+			}
+			if r := run(c.excused); len(r.Violations) > 0 || c.exemption != "" && !slices.Contains(r.exemptions(), c.exemption) {
+				t.Errorf("%s, %s: violations %v, exemptions %v", c.exemption, c.excused, r.Violations, r.exemptions())
+			}
+			for bug, want := range c.bugs {
+				if r := run(bug); !strings.HasPrefix(r.Identity(), want) {
+					t.Errorf("%s, %s: the finding is %q, want %q", c.exemption, bug, r.Identity(), want)
+				}
+			}
+		})
+	}
+}
+
+// One bug gives one violation, however the program logs it.
+func TestPanicsCountOnce(t *testing.T) {
+	for arguments, want := range map[string]string{
+		"later:panic-again=a_gap":              ended + "panic: a gap, in main.commit, called by main.plant",
+		"later:recover-panic=a_gap":            "CRASH/program-panicked: a handler has crashed a gap, in main.commit, called by main.plant",
+		"later:recover-panic=a_gap later:exit": ended + "exit after a panic: a handler has crashed a gap, in main.commit, called by main.plant",
+	} {
+		r := play(t, systemOf(t, arguments))
+		if len(r.Violations) != 1 || r.Identity() != want || !strings.Contains(r.first(t, "n1", kind.Panicked, "").Str("stack"), "main.commit") {
+			t.Errorf("%s: %q of %v, want %q", arguments, r.Identity(), r.Violations, want)
+		}
+	}
+}
+
+func TestManyViolationsHideNoOtherFinding(t *testing.T) {
+	r := play(t, systemOf(t, strings.Repeat("later:assert=任期 ", 2*checker.MaxViolations)+"later:assert=日志"))
+	if last := r.Violations[len(r.Violations)-1]; last.Mark != "日志" || last.Former != "CRASH/assertion-without-name" {
+		t.Errorf("%+v", last)
+	}
+}
+
+// The age of a line decides whether it can be the cause.
+func TestExitWithoutACause(t *testing.T) {
+	for wait, want := range map[string]string{"50ms": "exit code 1: a gap", "250ms": "exit code 1 for an unknown reason"} {
+		r := play(t, systemOf(t, "quiet later:log=a_gap later:wait="+wait+" later:exit"))
+		if r.Identity() != ended+want || strings.Contains(r.Violations[0].Detail, "would be broad") != strings.Contains(want, "unknown") {
+			t.Errorf("%s: %v", wait, r.Violations)
+		}
+	}
+}

@@ -1,0 +1,117 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/logs"
+	"raftsim/internal/servers/native"
+)
+
+// ending is how a program has ended by itself.
+type ending struct {
+	rule, text       string // of the violation, if nothing excuses it
+	mark, formerMark string // of that violation; see checker.Violation.Former
+	reason, stack    string
+	panic            *logs.Panic // nil if no panic has led to it
+	lastLines        []string    // those that may have a part of may_exit
+}
+
+// panicCode is the exit code of a Go program after a panic or a fatal error.
+const panicCode = 2
+
+// linesOfAnExit is how many of the last lines can have a part of may_exit.
+const linesOfAnExit = 10
+
+// endingOf reads the output of a program that has ended. age and timeout are those of logs.CauseOf.
+func endingOf(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
+	how := fmt.Sprintf("exit code %d", exit.Code)
+	if exit.Signal != 0 {
+		how = fmt.Sprintf("signal %d", exit.Signal)
+	}
+	e := ending{rule: "program-ended"}
+	if exit.Code == panicCode || exit.Signal != 0 {
+		e.panic = logs.Crash(output)
+	}
+	if e.panic != nil {
+		message, _, _ := dump.PanicOf(output)
+		e.text, e.reason = "the program ended with "+how+": "+dump.LastWords(output), strings.TrimSpace(message)
+		if e.mark, e.formerMark = e.panic.Mark, dump.Mark(output); e.panic.Stack != "" {
+			e.stack = "goroutine " + e.panic.Stack
+		}
+		return e
+	}
+	lines := strings.Split(strings.TrimSpace(output), "\n")
+	last := briefly(dump.LastWords(complaint(lines)))
+	e.formerMark, e.lastLines = strings.TrimSpace(how+" "+dump.Mark(last)), lines[max(0, len(lines)-linesOfAnExit):]
+	entries := logs.Entries(output)
+	if line := complaint(lines); line != lines[len(lines)-1] {
+		entries = logs.Entries(line)
+	}
+	cause := logs.CauseOf(entries, age, timeout)
+	if cause == nil {
+		e.mark, e.reason = how+" for an unknown reason", how+": "+last
+		e.text = "the program ended with " + e.reason + ". Its log does not say why, so an entry for this finding would be broad: it would hide each such exit"
+		return e
+	}
+	e.mark, e.reason, e.stack = how+": "+cause.Mark, how+": "+briefly(cause.Line), cause.Stack
+	e.text = "the program ended with " + e.reason
+	if final := entries[len(entries)-1]; final.Later != cause.Later {
+		e.text += ". Its last line is: " + briefly(final.Line)
+	}
+	if cause.Grave { // an earlier line is about something else
+		e.lastLines = append([]string{cause.Line}, e.lastLines[max(0, len(e.lastLines)-cause.Later):]...)
+	}
+	return e
+}
+
+// gaveUpWith returns the ending of a program that has written a line with a part of gives_up.
+func gaveUpWith(line string) ending {
+	text := briefly(line)
+	return ending{
+		rule: "program-ended", text: "the program gave up: " + text, reason: "it gave up: " + text,
+		mark: "gave up: " + logs.WordsOfLine(line), formerMark: dump.Mark("gave up: " + text), lastLines: []string{line},
+	}
+}
+
+// hasPart reports whether a text has one of some parts.
+func hasPart(text string, parts []string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+}
+
+// briefly returns a line of a log for the text of a violation, without the stack that zap adds.
+func briefly(line string) string {
+	text, _ := readable(line)
+	text, _, _ = strings.Cut(text, " stacktrace=")
+	return text
+}
+
+// complaint returns the line with which a program has refused its arguments before it wrote its usage, or else the last line.
+func complaint(lines []string) string {
+	last := lines[len(lines)-1]
+	for _, line := range slices.Backward(lines[max(0, len(lines)-longestUsage):]) {
+		if flagError.MatchString(line) {
+			return line
+		}
+	}
+	if strings.TrimLeft(last, " \t") != last { // as in a list of flags
+		for i, line := range slices.Backward(lines) {
+			if strings.HasPrefix(line, "Usage") {
+				before := strings.TrimSpace(strings.Join(lines[:i], "\n"))
+				return cmp.Or(before[strings.LastIndexByte(before, '\n')+1:], line)
+			}
+		}
+	}
+	return last
+}
+
+// longestUsage is in lines.
+const longestUsage = 1000
+
+// flagError matches the errors of the packages flag and pflag.
+var flagError = regexp.MustCompile(`^(\S+: )?(flag provided but not defined: |flag needs an argument: |bad flag syntax: |unknown (shorthand )?flag: |invalid (boolean )?(value|argument) ".*" for (flag |")?-)`)

@@ -1,0 +1,174 @@
+package logs
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"golang.org/x/tools/txtar"
+)
+
+// samples returns what real loggers have written.
+func samples(t *testing.T, name string) []txtar.File {
+	data, err := os.ReadFile("testdata/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return txtar.Parse(data).Files
+}
+
+func markOf(output string, ages ...time.Duration) string {
+	age := func(later int) time.Duration {
+		if later < len(ages) {
+			return ages[len(ages)-1-later]
+		}
+		return 0
+	}
+	if c := CauseOf(Entries(output), age, time.Second); c != nil {
+		return c.Mark
+	}
+	return "unknown"
+}
+
+var (
+	otherValues = strings.NewReplacer("8e9e05c52164694d", "abcdefabcdefabcd", "10.0.0.2:7000", "[fe80::1]:80", "2026", "2027", "23:3", "59:0", "index=7", "index=12")
+	otherError  = strings.NewReplacer("the log has a gap", "the snapshot is damaged")
+)
+
+// wantsOneFinding checks that a mark has the error, and no values.
+func wantsOneFinding(t *testing.T, sample txtar.File, mark func(string) string, want string) {
+	t.Helper()
+	text := string(sample.Data)
+	if got := mark(text); strings.ReplaceAll(got, ":", "") != want {
+		t.Errorf("%s: %q, want %q", sample.Name, got, want)
+	}
+	if a, b := mark(text), mark(otherValues.Replace(text)); a != b {
+		t.Errorf("%s: other values give %q and %q", sample.Name, a, b)
+	}
+	if mark(text) == mark(otherError.Replace(text)) {
+		t.Errorf("%s: two errors give %q", sample.Name, mark(text))
+	}
+}
+
+func TestExitsOfLoggers(t *testing.T) {
+	for _, s := range samples(t, "exits.txt") {
+		wantsOneFinding(t, s, func(text string) string { return markOf(text) }, "server failed member at the log has a gap")
+	}
+}
+
+func TestPanicsOfLoggers(t *testing.T) {
+	for _, s := range samples(t, "crashes.txt") {
+		wantsOneFinding(t, s, func(text string) string { return Crash(text).Mark }, "panic server failed member at the log has a gap, in main.main")
+	}
+}
+
+func TestWhichLineIsTheCause(t *testing.T) {
+	const ms, s = time.Millisecond, time.Second
+	for _, c := range []struct {
+		output string
+		ages   []time.Duration
+		want   string
+	}{
+		{"", nil, "unknown"},
+		{"serves at port 7000", []time.Duration{2 * s}, "unknown"},
+		{"[INFO] became follower", []time.Duration{20 * ms}, "unknown"},
+		{"[ERROR] lost a peer", []time.Duration{11 * s}, "unknown"},
+		{"shutting down\nbye", nil, "unknown"},
+		{"17\n", nil, "unknown"},
+		{"[FATAL] a gap\n[ERROR] cannot close", nil, "a gap"},
+		{"[ERROR] lost a peer\n[ERROR] a gap", nil, "a gap"},
+		{"[ERROR] lost a peer\na gap", []time.Duration{s, 0}, "a gap"},
+		{"[ERROR] lost a peer\n[INFO] cannot open the log", []time.Duration{s, 0}, "cannot open the log"},
+		{"[ERROR] a gap\n[INFO] drains\n[INFO] server stopped", []time.Duration{5 * s, 5 * s, 0}, "a gap"},
+		{"a gap\nclosing the database\nexit status 1", nil, "a gap"},
+		{"cannot read: EOF\nserves", []time.Duration{3 * s, 2 * s}, "cannot read EOF"},
+		{"2027-01-01 00:00:01.1 I | pebble: invalid chunk", nil, "pebble invalid chunk"},
+		{"[1] 2027/01/01 00:00:01.1 [FTL] Can't start: corrupt state", nil, "Can't start corrupt state"},
+		{`{"ts":1,"msg":"a gap","err":"EOF"}` + "\n" + `{"ts":1,"v":0,"msg":"flushes"}`, nil, "a gap: EOF"},
+		{`{"level":"error","error":{"message":"a gap"}}`, nil, "a gap"},
+		{"2027/01/01 00:00:01 日志在索引17处有空洞", nil, "日志在索引 处有空洞"},
+		{"в журнале пропуск", nil, "в журнале пропуск"},
+		// Either line can be the cause.
+		{"[ERROR] a gap\nremoves its lock", nil, "a gap: removes its lock"},
+		{"[ERROR] lost a peer\n[INFO] a gap", []time.Duration{s, 0}, "lost a peer: a gap"},
+	} {
+		if got := markOf(c.output, c.ages...); got != c.want {
+			t.Errorf("%q: %q, want %q", c.output, got, c.want)
+		}
+	}
+}
+
+func TestWords(t *testing.T) {
+	for message, want := range map[string]string{
+		`open /data/n1/wal/0001.log: no such file`:                          "open data wal no such file",
+		`dial tcp n2:7000: i/o timeout after 1.5s`:                          "dial tcp timeout after",
+		`stream "orders" of 'alice' (id=7) is lost [a b c d e f g h] twice`: "stream of is lost a b c d e f g h twice",
+		`entry {Term:1 Data:[1 2] {true}} of member deadbeefcafe`:           "entry of member",
+		`at Fri Jan  1 00:00:01 UTC 2027 request xKqPzLmN InstallSnapshot`:  "at request InstallSnapshot",
+		`failed: "the log has a gap"`:                                       "failed the log has a gap",
+	} {
+		if got := Words(message); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+	long := strings.Repeat("word ", 100)
+	if a, b := Words(long+"log"), Words(long+"snapshot"); a == b || len(a) > 2*longest {
+		t.Errorf("%q and %q", a, b)
+	}
+}
+
+func TestRecovered(t *testing.T) {
+	for _, s := range samples(t, "recovered.txt") {
+		marks := func(text string) (all []string) {
+			for _, p := range Recovered(text) {
+				all = append(all, p.Mark)
+			}
+			return all
+		}
+		text := string(s.Data)
+		got := marks("starts\n" + text + "goes on\n")
+		hasPlace := strings.Contains(text, "main.lookUp")
+		if len(got) != 1 || !MayHavePanic(s.Data) || !strings.Contains(got[0], "the log has a gap") || strings.HasSuffix(got[0], ", in main.lookUp, called by main.handle") != hasPlace {
+			t.Errorf("%s: %q", s.Name, got)
+		}
+		if both := marks(text + otherError.Replace(text)); hasPlace && (len(both) != 2 || both[0] == both[1]) {
+			t.Errorf("%s: two panics give %q", s.Name, both)
+		}
+	}
+	for _, harmless := range []string{
+		"recover_panic=true", `{"level":"info","msg":"starts","panic-recovery":true}`, "the recovery from the snapshot is done",
+		"main.main()\n\t/go/src/runtime/panic.go:615 +0x1", "opens a channel", `{"level":"panic","msg":"cannot save"}`,
+	} {
+		if got := Recovered(harmless); got != nil {
+			t.Errorf("%q gives %q", harmless, got)
+		}
+	}
+}
+
+// Each message is one that the runtime gives now.
+func TestErrorsOfTheRuntime(t *testing.T) {
+	var none map[int]int
+	var value any = 1
+	closed := make(chan int)
+	close(closed)
+	for _, mistake := range []func(){
+		func() { none[0]++ }, func() { close(closed) }, func() { closed <- 1 }, func() { close((chan int)(nil)) }, func() { _ = value.(string) },
+		func() { _ = []int{}[value.(int)] }, func() { _ = make(chan int, -value.(int)) }, func() { new(sync.WaitGroup).Done() },
+	} {
+		func() {
+			defer func() {
+				text := fmt.Sprint("panic: ", recover())
+				if !Crash(text).OfRuntime() || !MayHavePanic([]byte(text[len("panic: "):])) {
+					t.Errorf("%q is not known", text)
+				}
+			}()
+			mistake()
+		}()
+	}
+	if !Crash("fatal error: concurrent map writes").OfRuntime() || Crash("panic: fatal error: disk").OfRuntime() {
+		t.Error("fatal errors")
+	}
+}
