@@ -40,13 +40,21 @@ func TestFindingsAreBounded(t *testing.T) {
 	if len(f.All()) != MaxViolationsOfARule || f.Total() != 1000 {
 		t.Fatalf("kept %d of %d", len(f.All()), f.Total())
 	}
-	for i := range 1000 {
+	for i := range MaxViolations {
+		f.Add(Violation{Property: Liveness, Rule: fmt.Sprint("twice-", i)})
+		f.Add(Violation{Property: Liveness, Rule: fmt.Sprint("twice-", i)})
+	}
+	f.Add(Violation{Property: Liveness, Rule: "stuck", Mark: "in another way"})
+	if repeats := MaxViolations - MaxViolationsOfARule; len(f.All()) != MaxViolationsOfARule+MaxViolations+repeats/2+1 {
+		t.Fatalf("kept %d: past the limits, only the first of each finding must be kept", len(f.All()))
+	}
+	for i := range 1000 - 2*MaxViolations - 1 {
 		f.Add(Violation{Property: Liveness, Rule: fmt.Sprint("rule-", i)})
 	}
-	if len(f.All()) != MaxViolations || f.Total() != 2000 {
+	if len(f.All()) != maxFindings || f.Total() != 2000 {
 		t.Fatalf("kept %d of %d", len(f.All()), f.Total())
 	}
-	if !f.Has("LIVE/stuck") || !f.Has("LIVE/rule-0") || f.Has("LIVE/rule-999") {
+	if !f.Has("LIVE/stuck") || !f.Has("LIVE/rule-0") || f.Has("LIVE/rule-800") {
 		t.Fatal("the oldest are kept")
 	}
 	f.Reset()

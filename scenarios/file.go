@@ -222,7 +222,8 @@ func (c *Catalogue) OtherBuild(f *SeedFile) bool {
 	now, then := c.Build(f.Case.Scenario), f.Expect.Program
 	hashNow, versionNow, _ := strings.Cut(now, "/")
 	hashThen, versionThen, _ := strings.Cut(then, "/")
-	return now != "" && then != "" && versionNow == versionThen && hashNow != hashThen
+	programsNow, _, _ := strings.Cut(hashNow, "+") // earlier files of real servers lack the hash of their cluster.toml
+	return now != "" && then != "" && versionNow == versionThen && hashNow != hashThen && programsNow != hashThen
 }
 
 func (p *fileParser) parseCase(cat *Catalogue) (*Case, error) {

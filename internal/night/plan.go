@@ -49,6 +49,12 @@ type configured interface {
 	Permits(sim.Purpose) bool
 }
 
+// programsOf returns the build of real servers without the hash of their cluster.toml.
+func programsOf(build string) string {
+	programs, _, _ := strings.Cut(build, "+")
+	return programs
+}
+
 // buildOf names the system under test by a hash of this program, of the programs that it hosts, and of
 // their settings. A commit would not do: it may be unknown, and it misses local changes, replaced modules
 // and flags of the compiler.
@@ -64,7 +70,7 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 	programs := fmt.Sprintf("%q %q", o.Build, o.Environment)
 	var hosted, files []string
 	for _, s := range cat.Scenarios() {
-		if build := cat.Build(s.Name); build != "" && !slices.Contains(hosted, build) {
+		if build := programsOf(cat.Build(s.Name)); build != "" && !slices.Contains(hosted, build) {
 			hosted = append(hosted, build)
 			programs += fmt.Sprintf(" %q", build)
 		}

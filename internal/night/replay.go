@@ -165,7 +165,7 @@ func (s *Shard) replay(r *Replayed) error {
 		return err
 	}
 	r.made, r.result = file.Case, replayed.Result
-	r.SamePrograms = s.plan.Build.Programs != "" && file.Expect.Program != "" && !s.config.Catalogue.OtherBuild(file)
+	r.SamePrograms = s.plan.Build.Programs != "" && programsOf(file.Expect.Program) == programsOf(s.config.Catalogue.Build(file.Case.Scenario))
 	_, same := violationOf(r.result, r.Identity)
 	if r.Outcome = store.Reproduced; !same {
 		r.Outcome = store.Moved

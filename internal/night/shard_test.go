@@ -92,14 +92,15 @@ func TestAnotherClusterFileIsAnotherBuildOfTheSamePrograms(t *testing.T) {
 	}
 }
 
-func TestARunWithAKnownCrashIsNotWhole(t *testing.T) {
+func TestARunWithAKnownCrashIsCutShort(t *testing.T) {
 	var s Shard
 	for _, property := range []checker.Property{checker.Crash, checker.Liveness, checker.Bound, checker.Linearizability} {
 		known := campaign.Shown{Violation: checker.Violation{Property: property, Rule: "any"}, Known: "known.toml:1"}
 		s.Count(campaign.Run{Verdict: scenarios.Pass}, []campaign.Shown{known}, nil)
 	}
 	s.Count(campaign.Run{Verdict: scenarios.Pass}, nil, nil)
-	if got := s.tally.Total(); got != (store.Runs{Passed: 5, Whole: 2}) {
+	s.Count(campaign.Run{Verdict: scenarios.Pass, Exemptions: 1 << checker.ExemptMajorityLost}, nil, nil)
+	if got := s.tally.Total(); got != (store.Runs{Passed: 6, CutShort: 4}) {
 		t.Errorf("runs %+v", got)
 	}
 }

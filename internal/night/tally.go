@@ -31,8 +31,8 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 		runs.Inconclusive++
 	default:
 		runs.Passed++
-		if !slices.ContainsFunc(shown, func(f campaign.Shown) bool { return store.CutsShort(f.Violation.Identity()) }) {
-			runs.Whole++
+		if run.Exemptions.Has(checker.ExemptMajorityLost) || slices.ContainsFunc(shown, func(f campaign.Shown) bool { return store.CutsShort(f.Violation.Identity()) }) {
+			runs.CutShort++
 		}
 	}
 	if s.tally.Scenarios[run.Scenario] = runs; err != nil {

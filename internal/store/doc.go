@@ -28,7 +28,7 @@
 // line ends each table. Tabs separate the fields of a row. A text with a tab, a quote or a line break
 // is quoted as in Go. Older files lack the last field of scenarios and replays.
 //
-//	scenarios   passed, violated, inconclusive, failed, refused, name, whole
+//	scenarios   passed, violated, inconclusive, failed, refused, name, cut short
 //	sightings   runs, seed, identity, scenario, known, detail
 //	replays     case, identity, scenario, outcome, shows, known, detail, same programs
 //	counters    number, name

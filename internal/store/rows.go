@@ -34,7 +34,7 @@ func (p *part) appendTables(data []byte) []byte {
 	t := &p.Tally
 	for _, name := range slices.Sorted(maps.Keys(t.Scenarios)) {
 		r := t.Scenarios[name]
-		data = appendRow(data, []uint64{r.Passed, r.Violated, r.Inconclusive, r.Failed, r.Refused}, name, strconv.FormatUint(r.Whole, 10))
+		data = appendRow(data, []uint64{r.Passed, r.Violated, r.Inconclusive, r.Failed, r.Refused}, name, strconv.FormatUint(r.CutShort, 10))
 	}
 	data = append(data, '\n')
 	for _, s := range t.Sightings {
@@ -62,7 +62,7 @@ func (p *part) readTables(data []byte) (rest []byte, err error) {
 		r := Runs{Passed: in.number(), Violated: in.number(), Inconclusive: in.number(), Failed: in.number(), Refused: in.number()}
 		name := in.text()
 		if in.fields != "" {
-			r.Whole = in.number()
+			r.CutShort = in.number()
 		}
 		p.Tally.Scenarios[name] = r
 	}

@@ -220,7 +220,7 @@ func (p *PlanResult) clean(scenario, rule string) uint64 {
 		}
 	}
 	r := p.Tally.Scenarios[scenario]
-	whole := max(r.Whole, r.Passed-min(cutShort, r.Passed))
+	whole := r.Passed - min(cmp.Or(r.CutShort, cutShort), r.Passed)
 	return whole - min(sameRule, whole)
 }
 

@@ -34,8 +34,8 @@ func cutsShort(c *Checkpoint) {
 	}
 }
 
-func whole(n uint64) change {
-	return func(c *Checkpoint) { c.Tally.Scenarios["calm"] = Runs{Passed: c.Tally.Total().Passed, Whole: n} }
+func cut(n uint64) change {
+	return func(c *Checkpoint) { c.Tally.Scenarios["calm"] = Runs{Passed: c.Tally.Total().Passed, CutShort: n} }
 }
 
 func replays(outcome Outcome, shows string) change {
@@ -75,7 +75,8 @@ func TestStatesOfFindings(t *testing.T) {
 		"a known finding of another rule does not": {
 			first, is("fixed 50/46 exit 0", runs("calm", 50), hides(Entry{Place: "known.toml:9", Finding: "ES/two-leaders"}, "ES/two-leaders")),
 		},
-		"runs that were cut short are not clean":   {first, is("not seen 40/46 exit 0", runs("calm", 50), cutsShort, whole(40))},
+		"runs that were cut short are not clean":   {first, is("not seen 40/46 exit 0", runs("calm", 50), cutsShort, cut(10))},
+		"also without a known finding":             {first, is("not seen 0/46 exit 0", runs("calm", 50), cut(50))},
 		"an older checkpoint counts each sighting": {first, is("not seen 20/46 exit 0", runs("calm", 50), cutsShort)},
 		"another cluster.toml mends nothing": {
 			is("new 0/46 exit 1", shows(bugA, 10), programs("p")), is("not seen 0/92 exit 0", programs("p")), is("fixed 100/92 exit 0", programs("q")),

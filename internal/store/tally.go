@@ -31,8 +31,8 @@ type Runs struct {
 	Inconclusive uint64 `json:"inconclusive,omitempty"`
 	Failed       uint64 `json:"failed,omitempty"`  // the harness failed, so there is no verdict
 	Refused      uint64 `json:"refused,omitempty"` // left out, because Plan.Set does not fit
-	// Whole counts the passed runs that no known violation has cut short. Older checkpoints have 0.
-	Whole uint64 `json:"whole,omitempty"`
+	// CutShort counts the passed runs that a known violation or a lost majority has cut short. Older checkpoints have 0.
+	CutShort uint64 `json:"cut_short,omitempty"`
 }
 
 // CutsShort reports whether a finding may keep a run from its later faults and its last reads.
@@ -47,7 +47,7 @@ func (r Runs) Judged() uint64 { return plus(plus(r.Passed, r.Violated), r.Inconc
 func (r Runs) plus(o Runs) Runs {
 	return Runs{
 		Passed: plus(r.Passed, o.Passed), Violated: plus(r.Violated, o.Violated), Inconclusive: plus(r.Inconclusive, o.Inconclusive),
-		Failed: plus(r.Failed, o.Failed), Refused: plus(r.Refused, o.Refused), Whole: plus(r.Whole, o.Whole),
+		Failed: plus(r.Failed, o.Failed), Refused: plus(r.Refused, o.Refused), CutShort: plus(r.CutShort, o.CutShort),
 	}
 }
 

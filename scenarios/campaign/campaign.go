@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -120,12 +121,13 @@ func (s *Summary) RunsOf(scenario string) uint64 {
 
 // Run is a summary of one run.
 type Run struct {
-	Scenario  string
-	Seed      uint64
-	Verdict   scenarios.Verdict
-	Signature string
-	Digest    uint64
-	Identity  string // of the primary violation, see checker.Violation.Identity
+	Scenario   string
+	Seed       uint64
+	Verdict    scenarios.Verdict
+	Signature  string
+	Digest     uint64
+	Identity   string             // of the primary violation, see checker.Violation.Identity
+	Exemptions checker.Exemptions // only for Journal.Count
 }
 
 // Unfinished counts the runs that were too long and ended early. Why explains the first one.

@@ -40,8 +40,11 @@ func TestKnownFindingInAFile(t *testing.T) {
 			return checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Mark: mark}
 		}
 		known, other := marked("get missed a write"), marked("cas missed a write")
+		renamed := marked("get missed a put")
+		renamed.Former = known.Identity()
 		for _, run := range []struct{ all, left []checker.Violation }{
-			{[]checker.Violation{known, other}, nil}, // the second one may follow from the first
+			{[]checker.Violation{known, other}, []checker.Violation{other}},
+			{[]checker.Violation{known, known, renamed}, nil},
 			{[]checker.Violation{other, known}, []checker.Violation{other}},
 			{[]checker.Violation{marked("")}, []checker.Violation{marked("")}},
 		} {
@@ -125,6 +128,26 @@ func TestThePrintedEntryCoversItsFinding(t *testing.T) {
 					t.Errorf("%q: entries %+v, error %v", identity, k.entries, err)
 				}
 			}
+		}
+	}
+}
+
+func TestCountersOfAssertionsAddUpByName(t *testing.T) {
+	assertion := func(name string, count uint64) world.OwnCount {
+		return world.OwnCount{Group: "assertions", Name: name, Count: count}
+	}
+	var totals Totals
+	totals.Add(&scenarios.Result{Own: []world.OwnCount{{Name: "own"}, assertion("b", 1)}})
+	totals.Add(&scenarios.Result{Own: []world.OwnCount{{Name: "own"}, assertion("a", 0), assertion("b", 1)}})
+	if want := []world.OwnCount{{Name: "own"}, assertion("b", 2), assertion("a", 0)}; !slices.Equal(totals.Own, want) {
+		t.Errorf("%v", totals.Own)
+	}
+}
+
+func TestAdviceForAnEmptyKeyWorks(t *testing.T) {
+	for _, entry := range []string{"rule = 'LIVE'\nreason = ''", "rule = ''\nreason = 'x'", "finding = ' '\nreason = 'x'"} {
+		if err := new(Known).Parse(nil, "k.toml", []byte("[[known]]\n"+entry)); err == nil || strings.Contains(err.Error(), "delete") {
+			t.Errorf("%q: %v", entry, err)
 		}
 	}
 }

@@ -85,6 +85,7 @@ func (c *collector) count(r result) {
 		return
 	}
 	run := c.run(r)
+	run.Exemptions = r.result.Exemptions
 	journal.Count(run, shownIn(c.summary.Known, run.Scenario, r.result), nil)
 }
 

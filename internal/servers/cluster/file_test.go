@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -210,5 +211,26 @@ func TestSettingsReachBothEnds(t *testing.T) {
 		if slices.Contains(seen, false) {
 			t.Errorf("%+v: %v", s, seen)
 		}
+	}
+}
+
+func TestEndlessFileIsRefused(t *testing.T) {
+	name := filepath.Join(t.TempDir(), FileName)
+	if err := errors.Join(os.WriteFile(name, nil, 0o600), os.Truncate(name, 1<<40)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Load(name); err == nil || !strings.Contains(err.Error(), "too large") {
+		t.Error(err)
+	}
+}
+
+// Allocations stand for the work, which grew with the square of the lines.
+func TestLateMistakeIsFoundInOnePass(t *testing.T) {
+	const lines = 2000
+	text := "version = 1\n[[server]]\npackage = '.'\nfiles = { '/a' = '''\n" + strings.Repeat("${name}\n", lines) + "${HOME}''' }\n"
+	var err error
+	allocations := testing.AllocsPerRun(1, func() { _, err = parse(FileName, []byte(text)) })
+	if err == nil || !strings.Contains(err.Error(), ":2005: ") || allocations > 20*lines {
+		t.Errorf("%v, after %v allocations", err, allocations)
 	}
 }

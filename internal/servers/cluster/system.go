@@ -60,7 +60,8 @@ func (s *System) Compile(ctx context.Context) error {
 	}
 	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery, f.work)
 	fmt.Fprint(all, f.choices[FlagFaults])
-	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])
+	// Earlier seed files and stores have only the first part, so what it hashes must not change.
+	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])+"+"+s.Configuration()[:8]
 	s.settleVersions()
 	if s.stop != nil {
 		return s.stop.compile(ctx, f)

@@ -94,6 +94,12 @@ func TestReleasedIdentitiesLeadToTheNewOnes(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 
+	// A seed file notices any change of cluster.toml.
+	simrun(t, cli.ExitViolation, "--cluster . run calm --seed 1 --save new.seed")
+	simrun(t, cli.ExitViolation, "replay new.seed --format json", `"outcome": "reproduced"`)
+	edit("cluster.toml", "get = 1", "get = 2")
+	simrun(t, cli.ExitViolation, "replay new.seed --format json", `"other_build": true`)
+
 	// An entry with a new name covers only that finding, also in one run.
 	must(0, os.WriteFile("known.toml", []byte("[[known]]\nreason = 'x'\nfinding = '"+log+"'"), 0o644))
 	simrun(t, cli.ExitPass, campaign+"--seeds 1 --setting missing=log --known known.toml")
