@@ -33,8 +33,8 @@ var besides = []struct {
 		exemption: "exit-on-full-disk", excused: "at-error:log=no_more at-error:wait=1h", lines: []string{"no-space n1 #4 = after 0 for 100ms"},
 		replace: []string{"#server", "gives_up = ['no more']"},
 		bugs: map[string]string{
-			"at-error:wait=300ms at-error:log=no_more": ended + "gave up: no more",
-			"at-error:log=no_more at-error:nil-map":    ended + nilMap,
+			"at-error:wait=300ms at-error:log=no_more at-error:wait=1h": ended + "gave up: no more",
+			"at-error:log=no_more at-error:nil-map":                     ended + nilMap,
 		},
 	},
 	{
