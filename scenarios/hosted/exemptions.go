@@ -1,11 +1,12 @@
 package hosted
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/logs"
 	"raftsim/sim"
 )
 
@@ -49,8 +50,16 @@ func (r *refusal) extend(from, to sim.Time) {
 }
 
 // excuses reports whether the refusal explains the end of a program with this output. It explains a
-// panic only if the panic has the error of the disk.
+// panic only if the panic has the error of the disk. It never explains an error that Go has raised, even
+// if the program has recovered from it.
 func (r *refusal) excuses(now sim.Time, output string) bool {
-	message, _, panicked := dump.PanicOf(output)
-	return now < r.until && (!panicked || strings.Contains(strings.ToLower(message), "no space left on device"))
+	if now >= r.until || slices.ContainsFunc(logs.Recovered(output), func(p logs.Panic) bool { return p.OfRuntime() }) {
+		return false
+	}
+	crash := logs.Crash(output)
+	if crash == nil {
+		return true
+	}
+	fatalInPanic := strings.Contains(crash.Text, "\n\tfatal error: ") // of a deferred call
+	return !crash.OfRuntime() && !fatalInPanic && strings.Contains(strings.ToLower(crash.Text), "no space left on device")
 }

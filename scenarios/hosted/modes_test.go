@@ -60,6 +60,7 @@ func TestModes(t *testing.T) {
 	}
 	t.Run("verdicts", m.testVerdicts)
 	t.Run("exemptions", m.testExemptions)
+	t.Run("beside", m.testBugsBesideExemptions)
 	t.Run("records", m.testRecords)
 }
 

@@ -256,6 +256,9 @@ func besideRows() []besideRow {
 func TestBugsBesideExemptionsAreFound(t *testing.T) {
 	for _, row := range besideRows() {
 		t.Run(row.exemption.String()+"/"+row.name, func(t *testing.T) {
+			if row.wholeRule != "" {
+				t.Logf("the exemption switches off all of this: %s", row.wholeRule)
+			}
 			correct := row.run(t, row.quirks, nil)
 			if correct.Verdict != scenarios.Pass || !correct.Exemptions.Has(row.exemption) {
 				t.Errorf("without the bug: %v %v %s, with the exemptions %v; want a pass that uses %v",

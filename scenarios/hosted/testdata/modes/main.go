@@ -25,10 +25,14 @@ type server struct {
 }
 
 func main() {
+	s := new(server)
+	startBugs(s)
+	if mode == "ticks" {
+		go applyTicks()
+	}
 	if guest.ID() != guest.Servers() {
 		guest.Serve(sendAway)
 	}
-	s := new(server)
 	s.load()
 	if mode != "no-reports" {
 		guest.Elected(1)
@@ -78,6 +82,9 @@ func (s *server) handle(command []byte) ([]byte, error) {
 		if s.index++; mode == "lags" { // the other servers never apply an entry
 			guest.Applied(1, s.index, command)
 		}
+		if bug == "skips-set" && s.index%2 == 1 {
+			return nil, nil
+		}
 	}
 	return s.state.Apply(command), nil
 }
@@ -92,7 +99,7 @@ func (s *server) write(line []byte) (err error) {
 	}
 	s.size += int64(len(line))
 	switch mode {
-	case "O_SYNC", "O_DSYNC", "write-at", "raw", "no-sync", "lags":
+	case "O_SYNC", "O_DSYNC", "write-at", "raw", "no-sync", "lags", "ticks":
 		return err
 	}
 	return errors.Join(err, s.log.Sync())
@@ -100,6 +107,7 @@ func (s *server) write(line []byte) (err error) {
 
 // giveUp ends the program after its disk has refused a write.
 func giveUp(err error) {
+	failOnFullDisk(err)
 	switch mode {
 	case "panic":
 		panic(fmt.Errorf("the log:\n%w", err))
