@@ -62,6 +62,7 @@ func (f *File) WriteAt(p []byte, off int64) (int, linux.Errno) {
 	} else if !f.fs.survives(OpWrite) {
 		return 0, linux.EIO
 	}
+	f.inode.writeBack()
 	return f.fs.write(f.inode, p[:min(int64(len(p)), maxSize-off)], off)
 }
 
@@ -81,7 +82,6 @@ func (f *File) PlainWrites() bool {
 }
 
 func (fs *FS) write(n *inode, p []byte, off int64) (int, linux.Errno) {
-	n.writeBack()
 	size, stored := n.data.Size(), n.data.Stored()
 	count, err := n.data.WriteAt(p, off)
 	if count > 0 {
@@ -172,6 +172,7 @@ func (f *File) Allocate(mode int, off, length int64) linux.Errno {
 		}
 	}
 	if mode&^keepSize != 0 {
+		n.writeBack()
 		errno := fs.eachPart(n, off, end, func(part []byte, at int64) linux.Errno {
 			clear(part)
 			return fs.writeAll(n, part, at)

@@ -65,6 +65,7 @@ func (m *Mapping) Store(p []byte, off int64) linux.Errno {
 		old := fs.scratch()[:min(end-off, BlockSize-off%BlockSize)]
 		part := p[:len(old)]
 		if _, err := n.data.ReadAt(old, off); err != nil || !bytes.Equal(old, part) {
+			n.writeBack()
 			if errno := fs.writeAll(n, part, off); errno != 0 {
 				return errno
 			}

@@ -29,6 +29,7 @@ var seenOnExt4 = []example{
 	{"a size between the old and the new one", "truncate a 0 6000; commit; truncate a 0 7000", "/a=5000A1000_"},
 	{"a size that ends with a page, without its bytes", "append a 0 6000; commit", "/a=5000A3192_"},
 	{"a size that ends with an allocated range", "write b 0 9000; fallocate b 0 700; commit", "/a=5000A /b=700_"},
+	{"a size that ends in a hole", "write b 0 700; write b 13000 10; zero b 0 9000; commit", "/a=5000A /b=9000_"},
 	{"a lost truncation has cleared the rest of its page", "truncate a 0 100; writeback a 0 4096", "/a=100A3996_904A"},
 	{"a sync of an overwrite commits nothing within a tick", "write a 0 1; fsync a; write b 0 1; write a 0 1; fsync a", "/a=1d4999A"},
 }
@@ -39,8 +40,8 @@ func (e example) steps() (steps []step) {
 		s := step{does: words[0], path: words[1], to: words[2], fill: byte('a' + len(steps))}
 		s.off, _ = strconv.ParseInt(words[2], 10, 64)
 		s.length, _ = strconv.ParseInt(words[3], 10, 64)
-		if s.does == "preallocate" {
-			s.does, s.mode = "fallocate", keepSize
+		if mode, ok := map[string]int{"preallocate": keepSize, "zero": keepSize | zeroRange}[s.does]; ok {
+			s.does, s.mode = "fallocate", mode
 		}
 		steps = append(steps, s)
 	}
