@@ -57,9 +57,5 @@ func (r *refusal) excuses(now sim.Time, output string) bool {
 		return false
 	}
 	crash := logs.Crash(output)
-	if crash == nil {
-		return true
-	}
-	fatalInPanic := strings.Contains(crash.Text, "\n\tfatal error: ") // of a deferred call
-	return !crash.OfRuntime() && !fatalInPanic && strings.Contains(strings.ToLower(crash.Text), "no space left on device")
+	return crash == nil || !crash.OfRuntime() && strings.Contains(strings.ToLower(crash.Text), "no space left on device")
 }

@@ -168,7 +168,7 @@ func TestErrorsOfTheRuntime(t *testing.T) {
 			mistake()
 		}()
 	}
-	if !Crash("fatal error: concurrent map writes").OfRuntime() || Crash("panic: fatal error: disk").OfRuntime() {
+	if !Crash("fatal error: concurrent map writes").OfRuntime() || !Crash("panic: no space\n\tfatal error: sync: unlock").OfRuntime() || Crash("panic: fatal error: disk").OfRuntime() {
 		t.Error("fatal errors")
 	}
 }

@@ -22,7 +22,8 @@ var runtimeError = regexp.MustCompile(`runtime error: |assignment to entry in ni
 
 // OfRuntime reports whether Go has raised the panic, and not the program. No program plans to end in that way.
 func (p *Panic) OfRuntime() bool {
-	return strings.HasPrefix(p.Text, "fatal error: ") || runtimeError.MatchString(p.Text)
+	inDeferredCall := strings.Contains(p.Text, "\n\tfatal error: ")
+	return strings.HasPrefix(p.Text, "fatal error: ") || inDeferredCall || runtimeError.MatchString(p.Text)
 }
 
 // Crash returns the panic that has ended a program, or nil if the output has none.
