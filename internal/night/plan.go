@@ -45,6 +45,8 @@ func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
 type configured interface {
 	// Configuration returns a hash of all that its cluster.toml and its flags say.
 	Configuration() string
+	// Programs returns a hash of its programs with their arguments, which only a fix must change.
+	Programs() string
 	// Permits reports whether they let seeds draw a fault.
 	Permits(sim.Purpose) bool
 }
@@ -68,21 +70,21 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		}
 	}
 	programs := fmt.Sprintf("%q %q", o.Build, o.Environment)
-	var hosted, files []string
+	var hosted, files, servers []string
 	for _, s := range cat.Scenarios() {
 		if build := programsOf(cat.Build(s.Name)); build != "" && !slices.Contains(hosted, build) {
 			hosted = append(hosted, build)
 			programs += fmt.Sprintf(" %q", build)
 		}
-		if servers, ok := s.Protocol.(configured); ok {
-			files = append(files, servers.Configuration())
+		if cluster, ok := s.Protocol.(configured); ok {
+			files, servers = append(files, cluster.Configuration()), append(servers, cluster.Programs())
 		}
 	}
 	fmt.Fprint(hash, programs)
 	switch len(files) {
 	case 0:
 	case len(cat.Scenarios()): // this program has no part of the system under test
-		b.Programs = fmt.Sprintf("%016x", xxhash.Sum64String(programs))
+		b.Programs = fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprintf("%q %q %q", o.Build, o.Environment, servers)))
 	default:
 		b.Programs = fmt.Sprintf("%016x", hash.Sum64())
 	}

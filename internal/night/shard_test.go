@@ -66,29 +66,26 @@ func TestEachPartOfTheSystemChangesTheBuild(t *testing.T) {
 // servers is a protocol with a cluster.toml.
 type servers struct {
 	hosting
-	file string
+	file, programs string
 }
 
+func (s servers) Programs() string       { return s.programs }
 func (s servers) Configuration() string  { return s.file }
 func (servers) Permits(sim.Purpose) bool { return false }
 
 func TestAnotherClusterFileIsAnotherBuildOfTheSamePrograms(t *testing.T) {
-	build := func(programs, file, name string) store.Build {
-		s := catalogue(t, "register", programs).Scenarios()[0]
-		s.Protocol = servers{s.Protocol.(hosting), file}
+	build := func(programs, file string) store.Build {
+		s := catalogue(t, "register", programs+file).Scenarios()[0]
+		s.Protocol = servers{s.Protocol.(hosting), file, programs}
 		cat, err := scenarios.NewCatalogue(s)
 		must(t, err)
-		b, err := buildOf(cat, &Options{Build: name})
+		b, err := buildOf(cat, &Options{})
 		must(t, err)
 		return b
 	}
-	first, edited, mended := build("1", "a", ""), build("1", "b", ""), build("2", "a", "")
+	first, edited, mended := build("1", "a"), build("1", "b"), build("2", "a")
 	if edited.Hash == first.Hash || edited.Programs != first.Programs || mended.Programs == first.Programs {
 		t.Errorf("builds %#v, %#v and %#v", first, edited, mended)
-	}
-	older, err := buildOf(catalogue(t, "register", "1"), &Options{Build: "v1"})
-	if must(t, err); build("1", "a", "v1").Programs != older.Hash {
-		t.Error("the programs have another name than in an older store")
 	}
 }
 

@@ -62,7 +62,7 @@
 // on different builds. A replay never proves a fix: its case may take another path.
 //
 // A finding with a former identity ([Tally.Former]) begins with the state and the rate that earlier nights have given
-// to that. The former identity then leaves the list of findings.
+// to that, until the programs change. Later ones are new, and an entry with the former identity is broad. The former identity then leaves the list of findings.
 //
 // # Verdict of a night
 //

@@ -15,11 +15,11 @@ func (c *contents) formerNames() (former map[string]string) {
 }
 
 // newTrack returns the track of a finding that no earlier night has shown. It goes on with the past of its former identity,
-// unless the findings of that were fixed under their new names: then it is another bug.
-func (m *memory) newTrack(identity string, former *track) *track {
+// unless the programs have changed since the first night with new names: then it may be a new bug.
+func (m *memory) newTrack(identity string, build Build, former *track) *track {
 	rule, _, _ := strings.Cut(identity, ": ")
-	if former == nil || former.renamed && former.State == Fixed {
-		return &track{Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, builds: map[string]bool{}}
+	if former == nil || former.renamed && !former.upgraded[build.programs()] {
+		return &track{Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, builds: map[string]bool{}, hadFormer: former != nil}
 	}
 	t := &track{
 		Finding: former.Finding, builds: maps.Clone(former.builds), hits: maps.Clone(former.hits), runs: maps.Clone(former.runs),
@@ -29,15 +29,25 @@ func (m *memory) newTrack(identity string, former *track) *track {
 	return t
 }
 
-// rename gives each former identity the sights of its findings, so that it is not fixed while one of them lives.
-func (m *memory) rename(seen map[string][]sight, former map[string]string) {
+// rename takes each former identity from the list of findings, once a night has shown one of its own.
+func (m *memory) rename(c *contents, seen map[string][]sight, former map[string]string) {
 	for identity := range seen {
 		m.tracks[identity].renamed = false
 	}
-	for _, identity := range slices.Sorted(maps.Keys(seen)) {
-		name := former[identity]
-		if t := m.tracks[name]; t != nil && !(t.renamed && t.State == Fixed) && (t.renamed || seen[name] == nil) {
-			t.renamed, seen[name] = true, append(seen[name], seen[identity]...)
+	for identity, sights := range seen {
+		t := m.tracks[former[identity]]
+		if t == nil || seen[t.Identity] != nil {
+			continue
+		}
+		if !t.renamed {
+			t.upgraded = map[string]bool{}
+			for _, p := range c.plans {
+				t.upgraded[p.Build.programs()] = true
+			}
+		}
+		t.renamed = true
+		for _, s := range sights {
+			t.builds[s.build.programs()] = true // so it is not fixed
 		}
 	}
 }

@@ -16,12 +16,12 @@ func TestFormerIdentities(t *testing.T) {
 	}
 	nothing := func(*Checkpoint) {}
 	for want, nights := range map[string][]change{
-		"known a":            {shows(old, 10), renamed(a)},
-		"known b, fixed a":   {shows(old, 10), renamed(a), renamed(b)},
-		"back again a":       {shows(old, 10), nothing, renamed(a)},
-		"new a":              {nothing, renamed(a)},
-		"new b, fixed a":     {shows(old, 10), renamed(a), nothing, renamed(b)},
-		"known old, fixed a": {shows(old, 10), renamed(a), shows(old, 10)}, // an old version has made the last night
+		"known a":             {shows(old, 10), renamed(a)},
+		"new b, fixed a":      {shows(old, 10), renamed(a), renamed(b)}, // each night has other programs
+		"known b, not seen a": {shows(old, 10), renamed(a), func(c *Checkpoint) { build("build2")(c); renamed(b)(c) }},
+		"back again a":        {shows(old, 10), nothing, renamed(a)},
+		"new a":               {nothing, renamed(a)},
+		"known old, fixed a":  {shows(old, 10), renamed(a), shows(old, 10)}, // an old version has made the last night
 	} {
 		s := newStore(t)
 		for i, change := range nights {
@@ -34,5 +34,21 @@ func TestFormerIdentities(t *testing.T) {
 			got = append(got, fmt.Sprint(f.State, " ", strings.TrimPrefix(f.Identity, "CRASH/ended: ")))
 		}
 		same(t, "findings", want, strings.Join(got, ", "))
+	}
+}
+
+func TestANewBugUnderAnOldEntryIsRedOnce(t *testing.T) {
+	const old = "CRASH/ended: old"
+	s := newStore(t)
+	for i, night := range []struct {
+		identity string
+		code     int
+	}{{old, 0}, {"CRASH/ended: a", 0}, {"CRASH/ended: b", 1}, {"CRASH/ended: b", 0}} {
+		c := checkpoint(i+1, 1, 1, 100)
+		if hides(Entry{Place: "known.toml:1", Finding: old}, night.identity)(c); i > 0 {
+			c.Tally.Former = map[string]string{night.identity: old}
+		}
+		must(t, s.Save(c))
+		same(t, fmt.Sprint("night ", i+1), night.code, history(t, s).Verdict().Code)
 	}
 }

@@ -35,8 +35,8 @@ type Build struct {
 	Version string `json:"version,omitempty"`
 	Commit  string `json:"commit,omitempty"`
 	Hash    string `json:"hash,omitempty"` // of the program, or of the hosted programs
-	// Programs is a hash of real servers and their settings. Unlike Hash, it stays the same with another
-	// simulator, workload or choice of faults in cluster.toml, because these mend no bug.
+	// Programs is a hash of real servers and what they start with. Unlike Hash, it stays the same with another
+	// simulator, workload, fault or excuse in cluster.toml, because these mend no bug.
 	Programs string `json:"programs,omitempty"`
 }
 

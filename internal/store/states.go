@@ -50,6 +50,8 @@ type track struct {
 	clean      map[batch]uint64 // those of its places that passed
 	replayed   bool             // a stored case has shown it, and no replay says otherwise yet
 	renamed    bool             // its identity is a former one, and other tracks have its findings
+	upgraded   map[string]bool  // with renamed: the builds of the first night with new names
+	hadFormer  bool             // it is new, although earlier nights have its former identity
 }
 
 // sight is a sighting in runs, in a replay or in a case.
@@ -69,7 +71,7 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 	for _, s := range c.sights() {
 		seen[s.Identity] = append(seen[s.Identity], s)
 		if m.tracks[s.Identity] == nil {
-			m.tracks[s.Identity] = m.newTrack(s.Identity, m.tracks[former[s.Identity]])
+			m.tracks[s.Identity] = m.newTrack(s.Identity, s.build, m.tracks[former[s.Identity]])
 		}
 		if s.entry != nil {
 			key := s.entry.key()
@@ -79,7 +81,14 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 			m.hidden[key][s.Identity], m.accepted[key] = true, plus(m.accepted[key], s.Runs)
 		}
 	}
-	m.rename(seen, former)
+	m.rename(c, seen, former)
+	for _, p := range c.plans {
+		for identity := range p.Tally.Also {
+			if t := m.tracks[identity]; t != nil {
+				t.builds[p.Build.programs()] = true // another violation came first, but the bug is there
+			}
+		}
+	}
 	m.noteReplays(c)
 	for identity, t := range m.tracks {
 		if sights := seen[identity]; sights != nil {
@@ -196,7 +205,8 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	t.Entry = slices.MinFunc(sights, func(a, b sight) int {
 		return cmp.Or(trueFirst(a.entry == nil, b.entry == nil), trueFirst(a.entry != nil && a.entry.Finding != "", b.entry != nil && b.entry.Finding != ""))
 	}).entry
-	t.Counts = t.Entry == nil || t.State == BackAgain || t.State == New && t.Entry.Finding == ""
+	broad := t.Entry != nil && (t.Entry.Finding == "" || t.hadFormer && t.Entry.Finding != t.Identity)
+	t.Counts = t.Entry == nil || t.State == BackAgain || t.State == New && broad
 }
 
 func (p *PlanResult) addRuns(to map[place]uint64) {

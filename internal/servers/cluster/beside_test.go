@@ -56,15 +56,18 @@ var besides = []struct {
 	{
 		exemption: "exit-allowed", excused: "later:log=ERROR_wants_a_restart later:log=goodbye later:exit", replace: []string{"#server", "may_exit = ['wants a restart']"},
 		bugs: map[string]string{
-			"later:log=wants_a_restart later:log=FATAL_a_gap later:exit": ended + "exit code 1: a gap",
-			"later:log=wants_a_restart later:panic=wants_a_restart":      ended + "panic: wants a restart",
+			"later:log=wants_a_restart later:log=FATAL_a_gap later:exit":                                                 ended + "exit code 1: a gap",
+			"later:log=wants_a_restart later:wait=10ms later:log=a_gap later:exit":                                       ended + "exit code 1: a gap",
+			"later:log=ERROR_wants_a_restart " + strings.Repeat("later:log=INFO_closing ", linesOfAnExit) + "later:exit": ended + "exit code 1: wants a restart",
+			"later:log=wants_a_restart later:panic=wants_a_restart":                                                      ended + "panic: wants a restart",
 		},
 	},
 	{
 		exemption: "recovered-panic", excused: "later:recover-panic=bad_request", replace: []string{"#server", "may_recover = ['bad request']"},
 		bugs: map[string]string{
-			"later:recover-panic=bad_request later:recover-panic=a_gap": "CRASH/program-panicked: a handler has crashed a gap, in main.commit",
-			"later:panic-again=bad_request":                             ended + "panic: bad request",
+			"later:recover-panic=bad_request later:recover-panic=a_gap":             "CRASH/program-panicked: a handler has crashed a gap, in main.commit",
+			"later:log=caught_a_panic:_bad_request later:log=caught_a_panic:_a_gap": "CRASH/program-panicked: caught a panic a gap",
+			"later:panic-again=bad_request":                                         ended + "panic: bad request",
 		},
 	},
 	{
@@ -74,7 +77,7 @@ var besides = []struct {
 	{
 		exemption: "ignored-assertion", base: "later:assert=write_error", replace: []string{"keys = 2", "keys = 2\nignored_assertions = ['write error']"},
 		bugs: map[string]string{
-			"later:assert=write_error_twice": "CRASH/assertion-write-error-twice",
+			"later:assert=write_error_twice": "CRASH/assertion-write-error-twice: write error twice",
 			"later:assert=write_error!":      "CRASH/assertion-write-error: write error!",
 		},
 	},
@@ -166,8 +169,8 @@ func TestManyViolationsHideNoOtherFinding(t *testing.T) {
 
 // The age of a line decides whether it can be the cause.
 func TestExitWithoutACause(t *testing.T) {
-	for wait, want := range map[string]string{"50ms": "exit code 1: a gap", "250ms": "exit code 1 for an unknown reason"} {
-		r := play(t, systemOf(t, "quiet later:log=a_gap later:wait="+wait+" later:exit"))
+	for wait, want := range map[string]string{"50ms": "exit code 1: two leaders", "250ms": "exit code 1 for an unknown reason"} {
+		r := play(t, systemOf(t, "quiet later:log=two_leaders later:wait="+wait+" later:exit"))
 		if r.Identity() != ended+want || strings.Contains(r.Violations[0].Detail, "would be broad") != strings.Contains(want, "unknown") {
 			t.Errorf("%s: %v", wait, r.Violations)
 		}

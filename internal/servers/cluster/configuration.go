@@ -16,6 +16,19 @@ func (s *System) Configuration() string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %s", s.serverArgs, spell(reflect.ValueOf(s.file)))))
 }
 
+// Programs returns a hash of what a fix can change: the built programs, and what they start with.
+func (s *System) Programs() string {
+	all := sha256.New()
+	fmt.Fprintf(all, "%q", s.serverArgs)
+	for _, r := range s.file.roles {
+		fmt.Fprintf(all, "%q %q %q", r.args, r.env, r.files)
+		for _, b := range s.binaries[r] {
+			fmt.Fprint(all, b.Hash)
+		}
+	}
+	return fmt.Sprintf("%x", all.Sum(nil))
+}
+
 // Permits reports whether the file and its flags let seeds draw a fault.
 func (s *System) Permits(p sim.Purpose) bool {
 	switch p {

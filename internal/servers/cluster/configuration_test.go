@@ -87,3 +87,13 @@ func TestPermittedFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAFixChangesThePrograms(t *testing.T) {
+	programs := func(old, with string) string {
+		return (&System{file: mustParse(t, strings.Replace(sample(t), old, with, 1))}).Programs()
+	}
+	first := programs("", "")
+	if programs("may_exit = true", "may_exit = false") != first || programs("--cache=", "--size=") == first {
+		t.Error("an excuse must not change the programs, and an argument must")
+	}
+}

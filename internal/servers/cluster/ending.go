@@ -47,15 +47,15 @@ func endingOf(exit native.Exit, output string, age func(later int) time.Duration
 		return e
 	}
 	lines := strings.Split(strings.TrimSpace(output), "\n")
-	last := briefly(dump.LastWords(complaint(lines)))
-	e.formerMark, e.lastLines = strings.TrimSpace(how+" "+dump.Mark(last)), lines[max(0, len(lines)-linesOfAnExit):]
+	last := dump.LastWords(complaint(lines))
+	e.formerMark, e.lastLines = strings.TrimSpace(how+" "+formerMark("", last)), lines[max(0, len(lines)-linesOfAnExit):]
 	entries := logs.Entries(output)
 	if line := complaint(lines); line != lines[len(lines)-1] {
 		entries = logs.Entries(line)
 	}
 	cause := logs.CauseOf(entries, age, timeout)
 	if cause == nil {
-		e.mark, e.reason = how+" for an unknown reason", how+": "+last
+		e.mark, e.reason = how+" for an unknown reason", how+": "+briefly(last)
 		e.text = "the program ended with " + e.reason + ". Its log does not say why, so an entry for this finding would be broad: it would hide each such exit"
 		return e
 	}
@@ -64,9 +64,15 @@ func endingOf(exit native.Exit, output string, age func(later int) time.Duration
 	if final := entries[len(entries)-1]; final.Later != cause.Later {
 		e.text += ". Its last line is: " + briefly(final.Line)
 	}
-	if cause.Grave { // an earlier line is about something else
-		e.lastLines = append([]string{cause.Line}, e.lastLines[max(0, len(e.lastLines)-cause.Later):]...)
+	if age(cause.Later) > timeout {
+		e.text += ". That error is not recent. If it is not the cause, an entry for this finding would be broad"
 	}
+	// An earlier line is about something else, unless it came together with a cause that is only the last line.
+	count := cause.Later + 1
+	for !cause.Grave && count < linesOfAnExit && age(count) == age(cause.Later) {
+		count++
+	}
+	e.lastLines = e.lastLines[max(0, len(e.lastLines)-count):]
 	return e
 }
 
@@ -75,8 +81,15 @@ func gaveUpWith(line string) ending {
 	text := briefly(line)
 	return ending{
 		rule: "program-ended", text: "the program gave up: " + text, reason: "it gave up: " + text,
-		mark: "gave up: " + logs.WordsOfLine(line), formerMark: dump.Mark("gave up: " + text), lastLines: []string{line},
+		mark: "gave up: " + logs.WordsOfLine(line), formerMark: formerMark("gave up: ", line), lastLines: []string{line},
 	}
+}
+
+// formerMark returns the mark that commit 42a42530 has made of a line.
+func formerMark(prefix, line string) string {
+	text, _ := readable(line)
+	text, _, _ = strings.Cut(text, " stacktrace=")
+	return dump.Mark(prefix + text)
 }
 
 // hasPart reports whether a text has one of some parts.
@@ -84,10 +97,12 @@ func hasPart(text string, parts []string) bool {
 	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
 }
 
-// briefly returns a line of a log for the text of a violation, without the stack that zap adds.
+// briefly returns a line of a log for the text of a violation, without its stack.
 func briefly(line string) string {
 	text, _ := readable(line)
-	text, _, _ = strings.Cut(text, " stacktrace=")
+	for _, start := range []string{" stacktrace=", " stack=", "\ngoroutine ", `\ngoroutine `} {
+		text, _, _ = strings.Cut(text, start)
+	}
 	return text
 }
 

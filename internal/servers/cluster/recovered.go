@@ -36,6 +36,9 @@ func (n *node) judgeRecovered(end *ending) {
 			end.panic, end.mark, end.stack = &p, "exit after a panic: "+p.Mark, p.Stack
 			end.text += ". Before that, it recovered a panic: " + first
 		default:
+			if n.role.mayRecover.covers(p.Text) {
+				first += ". may_recover does not cover a runtime error"
+			}
 			w.note(n.Proc, kind.Panicked, "recovers a panic: "+first, "reason", first, "stack", p.Stack, "mark", 1)
 			n.findCrash(ending{rule: "program-panicked", text: "the program recovered a panic, and went on: " + first, mark: p.Mark})
 		}

@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"time"
@@ -9,10 +10,8 @@ import (
 // Cause is what a log says about an exit.
 type Cause struct {
 	Entry
-	// Mark is the words of the entry. If it is not clear which of two entries has the cause, Mark has both.
-	Mark string
-	// Grave is true if the program itself calls the entry an error.
-	Grave bool
+	Mark  string // the words of the entry
+	Grave bool   // the program itself calls the entry an error
 }
 
 // instant is the time within which a program does what belongs together, such as log.Fatal's line and its exit.
@@ -21,53 +20,72 @@ const instant = 10 * time.Millisecond
 // shutdownTimeouts is how many timeouts a program may take to shut down after an error.
 const shutdownTimeouts = 10
 
+// mostEntries is how far CauseOf looks back.
+const mostEntries = 300
+
 var (
-	complains = regexp.MustCompile(`(?i)\b(errors?|fail(s|ed|ure)?|fatal|cannot|can't|couldn't|could not|unable|invalid|corrupt\w*|unexpected\w*|damaged)\b`)
-	farewell  = regexp.MustCompile(`(?i)^(\S+ ){0,2}(shut(ting)? ?down|exit(s|ed|ing)?|stop(s|ped|ping)|clos(ed|ing)|terminat(ed|ing)|(good)?bye|clean(ing)? ?up|done)( \S+){0,2}$`)
+	complains = regexp.MustCompile(`(?i)\b(errors?|fail(s|ed|ure)?|fatal|cannot|can't|couldn't|could not|unable|invalid|corrupt\w*|unexpected\w*|damaged|` +
+		`missing|mismatch|no such|not found|out of|denied|EOF|gap)\b`)
+	farewell = regexp.MustCompile(`(?i)^(\S+ ){0,2}(shut(ting)? ?down|exit(s|ed|ing)?|stop(s|ped|ping)|clos(ed|ing)|terminat(ed|ing)|(good)?bye|clean(ing)? ?up|done)( \S+){0,2}$`)
+	// ofShutdown matches the errors that the parts of a program get when it shuts them down.
+	ofShutdown = regexp.MustCompile(`(?i)context canceled|server closed|use of closed network connection|server has been stopped`)
 )
 
 // CauseOf returns the entry with which a program has most likely explained its exit. age returns how long before the exit
 // the program wrote the line that so many lines follow. The first of these is the cause:
 //
 //   - the last fatal entry
-//   - the last error, or a later line without a level that is not older than timeout
-//   - the last line, if the exit followed at once: a logger may give log.Fatal the level of information
+//   - the line right before the exit, if it looks like one of log.Fatal
+//   - the last error
+//   - the last line, if it has no level and is not older than timeout, or if the exit followed at once
+//   - the last error of a shutdown
 //
-// Lines such as "shutting down" do not count. The result is nil if the log does not say why.
+// Lines such as "shutting down" do not count, nor does a last line that is routine. The result is nil if the log does not say why.
 func CauseOf(entries []Entry, age func(later int) time.Duration, timeout time.Duration) *Cause {
-	var last, failed *Entry
-	for i := range slices.Backward(entries) {
-		e := &entries[i]
-		old, words := age(e.Later), e.Words()
-		if old > shutdownTimeouts*timeout {
+	var last, failed, late *Cause
+	var routine, survived bool // the program has written that last line, or that error, before, and has gone on
+	for i, e := range slices.Backward(entries) {
+		old := age(e.Later)
+		if old > shutdownTimeouts*timeout || i < len(entries)-mostEntries {
 			break
 		}
-		endsAtOnce := i == len(entries)-1 && old <= instant
-		complaint := e.err != "" && e.level == noLevel || complains.MatchString(words) && (e.level == noLevel || endsAtOnce)
+		e.parse()
+		c := &Cause{Entry: e, Mark: e.words(), Grave: e.level >= failure || e.level == noLevel && e.err != ""}
 		switch {
-		case e.level == fatal && words != "":
-			return &Cause{Entry: *e, Mark: words, Grave: true}
-		case words == "", !complaint && e.err == "" && farewell.MatchString(words):
-		case failed == nil && (e.level == failure || complaint && e.level == noLevel):
-			failed = e
-		case failed == nil && last == nil && (endsAtOnce || e.level == noLevel && old <= timeout):
-			last = e
+		case c.Mark == "":
+		case ofShutdown.MatchString(c.Mark), !complains.MatchString(c.Mark) && e.err == "" && farewell.MatchString(c.Mark):
+			if late == nil && c.Grave && old <= timeout {
+				late = c
+			}
+		case e.level == fatal:
+			return c
+		case last != nil && c.Mark == last.Mark && old > age(last.Later)+instant:
+			routine = true
+		case failed != nil:
+			survived = survived || c.Mark == failed.Mark && old > age(failed.Later)+instant
+		case c.Grave, e.level == noLevel && complains.MatchString(c.Mark):
+			failed = c
+		case last == nil && (i == len(entries)-1 && old <= instant || e.level == noLevel && old <= timeout):
+			last = c
 		}
 	}
-	return choose(failed, last, age)
+	if routine {
+		last = nil
+	}
+	if last != nil && failed != nil && age(last.Later) <= instant && last.replaces(failed, survived, age(failed.Later) <= instant) {
+		return last
+	}
+	return cmp.Or(failed, last, late)
 }
 
-// choose decides between an error and a later line. Each may be nil.
-func choose(failed, last *Entry, age func(later int) time.Duration) *Cause {
-	if failed == nil && last == nil {
-		return nil
-	}
-	together := failed != nil && last != nil && age(failed.Later)-age(last.Later) <= instant
+// replaces reports whether the line right before the exit is more likely its cause than an earlier error. A logger may give
+// log.Fatal the level of information. recent says that the error came right before the exit, too.
+func (c *Cause) replaces(failed *Cause, survived, recent bool) bool {
 	switch {
-	case last == nil, together && last.level == routine: // the program says what it does after the error
-		return &Cause{Entry: *failed, Mark: failed.Words(), Grave: true}
-	case failed == nil, !together && (last.level == noLevel || complains.MatchString(last.Words())): // the error was about something else
-		return &Cause{Entry: *last, Mark: last.Words()}
+	case c.level == warning:
+		return false
+	case c.level == noLevel:
+		return !failed.Grave || !recent
 	}
-	return &Cause{Entry: *failed, Mark: joined(failed.Words(), last.Words()), Grave: true}
+	return complains.MatchString(c.Mark) || survived && !recent
 }

@@ -17,15 +17,18 @@ type level uint8
 
 const (
 	noLevel level = iota
-	routine       // up to a warning
+	information
+	warning
 	failure
 	fatal
 )
 
 func levelOf(name string) level {
-	switch strings.ToUpper(name) {
-	case "T", "D", "I", "N", "W", "TRC", "DBG", "INF", "WRN", "TRAC", "DEBU", "TRACE", "DEBUG", "INFO", "NOTICE", "WARN", "WARNING":
-		return routine
+	switch strings.TrimRight(strings.ToUpper(name), "+-0123456789") { // slog has levels such as ERROR+4
+	case "T", "D", "I", "N", "TRC", "DBG", "INF", "TRAC", "DEBU", "TRACE", "DEBUG", "INFO", "NOTICE":
+		return information
+	case "W", "WRN", "WARN", "WARNING":
+		return warning
 	case "E", "ERR", "ERRO", "ERROR", "DPANIC":
 		return failure
 	case "C", "F", "FTL", "PNC", "FATA", "PANI", "CRIT", "FATAL", "PANIC", "CRITICAL":
@@ -40,19 +43,21 @@ type Entry struct {
 	Later int    // the number of lines that follow its first one
 	Stack string // the stack that it has or that follows it, without the line "goroutine"
 
-	level   level
-	message string
-	err     string // the fields with errors
+	// The rest is set by parse.
+	level    level
+	message  string
+	err      string // the fields with errors
+	hasPanic bool   // a field has the value of a panic
 }
 
-// Words returns the message and the error without their values: "server failed: the log has a gap".
-func (e *Entry) Words() string { return joined(Words(e.message), Words(e.err)) }
+// words returns the message and the error without their values: "server failed: the log has a gap".
+func (e *Entry) words() string { return joined(Words(e.message), Words(e.err)) }
 
-// WordsOfLine is Entry.Words for one line.
+// WordsOfLine returns the message and the error of a line without their values.
 func WordsOfLine(line string) string {
 	e := Entry{Line: colour.ReplaceAllString(line, "")}
 	e.parse()
-	return e.Words()
+	return e.words()
 }
 
 // joined puts a colon between those parts that are not empty, and leaves out a repetition.
@@ -61,8 +66,16 @@ func joined(parts ...string) string {
 	return strings.Join(slices.Compact(parts), ": ")
 }
 
-// mostLines is how many lines Entries reads. A logger may write the stacks of all goroutines.
-const mostLines = 5000
+// mostBytes bounds what a line, a stack or a field collects from further lines or elements.
+const mostBytes = 8 << 10
+
+// extend returns a text with a further part, unless it is long enough.
+func extend(text, part string) string {
+	if len(text) > mostBytes {
+		return text
+	}
+	return text + part
+}
 
 var (
 	colour        = regexp.MustCompile("\x1b\\[[0-9;]*m")
@@ -70,10 +83,9 @@ var (
 	placeLine     = regexp.MustCompile(`^\s+\S+\.(go|s):\d+( |$)`)
 )
 
-// Entries returns the last entries of an output, oldest first.
+// Entries returns the entries of an output, oldest first.
 func Entries(output string) []Entry {
 	lines := strings.Split(strings.TrimSuffix(colour.ReplaceAllString(output, ""), "\n"), "\n")
-	lines = lines[max(0, len(lines)-mostLines):]
 	var all []Entry
 	for i, line := range lines {
 		line = strings.TrimRight(line, "\r")
@@ -84,51 +96,50 @@ func Entries(output string) []Entry {
 		case len(all) == 0 && isStack:
 			all = append(all, Entry{Later: len(lines) - 1 - i, Stack: line + "\n"})
 		case isStack:
-			all[len(all)-1].Stack += line + "\n"
+			all[len(all)-1].Stack = extend(all[len(all)-1].Stack, line+"\n")
 		case len(all) > 0 && strings.TrimLeft(line, " \t") != line:
-			all[len(all)-1].Line += " " + strings.TrimSpace(line)
+			all[len(all)-1].Line = extend(all[len(all)-1].Line, " "+strings.TrimSpace(line))
 		default:
 			all = append(all, Entry{Line: line, Later: len(lines) - 1 - i})
 		}
-	}
-	for i := range all {
-		all[i].parse()
 	}
 	return all
 }
 
 var (
 	// pair matches key=value.
-	pair = regexp.MustCompile(`(?:^|\s)([\w.@-]+)=("(?:[^"\\]|\\.)*"|\S*)`)
+	pair = regexp.MustCompile(`(?:^|\s)([\w.@!-]+)=("(?:[^"\\]|\\.)*"|\S*)`)
 	// tag matches a level near the beginning of a line of text: "F0101" of klog, "E |", "[ERROR]", "FATA[0001]", "error:", "fatal\t" or "ERR".
 	tag = regexp.MustCompile(`^([IWEF])\d{4} |(?:^|\s)(?:([A-Z]) \||\[(\w+)\]|([A-Z]{4})\[\S*\]|(\w+)[:\t]|([A-Z]{3,})\b)`)
 	// errorKey matches the names of fields that say what went wrong.
-	errorKey = regexp.MustCompile(`^(.*[._-])?(err|error|errors|cause|reason|panic|recover|recovered)([._](msg|message))?$`)
+	errorKey  = regexp.MustCompile(`^(e|code|!badkey|extra_value_at_end|(.*[._-])?(\w*err(or)?s?|cause|reason|exception|details?|panic|recover(ed)?)(_?(msg|message|text)|\.\w+)?)$`)
+	isSetting = regexp.MustCompile(`^(true|false|\d+|<nil>)$`)
 )
 
 // tagWithin is the number of bytes in which a line has its level, after a time, a process and a name.
 const tagWithin = 64
 
-// parse takes the level, the message and the errors from the line.
+// parse takes the level, the message and the errors from the line. It is slow, so call it only for lines of interest.
 func (e *Entry) parse() {
 	text, fields := fieldsOf(e.Line)
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		switch value := fields[key]; {
-		case key == "level", key == "lvl", key == "severity":
+		case key == "level", key == "lvl", key == "l", key == "log.level", key == "severity":
 			e.level = levelOf(value)
-		case key == "msg", key == "message":
+		case key == "msg", key == "message", key == "m":
 			e.message = value
-		case key == "stack", key == "stacktrace":
+		case key == "stack", key == "stacktrace", key == "s":
 			e.takeStack("\n" + value)
 		case errorKey.MatchString(key):
 			e.err += " " + e.takeStack(value)
+			e.hasPanic = e.hasPanic || key == "panic" && value != "" && !isSetting.MatchString(value)
 		}
 	}
 	if e.level == noLevel {
 		text = e.takeTag(text)
 	}
 	if _, isVerbosity := fields["v"]; isVerbosity && text == "" { // the JSON of klog has no level
-		e.level = cmp.Or(e.level, routine)
+		e.level = cmp.Or(e.level, information)
 	}
 	e.message = strings.TrimSpace(text + " " + e.takeStack(e.message))
 }
@@ -137,7 +148,8 @@ func (e *Entry) parse() {
 func (e *Entry) takeTag(text string) string {
 	for _, at := range tag.FindAllStringSubmatchIndex(text, -1) {
 		name := string(tag.ExpandString(nil, "$1$2$3$4$5$6", text, at))
-		if name == "panic" && text[at[1]-1] == ':' || at[0] > tagWithin {
+		inMessage := text[at[1]-1] == ':' && (name == "panic" || Words(text[:at[0]]) != "") // as in "runtime error: "
+		if inMessage || at[0] > tagWithin {
 			break
 		}
 		if e.level = levelOf(name); e.level != noLevel {
@@ -171,7 +183,7 @@ func fieldsOf(line string) (text string, fields map[string]string) {
 		if err != nil {
 			value = match[2]
 		}
-		fields[strings.ToLower(match[1])] += value
+		fields[strings.ToLower(match[1])] = value
 	}
 	return pair.ReplaceAllString(line, ""), fields
 }
@@ -180,6 +192,9 @@ func fieldsOf(line string) (text string, fields map[string]string) {
 func addFields(fields map[string]string, key string, value any) {
 	switch value := value.(type) {
 	case map[string]any:
+		if len(value) == 0 {
+			fields[key] = "{}"
+		}
 		for _, inner := range slices.Sorted(maps.Keys(value)) {
 			addFields(fields, strings.TrimLeft(key+"."+strings.ToLower(inner), ".@"), value[inner])
 		}
@@ -189,6 +204,6 @@ func addFields(fields map[string]string, key string, value any) {
 		}
 	default:
 		text, _ := value.(string)
-		fields[key] = strings.TrimSpace(fields[key] + " " + text)
+		fields[key] = strings.TrimSpace(extend(fields[key], " "+text))
 	}
 }

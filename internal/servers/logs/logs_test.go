@@ -77,6 +77,8 @@ func TestWhichLineIsTheCause(t *testing.T) {
 		{"[INFO] became follower", []time.Duration{20 * ms}, "unknown"},
 		{"[ERROR] lost a peer", []time.Duration{11 * s}, "unknown"},
 		{"shutting down\nbye", nil, "unknown"},
+		{"[INFO] request 1\n[INFO] request 2", []time.Duration{s, 0}, "unknown"},
+		{"http: serving: runtime error: no memory", nil, "http serving runtime error no memory"},
 		{"17\n", nil, "unknown"},
 		{"[FATAL] a gap\n[ERROR] cannot close", nil, "a gap"},
 		{"[ERROR] lost a peer\n[ERROR] a gap", nil, "a gap"},
@@ -91,9 +93,18 @@ func TestWhichLineIsTheCause(t *testing.T) {
 		{`{"level":"error","error":{"message":"a gap"}}`, nil, "a gap"},
 		{"2027/01/01 00:00:01 日志在索引17处有空洞", nil, "日志在索引 处有空洞"},
 		{"в журнале пропуск", nil, "в журнале пропуск"},
-		// Either line can be the cause.
-		{"[ERROR] a gap\nremoves its lock", nil, "a gap: removes its lock"},
-		{"[ERROR] lost a peer\n[INFO] a gap", []time.Duration{s, 0}, "lost a peer: a gap"},
+		{"[ERROR] a gap\nremoves its lock", nil, "a gap"},
+		{"[ERROR] a gap\n[INFO] flushed the metrics", []time.Duration{s, 0}, "a gap"},
+		{"[ERROR] a gap\n[WARN] failed to flush", []time.Duration{s, 0}, "a gap"},
+		{"[ERROR] a gap\n[GIN] GET /health", []time.Duration{s, 50 * ms}, "a gap"},
+		{"[ERROR] a gap\n[ERROR] serve: http: Server closed\n[FATAL] exiting", nil, "a gap"},
+		{"[FATAL] serve: context canceled", nil, "serve context canceled"},
+		{"[ERROR] lost a peer\n[ERROR] lost a peer\n[INFO] two leaders", []time.Duration{2 * s, s, 0}, "two leaders"},
+		{"[ERROR] lost a peer\n[INFO] checksum mismatch", nil, "checksum mismatch"},
+		{"cannot reach a peer\ntwo leaders", nil, "two leaders"},
+		{`{"L":"ERROR","M":"no start","applyErr":"a","errMsg":"b","err":{"text":"c"},"!BADKEY":"d","errorVerbose":"e"}`, nil, "no start: d a c b"},
+		{"level=ERROR+4 msg=lost code=DataLoss\nlevel=INFO msg=flushes", nil, "lost: DataLoss"},
+		{`E0101 00:00:01.1 1 main.go:9] "Corruption"`, nil, "Corruption"},
 	} {
 		if got := markOf(c.output, c.ages...); got != c.want {
 			t.Errorf("%q: %q, want %q", c.output, got, c.want)
@@ -103,12 +114,13 @@ func TestWhichLineIsTheCause(t *testing.T) {
 
 func TestWords(t *testing.T) {
 	for message, want := range map[string]string{
-		`open /data/n1/wal/0001.log: no such file`:                          "open data wal no such file",
-		`dial tcp n2:7000: i/o timeout after 1.5s`:                          "dial tcp timeout after",
-		`stream "orders" of 'alice' (id=7) is lost [a b c d e f g h] twice`: "stream of is lost a b c d e f g h twice",
-		`entry {Term:1 Data:[1 2] {true}} of member deadbeefcafe`:           "entry of member",
-		`at Fri Jan  1 00:00:01 UTC 2027 request xKqPzLmN InstallSnapshot`:  "at request InstallSnapshot",
-		`failed: "the log has a gap"`:                                       "failed the log has a gap",
+		`open /data/n1/wal/0001.log: no such file`:                                     "open data wal no such file",
+		`dial tcp n2:7000: i/o timeout after 1.5s`:                                     "dial tcp i/o timeout after",
+		`stream "orders" of 'alice' (id=7) is lost [a b c d e f g h] twice`:            "stream orders of alice is lost a b c d e f g h twice",
+		`entry {Term:1 Data:[1 2] {true}} of member deadbeefcafe`:                      "entry of member",
+		`at Fri Jan  1 00:00:01 UTC 2027 request xKqPzLmN InstallSnapshot`:             "at request InstallSnapshot",
+		`[wal] a.commit<=last in data/meta.db (EOF) ErrSnapshotTemporarilyUnavailable`: "wal a.commit last in data/meta.db EOF ErrSnapshotTemporarilyUnavailable",
+		`failed: "the log has a gap"`:                                                  "failed the log has a gap",
 	} {
 		if got := Words(message); got != want {
 			t.Errorf("%q, want %q", got, want)
@@ -138,13 +150,41 @@ func TestRecovered(t *testing.T) {
 			t.Errorf("%s: two panics give %q", s.Name, both)
 		}
 	}
+	for text, want := range map[string]string{
+		`level=ERROR msg="handler panicked" panic="a gap"`:                                "handler panicked: a gap",
+		`{"level":"error","msg":"recovered","panic":"a gap"}`:                             "recovered: a gap",
+		`{"level":"error","msg":"recovered","r":"runtime error: index 3 big"}`:            "recovered: runtime error index big",
+		"[Recovery] panic recovered:\na gap":                                              "Recovery panic recovered: a gap",
+		"panic handling a request: a gap" + strings.Repeat("\nmain.f()\n\t/a.go:1", 5000): "panic handling a request a gap, in main.f",
+		"caught a panic: a gap\ncaught a panic: a hole":                                   "caught a panic a gap; caught a panic a hole",
+	} {
+		var got []string
+		for _, p := range Recovered(text) {
+			got = append(got, p.Mark)
+		}
+		if strings.Join(got, "; ") != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
 	for _, harmless := range []string{
+		"INFO recover-panic: true", "INFO on panic: restart", "stats: ok: 12 panic: 0", "INFO will panic in case of a lost entry", "level=INFO panic=false",
+		"WARN dropped an event to avoid a send on closed channel", `{"level":"info","msg":"put","value":"runtime error: x"}`, "recovered: 12 entries",
 		"recover_panic=true", `{"level":"info","msg":"starts","panic-recovery":true}`, "the recovery from the snapshot is done",
 		"main.main()\n\t/go/src/runtime/panic.go:615 +0x1", "opens a channel", `{"level":"panic","msg":"cannot save"}`,
 	} {
 		if got := Recovered(harmless); got != nil {
 			t.Errorf("%q gives %q", harmless, got)
 		}
+	}
+}
+
+func TestLinesOfAPanic(t *testing.T) {
+	const stack = "\n\ngoroutine 1 [running]:\nmain.check()\n\t/a.go:1\n"
+	if got := Crash("panic: broken:\n\ta gap" + stack).Mark; got != "panic: broken a gap, in main.check" {
+		t.Error(got)
+	}
+	if got := Crash("level=debug err=\"input/output error\"\npanic: bug" + stack).Text; got != "panic: bug" {
+		t.Error(got)
 	}
 }
 

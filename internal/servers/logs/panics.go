@@ -16,8 +16,8 @@ type Panic struct {
 	Stack string
 }
 
-// runtimeError matches the messages of the runtime and of package sync. Not all begin with "runtime error".
-var runtimeError = regexp.MustCompile(`runtime error: |assignment to entry in nil map|(close of|send on) (closed|nil) channel|interface conversion: |` +
+// runtimeError matches the messages of the runtime and of package sync. Not all begin with "runtime error", and JSON can lose all text.
+var runtimeError = regexp.MustCompile(`runtime error: |nil pointer dereference|integer divide by zero|"panic":\{\}|assignment to entry in nil map|(close of|send on) (closed|nil) channel|interface conversion: |` +
 	`makechan: size out of range|called using nil \*|panic called with nil argument|sync: (negative WaitGroup|WaitGroup (is reused|misuse))`)
 
 // OfRuntime reports whether Go has raised the panic, and not the program. No program plans to end in that way.
@@ -32,19 +32,27 @@ func Crash(output string) *Panic {
 	if !found {
 		return nil
 	}
-	first, _, _ := strings.Cut(message, "\n")
-	first, _, _ = strings.Cut(first, " [recovered") // the runtime adds this if a deferred call has panicked again
-	kind, first, _ := strings.Cut(first, ": ")
+	text, _, _ := strings.Cut(message, "\n[signal ")
+	text, _, _ = strings.Cut(text, " [recovered") // the runtime adds this if a deferred call has panicked again
+	kind, text, _ := strings.Cut(text, ": ")
+	first, _, _ := strings.Cut(text, "\n")
 	p := &Panic{Text: strings.TrimSpace(message), Stack: stack}
-	words := Words(first)
+	words := Words(text)
 
 	// A logger writes the message with its error before it panics. Deferred calls may write much in between. The value
 	// of logrus has no message.
+	ofLogrus := strings.Contains(first, "logrus.Entry")
+	if ofLogrus {
+		words = ""
+	}
 	for _, e := range Entries(output[:strings.LastIndex(output, message)]) {
-		if first != "" && (strings.Contains(e.Line, first) || strings.Contains(e.message, first)) || e.level == fatal && strings.Contains(first, "logrus.Entry") {
+		if !ofLogrus && !strings.Contains(e.Line, first) && !strings.Contains(e.Line, `\`) {
+			continue
+		}
+		if e.parse(); ofLogrus && e.level == fatal || Words(first) != "" && strings.Contains(" "+Words(e.message)+" ", " "+Words(first)+" ") {
 			p.Text += "\n" + e.Line
 			if e.level == fatal {
-				words = e.Words()
+				words = e.words()
 			}
 		}
 	}
@@ -57,8 +65,12 @@ func withPlace(words, frames string) string {
 	return strings.TrimSuffix(strings.TrimSuffix(words, ": ")+", "+dump.Place(frames, "github.com/rs/zerolog", "(*Logger).Panic.func"), ", ")
 }
 
-// recovery matches what programs write about a panic that they have recovered.
-var recovery = regexp.MustCompile(`(?i)\b(recovered|recovering|caught|observed)( from)?( an?)? panic|\bpanic(ked)?(:| in | serving| recover(ed)?\b| caught| while| during)`)
+var (
+	// recovery matches what programs write only about a panic that they have recovered.
+	recovery = regexp.MustCompile(`(?i)\b(recovered|recovering|caught|observed)( from)?( an?)? panic|\bpanic (serving|recovered|recover\]|caught|occurred)|\bpanicked\b|runtime error: `)
+	// namesPanic matches a panic in a line that is not for information.
+	namesPanic = regexp.MustCompile(`(?i)(^|\s)panic($|: \D| (in|while|during|handling) )`)
+)
 
 // inFormatting matches what fmt, zap and slog write if a method of a value panics.
 var inFormatting = regexp.MustCompile(`\bPANIC=|!PANIC: `)
@@ -68,27 +80,42 @@ func MayHavePanic(output []byte) bool {
 	return slices.ContainsFunc(panicParts, func(part []byte) bool { return bytes.Contains(output, part) })
 }
 
-var panicParts = bytes.Split([]byte("anic,ANIC,runtime error, nil , channel,interface conv,makechan,WaitGroup"), []byte(","))
+var panicParts = bytes.Split([]byte("anic,ANIC,runtime error,by zero, nil , channel,interface conv,makechan,WaitGroup"), []byte(","))
 
-// Recovered returns the panics that a program has logged. A panic may take several entries, and then its stack is the last.
+// Recovered returns the panics that a program has logged.
 func Recovered(output string) (all []Panic) {
-	var texts, words []string
-	add := func(stack string) {
-		all = append(all, Panic{Text: strings.Join(texts, "\n"), Mark: withPlace(joined(words...), stack), Stack: stack})
-		texts, words = nil, nil
-	}
-	for _, e := range Entries(output) {
-		says := e.message + " " + e.err
-		unwinds := strings.Contains(e.Stack, "\npanic(")
-		if unwinds || recovery.MatchString(says) || runtimeError.MatchString(e.Line) || inFormatting.MatchString(e.Line) {
-			texts, words = append(texts, e.Line), append(words, e.Words())
-			if e.Stack != "" {
-				add(e.Stack)
+	entries := Entries(output)
+	for i := 0; i < len(entries); i++ {
+		e := &entries[i]
+		if !MayHavePanic([]byte(e.Line+e.Stack)) || !e.tellsOfPanic() {
+			continue
+		}
+		text, words, stack := e.Line, e.words(), e.Stack
+		if i+1 < len(entries) && stack == "" { // the value or the stack can have a line of its own
+			if next := &entries[i+1]; strings.HasSuffix(e.message, ":") || unwinds(next.Stack) && !recovery.MatchString(next.Line) {
+				next.parse()
+				text, words, stack = text+"\n"+next.Line, joined(words, next.words()), next.Stack
+				i++
 			}
 		}
-	}
-	if texts != nil {
-		add("")
+		if at := runtimeError.FindStringIndex(text); at != nil && !runtimeError.MatchString(e.message+e.err) { // it is in another field
+			value, _, _ := strings.Cut(text[at[0]:], `"`)
+			words = joined(words, Words(value))
+		}
+		all = append(all, Panic{Text: text, Mark: withPlace(words, stack), Stack: stack})
 	}
 	return all
+}
+
+func unwinds(stack string) bool { return strings.Contains(stack, "\npanic(") }
+
+// tellsOfPanic parses an entry, and reports whether it is about a recovered panic.
+func (e *Entry) tellsOfPanic() bool {
+	e.parse()
+	if unwinds(e.Stack) || e.hasPanic || recovery.MatchString(e.message+e.err) || inFormatting.MatchString(e.Line) {
+		return true
+	}
+	// zap adds its stack to each error, also to those of deferred calls that recover nothing.
+	inRecovery := strings.Contains(e.Stack, "runtime.gopanic") && strings.Contains(strings.ToLower(e.message), "recover")
+	return inRecovery || (e.level == noLevel || e.level == failure) && (namesPanic.MatchString(e.message) || runtimeError.MatchString(e.Line))
 }

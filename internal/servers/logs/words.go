@@ -9,33 +9,31 @@ import (
 )
 
 var (
-	// value matches a structure, one word in quotes or brackets, and the words of a time.
-	value = regexp.MustCompile("\\{[^{}]*\\}|\\[[^\\s\\[\\]]*\\]|\\([^\\s()]*\\)|\"[^\\s\"]*\"|`[^\\s`]*`|\\B'[^\\s']*'\\B|" +
-		`\b(UTC|GMT|AM|PM|(Mon|Tues?|Wed(nes)?|Thu(rs)?|Fri|Sat(ur)?|Sun)(day)?|Jan(uary)?|Feb(ruary)?|Dec(ember)?)\b`)
+	// value matches a structure, and the words of a time.
+	value     = regexp.MustCompile(`\{[^{}]*\}|\b(UTC|GMT|AM|PM|(Mon|Tues?|Wed(nes)?|Thu(rs)?|Fri|Sat(ur)?|Sun)(day)?|Jan(uary)?|Feb(ruary)?|Dec(ember)?)\b`)
+	separator = regexp.MustCompile("[][()`]|[<>=!]=|[<>]")
 	// unspaced matches text of the scripts that have no spaces between their words.
 	unspaced = regexp.MustCompile(`[\p{Han}\p{Hiragana}\p{Katakana}\p{Hangul}\p{Thai}ー]+`)
-	word     = regexp.MustCompile(`^[\pL\pM]+([-'_][\pL\pM]+)*$`)
-	fileName = regexp.MustCompile(`^\pL+([-_.]\pL+)*$`)
+	word     = regexp.MustCompile(`^[\pL\pM]+([-'_./][\pL\pM]+)*$`)
 	// id matches the ids that happen to have no digit: hexadecimal, very long, or with capitals all over.
-	id = regexp.MustCompile(`^([a-f]{7,}|[A-F]{7,}|[A-Za-z]{25,}|[A-Za-z]*[a-z][A-Z]{1,2}[a-z]?[A-Z]{1,2}[a-z][A-Z][A-Za-z]*)$`)
+	id = regexp.MustCompile(`^([a-f]{7,}|[A-F]{7,}|[a-z]{25,}|[A-Z]{25,}|[A-Za-z]*[a-z][A-Z]{1,2}[a-z]?[A-Z]{1,2}[a-z][A-Z][A-Za-z]*)$`)
 )
 
-// Words returns a message without its values, which are words with digits or signs, structures, and single words in quotes
-// or brackets. Of a path it keeps the names without digits.
+// Words returns a message without its values, which are structures, ids, and words with digits or signs.
+// Of a path it keeps the names without digits.
 func Words(message string) string {
 	for shorter := ""; shorter != message; { // values can be nested
 		shorter, message = message, value.ReplaceAllString(message, " ")
 	}
 	var words []string
-	for field := range strings.FieldsSeq(unspaced.ReplaceAllString(message, " $0 ")) {
-		field = strings.TrimFunc(field, func(r rune) bool { return r != '/' && unicode.IsPunct(r) })
-		if word.MatchString(field) && !id.MatchString(field) {
-			words = append(words, field)
-		} else if strings.HasPrefix(field, "/") {
-			for name := range strings.SplitSeq(field, "/") {
-				if fileName.MatchString(name) && !id.MatchString(name) {
-					words = append(words, name)
-				}
+	for field := range strings.FieldsSeq(unspaced.ReplaceAllString(separator.ReplaceAllString(message, " "), " $0 ")) {
+		names := []string{strings.TrimFunc(field, unicode.IsPunct)}
+		if !word.MatchString(names[0]) && !strings.ContainsAny(names[0], ":=@") {
+			names = strings.Split(names[0], "/")
+		}
+		for _, name := range names {
+			if word.MatchString(name) && !id.MatchString(name) {
+				words = append(words, name)
 			}
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -18,8 +17,8 @@ import (
 	"raftsim/sim"
 )
 
-// assertion takes an assertion that has failed. Its name makes the rule, and also the mark if the rule
-// cannot hold all of it. So a campaign tells failed assertions apart.
+// assertion takes an assertion that has failed. Its name makes the rule, which has only some of its words,
+// and the mark. So a campaign tells failed assertions apart.
 func (w *Workload) assertion(who sim.ProcID, name, details string) {
 	text := fmt.Sprintf("fails the assertion %.200q", name)
 	if details != "" {
@@ -33,7 +32,7 @@ func (w *Workload) assertion(who sim.ProcID, name, details string) {
 	}
 	w.note(who, kind.Told, text, "mark", 1)
 	v := w.violation(checker.Crash, "assertion-"+cmp.Or(slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
-	if !isPlain(name) {
+	if name != "" {
 		v.Former, v.Mark = v.Identity(), logs.Shortened(name)
 	}
 	if id := int(who) - int(stage.ClientBase); id < 1 {
@@ -43,12 +42,6 @@ func (w *Workload) assertion(who sim.ProcID, name, details string) {
 	}
 	w.config.Run.Findings.Add(v)
 }
-
-// plainName matches names that slug keeps whole, and that no longer name begins with.
-var plainName = regexp.MustCompile(`^[a-zA-Z0-9]+([ _-][a-zA-Z0-9]+){0,10}$`)
-
-// isPlain reports whether the slug of a name is enough for its finding.
-func isPlain(name string) bool { return name == "" || plainName.MatchString(name) }
 
 // mostAssertions bounds the counters of a program that puts values into names.
 const mostAssertions = 1000

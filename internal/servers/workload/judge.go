@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -201,6 +202,12 @@ func (w *Workload) takeVerdict(m *message) {
 		w.reject(m.Name, m.Text, m.Calls)
 	}
 }
+
+// plainName matches names that slug keeps whole, and that no longer name begins with.
+var plainName = regexp.MustCompile(`^[a-zA-Z0-9]+([ _-][a-zA-Z0-9]+){0,10}$`)
+
+// isPlain reports whether the slug of a name is enough for its finding.
+func isPlain(name string) bool { return name == "" || plainName.MatchString(name) }
 
 // reject takes an error of that judge, and the calls of the operations that it names. The name of the promise
 // is the mark. It may be empty.
