@@ -50,7 +50,12 @@ func families() []family {
 			f := &o.Faults
 			f.PowerAt, f.AimPower, f.Blackout, f.Power = d.always(d.servers), d.aimed("aim_power"), d.slots("blackout", 2), d.perMoment("power")
 		}},
-		{"torn", 75, []sim.Purpose{disk.Torn, disk.Names, disk.Landed}, func(o *scenarios.Options, _ drawer) { o.Disk.Torn = sim.Ratio{Num: 1, Den: 2} }},
+		{"torn", 75, []sim.Purpose{disk.Torn, disk.Names, disk.Landed, disk.EarlySize, disk.EarlyPages}, func(o *scenarios.Options, d drawer) {
+			o.Disk.Torn = sim.Ratio{Num: 1, Den: 2}
+			if o.Faults.PowerAt.Count > 0 && d.between("early writes", 0, 1) == 0 {
+				o.Disk.Torn = sim.Ratio{Num: 2, Den: 3} // see plainNoise
+			}
+		}},
 		{"slow-disk", 25, []sim.Purpose{disk.SlowSync, faults.PurposeStall, faults.PurposeAimStall}, func(o *scenarios.Options, d drawer) {
 			t := o.Faults.Timeout
 			o.Disk.Slow, o.Disk.SlowMin, o.Disk.SlowMax = d.oneIn("disk.slow", 20, 1000), t/10, 2*t

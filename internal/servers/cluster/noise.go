@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
+	"raftsim/sim/disk"
 )
 
 // noise returns how often purposes depart from calm. Random faults wait for beginFaults. Their draws
@@ -76,6 +77,10 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return w.file.settings[w.drawing].draw(words) }}
 	case p == purposeEarly && k.Window > 0:
 		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 8}, Draw: func(*sim.Words) sim.Value { return sim.Value{N: 1} }}
+	case p == disk.EarlySize && c.Torn.AboveHalf(): // seed files from before these two faults have 1/2, and keep their runs
+		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 8}, Draw: disk.DrawEarlySize}
+	case p == disk.EarlyPages && c.Torn.AboveHalf():
+		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 8}, Draw: disk.DrawNames}
 	case p == purposeGoroutine && w.has(p):
 		return sim.Noise{Chance: always, Draw: w.drawStall}
 	case p == purposeAimed && w.has(p):

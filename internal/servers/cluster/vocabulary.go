@@ -73,7 +73,7 @@ func (f *File) specs() []sim.Spec {
 		names = append(names, row.name)
 	}
 	all := slices.Concat(sockets.Specs(), f.plan.Specs(), ownSpecs(names))
-	for _, s := range append(faults.Specs(names), disk.Specs()...) {
+	for _, s := range slices.Concat(faults.Specs(names), disk.Specs(), disk.WriteBackSpecs()) {
 		if !slices.ContainsFunc(families(), func(f family) bool { return slices.Contains(f.purposes, s.Purpose) }) {
 			continue
 		}
