@@ -163,6 +163,7 @@ func ownOptions() []scenarios.Option {
 		{Key: "workload.attempt_timeout", Doc: "only a lower limit of operation_timeout; a client library has its own attempts"},
 		{Key: "workload.operation_timeout", Doc: "time after which the context of an operation ends"},
 		{Key: "disk.sync_latency", Doc: "time that a sync (fsync) of a file or directory takes"},
+		{Key: "disk.torn", Doc: "fraction of power losses after which the disk has some of the unsynced data; above 1/2, it can also have earlier contents and sizes of a file"},
 		{Key: "disk.lying_sync", Doc: "syncs report success and make nothing durable, which no program can survive"},
 		{Key: "faults.timeout", Doc: "the time from which faults derive some of their lengths; above 0 if there are timed faults"},
 		{Key: "faults.window", Doc: "time before which all timed faults begin; with 0 there are also no random SIGTERMs, upgrades, steps of wall clocks and pauses of goroutines"},

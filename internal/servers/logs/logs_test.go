@@ -183,6 +183,10 @@ func TestLinesOfAPanic(t *testing.T) {
 	if got := Crash("panic: broken:\n\ta gap" + stack).Mark; got != "panic: broken a gap, in main.check" {
 		t.Error(got)
 	}
+	const first, again = `{"level":"panic","msg":"no commit","error":"EOF"}`, `{"level":"panic","msg":"a job failed","panic":"no commit"}`
+	if p := Crash(first + "\n" + again + "\npanic: no commit [recovered]\n\tpanic: a job failed" + stack); p.Mark != "panic: no commit: EOF, in main.check" || !strings.Contains(p.Text, again) {
+		t.Errorf("%+v", p)
+	}
 	if got := Crash("level=debug err=\"input/output error\"\npanic: bug" + stack).Text; got != "panic: bug" {
 		t.Error(got)
 	}

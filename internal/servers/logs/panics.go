@@ -41,7 +41,7 @@ func Crash(output string) *Panic {
 
 	// A logger writes the message with its error before it panics. Deferred calls may write much in between. The value
 	// of logrus has no message.
-	ofLogrus := strings.Contains(first, "logrus.Entry")
+	key, ofLogrus := Words(first), strings.Contains(first, "logrus.Entry")
 	if ofLogrus {
 		words = ""
 	}
@@ -49,11 +49,13 @@ func Crash(output string) *Panic {
 		if !ofLogrus && !strings.Contains(e.Line, first) && !strings.Contains(e.Line, `\`) {
 			continue
 		}
-		if e.parse(); ofLogrus && e.level == fatal || Words(first) != "" && strings.Contains(" "+Words(e.message)+" ", " "+Words(first)+" ") {
+		e.parse()
+		has := func(text string) bool { return key != "" && strings.Contains(" "+Words(text)+" ", " "+key+" ") }
+		if e.level == fatal && (ofLogrus || has(e.message)) {
+			words = e.words()
+		}
+		if e.level == fatal && ofLogrus || has(e.message) || has(e.err) {
 			p.Text += "\n" + e.Line
-			if e.level == fatal {
-				words = e.words()
-			}
 		}
 	}
 	_, frames, _ := strings.Cut(stack, "\n")
