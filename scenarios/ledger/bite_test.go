@@ -254,7 +254,9 @@ func TestDamagedRecoveries(t *testing.T) {
 		recoveries += h.recoveries
 		damaged += h.twin.damaged
 	})
-	t.Logf("%d recoveries compared, %d processes to find damage", recoveries, damaged)
+	if recoveries == 0 || damaged == 0 {
+		t.Errorf("%d recoveries were compared, and %d processes had damage to find: want some of each", recoveries, damaged)
+	}
 }
 
 // A segment that goes before the snapshot that replaces it is durable is found when its removal is.
