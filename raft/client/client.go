@@ -20,7 +20,8 @@
 // An operation is abandoned when its time is up or when its session has ended. The outcome of a
 // command is then unknown. If its time was up, it may still take effect once, but not after a
 // command that the client begins when no earlier operation is under way. If its session has ended,
-// it no longer takes effect.
+// it no longer takes effect. The client gives up an opening when no command waits for it, but only
+// four times in a row. It repeats the fifth until it has a session.
 //
 // A refusal (redirect, busy, unavailable, dropped) is about one attempt. It does not say that the
 // operation will not happen, because an earlier attempt may be in a log. There are two exceptions:
@@ -157,6 +158,7 @@ type Client struct {
 	lookup  lookup
 	session uint64 // 0: no session is known
 	last    uint64 // number of the session's last command, or of its opening
+	givenUp int    // openings given up since the last session
 
 	// ops are the outstanding operations in the order of their numbers: at most Window, and the
 	// opening of a session. The slice keeps the buffers of removed operations behind its end.

@@ -666,3 +666,35 @@ func TestGiveUpDropped(t *testing.T) {
 		}
 	}
 }
+
+// A client gives up the opening of a session with its command, but only a few times in a row. After that,
+// an answer that takes longer than any command waits still brings a session.
+func TestSlowOpeningGetsItsSession(t *testing.T) {
+	cfg := testConfig()
+	cfg.OperationTimeout = cfg.AttemptTimeout
+	c, env := mustNew(t, cfg), &inbox{}
+	timeOut := func() (opening uint64) {
+		c.Begin(c.now, ReadLog, nil, env)
+		for c.Outstanding() > 0 {
+			c.Tick(c.Deadline(), env)
+		}
+		return env.last.Seq
+	}
+	for range 2 { // the count begins again with each session
+		for range maxGivenUp {
+			if timeOut(); c.Deadline() != math.MaxInt64 {
+				t.Fatalf("the client goes on with %v", &env.last)
+			}
+		}
+		if first, later := timeOut(), timeOut(); first != later {
+			t.Fatalf("the client opens a session with #%d, and then with #%d", first, later)
+		}
+		opening := env.last.Seq
+		env.open(c, c.now)
+		seq := c.Begin(c.now, ReadLog, nil, env)
+		if r := &env.last; r.Kind != KindCommand || r.Session != 7 || r.Prev != opening {
+			t.Fatalf("%v after opening #%d", r, opening)
+		}
+		c.HandleReply(c.now, &Reply{Client: cfg.Client, Seq: seq, Attempt: 1, Status: ReplyExpired}, env)
+	}
+}

@@ -16,6 +16,11 @@ const (
 // sent it.
 const remembered = 8
 
+// maxGivenUp is the number of openings in a row that a client gives up together with their commands.
+// Each may have cost an entry of the log. If a commit takes longer than a command waits, new openings
+// would fill the log, and no client would ever get a session. So the next one continues until it is answered.
+const maxGivenUp = 4
+
 // operation is an outstanding operation.
 type operation struct {
 	request   Request // the latest attempt; the buffer of the command is reused
@@ -171,7 +176,7 @@ func (c *Client) complete(i int, r *Reply, env Env) {
 // predecessor that was never sent.
 func (c *Client) opened(r *Reply, env Env) {
 	c.counters.Opened++
-	c.session, c.last = r.Session, r.Seq
+	c.session, c.last, c.givenUp = r.Session, r.Seq, 0
 	for i := range c.ops {
 		if op := &c.ops[i]; op.phase == phaseHeld && !op.over(c.now) {
 			c.join(op)
@@ -203,8 +208,8 @@ func (c *Client) tooLarge(i int, env Env) {
 }
 
 // abandon ends an operation whose outcome is unknown, or that cannot begin. It also removes the
-// opening of a session that no command waits for. It calls Abandoned last, because the callback may
-// begin the next operation.
+// opening of a session that no command waits for, up to maxGivenUp. It calls Abandoned last, because
+// the callback may begin the next operation.
 func (c *Client) abandon(i int, why Reason, env Env) {
 	op := &c.ops[i]
 	seq := op.request.Seq
@@ -214,8 +219,9 @@ func (c *Client) abandon(i int, why Reason, env Env) {
 		return
 	}
 	c.remove(i)
-	if i := c.opening(); i >= 0 && !c.holds() {
+	if i := c.opening(); i >= 0 && !c.holds() && c.givenUp < maxGivenUp {
 		c.remove(i)
+		c.givenUp++
 	}
 	c.counters.Abandoned++
 	env.Abandoned(seq, why)
