@@ -66,7 +66,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptSlowLeader:       {"slow-leader", "a missing leader", "the options make links, disks or state machines too slow for heartbeats"},
 	ExemptSlowAnswers:      {"slow-answers", "progress after the faults", "the options make answers slower than clients wait"},
 	ExemptSlowSnapshots:    {"slow-snapshots", "progress after the faults", "a server got parts of a snapshot, which the options make take most of the last phase"},
-	ExemptSlowCatchUp:      {"slow-catch-up", "a server that lags at the end", "the options make its link, disk or state machine slow"},
+	ExemptSlowCatchUp:      {"slow-catch-up", "a server that lags at the end, and progress while the majority needs it", "the options make its link, disk, state machine or flow control slow"},
 	ExemptFewPlaces:        {"few-places", "progress of one client", "other clients took all places at the leader"},
 	ExemptOverload:         {"overload", "progress of one client", "an overloaded server dropped requests and served other clients"},
 	ExemptLostReads:        {"lost-reads", "reads after the faults", "a server was busy, and lost reads may take all places of cluster.max_reads"},

@@ -268,7 +268,7 @@ func (n *Network) Send(from, to sim.ProcID, label Label, bytes []byte) {
 	handle := n.fill(bytes)
 	l.sent++
 	p := n.packets[handle]
-	p.From, p.To, p.Label, p.Bytes = from, to, label, bytes
+	p.From, p.To, p.Label, p.Bytes, p.Sent = from, to, label, bytes, n.kernel.Now()
 	p.subject, p.number, p.link, p.refs = key, l.sent, place, 1
 	p.changed, p.sum = changed, sum
 	if l.cuts > 0 {

@@ -21,6 +21,7 @@ type Packet struct {
 	From, To sim.ProcID
 	Label    Label
 	Bytes    []byte
+	Sent     sim.Time
 
 	subject sim.Key // without purpose; its ordinal is valid only if the network counts ordinals
 	arrives sim.Time

@@ -98,6 +98,16 @@ func (o *Options) catchUpTime() time.Duration {
 	return min(time.Duration(entries/c.MaxEntriesPerMessage)*o.commitTime(), cut)
 }
 
+// entryTime returns how long a follower needs for an entry, if each round trip brings it a full window.
+func (o *Options) entryTime() time.Duration {
+	c := &o.Cluster
+	window := min(c.MaxEntriesPerMessage, c.MaxBytesPerMessage/entryBytes, 1<<15)
+	if c.Pipeline {
+		window = max(window, 1) * min(c.MaxInflight, 1<<15)
+	}
+	return (2*o.hop() + o.Disk.SyncLatency) / time.Duration(max(min(window, c.MaxInflightBytes/entryBytes), 1))
+}
+
 // slowSync returns the mean time that slow disks add to an answer. A write waits for the one before
 // it.
 func (o *Options) slowSync() time.Duration {

@@ -31,6 +31,9 @@ func (w *Watcher) judgeDeadline(number int) {
 	case 2:
 		w.recordApplied()
 	default:
+		if w.exemptions.Has(checker.ExemptSlowCatchUp) {
+			w.judgeWrites() // the first deadline may have been too soon after a voter had caught up
+		}
 		w.judgeConvergence()
 	}
 }
@@ -45,11 +48,18 @@ func (w *Watcher) judgeProgress() {
 		}
 		w.addFinding(checker.Liveness, "no-leader", 0, fmt.Sprintf("no leader %v after all faults ended%s", w.config.Liveness/2, why))
 	}
+	w.judgeWrites()
+}
+
+// judgeWrites checks that every client has completed a new write. It has half of the liveness phase for
+// that, from the end of the faults, or from the time at which a majority had caught up.
+func (w *Watcher) judgeWrites() {
+	since := w.run.Now().Add(-w.config.Liveness / 2)
 	for i, cl := range w.clients {
-		if !cl.Wrote() && !w.exempt(checker.ExemptMajorityLost, w.majorityLost()) && !w.excusesWait(cl) {
+		if !cl.Wrote() && !w.excusesWait(cl) && !w.excusesByCatchUp(since) {
 			w.addAgainst(pendingOf(cl),
 				checker.Liveness, "no-progress", 0,
-				fmt.Sprintf("c%d completed no new write within %v after all faults ended", i+1, w.config.Liveness/2)+w.formerVoterLeads())
+				fmt.Sprintf("c%d completed no new write within %v after all faults ended", i+1, w.run.Now().Sub(sim.Time(w.config.Window)))+w.formerVoterLeads())
 			return
 		}
 	}
@@ -66,8 +76,7 @@ func (w *Watcher) formerVotersDecide() bool {
 			continue
 		}
 		asked++
-		conf := n.host.Configuration()
-		if hasMajority(conf.Voters, voters) && hasMajority(conf.Outgoing, voters) {
+		if n.hasQuorum(voters) {
 			return false
 		}
 	}
@@ -100,7 +109,7 @@ func (w *Watcher) recordApplied() {
 // within one election timeout the server must have applied something.
 func (w *Watcher) judgeConvergence() {
 	last, slow := w.judges.LedgerEnd(), &w.config.Slowness
-	if wanted := w.run.PendingMembership(); wanted != "" &&
+	if wanted := w.run.PendingMembership(); wanted != "" && !w.excusesByLoss() &&
 		!w.exempt(checker.ExemptSlowLeader, slow.Leaders) && !w.excusesBySnapshot() {
 		w.addFinding(checker.Liveness, "membership-not-reached", 0, wanted+w.formerVoterLeads())
 	}
@@ -118,7 +127,8 @@ func (w *Watcher) judgeConvergence() {
 				checker.Liveness, "server-missing", n.id, fmt.Sprintf("n%d does not run at the end of the liveness phase", n.id))
 			return
 		}
-		if applied := n.appliedIndex(); applied < w.end.committed && applied <= w.end.applied[i] && !n.catchesUp(w.end.pieces[i]) {
+		if applied := n.appliedIndex(); applied < w.end.committed && applied <= w.end.applied[i] && !n.catchesUp(w.end.pieces[i]) &&
+			(w.run.Leader() != 0 || !w.excusesByLoss()) {
 			w.addAgainst(checker.Evidence{Kind: kind.Committed, Index: applied + 1},
 				checker.Liveness, "no-convergence", n.id, fmt.Sprintf(
 					"n%d has applied entries up to %d and no more in the last %v, but %d entries are committed", n.id, applied, w.config.Raft.ElectionTimeout, last))

@@ -239,6 +239,13 @@ func (n *Server) SyncArrived(done disk.Completion) {
 	}
 }
 
+// PacketArrived is called before MessageArrived, with the time at which the message was sent.
+func (n *Server) PacketArrived(sent sim.Time) {
+	if n != nil && sent < n.watcher.calm.since {
+		n.watcher.calm.earlier++
+	}
+}
+
 // MessageArrived is called before the server handles a message from another server.
 func (n *Server) MessageArrived(m *raft.Message) {
 	if n != nil {

@@ -44,12 +44,20 @@ func (w *Watcher) exemptByOptions(decodeDisks bool) {
 
 // excusesMissingLeader reports whether the cluster may lack a leader after the faults.
 func (w *Watcher) excusesMissingLeader() bool {
-	return w.exempt(checker.ExemptMajorityLost, w.majorityLost()) || w.exempt(checker.ExemptSlowLeader, w.config.Slowness.Leaders)
+	return w.excusesByLoss() || w.exempt(checker.ExemptSlowLeader, w.config.Slowness.Leaders)
+}
+
+// excusesByLoss reports whether the cluster has lost its majority for good.
+func (w *Watcher) excusesByLoss() bool { return w.exempt(checker.ExemptMajorityLost, w.majorityLost()) }
+
+// excusesByCatchUp reports whether commits have waited for a voter that catches up, after a time.
+func (w *Watcher) excusesByCatchUp(since sim.Time) bool {
+	return w.exempt(checker.ExemptSlowCatchUp, w.catchUpAt > max(since, 0))
 }
 
 // excusesWait reports whether a client may still wait for an answer after the faults.
 func (w *Watcher) excusesWait(cl Client) bool {
-	return w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers) || w.excusesBySnapshot() ||
+	return w.excusesByLoss() || w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Answers) || w.excusesBySnapshot() ||
 		w.exempt(checker.ExemptFewPlaces, w.outOfLuck(cl)) || w.excusesByOverload()
 }
 
@@ -71,19 +79,20 @@ func (w *Watcher) shedWithin(d time.Duration) bool {
 
 // excusesSilentServer reports whether a server may have answered no read after the faults.
 func (w *Watcher) excusesSilentServer() bool {
-	return w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Leaders) || w.excusesBySnapshot() || w.excusesByOverload()
+	return w.excusesByLoss() || w.exempt(checker.ExemptSlowAnswers, w.config.Slowness.Leaders) || w.excusesBySnapshot() || w.excusesByOverload()
 }
 
 // lackedPlaces reports whether a server has refused a request as busy since the faults ended.
 func (n *Server) lackedPlaces() bool { return n.fullAt > sim.Time(n.watcher.config.Window) }
 
 // excusesLongWait reports whether a client that has reached a working quorum since a time may be without
-// an answer during the faults. In both cases, commands of other clients take effect.
+// an answer during the faults. In the first two cases, commands of other clients take effect.
 func (w *Watcher) excusesLongWait(quorum faults.Side, since sim.Time) bool {
 	now, served := w.run.Now(), w.progress.served
 	half := now.Sub(since) / 2 // of the wait
 	return w.exempt(checker.ExemptOverload, now.Sub(served) <= half && w.shedWithin(half)) ||
-		w.exempt(checker.ExemptLossyForwarding, now.Sub(served) <= raft.StalledTimeouts*w.config.Raft.ElectionTimeout && w.forwardsAreLost(quorum, since))
+		w.exempt(checker.ExemptLossyForwarding, now.Sub(served) <= raft.StalledTimeouts*w.config.Raft.ElectionTimeout && w.forwardsAreLost(quorum, since)) ||
+		w.excusesByCatchUp(since) || w.excusesByLoss()
 }
 
 // forwardsAreLost reports whether the leader is outside of the quorum, and no server of the quorum has

@@ -48,6 +48,7 @@ func (w *Watcher) judgePeriodically() {
 		members = voters | learners
 	}
 	w.judgeTraffic(leader, members)
+	w.noteCatchUp(leader)
 	for _, n := range w.servers {
 		if !n.host.Running() {
 			n.lag, n.jointSince = lag{}, 0

@@ -1,6 +1,13 @@
 package watch
 
-import "raftsim/checker"
+import (
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/faults"
+	"raftsim/raft"
+)
 
 // Slowness says which progress a cluster need not make, because the options of the run make it too
 // slow. The zero value belongs to a cluster that must make all of it.
@@ -46,16 +53,59 @@ func (n *Server) applies() bool {
 	return works && n.reported.commit > n.appliedIndex()
 }
 
-// majorityLost reports whether servers that do not run, because a fault has damaged their disks,
-// are half of the voters or more. Faults damage a minority, but the membership may shrink to it
-// later.
-func (w *Watcher) majorityLost() bool {
-	voters, _ := w.run.Members()
-	lost := 0
+// A server catches up at full speed if it needs at most catchUpSlack times Config.EntryTime for an entry.
+// That estimate is for a mean link and a mean entry.
+const catchUpSlack = 3
+
+// noteCatchUp is called once per election timeout. It notes whether the leader can commit only with voters
+// that lack committed entries, and get them at full speed. No leader can end that wait sooner (thesis §4.2.1).
+// Other entries do not count, because a leader may have accepted too many.
+func (w *Watcher) noteCatchUp(leader *Server) {
+	var behind, ready faults.Side
 	for _, n := range w.servers {
-		if voters.Has(n.proc) && n.health.damaged && !n.host.Running() {
-			lost++
+		got := n.reported.last - min(n.lastAtLook, n.reported.last)
+		n.lastAtLook = n.reported.last
+		fullSpeed := catchUpSlack*time.Duration(got)*w.config.EntryTime >= w.config.Raft.ElectionTimeout
+		if leader != nil && n.reported.last < leader.reported.commit && fullSpeed {
+			behind |= faults.SideOf(n.proc)
+		} else if n.host.Running() {
+			ready |= faults.SideOf(n.proc)
 		}
 	}
-	return lost > 0 && 2*lost >= voters.Len()
+	if behind != 0 && !leader.hasQuorum(ready) {
+		w.catchUpAt = w.run.Now()
+	}
+}
+
+// hasQuorum reports whether a set of servers is a quorum of the configuration that n has.
+func (n *Server) hasQuorum(among faults.Side) bool {
+	conf := n.host.Configuration()
+	return hasMajority(conf.Voters, among) && hasMajority(conf.Outgoing, among)
+}
+
+// majorityLost reports whether each possible leader needs a server whose disk a fault has damaged. Such a
+// server does not start, or it abstains until a leader gives it the lost entries. Faults damage a minority,
+// but a case may shrink the membership to it. A candidate needs all committed entries, and counts votes by
+// its newest configuration, also before that is committed. Servers with newer logs refuse it.
+func (w *Watcher) majorityLost() bool {
+	leader := w.server(w.run.Leader())
+	isLost := func(n *Server) bool {
+		return n.health.damaged && (!n.host.Running() || leader == nil && n.beliefs.lost.NewerThan(n.lastEntry()))
+	}
+	canLead := func(c *Server) bool {
+		var helpers faults.Side
+		for _, n := range w.servers {
+			if !isLost(n) && (c == leader || !n.lastEntry().NewerThan(c.lastEntry())) {
+				helpers |= faults.SideOf(n.proc)
+			}
+		}
+		canStand := leader == nil && c.host.Running() && !isLost(c) && c.lastEntry().Index >= w.judges.LedgerEnd()
+		return (c == leader || canStand) && c.hasQuorum(helpers)
+	}
+	return slices.ContainsFunc(w.servers, isLost) && !slices.ContainsFunc(w.servers, canLead)
+}
+
+// lastEntry returns the last entry of the log of a server, or zero if it is down.
+func (n *Server) lastEntry() raft.EntryID {
+	return raft.EntryID{Index: n.status.LastIndex, Term: n.status.LastTerm}
 }

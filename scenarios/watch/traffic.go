@@ -15,6 +15,7 @@ import (
 //
 //   - Each follower needs messages for each heartbeat interval, each entry and each read.
 //   - Each follower needs the data of each entry once.
+//   - A message that was sent before that time, or a copy of it, needs one answer when it arrives.
 //
 // Parts of snapshots do not count. The two rules do not apply while the membership changes, after a
 // clock has exceeded its bound, or if applying entries takes time.
@@ -42,9 +43,10 @@ type traffic struct {
 
 // calm is a time in which a leader leads and nothing disturbs its members.
 type calm struct {
-	leader *Server
-	term   uint64
-	since  sim.Time
+	leader  *Server
+	term    uint64
+	since   sim.Time
+	earlier uint64 // messages that have arrived since then, and were sent before
 }
 
 // judgeTraffic is called once per election timeout. leader is nil if there is none.
@@ -111,7 +113,7 @@ func (w *Watcher) countMessages(leader *Server, members faults.Side) (sent, allo
 			needs += beats + reads + leader.status.LastIndex - min(n.lastBefore, leader.status.LastIndex)
 		}
 	}
-	return sent, needMessages * needs, most, by
+	return sent, needMessages*needs + w.calm.earlier, most, by
 }
 
 // judgeBytes compares the data that a leader has sent with the data that its followers lacked. A core

@@ -37,6 +37,8 @@ type Config struct {
 	Server   server.Config
 	Costs    bool // applying entries takes time, so that servers may miss their deadlines
 	Slowness Slowness
+	// EntryTime is how long a follower needs for an entry while it catches up as fast as flow control allows.
+	EntryTime time.Duration
 	// Random faults lose or delay most messages of a kind, so Run has no reliable link before they end.
 	LossyLinks bool
 	// A server may restart with other options than Raft and Server.
@@ -101,6 +103,7 @@ type Watcher struct {
 	// leasesVoid says that this has happened, or that a leader stood still together with its clock.
 	leasesVoid bool
 	shedAt     sim.Time // when a server that no fault slows down last dropped a request
+	catchUpAt  sim.Time // when noteCatchUp last saw that commits wait for a voter that catches up
 	nextLook   sim.Time // when judgePeriodically is due
 }
 
@@ -170,6 +173,7 @@ type Server struct {
 	handedOver    uint64 // the last term in which it asked another server to stand for election
 	leaseless     int    // election timeouts without a lease that it should have
 	lag           lag
+	lastAtLook    uint64 // the last entry of its log when judgePeriodically last ran
 	pieces        uint64 // parts of snapshots that it has got
 	sent          traffic
 	sentBefore    traffic  // when the calm began
@@ -212,7 +216,7 @@ func (w *Watcher) Reset(run Run, c Config) {
 	w.routes.Reset()
 	w.truths.reset(&w.config.Selection)
 	w.disks.reset(w)
-	w.clocksBroken, w.leasesVoid, w.lastStamped, w.nextLook, w.shedAt = false, false, 0, 0, 0
+	w.clocksBroken, w.leasesVoid, w.lastStamped, w.nextLook, w.shedAt, w.catchUpAt = false, false, 0, 0, 0, 0
 	w.commitTimes = w.commitTimes[:0]
 	for i := range w.firstReads {
 		w.firstReads[i] = w.firstReads[i][:0]

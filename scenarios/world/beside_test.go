@@ -124,7 +124,7 @@ func exemptionsAfterFaults() []besideRow {
 	return []besideRow{
 		{
 			exemption: checker.ExemptSlowLeader, name: "no server stands for election after the faults", wholeRule: "a missing leader",
-			scenario: "calm", seed: 4, set: "disk.sync_per_byte=2500us",
+			scenario: "calm", seed: 4, set: "disk.sync_per_byte=2500us workload.clients=20",
 			bug: planted{bug: sleeping, from: 30 * second}, want: "LIVE/election-missing",
 		},
 		{
@@ -212,7 +212,7 @@ func exemptionsOfRules() []besideRow {
 		},
 		{
 			exemption: checker.ExemptDoubledMessages, name: "the leader sends more than twice the bound",
-			scenario: "calm", seed: 5, set: "run.window=10s network.doubled=1 network.doubled_delay=1h",
+			scenario: "calm", seed: 2, set: "run.window=10s network.doubled=1 network.doubled_delay=1ms",
 			bug: planted{bug: bug{ready: repeating(raft.MsgHeartbeat, 12)}}, want: "BOUND/messages-without-need",
 		},
 		{

@@ -36,6 +36,7 @@ type Config struct {
 	ChangeOptions sim.Ratio
 	ApplyCost     time.Duration  // time that a server needs to apply an entry
 	Slowness      watch.Slowness // progress that judges do not demand
+	EntryTime     time.Duration  // see watch.Config
 	// Judges decode the bytes on disks; otherwise they use the tickets of the servers.
 	DecodeDisks bool
 	Memberships []Membership // memberships that the operator brings about one after the other

@@ -156,6 +156,7 @@ func (n *node) call(kind callKind, handle uint32, done disk.Completion) (err err
 		if p.Changed() && (n.message.From != uint64(p.From) || n.message.To != n.id) {
 			return nil // it names another sender or receiver than its connection
 		}
+		n.watch.PacketArrived(p.Sent)
 		n.watch.MessageArrived(&n.message)
 	case callRequest:
 		p := n.world.stage.Network.Packet(handle)

@@ -215,7 +215,7 @@ func (o *operator) requestNextChange(leader *node) bool {
 	case transition == TransitionSteps:
 		// One change at a time, additions first, so that the cluster never gets smaller than
 		// necessary.
-		o.change.Changes = o.change.Changes[:firstAddition(o.change.Changes)+1]
+		o.change.Changes = o.change.Changes[:o.firstStep(voters)+1]
 		o.change.Changes = o.change.Changes[len(o.change.Changes)-1:]
 	}
 	return o.requestChange(leader)
@@ -270,9 +270,13 @@ func (o *operator) requestChange(leader *node) bool {
 	return leader.requestChange() == nil
 }
 
-func firstAddition(changes []raft.ConfChangeSingle) int {
-	for i := range changes {
-		if changes[i].Type != raft.ConfChangeRemove {
+// firstStep returns the position of the first change that adds a voter or a learner, or 0. A voter that is
+// to become a learner must wait, if the disks that faults may damage would be half of the other voters.
+func (o *operator) firstStep(voters faults.Side) int {
+	damageable := o.world.config.Faults.Damageable
+	needsAll := damageable != 0 && voters.Len()-1 <= 2*damageable.Len()
+	for i, c := range o.change.Changes {
+		if c.Type != raft.ConfChangeRemove && (!needsAll || !voters.Has(sim.ProcID(c.ID))) {
 			return i
 		}
 	}
