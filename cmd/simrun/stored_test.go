@@ -213,7 +213,7 @@ func TestShardsInOneStoreEqualTheWholeCampaign(t *testing.T) {
 	}
 	shards.Wait()
 	got, want := shared.history(), whole.history()
-	equal(t, "runs", want.Last().Tally.Total(), store.Runs{Passed: 49, Violated: 7, Inconclusive: 4, Whole: 49})
+	equal(t, "runs", want.Last().Tally.Total(), store.Runs{Passed: 49, Violated: 7, Inconclusive: 4})
 	equal(t, "tally", got.Last().Tally, want.Last().Tally)
 	equal(t, "verdict", got.Verdict(), want.Verdict())
 	equal(t, "skipped", len(got.Skipped), 0)
