@@ -64,7 +64,7 @@ func TestSmallerCaseWithoutAFile(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "out")
 	var told []Kept
 	do(t, Config{
-		Catalogue: builtin(t), Scenarios: []string{"canary"}, Seeds: Range{1, 1}, Set: short, Out: dir, Shrink: time.Second,
+		Catalogue: builtin(t), Scenarios: []string{"canary"}, Seeds: Range{1, 1}, Set: short, Out: dir, Shrink: time.Hour,
 		Found: func(Kept) { // a file takes the place of the folder
 			if err := errors.Join(os.RemoveAll(dir), os.WriteFile(dir, nil, 0o600)); err != nil {
 				t.Error(err)

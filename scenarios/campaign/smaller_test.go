@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/sweep"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -47,10 +48,11 @@ func TestSearchThatHangs(t *testing.T) {
 			return halting{core, c.ElectionTimeout}, err
 		},
 	})
+	shrinking := time.Duration(sweep.Size(5, 30)) * time.Second // only this time ends the search, and the race detector is slow
 	done := make(chan *Summary, 1)
 	go func() {
 		s, _ := Do(t.Context(), Config{
-			Catalogue: cat, Scenarios: []string{"halting"}, Seeds: Range{1, 1}, Workers: 1, Out: t.TempDir(), Hang: 2 * time.Second, Shrink: time.Second,
+			Catalogue: cat, Scenarios: []string{"halting"}, Seeds: Range{1, 1}, Workers: 1, Out: t.TempDir(), Hang: 2 * shrinking, Shrink: shrinking,
 		})
 		done <- s
 	}()
