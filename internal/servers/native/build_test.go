@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"syscall"
 	"testing"
@@ -58,7 +59,7 @@ func TestBinaryDependsOnNoFolder(t *testing.T) {
 	ownCache(t)
 	dir := folderWith(t, hello)
 	first := build(t, Source{Dir: dir})
-	if again := build(t, Source{Dir: dir}); *again != *first {
+	if again := build(t, Source{Dir: dir}); !reflect.DeepEqual(again, first) {
 		t.Errorf("got %v and then %v", first, again)
 	}
 
