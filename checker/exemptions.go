@@ -50,7 +50,6 @@ const (
 	ExemptOnlyErrors
 	ExemptLeftOutByJudge
 	ExemptRetiredServer
-	ExemptRecoveredPanic
 	exemptionEnd
 )
 
@@ -88,12 +87,11 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptNoAnswerInFaults: {"no-answer-in-faults", "answers during the faults", "the first answer came after they had ended"},
 	ExemptExitOnDiskError:  {"exit-on-disk-error", "an exit of the program", "its disk had just failed a sync or a read"},
 	ExemptDamagedServer:    {"damaged-server", "the exits and the progress of one server", "it has read damaged data from its disk"},
-	ExemptExitAllowed:      {"exit-allowed", "an exit of the program", "cluster.toml has may_exit, and the program did not panic"},
+	ExemptExitAllowed:      {"exit-allowed", "an exit of the program, or a panic that it has recovered", "may_exit or may_recover of cluster.toml permits it"},
 	ExemptIgnoredAssertion: {"ignored-assertion", "a failed assertion", "cluster.toml has it in ignored_assertions"},
 	ExemptOnlyErrors:       {"only-errors", "one kind of operation", "it got only errors, and cluster.toml demands no answer to it"},
 	ExemptLeftOutByJudge:   {"left-out-by-judge", "a promise", "the judge of the client program called simclient.Exempt; the record of the run has its reason"},
 	ExemptRetiredServer:    {"retired-server", "the exits and the progress of one server", "a client has retired it, to remove it from the cluster"},
-	ExemptRecoveredPanic:   {"recovered-panic", "a panic that the program has recovered", "cluster.toml has may_recover, and it was not a runtime error"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -63,7 +63,7 @@ var besides = []struct {
 		},
 	},
 	{
-		exemption: "recovered-panic", excused: "later:recover-panic=bad_request", replace: []string{"#server", "may_recover = ['bad request']"},
+		exemption: "exit-allowed", excused: "later:recover-panic=bad_request", replace: []string{"#server", "may_recover = ['bad request']"},
 		bugs: map[string]string{
 			"later:recover-panic=bad_request later:recover-panic=a_gap":             "CRASH/program-panicked: a handler has crashed a gap, in main.commit",
 			"later:log=caught_a_panic:_bad_request later:log=caught_a_panic:_a_gap": "CRASH/program-panicked: caught a panic a gap",
@@ -71,7 +71,7 @@ var besides = []struct {
 		},
 	},
 	{
-		exemption: "recovered-panic", excused: "later:recover-panic=a_gap", replace: []string{"#server", "may_recover = true"},
+		exemption: "exit-allowed", excused: "later:recover-panic=a_gap", replace: []string{"#server", "may_recover = true"},
 		bugs: map[string]string{"later:recover-nil-map": "CRASH/program-panicked: a handler has crashed assignment to entry in nil map"},
 	},
 	{

@@ -30,7 +30,7 @@ func (n *node) judgeRecovered(end *ending) {
 		switch {
 		case crashed && strings.Contains(end.panic.Text, p.Text): // the program has logged it, and has panicked again
 		case !p.OfRuntime() && n.role.mayRecover.covers(p.Text):
-			w.stage.Exempt(checker.ExemptRecoveredPanic)
+			w.stage.Exempt(checker.ExemptExitAllowed)
 			w.note(n.Proc, kind.Told, "recovers a panic, which may_recover permits: "+first)
 		case end != nil && !crashed && i == len(panics)-1:
 			end.panic, end.mark, end.stack = &p, "exit after a panic: "+p.Mark, p.Stack
