@@ -239,12 +239,16 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	wrap(w, "  ", "  ", campaign.ViolationLine(primary))
 	var others []string
 	for _, v := range campaign.Others(res.Violations, primary.Identity()) {
-		if others = append(others, sim.Printable(v.Identity())); a.verbose {
+		name := v.Signature()
+		if name == primary.Signature() || slices.Contains(others, name) { // a further finding of that rule
+			name = sim.Printable(v.Identity())
+		}
+		if others = append(others, name); a.verbose {
 			wrap(w, "  also: ", "    ", campaign.ViolationLine(v))
 		}
 	}
 	if len(others) > 0 && !a.verbose {
-		wrap(w, "  also broken: ", "    ", strings.Join(others, "; "))
+		wrap(w, "  also broken: ", "    ", list(others))
 	}
 	if primary.Mark != "" {
 		wrap(w, "  finding: ", "    ", sim.Printable(primary.Identity()))
