@@ -15,7 +15,7 @@ func IgnoredFlags(ctx context.Context) string {
 	out, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output() // Build reports a go command that fails
 	ignored := slices.DeleteFunc(strings.Fields(string(out)), func(flag string) bool {
 		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
-		return slices.Contains(harmlessFlags, name)
+		return !strings.HasPrefix(flag, "-") || slices.Contains(harmlessFlags, name)
 	})
 	if len(ignored) == 0 {
 		return ""
