@@ -16,7 +16,7 @@ type syncing struct {
 	upTo  uint64
 	dir   *inode
 	flush bool              // it only starts to write the file, and makes nothing durable
-	done  func(linux.Errno) // nil if nobody waits
+	done  func(linux.Errno) // nil if no call waits
 }
 
 // Sync is fsync(2), or fdatasync(2). It returns Later, and calls done when the sync has ended.
