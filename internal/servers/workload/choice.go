@@ -72,12 +72,13 @@ func hostNames(servers []sim.ProcID) []string {
 }
 
 // choiceFormat is the text of a choice with the pause before it: "put k1 at n2 after 12ms". A draw other than 0
-// follows: "put k1 at n2 after 12ms with 4711".
+// follows: "put k1 at n2 after 12ms with 4711". In place of the pause it may have the earliest time at which the
+// operation begins: "put k1 at n2 from 1.5s".
 type choiceFormat struct{ plan *Plan }
 
 // Form implements sim.ValueFormat.
 func (f choiceFormat) Form() string {
-	return fmt.Sprintf("an operation (%s), a key, a server, a pause and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
+	return fmt.Sprintf("an operation (%s), a key, a server, a pause (or a time, as in \"from 1.5s\") and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
 }
 
 // Append implements sim.ValueFormat.
@@ -86,7 +87,12 @@ func (f choiceFormat) Append(dst []byte, v sim.Value) []byte {
 	if v.Calm() || c.verb < 0 || c.verb >= len(f.plan.verbs) {
 		return append(dst, "calm"...)
 	}
-	dst = fmt.Appendf(dst, "%s k%d at n%d after %v", f.plan.verbs[c.verb].name, c.key, c.server, time.Duration(v.For))
+	dst = fmt.Appendf(dst, "%s k%d at n%d", f.plan.verbs[c.verb].name, c.key, c.server)
+	if v.At > 0 {
+		dst = fmt.Appendf(dst, " from %v", time.Duration(v.At))
+	} else {
+		dst = fmt.Appendf(dst, " after %v", time.Duration(v.For))
+	}
 	if c.draw != 0 {
 		dst = fmt.Appendf(dst, " with %d", c.draw)
 	}
@@ -106,11 +112,14 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 			w = w[:6]
 		}
 	}
-	if len(w) == 6 && w[2] == "at" && w[4] == "after" {
+	if len(w) == 6 && w[2] == "at" && (w[4] == "after" || w[4] == "from") {
 		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1]), draw: uint32(draw)}
 		server := numberAfter("n", w[3])
 		pause, err := time.ParseDuration(w[5])
 		if c.server = sim.ProcID(server); err == nil && pause >= 0 && c.verb >= 0 && c.key >= 0 && server >= 1 && server < int(stage.ClientBase) {
+			if w[4] == "from" {
+				return sim.Value{N: c.number(), At: int64(pause)}, nil
+			}
 			return sim.Value{N: c.number(), For: int64(pause)}, nil
 		}
 	}

@@ -127,7 +127,7 @@ func (c *client) askFates() {
 		}
 	}
 	c.asked++
-	c.next, c.beginAt = choiceOf(v.N), w.now().Add(time.Duration(v.For))
+	c.next, c.beginAt = choiceOf(v.N), max(w.now().Add(time.Duration(v.For)), sim.Time(v.At))
 }
 
 // calmChoice lets a write and a read of each key take turns, or the operations of the client's own table.
