@@ -24,6 +24,9 @@ type Description struct {
 	// Chaotic says that a small change of a case changes all the rest of its run, and that runs are costly. A search
 	// for a smaller case then tries deletions at random, and looks at no other seeds.
 	Chaotic bool
+	// EndsEarly says that the option run.early_end ends a run soon after its first violation. Campaigns then set it.
+	// Its world must set Outcome.InOrder and EndedEarly.
+	EndsEarly bool
 	// ListsOperations is true if its clients support workload.Pace.Listed and RecordCalm.
 	ListsOperations bool
 	// Meters is true if its world calls world.Config.Meter. If not, a meter gets nothing.

@@ -96,7 +96,7 @@ func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) 
 	if live != nil && live.ID != "" && !always {
 		return nil
 	}
-	made, err := campaign.Case(s.config.Catalogue, f.Scenario, f.Seed, s.config.Set)
+	made, err := campaign.CaseOfRun(s.config.Catalogue, campaign.Run{Scenario: f.Scenario, Seed: f.Seed}, s.config.Set, res)
 	if err != nil {
 		return nil // the checkpoint has the seed
 	}

@@ -250,7 +250,11 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 		}
 	}
 	if len(others) > 0 && !a.verbose {
-		wrap(w, "  also broken: ", "    ", list(others))
+		label := "  also broken: "
+		if res.InOrder && primary.Identity() == res.Identity() {
+			label = "  likely consequences: "
+		}
+		wrap(w, label, "    ", list(others))
 	}
 	if primary.Mark != "" {
 		wrap(w, "  finding: ", "    ", sim.Printable(primary.Identity()))

@@ -28,6 +28,7 @@ func (w *world) judgeModel(v *sim.Vocabulary, o *runs.Outcome) error {
 		w.onExt4 = &world{system: w.system, file: w.file, model: files.Ext4, worker: w.worker}
 	}
 	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Record = nil, nil, nil, nil, false
+	c.EarlyEnd = false // another violation could end that run
 	other, err := w.onExt4.Run(v, c)
 	if err != nil {
 		return err

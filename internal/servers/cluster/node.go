@@ -231,6 +231,7 @@ func (n *node) run() {
 			n.checkReady()
 		}
 		w.obey()
+		w.endEarly()
 		if w.limitWork(); w.closing {
 			w.finish()
 		}

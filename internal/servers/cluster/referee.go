@@ -98,6 +98,15 @@ func (w *world) finish() {
 	}
 }
 
+// endEarly ends a run one timeout after its first violation. That time shows what the violation leads to.
+func (w *world) endEarly() {
+	found := w.stage.Findings.All()
+	if w.config.EarlyEnd && !w.closing && len(found) > 0 && w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.timeout) {
+		w.endedEarly = true
+		w.finish()
+	}
+}
+
 // limitWork ends a run whose programs keep each other busy, and answer no client. Work is virtual time, so
 // the verdict does not depend on the speed of the real machine.
 func (w *world) limitWork() {

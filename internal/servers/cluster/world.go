@@ -61,6 +61,7 @@ type run struct {
 	overLimit                bool            // a program has used too much real time or memory
 	answers                  uint64          // to clients, when limitWork looked last
 	closing                  bool            // see finish
+	endedEarly               bool            // see endEarly
 	stopped                  bool            // the run is over
 }
 
@@ -199,7 +200,7 @@ func (w *world) stop() {
 // conclude judges the answers.
 func (w *world) conclude() *runs.Outcome {
 	s := &w.stage
-	o := &runs.Outcome{Steps: s.Kernel.Steps(), End: s.Kernel.Now(), Unfinished: s.Unfinished, Violations: s.Findings.All()}
+	o := &runs.Outcome{Steps: s.Kernel.Steps(), End: s.Kernel.Now(), Unfinished: s.Unfinished, Violations: s.Findings.All(), EndedEarly: w.endedEarly}
 	o.Counts, o.Own = w.counts.Counts, w.counts.own()
 	for _, n := range w.servers() {
 		n.Disk.Fold(s.Kernel.Digest())

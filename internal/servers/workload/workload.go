@@ -216,9 +216,9 @@ func (w *Workload) misuse(who sim.ProcID, format string, args ...any) {
 	}
 }
 
-// Conclude judges the history. It sets Judgement, Broken, Unanswered, CutOff and Counts.Operations, and appends
-// to Violations and Own. It may add an exemption to the run. So call it after the world has set Violations, Counts
-// and Own, and before it reads the exemptions.
+// Conclude judges the history. It sets Judgement, Broken, Unanswered, CutOff and Counts.Operations, and adds
+// to Violations and Own. It puts the violations in the order in which they happened, and may add an exemption to the run.
+// So call it after the world has set Violations, Counts and Own, and before it reads the exemptions.
 func (w *Workload) Conclude(o *world.Outcome) {
 	for at, v := range w.plan.verbs {
 		if v.does == unjudged && !slices.Contains(w.plan.final, at) && w.neverAnswered(at) != nil {
@@ -227,7 +227,8 @@ func (w *Workload) Conclude(o *world.Outcome) {
 	}
 	o.Judgement = w.judge()
 	o.Broken = o.Judgement.Contradiction
-	o.Violations = slices.Concat(o.Violations, o.Judgement.Violations)
+	o.Violations = w.inOrder(o.Violations, o.Judgement.Violations)
+	o.InOrder = true
 	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), w.cutOff
 	o.Own = slices.Concat(o.Own, w.plan.counters(&w.counts), w.assertionCounters())
 }
