@@ -27,7 +27,7 @@ func enterReleased(t *testing.T) {
 func TestReleasedFilesOpen(t *testing.T) {
 	enterReleased(t)
 	t.Setenv("PATH", "") // so a build would fail
-	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-27", "8 runs", storedFinding, "What broke")
+	simrun(t, cli.ExitViolation, "report store -v", "Night 2026-12-27", "8 runs", storedFinding, "What broke")
 	simrun(t, cli.ExitUsage, "campaign mixed --seeds 1 --store store --night 2026-12-28", "has cases of real servers", "--cluster")
 	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-27")
 	simrun(t, cli.ExitPass, "explain lost.record", "LIN/not-linearizable", "n1 loses power", "a recorded run of simrun-hosted --faults power")
