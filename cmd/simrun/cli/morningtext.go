@@ -28,6 +28,7 @@ func (a *app) writeMorningText(o *morning.Outline) error {
 		a.writeGroups(w, o.Groups)
 		a.writeLists(w, o.Lists)
 	} else {
+		a.writeOnlyFinding(w, o.Groups)
 		a.writeWarnings(w, o.Lists)
 	}
 	if strings.Count(w.String(), "\n") > screenLines {
@@ -50,6 +51,18 @@ func (a *app) writeLists(w io.Writer, lists []morning.List) {
 				wrap(w, "  - ", "    ", part)
 			}
 		}
+	}
+}
+
+// writeOnlyFinding writes the card of a finding if no other counts, because the report then has room for it.
+func (a *app) writeOnlyFinding(w io.Writer, groups []morning.Group) {
+	var cards []morning.Card
+	for _, g := range groups {
+		cards = append(cards, g.Cards...)
+	}
+	if cards = slices.DeleteFunc(cards, func(c morning.Card) bool { return !c.Counts }); len(cards) == 1 {
+		fmt.Fprintln(w)
+		a.writeCard(w, &cards[0])
 	}
 }
 
