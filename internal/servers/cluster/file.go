@@ -54,6 +54,7 @@ type role struct {
 	afterLeader bool
 	ask         *role          // of a client; nil: it asks all servers
 	requests    *requestClient // nil: it has a package
+	inspection  *inspection    // of a client; may be nil
 	readyPort   uint16
 	readyLog    string
 	leadsLog    string
@@ -134,7 +135,7 @@ func parse(name string, data []byte) (*File, error) {
 
 func (f *File) readRole(file, t table, word string) *role {
 	programKeys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
-	clientKeys := []string{"ask", "operations", "final", "pause"}
+	clientKeys := []string{"ask", "operations", "final", "pause", keyInspect}
 	var client *requestClient
 	switch {
 	case word == "server":
@@ -148,6 +149,7 @@ func (f *File) readRole(file, t table, word string) *role {
 	}
 	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true), requests: client}
 	r.mayExit, r.mayRecover = readPermission(t, "may_exit"), readPermission(t, "may_recover")
+	r.inspection = f.readInspection(file, t, client)
 	if f.role(r.name) != nil {
 		t.fail("name", "%q is the name of an earlier table: give each kind its own name", r.name)
 	}

@@ -61,6 +61,8 @@ type life struct {
 	gaveUp   string        // its line with a part from role.givesUp
 	trouble  diskTrouble
 	stalled  []stalled // only in a run that is recorded or told
+
+	kindsOfLines map[uint64]bool // see inspectIfRare
 }
 
 const (
@@ -152,6 +154,7 @@ func (n *node) start() {
 	n.renewFiles()
 	n.sockets.PowerOn()
 	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.leadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
+	l.kindsOfLines = map[uint64]bool{}
 	process, err := n.startProcess(l)
 	if err != nil {
 		w.fail(n.Proc, err)

@@ -63,10 +63,13 @@ func (r rules) Deadline(number int) {
 		return n.begun && !(n.up() && n.life.ready) && !n.excused() && !(lineIsOptional && n.lacksOnlyLine())
 	})
 	if late < 0 && r.workload.Done() {
+		if number < looks && r.workload.InspectsLast() {
+			return
+		}
 		r.stage.End()
 		return
 	}
-	begun := r.nodes[len(r.nodes)-1].begun
+	begun := r.node(stage.ClientBase + sim.ProcID(r.config.Plan.Clients)).begun
 	if late < 0 && !begun { // a server that the supervisor has given up holds up the clients
 		late = slices.IndexFunc(r.servers(), func(n *node) bool { return n.begun && !n.wasReady && !n.hasReadDamage() })
 	}

@@ -162,6 +162,8 @@ func (d *device) handle(m *message) reply {
 		return reply{}
 	case m.Is == "mistake":
 		w.misuse(d.proc, "%.300s", sim.Printable(m.Text))
+	case d.proc == Inspector:
+		return w.inspect(m)
 	case m.Is == "run":
 		d.run(m)
 	case m.Is == "ok" && busy:

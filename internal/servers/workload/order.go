@@ -18,8 +18,13 @@ type dated struct {
 // judged those of the history.
 func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.Violation) {
 	var all []dated
+	var before sim.Time
 	for _, v := range seen {
-		all = append(all, dated{Violation: v, at: sim.Time(v.At)})
+		at := sim.Time(v.At)
+		if v.Rule == replicasDiffer { // the wrong answers since the server last agreed are likely to come from its state
+			at = max(before, w.inspector.states.since)
+		}
+		all, before = append(all, dated{Violation: v, at: at}), at
 	}
 	for _, v := range judged {
 		all = append(all, dated{Violation: v, at: w.happened(v)})

@@ -47,6 +47,8 @@ type Config struct {
 	Thinning int64
 	// Assertions has names that get a counter, also if no program reports them.
 	Assertions []string
+	// Inspection is nil if the run has no inspector.
+	Inspection *Inspection
 
 	// The functions may be nil. They are called within a system call of a guest.
 	Asked    func(client sim.ProcID) []sim.ProcID             // returns the servers that a client asks; the default is all
@@ -90,6 +92,7 @@ type Workload struct {
 	mistake   error
 
 	agreements agreements
+	inspector  inspector
 }
 
 // New returns the workload of a run. Call it after the Reset of c.Run.
@@ -127,6 +130,7 @@ func (w *Workload) BeginFinal() {
 		return
 	}
 	w.final, w.finalAt = true, w.now()
+	w.InspectSoon()
 	for i := range w.clients {
 		w.clients[i].planned, w.clients[i].failures = false, 0
 	}
@@ -276,6 +280,7 @@ func (w *Workload) listens() bool { return w.config.Run.Events != nil || w.confi
 type counts struct {
 	operations                  workload.Operations
 	failed, milestones, ignored uint64
+	inspections                 uint64          // that were answered
 	named                       []uint64        // by position in Plan.milestones
 	met                         map[string]bool // by the name of an assertion: it was reached, and true if it is a Sometimes
 }
