@@ -22,7 +22,7 @@ type Writer struct {
 	// Words says what a disturbance does, for package stage. It may be nil.
 	Words func(sim.Disturbance) string
 	// Limit bounds the memory of the events, in bytes; 0 is 256 MiB. At the limit, the writer drops the
-	// oldest events. After KeepPast it drops new ones instead.
+	// oldest events. After KeepPast it drops new ones instead. Log lines get a sixteenth, and at least 16 MiB.
 	Limit int
 	// Stream is called with each new event, which is valid during the call. It may be nil.
 	Stream func(*Event)
@@ -36,6 +36,7 @@ type Writer struct {
 	step, cause uint64
 
 	size       int
+	logSize    int // the part of size that log lines have
 	keepsPast  bool
 	keepsAfter sim.Time
 }
