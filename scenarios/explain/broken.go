@@ -19,7 +19,7 @@ func (h *history) breaking() Event {
 		shows.Kind = kind.Violation // if a judge spoke late, any event of its step shows it
 	}
 	last := h.event(&shows)
-	last.Breaks, last.Contradicted = true, false
+	last.Breaks, last.Contradicted, last.tie = true, false, h.tie
 	if shows.Kind == kind.Violation {
 		detail, _ := sentences.CutCaseNote(h.finding.Detail) // "What broke" has the note
 		last.Text = strings.TrimRight(sim.Printable(detail), ".")
@@ -71,7 +71,7 @@ func (h *history) newest(fits func(*record.Event) bool) *record.Event {
 func (h *history) broken(last *Event) []string {
 	who, it := "The violation shows", "a process"
 	if len(last.Procs) > 0 {
-		if it = last.Procs[0]; last.server {
+		if it = last.Procs[0]; last.server && !h.tie {
 			who, it = it+" broke the rule", "it"
 		}
 	}

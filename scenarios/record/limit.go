@@ -3,7 +3,6 @@ package record
 import (
 	"cmp"
 	"slices"
-	"unicode"
 
 	"raftsim/internal/kind"
 	"raftsim/sim"
@@ -79,12 +78,12 @@ func (w *Writer) dropLines(room, spared int) {
 	})
 }
 
-// beginning has the first letters of a log line.
+// beginning has the start of a log line, without digits and blanks.
 type beginning [24]byte
 
 func beginningOf(line string) (b beginning) {
 	for i, n := 0, 0; i < len(line) && n < len(b); i++ {
-		if unicode.IsLetter(rune(line[i])) {
+		if line[i] >= 'A' {
 			b[n] = line[i]
 			n++
 		}

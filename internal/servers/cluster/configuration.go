@@ -41,8 +41,8 @@ func (s *System) Permits(p sim.Purpose) bool {
 }
 
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
-// have the effects of choices.
-var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds"}
+// have the effects of choices. No run depends on role.leadsUntil.
+var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds", "role.leadsUntil"}
 
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
 var laterFields = []string{"role.inspection"}

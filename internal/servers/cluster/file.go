@@ -58,6 +58,7 @@ type role struct {
 	readyPort   uint16
 	readyLog    string
 	leadsLog    string
+	leadsUntil  string   // only records use it
 	givesUp     []string // parts of lines that count as an exit
 	restart     bool
 	mayExit     permission
@@ -180,7 +181,7 @@ func (f *File) readRole(file, t table, word string) *role {
 	}
 	ready, leads := t.table("ready"), t.table("leads")
 	ready.allow("port", "log")
-	leads.allow("log")
+	leads.allow("log", "until")
 	r.readyPort, r.readyLog, r.leadsLog = uint16(ready.number("port", 0, 1, 65535)), ready.text("log", ""), leads.text("log", "")
 	if t.has("ready") && r.readyPort == 0 && r.readyLog == "" {
 		t.fail("ready", `must be like { port = 7000 } or { log = "part of a line" }`)
@@ -194,7 +195,9 @@ func (f *File) readRole(file, t table, word string) *role {
 		t.fail("gives_up", `must list parts of lines, like ["disk has failed"]`)
 	}
 	checkParts(ready, "log", r.readyLog)
+	r.leadsUntil = leads.text("until", "")
 	checkParts(leads, "log", r.leadsLog)
+	checkParts(leads, "until", r.leadsUntil)
 	checkParts(t, "gives_up", r.givesUp...)
 	f.checkTexts(t, "args", r.args...)
 	f.checkTexts(leads, "log", r.leadsLog)

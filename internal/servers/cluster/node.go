@@ -56,6 +56,7 @@ type life struct {
 	ready    bool
 	logReady bool          // it has written the line of role.readyLog
 	leadsLog string        // role.leadsLog without placeholders
+	leads    bool          // it has written that line, and not yet role.leadsUntil
 	stopping bool          // it has got SIGTERM
 	down     time.Duration // with stopping: from its exit to the next start
 	gaveUp   string        // its line with a part from role.givesUp
@@ -147,7 +148,7 @@ func (n *node) start() {
 		w.counts.Restarts++
 		text = "starts again"
 	}
-	if len(n.role.builds) > 1 {
+	if len(n.role.builds) > 1 && w.counts.upgrades > 0 {
 		text += ", with " + buildWords(n.build)
 	}
 	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
