@@ -96,7 +96,7 @@ func (h *history) broken(last *Event) []string {
 	}
 	all := []string{who + when + "."}
 	for _, number := range h.against {
-		if e := h.Event(number); e != nil && e.Text != "" && e.Kind != kind.Panicked && !slices.Contains(h.named, operationOf(e)) {
+		if e := h.Event(number); e != nil && e.Text != "" && e.Kind != kind.Panicked && e.Kind != kind.Differed && !slices.Contains(h.named, operationOf(e)) {
 			all = append(all, fmt.Sprintf("Compare that with %s: %s.", seconds(e.At), strings.TrimSpace(e.Proc+" "+sim.Printable(e.Text))))
 		}
 	}

@@ -75,7 +75,7 @@ func (h *history) needs(shrunk bool) []string {
 		servers += fmt.Sprintf(", up to %d that join later,", h.Spares)
 	}
 	all := []string{fmt.Sprintf("%s and %s.", servers, sentences.Counted(h.Clients, "client"))}
-	if shrunk && h.System == realServers {
+	if shrunk && h.System == realServers && h.ListedOperations {
 		return slices.Concat(all, h.realNeeds(), h.optionNeeds())
 	}
 	all = append(all, h.sentences(h.faults(), "disturbance")...)

@@ -13,7 +13,7 @@ import (
 // lostWrite plays real servers. West answers a write, loses it with its power, and gives its revision out again.
 func lostWrite() *play {
 	p := newPlay()
-	p.System = realServers
+	p.System, p.ListedOperations = realServers, true
 	starts := func(server string, revision int) {
 		for _, part := range []string{"wal", "peers", "auth", "metrics", "quota"} {
 			p.timer(server)
@@ -91,7 +91,10 @@ func TestInspectionNamesTheOddServer(t *testing.T) {
 		p := lostWrite()
 		p.send("west", "east", "data", 0)
 		differed := p.add("east", kind.Differed, "differs", "since", 500_000_000, "others", []string{"west"}, "odd", odd)
-		inOrder(t, written(t, explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed)), TextOptions{}), want...)
+		text := written(t, explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed)), TextOptions{})
+		if inOrder(t, text, want...); strings.Contains(text, "differs") {
+			t.Error("the violation has the words of that event already:\n", text)
+		}
 	}
 }
 
