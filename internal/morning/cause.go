@@ -2,6 +2,7 @@ package morning
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -29,23 +30,21 @@ func worseFirst(a, b cause) int {
 	return cmp.Or(slices.Index(harms, a.harm)-slices.Index(harms, b.harm), cmp.Compare(b.runs, a.runs))
 }
 
-// causes groups the findings that count in a night with this tally: those that occur together in runs, and those
-// whose small cases have the same needs. It takes O(n²) for n findings.
+// causes groups the findings that count in a night with this tally: those that occur together in runs, those that
+// lead to the same violation, and those whose small cases have the same needs. It takes O(n²) for n findings.
 func causes(findings []Finding, t *store.Tally) (all []cause) {
-	var counting []*Finding
 	for i := range findings {
 		if f := &findings[i]; f.Counts {
-			counting = append(counting, f)
 			all = append(all, cause{harm: harmOf(f), findings: []*Finding{f}, runs: f.Runs})
 		}
 	}
 	slices.SortStableFunc(all, worseFirst)
-	withNeeds := make(map[string]*Finding)
-	for _, f := range counting {
-		all = join(all, f, companion(f, counting, t))
-		for _, needs := range f.needs() {
-			all = join(all, f, withNeeds[needs])
-			withNeeds[needs] = f
+	sharing := make(map[string]*Finding) // by identity or needs
+	for _, alone := range slices.Clone(all) {
+		f := alone.findings[0]
+		for _, shared := range append(f.needs(), f.Identity, companion(f, t)) {
+			all = join(all, f, sharing[shared])
+			sharing[shared] = f
 		}
 	}
 	slices.SortStableFunc(all, worseFirst)
@@ -65,17 +64,21 @@ func join(all []cause, f, other *Finding) []cause {
 	return slices.Delete(all, from, from+1)
 }
 
-// companion returns the finding that the runs of f have most often, and not by chance, or nil. It names only
+// companion returns the violation that the runs of f have most often, and not by chance, or else f itself. It names only
 // one, so that a run with two bugs does not join their groups. A standstill is no companion: many bugs end in one.
-func companion(f *Finding, findings []*Finding, t *store.Tally) (best *Finding) {
-	var most uint64
-	for _, other := range findings {
-		if t.Also[other.Identity] == 0 || isStandstill(other.Identity) {
-			continue
+func companion(f *Finding, t *store.Tally) string {
+	best := f.Identity
+	var bestBoth, bestRuns uint64
+	for _, other := range slices.Sorted(maps.Keys(t.Also)) {
+		both, runs := t.Together[store.Pair(f.Identity, other)], t.Also[other]
+		for _, s := range t.Sightings {
+			if s.Identity == other {
+				runs += s.Runs
+			}
 		}
-		both := t.Together[store.Pair(f.Identity, other.Identity)]
-		if both > most && related(both, f.Runs, other.Runs+t.Also[other.Identity], t.Total().Judged()) {
-			best, most = other, both
+		better := both > bestBoth || both == bestBoth && runs > bestRuns
+		if both > 0 && better && !isStandstill(other) && related(both, f.Runs, runs, t.Total().Judged()) {
+			best, bestBoth, bestRuns = other, both, runs
 		}
 	}
 	return best

@@ -17,7 +17,7 @@ func manyNames(t *testing.T, dir string) *fixture {
 	const heals, stays = "CRASH/program-ended: panic: nil pointer dereference, in Tx.Bucket", "CRASH/program-ended: panic: failed to open database"
 	f := newFixture(t, dir)
 	c := &store.Checkpoint{Plan: store.Plan{Night: "1", Scenarios: []string{"stock"}, Seeds: "1-80", Shards: 1}, Shard: 1, Started: time.Unix(1, 0), Next: 80, Ended: true}
-	c.Tally.Scenarios = map[string]store.Runs{"stock": {Passed: 42, Violated: 38}}
+	c.Tally.Scenarios = map[string]store.Runs{"stock": {Passed: 41, Violated: 39}}
 	c.Tally.Setup = map[string]string{"LIVE/no-final-reads": "Give it more time."}
 	for _, found := range []struct {
 		identity string
@@ -32,8 +32,9 @@ func manyNames(t *testing.T, dir string) *fixture {
 		{judge + "watch-ordered", 2, nil, []string{"partition/put watch"}},
 		{judge + "compaction-keeps-its-revision", 8, []string{judge + "watch-bookmarkable"}, []string{"/compact delete watch"}},
 		{judge + "watch-bookmarkable", 6, []string{judge + "compaction-keeps-its-revision", judge + "watch-unique"}, []string{"/progress put watch"}},
-		{judge + "change-has-a-cause", 1, []string{judge + "watch-reliable"}, nil},
-		{judge + "same-hash", 1, []string{judge + "change-has-a-cause", judge + "revision-rises"}, nil},
+		{judge + "watch-event-is-true", 1, []string{judge + "change-has-a-cause", judge + "watch-reliable"}, nil},
+		{judge + "read-is-current", 1, []string{judge + "change-has-a-cause", judge + "a-hash-differs"}, nil},
+		{judge + "same-hash", 1, []string{judge + "read-is-current"}, nil},
 		{judge + "permission-is-needed", 1, []string{judge + "watch-bookmarkable"}, []string{"/auth txn", "/alarm auth delete", "kill/auth txn"}},
 	} {
 		c.Tally.See(seen(found.identity, found.runs, ""))
@@ -67,7 +68,7 @@ func TestCauses(t *testing.T) {
 		"LIN/own-judge: watch-unique (new), in 9 runs|also: watch-ordered|a case needs: partition; operations: put, watch",
 		"LIN/own-judge: compaction-keeps-its-revision (new), in 8 runs|a case needs: no fault; operations: compact, delete, watch",
 		"LIN/own-judge: watch-bookmarkable (new), in 6 runs|a case needs: no fault; operations: progress, put, watch",
-		"LIN/own-judge: change-has-a-cause (new), in 2 runs|also: same-hash",
+		"LIN/own-judge: read-is-current (new), in 3 runs|also: same-hash; watch-event-is-true",
 		"LIN/own-judge: permission-is-needed (new), in 1 run|a case needs: no fault; operations: auth, txn|a case needs: no fault; operations: alarm, auth, delete",
 		"Servers that stay down",
 		"CRASH/program-ended: panic: failed to open database (new), in 2 runs|a case needs: full-disk",
