@@ -146,9 +146,6 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 		return fmt.Sprintf("an election timeout of %s%s is %s above the shortest", a, term, long)
 	}
 	if what, pause, ok := strings.Cut(value, " after "); ok && spec.Class == sim.ClassOperation {
-		if wait, draw, ok := strings.Cut(pause, " with "); ok {
-			pause, what = wait, what+" (options "+draw+")"
-		}
 		return fmt.Sprintf("%s waits %s and asks for %s", a, pause, what)
 	}
 	if spec.Fields&sim.FieldA != 0 {

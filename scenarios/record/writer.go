@@ -88,6 +88,17 @@ func (w *Writer) Begin(step uint64, at sim.Time, cause uint64, proc sim.ProcID, 
 	return w.cause
 }
 
+// Extend appends words to the text of an earlier event, and to its string with a name. Stream does not hear of it.
+func (w *Writer) Extend(number uint64, name, words string) {
+	if e := w.record.Event(number); e != nil {
+		e.Text += words
+		if at := slices.IndexFunc(e.Values, func(v Value) bool { return v.Name == name }); at >= 0 {
+			e.Values[at].Is = e.Str(name) + words
+		}
+		w.size += 2 * len(words)
+	}
+}
+
 // AfterStep makes the writer call f when a step has ended, and at the end of the run. f can add what
 // the step has changed, such as states. Its events belong to that step, although the clock may have gone on.
 func (w *Writer) AfterStep(f func()) { w.after = append(w.after, f) }

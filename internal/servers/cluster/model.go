@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/checker"
@@ -51,4 +52,4 @@ func sameRule(a, b checker.Violation) bool {
 }
 
 // Words implements scenarios.Wording.
-func (w *world) Words(d sim.Disturbance) string { return w.cueWords(d) }
+func (w *world) Words(d sim.Disturbance) string { return cmp.Or(w.cueWords(d), w.workload.Words(d)) }

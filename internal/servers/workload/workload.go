@@ -265,13 +265,14 @@ func (w *Workload) unanswered() string {
 }
 
 // note adds an event to the record, and tells it to the narrator. Test listens before, to save the text.
-func (w *Workload) note(who sim.ProcID, kind, text string, values ...any) {
+func (w *Workload) note(who sim.ProcID, kind, text string, values ...any) (event uint64) {
 	if e := w.config.Run.Events; e != nil {
-		e.Add(who, kind, text, values...)
+		event = e.Add(who, kind, text, values...)
 	}
 	if w.config.Tell != nil {
 		w.config.Tell(who, "%s", sim.Printable(text))
 	}
+	return event
 }
 
 func (w *Workload) listens() bool { return w.config.Run.Events != nil || w.config.Tell != nil }
