@@ -242,7 +242,7 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	var others []string
 	for _, v := range campaign.Others(res.Violations, primary.Identity()) {
 		name := v.Signature()
-		if name == primary.Signature() || slices.Contains(others, name) { // a further finding of that rule
+		if res.InOrder || name == primary.Signature() || slices.Contains(others, name) { // a further finding of that rule
 			name = sim.Printable(v.Identity())
 		}
 		if others = append(others, name); a.verbose {

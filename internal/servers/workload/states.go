@@ -151,7 +151,7 @@ func (w *Workload) reportDispute(d dispute) {
 
 // differingParts shortens two digests. It keeps their first difference.
 func differingParts(a, b string) (string, string) {
-	const shown, before = 160, 40
+	const shown, before = 120, 40
 	same := 0
 	for same < min(len(a), len(b)) && a[same] == b[same] {
 		same++
@@ -159,5 +159,11 @@ func differingParts(a, b string) (string, string) {
 	if same > shown-before {
 		a, b = "..."+a[same-before:], "..."+b[same-before:]
 	}
-	return fmt.Sprintf("%.*s", shown, a), fmt.Sprintf("%.*s", shown, b)
+	cut := func(digest string) string {
+		if len(digest) > shown {
+			return digest[:shown] + "..."
+		}
+		return digest
+	}
+	return cut(a), cut(b)
 }
