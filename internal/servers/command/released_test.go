@@ -34,7 +34,7 @@ func TestReleasedFilesOpen(t *testing.T) {
 	simrun(t, cli.ExitPass, "export lost.seed --go", `servers.Scenarios(t.Context(), "cluster.toml", "--faults=power")`)
 }
 
-// Real servers take the options that they took then, and none that only the built-in Raft has.
+// Real servers take the options that they took then and run.early_end, and none that only the built-in Raft has.
 func TestOptionsOfServers(t *testing.T) {
 	enterReleased(t)
 	var report struct{ List []cli.ListedOption }
@@ -43,7 +43,9 @@ func TestOptionsOfServers(t *testing.T) {
 	for _, option := range report.List {
 		got = append(got, option.Key)
 	}
-	if want := strings.Fields(string(must(os.ReadFile("options.txt")))); !slices.Equal(got, want) {
+	want := strings.Fields(string(must(os.ReadFile("options.txt"))))
+	want = slices.Insert(want, slices.Index(want, "run.max_steps"), "run.early_end")
+	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	simrun(t, cli.ExitUsage, "--cluster . campaign mixed --set faults.wipe=1x1/2", "faults.wipe")
