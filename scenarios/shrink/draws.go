@@ -107,3 +107,6 @@ func halve[T any](s *search, items []T, takeAway func(gone []T) bool) {
 		}
 	}
 }
+
+// fewLines is the most operations that the search tries one by one.
+const fewLines = 32

@@ -151,7 +151,7 @@ const findingsOfARule = 32
 
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, Chaotic: true, EndsEarly: true, ListsOperations: true, Build: s.build, Flags: slices.Concat(s.pathFlag, s.Flags()), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
+	return scenarios.Description{Records: true, Chaotic: true, Simpler: simplerFaults, EndsEarly: true, ListsOperations: true, Build: s.build, Flags: slices.Concat(s.pathFlag, s.Flags()), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
 }
 
 func ownRules() []checker.Rule {
