@@ -60,18 +60,17 @@ func relativeLink(folder, file string) string {
 	return path.Join(parts...)
 }
 
-func (p Place) command(what, verb string, c *Case) campaign.Command {
-	return campaign.Command{What: what, Line: p.Call + " " + verb + " " + campaign.Quoted(c.File)}
-}
-
 func (p Place) caseCommands(c *Case) []campaign.Command {
-	all := []campaign.Command{p.command("reproduce", "replay", c)}
-	if !c.Shrunk {
-		all = append(all, p.command("shrink", "shrink", c))
+	command := func(what, verb string) campaign.Command {
+		return campaign.Command{What: what, Line: p.Call + " " + verb + " " + campaign.Quoted(c.File)}
 	}
-	all = append(all, p.command("explain", "explain", c))
+	all := []campaign.Command{command("reproduce", "replay")}
+	if !c.Shrunk {
+		all = append(all, command("shrink", "shrink"))
+	}
+	all = append(all, command("explain", "explain"))
 	if c.Page == "" {
-		all = append(all, p.command("view", "view", c))
+		all = append(all, command("view", "view"))
 	}
 	return all
 }
