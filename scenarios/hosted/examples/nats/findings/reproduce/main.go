@@ -292,7 +292,7 @@ func interestWithoutConsumer(c *cluster) bool {
 	return slices.Max(counts) < 20
 }
 
-// scaleUpCutsStream kills the only server of a stream after a request for three replicas, once it has made its first snapshot.
+// scaleUpCutsStream kills the only server of a stream after a request for three replicas, once its writes go through the log.
 func scaleUpCutsStream(c *cluster) bool {
 	c.open(3)
 	s := c.create(jetstream.StreamConfig{})
@@ -312,6 +312,7 @@ func scaleUpCutsStream(c *cluster) bool {
 	}
 	await("the first snapshot", publish)
 	publish()
+	await("the switch of the writes to the log", func() bool { return c.logged(server, "Need to send snapshot to follower") })
 	c.restart(os.Kill, server)
 	await("the recovery", func() bool { return c.logged(server, "catchup aborted, no leader") || c.settled() })
 	counts := c.messagesNow()
