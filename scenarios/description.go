@@ -8,6 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/fieldtags"
+	"raftsim/sim"
 )
 
 // Description is what tools must know about a system. Catalogue.Describe returns it with all fields
@@ -22,8 +23,15 @@ type Description struct {
 	// Varies says that two runs of one case can differ. Tools that compare runs then refuse to work.
 	Varies bool
 	// Chaotic says that a small change of a case changes all the rest of its run, and that runs are costly. A search
-	// for a smaller case then tries deletions at random, and looks at no other seeds.
+	// for a smaller case then makes few runs, and looks at no other seeds. It writes the time at which an operation
+	// begins into sim.Value.At, if the format of the operation can hold that.
 	Chaotic bool
+	// EndsEarly says that the option run.early_end ends a run soon after its first violation. Campaigns then set it.
+	// Its world must set Outcome.InOrder and EndedEarly.
+	EndsEarly bool
+	// Simpler returns faults that may replace one of a chaotic case, which has struck at a time: its parts, or a milder
+	// fault. The simplest comes first. A result must not lead back to the fault. Simpler may be nil.
+	Simpler func(c *Case, fault sim.Disturbance, struck sim.Time) []sim.Disturbance
 	// ListsOperations is true if its clients support workload.Pace.Listed and RecordCalm.
 	ListsOperations bool
 	// Meters is true if its world calls world.Config.Meter. If not, a meter gets nothing.

@@ -101,7 +101,10 @@ func (f *SeedFile) Format(v *sim.Vocabulary) ([]byte, error) { return f.format(v
 // format writes the options with these keys, or all if keys is nil.
 func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, error) {
 	c := f.Case
-	cf := caseFile{Version: FileVersion, Scenario: c.Scenario, Seed: seedText(FormatSeed(c.Seed)), Base: "calm", Options: c.Options, Masks: []string{}}
+	cf := caseFile{Version: FileVersion, Scenario: c.Scenario, Seed: seedText(FormatSeed(c.Seed)), Base: "calm", Options: c.Options}
+	if keys == nil || c.Base.Noisy {
+		cf.Masks = []string{} // an empty list gets its line
+	}
 	if c.Base.Noisy {
 		cf.Base = "noise " + FormatSeed(c.Base.Seed)
 	}

@@ -40,18 +40,24 @@ func (p *fileParser) checkEngine(cat *Catalogue, application string) error {
 }
 
 // FormatSeedFile is like SeedFile.Format, but leaves out the options that the system of the case does not use.
-// They have their defaults.
+// They have their defaults. A case without random faults, such as a shrunk one, has only its application and the options
+// that differ from Defaults.
 func (c *Catalogue) FormatSeedFile(f *SeedFile) ([]byte, error) {
 	s, err := c.Lookup(f.Case.Scenario)
 	if err != nil {
 		return nil, err
 	}
 	var keys []string
-	if s.Protocol != nil { // Raft takes all options
+	switch {
+	case !f.Case.Base.Noisy:
+		keys = []string{"workload.application"} // checkEngine names the right command by it
+	case s.Protocol != nil: // Raft takes all options
 		d, _ := c.Describe(s.Name)
 		for _, o := range d.Options {
 			keys = append(keys, o.Key)
 		}
+	}
+	if keys != nil {
 		for _, d := range f.Case.Options.Differences() {
 			keys = append(keys, d.Key)
 		}

@@ -27,7 +27,8 @@ type Options struct {
 }
 
 // Defaults returns the options that every scenario starts from: three servers in a calm world, with
-// the timing that the etcd documentation recommends (heartbeat 100 ms, election timeout 1 s).
+// the timing that the etcd documentation recommends (heartbeat 100 ms, election timeout 1 s). Seed files
+// leave them out, so they never change within a FileVersion.
 func Defaults() Options {
 	return Options{
 		Cluster: Cluster{

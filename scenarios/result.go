@@ -53,6 +53,9 @@ type Result struct {
 	Verdict    Verdict
 	Signature  string // of the primary violation; "" if there is none
 	Violations []checker.Violation
+	// InOrder: the first violation happened first, and names the run. The others are its likely consequences.
+	InOrder    bool
+	EndedEarly bool // the option run.early_end has ended the run soon after a violation
 	// Undecided: why the run is inconclusive unless it has a violation, in one line; may be empty.
 	Undecided string
 	Open      uint64 // number of undecided parts of the client history
@@ -93,7 +96,11 @@ func (r *Result) Missed() int {
 // Primary returns the violation that names the result: the first one of a safety property. A panic
 // is often a consequence, so it counts only if no safety property is broken. A missed deadline or
 // bound may be a consequence of any other violation, so it counts only if there is no other.
+// With InOrder, it is the earliest violation.
 func (r *Result) Primary() (checker.Violation, bool) {
+	if r.InOrder && len(r.Violations) > 0 {
+		return r.Violations[0], true
+	}
 	best, rank := -1, 0
 	for i, v := range r.Violations {
 		k := 3
@@ -135,6 +142,7 @@ func newResult(o *world.Outcome, whole time.Duration) (*Result, error) {
 		Violations: o.Violations, Observed: o.Observed, Digest: o.Digest, Steps: o.Steps, Virtual: o.End, Stages: o.Judgement.Stages,
 		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried,
 		Open: o.Judgement.Inconclusive, Undecided: o.Judgement.Undecided, Exemptions: o.Exemptions,
+		InOrder: o.InOrder, EndedEarly: o.EndedEarly,
 	}
 	unanswered := o.Unanswered
 	if asked := &o.Counts.Operations; unanswered == "" && asked.Invoked > 0 && asked.Completed == 0 {

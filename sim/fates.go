@@ -44,6 +44,12 @@ type EffectListener interface {
 	TookEffect(k Key, yes bool)
 }
 
+// OptionListener is a SubjectListener that also learns which options of an operation are not plain.
+type OptionListener interface {
+	SubjectListener
+	Chose(operation Key, option string)
+}
+
 // Fates is the decision function of a run. It is not safe for concurrent use. A run has one thread.
 type Fates struct {
 	vocabulary *Vocabulary
@@ -301,6 +307,12 @@ func (f *Fates) RecordCalm(k Key, v Value, alias uint64) {
 // EffectListener returns FatesConfig.Subjects if it is one, and otherwise nil.
 func (f *Fates) EffectListener() EffectListener {
 	l, _ := f.listener.(EffectListener)
+	return l
+}
+
+// OptionListener returns FatesConfig.Subjects if it is one, and otherwise nil.
+func (f *Fates) OptionListener() OptionListener {
+	l, _ := f.listener.(OptionListener)
 	return l
 }
 

@@ -104,6 +104,8 @@ type Value struct {
 	N   int64 // a count, a set or a choice
 	At  int64 // start, in nanoseconds of virtual time
 	For int64 // length, in nanoseconds
+	// Text has names that only the program under test knows, such as those of the options of an operation.
+	Text string
 }
 
 // Calm reports whether v has no effect.

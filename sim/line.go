@@ -113,7 +113,7 @@ func (v *Vocabulary) CheckValue(d Disturbance) error {
 	f := v.spec(d.Key).Value
 	text := string(f.Append(nil, d.Value))
 	if back, err := f.Parse(text); err != nil || back != d.Value {
-		return fmt.Errorf("%s: value %+v is not %s", v.AppendKey(nil, d.Key), d.Value, f.Form())
+		return fmt.Errorf("%s: value {N:%d At:%d For:%d}%s is not %s", v.AppendKey(nil, d.Key), d.Value.N, d.Value.At, d.Value.For, d.Value.Text, f.Form())
 	}
 	return nil
 }

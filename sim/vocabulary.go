@@ -37,6 +37,8 @@ type Spec struct {
 	// Words says what a disturbance does, in a sentence without its time and without a full stop: "c1
 	// asks n2 first". If it is nil, explain has words of its own, or uses Doc.
 	Words func(v *Vocabulary, d Disturbance) string
+	// Only returns the value of an operation in which all options but these are plain. It may be nil. See OptionListener.
+	Only func(v Value, options []string) Value
 	// Label is the name of a fault in reports, if users choose it by another name than Name. Words in
 	// brackets tell apart the purposes of one fault: "clock (jumps forward)".
 	Label string

@@ -299,6 +299,14 @@ func TestAnUnfinishedSearchGoesOnInTheNextNight(t *testing.T) {
 	}
 }
 
+func TestOnlySmallCasesHaveNeeds(t *testing.T) {
+	for shrink, want := range map[string]string{"0": "", "1h": "no fault"} {
+		p := newPlace(t)
+		p.campaign(system(nil, 2), "buggy --seeds 5 --shrink "+shrink, cli.ExitViolation)
+		equal(t, "needs", p.history().Findings[0].Case.Needs.String(), want)
+	}
+}
+
 func TestHiddenFindingsGetCases(t *testing.T) {
 	p := newPlace(t)
 	r, _ := p.campaign(system(nil, 2), "buggy --night 1 --seeds 5"+p.known(`rule = "LIN"`), 0)

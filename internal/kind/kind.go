@@ -63,6 +63,12 @@ const (
 	// the term), snapshot (its index), voters, outgoing, learners (lists of processes), changes (a list of
 	// the indexes of entries that change the membership), ahead (of its clock, in ms), syncs (under way).
 	State = "state"
+	// Inspected: a client has asked the server for its state. Values: part, position and digest, or else error.
+	Inspected = "inspected"
+	// Differed: the server has another state than other servers at one position. Values: part, position, digest,
+	// seen (when it showed that state), since (when it last agreed with another server; 0 if it never did), others
+	// (a list of processes), theirs (their digest), odd (1 if it is the odd one; 0 if the others may as well be).
+	Differed = "differed"
 	// Situation: a rare situation occurs. Values: name. The text describes it.
 	Situation = "situation"
 	// Told: anything else, in words only.

@@ -92,9 +92,23 @@ func (r *Report) groups() (all []Group) {
 
 // Card puts a finding into words. With mayOpen, the card of a finding that is new or counts is open.
 func (f *Finding) Card(mayOpen bool) Card {
+	return f.card(mayOpen && (f.Counts || f.State == store.New))
+}
+
+// Named returns the open cards of the findings whose identity contains a text.
+func (r *Report) Named(text string) (g Group) {
+	for i := range r.Findings {
+		if f := &r.Findings[i]; strings.Contains(f.Identity, text) {
+			g.Cards = append(g.Cards, f.card(true))
+		}
+	}
+	return g
+}
+
+func (f *Finding) card(open bool) Card {
 	c := Card{
 		Title: name(f.Identity), State: f.heading(), Counts: f.Counts, Brief: f.brief(), Sentence: line("%s", f.Detail),
-		Facts: f.facts(), Open: mayOpen && (f.Counts || f.State == store.New), identity: f.Identity, seen: isSeen(f.State),
+		Facts: f.facts(), Open: open, identity: f.Identity, seen: isSeen(f.State),
 	}
 	for _, command := range f.Commands {
 		// A part of a command could do something else than the whole.
@@ -200,6 +214,9 @@ func (f *Finding) facts() (all []Fact) {
 		add("smallest", "%s; shrinking did not finish", c.Size)
 	default:
 		add("case", "the whole run; it was not shrunk")
+	}
+	for i, c := range f.Others {
+		add(fmt.Sprint("case ", i+2), "may be another bug, because it needs: %s", c.Needs)
 	}
 	if outcomes := f.outcomes(); len(outcomes) > 0 {
 		add("replay", "%s", some(outcomes, 4))

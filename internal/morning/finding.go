@@ -2,6 +2,7 @@ package morning
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"raftsim/internal/store"
@@ -33,7 +34,8 @@ type Finding struct {
 	Scenario string             `json:"scenario,omitempty"`
 	Seed     string             `json:"seed,omitempty"`
 	Case     *Case              `json:"case,omitempty"`
-	Replays  []store.Replay     `json:"replays,omitempty"` // of stored cases, in the night
+	Others   []Case             `json:"other_cases,omitempty"` // small cases that need other things
+	Replays  []store.Replay     `json:"replays,omitempty"`     // of stored cases, in the night
 	Commands []campaign.Command `json:"commands"`
 
 	expired    string // the place of an entry that no longer accepts it
@@ -47,15 +49,17 @@ type Seen struct {
 	Build store.Build `json:"build"`
 }
 
-// Case is the smallest case of a finding.
+// Case is a stored case of a finding.
 type Case struct {
-	File        string `json:"file"`           // as commands name it
-	Page        string `json:"page,omitempty"` // of the viewer; it may show another case of the finding
-	Size        string `json:"size,omitempty"` // "2 disturbances, 3 operations"; "" if the case was not shrunk
-	Shrunk      bool   `json:"shrunk"`         // the search for a smaller case has finished
-	Explanation string `json:"explanation,omitempty"`
+	File        string       `json:"file"`           // as commands name it
+	Page        string       `json:"page,omitempty"` // of the viewer; it may show another case of the finding
+	Size        string       `json:"size,omitempty"` // "2 disturbances, 3 operations"; "" if the case was not shrunk
+	Shrunk      bool         `json:"shrunk"`         // the search for a smaller case has finished
+	Explanation string       `json:"explanation,omitempty"`
+	Needs       *store.Needs `json:"needs,omitempty"` // nil if the case is not small
 
 	fileLink, pageLink string
+	stuck              bool // see store.Case.Stuck
 }
 
 // states are in the order of a report.
@@ -108,19 +112,41 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 		f.Scenario, f.Seed = from.Scenario, scenarios.FormatSeed(from.Seed)
 		f.Commands = p.seedCommands(from.Scenario, from.Seed, from.Set)
 	}
-	c := from.Case
-	if c == nil {
-		return f
+	if f.Case = p.caseOf(from.Case); f.Case != nil {
+		f.Detail = cmp.Or(from.Case.Detail, f.Detail) // it fits the explanation and the commands
+		f.Commands = p.caseCommands(f.Case)
 	}
-	file, fileLink := p.locate(c.File)
-	if file == "" {
-		return f
+	for i := range from.Others {
+		if c := p.caseOf(&from.Others[i]); c != nil {
+			f.Others = append(f.Others, *c)
+			f.Commands = append(f.Commands, p.command(fmt.Sprint("case ", len(f.Others)+1), "explain", c))
+		}
 	}
-	f.Case = &Case{File: file, fileLink: fileLink, Size: c.SizeWords, Shrunk: c.Shrunk, Explanation: c.Explanation}
-	f.Case.Page, f.Case.pageLink = p.locate(c.Page)
-	f.Detail = cmp.Or(c.Detail, f.Detail) // it fits the explanation and the commands
-	f.Commands = p.caseCommands(f.Case)
 	return f
+}
+
+// caseOf returns nil for nil, and if the store lacks the seed file.
+func (p Place) caseOf(from *store.Case) *Case {
+	if from == nil {
+		return nil
+	}
+	c := &Case{Size: from.SizeWords, Shrunk: from.Shrunk, Explanation: from.Explanation, Needs: from.Needs, stuck: from.Stuck}
+	if c.File, c.fileLink = p.locate(from.File); c.File == "" {
+		return nil
+	}
+	c.Page, c.pageLink = p.locate(from.Page)
+	return c
+}
+
+// needs returns what each small case needs.
+func (f *Finding) needs() (all []string) {
+	if f.Case != nil && f.Case.Needs != nil {
+		all = append(all, f.Case.Needs.String())
+	}
+	for _, c := range f.Others {
+		all = append(all, c.Needs.String())
+	}
+	return all
 }
 
 // isSeen reports whether a night with this state of a finding has shown the finding.

@@ -79,7 +79,7 @@ func seen(identity string, runs uint64, known string) store.Sighting {
 // addCase stores a case with a page. Its commands must not get into a report.
 func (f *fixture) addCase(night *store.Checkpoint, identity, text string) *store.Case {
 	c := &store.Case{
-		Identity: identity, Night: night.Plan.Night, Build: night.Plan.Build, Scenario: "stock", Shrunk: true,
+		Identity: identity, Night: night.Plan.Night, Build: night.Plan.Build, Scenario: "stock", Shrunk: true, Needs: &store.Needs{Faults: []string{text}},
 		Detail: text, Explanation: "Why:\n" + text, Commands: []store.Command{{What: "reproduce", Line: "rm -r stored " + store.FileMark}},
 	}
 	must(f.t, f.store.AddCase(c, []byte("seed of "+identity), []byte("<title>viewer</title>")))
@@ -114,6 +114,7 @@ func hostile(t *testing.T, dir string) *fixture {
 		Words: []store.Word{{Name: "a<img>", Group: "cases", Doc: nasty}, {Name: "b<img>", Group: store.GroupExemptions, Doc: nasty}},
 		Tally: store.Tally{Scenarios: map[string]store.Runs{nasty: {Passed: 9}}, Counters: map[string]uint64{"a<img>": 0}, Exempt: map[string]uint64{"b<img>": 1}},
 	}
+	c.Tally.Setup = map[string]string{nasty: nasty}
 	c.Tally.See(store.Sighting{Identity: "A/" + nasty, Scenario: nasty, Known: nasty, Runs: 2, Detail: nasty})
 	must(t, f.store.Save(c))
 	f.addCase(c, "B/<img src=x>", nasty)

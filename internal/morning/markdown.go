@@ -29,10 +29,19 @@ func (o *Outline) Markdown(links bool) string {
 // markdownParts returns the text in parts, after each of which it may end.
 func (o *Outline) markdownParts(links bool) (parts []string) {
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
+	addLists := func(lists []List) {
+		for _, list := range lists {
+			add("\n### %s\n\n", list.Title)
+			for _, l := range list.Lines {
+				add("%s", l.markdown())
+			}
+		}
+	}
 	add("## %s\n\n%s\n\n", campaign.Markdown(o.Headline()), campaign.Markdown(o.Summary))
 	for _, why := range o.Reasons {
 		add("- %s\n", campaign.Markdown(why.Text))
 	}
+	addLists(o.Causes)
 	for _, g := range o.Groups {
 		add("\n### %s\n\n", g.Title)
 		for _, c := range g.Cards {
@@ -49,12 +58,7 @@ func (o *Outline) markdownParts(links bool) (parts []string) {
 			add("- %s\n", campaign.Markdown(g.More))
 		}
 	}
-	for _, list := range o.Lists {
-		add("\n### %s\n\n", list.Title)
-		for _, l := range list.Lines {
-			add("%s", l.markdown())
-		}
-	}
+	addLists(o.Lists)
 	if len(o.Nights) > 1 {
 		add("\n### Last nights\n\n| %s |\n|---|---%s|\n", strings.Join(nightColumns, " | "), strings.Repeat("|--:", len(nightColumns)-2))
 		for _, row := range o.NightRows(markdownNights) {

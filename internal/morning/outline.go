@@ -17,10 +17,11 @@ import (
 // Outline is a report in words. Each of its strings is one printable line.
 type Outline struct {
 	Code    int
-	Title   string // "Night 2027-03-01 is not green"
-	Why     string // "1 new finding, 1 shard is missing"; "" for a green night
-	Summary string // runs, shards and build
-	Reasons []Line
+	Title   string  // "Night 2027-03-01 is not green"
+	Why     string  // "1 new finding, 1 shard is missing"; "" for a green night
+	Summary string  // runs, shards and build
+	Reasons []Line  // apart from findings
+	Causes  []List  // a failed check of the setup, and the probable causes by their harm
 	Groups  []Group // findings by state
 	Lists   []List
 	Nights  []Night
@@ -61,7 +62,10 @@ func (r *Report) Outline() *Outline {
 	for i := range o.Nights {
 		o.Nights[i].Name = name(o.Nights[i].Name)
 	}
-	if o.Reasons = r.reasons(o.Groups); len(o.Reasons) == 1 && o.Reasons[0].Text == o.Why {
+	if o.Causes = r.causeLists(o.Groups); len(r.Setup) > 0 {
+		o.Causes = slices.Insert(o.Causes, 0, List{Title: "The setup", Lines: r.setupLines()})
+	}
+	if o.Reasons = r.reasons(); len(o.Reasons) == 1 && o.Reasons[0].Text == o.Why {
 		o.Reasons = nil
 	}
 	for _, list := range []List{
@@ -174,32 +178,37 @@ func (r *Report) summary() string {
 	if len(found) == 0 {
 		return text + " No findings."
 	}
-	return text + " Findings: " + strings.Join(found, ", ") + "."
+	text += " Findings: " + strings.Join(found, ", ") + "."
+	if len(r.causes) > 0 {
+		text += fmt.Sprintf(" Probable causes: %d, the worst first.", len(r.causes))
+	}
+	return text
 }
 
-// reasons returns the first reasons of the verdict. Many findings do not push out the other reasons.
-func (r *Report) reasons(groups []Group) (all []Line) {
-	cards := make(map[string]string)
-	for _, g := range groups {
-		for _, c := range g.Cards {
-			cards[c.identity] = c.ID
-		}
-	}
-	shown := make(map[bool]int) // by whether the reason is a finding
+// reasons returns the first reasons of the verdict that are not findings.
+func (r *Report) reasons() (all []Line) {
 	for _, why := range r.Reasons {
-		if shown[why.Identity != ""]++; shown[why.Identity != ""] <= mostReasons {
-			all = append(all, Line{Text: line("%s", why.Text), Card: cards[why.Identity]})
+		if why.Identity == "" {
+			all = append(all, Line{Text: line("%s", why.Text)})
 		}
 	}
-	if more := len(r.Reasons) - len(all); more > 0 {
-		all = append(all, Line{Text: "and " + either(more, "more reason", "more reasons")})
+	if more := len(all) - mostReasons; more > 0 {
+		all = append(all[:mostReasons], Line{Text: "and " + either(more, "more reason", "more reasons")})
+	}
+	return all
+}
+
+func (r *Report) setupLines() (all []Line) {
+	for _, identity := range slices.Sorted(maps.Keys(r.Setup)) {
+		text := line("A run without faults (run calm) fails: %s. The cause is usually the setup, but can be a bug. %s", name(identity), r.Setup[identity])
+		all = append(all, Line{Text: strings.TrimSpace(text), Warn: true})
 	}
 	return all
 }
 
 func (r *Report) alsoLines() (all []Line) {
 	for _, identity := range slices.Sorted(maps.Keys(r.Also)) {
-		all = append(all, Line{Text: line("%s, in %s", name(identity), count(r.Also[identity], "run"))})
+		all = append(all, Line{Text: line("%s, in %s", name(identity), count(r.Also[identity], "run")), Warn: strings.HasPrefix(identity, "CRASH/")})
 	}
 	return all
 }
@@ -288,11 +297,12 @@ func (r *Report) unjudgedLines() (all []Line) {
 
 func (r *Report) unreachedLines() (all []Line) {
 	ever := "in " + count(len(r.Nights), "night")
+	unmet := "Assertions that no run has met " + ever
 	for _, list := range []struct {
 		title string
 		has   func(Unreached) bool
 	}{
-		{"Assertions that no run has met " + ever, func(u Unreached) bool { return u.Never && u.Group == kind.GroupAssertions }},
+		{unmet, func(u Unreached) bool { return u.Never && u.Group == kind.GroupAssertions }},
 		{"Milestones never reached " + ever, func(u Unreached) bool { return u.Never && u.Group == groupMilestones }},
 		{"Situations never reached " + ever, func(u Unreached) bool { return u.Never && u.Group != groupMilestones && isSituation(u.Group) }},
 		{"Faults that are switched on, but never struck " + ever, func(u Unreached) bool { return u.Never && u.Group == campaign.GroupFaults && !u.SwitchedOff }},
@@ -316,7 +326,7 @@ func (r *Report) unreachedLines() (all []Line) {
 		if len(parts) == 0 {
 			continue
 		}
-		l := Line{Text: fmt.Sprintf("%s: %d", list.title, len(parts)), Parts: parts}
+		l := Line{Text: fmt.Sprintf("%s: %d", list.title, len(parts)), Parts: parts, Warn: list.title == unmet}
 		if len(parts) > mostLines {
 			l.Parts = append(parts[:mostLines], leftOut(len(parts)-mostLines))
 		}

@@ -61,7 +61,17 @@ func TestPage(t *testing.T) {
 	c.Click(browsertest.MiddleOf("a.primary"))
 	c.Wait(`document.title == "viewer"`)
 
+	// The first screen has all causes, and each leads to its findings.
 	dir := t.TempDir()
+	open(writePage(t, manyNames(t, dir).report(dir).Outline(), dir), 1440, 900, false)
+	expect(each("#causes h2", "e.textContent"), "The setup|Lost or wrong data|Servers that stay down|Standstills|Exits and panics")
+	expect(`document.querySelector("#causes").getBoundingClientRect().bottom < innerHeight`, "true")
+	c.Shows(".cause li", "no fault; operations: auth, txn")
+	c.Shows(".cause .look", "A run without faults")
+	c.Click(browsertest.MiddleOf(".cause a"))
+	c.Wait(`document.querySelector("article:target h3")?.textContent == "new LIN/own-judge: watch-unique"`)
+
+	dir = t.TempDir()
 	open(writePage(t, hostile(t, dir).report(dir).Outline(), dir), 390, 844, false)
 	c.Run(`for (const e of document.querySelectorAll("details")) e.open = true`)
 	expect(`document.querySelectorAll("img, script, [onerror]").length`, "0")

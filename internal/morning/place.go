@@ -60,17 +60,18 @@ func relativeLink(folder, file string) string {
 	return path.Join(parts...)
 }
 
+func (p Place) command(what, verb string, c *Case) campaign.Command {
+	return campaign.Command{What: what, Line: p.Call + " " + verb + " " + campaign.Quoted(c.File)}
+}
+
 func (p Place) caseCommands(c *Case) []campaign.Command {
-	command := func(what, verb string) campaign.Command {
-		return campaign.Command{What: what, Line: p.Call + " " + verb + " " + campaign.Quoted(c.File)}
-	}
-	all := []campaign.Command{command("reproduce", "replay")}
+	all := []campaign.Command{p.command("reproduce", "replay", c)}
 	if !c.Shrunk {
-		all = append(all, command("shrink", "shrink"))
+		all = append(all, p.command("shrink", "shrink", c))
 	}
-	all = append(all, command("explain", "explain"))
+	all = append(all, p.command("explain", "explain", c))
 	if c.Page == "" {
-		all = append(all, command("view", "view"))
+		all = append(all, p.command("view", "view", c))
 	}
 	return all
 }

@@ -31,6 +31,8 @@ type Report struct {
 	Gap        uint64         `json:"nights_lost,omitempty"`   // right before this one
 	Unreplayed []store.Replay `json:"unreadable_cases,omitempty"`
 	Findings   []Finding      `json:"findings"` // new, back again, known, not seen, fixed
+	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
+	Setup map[string]string `json:"setup,omitempty"`
 	// Also has the violations that runs had only besides the one for which they count, with the numbers of those runs.
 	Also    map[string]uint64 `json:"also,omitempty"`
 	Entries []Entry           `json:"known"`
@@ -41,6 +43,7 @@ type Report struct {
 	Nights     []Night     `json:"nights"` // oldest first
 
 	code   int
+	causes []cause
 	labels faultname.Labels // empty for other systems than real servers, and for older stores
 }
 
@@ -158,6 +161,7 @@ func New(h *store.History, p Place) *Report {
 			r.Tested = append(r.Tested, w.Name)
 		}
 	}
+	r.causes, r.Setup = causes(r.Findings, &last.Tally), last.Tally.Setup
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)

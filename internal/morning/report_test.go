@@ -32,7 +32,7 @@ func TestOutline(t *testing.T) {
 	}
 	want := []string{
 		"Night 2027-03-05 is not green: 1 new finding, 1 new finding that a broad known entry hides, 1 finding is back again, 1 unlisted finding is still there, 1 shard is missing",
-		"1,000 runs of build c5. 1 of 2 shards ended. Findings: 2 new, 1 back again, 1 seen before but not listed, 2 seen before and listed, 1 not seen, 1 fixed.",
+		"1,000 runs of build c5. 1 of 2 shards ended. Findings: 2 new, 1 back again, 1 seen before but not listed, 2 seen before and listed, 1 not seen, 1 fixed. Probable causes: 4, the worst first.",
 		"New (2) ES/new open=true lines=3: This night: 10 of 1,000 runs (1 in 100).",
 		"New (2) LIN/x: hidden open=true lines=3: This night: 2 of 1,000 runs (1 in 500). The broad entry known.toml:5 hides it (old).",
 		"Back again (1) ES/back open=true lines=3: This night: 40 of 1,000 runs (1 in 25). It was fixed in night 2027-03-02.",

@@ -21,7 +21,8 @@ const (
 	mostOfAState     = 100 // findings
 	mostFixed        = 5   // findings, apart from those that became fixed in the night
 	mostLines        = 100 // of a list
-	mostReasons      = 6   // of findings, and as many others
+	mostReasons      = 6   // apart from findings
+	mostCauses       = 25
 )
 
 // clip returns text as one printable line of about limit bytes at most.

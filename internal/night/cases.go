@@ -29,6 +29,12 @@ type search struct {
 	Refuted       int
 }
 
+// search returns the search that has found the case, if one has.
+func (c *liveCase) search() (found search, ok bool) {
+	err := json.Unmarshal(c.Search, &found)
+	return found, err == nil
+}
+
 // triedMost is the number of stored cases of a finding that a shard tries, before it shrinks a new one.
 const triedMost = 3
 
@@ -96,7 +102,7 @@ func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) 
 	if live != nil && live.ID != "" && !always {
 		return nil
 	}
-	made, err := campaign.Case(s.config.Catalogue, f.Scenario, f.Seed, s.config.Set)
+	made, err := campaign.CaseOfRun(s.config.Catalogue, campaign.Run{Scenario: f.Scenario, Seed: f.Seed}, s.config.Set, res)
 	if err != nil {
 		return nil // the checkpoint has the seed
 	}
@@ -128,9 +134,12 @@ func (s *Shard) keepSmaller(identity, known string, r *shrink.Result) error {
 func (s *Shard) Smallest(identity string) (r *shrink.Result, goOn bool) {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
-	var found search
 	live := s.liveCase(sim.Printable(identity))
-	if live == nil || json.Unmarshal(live.Search, &found) != nil {
+	if live == nil {
+		return nil, false
+	}
+	found, searched := live.search()
+	if !searched {
 		return nil, false
 	}
 	signature, _ := checker.SplitIdentity(identity)
@@ -166,6 +175,7 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	}
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
+	c.Needs, c.Stuck = s.needs(c), v.Property == checker.Crash && s.stuck(*c.made, res)
 	if !hangs(c.Identity) {
 		c.Explanation = s.explanation(c, v)
 	}
@@ -175,6 +185,16 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 		}
 	}
 	return unwritten(s.store.AddCase(&c.Case, text, nil))
+}
+
+// stuck reports whether a case ends in a standstill. If its run has ended early, it makes the whole one.
+func (s *Shard) stuck(c scenarios.Case, res *scenarios.Result) bool {
+	var err error
+	if res.EndedEarly {
+		c.Options.Run.EarlyEnd = false
+		res, err = campaign.Guarded(s.config.Catalogue, &c, scenarios.RunOptions{}, s.config.Hang)
+	}
+	return err == nil && slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return v.Property == checker.Liveness })
 }
 
 // hangs reports whether a finding is a run without an end. Each further run of it would take as long.

@@ -112,7 +112,9 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 		}
 	}
 	for _, a := range summary.Also {
-		t.Add(&store.Tally{Also: map[string]uint64{sim.Printable(a.Identity): a.Count}})
+		other := sim.Printable(a.Identity)
+		pair := store.Pair(sim.Printable(a.Besides), other)
+		t.Add(&store.Tally{Also: map[string]uint64{other: a.Count}, Together: map[string]uint64{pair: a.Count}})
 	}
 	exempt := summary.Exempt()
 	for e := range checker.AllExemptions.All() {
@@ -123,6 +125,7 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 	s.counting.Lock()
 	defer s.counting.Unlock()
 	t.Add(&s.tally)
+	t.Add(&store.Tally{Setup: s.Setup})
 	return t, nil
 }
 

@@ -103,7 +103,13 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 	case "suspend":
 		return fmt.Sprintf("%s and its clock stand still for %s", a, long)
 	case "read-errors":
-		return fmt.Sprintf("the disk of %s, or a part of it, cannot be read for %s", a, long)
+		text := fmt.Sprintf("the disk of %s, or a part of it, cannot be read for %s", a, long)
+		for _, stop := range [...]struct{ word, does string }{{" crash", "crashes"}, {" power", "loses power"}} {
+			if strings.Contains(value, stop.word) {
+				return fmt.Sprintf("%s %s, and is back after %s; %s", a, stop.does, Roughly(time.Duration(d.Value.For/2)), text)
+			}
+		}
+		return text
 	case "snapshot-no-space":
 		return fmt.Sprintf("the disk of %s has no space for a snapshot for %s", a, long)
 	case "slow-sync":
@@ -140,9 +146,6 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 		return fmt.Sprintf("an election timeout of %s%s is %s above the shortest", a, term, long)
 	}
 	if what, pause, ok := strings.Cut(value, " after "); ok && spec.Class == sim.ClassOperation {
-		if wait, draw, ok := strings.Cut(pause, " with "); ok {
-			pause, what = wait, what+" (options "+draw+")"
-		}
 		return fmt.Sprintf("%s waits %s and asks for %s", a, pause, what)
 	}
 	if spec.Fields&sim.FieldA != 0 {

@@ -24,6 +24,8 @@ type Case struct {
 	Commands    []Command `json:"commands,omitempty"`
 	SizeWords   string    `json:"size_words,omitempty"` // "2 disturbances, 3 operations"; "" if it was not shrunk
 	Search      []byte    `json:"search,omitempty"`     // what the campaign remembers of its search for this case
+	Needs       *Needs    `json:"needs,omitempty"`      // nil if the case is not small, or from an earlier version
+	Stuck       bool      `json:"stuck,omitempty"`      // the finding is an exit, after which the cluster does not recover
 
 	// AddCase sets the rest. The paths are relative to the store, with slashes.
 	ID   string `json:"id"`             // hash of the seed file
@@ -63,7 +65,7 @@ func (s *Store) AddCase(c *Case, seedFile, page []byte) error {
 }
 
 // Cases returns the cases to replay in a night: of each finding the smallest case of other nights,
-// and the smallest of the latest of them. They are sorted by identity.
+// the smallest of the latest of them, and small ones with other needs. They are sorted by identity.
 func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
 	folders, skipped := s.folders()
 	found := make(map[*folder][]storedCase)
@@ -82,6 +84,11 @@ func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
 		b := best[identity]
 		if cases = append(cases, b.smallest.Case); b.latest.ID != b.smallest.ID {
 			cases = append(cases, b.latest.Case)
+		}
+		for _, c := range b.small {
+			if c.ID != b.latest.ID && c.Needs.Differs(b.smallest.Needs) {
+				cases = append(cases, c.Case)
+			}
 		}
 	}
 	return cases, sortSkipped(skipped)
@@ -134,7 +141,7 @@ func trueFirst(a, b bool) int {
 }
 
 // cases returns the cases of the night that matter, smallest first. Among cases with the same
-// finding, build and entry, it ends with the first whose seed file is readable, and with the first
+// finding, build, entry and needs, it ends with the first whose seed file is readable, and with the first
 // such case that has a page.
 func (d *folder) cases() (cases []storedCase) {
 	var all []storedCase
@@ -145,12 +152,12 @@ func (d *folder) cases() (cases []storedCase) {
 	}
 	sortCases(all)
 	type group struct {
-		identity, build, known string
-		page                   bool
+		identity, build, known, needs string
+		page                          bool
 	}
 	have := make(map[group]bool)
 	for _, c := range all {
-		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, page: c.Page != ""}
+		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, needs: c.Needs.String(), page: c.Page != ""}
 		if have[key] {
 			continue
 		}
@@ -180,7 +187,11 @@ func (d *folder) readCase(f file) (c storedCase, ok bool) {
 // shelf has the cases of each identity that are never pruned. The smallest is the best to read. The
 // latest is there because an old case may take another path in a new build. viewed is the smallest
 // with a page, and counted is the smallest that no known entry has accepted. Both may be zero.
-type shelf map[string]struct{ smallest, latest, viewed, counted storedCase }
+// small has those with different needs, which may show different bugs.
+type shelf map[string]struct {
+	smallest, latest, viewed, counted storedCase
+	small                             []storedCase
+}
 
 // add takes the cases of the next night, smallest first.
 func (s shelf) add(cases []storedCase) {
@@ -203,6 +214,7 @@ func (s shelf) add(cases []storedCase) {
 		if c.Known == "" {
 			improve(&b.counted, c)
 		}
+		b.small = differing(append([]storedCase{c}, b.small...))
 		s[c.Identity] = b
 	}
 }

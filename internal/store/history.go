@@ -118,6 +118,7 @@ type Finding struct {
 	// Case is the smallest, or the latest if the smallest no longer shows the finding. It may be nil.
 	// If it has no page, Case.Page is the page of another case of the finding.
 	Case    *Case
+	Others  []Case   // small cases that need other things than Case
 	Replays []Replay // of its cases in the last night, and of other cases that showed it
 }
 

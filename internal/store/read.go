@@ -193,6 +193,12 @@ func (m *memory) findings(last *Night, renamed bool) (all []Finding) {
 				f.Case = &b.counted.Case // an entry accepts only some runs, and the others need a look
 			}
 			f.Case.Page = cmp.Or(f.Case.Page, b.viewed.Page)
+			for _, c := range b.small {
+				accepted := f.Entry == nil && c.Known != ""
+				if !m.silent[c.ID] && !accepted && (f.Case.Needs == nil || c.Needs.Differs(f.Case.Needs)) {
+					f.Others = append(f.Others, c.Case)
+				}
+			}
 		}
 		for _, r := range last.Replays {
 			if r.Identity == identity || r.shown() == identity {

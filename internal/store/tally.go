@@ -22,7 +22,14 @@ type Tally struct {
 	Exempt   map[string]uint64 `json:"exempt,omitempty"` // by exemption: runs that used it
 	Also     map[string]uint64 `json:"also,omitempty"`   // by identity: failing runs that had it, and count for another finding
 	Former   map[string]string `json:"former,omitempty"` // by identity: its name in the nights of earlier versions
+	// Together splits Also by the finding for which the runs count. Its keys come from [Pair].
+	Together map[string]uint64 `json:"together,omitempty"`
+	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
+	Setup map[string]string `json:"setup,omitempty"`
 }
+
+// Pair returns the key in [Tally.Together] of the runs that count for a finding, and also have another.
+func Pair(counted, other string) string { return counted + "\n" + other }
 
 // Runs counts runs by their verdict.
 type Runs struct {
@@ -78,6 +85,8 @@ func (t *Tally) Add(other *Tally) {
 	combine(&t.Asked, other.Asked, plus)
 	combine(&t.Exempt, other.Exempt, plus)
 	combine(&t.Also, other.Also, plus)
+	combine(&t.Together, other.Together, plus)
+	combine(&t.Setup, other.Setup, func(a, b string) string { return max(a, b) })
 	combine(&t.Former, other.Former, func(a, b string) string { return max(a, b) })
 	combine(&t.Peaks, other.Peaks, func(a, b uint64) uint64 { return max(a, b) })
 	for _, s := range other.Sightings {

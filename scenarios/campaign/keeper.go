@@ -68,7 +68,7 @@ func (k *keeper) keep(f found) Kept {
 	c := k.config
 	kept := Kept{Finding: f.Finding, Result: f.result, Before: c.Known.before(f.Scenario, f.result, time.Now())}
 	kept.Earlier = aboutFinding(c.Catalogue, c.Out, k.older, f.Run)
-	made, err := Case(c.Catalogue, f.Scenario, f.Seed, c.Set)
+	made, err := CaseOfRun(c.Catalogue, f.Run, c.Set, f.result)
 	if err != nil {
 		kept.Problem = err
 		return kept

@@ -95,6 +95,7 @@ func (c *collector) state(used time.Duration) []byte {
 func essence(r *scenarios.Result) scenarios.Result {
 	return scenarios.Result{
 		Verdict: r.Verdict, Signature: r.Signature, Violations: r.Violations, Known: r.Known, Digest: r.Digest, Steps: r.Steps,
+		InOrder: r.InOrder, EndedEarly: r.EndedEarly,
 	}
 }
 

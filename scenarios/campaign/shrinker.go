@@ -49,7 +49,7 @@ func (s *shrinker) shrink(k Kept) Kept {
 		k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
 		return k
 	}
-	made, err := Case(c.Catalogue, k.Scenario, k.Seed, c.Set)
+	made, err := CaseOfRun(c.Catalogue, k.Run, c.Set, k.Result)
 	if err != nil {
 		return k
 	}

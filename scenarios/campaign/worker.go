@@ -86,11 +86,18 @@ func (w *worker) make(runner *scenarios.Runner, index uint64) (*scenarios.Result
 	k, seed := w.team.at(index)
 	name := c.Scenarios[k]
 	res, err := protect(func() (*scenarios.Result, error) {
-		made, err := Case(c.Catalogue, name, seed, c.Set)
+		made, err := Case(c.Catalogue, name, seed, c.options(name))
 		if err != nil {
 			return nil, &caseError{err}
 		}
-		return runner.Run(made, scenarios.RunOptions{Stop: stopper{&w.late, index + 1}})
+		o := scenarios.RunOptions{Stop: stopper{&w.late, index + 1}}
+		res, err := runner.Run(made, o)
+		if err != nil || !w.team.endedAtKnown(name, res) {
+			return res, err
+		}
+		made.Options.Run.EarlyEnd = false
+		w.since.Store(int64(w.team.awake.at(time.Now())))
+		return runner.Run(made, o)
 	})
 	if stopped := (*sim.StoppedError)(nil); errors.As(err, &stopped) {
 		err = &HangError{After: c.Hang, Steps: stopped.Steps, Reached: stopped.At}

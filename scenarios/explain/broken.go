@@ -19,7 +19,7 @@ func (h *history) breaking() Event {
 		shows.Kind = kind.Violation // if a judge spoke late, any event of its step shows it
 	}
 	last := h.event(&shows)
-	last.Breaks, last.Contradicted = true, false
+	last.Breaks, last.Contradicted, last.tie = true, false, h.tie
 	if shows.Kind == kind.Violation {
 		detail, _ := sentences.CutCaseNote(h.finding.Detail) // "What broke" has the note
 		last.Text = strings.TrimRight(sim.Printable(detail), ".")
@@ -71,7 +71,7 @@ func (h *history) newest(fits func(*record.Event) bool) *record.Event {
 func (h *history) broken(last *Event) []string {
 	who, it := "The violation shows", "a process"
 	if len(last.Procs) > 0 {
-		if it = last.Procs[0]; last.server {
+		if it = last.Procs[0]; last.server && !h.tie {
 			who, it = it+" broke the rule", "it"
 		}
 	}
@@ -96,7 +96,7 @@ func (h *history) broken(last *Event) []string {
 	}
 	all := []string{who + when + "."}
 	for _, number := range h.against {
-		if e := h.Event(number); e != nil && e.Text != "" && e.Kind != kind.Panicked && !slices.Contains(h.named, operationOf(e)) {
+		if e := h.Event(number); e != nil && e.Text != "" && e.Kind != kind.Panicked && e.Kind != kind.Differed && !slices.Contains(h.named, operationOf(e)) {
 			all = append(all, fmt.Sprintf("Compare that with %s: %s.", seconds(e.At), strings.TrimSpace(e.Proc+" "+sim.Printable(e.Text))))
 		}
 	}

@@ -12,7 +12,6 @@ import (
 // there are more, the newest ones are shown.
 const (
 	maxRows         = 40 // with more events, only some are shown
-	maxRowsWithLogs = 52
 	maxRowsNewest   = 12 // of any kind
 	maxRowsSubject  = 8  // about the entries and operations that the violation names
 	maxRowsStruck   = 8  // disturbances
@@ -76,9 +75,8 @@ func hasLogs(events []Event) bool {
 type choice struct {
 	events []Event
 	chosen []bool
-	left   int             // rows
-	struck map[string]int  // the disturbances by name
-	usual  map[string]bool // see findUsual
+	left   int            // rows
+	struck map[string]int // the disturbances by name
 }
 
 // take chooses the newest events that fit.
@@ -116,13 +114,16 @@ func (e *Explanation) choose(all bool) (rows []row) {
 	if !all { // the row of the server has its refusal
 		events = slices.DeleteFunc(slices.Clone(events), func(e Event) bool { return e.failed && e.fromServer && !e.Breaks && !e.Contradicted })
 	}
+	if logs && !all && e.real {
+		events = plainLines(events, &e.odd)
+	}
 	c := choice{events: join(events, distance, all), left: maxRows, struck: make(map[string]int)}
 	c.chosen = make([]bool, len(c.events))
 	for i := range c.events {
 		c.struck[c.events[i].fault]++
 	}
 	if logs {
-		c.left = max(maxRowsWithLogs*2/3, maxRowsWithLogs-len(e.LastLines)-len(e.Waits)-len(e.Errors)-len(e.Stack))
+		c.left = len(c.events) // each sort of event has its own limit
 	}
 	switch {
 	case all || !logs && len(c.events) <= c.left:
@@ -135,7 +136,7 @@ func (e *Explanation) choose(all bool) (rows []row) {
 			// The judge does not say what the wrong answer contradicts, so any earlier answer may be that.
 			c.take(2*maxRowsSubject, func(e *Event) bool { return e.operation && !e.failed && !e.server })
 		}
-		c.takeWithLogs()
+		c.takeWithLogs(&e.odd)
 	default:
 		c.takeKey(e.Key)
 		c.takeActions(&e.Violation)

@@ -2,11 +2,26 @@ package explain
 
 import (
 	"cmp"
+	"maps"
 	"math/bits"
+	"regexp"
 	"slices"
-	"time"
+	"strings"
+)
 
-	"raftsim/sim"
+// These are the largest numbers of log lines of the odd servers, and of all other lines.
+const maxOddLines, maxOtherLines = 26, 8
+
+var (
+	// aboutState matches log lines on the data of a server and on its role.
+	aboutState = regexp.MustCompile(`(?i)snapshot|restor|recover|rebuil|replay|truncat|compact|purg|corrupt|missing|mismatch|conflict|skip|reset|delet|remov|revok|` +
+		`catch.?up|became (leader|follower)|to leader$|new .*leader|step.?down|(index|rev|revision|commit|seq|sequence|applied)\W+\d`)
+	// aboutLinks matches those on connections, which each cut and each restart brings.
+	aboutLinks = regexp.MustCompile(`(?i)connect|\bdial|\btcp\b|\brid:|remote peer|peer became|listen`)
+	// identifier matches a name with a hyphen and a digit, such as c1-5 or S-R3F-nwlz.
+	identifier = regexp.MustCompile(`\b[A-Za-z]+\d\w*(-\w+)+|\b[A-Z]+(-\w*\d\w*)(-\w+)*`)
+	// alarming matches the levels above a warning.
+	alarming = regexp.MustCompile(`(?i)^\W*(err|error|fatal|ftl|panic)\b`)
 )
 
 // statement identifies the log lines that one statement of a program writes on one server.
@@ -33,152 +48,118 @@ func withoutEnds(events []Event) (all []Event) {
 	return all
 }
 
-// takeWithLogs chooses the events of a program that writes log lines. The lines say why its servers act, so
-// they get most rows: first those around the moments that the violation is about, then rare ones.
-func (c *choice) takeWithLogs() {
-	c.findUsual()
-	handled := make(map[operationID]int) // of each operation, the last attempt counts
-	c.take(2*maxRowsSubject, func(e *Event) bool {
-		if e.server && e.of.number > 0 {
-			handled[e.of]++
-		}
-		return e.server && e.of.number > 0 && handled[e.of] <= 2
-	})
-	var moments []int
-	for i := len(c.events) - 1; i >= 0; i-- {
-		if e := &c.events[i]; c.chosen[i] && (e.Breaks || e.Contradicted || e.of.number > 0) {
-			moments = append(moments, i)
-		}
-	}
-	c.take(maxRowsStruck, c.rare)
-	c.take(maxRowsStruck, func(e *Event) bool { return e.life })
-	c.take(maxRowsStruck/2, func(e *Event) bool { return e.mark > 0 })
-	for _, i := range moments {
-		switch e := &c.events[i]; {
-		case e.Breaks:
-			c.takeNear(i, -1, 4)
-		case e.of.number > 0:
-			c.takeNear(i, -1, 1)
-		default:
-			c.takeNear(i, -1, 2)
-		}
-		c.takeNear(i, +1, 1)
-	}
-	// What a server knew when it ended, and what it knows when it starts again.
-	for i, lives := len(c.events)-1, 0; i >= 0 && lives < 6; i-- {
-		if e := &c.events[i]; c.chosen[i] && e.life {
-			c.takeNear(i, -1, 2)
-			if c.takeNear(i, +1, 2); c.usual != nil && lives < 2 {
-				c.takeNear(i, +1, 4)
-			}
-			lives++
-		}
-	}
+// takeWithLogs chooses the events of a program that writes log lines. The lines say why its servers act, so they get most rows.
+func (c *choice) takeWithLogs(o *odd) {
+	c.take(2*maxRowsSubject, func(e *Event) bool { return e.server && e.of.number > 0 })
+	c.take(maxNeeds, c.rare)
+	c.take(2*maxRowsStruck, func(e *Event) bool { return e.life && o.has(e) })
+	c.take(maxRowsStruck, func(e *Event) bool { return e.mark > 0 && !e.Log })
 	c.take(maxRowsStruck/2, func(e *Event) bool {
-		return e.server && e.mark == 0 && !e.Log && !e.Disturbance && !e.operation && !e.life
+		return e.server && e.mark == 0 && !e.Log && !e.Disturbance && !e.operation && !e.life && o.has(e)
 	})
-	c.takeRare(moments)
-	last := &c.events[len(c.events)-1] // if the program writes little, what its server did last has to do
-	c.take(maxRowsStruck/2, func(e *Event) bool { return e.server && !e.Log && !e.Disturbance && slices.Equal(e.Procs, last.Procs) })
-}
-
-// findUsual notes the shapes that say little in a program with levels: those that it writes before the first disturbance,
-// such as the lines of each start.
-func (c *choice) findUsual() {
-	first := slices.IndexFunc(c.events, func(e Event) bool { return e.Disturbance && e.At > 0 })
-	if first < 0 || !slices.ContainsFunc(c.events, func(e Event) bool { return e.Log && e.mark < 0 }) {
-		return
-	}
-	c.usual = make(map[string]bool)
-	for _, e := range c.events[:first] {
-		c.usual[e.same] = e.Log
-	}
-}
-
-// takeNear chooses the log lines of different shapes that the servers of an event write last before it
-// (direction -1), or first after it (+1). It stays within one life of a server.
-func (c *choice) takeNear(at, direction, most int) {
-	const reach = 12 // lines of a server
-	for _, proc := range c.events[at].Procs {
-		var shapes []string
-		for i, seen := at+direction, 0; i >= 0 && i < len(c.events) && len(shapes) < most && seen < reach; i += direction {
-			e := &c.events[i]
-			if !slices.Contains(e.Procs, proc) {
-				continue
-			}
-			if e.life {
-				break
-			}
-			if e.Log && !c.usual[e.same] {
-				if seen++; !slices.Contains(shapes, e.same) {
-					shapes = append(shapes, e.same)
-					c.add(i)
-				}
-			}
+	c.take(1, func(e *Event) bool { return e.failed && e.At >= max(o.since, o.serves) })
+	for _, moment := range c.events {
+		if moment.server && (moment.Breaks || moment.Contradicted) { // the last lines before it
+			c.take(3, func(e *Event) bool { return e.Log && e.At <= moment.At && slices.Equal(e.Procs, moment.Procs) })
 		}
 	}
-}
-
-// takeRare fills the other rows with the log lines that say most. A line says much if its shape is rare, if
-// it is one of the last of its statement before one of the moments, and if that moment is near. moments are
-// positions, in descending order.
-func (c *choice) takeRare(moments []int) {
-	const mostCost = 8 // a line that costs more is routine, unless it is the last one of its statement
-	count := make(map[string]int)
-	for i := range c.events {
-		if e := &c.events[i]; e.Log {
-			count[e.same]++
+	c.markSubjects(o)
+	costs := c.costsOfLines(o)
+	var lines []int
+	for i := range slices.Backward(c.events) {
+		if _, ok := costs[i]; ok {
+			lines = append(lines, i)
 		}
 	}
-	type candidate struct{ at, cost int }
-	var all []candidate
-	several := len(moments) > 1
-	later, moment := make(map[[2]string]int), sim.Never // lines of a statement up to the next moment
-	for i := len(c.events) - 1; i >= 0; i-- {
+	slices.SortStableFunc(lines, func(a, b int) int { return cmp.Compare(costs[a], costs[b]) })
+	const mostOddCost, mostOtherCost = 3, 0
+	own, others, writer := 0, 0, make(map[string]string) // by text
+	for _, i := range lines {
 		e := &c.events[i]
-		if len(moments) > 0 && moments[0] == i {
-			if e.of.number == 0 || !e.server {
-				clear(later)
-			}
-			moments, moment = moments[1:], e.At
-		}
-		if !e.Log {
+		if writer[e.Text] = cmp.Or(writer[e.Text], e.Procs[0]); writer[e.Text] != e.Procs[0] {
 			continue
 		}
-		rank := later[e.statement()]
-		later[e.statement()]++
-		if moment == sim.Never {
-			moment = e.At
-		}
-		distance := bits.Len64(uint64((moment - e.At) / sim.Time(500*time.Millisecond)))
-		if len(moments) == 0 && several { // before all that the violation is about
-			distance *= 2
-		}
-		cost := bits.Len(uint(count[e.same])) + rank + distance
-		if c.usual[e.same] {
-			cost += 2
-		}
-		switch {
-		case e.subject && rank < mostCost:
-			all = append(all, candidate{i, min(cost, 3+rank)})
-		case cost <= mostCost || rank == 0:
-			all = append(all, candidate{i, cost})
+		// If a program writes little, each of its lines may matter.
+		if has := o.has(e); has && own < maxOddLines && (costs[i] <= mostOddCost || own < maxOddLines/3) {
+			c.add(i)
+			own++
+		} else if !has && others < maxOtherLines && costs[i] <= mostOtherCost {
+			c.add(i)
+			others++
 		}
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(a.cost, b.cost) })
-	// One action of a server can write many lines. Those of other actions come first.
-	type action struct {
-		proc string
-		at   sim.Time
-	}
-	taken := make(map[action]int)
-	for _, most := range [...]int{3, len(all)} {
-		for _, one := range all {
-			e := &c.events[one.at]
-			if a := (action{e.statement()[0], e.At}); !c.chosen[one.at] && (taken[a] < most || e.subject || c.usual == nil) {
-				taken[a]++
-				c.add(one.at)
-			}
+}
+
+// markSubjects marks the log lines with a name from the violation, such as that of a stream. A name that stands in such a
+// line counts too, unless the servers use it from their start.
+func (c *choice) markSubjects(o *odd) {
+	subjects, early := make(map[string]bool), make(map[string]bool)
+	add := func(to map[string]bool, text string) {
+		for _, name := range identifier.FindAllString(text, -1) {
+			to[name] = !early[name] || to[name]
 		}
 	}
+	hasSubject := func(e *Event) bool {
+		return e.Log && slices.ContainsFunc(identifier.FindAllString(e.Text, -1), func(name string) bool { return subjects[name] })
+	}
+	for i := 0; i < len(c.events) && c.events[i].At < o.serves/2; i++ {
+		add(early, c.events[i].Text)
+	}
+	add(subjects, o.detail)
+	related := maps.Clone(subjects)
+	for i := range c.events {
+		if hasSubject(&c.events[i]) {
+			add(related, c.events[i].Text)
+		}
+	}
+	subjects = related
+	for i := range c.events {
+		c.events[i].subject = c.events[i].subject || hasSubject(&c.events[i])
+	}
+}
+
+// costsOfLines returns how little each log line says, by its position. Of the lines of one statement in one life of a
+// server, only the first and the last one count.
+func (c *choice) costsOfLines(o *odd) map[int]int {
+	type use struct{ first, last, count int }
+	type inLife struct {
+		statement [2]string
+		life      int
+		odd       bool
+		subject   bool
+	}
+	uses, lives := make(map[inLife]use), make(map[string]int)
+	atStart, writers := make(map[string]bool), make(map[string][]string) // by shape
+	for i := range c.events {
+		e := &c.events[i]
+		if e.life && len(e.Procs) > 0 {
+			lives[e.Procs[0]]++
+		}
+		if !e.Log || !e.server {
+			continue
+		}
+		key := inLife{e.statement(), lives[e.Procs[0]], o.has(e), e.subject}
+		u, known := uses[key]
+		if !known {
+			u.first = i
+		}
+		u.last, u.count = i, u.count+1+e.Times
+		uses[key] = u
+		atStart[e.same] = atStart[e.same] || e.At < o.serves
+		if !slices.Contains(writers[e.same], e.Procs[0]) {
+			writers[e.same] = append(writers[e.same], e.Procs[0])
+		}
+	}
+	costs := make(map[int]int)
+	for key, u := range uses {
+		for _, i := range [...]int{u.first, u.last} {
+			e := &c.events[i]
+			message := e.Text[:min(len(e.Text), maxLogLine)]
+			cost := bits.Len(uint(u.count))/2 + btoi(len(writers[e.same]) > 1) + 2*btoi(i != u.last)
+			cost += 4*btoi(atStart[e.same]) + 4*btoi(e.At < o.serves) + 4*btoi(aboutLinks.MatchString(message))
+			cost += btoi(key.life < lives[key.statement[0]]) + btoi(e.mark < 0) + btoi(!strings.ContainsFunc(message, isDigit))
+			costs[i] = cost - 3*btoi(aboutState.MatchString(message)) - 3*btoi(alarming.MatchString(message)) - 3*btoi(e.subject)
+		}
+	}
+	return costs
 }

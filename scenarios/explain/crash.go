@@ -3,6 +3,7 @@ package explain
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"raftsim/internal/kind"
@@ -23,7 +24,7 @@ func (h *history) stack() []string {
 }
 
 // frames returns a line for each frame in the first stack of a traceback of Go: "main.(*node).open
-// (raft/main.go:63)". Those of the runtime come last. A text in another form is returned line by line.
+// (raft/main.go:63)". Those of the runtime and of loggers come last. A text in another form is returned line by line.
 func frames(stack string) []string {
 	var own, runtime, plain []string
 	lines := strings.Split(stack, "\n")
@@ -42,7 +43,7 @@ func frames(stack string) []string {
 		}
 		place, _, _ := strings.Cut(line, " +0x")
 		frame := sim.Printable(fmt.Sprintf("%s (%s)", function, path.Join(path.Base(path.Dir(place)), path.Base(place))))
-		if function == "panic" || strings.HasPrefix(function, "runtime.") || strings.HasPrefix(function, "runtime/") {
+		if function == "panic" || slices.ContainsFunc([]string{"runtime.", "runtime/", "log.", "go.uber.org/zap"}, func(p string) bool { return strings.HasPrefix(function, p) }) {
 			runtime = append(runtime, frame)
 		} else {
 			own = append(own, frame)

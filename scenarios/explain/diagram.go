@@ -133,7 +133,7 @@ func timeline(w io.Writer, rows []row, whole bool) {
 		if i > 0 && rows[i-1].At == r.At && rows[i-1].Sent == r.Sent {
 			r.Sent = 0
 		}
-		if !whole && !r.Breaks {
+		if !whole && !r.Breaks && !r.Disturbance {
 			r.Text = clipped(r.Text, maxLogLine)
 		}
 		wrap(w, fmt.Sprintf("%10s %-2s ", seconds(r.At), procs), strings.Repeat(" ", 16), r.words(r.Procs))
@@ -185,6 +185,8 @@ func (r *row) words(names []string) string {
 		return "> " + r.Text + again
 	case r.Disturbance:
 		return "! " + r.Text
+	case r.tie:
+		return "HERE THE CONTRADICTION SHOWS: " + strings.Repeat(sentences.List(r.Procs)+" ", btoi(r.operation)) + r.Text
 	case r.On != "":
 		return "handles " + r.On + again + "; THIS BREAKS THE RULE: " + r.Text
 	case r.Breaks && !r.server && r.operation:

@@ -9,4 +9,7 @@
 //
 // Events are selected by their kinds and values. Their texts are only compared with each other, to
 // find repetitions. Of a program's log lines, the numbers in them count too.
+//
+// For real servers, the text follows the odd server (odd.go): the one that an inspection has found to differ, or else
+// those that faults have struck. Their log lines are ranked by rules of thumb, which also read words (chooselogs.go).
 package explain

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
@@ -46,6 +47,8 @@ type Explanation struct {
 	LeftOut string
 
 	drawsLogs bool // Servers is a picture of logs
+	real      bool // the servers are those of a cluster.toml
+	odd       odd
 }
 
 // Event is an action of a process, or a disturbance, at one point in virtual time.
@@ -70,6 +73,7 @@ type Event struct {
 	until sim.Time // the last of Times
 	name  bool     // a power loss takes a whole file, or brings one back
 	files int      // further files that the same power loss changes
+	tie   bool     // with Breaks: the event contradicts another one, and either may be the wrong one
 	traits
 }
 
@@ -132,8 +136,9 @@ func FromRecord(r *record.Record, signature string) (*Explanation, error) {
 		e.Broken = append(e.Broken, e.Why)
 	}
 	e.Key = append(h.key(), last)
+	e.odd, e.real = h.findOdd(e.Operations, e.Shrunk), r.System == realServers
 	switch {
-	case slices.ContainsFunc(e.Operations, func(o Operation) bool { return o.Wrong }):
+	case h.shows.Kind == kind.Completed && len(e.Operations) > 0:
 		e.Servers, e.drawsLogs = h.states()
 	case f.Property == checker.Crash:
 		e.Stack, e.Losses, e.LastLines = h.stack(), h.losses(), h.lastLines(last.Procs, linesBeforeCrash)

@@ -75,8 +75,11 @@ func (h *history) needs(shrunk bool) []string {
 		servers += fmt.Sprintf(", up to %d that join later,", h.Spares)
 	}
 	all := []string{fmt.Sprintf("%s and %s.", servers, sentences.Counted(h.Clients, "client"))}
+	if shrunk && h.System == realServers && h.ListedOperations {
+		return slices.Concat(all, h.realNeeds(), h.optionNeeds())
+	}
 	all = append(all, h.sentences(h.faults(), "disturbance")...)
-	all = append(all, h.sentences(linesOf(&h.Summary, sim.ClassSetting), "setting")...)
+	all = append(all, h.sentences(h.settings(), "setting")...)
 	if !shrunk {
 		if n := len(options(&h.Summary)); n > 0 {
 			all = append(all, sentences.Counted(n, "option")+" with other values than the defaults. Shrinking shows which of them matter.")
@@ -85,7 +88,10 @@ func (h *history) needs(shrunk bool) []string {
 	}
 	all = append(all, h.sentences(linesOf(&h.Summary, sim.ClassTiming), "timing")...)
 	all = append(all, h.sentences(linesOf(&h.Summary, sim.ClassOperation), "operation")...)
-	all = append(all, h.otherOperations()...)
+	return slices.Concat(all, h.otherOperations(), h.optionNeeds())
+}
+
+func (h *history) optionNeeds() (all []string) {
 	for _, e := range options(&h.Summary) {
 		all = append(all, fmt.Sprintf("%s = %s (default %s): %s.", e.Str("key"), e.Str("value"), e.Str("default"), gist(e.Text)))
 	}

@@ -57,6 +57,9 @@ func (h *history) operations() (all []Operation, why string) {
 			why = found.why
 		}
 	}
+	if h.finding.Rule == ownJudge && h.System == realServers {
+		h.findTie()
+	}
 	for _, id := range h.named {
 		if o, ok := h.operation(id); ok {
 			all = append(all, o)
@@ -64,6 +67,20 @@ func (h *history) operations() (all []Operation, why string) {
 	}
 	slices.SortStableFunc(all, func(a, b Operation) int { return cmp.Compare(a.Began, b.Began) })
 	return all, why
+}
+
+// findTie is for a judge that names several answers. Damage between two of them can make either one wrong, so the violation
+// shows in the last one.
+func (h *history) findTie() {
+	var answers []int
+	for _, number := range h.against {
+		if at := h.Index(number); at >= 0 && h.Events[at].Kind == kind.Completed {
+			answers = append(answers, at)
+		}
+	}
+	if h.tie = len(answers) > 1; h.tie && h.shows.Kind == kind.Completed {
+		h.showAt(slices.Max(answers))
+	}
 }
 
 // adopt makes operations those that contradict each other. The first one has the wrong answer. It reports
@@ -103,7 +120,7 @@ func (h *history) operation(id operationID) (o Operation, found bool) {
 			handles(e.Proc)
 		case kind.Completed:
 			handles(e.Str("server"))
-			o.Answer, o.Ended, o.Wrong = sim.Printable(e.Str("answer")), e.At, e == h.shows
+			o.Answer, o.Ended, o.Wrong = sim.Printable(e.Str("answer")), e.At, e == h.shows && !h.tie
 		}
 	}
 	return o, found

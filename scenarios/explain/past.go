@@ -22,11 +22,16 @@ type history struct {
 	waiting []operationID  // the operations that wait at a standstill
 	numbers []string       // that make a log line one about the violation
 	named   []operationID  // the operations that contradict each other
+	tie     bool           // it is not known which of two answers is wrong
 }
 
 func newHistory(r *record.Record, f *record.Finding) *history {
 	h := &history{Record: r, finding: f, against: slices.Clone(f.Contradicts)}
 	h.showAt(r.Index(f.Shows))
+	h.tie = slices.ContainsFunc(h.against, func(number uint64) bool {
+		e := h.Event(number)
+		return e != nil && e.Kind == kind.Differed && e.Int("odd") == 0
+	})
 	for i := range r.Events {
 		if e := &r.Events[i]; e.Kind == kind.Waits && e.At == h.shows.At && e.Int("number") > 0 && f.Property == checker.Liveness {
 			h.waiting = append(h.waiting, operationOf(e))
@@ -145,7 +150,7 @@ func (h *history) steps() (all []uint64) {
 // the processes do.
 func tells(e *record.Event) bool {
 	switch e.Kind {
-	case kind.Step, kind.Sent, kind.Delivered, kind.Lost, kind.Link, kind.State, kind.Situation, kind.Violation, kind.Waits, kind.Paused:
+	case kind.Step, kind.Sent, kind.Delivered, kind.Lost, kind.Link, kind.State, kind.Situation, kind.Violation, kind.Waits, kind.Paused, kind.Inspected, kind.Differed:
 		return false
 	case kind.Log:
 		return e.Text != "" && (e.Int("mark") >= 0 || e.Int("info") > 0) // not the traceback of a panic
@@ -231,7 +236,7 @@ func (h *history) event(e *record.Event) Event {
 	case kind.Log:
 		one.Text = withoutTime(one.Text)
 		one.same = shape(one.Text)
-	case kind.Resumed:
+	case kind.Resumed, "goroutine": // the fault has said that a goroutine stands still
 		one.mark = -1
 	case kind.Failed:
 		one.operation, one.failed, one.mark = true, true, -1

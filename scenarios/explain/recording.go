@@ -61,7 +61,7 @@ func Record(cat *scenarios.Catalogue, c *scenarios.Case) (*Recording, error) {
 // RecordingOf returns the moments of a record. The result has only the verdict, the violations, the
 // digest and the length of the run. If the record leaves events out, the first moment says so.
 func RecordingOf(rec *record.Record) *Recording {
-	res := &scenarios.Result{Undecided: rec.Undecided, Digest: rec.Digest, Steps: rec.Steps, Virtual: rec.End}
+	res := &scenarios.Result{Undecided: rec.Undecided, Digest: rec.Digest, Steps: rec.Steps, Virtual: rec.End, InOrder: true}
 	res.Verdict, _ = scenarios.ParseVerdict(rec.Verdict)
 	for i := range rec.Findings {
 		res.Violations = append(res.Violations, rec.Findings[i].Violation)

@@ -101,37 +101,48 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		_, note := sentences.CutCaseNote(broken.Detail)
 		broken.Detail = fmt.Sprintf("%s, %s, has a wrong answer%s", e.Operations[at].Name, p.short(e.Operations[at].What, Width), note)
 	}
+	if e.real && len(e.Operations) > 0 { // they follow, with their times
+		if at := strings.LastIndex(broken.Detail, ": "+e.Operations[0].Name+" "+e.Operations[0].What+" -> "); at >= 0 && broken.Rule == ownJudge {
+			_, note := sentences.CutCaseNote(broken.Detail)
+			broken.Detail = broken.Detail[:at] + note
+		}
+	}
 	p.paragraph("  ", campaign.ViolationLine(broken))
 	if e.LeftOut != "" {
 		p.head("The record is not whole")
 		p.paragraph("  ", e.LeftOut)
 	}
+	if e.real {
+		e.writeNeeds(p)
+	}
 	e.writeOperations(p)
-	p.list("Who waits for whom", e.Waits)
-	if e.Violation.Property == checker.Liveness {
-		p.list("Where goroutines wait", e.Stack)
-	} else {
+	standstill, logs := e.Violation.Property == checker.Liveness, hasLogs(e.Events)
+	if !standstill {
 		p.list("The stack", e.Stack)
 	}
+	hasOddPart := e.real && logs && !o.All
+	if hasOddPart {
+		e.writeOdd(p)
+	}
+	p.list("Who waits for whom", e.Waits)
 	e.writeServers(p)
 	p.list("The errors that clients got", e.Errors)
-	if len(e.LastLines) > 0 {
+	if len(e.LastLines) > 0 && (standstill || !hasOddPart) {
 		p.head("The last distinct log lines")
 		p.block(func(w io.Writer) { lastLines(w, e.LastLines, o.All) })
 	}
+	if standstill {
+		p.list("Where goroutines wait", e.Stack)
+	}
 	p.list("What its files lost", e.Losses)
-	e.writeNeeds(p)
-	p.head("What led to it")
-	p.block(func(w io.Writer) { // with the legend: its first sign would begin a list
-		rows, logs := e.choose(o.All), hasLogs(e.Events)
-		legend(w, rows, logs)
-		fmt.Fprintln(w)
-		if logs {
-			timeline(w, rows, o.All)
-		} else {
-			diagram(w, rows, o.All)
-		}
-	})
+	if !e.real {
+		e.writeNeeds(p)
+	}
+	if !hasOddPart {
+		p.head("What led to it")
+		rows := e.choose(o.All)
+		p.events(rows, rows, logs)
+	}
 	p.head("What was promised")
 	p.paragraph("  ", e.Promise)
 	p.head("Which step broke it")
@@ -144,6 +155,21 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		p.head("See it in the browser")
 		fmt.Fprintf(w, "    %s\n", o.View)
 	}
+}
+
+// events writes rows, after the legend of those in explained. That is in the block: its first sign would begin a list.
+func (p *page) events(explained, rows []row, logs bool) {
+	p.block(func(w io.Writer) {
+		if explained != nil {
+			legend(w, explained, logs)
+			fmt.Fprintln(w)
+		}
+		if logs {
+			timeline(w, rows, p.All)
+		} else {
+			diagram(w, rows, p.All)
+		}
+	})
 }
 
 func (e *Explanation) writeNeeds(p *page) {
@@ -181,6 +207,9 @@ func (e *Explanation) writeOperations(p *page) {
 		fmt.Fprintf(w, "%10s %10s\n", "began", "ended")
 		for _, o := range e.Operations {
 			const most = 100 // bytes of a value
+			if e.real && !p.All {
+				o.Answer = plainJSON(o.Answer)
+			}
 			ended, text, servers := "-", o.Name+" "+p.short(o.What, most)+": ", o.Servers
 			switch {
 			case o.Ended == sim.Never:
@@ -212,6 +241,9 @@ func (e *Explanation) writeOperations(p *page) {
 // writeServers writes the state of all servers at the end.
 func (e *Explanation) writeServers(p *page) {
 	head := "The servers when the wrong answer arrived"
+	if slices.ContainsFunc(e.Events, func(e Event) bool { return e.tie }) {
+		head = "The servers when the last of these answers arrived"
+	}
 	if e.Violation.Property == checker.Liveness {
 		head = "The servers at the end of the run"
 	}

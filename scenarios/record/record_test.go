@@ -165,3 +165,26 @@ func TestALateViolationShowsInItsOwnStep(t *testing.T) {
 		t.Errorf("the violation shows in event %d and contradicts %v, want %d for both", f.Shows, f.Contradicts, own)
 	}
 }
+
+// The frequent lines of a loud program go first. Its rare lines, its last lines and all other events stay.
+func TestLoudProgram(t *testing.T) {
+	w, long := writer(t, 0), strings.Repeat("x", 1000)
+	for i := range 40_000 {
+		w.Begin(uint64(i+1), sim.Time(i), 0, 1, kind.Step, "")
+		if w.Add(1, kind.Log, "request "+long); i == 1000 {
+			w.Add(1, kind.Log, "the disk is full")
+		}
+	}
+	r := w.Finish(Summary{})
+	count := make(map[string]int)
+	for _, e := range r.Events {
+		count[e.Text]++
+	}
+	lines := count["request "+long]
+	if count[""] != 40_000 || count["the disk is full"] != 1 || lines > 16<<10 || int(r.Dropped) != 40_000-lines {
+		t.Errorf("%d steps, %d rare lines and %d frequent ones; %d are dropped", count[""], count["the disk is full"], lines, r.Dropped)
+	}
+	if last := r.Events[len(r.Events)-1]; last.Kind != kind.Log || r.WholeFrom == 0 || r.WholeUntil != last.At {
+		t.Errorf("the last event is a %s; the record is whole from %v to %v", last.Kind, r.WholeFrom, r.WholeUntil)
+	}
+}

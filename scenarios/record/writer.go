@@ -22,7 +22,7 @@ type Writer struct {
 	// Words says what a disturbance does, for package stage. It may be nil.
 	Words func(sim.Disturbance) string
 	// Limit bounds the memory of the events, in bytes; 0 is 256 MiB. At the limit, the writer drops the
-	// oldest events. After KeepPast it drops new ones instead.
+	// oldest events. After KeepPast it drops new ones instead. Log lines get a sixteenth, and at least 16 MiB.
 	Limit int
 	// Stream is called with each new event, which is valid during the call. It may be nil.
 	Stream func(*Event)
@@ -36,6 +36,7 @@ type Writer struct {
 	step, cause uint64
 
 	size       int
+	logSize    int // the part of size that log lines have
 	keepsPast  bool
 	keepsAfter sim.Time
 }
@@ -85,6 +86,17 @@ func (w *Writer) Begin(step uint64, at sim.Time, cause uint64, proc sim.ProcID, 
 	w.step, w.at = step, max(at, w.at)
 	w.cause = w.add(cause, proc, kind, text, values)
 	return w.cause
+}
+
+// Extend appends words to the text of an earlier event, and to its string with a name. Stream does not hear of it.
+func (w *Writer) Extend(number uint64, name, words string) {
+	if e := w.record.Event(number); e != nil {
+		e.Text += words
+		if at := slices.IndexFunc(e.Values, func(v Value) bool { return v.Name == name }); at >= 0 {
+			e.Values[at].Is = e.Str(name) + words
+		}
+		w.size += 2 * len(words)
+	}
 }
 
 // AfterStep makes the writer call f when a step has ended, and at the end of the run. f can add what

@@ -22,6 +22,9 @@ func Smallest(ctx context.Context, c Config, seed uint64, caseOf func(seed uint6
 	if err != nil {
 		return nil, err
 	}
+	if system, _ := c.Catalogue.Describe(c.Case.Scenario); system.Chaotic { // a rare bug is not in the next runs
+		return best, nil
+	}
 	improved := c.Improved
 	c.Signature, c.Identity, c.Improved = best.Signature, best.Identity, nil
 	runner := scenarios.NewRunner(c.Catalogue)

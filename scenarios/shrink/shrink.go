@@ -220,8 +220,11 @@ type search struct {
 	budget uint64  // the present part of the search ends when spent reaches it; 0: no limit
 	reach  uint64  // steps of the best case until the violation; cutTail and take set it
 
-	chaotic bool   // see fewestInChaos
-	course  course // of the best case, when that search looked last
+	chaotic      bool // see fewestInChaos, which has the next fields
+	simpleFaults func(*scenarios.Case, sim.Disturbance, sim.Time) []sim.Disturbance
+	course       *course         // of the best case
+	failed       [][]sim.Key     // the bug did not show without these lines
+	tried        map[string]bool // by the text of the case
 
 	signature string
 	identity  string   // "": any of the rule
@@ -253,7 +256,7 @@ func newSearch(ctx context.Context, c *Config) (*search, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &search{ctx: ctx, config: c, vocabulary: v, chaotic: system.Chaotic}
+	s := &search{ctx: ctx, config: c, vocabulary: v, chaotic: system.Chaotic, simpleFaults: system.Simpler, tried: map[string]bool{}}
 	for range c.Workers {
 		s.runners, s.trials = append(s.runners, scenarios.NewRunner(c.Catalogue)), append(s.trials, trial{})
 	}

@@ -14,13 +14,26 @@ import (
 // case. A candidate that is nil, or that cannot be run, does not show it. Workers run several at a
 // time; the result is as if they had run one after the other.
 func (s *search) first(n int, candidate func(i int) *scenarios.Case) (index int, ok bool) {
+	return s.firstOf(n, func(i int) (*scenarios.Case, bool) { return candidate(i), true })
+}
+
+// firstOf is first for candidates that may end before the nth. It asks for them in their order.
+func (s *search) firstOf(n int, candidate func(i int) (c *scenarios.Case, there bool)) (index int, ok bool) {
 	if limit := s.config.Runs; limit > 0 {
 		n = int(min(uint64(n), limit-min(limit, s.runs)))
 	}
 	for begin := 0; begin < n && s.ctx.Err() == nil && !s.spentAll(); begin += len(s.runners) {
 		wave := make([]*scenarios.Case, 0, len(s.runners))
 		for i := begin; i < min(n, begin+len(s.runners)); i++ {
-			wave = append(wave, candidate(i))
+			c, there := candidate(i)
+			if !there {
+				n = i
+				break
+			}
+			wave = append(wave, c)
+		}
+		if len(wave) == 0 {
+			break
 		}
 		shows := make([]bool, len(wave))
 		var done sync.WaitGroup
@@ -33,7 +46,9 @@ func (s *search) first(n int, candidate func(i int) *scenarios.Case) (index int,
 			if s.spentAll() {
 				break
 			}
-			s.runs++
+			if !s.chaotic || s.trials[at].cost > 0 { // a system refuses some numbers of servers
+				s.runs++
+			}
 			s.spent += s.trials[at].cost
 			if shows[at] {
 				s.take(wave[at], s.trials[at])
@@ -50,6 +65,7 @@ type trial struct {
 	steps      uint64   // of its last run
 	deliveries uint64   // of that run
 	hits       []uint32 // of that run, by line
+	course     *course  // of that run, if the system is chaotic
 }
 
 // take makes a candidate that has shown the bug the best case. If many of its lines have found no
@@ -58,6 +74,7 @@ func (s *search) take(c *scenarios.Case, t trial) {
 	if s.counting {
 		s.deliveries = t.deliveries
 	}
+	s.course = t.course
 	if s.reach = t.steps; s.best == c {
 		return
 	}
@@ -102,6 +119,9 @@ func (s *search) shows(worker int, c *scenarios.Case) (yes bool) {
 // fewestWatchers returns the watchers that the violation needs. If they do not see it in the run of
 // the best case, it needs all of them.
 func (s *search) fewestWatchers() watch.Selection {
+	if s.chaotic { // its runs cost more than its judges
+		return watch.Selection{}
+	}
 	few := watch.SelectionFor(s.signature)
 	if !few.NoDisks && !few.NoPromises {
 		// Most servers that promise too early do so by their own account, too.
@@ -131,16 +151,25 @@ func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes b
 	if s.rough && !s.chaotic {
 		bounded.Options.Run.MaxSteps = min(bounded.Options.Run.MaxSteps, s.reach*3/2+1000)
 	}
-	res, err := s.runners[worker].Run(&bounded, scenarios.RunOptions{Watch: w, Until: s.until, NoDigest: true, Similar: !s.checking, Stop: stopper{s.ctx}})
+	options := scenarios.RunOptions{Watch: w, Until: s.until, NoDigest: true, Similar: !s.checking, Stop: stopper{s.ctx}}
+	var seen *course
+	if s.chaotic {
+		seen = newCourse(s.vocabulary)
+		options.Subjects, options.Tracer = seen.asked, seen
+	}
+	res, err := s.runners[worker].Run(&bounded, options)
 	if err != nil {
 		return false
 	}
 	t := &s.trials[worker]
-	*t = trial{cost: t.cost + res.Steps, steps: res.Steps, deliveries: res.Counts.Network.Delivered, hits: res.Hits}
+	*t = trial{cost: t.cost + res.Steps, steps: res.Steps, deliveries: res.Counts.Network.Delivered, hits: res.Hits, course: seen}
 	if n := t.deliveries; s.counting && (n > s.deliveries || n == s.deliveries && !s.ties) {
 		return false
 	}
 	at := s.find(res)
+	if at >= 0 && seen != nil {
+		seen.violation = res.Violations[at]
+	}
 	return at >= 0 && (s.anyBefore || !slices.ContainsFunc(rulesBefore(res, at), func(rule string) bool { return !slices.Contains(s.earlier, rule) }))
 }
 

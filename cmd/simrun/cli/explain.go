@@ -33,7 +33,8 @@ short.
 
 A wrong answer comes with the operations that contradict it. A crash comes with
 its stack, and with what the last power loss took. A standstill comes with who
-waits for whom, and with the errors that clients got.
+waits for whom, and with the errors that clients got. For real servers, it shows
+what the odd server did, logged and lost since it last agreed with the others.
 
 If there are many events, the diagram shows the most relevant ones, among them a
 program's log lines. --all shows all that can have influenced the violation.

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,21 +19,24 @@ import (
 )
 
 type morningFlags struct {
-	expect store.Expect
-	out    string
+	expect  store.Expect
+	out     string
+	finding string // the second argument
 }
 
 func newReport(a *app) *cobra.Command {
 	var f morningFlags
 	cmd := &cobra.Command{
-		Use:   "report STORE",
+		Use:   "report STORE [FINDING]",
 		Short: "Say whether the last night of a store is green, and what it found",
 		Long: `Say whether the last night of a store is green, and why not. STORE is the folder
 of campaign --store, or of merge --out. The command runs no case.
 
-New findings come first, each with its explanation, the command that repeats it,
-and the lines that list it as known. Then come those that are back again, seen
-before, not seen and fixed, and what the night did not reach or judge.
+The report has a line for each probable cause, the worst first. Findings share a
+line if they occur together in runs, or if their small cases have the same
+needs. FINDING is a part of a name. Such findings get their explanation, the
+command that repeats them, and the lines that list them as known. -v prints all
+findings, and what the night did not reach or judge.
 
 --format is text, json, markdown, junit, github or html. The HTML page also has
 plots over the nights, and needs no network. Its links to seed files and viewer
@@ -42,16 +46,25 @@ pages are relative, so keep it together with the store:
 
 The exit code is the verdict of the night, in every format: 0 green, 1 a finding
 counts, 3 the night is incomplete, 4 and 70 as in campaign.`,
-		Args: exactly(1, "the folder of one store"),
+		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 2 {
+				f.finding, args = args[1], args[:1]
+			}
+			return exactly(1, "the folder of one store, and at most one finding")(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !cmd.Flags().Changed("format") {
 				a.format = formatOfFile(f.out)
+			}
+			if f.finding != "" && (a.format != formatText || f.out != "") {
+				return fmt.Errorf("finding %q: only the text on the terminal can show one finding: leave out --format and --out", f.finding)
 			}
 			return a.reportStore(args[0], &f)
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.out, "out", "o", "", "write the report to `FILE`; without --format, its ending (.html, .md, .xml, .json) selects the format")
+	flags.BoolVarP(&a.verbose, "verbose", "v", false, "print all findings and lists, as the other formats do")
 	flags.StringVar(&f.expect.Night, "night", "", "report the night with this `name` (default: the last one); it is not green if the store lacks it")
 	flags.IntVar(&f.expect.Shards, "shards", 0, "the night is not green unless a campaign with this `number` of shards has run")
 	return cmd
@@ -108,6 +121,9 @@ func (a *app) reportStore(dir string, f *morningFlags) error {
 	m := morning.New(h, morning.Place{Store: dir, Files: root.FS(), From: filepath.Dir(f.out), Call: a.program()})
 	o := m.Outline()
 	a.code = o.Code
+	if f.finding != "" {
+		return a.writeNamed(m, f.finding)
+	}
 	if f.out == "" {
 		return a.writeMorning(m, o, false)
 	}
@@ -196,7 +212,7 @@ func morningChecks(m *morning.Report, o *morning.Outline) (all []check) {
 // morningNotes returns the lists of a report as lines.
 func morningNotes(o *morning.Outline) []string {
 	notes := []string{o.Summary}
-	for _, list := range o.Lists {
+	for _, list := range slices.Concat(o.Causes, o.Lists) {
 		for _, l := range list.Lines {
 			notes = append(notes, list.Title+": "+l.Text)
 		}

@@ -75,12 +75,28 @@ func TestReportHasTheVerdictInEachFormat(t *testing.T) {
 	if !strings.HasPrefix(out, "::error title=new") || strings.Count(out, "\n::") != 1 {
 		t.Errorf("annotations:\n%s", out)
 	}
-	out, _, _ = reportOf("store")
+	out, _, _ = reportOf("store", "-v")
 	if !strings.HasPrefix(out, "Night red is not green: 2 new findings\n") || !strings.Contains(out, `'calm; 100%\n::error::x ##[error]y <b>&"'\''`) {
 		t.Errorf("text:\n%s", out)
 	}
 	if !strings.Contains(out, "== Explanation of APP/y\n| because\n") || !strings.HasSuffix(out, "\nNight red is not green: 2 new findings\n") {
 		t.Errorf("end of the text:\n%s", out)
+	}
+}
+
+func TestReportHasDetailsOnRequest(t *testing.T) {
+	threeNights(t)
+	short, _, _ := reportOf("store", "--night", "red")
+	for _, want := range []string{"\n== Lost or wrong data\nAPP/x: ", "\nAPP/y (new), in a stored case\n", "Add -v"} {
+		if !strings.Contains(short, want) || strings.Contains(short, "because") {
+			t.Errorf("want %q, and no explanation:\n%s", want, short)
+		}
+	}
+	for _, finding := range []string{"APP/y", "/y"} {
+		out, _, code := reportOf("store", finding)
+		if code != ExitViolation || !strings.Contains(out, "| because") || !strings.Contains(out, `finding = "APP/y"`) || strings.Contains(out, "APP/x") {
+			t.Errorf("%s: exit code %d\n%s", finding, code, out)
+		}
 	}
 }
 
@@ -141,7 +157,8 @@ func TestReportToFile(t *testing.T) {
 		}
 	}
 	inNight := filepath.Join("store", "nights", "night-red", "r.html")
-	for _, args := range [][]string{{}, {"missing"}, {"r.md"}, {"store", "-o", "a/b.html"}, {"store", "-o", inNight}, {"store", "--shards", "-1"}, {"store", "--night", "a\nb"}} {
+	for _, args := range [][]string{{}, {"missing"}, {"r.md"}, {"store", "-o", "a/b.html"}, {"store", "-o", inNight}, {"store", "--shards", "-1"}, {"store", "--night", "a\nb"},
+		{"store", "APP/z"}, {"store", "APP/x", "APP/y"}, {"store", "APP/y", "--format", "json"}} {
 		if out, errs, code := reportOf(args...); code != ExitUsage || out != "" || strings.Count(errs, "\n") != 1 {
 			t.Errorf("%q: exit code %d\n%s%s", args, code, out, errs)
 		}
@@ -184,7 +201,7 @@ func TestAListedFindingHasItsCommand(t *testing.T) {
 		}
 	}
 	for format, want := range map[string]string{formatText: "k:1.\n  reproduce: simrun run ", formatMarkdown: "\n  ```sh\n  simrun run "} {
-		if out, _, code := reportOf("store", "--format", format); code != ExitPass || !strings.Contains(out, want) {
+		if out, _, code := reportOf("store", "-v", "--format", format); code != ExitPass || !strings.Contains(out, want) {
 			t.Errorf("%s: exit code %d\n%s", format, code, out)
 		}
 	}

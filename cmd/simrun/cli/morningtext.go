@@ -3,8 +3,10 @@
 package cli
 
 import (
+	"bufio"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"raftsim/internal/morning"
@@ -21,7 +23,67 @@ func (a *app) writeMorningText(o *morning.Outline) error {
 		wrap(w, "  - ", "    ", why.Text)
 	}
 	wrap(w, "", "", o.Summary)
-	for _, g := range o.Groups {
+	a.writeLists(w, o.Causes)
+	if a.verbose {
+		a.writeGroups(w, o.Groups)
+		a.writeLists(w, o.Lists)
+	} else {
+		a.writeOnlyFinding(w, o.Groups)
+		a.writeWarnings(w, o.Lists)
+	}
+	if strings.Count(w.String(), "\n") > screenLines {
+		fmt.Fprintln(w)
+		wrap(w, "", "  ", a.paint(verdictColour(o.Code), o.Headline()))
+	}
+	_, err := io.WriteString(a.out, w.String())
+	return a.wrote(err)
+}
+
+func (a *app) writeLists(w io.Writer, lists []morning.List) {
+	for i, section := range lists {
+		if i == 0 || a.verbose {
+			fmt.Fprintln(w)
+		}
+		fmt.Fprintf(w, "== %s\n", section.Title)
+		for _, l := range section.Lines {
+			wrap(w, "", "  ", l.Text)
+			for _, part := range l.Parts {
+				wrap(w, "  - ", "    ", part)
+			}
+		}
+	}
+}
+
+// writeOnlyFinding writes the card of a finding if no other counts, because the report then has room for it.
+func (a *app) writeOnlyFinding(w io.Writer, groups []morning.Group) {
+	var cards []morning.Card
+	for _, g := range groups {
+		cards = append(cards, g.Cards...)
+	}
+	if cards = slices.DeleteFunc(cards, func(c morning.Card) bool { return !c.Counts }); len(cards) == 1 {
+		fmt.Fprintln(w)
+		a.writeCard(w, &cards[0])
+	}
+}
+
+// writeWarnings writes the lines of the lists on which the reader should act, and counts the others.
+func (a *app) writeWarnings(w io.Writer, lists []morning.List) {
+	rest := []string{"each finding"}
+	for _, section := range lists {
+		warnings := slices.DeleteFunc(slices.Clone(section.Lines), func(l morning.Line) bool { return !l.Warn })
+		if len(warnings) > 0 {
+			a.writeLists(w, []morning.List{{Title: section.Title, Lines: warnings}})
+		}
+		if n := len(section.Lines) - len(warnings); n > 0 {
+			rest = append(rest, fmt.Sprintf("%s (%d)", strings.ToLower(section.Title), n))
+		}
+	}
+	fmt.Fprintln(w)
+	wrap(w, "", "", "For the case and the explanation of a finding, add a part of its name to this command. Add -v for: "+strings.Join(rest, "; ")+".")
+}
+
+func (a *app) writeGroups(w io.Writer, groups []morning.Group) {
+	for _, g := range groups {
 		fmt.Fprintf(w, "\n== %s\n", g.Title)
 		for i := range g.Cards {
 			if i > 0 && g.Cards[i-1].Open {
@@ -33,22 +95,19 @@ func (a *app) writeMorningText(o *morning.Outline) error {
 			fmt.Fprintln(w, g.More)
 		}
 	}
-	writeExplanations(w, o.Groups)
-	for _, section := range o.Lists {
-		fmt.Fprintf(w, "\n== %s\n", section.Title)
-		for _, l := range section.Lines {
-			wrap(w, "", "  ", l.Text)
-			for _, part := range l.Parts {
-				wrap(w, "  - ", "    ", part)
-			}
-		}
+	writeExplanations(w, groups)
+}
+
+// writeNamed writes the details of the findings whose identity contains a text.
+func (a *app) writeNamed(m *morning.Report, text string) error {
+	g := m.Named(text)
+	if len(g.Cards) == 0 {
+		return fmt.Errorf("no finding has %q in its name: report -v lists them", text)
 	}
-	if strings.Count(w.String(), "\n") > screenLines {
-		fmt.Fprintln(w)
-		wrap(w, "", "  ", a.paint(verdictColour(o.Code), o.Headline()))
-	}
-	_, err := io.WriteString(a.out, w.String())
-	return a.wrote(err)
+	g.Title = fmt.Sprintf("Findings with %q (%d)", text, len(g.Cards))
+	w := bufio.NewWriter(a.out)
+	a.writeGroups(w, []morning.Group{g})
+	return a.wrote(w.Flush())
 }
 
 func (a *app) writeCard(w io.Writer, c *morning.Card) {

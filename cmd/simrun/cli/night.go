@@ -73,6 +73,9 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 		Random: strings.EqualFold(f.seeds, campaign.RandomSeed), Inconclusive: f.share, Similar: similarRuns, Hints: a.portableHints,
 		Tested: a.tested(f.config.Scenarios...),
 	}
+	if f.setup != nil {
+		o.Setup = map[string]string{f.setup.Identity: strings.Join(f.setup.Advice, "; ")}
+	}
 	if pages != nil {
 		o.Page = func(c *scenarios.Case, text []byte, name string) ([]byte, error) {
 			html, _, err := pages.pageOf(c, text, name)

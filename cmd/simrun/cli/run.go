@@ -242,7 +242,7 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 	var others []string
 	for _, v := range campaign.Others(res.Violations, primary.Identity()) {
 		name := v.Signature()
-		if name == primary.Signature() || slices.Contains(others, name) { // a further finding of that rule
+		if res.InOrder || name == primary.Signature() || slices.Contains(others, name) { // a further finding of that rule
 			name = sim.Printable(v.Identity())
 		}
 		if others = append(others, name); a.verbose {
@@ -250,7 +250,11 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 		}
 	}
 	if len(others) > 0 && !a.verbose {
-		wrap(w, "  also broken: ", "    ", list(others))
+		label := "  also broken: "
+		if res.InOrder && primary.Identity() == res.Identity() {
+			label = "  likely consequences: "
+		}
+		wrap(w, label, "    ", list(others))
 	}
 	if primary.Mark != "" {
 		wrap(w, "  finding: ", "    ", sim.Printable(primary.Identity()))

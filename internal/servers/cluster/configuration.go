@@ -11,7 +11,7 @@ import (
 	"raftsim/sim"
 )
 
-// Configuration returns a hash of the parsed file with its flags. It has every field of File, so a new key needs no code here.
+// Configuration returns a hash of the parsed file with its flags. It has every field of File.
 func (s *System) Configuration() string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %s", s.serverArgs, spell(reflect.ValueOf(s.file)))))
 }
@@ -41,8 +41,11 @@ func (s *System) Permits(p sim.Purpose) bool {
 }
 
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
-// have the effects of choices.
-var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds"}
+// have the effects of choices. No run depends on role.leadsUntil.
+var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds", "role.leadsUntil"}
+
+// laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
+var laterFields = []string{"role.inspection"}
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.
 func spell(v reflect.Value) string {
@@ -52,7 +55,8 @@ func spell(v reflect.Value) string {
 		return spell(v.Elem())
 	case reflect.Struct:
 		for field, value := range v.Fields() {
-			if !slices.Contains(placeFields, v.Type().Name()+"."+field.Name) {
+			name := v.Type().Name() + "." + field.Name
+			if !slices.Contains(placeFields, name) && !(slices.Contains(laterFields, name) && value.IsZero()) {
 				parts = append(parts, spell(value))
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -82,7 +83,9 @@ func (f *File) drawServers(seed uint64) int {
 
 // roleOf returns the role of a server or client in a run with so many servers.
 func (f *File) roleOf(id sim.ProcID, servers int) *role {
-	if id > stage.ClientBase {
+	if id == workload.Inspector {
+		return f.inspector()
+	} else if id > stage.ClientBase {
 		return f.clients[id-stage.ClientBase-1]
 	}
 	return f.lineup(servers)[id-1]

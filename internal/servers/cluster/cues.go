@@ -179,8 +179,9 @@ func (w *world) reached(who sim.ProcID, name string) {
 	w.node(who).cue(cueMilestone, hashOf(hashStart, name), 0, func() string { return fmt.Sprintf("%.200s", name) })
 }
 
-// recovers is the cue of a step with which a server gets over a fault.
+// recovers is the cue of a step with which a server gets over a fault. It also calls for an inspection.
 func (n *node) recovers(step uint64) {
+	n.world.workload.InspectSoon()
 	n.cue(cueRecovery, step, 0, func() string {
 		return [...]string{"starts again", "is ready again", "goes on after a pause", "is reached again after a cut"}[step]
 	})

@@ -67,6 +67,9 @@ type state struct {
 func (w *world) noteStates() {
 	for _, n := range w.servers() {
 		s := state{"up", w.leader == n.Proc}
+		if n.role.leadsUntil != "" {
+			s.leads = n.up() && n.life.leads
+		}
 		switch {
 		case !n.up() && (n.GivenUp() || n.retired):
 			s.status = "gone"
@@ -164,13 +167,29 @@ func (n *node) noteLine(l *life) {
 	if n.hasCues() {
 		n.logged(line)
 	}
+	n.inspectIfRare(l, line)
 	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
 	if l.gaveUp == "" && slices.ContainsFunc(r.givesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
 		l.gaveUp = string(line)
 	}
-	if l.leadsLog != "" && w.leader != n.Proc && bytes.Contains(line, []byte(l.leadsLog)) {
-		w.leader = n.Proc
-		w.note(n.Proc, kindLed, "leads", "mark", 1)
-		w.led()
+	n.noteLeader(l, line)
+}
+
+// noteLeader takes a line that may say that the server leads, or leads no more. Faults aim at the newest leader.
+func (n *node) noteLeader(l *life, line []byte) {
+	w, until := n.world, n.role.leadsUntil
+	switch {
+	case l.leadsLog != "" && bytes.Contains(line, []byte(l.leadsLog)):
+		news := w.leader != n.Proc
+		if news || !l.leads {
+			w.note(n.Proc, kindLed, "leads", "mark", 1)
+		}
+		if l.leads = true; news {
+			w.leader = n.Proc
+			w.led()
+		}
+	case l.leads && until != "" && bytes.Contains(line, []byte(until)):
+		l.leads = false
+		w.note(n.Proc, kind.SteppedDown, "leads no more", "mark", 1)
 	}
 }

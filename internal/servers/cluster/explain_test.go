@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"raftsim/internal/kind"
 	"raftsim/scenarios"
@@ -32,7 +33,7 @@ func TestExplanationOfAnOwnJudge(t *testing.T) {
 	}
 	var page strings.Builder
 	if e.Write(&page, explain.TextOptions{}); !strings.Contains(page.String(), "has the answer to c1#2") ||
-		!slices.Contains(e.Needs, "1 further operation, which the clients begin by themselves.") {
+		!slices.Contains(e.Needs, `At 0.007351 c1 begins c1#2 at n1: put k0 c1-2; the answer at 0.013702 is "c1-2".`) {
 		t.Error(page.String())
 	}
 }
@@ -58,5 +59,23 @@ func TestExplanationOfAPlainExit(t *testing.T) {
 	r.first(t, "n1", kind.Ended, "exits")
 	if text := r.explained(t); strings.Contains(text, "panics") || strings.Contains(text, "crashes") || !strings.Contains(text, "clock (12) and kill (1)") {
 		t.Error(text)
+	}
+}
+
+func TestNeedsHaveThePartsOfAFaultAndNoDefaults(t *testing.T) {
+	s := systemOf(t, "exit-once", "size = { min = 1, max = 9 }", "size = { values = [1, 1] }")
+	text := play(t, s, "setting size = 1", "read-errors n1 #0 = at 300ms for 200ms power").explained(t)
+	if needs, _, _ := strings.Cut(text, "What led to it"); !strings.Contains(needs, "n1 loses power, and is back after 100ms; the disk") || strings.Contains(needs, "etting size") {
+		t.Error(text)
+	}
+}
+
+func TestAnOldLeaderLeadsUntilItSaysSo(t *testing.T) {
+	r := play(t, systemOf(t, "", "#server", "leads = { log = 'tick 2', until = 'tick 4' }"))
+	for _, name := range []string{"n1", "n2"} {
+		until := time.Duration(r.events(name, kind.State, "")[2].At) // it runs, leads, and runs
+		if want := r.wrote(t, name, "tick 4"); until != want {
+			t.Errorf("%s leads until %v, want %v", name, until, want)
+		}
 	}
 }

@@ -54,9 +54,11 @@ type role struct {
 	afterLeader bool
 	ask         *role          // of a client; nil: it asks all servers
 	requests    *requestClient // nil: it has a package
+	inspection  *inspection    // of a client; may be nil
 	readyPort   uint16
 	readyLog    string
 	leadsLog    string
+	leadsUntil  string   // only records use it
 	givesUp     []string // parts of lines that count as an exit
 	restart     bool
 	mayExit     permission
@@ -134,7 +136,7 @@ func parse(name string, data []byte) (*File, error) {
 
 func (f *File) readRole(file, t table, word string) *role {
 	programKeys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
-	clientKeys := []string{"ask", "operations", "final", "pause"}
+	clientKeys := []string{"ask", "operations", "final", "pause", keyInspect}
 	var client *requestClient
 	switch {
 	case word == "server":
@@ -148,6 +150,7 @@ func (f *File) readRole(file, t table, word string) *role {
 	}
 	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true), requests: client}
 	r.mayExit, r.mayRecover = readPermission(t, "may_exit"), readPermission(t, "may_recover")
+	r.inspection = f.readInspection(file, t, client)
 	if f.role(r.name) != nil {
 		t.fail("name", "%q is the name of an earlier table: give each kind its own name", r.name)
 	}
@@ -178,7 +181,7 @@ func (f *File) readRole(file, t table, word string) *role {
 	}
 	ready, leads := t.table("ready"), t.table("leads")
 	ready.allow("port", "log")
-	leads.allow("log")
+	leads.allow("log", "until")
 	r.readyPort, r.readyLog, r.leadsLog = uint16(ready.number("port", 0, 1, 65535)), ready.text("log", ""), leads.text("log", "")
 	if t.has("ready") && r.readyPort == 0 && r.readyLog == "" {
 		t.fail("ready", `must be like { port = 7000 } or { log = "part of a line" }`)
@@ -192,7 +195,9 @@ func (f *File) readRole(file, t table, word string) *role {
 		t.fail("gives_up", `must list parts of lines, like ["disk has failed"]`)
 	}
 	checkParts(ready, "log", r.readyLog)
+	r.leadsUntil = leads.text("until", "")
 	checkParts(leads, "log", r.leadsLog)
+	checkParts(leads, "until", r.leadsUntil)
 	checkParts(t, "gives_up", r.givesUp...)
 	f.checkTexts(t, "args", r.args...)
 	f.checkTexts(leads, "log", r.leadsLog)

@@ -83,11 +83,16 @@ func template(line []byte) iter.Seq[[]byte] {
 
 // logged is the cue of a line.
 func (n *node) logged(line []byte) {
+	n.cue(cueLog, hashOfLine(line), 0, func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) })
+}
+
+// hashOfLine returns the hash of the template of a line.
+func hashOfLine(line []byte) uint64 {
 	hash := uint64(hashStart)
 	for word := range template(line) {
 		hash = hashOf(hash, word)
 	}
-	n.cue(cueLog, hash, 0, func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) })
+	return hash
 }
 
 const hashStart = 14695981039346656037

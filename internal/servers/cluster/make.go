@@ -91,7 +91,11 @@ func (f *File) makeCalm(seed uint64) *scenarios.Case {
 	o.Workload.AttemptTimeout = min(o.Workload.AttemptTimeout, f.plan.Timeout) // unused, but must not be longer
 	o.Disk.SyncLatency = time.Duration(d.between("disk.sync_latency", int64(100*time.Microsecond), int64(4*time.Millisecond)))
 	o.Run.Window, o.Run.LivenessTimeouts = f.window, int((max(f.recovery, 4*f.plan.Timeout)+time.Second-1)/time.Second)
-	return &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}}
+	c := &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}}
+	if f.inspector() != nil {
+		c.Overrides = []sim.Disturbance{{Key: inspectionsKey(), Value: sim.Value{N: 1}}}
+	}
+	return c
 }
 
 func (f *File) makeMixed(seed uint64) *scenarios.Case {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/checker"
@@ -28,6 +29,7 @@ func (w *world) judgeModel(v *sim.Vocabulary, o *runs.Outcome) error {
 		w.onExt4 = &world{system: w.system, file: w.file, model: files.Ext4, worker: w.worker}
 	}
 	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Record = nil, nil, nil, nil, false
+	c.EarlyEnd = false // another violation could end that run
 	other, err := w.onExt4.Run(v, c)
 	if err != nil {
 		return err
@@ -50,4 +52,4 @@ func sameRule(a, b checker.Violation) bool {
 }
 
 // Words implements scenarios.Wording.
-func (w *world) Words(d sim.Disturbance) string { return w.cueWords(d) }
+func (w *world) Words(d sim.Disturbance) string { return cmp.Or(w.cueWords(d), w.workload.Words(d)) }

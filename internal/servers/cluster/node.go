@@ -56,11 +56,14 @@ type life struct {
 	ready    bool
 	logReady bool          // it has written the line of role.readyLog
 	leadsLog string        // role.leadsLog without placeholders
+	leads    bool          // it has written that line, and not yet role.leadsUntil
 	stopping bool          // it has got SIGTERM
 	down     time.Duration // with stopping: from its exit to the next start
 	gaveUp   string        // its line with a part from role.givesUp
 	trouble  diskTrouble
 	stalled  []stalled // only in a run that is recorded or told
+
+	kindsOfLines map[uint64]bool // see inspectIfRare
 }
 
 const (
@@ -145,13 +148,14 @@ func (n *node) start() {
 		w.counts.Restarts++
 		text = "starts again"
 	}
-	if len(n.role.builds) > 1 {
+	if len(n.role.builds) > 1 && w.counts.upgrades > 0 {
 		text += ", with " + buildWords(n.build)
 	}
 	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
 	n.renewFiles()
 	n.sockets.PowerOn()
 	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.leadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
+	l.kindsOfLines = map[uint64]bool{}
 	process, err := n.startProcess(l)
 	if err != nil {
 		w.fail(n.Proc, err)
@@ -231,6 +235,7 @@ func (n *node) run() {
 			n.checkReady()
 		}
 		w.obey()
+		w.endEarly()
 		if w.limitWork(); w.closing {
 			w.finish()
 		}

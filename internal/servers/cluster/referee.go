@@ -63,10 +63,13 @@ func (r rules) Deadline(number int) {
 		return n.begun && !(n.up() && n.life.ready) && !n.excused() && !(lineIsOptional && n.lacksOnlyLine())
 	})
 	if late < 0 && r.workload.Done() {
+		if number < looks && r.workload.InspectsLast() {
+			return
+		}
 		r.stage.End()
 		return
 	}
-	begun := r.nodes[len(r.nodes)-1].begun
+	begun := r.node(stage.ClientBase + sim.ProcID(r.config.Plan.Clients)).begun
 	if late < 0 && !begun { // a server that the supervisor has given up holds up the clients
 		late = slices.IndexFunc(r.servers(), func(n *node) bool { return n.begun && !n.wasReady && !n.hasReadDamage() })
 	}
@@ -95,6 +98,15 @@ const judgeProc = stage.ClientBase + 1
 func (w *world) finish() {
 	if w.closing = true; !w.node(judgeProc).up() || !w.workload.Close() {
 		w.stage.End()
+	}
+}
+
+// endEarly ends a run one timeout after its first violation. That time shows what the violation leads to.
+func (w *world) endEarly() {
+	found := w.stage.Findings.All()
+	if w.config.EarlyEnd && !w.closing && len(found) > 0 && w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.timeout) {
+		w.endedEarly = true
+		w.finish()
 	}
 }
 

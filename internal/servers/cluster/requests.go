@@ -79,7 +79,7 @@ func (f *File) readRequestClient(file, t table, keys []string) *requestClient {
 	}
 	answers := workload.OperationsOf(modelOf(file))
 	for _, name := range names {
-		if t.has(name) && !slices.Contains(keys, name) {
+		if t.has(name) && (name == keyInspect || !slices.Contains(keys, name)) {
 			c.Operations[name] = c.readRequest(t, name, t.value(name), resultOf(name, answers))
 		}
 	}
@@ -262,6 +262,9 @@ func (c *requestClient) example(name string) string {
 // installRequests gives a client its table, with the servers and the settings of the run.
 func (n *node) installRequests() {
 	w, t := n.world, n.role.requests.Table
+	if n.Proc == workload.Inspector {
+		t.Operations = map[string]requests.Request{keyInspect: n.role.inspection.request}
+	}
 	t.Settings = make(map[string]string)
 	for i, s := range w.file.settings {
 		t.Settings[s.name] = w.values[i]

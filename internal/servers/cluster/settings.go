@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"math/bits"
 	"strconv"
@@ -18,7 +19,7 @@ type setting struct {
 	pinned    []string // the value of --setting, or nil
 }
 
-// kindSetting is the event of a setting. Values: name, value.
+// kindSetting is the event of a setting. Values: name, value, key (as in a seed file), default (1 or 0).
 const kindSetting = "setting"
 
 // word returns its name in a seed file.
@@ -56,7 +57,11 @@ func settingSpec(settings []setting) sim.Spec {
 		Doc: "a setting of cluster.toml is this many steps from its first or lowest value",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			s := settings[d.Key.Subject().Kind]
-			return fmt.Sprintf("the setting %s is %s, and not %s", s.name, s.value(min(max(d.Value.N, 0), s.steps())), s.value(0))
+			value := s.value(min(max(d.Value.N, 0), s.steps()))
+			if value == s.value(0) {
+				return fmt.Sprintf("the setting %s is %s, as usual", s.name, value)
+			}
+			return fmt.Sprintf("the setting %s is %s, and not %s", s.name, cmp.Or(value, "empty"), cmp.Or(s.value(0), "empty"))
 		},
 	}
 	for _, s := range settings {
@@ -72,6 +77,7 @@ func (w *world) drawSettings() {
 		w.drawing = i
 		value := s.value(w.stage.Fates.Ask(sim.MakeKey(purposeSetting, sim.Subject{Kind: uint8(i)}), 0, 0).N)
 		w.values = append(w.values, value)
-		w.note(0, kindSetting, fmt.Sprintf("the setting %s is %s", s.name, value), "name", s.name, "value", value, "mark", -1)
+		w.note(0, kindSetting, fmt.Sprintf("the setting %s is %s", s.name, value), "name", s.name, "value", value, "mark", -1,
+			"key", "setting "+s.word(), "default", value == s.value(0))
 	}
 }

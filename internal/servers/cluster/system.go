@@ -106,7 +106,7 @@ func (*System) Take(o *scenarios.Options) {
 	w, n, d, f, r := &o.Workload, &o.Network, &o.Disk, &o.Faults, &o.Run
 	zero(&o.Cluster.Nodes, &w.Clients, &w.Keys, &n.Hold, &n.Queue, &d.SectorSize, &r.LivenessTimeouts)
 	zero(&w.Application, &n.RoundTrips)
-	zero(&n.FIFO, &d.LyingSync)
+	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd)
 	zero(&n.Bandwidth, &d.FullBytes, &f.ClockDrift, &f.RateMax)
 	zero(&n.LateShape)
 	zero(&f.Damageable)
@@ -151,7 +151,7 @@ const findingsOfARule = 32
 
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, Chaotic: true, ListsOperations: true, Build: s.build, Flags: slices.Concat(s.pathFlag, s.Flags()), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
+	return scenarios.Description{Records: true, Chaotic: true, Simpler: simplerFaults, EndsEarly: true, ListsOperations: true, Build: s.build, Flags: slices.Concat(s.pathFlag, s.Flags()), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
 }
 
 func ownRules() []checker.Rule {
@@ -169,6 +169,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.SessionOrder, Name: "read-went-back", Doc: "A client never reads an older state of a key than it has read before; it did."},
 		{Property: checker.Durability, Name: "write-lost", Doc: "A write stays once a server has acknowledged it or shown its value; a later state lacks it."},
 		{Property: checker.StateMachineSafety, Name: "servers-disagree", Doc: "After the faults all servers come to the same state of each key; two did not."},
+		{Property: checker.StateMachineSafety, Name: "replicas-differ", Doc: "Servers at the same position have the same state; an inspection has found two states."},
 		{Property: checker.Liveness, Name: "no-progress"},
 		{Property: checker.Liveness, Name: "no-final-reads"},
 		{Property: checker.Bound, Name: "busy-without-answers", Doc: "The programs do a limited amount of work between two answers to clients; they did more."},
@@ -203,6 +204,7 @@ func ownOptions() []scenarios.Option {
 		{Key: "faults.clock_rate", Doc: "times in which each server's clocks run faster or slower" + slots + "; requires rate_max"},
 		{Key: "faults.on_deadline", Doc: "fraction of cuts that end within 1 ms of a multiple of faults.timeout"},
 		{Key: "run.liveness_timeouts", Doc: "seconds after the faults in which each client must get its answers; a run has at least faults.recovery of cluster.toml"},
+		{Key: "run.early_end", Doc: "the run ends faults.timeout of cluster.toml after its first violation; campaigns set it, unless that is a known one"},
 		{Key: "faults.meet", Doc: "fraction of timed faults that begin within twice faults.timeout after meet_at"},
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -31,6 +32,7 @@ const (
 	purposeAtSend
 	purposeNewID
 	purposeKernelFiles
+	purposeInspections
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -121,6 +123,12 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Doc:   "the machines have routes, and all files of /proc and /sys",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the machines have routes, /proc and /sys" },
 		}, {
+			Purpose: purposeInspections, Name: "inspections", Class: sim.ClassSetting, Value: sim.FlagFormat{},
+			Doc: "a further client, c31, asks the servers for their states, as the key inspect of cluster.toml says",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string {
+				return "the client c31 compares the states of the servers"
+			},
+		}, {
 			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},
 			Doc:   "random faults, stalls and aimed faults begin at the start, and not with the first answer to a client",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "faults can strike before the cluster serves" },
@@ -167,7 +175,7 @@ func (f *File) checkDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenari
 	p, s := d.Key.Purpose(), d.Key.Subject()
 	spec, present := v.Spec(p), stage.Present(servers, clients)
 	for i, id := range [...]sim.ProcID{s.A, s.B} {
-		if spec.Fields&[...]sim.Fields{sim.FieldA, sim.FieldB}[i] != 0 && !present.Has(id) {
+		if spec.Fields&[...]sim.Fields{sim.FieldA, sim.FieldB}[i] != 0 && !present.Has(id) && id != workload.Inspector {
 			return fmt.Errorf("%s does not exist: there are servers n1..n%d and clients c1..c%d", v.AppendProc(nil, id), servers, clients)
 		}
 	}

@@ -39,7 +39,7 @@ type world struct {
 type run struct {
 	config   runs.Config
 	setup    stage.Setup
-	nodes    []*node // the servers, and then the clients
+	nodes    []*node // the servers, the clients, and perhaps the inspector
 	workload *workload.Workload
 	referee  stage.Referee
 	counts   counts
@@ -49,6 +49,7 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	kernelFiles              *sim.Value // nil until a process uses one; see hidesKernel
+	inspects                 bool
 	hasHadLeader             bool
 	rolling                  rolling
 	cues                     cues
@@ -61,6 +62,7 @@ type run struct {
 	overLimit                bool            // a program has used too much real time or memory
 	answers                  uint64          // to clients, when limitWork looked last
 	closing                  bool            // see finish
+	endedEarly               bool            // see endEarly
 	stopped                  bool            // the run is over
 }
 
@@ -85,6 +87,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	if err := cmp.Or(w.play(), w.err, w.workload.Mistake()); err != nil {
 		return nil, err
 	}
+	w.workload.EndInspections()
 	o := w.conclude()
 	w.switchOff(&o.Fates)
 	return o, w.judgeModel(v, o)
@@ -135,6 +138,8 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	for i := range c.Plan.Clients {
 		w.addNode(stage.ClientBase + sim.ProcID(i+1))
 	}
+	load.Inspection = w.addInspector()
+	w.inspects = load.Inspection != nil
 	w.workload = f.plan.New(load)
 	if e := w.stage.Events; e != nil {
 		e.AfterStep(w.noteStates)
@@ -155,7 +160,9 @@ func (w *world) recovery() time.Duration { return max(w.file.recovery, w.config.
 func (w *world) servers() []*node { return w.nodes[:w.config.Servers] }
 
 func (w *world) node(id sim.ProcID) *node {
-	if id > stage.ClientBase {
+	if id == workload.Inspector {
+		return w.nodes[len(w.nodes)-1]
+	} else if id > stage.ClientBase {
 		return w.nodes[w.config.Servers+int(id-stage.ClientBase)-1]
 	}
 	return w.nodes[id-1]
@@ -199,7 +206,7 @@ func (w *world) stop() {
 // conclude judges the answers.
 func (w *world) conclude() *runs.Outcome {
 	s := &w.stage
-	o := &runs.Outcome{Steps: s.Kernel.Steps(), End: s.Kernel.Now(), Unfinished: s.Unfinished, Violations: s.Findings.All()}
+	o := &runs.Outcome{Steps: s.Kernel.Steps(), End: s.Kernel.Now(), Unfinished: s.Unfinished, Violations: s.Findings.All(), EndedEarly: w.endedEarly}
 	o.Counts, o.Own = w.counts.Counts, w.counts.own()
 	for _, n := range w.servers() {
 		n.Disk.Fold(s.Kernel.Digest())

@@ -149,7 +149,7 @@ func TestFewPermittedFaults(t *testing.T) {
 	const rare = "--cluster . campaign mixed --seeds 1-20 --workers 1 --set disk.fails=1/1000000 --store store"
 	simrun(t, cli.ExitPass, rare, "warning: never struck: failed-sync")
 	simrun(t, cli.ExitPass, rare+" --format junit", "never struck in 20 runs: failed-sync")
-	simrun(t, cli.ExitPass, "report store", "- failed-sync", "switched off in this night: messages, clock, goroutine, aimed, reset, sigterm,")
+	simrun(t, cli.ExitPass, "report store -v", "- failed-sync", "switched off in this night: messages, clock, goroutine, aimed, reset, sigterm,")
 	simrun(t, cli.ExitPass, "--cluster . run mixed -v --faults kill", "kill (at any time) ")
 	simrun(t, cli.ExitPass, "--cluster . list disturbances", "sigterm (at a call): a server gets SIGTERM")
 	simrun(t, cli.ExitUsage, "--cluster . run mixed --set faults.kill=1", "kill is a fault, not an option")

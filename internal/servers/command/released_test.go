@@ -27,14 +27,14 @@ func enterReleased(t *testing.T) {
 func TestReleasedFilesOpen(t *testing.T) {
 	enterReleased(t)
 	t.Setenv("PATH", "") // so a build would fail
-	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-27", "8 runs", storedFinding, "What broke")
+	simrun(t, cli.ExitViolation, "report store -v", "Night 2026-12-27", "8 runs", storedFinding, "What broke")
 	simrun(t, cli.ExitUsage, "campaign mixed --seeds 1 --store store --night 2026-12-28", "has cases of real servers", "--cluster")
 	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-27")
 	simrun(t, cli.ExitPass, "explain lost.record", "LIN/not-linearizable", "n1 loses power", "a recorded run of simrun-hosted --faults power")
 	simrun(t, cli.ExitPass, "export lost.seed --go", `servers.Scenarios(t.Context(), "cluster.toml", "--faults=power")`)
 }
 
-// Real servers take the options that they took then, and none that only the built-in Raft has.
+// Real servers take the options that they took then and run.early_end, and none that only the built-in Raft has.
 func TestOptionsOfServers(t *testing.T) {
 	enterReleased(t)
 	var report struct{ List []cli.ListedOption }
@@ -43,7 +43,9 @@ func TestOptionsOfServers(t *testing.T) {
 	for _, option := range report.List {
 		got = append(got, option.Key)
 	}
-	if want := strings.Fields(string(must(os.ReadFile("options.txt")))); !slices.Equal(got, want) {
+	want := strings.Fields(string(must(os.ReadFile("options.txt"))))
+	want = slices.Insert(want, slices.Index(want, "run.max_steps"), "run.early_end")
+	if !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	simrun(t, cli.ExitUsage, "--cluster . campaign mixed --set faults.wipe=1x1/2", "faults.wipe")

@@ -94,6 +94,13 @@ func TestAdviceOnTheSetup(t *testing.T) {
 	advises("-mistake=refuses", `n2 gave only errors, like "expected quoted string". If that means "not leader"`, 2)
 }
 
+// The campaign ends the run soon after the exit, so only a further run shows that the server stays down.
+func TestReportKnowsThatAServerStaysDown(t *testing.T) {
+	enterMistaken(t)
+	command(t, cli.ExitViolation, "campaign calm --seeds 1 --workers 1 --shrink 0 --store store --server-arg=-mistake=exits")
+	simrun(t, cli.ExitViolation, "report store", "== Servers that stay down CRASH/program-ended: ", `finding = "CRASH/program-ended: `)
+}
+
 func TestCampaignChecksTheSetupFirst(t *testing.T) {
 	enterSample(t)
 	const campaign, alarm = "campaign mixed --seeds 1-2 --workers 1 --shrink 0 --quiet", "A run without faults fails."
@@ -116,6 +123,7 @@ func TestCampaignChecksTheSetupFirst(t *testing.T) {
 	edit("cluster.toml", "count = 1", "count = [2, 1]")
 	const passes = "campaign mixed --seeds 1-2 --workers 1 --set cluster.nodes=1 --out other"
 	command(t, cli.ExitPass, passes+" --store store", alarm, "; but the run without faults has failed: other/setup/calm-LIN-")
+	simrun(t, cli.ExitPass, "report store", "A run without faults (run calm) fails: LIN/", "exchanged no data")
 	var stdout, stderr strings.Builder
 	var report cli.Report
 	code := run(strings.Fields(passes+" --format json"), &stdout, &stderr)

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -19,6 +20,10 @@ type choice struct {
 	verb, key int
 	server    sim.ProcID
 	draw      uint32 // below maxDraw
+
+	// These are not part of its number.
+	only string  // see simclient.Op.Only
+	line sim.Key // that has chosen it, if any
 }
 
 const maxDraw = 1 << 24
@@ -38,8 +43,34 @@ func choiceOf(n int64) choice {
 func (p *Plan) Specs() []sim.Spec {
 	return []sim.Spec{{
 		Purpose: PurposeOperation, Name: "op", Class: sim.ClassOperation, Doc: "a client chooses its next operation",
-		Fields: sim.FieldA | sim.FieldEpoch, Value: choiceFormat{p},
+		Fields: sim.FieldA | sim.FieldEpoch, Value: choiceFormat{p}, Only: withOnly,
+		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
+			if draw := choiceOf(d.Value.N).draw; draw != 0 {
+				return fmt.Sprintf("%s (options %s)", p.sentence(d), cmp.Or(d.Value.Text, fmt.Sprint(draw)))
+			}
+			return p.sentence(d)
+		},
 	}}
+}
+
+// sentence says what the line of an operation does, without its options.
+func (p *Plan) sentence(d sim.Disturbance) string {
+	who := stage.NameOf(d.Key.Subject().A)
+	what, _, _ := strings.Cut(string(choiceFormat{p}.Append(nil, withOnly(sim.Value{N: d.Value.N}, nil))), " after ")
+	if d.Value.At > 0 {
+		return fmt.Sprintf("%s asks for %s", who, what)
+	}
+	return fmt.Sprintf("%s waits %v and asks for %s", who, time.Duration(d.Value.For), what)
+}
+
+// withOnly implements sim.Spec.Only.
+func withOnly(v sim.Value, words []string) sim.Value {
+	c := choiceOf(v.N)
+	if len(words) == 0 {
+		c.draw = 0
+	}
+	v.N, v.Text = c.number(), strings.Join(words, ", ")
+	return v
 }
 
 // CheckDisturbance returns an error if an operation does not fit a run with these servers and keys. It
@@ -72,12 +103,13 @@ func hostNames(servers []sim.ProcID) []string {
 }
 
 // choiceFormat is the text of a choice with the pause before it: "put k1 at n2 after 12ms". A draw other than 0
-// follows: "put k1 at n2 after 12ms with 4711".
+// follows: "put k1 at n2 after 12ms with 4711". With "only lease, previous" after the draw, all other options are
+// plain. In place of the pause it may have the earliest time at which the operation begins: "put k1 at n2 from 1.5s".
 type choiceFormat struct{ plan *Plan }
 
 // Form implements sim.ValueFormat.
 func (f choiceFormat) Form() string {
-	return fmt.Sprintf("an operation (%s), a key, a server, a pause and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
+	return fmt.Sprintf("an operation (%s), a key, a server, a pause (or a time, as in \"from 1.5s\") and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711 (or: with 4711 only lease, limit)", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
 }
 
 // Append implements sim.ValueFormat.
@@ -86,9 +118,17 @@ func (f choiceFormat) Append(dst []byte, v sim.Value) []byte {
 	if v.Calm() || c.verb < 0 || c.verb >= len(f.plan.verbs) {
 		return append(dst, "calm"...)
 	}
-	dst = fmt.Appendf(dst, "%s k%d at n%d after %v", f.plan.verbs[c.verb].name, c.key, c.server, time.Duration(v.For))
+	dst = fmt.Appendf(dst, "%s k%d at n%d", f.plan.verbs[c.verb].name, c.key, c.server)
+	if v.At > 0 {
+		dst = fmt.Appendf(dst, " from %v", time.Duration(v.At))
+	} else {
+		dst = fmt.Appendf(dst, " after %v", time.Duration(v.For))
+	}
 	if c.draw != 0 {
 		dst = fmt.Appendf(dst, " with %d", c.draw)
+	}
+	if v.Text != "" {
+		dst = fmt.Appendf(dst, " only %s", v.Text)
 	}
 	return dst
 }
@@ -98,7 +138,11 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 	if s == "calm" {
 		return sim.Value{}, nil
 	}
-	w := strings.Fields(s)
+	head, list, limited := strings.Cut(s, " only ")
+	w, only := strings.Fields(head), strings.Split(list, ",")
+	for i := range only {
+		only[i] = strings.TrimSpace(only[i])
+	}
 	var draw uint64
 	if len(w) == 8 && w[6] == "with" {
 		var err error
@@ -106,12 +150,18 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 			w = w[:6]
 		}
 	}
-	if len(w) == 6 && w[2] == "at" && w[4] == "after" {
+	if limited && (draw == 0 || slices.Contains(only, "")) {
+		return sim.Value{}, fmt.Errorf("value %q: only must follow a draw above 0, and list options, like: with 4711 only lease, limit", s)
+	}
+	if len(w) == 6 && w[2] == "at" && (w[4] == "after" || w[4] == "from") {
 		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1]), draw: uint32(draw)}
 		server := numberAfter("n", w[3])
 		pause, err := time.ParseDuration(w[5])
 		if c.server = sim.ProcID(server); err == nil && pause >= 0 && c.verb >= 0 && c.key >= 0 && server >= 1 && server < int(stage.ClientBase) {
-			return sim.Value{N: c.number(), For: int64(pause)}, nil
+			if w[4] == "from" {
+				return sim.Value{N: c.number(), At: int64(pause), Text: strings.Join(only, ", ")}, nil
+			}
+			return sim.Value{N: c.number(), For: int64(pause), Text: strings.Join(only, ", ")}, nil
 		}
 	}
 	return sim.Value{}, fmt.Errorf("value %q: must be %s, or calm", s, f.Form())

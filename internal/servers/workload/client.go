@@ -127,7 +127,8 @@ func (c *client) askFates() {
 		}
 	}
 	c.asked++
-	c.next, c.beginAt = choiceOf(v.N), w.now().Add(time.Duration(v.For))
+	c.next, c.beginAt = choiceOf(v.N), max(w.now().Add(time.Duration(v.For)), sim.Time(v.At))
+	c.next.line, c.next.only = key, v.Text
 }
 
 // calmChoice lets a write and a read of each key take turns, or the operations of the client's own table.
@@ -174,16 +175,16 @@ func (c *client) begin() *op {
 	o := &operation{
 		op: op{
 			Client: c.name(), Number: c.begun, Name: w.plan.verbs[c.next.verb].name, Server: stage.NameOf(c.next.server),
-			Key: fmt.Sprintf("k%d", c.next.key), Value: fmt.Sprintf("c%d-%d", c.id, c.begun), Old: c.known[c.next.key], Final: w.final, Draw: c.next.draw,
+			Key: fmt.Sprintf("k%d", c.next.key), Value: fmt.Sprintf("c%d-%d", c.id, c.begun), Old: c.known[c.next.key], Final: w.final, Draw: c.next.draw, Only: c.next.only,
 		},
-		client: c.id, verb: &w.plan.verbs[c.next.verb], key: c.next.key, asked: c.next.server,
+		client: c.id, verb: &w.plan.verbs[c.next.verb], key: c.next.key, asked: c.next.server, line: c.next.line,
 		began: w.now(), beganStep: w.config.Run.Kernel.Steps(), call: w.events,
 	}
 	c.current, c.planned = o, false
 	w.history = append(w.history, o)
 	w.counts.operations.Invoked++
 	if w.listens() {
-		w.note(c.proc, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", o.name(), o.Server, o.what()), "number", o.Number, "what", o.what(), "key", o.Key)
+		o.invoked = w.note(c.proc, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", o.name(), o.Server, o.what()), "number", o.Number, "what", o.what(), "key", o.Key)
 	}
 	return &o.op
 }
@@ -192,6 +193,7 @@ func (c *client) begin() *op {
 func (c *client) complete(m *message) {
 	w, o, answer := c.workload, c.current, m.Answer
 	o.endedAt = cmp.Or(m.Server, o.Server)
+	w.takeOptions(o, m)
 	if problem := o.takeAnswer(answer); problem != "" {
 		w.misuse(c.proc, "answers %s with %.60s, but the model %s needs %s", o.Name, answer, w.plan.model, problem)
 		return
@@ -220,6 +222,7 @@ func (c *client) complete(m *message) {
 func (c *client) abandon(how outcome, m *message) {
 	w, o, reason := c.workload, c.current, m.Text
 	o.endedAt = cmp.Or(m.Server, o.Server)
+	w.takeOptions(o, m)
 	o.outcome, o.ended, o.reason, c.current = how, w.now(), fmt.Sprintf("%.500s", reason), nil
 	c.failures++
 	c.lastError, c.lastAdvice = reason, m.Advice

@@ -84,6 +84,8 @@ type message struct {
 	Version    int
 	Is         string
 	Name, Text string
+	Options    []string
+	Requests   []string
 	Answer     json.RawMessage
 	Operations []string
 	Judge      bool
@@ -112,6 +114,7 @@ type op struct {
 	Name, Server, Key, Value, Old string
 	Final                         bool
 	Draw                          uint32 `json:",omitempty"`
+	Only                          string `json:",omitempty"`
 }
 
 // answer takes a message, and prepares the reply.
@@ -162,6 +165,8 @@ func (d *device) handle(m *message) reply {
 		return reply{}
 	case m.Is == "mistake":
 		w.misuse(d.proc, "%.300s", sim.Printable(m.Text))
+	case d.proc == Inspector:
+		return w.inspect(m)
 	case m.Is == "run":
 		d.run(m)
 	case m.Is == "ok" && busy:

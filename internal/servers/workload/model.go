@@ -63,6 +63,9 @@ type operation struct {
 	key     int
 	asked   sim.ProcID // the server that Server names
 	outcome outcome
+	line    sim.Key // that has chosen it, if any
+	invoked uint64  // the number of its first event
+	details string  // its options and requests in words, from its end on
 
 	began, ended         sim.Time
 	beganStep, endedStep uint64

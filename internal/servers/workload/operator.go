@@ -40,6 +40,7 @@ func (w *Workload) order(who sim.ProcID, m *message) {
 		if action != Restart {
 			w.retired[at] = action == Retire
 		}
+		w.InspectSoon()
 		w.orders = append(w.orders, Order{Action: action, Client: who, Server: server, Args: m.Args})
 	}
 }

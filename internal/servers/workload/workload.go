@@ -47,6 +47,8 @@ type Config struct {
 	Thinning int64
 	// Assertions has names that get a counter, also if no program reports them.
 	Assertions []string
+	// Inspection is nil if the run has no inspector.
+	Inspection *Inspection
 
 	// The functions may be nil. They are called within a system call of a guest.
 	Asked    func(client sim.ProcID) []sim.ProcID             // returns the servers that a client asks; the default is all
@@ -90,6 +92,7 @@ type Workload struct {
 	mistake   error
 
 	agreements agreements
+	inspector  inspector
 }
 
 // New returns the workload of a run. Call it after the Reset of c.Run.
@@ -127,6 +130,7 @@ func (w *Workload) BeginFinal() {
 		return
 	}
 	w.final, w.finalAt = true, w.now()
+	w.InspectSoon()
 	for i := range w.clients {
 		w.clients[i].planned, w.clients[i].failures = false, 0
 	}
@@ -216,9 +220,9 @@ func (w *Workload) misuse(who sim.ProcID, format string, args ...any) {
 	}
 }
 
-// Conclude judges the history. It sets Judgement, Broken, Unanswered, CutOff and Counts.Operations, and appends
-// to Violations and Own. It may add an exemption to the run. So call it after the world has set Violations, Counts
-// and Own, and before it reads the exemptions.
+// Conclude judges the history. It sets Judgement, Broken, Unanswered, CutOff and Counts.Operations, and adds
+// to Violations and Own. It puts the violations in the order in which they happened, and may add an exemption to the run.
+// So call it after the world has set Violations, Counts and Own, and before it reads the exemptions.
 func (w *Workload) Conclude(o *world.Outcome) {
 	for at, v := range w.plan.verbs {
 		if v.does == unjudged && !slices.Contains(w.plan.final, at) && w.neverAnswered(at) != nil {
@@ -227,7 +231,8 @@ func (w *Workload) Conclude(o *world.Outcome) {
 	}
 	o.Judgement = w.judge()
 	o.Broken = o.Judgement.Contradiction
-	o.Violations = slices.Concat(o.Violations, o.Judgement.Violations)
+	o.Violations = w.inOrder(o.Violations, o.Judgement.Violations)
+	o.InOrder = true
 	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), w.cutOff
 	o.Own = slices.Concat(o.Own, w.plan.counters(&w.counts), w.assertionCounters())
 }
@@ -260,13 +265,14 @@ func (w *Workload) unanswered() string {
 }
 
 // note adds an event to the record, and tells it to the narrator. Test listens before, to save the text.
-func (w *Workload) note(who sim.ProcID, kind, text string, values ...any) {
+func (w *Workload) note(who sim.ProcID, kind, text string, values ...any) (event uint64) {
 	if e := w.config.Run.Events; e != nil {
-		e.Add(who, kind, text, values...)
+		event = e.Add(who, kind, text, values...)
 	}
 	if w.config.Tell != nil {
 		w.config.Tell(who, "%s", sim.Printable(text))
 	}
+	return event
 }
 
 func (w *Workload) listens() bool { return w.config.Run.Events != nil || w.config.Tell != nil }
@@ -275,6 +281,7 @@ func (w *Workload) listens() bool { return w.config.Run.Events != nil || w.confi
 type counts struct {
 	operations                  workload.Operations
 	failed, milestones, ignored uint64
+	inspections                 uint64          // that were answered
 	named                       []uint64        // by position in Plan.milestones
 	met                         map[string]bool // by the name of an assertion: it was reached, and true if it is a Sometimes
 }

@@ -23,6 +23,8 @@ type message struct {
 	Is         string
 	Name       string          `json:",omitempty"`
 	Text       string          `json:",omitempty"`
+	Options    []string        `json:",omitempty"` // of an operation that has ended
+	Requests   []string        `json:",omitempty"`
 	Answer     json.RawMessage `json:",omitempty"`
 	Operations []string        `json:",omitempty"`
 	Judge      bool            `json:",omitempty"`

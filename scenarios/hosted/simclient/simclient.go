@@ -56,13 +56,10 @@ package simclient
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"sort"
-	"strconv"
 	"time"
 )
 
@@ -93,17 +90,10 @@ type Op struct {
 	// Draw has 24 random bits for Choose. A seed file has them, so shrink keeps them. They are 0 in the first
 	// and the final operations, and in those of a calm base.
 	Draw uint32
-}
+	// Only lists the words of the options that are not plain, like "lease, previous". With "", Draw decides all.
+	Only string `json:",omitempty"`
 
-// Choose returns a number from 0 to n-1 for an option of the operation, like op.Choose("limit", 4). It depends
-// only on Draw and the word, and different words give independent numbers. It is 0 if Draw is 0, so let 0 stand
-// for the plainest choice. Take all options from Choose: other random numbers change when shrink removes operations.
-func (op Op) Choose(word string, n int) int {
-	if op.Draw == 0 || n < 2 {
-		return 0
-	}
-	sum := sha256.Sum256([]byte(strconv.FormatUint(uint64(op.Draw), 10) + " " + word))
-	return int(binary.BigEndian.Uint64(sum[:]) % uint64(n))
+	notes *notes // nil unless Run has begun the operation
 }
 
 // Run carries out the operations that the simulator chooses, one at a time. In the simulator it does not
@@ -122,7 +112,9 @@ func Run(c Client) error {
 		case err != nil:
 			return err
 		case r.Op != nil:
+			r.Op.notes = new(notes)
 			m = carryOut(c.Operations[r.Op.Name], *r.Op, r.Timeout)
+			r.Op.notes.addTo(&m)
 		case r.Judge:
 			m = verdict(c.Judge(r.History))
 		default:

@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"time"
 )
 
 // script replaces the device. It has these replies, and then its end. The result gets the messages.
@@ -108,6 +109,29 @@ func TestChoose(t *testing.T) {
 	// Seed files depend on this number.
 	if got := (Op{Draw: 4711}).Choose("limit", 1000000); got != 108563 {
 		t.Errorf("got %d", got)
+	}
+}
+
+func TestOptionsComeWithTheOutcome(t *testing.T) {
+	for only, want := range map[string]string{
+		"":                `"Options":["limit=108563","wait=1s","sorted","span=1"],"Requests":["get k0"],"Answer":108563}`,
+		"sorted, wait":    `"Options":["wait=1s","sorted"],"Requests":["get k0"],"Answer":0}`,
+		"limits, no wait": `"Is":"ok","Requests":["get k0"],"Answer":0}`,
+	} {
+		sent := script(t, `{"Op":{"Name":"get","Draw":4711,"Only":"`+only+`"}}`)
+		_ = Run(Client{Operations: map[string]Func{"get": func(_ context.Context, op Op) (any, error) {
+			limit := op.Choose("limit", 1000000)
+			Pick(op, "wait", 0, time.Second, time.Second, time.Second)
+			Pick(op, "limit", 7, 7, 7, 7, 7, 7)
+			op.OneIn("limit", 1000000)
+			op.OneIn("sorted", 2)
+			Pick(op, "span", []int{1}, []int{2})
+			op.Describe("get k0")
+			return limit, nil
+		}}})
+		if !strings.HasSuffix(sent.String(), want+"\n") || strings.Count(sent.String(), "\n") != 2 {
+			t.Errorf("only %q: got %swant %s", only, sent, want)
+		}
 	}
 }
 

@@ -81,6 +81,9 @@ func Play(rec *record.Record, send func(message string)) {
 func (g *Guest) conclude(id int, rec *record.Record, done *Done) {
 	if e, err := explain.FromRecord(rec, ""); err == nil {
 		f := &rec.Findings[0]
+		if last := e.Key[len(e.Key)-1]; last.Number > f.Shows && len(last.Procs) > 0 { // the last of several answers shows it
+			done.Broken[0].At, done.Broken[0].Proc = int64(last.At), last.Procs[0]
+		}
 		g.tell(id, "why", Why{
 			Needs: e.Needs, Broken: e.Broken, Steps: e.Past, Events: whyEvents(e.Events), Key: whyEvents(e.Key),
 			Contradicts: f.Contradicts, Shows: f.Shows,

@@ -116,7 +116,7 @@ class Diagram {
   // more time and memory.
   fill(run, picked) {
     const { from, to } = this.drawn;
-    Object.assign(this, { paths: new Paths(), signs: new Signs(), labels: [], hits: [], raised: [], used: new Map() });
+    Object.assign(this, { paths: new Paths(), signs: new Signs(), labels: new Labels(this.picture), texts: [], hits: [], used: new Map() });
     for (const { at, label } of axisTicks(from, to, this.scale, 90)) {
       this.paths.add("grid", `M${this.x(at)} 16V${this.bottom}`);
       if (this.x(at) > 24) this.label("clock-text", this.x(at), 11, label);
@@ -133,7 +133,9 @@ class Diagram {
       this.paths.add("difference", `M${this.x(run.done.differs)} 16V${this.bottom}`);
       this.label("difference-text", this.x(run.done.differs) + 10, 29, "the runs differ from here");
     }
-    this.content.replaceChildren(...this.paths.elements(), ...this.signs.elements("text"), ...this.labels, ...this.causes(run));
+    this.causes(run);
+    this.labels.place();
+    this.content.replaceChildren(...this.paths.elements(), ...this.signs.elements("text"), ...this.texts);
     const others = run.named("other");
     const entries = [...this.used].sort(([a], [b]) => a.length - b.length || BY_NUMBER(a, b));
     if (outdated(this.legend, entries.join(), remark, others.join())) {
@@ -143,7 +145,15 @@ class Diagram {
   }
 
   label(look, x, y, text) {
-    this.labels.push(svg("text", { class: look, x, y }, text));
+    this.labelAt(RANK.other, look, [[x, y]], text);
+  }
+
+  labelAt(rank, look, places, text) {
+    this.labels.add(rank, look, text, places, (x, y) => this.texts.push(svg("text", { class: look, x, y }, text)));
+  }
+
+  sign(rank, look, sign, x, y) {
+    this.labels.add(rank, look, sign, [[x, y]], () => this.signs.add(look, sign, x, y));
   }
 
   // lane draws the life of a process: when it leads, is down, stands still, and has a cut link.
@@ -162,7 +172,7 @@ class Diagram {
       const begins = [Math.max(a, from), ...(run.ends.get(name) || []).map((e) => e.at).filter((at) => at > Math.max(a, from) && at < b)];
       begins.forEach((at, i) => {
         const text = state.leads && state.status === "up" ? "leads" + inTerm(state) : conditionOf(run, state, at);
-        if (this.x(begins[i + 1] ?? b) - this.x(at) > text.length * DIAGRAM.letter + 24) this.label("life-text" + (look.includes("is-leader") ? " on-colour " + termClass(state.term) : ""), this.x(at) + 14, y + 3.5, text);
+        if (this.x(begins[i + 1] ?? b) - this.x(at) > text.length * DIAGRAM.letter + 24) this.labelAt(RANK.life, "life-text" + (look.includes("is-leader") ? " on-colour " + termClass(state.term) : ""), [[this.x(at) + 14, y + 3.5]], text);
       });
     }
   }
@@ -202,7 +212,7 @@ class Diagram {
       // Many messages begin or end at a leader, so the letter is at the other end.
       const away = Math.min(0.5, 22 / (Math.abs(ey - ay) || 1));
       const near = isAnswer(m) ? away : 1 - away;
-      this.signs.add("letter", letter, ax + (ex - ax) * near, ay + (ey - ay) * near + 3);
+      this.sign(RANK.letter, "letter", letter, ax + (ex - ax) * near, ay + (ey - ay) * near + 3);
       this.used.set(...(isAnswer(m) ? ["a", "lower case: answer"] : [letter, clipped(text, 40)]));
     }
     this.hits.push({ picks: { message: m }, text: `${words(m)}, ${seconds(m.sent)}`, from: [ax, ay], to: [ex, ey] });
@@ -231,24 +241,21 @@ class Diagram {
       if (contradicts) {
         const text = clipped(inShort(o) + (o.server ? ", from " + o.server : ""), 60);
         // The words are in the bar, or where they cover no other one: behind it, before it, or above all clients.
-        const long = text.length * 7.6;
+        const long = (name.length + 2 + text.length) * 7.6;
         const last = all.slice(0, i).findLast(inRow);
         const before = left - long - 6 > this.x(last?.end ?? from) && !marked.includes(last);
         const place = long < wide ? [left + 4, y] : wide + long + 8 < letters * DIAGRAM.letter ? [left + wide + 6, y] : before ? [left - long - 6, y] : null;
-        if (place) this.label("operation-text contradicts", ...place, text);
-        else this.raise(`${name}: ${text}`, left + wide + 6);
+        const words = `${name}: ${text}`;
+        this.labelAt(RANK.contradicts, "operation-text contradicts", [...(place ? [place] : []), ...this.above(words, left + wide + 6)], words);
       } else if (letters >= 6 && lane.bar > DIAGRAM.thin && !quiet) this.label("operation-text", left + 3, y, clipped(inShort(o), Math.min(letters, 60)));
     });
   }
 
-  // raise writes the words of an operation above the lanes of the clients, and above other such words.
-  raise(text, near) {
-    const long = text.length * 7.6;
-    const left = Math.max(0, Math.min(near, this.width - DIAGRAM.left - long));
-    let y = [...this.lanes.values()].find((lane) => !lane.server).top - 4;
-    while (this.raised.some((other) => other.y === y && other.left < left + long && left < other.left + other.long)) y -= 13;
-    this.raised.push({ left, long, y });
-    this.label("operation-text contradicts", left, y, text);
+  // above returns the places for the words of an operation above the lanes of the clients, the lowest first.
+  above(text, near) {
+    const left = Math.max(0, Math.min(near, this.width - DIAGRAM.left - text.length * 7.6));
+    const lowest = [...this.lanes.values()].find((lane) => !lane.server).top - 4;
+    return Array.from({ length: Math.max(1, Math.floor((lowest - DIAGRAM.top) / 15)) }, (_, i) => [left, lowest - 15 * i]);
   }
 
   moment(moment) {
@@ -261,7 +268,7 @@ class Diagram {
       this.used.set("moment", "event");
     } else {
       const [sign, text] = { fault: ["\u25bc", "fault"], violation: ["\u2716", "broken rule"], situation: ["\u25cb", "rare situation"] }[moment.look];
-      this.signs.add("sign " + moment.look, sign, x, y + (moment.look === "violation" ? 8 : 5));
+      this.sign(RANK[moment.look] ?? RANK.sign, "sign " + moment.look, sign, x, y + (moment.look === "violation" ? 8 : 5));
       this.used.set(sign, text);
     }
     this.hits.push({ at: moment.at, text: `${moment.proc} ${moment.text}`, from: [x, y], to: [x, y] });
@@ -269,14 +276,12 @@ class Diagram {
 
   // causes draws the numbers that the key events have in the list "Why it broke".
   causes(run) {
-    const taken = new Map(); // by height: the place of the last number
-    return (this.numbered && run.why?.key || []).flatMap((e, i) => {
-      if (e.at < this.drawn.from || e.at > this.drawn.to) return [];
+    (this.numbered && run.why?.key || []).forEach((e, i) => {
+      if (e.at < this.drawn.from || e.at > this.drawn.to) return;
       const lane = e.procs?.length === 1 && this.lanes.get(e.procs[0]);
-      const y = lane?.server ? lane.y - 16 : 25;
-      const x = Math.max(this.x(e.at), (taken.get(y) ?? -99) + 17);
-      taken.set(y, x);
-      return svg("g", { class: "badge" }, svg("circle", { cx: x, cy: y, r: 8 }), svg("text", { x, y: y + 4 }, String(i + 1)));
+      const places = Array.from({ length: 60 }, (_, n) => [this.x(e.at) + 4 * n, (lane?.server ? lane.y - 16 : 25) + 4]);
+      const draw = (x, y) => this.texts.push(svg("g", { class: "badge" }, svg("circle", { cx: x, cy: y - 4, r: 8 }), svg("text", { x, y }, String(i + 1))));
+      this.labels.add(RANK.badge, "letter", String(i + 1), places, draw, 4.5);
     });
   }
 }
@@ -294,7 +299,8 @@ function periods(list = [], from, to, lookOf) {
   return found;
 }
 
-// inShort returns an operation and its outcome.
+// inShort returns an operation and its outcome. The beginning of a long object of JSON would say nothing.
 function inShort({ what, outcome, answer }) {
+  if (outcome === "completed" && answer.startsWith('{"') && answer.length > 40) return what;
   return outcome === "completed" ? `${what} \u2192 ${answer}` : `${what} \u2192 ?`;
 }

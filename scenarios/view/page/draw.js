@@ -186,6 +186,51 @@ class Signs {
   }
 }
 
+// Labels places the texts of a picture so that they do not overlap. Those with a lower rank choose first. A text
+// takes the first of its places that is free, and is left out if there is no such place.
+class Labels {
+  constructor(picture) {
+    this.picture = picture;
+    this.wanted = [];
+    this.sizes = picture.sizes ||= new Map(); // by class: its font and its anchor
+  }
+
+  // add asks for a text. draw gets its place, and margin is the room that it needs around its letters.
+  add(rank, look, text, places, draw, margin = 0) {
+    this.wanted.push({ rank, look, text, places, draw, margin });
+  }
+
+  place() {
+    const taken = [];
+    for (const { look, text, places, draw, margin } of this.wanted.sort((a, b) => a.rank - b.rank)) {
+      const { font, middle } = this.styleOf(look);
+      RULER.font = font;
+      const { width, actualBoundingBoxAscent: up, actualBoundingBoxDescent: down } = RULER.measureText(text);
+      const boxAt = ([x, y]) => ({ left: x - (middle ? width / 2 : 0) - margin - 1, right: x + (middle ? width / 2 : width) + margin + 1, top: y - up - margin - 1, bottom: y + down + margin + 1 });
+      const isFree = (box) => !taken.some((other) => other.left < box.right && box.left < other.right && other.top < box.bottom && box.top < other.bottom);
+      const free = places.find((place) => isFree(boxAt(place)));
+      if (!free) continue;
+      taken.push(boxAt(free));
+      draw(...free);
+    }
+  }
+
+  styleOf(look) {
+    if (!this.sizes.has(look)) {
+      const sample = this.picture.appendChild(svg("text", { class: look }));
+      const { fontWeight, fontSize, fontFamily, textAnchor } = getComputedStyle(sample);
+      this.sizes.set(look, { font: `${fontWeight} ${fontSize} ${fontFamily}`, middle: textAnchor === "middle" });
+      sample.remove();
+    }
+    return this.sizes.get(look);
+  }
+}
+
+const RULER = document.createElement("canvas").getContext("2d");
+
+// RANK is the order in which texts get their places.
+const RANK = { violation: 0, badge: 1, life: 2, contradicts: 3, sign: 4, other: 5, letter: 6 };
+
 function round(place) {
   return Math.round(place * 10) / 10;
 }

@@ -123,7 +123,8 @@ function conclude(run) {
   $("notice").textContent = `The run is too long for its record, which leaves out ${d.dropped} events. It has all events from ${seconds(d.wholeFrom, 3)} to ${seconds(d.wholeUntil, 3)}.`;
   nameRule(b, run === changed && d.verdict === "pass");
   const sentence = (line) => line[0].toUpperCase() + line.slice(1) + ".";
-  let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${b.promise ? ": " + b.promise : "."}`
+  const rule = b?.signature.endsWith("/own-judge") ? clipped(b.detail, 250) : b?.promise; // only that judge knows its promises
+  let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${rule ? ": " + rule : "."}`
     : d.verdict === "pass" ? ["No rule is broken.", ...(d.notJudged ?? []).map(sentence)].join(" ") : "Undecided: " + d.undecided;
   if (run === changed) {
     text = (d.differs < 0 ? "The changes change nothing. " : `The runs differ from ${seconds(d.differs)} on. `) + text;

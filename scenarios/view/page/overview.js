@@ -9,8 +9,8 @@ function drawOverview(run) {
   const end = Math.max(1, run.now);
   const scale = Math.max(1, width - OVERVIEW.left - OVERVIEW.right) / end;
   const x = (at) => round(OVERVIEW.left + at * scale);
-  const [paths, texts] = [new Paths(), []];
-  const text = (look, left, y, words) => texts.push(svg("text", { class: look, x: left, y }, words));
+  const [paths, texts, labels] = [new Paths(), [], new Labels($("marks"))];
+  const text = (look, left, y, words) => labels.add(RANK.other, look, words, [[left, y]], () => texts.push(svg("text", { class: look, x: left, y }, words)));
   const block = (look, from, to, top, high) => paths.add(look, `M${x(from)} ${top}H${Math.max(x(from) + 2, x(Math.min(to, end)))}v${high}H${x(from)}z`);
   for (const { at, label } of axisTicks(0, end, scale, 70)) {
     paths.add("grid", `M${x(at)} 2V52`);
@@ -27,6 +27,9 @@ function drawOverview(run) {
       if (look && (to - from) * scale > 22) text("on-colour", x(from) + 3, 29, clipped(name, 4));
     }
   }
+  // Red marks the times in which several servers believe that they lead.
+  const changes = [...run.states.values()].flatMap((states) => states.filter((s, i) => s.leads !== !!states[i - 1]?.leads).map((s) => s.at)).sort((a, b) => a - b);
+  changes.forEach((at, i) => run.leaders(at).length > 1 && block("several", at, changes[i + 1] ?? end, 31, 3));
   text("row-name", 0, 46, "faults");
   const drawn = new Set();
   for (const fault of [...run.faults, ...[...run.ends.values()].flat().filter((e) => e.values.how === "crash" || e.values.how === "power")]) {
@@ -40,6 +43,7 @@ function drawOverview(run) {
   for (const b of run.done?.broken.slice(0, 1) || []) paths.add("breaks", `M${x(b.at)} 0V52`);
   const badges = badgeGroups((run.why?.key || []).map((e) => x(e.at))).map(({ middle, half, text }) => svg("g", { class: "badge" },
     svg("rect", { x: middle - half, y: 1.5, width: 2 * half, height: 15, rx: 7.5 }), svg("text", { x: middle, y: 13 }, text)));
+  labels.place();
   $("marks").replaceChildren(...paths.elements(), ...texts, ...badges);
 }
 

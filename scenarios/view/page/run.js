@@ -63,6 +63,7 @@ class Run {
     const values = { ...before?.values, ...changes };
     const s = { number, at, proc, text, values, status: asText(values.status) || "up", role: asText(values.role), term: asNumber(values.term) };
     s.leads = s.role === "leader" && (s.status === "up" || s.status === "paused");
+    s.elected = before?.leads && before.term === s.term ? before.elected : at;
     if (s.leads && !(before?.leads && before.term === s.term)) this.elections.push({ at, proc, text: "leads" + inTerm(s) });
     if (asNumber(values.commit) > (this.commits.at(-1)?.commit ?? 0)) this.commits.push({ at, commit: values.commit });
     if (asNumber(values.last) !== undefined) this.hasLogs = true;
@@ -221,9 +222,9 @@ class Run {
     return since;
   }
 
-  // leaders returns the states of the servers that believe that they lead, the newest term first.
+  // leaders returns the states of the servers that believe that they lead, the newest first.
   leaders(time) {
-    return this.named("server").map((name) => this.state(name, time)).filter((s) => s?.leads).sort((a, b) => b.term - a.term);
+    return this.named("server").map((name) => this.state(name, time)).filter((s) => s?.leads).sort((a, b) => b.term - a.term || b.elected - a.elected);
   }
 
   // matters says whether a message is drawn even if there are many: it is lost, or has an effect.

@@ -5,6 +5,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"log"
@@ -64,6 +65,11 @@ func main() {
 		}
 		if has("judge-names-last") {
 			c.Judge = func(h []simclient.Record) error { return simclient.Contradiction("is wrong", h[len(h)-1]) }
+		}
+		if has("judge-names-two") {
+			c.Judge = func(h []simclient.Record) error {
+				return errors.Join(simclient.Broken("late", "is wrong", h[0], h[len(h)-1]), simclient.Broken("early", "is wrong", h[2]))
+			}
 		}
 		if has("judge-rejects") {
 			c.Judge = func(h []simclient.Record) error { return fmt.Errorf("dislikes %s", h[0].Name) }

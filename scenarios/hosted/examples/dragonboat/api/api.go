@@ -27,7 +27,7 @@ type Member struct {
 }
 
 // Request has the arguments of all calls. Its further verbs are open and close for sessions, members and change for
-// the membership, and transfer, snapshot, compact and reopen for the node of the server.
+// the membership, and transfer, snapshot, compact, reopen and inspect for the node of the server.
 type Request struct {
 	Command
 	Session *Session `json:",omitempty"` // without it, a command must not be repeated
@@ -40,10 +40,10 @@ type Request struct {
 
 // Answer has the results of all calls.
 type Answer struct {
-	Value   string            `json:",omitempty"` // of a get; "true" after a cas that has swapped
+	Value   string            `json:",omitempty"` // of a get; "true" after a cas that has swapped; the whole map for inspect
 	Session *Session          `json:",omitempty"` // for the next command
 	Members map[uint64]Member `json:",omitempty"`
-	Number  uint64            `json:",omitempty"` // of the configuration
+	Number  uint64            `json:",omitempty"` // of the configuration; for inspect, of the applied commands
 
 	Error    string `json:",omitempty"`
 	Refused  bool   `json:",omitempty"` // with Error: the request has not reached the log

@@ -48,7 +48,7 @@ func (o *operator) member(ctx context.Context, op simclient.Op) (any, error) {
 		}
 	}
 	change := *o.pending
-	return fmt.Sprint("node ", change.Node, " becomes ", change.Member), o.finish(ctx, o.servers[op.Choose("ask", len(o.servers))], number)
+	return fmt.Sprint("node ", change.Node, " becomes ", change.Member), o.finish(ctx, simclient.Pick(op, "ask", o.servers...), number)
 }
 
 // look reads the membership, which the library promises to be linearizable. It returns the number of the configuration.
@@ -90,10 +90,10 @@ func (m members) choose(op simclient.Op) *api.Request {
 	}
 	switch {
 	case role == "":
-		r.Member = api.Member{Host: op.Server, Role: []api.Role{api.Voter, api.Observer, api.Witness}[op.Choose("role", 3)]}
-	case role == api.Observer && op.Choose("leave", 4) < 3:
+		r.Member = api.Member{Host: op.Server, Role: simclient.Pick(op, "role", api.Voter, api.Observer, api.Witness)}
+	case role == api.Observer && !op.OneIn("leave", 4):
 		r.Member = api.Member{Host: op.Server, Role: api.Voter}
-	case role == api.Voter && (count[api.Voter] == 1 || count[api.Witness] > 0 || op.Choose("stay", 2) == 1):
+	case role == api.Voter && (count[api.Voter] == 1 || count[api.Witness] > 0 || op.OneIn("stay", 2)):
 		return nil
 	}
 	return r

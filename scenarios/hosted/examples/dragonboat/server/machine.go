@@ -2,6 +2,8 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"io"
 	"sync"
 	"sync/atomic"
@@ -26,7 +28,20 @@ type state struct {
 }
 
 func (s *Service) newMachine() *machine {
-	return &machine{rules: simulator(), abort: &s.abort, state: state{Values: map[string]string{}}}
+	m := &machine{rules: simulator(), abort: &s.abort, state: state{Values: map[string]string{}}}
+	s.machine.Store(m)
+	return m
+}
+
+// inspect shows the state without the library. m is nil until the node has started.
+func (m *machine) inspect(a *api.Answer) error {
+	if m == nil {
+		return errors.New("there is no state machine yet")
+	}
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	a.Number, a.Value = uint64(len(m.state.Done)), fmt.Sprint(m.state.Values)
+	return nil
 }
 
 func (m *machine) apply(index uint64, entry []byte) (r statemachine.Result, err error) {

@@ -24,6 +24,7 @@ type Service struct {
 	host      *dragonboat.NodeHost
 	abort     atomic.Bool
 	reopening sync.Mutex
+	machine   atomic.Pointer[machine] // the newest one
 }
 
 var errNoSessions = errors.New("a state machine on disk has no sessions")
@@ -77,6 +78,8 @@ func (s *Service) do(ctx context.Context, r api.Request, a *api.Answer) error {
 		return err
 	case "reopen":
 		return s.reopen()
+	case "inspect":
+		return s.machine.Load().inspect(a)
 	}
 	return fmt.Errorf("the verb %q is unknown", r.Verb)
 }

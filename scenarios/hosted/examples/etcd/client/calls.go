@@ -19,7 +19,7 @@ import (
 // does not stop the load on the others.
 func (o *operation) patience() (context.Context, context.CancelFunc) {
 	const ms = time.Millisecond
-	if o.oneIn("patient", 16) {
+	if o.OneIn("patient", 16) {
 		return context.WithCancel(o.ctx)
 	}
 	return context.WithTimeout(o.ctx, pick(o, "patience", 1000*ms, 100*ms, 100*ms, 200*ms, 200*ms, 200*ms))
@@ -117,7 +117,7 @@ func (o *operation) send(ctx context.Context, to *member, r history.Request) (hi
 // sendRange reads some ranges as a stream. It falls back to Range if the release or the request does not permit that,
 // or if a compaction ends the stream.
 func (o *operation) sendRange(ctx context.Context, from *member, r *pb.RangeRequest) (*pb.RangeResponse, error) {
-	if len(r.RangeEnd) == 0 || !o.oneIn("as a stream", 4) {
+	if len(r.RangeEnd) == 0 || !o.OneIn("as a stream", 4) {
 		return from.Range(ctx, r)
 	}
 	whole := &pb.RangeResponse{}

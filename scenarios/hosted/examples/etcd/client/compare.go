@@ -4,16 +4,56 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"raftsim/scenarios/hosted/examples/etcd/history"
+	"raftsim/scenarios/hosted/simclient"
 )
 
 // This file has the operations that compare the members.
+
+// inspect returns the keys that a member has at its revision. It adds those at the last revisions of the members that
+// are behind, which would otherwise not be compared. No request goes through the log.
+func (c *client) inspect(ctx context.Context, op simclient.Op) (any, error) {
+	newest, err := c.stateAt(ctx, op.Server, 0)
+	if err != nil {
+		return nil, err
+	}
+	c.inspected[op.Server] = newest.Position
+	all := []simclient.State{newest}
+	for _, revision := range slices.Compact(slices.Sorted(maps.Values(c.inspected))) {
+		if revision >= newest.Position {
+			break
+		}
+		if older, err := c.stateAt(ctx, op.Server, int64(revision)); err == nil { // it may be compacted
+			all = append(all, older)
+		}
+	}
+	return all, nil
+}
+
+// stateAt reads all keys of a member at a revision, or with 0 at its newest one.
+func (c *client) stateAt(ctx context.Context, server string, revision int64) (simclient.State, error) {
+	m, err := c.members[server].Range(ctx, rangeRequest(&history.Range{Span: history.Everything(), Revision: revision, Serializable: true}))
+	if err != nil {
+		return simclient.State{}, err
+	}
+	var keys []string
+	for _, kv := range m.Kvs {
+		text := fmt.Sprintf("%s=%s (revision %d, version %d", kv.Key, short(kv.Value), kv.ModRevision, kv.Version)
+		if kv.Lease != 0 {
+			text += fmt.Sprint(", lease ", kv.Lease)
+		}
+		keys = append(keys, text+")")
+	}
+	return simclient.State{Position: uint64(cmp.Or(revision, m.Header.Revision)), Digest: strings.Join(keys, " ")}, nil
+}
 
 // hash asks all members for the hash and the keys of one revision. A member that does not answer is left out.
 func hash(o *operation) error {

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"raftsim/scenarios/hosted/examples/etcd/history"
+	"raftsim/scenarios/hosted/examples/etcd/judge"
 )
 
 // This file has the operations on keys. Each key of the simulator, such as k0, is also the prefix of k0/a and k0/b.
@@ -55,7 +56,8 @@ func compact(o *operation) error {
 			return err
 		}
 	}
-	c := &history.Compact{Revision: o.draft("").revision("compaction"), Physical: o.oneIn("physical", 3)}
+	c := &history.Compact{Revision: o.draft("").revision("compaction"), Physical: o.OneIn("physical", 3)}
+	o.Describe(judge.Words(history.Request{Compact: c}))
 	got, err := o.ask(history.Request{Compact: c})
 	if got != nil {
 		o.Lock()
@@ -84,6 +86,7 @@ func (o *operation) draft(part string) draft {
 }
 
 func (d draft) send(request history.Request) error {
+	d.o.Describe(judge.Words(request))
 	_, err := d.o.call(history.Call{Server: d.o.Server, User: d.user, Request: request})
 	return err
 }
@@ -93,7 +96,7 @@ func (d draft) in(part string, i int) draft {
 	return d
 }
 
-func (d draft) oneIn(word string, n int) bool { return d.o.oneIn(word+d.part, n) }
+func (d draft) oneIn(word string, n int) bool { return d.o.OneIn(word+d.part, n) }
 
 func option[T any](d draft, word string, values ...T) T { return pick(d.o, word+d.part, values...) }
 

@@ -34,7 +34,7 @@ func grant(o *operation) error {
 		o.leases[0].abandon()
 		o.leases = o.leases[1:]
 	}
-	if !o.oneIn("no keep-alives", 4) {
+	if !o.OneIn("no keep-alives", 4) {
 		go o.keepAlive(ctx, id, o.Server, time.Duration(got.TTL)*time.Second/pick[time.Duration](o, "keep-alives in a ttl", 3, 3, 6, 1))
 	}
 	_, err = o.ask(history.Request{Put: &history.Put{Key: fmt.Sprint("lease/", id), Value: o.Value, Lease: id}})

@@ -37,11 +37,11 @@ func changeMember(o *operation) error {
 	if m == nil {
 		return err
 	}
-	if len(o.servers) == 1 || o.oneIn("update", 5) {
+	if len(o.servers) == 1 || o.OneIn("update", 5) {
 		_, err = through.MemberUpdate(ctx, &pb.MemberUpdateRequest{ID: m.ID, PeerURLs: m.PeerURLs})
 		return err
 	}
-	o.replacing = &replacement{server: o.Server, old: m.ID, asLearner: o.oneIn("learner", 2), through: o.after(o.Server)}
+	o.replacing = &replacement{server: o.Server, old: m.ID, asLearner: o.OneIn("learner", 2), through: o.after(o.Server)}
 	simclient.Retire(o.Server)
 	return o.goOnReplacing()
 }

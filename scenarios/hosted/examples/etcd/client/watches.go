@@ -29,7 +29,7 @@ func watch(o *operation) error {
 	defer o.Unlock()
 	s := o.chosenStream()
 	if s == nil || s.server != o.Server && len(o.streams) < 3 {
-		o.openStream(o.Server, w).moves = o.oneIn("moves", 2)
+		o.openStream(o.Server, w).moves = o.OneIn("moves", 2)
 		return nil
 	}
 	if len(s.watchers) == maxWatchers {
@@ -81,7 +81,7 @@ func flood(o *operation) error {
 	o.Lock()
 	s := o.openStream(o.Server, &watcher{Watch: history.Watch{Span: history.Prefix(o.Key)}})
 	for range maxWatchers - 1 {
-		s.watchers = append(s.watchers, &watcher{Watch: history.Watch{Span: history.Prefix(o.Key), PrevKV: o.oneIn("previous", 2)}})
+		s.watchers = append(s.watchers, &watcher{Watch: history.Watch{Span: history.Prefix(o.Key), PrevKV: o.OneIn("previous", 2)}})
 	}
 	o.Unlock()
 	sleep(o.ctx, 50*time.Millisecond)

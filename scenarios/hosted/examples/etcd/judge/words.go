@@ -41,6 +41,18 @@ func (s sighting) String() string {
 	return fmt.Sprintf("%v had seen revision %d at %s", s.in, s.revision, s.server)
 }
 
+// Words returns a request with the parts of its transactions: "if MOD of k0 EQUAL 5 then [put k0=c1-2] else [get k0]".
+func Words(r history.Request) string {
+	if r.Txn == nil {
+		return requestText(r)
+	}
+	compares := listText(r.Txn.If, func(c history.Compare) string {
+		with := map[history.Field]any{history.Value: c.With.Value, history.Version: c.With.Version, history.Create: c.With.Create, history.Mod: c.With.Mod, history.Lease: c.With.Lease}
+		return fmt.Sprintf("%s of %s %s %#v", c.Field, spanText(c.Span), c.Is, with[c.Field])
+	})
+	return fmt.Sprintf("if %s then [%s] else [%s]", compares, listText(r.Txn.Then, Words), listText(r.Txn.Else, Words))
+}
+
 func requestText(r history.Request) string {
 	switch {
 	case r.Range != nil:

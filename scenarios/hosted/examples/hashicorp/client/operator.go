@@ -41,7 +41,7 @@ func (o *operator) address(host string) string {
 // member asks for any change of any server, also of the leader. The library refuses one that leaves no voter.
 func (o *operator) member(ctx context.Context, op simclient.Op) (any, error) {
 	r := api.Request{Verb: pick(op, "change", "add-voter", "add-voter", "add-voter", "add-nonvoter", "demote", "remove"), Server: o.address(op.Server)}
-	if op.Choose("conditional", 4) == 1 {
+	if pick(op, "conditional", false, true, false, false) {
 		if a, err := api.Call(ctx, op.Server, api.Request{Verb: "status"}); err == nil {
 			r.After = latest(a).Index
 		}

@@ -56,7 +56,7 @@ func kvUpdate(c *call) error {
 		return err
 	}
 	w, ack := c.draft(s), new(jetstream.PubAck)
-	if c.Choose("create", 4) == 3 {
+	if c.OneIn("create", 4) {
 		w.If = &condition{PerSubject: true, Absent: true}
 		ack.Sequence, err = kv.Create(c.ctx, c.drawKey(), w.data())
 	} else {
@@ -73,7 +73,7 @@ func kvDelete(c *call) error {
 		return err
 	}
 	w, remove := write{Stream: s.id, message: message{Subject: c.drawSubject(s), Value: marker}}, kv.Delete
-	if c.Choose("purge", 3) == 2 {
+	if c.OneIn("purge", 3) {
 		remove = kv.Purge
 		defer func() {
 			c.Changes = append(c.Changes, change{Does: purges, Stream: s.id, Subject: w.Subject, Keep: 1, Done: err == nil})

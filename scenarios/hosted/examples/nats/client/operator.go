@@ -36,7 +36,7 @@ func move(c *call) error {
 		return err
 	}
 	s := oneOf(c.Op, "stream", others...)
-	if c.Choose("cancel", 4) == 3 {
+	if c.OneIn("cancel", 4) {
 		return c.ordered(change{Does: movesPeer, Stream: s.id}, c.request("ACCOUNT.STREAM.CANCEL_MOVE.APP."+s.name, nil))
 	}
 	from := oneOf(c.Op, "from", simclient.Servers()...)

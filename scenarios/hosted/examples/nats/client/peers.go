@@ -16,7 +16,7 @@ func stepDown(c *call) error {
 		return err
 	}
 	ch, subject := change{Does: movesLeader}, "STREAM.LEADER.STEPDOWN."+s.name
-	if consumers := s.usableConsumers(); len(consumers) > 0 && c.Choose("of-consumer", 2) == 1 {
+	if consumers := s.usableConsumers(); len(consumers) > 0 && c.OneIn("of-consumer", 2) {
 		ch.Consumer = oneOf(c.Op, "consumer", consumers...).config.Durable
 		subject = "CONSUMER.LEADER.STEPDOWN." + s.name + "." + ch.Consumer
 	}
@@ -40,7 +40,7 @@ func removePeer(c *call) error {
 		return errors.New("no server is free to take the place of a peer")
 	}
 	ch, verb := change{Does: removesPeer, Server: oneOf(c.Op, "peer", peers...)}, "REMOVE"
-	if c.since(15) && c.Choose("evacuate", 2) == 1 {
+	if c.since(15) && c.OneIn("evacuate", 2) {
 		ch.Does, verb = movesPeer, "EVACUATE"
 	} else if len(peers) < 3 || s.regroups != regrouped {
 		return errors.New("the stream cannot spare a peer now")

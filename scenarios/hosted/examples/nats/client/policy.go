@@ -16,7 +16,7 @@ func drawPolicy(op simclient.Op, bucket bool) policy {
 	}
 	p := policy{
 		Bucket: bucket, Replicas: oneOf(op, "replicas", all, all, all, 3, 3, 3, 3, 1),
-		Memory: op.Choose("memory", 8) == 7, Compressed: op.Choose("compressed", 8) == 7,
+		Memory: op.OneIn("memory", 8), Compressed: op.OneIn("compressed", 8),
 	}
 	if bucket {
 		p.PerSubject, p.Bytes, p.DiscardNew = oneOf[int64](op, "history", 1, 2, 10), oneOf[int64](op, "bytes", 0, 120_000), true
@@ -33,7 +33,7 @@ func (p *policy) drawLimits(op simclient.Op) {
 	p.Bytes = oneOf[int64](op, "bytes", 0, 0, 120_000, 1_000_000)
 	p.PerSubject = oneOf[int64](op, "per-subject", 0, 0, 0, 0, 1, 5)
 	p.Age = oneOf(op, "age", 0, 0, 0, 0, 0, 0, 0, 20*time.Second)
-	p.DiscardNew = op.Choose("discard", 4) == 3
+	p.DiscardNew = op.OneIn("discard", 4)
 }
 
 // config returns the configuration of a stream for the server of a connection.

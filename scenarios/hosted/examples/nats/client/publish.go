@@ -129,7 +129,7 @@ func publishIf(c *call) error {
 	}
 	w := c.draft(s)
 	w.If = &condition{Last: s.last}
-	if c.Choose("per-subject", 2) == 1 {
+	if c.OneIn("per-subject", 2) {
 		w.If = &condition{Last: s.revision[w.Subject], PerSubject: true}
 	}
 	return c.send(s, w)

@@ -17,7 +17,7 @@ const (
 
 // create creates a stream or a bucket.
 func create(c *call) error {
-	_, err := c.createStream(drawPolicy(c.Op, c.Choose("bucket", 5) == 4))
+	_, err := c.createStream(drawPolicy(c.Op, c.OneIn("bucket", 5)))
 	return err
 }
 

@@ -1,0 +1,17 @@
+package requests
+
+import "strings"
+
+// FieldOf returns a field of an answer: at a path in JSON, or else after the name and a ':' or '=' in a line, as in INFO of Redis.
+// The name "." stands for the whole answer. Only the simulator calls it, so Source lacks this file.
+func FieldOf(answer, name string) (text string, found bool) {
+	if values, found := valuesAt(answer, name); found {
+		return strings.Join(values, " "), true
+	}
+	for line := range strings.Lines(answer) {
+		if at := strings.IndexAny(line, ":="); at >= 0 && strings.TrimSpace(line[:at]) == name {
+			return strings.TrimSpace(line[at+1:]), true
+		}
+	}
+	return answer, name == "."
+}

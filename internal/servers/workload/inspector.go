@@ -1,0 +1,139 @@
+package workload
+
+// The inspector is a further process of a client program. It does only one operation, which asks a server for its state.
+// So the other clients keep their operations and their times, and the history has no inspections.
+//
+// It asks all servers in a round, one after the other, so that they are likely to be at the same position.
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/kind"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// Inspector is the process of the inspector. Its id is above those of all clients, so it stays if a case loses some.
+const Inspector = stage.ClientBase + 31
+
+// Inspection says how a run inspects its servers.
+type Inspection struct {
+	Operation string
+	Every     time.Duration // from one round to the next, while faults strike
+	// Life returns how often a server has started, or 0 if the inspector must not ask it now.
+	Life func(server sim.ProcID) uint64
+	// Read returns the state in the text of an answer. If it is nil, each answer is a State or a list of them.
+	Read func(text string) (State, error)
+}
+
+// looksPerRound is how often the inspector asks for work within Inspection.Every. That also limits the further rounds.
+const looksPerRound = 5
+
+type inspector struct {
+	asked  uint64
+	queue  []sim.ProcID // the rest of the round
+	server sim.ProcID   // that it asks now, or 0
+	life   uint64       // of that server
+	due    sim.Time     // of the next round
+	last   bool         // the clients are done
+	states states
+}
+
+// InspectSoon asks for a round, because something has happened that can damage a server.
+func (w *Workload) InspectSoon() { w.inspector.due = 0 }
+
+// InspectsLast is for the time after Done. The first call asks for a last round. It reports whether that has yet to end.
+func (w *Workload) InspectsLast() bool {
+	i := &w.inspector
+	if !i.last {
+		i.last, i.due = true, 0
+	}
+	return w.config.Inspection != nil && (i.due == 0 || i.server != 0)
+}
+
+// inspect takes a message of simclient.Run from the inspector, and returns what that does next.
+func (w *Workload) inspect(m *message) reply {
+	i, how := &w.inspector, w.config.Inspection
+	if m.Is == "run" && !slices.Contains(m.Operations, how.Operation) {
+		w.misuse(Inspector, "has no function for the operation %s: add one, or correct the key inspect of cluster.toml", how.Operation)
+	}
+	if i.server != 0 {
+		w.takeInspection(m)
+		i.server = 0
+	} else if w.serves && w.now() >= i.due {
+		i.queue, i.due = w.config.Servers, w.now().Add(how.Every)
+		if w.final {
+			i.due = sim.Never
+		}
+	}
+	for len(i.queue) > 0 {
+		server := i.queue[0]
+		i.queue = i.queue[1:]
+		if life := how.Life(server); life > 0 {
+			i.server, i.life = server, life
+			i.asked++
+			name := stage.NameOf(Inspector)
+			next := op{Client: name, Number: i.asked, Name: how.Operation, Server: stage.NameOf(server), Key: "k0", Value: fmt.Sprint(name, "-", i.asked), Final: w.final}
+			return reply{Op: &next, Timeout: min(w.config.Timeout, how.Every/2)}
+		}
+	}
+	if m.Is != "next" {
+		w.judgeStates(false)
+	}
+	return reply{Wait: how.Every / looksPerRound}
+}
+
+// takeInspection takes the end of an inspection. An error is no violation, because the server may be starting.
+func (w *Workload) takeInspection(m *message) {
+	i := &w.inspector
+	all, err := w.statesIn(m)
+	if err != nil {
+		w.note(i.server, kind.Inspected, fmt.Sprintf("does not show its state: %.200v", err), "error", fmt.Sprintf("%.200v", err), "mark", -1)
+		return
+	}
+	w.counts.inspections++
+	for _, s := range all {
+		i.states.add(sighting{State: s, server: i.server, life: i.life, at: w.now()})
+		if w.listens() {
+			digest := fmt.Sprintf("%.200s", s.Digest)
+			w.note(i.server, kind.Inspected, fmt.Sprintf("has %q at %s", digest, s.place()), "part", s.Part, "position", s.Position, "digest", digest, "mark", -1)
+		}
+	}
+}
+
+func (w *Workload) statesIn(m *message) ([]State, error) {
+	how := w.config.Inspection
+	switch {
+	case m.Is != "ok":
+		return nil, errors.New(cmp.Or(m.Text, "the process of the inspector has ended"))
+	case m.Server != "" && m.Server != stage.NameOf(w.inspector.server):
+		return nil, fmt.Errorf("it has sent the request to %s", m.Server)
+	case how.Read != nil:
+		var text string
+		_ = json.Unmarshal(m.Answer, &text) // without a text, Read says what is missing
+		s, err := how.Read(text)
+		return []State{s}, err
+	}
+	all, err := parseStates(m.Answer)
+	if err != nil {
+		w.misuse(Inspector, "answers %s with %.60s, but the key inspect needs a simclient.State, or a list of them", how.Operation, m.Answer)
+	}
+	return all, err
+}
+
+// parseStates reads a State, or a list of them.
+func parseStates(answer []byte) (all []State, err error) {
+	if bytes.HasPrefix(answer, []byte("{")) {
+		answer = fmt.Appendf(nil, "[%s]", answer)
+	}
+	d := json.NewDecoder(bytes.NewReader(answer))
+	d.DisallowUnknownFields()
+	err = d.Decode(&all)
+	return all, err
+}

@@ -1,0 +1,37 @@
+package campaign
+
+import (
+	"slices"
+
+	"raftsim/scenarios"
+)
+
+// options returns what the runs of a scenario set. Config.Set comes last, so it wins. A campaign that waits for
+// certain rules needs whole runs.
+func (c *Config) options(scenario string) []string {
+	if s, err := c.Catalogue.Lookup(scenario); err == nil && len(c.StopAt) == 0 {
+		if system, ok := s.Protocol.(scenarios.Describer); ok && system.Describe().EndsEarly {
+			return append([]string{"run.early_end=true"}, c.Set...)
+		}
+	}
+	return c.Set
+}
+
+// endedAtKnown reports whether a known violation has ended a run, whose rest may have a new one.
+func (t *team) endedAtKnown(scenario string, res *scenarios.Result) bool {
+	if !res.EndedEarly {
+		return false
+	}
+	accepted := *res
+	t.config.Known.Accept(scenario, &accepted, t.today)
+	return slices.Contains(accepted.Known, res.Violations[0])
+}
+
+// CaseOfRun is Case for a run of a campaign. With its result, the case also ends where that run did. res may be nil.
+func CaseOfRun(cat *scenarios.Catalogue, run Run, set []string, res *scenarios.Result) (*scenarios.Case, error) {
+	c, err := Case(cat, run.Scenario, run.Seed, set)
+	if err == nil && res != nil && res.InOrder {
+		c.Options.Run.EarlyEnd = res.EndedEarly
+	}
+	return c, err
+}

@@ -1,0 +1,123 @@
+package explain
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/scenarios/record"
+)
+
+// lostWrite plays real servers. West answers a write, loses it with its power, and gives its revision out again.
+func lostWrite() *play {
+	p := newPlay()
+	p.System, p.ListedOperations = realServers, true
+	starts := func(server string, revision int) {
+		for _, part := range []string{"wal", "peers", "auth", "metrics", "quota"} {
+			p.timer(server)
+			p.add(server, kind.Log, fmt.Sprintf(`info: loads the %s local-id="%x" logger="main"`, part, server+"-id"), "mark", -1, "info", 1)
+		}
+		p.add(server, kind.Log, fmt.Sprintf(`info: restored the store of %x revision=%d logger="main"`, server+"-id", revision), "mark", -1, "info", 1)
+	}
+	starts("east", 0)
+	starts("west", 0)
+	p.operation(1, 1, "east", "read", "")
+	p.operation(1, 2, "west", "write", "4711")
+	p.routine()
+	p.timer("")
+	p.add("", kind.Fault, "west loses power", "class", "fault", "timed", 1, "for", 5, "strikes", []string{"west"})
+	p.add("west", kind.Ended, "loses power", "how", "power", "mark", 1)
+	p.add("west", kind.DiskLoss, "loses 6 bytes of /wal", "file", "/wal")
+	starts("west", 1)
+	for i := range 60 {
+		p.timer("west")
+		p.log("west", "warn: lost the connection %s", strings.Repeat("y", i+1))
+	}
+	p.routine()
+	for number := range 4 {
+		p.operation(2, number+1, "west", "write", fmt.Sprint(4712+number))
+	}
+	return p
+}
+
+// judged lets the judge of the client name operations of c1 and c2.
+func (p *play) judged(operations ...[2]uint64) *record.Record {
+	r := p.broken(checker.Linearizability, "")
+	f := &r.Findings[0]
+	f.Rule = ownJudge
+	for i, o := range operations {
+		f.Against = f.Against.With(o[0], o[1])
+		for _, e := range r.Events {
+			if e.Kind == kind.Completed && operationOf(&e) == idOf(o[0], o[1]) {
+				if f.Contradicts = append(f.Contradicts, e.Number); i == 0 {
+					f.Shows = e.Number
+				}
+			}
+		}
+	}
+	return r
+}
+
+func inOrder(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	rest := strings.Join(strings.Fields(text), " ")
+	for _, part := range parts {
+		var found bool
+		if _, rest, found = strings.Cut(rest, part); !found {
+			t.Fatalf("%q is missing or too early:\n%s", part, text)
+		}
+	}
+}
+
+// The judge names the earlier answer first, although the damage comes after it.
+func TestRealServersShowTheCause(t *testing.T) {
+	text := written(t, explanationOf(t, lostWrite().judged([2]uint64{1, 2}, [2]uint64{2, 4})), TextOptions{})
+	inOrder(t, text, "What the failure needs", "2. At 0.014000 c1 begins set k0 4711; the answer at 0.016000 is ok.", "3. At 0.417000 west loses power.",
+		"c2 begins set k0 4712; the answer at 0.885000 is ok; 3 more like it follow", "What west did, logged and lost since the first fault, at 0.417000",
+		"west loses 6 bytes of /wal", "west > info: restored the store of west revision=1 0.", "HERE THE CONTRADICTION SHOWS: c2 has the answer")
+	if strings.Contains(text, "WRONG") || strings.Contains(text, "begins get") || strings.Count(text, "lost the connection") > maxOddLines/3 {
+		t.Error(text)
+	}
+	inOrder(t, written(t, explanationOf(t, lostWrite().judged([2]uint64{2, 4})), TextOptions{}), "(WRONG)", "THIS BREAKS THE RULE")
+}
+
+func TestInspectionNamesTheOddServer(t *testing.T) {
+	for odd, want := range [][]string{
+		{"What east and west did, logged and lost since the last agreement, at 0.500000", "HERE THE CONTRADICTION SHOWS", "The violation shows"},
+		{"What east did, logged and lost since the last agreement, at 0.500000", "THIS BREAKS THE RULE", "east broke the rule"},
+	} {
+		p := lostWrite()
+		p.send("west", "east", "data", 0)
+		differed := p.add("east", kind.Differed, "differs", "since", 500_000_000, "others", []string{"west"}, "odd", odd)
+		text := written(t, explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed)), TextOptions{})
+		if inOrder(t, text, want...); strings.Contains(text, "differs") {
+			t.Error("the violation has the words of that event already:\n", text)
+		}
+	}
+}
+
+func TestLinesWithANameOfTheViolationAreShown(t *testing.T) {
+	p := lostWrite()
+	for i := range 40 {
+		p.timer("west")
+		p.log("west", "stream c%d-5 has the group S-R3F-g%d", i, i)
+		p.log("west", "group S-R3F-g%d is gone", i)
+	}
+	r := p.broken(checker.Crash, "west")
+	r.Findings[0].Detail = "stream c17-5 is lost"
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "> stream c17-5 has the group S-R3F-g17", "> group S-R3F-g17 is gone")
+}
+
+func TestLogsComeBeforeGoroutines(t *testing.T) {
+	p := lostWrite()
+	p.add("west", kind.Waits, "waits", "stack", "1 goroutine [select]:\nmain.run()\n\t/a/b.go:1")
+	inOrder(t, written(t, explanationOf(t, p.broken(checker.Liveness, "west")), TextOptions{}), "did, logged and lost", "The last distinct log lines", "Where goroutines wait")
+}
+
+func TestPlainJSON(t *testing.T) {
+	if got := plainJSON(`has "it": {"A":[{"B":"k0/a"},{"B":"two words"}]}`); got != `has "it": {A:[{B:k0/a}, {B:"two words"}]}` {
+		t.Error(got)
+	}
+}

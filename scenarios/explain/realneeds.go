@@ -1,0 +1,129 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/kind"
+	"raftsim/internal/sentences"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+// asked is an operation of the case, and those like it that its client did next.
+type asked struct {
+	begin, end *record.Event // end is the answer or the error, or nil
+	times      int
+	until      sim.Time
+}
+
+// realNeeds is needs for a shrunk case of real servers. It has the faults and the operations in the order of the run, with
+// their times and outcomes.
+func (h *history) realNeeds() (all []string) {
+	steps, operations := h.faults(), h.asked()
+	if len(steps) > maxNeeds {
+		all, steps = h.sentences(steps, "disturbance"), nil
+	}
+	if len(operations) > 2*maxNeeds {
+		var verbs []record.Event
+		for _, a := range operations {
+			verbs = append(verbs, slices.Repeat([]record.Event{{Values: []record.Value{{Name: "name", Is: a.verb()}}}}, a.times)...)
+		}
+		all, operations = append(all, h.sentences(verbs, "operation")...), nil
+	}
+	for _, a := range operations {
+		steps = append(steps, record.Event{Number: a.begin.Number, Text: a.words()})
+	}
+	slices.SortStableFunc(steps, func(a, b record.Event) int { return cmp.Compare(a.Number, b.Number) })
+	for _, e := range steps {
+		text := sim.Printable(e.Text)
+		if happened := h.Event(e.Number); happened != nil {
+			text = "at " + seconds(happened.At) + " " + text
+		}
+		all = append(all, h.capital(text)+".")
+	}
+	all = append(all, h.sentences(h.settings(), "setting")...)
+	timings := linesOf(&h.Summary, sim.ClassTiming)
+	for len(timings) > 0 {
+		first, before := timings[0], len(timings)
+		timings = slices.DeleteFunc(timings, func(e record.Event) bool { return e.Str("name") == first.Str("name") })
+		if more := before - len(timings) - 1; more > 0 {
+			first.Text += fmt.Sprintf(", and %s like it", sentences.Counted(more, "line"))
+		}
+		all = append(all, h.sentences([]record.Event{first}, "timing")...)
+	}
+	return all
+}
+
+// settings returns the lines of settings, without those whose value is the default.
+func (h *history) settings() []record.Event {
+	return slices.DeleteFunc(linesOf(&h.Summary, sim.ClassSetting), func(line record.Event) bool {
+		return slices.ContainsFunc(h.before, func(e record.Event) bool {
+			return e.Int("default") == 1 && strings.HasPrefix(line.Str("line"), e.Str("key")+" = ")
+		})
+	})
+}
+
+// asked returns the operations of the case. It leaves out those with which clients wait for the first answer, and end
+// the run. Three or more with one verb, key and outcome in a row are one.
+func (h *history) asked() (all []asked) {
+	var each []asked
+	serves, final, open := false, false, make(map[operationID]int)
+	for i := range h.before {
+		switch e := &h.before[i]; e.Kind {
+		case kind.Step:
+			final = final || e.Str("what") == "last-operations"
+		case kind.Invoked:
+			if serves && !final {
+				open[operationOf(e)] = len(each)
+				each = append(each, asked{begin: e, times: 1})
+			}
+		case kind.Completed, kind.Failed:
+			if at, ok := open[operationOf(e)]; ok {
+				each[at].end = e
+			}
+			serves = serves || e.Kind == kind.Completed
+		}
+	}
+	for len(each) > 0 {
+		a, n := each[0], 1
+		for n < len(each) && each[n].sort() == a.sort() {
+			n++
+		}
+		if n >= 3 {
+			a.times, a.until = n, each[n-1].begin.At
+		}
+		all, each = append(all, a), each[a.times:]
+	}
+	return all
+}
+
+func (a *asked) verb() string {
+	verb, _, _ := strings.Cut(a.begin.Str("what"), " ")
+	return verb
+}
+
+// sort is equal for operations that one sentence can tell.
+func (a *asked) sort() [5]string {
+	end := cmp.Or(a.end, new(record.Event))
+	return [...]string{a.begin.Proc, a.verb(), a.begin.Str("key"), end.Kind, end.Str("server")}
+}
+
+func (a *asked) words() string {
+	const most = 180 // bytes of an answer
+	text := a.begin.Proc + " " + a.begin.Text
+	switch {
+	case a.end == nil:
+		text += "; it has no answer yet"
+	case a.end.Kind == kind.Failed:
+		text += fmt.Sprintf("; it fails at %s: %s", seconds(a.end.At), clipped(a.end.Str("error"), most))
+	default:
+		text += fmt.Sprintf("; the answer at %s is %s", seconds(a.end.At), clipped(plainJSON(a.end.Str("answer")), most))
+	}
+	if a.times > 1 {
+		text += fmt.Sprintf("; %d more like it follow, until %s", a.times-1, seconds(a.until))
+	}
+	return text
+}
