@@ -9,7 +9,14 @@ import (
 	"raftsim/internal/store"
 )
 
-// cause is a group of findings that count, and that probably come from one bug.
+// Cause is a group of findings that count, and that probably come from one bug.
+type Cause struct {
+	Harm     string   `json:"harm"`     // the title of its list
+	Findings []string `json:"findings"` // identities, the worst first
+	Runs     uint64   `json:"runs"`
+}
+
+// cause is a Cause with the whole findings.
 type cause struct {
 	harm     string
 	findings []*Finding // the worst first
@@ -48,6 +55,18 @@ func causes(findings []Finding, t *store.Tally) (all []cause) {
 		}
 	}
 	slices.SortStableFunc(all, worseFirst)
+	return all
+}
+
+// named returns the causes with the identities of their findings.
+func named(causes []cause) (all []Cause) {
+	for _, c := range causes {
+		one := Cause{Harm: c.harm, Runs: c.runs}
+		for _, f := range c.findings {
+			one.Findings = append(one.Findings, f.Identity)
+		}
+		all = append(all, one)
+	}
 	return all
 }
 

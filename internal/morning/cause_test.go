@@ -53,6 +53,10 @@ func manyNames(t *testing.T, dir string) *fixture {
 
 func TestCauses(t *testing.T) {
 	r := manyNames(t, t.TempDir()).report(".")
+	first := Cause{Harm: wrongData, Findings: []string{"LIN/own-judge: watch-unique", "LIN/own-judge: watch-ordered"}, Runs: 9}
+	if len(r.Causes) != 8 || !cmp.Equal(r.Causes[0], first) {
+		t.Errorf("the JSON has the causes %+v", r.Causes)
+	}
 	o := r.Outline()
 	var got []string
 	for _, list := range o.Causes {

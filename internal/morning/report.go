@@ -30,7 +30,8 @@ type Report struct {
 	Lost       bool           `json:"store_lost,omitempty"`    // earlier nights were expected, but the store has none
 	Gap        uint64         `json:"nights_lost,omitempty"`   // right before this one
 	Unreplayed []store.Replay `json:"unreadable_cases,omitempty"`
-	Findings   []Finding      `json:"findings"` // new, back again, known, not seen, fixed
+	Findings   []Finding      `json:"findings"`         // new, back again, known, not seen, fixed
+	Causes     []Cause        `json:"causes,omitempty"` // the worst first
 	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
 	Setup map[string]string `json:"setup,omitempty"`
 	// Also has the violations that runs had only besides the one for which they count, with the numbers of those runs.
@@ -162,6 +163,7 @@ func New(h *store.History, p Place) *Report {
 		}
 	}
 	r.causes, r.Setup = causes(r.Findings, &last.Tally), last.Tally.Setup
+	r.Causes = named(r.causes)
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)

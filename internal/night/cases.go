@@ -113,17 +113,18 @@ func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) 
 	return err
 }
 
-// keepSmaller stores the result of a search, unless the store has a case that is as good.
+// keepSmaller stores the result of a search, unless the store has a case that is as good and needs nothing else.
 func (s *Shard) keepSmaller(identity, known string, r *shrink.Result) error {
 	live := s.liveCase(identity)
-	if live != nil && (live.Shrunk || !r.Whole && len(live.Search) > 0 && len(live.made.Overrides) <= len(r.Case.Overrides)) {
-		return nil
-	}
+	worse := live != nil && (live.Shrunk || !r.Whole && len(live.Search) > 0 && len(live.made.Overrides) <= len(r.Case.Overrides))
 	small := &liveCase{Case: store.Case{Identity: identity, Set: s.config.Set, Known: known, Shrunk: r.Whole}, made: r.Case}
 	small.SizeWords = r.After.String()
 	small.Search, _ = json.Marshal(search{Runs: r.Runs, Before: r.Before, After: r.After, Refuted: r.Refuted}) // numbers cannot fail
+	if worse && !s.lacks(identity, s.needs(small)) {
+		return nil
+	}
 	err := s.add(small, nil)
-	if small.ID != "" {
+	if small.ID != "" && !worse {
 		s.live[identity] = small
 	}
 	return err
@@ -135,18 +136,39 @@ func (s *Shard) Smallest(identity string) (r *shrink.Result, goOn bool) {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
 	live := s.liveCase(sim.Printable(identity))
-	if live == nil {
+	if live == nil || len(live.Search) == 0 {
 		return nil, false
 	}
-	found, searched := live.search()
-	if !searched {
-		return nil, false
+	return live.result(identity), live.Night != s.Night || live.moved
+}
+
+// Unfinished implements campaign.CaseJournal. It has the findings that count in the replays.
+func (s *Shard) Unfinished() (all []*shrink.Result) {
+	s.keeping.Lock()
+	defer s.keeping.Unlock()
+	var identities []string
+	for _, r := range s.last.Replays {
+		if replayed := (Replayed{Replay: r}); replayed.Counts() && s.config.CountsRuns(r.Scenario) {
+			identities = append(identities, replayed.Finding())
+		}
 	}
+	slices.Sort(identities)
+	for _, identity := range slices.Compact(identities) {
+		if live := s.liveCase(identity); live != nil && !live.Shrunk && (live.Night != s.Night || live.moved || len(live.Search) == 0) {
+			all = append(all, live.result(identity))
+		}
+	}
+	return all
+}
+
+// result returns the case as the result of its search. Without a search, the numbers are 0.
+func (c *liveCase) result(identity string) *shrink.Result {
+	found, _ := c.search()
 	signature, _ := checker.SplitIdentity(identity)
 	return &shrink.Result{
-		Case: live.made, Signature: signature, Identity: identity, Whole: live.Shrunk,
+		Case: c.made, Signature: signature, Identity: identity, Whole: c.Shrunk,
 		Runs: found.Runs, Before: found.Before, After: found.After, Refuted: found.Refuted,
-	}, live.Night != s.Night || live.moved
+	}
 }
 
 // ownName stands for the name of a stored seed file in its own text. The name is a hash of that text.

@@ -52,13 +52,14 @@ func (s *Shard) Complete(lacking func(identity string, err error)) error {
 }
 
 // keepHidden stores and shrinks a case of a finding that a known entry hides. It does not go on with an
-// unfinished search, because a known finding is not worth that time in every night.
+// unfinished search, because a known finding is not worth that time in every night. A search that counts runs
+// is too long for it, and would come after the time of the campaign.
 func (s *Shard) keepHidden(f store.Sighting) error {
 	if err := s.keepFirst(f, nil, false); err != nil {
 		return err
 	}
 	live := s.liveCase(f.Identity)
-	if live == nil || len(live.Search) > 0 || s.config.Shrink == 0 || hangs(f.Identity) {
+	if live == nil || len(live.Search) > 0 || s.config.Shrink == 0 || s.config.CountsRuns(f.Scenario) || hangs(f.Identity) {
 		return nil
 	}
 	dir, err := os.MkdirTemp("", "simrun-")

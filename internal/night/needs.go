@@ -7,13 +7,9 @@ import (
 
 	"raftsim/internal/faultname"
 	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/sim"
-)
-
-// A search that did not finish has left parts that the bug does not need. Up to these sizes, they are few.
-const (
-	smallFaults     = 3
-	smallOperations = 20
 )
 
 // needsOf returns the kinds of faults and the verbs of operations among some disturbances.
@@ -38,10 +34,23 @@ func needsOf(v *sim.Vocabulary, disturbances []sim.Disturbance) *store.Needs {
 // needs returns what a case needs, or nil if the case is not small.
 func (s *Shard) needs(c *liveCase) *store.Needs {
 	found, searched := c.search()
-	few := found.After.Faults <= smallFaults && found.After.Operations <= smallOperations
 	v, err := s.config.Catalogue.Vocabulary(c.made.Scenario)
-	if err != nil || !searched || c.made.Base.Noisy || !c.Shrunk && !few {
+	if err != nil || !searched || c.made.Base.Noisy || !c.Shrunk && !found.After.Readable() {
 		return nil
 	}
 	return needsOf(v, c.made.Overrides)
+}
+
+// Lacks implements campaign.CaseJournal.
+func (s *Shard) Lacks(run campaign.Run, recorded *scenarios.Result) bool {
+	s.keeping.Lock()
+	defer s.keeping.Unlock()
+	v, err := s.config.Catalogue.Vocabulary(run.Scenario)
+	return err == nil && s.lacks(sim.Printable(run.Identity), needsOf(v, recorded.Recorded))
+}
+
+// lacks reports whether a finding has small cases, and each of them needs something that is not in has. has may be nil.
+func (s *Shard) lacks(identity string, has *store.Needs) bool {
+	small := slices.DeleteFunc(s.store.CasesOf(identity), func(c store.Case) bool { return c.Needs == nil })
+	return has != nil && len(small) > 0 && !slices.ContainsFunc(small, func(c store.Case) bool { return has.Includes(c.Needs) })
 }

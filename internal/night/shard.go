@@ -45,7 +45,7 @@ type Options struct {
 	Page func(c *scenarios.Case, seedFile []byte, name string) ([]byte, error)
 }
 
-// Shard is one shard of a campaign in a store. It implements [campaign.Journal].
+// Shard is one shard of a campaign in a store. It implements [campaign.CaseJournal].
 type Shard struct {
 	Options
 	Skipped []store.Skipped // files that could not be used

@@ -50,6 +50,9 @@ type Config struct {
 	// Shrink is the longest time to look for a smaller case of each kind of violation. It needs
 	// Out. 0: do not look.
 	Shrink time.Duration
+	// ShrinkRuns replaces Shrink for systems with scenarios.Description.Chaotic, unless it is 0. A search makes at most so
+	// many runs, so a busy machine finds the same case. It uses several workers, and ends when Time is over.
+	ShrinkRuns uint64
 	// Shrunk is called for each smaller case after it was written, or after writing it has failed
 	// (Kept.Unkept), on the goroutine of Progress. It may be nil.
 	Shrunk func(Kept)
@@ -68,9 +71,11 @@ type Progress struct {
 	Wall        time.Duration
 
 	// After all runs, Shrinking is the number of kinds of violations that still wait for a smaller
-	// case. ShrinkMost is the longest time that the search for these cases can take.
+	// case. ShrinkMost is the longest time that the search for these cases can take. Searches that count
+	// runs are not part of it: they make at most ShrinkRuns in all.
 	Shrinking  int
 	ShrinkMost time.Duration
+	ShrinkRuns uint64
 }
 
 // Summary is the result of a campaign.
@@ -172,11 +177,11 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	if c.Catalogue == nil || len(c.Scenarios) == 0 {
 		return nil, fmt.Errorf("campaign: no scenario to run")
 	}
-	total := c.total()
+	total, cores := c.total(), c.Workers
 	if uint64(c.Workers) > total {
 		c.Workers = int(max(total, 1))
 	}
-	t := &team{config: c, total: total, turns: c.round(), begun: time.Now(), results: make(chan result, 4*c.Workers)}
+	t := &team{config: c, cores: cores, total: total, turns: c.round(), begun: time.Now(), results: make(chan result, 4*c.Workers)}
 	t.today = t.begun
 	ctx, t.cancel = context.WithCancel(ctx)
 	defer t.cancel()
@@ -190,6 +195,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	if c.Time > 0 {
 		t.deadline = t.begun.Add(c.Time - t.before)
 	}
+	collector.queueStored()
 	for range c.Workers {
 		w := &worker{team: t}
 		t.workers = append(t.workers, w)
@@ -259,6 +265,7 @@ func Exceeds(part, whole uint64, share sim.Ratio) bool {
 // team has the workers of a campaign and their shared state.
 type team struct {
 	config   Config
+	cores    int // the workers that the caller has permitted; a campaign with few runs starts fewer
 	total    uint64
 	turns    []turn
 	begun    time.Time

@@ -31,7 +31,9 @@ type collector struct {
 
 	shrinker  *shrinker // nil if no case is shrunk
 	large     []Kept    // findings for the shrinker
+	later     []Kept    // further searches, which wait for those, see later.go
 	shrinking bool      // the shrinker is busy
+	current   Kept      // with this finding
 	began     time.Time // when the current search for a smaller case began
 	waiting   []waiting // violations of new kinds that wait for earlier runs
 	early     []Finding // findings that were kept before all earlier runs had ended
@@ -69,8 +71,8 @@ func newCollector(ctx context.Context, t *team) *collector {
 	if t.config.Out != "" || t.config.Found != nil {
 		c.keeper = newKeeper(&t.config)
 	}
-	if t.config.Out != "" && t.config.Shrink > 0 {
-		c.shrinker = newShrinker(ctx, &t.config)
+	if t.config.Out != "" && (t.config.Shrink > 0 || t.config.ShrinkRuns > 0) {
+		c.shrinker = newShrinker(ctx, t)
 	}
 	return c
 }
@@ -89,7 +91,7 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 	watch := time.NewTicker(t.watchEvery())
 	defer watch.Stop()
 	reported := t.begun
-	for c.working > 0 || c.keeping || len(c.queue) > 0 || c.shrinking || len(c.large) > 0 {
+	for c.working > 0 || c.keeping || len(c.queue) > 0 || c.shrinking || len(c.large)+len(c.later) > 0 {
 		var in chan found
 		var next found
 		var out chan Kept
@@ -101,11 +103,12 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 		}
 		var shrink, shrunk chan Kept
 		var large Kept
+		searches := c.nextSearches()
 		if c.shrinker != nil {
 			shrunk = c.shrinker.out
-			if len(c.large) > 0 && !c.shrinking {
-				shrink, large = c.shrinker.in, c.large[0]
-				large.searched = slices.Contains(c.searched, large.Identity)
+			if len(*searches) > 0 && !c.shrinking {
+				shrink, large = c.shrinker.in, (*searches)[0]
+				large.searched, large.workers = slices.Contains(c.searched, large.Identity), c.searchWorkers()
 			}
 		}
 		select {
@@ -123,15 +126,11 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 			c.keeping = false
 			c.keep(kept)
 		case shrink <- large:
-			c.large, c.shrinking, c.began = c.large[1:], true, time.Now()
+			*searches = (*searches)[1:]
+			c.shrinking, c.current, c.began = true, large, time.Now()
 		case kept := <-shrunk:
 			c.shrinking = false
-			if ctx.Err() != nil && (kept.Shrunk == nil || !kept.Shrunk.Whole) {
-				c.summary.ShrinkCut = true
-			} else if !kept.searched {
-				c.searched = append(c.searched, kept.Identity)
-			}
-			c.shrunk(kept)
+			c.shrunk(ctx, kept)
 		case <-interrupted: // the process may be killed before the current runs end
 			interrupted = nil
 			c.save()
@@ -338,6 +337,7 @@ func (c *collector) sum(r result) {
 	s.ByScenario[place].Count++
 	if at, known := c.kinds[run.Identity]; known {
 		s.Findings[at].Count++
+		c.queueLater(Kept{Finding: Finding{Run: run, Count: s.Findings[at].Count}, Result: res})
 		return
 	}
 	finding := Finding{Run: run, Count: 1}
@@ -391,10 +391,20 @@ func (c *collector) keep(k Kept) {
 }
 
 // shrunk records the result of the search for a smaller case.
-func (c *collector) shrunk(k Kept) {
+func (c *collector) shrunk(ctx context.Context, k Kept) {
+	cut := ctx.Err() != nil && (k.Shrunk == nil || !k.Shrunk.Whole)
+	c.summary.ShrinkCut = c.summary.ShrinkCut || cut
+	if c.lose(k.unsaved); k.later {
+		return
+	}
+	if !cut && !k.searched {
+		c.searched = append(c.searched, k.Identity)
+	}
+	if k.Shrunk != nil && k.Shrunk.Case.Seed != k.Seed { // the case is from the journal
+		c.queueLater(Kept{Finding: k.Finding, Result: k.Result})
+	}
 	at := slices.IndexFunc(c.summary.Kept, func(o Kept) bool { return o.Run == k.Run })
 	c.summary.Kept[at] = k
-	c.lose(k.unsaved)
 	tell := c.team.config.Shrunk
 	if k.Shrunk == nil {
 		tell = c.team.config.Unshrunk
@@ -413,13 +423,23 @@ func (c *collector) progress() Progress {
 		Runs: c.summary.Runs, Total: total, Violations: c.summary.Verdicts[scenarios.Violation],
 		Virtual: c.virtual, Wall: c.team.used(),
 	}
-	if c.working == 0 {
-		p.Shrinking = len(c.large)
-		if c.shrinking {
-			p.Shrinking++
-			p.ShrinkMost = max(c.team.config.Shrink-time.Since(c.began), 0)
-		}
-		p.ShrinkMost += time.Duration(len(c.large)) * c.team.config.Shrink
+	if c.working > 0 {
+		return p
 	}
+	config, searches := &c.team.config, slices.Concat(c.large, c.later)
+	if c.shrinking {
+		if searches = append(searches, c.current); !config.CountsRuns(c.current.Scenario) {
+			p.ShrinkMost = -min(time.Since(c.began), config.Shrink)
+		}
+	}
+	kinds := make(map[string]bool)
+	for _, k := range searches {
+		if kinds[k.Identity] = true; config.CountsRuns(k.Scenario) {
+			p.ShrinkRuns += config.ShrinkRuns
+		} else {
+			p.ShrinkMost += config.Shrink
+		}
+	}
+	p.Shrinking = len(kinds)
 	return p
 }

@@ -30,8 +30,11 @@ type Kept struct {
 	// CutShort: the search for a smaller case began and did not finish, with or without a result.
 	CutShort bool
 
-	searched bool  // before the campaign was resumed, the search has had all its time
-	unsaved  error // of Config.Journal
+	searched bool           // before the campaign was resumed, the search has had all its time
+	unsaved  error          // of Config.Journal
+	workers  int            // for a search that counts runs
+	later    bool           // it is for a further search, see CaseJournal
+	stored   *shrink.Result // with which that search begins; nil: with the run
 }
 
 // keeper records findings while the workers continue.

@@ -1,7 +1,9 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
+	"math"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -15,17 +17,19 @@ import (
 // shrinker looks for smaller cases of findings, one at a time, while the workers continue.
 type shrinker struct {
 	ctx    context.Context
+	team   *team
 	config *Config
 	in     chan Kept
 	out    chan Kept
+	hits   map[string]int // by identity: the searches of later hits
 }
 
-func newShrinker(ctx context.Context, c *Config) *shrinker {
-	s := &shrinker{ctx: ctx, config: c, in: make(chan Kept), out: make(chan Kept)}
+func newShrinker(ctx context.Context, t *team) *shrinker {
+	s := &shrinker{ctx: ctx, team: t, config: &t.config, in: make(chan Kept), out: make(chan Kept), hits: map[string]int{}}
 	go func() {
 		for k := range s.in {
 			if k = s.shrink(k); k.Shrunk != nil {
-				k = c.journal(k)
+				k = s.config.journal(k)
 			}
 			s.out <- k
 		}
@@ -33,33 +37,91 @@ func newShrinker(ctx context.Context, c *Config) *shrinker {
 	return s
 }
 
+// CountsRuns reports whether ShrinkRuns, and not Shrink, bounds the searches in a scenario.
+func (c *Config) CountsRuns(scenario string) bool {
+	system, _ := c.Catalogue.Describe(scenario) // an unknown scenario is not chaotic
+	return c.ShrinkRuns > 0 && system.Chaotic
+}
+
 // canShrink reports whether a finding can be shrunk: its run must be deterministic and must end.
 func (s *shrinker) canShrink(k Kept) bool {
-	return s != nil && k.File != "" && k.Problem == nil && k.Signature != signatureOfHang
+	return s != nil && k.File != "" && k.Problem == nil && k.Signature != signatureOfHang && (s.config.Shrink > 0 || s.config.CountsRuns(k.Scenario))
+}
+
+// searchWorkers returns the workers of a search that begins now. It takes only half of them if the runs of the
+// campaign may outlast it.
+func (c *collector) searchWorkers() int {
+	if t := c.team; c.working > 0 && t.total-c.next > t.config.ShrinkRuns {
+		return (t.cores + 1) / 2
+	}
+	return c.team.cores
 }
 
 func (s *shrinker) shrink(k Kept) Kept {
 	c := s.config
-	ctx, cancel := context.WithTimeout(s.ctx, c.Shrink)
+	ctx, config, cancel := s.limited(k)
 	defer cancel()
-	if found := s.fromJournal(ctx, k); len(found) > 0 {
-		k.Small, k.Shrunk, k.Unkept = writeBeside(c.Catalogue, found, k.File, c.hints(found[0].Case.Scenario), c.Hang)
+	if k.later {
+		return s.shrinkLater(ctx, config, k)
 	}
-	if k.Shrunk != nil || k.searched {
-		k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
-		return k
+	write := func(found []*shrink.Result) {
+		if len(found) > 0 {
+			k.Small, k.Shrunk, k.Unkept = writeBeside(c.Catalogue, found, k.File, c.hints(found[0].Case.Scenario), c.Hang)
+		}
 	}
-	made, err := CaseOfRun(c.Catalogue, k.Run, c.Set, k.Result)
-	if err != nil {
-		return k
+	if write(s.fromJournal(ctx, config, k)); k.Shrunk == nil && !k.searched {
+		var found []*shrink.Result
+		found, k.Unkept = s.fromSeed(ctx, config, k)
+		write(found)
 	}
-	k.Small, k.Shrunk, k.Unkept = c.Known.Smaller(ctx, c.Catalogue, made, c.Set, k.Signature, k.File, c.hints(k.Scenario), c.Hang)
 	k.CutShort = k.Shrunk == nil || !k.Shrunk.Whole
 	return k
 }
 
+// limited returns the configuration of a search without its case, and a context that ends it. A search that counts
+// runs also ends if no run has ended for the time of Config.Hang.
+func (s *shrinker) limited(k Kept) (context.Context, shrink.Config, context.CancelFunc) {
+	c := s.config
+	config := shrink.Config{Catalogue: c.Catalogue, Signature: k.Signature, Identity: k.Identity, Workers: 1, Known: func(*scenarios.Result) {}}
+	if !c.CountsRuns(k.Scenario) {
+		ctx, cancel := context.WithTimeout(s.ctx, c.Shrink)
+		return ctx, config, cancel
+	}
+	left := time.Duration(math.MaxInt64)
+	hang := cmp.Or(c.Hang, left)
+	if c.Time > 0 {
+		left = time.Until(s.team.deadline)
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, left)
+	watch := time.AfterFunc(hang, cancel)
+	config.Runs, config.Workers = c.ShrinkRuns, k.workers
+	config.Known = func(*scenarios.Result) { watch.Reset(hang) }
+	return ctx, config, func() { watch.Stop(); cancel() }
+}
+
+// of returns the configuration for a case. The search neither begins nor ends with a known violation.
+func (s *shrinker) of(config shrink.Config, c *scenarios.Case) shrink.Config {
+	now, ended := time.Now(), config.Known
+	config.Case = c
+	config.Known = func(res *scenarios.Result) {
+		ended(res)
+		s.config.Known.Accept(c.Scenario, res, now)
+	}
+	return config
+}
+
+// fromSeed returns the smaller cases to which the run of a finding leads.
+func (s *shrinker) fromSeed(ctx context.Context, config shrink.Config, k Kept) ([]*shrink.Result, error) {
+	made, err := CaseOfRun(s.config.Catalogue, k.Run, s.config.Set, k.Result)
+	if err != nil || ctx.Err() != nil {
+		return nil, nil
+	}
+	config.Identity = "" // the first violation of the rule that is not known
+	return smallest(ctx, s.of(config, made), s.config.Set, s.config.Hang)
+}
+
 // fromJournal returns the case that an earlier search has found, and the smaller ones to which it leads.
-func (s *shrinker) fromJournal(ctx context.Context, k Kept) []*shrink.Result {
+func (s *shrinker) fromJournal(ctx context.Context, config shrink.Config, k Kept) []*shrink.Result {
 	c := s.config
 	if c.Journal == nil {
 		return nil
@@ -71,16 +133,15 @@ func (s *shrinker) fromJournal(ctx context.Context, k Kept) []*shrink.Result {
 	case r == nil || !goOn:
 		return nil
 	}
-	now := time.Now()
-	config := shrink.Config{
-		Catalogue: c.Catalogue, Case: r.Case, Signature: k.Signature, Identity: k.Identity, Workers: 1,
-		Known: func(res *scenarios.Result) { c.Known.Accept(r.Case.Scenario, res, now) },
-	}
-	smaller, _ := search(ctx, config, c.Hang, func(c shrink.Config) (*shrink.Result, error) { return shrink.Do(ctx, c) })
-	found := []*shrink.Result{r}
+	return append([]*shrink.Result{r}, s.goOn(ctx, config, r)...)
+}
+
+// goOn returns the smaller cases to which the result of an earlier search leads.
+func (s *shrinker) goOn(ctx context.Context, config shrink.Config, r *shrink.Result) (found []*shrink.Result) {
+	smaller, _ := search(ctx, s.of(config, r.Case), s.config.Hang, func(c shrink.Config) (*shrink.Result, error) { return shrink.Do(ctx, c) })
 	for _, next := range smaller {
 		both := *next
-		both.Before, both.Runs = r.Before, r.Runs+next.Runs
+		both.Before, both.Runs = cmp.Or(r.Before, next.Before), r.Runs+next.Runs
 		found = append(found, &both)
 	}
 	return found
@@ -102,13 +163,19 @@ func (k *Known) Smaller(ctx context.Context, cat *scenarios.Catalogue, c *scenar
 	if rule, mark := checker.SplitIdentity(signature); mark != "" {
 		config.Signature, config.Identity = rule, signature
 	}
-	found, err := search(ctx, config, hang, func(config shrink.Config) (*shrink.Result, error) {
-		return shrink.Smallest(ctx, config, c.Seed, func(seed uint64) (*scenarios.Case, error) { return Case(cat, c.Scenario, seed, set) })
-	})
+	found, err := smallest(ctx, config, set, hang)
 	if len(found) == 0 {
 		return "", nil, err
 	}
 	return writeBeside(cat, found, file, h, hang)
+}
+
+// smallest is search for shrink.Smallest. The case of config is that of a seed with the options of set.
+func smallest(ctx context.Context, config shrink.Config, set []string, hang time.Duration) ([]*shrink.Result, error) {
+	cat, c := config.Catalogue, config.Case
+	return search(ctx, config, hang, func(config shrink.Config) (*shrink.Result, error) {
+		return shrink.Smallest(ctx, config, c.Seed, func(seed uint64) (*scenarios.Case, error) { return Case(cat, c.Scenario, seed, set) })
+	})
 }
 
 // writeBeside is WriteSmallest for the smaller cases of a seed file.
@@ -152,6 +219,7 @@ func search(ctx context.Context, c shrink.Config, hang time.Duration, do func(sh
 		defer func() { ended <- err }()
 		var best *shrink.Result
 		if best, err = protect(func() (*shrink.Result, error) { return do(c) }); err == nil {
+			best.Whole = best.Whole || ctx.Err() == nil && c.Runs > 0 && isLast(best)
 			c.Improved(best)
 		}
 	}()
@@ -175,6 +243,10 @@ func search(ctx context.Context, c shrink.Config, hang time.Duration, do func(sh
 	defer mu.Unlock()
 	return found, err
 }
+
+// isLast reports whether a search that has made all its runs counts as finished. Its case is small enough to read, or
+// is still the first one, from which the next search would make the same runs.
+func isLast(r *shrink.Result) bool { return r.After.Readable() || r.After == r.Before }
 
 // SmallSuffix is the end of the name of a smaller case's seed file, before the extension.
 const SmallSuffix = "-small"

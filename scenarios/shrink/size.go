@@ -44,6 +44,11 @@ func (s Size) String() string {
 	return strings.Join(words, ", ")
 }
 
+// Readable reports whether a reader takes in the faults and operations of the case at a glance.
+func (s Size) Readable() bool {
+	return s.Faults <= readableFaults && s.Operations <= readableOperations
+}
+
 // size measures a case.
 func (s *search) size(c *scenarios.Case) Size {
 	size := Size{Servers: c.Options.Cluster.Nodes + c.Options.Cluster.Spares, Clients: c.Options.Workload.Clients}

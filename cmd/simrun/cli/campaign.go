@@ -30,6 +30,7 @@ type campaignFlags struct {
 	ignore          []string
 	known           string
 	shrink          time.Duration
+	shrinkRuns      uint64 // 0 with --shrink
 	pages           bool
 	store           storeFlags
 
@@ -44,6 +45,9 @@ type campaignFlags struct {
 
 // listedRuns is how many runs, from the first on, are in the JSON report one by one.
 const listedRuns = 1000
+
+// shrinkRuns is the number of runs of a search for a smaller case of real servers, without --shrink.
+const shrinkRuns = 100
 
 // neverFiredRuns is the size from which a campaign in which a kind of fault never struck is
 // suspicious.
@@ -95,6 +99,9 @@ goes on after the last checkpoint. See also merge and report.`,
 			if err := f.store.check(cmd); err != nil {
 				return err
 			}
+			if !cmd.Flags().Changed("shrink") {
+				f.shrinkRuns = shrinkRuns
+			}
 			return a.campaign(args, &f)
 		},
 	}
@@ -111,7 +118,7 @@ goes on after the last checkpoint. See also merge and report.`,
 	flags.StringSliceVar(&f.stopAt, "stop-at", nil, "end the campaign at the first run that breaks one of these `properties` or rules, like ES,LIN/not-linearizable (see list --rules)")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option in every run, `KEY=VALUE`; may be repeated; seeds whose other options contradict it are left out")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer (exit code 70); 0 for no limit")
-	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each kind of violation; 0 for no search")
+	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each kind of violation; 0 for no search; without this flag, real servers get 100 runs for each, within --time")
 	flags.BoolVar(&f.pages, "pages", false, "also write a page for each kind of violation beside its seed files, which shows it in the browser (4 MB each; see view)")
 	f.store.add(cmd)
 	a.addVolume(cmd)
@@ -160,7 +167,11 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 			return
 		}
 		var text strings.Builder
-		a.writeUnshrunk(&text, k, f.shrink)
+		limit := f.shrink.String()
+		if f.config.CountsRuns(k.Scenario) {
+			limit = "the time that was left"
+		}
+		a.writeUnshrunk(&text, k, limit)
 		show.find(text.String())
 	}
 	f.setup = a.checkSetup(ctx, f, show)
@@ -263,7 +274,7 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) error {
 	}
 	f.config = campaign.Config{
 		Catalogue: a.cat, Scenarios: names, Seeds: seeds, Shard: shard, Time: f.time, Workers: f.workers, Set: f.set, Hang: f.hang,
-		StopAt: f.stopAt, KeepRuns: listedRuns, Known: known, Out: f.out, Hints: a.hints, Shrink: f.shrink,
+		StopAt: f.stopAt, KeepRuns: listedRuns, Known: known, Out: f.out, Hints: a.hints, Shrink: f.shrink, ShrinkRuns: f.shrinkRuns,
 	}
 	return nil
 }

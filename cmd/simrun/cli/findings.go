@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -73,7 +72,7 @@ func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
 
 // writeUnshrunk tells that the search for a smaller case has found none in this time, or why it
 // has failed.
-func (a *app) writeUnshrunk(w io.Writer, k campaign.Kept, longest time.Duration) {
+func (a *app) writeUnshrunk(w io.Writer, k campaign.Kept, longest string) {
 	if k.Unkept != nil {
 		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case: %v", k.Identity, k.Unkept))
 	} else {

@@ -37,7 +37,7 @@ func TestWriteSmaller(t *testing.T) {
 func TestWriteUnshrunk(t *testing.T) {
 	k := campaign.Kept{File: "out/x.seed", Finding: campaign.Finding{Run: campaign.Run{Identity: "LIVE/silent-leader"}}}
 	var b strings.Builder
-	(&app{name: "banksim"}).writeUnshrunk(&b, k, 10*time.Second)
+	(&app{name: "banksim"}).writeUnshrunk(&b, k, "10s")
 	want := "LIVE/silent-leader: no smaller case found in 10s\n  not finished; go on with: banksim shrink out/x.seed\n\n"
 	if b.String() != want {
 		t.Errorf("got\n%swant\n%s", &b, want)
@@ -51,6 +51,10 @@ func TestProgressLine(t *testing.T) {
 	}
 	p.Shrinking, p.ShrinkMost = 2, 12*time.Second+time.Millisecond
 	if got, want := progressLine(p, 0, 80), "10s: 71 runs made; looking for smaller cases of 2 kinds, for at most 13s"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	p.ShrinkMost, p.ShrinkRuns = 0, 200
+	if got, want := progressLine(p, 0, 80), "10s: 71 runs made; looking for smaller cases of 2 kinds, for at most 200 runs"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -101,7 +101,10 @@ func progressLine(p campaign.Progress, limit time.Duration, width int) string {
 		fmt.Sprintf("%s runs, %s", runs, violations),
 	}
 	if p.Shrinking > 0 {
-		kinds, most := counted(uint64(p.Shrinking), "kind"), (p.ShrinkMost + time.Second - 1).Truncate(time.Second)
+		kinds, most := counted(uint64(p.Shrinking), "kind"), (p.ShrinkMost + time.Second - 1).Truncate(time.Second).String()
+		if p.ShrinkRuns > 0 {
+			most = strings.TrimPrefix(most+" and ", "0s and ") + counted(p.ShrinkRuns, "run")
+		}
 		texts = []string{
 			fmt.Sprintf("%s: %s made; looking for smaller cases of %s, for at most %s", clock, counted(p.Runs, "run"), kinds, most),
 			fmt.Sprintf("shrinking %s, at most %s", kinds, most),
