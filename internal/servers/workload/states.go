@@ -89,13 +89,16 @@ func (t *states) disputeAt(place string) dispute {
 }
 
 // lastAgreed returns the last state before odd that its server had in common with another one. Without one, it is the start of the run.
+// A server that has lost data can still agree about old positions. So only the highest position counts, in the life that has reached it.
 func (t *states) lastAgreed(odd sighting) sighting {
-	for _, s := range slices.Backward(t.all) {
-		if s.server == odd.server && s.Part == odd.Part && s.at < odd.at && len(t.witnesses(s.State)) > 1 {
-			return s
+	last := sighting{life: 1}
+	for _, s := range t.all {
+		counts := s.Position > last.Position || s.Position == last.Position && s.life == last.life
+		if counts && s.server == odd.server && s.Part == odd.Part && s.at < odd.at && len(t.witnesses(s.State)) > 1 {
+			last = s
 		}
 	}
-	return sighting{life: 1}
+	return last
 }
 
 // roundsForMajority is how many further rounds may look for a third server at a disputed place.

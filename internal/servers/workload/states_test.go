@@ -7,7 +7,7 @@ import (
 	"raftsim/sim"
 )
 
-// Each word is a server, a position and a digest. Its place in the list is its time.
+// Each word is a server, a position and a digest. Its place in the list is its time. A "+" means the second life.
 func TestDisputes(t *testing.T) {
 	for _, c := range []struct {
 		seen    string
@@ -21,10 +21,14 @@ func TestDisputes(t *testing.T) {
 		{seen: "11a 21b 21b 21b 31a", odd: 2, decided: true},
 		{seen: "11a 11x", odd: 1, decided: true},
 		{seen: "11a 21a 22c 13b 33b 23x", odd: 2, decided: true, since: 2},
+		{seen: "11a 21a 11a 12x 22b 32b", odd: 1, decided: true, since: 3},
+		{seen: "11a 21a 11a+ 12x+ 22b 32b", odd: 1, decided: true, since: 1},
+		{seen: "21a 22b 32b 13c 23c 11a 12x", odd: 1, decided: true, since: 4},
 	} {
 		var all states
 		for i, word := range strings.Fields(c.seen) {
-			all.add(sighting{server: sim.ProcID(word[0] - '0'), State: State{Position: uint64(word[1] - '0'), Digest: word[2:]}, at: sim.Time(i + 1)})
+			life := uint64(1 + strings.Count(word, "+"))
+			all.add(sighting{server: sim.ProcID(word[0] - '0'), life: life, State: State{Position: uint64(word[1] - '0'), Digest: word[2:3]}, at: sim.Time(i + 1)})
 		}
 		var d dispute
 		if len(all.disputed) > 0 {
