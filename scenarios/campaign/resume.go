@@ -114,7 +114,7 @@ func (c *collector) resume() error {
 		err = errors.New("it is from another campaign")
 	}
 	if err != nil {
-		return fmt.Errorf("cannot resume from the checkpoint, because %w", err)
+		return fmt.Errorf("cannot resume from the checkpoint, because %w: to begin again, name another night", err)
 	}
 	fresh, s := *c.summary, c.summary
 	*s = st.Summary
