@@ -5,6 +5,7 @@ package shrink
 // shown (pieces.go), and then makes the rest plainer (plainer.go).
 
 import (
+	"math"
 	"slices"
 
 	"raftsim/scenarios"
@@ -21,36 +22,44 @@ const (
 // bug is not in them.
 func (s *search) fewestInChaos() {
 	s.cutAtViolation()
-	s.tryWithout(s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassFault) }))
-	s.deletePieces(func() bool { return s.size(s.best).Faults <= readableFaults || s.runs >= earlyRuns })
+	s.tryWithout(s.faults())
+	s.deletePieces(shortPatience, func() bool { return s.size(s.best).Faults <= readableFaults || s.runs >= earlyRuns })
 	s.tryFewerServers(1)
+	if s.deletePieces(shortPatience, s.readable); s.size(s.best).Faults > readableFaults {
+		s.fixEarlyFaults()
+	}
 	for round := 0; round < maxRounds && !s.over(); round++ {
-		s.deletePieces(s.readable)
+		s.deletePieces(longPatience, s.readable)
 		s.tryFewerServers(1)
 		s.onlyActiveClients()
 		s.closeGaps()
-		s.deletePieces(func() bool { return false })
+		s.deletePieces(longPatience, s.fewRunsLeft)
 		before := s.size(s.best)
 		s.tryFewerServers(3)
-		s.simplerFaults()
+		s.simplerFaults(math.MaxInt64)
 		if s.size(s.best) == before {
 			break
 		}
 	}
+	s.atMost(optionRuns, s.plainerOptions)
+	s.defaultOptions()
+	s.deletePieces(longPatience, func() bool { return false })
 	s.onlyActiveClients()
 	s.closeGaps()
 	s.cutAtViolation()
 	s.roundTimes()
-	s.defaultOptions()
 }
 
-// earlyRuns is the number of runs after which the search tries fewer servers at the latest. They make all runs cheaper.
-const earlyRuns = 20
+// These are numbers of runs.
+const (
+	earlyRuns  = 20 // after these the search tries fewer servers at the latest. They make all runs cheaper.
+	optionRuns = 20 // for plainerOptions
+	lastRuns   = 35 // of a budget are for the passes that make a readable case plainer
+)
 
-func (s *search) readable() bool {
-	size := s.size(s.best)
-	return size.Faults <= readableFaults && size.Operations <= readableOperations
-}
+func (s *search) fewRunsLeft() bool { return s.config.Runs > 0 && s.runs+lastRuns >= s.config.Runs }
+
+func (s *search) readable() bool { return s.size(s.best).Readable() }
 
 // try makes the first of some cases that shows the bug the best one. Those that are nil, do not open or were
 // tried before cost no run.
@@ -100,6 +109,11 @@ func (s *search) keysOf(about func(*sim.Disturbance) bool) (keys []sim.Key) {
 	return keys
 }
 
+// faults returns those of the best case.
+func (s *search) faults() []sim.Key {
+	return s.keysOf(func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassFault) })
+}
+
 // tryWithout tries the best case without some lines, and remembers a failure.
 func (s *search) tryWithout(gone []sim.Key) {
 	if len(gone) > 0 && !s.try(withoutKeys(s.pinned(), gone)) {
@@ -118,11 +132,12 @@ func withoutKeys(from *scenarios.Case, gone []sim.Key) *scenarios.Case {
 const (
 	leastChance      = 30
 	leastChanceLarge = 5 // while the case is not readable
-	patience         = 48
+	shortPatience    = 8
+	longPatience     = 48
 )
 
 // deletePieces deletes the most promising piece, again and again, until enough says so or none is promising.
-func (s *search) deletePieces(enough func() bool) {
+func (s *search) deletePieces(patience int, enough func() bool) {
 	for !s.over() && !enough() {
 		from, failed, least := s.pinned(), s.failed, leastChanceLarge
 		if s.readable() {

@@ -35,6 +35,7 @@ func TestChaoticCaseShrinks(t *testing.T) {
 	for _, workers := range []int{1, 3} {
 		s, err := newSearch(t.Context(), &Config{Catalogue: cat, Case: c, Workers: workers, Runs: 60, Known: hide})
 		if err == nil {
+			s.chaotic = true
 			err = s.begin()
 		}
 		if err != nil {
@@ -43,7 +44,7 @@ func TestChaoticCaseShrinks(t *testing.T) {
 		s.fewestInChaos()
 		results = append(results, s.result(true))
 	}
-	if r := results[0]; r.Before.Faults < 20 || r.After.Faults > fewFaults {
+	if r := results[0]; r.Before.Faults < 20 || r.After.Faults > readableFaults {
 		t.Errorf("before %v, after %v", r.Before, r.After)
 	}
 	if diff := cmp.Diff(results[0], results[1]); diff != "" {
@@ -51,33 +52,31 @@ func TestChaoticCaseShrinks(t *testing.T) {
 	}
 }
 
-// Without a fault and the operation that it has held up, the next operation begins when it did before.
-func TestLaterOperationsKeepTheirTimes(t *testing.T) {
-	cat := catalogue(t, 4, 0)
-	v, err := cat.Vocabulary("counter")
-	if err != nil {
-		t.Fatal(err)
+// After some tries that have failed, the next piece leaves what they all had in common.
+func TestFailedTriesProtectALine(t *testing.T) {
+	var lines []line
+	var keys []sim.Key
+	for i := range 16 {
+		keys = append(keys, sim.MakeKey(1, sim.Subject{Ordinal: uint32(i)}))
+		lines = append(lines, line{key: keys[i], class: sim.ClassFault, at: sim.Time(i), groups: []string{"kill"}})
 	}
-	c, err := cat.Case("counter", 3)
-	if err != nil {
-		t.Fatal(err)
+	lines = weigh(lines)
+	if first := bestPiece(lines, nil, leastChance); len(first) < 4 || !slices.Contains(first, keys[1]) {
+		t.Fatalf("the first piece is %v", first)
 	}
-	c.Options.Run.Window = 2e9
-	s, err := newSearch(t.Context(), &Config{Catalogue: cat, Case: c, Workers: 1})
-	if err == nil {
-		err = s.begin()
+	failed := [][]sim.Key{keys[:2], keys[1:3], {keys[1], keys[5]}}
+	if next := bestPiece(lines, failed, leastChance); len(next) == 0 || slices.Contains(next, keys[1]) {
+		t.Errorf("the next piece is %v", next)
 	}
-	if err != nil {
-		t.Fatal(err)
+}
+
+// A finding of the first run may come before the wanted one. Another finding of the same rule may not.
+func TestOtherNamesOfABug(t *testing.T) {
+	named := func(mark string) checker.Violation {
+		return checker.Violation{Property: checker.Linearizability, Rule: "own-judge", Mark: mark}
 	}
-	lines := slices.DeleteFunc(slices.Clone(s.best.Overrides), func(d sim.Disturbance) bool { return v.Class(d) != sim.ClassOperation })[:3]
-	h := history{vocabulary: v, clients: [][]operation{{{lines[0], 0, 10}, {lines[1], 12, 20}, {lines[2], 500, 510}}}}
-	if all := h.between(0, 505, 0); len(all) != 2 {
-		t.Errorf("%d operations are before 505, want 2", len(all))
-	}
-	slow := h.between(11, 505, 100)
-	kept := h.without(slow, &scenarios.Case{Overrides: lines}).Overrides
-	if len(slow) != 1 || len(kept) != 2 || kept[1].Key != lines[2].Key || kept[1].Value.For != 510-12 {
-		t.Errorf("without %v, the operations are %v", slow, kept)
+	s := search{names: []string{named("revision-rises").Identity(), named("read-is-current").Identity()}}
+	if s.foreign(named("read-is-current")) || !s.foreign(named("lease-lasts")) {
+		t.Error("the names are confused")
 	}
 }

@@ -24,14 +24,15 @@
 //
 // The smallest case counts. Each server after the third counts like 24 disturbances.
 //
-// Real servers are chaotic (see scenarios.Description), and have a search of their own: it cuts the run at the
-// violation, and then deletes drawn pieces until many in a row have failed.
+// Real servers are chaotic (see scenarios.Description), and have a search of their own, which makes few runs. It cuts
+// the run at the violation, and deletes groups of lines that all earlier tries show to be needless. Then it takes away
+// servers and clients, replaces faults by simpler ones, and makes the options of operations plain.
 //
 // # The same bug
 //
 // A smaller case may fail for another reason than the original. A candidate counts as the same bug
 // if it breaks the same rule, and if no rule is broken before that which the original run did not
-// break before it. So a case cannot slide from one bug to another that merely ends in the same way.
+// break before it. In a chaotic system, the findings of the original run may come in any order. So a case cannot slide from one bug to another that merely ends in the same way.
 //
 // # The same result
 //

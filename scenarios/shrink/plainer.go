@@ -82,40 +82,55 @@ func (s *search) onlyActiveClients() {
 	s.try(cases...)
 }
 
-// simplerFaults replaces each fault of a readable case by the simplest one that shows the bug.
-func (s *search) simplerFaults() {
-	isFault := func(d *sim.Disturbance) bool { return s.is(*d, sim.ClassFault) }
-	for at := 0; s.simpleFaults != nil && s.size(s.best).Faults <= 2*readableFaults && !s.over(); {
+// simplerFaults replaces each fault that struck before a time by the simplest one that shows the bug, if there are few.
+func (s *search) simplerFaults(before sim.Time) {
+	var asked []sim.Key
+	for s.simpleFaults != nil && s.size(s.best).Faults <= fewDisturbances && !s.over() {
 		from := s.pinned()
-		if at >= len(from.Overrides) {
+		at := slices.IndexFunc(from.Overrides, func(d sim.Disturbance) bool {
+			return s.is(d, sim.ClassFault) && s.course.struck[d.Key] < before && !slices.Contains(asked, d.Key)
+		})
+		if at < 0 {
 			return
 		}
+		d := from.Overrides[at]
+		asked = append(asked, d.Key)
 		var cases []*scenarios.Case
-		if d := from.Overrides[at]; isFault(&d) {
-			for _, simple := range s.simpleFaults(from, d, s.course.struck[d.Key]) {
-				c := withoutKeys(from, []sim.Key{d.Key})
-				c.Overrides = append(c.Overrides, simple)
-				sim.SortDisturbances(c.Overrides)
-				cases = append(cases, c)
-			}
+		for _, simple := range s.simpleFaults(from, d, s.course.struck[d.Key]) {
+			c := withoutKeys(from, []sim.Key{d.Key})
+			c.Overrides = append(c.Overrides, simple)
+			sim.SortDisturbances(c.Overrides)
+			cases = append(cases, c)
 		}
-		if at++; s.try(cases...) {
-			at = 0 // the lines have another order
+		if s.try(cases...) { // the fault may have needed another one as its cue
+			faults := s.faults()
+			s.failed = slices.DeleteFunc(s.failed, func(piece []sim.Key) bool {
+				return slices.ContainsFunc(piece, func(key sim.Key) bool { return slices.Contains(faults, key) })
+			})
 		}
 	}
 }
 
-// defaultOptions gives the options their defaults: all of them, or all but the limits of time.
+// fixEarlyFaults gives times to all faults but the last one. Then they stay where they are when others go. The last one
+// keeps its cue, with which it follows the moment that the bug needs.
+func (s *search) fixEarlyFaults() {
+	var last sim.Time
+	for _, key := range s.faults() {
+		last = max(last, s.course.struck[key])
+	}
+	s.simplerFaults(last)
+}
+
+// defaultOptions gives the options their defaults. The limits of time stay, because they fit the servers.
 func (s *search) defaultOptions() {
-	all, most := s.pinned(), s.pinned()
+	c := s.pinned()
 	for _, d := range s.unusual() {
-		all.Options.Reset(d.Key)
 		if !slices.Contains([]string{"faults.timeout", "workload.operation_timeout", "run.liveness_timeouts"}, d.Key) {
-			most.Options.Reset(d.Key)
+			c.Options.Reset(d.Key)
 		}
 	}
-	if len(s.unusual()) > 0 {
-		s.try(all, most)
+	if len(c.Options.Differences()) < len(s.best.Options.Differences()) {
+		s.try(c)
 	}
 }
 

@@ -230,6 +230,7 @@ type search struct {
 	identity  string   // "": any of the rule
 	until     string   // runs end with this violation; "": at their end
 	earlier   []string // rules that the original run broke before the one in question
+	names     []string // identities of the original run of a chaotic system; one bug has them in any order
 	checking  bool     // runs check that the code is deterministic, so they take nothing from earlier runs
 	anyBefore bool     // what is broken before does not matter
 
@@ -286,6 +287,11 @@ func (s *search) begin() error {
 	s.identity, s.earlier = res.Violations[at].Identity(), rulesBefore(res, at)
 	if s.until = s.identity; slices.ContainsFunc(res.Violations[:at], func(v checker.Violation) bool { return v.Identity() == s.identity || v.Signature() == s.identity }) {
 		s.until = "" // a known violation would end the run too early
+	}
+	if s.chaotic {
+		for _, v := range c.counting(res).Violations {
+			s.names = append(s.names, v.Identity())
+		}
 	}
 	s.best = c.Catalogue.ExplicitOperations(c.Case, res.Recorded)
 	s.begun, s.before = s.best, s.size(s.best)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/watch"
 	"raftsim/sim"
@@ -170,7 +171,12 @@ func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes b
 	if at >= 0 && seen != nil {
 		seen.violation = res.Violations[at]
 	}
-	return at >= 0 && (s.anyBefore || !slices.ContainsFunc(rulesBefore(res, at), func(rule string) bool { return !slices.Contains(s.earlier, rule) }))
+	return at >= 0 && (s.anyBefore || !slices.ContainsFunc(res.Violations[:at], s.foreign))
+}
+
+// foreign reports whether a violation that comes before the wanted one is a sign of another bug.
+func (s *search) foreign(v checker.Violation) bool {
+	return !slices.Contains(s.earlier, v.Signature()) && !slices.Contains(s.names, v.Identity())
 }
 
 // stopper ends runs when a context is done.
