@@ -138,7 +138,14 @@ func (o *operation) answerText() string {
 	case o.did || string(o.answer) == "null":
 		return "ok"
 	}
-	return fmt.Sprintf("%.200s", o.answer)
+	short := fmt.Sprintf("%.200s", o.answer)
+	if len(short) == len(o.answer) {
+		return short
+	}
+	if field := strings.LastIndex(short, `,"`); field > len(short)/2 {
+		short = short[:field+1]
+	}
+	return short + " ..."
 }
 
 func (o *operation) refused() bool {

@@ -20,7 +20,7 @@ func (w *Workload) takeOptions(o *operation, m *message) {
 	if len(options) > 0 {
 		o.details = fmt.Sprintf(" (%s)", joined(options, ", "))
 	}
-	if len(m.Requests) > 0 {
+	if len(m.Requests) > 0 && !slices.Equal(m.Requests, []string{o.what()}) {
 		o.details += ": " + joined(m.Requests, "; ")
 	}
 	if events := w.config.Run.Events; events != nil {

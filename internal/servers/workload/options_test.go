@@ -72,3 +72,11 @@ func TestOptionsInWords(t *testing.T) {
 		t.Error("no event has the options")
 	}
 }
+
+func TestLongAnswerEndsAfterAField(t *testing.T) {
+	field := `"Key":"` + strings.Repeat("k", 120) + `"`
+	o := operation{answer: []byte("{" + field + "," + field + "}"), verb: new(verb)}
+	if got := o.answerText(); got != "{"+field+", ..." {
+		t.Errorf("the answer is %s", got)
+	}
+}
