@@ -84,7 +84,7 @@ func (w *Workload) inspect(m *message) reply {
 		}
 	}
 	if m.Is != "next" {
-		w.judgeStates(false)
+		w.judgeStates()
 	}
 	return reply{Wait: how.Every / looksPerRound}
 }

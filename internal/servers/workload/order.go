@@ -22,7 +22,7 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 	for _, v := range seen {
 		at := sim.Time(v.At)
 		if v.Rule == replicasDiffer { // the wrong answers since the server last agreed are likely to come from its state
-			at = max(before, w.inspector.states.since)
+			at = max(before, w.inspector.states.since[v.Mark])
 		}
 		all, before = append(all, dated{Violation: v, at: at}), at
 	}

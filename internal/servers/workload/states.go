@@ -45,13 +45,14 @@ type states struct {
 	byPlace  map[string][]sighting
 	disputed []string // the places with several digests, in the order of their discovery
 	rounds   int      // that have ended since the first one was found
-	reported bool     // replicas that differ once differ from then on, so only the first time counts
-	since    sim.Time // when the server of that report last agreed
+	// Replicas that differ once differ from then on. So a run has at most one report for each server, and for each mark.
+	named []sim.ProcID
+	since map[string]sim.Time // by the mark of a report: when its server last agreed
 }
 
 func (t *states) add(s sighting) {
 	if t.byPlace == nil {
-		t.byPlace = map[string][]sighting{}
+		t.byPlace, t.since = map[string][]sighting{}, map[string]sim.Time{}
 	}
 	place := s.place()
 	t.all = append(t.all, s)
@@ -78,14 +79,47 @@ type dispute struct {
 	decided    bool // more servers have shown usual, or the server of odd has shown it, too
 }
 
-// disputeAt returns the dispute at a place. Of two states with as many servers, the earlier one counts as usual.
-func (t *states) disputeAt(place string) dispute {
-	all := t.byPlace[place]
-	d := dispute{usual: slices.MaxFunc(all, func(a, b sighting) int { return len(t.witnesses(a.State)) - len(t.witnesses(b.State)) })}
-	d.odd = all[slices.IndexFunc(all, func(s sighting) bool { return s.Digest != d.usual.Digest })]
+// disputeAt returns the dispute at a place, if it has one that deserves a report. A server that a report has named is
+// only a witness. Of two states with as many servers, the earlier one counts as usual.
+func (t *states) disputeAt(place string) (d dispute, found bool) {
+	all := slices.DeleteFunc(slices.Clone(t.byPlace[place]), func(s sighting) bool { return slices.Contains(t.named, s.server) })
+	if len(all) == 0 {
+		return dispute{}, false
+	}
+	d.usual = slices.MaxFunc(all, func(a, b sighting) int { return len(t.witnesses(a.State)) - len(t.witnesses(b.State)) })
+	at := slices.IndexFunc(all, func(s sighting) bool { return s.Digest != d.usual.Digest && !t.hasReported(s) })
+	if at < 0 {
+		return dispute{}, false
+	}
+	d.odd = all[at]
 	usual := t.witnesses(d.usual.State)
 	d.decided = len(usual) > len(t.witnesses(d.odd.State)) || slices.Contains(usual, d.odd.server)
-	return d
+	return d, true
+}
+
+// nextDispute returns the first one that is decided, or else the first one.
+func (t *states) nextDispute() (first dispute, found bool) {
+	for _, place := range t.disputed {
+		if d, ok := t.disputeAt(place); d.decided {
+			return d, true
+		} else if ok && !found {
+			first, found = d, true
+		}
+	}
+	return first, found
+}
+
+// hasReported reports whether the run has a report with the mark that odd would get.
+func (t *states) hasReported(odd sighting) bool {
+	_, has := t.since[markOf(t.lastAgreed(odd), odd)]
+	return has
+}
+
+func markOf(agreed, odd sighting) string {
+	if agreed.life != odd.life {
+		return "after a restart"
+	}
+	return "without a restart"
 }
 
 // lastAgreed returns the last state before odd that its server had in common with another one. Without one, it is the start of the run.
@@ -104,24 +138,27 @@ func (t *states) lastAgreed(odd sighting) sighting {
 // roundsForMajority is how many further rounds may look for a third server at a disputed place.
 const roundsForMajority = 2
 
-// judgeStates is for the end of a round, and with last for the end of the run.
-func (w *Workload) judgeStates(last bool) {
+// judgeStates is for the end of a round. It makes only the first report of a run.
+func (w *Workload) judgeStates() {
 	t := &w.inspector.states
-	if t.reported || len(t.disputed) == 0 {
+	if len(t.named) > 0 || len(t.disputed) == 0 {
 		return
 	}
-	at := slices.IndexFunc(t.disputed, func(place string) bool { return t.disputeAt(place).decided })
-	if at < 0 && !last && len(w.config.Servers) > 2 && t.rounds < roundsForMajority {
+	d, _ := t.nextDispute()
+	if !d.decided && len(w.config.Servers) > 2 && t.rounds < roundsForMajority {
 		t.rounds++
 		w.InspectSoon()
 		return
 	}
-	w.reportDispute(t.disputeAt(t.disputed[max(at, 0)]))
+	w.reportDispute(d)
 }
 
-// EndInspections reports a dispute that still waits for a majority. Call it after the last step.
+// EndInspections reports the other disputes, also those without a majority. Call it after the last step.
 func (w *Workload) EndInspections() {
-	w.judgeStates(true)
+	t := &w.inspector.states
+	for d, found := t.nextDispute(); found; d, found = t.nextDispute() {
+		w.reportDispute(d)
+	}
 	if w.inspector.asked > 0 && w.counts.inspections == 0 {
 		w.config.Run.Exempt(checker.ExemptOnlyErrors)
 	}
@@ -130,7 +167,9 @@ func (w *Workload) EndInspections() {
 func (w *Workload) reportDispute(d dispute) {
 	t, name := &w.inspector.states, stage.NameOf(d.odd.server)
 	agreed, others := t.lastAgreed(d.odd), t.witnesses(d.usual.State)
-	t.reported, t.since = true, agreed.at
+	mark := markOf(agreed, d.odd)
+	t.named = append(t.named, d.odd.server)
+	t.since[mark] = agreed.at
 	its, theirs := differingParts(d.odd.Digest, d.usual.Digest)
 	text := fmt.Sprintf("has %q at %s, where %s had %q. ", its, d.odd.place(), sentences.List(hostNames(others)), theirs)
 	if !d.decided {
@@ -145,10 +184,7 @@ func (w *Workload) reportDispute(d dispute) {
 		"others", others, "theirs", theirs, "odd", d.decided, "mark", 1)
 	v := w.violation(checker.StateMachineSafety, replicasDiffer, uint64(d.odd.server), name+" "+text)
 	v.Against = checker.Evidence{Kind: kind.Differed, Node: v.Node}
-	v.Mark = "without a restart"
-	if agreed.life != d.odd.life {
-		v.Mark = "after a restart"
-	}
+	v.Mark = mark
 	w.config.Run.Findings.Add(v)
 }
 

@@ -4,10 +4,50 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/checker"
 	"raftsim/sim"
 )
 
 // Each word is a server, a position and a digest. Its place in the list is its time. A "+" means the second life.
+func sightingOf(place int, word string) sighting {
+	life := uint64(1 + strings.Count(word, "+"))
+	return sighting{server: sim.ProcID(word[0] - '0'), life: life, State: State{Position: uint64(word[1] - '0'), Digest: word[2:3]}, at: sim.Time(place + 1)}
+}
+
+// reportsOf returns the violations of a run with these rounds, which commas separate.
+func reportsOf(t *testing.T, rounds string) []checker.Violation {
+	b := newBench(t, Settings{Model: "kv"})
+	for i, word := range strings.Fields(rounds) {
+		b.inspector.states.add(sightingOf(i, word))
+		if strings.HasSuffix(word, ",") {
+			b.judgeStates()
+		}
+	}
+	b.EndInspections()
+	return b.run.Findings.All()
+}
+
+func TestOneReportHidesNoOther(t *testing.T) {
+	const first = "11a 21a 31a, 12b 22b 32x+, "
+	for later, want := range map[string]string{
+		"13y 23c 33c+,":                     "; n1 without a restart",
+		"13y 23c 33x+,":                     "; n2 without a restart", // no majority
+		"13c 23c 33x+, 34x+ 14d, 35x+":      "",
+		"13c 23c 33c+, 14d 24d 34x+,":       "", // the same server
+		"13y+ 23c 33c+,":                    "", // the same mark
+		"13y+ 23c 33c+, 14d+ 24z 34d+,":     "; n2 without a restart",
+		"13y 23c 33c+, 14d 24z 34d+, 25z+,": "; n1 without a restart",
+	} {
+		var got []string
+		for _, v := range reportsOf(t, first+later) {
+			got = append(got, v.Detail[:3]+v.Mark)
+		}
+		if strings.Join(got, "; ") != "n3 after a restart"+want {
+			t.Errorf("%s: %q", later, got)
+		}
+	}
+}
+
 func TestDisputes(t *testing.T) {
 	for _, c := range []struct {
 		seen    string
@@ -27,13 +67,9 @@ func TestDisputes(t *testing.T) {
 	} {
 		var all states
 		for i, word := range strings.Fields(c.seen) {
-			life := uint64(1 + strings.Count(word, "+"))
-			all.add(sighting{server: sim.ProcID(word[0] - '0'), life: life, State: State{Position: uint64(word[1] - '0'), Digest: word[2:3]}, at: sim.Time(i + 1)})
+			all.add(sightingOf(i, word))
 		}
-		var d dispute
-		if len(all.disputed) > 0 {
-			d = all.disputeAt(all.disputed[0])
-		}
+		d, _ := all.nextDispute()
 		if since := all.lastAgreed(d.odd).at; d.odd.server != c.odd || d.decided != c.decided || since != c.since {
 			t.Errorf("%s: %+v since %d", c.seen, d, since)
 		}
