@@ -35,6 +35,7 @@ func (s *search) fewestInChaos() {
 		s.closeGaps()
 		s.deletePieces(longPatience, s.fewRunsLeft)
 		before := s.size(s.best)
+		s.deleteSingles(s.faults())
 		s.tryFewerServers(3)
 		s.simplerFaults(math.MaxInt64)
 		if s.size(s.best) == before {
@@ -44,6 +45,7 @@ func (s *search) fewestInChaos() {
 	s.atMost(optionRuns, s.plainerOptions)
 	s.defaultOptions()
 	s.deletePieces(longPatience, func() bool { return false })
+	s.deleteSingles(s.keysOf(func(d *sim.Disturbance) bool { return !s.is(*d, sim.ClassFault) }))
 	s.onlyActiveClients()
 	s.closeGaps()
 	s.cutAtViolation()
@@ -164,6 +166,18 @@ func (s *search) deletePieces(patience int, enough func() bool) {
 		s.failed = failed[:len(s.failed)+at]
 		if s.wastesTime() {
 			s.cutAtViolation()
+		}
+	}
+}
+
+// deleteSingles tries the best case without each of a few lines. A larger case may have needed one that this case does not.
+func (s *search) deleteSingles(keys []sim.Key) {
+	if len(keys) > fewLines {
+		return
+	}
+	for _, key := range keys {
+		if slices.ContainsFunc(s.best.Overrides, func(d sim.Disturbance) bool { return d.Key == key }) {
+			s.tryWithout([]sim.Key{key})
 		}
 	}
 }
