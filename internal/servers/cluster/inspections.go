@@ -4,6 +4,7 @@ package cluster
 // "inspections" has it, so that earlier cases keep their runs.
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -63,6 +64,9 @@ func (f *File) inspector() *role {
 
 // read is a workload.Inspection.Read.
 func (i *inspection) read(answer string) (workload.State, error) {
+	if answer == "" {
+		return workload.State{}, errors.New("the answer is empty, or counts as missing, like the status 404")
+	}
 	number, _ := requests.FieldOf(answer, i.position)
 	position, err := strconv.ParseUint(number, 10, 64)
 	digest, found := requests.FieldOf(answer, i.digest)

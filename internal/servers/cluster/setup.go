@@ -17,17 +17,17 @@ import (
 )
 
 // Advice says what the record of a run without faults shows about the setup, and what usually helps. For a run
-// that passes, it only quotes the answers that fit no rule of the file, if they are many.
+// that passes, it only quotes the answers that fit no rule of the file, if they are many, and inspections that all fail.
 func Advice(r *record.Record) []string {
 	if len(r.Findings) == 0 {
-		return nonEmpty(unruledAnswers(r))
+		return nonEmpty(unruledAnswers(r), failedInspections(r))
 	}
 	// Each of these explains what the later ones would find.
 	if cause := cmp.Or(exitOf(r), closedPort(r)); cause != "" {
 		return []string{cause}
 	}
 	apart := serversApart(r)
-	all := []string{apart, cmp.Or(failedOperations(r), unruledAnswers(r))}
+	all := []string{apart, cmp.Or(failedOperations(r), unruledAnswers(r)), failedInspections(r)}
 	switch value, isRead := wrongRead(r); {
 	case !isRead:
 	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return valueOf(a.Asked) == value }):
@@ -178,6 +178,24 @@ func unruledAnswers(r *record.Record) string {
 	}
 	e, _ := commonestError(r, func(e *record.Event) bool { return e.At >= served && e.Str("advice") != "" })
 	return fmt.Sprintf("%d of %d answers fit no rule of %s, like %q from %s. %s", unruled, operations, FileName, e.Str("error"), e.Str("server"), e.Str("advice"))
+}
+
+// failedInspections quotes the last error of the inspections, if none has shown a state.
+func failedInspections(r *record.Record) string {
+	var last *record.Event
+	for i := range r.Events {
+		if e := &r.Events[i]; e.Kind == kind.Inspected {
+			if e.Str("error") == "" {
+				return ""
+			}
+			last = e
+		}
+	}
+	if last == nil {
+		return ""
+	}
+	return fmt.Sprintf("no inspection got a state, so the servers were not compared. Correct the key %s of %s. The last error, from %s: %s",
+		keyInspect, FileName, last.Proc, sim.Printable(last.Str("error")))
 }
 
 // numbered matches the names of keys, values and machines, which differ between errors with one cause.

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"raftsim/checker"
 	"raftsim/internal/servers/cache"
 	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios"
@@ -20,7 +21,8 @@ func (clusterSetup) Advice(r *record.Record) []string { return cluster.Advice(r)
 
 func (clusterSetup) Doubts(res *scenarios.Result) bool {
 	operations := res.Counts.Operations
-	return res.Verdict == scenarios.Violation || operations.Abandoned*cluster.ManyErrors > operations.Completed
+	return res.Verdict == scenarios.Violation || operations.Abandoned*cluster.ManyErrors > operations.Completed ||
+		res.Exemptions.Has(checker.ExemptOnlyErrors)
 }
 
 func (s clusterSetup) NeedsCheck() bool {

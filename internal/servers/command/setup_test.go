@@ -191,9 +191,35 @@ func main() {
 			http.NotFound(w, r)
 		}
 	})
+	http.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "index:7\nhash:a\n") })
 	http.ListenAndServe(":8000", nil)
 }
 `
+
+func TestInspectionsThatAllFail(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"cmd/node/main.go": busyServer})
+	command(t, cli.ExitPass, "init cluster")
+	edit("cluster.toml", "count = 3", "count = 1")
+	edit("cluster.toml", `timeout = "1s"`, `timeout = "200ms"`)
+	const right = `inspect = { request = "GET /status", position = "index", digest = "hash" }`
+	edit("cluster.toml", "\n[[client]]", "\n[[client]]\n"+right+"\n")
+	for _, c := range []struct{ old, new, says string }{
+		{old: right, new: right},
+		{old: `position = "index"`, new: `position = "idx"`, says: "from n1: the key inspect needs a number in idx"},
+		{old: `request = "GET /status"`, new: `request = "GET /nope"`, says: "404"},
+	} {
+		edit("cluster.toml", c.old, c.new)
+		for _, line := range []string{"run calm", "campaign calm --seeds 2 --workers 1 --quiet"} {
+			var out strings.Builder
+			code := run(strings.Fields(line), &out, &out)
+			_, advice, told := strings.Cut(strings.Join(strings.Fields(out.String()), " "), "no inspection got a state")
+			if code != cli.ExitPass || told != (c.says != "") || !strings.Contains(advice, c.says) {
+				t.Errorf("%s with %s: exit code %d\n%s", line, c.new, code, &out)
+			}
+		}
+	}
+}
 
 func TestAnswersThatFitNoRule(t *testing.T) {
 	buildsServers(t)
