@@ -171,7 +171,7 @@ func (w *Workload) reportDispute(d dispute) {
 	t.named = append(t.named, d.odd.server)
 	t.since[mark] = agreed.at
 	its, theirs := differingParts(d.odd.Digest, d.usual.Digest)
-	text := fmt.Sprintf("has %q at %s, where %s had %q. ", its, d.odd.place(), sentences.List(hostNames(others)), theirs)
+	text := fmt.Sprintf("has %q at %s, where %s had %q. ", its, d.odd.place(), t.witnessWords(d), theirs)
 	if !d.decided {
 		text += "No majority says which is right. "
 	}
@@ -186,6 +186,26 @@ func (w *Workload) reportDispute(d dispute) {
 	v.Against = checker.Evidence{Kind: kind.Differed, Node: v.Node}
 	v.Mark = mark
 	w.config.Run.Findings.Add(v)
+}
+
+// witnessWords names the servers that have shown the usual state. If the odd server is among them, it comes last, with its time.
+func (t *states) witnessWords(d dispute) string {
+	names := hostNames(slices.DeleteFunc(t.witnesses(d.usual.State), func(server sim.ProcID) bool { return server == d.odd.server }))
+	all := t.byPlace[d.odd.place()]
+	at := slices.IndexFunc(all, func(s sighting) bool { return s.server == d.odd.server && s.Digest == d.usual.Digest })
+	if at < 0 {
+		return sentences.List(names)
+	}
+	when := "later"
+	switch own := all[at]; {
+	case own.life < d.odd.life:
+		when = "before its restart"
+	case own.life > d.odd.life:
+		when = "after its restart"
+	case own.at < d.odd.at:
+		when = "earlier"
+	}
+	return sentences.List(append(names, fmt.Sprintf("%s itself (%s)", stage.NameOf(d.odd.server), when)))
 }
 
 // differingParts shortens two digests. It keeps their first difference.

@@ -48,6 +48,20 @@ func TestOneReportHidesNoOther(t *testing.T) {
 	}
 }
 
+func TestServerThatDiffersFromItself(t *testing.T) {
+	for seen, who := range map[string]string{
+		"12a 22a 32x":      "n1 and n2",
+		"32a 12a 22a 32x+": "n1, n2 and n3 itself (before its restart)",
+		"12a 32x 32a+":     "n1 and n3 itself (after its restart)",
+		"32a 32x":          "n3 itself (earlier)",
+		"12a 32x 32a":      "n1 and n3 itself (later)",
+	} {
+		if got := reportsOf(t, seen)[0].Detail; !strings.HasPrefix(got, `n3 has "x" at position 2, where `+who+` had "a". n3 showed`) {
+			t.Errorf("%s: %s", seen, got)
+		}
+	}
+}
+
 func TestDisputes(t *testing.T) {
 	for _, c := range []struct {
 		seen    string
