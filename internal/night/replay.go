@@ -156,20 +156,23 @@ func (s *Shard) replay(r *Replayed) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithCancel(s.ctx)
-	replayed, err := campaign.Replay(s.config.Catalogue, file, scenarios.RunOptions{Stop: stopper{ctx}}, s.config.Hang)
-	stop() // a run that hangs must not keep its core
-	if hang, ok := errors.AsType[*campaign.HangError](err); ok {
-		replayed = &campaign.Replayed{Outcome: campaign.Different, Result: hang.Result()}
-	} else if err != nil {
+	replayed, err := s.run(file)
+	if err != nil {
 		return err
+	}
+	_, asStored := violationOf(replayed.Result, r.Identity)
+	if res := replayed.Result; res.EndedEarly && (!asStored || s.beginsKnown(r.Scenario, res)) {
+		file.Case.Options.Run.EarlyEnd = false // the rest of the run may have the finding, or one that counts
+		if replayed, err = s.run(file); err != nil {
+			return err
+		}
 	}
 	r.made, r.result = file.Case, replayed.Result
 	r.SamePrograms = s.plan.Build.Programs != "" && programsOf(file.Expect.Program) == programsOf(s.config.Catalogue.Build(file.Case.Scenario))
 	_, same := violationOf(r.result, r.Identity)
-	if r.Outcome = store.Reproduced; !same {
+	if r.Outcome = store.Reproduced; !same || !asStored {
 		r.Outcome = store.Moved
-		same = r.Stored.Build != s.plan.Build && len(file.Case.Overrides) > 0 && s.findMoved(r)
+		same = same || r.Stored.Build != s.plan.Build && len(file.Case.Overrides) > 0 && s.findMoved(r)
 	}
 	s.noteFormers(r.result)
 	if v, ok := violationOf(r.result, r.Identity); ok {
@@ -192,6 +195,24 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Outcome = store.OtherPath
 	}
 	return nil
+}
+
+// run replays a seed file. A run that hangs is a violation.
+func (s *Shard) run(file *scenarios.SeedFile) (*campaign.Replayed, error) {
+	ctx, stop := context.WithCancel(s.ctx)
+	defer stop() // a run that hangs must not keep its core
+	replayed, err := campaign.Replay(s.config.Catalogue, file, scenarios.RunOptions{Stop: stopper{ctx}}, s.config.Hang)
+	if hang, ok := errors.AsType[*campaign.HangError](err); ok {
+		return &campaign.Replayed{Outcome: campaign.Different, Result: hang.Result()}, nil
+	}
+	return replayed, err
+}
+
+// beginsKnown reports whether the first violation of a run is known.
+func (s *Shard) beginsKnown(scenario string, res *scenarios.Result) bool {
+	own := *res
+	s.config.Known.Accept(scenario, &own, s.today())
+	return slices.Contains(own.Known, res.Violations[0])
 }
 
 // shows makes r the result of a case that shows another finding than its own.
@@ -225,7 +246,11 @@ func (s *Shard) accepts(r *Replayed) bool {
 // findMoved looks for the finding in similar runs. If one shows it, that run becomes the run of r.
 func (s *Shard) findMoved(r *Replayed) bool {
 	signature, _ := checker.SplitIdentity(r.Identity)
-	config := shrink.Config{Catalogue: s.config.Catalogue, Case: r.made, Signature: signature, Identity: r.Identity, Runs: s.Similar, Workers: s.config.Workers}
+	whole := *r.made
+	if system, _ := s.config.Catalogue.Describe(r.Scenario); system.EndsEarly {
+		whole.Options.Run.EarlyEnd = false // another violation could end a similar run
+	}
+	config := shrink.Config{Catalogue: s.config.Catalogue, Case: &whole, Signature: signature, Identity: r.Identity, Runs: s.Similar, Workers: s.config.Workers}
 	found := campaign.Nearby(s.ctx, config, s.config.Hang)
 	if found == nil {
 		return false
