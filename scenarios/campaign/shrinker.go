@@ -219,7 +219,8 @@ func search(ctx context.Context, c shrink.Config, hang time.Duration, do func(sh
 		defer func() { ended <- err }()
 		var best *shrink.Result
 		if best, err = protect(func() (*shrink.Result, error) { return do(c) }); err == nil {
-			best.Whole = best.Whole || ctx.Err() == nil && c.Runs > 0 && isLast(best)
+			// A search that has made all its runs counts as finished if its case is small enough to read.
+			best.Whole = best.Whole || ctx.Err() == nil && c.Runs > 0 && best.After.Readable()
 			c.Improved(best)
 		}
 	}()
@@ -243,10 +244,6 @@ func search(ctx context.Context, c shrink.Config, hang time.Duration, do func(sh
 	defer mu.Unlock()
 	return found, err
 }
-
-// isLast reports whether a search that has made all its runs counts as finished. Its case is small enough to read, or
-// is still the first one, from which the next search would make the same runs.
-func isLast(r *shrink.Result) bool { return r.After.Readable() || r.After == r.Before }
 
 // SmallSuffix is the end of the name of a smaller case's seed file, before the extension.
 const SmallSuffix = "-small"

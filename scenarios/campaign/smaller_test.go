@@ -8,6 +8,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
+	"raftsim/scenarios/shrink"
 )
 
 // halting is a core that panics once its leader has committed some entries. With another election
@@ -63,5 +64,16 @@ func TestSearchThatHangs(t *testing.T) {
 		}
 	case <-time.After(3 * time.Minute):
 		t.Fatal("the campaign does not end")
+	}
+}
+
+func TestALargeCaseThatDoesNotShrinkIsNotFinished(t *testing.T) {
+	for size, want := range map[shrink.Size]bool{{Faults: 3}: true, {Faults: 40}: false, {Operations: 400}: false} {
+		found, err := search(t.Context(), shrink.Config{Runs: 100}, 0, func(shrink.Config) (*shrink.Result, error) {
+			return &shrink.Result{Runs: 100, Before: size, After: size}, nil
+		})
+		if err != nil || len(found) != 1 || found[0].Whole != want {
+			t.Errorf("%v: %v, %v; want finished: %v", size, found, err, want)
+		}
 	}
 }
