@@ -40,6 +40,13 @@ func (w fragileWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, er
 // chaoticCampaign runs fragile without --shrink. Seeds 1 and 2 pause servers, seed 3 crashes them, and others have no fault.
 func (p place) chaoticCampaign(more string, code int) *cli.Report {
 	p.t.Helper()
+	r, _ := p.chaoticOutput(more, code)
+	return r
+}
+
+// chaoticOutput is chaoticCampaign, and also returns the text for people on one line.
+func (p place) chaoticOutput(more string, code int) (*cli.Report, string) {
+	p.t.Helper()
 	register := builtin("register")
 	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "fragile", Protocol: fragile{register.Protocol}, Make: func(seed uint64) *scenarios.Case {
 		c := &scenarios.Case{Options: scenarios.Defaults(), Base: register.Make(seed).Base}
@@ -66,7 +73,7 @@ func (p place) chaoticCampaign(more string, code int) *cli.Report {
 	if got := cli.MainOf(cat, cli.Options{Name: "sim"}, arguments, &out, &text); got != code || json.Unmarshal(out.Bytes(), r) != nil {
 		p.t.Fatalf("campaign %s: exit code %d, want %d\n%s", more, got, code, &text)
 	}
-	return r
+	return r, strings.Join(strings.Fields(text.String()), " ")
 }
 
 func TestASearchOfRealServersCountsRuns(t *testing.T) {
@@ -103,5 +110,16 @@ func TestAFindingShowsEachOfItsNeeds(t *testing.T) {
 		if text := out.String(); strings.Count(text, "a case needs: ") != 2 || len(p.files("case-*")) != 3 {
 			t.Errorf("nights %v have the cases %v and the report:\n%s", nights, p.files("case-*"), text)
 		}
+	}
+}
+
+func TestTheStoredCaseOfAnotherSeedIsNamed(t *testing.T) {
+	p := newPlace(t)
+	if _, text := p.chaoticOutput("--night 1 --seeds 1", 1); !strings.Contains(text, ", shrunk to") {
+		t.Errorf("first night: %s", text)
+	}
+	const want = "the stored case of fragile seed 1, which may be another bug than that of seed 2, is shrunk to"
+	if _, text := p.chaoticOutput("--night 2 --seeds 2", 1); !strings.Contains(text, want) {
+		t.Errorf("second night: %s", text)
 	}
 }

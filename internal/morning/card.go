@@ -205,6 +205,9 @@ func (f *Finding) facts() (all []Fact) {
 	default:
 		add("where", "%s, for example seed %s", f.Scenario, f.Seed)
 	}
+	if c := f.Case; c != nil && (c.scenario != f.Scenario || c.seed != f.Seed) {
+		add("case of", "%s seed %s", c.scenario, c.seed)
+	}
 	switch c := f.Case; {
 	case c == nil:
 		add("case", "the store has no seed file")

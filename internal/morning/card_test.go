@@ -42,3 +42,11 @@ func TestARateHasOnePeriod(t *testing.T) {
 	f.night(1, nil, seen("ES/a", 10, ""))
 	f.says("rate: since it came back in night 2027-03-04: 20 of 2,000 runs (1 in 100); seen in 2 nights\n")
 }
+
+func TestACardNamesTheSeedOfItsCase(t *testing.T) {
+	f := newFixture(t, t.TempDir())
+	night := f.night(1, nil, seen("ES/a", 1, ""))
+	c := &store.Case{Identity: "ES/a", Night: night.Plan.Night, Build: night.Plan.Build, Scenario: "stock", Seed: 16}
+	must(t, f.store.AddCase(c, []byte("seed"), nil))
+	f.says("for example seed 7\n", "case of: stock seed 16\n")
+}

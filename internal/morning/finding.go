@@ -59,7 +59,8 @@ type Case struct {
 	Needs       *store.Needs `json:"needs,omitempty"` // nil if the case is not small
 
 	fileLink, pageLink string
-	stuck              bool // see store.Case.Stuck
+	scenario, seed     string // of the run from which the case comes
+	stuck              bool   // see store.Case.Stuck
 }
 
 // states are in the order of a report.
@@ -131,6 +132,7 @@ func (p Place) caseOf(from *store.Case) *Case {
 		return nil
 	}
 	c := &Case{Size: from.SizeWords, Shrunk: from.Shrunk, Explanation: from.Explanation, Needs: from.Needs, stuck: from.Stuck}
+	c.scenario, c.seed = from.Scenario, scenarios.FormatSeed(from.Seed)
 	if c.File, c.fileLink = p.locate(from.File); c.File == "" {
 		return nil
 	}

@@ -50,11 +50,15 @@ func knownBefore(rule string) string {
 // writeSmaller tells of the smallest case of a finding, or of a smaller one if the search was not
 // finished, or why it has no file.
 func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
+	subject := k.Identity + ","
+	if stored := a.storedCase(k); stored != "" {
+		subject = fmt.Sprintf("%s: %s, is", k.Identity, stored)
+	}
 	shrunk := "shrunk to"
 	if !k.Shrunk.Whole {
 		shrunk = "shrunk so far to"
 	}
-	wrap(w, "", "  ", fmt.Sprintf("%s, %s %s", k.Identity, shrunk, k.Shrunk.After))
+	wrap(w, "", "  ", fmt.Sprintf("%s %s %s", subject, shrunk, k.Shrunk.After))
 	if refuted := campaign.RefutedSentence(k.Shrunk); refuted != "" {
 		wrap(w, "  ", "  ", refuted)
 	}
@@ -68,6 +72,18 @@ func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
 		writeCommands(w, "  ", commands)
 	}
 	fmt.Fprintln(w)
+}
+
+// storedCase names the smaller case of a finding if it is from another run of a chaotic system. Otherwise it returns "".
+// The search in such a system looks at no other seeds, so that case is from the store.
+func (a *app) storedCase(k campaign.Kept) string {
+	system, _ := a.cat.Describe(k.Scenario) // an unknown scenario is not chaotic
+	c := k.Shrunk.Case
+	if !system.Chaotic || c.Scenario == k.Scenario && c.Seed == k.Seed {
+		return ""
+	}
+	return fmt.Sprintf("the stored case of %s seed %s, which may be another bug than that of seed %s",
+		c.Scenario, scenarios.FormatSeed(c.Seed), scenarios.FormatSeed(k.Seed))
 }
 
 // writeUnshrunk tells that the search for a smaller case has found none in this time, or why it
