@@ -167,11 +167,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 			return
 		}
 		var text strings.Builder
-		limit := f.shrink.String()
-		if f.config.CountsRuns(k.Scenario) {
-			limit = "the time that was left"
-		}
-		a.writeUnshrunk(&text, k, limit)
+		a.writeUnshrunk(&text, k, f)
 		show.find(text.String())
 	}
 	f.setup = a.checkSetup(ctx, f, show)

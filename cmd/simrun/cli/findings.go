@@ -47,6 +47,9 @@ func knownBefore(rule string) string {
 	return fmt.Sprintf("Before that, the run broke %s, which is known. If that is the reason, list this violation with the line: with = %q", sim.Printable(rule), rule)
 }
 
+// explainedFaults is the most faults with which the case of an unfinished search is worth explaining.
+const explainedFaults = 3
+
 // writeSmaller tells of the smallest case of a finding, or of a smaller one if the search was not
 // finished, or why it has no file.
 func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
@@ -64,7 +67,10 @@ func (a *app) writeSmaller(w io.Writer, k campaign.Kept) {
 	}
 	commands := a.hints(k.Scenario).Small(k.Small)
 	if !k.Shrunk.Whole {
-		commands[0] = a.goOnShrinking(k.Small) // an explanation would be long
+		if k.Shrunk.After.Faults > explainedFaults {
+			commands = commands[1:] // an explanation would be long
+		}
+		commands = slices.Insert(commands, 0, a.goOnShrinking(k.Small))
 	}
 	if k.Unkept != nil {
 		wrap(w, "  ", "  ", k.Unkept.Error())
@@ -86,16 +92,27 @@ func (a *app) storedCase(k campaign.Kept) string {
 		c.Scenario, scenarios.FormatSeed(c.Seed), scenarios.FormatSeed(k.Seed))
 }
 
-// writeUnshrunk tells that the search for a smaller case has found none in this time, or why it
+// writeUnshrunk tells that the search for a smaller case has found none within its limits, or why it
 // has failed.
-func (a *app) writeUnshrunk(w io.Writer, k campaign.Kept, longest string) {
+func (a *app) writeUnshrunk(w io.Writer, k campaign.Kept, f *campaignFlags) {
 	if k.Unkept != nil {
 		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case: %v", k.Identity, k.Unkept))
 	} else {
-		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case found in %v", k.Identity, longest))
+		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case found %s", k.Identity, f.searchLimit(k.Scenario)))
 		writeCommands(w, "  ", []campaign.Command{a.goOnShrinking(k.File)})
 	}
 	fmt.Fprintln(w)
+}
+
+// searchLimit says what ends a search in a scenario before it has a case.
+func (f *campaignFlags) searchLimit(scenario string) string {
+	switch {
+	case !f.config.CountsRuns(scenario):
+		return "in " + f.shrink.String()
+	case f.time == 0 && f.hang > 0:
+		return fmt.Sprintf("before a run of the search took longer than %v (--hang)", f.hang)
+	}
+	return "in the time that was left"
 }
 
 // shrinkReport reports the result of a search for a smaller case. It returns nil for nil.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,7 +23,7 @@ func TestWriteSmaller(t *testing.T) {
 	for whole, want := range map[bool]string{
 		true: "ES/term-went-back, shrunk to 2 disturbances, 3 servers\n  explain:   banksim explain out/x-small.seed\n  view:      banksim view out/x-small.seed\n\n",
 		false: "ES/term-went-back, shrunk so far to 2 disturbances, 3 servers\n" +
-			"  not finished; go on with: banksim shrink out/x-small.seed\n  view:      banksim view out/x-small.seed\n\n",
+			"  not finished; go on with: banksim shrink out/x-small.seed\n  explain:   banksim explain out/x-small.seed\n  view:      banksim view out/x-small.seed\n\n",
 	} {
 		k.Shrunk.Whole = whole
 		var b strings.Builder
@@ -31,16 +32,44 @@ func TestWriteSmaller(t *testing.T) {
 			t.Errorf("whole %v: got\n%swant\n%s", whole, &b, want)
 		}
 	}
+	k.Shrunk.Whole, k.Shrunk.After.Faults = false, explainedFaults+1
+	var b strings.Builder
+	if a.writeSmaller(&b, k); strings.Contains(b.String(), "explain") {
+		t.Errorf("a large case:\n%s", &b)
+	}
 }
 
-// A search without a result says how to go on, too.
+// chaotic is a protocol that is described like real servers.
+type chaotic struct{ scenarios.Protocol }
+
+func (c chaotic) Describe() scenarios.Description {
+	d := c.Protocol.(scenarios.Describer).Describe()
+	d.Chaotic = true
+	return d
+}
+
+// A search without a result says what has ended it, and how to go on.
 func TestWriteUnshrunk(t *testing.T) {
-	k := campaign.Kept{File: "out/x.seed", Finding: campaign.Finding{Run: campaign.Run{Identity: "LIVE/silent-leader"}}}
-	var b strings.Builder
-	(&app{name: "banksim"}).writeUnshrunk(&b, k, "10s")
-	want := "LIVE/silent-leader: no smaller case found in 10s\n  not finished; go on with: banksim shrink out/x.seed\n\n"
-	if b.String() != want {
-		t.Errorf("got\n%swant\n%s", &b, want)
+	all := scenarios.Builtin()
+	register := all[slices.IndexFunc(all, func(s scenarios.Scenario) bool { return s.Name == "register" })]
+	register.Protocol = chaotic{register.Protocol}
+	cat, err := scenarios.NewCatalogue(register)
+	if err != nil {
+		t.Fatal(err)
+	}
+	k := campaign.Kept{File: "out/x.seed", Finding: campaign.Finding{Run: campaign.Run{Scenario: "register", Identity: "LIVE/a"}}}
+	counting := campaign.Config{Catalogue: cat, ShrinkRuns: 100}
+	for limit, f := range map[string]*campaignFlags{
+		"in 10s":                    {config: campaign.Config{Catalogue: cat}, shrink: 10 * time.Second},
+		"in the time that was left": {config: counting, hang: time.Second, time: time.Hour},
+		"before a run of the search took longer than 1s (--hang)": {config: counting, hang: time.Second},
+	} {
+		var b strings.Builder
+		(&app{name: "banksim"}).writeUnshrunk(&b, k, f)
+		want := "LIVE/a: no smaller case found " + limit + " not finished; go on with: banksim shrink out/x.seed"
+		if strings.Join(strings.Fields(b.String()), " ") != want {
+			t.Errorf("got\n%swant\n%s", &b, want)
+		}
 	}
 }
 
