@@ -153,6 +153,19 @@ func TestWrongInspections(t *testing.T) {
 	}
 }
 
+func TestWrongOperationsInASeedFile(t *testing.T) {
+	s := replicas(t, "")
+	for line, says := range map[string]string{
+		"op c31 t0 = touch k0 at n1 after 1s":                "c31 only inspects the servers",
+		"op c1 t0 = touch k0 at n1 after 1s with 7 only a=2": "without their values",
+	} {
+		_, err := catalogueOf(t, s).ParseSeedFile("test.seed", []byte(seedFile(s, time.Second, inspected, line)))
+		if wrong, ok := errors.AsType[*scenarios.FileError](err); !ok || wrong.Line == 0 || !strings.Contains(wrong.Problem, says) {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
 func TestMistakesInTheKeyInspect(t *testing.T) {
 	for _, c := range []struct {
 		first, second, says string

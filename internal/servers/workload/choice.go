@@ -81,6 +81,8 @@ func (p *Plan) CheckDisturbance(d sim.Disturbance, servers []sim.ProcID, keys in
 	case d.Key.Purpose() != PurposeOperation:
 	case who <= stage.ClientBase:
 		return fmt.Errorf("%s is a server: op is about clients", stage.NameOf(who))
+	case who == Inspector:
+		return fmt.Errorf("%s only inspects the servers: op is about the other clients, like c1", stage.NameOf(who))
 	case d.Value.Calm():
 	case d.Value.N < 0 || c.verb >= len(p.verbs):
 		return fmt.Errorf("the operation does not exist: there are %s", names(p.verbs))
@@ -152,6 +154,9 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 	}
 	if limited && (draw == 0 || slices.Contains(only, "")) {
 		return sim.Value{}, fmt.Errorf("value %q: only must follow a draw above 0, and list options, like: with 4711 only lease, limit", s)
+	}
+	if strings.Contains(list, "=") {
+		return sim.Value{}, fmt.Errorf("value %q: only lists options without their values, which the draw gives, like: with 4711 only lease, limit", s)
 	}
 	if len(w) == 6 && w[2] == "at" && (w[4] == "after" || w[4] == "from") {
 		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1]), draw: uint32(draw)}

@@ -27,7 +27,7 @@ func TestLinesWithSomeOptions(t *testing.T) {
 			t.Errorf("%s without options is %s", line, v.Line(d))
 		}
 	}
-	for _, wrong := range []string{"only ttl", "with 0 only ttl", "with 7 only", "with 7 only ttl,", "with 7 ttl"} {
+	for _, wrong := range []string{"only ttl", "with 0 only ttl", "with 7 only", "with 7 only ttl,", "with 7 ttl", "with 7 only ttl=2"} {
 		if _, err := v.ParseLine("op c1 t0 = put k0 at n2 after 1s " + wrong); err == nil || !strings.Contains(err.Error(), "with 4711 only lease, limit") {
 			t.Errorf("%s: %v", wrong, err)
 		}
