@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
+	"slices"
 	"time"
 
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/internal/servers/linux/system"
+	"raftsim/network"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 	"raftsim/sim/disk"
@@ -26,6 +28,11 @@ type Alone struct {
 	Limit    time.Duration
 	Patience time.Duration // see Config
 	Output   io.Writer
+
+	Env       []string           // NAME=value, besides HOME
+	Scheduler Scheduler          // may be nil
+	Debug     func(pid int) bool // see Config
+	Ended     func(*files.FS)    // gets the disk as the program has left it; may be nil
 }
 
 // File is a file that a machine has from the start. The name of a folder ends with a slash.
@@ -40,54 +47,76 @@ var ErrStuck = errors.New("the program still runs at the limit of virtual time")
 // Run runs a program to its end, and returns how much virtual time has passed. If the process still runs at the
 // limit, Exit.Err is ErrStuck, and the output ends with the stacks.
 func (a Alone) Run(b *Binary) (exit Exit, took time.Duration, err error) {
-	m := new(loneMachine)
-	if err := m.assemble(a); err != nil {
+	v, err := sim.NewVocabulary(stage.ProcNames(), AloneSpecs()...)
+	if err != nil {
 		return exit, 0, err
+	}
+	run := new(stage.Run)
+	if err := ResetAlone(run, v, stage.Setup{}); err != nil {
+		return exit, 0, err
+	}
+	exit, err = a.RunOn(run, b)
+	return exit, time.Duration(run.Kernel.Now()), err
+}
+
+// AloneSpecs returns the purposes that the machine of an Alone asks about.
+func AloneSpecs() []sim.Spec { return append(sockets.Specs(), disk.Specs()...) }
+
+// ResetAlone prepares a run for Alone.RunOn. It replaces the network of the setup, and its limits of steps.
+func ResetAlone(run *stage.Run, v *sim.Vocabulary, s stage.Setup) error {
+	s.Bounds.Steps, s.Bounds.InstantSteps = 1<<62, 1<<40
+	s.Network = network.Config{Delay: time.Millisecond}
+	return run.Reset(v, noFaults{}, s)
+}
+
+// RunOn is Run on a stage, which gets the digest. If the caller ends that run, the exit is SIGKILL.
+func (a Alone) RunOn(run *stage.Run, b *Binary) (exit Exit, err error) {
+	m := &loneMachine{run: run}
+	if err := m.assemble(a); err != nil {
+		return exit, err
 	}
 	worker := NewWorker()
 	defer worker.Close()
 	if m.process, err = worker.Start(b, m.config); err != nil {
-		return exit, 0, err
+		return exit, err
 	}
-	if m.turn(); !m.ended {
-		err = m.run.RunUntil(sim.Time(a.Limit))
-	}
-	if exit = m.process.Exit(); !m.ended {
+	m.process.Watch(true)
+	m.turn()
+	err = run.RunUntil(sim.Time(a.Limit))
+	if !run.Ended() && err == nil {
 		exit.Err = ErrStuck
 		fmt.Fprint(a.Output, m.process.Stacks())
+	} else {
+		m.process.Kill()
+		exit = m.process.Exit()
 	}
-	return exit, time.Duration(m.run.Kernel.Now()), err
+	if a.Ended != nil {
+		a.Ended(m.config.Files)
+	}
+	return exit, err
 }
 
-// loneMachine is the world of an Alone, and its only process.
+// loneMachine is the only process of the stage of an Alone.
 type loneMachine struct {
-	run     stage.Run
+	run     *stage.Run
 	config  Config
 	process *Process
 	alarm   sim.Alarm
-	ended   bool
 }
 
 const (
 	loneID      = 1
 	loneSockets = stage.FirstProtocolEvent
 	loneEpoch   = 1_798_761_600 * int64(time.Second)
+	// firstNewInode keeps the digest of a run the same if the machine has other files that it does not use.
+	firstNewInode = 1 << 30
 )
 
 func (m *loneMachine) assemble(a Alone) error {
-	v, err := sim.NewVocabulary(stage.ProcNames(), append(sockets.Specs(), disk.Specs()...)...)
-	if err != nil {
-		return err
-	}
-	setup := stage.Setup{Bounds: sim.Bounds{Steps: 1 << 62, InstantSteps: 1 << 40}}
-	setup.Network.Delay = time.Millisecond
-	if err := m.run.Reset(v, m, setup); err != nil {
-		return err
-	}
 	k, address := &m.run.Kernel, netip.AddrFrom4([4]byte{10, 0, 0, loneID})
 	m.config = Config{
-		Args: append([]string{"/usr/bin/guest"}, a.Args...), Env: []string{"HOME=/data"}, Dir: cmp.Or(a.Dir, "/data"), Hostname: "n1",
-		Seed: a.Seed, Shuffle: true, Patience: a.Patience,
+		Args: append([]string{"/usr/bin/guest"}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: "n1",
+		Seed: a.Seed, Shuffle: true, Patience: a.Patience, Scheduler: a.Scheduler, Debug: a.Debug, Digest: k.Digest(),
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), loneEpoch + int64(k.Now()) },
 		Output: func(b []byte) { _, _ = a.Output.Write(b) },
 		Files: files.New(files.Config{
@@ -95,7 +124,7 @@ func (m *loneMachine) assemble(a Alone) error {
 			Now:  func() int64 { return loneEpoch + int64(k.Now()) },
 		}),
 		Sockets: sockets.New(sockets.Config{
-			Run: &m.run, Proc: loneID, Address: address, Timer: loneSockets,
+			Run: m.run, Proc: loneID, Address: address, Timer: loneSockets,
 			Locate: func(ip netip.Addr) sim.ProcID {
 				if ip == address {
 					return loneID
@@ -113,6 +142,7 @@ func (m *loneMachine) assemble(a Alone) error {
 			return fmt.Errorf("the file %s cannot be written: %v", f.Name, errno)
 		}
 	}
+	m.config.Files.NumberFrom(firstNewInode)
 	return nil
 }
 
@@ -134,7 +164,7 @@ func (m *loneMachine) Deliver(ev sim.Event) {
 // turn lets the process do what it can.
 func (m *loneMachine) turn() {
 	for m.process.Due() {
-		if m.ended = !m.process.Run(); m.ended {
+		if !m.process.Run() || m.run.Ended() {
 			m.run.End()
 			return
 		}
@@ -143,9 +173,14 @@ func (m *loneMachine) turn() {
 	m.alarm.Set(k, loneID, stage.EventTimer, max(k.Now(), sim.Time(m.process.Deadline())))
 }
 
-// The machine has no faults, digest or trace.
+// Fold implements sim.Process. The process folds its calls itself.
+func (*loneMachine) Fold(sim.Event, *sim.Digest) {}
 
-func (*loneMachine) Disturb(sim.Disturbance)                 {}
-func (*loneMachine) Look(uint32)                             {}
-func (*loneMachine) Fold(sim.Event, *sim.Digest)             {}
-func (*loneMachine) Describe(_ sim.Event, dst []byte) []byte { return dst }
+// Describe implements sim.Process.
+func (*loneMachine) Describe(_ sim.Event, dst []byte) []byte { return append(dst, "n1 has a turn"...) }
+
+// noFaults is a sim.World without timed faults.
+type noFaults struct{}
+
+func (noFaults) Disturb(sim.Disturbance) {}
+func (noFaults) Look(uint32)             {}

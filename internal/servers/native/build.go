@@ -155,7 +155,7 @@ func (b *builder) overlay() (string, error) {
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return "", &UnsupportedError{GoVersion, tools.Version}
 	}
-	changed, err := overlay.Files(tools.Root)
+	changed, err := overlay.Files(tools.Root, b.source.Test)
 	if err != nil {
 		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", tools.Version, err)}
 	}

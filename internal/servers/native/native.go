@@ -44,6 +44,8 @@ type Config struct {
 	// how long the goroutine stands still, and from which time of the monotonic clock on it wants the next call
 	// for this place. It may be called earlier, because a place can have several callers.
 	AtPlace func(*Place) (stall time.Duration, again int64)
+	// Scheduler may be nil. With one, calls and switches of goroutines take as long as on a real machine.
+	Scheduler Scheduler
 
 	Files   *files.FS
 	Sockets *sockets.Stack

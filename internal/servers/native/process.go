@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native/abi"
+	"raftsim/sim"
 )
 
 // Process is a running program.
@@ -42,6 +43,7 @@ type Process struct {
 	mappings    []*mapping
 	mirrors     int64 // how many there have been
 	scratch     []byte
+	unfolded    sim.Digest // of the places of a test, whose answers name delays that may never come
 }
 
 // state says why a process does not run.
@@ -187,6 +189,9 @@ func (c *call) int(i int) int { return int(int32(c.Args[i])) }
 // serve makes a call, and writes its answer.
 func (p *Process) serve(c *call) {
 	h, digest := p.guest.header, p.config.Digest
+	if c.Number == abi.SimPlace && p.config.Scheduler != nil {
+		digest = &p.unfolded
+	}
 	p.now, h.Replied = max(p.now, c.Now), 0
 	result := failure(linux.ENOSYS)
 	p.serving = true

@@ -22,6 +22,8 @@ const (
 	switchCost = 100  // to run another goroutine
 	slice      = 1e6  // a turn ends at the next switch after this time
 	uptime     = 1e12 // is added to the monotonic clock, because 0 means "never" to the runtime
+
+	testCallCost, testSwitchCost = 20_000, 1000 // with Config.Scheduler; a place then costs as much as a look at the clock
 )
 
 const (
@@ -119,6 +121,9 @@ func (p *Process) describe() error {
 	h.Magic, h.Argc, h.Envc, h.Memory = abi.SimMagic, int64(len(c.Args)), int64(len(c.Env)), c.Memory
 	h.Seed = [2]uint64{p.random.Uint64(), p.random.Uint64()}
 	h.LookCost, h.CallCost, h.SwitchCost, h.Slice = lookCost, callCost, switchCost, slice
+	if c.Scheduler != nil {
+		h.CallCost, h.SwitchCost = testCallCost, testSwitchCost
+	}
 	h.Advice, h.PID = advice, p.pid()
 	if c.Shuffle {
 		h.Shuffle = 1

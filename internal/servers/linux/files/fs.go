@@ -124,6 +124,9 @@ func (fs *FS) Put(path string, content []byte, mode uint32) linux.Errno {
 	return errno
 }
 
+// NumberFrom gives the next inodes numbers above n.
+func (fs *FS) NumberFrom(n uint64) { fs.last = max(fs.last, n) }
+
 func (fs *FS) put(g given) linux.Errno {
 	dir, parts := fs.root, strings.Split(path.Clean("/" + g.path)[1:], "/")
 	for i, name := range parts {

@@ -13,3 +13,8 @@ import _ "embed"
 //
 //go:embed abi.go
 var Source string
+
+// TestSource is the text of tests.go.
+//
+//go:embed tests.go
+var TestSource string

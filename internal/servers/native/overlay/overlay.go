@@ -104,8 +104,8 @@ var replacements = []change{
 }
 
 // Files returns the changed and the new files of the library in goroot, by their names below its folder src.
-// It returns an error if the library looks different from what the changes expect.
-func Files(goroot string) (map[string]string, error) {
+// It returns an error if the library looks different from what the changes expect. test is for the build of Go tests.
+func Files(goroot string, test bool) (map[string]string, error) {
 	l := library{source: filepath.Join(goroot, "src"), files: map[string]string{
 		"runtime/simabi.go":          strings.Replace(abi.Source, "package abi", "package runtime", 1),
 		"runtime/simkernel.go":       kernel,
@@ -120,15 +120,12 @@ func Files(goroot string) (map[string]string, error) {
 	for _, name := range gated {
 		l.files[name] = strings.ReplaceAll(l.read(name), "\tSYSCALL\n", "\tCALL runtime·simGate(SB)\n")
 	}
-	for _, c := range insertions {
-		before, after := l.cut(c)
-		l.files[c.file] = before + c.anchor + strings.Replace(after, "\n", "\n\t"+c.text+"\n", 1)
-	}
-	for _, c := range replacements {
-		before, after := l.cut(c)
-		l.files[c.file] = before + c.text + after
-	}
+	l.insert(insertions...)
+	l.replace(replacements...)
 	l.files[gated[0]] += gate
+	if test {
+		l.addTests()
+	}
 	return l.files, l.err
 }
 
@@ -153,6 +150,20 @@ func (l *library) read(name string) string {
 		l.err = err
 	}
 	return string(text)
+}
+
+func (l *library) insert(changes ...change) {
+	for _, c := range changes {
+		before, after := l.cut(c)
+		l.files[c.file] = before + c.anchor + strings.Replace(after, "\n", "\n\t"+c.text+"\n", 1)
+	}
+}
+
+func (l *library) replace(changes ...change) {
+	for _, c := range changes {
+		before, after := l.cut(c)
+		l.files[c.file] = before + c.text + after
+	}
 }
 
 func (l *library) cut(c change) (before, after string) {

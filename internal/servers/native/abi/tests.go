@@ -1,0 +1,35 @@
+package abi
+
+// This file is also compiled into the runtime of Go tests. There, SimPlace counts passages in place of time: its
+// third argument is the address of the number of passages that make no call.
+
+// These are further kinds of SimPlace.
+const (
+	SimOvertakes  = SimAtDisk + 1 + iota // the goroutine passes the place while an earlier one is delayed
+	SimBeginsTest                        // a test that is no subtest begins; the result is its seed
+)
+
+// These are the words that follow the callers of a place.
+const (
+	SimWordOperation = SimFrames - 1 - iota // SimLock, ...
+	SimWordGoroutine                        // its id
+	SimWordFunction                         // the address at which it began
+	SimWordOvertaken                        // with SimOvertakes: twice the number of the delay in its test, plus 1 for the same lock or channel
+)
+
+// These are the operations at a place.
+const (
+	SimLock = iota
+	SimUnlocked
+	SimSend
+	SimReceive
+	SimClose
+	SimSelect
+	SimWaitGroup
+	SimSystemCall
+	SimStart   // the delay is that of the new goroutine
+	SimStarted // the delay is that of the goroutine with the go statement
+)
+
+// SimFollowed is the number of delays in a test, from its first one, that get SimOvertakes.
+const SimFollowed = 16

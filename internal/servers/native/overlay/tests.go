@@ -1,0 +1,83 @@
+package overlay
+
+import (
+	_ "embed"
+	"fmt"
+	"strings"
+
+	"raftsim/internal/servers/native/abi"
+)
+
+//go:embed tests.go.txt
+var tests string
+
+// FailureLine is followed by the name of a test. It comes before the message with which that test fails.
+const FailureLine = "\x16=== FAILS "
+
+// addTests makes the changes that only Go tests get, so that they move no stored case of a server. There are more
+// places, each of which takes a little time, and the host hears when a test begins or fails.
+func (l *library) addTests() {
+	l.files["runtime/simtests.go"] = tests
+	l.files["runtime/simtestsabi.go"] = strings.Replace(abi.TestSource, "package abi", "package runtime", 1)
+	for _, pkg := range []string{"internal/sync", "sync", "net", "testing"} {
+		l.files[pkg+"/simtests.go"] = fmt.Sprintf(testDeclarations, pkg[strings.LastIndexByte(pkg, '/')+1:])
+	}
+	l.insert(
+		uses("runtime/chan.go", "func chansend1(", "c", abi.SimSend),
+		uses("runtime/chan.go", "func selectnbsend(", "c", abi.SimSend),
+		uses("runtime/chan.go", "func chanrecv1(", "c", abi.SimReceive),
+		uses("runtime/chan.go", "func chanrecv2(", "c", abi.SimReceive),
+		uses("runtime/chan.go", "func closechan(", "c", abi.SimClose),
+		uses("runtime/select.go", "func selectgo(", "nil", abi.SimSelect),
+		uses("internal/sync/mutex.go", "func (m *Mutex) Lock() ", "m", abi.SimLock),
+		uses("sync/rwmutex.go", "func (rw *RWMutex) RLock() ", "rw", abi.SimLock),
+		place(uses("runtime/chan.go", "func selectnbrecv(", "c", abi.SimReceive), "simAtLock"),
+		place(uses("sync/waitgroup.go", "func (wg *WaitGroup) Add(", "wg", abi.SimWaitGroup), "simAtPlace"),
+		place(uses("net/net.go", "func (c *conn) Write(", "c", abi.SimSystemCall), "simAtPlace"),
+		change{"runtime/simplaces.go", "func simAtDisk() ", "simUses(nil, SimSystemCall)"},
+		change{"runtime/runtime2.go", "\tsigcode1 ", "simObject, simOperation uintptr; simLate int64"},
+		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
+	)
+	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {
+		l.insert(change{"testing/testing.go", "func (c *common) " + method + "(", fmt.Sprintf("if c.chatty != nil { print(%q + c.name + \"\\n\") }", FailureLine)})
+	}
+	l.replace(
+		change{"runtime/simplaces.go", "Depths[kind]), kind", "Depths[kind]), gp.simOperation"},
+		change{"runtime/simplaces.go", "if p.hash = hash; simNow >= p.again {", "p.hash = hash; clear(simFrames[n:]); simPass(kind, &p.again); if false {"},
+		change{"runtime/proc.go", "func newproc(", "func _("},
+		change{"internal/sync/mutex.go", "func (m *Mutex) Unlock() {", fmt.Sprintf(
+			"func (m *Mutex) Unlock() { m.unlock(); simUses(unsafe.Pointer(m), %d); simAtLock() }\nfunc (m *Mutex) unlock() {", abi.SimUnlocked)},
+	)
+}
+
+const testDeclarations = `package %s
+
+import "unsafe"
+
+type simPointer = unsafe.Pointer
+
+//go:linkname simUses runtime.simUses
+//go:noescape
+func simUses(object unsafe.Pointer, operation uintptr)
+
+//go:linkname simAtPlace sync.simAtReadLock
+func simAtPlace()
+
+//go:linkname simBeginTest runtime.simBeginTest
+func simBeginTest()
+`
+
+// uses returns the change with which a function names its operation and the object of that.
+func uses(file, function, object string, operation int) change {
+	pointer := "simPointer"
+	if strings.HasPrefix(file, "runtime/") {
+		pointer = "unsafe.Pointer"
+	}
+	return change{file, function, fmt.Sprintf("simUses(%s(%s), %d)", pointer, object, operation)}
+}
+
+// place adds a place to a function that has none in servers.
+func place(c change, call string) change {
+	c.text += "; " + call + "()"
+	return c
+}
