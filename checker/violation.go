@@ -25,6 +25,7 @@ const (
 	LockSafety
 	// ROUTE: a server or front sent a request elsewhere than its knowledge of the leader allows.
 	Routing
+	Test // TEST: a Go test fails
 	propertyCount
 )
 
@@ -63,6 +64,8 @@ func (p Property) String() string {
 		return "LOCK"
 	case Routing:
 		return "ROUTE"
+	case Test:
+		return "TEST"
 	}
 	return fmt.Sprintf("PROPERTY(%d)", uint8(p))
 }
@@ -102,6 +105,8 @@ func (p Property) Name() string {
 		return "lock safety"
 	case Routing:
 		return "request routing"
+	case Test:
+		return "a Go test"
 	}
 	return p.String()
 }

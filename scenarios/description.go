@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/fieldtags"
@@ -26,6 +27,8 @@ type Description struct {
 	// for a smaller case then makes few runs, and looks at no other seeds. It writes the time at which an operation
 	// begins into sim.Value.At, if the format of the operation can hold that.
 	Chaotic bool
+	// Delays is for a system whose only faults are delays of goroutines, such as Go tests. It is nil for others.
+	Delays *Delays
 	// EndsEarly says that the option run.early_end ends a run soon after its first violation. Campaigns then set it.
 	// Its world must set Outcome.InOrder and EndedEarly.
 	EndsEarly bool
@@ -46,6 +49,15 @@ type Description struct {
 	// FindingsOfARule raises the number of findings of one rule that get a seed file in a campaign. It is for a system
 	// whose rules each stand for many promises.
 	FindingsOfARule int
+}
+
+// Delays tells a search for a smaller case about delays of goroutines. The ordinal of a delay counts the passages of its
+// place, and its alias is the same for the places of a function.
+type Delays struct {
+	Seed    sim.Key       // of the line whose number decides all else that is random
+	Longest time.Duration // that a search may give a delay
+	// Narrow returns a line with which only the part of the system runs that has a violation. It must not be nil.
+	Narrow func(checker.Violation) (line sim.Disturbance, ok bool)
 }
 
 // Describer is a Protocol that describes itself. It needs to be no RuleLister, OperationLister or

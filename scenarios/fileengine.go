@@ -13,6 +13,8 @@ func engineOf(application string) (servers, command string) {
 	switch application {
 	case "native":
 		return "the native servers of a cluster.toml", "simrun --cluster cluster.toml"
+	case seedflags.GoTest:
+		return "the Go tests of a package", "simrun"
 	case "hosted":
 		return "a WebAssembly program", "simrun-hosted --program FOLDER"
 	}
@@ -29,7 +31,7 @@ func (p *fileParser) checkEngine(cat *Catalogue, application string) error {
 	line := p.lineOf(sectionCase, "workload.application")
 	switch {
 	case runs(cat.scenarios):
-	case application == "native":
+	case application == "native", application == seedflags.GoTest:
 		return &seedflags.NeedsCluster{Err: p.fail(line, "the file is for %s: use %s", servers, command)}
 	case servers != "":
 		return p.fail(line, "the file is for %s: use %s", servers, command)

@@ -80,6 +80,7 @@ type Result struct {
 	Recorded []sim.Disturbance
 	Hits     []uint32      // by override of the case; 0: the override found no subject
 	Untried  world.Untried // left out because the consensus core cannot do it
+	Output   []byte        // of Go tests, if the command wants it
 }
 
 // Missed returns the number of overrides that found no subject.
@@ -142,7 +143,7 @@ func newResult(o *world.Outcome, whole time.Duration) (*Result, error) {
 		Violations: o.Violations, Observed: o.Observed, Digest: o.Digest, Steps: o.Steps, Virtual: o.End, Stages: o.Judgement.Stages,
 		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried,
 		Open: o.Judgement.Inconclusive, Undecided: o.Judgement.Undecided, Exemptions: o.Exemptions,
-		InOrder: o.InOrder, EndedEarly: o.EndedEarly,
+		InOrder: o.InOrder, EndedEarly: o.EndedEarly, Output: o.Output,
 	}
 	unanswered := o.Unanswered
 	if asked := &o.Counts.Operations; unanswered == "" && asked.Invoked > 0 && asked.Completed == 0 {

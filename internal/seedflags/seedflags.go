@@ -7,6 +7,9 @@ import "strings"
 
 const prefix = "# flag:"
 
+// GoTest is the option workload.application of Go tests.
+const GoTest = "go-test"
+
 // Append appends a line for each flag. A flag has no line end.
 func Append(text []byte, flags []string) []byte {
 	for _, flag := range flags {
@@ -26,7 +29,7 @@ func Read(text string) (flags []string) {
 	return flags
 }
 
-// NeedsCluster wraps the error of a catalogue that gets a seed file for the servers of a cluster.toml, and has none.
+// NeedsCluster wraps the error of a catalogue that gets a seed file for the servers of a cluster.toml or for Go tests, and has none.
 type NeedsCluster struct{ Err error }
 
 func (e *NeedsCluster) Error() string { return e.Err.Error() }

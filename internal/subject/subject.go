@@ -4,11 +4,13 @@ package subject
 
 import (
 	"context"
+	"io"
 	"strconv"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
 )
 
@@ -29,7 +31,7 @@ type Request struct {
 
 	SeedFile    string // the name of the file whose case it will run, or ""
 	SeedText    []byte
-	RealServers bool // that file is for the servers of a cluster.toml
+	RealServers bool // that file is for the servers of a cluster.toml, or for Go tests
 }
 
 // Subject is what a command tests.
@@ -41,6 +43,18 @@ type Subject struct {
 	// Unused says how to test another subject, which the user may have meant.
 	Unused string
 	Setup  Setup // may be nil
+	// Reporter replaces the text of a campaign. It may be nil.
+	Reporter Reporter
+}
+
+// Reporter writes the text of a campaign in a form of its own. One goroutine calls it.
+type Reporter interface {
+	Ran(io.Writer, campaign.Run, *scenarios.Result)
+	// These get a finding, and the usual text about it or about its smaller case.
+	Found(w io.Writer, k campaign.Kept, usual string)
+	Shrunk(w io.Writer, k campaign.Kept, usual string)
+	// Ended gets the notes about known findings and the store.
+	Ended(w io.Writer, s *campaign.Summary, notes string)
 }
 
 // Setup tells the mistakes in the configuration of a subject from its runs without faults. Such a subject has the scenario calm.

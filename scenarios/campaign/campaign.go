@@ -38,6 +38,9 @@ type Config struct {
 	Progress func(Progress) // called from one goroutine; may be nil
 	Every    time.Duration  // interval between calls of Progress; 0: one second
 
+	// Ran gets each run with a result, in order, on the goroutine of Progress. It may be nil.
+	Ran func(Run, *scenarios.Result)
+
 	Known *Known // violations that do not count; may be nil
 	// Out is the folder for seed files. The campaign writes one for each kind of violation, as soon
 	// as it is seen. "": write none.

@@ -303,6 +303,9 @@ func (c *collector) sum(r result) {
 		return
 	}
 	run := c.run(r)
+	if ran := c.team.config.Ran; ran != nil {
+		ran(run, res)
+	}
 	fold(&c.digest, run)
 	s.Runs++
 	s.Verdicts[res.Verdict]++

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -89,6 +90,9 @@ func caseSentence(v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result) s
 	}
 	text := fmt.Sprintf("Case: scenario %s, seed %s: %s and %s, %s of faults, %s", c.Scenario, scenarios.FormatSeed(c.Seed),
 		plural(c.Options.Cluster.Nodes, "server"), plural(c.Options.Workload.Clients, "client"), c.Options.Run.Window, base)
+	if c.Options.Workload.Application == seedflags.GoTest {
+		text = fmt.Sprintf("Case: the Go tests of %s, seed %s: %s", c.Scenario, scenarios.FormatSeed(c.Seed), base)
+	}
 	if n := len(c.Overrides); n > 0 {
 		text += " and " + plural(n, "override")
 	}

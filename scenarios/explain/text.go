@@ -112,6 +112,10 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		p.head("The record is not whole")
 		p.paragraph("  ", e.LeftOut)
 	}
+	if e.Violation.Property == checker.Test {
+		e.writeTests(p)
+		return
+	}
 	if e.real {
 		e.writeNeeds(p)
 	}

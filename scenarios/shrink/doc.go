@@ -28,6 +28,8 @@
 // the run at the violation, and deletes groups of lines that all earlier tries show to be needless. Then it takes away
 // servers and clients, replaces faults by simpler ones, and makes the options of operations plain.
 //
+// Go tests have only delays of goroutines. Their search tries random parts of these, also with other seeds.
+//
 // # The same bug
 //
 // A smaller case may fail for another reason than the original. A candidate counts as the same bug

@@ -38,6 +38,12 @@ func Nearby(ctx context.Context, c Config) (*Result, error) {
 	s.signature, s.steps, s.best = c.Signature, max(res.Steps, 100_000), c.Case
 	s.anyBefore = true
 	s.before = s.size(c.Case)
+	if s.delays != nil {
+		if s.nearbyDelays(subjects) {
+			return s.result(true), nil
+		}
+		return nil, cmp.Or(ctx.Err(), ErrPasses)
+	}
 	moves := make([][]move, 0, len(c.Case.Overrides)+1)
 	moves = append(moves, wholeMoves())
 	for _, d := range c.Case.Overrides {

@@ -68,6 +68,8 @@ func Do(ctx context.Context, c Config) (*Result, error) {
 	}
 	if c.Fewest == Deliveries {
 		s.fewestDeliveries()
+	} else if s.delays != nil {
+		s.fewestDelays()
 	} else if s.chaotic {
 		s.fewestInChaos()
 	} else {
@@ -226,6 +228,10 @@ type search struct {
 	failed       [][]sim.Key     // the bug did not show without these lines
 	tried        map[string]bool // by the text of the case
 
+	delays    *scenarios.Delays // see fewestDelays, which has the next fields
+	violation checker.Violation // of the original run
+	hits      []uint32          // of the best case, by line
+
 	signature string
 	identity  string   // "": any of the rule
 	until     string   // runs end with this violation; "": at their end
@@ -257,7 +263,7 @@ func newSearch(ctx context.Context, c *Config) (*search, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &search{ctx: ctx, config: c, vocabulary: v, chaotic: system.Chaotic, simpleFaults: system.Simpler, tried: map[string]bool{}}
+	s := &search{ctx: ctx, config: c, vocabulary: v, chaotic: system.Chaotic, delays: system.Delays, simpleFaults: system.Simpler, tried: map[string]bool{}}
 	for range c.Workers {
 		s.runners, s.trials = append(s.runners, scenarios.NewRunner(c.Catalogue)), append(s.trials, trial{})
 	}
@@ -284,6 +290,7 @@ func (s *search) begin() error {
 	if s.signature == "" || at < 0 {
 		return ErrPasses
 	}
+	s.violation = res.Violations[at]
 	s.identity, s.earlier = res.Violations[at].Identity(), rulesBefore(res, at)
 	if s.until = s.identity; slices.ContainsFunc(res.Violations[:at], func(v checker.Violation) bool { return v.Identity() == s.identity || v.Signature() == s.identity }) {
 		s.until = "" // a known violation would end the run too early
@@ -320,7 +327,7 @@ func (s *search) record() (*scenarios.Result, error) {
 		return res, err
 	}
 	whole := s.config.Case.Options.Run.MaxSteps
-	if s.signature == "" || s.chaotic || whole <= stormSteps {
+	if s.signature == "" || s.chaotic || s.delays != nil || whole <= stormSteps {
 		return run(whole)
 	}
 	res, err := run(stormSteps)

@@ -51,6 +51,9 @@ func (s Size) Readable() bool {
 
 // size measures a case.
 func (s *search) size(c *scenarios.Case) Size {
+	if s.delays != nil { // its other lines and its options say nothing to a reader
+		return Size{Faults: len(slices.DeleteFunc(slices.Clone(c.Overrides), func(d sim.Disturbance) bool { return !s.is(d, sim.ClassFault) }))}
+	}
 	size := Size{Servers: c.Options.Cluster.Nodes + c.Options.Cluster.Spares, Clients: c.Options.Workload.Clients}
 	for _, d := range c.Options.Differences() {
 		if !slices.Contains([]string{"cluster.nodes", "cluster.spares", "workload.clients", "run.window"}, d.Key) {

@@ -75,13 +75,13 @@ func (s *search) take(c *scenarios.Case, t trial) {
 	if s.counting {
 		s.deliveries = t.deliveries
 	}
-	s.course = t.course
+	s.course, s.hits = t.course, t.hits
 	if s.reach = t.steps; s.best == c {
 		return
 	}
 	s.best = c
 	s.tell()
-	if s.chaotic || s.counting || s.anyBefore || len(t.hits) != len(c.Overrides) {
+	if s.chaotic || s.delays != nil || s.counting || s.anyBefore || len(t.hits) != len(c.Overrides) {
 		return
 	}
 	used := s.without(func(i int, d *sim.Disturbance) bool { return t.hits[i] == 0 && !s.is(*d, sim.ClassOperation) })
@@ -120,7 +120,7 @@ func (s *search) shows(worker int, c *scenarios.Case) (yes bool) {
 // fewestWatchers returns the watchers that the violation needs. If they do not see it in the run of
 // the best case, it needs all of them.
 func (s *search) fewestWatchers() watch.Selection {
-	if s.chaotic { // its runs cost more than its judges
+	if s.chaotic || s.delays != nil { // its runs cost more than its judges
 		return watch.Selection{}
 	}
 	few := watch.SelectionFor(s.signature)

@@ -33,8 +33,9 @@ type Outcome struct {
 	Unanswered string
 	// CutOff says which limit has kept the run from a verdict, and what to change; or it is "".
 	CutOff     string
-	InOrder    bool // Violations are in the order in which they happened, and the first one names the run
-	EndedEarly bool // the run ended soon after its first violation; see scenarios.Description.EndsEarly
+	InOrder    bool   // Violations are in the order in which they happened, and the first one names the run
+	EndedEarly bool   // the run ended soon after its first violation; see scenarios.Description.EndsEarly
+	Output     []byte // of Go tests, if the command wants it
 }
 
 // applicationFailure returns the error of the application's own code, or nil. After such an error

@@ -119,7 +119,7 @@ var rooms = []room{
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/flat"}},
 	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign"}},
-	{name: "internal/subject", floor: 6, imports: []string{"scenarios", "scenarios/record"}},
+	{name: "internal/subject", floor: 6, imports: []string{"scenarios", "scenarios/campaign", "scenarios/record"}},
 	{name: "internal/recordfile", floor: 6, below: 6},
 	{name: "internal/cifiles", floor: 6, imports: []string{"scenarios/campaign"}},
 	{name: "internal/store", floor: 6},
@@ -173,6 +173,10 @@ var rooms = []room{
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
+	}},
+	{name: "internal/servers/gotest", floor: 6, below: 6, imports: []string{
+		"internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/logs", "internal/servers/native",
+		"internal/servers/native/overlay",
 	}},
 
 	{name: "cmd/simrun/cli", floor: 7, below: 7},

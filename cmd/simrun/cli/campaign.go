@@ -170,6 +170,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		a.writeUnshrunk(&text, k, f)
 		show.find(text.String())
 	}
+	a.useReporter(f, show)
 	f.setup = a.checkSetup(ctx, f, show)
 	if f.store.dir != "" {
 		var err error

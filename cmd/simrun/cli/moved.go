@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"raftsim/checker"
 	"raftsim/scenarios"
@@ -29,7 +30,8 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 	if f.search == 0 || file.Expect.Verdict != scenarios.Violation || r.Outcome == campaign.Reproduced {
 		return "", nil
 	}
-	if len(file.Case.Overrides) == 0 {
+	system, _ := a.cat.Describe(file.Case.Scenario) // it has made a run
+	if len(file.Case.Overrides) == 0 && system.Delays == nil {
 		if a.cat.OtherBuild(file) {
 			wrap(a.err, a.name+": ", "  ", path+": the file lists no disturbances, so it has no similar runs. The bug may still be there: run a campaign, or replay a shrunk file.")
 		}
@@ -37,15 +39,23 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 	}
 	ctx, release := untilInterrupted()
 	defer release()
+	var passed atomic.Uint64
 	found, err := shrink.Nearby(ctx, shrink.Config{
 		Catalogue: a.cat, Case: file.Case, Signature: checker.CurrentSignature(file.Expect.Signature), Identity: file.Expect.Identity, Runs: f.search,
+		Known: func(res *scenarios.Result) {
+			if res.Verdict == scenarios.Pass {
+				passed.Add(1)
+			}
+		},
 	})
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
 		return "", &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the search for a similar run that shows the violation", path)}
 	case errors.Is(err, shrink.ErrPasses):
-		if a.cat.OtherBuild(file) {
+		if system.Delays != nil {
+			wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: none of %s has the failure, and %d of them pass.", path, counted(f.search, "similar run"), passed.Load()))
+		} else if a.cat.OtherBuild(file) {
 			wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: a search of up to %s does not find the violation either.", path, counted(f.search, "similar run")))
 		}
 		return "", nil

@@ -30,6 +30,9 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	if a.quiet {
 		return nil
 	}
+	if a.subject.Reporter != nil {
+		return a.endReporter(s, f)
+	}
 	w := bufio.NewWriter(a.out)
 	for _, finding := range s.Findings {
 		wrap(w, "", "  ", fmt.Sprintf("%s in %d of %s", finding.Identity+f.night.label(finding.Identity), finding.Count, counted(s.Runs, "run")))

@@ -13,6 +13,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/gotest"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
 )
@@ -33,7 +34,7 @@ func Main(wasm *WebAssembly, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "simrun:", err)
 		return cli.ExitInternal
 	}
-	return cli.MainOf(cat, cli.Options{Source: &source{wasm: wasm}}, args, stdout, stderr)
+	return cli.MainOf(cat, cli.Options{Source: &source{wasm: wasm, tests: make(map[string]*gotest.System)}}, args, stdout, stderr)
 }
 
 // source implements subject.Source for one command.
@@ -42,7 +43,8 @@ type source struct {
 	flags
 	opened   []*openedCluster
 	compiled []*cluster.System
-	built    *subject.Subject // the WebAssembly program, once it is compiled
+	tests    map[string]*gotest.System // compiled for seed files, by their flags
+	built    *subject.Subject          // the WebAssembly program, once it is compiled
 }
 
 const serversHelp = `
@@ -65,7 +67,7 @@ func (s *source) Extend(root *cobra.Command) {
 		root.Long += " Without --cluster or such a file, a command tests the built-in Raft."
 	}
 	s.flags.add(root)
-	root.AddCommand(newTest(s.wasm))
+	root.AddCommand(newTest(root, s))
 	for _, cmd := range root.Commands() {
 		switch cmd.Name() {
 		case "init":
@@ -87,6 +89,9 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 	remembered, err := readRemembered(r)
 	if err != nil {
 		return nil, err
+	}
+	if tests, err := s.openTestsOf(r, remembered); tests != nil || err != nil {
+		return tests, err
 	}
 	path := s.cluster
 	if path == "" && r.RealServers {
@@ -135,10 +140,9 @@ func (s *source) openProgram(r subject.Request, folder string) (*subject.Subject
 
 // Finish implements subject.Source.
 func (s *source) Finish(cmd *cobra.Command) error {
-	if len(s.compiled) == 0 {
+	if s.debug.report(cmd); len(s.compiled) == 0 {
 		return nil
 	}
-	s.debug.report(cmd)
 	return s.cover.report(cmd, s.compiled[0])
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/gotest"
 	"raftsim/internal/servers/native"
 )
 
@@ -22,7 +23,7 @@ var keyboard io.Reader = os.Stdin
 type debugging struct {
 	place string // such as n2@1.5s
 	out   io.Writer
-	stop  *cluster.Stop
+	stop  interface{ Missed() bool }
 }
 
 // check refuses a command that cannot wait, and lifts the limit of real time for a run.
@@ -39,15 +40,30 @@ func (d *debugging) check(cmd *cobra.Command) error {
 }
 
 // prepare makes the first run of a system stop.
-func (d *debugging) prepare(cmd *cobra.Command, system *cluster.System) (err error) {
+func (d *debugging) prepare(cmd *cobra.Command, system *cluster.System) error {
 	if d.place == "" {
 		return nil
 	}
 	d.out = cmd.ErrOrStderr()
-	if d.stop, err = system.StopAt(d.place); err != nil {
+	stop, err := system.StopAt(d.place)
+	if err != nil {
 		return fmt.Errorf("--debug: %w", err)
 	}
-	d.stop.Wait = d.wait
+	stop.Wait, d.stop = d.wait, stop
+	return nil
+}
+
+// prepareTests is prepare for Go tests, whose process is n1.
+func (d *debugging) prepareTests(cmd *cobra.Command, system *gotest.System) error {
+	if d.place == "" {
+		return nil
+	}
+	at, err := time.ParseDuration(strings.TrimPrefix(d.place, "n1@"))
+	if err != nil || at < 0 {
+		return fmt.Errorf("--debug: %q must be a virtual time, like 1.5s", d.place)
+	}
+	system.Stop = &gotest.Stop{At: at, Wait: d.wait}
+	d.place, d.out, d.stop = "n1@"+at.String(), cmd.ErrOrStderr(), system.Stop
 	return nil
 }
 

@@ -16,6 +16,7 @@ type flags struct {
 	cluster, program string
 	serverArgs       []string
 	settings         []string
+	env              []string // of Go tests
 	cover            covering
 	debug            debugging
 
@@ -43,6 +44,7 @@ func (f *flags) add(root *cobra.Command) {
 	set.StringVar(&f.cluster, bare(cluster.FlagCluster), "", "test the servers of this cluster.toml: the `file` or its folder")
 	set.StringArrayVar(&f.serverArgs, bare(cluster.FlagServerArg), nil, "give each server this further `argument`; may be repeated")
 	set.StringArrayVar(&f.settings, bare(cluster.FlagSetting), nil, "give a setting of cluster.toml one value in all runs, `NAME=VALUE`; may be repeated")
+	set.StringArrayVar(&f.env, "env", nil, "give Go tests this variable, `NAME=VALUE`, or NAME for its value here; may be repeated")
 	set.StringVar(&f.cover.profile, "cover", "", "report which code of the servers no run reached, and write Go's coverage profile to this `file`")
 	set.StringVar(&f.cover.packages, "cover-packages", "", "with --cover: these `patterns` of packages instead of the module under test")
 	set.StringVar(&f.debug.place, "debug", "", "let run or replay wait for a debugger at `PROCESS@TIME`, like n2@1.5s")
@@ -113,11 +115,11 @@ func makesRuns(cmd *cobra.Command) bool {
 	return !slices.Contains([]string{"list", "init", "report"}, cmd.Name())
 }
 
-// refuseInherited is for a command that takes none of the flags that all others have.
-func refuseInherited(cmd *cobra.Command) (err error) {
+// refuseInherited is for Go tests, which take only a few of the flags that all commands have.
+func refuseInherited(cmd *cobra.Command, who string, taken ...string) (err error) {
 	cmd.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) {
-		if cmd.Flags().Changed(f.Name) {
-			err = fmt.Errorf("%s takes no --%s", cmd.CommandPath(), f.Name)
+		if cmd.Flags().Changed(f.Name) && !slices.Contains(taken, f.Name) {
+			err = fmt.Errorf("%s takes no --%s", who, f.Name)
 		}
 	})
 	return err

@@ -51,7 +51,7 @@ It overwrites no file.`,
 		},
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := refuseInherited(cmd); err != nil {
+			if err := refuseInherited(cmd, cmd.CommandPath()); err != nil {
 				return err
 			}
 			folder := cmp.Or(strings.Join(args, ""), ".")

@@ -5,102 +5,151 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
-	"path"
 	"path/filepath"
+	"slices"
 	"strings"
-	"time"
 
+	"github.com/spf13/cobra"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/gotest"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/subject"
+	"raftsim/scenarios"
 )
 
-var nativeEngine = Engine{GOOS: "linux", GOARCH: "amd64", Target: "linux/amd64 without cgo", Compile: compileNativeTests}
+var nativeEngine = Engine{GOOS: "linux", GOARCH: "amd64", Target: "linux/amd64 without cgo"}
 
-// testPatience is how long a native test may calculate without a system call.
-const testPatience = time.Minute
-
-func compileNativeTests(d Package, limit time.Duration, notes io.Writer) (TestProgram, error) {
+// runNative makes a campaign, in which each package is a scenario.
+func (t *testCommand) runNative() error {
 	if err := native.Supported(); err != nil {
-		return nil, err
+		return err
 	}
-	binary, err := native.Build(context.Background(), native.Source{Dir: d.Path, Test: true})
+	if t.json && t.cmd.Flags().Changed("format") {
+		return errors.New("give -json or --format, not both")
+	}
+	packages, err := testedPackages("", t.flags.BuildTags(), t.cmd.Flags().Args())
 	if err != nil {
+		return &subject.BuildError{Err: err}
+	}
+	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage)}
+	var systems []*gotest.System
+	for _, p := range packages {
+		files, err := nativeEngine.filesOf(p, t.flags.BuildTags(), t.cmd.ErrOrStderr())
+		if err != nil {
+			return err
+		}
+		if system := (&gotest.System{Package: p, Flags: t.flags, Verbose: t.verbose || t.json}); files.hasTests {
+			systems = append(systems, system)
+			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut)}
+		}
+	}
+	if len(systems) == 0 {
+		return subject.Exit(cli.ExitInconclusive)
+	}
+	tests, err := subjectOf(systems...)
+	if err != nil {
+		return err
+	}
+	tests.Reporter = report
+	options := cli.Options{Source: &testSource{systems: systems, subject: tests}}
+	return subject.Exit(cli.MainOf(tests.Catalogue, options, t.campaignArguments(), t.out, t.cmd.ErrOrStderr()))
+}
+
+func (t *testCommand) campaignArguments() []string {
+	given := t.cmd.Flags().Changed
+	seeds := fmt.Sprintf("--seeds=%d-%d", t.seed, t.seed+t.runs-1)
+	if timed := given("time") && t.cmd.Flag("time").Value.String() != "0s"; timed && !given("runs") {
+		seeds = fmt.Sprintf("--seeds=%d-", t.seed)
+	}
+	// A run without a test is inconclusive. The command is so only if all its runs are.
+	words := []string{"campaign", seeds, "--max-inconclusive=999999/1000000", "--format=" + t.cmd.Flag("format").Value.String()}
+	for _, f := range campaignFlags {
+		if given(f.name) {
+			words = append(words, "--"+f.name+"="+t.cmd.Flag(f.name).Value.String())
+		} else if f.usual != "" {
+			words = append(words, "--"+f.name+"="+f.usual)
+		}
+	}
+	if t.flags.FailFast {
+		words = append(words, "--stop-at=TEST")
+	}
+	return words
+}
+
+func subjectOf(systems ...*gotest.System) (*subject.Subject, error) {
+	var all []scenarios.Scenario
+	var names []string
+	for _, s := range systems {
+		all, names = append(all, s.Scenario()), append(names, s.Package.Name)
+	}
+	cat, err := scenarios.NewCatalogue(all...)
+	return &subject.Subject{Catalogue: cat, Name: "the Go tests of " + strings.Join(names, ", ")}, err
+}
+
+// testSource implements subject.Source for the campaign of the command test.
+type testSource struct {
+	systems []*gotest.System
+	subject *subject.Subject
+}
+
+func (*testSource) Extend(*cobra.Command)       {}
+func (*testSource) Finish(*cobra.Command) error { return nil }
+
+func (s *testSource) Open(r subject.Request) (*subject.Subject, error) {
+	for ; r.Runs && len(s.systems) > 0; s.systems = s.systems[1:] {
+		if err := compileTests(s.systems[0], r.Command.ErrOrStderr()); err != nil {
+			return nil, err
+		}
+	}
+	return s.subject, nil
+}
+
+func compileTests(s *gotest.System, notes io.Writer) error {
+	if err := s.Compile(context.Background(), notes); err != nil {
+		return &subject.BuildError{Err: err}
+	}
+	return nil
+}
+
+// openTestsOf returns the subject of a seed file for Go tests. For any other request it returns nil.
+func (s *source) openTestsOf(r subject.Request, m remembered) (*subject.Subject, error) {
+	lines := seedflags.Read(m.text)
+	name, flags, wrong, err := gotest.ReadRemembered(lines)
+	switch {
+	case err != nil:
+		return nil, m.refuse(wrong, err)
+	case name == "" && s.env != nil:
+		return nil, errors.New("--env is for the command test, and for its seed files")
+	case name == "":
+		return nil, nil
+	}
+	flags.Env = append(flags.Env, s.env...)
+	if err := errors.Join(refuseInherited(r.Command, "a seed file of Go tests", "env", "format", "debug"), flags.Check()); err != nil {
 		return nil, err
 	}
-	if ignored := native.IgnoredFlags(context.Background()); ignored != "" {
-		fmt.Fprintf(notes, "note  %s  %s\n", d.Name, ignored)
+	key := strings.Join(lines, "\n")
+	system := s.tests[key]
+	if system != nil {
+		return subjectOf(system)
 	}
-	module := moduleCopy{root: d.Root, room: moduleRoom}
-	// The package comes first, so that large files elsewhere leave room for its own.
-	if err := errors.Join(module.add(d.Path, ""), module.add(d.Root, d.Path)); err != nil {
-		return nil, err
+	// The package is in the module of the current folder, or in that of the file.
+	packages, err := testedPackages("", flags.BuildTags(), []string{name})
+	if err != nil {
+		packages, _ = testedPackages(filepath.Dir(m.file), flags.BuildTags(), []string{name})
 	}
-	if n := len(module.leftOut); n > 0 {
-		fmt.Fprintf(notes, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n", d.Name, moduleRoom>>20, n, module.leftOut[0])
+	if !slices.ContainsFunc(packages, func(p Package) bool { return p.Name == name }) {
+		return nil, m.refuse("--package="+name, fmt.Errorf("the file is for the tests of %s: run the command in a folder of their module", name))
 	}
-	return func(seed uint64, arguments []string, output io.Writer) (bool, time.Duration, error) {
-		exit, took, err := native.Alone{
-			Seed: seed, Args: append(arguments, "-test.paniconexit0"), Dir: module.inside(d.Path), Files: module.files,
-			Limit: limit, Patience: testPatience, Output: output,
-		}.Run(binary)
-		limit, _ := errors.AsType[*native.LimitError](exit.Err)
-		switch {
-		case limit != nil && (limit.Limit == native.Spin || limit.Limit == native.Memory):
-			fmt.Fprintf(output, "%s\n%v\n", limit.Stacks, limit)
-		case errors.Is(exit.Err, native.ErrStuck):
-			fmt.Fprintln(output, exit.Err)
-		case exit.Err != nil:
-			err = exit.Err
-		case exit.Signal != 0:
-			fmt.Fprintf(output, "signal %d has ended the tests\n", exit.Signal)
+	if system = (&gotest.System{Package: packages[0], Flags: flags}); r.Runs {
+		if err := s.debug.prepareTests(r.Command, system); err != nil {
+			return nil, err
 		}
-		return exit != native.Exit{}, took, err
-	}, nil
-}
-
-// moduleRoom bounds the bytes of a moduleCopy, because each run writes them to its disk.
-const moduleRoom = 64 << 20
-
-// moduleCopy has the files of a module for a simulated machine. There they are below /src, so that a run does not
-// depend on the real folder.
-type moduleCopy struct {
-	root    string
-	room    int64
-	files   []native.File
-	leftOut []string // for lack of room
-}
-
-// inside returns the path that a real file has on the machine.
-func (m *moduleCopy) inside(name string) string {
-	return path.Join("/src", filepath.ToSlash(strings.TrimPrefix(name, m.root)))
-}
-
-// add copies a folder without the folder except, and without .git. It follows links to files. It leaves out files
-// that it may not read.
-func (m *moduleCopy) add(folder, except string) error {
-	return fs.WalkDir(os.DirFS(folder), ".", func(below string, entry fs.DirEntry, err error) error {
-		name := filepath.Join(folder, below)
-		switch {
-		case errors.Is(err, fs.ErrPermission):
-			return nil
-		case err != nil:
-			return fmt.Errorf("%s: %w", folder, err)
-		case entry.IsDir() && (name == except || entry.Name() == ".git"):
-			return fs.SkipDir
-		case entry.IsDir():
-			m.files = append(m.files, native.File{Name: m.inside(name) + "/"})
-			return nil
+		if err := compileTests(system, r.Command.ErrOrStderr()); err != nil {
+			return nil, err
 		}
-		switch info, err := os.Stat(name); {
-		case err != nil || !info.Mode().IsRegular():
-		case info.Size() > m.room:
-			m.leftOut = append(m.leftOut, name)
-		default:
-			if content, err := os.ReadFile(name); err == nil {
-				m.files, m.room = append(m.files, native.File{Name: m.inside(name), Content: content}), m.room-info.Size()
-			}
-		}
-		return nil
-	})
+		s.tests[key] = system
+	}
+	return subjectOf(system)
 }

@@ -44,14 +44,19 @@ func (m *remembered) choices(file *cluster.File) (cluster.Choices, error) {
 	for _, flag := range m.others {
 		one, err := file.ParseChoices([]string{flag})
 		if err != nil {
-			line := 1 + slices.IndexFunc(strings.Split(m.text, "\n"), func(line string) bool {
-				return slices.Equal(seedflags.Read("-- case.toml --\n"+line), []string{flag})
-			})
-			return nil, &scenarios.FileError{File: m.file, Line: line, Problem: sim.Printable(err.Error())}
+			return nil, m.refuse(flag, err)
 		}
 		maps.Copy(all, one)
 	}
 	return all, nil
+}
+
+// refuse returns an error with the line of a flag.
+func (m *remembered) refuse(flag string, err error) error {
+	line := 1 + slices.IndexFunc(strings.Split(m.text, "\n"), func(line string) bool {
+		return slices.Equal(seedflags.Read("-- case.toml --\n"+line), []string{flag})
+	})
+	return &scenarios.FileError{File: m.file, Line: line, Problem: sim.Printable(err.Error())}
 }
 
 // choose changes a file as the command says, and as the seed file says where the command does not.

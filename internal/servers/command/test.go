@@ -7,160 +7,175 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
-	"regexp"
+	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/gotest"
 	"raftsim/internal/subject"
 	"raftsim/scenarios/campaign"
 )
 
-// Engine runs the tests of packages, as native processes or as WebAssembly.
-type Engine struct {
-	GOOS, GOARCH string
-	Target       string // the same in a report
-	// Compile builds the tests. limit is the virtual time after which a run ends.
-	Compile func(p Package, limit time.Duration, notes io.Writer) (TestProgram, error)
+// testCommand is the command test with its flags.
+type testCommand struct {
+	flags                 gotest.Flags
+	native, verbose, json bool
+	seed, runs            uint64
+
+	cmd *cobra.Command
+	out io.Writer
 }
 
-// TestProgram runs the tests of a package with one seed. It writes the reason of a failure to the output. After an
-// error, the run has no verdict.
-type TestProgram func(seed uint64, arguments []string, output io.Writer) (failed bool, took time.Duration, err error)
-
-// Package is a package with tests: its import path, its folder, and the folder of its module.
-type Package struct{ Name, Path, Root string }
-
-const testHelp = `Run the tests of packages in virtual time. Sleeps cost nothing, and a seed decides
-the order in which goroutines take turns. A failure is repeated with its seed.
+const testHelp = `Run the tests of packages in virtual time. Sleeps cost nothing. A seed decides the order in which goroutines take turns, and
+delays some of them at locks, channels, go statements and system calls. Each distinct failure gets a seed file, which is shrunk
+to the delays that it needs. Flags may have one dash, as those of go test do, and all words after -args go to the tests.
 If no test runs, the exit code is 3.
 
 `
 
-// newTest returns the command test. wasm may be nil.
-func newTest(wasm *WebAssembly) *cobra.Command {
-	var t tester
-	cmd := &cobra.Command{
+// campaignFlags are the flags of the command campaign that test has, too. Those with a default have other words.
+var campaignFlags = [...]struct{ name, usual, usage string }{
+	{name: "time", usual: "0s", usage: "start no new seed after this long; without --runs, only this ends the command"},
+	{name: "shrink", usual: "20s", usage: "search this long for a smaller case of each failure; 0 for no search"},
+	{name: "hang", usual: "0s"},
+	{name: "workers"}, {name: "out"}, {name: "shard"}, {name: "known"}, {name: "store"}, {name: "night"}, {name: "build"}, {name: "checkpoint"},
+}
+
+// newTest returns the command test. root has the command campaign.
+func newTest(root *cobra.Command, s *source) *cobra.Command {
+	t := new(testCommand)
+	t.cmd = &cobra.Command{
 		Use:     "test [PACKAGES]",
-		Short:   "Run Go tests in virtual time",
+		Short:   "Run Go tests in virtual time, and find those that are flaky",
 		Long:    testHelp + "The tests run on the simulated Linux of real servers, which needs linux/amd64.",
 		GroupID: subject.GroupOwnCode,
 		// RunE parses the flags, after it has translated Go's spelling.
 		DisableFlagParsing: true,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			cmd.DisableFlagParsing = false
-			if err := cmd.ParseFlags(withTwoDashes(cmd, args)); err != nil {
-				return cmd.FlagErrorFunc()(cmd, err)
+			if err := t.parse(args); err != nil {
+				return err
 			}
 			if cmd.Flags().Changed("help") {
 				return cmd.Help()
 			}
-			if err := t.prepare(cmd, wasm); err != nil {
-				return err
-			}
-			return t.testAll(cmd.Flags().Args())
+			t.out, t.flags.Env = cmd.OutOrStdout(), s.env
+			return t.run(s.wasm)
 		},
 	}
-	flags := cmd.Flags()
+	flags := t.cmd.Flags()
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		long := map[string]string{"v": "verbose", "h": "help"} // Go's flags take --v too
+		long := map[string]string{"v": "verbose", "h": "help", "count": "runs"} // Go's flags take --v too
 		return pflag.NormalizedName(cmp.Or(long[name], name))
 	})
+	t.flags.Add(flags)
 	flags.BoolVar(&t.native, "native", false, "run the tests as a native process on a simulated Linux")
 	flags.Uint64Var(&t.seed, "seed", 1, "the first seed")
-	flags.IntVar(&t.runs, "runs", 1, "number of seeds")
-	flags.StringVar(&t.only, "run", "", "run only the tests that match this regular `expression`")
-	flags.StringVar(&t.skip, "skip", "", "leave out the tests that match this regular `expression`")
-	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the output of runs that pass, too")
-	flags.BoolVar(&t.short, "short", false, "tell long tests to be short")
-	flags.DurationVar(&t.limit, "timeout", time.Hour, "virtual time after which a run is stuck")
-	if wasm == nil {
+	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
+	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
+	flags.BoolVar(&t.json, "json", false, "print the events of go test -json")
+	ofCampaign, _, _ := root.Find([]string{"campaign"})
+	for _, own := range campaignFlags {
+		flag := *ofCampaign.Flags().Lookup(own.name)
+		flag.DefValue, flag.Usage = cmp.Or(own.usual, flag.DefValue), cmp.Or(own.usage, flag.Usage)
+		flags.AddFlag(&flag)
+	}
+	if s.wasm == nil {
 		flags.Lookup("native").Hidden = true
 	} else {
-		cmd.Long = testHelp + "The tests run as WebAssembly. With --native, they run on the simulated Linux of real servers, which needs linux/amd64. " +
-			"A seed is another run there."
+		t.cmd.Long = testHelp + "The tests run as WebAssembly, without delays and seed files. With --native, they run on the simulated Linux of real servers, " +
+			"which needs linux/amd64. A seed is another run there."
 	}
-	return cmd
+	return t.cmd
 }
 
-// withTwoDashes lets flags have one dash, as those of go test do.
-func withTwoDashes(cmd *cobra.Command, args []string) (changed []string) {
+// parse lets flags have one dash, as those of go test do.
+func (t *testCommand) parse(args []string) error {
+	var words []string
 	isValue := false
-	for _, word := range args {
+	for i, word := range args {
 		name, _, joined := strings.Cut(strings.TrimLeft(word, "-"), "=")
-		flag := cmd.Flags().Lookup(name)
 		isFlag := !isValue && strings.HasPrefix(word, "-") && name != ""
+		if isFlag && name == "args" {
+			t.flags.Args = args[i+1:]
+			break
+		}
+		if isFlag && name == "race" {
+			return errors.New("-race needs cgo and threads, which the simulator does not have: run go test -race as well")
+		}
 		if isFlag {
 			word = "--" + strings.TrimLeft(word, "-")
 		}
+		flag := t.cmd.Flag(name)
 		isValue = isFlag && !joined && flag != nil && flag.NoOptDefVal == ""
-		changed = append(changed, word)
+		words = append(words, word)
 	}
-	return changed
+	t.cmd.DisableFlagParsing = false
+	if err := t.cmd.ParseFlags(words); err != nil {
+		return t.cmd.FlagErrorFunc()(t.cmd, err)
+	}
+	return nil
 }
 
-// prepare checks the parsed flags, and derives the rest of the tester from them.
-func (t *tester) prepare(cmd *cobra.Command, wasm *WebAssembly) error {
-	if err := refuseInherited(cmd); err != nil {
+// run runs the tests of the packages that the command line names.
+func (t *testCommand) run(wasm *WebAssembly) error {
+	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format"), t.flags.Check()); err != nil {
 		return err
 	}
-	for _, f := range [...]struct{ name, pattern string }{{"run", t.only}, {"skip", t.skip}} {
-		if _, err := regexp.Compile(f.pattern); err != nil {
-			return fmt.Errorf("--%s: %w", f.name, err)
-		} else if f.pattern != "" {
-			t.arguments = append(t.arguments, "-test."+f.name+"="+f.pattern)
+	if t.runs < 1 || t.seed+t.runs-1 < t.seed {
+		return errors.New("--runs must be above 0, and the last seed below 2^64")
+	}
+	if wasm == nil || t.native {
+		return t.runNative()
+	}
+	var err error
+	t.cmd.Flags().Visit(func(f *pflag.Flag) {
+		if !slices.Contains([]string{"native", "seed", "runs", "verbose", "run", "skip", "short", "timeout"}, f.Name) {
+			err = fmt.Errorf("%s takes no --%s without --native", t.cmd.CommandPath(), f.Name)
 		}
+	})
+	if err != nil {
+		return err
 	}
-	if t.runs < 1 || t.limit <= 0 {
-		return errors.New("--runs and --timeout must be above 0")
-	}
-	if t.short {
-		t.arguments = append(t.arguments, "-test.short")
-	}
-	t.out, t.program, t.engine = cmd.OutOrStdout(), cmd.Root().Annotations[subject.Program], nativeEngine
-	if t.native {
-		t.again = " --native"
-	} else if wasm != nil {
-		t.engine = wasm.Tests
-	}
-	for _, name := range [...]string{"run", "short", "skip", "timeout"} {
-		if f := cmd.Flags().Lookup(name); f.Changed {
-			t.again += " --" + name + "=" + campaign.Quoted(f.Value.String())
-		}
-	}
-	return nil
-}
-
-// testAll runs the tests of the packages that the patterns name.
-func (t *tester) testAll(patterns []string) error {
-	packages, err := testedDirectories(patterns)
-	for i := 0; err == nil && i < len(packages); i++ {
-		err = t.test(packages[i])
-	}
-	switch {
-	case err != nil:
+	packages, err := testedPackages("", nil, t.cmd.Flags().Args())
+	if err != nil {
 		return &subject.BuildError{Err: err}
-	case t.failed:
-		return subject.Exit(cli.ExitViolation)
-	case !t.passed:
-		return subject.Exit(cli.ExitInconclusive)
 	}
-	return nil
+	return (&tester{testCommand: t, engine: wasm.Tests}).testAll(packages)
 }
 
-func testedDirectories(packages []string) (all []Package, err error) {
-	if len(packages) == 0 {
-		packages = []string{"."}
+// repetition returns the command that makes one run again.
+func (t *testCommand) repetition(p Package, seed uint64, flags gotest.Flags) string {
+	words := []string{t.cmd.Root().Annotations[subject.Program], "test", p.Name, fmt.Sprint("--seed ", seed)}
+	if t.native {
+		words = append(words, "--native")
 	}
-	list := exec.Command("go", append([]string{"list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}\t{{.Dir}}\t{{.Module.Dir}}{{end}}"}, packages...)...)
-	var errors bytes.Buffer
-	list.Stderr = &errors
+	for _, flag := range flags.Given() {
+		name, value, _ := strings.Cut(flag, "=")
+		words = append(words, "--"+name+"="+campaign.Quoted(value))
+	}
+	if len(flags.Args) > 0 {
+		words = append(words, "-args")
+	}
+	for _, argument := range flags.Args {
+		words = append(words, campaign.Quoted(argument))
+	}
+	return strings.Join(words, " ")
+}
+
+// testedPackages returns the packages with tests that some patterns name in a folder.
+func testedPackages(folder string, tags, patterns []string) (all []Package, err error) {
+	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}\t{{.Dir}}\t{{.Module.Dir}}{{end}}"
+	if len(patterns) == 0 {
+		patterns = []string{"."}
+	}
+	list := exec.Command("go", append([]string{"list", "-tags=" + strings.Join(tags, ","), "-f", format, "--"}, patterns...)...)
+	var said bytes.Buffer
+	list.Dir, list.Stderr = folder, &said
 	output, err := list.Output()
 	if err != nil {
-		return nil, fmt.Errorf("go list: %s", bytes.TrimSpace(errors.Bytes()))
+		return nil, fmt.Errorf("go list: %s", cmp.Or(strings.TrimSpace(said.String()), err.Error()))
 	}
 	for line := range strings.Lines(string(output)) {
 		if parts := strings.Split(strings.TrimSpace(line), "\t"); len(parts) == 3 {
@@ -168,7 +183,7 @@ func testedDirectories(packages []string) (all []Package, err error) {
 		}
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("no tests in %s", strings.Join(packages, " "))
+		return nil, fmt.Errorf("no tests in %s", strings.Join(patterns, " "))
 	}
 	return all, nil
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/internal/servers/linux/system"
@@ -95,6 +96,9 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (exit Exit, err error) {
 	}
 	return exit, err
 }
+
+// IsWritten reports whether the program of an Alone has made or changed a file.
+func IsWritten(file linux.Stat) bool { return file.Inode > firstNewInode || file.Modified > loneEpoch }
 
 // loneMachine is the only process of the stage of an Alone.
 type loneMachine struct {

@@ -7,48 +7,68 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/gotest"
+	"raftsim/internal/subject"
 )
 
-// tester runs the tests of packages, and reports on each run.
-type tester struct {
-	native, verbose, short bool // the flags
-	seed                   uint64
-	runs                   int
-	only, skip             string
-	limit                  time.Duration
+// Engine runs the tests of packages as WebAssembly.
+type Engine struct {
+	GOOS, GOARCH string
+	Target       string // the same in a report
+	// Compile builds the tests. limit is the virtual time after which a run ends.
+	Compile func(p Package, limit time.Duration, notes io.Writer) (TestProgram, error)
+}
 
-	out       io.Writer
-	program   string // begins a command
-	engine    Engine
-	arguments []string // for the tests
-	again     string   // the flags that a repetition needs besides its seed
+// TestProgram runs the tests of a package with one seed. It writes the reason of a failure to the output. After an
+// error, the run has no verdict.
+type TestProgram func(seed uint64, arguments []string, output io.Writer) (failed bool, took time.Duration, err error)
+
+// Package is a package with tests.
+type Package = gotest.Package
+
+// tester runs the tests of packages as WebAssembly, and reports on each run.
+type tester struct {
+	*testCommand
+	engine Engine
 
 	passed, failed bool // some run has
 	failures       int  // runs of the current package that have failed
 }
 
+// testAll returns the exit code as an error.
+func (t *tester) testAll(packages []Package) error {
+	for _, p := range packages {
+		if err := t.test(p); err != nil {
+			return &subject.BuildError{Err: err}
+		}
+	}
+	switch {
+	case t.failed:
+		return subject.Exit(cli.ExitViolation)
+	case !t.passed:
+		return subject.Exit(cli.ExitInconclusive)
+	}
+	return nil
+}
+
 // test runs the tests of a package with each seed.
 func (t *tester) test(d Package) error {
-	files, err := t.engine.filesOf(d.Path)
-	if err != nil {
+	files, err := t.engine.filesOf(d, nil, t.out)
+	if err != nil || !files.hasTests {
 		return err
 	}
-	if len(files.leftOut) > 0 {
-		fmt.Fprintf(t.out, "note  %s  left out by build constraints for %s: %s\n", d.Name, t.engine.Target, strings.Join(files.leftOut, ", "))
-	}
-	if !files.hasTests {
-		fmt.Fprintf(t.out, "none  %s  no test ran\n", d.Name)
-		return nil
-	}
-	program, err := t.engine.Compile(d, t.runLimit(), t.out)
+	program, err := t.engine.Compile(d, t.flags.Limit(), t.out)
 	if err != nil {
 		return err
 	}
 	t.failures = 0
 	for n := range t.runs {
-		if err := t.run(program, d, t.seed+uint64(n), len(files.leftOut)); err != nil {
+		if err := t.run(program, d, t.seed+n, len(files.leftOut)); err != nil {
 			return err
 		}
 	}
@@ -58,15 +78,11 @@ func (t *tester) test(d Package) error {
 	return nil
 }
 
-// runLimit returns the limit of a run, which ends TestMain, too. Before it, at their own timeout, the tests print
-// where each goroutine waits.
-func (t *tester) runLimit() time.Duration { return max(t.limit, t.limit+time.Second) }
-
 // run runs the tests with one seed.
 func (t *tester) run(program TestProgram, d Package, seed uint64, leftOut int) error {
 	var output bytes.Buffer
 	begun := time.Now()
-	failed, took, err := program(seed, append([]string{"-test.timeout=" + t.limit.String(), "-test.v"}, t.arguments...), &output)
+	failed, took, err := program(seed, slices.Concat(t.flags.Arguments(), []string{"-test.v"}, t.flags.Args), &output)
 	if t.verbose || failed && err == nil || strings.Contains(output.String(), "--- FAIL: ") && err != nil {
 		_, _ = t.out.Write(output.Bytes())
 	}
@@ -94,7 +110,7 @@ func (t *tester) run(program TestProgram, d Package, seed uint64, leftOut int) e
 	}
 	fmt.Fprintf(t.out, "%s  %s  seed %d: %v of virtual time in %v%s\n", result, d.Name, seed, took.Round(time.Millisecond), time.Since(begun).Round(time.Millisecond), remarks)
 	if failed {
-		fmt.Fprintf(t.out, "repeat: %s test %s --seed %d%s\n", t.program, d.Name, seed, t.again)
+		fmt.Fprintf(t.out, "repeat: %s\n", t.repetition(d, seed, t.flags))
 	}
 	return nil
 }
@@ -124,12 +140,16 @@ type files struct {
 	leftOut  []string // test files, and other files that a build for this machine has
 }
 
-func (engine Engine) filesOf(directory string) (f files, err error) {
+// filesOf also tells the user what is left out.
+func (engine Engine) filesOf(p Package, tags []string, notes io.Writer) (f files, err error) {
+	directory := p.Path
 	entries, err := os.ReadDir(directory)
 	if err != nil {
 		return f, err
 	}
-	simulated := gobuild.Default
+	real := gobuild.Default
+	real.BuildTags = tags
+	simulated := real
 	simulated.GOOS, simulated.GOARCH, simulated.CgoEnabled = engine.GOOS, engine.GOARCH, false
 	for _, e := range entries {
 		name := e.Name()
@@ -140,12 +160,18 @@ func (engine Engine) filesOf(directory string) (f files, err error) {
 		if err != nil {
 			return f, err
 		}
-		here, _ := gobuild.Default.MatchFile(directory, name)
+		here, _ := real.MatchFile(directory, name)
 		test := strings.HasSuffix(name, "_test.go")
 		f.hasTests = f.hasTests || test && there
 		if !there && (test || here) {
 			f.leftOut = append(f.leftOut, name)
 		}
+	}
+	if len(f.leftOut) > 0 {
+		fmt.Fprintf(notes, "note  %s  left out by build constraints for %s: %s\n", p.Name, engine.Target, strings.Join(f.leftOut, ", "))
+	}
+	if !f.hasTests {
+		fmt.Fprintf(notes, "none  %s  no test ran\n", p.Name)
 	}
 	return f, nil
 }

@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+// useReporter passes what a campaign tells to the reporter of its subject, if there is one.
+func (a *app) useReporter(f *campaignFlags, show *progress) {
+	r := a.subject.Reporter
+	if r == nil || a.format == formatGitHub {
+		return
+	}
+	tell := func(write func(*strings.Builder)) {
+		var text strings.Builder
+		if write(&text); text.Len() > 0 {
+			show.find(text.String())
+		}
+	}
+	f.config.Ran = func(run campaign.Run, res *scenarios.Result) {
+		tell(func(w *strings.Builder) { r.Ran(w, run, res) })
+	}
+	f.config.Found = func(k campaign.Kept) {
+		var usual strings.Builder
+		a.writeFinding(&usual, k, f)
+		tell(func(w *strings.Builder) { r.Found(w, k, usual.String()) })
+	}
+	f.config.Shrunk = func(k campaign.Kept) {
+		var usual strings.Builder
+		if k.Shrunk != nil {
+			a.writeSmaller(&usual, k)
+		} else {
+			a.writeUnshrunk(&usual, k, f)
+		}
+		tell(func(w *strings.Builder) { r.Shrunk(w, k, usual.String()) })
+	}
+	f.config.Unshrunk = f.config.Shrunk
+}
+
+// endReporter is reportCampaign for a subject with a reporter.
+func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
+	var notes, text strings.Builder
+	writeNotes(&notes, "", slices.Concat(
+		findingNotes("no seed file, because there are too many messages:", s.Surplus), knownNotes(s), f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes()))
+	if f.known != "" {
+		writeKnownLines(&notes, slices.Concat(s.Findings, f.night.onlyStored(s)))
+	}
+	if f.night != nil {
+		writeCommands(&notes, "", []campaign.Command{{What: "all nights", Line: a.program() + " report " + campaign.Quoted(f.store.dir)}})
+	}
+	a.subject.Reporter.Ended(&text, s, notes.String())
+	_, err := a.out.Write([]byte(text.String()))
+	return a.wrote(err)
+}

@@ -1,0 +1,208 @@
+package command
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/sentences"
+	"raftsim/internal/servers/gotest"
+	"raftsim/internal/subject"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// testReport implements subject.Reporter. Its lines are like those of go test, or of go test -json.
+type testReport struct {
+	*testCommand
+	packages map[string]*testedPackage // by scenario
+}
+
+type testedPackage struct {
+	*gotest.System
+	leftOut int // files
+	last    gotest.Counts
+	failing map[string]*failingTest // by name
+}
+
+type failingTest struct{ seeds, first uint64 }
+
+// testEvent is a line of go test -json.
+type testEvent struct {
+	Time    time.Time
+	Action  string
+	Package string
+	Test    string  `json:",omitempty"`
+	Elapsed float64 `json:",omitempty"` // seconds of virtual time
+	Output  string  `json:",omitempty"`
+}
+
+func (r *testReport) event(w io.Writer, p *testedPackage, e testEvent) {
+	e.Time, e.Package = time.Now(), p.Package.Name
+	if r.json {
+		_ = json.NewEncoder(w).Encode(e) // w is a buffer
+	} else {
+		_, _ = io.WriteString(w, e.Output)
+	}
+}
+
+func (r *testReport) print(w io.Writer, p *testedPackage, text string) {
+	for line := range strings.Lines(text) {
+		r.event(w, p, testEvent{Action: "output", Output: line})
+	}
+}
+
+// Ran implements subject.Reporter.
+func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
+	p := r.packages[run.Scenario]
+	if p.failing == nil {
+		p.failing = make(map[string]*failingTest)
+		r.event(w, p, testEvent{Action: "start"})
+	}
+	p.last = gotest.CountsOf(res.Own)
+	counted := make(map[string]bool)
+	for _, v := range res.Violations {
+		if test, _, _ := strings.Cut(gotest.TestOf(v), "/"); test != "" && !counted[test] {
+			p.failing[test], counted[test] = cmp.Or(p.failing[test], &failingTest{first: run.Seed}), true
+			p.failing[test].seeds++
+		}
+	}
+	if p.Verbose {
+		r.print(w, p, fmt.Sprintf("=== SEED  %d\n", run.Seed))
+		r.output(w, p, res)
+	}
+}
+
+// output passes on the output of a run.
+func (r *testReport) output(w io.Writer, p *testedPackage, res *scenarios.Result) {
+	var open []string
+	lines := gotest.Lines{Take: func(l gotest.Line) {
+		if l.Hidden() {
+			return
+		}
+		action, text := testEvent{Action: l.Action, Test: l.Test, Elapsed: l.Seconds}, testEvent{Action: "output", Test: l.Test, Output: l.Text + "\n"}
+		switch l.Action {
+		case "run", "cont":
+			r.event(w, p, action)
+			r.event(w, p, text)
+			open = append(open, l.Test)
+		case "":
+			r.event(w, p, text)
+		default:
+			r.event(w, p, text)
+			r.event(w, p, action)
+			open = slices.DeleteFunc(open, func(test string) bool { return test == l.Test })
+		}
+	}}
+	_, _ = lines.Write(res.Output)
+	lines.Flush()
+	for _, test := range slices.Backward(open) { // the program has ended in them
+		r.event(w, p, testEvent{Action: "fail", Test: test})
+	}
+}
+
+// Found implements subject.Reporter.
+func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
+	p := r.packages[k.Scenario]
+	if k.Problem != nil || k.File == "" {
+		r.print(w, p, usual)
+		return
+	}
+	v, _ := k.Result.Primary()
+	text := fmt.Sprintf("FAIL  %s  seed %d: %s\n", p.Package.Name, k.Seed, cmp.Or(gotest.TestOf(v), v.Detail))
+	kept, err := p.Keep(k.Seed, k.Identity, strings.TrimSuffix(k.File, ".seed"))
+	for line := range strings.Lines(kept.Excerpt) {
+		text += "    | " + sim.Printable(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")) + "\n"
+	}
+	if v.Rule != "failed" {
+		text += "    " + v.Detail + "\n"
+	}
+	if err != nil {
+		text += fmt.Sprintf("    the log and the files are not whole: %v\n", err)
+	} else {
+		text += "    log:    " + kept.Log + "\n"
+	}
+	if kept.Files > 0 {
+		text += fmt.Sprintf("    files:  %s (%d)\n", kept.Folder, kept.Files)
+	}
+	r.print(w, p, text+"    repeat: "+r.command("replay", k.File)+"\n")
+}
+
+func (r *testReport) command(name, file string) string {
+	return r.cmd.Root().Annotations[subject.Program] + " " + name + " " + campaign.Quoted(file)
+}
+
+// Shrunk implements subject.Reporter.
+func (r *testReport) Shrunk(w io.Writer, k campaign.Kept, usual string) {
+	p := r.packages[k.Scenario]
+	if k.Small == "" || k.Unkept != nil {
+		r.print(w, p, usual)
+		return
+	}
+	var longest time.Duration
+	for _, d := range k.Shrunk.Case.Overrides {
+		longest = max(longest, time.Duration(d.Value.For))
+	}
+	needs := "needs no delay"
+	if n := k.Shrunk.After.Faults; n > 0 {
+		needs = fmt.Sprintf("needs %s of at most %s", sentences.Counted(n, "delay"), sentences.Roughly(longest))
+	}
+	next := "    explain: " + r.command("explain", k.Small)
+	if !k.Shrunk.Whole {
+		needs, next = "so far "+needs, "    go on:   "+r.command("shrink", k.Small)+"\n"+next
+	}
+	r.print(w, p, fmt.Sprintf("small %s  seed %d: the failure %s\n%s\n", p.Package.Name, k.Seed, needs, next))
+}
+
+// Ended implements subject.Reporter.
+func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
+	for i, scenario := range s.Scenarios {
+		p, totals := r.packages[scenario], &s.Totals[i]
+		r.print(w, p, notes)
+		notes = ""
+		runs, virtual, failures := totals.Runs, time.Duration(totals.Virtual), uint64(0)
+		for _, f := range s.ByScenario {
+			if f.Scenario == scenario {
+				failures += f.Count
+			}
+		}
+		end, word := testEvent{Action: "pass", Elapsed: s.Wall.Seconds()}, "ok  "
+		text := fmt.Sprintf("%s, %v of virtual time", sentences.Counted(int(runs), "seed"), virtual.Round(time.Millisecond))
+		switch {
+		case failures > 0:
+			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
+		case gotest.CountsOf(totals.Own).Passed == 0:
+			end.Action, word, text = "skip", "none", "no test ran"
+		case p.last.Passed > 0:
+			text += fmt.Sprintf("; %d passed", p.last.Passed)
+		}
+		if p.last.Skipped > 0 {
+			text += fmt.Sprintf("; %d skipped", p.last.Skipped)
+		}
+		if p.leftOut > 0 {
+			text += fmt.Sprintf("; files left out: %d", p.leftOut)
+		}
+		r.print(w, p, fmt.Sprintf("%s  %s  %s\n", word, p.Package.Name, text))
+		r.failingTests(w, p)
+		r.event(w, p, end)
+	}
+}
+
+// failingTests lists the tests that have failed, if there are several. Only the first failure of a run gets a seed file.
+func (r *testReport) failingTests(w io.Writer, p *testedPackage) {
+	if len(p.failing) < 2 {
+		return
+	}
+	for _, test := range slices.Sorted(maps.Keys(p.failing)) {
+		f, flags := p.failing[test], r.flags
+		flags.Run = "^" + regexp.QuoteMeta(test) + "$"
+		r.print(w, p, fmt.Sprintf("    %s in %d; alone: %s\n", sim.Printable(test), f.seeds, r.repetition(p.Package, f.first, flags)))
+	}
+}

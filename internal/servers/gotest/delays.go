@@ -1,0 +1,265 @@
+package gotest
+
+// A goroutine may lose its processor at any place. A seed draws which passages of which places have a delay. Each test has
+// places of its own, so a failure rarely needs the tests before it.
+
+import (
+	"cmp"
+	"fmt"
+	"hash/fnv"
+	"math"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/internal/sentences"
+	"raftsim/internal/servers/native"
+	"raftsim/sim"
+)
+
+const (
+	purposeDelay sim.Purpose = 85 + iota
+	purposeOnly
+	purposeSchedule
+)
+
+func keyOfSeed() sim.Key { return sim.MakeKey(purposeSchedule, sim.Subject{}) }
+
+func specs() []sim.Spec {
+	return []sim.Spec{{
+		Purpose: purposeDelay, Name: "delay", Fault: true, Fields: sim.FieldEpoch | sim.FieldOrdinal, Value: sim.DelayFormat{},
+		Doc: "a goroutine stands still; t is a hash of the test and the place in the code, # counts its passages, and ~ is a hash of the function",
+	}, {
+		Purpose: purposeOnly, Name: "only-test", Class: sim.ClassSetting, Value: nameFormat{}, Doc: "the other tests do not run",
+	}, {
+		Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Value: sim.CountFormat{}, Doc: "the seed of the order of goroutines, and of all random numbers",
+	}}
+}
+
+// nameFormat is for the name of a test.
+type nameFormat struct{}
+
+func (nameFormat) Form() string { return "the name of a test" }
+func (nameFormat) Append(dst []byte, v sim.Value) []byte {
+	return append(dst, cmp.Or(v.Text, "calm")...)
+}
+
+func (nameFormat) Parse(s string) (sim.Value, error) {
+	if s == "calm" {
+		return sim.Value{}, nil
+	} else if s == "" || strings.ContainsAny(s, " /") {
+		return sim.Value{}, fmt.Errorf("value %q: must be the name of a test that is no subtest", s)
+	}
+	return sim.Value{Text: s}, nil
+}
+
+// onlyTestOf is a scenarios.Delays.Narrow. If the flag --run names subtests, only-test would add the others.
+func (s *System) onlyTestOf(v checker.Violation) (sim.Disturbance, bool) {
+	test := topLevel(TestOf(v))
+	return sim.Disturbance{Key: sim.MakeKey(purposeOnly, sim.Subject{}), Value: sim.Value{Text: test}}, test != "" && !strings.Contains(s.Flags.Run, "/")
+}
+
+// plan says how a run draws its delays.
+type plan struct {
+	places   uint64 // one in so many has delays; 0 is none
+	passages uint64 // of such a place, one in so many has a delay
+	longest  time.Duration
+	once     bool
+}
+
+// planOf draws the plan of a seed. The more delays it has, the shorter they are, so that no timeout of a test expires.
+func planOf(seed uint64, longest time.Duration) plan {
+	words := sim.KnobWords(seed, "delays")
+	step := words.Below(4)
+	switch os.Getenv("STRATEGY") {
+	case "none":
+		return plan{}
+	case "places":
+		return plan{places: []uint64{1, 4, 16, 32}[step], passages: 1, longest: longest / []time.Duration{200, 20, 4, 1}[step]}
+	case "each":
+		return plan{places: 1, passages: []uint64{2, 8, 32, 128}[step], longest: longest / []time.Duration{200, 20, 4, 1}[step]}
+	case "few":
+		return plan{places: []uint64{1, 2, 8, 32}[step], passages: 1, longest: longest, once: true}
+	}
+	return plan{places: []uint64{1, 4, 16, 32}[step], passages: 1, longest: longest / []time.Duration{200, 20, 4, 1}[step]}
+}
+
+// site is a place in one test.
+type site struct {
+	id, function uint64
+	words        sim.Words
+	passage      uint64   // the one of the next call
+	drawn        uint64   // the next passage with a drawn delay
+	given        []uint64 // the later passages that have lines in the case
+}
+
+const (
+	none = math.MaxInt64
+	// mostPassages keeps the passages of a place within the ordinals of keys.
+	mostPassages = 1 << 23
+	// denseFor is the number of passages of a place after which its delays get rarer. So a hot place costs little.
+	denseFor = 32
+)
+
+// scheduler implements native.Scheduler for one run.
+type scheduler struct {
+	world  *world
+	plan   plan
+	given  map[uint64][]uint64 // the passages in the lines of the case, by site
+	taken  map[uint64]bool     // the ids of sites
+	length int64               // that the noise gives to the passage that the fates are asked about
+	words  string              // about that passage, if anyone listens
+	count  uint64
+
+	test      string // "" before the first one
+	sites     map[*native.Place]*site
+	lines     []string // of the delays in this test, for the record
+	overtaken map[overtaking]bool
+}
+
+type overtaking struct {
+	delay int
+	place *native.Place
+}
+
+func newScheduler(w *world) *scheduler {
+	s := &scheduler{world: w, given: map[uint64][]uint64{}, taken: map[uint64]bool{}}
+	if longest := w.system.Flags.MaxDelay; w.config.Noisy && longest > 0 {
+		s.plan = planOf(w.config.Seed, longest)
+	}
+	for _, d := range w.config.Overrides {
+		if at := d.Key.Subject(); d.Key.Purpose() == purposeDelay {
+			s.given[at.Epoch] = append(s.given[at.Epoch], uint64(at.Ordinal))
+		}
+	}
+	return s
+}
+
+func (s *scheduler) noise(p sim.Purpose) sim.Noise {
+	always := sim.Ratio{Num: 1, Den: 1}
+	switch p {
+	case purposeDelay:
+		return sim.Noise{Chance: always, Draw: func(*sim.Words) sim.Value { return sim.Value{For: s.length} }}
+	case purposeSchedule:
+		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} }}
+	}
+	return sim.Noise{}
+}
+
+// BeginsTest implements native.Scheduler.
+func (s *scheduler) BeginsTest() uint64 {
+	s.test, s.sites, s.lines, s.overtaken = s.world.output.begun, map[*native.Place]*site{}, nil, map[overtaking]bool{}
+	words := sim.KnobWords(s.world.seed, s.test)
+	return words.Next()
+}
+
+// Passes implements native.Scheduler.
+func (s *scheduler) Passes(p native.Passage) (delay time.Duration, unheard int64) {
+	if s.test == "" || !isOwn(p.Place) {
+		return 0, none
+	}
+	at := s.sites[p.Place]
+	if at == nil {
+		at = s.newSite(p.Place)
+	}
+	if s.length = 0; at.passage == at.drawn {
+		s.length = at.words.Between(1, max(1, s.plan.longest.Microseconds())) * int64(time.Microsecond)
+		at.drawn = s.nextDrawn(at, at.passage+1)
+		if s.plan.once {
+			at.drawn = none
+		}
+	}
+	delay = s.ask(p, at)
+	for len(at.given) > 0 && at.given[0] <= at.passage {
+		at.given = at.given[1:]
+	}
+	passed := at.passage
+	if at.passage = at.drawn; len(at.given) > 0 {
+		at.passage = min(at.passage, at.given[0])
+	}
+	if at.passage >= mostPassages {
+		return delay, none
+	}
+	return delay, int64(at.passage - passed - 1)
+}
+
+// isOwn reports whether the code under test or one of its modules has a part in a place.
+func isOwn(p *native.Place) bool { return p.Package != "" && p.Library != "testing" }
+
+func (s *scheduler) newSite(p *native.Place) *site {
+	function, _, _ := strings.Cut(p.Name, " (")
+	at := &site{id: hashOf(s.test, p.Path), function: hashOf(s.test, function, p.Operation), drawn: none}
+	for at.id == 0 || s.taken[at.id] { // one line can have several places
+		at.id++
+	}
+	s.taken[at.id], s.sites[p] = true, at
+	at.given = slices.Sorted(slices.Values(s.given[at.id]))
+	at.words = sim.KnobWords(s.world.config.Seed^at.id<<32, "site")
+	if s.plan.places > 0 && at.words.Below(s.plan.places) == 0 {
+		at.drawn = s.nextDrawn(at, 0)
+		if s.plan.once {
+			at.drawn = at.words.Below(1 << at.words.Below(10))
+		}
+	}
+	return at
+}
+
+// nextDrawn draws the first passage with a delay from one on.
+func (s *scheduler) nextDrawn(at *site, from uint64) uint64 {
+	return from + at.words.Below(2*(s.plan.passages+from/denseFor)-1)
+}
+
+// hashOf has 31 bits, to keep lines short.
+func hashOf(parts ...any) uint64 {
+	h := fnv.New32a()
+	fmt.Fprintln(h, parts...)
+	return uint64(h.Sum32() >> 1)
+}
+
+// ask returns the fate of a passage, and tells of a delay.
+func (s *scheduler) ask(p native.Passage, at *site) time.Duration {
+	w := s.world
+	if w.tells() {
+		s.words = p.Place.Operation.When() + ", in " + p.Place.Name
+		if p.Place.Operation == native.Starts {
+			s.words = fmt.Sprintf("the goroutine that %s starts in %s waits %%s before it begins", goroutineOf(p), p.Place.Name)
+		} else {
+			s.words = goroutineOf(p) + " waits %s " + s.words
+		}
+	}
+	d := sim.Disturbance{Key: sim.MakeKey(purposeDelay, sim.Subject{Epoch: at.id, Ordinal: uint32(at.passage)})}
+	if d.Value = w.stage.Fates.Ask(d.Key, w.stage.Kernel.Now(), at.function); d.Value.Calm() {
+		return 0
+	}
+	if s.count++; w.tells() {
+		s.lines = append(s.lines, w.stage.Vocabulary.Line(d))
+		w.tell("!", s.wordsOf(d))
+	}
+	return time.Duration(d.Value.For)
+}
+
+// wordsOf is a record.Writer.Words for the passage that the fates are asked about.
+func (s *scheduler) wordsOf(d sim.Disturbance) string {
+	return strings.Replace(s.words, "%s", sentences.Roughly(time.Duration(d.Value.For)), 1)
+}
+
+func goroutineOf(p native.Passage) string {
+	if function := p.Function(); function != "testing.tRunner" {
+		return fmt.Sprintf("goroutine %d (%s)", p.Goroutine, function)
+	}
+	return fmt.Sprintf("goroutine %d (the test)", p.Goroutine)
+}
+
+// Overtakes implements native.Scheduler. The record gets the first passage of each place during a delay.
+func (s *scheduler) Overtakes(p native.Passage, delay int, same bool) {
+	events, key := s.world.stage.Events, overtaking{delay: delay, place: p.Place}
+	if events == nil || !isOwn(p.Place) || s.overtaken[key] {
+		return
+	}
+	s.overtaken[key] = true
+	text := goroutineOf(p) + " passes " + p.Place.Name
+	events.Add(machine, kind.Overtakes, text, "line", s.lines[delay], "same", same)
+}

@@ -1,0 +1,146 @@
+package gotest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+)
+
+// Flags are the flags that change a run, so seed files remember them.
+type Flags struct {
+	Run, Skip       string
+	Short, FailFast bool
+	Tags            string
+	Timeout         time.Duration // of virtual time; 0 is none
+	MaxDelay        time.Duration
+	Env             []string // NAME=VALUE, or NAME before Check
+	Args            []string
+}
+
+const (
+	usualTimeout = time.Hour
+	usualDelay   = 20 * time.Millisecond
+	// LongestDelay bounds Flags.MaxDelay, and the delays of seed files.
+	LongestDelay = time.Minute
+	// noTimeout is longer than any run.
+	noTimeout = 100 * 365 * 24 * time.Hour
+)
+
+// Add adds the flags to a set, apart from Env and Args.
+func (f *Flags) Add(set *pflag.FlagSet) {
+	set.StringVar(&f.Run, "run", "", "run only the tests that match this regular `expression`")
+	set.StringVar(&f.Skip, "skip", "", "leave out the tests that match this regular `expression`")
+	set.BoolVar(&f.Short, "short", false, "tell long tests to be short")
+	set.BoolVar(&f.FailFast, "failfast", false, "start no further test or seed after a failure")
+	set.StringVar(&f.Tags, "tags", "", "build with these `tags`, separated by commas")
+	set.DurationVar(&f.Timeout, "timeout", usualTimeout, "virtual time after which a run is stuck; 0 for no limit")
+	set.DurationVar(&f.MaxDelay, "max-delay", usualDelay, "the longest delay of a goroutine; 0 for no delays")
+}
+
+// Check refuses wrong values. It gives the variables that have only a name their values from the environment.
+func (f *Flags) Check() error {
+	for _, p := range [...]struct{ name, pattern string }{{"run", f.Run}, {"skip", f.Skip}} {
+		if _, err := regexp.Compile(p.pattern); err != nil {
+			return fmt.Errorf("--%s: %w", p.name, err)
+		}
+	}
+	if f.Timeout < 0 || f.Timeout > noTimeout {
+		return errors.New("--timeout: must be 0 for no limit, or a time like 10m")
+	}
+	if f.MaxDelay < 0 || f.MaxDelay > LongestDelay {
+		return fmt.Errorf("--max-delay: must be 0 to %v", LongestDelay)
+	}
+	var env []string
+	for _, variable := range f.Env {
+		name, value, given := strings.Cut(variable, "=")
+		if !given {
+			value, given = os.LookupEnv(name)
+		}
+		if name == "" || !given {
+			return fmt.Errorf("--env %q: must be NAME=VALUE, or the name of a variable that is set", variable)
+		}
+		env = slices.DeleteFunc(env, func(earlier string) bool { return strings.HasPrefix(earlier, name+"=") })
+		env = append(env, name+"="+value)
+	}
+	f.Env = env
+	return nil
+}
+
+// BuildTags returns the single tags.
+func (f *Flags) BuildTags() []string { return strings.Fields(strings.ReplaceAll(f.Tags, ",", " ")) }
+
+// Limit returns the virtual time at which a run ends, also in TestMain. Before it, at their own timeout, the tests print
+// where each goroutine waits.
+func (f *Flags) Limit() time.Duration { return cmp.Or(f.Timeout, noTimeout) + time.Second }
+
+// Arguments returns the flags of package testing.
+func (f *Flags) Arguments() []string {
+	return []string{
+		"-test.timeout=" + f.Timeout.String(), "-test.run=" + f.Run, "-test.skip=" + f.Skip,
+		fmt.Sprint("-test.short=", f.Short), fmt.Sprint("-test.failfast=", f.FailFast),
+	}
+}
+
+// Given returns the flags that do not have their defaults, apart from Args, as NAME=VALUE.
+func (f *Flags) Given() (all []string) {
+	var same Flags
+	set := pflag.NewFlagSet("", pflag.ContinueOnError)
+	same.Add(set)
+	same = *f
+	set.VisitAll(func(flag *pflag.Flag) {
+		if value := flag.Value.String(); value != flag.DefValue {
+			all = append(all, flag.Name+"="+value)
+		}
+	})
+	for _, variable := range f.Env {
+		all = append(all, "env="+variable)
+	}
+	return all
+}
+
+// remembered returns the flags for a seed file. A value has the quotes of Go if a line could not hold it.
+func (f *Flags) remembered(pkg string) (lines []string) {
+	all := append([]string{"package=" + pkg}, f.Given()...)
+	for _, argument := range f.Args {
+		all = append(all, "arg="+argument)
+	}
+	for _, flag := range all {
+		name, value, _ := strings.Cut(flag, "=")
+		if quoted := strconv.Quote(value); strings.ContainsAny(quoted, `\ `) {
+			value = quoted
+		}
+		lines = append(lines, "--"+name+"="+value)
+	}
+	return lines
+}
+
+// ReadRemembered returns the package and the flags of a seed file. pkg is "" if the file is not for tests. With an error,
+// wrong is the flag that it is about.
+func ReadRemembered(lines []string) (pkg string, f Flags, wrong string, err error) {
+	if !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "--package=") }) {
+		return "", f, "", nil
+	}
+	set := pflag.NewFlagSet("", pflag.ContinueOnError)
+	f.Add(set)
+	set.StringVar(&pkg, "package", "", "")
+	set.StringArrayVar(&f.Env, "env", nil, "")
+	set.StringArrayVar(&f.Args, "arg", nil, "")
+	for _, line := range lines {
+		name, value, _ := strings.Cut(strings.TrimPrefix(line, "--"), "=")
+		if strings.HasPrefix(value, `"`) {
+			value, err = strconv.Unquote(value)
+		}
+		if err = cmp.Or(err, set.Set(name, value), f.Check()); err != nil {
+			return "", f, line, fmt.Errorf("%s must be a flag of the command test, like --run=TestVote: %w", line, err)
+		}
+	}
+	return pkg, f, "", nil
+}

@@ -1,0 +1,169 @@
+package gotest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/logs"
+	"raftsim/internal/servers/native"
+)
+
+const ruleFailed, rulePanicked, ruleExited, ruleStuck = "failed", "panicked", "exited", "stuck"
+
+// TestOf returns the test or subtest that has a violation, or "".
+func TestOf(v checker.Violation) string {
+	if test, _, _ := strings.Cut(v.Detail, ": "); !strings.Contains(test, " ") {
+		return test
+	}
+	return ""
+}
+
+// judge finds the failures in the output of a run. Each test has at most one, apart from that which ends the program.
+type judge struct {
+	Lines
+	world  *world
+	counts Counts
+	begun  string // the last test that is no subtest
+	none   bool   // --run has selected no test, or no subtest
+
+	tail    []string        // the last lines
+	last    Line            // the last one that is not empty
+	failed  map[string]bool // tests that are no subtests
+	message *message        // that a failing test is writing
+	silent  string          // a test that has failed without a message, unless a panic follows
+}
+
+// message is the call of t.Error, t.Fatal or their like.
+type message struct {
+	test  string
+	lines []string
+}
+
+const (
+	tailLines    = 5000 // hold the stacks of a panic
+	excerptLines = 15
+)
+
+// logged matches the first line of a message of package testing.
+var logged = regexp.MustCompile(`^ {4}(\S+\.go):\d+: ?(.*)`)
+
+func (j *judge) take(l Line) {
+	if m := j.message; m != nil {
+		switch first := len(m.lines) == 0; {
+		case first && l.Test == m.test && logged.MatchString(l.Text), !first && strings.HasPrefix(l.Text, "        "):
+			m.lines = append(m.lines, l.Text)
+		case !first, l.Action == "fail":
+			j.endMessage()
+		}
+	}
+	switch top := topLevel(l.Test); l.Action {
+	case "run":
+		j.endSilence()
+		j.begun = top
+	case "pass":
+		j.counts.Passed++
+	case "skip":
+		j.counts.Skipped++
+	case "fail":
+		if !j.failed[top] {
+			j.endSilence()
+			j.failed[top], j.silent = true, l.Test
+		}
+	case actionFails:
+		if !j.failed[top] && j.message == nil {
+			j.failed[top], j.message = true, &message{test: l.Test}
+		}
+	}
+	if l.Hidden() {
+		return
+	}
+	if j.none = j.none || l.Text == "testing: warning: no tests to run"; strings.TrimSpace(l.Text) != "" {
+		j.last = l
+	}
+	if j.tail = append(j.tail, l.Text); len(j.tail) == 2*tailLines {
+		j.tail = slices.Delete(j.tail, 0, tailLines)
+	}
+	j.world.logged(l.Text)
+}
+
+func (j *judge) endMessage() {
+	m := j.message
+	if j.message = nil; m == nil {
+		return
+	}
+	text, mark := "it fails", topLevel(m.test)
+	if len(m.lines) > 0 {
+		parts := logged.FindStringSubmatch(m.lines[0])
+		text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
+		mark = cmp.Or(logs.Words(parts[2]+strings.Join(m.lines[1:], "")), mark) + ", in " + parts[1]
+	}
+	j.find(ruleFailed, m.test, text, mark, "")
+}
+
+func (j *judge) endSilence() {
+	if test := j.silent; test != "" {
+		j.silent = ""
+		j.find(ruleFailed, test, "it fails without a message", topLevel(test), "")
+	}
+}
+
+// end judges how the program has ended. It returns an error if the simulator could not go on.
+func (j *judge) end(exit native.Exit) error {
+	j.Flush()
+	j.endMessage()
+	text, test := strings.Join(j.tail, "\n"), cmp.Or(j.silent, j.last.Test, j.begun)
+	limit, _ := errors.AsType[*native.LimitError](exit.Err)
+	crash := logs.Crash(text)
+	_, stacks, _ := strings.Cut(text, "\ngoroutine ")
+	switch {
+	case limit != nil && (limit.Limit == native.Spin || limit.Limit == native.Memory):
+		j.find(ruleStuck, test, limit.Error(), topLevel(test), limit.Stacks)
+	case errors.Is(exit.Err, native.ErrStuck):
+		j.find(ruleStuck, j.last.Test, exit.Err.Error(), topLevel(j.last.Test), "goroutine "+stacks)
+	case exit.Err != nil && test != "":
+		return fmt.Errorf("in %s (--skip leaves out a test): %w", test, exit.Err)
+	case exit.Err != nil:
+		return exit.Err
+	case exit == native.Exit{}:
+	case crash != nil && strings.Contains(crash.Text, "test timed out after"):
+		j.find(ruleStuck, test, firstLine(crash.Text), topLevel(test), "goroutine "+stacks)
+	case crash != nil && exit.Code != 1:
+		j.find(rulePanicked, test, firstLine(crash.Text), crash.Mark, crash.Stack)
+	case exit.Signal != 0:
+		j.find(ruleExited, test, fmt.Sprintf("signal %d has ended the tests", exit.Signal), "", "")
+	case j.last.Action == "" || len(j.failed) == 0: // as after log.Fatal
+		j.endSilence()
+		j.find(ruleExited, j.last.Test, fmt.Sprintf("exit code %d after: %s", exit.Code, j.last.Text), logs.WordsOfLine(j.last.Text), "")
+	default:
+		j.endSilence()
+	}
+	return nil
+}
+
+func firstLine(text string) string {
+	first, _, _ := strings.Cut(text, "\n")
+	return first
+}
+
+// find adds a violation, and keeps the end of the log before it. stacks replaces those in the log.
+func (j *judge) find(rule, test, text, mark, stacks string) {
+	const mostBytes = 1000
+	if len(text) > mostBytes {
+		text = strings.ToValidUTF8(text[:mostBytes], "") + " ..."
+	}
+	lines := j.tail
+	if stacks != "" {
+		if at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "goroutine ") }); at >= 0 {
+			lines = lines[:at]
+		}
+		stacks = dump.GroupStacks(stacks)
+	}
+	excerpt := strings.TrimRight(strings.Join(lines[max(0, len(lines)-excerptLines):], "\n")+"\n"+stacks, "\n")
+	j.world.find(checker.Violation{Property: checker.Test, Rule: rule, Detail: cmp.Or(test, "outside of tests") + ": " + text, Mark: logs.Shortened(mark)}, excerpt, stacks)
+}

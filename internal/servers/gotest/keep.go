@@ -1,0 +1,99 @@
+package gotest
+
+import (
+	"bufio"
+	"errors"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+
+	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/native"
+	"raftsim/scenarios"
+)
+
+// Kept is what a failing run has left.
+type Kept struct {
+	Excerpt string // the end of the log at the failure
+	Log     string // the file with the whole log
+	Folder  string // has the files that the tests wrote, below their paths on the simulated machine
+	Files   int
+
+	identity string
+	log      *bufio.Writer
+	err      error
+}
+
+// Keep runs a seed again. It writes the log and the files of that run beside its seed file, whose path without the
+// extension is stem.
+func (s *System) Keep(seed uint64, identity, stem string) (*Kept, error) {
+	k := &Kept{Log: stem + ".log", Folder: stem + "-files", identity: identity}
+	file, err := os.Create(k.Log)
+	if err != nil {
+		return k, err
+	}
+	k.log = bufio.NewWriter(file)
+	scenario := s.Scenario()
+	scenario.Protocol = keeper{System: s, kept: k}
+	var c *scenarios.Case
+	cat, err := scenarios.NewCatalogue(scenario)
+	if err == nil {
+		c, err = cat.Case(scenario.Name, seed)
+	}
+	if err == nil {
+		_, err = scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{})
+	}
+	return k, errors.Join(err, k.err, k.log.Flush(), file.Close())
+}
+
+// keeper is a system whose runs fill a Kept.
+type keeper struct {
+	*System
+	kept *Kept
+}
+
+func (k keeper) NewWorld() scenarios.World { return &world{system: k.System, kept: k.kept} }
+
+// copyFiles copies the plain files that the tests have made or changed. Links are left out, so all copies stay in the folder.
+func (k *Kept) copyFiles(disk *files.FS) {
+	for folders := []string{"/"}; len(folders) > 0; folders = folders[1:] {
+		folder, errno := disk.Open(nil, folders[0], linux.O_DIRECTORY, 0)
+		if errno != 0 {
+			continue
+		}
+		folder.ReadDir(func(e files.Entry) bool {
+			switch name := path.Join(folders[0], e.Name); {
+			case e.Type == linux.ModeDirectory && e.Name != "." && e.Name != "..":
+				folders = append(folders, name)
+			case e.Type == linux.ModeFile && k.err == nil:
+				k.err = k.copyFile(disk, name)
+			}
+			return true
+		})
+		folder.Close()
+	}
+}
+
+// mostKept bounds the bytes of one kept file.
+const mostKept = 64 << 20
+
+func (k *Kept) copyFile(disk *files.FS, name string) error {
+	f, errno := disk.Open(nil, name, linux.O_RDONLY, 0)
+	if errno != 0 {
+		return nil
+	}
+	defer f.Close()
+	info := f.Stat()
+	if !native.IsWritten(info) {
+		return nil
+	}
+	content := make([]byte, min(info.Size, mostKept))
+	if _, errno := f.ReadAt(content, 0); errno != 0 {
+		return io.ErrUnexpectedEOF
+	}
+	k.Files++
+	to := filepath.Join(k.Folder, filepath.FromSlash(name))
+	return errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, content, 0o644))
+}

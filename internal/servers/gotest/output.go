@@ -1,0 +1,102 @@
+package gotest
+
+import (
+	"bytes"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"raftsim/internal/servers/native/overlay"
+)
+
+// Line is a line in the output of tests.
+type Line struct {
+	Text string // without its end
+	// Action is "" for a line that the tests have written. Those of package testing have the actions of go tool test2json,
+	// "name" if another test goes on to write, and "fails" before the message of a failure.
+	Action  string
+	Test    string  // that the line is about, or that has written it; "" for none
+	Seconds float64 // that the test took, with its result
+}
+
+// frame begins each line of package testing, with -test.v=test2json.
+const frame = "\x16"
+
+var (
+	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS) *(.*)`)
+	result    = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): (.*) \(([0-9.]+)s\)$`)
+)
+
+// Lines splits the output of tests into lines.
+type Lines struct {
+	Take func(Line)
+
+	rest []byte
+	test string
+}
+
+// longestLine is the length at which a line is cut in two.
+const longestLine = 1 << 20
+
+// Write implements io.Writer. A test may leave a line open, so a frame begins a new one, too.
+func (l *Lines) Write(b []byte) (int, error) {
+	for rest := b; len(rest) > 0; {
+		end := bytes.IndexAny(rest, "\n"+frame)
+		if end < 0 {
+			l.rest = append(l.rest, rest...)
+			break
+		}
+		if l.rest = append(l.rest, rest[:end]...); rest[end] == '\n' {
+			l.end()
+		} else {
+			l.Flush()
+			l.rest = append(l.rest, frame...)
+		}
+		rest = rest[end+1:]
+	}
+	if len(l.rest) > longestLine {
+		l.end()
+	}
+	return len(b), nil
+}
+
+// Flush ends a line that is open.
+func (l *Lines) Flush() {
+	if len(l.rest) > 0 {
+		l.end()
+	}
+}
+
+func (l *Lines) end() {
+	text, framed := strings.CutPrefix(string(l.rest), frame)
+	l.rest = l.rest[:0]
+	line := Line{Text: text, Test: l.test}
+	if !framed {
+		l.Take(line)
+		return
+	}
+	if m := beginning.FindStringSubmatch(text); m != nil {
+		line.Action, line.Test = strings.ToLower(m[1]), m[2]
+	} else if m := result.FindStringSubmatch(text); m != nil {
+		line.Action, line.Test = strings.ToLower(m[1]), m[2]
+		line.Seconds, _ = strconv.ParseFloat(m[3], 64) // the pattern has only digits
+	} else if text == "PASS" || text == "FAIL" {
+		line.Action, line.Test = actionName, ""
+	}
+	if !strings.HasPrefix(frame+text, overlay.FailureLine) {
+		l.test = line.Test
+	}
+	l.Take(line)
+}
+
+// These are the actions that go test does not print.
+const actionName, actionFails = "name", "fails"
+
+// Hidden reports whether the line only tells the simulator about the others.
+func (l Line) Hidden() bool { return l.Action == actionName || l.Action == actionFails }
+
+// topLevel returns the test that has a subtest.
+func topLevel(test string) string {
+	top, _, _ := strings.Cut(test, "/")
+	return top
+}

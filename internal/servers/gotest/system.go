@@ -1,0 +1,145 @@
+// Package gotest runs the unchanged tests of a Go package as a scenario, so that they get seed files, shrinking and
+// campaigns. The tests are one native process without faults. Their only disturbances are delays of goroutines:
+//
+//	delay t2874411907 #4 ~5c1f0e2a = 3ms    // the fifth passage of a place in one test takes 3 ms longer
+package gotest
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/native"
+	"raftsim/scenarios"
+	"raftsim/scenarios/stage"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// Package is a package with tests: its import path, its folder, and the folder of its module.
+type Package struct{ Name, Path, Root string }
+
+// System is the tests of a package. It implements scenarios.Protocol.
+type System struct {
+	Package Package
+	Flags   Flags
+	// Verbose gives each result the output of its run.
+	Verbose bool
+	// Stop makes the first run wait for a debugger. It may be nil.
+	Stop *Stop
+
+	binary *native.Binary
+	module moduleCopy
+}
+
+// Stop is the time from which a run waits for a debugger, before the next turn of the tests.
+type Stop struct {
+	At   time.Duration
+	Wait func(at time.Duration, pid int, program *native.Binary)
+
+	binary         *native.Binary // with debug information
+	taken, reached atomic.Bool
+}
+
+// Missed reports whether the first run has ended without the stop.
+func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
+
+// Compile builds the tests, and reads the files of their module. It writes what limits them to notes.
+func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
+	source := native.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.BuildTags()}
+	source.Progress = func(p native.Progress) { fmt.Fprintf(notes, "building the tests of %s: %s\n", s.Package.Name, p) }
+	if s.binary, err = native.Build(ctx, source); err != nil {
+		return err
+	}
+	if source.Debug = true; s.Stop != nil {
+		if s.Stop.binary, err = native.Build(ctx, source); err != nil {
+			return err
+		}
+	}
+	if ignored := native.IgnoredFlags(ctx); ignored != "" {
+		fmt.Fprintf(notes, "note  %s  %s\n", s.Package.Name, ignored)
+	}
+	if s.module, err = copyModule(s.Package); len(s.module.leftOut) > 0 {
+		fmt.Fprintf(notes, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n",
+			s.Package.Name, ModuleRoom>>20, len(s.module.leftOut), s.module.leftOut[0])
+	}
+	return err
+}
+
+// Scenario returns the scenario of the tests. Its name is the import path, with dots for slashes.
+func (s *System) Scenario() scenarios.Scenario {
+	name := strings.NewReplacer("/", ".", "~", "-", "+", "-").Replace(s.Package.Name)
+	return scenarios.Scenario{Name: name, Doc: "the tests of " + s.Package.Name, Protocol: s, Make: makeCase}
+}
+
+func makeCase(seed uint64) *scenarios.Case {
+	return &scenarios.Case{Options: scenarios.Defaults(), Base: scenarios.Base{Noisy: true, Seed: seed}}
+}
+
+// Name implements scenarios.Protocol.
+func (*System) Name() string { return seedflags.GoTest }
+
+// Take implements scenarios.Protocol. A search for a smaller case sets the limit of steps, which tests do not have.
+func (*System) Take(o *scenarios.Options) { o.Workload.Application, o.Run.MaxSteps = "", 0 }
+
+// NewVocabulary implements scenarios.Protocol.
+func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
+	return sim.NewVocabulary(stage.ProcNames(), append(append(native.AloneSpecs(), specs()...), extra...)...)
+}
+
+// CheckDisturbance implements scenarios.Protocol.
+func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, _ *scenarios.Options) error {
+	switch p := d.Key.Purpose(); {
+	case p != purposeDelay && p != purposeOnly && p != purposeSchedule:
+		return fmt.Errorf("tests have no disturbance %s: they have delay, only-test and schedule", v.Spec(p).Name)
+	case time.Duration(d.Value.For) > LongestDelay:
+		return fmt.Errorf("a delay must be at most %v", LongestDelay)
+	}
+	return nil
+}
+
+// Counters implements scenarios.Protocol.
+func (*System) Counters() []runs.OwnCount { return Counts{}.own() }
+
+// NewWorld implements scenarios.Protocol.
+func (s *System) NewWorld() scenarios.World { return &world{system: s} }
+
+// Describe implements scenarios.Describer.
+func (s *System) Describe() scenarios.Description {
+	const findingsOfARule = 32 // each message is one
+	d := scenarios.Description{Records: true, Flags: s.Flags.remembered(s.Package.Name), FindingsOfARule: findingsOfARule, Rules: []checker.Rule{
+		{Property: checker.Test, Name: ruleFailed, Doc: "No test fails."},
+		{Property: checker.Test, Name: rulePanicked, Doc: "No test panics."},
+		{Property: checker.Test, Name: ruleExited, Doc: "The program of the tests ends only after the last one, with the exit code 0."},
+		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory."},
+	}}
+	if s.binary != nil {
+		d.Build = s.binary.Hash[:16]
+	}
+	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
+	return d
+}
+
+// Counts has the numbers of a run. Tests include their subtests.
+type Counts struct{ Passed, Skipped, Delays uint64 }
+
+func (c Counts) own() []runs.OwnCount {
+	return []runs.OwnCount{
+		{Group: "tests", Name: "tests_passed", Count: c.Passed, Doc: "tests and subtests that have passed"},
+		{Group: "tests", Name: "tests_skipped", Count: c.Skipped, Doc: "tests and subtests that were skipped"},
+		{Group: "tests", Name: "delays", Count: c.Delays, Doc: "times that a goroutine was delayed"},
+	}
+}
+
+// CountsOf reads the own counters of a result, or of several.
+func CountsOf(own []runs.OwnCount) Counts {
+	if len(own) == 0 { // no run has ended
+		return Counts{}
+	}
+	return Counts{Passed: own[0].Count, Skipped: own[1].Count, Delays: own[2].Count}
+}
