@@ -191,7 +191,7 @@ func (p *judges) look(n ast.Node) bool {
 
 // properties are the names of the constants.
 const properties = "PropertyNone ElectionSafety LeaderAppendOnly LogMatching LeaderCompleteness StateMachineSafety Linearizability " +
-	"ExactlyOnce Durability Liveness Crash Bound ConfigurationSafety SessionOrder LockSafety Routing"
+	"ExactlyOnce Durability Liveness Crash Bound ConfigurationSafety SessionOrder LockSafety Routing Test"
 
 // check complains about a rule that is not in the table. Of one that is put together its constant
 // part counts, and what a variable or a call says is checked where it comes from.

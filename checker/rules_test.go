@@ -21,7 +21,7 @@ func TestTableOfRules(t *testing.T) {
 			t.Errorf("%s stands after %s: rules are in the order of their properties", r.Signature(), all[i-1].Signature())
 		}
 	}
-	for p := ElectionSafety; p < propertyCount; p++ {
+	for p := ElectionSafety; p < Test; p++ { // Go tests bring their own rules
 		if !slices.ContainsFunc(all, func(r Rule) bool { return r.Property == p }) {
 			t.Errorf("%v has no rule", p)
 		}

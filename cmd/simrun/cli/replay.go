@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -409,7 +410,7 @@ func writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campaign.Repla
 	for _, line := range r.Idle[:min(len(r.Idle), 10)] {
 		wrapWords(w, "    ", "      ", []string{"changed nothing:", line})
 	}
-	if r.Choices > 0 {
+	if r.Choices > 0 && file.Case.Options.Workload.Application != seedflags.GoTest {
 		fmt.Fprintf(w, "  %soperations and election timeouts: %d, %s\n", recorded, r.Choices, allOrNot(r.Unasked, "all used", "not used"))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/gotest"
 )
 
 const nativeTests = `package store
@@ -72,24 +73,24 @@ func TestNativeTests(t *testing.T) {
 		"store/store_test.go": nativeTests, "store/a_windows_test.go": "package store\n", "fixtures/a.txt": "real\n", "large": "",
 		"withc/c.go": "package withc\n\nimport \"C\"\n", "usesc/a_test.go": "package usesc\n\nimport _ \"mine/withc\"\n",
 	})
-	must(0, os.Truncate("large", moduleRoom+1))
+	must(0, os.Truncate("large", gotest.ModuleRoom+1))
 	const test = "test --native ./store "
-	command(t, cli.ExitPass, test+"--run Machine --runs 2", "ok    mine/store  seed 2: 10m0", "1 passed", "without cgo: a_windows_test.go", "files beyond that: 1, such as ")
+	command(t, cli.ExitPass, test+"--run Machine --runs 2", "ok    mine/store  2 seeds, 20m0", "1 passed", "without cgo: a_windows_test.go", "files beyond that: 1, such as ")
 	if text := string(must(os.ReadFile("fixtures/a.txt"))); text != "real\n" {
 		t.Errorf("the real file has %q", text)
 	}
-	simrun(t, cli.ExitPass, "test ./store -run Machine", "ok    mine/store  seed 1: 10m0")
+	simrun(t, cli.ExitPass, "test ./store -run Machine", "ok    mine/store  1 seed, 10m0")
 	command(t, cli.ExitInconclusive, test+"--run Skips|Order --skip Order", "none  mine/store", "no test ran; 1 skipped")
 	command(t, cli.ExitViolation, test+"--run Machine|Exits", "os.Exit(0)", "FAIL  mine/store")
-	command(t, cli.ExitViolation, test+"--run Stuck|Machine --short --timeout 20m", "store.awaitLeader(", "test timed out")
-	command(t, cli.ExitViolation, test+"--run Skips --short", "store.awaitLeader(", "still runs at the limit")
+	command(t, cli.ExitViolation, test+"--run Stuck|Machine --short --timeout 20m", "store.awaitLeader", "test timed out")
+	command(t, cli.ExitViolation, test+"--run Skips --short", "store.awaitLeader", "still runs at the limit")
 
-	out := command(t, cli.ExitViolation, test+"--run Order --runs 20", "ok    mine/store", " of 20 seeds fail")
-	failure := regexp.MustCompile(`(?s)(order a..).*?repeat: [^\n]*? (test [^\n]+)`).FindStringSubmatch(out)
+	out := command(t, cli.ExitViolation, test+"--run Order --runs 20", " of 20 seeds fail")
+	failure := regexp.MustCompile(`(?s)(order a..).*?repeat: [^\n]*? (replay [^\n]+)`).FindStringSubmatch(out)
 	if failure == nil {
 		t.Fatal(out)
 	}
-	command(t, cli.ExitViolation, failure[2], failure[1], "--native")
+	command(t, cli.ExitViolation, failure[2], failure[1], "reproduced")
 
 	for line, part := range map[string]string{
 		test + "--run Starts":   "in TestStarts (--skip leaves out a test): the program starts another program (/bin/true)",

@@ -32,7 +32,7 @@ type judge struct {
 	begun  string // the last test that is no subtest
 	none   bool   // --run has selected no test, or no subtest
 
-	tail    []string        // the last lines
+	tail    []string        // the last lines since that test began
 	last    Line            // the last one that is not empty
 	failed  map[string]bool // tests that are no subtests
 	message *message        // that a failing test is writing
@@ -64,8 +64,9 @@ func (j *judge) take(l Line) {
 	}
 	switch top := topLevel(l.Test); l.Action {
 	case "run":
-		j.endSilence()
-		j.begun = top
+		if j.endSilence(); top == l.Test {
+			j.begun, j.tail = top, j.tail[:0]
+		}
 	case "pass":
 		j.counts.Passed++
 	case "skip":
