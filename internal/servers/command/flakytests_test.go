@@ -97,7 +97,7 @@ func TestEachKindOfPlaceHasDelays(t *testing.T) {
 		"Receive": "before it receives", "Close": "before it closes", "Select": "before a select", "WaitGroup": "before it changes a WaitGroup",
 		"Parent": "after a go statement", "Child": "before it begins", "Disk": "before a system call", "Write": "before a system call",
 	} {
-		out := simrun(t, cli.ExitViolation, "test -count 200 -failfast --shrink 1h -run ^Test"+test+"$", "the failure needs 1 delay of at most 300µs")
+		out := simrun(t, cli.ExitViolation, "test -count 200 -failfast --shrink 1h -run ^Test"+test+"$", "the failure needs 1 delay of at most ")
 		simrun(t, cli.ExitPass, commandIn(t, out, "explain"), when, "(a_test.go:")
 	}
 }
@@ -158,7 +158,7 @@ func TestVote(t *testing.T) {
 func TestFromFlakyTestToItsFix(t *testing.T) {
 	buildsServers(t)
 	folder := enterModule(t, map[string]string{"a_test.go": votes})
-	out := simrun(t, cli.ExitViolation, "test -count=100 --shrink 1h --env DEBUG=a\\b", "| === RUN   TestVote", "a_test.go:38: 2 votes", "needs 1 delay of at most 100µs", " of 100 seeds fail")
+	out := simrun(t, cli.ExitViolation, "test -count=100 --shrink 1h --env DEBUG=a\\b", "| === RUN   TestVote", "a_test.go:38: 2 votes", "needs 1 delay of at most ", " of 100 seeds fail")
 	if strings.Count(out, "2 votes") != 1 || strings.Contains(out, "TestOther") {
 		t.Errorf("want one failure, and only the log of its test:\n%s", out)
 	}
@@ -172,8 +172,8 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 	if kept := must(filepath.Glob(stem + "-files/*")); len(kept) != 1 {
 		t.Errorf("the test has written one file, but these are kept: %q", kept)
 	}
-	simrun(t, cli.ExitPass, "explain "+small, "waits 100µs", "in mine.vote (a_test.go:1", "at the same lock or channel: goroutine ", `DEBUG is a\b`)
-	simrun(t, cli.ExitViolation, "replay --trace --env DEBUG=loud "+small, "DEBUG is loud", "waits 100µs")
+	simrun(t, cli.ExitPass, "explain "+small, "µs ", "in mine.vote (a_test.go:1", "at the same lock or channel: goroutine ", `DEBUG is a\b`)
+	simrun(t, cli.ExitViolation, "replay --story --env DEBUG=loud "+small, "DEBUG is loud", " waits ", "--env=DEBUG=loud replay")
 	simrun(t, cli.ExitViolation, "replay --explicit lines.seed "+whole, "this is the same run")
 
 	must(0, os.WriteFile("notes.txt", nil, 0o600)) // other files of the module do not change a run

@@ -131,10 +131,23 @@ func (s *source) openTestsOf(r subject.Request, m remembered) (*subject.Subject,
 	}
 	key := strings.Join(lines, "\n")
 	system := s.tests[key]
-	if system != nil {
-		return subjectOf(system)
+	if system == nil {
+		if system, err = s.newTests(r, m, name, flags); err != nil {
+			return nil, err
+		}
 	}
-	// The package is in the module of the current folder, or in that of the file.
+	if r.Runs {
+		s.tests[key] = system
+	}
+	tests, err := subjectOf(system)
+	for _, variable := range s.env {
+		tests.Call.Arguments = append(tests.Call.Arguments, "--env="+variable)
+	}
+	return tests, err
+}
+
+// newTests finds the package of a seed file in the module of the current folder, or in that of the file.
+func (s *source) newTests(r subject.Request, m remembered, name string, flags gotest.Flags) (*gotest.System, error) {
 	packages, err := testedPackages("", flags.BuildTags(), []string{name})
 	if err != nil {
 		packages, _ = testedPackages(filepath.Dir(m.file), flags.BuildTags(), []string{name})
@@ -142,14 +155,12 @@ func (s *source) openTestsOf(r subject.Request, m remembered) (*subject.Subject,
 	if !slices.ContainsFunc(packages, func(p Package) bool { return p.Name == name }) {
 		return nil, m.refuse("--package="+name, fmt.Errorf("the file is for the tests of %s: run the command in a folder of their module", name))
 	}
-	if system = (&gotest.System{Package: packages[0], Flags: flags}); r.Runs {
-		if err := s.debug.prepareTests(r.Command, system); err != nil {
-			return nil, err
-		}
-		if err := compileTests(system, r.Command.ErrOrStderr()); err != nil {
-			return nil, err
-		}
-		s.tests[key] = system
+	system := &gotest.System{Package: packages[0], Flags: flags}
+	if !r.Runs {
+		return system, nil
 	}
-	return subjectOf(system)
+	if err := s.debug.prepareTests(r.Command, system); err != nil {
+		return nil, err
+	}
+	return system, compileTests(system, r.Command.ErrOrStderr())
 }

@@ -5,28 +5,37 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/servers/gotest"
 )
 
 // Folders can have blanks in their names.
 func TestTestedDirectories(t *testing.T) {
 	folder := enterModule(t, map[string]string{"a_test.go": "package mine\n", "b/b_test.go": "package b\n"})
-	all, err := testedDirectories([]string{"./..."})
-	if want := []Package{{"mine", folder, folder}, {"mine/b", filepath.Join(folder, "b"), folder}}; err != nil || !slices.Equal(all, want) {
+	all, err := testedPackages("", nil, []string{"./..."})
+	if want := []Package{{Name: "mine", Path: folder, Root: folder}, {Name: "mine/b", Path: filepath.Join(folder, "b"), Root: folder}}; err != nil || !slices.Equal(all, want) {
 		t.Errorf("%q, %v", all, err)
 	}
 }
 
 // Flags may have one dash, and stand between packages. A value stays as it is.
 func TestGoSpellingOfFlags(t *testing.T) {
-	got := withTwoDashes(newTest(nil), strings.Fields("-v ./a -run -short --skip -v -seed=3 -short ./b -unknown"))
-	if want := strings.Fields("--v ./a --run -short --skip -v --seed=3 --short ./b --unknown"); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	c := &testCommand{cmd: new(cobra.Command)}
+	c.flags.Add(c.cmd.Flags())
+	must(0, c.parse(strings.Fields("-failfast ./a -run -short --skip -args -timeout=3s ./b -args -short")))
+	want := gotest.Flags{FailFast: true, Run: "-short", Skip: "-args", Timeout: 3 * time.Second, MaxDelay: c.flags.MaxDelay, Args: []string{"-short"}}
+	if diff := cmp.Diff(want, c.flags); diff != "" || !slices.Equal(c.cmd.Flags().Args(), []string{"./a", "./b"}) {
+		t.Errorf("packages %q\n%s", c.cmd.Flags().Args(), diff)
 	}
 	t.Chdir(t.TempDir())
 	simrun(t, 0, "test -h", "--runs", "simulated Linux")
 	simrun(t, 0, "help test", "--runs")
 	simrun(t, 2, "test --timeuot 3", "did you mean --timeout?")
-	simrun(t, 2, "test -count=1", "unknown flag: --count")
+	simrun(t, 2, "test -bench=.", "unknown flag: --bench")
 	simrun(t, 2, "test -runs 0", "must be above 0")
 	simrun(t, 2, "--cluster . test", "test takes no --cluster")
 }

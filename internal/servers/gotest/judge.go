@@ -135,7 +135,7 @@ func (j *judge) end(exit native.Exit) error {
 	case crash != nil && strings.Contains(crash.Text, "test timed out after"):
 		j.find(ruleStuck, test, firstLine(crash.Text), topLevel(test), "goroutine "+stacks)
 	case crash != nil && exit.Code != 1:
-		j.find(rulePanicked, test, firstLine(crash.Text), crash.Mark, crash.Stack)
+		j.find(rulePanicked, test, firstLine(crash.Text), crash.Mark, "goroutine "+crash.Stack)
 	case exit.Signal != 0:
 		j.find(ruleExited, test, fmt.Sprintf("signal %d has ended the tests", exit.Signal), "", "")
 	case j.last.Action == "" || len(j.failed) == 0: // as after log.Fatal
