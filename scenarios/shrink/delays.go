@@ -1,12 +1,11 @@
 package shrink
 
-// The searches of this file are for a system with scenarios.Description.Delays. Each deletion of a delay gives such a run
-// another course, so a needless delay often seems needed. The searches therefore try random parts of a case, also with
-// other seeds, and give up only after many tries in a row.
+// The searches of this file are for a system with scenarios.Description.Delays. Each deletion of a delay gives the rest of
+// such a run another course, so a needless delay often seems needed. But a deletion at the end changes nothing before it. That
+// finds the last delay that the failure needs, and new runs with delays only at its place mostly fail again.
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -17,23 +16,34 @@ import (
 
 // These bound the tries in a row without success.
 const (
-	triesForEach = 16 // place or delay
-	mostTries    = 120
-	narrowTries  = 12
+	triesForEach = 30 // delay
+	mostTries    = 200
 )
 
-// fewestDelays is fewestDisturbances for such a system. Whole places go first, because many delays at the right one
-// keep the failure frequent.
+// asked has the keys that a run has asked about, in its order.
+type asked []sim.Key
+
+// Asked implements sim.SubjectListener.
+func (a *asked) Asked(k sim.Key, _ sim.Time, _ uint64) { *a = append(*a, k) }
+
+// fewestDelays is fewestDisturbances for such a system.
 func (s *search) fewestDelays() {
-	s.narrow()
-	s.first(1, func(int) *scenarios.Case { return withoutKeys(s.best, s.faults()) })
-	for before := -1; before != len(s.best.Overrides) && !s.over(); {
-		before = len(s.best.Overrides)
-		s.keepFewer(func(k sim.Key) sim.Key { return k.WithOrdinal(0) })
-		s.dropUnused()
-		s.keepFewer(func(k sim.Key) sim.Key { return k })
-		s.dropUnused()
+	s.first(1, func(int) *scenarios.Case { return s.narrowed(s.best) })
+	for found := true; found && !s.over(); {
+		s.cutAfterCause()
+		delays, words := s.struckDelays(), sim.KnobWords(s.runs, "shrink.delays")
+		if len(delays) < 2 {
+			break
+		}
+		from := s.best
+		_, found = s.first(min(triesForEach*len(delays), mostTries), func(try int) *scenarios.Case {
+			if try%3 == 2 || len(delays) <= fewDisturbances && try < len(delays) {
+				return s.withDelays(from, somePart(delays, try, &words))
+			}
+			return s.withSeed(s.narrowed(s.withDelays(from, s.fewerAnew(delays, &words))), words.Next())
+		})
 	}
+	s.first(1, func(int) *scenarios.Case { return s.narrowed(s.best) })
 	s.shortenDelays(s.faults())
 	if keys := s.faults(); len(keys) > 1 && len(keys) <= fewDisturbances {
 		for _, key := range keys {
@@ -42,94 +52,105 @@ func (s *search) fewestDelays() {
 	}
 }
 
-// narrow leaves out the parts of the system that do not have the violation.
-func (s *search) narrow() {
-	line, ok := s.delays.Narrow(s.violation)
-	if !ok || slices.ContainsFunc(s.best.Overrides, func(d sim.Disturbance) bool { return d.Key == line.Key }) {
+// narrowed returns a case without the parts of the system that have no part in the violation of the best one.
+func (s *search) narrowed(c *scenarios.Case) *scenarios.Case {
+	if line, ok := s.delays.Narrow(s.taken.violation); ok {
+		return with(c, line)
+	}
+	return c
+}
+
+// struckDelays returns the delays that the run of the best case has come to, in its order.
+func (s *search) struckDelays() (all []sim.Disturbance) {
+	lines := make(map[sim.Key]sim.Disturbance, len(s.best.Overrides))
+	for _, d := range s.best.Overrides {
+		lines[d.Key] = d
+	}
+	for _, key := range s.taken.asked {
+		if d, there := lines[key]; there && s.is(d, sim.ClassFault) {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// withDelays returns a case with these delays in place of its own.
+func (s *search) withDelays(from *scenarios.Case, delays []sim.Disturbance) *scenarios.Case {
+	c := *from
+	c.Overrides = slices.DeleteFunc(slices.Clone(from.Overrides), func(d sim.Disturbance) bool { return s.is(d, sim.ClassFault) })
+	return with(&c, delays...)
+}
+
+// dropUnused deletes the delays that the run has not come to. That needs no run.
+func (s *search) dropUnused() {
+	if c := s.withDelays(s.best, s.struckDelays()); len(c.Overrides) < len(s.best.Overrides) {
+		s.take(c, s.taken)
+	}
+}
+
+// cutAfterCause bisects for the fewest first delays with which the bug shows. The last ones are tried first.
+func (s *search) cutAfterCause() {
+	s.dropUnused()
+	delays := s.struckDelays()
+	shows := func(n int) bool {
+		_, ok := s.first(1, func(int) *scenarios.Case { return s.withDelays(s.best, delays[:n]) })
+		return ok
+	}
+	if len(delays) == 0 || shows(0) {
 		return
 	}
-	from := s.best
-	if _, ok := s.first(narrowTries, func(i int) *scenarios.Case { return s.withSeed(with(from, line), uint64(i)) }); !ok {
-		return
-	}
-	// The delays of the other tests go. Those of this one stay, because other seeds may need them.
-	used := make(map[sim.Key]bool)
-	for i, d := range s.best.Overrides {
-		used[d.Key.WithOrdinal(0)] = used[d.Key.WithOrdinal(0)] || s.hits[i] > 0
-	}
-	s.keep(func(_ int, d sim.Disturbance) bool { return used[d.Key.WithOrdinal(0)] })
-}
-
-// dropUnused deletes the lines that the run has not come to.
-func (s *search) dropUnused() { s.keep(func(i int, _ sim.Disturbance) bool { return s.hits[i] > 0 }) }
-
-// keep deletes lines without an effect from the best case, so it needs no run.
-func (s *search) keep(wanted func(int, sim.Disturbance) bool) {
-	c, t := *s.best, trial{steps: s.reach}
-	c.Overrides = nil
-	for i, d := range s.best.Overrides {
-		if wanted(i, d) {
-			c.Overrides, t.hits = append(c.Overrides, d), append(t.hits, s.hits[i])
+	tooFew, enough := 0, len(delays)
+	for step := 1; enough-tooFew > 1 && !s.over(); step *= 4 {
+		if n := max(enough-step, (tooFew+enough)/2); shows(n) {
+			enough = n
+		} else {
+			tooFew = n
 		}
 	}
-	if len(c.Overrides) < len(s.best.Overrides) {
-		s.take(&c, t)
-	}
+	s.dropUnused()
 }
 
-// keepFewer tries random parts of the groups of delays, until none shows the bug any more.
-func (s *search) keepFewer(groupOf func(sim.Key) sim.Key) {
-	for found := true; found && !s.over(); {
-		from, groups := s.best, make(map[sim.Key]bool)
-		for _, key := range s.faults() {
-			groups[groupOf(key)] = true
-		}
-		if len(groups) < 2 {
-			return
-		}
-		sorted, words := slices.SortedFunc(maps.Keys(groups), sim.Key.Compare), sim.KnobWords(s.runs, "shrink.delays")
-		tried := make(map[string]bool)
-		_, found = s.first(min(triesForEach*len(groups), mostTries), func(try int) *scenarios.Case {
-			stay := somePart(sorted, &words)
-			c := *from
-			c.Overrides = slices.DeleteFunc(slices.Clone(from.Overrides), func(d sim.Disturbance) bool {
-				return s.is(d, sim.ClassFault) && !stay[groupOf(d.Key)]
-			})
-			if part := fmt.Sprint(stay); !tried[part] && try%3 != 2 {
-				tried[part] = true
-				return &c
-			}
-			s.lengthen(&c, int64(1)<<words.Below(4))
-			return s.withSeed(&c, words.Next())
-		})
+// somePart returns fewer delays, with the last one. The first tries of a small case each leave out one.
+func somePart(delays []sim.Disturbance, try int, words *sim.Words) []sim.Disturbance {
+	n := len(delays)
+	switch {
+	case n <= fewDisturbances && try == 0:
+		return delays[n-1:]
+	case n <= fewDisturbances && try < n:
+		return slices.Delete(slices.Clone(delays), try-1, try)
 	}
+	size := max(1, n>>(1+words.Below(4)))
+	if words.Below(2) == 0 {
+		return delays[n-size:]
+	}
+	part := slices.Clone(delays)
+	for len(part) > size {
+		at := int(words.Below(uint64(len(part) - 1)))
+		part = slices.Delete(part, at, at+1)
+	}
+	return part
 }
 
-// somePart draws which groups stay: at least one, and not all. Most parts are halves, and some are much smaller or larger.
-func somePart(groups []sim.Key, words *sim.Words) map[sim.Key]bool {
-	n := uint64(len(groups))
-	size := [...]uint64{n / 2, n / 2, n / 2, n / 8, 1, n * 3 / 4}[words.Below(6)]
-	size = min(max(size, 1), n-1)
-	stay := make(map[sim.Key]bool, size)
-	if words.Below(2) == 0 { // neighbours, such as the passages of a place in a row
-		for first, i := words.Below(n), uint64(0); i < size; i++ {
-			stay[groups[(first+i)%n]] = true
-		}
+// fewerAnew draws fewer delays at the place of the last one. A third of the draws also has one of the places shortly before.
+func (s *search) fewerAnew(delays []sim.Disturbance, words *sim.Words) (all []sim.Disturbance) {
+	const most, shortly = 256, 8
+	n := len(delays)
+	models := []sim.Disturbance{delays[n-1]}
+	if words.Below(3) == 0 {
+		models = append(models, delays[n-2-int(words.Below(uint64(min(n-1, shortly))))])
 	}
-	for uint64(len(stay)) < size {
-		stay[groups[words.Below(n)]] = true
+	for i := range max(1, min(n-1, most)>>words.Below(3)) {
+		all = append(all, s.like(models[i%len(models)], words))
 	}
-	return stay
+	return all
 }
 
-// lengthen multiplies the delays of a case, as far as the longest one allows.
-func (s *search) lengthen(c *scenarios.Case, factor int64) {
-	for _, d := range c.Overrides {
-		factor = min(factor, int64(s.delays.Longest)/max(d.Value.For, 1))
-	}
-	for i := range c.Overrides {
-		c.Overrides[i].Value.For *= max(factor, 1)
-	}
+// like draws a delay at the same place, with another passage and length.
+func (s *search) like(d sim.Disturbance, words *sim.Words) sim.Disturbance {
+	const morePassages, longer = 8, 4
+	d.Key = d.Key.WithOrdinal(uint32(words.Below(uint64(d.Key.Subject().Ordinal)*3/2 + morePassages)))
+	d.Value.For = min(words.Between(d.Value.For, longer*d.Value.For), max(d.Value.For, int64(s.delays.Longest)))
+	return d
 }
 
 // shortenDelays gives some delays the lowest round limit with which the bug shows.
@@ -172,7 +193,7 @@ func with(from *scenarios.Case, lines ...sim.Disturbance) *scenarios.Case {
 // nearbyDelays is Nearby for such a system. A change of a function gives its places other keys, but they keep their alias.
 // So a similar run has another seed, and delays at all places with the aliases of the case.
 func (s *search) nearbyDelays(seen subjects) bool {
-	const leastPassages, mostPassages = 32, 1000
+	const delaysOfAPlace = 16
 	from, places := s.best, slices.SortedFunc(maps.Keys(seen), sim.Key.Compare)
 	_, found := s.first(int(cmp.Or(s.config.Runs, mostTries)), func(try int) *scenarios.Case {
 		if from.Base.Noisy {
@@ -183,16 +204,14 @@ func (s *search) nearbyDelays(seen subjects) bool {
 		words := sim.KnobWords(uint64(try), "nearby.delays")
 		var lines []sim.Disturbance
 		for _, d := range from.Overrides[:min(len(from.Overrides), fewDisturbances)] {
-			passages := min(2*d.Key.Subject().Ordinal+leastPassages, mostPassages)
 			for _, place := range places {
 				if d.Alias == 0 || seen[place] != d.Alias || place.Subject().Ordinal > 0 {
 					continue
 				}
-				for passage := range passages {
-					if words.Below(2) == 0 {
-						length := min(words.Between(d.Value.For, 4*d.Value.For), max(d.Value.For, int64(s.delays.Longest)))
-						lines = append(lines, sim.Disturbance{Key: place.WithOrdinal(passage), Value: sim.Value{For: length}, Alias: d.Alias})
-					}
+				d.Key = place.WithOrdinal(d.Key.Subject().Ordinal)
+				lines = append(lines, d)
+				for range min(try, delaysOfAPlace) {
+					lines = append(lines, s.like(d, &words))
 				}
 			}
 		}

@@ -28,7 +28,7 @@
 // the run at the violation, and deletes groups of lines that all earlier tries show to be needless. Then it takes away
 // servers and clients, replaces faults by simpler ones, and makes the options of operations plain.
 //
-// Go tests have only delays of goroutines. Their search tries random parts of these, also with other seeds.
+// Go tests have only delays of goroutines. Their search finds the last needed one, and makes new runs with fewer delays at its place.
 //
 // # The same bug
 //

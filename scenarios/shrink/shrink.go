@@ -228,9 +228,8 @@ type search struct {
 	failed       [][]sim.Key     // the bug did not show without these lines
 	tried        map[string]bool // by the text of the case
 
-	delays    *scenarios.Delays // see fewestDelays, which has the next fields
-	violation checker.Violation // of the original run
-	hits      []uint32          // of the best case, by line
+	delays *scenarios.Delays // see fewestDelays, which has the next field
+	taken  trial             // of the best case
 
 	signature string
 	identity  string   // "": any of the rule
@@ -290,7 +289,6 @@ func (s *search) begin() error {
 	if s.signature == "" || at < 0 {
 		return ErrPasses
 	}
-	s.violation = res.Violations[at]
 	s.identity, s.earlier = res.Violations[at].Identity(), rulesBefore(res, at)
 	if s.until = s.identity; slices.ContainsFunc(res.Violations[:at], func(v checker.Violation) bool { return v.Identity() == s.identity || v.Signature() == s.identity }) {
 		s.until = "" // a known violation would end the run too early

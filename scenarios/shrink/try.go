@@ -62,11 +62,13 @@ func (s *search) firstOf(n int, candidate func(i int) (c *scenarios.Case, there 
 
 // trial is what a worker has learned from its last candidate.
 type trial struct {
-	cost       uint64   // steps of all its runs
-	steps      uint64   // of its last run
-	deliveries uint64   // of that run
-	hits       []uint32 // of that run, by line
-	course     *course  // of that run, if the system is chaotic
+	cost       uint64            // steps of all its runs
+	steps      uint64            // of its last run
+	deliveries uint64            // of that run
+	hits       []uint32          // of that run, by line
+	course     *course           // of that run, if the system is chaotic
+	asked      asked             // in that run, if the system has delays
+	violation  checker.Violation // that it has shown
 }
 
 // take makes a candidate that has shown the bug the best case. If many of its lines have found no
@@ -75,7 +77,7 @@ func (s *search) take(c *scenarios.Case, t trial) {
 	if s.counting {
 		s.deliveries = t.deliveries
 	}
-	s.course, s.hits = t.course, t.hits
+	s.course, s.taken = t.course, t
 	if s.reach = t.steps; s.best == c {
 		return
 	}
@@ -158,18 +160,25 @@ func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes b
 		seen = newCourse(s.vocabulary)
 		options.Subjects, options.Tracer = seen.asked, seen
 	}
+	var order asked
+	if s.delays != nil {
+		options.Subjects = &order
+	}
 	res, err := s.runners[worker].Run(&bounded, options)
 	if err != nil {
 		return false
 	}
 	t := &s.trials[worker]
-	*t = trial{cost: t.cost + res.Steps, steps: res.Steps, deliveries: res.Counts.Network.Delivered, hits: res.Hits, course: seen}
+	*t = trial{cost: t.cost + res.Steps, steps: res.Steps, deliveries: res.Counts.Network.Delivered, hits: res.Hits, course: seen, asked: order}
 	if n := t.deliveries; s.counting && (n > s.deliveries || n == s.deliveries && !s.ties) {
 		return false
 	}
 	at := s.find(res)
-	if at >= 0 && seen != nil {
-		seen.violation = res.Violations[at]
+	if at >= 0 {
+		t.violation = res.Violations[at]
+	}
+	if seen != nil {
+		seen.violation = t.violation
 	}
 	return at >= 0 && (s.anyBefore || !slices.ContainsFunc(res.Violations[:at], s.foreign))
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -62,29 +61,30 @@ func (s *System) onlyTestOf(v checker.Violation) (sim.Disturbance, bool) {
 	return sim.Disturbance{Key: sim.MakeKey(purposeOnly, sim.Subject{}), Value: sim.Value{Text: test}}, test != "" && !strings.Contains(s.Flags.Run, "/")
 }
 
-// plan says how a run draws its delays.
+// plan says how a run draws its delays. The zero value has none.
 type plan struct {
-	places   uint64 // one in so many has delays; 0 is none
-	passages uint64 // of such a place, one in so many has a delay
-	longest  time.Duration
-	once     bool
+	longest time.Duration
+	// A plan has one of these. With passages, one in so many passages of each place has a delay. With places, one in so
+	// many places has a single delay.
+	passages, places uint64
 }
 
-// planOf draws the plan of a seed. The more delays it has, the shorter they are, so that no timeout of a test expires.
+// planOf draws the plan of a seed. The more delays it has, the shorter they are, so that few timeouts of tests expire.
 func planOf(seed uint64, longest time.Duration) plan {
-	words := sim.KnobWords(seed, "delays")
-	step := words.Below(4)
-	switch os.Getenv("STRATEGY") {
-	case "none":
-		return plan{}
-	case "places":
-		return plan{places: []uint64{1, 4, 16, 32}[step], passages: 1, longest: longest / []time.Duration{200, 20, 4, 1}[step]}
-	case "each":
-		return plan{places: 1, passages: []uint64{2, 8, 32, 128}[step], longest: longest / []time.Duration{200, 20, 4, 1}[step]}
-	case "few":
-		return plan{places: []uint64{1, 2, 8, 32}[step], passages: 1, longest: longest, once: true}
+	plans := [...]plan{
+		{},
+		{passages: 2, longest: longest / 100},
+		{passages: 8, longest: longest / 10},
+		{passages: 8, longest: longest / 10},
+		{passages: 32, longest: longest / 3},
+		{passages: 32, longest: longest / 3},
+		{passages: 128, longest: longest},
+		{places: 1, longest: longest},
+		{places: 2, longest: longest},
+		{places: 8, longest: longest},
 	}
-	return plan{places: []uint64{1, 4, 16, 32}[step], passages: 1, longest: longest / []time.Duration{200, 20, 4, 1}[step]}
+	words := sim.KnobWords(seed, "delays")
+	return plans[words.Below(uint64(len(plans)))]
 }
 
 // site is a place in one test.
@@ -102,6 +102,8 @@ const (
 	mostPassages = 1 << 23
 	// denseFor is the number of passages of a place after which its delays get rarer. So a hot place costs little.
 	denseFor = 32
+	// singlePowers is the number of powers of two from which the passage of a single delay is drawn.
+	singlePowers = 10
 )
 
 // scheduler implements native.Scheduler for one run.
@@ -168,9 +170,6 @@ func (s *scheduler) Passes(p native.Passage) (delay time.Duration, unheard int64
 	if s.length = 0; at.passage == at.drawn {
 		s.length = at.words.Between(1, max(1, s.plan.longest.Microseconds())) * int64(time.Microsecond)
 		at.drawn = s.nextDrawn(at, at.passage+1)
-		if s.plan.once {
-			at.drawn = none
-		}
 	}
 	delay = s.ask(p, at)
 	for len(at.given) > 0 && at.given[0] <= at.passage {
@@ -191,24 +190,24 @@ func isOwn(p *native.Place) bool { return p.Package != "" && p.Library != "testi
 
 func (s *scheduler) newSite(p *native.Place) *site {
 	function, _, _ := strings.Cut(p.Name, " (")
-	at := &site{id: hashOf(s.test, p.Path), function: hashOf(s.test, function, p.Operation), drawn: none}
+	at := &site{id: hashOf(s.test, p.Path), function: hashOf(s.test, function, p.Operation)}
 	for at.id == 0 || s.taken[at.id] { // one line can have several places
 		at.id++
 	}
 	s.taken[at.id], s.sites[p] = true, at
 	at.given = slices.Sorted(slices.Values(s.given[at.id]))
 	at.words = sim.KnobWords(s.world.config.Seed^at.id<<32, "site")
-	if s.plan.places > 0 && at.words.Below(s.plan.places) == 0 {
-		at.drawn = s.nextDrawn(at, 0)
-		if s.plan.once {
-			at.drawn = at.words.Below(1 << at.words.Below(10))
-		}
+	if at.drawn = s.nextDrawn(at, 0); s.plan.places > 0 && at.words.Below(s.plan.places) == 0 {
+		at.drawn = at.words.Below(1 << at.words.Below(singlePowers))
 	}
 	return at
 }
 
 // nextDrawn draws the first passage with a delay from one on.
 func (s *scheduler) nextDrawn(at *site, from uint64) uint64 {
+	if s.plan.passages == 0 {
+		return none
+	}
 	return from + at.words.Below(2*(s.plan.passages+from/denseFor)-1)
 }
 

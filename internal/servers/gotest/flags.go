@@ -27,7 +27,7 @@ type Flags struct {
 
 const (
 	usualTimeout = time.Hour
-	usualDelay   = 20 * time.Millisecond
+	usualDelay   = 10 * time.Millisecond
 	// LongestDelay bounds Flags.MaxDelay, and the delays of seed files.
 	LongestDelay = time.Minute
 	// noTimeout is longer than any run.
