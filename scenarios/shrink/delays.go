@@ -90,6 +90,8 @@ func (s *search) dropUnused() {
 
 // cutAfterCause bisects for the fewest first delays with which the bug shows. The last ones are tried first.
 func (s *search) cutAfterCause() {
+	s.rough = true // a run ends soon after the step of the violation
+	defer func() { s.rough = false }()
 	s.dropUnused()
 	delays := s.struckDelays()
 	shows := func(n int) bool {
@@ -119,28 +121,33 @@ func somePart(delays []sim.Disturbance, try int, words *sim.Words) []sim.Disturb
 	case n <= fewDisturbances && try < n:
 		return slices.Delete(slices.Clone(delays), try-1, try)
 	}
-	size := max(1, n>>(1+words.Below(4)))
-	if words.Below(2) == 0 {
-		return delays[n-size:]
+	if part := somePlaces(delays, words); len(part) < n && words.Below(2) == 0 {
+		return part
 	}
-	part := slices.Clone(delays)
-	for len(part) > size {
-		at := int(words.Below(uint64(len(part) - 1)))
-		part = slices.Delete(part, at, at+1)
-	}
-	return part
+	gone := max(1, (n-1)>>words.Below(5))
+	first := int(words.Below(uint64(n - gone)))
+	return slices.Delete(slices.Clone(delays), first, first+gone)
 }
 
-// fewerAnew draws fewer delays at the place of the last one. A third of the draws also has one of the places shortly before.
+// somePlaces returns the last delay, and the others at a half, three quarters or seven eighths of the places.
+func somePlaces(delays []sim.Disturbance, words *sim.Words) []sim.Disturbance {
+	seed, odds, last := words.Next(), uint64(2)<<words.Below(3), delays[len(delays)-1]
+	return slices.DeleteFunc(slices.Clone(delays), func(d sim.Disturbance) bool {
+		place := sim.KeyedWords(seed, d.Key.WithOrdinal(0))
+		return place.Below(odds) == 0 && d.Key != last.Key
+	})
+}
+
+// fewerAnew draws fewer delays at the places of the last ones, or at some of all places.
 func (s *search) fewerAnew(delays []sim.Disturbance, words *sim.Words) (all []sim.Disturbance) {
-	const most, shortly = 256, 8
+	const mostOfAModel, lastPowers = 64, 7
 	n := len(delays)
-	models := []sim.Disturbance{delays[n-1]}
-	if words.Below(3) == 0 {
-		models = append(models, delays[n-2-int(words.Below(uint64(min(n-1, shortly))))])
+	models := delays[n-min(n, 1<<words.Below(lastPowers)):]
+	if words.Below(2) == 0 {
+		models = somePlaces(delays, words)
 	}
-	for i := range max(1, min(n-1, most)>>words.Below(3)) {
-		all = append(all, s.like(models[i%len(models)], words))
+	for range max(1, min(n-1, mostOfAModel*len(models))>>words.Below(3)) {
+		all = append(all, s.like(models[words.Below(uint64(len(models)))], words))
 	}
 	return all
 }

@@ -84,7 +84,7 @@ func makeCase(seed uint64) *scenarios.Case {
 // Name implements scenarios.Protocol.
 func (*System) Name() string { return seedflags.GoTest }
 
-// Take implements scenarios.Protocol. A search for a smaller case sets the limit of steps, which tests do not have.
+// Take implements scenarios.Protocol.
 func (*System) Take(o *scenarios.Options) { o.Workload.Application, o.Run.MaxSteps = "", 0 }
 
 // NewVocabulary implements scenarios.Protocol.

@@ -11,6 +11,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/internal/servers/native"
+	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
@@ -44,6 +45,9 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	delays := newScheduler(w)
 	setup := c.Setup(delays.noise)
 	setup.Window = w.system.Flags.Limit()
+	if setup.Bounds.Steps == scenarios.Defaults().Run.MaxSteps { // only a search for a smaller case limits them
+		setup.Bounds.Steps = 0
+	}
 	if err := native.ResetAlone(&w.stage, v, setup); err != nil {
 		return nil, err
 	}
@@ -58,14 +62,14 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		alone.Output = io.MultiWriter(alone.Output, &whole)
 	}
 	exit, err := alone.RunOn(&w.stage, binary)
-	if err == nil && !w.hasFound(c.Until) {
+	if err == nil && w.stage.Unfinished == nil && !w.hasFound(c.Until) {
 		err = w.output.end(exit)
 	}
 	if err != nil {
 		return nil, err
 	}
 	k, counts := &w.stage.Kernel, w.output.counts
-	o := &runs.Outcome{Digest: k.Digest().Sum(), Steps: k.Steps(), End: k.Now(), InOrder: true, Output: whole.Bytes()}
+	o := &runs.Outcome{Digest: k.Digest().Sum(), Steps: k.Steps(), End: k.Now(), Unfinished: w.stage.Unfinished, InOrder: true, Output: whole.Bytes()}
 	if exit != (native.Exit{}) { // go test asks only for that
 		o.Violations = slices.Clone(w.stage.Findings.All())
 	}

@@ -63,14 +63,15 @@ func (a Alone) Run(b *Binary) (exit Exit, took time.Duration, err error) {
 // AloneSpecs returns the purposes that the machine of an Alone asks about.
 func AloneSpecs() []sim.Spec { return append(sockets.Specs(), disk.Specs()...) }
 
-// ResetAlone prepares a run for Alone.RunOn. It replaces the network of the setup, and its limits of steps.
+// ResetAlone prepares a run for Alone.RunOn. It replaces the network of the setup, and its limit of steps at one
+// instant. Without a limit of steps, the run has none.
 func ResetAlone(run *stage.Run, v *sim.Vocabulary, s stage.Setup) error {
-	s.Bounds.Steps, s.Bounds.InstantSteps = 1<<62, 1<<40
+	s.Bounds.Steps, s.Bounds.InstantSteps = cmp.Or(s.Bounds.Steps, 1<<62), 1<<40
 	s.Network = network.Config{Delay: time.Millisecond}
 	return run.Reset(v, noFaults{}, s)
 }
 
-// RunOn is Run on a stage, which gets the digest. If the caller ends that run, the exit is SIGKILL.
+// RunOn is Run on a stage, which gets the digest. If the caller or a limit of steps ends that run, the exit is SIGKILL.
 func (a Alone) RunOn(run *stage.Run, b *Binary) (exit Exit, err error) {
 	m := &loneMachine{run: run}
 	if err := m.assemble(a); err != nil {
@@ -84,7 +85,7 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (exit Exit, err error) {
 	m.process.Watch(true)
 	m.turn()
 	err = run.RunUntil(sim.Time(a.Limit))
-	if !run.Ended() && err == nil {
+	if !run.Ended() && run.Unfinished == nil && err == nil {
 		exit.Err = ErrStuck
 		fmt.Fprint(a.Output, m.process.Stacks())
 	} else {
