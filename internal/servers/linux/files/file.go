@@ -111,7 +111,7 @@ func (f *File) Close() {
 
 func (f *File) unused() {
 	if f.users--; f.users == 0 {
-		f.fs.unlock(f.inode, f)
+		f.fs.unlock(f.inode, owner{file: f})
 		if access := f.flags & linux.O_ACCMODE; access == linux.O_WRONLY || access == linux.O_RDWR {
 			f.inode.notifyAt(f.slot, inCloseWrite)
 		}

@@ -64,6 +64,7 @@ type FS struct {
 	tickets    vfs.Ticket
 
 	life    uint64 // rises when a process ends, which closes its files
+	process int64  // that makes the calls
 	waiting []waiter
 	buffer  []byte
 	large   bool // a file has come near a limit of its size
@@ -175,6 +176,9 @@ func (fs *FS) ProcessEnded() {
 		}
 	}
 }
+
+// ActFor names the process that makes the next calls, if there are several. Each has its own locks of fcntl(2).
+func (fs *FS) ActFor(process int64) { fs.process = process }
 
 // Umask sets the permissions that new files do not get. Each process begins with 022.
 func (fs *FS) Umask(mask uint32) (old uint32) {

@@ -24,10 +24,16 @@ const (
 
 // lock is a lock on the bytes from first to last. Locks of flock(2) and of fcntl(2) never meet.
 type lock struct {
-	owner       *File // nil: the process
+	owner       owner
 	flock       bool
 	kind        int16
 	first, last int64
+}
+
+// owner is a description, or else a process.
+type owner struct {
+	file    *File
+	process int64
 }
 
 func (l lock) overlaps(o lock) bool {
@@ -51,7 +57,7 @@ const (
 
 // Flock is flock(2). If it must wait, it returns Later. The call that frees the lock then calls done.
 func (f *File) Flock(how int, done func(linux.Errno)) linux.Errno {
-	l := lock{owner: f, flock: true, last: math.MaxInt64}
+	l := lock{owner: owner{file: f}, flock: true, last: math.MaxInt64}
 	switch how &^ flockNoWait {
 	case flockShared:
 		l.kind = readLock
@@ -69,7 +75,7 @@ func (f *File) Flock(how int, done func(linux.Errno)) linux.Errno {
 		done = nil
 	}
 	if f.inode.conflict(l) != nil { // Linux gives up the old lock before it asks for the new one
-		f.inode.set(lock{owner: f, flock: true, kind: noLock, last: l.last})
+		f.inode.set(lock{owner: l.owner, flock: true, kind: noLock, last: l.last})
 		f.fs.wake()
 	}
 	return f.take(l, done)
@@ -101,7 +107,7 @@ func (f *File) GetLock(l Lock) (Lock, linux.Errno) {
 		l.Type = noLock
 		return l, 0
 	}
-	l = Lock{Type: held.kind, Start: held.first, Description: held.owner != nil}
+	l = Lock{Type: held.kind, Start: held.first, Description: held.owner.file != nil}
 	if held.last != math.MaxInt64 {
 		l.Length = held.last - held.first + 1
 	}
@@ -122,7 +128,7 @@ func (f *File) rangeOf(l Lock) (lock, linux.Errno) {
 	default:
 		return lock{}, linux.EINVAL
 	}
-	r := lock{kind: l.Type, first: base + l.Start, last: math.MaxInt64}
+	r := lock{owner: owner{process: f.fs.process}, kind: l.Type, first: base + l.Start, last: math.MaxInt64}
 	switch {
 	case l.Start > math.MaxInt64-base, r.first >= 0 && l.Length > 0 && l.Length-1 > math.MaxInt64-r.first:
 		return r, linux.EOVERFLOW
@@ -134,7 +140,7 @@ func (f *File) rangeOf(l Lock) (lock, linux.Errno) {
 		r.first, r.last = r.first+l.Length, r.first-1
 	}
 	if l.Description {
-		r.owner = f
+		r.owner = owner{file: f}
 	}
 	return r, 0
 }
@@ -142,14 +148,14 @@ func (f *File) rangeOf(l Lock) (lock, linux.Errno) {
 // DescriptorClosed ends the locks that the process has on the file, as any close(2) of it does.
 func (f *File) DescriptorClosed() {
 	if f.usable() {
-		f.fs.unlock(f.inode, nil)
+		f.fs.unlock(f.inode, owner{process: f.fs.process})
 	}
 }
 
 // unlock ends all locks of an owner.
-func (fs *FS) unlock(n *inode, owner *File) {
+func (fs *FS) unlock(n *inode, o owner) {
 	if len(n.locks) > 0 {
-		n.locks = slices.DeleteFunc(n.locks, func(l lock) bool { return l.owner == owner })
+		n.locks = slices.DeleteFunc(n.locks, func(l lock) bool { return l.owner == o })
 		fs.wake()
 	}
 }
@@ -178,7 +184,7 @@ func (fs *FS) wake() {
 		w := fs.waiting[i]
 		fs.waiting = slices.Delete(fs.waiting, i, i+1)
 		errno := linux.EBADF
-		if w.lock.owner != nil || !w.file.closed {
+		if w.lock.owner.file != nil || !w.file.closed {
 			errno = 0
 			w.file.inode.set(w.lock)
 		}
