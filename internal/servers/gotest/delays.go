@@ -114,10 +114,9 @@ type scheduler struct {
 	words  string              // about that passage, if anyone listens
 	count  uint64
 
-	test      string // "" before the first one
-	sites     map[*native.Place]*site
-	lines     []string // of the delays in this test, for the record
-	overtaken map[overtaking]bool
+	*scope   // of the current passage
+	scopes   map[*native.Child]*scope
+	children int // that the current test has started
 }
 
 type overtaking struct {
@@ -126,7 +125,7 @@ type overtaking struct {
 }
 
 func newScheduler(w *world) *scheduler {
-	s := &scheduler{world: w, given: map[uint64][]uint64{}, taken: map[uint64]bool{}}
+	s := &scheduler{world: w, given: map[uint64][]uint64{}, taken: map[uint64]bool{}, scopes: map[*native.Child]*scope{nil: {}}}
 	if longest := w.system.Flags.MaxDelay; w.config.Noisy && longest > 0 {
 		s.plan = planOf(w.config.Seed, longest)
 	}
@@ -149,16 +148,9 @@ func (s *scheduler) noise(p sim.Purpose) sim.Noise {
 	return sim.Noise{}
 }
 
-// BeginsTest implements native.Scheduler.
-func (s *scheduler) BeginsTest() uint64 {
-	s.test, s.sites, s.lines, s.overtaken = s.world.output.begun, map[*native.Place]*site{}, nil, map[overtaking]bool{}
-	words := sim.KnobWords(s.world.seed, s.test)
-	return words.Next()
-}
-
 // Passes implements native.Scheduler.
 func (s *scheduler) Passes(p native.Passage) (delay time.Duration, unheard int64) {
-	if s.test == "" || !isOwn(p.Place) {
+	if s.scope = s.scopes[p.Child]; s.test == "" || !isOwn(p.Place) {
 		return 0, none
 	}
 	at := s.sites[p.Place]
@@ -225,9 +217,9 @@ func (s *scheduler) ask(p native.Passage, at *site) time.Duration {
 	if w.tells() {
 		s.words = p.Place.Operation.When() + ", in " + p.Place.Name
 		if p.Place.Operation == native.Starts {
-			s.words = fmt.Sprintf("the goroutine that %s starts in %s waits %%s before it begins", goroutineOf(p), p.Place.Name)
+			s.words = fmt.Sprintf("the goroutine that %s starts in %s waits %%s before it begins", s.goroutineOf(p), p.Place.Name)
 		} else {
-			s.words = goroutineOf(p) + " waits %s " + s.words
+			s.words = s.goroutineOf(p) + " waits %s " + s.words
 		}
 	}
 	d := sim.Disturbance{Key: sim.MakeKey(purposeDelay, sim.Subject{Epoch: at.id, Ordinal: uint32(at.passage)})}
@@ -246,20 +238,21 @@ func (s *scheduler) wordsOf(d sim.Disturbance) string {
 	return strings.Replace(s.words, "%s", sentences.Roughly(time.Duration(d.Value.For)), 1)
 }
 
-func goroutineOf(p native.Passage) string {
+func (s *scheduler) goroutineOf(p native.Passage) string {
 	if function := p.Function(); function != "testing.tRunner" {
-		return fmt.Sprintf("goroutine %d (%s)", p.Goroutine, function)
+		return fmt.Sprintf("goroutine %d (%s)%s", p.Goroutine, function, s.process)
 	}
-	return fmt.Sprintf("goroutine %d (the test)", p.Goroutine)
+	return fmt.Sprintf("goroutine %d (the test)%s", p.Goroutine, s.process)
 }
 
 // Overtakes implements native.Scheduler. The record gets the first passage of each place during a delay.
 func (s *scheduler) Overtakes(p native.Passage, delay int, same bool) {
+	s.scope = s.scopes[p.Child]
 	events, key := s.world.stage.Events, overtaking{delay: delay, place: p.Place}
 	if events == nil || !isOwn(p.Place) || s.overtaken[key] {
 		return
 	}
 	s.overtaken[key] = true
-	text := goroutineOf(p) + " passes " + p.Place.Name
+	text := s.goroutineOf(p) + " passes " + p.Place.Name
 	events.Add(machine, kind.Overtakes, text, "line", s.lines[delay], "same", same)
 }

@@ -33,8 +33,9 @@ type System struct {
 	// Stop makes the first run wait for a debugger. It may be nil.
 	Stop *Stop
 
-	binary *native.Binary
-	module moduleCopy
+	binary   *native.Binary
+	module   moduleCopy
+	programs []native.Program
 }
 
 // Stop is the time from which a run waits for a debugger, before the next turn of the tests.
@@ -68,6 +69,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 		fmt.Fprintf(notes, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n",
 			s.Package.Name, ModuleRoom>>20, len(s.module.leftOut), s.module.leftOut[0])
 	}
+	s.compilePrograms(ctx, notes)
 	return err
 }
 
@@ -119,7 +121,7 @@ func (s *System) Describe() scenarios.Description {
 		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory."},
 	}}
 	if s.binary != nil {
-		d.Build = s.binary.Hash[:16]
+		d.Build = s.buildHash()[:16]
 	}
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
 	return d

@@ -91,6 +91,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 	alone := native.Alone{
 		Seed: w.seed, Args: slices.Concat(flags.Arguments(), []string{"-test.v=test2json", "-test.paniconexit0", parallel}, flags.Args),
 		Env: flags.Env, Dir: s.module.inside(s.Package.Path), Files: s.module.files, Limit: flags.Limit(), Patience: patience, Output: w.output,
+		Programs: s.programs,
 	}
 	if w.kept != nil {
 		alone.Ended = w.kept.copyFiles

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
+	"path"
 	"slices"
 	"time"
 
@@ -19,7 +20,8 @@ import (
 	"raftsim/sim/disk"
 )
 
-// Alone is a run of one process without faults, such as the tests of a package. Its machine is n1, at 10.0.0.1.
+// Alone is a run of one program and its children without faults, such as the tests of a package.
+// Its machine is n1, at 10.0.0.1.
 // The run begins on 1 January 2027. A packet and a sync take 1 ms.
 type Alone struct {
 	Seed     uint64   // decides the turns of goroutines, and all random numbers
@@ -31,6 +33,7 @@ type Alone struct {
 	Output   io.Writer
 
 	Env       []string           // NAME=value, besides HOME
+	Programs  []Program          // that tests can start, besides their own
 	Scheduler Scheduler          // may be nil
 	Debug     func(pid int) bool // see Config
 	Ended     func(*files.FS)    // gets the disk as the program has left it; may be nil
@@ -78,18 +81,17 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (exit Exit, err error) {
 	}
 	worker := NewWorker()
 	defer worker.Close()
-	if m.process, err = worker.Start(b, m.config); err != nil {
+	m.family.programs = append(slices.Clip(a.Programs), Program{Name: path.Base(lonePath), Folder: path.Dir(lonePath), Binary: b})
+	if err = m.family.add(new(member), worker, b, m.config); err != nil {
 		return exit, err
 	}
-	m.process.Watch(true)
 	m.turn()
 	err = run.RunUntil(sim.Time(a.Limit))
 	if !run.Ended() && err == nil {
 		exit.Err = ErrStuck
-		fmt.Fprint(a.Output, m.process.Stacks())
-	} else {
-		m.process.Kill()
-		exit = m.process.Exit()
+		fmt.Fprint(a.Output, m.family.stacks())
+	} else if exit = m.family.end(); m.err != nil {
+		exit = Exit{Err: m.err}
 	}
 	if a.Ended != nil {
 		a.Ended(m.config.Files)
@@ -102,14 +104,16 @@ func IsWritten(file linux.Stat) bool { return file.Inode > firstNewInode || file
 
 // loneMachine is the only process of the stage of an Alone.
 type loneMachine struct {
-	run     *stage.Run
-	config  Config
-	process *Process
-	alarm   sim.Alarm
+	run    *stage.Run
+	config Config
+	family family
+	err    error // why the simulator could not go on with a child
+	alarm  sim.Alarm
 }
 
 const (
 	loneID      = 1
+	lonePath    = "/usr/bin/guest"
 	loneSockets = stage.FirstProtocolEvent
 	loneEpoch   = 1_798_761_600 * int64(time.Second)
 	// firstNewInode keeps the digest of a run the same if the machine has other files that it does not use.
@@ -119,7 +123,7 @@ const (
 func (m *loneMachine) assemble(a Alone) error {
 	k, address := &m.run.Kernel, netip.AddrFrom4([4]byte{10, 0, 0, loneID})
 	m.config = Config{
-		Args: append([]string{"/usr/bin/guest"}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: "n1",
+		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: "n1",
 		Seed: a.Seed, Shuffle: true, Patience: a.Patience, Scheduler: a.Scheduler, Debug: a.Debug, Digest: k.Digest(),
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), loneEpoch + int64(k.Now()) },
 		Output: func(b []byte) { _, _ = a.Output.Write(b) },
@@ -165,16 +169,20 @@ func (m *loneMachine) Deliver(ev sim.Event) {
 	m.turn()
 }
 
-// turn lets the process do what it can.
+// turn lets the processes do what they can. The run ends with the first process.
 func (m *loneMachine) turn() {
-	for m.process.Due() {
-		if !m.process.Run() || m.run.Ended() {
+	k, next := &m.run.Kernel, m.family.next()
+	for ; sim.Time(next.due) <= k.Now(); next = m.family.next() {
+		lives := next.turn()
+		if err := next.exit.Err; err != nil && next.child != nil {
+			m.err = fmt.Errorf("in the child %s: %w", next.child.Program, err)
+		}
+		if !lives && next.child == nil || m.err != nil || m.run.Ended() {
 			m.run.End()
 			return
 		}
 	}
-	k := &m.run.Kernel
-	m.alarm.Set(k, loneID, stage.EventTimer, max(k.Now(), sim.Time(m.process.Deadline())))
+	m.alarm.Set(k, loneID, stage.EventTimer, sim.Time(next.due))
 }
 
 // Fold implements sim.Process. The process folds its calls itself.

@@ -36,6 +36,7 @@ type Source struct {
 	CoverPackages string
 	Tags          []string
 	Test          bool     // build the tests of the package
+	Child         bool     // build a program that tests start
 	Env           []string // for the go command
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
 	Progress func(Progress)
@@ -155,7 +156,7 @@ func (b *builder) overlay() (string, error) {
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return "", &UnsupportedError{GoVersion, tools.Version}
 	}
-	changed, err := overlay.Files(tools.Root, b.source.Test)
+	changed, err := overlay.Files(tools.Root, b.source.Test || b.source.Child)
 	if err != nil {
 		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", tools.Version, err)}
 	}
@@ -195,7 +196,7 @@ func writeOnce(name string, content []byte) error {
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*Binary, error) {
 	s := b.source
-	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Debug, s.Cover, s.CoverPackages)
+	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Child, s.Debug, s.Cover, s.CoverPackages)
 	if err != nil {
 		return nil, err
 	}

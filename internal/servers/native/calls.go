@@ -63,7 +63,7 @@ type callRow struct {
 }
 
 // calls has all calls by their numbers. A call that is not here ends the process with an *UnsupportedError.
-var calls = [abi.SimCalls]callRow{
+var calls = callTable{
 	abi.SimBoot:     {kinds: "n"},
 	abi.SimFiltered: {kinds: "n"},
 	abi.SimWait:     {kinds: "n", serve: (*Process).wait},
@@ -78,6 +78,7 @@ func init() {
 			calls[slices.Index(names, name)] = row
 		}
 	}
+	fillFamilyCalls()
 }
 
 func returns(result int64) handler    { return func(*Process, *call) int64 { return result } }

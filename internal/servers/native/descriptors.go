@@ -26,6 +26,7 @@ type open struct {
 	connecting     bool    // a connect that blocks is under way
 	blocked        []int64 // callers that wait for a change
 	interests      []*interest
+	holders        *holders // nil unless a child has inherited the description
 }
 
 type descriptor struct {
@@ -100,7 +101,7 @@ func (p *Process) closeDescriptor(fd int) {
 		for len(o.interests) > 0 {
 			o.interests[0].remove()
 		}
-		o.Close()
+		o.release()
 	}
 }
 

@@ -54,7 +54,7 @@ func (p *Process) hint(o *open, fd int) (hint abi.SimHint) {
 	if _, ok := o.Description.(console); ok {
 		hint.Room = never
 	}
-	if len(o.numbers) > 1 { // a call on one descriptor would change the hint of another
+	if len(o.numbers) > 1 || o.holders != nil { // a call on one descriptor would change the hint of another
 		return hint
 	}
 	if o.pollable != nil {

@@ -70,6 +70,8 @@ type Config struct {
 	// Debug, if not nil, lets debuggers attach. It gets the id of the real process before each turn, until it
 	// returns true. From then on, the process has no limit of real time.
 	Debug func(pid int) bool
+
+	member *member // nil for a server, which is the only process of its machine
 }
 
 // Exit says how a process has ended.
@@ -111,6 +113,7 @@ const (
 	Exec
 	SystemCall
 	CgoFile
+	ForeignProgram
 )
 
 func (e *UnsupportedError) Error() string {
@@ -127,6 +130,8 @@ func (e *UnsupportedError) Error() string {
 		return "the package " + e.Name + " needs cgo, which the simulator does not have; choose a replacement in pure Go, for example with a build tag"
 	case CgoFile:
 		return "the file " + e.Name + " needs cgo, which the simulator does not have; give its package a replacement in pure Go, in a file with //go:build !cgo"
+	case ForeignProgram:
+		return "the program starts another program (" + e.Name + "), but tests can start only the Go programs of their module. The path must end with the name of one main package or file, and so must a string in the code"
 	case Exec:
 		return "the program starts another program (" + e.Name + "), which the simulator cannot do; switch that off, or run the other program as a process of the cluster"
 	}

@@ -195,9 +195,9 @@ func (p *Process) serve(c *call) {
 	p.now, h.Replied = max(p.now, c.Now), 0
 	result := failure(linux.ENOSYS)
 	p.serving = true
-	if uint64(c.Number) < abi.SimCalls && calls[c.Number].serve != nil {
-		result = calls[c.Number].serve(p, c)
-		for _, a := range c.Args[:len(calls[c.Number].kinds)] {
+	if table := p.table(); uint64(c.Number) < abi.SimCalls && table[c.Number].serve != nil {
+		result = table[c.Number].serve(p, c)
+		for _, a := range c.Args[:len(table[c.Number].kinds)] {
 			digest.Word(uint64(a))
 		}
 	} else {

@@ -9,19 +9,22 @@ import (
 // Scheduler delays the goroutines of a program that was built with Source.Test. It takes the place of Config.AtPlace.
 type Scheduler interface {
 	// BeginsTest is called after the line "=== RUN" of a test that is no subtest. All places are new then. It returns the
-	// seed of the random numbers in that test.
-	BeginsTest() (seed uint64)
+	// seed of the random numbers in that test. The child is nil in the first process.
+	BeginsTest(*Child) (seed uint64)
+	// StartsChild is called before a child runs. It returns the seed of its random numbers.
+	StartsChild(*Child) (seed uint64)
 	// Passes is called at the first passage of a place. It returns for how long the goroutine stands still, and how many
 	// passages of that place follow without a call.
 	Passes(Passage) (delay time.Duration, unheard int64)
-	// Overtakes is called for some passages during the first delays of a test, which count from 0. same says that the
-	// delayed goroutine is at the same lock or channel.
+	// Overtakes is called for some passages during the first delays of a process in a test, which count from 0. same says
+	// that the delayed goroutine is at the same lock or channel.
 	Overtakes(p Passage, delay int, same bool)
 }
 
 // Passage is a goroutine at a place.
 type Passage struct {
 	Place     *Place
+	Child     *Child // nil in the first process
 	Goroutine uint64 // its id in stacks
 	start     uint64
 	places    *places
@@ -53,15 +56,15 @@ func (o Operation) When() string {
 
 // inTest answers the call SimPlace of a test.
 func (p *Process) inTest(c *call) int64 {
-	s, words := p.config.Scheduler, c.in[0]
+	s, child, words := p.config.Scheduler, p.config.member.child, c.in[0]
 	if c.Args[1] == abi.SimBeginsTest {
-		return int64(s.BeginsTest() >> 1) // a negative result is an error number
+		return int64(s.BeginsTest(child) >> 1) // a negative result is an error number
 	}
 	at := frames{operation: Operation(word(words, abi.SimWordOperation))}
 	for i := range abi.SimWordOvertaken {
 		at.callers[i] = uint64(word(words, i))
 	}
-	passage := Passage{Place: p.placeAt(at), Goroutine: uint64(word(words, abi.SimWordGoroutine)), start: uint64(word(words, abi.SimWordFunction)), places: placesOf(p.binary)}
+	passage := Passage{Place: p.placeAt(at), Child: child, Goroutine: uint64(word(words, abi.SimWordGoroutine)), start: uint64(word(words, abi.SimWordFunction)), places: placesOf(p.binary)}
 	switch overtaken := word(words, abi.SimWordOvertaken); {
 	case passage.Place == nil:
 		return p.putWords(c.Args[2], never)

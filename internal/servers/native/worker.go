@@ -131,7 +131,7 @@ func (p *Process) describe() error {
 	if c.Debug != nil {
 		h.Traceable = 1
 	}
-	for number, call := range &calls {
+	for number, call := range p.table() {
 		for i, kind := range []byte(call.kinds) {
 			h.Kinds[number][i] = kindOf(kind)
 		}

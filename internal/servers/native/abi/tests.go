@@ -33,3 +33,18 @@ const (
 
 // SimFollowed is the number of delays in a test, from its first one, that get SimOvertakes.
 const SimFollowed = 16
+
+// SimStartProgram is the call (strings, their bytes, words, their bytes). Its result is the id of the new process. The strings
+// are the path, the working directory, the arguments and the environment, each ended by a zero.
+const SimStartProgram = 510
+
+// These are the words of SimStartProgram.
+const (
+	SimStartArguments    = iota // their number
+	SimStartGroup               // the id of the group of processes, 0 for a new one, or SimParentsGroup
+	SimStartOrphanSignal        // which the child gets when its parent ends
+	SimStartDescriptors         // from here on: the parent's descriptors that become 0, 1, ...
+)
+
+// SimParentsGroup is no id of a process.
+const SimParentsGroup = 1<<31 - 1

@@ -11,6 +11,9 @@ import (
 //go:embed tests.go.txt
 var tests string
 
+//go:embed start.go.txt
+var start string
+
 // FailureLine is followed by the name of a test. It comes before the message with which that test fails.
 const FailureLine = "\x16=== FAILS "
 
@@ -22,6 +25,7 @@ func (l *library) addTests() {
 	for _, pkg := range []string{"internal/sync", "sync", "net", "testing"} {
 		l.files[pkg+"/simtests.go"] = fmt.Sprintf(testDeclarations, pkg[strings.LastIndexByte(pkg, '/')+1:])
 	}
+	l.addPrograms()
 	l.insert(
 		uses("runtime/chan.go", "func chansend1(", "c", abi.SimSend),
 		uses("runtime/chan.go", "func selectnbsend(", "c", abi.SimSend),
@@ -47,6 +51,16 @@ func (l *library) addTests() {
 		change{"runtime/proc.go", "func newproc(", "func _("},
 		change{"internal/sync/mutex.go", "func (m *Mutex) Unlock() {", fmt.Sprintf(
 			"func (m *Mutex) Unlock() { m.unlock(); simUses(unsafe.Pointer(m), %d); simAtLock() }\nfunc (m *Mutex) unlock() {", abi.SimUnlocked)},
+	)
+}
+
+// addPrograms lets tests start programs. The host decides what a name means that is not in the PATH.
+func (l *library) addPrograms() {
+	l.files["syscall/simstart.go"] = start
+	l.files["syscall/simtestsabi.go"] = strings.Replace(abi.TestSource, "package abi", "package syscall\n\nconst SimAtDisk, SimFrames = "+fmt.Sprint(abi.SimAtDisk, ", ", abi.SimFrames), 1)
+	l.replace(
+		change{"syscall/exec_unix.go", "return 0, Exec(argv0, nil, nil)", "return simStartProgram(argv0, argv, attr)"},
+		change{"os/exec/exec.go", "syscall.Exec(c.Path, nil, nil)", "if errors.Is(c.Err, ErrNotFound) { c.Err = nil }"},
 	)
 }
 

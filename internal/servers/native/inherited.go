@@ -1,0 +1,56 @@
+package native
+
+import "slices"
+
+// holders are the processes that share a description. Each has an open of its own, with its own flags.
+type holders struct{ all []holder }
+
+type holder struct {
+	process *Process
+	open    *open
+}
+
+// inherit replaces the descriptors of a new process.
+func (p *Process) inherit(parent *Process, descriptors []*open) {
+	for fd := range p.descriptors {
+		p.closeDescriptor(fd)
+	}
+	for fd, theirs := range descriptors {
+		if earlier := slices.Index(descriptors, theirs); theirs != nil && earlier < fd {
+			p.install(p.open(earlier), fd, 0)
+		} else if theirs != nil {
+			p.install(p.share(parent, theirs), fd, 0)
+		}
+	}
+}
+
+// share returns an open for a description of another process.
+func (p *Process) share(parent *Process, theirs *open) *open {
+	if theirs.holders == nil {
+		theirs.holders = &holders{all: []holder{{parent, theirs}}}
+		parent.touch(theirs)
+	}
+	h, mine := theirs.holders, p.newOpen(theirs.Description, theirs.flags)
+	mine.holders = h
+	h.all = append(h.all, holder{p, mine})
+	if mine.pollable != nil {
+		mine.pollable.Watch(h.notice)
+	}
+	return mine
+}
+
+func (h *holders) notice() {
+	for _, one := range h.all {
+		one.process.notice(one.open)
+	}
+}
+
+// release closes the description, unless another process still has it.
+func (o *open) release() {
+	if h := o.holders; h != nil {
+		if h.all = slices.DeleteFunc(h.all, func(one holder) bool { return one.open == o }); len(h.all) > 0 {
+			return
+		}
+	}
+	o.Close()
+}
