@@ -69,9 +69,9 @@ const (
 	// seen (when it showed that state), since (when it last agreed with another server; 0 if it never did), others
 	// (a list of processes), theirs (their digest), odd (1 if it is the odd one; 0 if the others may as well be).
 	Differed = "differed"
-	// Overtakes: a goroutine of a Go test passes a place while another one is delayed. Values: line (of that delay),
-	// same (1 if both are at the same lock or channel).
-	Overtakes = "overtakes"
+	// Passes: a goroutine of a Go test passes a place during a delay. Values: line (of that delay), place, object (the address of
+	// its lock or channel, or 0), near (1 in the package of the delay), own (1 for the delayed goroutine, also after the delay).
+	Passes = "passes"
 	// Situation: a rare situation occurs. Values: name. The text describes it.
 	Situation = "situation"
 	// Told: anything else, in words only.

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -37,27 +38,41 @@ func (h *history) testNeeds() (all []string) {
 	return all
 }
 
-// overtaking says what others did during the delay of a line. Those at the same lock or channel matter most.
+// overtaking says what others did during the delay of a line: at the next lock or channel of the delayed goroutine that they
+// have used, or else last in its package, or else last at all.
 func (h *history) overtaking(line string) string {
-	var same, other []string
+	var own, others []record.Event
 	for _, e := range h.before {
-		if e.Kind == kind.Overtakes && e.Str("line") == line && e.Int("same") == 1 {
-			same = append(same, sim.Printable(e.Text))
-		} else if e.Kind == kind.Overtakes && e.Str("line") == line {
-			other = append(other, sim.Printable(e.Text))
+		if e.Kind == kind.Passes && e.Str("line") == line && e.Int("own") == 1 {
+			own = append(own, e)
+		} else if e.Kind == kind.Passes && e.Str("line") == line {
+			others = append(others, e)
 		}
 	}
-	head, all := "Meanwhile, at the same lock or channel: ", same
-	if len(same) == 0 {
-		head, all = "Meanwhile: ", other
+	for _, next := range own {
+		if same := passages(others, func(e *record.Event) bool { return e.Int("object") == next.Int("object") }); same != "" && next.Int("object") != 0 {
+			return "Meanwhile, at the lock or channel that it uses next: " + same
+		}
 	}
-	if len(all) == 0 {
-		return "No other goroutine passes a place meanwhile."
+	near := passages(others, func(e *record.Event) bool { return e.Int("near") == 1 })
+	return "Meanwhile: " + cmp.Or(near, passages(others, func(*record.Event) bool { return true }), "no other goroutine passes a place.")
+}
+
+// passages names the last events that fit, one for each place, or returns "".
+func passages(events []record.Event, fit func(*record.Event) bool) string {
+	var places, texts []string
+	for i := range events {
+		if e := &events[i]; fit(e) && !slices.Contains(places, e.Str("place")) {
+			places, texts = append(places, e.Str("place")), append(texts, sim.Printable(e.Text))
+		}
 	}
-	if more := len(all) - overtakers; more > 0 {
-		all = append(all[:overtakers], sentences.Counted(more, "more place"))
+	if len(texts) == 0 {
+		return ""
 	}
-	return head + strings.Join(all, "; ") + "."
+	if more := len(texts) - overtakers; more > 0 {
+		texts = append([]string{"others pass " + sentences.Counted(more, "place")}, texts[more:]...)
+	}
+	return strings.Join(texts, "; ") + "."
 }
 
 // testLog returns the log lines and the delays up to the violation.

@@ -94,8 +94,8 @@ func TestEachKindOfPlaceHasDelays(t *testing.T) {
 	simrun(t, cli.ExitPass, "test -count 20 --max-delay 0", "ok    mine  20 seeds", "12 passed")
 	for test, when := range map[string]string{
 		"Lock": "before it takes a lock", "ReadLock": "before it takes a lock", "Unlock": "after it has released a lock", "Send": "before it sends",
-		"Receive": "before it receives", "Close": "before it closes", "Select": "before a select", "WaitGroup": "before it changes a WaitGroup",
-		"Parent": "after a go statement", "Child": "before it begins", "Disk": "before a system call", "Write": "before a system call",
+		"Receive": "before it receives", "Close": "before it closes", "Select": "before it enters a select", "WaitGroup": "before it changes a WaitGroup",
+		"Parent": "after it has started a goroutine", "Child": "before it begins", "Disk": "before it makes a system call", "Write": "before it makes a system call",
 	} {
 		out := simrun(t, cli.ExitViolation, "test -count 200 -failfast --shrink 1h -run ^Test"+test+"$", "the failure needs 1 delay of at most ")
 		simrun(t, cli.ExitPass, commandIn(t, out, "explain"), when, "(a_test.go:")
@@ -172,7 +172,7 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 	if kept := must(filepath.Glob(stem + "-files/*")); len(kept) != 1 {
 		t.Errorf("the test has written one file, but these are kept: %q", kept)
 	}
-	simrun(t, cli.ExitPass, "explain "+small, "µs ", "in mine.vote (a_test.go:1", "at the same lock or channel: goroutine ", `DEBUG is a\b`)
+	simrun(t, cli.ExitPass, "explain "+small, "µs ", "in mine.vote (a_test.go:1", "at the lock or channel that it uses next: goroutine ", `DEBUG is a\b`)
 	simrun(t, cli.ExitViolation, "replay --story --env DEBUG=loud "+small, "DEBUG is loud", " waits ", "--env=DEBUG=loud replay")
 	simrun(t, cli.ExitViolation, "replay --explicit lines.seed "+whole, "this is the same run")
 

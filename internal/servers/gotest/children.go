@@ -10,16 +10,15 @@ import (
 // scope has the places of one process in one test. A child is known by the test that has started it, and by its number
 // among the children of that test. So its keys do not depend on the other tests.
 type scope struct {
-	test      string // "" before the first one; for a child, with its number
-	process   string // "" for the tests, or like " of child 2 (server)"
-	sites     map[*native.Place]*site
-	lines     []string // of the delays in this scope, for the record
-	overtaken map[overtaking]bool
+	test     string // "" before the first one; for a child, with its number
+	process  string // "" for the tests, or like " of child 2 (server)"
+	sites    map[*native.Place]*site
+	followed []followed
 }
 
 // begin gives a process new places, and returns the seed of its random numbers.
 func (s *scheduler) begin(child *native.Child, test, process string) uint64 {
-	s.scopes[child] = &scope{test: test, process: process, sites: map[*native.Place]*site{}, overtaken: map[overtaking]bool{}}
+	s.scopes[child] = &scope{test: test, process: process, sites: map[*native.Place]*site{}}
 	words := sim.KnobWords(s.world.seed, test)
 	return words.Next()
 }

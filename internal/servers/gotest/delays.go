@@ -13,8 +13,6 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
 	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
@@ -108,22 +106,17 @@ const (
 
 // scheduler implements native.Scheduler for one run.
 type scheduler struct {
-	world  *world
-	plan   plan
-	given  map[uint64][]uint64 // the passages in the lines of the case, by site
-	taken  map[uint64]bool     // the ids of sites
-	length int64               // that the noise gives to the passage that the fates are asked about
-	words  string              // about that passage, if anyone listens
-	count  uint64
+	world   *world
+	plan    plan
+	given   map[uint64][]uint64 // the passages in the lines of the case, by site
+	taken   map[uint64]bool     // the ids of sites
+	length  int64               // that the noise gives to the passage that the fates are asked about
+	passage native.Passage      // that one
+	count   uint64
 
 	*scope   // of the current passage
 	scopes   map[*native.Child]*scope
 	children int // that the current test has started
-}
-
-type overtaking struct {
-	delay int
-	place *native.Place
 }
 
 func newScheduler(w *world) *scheduler {
@@ -151,9 +144,9 @@ func (s *scheduler) noise(p sim.Purpose) sim.Noise {
 }
 
 // Passes implements native.Scheduler.
-func (s *scheduler) Passes(p native.Passage) (delay time.Duration, unheard int64) {
+func (s *scheduler) Passes(p native.Passage) native.Answer {
 	if s.scope = s.scopes[p.Child]; s.test == "" || !isOwn(p.Place) {
-		return 0, none
+		return native.Answer{Unheard: none}
 	}
 	at := s.sites[p.Place]
 	if at == nil {
@@ -163,7 +156,8 @@ func (s *scheduler) Passes(p native.Passage) (delay time.Duration, unheard int64
 		s.length = at.words.Between(1, max(1, s.plan.longest.Microseconds())) * int64(time.Microsecond)
 		at.drawn = s.nextDrawn(at, at.passage+1)
 	}
-	delay = s.ask(p, at)
+	s.passage = p
+	answer := s.ask(at)
 	for len(at.given) > 0 && at.given[0] <= at.passage {
 		at.given = at.given[1:]
 	}
@@ -171,10 +165,10 @@ func (s *scheduler) Passes(p native.Passage) (delay time.Duration, unheard int64
 	if at.passage = at.drawn; len(at.given) > 0 {
 		at.passage = min(at.passage, at.given[0])
 	}
-	if at.passage >= mostPassages {
-		return delay, none
+	if answer.Unheard = none; at.passage < mostPassages {
+		answer.Unheard = int64(at.passage - passed - 1)
 	}
-	return delay, int64(at.passage - passed - 1)
+	return answer
 }
 
 // isOwn reports whether the code under test or one of its modules has a part in a place.
@@ -210,48 +204,12 @@ func hashOf(parts ...any) uint64 {
 	return uint64(h.Sum32() >> 1)
 }
 
-// ask returns the fate of a passage, and tells of a delay.
-func (s *scheduler) ask(p native.Passage, at *site) time.Duration {
-	w := s.world
-	if w.tells() {
-		s.words = p.Place.Operation.When() + ", in " + p.Place.Name
-		if p.Place.Operation == native.Starts {
-			s.words = fmt.Sprintf("the goroutine that %s starts in %s waits %%s before it begins", s.goroutineOf(p), p.Place.Name)
-		} else {
-			s.words = s.goroutineOf(p) + " waits %s " + s.words
-		}
-	}
+// ask returns the fate of the current passage.
+func (s *scheduler) ask(at *site) native.Answer {
 	d := sim.Disturbance{Key: sim.MakeKey(purposeDelay, sim.Subject{Epoch: at.id, Ordinal: uint32(at.passage)})}
-	if d.Value = w.stage.Fates.Ask(d.Key, w.stage.Kernel.Now(), at.function); d.Value.Calm() {
-		return 0
+	if d.Value = s.world.stage.Fates.Ask(d.Key, s.world.stage.Kernel.Now(), at.function); d.Value.Calm() {
+		return native.Answer{}
 	}
-	if s.count++; w.tells() {
-		s.lines = append(s.lines, w.stage.Vocabulary.Line(d))
-		w.tell("!", s.wordsOf(d))
-	}
-	return time.Duration(d.Value.For)
-}
-
-// wordsOf is a record.Writer.Words for the passage that the fates are asked about.
-func (s *scheduler) wordsOf(d sim.Disturbance) string {
-	return strings.Replace(s.words, "%s", sentences.Roughly(time.Duration(d.Value.For)), 1)
-}
-
-func (s *scheduler) goroutineOf(p native.Passage) string {
-	if function := p.Function(); function != "testing.tRunner" {
-		return fmt.Sprintf("goroutine %d (%s)%s", p.Goroutine, function, s.process)
-	}
-	return fmt.Sprintf("goroutine %d (the test)%s", p.Goroutine, s.process)
-}
-
-// Overtakes implements native.Scheduler. The record gets the first passage of each place during a delay.
-func (s *scheduler) Overtakes(p native.Passage, delay int, same bool) {
-	s.scope = s.scopes[p.Child]
-	events, key := s.world.stage.Events, overtaking{delay: delay, place: p.Place}
-	if events == nil || !isOwn(p.Place) || s.overtaken[key] {
-		return
-	}
-	s.overtaken[key] = true
-	text := s.goroutineOf(p) + " passes " + p.Place.Name
-	events.Add(machine, kind.Overtakes, text, "line", s.lines[delay], "same", same)
+	s.count++
+	return native.Answer{Delay: time.Duration(d.Value.For), Follow: s.tell(d)}
 }

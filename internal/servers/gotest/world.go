@@ -114,9 +114,6 @@ func (w *world) program() (native.Alone, *native.Binary) {
 	return alone, s.Stop.binary
 }
 
-// tells reports whether a tool wants to know what happens.
-func (w *world) tells() bool { return w.stage.Events != nil || w.config.Narrator != nil }
-
 func (w *world) tell(who, text string) {
 	if micros := w.stage.Kernel.Now() / 1000; w.config.Narrator != nil {
 		w.config.Narrator.Tell(fmt.Appendf(nil, "%3d.%06d  %-11s %s", micros/1_000_000, micros%1_000_000, who, text))

@@ -13,19 +13,29 @@ type Scheduler interface {
 	BeginsTest(*Child) (seed uint64)
 	// StartsChild is called before a child runs. It returns the seed of its random numbers.
 	StartsChild(*Child) (seed uint64)
-	// Passes is called at the first passage of a place. It returns for how long the goroutine stands still, and how many
-	// passages of that place follow without a call.
-	Passes(Passage) (delay time.Duration, unheard int64)
-	// Overtakes is called for some passages during the first delays of a process in a test, which count from 0. same says
-	// that the delayed goroutine is at the same lock or channel.
-	Overtakes(p Passage, delay int, same bool)
+	// Passes is called at the first passage of a place, and then as its answers say.
+	Passes(Passage) Answer
+	// Follows is called for passages during a delay with Answer.Follow. Those of a process count from 0 in each test. With
+	// own, the passage is one of the next few of the delayed goroutine.
+	Follows(p Passage, delay int, own bool)
 }
+
+// Answer says what happens at a passage.
+type Answer struct {
+	Delay   time.Duration
+	Unheard int64 // so many passages of the place follow without a call
+	Follow  bool  // for at most MostFollowed delays; it does not change the run
+}
+
+// MostFollowed bounds the delays with Answer.Follow of a process in one test.
+const MostFollowed = abi.SimFollowed
 
 // Passage is a goroutine at a place.
 type Passage struct {
 	Place     *Place
 	Child     *Child // nil in the first process
 	Goroutine uint64 // its id in stacks
+	Object    uint64 // the address of its lock or channel, or 0
 	start     uint64
 	places    *places
 }
@@ -41,17 +51,24 @@ func (p Passage) Function() string {
 // Operation is what a goroutine of a test does at a place.
 type Operation uint8
 
-// Starts is the operation whose delay is that of the new goroutine.
-const Starts Operation = abi.SimStart
+// At these, the goroutine has released its lock, and the delay is that of the new goroutine.
+const Unlocked, Starts Operation = abi.SimUnlocked, abi.SimStart
+
+// Verb says what a goroutine does at such a place.
+func (o Operation) Verb() string {
+	return [...]string{
+		abi.SimLock: "takes a lock", abi.SimUnlocked: "has released a lock", abi.SimSend: "sends on a channel", abi.SimReceive: "receives from a channel",
+		abi.SimClose: "closes a channel", abi.SimSelect: "enters a select", abi.SimWaitGroup: "changes a WaitGroup",
+		abi.SimSystemCall: "makes a system call", abi.SimStart: "starts a goroutine", abi.SimStarted: "has started a goroutine",
+	}[o]
+}
 
 // When says when a goroutine stands still at such a place.
 func (o Operation) When() string {
-	return [...]string{
-		abi.SimLock: "before it takes a lock", abi.SimUnlocked: "after it has released a lock", abi.SimSend: "before it sends on a channel",
-		abi.SimReceive: "before it receives from a channel", abi.SimClose: "before it closes a channel", abi.SimSelect: "before a select",
-		abi.SimWaitGroup: "before it changes a WaitGroup", abi.SimSystemCall: "before a system call", abi.SimStart: "before it begins",
-		abi.SimStarted: "after a go statement",
-	}[o]
+	if o == abi.SimUnlocked || o == abi.SimStarted {
+		return "after it " + o.Verb()
+	}
+	return "before it " + o.Verb()
 }
 
 // inTest answers the call SimPlace of a test.
@@ -61,18 +78,25 @@ func (p *Process) inTest(c *call) int64 {
 		return int64(s.BeginsTest(child) >> 1) // a negative result is an error number
 	}
 	at := frames{operation: Operation(word(words, abi.SimWordOperation))}
-	for i := range abi.SimWordOvertaken {
+	for i := range abi.SimWordObject {
 		at.callers[i] = uint64(word(words, i))
 	}
-	passage := Passage{Place: p.placeAt(at), Child: child, Goroutine: uint64(word(words, abi.SimWordGoroutine)), start: uint64(word(words, abi.SimWordFunction)), places: placesOf(p.binary)}
-	switch overtaken := word(words, abi.SimWordOvertaken); {
-	case passage.Place == nil:
-		return p.putWords(c.Args[2], never)
-	case c.Args[1] == abi.SimOvertakes:
-		s.Overtakes(passage, int(overtaken/2), overtaken%2 == 1)
+	passage := Passage{
+		Place: p.placeAt(at), Child: child, Goroutine: uint64(word(words, abi.SimWordGoroutine)), Object: uint64(word(words, abi.SimWordObject)),
+		start: uint64(word(words, abi.SimWordFunction)), places: placesOf(p.binary),
+	}
+	if c.Args[1] == abi.SimFollows {
+		if passage.Place != nil {
+			s.Follows(passage, int(c.Args[2]/2), c.Args[2]%2 == 1)
+		}
 		return 0
 	}
-	delay, unheard := s.Passes(passage)
-	p.putWords(c.Args[2], unheard)
-	return int64(delay)
+	answer := Answer{Unheard: never}
+	if passage.Place != nil {
+		answer = s.Passes(passage)
+	}
+	if p.putWords(c.Args[2], answer.Unheard); answer.Follow {
+		return int64(answer.Delay) | abi.SimFollow
+	}
+	return int64(answer.Delay)
 }

@@ -5,7 +5,7 @@ package abi
 
 // These are further kinds of SimPlace.
 const (
-	SimOvertakes  = SimAtDisk + 1 + iota // the goroutine passes the place while an earlier one is delayed
+	SimFollows    = SimAtDisk + 1 + iota // its third argument is twice the number of a followed delay, plus 1 for the goroutine of that
 	SimBeginsTest                        // a test that is no subtest begins; the result is its seed
 )
 
@@ -14,7 +14,7 @@ const (
 	SimWordOperation = SimFrames - 1 - iota // SimLock, ...
 	SimWordGoroutine                        // its id
 	SimWordFunction                         // the address at which it began
-	SimWordOvertaken                        // with SimOvertakes: twice the number of the delay in its test, plus 1 for the same lock or channel
+	SimWordObject                           // its lock or channel
 )
 
 // These are the operations at a place.
@@ -31,8 +31,9 @@ const (
 	SimStarted // the delay is that of the goroutine with the go statement
 )
 
-// SimFollowed is the number of delays in a test, from its first one, that get SimOvertakes.
-const SimFollowed = 16
+// With the bit SimFollow in the length of a delay, the host hears of the passages during it, and of the next ones of its
+// goroutine. A test has at most SimFollowed such delays.
+const SimFollow, SimFollowed = 1 << 62, 16
 
 // SimStartProgram is the call (strings, their bytes, words, their bytes). Its result is the id of the new process. The strings
 // are the path, the working directory, the arguments and the environment, each ended by a zero.

@@ -39,7 +39,7 @@ func (l *library) addTests() {
 		place(uses("sync/waitgroup.go", "func (wg *WaitGroup) Add(", "wg", abi.SimWaitGroup), "simAtPlace"),
 		place(uses("net/net.go", "func (c *conn) Write(", "c", abi.SimSystemCall), "simAtPlace"),
 		change{"runtime/simplaces.go", "func simAtDisk() ", "simUses(nil, SimSystemCall)"},
-		change{"runtime/runtime2.go", "\tsigcode1 ", "simObject, simOperation uintptr; simLate int64"},
+		change{"runtime/runtime2.go", "\tsigcode1 ", "simObject, simOperation uintptr; simLate int64; simFollowed bool"},
 		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
 	)
 	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {

@@ -1,0 +1,82 @@
+package gotest
+
+// The record and the story of a run name each delay, and what other goroutines do meanwhile.
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	"raftsim/internal/kind"
+	"raftsim/internal/sentences"
+	"raftsim/internal/servers/native"
+	"raftsim/sim"
+)
+
+// followed is a delay whose overtakers the record gets.
+type followed struct {
+	line, pkg string
+	seen      map[use]bool
+}
+
+// use is a place with one of its locks or channels.
+type use struct {
+	place  *native.Place
+	object uint64
+}
+
+// tell tells of the delay of the current passage. It reports whether the process shall follow it.
+func (s *scheduler) tell(d sim.Disturbance) bool {
+	w, p := s.world, s.passage
+	if w.config.Narrator != nil {
+		w.tell("!", s.wordsOf(d))
+	}
+	if w.stage.Events == nil || len(s.followed) == native.MostFollowed {
+		return false
+	}
+	s.followed = append(s.followed, followed{line: w.stage.Vocabulary.Line(d), pkg: p.Place.Package, seen: map[use]bool{}})
+	if p.Place.Operation != native.Unlocked {
+		s.Follows(p, len(s.followed)-1, true)
+	}
+	return true
+}
+
+// wordsOf is a record.Writer.Words for the delay of the current passage.
+func (s *scheduler) wordsOf(d sim.Disturbance) string {
+	p, length := s.passage, sentences.Roughly(time.Duration(d.Value.For))
+	if p.Place.Operation == native.Starts {
+		return fmt.Sprintf("a new goroutine%s waits %s before it begins; goroutine %d has started it in %s", s.process, length, p.Goroutine, nameOf(p.Place))
+	}
+	return fmt.Sprintf("%s waits %s %s, in %s", s.goroutineOf(p), length, p.Place.Operation.When(), nameOf(p.Place))
+}
+
+// wrapper matches the functions that the compiler makes for go and defer statements.
+var wrapper = regexp.MustCompile(`\.(go|defer)wrap\d+`)
+
+func nameOf(p *native.Place) string {
+	name, caller, _ := strings.Cut(p.Name, ", called by ")
+	if wrapper.MatchString(caller) {
+		return name
+	}
+	return wrapper.ReplaceAllString(p.Name, "")
+}
+
+func (s *scheduler) goroutineOf(p native.Passage) string {
+	if strings.HasPrefix(p.Function(), "testing.") {
+		return fmt.Sprintf("goroutine %d%s (the test)", p.Goroutine, s.process)
+	}
+	return fmt.Sprintf("goroutine %d%s", p.Goroutine, s.process)
+}
+
+// Follows implements native.Scheduler. The record gets the first use of each place with each object.
+func (s *scheduler) Follows(p native.Passage, delay int, own bool) {
+	s.scope = s.scopes[p.Child]
+	f, key := &s.followed[delay], use{place: p.Place, object: p.Object}
+	if !isOwn(p.Place) || f.seen[key] && !own {
+		return
+	}
+	f.seen[key] = f.seen[key] || !own
+	s.world.stage.Events.Add(machine, kind.Passes, s.goroutineOf(p)+" "+p.Place.Operation.Verb()+" in "+nameOf(p.Place),
+		"line", f.line, "place", p.Place.Name, "object", p.Object, "own", own, "near", p.Place.Package == f.pkg, "mark", -1)
+}
