@@ -24,14 +24,15 @@ type cause struct {
 }
 
 const (
-	wrongData  = "Lost or wrong data" // also each other rule of safety
-	staysDown  = "Servers that stay down"
-	standstill = "Standstills"
-	exits      = "Exits and panics" // after which the cluster serves again, as far as the store knows
+	wrongData   = "Lost or wrong data" // also each other rule of safety
+	staysDown   = "Servers that stay down"
+	standstill  = "Standstills"
+	exits       = "Exits and panics" // after which the cluster serves again, as far as the store knows
+	failedTests = "Failed tests"
 )
 
 // harms has the worst first.
-var harms = []string{wrongData, staysDown, standstill, exits}
+var harms = []string{wrongData, staysDown, standstill, exits, failedTests}
 
 func worseFirst(a, b cause) int {
 	return cmp.Or(slices.Index(harms, a.harm)-slices.Index(harms, b.harm), cmp.Compare(b.runs, a.runs))
@@ -49,6 +50,9 @@ func causes(findings []Finding, t *store.Tally) (all []cause) {
 	sharing := make(map[string]*Finding) // by identity or needs
 	for _, alone := range slices.Clone(all) {
 		f := alone.findings[0]
+		if alone.harm == failedTests { // all have the same needs, and the tests of a run are independent
+			continue
+		}
 		for _, shared := range append(f.needs(), f.Identity, companion(f, t)) {
 			all = join(all, f, sharing[shared])
 			sharing[shared] = f
@@ -126,6 +130,8 @@ func isStandstill(identity string) bool {
 
 func harmOf(f *Finding) string {
 	switch {
+	case strings.HasPrefix(f.Identity, "TEST/"):
+		return failedTests
 	case f.Rule == "LIVE/server-not-ready" || f.Case != nil && f.Case.stuck:
 		return staysDown
 	case isStandstill(f.Identity):

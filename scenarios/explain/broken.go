@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
 	"raftsim/scenarios/record"
@@ -69,6 +70,9 @@ func (h *history) newest(fits func(*record.Event) bool) *record.Event {
 
 // broken says which step broke the rule, and which earlier events that has to be compared with.
 func (h *history) broken(last *Event) []string {
+	if h.finding.Property == checker.Test {
+		return []string{"The failure shows at " + seconds(last.At) + "."}
+	}
 	who, it := "The violation shows", "a process"
 	if len(last.Procs) > 0 {
 		if it = last.Procs[0]; last.server && !h.tie {

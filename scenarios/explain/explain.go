@@ -139,7 +139,7 @@ func FromRecord(r *record.Record, signature string) (*Explanation, error) {
 	e.odd, e.real = h.findOdd(e.Operations, e.Shrunk), r.System == realServers
 	switch {
 	case f.Property == checker.Test:
-		e.Needs, e.Stack, e.LastLines = h.testNeeds(), h.stack(), h.testLog(e.Shrunk)
+		e.Needs, e.Stack, e.LastLines = h.testNeeds(), h.testStacks(), h.testLog(e.Shrunk)
 	case h.shows.Kind == kind.Completed && len(e.Operations) > 0:
 		e.Servers, e.drawsLogs = h.states()
 	case f.Property == checker.Crash:

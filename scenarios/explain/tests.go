@@ -28,7 +28,7 @@ func (h *history) testNeeds() (all []string) {
 	}
 	switch {
 	case len(delays) == 0:
-		return []string{"No delay: the order of goroutines and the random numbers of the seed are enough, or the test always fails."}
+		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work."}
 	case len(delays) > maxNeeds:
 		return []string{fmt.Sprintf("%d delays of goroutines, of at most %s.", len(delays), sentences.Roughly(longest))}
 	}
@@ -75,6 +75,17 @@ func passages(events []record.Event, fit func(*record.Event) bool) string {
 	return strings.Join(texts, "; ") + "."
 }
 
+// testStacks returns a line for each group of goroutines at the end of the tests.
+func (h *history) testStacks() (all []string) {
+	if e := h.newest(func(e *record.Event) bool { return e.Kind == kind.Panicked && e.Str("reason") == h.finding.Detail }); e != nil {
+		for group := range strings.SplitSeq(e.Str("stack"), "\n\n") {
+			head, _, _ := strings.Cut(group, "\n")
+			all = append(all, sim.Printable(head)+" "+strings.Join(frames(group), ", called by "))
+		}
+	}
+	return all
+}
+
 // testLog returns the log lines and the delays up to the violation.
 func (h *history) testLog(small bool) (all []Event) {
 	for i := range h.before {
@@ -88,7 +99,7 @@ func (h *history) testLog(small bool) (all []Event) {
 // writeTests writes all but the first part of the explanation of a Go test.
 func (e *Explanation) writeTests(p *page) {
 	const lastLines = 20
-	p.list("The stack", e.Stack)
+	p.list("Where goroutines are", e.Stack)
 	e.writeNeeds(p)
 	lines, head := e.LastLines, "The log and the delays"
 	if left := len(lines) - lastLines; left > 0 && !p.All {

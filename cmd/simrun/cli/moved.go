@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -11,6 +12,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
+	"raftsim/sim"
 )
 
 // readSeedFile reads a file whose case the command will run. It says so if another build has written it.
@@ -39,12 +41,16 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 	}
 	ctx, release := untilInterrupted()
 	defer release()
-	var passed atomic.Uint64
+	var passed, disturbed atomic.Uint64
+	v, _ := a.cat.Vocabulary(file.Case.Scenario)
 	found, err := shrink.Nearby(ctx, shrink.Config{
 		Catalogue: a.cat, Case: file.Case, Signature: checker.CurrentSignature(file.Expect.Signature), Identity: file.Expect.Identity, Runs: f.search,
 		Known: func(res *scenarios.Result) {
 			if res.Verdict == scenarios.Pass {
 				passed.Add(1)
+			}
+			if slices.ContainsFunc(v.Specs(), func(s *sim.Spec) bool { return s.Fault && res.Fates[s.Purpose].Departed > 0 }) {
+				disturbed.Add(1)
 			}
 		},
 	})
@@ -55,6 +61,10 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 	case errors.Is(err, shrink.ErrPasses):
 		if system.Delays != nil {
 			wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: none of %s has the failure, and %d of them pass.", path, counted(f.search, "similar run"), passed.Load()))
+			// A fix mostly changes the function of a delay. Similar runs have then delayed its new places.
+			if r.Outcome == campaign.NotReached && passed.Load() == f.search && 2*disturbed.Load() >= f.search {
+				r.Outcome = campaign.PassesNow
+			}
 		} else if a.cat.OtherBuild(file) {
 			wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: a search of up to %s does not find the violation either.", path, counted(f.search, "similar run")))
 		}

@@ -27,11 +27,11 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		f.night.addTo(report, s)
 		return a.writeReport("campaign", report)
 	}
-	if a.quiet {
-		return nil
-	}
 	if a.subject.Reporter != nil {
 		return a.endReporter(s, f)
+	}
+	if a.quiet {
+		return nil
 	}
 	w := bufio.NewWriter(a.out)
 	for _, finding := range s.Findings {

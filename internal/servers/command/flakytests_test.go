@@ -51,6 +51,11 @@ func TestWaitGroup(t *testing.T) { race(t, func() { new(sync.WaitGroup).Add(1) }
 func TestParent(t *testing.T)    { race(t, func() { go func() {}() }) }
 func TestDisk(t *testing.T)      { race(t, func() { os.Mkdir("/tmp/a", 0o700) }) }
 
+func TestFile(t *testing.T) {
+	f, _ := os.Create("/tmp/f")
+	race(t, func() { f.Write(nil) })
+}
+
 func TestUnlock(t *testing.T) {
 	var mu sync.Mutex
 	mu.Lock()
@@ -91,11 +96,11 @@ func TestChild(t *testing.T) {
 func TestEachKindOfPlaceHasDelays(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": races})
-	simrun(t, cli.ExitPass, "test -count 20 --max-delay 0", "ok    mine  20 seeds", "12 passed")
+	simrun(t, cli.ExitPass, "test -count 20 --max-delay 0", "ok    mine  20 seeds", "13 passed")
 	for test, when := range map[string]string{
 		"Lock": "before it takes a lock", "ReadLock": "before it takes a lock", "Unlock": "after it has released a lock", "Send": "before it sends",
 		"Receive": "before it receives", "Close": "before it closes", "Select": "before it enters a select", "WaitGroup": "before it changes a WaitGroup",
-		"Parent": "after it has started a goroutine", "Child": "before it begins", "Disk": "before it makes a system call", "Write": "before it makes a system call",
+		"File": "before it makes a system call", "Parent": "after it has started a goroutine", "Child": "before it begins", "Disk": "before it makes a system call", "Write": "before it makes a system call",
 	} {
 		out := simrun(t, cli.ExitViolation, "test -count 200 -failfast --shrink 1h -run ^Test"+test+"$", "the failure needs 1 delay of at most ")
 		simrun(t, cli.ExitPass, commandIn(t, out, "explain"), when, "(a_test.go:")
@@ -187,7 +192,7 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 	must(0, os.WriteFile("a_test.go", []byte(strings.NewReplacer("mu.Unlock() // first", "", "mu.Lock()   // second", "").Replace(votes)), 0o600))
 	var text strings.Builder
 	t.Chdir(t.TempDir()) // the file finds its module
-	if code := runSimrun([]string{"replay", filepath.Join(folder, small)}, &text, &text); code == cli.ExitViolation || !strings.Contains(text.String(), "and 100 of them pass") {
+	if code := runSimrun([]string{"replay", filepath.Join(folder, small)}, &text, &text); code != cli.ExitPass || !strings.Contains(text.String(), "and 100 of them pass") {
 		t.Errorf("exit code %d\n%s", code, &text)
 	}
 	t.Chdir(folder)
@@ -246,6 +251,17 @@ func TestPolls(t *testing.T) {
 	}
 }
 
+func TestOne(t *testing.T) {
+	t.Errorf("got %d", 1)
+	if testing.Short() {
+		t.Errorf("got %d", 2)
+	}
+}
+
+func TestTwo(t *testing.T) {
+	t.Errorf("got %d", 1)
+}
+
 var meet = make(chan int)
 
 func TestMeetA(t *testing.T) { t.Parallel(); meet <- 1 }
@@ -270,16 +286,23 @@ func TestLikeGoTest(t *testing.T) {
 	}
 	for line, parts := range map[string][]string{
 		"Silent":                        {"FAIL  mine  seed 1: TestSilent", "needs no delay", "TEST-failed"},
-		"Sub$ --format junit":           {"TEST/failed: got want, in a_test.go", "TestSub/a_b: a_test.go:18: got 2027, want 2"},
+		"Sub$ --format junit":           {`TEST/failed: TestSub: func TestSub(`, "TestSub/a_b: a_test.go:18: got 2027, want 2"},
 		"Panics":                        {"TestPanics: panic: no leader", "mine.TestPanics", "TEST-panicked"},
 		"Fatal":                         {"TestFatal: exit code 1 after: ", "apply out of order", "TEST-exited"},
-		"Silent|Sub -count 2":           {"2 of 2 seeds fail", "TestSub in 2; alone: ", "--seed 1 --run='^TestSub$'"},
+		"Silent|Sub -count 2":           {"2 of 2 seeds fail", "in 2: TestSub/a_b: a_test.go:18: got", "--seed 1 --run='^TestSub$'"},
 		"Silent|Sub -count 9 -failfast": {"1 of 1 seeds fail"},
 		"Silent --store failed":         {"report failed"},
 	} {
 		simrun(t, cli.ExitViolation, "test -run "+line, parts...)
 	}
-	simrun(t, cli.ExitViolation, "report failed", "TEST/failed: TestSilent")
+	simrun(t, cli.ExitViolation, "report failed", "Failed tests", "TEST/failed: TestSilent")
+
+	// A known failure hides neither the same message in another test, nor another assertion of its own test.
+	const known = "[[known]]\nreason = \"flaky\"\nfinding = 'TEST/failed: TestOne: t.Errorf(\"got %d\", 1)'\n"
+	must(0, os.WriteFile("known.toml", []byte(known), 0o600))
+	simrun(t, cli.ExitPass, "test -run TestOne --known known.toml", "ok    mine", "known")
+	simrun(t, cli.ExitViolation, "test -run TestOne|TestTwo --known known.toml --shrink 0", "FAIL  mine  seed 1: TestTwo")
+	simrun(t, cli.ExitViolation, "test -run TestOne -short --known known.toml --shrink 0", "FAIL  mine  seed 1: TestOne", "got 2")
 	for line, part := range map[string]string{
 		"test -race": "run go test -race as well", "test --env UNSET_HERE": "must be NAME=VALUE", "test --max-delay 1h": "must be 0 to 1m",
 		"test -json --format junit": "not both", "test -count 0": "above 0", "test --shard 3": "--shard", "test --cluster .": "takes no --cluster",

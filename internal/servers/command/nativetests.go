@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -42,7 +41,7 @@ func (t *testCommand) runNative() error {
 		}
 		if system := (&gotest.System{Package: p, Flags: t.flags, Verbose: t.verbose || t.json}); files.hasTests {
 			systems = append(systems, system)
-			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut)}
+			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut), failing: map[string]*failingTest{}, printed: map[string]bool{}}
 		}
 	}
 	if len(systems) == 0 {
@@ -72,6 +71,9 @@ func (t *testCommand) campaignArguments() []string {
 			words = append(words, "--"+f.name+"="+f.usual)
 		}
 	}
+	if t.json { // readers of these events take each line on stderr for an error
+		words = append(words, "--quiet")
+	}
 	if t.flags.FailFast {
 		words = append(words, "--stop-at=TEST")
 	}
@@ -99,15 +101,20 @@ func (*testSource) Finish(*cobra.Command) error { return nil }
 
 func (s *testSource) Open(r subject.Request) (*subject.Subject, error) {
 	for ; r.Runs && len(s.systems) > 0; s.systems = s.systems[1:] {
-		if err := compileTests(s.systems[0], r.Command.ErrOrStderr()); err != nil {
+		if err := compileTests(s.systems[0], r.Command); err != nil {
 			return nil, err
 		}
 	}
 	return s.subject, nil
 }
 
-func compileTests(s *gotest.System, notes io.Writer) error {
-	if err := s.Compile(context.Background(), notes); err != nil {
+func compileTests(s *gotest.System, cmd *cobra.Command) error {
+	if !cmd.Flags().Changed("quiet") {
+		s.Progress = func(p native.Progress) {
+			fmt.Fprintf(cmd.ErrOrStderr(), "building the tests of %s: %s\n", s.Package.Name, p)
+		}
+	}
+	if err := s.Compile(context.Background(), cmd.ErrOrStderr()); err != nil {
 		return &subject.BuildError{Err: err}
 	}
 	return nil
@@ -162,5 +169,5 @@ func (s *source) newTests(r subject.Request, m remembered, name string, flags go
 	if err := s.debug.prepareTests(r.Command, system); err != nil {
 		return nil, err
 	}
-	return system, compileTests(system, r.Command.ErrOrStderr())
+	return system, compileTests(system, r.Command)
 }

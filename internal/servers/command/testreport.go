@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/gotest"
+	"raftsim/internal/servers/logs"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -28,11 +29,16 @@ type testReport struct {
 type testedPackage struct {
 	*gotest.System
 	leftOut int // files
+	begun   bool
 	last    gotest.Counts
 	failing map[string]*failingTest // by name
+	printed map[string]bool         // the words of messages
 }
 
-type failingTest struct{ seeds, first uint64 }
+type failingTest struct {
+	seeds, first uint64
+	message      string // of the first seed
+}
 
 // testEvent is a line of go test -json.
 type testEvent struct {
@@ -62,27 +68,31 @@ func (r *testReport) print(w io.Writer, p *testedPackage, text string) {
 // Ran implements subject.Reporter.
 func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 	p := r.packages[run.Scenario]
-	if p.failing == nil {
-		p.failing = make(map[string]*failingTest)
+	if !p.begun {
+		p.begun = true
 		r.event(w, p, testEvent{Action: "start"})
 	}
 	p.last = gotest.CountsOf(res.Own)
 	counted := make(map[string]bool)
 	for _, v := range res.Violations {
 		if test, _, _ := strings.Cut(gotest.TestOf(v), "/"); test != "" && !counted[test] {
-			p.failing[test], counted[test] = cmp.Or(p.failing[test], &failingTest{first: run.Seed}), true
+			p.failing[test], counted[test] = cmp.Or(p.failing[test], &failingTest{first: run.Seed, message: v.Detail}), true
 			p.failing[test].seeds++
 		}
 	}
 	if p.Verbose {
 		r.print(w, p, fmt.Sprintf("=== SEED  %d\n", run.Seed))
-		r.output(w, p, res)
+		r.output(w, p, run.Seed, res)
 	}
 }
 
 // output passes on the output of a run.
-func (r *testReport) output(w io.Writer, p *testedPackage, res *scenarios.Result) {
+func (r *testReport) output(w io.Writer, p *testedPackage, seed uint64, res *scenarios.Result) {
 	var open []string
+	fail := func(e testEvent) { // tools show only the output of the test
+		r.event(w, p, testEvent{Action: "output", Test: e.Test, Output: "    repeat: " + r.repetition(p.Package, seed, r.flags) + "\n"})
+		r.event(w, p, e)
+	}
 	lines := gotest.Lines{Take: func(l gotest.Line) {
 		if l.Hidden() {
 			return
@@ -94,17 +104,23 @@ func (r *testReport) output(w io.Writer, p *testedPackage, res *scenarios.Result
 			r.event(w, p, text)
 			open = append(open, l.Test)
 		case "":
+			if text.Test == "" && len(open) > 0 {
+				text.Test = open[len(open)-1]
+			}
 			r.event(w, p, text)
 		default:
-			r.event(w, p, text)
-			r.event(w, p, action)
+			if r.event(w, p, text); l.Action == "fail" {
+				fail(action)
+			} else {
+				r.event(w, p, action)
+			}
 			open = slices.DeleteFunc(open, func(test string) bool { return test == l.Test })
 		}
 	}}
 	_, _ = lines.Write(res.Output)
 	lines.Flush()
 	for _, test := range slices.Backward(open) { // the program has ended in them
-		r.event(w, p, testEvent{Action: "fail", Test: test})
+		fail(testEvent{Action: "fail", Test: test})
 	}
 }
 
@@ -118,6 +134,11 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	v, _ := k.Result.Primary()
 	text := fmt.Sprintf("FAIL  %s  seed %d: %s\n", p.Package.Name, k.Seed, cmp.Or(gotest.TestOf(v), v.Detail))
 	kept, err := p.Keep(k.Seed, k.Identity, strings.TrimSuffix(k.File, ".seed"))
+	message := logs.Words(strings.TrimPrefix(v.Detail, gotest.TestOf(v)))
+	if p.printed[message] {
+		kept.Excerpt = "the same message as above"
+	}
+	p.printed[message] = true
 	for line := range strings.Lines(kept.Excerpt) {
 		text += "    | " + sim.Printable(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")) + "\n"
 	}
@@ -173,12 +194,13 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 				failures += f.Count
 			}
 		}
+		ran := gotest.CountsOf(totals.Own)
 		end, word := testEvent{Action: "pass", Elapsed: s.Wall.Seconds()}, "ok  "
 		text := fmt.Sprintf("%s, %v of virtual time", sentences.Counted(int(runs), "seed"), virtual.Round(time.Millisecond))
 		switch {
 		case failures > 0:
 			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
-		case gotest.CountsOf(totals.Own).Passed == 0:
+		case s.Verdicts[scenarios.Pass] == 0 || ran.Passed+ran.Failed == 0:
 			end.Action, word, text = "skip", "none", "no test ran"
 		case p.last.Passed > 0:
 			text += fmt.Sprintf("; %d passed", p.last.Passed)
@@ -203,6 +225,6 @@ func (r *testReport) failingTests(w io.Writer, p *testedPackage) {
 	for _, test := range slices.Sorted(maps.Keys(p.failing)) {
 		f, flags := p.failing[test], r.flags
 		flags.Run = "^" + regexp.QuoteMeta(test) + "$"
-		r.print(w, p, fmt.Sprintf("    %s in %d; alone: %s\n", sim.Printable(test), f.seeds, r.repetition(p.Package, f.first, flags)))
+		r.print(w, p, fmt.Sprintf("    in %d: %s\n        try alone: %s\n", f.seeds, f.message, r.repetition(p.Package, f.first, flags)))
 	}
 }

@@ -176,7 +176,7 @@ func isOwn(p *native.Place) bool { return p.Package != "" && p.Library != "testi
 
 func (s *scheduler) newSite(p *native.Place) *site {
 	function, _, _ := strings.Cut(p.Name, " (")
-	at := &site{id: hashOf(s.test, p.Path), function: hashOf(s.test, function, p.Operation)}
+	at := &site{id: hashOf(s.test, p.Path), function: hashOf(s.test, wrapper.ReplaceAllString(function, ""))}
 	for at.id == 0 || s.taken[at.id] { // one line can have several places
 		at.id++
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftsim/checker"
@@ -24,7 +25,7 @@ func TestOf(v checker.Violation) string {
 	return ""
 }
 
-// judge finds the failures in the output of a run. Each test has at most one, apart from that which ends the program.
+// judge finds the failures in the output of a run. Each failing assertion is one.
 type judge struct {
 	Lines
 	world  *world
@@ -51,7 +52,7 @@ const (
 )
 
 // logged matches the first line of a message of package testing.
-var logged = regexp.MustCompile(`^ {4}(\S+\.go):\d+: ?(.*)`)
+var logged = regexp.MustCompile(`^ {4}(\S+\.go):(\d+): ?(.*)`)
 
 func (j *judge) take(l Line) {
 	if m := j.message; m != nil {
@@ -72,14 +73,14 @@ func (j *judge) take(l Line) {
 	case "skip":
 		j.counts.Skipped++
 	case "fail":
+		j.counts.Failed++
 		if !j.failed[top] {
 			j.endSilence()
 			j.failed[top], j.silent = true, l.Test
 		}
 	case actionFails:
-		if !j.failed[top] && j.message == nil {
-			j.failed[top], j.message = true, &message{test: l.Test}
-		}
+		j.endMessage()
+		j.failed[top], j.message = true, &message{test: l.Test}
 	}
 	if l.Hidden() {
 		return
@@ -100,11 +101,25 @@ func (j *judge) endMessage() {
 	}
 	text, mark := "it fails", topLevel(m.test)
 	if len(m.lines) > 0 {
-		parts := logged.FindStringSubmatch(m.lines[0])
 		text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
-		mark = cmp.Or(logs.Words(parts[2]+strings.Join(m.lines[1:], "")), mark) + ", in " + parts[1]
+		mark += ": " + j.assertionOf(m)
 	}
 	j.find(ruleFailed, m.test, text, mark, "")
+}
+
+// assertionOf names a failing call by its line of source, which outlasts changes of other lines. If that line passes on
+// an error or a text, the words of the message follow.
+func (j *judge) assertionOf(m *message) string {
+	parts := logged.FindStringSubmatch(m.lines[0])
+	number, _ := strconv.Atoi(parts[2]) // the pattern has only digits
+	source, words := j.world.system.module.line(parts[1], number), logs.Words(parts[3])
+	switch {
+	case source == "":
+		return logs.Words(parts[3]+strings.Join(m.lines[1:], "")) + ", in " + parts[1]
+	case words != "" && (!strings.Contains(source, `"`) || strings.Contains(source, "err")):
+		return source + ": " + words
+	}
+	return source
 }
 
 func (j *judge) endSilence() {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"raftsim/internal/servers/native"
@@ -19,6 +20,7 @@ const ModuleRoom = 64 << 20
 // depend on the real folder.
 type moduleCopy struct {
 	root    string
+	tested  string // the folder of the package on the machine
 	room    int64
 	files   []native.File
 	leftOut []string // for lack of room
@@ -27,8 +29,22 @@ type moduleCopy struct {
 // copyModule reads the package first, so that large files elsewhere leave room for its own.
 func copyModule(p Package) (moduleCopy, error) {
 	m := moduleCopy{root: p.Root, room: ModuleRoom}
+	m.tested = m.inside(p.Path)
 	err := errors.Join(m.add(p.Path, ""), m.add(p.Root, p.Path))
 	return m, err
+}
+
+// line returns a line of a file of the tested package, or "".
+func (m *moduleCopy) line(name string, number int) string {
+	at := slices.IndexFunc(m.files, func(f native.File) bool { return f.Name == path.Join(m.tested, name) })
+	if at < 0 {
+		return ""
+	}
+	lines := strings.Split(string(m.files[at].Content), "\n")
+	if number < 1 || number > len(lines) {
+		return ""
+	}
+	return strings.Join(strings.Fields(lines[number-1]), " ")
 }
 
 // inside returns the path that a real file has on the machine.

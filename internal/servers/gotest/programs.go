@@ -6,12 +6,11 @@ package gotest
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
 	"fmt"
+	"crypto/sha256"
 	"go/build"
 	"go/scanner"
 	"go/token"
-	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -37,7 +36,7 @@ var (
 )
 
 // compilePrograms builds the programs that the tests may start. One that does not build is an error only in a run that starts it.
-func (s *System) compilePrograms(ctx context.Context, notes io.Writer) {
+func (s *System) compilePrograms(ctx context.Context) {
 	s.programs = nil
 	code := newModuleCode(s.Package, s.Flags.BuildTags())
 	own := code.packageIn(s.Package.Path)
@@ -51,8 +50,7 @@ func (s *System) compilePrograms(ctx context.Context, notes io.Writer) {
 		m := mains[at]
 		mains = slices.Delete(mains, at, at+1)
 		code.read(m.folder, m.files) // it may start others
-		source := native.Source{Dir: m.folder, Package: m.source, Child: true, Tags: s.Flags.BuildTags()}
-		source.Progress = func(p native.Progress) { fmt.Fprintf(notes, "building %s for the tests: %s\n", m.name, p) }
+		source := native.Source{Dir: m.folder, Package: m.source, Child: true, Tags: s.Flags.BuildTags(), Progress: s.Progress}
 		program := native.Program{Name: m.name, Folder: s.module.inside(m.folder)}
 		program.Binary, program.Err = native.Build(ctx, source)
 		s.programs = append(s.programs, program)

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -32,6 +33,8 @@ type System struct {
 	Verbose bool
 	// Stop makes the first run wait for a debugger. It may be nil.
 	Stop *Stop
+	// Progress is called during a long build. It may be nil.
+	Progress func(native.Progress)
 
 	binary   *native.Binary
 	module   moduleCopy
@@ -52,8 +55,7 @@ func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
 
 // Compile builds the tests, and reads the files of their module. It writes what limits them to notes.
 func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
-	source := native.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.BuildTags()}
-	source.Progress = func(p native.Progress) { fmt.Fprintf(notes, "building the tests of %s: %s\n", s.Package.Name, p) }
+	source := native.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.BuildTags(), Progress: s.Progress}
 	if s.binary, err = native.Build(ctx, source); err != nil {
 		return err
 	}
@@ -69,7 +71,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 		fmt.Fprintf(notes, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n",
 			s.Package.Name, ModuleRoom>>20, len(s.module.leftOut), s.module.leftOut[0])
 	}
-	s.compilePrograms(ctx, notes)
+	s.compilePrograms(ctx)
 	return err
 }
 
@@ -91,7 +93,11 @@ func (*System) Take(o *scenarios.Options) { o.Workload.Application, o.Run.MaxSte
 
 // NewVocabulary implements scenarios.Protocol.
 func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
-	return sim.NewVocabulary(stage.ProcNames(), append(append(native.AloneSpecs(), specs()...), extra...)...)
+	machine := native.AloneSpecs()
+	for i := range machine { // they never strike, so reports shall not miss them among the faults
+		machine[i].Fault, machine[i].Class = false, sim.ClassTiming
+	}
+	return sim.NewVocabulary(stage.ProcNames(), slices.Concat(machine, specs(), extra)...)
 }
 
 // CheckDisturbance implements scenarios.Protocol.
@@ -115,10 +121,10 @@ func (s *System) NewWorld() scenarios.World { return &world{system: s} }
 func (s *System) Describe() scenarios.Description {
 	const findingsOfARule = 32 // each message is one
 	d := scenarios.Description{Records: true, Flags: s.Flags.remembered(s.Package.Name), FindingsOfARule: findingsOfARule, Rules: []checker.Rule{
-		{Property: checker.Test, Name: ruleFailed, Doc: "No test fails."},
-		{Property: checker.Test, Name: rulePanicked, Doc: "No test panics."},
-		{Property: checker.Test, Name: ruleExited, Doc: "The program of the tests ends only after the last one, with the exit code 0."},
-		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory."},
+		{Property: checker.Test, Name: ruleFailed, Doc: "Each test passes; one has failed."},
+		{Property: checker.Test, Name: rulePanicked, Doc: "No test panics; one did."},
+		{Property: checker.Test, Name: ruleExited, Doc: "The program of the tests ends only after the last one, with the exit code 0; it did not."},
+		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory; they did not."},
 	}}
 	if s.binary != nil {
 		d.Build = s.buildHash()[:16]
@@ -128,11 +134,12 @@ func (s *System) Describe() scenarios.Description {
 }
 
 // Counts has the numbers of a run. Tests include their subtests.
-type Counts struct{ Passed, Skipped, Delays uint64 }
+type Counts struct{ Passed, Failed, Skipped, Delays uint64 }
 
 func (c Counts) own() []runs.OwnCount {
 	return []runs.OwnCount{
 		{Group: "tests", Name: "tests_passed", Count: c.Passed, Doc: "tests and subtests that have passed"},
+		{Group: "tests", Name: "tests_failed", Count: c.Failed, Doc: "tests and subtests that have failed"},
 		{Group: "tests", Name: "tests_skipped", Count: c.Skipped, Doc: "tests and subtests that were skipped"},
 		{Group: "tests", Name: "delays", Count: c.Delays, Doc: "times that a goroutine was delayed"},
 	}
@@ -143,5 +150,5 @@ func CountsOf(own []runs.OwnCount) Counts {
 	if len(own) == 0 { // no run has ended
 		return Counts{}
 	}
-	return Counts{Passed: own[0].Count, Skipped: own[1].Count, Delays: own[2].Count}
+	return Counts{Passed: own[0].Count, Failed: own[1].Count, Skipped: own[2].Count, Delays: own[3].Count}
 }

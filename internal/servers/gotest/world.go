@@ -6,6 +6,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/checker"
@@ -73,7 +74,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	if exit != (native.Exit{}) { // go test asks only for that
 		o.Violations = slices.Clone(w.stage.Findings.All())
 	}
-	if counts.Delays = delays.count; w.output.none || counts.Passed == 0 {
+	if counts.Delays = delays.count; w.output.none || counts.Passed+counts.Failed == 0 && o.Violations == nil {
 		counts.Passed, o.CutOff = 0, "no test ran"
 	}
 	o.Own = counts.own()
@@ -94,7 +95,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 	}
 	alone := native.Alone{
 		Seed: w.seed, Args: slices.Concat(flags.Arguments(), []string{"-test.v=test2json", "-test.paniconexit0", parallel}, flags.Args),
-		Env: flags.Env, Dir: s.module.inside(s.Package.Path), Files: s.module.files, Limit: flags.Limit(), Patience: patience, Output: w.output,
+		Env: flags.Env, Dir: s.module.tested, Files: s.module.files, Limit: flags.Limit(), Patience: patience, Output: w.output,
 		Programs: s.programs,
 	}
 	if w.kept != nil {
@@ -122,12 +123,13 @@ func (w *world) tell(who, text string) {
 
 // logged takes a line of the output.
 func (w *world) logged(text string) {
+	if w.kept != nil {
+		fmt.Fprintln(w.kept.log, text)
+	}
+	text = strings.ReplaceAll(text, "\t", "    ")
 	w.tell(stage.NameOf(machine), text)
 	if w.stage.Events != nil {
 		w.stage.Events.Add(machine, kind.Log, text)
-	}
-	if w.kept != nil {
-		fmt.Fprintln(w.kept.log, text)
 	}
 }
 

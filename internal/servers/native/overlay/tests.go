@@ -22,7 +22,7 @@ const FailureLine = "\x16=== FAILS "
 func (l *library) addTests() {
 	l.files["runtime/simtests.go"] = tests
 	l.files["runtime/simtestsabi.go"] = strings.Replace(abi.TestSource, "package abi", "package runtime", 1)
-	for _, pkg := range []string{"internal/sync", "sync", "net", "testing"} {
+	for _, pkg := range []string{"internal/sync", "sync", "net", "os", "testing"} {
 		l.files[pkg+"/simtests.go"] = fmt.Sprintf(testDeclarations, pkg[strings.LastIndexByte(pkg, '/')+1:])
 	}
 	l.addPrograms()
@@ -38,6 +38,8 @@ func (l *library) addTests() {
 		place(uses("runtime/chan.go", "func selectnbrecv(", "c", abi.SimReceive), "simAtLock"),
 		place(uses("sync/waitgroup.go", "func (wg *WaitGroup) Add(", "wg", abi.SimWaitGroup), "simAtPlace"),
 		place(uses("net/net.go", "func (c *conn) Write(", "c", abi.SimSystemCall), "simAtPlace"),
+		place(uses("os/file.go", "func (f *File) Write(", "f", abi.SimSystemCall), "simAtPlace"),
+		place(uses("os/file.go", "func (f *File) WriteAt(", "f", abi.SimSystemCall), "simAtPlace"),
 		change{"runtime/simplaces.go", "func simAtDisk() ", "simUses(nil, SimSystemCall)"},
 		change{"runtime/runtime2.go", "\tsigcode1 ", "simObject, simOperation uintptr; simLate int64; simFollowed bool"},
 		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
