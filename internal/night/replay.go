@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
 
 	"raftsim/checker"
+	"raftsim/internal/seedflags"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -189,7 +191,7 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Detail = campaign.ViolationLine(v)
 	case len(shown) > 0:
 		r.shows(shown[0])
-	case replayed.Outcome == campaign.PassesNow:
+	case replayed.Outcome == campaign.PassesNow && !s.hasOtherTestFlags(file):
 		r.Outcome = store.Passes
 	default:
 		r.Outcome = store.OtherPath
@@ -272,6 +274,14 @@ func (s *Shard) read(c *store.Case) (*scenarios.SeedFile, error) {
 		return nil, err
 	}
 	return s.config.Catalogue.ParseSeedFile(s.store.Path(c.File), text)
+}
+
+// hasOtherTestFlags reports whether a case of Go tests was made with other flags than those of the campaign. Then the
+// failing test may not have run.
+func (s *Shard) hasOtherTestFlags(file *scenarios.SeedFile) bool {
+	_, then, _ := strings.Cut(file.Expect.Program, "+")
+	_, now, _ := strings.Cut(s.config.Catalogue.Build(file.Case.Scenario), "+")
+	return file.Case.Options.Workload.Application == seedflags.GoTest && then != now
 }
 
 // violationOf returns the first violation of a run that has an identity.

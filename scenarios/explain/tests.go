@@ -55,7 +55,7 @@ func (h *history) overtaking(line string) string {
 		}
 	}
 	near := passages(others, func(e *record.Event) bool { return e.Int("near") == 1 })
-	return "Meanwhile: " + cmp.Or(near, passages(others, func(*record.Event) bool { return true }), "no other goroutine passes a place.")
+	return "Meanwhile, and perhaps without a part in it: " + cmp.Or(near, passages(others, func(*record.Event) bool { return true }), "no other goroutine passes a place.")
 }
 
 // passages names the last events that fit, one for each place, or returns "".

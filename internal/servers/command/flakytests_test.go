@@ -262,6 +262,24 @@ func TestTwo(t *testing.T) {
 	t.Errorf("got %d", 1)
 }
 
+func TestExits(t *testing.T) { os.Exit(1) }
+
+func TestTable(t *testing.T) {
+	t.Run("a", func(t *testing.T) { t.Fail() })
+	t.Run("b", func(t *testing.T) { t.Fail() })
+}
+
+func TestAllocations(t *testing.T) {
+	if n := testing.AllocsPerRun(1, func() { lock.Lock(); lock.Unlock() }); n != 0 {
+		t.Error(n)
+	}
+}
+
+var lock sync.Mutex
+
+func TestHangs(t *testing.T)   { t.Parallel(); time.Sleep(2 * time.Hour) }
+func TestBesides(t *testing.T) { t.Parallel(); time.Sleep(time.Second) }
+
 var meet = make(chan int)
 
 func TestMeetA(t *testing.T) { t.Parallel(); meet <- 1 }
@@ -272,6 +290,7 @@ func TestLikeGoTest(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": endings, "b/b_test.go": "//go:build long\n\npackage b\n\nimport \"testing\"\n\nfunc TestB(t *testing.T) {}\n"})
 	for line, parts := range map[string][]string{
+		"-run Allocations -count 50":             {"ok    mine  50 seeds"},
 		"-run Polls|Meet|Lines -count 3":         {"ok    mine  3 seeds", "4 passed"},
 		"-v -run Passes -args -word -x":          {"open line -x\n", "--- PASS: TestPasses/sub"},
 		"-v -run Home --env HOME=/tmp":           {"home /tmp"},
@@ -286,7 +305,8 @@ func TestLikeGoTest(t *testing.T) {
 	}
 	for line, parts := range map[string][]string{
 		"Silent":                        {"FAIL  mine  seed 1: TestSilent", "needs no delay", "TEST-failed"},
-		"Sub$ --format junit":           {`TEST/failed: TestSub: func TestSub(`, "TestSub/a_b: a_test.go:18: got 2027, want 2"},
+		"Sub$ --format junit":           {`TEST/failed: TestSub/a_b: func TestSub(`, "TestSub/a_b: a_test.go:18: got 2027, want 2"},
+		"Hangs|Besides --shrink 0":      {"TestHangs: panic: test timed out"},
 		"Panics":                        {"TestPanics: panic: no leader", "mine.TestPanics", "TEST-panicked"},
 		"Fatal":                         {"TestFatal: exit code 1 after: ", "apply out of order", "TEST-exited"},
 		"Silent|Sub -count 2":           {"2 of 2 seeds fail", "in 2: TestSub/a_b: a_test.go:18: got", "--seed 1 --run='^TestSub$'"},
@@ -298,13 +318,17 @@ func TestLikeGoTest(t *testing.T) {
 	simrun(t, cli.ExitViolation, "report failed", "Failed tests", "TEST/failed: TestSilent")
 
 	// A known failure hides neither the same message in another test, nor another assertion of its own test.
-	const known = "[[known]]\nreason = \"flaky\"\nfinding = 'TEST/failed: TestOne: t.Errorf(\"got %d\", 1)'\n"
+	const known = "[[known]]\nreason = \"flaky\"\nfinding = 'TEST/failed: TestOne: t.Errorf(\"got %d\", 1)'\n" +
+		"[[known]]\nreason = \"flaky\"\nfinding = 'TEST/failed: TestTable/a'\n"
 	must(0, os.WriteFile("known.toml", []byte(known), 0o600))
 	simrun(t, cli.ExitPass, "test -run TestOne --known known.toml", "ok    mine", "known")
 	simrun(t, cli.ExitViolation, "test -run TestOne|TestTwo --known known.toml --shrink 0", "FAIL  mine  seed 1: TestTwo")
+	simrun(t, cli.ExitViolation, "test -run TestOne|TestExits -failfast --known known.toml --shrink 0", "TestExits: exit code 1")
+	simrun(t, cli.ExitViolation, "test -run Table --known known.toml --shrink 0", "FAIL  mine  seed 1: TestTable/b")
+	simrun(t, cli.ExitViolation, "test -run TestTwo -count 2 --store nights --shrink 0", "2 of 2 seeds fail") // other flags are another campaign
 	simrun(t, cli.ExitViolation, "test -run TestOne -short --known known.toml --shrink 0", "FAIL  mine  seed 1: TestOne", "got 2")
 	for line, part := range map[string]string{
-		"test -race": "run go test -race as well", "test --env UNSET_HERE": "must be NAME=VALUE", "test --max-delay 1h": "must be 0 to 1m",
+		"test -run a/*": "--run: error parsing", "test -cover": "run go test", "test a_test.go": "name packages", "test -race": "run go test -race as well", "test --env UNSET_HERE": "must be NAME=VALUE", "test --max-delay 1h": "must be 0 to 1m",
 		"test -json --format junit": "not both", "test -count 0": "above 0", "test --shard 3": "--shard", "test --cluster .": "takes no --cluster",
 		"run calm --env A=1": "--env is for the command test",
 	} {

@@ -33,13 +33,15 @@ func (t *testCommand) runNative() error {
 		return &subject.BuildError{Err: err}
 	}
 	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage)}
+	flags := t.flags
+	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") // a known failure must not end the other tests
 	var systems []*gotest.System
 	for _, p := range packages {
 		files, err := nativeEngine.filesOf(p, t.flags.BuildTags(), t.cmd.ErrOrStderr())
 		if err != nil {
 			return err
 		}
-		if system := (&gotest.System{Package: p, Flags: t.flags, Verbose: t.verbose || t.json}); files.hasTests {
+		if system := (&gotest.System{Package: p, Flags: flags, Verbose: t.verbose || t.json}); files.hasTests {
 			systems = append(systems, system)
 			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut), failing: map[string]*failingTest{}, printed: map[string]bool{}}
 		}

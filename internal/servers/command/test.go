@@ -104,6 +104,9 @@ func (t *testCommand) parse(args []string) error {
 		if isFlag && name == "race" {
 			return errors.New("-race needs cgo and threads, which the simulator does not have: run go test -race as well")
 		}
+		if isFlag && (name == "cover" || name == "coverprofile") {
+			return fmt.Errorf("%s takes no --%s: for coverage, run go test", t.cmd.CommandPath(), name)
+		}
 		if isFlag {
 			word = "--" + strings.TrimLeft(word, "-")
 		}
@@ -166,7 +169,7 @@ func (t *testCommand) repetition(p Package, seed uint64, flags gotest.Flags) str
 
 // testedPackages returns the packages with tests that some patterns name in a folder.
 func testedPackages(folder string, tags, patterns []string) (all []Package, err error) {
-	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}\t{{.Dir}}\t{{.Module.Dir}}{{end}}"
+	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}\t{{.Dir}}\t{{with .Module}}{{.Dir}}{{end}}{{end}}"
 	if len(patterns) == 0 {
 		patterns = []string{"."}
 	}
@@ -183,7 +186,7 @@ func testedPackages(folder string, tags, patterns []string) (all []Package, err 
 		}
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("no tests in %s", strings.Join(patterns, " "))
+		return nil, fmt.Errorf("no tests in %s: name packages of a module that have some", strings.Join(patterns, " "))
 	}
 	return all, nil
 }

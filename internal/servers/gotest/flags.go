@@ -48,8 +48,14 @@ func (f *Flags) Add(set *pflag.FlagSet) {
 // Check refuses wrong values. It gives the variables that have only a name their values from the environment.
 func (f *Flags) Check() error {
 	for _, p := range [...]struct{ name, pattern string }{{"run", f.Run}, {"skip", f.Skip}} {
-		if _, err := regexp.Compile(p.pattern); err != nil {
-			return fmt.Errorf("--%s: %w", p.name, err)
+		parts := []string{p.pattern}
+		if !strings.ContainsAny(p.pattern, `([\`) { // within these, a slash begins no subtest
+			parts = strings.Split(p.pattern, "/")
+		}
+		for _, part := range parts {
+			if _, err := regexp.Compile(part); err != nil {
+				return fmt.Errorf("--%s: %w", p.name, err)
+			}
 		}
 	}
 	if f.Timeout < 0 || f.Timeout > noTimeout {

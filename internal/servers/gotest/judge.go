@@ -35,7 +35,9 @@ type judge struct {
 
 	tail    []string        // the last lines since that test began
 	last    Line            // the last one that is not empty
-	failed  map[string]bool // tests that are no subtests
+	failed  map[string]bool // tests with a failure, also one of a subtest
+	running []string        // tests that have begun, and neither ended nor paused
+	ended   bool            // the last test has
 	message *message        // that a failing test is writing
 	silent  string          // a test that has failed without a message, unless a panic follows
 }
@@ -63,29 +65,11 @@ func (j *judge) take(l Line) {
 			j.endMessage()
 		}
 	}
-	switch top := topLevel(l.Test); l.Action {
-	case "run":
-		if j.endSilence(); top == l.Test {
-			j.begun, j.tail = top, j.tail[:0]
-		}
-	case "pass":
-		j.counts.Passed++
-	case "skip":
-		j.counts.Skipped++
-	case "fail":
-		j.counts.Failed++
-		if !j.failed[top] {
-			j.endSilence()
-			j.failed[top], j.silent = true, l.Test
-		}
-	case actionFails:
-		j.endMessage()
-		j.failed[top], j.message = true, &message{test: l.Test}
-	}
+	j.follow(l)
 	if l.Hidden() {
 		return
 	}
-	if j.none = j.none || l.Text == "testing: warning: no tests to run"; strings.TrimSpace(l.Text) != "" {
+	if strings.TrimSpace(l.Text) != "" {
 		j.last = l
 	}
 	if j.tail = append(j.tail, l.Text); len(j.tail) == 2*tailLines {
@@ -94,12 +78,64 @@ func (j *judge) take(l Line) {
 	j.world.logged(l.Text)
 }
 
+// follow notes what a line says about the tests.
+func (j *judge) follow(l Line) {
+	switch l.Action {
+	case "":
+		j.none = j.none || l.Text == "testing: warning: no tests to run" && len(j.running) == 0
+		return
+	case actionName:
+		j.ended = j.ended || l.Text == "PASS" || l.Text == "FAIL"
+		return
+	case actionFails:
+		j.endMessage()
+		j.fail(l.Test)
+		j.message = &message{test: l.Test}
+		return
+	case "run", "cont":
+		j.running = append(j.running, l.Test)
+		if j.endSilence(); l.Action == "run" && topLevel(l.Test) == l.Test {
+			j.begun, j.tail, j.ended = l.Test, j.tail[:0], false
+		}
+		return
+	case "pass":
+		j.counts.Passed++
+	case "skip":
+		j.counts.Skipped++
+	case "fail":
+		if j.counts.Failed++; !j.failed[l.Test] {
+			j.endSilence()
+			j.fail(l.Test)
+			j.silent = l.Test
+		}
+	}
+	j.running = slices.DeleteFunc(j.running, func(test string) bool { return test == l.Test })
+}
+
+// fail notes a failure in a test, and in the tests around it.
+func (j *judge) fail(test string) {
+	for end := len(test); end > 0; end = strings.LastIndexByte(test[:end], '/') {
+		j.failed[test[:end]] = true
+	}
+}
+
+// current returns the test that runs, or "" if there is none or several run in parallel.
+func (j *judge) current() (test string) {
+	for _, name := range j.running {
+		if test != "" && !strings.HasPrefix(name, test+"/") {
+			return ""
+		}
+		test = name
+	}
+	return test
+}
+
 func (j *judge) endMessage() {
 	m := j.message
 	if j.message = nil; m == nil {
 		return
 	}
-	text, mark := "it fails", topLevel(m.test)
+	text, mark := "it fails", m.test
 	if len(m.lines) > 0 {
 		text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
 		mark += ": " + j.assertionOf(m)
@@ -125,7 +161,7 @@ func (j *judge) assertionOf(m *message) string {
 func (j *judge) endSilence() {
 	if test := j.silent; test != "" {
 		j.silent = ""
-		j.find(ruleFailed, test, "it fails without a message", topLevel(test), "")
+		j.find(ruleFailed, test, "it fails without a message", test, "")
 	}
 }
 
@@ -133,7 +169,7 @@ func (j *judge) endSilence() {
 func (j *judge) end(exit native.Exit) error {
 	j.Flush()
 	j.endMessage()
-	text, test := strings.Join(j.tail, "\n"), cmp.Or(j.silent, j.last.Test, j.begun)
+	text, test := strings.Join(j.tail, "\n"), cmp.Or(j.silent, j.current())
 	limit, _ := errors.AsType[*native.LimitError](exit.Err)
 	crash := logs.Crash(text)
 	_, stacks, _ := strings.Cut(text, "\ngoroutine ")
@@ -141,7 +177,7 @@ func (j *judge) end(exit native.Exit) error {
 	case limit != nil && (limit.Limit == native.Spin || limit.Limit == native.Memory):
 		j.find(ruleStuck, test, limit.Error(), topLevel(test), limit.Stacks)
 	case errors.Is(exit.Err, native.ErrStuck):
-		j.find(ruleStuck, j.last.Test, exit.Err.Error(), topLevel(j.last.Test), "goroutine "+stacks)
+		j.find(ruleStuck, test, exit.Err.Error(), topLevel(test), "goroutine "+stacks)
 	case exit.Err != nil && test != "":
 		return fmt.Errorf("in %s (--skip leaves out a test): %w", test, exit.Err)
 	case exit.Err != nil:
@@ -153,9 +189,9 @@ func (j *judge) end(exit native.Exit) error {
 		j.find(rulePanicked, test, firstLine(crash.Text), crash.Mark, "goroutine "+crash.Stack)
 	case exit.Signal != 0:
 		j.find(ruleExited, test, fmt.Sprintf("signal %d has ended the tests", exit.Signal), "", "")
-	case j.last.Action == "" || len(j.failed) == 0: // as after log.Fatal
+	case !j.ended || len(j.failed) == 0: // as after log.Fatal
 		j.endSilence()
-		j.find(ruleExited, j.last.Test, fmt.Sprintf("exit code %d after: %s", exit.Code, j.last.Text), logs.WordsOfLine(j.last.Text), "")
+		j.find(ruleExited, j.current(), fmt.Sprintf("exit code %d after: %s", exit.Code, j.last.Text), logs.WordsOfLine(j.last.Text), "")
 	default:
 		j.endSilence()
 	}
@@ -181,5 +217,5 @@ func (j *judge) find(rule, test, text, mark, stacks string) {
 		stacks = dump.GroupStacks(stacks)
 	}
 	excerpt := strings.TrimRight(strings.Join(lines[max(0, len(lines)-excerptLines):], "\n")+"\n"+stacks, "\n")
-	j.world.find(checker.Violation{Property: checker.Test, Rule: rule, Detail: cmp.Or(test, "outside of tests") + ": " + text, Mark: logs.Shortened(mark)}, excerpt, stacks)
+	j.world.find(checker.Violation{Property: checker.Test, Rule: rule, Detail: cmp.Or(test, "in no single test") + ": " + text, Mark: logs.Shortened(mark)}, excerpt, stacks)
 }

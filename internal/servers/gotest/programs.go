@@ -6,8 +6,8 @@ package gotest
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"crypto/sha256"
+	"fmt"
 	"go/build"
 	"go/scanner"
 	"go/token"

@@ -75,9 +75,9 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	return err
 }
 
-// Scenario returns the scenario of the tests. Its name is the import path, with dots for slashes.
+// Scenario returns the scenario of the tests. Its name is the import path, with two dashes for a slash.
 func (s *System) Scenario() scenarios.Scenario {
-	name := strings.NewReplacer("/", ".", "~", "-", "+", "-").Replace(s.Package.Name)
+	name := strings.NewReplacer("/", "--", "~", "-", "+", "-").Replace(s.Package.Name)
 	return scenarios.Scenario{Name: name, Doc: "the tests of " + s.Package.Name, Protocol: s, Make: makeCase}
 }
 
@@ -127,11 +127,22 @@ func (s *System) Describe() scenarios.Description {
 		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory; they did not."},
 	}}
 	if s.binary != nil {
-		d.Build = s.buildHash()[:16]
+		d.Build = s.Programs() + "+" + s.Configuration()
 	}
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
 	return d
 }
+
+// Programs returns a hash of the tests and their programs, for a store.
+func (s *System) Programs() string { return s.buildHash()[:16] }
+
+// Configuration returns a hash of the flags, for a store.
+func (s *System) Configuration() string {
+	return fmt.Sprintf("%08x", hashOf(s.Flags.remembered(s.Package.Name)))
+}
+
+// Permits reports for a store whether seeds draw a fault.
+func (s *System) Permits(sim.Purpose) bool { return s.Flags.MaxDelay > 0 }
 
 // Counts has the numbers of a run. Tests include their subtests.
 type Counts struct{ Passed, Failed, Skipped, Delays uint64 }

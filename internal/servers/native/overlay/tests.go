@@ -42,6 +42,7 @@ func (l *library) addTests() {
 		place(uses("os/file.go", "func (f *File) WriteAt(", "f", abi.SimSystemCall), "simAtPlace"),
 		change{"runtime/simplaces.go", "func simAtDisk() ", "simUses(nil, SimSystemCall)"},
 		change{"runtime/runtime2.go", "\tsigcode1 ", "simObject, simOperation uintptr; simLate int64; simFollowed bool"},
+		change{"testing/allocs.go", "func AllocsPerRun(", "simCountsAllocations(1); defer simCountsAllocations(-1)"},
 		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
 	)
 	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {
@@ -81,6 +82,9 @@ func simAtPlace()
 
 //go:linkname simBeginTest runtime.simBeginTest
 func simBeginTest()
+
+//go:linkname simCountsAllocations runtime.simCountsAllocations
+func simCountsAllocations(change int)
 `
 
 // uses returns the change with which a function names its operation and the object of that.
