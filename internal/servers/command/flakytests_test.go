@@ -295,7 +295,7 @@ func TestLikeGoTest(t *testing.T) {
 		"-v -run Passes -args -word -x":          {"open line -x\n", "--- PASS: TestPasses/sub"},
 		"-v -run Home --env HOME=/tmp":           {"home /tmp"},
 		"./... -tags long -run Passes|TestB":     {"ok    mine  1 seed", "ok    mine/b  1 seed"},
-		"./... -tags long -run TestB -timeout 0": {"none  mine  no test ran", "ok    mine/b"},
+		"./... -tags long -run TestB$ -timeout 0": {"none  mine  no test ran", "ok    mine/b"},
 		"-run Passes -count 10 --shard 2/5":      {"ok    mine  2 seeds"},
 		"-run Passes --time 1ns":                 {"ok    mine  "},
 		"-run Passes -count 2 --format junit":    {"<testsuite ", `failures="0"`},

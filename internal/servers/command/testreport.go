@@ -145,6 +145,9 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	if v.Rule != "failed" {
 		text += "    " + v.Detail + "\n"
 	}
+	if time.Duration(v.At) >= r.flags.Timeout && r.flags.Timeout > time.Minute {
+		text += "    Each run with this failure lasts until the timeout. With a lower -timeout, the search and shrink are faster.\n"
+	}
 	if err != nil {
 		text += fmt.Sprintf("    the log and the files are not whole: %v\n", err)
 	} else {

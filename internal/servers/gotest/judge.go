@@ -33,13 +33,14 @@ type judge struct {
 	begun  string // the last test that is no subtest
 	none   bool   // --run has selected no test, or no subtest
 
-	tail    []string        // the last lines since that test began
-	last    Line            // the last one that is not empty
-	failed  map[string]bool // tests with a failure, also one of a subtest
-	running []string        // tests that have begun, and neither ended nor paused
-	ended   bool            // the last test has
-	message *message        // that a failing test is writing
-	silent  string          // a test that has failed without a message, unless a panic follows
+	tail          []string        // the last lines since that test began
+	last          Line            // the last one that is not empty
+	failed        map[string]bool // tests with a failure, also one of a subtest
+	running       []string        // tests that have begun, and neither ended nor paused
+	ended         bool            // the last test has
+	message       *message        // that a failing test is writing
+	silent        string          // a test that has failed without a message, unless a panic follows
+	beforeSilence Line
 }
 
 // message is the call of t.Error, t.Fatal or their like.
@@ -106,7 +107,7 @@ func (j *judge) follow(l Line) {
 		if j.counts.Failed++; !j.failed[l.Test] {
 			j.endSilence()
 			j.fail(l.Test)
-			j.silent = l.Test
+			j.silent, j.beforeSilence = l.Test, j.last
 		}
 	}
 	j.running = slices.DeleteFunc(j.running, func(test string) bool { return test == l.Test })
@@ -161,7 +162,11 @@ func (j *judge) assertionOf(m *message) string {
 func (j *judge) endSilence() {
 	if test := j.silent; test != "" {
 		j.silent = ""
-		j.find(ruleFailed, test, "it fails without a message", test, "")
+		text := "it fails without a message"
+		if l := j.beforeSilence; l.Action == "" && l.Test == test { // a helper may print in place of t.Error
+			text = "it fails after: " + strings.TrimSpace(l.Text)
+		}
+		j.find(ruleFailed, test, text, test, "")
 	}
 }
 
