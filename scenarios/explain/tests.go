@@ -54,8 +54,11 @@ func (h *history) overtaking(line string) string {
 			return "Meanwhile, at the lock or channel that it uses next: " + same
 		}
 	}
+	if len(others) == 0 {
+		return "No other goroutine passes a place meanwhile."
+	}
 	near := passages(others, func(e *record.Event) bool { return e.Int("near") == 1 })
-	return "Meanwhile, and perhaps without a part in it: " + cmp.Or(near, passages(others, func(*record.Event) bool { return true }), "no other goroutine passes a place.")
+	return "Meanwhile, at other locks or channels: " + cmp.Or(near, passages(others, func(*record.Event) bool { return true }))
 }
 
 // passages names the last events that fit, one for each place, or returns "".
