@@ -60,7 +60,7 @@ func (h *Header) setJudges(value string) (problem string) {
 		code, _, isRule := strings.Cut(phrase, "/")
 		p, known := checker.ParseProperty(code)
 		switch {
-		case !known:
+		case !known || p == checker.Test: // no patch breaks it
 			return fmt.Sprintf("unknown property %q: one of %s", code, strings.Join(propertyCodes(), ", "))
 		case isRule && !signaturePhrase.MatchString(phrase):
 			return fmt.Sprintf("unknown rule %q: a rule looks like DUR/vote-not-on-disk", phrase)
@@ -77,12 +77,10 @@ func (h *Header) setJudges(value string) (problem string) {
 }
 
 func propertyCodes() (codes []string) {
-	for p := checker.ElectionSafety; ; p++ {
-		if _, known := checker.ParseProperty(p.String()); !known {
-			return codes
-		}
+	for p := checker.ElectionSafety; p < checker.Test; p++ {
 		codes = append(codes, p.String())
 	}
+	return codes
 }
 
 // splitScenarios reads names of scenarios that are separated by commas. It returns the error as

@@ -290,16 +290,16 @@ func TestLikeGoTest(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": endings, "b/b_test.go": "//go:build long\n\npackage b\n\nimport \"testing\"\n\nfunc TestB(t *testing.T) {}\n"})
 	for line, parts := range map[string][]string{
-		"-run Allocations -count 50":             {"ok    mine  50 seeds"},
-		"-run Polls|Meet|Lines -count 3":         {"ok    mine  3 seeds", "4 passed"},
-		"-v -run Passes -args -word -x":          {"open line -x\n", "--- PASS: TestPasses/sub"},
-		"-v -run Home --env HOME=/tmp":           {"home /tmp"},
-		"./... -tags long -run Passes|TestB":     {"ok    mine  1 seed", "ok    mine/b  1 seed"},
+		"-run Allocations -count 50":              {"ok    mine  50 seeds"},
+		"-run Polls|Meet|Lines -count 3":          {"ok    mine  3 seeds", "4 passed"},
+		"-v -run Passes -args -word -x":           {"open line -x\n", "--- PASS: TestPasses/sub"},
+		"-v -run Home --env HOME=/tmp":            {"home /tmp"},
+		"./... -tags long -run Passes|TestB":      {"ok    mine  1 seed", "ok    mine/b  1 seed"},
 		"./... -tags long -run TestB$ -timeout 0": {"none  mine  no test ran", "ok    mine/b"},
-		"-run Passes -count 10 --shard 2/5":      {"ok    mine  2 seeds"},
-		"-run Passes --time 1ns":                 {"ok    mine  "},
-		"-run Passes -count 2 --format junit":    {"<testsuite ", `failures="0"`},
-		"-run Passes -count 2 --store nights":    {"ok    mine  2 seeds", "report nights"},
+		"-run Passes -count 10 --shard 2/5":       {"ok    mine  2 seeds"},
+		"-run Passes --time 1ns":                  {"ok    mine  "},
+		"-run Passes -count 2 --format junit":     {"<testsuite ", `failures="0"`},
+		"-run Passes -count 2 --store nights":     {"ok    mine  2 seeds", "report nights"},
 	} {
 		simrun(t, cli.ExitPass, "test "+line, parts...)
 	}
