@@ -48,7 +48,7 @@ func (nameFormat) Parse(s string) (sim.Value, error) {
 	if s == "calm" {
 		return sim.Value{}, nil
 	} else if s == "" || strings.ContainsAny(s, " /") {
-		return sim.Value{}, fmt.Errorf("value %q: must be the name of a test that is no subtest", s)
+		return sim.Value{}, fmt.Errorf("value %q: must be the name of a top-level test", s)
 	}
 	return sim.Value{Text: s}, nil
 }

@@ -19,7 +19,7 @@ type Flags struct {
 	Run, Skip       string
 	Short, FailFast bool
 	Tags            string
-	Timeout         time.Duration // of virtual time; 0 is none
+	Timeout         time.Duration // of virtual time; 0 for no limit
 	MaxDelay        time.Duration
 	Env             []string // NAME=VALUE, or NAME before Check
 	Args            []string

@@ -30,7 +30,7 @@ type judge struct {
 	Lines
 	world  *world
 	counts Counts
-	begun  string // the last test that is no subtest
+	begun  string // the last top-level test
 	none   bool   // --run has selected no test, or no subtest
 
 	tail          []string        // the last lines since that test began
