@@ -29,6 +29,9 @@ type Config struct {
 	// Known removes known violations from the result of a run, see scenarios.Result.Accept. A case in which
 	// the violation is a known one does not show the bug. It may be nil, and must be safe for concurrent use.
 	Known func(*scenarios.Result)
+	// Accepts is asked about each case that shows the finding, and returns false if that is another bug. It must accept
+	// Case. It may be nil, and must be safe for concurrent use.
+	Accepts func(*scenarios.Case) bool
 }
 
 // Measure is the quantity that a search minimises.

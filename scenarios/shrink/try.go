@@ -116,7 +116,8 @@ func (s *search) shows(worker int, c *scenarios.Case) (yes bool) {
 	if c == nil || s.config.Catalogue.Check(c) != nil || s.chaotic && !s.opens(c) {
 		return false
 	}
-	return s.breaks(worker, c, s.few) && (s.few == watch.Selection{} || s.breaks(worker, c, watch.Selection{}))
+	breaks := s.breaks(worker, c, s.few) && (s.few == watch.Selection{} || s.breaks(worker, c, watch.Selection{}))
+	return breaks && (s.config.Accepts == nil || s.config.Accepts(c))
 }
 
 // fewestWatchers returns the watchers that the violation needs. If they do not see it in the run of

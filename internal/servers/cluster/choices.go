@@ -22,12 +22,13 @@ type Choices map[string]string
 
 // The flags of Choices.
 const (
-	FlagVersion  = "--server-version"
-	FlagCheckout = "--server-dir"
-	FlagUpgrade  = "--upgrade-version"
-	FlagSetting  = "--setting"
-	FlagFaults   = "--faults"
-	FlagDisk     = "--disk-model"
+	FlagVersion    = "--server-version"
+	FlagCheckout   = "--server-dir"
+	FlagUpgrade    = "--upgrade-version"
+	FlagSetting    = "--setting"
+	FlagFaults     = "--faults"
+	FlagOperations = "--only-operations"
+	FlagDisk       = "--disk-model"
 )
 
 // AsInFile is the value that undoes the choice of a seed file.
@@ -55,11 +56,11 @@ func (c Choices) Set(flag, value string) error {
 		} else if strings.ContainsAny(value, "@ ") || value[0] == '-' {
 			return fmt.Errorf("%s %q: must be a version, a branch or a commit, like v1.2.3", flag, value)
 		}
-	case FlagFaults, FlagDisk:
+	case FlagFaults, FlagOperations, FlagDisk:
 		value = strings.ToLower(strings.ReplaceAll(value, " ", ""))
 	case FlagCheckout:
 	default:
-		flags := []string{FlagVersion, FlagCheckout, FlagUpgrade, FlagSetting, FlagFaults, FlagDisk}
+		flags := []string{FlagVersion, FlagCheckout, FlagUpgrade, FlagSetting, FlagFaults, FlagOperations, FlagDisk}
 		return fmt.Errorf("%s is not a flag that changes a %s: those are %s", flag, FileName, strings.Join(flags, ", "))
 	}
 	c[flag] = value
@@ -146,6 +147,8 @@ func (f *File) Choose(c Choices) error {
 			err = f.pin(name, value)
 		case FlagFaults:
 			err = f.chooseFaults(value)
+		case FlagOperations:
+			err = f.plan.Narrow(strings.Split(value, ","))
 		case FlagDisk:
 			model, ok := map[string]files.Model{"posix": files.POSIX, "ext4": files.Ext4}[value]
 			if f.disk = model; !ok {

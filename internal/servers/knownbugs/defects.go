@@ -32,9 +32,15 @@ const (
 // verdicts has the order of the tables.
 var verdicts = []string{verdictDefect, verdictDoubtful, verdictSmall, verdictLimit, verdictEffect}
 
-var origins = []string{"search", "edited", "prepared"}
+// The tools have made the cases with these origins.
+const (
+	originSearch   = "search"
+	originNarrowed = "narrowed"
+)
 
-const originRule = "the origin of a case must be search, edited or prepared"
+var origins = []string{originSearch, originNarrowed, "edited", "prepared"}
+
+const originRule = "the origin of a case must be search, narrowed, edited or prepared"
 
 func (s *system) problemOfDefect(d *defect) string {
 	_, missing := os.Stat(filepath.Join(s.dir, d.Text))
@@ -61,7 +67,7 @@ func (s *system) rows() []*bug {
 	all := slices.Clone(s.bugs)
 	for _, d := range s.defects {
 		for _, name := range slices.Sorted(maps.Keys(d.Cases)) {
-			all = append(all, &bug{ID: strings.TrimSuffix(filepath.Base(d.Text), ".md"), Version: today, Case: name, Sign: d.Sign})
+			all = append(all, &bug{ID: strings.TrimSuffix(filepath.Base(d.Text), ".md"), Version: today, Case: name, Origin: d.Cases[name], Sign: d.Sign})
 		}
 	}
 	return all

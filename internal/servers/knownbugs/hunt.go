@@ -66,6 +66,7 @@ type hunt struct {
 	totals
 	Findings  []*finding `json:"findings"`
 	Continued bool       `json:"continued,omitempty"` // it goes on from the results, so Findings lacks its first runs
+	Replaced  bool       `json:"replaced,omitempty"`  // its hit has replaced the case of target.like
 	// On today's release: the labels of each failing run by its seed, and the hash of the signs that gave them.
 	Labels     map[uint64][]string `json:"labels,omitempty"`
 	LabelledBy string              `json:"labelled_by,omitempty"`
@@ -134,6 +135,9 @@ func (h *hunt) done(budget float64) bool {
 	}
 	return !waits || h.CPU >= budget
 }
+
+// owesCase reports whether the campaign has a hit that must still replace a stored case.
+func (h *hunt) owesCase() bool { return h.target.like != "" && len(h.Hits) > 0 && !h.Replaced }
 
 // claimOf returns the folder that says that a range of seeds is taken.
 func (h *hunt) claimOf(first uint64) string {

@@ -25,6 +25,7 @@ const usage = `usage: knownbugs COMMAND [FLAGS] [SYSTEM | SYSTEM@VERSION | BUG |
   check     the case of each bug must show it; on the fixed release, the case and similar runs must not
   measure   make three campaigns on each version with known bugs, on one core
   search    make one campaign on the release of each example, and list its findings
+  find      replace each edited or prepared case, or the cases of a named row, with the shrunk hit of a narrowed campaign
   status    show the campaigns of the store
   table     write the tables; with --store, first copy its campaigns into the results, unless those have had more time
 
@@ -42,7 +43,7 @@ type options struct {
 	examples, store    string
 	page, readme       string
 	time, budget       time.Duration
-	similar            uint64
+	similar, runs      uint64
 	verbose, continues bool
 	renew              bool
 	only               []string
@@ -71,6 +72,7 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 	flags.DurationVar(&o.budget, "budget", time.Hour, "CPU time of each campaign")
 	flags.BoolVar(&o.continues, "continue", false, "a campaign that the store lacks goes on from the results, and not from its start")
 	flags.Uint64Var(&o.similar, "similar", 30, "similar runs of check")
+	flags.Uint64Var(&o.runs, "runs", 200, "most runs with which find shrinks a hit; 0 for no limit")
 	flags.BoolVar(&o.verbose, "v", false, "list all findings; with check, print the events that signs see")
 	var words []string
 	for err := flags.Parse(arguments); err != nil || flags.NArg() > 0; err = flags.Parse(flags.Args()[1:]) {
@@ -129,10 +131,15 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 		hunts = o.measurements()
 	case "search":
 		hunts = o.searches()
+	case "find":
+		if filepath.IsAbs(o.examples) {
+			return false, errors.New("find writes the paths into the files, so --examples must be a relative path")
+		}
+		hunts = o.narrowedSearches()
 	case "status":
 		hunts = append(o.measurements(), o.searches()...)
 	default:
-		return false, fmt.Errorf("%q must be replay, check, measure, search, status or table", command)
+		return false, fmt.Errorf("%q must be replay, check, measure, search, find, status or table", command)
 	}
 	if o.store == "" {
 		return false, errors.New(command + " needs --store FOLDER")
@@ -177,6 +184,8 @@ func (o *options) idle(command, word string) string {
 	switch {
 	case command == "search" && len(one.searches()) == 0:
 		return "name a system, like etcd; measure takes versions and bugs"
+	case command == "find" && len(one.narrowedSearches()) == 0:
+		return "name a row with a case and a sign, or a system with an edited or prepared case"
 	case command == "measure" && len(one.measurements()) == 0:
 		return `a campaign looks only for a bug that has a sign, and a case or missed = "search"`
 	case (command == "check" || command == "replay") && !slices.ContainsFunc(o.systems, hasCase):
@@ -229,7 +238,7 @@ func (o *options) takeTurns(ctx context.Context, hunts []*hunt, out io.Writer) (
 				return errors.Join(failures, err)
 			}
 		}
-		open = slices.DeleteFunc(open, func(h *hunt) bool { return h.done(budget) })
+		open = slices.DeleteFunc(open, func(h *hunt) bool { return h.done(budget) && !h.owesCase() })
 		slices.SortStableFunc(open, func(a, b *hunt) int { return cmp.Compare(a.CPU, b.CPU) })
 		h, lock, err := lockFirst(open)
 		if h == nil {
@@ -237,10 +246,13 @@ func (o *options) takeTurns(ctx context.Context, hunts []*hunt, out io.Writer) (
 		}
 		name := h.target.name()
 		if err = h.load(); err == nil && subjects[name] == nil {
-			subjects[name], _, err = h.target.open(nil, true)
+			subjects[name], err = h.target.openForCampaigns()
 		}
 		if until := h.CPU + turn; err == nil {
 			err = h.work(ctx, subjects[name], commit, budget, func() bool { return ctx.Err() != nil || late() || h.CPU >= until }, out)
+		}
+		if err == nil && h.owesCase() {
+			err = h.replaceCase(ctx, subjects[name], o.runs, out)
 		}
 		if lock.Close(); err != nil {
 			failures, open = errors.Join(failures, err), slices.DeleteFunc(open, func(other *hunt) bool { return other == h })

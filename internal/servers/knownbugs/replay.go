@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )
@@ -49,7 +48,7 @@ func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (o
 	if err != nil {
 		return false, err
 	}
-	own := slices.DeleteFunc(slices.Clone(r.violations), func(v checker.Violation) bool { return !v.HasIdentity(f.Expect.Identity) })
+	own := r.violationsOf(f.Expect.Identity)
 	identity, lacks := "", fmt.Sprintf("the run lacks the recorded finding %q", f.Expect.Identity)
 	if len(own) > 0 && len(b.Sign) == 0 {
 		identity = own[0].Identity()

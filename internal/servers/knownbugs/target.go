@@ -34,12 +34,16 @@ type target struct {
 	system  *system
 	version string   // "" for that of a seed file
 	flags   []string // of simrun, as FLAG=VALUE or as two words
+	like    string   // a stored case, to whose kinds of faults and operations the campaigns are narrowed; or ""
 }
 
 var notInNames = regexp.MustCompile(`[^\w.]+`)
 
 // name can be that of a folder.
 func (t target) name() string {
+	if t.like != "" {
+		return t.system.name + "-" + strings.TrimSuffix(filepath.Base(t.like), ".seed")
+	}
 	return notInNames.ReplaceAllString(strings.Join(append([]string{t.system.name, t.version}, t.flags...), "-"), "-")
 }
 
@@ -53,6 +57,17 @@ type subject struct {
 	catalogue *scenarios.Catalogue
 	version   string // that the build has
 	runner    *scenarios.Runner
+	system    *cluster.System
+	like      *scenarios.Case // see target.like
+}
+
+// openForCampaigns returns the subject whose seeds the campaigns of the target run.
+func (t target) openForCampaigns() (*subject, error) {
+	if t.like != "" {
+		return t.openNarrowed()
+	}
+	s, _, err := t.open(nil, true)
+	return s, err
 }
 
 // open returns the subject of the target, and a seed file, unless that is nil. Only runs need compile.
@@ -81,7 +96,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 		return nil, nil, err
 	}
 	system.RememberPath(filepath.Join(t.system.dir, cluster.FileName))
-	s := &subject{version: system.Version()}
+	s := &subject{system: system, version: system.Version()}
 	if s.catalogue, err = scenarios.NewCatalogue(system.Scenarios()...); err != nil || seedFile == nil {
 		return s, nil, err
 	}
@@ -127,9 +142,17 @@ func (s *subject) runSeed(seed uint64, recorded bool) (*trial, error) {
 	c, err := s.catalogue.Case(scenario, seed)
 	if err != nil {
 		return nil, err
-	} else if !recorded {
+	}
+	if s.like != nil {
+		s.system.SetLike(c, s.like)
+	}
+	if !recorded {
 		return s.run(c, scenarios.RunOptions{})
 	}
+	return s.runRecorded(c)
+}
+
+func (s *subject) runRecorded(c *scenarios.Case) (*trial, error) {
 	rec, err := campaign.GuardedRecord(s.catalogue, c, nil, hang)
 	if err != nil {
 		return nil, err
@@ -154,6 +177,11 @@ func (r *trial) recordEvents() error {
 		r.events = append(r.events, eventLine(&r.record.Events[i]))
 	}
 	return nil
+}
+
+// violationsOf returns those with an identity.
+func (r *trial) violationsOf(identity string) []checker.Violation {
+	return slices.DeleteFunc(slices.Clone(r.violations), func(v checker.Violation) bool { return !v.HasIdentity(identity) })
 }
 
 func (r *trial) differs() error {

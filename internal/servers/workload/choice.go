@@ -53,6 +53,9 @@ func (p *Plan) Specs() []sim.Spec {
 	}}
 }
 
+// VerbOf returns the name of the operation in a valid line.
+func (p *Plan) VerbOf(v sim.Value) string { return p.verbs[choiceOf(v.N).verb].name }
+
 // sentence says what the line of an operation does, without its options.
 func (p *Plan) sentence(d sim.Disturbance) string {
 	who := stage.NameOf(d.Key.Subject().A)

@@ -5,6 +5,7 @@ package workload
 // shapes the noise: a recorded case lists the operations, and needs none of it.
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -21,6 +22,25 @@ type habits struct {
 	stay    uint64   // so many operations go to one server
 	eager   bool     // it is busy just before each Turn
 	most    uint64   // operations
+}
+
+// Narrow gives every run the named operations and those of Settings.Always, all with one weight, and no others.
+// Call it before the first run.
+func (p *Plan) Narrow(operations []string) error {
+	for _, name := range operations {
+		at := position(p.verbs, name)
+		if at < 0 {
+			return fmt.Errorf("%q must be one of the operations %s", name, names(p.verbs))
+		}
+		p.verbs[at].always = true
+	}
+	for at, v := range p.verbs {
+		p.verbs[at].weight = 0
+		if v.always {
+			p.verbs[at].weight = 1
+		}
+	}
+	return nil
 }
 
 // drawWeights returns the weight of each verb in the runs of a seed. It is 0 for those that they lack.

@@ -1,0 +1,60 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/servers/workload"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// FlagsLike returns the flags that permit only the kinds of faults and operations that a case lists. The faults may be aimed.
+func (s *System) FlagsLike(c *scenarios.Case) []string {
+	purposes := []sim.Purpose{purposeAimed}
+	var names, operations []string
+	for _, d := range c.Overrides {
+		switch p := d.Key.Purpose(); p {
+		case workload.PurposeOperation:
+			operations = append(operations, s.file.plan.VerbOf(d.Value))
+		case purposeAimed, purposeAtSend:
+			purposes = append(purposes, blows()[aimOf(d.Value).blow].purpose)
+		default:
+			purposes = append(purposes, p)
+		}
+	}
+	for _, f := range families() {
+		if slices.ContainsFunc(f.purposes, func(p sim.Purpose) bool { return slices.Contains(purposes, p) }) {
+			names = append(names, f.name)
+		}
+	}
+	flags := []string{FlagLine(FlagFaults, strings.Join(names, ","))}
+	if len(operations) > 0 {
+		slices.Sort(operations)
+		flags = append(flags, FlagLine(FlagOperations, strings.Join(slices.Compact(operations), ",")))
+	}
+	return flags
+}
+
+// SetLike gives a drawn case the settings and the numbers of servers and keys of another case, and at most twice its window.
+func (s *System) SetLike(c, other *scenarios.Case) {
+	o := &c.Options
+	o.Cluster.Nodes = other.Options.Cluster.Nodes
+	o.Workload.Keys = other.Options.Workload.Keys
+	o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
+	o.Faults.Window = o.Run.Window
+	o.Faults.MeetAt = min(o.Faults.MeetAt, o.Run.Window/2)
+	c.Overrides = nil
+	for i := range s.file.settings {
+		c.Overrides = append(c.Overrides, sim.Disturbance{Key: sim.MakeKey(purposeSetting, sim.Subject{Kind: uint8(i)})})
+	}
+	for _, d := range other.Overrides {
+		switch d.Key.Purpose() {
+		case purposeSetting:
+			c.Overrides[d.Key.Subject().Kind] = d
+		case purposeEarly, purposeInspections:
+			c.Overrides = append(c.Overrides, d)
+		}
+	}
+	sim.SortDisturbances(c.Overrides)
+}
