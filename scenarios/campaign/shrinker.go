@@ -138,6 +138,7 @@ func (s *shrinker) fromJournal(ctx context.Context, config shrink.Config, k Kept
 
 // goOn returns the smaller cases to which the result of an earlier search leads.
 func (s *shrinker) goOn(ctx context.Context, config shrink.Config, r *shrink.Result) (found []*shrink.Result) {
+	config.Seed = s.config.Seeds.First
 	smaller, _ := search(ctx, s.of(config, r.Case), s.config.Hang, func(c shrink.Config) (*shrink.Result, error) { return shrink.Do(ctx, c) })
 	for _, next := range smaller {
 		both := *next

@@ -148,13 +148,13 @@ func (s *search) deletePieces(patience int, enough func() bool) {
 		lines := s.linesOf(from)
 		// Workers try the next pieces before they know that this one has failed.
 		at, ok := s.firstOf(patience, func(int) (*scenarios.Case, bool) {
-			gone := bestPiece(lines, failed, least)
+			gone := bestPiece(lines, failed, least, s.config.Seed)
 			if len(gone) == 0 {
 				return nil, false
 			}
 			c := withoutKeys(from, gone)
 			if slices.ContainsFunc(failed[len(s.failed):], func(f []sim.Key) bool { return slices.Equal(f, gone) }) {
-				c = s.varied(c, uint64(len(failed)))
+				c = s.varied(c, s.config.Seed+uint64(len(failed)))
 			}
 			failed = append(slices.Clip(failed), gone)
 			return c, true

@@ -52,6 +52,40 @@ func TestChaoticCaseShrinks(t *testing.T) {
 	}
 }
 
+// A search that accepts no smaller case keeps all faults. With another seed it tries other cases.
+func TestSeedVariesTheTries(t *testing.T) {
+	cat := catalogue(t, 4, 0)
+	c, err := cat.Case("counter", 3)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Options.Run.Window = 2e9
+	tries := func(seed uint64) [][]sim.Key {
+		asked := 0
+		onlyFirst := func(*scenarios.Case) bool {
+			asked++
+			return asked == 1
+		}
+		s, err := newSearch(t.Context(), &Config{Catalogue: cat, Case: c, Workers: 1, Runs: 12, Seed: seed, Accepts: onlyFirst})
+		if err == nil {
+			s.chaotic = true
+			err = s.begin()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.fewestInChaos()
+		if r := s.result(true); asked < 2 || r.After != r.Before {
+			t.Errorf("after %d questions, the case has %v, and had %v", asked, r.After, r.Before)
+		}
+		return s.failed
+	}
+	first := tries(1)
+	if !slices.EqualFunc(first, tries(1), slices.Equal) || slices.EqualFunc(first, tries(2), slices.Equal) {
+		t.Error("the tries must depend on the seed, and on nothing else")
+	}
+}
+
 // After some tries that have failed, the next piece leaves what they all had in common.
 func TestFailedTriesProtectALine(t *testing.T) {
 	var lines []line
@@ -61,11 +95,11 @@ func TestFailedTriesProtectALine(t *testing.T) {
 		lines = append(lines, line{key: keys[i], class: sim.ClassFault, at: sim.Time(i), groups: []string{"kill"}})
 	}
 	lines = weigh(lines)
-	if first := bestPiece(lines, nil, leastChance); len(first) < 4 || !slices.Contains(first, keys[1]) {
+	if first := bestPiece(lines, nil, leastChance, 0); len(first) < 4 || !slices.Contains(first, keys[1]) {
 		t.Fatalf("the first piece is %v", first)
 	}
 	failed := [][]sim.Key{keys[:2], keys[1:3], {keys[1], keys[5]}}
-	if next := bestPiece(lines, failed, leastChance); len(next) == 0 || slices.Contains(next, keys[1]) {
+	if next := bestPiece(lines, failed, leastChance, 0); len(next) == 0 || slices.Contains(next, keys[1]) {
 		t.Errorf("the next piece is %v", next)
 	}
 }

@@ -117,7 +117,7 @@ func (g guesses) count() (n int) {
 }
 
 // guessNeeds returns for each line the guesses in which the bug needs it.
-func guessNeeds(lines []line, failed [][]sim.Key) []guesses {
+func guessNeeds(lines []line, failed [][]sim.Key, seed uint64) []guesses {
 	position := make(map[sim.Key]int, len(lines))
 	for i, l := range lines {
 		position[l.key] = i
@@ -131,7 +131,7 @@ func guessNeeds(lines []line, failed [][]sim.Key) []guesses {
 		}
 	}
 	const warmUp = 16
-	words := sim.KnobWords(uint64(len(failed))<<32|uint64(len(lines)), "shrink.guess")
+	words := sim.KnobWords(seed+uint64(len(failed))<<32+uint64(len(lines)), "shrink.guess")
 	all, needed, reasons := make([]guesses, len(lines)), make([]bool, len(lines)), make([]int, len(failed))
 	for guess := -warmUp; guess < guessCount; guess++ {
 		for i, l := range lines {
@@ -179,8 +179,8 @@ func groupsOf(lines []line, needs []guesses) (all []group) {
 }
 
 // bestPiece returns the lines to delete next. The chance that the bug needs none of them is at least so many percent.
-func bestPiece(lines []line, failed [][]sim.Key, least int) (gone []sim.Key) {
-	groups := groupsOf(lines, guessNeeds(lines, failed))
+func bestPiece(lines []line, failed [][]sim.Key, least int, seed uint64) (gone []sim.Key) {
+	groups := groupsOf(lines, guessNeeds(lines, failed, seed))
 	taken := make([]bool, len(lines))
 	var needed guesses
 	var gain, score uint64

@@ -29,6 +29,9 @@ type Config struct {
 	// Known removes known violations from the result of a run, see scenarios.Result.Accept. A case in which
 	// the violation is a known one does not show the bug. It may be nil, and must be safe for concurrent use.
 	Known func(*scenarios.Result)
+	// Seed varies the deletions that a search of a chaotic system tries. Give another one to a search that goes on with
+	// the case of an earlier search, so that it does not repeat its runs.
+	Seed uint64
 	// Accepts is asked about each case that shows the finding, and returns false if that is another bug. It must accept
 	// Case. It may be nil, and must be safe for concurrent use.
 	Accepts func(*scenarios.Case) bool

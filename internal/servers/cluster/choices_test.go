@@ -75,6 +75,7 @@ func TestOtherChoices(t *testing.T) {
 		"--faults=fault_term":                    "this fault has the name sigterm",
 		"--faults=sync-fails":                    "this fault has the name failed-sync",
 		"--faults=slow_disk":                     "this fault has the name slow-disk",
+		"--only-operations=put,gett":             `--only-operations: "gett" must be one of the operations`,
 		"--disk-model=xfs":                       "must be posix or ext4",
 		"--server-version=-x":                    "must be a version",
 		"--server-version=v1.0.0 --server-dir=x": "not both",

@@ -11,6 +11,13 @@
 // The result of check is weak if few similar runs show the bug on its own version, or if a fault does not strike on the
 // fixed release. The command prints both. If --time leaves a case out, check and replay exit with code 3.
 //
+// # Stored cases
+//
+// The command find gives each edited or prepared case a narrowed campaign. That has only the kinds of faults and
+// operations of the case, its settings, its numbers of servers and keys, and at most twice its window. The seeds draw all
+// times, places and options. The first hit is shrunk, with only such cases as fit a sign. It replaces the file, and gets
+// the origin "narrowed". Name a row to do the same for a case that a new build no longer repeats.
+//
 // # bugs.toml
 //
 // Each example has one list. A [[bug]] was known before the search. A sign tells its hits from other failing runs:
@@ -29,7 +36,7 @@
 //	further = false               # true if it was not on the list when the workload was written
 //	control = false               # true for documented behaviour that must fail; it is not counted
 //	case = "bugs/E2.seed"         # a run that shows it; a bug that is found must have one
-//	origin = "edited"             # of the case: "search" (also if shrunk), "edited" from a hit, or "prepared"
+//	origin = "edited"             # of the case: "search" (also if shrunk), "narrowed" by find, "edited" from a hit, or "prepared"
 //	# missed = "search"           # if it is not found: "workload", "fault", "judge" or "search"
 //	why = "..."                   # the mechanism, or the cause of the miss
 //	[[bug.sign]]                  # a run is a hit if one sign fits

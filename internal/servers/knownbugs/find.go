@@ -76,7 +76,7 @@ func (h *hunt) replaceCase(ctx context.Context, narrowed *subject, runs uint64, 
 	if _, _, _, err := campaign.WriteSmallest(general.catalogue, []*shrink.Result{small}, name, true, hints, hang); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%s: %d faults and %d operations after %d runs of shrink\n", name, small.After.Faults, small.After.Operations, small.Runs)
+	fmt.Fprintf(out, "%s: %v, after %d runs of shrink\n", name, small.After, small.Runs)
 	if err := h.target.system.markNarrowed(b.Case); err != nil {
 		return err
 	}

@@ -231,8 +231,8 @@ func (r *trial) faultsBefore(v *sim.Vocabulary, until sim.Time) map[sim.Key]bool
 
 // save writes the seed file of the run, about one of its findings.
 func (r *trial) save(name, identity string) error {
-	if r.result == nil {
-		again, err := r.run(r.made, scenarios.RunOptions{})
+	if r.result == nil || r.result.Recorded == nil { // the file counts the recorded faults
+		again, err := r.run(r.made, scenarios.RunOptions{Record: true})
 		if err != nil {
 			return err
 		} else if again.digest != r.digest {

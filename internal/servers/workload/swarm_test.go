@@ -217,3 +217,21 @@ func TestEagerClientAsksTheServerThatReturns(t *testing.T) {
 		t.Errorf("%d of 100 operations go to n2", asked)
 	}
 }
+
+func TestNarrowedRunsHaveExactlyTheirOperations(t *testing.T) {
+	p := newBench(t, operated()).plan
+	if err := p.Narrow([]string{"move", "delete"}); err != nil {
+		t.Fatal(err)
+	}
+	for seed := range uint64(50) {
+		var drawn []verb
+		for at, weight := range p.drawWeights(seed) {
+			if weight > 0 {
+				drawn = append(drawn, p.verbs[at])
+			}
+		}
+		if got := names(drawn); got != "cas, delete, move, put" {
+			t.Fatalf("seed %d has %s", seed, got)
+		}
+	}
+}
