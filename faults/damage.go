@@ -71,6 +71,14 @@ func decodeDamage(n int64) Damage {
 	return w
 }
 
+// WithDamagedFile returns the value of a damage with another Damage.File, which must be below 256.
+func WithDamagedFile(v sim.Value, file uint32) sim.Value {
+	damage := decodeDamage(v.N)
+	damage.File = file
+	v.N = damage.encode()
+	return v
+}
+
 // DamagedBy returns the servers whose disks ds damage.
 func DamagedBy(ds []sim.Disturbance) (s Side) {
 	for _, d := range ds {

@@ -50,6 +50,12 @@ type OptionListener interface {
 	Chose(operation Key, option string)
 }
 
+// lineMatcher is the one kind of SubjectListener that changes a run. It says which override decides about a subject, in
+// place of the one with its key. With it, a search keeps faults at their times when it deletes other lines.
+type lineMatcher interface {
+	LineFor(k Key, at Time) (line Key, decides bool)
+}
+
 // Fates is the decision function of a run. It is not safe for concurrent use. A run has one thread.
 type Fates struct {
 	vocabulary *Vocabulary
@@ -69,7 +75,8 @@ type Fates struct {
 	recording   bool
 	tracer      DisturbanceTracer
 	listener    SubjectListener
-	line        []byte // buffer for the tracer's line
+	matcher     lineMatcher // may be nil
+	line        []byte      // buffer for the tracer's line
 	record      []Disturbance
 	spent       bool  // a kind of subject is about to run out of ordinals
 	words       Words // of the current draw; here, so that Draw's pointer does not escape
@@ -114,6 +121,7 @@ func (f *Fates) Reset(c FatesConfig) error {
 	f.overrides = append(f.overrides[:0], c.Overrides...)
 	f.checkOnce, f.recording = c.CheckOnce || c.Record, c.Record
 	f.tracer, f.listener = c.Tracer, c.Subjects
+	f.matcher, _ = c.Subjects.(lineMatcher)
 	f.record, f.spent = f.record[:0], false
 	f.asked.reset()
 	f.purposes = [256]purposeState{}
@@ -177,7 +185,11 @@ func (f *Fates) Ask(k Key, at Time, alias uint64) Value {
 		f.listener.Asked(k, at, alias)
 	}
 	if p.overridden {
-		if i := f.table.find(k); i >= 0 {
+		line, decides := k, true
+		if f.matcher != nil {
+			line, decides = f.matcher.LineFor(k, at)
+		}
+		if i := f.table.find(line); i >= 0 && decides {
 			o := &f.overrides[i]
 			v := f.answer(p, k, o.Value, at, alias)
 			if !v.Calm() || o.Value.Calm() {

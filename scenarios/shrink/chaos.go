@@ -1,7 +1,7 @@
 package shrink
 
 // In a chaotic system a run is costly, and each deletion changes what follows it. So the search of this file writes the
-// case down in a way that moves little (course.go), chooses each deletion from all that the tries before it have
+// case down in a way that moves little (course.go, follow.go), chooses each deletion from all that the tries before it have
 // shown (pieces.go), and then makes the rest plainer (plainer.go).
 
 import (
@@ -163,7 +163,7 @@ func (s *search) deletePieces(patience int, enough func() bool) {
 			s.failed = failed
 			return
 		}
-		s.failed = failed[:len(s.failed)+at]
+		s.failed = s.course.renamed(failed[:len(s.failed)+at])
 		if s.wastesTime() {
 			s.cutAtViolation()
 		}

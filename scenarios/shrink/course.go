@@ -16,10 +16,32 @@ type course struct {
 	struck     times      // the faults
 	steps      []sim.Time // of each step
 	violation  checker.Violation
+	latest     map[sim.Key]anchor // by series: that of its last subject
+	anchors    map[sim.Key]anchor // of the faults without a time of their own
+	follower
 }
 
-func newCourse(v *sim.Vocabulary) *course {
-	return &course{vocabulary: v, asked: make(times), struck: make(times)}
+// newCourse returns the empty course of a candidate.
+func (s *search) newCourse(c *scenarios.Case) *course {
+	earlier := s.course
+	if s.keepCounts {
+		earlier = nil
+	}
+	return &course{
+		vocabulary: s.vocabulary, asked: make(times), struck: make(times), latest: map[sim.Key]anchor{}, anchors: map[sim.Key]anchor{},
+		follower: newFollower(c.Overrides, earlier, c.Options.Faults.Timeout),
+	}
+}
+
+// Asked implements sim.SubjectListener.
+func (c *course) Asked(k sim.Key, at sim.Time, _ uint64) {
+	c.asked[k] = at
+	series := seriesOf(k)
+	last, begun := c.latest[series]
+	if !begun {
+		last.at = -1
+	}
+	c.latest[series] = last.next(at)
 }
 
 // Step implements sim.Tracer.
@@ -27,8 +49,13 @@ func (c *course) Step(_ uint64, ev sim.Event, _ []byte, _ uint64) { c.steps = ap
 
 // Disturbed implements sim.DisturbanceTracer.
 func (c *course) Disturbed(at sim.Time, line []byte) {
-	if d, err := c.vocabulary.ParseLine(string(line)); err == nil {
-		c.struck[d.Key] = at
+	d, err := c.vocabulary.ParseLine(string(line))
+	if err != nil {
+		return
+	}
+	c.struck[d.Key] = at
+	if !c.vocabulary.Spec(d.Key.Purpose()).Timed {
+		c.anchors[d.Key] = c.latest[seriesOf(d.Key)]
 	}
 }
 
@@ -70,7 +97,7 @@ func (s *search) pinned() *scenarios.Case {
 		case s.is(d, sim.ClassOperation):
 			pin.Value.At, pin.Value.For = int64(at), 0
 		case s.timed(&d):
-			pin.Value.At = max(d.Value.At, int64(s.course.asked[d.Key].Add(-2*cutUnit)))
+			pin.Value.At = max(d.Value.At, int64(s.course.asked[d.Key].Add(-lead)))
 		}
 		if s.vocabulary.CheckValue(pin) != nil {
 			pin = d

@@ -157,7 +157,9 @@ func (s *search) closeGaps() {
 	}
 	if saved > longest/2 {
 		c.Options.Run.Window -= time.Duration(saved)
+		s.keepCounts = true
 		s.try(c)
+		s.keepCounts = false
 	}
 }
 

@@ -231,6 +231,7 @@ type search struct {
 	chaotic      bool // see fewestInChaos, which has the next fields
 	simpleFaults func(*scenarios.Case, sim.Disturbance, sim.Time) []sim.Disturbance
 	course       *course         // of the best case
+	keepCounts   bool            // the candidates have other times than that course
 	failed       [][]sim.Key     // the bug did not show without these lines
 	tried        map[string]bool // by the text of the case
 

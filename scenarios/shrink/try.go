@@ -78,6 +78,9 @@ func (s *search) take(c *scenarios.Case, t trial) {
 		s.deliveries = t.deliveries
 	}
 	s.course, s.taken = t.course, t
+	if s.chaotic {
+		s.failed = s.course.renamed(s.failed)
+	}
 	if s.reach = t.steps; s.best == c {
 		return
 	}
@@ -141,7 +144,7 @@ func (s *search) fewestWatchers() watch.Selection {
 }
 
 // breaks reports whether the run of a case breaks the rule, and none before that the original run
-// did not break before it. The run ends there.
+// did not break before it. The run ends there. In a chaotic system, the case gets the counts of that run: see follow.go.
 func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes bool) {
 	defer func() {
 		if recover() != nil { // of the application or the harness: a case in which they fail shows nothing
@@ -158,8 +161,8 @@ func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes b
 	options := scenarios.RunOptions{Watch: w, Until: s.until, NoDigest: true, Similar: !s.checking, Stop: stopper{s.ctx}}
 	var seen *course
 	if s.chaotic {
-		seen = newCourse(s.vocabulary)
-		options.Subjects, options.Tracer = seen.asked, seen
+		seen = s.newCourse(c)
+		options.Subjects, options.Tracer = seen, seen
 	}
 	var order asked
 	if s.delays != nil {
@@ -180,6 +183,7 @@ func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes b
 	}
 	if seen != nil {
 		seen.violation = t.violation
+		c.Overrides = seen.recounted(c.Overrides)
 	}
 	return at >= 0 && (s.anyBefore || !slices.ContainsFunc(res.Violations[:at], s.foreign))
 }

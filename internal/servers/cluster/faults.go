@@ -30,6 +30,7 @@ func (w *world) Disturb(d sim.Disturbance) {
 	if w.config.Narrator != nil {
 		w.tell(0, "%s", w.stage.Vocabulary.Line(d))
 	}
+	w.striking = d.Key
 	w.strike(d)
 }
 

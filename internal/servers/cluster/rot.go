@@ -57,6 +57,11 @@ func (w *world) Damage(id sim.ProcID, what faults.Damage) bool {
 // its data in a few large ones.
 const bySize = 128
 
+// fileMatcher is the listener of a search for a smaller case. It keeps a damage in its file when other files come or go.
+type fileMatcher interface {
+	FileFor(line sim.Key, names []string, counted int) int
+}
+
 // victim returns the number that the disk has for the file of a damage, and notes its name.
 func (n *node) victim(file uint32, words string) uint32 {
 	var names []string
@@ -72,6 +77,9 @@ func (n *node) victim(file uint32, words string) uint32 {
 	at := int(file) % len(names)
 	if file >= bySize {
 		at, _ = slices.BinarySearch(ends, 1+total*int64(file-bySize)/bySize)
+	}
+	if search, follows := n.world.config.Subjects.(fileMatcher); follows && at < bySize {
+		at = search.FileFor(n.world.striking, names[:min(len(names), bySize)], at)
 	}
 	n.world.note(n.Proc, kindDamaged, words+" "+cmp.Or(names[at], "a removed file"), "path", names[at], "mark", 1)
 	return uint32(at)

@@ -56,6 +56,7 @@ type run struct {
 	sends                    sends
 	focus                    focus           // of the noise
 	planned                  sim.Value       // the fault of a round that the fates are asked about
+	striking                 sim.Key         // the last timed fault
 	returns                  []workload.Turn // when servers come back from their faults
 	disturbed                [256]bool       // by purpose: a timed fault has had its time
 	memberships              []faults.Side   // the members after each action that took one away
