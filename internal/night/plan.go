@@ -51,6 +51,12 @@ type configured interface {
 	Permits(sim.Purpose) bool
 }
 
+// narrowed is a protocol whose flags can change what seeds draw.
+type narrowed interface {
+	// Draws returns store.Build.Draws.
+	Draws() string
+}
+
 // programsOf returns the build of real servers without the hash of their cluster.toml.
 func programsOf(build string) string {
 	programs, _, _ := strings.Cut(build, "+")
@@ -78,6 +84,9 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		}
 		if cluster, ok := s.Protocol.(configured); ok {
 			files, servers = append(files, cluster.Configuration()), append(servers, cluster.Programs())
+		}
+		if cluster, ok := s.Protocol.(narrowed); ok {
+			b.Draws = cluster.Draws()
 		}
 	}
 	fmt.Fprint(hash, programs)

@@ -191,6 +191,8 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Detail = campaign.ViolationLine(v)
 	case len(shown) > 0:
 		r.shows(shown[0])
+	case file.Case.Base.Noisy && r.Stored.Build.Draws != s.plan.Build.Draws: // its seed has drawn another run
+		r.Outcome = store.OtherPath
 	case replayed.Outcome == campaign.PassesNow && !s.hasOtherTestFlags(file):
 		r.Outcome = store.Passes
 	default:

@@ -56,7 +56,7 @@
 //     probability of 1 %. If a stored case has reproduced it, a later replay must have happened.
 //   - Back again: seen after it was fixed. Its rate starts anew.
 //
-// A run is clean if it passed in a scenario that showed the finding, with the same --set, with programs
+// A run is clean if it passed in a scenario that showed the finding, with the same --set and Build.Draws, with programs
 // that never showed it ([Build.Programs]), and without a known finding that has the same rule or
 // [CutsShort]. Each scenario counts with its own rate. Ranges with the same first seed count once, also
 // on different builds. A replay never proves a fix: its case may take another path.

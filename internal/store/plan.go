@@ -38,6 +38,8 @@ type Build struct {
 	// Programs is a hash of real servers and what they start with. Unlike Hash, it stays the same with another
 	// simulator, workload, fault or excuse in cluster.toml, because these mend no bug.
 	Programs string `json:"programs,omitempty"`
+	// Draws has the flags that change which faults and operations the seeds of real servers draw.
+	Draws string `json:"draws,omitempty"`
 }
 
 func (b Build) key() string { return cmp.Or(b.Hash, b.Commit, b.Version) }

@@ -29,10 +29,12 @@ func newMemory(nights int) *memory {
 	}
 }
 
-// place is a scenario with the options of --set. Only runs of the same place have the same rate.
+// place is a scenario with the options of --set, and Build.Draws. Only runs of the same place have the same rate.
 type place struct{ scenario, set string }
 
-func placeOf(scenario string, set []string) place { return place{scenario, strings.Join(set, "\n")} }
+func placeOf(scenario string, set []string, b Build) place {
+	return place{scenario: scenario, set: strings.Join(set, "\n") + b.Draws}
+}
 
 // batch names runs that may repeat each other, because they have the same seeds. Most edits give a new
 // build with the same runs.
@@ -189,7 +191,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	clear(t.since)
 	t.clean = map[batch]uint64{}
 	for _, s := range sights {
-		at := placeOf(s.Scenario, s.set)
+		at := placeOf(s.Scenario, s.set, s.build)
 		t.builds[s.build.programs()], t.hits[at], tonight.Runs = true, plus(t.hits[at], s.Runs), plus(tonight.Runs, s.Runs)
 	}
 	for _, p := range c.plans {
@@ -211,7 +213,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 
 func (p *PlanResult) addRuns(to map[place]uint64) {
 	for scenario, r := range p.Tally.Scenarios {
-		at := placeOf(scenario, p.Set)
+		at := placeOf(scenario, p.Set, p.Build)
 		to[at] = plus(to[at], r.Judged())
 	}
 }
@@ -254,7 +256,7 @@ func (t *track) miss(c *contents) {
 		p.addRuns(t.since)
 		first, _, _ := strings.Cut(p.Seeds, "-")
 		for scenario := range p.Tally.Scenarios {
-			b := batch{placeOf(scenario, p.Set), first}
+			b := batch{placeOf(scenario, p.Set, p.Build), first}
 			if _, its := t.hits[b.place]; its {
 				t.clean[b] = max(t.clean[b], p.clean(scenario, t.Rule))
 			}

@@ -98,6 +98,7 @@ func TestStatesOfFindings(t *testing.T) {
 			is("not seen 1000/4600 exit 0", runs("calm", 0), runs("storm", 1000)),
 		},
 		"it shows only besides another violation": {first, is("not seen 0/92 exit 0", func(c *Checkpoint) { c.Tally.Also = map[string]uint64{bugA: 1} })},
+		"other operations prove nothing":          {first, is("not seen 0/46 exit 0", func(c *Checkpoint) { c.Plan.Build.Draws = "--only-operations=put" })},
 		"other options prove nothing":             {first, is("not seen 0/46 exit 0", func(c *Checkpoint) { c.Plan.Set = []string{"nodes=1"} })},
 		"runs that fail are not clean":            {first, is("not seen 10/46 exit 1", shows(bugB, 90))},
 		"a case that reproduces":                  {first, is("known 0/92 exit 1", replays(Reproduced, ""))},

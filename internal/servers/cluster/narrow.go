@@ -5,9 +5,19 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/workload"
+	"raftsim/network"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
+
+// Draws returns the flags that change which faults and operations the seeds draw, or "".
+func (s *System) Draws() string {
+	flags := slices.DeleteFunc(s.file.Flags(), func(flag string) bool {
+		name, _, _ := strings.Cut(flag, "=")
+		return name != FlagFaults && name != FlagOperations
+	})
+	return strings.Join(flags, " ")
+}
 
 // FlagsLike returns the flags that permit only the kinds of faults and operations that a case lists. The faults may be aimed.
 func (s *System) FlagsLike(c *scenarios.Case) []string {
@@ -19,6 +29,8 @@ func (s *System) FlagsLike(c *scenarios.Case) []string {
 			operations = append(operations, s.file.plan.VerbOf(d.Value))
 		case purposeAimed, purposeAtSend:
 			purposes = append(purposes, blows()[aimOf(d.Value).blow].purpose)
+		case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
+			names = []string{"messages"}
 		default:
 			purposes = append(purposes, p)
 		}

@@ -1,0 +1,24 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestFlagsLikeACase(t *testing.T) {
+	s := withOperator(t, "")
+	_, c := listedCase(t, s, "lost n1>c1 data t1 #3 = yes", "aimed n1 log #1 = at 0s for 1s power itself after 0s", "op c1 t0 = get k0 at n1 after 1ms")
+	const want = "--faults=messages,aimed,power --only-operations=get"
+	if got := strings.Join(s.FlagsLike(c), " "); got != want {
+		t.Errorf("got %s", got)
+	}
+	f, err := chosen(t, "--disk-model=ext4 "+want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := (&System{file: f}).Draws(); got != want {
+		t.Errorf("a store gets %q", got)
+	}
+}
