@@ -175,9 +175,13 @@ func (s *search) deleteSingles(keys []sim.Key) {
 	if len(keys) > fewLines {
 		return
 	}
-	for _, key := range keys {
+	for i := range keys {
+		key, before := keys[i], s.best
 		if slices.ContainsFunc(s.best.Overrides, func(d sim.Disturbance) bool { return d.Key == key }) {
 			s.tryWithout([]sim.Key{key})
+		}
+		if s.best != before {
+			keys = s.course.renamed([][]sim.Key{keys})[0]
 		}
 	}
 }

@@ -33,7 +33,7 @@ var choiceFlags = [...]struct {
 	{name: cluster.FlagCheckout, usage: "build the servers from the checkout in this `folder`"},
 	{name: cluster.FlagUpgrade, usage: "let seeds upgrade the servers to this `version`"},
 	{name: cluster.FlagFaults, usage: "permit only these `faults`, like kill,partition, or all", words: append(cluster.FaultNames(), "all")},
-	{name: cluster.FlagOperations, usage: "give each run only these `operations`, like put,compact, and those of the key always"},
+	{name: cluster.FlagOperations, usage: "give each run only these `operations`, like put,compact, besides the write of the model and the key always"},
 	{name: cluster.FlagDisk, usage: "the `model` of what a power loss takes: posix or ext4", words: []string{"posix", "ext4"}},
 }
 

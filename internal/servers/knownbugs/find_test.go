@@ -41,11 +41,19 @@ op c1 t0 = put k0 at n1 after 1ms
 	pageHas(t, "examples/log/bugs.toml", `"prepared"`)
 
 	write("examples/log/bugs.toml", list)
-	command(t, 0, "find --store store", "X.seed: 1 disturbance, 1 server")
+	command(t, 0, "find --store store --runs 1", "raise --runs above 1")
+	command(t, 0, "find --store store bugs.toml", "X.seed: 1 disturbance, 1 server")
 	pageHas(t, "examples/log/bugs.toml", strings.Replace(list, "prepared", "narrowed", 1))
 	if text := string(must(os.ReadFile(name))); strings.Contains(text, "333ms") || strings.Contains(text, "--faults") {
 		t.Errorf("the case has the prepared fault, or the flags of its campaign:\n%s", text)
 	}
 	command(t, 0, "replay", "ok    "+name)
 	command(t, 2, "find --store store log", "a system with an edited or prepared case")
+
+	// A run without a kill fits the further sign. The old case fits only the first one.
+	write(name, prepared)
+	write("examples/log/findings/Y.seed", prepared)
+	write("examples/log/bugs.toml", strings.Replace(list, `"prepared"`, `'prepared', 'findings/Y.seed' = 'search'`, 1)+
+		"[[defect.sign]]\nrule = 'LIN/own-judge'\nabsent = ['^n1 started life=2']\n")
+	command(t, 0, "find --store two", "X.seed: 1 disturbance")
 }

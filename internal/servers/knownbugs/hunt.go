@@ -64,9 +64,9 @@ type finding struct {
 // hunt is one general campaign. A folder of the store has its state and its seed files.
 type hunt struct {
 	totals
-	Findings  []*finding `json:"findings"`
-	Continued bool       `json:"continued,omitempty"` // it goes on from the results, so Findings lacks its first runs
-	Replaced  bool       `json:"replaced,omitempty"`  // its hit has replaced the case of target.like
+	Findings   []*finding `json:"findings"`
+	Continued  bool       `json:"continued,omitempty"`   // it goes on from the results, so Findings lacks its first runs
+	ShrinkRuns uint64     `json:"shrink_runs,omitempty"` // the budget with which its hit has replaced the case of target.like
 	// On today's release: the labels of each failing run by its seed, and the hash of the signs that gave them.
 	Labels     map[uint64][]string `json:"labels,omitempty"`
 	LabelledBy string              `json:"labelled_by,omitempty"`
@@ -137,7 +137,9 @@ func (h *hunt) done(budget float64) bool {
 }
 
 // owesCase reports whether the campaign has a hit that must still replace a stored case.
-func (h *hunt) owesCase() bool { return h.target.like != "" && len(h.Hits) > 0 && !h.Replaced }
+func (h *hunt) owesCase(runs uint64) bool {
+	return h.target.like != "" && len(h.Hits) > 0 && h.ShrinkRuns < runs
+}
 
 // claimOf returns the folder that says that a range of seeds is taken.
 func (h *hunt) claimOf(first uint64) string {
@@ -335,6 +337,9 @@ func (h *hunt) describe(out io.Writer, budget float64, findings bool) {
 		}
 	}
 	fmt.Fprintf(out, "%s: %s; %d runs in %s; inconclusive: %d, errors: %d, findings: %d%s\n", h.Name, state, h.Runs, seconds(h.CPU), h.Inconclusive, h.Errors, len(h.Findings), hits)
+	if h.ShrinkRuns > 0 {
+		fmt.Fprintf(out, "  for a smaller case, raise --runs above %d; for another hit, delete %s\n", h.ShrinkRuns, h.dir)
+	}
 	if findings && h.target.surveys() {
 		h.describeLabels(out)
 	} else if findings {

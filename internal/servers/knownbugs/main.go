@@ -72,7 +72,7 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 	flags.DurationVar(&o.budget, "budget", time.Hour, "CPU time of each campaign")
 	flags.BoolVar(&o.continues, "continue", false, "a campaign that the store lacks goes on from the results, and not from its start")
 	flags.Uint64Var(&o.similar, "similar", 30, "similar runs of check")
-	flags.Uint64Var(&o.runs, "runs", 200, "most runs with which find shrinks a hit; 0 for no limit")
+	flags.Uint64Var(&o.runs, "runs", 100, "most runs with which find shrinks a hit, also after --time; with 0 it replaces no case")
 	flags.BoolVar(&o.verbose, "v", false, "list all findings; with check, print the events that signs see")
 	var words []string
 	for err := flags.Parse(arguments); err != nil || flags.NArg() > 0; err = flags.Parse(flags.Args()[1:]) {
@@ -238,7 +238,7 @@ func (o *options) takeTurns(ctx context.Context, hunts []*hunt, out io.Writer) (
 				return errors.Join(failures, err)
 			}
 		}
-		open = slices.DeleteFunc(open, func(h *hunt) bool { return h.done(budget) && !h.owesCase() })
+		open = slices.DeleteFunc(open, func(h *hunt) bool { return h.done(budget) && !h.owesCase(o.runs) })
 		slices.SortStableFunc(open, func(a, b *hunt) int { return cmp.Compare(a.CPU, b.CPU) })
 		h, lock, err := lockFirst(open)
 		if h == nil {
@@ -251,7 +251,7 @@ func (o *options) takeTurns(ctx context.Context, hunts []*hunt, out io.Writer) (
 		if until := h.CPU + turn; err == nil {
 			err = h.work(ctx, subjects[name], commit, budget, func() bool { return ctx.Err() != nil || late() || h.CPU >= until }, out)
 		}
-		if err == nil && h.owesCase() {
+		if err == nil && h.owesCase(o.runs) {
 			err = h.replaceCase(ctx, subjects[name], o.runs, out)
 		}
 		if lock.Close(); err != nil {

@@ -59,6 +59,15 @@ type subject struct {
 	runner    *scenarios.Runner
 	system    *cluster.System
 	like      *scenarios.Case // see target.like
+	signs     []sign          // see target.signsOfCase
+}
+
+// signsOf returns the signs by which a run is a hit of a bug. s may be nil.
+func (s *subject) signsOf(b *bug) []sign {
+	if s != nil && s.signs != nil {
+		return s.signs
+	}
+	return b.Sign
 }
 
 // openForCampaigns returns the subject whose seeds the campaigns of the target run.
