@@ -159,7 +159,7 @@ const (
 func (e *LimitError) Error() string {
 	switch e.Limit {
 	case Spin:
-		return "the program computed for " + e.Amount + " of real CPU time without a pause; a loop that waits for another goroutine must block or call runtime.Gosched. Virtual time stands still in such a loop, so no timer ends it"
+		return "the program computed for " + e.Amount + " of real CPU time without a pause. The simulator runs no timer and no other goroutine during such a loop, but real Go does. So this is a false alarm if the loop waits for one of them: call runtime.Gosched in it"
 	case Hang:
 		return "the program did not answer for " + e.Amount + " of real time; check whether its process was stopped"
 	case Memory:

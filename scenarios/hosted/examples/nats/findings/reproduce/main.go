@@ -37,6 +37,7 @@ var defects = map[string]func(*cluster) bool{
 	"restart-forgets-ids":        restartForgetsIDs,
 	"interest-without-consumer":  interestWithoutConsumer,
 	"purge-takes-later-message":  purgeTakesLaterMessage,
+	"purged-message-returns":     purgedMessageReturns,
 	"scale-up-cuts-stream":       scaleUpCutsStream,
 	"skipped-id-expires-early":   skippedIDExpiresEarly,
 	"zeros-fit-empty-index":      zerosFitEmptyIndex,
@@ -332,6 +333,23 @@ func purgeTakesLaterMessage(c *cluster) bool {
 	left := must(s.Info(ctx)).State.Msgs
 	fmt.Println("messages after a purge that must keep message 3:", left)
 	return left == 0
+}
+
+func purgedMessageReturns(c *cluster) bool {
+	c.open(1)
+	ctx, s := context.Background(), c.create(jetstream.StreamConfig{Retention: jetstream.InterestPolicy, MaxMsgsPerSubject: 1})
+	must(s.CreateConsumer(ctx, jetstream.ConsumerConfig{Durable: "C", FilterSubject: "s"}))
+	for _, subject := range []string{"s", "rare", "rare"} {
+		must(c.js.Publish(ctx, subject, nil))
+	}
+	check(s.Purge(ctx, jetstream.WithPurgeSequence(3)))
+	c.publish(2)
+	returned := within(2*time.Second, func() bool {
+		_, err := s.GetMsg(ctx, 1)
+		return err == nil
+	})
+	fmt.Println("the stream has the purged message 1:", returned)
+	return returned
 }
 
 func skippedIDExpiresEarly(c *cluster) bool {
