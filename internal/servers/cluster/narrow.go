@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/faults"
 	"raftsim/internal/servers/workload"
 	"raftsim/network"
 	"raftsim/scenarios"
@@ -52,6 +53,10 @@ func (s *System) FlagsLike(c *scenarios.Case) []string {
 func (s *System) SetLike(c, other *scenarios.Case) {
 	o := &c.Options
 	o.Cluster.Nodes = other.Options.Cluster.Nodes
+	if o.Faults.Damageable != 0 { // it is a minority of the drawn number of servers
+		o.Faults.Damageable, o.Faults.Damage = 0, faults.Slots{}
+		setRot(o, drawer{seed: c.Seed, servers: int64(o.Cluster.Nodes)})
+	}
 	o.Workload.Keys = other.Options.Workload.Keys
 	o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
 	o.Faults.Window = o.Run.Window

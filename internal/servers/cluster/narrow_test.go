@@ -22,3 +22,18 @@ func TestFlagsLikeACase(t *testing.T) {
 		t.Errorf("a store gets %q", got)
 	}
 }
+
+func TestCasesLikeAnotherOneAreValid(t *testing.T) {
+	s := withOperator(t, "", "count = 2\nready", "count = [3, 5]\nready")
+	cat, other := listedCase(t, s, "setting size = 4")
+	for seed := range uint64(200) {
+		c, err := cat.Case("mixed", seed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.SetLike(c, other)
+		if err := cat.Check(c); err != nil || c.Options.Cluster.Nodes != 3 || c.Overrides[0] != other.Overrides[0] {
+			t.Fatalf("seed %d: %v: %+v", seed, err, c)
+		}
+	}
+}
