@@ -101,14 +101,3 @@ func (w *world) lifeToInspect(server sim.ProcID) uint64 {
 	}
 	return n.lives
 }
-
-// inspectIfRare asks for an inspection after the first line of its kind in a life.
-func (n *node) inspectIfRare(l *life, line []byte) {
-	if !n.world.inspects || n.isClient() {
-		return
-	}
-	if hash := hashOfLine(line); !l.kindsOfLines[hash] {
-		l.kindsOfLines[hash] = true
-		n.world.workload.InspectSoon()
-	}
-}

@@ -63,7 +63,7 @@ type life struct {
 	trouble  diskTrouble
 	stalled  []stalled // only in a run that is recorded or told
 
-	kindsOfLines map[uint64]bool // see inspectIfRare
+	kindsOfLines map[uint64]uint // see noteKindOfLine
 }
 
 const (
@@ -155,7 +155,7 @@ func (n *node) start() {
 	n.renewFiles()
 	n.sockets.PowerOn()
 	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.leadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
-	l.kindsOfLines = map[uint64]bool{}
+	l.kindsOfLines = map[uint64]uint{}
 	process, err := n.startProcess(l)
 	if err != nil {
 		w.fail(n.Proc, err)

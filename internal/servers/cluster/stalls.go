@@ -83,9 +83,9 @@ func (n *node) noteStalled() {
 // stallRarity returns one in how many places of this run have a stall.
 func (w *world) stallRarity() int64 {
 	if w.focus == focusPlaces {
-		return int64(w.config.Servers) * 16 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 0, 2)
+		return int64(w.config.Servers) * 16 << w.drawer.between("goroutine.rate", 0, 2)
 	}
-	return 1 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 3, 7)
+	return 1 << w.drawer.between("goroutine.rate", 3, 7)
 }
 
 // drawStall draws the fate of the place that is asked about. A run has many short stalls or a few long ones.

@@ -33,6 +33,7 @@ const (
 	purposeNewID
 	purposeKernelFiles
 	purposeInspections
+	purposeTriggers
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -128,6 +129,10 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Words: func(*sim.Vocabulary, sim.Disturbance) string {
 				return "the client c31 compares the states of the servers"
 			},
+		}, {
+			Purpose: purposeTriggers, Name: "triggers", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "the seed of a noisy base also draws cued operations, and faults at requests",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the seed draws operations at rare events" },
 		}, {
 			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},
 			Doc:   "random faults, stalls and aimed faults begin at the start, and not with the first answer to a client",

@@ -39,6 +39,7 @@ type world struct {
 type run struct {
 	config   runs.Config
 	setup    stage.Setup
+	drawer   drawer
 	nodes    []*node // the servers, the clients, and perhaps the inspector
 	workload *workload.Workload
 	referee  stage.Referee
@@ -49,7 +50,6 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	kernelFiles              *sim.Value // nil until a process uses one; see hidesKernel
-	inspects                 bool
 	hasHadLeader             bool
 	rolling                  rolling
 	cues                     cues
@@ -73,6 +73,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		return nil, err
 	}
 	w.referee.Schedule(c.Window)
+	w.stage.Fates.Ask(triggersLine().Key, 0, 0) // so that it counts as used
 	w.drawSettings()
 	for _, n := range w.nodes {
 		n.install()
@@ -115,12 +116,17 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		w.worker = native.NewWorker()
 	}
 	w.run = run{config: c, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
+	w.drawer = drawer{seed: c.Seed, triggers: hasTriggers(c.Overrides)}
 	if c.Faults.Window > 0 {
-		w.focus = f.focusOf(c.Seed)
+		w.focus = f.focusOf(w.drawer)
 	}
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+		Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested,
+	}
+	if listener, ok := c.Subjects.(triggerListener); ok {
+		load.Triggered = listener.Triggered
 	}
 	for _, r := range f.roles {
 		load.Assertions = append(load.Assertions, w.system.binaries[r][0].Assertions...)
@@ -140,7 +146,6 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		w.addNode(stage.ClientBase + sim.ProcID(i+1))
 	}
 	load.Inspection = w.addInspector()
-	w.inspects = load.Inspection != nil
 	w.workload = f.plan.New(load)
 	if e := w.stage.Events; e != nil {
 		e.AfterStep(w.noteStates)

@@ -22,6 +22,8 @@ type habits struct {
 	stay    uint64   // so many operations go to one server
 	eager   bool     // it is busy just before each Turn
 	most    uint64   // operations
+	follows bool     // cues trigger its operations
+	cued    int64    // its cued operations so far
 }
 
 // Narrow gives every run the named operations and those of Settings.Always, all with one weight, and no others.
@@ -76,6 +78,11 @@ func (p *Plan) drawWeights(seed uint64) []uint64 {
 	return weights
 }
 
+// Verbs returns how many kinds of operations the noise of this run draws.
+func (w *Workload) Verbs() int {
+	return len(slices.DeleteFunc(w.plan.drawWeights(w.config.Seed), func(weight uint64) bool { return weight == 0 }))
+}
+
 func (c *client) drawHabits(weights []uint64) *habits {
 	w := c.workload
 	h := &habits{weights: slices.Clone(weights), usual: max(1, int64(c.usualPause()))}
@@ -93,6 +100,10 @@ func (c *client) drawHabits(weights []uint64) *habits {
 	}
 	h.burst = max(1, min(oneOf[uint64](&words, 1, 1, 1, 4, 16, 64), uint64(window/max(1, h.pause)/4)))
 	h.stay, h.eager, h.most = oneOf[uint64](&words, 1, 1, 8, 64), words.Below(2) == 0, 4*expected+4
+	h.follows = w.config.Triggers && words.Below(4) != 0
+	if h.follows { // cued operations take the place of others
+		h.pause = min(2*h.pause, max(h.pause, window/4))
+	}
 	return h
 }
 
@@ -122,6 +133,13 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	pause, atTurn := h.drawPause(words, c.failures, int64(turn.At-w.now()))
 	if atTurn && slices.Contains(servers, turn.Server) && words.Below(2) == 0 {
 		chosen.server = turn.Server
+	}
+	switch {
+	case h.follows && atTurn && words.Below(2) == 0: // no cue may move it away from the turn
+		c.drawLikeRecent(words, &chosen)
+		return sim.Value{N: chosen.number(), At: int64(w.now()) + pause}
+	case h.follows && !atTurn:
+		pause = c.drawCued(words, &chosen, pause)
 	}
 	return sim.Value{N: chosen.number(), For: pause}
 }
