@@ -184,6 +184,7 @@ func (w *world) reached(who sim.ProcID, name string) {
 
 // recovers is the cue of a step with which a server gets over a fault. It also calls for an inspection.
 func (n *node) recovers(step uint64) {
+	n.world.unsettle(0)
 	n.world.workload.InspectSoon()
 	if step != recoveryStart {
 		n.world.workload.Cue(n.Proc, true)

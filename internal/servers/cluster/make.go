@@ -19,6 +19,9 @@ type family struct {
 	set func(o *scenarios.Options, d drawer)
 }
 
+// slowestSync is the longest delay of a slow sync, in timeouts.
+const slowestSync = 2
+
 // families returns all faults. Packets have no purposes here, because late packets are no fault.
 func families() []family {
 	return []family{
@@ -58,7 +61,7 @@ func families() []family {
 		}},
 		{"slow-disk", 25, []sim.Purpose{disk.SlowSync, faults.PurposeStall, faults.PurposeAimStall}, func(o *scenarios.Options, d drawer) {
 			t := o.Faults.Timeout
-			o.Disk.Slow, o.Disk.SlowMin, o.Disk.SlowMax = d.oneIn("disk.slow", 20, 1000), t/10, 2*t
+			o.Disk.Slow, o.Disk.SlowMin, o.Disk.SlowMax = d.oneIn("disk.slow", 20, 1000), t/10, slowestSync*t
 			o.Faults.Stall, o.Faults.AimStall = d.perServer("stall"), d.aimed("aim_stall")
 		}},
 		{"full-disk", 15, []sim.Purpose{disk.NoSpace}, func(o *scenarios.Options, d drawer) {
@@ -109,6 +112,12 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 		DownMin: t / 10, DownMax: 3 * longest / 10, PauseMin: t / 5, PauseMax: max(longest/2, 3*t), StallMin: t, StallMax: longest,
 	}
 	c.Options.Cluster.Nodes = int(d.servers)
+	if f.progress > 0 && d.between("long faults", 0, 1) == 0 {
+		f.lengthenFaults(&c.Options.Faults)
+	}
+	if f.laterPOSIX && d.between("later posix", 0, 1) == 0 {
+		c.Overrides = append(c.Overrides, sim.Disturbance{Key: laterPOSIXKey(), Value: sim.Value{N: 1}})
+	}
 	// Slow links and disks make all windows of races wider.
 	if slow := int64(min(t, f.plan.Timeout, 2*time.Second) / 100); slow > int64(time.Millisecond) {
 		if o := &c.Options; d.between("slow links", 0, 4) == 0 {

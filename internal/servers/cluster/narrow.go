@@ -69,7 +69,7 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 		switch d.Key.Purpose() {
 		case purposeSetting:
 			c.Overrides[d.Key.Subject().Kind] = d
-		case purposeEarly, purposeInspections:
+		case purposeEarly, purposeInspections, purposeLaterPOSIX:
 			c.Overrides = append(c.Overrides, d)
 		}
 	}

@@ -34,6 +34,7 @@ type node struct {
 	worked    time.Duration // since the last answer to a client; see limitWork
 	held      int           // pauses of its process; Machine counts the suspensions
 	frozen    freeze
+	absence   absence
 	heard     sim.Time // when its last packet has arrived
 
 	retired     bool     // see operator.go
@@ -52,6 +53,7 @@ type node struct {
 type life struct {
 	process  *native.Process
 	began    sim.Time
+	settles  int64 // a timeout after that, on the clock of diskTrouble.now
 	output   output
 	ready    bool
 	logReady bool          // it has written the line of role.readyLog
@@ -155,6 +157,7 @@ func (n *node) start() {
 	n.renewFiles()
 	n.sockets.PowerOn()
 	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.leadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
+	l.settles = l.trouble.limit(n)
 	l.kindsOfLines = map[uint64]uint{}
 	process, err := n.startProcess(l)
 	if err != nil {
@@ -233,6 +236,7 @@ func (n *node) run() {
 				n.judgeRecovered(nil)
 			}
 			n.checkReady()
+			n.changeToPOSIX()
 		}
 		w.obey()
 		w.endEarly()
@@ -270,6 +274,7 @@ func (n *node) checkReady() {
 		n.readyPorts = len(n.ports())
 	}
 	l.ready, n.wasReady = true, true
+	n.world.unsettle(0)
 	if n.lives > 1 {
 		n.recovers(recoveryReady)
 	}
@@ -311,6 +316,7 @@ func (n *node) bury() {
 	n.life = nil
 	n.files.ProcessEnded()
 	n.EndProcess()
+	w.unsettle(0)
 	if w.leader == n.Proc {
 		w.leader = 0
 	}

@@ -52,6 +52,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 		length = time.Duration(min(s.Value.For, int64(left)))
 	}
 	w.counts.goroutines++
+	n.holdUp(length)
 	n.life.trouble.skip(n, length)
 	if w.stage.Events != nil || w.config.Narrator != nil {
 		n.life.stalled = append(n.life.stalled, stalled{p.Name, now.Add(length)})

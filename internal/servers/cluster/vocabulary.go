@@ -34,6 +34,7 @@ const (
 	purposeKernelFiles
 	purposeInspections
 	purposeTriggers
+	purposeLaterPOSIX
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -133,6 +134,10 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Purpose: purposeTriggers, Name: "triggers", Class: sim.ClassTiming, Value: sim.FlagFormat{},
 			Doc:   "the seed of a noisy base also draws cued operations, and faults at requests",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the seed draws operations at rare events" },
+		}, {
+			Purpose: purposeLaterPOSIX, Name: "later-posix", Class: sim.ClassSetting, Value: sim.FlagFormat{},
+			Doc:   "with the disk model ext4-then-posix, each server gets the model posix once it has started",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the disks have the model posix after the start" },
 		}, {
 			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},
 			Doc:   "random faults, stalls and aimed faults begin at the start, and not with the first answer to a client",

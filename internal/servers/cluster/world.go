@@ -23,14 +23,15 @@ type world struct {
 	faults.Basic
 	stage.Links
 
-	system *System
-	file   *File
-	model  files.Model
-	worker *native.Worker
-	stage  stage.Run
-	terms  sim.Ordinals // of the moments at which SIGTERM can come
-	values []string     // of the settings
-	onExt4 *world       // see judgeModel
+	system   *System
+	file     *File
+	model    files.Model
+	worker   *native.Worker
+	stage    stage.Run
+	terms    sim.Ordinals // of the moments at which SIGTERM can come
+	values   []string     // of the settings
+	onExt4   *world       // see judgeModel
+	onlyExt4 bool         // it is that world
 
 	run
 }
@@ -50,6 +51,8 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	kernelFiles              *sim.Value // nil until a process uses one; see hidesKernel
+	laterPOSIX               bool
+	majority                 majority
 	hasHadLeader             bool
 	rolling                  rolling
 	cues                     cues
@@ -74,6 +77,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	w.referee.Schedule(c.Window)
 	w.stage.Fates.Ask(triggersLine().Key, 0, 0) // so that it counts as used
+	w.laterPOSIX = w.file.laterPOSIX && !w.onlyExt4 && !w.stage.Fates.Ask(laterPOSIXKey(), 0, 0).Calm()
 	w.drawSettings()
 	for _, n := range w.nodes {
 		n.install()
@@ -124,6 +128,9 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
 		Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested,
+	}
+	if f.progress > 0 {
+		load.Progress = &workload.Progress{Within: f.progress, Majority: w.workingMajority}
 	}
 	if listener, ok := c.Subjects.(triggerListener); ok {
 		load.Triggered = listener.Triggered
@@ -224,7 +231,7 @@ func (w *world) conclude() *runs.Outcome {
 	o.Counts.Network, o.Counts.Faults = s.Network.Stats(), s.Engine.Counts()
 	o.Counts.Faults.Add(s.Hazards.Counts())
 	w.workload.Conclude(o)
-	s.Exempt(checker.ExemptOnlyAfterFaults)
+	w.exemptProgress()
 	if w.counts.lateAnswer {
 		s.Exempt(checker.ExemptNoAnswerInFaults)
 	}

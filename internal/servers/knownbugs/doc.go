@@ -31,7 +31,7 @@
 //	version = "v3.5.2"            # "default" is that of go.mod
 //	fixed = "v3.5.3"              # a release with the fix, which check tries
 //	# first_fixed = "..."         # for the table, if an earlier release has the fix
-//	flags = []                    # of the campaign, such as "--setting=sync=2m"; only for documented settings
+//	flags = []                    # of the campaign, such as "--setting=sync=2m" or "--cluster=other.toml"; only for documented settings
 //	effort = "..."                # of others
 //	further = false               # true if it was not on the list when the workload was written
 //	control = false               # true for documented behaviour that must fail; it is not counted

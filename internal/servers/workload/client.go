@@ -213,6 +213,7 @@ func (c *client) complete(m *message) {
 	o.ended, c.current, c.failures = w.now(), nil, 0
 	w.counts.operations.Completed++
 	w.noteRecent(c.next)
+	w.judgeProgress(o, len(m.Options) == 0)
 	if value, known := o.leaves(); known {
 		c.known[o.key] = value
 	}
@@ -258,4 +259,5 @@ func (c *client) abandon(how outcome, m *message) {
 		w.note(c.proc, kind.Failed, fmt.Sprintf("gets an error for %s at %s: %.200s", o.name(), o.endedAt, reason), values...)
 		w.note(c.proc, kind.Abandoned, fmt.Sprintf("gives up %s: %s", o.name(), means), "number", o.Number)
 	}
+	w.judgeProgress(o, len(m.Options) == 0)
 }

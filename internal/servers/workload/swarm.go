@@ -115,6 +115,10 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	if c.habits == nil {
 		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed))
 	}
+	if attempt, suspects := c.drawAttempt(words); suspects {
+		c.habits.most++
+		return attempt
+	}
 	h := c.habits
 	if h.weight == 0 || c.asked >= h.most {
 		// A client without a line would do calm operations in the recorded case. This one waits until the faults end.

@@ -52,6 +52,8 @@ type Config struct {
 	Assertions []string
 	// Inspection is nil if the run has no inspector.
 	Inspection *Inspection
+	// Progress is nil if the run demands no answers during its faults.
+	Progress *Progress
 
 	// The functions may be nil. They are called within a system call of a guest.
 	Asked     func(client sim.ProcID) []sim.ProcID             // returns the servers that a client asks; the default is all
@@ -98,6 +100,7 @@ type Workload struct {
 
 	agreements agreements
 	inspector  inspector
+	outages    [progressVerbs]outage
 
 	cues      map[sim.ProcID]cue
 	recent    []choice   // the last answered operation of each of the last verbs
