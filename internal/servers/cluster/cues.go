@@ -129,6 +129,10 @@ type cues struct {
 	place    *native.Place         // that the fates are asked about
 	kind     cue                   // the same
 	starting bool                  // their server is not ready
+	request  string                // the operation of a cueRequest
+
+	struckUntil sim.Time // the end of the last fault that the noise has drawn for a request
+	answers     uint64   // to clients, until then
 }
 
 // watch begins or ends the time in which stalls and aimed faults strike.
@@ -142,7 +146,7 @@ func (w *world) watch(on bool) {
 	w.cues.watching = on
 	for _, n := range w.servers() {
 		if n.up() {
-			n.life.process.Watch(on)
+			n.life.process.Watch(w.watchesPlaces())
 		}
 	}
 }

@@ -4,10 +4,7 @@ package cluster
 // all others. So with the model ext4-then-posix, half of the mixed runs have a line that makes the names of each
 // server durable once it has started, and gives it the model posix from then on.
 
-import (
-	"raftsim/internal/servers/linux/files"
-	"raftsim/sim"
-)
+import "raftsim/internal/servers/linux/files"
 
 const laterPOSIX = "ext4-then-posix"
 
@@ -21,8 +18,6 @@ func (f *File) setDisk(model string) {
 		f.disk = files.POSIX
 	}
 }
-
-func laterPOSIXKey() sim.Key { return sim.MakeKey(purposeLaterPOSIX, sim.Subject{}) }
 
 // changeToPOSIX is called after each turn. A server has started if it is ready, has run for a timeout, and the cluster serves.
 func (n *node) changeToPOSIX() {

@@ -96,15 +96,18 @@ func (f *File) makeCalm(seed uint64) *scenarios.Case {
 	o.Run.Window, o.Run.LivenessTimeouts = f.window, int((max(f.recovery, 4*f.plan.Timeout)+time.Second-1)/time.Second)
 	c := &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}}
 	if f.inspector() != nil {
-		c.Overrides = []sim.Disturbance{{Key: inspectionsKey(), Value: sim.Value{N: 1}}}
+		c.Overrides = []sim.Disturbance{flagLine(purposeInspections)}
 	}
-	c.Overrides = append(c.Overrides, triggersLine())
+	c.Overrides = append(c.Overrides, flagLine(purposeTriggers))
 	return c
 }
 
 func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	d := drawer{seed: seed, servers: int64(f.drawServers(seed)), leader: f.logsLeader(), triggers: true}
 	c, t, storm := f.makeCalm(seed), f.timeout, d.storm()
+	if f.focusOf(d) == focusRequests && d.between("fewest servers", 0, 3) == 0 { // what a restart forgets shows there, too, and at a lower cost
+		d.servers = int64(f.serverCounts()[0])
+	}
 	longest := max(10*t/time.Duration(storm.density), 4*t) // so that dense faults leave time between them
 	c.Options.Run.Window *= time.Duration(storm.length)
 	c.Options.Faults = faults.Knobs{
@@ -116,7 +119,7 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 		f.lengthenFaults(&c.Options.Faults)
 	}
 	if f.laterPOSIX && d.between("later posix", 0, 1) == 0 {
-		c.Overrides = append(c.Overrides, sim.Disturbance{Key: laterPOSIXKey(), Value: sim.Value{N: 1}})
+		c.Overrides = append(c.Overrides, flagLine(purposeLaterPOSIX))
 	}
 	// Slow links and disks make all windows of races wider.
 	if slow := int64(min(t, f.plan.Timeout, 2*time.Second) / 100); slow > int64(time.Millisecond) {
@@ -133,6 +136,9 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	for _, family := range families() {
 		if family.set != nil && f.chosen(d, family) {
 			family.set(&c.Options, d)
+		}
+		if family.name == "goroutine" && !f.chosen(d, family) {
+			c.Overrides = append(c.Overrides, flagLine(purposeNoPlaces))
 		}
 	}
 	return c

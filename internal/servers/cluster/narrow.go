@@ -73,6 +73,6 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 			c.Overrides = append(c.Overrides, d)
 		}
 	}
-	c.Overrides = append(c.Overrides, triggersLine())
+	c.Overrides = append(c.Overrides, flagLine(purposeTriggers))
 	sim.SortDisturbances(c.Overrides)
 }

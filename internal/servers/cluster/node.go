@@ -165,7 +165,7 @@ func (n *node) start() {
 		return
 	}
 	l.process, n.life = process, l
-	if process.Watch(w.cues.watching); n.lives > 1 {
+	if process.Watch(w.watchesPlaces()); n.lives > 1 {
 		n.recovers(recoveryStart)
 	}
 }
@@ -240,6 +240,7 @@ func (n *node) run() {
 		}
 		w.obey()
 		w.endEarly()
+		w.endIfDone()
 		if w.limitWork(); w.closing {
 			w.finish()
 		}

@@ -28,7 +28,16 @@ type stall struct {
 	passed int64
 }
 
-const mostPassages = 1000
+const (
+	mostPassages = 1000
+	longStall    = 8 // a stall of more than this part of a timeout triggers operations
+)
+
+// watchesPlaces reports whether servers report their places now. The reports are a third of the switches between processes,
+// so a seed without stalls has a line that turns them off. They take virtual time, so its recorded case needs the line, too.
+func (w *world) watchesPlaces() bool {
+	return w.cues.watching && (!w.noPlaces || w.stage.Fates.Active(purposeGoroutine))
+}
 
 // atPlace implements native.Config.AtPlace.
 func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
@@ -60,6 +69,9 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	if s.passed++; s.passed == 1 {
 		w.layAfter(0, s.Disturbance)
 		w.note(n.Proc, kindGoroutine, fmt.Sprintf("has a goroutine that stands still for %s in %s", sentences.Roughly(length), p.Name), "place", p.Name, "for", int64(length))
+		if length > w.file.timeout/longStall {
+			w.workload.Cue(n.Proc, false)
+		}
 		n.cue(cueStall, p.ID, 0, func() string { return p.Name })
 		n.cue(cueStallEnd, p.ID, length, func() string { return p.Name })
 	}

@@ -100,6 +100,8 @@ func (f *File) chosen(d drawer, family family) bool {
 		return draw < 75
 	case focus == focusMajorities && (family.name == "aimed" || family.name == "goroutine"): // a bare majority has no server to spare
 		return draw < 30
+	case focus == focusRequests && family.name == "goroutine": // each restart reports its places anew
+		return draw < 30
 	case focus != noFocus && family.name == "aimed", focus == focusPlaces && family.name == "goroutine":
 		return true
 	}

@@ -51,7 +51,7 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	kernelFiles              *sim.Value // nil until a process uses one; see hidesKernel
-	laterPOSIX               bool
+	laterPOSIX, noPlaces     bool
 	majority                 majority
 	hasHadLeader             bool
 	rolling                  rolling
@@ -76,8 +76,9 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		return nil, err
 	}
 	w.referee.Schedule(c.Window)
-	w.stage.Fates.Ask(triggersLine().Key, 0, 0) // so that it counts as used
-	w.laterPOSIX = w.file.laterPOSIX && !w.onlyExt4 && !w.stage.Fates.Ask(laterPOSIXKey(), 0, 0).Calm()
+	w.askFlag(purposeTriggers) // so that a recorded case has it
+	w.noPlaces = w.askFlag(purposeNoPlaces)
+	w.laterPOSIX = w.file.laterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
 	w.drawSettings()
 	for _, n := range w.nodes {
 		n.install()
@@ -86,7 +87,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		}
 	}
 	w.layGiven()
-	if !w.stage.Fates.Ask(sim.MakeKey(purposeEarly, sim.Subject{}), 0, 0).Calm() {
+	if w.askFlag(purposeEarly) {
 		w.beginFaults()
 	}
 	w.startWaiting()
@@ -127,7 +128,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
-		Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested,
+		Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested, Down: func(id sim.ProcID) bool { return !w.Up(id) },
 	}
 	if f.progress > 0 {
 		load.Progress = &workload.Progress{Within: f.progress, Majority: w.workingMajority}

@@ -78,11 +78,6 @@ func (p *Plan) drawWeights(seed uint64) []uint64 {
 	return weights
 }
 
-// Verbs returns how many kinds of operations the noise of this run draws.
-func (w *Workload) Verbs() int {
-	return len(slices.DeleteFunc(w.plan.drawWeights(w.config.Seed), func(weight uint64) bool { return weight == 0 }))
-}
-
 func (c *client) drawHabits(weights []uint64) *habits {
 	w := c.workload
 	h := &habits{weights: slices.Clone(weights), usual: max(1, int64(c.usualPause()))}
@@ -130,6 +125,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 		share -= h.weights[chosen.verb]
 	}
 	chosen.draw = w.narrowed(chosen)
+	chosen.server = c.avoidDown(words, chosen.server)
 	turn := Turn{At: sim.Never}
 	if w.config.NextTurn != nil {
 		turn = w.config.NextTurn()
@@ -146,6 +142,18 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 		pause = c.drawCued(words, &chosen, pause)
 	}
 	return sim.Value{N: chosen.number(), For: pause}
+}
+
+// avoidDown mostly replaces a server that is down by one that runs, because a refused connection tests little.
+func (c *client) avoidDown(words *sim.Words, server sim.ProcID) sim.ProcID {
+	config := &c.workload.config
+	if !config.Triggers || config.Down == nil || !config.Down(server) || words.Below(8) == 0 {
+		return server
+	}
+	if running := slices.DeleteFunc(slices.Clone(c.servers), config.Down); len(running) > 0 {
+		return oneOf(words, running...)
+	}
+	return server
 }
 
 // narrowed returns the draw of an operation. In half of the runs, most verbs have only a few draws. So a run lacks some

@@ -26,7 +26,7 @@ type involved struct {
 
 const (
 	mostPositions = 32 // that a run remembers
-	looksForCue   = 32 // of a waiting client, within Config.Settling
+	looksForCue   = 8  // of a waiting client, within Config.Settling
 	spareCued     = 8  // cued operations that a client may do ahead of its pace
 )
 

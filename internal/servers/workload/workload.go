@@ -62,6 +62,7 @@ type Config struct {
 	Requested func(server sim.ProcID, operation string)        // is called when an operation begins
 	Triggered func(line sim.Key, at sim.Time)                  // is called when a cue ends the pause of an operation
 	Gone      func(server sim.ProcID) bool                     // reports whether a server owes no answers
+	Down      func(server sim.ProcID) bool                     // reports whether it has no process; only the noise uses it
 	Faults    func() []string                                  // returns the families of faults that have struck
 	NextTurn  func() Turn                                      // returns the next one that is known; only the noise uses it
 	Tell      func(who sim.ProcID, format string, args ...any) // tells the narrator
