@@ -146,7 +146,7 @@ func (w *world) watch(on bool) {
 	w.cues.watching = on
 	for _, n := range w.servers() {
 		if n.up() {
-			n.life.process.Watch(w.watchesPlaces())
+			n.life.process.Watch(on && w.hasPlaces)
 		}
 	}
 }

@@ -165,7 +165,7 @@ func (n *node) start() {
 		return
 	}
 	l.process, n.life = process, l
-	if process.Watch(w.watchesPlaces()); n.lives > 1 {
+	if process.Watch(w.cues.watching && w.hasPlaces); n.lives > 1 {
 		n.recovers(recoveryStart)
 	}
 }

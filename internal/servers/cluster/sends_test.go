@@ -46,7 +46,7 @@ func TestFreezeDelaysThePast(t *testing.T) {
 func TestFocusOfAStorm(t *testing.T) {
 	s := systemOf(t, "locks")
 	cat := catalogueOf(t, s)
-	for focus, words := range map[focus]string{focusPlaces: "is about to go on in", focusLog: "logs a line like", focusLeader: "has sent data"} {
+	for focus, words := range map[focus]string{focusPlaces: "is about to go on in", focusLog: "logs a line like", focusLeader: "has sent data", focusRequests: "a client asks"} {
 		found := 0
 		for seed, runs := uint64(1), 0; runs < 80 && found == 0; seed++ {
 			if s.file.focusOf(drawer{seed: seed, triggers: true}) != focus {

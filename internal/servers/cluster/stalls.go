@@ -33,10 +33,11 @@ const (
 	longStall    = 8 // a stall of more than this part of a timeout triggers operations
 )
 
-// watchesPlaces reports whether servers report their places now. The reports are a third of the switches between processes,
-// so a seed without stalls has a line that turns them off. They take virtual time, so its recorded case needs the line, too.
-func (w *world) watchesPlaces() bool {
-	return w.cues.watching && (!w.noPlaces || w.stage.Fates.Active(purposeGoroutine))
+// askPlaces reports whether the servers of the run report their places. The reports are a third of the switches between
+// processes, so a seed without stalls has a line that turns them off. They take virtual time, so its recorded case has it, too.
+func (w *world) askPlaces() bool {
+	listsStalls := slices.ContainsFunc(w.config.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == purposeGoroutine })
+	return !w.askFlag(purposeNoPlaces) || listsStalls
 }
 
 // atPlace implements native.Config.AtPlace.

@@ -141,7 +141,7 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the disks have the model posix after the start" },
 		}, {
 			Purpose: purposeNoPlaces, Name: "no-places", Class: sim.ClassTiming, Value: sim.FlagFormat{},
-			Doc:   "unless the case has stalls of goroutines, the servers do not report their places, which saves CPU time",
+			Doc:   "unless the case lists stalls of goroutines, the servers do not report their places, which saves CPU time",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the servers do not report their places" },
 		}, {
 			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},

@@ -51,7 +51,7 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	kernelFiles              *sim.Value // nil until a process uses one; see hidesKernel
-	laterPOSIX, noPlaces     bool
+	laterPOSIX, hasPlaces    bool
 	majority                 majority
 	hasHadLeader             bool
 	rolling                  rolling
@@ -77,7 +77,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	w.referee.Schedule(c.Window)
 	w.askFlag(purposeTriggers) // so that a recorded case has it
-	w.noPlaces = w.askFlag(purposeNoPlaces)
+	w.hasPlaces = w.askPlaces()
 	w.laterPOSIX = w.file.laterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
 	w.drawSettings()
 	for _, n := range w.nodes {
