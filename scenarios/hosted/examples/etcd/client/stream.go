@@ -32,9 +32,9 @@ type watcher struct {
 	fragments []history.Event
 }
 
-func (c *client) openStream(server string, first *watcher) *stream {
+func (c *client) openStream(server string, watchers ...*watcher) *stream {
 	ctx, stop := context.WithCancel(context.Background())
-	s := &stream{client: c, server: server, watchers: []*watcher{first}, hangUp: stop, stop: stop}
+	s := &stream{client: c, server: server, watchers: watchers, hangUp: stop, stop: stop}
 	c.streams = append(c.streams, s)
 	go func() {
 		for s.serve(ctx); sleep(ctx, 100*time.Millisecond); {

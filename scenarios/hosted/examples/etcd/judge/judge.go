@@ -16,9 +16,12 @@ import (
 	"raftsim/scenarios/hosted/simclient"
 )
 
-// Judge is the simclient.Client.Judge of etcd.
-func Judge(records []simclient.Record) error {
-	r, err := check(records, simclient.Faults())
+// Judge knows for how long the automatic compaction keeps the history. With 0, it is off.
+type Judge struct{ Retention time.Duration }
+
+// Check is the simclient.Client.Judge of etcd.
+func (j Judge) Check(records []simclient.Record) error {
+	r, err := j.check(records, simclient.Faults())
 	if err != nil {
 		return err
 	}
@@ -32,25 +35,27 @@ func Judge(records []simclient.Record) error {
 	return errors.Join(all...)
 }
 
-func check(records []simclient.Record, faults []string) (*run, error) {
-	r := &run{faults: faults}
+func (j Judge) check(records []simclient.Record, faults []string) (*run, error) {
+	r := &run{Judge: j, faults: faults}
 	if err := r.read(records); err != nil {
 		return nil, err
 	}
 	r.checkMembers()
-	r.checkPermissions()
 	r.sortRevisions()
 	r.replay()
+	r.checkPermissions()
 	r.checkOrder()
 	r.checkAnswers()
 	r.checkRefusals()
 	r.checkWatches()
 	r.checkLeases()
+	r.checkSettledLeases()
 	return r, nil
 }
 
 // run is a history, and what the judge has learned from it.
 type run struct {
+	Judge
 	faults  []string
 	reports []*report // in the order in which their operations began
 	calls   []call
