@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -30,9 +29,7 @@ func drain(o *operation) error {
 			assert(false, promise, debt)
 			return nil
 		}
-		if !sleep(o.ctx, pause) {
-			return errors.New(debt)
-		}
+		time.Sleep(pause)
 		o.waited[debt] += pause
 	}
 	return nil

@@ -32,10 +32,10 @@ func (all compactions) possible(in *report) (revision int64) {
 // automatic returns the highest revision that the automatic compaction may have reached when an operation returned:
 // one that the store had not passed a retention earlier. The retention means nothing on a wrong clock.
 func (r *run) automatic(in *report) int64 {
-	if r.Retention == 0 {
+	if r.retention == 0 {
 		return 0
 	}
-	then := in.Ended - r.Retention
+	then := in.Ended - r.retention
 	if slices.Contains(r.faults, "clock") {
 		then = in.Ended
 	}

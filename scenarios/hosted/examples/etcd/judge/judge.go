@@ -16,12 +16,9 @@ import (
 	"raftsim/scenarios/hosted/simclient"
 )
 
-// Judge knows for how long the automatic compaction keeps the history. With 0, it is off.
-type Judge struct{ Retention time.Duration }
-
-// Check is the simclient.Client.Judge of etcd.
-func (j Judge) Check(records []simclient.Record) error {
-	r, err := j.check(records, simclient.Faults())
+// Judge judges a run. The automatic compaction keeps the history for the retention. With 0, it is off.
+func Judge(records []simclient.Record, retention time.Duration) error {
+	r, err := check(records, simclient.Faults(), retention)
 	if err != nil {
 		return err
 	}
@@ -35,8 +32,8 @@ func (j Judge) Check(records []simclient.Record) error {
 	return errors.Join(all...)
 }
 
-func (j Judge) check(records []simclient.Record, faults []string) (*run, error) {
-	r := &run{Judge: j, faults: faults}
+func check(records []simclient.Record, faults []string, retention time.Duration) (*run, error) {
+	r := &run{retention: retention, faults: faults}
 	if err := r.read(records); err != nil {
 		return nil, err
 	}
@@ -55,11 +52,11 @@ func (j Judge) check(records []simclient.Record, faults []string) (*run, error) 
 
 // run is a history, and what the judge has learned from it.
 type run struct {
-	Judge
-	faults  []string
-	reports []*report // in the order in which their operations began
-	calls   []call
-	watches []*watch
+	retention time.Duration
+	faults    []string
+	reports   []*report // in the order in which their operations began
+	calls     []call
+	watches   []*watch
 	// unfinished has the operations within which the run has ended. They have no report.
 	unfinished []simclient.Record
 

@@ -93,7 +93,7 @@ func (s story) judge(t *testing.T) *run {
 			records[i-1], records[i] = records[i], records[i-1]
 		}
 	}
-	r, err := Judge{Retention: s.retention}.check(records, s.faults)
+	r, err := check(records, s.faults, s.retention)
 	if err != nil {
 		t.Fatal(err)
 	}
