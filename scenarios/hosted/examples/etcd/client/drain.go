@@ -46,7 +46,7 @@ func (o *operation) leaseDebt() (string, error) {
 	return "", err
 }
 
-// watchDebt names a watch that lacks a change which the client has seen in another way.
+// watchDebt names a watch on an open stream that lacks a change which the client has seen in another way.
 func (c *client) watchDebt() string {
 	c.Lock()
 	defer c.Unlock()
@@ -54,7 +54,7 @@ func (c *client) watchDebt() string {
 		e := history.Event{KV: c.seen[key], Deleted: c.seen[key].Version == 0}
 		for _, s := range c.streams {
 			for _, w := range s.watchers {
-				if w.Wants(e) && w.Start > 0 && w.Start <= e.Mod {
+				if s.wire != nil && w.Wants(e) && w.Start > 0 && w.Start <= e.Mod {
 					return fmt.Sprintf("a watch at %s waits for revision %d, but %s has changed in revision %d", s.server, w.Start, key, e.Mod)
 				}
 			}

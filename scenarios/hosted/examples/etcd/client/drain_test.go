@@ -46,7 +46,7 @@ func TestDrainBites(t *testing.T) {
 			o.shortLeases = []int64{7}
 			o.members["n1"].KVClient = leased{until: time.Now().Add(c.lasts)}
 			o.seen = map[string]history.KV{"a": {Key: "a", Mod: 5, Version: 1}}
-			o.streams = []*stream{{watchers: []*watcher{{Watch: c.watch}}}}
+			o.streams = []*stream{{wire: struct{ pb.Watch_WatchClient }{}, watchers: []*watcher{{Watch: c.watch}}}}
 			if err := drain(o); err != nil || *told != c.broken {
 				t.Errorf("%s: the client returns %v and reports %q, want %q", name, err, *told, c.broken)
 			}
