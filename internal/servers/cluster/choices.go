@@ -150,8 +150,8 @@ func (f *File) Choose(c Choices) error {
 			err = f.plan.Narrow(strings.Split(value, ","))
 		case FlagDisk:
 			f.setDisk(value)
-			if !slices.Contains(diskModels(), value) {
-				err = fmt.Errorf("%q must be posix or ext4, or %s", value, laterPOSIX)
+			if !slices.Contains(DiskModels(), value) {
+				err = fmt.Errorf("%q must be posix, ext4 or %s", value, laterPOSIX)
 			}
 		default:
 			err = f.chooseBuild(flag, value)

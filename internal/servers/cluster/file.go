@@ -127,7 +127,7 @@ func parse(name string, data []byte) (*File, error) {
 	f.readFaults(t.table("faults"))
 	disk := t.table("disk")
 	disk.allow("model")
-	f.setDisk(disk.word("model", diskModels()...))
+	f.setDisk(disk.word("model", DiskModels()...))
 	f.readWorkload(t.table("workload"), modelOf(t), t.tables("client"))
 	if t.err == nil && f.progress > 0 && f.window < f.timeToJudge() {
 		t.table("faults").fail("progress", "needs a window of at least %v, for itself and three timeouts of an operation: raise window", f.timeToJudge())

@@ -1,16 +1,17 @@
 package cluster
 
 // Many servers do not sync the folders that they make at their first start. With the model posix, that one finding hides
-// all others. So with the model ext4-then-posix, half of the mixed runs have a line that makes the names of each
+// all others. So with the model ext4-then-posix, one mixed run in four has a line that makes the names of each
 // server durable once it has started, and gives it the model posix from then on.
 
 import "raftsim/internal/servers/linux/files"
 
 const laterPOSIX = "ext4-then-posix"
 
-func diskModels() []string { return []string{"posix", "ext4", laterPOSIX} }
+// DiskModels returns the models that cluster.toml and --disk-model can name.
+func DiskModels() []string { return []string{"posix", "ext4", laterPOSIX} }
 
-// setDisk takes one of diskModels.
+// setDisk takes one of DiskModels.
 func (f *File) setDisk(model string) {
 	f.laterPOSIX = model == laterPOSIX
 	f.disk = files.Ext4

@@ -118,7 +118,7 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	if f.progress > 0 && d.between("long faults", 0, 1) == 0 {
 		f.lengthenFaults(&c.Options.Faults)
 	}
-	if f.laterPOSIX && d.between("later posix", 0, 1) == 0 {
+	if f.laterPOSIX && d.between("later posix", 0, 3) == 0 {
 		c.Overrides = append(c.Overrides, flagLine(purposeLaterPOSIX))
 	}
 	// Slow links and disks make all windows of races wider.
