@@ -15,9 +15,9 @@ type stream struct {
 	bucket   bool
 	last     uint64            // the highest sequence that this client has seen
 	revision map[string]uint64 // the same by subject
+	policy   policy            // other clients than the owner know only what their writes need
 
 	// Only the owner has these.
-	policy    policy
 	confirmed bool // it has existed
 	deleting  bool // the owner has asked to delete it
 	deleted   bool
@@ -107,6 +107,7 @@ func list(c *call) error {
 			s = known[at]
 		}
 		if s.confirmed = true; !slices.Contains(own, s) {
+			s.policy = policy{Bytes: info.Config.MaxBytes}
 			found = append(found, s)
 		}
 	}

@@ -107,7 +107,7 @@ func fetch(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.take(s, handle, oneOf(c.Op, "count", 1, 4, 15))
+	return c.take(s, handle, c.drawCount(1, 4, 15))
 }
 
 func (c *call) take(s *stream, handle jetstream.Consumer, count int) error {
@@ -122,6 +122,7 @@ func (c *call) take(s *stream, handle jetstream.Consumer, count int) error {
 		}
 		d := delivery{Stream: s.id, Consumer: meta.Consumer, message: message{meta.Sequence.Stream, m.Subject(), valueOf(m.Data(), m.Headers())}}
 		s.saw(d.message)
+		c.involves(s, d.Seq)
 		switch oneOf(c.Op, "reply-"+d.Value, "confirm", "confirm", "confirm", "confirm", "ack", "term", "nak", "none") {
 		case "confirm":
 			failure = m.DoubleAck(c.ctx)

@@ -241,7 +241,8 @@ func (c *call) drainConsumer(s *stream, o *consumer) error {
 		if len(c.Deliveries) > before {
 			continue
 		}
-		if info.NumPending > 0 || info.NumAckPending > 0 || info.Cluster == nil || info.Cluster.Leader == "" {
+		led := *servers == 1 || info.Cluster != nil && info.Cluster.Leader != ""
+		if info.NumPending > 0 || info.NumAckPending > 0 || !led {
 			return fmt.Errorf("the consumer delivers nothing, with %d new messages and %d without an acknowledgement", info.NumPending, info.NumAckPending)
 		}
 		o.end.closed = true

@@ -43,7 +43,7 @@ func (l *ledger) binding(p policy) policy {
 		if most <= p.Messages {
 			p.Messages = 0
 		}
-		if most*sizeOf(write{Size: mostPadding}) <= p.Bytes {
+		if most*sizeOf(write{Size: max(usualPadding, l.mostPadding)}) <= p.Bytes {
 			p.Bytes = 0
 		}
 	}

@@ -12,10 +12,10 @@ import (
 func drawPolicy(op simclient.Op, bucket bool) policy {
 	all := len(simclient.Servers())
 	if plainStreams() {
-		return policy{Replicas: oneOf(op, "replicas", all, 3)}
+		return policy{Replicas: drawReplicas(op, all, 3)}
 	}
 	p := policy{
-		Bucket: bucket, Replicas: oneOf(op, "replicas", all, all, all, 3, 3, 3, 3, 1),
+		Bucket: bucket, Replicas: drawReplicas(op, all, all, all, 3, 3, 3, 3, 1),
 		Memory: op.OneIn("memory", 8), Compressed: op.OneIn("compressed", 8),
 	}
 	if bucket {
@@ -27,6 +27,14 @@ func drawPolicy(op simclient.Op, bucket bool) policy {
 	return p
 }
 
+// drawReplicas returns a number of replicas that the cluster has servers for.
+func drawReplicas(op simclient.Op, usual ...int) int {
+	if *wide && op.OneIn("any-replicas", 6) {
+		usual = []int{1, 2, 4, mostReplicas}
+	}
+	return min(oneOf(op, "replicas", usual...), *servers)
+}
+
 // drawLimits draws the limits of a stream. A limit of bytes also makes the blocks of its files small.
 func (p *policy) drawLimits(op simclient.Op) {
 	p.Messages = oneOf[int64](op, "messages", 0, 0, 0, 0, 5, 40)
@@ -34,6 +42,13 @@ func (p *policy) drawLimits(op simclient.Op) {
 	p.PerSubject = oneOf[int64](op, "per-subject", 0, 0, 0, 0, 1, 5)
 	p.Age = oneOf(op, "age", 0, 0, 0, 0, 0, 0, 0, 20*time.Second)
 	p.DiscardNew = op.OneIn("discard", 4)
+	if *wide && op.OneIn("any-limits", anyLimitOdds) { // a limit of 0 stays 0
+		const byteStep = 100 // a lower limit would leave no room for a message
+		p.Messages = op.Size("most-messages", p.Messages)
+		p.Bytes = byteStep * op.Size("hundreds-of-bytes", p.Bytes/byteStep)
+		p.PerSubject = op.Size("most-per-subject", p.PerSubject)
+		p.Age = time.Second * time.Duration(op.Size("seconds", int64(p.Age/time.Second)))
+	}
 }
 
 // config returns the configuration of a stream for the server of a connection.

@@ -22,7 +22,8 @@ func read(c *call) error {
 		return c.createFirst()
 	}
 	s := oneOf(c.Op, "stream", found...)
-	r, err := c.readReplica(s, oneOf[uint64](c.Op, "count", 1, 5, 30))
+	r, err := c.readReplica(s, uint64(c.drawCount(1, 5, 30)))
+	c.involves(s, r.To)
 	if err == nil {
 		c.Reads = append(c.Reads, r)
 	}
@@ -106,6 +107,10 @@ func follow(c *call) error {
 	}
 	last := handle.CachedInfo().State.LastSeq
 	r := reading{Stream: s.id, From: last - min(last, 20) + 1, Subject: oneOf(c.Op, "filter", "", c.drawSubject(s))}
+	if *wide {
+		r.From = c.drawSeq(s, handle.CachedInfo().State)
+	}
+	c.involves(s, r.From)
 	config := jetstream.OrderedConsumerConfig{
 		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: r.From, InactiveThreshold: 5 * time.Second, MaxResetAttempts: 1,
 	}
