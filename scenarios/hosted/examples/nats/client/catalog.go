@@ -24,6 +24,7 @@ type stream struct {
 	inDoubt   bool // a request that has its name got no answer, and may still arrive
 	regroups  regrouping
 	consumers []*consumer
+	copy      *stream
 	end       finalState
 }
 
@@ -107,7 +108,7 @@ func list(c *call) error {
 			s = known[at]
 		}
 		if s.confirmed = true; !slices.Contains(own, s) {
-			s.policy = policy{Bytes: info.Config.MaxBytes}
+			s.policy = policy{Bytes: info.Config.MaxBytes, TTLs: info.Config.AllowMsgTTL}
 			found = append(found, s)
 		}
 	}

@@ -51,6 +51,7 @@ func check(history []simclient.Record, faults []string) (*verdict, error) {
 		l.checkLoss()
 		l.checkReplicas()
 		l.checkRemovals()
+		l.checkLimits()
 		l.checkConsumers()
 	}
 	return v, err

@@ -30,14 +30,19 @@ func (l *ledger) checkGaps(r event[reading]) {
 	}
 	for _, s := range l.stored {
 		due := r.is.From <= s.Seq && s.Seq <= r.is.To || final && before(s.told, r.Record)
-		if !due || !matches(r.is.Subject, s.Subject) || r.is.has(s.Seq) || l.removable(s, r.Record) {
+		repeated := r.is.Copy && s.write.is.HasID // a copy has its own window for duplicates
+		if !due || repeated || !matches(r.is.Subject, s.Subject) || r.is.has(s.Seq) || l.removable(s, r.Record) {
 			continue
 		}
 		if !final && l.struck("read-error") {
 			l.verdict.leaveOut("a gap in a reading while a disk may have refused reads")
 			return
 		}
-		if slices.ContainsFunc(l.reads, func(o event[reading]) bool { return before(r.Record, o.Record) && o.is.has(s.Seq) && !final }) {
+		if r.is.Copy {
+			l.breaks("source-skips-message", fmt.Sprintf("its copy on %s lacks %v", r.Server, s.message), r.Record, s.told)
+		} else if slices.ContainsFunc(l.reads, func(o event[reading]) bool {
+			return before(r.Record, o.Record) && o.is.has(s.Seq) && !o.is.Copy && !final
+		}) {
 			l.breaks("reading-skips-message", fmt.Sprintf("a reading lacks %v, which a later one has", s.message), r.Record, s.told)
 		} else if slices.ContainsFunc(l.reads, func(o event[reading]) bool { return o.is.Leader != nil && o.is.has(s.Seq) }) {
 			l.breaks("replica-lost-message", fmt.Sprintf("the replica on %s lacks %v, which another one has", r.Server, s.message), r.Record, s.told)
@@ -56,6 +61,8 @@ func (l *ledger) checkReplicas() {
 			if !l.agesApart() {
 				l.breaks("replicas-differ", e.is.Detail, e.Record)
 			}
+		case miscounted, consumerMiscounted, wrongLast, overdue, unremoved:
+			l.breaks(string(e.is.Is), e.is.Detail, e.Record)
 		case unread:
 			l.verdict.leaveOut("a replica that is current, and takes no direct gets")
 		case uneven:

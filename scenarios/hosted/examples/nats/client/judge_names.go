@@ -12,7 +12,7 @@ func (l *ledger) name() string {
 	kind, traits := "stream", fmt.Sprint(p.Replicas, " replicas")
 	if p.Bucket {
 		kind = "bucket"
-	} else if p.Messages+p.Bytes+p.PerSubject > 0 || p.Age > 0 {
+	} else if p.Messages+p.Bytes+p.PerSubject > 0 || p.Age > 0 || p.TTLs {
 		traits += ", limited"
 	}
 	if p.Retention != limits {
@@ -81,7 +81,7 @@ func (l *ledger) circumstance(promise string) string {
 		return "-with-one-replica"
 	case strings.HasSuffix(promise, "-stuck") && p.Compressed && !p.Memory:
 		return "-with-compression"
-	case strings.HasPrefix(promise, "consumer-") && l.struck("sigterm", "upgrade"):
+	case (promise == "consumer-stuck" || promise == "consumer-disappeared") && l.struck("sigterm", "upgrade"):
 		return "-after-sigterm"
 	case l.struck("full-disk", "failed-sync", "read-error"):
 		return "-after-disk-error"

@@ -30,7 +30,10 @@ func (l *ledger) placeMessages() {
 		}
 	}
 	for _, r := range l.reads {
-		for _, m := range r.is.Messages {
+		for i, m := range r.is.Messages {
+			if r.is.Copy && i > 0 && m.Seq <= r.is.Messages[i-1].Seq {
+				l.breaks("source-order", fmt.Sprintf("its copy on %s has %v after %v", r.Server, m, r.is.Messages[i-1]), r.Record)
+			}
 			told = append(told, event[message]{m, r.Record})
 		}
 	}
@@ -81,7 +84,7 @@ func (l *ledger) checkCopy(a, b *stored, tries []event[write]) {
 	case len(tries) == 1:
 		l.breaks("message-stored-twice", text+", and was sent once", b.told, a.told, tries[0].Record)
 	case max(a.told.Ended, b.told.Ended)-tries[0].Began >= window:
-	case l.clocksApart():
+	case clocksApart(l.faults):
 		l.verdict.leaveOut("a duplicate after a fault of a clock")
 	case l.removable(a, b.told):
 		l.breaks("duplicate-of-removed-message", text+", with one id and within the window; the first copy may have been removed", b.told, a.told, tries[0].Record)

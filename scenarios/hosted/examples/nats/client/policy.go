@@ -23,6 +23,7 @@ func drawPolicy(op simclient.Op, bucket bool) policy {
 		return p
 	}
 	p.Retention = oneOf(op, "retention", limits, limits, limits, interest, workQueue)
+	p.TTLs = *wide && op.OneIn("ttls", 4)
 	p.drawLimits(op)
 	return p
 }
@@ -55,7 +56,7 @@ func (p *policy) drawLimits(op simclient.Op) {
 func (s *stream) config(p policy, at *connection) jetstream.StreamConfig {
 	c := jetstream.StreamConfig{
 		Name: s.name, Subjects: []string{s.subject(">")}, Replicas: p.Replicas, AllowDirect: true,
-		MaxMsgs: p.Messages, MaxBytes: p.Bytes, MaxMsgsPerSubject: p.PerSubject, MaxAge: p.Age,
+		MaxMsgs: p.Messages, MaxBytes: p.Bytes, MaxMsgsPerSubject: p.PerSubject, MaxAge: p.Age, AllowMsgTTL: p.TTLs && at.since(11),
 		AllowRollup: true, DenyDelete: p.Bucket, AllowAtomicPublish: !p.Bucket && at.since(12),
 	}
 	switch p.Retention {

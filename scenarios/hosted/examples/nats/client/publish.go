@@ -7,20 +7,25 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
 const (
-	usualPadding = 20_000 // bytes; few messages have more
-	mostSubjects = 4      // of a stream: those of drawKey, and that of the last write
+	usualPadding    = 20_000 // bytes; few messages have more
+	usualTTLSeconds = 30
+	mostSubjects    = 4 // of a stream: those of drawKey, and that of the last write
 )
 
 // draft returns a write to a stream.
 func (c *call) draft(s *stream) write {
 	w := write{Stream: s.id, message: message{Subject: c.drawSubject(s), Value: c.Value}}
 	w.Size = c.drawPadding(s, w.message)
+	if s.policy.TTLs && c.since(11) && c.OneIn("expires", 2) {
+		w.TTL = time.Second * time.Duration(c.Size("ttl", usualTTLSeconds))
+	}
 	return w
 }
 
@@ -38,6 +43,9 @@ func valueOf(data []byte, header nats.Header) string {
 
 func (w write) msg() *nats.Msg {
 	m := &nats.Msg{Subject: w.Subject, Data: w.data(), Header: nats.Header{}}
+	if w.TTL > 0 {
+		m.Header.Set(jetstream.MsgTTLHeader, w.TTL.String())
+	}
 	if w.HasID {
 		m.Header.Set(jetstream.MsgIDHeader, w.Value)
 	}

@@ -83,6 +83,9 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 	if err != nil {
 		return nil, err
 	}
+	if c.headers == nil {
+		c.headers = map[uint64]nats.Header{}
+	}
 	for _, reply := range replies {
 		m := message{Subject: reply.Header.Get(jetstream.SubjectHeader), Value: valueOf(reply.Data, reply.Header)}
 		m.Seq, _ = strconv.ParseUint(reply.Header.Get(jetstream.SequenceHeader), 10, 64)
@@ -94,6 +97,7 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 			return nil, errOtherStream
 		default:
 			found = append(found, m)
+			c.headers[m.Seq] = reply.Header
 		}
 	}
 	return found, nil
