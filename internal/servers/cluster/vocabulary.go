@@ -33,6 +33,8 @@ const (
 	purposeNewID
 	purposeKernelFiles
 	purposeInspections
+	purposeTriggers
+	purposeLaterPOSIX
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -128,6 +130,14 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Words: func(*sim.Vocabulary, sim.Disturbance) string {
 				return "the client c31 compares the states of the servers"
 			},
+		}, {
+			Purpose: purposeTriggers, Name: "triggers", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "the seed of a noisy base also draws cued operations, and faults at requests",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the seed draws operations at rare events" },
+		}, {
+			Purpose: purposeLaterPOSIX, Name: "later-posix", Class: sim.ClassSetting, Value: sim.FlagFormat{},
+			Doc:   "with the disk model ext4-then-posix, each server gets the model posix once it has started",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the disks have the model posix after the start" },
 		}, {
 			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},
 			Doc:   "random faults, stalls and aimed faults begin at the start, and not with the first answer to a client",
