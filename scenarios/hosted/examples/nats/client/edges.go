@@ -17,10 +17,8 @@ const (
 
 // Large sizes cost CPU time, so they are rare.
 const (
-	usualCount   = 12
-	largeOdds    = 200
-	anySizeOdds  = 4
-	anyLimitOdds = 2
+	usualCount = 12
+	largeOdds  = 200
 )
 
 // drawCount returns a number of messages, at least 1. Without -wide, it is one of few.
@@ -39,7 +37,7 @@ func (c *call) drawPadding(s *stream, m message) int {
 	switch {
 	case *wide && c.OneIn("large", largeOdds):
 		return int(c.Size("padding", c.nc.MaxPayload()-int64(len(m.Value))))
-	case *wide && c.OneIn("any-size", anySizeOdds):
+	case *wide && c.OneIn("any-size", 4):
 		room := oneOf(c.Op, "room", smallBlock, smallBlock, min(s.policy.Bytes, 4*smallBlock))
 		return int(c.Size("padding", room-int64(recordOverhead+len(m.Subject)+len(m.Value))))
 	}

@@ -124,12 +124,10 @@ func (c *call) checkStream(s *stream) error {
 		if info, err = c.writeLast(s); err != nil {
 			return err
 		}
+		s.end.failing = time.Time{} // the time of the replicas begins with that write
 	}
 	if slices.Contains(peersOf(info), c.nc.ConnectedServerName()) {
 		err = c.compareReplica(s, info)
-	}
-	if err == nil && s.copy != nil {
-		_ = c.readCopy(s, info.State.LastSeq) // the server need not have a replica of it
 	}
 	if err == nil {
 		s.end.readAt = append(s.end.readAt, c.Server)
@@ -146,23 +144,19 @@ func (c *call) claimsSubject(s *stream) bool {
 // infoOf returns what the leader of a stream says about it.
 func (c *call) infoOf(s *stream, details ...jetstream.StreamInfoOpt) (*jetstream.StreamInfo, error) {
 	handle, err := c.js.Stream(c.ctx, s.name)
-	var info *jetstream.StreamInfo
-	if err == nil && len(details) > 0 {
-		info, err = handle.Info(c.ctx, details...)
-	} else if err == nil {
-		info = handle.CachedInfo()
-	}
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
 		return nil, problem{is: absent, error: err}
 	case err != nil:
 		return nil, err
-	case !slices.Contains(info.Config.Subjects, s.subject(">")):
+	case !slices.Contains(handle.CachedInfo().Config.Subjects, s.subject(">")):
 		return nil, problem{is: absent, error: errOtherStream}
-	case peersOf(info) == nil:
+	case peersOf(handle.CachedInfo()) == nil:
 		return nil, errNoLeader
+	case len(details) > 0:
+		return handle.Info(c.ctx, details...)
 	}
-	return info, nil
+	return handle.CachedInfo(), nil
 }
 
 // writeLast publishes a message. Its acknowledgement shows that the leader has applied all earlier writes. A full stream
@@ -190,8 +184,8 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 		return problem{is: unserved, error: fmt.Errorf("the replica on %s: %w", c.Server, err)}
 	}
 	after, err := c.infoOf(s, jetstream.WithSubjectFilter(">"))
-	if err != nil {
-		return err
+	if err != nil || peersOf(after) == nil {
+		return cmp.Or(err, errNoLeader)
 	}
 	r.Leader = &extent{after.State.Msgs, after.State.LastSeq}
 	if s.policy.Memory && r.Leader.Last < s.end.written {
@@ -215,7 +209,8 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	if uint64(len(r.Messages)) == r.Leader.Messages {
 		p.error = fmt.Errorf("%w other ones", p.error)
 	}
-	if s.policy.Retention != limits && healthy(after) {
+	lags := s.policy.Retention == workQueue && s.end.written >= max(1, after.State.FirstSeq) && !r.has(s.end.written)
+	if s.policy.Retention != limits && healthy(after) && !lags {
 		p.is = uneven
 	}
 	return p

@@ -12,8 +12,9 @@ import (
 	"raftsim/scenarios/hosted/simclient"
 )
 
-// checkState compares what a server says about a stream with the messages that its replica holds.
+// checkState compares what a server says about a stream with the messages that the client has just read from its replica.
 func (c *call) checkState(s *stream, info *jetstream.StreamInfo, held []message) error {
+	expiry := c.checkExpiry(info.Config.MaxAge, held)
 	var requests []string
 	for _, token := range []string{"a", "b", "c", "end"} {
 		requests = append(requests, fmt.Sprintf(`{"last_by_subj":%q}`, s.subject(token)))
@@ -26,7 +27,7 @@ func (c *call) checkState(s *stream, info *jetstream.StreamInfo, held []message)
 		s.end.held, s.end.extent = held, extent{info.State.Msgs, info.State.LastSeq}
 		err = checkCounts(info.State, held)
 	}
-	return cmp.Or(err, checkLast(last, held), c.checkExpiry(info.Config.MaxAge, held))
+	return cmp.Or(err, checkLast(last, held), expiry)
 }
 
 func checkCounts(state jetstream.StreamState, held []message) error {

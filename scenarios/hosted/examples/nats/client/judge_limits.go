@@ -9,8 +9,8 @@ import (
 // reading at once, because it had the last one before the client asked for the others.
 func (l *ledger) checkLimits() {
 	for _, r := range l.reads {
-		fits := r.is.Leader == nil && !r.is.Last // a consumer collects its messages over time
-		if !fits && !slices.ContainsFunc(l.policies, func(p policy) bool { return l.within(p, r.is) }) {
+		direct := r.is.Leader != nil || r.is.Last // a consumer collects its messages over time
+		if direct && !slices.ContainsFunc(l.policies, func(p policy) bool { return l.within(p, r.is) }) {
 			l.breaks("limit-exceeded", fmt.Sprintf("%s holds %v, which exceeds %+v", r.Server, countSubjects(r.is.Messages), l.policies), r.Record)
 		}
 	}

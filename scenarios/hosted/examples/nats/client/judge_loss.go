@@ -30,19 +30,14 @@ func (l *ledger) checkGaps(r event[reading]) {
 	}
 	for _, s := range l.stored {
 		due := r.is.From <= s.Seq && s.Seq <= r.is.To || final && before(s.told, r.Record)
-		repeated := r.is.Copy && s.write.is.HasID // a copy has its own window for duplicates
-		if !due || repeated || !matches(r.is.Subject, s.Subject) || r.is.has(s.Seq) || l.removable(s, r.Record) {
+		if !due || !matches(r.is.Subject, s.Subject) || r.is.has(s.Seq) || l.removable(s, r.Record) {
 			continue
 		}
 		if !final && l.struck("read-error") {
 			l.verdict.leaveOut("a gap in a reading while a disk may have refused reads")
 			return
 		}
-		if r.is.Copy {
-			l.breaks("source-skips-message", fmt.Sprintf("its copy on %s lacks %v", r.Server, s.message), r.Record, s.told)
-		} else if slices.ContainsFunc(l.reads, func(o event[reading]) bool {
-			return before(r.Record, o.Record) && o.is.has(s.Seq) && !o.is.Copy && !final
-		}) {
+		if slices.ContainsFunc(l.reads, func(o event[reading]) bool { return before(r.Record, o.Record) && o.is.has(s.Seq) && !final }) {
 			l.breaks("reading-skips-message", fmt.Sprintf("a reading lacks %v, which a later one has", s.message), r.Record, s.told)
 		} else if slices.ContainsFunc(l.reads, func(o event[reading]) bool { return o.is.Leader != nil && o.is.has(s.Seq) }) {
 			l.breaks("replica-lost-message", fmt.Sprintf("the replica on %s lacks %v, which another one has", r.Server, s.message), r.Record, s.told)

@@ -30,10 +30,7 @@ func (l *ledger) placeMessages() {
 		}
 	}
 	for _, r := range l.reads {
-		for i, m := range r.is.Messages {
-			if r.is.Copy && i > 0 && m.Seq <= r.is.Messages[i-1].Seq {
-				l.breaks("source-order", fmt.Sprintf("its copy on %s has %v after %v", r.Server, m, r.is.Messages[i-1]), r.Record)
-			}
+		for _, m := range r.is.Messages {
 			told = append(told, event[message]{m, r.Record})
 		}
 	}

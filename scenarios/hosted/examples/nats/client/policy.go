@@ -16,7 +16,8 @@ func drawPolicy(op simclient.Op, bucket bool) policy {
 	}
 	p := policy{
 		Bucket: bucket, Replicas: drawReplicas(op, all, all, all, 3, 3, 3, 3, 1),
-		Memory: op.OneIn("memory", 8), Compressed: op.OneIn("compressed", 8),
+		Memory:     all > 1 && op.OneIn("memory", 8), // a single server forgets even that such a stream exists
+		Compressed: op.OneIn("compressed", 8),
 	}
 	if bucket {
 		p.PerSubject, p.Bytes, p.DiscardNew = oneOf[int64](op, "history", 1, 2, 10), oneOf[int64](op, "bytes", 0, 120_000), true
@@ -43,7 +44,7 @@ func (p *policy) drawLimits(op simclient.Op) {
 	p.PerSubject = oneOf[int64](op, "per-subject", 0, 0, 0, 0, 1, 5)
 	p.Age = oneOf(op, "age", 0, 0, 0, 0, 0, 0, 0, 20*time.Second)
 	p.DiscardNew = op.OneIn("discard", 4)
-	if *wide && op.OneIn("any-limits", anyLimitOdds) { // a limit of 0 stays 0
+	if *wide && op.OneIn("any-limits", 2) { // a limit of 0 stays 0
 		const byteStep = 100 // a lower limit would leave no room for a message
 		p.Messages = op.Size("most-messages", p.Messages)
 		p.Bytes = byteStep * op.Size("hundreds-of-bytes", p.Bytes/byteStep)

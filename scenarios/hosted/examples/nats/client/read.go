@@ -21,7 +21,7 @@ func read(c *call) error {
 	if len(found) == 0 {
 		return c.createFirst()
 	}
-	s := oneOf(c.Op, "stream", found...)
+	s := c.drawStream(found)
 	r, err := c.readReplica(s, uint64(c.drawCount(1, 5, 30)))
 	c.involves(s, r.To)
 	if err == nil {
@@ -83,9 +83,7 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 	if err != nil {
 		return nil, err
 	}
-	if c.headers == nil {
-		c.headers = map[uint64]nats.Header{}
-	}
+	c.headers = map[uint64]nats.Header{}
 	for _, reply := range replies {
 		m := message{Subject: reply.Header.Get(jetstream.SubjectHeader), Value: valueOf(reply.Data, reply.Header)}
 		m.Seq, _ = strconv.ParseUint(reply.Header.Get(jetstream.SequenceHeader), 10, 64)

@@ -118,7 +118,6 @@ type reading struct {
 	Subject  string    `json:",omitempty"` // only this subject was read
 	Replica  string    `json:",omitempty"` // the id of the server's process, if it is known
 	Last     bool      `json:",omitempty"` // To was the last message that the replica held
-	Copy     bool      `json:",omitempty"` // it is of a stream that has this one as its source
 	Leader   *extent   `json:",omitempty"` // only after the faults: what the leader had before and after the reading
 }
 

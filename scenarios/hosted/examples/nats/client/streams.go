@@ -118,8 +118,7 @@ func purge(c *call) error {
 		ch.Keep = uint64(c.drawCount(3))
 		options = append(options, jetstream.WithPurgeKeep(ch.Keep))
 	}
-	last := handle.CachedInfo().State.LastSeq
-	c.involves(s, last-min(last, ch.Keep))
+	c.involves(s, s.last-min(s.last, ch.Keep))
 	return c.changed(s, ch, handle.Purge(c.ctx, options...))
 }
 
