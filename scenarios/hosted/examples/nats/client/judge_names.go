@@ -79,6 +79,8 @@ func (l *ledger) circumstance(promise string) string {
 		return "-with-two-limits"
 	case promise == "delivered-after-confirmed-ack" && slices.ContainsFunc(l.policies, func(p policy) bool { return p.Replicas == 1 }):
 		return "-with-one-replica"
+	case promise == string(unremoved) && slices.ContainsFunc(l.changes, func(c event[change]) bool { return c.is.Does == addsConsumer && !c.is.Done }):
+		return "-with-unconfirmed-consumer"
 	case strings.HasSuffix(promise, "-stuck") && p.Compressed && !p.Memory:
 		return "-with-compression"
 	case (promise == "consumer-stuck" || promise == "consumer-disappeared") && l.struck("sigterm", "upgrade"):

@@ -223,6 +223,7 @@ func TestNamesTellTheCircumstance(t *testing.T) {
 		{[]step{scaled, limited, differs}, "kill", "replicas-differ-after-new-limits"},
 		{[]step{scaled, differs}, "kill", "replicas-differ-after-new-peers"},
 		{[]step{done(change{Does: addsConsumer, Consumer: "o"}), ends("o", absent)}, "upgrade", "consumer-disappeared-after-sigterm"},
+		{[]step{tried(change{Does: addsConsumer, Consumer: "o"}), ends("o", unremoved)}, "kill", "consumed-message-stays-with-unconfirmed-consumer"},
 		{[]step{limited, stalls}, "kill", "stream-stuck"},
 		{[]step{scaled, stalls}, "full-disk", "stream-stuck-after-disk-error"},
 	} {
