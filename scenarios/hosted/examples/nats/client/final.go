@@ -67,7 +67,7 @@ func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) erro
 		return fmt.Errorf("%s: %w", cmp.Or(e.Consumer, e.Stream), err)
 	}
 	f.excused = legal
-	f.differs = p.is == unequal
+	f.differs = slices.Contains([]state{unequal, miscounted, wrongLast, overdue}, p.is)
 	if f.closed = !legal && !f.differs; !f.closed {
 		f.failing, f.readAt = time.Time{}, append(f.readAt, c.Server)
 	}

@@ -59,11 +59,11 @@ func checkLast(last, held []message) error {
 
 // checkExpiry checks that no message outlives its TTL, or else the stream's limit of age.
 func (c *call) checkExpiry(age time.Duration, held []message) error {
-	for _, m := range held {
-		ttl, _ := time.ParseDuration(c.headers[m.Seq].Get(jetstream.MsgTTLHeader))
-		stamp, err := time.Parse(time.RFC3339Nano, c.headers[m.Seq].Get(jetstream.TimeStampHeaer))
+	for i, header := range c.headers {
+		ttl, _ := time.ParseDuration(header.Get(jetstream.MsgTTLHeader))
+		stamp, err := time.Parse(time.RFC3339Nano, header.Get(jetstream.TimeStampHeaer))
 		if life := cmp.Or(ttl, age); err == nil && life > 0 && time.Since(stamp) > life && !clocksApart(simclient.Faults()) {
-			return problemf(overdue, "a replica holds %v after %v, which was to last %v", m, time.Since(stamp), life)
+			return problemf(overdue, "a replica holds %v after %v, which was to last %v", held[i], time.Since(stamp), life)
 		}
 	}
 	return nil

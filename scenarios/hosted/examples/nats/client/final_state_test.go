@@ -17,7 +17,7 @@ func TestStateMustFitMessages(t *testing.T) {
 	}
 	hourOld := func(ttl string, age time.Duration) error {
 		stamp := time.Now().Add(-time.Hour).Format(time.RFC3339Nano)
-		c := call{headers: map[uint64]nats.Header{1: {jetstream.MsgTTLHeader: {ttl}, jetstream.TimeStampHeaer: {stamp}}}}
+		c := call{headers: []nats.Header{{jetstream.MsgTTLHeader: {ttl}, jetstream.TimeStampHeaer: {stamp}}}}
 		return c.checkExpiry(age, held)
 	}
 	// The consumer has delivered the first message, and has no open acknowledgement.

@@ -83,7 +83,7 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 	if err != nil {
 		return nil, err
 	}
-	c.headers = map[uint64]nats.Header{}
+	c.headers = nil
 	for _, reply := range replies {
 		m := message{Subject: reply.Header.Get(jetstream.SubjectHeader), Value: valueOf(reply.Data, reply.Header)}
 		m.Seq, _ = strconv.ParseUint(reply.Header.Get(jetstream.SequenceHeader), 10, 64)
@@ -95,7 +95,7 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 			return nil, errOtherStream
 		default:
 			found = append(found, m)
-			c.headers[m.Seq] = reply.Header
+			c.headers = append(c.headers, reply.Header)
 		}
 	}
 	return found, nil
