@@ -191,8 +191,7 @@ func (f *Fates) Ask(k Key, at Time, alias uint64) Value {
 		}
 		if i := f.table.find(line); i >= 0 && decides {
 			o := &f.overrides[i]
-			v := o.Value
-			f.answer(p, k, &v, at, alias)
+			v := f.answer(p, k, o.Value, at, alias)
 			if !v.Calm() || o.Value.Calm() {
 				f.hits[i]++ // an override beyond the fault window does nothing, and is not a hit
 			}
@@ -220,8 +219,7 @@ func (f *Fates) Ask(k Key, at Time, alias uint64) Value {
 			return Value{}
 		}
 	}
-	f.answer(p, k, &v, at, alias)
-	return v
+	return f.answer(p, k, v, at, alias)
 }
 
 // lastOrdinals is the first of the last sixteenth of all ordinals. A run ends when it asks about
@@ -229,11 +227,10 @@ func (f *Fates) Ask(k Key, at Time, alias uint64) Value {
 // large for a key. Timed disturbances do not count, because their ordinals are slots.
 const lastOrdinals = MaxKeyOrdinal - MaxKeyOrdinal/16
 
-// answer applies the end of the fault window to v, and counts and records the result. It changes v in
-// place, because a Value is too large to copy cheaply.
-func (f *Fates) answer(p *purposeState, k Key, v *Value, at Time, alias uint64) {
+// answer applies the end of the fault window to v, and counts and records the result.
+func (f *Fates) answer(p *purposeState, k Key, v Value, at Time, alias uint64) Value {
 	if v.Calm() {
-		return
+		return v
 	}
 	if p.fault {
 		begin := at
@@ -241,8 +238,7 @@ func (f *Fates) answer(p *purposeState, k Key, v *Value, at Time, alias uint64) 
 			begin = Time(v.At)
 		}
 		if p.closed || begin >= f.closeAt {
-			*v = Value{}
-			return
+			return Value{}
 		}
 		if f.closeAt != Never {
 			if room := int64(f.closeAt + f.grace - begin); v.For > room {
@@ -252,12 +248,13 @@ func (f *Fates) answer(p *purposeState, k Key, v *Value, at Time, alias uint64) 
 	}
 	p.counts.Departed++
 	if f.tracer != nil && p.fault && !p.timed {
-		f.line = f.vocabulary.AppendLine(f.line[:0], Disturbance{Key: k, Value: *v, Alias: alias})
+		f.line = f.vocabulary.AppendLine(f.line[:0], Disturbance{Key: k, Value: v, Alias: alias})
 		f.tracer.Disturbed(at, f.line)
 	}
 	if f.recording && !p.aim {
-		f.record = append(f.record, Disturbance{Key: k, Value: *v, Alias: alias})
+		f.record = append(f.record, Disturbance{Key: k, Value: v, Alias: alias})
 	}
+	return v
 }
 
 // Emit adds a disturbance that a generator made during the run, as if the run had asked for it. It
@@ -273,7 +270,7 @@ func (f *Fates) Emit(d Disturbance) (Disturbance, bool) {
 		f.checkAsked(d.Key)
 	}
 	p.counts.Asked++
-	f.answer(p, d.Key, &d.Value, Time(d.Value.At), d.Alias)
+	d.Value = f.answer(p, d.Key, d.Value, Time(d.Value.At), d.Alias)
 	return d, !d.Value.Calm()
 }
 
