@@ -12,6 +12,9 @@ type pairTable struct {
 	slots      []pairSlot
 	shift      uint8 // 64 - log2(len(slots))
 	generation uint16
+	// recent has the position of the block that put used last, by the lowest bits of a. It saves most searches. A
+	// position may be out of date, so the block must be compared.
+	recent [recentBlocks]uint32
 }
 
 // pairSlot points to a block.
@@ -32,6 +35,7 @@ type pairBlock struct {
 const (
 	pairsPerBlock = 8
 	pairTableMin  = 16 // slots
+	recentBlocks  = 16
 )
 
 func (t *pairTable) reset() {
@@ -48,27 +52,45 @@ func (t *pairTable) find(a, b uint64) (value uint32, ok bool) {
 	if len(t.blocks) == 0 {
 		return 0, false
 	}
-	s, _ := t.slot(a, b/pairsPerBlock)
-	if s.generation != t.generation {
-		return 0, false
+	at := t.recent[a%recentBlocks]
+	if !t.isBlock(at, a, b/pairsPerBlock) {
+		s, _ := t.slot(a, b/pairsPerBlock)
+		if s.generation != t.generation {
+			return 0, false
+		}
+		at = s.at
 	}
-	p, low := &t.blocks[s.at], b%pairsPerBlock
+	p, low := &t.blocks[at], b%pairsPerBlock
 	return p.values[low], p.held>>low&1 != 0
 }
 
 // put sets the value of (a, b). Amortised expected O(1). It allocates only when the table grows.
 func (t *pairTable) put(a, b uint64, value uint32) {
+	at := &t.recent[a%recentBlocks]
+	if !t.isBlock(*at, a, b/pairsPerBlock) {
+		*at = t.block(a, b/pairsPerBlock)
+	}
+	p, low := &t.blocks[*at], b%pairsPerBlock
+	p.values[low] = value
+	p.held |= 1 << low
+}
+
+// isBlock reports whether the block of (a, high) is at this position.
+func (t *pairTable) isBlock(at uint32, a, high uint64) bool {
+	return int(at) < len(t.blocks) && t.blocks[at].a == a && t.blocks[at].b == high
+}
+
+// block returns the position of a block, and adds the block if necessary.
+func (t *pairTable) block(a, high uint64) uint32 {
 	if 2*(len(t.blocks)+1) > len(t.slots) {
 		t.grow()
 	}
-	s, tag := t.slot(a, b/pairsPerBlock)
+	s, tag := t.slot(a, high)
 	if s.generation != t.generation {
 		*s = pairSlot{generation: t.generation, tag: tag, at: uint32(len(t.blocks))}
-		t.blocks = append(t.blocks, pairBlock{a: a, b: b / pairsPerBlock})
+		t.blocks = append(t.blocks, pairBlock{a: a, b: high})
 	}
-	p, low := &t.blocks[s.at], b%pairsPerBlock
-	p.values[low] = value
-	p.held |= 1 << low
+	return s.at
 }
 
 // slot returns the slot of a block, or the free slot where it belongs, and its tag.
@@ -77,7 +99,7 @@ func (t *pairTable) slot(a, high uint64) (s *pairSlot, tag uint16) {
 	tag = uint16(hash >> 24)
 	for i := int(hash >> (t.shift & 63)); ; i = (i + 1) & (len(t.slots) - 1) {
 		s = &t.slots[i]
-		if s.generation != t.generation || s.tag == tag && t.blocks[s.at].a == a && t.blocks[s.at].b == high {
+		if s.generation != t.generation || s.tag == tag && t.isBlock(s.at, a, high) {
 			return s, tag
 		}
 	}

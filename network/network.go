@@ -245,12 +245,12 @@ func (n *Network) Send(from, to sim.ProcID, label Label, bytes []byte) {
 		n.keep(bytes)
 		return
 	}
-	var again, later sim.Value
+	var again, later int64
 	if n.asks[doubled] {
-		again = n.ask(doubled, key, label)
+		again = n.askDelay(doubled, key, label)
 	}
 	if n.asks[late] {
-		later = n.ask(late, key, label)
+		later = n.askDelay(late, key, label)
 	}
 
 	sum, changed := uint32(0), false
@@ -275,7 +275,7 @@ func (n *Network) Send(from, to sim.ProcID, label Label, bytes []byte) {
 		n.stats.Held++
 		p.arrives = 0 // the memory has the time of an earlier packet, perhaps of an earlier run
 		l.held = append(l.held, handle)
-		if again.For > 0 {
+		if again > 0 {
 			n.stats.Doubled++
 			p.refs++
 			l.held = append(l.held, handle)
@@ -287,9 +287,9 @@ func (n *Network) Send(from, to sim.ProcID, label Label, bytes []byte) {
 	}
 	calm := now.Add(l.delay)
 	arrival := calm
-	if later.For > 0 {
+	if later > 0 {
 		n.stats.Late++
-		arrival = calm.Add(time.Duration(later.For))
+		arrival = calm.Add(time.Duration(later))
 	}
 	if now < l.heldUntil {
 		n.stats.Detained++
@@ -303,10 +303,10 @@ func (n *Network) Send(from, to sim.ProcID, label Label, bytes []byte) {
 	}
 	p.arrives = arrival
 	n.announce(arrival, to, handle)
-	if again.For > 0 {
+	if again > 0 {
 		n.stats.Doubled++
 		p.refs++
-		second := calm.Add(time.Duration(again.For))
+		second := calm.Add(time.Duration(again))
 		if n.config.FIFO {
 			second = max(second, arrival.Add(1))
 		}
@@ -354,6 +354,11 @@ func (n *Network) keep(bytes []byte) {
 
 func (n *Network) ask(q question, key sim.Key, label Label) sim.Value {
 	return n.kernel.Fates().Ask(key.WithPurpose(PurposeLost+sim.Purpose(q)), n.kernel.Now(), label.Alias)
+}
+
+// askDelay is ask for a question whose answer is a length of time. It saves two copies of the answer.
+func (n *Network) askDelay(q question, key sim.Key, label Label) int64 {
+	return n.kernel.Fates().Ask(key.WithPurpose(PurposeLost+sim.Purpose(q)), n.kernel.Now(), label.Alias).For
 }
 
 // Attached reports whether a process is attached.

@@ -43,8 +43,8 @@ const (
 )
 
 // numbers lists the fields in the order of the format.
-func (m *Message) numbers() [numbersCount]uint64 {
-	return [numbersCount]uint64{m.From, m.To, m.Term, m.LogTerm, m.Index,
+func (m *Message) numbers() *[numbersCount]uint64 {
+	return &[numbersCount]uint64{m.From, m.To, m.Term, m.LogTerm, m.Index,
 		m.Commit, m.CommitTerm, m.RejectHint, m.Round, m.Epoch, m.Context, m.Offset, m.Length, m.Size}
 }
 

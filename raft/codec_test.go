@@ -58,7 +58,7 @@ var messageGen = rapid.Custom(func(t *rapid.T) Message {
 	for i := range numbers {
 		numbers[i] = number.Draw(t, "number")
 	}
-	m.setNumbers(&numbers)
+	m.setNumbers(numbers)
 	m.Transfer, m.Abstaining = rapid.Bool().Draw(t, "transfer"), rapid.Bool().Draw(t, "abstaining")
 	m.Patient, m.Quiet = rapid.Bool().Draw(t, "patient"), rapid.Bool().Draw(t, "quiet")
 	if rapid.Bool().Draw(t, "conf?") {

@@ -134,9 +134,8 @@ func (l *raftLog) appendCopies(entries []Entry) {
 	l.unsettled += uint64(size)
 	l.slab.reserve(size)
 	for i := range entries {
-		e := entries[i]
-		e.Data = l.slab.copy(e.Data)
-		l.entries = append(l.entries, e)
+		l.entries = append(l.entries, entries[i])
+		l.entries[len(l.entries)-1].Data = l.slab.copy(entries[i].Data)
 	}
 }
 

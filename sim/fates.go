@@ -191,7 +191,8 @@ func (f *Fates) Ask(k Key, at Time, alias uint64) Value {
 		}
 		if i := f.table.find(line); i >= 0 && decides {
 			o := &f.overrides[i]
-			v := f.answer(p, k, o.Value, at, alias)
+			v := o.Value
+			f.answer(p, k, &v, at, alias)
 			if !v.Calm() || o.Value.Calm() {
 				f.hits[i]++ // an override beyond the fault window does nothing, and is not a hit
 			}
@@ -219,7 +220,8 @@ func (f *Fates) Ask(k Key, at Time, alias uint64) Value {
 			return Value{}
 		}
 	}
-	return f.answer(p, k, v, at, alias)
+	f.answer(p, k, &v, at, alias)
+	return v
 }
 
 // lastOrdinals is the first of the last sixteenth of all ordinals. A run ends when it asks about
@@ -227,10 +229,11 @@ func (f *Fates) Ask(k Key, at Time, alias uint64) Value {
 // large for a key. Timed disturbances do not count, because their ordinals are slots.
 const lastOrdinals = MaxKeyOrdinal - MaxKeyOrdinal/16
 
-// answer applies the end of the fault window to v, and counts and records the result.
-func (f *Fates) answer(p *purposeState, k Key, v Value, at Time, alias uint64) Value {
+// answer applies the end of the fault window to v, and counts and records the result. It changes v in
+// place, because a Value is too large to copy cheaply.
+func (f *Fates) answer(p *purposeState, k Key, v *Value, at Time, alias uint64) {
 	if v.Calm() {
-		return v
+		return
 	}
 	if p.fault {
 		begin := at
@@ -238,7 +241,8 @@ func (f *Fates) answer(p *purposeState, k Key, v Value, at Time, alias uint64) V
 			begin = Time(v.At)
 		}
 		if p.closed || begin >= f.closeAt {
-			return Value{}
+			*v = Value{}
+			return
 		}
 		if f.closeAt != Never {
 			if room := int64(f.closeAt + f.grace - begin); v.For > room {
@@ -248,13 +252,12 @@ func (f *Fates) answer(p *purposeState, k Key, v Value, at Time, alias uint64) V
 	}
 	p.counts.Departed++
 	if f.tracer != nil && p.fault && !p.timed {
-		f.line = f.vocabulary.AppendLine(f.line[:0], Disturbance{Key: k, Value: v, Alias: alias})
+		f.line = f.vocabulary.AppendLine(f.line[:0], Disturbance{Key: k, Value: *v, Alias: alias})
 		f.tracer.Disturbed(at, f.line)
 	}
 	if f.recording && !p.aim {
-		f.record = append(f.record, Disturbance{Key: k, Value: v, Alias: alias})
+		f.record = append(f.record, Disturbance{Key: k, Value: *v, Alias: alias})
 	}
-	return v
 }
 
 // Emit adds a disturbance that a generator made during the run, as if the run had asked for it. It
@@ -270,7 +273,7 @@ func (f *Fates) Emit(d Disturbance) (Disturbance, bool) {
 		f.checkAsked(d.Key)
 	}
 	p.counts.Asked++
-	d.Value = f.answer(p, d.Key, d.Value, Time(d.Value.At), d.Alias)
+	f.answer(p, d.Key, &d.Value, Time(d.Value.At), d.Alias)
 	return d, !d.Value.Calm()
 }
 

@@ -109,7 +109,7 @@ type Value struct {
 }
 
 // Calm reports whether v has no effect.
-func (v Value) Calm() bool { return v == Value{} }
+func (v Value) Calm() bool { return v.N|v.At|v.For == 0 && v.Text == "" }
 
 // Disturbance is a key and its value. Alias describes the content of the subject when it was
 // recorded, such as an index or a rejection. No lookup uses it, so two disturbances with the same

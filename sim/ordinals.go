@@ -8,6 +8,9 @@ type Ordinals struct {
 	// The blocks are in the order of their creation, so those that a run uses at one time are close to each other in memory.
 	blocks []ordinalBlock
 	slots  []ordinalSlot // open addressing, linear probing, at most half full, no deletion
+	// recent has the position of the block that was used last, by a hash of its hi. It saves most searches. A position
+	// may be out of date, so the block must be compared.
+	recent [256]uint32
 }
 
 // ordinalSlot points to a block.
@@ -46,6 +49,10 @@ func (o *Ordinals) Next(space uint8, s Subject) Key {
 // block returns the block of these keys, and adds it if necessary. The result is valid until the
 // next call.
 func (o *Ordinals) block(hi, lo uint64) *ordinalBlock {
+	recent := &o.recent[hi*0x9e3779b97f4a7c15>>56]
+	if at := int(*recent); at < len(o.blocks) && o.blocks[at].hi == hi && o.blocks[at].lo == lo {
+		return &o.blocks[at]
+	}
 	if 2*(len(o.blocks)+1) > len(o.slots) {
 		o.grow()
 	}
@@ -54,6 +61,7 @@ func (o *Ordinals) block(hi, lo uint64) *ordinalBlock {
 		*s = ordinalSlot{tag: tag, at: uint32(len(o.blocks))}
 		o.blocks = append(o.blocks, ordinalBlock{hi: hi, lo: lo})
 	}
+	*recent = s.at
 	return &o.blocks[s.at]
 }
 

@@ -5,8 +5,8 @@ package server
 // few pending operations, so find looks up the client in a map and walks over its rows. Nothing
 // depends on the order of the map.
 type table[T any] struct {
-	heads map[uint64]int32 // the first row of each client
-	near  [nearHeads]head  // cache of recent entries of heads
+	heads map[uint64]int32 // the first row of each client that is not in near
+	near  [nearHeads]head  // the first rows of recent clients
 	rows  []row[T]
 	free  []int32 // removed rows
 }
@@ -43,28 +43,28 @@ func (t *table[T]) find(client, seq uint64) int32 {
 	return noRow
 }
 
-// first returns the first row of a client, or noRow. row.next has the next one.
+// first returns the first row of a client, or noRow. row.next has the next one. It moves the client to near.
 func (t *table[T]) first(client uint64) int32 {
 	near := &t.near[client%nearHeads]
 	if near.known && near.client == client {
 		return near.row
 	}
+	if near.known && near.row != noRow {
+		t.heads[near.client] = near.row
+	}
 	row, ok := t.heads[client]
-	if !ok {
+	if ok {
+		delete(t.heads, client)
+	} else {
 		row = noRow
 	}
 	*near = head{client, row, true}
 	return row
 }
 
-// begin makes row the first row of a client.
+// begin makes row the first row of the client for which first was just called.
 func (t *table[T]) begin(client uint64, row int32) {
-	if row == noRow {
-		delete(t.heads, client)
-	} else {
-		t.heads[client] = row
-	}
-	t.near[client%nearHeads] = head{client, row, true}
+	t.near[client%nearHeads].row = row
 }
 
 // add returns a row for an operation that has none. The caller must set the value, which may have
@@ -77,7 +77,8 @@ func (t *table[T]) add(client, seq uint64) int32 {
 		t.rows = append(t.rows, row[T]{})
 	}
 	r := &t.rows[i]
-	r.client, r.seq, r.next = client, seq, t.first(client)
+	r.client, r.seq = client, seq
+	r.next = t.first(client)
 	t.begin(client, i)
 	return i
 }

@@ -12,7 +12,8 @@ func TestTableIsAMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type key struct{ client, seq uint64 }
 		table, twin := newTable[int](), make(map[key]int)
-		id, seq := rapid.Uint64Range(1, 3), rapid.Uint64Range(1, 5)
+		clients := []uint64{1, 2, 1 + nearHeads} // two of them share a place in near
+		id, seq := rapid.SampledFrom(clients), rapid.Uint64Range(1, 5)
 		t.Repeat(map[string]func(*rapid.T){
 			"add": func(t *rapid.T) {
 				k := key{id.Draw(t, "client"), seq.Draw(t, "seq")}
@@ -40,7 +41,7 @@ func TestTableIsAMap(t *testing.T) {
 			},
 			"": func(t *rapid.T) {
 				got := make(map[key]int)
-				for client := uint64(1); client <= 3; client++ {
+				for _, client := range clients {
 					for i := table.first(client); i != noRow; i = table.rows[i].next {
 						r := &table.rows[i]
 						if r.client != client || table.find(client, r.seq) != i {

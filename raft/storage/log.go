@@ -114,8 +114,8 @@ func (l *Log) Append(hs *raft.HardState, entries []raft.Entry) error {
 	if l.end > l.bytes-size && l.end > l.headerLength() {
 		return l.appendToNew(state, prev, entries)
 	}
-	h := head{at: l.end, chain: l.chain, hs: state, prev: prev, mark: l.mark}
-	buf, sum := appendRecord(l.buf[:0], &l.sum, &h, entries)
+	h := &head{at: l.end, chain: l.chain, hs: state, prev: prev, mark: l.mark}
+	buf, sum := appendRecord(l.buf[:0], &l.sum, h, entries)
 	l.buf = buf
 	if _, err := l.file.WriteAt(buf, l.end); err != nil {
 		return l.fail(fmt.Errorf("storage: append at offset %d of %q: %w", l.end, l.currentName(), err))

@@ -13,6 +13,7 @@ import (
 type course struct {
 	vocabulary *sim.Vocabulary
 	asked      times
+	triggered  times      // the operations whose pause a cue has ended
 	struck     times      // the faults
 	steps      []sim.Time // of each step
 	violation  checker.Violation
@@ -28,7 +29,7 @@ func (s *search) newCourse(c *scenarios.Case) *course {
 		earlier = nil
 	}
 	return &course{
-		vocabulary: s.vocabulary, asked: make(times), struck: make(times), latest: map[sim.Key]anchor{}, anchors: map[sim.Key]anchor{},
+		vocabulary: s.vocabulary, asked: make(times), triggered: make(times), struck: make(times), latest: map[sim.Key]anchor{}, anchors: map[sim.Key]anchor{},
 		follower: newFollower(c.Overrides, earlier, c.Options.Faults.Timeout),
 	}
 }
@@ -43,6 +44,9 @@ func (c *course) Asked(k sim.Key, at sim.Time, _ uint64) {
 	}
 	c.latest[series] = last.next(at)
 }
+
+// Triggered is called by a world in which a cue ends the pause of an operation.
+func (c *course) Triggered(k sim.Key, at sim.Time) { c.triggered[k] = at }
 
 // Step implements sim.Tracer.
 func (c *course) Step(_ uint64, ev sim.Event, _ []byte, _ uint64) { c.steps = append(c.steps, ev.At) }
@@ -63,6 +67,9 @@ func (c *course) Disturbed(at sim.Time, line []byte) {
 func (c *course) began(d sim.Disturbance) (at sim.Time, did bool) {
 	if c.vocabulary.Class(d) == sim.ClassFault {
 		at, did = c.struck[d.Key]
+		return at, did
+	}
+	if at, did = c.triggered[d.Key]; did {
 		return at, did
 	}
 	if at, did = c.asked[d.Key]; c.vocabulary.Class(d) == sim.ClassOperation {

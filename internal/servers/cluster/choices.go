@@ -11,7 +11,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
@@ -150,9 +149,9 @@ func (f *File) Choose(c Choices) error {
 		case FlagOperations:
 			err = f.plan.Narrow(strings.Split(value, ","))
 		case FlagDisk:
-			model, ok := map[string]files.Model{"posix": files.POSIX, "ext4": files.Ext4}[value]
-			if f.disk = model; !ok {
-				err = fmt.Errorf("%q must be posix or ext4", value)
+			f.setDisk(value)
+			if !slices.Contains(DiskModels(), value) {
+				err = fmt.Errorf("%q must be posix, ext4 or %s", value, laterPOSIX)
 			}
 		default:
 			err = f.chooseBuild(flag, value)

@@ -76,7 +76,7 @@ func TestOtherChoices(t *testing.T) {
 		"--faults=sync-fails":                    "this fault has the name failed-sync",
 		"--faults=slow_disk":                     "this fault has the name slow-disk",
 		"--only-operations=put,gett":             `--only-operations: "gett" must be one of the operations`,
-		"--disk-model=xfs":                       "must be posix or ext4",
+		"--disk-model=xfs":                       "must be posix, ext4 or ext4-then-posix",
 		"--server-version=-x":                    "must be a version",
 		"--server-version=v1.0.0 --server-dir=x": "not both",
 		"--cluster=x":                            "--cluster is not a flag that changes",

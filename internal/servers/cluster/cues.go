@@ -1,6 +1,6 @@
 package cluster
 
-// A cue is something that any program shows: a kind of log line, a milestone, a stall, or its recovery from a fault.
+// A cue is something that any program shows: a kind of log line, a milestone, a stall, a request, or its recovery from a fault.
 // An aimed fault strikes at a cue, or a given time after it. So it keeps its place in the work of the server when
 // shrink or a change of the code moves that work.
 //
@@ -30,6 +30,7 @@ const (
 	cueStall
 	cueStallEnd
 	cueRecovery
+	cueRequest
 )
 
 type cueRow struct {
@@ -45,6 +46,7 @@ func cueRows() []cueRow {
 		cueStall:     {name: "stall", odds: 8192, words: "a goroutine of %s begins to stand still in %s"},
 		cueStallEnd:  {name: "stall-end", odds: 2048, words: "a goroutine of %s is about to go on in %s"},
 		cueRecovery:  {name: "recovery", odds: 16, words: "%s %s"},
+		cueRequest:   {name: "request", words: "a client asks %s for %s"},
 	}
 }
 
@@ -65,19 +67,19 @@ type blow struct {
 }
 
 // byFocus has a weight for each focus that draws blows.
-type byFocus [focusLeader + 1]uint64
+type byFocus [focusRequests + 1]uint64
 
 func blows() []blow {
 	return []blow{
-		{name: "kill", purpose: faults.PurposeCrashAt, weights: byFocus{noFocus: 4, focusPlaces: 1, focusLog: 4, focusLeader: 1},
+		{name: "kill", purpose: faults.PurposeCrashAt, weights: byFocus{noFocus: 4, focusPlaces: 1, focusLog: 4, focusLeader: 1, focusRequests: 3},
 			words: "is killed, and is back after %s"},
-		{name: "power", purpose: faults.PurposePowerAt, weights: byFocus{noFocus: 4, focusPlaces: 1, focusLog: 4, focusLeader: 2},
+		{name: "power", purpose: faults.PurposePowerAt, weights: byFocus{noFocus: 4, focusPlaces: 1, focusLog: 4, focusLeader: 2, focusRequests: 2},
 			words: "loses power, and is back after %s"},
-		{name: "term", purpose: purposeTermAt, weights: byFocus{noFocus: 2, focusLog: 1},
+		{name: "term", purpose: purposeTermAt, weights: byFocus{noFocus: 2, focusLog: 1, focusRequests: 2},
 			words: "gets SIGTERM, and is back %s after its exit"},
 		{name: "pause", purpose: faults.PurposePause, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 1},
 			words: "stands still for %s"},
-		{name: "isolate", purpose: faults.PurposeIsolate, weights: byFocus{noFocus: 2, focusLog: 2, focusLeader: 2},
+		{name: "isolate", purpose: faults.PurposeIsolate, weights: byFocus{noFocus: 2, focusLog: 2, focusLeader: 2, focusRequests: 3},
 			words: "is cut off from the other servers for %s"},
 		{name: "deafen", purpose: faults.PurposeIsolate, n: 1, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 1},
 			words: "gets nothing from the other servers for %s"},
@@ -127,6 +129,10 @@ type cues struct {
 	place    *native.Place         // that the fates are asked about
 	kind     cue                   // the same
 	starting bool                  // their server is not ready
+	request  string                // the operation of a cueRequest
+
+	struckUntil sim.Time // the end of the last fault that the noise has drawn for a request
+	answers     uint64   // to clients, until then
 }
 
 // watch begins or ends the time in which stalls and aimed faults strike.
@@ -140,7 +146,7 @@ func (w *world) watch(on bool) {
 	w.cues.watching = on
 	for _, n := range w.servers() {
 		if n.up() {
-			n.life.process.Watch(on)
+			n.life.process.Watch(on && w.hasPlaces)
 		}
 	}
 }
@@ -176,12 +182,17 @@ func (n *node) cue(kind cue, id uint64, after time.Duration, name func() string)
 
 // reached is the cue of a milestone.
 func (w *world) reached(who sim.ProcID, name string) {
+	w.workload.Cue(who, false)
 	w.node(who).cue(cueMilestone, hashOf(hashStart, name), 0, func() string { return fmt.Sprintf("%.200s", name) })
 }
 
 // recovers is the cue of a step with which a server gets over a fault. It also calls for an inspection.
 func (n *node) recovers(step uint64) {
+	n.world.unsettle(0)
 	n.world.workload.InspectSoon()
+	if step != recoveryStart {
+		n.world.workload.Cue(n.Proc, true)
+	}
 	n.cue(cueRecovery, step, 0, func() string {
 		return [...]string{"starts again", "is ready again", "goes on after a pause", "is reached again after a cut"}[step]
 	})
@@ -230,7 +241,7 @@ func (w *world) isCrippled() bool {
 // many at the start of a server, and the cues of a crippled cluster are less likely.
 func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
 	switch {
-	case w.cues.starting && (drawer{seed: w.config.Seed}).between("starts", 0, 2) != 0:
+	case w.cues.starting && w.drawer.between("starts", 0, 2) != 0:
 		odds *= 24
 	case w.cues.starting:
 		odds *= 3
@@ -253,11 +264,14 @@ func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
 // with few other faults is the best ground for it.
 func (w *world) drawAimed(words *sim.Words) sim.Value {
 	k, kind := &w.config.Faults, w.cues.kind
+	if kind == cueRequest {
+		return w.drawAtRequest(words)
+	}
 	if w.focus == focusPlaces && kind == cueStallEnd {
 		blow, _ := w.blowOfFocus(words, focusPlaces)
 		return sim.Value{N: aim{blow: blow}.number(), For: logBelow(words, int64(k.DownMax), 5)}
 	}
-	odds, isStall := cueRows()[kind].odds>>(drawer{seed: w.config.Seed}).between("aimed.rate", 0, 2), kind == cueStall || kind == cueStallEnd
+	odds, isStall := cueRows()[kind].odds>>w.drawer.between("aimed.rate", 0, 2), kind == cueStall || kind == cueStallEnd
 	focused := w.focus == focusLog && !isStall
 	switch {
 	case isStall:

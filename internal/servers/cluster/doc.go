@@ -25,13 +25,16 @@
 // operations repeat a few sets of options. Each client is up to 4 times as fast or 16 times as slow as
 // workload.pause, sends in bursts or not, and asks one server or all. A busy client sends just before a fault
 // begins or ends. A client slows down after errors, and does at most about 4 times the operations that
-// workload.pause gives.
+// workload.pause gives. It mostly avoids servers that are down.
+//
+// Three clients in four follow cues, with about half of their operations. They go to a server that has just recovered,
+// reached a milestone, begun a long stall, or logged a rare kind of line, with the keys and options of recent operations.
 //
 // # How the search aims its faults
 //
 // A place is a lock, a channel operation or a call of the disk, with its two innermost callers outside the
 // standard library. A cue is a kind of log line, a simclient.Milestone of a server, the beginning or the end
-// of a stall, or a step of the recovery from a fault. A seed draws once for each place and cue, so a rare one
+// of a stall, a request, or a step of a recovery. A seed draws once for each place and cue, so a rare one
 // is about as likely to be hit as a busy one. The command explain names both:
 //
 //	a goroutine of n1 stands still for 70ms in main.watchLocks (main.go:123)
@@ -42,13 +45,15 @@
 // A seed file has a hash of the functions and of the lines within them, or of the first words of the log line.
 // So the fault keeps its place when other code changes.
 //
-// Three runs in five have a focus. They last two or three windows, have a thin load, and repeat one way of aiming:
+// About seven runs in ten have a focus. They last two or three windows, have a thin load, and repeat one way of aiming:
 //
 //   - Places: a goroutine stands still while the others go on. Then its server is killed, or loses power.
 //     This does the work of failpoints. It needs the faults "aimed", "goroutine", and "kill" or "power".
 //   - Log: faults strike at log lines, milestones and recoveries. It needs "aimed".
 //   - Leader: a fault strikes one leader after the other, just after it has reacted to a packet. It needs
 //     "aimed". Without the key leads, it strikes any server.
+//   - Requests: during or just after an operation, its server, the others or all restart, or its server is cut off.
+//     A quarter of these runs have the fewest servers. It needs "aimed", and "kill", "power", "sigterm" or "partition".
 //   - Majorities: only a bare majority works, and then another one that shares one server with it. That server
 //     often restarts in between, with "rot" also from a damaged disk. What it forgets is lost for the cluster.
 //     It needs "partition", "pause" or "kill".

@@ -164,10 +164,9 @@ func (n *node) noteLine(l *life) {
 			e.Add(n.Proc, kind.Log, text)
 		}
 	}
-	if n.hasCues() {
-		n.logged(line)
+	if !n.isClient() {
+		n.logged(l, line)
 	}
-	n.inspectIfRare(l, line)
 	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
 	if l.gaveUp == "" && slices.ContainsFunc(r.givesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
 		l.gaveUp = string(line)

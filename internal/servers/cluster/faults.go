@@ -32,6 +32,10 @@ func (w *world) Disturb(d sim.Disturbance) {
 	}
 	w.striking = d.Key
 	w.strike(d)
+	w.unsettle(0)
+	if d.Key.Purpose() == faults.PurposeHold {
+		w.unsettle(2 * time.Duration(d.Value.For))
+	}
 }
 
 func (w *world) strike(d sim.Disturbance) {
@@ -121,6 +125,7 @@ func (w *world) Wake(id sim.ProcID) {
 	n := w.node(id)
 	n.clock.Start(w.stage.Kernel.Now())
 	n.Resume()
+	w.unsettle(0)
 	n.wake()
 }
 
@@ -138,6 +143,7 @@ func (w *world) StepClock(id sim.ProcID, by time.Duration) {
 
 func (w *world) StallDisk(id sim.ProcID, d time.Duration) {
 	w.node(id).Disk.Stall(w.stage.Kernel.Now().Add(d))
+	w.node(id).holdUp(d)
 }
 
 func (w *world) FailReads(id sim.ProcID, what faults.ReadErrors, length time.Duration) bool {
@@ -180,6 +186,7 @@ func (n *node) terminate(down time.Duration) {
 	}
 	w.counts.terms++
 	n.life.stopping, n.life.down, n.life.ready = true, down, false
+	w.unsettle(0)
 	w.note(n.Proc, kindSignalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
 	n.life.process.Signal(native.SIGTERM)
 	k := &w.stage.Kernel

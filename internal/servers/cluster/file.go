@@ -39,6 +39,8 @@ type File struct {
 	work                      time.Duration // see limitWork
 	survives                  []string      // names of families
 	disk                      files.Model
+	laterPOSIX                bool          // see laterposix.go
+	progress                  time.Duration // 0 without the key; see progress.go
 	plan                      *workload.Plan
 	choices                   Choices
 }
@@ -124,10 +126,12 @@ func parse(name string, data []byte) (*File, error) {
 	f.checkKinds(t)
 	f.readFaults(t.table("faults"))
 	disk := t.table("disk")
-	if disk.allow("model"); disk.word("model", "posix", "ext4") == "ext4" {
-		f.disk = files.Ext4
-	}
+	disk.allow("model")
+	f.setDisk(disk.word("model", DiskModels()...))
 	f.readWorkload(t.table("workload"), modelOf(t), t.tables("client"))
+	if t.err == nil && f.progress > 0 && f.window < f.timeToJudge() {
+		t.table("faults").fail("progress", "needs a window of at least %v, for itself and three timeouts of an operation: raise window", f.timeToJudge())
+	}
 	if t.err != nil {
 		return nil, t.err
 	}
@@ -328,10 +332,11 @@ func (f *File) readSettings(all table) {
 }
 
 func (f *File) readFaults(t table) {
-	t.allow("timeout", "window", "recovery", "work", "survives", "except")
+	t.allow("timeout", "window", "recovery", "progress", "work", "survives", "except")
 	f.timeout = t.duration("timeout", time.Second, time.Millisecond, 5*time.Minute)
 	f.window = t.duration("window", 10*f.timeout, time.Millisecond, 10*time.Hour)
 	f.recovery = t.duration("recovery", max(30*f.timeout, 2*time.Second), 2*time.Second, 10_000*time.Second)
+	f.progress = t.duration("progress", 0, f.timeout, time.Hour)
 	f.work = t.duration("work", time.Second, time.Millisecond, 10*time.Hour)
 	named := func(key string) (names []string) {
 		for _, name := range t.list(key) {

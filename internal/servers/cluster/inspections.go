@@ -76,12 +76,10 @@ func (i *inspection) read(answer string) (workload.State, error) {
 	return workload.State{Position: position, Digest: digest}, nil
 }
 
-func inspectionsKey() sim.Key { return sim.MakeKey(purposeInspections, sim.Subject{}) }
-
 // addInspector returns nil if the run has no inspections.
 func (w *world) addInspector() *workload.Inspection {
 	r := w.file.inspector()
-	if r == nil || w.stage.Fates.Ask(inspectionsKey(), 0, 0).Calm() {
+	if r == nil || !w.askFlag(purposeInspections) {
 		return nil
 	}
 	w.addNode(workload.Inspector)
@@ -100,15 +98,4 @@ func (w *world) lifeToInspect(server sim.ProcID) uint64 {
 		return 0
 	}
 	return n.lives
-}
-
-// inspectIfRare asks for an inspection after the first line of its kind in a life.
-func (n *node) inspectIfRare(l *life, line []byte) {
-	if !n.world.inspects || n.isClient() {
-		return
-	}
-	if hash := hashOfLine(line); !l.kindsOfLines[hash] {
-		l.kindsOfLines[hash] = true
-		n.world.workload.InspectSoon()
-	}
 }

@@ -82,8 +82,10 @@ func template(line []byte) iter.Seq[[]byte] {
 }
 
 // logged is the cue of a line.
-func (n *node) logged(line []byte) {
-	n.cue(cueLog, hashOfLine(line), 0, func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) })
+func (n *node) logged(l *life, line []byte) {
+	hash := hashOfLine(line)
+	n.noteKindOfLine(l, hash)
+	n.cue(cueLog, hash, 0, func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) })
 }
 
 // hashOfLine returns the hash of the template of a line.

@@ -19,6 +19,9 @@ type family struct {
 	set func(o *scenarios.Options, d drawer)
 }
 
+// slowestSync is the longest delay of a slow sync, in timeouts.
+const slowestSync = 2
+
 // families returns all faults. Packets have no purposes here, because late packets are no fault.
 func families() []family {
 	return []family{
@@ -58,7 +61,7 @@ func families() []family {
 		}},
 		{"slow-disk", 25, []sim.Purpose{disk.SlowSync, faults.PurposeStall, faults.PurposeAimStall}, func(o *scenarios.Options, d drawer) {
 			t := o.Faults.Timeout
-			o.Disk.Slow, o.Disk.SlowMin, o.Disk.SlowMax = d.oneIn("disk.slow", 20, 1000), t/10, 2*t
+			o.Disk.Slow, o.Disk.SlowMin, o.Disk.SlowMax = d.oneIn("disk.slow", 20, 1000), t/10, slowestSync*t
 			o.Faults.Stall, o.Faults.AimStall = d.perServer("stall"), d.aimed("aim_stall")
 		}},
 		{"full-disk", 15, []sim.Purpose{disk.NoSpace}, func(o *scenarios.Options, d drawer) {
@@ -93,21 +96,31 @@ func (f *File) makeCalm(seed uint64) *scenarios.Case {
 	o.Run.Window, o.Run.LivenessTimeouts = f.window, int((max(f.recovery, 4*f.plan.Timeout)+time.Second-1)/time.Second)
 	c := &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}}
 	if f.inspector() != nil {
-		c.Overrides = []sim.Disturbance{{Key: inspectionsKey(), Value: sim.Value{N: 1}}}
+		c.Overrides = []sim.Disturbance{flagLine(purposeInspections)}
 	}
+	c.Overrides = append(c.Overrides, flagLine(purposeTriggers))
 	return c
 }
 
 func (f *File) makeMixed(seed uint64) *scenarios.Case {
-	c, t, storm := f.makeCalm(seed), f.timeout, stormOf(seed)
+	d := drawer{seed: seed, servers: int64(f.drawServers(seed)), leader: f.logsLeader(), triggers: true}
+	c, t, storm := f.makeCalm(seed), f.timeout, d.storm()
+	if f.focusOf(d) == focusRequests && d.between("fewest servers", 0, 3) == 0 { // what a restart forgets shows there, too, and at a lower cost
+		d.servers = int64(f.serverCounts()[0])
+	}
 	longest := max(10*t/time.Duration(storm.density), 4*t) // so that dense faults leave time between them
 	c.Options.Run.Window *= time.Duration(storm.length)
 	c.Options.Faults = faults.Knobs{
 		Timeout: t, Window: c.Options.Run.Window, CutMin: t / 2, CutMax: longest, OnDeadline: sim.Ratio{Num: 1, Den: 4},
 		DownMin: t / 10, DownMax: 3 * longest / 10, PauseMin: t / 5, PauseMax: max(longest/2, 3*t), StallMin: t, StallMax: longest,
 	}
-	c.Options.Cluster.Nodes = f.drawServers(seed)
-	d := drawer{seed, int64(c.Options.Cluster.Nodes), f.logsLeader()}
+	c.Options.Cluster.Nodes = int(d.servers)
+	if f.progress > 0 && d.between("long faults", 0, 1) == 0 {
+		f.lengthenFaults(&c.Options.Faults)
+	}
+	if f.laterPOSIX && d.between("later posix", 0, 3) == 0 {
+		c.Overrides = append(c.Overrides, flagLine(purposeLaterPOSIX))
+	}
 	// Slow links and disks make all windows of races wider.
 	if slow := int64(min(t, f.plan.Timeout, 2*time.Second) / 100); slow > int64(time.Millisecond) {
 		if o := &c.Options; d.between("slow links", 0, 4) == 0 {
@@ -121,8 +134,11 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 		k.Meet, k.MeetAt = sim.Ratio{Num: 3, Den: 4}, time.Duration(d.between("faults.meet_at", int64(k.Window/8), int64(k.Window*3/4)))
 	}
 	for _, family := range families() {
-		if family.set != nil && f.chosen(seed, family) {
+		if family.set != nil && f.chosen(d, family) {
 			family.set(&c.Options, d)
+		}
+		if family.name == "goroutine" && !f.chosen(d, family) {
+			c.Overrides = append(c.Overrides, flagLine(purposeNoPlaces))
 		}
 	}
 	return c
@@ -146,9 +162,10 @@ func setMessages(o *scenarios.Options, d drawer) {
 
 // drawer draws options. Each depends only on the seed and its name.
 type drawer struct {
-	seed    uint64
-	servers int64
-	leader  bool // the log says which server leads
+	seed     uint64
+	servers  int64
+	leader   bool // the log says which server leads
+	triggers bool // see triggers.go
 }
 
 func (d drawer) between(name string, low, high int64) int64 {
@@ -167,7 +184,7 @@ func (d drawer) anyRate(name string) sim.Ratio {
 
 // always returns slots with which that many subjects have one fault together on average, in the mildest storm.
 func (d drawer) always(subjects int64) faults.Slots {
-	return faults.Slots{Count: usualSlots * stormOf(d.seed).faults(), Chance: sim.Ratio{Num: 1, Den: uint64(2 * subjects)}}
+	return faults.Slots{Count: usualSlots * d.storm().faults(), Chance: sim.Ratio{Num: 1, Den: uint64(2 * subjects)}}
 }
 
 // slots is like always for half of the seeds, and returns no slots for the others.

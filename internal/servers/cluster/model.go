@@ -22,11 +22,11 @@ const (
 // in a power loss and on a full disk. The search for a smaller case sets Until, and does not read the text.
 func (w *world) judgeModel(v *sim.Vocabulary, o *runs.Outcome) error {
 	c := w.config
-	if w.model == files.Ext4 || len(o.Violations) == 0 || o.Counts.PowerLosses+o.Counts.Disk.NoSpace == 0 || c.Until != "" || w.overLimit {
+	if w.model == files.Ext4 && !w.laterPOSIX || len(o.Violations) == 0 || o.Counts.PowerLosses+o.Counts.Disk.NoSpace == 0 || c.Until != "" || w.overLimit {
 		return nil
 	}
 	if w.onExt4 == nil {
-		w.onExt4 = &world{system: w.system, file: w.file, model: files.Ext4, worker: w.worker}
+		w.onExt4 = &world{system: w.system, file: w.file, model: files.Ext4, onlyExt4: true, worker: w.worker}
 	}
 	c.Tracer, c.Events, c.Narrator, c.Subjects, c.Record = nil, nil, nil, nil, false
 	c.EarlyEnd = false // another violation could end that run

@@ -55,7 +55,7 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 	o.Cluster.Nodes = other.Options.Cluster.Nodes
 	if o.Faults.Damageable != 0 { // it is a minority of the drawn number of servers
 		o.Faults.Damageable, o.Faults.Damage = 0, faults.Slots{}
-		setRot(o, drawer{seed: c.Seed, servers: int64(o.Cluster.Nodes)})
+		setRot(o, drawer{seed: c.Seed, servers: int64(o.Cluster.Nodes), triggers: true})
 	}
 	o.Workload.Keys = other.Options.Workload.Keys
 	o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
@@ -69,9 +69,10 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 		switch d.Key.Purpose() {
 		case purposeSetting:
 			c.Overrides[d.Key.Subject().Kind] = d
-		case purposeEarly, purposeInspections:
+		case purposeEarly, purposeInspections, purposeLaterPOSIX:
 			c.Overrides = append(c.Overrides, d)
 		}
 	}
+	c.Overrides = append(c.Overrides, flagLine(purposeTriggers))
 	sim.SortDisturbances(c.Overrides)
 }

@@ -34,6 +34,7 @@ type node struct {
 	worked    time.Duration // since the last answer to a client; see limitWork
 	held      int           // pauses of its process; Machine counts the suspensions
 	frozen    freeze
+	absence   absence
 	heard     sim.Time // when its last packet has arrived
 
 	retired     bool     // see operator.go
@@ -52,6 +53,7 @@ type node struct {
 type life struct {
 	process  *native.Process
 	began    sim.Time
+	settles  int64 // a timeout after that, on the clock of diskTrouble.now
 	output   output
 	ready    bool
 	logReady bool          // it has written the line of role.readyLog
@@ -63,7 +65,7 @@ type life struct {
 	trouble  diskTrouble
 	stalled  []stalled // only in a run that is recorded or told
 
-	kindsOfLines map[uint64]bool // see inspectIfRare
+	kindsOfLines map[uint64]uint // see noteKindOfLine
 }
 
 const (
@@ -155,14 +157,15 @@ func (n *node) start() {
 	n.renewFiles()
 	n.sockets.PowerOn()
 	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.leadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
-	l.kindsOfLines = map[uint64]bool{}
+	l.settles = l.trouble.limit(n)
+	l.kindsOfLines = map[uint64]uint{}
 	process, err := n.startProcess(l)
 	if err != nil {
 		w.fail(n.Proc, err)
 		return
 	}
 	l.process, n.life = process, l
-	if process.Watch(w.cues.watching); n.lives > 1 {
+	if process.Watch(w.cues.watching && w.hasPlaces); n.lives > 1 {
 		n.recovers(recoveryStart)
 	}
 }
@@ -233,9 +236,11 @@ func (n *node) run() {
 				n.judgeRecovered(nil)
 			}
 			n.checkReady()
+			n.changeToPOSIX()
 		}
 		w.obey()
 		w.endEarly()
+		w.endIfDone()
 		if w.limitWork(); w.closing {
 			w.finish()
 		}
@@ -270,6 +275,7 @@ func (n *node) checkReady() {
 		n.readyPorts = len(n.ports())
 	}
 	l.ready, n.wasReady = true, true
+	n.world.unsettle(0)
 	if n.lives > 1 {
 		n.recovers(recoveryReady)
 	}
@@ -311,6 +317,7 @@ func (n *node) bury() {
 	n.life = nil
 	n.files.ProcessEnded()
 	n.EndProcess()
+	w.unsettle(0)
 	if w.leader == n.Proc {
 		w.leader = 0
 	}

@@ -67,7 +67,7 @@ func (w *world) postponed(v sim.Value) sim.Value {
 		return sim.Value{}
 	}
 	if w.workload.Serves() {
-		begin += (window - begin) * (drawer{seed: w.config.Seed}).between("quiet time", 0, 2) / 10
+		begin += (window - begin) * w.drawer.between("quiet time", 0, 2) / 10
 	}
 	high, low := bits.Mul64(uint64(min(v.At, window)), uint64(window-begin))
 	after, _ := bits.Div64(high, low, uint64(window))
@@ -77,7 +77,7 @@ func (w *world) postponed(v sim.Value) sim.Value {
 
 func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 	c, always := &w.config, sim.Ratio{Num: 1, Den: 1}
-	k, d := &c.Faults, drawer{seed: c.Seed}
+	k, d := &c.Faults, w.drawer
 	var weights []uint32
 	for _, row := range momentRows() {
 		weights = append(weights, row.weight)
@@ -134,7 +134,7 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 // has reports whether the run has random faults of a purpose that no option controls.
 func (w *world) has(p sim.Purpose) bool {
 	return w.config.Faults.Window > 0 && slices.ContainsFunc(families(), func(f family) bool {
-		return slices.Contains(f.purposes, p) && w.file.chosen(w.config.Seed, f)
+		return slices.Contains(f.purposes, p) && w.file.chosen(w.drawer, f)
 	})
 }
 
@@ -181,7 +181,7 @@ func (w *world) beginFaults() {
 	if w.focus == focusMajorities {
 		w.layRounds()
 	}
-	for w.drawing = 0; w.drawing < usualSlots*int(stormOf(w.config.Seed).faults()); w.drawing++ {
+	for w.drawing = 0; w.drawing < usualSlots*int(w.drawer.storm().faults()); w.drawing++ {
 		var keys []sim.Key
 		if w.drawing < usualSlots {
 			keys = append(keys, sim.MakeKey(purposeUpgrade, sim.Subject{Ordinal: uint32(w.drawing)}))

@@ -60,6 +60,7 @@ func (n *node) replace(args []string) {
 	w.noteMembers()
 	n.kill(stage.Removed, 0)
 	n.Disk.Wipe()
+	n.files.SetModel(w.model)
 	n.retired, n.furtherArgs, n.Panics, n.oldDamage = false, args, 0, n.damagedReads()
 	w.counts.replaced++
 	n.ScheduleRestart(0)

@@ -59,9 +59,7 @@ func (r rules) Deadline(number int) {
 	r.startWaiting() // the clients do not wait for a damaged server any longer
 	// Some servers write the line of the key ready only at their first start. They have had all the time for it now.
 	lineIsOptional := number >= looks && r.workload.Done()
-	late := slices.IndexFunc(r.servers(), func(n *node) bool {
-		return n.begun && !(n.up() && n.life.ready) && !n.excused() && !(lineIsOptional && n.lacksOnlyLine())
-	})
+	late := slices.IndexFunc(r.servers(), func(n *node) bool { return n.isLate() && !(lineIsOptional && n.lacksOnlyLine()) })
 	if late < 0 && r.workload.Done() {
 		if number < looks && r.workload.InspectsLast() {
 			return
@@ -90,6 +88,20 @@ func (r rules) Deadline(number int) {
 	r.finish()
 }
 
+// isLate reports whether a server has yet to get ready.
+func (n *node) isLate() bool { return n.begun && !(n.up() && n.life.ready) && !n.excused() }
+
+// endIfDone ends a run that has met all demands, without waiting for the next look.
+func (w *world) endIfDone() {
+	if !w.faultsEnded || !w.drawer.triggers || w.closing || !w.workload.Done() {
+		return
+	}
+	waits := slices.ContainsFunc(w.servers(), func(n *node) bool { return !n.begun || n.isLate() })
+	if !waits && !w.workload.InspectsLast() {
+		w.stage.End()
+	}
+}
+
 // judgeProc is the client that runs Client.Judge.
 const judgeProc = stage.ClientBase + 1
 
@@ -101,10 +113,16 @@ func (w *world) finish() {
 	}
 }
 
-// endEarly ends a run one timeout after its first violation. That time shows what the violation leads to.
+// endEarly ends a run one timeout after its first violation. That time shows what the violation leads to. A busy
+// loop would make it costly, so that ends it, too.
 func (w *world) endEarly() {
+	const busyPart = 8 // of the key work
 	found := w.stage.Findings.All()
-	if w.config.EarlyEnd && !w.closing && len(found) > 0 && w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.timeout) {
+	if !w.config.EarlyEnd || w.closing || len(found) == 0 {
+		return
+	}
+	busy := w.drawer.triggers && slices.ContainsFunc(w.servers(), func(n *node) bool { return n.worked > w.file.work/busyPart })
+	if busy || w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.timeout) {
 		w.endedEarly = true
 		w.finish()
 	}

@@ -23,7 +23,7 @@ func setRot(o *scenarios.Options, d drawer) {
 	for i := range d.between("damageable.count", 1, (d.servers-1)/2) {
 		o.Faults.Damageable |= faults.SideOf(sim.ProcID((first+i)%d.servers + 1))
 	}
-	o.Faults.Damage = faults.Slots{Count: 2 * stormOf(d.seed).faults() << d.between("damage.rate", 0, 2), Chance: sim.Ratio{Num: 1, Den: 2}}
+	o.Faults.Damage = faults.Slots{Count: 2 * d.storm().faults() << d.between("damage.rate", 0, 2), Chance: sim.Ratio{Num: 1, Den: 2}}
 }
 
 // damageWords leaves the file to the event kindDamaged, because the case has only its number.

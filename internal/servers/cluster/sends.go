@@ -57,7 +57,7 @@ func (w *world) sendSlots() int {
 	if k := &w.config.Faults; w.focus == focusLeader {
 		return int(k.Window / max(k.Timeout, 1))
 	}
-	return int(stormOf(w.config.Seed).faults())
+	return int(w.drawer.storm().faults())
 }
 
 // drawAtSend draws the fate of the slot that is asked about. Most of these faults last longer than an election. Most storms
@@ -80,7 +80,7 @@ func (w *world) drawAtSend(words *sim.Words) sim.Value {
 	v := sim.Value{N: a.number(), At: words.Between(0, int64(k.Window)-1), For: words.Between(timeout, 5*timeout)}
 	if w.focus == focusLeader {
 		v.At = w.sends.drawn + words.Between(timeout/2, 3*timeout/2)
-		if w.sends.drawn = v.At; (drawer{seed: w.config.Seed}).between("focus.hurry", 0, 3) != 0 {
+		if w.sends.drawn = v.At; w.drawer.between("focus.hurry", 0, 3) != 0 {
 			w.sends.drawn += v.For
 		}
 	}

@@ -28,7 +28,17 @@ type stall struct {
 	passed int64
 }
 
-const mostPassages = 1000
+const (
+	mostPassages = 1000
+	longStall    = 8 // a stall of more than this part of a timeout triggers operations
+)
+
+// askPlaces reports whether the servers of the run report their places. The reports are a third of the switches between
+// processes, so a seed without stalls has a line that turns them off. They take virtual time, so its recorded case has it, too.
+func (w *world) askPlaces() bool {
+	listsStalls := slices.ContainsFunc(w.config.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == purposeGoroutine })
+	return !w.askFlag(purposeNoPlaces) || listsStalls
+}
 
 // atPlace implements native.Config.AtPlace.
 func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
@@ -52,6 +62,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 		length = time.Duration(min(s.Value.For, int64(left)))
 	}
 	w.counts.goroutines++
+	n.holdUp(length)
 	n.life.trouble.skip(n, length)
 	if w.stage.Events != nil || w.config.Narrator != nil {
 		n.life.stalled = append(n.life.stalled, stalled{p.Name, now.Add(length)})
@@ -59,6 +70,9 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	if s.passed++; s.passed == 1 {
 		w.layAfter(0, s.Disturbance)
 		w.note(n.Proc, kindGoroutine, fmt.Sprintf("has a goroutine that stands still for %s in %s", sentences.Roughly(length), p.Name), "place", p.Name, "for", int64(length))
+		if length > w.file.timeout/longStall {
+			w.workload.Cue(n.Proc, false)
+		}
 		n.cue(cueStall, p.ID, 0, func() string { return p.Name })
 		n.cue(cueStallEnd, p.ID, length, func() string { return p.Name })
 	}
@@ -83,9 +97,9 @@ func (n *node) noteStalled() {
 // stallRarity returns one in how many places of this run have a stall.
 func (w *world) stallRarity() int64 {
 	if w.focus == focusPlaces {
-		return int64(w.config.Servers) * 16 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 0, 2)
+		return int64(w.config.Servers) * 16 << w.drawer.between("goroutine.rate", 0, 2)
 	}
-	return 1 << (drawer{seed: w.config.Seed}).between("goroutine.rate", 3, 7)
+	return 1 << w.drawer.between("goroutine.rate", 3, 7)
 }
 
 // drawStall draws the fate of the place that is asked about. A run has many short stalls or a few long ones.

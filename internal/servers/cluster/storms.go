@@ -25,6 +25,7 @@ const (
 	focusPlaces           // a server ends at a place, after its other goroutines have gone on for a while
 	focusLog              // at log lines, milestones and recoveries
 	focusLeader           // at one leader after the other, just after it has sent data
+	focusRequests         // a server restarts or is cut off, during or just after an operation of any kind
 	focusMajorities       // at the one server that two majorities share; see layRounds
 )
 
@@ -47,10 +48,16 @@ var storms = [...]storm{
 	{percent: 10, length: 2, density: 1, breadth: 10, focus: focusMajorities},
 }
 
-// stormOf draws the storm of a seed.
-func stormOf(seed uint64) storm {
+// requestStorm takes its share of the seeds from all others, in cases with triggers.
+var requestStorm = storm{percent: 30, length: 2, density: 1, breadth: 10, focus: focusRequests}
+
+// storm draws the storm of the seed.
+func (d drawer) storm() storm {
+	if d.triggers && d.between("storm of requests", 0, 99) < requestStorm.percent {
+		return requestStorm
+	}
 	const step = 5 // of the shares
-	draw := step * (drawer{seed: seed}).between("storm", 0, 100/step-1)
+	draw := step * d.between("storm", 0, 100/step-1)
 	for _, s := range storms {
 		draw -= s.percent
 		if draw < 0 {
@@ -67,8 +74,8 @@ func (s storm) faults() uint32 { return uint32(s.length * s.density) }
 const usualSlots = 2
 
 // focusOf returns the focus of a seed, if the file permits its faults.
-func (f *File) focusOf(seed uint64) focus {
-	focus := stormOf(seed).focus
+func (f *File) focusOf(d drawer) focus {
+	focus := d.storm().focus
 	if focus == focusMajorities {
 		if slices.ContainsFunc(waysOut(), f.permits) {
 			return focus
@@ -83,21 +90,23 @@ func (f *File) focusOf(seed uint64) focus {
 
 // chosen reports whether the mixed run of a seed has a family. Each run has only some, so that no
 // fault hides the effects of the others in all runs. If the file permits few families, each is in more runs.
-func (f *File) chosen(seed uint64, family family) bool {
+func (f *File) chosen(d drawer, family family) bool {
 	if !slices.Contains(f.survives, family.name) {
 		return false
 	}
-	percent, focus, draw := family.percent, f.focusOf(seed), (drawer{seed: seed}).between(family.name, 0, 99)
+	percent, focus, draw := family.percent, f.focusOf(d), d.between(family.name, 0, 99)
 	switch {
 	case focus == focusMajorities && family.name == "rot":
 		return draw < 75
 	case focus == focusMajorities && (family.name == "aimed" || family.name == "goroutine"): // a bare majority has no server to spare
 		return draw < 30
+	case focus == focusRequests && family.name == "goroutine": // each restart reports its places anew
+		return draw < 30
 	case focus != noFocus && family.name == "aimed", focus == focusPlaces && family.name == "goroutine":
 		return true
 	}
 	if !slices.Contains([]string{"torn", "goroutine", "aimed"}, family.name) { // these stop no server for long
-		percent = percent * stormOf(seed).breadth / 100
+		percent = percent * d.storm().breadth / 100
 	}
 	if len(f.survives) <= 3 {
 		percent = 90
@@ -133,5 +142,5 @@ func (w *world) thinning() int64 {
 	if w.focus == noFocus {
 		return 1
 	}
-	return 2 << (drawer{seed: w.config.Seed}).between("focus.load", 0, 2)
+	return 2 << w.drawer.between("focus.load", 0, 2)
 }

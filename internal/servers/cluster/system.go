@@ -170,6 +170,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.Durability, Name: "write-lost", Doc: "A write stays once a server has acknowledged it or shown its value; a later state lacks it."},
 		{Property: checker.StateMachineSafety, Name: "servers-disagree", Doc: "After the faults all servers come to the same state of each key; two did not."},
 		{Property: checker.StateMachineSafety, Name: "replicas-differ", Doc: "Servers at the same position have the same state; an inspection has found two states."},
+		{Property: checker.Liveness, Name: "quorum-without-answer", Doc: "While a majority works and is connected, clients get answers within the time of the key progress; they got none."},
 		{Property: checker.Liveness, Name: "no-progress"},
 		{Property: checker.Liveness, Name: "no-final-reads"},
 		{Property: checker.Bound, Name: "busy-without-answers", Doc: "The programs do a limited amount of work between two answers to clients; they did more."},

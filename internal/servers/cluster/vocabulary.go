@@ -33,6 +33,9 @@ const (
 	purposeNewID
 	purposeKernelFiles
 	purposeInspections
+	purposeTriggers
+	purposeLaterPOSIX
+	purposeNoPlaces
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -129,6 +132,18 @@ func ownSpecs(momentNames []string) []sim.Spec {
 				return "the client c31 compares the states of the servers"
 			},
 		}, {
+			Purpose: purposeTriggers, Name: "triggers", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "the seed of a noisy base also draws cued operations and faults at requests; a run ends as soon as its verdict is clear",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the seed draws operations at rare events" },
+		}, {
+			Purpose: purposeLaterPOSIX, Name: "later-posix", Class: sim.ClassSetting, Value: sim.FlagFormat{},
+			Doc:   "with the disk model ext4-then-posix, each server gets the model posix once it has started",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the disks have the model posix after the start" },
+		}, {
+			Purpose: purposeNoPlaces, Name: "no-places", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "unless the case lists stalls of goroutines, the servers do not report their places, which saves CPU time",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the servers do not report their places" },
+		}, {
 			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},
 			Doc:   "random faults, stalls and aimed faults begin at the start, and not with the first answer to a client",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "faults can strike before the cluster serves" },
@@ -152,6 +167,14 @@ func ownSpecs(momentNames []string) []sim.Spec {
 		},
 	}
 }
+
+// flagLine returns the line of a purpose without a subject, with the value yes.
+func flagLine(p sim.Purpose) sim.Disturbance {
+	return sim.Disturbance{Key: sim.MakeKey(p, sim.Subject{}), Value: sim.Value{N: 1}}
+}
+
+// askFlag asks the fates whether the run has such a line.
+func (w *world) askFlag(p sim.Purpose) bool { return !w.stage.Fates.Ask(flagLine(p).Key, 0, 0).Calm() }
 
 func lengthOf(d sim.Disturbance) string { return sentences.Roughly(time.Duration(d.Value.For)) }
 

@@ -23,14 +23,15 @@ type world struct {
 	faults.Basic
 	stage.Links
 
-	system *System
-	file   *File
-	model  files.Model
-	worker *native.Worker
-	stage  stage.Run
-	terms  sim.Ordinals // of the moments at which SIGTERM can come
-	values []string     // of the settings
-	onExt4 *world       // see judgeModel
+	system   *System
+	file     *File
+	model    files.Model
+	worker   *native.Worker
+	stage    stage.Run
+	terms    sim.Ordinals // of the moments at which SIGTERM can come
+	values   []string     // of the settings
+	onExt4   *world       // see judgeModel
+	onlyExt4 bool         // it is that world
 
 	run
 }
@@ -39,6 +40,7 @@ type world struct {
 type run struct {
 	config   runs.Config
 	setup    stage.Setup
+	drawer   drawer
 	nodes    []*node // the servers, the clients, and perhaps the inspector
 	workload *workload.Workload
 	referee  stage.Referee
@@ -49,7 +51,8 @@ type run struct {
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
 	kernelFiles              *sim.Value // nil until a process uses one; see hidesKernel
-	inspects                 bool
+	laterPOSIX, hasPlaces    bool
+	majority                 majority
 	hasHadLeader             bool
 	rolling                  rolling
 	cues                     cues
@@ -73,6 +76,9 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		return nil, err
 	}
 	w.referee.Schedule(c.Window)
+	w.askFlag(purposeTriggers) // so that a recorded case has it
+	w.hasPlaces = w.askPlaces()
+	w.laterPOSIX = w.file.laterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
 	w.drawSettings()
 	for _, n := range w.nodes {
 		n.install()
@@ -81,7 +87,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		}
 	}
 	w.layGiven()
-	if !w.stage.Fates.Ask(sim.MakeKey(purposeEarly, sim.Subject{}), 0, 0).Calm() {
+	if w.askFlag(purposeEarly) {
 		w.beginFaults()
 	}
 	w.startWaiting()
@@ -115,12 +121,20 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		w.worker = native.NewWorker()
 	}
 	w.run = run{config: c, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
+	w.drawer = drawer{seed: c.Seed, triggers: hasTriggers(c.Overrides)}
 	if c.Faults.Window > 0 {
-		w.focus = f.focusOf(c.Seed)
+		w.focus = f.focusOf(w.drawer)
 	}
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+		Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested, Down: func(id sim.ProcID) bool { return !w.Up(id) },
+	}
+	if f.progress > 0 {
+		load.Progress = &workload.Progress{Within: f.progress, Majority: w.workingMajority}
+	}
+	if listener, ok := c.Subjects.(triggerListener); ok {
+		load.Triggered = listener.Triggered
 	}
 	for _, r := range f.roles {
 		load.Assertions = append(load.Assertions, w.system.binaries[r][0].Assertions...)
@@ -140,7 +154,6 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		w.addNode(stage.ClientBase + sim.ProcID(i+1))
 	}
 	load.Inspection = w.addInspector()
-	w.inspects = load.Inspection != nil
 	w.workload = f.plan.New(load)
 	if e := w.stage.Events; e != nil {
 		e.AfterStep(w.noteStates)
@@ -219,7 +232,7 @@ func (w *world) conclude() *runs.Outcome {
 	o.Counts.Network, o.Counts.Faults = s.Network.Stats(), s.Engine.Counts()
 	o.Counts.Faults.Add(s.Hazards.Counts())
 	w.workload.Conclude(o)
-	s.Exempt(checker.ExemptOnlyAfterFaults)
+	w.exemptProgress()
 	if w.counts.lateAnswer {
 		s.Exempt(checker.ExemptNoAnswerInFaults)
 	}

@@ -34,7 +34,7 @@ var choiceFlags = [...]struct {
 	{name: cluster.FlagUpgrade, usage: "let seeds upgrade the servers to this `version`"},
 	{name: cluster.FlagFaults, usage: "permit only these `faults`, like kill,partition, or all", words: append(cluster.FaultNames(), "all")},
 	{name: cluster.FlagOperations, usage: "give each run only these `operations`, like put,compact, besides the write of the model and the key always"},
-	{name: cluster.FlagDisk, usage: "the `model` of what a power loss takes: posix or ext4", words: []string{"posix", "ext4"}},
+	{name: cluster.FlagDisk, usage: "the `model` of what a power loss takes: posix, ext4 or ext4-then-posix", words: cluster.DiskModels()},
 }
 
 // bare returns the name of a flag without its dashes.

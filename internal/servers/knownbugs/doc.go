@@ -1,6 +1,13 @@
 // Command knownbugs keeps the evidence of the examples true. It replays their stored cases, measures how long general
 // campaigns take to find their known bugs, and writes the tables of docs/findings.md, of the README and of each example.
-// Run it in the root of the repository. Without arguments, it lists its commands.
+// Run it in the root of the repository. Without arguments, it lists its flags.
+//
+//	go run ./internal/servers/knownbugs replay               # each stored case must show its finding
+//	go run ./internal/servers/knownbugs check etcd           # the fixed releases must not show their bugs
+//	go run ./internal/servers/knownbugs measure --store DIR  # the campaigns for known bugs
+//	go run ./internal/servers/knownbugs search --store DIR   # the campaigns for defects
+//	go run ./internal/servers/knownbugs find --store DIR     # narrowed campaigns replace prepared cases
+//	go run ./internal/servers/knownbugs table --store DIR    # write all tables
 //
 // # Campaigns
 //
@@ -31,7 +38,7 @@
 //	version = "v3.5.2"            # "default" is that of go.mod
 //	fixed = "v3.5.3"              # a release with the fix, which check tries
 //	# first_fixed = "..."         # for the table, if an earlier release has the fix
-//	flags = []                    # of the campaign, such as "--setting=sync=2m"; only for documented settings
+//	flags = []                    # of the campaign, such as "--setting=sync=2m" or "--cluster=other.toml"; only for documented settings
 //	effort = "..."                # of others
 //	further = false               # true if it was not on the list when the workload was written
 //	control = false               # true for documented behaviour that must fail; it is not counted

@@ -83,7 +83,7 @@ func (t target) openForCampaigns() (*subject, error) {
 func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedFile, error) {
 	var flags []string
 	if seedFile != nil {
-		_, flags = cluster.TakeFlag(flagsIn(filepath.Join(t.system.dir, *seedFile)), cluster.FlagCluster)
+		flags = flagsIn(filepath.Join(t.system.dir, *seedFile))
 	}
 	if t.version != "" {
 		_, flags = cluster.TakeFlag(flags, cluster.FlagServerArg) // the target has its own
@@ -97,14 +97,20 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 		}
 		flags = append(flags, flag)
 	}
-	system, err := cluster.Open(t.system.dir, flags)
+	file := cluster.FileName
+	others, flags := cluster.TakeFlag(flags, cluster.FlagCluster)
+	if len(others) > 0 {
+		file = filepath.Base(others[0])
+	}
+	file = filepath.Join(t.system.dir, file)
+	system, err := cluster.Open(file, flags)
 	if err == nil && compile {
 		err = system.Compile(context.Background())
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	system.RememberPath(filepath.Join(t.system.dir, cluster.FileName))
+	system.RememberPath(file)
 	s := &subject{system: system, version: system.Version()}
 	if s.catalogue, err = scenarios.NewCatalogue(system.Scenarios()...); err != nil || seedFile == nil {
 		return s, nil, err

@@ -20,23 +20,33 @@ type choice struct {
 	verb, key int
 	server    sim.ProcID
 	draw      uint32 // below maxDraw
+	cued      bool   // see triggers.go
 
 	// These are not part of its number.
 	only string  // see simclient.Op.Only
 	line sim.Key // that has chosen it, if any
 }
 
-const maxDraw = 1 << 24
+const (
+	maxDraw = 1 << 24
+	cuedBit = 1 << 62 // of the number of a choice
+)
 
 // number packs a choice. It is above 0, because servers count from 1.
 func (c choice) number() int64 {
-	return ((int64(c.draw)*int64(stage.ClientBase)+int64(c.server))*maxKeys+int64(c.key))*maxVerbs + int64(c.verb)
+	n := ((int64(c.draw)*int64(stage.ClientBase)+int64(c.server))*maxKeys+int64(c.key))*maxVerbs + int64(c.verb)
+	if c.cued {
+		n |= cuedBit
+	}
+	return n
 }
 
 func choiceOf(n int64) choice {
 	const servers = int64(stage.ClientBase)
+	cued := n&cuedBit != 0
+	n &^= cuedBit
 	rest := n / maxVerbs / maxKeys
-	return choice{verb: int(n % maxVerbs), key: int(n / maxVerbs % maxKeys), server: sim.ProcID(rest % servers), draw: uint32(rest / servers % maxDraw)}
+	return choice{verb: int(n % maxVerbs), key: int(n / maxVerbs % maxKeys), server: sim.ProcID(rest % servers), draw: uint32(rest / servers % maxDraw), cued: cued}
 }
 
 // Specs returns the purposes of the workload, for the vocabulary.
@@ -62,6 +72,9 @@ func (p *Plan) sentence(d sim.Disturbance) string {
 	what, _, _ := strings.Cut(string(choiceFormat{p}.Append(nil, withOnly(sim.Value{N: d.Value.N}, nil))), " after ")
 	if d.Value.At > 0 {
 		return fmt.Sprintf("%s asks for %s", who, what)
+	}
+	if c := choiceOf(d.Value.N); c.cued {
+		return fmt.Sprintf("%s waits up to %v for a rare event at n%d and asks for %s", who, time.Duration(d.Value.For), c.server, what)
 	}
 	return fmt.Sprintf("%s waits %v and asks for %s", who, time.Duration(d.Value.For), what)
 }
@@ -110,11 +123,12 @@ func hostNames(servers []sim.ProcID) []string {
 // choiceFormat is the text of a choice with the pause before it: "put k1 at n2 after 12ms". A draw other than 0
 // follows: "put k1 at n2 after 12ms with 4711". With "only lease, previous" after the draw, all other options are
 // plain. In place of the pause it may have the earliest time at which the operation begins: "put k1 at n2 from 1.5s".
+// The word "cued" can follow the pause or the time.
 type choiceFormat struct{ plan *Plan }
 
 // Form implements sim.ValueFormat.
 func (f choiceFormat) Form() string {
-	return fmt.Sprintf("an operation (%s), a key, a server, a pause (or a time, as in \"from 1.5s\") and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711 (or: with 4711 only lease, limit)", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
+	return fmt.Sprintf("an operation (%s), a key, a server, a pause (or a time, as in \"from 1.5s\"), perhaps the word cued, and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711 (or: with 4711 only lease, limit)", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
 }
 
 // Append implements sim.ValueFormat.
@@ -128,6 +142,9 @@ func (f choiceFormat) Append(dst []byte, v sim.Value) []byte {
 		dst = fmt.Appendf(dst, " from %v", time.Duration(v.At))
 	} else {
 		dst = fmt.Appendf(dst, " after %v", time.Duration(v.For))
+	}
+	if c.cued {
+		dst = append(dst, " cued"...)
 	}
 	if c.draw != 0 {
 		dst = fmt.Appendf(dst, " with %d", c.draw)
@@ -148,6 +165,10 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 	for i := range only {
 		only[i] = strings.TrimSpace(only[i])
 	}
+	cued := len(w) > 6 && w[6] == "cued"
+	if cued {
+		w = slices.Delete(w, 6, 7)
+	}
 	var draw uint64
 	if len(w) == 8 && w[6] == "with" {
 		var err error
@@ -162,7 +183,7 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 		return sim.Value{}, fmt.Errorf("value %q: only lists options without their values, which the draw gives, like: with 4711 only lease, limit", s)
 	}
 	if len(w) == 6 && w[2] == "at" && (w[4] == "after" || w[4] == "from") {
-		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1]), draw: uint32(draw)}
+		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1]), draw: uint32(draw), cued: cued}
 		server := numberAfter("n", w[3])
 		pause, err := time.ParseDuration(w[5])
 		if c.server = sim.ProcID(server); err == nil && pause >= 0 && c.verb >= 0 && c.key >= 0 && server >= 1 && server < int(stage.ClientBase) {

@@ -22,10 +22,11 @@ type client struct {
 	listed   []uint64     // with Pace.Listed: the numbers of the operations in the case that are still to do
 	asked    uint64       // operations that the fates have chosen
 
-	planned bool // next and beginAt are set
-	next    choice
-	beginAt sim.Time
-	probing bool // next only finds out whether the cluster serves
+	planned     bool // next and beginAt are set
+	next        choice
+	beginAt     sim.Time
+	pausesSince sim.Time // sim.Never if next has a time in place of a pause
+	probing     bool     // next only finds out whether the cluster serves
 
 	begun    uint64         // operations
 	current  *operation     // nil between operations
@@ -74,16 +75,18 @@ func (c *client) instruct() reply {
 	if w.closed {
 		return reply{Wait: longestSleep}
 	}
+	c.endPauseAtCue()
 	if c.beginAt > w.now() {
-		return reply{Wait: min(time.Duration(c.beginAt-w.now()), longestSleep)}
+		return reply{Wait: min(time.Duration(c.beginAt-w.now()), c.sleepLimit())}
 	}
-	return reply{Op: c.begin(), Timeout: w.config.Timeout}
+	return reply{Op: c.begin(), Timeout: w.config.Timeout, Recent: w.positionsFor(c.next)}
 }
 
 // plan chooses the next operation.
 func (c *client) plan() {
 	w := c.workload
 	c.planned, c.probing, c.beginAt = true, false, w.now()
+	c.next.cued = false
 	if c.failures > 0 {
 		c.beginAt = w.now().Add(c.pauseAfterError())
 	}
@@ -129,6 +132,10 @@ func (c *client) askFates() {
 	c.asked++
 	c.next, c.beginAt = choiceOf(v.N), max(w.now().Add(time.Duration(v.For)), sim.Time(v.At))
 	c.next.line, c.next.only = key, v.Text
+	c.pausesSince = w.now()
+	if v.At > 0 {
+		c.pausesSince = sim.Never
+	}
 }
 
 // calmChoice lets a write and a read of each key take turns, or the operations of the client's own table.
@@ -186,6 +193,9 @@ func (c *client) begin() *op {
 	if w.listens() {
 		o.invoked = w.note(c.proc, kind.Invoked, fmt.Sprintf("begins %s at %s: %s", o.name(), o.Server, o.what()), "number", o.Number, "what", o.what(), "key", o.Key)
 	}
+	if w.config.Requested != nil {
+		w.config.Requested(o.asked, o.Name)
+	}
 	return &o.op
 }
 
@@ -202,6 +212,8 @@ func (c *client) complete(m *message) {
 	o.outcome, o.ret, o.endedStep = answered, w.events, w.config.Run.Kernel.Steps()
 	o.ended, c.current, c.failures = w.now(), nil, 0
 	w.counts.operations.Completed++
+	w.noteRecent(c.next)
+	w.judgeProgress(o, len(m.Options) == 0)
 	if value, known := o.leaves(); known {
 		c.known[o.key] = value
 	}
@@ -247,4 +259,5 @@ func (c *client) abandon(how outcome, m *message) {
 		w.note(c.proc, kind.Failed, fmt.Sprintf("gets an error for %s at %s: %.200s", o.name(), o.endedAt, reason), values...)
 		w.note(c.proc, kind.Abandoned, fmt.Sprintf("gives up %s: %s", o.name(), means), "number", o.Number)
 	}
+	w.judgeProgress(o, len(m.Options) == 0)
 }

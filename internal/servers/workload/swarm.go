@@ -22,6 +22,8 @@ type habits struct {
 	stay    uint64   // so many operations go to one server
 	eager   bool     // it is busy just before each Turn
 	most    uint64   // operations
+	follows bool     // cues trigger its operations
+	cued    int64    // its cued operations so far
 }
 
 // Narrow gives every run the named operations and those of Settings.Always, all with one weight, and no others.
@@ -93,6 +95,10 @@ func (c *client) drawHabits(weights []uint64) *habits {
 	}
 	h.burst = max(1, min(oneOf[uint64](&words, 1, 1, 1, 4, 16, 64), uint64(window/max(1, h.pause)/4)))
 	h.stay, h.eager, h.most = oneOf[uint64](&words, 1, 1, 8, 64), words.Below(2) == 0, 4*expected+4
+	h.follows = w.config.Triggers && words.Below(4) != 0
+	if h.follows { // cued operations take the place of others
+		h.pause = min(2*h.pause, max(h.pause, window/4))
+	}
 	return h
 }
 
@@ -103,6 +109,10 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	c, servers := w.asking, w.asking.servers
 	if c.habits == nil {
 		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed))
+	}
+	if attempt, suspects := c.drawAttempt(words); suspects {
+		c.habits.most++
+		return attempt
 	}
 	h := c.habits
 	if h.weight == 0 || c.asked >= h.most {
@@ -115,6 +125,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 		share -= h.weights[chosen.verb]
 	}
 	chosen.draw = w.narrowed(chosen)
+	chosen.server = c.avoidDown(words, chosen.server)
 	turn := Turn{At: sim.Never}
 	if w.config.NextTurn != nil {
 		turn = w.config.NextTurn()
@@ -123,7 +134,26 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	if atTurn && slices.Contains(servers, turn.Server) && words.Below(2) == 0 {
 		chosen.server = turn.Server
 	}
+	switch {
+	case h.follows && atTurn && words.Below(2) == 0: // no cue may move it away from the turn
+		c.drawLikeRecent(words, &chosen)
+		return sim.Value{N: chosen.number(), At: int64(w.now()) + pause}
+	case h.follows && !atTurn:
+		pause = c.drawCued(words, &chosen, pause)
+	}
 	return sim.Value{N: chosen.number(), For: pause}
+}
+
+// avoidDown mostly replaces a server that is down by one that runs, because a refused connection tests little.
+func (c *client) avoidDown(words *sim.Words, server sim.ProcID) sim.ProcID {
+	config := &c.workload.config
+	if !config.Triggers || config.Down == nil || !config.Down(server) || words.Below(8) == 0 {
+		return server
+	}
+	if running := slices.DeleteFunc(slices.Clone(c.servers), config.Down); len(running) > 0 {
+		return oneOf(words, running...)
+	}
+	return server
 }
 
 // narrowed returns the draw of an operation. In half of the runs, most verbs have only a few draws. So a run lacks some

@@ -45,19 +45,27 @@ type Config struct {
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
 	// Thinning multiplies the drawn pauses of the clients whose table has no pause; 0 is 1.
 	Thinning int64
+	// Settling is the time for which a cue draws clients to its server. Only with Triggers does the noise draw cued operations.
+	Settling time.Duration
+	Triggers bool
 	// Assertions has names that get a counter, also if no program reports them.
 	Assertions []string
 	// Inspection is nil if the run has no inspector.
 	Inspection *Inspection
+	// Progress is nil if the run demands no answers during its faults.
+	Progress *Progress
 
 	// The functions may be nil. They are called within a system call of a guest.
-	Asked    func(client sim.ProcID) []sim.ProcID             // returns the servers that a client asks; the default is all
-	Serves   func()                                           // is called at the first answer
-	Reached  func(who sim.ProcID, milestone string)           // is called at each milestone
-	Gone     func(server sim.ProcID) bool                     // reports whether a server owes no answers
-	Faults   func() []string                                  // returns the families of faults that have struck
-	NextTurn func() Turn                                      // returns the next one that is known; only the noise uses it
-	Tell     func(who sim.ProcID, format string, args ...any) // tells the narrator
+	Asked     func(client sim.ProcID) []sim.ProcID             // returns the servers that a client asks; the default is all
+	Serves    func()                                           // is called at the first answer
+	Reached   func(who sim.ProcID, milestone string)           // is called at each milestone
+	Requested func(server sim.ProcID, operation string)        // is called when an operation begins
+	Triggered func(line sim.Key, at sim.Time)                  // is called when a cue ends the pause of an operation
+	Gone      func(server sim.ProcID) bool                     // reports whether a server owes no answers
+	Down      func(server sim.ProcID) bool                     // reports whether it has no process; only the noise uses it
+	Faults    func() []string                                  // returns the families of faults that have struck
+	NextTurn  func() Turn                                      // returns the next one that is known; only the noise uses it
+	Tell      func(who sim.ProcID, format string, args ...any) // tells the narrator
 }
 
 // Turn is the time at which a fault strikes, or at which a server comes back from one.
@@ -93,11 +101,17 @@ type Workload struct {
 
 	agreements agreements
 	inspector  inspector
+	outages    [progressVerbs]outage
+
+	cues      map[sim.ProcID]cue
+	recent    []choice   // the last answered operation of each of the last verbs
+	positions []involved // the newest last
 }
 
 // New returns the workload of a run. Call it after the Reset of c.Run.
 func (p *Plan) New(c Config) *Workload {
 	w := &Workload{plan: p, config: c, clients: make([]client, c.Clients), retired: make([]bool, len(c.Servers))}
+	w.cues = make(map[sim.ProcID]cue)
 	w.counts.named = make([]uint64, len(p.milestones))
 	for i := range w.clients {
 		w.clients[i].reset(w, i+1)

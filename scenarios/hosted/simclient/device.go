@@ -25,6 +25,7 @@ type message struct {
 	Text       string          `json:",omitempty"`
 	Options    []string        `json:",omitempty"` // of an operation that has ended
 	Requests   []string        `json:",omitempty"`
+	Involved   []position      `json:",omitempty"`
 	Answer     json.RawMessage `json:",omitempty"`
 	Operations []string        `json:",omitempty"`
 	Judge      bool            `json:",omitempty"`
@@ -37,6 +38,7 @@ type reply struct {
 	Servers []string
 	Faults  []string
 	Op      *Op
+	Recent  []position
 	Timeout time.Duration
 	Wait    time.Duration
 	Judge   bool

@@ -13,7 +13,7 @@ import (
 // Choose returns a number from 0 to n-1 for an option of the operation, like op.Choose("limit", 4). It depends
 // only on Draw, Only and the word, and different words give independent numbers. Let 0 stand for the plainest choice:
 // shrink sets each option to 0 that a failure does not need, and explain shows the others, like "limit=2". A word has
-// neither ',' nor '='. Take all options from Choose, Pick or OneIn: other random numbers change when shrink removes operations.
+// neither ',' nor '='. Take all options from Choose, Pick, OneIn, Size or Near: other random numbers change when shrink removes operations.
 func (op Op) Choose(word string, n int) int {
 	at := op.draw(word, n)
 	if at != 0 {
@@ -55,17 +55,27 @@ func (op Op) Describe(request string) {
 }
 
 func (op Op) draw(word string, n int) int {
-	if op.Draw == 0 || n < 2 || op.Only != "" && !strings.Contains(", "+op.Only+", ", ", "+word+", ") {
+	if n < 2 || op.isPlain(word) {
 		return 0
 	}
+	return int(op.hash(word) % uint64(n))
+}
+
+func (op Op) isPlain(word string) bool {
+	return op.Draw == 0 || op.Only != "" && !strings.Contains(", "+op.Only+", ", ", "+word+", ")
+}
+
+func (op Op) hash(word string) uint64 {
 	sum := sha256.Sum256([]byte(strconv.FormatUint(uint64(op.Draw), 10) + " " + word))
-	return int(binary.BigEndian.Uint64(sum[:]) % uint64(n))
+	return binary.BigEndian.Uint64(sum[:])
 }
 
 // notes go to the simulator with the outcome of their operation. A message of their own would move the run.
 type notes struct {
 	sync.Mutex
 	options, requests []string
+	involved          []position
+	recent            []position // from the simulator; see Near
 }
 
 func (n *notes) add(option string) {
@@ -80,4 +90,5 @@ func (n *notes) addTo(m *message) {
 	n.Lock()
 	defer n.Unlock()
 	m.Options, m.Requests = n.options, n.requests
+	m.Involved = n.involved
 }

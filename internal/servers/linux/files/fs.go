@@ -88,10 +88,20 @@ const (
 // New returns a file system that has only its root.
 func New(c Config) *FS {
 	fs := &FS{config: c, umask: usualUmask}
-	ext4 := c.Model == Ext4
-	c.Disk.Keep(keeper{fs}, disk.Promises{WholeSectors: ext4, OwnBytes: ext4, InPlace: ext4})
+	fs.SetModel(c.Model)
 	fs.format()
 	return fs
+}
+
+// Model returns the model that holds now.
+func (fs *FS) Model() Model { return fs.config.Model }
+
+// SetModel makes all names durable, and changes the model.
+func (fs *FS) SetModel(m Model) {
+	fs.commit(func(*change) bool { return true })
+	fs.config.Model = m
+	ext4 := m == Ext4
+	fs.config.Disk.Keep(keeper{fs}, disk.Promises{WholeSectors: ext4, OwnBytes: ext4, InPlace: ext4})
 }
 
 // format makes the root and the files of Put on an empty disk.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"raftsim/scenarios/hosted/examples/etcd/history"
+	"raftsim/scenarios/hosted/examples/etcd/judge"
 	"raftsim/scenarios/hosted/simclient"
 )
 
@@ -35,6 +37,7 @@ func (o *operation) call(c history.Call) (*history.Response, error) {
 	ctx, cancel := o.patience()
 	defer cancel()
 	got, header, err := o.send(context.WithValue(ctx, userKey{}, c.User), o.members[c.Server], c.Request)
+	o.involve(c.Request, header.GetRevision())
 	o.Lock()
 	defer o.Unlock()
 	if c.Refusal = refusalOf(err); c.Refusal != "" {
@@ -50,6 +53,21 @@ func (o *operation) call(c history.Call) (*history.Response, error) {
 	}
 	o.report.Calls = append(o.report.Calls, c)
 	return c.Response, err
+}
+
+// involve tells the simulator the revision that a request has named, or else that of its answer, and its lease.
+func (o *operation) involve(r history.Request, revision int64) {
+	if r.Compact != nil {
+		revision = r.Compact.Revision
+	} else if r.Range != nil {
+		revision = cmp.Or(r.Range.Revision, revision)
+	}
+	if revision > 0 {
+		o.Involves(kindRevision, revision)
+	}
+	if lease := judge.LeaseOf(r); lease != 0 {
+		o.Involves(kindLease, lease)
+	}
 }
 
 func refusalOf(err error) history.Refusal {

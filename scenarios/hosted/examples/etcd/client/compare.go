@@ -26,6 +26,7 @@ func (c *client) inspect(ctx context.Context, op simclient.Op) (any, error) {
 		return nil, err
 	}
 	c.inspected[op.Server] = newest.Position
+	op.Involves(kindRevision, int64(newest.Position))
 	all := []simclient.State{newest}
 	for _, revision := range slices.Compact(slices.Sorted(maps.Values(c.inspected))) {
 		if revision >= newest.Position {
@@ -76,6 +77,7 @@ func hash(o *operation) error {
 		})
 	}
 	all.Wait()
+	o.Involves(kindRevision, revision)
 	return nil
 }
 
@@ -124,7 +126,8 @@ func (o *operation) compareLists() error {
 		return err
 	}
 	for kind := range first {
-		if slices.Equal(first[kind].Items, again[kind].Items) {
+		mayFlap := first[kind].What == "alarms" && o.Quota > 0 // the final writes can raise an alarm, and end it
+		if !mayFlap && slices.Equal(first[kind].Items, again[kind].Items) {
 			for _, lists := range all {
 				o.report.Lists = append(o.report.Lists, lists[kind])
 			}

@@ -71,7 +71,7 @@ func compact(o *operation) error {
 type draft struct {
 	o     *operation
 	part  string // sets its draws and its value apart from those of the other parts
-	user  string // a user stays within the prefix of the operation
+	user  string // a user mostly stays within the prefix of the operation
 	lease int64  // for the puts that have one
 }
 
@@ -110,25 +110,35 @@ func (d draft) key() string { return d.keys()[0] }
 
 // span returns a key, a prefix, or rarely the keys of several prefixes.
 func (d draft) span() history.Span {
-	if d.user == "" && d.oneIn("several prefixes", 8) {
+	if d.mayRoam() && d.oneIn("several prefixes", 8) {
 		return history.Span{Key: d.key(), End: "l"}
 	}
 	return option(d, "span", history.Span{Key: d.key()}, history.Span{Key: d.key()}, history.Prefix(d.o.Key))
 }
 
+// mayRoam reports whether a span may leave the prefix of the operation. etcd must deny that to all but root.
+func (d draft) mayRoam() bool { return d.user == "" || d.atEdge("roam", 4) }
+
 // wideSpan may also return all keys.
 func (d draft) wideSpan() history.Span {
-	if d.user != "" {
+	if !d.mayRoam() {
 		return d.span()
 	}
 	return option(d, "wide", d.span(), d.span(), history.Everything(), history.Span{Key: d.key(), End: history.Open})
 }
 
-// revision returns the newest revision that the client knows, the last compaction, or one near them.
+// revision returns the newest revision that the client knows, the last compaction, or one at some distance.
 func (d draft) revision(word string) int64 {
+	if near, ok := d.o.Near(word+" near"+d.part, kindRevision); ok {
+		return max(1, near)
+	}
 	d.o.Lock()
 	defer d.o.Unlock()
 	n, c := d.o.newest, d.o.compacted
+	if d.atEdge(word+" far", 6) {
+		distance := d.size(word+" distance", option(d, word+" reach", n, n, n, endless))
+		return max(1, option(d, word+" side", n-distance, n-distance, n+distance))
+	}
 	return max(1, option(d, word, n, n, n, n, n-1, n-2, n-5, n-20, n-100, n+1, n+5, c, c, c-1, c+1))
 }
 
@@ -142,6 +152,9 @@ func (d draft) read(past int) *history.Range {
 		return r
 	}
 	r.Limit, r.KeysOnly, r.CountOnly = option[int64](d, "limit", 0, 1, 2, 11), d.oneIn("keys only", 4), d.oneIn("count only", 6)
+	if d.atEdge("any limit", 3) {
+		r.Limit = d.size("keys", option(d, "reach", d.o.Scale, d.o.Scale, endless))
+	}
 	r.SortBy = option(d, "sort", "", "", "", history.Key, history.Value, history.Version, history.Create, history.Mod)
 	r.Descend = r.SortBy != "" && d.oneIn("descend", 2)
 	for i, bound := range []*int64{&r.MinMod, &r.MaxMod, &r.MinCreate, &r.MaxCreate} {
@@ -156,7 +169,10 @@ func (d draft) put(key string) *history.Put {
 	p := &history.Put{Key: key, PrevKV: d.oneIn("previous", 4), IgnoreValue: d.oneIn("ignore value", 16), IgnoreLease: d.oneIn("ignore lease", 16)}
 	if !p.IgnoreValue {
 		p.Value = d.o.Value + d.part
-		if d.oneIn("large", 8) {
+		if d.atEdge("any size", 64) {
+			const envelope = 128 // the rest of a request is shorter, and counts for its limit
+			p.Value += padding(d.size("bytes", d.o.RequestBytes-d.size("room", envelope)))
+		} else if d.oneIn("large", 8) {
 			p.Value += option(d, "size", "+300", "+300", "+1000", "+1000", "+5000", "+5000", "+20000", "+100000")
 		}
 	}

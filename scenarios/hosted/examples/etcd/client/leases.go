@@ -13,19 +13,30 @@ import (
 // maxLeases bounds the leases that a client uses. It lets older ones expire.
 const maxLeases = 3
 
+// In seconds: the longest TTL whose end a run waits for, and the longest one that etcd grants.
+const shortTTL, maxTTL = 5, 9_000_000_000
+
 // lease is a lease that this client was granted. It may have ended.
 type lease struct {
 	id      int64
 	abandon context.CancelFunc // ends its keep-alives
 }
 
-// grant makes a lease, and attaches a key that no other request writes. So a watch shows when the lease ends.
+// grant makes a lease, and attaches a key that no other request puts. So a watch shows when the lease ends.
 func grant(o *operation) error {
 	o.Lock()
 	o.lastID++
 	id := o.lastID
 	o.Unlock()
-	got, err := o.ask(history.Request{Grant: &history.Grant{ID: id, TTL: pick[int64](o, "ttl", 2, 1, 3, 5)}})
+	d := o.leaseDraft()
+	ttl := pick[int64](o, "ttl", 2, 1, 3, shortTTL)
+	if d.atEdge("any ttl", 4) {
+		ttl = d.size("seconds", maxTTL)
+	}
+	if ttl <= shortTTL {
+		o.shortLeases = append(o.shortLeases, id)
+	}
+	got, err := o.call(history.Call{Server: o.Server, User: d.user, Request: history.Request{Grant: &history.Grant{ID: id, TTL: ttl}}})
 	if got == nil {
 		return err
 	}
@@ -37,30 +48,42 @@ func grant(o *operation) error {
 	if !o.OneIn("no keep-alives", 4) {
 		go o.keepAlive(ctx, id, o.Server, time.Duration(got.TTL)*time.Second/pick[time.Duration](o, "keep-alives in a ttl", 3, 3, 6, 1))
 	}
-	_, err = o.ask(history.Request{Put: &history.Put{Key: fmt.Sprint("lease/", id), Value: o.Value, Lease: id}})
-	return err
+	key := fmt.Sprint("lease/", id)
+	if d.user != "" {
+		key = o.Key + "/" + key
+	}
+	return d.send(history.Request{Put: &history.Put{Key: key, Value: o.Value, Lease: id}})
 }
 
 func revoke(o *operation) error {
-	id := o.someLease()
-	if id == 0 {
+	d := o.leaseDraft()
+	if d.lease == 0 {
 		return nil
 	}
-	_, err := o.ask(history.Request{Revoke: id})
-	return err
+	return d.send(history.Request{Revoke: d.lease})
 }
 
 func timeToLive(o *operation) error {
-	id := o.someLease()
-	if id == 0 {
+	d := o.leaseDraft()
+	if d.lease == 0 {
 		return nil
 	}
-	_, err := o.ask(history.Request{TimeToLive: id})
-	return err
+	return d.send(history.Request{TimeToLive: d.lease})
 }
 
-// someLease returns one of the leases of the client, the newest one first, or 0.
+// leaseDraft leaves the leases to root in a run without a scale.
+func (o *operation) leaseDraft() draft {
+	if o.Scale == 0 {
+		return draft{o: o, lease: o.someLease()}
+	}
+	return o.draft("")
+}
+
+// someLease returns an ID near one that was just involved, or a lease of the client, the newest one first, or 0.
 func (o *operation) someLease() int64 {
+	if near, ok := o.Near("lease near", kindLease); ok {
+		return near
+	}
 	if len(o.leases) == 0 {
 		return 0
 	}

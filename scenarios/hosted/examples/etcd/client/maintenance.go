@@ -8,7 +8,9 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
+	"raftsim/scenarios/hosted/examples/etcd/history"
 	"raftsim/scenarios/hosted/simclient"
 )
 
@@ -79,6 +81,24 @@ func alarm(o *operation) error {
 		o.Server = o.after(o.Server)
 	}
 	return err
+}
+
+// makeRoomAfter follows etcd's procedure for a database that has reached its quota. If a step fails, a later write
+// meets the quota again.
+func (o *operation) makeRoomAfter(err error) {
+	if o.Quota == 0 || !is(err, rpctypes.ErrGRPCNoSpace) {
+		return
+	}
+	got, _ := o.ask(history.Request{Delete: &history.Delete{Span: history.Prefix("k")}})
+	if got == nil {
+		return
+	}
+	_, _ = o.ask(history.Request{Compact: &history.Compact{Revision: got.Revision, Physical: true}})
+	for range o.servers {
+		_ = defragment(o)
+		o.Server = o.after(o.Server)
+	}
+	_, _ = o.disarm(o.ctx, o.Server)
 }
 
 // disarm ends the alarms of a full database, and says whether it has found one. The alarm of corruption means that etcd

@@ -37,7 +37,7 @@ func changeMember(o *operation) error {
 	if m == nil {
 		return err
 	}
-	if len(o.servers) == 1 || o.OneIn("update", 5) {
+	if len(o.servers) <= 2 || o.OneIn("update", 5) { // of two members, the other one may never learn of a removal
 		_, err = through.MemberUpdate(ctx, &pb.MemberUpdateRequest{ID: m.ID, PeerURLs: m.PeerURLs})
 		return err
 	}

@@ -32,9 +32,9 @@ type watcher struct {
 	fragments []history.Event
 }
 
-func (c *client) openStream(server string, first *watcher) *stream {
+func (c *client) openStream(server string, watchers ...*watcher) *stream {
 	ctx, stop := context.WithCancel(context.Background())
-	s := &stream{client: c, server: server, watchers: []*watcher{first}, hangUp: stop, stop: stop}
+	s := &stream{client: c, server: server, watchers: watchers, hangUp: stop, stop: stop}
 	c.streams = append(c.streams, s)
 	go func() {
 		for s.serve(ctx); sleep(ctx, 100*time.Millisecond); {
@@ -102,8 +102,14 @@ func (s *stream) cancel(w *watcher) {
 // everyWatch is the ID in a response to a request for progress.
 const everyWatch = -1
 
-// take hands a response to its watch. It returns an error if the server has refused a watch.
+// take hands a response to its watch. It returns an error if the server has refused a watch, or the client has had enough.
 func (s *stream) take(m *pb.WatchResponse) error {
+	const maxEvents = 10_000 // for a client; a report must stay below 8 MiB
+	s.client.events += len(m.Events)
+	if s.client.events > maxEvents && !s.witness {
+		s.close()
+		return context.Canceled
+	}
 	if m.Created && m.Canceled {
 		return errors.New(m.CancelReason)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -12,32 +13,70 @@ import (
 
 // This file has the operations on watches. They only send a request, and later reports have the responses.
 
-// maxWatchers bounds the watches of a stream, and so the cost of a write.
-const maxWatchers = 4
+// maxWatchers bounds the watches of most streams, and so the cost of a write. The server buffers keptResponses for each.
+const maxWatchers, keptResponses = 4, 128
 
-// watch adds a watch to the stream to a server. A full stream loses its oldest watch.
+// watch adds a watch, or rarely many, to the stream to a server. A full stream loses its oldest watches.
 func watch(o *operation) error {
 	d := draft{o: o}
-	w := &watcher{Watch: history.Watch{
-		Span: d.wideSpan(), PrevKV: d.oneIn("previous", 2), NoPut: d.oneIn("no put", 8), NoDelete: d.oneIn("no delete", 8),
-		Fragment: d.oneIn("fragment", 2), Notify: d.oneIn("notify", 3),
-	}}
-	if o.Choose("from now on", 4) > 0 {
-		w.Start = d.revision("start")
+	added := []*watcher{d.watcher()}
+	if d.atEdge("many", 16) {
+		for i := range int(d.size("more", min(o.Scale, keptResponses))) {
+			added = append(added, d.in("", i).watcher())
+		}
 	}
 	o.Lock()
 	defer o.Unlock()
 	s := o.chosenStream()
 	if s == nil || s.server != o.Server && len(o.streams) < 3 {
-		o.openStream(o.Server, w).moves = o.OneIn("moves", 2)
+		o.openStream(o.Server, added...).moves = o.OneIn("moves", 2)
 		return nil
 	}
-	if len(s.watchers) == maxWatchers {
+	for len(s.watchers) >= maxWatchers {
 		s.cancel(s.watchers[0])
 	}
-	s.watchers = append(s.watchers, w)
-	s.create(w)
+	for _, w := range added {
+		s.watchers = append(s.watchers, w)
+		s.create(w)
+	}
 	return nil
+}
+
+func (d draft) watcher() *watcher {
+	w := &watcher{Watch: history.Watch{
+		Span: d.wideSpan(), PrevKV: d.oneIn("previous", 2), NoPut: d.oneIn("no put", 8), NoDelete: d.oneIn("no delete", 8),
+		Fragment: d.oneIn("fragment", 2), Notify: d.oneIn("notify", 3),
+	}}
+	if d.o.Choose("from now on"+d.part, 4) > 0 {
+		w.Start = d.revision("start")
+		d.o.Involves(kindRevision, w.Start)
+	}
+	return w
+}
+
+// userWatch reports a watch that a user was able to create. A read first brings the member's permissions up to date.
+func userWatch(o *operation) error {
+	d := o.draft("")
+	if d.user == "" {
+		return nil
+	}
+	if got, err := o.ask(history.Request{Range: &history.Range{Span: history.Span{Key: o.Key}}}); got == nil {
+		return err
+	}
+	ctx, cancel := o.patience()
+	defer cancel()
+	wire, err := o.members[o.Server].Watch(o.signed(context.WithValue(ctx, userKey{}, d.user)))
+	if err != nil {
+		return err
+	}
+	w := d.watcher()
+	_ = wire.Send(watchRequest(w.Watch)) // Recv has the error
+	m, err := wire.Recv()
+	if m.GetCreated() && !m.Canceled {
+		got := &history.Response{Revision: m.Header.GetRevision()}
+		o.report.Calls = append(o.report.Calls, history.Call{Server: o.Server, User: d.user, Request: history.Request{Watch: &w.Span}, Response: got})
+	}
+	return err
 }
 
 // unwatch cancels a watch, breaks a stream so that its watches resume, or closes it.

@@ -24,9 +24,9 @@ func long(value string) []byte {
 
 // short undoes long. A value that long cannot have made appears as its checksum.
 func short(value []byte) string {
-	text := bytes.TrimRight(value, "+")
+	text, rest, _ := bytes.Cut(value, []byte("+"))
 	switch {
-	case len(text) > 40 || bytes.Contains(text, []byte("+")):
+	case len(text) > 40 || bytes.Count(rest, []byte("+")) < len(rest):
 		return fmt.Sprintf("%d bytes with the checksum %x", len(value), crc32.ChecksumIEEE(value))
 	case len(text) < len(value):
 		return fmt.Sprintf("%s+%d", text, len(value)-len(text))

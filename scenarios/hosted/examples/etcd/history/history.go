@@ -17,6 +17,9 @@ type Report struct {
 	Renewals   []Renewal  `json:",omitempty"`
 }
 
+// MaxWrites bounds the writes of one operation.
+const MaxWrites = 2048
+
 // Call is one request to one member. Without a response and a refusal, its outcome is unknown.
 type Call struct {
 	Server string
@@ -48,6 +51,7 @@ type Request struct {
 	Grant      *Grant   `json:",omitempty"`
 	Revoke     int64    `json:",omitempty"` // a lease
 	TimeToLive int64    `json:",omitempty"` // a lease
+	Watch      *Span    `json:",omitempty"` // only its creation, at a member that is up to date
 }
 
 // Span is one key, or the keys from Key up to End. End is not one of them.
@@ -160,6 +164,11 @@ type Watch struct {
 	Span
 	Start                                     int64 `json:",omitempty"` // 0 is "from now on"
 	PrevKV, NoPut, NoDelete, Fragment, Notify bool  `json:",omitempty"`
+}
+
+// Wants reports whether an event passes the filters of the watch.
+func (w Watch) Wants(e Event) bool {
+	return w.Has(e.Key) && !(e.Deleted && w.NoDelete) && !(!e.Deleted && w.NoPut)
 }
 
 // Delivery is a response to a watch, with all its fragments. It has one of Events, Created, Progress and Compacted.

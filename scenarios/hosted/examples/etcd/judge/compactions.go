@@ -29,6 +29,22 @@ func (all compactions) possible(in *report) (revision int64) {
 	return revision
 }
 
+// automatic returns the highest revision that the automatic compaction may have reached when an operation returned:
+// one that the store had not passed a retention earlier. The retention means nothing on a wrong clock.
+func (r *run) automatic(in *report) int64 {
+	if r.retention == 0 {
+		return 0
+	}
+	then := in.Ended - r.retention
+	if slices.Contains(r.faults, "clock") {
+		then = in.Ended
+	}
+	if at := slices.IndexFunc(r.lows, func(s sighting) bool { return s.in.Began > then }); at >= 0 {
+		return r.lows[at].revision
+	}
+	return math.MaxInt64
+}
+
 // certain returns the highest compaction that was answered before an operation began, or the zero call.
 func (all compactions) certain(in *report) (highest call) {
 	for _, c := range all {

@@ -16,9 +16,9 @@ import (
 	"raftsim/scenarios/hosted/simclient"
 )
 
-// Judge is the simclient.Client.Judge of etcd.
-func Judge(records []simclient.Record) error {
-	r, err := check(records, simclient.Faults())
+// Judge judges a run. The automatic compaction keeps the history for the retention. With 0, it is off.
+func Judge(records []simclient.Record, retention time.Duration) error {
+	r, err := check(records, simclient.Faults(), retention)
 	if err != nil {
 		return err
 	}
@@ -32,29 +32,31 @@ func Judge(records []simclient.Record) error {
 	return errors.Join(all...)
 }
 
-func check(records []simclient.Record, faults []string) (*run, error) {
-	r := &run{faults: faults}
+func check(records []simclient.Record, faults []string, retention time.Duration) (*run, error) {
+	r := &run{retention: retention, faults: faults}
 	if err := r.read(records); err != nil {
 		return nil, err
 	}
 	r.checkMembers()
-	r.checkPermissions()
 	r.sortRevisions()
 	r.replay()
+	r.checkPermissions()
 	r.checkOrder()
 	r.checkAnswers()
 	r.checkRefusals()
 	r.checkWatches()
 	r.checkLeases()
+	r.checkSettledLeases()
 	return r, nil
 }
 
 // run is a history, and what the judge has learned from it.
 type run struct {
-	faults  []string
-	reports []*report // in the order in which their operations began
-	calls   []call
-	watches []*watch
+	retention time.Duration
+	faults    []string
+	reports   []*report // in the order in which their operations began
+	calls     []call
+	watches   []*watch
 	// unfinished has the operations within which the run has ended. They have no report.
 	unfinished []simclient.Record
 

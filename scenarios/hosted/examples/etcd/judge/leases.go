@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -30,14 +31,15 @@ func (r *run) checkLeases() {
 		if _, earlier := revoked[c.Revoke]; c.Revoke != 0 && c.Refusal == "" && !earlier {
 			revoked[c.Revoke] = c.in.Began
 		}
+		granted := slices.ContainsFunc(lives[LeaseOf(c.Request)], func(l life) bool { return l.in == c.in || l.in.Return < c.in.Call })
 		switch {
 		case c.Grant != nil && c.Response != nil:
 			lives[c.Grant.ID] = append(lives[c.Grant.ID], life{c.in.Began, time.Duration(max(c.Grant.TTL, c.Response.TTL)) * time.Second, c.Server, c.in})
 		case c.Revoke != 0 && c.Response != nil:
 			r.endings = append(r.endings, ending{c.Revoke, c.Response.Revision, c.in.Ended, c.in})
-		case c.Refusal == history.NoLease && c.linearizable():
+		case c.Refusal == history.NoLease && c.linearizable() && granted:
 			revision, _ := r.ceiling(c.in)
-			r.endings = append(r.endings, ending{c.lease(), revision, c.in.Ended, c.in})
+			r.endings = append(r.endings, ending{LeaseOf(c.Request), revision, c.in.Ended, c.in})
 		}
 	}
 	r.checkTimesToLive(lives)
@@ -113,6 +115,36 @@ func (r *run) checkTimesToLive(grants map[int64][]life) {
 			r.broken("time-to-live-is-true", of(c.in, grant.in), "%v got %ds left of %ds, but %v had been granted %v", c, got.Left, got.TTL, grant.in, grant.ttl)
 		} else if stranger >= 0 && !r.excused(c.in) {
 			r.broken("time-to-live-is-true", of(c.in, grant.in), "%v got the key %s, but no client had put it with that lease", c, got.KVs[stranger].Key)
+		}
+	}
+}
+
+// checkSettledLeases checks each final ttl. Its client has read at all members since its first final operation. So
+// no member is behind that moment, whichever answers.
+func (r *run) checkSettledLeases() {
+	for _, c := range r.calls {
+		if c.TimeToLive == 0 || !c.in.Final {
+			continue
+		}
+		first := r.reports[slices.IndexFunc(r.reports, func(in *report) bool { return in.Final && in.Client == c.in.Client })]
+		for _, e := range r.endings {
+			if e.lease == c.TimeToLive && e.by < first.Began && c.Response != nil {
+				r.broken("expired-lease-stays-expired", of(c.in, e.in), "%v found it after the faults, but it had ended by %s", c, timeText(e.by))
+			}
+		}
+		got := slices.Clone(cmp.Or(c.Response, &history.Response{}).KVs)
+		slices.SortFunc(got, func(a, b history.KV) int { return cmp.Compare(a.Key, b.Key) })
+		from := r.floor(first).revision
+		to, _ := r.ceiling(c.in)
+		if from > to || !r.knows(to) {
+			continue
+		}
+		want := r.revisions[to].keys.attachedTo(c.TimeToLive)
+		differs := func(at revision) bool { return !at.known || !slices.Equal(at.keys.attachedTo(c.TimeToLive), want) }
+		sameKey := func(a, b history.KV) bool { return a.Key == b.Key }
+		if !slices.ContainsFunc(r.revisions[from:to], differs) && !slices.EqualFunc(got, want, sameKey) {
+			name := func(kv history.KV) string { return kv.Key }
+			r.broken("time-to-live-has-the-keys", of(c.in), "%v got %s after the faults, but the lease has %s", c, listText(got, name), listText(want, name))
 		}
 	}
 }

@@ -16,7 +16,18 @@ func TestLeases(t *testing.T) {
 	sees := func(all ...Event) step { return watches(Watch{Span: Everything(), Start: 4}, events(all...)) }
 	expires, revoke, ttl := sees(gone("a", 4), gone("b", 4)), asks(Request{Revoke: 7}), asks(Request{TimeToLive: 7})
 	renews := step{Report: Report{Renewals: []Renewal{{Server: "n1", Lease: 7, TTL: 2}}}}
+	settled := func(revision int64) step { return get("z").finds(revision).finally() }
+	lists := func(kvs ...KV) step { return ttl.gets(Response{TTL: 2, KVs: kvs}).finally() }
+	a, b := KV{Key: "a"}, KV{Key: "b"}
 	tell(t,
+		legal("a lease is named before its grant", append([]step{revoke.refused(NoLease)}, with()...)...),
+		legal("all keys after the faults", with(settled(3), lists(b, a), settled(3))...),
+		legal("a key leaves meanwhile", with(settled(3), put("b", "1").at(4), lists(a, b), settled(4))...),
+		legal("it is revoked meanwhile", with(settled(3), revoke.at(4), expires, lists(a), settled(4))...),
+		breaks("time-to-live-has-the-keys", "a key is missing", with(settled(3), lists(a), settled(3))...),
+		breaks("time-to-live-has-the-keys", "a key has left", with(put("b", "1").at(4), settled(4), lists(a, b), settled(4))...),
+		breaks("time-to-live-has-the-keys", "the lease is missing", with(settled(3), ttl.refused(NoLease).finally(), settled(3))...),
+		breaks("expired-lease-stays-expired", "it is found after a revoke", with(revoke.at(4), expires, settled(4), lists())...),
 		legal("a lease expires", with(expires.after(2*time.Second))...),
 		legal("a lease is revoked", with(revoke.at(4), expires)...),
 		legal("a lease may be revoked", with(revoke, expires)...),
@@ -38,5 +49,21 @@ func TestLeases(t *testing.T) {
 		legal("a time to live", with(ttl.gets(Response{TTL: 2, Left: 3, KVs: []KV{{Key: "a"}}}))...),
 		breaks("time-to-live-is-true", "it is endless", with(ttl.gets(Response{TTL: 2, Left: 1 << 33}))...),
 		breaks("time-to-live-is-true", "it has another key", with(ttl.gets(Response{TTL: 2, KVs: []KV{{Key: "z"}}}))...),
+	)
+}
+
+func TestLeasesAndWatchesOfUsers(t *testing.T) {
+	facts := []Fact{{}, {User: "ann", Role: "red"}, {Role: "red", Prefix: "a"}, {Role: "red", Prefix: "a", Write: true}}
+	permit := step{Report: Report{AuthChanges: []AuthChange{{Set: facts}}}}
+	grant, revoke := asks(Request{Grant: &Grant{ID: 7, TTL: 2}}).at(1), asks(Request{Revoke: 7}).as("ann").at(3)
+	attach := func(key string) step { return asks(Request{Put: &Put{Key: key, Lease: 7}}).at(2) }
+	watch := func(span Span) step { return asks(Request{Watch: &span}).as("ann").at(1) }
+	tell(t,
+		legal("a revoke of her key", permit, grant, attach("a"), revoke),
+		breaks("permission-is-needed", "a revoke of another key", permit, grant, attach("b"), revoke),
+		legal("a watch of her keys", permit, watch(Prefix("a"))),
+		breaks("permission-is-needed", "a watch of other keys", permit, watch(Prefix("b"))),
+		breaks("permission-is-needed", "a watch beyond her keys", permit, watch(Span{Key: "a", End: Open})),
+		legal("a read beyond her keys is denied", permit, read(Range{Span: Span{Key: "a", End: "l"}}).as("ann").refused(Denied)),
 	)
 }

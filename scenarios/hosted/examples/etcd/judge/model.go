@@ -115,7 +115,10 @@ func (o *outcome) read(r *history.Range, got history.Response) (answer history.R
 		if r.Descend {
 			order = -order
 		}
-		return cmp.Or(order, cmp.Compare(place(a), place(b)))
+		if order != 0 {
+			return order
+		}
+		return cmp.Compare(place(a), place(b))
 	})
 	if answer.More = r.Limit > 0 && int64(len(all)) > r.Limit; answer.More {
 		all = all[:r.Limit]

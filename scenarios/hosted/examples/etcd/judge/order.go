@@ -108,7 +108,7 @@ func (r *run) checkRefusals() {
 	for _, c := range r.calls {
 		switch {
 		case c.Refusal == history.Compacted:
-			if highest := compactions.possible(c.in); highest <= c.oldestNeeded() && !r.excused(c.in) {
+			if highest := max(compactions.possible(c.in), r.automatic(c.in)); highest <= c.oldestNeeded() && !r.excused(c.in) {
 				r.broken("compaction-keeps-later-revisions", of(c.in), "%v was refused as compacted, but no client had asked for a compaction above revision %d", c, highest)
 			}
 		case !c.linearizable():

@@ -28,10 +28,15 @@ func (r *run) checkPermissions() {
 			continue
 		}
 		needs, enabled := needsOf(c.Request), history.Fact{}
+		if c.Revoke != 0 && c.Response != nil && r.knows(c.Response.Revision-1) {
+			for _, kv := range r.revisions[c.Response.Revision-1].keys.attachedTo(c.Revoke) {
+				needs = append(needs, needsOf(history.Request{Put: &history.Put{Key: kv.Key}})...)
+			}
+		}
 		switch {
 		case c.Refusal == history.Denied && c.User == "":
 			r.broken("permission-is-honored", of(c.in), "%v was denied, but root may do everything", c)
-		case c.Refusal == history.Denied && c.lease() == 0:
+		case c.Refusal == history.Denied && LeaseOf(c.Request) == 0:
 			mayDeny := f.mayBe(enabled, true, c.in) && slices.ContainsFunc(needs, func(n history.Fact) bool { return f.mayLack(c, n) })
 			if !mayDeny && !r.excused(c.in) {
 				r.broken("permission-is-honored", of(c.in), "%v was denied, but %s may do that", c, c.User)
@@ -92,11 +97,14 @@ func (f *facts) mayLack(c call, need history.Fact) bool {
 	})
 }
 
-// needsOf returns the permissions for both branches of a request, without roles. Each span of a user is within one
-// prefix, which ends before the first slash.
+// needsOf returns the permissions for both branches of a request, without roles. A prefix ends before the first slash.
+// A span of the client that leaves its prefix also has keys that no role may use.
 func needsOf(request history.Request) (needs []history.Fact) {
-	need := func(key string, read, write bool) {
-		prefix, _, _ := strings.Cut(key, "/")
+	need := func(span history.Span, read, write bool) {
+		prefix, _, _ := strings.Cut(span.Key, "/")
+		if span.End == history.Open || span.End > history.Prefix(prefix).End {
+			prefix = ""
+		}
 		if read {
 			needs = append(needs, history.Fact{Prefix: prefix})
 		}
@@ -107,14 +115,16 @@ func needsOf(request history.Request) (needs []history.Fact) {
 	for _, part := range parts(request) {
 		switch {
 		case part.Range != nil:
-			need(part.Range.Key, true, false)
+			need(part.Range.Span, true, false)
+		case part.Watch != nil:
+			need(*part.Watch, true, false)
 		case part.Put != nil:
-			need(part.Put.Key, part.Put.PrevKV, true)
+			need(history.Span{Key: part.Put.Key}, part.Put.PrevKV, true)
 		case part.Delete != nil:
-			need(part.Delete.Key, part.Delete.PrevKV, true)
+			need(part.Delete.Span, part.Delete.PrevKV, true)
 		case part.Txn != nil:
 			for _, c := range part.Txn.If {
-				need(c.Key, true, false)
+				need(c.Span, true, false)
 			}
 		}
 	}

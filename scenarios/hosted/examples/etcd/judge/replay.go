@@ -88,14 +88,13 @@ func (r *run) replay() {
 // silentCauses returns the beginnings of all that can make one revision without an answer that says so: a write with an
 // unknown outcome, and a lease, when it ends. They are sorted.
 func (r *run) silentCauses() (begins []int64) {
-	const requests = 100 // more than any operation sends
 	for _, c := range r.calls {
 		if c.unknown() && c.aboutKeys() || c.Grant != nil {
 			begins = append(begins, c.in.Call)
 		}
 	}
 	for _, record := range r.unfinished {
-		begins = append(begins, slices.Repeat([]int64{record.Call}, requests)...)
+		begins = append(begins, slices.Repeat([]int64{record.Call}, history.MaxWrites)...)
 	}
 	slices.Sort(begins)
 	return begins

@@ -54,12 +54,12 @@ func parts(r history.Request) []history.Request {
 	return all
 }
 
-// lease returns the lease that a call names, or 0. No request of the client names two.
-func (c call) lease() int64 {
-	for _, part := range parts(c.Request) {
+// LeaseOf returns the lease that a request names, or 0. No request of the client names two.
+func LeaseOf(r history.Request) int64 {
+	for _, part := range parts(r) {
 		if part.Put != nil && part.Put.Lease != 0 {
 			return part.Put.Lease
 		}
 	}
-	return max(c.Revoke, c.TimeToLive)
+	return max(r.Revoke, r.TimeToLive)
 }

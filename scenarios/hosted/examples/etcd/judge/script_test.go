@@ -16,17 +16,19 @@ type step struct {
 	Report
 	wait     time.Duration // before it
 	overlaps bool          // it began before the step before it
+	final    bool          // it comes after the faults
 	endless  bool          // the run ends within it
 }
 
 // story is a history, and the promises that it breaks.
 type story struct {
-	name   string
-	breaks []string
-	steps  []step
-	faults []string
-	says   string // the text of the first finding, if it is not ""
-	omits  string // a part of a text about a check that the judge has left out, if it is not ""
+	name      string
+	breaks    []string
+	steps     []step
+	faults    []string
+	retention time.Duration
+	says      string // the text of the first finding, if it is not ""
+	omits     string // a part of a text about a check that the judge has left out, if it is not ""
 }
 
 func (s story) saying(text string) story {
@@ -79,7 +81,7 @@ func (s story) judge(t *testing.T) *run {
 			t.Fatal(err)
 		}
 		now += one.wait + 100*time.Millisecond
-		record := simclient.Record{Op: simclient.Op{Client: "c1", Number: i + 1}, Call: int64(10*i + 10), Return: int64(10*i + 15), Began: now - 100*time.Millisecond, Ended: now, Answer: text}
+		record := simclient.Record{Op: simclient.Op{Client: "c1", Number: i + 1, Final: one.final}, Call: int64(10*i + 10), Return: int64(10*i + 15), Began: now - 100*time.Millisecond, Ended: now, Answer: text}
 		if len(one.Calls) == 1 && (call{Call: &one.Calls[0]}).unknown() {
 			record.Unknown, record.Return, record.Attempt, record.Answer = true, 1000, text, nil
 		}
@@ -91,7 +93,7 @@ func (s story) judge(t *testing.T) *run {
 			records[i-1], records[i] = records[i], records[i-1]
 		}
 	}
-	r, err := check(records, s.faults)
+	r, err := check(records, s.faults, s.retention)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,6 +121,11 @@ func (s step) finds(revision int64, kvs ...KV) step {
 
 func (s step) overlapping() step {
 	s.overlaps = true
+	return s
+}
+
+func (s step) finally() step {
+	s.final = true
 	return s
 }
 

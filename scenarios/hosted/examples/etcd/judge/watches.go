@@ -45,7 +45,7 @@ func (c *cursor) take() bool {
 	case d.Compacted > 0:
 		if needs := max(c.watch.Start, c.last+1); d.Compacted <= needs {
 			return c.broken("compaction-keeps-later-revisions", 0, "was canceled for a compaction at revision %d, but it needs no revision before %d", d.Compacted, needs)
-		} else if c.compactions.at(d.Compacted, d.in) == nil && !c.run.excused(d.in) {
+		} else if c.compactions.at(d.Compacted, d.in) == nil && d.Compacted > c.run.automatic(d.in) && !c.run.excused(d.in) {
 			return c.broken("compaction-keeps-later-revisions", 0, "was canceled for a compaction at revision %d, but no client had asked for that", d.Compacted)
 		}
 	case d.Progress > 0:
@@ -98,7 +98,7 @@ func (c *cursor) checkEvents(got []history.Event) bool {
 	for i, e := range got {
 		same := func(other history.Event) bool { return sameEvent(e, other) }
 		switch {
-		case !c.wants(e):
+		case !c.watch.Wants(e):
 			return c.broken("watch-filter", n, "got %s of revision %d, but it did not ask for that", eventText(e), n)
 		case slices.ContainsFunc(got[:i], same):
 			return c.broken("watch-unique", n, "got %s of revision %d twice in one response", eventText(e), n)
@@ -124,7 +124,7 @@ func (c *cursor) checkPrevious(e history.Event) {
 	switch want := c.run.revisions[e.Mod-1].keys.get(e.Key); {
 	case e.Prev != nil && (want == nil || *e.Prev != *want):
 		c.broken("watch-previous-value", e.Mod, "got the previous value %s with revision %d, but revision %d has %s", keyText(e.Prev), e.Mod, e.Mod-1, keyText(want))
-	case e.Prev == nil && want != nil && c.watch.PrevKV && c.compactions.possible(c.delivery.in) < e.Mod && !c.run.excused(c.delivery.in):
+	case e.Prev == nil && want != nil && c.watch.PrevKV && max(c.compactions.possible(c.delivery.in), c.run.automatic(c.delivery.in)) < e.Mod && !c.run.excused(c.delivery.in):
 		where := "a later response"
 		if c.watch.beginsWith(c.delivery) {
 			where = "its first response"
@@ -138,10 +138,6 @@ func (w *watch) beginsWith(d delivery) bool {
 	return w.deliveries[slices.IndexFunc(w.deliveries, func(first delivery) bool { return first.Created == 0 })] == d
 }
 
-func (c *cursor) wants(e history.Event) bool {
-	return c.watch.Has(e.Key) && !(e.Deleted && c.watch.NoDelete) && !(!e.Deleted && c.watch.NoPut)
-}
-
 // owed returns the events of a revision that the watch has asked for.
 func (c *cursor) owed(revision int64) (events []history.Event, known bool) {
 	if revision < 0 || revision >= int64(len(c.run.revisions)) {
@@ -149,7 +145,7 @@ func (c *cursor) owed(revision int64) (events []history.Event, known bool) {
 	}
 	all := c.run.revisions[revision].events
 	for _, e := range all {
-		if c.wants(e) {
+		if c.watch.Wants(e) {
 			events = append(events, e)
 		}
 	}

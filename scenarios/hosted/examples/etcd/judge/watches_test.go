@@ -2,6 +2,7 @@ package judge
 
 import (
 	"testing"
+	"time"
 
 	. "raftsim/scenarios/hosted/examples/etcd/history"
 )
@@ -54,4 +55,18 @@ func TestWatches(t *testing.T) {
 		breaks("compaction-keeps-later-revisions", "without a compaction", with(from(3, Delivery{Compacted: 4}))...),
 		breaks("compaction-keeps-its-revision", "a compaction takes a deletion", with(compact(4).at(5), from(4, events(d)))...),
 	)
+}
+
+func TestAutomaticCompactionKeepsItsRetention(t *testing.T) {
+	a := Span{Key: "a"}
+	for _, refused := range []step{read(Range{Span: a, Revision: 2}).refused(Compacted), watches(Watch{Span: a, Start: 2}, Delivery{Compacted: 3})} {
+		after := func(d time.Duration) []step {
+			return []step{put("a", "1").at(2), put("a", "2").at(3), refused.after(d), put("a", "3").at(4)}
+		}
+		tell(t,
+			story{name: "old history", retention: time.Second, steps: after(time.Second)},
+			story{name: "a wrong clock", retention: time.Second, steps: after(0), faults: []string{"clock"}},
+			story{name: "young history", retention: time.Second, steps: after(0), breaks: []string{"compaction-keeps-later-revisions"}},
+		)
+	}
 }

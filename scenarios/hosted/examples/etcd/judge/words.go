@@ -78,6 +78,8 @@ func requestText(r history.Request) string {
 		return "txn"
 	case r.Compact != nil:
 		return fmt.Sprint("compact ", r.Compact.Revision)
+	case r.Watch != nil:
+		return "watch " + spanText(*r.Watch)
 	case r.Grant != nil:
 		return fmt.Sprint("grant lease ", r.Grant.ID)
 	case r.Revoke != 0:

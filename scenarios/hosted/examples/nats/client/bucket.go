@@ -45,6 +45,7 @@ func kvGet(c *call) error {
 	}
 	m := message{entry.Revision(), c.drawSubject(s), valueOf(entry.Value(), nil)}
 	s.saw(m)
+	c.involves(s, m.Seq)
 	c.Reads = append(c.Reads, reading{Stream: s.id, From: m.Seq, To: m.Seq, Messages: []message{m}, Subject: m.Subject, Replica: replica, Last: true})
 	return nil
 }
@@ -60,7 +61,7 @@ func kvUpdate(c *call) error {
 		w.If = &condition{PerSubject: true, Absent: true}
 		ack.Sequence, err = kv.Create(c.ctx, c.drawKey(), w.data())
 	} else {
-		w.If = &condition{PerSubject: true, Last: s.revision[w.Subject]}
+		w.If = &condition{PerSubject: true, Last: c.nearOr(s, s.revision[w.Subject])}
 		ack.Sequence, err = kv.Update(c.ctx, c.drawKey(), w.data(), w.If.Last)
 	}
 	return c.wrote(s, w, ack, err)

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -15,9 +17,9 @@ type stream struct {
 	bucket   bool
 	last     uint64            // the highest sequence that this client has seen
 	revision map[string]uint64 // the same by subject
+	policy   policy            // other clients than the owner know only what their writes need
 
 	// Only the owner has these.
-	policy    policy
 	confirmed bool // it has existed
 	deleting  bool // the owner has asked to delete it
 	deleted   bool
@@ -77,7 +79,18 @@ func (c *call) pickFrom(streams []*stream, bucket bool) (*stream, error) {
 	if len(found) == 0 {
 		return c.createStream(drawPolicy(c.Op, bucket))
 	}
-	return oneOf(c.Op, "stream", found...), nil
+	return c.drawStream(found), nil
+}
+
+// drawStream ranks the streams by the draw. So operations with one draw choose the same stream, if both can choose it.
+func (c *call) drawStream(found []*stream) *stream {
+	if !*wide {
+		return oneOf(c.Op, "stream", found...)
+	}
+	const rankings = 100
+	ranking := c.Choose("ranking", rankings)
+	rank := func(s *stream) string { return fmt.Sprint(sha256.Sum256(fmt.Append(nil, ranking, s.id))) }
+	return slices.MinFunc(found, func(a, b *stream) int { return strings.Compare(rank(a), rank(b)) })
 }
 
 var errNoStream = errors.New("this client has no stream for that")
@@ -88,7 +101,7 @@ func (c *call) pickOwn(kind func(*stream) bool) (*stream, jetstream.Stream, erro
 	if len(found) == 0 {
 		return nil, nil, errNoStream
 	}
-	s := oneOf(c.Op, "stream", found...)
+	s := c.drawStream(found)
 	handle, err := c.js.Stream(c.ctx, s.name)
 	return s, handle, err
 }
@@ -107,6 +120,7 @@ func list(c *call) error {
 			s = known[at]
 		}
 		if s.confirmed = true; !slices.Contains(own, s) {
+			s.policy = policy{Bytes: info.Config.MaxBytes, TTLs: info.Config.AllowMsgTTL}
 			found = append(found, s)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 // consumer is a durable pull consumer. No two have the same name.
 type consumer struct {
 	config    jetstream.ConsumerConfig
+	terms     change // its creation
 	confirmed bool
 	deleting  bool
 	deleted   bool
@@ -51,10 +52,39 @@ func (c *call) createConsumer(s *stream) (*consumer, error) {
 	}
 	o := &consumer{drained: map[uint64]bool{}, config: jetstream.ConsumerConfig{Durable: c.Value, FilterSubject: filter, AckPolicy: jetstream.AckExplicitPolicy}}
 	c.drawPace(&o.config)
+	o.terms = change{Does: addsConsumer, Consumer: c.Value, Subject: filter}
+	if *wide {
+		c.drawTerms(s, o)
+	}
 	s.consumers = append(s.consumers, o)
 	_, err := c.js.CreateConsumer(c.ctx, s.name, o.config)
 	o.confirmed = err == nil
-	return o, c.changed(s, change{Does: addsConsumer, Consumer: c.Value, Subject: filter}, err)
+	return o, c.changed(s, o.terms, err)
+}
+
+// drawTerms draws the further terms of a new consumer, and puts them into its configuration.
+func (c *call) drawTerms(s *stream, o *consumer) {
+	terms, config := &o.terms, &o.config
+	if also := s.subject(oneOf(c.Op, "also", "b", "c", "end")); !matches(terms.Subject, also) && c.OneIn("two-filters", 2) {
+		terms.Also = also
+		config.FilterSubject, config.FilterSubjects = "", []string{terms.Subject, also}
+	}
+	if s.policy.Retention == workQueue { // it must deliver all messages, and get an acknowledgement for each
+		return
+	}
+	if c.OneIn("from-sequence", 4) {
+		terms.Seq = min(c.drawSeq(s, jetstream.StreamState{LastSeq: s.last}), s.last+1) // a server may lower a later start
+		config.DeliverPolicy, config.OptStartSeq = jetstream.DeliverByStartSequencePolicy, terms.Seq
+	} else if terms.FromEnd = c.OneIn("from-end", 5); terms.FromEnd {
+		config.DeliverPolicy = oneOf(c.Op, "deliver", jetstream.DeliverNewPolicy, jetstream.DeliverLastPolicy)
+	}
+	if terms.AckAll = c.OneIn("ack-all", 5); terms.AckAll {
+		config.AckPolicy = jetstream.AckAllPolicy
+	}
+	if c.OneIn("gives-up", 5) {
+		terms.MostDeliveries = oneOf(c.Op, "max-deliver", 1, 2, 4)
+		config.MaxDeliver = terms.MostDeliveries
+	}
 }
 
 func (c *call) drawPace(config *jetstream.ConsumerConfig) {
@@ -107,7 +137,7 @@ func fetch(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.take(s, handle, oneOf(c.Op, "count", 1, 4, 15))
+	return c.take(s, handle, c.drawCount(1, 4, 15))
 }
 
 func (c *call) take(s *stream, handle jetstream.Consumer, count int) error {
@@ -121,7 +151,9 @@ func (c *call) take(s *stream, handle jetstream.Consumer, count int) error {
 			return failure
 		}
 		d := delivery{Stream: s.id, Consumer: meta.Consumer, message: message{meta.Sequence.Stream, m.Subject(), valueOf(m.Data(), m.Headers())}}
+		d.Repeats = int(meta.NumDelivered) - 1
 		s.saw(d.message)
+		c.involves(s, d.Seq)
 		switch oneOf(c.Op, "reply-"+d.Value, "confirm", "confirm", "confirm", "confirm", "ack", "term", "nak", "none") {
 		case "confirm":
 			failure = m.DoubleAck(c.ctx)

@@ -21,18 +21,23 @@ const (
 // finalState says how far the checks of a stream or a consumer are.
 type finalState struct {
 	failing time.Time // since when the current check fails
+	next    time.Time // of its next attempt
 	closed  bool      // there is nothing left to check
 	differs bool      // one replica has used up the patience
 	writes  bool      // the stream has answered a write
 	written uint64    // the sequence of that write, unless the stream is full
 	readAt  []string  // the servers whose replicas were checked
+	excused bool      // one replica has used up the short patience, so the others have had that time too
+	held    []message // by the leader, when it had this extent
+	extent  extent
 }
 
 // problem is the error of a check, with the state that it stands for if it lasts.
 type problem struct {
 	is state
 	error
-	reads []reading // they count only if it lasts
+	reads   []reading // they count only if it lasts
+	certain bool      // it will last
 }
 
 // conclude takes the result of a check. It returns an error if the check must be repeated.
@@ -54,10 +59,15 @@ func (c *call) conclude(f *finalState, e ending, mustExist bool, err error) erro
 	if f.failing.IsZero() {
 		f.failing = time.Now()
 	}
-	if time.Since(f.failing) < wait {
+	decided := p.certain || legal && f.excused
+	if time.Since(f.failing) < wait && !decided {
+		if p.is != stuck && p.is != unread && p.is != unserved { // it has answers, and they are costly
+			f.next = time.Now().Add(min(time.Since(f.failing)/2, wait-time.Since(f.failing)))
+		}
 		return fmt.Errorf("%s: %w", cmp.Or(e.Consumer, e.Stream), err)
 	}
-	f.differs = p.is == unequal
+	f.excused = legal
+	f.differs = slices.Contains([]state{unequal, miscounted, wrongLast, overdue}, p.is)
 	if f.closed = !legal && !f.differs; !f.closed {
 		f.failing, f.readAt = time.Time{}, append(f.readAt, c.Server)
 	}
@@ -91,6 +101,9 @@ func readAtEnd(c *call) error {
 		if slices.Contains(s.end.readAt, c.Server) {
 			return nil
 		}
+		if time.Now().Before(s.end.next) {
+			return fmt.Errorf("%s: its check has failed, and will be repeated", s.id)
+		}
 		return c.conclude(&s.end, ending{Stream: s.id}, s.confirmed, c.checkStream(s))
 	})
 }
@@ -101,6 +114,8 @@ func (c *call) checkStream(s *stream) error {
 	case s.deleting && errors.As(err, &p), s.deleting && !s.deleted && err != nil:
 		s.end.closed = true
 		return nil
+	case !s.confirmed && errors.As(err, &p) && c.claimsSubject(s):
+		return problem{is: absent, error: err, certain: true}
 	case err != nil:
 		return err
 	case s.deleted:
@@ -109,6 +124,7 @@ func (c *call) checkStream(s *stream) error {
 		if info, err = c.writeLast(s); err != nil {
 			return err
 		}
+		s.end.failing = time.Time{} // the time of the replicas begins with that write
 	}
 	if slices.Contains(peersOf(info), c.nc.ConnectedServerName()) {
 		err = c.compareReplica(s, info)
@@ -119,8 +135,14 @@ func (c *call) checkStream(s *stream) error {
 	return err
 }
 
+// claimsSubject creates a stream with a subject of s. Subjects must not overlap, so if that works, s does not exist and never will.
+func (c *call) claimsSubject(s *stream) bool {
+	_, err := c.js.CreateStream(c.ctx, jetstream.StreamConfig{Name: "claim-" + s.id, Subjects: []string{s.subject("claim")}, Storage: jetstream.MemoryStorage})
+	return err == nil
+}
+
 // infoOf returns what the leader of a stream says about it.
-func (c *call) infoOf(s *stream) (*jetstream.StreamInfo, error) {
+func (c *call) infoOf(s *stream, details ...jetstream.StreamInfoOpt) (*jetstream.StreamInfo, error) {
 	handle, err := c.js.Stream(c.ctx, s.name)
 	switch {
 	case errors.Is(err, jetstream.ErrStreamNotFound):
@@ -131,6 +153,8 @@ func (c *call) infoOf(s *stream) (*jetstream.StreamInfo, error) {
 		return nil, problem{is: absent, error: errOtherStream}
 	case peersOf(handle.CachedInfo()) == nil:
 		return nil, errNoLeader
+	case len(details) > 0:
+		return handle.Info(c.ctx, details...)
 	}
 	return handle.CachedInfo(), nil
 }
@@ -159,9 +183,9 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	} else if err != nil {
 		return problem{is: unserved, error: fmt.Errorf("the replica on %s: %w", c.Server, err)}
 	}
-	after, err := c.infoOf(s)
-	if err != nil {
-		return err
+	after, err := c.infoOf(s, jetstream.WithSubjectFilter(">"))
+	if err != nil || peersOf(after) == nil {
+		return cmp.Or(err, errNoLeader)
 	}
 	r.Leader = &extent{after.State.Msgs, after.State.LastSeq}
 	if s.policy.Memory && r.Leader.Last < s.end.written {
@@ -172,7 +196,7 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 	}
 	if r.agrees(after.State.FirstSeq, s.end.written, s.policy.Retention) {
 		c.Reads = append(c.Reads, r)
-		return nil
+		return c.checkState(s, after, r.Messages)
 	}
 	// A server with damaged files gets no second chance to answer, but a gap in its replica counts at once.
 	if s.end.failing.IsZero() {
@@ -180,12 +204,13 @@ func (c *call) compareReplica(s *stream, before *jetstream.StreamInfo) error {
 			c.Reads = append(c.Reads, sofar)
 		}
 	}
-	p := problem{unequal, fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d",
-		after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages)), []reading{r}}
+	p := problem{is: unequal, reads: []reading{r}, error: fmt.Errorf("the leader %s has %d messages up to sequence %d, and %s has %d",
+		after.Cluster.Leader, r.Leader.Messages, r.Leader.Last, c.Server, len(r.Messages))}
 	if uint64(len(r.Messages)) == r.Leader.Messages {
 		p.error = fmt.Errorf("%w other ones", p.error)
 	}
-	if s.policy.Retention != limits && healthy(after) {
+	lags := s.policy.Retention == workQueue && s.end.written >= max(1, after.State.FirstSeq) && !r.has(s.end.written)
+	if s.policy.Retention != limits && healthy(after) && !lags {
 		p.is = uneven
 	}
 	return p
@@ -234,6 +259,9 @@ func (c *call) drainConsumer(s *stream, o *consumer) error {
 		}
 		// A replica of the consumer may lag behind the stream, so an empty one counts only after a fetch.
 		before, info := len(c.Deliveries), handle.CachedInfo()
+		if err := c.checkConsumer(s, o, info); err != nil {
+			return err
+		}
 		err = c.take(s, handle, 100)
 		if o.progresses(c.Deliveries[before:]); err != nil {
 			return err
@@ -241,11 +269,15 @@ func (c *call) drainConsumer(s *stream, o *consumer) error {
 		if len(c.Deliveries) > before {
 			continue
 		}
-		if info.NumPending > 0 || info.NumAckPending > 0 || info.Cluster == nil || info.Cluster.Leader == "" {
+		if info.NumPending > 0 || info.NumAckPending > 0 || !isLed(info) {
 			return fmt.Errorf("the consumer delivers nothing, with %d new messages and %d without an acknowledgement", info.NumPending, info.NumAckPending)
 		}
 		o.end.closed = true
 		c.Endings = append(c.Endings, ending{Stream: s.id, Consumer: o.config.Durable, Is: drained})
 		return nil
 	}
+}
+
+func isLed(info *jetstream.ConsumerInfo) bool {
+	return *servers == 1 || info.Cluster != nil && info.Cluster.Leader != ""
 }

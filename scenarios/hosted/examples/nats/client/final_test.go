@@ -90,6 +90,10 @@ type handleWithInfo struct {
 
 func (h handleWithInfo) CachedInfo() *jetstream.StreamInfo { return h.info }
 
+func (h handleWithInfo) Info(context.Context, ...jetstream.StreamInfoOpt) (*jetstream.StreamInfo, error) {
+	return h.info, nil
+}
+
 func (l *emptyLeader) Stream(context.Context, string) (jetstream.Stream, error) {
 	return handleWithInfo{info: &jetstream.StreamInfo{
 		Config:  jetstream.StreamConfig{Subjects: []string{l.subject}},

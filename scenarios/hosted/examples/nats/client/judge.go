@@ -51,6 +51,7 @@ func check(history []simclient.Record, faults []string) (*verdict, error) {
 		l.checkLoss()
 		l.checkReplicas()
 		l.checkRemovals()
+		l.checkLimits()
 		l.checkConsumers()
 	}
 	return v, err
@@ -82,6 +83,7 @@ type ledger struct {
 	serverRemoved bool
 	updated       bool     // it may have got other limits
 	unreported    []string // the values of operations that were still under way at the end
+	mostPadding   int
 	stored        []*stored
 	broken        []string // promises
 	verdict       *verdict
@@ -115,6 +117,7 @@ func ledgersOf(history []simclient.Record, faults []string, v *verdict) (all []*
 		}
 		for _, x := range r.Writes {
 			of(x.Stream).writes = append(of(x.Stream).writes, event[write]{x, record})
+			of(x.Stream).mostPadding = max(of(x.Stream).mostPadding, x.Size)
 		}
 		for _, x := range r.Reads {
 			of(x.Stream).reads = append(of(x.Stream).reads, event[reading]{x, record})

@@ -37,6 +37,8 @@ func (l *ledger) checkExistence() {
 			kind, name, deletion = "consumer", "its consumer "+e.is.Consumer, l.first(deletesConsumer, e.is.Consumer)
 		}
 		switch proof := l.proofOfLife(e.is.Consumer); {
+		case e.is.Is == absent && *servers == 1 && l.struck("read-error"):
+			l.verdict.leaveOut("a stream or consumer that a single server may have failed to read at its start")
 		case e.is.Is == absent && deletion == nil && proof != nil:
 			l.breaks(kind+"-disappeared", name+" does not exist after the faults, and no client has deleted it", e.Record, proof)
 		case e.is.Is == present && deletion != nil && deletion.is.Done:

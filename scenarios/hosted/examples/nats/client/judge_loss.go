@@ -56,6 +56,8 @@ func (l *ledger) checkReplicas() {
 			if !l.agesApart() {
 				l.breaks("replicas-differ", e.is.Detail, e.Record)
 			}
+		case miscounted, consumerMiscounted, wrongLast, overdue, unremoved:
+			l.breaks(string(e.is.Is), e.is.Detail, e.Record)
 		case unread:
 			l.verdict.leaveOut("a replica that is current, and takes no direct gets")
 		case uneven:

@@ -43,28 +43,31 @@ func (l *ledger) binding(p policy) policy {
 		if most <= p.Messages {
 			p.Messages = 0
 		}
-		if most*sizeOf(write{Size: mostPadding}) <= p.Bytes {
+		if most*sizeOf(write{Size: max(usualPadding, l.mostPadding)}) <= p.Bytes {
 			p.Bytes = 0
 		}
 	}
 	return p
 }
 
-// expired reports whether a message may have reached a limit of age.
+// expired reports whether a message may have reached its TTL or a limit of age.
 func (l *ledger) expired(s *stored, by *simclient.Record) bool {
-	if slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 && by.Ended-s.write.Began > p.Age-time.Second }) {
+	over := func(life time.Duration) bool { return life > 0 && by.Ended-s.write.Began > life-time.Second }
+	if over(s.write.is.TTL) || slices.ContainsFunc(l.policies, func(p policy) bool { return over(p.Age) }) {
 		return true
 	}
 	return l.agesApart()
 }
 
 // clocksApart reports whether the servers may disagree on the time. A machine's clock lags after it was suspended.
-func (l *ledger) clocksApart() bool { return l.struck("clock", "suspend") }
+func clocksApart(faults []string) bool {
+	return slices.Contains(faults, "clock") || slices.Contains(faults, "suspend")
+}
 
 // agesApart reports whether the replicas may disagree on the age of a message, and names that exemption. The leader
 // stamps a message, and each replica compares the stamp with its own clock.
 func (l *ledger) agesApart() bool {
-	apart := l.clocksApart() && slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 })
+	apart := clocksApart(l.faults) && slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 || p.TTLs })
 	if apart {
 		l.verdict.leaveOut("a limit of age, after a fault of a clock")
 	}
@@ -108,18 +111,13 @@ func (l *ledger) after(s *stored, filter string) (count, bytes int64) {
 // consumed reports whether the retention may have removed a message. A work queue keeps it until it is acknowledged. A
 // stream with interest keeps it while a consumer from before the message has not acknowledged it.
 func (l *ledger) consumed(s *stored, by *simclient.Record) bool {
-	acked := func(consumer string) bool {
-		return slices.ContainsFunc(l.deliveries, func(d event[delivery]) bool {
-			return d.is.Seq == s.Seq && d.is.Acked && matches(consumer, d.is.Consumer) && !before(by, d.Record)
-		})
-	}
 	switch l.policies[0].Retention {
 	case workQueue:
-		return acked("")
+		return slices.ContainsFunc(l.deliveries, func(d event[delivery]) bool { return d.is.Seq == s.Seq && d.is.Acked && !before(by, d.Record) })
 	case interest:
 		return !slices.ContainsFunc(l.changes, func(c event[change]) bool {
-			return c.is.Does == addsConsumer && c.is.Done && before(c.Record, s.write.Record) && matches(c.is.Subject, s.Subject) &&
-				l.first(deletesConsumer, c.is.Consumer) == nil && !acked(c.is.Consumer)
+			return c.is.Does == addsConsumer && c.is.Done && before(c.Record, s.write.Record) &&
+				l.first(deletesConsumer, c.is.Consumer) == nil && l.owes(c, s, by)
 		})
 	}
 	return false

@@ -223,6 +223,7 @@ func TestNamesTellTheCircumstance(t *testing.T) {
 		{[]step{scaled, limited, differs}, "kill", "replicas-differ-after-new-limits"},
 		{[]step{scaled, differs}, "kill", "replicas-differ-after-new-peers"},
 		{[]step{done(change{Does: addsConsumer, Consumer: "o"}), ends("o", absent)}, "upgrade", "consumer-disappeared-after-sigterm"},
+		{[]step{tried(change{Does: addsConsumer, Consumer: "o"}), ends("o", unremoved)}, "kill", "consumed-message-stays-with-unconfirmed-consumer"},
 		{[]step{limited, stalls}, "kill", "stream-stuck"},
 		{[]step{scaled, stalls}, "full-disk", "stream-stuck-after-disk-error"},
 	} {
@@ -261,4 +262,39 @@ func judged(t *testing.T, steps []step, faults ...string) (broken string, exempt
 		broken = v.broken[0].promise
 	}
 	return broken, len(v.exempt) > 0
+}
+
+func TestLimitsAndTerms(t *testing.T) {
+	plain, one, end := made(policy{}), made(policy{Messages: 1}), ends("o", drained)
+	acked, confirmed := delivery{Acked: true}, delivery{Acked: true, Confirmed: true}
+	with := func(terms change) step {
+		terms.Does, terms.Consumer = addsConsumer, "o"
+		return done(terms)
+	}
+	brief := sent("1a", write{TTL: time.Minute})
+	for _, test := range []struct {
+		name, broken string
+		steps        []step
+	}{
+		{"too many messages", "limit-exceeded", []step{one, put("1a"), put("2B"), seen("1a", "2B")}},
+		{"the limit may be gone", "", []step{one, tried(change{Does: updates, Policy: &policy{Replicas: 3}}), put("1a"), put("2B"), seen("1a", "2B")}},
+		{"too many of a subject", "limit-exceeded", []step{made(policy{PerSubject: 1}), put("1a"), put("2b"), left(2, "1a", "2b")}},
+		{"one of each subject", "", []step{made(policy{PerSubject: 1}), put("1a"), put("2B"), left(2, "1a", "2B")}},
+		{"too many bytes", "limit-exceeded", []step{made(policy{Bytes: 100}), sent("1a", write{Size: 101}), left(1, "1a")}},
+		{"gone before its TTL", "message-lost", []step{plain, brief, left(1)}},
+		{"gone after its TTL", "", []step{plain, brief, later(time.Minute, left(1))}},
+		{"the second filter is forgotten", "message-not-delivered", []step{plain, with(change{Subject: "s.a", Also: "s.b"}), put("1A"), end}},
+		{"a delivery before the start", "start-ignored", []step{plain, put("1a"), with(change{Seq: 2}), got("1a", acked)}},
+		{"the start is skipped", "message-not-delivered", []step{plain, put("1a"), with(change{Seq: 1}), end}},
+		{"an old message is left out", "", []step{plain, put("1a"), with(change{FromEnd: true}), end}},
+		{"a new message is left out", "message-not-delivered", []step{plain, with(change{FromEnd: true}), put("1a"), end}},
+		{"one acknowledgement for all", "", []step{plain, with(change{AckAll: true}), put("1a"), put("2b"), got("2b", acked), end}},
+		{"it does not count for all", "delivered-after-confirmed-ack", []step{plain, with(change{AckAll: true}), put("1a"), put("2b"), got("2b", confirmed), got("1a", acked)}},
+		{"the consumer gives up", "", []step{plain, with(change{MostDeliveries: 1}), put("1a"), got("1a", delivery{}), end}},
+		{"it does not give up", "max-deliver-ignored", []step{plain, with(change{MostDeliveries: 1}), put("1a"), got("1a", delivery{Repeats: 1})}},
+	} {
+		if broken, _ := judged(t, test.steps); broken != test.broken {
+			t.Errorf("%s: the judge finds %q, want %q", test.name, broken, test.broken)
+		}
+	}
 }

@@ -7,20 +7,26 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 )
 
 const (
-	mostPadding  = 20_000 // bytes of a message
-	mostSubjects = 4      // of a stream: those of drawKey, and that of the last write
+	usualPadding    = 20_000 // bytes; few messages have more
+	usualTTLSeconds = 30
+	mostSubjects    = 4 // of a stream: those of drawKey, and that of the last write
 )
 
 // draft returns a write to a stream.
 func (c *call) draft(s *stream) write {
-	size := oneOf(c.Op, "size", 0, 0, 0, 0, 0, 300, 5_000, mostPadding)
-	return write{Stream: s.id, message: message{Subject: c.drawSubject(s), Value: c.Value}, Size: size}
+	w := write{Stream: s.id, message: message{Subject: c.drawSubject(s), Value: c.Value}}
+	w.Size = c.drawPadding(s, w.message)
+	if s.policy.TTLs && c.since(11) && c.OneIn("expires", 2) {
+		w.TTL = time.Second * time.Duration(c.Size("ttl", usualTTLSeconds))
+	}
+	return w
 }
 
 // data returns the value and its padding.
@@ -37,6 +43,9 @@ func valueOf(data []byte, header nats.Header) string {
 
 func (w write) msg() *nats.Msg {
 	m := &nats.Msg{Subject: w.Subject, Data: w.data(), Header: nats.Header{}}
+	if w.TTL > 0 {
+		m.Header.Set(jetstream.MsgTTLHeader, w.TTL.String())
+	}
 	if w.HasID {
 		m.Header.Set(jetstream.MsgIDHeader, w.Value)
 	}
@@ -62,6 +71,7 @@ func (c *call) wrote(s *stream, w write, ack *jetstream.PubAck, err error) error
 	case err == nil:
 		w.Seq, w.Duplicate = ack.Sequence, ack.Duplicate
 		s.saw(w.message)
+		c.involves(s, w.Seq)
 	case isRefusal(err):
 		w.Refused, err = true, nil
 	}
@@ -87,10 +97,11 @@ func publish(c *call) error {
 // drafts returns several writes to the subjects of a stream.
 func (c *call) drafts(s *stream, count int) []write {
 	all := make([]write, count)
+	w := c.draft(s)
+	w.Size /= max(4, count/3) // together, they are at most about three times as large as a single message
 	for i := range all {
-		w := c.draft(s)
-		w.Value, w.Size = fmt.Sprintf("%s.%d", c.Value, i+1), w.Size/4
-		w.Subject = s.subject(oneOf(c.Op, fmt.Sprint("subject", i), "a", "a", "b", "c"))
+		w.Value = fmt.Sprintf("%s.%d", c.Value, i+1)
+		w.Subject = s.subject(oneOf(c.Op, fmt.Sprint("subject", i%usualCount), "a", "a", "b", "c"))
 		all[i] = w
 	}
 	return all
@@ -102,7 +113,7 @@ func publishMany(c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.sendAll(s, c.drafts(s, oneOf(c.Op, "count", 2, 5, 12)))
+	return c.sendAll(s, c.drafts(s, c.drawCount(2, 5, 12)))
 }
 
 func (c *call) sendAll(s *stream, writes []write) (err error) {
@@ -132,6 +143,8 @@ func publishIf(c *call) error {
 	if c.OneIn("per-subject", 2) {
 		w.If = &condition{Last: s.revision[w.Subject], PerSubject: true}
 	}
+	w.If.Last = c.nearOr(s, w.If.Last)
+	c.involves(s, w.If.Last)
 	return c.send(s, w)
 }
 
@@ -166,7 +179,7 @@ func publishBatch(c *call) error {
 	if err != nil {
 		return err
 	}
-	writes := c.drafts(s, oneOf(c.Op, "count", 2, 3, 6))
+	writes := c.drafts(s, c.drawCount(2, 3, 6))
 	var ack jetstream.PubAck
 	for i := 0; i < len(writes) && err == nil; i++ {
 		m := writes[i].msg()

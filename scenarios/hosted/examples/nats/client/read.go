@@ -21,8 +21,9 @@ func read(c *call) error {
 	if len(found) == 0 {
 		return c.createFirst()
 	}
-	s := oneOf(c.Op, "stream", found...)
-	r, err := c.readReplica(s, oneOf[uint64](c.Op, "count", 1, 5, 30))
+	s := c.drawStream(found)
+	r, err := c.readReplica(s, uint64(c.drawCount(1, 5, 30)))
+	c.involves(s, r.To)
 	if err == nil {
 		c.Reads = append(c.Reads, r)
 	}
@@ -82,6 +83,7 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 	if err != nil {
 		return nil, err
 	}
+	c.headers = nil
 	for _, reply := range replies {
 		m := message{Subject: reply.Header.Get(jetstream.SubjectHeader), Value: valueOf(reply.Data, reply.Header)}
 		m.Seq, _ = strconv.ParseUint(reply.Header.Get(jetstream.SequenceHeader), 10, 64)
@@ -93,6 +95,7 @@ func (c *call) getDirect(s *stream, requests ...string) (found []message, err er
 			return nil, errOtherStream
 		default:
 			found = append(found, m)
+			c.headers = append(c.headers, reply.Header)
 		}
 	}
 	return found, nil
@@ -106,6 +109,10 @@ func follow(c *call) error {
 	}
 	last := handle.CachedInfo().State.LastSeq
 	r := reading{Stream: s.id, From: last - min(last, 20) + 1, Subject: oneOf(c.Op, "filter", "", c.drawSubject(s))}
+	if *wide {
+		r.From = c.drawSeq(s, handle.CachedInfo().State)
+	}
+	c.involves(s, r.From)
 	config := jetstream.OrderedConsumerConfig{
 		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: r.From, InactiveThreshold: 5 * time.Second, MaxResetAttempts: 1,
 	}

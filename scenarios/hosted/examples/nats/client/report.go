@@ -29,9 +29,15 @@ type change struct {
 	Policy   *policy `json:",omitempty"`
 	Consumer string  `json:",omitempty"`
 	Subject  string  `json:",omitempty"` // the filter of a purge or a consumer
-	Seq      uint64  `json:",omitempty"` // the message to delete, or the first one that a purge leaves
+	Seq      uint64  `json:",omitempty"` // the message to delete, the first one that a purge leaves, or the start of a consumer
 	Keep     uint64  `json:",omitempty"` // a purge leaves this many messages
 	Server   string  `json:",omitempty"`
+
+	// The further terms of a new consumer.
+	Also           string `json:",omitempty"` // a second filter
+	FromEnd        bool   `json:",omitempty"` // it may leave out the messages from before its creation
+	AckAll         bool   `json:",omitempty"` // an acknowledgement also counts for all earlier messages
+	MostDeliveries int    `json:",omitempty"` // of one message
 }
 
 type action string
@@ -62,6 +68,7 @@ type policy struct {
 	Bytes      int64         `json:",omitempty"`
 	PerSubject int64         `json:",omitempty"`
 	Age        time.Duration `json:",omitempty"`
+	TTLs       bool          `json:",omitempty"` // its messages may have one
 	DiscardNew bool          `json:",omitempty"`
 }
 
@@ -87,12 +94,13 @@ const marker = "deleted"
 type write struct {
 	Stream string
 	message
-	Size      int        `json:",omitempty"` // of the padding
-	Refused   bool       `json:",omitempty"` // the server has said that it did not store the message
-	HasID     bool       `json:",omitempty"` // the value is also the id for deduplication
-	Duplicate bool       `json:",omitempty"` // Seq is that of an earlier attempt
-	If        *condition `json:",omitempty"`
-	Batch     int        `json:",omitempty"` // the place in an atomic batch, from 1
+	Size      int           `json:",omitempty"` // of the padding
+	TTL       time.Duration `json:",omitempty"`
+	Refused   bool          `json:",omitempty"` // the server has said that it did not store the message
+	HasID     bool          `json:",omitempty"` // the value is also the id for deduplication
+	Duplicate bool          `json:",omitempty"` // Seq is that of an earlier attempt
+	If        *condition    `json:",omitempty"`
+	Batch     int           `json:",omitempty"` // the place in an atomic batch, from 1
 }
 
 // condition is what a write expects.
@@ -120,6 +128,7 @@ type extent struct{ Messages, Last uint64 }
 type delivery struct {
 	Stream, Consumer string
 	message
+	Repeats   int  `json:",omitempty"` // the earlier deliveries, as the server counts them
 	Acked     bool `json:",omitempty"` // the client has sent an acknowledgement
 	Confirmed bool `json:",omitempty"` // the server has confirmed it
 }
@@ -143,4 +152,11 @@ const (
 	unread   state = "unread"   // a replica is current, and leaves direct gets to the others
 	uneven   state = "uneven"   // a replica is current, and differs; it may remove consumed messages minutes later
 	drained  state = "drained"  // the consumer has nothing left to deliver
+
+	// These are also the names of their violations.
+	miscounted         state = "stream-state-wrong"
+	consumerMiscounted state = "consumer-state-wrong"
+	wrongLast          state = "last-of-subject-wrong"
+	overdue            state = "expired-message-stays"
+	unremoved          state = "consumed-message-stays"
 )

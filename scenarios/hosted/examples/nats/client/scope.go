@@ -21,8 +21,11 @@ func inScope(operations map[string]simclient.Func) map[string]simclient.Func {
 	if plainStreams() {
 		lacks = []string{"create", "update", "delete", "purge", "delete-message", "kv-put", "kv-get", "kv-update", "kv-delete"}
 	}
-	if *scope == "nothing" {
+	if *scope == "nothing" || *servers == 1 {
 		lacks = slices.Concat(lacks, []string{"scale", "remove-peer", "move", "remove-server"})
+	}
+	if *servers == 2 { // the other one would be no cluster
+		lacks = append(lacks, "remove-server")
 	}
 	for _, name := range lacks {
 		if operations[name] = operations["publish"]; userOf(name) == "operator" {

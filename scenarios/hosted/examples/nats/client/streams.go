@@ -53,6 +53,7 @@ func freeName(name string) string {
 // because one server may refuse a request that another one carries out.
 func (c *call) changed(s *stream, ch change, err error) error {
 	ch.Stream, ch.Done = s.id, err == nil
+	c.involves(s, ch.Seq)
 	s.inDoubt = s.inDoubt || err != nil
 	c.Changes = append(c.Changes, ch)
 	return err
@@ -76,7 +77,7 @@ func scale(c *call) error {
 		return err
 	}
 	p := s.policy
-	p.Replicas = oneOf(c.Op, "replicas", 3, len(simclient.Servers()), 1, 2)
+	p.Replicas = drawReplicas(c.Op, 3, len(simclient.Servers()), 1, 2)
 	if s.regroups.observe(handle.CachedInfo()); p.Replicas == s.policy.Replicas {
 		return nil
 	}
@@ -111,12 +112,13 @@ func purge(c *call) error {
 	options := []jetstream.StreamPurgeOpt{jetstream.WithPurgeSubject(ch.Subject)}
 	switch c.Choose("extent", 4) {
 	case 1, 2:
-		ch.Seq = max(2, c.drawSeq(handle.CachedInfo().State))
+		ch.Seq = max(2, c.drawSeq(s, handle.CachedInfo().State))
 		options = append(options, jetstream.WithPurgeSequence(ch.Seq))
 	case 3:
-		ch.Keep = 3
+		ch.Keep = uint64(c.drawCount(3))
 		options = append(options, jetstream.WithPurgeKeep(ch.Keep))
 	}
+	c.involves(s, s.last-min(s.last, ch.Keep))
 	return c.changed(s, ch, handle.Purge(c.ctx, options...))
 }
 
@@ -126,13 +128,18 @@ func deleteMessage(c *call) error {
 	if err != nil || handle.CachedInfo().State.Msgs == 0 {
 		return err
 	}
-	seq := c.drawSeq(handle.CachedInfo().State)
+	seq := c.drawSeq(s, handle.CachedInfo().State)
 	remove := oneOf(c.Op, "secure", handle.DeleteMsg, handle.SecureDeleteMsg)
 	return c.changed(s, change{Does: deletesMessage, Seq: seq}, remove(c.ctx, seq))
 }
 
-// drawSeq returns the first or the last sequence of a stream, or one between them.
-func (c *call) drawSeq(state jetstream.StreamState) uint64 {
+// drawSeq returns the first or the last sequence of a stream, or one between them. With -wide, it can also be outside.
+func (c *call) drawSeq(s *stream, state jetstream.StreamState) uint64 {
 	first := min(state.FirstSeq, state.LastSeq)
-	return first + (state.LastSeq-first)*uint64(c.Choose("place", 5))/4
+	if !*wide {
+		return c.nearOr(s, first+(state.LastSeq-first)*uint64(c.Choose("place", 5))/4)
+	}
+	distance := uint64(c.Size("distance", int64(state.LastSeq-first)))
+	seq := oneOf(c.Op, "sequence", first+distance, state.LastSeq-min(distance, state.LastSeq))
+	return c.nearOr(s, max(1, seq))
 }

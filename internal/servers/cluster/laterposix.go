@@ -1,0 +1,29 @@
+package cluster
+
+// Many servers do not sync the folders that they make at their first start. With the model posix, that one finding hides
+// all others. So with the model ext4-then-posix, one mixed run in four has a line that makes the names of each
+// server durable once it has started, and gives it the model posix from then on.
+
+import "raftsim/internal/servers/linux/files"
+
+const laterPOSIX = "ext4-then-posix"
+
+// DiskModels returns the models that cluster.toml and --disk-model can name.
+func DiskModels() []string { return []string{"posix", "ext4", laterPOSIX} }
+
+// setDisk takes one of DiskModels.
+func (f *File) setDisk(model string) {
+	f.laterPOSIX = model == laterPOSIX
+	f.disk = files.Ext4
+	if model == "posix" {
+		f.disk = files.POSIX
+	}
+}
+
+// changeToPOSIX is called after each turn. A server has started if it is ready, has run for a timeout, and the cluster serves.
+func (n *node) changeToPOSIX() {
+	w := n.world
+	if w.laterPOSIX && n.files.Model() == files.Ext4 && n.life.ready && w.workload.Serves() && n.life.trouble.now(n) >= n.life.settles {
+		n.files.SetModel(files.POSIX)
+	}
+}

@@ -1,0 +1,65 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftsim/scenarios"
+)
+
+func playFor(t *testing.T, s *System, window time.Duration, lines ...string) trial {
+	t.Helper()
+	cat := catalogueOf(t, s)
+	file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, window, lines...)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rec, res, err := scenarios.NewRunner(cat).Record(file.Case, nil, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return trial{res, rec}
+}
+
+// Only n1 serves, like a leader that keeps its office.
+func TestProgressDuringFaults(t *testing.T) {
+	const (
+		demand, broken = "window = '10s'\nprogress = '2500ms'", "LIVE/quorum-without-answer"
+		killed         = "crash-at n1 #0 = at 500ms for 6s"
+	)
+	for name, c := range map[string]struct{ key, lines, signature, exemption string }{
+		"a killed server":          {key: demand, lines: killed, signature: broken},
+		"a hung disk":              {key: "window = '10s'\nprogress = '8s'", lines: "stall n1 #0 = at 500ms for 20s", signature: broken},
+		"without the key":          {lines: killed, exemption: "only-after-faults"},
+		"another server is down":   {key: demand, lines: "crash-at n2 #0 = at 500ms for 6s"},
+		"a short outage":           {key: demand, lines: "crash-at n1 #0 = at 500ms for 2400ms"},
+		"no majority":              {key: demand, lines: killed + "\npause n2 #0 = at 600ms for 20s"},
+		"a cut in the majority":    {key: demand, lines: killed + "\nisolate n2 #0 = at 600ms for 6s both"},
+		"a server that just began": {key: demand, lines: killed + "\ncrash-at n2 #0 = at 600ms for 2s"},
+		"never a majority":         {key: demand, lines: "pause n2 #0 = at 600ms for 20s\npause n3 #0 = at 600ms for 20s", exemption: "short-faults"},
+		"a wrong clock":            {key: demand, lines: killed + "\nwall-step n2 #0 = at 100ms by 1s", exemption: "only-after-faults"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := playFor(t, systemOf(t, "", "count = 2\nready", "count = 3\nready", "#faults", c.key), 16*time.Second, c.lines)
+			if c.signature != "" {
+				r.ends(t, c.signature, "although a majority (n2, n3) worked")
+				return
+			}
+			r.ends(t, "", "")
+			if got := r.exemptions(); !slices.Equal(got, strings.Fields(c.exemption)) {
+				t.Errorf("exemptions %v, want %q", got, c.exemption)
+			}
+		})
+	}
+}
+
+func TestProgressNeedsAWindow(t *testing.T) {
+	_, err := parse(FileName, []byte(strings.Replace(testFile, "#faults", "progress = '1s'", 1)))
+	if err == nil || !strings.Contains(err.Error(), "cluster.toml:24: faults.progress: needs a window of at least 2.5s") {
+		t.Errorf("got %v", err)
+	}
+}

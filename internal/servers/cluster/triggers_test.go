@@ -1,0 +1,66 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/kind"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+func TestCueEndsAPause(t *testing.T) {
+	const restart = "crash-at n2 #0 = at 20ms for 600ms"
+	for line, want := range map[string]sim.Time{
+		"op c1 t0 = put k1 at n2 after 1s cued": sim.Time(620 * ms),
+		"op c1 t0 = put k1 at n2 after 1s":      sim.Time(1000 * ms),
+		"op c1 t0 = put k1 at n2 from 1s cued":  sim.Time(1000 * ms),
+		"op c1 t0 = put k1 at n1 after 1s cued": sim.Time(1000 * ms),
+	} {
+		r := play(t, systemOf(t, "quiet"), restart, line)
+		if at := r.first(t, "c1", kind.Invoked, "put").At; at < want || at > want.Add(60*ms) {
+			t.Errorf("%s: it begins at %v, want soon after %v", line, at, want)
+		}
+	}
+}
+
+// Seed files from before the line must keep their runs.
+func TestOnlyTheLineDrawsTriggers(t *testing.T) {
+	s := systemOf(t, "")
+	cat := catalogueOf(t, s)
+	vocabulary, err := cat.Vocabulary("mixed")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, keep := range []bool{true, false} {
+		var lines strings.Builder
+		for seed := range uint64(15) {
+			c, _ := cat.Case("mixed", seed)
+			c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !keep && d == flagLine(purposeTriggers) })
+			res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{Record: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, d := range res.Recorded {
+				lines.WriteString(vocabulary.Line(d))
+			}
+		}
+		for _, word := range []string{" cued", " request "} {
+			if strings.Contains(lines.String(), word) != keep {
+				t.Errorf("with the line: %v; the runs have %q: %v", keep, word, !keep)
+			}
+		}
+	}
+}
+
+func TestRunEndsWithItsLastAnswer(t *testing.T) {
+	r := play(t, systemOf(t, "", `recovery = "3s"`, `recovery = "300s"`), "triggers = yes")
+	r.ends(t, "", "")
+	answers := r.events("c1", kind.Completed, "")
+	if last := answers[len(answers)-1].At; sim.Time(r.Virtual) != last {
+		t.Errorf("the run ends at %v, and its last answer is at %v", r.Virtual, last)
+	}
+}

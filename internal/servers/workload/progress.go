@@ -1,0 +1,99 @@
+package workload
+
+// The judge of progress during the faults. It looks only at the first two final operations, a read and a write, and only
+// at attempts without options. Clients that rest prove nothing, so the attempts must fail all through the time.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/sim"
+)
+
+// Progress is the demand for answers while a majority works.
+type Progress struct {
+	Within time.Duration
+	// Majority returns the servers that work and reach each other and all clients, or nil if they are too few. No fault has
+	// begun or ended after since, which may lie in the future.
+	Majority func() (servers []sim.ProcID, since sim.Time)
+}
+
+// outage is a series of failed attempts of one verb, without an answer between them.
+type outage struct {
+	first, last *operation   // nil if there is none
+	late        []sim.ProcID // where an attempt has failed that began Progress.Within after the first one
+}
+
+const (
+	progressVerbs = 2
+	gapsOfOutage  = 4 // an outage ends if no client tries for this part of Progress.Within
+)
+
+// judgeProgress takes an operation that has ended.
+func (w *Workload) judgeProgress(o *operation, plain bool) {
+	demand := w.config.Progress
+	if demand == nil || w.final || !w.serves {
+		return
+	}
+	at := slices.IndexFunc(w.plan.final, func(verb int) bool { return o.verb == &w.plan.verbs[verb] })
+	if at < 0 || at >= progressVerbs {
+		return
+	}
+	out := &w.outages[at]
+	servers, since := demand.Majority()
+	if o.outcome == answered || servers == nil {
+		*out = outage{}
+		return
+	}
+	if !plain || o.began < since || !slices.Contains(servers, o.asked) {
+		return
+	}
+	if out.first == nil || out.first.began < since || o.began > out.last.ended.Add(demand.Within/gapsOfOutage) {
+		*out = outage{first: o}
+	}
+	out.last = o
+	// The first attempt may have begun before the last answer, so the time counts from its end.
+	if o.began >= out.first.ended.Add(demand.Within) {
+		out.late = append(out.late, o.asked)
+	}
+	asked := w.clients[o.client-1].servers
+	if !slices.ContainsFunc(servers, func(id sim.ProcID) bool { return slices.Contains(asked, id) && !slices.Contains(out.late, id) }) {
+		w.reportOutage(out, servers)
+	}
+}
+
+func (w *Workload) reportOutage(out *outage, servers []sim.ProcID) {
+	first, last := out.first, out.last
+	v := w.violation(checker.Liveness, "quorum-without-answer", 0, fmt.Sprintf(
+		"the clients had no answer to %s for %v, although a majority (%s) worked and was connected; progress under [faults] permits %v. The last error was %.200q",
+		first.Name, time.Duration(last.ended-first.ended).Round(time.Millisecond), strings.Join(hostNames(servers), ", "), w.config.Progress.Within, last.reason))
+	v.Against = v.Against.With(first.client, first.Number).With(last.client, last.Number)
+	w.config.Run.Findings.Add(v)
+	w.config.Progress = nil // one violation is enough
+}
+
+// drawAttempt returns an operation that shows whether an outage lasts, if the client has reason to suspect one.
+func (c *client) drawAttempt(words *sim.Words) (v sim.Value, suspects bool) {
+	w := c.workload
+	if w.config.Progress == nil || c.kind.only != nil {
+		return v, false
+	}
+	at := int(words.Below(uint64(min(len(w.plan.final), progressVerbs))))
+	if w.outages[at].first == nil {
+		if other := progressVerbs - 1 - at; w.outages[other].first != nil {
+			at = other
+		} else if c.failures < 2 {
+			return v, false
+		}
+	}
+	servers, _ := w.config.Progress.Majority()
+	servers = slices.DeleteFunc(slices.Clone(servers), func(id sim.ProcID) bool { return !slices.Contains(c.servers, id) })
+	if len(servers) == 0 {
+		return v, false
+	}
+	attempt := choice{verb: w.plan.final[at], server: oneOf(words, servers...)}
+	return sim.Value{N: attempt.number(), For: words.Between(0, int64(w.config.Progress.Within/gapsOfOutage/2))}, true
+}

@@ -1,0 +1,55 @@
+package workload
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"raftsim/sim"
+)
+
+func TestClientsGoToACue(t *testing.T) {
+	const cueAt, settling = sim.Time(2 * time.Second), 500 * time.Millisecond
+	visits := map[bool]map[string]int{true: {}, false: {}}
+	for seed := range uint64(60) {
+		for triggers := range visits {
+			b, s := newBench(t, Settings{Model: "kv"}), newStore()
+			b.config.Seed, b.config.Triggers, b.config.Settling = seed, triggers, settling
+			wantPass(t, b, b.play(func(o op) message {
+				if last, some := b.cues[2]; !some && b.now() > cueAt {
+					b.Cue(2, true)
+				} else if some && b.isFresh(last) {
+					visits[triggers][o.Server]++
+				}
+				return s.serve(o)
+			}))
+		}
+	}
+	if with, without := visits[true], visits[false]; with["n2"] < 2*with["n1"] || without["n2"] >= 2*without["n1"] {
+		t.Errorf("operations just after a cue of n2: %v with triggers, %v without", with, without)
+	}
+}
+
+func TestCuedOperationGetsTheLastPositions(t *testing.T) {
+	b := newBench(t, Settings{Model: "kv"})
+	b.involve("compact", "n1", []involved{{Kind: "index", Number: 5}})
+	for number := range int64(100) {
+		b.involve("put", "n2", []involved{{Kind: "index", Number: number}})
+	}
+	want := []involved{{Kind: "index", Number: 5, From: "compact"}, {Kind: "index", Number: 5, From: "n1"}, {Kind: "index", Number: 99, From: "put"}}
+	if got := b.positionsFor(choice{server: 1, cued: true}); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+	if got := b.positionsFor(choice{server: 1}); got != nil {
+		t.Errorf("an operation without a cue gets %v", got)
+	}
+}
+
+func TestCuedLineIsReadAsWritten(t *testing.T) {
+	v := newBench(t, Settings{Model: "kv"}).run.Vocabulary
+	for _, line := range []string{"op c1 t0 = put k1 at n2 after 1s cued", "op c1 t0 = get k0 at n1 from 2s cued with 16777215 only limit"} {
+		if d, err := v.ParseLine(line); err != nil || v.Line(d) != line {
+			t.Errorf("%s: %v, %v", line, d, err)
+		}
+	}
+}
