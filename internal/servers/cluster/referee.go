@@ -91,12 +91,15 @@ func (r rules) Deadline(number int) {
 // isLate reports whether a server has yet to get ready.
 func (n *node) isLate() bool { return n.begun && !(n.up() && n.life.ready) && !n.excused() }
 
-// endIfDone ends a run that has met all demands, without waiting for the next look.
+// endIfDone ends a run that has met all demands, without waiting for the next look. A server that has just
+// started gets one timeout, in which it may still crash.
 func (w *world) endIfDone() {
 	if !w.faultsEnded || !w.drawer.triggers || w.closing || !w.workload.Done() {
 		return
 	}
-	waits := slices.ContainsFunc(w.servers(), func(n *node) bool { return !n.begun || n.isLate() })
+	waits := slices.ContainsFunc(w.servers(), func(n *node) bool {
+		return !n.begun || n.isLate() || n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.timeout)
+	})
 	if !waits && !w.workload.InspectsLast() {
 		w.stage.End()
 	}
