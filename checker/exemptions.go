@@ -50,6 +50,8 @@ const (
 	ExemptOnlyErrors
 	ExemptLeftOutByJudge
 	ExemptRetiredServer
+	ExemptFewAttempts
+	ExemptLastingFault
 	exemptionEnd
 )
 
@@ -92,6 +94,8 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptOnlyErrors:       {"only-errors", "one kind of operation", "it got only errors, and cluster.toml demands no answer to it"},
 	ExemptLeftOutByJudge:   {"left-out-by-judge", "a promise", "the judge of the client program called simclient.Exempt; the record of the run has its reason"},
 	ExemptRetiredServer:    {"retired-server", "the exits and the progress of one server", "a client has retired it, to remove it from the cluster"},
+	ExemptFewAttempts:      {"few-attempts", "a time without answers during the faults", "clients tried too seldom to prove an outage"},
+	ExemptLastingFault:     {"lasting-fault", "progress during a part of the faults", "a fault of messages, a clock or a disk can hold up servers later"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -106,6 +106,14 @@ var besides = []struct {
 		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
 	},
 	{
+		exemption: "few-attempts", replace: []string{"#faults", "progress = '200ms'"}, lines: []string{restart, "op c1 t0 = get k0 at n1 after 9s"},
+		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
+	},
+	{
+		exemption: "lasting-fault", replace: []string{"#faults", "progress = '200ms'"}, lines: []string{restart, "wall-step n2 #0 = at 100ms by 1s"},
+		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
+	},
+	{
 		exemption: "no-answer-in-faults", base: "slow-start", lines: []string{"crash-at n1 #0 = at 100ms for 2s"},
 		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
 	},

@@ -20,6 +20,7 @@ type majority struct {
 	since     sim.Time
 	slowSyncs uint64
 	lasted    bool // some majority has worked for the time of the key
+	silent    bool // and reads or writes had no answer in that time
 }
 
 // absence is the last time in which a server did not work, or was cut off.
@@ -50,10 +51,11 @@ func (w *world) workingMajority() ([]sim.ProcID, sim.Time) {
 	m, now := &w.majority, w.stage.Kernel.Now()
 	if m.servers != nil && !w.faultsEnded && now >= m.since.Add(w.file.progress) {
 		m.lasted = true
+		m.silent = m.silent || now > w.workload.LastProgress().Add(w.file.progress)
 	}
 	if count := w.stage.Fates.Counts(disk.SlowSync).Departed; count > m.slowSyncs {
 		m.slowSyncs = count
-		m.since = max(m.since, now.Add(slowestSync*w.file.timeout))
+		m.since = max(m.since, now.Add(w.slowestSync()))
 	}
 	var servers []sim.ProcID
 	connected := w.connected()
@@ -70,6 +72,17 @@ func (w *world) workingMajority() ([]sim.ProcID, sim.Time) {
 		m.since = max(m.since, now)
 	}
 	return m.servers, m.since
+}
+
+// slowestSync returns the longest delay that the noise or a line of the case can give a sync.
+func (w *world) slowestSync() time.Duration {
+	longest := slowestSync * w.file.timeout
+	for _, d := range w.config.Overrides {
+		if d.Key.Purpose() == disk.SlowSync {
+			longest = max(longest, time.Duration(d.Value.For))
+		}
+	}
+	return longest
 }
 
 func (w *world) hasLastingFault() bool {
@@ -129,9 +142,14 @@ func (w *world) isMajority(servers []sim.ProcID) bool {
 
 // exemptProgress names why the run has not demanded answers during its faults, or during the rest of them.
 func (w *world) exemptProgress() {
+	if w.majority.silent && !w.workload.FoundOutage() {
+		w.stage.Exempt(checker.ExemptFewAttempts)
+	}
 	switch {
-	case w.file.progress == 0, w.hasLastingFault():
+	case w.file.progress == 0:
 		w.stage.Exempt(checker.ExemptOnlyAfterFaults)
+	case w.hasLastingFault():
+		w.stage.Exempt(checker.ExemptLastingFault)
 	case len(w.memberships) > 0:
 		w.stage.Exempt(checker.ExemptChangingMembers)
 	case !w.majority.lasted:

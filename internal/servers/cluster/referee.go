@@ -30,6 +30,7 @@ func (r rules) EndFaults() {
 	if r.closing {
 		return
 	}
+	r.unsettle(0)
 	r.faultsEnded, r.rolling.active = true, false
 	r.tell(0, "all faults end")
 	r.watch(false)

@@ -64,3 +64,8 @@ func TestRunEndsWithItsLastAnswer(t *testing.T) {
 		t.Errorf("the run ends at %v, and its last answer is at %v", r.Virtual, last)
 	}
 }
+
+func TestRunWaitsForAServerThatHasJustStarted(t *testing.T) {
+	s := systemOf(t, "later:panic=a_gap", `recovery = "3s"`, `recovery = "300s"`, `timeout = "200ms"`, `timeout = "1s"`)
+	playFor(t, s, 100*ms, "triggers = yes").ends(t, "CRASH/program-ended", "a gap")
+}

@@ -44,6 +44,9 @@ func (w *Workload) judgeProgress(o *operation, plain bool) {
 	}
 	out := &w.outages[at]
 	servers, since := demand.Majority()
+	if o.outcome == answered {
+		w.answeredAt[at] = o.ended
+	}
 	if o.outcome == answered || servers == nil {
 		*out = outage{}
 		return
@@ -65,6 +68,14 @@ func (w *Workload) judgeProgress(o *operation, plain bool) {
 	}
 }
 
+// LastProgress returns the last time since which both a read and a write have had an answer. It needs Config.Progress.
+func (w *Workload) LastProgress() sim.Time {
+	return slices.Min(w.answeredAt[:min(len(w.plan.final), progressVerbs)])
+}
+
+// FoundOutage reports whether a run with Config.Progress has broken that demand.
+func (w *Workload) FoundOutage() bool { return w.config.Progress == nil }
+
 func (w *Workload) reportOutage(out *outage, servers []sim.ProcID) {
 	first, last := out.first, out.last
 	v := w.violation(checker.Liveness, "quorum-without-answer", 0, fmt.Sprintf(
@@ -75,7 +86,19 @@ func (w *Workload) reportOutage(out *outage, servers []sim.ProcID) {
 	w.config.Progress = nil // one violation is enough
 }
 
-// drawAttempt returns an operation that shows whether an outage lasts, if the client has reason to suspect one.
+// triesSteadily reports whether the client only looks for outages, because the others may rest or leave out writes. That is
+// the second client that may do all operations.
+func (c *client) triesSteadily() bool {
+	earlier := 0
+	for i := 0; &c.workload.clients[i] != c; i++ {
+		if c.workload.clients[i].kind.only == nil {
+			earlier++
+		}
+	}
+	return earlier == 1
+}
+
+// drawAttempt returns an operation that shows whether an outage lasts, if the client suspects one or tries steadily.
 func (c *client) drawAttempt(words *sim.Words) (v sim.Value, suspects bool) {
 	w := c.workload
 	if w.config.Progress == nil || c.kind.only != nil {
@@ -85,13 +108,15 @@ func (c *client) drawAttempt(words *sim.Words) (v sim.Value, suspects bool) {
 	if w.outages[at].first == nil {
 		if other := progressVerbs - 1 - at; w.outages[other].first != nil {
 			at = other
-		} else if c.failures < 2 {
+		} else if c.failures < 2 && !c.triesSteadily() {
 			return v, false
 		}
 	}
 	servers, _ := w.config.Progress.Majority()
 	servers = slices.DeleteFunc(slices.Clone(servers), func(id sim.ProcID) bool { return !slices.Contains(c.servers, id) })
-	if len(servers) == 0 {
+	if len(servers) == 0 && c.triesSteadily() {
+		servers = c.servers
+	} else if len(servers) == 0 {
 		return v, false
 	}
 	attempt := choice{verb: w.plan.final[at], server: oneOf(words, servers...)}

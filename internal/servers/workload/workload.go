@@ -102,6 +102,7 @@ type Workload struct {
 	agreements agreements
 	inspector  inspector
 	outages    [progressVerbs]outage
+	answeredAt [progressVerbs]sim.Time
 
 	cues      map[sim.ProcID]cue
 	recent    []choice   // the last answered operation of each of the last verbs
