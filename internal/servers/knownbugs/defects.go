@@ -136,7 +136,7 @@ func yesOrNo(yes bool) string {
 }
 
 // writeCounts writes a row for each system, the one with the most known bugs first. It counts only what a search has found.
-func (o *options) writeCounts(page *bytes.Buffer, pageFile string) {
+func (o *options) writeCounts(page *bytes.Buffer, pageFile string, all results) {
 	page.WriteString("| server | defects found by search | also without simulator | known bugs found (not blind) |\n|---|---|---|---|\n")
 	for _, s := range o.byBugs() {
 		found, outside, byVerdict := 0, 0, make(map[string]int)
@@ -157,6 +157,6 @@ func (o *options) writeCounts(page *bytes.Buffer, pageFile string) {
 		if n := byVerdict[verdictDoubtful]; n > 0 {
 			count += fmt.Sprintf(" (%d arguable)", n)
 		}
-		writeRow(page, link(s.release, wayTo(pageFile, s, "README.md#findings")), count, fmt.Sprint(outside), s.score())
+		writeRow(page, link(s.release, wayTo(pageFile, s, "README.md#findings")), count, fmt.Sprint(outside), all.score(s))
 	}
 }

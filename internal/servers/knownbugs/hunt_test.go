@@ -38,14 +38,14 @@ func TestFromCampaignsToThePage(t *testing.T) {
 		pageHas(t, "page.md", parts...)
 	}
 	// This budget allows one run. Its violation is no hit, because no event fits.
-	command(t, 0, "measure --store store --budget 1ns -v", "unused-3: finished; 1 runs", "1 x LIN/own-judge", "seed 1020000000")
-	page(" --store store", "before\n", "log: 0 of 2 known bugs found", "| no: search | **more than ", "| no: judge |  |", "after\n")
+	command(t, 0, "measure --store store --budget 1ns -v", "unused-1: finished; 1 runs", "1 x LIN/own-judge", "seed 1000000000")
+	page(" --store store", "before\n", "log: 0 of 2 known bugs found", "| no: search | more than ", "| no: judge |  |", "after\n")
 
 	// Results by other signs do not count. The campaigns find the hits among their earlier runs.
 	bugs := strings.Replace(rejected, ", 'NEVER'", "", 1)
 	write("examples/log/bugs.toml", bugs)
 	page("", "not measured")
-	command(t, 0, "measure --store store", "unused-1: finished; 1 runs", "unused-3: X after")
+	command(t, 0, "measure --store store", "unused-1: finished; 1 runs", "unused-1: X after")
 
 	// A case alone does not make a bug found.
 	write("examples/log/X.seed", string(must(os.ReadFile("store/log-default-server-arg-unused-1/X.seed"))))
@@ -54,7 +54,8 @@ func TestFromCampaignsToThePage(t *testing.T) {
 
 	bugs = strings.Replace(bugs, `missed = "search"`, "case = 'X.seed'\norigin = 'search'", 1)
 	write("examples/log/bugs.toml", bugs)
-	page(" --store store", "log: 1 of 1", "found 1, 1 and 1.", " s** (", "[search: not shrunk](examples/log/X.seed)")
+	page("", "log: 0 of 1") // only a hit in the results counts
+	page(" --store store", "log: 1 of 1", "| yes |", "[search: not shrunk](examples/log/X.seed)")
 	command(t, 0, "check", "ok    X")
 	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "fixed = 'default'\nwhy", 1))
 	command(t, 1, "check --similar 2", "FAIL  X: the case and 2 similar runs show it 3 times")
@@ -83,7 +84,7 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	command(t, 0, "table --store store")
 	command(t, 0, "search --store other --continue --budget 1ns", "log-default-search: finished; 1 runs")
 	spent := must((&options{examples: "examples"}).readResults())["log-default-search"].CPU
-	command(t, 0, fmt.Sprintf("search --store other --budget %.6fs", spent+1e-6), "log-default-search: finished; 2 runs", "seeds 1030000001")
+	command(t, 0, fmt.Sprintf("search --store other --budget %.6fs", spent+1e-6), "log-default-search: finished; 2 runs", "seeds 1010000001")
 	command(t, 2, "measure --store other", "X has new signs, and the earlier runs cannot be made again")
 }
 

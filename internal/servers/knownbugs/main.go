@@ -23,7 +23,7 @@ const usage = `usage: knownbugs COMMAND [FLAGS] [SYSTEM | SYSTEM@VERSION | BUG |
 
   replay    replay each stored case: a list must name it, its run must have the recorded finding, and that must fit a sign of its row
   check     the case of each bug must show it; on the fixed release, the case and similar runs must not
-  measure   make three campaigns on each version with known bugs, on one core
+  measure   make one campaign on each version with known bugs, on one core
   search    make one campaign on the release of each example, and list its findings
   find      replace each edited or prepared case, or the cases of a named row, with the shrunk hit of a narrowed campaign
   status    show the campaigns of the store
@@ -33,8 +33,8 @@ go doc ./internal/servers/knownbugs has the keys of bugs.toml.
 
 `
 
-// campaigns is the number of measurements of each bug.
-const campaigns = 3
+// measured ends the name of the campaign that measures the bugs of a target.
+const measured = "1"
 
 // turn is the CPU time in seconds after which another campaign goes on.
 const turn = 60
@@ -210,9 +210,7 @@ func (o *options) measurements() (all []*hunt) {
 			if !b.findable() || !o.selects(s, b) || slices.ContainsFunc(all, func(h *hunt) bool { return h.target.name() == t.name() }) {
 				continue
 			}
-			for n := range campaigns {
-				all = append(all, newHunt(o.store, t, fmt.Sprint(n+1), t.bugs()))
-			}
+			all = append(all, newHunt(o.store, t, measured, t.bugs()))
 		}
 	}
 	return all

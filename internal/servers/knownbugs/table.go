@@ -134,8 +134,8 @@ func (o *options) currentPages() (map[string][]byte, error) {
 		return nil, err
 	}
 	tables := map[string]*bytes.Buffer{o.readme: {}, o.page: {}}
-	o.writeCounts(tables[o.readme], o.readme)
-	o.writeCounts(tables[o.page], o.page)
+	o.writeCounts(tables[o.readme], o.readme, all)
+	o.writeCounts(tables[o.page], o.page, all)
 	for _, s := range o.byBugs() {
 		own := new(bytes.Buffer)
 		tables[filepath.Join(s.dir, "README.md")] = own
@@ -164,14 +164,20 @@ func (o *options) byBugs() []*system {
 // counts reports whether the bug is one of those that the search was meant to find.
 func (b *bug) counts() bool { return !b.Further && !b.Control }
 
-// score says how many of the known bugs any campaign has found: "9 of 11".
-func (s *system) score() string {
+// found reports whether the campaign of a bug has hit it. A hit of a row with the key missed is still to be checked.
+func (all results) found(s *system, b *bug) bool {
+	_, hit := all.campaignOf(s, b).Hits[b.ID]
+	return hit && b.Missed == ""
+}
+
+// score says how many of the known bugs their campaigns have found: "9 of 11".
+func (all results) score(s *system) string {
 	var listed, found int
 	for _, b := range s.bugs {
 		if b.counts() {
 			listed++
 		}
-		if b.counts() && b.Missed == "" {
+		if b.counts() && all.found(s, b) {
 			found++
 		}
 	}
@@ -183,24 +189,17 @@ func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 	if len(s.bugs) == 0 {
 		return nil
 	}
-	fmt.Fprintf(page, "\n### %s: %s known bugs found\n\n", s.name, s.score())
+	fmt.Fprintf(page, "\n### %s: %s known bugs found\n\n", s.name, all.score(s))
 	page.WriteString("| bug | version | fixed in | found | CPU time to the first hit | stored case | effort of others |\n|---|---|---|---|---|---|---|\n")
-	var single [campaigns]int
 	for _, b := range s.bugs {
 		state := "yes"
-		switch {
-		case b.Missed != "":
-			state = "no: " + b.Missed
-		case b.Further:
-			state = "yes, further"
-		case b.Control:
-			state = "yes, control"
-		default:
-			for n := range single {
-				if _, hit := all.campaignOf(s, b, n).Hits[b.ID]; hit {
-					single[n]++
-				}
-			}
+		if !all.found(s, b) {
+			state = "no: " + cmp.Or(b.Missed, "search")
+		}
+		if b.Further {
+			state += ", further"
+		} else if b.Control {
+			state += ", control"
 		}
 		size, err := o.caseCell(s, b)
 		if err != nil {
@@ -212,14 +211,13 @@ func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 		}
 		writeRow(page, link(b.ID, b.Link)+" "+b.Title, version, cmp.Or(b.FirstFixed, b.Fixed), state, all.timeCell(s, b), size, b.Effort)
 	}
-	fmt.Fprintf(page, "\nThe first, second and third campaigns alone found %d, %d and %d.", single[0], single[1], single[2])
-	fmt.Fprintf(page, " %s has the mechanism of each bug, or the cause of the miss.\n", link("The list", wayTo(o.page, s, "bugs.toml")))
+	fmt.Fprintf(page, "\n%s has the mechanism of each bug, or the cause of the miss.\n", link("The list", wayTo(o.page, s, "bugs.toml")))
 	return nil
 }
 
-// campaignOf returns one of the campaigns that measure a bug, if it has had today's signs. n counts from 0.
-func (all results) campaignOf(s *system, b *bug, n int) totals {
-	if t := all[newHunt("", b.target(s), fmt.Sprint(n+1), nil).Name]; t.Signs[b.ID] == b.signsHash() {
+// campaignOf returns the campaign that measures a bug, if it has had today's signs.
+func (all results) campaignOf(s *system, b *bug) totals {
+	if t := all[newHunt("", b.target(s), measured, nil).Name]; t.Signs[b.ID] == b.signsHash() {
 		return t
 	}
 	return totals{}
@@ -302,57 +300,25 @@ func (o *options) caseCell(s *system, b *bug) (string, error) {
 	return link(b.Origin+": "+size, wayTo(o.page, s, b.Case)), nil
 }
 
-// span is the time to a hit, or a time that was not enough.
-type span struct {
-	cpu      float64
-	hit, cut bool
-}
-
-func (s span) String() string {
-	if s.hit {
-		return seconds(s.cpu)
-	}
-	return "more than " + seconds(s.cpu)
-}
-
-// timeCell returns the median, and the time of each campaign.
+// timeCell returns the time to the first hit, or the time that was not enough.
 func (all results) timeCell(s *system, b *bug) string {
-	if !b.findable() {
+	t := all.campaignOf(s, b)
+	at, hit := t.Hits[b.ID]
+	switch {
+	case !b.findable():
 		return ""
-	}
-	var spans []span
-	var words []string
-	for n := range campaigns {
-		t := all.campaignOf(s, b, n)
-		if t.Name == "" {
-			continue
-		}
-		at, hit := t.Hits[b.ID]
-		one := span{at.CPU, true, false}
-		if !hit {
-			// A campaign also ends early if it did not wait for this bug. The results have rounded times.
-			one = span{t.CPU, false, t.CutShort || t.CPU+0.1 < t.Budget}
-		}
-		spans, words = append(spans, one), append(words, one.String())
-		if one.cut {
-			words[len(words)-1] += ", cut short"
-		}
-		if !hit && t.Errors > 0 {
-			words[len(words)-1] += fmt.Sprintf(", %d of %d runs without a result", t.Errors, t.Runs)
-		}
-	}
-	switch len(spans) {
-	case 0:
+	case t.Name == "":
 		return "not measured"
-	case campaigns:
-		return fmt.Sprintf("**%v** (%s)", median(spans), strings.Join(words, "; "))
+	case hit:
+		return seconds(at.CPU)
 	}
-	return "no median (" + strings.Join(words, "; ") + ")"
-}
-
-// median is a lower limit if a campaign without a hit has had no more time than the middle one. It could still be faster or slower.
-func median(spans []span) span {
-	spans = slices.SortedStableFunc(slices.Values(spans), func(a, b span) int { return cmp.Compare(a.cpu, b.cpu) })
-	middle := len(spans) / 2
-	return span{cpu: spans[middle].cpu, hit: !slices.ContainsFunc(spans[:middle+1], func(s span) bool { return !s.hit })}
+	text := "more than " + seconds(t.CPU)
+	// A campaign also ends early if it did not wait for this bug. The results have rounded times.
+	if t.CutShort || t.CPU+0.1 < t.Budget {
+		text += ", cut short"
+	}
+	if t.Errors > 0 {
+		text += fmt.Sprintf(", %d of %d runs without a result", t.Errors, t.Runs)
+	}
+	return text
 }

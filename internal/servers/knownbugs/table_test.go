@@ -181,26 +181,12 @@ func TestPageSaysWhatResultsLack(t *testing.T) {
 	enterExample(t, strings.Replace(missedBug, `"judge"`, `"search"`, 1)+"[[bug.sign]]\nrule = 'LIN/own-judge'\n")
 	hash := must(readSystems("examples"))[0].bugs[0].signsHash()
 	results := `[
-{"name":"log-default-1","version":"v1.0.0","first_seed":1,"runs":9,"errors":8,"cpu_seconds":50,"budget_seconds":50,"signs":{"M":"` + hash + `"}},
-{"name":"log-default-2","version":"v1.0.1","first_seed":2,"runs":9,"cpu_seconds":20,"budget_seconds":50,"signs":{"M":"` + hash + `"},"failing":{"like gone.md":2}}]`
+{"name":"log-default-1","version":"v1.0.0","first_seed":1,"runs":9,"errors":8,"cpu_seconds":20,"budget_seconds":50,"signs":{"M":"` + hash + `"}},
+{"name":"log-default-search","version":"v1.0.1","first_seed":2,"runs":9,"cpu_seconds":20,"budget_seconds":50,"signs":{"M":"` + hash + `"},"failing":{"like gone.md":2}}]`
 	write("examples/results.json", results)
 	command(t, 0, "table")
-	pageHas(t, "page.md", "50 s, 8 of 9 runs without a result;", "20 s, cut short")
+	pageHas(t, "page.md", "more than 20 s, cut short, 8 of 9 runs without a result")
 	pageHas(t, "examples/log/README.md", "on v1.0.0 and v1.0.1 have", "Other failing runs: `"+unsure+"gone.md` 2")
 	write("examples/results.json", strings.Replace(results, `"first_seed":2`, `"first_seed":1`, 1))
 	command(t, 2, "table", "both begin with the seed 1")
-}
-
-func TestMedian(t *testing.T) {
-	hit, miss := func(s float64) span { return span{cpu: s, hit: true} }, func(s float64) span { return span{cpu: s} }
-	for want, spans := range map[string][]span{
-		"20 s":             {hit(30), hit(10), hit(20)},
-		"30 s":             {hit(30), miss(3600), hit(20)},
-		"more than 60 min": {hit(30), miss(3600), miss(3601)},
-		"more than 20 s":   {hit(30), miss(10), hit(20)},
-	} {
-		if got := median(spans).String(); got != want {
-			t.Errorf("%v: got %s, want %s", spans, got, want)
-		}
-	}
 }
