@@ -58,9 +58,17 @@ func TestLeasesAndWatchesOfUsers(t *testing.T) {
 	grant, revoke := asks(Request{Grant: &Grant{ID: 7, TTL: 2}}).at(1), asks(Request{Revoke: 7}).as("ann").at(3)
 	attach := func(key string) step { return asks(Request{Put: &Put{Key: key, Lease: 7}}).at(2) }
 	watch := func(span Span) step { return asks(Request{Watch: &span}).as("ann").at(1) }
+	mayDelete := func(key string) step { return asks(Request{Delete: &Delete{Span: Span{Key: key}}}) }
+	sees := watches(Watch{Span: Everything(), Start: 3}, events(gone("b", 3)))
 	tell(t,
 		legal("a revoke of her key", permit, grant, attach("a"), revoke),
 		breaks("permission-is-needed", "a revoke of another key", permit, grant, attach("b"), revoke),
+		breaks("permission-is-needed", "a watch sees that revoke", permit, grant, attach("b"), revoke, sees),
+		legal("the other key is deleted first", permit, grant, attach("b"), deleted("b", 3), revoke),
+		legal("it may be deleted first", permit, grant, attach("b"), mayDelete("b"), revoke),
+		legal("a watch sees that delete", permit, grant, attach("b"), mayDelete("b"), revoke, sees),
+		breaks("permission-is-needed", "a third key may be deleted", permit, grant, attach("b"), mayDelete("c"), revoke),
+		breaks("permission-is-needed", "the delete begins later", permit, grant, attach("b"), revoke, mayDelete("b")),
 		legal("a watch of her keys", permit, watch(Prefix("a"))),
 		breaks("permission-is-needed", "a watch of other keys", permit, watch(Prefix("b"))),
 		breaks("permission-is-needed", "a watch beyond her keys", permit, watch(Span{Key: "a", End: Open})),

@@ -28,7 +28,7 @@ func (r *run) checkPermissions() {
 			continue
 		}
 		needs, enabled := needsOf(c.Request), history.Fact{}
-		if c.Revoke != 0 && c.Response != nil && r.knows(c.Response.Revision-1) {
+		if c.Revoke != 0 && c.Response != nil && r.knows(c.Response.Revision-1) && !r.mayFindNoKeys(c) {
 			for _, kv := range r.revisions[c.Response.Revision-1].keys.attachedTo(c.Revoke) {
 				needs = append(needs, needsOf(history.Request{Put: &history.Put{Key: kv.Key}})...)
 			}
@@ -51,6 +51,22 @@ func (r *run) checkPermissions() {
 			}
 		}
 	}
+}
+
+// mayFindNoKeys reports whether a write may have taken the last keys from a lease just before its revoke. The revoke then
+// answers with the revision of that write, and needs no permission.
+func (r *run) mayFindNoKeys(revoke call) bool {
+	n := revoke.Response.Revision
+	if r.knows(n) && r.revisions[n].events != nil {
+		return r.revisions[n].cause != nil
+	}
+	return slices.ContainsFunc(r.calls, func(c call) bool {
+		if !c.unknown() || !c.aboutKeys() || c.in.Call > revoke.in.Return {
+			return false
+		}
+		o := r.execute(n-1, c.Request, history.Response{})
+		return o.refusal == "" && len(o.keys.attachedTo(revoke.Revoke)) == 0
+	})
 }
 
 func (r *run) facts() *facts {
