@@ -86,7 +86,6 @@ type message struct {
 	Name, Text string
 	Options    []string
 	Requests   []string
-	Involved   []involved
 	Answer     json.RawMessage
 	Operations []string
 	Judge      bool
@@ -103,7 +102,6 @@ type reply struct {
 	Servers []string      `json:",omitempty"`
 	Faults  []string      `json:",omitempty"`
 	Op      *op           `json:",omitempty"`
-	Recent  []involved    `json:",omitempty"`
 	Timeout time.Duration `json:",omitempty"`
 	Wait    time.Duration `json:",omitempty"`
 	Judge   bool          `json:",omitempty"`

@@ -32,7 +32,8 @@ func TestClientsGoToACue(t *testing.T) {
 
 func TestCuedOperationGetsTheLastPositions(t *testing.T) {
 	b := newBench(t, Settings{Model: "kv"})
-	b.involve("compact", "n1", []involved{{Kind: "index", Number: 5}})
+	outcome := message{Args: []string{`[{"Kind":"index","Number":5}]`}}
+	b.involve("compact", "n1", outcome.positions())
 	for number := range int64(100) {
 		b.involve("put", "n2", []involved{{Kind: "index", Number: number}})
 	}

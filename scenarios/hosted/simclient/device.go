@@ -18,6 +18,7 @@ const (
 	version    = 1
 )
 
+// A new field of message or reply changes the stored runs of all programs that use this package, also of servers.
 type message struct {
 	Version    int
 	Is         string
@@ -25,7 +26,6 @@ type message struct {
 	Text       string          `json:",omitempty"`
 	Options    []string        `json:",omitempty"` // of an operation that has ended
 	Requests   []string        `json:",omitempty"`
-	Involved   []position      `json:",omitempty"`
 	Answer     json.RawMessage `json:",omitempty"`
 	Operations []string        `json:",omitempty"`
 	Judge      bool            `json:",omitempty"`
@@ -38,7 +38,6 @@ type reply struct {
 	Servers []string
 	Faults  []string
 	Op      *Op
-	Recent  []position
 	Timeout time.Duration
 	Wait    time.Duration
 	Judge   bool
