@@ -108,15 +108,15 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 	if f.focusOf(d) == focusRequests && d.between("fewest servers", 0, 3) == 0 { // what a restart forgets shows there, too, and at a lower cost
 		d.servers = int64(f.serverCounts()[0])
 	}
+	c.Options.Cluster.Nodes = int(d.servers)
+	if f.progress > 0 && d.between("lone fault", 0, 3) == 0 && f.addLoneFault(c, d) {
+		return c
+	}
 	longest := max(10*t/time.Duration(storm.density), 4*t) // so that dense faults leave time between them
 	c.Options.Run.Window *= time.Duration(storm.length)
 	c.Options.Faults = faults.Knobs{
 		Timeout: t, Window: c.Options.Run.Window, CutMin: t / 2, CutMax: longest, OnDeadline: sim.Ratio{Num: 1, Den: 4},
 		DownMin: t / 10, DownMax: 3 * longest / 10, PauseMin: t / 5, PauseMax: max(longest/2, 3*t), StallMin: t, StallMax: longest,
-	}
-	c.Options.Cluster.Nodes = int(d.servers)
-	if f.progress > 0 && d.between("long faults", 0, 1) == 0 {
-		f.lengthenFaults(&c.Options.Faults)
 	}
 	if f.laterPOSIX && d.between("later posix", 0, 3) == 0 {
 		c.Overrides = append(c.Overrides, flagLine(purposeLaterPOSIX))

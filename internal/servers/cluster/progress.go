@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/scenarios"
 	"raftsim/sim"
 	"raftsim/sim/disk"
 )
@@ -157,11 +158,21 @@ func (w *world) exemptProgress() {
 	}
 }
 
-// lengthenFaults lets the faults of a run outlast the time that the judge needs.
-func (f *File) lengthenFaults(k *faults.Knobs) {
-	for _, longest := range []*time.Duration{&k.CutMax, &k.DownMax, &k.PauseMax, &k.StallMax} {
-		*longest = max(*longest, 2*f.timeToJudge())
+// addLoneFault takes one server away for the rest of a calm case, and reports whether the file permits a fault for that.
+// In a usual run, the next fault comes before the judge has a verdict.
+func (f *File) addLoneFault(c *scenarios.Case, d drawer) bool {
+	purposes := []sim.Purpose{faults.PurposeIsolate, faults.PurposePause, faults.PurposeCrashAt, faults.PurposePowerAt, faults.PurposeStall}
+	purposes = slices.DeleteFunc(purposes, func(p sim.Purpose) bool { return !f.permits(p) })
+	if len(purposes) == 0 {
+		return false
 	}
+	purpose := purposes[d.between("lone fault.kind", 0, int64(len(purposes)-1))]
+	server := sim.ProcID(d.between("lone fault.server", 1, d.servers))
+	at := d.between("lone fault.at", 0, int64(f.window/2))
+	c.Options.Run.Window = f.window + time.Duration(at)
+	fault := sim.Disturbance{Key: sim.MakeKey(purpose, sim.Subject{A: server}), Value: sim.Value{At: at, For: int64(f.window)}}
+	c.Overrides = append(c.Overrides, fault, flagLine(purposeNoPlaces))
+	return true
 }
 
 // timeToJudge returns the time from a fault to a violation, if an earlier attempt, the first and the last one time out.

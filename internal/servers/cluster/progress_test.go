@@ -66,3 +66,20 @@ func TestProgressNeedsAWindow(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestSeedsFindAnOutage(t *testing.T) {
+	cat := catalogueOf(t, systemOf(t, "", "count = 2\nready", "count = 3\nready", "#faults", "window = '5s'\nprogress = '2500ms'"))
+	for seed := range uint64(40) {
+		c, _ := cat.Case("mixed", seed)
+		if c.Options.Faults.Window > 0 {
+			continue // it has many faults
+		}
+		res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{})
+		if err != nil {
+			t.Fatal(err)
+		} else if res.Identity() == "LIVE/quorum-without-answer" {
+			return
+		}
+	}
+	t.Error("no run with a single fault shows that only n1 serves")
+}
