@@ -162,12 +162,16 @@ func (w *world) exemptProgress() {
 // In a usual run, the next fault comes before the judge has a verdict.
 func (f *File) addLoneFault(c *scenarios.Case, d drawer) bool {
 	purposes := []sim.Purpose{faults.PurposeIsolate, faults.PurposePause, faults.PurposeCrashAt, faults.PurposePowerAt, faults.PurposeStall}
+	server := sim.ProcID(d.between("lone fault.server", 1, d.servers))
+	if d.leader && d.between("lone fault.aimed", 0, 1) == 0 {
+		purposes = []sim.Purpose{faults.PurposeAimIsolate, faults.PurposeAimPause, faults.PurposeAimCrash, faults.PurposeAimPower, faults.PurposeAimStall}
+		server = 0
+	}
 	purposes = slices.DeleteFunc(purposes, func(p sim.Purpose) bool { return !f.permits(p) })
 	if len(purposes) == 0 {
 		return false
 	}
 	purpose := purposes[d.between("lone fault.kind", 0, int64(len(purposes)-1))]
-	server := sim.ProcID(d.between("lone fault.server", 1, d.servers))
 	at := d.between("lone fault.at", 0, int64(f.window/2))
 	c.Options.Run.Window = f.window + time.Duration(at)
 	fault := sim.Disturbance{Key: sim.MakeKey(purpose, sim.Subject{A: server}), Value: sim.Value{At: at, For: int64(f.window)}}
