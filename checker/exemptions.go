@@ -59,7 +59,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptNoPreVote:        {"no-pre-vote", "progress during a part of the faults", "pre-vote or check-quorum is off"},
 	ExemptShortFaults:      {"short-faults", "progress during the faults", "they end sooner than a client may wait"},
 	ExemptIdleClients:      {"idle-clients", "progress during a part of the faults", "no client had a command under way"},
-	ExemptOnlyAfterFaults:  {"only-after-faults", "progress during the faults", "this system has no judge for it"},
+	ExemptOnlyAfterFaults:  {"only-after-faults", "progress during the faults", "only a cluster.toml with the key progress demands it"},
 	ExemptChangingMembers:  {"changing-members", "progress during a part of the faults", "the membership changed"},
 	ExemptSlowInFaults:     {"slow-in-faults", "progress during the faults", "the options make answers slower than clients wait"},
 	ExemptLossyLinks:       {"lossy-links", "progress during the faults and deadlines of servers", "the network loses or delays most messages of a kind"},

@@ -345,7 +345,7 @@ var rules = [...]row{
 	{Liveness, "leader-without-effect", byEffect,
 		"A client that reaches a leader with a working majority gets an answer within 2 election timeouts and its own attempts, unless the servers catch up; nothing happened for so long."},
 	{Liveness, "quorum-without-answer", byEffect,
-		"A client gets an answer within 16 election timeouts, and 2 more for each server that does not vote, even during faults, if it reaches a working majority whose members reach each other; it got none (thesis §6.2, §9.6)."},
+		"A client gets an answer within 16 election timeouts, and 2 more for each server that does not vote, even during faults, if it reaches a working majority whose members reach each other; it got none (thesis §6.2, §9.6). For real servers, the key progress sets the time."},
 	{Liveness, "operation-without-end", byEffect,
 		"Every operation of the leaderless register ends after all faults have ended; one did not."},
 

@@ -216,6 +216,9 @@ func (w *world) strikeAimed(d sim.Disturbance) {
 				w.node(id).freeze(v)
 				v.N = 0
 			}
+			if !faults.Counted(b.purpose) {
+				w.counts.aimed = append(w.counts.aimed, b.purpose)
+			}
 			w.strike(sim.Disturbance{Key: sim.MakeKey(b.purpose, sim.Subject{A: id}), Value: v})
 		}
 	}

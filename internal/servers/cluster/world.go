@@ -238,6 +238,10 @@ func (w *world) conclude() *runs.Outcome {
 	}
 	o.Exemptions = s.Exemptions
 	o.Fates, o.Recorded, o.Hits = s.Disturbances(&w.setup)
+	for _, p := range w.counts.aimed {
+		o.Fates[p].Asked++
+		o.Fates[p].Departed++
+	}
 	return o
 }
 
@@ -247,6 +251,8 @@ func (w *world) Accounts() []checker.Account { return w.workload.Accounts() }
 // counts counts the events of a run.
 type counts struct {
 	runs.Counts
+	aimed []sim.Purpose // faults at cues that package faults does not count
+
 	resets, terms, forced, upgrades, replaced, excused, goroutines uint64
 	moments                                                        [moments]uint64
 	lateAnswer                                                     bool // the first answer came after the faults

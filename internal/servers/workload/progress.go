@@ -78,7 +78,7 @@ func (w *Workload) FoundOutage() bool { return w.config.Progress == nil }
 
 func (w *Workload) reportOutage(out *outage, servers []sim.ProcID) {
 	first, last := out.first, out.last
-	v := w.violation(checker.Liveness, "quorum-without-answer", 0, fmt.Sprintf(
+	v := w.violation(checker.Liveness, "quorum-without-answer", uint64(last.asked), fmt.Sprintf(
 		"the clients had no answer to %s for %v, although a majority (%s) worked and was connected; progress under [faults] permits %v. The last error was %.200q",
 		first.Name, time.Duration(last.ended-first.ended).Round(time.Millisecond), strings.Join(hostNames(servers), ", "), w.config.Progress.Within, last.reason))
 	v.Against = v.Against.With(first.client, first.Number).With(last.client, last.Number)
