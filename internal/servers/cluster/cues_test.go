@@ -81,7 +81,7 @@ func TestStalls(t *testing.T) {
 	if at := r.restartOf(t, "n1") - 100*ms; at != r.wrote(t, "n1", "held up")+1 {
 		t.Errorf("the kill at the milestone comes at %v", at)
 	}
-	r = play(t, s, stall, fmt.Sprintf("aimed n1 stall #%d = at 0s for 100ms sigterm itself after 0s", place))
+	r = play(t, s, stall, fmt.Sprintf("aimed n1 stall #%d = at 0s for 100ms term itself after 0s", place))
 	if count := r.Fates[purposeTermAt].Departed; count != 1 {
 		t.Errorf("a SIGTERM at a cue counts %d times", count)
 	}

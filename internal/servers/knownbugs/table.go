@@ -90,7 +90,7 @@ func (o *options) copyResults(out io.Writer) error {
 		if old := all[h.Name]; h.Runs > 0 && h.CPU+0.1 < old.CPU && !h.done(old.CPU) {
 			fmt.Fprintf(out, "%s: the results keep a campaign of %s, because the store has only %s. To replace it, delete its line in %s.\n", h.Name, seconds(old.CPU), seconds(h.CPU), o.resultsFile())
 		} else if h.Runs > 0 {
-			h.CPU = math.Round(10*h.CPU) / 10
+			h.CPU = math.Ceil(10*h.CPU) / 10
 			for id, at := range h.Hits {
 				h.Hits[id] = moment{at.Seed, math.Round(10*at.CPU) / 10}
 			}
