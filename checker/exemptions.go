@@ -50,18 +50,16 @@ const (
 	ExemptOnlyErrors
 	ExemptLeftOutByJudge
 	ExemptRetiredServer
-	ExemptFewAttempts
-	ExemptLastingFault
 	exemptionEnd
 )
 
 var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptNoPreVote:        {"no-pre-vote", "progress during a part of the faults", "pre-vote or check-quorum is off"},
 	ExemptShortFaults:      {"short-faults", "progress during the faults", "they end sooner than a client may wait"},
-	ExemptIdleClients:      {"idle-clients", "progress during a part of the faults", "no client had a command under way"},
+	ExemptIdleClients:      {"idle-clients", "progress during a part of the faults", "no client had a command under way, or too few to prove an outage"},
 	ExemptOnlyAfterFaults:  {"only-after-faults", "progress during the faults", "only a cluster.toml with the key progress demands it"},
 	ExemptChangingMembers:  {"changing-members", "progress during a part of the faults", "the membership changed"},
-	ExemptSlowInFaults:     {"slow-in-faults", "progress during the faults", "the options make answers slower than clients wait"},
+	ExemptSlowInFaults:     {"slow-in-faults", "progress during the faults", "the options, or a fault that lasts, can make answers slower than clients wait"},
 	ExemptLossyLinks:       {"lossy-links", "progress during the faults and deadlines of servers", "the network loses or delays most messages of a kind"},
 	ExemptLossyForwarding:  {"lossy-forwarding", "progress of one client during the faults", "the leader served others, and all links from this client's quorum to the leader lost messages"},
 	ExemptSlowLeader:       {"slow-leader", "a missing leader", "the options make links, disks or state machines too slow for heartbeats"},
@@ -94,8 +92,6 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptOnlyErrors:       {"only-errors", "one kind of operation", "it got only errors, and cluster.toml demands no answer to it"},
 	ExemptLeftOutByJudge:   {"left-out-by-judge", "a promise", "the judge of the client program called simclient.Exempt; the record of the run has its reason"},
 	ExemptRetiredServer:    {"retired-server", "the exits and the progress of one server", "a client has retired it, to remove it from the cluster"},
-	ExemptFewAttempts:      {"few-attempts", "a time without answers during the faults", "clients tried too seldom to prove an outage"},
-	ExemptLastingFault:     {"lasting-fault", "progress during a part of the faults", "a fault of messages, a clock or a disk can hold up servers later"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -106,11 +106,11 @@ var besides = []struct {
 		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
 	},
 	{
-		exemption: "few-attempts", replace: []string{"#faults", "progress = '200ms'"}, lines: []string{restart, "op c1 t0 = get k0 at n1 after 9s"},
+		exemption: "idle-clients", replace: []string{"#faults", "progress = '200ms'"}, lines: []string{restart, "op c1 t0 = get k0 at n1 after 9s"},
 		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
 	},
 	{
-		exemption: "lasting-fault", replace: []string{"#faults", "progress = '200ms'"}, lines: []string{restart, "wall-step n2 #0 = at 100ms by 1s"},
+		exemption: "slow-in-faults", replace: []string{"#faults", "progress = '200ms'"}, lines: []string{restart, "wall-step n2 #0 = at 100ms by 1s"},
 		bugs: map[string]string{"hang": "LIVE/server-not-ready"},
 	},
 	{

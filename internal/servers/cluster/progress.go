@@ -144,13 +144,13 @@ func (w *world) isMajority(servers []sim.ProcID) bool {
 // exemptProgress names why the run has not demanded answers during its faults, or during the rest of them.
 func (w *world) exemptProgress() {
 	if w.majority.silent && !w.workload.FoundOutage() {
-		w.stage.Exempt(checker.ExemptFewAttempts)
+		w.stage.Exempt(checker.ExemptIdleClients)
 	}
 	switch {
 	case w.file.progress == 0:
 		w.stage.Exempt(checker.ExemptOnlyAfterFaults)
 	case w.hasLastingFault():
-		w.stage.Exempt(checker.ExemptLastingFault)
+		w.stage.Exempt(checker.ExemptSlowInFaults)
 	case len(w.memberships) > 0:
 		w.stage.Exempt(checker.ExemptChangingMembers)
 	case !w.majority.lasted:

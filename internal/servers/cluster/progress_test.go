@@ -41,9 +41,9 @@ func TestProgressDuringFaults(t *testing.T) {
 		"a cut in the majority":    {key: demand, lines: killed + "\nisolate n2 #0 = at 600ms for 6s both"},
 		"a server that just began": {key: demand, lines: killed + "\ncrash-at n2 #0 = at 600ms for 2s"},
 		"never a majority":         {key: demand, lines: "pause n2 #0 = at 600ms for 20s\npause n3 #0 = at 600ms for 20s", exemption: "short-faults"},
-		"a wrong clock":            {key: demand, lines: killed + "\nwall-step n2 #0 = at 100ms by 1s", exemption: "lasting-fault"},
-		"an outage at the end":     {key: demand, lines: "pause n1 #0 = at 13300ms for 6s", exemption: "few-attempts"},
-		"a client that rests":      {key: demand, lines: killed + "\nop c1 t0 = get k0 at n1 after 9s", exemption: "few-attempts"},
+		"a wrong clock":            {key: demand, lines: killed + "\nwall-step n2 #0 = at 100ms by 1s", exemption: "slow-in-faults"},
+		"an outage at the end":     {key: demand, lines: "pause n1 #0 = at 13300ms for 6s", exemption: "idle-clients"},
+		"a client that rests":      {key: demand, lines: killed + "\nop c1 t0 = get k0 at n1 after 9s", exemption: "idle-clients"},
 		"a very slow sync":         {key: demand, lines: "slow-sync n1 #5 = 8s"},
 	} {
 		t.Run(name, func(t *testing.T) {
