@@ -189,7 +189,7 @@ func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 	if len(s.bugs) == 0 {
 		return nil
 	}
-	fmt.Fprintf(page, "\n### %s: %s known bugs found\n\n", s.name, all.score(s))
+	fmt.Fprintf(page, "\n### %s: %s known bugs found\n\n", link(s.name, wayTo(o.page, s, "bugs.toml")), all.score(s))
 	page.WriteString("| bug | version | fixed in | found | CPU time to the first hit | stored case | effort of others |\n|---|---|---|---|---|---|---|\n")
 	for _, b := range s.bugs {
 		state := "yes"
@@ -211,7 +211,6 @@ func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 		}
 		writeRow(page, link(b.ID, b.Link)+" "+b.Title, version, cmp.Or(b.FirstFixed, b.Fixed), state, all.timeCell(s, b), size, b.Effort)
 	}
-	fmt.Fprintf(page, "\n%s has the mechanism of each bug, or the cause of the miss.\n", link("The list", wayTo(o.page, s, "bugs.toml")))
 	return nil
 }
 
