@@ -84,6 +84,10 @@ func (d *Disk) completionTime(bytes int, delay time.Duration) sim.Time {
 	return max(at, d.lastDone, d.stalledUntil)
 }
 
+// LastSyncEnds returns the time that the last submitted sync got for its completion. It may lie in the past, and a later
+// Stall may delay it. After a crash or a power loss, it is 0.
+func (d *Disk) LastSyncEnds() sim.Time { return d.lastDone }
+
 // Stall delays all syncs, those under way included, until a time. They still complete in order. A
 // stall continues through crashes and power losses. A stall that would end before the current one
 // has no effect.

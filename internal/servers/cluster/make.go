@@ -109,7 +109,7 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 		d.servers = int64(f.serverCounts()[0])
 	}
 	c.Options.Cluster.Nodes = int(d.servers)
-	if f.progress > 0 && d.between("lone fault", 0, 3) == 0 && f.addLoneFault(c, d) {
+	if f.progress > 0 && d.outageSearch() == loneFault && f.addLoneFault(c, d) {
 		return c
 	}
 	longest := max(10*t/time.Duration(storm.density), 4*t) // so that dense faults leave time between them

@@ -58,9 +58,12 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 		setRot(o, drawer{seed: c.Seed, servers: int64(o.Cluster.Nodes), triggers: true})
 	}
 	o.Workload.Keys = other.Options.Workload.Keys
-	o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
-	o.Faults.Window = o.Run.Window
-	o.Faults.MeetAt = min(o.Faults.MeetAt, o.Run.Window/2)
+	lone := slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !s.file.permits(d.Key.Purpose()) })
+	if len(lone) == 0 { // a single long fault needs its window
+		o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
+		o.Faults.Window = o.Run.Window
+		o.Faults.MeetAt = min(o.Faults.MeetAt, o.Run.Window/2)
+	}
 	c.Overrides = nil
 	for i := range s.file.settings {
 		c.Overrides = append(c.Overrides, sim.Disturbance{Key: sim.MakeKey(purposeSetting, sim.Subject{Kind: uint8(i)})})
@@ -73,6 +76,7 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 			c.Overrides = append(c.Overrides, d)
 		}
 	}
+	c.Overrides = append(c.Overrides, lone...)
 	c.Overrides = append(c.Overrides, flagLine(purposeTriggers))
 	sim.SortDisturbances(c.Overrides)
 }

@@ -12,22 +12,32 @@ import (
 	"raftsim/faults"
 	"raftsim/scenarios"
 	"raftsim/sim"
-	"raftsim/sim/disk"
 )
 
 // majority is what the world has seen at its last look.
 type majority struct {
-	servers   []sim.ProcID // nil if too few work
-	since     sim.Time
-	slowSyncs uint64
-	lasted    bool // some majority has worked for the time of the key
-	silent    bool // and reads or writes had no answer in that time
+	servers    []sim.ProcID // nil if too few work
+	formed     sim.Time     // since then, enough have worked
+	since      sim.Time     // and no fault has begun or ended
+	lasted     bool         // some majority has worked for the time of the key
+	silent     bool         // and reads or writes had no answer in that time
+	unanswered bool         // they had none for that long while enough servers worked, with or without new faults
 }
+
+// Half of the seeds have a client that only looks for outages. Half of these also have a single long fault.
+const (
+	loneFault = iota
+	steadyClient
+	outageSearches = 4
+)
+
+func (d drawer) outageSearch() int64 { return d.between("lone fault", 0, outageSearches-1) }
 
 // absence is the last time in which a server did not work, or was cut off.
 type absence struct {
 	from, until sim.Time // until is sim.Never while it lasts
 	heldUntil   sim.Time // the end of the stalls of its disk and its goroutines
+	slowSyncs   uint64   // at the last look
 }
 
 // lastingFamilies can hold up a server at any later time, so no answer is demanded after one has struck.
@@ -54,13 +64,18 @@ func (w *world) workingMajority() ([]sim.ProcID, sim.Time) {
 		m.lasted = true
 		m.silent = m.silent || now > w.workload.LastProgress().Add(w.file.progress)
 	}
-	if count := w.stage.Fates.Counts(disk.SlowSync).Departed; count > m.slowSyncs {
-		m.slowSyncs = count
-		m.since = max(m.since, now.Add(w.slowestSync()))
+	if m.servers == nil {
+		m.formed = now
+	} else if !w.faultsEnded && now > max(m.formed, w.workload.LastProgress()).Add(w.file.progress) {
+		m.unanswered = true
 	}
 	var servers []sim.ProcID
 	connected := w.connected()
 	for _, n := range w.servers() {
+		if count := n.Disk.Stats().SlowSyncs; count != n.absence.slowSyncs {
+			n.absence.slowSyncs = count
+			m.since = max(m.since, n.Disk.LastSyncEnds())
+		}
 		if n.absence.isOver(now, slices.Contains(connected, n)) {
 			servers = append(servers, n.Proc)
 		}
@@ -73,17 +88,6 @@ func (w *world) workingMajority() ([]sim.ProcID, sim.Time) {
 		m.since = max(m.since, now)
 	}
 	return m.servers, m.since
-}
-
-// slowestSync returns the longest delay that the noise or a line of the case can give a sync.
-func (w *world) slowestSync() time.Duration {
-	longest := slowestSync * w.file.timeout
-	for _, d := range w.config.Overrides {
-		if d.Key.Purpose() == disk.SlowSync {
-			longest = max(longest, time.Duration(d.Value.For))
-		}
-	}
-	return longest
 }
 
 func (w *world) hasLastingFault() bool {
@@ -153,7 +157,7 @@ func (w *world) exemptProgress() {
 		w.stage.Exempt(checker.ExemptSlowInFaults)
 	case len(w.memberships) > 0:
 		w.stage.Exempt(checker.ExemptChangingMembers)
-	case !w.majority.lasted:
+	case !w.majority.lasted, w.majority.unanswered && !w.majority.silent:
 		w.stage.Exempt(checker.ExemptShortFaults)
 	}
 }
@@ -162,7 +166,8 @@ func (w *world) exemptProgress() {
 // In a usual run, the next fault comes before the judge has a verdict.
 func (f *File) addLoneFault(c *scenarios.Case, d drawer) bool {
 	purposes := []sim.Purpose{faults.PurposeIsolate, faults.PurposePause, faults.PurposeCrashAt, faults.PurposePowerAt, faults.PurposeStall}
-	server := sim.ProcID(d.between("lone fault.server", 1, d.servers))
+	const fewestWithSpare = 3 // --set may lower the number of servers
+	server := sim.ProcID(d.between("lone fault.server", 1, min(d.servers, int64(max(fewestWithSpare, f.serverCounts()[0])))))
 	if d.leader && d.between("lone fault.aimed", 0, 1) == 0 {
 		purposes = []sim.Purpose{faults.PurposeAimIsolate, faults.PurposeAimPause, faults.PurposeAimCrash, faults.PurposeAimPower, faults.PurposeAimStall}
 		server = 0
@@ -173,8 +178,9 @@ func (f *File) addLoneFault(c *scenarios.Case, d drawer) bool {
 	}
 	purpose := purposes[d.between("lone fault.kind", 0, int64(len(purposes)-1))]
 	at := d.between("lone fault.at", 0, int64(f.window/2))
-	c.Options.Run.Window = f.window + time.Duration(at)
-	fault := sim.Disturbance{Key: sim.MakeKey(purpose, sim.Subject{A: server}), Value: sim.Value{At: at, For: int64(f.window)}}
+	length := max(f.window, f.timeToJudge()+2*time.Duration(d.servers)*f.plan.Timeout) // a read and a write may time out at each server
+	c.Options.Run.Window = length + time.Duration(at)
+	fault := sim.Disturbance{Key: sim.MakeKey(purpose, sim.Subject{A: server}), Value: sim.Value{At: at, For: int64(length)}}
 	c.Overrides = append(c.Overrides, fault, flagLine(purposeNoPlaces))
 	return true
 }

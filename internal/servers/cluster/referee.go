@@ -62,7 +62,7 @@ func (r rules) Deadline(number int) {
 	lineIsOptional := number >= looks && r.workload.Done()
 	late := slices.IndexFunc(r.servers(), func(n *node) bool { return n.isLate() && !(lineIsOptional && n.lacksOnlyLine()) })
 	if late < 0 && r.workload.Done() {
-		if number < looks && r.workload.InspectsLast() {
+		if number < looks && (slices.ContainsFunc(r.servers(), (*node).hasJustStarted) || r.workload.InspectsLast()) {
 			return
 		}
 		r.stage.End()
@@ -92,14 +92,19 @@ func (r rules) Deadline(number int) {
 // isLate reports whether a server has yet to get ready.
 func (n *node) isLate() bool { return n.begun && !(n.up() && n.life.ready) && !n.excused() }
 
-// endIfDone ends a run that has met all demands, without waiting for the next look. A server that has just
-// started gets one timeout, in which it may still crash.
+// hasJustStarted reports whether the run must give a server the rest of its first timeout, in which it may still crash.
+func (n *node) hasJustStarted() bool {
+	w := n.world
+	return w.drawer.triggers && n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.timeout)
+}
+
+// endIfDone ends a run that has met all demands, without waiting for the next look.
 func (w *world) endIfDone() {
 	if !w.faultsEnded || !w.drawer.triggers || w.closing || !w.workload.Done() {
 		return
 	}
 	waits := slices.ContainsFunc(w.servers(), func(n *node) bool {
-		return !n.begun || n.isLate() || n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.timeout)
+		return !n.begun || n.isLate() || n.hasJustStarted()
 	})
 	if !waits && !w.workload.InspectsLast() {
 		w.stage.End()

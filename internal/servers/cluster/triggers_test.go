@@ -66,6 +66,8 @@ func TestRunEndsWithItsLastAnswer(t *testing.T) {
 }
 
 func TestRunWaitsForAServerThatHasJustStarted(t *testing.T) {
-	s := systemOf(t, "later:panic=a_gap", `recovery = "3s"`, `recovery = "300s"`, `timeout = "200ms"`, `timeout = "1s"`)
-	playFor(t, s, 100*ms, "triggers = yes").ends(t, "CRASH/program-ended", "a gap")
+	for _, recovery := range []string{`recovery = "30s"`, `recovery = "300s"`} {
+		s := systemOf(t, "later:panic=a_gap", `recovery = "3s"`, recovery, `timeout = "200ms"`, `timeout = "1s"`)
+		playFor(t, s, 100*ms, "triggers = yes").ends(t, "CRASH/program-ended", "a gap")
+	}
 }

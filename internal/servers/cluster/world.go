@@ -131,7 +131,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested, Down: func(id sim.ProcID) bool { return !w.Up(id) },
 	}
 	if f.progress > 0 {
-		load.Progress = &workload.Progress{Within: f.progress, Majority: w.workingMajority}
+		load.Progress = &workload.Progress{Within: f.progress, Steady: w.drawer.outageSearch() <= steadyClient, Majority: w.workingMajority}
 	}
 	if listener, ok := c.Subjects.(triggerListener); ok {
 		load.Triggered = listener.Triggered

@@ -120,6 +120,9 @@ func (c *client) askFates() {
 		c.asked, c.listed = c.listed[0], c.listed[1:]
 	}
 	key := sim.MakeKey(PurposeOperation, sim.Subject{A: c.proc, Epoch: c.asked})
+	if p := w.config.Progress; p != nil { // a look can change the verdict, so a recorded case must look as often as its seed
+		w.working, _ = p.Majority()
+	}
 	var v sim.Value
 	if w.asking = c; fates.Active(PurposeOperation) {
 		v = fates.Ask(key, w.now(), 0)

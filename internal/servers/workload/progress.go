@@ -16,6 +16,7 @@ import (
 // Progress is the demand for answers while a majority works.
 type Progress struct {
 	Within time.Duration
+	Steady bool // one client does nothing but look for outages
 	// Majority returns the servers that work and reach each other and all clients, or nil if they are too few. No fault has
 	// begun or ended after since, which may lie in the future.
 	Majority func() (servers []sim.ProcID, since sim.Time)
@@ -95,7 +96,7 @@ func (c *client) triesSteadily() bool {
 			earlier++
 		}
 	}
-	return earlier == 1
+	return earlier == 1 && c.workload.config.Progress.Steady
 }
 
 // drawAttempt returns an operation that shows whether an outage lasts, if the client suspects one or tries steadily.
@@ -112,8 +113,9 @@ func (c *client) drawAttempt(words *sim.Words) (v sim.Value, suspects bool) {
 			return v, false
 		}
 	}
-	servers, _ := w.config.Progress.Majority()
-	servers = slices.DeleteFunc(slices.Clone(servers), func(id sim.ProcID) bool { return !slices.Contains(c.servers, id) })
+	servers := slices.DeleteFunc(slices.Clone(w.working), func(id sim.ProcID) bool {
+		return !slices.Contains(c.servers, id) || slices.Contains(w.outages[at].late, id)
+	})
 	if len(servers) == 0 && c.triesSteadily() {
 		servers = c.servers
 	} else if len(servers) == 0 {

@@ -102,6 +102,7 @@ type Workload struct {
 	agreements agreements
 	inspector  inspector
 	outages    [progressVerbs]outage
+	working    []sim.ProcID // the majority when a client last asked the fates
 	answeredAt [progressVerbs]sim.Time
 
 	cues      map[sim.ProcID]cue

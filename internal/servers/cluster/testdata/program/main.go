@@ -41,6 +41,9 @@ func main() {
 	}
 	if has("client") {
 		c := simclient.Client{Operations: map[string]simclient.Func{"get": ask, "put": ask}}
+		if has("peek") {
+			c.Operations["peek"] = func(context.Context, simclient.Op) (any, error) { return nil, nil }
+		}
 		if has("operator") {
 			maps.Copy(c.Operations, operatorActions())
 		}
