@@ -137,9 +137,10 @@ func yesOrNo(yes bool) string {
 
 // writeCounts writes a row for each system, the one with the most known bugs first. It counts only what a search has found.
 func (o *options) writeCounts(page *bytes.Buffer, pageFile string, all results) {
-	page.WriteString("| server | defects found by search | also without simulator | known bugs found (not blind) |\n|---|---|---|---|\n")
+	page.WriteString("| server | defects found by search | also without simulator | also in the latest campaigns | known bugs found (not blind) |\n|---|---|---|---|---|\n")
 	for _, s := range o.byBugs() {
-		found, outside, byVerdict := 0, 0, make(map[string]int)
+		var found, outside, latest int
+		byVerdict, runs := make(map[string]int), all.survey(s).Failing
 		for _, d := range s.defects {
 			if !d.Search || d.Verdict == verdictLimit || d.Verdict == verdictEffect {
 				continue
@@ -149,14 +150,21 @@ func (o *options) writeCounts(page *bytes.Buffer, pageFile string, all results) 
 			if d.WithoutSimulator {
 				outside++
 			}
+			if runs[like+d.Text] > 0 {
+				latest++
+			}
 		}
-		count := fmt.Sprint(found)
+		var lesser []string
 		if n := byVerdict[verdictSmall]; n > 0 {
-			count += fmt.Sprintf(" (%d small)", n)
+			lesser = append(lesser, fmt.Sprint(n, " small"))
 		}
 		if n := byVerdict[verdictDoubtful]; n > 0 {
-			count += fmt.Sprintf(" (%d arguable)", n)
+			lesser = append(lesser, fmt.Sprint(n, " arguable"))
 		}
-		writeRow(page, link(s.release, wayTo(pageFile, s, "README.md#findings")), count, fmt.Sprint(outside), all.score(s))
+		count := fmt.Sprint(found)
+		if len(lesser) > 0 {
+			count += " (" + strings.Join(lesser, ", ") + ")"
+		}
+		writeRow(page, link(s.release, wayTo(pageFile, s, "README.md#findings")), count, fmt.Sprint(outside), fmt.Sprint(latest), all.score(s))
 	}
 }

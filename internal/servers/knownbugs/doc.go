@@ -61,7 +61,7 @@
 //	title = "A power loss after a snapshot gives a member old data that claims to be current"
 //	text = "findings/old-database.md"
 //	verdict = "defect"            # or "small defect", "defect or limit"; "limit" and "effect" are not counted
-//	search = true                 # a campaign with today's workload has found it
+//	search = true                 # a general campaign has found it, with today's workload or an earlier one
 //	cases = { "findings/old-database.seed" = "edited" }  # each with its origin
 //	without_simulator = true      # a script or a test also shows it
 //	[[defect.sign]]               # as above, but without a cause

@@ -106,7 +106,7 @@ func TestOnlyWhatASearchHasFoundCounts(t *testing.T) {
 		strings.Replace(listedDefect, "'defect'", "'limit'", 1)+found+
 		strings.Replace(listedDefect, "'defect'", "'small defect'", 1)+found)
 	command(t, 0, "table")
-	pageHas(t, "README.md", "(examples/log/README.md#findings) | 1 (1 small) | 1 | 0 of 1 |")
+	pageHas(t, "README.md", "(examples/log/README.md#findings) | 1 (1 small) | 1 | 0 | 0 of 1 |")
 	pageHas(t, "examples/log/README.md", "| defect | no | 0 |  | yes |", "| small defect | yes | 0 | [edited](X.seed) | yes |")
 }
 

@@ -7,12 +7,16 @@ import (
 )
 
 // Size returns a size, a count or a distance from 0 to 2*limit for an option of the operation. Pass a limit of the
-// server, from 1 to 2^61. Each power of two is equally likely, and one draw in eight is the limit or a neighbour of it.
+// server. Below 1, the result is 0, and above 2^61, the limit counts as 2^61.
+// Each power of two is equally likely, and one draw in eight is the limit or a neighbour of it.
 // As with Choose, 0 is the plainest, and explain shows any other result, like "bytes=4097".
 func (op Op) Size(word string, limit int64) int64 {
-	const edgeOdds = 8
+	const edgeOdds, highestLimit = 8, 1 << 61
 	if op.isPlain(word) || limit < 1 {
 		return 0
+	}
+	if limit > highestLimit {
+		limit = highestLimit
 	}
 	most, random := 2*uint64(limit), op.hash(word)
 	above := uint64(1) << (op.hash(word+" scale") % uint64(bits.Len64(most)+1))

@@ -1,6 +1,7 @@
 package simclient
 
 import (
+	"math"
 	"math/bits"
 	"reflect"
 	"testing"
@@ -27,6 +28,11 @@ func TestSizeReachesEachScaleAndTheLimit(t *testing.T) {
 			if sizes[size] < draws/32 {
 				t.Errorf("limit %d: only %d sizes are %d", limit, sizes[size], size)
 			}
+		}
+	}
+	for draw := uint32(1); draw <= draws; draw++ {
+		if size := (Op{Draw: draw}).Size("bytes", math.MaxInt64); size < 0 {
+			t.Fatalf("without a limit: size %d", size)
 		}
 	}
 	if (Op{}).Size("bytes", 100) != 0 || (Op{Draw: 7, Only: "other"}).Size("bytes", 1<<40) != 0 {

@@ -48,6 +48,7 @@ func (o *operation) call(c history.Call) (*history.Response, error) {
 		got.Revision = header.GetRevision()
 		c.Response = &got
 		o.remember(got)
+		o.checkLimits(c.Request)
 	} else if hadNoEffect(err) || c.Range != nil || c.TimeToLive != 0 {
 		return nil, err
 	}

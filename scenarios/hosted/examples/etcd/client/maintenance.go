@@ -70,9 +70,13 @@ func alarm(o *operation) error {
 	if err != nil {
 		return err
 	}
-	_, err = at.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, Alarm: pb.AlarmType_NOSPACE, MemberID: status.Header.MemberId})
+	raised, err := at.Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE, Alarm: pb.AlarmType_NOSPACE, MemberID: status.Header.MemberId})
 	if err != nil && !hadNoEffect(err) {
 		o.alarmUnknown = true
+	}
+	if err == nil && o.Scale > 0 && o.Quota == 0 && !o.alarmUnknown {
+		o.writeDuringAlarm()
+		o.checkAlarm(raised.Header.Revision)
 	}
 	for sleep(o.ctx, pick(o, "for", 10*time.Millisecond, 100*time.Millisecond)) {
 		if _, err := o.disarm(o.ctx, o.Server); err == nil {

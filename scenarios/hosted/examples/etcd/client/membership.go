@@ -23,6 +23,7 @@ type replacement struct {
 	asLearner bool
 	started   uint64 // the ID with which the server was started anew
 	through   string // the server to ask
+	insists   bool   // on that server, because each member must be able to make each step
 }
 
 // changeMember begins to replace the server of the operation, or goes on with an earlier replacement.
@@ -42,6 +43,7 @@ func changeMember(o *operation) error {
 		return err
 	}
 	o.replacing = &replacement{server: o.Server, old: m.ID, asLearner: o.OneIn("learner", 2), through: o.after(o.Server)}
+	o.replacing.insists = o.Scale > 0 && o.OneIn("one member", 2)
 	simclient.Retire(o.Server)
 	return o.goOnReplacing()
 }
@@ -51,7 +53,10 @@ func (o *operation) goOnReplacing() error {
 	for o.replacing != nil {
 		r := o.replacing
 		if err := o.step(r); err != nil {
-			if r.through = o.after(r.through); r.through == r.server {
+			if !r.insists {
+				r.through = o.after(r.through)
+			}
+			if r.through == r.server {
 				r.through = o.after(r.through)
 			}
 			if !sleep(o.ctx, 200*time.Millisecond) {

@@ -37,6 +37,7 @@ func (r *run) automatic(in *report) int64 {
 	}
 	then := in.Ended - r.retention
 	if slices.Contains(r.faults, "clock") {
+		r.leaveOut("the retention of the automatic compaction, in a run with faults of the clocks")
 		then = in.Ended
 	}
 	if at := slices.IndexFunc(r.lows, func(s sighting) bool { return s.in.Began > then }); at >= 0 {

@@ -136,13 +136,17 @@ func (r *run) checkSettledLeases() {
 		slices.SortFunc(got, func(a, b history.KV) int { return cmp.Compare(a.Key, b.Key) })
 		from := r.floor(first).revision
 		to, _ := r.ceiling(c.in)
+		const unsure = "the keys of a lease may have changed during its last ttl, so the judge did not compare them"
 		if from > to || !r.knows(to) {
+			r.leaveOut(unsure)
 			continue
 		}
 		want := r.revisions[to].keys.attachedTo(c.TimeToLive)
 		differs := func(at revision) bool { return !at.known || !slices.Equal(at.keys.attachedTo(c.TimeToLive), want) }
 		sameKey := func(a, b history.KV) bool { return a.Key == b.Key }
-		if !slices.ContainsFunc(r.revisions[from:to], differs) && !slices.EqualFunc(got, want, sameKey) {
+		if slices.ContainsFunc(r.revisions[from:to], differs) {
+			r.leaveOut(unsure)
+		} else if !slices.EqualFunc(got, want, sameKey) {
 			name := func(kv history.KV) string { return kv.Key }
 			r.broken("time-to-live-has-the-keys", of(c.in), "%v got %s after the faults, but the lease has %s", c, listText(got, name), listText(want, name))
 		}

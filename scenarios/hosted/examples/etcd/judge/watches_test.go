@@ -65,7 +65,7 @@ func TestAutomaticCompactionKeepsItsRetention(t *testing.T) {
 		}
 		tell(t,
 			story{name: "old history", retention: time.Second, steps: after(time.Second)},
-			story{name: "a wrong clock", retention: time.Second, steps: after(0), faults: []string{"clock"}},
+			story{name: "a wrong clock", retention: time.Second, steps: after(0), faults: []string{"clock"}, omits: "retention"},
 			story{name: "young history", retention: time.Second, steps: after(0), breaks: []string{"compaction-keeps-later-revisions"}},
 		)
 	}

@@ -69,6 +69,10 @@ func (c *call) drawTerms(s *stream, o *consumer) {
 		terms.Also = also
 		config.FilterSubject, config.FilterSubjects = "", []string{terms.Subject, also}
 	}
+	if c.OneIn("gives-up", 5) {
+		terms.MostDeliveries = oneOf(c.Op, "max-deliver", 1, 2, 4)
+		config.MaxDeliver = terms.MostDeliveries
+	}
 	if s.policy.Retention == workQueue { // it must deliver all messages, and get an acknowledgement for each
 		return
 	}
@@ -80,10 +84,6 @@ func (c *call) drawTerms(s *stream, o *consumer) {
 	}
 	if terms.AckAll = c.OneIn("ack-all", 5); terms.AckAll {
 		config.AckPolicy = jetstream.AckAllPolicy
-	}
-	if c.OneIn("gives-up", 5) {
-		terms.MostDeliveries = oneOf(c.Op, "max-deliver", 1, 2, 4)
-		config.MaxDeliver = terms.MostDeliveries
 	}
 }
 

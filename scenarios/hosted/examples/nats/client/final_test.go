@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -76,11 +77,43 @@ func TestLastWriteIsRepeatedOnlyInMemory(t *testing.T) {
 	}
 }
 
+func TestFinalChecksReportWrongCounts(t *testing.T) {
+	s := newStream("c1-1", "c1-1", false)
+	server := &emptyLeader{subject: s.subject(">"), bytes: 1}
+	nc, err := nats.Connect("", nats.InProcessServer(server))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	c := &call{ctx: ctx, connection: &connection{nc: nc, js: server}}
+	var p problem
+	if err := c.checkStream(s); !errors.As(err, &p) || p.is != miscounted {
+		t.Errorf("a stream has bytes without messages, and its check returns %v", err)
+	}
+	s.end.held = []message{msg("1a")}
+	if err := c.drainConsumer(s, &consumer{}); !errors.As(err, &p) || p.is != consumerMiscounted {
+		t.Errorf("a consumer does not count a message, and its check returns %v", err)
+	}
+}
+
+type emptyConsumer struct{ jetstream.Consumer }
+
+func (emptyConsumer) CachedInfo() *jetstream.ConsumerInfo {
+	return &jetstream.ConsumerInfo{Cluster: &jetstream.ClusterInfo{Leader: "n1"}}
+}
+
+func (*emptyLeader) Consumer(context.Context, string, string) (jetstream.Consumer, error) {
+	return emptyConsumer{}, nil
+}
+
 // emptyLeader is the only server of a stream that gives each message a sequence, and keeps no message.
 type emptyLeader struct {
 	jetstream.JetStream
 	subject string
 	last    uint64
+	bytes   uint64 // that it reports
 }
 
 type handleWithInfo struct {
@@ -97,7 +130,7 @@ func (h handleWithInfo) Info(context.Context, ...jetstream.StreamInfoOpt) (*jets
 func (l *emptyLeader) Stream(context.Context, string) (jetstream.Stream, error) {
 	return handleWithInfo{info: &jetstream.StreamInfo{
 		Config:  jetstream.StreamConfig{Subjects: []string{l.subject}},
-		State:   jetstream.StreamState{LastSeq: l.last},
+		State:   jetstream.StreamState{LastSeq: l.last, Bytes: l.bytes},
 		Cluster: &jetstream.ClusterInfo{Leader: "n1"},
 	}}, nil
 }

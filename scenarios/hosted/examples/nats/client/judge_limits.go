@@ -10,7 +10,16 @@ import (
 func (l *ledger) checkLimits() {
 	for _, r := range l.reads {
 		direct := r.is.Leader != nil || r.is.Last // a consumer collects its messages over time
-		if direct && !slices.ContainsFunc(l.policies, func(p policy) bool { return l.within(p, r.is) }) {
+		fits := func(p policy) bool { return l.within(p, r.is) }
+		// If a stream discards new messages, only its leader checks the limits. A follower may remove messages later than it.
+		lags := func(p policy) bool {
+			return p.DiscardNew && p.Replicas > 1 && l.within(p, reading{Messages: l.unconsumed(r, r)})
+		}
+		switch {
+		case !direct || slices.ContainsFunc(l.policies, fits):
+		case slices.ContainsFunc(l.policies, lags):
+			l.verdict.leaveOut("a replica above its limits, with messages that its leader may have removed")
+		default:
 			l.breaks("limit-exceeded", fmt.Sprintf("%s holds %v, which exceeds %+v", r.Server, countSubjects(r.is.Messages), l.policies), r.Record)
 		}
 	}

@@ -56,7 +56,8 @@ func (l *ledger) expired(s *stored, by *simclient.Record) bool {
 	if over(s.write.is.TTL) || slices.ContainsFunc(l.policies, func(p policy) bool { return over(p.Age) }) {
 		return true
 	}
-	return l.agesApart()
+	ages := s.write.is.TTL > 0 || slices.ContainsFunc(l.policies, func(p policy) bool { return p.Age > 0 })
+	return ages && l.agesApart()
 }
 
 // clocksApart reports whether the servers may disagree on the time. A machine's clock lags after it was suspended.

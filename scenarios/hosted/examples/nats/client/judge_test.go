@@ -10,7 +10,7 @@ import (
 	"raftsim/scenarios/hosted/simclient"
 )
 
-// step is an operation of a hand-made history. The steps follow each other at a distance of one second.
+// step is an operation of a prepared history. The steps follow each other at a distance of one second.
 type step struct {
 	report
 	unknown bool
@@ -271,6 +271,7 @@ func TestLimitsAndTerms(t *testing.T) {
 		terms.Does, terms.Consumer = addsConsumer, "o"
 		return done(terms)
 	}
+	queue := made(policy{Messages: 1, DiscardNew: true, Retention: workQueue})
 	brief := sent("1a", write{TTL: time.Minute})
 	for _, test := range []struct {
 		name, broken string
@@ -281,6 +282,9 @@ func TestLimitsAndTerms(t *testing.T) {
 		{"too many of a subject", "limit-exceeded", []step{made(policy{PerSubject: 1}), put("1a"), put("2b"), left(2, "1a", "2b")}},
 		{"one of each subject", "", []step{made(policy{PerSubject: 1}), put("1a"), put("2B"), left(2, "1a", "2B")}},
 		{"too many bytes", "limit-exceeded", []step{made(policy{Bytes: 100}), sent("1a", write{Size: 101}), left(1, "1a")}},
+		{"a follower still has a consumed one", "", []step{queue, with(change{}), put("1a"), got("1a", confirmed), put("2b"), seen("1a", "2b")}},
+		{"none is consumed", "limit-exceeded", []step{queue, with(change{}), put("1a"), put("2b"), seen("1a", "2b")}},
+		{"a queue drops what a consumer gives up", "message-lost", []step{queue, with(change{MostDeliveries: 1}), put("1a"), got("1a", delivery{}), left(1)}},
 		{"gone before its TTL", "message-lost", []step{plain, brief, left(1)}},
 		{"gone after its TTL", "", []step{plain, brief, later(time.Minute, left(1))}},
 		{"the second filter is forgotten", "message-not-delivered", []step{plain, with(change{Subject: "s.a", Also: "s.b"}), put("1A"), end}},
@@ -295,6 +299,27 @@ func TestLimitsAndTerms(t *testing.T) {
 	} {
 		if broken, _ := judged(t, test.steps); broken != test.broken {
 			t.Errorf("%s: the judge finds %q, want %q", test.name, broken, test.broken)
+		}
+	}
+}
+
+func TestAFaultExcusesOnlyWhatItExplains(t *testing.T) {
+	usual := *servers
+	t.Cleanup(func() { *servers = usual })
+	ttls := made(policy{TTLs: true})
+	for _, test := range []struct {
+		name, fault, broken string
+		servers             int
+		steps               []step
+	}{
+		{"a message with a TTL", "clock", "", 3, []step{ttls, sent("1a", write{TTL: time.Minute}), left(1)}},
+		{"one without", "clock", "message-lost", 3, []step{ttls, put("1a"), left(1)}},
+		{"a single server lacks a stream", "read-error", "", 1, []step{ttls, ends("", absent)}},
+		{"a cluster lacks it", "read-error", "stream-disappeared", 3, []step{ttls, ends("", absent)}},
+	} {
+		*servers = test.servers
+		if broken, exempt := judged(t, test.steps, test.fault); broken != test.broken || exempt != (broken == "") {
+			t.Errorf("%s: the judge finds %q, want %q; it names an exemption: %v", test.name, broken, test.broken, exempt)
 		}
 	}
 }
