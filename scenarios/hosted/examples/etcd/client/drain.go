@@ -13,7 +13,8 @@ import (
 // etcd names no deadline, so only a debt that stays the same for long breaks a promise. The simulator repeats the operation.
 func drain(o *operation) error {
 	const pause, deadline = 500 * time.Millisecond, 20 * time.Second // gRPC needs 12 s to notice a dead connection
-	if o.Final && o.Scale > 0 && len(o.leases) > 0 { // the judge needs a revision between the last ttl and the end of the lease
+	// The judge needs a revision between the last ttl and the end of the lease.
+	if o.Final && o.Scale > 0 && len(o.leases) > 0 {
 		if _, err := o.ask(history.Request{Range: &history.Range{Span: history.Span{Key: o.Key}}}); err != nil {
 			return err
 		}
