@@ -47,6 +47,7 @@ func TestWatches(t *testing.T) {
 		breaks("watch-event-is-true", "a new key seems old", with(from(5, events(Event{KV: KV{Key: "d", Value: "4", Create: 2, Mod: 5, Version: 2}})))...),
 		legal("a previous value", with(previous(&a.KV))...),
 		legal("it is compacted", with(compact(4), previous(nil))...),
+		story{name: "an automatic compaction may have taken it", retention: time.Second, steps: with(previous(nil).after(2 * time.Second))},
 		breaks("watch-previous-value", "it is missing", with(previous(nil))...).
 			saying("c1's watch of a from revision 4 at n2 got no previous value in its first response, for delete a of revision 4, but revision 3 was not compacted"),
 		breaks("watch-previous-value", "it is wrong", with(previous(&b.KV))...),

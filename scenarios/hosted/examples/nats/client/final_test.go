@@ -98,6 +98,15 @@ func TestFinalChecksReportWrongCounts(t *testing.T) {
 	}
 }
 
+func TestOnlyTheFirstUnevenReplicaGetsTime(t *testing.T) {
+	for _, excused := range []bool{false, true} {
+		err := new(call).conclude(&finalState{excused: excused}, ending{}, true, problemf(uneven, "a message more"))
+		if repeats := err != nil; repeats == excused {
+			t.Errorf("another replica has had the time: %v, and the client repeats the check: %v", excused, repeats)
+		}
+	}
+}
+
 type emptyConsumer struct{ jetstream.Consumer }
 
 func (emptyConsumer) CachedInfo() *jetstream.ConsumerInfo {
