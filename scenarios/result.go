@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/evidence"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -81,6 +82,8 @@ type Result struct {
 	Hits     []uint32      // by override of the case; 0: the override found no subject
 	Untried  world.Untried // left out because the consensus core cannot do it
 	Output   []byte        // of Go tests, if the command wants it
+	// Evidence says what a run of real servers or of Go tests has tested.
+	Evidence evidence.Counts
 }
 
 // Missed returns the number of overrides that found no subject.
@@ -141,7 +144,7 @@ func newResult(o *world.Outcome, whole time.Duration) (*Result, error) {
 	}
 	r := &Result{
 		Violations: o.Violations, Observed: o.Observed, Digest: o.Digest, Steps: o.Steps, Virtual: o.End, Stages: o.Judgement.Stages,
-		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried,
+		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried, Evidence: o.Evidence,
 		Open: o.Judgement.Inconclusive, Undecided: o.Judgement.Undecided, Exemptions: o.Exemptions,
 		InOrder: o.InOrder, EndedEarly: o.EndedEarly, Output: o.Output,
 	}

@@ -3,6 +3,7 @@ package campaign
 import (
 	"slices"
 
+	"raftsim/internal/evidence"
 	"raftsim/internal/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -21,12 +22,15 @@ type Totals struct {
 	Fates   [256]sim.Count   // by purpose
 	Untried world.Untried    // left out because the consensus core cannot do it
 	Exempt  ExemptRuns
+	// Evidence says what runs of real servers or of Go tests have tested.
+	Evidence evidence.Counts
 }
 
 // Add adds one run.
 func (t *Totals) Add(r *scenarios.Result) {
 	t.Merge(&Totals{
 		Runs: 1, Steps: r.Steps, Virtual: uint64(r.Virtual), Stages: r.Stages, Counts: r.Counts, Own: r.Own, Fates: r.Fates, Untried: r.Untried,
+		Evidence: r.Evidence,
 	})
 	t.Exempt.Add(r.Exemptions)
 }
@@ -42,6 +46,7 @@ func (t *Totals) Merge(other *Totals) {
 	t.addOwn(other.Own)
 	t.Untried |= other.Untried
 	t.Exempt.merge(&other.Exempt)
+	t.Evidence.Add(&other.Evidence)
 	for i := range t.Fates {
 		t.Fates[i].Asked += other.Fates[i].Asked
 		t.Fates[i].Departed += other.Fates[i].Departed

@@ -2,6 +2,7 @@ package world
 
 import (
 	"raftsim/checker"
+	"raftsim/internal/evidence"
 	"raftsim/raft/client"
 	"raftsim/scenarios/watch"
 	"raftsim/scenarios/workload"
@@ -36,6 +37,8 @@ type Outcome struct {
 	InOrder    bool   // Violations are in the order in which they happened, and the first one names the run
 	EndedEarly bool   // the run ended soon after its first violation; see scenarios.Description.EndsEarly
 	Output     []byte // of Go tests, if the command wants it
+	// Evidence says what a run of real servers or of Go tests has tested.
+	Evidence evidence.Counts
 }
 
 // applicationFailure returns the error of the application's own code, or nil. After such an error

@@ -72,6 +72,7 @@ var rooms = []room{
 	{name: "checker", floor: 0, deterministic: true, imports: []string{"internal/kind", "internal/wronganswer"}},
 	{name: "internal/wronganswer", floor: 0, deterministic: true},
 	{name: "internal/fieldtags", floor: 0, deterministic: true},
+	{name: "internal/evidence", floor: 0, deterministic: true},
 	{name: "internal/kind", floor: 0, deterministic: true},
 	{name: "internal/panicstack", floor: 0, deterministic: true},
 	{name: "internal/seedflags", floor: 0, deterministic: true},
