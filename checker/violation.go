@@ -1,6 +1,10 @@
 package checker
 
-import "fmt"
+import (
+	"fmt"
+
+	"raftsim/internal/fingerprint"
+)
 
 // Property is the property that a violation broke.
 type Property uint8
@@ -136,6 +140,8 @@ type Violation struct {
 	// Former is the identity that commit 42a42530 gave this violation, or "" if that is the same. Lists, stores and
 	// seed files of that time have it. Several findings can have one former identity.
 	Former string
+	// Fingerprint tells apart the runs of one finding. Only real servers and Go tests have one.
+	Fingerprint fingerprint.Fingerprint `json:"-"`
 }
 
 // Evidence names what a violation contradicts, so that tools find it in the record of the run. The zero

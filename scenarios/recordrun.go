@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/fingerprint"
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
 	"raftsim/scenarios/record"
@@ -74,6 +75,7 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 		if broken == primary {
 			at = 0
 		}
+		broken.Fingerprint = fingerprint.Fingerprint{} // a saved record has none
 		s.Findings = slices.Insert(s.Findings, at, record.Finding{Violation: broken, Promise: rule.Doc})
 	}
 	for e := range res.Exemptions.All() {

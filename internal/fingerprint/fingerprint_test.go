@@ -1,0 +1,53 @@
+package fingerprint
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+func itself(f Fingerprint) Fingerprint { return f }
+
+func logging(lines ...string) Fingerprint { return Fingerprint{Lines: Set(lines)} }
+
+func TestEachFieldTellsCasesApart(t *testing.T) {
+	first := Fingerprint{Calls: "a, b, c", Operation: "get", Lines: "one\ntwo\nthree"}
+	for want, change := range map[string]func(*Fingerprint){
+		`calls "a, b, d"`:                             func(f *Fingerprint) { f.Calls = "a, b, d" },
+		`operation "put"`:                             func(f *Fingerprint) { f.Operation = "put" },
+		`log lines "four", "five"`:                    func(f *Fingerprint) { f.Lines = "one\nfour\nfive" },
+		`without the log lines "one", "two", "three"`: func(f *Fingerprint) { f.Lines = "" },
+	} {
+		other := first
+		change(&other)
+		kept := Choose([]Fingerprint{first, first, other, other}, itself)
+		if !slices.Equal(kept, []Fingerprint{first, other}) || other.Beside(first) != want {
+			t.Errorf("kept %q, told apart by %s, want %s", kept, other.Beside(first), want)
+		}
+	}
+	if a, b := logging("one", "two", "three"), logging("two", "one", "four"); !Alike(a, b) {
+		t.Error("one line of three tells cases apart")
+	}
+}
+
+// The frequent bug has one line of its own, and three that never repeat. So it fills all places.
+func TestNoiseDoesNotPushOutARareBug(t *testing.T) {
+	var frequent []Fingerprint
+	for i := range 200 {
+		frequent = append(frequent, logging("snapshot applied", fmt.Sprint("a", i), fmt.Sprint("b", i), fmt.Sprint("c", i)))
+	}
+	otherCaller := frequent[0]
+	otherCaller.Calls = "a, b, d"
+	for _, rare := range []Fingerprint{logging("sync failed", "d", "e", "f"), logging(), otherCaller} {
+		for _, at := range []int{0, 1, Most, 100, len(frequent)} {
+			all := slices.Insert(slices.Clone(frequent), at, rare)
+			kept := Choose(all, itself)
+			if len(kept) != Most || kept[0] != all[0] || !slices.Contains(kept, rare) {
+				t.Errorf("%q as run %d: kept %q", rare, at, kept)
+			}
+			if resumed := Choose(append(Choose(all[:50], itself), all[50:]...), itself); !slices.Equal(resumed, kept) {
+				t.Errorf("in two parts: kept %q, want %q", resumed, kept)
+			}
+		}
+	}
+}
