@@ -384,7 +384,13 @@ func lineOfKey(text, key string) int {
 // expiry date, and With.
 func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 	return (e.Scenario == "" || e.Scenario == scenario) && isAbout(e.Rule, v.Signature()) && strings.Contains(v.Detail, e.Detail) &&
-		(e.Finding == "" || e.names(v) || e.Finding == v.Former)
+		(e.Finding == "" || e.names(v) || e.namesFormer(v))
+}
+
+// namesFormer reports whether the entry has the identity that an earlier version gave to a violation. That of a
+// standstill does not count: it is still in use, for a standstill of another sort.
+func (e *KnownEntry) namesFormer(v checker.Violation) bool {
+	return e.Finding == v.Former && v.Property != checker.Liveness
 }
 
 // names reports whether the entry has the identity of a violation.
@@ -440,10 +446,11 @@ func (k *Known) Accept(scenario string, res *scenarios.Result, now time.Time) {
 	accept(true)
 
 	// Known wrong answers can make a history so hard that its search gives up. If the entries would
-	// also accept that the history is not linearizable, the search can find nothing new.
+	// also accept that the history is not linearizable, the search can find nothing new. That does not
+	// hold for real servers (InOrder): their open parts may break other rules, such as a promise of their own judge.
 	hard := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable"}
 	wrong := func(v checker.Violation) bool { return v.Property == checker.Linearizability }
-	if res.Open > 0 && slices.ContainsFunc(known, wrong) && slices.ContainsFunc(k.entries, func(e KnownEntry) bool {
+	if res.Open > 0 && !res.InOrder && slices.ContainsFunc(known, wrong) && slices.ContainsFunc(k.entries, func(e KnownEntry) bool {
 		return e.holds(now) && e.Matches(scenario, hard) && e.follows(known)
 	}) {
 		res.AcceptUndecided()

@@ -18,18 +18,12 @@ import (
 
 // judge judges the history with the built-in model, and adds the verdict of the client's own judge.
 func (w *Workload) judge() workload.Judgement {
-	found, err := w.historyOf(allKeys, w.plan.weak()).Judge(w.budget())
+	found, err := historyOf(w.history, w.plan.weak()).Judge(w.budget())
 	if err != nil {
 		return workload.Judgement{Contradiction: err.Error()}
 	}
 	j := workload.Judgement{Stages: workload.Stages{Parts: uint64(found.Keys), OperationsJudged: uint64(found.Operations), PorcupineSteps: found.Steps}}
-	for i := range found.Refused {
-		j.Violations = append(j.Violations, w.refusal(&found.Refused[i]))
-	}
-	if w.plan.reads == monotonic {
-		back, undecided := w.readsBack(found, w.budget())
-		j.Violations, found.Undecided = append(j.Violations, back...), append(found.Undecided, undecided...)
-	}
+	j.Violations, found.Undecided = w.judgeKeys(found)
 	w.advise(j.Violations)
 	j.Violations, found.Undecided = append(j.Violations, w.rounds.violations...), distinct(append(found.Undecided, w.rounds.undecided...))
 	slices.SortStableFunc(j.Violations, func(a, b checker.Violation) int { return int(a.Step) - int(b.Step) })
@@ -50,18 +44,67 @@ func (w *Workload) judge() workload.Judgement {
 
 func (w *Workload) budget() uint64 { return cmp.Or(w.config.Budget, recorded.DefaultSteps) }
 
-// refusal returns the violation of a key that has no legal order.
-func (w *Workload) refusal(r *recorded.Refusal) checker.Violation {
-	wrong := w.history[r.Misfit.Line]
+// judgeKeys returns a violation for each harm of each key, and the keys that need more steps.
+func (w *Workload) judgeKeys(found *recorded.Judgement) (all []checker.Violation, undecided []string) {
+	var wrong [][]wrongAnswer // by key
+	var harms []harm
+	for _, key := range w.keyNames() {
+		refused := slices.ContainsFunc(found.Refused, func(r recorded.Refusal) bool { return r.Key == key })
+		open := slices.Contains(found.Undecided, key)
+		if !refused && !open && w.plan.reads != monotonic {
+			continue
+		}
+		k := w.keyHistory(key, w.budget())
+		if refused || open && len(found.Refused) > 0 { // after a refusal, the checker has not searched for long
+			k.judge()
+			open = k.undecided
+		}
+		if w.plan.reads == monotonic && !open {
+			back, decided := k.readsBack()
+			all, open = append(all, back...), !decided
+		}
+		if open {
+			undecided = append(undecided, key)
+		}
+		slices.SortStableFunc(k.wrong, func(a, b wrongAnswer) int { return byAnswer(w.history[a.at], w.history[b.at]) })
+		wrong = append(wrong, k.wrong)
+		for _, a := range k.wrong {
+			harms = append(harms, a.harm)
+		}
+	}
+	for _, answers := range wrong {
+		named := map[string]bool{}
+		for _, a := range answers {
+			if v := a.harm.among(harms).named(a.violation); !named[v.Identity()] {
+				all, named[v.Identity()] = append(all, v), true
+			}
+		}
+	}
+	return all, undecided
+}
+
+// keyNames returns the keys in the order of their first operations.
+func (w *Workload) keyNames() []string {
+	var all []string
 	for _, o := range w.history {
-		if o.outcome == failed && o.Key == wrong.Key && (wrong.seen == o.Value || slices.Contains(wrong.list, o.Value)) {
+		all = append(all, o.Key)
+	}
+	return distinct(all)
+}
+
+// violation returns the violation of an answer that fits into no order, with the identity of earlier versions.
+func (k *keyHistory) violation(r *recorded.Refusal) checker.Violation {
+	w := k.workload
+	wrong := w.history[r.Misfit.Line]
+	for _, value := range k.ops[r.Misfit.Line].values() {
+		if o := k.writers[value]; !k.isInvented(value, wrong) && o.outcome == failed {
 			return contradiction("dropped-took-effect", fmt.Sprintf("%s saw the value of %s, which its client reported as without effect", wrong.name(), o.name()), []*operation{wrong, o})
 		}
 	}
 	if w.plan.weak() && wrong.isRead() {
-		return w.neverHad(r)
+		return k.neverHad(r)
 	}
-	v := contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), w.evidence(r))
+	v := contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), k.evidence(r))
 	switch {
 	case r.Unwritten != nil && r.Unwritten.Present && wrong.verb.does != readsLog:
 		v.Mark += " saw a value that no client wrote"
@@ -76,9 +119,10 @@ func (w *Workload) refusal(r *recorded.Refusal) checker.Violation {
 }
 
 // evidence returns the operations that contradict each other. The first one has the wrong answer.
-func (w *Workload) evidence(r *recorded.Refusal) []*operation {
+func (k *keyHistory) evidence(r *recorded.Refusal) []*operation {
+	w := k.workload
 	wrong := w.history[r.Misfit.Line]
-	named := distinct([]*operation{wrong, w.firstLost(r)})
+	named := distinct([]*operation{wrong, k.firstLost(r)})
 	// The last change before the wrong answer, and the last operation that saw it.
 	for i := len(r.Order) - 1; i >= 0; i-- {
 		o := w.history[r.Order[i].Line]
@@ -110,10 +154,10 @@ func distinct[T comparable](all []T) (kept []T) {
 
 // firstLost returns the first append that was answered before a refused read of its log began for the checker, and
 // that the read lacks. It returns nil if there is none.
-func (w *Workload) firstLost(r *recorded.Refusal) *operation {
-	read := w.history[r.Misfit.Line]
-	for _, o := range w.history {
-		if o.verb.does == appends && read.verb.does == readsLog && o.Key == read.Key && o.outcome == answered && o.ret < r.Misfit.Invoke && !slices.Contains(read.list, o.Value) {
+func (k *keyHistory) firstLost(r *recorded.Refusal) *operation {
+	read := k.ops[r.Misfit.Line]
+	for _, o := range k.operations() {
+		if o.verb.does == appends && read.verb.does == readsLog && o.outcome == answered && o.ret < r.Misfit.Invoke && !slices.Contains(read.list, o.Value) {
 			return o
 		}
 	}

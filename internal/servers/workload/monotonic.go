@@ -7,37 +7,42 @@ import (
 	"sort"
 
 	"raftsim/checker"
-	"raftsim/checker/recorded"
 )
 
-// readsBack returns a violation for each key whose reads go back for a client, and the keys that need more steps.
-// It judges only the keys that found has accepted with stale reads.
-func (w *Workload) readsBack(found *recorded.Judgement, steps uint64) (all []checker.Violation, undecided []string) {
-	byKey := make([][]*operation, w.config.Keys)
-	for _, o := range w.history {
-		wrong := slices.ContainsFunc(found.Refused, func(r recorded.Refusal) bool { return r.Key == o.Key })
-		if o.verb.does != unjudged && o.outcome != failed && !wrong && !slices.Contains(found.Undecided, o.Key) {
-			byKey[o.key] = append(byKey[o.key], o)
+// readsBack returns a violation for each mark with which the reads of the key go back for a client. The checker must
+// have accepted the history with stale reads.
+func (k *keyHistory) readsBack() (all []checker.Violation, decided bool) {
+	ops := slices.DeleteFunc(k.operations(), func(o *operation) bool { return o.outcome == failed })
+	changes := changesIn(ops)
+	verdict := func(last int) checker.Verdict { return newSearch(ops, changes[:last+1], k.steps).verdict() }
+	// The states of a log are prefixes of each other, so only a value needs a search.
+	first := slices.IndexFunc(changes, k.goesBack)
+	if last := len(changes) - 1; last >= 0 && changes[last].read.verb.does == reads {
+		switch verdict(last) {
+		case checker.NotLinearizable:
+			first = sort.Search(last, func(at int) bool { return verdict(at) == checker.NotLinearizable })
+		case checker.Inconclusive:
+			return nil, false
 		}
 	}
-	for _, ops := range byKey {
-		changes := changesIn(ops)
-		verdict := func(last int) checker.Verdict { return newSearch(ops, changes[:last+1], steps).verdict() }
-		// The states of a log are prefixes of each other, so only a value needs a search.
-		at := slices.IndexFunc(changes, func(c change) bool { return c.before != nil && len(c.read.list) < len(c.before.list) })
-		if last := len(changes) - 1; last >= 0 && changes[last].read.verb.does == reads {
-			switch verdict(last) {
-			case checker.NotLinearizable:
-				at = sort.Search(last, func(at int) bool { return verdict(at) == checker.NotLinearizable })
-			case checker.Inconclusive:
-				undecided = append(undecided, ops[0].Key)
-			}
-		}
-		if at >= 0 {
-			all = append(all, wentBack(ops, changes[:at+1]))
+	named := map[restart]bool{}
+	for at := first; at >= 0 && at < len(changes); at++ {
+		c := changes[at]
+		if restart := k.workload.restartBetween(c.before, c.read); !named[restart] && (at == first || k.goesBack(c)) {
+			all, named[restart] = append(all, renamed(wentBack(ops, changes[:at+1]), restart.String())), true
 		}
 	}
-	return all, undecided
+	return all, true
+}
+
+// goesBack reports whether a change goes back in each order of the writes.
+func (k *keyHistory) goesBack(c change) bool {
+	if c.before == nil || c.before.seen == "" {
+		return c.before != nil && len(c.read.list) < len(c.before.list)
+	} else if c.read.seen == "" {
+		return !slices.ContainsFunc(k.operations(), func(o *operation) bool { return o.verb.does == deletes && o.outcome != failed && o.call < c.read.ret })
+	}
+	return k.certainAt[c.read.seen] < k.writers[c.before.seen].call
 }
 
 // change is a read with another answer than the read before it of that client, which may be nil.

@@ -21,6 +21,10 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 	var before sim.Time
 	for _, v := range seen {
 		at := sim.Time(v.At)
+		// A standstill that needs no fault is not the one that a fault causes.
+		if v.Property == checker.Liveness && w.config.Faults != nil && len(w.config.Faults()) == 0 {
+			v = renamed(v, "without faults")
+		}
 		if v.Rule == replicasDiffer { // the wrong answers since the server last agreed are likely to come from its state
 			at = max(before, w.inspector.states.since[v.Mark])
 		}

@@ -21,21 +21,20 @@ const (
 func (p *Plan) weak() bool { return p.reads != linearizable }
 
 const (
-	allKeys = -1
 	// beginning is the position before all operations.
 	beginning = 0
 	// adviceSteps bound each search on which no verdict depends.
 	adviceSteps = 200_000
 )
 
-// historyOf returns the operations on a key for the checker. Line is their position in w.history.
+// historyOf returns operations for the checker. Line is their position in ops, which may have nil.
 //
 // A read that may be old is a linearizable read that began earlier: together with the newest write that it shows.
 // If no write can have made one of its values, it begins at the beginning, and the checker refuses it.
-func (w *Workload) historyOf(key int, weak bool) *recorded.History {
+func historyOf(ops []*operation, weak bool) *recorded.History {
 	h, writers := new(recorded.History), map[string]*operation{}
-	for i, o := range w.history {
-		if o.verb.does == unjudged || o.outcome == failed || key != allKeys && o.key != key {
+	for i, o := range ops {
+		if o == nil || o.verb.does == unjudged || o.outcome == failed {
 			continue
 		}
 		h.Operations = append(h.Operations, recorded.Operation{Attempt: o.attempt(), Key: o.Key, Line: i})
@@ -45,7 +44,7 @@ func (w *Workload) historyOf(key int, weak bool) *recorded.History {
 	}
 	for i := range h.Operations {
 		a := &h.Operations[i]
-		if o := w.history[a.Line]; weak && o.isRead() && a.Seen.Present {
+		if o := ops[a.Line]; weak && o.isRead() && a.Seen.Present {
 			a.Invoke = o.newestWrite(writers)
 		} else if weak && o.isRead() {
 			a.Invoke, a.Return = beginning, beginning
@@ -56,11 +55,7 @@ func (w *Workload) historyOf(key int, weak bool) *recorded.History {
 
 // newestWrite returns the call of the newest write whose value a read shows. writers has the writes by value.
 func (o *operation) newestWrite(writers map[string]*operation) (call int64) {
-	values := o.list
-	if o.verb.does == reads {
-		values = []string{o.seen}
-	}
-	for _, value := range values {
+	for _, value := range o.values() {
 		writer := writers[value]
 		if writer == nil || writer.key != o.key || writer.call > o.ret {
 			return beginning
@@ -71,10 +66,10 @@ func (o *operation) newestWrite(writers map[string]*operation) (call int64) {
 }
 
 // neverHad returns the violation of a read that may be old, but whose answer fits into no order of the writes.
-func (w *Workload) neverHad(r *recorded.Refusal) checker.Violation {
-	named := w.evidence(r)
+func (k *keyHistory) neverHad(r *recorded.Refusal) checker.Violation {
+	named := k.evidence(r)
 	wrong := named[0]
-	if lost := w.firstLost(r); lost != nil {
+	if lost := k.firstLost(r); lost != nil {
 		return unmarked(checker.Durability, writeLost, fmt.Sprintf("%s lacks the value of %s, but has that of a later append", wrong.name(), lost.name()), named)
 	}
 	v := unmarked(checker.SessionOrder, "stale-read-of-no-state", fmt.Sprintf("%s returned a state that %s never had until then", wrong.name(), wrong.Key), named)
@@ -91,18 +86,18 @@ func unmarked(p checker.Property, rule, text string, named []*operation) checker
 	return v
 }
 
-// misses returns why a read that may be old cannot have seen the newest state of its key. It returns nil if it can, and
-// if the history is wrong without that demand.
-func (w *Workload) misses(read *operation, steps uint64) (r *recorded.Refusal, decided bool) {
-	h := w.historyOf(read.key, true)
-	fresh := recorded.Operation{Attempt: read.attempt(), Key: read.Key, Line: slices.Index(w.history, read)}
-	fresh.Return = w.events + 1
-	h.Operations = append(h.Operations, fresh)
-	found, err := h.Judge(steps)
-	if err == nil && len(found.Refused) > 0 && found.Refused[0].Misfit.Return == fresh.Return {
-		r = &found.Refused[0]
+// misses returns the violation of a read that may be old, if all servers stay with its answer. It returns the zero
+// value if the read can have seen the newest state of its key.
+func (w *Workload) misses(read *operation, steps uint64) (v checker.Violation, decided bool) {
+	k := w.keyHistory(read.Key, steps)
+	k.judgeWrites()
+	// Such a cas has shown the loss already, and the clients go on.
+	showsLoss := func(a wrongAnswer) bool { return a.harm.kind != lostWrite && a.harm.restart != noRestart }
+	if r := k.missedBy(read); r != nil && !slices.ContainsFunc(k.wrong, showsLoss) {
+		v = unmarked(checker.Durability, writeLost, fmt.Sprintf("all servers have a state of %s that lacks a write", read.Key), k.evidence(r))
+		return k.lossBefore(read).named(v), true
 	}
-	return r, err == nil && len(found.Undecided) == 0
+	return v, !k.undecided
 }
 
 // advise adds the weaker promises that the run keeps to the violations of the model.
@@ -110,15 +105,17 @@ func (w *Workload) advise(violations []checker.Violation) {
 	if len(violations) == 0 || w.plan.reads == stale || w.plan.model == lockModel || len(w.rounds.violations) > 0 {
 		return
 	}
-	found, err := w.historyOf(allKeys, true).Judge(adviceSteps)
+	found, err := historyOf(w.history, true).Judge(adviceSteps)
 	if err != nil || found.Verdict != checker.Linearizable || w.seemsLost() {
 		return
 	}
 	kept := fmt.Sprintf("%q", stale)
-	if !w.plan.weak() {
-		if back, undecided := w.readsBack(found, adviceSteps); len(back)+len(undecided) == 0 {
-			kept = fmt.Sprintf("%q or %s", monotonic, kept)
-		}
+	mayGoBack := func(key string) bool {
+		back, decided := w.keyHistory(key, adviceSteps).readsBack()
+		return len(back) > 0 || !decided
+	}
+	if !w.plan.weak() && !slices.ContainsFunc(w.keyNames(), mayGoBack) {
+		kept = fmt.Sprintf("%q or %s", monotonic, kept)
 	}
 	for i := range violations {
 		violations[i].Detail += fmt.Sprintf(". If the server promises no more, set reads = %s under [workload]", kept)
@@ -132,8 +129,8 @@ func (w *Workload) seemsLost() bool {
 		if o.Final && o.verb == &w.plan.verbs[w.plan.final[1]] {
 			break
 		} else if o.Final && o.isRead() && !shown[o.key] {
-			r, _ := w.misses(o, adviceSteps)
-			shown[o.key] = r == nil
+			missed, _ := w.misses(o, adviceSteps)
+			shown[o.key] = missed.Rule == ""
 		}
 	}
 	return slices.Contains(slices.Collect(maps.Values(shown)), false)

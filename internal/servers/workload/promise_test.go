@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -188,19 +189,26 @@ func TestWeakJudgesAgreeWithTheirTwin(t *testing.T) {
 }
 
 // play makes operations such as "c1 put k0 ok" and "c2 get k0 c1-1". Without the last word one only begins, and "c1 ok" ends it.
+// "GET" is a final operation, and "get@n2" asks that server. "kill" and "power" end a server.
 func play(w *Workload, script string) {
 	for line := range strings.SplitSeq(script, ";") {
 		words := strings.Fields(line)
+		if len(words) == 1 {
+			w.ServerEnds(words[0] == "power")
+			continue
+		}
 		c := &w.clients[numberAfter("c", words[0])-1]
 		if words = words[1:]; c.current == nil {
-			c.start(words[0], numberAfter("k", words[1]))
+			name, server, _ := strings.Cut(words[0], "@")
+			o := c.start(strings.ToLower(name), numberAfter("k", words[1]))
+			o.Final, o.Server = name != o.Name, cmp.Or(server, o.Server)
 			words = words[2:]
 		}
 		switch {
 		case len(words) == 0:
 		case words[0] == "failed" || words[0] == "unknown":
 			c.end(message{Is: words[0]})
-		case c.current.verb.does == swaps:
+		case c.current.verb.does == swaps || w.plan.model == lockModel:
 			c.end(ok(words[0] == "ok"))
 		case words[0] == "ok" || words[0] == "nothing":
 			c.end(ok(nil))
@@ -212,6 +220,7 @@ func play(w *Workload, script string) {
 	}
 }
 
+// The identities are those that earlier versions have printed.
 func TestWrongAnswersOfWeakReads(t *testing.T) {
 	const invented, back = "SESS/stale-read-of-no-state: get saw a value that no client wrote", "SESS/read-went-back"
 	const both, onlyStale = `"monotonic" or "stale"`, `"stale"`
@@ -255,10 +264,10 @@ func TestWrongAnswersOfWeakReads(t *testing.T) {
 			if _, after, found := strings.Cut(v.Detail, "set reads = "); found {
 				advice = strings.TrimSuffix(after, " under [workload]")
 			}
-			if identity != "" && !strings.Contains(v.Detail, "k0") {
+			if identity != "" {
 				continue
 			}
-			identity, evidence = v.Identity(), nil
+			identity = cmp.Or(v.Former, v.Identity())
 			for _, o := range v.Against.Operations {
 				if o.Client != 0 {
 					evidence = append(evidence, fmt.Sprintf("c%d#%d", o.Client, o.Seq))

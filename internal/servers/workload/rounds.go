@@ -167,31 +167,36 @@ func (w *Workload) compare(all []*operation) checker.Violation {
 	one := all[0]
 	if at := slices.IndexFunc(all, func(o *operation) bool { return o.attempt().Seen != one.attempt().Seen }); at >= 0 {
 		named := []*operation{all[at], one}
-		if missed, _ := w.misses(one, adviceSteps); missed != nil {
+		if missed, _ := w.misses(one, adviceSteps); missed.Rule != "" {
 			slices.Reverse(named)
 		}
 		text := fmt.Sprintf("%s has one state at %s, and another at %s, as %s and %s show", one.Key, named[0].endedAt, named[1].endedAt, named[0].name(), named[1].name())
 		return unmarked(checker.StateMachineSafety, "servers-disagree", text, named)
 	}
 	missed, decided := w.misses(one, w.budget())
-	if missed != nil {
-		return unmarked(checker.Durability, writeLost, fmt.Sprintf("all servers have a state of %s that lacks a write", one.Key), w.evidence(missed))
-	}
 	if !decided {
 		w.rounds.undecided = append(w.rounds.undecided, one.Key)
 	}
-	return checker.Violation{}
+	return missed
+}
+
+// JudgeOpenKeys is for the last deadline of a run that has another violation in place of Overdue. It reports whether
+// it has found one. Open keys are violations if the servers had half of the last phase to agree, and the answers are from its last quarter.
+func (w *Workload) JudgeOpenKeys(when string) bool {
+	r, now := &w.rounds, w.now()
+	if phase := now - w.finalAt; now-r.openedAt < phase/2 || now-r.lastBegan > phase/4 {
+		return false
+	}
+	for _, k := range r.open {
+		k.violation.Detail += ". The servers still gave these answers " + when
+		r.violations = append(r.violations, k.violation)
+	}
+	return len(r.open) > 0
 }
 
 // roundsOverdue is Overdue for a run with rounds. It returns a client that gets no answers, if that is why the rounds have not ended.
-// Open keys are violations if the servers had half of the last phase to agree, and the answers are from its last quarter.
 func (w *Workload) roundsOverdue(when string) *client {
-	r, now := &w.rounds, w.now()
-	if phase := now - w.finalAt; len(r.open) > 0 && now-r.openedAt >= phase/2 && now-r.lastBegan <= phase/4 {
-		for _, k := range r.open {
-			k.violation.Detail += ". The servers still gave these answers " + when
-			r.violations = append(r.violations, k.violation)
-		}
+	if w.JudgeOpenKeys(when) {
 		return nil
 	}
 	for i := range w.clients {

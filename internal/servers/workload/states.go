@@ -45,8 +45,8 @@ type states struct {
 	byPlace  map[string][]sighting
 	disputed []string // the places with several digests, in the order of their discovery
 	rounds   int      // that have ended since the first one was found
-	// Replicas that differ once differ from then on. So a run has at most one report for each server, and for each mark.
-	named []sim.ProcID
+	// A replica that differs goes on to differ. So it gets no further report until it has agreed again. A run has one report for each mark.
+	named []sighting          // the odd ones of the reports
 	since map[string]sim.Time // by the mark of a report: when its server last agreed
 }
 
@@ -79,10 +79,10 @@ type dispute struct {
 	decided    bool // more servers have shown usual, or the server of odd has shown it, too
 }
 
-// disputeAt returns the dispute at a place, if it has one that deserves a report. A server that a report has named is
+// disputeAt returns the dispute at a place, if it has one that deserves a report. A state that a report covers is
 // only a witness. Of two states with as many servers, the earlier one counts as usual.
 func (t *states) disputeAt(place string) (d dispute, found bool) {
-	all := slices.DeleteFunc(slices.Clone(t.byPlace[place]), func(s sighting) bool { return slices.Contains(t.named, s.server) })
+	all := slices.DeleteFunc(slices.Clone(t.byPlace[place]), t.isCovered)
 	if len(all) == 0 {
 		return dispute{}, false
 	}
@@ -107,6 +107,11 @@ func (t *states) nextDispute() (first dispute, found bool) {
 		}
 	}
 	return first, found
+}
+
+// isCovered reports whether a report names the server of a state, and the server has not agreed between the two.
+func (t *states) isCovered(s sighting) bool {
+	return slices.ContainsFunc(t.named, func(odd sighting) bool { return odd.server == s.server && t.lastAgreed(odd) == t.lastAgreed(s) })
 }
 
 // hasReported reports whether the run has a report with the mark that odd would get.
@@ -168,7 +173,7 @@ func (w *Workload) reportDispute(d dispute) {
 	t, name := &w.inspector.states, stage.NameOf(d.odd.server)
 	agreed, others := t.lastAgreed(d.odd), t.witnesses(d.usual.State)
 	mark := markOf(agreed, d.odd)
-	t.named = append(t.named, d.odd.server)
+	t.named = append(t.named, d.odd)
 	t.since[mark] = agreed.at
 	its, theirs := differingParts(d.odd.Digest, d.usual.Digest)
 	text := fmt.Sprintf("has %q at %s, where %s had %q. ", its, d.odd.place(), t.witnessWords(d), theirs)

@@ -33,8 +33,8 @@ func TestOneReportHidesNoOther(t *testing.T) {
 		"13y 23c 33c+,":                     "; n1 without a restart",
 		"13y 23c 33x+,":                     "; n2 without a restart", // no majority
 		"13c 23c 33x+, 34x+ 14d, 35x+":      "",
-		"13c 23c 33c+, 14d 24d 34x+,":       "", // the same server
-		"13y+ 23c 33c+,":                    "", // the same mark
+		"13c 23c 33c+, 14d 24d 34x+,":       "; n3 without a restart", // it has agreed again
+		"13y+ 23c 33c+,":                    "",                       // the same mark
 		"13y+ 23c 33c+, 14d+ 24z 34d+,":     "; n2 without a restart",
 		"13y 23c 33c+, 14d 24z 34d+, 25z+,": "; n1 without a restart",
 	} {

@@ -86,6 +86,7 @@ type Workload struct {
 	finalAt   sim.Time
 	settledAt sim.Time // since then no client waits for another one; see planFinal
 	rounds    rounds
+	ends      []serverEnd
 	asking    *client // see Draw
 	closed    bool
 	cutOff    string // why the run has no verdict, although no program is wrong

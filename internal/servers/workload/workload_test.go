@@ -70,7 +70,7 @@ func TestLossAtOneServerShowsInTheFinalReads(t *testing.T) {
 		return s.serve(o)
 	})
 	wantViolation(t, o, "LIN/not-linearizable", "c1#2 put k1 c1-2 -> ok")
-	if detail := o.Violations[0].Detail; !strings.Contains(detail, "get k1 -> nothing") || o.Violations[0].Mark != "get missed a write" {
+	if detail := o.Violations[0].Detail; !strings.Contains(detail, "get k1 -> nothing") || !o.Violations[0].HasIdentity("LIN/not-linearizable: get missed a write") {
 		t.Error(detail, o.Violations[0].Mark)
 	}
 }

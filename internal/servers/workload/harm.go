@@ -1,0 +1,189 @@
+package workload
+
+// Each harm has its own mark, so that a known entry for one does not hide another. The checker only says which answer
+// is wrong. This file says how, also from what the clients saw later.
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/checker"
+)
+
+type harmKind uint8
+
+const (
+	noHarm harmKind = iota
+
+	// Old reads can explain these.
+	oldValue     // a later read shows the write that was missed
+	missedWrite  // the key was written again, so the write may or may not have been lost
+	missedAtLast // the last reads miss the write, but they are too few to rule out old reads
+	lackingWrite // one server goes on to miss the write, and has later ones
+	lostWrite
+
+	// They cannot explain these.
+	wrongSuccess
+	wrongRefusal
+	inventedValue
+	droppedValue // of an operation that had no effect, says its client
+	refusedValue // of a cas that was refused
+	doubledAppend
+	skippedAppend // a later read has it again
+	wrongOrder
+)
+
+// harm is what a wrong answer has done. Wrong answers with equal harms have one mark.
+type harm struct {
+	kind    harmKind
+	verb    string
+	restart restart
+}
+
+func (h harm) mark() string {
+	switch h.kind {
+	case oldValue:
+		return h.verb + " saw an old value"
+	case missedWrite:
+		return h.verb + " missed a write " + h.restart.String()
+	case lackingWrite:
+		return "one server lacks a write"
+	case lostWrite:
+		return "a write was lost " + h.restart.String()
+	case wrongSuccess:
+		return h.verb + " succeeded " + h.restart.String()
+	case wrongRefusal:
+		return h.verb + " was refused " + h.restart.String()
+	case inventedValue:
+		return h.verb + " saw a value that no client wrote to its key"
+	case refusedValue:
+		return h.verb + " saw the value of a refused cas"
+	case doubledAppend:
+		return h.verb + " saw an append twice"
+	case skippedAppend:
+		return h.verb + " skipped an append"
+	}
+	return h.verb + " saw writes in a wrong order"
+}
+
+// among returns the harm that names h in a run with these harms. An answer that proves little counts for a harm
+// that the run has proved, so that one bug gets few names. After a restart it never counts as an old read.
+func (h harm) among(all []harm) harm {
+	old, lost := harm{kind: oldValue, verb: h.verb}, harm{kind: lostWrite, restart: h.restart}
+	isLost := slices.Contains(all, lost) || slices.Contains(all, harm{kind: missedAtLast, verb: h.verb, restart: h.restart}) && !slices.Contains(all, old)
+	switch h.kind {
+	case missedWrite, missedAtLast:
+		if isLost {
+			return lost
+		} else if h.restart == noRestart {
+			return old
+		}
+		h.kind = missedWrite
+	case wrongSuccess, wrongRefusal:
+		if isLost && h.restart != noRestart {
+			return lost
+		}
+	}
+	return h
+}
+
+// harmOf names an answer that is wrong although reads may be old.
+func (k *keyHistory) harmOf(o *operation) harm {
+	if !o.isRead() {
+		return k.wrongCondition(o, o)
+	}
+	h := harm{kind: k.wrongValue(o), verb: o.Name}
+	switch writer := k.writers[o.seen]; {
+	case h.kind != noHarm:
+	case writer != nil && writer.verb.does == swaps:
+		return k.wrongCondition(writer, o)
+	case writer != nil:
+		h.kind = wrongOrder
+	default:
+		return k.wrongLog(o)
+	}
+	return h
+}
+
+// wrongCondition names a cas or an operation on a lock. shown is the answer that tells its outcome.
+func (k *keyHistory) wrongCondition(o, shown *operation) harm {
+	h := harm{kind: wrongSuccess, verb: o.Name, restart: k.workload.restartBetween(k.lastChange(o), shown)}
+	if o.refused() {
+		h.kind = wrongRefusal
+	} else if o.verb.does == swaps && o.Old != "" && k.writers[o.Old] == nil {
+		return harm{kind: inventedValue, verb: o.Name}
+	}
+	return h
+}
+
+// wrongValue says whether a read has a value that it cannot have in any order.
+func (k *keyHistory) wrongValue(read *operation) (found harmKind) {
+	has := map[string]bool{}
+	for _, value := range read.values() {
+		switch writer := k.writers[value]; {
+		case k.isInvented(value, read):
+			found = cmp.Or(found, inventedValue)
+		case writer.outcome == failed:
+			return droppedValue
+		case writer.refused():
+			return refusedValue
+		case has[value]:
+			found = cmp.Or(found, doubledAppend)
+		}
+		has[value] = true
+	}
+	return found
+}
+
+func (k *keyHistory) isInvented(value string, read *operation) bool {
+	return k.writers[value] == nil || k.writers[value].call > read.ret
+}
+
+// wrongLog names a read of a log that has only values of appends, and each one once.
+func (k *keyHistory) wrongLog(read *operation) harm {
+	lacking, newest := k.lackingIn(read), read.newestWrite(k.writers)
+	h := harm{kind: wrongOrder, verb: read.Name}
+	for _, write := range slices.Backward(lacking) {
+		if !k.returns(write, read) {
+			return harm{kind: lostWrite, restart: k.workload.restartBetween(write, read)}
+		} else if k.certainAt[write.Value] < newest {
+			h.kind = skippedAppend
+		}
+	}
+	return h
+}
+
+// lackingIn returns the appends that had taken effect before a read began, and that it lacks.
+func (k *keyHistory) lackingIn(read *operation) (all []*operation) {
+	has := map[string]bool{}
+	for _, value := range read.list {
+		has[value] = true
+	}
+	for _, o := range k.operations() {
+		if at, certain := k.certainAt[o.written()]; certain && at < read.call && !has[o.Value] {
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+// returns reports whether a read that began after the answer of o shows a write.
+func (k *keyHistory) returns(write, o *operation) bool { return k.lastShown[write.written()] > o.ret }
+
+// renamed gives a violation a mark. Its identity until then is the one that earlier versions have printed.
+func renamed(v checker.Violation, mark string) checker.Violation {
+	v.Former = v.Identity()
+	v.Mark = mark
+	return v
+}
+
+// named gives a violation the mark of its harm.
+func (h harm) named(v checker.Violation) checker.Violation {
+	switch {
+	case h.kind == droppedValue: // it has a rule of its own
+		return v
+	case h.kind == lostWrite && v.Rule == writeLost:
+		return renamed(v, h.restart.String())
+	}
+	return renamed(v, h.mark())
+}

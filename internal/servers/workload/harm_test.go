@@ -1,0 +1,148 @@
+package workload
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"raftsim/checker"
+	"raftsim/internal/fixed"
+	"raftsim/sim"
+)
+
+func marksOf(violations []checker.Violation) string {
+	var marks []string
+	for _, v := range violations {
+		marks = append(marks, v.Mark)
+	}
+	slices.Sort(marks)
+	return strings.Join(slices.Compact(marks), "; ")
+}
+
+func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
+	const (
+		oldRead  = "c1 put k0 ok; c1 put k0 ok; c2 get k0 c1-1; c2 get k0 c1-2; "
+		oldLog   = "c1 append k0 ok; c2 read k0 nothing; c2 read k0 c1-1; "
+		last     = "c2 GET k0 nothing; c3 GET k0 nothing"
+		old      = "get saw an old value"
+		invented = " saw a value that no client wrote to its key"
+	)
+	sixTimes := func(line string) string { return strings.Repeat(line+"; ", readsOfALoss) }
+	for _, c := range []struct{ model, reads, script, marks string }{
+		{"kv", "", oldRead + "c2 GET k0 c1-2", old},
+		{"kv", "", "c1 put k0 ok; kill; c2 get k0 nothing; c2 get k0 c1-1", old},
+		{"kv", "", "c1 put k0 ok; c2 get k0 nothing; c1 put k0 ok", old},
+		{"kv", "", "c1 put k0 ok; kill; c2 GET@n2 k0 nothing; c3 GET k0 c1-1", old},
+		{"kv", "", oldRead + last, old},
+		{"kv", "", "c1 put k0 ok; " + last, "a write was lost without a restart"},
+		{"kv", "", oldRead + sixTimes("c2 get k0 nothing") + last, "a write was lost without a restart; " + old},
+		{"kv", "", oldRead + "kill; " + last, "a write was lost after a restart; " + old},
+		{"kv", "", oldRead + "kill; power; " + last, "a write was lost after a power loss; " + old},
+		{"kv", "", oldRead + "kill; c2 get k0 nothing; power; " + last, "a write was lost after a restart; " + old},
+		{"kv", "", oldRead + "kill; c2 get k0 nothing; c1 put k0 ok", "get missed a write after a restart; " + old},
+		{"kv", "", "c1 put k0 ok; c1 put k1 ok; kill; c2 get k1 nothing; c1 cas k1 refused; c1 put k1 ok; " + last, "a write was lost after a restart"},
+		{"kv", "", "c1 put k0 ok; c1 put k1 ok; c2 get@n2 k1 c1-2; " + sixTimes("c2 GET@n2 k0 nothing") + "c3 GET k0 c1-1", "one server lacks a write"},
+		{"kv", "", "c1 put k0 ok; c1 put k1 ok; " + sixTimes("c2 GET@n2 k0 nothing") + "c3 GET k0 c1-1", old},
+		// The old read makes the next answers contradict it, although they are right.
+		{"kv", "", "c1 put k0; c2 put k0 ok; c1 ok; c3 get k0 c2-1; c1 GET k0 c1-1; c1 cas k0 ok", old},
+
+		{"kv", "", oldRead + "c3 cas k0 ok; c3 cas k0 refused", "cas succeeded without a restart; cas was refused without a restart; " + old},
+		{"kv", "", oldRead + "c3 get k0 x; c3 get k0 y", "get" + invented + "; " + old},
+		{"kv", "", "c3 get k0 x; c1 put k0 ok; c2 cas k0 ok; kill; " + last, "a write was lost after a restart; cas succeeded without a restart; get" + invented},
+		{"kv", "", "c1 put k0 ok; c2 cas k0 refused; c3 get k0 c2-1; c3 get k0 c2-1", "get saw the value of a refused cas"},
+		{"kv", "", "c1 put k0 failed; c2 get k0 c1-1; c2 get k0 c1-1; c2 get k0 x", "get; get" + invented},
+		{"kv", stale, "c3 get k0 x; c1 put k0 ok; c2 cas k0 ok; c3 get k0 c1-1", "cas succeeded without a restart; get" + invented},
+		{"kv", monotonic, "c3 get k0 x; c1 put k0 ok; c2 get k0 c1-1; c2 get k0 nothing; c2 get k0 c1-1; power; c2 get k0 nothing",
+			"after a power loss; get" + invented + "; without a restart"},
+
+		{"log", "", oldLog + "c1 append k0 ok; c2 read k0 c1-1 c1-2 c1-2", "read saw an append twice; read saw an old value"},
+		{"log", "", oldLog + "kill; c1 append k0 ok; c2 read k0 c1-2 c1-2", "a write was lost after a restart; read saw an append twice; read saw an old value"},
+		{"log", "", "c1 append k0 ok; power; c2 read k0 nothing; c1 append k0 ok; c2 read k0 c1-2", "a write was lost after a power loss"},
+		{"log", "", "c1 append k0 ok; kill; c2 READ k0 nothing", "a write was lost after a restart"},
+		{"log", "", "c1 append k0 ok; kill; c1 append k0 ok; c2 read k0 c1-2; c2 read k0 nothing; c2 read k0 c1-2 x",
+			"a write was lost after a restart; read" + invented + "; read saw an old value"},
+		{"log", "", "c1 append k0 ok; c1 append k0 ok; c2 read k0 c1-2; c2 read k0 c1-1 c1-2", "read skipped an append"},
+		{"log", "", "c1 append k0 ok; c1 append k0 ok; c2 read k0 c1-2 c1-1; c1 append k0 ok; c2 read k0 c1-2 c1-1 c1-3 c1-3",
+			"read saw an append twice; read saw writes in a wrong order"},
+		{"log", stale, "c1 append k0 ok; c2 read k0 c1-1 c1-1; power; c1 append k0 ok; c2 read k0 c1-2", "after a power loss; read saw an append twice"},
+
+		{"lock", "", "c1 acquire k0 ok; c2 acquire k0 ok; kill; c3 acquire k0 ok", "acquire succeeded after a restart; acquire succeeded without a restart"},
+		{"lock", "", "c1 acquire k0 refused; c1 release k0 ok", "acquire was refused without a restart; release succeeded without a restart"},
+	} {
+		w := scripted(t, Settings{Model: c.model, Reads: c.reads}, 3)
+		play(w, c.script)
+		if j := w.judge(); marksOf(j.Violations) != c.marks || j.Inconclusive > 0 {
+			t.Errorf("%s: %s\ngot  %s (%s)\nwant %s", c.reads, c.script, marksOf(j.Violations), j.Undecided, c.marks)
+		}
+	}
+}
+
+// With old reads, only the rounds show the loss of a value.
+func TestWrongAnswerHidesNoLossInTheRounds(t *testing.T) {
+	for _, wrong := range []string{"c2 get k0 x", "c2 cas k0 ok"} {
+		w := scripted(t, Settings{Model: "kv", Reads: stale}, 2)
+		play(w, "c1 put k0 ok; "+wrong+"; power; c2 get k0 nothing")
+		if v := w.compare(w.history[2:]); v.Identity() != "DUR/write-lost: after a power loss" || v.Former != "DUR/write-lost" {
+			t.Errorf("%s: %+v", wrong, v)
+		}
+	}
+}
+
+// Stored cases and known lists name the first wrong answer of a key as earlier versions did.
+func TestJudgingOnKeepsTheFirstWrongAnswer(t *testing.T) {
+	for _, s := range []Settings{{Model: "kv"}, {Model: "log"}, {Model: "kv", Reads: stale}, {Model: "log", Reads: stale}} {
+		empty, several := scripted(t, s, 3), 0
+		fixed.Check(t, 200, func(r *rapid.T) {
+			w := empty.plan.New(empty.config)
+			drawHistory(r, w)
+			k := w.keyHistory("k0", w.budget())
+			first, j := k.refusal(historyOf(k.ops, w.plan.weak())), w.judge()
+			if j.Inconclusive > 0 || (first == nil) != (len(j.Violations) == 0) {
+				r.Fatalf("the checker refuses %+v; the judge says %+v", first, j)
+			}
+			if first != nil && !j.Violations[0].HasIdentity(k.violation(first).Identity()) {
+				r.Fatalf("the first wrong answer is %v; the judge says %+v", k.violation(first), j)
+			}
+			if len(j.Violations) > 1 {
+				several++
+			}
+		})
+		if several < 5 {
+			t.Errorf("%+v: only %d histories have several harms", s, several)
+		}
+	}
+}
+
+func TestStandstillWithoutFaultsHasAMark(t *testing.T) {
+	for want, struck := range map[string][]string{"LIVE/no-progress: without faults": nil, "LIVE/no-progress": {"kill"}} {
+		w := scripted(t, Settings{Model: "kv"}, 1)
+		w.config.Faults = func() []string { return struck }
+		v := w.inOrder([]checker.Violation{{Property: checker.Liveness, Rule: "no-progress"}}, nil)[0]
+		if v.Identity() != want || !v.HasIdentity("LIVE/no-progress") {
+			t.Errorf("after %v: %+v", struck, v)
+		}
+	}
+}
+
+// A server that often answers with the value before the last has one finding, also in a long history.
+func TestFrequentOldReadsHaveOneMark(t *testing.T) {
+	w, words := scripted(t, Settings{Model: "kv"}, 3), sim.KnobWords(1, "history")
+	var before, value string
+	for len(w.history) < 1500 {
+		c := &w.clients[words.Below(3)]
+		switch o := c.start(oneOf(&words, "get", "get", "put", "cas"), 0); {
+		case o.Name == "get":
+			c.end(ok(oneOf(&words, value, value, before)))
+		case o.Name == "cas" && o.Old != value:
+			c.end(ok(false))
+		default:
+			before, value = value, o.Value
+			c.end(ok(true))
+		}
+	}
+	if j := w.judge(); marksOf(j.Violations) != "get saw an old value" || j.Inconclusive > 0 {
+		t.Errorf("%+v", j)
+	}
+}

@@ -1,0 +1,147 @@
+package workload
+
+// A read that misses a write has met an old state, or the write is lost. Only the later reads can tell.
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+)
+
+// readsOfALoss is the number of reads in a row that are too many to be old by chance.
+const readsOfALoss = 6
+
+// missOf names an answer that is only wrong because reads must not be old. It can be that of a cas which
+// contradicts an earlier read.
+func (k *keyHistory) missOf(o *operation) harm {
+	w, write := k.workload, k.lastChange(o)
+	h := harm{kind: missedWrite, verb: w.plan.verbs[w.plan.final[0]].name}
+	if !o.isRead() || write == nil {
+		h.restart = w.restartBetween(write, o)
+		return h
+	}
+	repeats := func(last *operation) bool { return last.hasAnswerOf(o) && k.lastChange(last) == write }
+	if slices.ContainsFunc(k.lacking, func(last *operation) bool { return last.endedAt == o.endedAt && repeats(last) }) {
+		return harm{kind: lackingWrite}
+	} else if !o.shows(write) && k.returns(write, o) {
+		h.kind = oldValue
+		return h
+	} else if loss, isLost := k.lost[write.Value]; isLost {
+		return loss
+	}
+	since := k.lastSighting(write, o)
+	same := slices.DeleteFunc(k.readsAfter(since), func(other *operation) bool { return !other.hasAnswerOf(o) })
+	first := slices.MinFunc(append(same, o), byAnswer)
+	h.restart = w.restartBetween(since, first)
+	if !slices.ContainsFunc(k.lasting, repeats) {
+		return h
+	}
+	if h.restart == noRestart && len(same) < readsOfALoss {
+		h.kind = missedAtLast
+		return h
+	}
+	return k.lossBefore(first)
+}
+
+// lossBefore names the loss that a read shows. Another server can show the write after the restart that dooms it.
+func (k *keyHistory) lossBefore(read *operation) harm {
+	w, write := k.workload, k.lastChange(read)
+	return harm{kind: lostWrite, restart: cmp.Or(w.restartBetween(k.lastSighting(write, read), read), w.restartBetween(write, read))}
+}
+
+// lastingMisses returns a final read for each state that all servers have shown after the faults, and that lacks a write.
+func (k *keyHistory) lastingMisses() (all []*operation) {
+	final := slices.DeleteFunc(k.readsAfter(nil), func(o *operation) bool { return !o.Final })
+	for _, read := range final {
+		isSame := func(o *operation) bool { return o.hasAnswerOf(read) && k.lastChange(o) == k.lastChange(read) }
+		agrees := map[string]bool{} // by server
+		for _, o := range final {
+			agrees[o.Server] = agrees[o.Server] || isSame(o)
+		}
+		if final[slices.IndexFunc(final, isSame)] != read || slices.Contains(slices.Collect(maps.Values(agrees)), false) {
+			continue
+		}
+		if k.missedBy(read) != nil {
+			all = append(all, read)
+		}
+	}
+	return all
+}
+
+// missesOfOneServer returns the final reads at which a server still misses a write that others show, although it has shown later ones.
+func (k *keyHistory) missesOfOneServer() (all []*operation) {
+	for _, last := range k.readsAfter(nil) {
+		if !last.Final {
+			continue
+		}
+		write := k.lastChange(last)
+		if write == nil || last.shows(write) {
+			continue
+		}
+		there := slices.DeleteFunc(k.readsAfter(write), func(o *operation) bool { return o.endedAt != last.endedAt || k.lastChange(o) != write })
+		there = there[max(0, len(there)-readsOfALoss):]
+		stays := len(there) == readsOfALoss && !slices.ContainsFunc(there, func(o *operation) bool { return !o.hasAnswerOf(last) })
+		if stays && k.returns(write, there[0]) && k.workload.hasPassed(write, last) {
+			all = append(all, last)
+		}
+	}
+	return all
+}
+
+// hasPassed reports whether the server of a read has shown a later write before, on any key.
+func (w *Workload) hasPassed(write, read *operation) bool {
+	later := map[string]bool{}
+	for _, o := range w.history {
+		later[o.Value] = o.call > write.ret
+		if o.isRead() && o.endedAt == read.endedAt && o.ret < read.call && slices.ContainsFunc(o.values(), func(value string) bool { return later[value] }) {
+			return true
+		}
+	}
+	return false
+}
+
+// lastChange returns the write with the last answer before o began, or nil.
+func (k *keyHistory) lastChange(o *operation) (last *operation) {
+	for _, write := range k.changes {
+		if write.ret < o.call && (last == nil || write.ret > last.ret) {
+			last = write
+		}
+	}
+	return last
+}
+
+// lastSighting returns the last operation that has shown a write before a read missed it. That may be the write.
+func (k *keyHistory) lastSighting(write, read *operation) *operation {
+	if write == nil || read.shows(write) {
+		return write
+	}
+	for _, o := range slices.Backward(k.readsAfter(write)) {
+		if o.ret < read.call && o.shows(write) {
+			return o
+		}
+	}
+	return write
+}
+
+// readsAfter returns the reads that began after the answer of an operation, or all if that is nil.
+func (k *keyHistory) readsAfter(after *operation) []*operation {
+	return slices.DeleteFunc(k.operations(), func(o *operation) bool { return !o.isRead() || after != nil && o.call < after.ret })
+}
+
+func byAnswer(a, b *operation) int { return cmp.Compare(a.ret, b.ret) }
+
+// values returns the values that a read shows.
+func (o *operation) values() []string {
+	if o.seen != "" {
+		return []string{o.seen}
+	}
+	return o.list
+}
+
+func (o *operation) shows(write *operation) bool {
+	return slices.Contains(o.values(), write.Value) || write.verb.does == deletes && o.seen == ""
+}
+
+func (o *operation) hasAnswerOf(other *operation) bool {
+	return o.seen == other.seen && slices.Equal(o.list, other.list)
+}
