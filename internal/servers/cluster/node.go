@@ -313,6 +313,9 @@ func (n *node) bury() {
 	default:
 		restarts = !n.GivenUp() && !n.isClient() && (n.role.restart || n.life.stopping || w.faultsEnded)
 	}
+	if !n.isClient() {
+		w.workload.ServerEnds(cause == stage.PowerLost)
+	}
 	n.life.process.Kill()
 	n.life = nil
 	n.files.ProcessEnded()

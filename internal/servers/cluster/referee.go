@@ -81,6 +81,7 @@ func (r rules) Deadline(number int) {
 	} else if late >= 0 {
 		n := r.nodes[late]
 		r.find(checker.Liveness, "server-not-ready", n.Proc, fmt.Sprintf("%s %s %s%s", stage.NameOf(n.Proc), n.lack(), when, n.readyHint()), checker.Evidence{Kind: kind.Started, Node: uint64(n.Proc)})
+		r.workload.JudgeOpenKeys(when)
 	} else if begun {
 		r.workload.Overdue(when)
 	} else {
