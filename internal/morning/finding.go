@@ -154,5 +154,5 @@ func (f *Finding) needs() (all []string) {
 // isSeen reports whether a night with this state of a finding has shown the finding.
 func isSeen(s store.State) bool { return s == store.New || s == store.BackAgain || s == store.Known }
 
-// hidden reports whether only an entry without the key finding accepts the finding.
-func (f *Finding) hidden() bool { return f.Entry != nil && f.Entry.Finding == "" }
+// hidden reports whether only a broad entry accepts the finding: one for a rule, or with the name of an earlier version.
+func (f *Finding) hidden() bool { return f.Entry != nil && f.Entry.Finding != f.Identity }

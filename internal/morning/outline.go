@@ -233,15 +233,13 @@ func (r *Report) entryLines() (all []Line) {
 			continue
 		}
 		hides := either(len(e.Hides), "finding", "different findings")
-		l := Line{Warn: e.Finding == "" && len(e.New) > 0}
+		l := Line{Warn: e.Broad && len(e.New) > 0}
 		if l.Warn {
 			hides += fmt.Sprintf(", %d new", len(e.New))
 		}
 		l.Text = line("%s (%s) hides %s. It matched %s in this night.", name(e.Place), what, hides, count(e.Runs, "run"))
-		if e.Finding == "" {
-			l.Parts = hiddenParts(e)
-		} else if slices.ContainsFunc(e.Hides, func(identity string) bool { return identity != e.Finding }) {
-			l.Text += " It has the name of an earlier version, which can hide several bugs. List these in its place:"
+		if e.Broad {
+			l.Text += " It is broad, and can hide new bugs. List these in its place:"
 			l.Parts = hiddenParts(e)
 		} else if slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Identity == e.Finding && f.State == store.Fixed }) {
 			l.Text += " The finding is fixed, so you can remove the entry."

@@ -97,6 +97,7 @@ type Entry struct {
 	Runs    uint64   `json:"runs"`    // of the night
 	Hides   []string `json:"hides"`   // in any night
 	New     []string `json:"new"`     // those of them that are new
+	Broad   bool     `json:"broad"`   // it does not name all of them
 }
 
 // Unreached is a counter that is 0 in the night.
@@ -175,7 +176,8 @@ func New(h *store.History, p Place) *Report {
 // addEntry adds an entry of a night that began at a time, which may be zero.
 func (r *Report) addEntry(e store.EntryUse, began time.Time) {
 	if e.Expires == "" || e.Expires >= began.UTC().Format(time.DateOnly) || e.Runs > 0 {
-		r.Entries = append(r.Entries, Entry{Entry: e.Entry, Runs: e.Runs, Hides: append([]string{}, e.Hides...), New: append([]string{}, e.New...)})
+		broad := slices.ContainsFunc(e.Hides, func(identity string) bool { return identity != e.Finding })
+		r.Entries = append(r.Entries, Entry{Entry: e.Entry, Runs: e.Runs, Broad: broad, Hides: append([]string{}, e.Hides...), New: append([]string{}, e.New...)})
 		return
 	}
 	r.Entries = append(r.Entries, Entry{Entry: e.Entry, Expired: true, Hides: []string{}, New: []string{}})

@@ -41,7 +41,7 @@ func TestOutline(t *testing.T) {
 		"Seen before and listed (2) LIN/x: old open=false lines=0: This night: 5 of 1,000 runs (1 in 200). The broad entry known.toml:5 hides it (old).",
 		"Not seen (1) ES/rare open=false lines=0: Last seen in night 2027-03-04. Clean runs on other builds: 927 of the 4,600 that confirm a fix.",
 		"Fixed (1) ES/fixed open=false lines=0: Fixed since night 2027-03-02, after 977 clean runs. Last seen in night 2027-03-01.",
-		`entries: known.toml:5 (LIN; reason: old) hides 2 different findings, 1 new. It matched 7 runs in this night. ["new: LIN/x: hidden" "LIN/x: old"]`,
+		`entries: known.toml:5 (LIN; reason: old) hides 2 different findings, 1 new. It matched 7 runs in this night. It is broad, and can hide new bugs. List these in its place: ["new: LIN/x: hidden" "LIN/x: old"]`,
 		`entries: known.toml:1 (ES/listed; reason: issue 4) hides 1 finding. It matched 30 runs in this night. []`,
 		`unjudged: 3 of 1,000 runs: inconclusive []`,
 		`unjudged: 40 of 1,000 runs: progress not judged: pre-vote is off (no-pre-vote) []`,

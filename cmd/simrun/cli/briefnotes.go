@@ -87,13 +87,13 @@ func briefKnown(s *campaign.Summary, night *storedCampaign) (line briefLine) {
 			expired = append(expired, u.Place)
 		case u.Runs == 0:
 			unused = append(unused, u.Place)
-		case len(hidden) > 1, u.Finding != "" && hiddenNotes(u, hidden) != nil:
+		case isBroad(u, hidden):
 			broad = append(broad, u.Place)
 		}
 	}
 	line.name("known, not counted", findings)
 	line.count("hidden, but new or back again", uint64(len(night.hiddenNotes(s))), "finding")
-	line.name("entries that hide other findings", broad)
+	line.name("broad entries", broad)
 	line.name("expired entries", expired)
 	line.name("entries that matched no run", unused)
 	return append(line, night.replayNotes()...)

@@ -220,20 +220,6 @@ func alsoWords(also []CountedFinding) string {
 	return "also in these runs: " + strings.Join(parts, "; ")
 }
 
-// hiddenNotes lists the findings that an entry hides, unless it names just them.
-func hiddenNotes(u campaign.KnownUse, hidden []campaign.Finding) []string {
-	if len(hidden) == 0 || len(hidden) == 1 && sim.Printable(hidden[0].Identity) == cmp.Or(u.Finding, u.Rule) {
-		return nil
-	}
-	notes := findingNotes(u.Place+" hides", hidden)
-	if u.Finding != "" {
-		notes = slices.Insert(notes, 0, u.Place+` has the name of an earlier version, which can hide several bugs: list each of these as finding = "..."`)
-	} else if len(hidden) > 1 {
-		notes = slices.Insert(notes, 0, fmt.Sprintf("%s hides %d different findings: to see new ones, list each as finding = \"...\"", u.Place, len(hidden)))
-	}
-	return notes
-}
-
 // writeKnownLines prints the entries that make findings known.
 func writeKnownLines(w io.Writer, findings []campaign.Finding) {
 	if len(findings) > 0 {

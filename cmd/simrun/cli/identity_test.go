@@ -119,8 +119,8 @@ func TestTwoBugsOfOneRule(t *testing.T) {
 		t.Errorf("the new finding was found before, in %s", second.Earlier)
 	}
 	says(t, both, ExitViolation, "[[known]] finding = "+strconv.Quote(takeFinding), shelfCampaign+"--shrink 0 --known finding.toml --out other")
-	says(t, both, ExitPass, "entries that hide other findings: rule.toml:1", shelfCampaign+"--known rule.toml")
-	says(t, both, ExitPass, "rule.toml:1 hides 2 different findings", shelfCampaign+"--known rule.toml -v")
+	says(t, both, ExitPass, "broad entries: rule.toml:1", shelfCampaign+"--known rule.toml")
+	says(t, both, ExitPass, "rule.toml:1 is broad: it hides 2 findings", shelfCampaign+"--known rule.toml -v")
 	if r := shelfReport(t, both, ExitPass, "--known rule.toml"); len(r.Hidden) != 2 || r.Hidden[0].Runs+r.Hidden[1].Runs != r.Known[0].Runs {
 		t.Errorf("hidden: %+v, by %+v", r.Hidden, r.Known)
 	}

@@ -50,6 +50,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	}
 	if f.known != "" {
 		writeKnownLines(w, slices.Concat(s.Findings, f.night.onlyStored(s)))
+		writeExactEntries(w, s)
 	}
 	if a.verbose {
 		writeNotes(w, "", campaignNotes(s, silent, f, a.paint(yellow, "warning:")))
@@ -268,7 +269,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 	for i, u := range s.Known {
 		c.Known = append(c.Known, KnownReport{
 			Rule: u.Rule, Scenario: u.Scenario, Detail: u.Detail, With: u.With, Reason: u.Reason, Place: u.Place, Runs: u.Runs, Tried: u.Tried, Expired: u.Expired,
-			Finding: u.Finding,
+			Finding: u.Finding, Broad: isBroad(u, s.HiddenBy(i)), ReplaceWith: exactEntries(u, s.HiddenBy(i)),
 		})
 		for _, f := range countedFindings(s.HiddenBy(i)) {
 			c.Hidden = append(c.Hidden, HiddenReport{f, u.Place})

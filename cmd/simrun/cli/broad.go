@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// isBroad reports whether a known entry hides findings that it does not name.
+func isBroad(u campaign.KnownUse, hidden []campaign.Finding) bool {
+	return slices.ContainsFunc(hidden, func(f campaign.Finding) bool { return sim.Printable(f.Identity) != cmp.Or(u.Finding, u.Rule) })
+}
+
+// hiddenNotes lists the findings that a broad entry hides.
+func hiddenNotes(u campaign.KnownUse, hidden []campaign.Finding) []string {
+	if !isBroad(u, hidden) {
+		return nil
+	}
+	why := "it hides " + counted(uint64(len(hidden)), "finding")
+	if u.Finding != "" {
+		why = "it has the name of an earlier version, which can hide several bugs"
+	}
+	advice := fmt.Sprintf(`%s is broad: %s. To see new ones, list each as finding = "..."`, u.Place, why)
+	return slices.Insert(findingNotes(u.Place+" hides", hidden), 0, advice)
+}
+
+// exactEntries returns the entries that replace a broad one, or nil.
+func exactEntries(u campaign.KnownUse, hidden []campaign.Finding) (all []string) {
+	if !isBroad(u, hidden) {
+		return nil
+	}
+	for _, f := range hidden {
+		all = append(all, strings.Join(campaign.KnownLines(f.Identity), "\n"))
+	}
+	return all
+}
+
+// writeExactEntries prints the entries that replace the broad ones of a file.
+func writeExactEntries(w io.Writer, s *campaign.Summary) {
+	for i, u := range s.Known {
+		entries := exactEntries(u, s.HiddenBy(i))
+		if len(entries) == 0 || u.Reason == "" { // --ignore has no reason
+			continue
+		}
+		fmt.Fprintf(w, "%s is broad, and can hide new bugs. These entries replace it:\n", u.Place)
+		shown := entries[:min(len(entries), campaign.MaxFindingsOfARule)]
+		fmt.Fprintf(w, "  %s\n", strings.ReplaceAll(strings.Join(shown, "\n"), "\n", "\n  "))
+		if more := len(entries) - len(shown); more > 0 {
+			fmt.Fprintf(w, "  %d more, see --format json\n", more)
+		}
+	}
+}
