@@ -9,8 +9,16 @@ import (
 // It leaves out all that an unrelated edit can change: files, lines, folders, and the numbers of closures.
 // lines is in the format of Lines. Mark skips package runtime, and the lines for which skip is true.
 func Mark(lines []string, skip func(line string) bool) string {
-	var names []string
-	for ; len(lines) > 1 && len(names) < 2 && lines[0] != "" && !strings.HasPrefix(lines[0], "created by "); lines = lines[2:] {
+	names := Functions(lines, 2, skip)
+	if len(names) == 0 {
+		return ""
+	}
+	return "in " + strings.Join(names, ", called by ")
+}
+
+// Functions is like Mark, but it returns the names of at most so many functions.
+func Functions(lines []string, most int, skip func(line string) bool) (names []string) {
+	for ; len(lines) > 1 && len(names) < most && lines[0] != "" && !strings.HasPrefix(lines[0], "created by "); lines = lines[2:] {
 		if strings.HasPrefix(lines[0], "runtime.") || strings.HasPrefix(lines[0], "internal/") || strings.HasPrefix(lines[0], "panic(") || skip != nil && skip(lines[0]) {
 			continue
 		}
@@ -18,10 +26,7 @@ func Mark(lines []string, skip func(line string) bool) string {
 			names = append(names, name)
 		}
 	}
-	if len(names) == 0 {
-		return ""
-	}
-	return "in " + strings.Join(names, ", called by ")
+	return names
 }
 
 // functionName returns "Raft.step" for "a/raft.(*Raft).step.func1(0x1)", and "raft.open" for a function without a receiver.

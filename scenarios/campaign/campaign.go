@@ -105,7 +105,10 @@ type Summary struct {
 	ByScenario []Finding
 	// Kept: with Config.Out or Config.Found: the files of Findings, in the order in which they were
 	// written.
-	Kept       []Kept
+	Kept []Kept
+	// Further: with Config.Out: later runs of Findings that differ from the first one, and so may show other bugs. Their
+	// files are written at the end. They are neither run again nor shrunk.
+	Further    []Kept
 	Known      []KnownUse // by entry of Config.Known
 	Hidden     []Hidden   // the findings that these entries cover, in the order of their first runs
 	Failed     uint64     // runs without a result, because the harness failed

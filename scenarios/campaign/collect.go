@@ -38,11 +38,12 @@ type collector struct {
 	waiting   []waiting // violations of new kinds that wait for earlier runs
 	early     []Finding // findings that were kept before all earlier runs had ended
 
+	hits [][]hit // by position in Findings: its first run, and those with other fingerprints; see further.go
+
 	// The rest is for Config.Journal.
-	results   []scenarios.Result // of the first runs of Findings, see essence
-	searched  []string           // identities whose search for a smaller case has had all its time
-	complete  bool               // an earlier process has made all runs
-	saved     time.Time          // of the last checkpoint
+	searched  []string  // identities whose search for a smaller case has had all its time
+	complete  bool      // an earlier process has made all runs
+	saved     time.Time // of the last checkpoint
 	savedNext uint64
 	unsaved   error // the first error of the journal
 }
@@ -149,6 +150,7 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 		t.config.Progress(c.progress())
 	}
 	c.save()
+	c.keepFurther()
 	return c.result()
 }
 
@@ -340,6 +342,7 @@ func (c *collector) sum(r result) {
 	s.ByScenario[place].Count++
 	if at, known := c.kinds[run.Identity]; known {
 		s.Findings[at].Count++
+		c.choose(at, run, res)
 		c.queueLater(Kept{Finding: Finding{Run: run, Count: s.Findings[at].Count}, Result: res})
 		return
 	}
@@ -353,7 +356,8 @@ func (c *collector) sum(r result) {
 		return
 	}
 	c.kinds[run.Identity] = len(s.Findings)
-	s.Findings, c.results = append(s.Findings, finding), append(c.results, essence(res))
+	s.Findings = append(s.Findings, finding)
+	c.hits = append(c.hits, []hit{{Run: run, Result: essence(res)}})
 	if c.keeper != nil && !slices.Contains(c.early, finding) {
 		c.queue = append(c.queue, found{finding, res})
 	}

@@ -96,6 +96,9 @@ func caseSentence(v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result) s
 	if n := len(c.Overrides); n > 0 {
 		text += " and " + plural(n, "override")
 	}
+	if res.Virtual == 0 && res.Recorded == nil { // the result is only the essence of a run, or that of a hang
+		return text + "."
+	}
 	disturbances, kinds := disturbed(v, res.Recorded)
 	text += ". What happened: " + plural(disturbances, "disturbance")
 	if len(kinds) > 0 {

@@ -23,7 +23,7 @@ type state struct {
 	Failures []savedError
 	Refused  []savedError // the first case
 	Known    []KnownUse   // without the entries
-	Results  []scenarios.Result
+	Hits     [][]hit
 	Searched []string
 }
 
@@ -73,7 +73,7 @@ func (e *savedError) err() error {
 func (c *collector) state(used time.Duration) []byte {
 	t, s := c.team, c.summary
 	st := state{
-		Summary: *s, Next: c.next, Used: used, Today: t.today.Unix(), Digest: c.digest, Results: c.results, Searched: c.searched,
+		Summary: *s, Next: c.next, Used: used, Today: t.today.Unix(), Digest: c.digest, Hits: c.hits, Searched: c.searched,
 		Complete: c.complete || c.working == 0 && !t.cut.Load(),
 	}
 	for _, e := range s.Failures {
@@ -134,11 +134,11 @@ func (c *collector) resume() error {
 	for i, f := range s.Findings {
 		c.kinds[f.Identity] = i
 		if f.Count = 1; c.keeper != nil {
-			c.queue = append(c.queue, found{f, &st.Results[i]})
+			c.queue = append(c.queue, found{f, &st.Hits[i][0].Result})
 		}
 	}
 	_, c.virtual = s.Work()
-	c.next, c.digest, c.errors, c.results, c.searched, c.complete = st.Next, st.Digest, int(s.Failed), st.Results, st.Searched, st.Complete
+	c.next, c.digest, c.errors, c.hits, c.searched, c.complete = st.Next, st.Digest, int(s.Failed), st.Hits, st.Searched, st.Complete
 	t.next.Store(st.Next)
 	t.before, t.today = st.Used, time.Unix(st.Today, 0)
 	t.stop.Store(st.Complete || s.Stopped || s.Failed >= errorsMost ||
@@ -150,5 +150,6 @@ func (c *collector) resume() error {
 func (st *state) fits(fresh *Summary) bool {
 	s := &st.Summary
 	return slices.Equal(s.Scenarios, fresh.Scenarios) && s.Seeds == fresh.Seeds && s.Shard.alone() == fresh.Shard.alone() &&
-		len(s.Totals) == len(fresh.Totals) && len(st.Known) == len(fresh.Known) && len(st.Results) == len(s.Findings)
+		len(s.Totals) == len(fresh.Totals) && len(st.Known) == len(fresh.Known) && len(st.Hits) == len(s.Findings) &&
+		!slices.ContainsFunc(st.Hits, func(hits []hit) bool { return len(hits) == 0 })
 }

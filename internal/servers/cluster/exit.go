@@ -120,6 +120,7 @@ func (n *node) findCrash(e ending) {
 		v.Former = v.Identity()
 	}
 	v.Mark = e.mark
+	v.Fingerprint.Calls = e.calls()
 	if n.isClient() {
 		v.Detail = stage.NameOf(n.Proc) + ": " + e.text
 	} else {

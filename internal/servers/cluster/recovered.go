@@ -43,7 +43,7 @@ func (n *node) judgeRecovered(end *ending) {
 				hint = ". If it does so on purpose, see the key may_recover"
 			}
 			w.note(n.Proc, kind.Panicked, "recovers a panic: "+first, "reason", first, "stack", p.Stack, "mark", 1)
-			n.findCrash(ending{rule: "program-panicked", text: "the program recovered a panic, and went on: " + first + hint, mark: p.Mark})
+			n.findCrash(ending{rule: "program-panicked", text: "the program recovered a panic, and went on: " + first + hint, mark: p.Mark, stack: p.Stack})
 		}
 	}
 }

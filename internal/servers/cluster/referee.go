@@ -221,14 +221,17 @@ func portWords(ports []int64) string {
 	return cmp.Or(strings.Join(words, ", "), "no TCP port")
 }
 
-// noteStandstill writes what each process waits for, with the stacks of its goroutines.
+// noteStandstill writes what each process waits for, with the stacks of its goroutines. Without a record, it only notes
+// those of the servers for the fingerprint.
 func (w *world) noteStandstill() {
 	e := w.stage.Events
-	if e == nil {
-		return
-	}
 	for _, n := range w.nodes {
-		if !n.up() {
+		if !n.up() || e == nil && n.isClient() {
+			continue
+		}
+		stacks := n.life.process.Stacks()
+		n.noteWaits(stacks)
+		if e == nil {
 			continue
 		}
 		n.sockets.NoteWaits(func(id sim.ProcID) *sockets.Stack { return w.node(id).sockets })
@@ -238,6 +241,6 @@ func (w *world) noteStandstill() {
 		} else if !n.life.ready {
 			text = n.lack()
 		}
-		e.Add(n.Proc, kind.Waits, text, "for", "", "stack", dump.GroupStacks(n.life.process.Stacks()))
+		e.Add(n.Proc, kind.Waits, text, "for", "", "stack", dump.GroupStacks(stacks))
 	}
 }

@@ -57,6 +57,7 @@ type run struct {
 	rolling                  rolling
 	cues                     cues
 	sends                    sends
+	traces                   traces
 	focus                    focus           // of the noise
 	planned                  sim.Value       // the fault of a round that the fates are asked about
 	striking                 sim.Key         // the last timed fault
@@ -232,6 +233,7 @@ func (w *world) conclude() *runs.Outcome {
 	o.Counts.Network, o.Counts.Faults = s.Network.Stats(), s.Engine.Counts()
 	o.Counts.Faults.Add(s.Hazards.Counts())
 	w.workload.Conclude(o)
+	w.addFingerprints(o.Violations)
 	w.exemptProgress()
 	if w.counts.lateAnswer {
 		s.Exempt(checker.ExemptNoAnswerInFaults)

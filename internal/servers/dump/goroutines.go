@@ -24,9 +24,7 @@ func GroupStacks(stacks string) string {
 	var groups []goroutines
 	for block := range strings.SplitSeq(stacks, "\n\n") {
 		head, rest, _ := strings.Cut(strings.TrimSpace(block), "\n")
-		_, state, _ := strings.Cut(strings.TrimSuffix(head, "]:"), " [")
-		state, _, _ = strings.Cut(state, ",")
-		frames := ownFrames(rest)
+		state, frames := stateOf(head), ownFrames(rest)
 		if !strings.HasPrefix(head, "goroutine ") || frames == "" {
 			continue
 		}
@@ -48,10 +46,21 @@ func GroupStacks(stacks string) string {
 	return strings.Join(blocks, "\n\n")
 }
 
+// stateOf returns "chan send" for "goroutine 7 [chan send, 2 minutes]:".
+func stateOf(head string) string {
+	_, state, _ := strings.Cut(strings.TrimSuffix(head, "]:"), " [")
+	state, _, _ = strings.Cut(state, ",")
+	return state
+}
+
+func isUnusual(state string) bool {
+	return strings.Contains(state, "Mutex") || strings.HasPrefix(state, "chan send")
+}
+
 // rank is low for a state in which goroutines of a sound program seldom stay.
 func (g goroutines) rank() int {
 	switch {
-	case strings.Contains(g.state, "Mutex"), strings.HasPrefix(g.state, "chan send"):
+	case isUnusual(g.state):
 		return 0
 	case g.state == "IO wait", g.state == "sleep":
 		return 2

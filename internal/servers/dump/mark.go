@@ -22,6 +22,13 @@ func Mark(output string) string {
 // Place names the first functions below a panic: "in log.term, called by Raft.step". frames is a stack without its line "goroutine".
 // Functions with one of some parts in their names do not count.
 func Place(frames string, leftOut ...string) string {
+	return panicstack.Mark(belowPanic(frames), func(line string) bool {
+		return strings.HasPrefix(line, guestPackage) || isLogger(line) || slices.ContainsFunc(leftOut, func(part string) bool { return strings.Contains(line, part) })
+	})
+}
+
+// belowPanic returns the lines of the frames that have led to a panic.
+func belowPanic(frames string) []string {
 	lines := strings.Split(frames, "\n")
 	if end := slices.Index(lines, ""); end >= 0 {
 		lines = lines[:end] // other goroutines follow
@@ -38,7 +45,5 @@ func Place(frames string, leftOut ...string) string {
 			lines[i] += "()" // zap leaves out the arguments
 		}
 	}
-	return panicstack.Mark(lines, func(line string) bool {
-		return strings.HasPrefix(line, guestPackage) || isLogger(line) || slices.ContainsFunc(leftOut, func(part string) bool { return strings.Contains(line, part) })
-	})
+	return lines
 }

@@ -1,0 +1,66 @@
+package campaign
+
+import (
+	"slices"
+
+	"raftsim/internal/fingerprint"
+	"raftsim/scenarios"
+)
+
+// Several bugs can have one identity. So a campaign chooses a few runs of each finding whose fingerprints differ. A later
+// run can take the place of an earlier one, so their seed files are written at the end. That needs no further run.
+
+// furtherJournal is a Journal that keeps these runs.
+type furtherJournal interface {
+	// KeepFurther gets each chosen run, also the first one of a finding. k.Result is not recorded.
+	KeepFurther(k Kept) error
+}
+
+// hit is a run that shows a finding, with the essence of its result.
+type hit struct {
+	Run    Run
+	Result scenarios.Result
+}
+
+func (h hit) fingerprint() fingerprint.Fingerprint {
+	v, _ := h.Result.Primary()
+	return v.Fingerprint
+}
+
+// choose gives a further run of the finding at a position of Summary.Findings its chance of a seed file.
+func (c *collector) choose(at int, run Run, res *scenarios.Result) {
+	c.hits[at] = fingerprint.Choose(append(c.hits[at], hit{Run: run, Result: essence(res)}), hit.fingerprint)
+}
+
+// keepFurther writes the seed files of the chosen runs, and gives them to the journal.
+func (c *collector) keepFurther() {
+	config := &c.team.config
+	journal, _ := config.Journal.(furtherJournal)
+	for _, hits := range c.hits {
+		if !slices.ContainsFunc(hits, func(h hit) bool { return h.fingerprint() != fingerprint.Fingerprint{} }) {
+			continue
+		}
+		for i, h := range hits {
+			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result}
+			if i > 0 && config.Out != "" {
+				k.File, k.Problem = config.writeFurther(h)
+				c.summary.Further = append(c.summary.Further, k)
+			}
+			if journal != nil && c.unsaved == nil {
+				c.lose(journal.KeepFurther(k))
+			}
+		}
+	}
+}
+
+func (c *Config) writeFurther(h hit) (file string, err error) {
+	made, err := CaseOfRun(c.Catalogue, h.Run, c.Set, &h.Result)
+	if err != nil {
+		return "", err
+	}
+	file, err = Keep(c.Catalogue, made, &h.Result, c.Out, c.hints(h.Run.Scenario))
+	if err != nil {
+		return "", &WriteError{Folder: c.Out, Err: err}
+	}
+	return file, nil
+}
