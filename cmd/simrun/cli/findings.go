@@ -241,9 +241,10 @@ func olderFiles(folder string, s *campaign.Summary) (n uint64) {
 	if err != nil {
 		return 0
 	}
+	written := slices.Concat(s.Kept, s.Further)
 	for _, e := range entries {
 		path := filepath.Join(folder, e.Name())
-		if strings.HasSuffix(e.Name(), ".seed") && !slices.ContainsFunc(s.Kept, func(k campaign.Kept) bool { return k.File == path || k.Small == path }) {
+		if strings.HasSuffix(e.Name(), ".seed") && !slices.ContainsFunc(written, func(k campaign.Kept) bool { return k.File == path || k.Small == path }) {
 			n++
 		}
 	}

@@ -217,6 +217,8 @@ type FindingReport struct {
 	Scenarios []PlaceReport      `json:"scenarios"`      // all in which it occurred, in the order of their first runs
 	Also      []CountedFinding   `json:"also,omitempty"` // the other violations of its runs
 
+	Further []furtherCase `json:"further_cases,omitempty"` // later runs that may show other bugs
+
 	Shrunk         *ShrinkReport `json:"shrunk,omitempty"`           // about the case in Small
 	ShrinkCutShort bool          `json:"shrink_cut_short,omitempty"` // the search for a smaller case did not finish
 	// With --store, State is new, known or back again. If only a stored case has shown the finding, Runs is 0.

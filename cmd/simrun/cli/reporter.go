@@ -43,6 +43,7 @@ func (a *app) useReporter(f *campaignFlags, show *progress) {
 // endReporter is reportCampaign for a subject with a reporter.
 func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	var notes, text strings.Builder
+	writeAllFurther(&notes, s)
 	writeNotes(&notes, "", slices.Concat(
 		findingNotes("no seed file, because there are too many messages:", s.Surplus), knownNotes(s), f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes()))
 	if f.known != "" {

@@ -47,6 +47,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		if page := f.written[keptOf(s, finding).File]; page != "" {
 			wrapWords(w, "  ", "    ", []string{"page:", page})
 		}
+		writeFurther(w, furtherCases(s, finding))
 	}
 	if f.known != "" {
 		writeKnownLines(w, slices.Concat(s.Findings, f.night.onlyStored(s)))
@@ -261,6 +262,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 		report.Page = f.written[report.File]
 		report.Scenarios = a.places(s, finding.Identity, f.set)
 		report.Also = countedFindings(s.Besides(finding.Identity))
+		report.Further = furtherCases(s, finding)
 		c.Findings = append(c.Findings, report)
 	}
 	for _, e := range s.Failures {
