@@ -221,6 +221,9 @@ func (f *Finding) facts() (all []Fact) {
 	for i, c := range f.Others {
 		add(fmt.Sprint("case ", i+2), "may be another bug, because it needs: %s", c.Needs)
 	}
+	for i, c := range f.Further {
+		add(fmt.Sprint("case ", len(f.Others)+i+2), "seed %s may be another bug: %s", c.seed, c.Differs)
+	}
 	if outcomes := f.outcomes(); len(outcomes) > 0 {
 		add("replay", "%s", some(outcomes, 4))
 	}

@@ -192,5 +192,12 @@ func (c cause) parts() (parts []string) {
 			}
 		}
 	}
+	further := 0
+	for _, f := range c.findings {
+		further += len(f.Further)
+	}
+	if further > 0 {
+		parts = append(parts, count(further, "further case")+" may show other bugs")
+	}
 	return parts
 }

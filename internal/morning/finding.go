@@ -34,8 +34,9 @@ type Finding struct {
 	Scenario string             `json:"scenario,omitempty"`
 	Seed     string             `json:"seed,omitempty"`
 	Case     *Case              `json:"case,omitempty"`
-	Others   []Case             `json:"other_cases,omitempty"` // small cases that need other things
-	Replays  []store.Replay     `json:"replays,omitempty"`     // of stored cases, in the night
+	Others   []Case             `json:"other_cases,omitempty"`   // small cases that need other things
+	Further  []Case             `json:"further_cases,omitempty"` // whole runs with other fingerprints
+	Replays  []store.Replay     `json:"replays,omitempty"`       // of stored cases, in the night
 	Commands []campaign.Command `json:"commands"`
 
 	expired    string // the place of an entry that no longer accepts it
@@ -56,7 +57,8 @@ type Case struct {
 	Size        string       `json:"size,omitempty"` // "2 disturbances, 3 operations"; "" if the case was not shrunk
 	Shrunk      bool         `json:"shrunk"`         // the search for a smaller case has finished
 	Explanation string       `json:"explanation,omitempty"`
-	Needs       *store.Needs `json:"needs,omitempty"` // nil if the case is not small
+	Needs       *store.Needs `json:"needs,omitempty"`   // nil if the case is not small
+	Differs     string       `json:"differs,omitempty"` // what tells a further case from another run
 
 	fileLink, pageLink string
 	scenario, seed     string // of the run from which the case comes
@@ -121,6 +123,13 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 		if c := p.caseOf(&from.Others[i]); c != nil {
 			f.Others = append(f.Others, *c)
 			f.Commands = append(f.Commands, p.command(fmt.Sprint("case ", len(f.Others)+1), "explain", c))
+		}
+	}
+	for _, further := range from.Further {
+		if c := p.caseOf(&further.Case); c != nil {
+			c.Differs = further.Differs
+			f.Further = append(f.Further, *c)
+			f.Commands = append(f.Commands, p.command(fmt.Sprint("case ", len(f.Others)+len(f.Further)+1), "explain", c))
 		}
 	}
 	return f

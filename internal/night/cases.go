@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/fingerprint"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -46,7 +47,7 @@ func (s *Shard) liveCase(identity string) *liveCase {
 	}
 	var live *liveCase
 	tries := 0
-	cases := s.store.CasesOf(identity)
+	cases := slices.DeleteFunc(s.store.CasesOf(identity), func(c store.Case) bool { return c.Further })
 	mustCount := s.counts[identity] && len(s.plan.Known) > 0
 	if own := slices.IndexFunc(cases, func(c store.Case) bool { return c.Build == s.plan.Build }); own > 0 && cases[own].Size == cases[0].Size {
 		cases[0], cases[own] = cases[own], cases[0] // it needs no replay
@@ -111,6 +112,24 @@ func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) 
 		s.live[f.Identity] = first
 	}
 	return err
+}
+
+// KeepFurther stores a run that the campaign has chosen for its fingerprint, unless the store has one like it from the
+// same programs. It makes no run.
+func (s *Shard) KeepFurther(k campaign.Kept) error {
+	s.keeping.Lock()
+	defer s.keeping.Unlock()
+	identity := sim.Printable(k.Identity)
+	v, _ := k.Result.Primary()
+	stored := slices.ContainsFunc(s.store.CasesOf(identity), func(c store.Case) bool {
+		return c.Fingerprint != nil && c.Known == "" && c.Build.Programs == s.plan.Build.Programs && fingerprint.Alike(*c.Fingerprint, v.Fingerprint)
+	})
+	made, err := campaign.CaseOfRun(s.config.Catalogue, k.Run, s.config.Set, k.Result)
+	if stored || err != nil {
+		return nil
+	}
+	further := store.Case{Identity: identity, Set: s.config.Set, Fingerprint: &v.Fingerprint, Further: true}
+	return s.add(&liveCase{Case: further, made: made}, k.Result)
 }
 
 // keepSmaller stores the result of a search, unless the store has a case that is as good and needs nothing else.
@@ -197,8 +216,11 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	}
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
-	c.Needs, c.Stuck = s.needs(c), v.Property == checker.Crash && s.stuck(*c.made, res)
-	if !hangs(c.Identity) {
+	c.Needs, c.Stuck = s.needs(c), !c.Further && v.Property == checker.Crash && s.stuck(*c.made, res)
+	if len(c.Search) == 0 && v.Fingerprint != (fingerprint.Fingerprint{}) {
+		c.Fingerprint = &v.Fingerprint
+	}
+	if !hangs(c.Identity) && !c.Further {
 		c.Explanation = s.explanation(c, v)
 	}
 	for _, command := range hints.Finding(ownName, ownName) {
@@ -223,7 +245,7 @@ func (s *Shard) stuck(c scenarios.Case, res *scenarios.Result) bool {
 func hangs(identity string) bool { return identity == new(campaign.HangError).Result().Identity() }
 
 // sizeOf orders the cases of a finding: those of finished searches are first, then those of other searches. Among
-// these, a case with fewer lines is smaller.
+// these, a case with fewer lines is smaller. Further cases are last.
 func sizeOf(c *liveCase, res *scenarios.Result) uint64 {
 	const rank = 1_000_000_000
 	switch {
@@ -231,6 +253,8 @@ func sizeOf(c *liveCase, res *scenarios.Result) uint64 {
 		return uint64(len(c.made.Overrides))
 	case len(c.Search) > 0:
 		return rank + uint64(len(c.made.Overrides))
+	case c.Further:
+		return 3*rank + res.Steps
 	}
 	return 2*rank + res.Steps
 }

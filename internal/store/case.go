@@ -6,6 +6,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"raftsim/internal/fingerprint"
 )
 
 // Case describes a seed file that shows a finding.
@@ -26,6 +28,9 @@ type Case struct {
 	Search      []byte    `json:"search,omitempty"`     // what the campaign remembers of its search for this case
 	Needs       *Needs    `json:"needs,omitempty"`      // nil if the case is not small, or from an earlier version
 	Stuck       bool      `json:"stuck,omitempty"`      // the finding is an exit, after which the cluster does not recover
+	// Fingerprint is that of the whole run of Seed. It is nil for a smaller case, and for a system without fingerprints.
+	Fingerprint *fingerprint.Fingerprint `json:"fingerprint,omitempty"`
+	Further     bool                     `json:"further,omitempty"` // it was stored only for its fingerprint, and has no explanation
 
 	// AddCase sets the rest. The paths are relative to the store, with slashes.
 	ID   string `json:"id"`             // hash of the seed file
@@ -65,7 +70,7 @@ func (s *Store) AddCase(c *Case, seedFile, page []byte) error {
 }
 
 // Cases returns the cases to replay in a night: of each finding the smallest case of other nights,
-// the smallest of the latest of them, and small ones with other needs. They are sorted by identity.
+// the smallest of the latest of them, small ones with other needs, and runs with other fingerprints. They are sorted by identity.
 func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
 	folders, skipped := s.folders()
 	found := make(map[*folder][]storedCase)
@@ -81,12 +86,17 @@ func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
 		best.add(found[d])
 	}
 	for _, identity := range slices.Sorted(maps.Keys(best)) {
-		b := best[identity]
+		b, first := best[identity], len(cases)
 		if cases = append(cases, b.smallest.Case); b.latest.ID != b.smallest.ID {
 			cases = append(cases, b.latest.Case)
 		}
 		for _, c := range b.small {
 			if c.ID != b.latest.ID && c.Needs.Differs(b.smallest.Needs) {
+				cases = append(cases, c.Case)
+			}
+		}
+		for _, c := range b.runs {
+			if !slices.ContainsFunc(cases[first:], c.isRunOf) {
 				cases = append(cases, c.Case)
 			}
 		}
@@ -121,6 +131,9 @@ type storedCase struct {
 	whole  bool // its seed file is readable
 }
 
+// isRunOf reports whether another case comes from the same seed.
+func (c *Case) isRunOf(other Case) bool { return c.Scenario == other.Scenario && c.Seed == other.Seed }
+
 // smallerFirst prefers a finished search at the same size, and then a case with a page.
 func smallerFirst(a, b storedCase) int {
 	return cmp.Or(cmp.Compare(a.Size, b.Size), trueFirst(a.Shrunk, b.Shrunk), trueFirst(a.Page != "", b.Page != ""))
@@ -141,7 +154,7 @@ func trueFirst(a, b bool) int {
 }
 
 // cases returns the cases of the night that matter, smallest first. Among cases with the same
-// finding, build, entry and needs, it ends with the first whose seed file is readable, and with the first
+// finding, build, entry, needs and fingerprint, it ends with the first whose seed file is readable, and with the first
 // such case that has a page.
 func (d *folder) cases() (cases []storedCase) {
 	var all []storedCase
@@ -154,10 +167,14 @@ func (d *folder) cases() (cases []storedCase) {
 	type group struct {
 		identity, build, known, needs string
 		page                          bool
+		fingerprint                   fingerprint.Fingerprint
 	}
 	have := make(map[group]bool)
 	for _, c := range all {
 		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, needs: c.Needs.String(), page: c.Page != ""}
+		if c.Fingerprint != nil {
+			key.fingerprint = *c.Fingerprint
+		}
 		if have[key] {
 			continue
 		}
@@ -187,10 +204,10 @@ func (d *folder) readCase(f file) (c storedCase, ok bool) {
 // shelf has the cases of each identity that are never pruned. The smallest is the best to read. The
 // latest is there because an old case may take another path in a new build. viewed is the smallest
 // with a page, and counted is the smallest that no known entry has accepted. Both may be zero.
-// small has those with different needs, which may show different bugs.
+// small has those with different needs, and runs those with different fingerprints. Both may show different bugs.
 type shelf map[string]struct {
 	smallest, latest, viewed, counted storedCase
-	small                             []storedCase
+	small, runs                       []storedCase
 }
 
 // add takes the cases of the next night, smallest first.
@@ -205,7 +222,7 @@ func (s shelf) add(cases []storedCase) {
 			continue
 		}
 		b := s[c.Identity]
-		if b.latest.Night != c.Night {
+		if b.latest.Night == "" || b.latest.Night != c.Night && !c.Further {
 			b.latest = c
 		}
 		if improve(&b.smallest, c); c.Page != "" {
@@ -216,5 +233,11 @@ func (s shelf) add(cases []storedCase) {
 		}
 		b.small = differing(append([]storedCase{c}, b.small...))
 		s[c.Identity] = b
+	}
+	for _, c := range slices.Backward(cases) { // of two that are alike, the later night wins, and then the smaller case
+		if b := s[c.Identity]; c.whole && c.Fingerprint != nil {
+			b.runs = fingerprint.Choose(append([]storedCase{c}, b.runs...), func(c storedCase) fingerprint.Fingerprint { return *c.Fingerprint })
+			s[c.Identity] = b
+		}
 	}
 }

@@ -118,8 +118,15 @@ type Finding struct {
 	// Case is the smallest, or the latest if the smallest no longer shows the finding. It may be nil.
 	// If it has no page, Case.Page is the page of another case of the finding.
 	Case    *Case
-	Others  []Case   // small cases that need other things than Case
+	Others  []Case // small cases that need other things than Case
+	Further []FurtherCase
 	Replays []Replay // of its cases in the last night, and of other cases that showed it
+}
+
+// FurtherCase is a whole run of a finding that may show another bug than Finding.Case.
+type FurtherCase struct {
+	Case
+	Differs string // what tells it from another run of the finding, see fingerprint.Fingerprint.Beside
 }
 
 // Seen is a night and a build.

@@ -20,7 +20,7 @@ type Pruned struct {
 // Prune makes the store smaller without changing its totals, findings and states. It deletes the
 // checkpoints that a newer one has replaced. In all but the last keep nights, it also replaces the
 // checkpoints of ended shards by one sum, and deletes the words and most cases. Each finding keeps
-// its smallest case, its latest, one with a page, one that no known entry has accepted, and those with other needs.
+// its smallest case, its latest, one with a page, one that no known entry has accepted, and those with other needs or fingerprints.
 // It reads each file before it deletes it, and writes a sum before it deletes its parts. The result
 // is valid even with an error.
 func (s *Store) Prune(keep int) (*Pruned, error) {
@@ -117,8 +117,8 @@ func (p *pruner) cases(c *contents) error {
 	needed := make(map[string]bool) // by name
 	for _, k := range c.cases {
 		b := p.shelf[k.Identity]
-		small := slices.ContainsFunc(b.small, func(o storedCase) bool { return o.record == k.record })
-		needed[k.record] = small || !k.whole || slices.Contains([]string{b.smallest.record, b.latest.record, b.viewed.record, b.counted.record}, k.record) || !c.tallied(&k.Case)
+		differs := slices.ContainsFunc(slices.Concat(b.small, b.runs), func(o storedCase) bool { return o.record == k.record })
+		needed[k.record] = differs || !k.whole || slices.Contains([]string{b.smallest.record, b.latest.record, b.viewed.record, b.counted.record}, k.record) || !c.tallied(&k.Case)
 	}
 	var records, others []file
 	for _, f := range c.ofKind(kindCase) {

@@ -199,6 +199,7 @@ func (m *memory) findings(last *Night, renamed bool) (all []Finding) {
 					f.Others = append(f.Others, c.Case)
 				}
 			}
+			f.Further = m.further(&f, b.runs)
 		}
 		for _, r := range last.Replays {
 			if r.Identity == identity || r.shown() == identity {
@@ -208,6 +209,26 @@ func (m *memory) findings(last *Night, renamed bool) (all []Finding) {
 		all = append(all, f)
 	}
 	slices.SortFunc(all, gravestFirst)
+	return all
+}
+
+// further returns the runs that still show a finding, apart from those from which its other cases come.
+func (m *memory) further(f *Finding, runs []storedCase) (all []FurtherCase) {
+	if len(runs) < 2 {
+		return nil
+	}
+	own := slices.IndexFunc(runs, func(c storedCase) bool { return c.isRunOf(*f.Case) })
+	for i, c := range runs {
+		accepted := f.Entry == nil && c.Known != ""
+		if i == own || m.silent[c.ID] || accepted || slices.ContainsFunc(f.Others, c.isRunOf) {
+			continue
+		}
+		other := own
+		if own < 0 { // a later run has taken its place
+			other = (i + 1) % len(runs)
+		}
+		all = append(all, FurtherCase{Case: c.Case, Differs: c.Fingerprint.Beside(*runs[other].Fingerprint)})
+	}
 	return all
 }
 
