@@ -1,6 +1,7 @@
 package panicstack
 
 import (
+	"iter"
 	"slices"
 	"strings"
 )
@@ -9,40 +10,46 @@ import (
 // It leaves out all that an unrelated edit can change: files, lines, folders, and the numbers of closures.
 // lines is in the format of Lines. Mark skips package runtime, and the lines for which skip is true.
 func Mark(lines []string, skip func(line string) bool) string {
-	names := Functions(lines, 2, skip)
+	var names []string
+	for name := range Functions(lines, skip) {
+		if len(names) < 2 && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
 	if len(names) == 0 {
 		return ""
 	}
 	return "in " + strings.Join(names, ", called by ")
 }
 
-// Functions is like Mark, but it returns the names of at most so many functions.
-func Functions(lines []string, most int, skip func(line string) bool) (names []string) {
-	for ; len(lines) > 1 && len(names) < most && lines[0] != "" && !strings.HasPrefix(lines[0], "created by "); lines = lines[2:] {
-		if strings.HasPrefix(lines[0], "runtime.") || strings.HasPrefix(lines[0], "internal/") || strings.HasPrefix(lines[0], "panic(") || skip != nil && skip(lines[0]) {
-			continue
-		}
-		if name := functionName(lines[0]); name != "" && !slices.Contains(names, name) {
-			names = append(names, name)
+// Functions yields each function of a stack that Mark does not skip: its name, and its closure, like ".func1", or "".
+func Functions(lines []string, skip func(line string) bool) iter.Seq2[string, string] {
+	return func(yield func(name, closure string) bool) {
+		for lines := lines; len(lines) > 1 && lines[0] != "" && !strings.HasPrefix(lines[0], "created by "); lines = lines[2:] {
+			if strings.HasPrefix(lines[0], "runtime.") || strings.HasPrefix(lines[0], "internal/") || strings.HasPrefix(lines[0], "panic(") || skip != nil && skip(lines[0]) {
+				continue
+			}
+			if name, closure := functionName(lines[0]); name != "" && !yield(name, closure) {
+				return
+			}
 		}
 	}
-	return names
 }
 
-// functionName returns "Raft.step" for "a/raft.(*Raft).step.func1(0x1)", and "raft.open" for a function without a receiver.
-func functionName(line string) string {
-	name := line[:max(strings.LastIndexByte(line, '('), 0)]
+// functionName returns "Raft.step" and ".func1" for "a/raft.(*Raft).step.func1(0x1)", and "raft.open" for a function without a receiver.
+func functionName(line string) (name, closure string) {
+	name = line[:max(strings.LastIndexByte(line, '('), 0)]
 	name = strings.NewReplacer("[...]", "", "(*", "", ")", "").Replace(name[strings.LastIndexByte(name, '/')+1:])
 	parts := strings.Split(name, ".")
 	for i := range parts {
 		parts[i], _, _ = strings.Cut(parts[i], "-") // the body of a loop over a function
 		if word := strings.TrimRight(parts[i], "0123456789"); i > 0 && word != parts[i] && (word == "func" || word == "gowrap" || word == "deferwrap" || word == "") {
-			parts = parts[:i]
+			parts, closure = parts[:i], "."+parts[i]
 			break
 		}
 	}
 	// The name of an inlined closure begins with the functions that it was inlined into.
-	return strings.Join(parts[max(len(parts)-2, 0):], ".")
+	return strings.Join(parts[max(len(parts)-2, 0):], "."), closure
 }
 
 // gistWords is the most words of a gist.

@@ -3,6 +3,7 @@ package cluster
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/fingerprint"
@@ -14,8 +15,8 @@ import (
 type traces struct {
 	lines      []firstLine // in their order
 	seen       map[kindOfLine]bool
-	waits      []wait // of the servers in a standstill
-	standstill uint64 // its step
+	stacks     map[sim.ProcID]string // in a standstill
+	standstill uint64                // its step
 }
 
 // kindOfLine is a kind of log line of one server.
@@ -29,12 +30,6 @@ type firstLine struct {
 	kindOfLine
 	step     uint64
 	template string // "" for a line before the first answer
-}
-
-// wait is a place at which a goroutine of a server waits.
-type wait struct {
-	server sim.ProcID
-	place  string
 }
 
 // rareLines is the most log lines of a fingerprint.
@@ -60,14 +55,12 @@ func (n *node) noteRareLine(l *life, line []byte, hash uint64) {
 
 // noteWaits takes the stacks of a process in a standstill.
 func (n *node) noteWaits(stacks string) {
-	if n.isClient() {
-		return
-	}
 	t := &n.world.traces
 	t.standstill = n.world.stage.Kernel.Steps()
-	for _, place := range dump.Waits(stacks) {
-		t.waits = append(t.waits, wait{server: n.Proc, place: place})
+	if t.stacks == nil {
+		t.stacks = map[sim.ProcID]string{}
 	}
+	t.stacks[n.Proc] = stacks
 }
 
 // calls returns the calls that have led to the end of a program. Those at a limit of real time differ from run to run.
@@ -86,7 +79,7 @@ func (w *world) addFingerprints(violations []checker.Violation) {
 		v.Fingerprint.Operation = w.workload.VerbOf(first.Client, first.Seq)
 		v.Fingerprint.Lines = w.traces.linesBefore(v)
 		if v.Step == w.traces.standstill && (v.Property == checker.Liveness || v.Property == checker.Bound) {
-			v.Fingerprint.Calls = w.traces.waitsOf(v)
+			v.Fingerprint.Calls = w.waitsOf(v)
 		}
 	}
 }
@@ -110,12 +103,13 @@ func (t *traces) linesBefore(v *checker.Violation) string {
 	return fingerprint.Set(templates[max(0, len(templates)-rareLines):])
 }
 
-func (t *traces) waitsOf(v *checker.Violation) string {
-	var places []string
-	for _, w := range t.waits {
-		if isAbout(v, w.server) {
-			places = append(places, w.place)
+// waitsOf returns where the servers of a violation wait in its standstill.
+func (w *world) waitsOf(v *checker.Violation) string {
+	var stacks []string
+	for _, n := range w.servers() {
+		if isAbout(v, n.Proc) {
+			stacks = append(stacks, w.traces.stacks[n.Proc])
 		}
 	}
-	return fingerprint.Set(places)
+	return fingerprint.Set(dump.Waits(strings.Join(stacks, "\n\n")))
 }

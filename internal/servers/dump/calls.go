@@ -10,7 +10,6 @@ import (
 const (
 	callsOfAPanic = 8
 	callsOfAWait  = 3
-	calledBy      = " < "
 )
 
 // Calls is like Place, but it names more functions: "log.term < Raft.step < Node.run". stack may have its line "goroutine".
@@ -18,22 +17,23 @@ func Calls(stack string) string {
 	if strings.HasPrefix(stack, "goroutine ") {
 		_, stack, _ = strings.Cut(stack, "\n")
 	}
-	return strings.Join(panicstack.Functions(belowPanic(stack), callsOfAPanic, isLogger), calledBy)
+	return firstCalls(belowPanic(stack), callsOfAPanic, isLogger)
 }
 
-// Waits returns the places at which goroutines wait, in the form of Calls, and sorted. Goroutines of a sound program seldom
-// stay at a lock or a send. So if there are such places, it returns only these.
+// Waits returns the places at which goroutines wait for something else than input, in the form of Calls, and sorted. Goroutines
+// of a sound program seldom stay at a lock or a send. So if there are such places, it returns only these.
 func Waits(stacks string) []string {
 	var all, unusual []string
 	for block := range strings.SplitSeq(stacks, "\n\n") {
 		head, frames, _ := strings.Cut(strings.TrimSpace(block), "\n")
 		lines := slices.DeleteFunc(strings.Split(frames, "\n"), func(line string) bool { return strings.HasPrefix(line, "...") })
-		place := strings.Join(panicstack.Functions(lines, callsOfAWait, isLibrary), calledBy)
-		if place == "" {
+		place := firstCalls(lines, callsOfAWait, isLibrary)
+		state := stateOf(head)
+		if place == "" || state == "IO wait" {
 			continue
 		}
 		all = append(all, place)
-		if isUnusual(stateOf(head)) {
+		if isUnusual(state) {
 			unusual = append(unusual, place)
 		}
 	}
@@ -42,6 +42,17 @@ func Waits(stacks string) []string {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// firstCalls names a function only once, so that the depth of a recursion does not count.
+func firstCalls(lines []string, most int, skip func(line string) bool) string {
+	var calls []string
+	for name, closure := range panicstack.Functions(lines, skip) {
+		if len(calls) < most && !slices.Contains(calls, name+closure) {
+			calls = append(calls, name+closure)
+		}
+	}
+	return strings.Join(calls, " < ")
 }
 
 // isLibrary reports whether a line of a stack names a function of the standard library that waits for its caller.

@@ -284,6 +284,7 @@ func (s *store) answer(c net.Conn) {
 		return
 	}
 	words := strings.Fields(line)
+	showOneOfTwoBugs()
 	began := time.Now()
 	s.Lock()
 	defer s.Unlock()
