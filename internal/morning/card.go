@@ -145,6 +145,9 @@ func (f *Finding) brief() string {
 		if f.Clean >= f.Needed {
 			text = line("Last seen in night %s. It has enough clean runs (%s, %s needed), but a stored case showed it in its last replay.", f.Last.Night, number(f.Clean), number(f.Needed))
 		}
+		if len(f.Lacking) > 0 {
+			text += line(" Runs of this night do not count, because they test less than those that showed it: %s.", some(f.Lacking, 4))
+		}
 		return text
 	}
 	text := "This night: " + rate(f.Runs, f.Tried) + "."

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/fingerprint"
 	"raftsim/internal/store"
 )
 
@@ -49,4 +50,28 @@ func TestACardNamesTheSeedOfItsCase(t *testing.T) {
 	c := &store.Case{Identity: "ES/a", Night: night.Plan.Night, Build: night.Plan.Build, Scenario: "stock", Seed: 16}
 	must(t, f.store.AddCase(c, []byte("seed"), nil))
 	f.says("for example seed 7\n", "case of: stock seed 16\n")
+}
+
+func TestACardNamesFurtherCases(t *testing.T) {
+	f := newFixture(t, t.TempDir())
+	night := f.night(1, nil, seen("ES/a", 2, ""))
+	for i, operation := range []string{"get", "put"} {
+		c := &store.Case{
+			Identity: "ES/a", Night: night.Plan.Night, Build: night.Plan.Build, Scenario: "stock", Seed: uint64(7 + i), Size: uint64(i),
+			Fingerprint: &fingerprint.Fingerprint{Operation: operation}, Further: i > 0,
+		}
+		must(t, f.store.AddCase(c, []byte(operation), nil))
+	}
+	further := f.report(".").Findings[0].Further
+	if len(further) != 1 {
+		t.Fatalf("further cases %+v", further)
+	}
+	f.says(`case 2: seed 8 may be another bug: operation "put"`, "1 further case may show other bugs", further[0].File)
+}
+
+func TestACardSaysWhyRunsAreNotClean(t *testing.T) {
+	f := Finding{State: store.NotSeen, Needed: 5, Lacking: []string{"fault kill", "may_exit"}}
+	if got := f.brief(); !strings.HasSuffix(got, "test less than those that showed it: fault kill, may_exit.") {
+		t.Error(got)
+	}
 }

@@ -29,6 +29,7 @@ type Finding struct {
 	FixedIn   Seen     `json:"fixed_in,omitzero"`
 	Clean     uint64   `json:"clean_runs"` // on other builds, since it was last seen
 	Needed    uint64   `json:"clean_runs_needed"`
+	Lacking   []string `json:"not_clean_because,omitempty"` // see store.Finding.Lacking
 	Scenarios []string `json:"scenarios"`
 	// Scenario and Seed name a run that showed it. Seed is "" if only a stored case did.
 	Scenario string             `json:"scenario,omitempty"`
@@ -96,7 +97,7 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 	f := Finding{
 		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
-		Clean: from.Clean, Needed: from.Needed, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
+		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
 	}
 	for _, night := range from.Nights {
 		f.Runs = night.Runs // the last one stays

@@ -31,6 +31,7 @@ func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
 		Build: build, Scenarios: c.Scenarios, Set: c.Set, Shards: int(max(c.Shard.Count, 1)), Time: c.Time, StopAt: c.StopAt,
 		Inconclusive: store.Fraction{Num: o.Inconclusive.Num, Den: max(o.Inconclusive.Den, 1)},
 	}
+	p.Scopes = scopesOf(c.Catalogue, c.Scenarios)
 	for _, e := range c.Known.Entries() {
 		entry := store.Entry{Place: e.Place, Rule: e.Rule, Finding: e.Finding, Scenario: e.Scenario, Detail: e.Detail, With: e.With, Reason: e.Reason}
 		if !e.Expires.IsZero() {
@@ -55,6 +56,23 @@ type configured interface {
 type narrowed interface {
 	// Draws returns store.Build.Draws.
 	Draws() string
+}
+
+// scoped is a protocol whose file or flags limit what its runs can show.
+type scoped interface {
+	// Scope returns a store.Scope.
+	Scope() map[string]int64
+}
+
+// scopesOf returns store.Plan.Scopes.
+func scopesOf(cat *scenarios.Catalogue, names []string) map[string]store.Scope {
+	scopes := make(map[string]store.Scope)
+	for _, s := range cat.Scenarios() {
+		if system, ok := s.Protocol.(scoped); ok && slices.Contains(names, s.Name) {
+			scopes[s.Name] = system.Scope()
+		}
+	}
+	return scopes
 }
 
 // programsOf returns the build of real servers without the hash of their cluster.toml.

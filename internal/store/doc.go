@@ -58,8 +58,8 @@
 //
 // A run is clean if it passed in a scenario that showed the finding, with the same --set and Build.Draws, with programs
 // that never showed it ([Build.Programs]), and without a known finding that has the same rule or
-// [CutsShort]. Each scenario counts with its own rate. Ranges with the same first seed count once, also
-// on different builds. A replay never proves a fix: its case may take another path.
+// [CutsShort]. Its [Scope] must lack nothing of one in which the finding has shown. Each scenario counts with its own rate.
+// Ranges with the same first seed count once, also on different builds. A replay never proves a fix: its case may take another path.
 //
 // A finding with a former identity ([Tally.Former]) begins with the state and the rate that earlier nights have given
 // to that, until the programs change. Later ones are new, and an entry with the former identity is broad. The former identity then leaves the list of findings.

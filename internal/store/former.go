@@ -19,11 +19,11 @@ func (c *contents) formerNames() (former map[string]string) {
 func (m *memory) newTrack(identity string, build Build, former *track) *track {
 	rule, _, _ := strings.Cut(identity, ": ")
 	if former == nil || former.renamed && !former.upgraded[build.programs()] {
-		return &track{Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, builds: map[string]bool{}, hadFormer: former != nil}
+		return &track{Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, builds: map[string]bool{}, scopes: map[string][]Scope{}, hadFormer: former != nil}
 	}
 	t := &track{
 		Finding: former.Finding, builds: maps.Clone(former.builds), hits: maps.Clone(former.hits), runs: maps.Clone(former.runs),
-		since: maps.Clone(former.since), clean: maps.Clone(former.clean),
+		since: maps.Clone(former.since), clean: maps.Clone(former.clean), scopes: maps.Clone(former.scopes),
 	}
 	t.Identity, t.Rule, t.Nights = identity, rule, slices.Clone(former.Nights)
 	return t

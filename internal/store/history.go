@@ -107,8 +107,10 @@ type Finding struct {
 	// Clean counts the runs of its scenarios that passed on other builds since it was last seen.
 	// It is fixed after Needed of them. Then all four numbers stay as they are.
 	Clean, Needed uint64
-	Scenarios     []string
-	Nights        []FindingNight // by index of History.Nights
+	// Lacking says why runs of the last night were not clean: these parts of their [Scope] are weaker. It is sorted.
+	Lacking   []string
+	Scenarios []string
+	Nights    []FindingNight // by index of History.Nights
 	// Scenario, Seed, Set and Detail describe a run that showed it, from the latest night with one.
 	// If only the replay of a case has shown it, Hits is 0 and Seed means nothing.
 	Scenario string

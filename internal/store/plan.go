@@ -16,6 +16,8 @@ type Plan struct {
 	Time      time.Duration `json:"time_ns,omitempty"`
 	StopAt    []string      `json:"stop_at,omitempty"`
 	Known     []Entry       `json:"known,omitempty"`
+	// Scopes has the scope of each scenario of real servers or Go tests. Older plans have none.
+	Scopes map[string]Scope `json:"scopes,omitempty"`
 	// Inconclusive is the largest fraction of inconclusive runs in a green night.
 	Inconclusive Fraction `json:"inconclusive"`
 }

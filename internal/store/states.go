@@ -46,14 +46,15 @@ type batch struct {
 // track is a finding with what decides its next state.
 type track struct {
 	Finding
-	builds     map[string]bool  // that have shown it, by Build.programs
-	hits, runs map[place]uint64 // of its rate; hits has 0 where only a case has shown it
-	since      map[place]uint64 // runs on other builds since it was last seen
-	clean      map[batch]uint64 // those of its places that passed
-	replayed   bool             // a stored case has shown it, and no replay says otherwise yet
-	renamed    bool             // its identity is a former one, and other tracks have its findings
-	upgraded   map[string]bool  // with renamed: the builds of the first night with new names
-	hadFormer  bool             // it is new, although earlier nights have its former identity
+	builds     map[string]bool    // that have shown it, by Build.programs
+	hits, runs map[place]uint64   // of its rate; hits has 0 where only a case has shown it
+	since      map[place]uint64   // runs on other builds since it was last seen
+	clean      map[batch]uint64   // those of its places that passed
+	scopes     map[string][]Scope // by scenario: those in which it has shown
+	replayed   bool               // a stored case has shown it, and no replay says otherwise yet
+	renamed    bool               // its identity is a former one, and other tracks have its findings
+	upgraded   map[string]bool    // with renamed: the builds of the first night with new names
+	hadFormer  bool               // it is new, although earlier nights have its former identity
 }
 
 // sight is a sighting in runs, in a replay or in a case.
@@ -61,6 +62,7 @@ type sight struct {
 	Sighting
 	build  Build
 	set    []string
+	scope  Scope
 	entry  *Entry // that accepted it
 	replay bool   // it has no seed
 }
@@ -132,12 +134,12 @@ func (m *memory) noteReplays(c *contents) {
 func (c *contents) sights() (all []sight) {
 	for _, p := range c.plans {
 		for _, s := range p.Tally.Sightings {
-			all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, entry: p.entry(s.Known)})
+			all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[s.Scenario], entry: p.entry(s.Known)})
 		}
 		for _, r := range p.Replays {
 			if identity := r.shown(); identity != "" {
 				s := Sighting{Identity: identity, Scenario: r.Scenario, Detail: r.Detail}
-				all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, entry: p.entry(r.Known), replay: true})
+				all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[r.Scenario], entry: p.entry(r.Known), replay: true})
 			}
 		}
 	}
@@ -150,7 +152,7 @@ func (c *contents) sights() (all []sight) {
 			plan = &c.plans[at].Plan
 		}
 		s := Sighting{Identity: k.Identity, Scenario: k.Scenario, Seed: k.Seed, Detail: k.Detail}
-		all = append(all, sight{Sighting: s, build: k.Build, set: k.Set, entry: plan.entry(k.Known)})
+		all = append(all, sight{Sighting: s, build: k.Build, set: k.Set, scope: plan.Scopes[k.Scenario], entry: plan.entry(k.Known)})
 	}
 	return all
 }
@@ -189,7 +191,8 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 
 	combine(&t.runs, t.since, plus) // they were not clean: the bug was still there
 	clear(t.since)
-	t.clean = map[batch]uint64{}
+	t.clean, t.Lacking = map[batch]uint64{}, nil
+	t.noteScopes(sights)
 	for _, s := range sights {
 		at := placeOf(s.Scenario, s.set, s.build)
 		t.builds[s.build.programs()], t.hits[at], tonight.Runs = true, plus(t.hits[at], s.Runs), plus(tonight.Runs, s.Runs)
@@ -241,7 +244,7 @@ func (t *track) miss(c *contents) {
 	if t.Counts = false; t.State == Fixed {
 		return
 	}
-	t.State = NotSeen
+	t.State, t.Lacking = NotSeen, nil
 	var other Build
 	for _, p := range c.plans {
 		build := p.Build.programs()
@@ -257,13 +260,19 @@ func (t *track) miss(c *contents) {
 		first, _, _ := strings.Cut(p.Seeds, "-")
 		for scenario := range p.Tally.Scenarios {
 			b := batch{placeOf(scenario, p.Set, p.Build), first}
-			if _, its := t.hits[b.place]; its {
+			if _, its := t.hits[b.place]; !its {
+				continue
+			}
+			lacking := t.lackingIn(scenario, p.Scopes[scenario])
+			if len(lacking) == 0 {
 				t.clean[b] = max(t.clean[b], p.clean(scenario, t.Rule))
 			}
+			t.Lacking = append(t.Lacking, lacking...)
 		}
 	}
+	t.Lacking = slices.Compact(slices.Sorted(slices.Values(t.Lacking)))
 	if t.measure(); t.Clean >= t.Needed && !t.replayed && other != (Build{}) {
-		t.State, t.FixedIn, t.clean = Fixed, Seen{c.night, other}, nil
+		t.State, t.FixedIn, t.clean, t.Lacking = Fixed, Seen{c.night, other}, nil, nil
 	}
 }
 

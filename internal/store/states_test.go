@@ -52,6 +52,9 @@ func TestStatesOfFindings(t *testing.T) {
 	is := func(want string, changes ...change) night { return night{changes, want} }
 	first := is("new 0/46 exit 1", shows(bugA, 10))
 	sameSeeds := func(c *Checkpoint) { c.Plan.Seeds = "1-30" }
+	scope := func(s Scope) change { return func(c *Checkpoint) { c.Plan.Scopes = map[string]Scope{"calm": s} } }
+	kills, pauses := scope(Scope{"kill": 1, "recovery": -5}), scope(Scope{"pause": 1, "recovery": -5})
+	afterKill := is("new 0/46 exit 1", shows(bugA, 10), kills)
 	for name, nights := range map[string][]night{
 		"an unlisted finding stays red": {first, is("known 0/46 exit 1", shows(bugA, 10))},
 		"a listed finding is green":     {first, is("known 0/46 exit 0", hides(namesA, bugA))},
@@ -100,9 +103,19 @@ func TestStatesOfFindings(t *testing.T) {
 		"it shows only besides another violation": {first, is("not seen 0/92 exit 0", func(c *Checkpoint) { c.Tally.Also = map[string]uint64{bugA: 1} })},
 		"other operations prove nothing":          {first, is("not seen 0/46 exit 0", func(c *Checkpoint) { c.Plan.Build.Draws = "--only-operations=put" })},
 		"other options prove nothing":             {first, is("not seen 0/46 exit 0", func(c *Checkpoint) { c.Plan.Set = []string{"nodes=1"} })},
-		"runs that fail are not clean":            {first, is("not seen 10/46 exit 1", shows(bugB, 90))},
-		"a case that reproduces":                  {first, is("known 0/92 exit 1", replays(Reproduced, ""))},
-		"a case that has moved":                   {first, is("known 0/92 exit 1", replays(Moved, ""))},
+		"runs without its fault prove nothing":    {afterKill, is("not seen 0/46 exit 0", pauses), is("fixed 100/46 exit 0", kills)},
+		"nor do those with an excuse":             {afterKill, is("not seen 0/46 exit 0", scope(Scope{"kill": 1, "recovery": -5, "may_exit": -1}))},
+		"or with a longer limit":                  {afterKill, is("not seen 0/46 exit 0", scope(Scope{"kill": 1, "recovery": -6}))},
+		"or those of an older program":            {afterKill, is("not seen 0/46 exit 0")},
+		"a wider scope counts":                    {afterKill, is("fixed 100/46 exit 0", scope(Scope{"kill": 1, "pause": 1, "recovery": -4}))},
+		"so does each scope that has shown it":    {afterKill, is("known 0/46 exit 1", shows(bugA, 10), pauses), is("fixed 100/46 exit 0", pauses)},
+		"but not one in which only its case has": {
+			afterKill, is("known 0/92 exit 1", replays(Reproduced, ""), pauses), is("not seen 0/92 exit 0", replays(Passes, ""), pauses),
+		},
+		"an older night gets the next scope": {first, is("not seen 9/46 exit 0", runs("calm", 9), kills), is("not seen 9/46 exit 0", pauses)},
+		"runs that fail are not clean":       {first, is("not seen 10/46 exit 1", shows(bugB, 90))},
+		"a case that reproduces":             {first, is("known 0/92 exit 1", replays(Reproduced, ""))},
+		"a case that has moved":              {first, is("known 0/92 exit 1", replays(Moved, ""))},
 		"a case that reproduced must be replayed again": {
 			first, is("known 0/92 exit 1", replays(Reproduced, "")), is("not seen 100/92 exit 0"), is("fixed 200/92 exit 0", replays(Passes, "")),
 		},

@@ -1,0 +1,59 @@
+package cluster
+
+import (
+	"cmp"
+	"testing"
+)
+
+// testsLess reports whether a store refuses the runs of one system as proof for a finding of another.
+func testsLess(s, other *System) bool {
+	scope, others := s.Scope(), other.Scope()
+	for _, names := range []map[string]int64{scope, others} {
+		for name := range names {
+			if scope[name] < others[name] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func TestEachWeakerKeyNarrowsTheScope(t *testing.T) {
+	for _, c := range []struct{ more, less string }{
+		{less: `faults: survives = ["pause"]`},
+		{less: `faults: except = ["kill"]`},
+		{less: "--faults=pause"},
+		{less: `faults: window = "1s"`},
+		{less: `faults: recovery = "1h"`},
+		{less: `faults: work = "1m"`},
+		{more: `faults: progress = "3s"`},
+		{more: `faults: progress = "3s"`, less: `faults: progress = "4s"`},
+		{more: `workload: unjudged = { compact = 1 }`},
+		{less: `workload: seldom = ["get"]`},
+		{less: `workload: reads = "monotonic"`},
+		{more: `workload: reads = "monotonic"`, less: `workload: reads = "stale"`},
+		{less: `workload: ignored_assertions = ["holds"]`},
+		{less: `workload: keys = 1`},
+		{more: `client: inspect = "state"`},
+		{more: `client: count = 9`},
+		{less: `server: may_exit = true`},
+		{less: `server: may_exit = ["lost its lease"]`},
+		{less: `server: may_recover = true`},
+		{less: `server: restart = false`},
+		{more: `server: gives_up = ["disk has failed"]`},
+		{more: `server: ready = { port = 7000 }`},
+		{more: `server: upgrade = { tags = ["second"] }`},
+		{more: `server: count = [3, 5]`, less: `server: count = 3`},
+		{more: `disk: model = "posix"`, less: `disk: model = "ext4-then-posix"`},
+		{more: `disk: model = "ext4-then-posix"`, less: "--disk-model=ext4"},
+	} {
+		const plain = "server: "
+		more, less := configured(t, cmp.Or(c.more, plain)), configured(t, cmp.Or(c.less, plain))
+		if !testsLess(less, more) || testsLess(more, less) {
+			t.Errorf("%+v: the scopes are %v and %v", c, more.Scope(), less.Scope())
+		}
+	}
+	if !testsLess(configured(t, "--setting=cache=1"), configured(t, "server: ")) {
+		t.Error("one value of a setting stands for all")
+	}
+}

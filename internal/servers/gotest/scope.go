@@ -1,0 +1,26 @@
+package gotest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// Scope returns how much runs can show with the flags, in the form of store.Scope. Tests can disturb each other, so each
+// choice of tests counts as less than all, also if it has the one that failed. Nothing says what a tag, a variable
+// or an argument does, so these must stay the same.
+func (s *System) Scope() map[string]int64 {
+	f := &s.Flags
+	scope := map[string]int64{"-max-delay": int64(f.MaxDelay), "-timeout": -int64(cmp.Or(f.Timeout, noTimeout))}
+	if f.Run != "" {
+		scope["-run "+f.Run] = -1
+	}
+	if f.Skip != "" {
+		scope["-skip "+f.Skip] = -1
+	}
+	if f.Short {
+		scope["-short"] = -1
+	}
+	scope[fmt.Sprintf("tags, variables and arguments (%08x)", hashOf(slices.Concat(f.BuildTags(), f.Env, f.Args)))] = 1
+	return scope
+}
