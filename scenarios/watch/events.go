@@ -399,6 +399,7 @@ func (n *Server) ApplyDeferred() {
 func (n *Server) Recovered(initial *raft.InitialState) {
 	if n != nil {
 		n.handles = false
+		n.replay = replay{last: initial.Offset + uint64(len(initial.Entries))}
 		if !n.watcher.config.NoLogs {
 			n.recovered(initial)
 			n.openAccounts(initial)
@@ -424,6 +425,7 @@ func (n *Server) ReadyReceived(rd *raft.Ready, st *raft.Status) {
 func (n *Server) Applied(e *raft.Entry, outcomes []statemachine.Outcome, hash uint64) {
 	if n != nil && !n.watcher.config.NoStates {
 		n.applied(e, outcomes, hash)
+		n.noteReplay(e)
 		n.accountEntry(e, outcomes)
 	}
 }

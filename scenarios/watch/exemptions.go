@@ -50,7 +50,7 @@ func (w *Watcher) excusesMissingLeader() bool {
 // excusesByLoss reports whether the cluster has lost its majority for good.
 func (w *Watcher) excusesByLoss() bool { return w.exempt(checker.ExemptMajorityLost, w.majorityLost()) }
 
-// excusesByCatchUp reports whether commits have waited for a voter that catches up, after a time.
+// excusesByCatchUp reports whether clients have waited for a voter that catches up, or for the leader's replay, after a time.
 func (w *Watcher) excusesByCatchUp(since sim.Time) bool {
 	return w.exempt(checker.ExemptSlowCatchUp, w.catchUpAt > max(since, 0))
 }

@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/raft"
+	"raftsim/sim"
 )
 
 // Slowness says which progress a cluster need not make, because the options of the run make it too
@@ -42,7 +43,8 @@ func (w *Watcher) outOfLuck(cl Client) bool {
 // or has got more than this number of parts of snapshots. That is progress only if it takes long.
 func (n *Server) catchesUp(pieces uint64) bool {
 	w, slow := n.watcher, &n.watcher.config.Slowness
-	return w.exempt(checker.ExemptSlowCatchUp, slow.Leaders || slow.Writes && len(n.writes) > 0 || slow.Applies && n.applies()) ||
+	replays := n.replaysAfter(w.run.Now().Add(-w.config.Raft.ElectionTimeout))
+	return w.exempt(checker.ExemptSlowCatchUp, replays || slow.Leaders || slow.Writes && len(n.writes) > 0 || slow.Applies && n.applies()) ||
 		w.exempt(checker.ExemptSlowSnapshots, slow.Snapshots && n.pieces > pieces)
 }
 
@@ -53,13 +55,29 @@ func (n *Server) applies() bool {
 	return works && n.reported.commit > n.appliedIndex()
 }
 
+// replay is the work of a state machine on the log that its server had at its start.
+type replay struct {
+	last uint64   // the last entry of that log
+	end  sim.Time // of the work on those of its entries that the state machine has got so far
+}
+
+// noteReplay takes an entry that a server applies. That takes one instant, and the state machine is busy afterwards.
+func (n *Server) noteReplay(e *raft.Entry) {
+	if cost := n.watcher.config.ApplyCost; cost > 0 && e.Index <= n.replay.last {
+		n.replay.end = max(n.replay.end, n.watcher.run.Now()).Add(cost)
+	}
+}
+
+// replaysAfter reports whether the replay keeps the state machine busy after a time.
+func (n *Server) replaysAfter(at sim.Time) bool { return n.replay.end > max(at, 0) }
+
 // A server catches up at full speed if it needs at most catchUpSlack times Config.EntryTime for an entry.
 // That estimate is for a mean link and a mean entry.
 const catchUpSlack = 3
 
 // noteCatchUp is called once per election timeout. It notes whether the leader can commit only with voters
 // that lack committed entries, and get them at full speed. No leader can end that wait sooner (thesis §4.2.1).
-// Other entries do not count, because a leader may have accepted too many.
+// Other entries do not count, because a leader may have accepted too many. Clients also wait for a leader that replays its log.
 func (w *Watcher) noteCatchUp(leader *Server) {
 	var behind, ready faults.Side
 	for _, n := range w.servers {
@@ -72,7 +90,7 @@ func (w *Watcher) noteCatchUp(leader *Server) {
 			ready |= faults.SideOf(n.proc)
 		}
 	}
-	if behind != 0 && !leader.hasQuorum(ready) {
+	if behind != 0 && !leader.hasQuorum(ready) || leader != nil && leader.replaysAfter(w.run.Now()) {
 		w.catchUpAt = w.run.Now()
 	}
 }

@@ -39,6 +39,8 @@ type Config struct {
 	Slowness Slowness
 	// EntryTime is how long a follower needs for an entry while it catches up as fast as flow control allows.
 	EntryTime time.Duration
+	// ApplyCost is how long a state machine needs for an entry.
+	ApplyCost time.Duration
 	// Random faults lose or delay most messages of a kind, so Run has no reliable link before they end.
 	LossyLinks bool
 	// A server may restart with other options than Raft and Server.
@@ -149,6 +151,7 @@ type Server struct {
 	resumedAt   sim.Time // when its machine last went on after a pause
 	fullAt      sim.Time // when it last refused a request as busy
 	batchAt     sim.Time // when it last left entries for its state machine to apply later
+	replay      replay
 	// configuredAt is the time since which its configuration is in force.
 	configuredAt sim.Time
 	committedAt  sim.Time // when it learned that a configuration is committed

@@ -1,9 +1,11 @@
 package world_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/raft"
@@ -70,6 +72,8 @@ func TestFalseAlarmsOfCampaigns(t *testing.T) {
 		set      string
 	}{
 		{"mixed", 153, "cluster.nodes=2"},
+		{"partitions", 27, "cluster.async_apply=false; cluster.apply_cost=5ms; cluster.apply_batch=64"},
+		{"crashes", 52, "cluster.async_apply=true; cluster.apply_cost=10ms; cluster.apply_batch=40"},
 		{"damage", 659, "faults.members=6 x 1"},
 		{"damage", 437, "faults.members=6 x 1"},
 		{"damage", 2035, `cluster.memberships=["n1,n2","n2,n3"]`},
@@ -78,8 +82,10 @@ func TestFalseAlarmsOfCampaigns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := c.Options.Set(tc.set); err != nil {
-			t.Fatal(err)
+		for assignment := range strings.SplitSeq(tc.set, "; ") {
+			if err := c.Options.Set(assignment); err != nil {
+				t.Fatal(err)
+			}
 		}
 		res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{})
 		if err != nil {
@@ -171,5 +177,41 @@ func TestCommitsWaitForAVoterThatCatchesUp(t *testing.T) {
 			}
 			return false, nil
 		}}.newCore, "LIVE/no-progress")
+	})
+}
+
+// Without a snapshot, a server that restarts applies its whole log again.
+func TestServerReplaysItsLog(t *testing.T) {
+	const (
+		slow   = "cluster.apply_cost=20ms cluster.apply_batch=4 workload.clients=2 workload.pause=50ms run.window=15s "
+		single = "cluster.nodes=1 cluster.async_apply=true "
+	)
+	restart := func(server string, at time.Duration) []string {
+		return []string{fmt.Sprintf("crash-at %s #0 = at %v for 50ms", server, at)}
+	}
+	follower := hardCase{set: slow + "cluster.initial_leader=1", lines: restart("n3", 14900*time.Millisecond)}
+	leader := hardCase{set: slow + single, lines: restart("n1", 14900*time.Millisecond)}
+	follower.passes(t, checker.ExemptSlowCatchUp, true)
+	leader.passes(t, checker.ExemptSlowCatchUp, true)
+
+	// afterRestart plants a bug in each core that begins with a long log.
+	afterRestart := func(b bug) server.NewCore {
+		return func(cfg raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
+			if len(initial.Entries) < 10 {
+				return raft.New(cfg, now, initial)
+			}
+			return b.newCore(cfg, now, initial)
+		}
+	}
+	t.Run("the replay stops", func(t *testing.T) {
+		stops := afterRestart(bug{ready: func(_ *buggyCore, rd *raft.Ready) {
+			rd.Committed = slices.DeleteFunc(slices.Clone(rd.Committed), func(e raft.Entry) bool { return e.Index > 10 })
+		}})
+		follower.breaks(t, stops, "LIVE/no-convergence")
+		leader.breaks(t, stops, "LIVE/no-progress")
+	})
+	t.Run("the leader refuses commands after the replay", func(t *testing.T) {
+		early := hardCase{set: slow + single, lines: restart("n1", 2*time.Second)}
+		early.breaks(t, afterRestart(bug{propose: func(*buggyCore) (bool, error) { return false, raft.ErrProposalDropped }}), "LIVE/quorum-without-answer")
 	})
 }
