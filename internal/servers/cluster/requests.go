@@ -152,7 +152,11 @@ func (c *requestClient) readRequest(client table, key string, value any, result 
 		}
 	}
 	for _, means := range requests.Meanings() {
-		r.Rules = slices.Concat(r.Rules, c.readRules(t, means), c.readRules(client, means))
+		own, common := c.readRules(t, means), c.readRules(client, means)
+		if means == requests.Refused && result != requests.Truth {
+			common = nil // these are for requests with a condition
+		}
+		r.Rules = slices.Concat(r.Rules, own, common)
 	}
 	text := textOf(r)
 	switch err := c.Check(r); {

@@ -22,6 +22,7 @@ var errTooLong = errors.New("the answer is longer than 1 MiB")
 type answer struct {
 	status   int      // of HTTP; 0 for Redis
 	location *url.URL // of HTTP, or nil
+	host     string   // with location: the header Host for it
 	failed   bool     // the protocol calls it an error
 	null     bool     // of Redis
 	text     string   // the elements of an array of Redis are lines
@@ -31,28 +32,32 @@ func (a answer) String() string {
 	switch {
 	case a.null:
 		return "nil"
-	case a.status == 0:
+	case a.status == 0, a.failed && strings.HasPrefix(a.text, fmt.Sprint(a.status, " ")):
 		return fmt.Sprintf("%.140s", a.text)
 	}
 	return strings.TrimSpace(fmt.Sprintf("%d %.140s", a.status, a.text))
 }
 
-// meaning returns what the rules or the protocol say about an answer, or "". A part of text wins over a status.
+// meaning returns what the rules or the protocol say about an answer, or "". A part of text wins over a status. The field
+// of a success wins over the status of missing or refused, because some servers leave out a field that is empty or false.
 func (r Request) meaning(a answer) Meaning {
 	var byStatus Meaning
 	for _, rule := range r.Rules {
 		switch {
-		case rule.Means == Missing && r.Result == Nothing, rule.Means == Refused && r.Result != Truth:
+		case rule.Means == Missing && r.Result == Nothing:
 		case rule.Part != "" && strings.Contains(a.text, rule.Part):
 			return rule.Means
-		case rule.Part == "" && rule.Status == a.status:
-			byStatus = cmp.Or(byStatus, rule.Means)
+		case rule.Part != "" || rule.Status != a.status:
+		case byStatus == "", byStatus == Missing && rule.Means == Refused:
+			byStatus = rule.Means
 		}
 	}
 	switch {
+	case (byStatus == Missing || byStatus == Refused) && r.hasField(a):
+		return Success
 	case byStatus != "":
 		return byStatus
-	case a.failed && a.status == 0 && strings.HasPrefix(a.text, "MOVED "):
+	case a.isOfCluster():
 		return Redirect
 	case a.null && r.Result != Nothing:
 		return Missing
@@ -62,41 +67,64 @@ func (r Request) meaning(a answer) Meaning {
 	return Success
 }
 
-// result returns the answer for the model. means is Success, Missing or Refused. field is r.Field without placeholders.
-// advice is not "" if the answer lacks the result.
-func (r Request) result(a answer, means Meaning, field string) (result any, advice string) {
-	if r.Result == Nothing || r.Result == Removal {
-		return nil, ""
+// hasField reports whether an answer is not an error, and has the field of the request.
+func (r Request) hasField(a answer) bool {
+	if r.Field == "" || a.failed {
+		return false
 	}
-	values, found := []string{a.text}, true
-	if r.Field != "" {
-		values, found = valuesAt(a.text, field)
-	} else if r.Result == List {
-		values = strings.FieldsFunc(a.text, func(c rune) bool { return c == '\n' || c == '\r' })
-	}
-	switch hasField := r.Field != "" && found && !a.failed; {
+	_, found := valuesAt(a.text, r.Field)
+	return found
+}
+
+// succeeds reports whether an answer says that a request without a result is done.
+func (r Request) succeeds(a answer) bool {
+	_, advice := r.result(a, Success)
+	return r.meaning(a) == Success && advice == ""
+}
+
+// result returns the answer for the model. means is Success, Missing or Refused. advice is not "" if the answer lacks the result.
+func (r Request) result(a answer, means Meaning) (result any, advice string) {
+	values, found := r.values(a)
+	text := strings.Join(values, "\n")
+	holds := values != nil && text != "0" && !strings.EqualFold(text, "false")
+	switch {
+	case r.Result == Nothing, r.Result == Removal:
+		if r.Field != "" && means == Success && !holds {
+			advice = fmt.Sprintf("The JSON field %s is false or missing. Correct the key json, or add %s if it means that the request had no effect", r.Field, a.asRule(NoEffect, a.text))
+		}
+		return nil, advice
 	case means == Refused:
 		return false, ""
-	case means == Missing && !hasField: // the rule can be the status of a success, for servers that leave out the field
-		values = nil
+	case means == Missing && !r.hasField(a):
+		values, text, holds = nil, "", false
 	case !found && r.Result == Truth:
 		return nil, fmt.Sprintf("The answer has no JSON field %s. Correct the key json, or add %s if it means that the operation was refused", r.Field, a.asRule(Refused, ""))
 	case !found:
 		return nil, fmt.Sprintf("The answer has no JSON field %s. Correct the key json, or add %s if it means that the key has no value", r.Field, a.asRule(Missing, ""))
 	}
-	for i := range values {
-		if plain, err := base64.StdEncoding.DecodeString(values[i]); r.Base64 && err == nil {
-			values[i] = string(plain)
-		}
-	}
-	switch text := strings.Join(values, "\n"); r.Result {
+	switch r.Result {
 	case List:
 		return values, ""
 	case Truth:
-		return values != nil && text != "0" && !strings.EqualFold(text, "false"), ""
-	default:
-		return text, ""
+		return holds, ""
 	}
+	return text, ""
+}
+
+// values returns the decoded texts of the field of an answer, or of its body.
+func (r Request) values(a answer) (texts []string, found bool) {
+	texts, found = []string{a.text}, true
+	if r.Field != "" {
+		texts, found = valuesAt(a.text, r.Field)
+	} else if r.Result == List {
+		texts = strings.FieldsFunc(a.text, func(c rune) bool { return c == '\n' || c == '\r' })
+	}
+	for i := range texts {
+		if plain, err := base64.StdEncoding.DecodeString(texts[i]); r.Base64 && err == nil {
+			texts[i] = string(plain)
+		}
+	}
+	return texts, found
 }
 
 // valuesAt returns the texts at a path in a document of JSON: none for null, and one for each element of an array.

@@ -1,13 +1,9 @@
 package requests
 
 import (
-	"cmp"
 	"crypto/tls"
 	"fmt"
 	"net"
-	"net/http"
-	"net/url"
-	"regexp"
 	"slices"
 	"time"
 )
@@ -23,7 +19,7 @@ const (
 type report struct {
 	Is     string
 	Answer any    `json:",omitempty"`
-	Text   string `json:",omitempty"` // the error
+	Text   string `json:",omitempty"` // the error; or the error that a rule has turned into the answer "missing"
 	Server string `json:",omitempty"` // the last one that was asked
 	Advice string `json:",omitempty"` // if no rule covers the answer
 }
@@ -33,7 +29,8 @@ type client struct {
 	Table
 	setUp      int // how many requests of Setup have succeeded, with HTTP
 	setupFails int
-	hasRead    bool // an answer to a read has had the form that the table describes
+	usual      usualFields // nil until an answer to a read has had the form that the table describes
+	casCreates bool        // a cas that expects no value has succeeded
 }
 
 // carryOut does an operation. It returns by the deadline.
@@ -65,76 +62,75 @@ func (c *client) server(host string) Server {
 	return Server{Name: host, Address: host}
 }
 
-// locate returns where a redirect of a server leads.
-func (c *client) locate(from Server, location *url.URL) Server {
-	to := from
-	if location.Hostname() != from.Address {
-		to = c.server(location.Hostname())
-	}
-	to.Port = cmp.Or(location.Port(), "80")
-	if c.TLS {
-		to.Port = cmp.Or(location.Port(), "443")
-	}
-	return to
-}
-
-// maxLocations is how many redirects of HTTP an operation follows.
-const maxLocations = 10
-
 // ask sends a request to the server of the operation, and to others as long as the answers say so.
 func (c *client) ask(r Request, op operation, deadline time.Time) report {
-	at, untried := c.server(op.Server), c.asked()
-	var location *url.URL
-	for locations, guessed := 0, false; ; {
+	r.Field, _ = op.fill(r.Field, asItIs) // Check has seen it
+	at, untried := (target{Server: c.server(op.Server)}), c.asked()
+	for hops := 0; ; {
 		untried = slices.DeleteFunc(untried, func(s Server) bool { return s.Name == at.Name })
-		a, sent, err := c.exchange(r, op, at, location, deadline)
-		end := report{Is: unknown, Server: at.Name, Text: fmt.Sprintf("%s answers %v", at.Name, a)}
+		a, sent, err := c.exchange(r, op, at, deadline)
+		next, leadsOn := c.follow(at, a)
 		means := r.meaning(a)
-		if means == "" && a.location != nil && a.moved(r.Words[0] == http.MethodGet && r.Result == Value || r.Result == List, c.locate(at, a.location).Name != at.Name) {
+		if means == "" && leadsOn && r.moved(a, next.Name != at.Name) {
 			means = Redirect
 		}
 		switch {
-		case err != nil && !sent && guessed && len(untried) > 0:
-			at = untried[0]
-			continue
+		case err != nil && !sent && at.guessed && len(untried) > 0:
+			at = target{Server: untried[0], guessed: true}
 		case err != nil && !sent:
-			end.Is, end.Text = failed, err.Error()
+			return report{Is: failed, Server: at.Name, Text: err.Error()}
 		case err != nil:
-			end.Text = err.Error()
-		case means == Redirect && a.location != nil && locations < maxLocations:
-			at, location, guessed = c.locate(at, a.location), a.location, false
-			locations++
-			continue
+			return report{Is: unknown, Server: at.Name, Text: err.Error()}
+		case means == Redirect && leadsOn && hops < maxHops:
+			at = next
+			hops++
 		case means == Redirect && len(untried) > 0:
-			at, location, guessed = nextServer(untried, a.text), nil, true
-			continue
-		case means == Redirect, means == NoEffect:
-			end.Is = failed
-		case means == Failure:
-		case means == "":
-			end.Advice = r.advice(a)
-		case means == Missing && op.Name == "cas" && op.Old == "":
-			end.Is, end.Advice = failed, "This cas expects no value. If that needs another request, add it to [[client]] as create"
+			server, _ := namedIn(a.text, untried)
+			at = target{Server: server, guessed: true}
 		default:
-			var result any
-			if result, end.Advice = c.result(r, op, a, means); end.Advice == "" {
-				return report{Is: answered, Server: at.Name, Answer: result}
-			}
+			return c.conclude(r, op, at.Name, a, means)
 		}
-		return end
 	}
+}
+
+// conclude returns the report of an operation whose last answer has come from a server.
+func (c *client) conclude(r Request, op operation, server string, a answer, means Meaning) report {
+	end := report{Is: unknown, Server: server, Text: fmt.Sprintf("%s answers %v", server, a)}
+	creates := op.Name == "cas" && op.Old == "" && r.Result == Truth
+	switch {
+	case means == Redirect, means == NoEffect, means == Refused && r.Result != Truth:
+		end.Is = failed
+	case means == Failure:
+	case means == "":
+		end.Advice = r.advice(a)
+	case means == Missing && creates && c.Create == nil && !c.casCreates:
+		end.Is, end.Advice = failed, "This cas expects no value. If that needs another request, add it to [[client]] as create"
+	case means == Missing && creates && a.failed && !c.casCreates:
+		end.Is, end.Advice = failed, "The method or the path of create is probably wrong"
+	default:
+		result, advice := c.result(r, op, a, means)
+		if advice != "" {
+			end.Advice = advice
+			break
+		}
+		c.casCreates = c.casCreates || creates && result == true
+		end = report{Is: answered, Server: server, Answer: result}
+		if means == Missing && a.failed {
+			end.Text = a.String()
+		}
+	}
+	return end
 }
 
 // result is Request.result. Once reads work, a success that lacks its field and names no error counts as a value. The
 // model then sees that a server has lost or damaged it.
 func (c *client) result(r Request, op operation, a answer, means Meaning) (result any, advice string) {
-	field, _ := op.fill(r.Field, asItIs) // Check has seen it
-	result, advice = r.result(a, means, field)
+	result, advice = r.result(a, means)
 	switch {
-	case op.Name != "get" && op.Name != "read":
+	case op.Name != "get" && op.Name != "read", advice == "" && means != Success:
 	case advice == "":
-		c.hasRead = c.hasRead || means == Success
-	case !c.hasRead || saysError.MatchString(a.text):
+		c.learn(a)
+	case c.usual == nil || c.usual.namesError(a.text):
 	case r.Result == List:
 		return []string{a.String()}, ""
 	default:
@@ -143,22 +139,16 @@ func (c *client) result(r Request, op operation, a answer, means Meaning) (resul
 	return result, advice
 }
 
-var saysError = regexp.MustCompile(`(?i)err|fail|lead|time\W?d?\W?out|unavailable`)
-
-var hostName = regexp.MustCompile(`\b(\d+\.\d+\.\d+\.\d+|n\d+)\b`)
-
-// nextServer returns the first of some servers that a text names, or else the first of them.
-func nextServer(servers []Server, text string) Server {
-	for _, host := range hostName.FindAllString(text, -1) {
-		if at := slices.IndexFunc(servers, func(s Server) bool { return s.Name == host || s.Address == host }); at >= 0 {
-			return servers[at]
-		}
+// learn takes a good answer to a read.
+func (c *client) learn(a answer) {
+	if c.usual == nil {
+		c.usual = make(usualFields)
 	}
-	return servers[0]
+	c.usual.learn(a.text)
 }
 
 // exchange sends a request once. sent is false if the server cannot have got it.
-func (c *client) exchange(r Request, op operation, at Server, location *url.URL, deadline time.Time) (a answer, sent bool, err error) {
+func (c *client) exchange(r Request, op operation, at target, deadline time.Time) (a answer, sent bool, err error) {
 	host := net.JoinHostPort(at.Address, at.Port)
 	connection, err := (&net.Dialer{Deadline: deadline, KeepAlive: -1}).Dial("tcp", host)
 	if err != nil {
@@ -166,31 +156,23 @@ func (c *client) exchange(r Request, op operation, at Server, location *url.URL,
 	}
 	defer connection.Close()
 	_ = connection.SetDeadline(deadline) // it is open
-	if c.TLS {
+	if c.usesTLS(at) {
 		secure := tls.Client(connection, &tls.Config{InsecureSkipVerify: true}) // no other host is in the simulator
 		if err := secure.Handshake(); err != nil {
 			return a, false, err
 		}
 		connection = secure
 	}
-	if !c.Redis {
-		request, err := httpRequest(r, op, host)
-		if err != nil {
-			return a, false, err
-		}
-		a, err = exchangeHTTP(connection, request, location)
-		return a, true, err
+	if c.Redis {
+		return c.exchangeRedis(connection, r, op, at)
 	}
-	for _, first := range c.Setup {
-		text, _ := command(first, op) // Check has seen it
-		if a, err = exchangeRedis(connection, text); err == nil && first.meaning(a) != Success {
-			err = fmt.Errorf("%s answers %v", at.Name, a)
-		}
-		if err != nil {
-			return a, false, fmt.Errorf("setup: %w", err)
-		}
+	request, err := httpRequest(r, op, host)
+	if err != nil {
+		return a, false, err
 	}
-	text, _ := command(r, op)
-	a, err = exchangeRedis(connection, text)
+	if at.location != nil {
+		request.URL, request.Host = at.location, at.host
+	}
+	a, err = exchangeHTTP(connection, request)
 	return a, true, err
 }

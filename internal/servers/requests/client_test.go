@@ -2,6 +2,8 @@ package requests
 
 import (
 	"bufio"
+	"compress/gzip"
+	"compress/zlib"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -73,7 +75,7 @@ func withHTTP(t *testing.T, answers ...string) *bench {
 	return b
 }
 
-// withRedis returns a bench with one server for each reply. It answers AUTH with OK.
+// withRedis returns a bench with one server for each reply. It answers AUTH and ASKING with OK.
 func withRedis(t *testing.T, replies ...string) *bench {
 	b := &bench{client: client{Table: Table{Redis: true}}}
 	for _, reply := range replies {
@@ -87,8 +89,8 @@ func withRedis(t *testing.T, replies ...string) *bench {
 			for c, err := l.Accept(); err == nil; c, err = l.Accept() {
 				in := bufio.NewReader(c)
 				command, _ := readRedis(in)
-				if strings.HasPrefix(command.text, "AUTH") {
-					b.note(name, "AUTH")
+				for strings.HasPrefix(command.text, "AUTH") || command.text == "ASKING" {
+					b.note(name, strings.Fields(command.text)[0])
 					fmt.Fprint(c, "+OK\r\n")
 					command, _ = readRedis(in)
 				}
@@ -150,7 +152,14 @@ func TestAnswersOfHTTP(t *testing.T) {
 		{Request{Result: Nothing, Rules: append(rules(NoEffect, 503), rules(Failure, "lost")...)}, "503 lost", "unknown at n1"},
 		{Request{Result: Nothing, Rules: rules(Failure, `"error"`)}, `200 {"error": 1}`, "unknown at n1"},
 		{Request{Result: Nothing, Rules: rules(Success, "stored")}, "200 perhaps", "add ok = [200] to"},
-		{Request{Result: Nothing, Rules: rules(Refused, 409)}, "409 no", "unknown at n1"},
+		{Request{Result: Nothing, Rules: rules(Refused, 409)}, "409 no", "failed at n1"},
+		{Request{Result: Nothing, Field: "ok"}, `200 {"ok":true}`, "null from n1"},
+		{Request{Result: Nothing, Field: "ok"}, `200 {"ok":false}`, `unknown at n1: n1 answers 200 {"ok":false}. The JSON field ok is false or missing`},
+		{Request{Result: Removal, Field: "ok"}, `200 {}`, "unknown at n1"},
+		{Request{Result: Removal, Field: "ok", Rules: rules(Missing, 404)}, "404 gone", "null from n1"},
+		{Request{Result: Truth, Field: "did", Rules: rules(Refused, 200)}, `200 {"did": true}`, `true from n1`},
+		{Request{Result: Truth, Field: "did", Rules: rules(Refused, 200)}, `200 {}`, `false from n1`},
+		{Request{Result: Truth, Field: "index", Rules: rules(Refused, 409)}, `409 {"index": 7}`, `false from n1`},
 		{Request{Result: Truth}, "200 done", `true from n1`},
 		{Request{Result: Truth}, "200 false", `false from n1`},
 		{Request{Result: Truth, Field: "did"}, `200 {"did": false}`, `false from n1`},
@@ -185,7 +194,7 @@ func TestRedirects(t *testing.T) {
 		{[]string{"302 http://LAST/set", "200 "}, "null from", "n1 n2"},
 		{[]string{"302 /done", "200 "}, "unknown at n1", "n1"},
 		{[]string{"303 http://LAST/set", "200 "}, "unknown at n1", "n1"},
-		{[]string{"307 /again"}, "failed at n1", strings.TrimSpace(strings.Repeat("n1 ", 1+maxLocations))},
+		{[]string{"307 /again"}, "failed at n1", strings.TrimSpace(strings.Repeat("n1 ", 1+maxHops))},
 	} {
 		b := withHTTP(t, c.answers...)
 		got := b.do(Request{Words: Words("GET /set"), Body: "${value}", Rules: rules(Redirect, "not leader")}, "")
@@ -242,6 +251,13 @@ func TestAnswersOfRedis(t *testing.T) {
 		{Nothing, "$-1\r\n", "unknown at n1: n1 answers nil"},
 		{Nothing, "-CLUSTERDOWN wait\r\n", `add no_effect = ["CLUSTERDOWN wait"]`},
 		{Nothing, "-MOVED 0 n3:6379\r\n", "null from n3"},
+		{Value, "_\r\n", `"" from n1`},
+		{Value, "=8\r\ntxt:c1-1\r\n", `"c1-1" from n1`},
+		{Value, ">1\r\n+news\r\n|1\r\n+ttl\r\n,1.5\r\n+a\r\n", `"a" from n1`},
+		{List, "%1\r\n+proto\r\n~1\r\n(3\r\n", `["proto","3"] from n1`},
+		{Truth, "#f\r\n", "false from n1"},
+		{Truth, "#t\r\n", "true from n1"},
+		{Nothing, "!4\r\nBUSY\r\n", `add no_effect = ["BUSY"]`},
 	} {
 		if got := withRedis(t, c.reply, "-ERR\r\n", "+OK\r\n").do(Request{Words: Words("DO"), Result: c.result}, "a"); !strings.Contains(got, c.want) {
 			t.Errorf("%q: %s; want %s", c.reply, got, c.want)
@@ -300,5 +316,122 @@ func TestSetupAndCreate(t *testing.T) {
 	b.do(Request{Words: Words("SET")}, "")
 	if diff := cmp.Diff([]string{"n1 AUTH", "n1 SET", "n1 AUTH", "n1 SET"}, b.requests()); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestUsualFieldsAreNotErrors(t *testing.T) {
+	for _, c := range []struct {
+		good, lacking string
+		isError       bool
+	}{
+		{`"leader":"n1"`, `{"leader":"n2"}`, false},
+		{`"leader":{"id":7}`, `{"leader": {"id":8}}`, false},
+		{`"via":"leader 8e9e05"`, `{"via":"leader 91bc3c"}`, false},
+		{`"error":"none"`, `{"error":"none"}`, false},
+		{`"leader":"n1"`, `{"leader":"n1","v":"c1`, false},
+		{`"term":1`, `{"error":null,"errors":[],"timed_out":false,"transferred":7}`, false},
+		{`"term":1`, `{"leader":"n2"}`, true},
+		{`"leader":"n1"`, `{"leader":""}`, true},
+		{`"leader":"n1"`, `{"leader":"n1","error":{}}`, true},
+		{`"error":"none"`, `{"error":"busy"}`, true},
+		{`"error":""`, `{"error":"7"}`, true},
+		{`"errorCode":200`, `{"errorCode":503}`, true},
+		{`"timed_out":false`, `{"timed_out":true}`, true},
+		{`"status":"ok"`, `{"status":"ErrBusy"}`, true},
+		{`"leader":"n1"`, `no leader`, true},
+	} {
+		var reader client
+		get, op := Request{Result: Value, Field: "v"}, operation{Name: "get"}
+		reader.result(get, op, answer{status: 200, text: `{"v":"a",` + c.good + "}"}, Success)
+		if _, advice := reader.result(get, op, answer{status: 200, text: c.lacking}, Success); (advice != "") != c.isError {
+			t.Errorf("%s after %s: advice %q", c.lacking, c.good, advice)
+		}
+	}
+}
+
+// An answer without a value refuses a cas that expects none, if the request is known to create keys.
+func TestRefusedCreation(t *testing.T) {
+	set := Request{Words: Words("SET"), Result: Truth}
+	b := withRedis(t, "$-1\r\n", "+OK\r\n")
+	if end := b.do(set, ""); !strings.HasSuffix(end, "as create") {
+		t.Error(end)
+	}
+	b.carryOut(operation{Name: "cas", Server: "n2"}, time.Now().Add(time.Minute))
+	if end := b.do(set, ""); end != "false from n1" {
+		t.Errorf("after a creation: %s", end)
+	}
+	b = withRedis(t, "$-1\r\n")
+	b.Create = &set
+	if end := b.do(set, ""); end != "false from n1" {
+		t.Errorf("with create: %s", end)
+	}
+	txn := Request{Words: Words("POST /"), Result: Truth, Field: "did", Rules: append(rules(Missing, 200), rules(Refused, 200)...)}
+	for answer, want := range map[string]string{`200 {"did":true}`: "true from n1", "200 {}": "false from n1"} {
+		if end := withHTTP(t, answer).do(txn, ""); end != want {
+			t.Errorf("%s: %s", answer, end)
+		}
+	}
+}
+
+func TestAMissingKeyKeepsItsAnswer(t *testing.T) {
+	b := withHTTP(t, "404 page not found")
+	b.Operations = map[string]Request{"delete": {Words: Words("DELETE /"), Result: Removal, Rules: rules(Missing, 404)}}
+	if end := b.carryOut(operation{Name: "delete", Server: "n1"}, time.Now().Add(time.Minute)); end.Is != answered || end.Text != "404 page not found" {
+		t.Errorf("%+v", end)
+	}
+}
+
+// While a slot moves, its new server sends a client back, unless that begins with ASKING.
+func TestRedirectsOfRedisCluster(t *testing.T) {
+	b := withRedis(t, "-MOVED 1 n2:6379\r\n", "-ASK 1 n1:6379\r\n")
+	b.Setup = []Request{{Words: Words("AUTH secret")}}
+	if end := b.do(Request{Words: Words("SET")}, "a"); !strings.HasPrefix(end, "failed") {
+		t.Error(end)
+	}
+	want := []string{"n1 AUTH", "n1 SET", "n2 AUTH", "n2 SET", "n1 AUTH", "n1 ASKING", "n1 SET", "n2 AUTH", "n2 SET"}
+	if diff := cmp.Diff(want, b.requests()[:len(want)]); diff != "" {
+		t.Error(diff)
+	}
+}
+
+// withHandler returns a bench with one server.
+func withHandler(t *testing.T, handler http.HandlerFunc) *bench {
+	s := httptest.NewServer(handler)
+	t.Cleanup(s.Close)
+	b := new(bench)
+	b.add(s.Listener.Addr())
+	return b
+}
+
+func TestHostAfterARedirect(t *testing.T) {
+	var b *bench
+	b = withHandler(t, func(w http.ResponseWriter, r *http.Request) {
+		b.note(r.URL.Path, strings.Split(r.Host, ":")[0])
+		next := map[string]string{"/a": "/b", "/b": "http://n1:" + b.Servers[0].Port + "/c", "/c": "/d"}[r.URL.Path]
+		if next != "" {
+			http.Redirect(w, r, next, http.StatusTemporaryRedirect)
+		}
+	})
+	b.do(Request{Words: Words("PUT /a"), Headers: map[string]string{"Host": "shop"}}, "a")
+	if diff := cmp.Diff([]string{"/a shop", "/b shop", "/c n1", "/d n1"}, b.requests()); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestEncodedBodies(t *testing.T) {
+	b := withHandler(t, func(w http.ResponseWriter, r *http.Request) {
+		encoding := r.Header.Get("Accept-Encoding")
+		w.Header().Set("Content-Encoding", encoding)
+		var out io.WriteCloser = gzip.NewWriter(w)
+		if encoding == "deflate" {
+			out = zlib.NewWriter(w)
+		}
+		fmt.Fprint(out, "c1-1")
+		out.Close()
+	})
+	for encoding, want := range map[string]string{"gzip": `"c1-1" from n1`, "deflate": `"c1-1" from n1`, "br": "unknown at n1: the answer has the encoding br"} {
+		if end := b.do(Request{Words: Words("GET /"), Result: Value, Headers: map[string]string{"Accept-Encoding": encoding}}, "a"); !strings.HasPrefix(end, want) {
+			t.Errorf("%s: %s", encoding, end)
+		}
 	}
 }

@@ -2,6 +2,10 @@ package requests
 
 import (
 	"bufio"
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"compress/zlib"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -87,11 +91,8 @@ func inJSON(text string) string {
 	return string(quoted[1 : len(quoted)-1])
 }
 
-// exchangeHTTP sends a request, and reads the answer. location replaces the path of the request, unless it is nil.
-func exchangeHTTP(c net.Conn, request *http.Request, location *url.URL) (answer, error) {
-	if location != nil {
-		request.URL = location
-	}
+// exchangeHTTP sends a request, and reads the answer.
+func exchangeHTTP(c net.Conn, request *http.Request) (answer, error) {
 	sendErr := request.Write(c) // a server may answer before it has read all
 	in := bufio.NewReader(c)
 	response, err := http.ReadResponse(in, request)
@@ -101,23 +102,42 @@ func exchangeHTTP(c net.Conn, request *http.Request, location *url.URL) (answer,
 	if err != nil {
 		return answer{}, errors.Join(sendErr, err)
 	}
-	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswerBytes+1))
-	if len(body) > maxAnswerBytes {
-		err = errTooLong
+	body, err := readAll(response.Body)
+	if err == nil && len(body) > 0 {
+		body, err = decode(body, response.Header.Get("Content-Encoding"))
 	}
 	a := answer{status: response.StatusCode, failed: response.StatusCode >= http.StatusMultipleChoices, text: strings.TrimSpace(string(body))}
 	a.location, _ = response.Location() // nil if it has none
+	if a.location != nil {
+		written, _ := url.Parse(response.Header.Get("Location")) // Location has parsed it
+		a.host = cmp.Or(written.Host, request.Host)
+	}
 	return a, err
 }
 
-// moved reports whether HTTP itself says that a request had no effect, and names another place for it. Servers also answer
-// with 302 and 303 after they have done the work. So a write follows 302 only to another server, and never 303.
-func (a answer) moved(reads, toAnother bool) bool {
-	switch a.status {
-	case http.StatusMovedPermanently, http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
-		return true
-	case http.StatusFound:
-		return reads || toAnother
+func readAll(body io.Reader) ([]byte, error) {
+	all, err := io.ReadAll(io.LimitReader(body, maxAnswerBytes+1))
+	if len(all) > maxAnswerBytes {
+		return nil, errTooLong
 	}
-	return reads && a.status == http.StatusSeeOther
+	return all, err
+}
+
+// decode undoes the Content-Encoding of a body.
+func decode(body []byte, encoding string) (plain []byte, err error) {
+	var in io.Reader
+	switch strings.ToLower(encoding) {
+	case "gzip", "x-gzip":
+		in, err = gzip.NewReader(bytes.NewReader(body))
+	case "deflate":
+		in, err = zlib.NewReader(bytes.NewReader(body))
+	case "br", "zstd", "compress", "snappy", "lz4":
+		err = errors.New("the client reads only gzip and deflate: correct Accept-Encoding in headers")
+	default: // as net/http does; some servers name their character set here
+		return body, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the answer has the encoding %s: %w", encoding, err)
+	}
+	return readAll(in)
 }

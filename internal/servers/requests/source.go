@@ -2,7 +2,7 @@ package requests
 
 import "embed"
 
-//go:embed answer.go client.go http.go placeholders.go redis.go run.go table.go
+//go:embed answer.go client.go http.go placeholders.go redirect.go redis.go run.go table.go usual.go
 var files embed.FS
 
 const mainFile = `package main
