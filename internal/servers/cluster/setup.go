@@ -12,6 +12,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
@@ -29,7 +30,7 @@ func Advice(r *record.Record) []string {
 	apart := serversApart(r)
 	all := []string{apart, cmp.Or(failedOperations(r), unruledAnswers(r)), failedInspections(r)}
 	switch value, isRead := wrongRead(r); {
-	case !isRead:
+	case !isRead, strings.Contains(r.Findings[0].Detail, workload.CheckThePath):
 	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return valueOf(a.Asked) == value }):
 		all = append(all, fmt.Sprintf("A read returned %.100q, which no client wrote. If the value is a field of that answer, name the field with json. "+
 			"If the answer means that the key has no value, list it under missing.", value))

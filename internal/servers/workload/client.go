@@ -213,7 +213,7 @@ func (c *client) complete(m *message) {
 	}
 	w.events++
 	o.outcome, o.ret, o.endedStep = answered, w.events, w.config.Run.Kernel.Steps()
-	o.ended, c.current, c.failures = w.now(), nil, 0
+	o.ended, o.reason, c.current, c.failures = w.now(), m.Text, nil, 0
 	w.counts.operations.Completed++
 	w.noteRecent(c.next)
 	w.judgeProgress(o, len(m.Options) == 0)

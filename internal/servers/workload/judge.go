@@ -24,7 +24,11 @@ func (w *Workload) judge() workload.Judgement {
 	}
 	j := workload.Judgement{Stages: workload.Stages{Parts: uint64(found.Keys), OperationsJudged: uint64(found.Operations), PorcupineSteps: found.Steps}}
 	j.Violations, found.Undecided = w.judgeKeys(found)
-	w.advise(j.Violations)
+	isExplained := w.explainMissing(j.Violations)
+	if !isExplained {
+		w.advise(j.Violations)
+	}
+	w.explainMissing(w.rounds.violations)
 	j.Violations, found.Undecided = append(j.Violations, w.rounds.violations...), distinct(append(found.Undecided, w.rounds.undecided...))
 	slices.SortStableFunc(j.Violations, func(a, b checker.Violation) int { return int(a.Step) - int(b.Step) })
 	j.Violations = append(j.Violations, w.verdict...)

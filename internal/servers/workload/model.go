@@ -73,7 +73,7 @@ type operation struct {
 
 	endedAt string          // the server that gave the answer or the error; after a redirect it is not Server
 	tried   json.RawMessage // see simclient.Partial
-	reason  string          // the error
+	reason  string          // the error; with an answer, the error that a rule has turned into "missing"
 	answer  json.RawMessage
 	seen    string   // the answer of reads
 	list    []string // of readsLog

@@ -1,0 +1,37 @@
+package workload
+
+import (
+	"fmt"
+	"slices"
+
+	"raftsim/checker"
+)
+
+// CheckThePath ends the sentence of explainMissing.
+const CheckThePath = ", which the key missing covers: check the method and the path of that request"
+
+// explainMissing adds to some violations that an operation has only got errors that mean "missing", also for a key with a
+// value. The rule missing = [404] gives a wrong path that meaning. It reports whether there is such an operation.
+func (w *Workload) explainMissing(violations []checker.Violation) bool {
+	works := make(map[string]bool) // by the name of an operation
+	hasValue := make(map[int]bool) // by key: after its last write
+	var doubted []*operation
+	for _, o := range w.history {
+		switch {
+		case o.outcome != answered:
+		case o.reason == "":
+			works[o.Name] = true
+			hasValue[o.key] = o.verb.does != deletes && (hasValue[o.key] || !o.isRead() && !o.refused())
+		case hasValue[o.key]:
+			doubted = append(doubted, o)
+		}
+	}
+	at := slices.IndexFunc(doubted, func(o *operation) bool { return !works[o.Name] })
+	if at < 0 {
+		return false
+	}
+	for i := range violations {
+		violations[i].Detail += fmt.Sprintf(". Each %s got %q%s", doubted[at].Name, doubted[at].reason, CheckThePath)
+	}
+	return true
+}
