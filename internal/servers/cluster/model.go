@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"raftsim/checker"
@@ -14,8 +15,9 @@ import (
 // One of these ends the text of a violation that the disk model posix may have caused. The run with ext4 can
 // take another course, so a mistake that it does not show may well show on ext4 in another case.
 const (
-	needsPOSIX = sentences.CaseNote + `needs the disk model posix: with ext4 it does not break this rule. Other cases may: to find out, run a campaign with model = "ext4" under [disk] in cluster.toml)`
-	alsoOnExt4 = sentences.CaseNote + `does not need the disk model posix: with ext4 it breaks this rule, too)`
+	needsPOSIX  = sentences.CaseNote + `needs the disk model posix: with ext4 it does not break this rule. Other cases may: to find out, run a campaign with model = "ext4" under [disk] in cluster.toml)`
+	otherOnExt4 = sentences.CaseNote + `needs the disk model posix for this finding: with ext4 it gives another one, %q)`
+	alsoOnExt4  = sentences.CaseNote + `does not need the disk model posix: with ext4 it breaks this rule, too)`
 )
 
 // judgeModel makes a failing run again on ext4, and adds the result to each violation. The models differ only
@@ -37,18 +39,23 @@ func (w *world) judgeModel(v *sim.Vocabulary, o *runs.Outcome) error {
 	decided := other.Unfinished == nil && other.Judgement.Inconclusive == 0
 	for i := range o.Violations {
 		found := &o.Violations[i]
-		if slices.ContainsFunc(other.Violations, func(v checker.Violation) bool { return sameRule(v, *found) }) {
-			found.Detail += alsoOnExt4
-		} else if decided {
-			found.Detail += needsPOSIX
-		}
+		found.Detail += noteOnModel(*found, other.Violations, decided)
 	}
 	return nil
 }
 
-// sameRule reports whether two violations break one rule. For the judge of a client program, that is one promise.
-func sameRule(a, b checker.Violation) bool {
-	return a.Signature() == b.Signature() && (a.Rule != "own-judge" || a.Mark == b.Mark)
+// noteOnModel returns the end of the text of a violation. decided says whether the run on ext4 has a verdict.
+func noteOnModel(found checker.Violation, onExt4 []checker.Violation, decided bool) string {
+	sameRule := slices.IndexFunc(onExt4, func(v checker.Violation) bool { return v.Signature() == found.Signature() })
+	switch {
+	case slices.ContainsFunc(onExt4, func(v checker.Violation) bool { return v.Identity() == found.Identity() }):
+		return alsoOnExt4
+	case sameRule >= 0:
+		return fmt.Sprintf(otherOnExt4, onExt4[sameRule].Identity())
+	case decided:
+		return needsPOSIX
+	}
+	return ""
 }
 
 // Words implements scenarios.Wording.
