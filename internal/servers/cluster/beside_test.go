@@ -157,9 +157,12 @@ func TestBugsBesideWhatIsExcused(t *testing.T) {
 // One bug gives one violation, however the program logs it.
 func TestPanicsCountOnce(t *testing.T) {
 	for arguments, want := range map[string]string{
-		"later:panic-again=a_gap":              ended + "panic: a gap, in main.commit, called by main.plant",
-		"later:recover-panic=a_gap":            "CRASH/program-panicked: a handler has crashed a gap, in main.commit, called by main.plant",
-		"later:recover-panic=a_gap later:exit": ended + "exit after a panic: a handler has crashed a gap, in main.commit, called by main.plant",
+		"later:to-file=/var/log/a later:panic-again=a_gap":   ended + "panic: a gap, in main.commit, called by main.plant",
+		"later:to-file=/var/log/a later:recover-panic=a_gap": "CRASH/program-panicked: a handler has crashed a gap, in main.commit, called by main.plant",
+		"later:also-to-file=a.log later:recover-panic=a_gap": "CRASH/program-panicked: a handler has crashed a gap, in main.commit, called by main.plant",
+		"later:panic-again=a_gap":                            ended + "panic: a gap, in main.commit, called by main.plant",
+		"later:recover-panic=a_gap":                          "CRASH/program-panicked: a handler has crashed a gap, in main.commit, called by main.plant",
+		"later:recover-panic=a_gap later:exit":               ended + "exit after a panic: a handler has crashed a gap, in main.commit, called by main.plant",
 	} {
 		r := play(t, systemOf(t, arguments))
 		if len(r.Violations) != 1 || r.Identity() != want || !strings.Contains(r.first(t, "n1", kind.Panicked, "").Str("stack"), "main.commit") {

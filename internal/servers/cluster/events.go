@@ -22,6 +22,7 @@ const (
 	kindSignalled    = "signalled"      // Values: signal (SIGTERM or SIGKILL).
 	kindGoroutine    = "goroutine"      // a goroutine begins to stand still
 	kindStalledAtEnd = "stalled-at-end" // a process ends while a goroutine stands still
+	kindForgot       = "forgot"         // a power loss takes a file that was in memory. Values: file.
 	kindUpgraded     = "upgraded"       // a server will start with another build. Values: build (1 or 2).
 	kindExcused      = "excused"        // a server ends by itself, and may. Values: exemption, reason.
 )

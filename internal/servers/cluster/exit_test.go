@@ -56,6 +56,16 @@ func TestOlderCasesLackTheFilesOfTheKernel(t *testing.T) {
 	play(t, s, "kernel-files = yes").wrote(t, "n1", "reads /proc: true")
 }
 
+func TestOnlyAPowerLossIsABoot(t *testing.T) {
+	const loss = "power-at n1 #0 = at 1200ms for 100ms"
+	s := systemOf(t, "log-boot")
+	r := play(t, s, restart, loss, "new-boot = yes")
+	r.wrote(t, "n1", "has a mark: true, and has been up for 4600.")
+	r.first(t, "n1", kindForgot, "/dev/shm/mark")
+	r.wrote(t, "n1", "has a mark: false, and has been up for 0.")
+	play(t, s, loss).wrote(t, "n1", "has a mark: false, and has been up for 4601.")
+}
+
 func TestOrderOfStart(t *testing.T) {
 	const joiner = "[[server]]\nname = 'joiner'\npackage = '.'\nafter = 'server'\nready = { log = 'serves' }\nleads = { log = 'tick 1' }"
 	r := play(t, systemOf(t, "slow-start", "#server", joiner), "aim-crash #0 = at 1s for 100ms leader")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/servers/linux/system"
+	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -36,9 +37,31 @@ func (n *node) install() {
 
 // hidesKernel is a native.Config.HidesKernel. Each seed has routes, /proc and /sys. A server that finds them draws other
 // random numbers, so a stored case from before these keeps its run without them.
-func (w *world) hidesKernel() bool {
-	if w.kernelFiles == nil {
-		w.kernelFiles = new(w.stage.Fates.Ask(sim.MakeKey(purposeKernelFiles, sim.Subject{}), 0, 0))
+func (w *world) hidesKernel() bool { return !w.askOnce(&w.kernelFiles, purposeKernelFiles) }
+
+// reboot follows a power loss. It empties the folders that are in memory.
+func (n *node) reboot() {
+	n.boot = native.Boot{Number: n.boot.Number + 1, At: n.now()}
+	for _, folder := range system.InMemory() {
+		for _, name := range n.files.Empty(folder) {
+			n.world.note(n.Proc, kindForgot, fmt.Sprintf("has lost %s, because %s is in memory", name, folder), "file", name, "mark", 1)
+		}
 	}
-	return w.kernelFiles.Calm()
+}
+
+// lastBoot is a native.Config.LastBoot. Each seed has the line new-boot. Many servers read the uptime for their metrics,
+// so a stored case without that line keeps the first boot, and its run.
+func (n *node) lastBoot() native.Boot {
+	if n.boot.Number == 0 || !n.world.askOnce(&n.world.newBoot, purposeNewBoot) {
+		return native.Boot{}
+	}
+	return n.boot
+}
+
+// askOnce reports whether the run has a line. It asks the fates only if answer is still nil.
+func (w *world) askOnce(answer **sim.Value, p sim.Purpose) bool {
+	if *answer == nil {
+		*answer = new(w.stage.Fates.Ask(sim.MakeKey(p, sim.Subject{}), 0, 0))
+	}
+	return !(*answer).Calm()
 }

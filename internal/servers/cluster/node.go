@@ -29,6 +29,7 @@ type node struct {
 	booted    int64 // the wall clock less the monotonic one
 	life      *life // nil while its process is down
 	lives     uint64
+	boot      native.Boot   // the last one
 	build     int           // the position in role.builds of what it starts next
 	installed place         // for which its files are written
 	worked    time.Duration // since the last answer to a client; see limitWork
@@ -65,6 +66,7 @@ type life struct {
 	trouble  diskTrouble
 	stalled  []stalled // only in a run that is recorded or told
 
+	textFiles    textFiles
 	kindsOfLines map[uint64]uint // see noteKindOfLine
 }
 
@@ -193,6 +195,7 @@ func (n *node) processConfig(l *life) native.Config {
 		Devices:     func(path string) linux.Description { return w.workload.Open(n.Proc, path) },
 		Alive:       func() bool { return n.Death == stage.Alive },
 		HidesKernel: w.hidesKernel,
+		LastBoot:    n.lastBoot,
 	}
 	// Libraries seed random numbers with the process id. So a stored case without this line keeps the id, and its run.
 	if n.lives > 1 && n.ask(purposeNewID) != 0 {
@@ -201,6 +204,7 @@ func (n *node) processConfig(l *life) native.Config {
 	arguments := n.role.args
 	if !n.isClient() {
 		arguments, c.AtPlace = slices.Concat(arguments, w.system.serverArgs), n.atPlace
+		c.FileWritten = l.textFiles.written
 		c.Patience = cmp.Or(c.Patience, serverPatience)
 	}
 	for _, argument := range arguments {
@@ -320,6 +324,9 @@ func (n *node) bury() {
 	n.life = nil
 	n.files.ProcessEnded()
 	n.EndProcess()
+	if cause == stage.PowerLost {
+		n.reboot()
+	}
 	w.unsettle(0)
 	if w.leader == n.Proc {
 		w.leader = 0

@@ -88,7 +88,7 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return w.workload.Draw(words) }}
 	case p == purposeSchedule:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} }}
-	case p == purposeNewID, p == purposeKernelFiles:
+	case p == purposeNewID, p == purposeKernelFiles, p == purposeNewBoot:
 		return sim.Noise{Chance: always, Draw: func(*sim.Words) sim.Value { return sim.Value{N: 1} }}
 	case p == purposeSetting:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return w.file.settings[w.drawing].draw(words) }}

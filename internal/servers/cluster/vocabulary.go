@@ -36,6 +36,7 @@ const (
 	purposeTriggers
 	purposeLaterPOSIX
 	purposeNoPlaces
+	purposeNewBoot
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -125,6 +126,10 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Purpose: purposeKernelFiles, Name: "kernel-files", Class: sim.ClassTiming, Value: sim.FlagFormat{},
 			Doc:   "the machines have routes, and all files of /proc and /sys",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the machines have routes, /proc and /sys" },
+		}, {
+			Purpose: purposeNewBoot, Name: "new-boot", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "after a power loss, a machine has a new boot_id, and its uptime begins again",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "a power loss changes boot_id and the uptime" },
 		}, {
 			Purpose: purposeInspections, Name: "inspections", Class: sim.ClassSetting, Value: sim.FlagFormat{},
 			Doc: "a further client, c31, asks the servers for their states, as the key inspect of cluster.toml says",

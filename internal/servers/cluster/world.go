@@ -50,7 +50,7 @@ type run struct {
 	faultsBegun, faultsEnded bool
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
-	kernelFiles              *sim.Value // nil until a process uses one; see hidesKernel
+	kernelFiles, newBoot     *sim.Value // nil until a process needs it; see askOnce
 	laterPOSIX, hasPlaces    bool
 	majority                 majority
 	hasHadLeader             bool

@@ -116,7 +116,7 @@ var (
 	tag = regexp.MustCompile(`^([IWEF])\d{4} |(?:^|\s)(?:([A-Z]) \||\[(\w+)\]|([A-Z]{4})\[\S*\]|(\w+)[:\t]|([A-Z]{3,})\b)`)
 	// errorKey matches the names of fields that say what went wrong.
 	errorKey  = regexp.MustCompile(`^(e|code|!badkey|extra_value_at_end|(.*[._-])?(\w*err(or)?s?|cause|reason|exception|details?|panic|recover(ed)?)(_?(msg|message|text)|\.\w+)?)$`)
-	isSetting = regexp.MustCompile(`^(true|false|\d+|<nil>)$`)
+	isSetting = regexp.MustCompile(`^(true|false|none|off|\d+|<nil>)$`)
 )
 
 // tagWithin is the number of bytes in which a line has its level, after a time, a process and a name.

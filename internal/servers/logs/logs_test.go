@@ -171,6 +171,10 @@ func TestRecovered(t *testing.T) {
 		"WARN dropped an event to avoid a send on closed channel", `{"level":"info","msg":"put","value":"runtime error: x"}`, "recovered: 12 entries",
 		"recover_panic=true", `{"level":"info","msg":"starts","panic-recovery":true}`, "the recovery from the snapshot is done",
 		"main.main()\n\t/go/src/runtime/panic.go:615 +0x1", "opens a channel", `{"level":"panic","msg":"cannot save"}`,
+		"2027/01/01 00:00:01 INFO jobs: 4 done, 0 panicked", "2027/01/01 00:00:01 0 jobs panicked", "ERROR jobs: 4 failed 0 panicked", "done: 4 panicked: 0 lost: 1",
+		"panicked 0", "no worker has panicked", "the job hasn't panicked", "recovered panics: 0", "panic recovered: false", "INFO a handler for recovering panics",
+		"INFO script: runtime error: no such table", "WARN will panic in case of a lost entry", "ERROR dropped to prevent a close of closed channel",
+		"INFO level: panic", "INFO mode panic", "INFO recover panic: true", `level=INFO msg=stats panicked=0 panic=none`,
 	} {
 		if got := Recovered(harmless); got != nil {
 			t.Errorf("%q gives %q", harmless, got)
@@ -214,5 +218,20 @@ func TestErrorsOfTheRuntime(t *testing.T) {
 	}
 	if !Crash("fatal error: concurrent map writes").OfRuntime() || !Crash("panic: no space\n\tfatal error: sync: unlock").OfRuntime() || Crash("panic: fatal error: disk").OfRuntime() {
 		t.Error("fatal errors")
+	}
+}
+
+func TestTheLevelDoesNotHideAPanic(t *testing.T) {
+	for _, level := range []string{"", "DEBUG", "INFO", "WARN", "ERROR"} {
+		for _, line := range []string{
+			`panic in handler err="assignment to entry in nil map"`, "request failed: assignment to entry in nil map", `oops r="send on closed channel"`,
+			`recovered value="runtime error: index out of range [3] with length 2"`, "interface conversion: interface {} is int, not string",
+			"panic in handler: a gap", "handler panic: a gap", `handler panic err="a gap"`, "worker 0 panicked", "worker: 0 panicked: a gap", "4 done, 1 panicked",
+			"10.0.0.1 panicked", "recovered panics: 3", "caught a panic: 0 is not valid",
+		} {
+			if line = "2027/01/01 00:00:01 " + level + " " + line; len(Recovered(line)) != 1 {
+				t.Errorf("%q is not a panic", line)
+			}
+		}
 	}
 }

@@ -14,6 +14,7 @@ type Panic struct {
 	Text  string // its message, and the lines of the log that have that message
 	Mark  string // the words of its message, and the first functions of its stack
 	Stack string
+	File  string // that has it; "" for the standard output and error
 }
 
 // runtimeError matches the messages of the runtime and of package sync. Not all begin with "runtime error", and JSON can lose all text.
@@ -24,6 +25,14 @@ var runtimeError = regexp.MustCompile(`runtime error: |nil pointer dereference|i
 func (p *Panic) OfRuntime() bool {
 	inDeferredCall := strings.Contains(p.Text, "\n\tfatal error: ")
 	return strings.HasPrefix(p.Text, "fatal error: ") || inDeferredCall || runtimeError.MatchString(p.Text)
+}
+
+// IsIn reports whether a text quotes the message of a panic that Crash has returned.
+func (p *Panic) IsIn(text string) bool {
+	first, _, _ := strings.Cut(p.Text, "\n")
+	first, _, _ = strings.Cut(first, " [recovered")
+	_, message, _ := strings.Cut(first, ": ")
+	return message != "" && strings.Contains(text, message)
 }
 
 // Crash returns the panic that has ended a program, or nil if the output has none.
@@ -67,16 +76,6 @@ func withPlace(words, frames string) string {
 	return strings.TrimSuffix(strings.TrimSuffix(words, ": ")+", "+dump.Place(frames, "github.com/rs/zerolog", "(*Logger).Panic.func"), ", ")
 }
 
-var (
-	// recovery matches what programs write only about a panic that they have recovered.
-	recovery = regexp.MustCompile(`(?i)\b(recovered|recovering|caught|observed)( from)?( an?)? panic|\bpanic (serving|recovered|recover\]|caught|occurred)|\bpanicked\b|runtime error: `)
-	// namesPanic matches a panic in a line that is not for information.
-	namesPanic = regexp.MustCompile(`(?i)(^|\s)panic($|: \D| (in|while|during|handling) )`)
-)
-
-// inFormatting matches what fmt, zap and slog write if a method of a value panics.
-var inFormatting = regexp.MustCompile(`\bPANIC=|!PANIC: `)
-
 // MayHavePanic is a quick test: if it is false, Recovered finds nothing.
 func MayHavePanic(output []byte) bool {
 	return slices.ContainsFunc(panicParts, func(part []byte) bool { return bytes.Contains(output, part) })
@@ -107,17 +106,4 @@ func Recovered(output string) (all []Panic) {
 		all = append(all, Panic{Text: text, Mark: withPlace(words, stack), Stack: stack})
 	}
 	return all
-}
-
-func unwinds(stack string) bool { return strings.Contains(stack, "\npanic(") }
-
-// tellsOfPanic parses an entry, and reports whether it is about a recovered panic.
-func (e *Entry) tellsOfPanic() bool {
-	e.parse()
-	if unwinds(e.Stack) || e.hasPanic || recovery.MatchString(e.message+e.err) || inFormatting.MatchString(e.Line) {
-		return true
-	}
-	// zap adds its stack to each error, also to those of deferred calls that recover nothing.
-	inRecovery := strings.Contains(e.Stack, "runtime.gopanic") && strings.Contains(strings.ToLower(e.message), "recover")
-	return inRecovery || (e.level == noLevel || e.level == failure) && (namesPanic.MatchString(e.message) || runtimeError.MatchString(e.Line))
 }

@@ -37,6 +37,8 @@ type handler = func(*Process, *call) int64
 // kindOf returns the kind of an argument for its letter in the table of calls.
 func kindOf(letter byte) byte {
 	switch letter {
+	case 'u': // a number that stays out of the digest
+		return abi.SimNumber
 	case 'i': // int
 		return abi.SimSized + 4
 	case 'e': // struct epoll_event
@@ -60,6 +62,14 @@ type callRow struct {
 	kinds string
 	serve handler
 	level level
+}
+
+// folded returns how many arguments the digest gets. Stored cases have some calls without theirs.
+func (r *callRow) folded() int {
+	if r.kinds == "u" {
+		return 0
+	}
+	return len(r.kinds)
 }
 
 // calls has all calls by their numbers. A call that is not here ends the process with an *UnsupportedError.

@@ -9,8 +9,6 @@ import (
 	"raftsim/internal/servers/native/abi"
 )
 
-const maxDescriptors = 16384
-
 // open is an open description with what the process knows about it.
 type open struct {
 	linux.Description
@@ -18,6 +16,7 @@ type open struct {
 	socket   *sockets.Socket
 	pollable linux.Pollable
 
+	path           string // of a file: as the process has named it
 	flags          int
 	numbers        []int   // its descriptors
 	polled         int     // how many of them the runtime polls
@@ -57,7 +56,7 @@ func (p *Process) install(o *open, fd, flags int) int64 {
 	for p.open(fd) != nil {
 		fd++
 	}
-	if fd >= maxDescriptors {
+	if fd >= p.maxDescriptors() {
 		if len(o.numbers) == 0 {
 			o.Close()
 		}
@@ -113,7 +112,7 @@ func (p *Process) close(c *call, _ *open) int64 {
 // duplicateTo is dup2(2) and dup3(2).
 func (p *Process) duplicateTo(c *call, o *open) int64 {
 	switch to := c.int(1); {
-	case to < 0 || to >= maxDescriptors:
+	case to < 0 || to >= p.maxDescriptors():
 		return failure(linux.EBADF)
 	case to != c.int(0):
 		p.closeDescriptor(to)
@@ -140,7 +139,7 @@ func (p *Process) fcntl(c *call, o *open) int64 {
 	d := &p.descriptors[c.int(0)]
 	switch command := c.int(1); command {
 	case duplicate, duplicateCloseOnExec:
-		if c.int(2) < 0 || c.int(2) >= maxDescriptors {
+		if c.int(2) < 0 || c.int(2) >= p.maxDescriptors() {
 			return failure(linux.EINVAL)
 		}
 		return p.install(o, c.int(2), min(command, 1)*linux.O_CLOEXEC)
@@ -277,6 +276,9 @@ func (p *Process) writeAt(c *call, o *open) int64 {
 
 // written makes a write wait if it has to: for room, or for the disk.
 func (p *Process) written(c *call, o *open, n int64) int64 {
+	if o.file != nil && c.Caller != 0 && p.config.FileWritten != nil && p.state != ended {
+		p.config.FileWritten(o.path, c.in[0])
+	}
 	if o.file != nil && n > 0 && o.file.Synchronous() && p.state != ended {
 		return p.await(c, n, o.file.AfterWrite)
 	}

@@ -179,7 +179,7 @@ func (p *Process) poll(c *call) int64 {
 	} else if c.Number != sysPoll {
 		timeout = -1
 	}
-	if uint64(c.Args[1]) > maxDescriptors {
+	if uint64(c.Args[1]) > uint64(p.maxDescriptors()) {
 		return failure(linux.EINVAL)
 	}
 	list, ready := p.fetch(c.Args[0], c.Args[1]*size), int64(0)

@@ -58,7 +58,9 @@ func (p *Process) openAt(c *call, at place) int64 {
 	if errno != 0 {
 		return failure(errno)
 	}
-	return p.install(p.newOpen(f, flags), 0, flags)
+	o := p.newOpen(f, flags)
+	o.path = at.path
+	return p.install(o, 0, flags)
 }
 
 func (p *Process) statOf(at place, follow bool) (linux.Stat, linux.Errno) {
@@ -328,6 +330,17 @@ func (p *Process) sync(c *call, f *files.File) int64 {
 		return 0
 	}
 	return p.await(c, 0, func(done func(linux.Errno)) linux.Errno { return f.Sync(c.Number == sysFdatasync, done) })
+}
+
+// advise answers a call that only gives advice about a file, or starts to write it.
+func (p *Process) advise(c *call) int64 {
+	switch o := p.open(c.int(0)); {
+	case o == nil:
+		return failure(linux.EBADF)
+	case o.Stat().Mode&linux.ModeType == linux.ModePipe:
+		return failure(linux.ESPIPE)
+	}
+	return 0
 }
 
 func (p *Process) syncAll(c *call) int64 {

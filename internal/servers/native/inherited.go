@@ -10,7 +10,7 @@ type holder struct {
 	open    *open
 }
 
-// inherit replaces the descriptors of a new process.
+// inherit replaces the descriptors and the limits of a new process.
 func (p *Process) inherit(parent *Process, descriptors []*open) {
 	for fd := range p.descriptors {
 		p.closeDescriptor(fd)
@@ -22,6 +22,7 @@ func (p *Process) inherit(parent *Process, descriptors []*open) {
 			p.install(p.share(parent, theirs), fd, 0)
 		}
 	}
+	p.limits = parent.limits
 }
 
 // share returns an open for a description of another process.

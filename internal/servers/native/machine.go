@@ -16,6 +16,7 @@ const totalMemory = system.Memory
 type device struct {
 	inode uint64
 	fill  func([]byte)
+	full  bool // it refuses writes
 }
 
 func (d device) Read(b []byte) (int, linux.Errno) {
@@ -26,8 +27,14 @@ func (d device) Read(b []byte) (int, linux.Errno) {
 	return len(b), 0
 }
 
-func (device) Write(b []byte) (int, linux.Errno) { return len(b), 0 }
-func (device) Close()                            {}
+func (d device) Write(b []byte) (int, linux.Errno) {
+	if d.full {
+		return 0, linux.ENOSPC
+	}
+	return len(b), 0
+}
+
+func (device) Close() {}
 
 func (d device) Stat() linux.Stat {
 	return linux.Stat{Inode: 1 + d.inode, Mode: linux.ModeDevice | 0o666, Links: 1}
@@ -65,9 +72,11 @@ func (p *Process) special(name string) linux.Description {
 	case name == "/dev/null":
 		return device{}
 	case name == "/dev/zero":
-		return device{1, func(b []byte) { clear(b) }}
+		return device{inode: 1, fill: func(b []byte) { clear(b) }}
+	case name == "/dev/full":
+		return device{inode: 3, fill: func(b []byte) { clear(b) }, full: true}
 	case name == "/dev/urandom", name == "/dev/random":
-		return device{2, func(b []byte) {
+		return device{inode: 2, fill: func(b []byte) {
 			for i := range b {
 				b[i] = byte(p.random.Uint64())
 			}
@@ -92,13 +101,21 @@ func (p *Process) uname(c *call) int64 {
 	return 0
 }
 
-// limit writes a struct rlimit. Limits cannot be changed.
-func (p *Process) limit(resource int, at int64) int64 {
-	const descriptors = 7
-	if resource == descriptors {
-		return p.putWords(at, maxDescriptors, maxDescriptors)
+// lastBoot returns the number of reboots, and the time of the last boot on the monotonic clock of the guest.
+func (p *Process) lastBoot() (reboots uint64, at int64) {
+	if p.config.LastBoot == nil {
+		return 0, 0
 	}
-	return p.putWords(at, -1, -1)
+	if b := p.config.LastBoot(); b.Number > 0 {
+		return b.Number, b.At + uptime
+	}
+	return 0, 0
+}
+
+// sinceBoot returns the uptime in nanoseconds.
+func (p *Process) sinceBoot() int64 {
+	_, at := p.lastBoot()
+	return p.now - at
 }
 
 func (p *Process) clock(c *call) int64 {
@@ -106,6 +123,8 @@ func (p *Process) clock(c *call) int64 {
 	switch c.int(0) {
 	case 0, 5, 11: // CLOCK_REALTIME, its coarse form, CLOCK_TAI
 		t += p.wall
+	case 7, 9: // CLOCK_BOOTTIME, and its form for alarms
+		t = p.sinceBoot()
 	case 2, 3: // the CPU time of the process and of the thread
 		t = 0
 	}
@@ -120,6 +139,8 @@ func (p *Process) clockSleep(c *call) int64 {
 	left := word(c.in[0], 0)*1e9 + word(c.in[0], 1) - p.now
 	if c.int(0) == 0 {
 		left -= p.wall
+	} else if c.int(0) == 7 { // CLOCK_BOOTTIME
+		left += p.now - p.sinceBoot()
 	}
 	left = max(left, 0)
 	return p.sleep(c, le.AppendUint64(le.AppendUint64(nil, uint64(left/1e9)), uint64(left%1e9)))

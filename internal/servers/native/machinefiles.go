@@ -68,7 +68,7 @@ func (p *Process) mounted(name string) (tree fs.FS, inner string) {
 		// The runtime of each process asks. It would learn nothing, and its further calls would move stored cases.
 		return nil, ""
 	}
-	tree, inner = system.Kernel(p.facts()), name[1:]
+	tree, inner = system.Kernel(p.facts(name)), name[1:]
 	if p.config.HidesKernel == nil || slices.Contains(basicFiles, strings.Replace(name, fmt.Sprint("/", p.pid(), "/"), "/self/", 1)) {
 		return tree, inner
 	}
@@ -88,12 +88,20 @@ func within(name, folder string) bool {
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-func (p *Process) facts() system.Facts {
+// bootFiles are those that depend on the last boot.
+var bootFiles = []string{"/proc/stat", "/proc/uptime", "/proc/sys/kernel/random/boot_id"}
+
+// facts returns what a file of the kernel needs.
+func (p *Process) facts(name string) system.Facts {
 	dir, _ := p.directory.Path()
 	f := system.Facts{
 		Hostname: p.hostname(), Address: p.config.Sockets.Address(), Booted: p.wall / 1e9, Uptime: p.now / 1e9,
-		PID: p.pid(), Program: p.programPath(), Dir: dir, Args: p.config.Args, Env: p.config.Env,
+		PID: p.pid(), Program: p.programPath(), Dir: dir, Args: p.config.Args, Env: p.config.Env, Limits: p.limits,
 		Descriptors: make([]string, len(p.descriptors)),
+	}
+	if slices.Contains(bootFiles, name) {
+		reboots, at := p.lastBoot()
+		f.Reboots, f.Booted, f.Uptime = reboots, (p.wall+at)/1e9, (p.now-at)/1e9
 	}
 	for fd, d := range p.descriptors {
 		if d.open != nil {

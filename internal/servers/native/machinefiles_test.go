@@ -47,6 +47,24 @@ func TestMachinesHaveTheirOwnIdentifiers(t *testing.T) {
 	}
 }
 
+func TestABootRenewsTheIDAndTheUptime(t *testing.T) {
+	const id = "/proc/sys/kernel/random/boot_id"
+	m := newWorld(t, 1).n1
+	seen := map[string]bool{}
+	for number := range uint64(3) {
+		m.config.LastBoot = func() Boot {
+			now, _ := m.config.Clock()
+			return Boot{Number: number, At: now}
+		}
+		m.output.Reset()
+		seen[m.start("cat", id).finish(Exit{})] = true
+	}
+	if len(seen) != 3 {
+		t.Errorf("three boots have the ids %v", seen)
+	}
+	wantOutput(t, m, `"0.00 0.00\n" <nil>`+"\n", "cat", "/proc/uptime")
+}
+
 func TestTimeZones(t *testing.T) {
 	m := newWorld(t, 1).n1
 	m.config.Env = []string{"TZ=Asia/Tokyo"}

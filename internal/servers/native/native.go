@@ -37,6 +37,8 @@ type Config struct {
 	// HidesKernel is called when the process asks for routes, or uses a file of /proc or /sys that is not a basic one. With
 	// true, those are missing. It may be nil.
 	HidesKernel func() bool
+	// LastBoot is called when the process asks for the time or the id of the boot. It may be nil.
+	LastBoot func() Boot
 
 	Seed    uint64 // of all randomness in the process
 	Shuffle bool   // ready goroutines run in a random order
@@ -54,6 +56,9 @@ type Config struct {
 	Clock func() (monotonic, wall int64)
 	// Output gets what the process writes to its standard output and error. It must not keep the bytes.
 	Output func([]byte)
+	// FileWritten gets what the program writes to a file of the disk, with the path by which it has opened the file. It
+	// must not keep the bytes, and may be nil.
+	FileWritten func(path string, b []byte)
 	// Devices opens a path below /dev that the engine does not know, or returns nil.
 	Devices func(path string) linux.Description
 	// Digest gets each call with its time, arguments, bytes and result.
@@ -72,6 +77,12 @@ type Config struct {
 	Debug func(pid int) bool
 
 	member *member // nil for a server, which is the only process of its machine
+}
+
+// Boot is a start of a machine. The zero value is the first one.
+type Boot struct {
+	Number uint64
+	At     int64 // on the monotonic clock of Config.Clock
 }
 
 // Exit says how a process has ended.

@@ -19,7 +19,7 @@ func TestSameAsTheRealKernel(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, "./testdata/guest").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	for _, mode := range []string{"remap", "proc", "older", "poll", "notify", "listings", "batches"} {
+	for _, mode := range []string{"remap", "proc", "older", "poll", "notify", "listings", "batches", "refusals"} {
 		t.Run(mode, func(t *testing.T) {
 			command := exec.Command(program, mode)
 			command.Dir = t.TempDir()

@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/linux/system"
 	"raftsim/internal/servers/native/abi"
 	"raftsim/sim"
 )
@@ -35,6 +36,7 @@ type Process struct {
 	sleepers []sleeper
 	spare    []*waiter
 
+	limits      system.Limits
 	descriptors []descriptor
 	stale       []*open // whose hints are out of date
 	changed     []*open // that may have become ready
@@ -197,7 +199,7 @@ func (p *Process) serve(c *call) {
 	p.serving = true
 	if table := p.table(); uint64(c.Number) < abi.SimCalls && table[c.Number].serve != nil {
 		result = table[c.Number].serve(p, c)
-		for _, a := range c.Args[:len(table[c.Number].kinds)] {
+		for _, a := range c.Args[:table[c.Number].folded()] {
 			digest.Word(uint64(a))
 		}
 	} else {

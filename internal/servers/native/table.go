@@ -13,7 +13,7 @@ var (
 	noControl     = partial("no control messages")
 	oneProcess    = partial("the machine has no other process")
 	noOwners      = fixed("files have no owners")
-	fixedLimits   = fixed("limits cannot be changed")
+	openFiles     = partial("only the limit of open files has an effect")
 	oneProcessor  = fixed("one processor, and no use of it")
 	onlyRoot      = fixed("the process is root")
 )
@@ -69,7 +69,9 @@ var systemCalls = []callRow{
 	{"fallocate", "nnnn", onFile(linux.ESPIPE, func(_ *Process, c *call, f *files.File) int64 {
 		return failure(f.Allocate(c.int(1), c.Args[2], c.Args[3]))
 	}), partial("no modes that move bytes")},
-	{"syncfs", "n", (*Process).syncAll, full},
+	{"syncfs", "n", onOpen(func(p *Process, c *call, _ *open) int64 { return p.syncAll(c) }), full},
+	{"sync_file_range", "u", (*Process).advise, fixed("it makes nothing durable")},
+	{"fadvise64 readahead", "u", (*Process).advise, fixed("")},
 
 	// Paths.
 	{"truncate", "sn", onPath((*Process).truncate), full},
@@ -148,10 +150,11 @@ var systemCalls = []callRow{
 	{"gettimeofday", "n", func(p *Process, c *call) int64 {
 		return p.putWords(c.Args[0], (p.now+p.wall)/1e9, (p.now+p.wall)%1e9/1e3)
 	}, full},
-	{"getrlimit", "nn", func(p *Process, c *call) int64 { return p.limit(c.int(0), c.Args[1]) }, fixedLimits},
+	{"getrlimit", "nn", func(p *Process, c *call) int64 { return p.limit(c.int(0), 0, c.Args[1]) }, full},
+	{"setrlimit", "nn", func(p *Process, c *call) int64 { return p.limit(c.int(0), c.Args[1], 0) }, openFiles},
 	{"getrusage", "nn", func(p *Process, c *call) int64 { return p.putWords(c.Args[1], make([]int64, 18)...) }, oneProcessor},
 	{"sysinfo", "n", func(p *Process, c *call) int64 {
-		return p.putWords(c.Args[0], p.now/1e9, 0, 0, 0, totalMemory, totalMemory/2, 0, 0, 0, 0, 1, 0, 0, 1)
+		return p.putWords(c.Args[0], p.sinceBoot()/1e9, 0, 0, 0, totalMemory, totalMemory/2, 0, 0, 0, 0, 1, 0, 0, 1)
 	}, full},
 	{"time", "n", func(p *Process, c *call) int64 { return p.putWords(c.Args[0], (p.now+p.wall)/1e9) + (p.now+p.wall)/1e9 }, full},
 	{"sched_getaffinity", "nnn", func(p *Process, c *call) int64 { return p.putWords(c.Args[2], 1) + 8 }, oneProcessor},
@@ -160,17 +163,15 @@ var systemCalls = []callRow{
 	{"clock_nanosleep", "nnt", (*Process).clockSleep, full},
 	{"exit_group", "n", func(p *Process, c *call) int64 { return p.end(Exit{Code: c.int(0) & 255}) }, full},
 	{"tgkill", "nnn", (*Process).killThread, oneProcess},
-	{"prlimit64", "nnnn", func(p *Process, c *call) int64 { return p.limit(c.int(1), c.Args[3]) }, fixedLimits},
+	{"prlimit64", "nnnn", func(p *Process, c *call) int64 { return p.limit(c.int(1), c.Args[2], c.Args[3]) }, openFiles},
 	{"times", "n", func(p *Process, c *call) int64 { return p.putWords(c.Args[0], 0, 0, 0, 0) + p.now/1e7 }, oneProcessor},
 	{"getpgid getpgrp getsid setsid", "", func(p *Process, _ *call) int64 { return p.pid() }, fixed("")},
 	{"getresuid getresgid", "nnn", (*Process).rootThrice, onlyRoot},
 
 	// Calls with one result.
 	{"getuid geteuid getgid getegid getgroups setuid setgid setgroups setreuid setregid setresuid setresgid", "", returns(0), onlyRoot},
-	{"setrlimit", "", returns(0), fixedLimits},
-	{"fadvise64 readahead mlock mlock2 munlock mlockall munlockall setpriority sched_setaffinity setitimer", "", returns(0), fixed("")},
+	{"mlock mlock2 munlock mlockall munlockall setpriority sched_setaffinity setitimer", "", returns(0), fixed("")},
 	{"setpgid ioprio_get ioprio_set sched_getscheduler sched_setscheduler", "", returns(0), fixed("")},
-	{"sync_file_range", "", returns(0), fixed("it makes nothing durable")},
 	{"getppid", "", returns(1), fixed("")},
 	{"getpriority", "", returns(20), fixed("")},
 	{"sendfile copy_file_range statx openat2 pidfd_open pidfd_send_signal io_uring_setup timer_create", "", fails(linux.ENOSYS), refused("ENOSYS")},

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/system"
 	"raftsim/internal/servers/native/abi"
 	"raftsim/sim"
 )
@@ -93,7 +94,7 @@ func (w *Worker) start(b *Binary, c Config, filter filterFunc) (*Process, error)
 		return nil, fmt.Errorf("the memory of a guest cannot be made: %w", err)
 	}
 	w.guests = append(w.guests, g)
-	p := &Process{config: c, worker: w, guest: g, binary: b, state: held}
+	p := &Process{config: c, worker: w, guest: g, binary: b, state: held, limits: system.FirstLimits()}
 	p.random.Seed(c.Seed, 0x6e6174697665)
 	if err = p.describe(); err == nil {
 		g.coverage = b.Coverage

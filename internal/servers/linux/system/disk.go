@@ -51,6 +51,9 @@ func Standard(hostname string) []File {
 	)
 }
 
+// InMemory returns the standard folders that are in memory on Linux, so that a boot finds them empty.
+func InMemory() []string { return []string{"/dev/shm", "/run", "/var/run", "/var/lock"} }
+
 // identifier returns 32 hexadecimal digits for a name.
 func identifier(name string) string {
 	return fmt.Sprintf("%016x%016x", xxhash.Sum64String(name), xxhash.Sum64String(name+"."))

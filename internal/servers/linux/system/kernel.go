@@ -21,11 +21,21 @@ type Facts struct {
 	Hostname       string
 	Address        netip.Addr
 	Booted, Uptime int64 // seconds since 1970, and since then
+	Reboots        uint64
 
 	PID          int64
 	Program, Dir string
 	Args, Env    []string
+	Limits       Limits
 	Descriptors  []string // the targets of the links in /proc/self/fd; "" if the descriptor is not open
+}
+
+// bootName differs between all boots of all machines.
+func (f Facts) bootName() string {
+	if f.Reboots == 0 {
+		return "boot of " + f.Hostname
+	}
+	return fmt.Sprint("boot ", f.Reboots, " of ", f.Hostname)
 }
 
 // tree builds the files of the kernel.
@@ -73,7 +83,7 @@ func (t tree) addMachine(f Facts) {
 func (t tree) addSettings(f Facts) {
 	t.file("proc/sys/kernel/hostname", "%s\n", f.Hostname)
 	t.file("proc/sys/kernel/osrelease", "%s\n", Release)
-	t.file("proc/sys/kernel/random/boot_id", "%s\n", uuid("boot of "+f.Hostname))
+	t.file("proc/sys/kernel/random/boot_id", "%s\n", uuid(f.bootName()))
 	t.file("proc/sys/fs/file-max", "%d\n", MaxDescriptors)
 	t.file("proc/sys/net/core/somaxconn", "4096\n")
 	t.file("proc/sys/net/ipv4/ip_local_port_range", "32768\t60999\n")
@@ -113,7 +123,7 @@ func (t tree) addProcess(f Facts, dir string) {
 	t.file(dir+"status", "Name:\t%s\nState:\tR (running)\nTgid:\t%d\nPid:\t%[2]d\nPPid:\t1\nTracerPid:\t0\nUid:\t0\t0\t0\t0\nGid:\t0\t0\t0\t0\n"+
 		"VmPeak:\t%[3]d kB\nVmSize:\t%[3]d kB\nVmHWM:\t%[4]d kB\nVmRSS:\t%[4]d kB\nThreads:\t1\nCpus_allowed_list:\t0\n", name, f.PID, virtual>>10, resident>>10)
 	t.file(dir+"io", "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n")
-	t.file(dir+"limits", "%s", limits())
+	t.file(dir+"limits", "%s", f.Limits.table())
 	t.file(dir+"cgroup", "0::/\n")
 	t.file(dir+"mounts", "/dev/sda / ext4 rw 0 0\nproc /proc proc rw 0 0\nsysfs /sys sysfs rw 0 0\ncgroup2 /sys/fs/cgroup cgroup2 rw 0 0\n")
 	t.file(dir+"mountinfo", "1 1 0:1 / / rw - ext4 /dev/sda rw\n2 1 0:2 / /proc rw - proc proc rw\n"+
@@ -125,22 +135,4 @@ func (t tree) addNetwork(f Facts, dir string) {
 	t.file(dir+"netstat", "IpExt: InOctets OutOctets\nIpExt: 0 0\n")
 	t.file(dir+"dev", "Inter-|   Receive |  Transmit\n face |bytes packets errs drop fifo frame compressed multicast|"+
 		"bytes packets errs drop fifo colls carrier compressed\n    lo:%s\n  eth0:%[1]s\n", strings.Repeat(" 0", 16))
-}
-
-// limits returns /proc/self/limits. Its rows are in the order of the resources of getrlimit(2).
-func limits() string {
-	const row = "%-25s %-20s %-20s %-10s\n"
-	const resources = "cpu time:seconds,file size:bytes,data size:bytes,stack size:bytes,core file size:bytes,resident set:bytes," +
-		"processes:processes,open files:files,locked memory:bytes,address space:bytes,file locks:locks,pending signals:signals," +
-		"msgqueue size:bytes,nice priority:,realtime priority:,realtime timeout:us"
-	text := fmt.Sprintf(row, "Limit", "Soft Limit", "Hard Limit", "Units")
-	for resource := range strings.SplitSeq(resources, ",") {
-		name, unit, _ := strings.Cut(resource, ":")
-		limit := "unlimited"
-		if unit == "files" {
-			limit = fmt.Sprint(MaxDescriptors)
-		}
-		text += fmt.Sprintf(row, "Max "+name, limit, limit, unit)
-	}
-	return text
 }

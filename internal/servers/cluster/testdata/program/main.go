@@ -87,6 +87,12 @@ func main() {
 		_, err := os.ReadFile("/proc/self/limits")
 		log.Print("reads /proc: ", err == nil)
 	}
+	if has("log-boot") {
+		_, err := os.Stat("/dev/shm/mark")
+		log.Printf("has a mark: %v, and has been up for %s", err == nil, must(os.ReadFile("/proc/uptime")))
+		must(0, os.WriteFile("/dev/shm/mark", nil, 0o600))
+		syscall.Sync()
+	}
 	if !has("quiet") {
 		go watchClock()
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"log"
 	"os"
 	"runtime/debug"
@@ -54,6 +55,10 @@ func commit(mistake string) {
 		panic(text)
 	case "log":
 		log.Print(text)
+	case "to-file":
+		log.SetOutput(must(os.Create(text)))
+	case "also-to-file":
+		log.SetOutput(io.MultiWriter(os.Stderr, must(os.Create(text))))
 	case "log-error":
 		log.Print("will try again: ", lastError)
 	case "exit":

@@ -14,6 +14,7 @@ import (
 
 func init() {
 	modes["proc"], modes["folders"], modes["names"], modes["routes"], modes["zones"] = useProc, useFolders, useNames, useRoutes, useZones
+	modes["refusals"] = useRefusals
 	modes["cat"] = func() {
 		for _, name := range os.Args[2:] {
 			content, err := os.ReadFile(name)
@@ -122,4 +123,27 @@ func useZones() {
 	berlin := must(time.LoadLocation("Europe/Berlin"))
 	_, err := time.LoadLocation("Europe/Nowhere")
 	fmt.Println(time.Now().In(berlin).Format("15:04 MST"), time.Now().AddDate(0, 6, 0).In(berlin).Format("MST"), time.Now().Format("15:04 MST"), err)
+}
+
+// useRefusals prints the results of calls that Linux refuses.
+func useRefusals() {
+	full, file := must(os.OpenFile("/dev/full", os.O_RDWR, 0)), must(os.Create("file"))
+	fmt.Println(full.Write([]byte("x")))
+	fmt.Println(full.Read(make([]byte, 3)))
+	pipe, _, err := os.Pipe()
+	check(err)
+	const closed = 99
+	for _, fd := range []uintptr{file.Fd(), pipe.Fd(), closed} {
+		_, _, advice := syscall.Syscall6(syscall.SYS_FADVISE64, fd, 0, 0, 0, 0, 0)
+		fmt.Println(syscall.SyncFileRange(int(fd), 0, 0, 0), advice)
+	}
+	var limit syscall.Rlimit
+	fmt.Println(syscall.Getrlimit(99, &limit), syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 31, Max: 30}))
+	fmt.Println(syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 20, Max: 30}), syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit))
+	fmt.Println(limit, field("/proc/self/limits", "Max open files"), syscall.Dup2(1, 20))
+	last := 0
+	for fd := 0; err == nil; fd, err = syscall.Dup(1) {
+		last = fd
+	}
+	fmt.Println(last, err)
 }

@@ -1,0 +1,61 @@
+package cluster
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+
+	"raftsim/internal/servers/logs"
+)
+
+// textFile is a file of the disk to which a server has written text. It may be its log.
+type textFile struct {
+	name     string
+	unjudged []byte
+}
+
+// textFiles are those with text that recovered has not yet read.
+type textFiles []textFile
+
+// written is a native.Config.FileWritten.
+func (all *textFiles) written(name string, b []byte) {
+	if bytes.IndexByte(b, 0) >= 0 {
+		return
+	}
+	at := slices.IndexFunc(*all, func(f textFile) bool { return f.name == name })
+	if at < 0 {
+		at = len(*all)
+		*all = append(*all, textFile{name: name})
+	}
+	(*all)[at].unjudged = append((*all)[at].unjudged, b...)
+}
+
+// logName matches the paths of files in which the wording of a line is enough. Another file may have settings or data.
+var logName = regexp.MustCompile(`(?i)log|\.(out|err)$|std(out|err)`)
+
+// recovered returns the panics in the new lines of the files. The last line of a log waits for its end, unless the process is over.
+func (all *textFiles) recovered(isOver bool) (panics []logs.Panic) {
+	for i := range *all {
+		f := &(*all)[i]
+		isLog, end := logName.MatchString(f.name), len(f.unjudged)
+		if isLog && !isOver && end < longestOpenLine {
+			end = bytes.LastIndexByte(f.unjudged, '\n') + 1
+		}
+		text := f.unjudged[:end]
+		f.unjudged = f.unjudged[end:]
+		if !logs.MayHavePanic(text) {
+			continue
+		}
+		for _, p := range logs.Recovered(string(text)) {
+			p.File = f.name
+			if isLog || p.Stack != "" || p.OfRuntime() {
+				panics = append(panics, p)
+			}
+		}
+	}
+	*all = slices.DeleteFunc(*all, func(f textFile) bool { return len(f.unjudged) == 0 })
+	return panics
+}
+
+// longestOpenLine is in bytes.
+const longestOpenLine = 16 << 10

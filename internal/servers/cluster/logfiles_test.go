@@ -1,0 +1,30 @@
+package cluster
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestPanicsInFiles(t *testing.T) {
+	const stack = "\ngoroutine 1 [running]:\npanic({0x1})\n\t/go/panic.go:1\nmain.f()\n\t/a.go:1\n"
+	for _, c := range []struct{ name, turns, want string }{
+		{"/var/log/server", "starts\ncaught a pa|nic: a gap\n|goes on\n", "caught a panic a gap"},
+		{"node.out", "caught a panic: a gap", "caught a panic a gap"},
+		{"crashes.txt", "a gap" + stack, "a gap, in main.f"},
+		{"crashes.txt", "assignment to entry in nil map", "assignment to entry in nil map"},
+		{"config.yaml", "# the handler for a caught panic\n", ""},
+		{"0001.log", "\x00caught a panic\n", ""},
+	} {
+		var files textFiles
+		var marks []string
+		for turn := range strings.SplitSeq(c.turns+"|", "|") {
+			files.written(c.name, []byte(turn))
+			for _, p := range files.recovered(turn == "") {
+				marks = append(marks, p.Mark)
+			}
+		}
+		if got := strings.Join(marks, "; "); got != c.want || len(files) > 0 {
+			t.Errorf("%s with %q: %q, and %d files wait", c.name, c.turns, got, len(files))
+		}
+	}
+}
