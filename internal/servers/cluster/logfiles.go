@@ -47,7 +47,7 @@ func (all *textFiles) recovered(isOver bool) (panics []logs.Panic) {
 			continue
 		}
 		for _, p := range logs.Recovered(string(text)) {
-			p.File = f.name
+			p.File, p.Overlooked = f.name, true
 			if isLog || p.Stack != "" || p.OfRuntime() {
 				panics = append(panics, p)
 			}

@@ -37,8 +37,8 @@ func (n *node) judgeRecovered(end *ending) {
 			w.stage.Exempt(checker.ExemptExitAllowed)
 			w.note(n.Proc, kind.Told, "recovers a panic, which may_recover permits: "+first)
 		case end != nil && !crashed && i == len(panics)-1:
-			if p.File != "" {
-				end.formerMark = end.mark // earlier releases read no files
+			if p.Overlooked {
+				end.formerMark = end.mark
 			}
 			end.panic, end.mark, end.stack = &p, "exit after a panic: "+p.Mark, p.Stack
 			end.text += ". Before that, it recovered a panic: " + first

@@ -177,7 +177,7 @@ func TestRecovered(t *testing.T) {
 		"INFO level: panic", "INFO mode panic", "INFO recover panic: true", `level=INFO msg=stats panicked=0 panic=none`,
 	} {
 		if got := Recovered(harmless); got != nil {
-			t.Errorf("%q gives %q", harmless, got)
+			t.Errorf("%q gives %+v", harmless, got)
 		}
 	}
 }
@@ -227,7 +227,7 @@ func TestTheLevelDoesNotHideAPanic(t *testing.T) {
 			`panic in handler err="assignment to entry in nil map"`, "request failed: assignment to entry in nil map", `oops r="send on closed channel"`,
 			`recovered value="runtime error: index out of range [3] with length 2"`, "interface conversion: interface {} is int, not string",
 			"panic in handler: a gap", "handler panic: a gap", `handler panic err="a gap"`, "worker 0 panicked", "worker: 0 panicked: a gap", "4 done, 1 panicked",
-			"10.0.0.1 panicked", "recovered panics: 3", "caught a panic: 0 is not valid",
+			"10.0.0.1 panicked", "recovered panic shard 0", "recovered panics: 3", "caught a panic: 0 is not valid",
 		} {
 			if line = "2027/01/01 00:00:01 " + level + " " + line; len(Recovered(line)) != 1 {
 				t.Errorf("%q is not a panic", line)

@@ -14,7 +14,9 @@ type Panic struct {
 	Text  string // its message, and the lines of the log that have that message
 	Mark  string // the words of its message, and the first functions of its stack
 	Stack string
-	File  string // that has it; "" for the standard output and error
+	// Overlooked says that commit 2b2c81b5 took its line for an ordinary one. An exit after it had another mark then.
+	Overlooked bool
+	File       string // that has it; "" for the standard output and error
 }
 
 // runtimeError matches the messages of the runtime and of package sync. Not all begin with "runtime error", and JSON can lose all text.
@@ -103,7 +105,7 @@ func Recovered(output string) (all []Panic) {
 			value, _, _ := strings.Cut(text[at[0]:], `"`)
 			words = joined(words, Words(value))
 		}
-		all = append(all, Panic{Text: text, Mark: withPlace(words, stack), Stack: stack})
+		all = append(all, Panic{Text: text, Mark: withPlace(words, stack), Stack: stack, Overlooked: e.wasOverlooked()})
 	}
 	return all
 }

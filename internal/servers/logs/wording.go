@@ -21,7 +21,7 @@ var (
 	// denied matches a count of zero, and a negation. In "worker 0 panicked", the number is a name.
 	denied = regexp.MustCompile(`(?i)(^|[,;:(]\s*|\d\s+|\s\d+ \pL+ |\b(and|with) )0 (\pL+ )?panicked($|[^:])|` +
 		`(\b(not|never|none|nothing|(no|zero)( \pL+)?|without)|n't)( (an?|any|has|have|yet))? panic\w*|` +
-		`\bpanic\w*( \pL+)?[:= ]+(0|false|none|off)(\s*$|[,;)]|\s+\pL+[:= ]+\d)`)
+		`\bpanic\w*( recovered| caught| count| total)?[:= ]+(0|false|none|off)(\s*$|[,;)]|\s+\pL+[:= ]+\d)`)
 	// recovery matches what programs write only about a panic that they have recovered.
 	recovery = regexp.MustCompile(`(?i)\b(recovered|recovering|caught|observed)( from)?( an?)? panic(\b|s\W+[1-9])|\b[1-9]\d* (recovered|caught) panics|` +
 		`\bpanic (serving|recovered|recover\]|caught|occurred)|\bpanicked\b`)
@@ -64,4 +64,11 @@ func (e *Entry) saysPanic() bool {
 	}
 	hasValue := e.level != information || e.err != ""
 	return e.level != fatal && (namesPanic.MatchString(message) || hasValue && endsWithPanic.MatchString(message)) // a fatal entry comes before its panic
+}
+
+// wasOverlooked is Panic.Overlooked for an entry that tells of a panic.
+func (e *Entry) wasOverlooked() bool {
+	text := e.message + e.err
+	wasSeen := e.level == noLevel || e.level == failure || unwinds(e.Stack) || e.hasPanic || inFormatting.MatchString(e.Line)
+	return !wasSeen && !recovery.MatchString(text) && !otherRuntime.MatchString(text)
 }
