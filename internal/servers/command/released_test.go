@@ -79,7 +79,7 @@ func TestReleasedIdentitiesLeadToTheNewOnes(t *testing.T) {
 	const log, snapshot = "CRASH/program-ended: exit code 1: cannot go on: no log", "CRASH/program-ended: exit code 1: cannot go on: no snapshot"
 	const campaign = "--cluster . campaign calm --workers 1 --shrink 0 "
 	simrun(t, cli.ExitViolation, "replay old.seed --search 0", "old.seed: reproduced")
-	simrun(t, cli.ExitPass, campaign+"--seeds 1-8 --store store --night 2026-12-28 --known known.toml -v", "known.toml:1 has the name of an earlier version", log, snapshot)
+	simrun(t, cli.ExitPass, campaign+"--seeds 1-8 --store store --night 2026-12-28 --known known.toml -v", "known.toml:1 is broad: it has the name of an earlier version", log, snapshot)
 
 	var report struct {
 		Store struct {

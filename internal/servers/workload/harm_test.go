@@ -36,6 +36,8 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		{"kv", "", "c1 put k0 ok; c2 get k0 nothing; c1 put k0 ok", old},
 		{"kv", "", "c1 put k0 ok; kill; c2 GET@n2 k0 nothing; c3 GET k0 c1-1", old},
 		{"kv", "", oldRead + last, old},
+		{"kv", "", "c1 put k0 ok; c1 GET k0 c1-1; " + last, old},
+		{"kv", "", "c1 put k0 ok; c1 GET k0 nothing", old},
 		{"kv", "", "c1 put k0 ok; " + last, "a write was lost without a restart"},
 		{"kv", "", oldRead + sixTimes("c2 get k0 nothing") + last, "a write was lost without a restart; " + old},
 		{"kv", "", oldRead + "kill; " + last, "a write was lost after a restart; " + old},

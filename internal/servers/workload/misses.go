@@ -37,7 +37,9 @@ func (k *keyHistory) missOf(o *operation) harm {
 		return h
 	}
 	if h.restart == noRestart && len(same) < readsOfALoss {
-		h.kind = missedAtLast
+		if since == write && len(same) > 1 { // no read has ever shown the write
+			h.kind = missedAtLast
+		}
 		return h
 	}
 	return k.lossBefore(first)
