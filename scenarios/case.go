@@ -1,7 +1,10 @@
 package scenarios
 
 import (
+	"raftsim/internal/seedflags"
 	"raftsim/sim"
+	"slices"
+	"time"
 )
 
 // Case is everything that a run depends on, besides the code.
@@ -33,7 +36,26 @@ func (c *Case) Explicit(recorded []sim.Disturbance) *Case {
 	e.Masks = nil
 	e.Overrides = append([]sim.Disturbance(nil), recorded...)
 	sim.SortDisturbances(e.Overrides)
+	if c.Options.Workload.Application == seedflags.RealServers {
+		e.settleWindow()
+	}
 	return &e
+}
+
+// settleWindow adds the time that the window of a recorded run has waited for its cluster to the window.
+func (c *Case) settleWindow() {
+	at := slices.IndexFunc(c.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == seedflags.PurposeWindowWaited })
+	if at < 0 {
+		return
+	}
+	waited := time.Duration(c.Overrides[at].Value.For)
+	c.Options.Run.Window += waited
+	if c.Options.Faults.Window > 0 {
+		c.Options.Faults.Window += waited
+	}
+	c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool {
+		return d.Key.Purpose() == seedflags.PurposeWindowWaited || d.Key.Purpose() == seedflags.PurposeWindowWaits
+	})
 }
 
 // ExplicitOperations is Explicit with ListedOperations, so that an operation is deleted by deleting

@@ -11,7 +11,7 @@ import (
 // for a system that is compiled into the command.
 func engineOf(application string) (servers, command string) {
 	switch application {
-	case "native":
+	case seedflags.RealServers:
 		return "the native servers of a cluster.toml", "simrun --cluster cluster.toml"
 	case seedflags.GoTest:
 		return "the Go tests of a package", "simrun"
@@ -31,7 +31,7 @@ func (p *fileParser) checkEngine(cat *Catalogue, application string) error {
 	line := p.lineOf(sectionCase, "workload.application")
 	switch {
 	case runs(cat.scenarios):
-	case application == "native", application == seedflags.GoTest:
+	case application == seedflags.RealServers, application == seedflags.GoTest:
 		return &seedflags.NeedsCluster{Err: p.fail(line, "the file is for %s: use %s", servers, command)}
 	case servers != "":
 		return p.fail(line, "the file is for %s: use %s", servers, command)

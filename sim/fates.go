@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // Noise is how often a purpose departs from calm in a noisy base, and how. The zero value never
@@ -275,6 +276,19 @@ func (f *Fates) Emit(d Disturbance) (Disturbance, bool) {
 	p.counts.Asked++
 	f.answer(p, d.Key, &d.Value, Time(d.Value.At), d.Alias)
 	return d, !d.Value.Calm()
+}
+
+// Postpone moves the end of the fault window and the times of all timed overrides. Call it before the run
+// has asked for one of them.
+func (f *Fates) Postpone(by time.Duration) {
+	if f.closeAt != Never {
+		f.closeAt = f.closeAt.Add(by)
+	}
+	for i := range f.overrides {
+		if d := &f.overrides[i]; f.purposes[d.Key.Purpose()].timed && !d.Value.Calm() {
+			d.Value.At += int64(by)
+		}
+	}
 }
 
 // CloseFaults makes all faults calm from this time on.

@@ -44,3 +44,15 @@ func (b ByName) Sum() (sum uint64) {
 	}
 	return sum
 }
+
+// names returns the names whose count is 0, and the others.
+func (b ByName) names() (never, some []string) {
+	for _, c := range b {
+		if c.Count == 0 {
+			never = append(never, c.Name)
+		} else {
+			some = append(some, c.Name)
+		}
+	}
+	return never, some
+}

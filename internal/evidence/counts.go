@@ -1,18 +1,96 @@
 // Package evidence counts what runs have tested, and decides whether that is enough for a pass. A run without a
 // violation proves nothing by itself: its faults may have missed the cluster, or its tests may not have run.
 //
-// Runs of real servers and of Go tests return [Counts]. Campaigns and stores add them up.
+// Runs of real servers and of Go tests return [Counts]. Campaigns and stores add them up, and ask [Judge].
 package evidence
+
+import "time"
 
 // Counts says what runs have tested. The zero value has no runs.
 type Counts struct {
+	// These count runs of real servers.
+	Runs        uint64 `json:"runs,omitempty"`
+	ManyServers uint64 `json:"runs_of_several_servers,omitempty"`
+	Formed      uint64 `json:"runs_formed,omitempty"`      // the cluster formed before the faults ended
+	WithFaults  uint64 `json:"runs_with_faults,omitempty"` // their scenario draws faults
+	Struck      uint64 `json:"runs_struck,omitempty"`      // a fault struck the formed cluster
+	Faults      ByName `json:"faults,omitempty"`           // the same, by each kind of fault that can strike
+	// Waited is the virtual time by which fault windows began later, because they waited for the cluster.
+	Waited time.Duration `json:"waited_ns,omitempty"`
+
+	// These count operations from the first answer on.
+	Asked      ByName `json:"asked,omitempty"`       // by operation
+	Answered   ByName `json:"answered,omitempty"`    // by operation
+	AnsweredBy ByName `json:"answered_by,omitempty"` // by each server that clients ask
+	InFaults   uint64 `json:"answered_in_faults,omitempty"`
+	// The calm ones began in the formed cluster, and ended before any fault had struck.
+	CalmAsked    uint64 `json:"calm_asked,omitempty"`
+	CalmAnswered uint64 `json:"calm_answered,omitempty"`
+	CalmError    Quote  `json:"calm_error,omitzero"`
+
+	// Writes counts the acknowledged writes of values in built-in models. ReadBack counts the acknowledged operations of any
+	// model whose value came back in an answer, with a fault between the two.
+	Writes   uint64 `json:"writes,omitempty"`
+	ReadBack uint64 `json:"read_back,omitempty"`
+
+	// These count runs with the key leads, and those in which a server has written its line.
+	WatchedLeader uint64 `json:"runs_with_leads,omitempty"`
+	HadLeader     uint64 `json:"runs_with_leader,omitempty"`
+	LeaderChanges uint64 `json:"leader_changes,omitempty"` // to another server, in the formed cluster
+
+	// Compared has each server that the key inspect covers. It counts its states that were compared with another one.
+	Compared        ByName `json:"compared,omitempty"`
+	InspectionError Quote  `json:"inspection_error,omitzero"`
+
 	// These are by package. A package that has a run is in Tests, if only with 0.
 	Tests     ByName `json:"tests,omitempty"`      // tests that ran to their end, and were not skipped
 	TestsLeft ByName `json:"tests_left,omitempty"` // tests that should have run, and did not run to their end
 }
 
-// Add adds other to c. Afterwards c shares no memory with other.
+// Quote is the error that was most frequent within one run.
+type Quote struct {
+	Count uint64 `json:"count"`
+	Text  string `json:"text"`
+}
+
+// Keep makes q the more frequent one of q and other. The order of calls does not matter.
+func (q *Quote) Keep(other Quote) {
+	if other.Count > q.Count || other.Count == q.Count && other.Text < q.Text {
+		*q = other
+	}
+}
+
+// Add adds other to c. It is commutative and associative. Afterwards c shares no memory with other.
 func (c *Counts) Add(other *Counts) {
+	c.Runs += other.Runs
+	c.ManyServers += other.ManyServers
+	c.Formed += other.Formed
+	c.WithFaults += other.WithFaults
+	c.Struck += other.Struck
+	c.Faults.merge(other.Faults)
+	c.Waited += other.Waited
+	c.Asked.merge(other.Asked)
+	c.Answered.merge(other.Answered)
+	c.AnsweredBy.merge(other.AnsweredBy)
+	c.InFaults += other.InFaults
+	c.CalmAsked += other.CalmAsked
+	c.CalmAnswered += other.CalmAnswered
+	c.CalmError.Keep(other.CalmError)
+	c.Writes += other.Writes
+	c.ReadBack += other.ReadBack
+	c.WatchedLeader += other.WatchedLeader
+	c.HadLeader += other.HadLeader
+	c.LeaderChanges += other.LeaderChanges
+	c.Compared.merge(other.Compared)
+	c.InspectionError.Keep(other.InspectionError)
 	c.Tests.merge(other.Tests)
 	c.TestsLeft.merge(other.TestsLeft)
+}
+
+// One returns the count of a run for which something is true or not.
+func One(is bool) uint64 {
+	if is {
+		return 1
+	}
+	return 0
 }

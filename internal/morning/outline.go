@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/evidence"
 	"raftsim/internal/kind"
 	"raftsim/internal/store"
 	"raftsim/scenarios/campaign"
@@ -72,6 +73,7 @@ func (r *Report) Outline() *Outline {
 		{"also", "Other violations of the failing runs", r.alsoLines()},
 		{"unreplayed", "Stored cases that were not replayed", r.unreplayedLines()},
 		{"entries", "Known entries", r.entryLines()},
+		{"evidence", "What this night has tested", r.evidenceLines()},
 		{"unjudged", "Not judged in this night", r.unjudgedLines()},
 		{"unreached", "Not reached", r.unreachedLines()},
 		{"skipped", "Files that were skipped", r.skippedLines()},
@@ -202,6 +204,16 @@ func (r *Report) setupLines() (all []Line) {
 	for _, identity := range slices.Sorted(maps.Keys(r.Setup)) {
 		text := line("A run without faults (run calm) fails: %s. The cause is usually the setup, but can be a bug. %s", name(identity), r.Setup[identity])
 		all = append(all, Line{Text: strings.TrimSpace(text), Warn: true})
+	}
+	return all
+}
+
+func (r *Report) evidenceLines() (all []Line) {
+	for _, text := range evidence.Lines(r.Evidence, r.Control) {
+		all = append(all, Line{Text: line("%s", text)})
+	}
+	if r.Control != nil && r.Control.Result == evidence.Missed {
+		all[len(all)-1].Warn = true
 	}
 	return all
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/evidence"
 	"raftsim/internal/faultname"
 	"raftsim/internal/kind"
 	"raftsim/internal/store"
@@ -34,6 +35,9 @@ type Report struct {
 	Causes     []Cause        `json:"causes,omitempty"` // the worst first
 	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
 	Setup map[string]string `json:"setup,omitempty"`
+	// These are of the runs of real servers or of Go tests in the night.
+	Evidence *evidence.Verdict `json:"evidence,omitempty"`
+	Control  *evidence.Control `json:"control,omitempty"`
 	// Also has the violations that runs had only besides the one for which they count, with the numbers of those runs.
 	Also    map[string]uint64 `json:"also,omitempty"`
 	Entries []Entry           `json:"known"`
@@ -165,6 +169,7 @@ func New(h *store.History, p Place) *Report {
 	}
 	r.causes, r.Setup = causes(r.Findings, &last.Tally), last.Tally.Setup
 	r.Causes = named(r.causes)
+	r.Evidence, r.Control = evidence.Judge(&last.Tally.Evidence), last.Tally.Control
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)

@@ -12,8 +12,8 @@ import (
 	"raftsim/scenarios/campaign"
 )
 
-// Complete stores what the campaign does not make itself: cases for the findings that known entries hide, and
-// pages. A page that cannot be made is left out, and lacking hears of it.
+// Complete stores what the campaign does not make itself: cases for the findings that known entries hide and for
+// that of the run without faults, and pages. A page that cannot be made is left out, and lacking hears of it.
 func (s *Shard) Complete(lacking func(identity string, err error)) error {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
@@ -34,6 +34,12 @@ func (s *Shard) Complete(lacking func(identity string, err error)) error {
 		}
 		ofRule[rule]++
 		if err := s.keepHidden(f); err != nil {
+			return err
+		}
+	}
+	if f := s.SetupRun; f.Runs > 0 && !slices.Contains(identities, f.Identity) {
+		identities = append(identities, f.Identity)
+		if err := s.keepFirst(f, nil, false); err != nil {
 			return err
 		}
 	}

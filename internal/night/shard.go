@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"raftsim/internal/evidence"
 	"raftsim/internal/seedflags"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
@@ -34,6 +35,8 @@ type Options struct {
 	Environment []string          // variables that belong to the build
 	Tested      string            // what the runs test, for the report
 	Setup       map[string]string // see store.Tally.Setup
+	SetupRun    store.Sighting    // the finding of that run
+	Control     *evidence.Control // may be nil
 	Every       time.Duration     // longest time between two checkpoints
 	// Random moves the seeds to a place that follows from the night and the build. So each night has
 	// other seeds, but its shards agree, also after a restart.

@@ -96,6 +96,7 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 		if totals.Runs == 0 {
 			continue // it would have the counters of Raft, whatever its protocol is
 		}
+		t.Evidence.Add(&totals.Evidence)
 		v, err := s.config.Catalogue.Vocabulary(summary.Scenarios[i])
 		if err != nil {
 			return t, err
@@ -125,7 +126,10 @@ func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
 	s.counting.Lock()
 	defer s.counting.Unlock()
 	t.Add(&s.tally)
-	t.Add(&store.Tally{Setup: s.Setup})
+	t.Add(&store.Tally{Setup: s.Setup, Control: s.Control})
+	if f := s.SetupRun; f.Runs > 0 && !slices.ContainsFunc(t.Sightings, func(o store.Sighting) bool { return o.Identity == f.Identity && o.Known == "" }) {
+		t.See(f)
+	}
 	return t, nil
 }
 

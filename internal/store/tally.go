@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"raftsim/internal/evidence"
 )
 
 // Tally has the sums of runs. [Tally.Add] is commutative and associative, so the tallies of shards
@@ -26,6 +28,9 @@ type Tally struct {
 	Together map[string]uint64 `json:"together,omitempty"`
 	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
 	Setup map[string]string `json:"setup,omitempty"`
+	// Evidence says what runs of real servers or of Go tests have tested. Older checkpoints have none.
+	Evidence evidence.Counts   `json:"evidence,omitzero"`
+	Control  *evidence.Control `json:"control,omitempty"` // of several, the worst
 }
 
 // Pair returns the key in [Tally.Together] of the runs that count for a finding, and also have another.
@@ -80,6 +85,8 @@ func (t *Tally) Total() (all Runs) {
 // Add adds other to t. Afterwards t shares no memory with other.
 func (t *Tally) Add(other *Tally) {
 	t.Digest += other.Digest
+	t.Evidence.Add(&other.Evidence)
+	t.Control = evidence.Worse(t.Control, other.Control)
 	combine(&t.Scenarios, other.Scenarios, Runs.plus)
 	combine(&t.Counters, other.Counters, plus)
 	combine(&t.Asked, other.Asked, plus)

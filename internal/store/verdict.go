@@ -5,6 +5,8 @@ import (
 	"math/bits"
 	"slices"
 	"strings"
+
+	"raftsim/internal/evidence"
 )
 
 // These are the exit codes of simrun.
@@ -106,6 +108,11 @@ func (p *PlanResult) judge(v *Verdict, of string) {
 		v.addf(codeIncomplete, "%d of %s are inconclusive%s", runs.Inconclusive, counted(runs.Judged(), "run"), of)
 	case runs.Passed == 0 && runs.Violated == 0 && len(p.Missing)+len(p.Unfinished)+len(p.Failures) == 0:
 		v.addf(codeIncomplete, "no run has passed%s", of)
+	}
+	if tested := evidence.Judge(&p.Tally.Evidence); tested.Lacks() && runs.Violated == 0 {
+		for _, gap := range tested.Missing {
+			v.addf(codeIncomplete, "no evidence%s: %s", of, gap)
+		}
 	}
 }
 

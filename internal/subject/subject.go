@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -66,6 +67,10 @@ type Setup interface {
 	Doubts(*scenarios.Result) bool
 	// Advice says what the run shows about the setup, and what usually helps.
 	Advice(*record.Record) []string
+	// Control returns a case that loses acknowledged writes on purpose, or nil if a campaign must make no further run.
+	Control() *scenarios.Case
+	// JudgeControl takes the result of that case, after the known violations were accepted.
+	JudgeControl(*scenarios.Result) evidence.Control
 }
 
 // Call describes a command that builds the program under test.

@@ -175,12 +175,12 @@ func (m *measurement) at(step int) (Point, error) {
 // continues reports whether a run breaks the rule that is as the failing one before a time, and the
 // noise of a seed after it.
 func (m *measurement) continues(r *scenarios.Runner, until sim.Time, seed uint64) (bool, error) {
-	c := *m.config.Case
+	c := *m.config.Case.Explicit(m.recorded)
 	c.Base, c.Masks, c.ListedOperations = scenarios.Base{Noisy: true, Seed: seed}, nil, false
 	if until > 0 {
 		c.Masks = []sim.Mask{{Until: until}}
 	}
-	c.Overrides = slices.DeleteFunc(slices.Clone(m.recorded), func(d sim.Disturbance) bool {
+	c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool {
 		at, asked := m.asked[d.Key]
 		if d.Value.At > 0 {
 			at = sim.Time(d.Value.At)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/workload"
@@ -173,6 +174,13 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 	if campaign.Exceeds(undecided, s.runs, s.share) {
 		problems = append(problems, fmt.Sprintf("%s: %d of %d runs are inconclusive, more than %s: no judge could decide them (-sim.max-inconclusive); first %s",
 			name, undecided, s.runs, s.share, first))
+	}
+	tested := evidence.Judge(&made.Evidence)
+	for _, line := range evidence.Lines(tested, nil) {
+		t.Logf("%s: %s", name, line)
+	}
+	if tested.Lacks() && len(problems) == 0 {
+		problems = append(problems, fmt.Sprintf("%s: inconclusive: %s", name, tested.Missing[0]))
 	}
 	return problems
 }

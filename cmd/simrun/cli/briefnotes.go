@@ -22,10 +22,12 @@ func (a *app) writeBriefNotes(w io.Writer, s *campaign.Summary, silent silentFau
 		writeNotes(w, "", unfinishedNotes(s, warning))
 		warnings = append(warnings, tooInconclusive(f.share))
 	} else {
-		warnings.count("too long", s.Unfinished.Count, "run")
+		warnings.count(unfinishedWords(s), s.Unfinished.Count, "run")
 		warnings.count("without answers", s.Unanswered.Count, "run")
 	}
-	warnings.name("never struck", silent.idle)
+	if evidenceOf(s) == nil { // the evidence names them
+		warnings.name("never struck", silent.idle)
+	}
 	warnings.name("switched off", silent.off)
 	warnings.name("assertions never met", unmetAssertions(s))
 	warnings.count("without a seed file", uint64(len(s.Surplus)), "finding")

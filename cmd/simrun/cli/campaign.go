@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -39,8 +40,9 @@ type campaignFlags struct {
 	typed  string // the flag that gives the seeds: "seeds", "seed", or "" for none
 	// With pages: the page of each finding, by the name of its seed file.
 	written map[string]string
-	night   *storedCampaign // nil without --store
-	setup   *SetupReport    // nil unless the run without faults has failed
+	night   *storedCampaign   // nil without --store
+	setup   *SetupReport      // nil unless the run without faults has failed
+	control *evidence.Control // nil without a control run
 }
 
 // listedRuns is how many runs, from the first on, are in the JSON report one by one.
@@ -172,6 +174,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	}
 	a.useReporter(f, show)
 	f.setup = a.checkSetup(ctx, f, show)
+	f.control = a.runControl(ctx, f)
 	if f.store.dir != "" {
 		var err error
 		if f.night, err = a.openNight(ctx, f, pages, show); err != nil {
@@ -183,7 +186,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	s, failed := campaign.Do(ctx, f.config)
 	show.clear()
 	mistake := failed != nil && !campaign.Internal(failed) && !isUnstored(failed)
-	a.code = campaignCode(s, f.share)
+	a.code = campaignCode(s, f)
 	if mistake {
 		a.code = ExitUsage
 	} else if failed != nil {
@@ -360,19 +363,20 @@ func (a *app) seeds(f *campaignFlags) (campaign.Range, error) {
 	return campaign.ParseRange(f.seeds)
 }
 
-func campaignCode(s *campaign.Summary, share sim.Ratio) int {
+// campaignCode decides whether a campaign has passed.
+func campaignCode(s *campaign.Summary, f *campaignFlags) int {
 	switch {
 	case s.Interrupted, s.ShrinkCut:
 		return ExitInterrupted
 	case slices.ContainsFunc(s.Kept, func(k campaign.Kept) bool { return errors.As(k.Problem, new(*campaign.DivergedError)) }):
 		return ExitNotDeterministic
-	case s.Verdicts[scenarios.Violation] > 0:
+	case s.Verdicts[scenarios.Violation] > 0, f.setup != nil:
 		return ExitViolation
 	case s.Empty():
 		return ExitPass
 	case s.Runs == 0: // nothing was tried, so nothing is known
 		return ExitInconclusive
-	case campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, share):
+	case campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share), evidenceOf(s).Lacks():
 		return ExitInconclusive
 	}
 	return ExitPass

@@ -125,6 +125,9 @@ func (c *CampaignReport) checks(r *Report) (all []check) {
 	case r.ExitCode == ExitInconclusive:
 		whole.title = "inconclusive"
 		whole.text = fmt.Sprintf("inconclusive: %d of %s", c.Inconclusive, counted(c.Runs, "run"))
+		if r.Evidence.Lacks() {
+			whole.text = "inconclusive: " + r.Evidence.Missing[0].String()
+		}
 	case len(all) > 0:
 		return all
 	}

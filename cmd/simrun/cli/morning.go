@@ -153,7 +153,7 @@ func (a *app) writeMorning(m *morning.Report, o *morning.Outline, inFile bool) e
 	}
 	last := m.Last()
 	r := &Report{
-		Store: m, Tested: strings.Join(m.Tested, "; "), Verdict: "inconclusive", Digest: last.Digest, words: o.Headline(),
+		Store: m, Evidence: m.Evidence, Control: m.Control, Tested: strings.Join(m.Tested, "; "), Verdict: "inconclusive", Digest: last.Digest, words: o.Headline(),
 		Counts: map[string]uint64{
 			"runs": last.Runs(), "passed": last.Passed, "violated": last.Violated, "inconclusive": last.Inconclusive, "failed": last.Failed,
 		},

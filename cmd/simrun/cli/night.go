@@ -71,10 +71,11 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 	o := night.Options{
 		Dir: f.store.dir, Night: f.store.night, Now: time.Now(), Build: f.store.build, Environment: a.builds.Environment, Every: f.store.every,
 		Random: strings.EqualFold(f.seeds, campaign.RandomSeed), Inconclusive: f.share, Similar: similarRuns, Hints: a.portableHints,
-		Tested: a.tested(f.config.Scenarios...),
+		Tested: a.tested(f.config.Scenarios...), Control: f.control,
 	}
 	if f.setup != nil {
 		o.Setup = map[string]string{f.setup.Identity: strings.Join(f.setup.Advice, "; ")}
+		o.SetupRun = store.Sighting{Identity: f.setup.Identity, Scenario: setupScenario, Seed: setupSeed, Runs: 1, Detail: campaign.ViolationLine(f.setup.violation)}
 	}
 	if pages != nil {
 		o.Page = func(c *scenarios.Case, text []byte, name string) ([]byte, error) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/bisect"
 	"raftsim/scenarios/campaign"
@@ -42,6 +43,10 @@ type Report struct {
 
 	Advice []string     `json:"advice,omitempty"` // of run and replay: see SetupReport.Advice
 	Setup  *SetupReport `json:"setup,omitempty"`  // of campaign
+
+	// These are of a campaign of real servers or of Go tests.
+	Evidence *evidence.Verdict `json:"evidence,omitempty"` // what its runs have tested
+	Control  *evidence.Control `json:"control,omitempty"`  // whether its judges notice lost writes
 
 	Replay   *ReplayReport   `json:"replay,omitempty"`
 	Campaign *CampaignReport `json:"campaign,omitempty"`

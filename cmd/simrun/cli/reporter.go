@@ -46,6 +46,9 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	writeAllFurther(&notes, s)
 	writeNotes(&notes, "", slices.Concat(
 		findingNotes("no seed file, because there are too many messages:", s.Surplus), knownNotes(s), f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes()))
+	if v := evidenceOf(s); v.Lacks() {
+		writeNotes(&notes, "", []string{"inconclusive: " + v.Missing[0].String()})
+	}
 	if f.known != "" {
 		writeKnownLines(&notes, slices.Concat(s.Findings, f.night.onlyStored(s)))
 	}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -10,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -21,6 +21,9 @@ type SetupReport struct {
 	Identity string   `json:"identity"`
 	File     string   `json:"file"`             // "" if it could not be written
 	Advice   []string `json:"advice,omitempty"` // what the run shows about the setup, and what usually helps
+
+	violation checker.Violation
+	digest    uint64
 }
 
 const (
@@ -34,33 +37,33 @@ const (
 	longestCheck = time.Minute
 )
 
-// checkSetup makes one run without faults before a campaign, and reports it if it fails. It changes nothing else of
-// the campaign. It drops errors of the run, because the campaign reports those of its own runs.
+// checkSetup makes one run without faults before a campaign, and reports it if it fails. Its violation is a finding
+// of the campaign. It drops errors of the run, because the campaign reports those of its own runs.
 func (a *app) checkSetup(ctx context.Context, f *campaignFlags, show *progress) *SetupReport {
-	setup, planned := a.subject.Setup, campaign.Summary{Seeds: f.config.Seeds, Shard: f.config.Shard}
-	if setup == nil || planned.Empty() || f.store.dir != "" && inside(f.out, f.store.dir) || !setup.NeedsCheck() {
+	setup := a.subject.Setup
+	if setup == nil || !f.hasRuns() || f.store.dir != "" && inside(f.out, f.store.dir) || !setup.NeedsCheck() {
 		return nil
 	}
 	c, err := a.cat.Case(setupScenario, setupSeed)
 	if err != nil {
 		return nil
 	}
-	res, err := a.runCheck(ctx, c, f.hang)
+	res, err := a.runCheck(ctx, c, f.hang, "checking the setup of this build with a run without faults")
 	if err != nil {
 		return nil
 	}
 	for _, scenario := range append([]string{setupScenario}, f.config.Scenarios...) {
 		f.config.Known.Accept(scenario, res, time.Now())
 	}
-	advice := a.setupAdvice(c, res, f.hang)
 	if res.Verdict != scenarios.Violation {
-		a.writeAdvice(a.err, res, advice)
-		if res.Verdict == scenarios.Pass && len(res.Known) == 0 && len(advice) == 0 {
+		if res.Verdict == scenarios.Pass && len(res.Known) == 0 {
 			setup.Passed()
 		}
 		return nil
 	}
-	report := &SetupReport{Advice: advice, Identity: sim.Printable(res.Identity())}
+	advice := a.setupAdvice(c, res, f.hang)
+	report := &SetupReport{Advice: advice, Identity: sim.Printable(res.Identity()), digest: res.Digest}
+	report.violation, _ = res.Primary()
 	report.File, err = campaign.Keep(a.cat, c, res, filepath.Join(f.out, setupFolder), a.hints(setupScenario))
 	if err != nil {
 		a.complain(fmt.Errorf("no seed file for the run without faults: %w", err))
@@ -76,15 +79,15 @@ func (a *app) checkSetup(ctx context.Context, f *campaignFlags, show *progress) 
 	return report
 }
 
-// runCheck makes the run of the check, and says why the campaign has not begun if that takes long.
-func (a *app) runCheck(ctx context.Context, c *scenarios.Case, hang time.Duration) (*scenarios.Result, error) {
+// runCheck makes a run before a campaign, and says why the campaign has not begun if that takes long.
+func (a *app) runCheck(ctx context.Context, c *scenarios.Case, hang time.Duration, doing string) (*scenarios.Result, error) {
 	limited, cancel := context.WithTimeout(ctx, longestCheck)
 	defer cancel()
 	told := make(chan struct{})
 	slow := time.AfterFunc(slowCheck, func() {
 		defer close(told)
 		if !a.quiet {
-			fmt.Fprintf(a.err, "checking the setup of this build with a run without faults, for at most %v\n", longestCheck)
+			fmt.Fprintf(a.err, "%s, for at most %v\n", doing, longestCheck)
 		}
 	})
 	res, err := campaign.Guarded(a.cat, c, scenarios.RunOptions{Record: true, Stop: untilDone{limited}}, hang)
@@ -132,10 +135,34 @@ func (a *app) writeAdvice(w io.Writer, res *scenarios.Result, advice []string) {
 	}
 }
 
-// reminder returns the end of the result of a campaign that has found nothing itself. s may be nil.
-func (s *SetupReport) reminder(summary *campaign.Summary) string {
-	if s == nil || len(summary.Findings) > 0 {
+// isAlone reports whether the run without faults has shown a finding that no run of the campaign has. s may be nil.
+func (s *SetupReport) isAlone(summary *campaign.Summary) bool {
+	return s != nil && !slices.ContainsFunc(summary.Findings, func(f campaign.Finding) bool { return f.Identity == s.violation.Identity() })
+}
+
+// words returns the beginning of the verdict of a campaign. s may be nil.
+func (s *SetupReport) words(summary *campaign.Summary) string {
+	if !s.isAlone(summary) {
 		return ""
 	}
-	return "; but the run without faults has failed: " + cmp.Or(s.File, s.Identity)
+	return "1 finding only in the run without faults; "
+}
+
+// addSetup adds the finding of the run without faults to the report of a campaign.
+func (a *app) addSetup(r *Report, summary *campaign.Summary, f *campaignFlags) {
+	s := f.setup
+	r.Setup = s
+	if !s.isAlone(summary) {
+		return
+	}
+	v, hints := s.violation, a.hints(setupScenario)
+	finding := FindingReport{
+		Identity: v.Identity(), Signature: v.Signature(), Runs: 1, Scenario: setupScenario, Seed: scenarios.FormatSeed(setupSeed),
+		Digest: scenarios.FormatDigest(s.digest), Violation: violation(v), File: s.File, Commands: hints.Seed(setupScenario, setupSeed, nil), Scenarios: []PlaceReport{},
+	}
+	if s.File != "" {
+		finding.Commands = hints.File(s.File)
+	}
+	r.Campaign.Findings = append(r.Campaign.Findings, finding)
+	r.Verdict, r.Signature = scenarios.Violation.String(), r.Campaign.Findings[0].Signature
 }

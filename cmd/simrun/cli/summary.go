@@ -21,9 +21,10 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	silent := a.silentFaults(s)
 	if a.document() {
 		report := a.campaignReport(s, silent, f)
-		report.Notes = campaignNotes(s, silent, f, "warning:")
+		report.Notes = append(campaignNotes(s, silent, f, "warning:"), evidenceLines(s, f)...)
+		report.Evidence, report.Control = evidenceOf(s), f.control
 		report.words, report.Tested = a.campaignWords(s, f), a.tested(s.Scenarios...)
-		report.Setup = f.setup
+		a.addSetup(report, s, f)
 		f.night.addTo(report, s)
 		return a.writeReport("campaign", report)
 	}
@@ -31,6 +32,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		return a.endReporter(s, f)
 	}
 	if a.quiet {
+		a.complainOfEvidence(s, f)
 		return nil
 	}
 	w := bufio.NewWriter(a.out)
@@ -67,6 +69,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		writeCampaign(w, s)
 		a.writeCounters(w, nonzero(s.Counters()))
 	}
+	writeNotes(w, "", evidenceLines(s, f))
 	writeTested(w, "", a.tested(s.Scenarios...))
 	wrap(w, "", "  ", a.paint(verdictColour(a.code), a.campaignWords(s, f)))
 	return a.wrote(w.Flush())
@@ -120,9 +123,17 @@ func unfinishedNotes(s *campaign.Summary, warning string) (notes []string) {
 				u.First.Scenario, scenarios.FormatSeed(u.First.Seed), u.Why))
 		}
 	}
-	add("too long", &s.Unfinished)
+	add(unfinishedWords(s), &s.Unfinished)
 	add("without answers", &s.Unanswered)
 	return notes
+}
+
+// unfinishedWords names the runs of Summary.Unfinished. Those of real servers and Go tests have many reasons.
+func unfinishedWords(s *campaign.Summary) string {
+	if evidenceOf(s) != nil {
+		return "without a verdict"
+	}
+	return "too long"
 }
 
 // unmetAssertions returns the names of the assertions that no run has met.
@@ -164,9 +175,9 @@ func knownNotes(s *campaign.Summary) (notes []string) {
 // campaignWords is the verdict in a line.
 func (a *app) campaignWords(s *campaign.Summary, f *campaignFlags) string {
 	if f.night != nil {
-		return f.night.words(s) + f.setup.reminder(s)
+		return f.setup.words(s) + f.night.words(s)
 	}
-	return a.runsWords(s, f.out) + f.setup.reminder(s)
+	return f.setup.words(s) + a.runsWords(s, f.out)
 }
 
 // runsWords is the verdict of the runs of a campaign. out is the folder of the seed files.
@@ -189,6 +200,8 @@ func (a *app) runsWords(s *campaign.Summary, out string) string {
 		return fmt.Sprintf("no runs: seeds %s leave none for shard %s", s.Seeds, s.Shard)
 	case s.Runs == 0:
 		return text + "nothing is known"
+	case violations == 0 && undecided == 0 && evidenceOf(s).Lacks():
+		return text + "no violation, but inconclusive: a check had nothing to judge"
 	case violations == 0 && undecided == 0 && slices.ContainsFunc(s.Known, func(u campaign.KnownUse) bool { return u.Runs > 0 }):
 		return text + "all pass, apart from known violations"
 	case violations == 0 && undecided == 0:
@@ -297,7 +310,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 		r.Verdict, r.Signature = scenarios.Violation.String(), s.Findings[0].Signature
 	case s.Empty():
 		r.Verdict = ""
-	case s.Verdicts[scenarios.Pass] == 0, len(s.Failures) > 0, campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share):
+	case s.Verdicts[scenarios.Pass] == 0, len(s.Failures) > 0, campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share), evidenceOf(s).Lacks():
 		r.Verdict = scenarios.Inconclusive.String()
 	}
 	return r

@@ -45,7 +45,7 @@ func (s *System) Permits(p sim.Purpose) bool {
 var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds", "role.leadsUntil"}
 
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
-var laterFields = []string{"role.inspection", "File.laterPOSIX", "File.progress"}
+var laterFields = []string{"role.inspection", "File.laterPOSIX", "File.progress", "role.formed", "clientKind.formed"}
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.
 func spell(v reflect.Value) string {

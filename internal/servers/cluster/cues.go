@@ -260,7 +260,7 @@ func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
 	if (w.isRare() || w.cues.starting) && words.Below(3) != 0 {
 		return 0, true
 	}
-	return words.Between(now, max(now, int64(w.config.Faults.Window)-1)), true
+	return words.Between(now, max(now, w.faultsEnd()-1)), true
 }
 
 // drawAimed draws the fate of the cue that is asked about. It takes any fault that the file permits, because a run

@@ -167,6 +167,7 @@ func (n *node) noteLine(l *life) {
 	}
 	if !n.isClient() {
 		n.logged(l, line)
+		n.noteForming(line)
 	}
 	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
 	if l.gaveUp == "" && slices.ContainsFunc(r.givesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
@@ -186,6 +187,7 @@ func (n *node) noteLeader(l *life, line []byte) {
 		}
 		if l.leads = true; news {
 			w.leader = n.Proc
+			w.countLeader(n.Proc)
 			w.led()
 		}
 	case l.leads && until != "" && bytes.Contains(line, []byte(until)):

@@ -39,7 +39,7 @@ func (w *world) Disturb(d sim.Disturbance) {
 }
 
 func (w *world) strike(d sim.Disturbance) {
-	w.disturbed[d.Key.Purpose()] = true
+	w.disturbed[d.Key.Purpose()]++
 	switch down := time.Duration(d.Value.For); d.Key.Purpose() {
 	case purposeGoroutine: // it has begun in the turn of the server
 	case purposeAimed, purposeAtSend:

@@ -57,6 +57,7 @@ type role struct {
 	ask         *role          // of a client; nil: it asks all servers
 	requests    *requestClient // nil: it has a package
 	inspection  *inspection    // of a client; may be nil
+	formed      formed
 	readyPort   uint16
 	readyLog    string
 	leadsLog    string
@@ -140,11 +141,11 @@ func parse(name string, data []byte) (*File, error) {
 
 func (f *File) readRole(file, t table, word string) *role {
 	programKeys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
-	clientKeys := []string{"ask", "operations", "final", "pause", keyInspect}
+	clientKeys := []string{"ask", "operations", "final", "pause", keyInspect, keyFormed}
 	var client *requestClient
 	switch {
 	case word == "server":
-		t.allow(append(programKeys, "after_leader", "ready", "leads", "restart", "may_exit", "may_recover", "gives_up", "upgrade", "module", "require")...)
+		t.allow(append(programKeys, "after_leader", "ready", keyFormed, "leads", "restart", "may_exit", "may_recover", "gives_up", "upgrade", "module", "require")...)
 	case hasRequests(t):
 		client = f.readRequestClient(file, t, append(clientKeys, "name", "count", "after"))
 	case !t.has("package"):
@@ -155,6 +156,11 @@ func (f *File) readRole(file, t table, word string) *role {
 	r := &role{name: t.text("name", word), line: t.line, args: t.list("args"), restart: t.flag("restart", true), requests: client}
 	r.mayExit, r.mayRecover = readPermission(t, "may_exit"), readPermission(t, "may_recover")
 	r.inspection = f.readInspection(file, t, client)
+	if word == "server" {
+		r.formed = f.readFormedLine(t)
+	} else {
+		r.formed = f.readFormedAnswer(file, t, client)
+	}
 	if f.role(r.name) != nil {
 		t.fail("name", "%q is the name of an earlier table: give each kind its own name", r.name)
 	}
@@ -367,9 +373,15 @@ func (f *File) readWorkload(t table, model string, clients []table) {
 		return all
 	}
 	var kinds []workload.ClientSettings
-	for _, c := range clients {
+	clientRoles := slices.Compact(slices.Clone(f.clients))
+	for i, c := range clients {
+		var formed formed
+		if i < len(clientRoles) { // it is not after an error
+			formed = clientRoles[i].formed
+		}
 		kinds = append(kinds, workload.ClientSettings{
-			Count: readCounts(c, "client", maxClients)[0], Operations: c.list("operations"), Final: c.list("final"), Pause: c.duration("pause", 0, time.Millisecond, time.Hour),
+			Formed: formed.answer(),
+			Count:  readCounts(c, "client", maxClients)[0], Operations: c.list("operations"), Final: c.list("final"), Pause: c.duration("pause", 0, time.Millisecond, time.Hour),
 		})
 		if c.has("operations") && len(c.list("operations")) == 0 {
 			c.fail("operations", `must name operations, like ["add-member"]; without the key, these clients do all that no table names`)
@@ -418,7 +430,7 @@ func (f *File) checkKinds(file table) {
 	trial := f.trialPlace()
 	trial.servers, trial.anyKind = f.servers, false
 	for _, r := range f.roles {
-		texts := append(slices.Clone(r.args), r.leadsLog)
+		texts := append(slices.Clone(r.args), r.leadsLog, r.formed.log)
 		for _, p := range slices.Concat(r.env, r.files) {
 			texts = append(texts, p.value)
 		}

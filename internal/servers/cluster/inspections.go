@@ -85,6 +85,7 @@ func (w *world) addInspector() *workload.Inspection {
 	w.addNode(workload.Inspector)
 	w.stage.Clients = w.stage.Clients[:w.config.Plan.Clients] // so that no fault cuts it off
 	how := &workload.Inspection{Operation: r.inspection.operation, Every: w.file.timeout, Life: w.lifeToInspect}
+	how.Covers = func(server sim.ProcID) bool { return w.node(workload.Inspector).asks(w.node(server)) }
 	if r.requests != nil {
 		how.Read = r.inspection.read
 	}

@@ -73,9 +73,9 @@ func (w *world) layRounds() {
 		order[0], order[at], samePivot = order[at], order[0], true
 	}
 	begin := int64(w.stage.Kernel.Now()) + words.Between(1, 2*timeout)
-	for slot := uint32(firstRoundSlot); begin < int64(k.Window); slot += slotsOfARound {
+	for slot := uint32(firstRoundSlot); begin < w.faultsEnd(); slot += slotsOfARound {
 		plan := func(p sim.Purpose, id sim.ProcID, more uint32, v sim.Value) {
-			if key := sim.MakeKey(p, sim.Subject{A: id, Ordinal: slot + more}); p != 0 && v.At < int64(k.Window) && !w.isGiven(key) {
+			if key := sim.MakeKey(p, sim.Subject{A: id, Ordinal: slot + more}); p != 0 && v.At < w.faultsEnd() && !w.isGiven(key) {
 				w.planned = v
 				w.lay(key)
 				w.planned = sim.Value{}

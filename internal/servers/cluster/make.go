@@ -91,6 +91,9 @@ func (f *File) makeCalm(seed uint64) *scenarios.Case {
 	o, d := scenarios.Defaults(), drawer{seed: seed}
 	o.Cluster.Nodes, o.Workload.Clients = len(f.servers), len(f.clients)
 	o.Workload.Keys, o.Workload.Pause, o.Workload.OperationTimeout = int(d.between("workload.keys", 1, int64(f.plan.Keys))), f.plan.Pause, f.plan.Timeout
+	if f.plan.WritesValues() { // the last key is written once
+		o.Workload.Keys = min(o.Workload.Keys+1, f.plan.Keys)
+	}
 	o.Workload.AttemptTimeout = min(o.Workload.AttemptTimeout, f.plan.Timeout) // unused, but must not be longer
 	o.Disk.SyncLatency = time.Duration(d.between("disk.sync_latency", int64(100*time.Microsecond), int64(4*time.Millisecond)))
 	o.Run.Window, o.Run.LivenessTimeouts = f.window, int((max(f.recovery, 4*f.plan.Timeout)+time.Second-1)/time.Second)
@@ -98,8 +101,13 @@ func (f *File) makeCalm(seed uint64) *scenarios.Case {
 	if f.inspector() != nil {
 		c.Overrides = []sim.Disturbance{flagLine(purposeInspections)}
 	}
-	c.Overrides = append(c.Overrides, flagLine(purposeTriggers))
+	c.Overrides = append(c.Overrides, drawnLines()...)
 	return c
+}
+
+// drawnLines returns the lines that select today's way of drawing. Older seed files lack some, and so keep their runs.
+func drawnLines() []sim.Disturbance {
+	return []sim.Disturbance{flagLine(purposeTriggers), flagLine(purposeFormed), flagLine(purposeWaits)}
 }
 
 func (f *File) makeMixed(seed uint64) *scenarios.Case {

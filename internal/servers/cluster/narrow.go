@@ -77,6 +77,6 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 		}
 	}
 	c.Overrides = append(c.Overrides, lone...)
-	c.Overrides = append(c.Overrides, flagLine(purposeTriggers))
+	c.Overrides = append(c.Overrides, drawnLines()...)
 	sim.SortDisturbances(c.Overrides)
 }

@@ -42,7 +42,8 @@ type node struct {
 	furtherArgs []string // from its last replacement
 	oldDamage   uint64   // the damaged reads of the disks that were replaced
 
-	begun      bool // its turn to start has come
+	begun      bool   // its turn to start has come
+	formedLog  string // role.formed.log without placeholders, until a server has written it
 	wasReady   bool
 	readyPorts int // with role.readyLog: the number of its TCP ports when it was ready first
 	noted      state

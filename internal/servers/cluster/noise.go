@@ -62,14 +62,14 @@ func (f *File) permittedStops() (stops []int64) {
 // postponed moves a fault from the whole window into the part of it that is left. In most runs, the clients
 // first get a quiet time in which they write something that can be lost.
 func (w *world) postponed(v sim.Value) sim.Value {
-	begin, window := int64(w.stage.Kernel.Now())+1, int64(w.config.Faults.Window)
-	if v.Calm() || begin >= window {
+	begin, end, window := int64(w.stage.Kernel.Now())+1, w.faultsEnd(), int64(w.config.Faults.Window)
+	if v.Calm() || begin >= end || window == 0 {
 		return sim.Value{}
 	}
 	if w.workload.Serves() {
-		begin += (window - begin) * w.drawer.between("quiet time", 0, 2) / 10
+		begin += (end - begin) * w.drawer.between("quiet time", 0, 2) / 10
 	}
-	high, low := bits.Mul64(uint64(min(v.At, window)), uint64(window-begin))
+	high, low := bits.Mul64(uint64(min(v.At, window)), uint64(end-begin))
 	after, _ := bits.Div64(high, low, uint64(window))
 	v.At = begin + int64(after)
 	return v
@@ -162,12 +162,6 @@ func (w *world) layGiven() {
 			w.askAtSend(d.Key)
 		}
 	}
-}
-
-// serves takes the first answer to a client.
-func (w *world) serves() {
-	w.counts.lateAnswer = w.faultsEnded
-	w.beginFaults()
 }
 
 // beginFaults lets random faults strike from now on.

@@ -179,7 +179,7 @@ func (f *File) addLoneFault(c *scenarios.Case, d drawer) bool {
 	purpose := purposes[d.between("lone fault.kind", 0, int64(len(purposes)-1))]
 	at := d.between("lone fault.at", 0, int64(f.window/2))
 	length := max(f.window, f.timeToJudge()+2*time.Duration(d.servers)*f.plan.Timeout) // a read and a write may time out at each server
-	c.Options.Run.Window = length + time.Duration(at)
+	c.Options.Run.Window, c.Options.Faults.Timeout = length+time.Duration(at), f.timeout
 	fault := sim.Disturbance{Key: sim.MakeKey(purpose, sim.Subject{A: server}), Value: sim.Value{At: at, For: int64(length)}}
 	c.Overrides = append(c.Overrides, fault, flagLine(purposeNoPlaces))
 	return true

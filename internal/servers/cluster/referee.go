@@ -30,6 +30,7 @@ func (r rules) EndFaults() {
 	if r.closing {
 		return
 	}
+	r.putDisksBack()
 	r.unsettle(0)
 	r.faultsEnded, r.rolling.active = true, false
 	r.tell(0, "all faults end")
@@ -62,7 +63,7 @@ func (r rules) Deadline(number int) {
 	lineIsOptional := number >= looks && r.workload.Done()
 	late := slices.IndexFunc(r.servers(), func(n *node) bool { return n.isLate() && !(lineIsOptional && n.lacksOnlyLine()) })
 	if late < 0 && r.workload.Done() {
-		if number < looks && (slices.ContainsFunc(r.servers(), (*node).hasJustStarted) || r.workload.InspectsLast()) {
+		if number < looks && (slices.ContainsFunc(r.servers(), (*node).hasJustStarted) || r.awaitsLateHarm() || r.workload.InspectsLast()) {
 			return
 		}
 		r.stage.End()
@@ -107,7 +108,7 @@ func (w *world) endIfDone() {
 	waits := slices.ContainsFunc(w.servers(), func(n *node) bool {
 		return !n.begun || n.isLate() || n.hasJustStarted()
 	})
-	if !waits && !w.workload.InspectsLast() {
+	if !waits && !w.awaitsLateHarm() && !w.workload.InspectsLast() {
 		w.stage.End()
 	}
 }

@@ -79,7 +79,7 @@ func (f *File) readRequestClient(file, t table, keys []string) *requestClient {
 	}
 	answers := workload.OperationsOf(modelOf(file))
 	for _, name := range names {
-		if t.has(name) && (name == keyInspect || !slices.Contains(keys, name)) {
+		if t.has(name) && (name == keyInspect || name == keyFormed || !slices.Contains(keys, name)) {
 			c.Operations[name] = c.readRequest(t, name, t.value(name), resultOf(name, answers))
 		}
 	}

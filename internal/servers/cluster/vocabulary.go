@@ -37,6 +37,10 @@ const (
 	purposeLaterPOSIX
 	purposeNoPlaces
 	purposeNewBoot
+	_ // purposeWaits
+	_ // purposeWaited
+	purposeFormed
+	purposeControl
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -149,8 +153,24 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Doc:   "unless the case lists stalls of goroutines, the servers do not report their places, which saves CPU time",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the servers do not report their places" },
 		}, {
+			Purpose: purposeFormed, Name: "formed", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "random and aimed faults begin when the cluster has formed, and the run ends a timeout after its last answer",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the faults wait until the cluster has formed" },
+		}, {
+			Purpose: purposeWaits, Name: "window-waits", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "with a noisy base and the line formed, run.window counts from the time at which the cluster has formed",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the window begins when the cluster has formed" },
+		}, {
+			Purpose: purposeWaited, Name: "window-waited", Class: sim.ClassTiming, Value: sim.SpanFormat{NoTime: true},
+			Doc:   "the window has waited so long for the cluster, and ends that much after run.window; a run records it",
+			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string { return "the window begins after " + lengthOf(d) },
+		}, {
+			Purpose: purposeControl, Name: "control", Class: sim.ClassSetting, Value: sim.FlagFormat{},
+			Doc:   "with the line formed: at the end of the window, all disks go back to a moment just after the cluster has formed",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "all disks go back to an earlier moment" },
+		}, {
 			Purpose: purposeEarly, Name: "early", Class: sim.ClassSetting, Value: sim.FlagFormat{},
-			Doc:   "random faults, stalls and aimed faults begin at the start, and not with the first answer to a client",
+			Doc:   "random faults, stalls and aimed faults begin at the start, and not when the cluster has formed",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "faults can strike before the cluster serves" },
 		}, {
 			Purpose: purposeTermAt, Name: "term-at", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: sim.SpanFormat{},

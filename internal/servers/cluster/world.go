@@ -47,6 +47,11 @@ type run struct {
 	counts   counts
 	err      error // why the run cannot go on; it has no outcome then
 
+	window       window
+	control      control
+	leaders      leaders
+	struckBefore struckCounts // the cluster formed
+
 	faultsBegun, faultsEnded bool
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
@@ -62,7 +67,7 @@ type run struct {
 	planned                  sim.Value       // the fault of a round that the fates are asked about
 	striking                 sim.Key         // the last timed fault
 	returns                  []workload.Turn // when servers come back from their faults
-	disturbed                [256]bool       // by purpose: a timed fault has had its time
+	disturbed                [256]uint32     // by purpose: the timed faults that have had their time
 	memberships              []faults.Side   // the members after each action that took one away
 	overLimit                bool            // a program has used too much real time or memory
 	answers                  uint64          // to clients, when limitWork looked last
@@ -76,21 +81,21 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	if err := w.assemble(v, c); err != nil {
 		return nil, err
 	}
-	w.referee.Schedule(c.Window)
+	if !w.window.seesForming {
+		w.referee.Schedule(w.config.Window)
+	}
 	w.askFlag(purposeTriggers) // so that a recorded case has it
 	w.hasPlaces = w.askPlaces()
 	w.laterPOSIX = w.file.laterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
 	w.drawSettings()
 	for _, n := range w.nodes {
 		n.install()
+		n.formedLog = n.expand(n.role.formed.log)
 		if n.role.requests != nil {
 			n.installRequests()
 		}
 	}
-	w.layGiven()
-	if w.askFlag(purposeEarly) {
-		w.beginFaults()
-	}
+	w.openWindow()
 	w.startWaiting()
 	if err := cmp.Or(w.play(), w.err, w.workload.Mistake()); err != nil {
 		return nil, err
@@ -98,12 +103,21 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	w.workload.EndInspections()
 	o := w.conclude()
 	w.switchOff(&o.Fates)
-	return o, w.judgeModel(v, o)
+	if w.control.on {
+		w.concludeControl(o)
+		return o, nil
+	}
+	return o, w.judgeModel(v, c, o)
 }
 
 // play makes the steps of the run, and ends the processes.
 func (w *world) play() error {
 	defer w.stop()
+	if w.window.seesForming {
+		if goesOn, err := w.playWindow(); !goesOn {
+			return err
+		}
+	}
 	return w.stage.RunUntil(sim.Time(w.config.Window + w.recovery() + w.workload.ClosingTime()))
 }
 
@@ -122,6 +136,8 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		w.worker = native.NewWorker()
 	}
 	w.run = run{config: c, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
+	w.window = window{waited: waitedIn(c.Overrides), formedAt: sim.Never}
+	w.config.Window += w.window.waited
 	w.drawer = drawer{seed: c.Seed, triggers: hasTriggers(c.Overrides)}
 	if c.Faults.Window > 0 {
 		w.focus = f.focusOf(w.drawer)
@@ -129,7 +145,8 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
-		Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested, Down: func(id sim.ProcID) bool { return !w.Up(id) },
+		Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested,
+		Struck: w.faultsSoFar, Waits: func() bool { return w.window.waits }, FormedAt: func() sim.Time { return w.window.formedAt }, Progressed: w.checkFormed, Down: func(id sim.ProcID) bool { return !w.Up(id) },
 	}
 	if f.progress > 0 {
 		load.Progress = &workload.Progress{Within: f.progress, Steady: w.drawer.outageSearch() <= steadyClient, Majority: w.workingMajority}
@@ -143,7 +160,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	if c.Narrator != nil {
 		load.Tell = w.tell
 	}
-	w.setup = c.Setup(w.noise(v))
+	w.setup = w.config.Setup(w.noise(v))
 	if err := w.stage.Reset(v, w, w.setup); err != nil {
 		return err
 	}
@@ -155,6 +172,9 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		w.addNode(stage.ClientBase + sim.ProcID(i+1))
 	}
 	load.Inspection = w.addInspector()
+	w.window.seesForming = w.askFlag(purposeFormed)
+	w.control.on = w.askFlag(purposeControl)
+	load.Forms, load.Control = w.window.seesForming, w.control.on
 	w.workload = f.plan.New(load)
 	if e := w.stage.Events; e != nil {
 		e.AfterStep(w.noteStates)
@@ -234,6 +254,7 @@ func (w *world) conclude() *runs.Outcome {
 	o.Counts.Faults.Add(s.Hazards.Counts())
 	w.workload.Conclude(o)
 	w.addFingerprints(o.Violations)
+	o.Evidence, o.CutOff = w.evidence(), cmp.Or(o.CutOff, w.neverFormed())
 	w.exemptProgress()
 	if w.counts.lateAnswer {
 		s.Exempt(checker.ExemptNoAnswerInFaults)

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 
 	"raftsim/checker"
+	"raftsim/internal/evidence"
 	"raftsim/internal/servers/cache"
 	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios"
@@ -23,6 +24,17 @@ func (clusterSetup) Doubts(res *scenarios.Result) bool {
 	operations := res.Counts.Operations
 	return res.Verdict == scenarios.Violation || operations.Abandoned*cluster.ManyErrors > operations.Completed ||
 		res.Exemptions.Has(checker.ExemptOnlyErrors)
+}
+
+func (s clusterSetup) Control() *scenarios.Case {
+	if s.covered {
+		return nil
+	}
+	return s.system.ControlCase()
+}
+
+func (clusterSetup) JudgeControl(res *scenarios.Result) evidence.Control {
+	return cluster.JudgeControl(res)
 }
 
 func (s clusterSetup) NeedsCheck() bool {

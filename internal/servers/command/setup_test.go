@@ -122,13 +122,14 @@ func TestCampaignChecksTheSetupFirst(t *testing.T) {
 	// Only the check has two servers, which do not replicate.
 	edit("cluster.toml", "count = 1", "count = [2, 1]")
 	const passes = "campaign mixed --seeds 1-2 --workers 1 --set cluster.nodes=1 --out other"
-	command(t, cli.ExitPass, passes+" --store store", alarm, "; but the run without faults has failed: other/setup/calm-LIN-")
-	simrun(t, cli.ExitPass, "report store", "A run without faults (run calm) fails: LIN/", "exchanged no data")
+	command(t, cli.ExitViolation, passes+" --store store --night 1", alarm, "other/setup/calm-LIN-", "1 finding only in the run without faults; 2 runs")
+	simrun(t, cli.ExitViolation, "report store", "1 new finding", "A run without faults (run calm) fails: LIN/", "exchanged no data")
+	command(t, cli.ExitViolation, passes+" --store store --night 2", "in a stored case")
 	var stdout, stderr strings.Builder
 	var report cli.Report
 	code := run(strings.Fields(passes+" --format json"), &stdout, &stderr)
 	must(0, json.Unmarshal([]byte(stdout.String()), &report))
-	if c := report.Campaign; code != cli.ExitPass || c.Runs != 2 || c.Passed != 2 || c.OlderFiles != 0 || !isFile(report.Setup.File) || len(report.Setup.Advice) != 1 {
+	if c := report.Campaign; code != cli.ExitViolation || report.Verdict != "violation" || len(c.Findings) != 1 || c.Runs != 2 || c.Passed != 2 || c.OlderFiles != 0 || !isFile(report.Setup.File) || len(report.Setup.Advice) != 1 {
 		t.Errorf("exit code %d\n%s%s", code, &stdout, &stderr)
 	}
 }
@@ -172,7 +173,7 @@ func TestReadyLineOnlyAtFirstStart(t *testing.T) {
 // busyServer takes the arguments of the file that init cluster writes. With the further argument busy, it refuses some writes.
 const busyServer = `package main
 
-import ("io"; "net/http"; "os"; "slices"; "sync"; "sync/atomic")
+import ("fmt"; "io"; "net/http"; "os"; "slices"; "sync"; "sync/atomic")
 
 func main() {
 	var values sync.Map
@@ -191,7 +192,7 @@ func main() {
 			http.NotFound(w, r)
 		}
 	})
-	http.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "index:7\nhash:a\n") })
+	http.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, "index:%d\nhash:h%[1]d\n", writes.Load()) })
 	http.ListenAndServe(":8000", nil)
 }
 `
@@ -206,15 +207,16 @@ func TestInspectionsThatAllFail(t *testing.T) {
 	edit("cluster.toml", "\n[[client]]", "\n[[client]]\n"+right+"\n")
 	for _, c := range []struct{ old, new, says string }{
 		{old: right, new: right},
-		{old: `position = "index"`, new: `position = "idx"`, says: "from n1: the key inspect needs a number in idx"},
+		{old: `position = "index"`, new: `position = "idx"`, says: "n1: the key inspect needs a number in idx"},
 		{old: `request = "GET /status"`, new: `request = "GET /nope"`, says: "404"},
 	} {
 		edit("cluster.toml", c.old, c.new)
 		for _, line := range []string{"run calm", "campaign calm --seeds 2 --workers 1 --quiet"} {
 			var out strings.Builder
 			code := run(strings.Fields(line), &out, &out)
-			_, advice, told := strings.Cut(strings.Join(strings.Fields(out.String()), " "), "no inspection got a state")
-			if code != cli.ExitPass || told != (c.says != "") || !strings.Contains(advice, c.says) {
+			_, advice, told := strings.Cut(strings.Join(strings.Fields(out.String()), " "), "nspection failed")
+			want := map[bool]int{true: cli.ExitPass, false: cli.ExitInconclusive}[c.says == ""]
+			if code != want || told != (c.says != "") || !strings.Contains(advice, c.says) {
 				t.Errorf("%s with %s: exit code %d\n%s", line, c.new, code, &out)
 			}
 		}
@@ -230,7 +232,7 @@ func TestAnswersThatFitNoRule(t *testing.T) {
 	for flags, lines := range map[string]int{"": 0, " --server-arg=busy": 1} {
 		var stderr strings.Builder
 		code := run(strings.Fields("campaign calm --seeds 2 --workers 1 --quiet"+flags), io.Discard, &stderr)
-		quoted := strings.Count(stderr.String(), "answers fit no rule of cluster.toml")
+		quoted := strings.Count(stderr.String(), "operations got no answer before any fault")
 		if code != cli.ExitPass || quoted != lines || lines > 0 && !strings.Contains(stderr.String(), "add no_effect = [503] to [[client]]\n") {
 			t.Errorf("%q: exit code %d\n%s", flags, code, &stderr)
 		}

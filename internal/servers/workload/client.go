@@ -188,7 +188,7 @@ func (c *client) begin() *op {
 			Key: fmt.Sprintf("k%d", c.next.key), Value: fmt.Sprintf("c%d-%d", c.id, c.begun), Old: c.known[c.next.key], Final: w.final, Draw: c.next.draw, Only: c.next.only,
 		},
 		client: c.id, verb: &w.plan.verbs[c.next.verb], key: c.next.key, asked: c.next.server, line: c.next.line,
-		began: w.now(), beganStep: w.config.Run.Kernel.Steps(), call: w.events,
+		began: w.now(), beganStep: w.config.Run.Kernel.Steps(), call: w.events, faultsAtCall: w.faults(),
 	}
 	c.current, c.planned = o, false
 	w.history = append(w.history, o)
@@ -214,6 +214,8 @@ func (c *client) complete(m *message) {
 	w.events++
 	o.outcome, o.ret, o.endedStep = answered, w.events, w.config.Run.Kernel.Steps()
 	o.ended, o.reason, c.current, c.failures = w.now(), m.Text, nil, 0
+	o.faultsAtEnd, w.answerAt = w.faults(), w.now()
+	w.noteOnce(o)
 	w.counts.operations.Completed++
 	w.noteRecent(c.next)
 	w.judgeProgress(o, len(m.Options) == 0)
@@ -231,6 +233,7 @@ func (c *client) complete(m *message) {
 			w.config.Serves()
 		}
 	}
+	c.noteForming(o)
 }
 
 // abandon ends the current operation without an answer.
@@ -239,6 +242,7 @@ func (c *client) abandon(how outcome, m *message) {
 	o.endedAt = cmp.Or(m.Server, o.Server)
 	w.takeOptions(o, m)
 	o.outcome, o.ended, o.reason, c.current = how, w.now(), fmt.Sprintf("%.500s", reason), nil
+	o.faultsAtEnd, o.advice = w.faults(), m.Advice
 	c.failures++
 	c.lastError, c.lastAdvice = reason, m.Advice
 	if o.Final {

@@ -28,6 +28,8 @@ type Inspection struct {
 	Every     time.Duration // from one round to the next, while faults strike
 	// Life returns how often a server has started, or 0 if the inspector must not ask it now.
 	Life func(server sim.ProcID) uint64
+	// Covers reports whether the inspector asks a server at all.
+	Covers func(server sim.ProcID) bool
 	// Read returns the state in the text of an answer. If it is nil, each answer is a State or a list of them.
 	Read func(text string) (State, error)
 }
@@ -43,6 +45,7 @@ type inspector struct {
 	due    sim.Time     // of the next round
 	last   bool         // the clients are done
 	states states
+	errors errorCounts
 }
 
 // InspectSoon asks for a round, because something has happened that can damage a server.
@@ -94,6 +97,7 @@ func (w *Workload) takeInspection(m *message) {
 	i := &w.inspector
 	all, err := w.statesIn(m)
 	if err != nil {
+		i.errors.add(err.Error(), fmt.Sprintf("at %s: %.300v", stage.NameOf(i.server), err))
 		w.note(i.server, kind.Inspected, fmt.Sprintf("does not show its state: %.200v", err), "error", fmt.Sprintf("%.200v", err), "mark", -1)
 		return
 	}

@@ -14,15 +14,17 @@ type ClientSettings struct {
 	Operations []string
 	// Final are the operations that each of these clients must get answered after the faults, before any client
 	// begins the final operations of the table [workload]. The table [workload] need not have them.
-	Final []string
-	Pause time.Duration // 0: that of the run
+	Final  []string
+	Pause  time.Duration // 0: that of the run
+	Formed FormedAnswer
 }
 
 // clientKind is the plan of some clients. The numbers are positions in Plan.verbs.
 type clientKind struct {
-	only  []int // nil: all verbs that are not reserved
-	final []int
-	pause time.Duration
+	only   []int // nil: all verbs that are not reserved
+	final  []int
+	pause  time.Duration
+	formed FormedAnswer
 }
 
 // kindOf returns the plan of a client.
@@ -35,6 +37,9 @@ func (p *Plan) kindOf(id uint64) clientKind {
 
 // chooses reports whether a client of a kind may do an operation before the faults end.
 func (p *Plan) chooses(k clientKind, verb int) bool {
+	if p.verbs[verb].name == k.formed.Operation {
+		return true
+	}
 	if k.only != nil {
 		return slices.Contains(k.only, verb)
 	}
@@ -64,6 +69,15 @@ func (p *Plan) addClientVerbs(s *Settings) *SettingError {
 			p.verbs[at].reserved = p.verbs[at].reserved || only
 		}
 	}
+	for i, c := range s.Clients {
+		switch name := c.Formed.Operation; {
+		case name == "" || position(p.verbs, name) >= 0:
+		case !validName(name) || position(verbsOf(p.model), name) >= 0 || len(p.verbs) == maxVerbs:
+			return wrong("formed", "has %q: name one of the operations %s, or a further one of a-z, 0-9, '-' and '_'", name, names(p.verbs)).ofClient(i)
+		default:
+			p.verbs = append(p.verbs, verb{name: name, reserved: true})
+		}
+	}
 	return nil
 }
 
@@ -73,7 +87,7 @@ func (p *Plan) addKinds(s *Settings) *SettingError {
 		return wrong("operations", "is in every table of clients: one table must lack it, so that its clients do the first and the final operations").ofClient(0)
 	}
 	for i, c := range s.Clients {
-		k := clientKind{pause: c.Pause}
+		k := clientKind{pause: c.Pause, formed: c.Formed}
 		for _, name := range c.Operations {
 			at := position(p.verbs, name)
 			if slices.Contains(p.final, at) {

@@ -67,13 +67,15 @@ type operation struct {
 	invoked uint64  // the number of its first event
 	details string  // its options and requests in words, from its end on
 
-	began, ended         sim.Time
-	beganStep, endedStep uint64
-	call, ret            int64 // positions among all beginnings and ends, from 1
+	began, ended              sim.Time
+	beganStep, endedStep      uint64
+	faultsAtCall, faultsAtEnd uint64 // the number of faults that had struck by then
+	call, ret                 int64  // positions among all beginnings and ends, from 1
 
 	endedAt string          // the server that gave the answer or the error; after a redirect it is not Server
 	tried   json.RawMessage // see simclient.Partial
 	reason  string          // the error; with an answer, the error that a rule has turned into "missing"
+	advice  string          // see message.Advice
 	answer  json.RawMessage
 	seen    string   // the answer of reads
 	list    []string // of readsLog

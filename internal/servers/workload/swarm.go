@@ -106,18 +106,52 @@ func oneOf[T any](words *sim.Words, values ...T) T { return values[words.Below(u
 
 // Draw is the noise of PurposeOperation. It chooses for the client that asks the fates.
 func (w *Workload) Draw(words *sim.Words) sim.Value {
-	c, servers := w.asking, w.asking.servers
+	c := w.asking
 	if c.habits == nil {
 		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed))
 	}
+	if !w.config.Forms {
+		return c.draw(words)
+	}
+	v, isDue := c.drawOnce()
+	if !isDue {
+		v, isDue = c.drawToForm()
+	}
+	forms := w.config.FormedAt() == sim.Never
+	if isDue || forms { // these must not use up the operations for the faults
+		c.habits.most++
+	}
+	switch {
+	case isDue:
+		return v
+	case w.config.Control && c.kind.only == nil:
+		v = sim.Value{N: c.calmChoice().number(), For: int64(w.config.Pace.Pause)}
+	case w.config.Control:
+		return c.rest()
+	default:
+		v = w.sparingOnceKeys(c.draw(words))
+	}
+	if w.config.Waits() && c.habits.weight > 0 && c.kind.only == nil {
+		return w.thinnedWhileForming(v)
+	}
+	return v
+}
+
+// rest returns an operation that waits until the faults end. A client without a line would do calm operations in the recorded case.
+func (c *client) rest() sim.Value {
+	return sim.Value{N: c.calmChoice().number(), For: int64(max(c.workload.config.Window, time.Hour))}
+}
+
+// draw returns an operation by the habits of the client.
+func (c *client) draw(words *sim.Words) sim.Value {
+	w, servers := c.workload, c.servers
 	if attempt, suspects := c.drawAttempt(words); suspects {
 		c.habits.most++
 		return attempt
 	}
 	h := c.habits
 	if h.weight == 0 || c.asked >= h.most {
-		// A client without a line would do calm operations in the recorded case. This one waits until the faults end.
-		return sim.Value{N: c.calmChoice().number(), For: int64(max(w.config.Window, time.Hour))}
+		return c.rest()
 	}
 	visit := sim.KeyedWords(w.config.Seed, sim.MakeKey(PurposeOperation, sim.Subject{A: c.proc, Epoch: c.asked / h.stay, Ordinal: 1}))
 	chosen := choice{key: int(words.Below(uint64(w.config.Keys))), server: oneOf(&visit, servers...), draw: uint32(words.Below(maxDraw))}

@@ -5,7 +5,7 @@
 // A client goes through three phases:
 //
 //  1. Until the cluster serves, it repeats one operation. The cluster serves from the first answer on.
-//  2. Until the faults end, it does the operations that the fates choose.
+//  2. Until the faults end, it does the operations that the fates choose. The first ones show that the cluster has formed.
 //  3. Then it reads every key at every server, writes, and reads again. It repeats each of these until it has an answer.
 //     The reads come first, so that no write hides a loss. If an operation of a built-in model has got only
 //     errors in the run, the client that tried it first needs an answer to it, too. If reads may be old, the clients
@@ -48,6 +48,8 @@ type Config struct {
 	// Settling is the time for which a cue draws clients to its server. Only with Triggers does the noise draw cued operations.
 	Settling time.Duration
 	Triggers bool
+	// With Forms, the noise draws the operations of forming.go and writeonce.go. With Control, it draws only the final ones.
+	Forms, Control bool
 	// Assertions has names that get a counter, also if no program reports them.
 	Assertions []string
 	// Inspection is nil if the run has no inspector.
@@ -56,16 +58,20 @@ type Config struct {
 	Progress *Progress
 
 	// The functions may be nil. They are called within a system call of a guest.
-	Asked     func(client sim.ProcID) []sim.ProcID             // returns the servers that a client asks; the default is all
-	Serves    func()                                           // is called at the first answer
-	Reached   func(who sim.ProcID, milestone string)           // is called at each milestone
-	Requested func(server sim.ProcID, operation string)        // is called when an operation begins
-	Triggered func(line sim.Key, at sim.Time)                  // is called when a cue ends the pause of an operation
-	Gone      func(server sim.ProcID) bool                     // reports whether a server owes no answers
-	Down      func(server sim.ProcID) bool                     // reports whether it has no process; only the noise uses it
-	Faults    func() []string                                  // returns the families of faults that have struck
-	NextTurn  func() Turn                                      // returns the next one that is known; only the noise uses it
-	Tell      func(who sim.ProcID, format string, args ...any) // tells the narrator
+	Asked      func(client sim.ProcID) []sim.ProcID             // returns the servers that a client asks; the default is all
+	Serves     func()                                           // is called at the first answer
+	Progressed func()                                           // is called at each answer until Formed is true
+	FormedAt   func() sim.Time                                  // returns when the cluster has formed, or sim.Never; Forms and AddEvidence need it
+	Waits      func() bool                                      // reports whether the faults wait for that; Forms needs it
+	Struck     func() uint64                                    // returns the number of faults so far
+	Reached    func(who sim.ProcID, milestone string)           // is called at each milestone
+	Requested  func(server sim.ProcID, operation string)        // is called when an operation begins
+	Triggered  func(line sim.Key, at sim.Time)                  // is called when a cue ends the pause of an operation
+	Gone       func(server sim.ProcID) bool                     // reports whether a server owes no answers
+	Down       func(server sim.ProcID) bool                     // reports whether it has no process; only the noise uses it
+	Faults     func() []string                                  // returns the families of faults that have struck
+	NextTurn   func() Turn                                      // returns the next one that is known; only the noise uses it
+	Tell       func(who sim.ProcID, format string, args ...any) // tells the narrator
 }
 
 // Turn is the time at which a fault strikes, or at which a server comes back from one.
@@ -100,6 +106,10 @@ type Workload struct {
 	counts    counts
 	mistake   error
 
+	forming  forming
+	once     []onceKey
+	answerAt sim.Time // the last one
+
 	agreements agreements
 	inspector  inspector
 	outages    [progressVerbs]outage
@@ -118,6 +128,10 @@ func (p *Plan) New(c Config) *Workload {
 	w.counts.named = make([]uint64, len(p.milestones))
 	for i := range w.clients {
 		w.clients[i].reset(w, i+1)
+	}
+	w.beginForming()
+	if c.Forms {
+		w.planOnceKeys()
 	}
 	return w
 }
@@ -170,6 +184,17 @@ func (w *Workload) ClosingTime() time.Duration { return w.config.Timeout + stuck
 
 // Answers returns the number of operations that were answered.
 func (w *Workload) Answers() uint64 { return w.counts.operations.Completed }
+
+// LastAnswer returns the time of the last answer to a client.
+func (w *Workload) LastAnswer() sim.Time { return w.answerAt }
+
+// faults returns the number of faults so far.
+func (w *Workload) faults() uint64 {
+	if w.config.Struck == nil {
+		return 0
+	}
+	return w.config.Struck()
+}
 
 // Judges reports whether a process is in its Client.Judge.
 func (w *Workload) Judges(who sim.ProcID) bool {
@@ -250,7 +275,7 @@ func (w *Workload) Conclude(o *world.Outcome) {
 	o.Broken = o.Judgement.Contradiction
 	o.Violations = w.inOrder(o.Violations, o.Judgement.Violations)
 	o.InOrder = true
-	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), w.cutOff
+	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), cmp.Or(w.cutOff, w.withoutInspections())
 	o.Own = slices.Concat(o.Own, w.plan.counters(&w.counts), w.assertionCounters())
 }
 

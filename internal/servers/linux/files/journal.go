@@ -169,7 +169,7 @@ func (fs keeper) PowerLost(kept []bool) {
 	for i := range fs.journal {
 		fs.forget(&fs.journal[i])
 	}
-	fs.journal, fs.syncs = nil, nil
+	fs.journal, fs.syncs, fs.forgets = nil, nil, false
 	for _, n := range fs.inodes {
 		n.writeBack()
 		n.names, n.links, n.dirty, n.failed = nil, 0, false, 0

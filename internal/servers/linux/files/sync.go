@@ -71,7 +71,16 @@ func (fs *FS) sync(n *inode, dataOnly bool, done func(linux.Errno)) linux.Errno 
 	return linux.Later
 }
 
+// SyncForTheLastTime syncs all files and names. Later syncs succeed and make nothing durable, until the next power loss.
+func (fs *FS) SyncForTheLastTime() {
+	fs.Sync(nil)
+	fs.forgets = true
+}
+
 func (fs *FS) begin(s syncing) {
+	if fs.forgets {
+		s.upTo, s.flush = 0, true
+	}
 	fs.tickets++
 	s.ticket = fs.tickets
 	fs.syncs = append(fs.syncs, s)

@@ -1,0 +1,67 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/evidence"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+// runControl makes the control run of a subject that has one, and returns nil for any other.
+func (a *app) runControl(ctx context.Context, f *campaignFlags) *evidence.Control {
+	setup := a.subject.Setup
+	if setup == nil || !f.hasRuns() || setup.Control() == nil {
+		return nil
+	}
+	res, err := a.runCheck(ctx, setup.Control(), f.hang, "checking whether the judges notice lost writes")
+	if err != nil {
+		problem, _, _ := strings.Cut(err.Error(), "\n")
+		return &evidence.Control{Result: evidence.CouldNotTell, Why: "its run has no result: " + problem}
+	}
+	for _, scenario := range f.config.Scenarios {
+		f.config.Known.Accept(scenario, res, time.Now())
+	}
+	return new(setup.JudgeControl(res))
+}
+
+func (f *campaignFlags) hasRuns() bool {
+	planned := campaign.Summary{Seeds: f.config.Seeds, Shard: f.config.Shard}
+	return !planned.Empty()
+}
+
+// evidenceOf judges what the runs of a campaign have tested. It returns nil for systems without such counts.
+func evidenceOf(s *campaign.Summary) *evidence.Verdict {
+	var all evidence.Counts
+	for i := range s.Totals {
+		all.Add(&s.Totals[i].Evidence)
+	}
+	return evidence.Judge(&all)
+}
+
+// evidenceLines returns the last lines of a campaign before its verdict. Gaps matter only without a violation, which often causes them.
+func evidenceLines(s *campaign.Summary, f *campaignFlags) []string {
+	v := evidenceOf(s)
+	if v != nil && s.Verdicts[scenarios.Violation] > 0 {
+		v.Missing, v.Thin = nil, nil
+	}
+	return evidence.Lines(v, f.control)
+}
+
+// complainOfEvidence is for --quiet. It names only what the user should change.
+func (a *app) complainOfEvidence(s *campaign.Summary, f *campaignFlags) {
+	if v := evidenceOf(s); v != nil && s.Verdicts[scenarios.Violation] == 0 {
+		for _, gap := range slices.Concat(v.Missing, v.Thin) {
+			if gap.Help != "" {
+				fmt.Fprintf(a.err, "%s: %s\n", a.name, gap)
+			}
+		}
+	}
+	if f.control != nil && f.control.Result == evidence.Missed {
+		fmt.Fprintf(a.err, "%s: %s\n", a.name, f.control)
+	}
+}

@@ -1,0 +1,165 @@
+package evidence
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Verdict says whether counts are enough for a pass.
+type Verdict struct {
+	Sentence string `json:"sentence"`          // the counts, for people
+	Missing  []Gap  `json:"missing,omitempty"` // checks that had nothing to judge; with one, runs without a violation are inconclusive
+	Thin     []Gap  `json:"thin,omitempty"`    // what a pass says little about
+	Counts   Counts `json:"counts"`
+}
+
+// Gap is something that the runs have not tested.
+type Gap struct {
+	Name string `json:"name"`           // does not change: "no-fault"
+	Text string `json:"text"`           // what is lacking
+	Help string `json:"help,omitempty"` // what usually helps
+}
+
+func (g Gap) String() string {
+	if g.Help == "" {
+		return g.Text
+	}
+	return g.Text + ": " + g.Help
+}
+
+// enoughRuns is the number of runs with faults in which a sound setup gets each kind of evidence. In fewer, the seeds may
+// just have drawn no fault.
+const enoughRuns = 5
+
+// manyErrors is the fraction of operations without an answer, as one in so many, that a cluster without faults should stay below.
+const manyErrors = 10
+
+// Judge returns nil if the counts have no runs of real servers or of Go tests.
+func Judge(c *Counts) *Verdict {
+	v := &Verdict{Counts: *c}
+	switch {
+	case len(c.Tests) > 0:
+		v.judgeTests(c)
+	case c.Runs > 0:
+		v.Sentence = sentenceOfServers(c)
+		v.judgeFaults(c)
+		v.judgeAnswers(c)
+		v.judgeLeaders(c)
+		v.judgeReplicas(c)
+	default:
+		return nil
+	}
+	return v
+}
+
+// Lacks reports whether a check had nothing to judge. v may be nil.
+func (v *Verdict) Lacks() bool { return v != nil && len(v.Missing) > 0 }
+
+// add adds a gap that is missing evidence if it is certain, and thin evidence otherwise.
+func (v *Verdict) add(certain bool, g Gap) {
+	if certain {
+		v.Missing = append(v.Missing, g)
+	} else {
+		v.thin(g)
+	}
+}
+
+func (v *Verdict) missing(g Gap) { v.Missing = append(v.Missing, g) }
+
+func (v *Verdict) thin(g Gap) { v.Thin = append(v.Thin, g) }
+
+func (v *Verdict) judgeTests(c *Counts) {
+	v.Sentence = fmt.Sprintf("%s of %s ran to their end, over all seeds", counted(c.Tests.Sum(), "test"), counted(uint64(len(c.Tests)), "package"))
+	if _, unfinished := c.TestsLeft.names(); len(unfinished) > 0 {
+		v.missing(Gap{Name: "tests-left", Text: "tests of " + list(unfinished) + " did not run to their end", Help: "mend the failure that cuts them off, or leave its test out with -skip"})
+	} else if c.Tests.Sum() == 0 {
+		v.missing(Gap{Name: "no-test", Text: "no test ran", Help: "check -run, -skip, -short and the build tags"})
+	}
+}
+
+func (v *Verdict) judgeFaults(c *Counts) {
+	never, _ := c.Faults.names()
+	switch {
+	case c.WithFaults == 0:
+	case len(c.Faults) == 0:
+		v.missing(Gap{Name: "no-fault", Text: "none of the permitted faults can strike this cluster", Help: "permit others with survives and except under [faults], or run only the scenario calm"})
+	case c.Formed == 0:
+		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "the cluster never formed before the faults ended", Help: "check the key formed, or raise recovery under [faults]"})
+	case c.Struck == 0:
+		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "no fault struck the formed cluster", Help: "run more seeds, raise window, or permit other faults with survives under [faults]"})
+	case len(never) > 0:
+		v.thin(Gap{Name: "never-struck", Text: "never struck: " + list(never)})
+	}
+}
+
+func (v *Verdict) judgeAnswers(c *Counts) {
+	if c.Answered.Sum() == 0 {
+		v.missing(Gap{Name: "no-answer", Text: "no operation was answered", Help: "run the scenario calm without known violations, to see why"})
+		return
+	}
+	if c.Struck > 0 && c.ReadBack == 0 && c.Writes > 0 {
+		v.add(c.Struck >= enoughRuns, Gap{Name: "no-read-back", Text: "no write was read back after a fault", Help: "check the request for reads, and whether a known violation cuts the runs short"})
+	}
+	if c.Struck >= enoughRuns && c.InFaults == 0 {
+		v.thin(Gap{Name: "no-answer-in-faults", Text: "no operation was answered during the faults", Help: "raise timeout or window under [faults]"})
+	}
+	if failed := c.CalmAsked - c.CalmAnswered; failed > 1 && failed*manyErrors >= c.CalmAsked {
+		v.thin(Gap{Name: "calm-errors", Text: fmt.Sprintf("%d of %d operations got no answer before any fault", failed, c.CalmAsked), Help: c.CalmError.Text})
+	}
+	if never, _ := c.Answered.names(); len(never) > 0 {
+		v.thin(Gap{Name: "operation-unanswered", Text: "operations without an answer: " + list(never)})
+	}
+	if never, _ := c.AnsweredBy.names(); len(never) > 0 {
+		v.thin(Gap{Name: "server-silent", Text: "never answered an operation itself: " + list(never)})
+	}
+}
+
+func (v *Verdict) judgeLeaders(c *Counts) {
+	switch {
+	case c.WatchedLeader > 0 && c.HadLeader == 0:
+		v.thin(Gap{Name: "no-leader", Text: "no server wrote the line of the key leads, so no fault aimed at a leader"})
+	case c.WatchedLeader > 0 && c.ManyServers > 0 && c.Struck > 0 && c.LeaderChanges == 0:
+		v.thin(Gap{Name: "no-failover", Text: "the leader never changed, so no failover was tested", Help: "if servers become voters late, set the key formed"})
+	}
+}
+
+func (v *Verdict) judgeReplicas(c *Counts) {
+	never, _ := c.Compared.names()
+	if len(never) == 0 {
+		return
+	}
+	help := "the key inspect must give a position and a digest that change with the writes, and servers must reach the same position"
+	if c.InspectionError.Text != "" {
+		help += "; an inspection failed " + c.InspectionError.Text
+	}
+	v.missing(Gap{Name: "not-compared", Text: "the inspections never compared " + list(never), Help: help})
+}
+
+// sentenceOfServers gives the counts that apply.
+func sentenceOfServers(c *Counts) string {
+	parts := []string{fmt.Sprintf("%d of %s were answered", c.Answered.Sum(), counted(c.Asked.Sum(), "operation"))}
+	if c.WithFaults == 0 {
+		parts = slices.Insert(parts, 0, "no run had faults")
+	} else {
+		_, struck := c.Faults.names()
+		faults := fmt.Sprintf("%s of faults struck the formed cluster in %d of %s", counted(uint64(len(struck)), "kind"), c.Struck, counted(c.WithFaults, "run"))
+		parts = []string{faults, parts[0], counted(c.ReadBack, "write") + " read back after a fault"}
+	}
+	if c.WatchedLeader > 0 && c.ManyServers > 0 {
+		parts = append(parts, counted(c.LeaderChanges, "change")+" of the leader")
+	}
+	if len(c.Compared) > 0 {
+		parts = append(parts, counted(c.Compared.Sum(), "state")+" of replicas compared")
+	}
+	return strings.Join(parts, "; ")
+}
+
+func list(names []string) string { return strings.Join(names, ", ") }
+
+func counted(n uint64, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

@@ -1,0 +1,34 @@
+package evidence
+
+import "strings"
+
+// Lines returns a verdict and a control for people. Both may be nil.
+func Lines(v *Verdict, control *Control) (lines []string) {
+	if v != nil {
+		lines = append(lines, "evidence: "+v.Sentence)
+		lines = append(lines, v.gapLines()...)
+	}
+	if control != nil {
+		lines = append(lines, "control: "+control.String())
+	}
+	return lines
+}
+
+// gapLines gives each gap with advice a line of its own.
+func (v *Verdict) gapLines() (lines []string) {
+	var short []string
+	for _, g := range v.Thin {
+		if g.Help == "" {
+			short = append(short, g.Text)
+		} else {
+			lines = append(lines, "thin evidence: "+g.String())
+		}
+	}
+	if len(short) > 0 {
+		lines = append(lines, "thin evidence: "+strings.Join(short, "; "))
+	}
+	for _, g := range v.Missing {
+		lines = append(lines, "no evidence: "+g.String())
+	}
+	return lines
+}

@@ -1,0 +1,104 @@
+package cluster
+
+// A control shows whether a setup can fail. A timeout after the cluster has formed, each disk makes all its data durable for
+// the last time. At the end of the window all servers lose power, and start again from the disks of that moment. No
+// system survives that, so the judges must object.
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/evidence"
+	"raftsim/scenarios"
+	"raftsim/scenarios/stage"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// control is the state of a run with the line "control".
+type control struct {
+	on       bool
+	keptAt   sim.Time // the moment to which the disks go back
+	lostStep uint64   // in which they did, or 0
+}
+
+// ControlCase returns the case of the control.
+func (s *System) ControlCase() *scenarios.Case {
+	const pausesOfClients = 8 // so that each client writes after the moment to which the disks go back
+	f := s.file
+	c := f.makeCalm(1)
+	c.Scenario, c.Seed = "calm", 1
+	c.Options.Workload.Application = s.Name()
+	c.Options.Run.Window = f.timeout + max(f.timeout, pausesOfClients*f.plan.Pause)
+	c.Overrides = append(c.Overrides, flagLine(purposeControl))
+	return c
+}
+
+// beginControl is for the beginning of the window.
+func (w *world) beginControl() error {
+	if !w.control.on || !w.window.formed() {
+		return nil
+	}
+	err := w.stage.RunUntil(min(w.stage.Kernel.Now().Add(w.file.timeout), sim.Time(w.config.Window)-1))
+	w.control.keptAt = w.stage.Kernel.Now()
+	w.tell(0, "the disks make nothing durable from now on")
+	for _, n := range w.servers() {
+		n.files.SyncForTheLastTime()
+	}
+	return err
+}
+
+// putDisksBack is for the end of the window.
+func (w *world) putDisksBack() {
+	if w.control.keptAt == 0 {
+		return
+	}
+	w.control.lostStep = w.stage.Kernel.Steps()
+	for _, n := range w.servers() {
+		if n.up() {
+			n.kill(stage.PowerLost, 0)
+		} else {
+			n.Disk.PowerLoss()
+		}
+	}
+}
+
+// concludeControl leaves only the violations that the loss may have caused.
+func (w *world) concludeControl(o *runs.Outcome) {
+	lostStep := w.control.lostStep
+	o.Violations = slices.DeleteFunc(slices.Clone(o.Violations), func(v checker.Violation) bool { return lostStep == 0 || v.Step < lostStep })
+	if o.CutOff == "" && (lostStep == 0 || !w.workload.HasChangedSince(w.control.keptAt)) {
+		o.Violations, o.CutOff = nil, "the servers acknowledged no write that could be taken away"
+	}
+}
+
+// JudgeControl returns what the result of the control says, after the known violations were accepted.
+func JudgeControl(res *scenarios.Result) evidence.Control {
+	if at := slices.IndexFunc(res.Violations, showsLoss); at >= 0 {
+		return evidence.Control{Result: evidence.Noticed, Finding: res.Violations[at].Identity()}
+	}
+	if at := slices.IndexFunc(res.Known, showsLoss); at >= 0 {
+		finding := res.Known[at].Identity()
+		return evidence.Control{Result: evidence.Missed, Finding: finding, Why: "a known entry hides " + finding}
+	}
+	if others := slices.Concat(res.Violations, res.Known); len(others) > 0 {
+		finding := others[0].Identity()
+		return evidence.Control{Result: evidence.CouldNotTell, Finding: finding, Why: "the servers did not get over the loss: " + finding}
+	}
+	if res.Verdict != scenarios.Pass {
+		return evidence.Control{Result: evidence.CouldNotTell, Why: res.Undecided}
+	}
+	return evidence.Control{Result: evidence.Missed, Why: "check that reads go to the servers, and that the judge compares them with the writes"}
+}
+
+// showsLoss reports whether a judge objects to answers or states. A crash or a standstill says nothing about that.
+func showsLoss(v checker.Violation) bool {
+	switch v.Property {
+	case checker.Liveness, checker.Bound:
+		return false
+	case checker.Crash:
+		return strings.HasPrefix(v.Rule, "assertion-")
+	}
+	return true
+}

@@ -1,0 +1,63 @@
+package cluster
+
+import (
+	"slices"
+
+	"raftsim/faults"
+	"raftsim/internal/evidence"
+	"raftsim/sim"
+)
+
+// evidence returns what the run has tested.
+func (w *world) evidence() evidence.Counts {
+	formed := w.window.formed() && !w.window.formedLate
+	c := evidence.Counts{
+		Runs: 1, ManyServers: evidence.One(w.config.Servers > 1), Formed: evidence.One(formed), Waited: w.window.waited,
+		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
+		WatchedLeader: evidence.One(w.file.logsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
+	}
+	for i, count := range w.struck() {
+		name, struck := allFamilies[i].name, formed && count > w.struckBefore[i]
+		if struck || c.WithFaults > 0 && w.canStrike(name) {
+			c.Faults.Add(name, evidence.One(struck))
+		}
+		if struck && name != "aimed" {
+			c.Struck = 1
+		}
+	}
+	w.workload.AddEvidence(&c)
+	return c
+}
+
+// canStrike reports whether the file permits a family of faults, and has what that needs.
+func (w *world) canStrike(family string) bool {
+	const fewestForRot = 3
+	f := w.file
+	switch {
+	case !slices.Contains(f.survives, family):
+		return false
+	case family == "upgrade":
+		return f.upgrades()
+	case family == "torn":
+		return f.permits(faults.PurposePowerAt)
+	case family == "rot":
+		return slices.Max(f.serverCounts()) >= fewestForRot
+	case family == "aimed":
+		_, some := f.drawBlow(new(sim.Words), noFocus)
+		return some
+	}
+	return true
+}
+
+// leaders counts how often another server has taken over in the formed cluster.
+type leaders struct {
+	last    sim.ProcID // it may be down
+	changes uint64
+}
+
+func (w *world) countLeader(server sim.ProcID) {
+	if l := &w.leaders; w.window.formed() && l.last != 0 && l.last != server {
+		l.changes++
+	}
+	w.leaders.last = server
+}

@@ -1,0 +1,147 @@
+package workload
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/internal/evidence"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// AddEvidence adds what the operations and the inspections have tested.
+func (w *Workload) AddEvidence(c *evidence.Counts) {
+	for _, v := range w.plan.verbs {
+		if v.weight > 0 {
+			c.Answered.Add(v.name, 0)
+		}
+	}
+	for i := range w.clients {
+		for _, server := range w.clients[i].servers {
+			c.AnsweredBy.Add(stage.NameOf(server), 0)
+		}
+	}
+	var calmErrors errorCounts
+	for _, o := range w.history {
+		if !w.serves || o.ended < w.forming.since {
+			continue
+		}
+		got := o.outcome == answered
+		c.Asked.Add(o.Name, 1)
+		c.Answered.Add(o.Name, evidence.One(got))
+		if got {
+			c.AnsweredBy.Add(o.endedAt, 1)
+			c.InFaults += evidence.One(!o.Final && o.faultsAtCall > 0)
+			c.Writes += evidence.One(o.written() != "" && !o.refused())
+		}
+		if o.faultsAtEnd > 0 || o.began < w.config.FormedAt() {
+			continue
+		}
+		c.CalmAsked++
+		c.CalmAnswered += evidence.One(got)
+		if !got {
+			calmErrors.add(o.reason, fmt.Sprintf("%s at %s got %.200q%s", o.Name, o.endedAt, o.reason, withAdvice(o.advice)))
+		}
+	}
+	c.CalmError, c.ReadBack = calmErrors.commonest(), w.readBack()
+	w.addComparisons(c)
+}
+
+// valueText matches the value of an operation.
+var valueText = regexp.MustCompile(`^c\d+-\d+`)
+
+// readBack counts the acknowledged operations whose value is in the answer to one that began after a later fault.
+func (w *Workload) readBack() (count uint64) {
+	unread := make(map[string]*operation)
+	for _, o := range w.history {
+		if o.outcome != answered {
+			continue
+		}
+		for rest := []byte(o.answer); o.faultsAtCall > 0 && bytes.IndexByte(rest, 'c') >= 0; rest = rest[1:] {
+			rest = rest[bytes.IndexByte(rest, 'c'):]
+			if writer := unread[string(valueText.Find(rest))]; writer != nil && writer.faultsAtEnd < o.faultsAtCall {
+				delete(unread, writer.Value)
+				count++
+			}
+		}
+		unread[o.Value] = o
+	}
+	return count
+}
+
+// addComparisons counts the states that had a counterpart: that of another server, or any later one of the only server. All servers
+// begin with the same state, so a state counts only if its position and its digest differ from those of the first one.
+func (w *Workload) addComparisons(c *evidence.Counts) {
+	i, how := &w.inspector, w.config.Inspection
+	if how == nil {
+		return
+	}
+	servers := slices.DeleteFunc(slices.Clone(w.config.Servers), func(server sim.ProcID) bool { return !how.Covers(server) })
+	for _, server := range servers {
+		if !w.gone(server) {
+			c.Compared.Add(stage.NameOf(server), 0)
+		}
+	}
+	for _, s := range i.states.all {
+		first := i.states.all[0]
+		hasCounterpart := len(servers) == 1 || slices.ContainsFunc(i.states.byPlace[s.place()], func(other sighting) bool { return other.server != s.server })
+		if hasCounterpart && s.place() != first.place() && s.Digest != first.Digest {
+			c.Compared.Add(stage.NameOf(s.server), 1)
+		}
+	}
+	c.InspectionError = i.errors.commonest()
+}
+
+// withoutInspections says why a run that has come to its last inspection has no verdict, or returns "".
+func (w *Workload) withoutInspections() string {
+	if i := &w.inspector; i.last && i.asked > 0 && w.counts.inspections == 0 {
+		return "no inspection got a state, so the servers were not compared. Correct the key inspect of cluster.toml. An inspection failed " + i.errors.commonest().Text
+	}
+	return ""
+}
+
+// errorCounts counts errors by their text without digits. The zero value is ready to use.
+type errorCounts map[string]evidence.Quote
+
+// add takes an error, and the words that quote it.
+func (e *errorCounts) add(text, words string) {
+	if *e == nil {
+		*e = make(errorCounts)
+	}
+	like := strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r >= '0' && r <= '9' }), "")
+	(*e)[like] = evidence.Quote{Count: (*e)[like].Count + 1, Text: sim.Printable(words)}
+}
+
+func (e errorCounts) commonest() (q evidence.Quote) {
+	for other := range maps.Values(e) {
+		q.Keep(other)
+	}
+	return q
+}
+
+// HasChangedSince reports whether the acknowledged operations before the final ones leave another state than they had
+// left at a time. With the model own, any final operation but the first one is a write.
+func (w *Workload) HasChangedSince(at sim.Time) bool {
+	then, now := make(map[int]string), make(map[int]string)
+	for _, o := range w.history {
+		reads := o.verb == &w.plan.verbs[w.plan.final[0]] && w.plan.model != lockModel && len(w.plan.final) > 1
+		if o.outcome != answered || o.Final || o.refused() || reads {
+			continue
+		}
+		now[o.key] = o.Value
+		switch o.verb.does {
+		case acquires:
+			now[o.key] = o.Client
+		case releases:
+			delete(now, o.key)
+		}
+		if o.began <= at {
+			then = maps.Clone(now)
+		}
+	}
+	return !maps.Equal(then, now)
+}

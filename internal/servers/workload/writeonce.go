@@ -1,0 +1,77 @@
+package workload
+
+// If reads may be old, a later write of a key covers the loss of an earlier one. So the noise writes the last keys of a
+// run once, and then only reads them: one key at the start, and perhaps one during the faults. These are ordinary
+// operations, which a recorded case lists.
+
+import (
+	"slices"
+
+	"raftsim/sim"
+)
+
+// onceKey is such a key.
+type onceKey struct {
+	due     sim.Time // since the cluster has formed
+	writer  *client  // it repeats the write until that is acknowledged; nil before
+	written bool
+}
+
+// planOnceKeys needs Config.Forms.
+func (w *Workload) planOnceKeys() {
+	const oneKeyOdds = 4 // one run in so many gives its only key for it
+	c, words := &w.config, sim.KnobWords(w.config.Seed, "written once")
+	count := min(c.Keys-1, 1+int(words.Below(2)))
+	general := !slices.ContainsFunc(w.clients, func(c client) bool { return c.kind.only != nil })
+	if c.Keys == 1 && w.plan.weak() && general && c.Progress == nil && words.Below(oneKeyOdds) == 0 {
+		count = 1
+	}
+	if !w.plan.WritesValues() || c.Control {
+		count = 0
+	}
+	w.once = make([]onceKey, count)
+	if count > 1 {
+		w.once[1].due = sim.Time(words.Between(0, int64(c.Window)*3/4))
+	}
+}
+
+// WritesValues reports whether the model is a built-in one whose reads return the written values.
+func (p *Plan) WritesValues() bool { return p.model != ownModel && p.model != lockModel }
+
+// busyKeys returns the number of the other keys, which come first.
+func (w *Workload) busyKeys() int { return w.config.Keys - len(w.once) }
+
+// drawOnce returns the write of a key whose time has come, if the client makes it.
+func (c *client) drawOnce() (v sim.Value, has bool) {
+	w := c.workload
+	for i := range w.once {
+		k := &w.once[i]
+		if k.written || c.kind.only != nil || k.writer != nil && k.writer != c || k.due > 0 && w.now()-k.due < w.config.FormedAt() {
+			continue
+		}
+		k.writer = c
+		return c.repeated(w.plan.firstWrite(), w.busyKeys()+i, c.servers), true
+	}
+	return v, false
+}
+
+// noteOnce takes an answer.
+func (w *Workload) noteOnce(o *operation) {
+	if at := o.key - w.busyKeys(); at >= 0 && at < len(w.once) && o.written() != "" {
+		w.once[at].written = true
+	}
+}
+
+// sparingOnceKeys moves a drawn write to a busy key. Without one, it becomes a read.
+func (w *Workload) sparingOnceKeys(v sim.Value) sim.Value {
+	chosen := choiceOf(v.N)
+	switch does := w.plan.verbs[chosen.verb].does; {
+	case chosen.key < w.busyKeys(), does == unjudged, does == reads, does == readsLog:
+	case w.busyKeys() == 0:
+		chosen.verb = w.plan.final[0]
+	default:
+		chosen.key %= w.busyKeys()
+	}
+	v.N = chosen.number()
+	return v
+}
