@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"strings"
 
 	"raftsim/internal/fingerprint"
 )
@@ -200,8 +201,8 @@ func (v Violation) String() string {
 
 // A judge continues after the first violation, and a broken rule often breaks again at every later
 // step. These limits restrict how many violations are stored. With the second one, many violations
-// of one rule do not hide another rule. The first violation of a finding may exceed both, up to four times
-// MaxViolations.
+// of one rule do not hide another rule. They hold only for repetitions, because a list of known violations
+// must see each finding: see Findings.Add.
 const (
 	MaxViolations        = 64 // stored in total
 	MaxViolationsOfARule = 8  // stored per signature
@@ -215,35 +216,88 @@ type Findings struct {
 
 	kept  []Violation
 	total uint64
+	seen  map[finding]bool // the findings of kept, once that has maxSearched elements
+}
+
+// finding is the identity of a violation. It needs no allocation.
+type finding struct {
+	property   Property
+	rule, mark string
+}
+
+func findingOf(v *Violation) finding {
+	return finding{property: v.Property, rule: v.Rule, mark: v.Mark}
 }
 
 // Reset empties f and keeps its memory.
 func (f *Findings) Reset() {
 	f.kept = f.kept[:0]
 	f.total = 0
+	f.seen = nil
 }
 
-const maxFindings = 4 * MaxViolations
+// maxSearched bounds the stored violations that Add compares with a new one.
+const maxSearched = 4 * MaxViolations
 
-// Add counts v, and stores it unless a limit is reached.
+// Add counts v. It always stores the first violation of a finding. A known entry can select some violations of a
+// finding by their text, so Add also stores the first one with another node or other words, among the first maxSearched.
+// It stores other repetitions within the limits, and allocates only to store.
 func (f *Findings) Add(v Violation) {
 	f.total++
 	if f.Added != nil {
 		f.Added(v)
 	}
-	if len(f.kept) >= maxFindings {
+	if len(f.kept) >= maxSearched {
+		f.addIfFirst(&v)
 		return
 	}
-	same, first := 0, true
+	same, repeats := 0, false
 	for i := range f.kept {
-		if f.kept[i].Property == v.Property && f.kept[i].Rule == v.Rule {
+		if old := &f.kept[i]; old.Property == v.Property && old.Rule == v.Rule {
 			same++
-			first = first && f.kept[i].Mark != v.Mark
+			repeats = repeats || old.Mark == v.Mark && old.Node == v.Node && sameWords(old.Detail, v.Detail)
 		}
 	}
-	if first || same < MaxViolationsOfARule && len(f.kept) < MaxViolations {
+	if !repeats || same < MaxViolationsOfARule && len(f.kept) < MaxViolations {
 		f.kept = append(f.kept, v)
 	}
+}
+
+func (f *Findings) addIfFirst(v *Violation) {
+	if f.seen == nil {
+		f.seen = make(map[finding]bool)
+		for i := range f.kept {
+			f.seen[findingOf(&f.kept[i])] = true
+		}
+	}
+	if key := findingOf(v); !f.seen[key] {
+		f.seen[key] = true
+		f.kept = append(f.kept, *v)
+	}
+}
+
+// sameWords reports whether two texts differ only in words that have digits.
+func sameWords(a, b string) bool {
+	for a != "" || b != "" {
+		var x, y string
+		x, a = nextWord(a)
+		y, b = nextWord(b)
+		if x != y {
+			return false
+		}
+	}
+	return true
+}
+
+// nextWord returns the first word without a digit, or "", and the text after it.
+func nextWord(text string) (word, rest string) {
+	for text != "" {
+		word, text, _ = strings.Cut(text, " ")
+		if word != "" && !strings.ContainsAny(word, "0123456789") {
+			return word, text
+		}
+	}
+	return "", ""
 }
 
 // All returns the stored violations, oldest first. The slice is valid until the next Reset.

@@ -48,18 +48,43 @@ func TestFindingsAreBounded(t *testing.T) {
 	if repeats := MaxViolations - MaxViolationsOfARule; len(f.All()) != MaxViolationsOfARule+MaxViolations+repeats/2+1 {
 		t.Fatalf("kept %d: past the limits, only the first of each finding must be kept", len(f.All()))
 	}
+	before := len(f.All())
 	for i := range 1000 - 2*MaxViolations - 1 {
 		f.Add(Violation{Property: Liveness, Rule: fmt.Sprint("rule-", i)})
 	}
-	if len(f.All()) != maxFindings || f.Total() != 2000 {
+	if len(f.All()) != before+1000-2*MaxViolations-1 || f.Total() != 2000 {
 		t.Fatalf("kept %d of %d", len(f.All()), f.Total())
 	}
-	if !f.Has("LIVE/stuck") || !f.Has("LIVE/rule-0") || f.Has("LIVE/rule-800") {
-		t.Fatal("the oldest are kept")
+	if !f.Has("LIVE/stuck") || !f.Has("LIVE/rule-0") || !f.Has("LIVE/rule-800") {
+		t.Fatal("a finding is dropped")
+	}
+	repeat := func() { f.Add(Violation{Property: Liveness, Rule: "rule-0"}) }
+	if n := len(f.All()); testing.AllocsPerRun(100, repeat) > 0 || len(f.All()) != n {
+		t.Fatal("a repetition allocates, or is kept")
 	}
 	f.Reset()
 	if len(f.All()) != 0 || f.Total() != 0 {
 		t.Fatal("reset keeps something")
+	}
+}
+
+// An entry with the key detail must not hide what comes after many repetitions of the violation that it covers.
+func TestFindingsKeepOtherNodesAndWords(t *testing.T) {
+	var f Findings
+	add := func(node uint64, detail string) {
+		f.Add(Violation{Property: Liveness, Rule: "stuck", Node: node, Detail: detail})
+	}
+	for i := range 100 {
+		add(1, fmt.Sprintf("waits for %dms at index %x", i, 0x100+i))
+	}
+	add(2, "waits for 1ms at index 5")
+	add(1, "waits for 1ms at snapshot 5")
+	add(1, "waits for 1ms at index 5 again")
+	if got, want := len(f.All()), MaxViolationsOfARule+3; got != want {
+		t.Errorf("kept %d, want %d", got, want)
+	}
+	if n := testing.AllocsPerRun(100, func() { add(1, "waits for 7s at index 9") }); n > 0 {
+		t.Errorf("a repetition makes %v allocations", n)
 	}
 }
 
