@@ -38,8 +38,10 @@ func (s *Summary) Besides(identity string) (all []Finding) {
 
 // Others returns the first violation of each identity, except for one identity.
 func Others(violations []checker.Violation, identity string) (all []checker.Violation) {
+	seen := map[string]bool{identity: true}
 	for _, v := range violations {
-		if its := v.Identity(); its != identity && !slices.ContainsFunc(all, func(o checker.Violation) bool { return o.Identity() == its }) {
+		if its := v.Identity(); !seen[its] {
+			seen[its] = true
 			all = append(all, v)
 		}
 	}

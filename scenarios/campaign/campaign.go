@@ -187,7 +187,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	if uint64(c.Workers) > total {
 		c.Workers = int(max(total, 1))
 	}
-	t := &team{config: c, cores: cores, total: total, turns: c.round(), begun: time.Now(), results: make(chan result, 4*c.Workers)}
+	t := &team{config: c, cores: cores, total: total, least: c.least(), turns: c.round(), begun: time.Now(), results: make(chan result, 4*c.Workers)}
 	t.today = t.begun
 	ctx, t.cancel = context.WithCancel(ctx)
 	defer t.cancel()
@@ -273,6 +273,7 @@ type team struct {
 	config   Config
 	cores    int // the workers that the caller has permitted; a campaign with few runs starts fewer
 	total    uint64
+	least    uint64 // runs that begin even if the time is over
 	turns    []turn
 	begun    time.Time
 	awake    *awake // for how long the runs could run since then
@@ -301,7 +302,7 @@ type result struct {
 	left   bool // the worker makes no more runs; all other fields are empty
 }
 
-// take hands out the next run. ok is false if there is none. It always hands out the first run,
+// take hands out the next run. ok is false if there is none. It always hands out the first runs,
 // even if the time is over, because a campaign without any run would prove nothing. On a busy
 // machine the time may be over before a worker starts.
 func (t *team) take(ctx context.Context) (index uint64, ok bool) {
@@ -309,7 +310,7 @@ func (t *team) take(ctx context.Context) (index uint64, ok bool) {
 		t.cut.Store(true)
 		return 0, false
 	}
-	if t.stop.Load() || t.next.Load() > 0 && !t.deadline.IsZero() && !time.Now().Before(t.deadline) {
+	if t.stop.Load() || t.next.Load() >= t.least && !t.deadline.IsZero() && !time.Now().Before(t.deadline) {
 		return 0, false
 	}
 	index = t.next.Add(1) - 1

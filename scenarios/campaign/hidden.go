@@ -72,8 +72,9 @@ type hidden struct {
 // hiddenIn returns the known findings of a run: the first known violation of each identity. Each belongs to
 // one entry: the one that names it, or else the first that covers it. Call it after Accept.
 func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hidden) {
+	seen := make(map[string]bool)
 	for _, v := range res.Known {
-		if slices.ContainsFunc(all, func(h hidden) bool { return h.violation.Identity() == v.Identity() }) {
+		if seen[v.Identity()] {
 			continue
 		}
 		covers := func(u KnownUse) bool { return !u.Expired && u.covers(scenario, v, res.Known) }
@@ -85,6 +86,7 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 			at = slices.IndexFunc(uses, covers)
 		}
 		if at >= 0 {
+			seen[v.Identity()] = true
 			all = append(all, hidden{v, at})
 		}
 	}

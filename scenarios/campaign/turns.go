@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 )
 
@@ -36,6 +37,14 @@ func (c *Config) round() (turns []turn) {
 		}
 	}
 	return turns
+}
+
+// least returns the number of runs that begin even if the time is over. Each package of Go tests needs one.
+func (c *Config) least() uint64 {
+	if s, err := c.Catalogue.Lookup(c.Scenarios[0]); err == nil && s.Protocol != nil && s.Protocol.Name() == seedflags.GoTest {
+		return uint64(len(c.Scenarios))
+	}
+	return 1
 }
 
 func gcd(a, b uint64) uint64 {
