@@ -137,6 +137,7 @@ func (fs *FS) truncate(n *inode, s slot, size int64) linux.Errno {
 }
 
 func (fs *FS) resize(n *inode, size int64) linux.Errno {
+	fs.load(n)
 	n.writeBack()
 	old, stored := n.data.Size(), n.data.Stored()
 	if err := n.data.Truncate(size); err != nil {

@@ -63,6 +63,7 @@ func (fs *FS) Open(dir *File, path string, flags int, mode uint32) (*File, linux
 	if errno != 0 {
 		return nil, errno
 	}
+	fs.load(n)
 	f := &File{fs: fs, inode: n, slot: p.slotOf(n), life: fs.life, flags: flags &^ openOnly, users: 1}
 	f.slot.name = strings.Clone(f.slot.name) // a path may lie in the memory of a guest
 	n.opened = append(n.opened, f)

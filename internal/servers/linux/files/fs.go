@@ -76,6 +76,7 @@ type given struct {
 	path    string
 	content []byte
 	mode    uint32
+	lazy    bool // see PutLazily
 }
 
 const (
@@ -128,7 +129,10 @@ func (fs *FS) setup(f func() linux.Errno) (errno linux.Errno) {
 // directory. The file takes no damage until a process changes it, and is there again after a wipe of the
 // disk. Call Put while no process runs.
 func (fs *FS) Put(path string, content []byte, mode uint32) linux.Errno {
-	g := given{path, content, mode & permissions}
+	return fs.give(given{path: path, content: content, mode: mode & permissions})
+}
+
+func (fs *FS) give(g given) linux.Errno {
 	errno := fs.setup(func() linux.Errno { return fs.put(g) })
 	if errno == 0 {
 		fs.given = append(fs.given, g)
@@ -162,7 +166,10 @@ func (fs *FS) put(g given) linux.Errno {
 			fs.change(change{to: slot{dir, name}, inode: n})
 			fs.commit(func(c *change) bool { return c.number == fs.changes })
 		}
-		if dir = n; isFile {
+		dir = n
+		if isFile && g.lazy {
+			n.unloaded = g.content
+		} else if isFile {
 			if _, err := n.data.WriteAt(g.content, 0); err != nil {
 				return errnoOf(err)
 			}
@@ -209,7 +216,7 @@ func (fs *FS) Statfs() Space {
 	s.Free = s.Blocks
 	for _, n := range fs.inodes {
 		if !n.unused() {
-			s.Free -= min(s.Free, uint64(n.data.Stored()+BlockSize-1)/BlockSize)
+			s.Free -= min(s.Free, uint64(n.data.Stored()+int64(len(n.unloaded))+BlockSize-1)/BlockSize)
 		}
 	}
 	return s

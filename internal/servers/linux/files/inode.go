@@ -15,6 +15,7 @@ type inode struct {
 	mode     uint32
 	modified int64
 	data     disk.Sparse // empty unless it is a file
+	unloaded []byte      // the content in place of data, see PutLazily
 	target   string      // of a symbolic link
 
 	names   entries // of a directory: what processes see
@@ -90,7 +91,7 @@ func (fs *FS) closed(f *File) {
 func (n *inode) unused() bool { return n.links == 0 && len(n.opened) == 0 }
 
 func (n *inode) stat() linux.Stat {
-	s := linux.Stat{Inode: n.number, Mode: n.mode, Links: n.links, Size: n.data.Size(), Modified: n.modified}
+	s := linux.Stat{Inode: n.number, Mode: n.mode, Links: n.links, Size: n.data.Size() + int64(len(n.unloaded)), Modified: n.modified}
 	switch {
 	case n.isLink():
 		s.Size = int64(len(n.target))

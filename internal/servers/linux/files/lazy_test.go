@@ -1,0 +1,33 @@
+package files
+
+import (
+	"fmt"
+	"testing"
+
+	"raftsim/internal/servers/linux"
+)
+
+// A process cannot tell the files of PutLazily from those of Put.
+func TestPutLazily(t *testing.T) {
+	seen := func(put func(*FS, string, []byte, uint32) linux.Errno) (text string) {
+		m, content := newMachine(t, Ext4), []byte("content")
+		names := []string{"/read", "/written", "/cut"}
+		for _, name := range names {
+			put(m.FS, name, content, 0o644)
+		}
+		stat, _ := m.Stat(nil, "/read", true)
+		text = fmt.Sprint(stat, m.Statfs(), m.Truncate(nil, "/cut", 3))
+		written, _ := m.FS.Open(nil, "/written", linux.O_WRONLY, 0)
+		written.Write([]byte("in"))
+		for _, name := range names {
+			f, _ := m.FS.Open(nil, name, linux.O_RDONLY, 0)
+			all := make([]byte, 2*len(content))
+			count, _ := f.Read(all)
+			text += fmt.Sprint(string(all[:count]), f.Stat())
+		}
+		return text + string(content)
+	}
+	if got, want := seen((*FS).PutLazily), seen((*FS).Put); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
