@@ -237,7 +237,7 @@ func TestTestsStartPrograms(t *testing.T) {
 		"Foreign": "starts another program (sort)",
 		"Endless": "at most 128 processes",
 	} {
-		simrun(t, cli.ExitUsage, test+"-run "+name, "in Test"+name, part)
+		simrun(t, cli.ExitInconclusive, test+"-run "+name, "in Test"+name, part)
 	}
 }
 

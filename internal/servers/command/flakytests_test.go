@@ -4,7 +4,6 @@ package command
 
 import (
 	"debug/elf"
-	"encoding/json"
 	"fmt"
 	"io"
 	"os"
@@ -336,17 +335,7 @@ func TestLikeGoTest(t *testing.T) {
 	}
 	command(t, cli.ExitUsage, "test -json", "takes no --json without --native")
 
-	var out strings.Builder
-	if code := runSimrun(strings.Fields("test -json --shrink 0 -run Passes|Skips|Silent|Fatal"), &out, io.Discard); code != cli.ExitViolation {
-		t.Errorf("exit code %d", code)
-	}
-	var actions []string
-	for line := range strings.Lines(out.String()) {
-		var e testEvent
-		if must(0, json.Unmarshal([]byte(line), &e)); e.Action != "output" {
-			actions = append(actions, e.Action+" "+e.Test)
-		}
-	}
+	actions := actionsOf(t, cli.ExitViolation, "--shrink 0 -run Passes|Skips|Silent|Fatal")
 	want := []string{
 		"start ", "run TestPasses", "run TestPasses/sub", "pass TestPasses/sub", "pass TestPasses", "run TestSkips", "skip TestSkips",
 		"run TestSilent", "fail TestSilent", "run TestFatal", "fail TestFatal", "fail ",

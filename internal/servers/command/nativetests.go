@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -28,10 +29,11 @@ func (t *testCommand) runNative() error {
 	if t.json && t.cmd.Flags().Changed("format") {
 		return errors.New("give -json or --format, not both")
 	}
-	packages, err := testedPackages("", t.flags.BuildTags(), t.cmd.Flags().Args())
+	packages, err := t.packages()
 	if err != nil {
-		return &subject.BuildError{Err: err}
+		return err
 	}
+	module := &gotest.Module{Own: t.ownFiles()}
 	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage)}
 	flags := t.flags
 	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") // a known failure must not end the other tests
@@ -41,7 +43,7 @@ func (t *testCommand) runNative() error {
 		if err != nil {
 			return err
 		}
-		if system := (&gotest.System{Package: p, Flags: flags, Verbose: t.verbose || t.json}); files.hasTests {
+		if system := (&gotest.System{Package: p, Flags: flags, Module: module, Verbose: t.verbose || t.json}); files.hasTests {
 			systems = append(systems, system)
 			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut), failing: map[string]*failingTest{}, printed: map[string]bool{}}
 		}
@@ -54,8 +56,23 @@ func (t *testCommand) runNative() error {
 		return err
 	}
 	tests.Reporter = report
-	options := cli.Options{Source: &testSource{systems: systems, subject: tests}}
+	options := cli.Options{Source: &testSource{command: t, systems: systems, subject: tests}}
 	return subject.Exit(cli.MainOf(tests.Catalogue, options, t.campaignArguments(), t.out, t.cmd.ErrOrStderr()))
+}
+
+// ownFiles returns the files and folders that the flags name, and those that take the output.
+func (t *testCommand) ownFiles() (all []os.FileInfo) {
+	for _, flag := range [...]string{"store", "out", "known"} {
+		if info, err := os.Stat(t.cmd.Flag(flag).Value.String()); err == nil {
+			all = append(all, info)
+		}
+	}
+	for _, file := range [...]*os.File{os.Stdout, os.Stderr} {
+		if info, err := file.Stat(); err == nil {
+			all = append(all, info)
+		}
+	}
+	return all
 }
 
 func (t *testCommand) campaignArguments() []string {
@@ -64,7 +81,7 @@ func (t *testCommand) campaignArguments() []string {
 	if timed := given("time") && t.cmd.Flag("time").Value.String() != "0s"; timed && !given("runs") {
 		seeds = fmt.Sprintf("--seeds=%d-", t.seed)
 	}
-	// A run without a test is inconclusive. The command is so only if all its runs are.
+	// A run without a test is inconclusive. The command is so only if all its runs are, or if a run has left tests.
 	words := []string{"campaign", seeds, "--max-inconclusive=999999/1000000", "--format=" + t.cmd.Flag("format").Value.String()}
 	for _, f := range campaignFlags {
 		if given(f.name) {
@@ -94,6 +111,7 @@ func subjectOf(systems ...*gotest.System) (*subject.Subject, error) {
 
 // testSource implements subject.Source for the campaign of the command test.
 type testSource struct {
+	command *testCommand
 	systems []*gotest.System
 	subject *subject.Subject
 }
@@ -104,11 +122,14 @@ func (*testSource) Finish(*cobra.Command) error { return nil }
 func (s *testSource) Open(r subject.Request) (*subject.Subject, error) {
 	for ; r.Runs && len(s.systems) > 0; s.systems = s.systems[1:] {
 		if err := compileTests(s.systems[0], r.Command); err != nil {
-			return nil, err
+			return nil, s.command.buildFailed(s.systems[0].Package.Name, err)
 		}
 	}
 	return s.subject, nil
 }
+
+// compileSystem is a variable, so that a test with many commands can build once.
+var compileSystem = (*gotest.System).Compile
 
 func compileTests(s *gotest.System, cmd *cobra.Command) error {
 	if !cmd.Flags().Changed("quiet") {
@@ -116,7 +137,7 @@ func compileTests(s *gotest.System, cmd *cobra.Command) error {
 			fmt.Fprintf(cmd.ErrOrStderr(), "building the tests of %s: %s\n", s.Package.Name, p)
 		}
 	}
-	if err := s.Compile(context.Background(), cmd.ErrOrStderr()); err != nil {
+	if err := compileSystem(s, context.Background(), cmd.ErrOrStderr()); err != nil {
 		return &subject.BuildError{Err: err}
 	}
 	return nil
@@ -157,9 +178,9 @@ func (s *source) openTestsOf(r subject.Request, m remembered) (*subject.Subject,
 
 // newTests finds the package of a seed file in the module of the current folder, or in that of the file.
 func (s *source) newTests(r subject.Request, m remembered, name string, flags gotest.Flags) (*gotest.System, error) {
-	packages, err := testedPackages("", flags.BuildTags(), []string{name})
+	packages, _, err := listPackages("", flags.BuildTags(), []string{name})
 	if err != nil {
-		packages, _ = testedPackages(filepath.Dir(m.file), flags.BuildTags(), []string{name})
+		packages, _, _ = listPackages(filepath.Dir(m.file), flags.BuildTags(), []string{name})
 	}
 	if !slices.ContainsFunc(packages, func(p Package) bool { return p.Name == name }) {
 		return nil, m.refuse("--package="+name, fmt.Errorf("the file is for the tests of %s: run the command in a folder of their module", name))

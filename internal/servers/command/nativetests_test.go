@@ -93,12 +93,12 @@ func TestNativeTests(t *testing.T) {
 	command(t, cli.ExitViolation, failure[2], failure[1], "reproduced")
 
 	for line, part := range map[string]string{
-		test + "--run Starts":   "in TestStarts (--skip leaves out a test): the program starts another program (/bin/true)",
-		test + "--run Calls":    "the system call sethostname",
-		"test --native ./usesc": "the package mine/withc needs cgo",
+		test + "--run Starts": "in TestStarts (--skip leaves out a test): the program starts another program (/bin/true)",
+		test + "--run Calls":  "the system call sethostname",
 	} {
-		if out := command(t, cli.ExitUsage, line, part); strings.Contains(out, "FAIL") {
+		if out := command(t, cli.ExitInconclusive, line, part); strings.Contains(out, "FAIL") {
 			t.Error(out)
 		}
 	}
+	command(t, cli.ExitUsage, "test --native ./usesc", "the package mine/withc needs cgo")
 }

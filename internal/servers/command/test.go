@@ -1,12 +1,10 @@
 package command
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"slices"
 	"strings"
 
@@ -31,7 +29,7 @@ type testCommand struct {
 const testHelp = `Run the tests of packages in virtual time. Sleeps cost nothing. A seed decides the order in which goroutines take turns, and
 delays some of them at locks, channels, go statements and system calls. Each distinct failure gets a seed file, which is shrunk
 to the delays that it needs. Flags may have one dash, as those of go test do, and all words after -args go to the tests.
-If no test runs, the exit code is 3.
+After a panic, a hang or an exit, the other tests still run. If no test runs, or one cannot, the exit code is 3.
 
 `
 
@@ -141,9 +139,9 @@ func (t *testCommand) run(wasm *WebAssembly) error {
 	if err != nil {
 		return err
 	}
-	packages, err := testedPackages("", nil, t.cmd.Flags().Args())
+	packages, err := t.packages()
 	if err != nil {
-		return &subject.BuildError{Err: err}
+		return err
 	}
 	return (&tester{testCommand: t, engine: wasm.Tests}).testAll(packages)
 }
@@ -165,28 +163,4 @@ func (t *testCommand) repetition(p Package, seed uint64, flags gotest.Flags) str
 		words = append(words, campaign.Quoted(argument))
 	}
 	return strings.Join(words, " ")
-}
-
-// testedPackages returns the packages with tests that some patterns name in a folder.
-func testedPackages(folder string, tags, patterns []string) (all []Package, err error) {
-	const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}\t{{.Dir}}\t{{with .Module}}{{.Dir}}{{end}}{{end}}"
-	if len(patterns) == 0 {
-		patterns = []string{"."}
-	}
-	list := exec.Command("go", append([]string{"list", "-tags=" + strings.Join(tags, ","), "-f", format, "--"}, patterns...)...)
-	var said bytes.Buffer
-	list.Dir, list.Stderr = folder, &said
-	output, err := list.Output()
-	if err != nil {
-		return nil, fmt.Errorf("go list: %s", cmp.Or(strings.TrimSpace(said.String()), err.Error()))
-	}
-	for line := range strings.Lines(string(output)) {
-		if parts := strings.Split(strings.TrimSpace(line), "\t"); len(parts) == 3 {
-			all = append(all, Package{Name: parts[0], Path: parts[1], Root: parts[2]})
-		}
-	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf("no tests in %s: name packages of a module that have some", strings.Join(patterns, " "))
-	}
-	return all, nil
 }

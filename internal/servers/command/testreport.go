@@ -1,6 +1,7 @@
 package command
 
 import (
+	"bufio"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -33,6 +34,7 @@ type testedPackage struct {
 	last    gotest.Counts
 	failing map[string]*failingTest // by name
 	printed map[string]bool         // the words of messages
+	left    string                  // about the first seed that has left tests
 }
 
 type failingTest struct {
@@ -44,16 +46,22 @@ type failingTest struct {
 type testEvent struct {
 	Time    time.Time
 	Action  string
-	Package string
+	Package string  `json:",omitempty"`
 	Test    string  `json:",omitempty"`
 	Elapsed float64 `json:",omitempty"` // seconds of virtual time
 	Output  string  `json:",omitempty"`
+	// Key and Value are those of t.Attr.
+	Key   string `json:",omitempty"`
+	Value string `json:",omitempty"`
+	// ImportPath takes the place of Package in the events of a build. FailedBuild repeats it at the end of the package.
+	ImportPath  string `json:",omitempty"`
+	FailedBuild string `json:",omitempty"`
 }
 
 func (r *testReport) event(w io.Writer, p *testedPackage, e testEvent) {
 	e.Time, e.Package = time.Now(), p.Package.Name
 	if r.json {
-		_ = json.NewEncoder(w).Encode(e) // w is a buffer
+		_ = json.NewEncoder(w).Encode(e) // an error shows when the report is written
 	} else {
 		_, _ = io.WriteString(w, e.Output)
 	}
@@ -68,6 +76,11 @@ func (r *testReport) print(w io.Writer, p *testedPackage, text string) {
 // Ran implements subject.Reporter.
 func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 	p := r.packages[run.Scenario]
+	if r.json { // w would hold all events of the run in memory, to keep them apart from a line of progress; -json has none
+		direct := bufio.NewWriter(r.out)
+		defer direct.Flush()
+		w = direct
+	}
 	if !p.begun {
 		p.begun = true
 		r.event(w, p, testEvent{Action: "start"})
@@ -80,47 +93,64 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 			p.failing[test].seeds++
 		}
 	}
+	if p.left == "" && res.Evidence.TestsLeft.Sum() > 0 {
+		p.left = fmt.Sprintf("    seed %d: %s\n", run.Seed, sim.Printable(res.Undecided))
+	}
 	if p.Verbose {
 		r.print(w, p, fmt.Sprintf("=== SEED  %d\n", run.Seed))
 		r.output(w, p, run.Seed, res)
 	}
 }
 
-// output passes on the output of a run.
+// output passes on the output of a run. A test can run in several starts of the program; after a failure it cannot pass.
 func (r *testReport) output(w io.Writer, p *testedPackage, seed uint64, res *scenarios.Result) {
 	var open []string
-	fail := func(e testEvent) { // tools show only the output of the test
-		r.event(w, p, testEvent{Action: "output", Test: e.Test, Output: "    repeat: " + r.repetition(p.Package, seed, r.flags) + "\n"})
+	failed := make(map[string]bool)
+	end := func(e testEvent) {
+		open = slices.DeleteFunc(open, func(test string) bool { return test == e.Test })
+		if e.Action == "fail" || failed[e.Test] { // tools show only the output of the test
+			e.Action, failed[e.Test] = "fail", true
+			r.event(w, p, testEvent{Action: "output", Test: e.Test, Output: "    repeat: " + r.repetition(p.Package, seed, r.flags) + "\n"})
+		}
 		r.event(w, p, e)
 	}
-	lines := gotest.Lines{Take: func(l gotest.Line) {
-		if l.Hidden() {
-			return
+	for _, v := range slices.Concat(res.Violations, res.Known) {
+		for test := gotest.TestOf(v); test != ""; test = test[:max(0, strings.LastIndexByte(test, '/'))] {
+			failed[test] = true
 		}
-		action, text := testEvent{Action: l.Action, Test: l.Test, Elapsed: l.Seconds}, testEvent{Action: "output", Test: l.Test, Output: l.Text + "\n"}
-		switch l.Action {
-		case "run", "cont":
+	}
+	gotest.ReadOutput(res.Output, func(l gotest.Line) {
+		action := testEvent{Action: l.Action, Test: l.Test, Elapsed: l.Seconds, Key: l.Key, Value: l.Value}
+		text := testEvent{Action: "output", Test: l.Test, Output: l.Text + "\n"}
+		switch {
+		case l.Hidden():
+		case l.Action == gotest.ActionCut:
+			if slices.Contains(open, l.Test) {
+				end(testEvent{Action: "fail", Test: l.Test})
+			}
+		case l.Action == "run" && slices.Contains(open, l.Test): // it was cut off
+			r.event(w, p, text)
+		case l.Action == "run":
+			open = append(open, l.Test)
+			fallthrough
+		case l.Action == "cont", l.Action == gotest.ActionAttr:
 			r.event(w, p, action)
 			r.event(w, p, text)
-			open = append(open, l.Test)
-		case "":
+		case l.Action == "":
 			if text.Test == "" && len(open) > 0 {
 				text.Test = open[len(open)-1]
 			}
 			r.event(w, p, text)
+		case l.Action == "pause":
+			r.event(w, p, text)
+			r.event(w, p, action)
 		default:
-			if r.event(w, p, text); l.Action == "fail" {
-				fail(action)
-			} else {
-				r.event(w, p, action)
-			}
-			open = slices.DeleteFunc(open, func(test string) bool { return test == l.Test })
+			r.event(w, p, text)
+			end(action)
 		}
-	}}
-	_, _ = lines.Write(res.Output)
-	lines.Flush()
-	for _, test := range slices.Backward(open) { // the program has ended in them
-		fail(testEvent{Action: "fail", Test: test})
+	})
+	for len(open) > 0 { // the program has ended in them
+		end(testEvent{Action: "fail", Test: open[len(open)-1]})
 	}
 }
 
@@ -197,13 +227,17 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 				failures += f.Count
 			}
 		}
-		ran := gotest.CountsOf(totals.Own)
+		ended, left := totals.Evidence.Tests.Sum(), totals.Evidence.TestsLeft.Sum()
 		end, word := testEvent{Action: "pass", Elapsed: s.Wall.Seconds()}, "ok  "
 		text := fmt.Sprintf("%s, %v of virtual time", sentences.Counted(int(runs), "seed"), virtual.Round(time.Millisecond))
 		switch {
 		case failures > 0:
 			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
-		case s.Verdicts[scenarios.Pass] == 0 || ran.Passed+ran.Failed == 0:
+		case left > 0:
+			end.Action, word, text = "fail", "open", "inconclusive after "+text
+		case runs == 0 && !s.Empty() && !s.Stopped:
+			end.Action, word, text = "fail", "open", "inconclusive: no seed ran"
+		case ended == 0:
 			end.Action, word, text = "skip", "none", "no test ran"
 		case p.last.Passed > 0:
 			text += fmt.Sprintf("; %d passed", p.last.Passed)
@@ -214,7 +248,13 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 		if p.leftOut > 0 {
 			text += fmt.Sprintf("; files left out: %d", p.leftOut)
 		}
-		r.print(w, p, fmt.Sprintf("%s  %s  %s\n", word, p.Package.Name, text))
+		if ended+left > 0 {
+			text += fmt.Sprintf("; tests run to their end: %d", ended)
+		}
+		if left > 0 {
+			text += fmt.Sprintf(" of %d", ended+left)
+		}
+		r.print(w, p, fmt.Sprintf("%s  %s  %s\n%s", word, p.Package.Name, text, p.left))
 		r.failingTests(w, p)
 		r.event(w, p, end)
 	}

@@ -23,6 +23,9 @@ func (s *scheduler) begin(child *native.Child, test, process string) uint64 {
 	return words.Next()
 }
 
+// startAgain forgets the processes of the last start.
+func (s *scheduler) startAgain() { s.scopes = map[*native.Child]*scope{nil: {}} }
+
 // BeginsTest implements native.Scheduler. A child has tests if the program of the tests has started itself.
 func (s *scheduler) BeginsTest(child *native.Child) uint64 {
 	if old := s.scopes[child]; child != nil {

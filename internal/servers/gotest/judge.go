@@ -2,17 +2,13 @@ package gotest
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
-	"raftsim/internal/servers/native"
 )
 
 const ruleFailed, rulePanicked, ruleExited, ruleStuck = "failed", "panicked", "exited", "stuck"
@@ -25,22 +21,33 @@ func TestOf(v checker.Violation) string {
 	return ""
 }
 
-// judge finds the failures in the output of a run. Each failing assertion is one.
+// judge finds the failures in the output of one start of the program. Each failing assertion is one.
 type judge struct {
 	Lines
-	world  *world
-	counts Counts
-	begun  string // the last top-level test
-	none   bool   // --run has selected no test, or no subtest
+	world *world
+	begun string // the last top-level test
+	none  bool   // --run has selected no test, or no subtest
+	// onlyMain: the tests have their results, and this start only shows what TestMain does after they pass.
+	onlyMain bool
 
-	tail          []string        // the last lines since that test began
-	last          Line            // the last one that is not empty
-	failed        map[string]bool // tests with a failure, also one of a subtest
-	running       []string        // tests that have begun, and neither ended nor paused
-	ended         bool            // the last test has
-	message       *message        // that a failing test is writing
-	silent        string          // a test that has failed without a message, unless a panic follows
+	tail          []string            // the last lines since that test began
+	last          Line                // the last one that is not empty
+	afterEnd      string              // the last one after the last test
+	results       []Line              // of the tests that have ended
+	failed        map[string]bool     // tests with a failure, also one of a subtest
+	open          []string            // tests that have begun, and not ended
+	running       []string            // those that have not paused
+	falling       map[string][]string // by top-level test: its last subtest that failed, and those around it that failed since
+	ended         bool                // the last test has
+	message       *message            // that a failing test is writing
+	silent        string              // a test that has failed without a message, unless a panic follows
 	beforeSilence Line
+}
+
+func newJudge(w *world) *judge {
+	j := &judge{world: w, failed: map[string]bool{}, falling: map[string][]string{}}
+	j.Take = j.take
+	return j
 }
 
 // message is the call of t.Error, t.Fatal or their like.
@@ -72,6 +79,9 @@ func (j *judge) take(l Line) {
 	}
 	if strings.TrimSpace(l.Text) != "" {
 		j.last = l
+		if j.ended {
+			j.afterEnd = l.Text
+		}
 	}
 	if j.tail = append(j.tail, l.Text); len(j.tail) == 2*tailLines {
 		j.tail = slices.Delete(j.tail, 0, tailLines)
@@ -88,47 +98,68 @@ func (j *judge) follow(l Line) {
 	case actionName:
 		j.ended = j.ended || l.Text == "PASS" || l.Text == "FAIL"
 		return
+	case ActionAttr, ActionCut:
+		return
 	case actionFails:
 		j.endMessage()
 		j.fail(l.Test)
 		j.message = &message{test: l.Test}
 		return
-	case "run", "cont":
-		j.running = append(j.running, l.Test)
-		if j.endSilence(); l.Action == "run" && topLevel(l.Test) == l.Test {
-			j.begun, j.tail, j.ended = l.Test, j.tail[:0], false
-		}
+	case "run":
+		j.begin(l.Test)
 		return
-	case "pass":
-		j.counts.Passed++
-	case "skip":
-		j.counts.Skipped++
+	case "cont":
+		j.endSilence()
+		j.running = append(j.running, l.Test)
+		return
 	case "fail":
-		if j.counts.Failed++; !j.failed[l.Test] {
-			j.endSilence()
-			j.fail(l.Test)
-			j.silent, j.beforeSilence = l.Test, j.last
-		}
+		j.fall(l.Test)
 	}
-	j.running = slices.DeleteFunc(j.running, func(test string) bool { return test == l.Test })
+	isMeant := func(test string) bool { return test == l.Test }
+	j.running = slices.DeleteFunc(j.running, isMeant)
+	if l.Action != "pause" {
+		j.open = slices.DeleteFunc(j.open, isMeant)
+		j.results = append(j.results, l)
+	}
+}
+
+func (j *judge) begin(test string) {
+	j.endSilence()
+	j.open = append(j.open, test)
+	j.running = append(j.running, test)
+	delete(j.falling, topLevel(test))
+	if topLevel(test) == test {
+		j.begun, j.tail, j.ended, j.afterEnd = test, j.tail[:0], false, ""
+	}
+}
+
+// fall takes the result of a test that has failed.
+func (j *judge) fall(test string) {
+	chain := j.falling[topLevel(test)]
+	if len(chain) > 0 && !isInside(chain[len(chain)-1], test) {
+		chain = nil
+	}
+	j.falling[topLevel(test)] = append(chain, test)
+	if !j.failed[test] {
+		j.endSilence()
+		j.fail(test)
+		j.silent, j.beforeSilence = test, j.last
+	}
 }
 
 // fail notes a failure in a test, and in the tests around it.
 func (j *judge) fail(test string) {
-	for end := len(test); end > 0; end = strings.LastIndexByte(test[:end], '/') {
-		j.failed[test[:end]] = true
+	for name := range withOuter(test) {
+		j.failed[name] = true
 	}
 }
 
 // current returns the test that runs, or "" if there is none or several run in parallel.
-func (j *judge) current() (test string) {
-	for _, name := range j.running {
-		if test != "" && !strings.HasPrefix(name, test+"/") {
-			return ""
-		}
-		test = name
+func (j *judge) current() string {
+	if tests := innermost(j.running, j.running); len(tests) == 1 {
+		return tests[0]
 	}
-	return test
+	return ""
 }
 
 func (j *judge) endMessage() {
@@ -136,91 +167,58 @@ func (j *judge) endMessage() {
 	if j.message = nil; m == nil {
 		return
 	}
-	text, mark := "it fails", m.test
+	f := failure{rule: ruleFailed, test: m.test, text: "it fails", mark: m.test, former: m.test}
 	if len(m.lines) > 0 {
-		text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
-		mark += ": " + j.assertionOf(m)
+		f.text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
+		now, former := j.world.system.module.assertionOf(m.lines)
+		f.mark, f.former = m.test+": "+now, m.test+": "+former
 	}
-	j.find(ruleFailed, m.test, text, mark, "")
-}
-
-// assertionOf names a failing call by its line of source, which outlasts changes of other lines. If that line passes on
-// an error or a text, the words of the message follow.
-func (j *judge) assertionOf(m *message) string {
-	parts := logged.FindStringSubmatch(m.lines[0])
-	number, _ := strconv.Atoi(parts[2]) // the pattern has only digits
-	source, words := j.world.system.module.line(parts[1], number), logs.Words(parts[3])
-	switch {
-	case source == "":
-		return logs.Words(parts[3]+strings.Join(m.lines[1:], "")) + ", in " + parts[1]
-	case words != "" && (!strings.Contains(source, `"`) || strings.Contains(source, "err")):
-		return source + ": " + words
-	}
-	return source
+	j.find(f)
 }
 
 func (j *judge) endSilence() {
-	if test := j.silent; test != "" {
-		j.silent = ""
-		text := "it fails without a message"
-		if l := j.beforeSilence; l.Action == "" && l.Test == test { // a helper may print in place of t.Error
-			text = "it fails after: " + strings.TrimSpace(l.Text)
-		}
-		j.find(ruleFailed, test, text, test, "")
+	test := j.silent
+	if test == "" {
+		return
 	}
-}
-
-// end judges how the program has ended. It returns an error if the simulator could not go on.
-func (j *judge) end(exit native.Exit) error {
-	j.Flush()
-	j.endMessage()
-	text, test := strings.Join(j.tail, "\n"), cmp.Or(j.silent, j.current())
-	limit, _ := errors.AsType[*native.LimitError](exit.Err)
-	crash := logs.Crash(text)
-	_, stacks, _ := strings.Cut(text, "\ngoroutine ")
-	switch {
-	case limit != nil && (limit.Limit == native.Spin || limit.Limit == native.Memory):
-		j.find(ruleStuck, test, limit.Error(), topLevel(test), limit.Stacks)
-	case errors.Is(exit.Err, native.ErrStuck):
-		j.find(ruleStuck, test, exit.Err.Error(), topLevel(test), "goroutine "+stacks)
-	case exit.Err != nil && test != "":
-		return fmt.Errorf("in %s (--skip leaves out a test): %w", test, exit.Err)
-	case exit.Err != nil:
-		return exit.Err
-	case exit == native.Exit{}:
-	case crash != nil && strings.Contains(crash.Text, "test timed out after"):
-		j.find(ruleStuck, test, firstLine(crash.Text), topLevel(test), "goroutine "+stacks)
-	case crash != nil && exit.Code != 1:
-		j.find(rulePanicked, test, firstLine(crash.Text), crash.Mark, "goroutine "+crash.Stack)
-	case exit.Signal != 0:
-		j.find(ruleExited, test, fmt.Sprintf("signal %d has ended the tests", exit.Signal), "", "")
-	case !j.ended || len(j.failed) == 0: // as after log.Fatal
-		j.endSilence()
-		j.find(ruleExited, j.current(), fmt.Sprintf("exit code %d after: %s", exit.Code, j.last.Text), logs.WordsOfLine(j.last.Text), "")
-	default:
-		j.endSilence()
+	j.silent = ""
+	f := failure{rule: ruleFailed, test: test, text: "it fails without a message", mark: test, former: test}
+	if l := j.beforeSilence; l.Action == "" && l.Test == test { // a helper may print in place of t.Error
+		f.text = "it fails after: " + strings.TrimSpace(l.Text)
+		f.mark = joined(test, wordsOf(l.Text))
 	}
-	return nil
+	j.find(f)
 }
 
-func firstLine(text string) string {
-	first, _, _ := strings.Cut(text, "\n")
-	return first
+// failure is a violation as the output shows it.
+type failure struct {
+	rule, test, text string
+	mark, former     string // see marks.go
+	stacks           string // replace those in the log
 }
 
-// find adds a violation, and keeps the end of the log before it. stacks replaces those in the log.
-func (j *judge) find(rule, test, text, mark, stacks string) {
+// find adds a violation, and keeps the end of the log before it.
+func (j *judge) find(f failure) {
+	if j.onlyMain && !j.ended {
+		return
+	}
 	const mostBytes = 1000
-	if len(text) > mostBytes {
-		text = strings.ToValidUTF8(text[:mostBytes], "") + " ..."
+	if len(f.text) > mostBytes {
+		f.text = strings.ToValidUTF8(f.text[:mostBytes], "") + " ..."
 	}
 	lines := j.tail
-	if stacks != "" {
+	if f.stacks != "" {
 		if at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "goroutine ") }); at >= 0 {
 			lines = lines[:at]
 		}
-		stacks = dump.GroupStacks(stacks)
+		f.stacks = dump.GroupStacks(f.stacks)
 	}
-	excerpt := strings.TrimRight(strings.Join(lines[max(0, len(lines)-excerptLines):], "\n")+"\n"+stacks, "\n")
-	j.world.find(checker.Violation{Property: checker.Test, Rule: rule, Detail: cmp.Or(test, "in no single test") + ": " + text, Mark: logs.Shortened(mark)}, excerpt, stacks)
+	excerpt := strings.TrimRight(strings.Join(lines[max(0, len(lines)-excerptLines):], "\n")+"\n"+f.stacks, "\n")
+	v := checker.Violation{Property: checker.Test, Rule: f.rule, Detail: cmp.Or(f.test, "in no single test") + ": " + f.text}
+	v.Mark = logs.Shortened(f.mark)
+	if f.rule != rulePanicked { // that mark has the function, with its package
+		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
+		v.Former = formerIdentity(f)
+	}
+	j.world.find(v, excerpt, f.stacks)
 }

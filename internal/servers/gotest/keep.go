@@ -22,6 +22,8 @@ type Kept struct {
 	Files   int
 
 	identity string
+	found    bool // the run has come to the failure
+	copied   bool
 	log      *bufio.Writer
 	err      error
 }
@@ -56,8 +58,13 @@ type keeper struct {
 
 func (k keeper) NewWorld() scenarios.World { return &world{system: k.System, kept: k.kept} }
 
-// copyFiles copies the plain files that the tests have made or changed. Links are left out, so all copies stay in the folder.
-func (k *Kept) copyFiles(disk *files.FS) {
+// copyFiles copies the plain files that the tests have made or changed, after the start that has the failure. Links are left
+// out, so all copies stay in the folder.
+func (k *Kept) copyFiles(disk native.Remains) {
+	if !k.found || k.copied {
+		return
+	}
+	k.copied = true
 	for folders := []string{"/"}; len(folders) > 0; folders = folders[1:] {
 		folder, errno := disk.Open(nil, folders[0], linux.O_DIRECTORY, 0)
 		if errno != 0 {
@@ -79,14 +86,14 @@ func (k *Kept) copyFiles(disk *files.FS) {
 // mostKept bounds the bytes of one kept file.
 const mostKept = 64 << 20
 
-func (k *Kept) copyFile(disk *files.FS, name string) error {
+func (k *Kept) copyFile(disk native.Remains, name string) error {
 	f, errno := disk.Open(nil, name, linux.O_RDONLY, 0)
 	if errno != 0 {
 		return nil
 	}
 	defer f.Close()
 	info := f.Stat()
-	if !native.IsWritten(info) {
+	if !disk.IsWritten(info) {
 		return nil
 	}
 	content := make([]byte, min(info.Size, mostKept))

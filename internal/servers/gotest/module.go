@@ -3,48 +3,90 @@ package gotest
 import (
 	"errors"
 	"fmt"
+	"hash/fnv"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"raftsim/internal/servers/native"
 )
 
-// ModuleRoom bounds the bytes of a module that tests can read, because each run writes them to its disk.
-const ModuleRoom = 64 << 20
+const (
+	// ModuleRoom bounds the bytes of a module that tests can read, because each run writes them to its disk.
+	ModuleRoom = 64 << 20
+	// mostLinked bounds the files and folders below one link, which may lead anywhere.
+	mostLinked = 20_000
+)
+
+// Module reads each file once for all packages. The zero value is ready.
+type Module struct {
+	// Own has the files and folders of the command itself, such as its store. They are no part of what is tested.
+	Own []os.FileInfo
+
+	contents map[string]content // by real path
+}
+
+type content struct {
+	bytes []byte
+	hash  uint64
+}
+
+func (m *Module) isOwn(info os.FileInfo) bool {
+	return slices.ContainsFunc(m.Own, func(own os.FileInfo) bool { return os.SameFile(own, info) })
+}
+
+func (m *Module) read(name string) (content, error) {
+	if c, ok := m.contents[name]; ok {
+		return c, nil
+	}
+	bytes, err := os.ReadFile(name)
+	if err != nil {
+		return content{}, err
+	}
+	if m.contents == nil {
+		m.contents = map[string]content{}
+	}
+	h := fnv.New64a()
+	h.Write(bytes)
+	m.contents[name] = content{bytes: bytes, hash: h.Sum64()}
+	return m.contents[name], nil
+}
 
 // moduleCopy has the files of a module for a simulated machine. There they are below /src, so that a run does not
 // depend on the real folder.
 type moduleCopy struct {
-	root    string
-	tested  string // the folder of the package on the machine
-	room    int64
-	files   []native.File
-	leftOut []string // for lack of room
+	shared    *Module
+	root      string
+	tested    string // the folder of the package on the machine
+	room      int64
+	files     []native.File
+	sources   map[string][]byte // the Go files of the package, by their names
+	hash      uint64            // of the names and contents of the files
+	leftOut   []string          // for lack of room
+	lostLinks []string
 }
 
 // copyModule reads the package first, so that large files elsewhere leave room for its own.
-func copyModule(p Package) (moduleCopy, error) {
-	m := moduleCopy{root: p.Root, room: ModuleRoom}
+func copyModule(p Package, shared *Module) (moduleCopy, error) {
+	m := moduleCopy{shared: shared, root: p.Root, room: ModuleRoom, sources: map[string][]byte{}}
 	m.tested = m.inside(p.Path)
 	err := errors.Join(m.add(p.Path, ""), m.add(p.Root, p.Path))
 	return m, err
 }
 
-// line returns a line of a file of the tested package, or "".
-func (m *moduleCopy) line(name string, number int) string {
-	at := slices.IndexFunc(m.files, func(f native.File) bool { return f.Name == path.Join(m.tested, name) })
-	if at < 0 {
-		return ""
+var testMain = regexp.MustCompile(`(?m)^func TestMain\(`)
+
+func (m *moduleCopy) hasTestMain() bool {
+	for _, text := range m.sources {
+		if testMain.Match(text) {
+			return true
+		}
 	}
-	lines := strings.Split(string(m.files[at].Content), "\n")
-	if number < 1 || number > len(lines) {
-		return ""
-	}
-	return strings.Join(strings.Fields(lines[number-1]), " ")
+	return false
 }
 
 // inside returns the path that a real file has on the machine.
@@ -52,31 +94,88 @@ func (m *moduleCopy) inside(name string) string {
 	return path.Join("/src", filepath.ToSlash(strings.TrimPrefix(name, m.root)))
 }
 
-// add copies a folder without the folder except, and without .git and simrun-out. It follows links to files. It leaves out files
-// that it may not read.
+// add copies a folder without the folder except, .git, simrun-out and the folders of the command. A link becomes a copy of its
+// target; those of folders come last. It leaves out files that it may not read.
 func (m *moduleCopy) add(folder, except string) error {
-	return fs.WalkDir(os.DirFS(folder), ".", func(below string, entry fs.DirEntry, err error) error {
+	var links []string
+	err := fs.WalkDir(os.DirFS(folder), ".", func(below string, entry fs.DirEntry, err error) error {
 		name := filepath.Join(folder, below)
-		switch {
-		case errors.Is(err, fs.ErrPermission):
+		if errors.Is(err, fs.ErrPermission) {
 			return nil
-		case err != nil:
+		} else if err != nil {
 			return fmt.Errorf("%s: %w", folder, err)
-		case entry.IsDir() && (name == except || entry.Name() == ".git" || entry.Name() == "simrun-out"):
-			return fs.SkipDir
+		}
+		info, err := os.Stat(name)
+		switch {
+		case err != nil: // a link without a target
+		case !info.IsDir():
+			m.addFile(name, info)
+		case name == except || entry.Name() == ".git" || entry.Name() == "simrun-out" || below != "." && m.shared.isOwn(info):
+			if entry.IsDir() {
+				return fs.SkipDir
+			}
 		case entry.IsDir():
 			m.files = append(m.files, native.File{Name: m.inside(name) + "/"})
-			return nil
-		}
-		switch info, err := os.Stat(name); {
-		case err != nil || !info.Mode().IsRegular():
-		case info.Size() > m.room:
-			m.leftOut = append(m.leftOut, name)
 		default:
-			if content, err := os.ReadFile(name); err == nil {
-				m.files, m.room = append(m.files, native.File{Name: m.inside(name), Content: content}), m.room-info.Size()
-			}
+			links = append(links, name)
 		}
 		return nil
 	})
+	for _, link := range links {
+		if leadsUp(link) || isHuge(link) {
+			m.lostLinks = append(m.lostLinks, link)
+		} else {
+			err = errors.Join(err, m.add(link, except))
+		}
+	}
+	return err
+}
+
+func (m *moduleCopy) addFile(name string, info os.FileInfo) {
+	if !info.Mode().IsRegular() {
+		return
+	}
+	if info.Size() > m.room {
+		m.leftOut = append(m.leftOut, name)
+		return
+	}
+	c, err := m.shared.read(name)
+	if err != nil {
+		return
+	}
+	inside := m.inside(name)
+	m.files = append(m.files, native.File{Name: inside, Content: c.bytes})
+	m.room -= info.Size()
+	if path.Dir(inside) == m.tested && path.Ext(inside) == ".go" {
+		m.sources[path.Base(inside)] = c.bytes
+	}
+	if !m.shared.isOwn(info) {
+		h := fnv.New64a()
+		fmt.Fprintln(h, m.hash, inside, c.hash)
+		m.hash = h.Sum64()
+	}
+}
+
+// leadsUp reports whether a link leads to a folder on its own path, so that its copy would have no end.
+func leadsUp(link string) bool {
+	target, _ := os.Stat(link)
+	for name := link; name != filepath.Dir(name); {
+		name = filepath.Dir(name)
+		if above, err := os.Stat(name); err == nil && os.SameFile(above, target) {
+			return true
+		}
+	}
+	return false
+}
+
+func isHuge(folder string) bool {
+	count := 0
+	_ = fs.WalkDir(os.DirFS(folder), ".", func(string, fs.DirEntry, error) error {
+		count++
+		if count > mostLinked {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return count > mostLinked
 }

@@ -2,7 +2,9 @@ package gotest
 
 import (
 	"bytes"
+	"iter"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,17 +15,20 @@ import (
 type Line struct {
 	Text string // without its end
 	// Action is "" for a line that the tests have written. Those of package testing have the actions of go tool test2json,
-	// "name" if another test goes on to write, and "fails" before the message of a failure.
+	// "name" if another test goes on to write, and "fails" before the message of a failure. The simulator adds ActionCut.
 	Action  string
 	Test    string  // that the line is about, or that has written it; "" for none
 	Seconds float64 // that the test took, with its result
+	// Key and Value are those of t.Attr.
+	Key, Value string
 }
 
 // frame begins each line of package testing, with -test.v=test2json.
 const frame = "\x16"
 
 var (
-	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS) *(.*)`)
+	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT) *(.*)`)
+	attribute = regexp.MustCompile(`^=== ATTR +(\S+) (\S*) (.*)`)
 	result    = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): (.*) \(([0-9.]+)s\)$`)
 )
 
@@ -80,6 +85,8 @@ func (l *Lines) end() {
 	} else if m := result.FindStringSubmatch(text); m != nil {
 		line.Action, line.Test = strings.ToLower(m[1]), m[2]
 		line.Seconds, _ = strconv.ParseFloat(m[3], 64) // the pattern has only digits
+	} else if m := attribute.FindStringSubmatch(text); m != nil {
+		line.Action, line.Test, line.Key, line.Value = ActionAttr, m[1], m[2], m[3]
 	} else if text == "PASS" || text == "FAIL" {
 		line.Action, line.Test = actionName, ""
 	}
@@ -92,6 +99,13 @@ func (l *Lines) end() {
 // These are the actions that go test does not print.
 const actionName, actionFails = "name", "fails"
 
+const (
+	ActionAttr = "attr"
+	// ActionCut says that the program has ended in a test, which will not run again.
+	ActionCut = "cut"
+	cutLine   = frame + "=== CUT "
+)
+
 // Hidden reports whether the line only tells the simulator about the others.
 func (l Line) Hidden() bool { return l.Action == actionName || l.Action == actionFails }
 
@@ -99,4 +113,25 @@ func (l Line) Hidden() bool { return l.Action == actionName || l.Action == actio
 func topLevel(test string) string {
 	top, _, _ := strings.Cut(test, "/")
 	return top
+}
+
+// isInside reports whether a test is a subtest of another, at any depth.
+func isInside(test, outer string) bool {
+	return len(test) > len(outer) && test[len(outer)] == '/' && strings.HasPrefix(test, outer)
+}
+
+// withOuter yields a test, and then the tests around it.
+func withOuter(test string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for end := len(test); end > 0 && yield(test[:end]); {
+			end = strings.LastIndexByte(test[:end], '/')
+		}
+	}
+}
+
+// innermost returns those of some tests that have no subtest among others.
+func innermost(tests, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(tests), func(test string) bool {
+		return slices.ContainsFunc(others, func(other string) bool { return isInside(other, test) })
+	})
 }

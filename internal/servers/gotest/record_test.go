@@ -82,10 +82,3 @@ func TestRecordAndLinesKeepTheRun(t *testing.T) {
 		t.Error("no record has a passage during a delay")
 	}
 }
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}

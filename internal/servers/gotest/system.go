@@ -5,6 +5,7 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -35,10 +36,13 @@ type System struct {
 	Stop *Stop
 	// Progress is called during a long build. It may be nil.
 	Progress func(native.Progress)
+	// Module is shared by the systems of one command. It may be nil.
+	Module *Module
 
-	binary   *native.Binary
-	module   moduleCopy
-	programs []native.Program
+	hasTestMain bool
+	binary      *native.Binary
+	module      moduleCopy
+	programs    []native.Program
 }
 
 // Stop is the time from which a run waits for a debugger, before the next turn of the tests.
@@ -67,10 +71,16 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	if ignored := native.IgnoredFlags(ctx); ignored != "" {
 		fmt.Fprintf(notes, "note  %s  %s\n", s.Package.Name, ignored)
 	}
-	if s.module, err = copyModule(s.Package); len(s.module.leftOut) > 0 {
+	s.module, err = copyModule(s.Package, cmp.Or(s.Module, new(Module)))
+	if len(s.module.leftOut) > 0 {
 		fmt.Fprintf(notes, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n",
 			s.Package.Name, ModuleRoom>>20, len(s.module.leftOut), s.module.leftOut[0])
 	}
+	if len(s.module.lostLinks) > 0 {
+		fmt.Fprintf(notes, "note  %s  tests cannot follow links to a folder above the link, or to one with more than %d files; such links: %d, such as %s\n",
+			s.Package.Name, mostLinked, len(s.module.lostLinks), s.module.lostLinks[0])
+	}
+	s.hasTestMain = s.module.hasTestMain()
 	s.compilePrograms(ctx)
 	return err
 }
@@ -127,7 +137,7 @@ func (s *System) Describe() scenarios.Description {
 		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory; they did not."},
 	}}
 	if s.binary != nil {
-		d.Build = s.Programs() + "+" + s.Configuration()
+		d.Build = fmt.Sprintf("%s+%08x", s.Programs(), hashOf(d.Flags))
 	}
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
 	return d
@@ -136,9 +146,9 @@ func (s *System) Describe() scenarios.Description {
 // Programs returns a hash of the tests and their programs, for a store.
 func (s *System) Programs() string { return s.buildHash()[:16] }
 
-// Configuration returns a hash of the flags, for a store.
+// Configuration returns a hash of the flags and of the files that the tests can read, for a store.
 func (s *System) Configuration() string {
-	return fmt.Sprintf("%08x", hashOf(s.Flags.remembered(s.Package.Name)))
+	return fmt.Sprintf("%08x%016x", hashOf(s.Flags.remembered(s.Package.Name)), s.module.hash)
 }
 
 // Permits reports for a store whether seeds draw a fault.

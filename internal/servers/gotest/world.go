@@ -1,9 +1,8 @@
 package gotest
 
 import (
-	"bytes"
+	"cmp"
 	"fmt"
-	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,6 +25,11 @@ const (
 	patience = time.Minute
 	// parallel is the number of tests with t.Parallel that run at once. The default would be the one processor.
 	parallel = "-test.parallel=8"
+
+	// These bound the starts of the program in one run.
+	mostStarts        = 500
+	mostArgumentBytes = 120 << 10
+	horizon           = 2*noTimeout + 24*time.Hour
 )
 
 // world runs cases, one at a time. It implements scenarios.World.
@@ -34,18 +38,27 @@ type world struct {
 	kept   *Kept // nil unless the run is that of System.Keep
 	stage  stage.Run
 	config runs.Config
-	output *judge
 	seed   uint64 // of the random numbers of the tests
+	flags  Flags  // of this run
+
+	agenda     *agenda
+	delays     *scheduler
+	output     *judge      // of the current start
+	transcript *transcript // nil unless the system is verbose
+	digest     uint64      // of the first start
+	none       bool        // that start has found no test to run
+	failed     bool        // some start has not ended with the exit code 0; go test asks only for that
+	unnamed    string      // the cause of an end in one of several parallel tests, until a later start shows which
+	err        error       // why the simulator could not go on
 }
 
 // Run implements scenarios.World.
 func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
-	w.config = c
-	w.output = &judge{world: w, failed: map[string]bool{}}
-	w.output.Take = w.output.take
-	delays := newScheduler(w)
-	setup := c.Setup(delays.noise)
-	setup.Window = w.system.Flags.Limit()
+	w.config, w.agenda, w.output = c, newAgenda(), newJudge(w)
+	w.transcript, w.none, w.failed, w.unnamed, w.err = nil, false, false, "", nil
+	w.delays = newScheduler(w)
+	setup := c.Setup(w.delays.noise)
+	setup.Window = horizon
 	if setup.Bounds.Steps == scenarios.Defaults().Run.MaxSteps { // only a search for a smaller case limits them
 		setup.Bounds.Steps = 0
 	}
@@ -53,50 +66,128 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		return nil, err
 	}
 	if w.stage.Events != nil {
-		w.stage.Events.Words = delays.wordsOf
+		w.stage.Events.Words = w.delays.wordsOf
 	}
 	w.seed = uint64(w.stage.Fates.Ask(keyOfSeed(), 0, 0).N)
-	alone, binary := w.program()
-	alone.Scheduler = delays
-	var whole bytes.Buffer
 	if w.system.Verbose {
-		alone.Output = io.MultiWriter(alone.Output, &whole)
+		w.transcript = newTranscript()
 	}
-	exit, err := alone.RunOn(&w.stage, binary)
-	if err == nil && w.stage.Unfinished == nil && !w.hasFound(c.Until) {
-		err = w.output.end(exit)
+	alone, binary := w.program()
+	_, err := alone.RunOn(&w.stage, binary)
+	if err != nil || w.err != nil {
+		return nil, cmp.Or(err, w.err)
 	}
-	if err != nil {
-		return nil, err
-	}
-	k, counts := &w.stage.Kernel, w.output.counts
-	o := &runs.Outcome{Digest: k.Digest().Sum(), Steps: k.Steps(), End: k.Now(), Unfinished: w.stage.Unfinished, InOrder: true, Output: whole.Bytes()}
-	if exit != (native.Exit{}) { // go test asks only for that
-		o.Violations = slices.Clone(w.stage.Findings.All())
-	}
-	if counts.Delays = delays.count; w.output.none || counts.Passed+counts.Failed == 0 && o.Violations == nil {
-		counts.Passed, o.CutOff = 0, "no test ran"
-	}
-	o.Own = counts.own()
+	o := w.outcome()
 	o.Fates, o.Recorded, o.Hits = w.stage.Disturbances(&setup)
 	return o, nil
 }
 
-// hasFound reports whether the run has a violation with this signature or identity.
-func (w *world) hasFound(name string) bool {
-	return slices.ContainsFunc(w.stage.Findings.All(), func(v checker.Violation) bool { return v.Signature() == name || v.HasIdentity(name) })
+// Write takes the output of the program.
+func (w *world) Write(b []byte) (int, error) {
+	if w.transcript != nil && !w.output.onlyMain {
+		w.transcript.add(b)
+	}
+	return w.output.Write(b)
+}
+
+// again is native.Alone.Again.
+func (w *world) again(exit native.Exit) []string {
+	if w.agenda.starts == 0 {
+		// Later starts have no part in the digest. So a seed file that is older than they are still has its run.
+		w.digest, w.none = w.stage.Kernel.Digest().Sum(), w.output.none
+	}
+	w.failed = w.failed || exit != native.Exit{}
+	if w.stage.Unfinished != nil || w.stage.Ended() {
+		w.agenda.note(w.output, ending{})
+		return nil
+	}
+	var end ending
+	end, w.err = w.output.end(exit)
+	w.failed = w.failed || !end.whole
+	for _, test := range end.culprits {
+		w.cut(test)
+	}
+	hasMore := w.agenda.plan(w.output, end, w.failed && w.system.hasTestMain && !w.flags.FailFast)
+	if w.err != nil || !hasMore {
+		return nil
+	}
+	args := w.arguments(w.agenda.skipPattern(w.flags.Skip))
+	if reason := w.obstacle(args); reason != "" {
+		w.agenda.giveUp(reason)
+		return nil
+	}
+	w.output = newJudge(w)
+	w.output.onlyMain = w.agenda.onlyMain
+	w.delays.startAgain()
+	fmt.Fprintln(w, w.agenda.announcement())
+	return args
+}
+
+// cut tells the readers of the transcript that the program has ended in a test.
+func (w *world) cut(test string) {
+	if w.transcript != nil && !w.output.onlyMain {
+		w.transcript.add([]byte(cutLine + test + "\n"))
+	}
+}
+
+// obstacle says why the program cannot start again with these arguments, or returns "".
+func (w *world) obstacle(args []string) string {
+	switch {
+	case w.stage.Ended(), w.flags.FailFast && w.stage.Findings.Total() > 0:
+		return "the run ends with this failure"
+	case w.agenda.starts >= mostStarts:
+		return fmt.Sprintf("the program has started %d times: leave out the tests that end it, with --skip", mostStarts)
+	case time.Duration(w.stage.Kernel.Now()) > horizon-w.flags.Limit():
+		return "the virtual time is used up: set a lower -timeout"
+	case len(strings.Join(slices.Concat(args, w.flags.Env), " ")) > mostArgumentBytes:
+		return "the names of the other tests are too long for a command line: select fewer with --run"
+	}
+	return ""
+}
+
+func (w *world) outcome() *runs.Outcome {
+	k, name := &w.stage.Kernel, w.system.Package.Name
+	o := &runs.Outcome{Digest: w.digest, Steps: k.Steps(), End: k.Now(), Unfinished: w.stage.Unfinished, InOrder: true}
+	if w.transcript != nil {
+		o.Output = w.transcript.close()
+		w.transcript = nil
+	}
+	if w.failed {
+		o.Violations = slices.Clone(w.stage.Findings.All())
+	}
+	counts := w.agenda.counts()
+	counts.Delays = w.delays.count
+	if w.none {
+		counts.Passed = 0
+	}
+	o.Evidence.Tests.Add(name, counts.Passed+counts.Failed)
+	if left, why := w.agenda.left(); left > 0 {
+		o.Evidence.TestsLeft.Add(name, left)
+		o.CutOff = why
+	} else if counts.Passed+counts.Failed == 0 {
+		o.CutOff = "no test ran"
+	}
+	o.Own = counts.own()
+	return o
+}
+
+// arguments returns those of a start that leaves out some tests.
+func (w *world) arguments(skip string) []string {
+	flags := w.flags
+	flags.Skip = skip
+	return slices.Concat(flags.Arguments(), []string{"-test.v=test2json", "-test.paniconexit0", parallel}, flags.Args)
 }
 
 // program returns the process of a run.
 func (w *world) program() (native.Alone, *native.Binary) {
-	s, flags := w.system, w.system.Flags
+	s := w.system
+	w.flags = s.Flags
 	if only := w.stage.Fates.Ask(sim.MakeKey(purposeOnly, sim.Subject{}), 0, 0); !only.Calm() {
-		flags.Run = "^" + regexp.QuoteMeta(only.Text) + "$"
+		w.flags.Run = "^" + regexp.QuoteMeta(only.Text) + "$"
 	}
 	alone := native.Alone{
-		Seed: w.seed, Args: slices.Concat(flags.Arguments(), []string{"-test.v=test2json", "-test.paniconexit0", parallel}, flags.Args),
-		Env: flags.Env, Dir: s.module.tested, Files: s.module.files, Limit: flags.Limit(), Patience: patience, Output: w.output,
-		Programs: s.programs,
+		Seed: w.seed, Args: w.arguments(w.flags.Skip), Env: w.flags.Env, Dir: s.module.tested, Files: s.module.files,
+		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Again: w.again,
 	}
 	if w.kept != nil {
 		alone.Ended = w.kept.copyFiles
@@ -106,7 +197,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 	}
 	alone.Debug = func(pid int) bool {
 		now := time.Duration(w.stage.Kernel.Now())
-		if now >= s.Stop.At {
+		if now >= s.Stop.At && !s.Stop.reached.Load() {
 			s.Stop.reached.Store(true)
 			s.Stop.Wait(now, pid, s.Stop.binary)
 		}
@@ -135,12 +226,16 @@ func (w *world) logged(text string) {
 
 // find adds a violation. excerpt is the end of the log, with the stacks.
 func (w *world) find(v checker.Violation, excerpt, stacks string) {
+	isSame := func(old checker.Violation) bool { return old.Mark == v.Mark && old.Detail == v.Detail }
+	if w.agenda.starts > 0 && slices.ContainsFunc(w.stage.Findings.All(), isSame) { // its test has run again
+		return
+	}
 	if w.stage.Events != nil && stacks != "" {
 		w.stage.Events.Add(machine, kind.Panicked, "ends: "+v.Detail, "reason", v.Detail, "stack", stacks)
 	}
 	v.Step, v.At = w.stage.Kernel.Steps(), int64(w.stage.Kernel.Now())
 	w.stage.Findings.Add(v)
-	if w.kept != nil && w.kept.Excerpt == "" && v.Identity() == w.kept.identity {
-		w.kept.Excerpt = excerpt
+	if w.kept != nil && !w.kept.found && v.Identity() == w.kept.identity {
+		w.kept.Excerpt, w.kept.found = excerpt, true
 	}
 }

@@ -36,7 +36,23 @@ type Alone struct {
 	Programs  []Program          // that tests can start, besides their own
 	Scheduler Scheduler          // may be nil
 	Debug     func(pid int) bool // see Config
-	Ended     func(*files.FS)    // gets the disk as the program has left it; may be nil
+	// Again is called after each end of the program. If it returns arguments, the program starts again with these, on a
+	// fresh disk and with a new Limit. It may be nil.
+	Again func(Exit) (args []string)
+	// Ended is called after Again, with the disk as the program has left it. It may be nil.
+	Ended func(Remains)
+}
+
+// Remains is the disk after a start of the program of an Alone.
+type Remains struct {
+	*files.FS
+	lastInode uint64 // of the files that the machine has from the start
+	began     int64  // nanoseconds since 1970
+}
+
+// IsWritten reports whether the program has made or changed a file.
+func (r Remains) IsWritten(file linux.Stat) bool {
+	return file.Inode > r.lastInode || file.Modified > r.began
 }
 
 // File is a file that a machine has from the start. The name of a folder ends with a slash.
@@ -74,42 +90,75 @@ func ResetAlone(run *stage.Run, v *sim.Vocabulary, s stage.Setup) error {
 	return run.Reset(v, noFaults{}, s)
 }
 
-// RunOn is Run on a stage, which gets the digest. If the caller or a limit of steps ends that run, the exit is SIGKILL.
-func (a Alone) RunOn(run *stage.Run, b *Binary) (exit Exit, err error) {
+// RunOn is Run on a stage, which gets the digest. It returns the last exit. If the caller or a limit of steps ends the run,
+// that is SIGKILL.
+func (a Alone) RunOn(run *stage.Run, b *Binary) (Exit, error) {
 	m := &loneMachine{run: run}
+	defer func() { *m = loneMachine{} }() // the stage outlives the run, and must not keep the disk
 	if err := m.assemble(a); err != nil {
-		return exit, err
+		return Exit{}, err
 	}
 	worker := NewWorker()
 	defer worker.Close()
-	m.family.programs = append(slices.Clip(a.Programs), Program{Name: path.Base(lonePath), Folder: path.Dir(lonePath), Binary: b})
-	if err = m.family.add(new(member), worker, b, m.config); err != nil {
-		return exit, err
+	programs := append(slices.Clip(a.Programs), Program{Name: path.Base(lonePath), Folder: path.Dir(lonePath), Binary: b})
+	for start := uint64(1); ; start++ {
+		remains := Remains{FS: m.config.Files, lastInode: start * firstNewInode, began: loneEpoch + int64(run.Kernel.Now())}
+		remains.NumberFrom(remains.lastInode)
+		m.family, m.err, m.over = family{programs: programs}, nil, false
+		if err := m.family.add(new(member), worker, b, m.config); err != nil {
+			return Exit{}, err
+		}
+		exit, err := m.runToEnd(a)
+		var args []string
+		if a.Again != nil && err == nil {
+			args = a.Again(exit)
+		}
+		if a.Ended != nil {
+			a.Ended(remains)
+		}
+		if args == nil {
+			return exit, err
+		}
+		m.clear()
+		m.config.Args = append([]string{lonePath}, args...)
 	}
-	m.turn()
-	err = run.RunUntil(sim.Time(a.Limit))
-	if !run.Ended() && run.Unfinished == nil && err == nil {
-		exit.Err = ErrStuck
-		fmt.Fprint(a.Output, m.family.stacks())
-	} else if exit = m.family.end(); m.err != nil {
-		exit = Exit{Err: m.err}
-	}
-	if a.Ended != nil {
-		a.Ended(m.config.Files)
-	}
-	return exit, err
 }
-
-// IsWritten reports whether the program of an Alone has made or changed a file.
-func IsWritten(file linux.Stat) bool { return file.Inode > firstNewInode || file.Modified > loneEpoch }
 
 // loneMachine is the only process of the stage of an Alone.
 type loneMachine struct {
 	run    *stage.Run
 	config Config
+	disk   *disk.Disk
 	family family
+	over   bool  // the current start has ended
 	err    error // why the simulator could not go on with a child
 	alarm  sim.Alarm
+}
+
+// runToEnd runs a program that has just started.
+func (m *loneMachine) runToEnd(a Alone) (exit Exit, err error) {
+	limit := m.run.Kernel.Now().Add(a.Limit)
+	m.turn()
+	if !m.over {
+		err = m.run.RunUntil(limit)
+	}
+	if !m.over && !m.run.Ended() && m.run.Unfinished == nil && err == nil {
+		fmt.Fprint(a.Output, m.family.stacks())
+		return Exit{Err: ErrStuck}, nil
+	}
+	exit = m.family.end()
+	if m.err != nil {
+		exit = Exit{Err: m.err}
+	}
+	return exit, err
+}
+
+// clear removes the processes, connections and files of a start.
+func (m *loneMachine) clear() {
+	m.config.Sockets.PowerLost()
+	m.family.end()
+	m.config.Sockets.PowerOn()
+	m.disk.Wipe()
 }
 
 const (
@@ -123,13 +172,14 @@ const (
 
 func (m *loneMachine) assemble(a Alone) error {
 	k, address := &m.run.Kernel, netip.AddrFrom4([4]byte{10, 0, 0, loneID})
+	m.disk = disk.New(k, loneID, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond})
 	m.config = Config{
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: "n1",
 		Seed: a.Seed, Shuffle: true, Patience: a.Patience, Scheduler: a.Scheduler, Debug: a.Debug, Digest: k.Digest(),
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), loneEpoch + int64(k.Now()) },
 		Output: func(b []byte) { _, _ = a.Output.Write(b) },
 		Files: files.New(files.Config{
-			Disk: disk.New(k, loneID, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond}),
+			Disk: m.disk,
 			Now:  func() int64 { return loneEpoch + int64(k.Now()) },
 		}),
 		Sockets: sockets.New(sockets.Config{
@@ -147,11 +197,10 @@ func (m *loneMachine) assemble(a Alone) error {
 		m.config.Files.Put(f.Path, []byte(f.Text), f.Mode)
 	}
 	for _, f := range append([]File{{Name: m.config.Args[0]}}, a.Files...) {
-		if errno := m.config.Files.Put(f.Name, f.Content, 0o755); errno != 0 {
+		if errno := m.config.Files.PutLazily(f.Name, f.Content, 0o755); errno != 0 {
 			return fmt.Errorf("the file %s cannot be written: %v", f.Name, errno)
 		}
 	}
-	m.config.Files.NumberFrom(firstNewInode)
 	return nil
 }
 
@@ -170,7 +219,7 @@ func (m *loneMachine) Deliver(ev sim.Event) {
 	m.turn()
 }
 
-// turn lets the processes do what they can. The run ends with the first process.
+// turn lets the processes do what they can. A start ends with the first process.
 func (m *loneMachine) turn() {
 	k, next := &m.run.Kernel, m.family.next()
 	for ; sim.Time(next.due) <= k.Now(); next = m.family.next() {
@@ -179,7 +228,8 @@ func (m *loneMachine) turn() {
 			m.err = fmt.Errorf("in the child %s: %w", next.child.Program, err)
 		}
 		if !lives && next.child == nil || m.err != nil || m.run.Ended() {
-			m.run.End()
+			m.over = true
+			k.Stop()
 			return
 		}
 	}

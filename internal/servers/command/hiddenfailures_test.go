@@ -1,0 +1,212 @@
+//go:build linux && amd64
+
+package command
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+const hiddenFailures = `package mine
+
+import (
+	"fmt"
+	"os"
+	"syscall"
+	"testing"
+	"time"
+)
+
+var variant = os.Getenv("VARIANT")
+
+func TestTwice(t *testing.T) {
+	ok := variant != "a"
+	if !ok {
+		t.Error("mismatch")
+	}
+	ok = variant != "b"
+	if !ok {
+		t.Error("mismatch")
+	}
+}
+
+func TestValue(t *testing.T)  { t.Errorf("got %v", map[string]any{"a": 7, "b": "state=lost"}[variant]) }
+func TestPrints(t *testing.T) { t.Log(map[string]string{"a": "too slow", "b": "data lost"}[variant]); t.FailNow() }
+func TestSleeps(t *testing.T) { t.Run(variant, func(*testing.T) { select {} }) }
+
+func TestTable(t *testing.T) {
+	for i := range 2000 {
+		t.Run(fmt.Sprint(i), func(t *testing.T) { t.Error("not supported yet") })
+	}
+}
+
+func TestPanicsTable(t *testing.T) {
+	for _, name := range []string{"a", "b", "c"} {
+		t.Run(name, func(t *testing.T) {
+			t.Attr("case", name+" 1")
+			if name == "b" {
+				os.WriteFile("/tmp/before", nil, 0o600)
+				panic("no snapshot")
+			}
+		})
+	}
+}
+
+func TestFreshDisk(t *testing.T) {
+	if _, err := os.Stat("/tmp/before"); err == nil || variant == "a" {
+		os.WriteFile("/tmp/after", nil, 0o600)
+		t.Error("in the second start:", err)
+	}
+}
+
+func TestCutsOff(t *testing.T) {
+	t.Run("paused", func(t *testing.T) { t.Parallel() })
+	panic("no snapshot")
+}
+
+func TestQuiet(t *testing.T) {
+	t.Run("silent", func(t *testing.T) { t.Fail() })
+	panic("no snapshot")
+}
+
+func TestLeaves(t *testing.T)  { syscall.Exit(0) }
+func TestRefusedA(t *testing.T) { syscall.Sethostname([]byte("a")) }
+func TestRefusedB(t *testing.T) { os.StartProcess("/bin/true", nil, new(os.ProcAttr)) }
+func TestHangA(t *testing.T)    { t.Parallel(); time.Sleep(2 * time.Hour) }
+func TestHangB(t *testing.T)    { t.Parallel(); time.Sleep(2 * time.Hour) }
+func TestCommit(t *testing.T)  { t.Fatal("a committed entry is lost") }
+
+func Example() {
+	panic("in an example")
+	// Output:
+}
+
+func Example_next() {
+	fmt.Println("wrong")
+	// Output: right
+}
+`
+
+func writeKnown(lines ...string) {
+	text := ""
+	for _, line := range lines {
+		text += "[[known]]\nreason = 'old'\n" + line + "\n"
+	}
+	must(0, os.WriteFile("known.toml", []byte(text), 0o600))
+}
+
+func TestKnownEntriesOfTests(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"a_test.go": hiddenFailures})
+	compileOnce(t)
+	const test = "test --shrink 0 --known known.toml -run "
+	proposed := regexp.MustCompile(`finding = .*`)
+	for name, former := range map[string]string{
+		"Twice": `failed: TestTwice: t.Error("mismatch")`, "Value": `failed: TestValue: func TestValue(t *testing.T) { t.Errorf("got %v", map[string]any{"a": 7, "b": "state=lost"}[variant]) }`,
+		"Prints": "failed: TestPrints", "Sleeps": "stuck: TestSleeps",
+	} {
+		writeKnown()
+		writeKnown(proposed.FindString(simrun(t, cli.ExitViolation, test+name+" --env VARIANT=a")))
+		simrun(t, cli.ExitPass, test+name+" --env VARIANT=a")
+		simrun(t, cli.ExitViolation, test+name+" --env VARIANT=b")
+		writeKnown(fmt.Sprintf("finding = %q", "TEST/"+former))
+		simrun(t, cli.ExitPass, test+name+" --env VARIANT=a")
+	}
+
+	writeKnown("rule = 'TEST/failed'\ndetail = 'not supported yet'", "rule = 'TEST/panicked'", "finding = 'TEST/stuck'")
+	simrun(t, cli.ExitPass, test+"TestTable", "tests run to their end: 2001")
+	simrun(t, cli.ExitViolation, test+"TestTable|Commit", "a committed entry is lost")
+	simrun(t, cli.ExitPass, test+"PanicsTable|FreshDisk", "tests run to their end: 5")
+	simrun(t, cli.ExitPass, test+"PanicsTable --skip /c", "tests run to their end: 3")
+	simrun(t, cli.ExitPass, test+"Hang", "TestHangA: does not end", "TestHangB: does not end")
+	simrun(t, cli.ExitViolation, test+"Quiet", "TestQuiet/silent")
+	simrun(t, cli.ExitViolation, test+"Leaves", "TestLeaves: exit code 0")
+	simrun(t, cli.ExitViolation, test+"Example", "Example_next")
+	simrun(t, cli.ExitInconclusive, test+"CutsOff", "open  mine  inconclusive", "1 test did not end: TestCutsOff/paused")
+	simrun(t, cli.ExitInconclusive, test+"Refused|Twice", "their end: 1 of 3", "in TestRefusedA", "in TestRefusedB")
+	simrun(t, cli.ExitInconclusive, test+"PanicsTable -args -test.skip=", "does not obey -test.skip")
+
+	// A failure of a later start has its files, replays, and shrinks.
+	out := simrun(t, cli.ExitViolation, test+"PanicsTable|FreshDisk --env VARIANT=a --shrink 1h", "no such file", "-files (1)", "needs no delay")
+	simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "this is the same run")
+	simrun(t, cli.ExitPass, commandIn(t, out, "explain"), "in the second start")
+
+	want := []string{
+		"start ", "run TestPanicsTable", "run TestPanicsTable/a", "attr TestPanicsTable/a case=a 1", "pass TestPanicsTable/a",
+		"run TestPanicsTable/b", "attr TestPanicsTable/b case=b 1", "fail TestPanicsTable/b", "fail TestPanicsTable",
+		"run TestPanicsTable", "run TestPanicsTable/a", "attr TestPanicsTable/a case=a 1", "pass TestPanicsTable/a",
+		"run TestPanicsTable/c", "attr TestPanicsTable/c case=c 1", "pass TestPanicsTable/c", "fail TestPanicsTable", "fail ",
+	}
+	if got := actionsOf(t, cli.ExitViolation, "--shrink 0 -run PanicsTable"); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// actionsOf returns the events of test -json, apart from the output.
+func actionsOf(t *testing.T, code int, flags string) (all []string) {
+	t.Helper()
+	var out strings.Builder
+	if got := runSimrun(strings.Fields("test -json "+flags), &out, io.Discard); got != code {
+		t.Errorf("%s: exit code %d, want %d", flags, got, code)
+	}
+	for line := range strings.Lines(out.String()) {
+		var e testEvent
+		must(0, json.Unmarshal([]byte(line), &e))
+		if e.Key != "" {
+			e.Test += " " + e.Key + "=" + e.Value
+		}
+		if !strings.HasSuffix(e.Action, "output") {
+			all = append(all, e.Action+" "+e.Test+e.ImportPath+e.FailedBuild)
+		}
+	}
+	return all
+}
+
+func TestBrokenPackagesFail(t *testing.T) {
+	buildsServers(t)
+	const passes = "package mine\n\nimport \"testing\"\n\nfunc TestA(t *testing.T) {}\n"
+	enterModule(t, map[string]string{
+		"a_test.go": passes, "server/main.go": "package main\n\nfunc main() { serve() }\n", "tool/main.go": "package main\n\nfunc main() {}\n",
+		"b/b_test.go": passes + "var _ = missing\n",
+	})
+	simrun(t, cli.ExitPass, "test . ./tool")
+	simrun(t, cli.ExitUsage, "test . ./tool ./server", "undefined: serve")
+	for flags, name := range map[string]string{". ./server ./tool": "mine/server", ". ./b": "mine/b", "./missing": "./missing"} {
+		want := []string{"build-fail " + name, "start ", "fail " + name}
+		if got := actionsOf(t, cli.ExitUsage, flags); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", flags, got, want)
+		}
+	}
+}
+
+func TestOtherFilesAreAnotherBuild(t *testing.T) {
+	buildsServers(t)
+	const reads = `package mine
+
+import (
+	"os"
+	"testing"
+)
+
+func TestCase(t *testing.T) {
+	if text, _ := os.ReadFile("testdata/one"); string(text) != "good" {
+		t.Error("bad case")
+	}
+}
+`
+	enterModule(t, map[string]string{"a_test.go": reads, "cases/one": "good"})
+	must(0, os.Symlink("cases", "testdata"))
+	const night = "test --shrink 0 --store store --night 1"
+	simrun(t, cli.ExitPass, night)
+	simrun(t, cli.ExitPass, night, "has ended before")
+	edit("cases/one", "good", "bad")
+	simrun(t, cli.ExitViolation, night, "bad case")
+}

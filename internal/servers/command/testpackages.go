@@ -1,0 +1,91 @@
+package command
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/subject"
+)
+
+// packages returns the packages with tests that the command line names. The others must compile, as for go test.
+func (t *testCommand) packages() ([]Package, error) {
+	tags, patterns := t.flags.BuildTags(), t.cmd.Flags().Args()
+	tested, others, err := listPackages("", tags, patterns)
+	if err != nil {
+		return nil, t.buildFailed(cmp.Or(strings.Join(patterns, " "), "."), err)
+	}
+	if len(others) == 0 {
+		return tested, nil
+	}
+	if _, err := runGo("", tags, slices.Concat([]string{"build", "-buildvcs=false", "-o", os.DevNull}, others)...); err != nil {
+		broken := slices.IndexFunc(others, func(name string) bool { return strings.Contains(err.Error(), "# "+name+"\n") })
+		return nil, t.buildFailed(others[max(broken, 0)], err)
+	}
+	return tested, nil
+}
+
+// buildFailed returns the error of the command for a package that does not build. With -json it writes the events of go test.
+func (t *testCommand) buildFailed(name string, err error) error {
+	if t.json {
+		var events []testEvent
+		for line := range strings.Lines(strings.TrimSpace(err.Error()) + "\n") {
+			events = append(events, testEvent{Action: "build-output", ImportPath: name, Output: line})
+		}
+		events = append(events,
+			testEvent{Action: "build-fail", ImportPath: name},
+			testEvent{Action: "start", Package: name},
+			testEvent{Action: "output", Package: name, Output: "FAIL\t" + name + " [build failed]\n"},
+			testEvent{Action: "fail", Package: name, FailedBuild: name})
+		for _, e := range events {
+			e.Time = time.Now()
+			_ = json.NewEncoder(t.out).Encode(e) // the command fails anyway
+		}
+	}
+	return &subject.BuildError{Err: err}
+}
+
+// listPackages returns the packages that some patterns name in a folder. At least one must have tests. others has the import
+// paths of those without.
+func listPackages(folder string, tags, patterns []string) (tested []Package, others []string, err error) {
+	const format = "{{.ImportPath}}\t{{.Dir}}\t{{with .Module}}{{.Dir}}{{end}}\t{{if or .TestGoFiles .XTestGoFiles}}tests{{end}}"
+	if len(patterns) == 0 {
+		patterns = []string{"."}
+	}
+	output, err := runGo(folder, tags, append([]string{"list", "-f", format, "--"}, patterns...)...)
+	if err != nil {
+		return nil, nil, err
+	}
+	for line := range strings.Lines(output) {
+		switch parts := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); {
+		case len(parts) != 4 || parts[2] == "": // it is in no module
+		case parts[3] == "":
+			others = append(others, parts[0])
+		default:
+			tested = append(tested, Package{Name: parts[0], Path: parts[1], Root: parts[2]})
+		}
+	}
+	if len(tested) == 0 {
+		return nil, nil, fmt.Errorf("no tests in %s: name packages of a module that have some", strings.Join(patterns, " "))
+	}
+	return tested, others, nil
+}
+
+// runGo returns the output of a go command for this machine.
+func runGo(folder string, tags []string, args ...string) (string, error) {
+	c := exec.Command("go", slices.Insert(args, 1, "-tags="+strings.Join(tags, ","))...)
+	var said bytes.Buffer
+	c.Dir, c.Stderr = folder, &said
+	output, err := c.Output()
+	if err != nil {
+		return "", errors.New("go " + args[0] + ": " + cmp.Or(strings.TrimSpace(said.String()), err.Error()))
+	}
+	return string(output), nil
+}

@@ -1,0 +1,238 @@
+package gotest
+
+// A panic, a hang, an exit or a refused call ends the program. Its failure may be known, so the other tests must still run. The
+// program then starts again, and -test.skip leaves out the tests that have ended, and the culprit. Subtests that have ended
+// run again, because the later ones may need what they do.
+//
+// The test that runs at an exit need not be the culprit: a goroutine of an earlier test may be, or a parallel test. So it runs
+// again without the tests and subtests that have ended, and with ever fewer parallel ones, until it ends the program alone.
+//
+// TestMain often makes its own checks only if all tests pass, and its exit code 1 is that of any failure. So after a failure, a
+// last start runs the tests that have passed, and only the end of that start is judged.
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/internal/sentences"
+)
+
+// agenda knows the tests of a run, and chooses those of the next start.
+type agenda struct {
+	starts    int // that have ended
+	tests     map[string]*progress
+	postponed []string // parallel tests that wait for a later start
+	searching bool     // for the culprit of the last end
+	reasons   []string // why tests are left
+
+	onlyMain   bool            // see judge.onlyMain
+	mainFailed bool            // the program has failed after the last test
+	failing    map[string]bool // the top-level tests that such a start leaves out
+}
+
+// progress is how far a test has come, in all starts together.
+type progress struct {
+	ended, skipped, failed bool
+	culprit                bool // it has ended the program, and does not run again
+}
+
+func newAgenda() *agenda {
+	return &agenda{tests: map[string]*progress{}, failing: map[string]bool{}}
+}
+
+func (a *agenda) of(test string) *progress {
+	if a.tests[test] == nil {
+		a.tests[test] = new(progress)
+	}
+	return a.tests[test]
+}
+
+// plan takes a start that has ended, and reports whether the run needs another one.
+func (a *agenda) plan(j *judge, e ending, judgesMain bool) bool {
+	if a.onlyMain {
+		return a.planForMain(j, e)
+	}
+	repeats := slices.ContainsFunc(e.culprits, func(test string) bool { return a.of(test).culprit })
+	hasAdvanced := a.note(j, e)
+	suspects := innermost(j.running, j.running)
+	switch {
+	case repeats:
+		a.giveUp("the program does not obey -test.skip")
+		return false
+	case e.whole && len(a.postponed) > 0:
+		a.postponed = nil
+	case e.whole:
+		a.onlyMain = judgesMain && !a.mainFailed && len(a.failing) > 0
+		return a.onlyMain
+	case len(e.culprits) > 0:
+		a.blame(e.culprits, e)
+	case hasAdvanced, !a.searching && len(j.results) > 0:
+		a.searching = true
+	case len(suspects) == 1:
+		a.blame(suspects, e)
+	case len(suspects) > 1:
+		paused := slices.DeleteFunc(innermost(j.open, j.open), func(test string) bool { return slices.Contains(j.running, test) })
+		a.postponed = slices.Concat(a.postponed, suspects[len(suspects)/2:], paused)
+		a.searching = true
+	default:
+		a.giveUp("the program ends outside its tests")
+		return false
+	}
+	return true
+}
+
+// note takes the results of a start. It reports whether a further test has come to its end.
+func (a *agenda) note(j *judge, e ending) (hasAdvanced bool) {
+	a.starts++
+	a.mainFailed = a.mainFailed || e.failsAfter
+	if e.refusal != "" {
+		a.giveUp(refusalIn(j.current(), e.refusal))
+	}
+	if a.onlyMain {
+		return false
+	}
+	for _, test := range j.open {
+		a.of(test)
+	}
+	for test := range j.failed {
+		a.fail(test)
+	}
+	for _, result := range j.results {
+		p := a.of(result.Test)
+		waits := slices.ContainsFunc(a.postponed, func(test string) bool { return isInside(test, result.Test) })
+		if !p.ended && !waits && !slices.Contains(e.unwound, result.Test) {
+			p.ended, p.skipped, hasAdvanced = true, result.Action == "skip", true
+		}
+	}
+	return hasAdvanced
+}
+
+func refusalIn(test, refusal string) string {
+	if test == "" {
+		return refusal
+	}
+	return fmt.Sprintf("in %s (--skip leaves out a test): %s", test, refusal)
+}
+
+func (a *agenda) fail(test string) {
+	a.failing[topLevel(test)] = true
+	for name := range withOuter(test) {
+		if p := a.tests[name]; p != nil { // the name of a subtest can have a slash
+			p.failed = true
+		}
+	}
+}
+
+// blame ends the search for a culprit.
+func (a *agenda) blame(tests []string, e ending) {
+	a.postponed, a.searching = nil, false
+	for _, test := range tests {
+		p := a.of(test)
+		p.culprit, p.ended = true, e.refusal == ""
+		a.failing[topLevel(test)] = true
+		if p.ended {
+			a.fail(test)
+		}
+	}
+}
+
+// planForMain is plan after a start with onlyMain. A test can fail there because it needs one that is left out.
+func (a *agenda) planForMain(j *judge, e ending) bool {
+	a.note(j, e)
+	if a.mainFailed || e.whole && len(j.failed) == 0 {
+		return false
+	}
+	before := len(a.failing)
+	for _, test := range slices.AppendSeq(slices.Clone(j.running), maps.Keys(j.failed)) {
+		a.failing[topLevel(test)] = true
+	}
+	if len(a.failing) == before {
+		a.giveUp("TestMain does not come to its end without a failed test")
+	}
+	return len(a.failing) > before
+}
+
+// giveUp notes a reason why tests are left.
+func (a *agenda) giveUp(reason string) {
+	if !slices.Contains(a.reasons, reason) {
+		a.reasons = append(a.reasons, reason)
+	}
+}
+
+// announcement returns the line of the log before the next start.
+func (a *agenda) announcement() string {
+	if a.onlyMain {
+		return "=== AGAIN with the tests that have passed, to judge TestMain"
+	}
+	return "=== AGAIN with the remaining tests"
+}
+
+// skipPattern returns -test.skip for the next start. given is that of the user.
+func (a *agenda) skipPattern(given string) string {
+	skipped := a.failing
+	if !a.onlyMain {
+		skipped = map[string]bool{}
+		for test, p := range a.tests {
+			if p.culprit || p.ended && (a.searching || topLevel(test) == test) || slices.Contains(a.postponed, test) {
+				skipped[test] = true
+			}
+		}
+	}
+	byOuter := map[string][]string{} // by the pattern of the tests around them
+	for _, test := range slices.Sorted(maps.Keys(skipped)) {
+		if topLevel(test) == test || !skipped[topLevel(test)] {
+			at := strings.LastIndexByte(test, '/') + 1
+			outer := strings.ReplaceAll(regexp.QuoteMeta(test[:at]), "/", "$/^")
+			byOuter[outer] = append(byOuter[outer], regexp.QuoteMeta(test[at:]))
+		}
+	}
+	// Package testing takes the first alternative that fits, also one about the subtests of a test. In this order, that
+	// about the test itself comes before those.
+	var alternatives []string
+	for _, outer := range slices.Sorted(maps.Keys(byOuter)) {
+		alternatives = append(alternatives, "^"+outer+"("+strings.Join(byOuter[outer], "|")+")$")
+	}
+	if given != "" {
+		alternatives = append(alternatives, given)
+	}
+	return strings.Join(alternatives, "|")
+}
+
+// counts has each test once. One that has ended the program with a violation has failed.
+func (a *agenda) counts() (c Counts) {
+	for _, p := range a.tests {
+		switch {
+		case !p.ended:
+		case p.failed:
+			c.Failed++
+		case p.skipped:
+			c.Skipped++
+		default:
+			c.Passed++
+		}
+	}
+	return c
+}
+
+// left counts the tests that have not come to their end, and says why in one line. Tests that never began count as one.
+func (a *agenda) left() (count uint64, why string) {
+	const mostNamed = 10
+	var names []string
+	for test, p := range a.tests {
+		if !p.ended {
+			names = append(names, test)
+		}
+	}
+	slices.Sort(names)
+	if len(names) == 0 && len(a.reasons) == 0 {
+		return 0, ""
+	}
+	why = "not all tests ran to their end"
+	if len(names) > 0 {
+		why = sentences.Counted(len(names), "test") + " did not end: " + strings.Join(names[:min(len(names), mostNamed)], ", ")
+	}
+	return uint64(max(1, len(names))), strings.Join(append([]string{why}, a.reasons[:min(len(a.reasons), mostNamed)]...), "; ")
+}

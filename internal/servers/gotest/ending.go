@@ -1,0 +1,161 @@
+package gotest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	"raftsim/internal/servers/logs"
+	"raftsim/internal/servers/native"
+)
+
+// ending is how a start of the program has ended.
+type ending struct {
+	whole      bool     // it came after the last test
+	failsAfter bool     // the program has failed after that, by more than the exit code for failed tests
+	culprits   []string // the tests that have ended the program, if that is certain
+	unwound    []string // the tests around a panic: they have a result, but have not come to their end
+	refusal    string   // what the simulator lacks, if that has ended the program
+}
+
+// end judges how the program has ended. It returns an error if the real machine has failed.
+func (j *judge) end(exit native.Exit) (ending, error) {
+	j.Flush()
+	j.endMessage()
+	e := ending{whole: len(j.open) == 0 && (j.ended || exit == native.Exit{})}
+	text := strings.Join(j.tail, "\n")
+	_, stacks, _ := strings.Cut(text, "\ngoroutine ")
+	limit, _ := errors.AsType[*native.LimitError](exit.Err)
+	crash := logs.Crash(text)
+	if exit.Err != nil || exit.Code <= 1 && exit.Signal == 0 { // the program has only logged a panic
+		crash = nil
+	}
+	if crash != nil && isInTest(crash) && len(j.results) > 0 {
+		return j.endWithPanic(crash), nil
+	}
+	j.endSilence()
+	switch {
+	case limit != nil && (limit.Limit == native.Hang || limit.Limit == native.Lost):
+		return e, exit.Err
+	case limit != nil:
+		e.culprits = j.soleTest()
+		j.findEnd(failure{rule: ruleStuck, text: limit.Error(), mark: markOfLimit(limit.Limit), former: topLevel(j.current()), stacks: limit.Stacks})
+	case errors.Is(exit.Err, native.ErrStuck):
+		e.culprits = j.findStuck(exit.Err.Error(), stacks)
+	case exit.Err != nil:
+		e.culprits, e.refusal = j.soleTest(), strings.Join(strings.Fields(exit.Err.Error()), " ")
+	case crash != nil && strings.Contains(crash.Text, "test timed out after"):
+		e.culprits = j.findStuck(firstLine(crash.Text), stacks)
+	case crash != nil:
+		j.find(panicOf(j.current(), crash))
+	case exit.Signal != 0:
+		j.findEnd(failure{rule: ruleExited, text: fmt.Sprintf("signal %d has ended the tests", exit.Signal), mark: fmt.Sprint("signal ", exit.Signal)})
+	case e.whole && (exit.Code == 0 || exit.Code == 1 && len(j.failed) > 0):
+		return e, nil
+	default: // as after log.Fatal
+		j.findExit(exit.Code)
+	}
+	e.failsAfter = e.whole
+	return e, nil
+}
+
+// isInTest reports whether package testing has seen a panic. It then prints the results of that test and of those around it.
+func isInTest(crash *logs.Panic) bool {
+	stack, _, _ := strings.Cut(crash.Stack, "\n\n") // of the first goroutine
+	isTest := strings.Contains(stack, "testing.tRunner.func") && !strings.Contains(stack, "testing.testingSynctestTest")
+	isExample := strings.Contains(stack, ".processRunResult(")
+	return strings.HasPrefix(crash.Text, "panic: ") && (isTest || isExample)
+}
+
+// endWithPanic is end for such a panic.
+func (j *judge) endWithPanic(crash *logs.Panic) ending {
+	chain := j.falling[topLevel(j.results[len(j.results)-1].Test)]
+	if len(chain) == 0 {
+		j.endSilence()
+		j.find(panicOf(j.current(), crash))
+		return ending{}
+	}
+	if strings.Contains(crash.Stack, "created by testing.(*T).Run in goroutine 1\n") { // its subtests have failed on their own
+		chain = chain[len(chain)-1:]
+	}
+	if j.silent != chain[0] {
+		j.endSilence()
+	}
+	j.find(panicOf(chain[0], crash))
+	return ending{culprits: chain[:1], unwound: chain[1:]}
+}
+
+func panicOf(test string, crash *logs.Panic) failure {
+	return failure{rule: rulePanicked, test: test, text: firstLine(crash.Text), mark: crash.Mark, stacks: "goroutine " + crash.Stack}
+}
+
+// soleTest returns the current test as a list.
+func (j *judge) soleTest() []string { return strings.Fields(j.current()) }
+
+func markOfLimit(limit native.Limit) string {
+	if limit == native.Memory {
+		return "needs too much memory"
+	}
+	return "computes without a pause"
+}
+
+// findStuck adds a violation for each test that runs at the timeout, and returns these tests.
+func (j *judge) findStuck(text, stacks string) []string {
+	const mark = "does not end"
+	f := failure{rule: ruleStuck, text: text, mark: mark, former: topLevel(j.current()), stacks: "goroutine " + stacks}
+	tests := innermost(j.running, j.open) // the others wait for their subtests
+	if len(tests) == 0 {
+		tests = innermost(j.running, j.running)
+	}
+	if len(tests) == 0 {
+		j.findEnd(f)
+	}
+	for _, test := range tests {
+		f.test, f.mark = test, joined(test, mark)
+		j.find(f)
+	}
+	return tests
+}
+
+func (j *judge) findExit(code int) {
+	line := j.last.Text
+	f := failure{rule: ruleExited, mark: fmt.Sprint("exit code ", code), former: logs.WordsOfLine(line)}
+	if j.ended {
+		line = j.afterEnd
+	} else if j.last.Action != "" { // it is a line of package testing
+		line = ""
+	}
+	f.text = f.mark + " after: " + cmp.Or(line, j.last.Text)
+	f.mark = joined(f.mark, logs.WordsOfLine(line))
+	j.findEnd(f)
+}
+
+// findEnd adds a failure that has ended the program, and puts its test before its mark. If several tests run, a later start
+// repeats the failure in one of them, and that is no second finding.
+func (j *judge) findEnd(f failure) {
+	w, cause := j.world, f.mark
+	f.test = j.current()
+	where := f.test
+	switch {
+	case f.test != "" && cause == w.unnamed:
+		if len(j.results) == 0 { // no further start will repeat it
+			w.unnamed = ""
+		}
+		return
+	case f.test != "":
+	case len(j.running) > 0:
+		where, w.unnamed = "parallel tests", cause
+	case j.ended:
+		where = "after the tests"
+	default:
+		where = "outside the tests"
+	}
+	f.mark = joined(where, cause)
+	j.find(f)
+}
+
+func firstLine(text string) string {
+	first, _, _ := strings.Cut(text, "\n")
+	return first
+}
