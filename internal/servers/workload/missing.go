@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/sim"
 )
 
 // CheckThePath ends the sentence of explainMissing.
@@ -31,7 +32,7 @@ func (w *Workload) explainMissing(violations []checker.Violation) bool {
 		return false
 	}
 	for i := range violations {
-		violations[i].Detail += fmt.Sprintf(". Each %s got %q%s", doubted[at].Name, doubted[at].reason, CheckThePath)
+		violations[i].Detail += fmt.Sprintf(". Each %s got %s%s", doubted[at].Name, sim.Printable(doubted[at].reason), CheckThePath)
 	}
 	return true
 }

@@ -6,7 +6,7 @@ import (
 )
 
 func TestAWrongPathIsNamed(t *testing.T) {
-	const note = `Each delete got "404 page not found"`
+	const note = "Each delete got 404 page not found, "
 	for _, firstWrong := range []int{1, 3} {
 		deletes, s := 0, newStore()
 		o := newBench(t, Settings{Model: "kv"}).play(func(o op) message {
