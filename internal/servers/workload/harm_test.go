@@ -25,7 +25,7 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 	const (
 		oldRead  = "c1 put k0 ok; c1 put k0 ok; c2 get k0 c1-1; c2 get k0 c1-2; "
 		oldLog   = "c1 append k0 ok; c2 read k0 nothing; c2 read k0 c1-1; "
-		last     = "c2 GET k0 nothing; c3 GET k0 nothing"
+		last     = "c2 GET k0 nothing; c3 GET k0 nothing; c2 GET k0 nothing"
 		old      = "get saw an old value"
 		invented = " saw a value that no client wrote to its key"
 	)

@@ -8,7 +8,8 @@ import (
 	"slices"
 )
 
-// readsOfALoss is the number of reads in a row that are too many to be old by chance.
+// readsOfALoss is the number of reads in a row that are too many to be old by chance. Half of them are enough in
+// a run without old reads.
 const readsOfALoss = 6
 
 // missOf names an answer that is only wrong because reads must not be old. It can be that of a cas which
@@ -37,7 +38,7 @@ func (k *keyHistory) missOf(o *operation) harm {
 		return h
 	}
 	if h.restart == noRestart && len(same) < readsOfALoss {
-		if since == write && len(same) > 1 { // no read has ever shown the write
+		if since == write && len(same) >= readsOfALoss/2 { // no read has ever shown the write
 			h.kind = missedAtLast
 		}
 		return h
