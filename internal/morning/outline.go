@@ -22,7 +22,7 @@ type Outline struct {
 	Why     string  // "1 new finding, 1 shard is missing"; "" for a green night
 	Summary string  // runs, shards and build
 	Reasons []Line  // apart from findings
-	Causes  []List  // a failed check of the setup, and the probable causes by their harm
+	Causes  []List  // a failed check of the setup, the probable causes by their harm, and the evidence of a night without findings
 	Groups  []Group // findings by state
 	Lists   []List
 	Nights  []Night
@@ -66,6 +66,10 @@ func (r *Report) Outline() *Outline {
 	if o.Causes = r.causeLists(o.Groups); len(r.Setup) > 0 {
 		o.Causes = slices.Insert(o.Causes, 0, List{Title: "The setup", Lines: r.setupLines()})
 	}
+	tested := List{ID: "evidence", Title: "What this night has tested", Lines: r.evidenceLines()}
+	if len(tested.Lines) > 0 && !slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Counts }) { // then it is the news
+		o.Causes, tested = append(o.Causes, tested), List{}
+	}
 	if o.Reasons = r.reasons(); len(o.Reasons) == 1 && o.Reasons[0].Text == o.Why {
 		o.Reasons = nil
 	}
@@ -73,7 +77,7 @@ func (r *Report) Outline() *Outline {
 		{"also", "Other violations of the failing runs", r.alsoLines()},
 		{"unreplayed", "Stored cases that were not replayed", r.unreplayedLines()},
 		{"entries", "Known entries", r.entryLines()},
-		{"evidence", "What this night has tested", r.evidenceLines()},
+		tested,
 		{"unjudged", "Not judged in this night", r.unjudgedLines()},
 		{"unreached", "Not reached", r.unreachedLines()},
 		{"skipped", "Files that were skipped", r.skippedLines()},

@@ -39,7 +39,7 @@ func (s *Shard) Complete(lacking func(identity string, err error)) error {
 	}
 	if f := s.SetupRun; f.Runs > 0 && !slices.Contains(identities, f.Identity) {
 		identities = append(identities, f.Identity)
-		if err := s.keepFirst(f, nil, false); err != nil {
+		if err := s.keepSetup(f); err != nil {
 			return err
 		}
 	}
@@ -55,6 +55,19 @@ func (s *Shard) Complete(lacking func(identity string, err error)) error {
 		}
 	}
 	return nil
+}
+
+// keepSetup stores the run without faults, unless a stored case shows its finding. That run has no options of --set.
+func (s *Shard) keepSetup(f store.Sighting) error {
+	if live := s.liveCase(f.Identity); live != nil && live.ID != "" {
+		return nil
+	}
+	made, err := s.config.Catalogue.Case(f.Scenario, f.Seed)
+	if err != nil {
+		return err
+	}
+	s.live[f.Identity] = &liveCase{Case: store.Case{Identity: f.Identity}, made: made}
+	return s.add(s.live[f.Identity], nil)
 }
 
 // keepHidden stores and shrinks a case of a finding that a known entry hides. It does not go on with an

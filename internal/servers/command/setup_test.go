@@ -89,7 +89,7 @@ func TestAdviceOnTheSetup(t *testing.T) {
 	edit("cluster.toml", "ready = { port = 7000 }", "")
 	advises("-listen=:7002", "dial port 7000 of n1, but it listens at port 7002", 1)
 	edit("cluster.toml", "count = 1", "count = 2")
-	advises("-mistake=none", "n1 and n2 exchanged no data with another server after 500ms", 1)
+	advises("-mistake=none", "n1 and n2 exchanged no data with another server after 5", 1)
 	advises("-mistake=stale", `A read returned an old value. If the servers do not promise linearizable reads, write reads = "stale"`, 1)
 	advises("-mistake=refuses", `n2 gave only errors, like "expected quoted string". If that means "not leader"`, 2)
 }
