@@ -11,8 +11,11 @@ import (
 	"raftsim/sim"
 )
 
-// isBroad reports whether a known entry hides findings that it does not name.
+// isBroad reports whether a known entry hides findings that it does not name. The rule of an assertion has its name.
 func isBroad(u campaign.KnownUse, hidden []campaign.Finding) bool {
+	if u.Finding == "" && len(hidden) == 1 && strings.HasPrefix(u.Rule, "CRASH/assertion-") {
+		return false
+	}
 	return slices.ContainsFunc(hidden, func(f campaign.Finding) bool { return sim.Printable(f.Identity) != cmp.Or(u.Finding, u.Rule) })
 }
 

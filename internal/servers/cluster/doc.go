@@ -8,9 +8,10 @@
 // A run has three phases:
 //
 //  1. The servers start in the order that the file gives, and the clients when all servers are ready.
-//  2. Random faults begin with the first answer to a client. In one of eight runs they begin at once,
+//  2. The fault window begins when the cluster has formed (see window.go). In one of eight runs it begins at once,
 //     to test the start. A fault that a case lists strikes at its own time.
-//  3. When the fault window closes, all servers run again, and each client must get its answers.
+//  3. When the fault window closes, all servers run again, and each client must get its answers. The run ends
+//     a timeout after the last one.
 //
 // A server that ends by itself breaks a rule, unless an exemption says why it may (see exit.go). A
 // program that needs something that the simulator lacks is an error of the run, and never a violation.

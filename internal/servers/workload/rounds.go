@@ -8,6 +8,7 @@ package workload
 // and the judge takes them for reads like all others.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,7 +36,8 @@ type rounds struct {
 type openKey struct {
 	key       int
 	answers   string            // of the last round
-	violation checker.Violation // of the first round with those answers
+	reads     []*operation      // of the first round with those answers
+	violation checker.Violation // that they show
 }
 
 // planRound chooses the client's next operation of the round. The last client that ends a round begins the next one.
@@ -135,7 +137,8 @@ func (w *Workload) closeKeys() {
 		}
 		slices.Sort(answers)
 		if all := strings.Join(answers, ""); all != k.answers {
-			k.answers, k.violation = all, w.compare(byKey[k.key])
+			k.answers, k.reads = all, byKey[k.key]
+			k.violation = w.compare(k.reads)
 		}
 		if k.violation.Rule != "" && !w.lacksMajority() {
 			open = append(open, k)
@@ -188,10 +191,31 @@ func (w *Workload) JudgeOpenKeys(when string) bool {
 		return false
 	}
 	for _, k := range r.open {
-		k.violation.Detail += ". The servers still gave these answers " + when
-		r.violations = append(r.violations, k.violation)
+		for _, v := range distinct([]checker.Violation{k.violation, w.lossBehind(k)}) {
+			v.Detail += ". The servers still gave these answers " + when
+			r.violations = append(r.violations, v)
+		}
 	}
 	return len(r.open) > 0
+}
+
+// lossBehind returns the loss of a key on which the servers disagree, if each of their states lacks a write. Otherwise a
+// known disagreement would hide it.
+func (w *Workload) lossBehind(k openKey) (loss checker.Violation) {
+	if k.violation.Rule == writeLost {
+		return loss
+	}
+	for i, read := range k.reads {
+		if slices.ContainsFunc(k.reads[:i], read.hasAnswerOf) {
+			continue
+		}
+		missed, _ := w.misses(read, w.budget())
+		if missed.Rule == "" {
+			return missed
+		}
+		loss = cmp.Or(loss, missed)
+	}
+	return loss
 }
 
 // roundsOverdue is Overdue for a run with rounds. It returns a client that gets no answers, if that is why the rounds have not ended.

@@ -249,3 +249,16 @@ func TestLossGetsNoAdvice(t *testing.T) {
 		}
 	}
 }
+
+func TestDisagreementHidesNoLoss(t *testing.T) {
+	b := newBench(t, Settings{Model: "kv", Reads: stale}, oneWrite, "op c1 t8 = put k1 at n1 after 10ms")
+	r := &replicas{bench: b}
+	r.applied = func(o op) int { return min(len(r.log), map[string]int{"n1": 1, "n2": 0}[o.Server]) }
+	var rules []string
+	for _, v := range b.play(r.serve).Violations {
+		rules = append(rules, v.Rule)
+	}
+	if !slices.Contains(rules, "servers-disagree") || !slices.Contains(rules, writeLost) {
+		t.Errorf("no server has the second write, but the run breaks only %v", rules)
+	}
+}
