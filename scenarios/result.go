@@ -84,6 +84,8 @@ type Result struct {
 	Output   []byte        // of Go tests, if the command wants it
 	// Evidence says what a run of real servers or of Go tests has tested.
 	Evidence evidence.Counts
+	// Logged has the kinds of log lines of real servers, one on each line.
+	Logged string
 }
 
 // Missed returns the number of overrides that found no subject.
@@ -144,7 +146,7 @@ func newResult(o *world.Outcome, whole time.Duration) (*Result, error) {
 	}
 	r := &Result{
 		Violations: o.Violations, Observed: o.Observed, Digest: o.Digest, Steps: o.Steps, Virtual: o.End, Stages: o.Judgement.Stages,
-		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried, Evidence: o.Evidence,
+		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried, Evidence: o.Evidence, Logged: o.Logged,
 		Open: o.Judgement.Inconclusive, Undecided: o.Judgement.Undecided, Exemptions: o.Exemptions,
 		InOrder: o.InOrder, EndedEarly: o.EndedEarly, Output: o.Output,
 	}

@@ -39,6 +39,8 @@ type Outcome struct {
 	Output     []byte // of Go tests, if the command wants it
 	// Evidence says what a run of real servers or of Go tests has tested.
 	Evidence evidence.Counts
+	// Logged has the kinds of log lines of real servers, one on each line.
+	Logged string
 }
 
 // applicationFailure returns the error of the application's own code, or nil. After such an error
