@@ -5,9 +5,13 @@ import "slices"
 // Most is the number of cases with different fingerprints that a finding keeps.
 const Most = 5
 
+// These are the largest distances of the fields. Log lines vary by chance, and one bug often harms several operations. So
+// neither can push out a case with another stack.
 const (
-	disjoint = 100          // the distance of two sets without a common element
-	apart    = disjoint / 2 // the least distance of two cases that are both kept
+	ofCalls     = 150
+	ofLines     = 100
+	ofOperation = 50
+	apart       = 50 // the least distance of two cases that are both kept
 )
 
 // Choose returns at most Most cases whose fingerprints are far apart, in their order. It always keeps the first one.
@@ -17,35 +21,41 @@ const (
 // common, whatever else they log. A run of another bug lacks these, so it is farther from them than they are from each
 // other. So it gets a place even if it comes once, and after thousands of them.
 func Choose[Case any](cases []Case, of func(Case) Fingerprint) (kept []Case) {
+	var prints []Fingerprint
 	for _, c := range cases {
-		kept = append(kept, c)
-		later, least := 0, 0
-		for j := 1; j < len(kept); j++ {
-			for i := range j {
-				if d := distance(of(kept[i]), of(kept[j])); later == 0 || d <= least {
-					later, least = j, d
-				}
-			}
-		}
+		kept, prints = append(kept, c), append(prints, of(c))
+		later, least := closestPair(prints)
 		if later > 0 && (least < apart || len(kept) > Most) {
-			kept = slices.Delete(kept, later, later+1)
+			kept, prints = slices.Delete(kept, later, later+1), slices.Delete(prints, later, later+1)
 		}
 	}
 	return kept
 }
 
+// closestPair returns the later position of the two fingerprints that are most alike, or 0 without a pair.
+func closestPair(prints []Fingerprint) (later, least int) {
+	for j := range prints {
+		for i := range j {
+			if d := distance(prints[i], prints[j]); later == 0 || d <= least {
+				later, least = j, d
+			}
+		}
+	}
+	return later, least
+}
+
 // Alike reports whether Choose keeps only one of two cases with these fingerprints.
 func Alike(a, b Fingerprint) bool { return distance(a, b) < apart }
 
-// distance gives the operation half the weight, because one bug often harms several.
+// distance takes for each field the share of the elements that only one side has (the Dice distance). The lines count as if
+// there were one more, because a single line comes by chance more often than several do.
 func distance(a, b Fingerprint) int {
-	return setDistance(a.Calls, b.Calls) + setDistance(a.Operation, b.Operation)/2 + setDistance(a.Lines, b.Lines)
+	return max(share(a.Calls, b.Calls, ofCalls, 0), share(a.Operation, b.Operation, ofOperation, 0), share(a.Lines, b.Lines, ofLines, 1))
 }
 
-// setDistance returns the share of the elements that only one set has (the Dice distance), from 0 to disjoint.
-func setDistance(a, b string) int {
+func share(a, b string, whole, further int) int {
 	if a == b {
 		return 0
 	}
-	return disjoint * (len(without(a, b)) + len(without(b, a))) / (len(elements(a)) + len(elements(b)))
+	return whole * (len(without(a, b)) + len(without(b, a))) / (len(elements(a)) + len(elements(b)) + further)
 }

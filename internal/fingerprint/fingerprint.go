@@ -15,7 +15,7 @@ type Fingerprint struct {
 	// Calls has the stack of a panic as one element, or the places at which goroutines wait in a standstill.
 	Calls     string `json:"calls,omitempty"`
 	Operation string `json:"operation,omitempty"` // the verb that got the wrong answer, or no answer
-	Lines     string `json:"lines,omitempty"`     // the last rare log lines, without their values
+	Lines     string `json:"lines,omitempty"`     // the kinds of log lines before it, the oldest first; see Usual.Rare
 }
 
 // Set returns a field with these elements. It leaves out duplicates and empty ones.

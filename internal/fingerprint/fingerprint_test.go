@@ -38,7 +38,7 @@ func TestNoiseDoesNotPushOutARareBug(t *testing.T) {
 	}
 	otherCaller := frequent[0]
 	otherCaller.Calls = "a, b, d"
-	for _, rare := range []Fingerprint{logging("sync failed", "d", "e", "f"), logging(), otherCaller} {
+	for _, rare := range []Fingerprint{logging("sync failed"), logging(), otherCaller} {
 		for _, at := range []int{0, 1, Most, 100, len(frequent)} {
 			all := slices.Insert(slices.Clone(frequent), at, rare)
 			kept := Choose(all, itself)
@@ -49,5 +49,21 @@ func TestNoiseDoesNotPushOutARareBug(t *testing.T) {
 				t.Errorf("in two parts: kept %q, want %q", resumed, kept)
 			}
 		}
+	}
+}
+
+// Each run of the frequent bug has other lines and another operation, but runs that pass have those lines, too.
+func TestLinesOfRunsThatPassDoNotCount(t *testing.T) {
+	var usual Usual
+	var all []Fingerprint
+	for i := range 100 {
+		lines := Set([]string{fmt.Sprint("a", i%10), fmt.Sprint("b", i%10), fmt.Sprint("c", i%10)})
+		usual.Add(lines)
+		all = append(all, Fingerprint{Operation: fmt.Sprint("verb", i%7), Lines: lines})
+	}
+	usual.Add("sync failed")
+	rare := Fingerprint{Operation: "verb0", Lines: "sync failed\nno folder\n" + all[0].Lines}
+	if kept := Choose(append(all, rare), usual.Rare); !slices.Contains(kept, rare) || usual.Rare(rare).Lines != "sync failed\nno folder" {
+		t.Errorf("kept %q; the rare lines are %q", kept, usual.Rare(rare).Lines)
 	}
 }

@@ -58,7 +58,7 @@ func TestACardNamesFurtherCases(t *testing.T) {
 	for i, operation := range []string{"get", "put"} {
 		c := &store.Case{
 			Identity: "ES/a", Night: night.Plan.Night, Build: night.Plan.Build, Scenario: "stock", Seed: uint64(7 + i), Size: uint64(i),
-			Fingerprint: &fingerprint.Fingerprint{Operation: operation}, Further: i > 0,
+			Fingerprint: &fingerprint.Fingerprint{Operation: operation},
 		}
 		must(t, f.store.AddCase(c, []byte(operation), nil))
 	}

@@ -47,7 +47,7 @@ func (s *Shard) liveCase(identity string) *liveCase {
 	}
 	var live *liveCase
 	tries := 0
-	cases := slices.DeleteFunc(s.store.CasesOf(identity), func(c store.Case) bool { return c.Further })
+	cases := slices.DeleteFunc(s.store.CasesOf(identity), func(c store.Case) bool { return c.IsFurther() })
 	mustCount := s.counts[identity] && len(s.plan.Known) > 0
 	if own := slices.IndexFunc(cases, func(c store.Case) bool { return c.Build == s.plan.Build }); own > 0 && cases[own].Size == cases[0].Size {
 		cases[0], cases[own] = cases[own], cases[0] // it needs no replay
@@ -116,19 +116,18 @@ func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) 
 
 // KeepFurther stores a run that the campaign has chosen for its fingerprint, unless the store has one like it from the
 // same programs. It makes no run.
-func (s *Shard) KeepFurther(k campaign.Kept) error {
+func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
 	identity := sim.Printable(k.Identity)
-	v, _ := k.Result.Primary()
 	stored := slices.ContainsFunc(s.store.CasesOf(identity), func(c store.Case) bool {
-		return c.Fingerprint != nil && c.Known == "" && c.Build.Programs == s.plan.Build.Programs && fingerprint.Alike(*c.Fingerprint, v.Fingerprint)
+		return c.IsFurther() && c.Build.Programs == s.plan.Build.Programs && fingerprint.Alike(*c.Fingerprint, f)
 	})
 	made, err := campaign.CaseOfRun(s.config.Catalogue, k.Run, s.config.Set, k.Result)
 	if stored || err != nil {
 		return nil
 	}
-	further := store.Case{Identity: identity, Set: s.config.Set, Fingerprint: &v.Fingerprint, Further: true}
+	further := store.Case{Identity: identity, Set: s.config.Set, Fingerprint: &f}
 	return s.add(&liveCase{Case: further, made: made}, k.Result)
 }
 
@@ -216,11 +215,8 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	}
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
-	c.Needs, c.Stuck = s.needs(c), !c.Further && v.Property == checker.Crash && s.stuck(*c.made, res)
-	if len(c.Search) == 0 && v.Fingerprint != (fingerprint.Fingerprint{}) {
-		c.Fingerprint = &v.Fingerprint
-	}
-	if !hangs(c.Identity) && !c.Further {
+	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(*c.made, res)
+	if !hangs(c.Identity) && !c.IsFurther() {
 		c.Explanation = s.explanation(c, v)
 	}
 	for _, command := range hints.Finding(ownName, ownName) {
@@ -253,7 +249,7 @@ func sizeOf(c *liveCase, res *scenarios.Result) uint64 {
 		return uint64(len(c.made.Overrides))
 	case len(c.Search) > 0:
 		return rank + uint64(len(c.made.Overrides))
-	case c.Further:
+	case c.IsFurther():
 		return 3*rank + res.Steps
 	}
 	return 2*rank + res.Steps

@@ -174,7 +174,7 @@ func (s *Shard) replay(r *Replayed) error {
 	_, same := violationOf(r.result, r.Identity)
 	if r.Outcome = store.Reproduced; !same || !asStored {
 		r.Outcome = store.Moved
-		same = same || r.Stored.Build != s.plan.Build && !r.Stored.Further && len(file.Case.Overrides) > 0 && s.findMoved(r)
+		same = same || r.Stored.Build != s.plan.Build && !r.Stored.IsFurther() && len(file.Case.Overrides) > 0 && s.findMoved(r)
 	}
 	s.noteFormers(r.result)
 	if v, ok := violationOf(r.result, r.Identity); ok {

@@ -28,15 +28,17 @@ type Case struct {
 	Search      []byte    `json:"search,omitempty"`     // what the campaign remembers of its search for this case
 	Needs       *Needs    `json:"needs,omitempty"`      // nil if the case is not small, or from an earlier version
 	Stuck       bool      `json:"stuck,omitempty"`      // the finding is an exit, after which the cluster does not recover
-	// Fingerprint is that of the whole run of Seed. It is nil for a smaller case, and for a system without fingerprints.
+	// Fingerprint is nil unless the case was stored for it. Such a further case is a whole run without an explanation.
 	Fingerprint *fingerprint.Fingerprint `json:"fingerprint,omitempty"`
-	Further     bool                     `json:"further,omitempty"` // it was stored only for its fingerprint, and has no explanation
 
 	// AddCase sets the rest. The paths are relative to the store, with slashes.
 	ID   string `json:"id"`             // hash of the seed file
 	File string `json:"file"`           // the seed file
 	Page string `json:"page,omitempty"` // the viewer's page; "": there is none
 }
+
+// IsFurther reports whether the case was stored for its fingerprint.
+func (c *Case) IsFurther() bool { return c.Fingerprint != nil }
 
 // Command is a command to paste.
 type Command struct {
@@ -166,14 +168,14 @@ func (d *folder) cases() (cases []storedCase) {
 	sortCases(all)
 	type group struct {
 		identity, build, known, needs string
-		page                          bool
+		page, further                 bool
 		fingerprint                   fingerprint.Fingerprint
 	}
 	have := make(map[group]bool)
 	for _, c := range all {
 		key := group{identity: c.Identity, build: c.Build.key(), known: c.Known, needs: c.Needs.String(), page: c.Page != ""}
-		if c.Fingerprint != nil {
-			key.fingerprint = *c.Fingerprint
+		if c.IsFurther() {
+			key.further, key.fingerprint = true, *c.Fingerprint
 		}
 		if have[key] {
 			continue
@@ -222,7 +224,7 @@ func (s shelf) add(cases []storedCase) {
 			continue
 		}
 		b := s[c.Identity]
-		if b.latest.Night == "" || b.latest.Night != c.Night && !c.Further {
+		if b.latest.Night == "" || b.latest.Night != c.Night && !c.IsFurther() {
 			b.latest = c
 		}
 		if improve(&b.smallest, c); c.Page != "" {
@@ -235,7 +237,7 @@ func (s shelf) add(cases []storedCase) {
 		s[c.Identity] = b
 	}
 	for _, c := range slices.Backward(cases) { // of two that are alike, the later night wins, and then the smaller case
-		if b := s[c.Identity]; c.whole && c.Fingerprint != nil {
+		if b := s[c.Identity]; c.whole && c.IsFurther() {
 			b.runs = fingerprint.Choose(append([]storedCase{c}, b.runs...), func(c storedCase) fingerprint.Fingerprint { return *c.Fingerprint })
 			s[c.Identity] = b
 		}

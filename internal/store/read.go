@@ -219,8 +219,7 @@ func (m *memory) further(f *Finding, runs []storedCase) (all []FurtherCase) {
 	}
 	own := slices.IndexFunc(runs, func(c storedCase) bool { return c.isRunOf(*f.Case) })
 	for i, c := range runs {
-		accepted := f.Entry == nil && c.Known != ""
-		if i == own || m.silent[c.ID] || accepted || slices.ContainsFunc(f.Others, c.isRunOf) {
+		if i == own || m.silent[c.ID] || slices.ContainsFunc(f.Others, c.isRunOf) {
 			continue
 		}
 		other := own

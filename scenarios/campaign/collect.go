@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/fingerprint"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -38,7 +39,8 @@ type collector struct {
 	waiting   []waiting // violations of new kinds that wait for earlier runs
 	early     []Finding // findings that were kept before all earlier runs had ended
 
-	hits [][]hit // by position in Findings: its first run, and those with other fingerprints; see further.go
+	hits  [][]hit // by position in Findings: its first run, and those with other fingerprints; see further.go
+	usual fingerprint.Usual
 
 	// The rest is for Config.Journal.
 	searched  []string  // identities whose search for a smaller case has had all its time
@@ -330,6 +332,9 @@ func (c *collector) sum(r result) {
 		s.Listed = append(s.Listed, run)
 	}
 	c.note(run, res)
+	if res.Verdict == scenarios.Pass && res.Logged != "" {
+		c.usual.Add(res.Logged)
+	}
 	if res.Verdict != scenarios.Violation {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 // furtherJournal is a Journal that keeps these runs.
 type furtherJournal interface {
 	// KeepFurther gets each chosen run, also the first one of a finding. k.Result is not recorded.
-	KeepFurther(k Kept) error
+	KeepFurther(k Kept, f fingerprint.Fingerprint) error
 }
 
 // hit is a run that shows a finding, with the essence of its result.
@@ -27,9 +27,12 @@ func (h hit) fingerprint() fingerprint.Fingerprint {
 	return v.Fingerprint
 }
 
+// rare returns the fingerprint of a hit with only the lines that are rare in the runs until now.
+func (c *collector) rare(h hit) fingerprint.Fingerprint { return c.usual.Rare(h.fingerprint()) }
+
 // choose gives a further run of the finding at a position of Summary.Findings its chance of a seed file.
 func (c *collector) choose(at int, run Run, res *scenarios.Result) {
-	c.hits[at] = fingerprint.Choose(append(c.hits[at], hit{Run: run, Result: essence(res)}), hit.fingerprint)
+	c.hits[at] = fingerprint.Choose(append(c.hits[at], hit{Run: run, Result: essence(res)}), c.rare)
 }
 
 // keepFurther writes the seed files of the chosen runs, and gives them to the journal.
@@ -40,14 +43,14 @@ func (c *collector) keepFurther() {
 		if !slices.ContainsFunc(hits, func(h hit) bool { return h.fingerprint() != fingerprint.Fingerprint{} }) {
 			continue
 		}
-		for i, h := range hits {
-			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result}
+		for i, h := range fingerprint.Choose(hits, c.rare) { // later runs may have made some lines usual
+			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result, Differs: c.rare(h).Beside(c.rare(hits[0]))}
 			if i > 0 && config.Out != "" {
 				k.File, k.Problem = config.writeFurther(h)
 				c.summary.Further = append(c.summary.Further, k)
 			}
 			if journal != nil && c.unsaved == nil {
-				c.lose(journal.KeepFurther(k))
+				c.lose(journal.KeepFurther(k, c.rare(h)))
 			}
 		}
 	}

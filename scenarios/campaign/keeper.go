@@ -22,6 +22,8 @@ type Kept struct {
 	Before string
 	// Earlier: a seed file about the same finding that was in the folder before the campaign, or "".
 	Earlier string
+	// Differs: in Summary.Further: what tells the run from the first one of its finding.
+	Differs string
 
 	// Small: the seed file of the smallest case with the same violation; "" if there is none.
 	Small  string

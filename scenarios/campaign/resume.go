@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/fingerprint"
 	"raftsim/internal/flat"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -24,6 +25,7 @@ type state struct {
 	Refused  []savedError // the first case
 	Known    []KnownUse   // without the entries
 	Hits     [][]hit
+	Usual    fingerprint.Usual
 	Searched []string
 }
 
@@ -73,7 +75,7 @@ func (e *savedError) err() error {
 func (c *collector) state(used time.Duration) []byte {
 	t, s := c.team, c.summary
 	st := state{
-		Summary: *s, Next: c.next, Used: used, Today: t.today.Unix(), Digest: c.digest, Hits: c.hits, Searched: c.searched,
+		Summary: *s, Next: c.next, Used: used, Today: t.today.Unix(), Digest: c.digest, Hits: c.hits, Usual: c.usual, Searched: c.searched,
 		Complete: c.complete || c.working == 0 && !t.cut.Load(),
 	}
 	for _, e := range s.Failures {
@@ -139,6 +141,7 @@ func (c *collector) resume() error {
 	}
 	_, c.virtual = s.Work()
 	c.next, c.digest, c.errors, c.hits, c.searched, c.complete = st.Next, st.Digest, int(s.Failed), st.Hits, st.Searched, st.Complete
+	c.usual = st.Usual
 	t.next.Store(st.Next)
 	t.before, t.today = st.Used, time.Unix(st.Today, 0)
 	t.stop.Store(st.Complete || s.Stopped || s.Failed >= errorsMost ||

@@ -20,14 +20,13 @@ type furtherCase struct {
 }
 
 func furtherCases(s *campaign.Summary, f campaign.Finding) (all []furtherCase) {
-	first, _ := keptOf(s, f).Result.Primary()
 	for _, k := range s.Further {
 		if k.Identity != f.Identity {
 			continue
 		}
 		v, _ := k.Result.Primary()
 		c := furtherCase{
-			Scenario: k.Scenario, Seed: scenarios.FormatSeed(k.Seed), Differs: sim.Printable(v.Fingerprint.Beside(first.Fingerprint)),
+			Scenario: k.Scenario, Seed: scenarios.FormatSeed(k.Seed), Differs: sim.Printable(k.Differs),
 			Detail: campaign.ViolationLine(v), File: k.File,
 		}
 		if k.Problem != nil {

@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/fingerprint"
 	"raftsim/internal/servers/dump"
+	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
 
@@ -25,32 +26,32 @@ type kindOfLine struct {
 	hash   uint64
 }
 
-// firstLine is the first line of its kind in a run.
+// firstLine is the first line of its kind that a server writes in a run.
 type firstLine struct {
 	kindOfLine
 	step     uint64
-	template string // "" for a line before the first answer
+	template string
+	atStart  bool // it came before the first answer and the faults
 }
 
-// rareLines is the most log lines of a fingerprint.
-const rareLines = 6
+// mostFirstLines bounds them, because a server may put random words into its messages.
+const mostFirstLines = 2000
 
-// noteRareLine notes a line if the server has written none of its kind before. Those of a panic do not count.
-func (n *node) noteRareLine(l *life, line []byte, hash uint64) {
+// noteFirstLine notes a line if the server has written none of its kind before. Those of a panic do not count.
+func (n *node) noteFirstLine(l *life, line []byte, hash uint64) {
 	w, t := n.world, &n.world.traces
 	kind := kindOfLine{server: n.Proc, hash: hash}
-	if l.kindsOfLines[hash] > 1 || l.output.crashing || t.seen[kind] {
+	if l.kindsOfLines[hash] > 1 || l.output.crashing || t.seen[kind] || len(t.lines) == mostFirstLines {
 		return
 	}
 	if t.seen == nil {
 		t.seen = map[kindOfLine]bool{}
 	}
 	t.seen[kind] = true
-	first := firstLine{kindOfLine: kind, step: w.stage.Kernel.Steps()}
-	if w.workload.Serves() || w.faultsBegun {
-		first.template = sim.Printable(string(bytes.Join(slices.Collect(template(line)), []byte(" "))))
-	}
-	t.lines = append(t.lines, first)
+	words := bytes.Join(slices.Collect(template(line)), []byte(" "))
+	t.lines = append(t.lines, firstLine{
+		kindOfLine: kind, step: w.stage.Kernel.Steps(), template: sim.Printable(string(words)), atStart: !w.workload.Serves() && !w.faultsBegun,
+	})
 }
 
 // noteWaits takes the stacks of a process in a standstill.
@@ -71,10 +72,11 @@ func (e *ending) calls() string {
 	return dump.Calls(e.stack)
 }
 
-// addFingerprints completes the fingerprints of the violations of a run.
-func (w *world) addFingerprints(violations []checker.Violation) {
-	for i := range violations {
-		v := &violations[i]
+// addFingerprints completes the fingerprints of the violations of a run, and says what it has logged.
+func (w *world) addFingerprints(o *runs.Outcome) {
+	o.Logged = w.traces.templates(func(firstLine) bool { return true })
+	for i := range o.Violations {
+		v := &o.Violations[i]
 		first := v.Against.Operations[0]
 		v.Fingerprint.Operation = w.workload.VerbOf(first.Client, first.Seq)
 		v.Fingerprint.Lines = w.traces.linesBefore(v)
@@ -89,18 +91,19 @@ func isAbout(v *checker.Violation, server sim.ProcID) bool {
 	return v.Node == 0 || v.Node == uint64(server)
 }
 
-// linesBefore returns the last kinds of lines that were new before a violation. So it lacks the lines of each start, and
-// those that a server writes all the time.
+// linesBefore returns the kinds of lines that the servers of a violation have written before it, but not at their start.
 func (t *traces) linesBefore(v *checker.Violation) string {
+	return t.templates(func(l firstLine) bool { return l.step <= v.Step && isAbout(v, l.server) && !l.atStart })
+}
+
+func (t *traces) templates(counts func(firstLine) bool) string {
 	var templates []string
-	seen := map[uint64]bool{}
 	for _, l := range t.lines {
-		if l.step <= v.Step && isAbout(v, l.server) && !seen[l.hash] {
-			seen[l.hash] = true
+		if counts(l) {
 			templates = append(templates, l.template)
 		}
 	}
-	return fingerprint.Set(templates[max(0, len(templates)-rareLines):])
+	return fingerprint.Set(templates)
 }
 
 // waitsOf returns where the servers of a violation wait in its standstill.

@@ -43,20 +43,19 @@ func TestTwoBugsWithOneIdentityGetTwoSeedFiles(t *testing.T) {
 	}
 }
 
-func TestAFingerprintHasTheLastNewLinesOfItsServer(t *testing.T) {
+func TestAFingerprintHasTheEarlierLinesOfItsServer(t *testing.T) {
 	var tr traces
 	for i, l := range []firstLine{
-		{kindOfLine: kindOfLine{server: 1, hash: 1}}, // at its start
+		{kindOfLine: kindOfLine{server: 1, hash: 1}, template: "starts", atStart: true},
 		{kindOfLine: kindOfLine{server: 1, hash: 2}, template: "sends a snapshot"},
-		{kindOfLine: kindOfLine{server: 2, hash: 1}, template: "starts"},
 		{kindOfLine: kindOfLine{server: 2, hash: 3}, template: "installs a snapshot"},
 		{kindOfLine: kindOfLine{server: 2, hash: 4}, template: "is too late"},
 	} {
 		l.step = uint64(i)
 		tr.lines = append(tr.lines, l)
 	}
-	for server, want := range []string{"sends a snapshot\ninstalls a snapshot", "sends a snapshot", "starts\ninstalls a snapshot"} {
-		if got := tr.linesBefore(&checker.Violation{Node: uint64(server), Step: 3}); got != want {
+	for server, want := range []string{"sends a snapshot\ninstalls a snapshot", "sends a snapshot", "installs a snapshot"} {
+		if got := tr.linesBefore(&checker.Violation{Node: uint64(server), Step: 2}); got != want {
 			t.Errorf("n%d: %q, want %q", server, got, want)
 		}
 	}

@@ -85,7 +85,7 @@ func template(line []byte) iter.Seq[[]byte] {
 func (n *node) logged(l *life, line []byte) {
 	hash := hashOfLine(line)
 	n.noteKindOfLine(l, hash)
-	n.noteRareLine(l, line, hash)
+	n.noteFirstLine(l, line, hash)
 	n.cue(cueLog, hash, 0, func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) })
 }
 
