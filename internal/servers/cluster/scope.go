@@ -61,7 +61,8 @@ func (s setting) addTo(scope map[string]int64) {
 // addTo counts the keys of a table. It leaves out the name of the table, which changes no run.
 func (r *role) addTo(scope map[string]int64) {
 	demands := map[string]bool{
-		"ready.port": r.readyPort != 0, "ready.log": r.readyLog != "", "leads": r.leadsLog != "", keyInspect: r.inspection != nil,
+		"ready.port": r.readyPort != 0, "ready.log": r.readyLog != "", "leads": r.leadsLog != "",
+		keyInspect: r.inspection != nil, keyFormed: r.formed != formed{},
 	}
 	for _, part := range r.givesUp {
 		demands[fmt.Sprintf("gives_up %q", part)] = true

@@ -41,6 +41,7 @@ func TestEachWeakerKeyNarrowsTheScope(t *testing.T) {
 		{less: `server: may_recover = true`},
 		{less: `server: restart = false`},
 		{more: `server: gives_up = ["disk has failed"]`},
+		{more: `server: formed = { log = "has joined" }`},
 		{more: `server: ready = { port = 7000 }`},
 		{more: `server: upgrade = { tags = ["second"] }`},
 		{more: `server: count = [3, 5]`, less: `server: count = 3`},
