@@ -206,7 +206,10 @@ func (j *judge) find(f failure) {
 	if len(f.text) > mostBytes {
 		f.text = strings.ToValidUTF8(f.text[:mostBytes], "") + " ..."
 	}
-	lines := j.tail
+	lines, calls := j.tail, ""
+	if f.rule == rulePanicked {
+		calls = dump.Calls(f.stacks)
+	}
 	if f.stacks != "" {
 		if at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "goroutine ") }); at >= 0 {
 			lines = lines[:at]
@@ -216,6 +219,7 @@ func (j *judge) find(f failure) {
 	excerpt := strings.TrimRight(strings.Join(lines[max(0, len(lines)-excerptLines):], "\n")+"\n"+f.stacks, "\n")
 	v := checker.Violation{Property: checker.Test, Rule: f.rule, Detail: cmp.Or(f.test, "in no single test") + ": " + f.text}
 	v.Mark = logs.Shortened(f.mark)
+	v.Fingerprint.Calls = calls
 	if f.rule != rulePanicked { // that mark has the function, with its package
 		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
 		v.Former = formerIdentity(f)
