@@ -5,13 +5,14 @@ import "slices"
 // Most is the number of cases with different fingerprints that a finding keeps.
 const Most = 5
 
-// These are the largest distances of the fields. Log lines vary by chance, and one bug often harms several operations. So
-// neither can push out a case with another stack.
+// These are the largest distances of the fields. The more a field varies between the runs of one bug, the lower is its
+// distance. So it fills free places, but cannot push out a case that has another stack, or rare lines of its own.
 const (
 	ofCalls     = 150
 	ofLines     = 100
-	ofOperation = 50
-	apart       = 50 // the least distance of two cases that are both kept
+	ofOperation = 45
+	ofLast      = 40
+	apart       = 30 // the least distance of two cases that are both kept
 )
 
 // Choose returns at most Most cases whose fingerprints are far apart, in their order. It always keeps the first one.
@@ -50,7 +51,10 @@ func Alike(a, b Fingerprint) bool { return distance(a, b) < apart }
 // distance takes for each field the share of the elements that only one side has (the Dice distance). The lines count as if
 // there were one more, because a single line comes by chance more often than several do.
 func distance(a, b Fingerprint) int {
-	return max(share(a.Calls, b.Calls, ofCalls, 0), share(a.Operation, b.Operation, ofOperation, 0), share(a.Lines, b.Lines, ofLines, 1))
+	return max(
+		share(a.Calls, b.Calls, ofCalls, 0), share(a.Lines, b.Lines, ofLines, 1),
+		share(a.Operation, b.Operation, ofOperation, 0), share(a.Last, b.Last, ofLast, 1),
+	)
 }
 
 func share(a, b string, whole, further int) int {

@@ -15,7 +15,8 @@ type Fingerprint struct {
 	// Calls has the stack of a panic as one element, or the places at which goroutines wait in a standstill.
 	Calls     string `json:"calls,omitempty"`
 	Operation string `json:"operation,omitempty"` // the verb that got the wrong answer, or no answer
-	Lines     string `json:"lines,omitempty"`     // the kinds of log lines before it, the oldest first; see Usual.Rare
+	Lines     string `json:"lines,omitempty"`     // the kinds of log lines before it, the oldest first; see Usual.Split
+	Last      string `json:"last,omitempty"`      // the last ones that Usual.Split has taken from Lines
 }
 
 // Set returns a field with these elements. It leaves out duplicates and empty ones.
@@ -58,5 +59,8 @@ func (f Fingerprint) Beside(other Fingerprint) string {
 	describe("calls", f.Calls, other.Calls)
 	describe("operation", f.Operation, other.Operation)
 	describe("log lines", f.Lines, other.Lines)
+	if len(parts) == 0 {
+		describe("last log lines", f.Last, other.Last)
+	}
 	return strings.Join(parts, "; ")
 }

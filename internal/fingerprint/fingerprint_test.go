@@ -53,7 +53,7 @@ func TestNoiseDoesNotPushOutARareBug(t *testing.T) {
 }
 
 // Each run of the frequent bug has other lines and another operation, but runs that pass have those lines, too.
-func TestLinesOfRunsThatPassDoNotCount(t *testing.T) {
+func TestLinesOfRunsThatPassOnlyFillFreePlaces(t *testing.T) {
 	var usual Usual
 	var all []Fingerprint
 	for i := range 100 {
@@ -63,7 +63,10 @@ func TestLinesOfRunsThatPassDoNotCount(t *testing.T) {
 	}
 	usual.Add("sync failed")
 	rare := Fingerprint{Operation: "verb0", Lines: "sync failed\nno folder\n" + all[0].Lines}
-	if kept := Choose(append(all, rare), usual.Rare); !slices.Contains(kept, rare) || usual.Rare(rare).Lines != "sync failed\nno folder" {
-		t.Errorf("kept %q; the rare lines are %q", kept, usual.Rare(rare).Lines)
+	if kept := Choose(append(all, rare), usual.Split); !slices.Contains(kept, rare) || usual.Split(rare).Lines != "sync failed\nno folder" {
+		t.Errorf("kept %q; the rare lines are %q", kept, usual.Split(rare).Lines)
+	}
+	if kept := Choose([]Fingerprint{logging("a1", "b1"), logging("a2", "b2")}, usual.Split); len(kept) != 2 {
+		t.Errorf("with free places, kept %q", kept)
 	}
 }

@@ -7,11 +7,11 @@ import (
 
 const (
 	rareShare = 20     // a rare line is in at most one of so many runs that pass
-	rareLines = 6      // the most lines that Rare leaves
+	mostLines = 6      // that Split leaves in a field
 	mostKinds = 10_000 // of lines that are counted; a server may put random words into its messages
 )
 
-// Usual counts the log lines of runs that pass. A server logs much after each fault, and that says nothing about a bug.
+// Usual counts the log lines of runs that pass. A server logs much after each fault, and that says little about a bug.
 // The zero value has no runs. It is plain data, so a checkpoint can have it.
 type Usual struct {
 	runs  uint64
@@ -37,13 +37,18 @@ func (u *Usual) Add(lines string) {
 	}
 }
 
-// Rare returns a fingerprint with only the last of its lines that are rare.
-func (u *Usual) Rare(f Fingerprint) Fingerprint {
-	rare := slices.DeleteFunc(elements(f.Lines), func(text string) bool {
+// Split returns a fingerprint that has only its last rare lines in Lines, and its last usual ones in Last.
+func (u *Usual) Split(f Fingerprint) Fingerprint {
+	var rare, usual []string
+	for _, text := range elements(f.Lines) {
 		at, found := u.find(text)
-		return found && u.lines[at].runs*rareShare > u.runs
-	})
-	f.Lines = Set(rare[max(0, len(rare)-rareLines):])
+		if found && u.lines[at].runs*rareShare > u.runs {
+			usual = append(usual, text)
+		} else {
+			rare = append(rare, text)
+		}
+	}
+	f.Lines, f.Last = Set(rare[max(0, len(rare)-mostLines):]), Set(usual[max(0, len(usual)-mostLines):])
 	return f
 }
 

@@ -27,12 +27,12 @@ func (h hit) fingerprint() fingerprint.Fingerprint {
 	return v.Fingerprint
 }
 
-// rare returns the fingerprint of a hit with only the lines that are rare in the runs until now.
-func (c *collector) rare(h hit) fingerprint.Fingerprint { return c.usual.Rare(h.fingerprint()) }
+// split returns the fingerprint of a hit. The runs until now decide which of its lines are rare.
+func (c *collector) split(h hit) fingerprint.Fingerprint { return c.usual.Split(h.fingerprint()) }
 
 // choose gives a further run of the finding at a position of Summary.Findings its chance of a seed file.
 func (c *collector) choose(at int, run Run, res *scenarios.Result) {
-	c.hits[at] = fingerprint.Choose(append(c.hits[at], hit{Run: run, Result: essence(res)}), c.rare)
+	c.hits[at] = fingerprint.Choose(append(c.hits[at], hit{Run: run, Result: essence(res)}), c.split)
 }
 
 // keepFurther writes the seed files of the chosen runs, and gives them to the journal.
@@ -43,14 +43,14 @@ func (c *collector) keepFurther() {
 		if !slices.ContainsFunc(hits, func(h hit) bool { return h.fingerprint() != fingerprint.Fingerprint{} }) {
 			continue
 		}
-		for i, h := range fingerprint.Choose(hits, c.rare) { // later runs may have made some lines usual
-			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result, Differs: c.rare(h).Beside(c.rare(hits[0]))}
+		for i, h := range fingerprint.Choose(hits, c.split) { // later runs may have made some lines usual
+			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result, Differs: c.split(h).Beside(c.split(hits[0]))}
 			if i > 0 && config.Out != "" {
 				k.File, k.Problem = config.writeFurther(h)
 				c.summary.Further = append(c.summary.Further, k)
 			}
 			if journal != nil && c.unsaved == nil {
-				c.lose(journal.KeepFurther(k, c.rare(h)))
+				c.lose(journal.KeepFurther(k, c.split(h)))
 			}
 		}
 	}
