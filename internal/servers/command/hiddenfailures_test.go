@@ -67,6 +67,10 @@ func TestFreshDisk(t *testing.T) {
 	}
 }
 
+func TestTimer(t *testing.T)  { time.AfterFunc(time.Second, func() { panic("a late timer") }) }
+func TestCrash(t *testing.T)  { panic("no leader") }
+func TestWaits(t *testing.T)  { time.Sleep(time.Minute) }
+
 func TestCutsOff(t *testing.T) {
 	t.Run("paused", func(t *testing.T) { t.Parallel() })
 	panic("no snapshot")
@@ -120,6 +124,10 @@ func TestKnownEntriesOfTests(t *testing.T) {
 		writeKnown(fmt.Sprintf("finding = %q", "TEST/"+former))
 		simrun(t, cli.ExitPass, test+name+" --env VARIANT=a")
 	}
+
+	writeKnown("rule = 'TEST/panicked'\ndetail = 'no leader'")
+	simrun(t, cli.ExitPass, test+"Crash|Waits")
+	simrun(t, cli.ExitViolation, test+"Timer|Crash|Waits", "a late timer")
 
 	writeKnown("rule = 'TEST/failed'\ndetail = 'not supported yet'", "rule = 'TEST/panicked'", "finding = 'TEST/stuck'")
 	simrun(t, cli.ExitPass, test+"TestTable", "tests run to their end: 2001")

@@ -7,8 +7,8 @@ package gotest
 // The test that runs at an exit need not be the culprit: a goroutine of an earlier test may be, or a parallel test. So it runs
 // again without the tests and subtests that have ended, and with ever fewer parallel ones, until it ends the program alone.
 //
-// TestMain often makes its own checks only if all tests pass, and its exit code 1 is that of any failure. So after a failure, a
-// last start runs the tests that have passed, and only the end of that start is judged.
+// TestMain often makes its own checks only if all tests pass, and its exit code 1 is that of any failure. And an early end takes
+// along the goroutines that finished tests have left. So the tests that have passed run once more, in a recheck.
 
 import (
 	"fmt"
@@ -22,13 +22,15 @@ import (
 
 // agenda knows the tests of a run, and chooses those of the next start.
 type agenda struct {
-	starts    int // that have ended
+	hasMain   bool // the package has a TestMain
+	starts    int  // that have ended
 	tests     map[string]*progress
 	postponed []string // parallel tests that wait for a later start
 	searching bool     // for the culprit of the last end
 	reasons   []string // why tests are left
 
-	onlyMain   bool            // see judge.onlyMain
+	rechecks   bool            // see judge.rechecks
+	cutOff     bool            // the program has ended early, after a test had passed
 	mainFailed bool            // the program has failed after the last test
 	failing    map[string]bool // the top-level tests that such a start leaves out
 }
@@ -39,8 +41,8 @@ type progress struct {
 	culprit                bool // it has ended the program, and does not run again
 }
 
-func newAgenda() *agenda {
-	return &agenda{tests: map[string]*progress{}, failing: map[string]bool{}}
+func newAgenda(hasMain bool) *agenda {
+	return &agenda{hasMain: hasMain, tests: map[string]*progress{}, failing: map[string]bool{}}
 }
 
 func (a *agenda) of(test string) *progress {
@@ -51,9 +53,9 @@ func (a *agenda) of(test string) *progress {
 }
 
 // plan takes a start that has ended, and reports whether the run needs another one.
-func (a *agenda) plan(j *judge, e ending, judgesMain bool) bool {
-	if a.onlyMain {
-		return a.planForMain(j, e)
+func (a *agenda) plan(j *judge, e ending) bool {
+	if a.rechecks {
+		return a.planRecheck(j, e)
 	}
 	repeats := slices.ContainsFunc(e.culprits, func(test string) bool { return a.of(test).culprit })
 	hasAdvanced := a.note(j, e)
@@ -65,8 +67,8 @@ func (a *agenda) plan(j *judge, e ending, judgesMain bool) bool {
 	case e.whole && len(a.postponed) > 0:
 		a.postponed = nil
 	case e.whole:
-		a.onlyMain = judgesMain && !a.mainFailed && len(a.failing) > 0
-		return a.onlyMain
+		a.rechecks = a.cutOff || a.hasMain && !a.mainFailed && len(a.failing) > 0
+		return a.rechecks
 	case len(e.culprits) > 0:
 		a.blame(e.culprits, e)
 	case hasAdvanced, !a.searching && len(j.results) > 0:
@@ -91,7 +93,7 @@ func (a *agenda) note(j *judge, e ending) (hasAdvanced bool) {
 	if e.refusal != "" {
 		a.giveUp(refusalIn(j.current(), e.refusal))
 	}
-	if a.onlyMain {
+	if a.rechecks {
 		return false
 	}
 	for _, test := range j.open {
@@ -102,6 +104,7 @@ func (a *agenda) note(j *judge, e ending) (hasAdvanced bool) {
 	}
 	for _, result := range j.results {
 		p := a.of(result.Test)
+		a.cutOff = a.cutOff || !e.whole && result.Action == "pass"
 		waits := slices.ContainsFunc(a.postponed, func(test string) bool { return isInside(test, result.Test) })
 		if !p.ended && !waits && !slices.Contains(e.unwound, result.Test) {
 			p.ended, p.skipped, hasAdvanced = true, result.Action == "skip", true
@@ -139,18 +142,31 @@ func (a *agenda) blame(tests []string, e ending) {
 	}
 }
 
-// planForMain is plan after a start with onlyMain. A test can fail there because it needs one that is left out.
-func (a *agenda) planForMain(j *judge, e ending) bool {
+// planRecheck is plan after a recheck. A test can fail there because it needs one that is left out. If the cause of an early
+// end is unknown, the next recheck lacks the first half of the tests that have ended.
+func (a *agenda) planRecheck(j *judge, e ending) bool {
 	a.note(j, e)
-	if a.mainFailed || e.whole && len(j.failed) == 0 {
+	if e.whole && (e.failsAfter || len(j.failed) == 0 || !a.hasMain) {
 		return false
 	}
+	suspects := slices.AppendSeq(slices.Clone(e.culprits), maps.Keys(j.failed))
+	if len(suspects) == 0 {
+		for _, result := range j.results {
+			if topLevel(result.Test) == result.Test {
+				suspects = append(suspects, result.Test)
+			}
+		}
+		suspects = suspects[:(len(suspects)+1)/2]
+	}
+	if len(suspects) == 0 {
+		suspects = j.running
+	}
 	before := len(a.failing)
-	for _, test := range slices.AppendSeq(slices.Clone(j.running), maps.Keys(j.failed)) {
+	for _, test := range suspects {
 		a.failing[topLevel(test)] = true
 	}
 	if len(a.failing) == before {
-		a.giveUp("TestMain does not come to its end without a failed test")
+		a.giveUp("the program does not pass without its failed tests")
 	}
 	return len(a.failing) > before
 }
@@ -164,8 +180,8 @@ func (a *agenda) giveUp(reason string) {
 
 // announcement returns the line of the log before the next start.
 func (a *agenda) announcement() string {
-	if a.onlyMain {
-		return "=== AGAIN with the tests that have passed, to judge TestMain"
+	if a.rechecks {
+		return "=== AGAIN with the tests that have passed"
 	}
 	return "=== AGAIN with the remaining tests"
 }
@@ -173,7 +189,7 @@ func (a *agenda) announcement() string {
 // skipPattern returns -test.skip for the next start. given is that of the user.
 func (a *agenda) skipPattern(given string) string {
 	skipped := a.failing
-	if !a.onlyMain {
+	if !a.rechecks {
 		skipped = map[string]bool{}
 		for test, p := range a.tests {
 			if p.culprit || p.ended && (a.searching || topLevel(test) == test) || slices.Contains(a.postponed, test) {

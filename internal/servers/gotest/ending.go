@@ -48,7 +48,9 @@ func (j *judge) end(exit native.Exit) (ending, error) {
 	case crash != nil && strings.Contains(crash.Text, "test timed out after"):
 		e.culprits = j.findStuck(firstLine(crash.Text), stacks)
 	case crash != nil:
-		j.find(panicOf(j.current(), crash))
+		f := panicOf(j.current(), crash)
+		f.isBeside = true
+		j.find(f)
 	case exit.Signal != 0:
 		j.findEnd(failure{rule: ruleExited, text: fmt.Sprintf("signal %d has ended the tests", exit.Signal), mark: fmt.Sprint("signal ", exit.Signal)})
 	case e.whole && (exit.Code == 0 || exit.Code == 1 && len(j.failed) > 0):

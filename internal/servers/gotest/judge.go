@@ -27,8 +27,8 @@ type judge struct {
 	world *world
 	begun string // the last top-level test
 	none  bool   // --run has selected no test, or no subtest
-	// onlyMain: the tests have their results, and this start only shows what TestMain does after they pass.
-	onlyMain bool
+	// rechecks: the tests have their results. This start only shows what TestMain and the goroutines of passed tests do.
+	rechecks bool
 
 	tail          []string            // the last lines since that test began
 	last          Line                // the last one that is not empty
@@ -195,11 +195,12 @@ type failure struct {
 	rule, test, text string
 	mark, former     string // see marks.go
 	stacks           string // replace those in the log
+	isBeside         bool   // it is the panic of a goroutine that is no test
 }
 
 // find adds a violation, and keeps the end of the log before it.
 func (j *judge) find(f failure) {
-	if j.onlyMain && !j.ended {
+	if j.rechecks && !j.ended && !f.isBeside {
 		return
 	}
 	const mostBytes = 1000

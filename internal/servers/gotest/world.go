@@ -29,7 +29,7 @@ const (
 	// These bound the starts of the program in one run.
 	mostStarts        = 500
 	mostArgumentBytes = 120 << 10
-	horizon           = 2*noTimeout + 24*time.Hour
+	horizon           = 2*noTimeout + noTimeout/10 // the wall clock ends 235 years after the first start
 )
 
 // world runs cases, one at a time. It implements scenarios.World.
@@ -54,7 +54,7 @@ type world struct {
 
 // Run implements scenarios.World.
 func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
-	w.config, w.agenda, w.output = c, newAgenda(), newJudge(w)
+	w.config, w.agenda, w.output = c, newAgenda(w.system.hasTestMain), newJudge(w)
 	w.transcript, w.none, w.failed, w.unnamed, w.err = nil, false, false, "", nil
 	w.delays = newScheduler(w)
 	setup := c.Setup(w.delays.noise)
@@ -84,7 +84,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 
 // Write takes the output of the program.
 func (w *world) Write(b []byte) (int, error) {
-	if w.transcript != nil && !w.output.onlyMain {
+	if w.transcript != nil && !w.output.rechecks {
 		w.transcript.add(b)
 	}
 	return w.output.Write(b)
@@ -107,8 +107,11 @@ func (w *world) again(exit native.Exit) []string {
 	for _, test := range end.culprits {
 		w.cut(test)
 	}
-	hasMore := w.agenda.plan(w.output, end, w.failed && w.system.hasTestMain && !w.flags.FailFast)
-	if w.err != nil || !hasMore {
+	hasMore := w.agenda.plan(w.output, end)
+	if w.err != nil || !hasMore || !w.failed {
+		return nil
+	}
+	if w.agenda.rechecks && w.flags.FailFast { // no failure is known, so the run counts as it is
 		return nil
 	}
 	args := w.arguments(w.agenda.skipPattern(w.flags.Skip))
@@ -117,7 +120,7 @@ func (w *world) again(exit native.Exit) []string {
 		return nil
 	}
 	w.output = newJudge(w)
-	w.output.onlyMain = w.agenda.onlyMain
+	w.output.rechecks = w.agenda.rechecks
 	w.delays.startAgain()
 	fmt.Fprintln(w, w.agenda.announcement())
 	return args
@@ -125,7 +128,7 @@ func (w *world) again(exit native.Exit) []string {
 
 // cut tells the readers of the transcript that the program has ended in a test.
 func (w *world) cut(test string) {
-	if w.transcript != nil && !w.output.onlyMain {
+	if w.transcript != nil && !w.output.rechecks {
 		w.transcript.add([]byte(cutLine + test + "\n"))
 	}
 }
