@@ -63,7 +63,7 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 		Noisy: c.Base.Noisy, ListedOperations: c.ListedOperations,
 		Servers: c.Options.Cluster.Nodes, Spares: c.Options.Cluster.Spares, Clients: c.Options.Workload.Clients,
 		Verdict: res.Verdict.String(), Undecided: res.Undecided, Digest: res.Digest, Steps: res.Steps,
-		FaultsEnd: sim.Time(c.Options.Run.Window + res.Evidence.Waited), End: res.Virtual,
+		FaultsEnd: sim.Time(c.Options.Run.Window) + sim.Time(res.Evidence.Waited), End: res.Virtual,
 	}
 	if scenario, _ := r.catalogue.Lookup(c.Scenario); scenario.Protocol != nil {
 		s.System = scenario.Protocol.Name()

@@ -4,8 +4,6 @@
 // Runs of real servers and of Go tests return [Counts]. Campaigns and stores add them up, and ask [Judge].
 package evidence
 
-import "time"
-
 // Counts says what runs have tested. The zero value has no runs.
 type Counts struct {
 	// These count runs of real servers.
@@ -15,8 +13,8 @@ type Counts struct {
 	WithFaults  uint64 `json:"runs_with_faults,omitempty"` // their scenario draws faults
 	Struck      uint64 `json:"runs_struck,omitempty"`      // a fault struck the formed cluster
 	Faults      ByName `json:"faults,omitempty"`           // the same, by each kind of fault that can strike
-	// Waited is the virtual time by which fault windows began later, because they waited for the cluster.
-	Waited time.Duration `json:"waited_ns,omitempty"`
+	// Waited is the virtual nanoseconds by which fault windows began later, because they waited for the cluster.
+	Waited uint64 `json:"waited_ns,omitempty"`
 
 	// These count operations from the first answer on.
 	Asked      ByName `json:"asked,omitempty"`       // by operation

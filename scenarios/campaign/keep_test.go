@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"raftsim/checker"
+	"raftsim/internal/evidence"
 	"raftsim/internal/sweep"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -190,6 +191,9 @@ func TestOwnCountsAreAdded(t *testing.T) {
 func visit(v reflect.Value, f func(reflect.Value)) {
 	switch v.Kind() {
 	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[evidence.Quote]() { // the commonest, not a sum
+			return
+		}
 		for i := range v.NumField() {
 			visit(v.Field(i), f)
 		}

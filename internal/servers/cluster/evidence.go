@@ -12,7 +12,7 @@ import (
 func (w *world) evidence() evidence.Counts {
 	formed := w.window.formed() && !w.window.formedLate
 	c := evidence.Counts{
-		Runs: 1, ManyServers: evidence.One(w.config.Servers > 1), Formed: evidence.One(formed), Waited: w.window.waited,
+		Runs: 1, ManyServers: evidence.One(w.config.Servers > 1), Formed: evidence.One(formed), Waited: uint64(w.window.waited),
 		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
 		WatchedLeader: evidence.One(w.file.logsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
 	}

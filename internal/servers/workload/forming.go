@@ -1,7 +1,7 @@
 package workload
 
 // Faults wait until the cluster has formed. For the clients, that is an answer to the first two final operations, a read and a
-// write, and the answer that the key formed demands. The noise draws these operations first.
+// write, and the answer that the key formed demands. If the usual operations have not brought that write after a timeout, a client repeats it.
 
 import (
 	"fmt"
@@ -20,7 +20,7 @@ type FormedAnswer struct {
 
 // forming has what the clients still wait for.
 type forming struct {
-	writer  *client // it had the first answer, and makes the first write
+	writer  *client // it repeats the first write; nil before
 	written bool
 	asker   *client      // of the key formed, or nil
 	lacking []sim.ProcID // the servers that it has yet to ask with success
@@ -61,8 +61,8 @@ func (c *client) noteForming(o *operation) {
 	if w.Formed() {
 		return
 	}
-	if f.writer == nil {
-		f.writer, f.since = c, w.now()
+	if f.since == 0 {
+		f.since = w.now()
 	}
 	f.written = f.written || o.verb == &w.plan.verbs[w.plan.firstWrite()]
 	if c == f.asker && o.Name == c.kind.formed.Operation {
@@ -76,8 +76,10 @@ func (c *client) noteForming(o *operation) {
 // drawToForm returns the operation with which the client helps to see the cluster formed, if it has one.
 func (c *client) drawToForm() (v sim.Value, has bool) {
 	w, f := c.workload, &c.workload.forming
+	needsWrite := !f.written && len(w.once) == 0 && w.now() > f.since.Add(w.config.Settling) // a key that is written once has its own writer
 	switch {
-	case c == f.writer && !f.written && len(w.once) == 0: // or else the first key that is written once shows it
+	case needsWrite && c.kind.only == nil && (f.writer == nil || f.writer == c):
+		f.writer = c
 		return c.repeated(w.plan.firstWrite(), 0, c.servers), true
 	case c == f.asker && len(f.lacking) > 0:
 		return c.repeated(position(w.plan.verbs, c.kind.formed.Operation), 0, f.lacking), true
