@@ -37,12 +37,12 @@ func Worse(a, b *Control) *Control {
 
 // String returns the result in a sentence.
 func (c Control) String() string {
-	const loss = "that acknowledged writes were taken off all disks"
+	const loss = "a planted loss of acknowledged writes"
 	switch c.Result {
 	case Noticed:
 		return "the judges noticed " + loss
 	case Missed:
-		return "the judges missed " + loss + ": " + c.Why
+		return "the judges MISSED " + loss + ": " + c.Why
 	}
 	return "could not tell whether the judges notice lost writes: " + c.Why
 }

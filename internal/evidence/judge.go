@@ -85,7 +85,7 @@ func (v *Verdict) judgeFaults(c *Counts) {
 	case len(c.Faults) == 0:
 		v.missing(Gap{Name: "no-fault", Text: "none of the permitted faults can strike this cluster", Help: "permit others with survives and except under [faults], or run only the scenario calm"})
 	case c.Formed == 0:
-		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "the cluster never formed before the faults ended", Help: "check the key formed, or raise recovery under [faults]"})
+		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "the cluster never formed in time", Help: "check the key formed, or raise recovery under [faults]"})
 	case c.Struck == 0:
 		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "no fault struck the formed cluster", Help: "run more seeds, raise window, or permit other faults with survives under [faults]"})
 	case len(never) > 0:
@@ -120,7 +120,7 @@ func (v *Verdict) judgeLeaders(c *Counts) {
 	case c.WatchedLeader > 0 && c.HadLeader == 0:
 		v.thin(Gap{Name: "no-leader", Text: "no server wrote the line of the key leads, so no fault aimed at a leader"})
 	case c.WatchedLeader > 0 && c.ManyServers > 0 && c.Struck > 0 && c.LeaderChanges == 0:
-		v.thin(Gap{Name: "no-failover", Text: "the leader never changed, so no failover was tested", Help: "if servers become voters late, set the key formed"})
+		v.thin(Gap{Name: "no-failover", Text: "the leader never changed, so no failover was tested", Help: "the faults may come too early (key formed), or be too short for an election (key timeout)"})
 	}
 }
 

@@ -6,7 +6,7 @@ import "strings"
 func Lines(v *Verdict, control *Control) (lines []string) {
 	if v != nil {
 		lines = append(lines, "evidence: "+v.Sentence)
-		lines = append(lines, v.gapLines()...)
+		lines = append(lines, v.GapLines()...)
 	}
 	if control != nil {
 		lines = append(lines, "control: "+control.String())
@@ -14,8 +14,8 @@ func Lines(v *Verdict, control *Control) (lines []string) {
 	return lines
 }
 
-// gapLines gives each gap with advice a line of its own.
-func (v *Verdict) gapLines() (lines []string) {
+// GapLines gives each gap with advice a line of its own.
+func (v *Verdict) GapLines() (lines []string) {
 	var short []string
 	for _, g := range v.Thin {
 		if g.Help == "" {

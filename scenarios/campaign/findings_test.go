@@ -337,3 +337,14 @@ func TestKnownUndecided(t *testing.T) {
 		}
 	}
 }
+
+func TestOneWrongAnswerDoesNotExplainAnother(t *testing.T) {
+	old := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Mark: "old", Step: 1}
+	k := &Known{entries: []KnownEntry{{Rule: old.Signature(), Finding: old.Identity()}}}
+	for property, want := range map[checker.Property]string{checker.Linearizability: "", checker.Liveness: old.Signature()} {
+		res := &scenarios.Result{InOrder: true, Known: []checker.Violation{old}, Violations: []checker.Violation{{Property: property, Rule: "next", Step: 2}}}
+		if got := k.before("mixed", res, time.Now()); got != want {
+			t.Errorf("%v may follow from %q, want %q", property, got, want)
+		}
+	}
+}

@@ -465,7 +465,9 @@ func (k *Known) before(scenario string, res *scenarios.Result, now time.Time) st
 		return ""
 	}
 	for _, v := range res.Known {
-		if !isBefore(next, v) && slices.ContainsFunc(k.entries, func(e KnownEntry) bool {
+		// One wrong answer of a real server, or one failing test, does not explain another. The advice would hide a second bug.
+		apart := res.InOrder && v.Property == next.Property && v.Property != checker.Crash
+		if !apart && !isBefore(next, v) && slices.ContainsFunc(k.entries, func(e KnownEntry) bool {
 			return e.With == "" && e.holds(now) && e.Matches(scenario, v)
 		}) {
 			return v.Signature()

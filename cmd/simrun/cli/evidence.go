@@ -54,14 +54,15 @@ func evidenceLines(s *campaign.Summary, f *campaignFlags) []string {
 
 // complainOfEvidence is for --quiet. It names only what the user should change.
 func (a *app) complainOfEvidence(s *campaign.Summary, f *campaignFlags) {
+	var lines []string
 	if v := evidenceOf(s); v != nil && s.Verdicts[scenarios.Violation] == 0 {
-		for _, gap := range slices.Concat(v.Missing, v.Thin) {
-			if gap.Help != "" {
-				fmt.Fprintf(a.err, "%s: %s\n", a.name, gap)
-			}
-		}
+		v.Thin = slices.DeleteFunc(v.Thin, func(gap evidence.Gap) bool { return gap.Help == "" })
+		lines = v.GapLines()
 	}
 	if f.control != nil && f.control.Result == evidence.Missed {
-		fmt.Fprintf(a.err, "%s: %s\n", a.name, f.control)
+		lines = append(lines, evidence.Lines(nil, f.control)...)
+	}
+	for _, line := range lines {
+		fmt.Fprintf(a.err, "%s: %s\n", a.name, line)
 	}
 }

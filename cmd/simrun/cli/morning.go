@@ -200,6 +200,9 @@ func morningChecks(m *morning.Report, o *morning.Outline) (all []check) {
 			whole.code, whole.title = ExitInconclusive, "shards or runs have no result"
 		}
 	}
+	if m.Evidence.Lacks() && whole.code != 0 {
+		whole.title = "a check had nothing to judge"
+	}
 	if m.Lost {
 		whole.title = "the store was lost"
 	} else if m.Gap > 0 {

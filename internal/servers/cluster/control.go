@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
@@ -75,11 +76,15 @@ func (w *world) concludeControl(o *runs.Outcome) {
 
 // JudgeControl returns what the result of the control says, after the known violations were accepted.
 func JudgeControl(res *scenarios.Result) evidence.Control {
-	if at := slices.IndexFunc(res.Violations, showsLoss); at >= 0 {
+	hidden := slices.IndexFunc(res.Known, workload.IsLoss) // a smaller loss may show under this name alone
+	if at := slices.IndexFunc(res.Violations, showsLoss); at >= 0 && hidden < 0 {
 		return evidence.Control{Result: evidence.Noticed, Finding: res.Violations[at].Identity()}
 	}
-	if at := slices.IndexFunc(res.Known, showsLoss); at >= 0 {
-		finding := res.Known[at].Identity()
+	if hidden < 0 {
+		hidden = slices.IndexFunc(res.Known, showsLoss)
+	}
+	if hidden >= 0 {
+		finding := res.Known[hidden].Identity()
 		return evidence.Control{Result: evidence.Missed, Finding: finding, Why: "a known entry hides " + finding}
 	}
 	if others := slices.Concat(res.Violations, res.Known); len(others) > 0 {

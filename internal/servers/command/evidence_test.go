@@ -115,7 +115,7 @@ func TestFaultsWaitUntilTheClusterHasFormed(t *testing.T) {
 	useFile("#server", `formed = { log = "promoted n2", each = true }`)
 	command(t, cli.ExitInconclusive, fewSeeds, `n1 has written no line with "promoted n2"`, "no evidence: the cluster never formed")
 	useFile("#client", `formed = { request = "GET /nope" }`)
-	command(t, cli.ExitInconclusive, "run calm", "c1 got no answer to formed at n1", "404")
+	command(t, cli.ExitInconclusive, "run calm", "the operation formed has not succeeded", "404")
 }
 
 func TestCampaignWithoutEvidenceIsInconclusive(t *testing.T) {
@@ -145,6 +145,8 @@ func reportOf(line string) (r cli.Report) {
 
 func TestControl(t *testing.T) {
 	enterLateServer(t)
+	const loss = "[[known]]\nfinding = 'LIN/not-linearizable: a write was lost after a power loss'\nreason = 'a test'\n"
+	must(0, os.WriteFile("loss.toml", []byte(loss), 0o644))
 	for _, c := range []struct {
 		workload, flags string
 		want            evidence.ControlResult
@@ -152,6 +154,7 @@ func TestControl(t *testing.T) {
 		{want: evidence.Noticed},
 		{workload: "reads = 'stale'\nkeys = 1", want: evidence.Noticed},
 		{flags: " --ignore LIN,DUR", want: evidence.Missed},
+		{flags: " --known loss.toml", want: evidence.Missed},
 	} {
 		useFile("#workload", c.workload)
 		if r := reportOf("campaign mixed --seeds 1" + c.flags); r.ExitCode != cli.ExitPass || len(r.Campaign.Findings) > 0 || r.Control.Result != c.want {

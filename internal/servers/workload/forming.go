@@ -46,7 +46,10 @@ func (w *Workload) LackToForm() string {
 	if !f.written || f.asker == nil {
 		return "no " + w.plan.verbs[w.plan.firstWrite()].name + " was answered"
 	}
-	text := fmt.Sprintf("%s got no answer to %s at %s", f.asker.name(), f.asker.kind.formed.Operation, stage.NameOf(f.lacking[0]))
+	text := fmt.Sprintf("the operation %s has not succeeded", f.asker.kind.formed.Operation)
+	if f.asker.kind.formed.Each {
+		text += " at " + stage.NameOf(f.lacking[0])
+	}
 	for _, o := range slices.Backward(w.history) {
 		if o.Name == f.asker.kind.formed.Operation && o.reason != "" {
 			return fmt.Sprintf("%s; the last error was %.200q", text, o.reason)

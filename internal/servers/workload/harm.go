@@ -6,6 +6,7 @@ package workload
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 )
@@ -40,6 +41,13 @@ type harm struct {
 	restart restart
 }
 
+const lostMark = "a write was lost "
+
+// IsLoss reports whether a built-in model has found a write to be lost.
+func IsLoss(v checker.Violation) bool {
+	return v.Rule == writeLost || strings.HasPrefix(v.Mark, lostMark)
+}
+
 func (h harm) mark() string {
 	switch h.kind {
 	case oldValue:
@@ -49,7 +57,7 @@ func (h harm) mark() string {
 	case lackingWrite:
 		return "one server lacks a write"
 	case lostWrite:
-		return "a write was lost " + h.restart.String()
+		return lostMark + h.restart.String()
 	case wrongSuccess:
 		return h.verb + " succeeded " + h.restart.String()
 	case wrongRefusal:
