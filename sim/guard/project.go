@@ -195,6 +195,7 @@ var rooms = []room{
 	{name: "internal/browsertest", floor: testTool},
 	{name: "internal/conformance", floor: testTool, below: 7, imports: []string{"cmd/simrun/cli"}},
 	{name: "internal/pagetest", floor: testTool, imports: []string{"internal/sweep"}},
+	{name: "internal/servers/grid", floor: testTool},
 	{name: "raft/vfs/vfstest", floor: testTool, imports: []string{"raft/vfs"}},
 	{name: "raft/storage/powerloss", floor: 3, deterministic: true, imports: []string{"raft", "raft/vfs", "raft/storage"}},
 	{name: "raft/storage/storagetest", floor: testTool, imports: []string{"raft/vfs", "raft/storage/powerloss"}},

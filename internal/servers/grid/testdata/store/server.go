@@ -1,0 +1,193 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"log"
+	"maps"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	primary   = "n1"
+	followers = 2
+
+	copyPause   = 120 * time.Millisecond
+	callTimeout = 150 * time.Millisecond
+	cacheTime   = 200 * time.Millisecond // of the bug old-read
+	syncPause   = time.Second            // of the bug unsynced
+	often       = 3                      // a bug strikes at one of so many chances
+
+	memberMark = "member" // this server has been a part of the formed cluster
+)
+
+// state is what the servers replicate. A write makes a new map, so copies can share one.
+type state struct {
+	// Position is the time of the last write. A count would repeat after a loss, and inspections would then find each loss
+	// that the judges of the answers miss.
+	Position uint64
+	Values   map[string]string // the values of a log are lines
+}
+
+func (s state) with(key, value string) state {
+	values := map[string]string{}
+	maps.Copy(values, s.Values)
+	values[key] = value
+	return state{Position: s.Position, Values: values}
+}
+
+type server struct {
+	name      string
+	restarted bool // after it was a member
+	requests  atomic.Int64
+
+	sync.Mutex
+	state state
+	// Only the primary has these.
+	journal       journal
+	joined        map[string]bool
+	reads, writes int
+	cache         state
+	cachedAt      time.Time
+}
+
+func newServer(name string) *server {
+	s := &server{name: name, restarted: isMarked(memberMark), joined: map[string]bool{}}
+	if name != primary {
+		go s.follow()
+		return s
+	}
+	s.journal, s.state = openJournal()
+	if has("unsynced") {
+		go func() {
+			for range time.Tick(syncPause) {
+				s.journal.sync()
+			}
+		}()
+	}
+	return s
+}
+
+func (s *server) follow() {
+	for sleepUntil(*copyAfter); ; time.Sleep(copyPause) {
+		r, err := s.askPrimary(request{Name: "copy", Key: s.name})
+		if err != nil {
+			continue
+		}
+		if has("diverges") && s.restarted { // no client reads this key
+			r.State = r.State.with("left over", s.name)
+		}
+		if !isMarked(memberMark) {
+			mark(memberMark)
+		}
+		s.Lock()
+		s.state = r.State
+		s.Unlock()
+	}
+}
+
+func (s *server) askPrimary(q request) (reply, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+	defer cancel()
+	return call(ctx, primary, q)
+}
+
+// handle answers a request of any protocol.
+func (s *server) handle(q request) (r reply) {
+	sleepUntil(*serveAfter)
+	defer recoverInto(&r)
+	switch {
+	case q.Name == "ping":
+		return reply{Outcome: done}
+	case q.Name == "status":
+		return s.status()
+	case s.name == primary:
+		return s.carryOut(q)
+	}
+	s.misbehave()
+	if has("read-goes-back") && q.isRead() && isMarked(memberMark) {
+		s.Lock()
+		defer s.Unlock()
+		return replyWith(s.state.Values[q.Key])
+	}
+	r, err := s.askPrimary(q)
+	switch {
+	case errors.Is(err, errNotSent):
+		return reply{Outcome: busy}
+	case err != nil:
+		return reply{Outcome: unknown}
+	}
+	return r
+}
+
+func (s *server) status() reply {
+	s.Lock()
+	defer s.Unlock()
+	digest := crc32.ChecksumIEEE(fmt.Append(nil, s.state.Values))
+	return replyWith(fmt.Sprintf("position:%d\ndigest:%x", s.state.Position, digest))
+}
+
+// carryOut is the work of the primary.
+func (s *server) carryOut(q request) reply {
+	s.Lock()
+	defer s.Unlock()
+	switch {
+	case q.Name == "copy":
+		s.join(q.Key)
+		return reply{Outcome: done, State: s.state}
+	case q.isRead():
+		return s.read(q.Key)
+	case q.Name == "cas" && q.Old != s.state.Values[q.Key] && !has("blind-cas"):
+		return reply{Outcome: refused}
+	}
+	return s.write(q)
+}
+
+func (s *server) join(follower string) {
+	if s.joined[follower] {
+		return
+	}
+	s.joined[follower] = true
+	if len(s.joined) == followers {
+		log.Print("all followers have joined")
+	}
+}
+
+func (s *server) read(key string) reply {
+	s.reads++
+	switch {
+	case has("no-value") && s.reads%often == 0:
+		return reply{Outcome: done}
+	case !has("old-read"):
+		return replyWith(s.state.Values[key])
+	case time.Since(s.cachedAt) > cacheTime: // all reads use this cache, so they never go back
+		s.cache, s.cachedAt = s.state, time.Now()
+	}
+	return replyWith(s.cache.Values[key])
+}
+
+func (s *server) write(q request) reply {
+	s.writes++
+	value := q.Value
+	if q.Name == "append" {
+		if has("doubled-write") && s.writes%often == 0 {
+			value += "\n" + q.Value
+		}
+		value = strings.TrimSpace(s.state.Values[q.Key] + "\n" + value)
+	}
+	s.state = s.state.with(q.Key, value)
+	s.state.Position = max(s.state.Position+1, uint64(time.Now().UnixMicro()))
+	s.journal.add(s.state)
+	if !has("unsynced") {
+		s.journal.sync()
+	}
+	if has("refused-write") && s.writes%often == 1 {
+		return reply{Outcome: busy}
+	}
+	return reply{Outcome: done}
+}
