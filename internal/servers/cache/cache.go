@@ -41,8 +41,11 @@ func Use(directory, prefix, name string) (string, error) {
 		return folder, nil
 	}
 	for _, other := range all {
+		if !other.IsDir() || !strings.HasPrefix(other.Name(), prefix) {
+			continue
+		}
 		info, err := other.Info()
-		if err == nil && other.IsDir() && strings.HasPrefix(other.Name(), prefix) && now.Sub(info.ModTime()) > Unused {
+		if err == nil && now.Sub(info.ModTime()) > Unused {
 			_ = os.RemoveAll(filepath.Join(directory, other.Name())) // what is left is deleted next time
 		}
 	}
