@@ -218,3 +218,124 @@ func TestCase(t *testing.T) {
 	edit("cases/one", "good", "bad")
 	simrun(t, cli.ExitViolation, night, "bad case")
 }
+
+const failuresBeside = `package mine
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func has(word string) bool { return strings.Contains(os.Getenv("VARIANT"), word) }
+
+func TestSiblings(t *testing.T) {
+	t.Run("a", func(*testing.T) { panic("known") })
+	t.Run("a/b", func(t *testing.T) {
+		if has("sibling") {
+			t.Error("in the sibling")
+		}
+	})
+}
+
+func TestBare(t *testing.T) {
+	if has("before") {
+		t.Fail()
+	}
+	t.Error("known")
+	if has("after") {
+		t.Fail()
+	}
+	if has("stops") {
+		t.FailNow()
+	}
+}
+
+func TestBareAlone(t *testing.T) {
+	if has("one") {
+		t.Fail()
+	}
+	if has("two") {
+		t.Fail()
+	}
+}
+
+func TestFailsThenPanics(t *testing.T) {
+	t.Fail()
+	panic("known")
+}
+
+func require(t testing.TB) {
+	t.Helper()
+	t.Error("known")
+	t.FailNow()
+}
+
+func TestRepeats(t *testing.T) {
+	t.Run("helper", func(t *testing.T) { require(t) })
+	t.Run("bubble", func(t *testing.T) { synctest.Test(t, func(t *testing.T) { t.Error("known") }) })
+	t.Run("next", func(t *testing.T) {
+		t.Errorf("%s",
+			"known")
+		t.FailNow()
+	})
+	if t.Failed() {
+		t.FailNow()
+	}
+}
+
+func leave(seconds time.Duration, variant string, f func()) {
+	if has(variant) {
+		time.AfterFunc(seconds*time.Second, f)
+	}
+}
+
+func TestLeftA(t *testing.T) {
+	leave(2, "earlier", func() { panic("of an earlier test") })
+	leave(2, "failed", func() { panic("of a failed test") })
+	if has("failed") {
+		t.Error("known")
+	}
+}
+
+func TestLeftB(t *testing.T) {
+	leave(1, "panic", func() { panic("known") })
+	leave(1, "exit", func() { println("known"); os.Exit(1) })
+	leave(2, "same", func() { _ = *(*int)(nil) })
+}
+
+func TestLeftC(t *testing.T) { time.Sleep(time.Minute) }
+`
+
+func TestKnownFailuresHideNoneBeside(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"a_test.go": failuresBeside})
+	compileOnce(t)
+	test := func(code int, name, variant string, parts ...string) string {
+		t.Helper()
+		return simrun(t, code, "test --shrink 0 --known known.toml -run ^Test"+name+" --env VARIANT="+variant, parts...)
+	}
+	writeKnown("rule = 'TEST'\ndetail = 'known'")
+	test(cli.ExitPass, "Siblings", "", "tests run to their end: 3")
+	test(cli.ExitViolation, "Siblings", "sibling", "in the sibling")
+
+	test(cli.ExitPass, "Bare$", "")
+	test(cli.ExitViolation, "Bare$", "before", "TestBare: t.Fail(), in mine")
+	test(cli.ExitViolation, "Bare$", "after", "TestBare: t.Fail() #2, in mine")
+	test(cli.ExitViolation, "Bare$", "stops", "TestBare: t.FailNow(), in mine")
+	test(cli.ExitViolation, "FailsThenPanics", "", "TestFailsThenPanics: t.Fail()")
+	test(cli.ExitPass, "Repeats", "")
+
+	test(cli.ExitPass, "Left", "panic")
+	test(cli.ExitViolation, "Left", "panic,earlier", "panic: of an earlier test")
+	test(cli.ExitViolation, "Left", "panic,failed", "panic: of a failed test")
+	test(cli.ExitViolation, "Left", "panic,same", "nil pointer dereference")
+	test(cli.ExitInconclusive, "Left", "exit,same", "may hide their failures")
+
+	writeKnown("finding = 'TEST/failed: TestBareAlone: t.Fail(), in mine'")
+	test(cli.ExitPass, "BareAlone", "one")
+	test(cli.ExitViolation, "BareAlone", "two")
+	test(cli.ExitViolation, "BareAlone", "one,two")
+}

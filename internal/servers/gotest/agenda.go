@@ -7,8 +7,9 @@ package gotest
 // The test that runs at an exit need not be the culprit: a goroutine of an earlier test may be, or a parallel test. So it runs
 // again without the tests and subtests that have ended, and with ever fewer parallel ones, until it ends the program alone.
 //
-// TestMain often makes its own checks only if all tests pass, and its exit code 1 is that of any failure. And an early end takes
-// along the goroutines that finished tests have left. So the tests that have passed run once more, in a recheck.
+// An early end takes along the goroutines that finished tests have left. So all tests but the culprits run once more, in a recheck.
+// There the panic of such a goroutine ends only that one. TestMain often makes its own checks only if all tests pass, and its
+// exit code 1 is that of any failure. So with a TestMain, the last recheck has only tests that have passed.
 
 import (
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"strings"
 
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/native/overlay"
 )
 
 // agenda knows the tests of a run, and chooses those of the next start.
@@ -30,9 +32,9 @@ type agenda struct {
 	reasons   []string // why tests are left
 
 	rechecks   bool            // see judge.rechecks
-	cutOff     bool            // the program has ended early, after a test had passed
+	cutOff     bool            // the program has ended early, after some test had
 	mainFailed bool            // the program has failed after the last test
-	failing    map[string]bool // the top-level tests that such a start leaves out
+	failing    map[string]bool // the tests that a recheck leaves out
 }
 
 // progress is how far a test has come, in all starts together.
@@ -66,8 +68,10 @@ func (a *agenda) plan(j *judge, e ending) bool {
 		return false
 	case e.whole && len(a.postponed) > 0:
 		a.postponed = nil
+	case e.whole && a.cutOff:
+		a.rechecks, a.failing = true, a.culprits()
 	case e.whole:
-		a.rechecks = a.cutOff || a.hasMain && !a.mainFailed && len(a.failing) > 0
+		a.rechecks = a.hasMain && !a.mainFailed && len(a.failing) > 0
 		return a.rechecks
 	case len(e.culprits) > 0:
 		a.blame(e.culprits, e)
@@ -104,13 +108,24 @@ func (a *agenda) note(j *judge, e ending) (hasAdvanced bool) {
 	}
 	for _, result := range j.results {
 		p := a.of(result.Test)
-		a.cutOff = a.cutOff || !e.whole && result.Action == "pass"
+		isOver := !slices.Contains(e.culprits, result.Test) && !slices.Contains(e.unwound, result.Test)
+		a.cutOff = a.cutOff || isOver && (!e.whole || e.isBeside)
 		waits := slices.ContainsFunc(a.postponed, func(test string) bool { return isInside(test, result.Test) })
 		if !p.ended && !waits && !slices.Contains(e.unwound, result.Test) {
 			p.ended, p.skipped, hasAdvanced = true, result.Action == "skip", true
 		}
 	}
 	return hasAdvanced
+}
+
+func (a *agenda) culprits() map[string]bool {
+	tests := map[string]bool{}
+	for test, p := range a.tests {
+		if p.culprit {
+			tests[test] = true
+		}
+	}
+	return tests
 }
 
 func refusalIn(test, refusal string) string {
@@ -146,7 +161,10 @@ func (a *agenda) blame(tests []string, e ending) {
 // end is unknown, the next recheck lacks the first half of the tests that have ended.
 func (a *agenda) planRecheck(j *judge, e ending) bool {
 	a.note(j, e)
-	if e.whole && (e.failsAfter || len(j.failed) == 0 || !a.hasMain) {
+	if e.isBeside || !e.whole && len(e.culprits) == 0 {
+		a.giveUp("an exit or a fatal error has ended the goroutines that finished tests have left, and may hide their failures")
+	}
+	if e.whole && (len(j.failed) == 0 || !a.hasMain) {
 		return false
 	}
 	suspects := slices.AppendSeq(slices.Clone(e.culprits), maps.Keys(j.failed))
@@ -181,7 +199,7 @@ func (a *agenda) giveUp(reason string) {
 // announcement returns the line of the log before the next start.
 func (a *agenda) announcement() string {
 	if a.rechecks {
-		return "=== AGAIN with the tests that have passed"
+		return "=== AGAIN for TestMain and the goroutines that tests leave"
 	}
 	return "=== AGAIN with the remaining tests"
 }
@@ -209,7 +227,7 @@ func (a *agenda) skipPattern(given string) string {
 	// about the test itself comes before those.
 	var alternatives []string
 	for _, outer := range slices.Sorted(maps.Keys(byOuter)) {
-		alternatives = append(alternatives, "^"+outer+"("+strings.Join(byOuter[outer], "|")+")$")
+		alternatives = append(alternatives, "^"+outer+"("+strings.Join(byOuter[outer], "|")+")"+overlay.OnlyThis)
 	}
 	if given != "" {
 		alternatives = append(alternatives, given)

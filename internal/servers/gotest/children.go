@@ -40,3 +40,6 @@ func (s *scheduler) StartsChild(child *native.Child) uint64 {
 	s.children++
 	return s.begin(child, fmt.Sprint(s.scopes[nil].test, " ", s.children), fmt.Sprintf(" of child %d (%s)", s.children, child.Program))
 }
+
+// OutlivesPanics implements native.Scheduler.
+func (s *scheduler) OutlivesPanics() bool { return s.world.output.rechecks }

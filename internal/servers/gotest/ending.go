@@ -14,6 +14,7 @@ import (
 type ending struct {
 	whole      bool     // it came after the last test
 	failsAfter bool     // the program has failed after that, by more than the exit code for failed tests
+	isBeside   bool     // a goroutine that is no test has crashed
 	culprits   []string // the tests that have ended the program, if that is certain
 	unwound    []string // the tests around a panic: they have a result, but have not come to their end
 	refusal    string   // what the simulator lacks, if that has ended the program
@@ -23,6 +24,7 @@ type ending struct {
 func (j *judge) end(exit native.Exit) (ending, error) {
 	j.Flush()
 	j.endMessage()
+	j.endBare(Line{})
 	e := ending{whole: len(j.open) == 0 && (j.ended || exit == native.Exit{})}
 	text := strings.Join(j.tail, "\n")
 	_, stacks, _ := strings.Cut(text, "\ngoroutine ")
@@ -48,9 +50,8 @@ func (j *judge) end(exit native.Exit) (ending, error) {
 	case crash != nil && strings.Contains(crash.Text, "test timed out after"):
 		e.culprits = j.findStuck(firstLine(crash.Text), stacks)
 	case crash != nil:
-		f := panicOf(j.current(), crash)
-		f.isBeside = true
-		j.find(f)
+		e.isBeside = true
+		j.findBeside(crash)
 	case exit.Signal != 0:
 		j.findEnd(failure{rule: ruleExited, text: fmt.Sprintf("signal %d has ended the tests", exit.Signal), mark: fmt.Sprint("signal ", exit.Signal)})
 	case e.whole && (exit.Code == 0 || exit.Code == 1 && len(j.failed) > 0):
@@ -86,6 +87,21 @@ func (j *judge) endWithPanic(crash *logs.Panic) ending {
 	}
 	j.find(panicOf(chain[0], crash))
 	return ending{culprits: chain[:1], unwound: chain[1:]}
+}
+
+// findBeside adds the crash of a goroutine that is no test.
+func (j *judge) findBeside(crash *logs.Panic) {
+	f := panicOf(j.current(), crash)
+	f.isBeside = true
+	j.find(f)
+}
+
+// findOutlived adds a panic that has ended only its goroutine. Its lines say nothing about the end of the program.
+func (j *judge) findOutlived() {
+	if crash := logs.Crash(strings.Join(j.tail, "\n")); crash != nil {
+		j.findBeside(crash)
+	}
+	j.tail, j.afterEnd = j.tail[:0], ""
 }
 
 func panicOf(test string, crash *logs.Panic) failure {

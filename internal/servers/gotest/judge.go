@@ -40,12 +40,14 @@ type judge struct {
 	falling       map[string][]string // by top-level test: its last subtest that failed, and those around it that failed since
 	ended         bool                // the last test has
 	message       *message            // that a failing test is writing
-	silent        string              // a test that has failed without a message, unless a panic follows
+	silent        string              // a test that has failed without a call, as an example does, unless a panic follows
 	beforeSilence Line
+	bare          *bareCall
+	since         map[string]sinceFailure // by test
 }
 
 func newJudge(w *world) *judge {
-	j := &judge{world: w, failed: map[string]bool{}, falling: map[string][]string{}}
+	j := &judge{world: w, failed: map[string]bool{}, falling: map[string][]string{}, since: map[string]sinceFailure{}}
 	j.Take = j.take
 	return j
 }
@@ -65,6 +67,9 @@ const (
 var logged = regexp.MustCompile(`^ {4}(\S+\.go):(\d+): ?(.*)`)
 
 func (j *judge) take(l Line) {
+	if l.Action != actionName {
+		j.endBare(l)
+	}
 	if m := j.message; m != nil {
 		switch first := len(m.lines) == 0; {
 		case first && l.Test == m.test && logged.MatchString(l.Text), !first && strings.HasPrefix(l.Text, "        "):
@@ -79,6 +84,9 @@ func (j *judge) take(l Line) {
 	}
 	if strings.TrimSpace(l.Text) != "" {
 		j.last = l
+		if l.Action == "" && j.message == nil {
+			j.since[l.Test] = sinceFailure{at: j.since[l.Test].at, text: l.Text}
+		}
 		if j.ended {
 			j.afterEnd = l.Text
 		}
@@ -105,6 +113,13 @@ func (j *judge) follow(l Line) {
 		j.fail(l.Test)
 		j.message = &message{test: l.Test}
 		return
+	case actionBare:
+		j.endMessage()
+		j.beginBare(l)
+		return
+	case actionOutlived:
+		j.findOutlived()
+		return
 	case "run":
 		j.begin(l.Test)
 		return
@@ -120,6 +135,7 @@ func (j *judge) follow(l Line) {
 	if l.Action != "pause" {
 		j.open = slices.DeleteFunc(j.open, isMeant)
 		j.results = append(j.results, l)
+		delete(j.since, l.Test)
 	}
 }
 
@@ -170,6 +186,7 @@ func (j *judge) endMessage() {
 	f := failure{rule: ruleFailed, test: m.test, text: "it fails", mark: m.test, former: m.test}
 	if len(m.lines) > 0 {
 		f.text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
+		j.since[m.test] = sinceFailure{at: siteOf(m.lines[0])}
 		now, former := j.world.system.module.assertionOf(m.lines)
 		f.mark, f.former = m.test+": "+now, m.test+": "+former
 	}

@@ -8,6 +8,7 @@ package gotest
 // failures. No mark of today has such a form, so only the entries of that time cover all those failures.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -36,25 +37,36 @@ func wordsOf(message string) string { return logs.Words(strings.ReplaceAll(messa
 
 // assertionOf names a failing call by its line of source, which outlasts changes of other lines, and by the lines of its message.
 func (m *moduleCopy) assertionOf(message []string) (now, former string) {
-	parts := logged.FindStringSubmatch(message[0])
-	file, first := parts[1], parts[3]
+	at, first := siteOf(message[0]), logged.FindStringSubmatch(message[0])[3]
 	whole := first + strings.Join(message[1:], "")
-	number, _ := strconv.Atoi(parts[2]) // the pattern has only digits
-	source, nth := m.line(file, number)
+	source, _ := m.line(at.file, at.line)
 	if source == "" {
-		return wordsOf(whole) + ", in " + file, logs.Words(whole) + ", in " + file
+		return wordsOf(whole) + ", in " + at.file, logs.Words(whole) + ", in " + at.file
 	}
-	now, former = source, source
+	now, former = m.nameOf(at), source
 	if words := logs.Words(first); !strings.Contains(source, `"`) || strings.Contains(source, "err") {
 		former = joined(source, words)
-	}
-	if nth > 1 {
-		now += fmt.Sprintf(" #%d", nth)
 	}
 	if !strings.Contains(source, `"`+whole+`"`) { // the source does not say it all
 		now = joined(now, wordsOf(whole))
 	}
 	return now, former
+}
+
+// siteOf returns the call that has written the first line of a message.
+func siteOf(first string) callSite {
+	parts := logged.FindStringSubmatch(first)
+	line, _ := strconv.Atoi(parts[2]) // the pattern has only digits
+	return callSite{file: parts[1], line: line}
+}
+
+// nameOf names a call by its line of source, or by its file if that is not of the tested package.
+func (m *moduleCopy) nameOf(at callSite) string {
+	source, nth := m.line(at.file, at.line)
+	if nth > 1 {
+		return fmt.Sprintf("%s #%d", source, nth)
+	}
+	return cmp.Or(source, at.file)
 }
 
 // line returns a line of a file of the tested package, or "". It is the nth with this text in its function.

@@ -7,28 +7,29 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"raftsim/internal/servers/native/overlay"
 )
 
 // Line is a line in the output of tests.
 type Line struct {
 	Text string // without its end
 	// Action is "" for a line that the tests have written. Those of package testing have the actions of go tool test2json,
-	// "name" if another test goes on to write, and "fails" before the message of a failure. The simulator adds ActionCut.
+	// "name" if another test goes on to write, and "fails" before the message of a failure. The simulator adds ActionCut,
+	// "bare" for a call of t.Fail, and "outlived" after a panic that has not ended the program.
 	Action  string
 	Test    string  // that the line is about, or that has written it; "" for none
 	Seconds float64 // that the test took, with its result
 	// Key and Value are those of t.Attr.
 	Key, Value string
+	call       callSite // of t.Fail
 }
 
 // frame begins each line of package testing, with -test.v=test2json.
 const frame = "\x16"
 
 var (
-	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT) *(.*)`)
+	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT|OUTLIVED) *(.*)`)
 	attribute = regexp.MustCompile(`^=== ATTR +(\S+) (\S*) (.*)`)
+	bare      = regexp.MustCompile(`^=== BARE (\S+) (.*):(\d+)$`)
 	result    = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): (.*) \(([0-9.]+)s\)$`)
 )
 
@@ -87,17 +88,20 @@ func (l *Lines) end() {
 		line.Seconds, _ = strconv.ParseFloat(m[3], 64) // the pattern has only digits
 	} else if m := attribute.FindStringSubmatch(text); m != nil {
 		line.Action, line.Test, line.Key, line.Value = ActionAttr, m[1], m[2], m[3]
+	} else if m := bare.FindStringSubmatch(text); m != nil {
+		line.Action, line.Test, line.call.file = actionBare, m[1], m[2]
+		line.call.line, _ = strconv.Atoi(m[3]) // the pattern has only digits
 	} else if text == "PASS" || text == "FAIL" {
 		line.Action, line.Test = actionName, ""
 	}
-	if !strings.HasPrefix(frame+text, overlay.FailureLine) {
+	if !line.Hidden() || line.Action == actionName {
 		l.test = line.Test
 	}
 	l.Take(line)
 }
 
 // These are the actions that go test does not print.
-const actionName, actionFails = "name", "fails"
+const actionName, actionFails, actionBare, actionOutlived = "name", "fails", "bare", "outlived"
 
 const (
 	ActionAttr = "attr"
@@ -107,7 +111,9 @@ const (
 )
 
 // Hidden reports whether the line only tells the simulator about the others.
-func (l Line) Hidden() bool { return l.Action == actionName || l.Action == actionFails }
+func (l Line) Hidden() bool {
+	return l.Action == actionName || l.Action == actionFails || l.Action == actionBare || l.Action == actionOutlived
+}
 
 // topLevel returns the test that has a subtest.
 func topLevel(test string) string {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/internal/servers/native/abi"
+	"raftsim/internal/servers/native/overlay"
 )
 
 // Scheduler delays the goroutines of a program that was built with Source.Test. It takes the place of Config.AtPlace.
@@ -13,6 +14,8 @@ type Scheduler interface {
 	BeginsTest(*Child) (seed uint64)
 	// StartsChild is called before a child runs. It returns the seed of its random numbers.
 	StartsChild(*Child) (seed uint64)
+	// OutlivesPanics reports whether the panic of a goroutine that is no test ends only that goroutine. Children never do.
+	OutlivesPanics() bool
 	// Passes is called at the first passage of a place, and then as its answers say.
 	Passes(Passage) Answer
 	// Follows is called for passages during a delay with Answer.Follow. Those of a process count from 0 in each test. With
@@ -74,8 +77,19 @@ func (o Operation) When() string {
 // inTest answers the call SimPlace of a test.
 func (p *Process) inTest(c *call) int64 {
 	s, child, words := p.config.Scheduler, p.config.member.child, c.in[0]
-	if c.Args[1] == abi.SimBeginsTest {
+	switch c.Args[1] {
+	case abi.SimBeginsTest:
 		return int64(s.BeginsTest(child) >> 1) // a negative result is an error number
+	case overlay.SimShows:
+		if child == nil {
+			p.config.Output(words[:min(uint64(c.Args[2]), uint64(len(words)))])
+		}
+		return 0
+	case overlay.SimPanics:
+		if child == nil && s.OutlivesPanics() {
+			return 1
+		}
+		return 0
 	}
 	at := frames{operation: Operation(word(words, abi.SimWordOperation))}
 	for i := range abi.SimWordObject {

@@ -14,6 +14,27 @@ var tests string
 //go:embed start.go.txt
 var start string
 
+//go:embed failures.go.txt
+var failures string
+
+//go:embed barefail.go.txt
+var bareFail string
+
+const (
+	// BareLine is followed by the name of a test, and the file and line at which it calls Fail or FailNow.
+	BareLine = "\x16=== BARE "
+	// OutlivedLine comes after a panic that has ended only its goroutine.
+	OutlivedLine = "\x16=== OUTLIVED\n"
+	// OnlyThis ends a pattern of -test.skip that matches the test a, and not its sibling a/b.
+	OnlyThis = `$\z`
+)
+
+// These are further kinds of abi.SimPlace.
+const (
+	SimShows  = abi.SimBeginsTest + 1 + iota // the frames hold output; the third argument is its length
+	SimPanics                                // a goroutine that is no test panics; with the result 1, the program goes on
+)
+
 // FailureLine is followed by the name of a test. It comes before the message with which that test fails.
 const FailureLine = "\x16=== FAILS "
 
@@ -26,6 +47,7 @@ func (l *library) addTests() {
 		l.files[pkg+"/simtests.go"] = fmt.Sprintf(testDeclarations, pkg[strings.LastIndexByte(pkg, '/')+1:])
 	}
 	l.addPrograms()
+	l.addFailures()
 	l.insert(
 		uses("runtime/chan.go", "func chansend1(", "c", abi.SimSend),
 		uses("runtime/chan.go", "func selectnbsend(", "c", abi.SimSend),
@@ -54,6 +76,19 @@ func (l *library) addTests() {
 		change{"runtime/proc.go", "func newproc(", "func _("},
 		change{"internal/sync/mutex.go", "func (m *Mutex) Unlock() {", fmt.Sprintf(
 			"func (m *Mutex) Unlock() { m.unlock(); simUses(unsafe.Pointer(m), %d); simAtLock() }\nfunc (m *Mutex) unlock() {", abi.SimUnlocked)},
+	)
+}
+
+// addFailures keeps one failure from hiding another. It moves no line, because the stack of a panic is in the digest.
+func (l *library) addFailures() {
+	l.files["runtime/simfailures.go"] = failures + fmt.Sprintf("\nconst simShows, simPanics, simOutlivedLine = %d, %d, %q\n", SimShows, SimPanics, OutlivedLine)
+	l.files["testing/simbarefail.go"] = bareFail + fmt.Sprintf("\nconst simBareLine = %q\n", BareLine)
+	const fatal = "func fatalpanic(msgs *_panic) {\n\tpc := sys.GetCallerPC()\n\tsp := sys.GetCallerSP()"
+	const matches = "return true, len(name) < len(m)"
+	l.replace(
+		change{"runtime/panic.go", fatal, fatal + "; simOutlive(msgs, pc, sp)"},
+		change{"testing/testing.go", "\tt.Fail()\n", "\tt.common.Fail()\n"},
+		change{"testing/match.go", matches, fmt.Sprintf("if len(m) > 0 && len(name) > len(m) && strings.HasSuffix(m[len(m)-1], %q) { return false, false }; %s", OnlyThis, matches)},
 	)
 }
 
