@@ -282,7 +282,7 @@ func (c *Checker) judgeOrder(h *History, ops []int32, key uint32, r *Report) {
 // judgeReads counts the reads outside the log, and checks the guarantees of their clients'
 // sessions.
 func (c *Checker) judgeReads(h *History, r *Report) {
-	told := 0
+	told, last := 0, 0
 	for at := range h.ops {
 		o := &h.ops[at]
 		switch {
@@ -305,6 +305,9 @@ func (c *Checker) judgeReads(h *History, r *Report) {
 			// followers).
 			r.Violations = append(r.Violations, Violation{Property: SessionOrder, Rule: "read-went-back", Step: o.Return, Against: naming(o, h.answerAt(o.floor, o, true)),
 				Detail: fmt.Sprintf("%s; the client had seen index %d before it sent the read", h.Describe(nil, o), o.floor)})
+			last = len(r.Violations) - 1
+		} else if o.ReadAt < o.floor {
+			r.Violations[last].Repeats = "\x00"
 		}
 	}
 }

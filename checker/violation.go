@@ -143,6 +143,9 @@ type Violation struct {
 	Former string
 	// Fingerprint tells apart the runs of one finding. Only real servers and Go tests have one.
 	Fingerprint fingerprint.Fingerprint `json:"-"`
+	// Repeats has the Detail of each later violation of this finding that was not stored, with a zero byte after each.
+	// A list of known violations must cover these too. An empty one stands for those that found no room.
+	Repeats string `json:"-"`
 }
 
 // Evidence names what a violation contradicts, so that tools find it in the record of the run. The zero
@@ -216,7 +219,16 @@ type Findings struct {
 
 	kept  []Violation
 	total uint64
-	seen  map[finding]bool // the findings of kept, once that has maxSearched elements
+	seen  map[finding]int // an index in kept for each finding, once that has maxSearched elements
+
+	repeats     map[int]*repeats // by index in kept
+	repeatBytes int
+}
+
+// repeats builds a Violation.Repeats.
+type repeats struct {
+	all  strings.Builder
+	last string
 }
 
 // finding is the identity of a violation. It needs no allocation.
@@ -233,15 +245,18 @@ func findingOf(v *Violation) finding {
 func (f *Findings) Reset() {
 	f.kept = f.kept[:0]
 	f.total = 0
-	f.seen = nil
+	f.seen, f.repeats, f.repeatBytes = nil, nil, 0
 }
 
 // maxSearched bounds the stored violations that Add compares with a new one.
 const maxSearched = 4 * MaxViolations
 
+// maxRepeatBytes bounds all Violation.Repeats together.
+const maxRepeatBytes = 1 << 20
+
 // Add counts v. It always stores the first violation of a finding. A known entry can select some violations of a
 // finding by their text, so Add also stores the first one with another node or other words, among the first maxSearched.
-// It stores other repetitions within the limits, and allocates only to store.
+// It stores other repetitions within the limits, and after that only their texts.
 func (f *Findings) Add(v Violation) {
 	f.total++
 	if f.Added != nil {
@@ -251,29 +266,60 @@ func (f *Findings) Add(v Violation) {
 		f.addIfFirst(&v)
 		return
 	}
-	same, repeats := 0, false
+	same, repeated := 0, -1
 	for i := range f.kept {
 		if old := &f.kept[i]; old.Property == v.Property && old.Rule == v.Rule {
 			same++
-			repeats = repeats || old.Mark == v.Mark && old.Node == v.Node && sameWords(old.Detail, v.Detail)
+			if repeated < 0 && old.Mark == v.Mark && old.Node == v.Node && sameWords(old.Detail, v.Detail) {
+				repeated = i
+			}
 		}
 	}
-	if !repeats || same < MaxViolationsOfARule && len(f.kept) < MaxViolations {
+	if repeated < 0 || same < MaxViolationsOfARule && len(f.kept) < MaxViolations {
 		f.kept = append(f.kept, v)
+	} else {
+		f.addRepeat(repeated, v.Detail)
 	}
+}
+
+// addRepeat adds a text to the Repeats of a stored violation.
+func (f *Findings) addRepeat(at int, detail string) {
+	if detail == f.kept[at].Detail {
+		return
+	}
+	if f.repeatBytes >= maxRepeatBytes {
+		detail = ""
+	}
+	if f.repeats == nil {
+		f.repeats = make(map[int]*repeats)
+	}
+	r := f.repeats[at]
+	if r == nil {
+		r = new(repeats)
+		f.repeats[at] = r
+	} else if r.last == detail {
+		return
+	}
+	r.last = detail
+	r.all.WriteString(detail)
+	r.all.WriteByte(0)
+	f.repeatBytes += len(detail) + 1
+	f.kept[at].Repeats = r.all.String()
 }
 
 func (f *Findings) addIfFirst(v *Violation) {
 	if f.seen == nil {
-		f.seen = make(map[finding]bool)
+		f.seen = make(map[finding]int)
 		for i := range f.kept {
-			f.seen[findingOf(&f.kept[i])] = true
+			f.seen[findingOf(&f.kept[i])] = i
 		}
 	}
-	if key := findingOf(v); !f.seen[key] {
-		f.seen[key] = true
-		f.kept = append(f.kept, *v)
+	if at, seen := f.seen[findingOf(v)]; seen {
+		f.addRepeat(at, v.Detail)
+		return
 	}
+	f.seen[findingOf(v)] = len(f.kept)
+	f.kept = append(f.kept, *v)
 }
 
 // sameWords reports whether two texts differ only in words that have digits.

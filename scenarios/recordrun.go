@@ -75,7 +75,7 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 		if broken == primary {
 			at = 0
 		}
-		broken.Fingerprint = fingerprint.Fingerprint{} // a saved record has none
+		broken.Fingerprint, broken.Repeats = fingerprint.Fingerprint{}, "" // a saved record has neither
 		s.Findings = slices.Insert(s.Findings, at, record.Finding{Violation: broken, Promise: rule.Doc})
 	}
 	for e := range res.Exemptions.All() {

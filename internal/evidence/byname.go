@@ -16,11 +16,15 @@ type Count struct {
 
 // Add adds to the count of a name.
 func (b *ByName) Add(name string, count uint64) {
-	at, found := slices.BinarySearchFunc(*b, name, func(c Count, name string) int { return strings.Compare(c.Name, name) })
+	at, found := b.search(name)
 	if !found {
 		*b = slices.Insert(*b, at, Count{Name: name})
 	}
 	(*b)[at].Count += count
+}
+
+func (b ByName) search(name string) (at int, found bool) {
+	return slices.BinarySearchFunc(b, name, func(c Count, name string) int { return strings.Compare(c.Name, name) })
 }
 
 func (b *ByName) merge(other ByName) {
@@ -31,7 +35,7 @@ func (b *ByName) merge(other ByName) {
 
 // Of returns the count of a name, or 0.
 func (b ByName) Of(name string) uint64 {
-	if at := slices.IndexFunc(b, func(c Count) bool { return c.Name == name }); at >= 0 {
+	if at, found := b.search(name); found {
 		return b[at].Count
 	}
 	return 0

@@ -43,7 +43,13 @@ type Counts struct {
 	// These are by package. A package that has a run is in Tests, if only with 0.
 	Tests     ByName `json:"tests,omitempty"`      // tests that ran to their end, and were not skipped
 	TestsLeft ByName `json:"tests_left,omitempty"` // tests that should have run, and did not run to their end
+	// Passed has the runs in which each test or subtest has passed, by its scenario, a space and its name. A store
+	// needs it to confirm a fix. A sum has only the first mostTests names.
+	Passed ByName `json:"passed,omitempty"`
 }
+
+// mostTests bounds Counts.Passed, because the names of subtests can differ in each run.
+const mostTests = 50_000
 
 // Quote is the error that was most frequent within one run.
 type Quote struct {
@@ -83,6 +89,8 @@ func (c *Counts) Add(other *Counts) {
 	c.InspectionError.Keep(other.InspectionError)
 	c.Tests.merge(other.Tests)
 	c.TestsLeft.merge(other.TestsLeft)
+	c.Passed.merge(other.Passed)
+	c.Passed = c.Passed[:min(len(c.Passed), mostTests)]
 }
 
 // One returns the count of a run for which something is true or not.

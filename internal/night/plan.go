@@ -52,6 +52,12 @@ type configured interface {
 	Permits(sim.Purpose) bool
 }
 
+// served is a protocol with servers and clients.
+type served interface {
+	// Servers is configured.Programs without the clients.
+	Servers() string
+}
+
 // narrowed is a protocol whose flags can change what seeds draw.
 type narrowed interface {
 	// Draws returns store.Build.Draws.
@@ -94,7 +100,7 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		}
 	}
 	programs := fmt.Sprintf("%q %q", o.Build, o.Environment)
-	var hosted, files, servers []string
+	var hosted, files, servers, withoutClients []string
 	for _, s := range cat.Scenarios() {
 		if build := programsOf(cat.Build(s.Name)); build != "" && !slices.Contains(hosted, build) {
 			hosted = append(hosted, build)
@@ -102,6 +108,9 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		}
 		if cluster, ok := s.Protocol.(configured); ok {
 			files, servers = append(files, cluster.Configuration()), append(servers, cluster.Programs())
+		}
+		if cluster, ok := s.Protocol.(served); ok {
+			withoutClients = append(withoutClients, cluster.Servers())
 		}
 		if cluster, ok := s.Protocol.(narrowed); ok {
 			b.Draws = cluster.Draws()
@@ -114,6 +123,9 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		b.Programs = fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprintf("%q %q %q", o.Build, o.Environment, servers)))
 	default:
 		b.Programs = fmt.Sprintf("%016x", hash.Sum64())
+	}
+	if len(withoutClients) == len(cat.Scenarios()) {
+		b.Servers = fmt.Sprintf("%016x", xxhash.Sum64String(fmt.Sprintf("%q %q %q", o.Build, o.Environment, withoutClients)))
 	}
 	fmt.Fprint(hash, strings.Join(files, " "))
 	if len(hosted) > 0 && o.Build == "" {

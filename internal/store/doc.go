@@ -59,6 +59,7 @@
 // A run is clean if it passed in a scenario that showed the finding, with the same --set and Build.Draws, with programs
 // that never showed it ([Build.Programs]), and without a known finding that has the same rule or
 // [CutsShort]. Its [Scope] must lack nothing of one in which the finding has shown. Each scenario counts with its own rate.
+// Real servers must differ, and not only their clients ([Build.Servers]). The Go test of a finding must have passed in the run.
 // Ranges with the same first seed count once, also on different builds. A replay never proves a fix: its case may take another path.
 //
 // A finding with a former identity ([Tally.Former]) begins with the state and the rate that earlier nights have given

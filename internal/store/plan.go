@@ -40,6 +40,8 @@ type Build struct {
 	// Programs is a hash of real servers and what they start with. Unlike Hash, it stays the same with another
 	// simulator, workload, fault or excuse in cluster.toml, because these mend no bug.
 	Programs string `json:"programs,omitempty"`
+	// Servers is like Programs, without the clients. Older plans and those of Go tests have none.
+	Servers string `json:"servers,omitempty"`
 	// Draws has the flags that change which faults and operations the seeds of real servers draw.
 	Draws string `json:"draws,omitempty"`
 }

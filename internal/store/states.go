@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"raftsim/internal/evidence"
 )
 
 // confidence is -ln(0.01). A finding with the rate p stays away from confidence/p runs with a
@@ -46,15 +48,30 @@ type batch struct {
 // track is a finding with what decides its next state.
 type track struct {
 	Finding
-	builds     map[string]bool    // that have shown it, by Build.programs
-	hits, runs map[place]uint64   // of its rate; hits has 0 where only a case has shown it
-	since      map[place]uint64   // runs on other builds since it was last seen
-	clean      map[batch]uint64   // those of its places that passed
-	scopes     map[string][]Scope // by scenario: those in which it has shown
-	replayed   bool               // a stored case has shown it, and no replay says otherwise yet
-	renamed    bool               // its identity is a former one, and other tracks have its findings
-	upgraded   map[string]bool    // with renamed: the builds of the first night with new names
-	hadFormer  bool               // it is new, although earlier nights have its former identity
+	builds     map[string]bool     // that have shown it, by Build.programs and Build.Servers
+	hits, runs map[place]uint64    // of its rate; hits has 0 where only a case has shown it
+	since      map[place]uint64    // runs on other builds since it was last seen
+	clean      map[batch]uint64    // those of its places that passed
+	scopes     map[string][]Scope  // by scenario: those in which it has shown
+	tests      map[string][]string // by scenario: those that must pass in a clean run
+	replayed   bool                // a stored case has shown it, and no replay says otherwise yet
+	renamed    bool                // its identity is a former one, and other tracks have its findings
+	upgraded   map[string]bool     // with renamed: the builds of the first night with new names
+	hadFormer  bool                // it is new, although earlier nights have its former identity
+}
+
+// blame notes that a build has the bug.
+func (t *track) blame(b Build) {
+	t.builds[b.programs()] = true
+	if b.Servers != "" {
+		t.builds[b.Servers] = true
+	}
+}
+
+// isIn reports whether a build is known to have the bug. Another client may only fail to notice it, so that mends
+// nothing but the crash of a client.
+func (t *track) isIn(b Build) bool {
+	return t.builds[b.programs()] || b.Servers != "" && t.builds[b.Servers] && t.Rule != "CRASH/client-ended"
 }
 
 // sight is a sighting in runs, in a replay or in a case.
@@ -63,8 +80,9 @@ type sight struct {
 	build  Build
 	set    []string
 	scope  Scope
-	entry  *Entry // that accepted it
-	replay bool   // it has no seed
+	passed evidence.ByName // the tests of its plan
+	entry  *Entry          // that accepted it
+	replay bool            // it has no seed
 }
 
 // add takes night i, and returns the findings that count in it.
@@ -89,7 +107,7 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 	for _, p := range c.plans {
 		for identity := range p.Tally.Also {
 			if t := m.tracks[identity]; t != nil {
-				t.builds[p.Build.programs()] = true // another violation came first, but the bug is there
+				t.blame(p.Build) // another violation came first, but the bug is there
 			}
 		}
 	}
@@ -114,7 +132,7 @@ func (m *memory) noteReplays(c *contents) {
 		replays = append(replays, p.Replays...)
 		for _, r := range p.Replays {
 			if t := m.tracks[r.Identity]; t != nil && r.SamePrograms {
-				t.builds[p.Build.programs()] = true
+				t.blame(p.Build)
 			}
 		}
 	}
@@ -134,12 +152,12 @@ func (m *memory) noteReplays(c *contents) {
 func (c *contents) sights() (all []sight) {
 	for _, p := range c.plans {
 		for _, s := range p.Tally.Sightings {
-			all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[s.Scenario], entry: p.entry(s.Known)})
+			all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[s.Scenario], passed: p.Tally.Evidence.Passed, entry: p.entry(s.Known)})
 		}
 		for _, r := range p.Replays {
 			if identity := r.shown(); identity != "" {
 				s := Sighting{Identity: identity, Scenario: r.Scenario, Detail: r.Detail}
-				all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[r.Scenario], entry: p.entry(r.Known), replay: true})
+				all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[r.Scenario], passed: p.Tally.Evidence.Passed, entry: p.entry(r.Known), replay: true})
 			}
 		}
 	}
@@ -193,12 +211,14 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	clear(t.since)
 	t.clean, t.Lacking = map[batch]uint64{}, nil
 	t.noteScopes(sights)
+	t.noteTests(sights)
 	for _, s := range sights {
 		at := placeOf(s.Scenario, s.set, s.build)
-		t.builds[s.build.programs()], t.hits[at], tonight.Runs = true, plus(t.hits[at], s.Runs), plus(tonight.Runs, s.Runs)
+		t.blame(s.build)
+		t.hits[at], tonight.Runs = plus(t.hits[at], s.Runs), plus(tonight.Runs, s.Runs)
 	}
 	for _, p := range c.plans {
-		if t.builds[p.Build.programs()] {
+		if t.isIn(p.Build) {
 			p.addRuns(t.runs)
 		} else {
 			p.addRuns(t.since) // this build may have the fix
@@ -247,11 +267,11 @@ func (t *track) miss(c *contents) {
 	t.State, t.Lacking = NotSeen, nil
 	var other Build
 	for _, p := range c.plans {
-		build := p.Build.programs()
-		if build == "" { // it may be any build
+		if p.Build.programs() == "" { // it may be any build
 			continue
 		}
-		if t.builds[build] {
+		if t.isIn(p.Build) {
+			t.blame(p.Build) // an older night names no servers
 			p.addRuns(t.runs)
 			continue
 		}
@@ -264,10 +284,11 @@ func (t *track) miss(c *contents) {
 				continue
 			}
 			lacking := t.lackingIn(scenario, p.Scopes[scenario])
-			if len(lacking) == 0 {
-				t.clean[b] = max(t.clean[b], p.clean(scenario, t.Rule))
+			without, tests := t.withoutTests(scenario, p.Tally.Scenarios[scenario].Judged(), p.Tally.Evidence.Passed)
+			if clean := p.clean(scenario, t.Rule); len(lacking) == 0 {
+				t.clean[b] = max(t.clean[b], clean-min(without, clean))
 			}
-			t.Lacking = append(t.Lacking, lacking...)
+			t.Lacking = slices.Concat(t.Lacking, lacking, tests)
 		}
 	}
 	t.Lacking = slices.Compact(slices.Sorted(slices.Values(t.Lacking)))

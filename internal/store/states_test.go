@@ -27,6 +27,8 @@ func build(hash string) change { return func(c *Checkpoint) { c.Plan.Build.Hash 
 
 func programs(hash string) change { return func(c *Checkpoint) { c.Plan.Build.Programs = hash } }
 
+func servers(hash string) change { return func(c *Checkpoint) { c.Plan.Build.Servers = hash } }
+
 // cutsShort gives 10 runs each of three known findings.
 func cutsShort(c *Checkpoint) {
 	for _, identity := range []string{"CRASH/program-ended: exit code 1", "LIVE/no-final-reads", "BOUND/busy-without-answers"} {
@@ -83,6 +85,12 @@ func TestStatesOfFindings(t *testing.T) {
 		"an older checkpoint counts each sighting": {first, is("not seen 20/46 exit 0", runs("calm", 50), cutsShort)},
 		"another cluster.toml mends nothing": {
 			is("new 0/46 exit 1", shows(bugA, 10), programs("p")), is("not seen 0/92 exit 0", programs("p")), is("fixed 100/92 exit 0", programs("q")),
+		},
+		"nor does another client": {
+			is("new 0/46 exit 1", shows(bugA, 10), servers("s")), is("not seen 0/92 exit 0", servers("s")), is("fixed 100/92 exit 0", servers("t")),
+		},
+		"an older store learns its servers": {
+			first, is("not seen 0/92 exit 0", programs("build1"), servers("s")), is("not seen 0/138 exit 0", servers("s")),
 		},
 		"an older store names its programs by the hash": {first, is("not seen 0/92 exit 0", programs("build1"))},
 		"or by its cases": {

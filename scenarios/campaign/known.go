@@ -435,6 +435,7 @@ func (k *Known) Accept(scenario string, res *scenarios.Result, now time.Time) {
 	if k == nil || len(k.entries) == 0 || len(res.Violations) == 0 {
 		return
 	}
+	k.addRepeats(scenario, res, now)
 	var known []checker.Violation
 	accept := func(with bool) {
 		res.Accept(func(v checker.Violation) bool {
@@ -454,6 +455,38 @@ func (k *Known) Accept(scenario string, res *scenarios.Result, now time.Time) {
 		return e.holds(now) && e.Matches(scenario, hard) && e.follows(known)
 	}) {
 		res.AcceptUndecided()
+	}
+}
+
+// addRepeats looks at the repetitions of known violations, which an entry with a detail may not cover. It adds the first
+// such repetition of each to the violations. If the run has not kept its text, the run cannot pass.
+func (k *Known) addRepeats(scenario string, res *scenarios.Result, now time.Time) {
+	known := slices.DeleteFunc(slices.Clone(res.Violations), func(v checker.Violation) bool {
+		return !slices.ContainsFunc(k.entries, func(e KnownEntry) bool { return e.With == "" && e.holds(now) && e.Matches(scenario, v) })
+	})
+	isCovered := func(v checker.Violation) bool {
+		return slices.ContainsFunc(k.entries, func(e KnownEntry) bool { return e.holds(now) && e.covers(scenario, v, known) })
+	}
+	for _, v := range res.Violations {
+		if v.Repeats == "" || !isCovered(v) {
+			continue
+		}
+		for text := range strings.SplitSeq(strings.TrimSuffix(v.Repeats, "\x00"), "\x00") {
+			v.Detail, v.Repeats = sim.Printable(text), ""
+			if isCovered(v) {
+				continue
+			}
+			if text == "" {
+				res.Unfinished = true
+				res.Undecided = v.Identity() + " repeats too often to compare each text with the key detail: use an entry without that key"
+				for _, tested := range res.Evidence.Tests { // a campaign of Go tests excuses other inconclusive runs
+					res.Evidence.TestsLeft.Add(tested.Name, 1)
+				}
+			} else {
+				res.Violations = append(slices.Clip(res.Violations), v)
+			}
+			break
+		}
 	}
 }
 

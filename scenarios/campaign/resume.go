@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/fingerprint"
 	"raftsim/internal/flat"
 	"raftsim/scenarios"
@@ -96,9 +97,17 @@ func (c *collector) state(used time.Duration) []byte {
 // essence returns the part of a finding's result that its report and its seed file need.
 func essence(r *scenarios.Result) scenarios.Result {
 	return scenarios.Result{
-		Verdict: r.Verdict, Signature: r.Signature, Violations: r.Violations, Known: r.Known, Digest: r.Digest, Steps: r.Steps,
+		Verdict: r.Verdict, Signature: r.Signature, Violations: withoutRepeats(r.Violations), Known: withoutRepeats(r.Known), Digest: r.Digest, Steps: r.Steps,
 		InOrder: r.InOrder, EndedEarly: r.EndedEarly,
 	}
+}
+
+func withoutRepeats(all []checker.Violation) []checker.Violation {
+	all = slices.Clone(all)
+	for i := range all {
+		all[i].Repeats = ""
+	}
+	return all
 }
 
 // resume goes on from the checkpoint of the journal, if there is one.

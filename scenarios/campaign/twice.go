@@ -82,8 +82,16 @@ func Confirm(cat *scenarios.Catalogue, c *scenarios.Case, first *scenarios.Resul
 	if err != nil {
 		return nil, nil, err
 	}
+	for _, v := range first.Violations { // Known.addRepeats may have added it
+		isRepeated := func(o checker.Violation) bool {
+			return o.Repeats != "" && o.Step == v.Step && o.Identity() == v.Identity()
+		}
+		if slices.ContainsFunc(again.Violations, isRepeated) && !listsViolation(again.Violations, v) {
+			again.Violations = append(slices.Clip(again.Violations), v)
+		}
+	}
 	again.Accept(func(v checker.Violation) bool {
-		return !slices.Contains(first.Violations, v) &&
+		return !listsViolation(first.Violations, v) &&
 			slices.ContainsFunc(first.Known, func(known checker.Violation) bool { return known.Signature() == v.Signature() })
 	})
 	if same(first, again) {
@@ -92,6 +100,14 @@ func Confirm(cat *scenarios.Catalogue, c *scenarios.Case, first *scenarios.Resul
 	with := *first
 	with.Recorded = again.Recorded
 	return &with, Diverged(cat, c, first, again, hang), nil
+}
+
+// listsViolation reports whether a list has a violation. A checkpoint keeps no repetitions, so these do not count.
+func listsViolation(list []checker.Violation, v checker.Violation) bool {
+	return slices.ContainsFunc(list, func(other checker.Violation) bool {
+		other.Repeats = v.Repeats
+		return other == v
+	})
 }
 
 // Diverged looks for the first difference between two runs of a case with different results, and

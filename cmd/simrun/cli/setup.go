@@ -107,7 +107,9 @@ func (a *app) setupAdvice(c *scenarios.Case, res *scenarios.Result, hang time.Du
 	if err != nil {
 		return nil
 	}
-	r.Findings = slices.DeleteFunc(r.Findings, func(f record.Finding) bool { return slices.Contains(res.Known, f.Violation) })
+	r.Findings = slices.DeleteFunc(r.Findings, func(f record.Finding) bool {
+		return slices.ContainsFunc(res.Known, func(v checker.Violation) bool { return v.String() == f.Violation.String() })
+	})
 	return setup.Advice(r)
 }
 

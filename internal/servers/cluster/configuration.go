@@ -17,10 +17,17 @@ func (s *System) Configuration() string {
 }
 
 // Programs returns a hash of what a fix can change: the built programs, and what they start with.
-func (s *System) Programs() string {
+func (s *System) Programs() string { return s.hashOfPrograms(s.file.roles) }
+
+// Servers is Programs without the clients.
+func (s *System) Servers() string {
+	return s.hashOfPrograms(slices.DeleteFunc(slices.Clone(s.file.roles), func(r *role) bool { return slices.Contains(s.file.clients, r) }))
+}
+
+func (s *System) hashOfPrograms(roles []*role) string {
 	all := sha256.New()
 	fmt.Fprintf(all, "%q", s.serverArgs)
-	for _, r := range s.file.roles {
+	for _, r := range roles {
 		fmt.Fprintf(all, "%q %q %q", r.args, r.env, r.files)
 		for _, b := range s.binaries[r] {
 			fmt.Fprint(all, b.Hash)

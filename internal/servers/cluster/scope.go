@@ -2,9 +2,11 @@ package cluster
 
 import (
 	"fmt"
+	"hash/crc32"
 	"math"
 
 	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/requests"
 )
 
 // Scope returns how much runs can show with the file and its flags, in the form of store.Scope. A key that takes away a
@@ -74,6 +76,14 @@ func (r *role) addTo(scope map[string]int64) {
 	for _, part := range r.mayRecover.parts {
 		excuses[fmt.Sprintf("may_recover %q", part)] = true
 	}
+	if r.requests != nil {
+		for name, request := range r.requests.Operations {
+			demands[answerRules(name, request)] = true
+		}
+		if create := r.requests.Create; create != nil {
+			demands[answerRules("create", *create)] = true
+		}
+	}
 	for name, has := range demands {
 		if has {
 			scope[name]++
@@ -84,4 +94,9 @@ func (r *role) addTo(scope map[string]int64) {
 			scope[name]--
 		}
 	}
+}
+
+// answerRules names the rules for the answers to a request. Each change of them can excuse an answer, so they must stay the same.
+func answerRules(operation string, r requests.Request) string {
+	return fmt.Sprintf("the rules for answers to %s (%08x)", operation, crc32.ChecksumIEEE(fmt.Append(nil, r.Rules)))
 }

@@ -2,7 +2,10 @@ package cluster
 
 import (
 	"cmp"
+	"strings"
 	"testing"
+
+	"raftsim/internal/servers/native"
 )
 
 // testsLess reports whether a store refuses the runs of one system as proof for a finding of another.
@@ -56,5 +59,28 @@ func TestEachWeakerKeyNarrowsTheScope(t *testing.T) {
 	}
 	if !testsLess(configured(t, "--setting=cache=1"), configured(t, "server: ")) {
 		t.Error("one value of a setting stands for all")
+	}
+}
+
+func TestAnotherClientMendsNothing(t *testing.T) {
+	system := func(old, with string) *System {
+		return &System{file: mustParse(t, strings.Replace(joinerFile, old, with, 1))}
+	}
+	first := system("", "")
+	for _, key := range ruleKeys() {
+		with := key + " = [500]"
+		if key != "missing" {
+			with += "\nmissing = [404]"
+		}
+		if key != "refused" && !testsLess(system("missing = [404]", with), first) { // no request has a condition
+			t.Errorf("%s does not narrow the scope", with)
+		}
+	}
+	built := func(client, server string) *System {
+		binaries := map[*role][]*native.Binary{first.file.clients[0]: {{Hash: client}}, first.file.servers[0]: {{Hash: server}}}
+		return &System{file: first.file, binaries: binaries}
+	}
+	if old := built("a", "a").Servers(); built("b", "a").Servers() != old || built("a", "b").Servers() == old {
+		t.Error("only another server must change the hash of the servers")
 	}
 }

@@ -262,6 +262,15 @@ func TestBareAlone(t *testing.T) {
 	}
 }
 
+func TestOften(t *testing.T) {
+	for i := range 20 {
+		t.Error("known", 7+i/19, i)
+	}
+	for i := 0; i < 2000 && has("much"); i++ {
+		t.Error("known", 7, i, strings.Repeat("x", 900))
+	}
+}
+
 func TestFailsThenPanics(t *testing.T) {
 	t.Fail()
 	panic("known")
@@ -334,8 +343,63 @@ func TestKnownFailuresHideNoneBeside(t *testing.T) {
 	test(cli.ExitViolation, "Left", "panic,same", "nil pointer dereference")
 	test(cli.ExitInconclusive, "Left", "exit,same", "may hide their failures")
 
+	test(cli.ExitPass, "Often", "")
+	test(cli.ExitInconclusive, "Often", "much", "repeats too often")
+	writeKnown("rule = 'TEST'\ndetail = 'known 7'")
+	test(cli.ExitViolation, "Often", "", "known 8 19")
+
 	writeKnown("finding = 'TEST/failed: TestBareAlone: t.Fail(), in mine'")
 	test(cli.ExitPass, "BareAlone", "one")
 	test(cli.ExitViolation, "BareAlone", "two")
 	test(cli.ExitViolation, "BareAlone", "one,two")
+}
+
+func TestOnlyATestThatPassesIsFixed(t *testing.T) {
+	buildsServers(t)
+	const tests = `package mine
+
+import (
+	"testing"
+	"time"
+)
+
+func is(name string) bool { return name == state }
+
+func TestA(t *testing.T) {
+	if is("gone") {
+		return
+	}
+	t.Run("sub", func(t *testing.T) {
+		if is("skipped") {
+			t.Skip()
+		}
+		if is("broken") {
+			t.Error("wrong")
+		}
+	})
+}
+
+func TestLeaves(t *testing.T) {
+	if is("skipped") || is("gone") {
+		t.Skip()
+	}
+	if is("broken") {
+		time.AfterFunc(time.Second, func() { panic("late") })
+	}
+}
+
+func TestWaits(t *testing.T) { time.Sleep(time.Minute) }
+`
+	enterModule(t, map[string]string{"a_test.go": tests})
+	writeKnown("rule = 'TEST'")
+	for i, state := range []string{"broken", "skipped", "gone", "mended"} {
+		must(0, os.WriteFile("state.go", fmt.Appendf(nil, "package mine\n\nvar state = %q\n", state), 0o600))
+		simrun(t, cli.ExitPass, fmt.Sprintf("test --shrink 0 --known known.toml --store store -count 6 --seed %[1]d0 --night %[1]d", i+1))
+		switch state {
+		case "skipped", "gone":
+			simrun(t, cli.ExitPass, "report store -v", "2 not seen", "TestA/sub.", "TestLeaves.")
+		case "mended":
+			simrun(t, cli.ExitPass, "report store -v", "2 fixed")
+		}
+	}
 }

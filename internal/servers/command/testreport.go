@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/gotest"
 	"raftsim/internal/servers/logs"
@@ -172,7 +173,8 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	for line := range strings.Lines(kept.Excerpt) {
 		text += "    | " + sim.Printable(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")) + "\n"
 	}
-	if v.Rule != "failed" {
+	isAlike := func(known checker.Violation) bool { return known.Identity() == v.Identity() } // the excerpt may show that one
+	if v.Rule != "failed" || slices.ContainsFunc(k.Result.Known, isAlike) {
 		text += "    " + v.Detail + "\n"
 	}
 	if time.Duration(v.At) >= r.flags.Timeout && r.flags.Timeout > time.Minute {

@@ -18,6 +18,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/evidence"
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/native/overlay"
 )
@@ -249,6 +250,15 @@ func (a *agenda) counts() (c Counts) {
 		}
 	}
 	return c
+}
+
+// passed returns evidence.Counts.Passed.
+func (a *agenda) passed(scenario string) (all evidence.ByName) {
+	for _, test := range slices.Sorted(maps.Keys(a.tests)) {
+		p := a.tests[test]
+		all.Add(scenario+" "+test, evidence.One(p.ended && !p.failed && !p.skipped))
+	}
+	return all
 }
 
 // left counts the tests that have not come to their end, and says why in one line. Tests that never began count as one.

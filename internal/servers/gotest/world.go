@@ -164,6 +164,7 @@ func (w *world) outcome() *runs.Outcome {
 		counts.Passed = 0
 	}
 	o.Evidence.Tests.Add(name, counts.Passed+counts.Failed)
+	o.Evidence.Passed = w.agenda.passed(w.system.Scenario().Name)
 	if left, why := w.agenda.left(); left > 0 {
 		o.Evidence.TestsLeft.Add(name, left)
 		o.CutOff = why

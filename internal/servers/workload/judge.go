@@ -288,14 +288,20 @@ func (w *Workload) reject(name, text string, calls []int64) {
 	if !isPlain(name) {
 		v.Former, v.Mark = v.Identity(), "the promise "+logs.Shortened(name)
 	}
-	same := 0
-	for _, other := range w.verdict {
+	same, last := 0, 0
+	for i, other := range w.verdict {
 		if other.Mark == v.Mark {
-			same++
+			same, last = same+1, i
 		}
 	}
-	if same < checker.MaxViolationsOfARule {
+	const mostRepeatBytes = 128 << 10
+	switch {
+	case same < checker.MaxViolationsOfARule:
 		w.verdict = append(w.verdict, v)
+	case len(w.verdict[last].Repeats) < mostRepeatBytes:
+		w.verdict[last].Repeats += v.Detail + "\x00"
+	case !strings.HasSuffix(w.verdict[last].Repeats, "\x00\x00"):
+		w.verdict[last].Repeats += "\x00"
 	}
 }
 

@@ -1,0 +1,62 @@
+package store
+
+// A finding of a Go test also stays away if that test is skipped, renamed or deleted. So a run is clean only if the test has passed.
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/evidence"
+)
+
+// noteTests takes the sightings of a night, and sets the tests that can show the finding.
+func (t *track) noteTests(sights []sight) {
+	if !strings.HasPrefix(t.Rule, "TEST/") {
+		return
+	}
+	tests := map[string][]string{}
+	for _, s := range sights {
+		tests[s.Scenario] = append(tests[s.Scenario], s.tests()...)
+	}
+	for scenario, names := range tests {
+		isRun := func(s sight) bool { return s.Scenario == scenario && s.Runs > 0 }
+		if t.tests[scenario] == nil || slices.ContainsFunc(sights, isRun) { // as for scopes
+			slices.Sort(names)
+			t.tests[scenario] = slices.Compact(names)
+		}
+	}
+}
+
+// tests returns the test of a sighting, as in evidence.Counts.Passed. Unless that test has failed by its own call or does not
+// end, each other test may have left the cause, so they count too.
+func (s *sight) tests() (names []string) {
+	parts := strings.SplitN(s.Detail, ": ", 3) // the rule with its time, the test, and its message
+	if len(parts) == 3 && !strings.Contains(parts[1], " ") {
+		names = append(names, s.Scenario+" "+parts[1])
+		if strings.HasPrefix(s.Identity, "TEST/failed") || strings.HasPrefix(s.Identity, "TEST/stuck") {
+			return names
+		}
+	}
+	for _, c := range s.passed {
+		if test, its := strings.CutPrefix(c.Name, s.Scenario+" "); its && c.Count > 0 && !strings.Contains(test, "/") {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+// withoutTests returns the most runs of a scenario in which one test of the finding has not passed, and names the tests
+// that never have. Older checkpoints do not count single tests.
+func (t *track) withoutTests(scenario string, runs uint64, passed evidence.ByName) (most uint64, lacking []string) {
+	if len(passed) == 0 {
+		return 0, nil
+	}
+	for _, name := range t.tests[scenario] {
+		count := passed.Of(name)
+		most = max(most, runs-min(count, runs))
+		if count == 0 {
+			lacking = append(lacking, "a pass of"+strings.TrimPrefix(name, scenario))
+		}
+	}
+	return most, lacking
+}
