@@ -70,7 +70,7 @@ func (w *world) concludeControl(o *runs.Outcome) {
 	lostStep := w.control.lostStep
 	o.Violations = slices.DeleteFunc(slices.Clone(o.Violations), func(v checker.Violation) bool { return lostStep == 0 || v.Step < lostStep })
 	if o.CutOff == "" && (lostStep == 0 || !w.workload.HasChangedSince(w.control.keptAt)) {
-		o.Violations, o.CutOff = nil, "the servers acknowledged no write that could be taken away"
+		o.Violations, o.CutOff = nil, "the clients changed nothing that could be taken away"
 	}
 }
 

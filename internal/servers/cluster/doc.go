@@ -22,6 +22,8 @@
 // syncs, of about a hundredth of faults.timeout, or of 2 seconds if that is less. If "power" is permitted,
 // most faults of "rot" come with a power loss.
 //
+// Small servers also get a fixed number of faults at syncs and places (see surefaults.go).
+//
 // One run in three has only about three operations, mostly those with high weights. In half of the runs, most
 // operations repeat a few sets of options. Each client is up to 4 times as fast or 16 times as slow as
 // workload.pause, sends in bursts or not, and asks one server or all. A busy client sends just before a fault

@@ -19,6 +19,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
@@ -162,6 +163,9 @@ func (n *node) survives(m moment) bool {
 			n.sockets.PowerLost()
 		}
 		return false
+	}
+	if m == moment(files.OpSync) {
+		n.atSync()
 	}
 	if fates := &w.stage.Fates; fates.Active(purposeTerm) {
 		key := w.terms.Next(1, sim.Subject{A: n.Proc, Kind: uint8(m), Epoch: n.lives}).WithPurpose(purposeTerm)

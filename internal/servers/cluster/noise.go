@@ -44,7 +44,7 @@ func (w *world) noise(v *sim.Vocabulary) func(sim.Purpose) sim.Noise {
 				return draw(words)
 			}
 		}
-		return n
+		return w.withSureFaults(p, n)
 	}
 }
 

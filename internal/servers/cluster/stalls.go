@@ -104,6 +104,9 @@ func (w *world) stallRarity() int64 {
 
 // drawStall draws the fate of the place that is asked about. A run has many short stalls or a few long ones.
 func (w *world) drawStall(words *sim.Words) sim.Value {
+	if v := w.drawSureStall(words); !v.Calm() {
+		return v
+	}
 	rarity, timeout := w.stallRarity(), int64(w.config.Faults.Timeout)
 	odds := rarity
 	if isPlumbing(w.cues.place.Package) {

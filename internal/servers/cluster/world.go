@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -50,6 +51,7 @@ type run struct {
 	window       window
 	control      control
 	leaders      leaders
+	sure         sureFaults
 	struckBefore struckCounts // the cluster formed
 
 	faultsBegun, faultsEnded bool
@@ -141,6 +143,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	w.drawer = drawer{seed: c.Seed, triggers: hasTriggers(c.Overrides)}
 	if c.Faults.Window > 0 {
 		w.focus = f.focusOf(w.drawer)
+		w.sure.possible = c.Noisy && slices.Contains(c.Overrides, flagLine(purposeFormed))
 	}
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,

@@ -125,7 +125,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	case isDue:
 		return v
 	case w.config.Control && c.kind.only == nil:
-		v = sim.Value{N: c.calmChoice().number(), For: int64(w.config.Pace.Pause)}
+		v = sim.Value{N: c.controlChoice().number(), For: int64(w.config.Pace.Pause)}
 	case w.config.Control:
 		return c.rest()
 	default:
@@ -135,6 +135,18 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 		return w.thinnedWhileForming(v)
 	}
 	return v
+}
+
+// controlChoice is calmChoice, but the only lock is free at the moment to which the disks go back, and is held at the end.
+func (c *client) controlChoice() choice {
+	w, next := c.workload, c.calmChoice()
+	if w.plan.model == lockModel {
+		next.verb, next.key = w.plan.final[0], 0
+		if w.now()-sim.Time(w.config.Settling) > w.config.FormedAt() {
+			next.verb = w.plan.final[1]
+		}
+	}
+	return next
 }
 
 // rest returns an operation that waits until the faults end. A client without a line would do calm operations in the recorded case.
