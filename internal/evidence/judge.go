@@ -30,7 +30,7 @@ func (g Gap) String() string {
 
 // enoughRuns is the number of runs with faults in which a sound setup gets each kind of evidence. In fewer, the seeds may
 // just have drawn no fault.
-const enoughRuns = 5
+const enoughRuns = 10
 
 // manyErrors is the fraction of operations without an answer, as one in so many, that a cluster without faults should stay below.
 const manyErrors = 10

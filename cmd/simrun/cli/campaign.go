@@ -33,6 +33,7 @@ type campaignFlags struct {
 	shrink          time.Duration
 	shrinkRuns      uint64 // 0 with --shrink
 	pages           bool
+	requireControl  bool
 	store           storeFlags
 
 	config campaign.Config
@@ -122,6 +123,7 @@ goes on after the last checkpoint. See also merge and report.`,
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer (exit code 70); 0 for no limit")
 	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each kind of violation; 0 for no search; without this flag, real servers get 100 runs for each, within --time")
 	flags.BoolVar(&f.pages, "pages", false, "also write a page for each kind of violation beside its seed files, which shows it in the browser (4 MB each; see view)")
+	flags.BoolVar(&f.requireControl, "require-control", false, "for real servers: exit with 3 unless the judges notice the planted loss of the control run")
 	f.store.add(cmd)
 	a.addVolume(cmd)
 	return cmd
@@ -376,7 +378,7 @@ func campaignCode(s *campaign.Summary, f *campaignFlags) int {
 		return ExitPass
 	case s.Runs == 0: // nothing was tried, so nothing is known
 		return ExitInconclusive
-	case campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share), evidenceOf(s).Lacks():
+	case campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share), evidenceOf(s).Lacks(), f.lacksControl():
 		return ExitInconclusive
 	}
 	return ExitPass

@@ -34,6 +34,23 @@ func (f *campaignFlags) hasRuns() bool {
 	return !planned.Empty()
 }
 
+// lacksControl reports whether --require-control is not met.
+func (f *campaignFlags) lacksControl() bool {
+	return f.requireControl && f.hasRuns() && (f.control == nil || f.control.Result != evidence.Noticed)
+}
+
+// controlWords returns the end of the verdict of a campaign without violations.
+func (f *campaignFlags) controlWords(s *campaign.Summary) string {
+	switch {
+	case s.Verdicts[scenarios.Violation] > 0:
+	case f.lacksControl():
+		return "; but inconclusive, because no control was noticed"
+	case f.control != nil && f.control.Result == evidence.Missed:
+		return "; but the judges missed the control"
+	}
+	return ""
+}
+
 // evidenceOf judges what the runs of a campaign have tested. It returns nil for systems without such counts.
 func evidenceOf(s *campaign.Summary) *evidence.Verdict {
 	var all evidence.Counts

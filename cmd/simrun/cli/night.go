@@ -186,6 +186,8 @@ func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed er
 		}
 	case failed != nil:
 		err = n.End(a.code, failed.Error())
+	case a.code == ExitInconclusive && n.flags.lacksControl():
+		err = n.End(a.code, "--require-control: no control was noticed")
 	default:
 		err = n.End(0, "")
 	}

@@ -147,7 +147,7 @@ func (s *SetupReport) words(summary *campaign.Summary) string {
 	if !s.isAlone(summary) {
 		return ""
 	}
-	return "1 finding only in the run without faults; "
+	return "1 finding in the run without faults; "
 }
 
 // addSetup adds the finding of the run without faults to the report of a campaign.

@@ -175,9 +175,9 @@ func knownNotes(s *campaign.Summary) (notes []string) {
 // campaignWords is the verdict in a line.
 func (a *app) campaignWords(s *campaign.Summary, f *campaignFlags) string {
 	if f.night != nil {
-		return f.setup.words(s) + f.night.words(s)
+		return f.setup.words(s) + f.night.words(s) + f.controlWords(s)
 	}
-	return f.setup.words(s) + a.runsWords(s, f.out)
+	return f.setup.words(s) + a.runsWords(s, f.out) + f.controlWords(s)
 }
 
 // runsWords is the verdict of the runs of a campaign. out is the folder of the seed files.
@@ -310,7 +310,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 		r.Verdict, r.Signature = scenarios.Violation.String(), s.Findings[0].Signature
 	case s.Empty():
 		r.Verdict = ""
-	case s.Verdicts[scenarios.Pass] == 0, len(s.Failures) > 0, campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share), evidenceOf(s).Lacks():
+	case s.Verdicts[scenarios.Pass] == 0, len(s.Failures) > 0, campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share), evidenceOf(s).Lacks(), f.lacksControl():
 		r.Verdict = scenarios.Inconclusive.String()
 	}
 	return r

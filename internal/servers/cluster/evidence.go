@@ -16,7 +16,7 @@ func (w *world) evidence() evidence.Counts {
 		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
 		WatchedLeader: evidence.One(w.file.logsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
 	}
-	for i, count := range w.struck() {
+	for i, count := range w.felt() {
 		name, struck := allFamilies[i].name, formed && count > w.struckBefore[i]
 		if struck || c.WithFaults > 0 && w.canStrike(name) {
 			c.Faults.Add(name, evidence.One(struck))

@@ -8,9 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/evidence"
 	"raftsim/internal/kind"
 	"raftsim/internal/sweep"
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 
@@ -206,5 +208,34 @@ func TestMixed(t *testing.T) {
 	}
 	if early > seeds/4 || early == 0 && sweep.Long() {
 		t.Errorf("%d of %d runs have faults before the first answer", early, seeds)
+	}
+}
+
+func TestOnlyFaultsWithAnEffectAreEvidence(t *testing.T) {
+	for line, struck := range map[string]uint64{"crash-at n1 #0 = at 1s for 100ms": 1, "stall n2 #0 = at 1s for 100ms": 0} {
+		if r := play(t, systemOf(t, ""), line); r.Evidence.Struck != struck || (r.Evidence.ReadBack > 0) != (struck > 0) {
+			t.Errorf("%s: %+v", line, r.Evidence)
+		}
+	}
+}
+
+// Without the fixed faults, a server with a few dozen syncs gets a failed one in about one run in a hundred.
+func TestSmallServersGetFaultsAtTheirSyncs(t *testing.T) {
+	const seeds = 6
+	cat := catalogueOf(t, systemOf(t, "", "#faults", "survives = ['power', 'torn', 'failed-sync', 'pause', 'clock']"))
+	var all evidence.Counts
+	for seed := range uint64(seeds) {
+		c, err := cat.Case("mixed", seed+1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, res, err := campaign.Explicit(cat, c, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all.Add(&res.Evidence)
+	}
+	if all.Faults.Of("torn") < seeds/2 || all.Faults.Of("failed-sync") < seeds/2 {
+		t.Errorf("runs by fault: %v", all.Faults)
 	}
 }

@@ -125,6 +125,7 @@ func parse(name string, data []byte) (*File, error) {
 	f.servers = f.lineups[0]
 	f.clients = f.readRoles(t, "client", maxClients)[0]
 	f.checkKinds(t)
+	f.checkFormedLines(t)
 	f.readFaults(t.table("faults"))
 	disk := t.table("disk")
 	disk.allow("model")

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
+	"raftsim/sim"
 )
 
 const keyFormed = "formed"
@@ -30,6 +31,27 @@ func (f *File) readFormedLine(server table) formed {
 	checkParts(t, "log", key.log)
 	f.checkTexts(t, "log", key.log)
 	return key
+}
+
+// checkFormedLines refuses a text that is empty for all its servers, because the faults would then wait for nothing.
+func (f *File) checkFormedLines(file table) {
+	if file.err != nil {
+		return
+	}
+	trial := f.trialPlace()
+	trial.servers = f.lineup(slices.Max(f.serverCounts()))
+	for _, r := range f.roles {
+		demands := r.formed.log == ""
+		for at, its := range trial.servers {
+			trial.proc = sim.ProcID(at + 1)
+			text, _ := trial.expand(r.formed.log) // checkKinds has seen the errors
+			demands = demands || its == r && strings.TrimSpace(text) != ""
+		}
+		if !demands && !strings.Contains(r.formed.log, "${setting") && !strings.Contains(r.formed.log, "${before") {
+			line := file.find(r.line, func(line string) bool { return strings.Contains(line, keyFormed) })
+			file.failAt(line, "server.formed: the text is empty for each server at its first start: name a part of a line that they log")
+		}
+	}
 }
 
 // readFormedAnswer gives a client with requests an operation for the request of the key.

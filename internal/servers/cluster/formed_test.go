@@ -11,6 +11,8 @@ func TestWrongKeyFormed(t *testing.T) {
 		{at: "#server", line: "formed = { answer = 'get' }", want: ":4: "},
 		{at: "#server", line: "formed = 'ready'", want: ":4: "},
 		{at: "#server", line: "formed = { log = '${nmae}' }", want: ":4: "},
+		{at: "#server", line: "formed = { log = '${on n9 ready}' }", want: ":4: server.formed: the text is empty"},
+		{at: "#server", line: "formed = { log = '${later ready}' }", want: ":4: server.formed: the text is empty"},
 		{at: "#server", line: "formed = { each = true }", want: "put the key into a [[client]]"},
 		{at: "#client", line: "formed = { log = 'ready' }", want: "put the key into a [[server]]"},
 		{at: "#client", line: "formed = { answer = 'status' }", want: "needs a request for the operation status"},

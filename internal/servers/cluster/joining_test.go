@@ -92,7 +92,7 @@ func TestRequestsFindALostWrite(t *testing.T) {
 
 func TestAnAnswerWithoutARuleIsQuoted(t *testing.T) {
 	r := play(t, joiners(t, "", "missing = [404]", ""))
-	r.ends(t, "LIVE/no-progress", `"n1 answers 404 404 page not found". No rule covers this answer. If it always means that the key has no value, add missing = ["not found"]`)
+	r.ends(t, "LIVE/no-progress", `"n1 answers 404 page not found". No rule covers this answer. If it always means that the key has no value, add missing = ["not found"]`)
 }
 
 func TestClientsAskOneKind(t *testing.T) {

@@ -30,8 +30,13 @@ func (all *textFiles) written(name string, b []byte) {
 	(*all)[at].unjudged = append((*all)[at].unjudged, b...)
 }
 
-// logName matches the paths of files in which the wording of a line is enough. Another file may have settings or data.
-var logName = regexp.MustCompile(`(?i)log|\.(out|err)$|std(out|err)`)
+// A file may have settings or users' data. So the wording of a line is enough only if the file has the name of a log. If
+// that may be a log of writes, the line also needs a time of day.
+var (
+	logName   = regexp.MustCompile(`(?i)(^|[^a-z])log(s|file)?($|[^a-z])|\.(out|err)$|std(out|err)`)
+	dataName  = regexp.MustCompile(`(?i)(wal|raft|journal|commit|data|/\d+)[^/]*$`)
+	timeOfDay = regexp.MustCompile(`\d\d:\d\d:\d\d|"(ts|time|timestamp)":`)
+)
 
 // recovered returns the panics in the new lines of the files. The last line of a log waits for its end, unless the process is over.
 func (all *textFiles) recovered(isOver bool) (panics []logs.Panic) {
@@ -48,7 +53,7 @@ func (all *textFiles) recovered(isOver bool) (panics []logs.Panic) {
 		}
 		for _, p := range logs.Recovered(string(text)) {
 			p.File, p.Overlooked = f.name, true
-			if isLog || p.Stack != "" || p.OfRuntime() {
+			if p.Stack != "" || p.HasTextOfGo() || isLog && (!dataName.MatchString(f.name) || timeOfDay.MatchString(p.Text)) {
 				panics = append(panics, p)
 			}
 		}

@@ -13,6 +13,12 @@ func TestPanicsInFiles(t *testing.T) {
 		{"crashes.txt", "a gap" + stack, "a gap, in main.f"},
 		{"crashes.txt", "assignment to entry in nil map", "assignment to entry in nil map"},
 		{"config.yaml", "# the handler for a caught panic\n", ""},
+		{"/logging.yml", "level: panic\n", ""},
+		{"/blog.txt", "How we recovered from a panic\n", ""},
+		{"/data/wal.log", "SET k1 the crowd panicked\n", ""},
+		{"/data/raft.log", "2027/01/01 00:00:01 caught a panic: a gap\n", "caught a panic a gap"},
+		{"/errors.csv", "17,runtime error: division by zero in a formula\n", ""},
+		{"/errors.csv", "17,runtime error: index out of range\n", "runtime error index out of range"},
 		{"0001.log", "\x00caught a panic\n", ""},
 	} {
 		var files textFiles

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/sim"
+	"raftsim/sim/disk"
 )
 
 // struckCounts has the number of faults of each family that have struck, in the order of families.
@@ -39,9 +40,33 @@ func (w *world) struck() (counts struckCounts) {
 	return counts
 }
 
+// felt is struck, but counts the effects of those faults that only lie in wait. A read error does nothing to a server that does not read.
+func (w *world) felt() struckCounts {
+	var disks disk.Stats
+	for _, n := range w.servers() {
+		disks.Add(new(n.Disk.Stats()))
+	}
+	counts, packets := w.struck(), w.stage.Network.Stats()
+	for i := range allFamilies {
+		switch allFamilies[i].name {
+		case "partition":
+			counts[i] = packets.CutAtSend + packets.CutAtArrival + packets.Held + packets.Detained
+		case "slow-disk":
+			counts[i] = disks.SlowSyncs + disks.StalledSyncs
+		case "full-disk":
+			counts[i] = disks.NoSpace
+		case "read-error":
+			counts[i] = disks.ReadErrors
+		case "rot":
+			counts[i] = disks.DamagedReads + disks.UnreadableReads
+		}
+	}
+	return counts
+}
+
 // faultsSoFar implements workload.Config.Struck. An aimed fault counts as what it does.
 func (w *world) faultsSoFar() (sum uint64) {
-	for i, count := range w.struck() {
+	for i, count := range w.felt() {
 		if allFamilies[i].name != "aimed" {
 			sum += count
 		}

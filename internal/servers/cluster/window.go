@@ -117,7 +117,7 @@ func (w *world) checkFormed() {
 
 func (w *world) form() {
 	w.window.formedAt, w.window.formedLate = w.stage.Kernel.Now(), w.faultsEnded
-	w.struckBefore = w.struck()
+	w.struckBefore = w.felt()
 	w.beginSureFaults()
 	if w.window.waits {
 		w.postponeWindow(time.Duration(w.stage.Kernel.Now()).Truncate(time.Millisecond) + time.Millisecond)

@@ -113,7 +113,7 @@ func TestFaultsWaitUntilTheClusterHasFormed(t *testing.T) {
 	command(t, cli.ExitPass, fewSeeds, "struck the formed cluster")
 
 	useFile("#server", `formed = { log = "promoted n2", each = true }`)
-	command(t, cli.ExitInconclusive, fewSeeds, `n1 has written no line with "promoted n2"`, "no evidence: the cluster never formed")
+	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1-10 --workers 1", `n1 has written no line with "promoted n2"`, "no evidence: the cluster never formed")
 	useFile("#client", `formed = { request = "GET /nope" }`)
 	command(t, cli.ExitInconclusive, "run calm", "the operation formed has not succeeded", "404")
 }
@@ -161,6 +161,10 @@ func TestControl(t *testing.T) {
 			t.Errorf("%q%s: exit code %d, control %+v, want %s", c.workload, c.flags, r.ExitCode, r.Control, c.want)
 		}
 	}
+	command(t, cli.ExitPass, "campaign mixed --seeds 1 --require-control")
+	command(t, cli.ExitPass, "campaign mixed --seeds 1 --ignore LIN", "all pass; but the judges missed the control")
+	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --ignore LIN --require-control --store store", "no control was noticed")
+	simrun(t, cli.ExitInconclusive, "report store", "no control was noticed")
 	useFile("#client", `formed = { request = "GET /nope" }`)
 	if r := reportOf("campaign mixed --seeds 1"); r.Control.Result != evidence.CouldNotTell {
 		t.Errorf("a cluster that never forms has the control %+v", r.Control)

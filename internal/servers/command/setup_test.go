@@ -122,7 +122,7 @@ func TestCampaignChecksTheSetupFirst(t *testing.T) {
 	// Only the check has two servers, which do not replicate.
 	edit("cluster.toml", "count = 1", "count = [2, 1]")
 	const passes = "campaign mixed --seeds 1-2 --workers 1 --set cluster.nodes=1 --out other"
-	command(t, cli.ExitViolation, passes+" --store store --night 1", alarm, "other/setup/calm-LIN-", "1 finding only in the run without faults; 2 runs")
+	command(t, cli.ExitViolation, passes+" --store store --night 1", alarm, "other/setup/calm-LIN-", "1 finding in the run without faults; 2 runs")
 	simrun(t, cli.ExitViolation, "report store", "1 new finding", "A run without faults (run calm) fails: LIN/", "exchanged no data")
 	command(t, cli.ExitViolation, passes+" --store store --night 2", "in a stored case")
 	var stdout, stderr strings.Builder

@@ -29,6 +29,16 @@ func (p *Panic) OfRuntime() bool {
 	return strings.HasPrefix(p.Text, "fatal error: ") || inDeferredCall || runtimeError.MatchString(p.Text)
 }
 
+// goRuntimeError matches the usual messages that follow "runtime error: " in Go.
+var goRuntimeError = regexp.MustCompile(`^runtime error: (index out of range|slice bounds|invalid memory address|integer |makeslice|growslice|hash of unhashable|comparing uncomparable|negative shift|cannot convert slice)`)
+
+// HasTextOfGo is OfRuntime for text that may be anything. The words "runtime error" alone are not enough.
+func (p *Panic) HasTextOfGo() bool {
+	return slices.ContainsFunc(runtimeError.FindAllStringIndex(p.Text, -1), func(at []int) bool {
+		return p.Text[at[0]:at[1]] != "runtime error: " || goRuntimeError.MatchString(p.Text[at[0]:])
+	})
+}
+
 // IsIn reports whether a text quotes the message of a panic that Crash has returned.
 func (p *Panic) IsIn(text string) bool {
 	first, _, _ := strings.Cut(p.Text, "\n")

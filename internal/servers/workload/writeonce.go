@@ -1,7 +1,7 @@
 package workload
 
-// If reads may be old, a later write of a key covers the loss of an earlier one. So the noise writes the last keys of a
-// run once, and then only reads them: one key at the start, and perhaps one during the faults. These are ordinary
+// If reads may be old, a later write of a key covers the loss of an earlier one. So the noise writes the last keys of most
+// runs once, and then only reads them: one key at the start, and perhaps one during the faults. These are ordinary
 // operations, which a recorded case lists.
 
 import (
@@ -21,7 +21,7 @@ type onceKey struct {
 func (w *Workload) planOnceKeys() {
 	const oneKeyOdds = 4 // one run in so many gives its only key for it
 	c, words := &w.config, sim.KnobWords(w.config.Seed, "written once")
-	count := min(c.Keys-1, 1+int(words.Below(2)))
+	count := min(c.Keys-1, oneOf(&words, 0, 1, 1, 2, 2))
 	general := !slices.ContainsFunc(w.clients, func(c client) bool { return c.kind.only != nil })
 	if c.Keys == 1 && w.plan.weak() && general && c.Progress == nil && words.Below(oneKeyOdds) == 0 {
 		count = 1
