@@ -182,6 +182,9 @@ func (c *contents) result(shards int) Night {
 		n.Started = timeOf(c.start)
 	}
 	for _, p := range c.plans {
+		if p.Unstarted != 0 && p.start < c.latest() {
+			continue
+		}
 		n.Plans = append(n.Plans, p.PlanResult)
 		n.Tally.Add(&p.Tally)
 		n.Replays = addReplays(n.Replays, p.Replays)

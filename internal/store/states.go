@@ -152,6 +152,10 @@ func (m *memory) noteReplays(c *contents) {
 func (c *contents) sights() (all []sight) {
 	for _, p := range c.plans {
 		for _, s := range p.Tally.Sightings {
+			if _, ofSetup := p.Tally.Setup[s.Identity]; ofSetup && !slices.Contains(p.Scenarios, s.Scenario) {
+				all = append(all, p.setupSights(s)...)
+				continue
+			}
 			all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[s.Scenario], passed: p.Tally.Evidence.Passed, entry: p.entry(s.Known)})
 		}
 		for _, r := range p.Replays {
@@ -171,6 +175,18 @@ func (c *contents) sights() (all []sight) {
 		}
 		s := Sighting{Identity: k.Identity, Scenario: k.Scenario, Seed: k.Seed, Detail: k.Detail}
 		all = append(all, sight{Sighting: s, build: k.Build, set: k.Set, scope: plan.Scopes[k.Scenario], entry: plan.entry(k.Known)})
+	}
+	return all
+}
+
+// setupSights returns the finding of the run without faults as that of a case, in each scenario of the plan. Each build
+// gets that run again, so the runs of any scenario can call it fixed.
+func (p *planFiles) setupSights(s Sighting) []sight {
+	s.Runs = 0
+	all := []sight{{Sighting: s, build: p.Build}}
+	for _, scenario := range p.Scenarios {
+		s.Scenario = scenario
+		all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[scenario], replay: true})
 	}
 	return all
 }

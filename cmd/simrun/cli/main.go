@@ -110,6 +110,7 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 	cmd, err := root.ExecuteC()
 	if err != nil {
 		a.code = a.explain(err)
+		a.noteUnstarted(cmd, err)
 	}
 	if a.source == nil || a.code == ExitUsage {
 		return a.code

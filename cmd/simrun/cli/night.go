@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/night"
 	"raftsim/internal/store"
+	"raftsim/internal/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )
@@ -104,6 +105,18 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 		return nil, storeFailure(err)
 	}
 	return n, nil
+}
+
+// noteUnstarted tells the store of a command that its campaign could not start, because of the code or the files under test.
+func (a *app) noteUnstarted(cmd *cobra.Command, failed error) {
+	dir, name := cmd.Flags().Lookup("store"), cmd.Flags().Lookup("night")
+	if dir == nil || name == nil || !dir.Changed || !errors.As(failed, new(*subject.BuildError)) && !errors.As(failed, new(*scenarios.FileError)) {
+		return
+	}
+	problem := fmt.Sprintf("it could not start: %.300s", strings.Join(strings.Fields(failed.Error()), " "))
+	if err := night.NoteUnstarted(dir.Value.String(), name.Value.String(), time.Now(), a.code, problem); err != nil {
+		a.complain(err)
+	}
 }
 
 // inside reports whether a path is a folder, or is below it.

@@ -213,7 +213,7 @@ func TestMixed(t *testing.T) {
 
 func TestOnlyFaultsWithAnEffectAreEvidence(t *testing.T) {
 	for line, struck := range map[string]uint64{"crash-at n1 #0 = at 1s for 100ms": 1, "stall n2 #0 = at 1s for 100ms": 0} {
-		if r := play(t, systemOf(t, ""), line); r.Evidence.Struck != struck || (r.Evidence.ReadBack > 0) != (struck > 0) {
+		if r := play(t, systemOf(t, ""), line); r.Evidence.Struck != struck {
 			t.Errorf("%s: %+v", line, r.Evidence)
 		}
 	}

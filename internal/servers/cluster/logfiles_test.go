@@ -18,7 +18,7 @@ func TestPanicsInFiles(t *testing.T) {
 		{"/data/wal.log", "SET k1 the crowd panicked\n", ""},
 		{"/data/raft.log", "2027/01/01 00:00:01 caught a panic: a gap\n", "caught a panic a gap"},
 		{"/errors.csv", "17,runtime error: division by zero in a formula\n", ""},
-		{"/errors.csv", "17,runtime error: index out of range\n", "runtime error index out of range"},
+		{"/errors.csv", "runtime error: index out of range\n", "runtime error index out of range"},
 		{"0001.log", "\x00caught a panic\n", ""},
 	} {
 		var files textFiles

@@ -142,14 +142,16 @@ func TestFewPermittedFaults(t *testing.T) {
 	if r := campaign(""); r.Counts["syncs_failed"] < 5 || r.Campaign.NeverFired != nil {
 		t.Errorf("%d syncs failed, and these faults never struck: %v", r.Counts["syncs_failed"], r.Campaign.NeverFired)
 	}
-	if idle := campaign(" --set disk.fails=1/1000000").Campaign.NeverFired; !slices.Equal(idle, []string{"sync-fails"}) {
+	edit("cluster.toml", "'upgrade'", "'full-disk'")
+	if idle := campaign(" --set disk.full=1/1000000").Campaign.NeverFired; !slices.Equal(idle, []string{"no-space"}) {
 		t.Errorf("these faults never struck: %v", idle)
 	}
 	// Texts have the names of cluster.toml.
-	const rare = "--cluster . campaign mixed --seeds 1-20 --workers 1 --set disk.fails=1/1000000 --store store"
-	simrun(t, cli.ExitPass, rare, "warning: never struck: failed-sync")
-	simrun(t, cli.ExitPass, rare+" --format junit", "never struck in 20 runs: failed-sync")
-	simrun(t, cli.ExitPass, "report store -v", "- failed-sync", "switched off in this night: messages, clock, goroutine, aimed, reset, sigterm,")
+	const rare = "--cluster . campaign mixed --seeds 1-20 --workers 1 --set disk.full=1/1000000 --store store"
+	simrun(t, cli.ExitPass, rare, "thin evidence: never struck: full-disk")
+	simrun(t, cli.ExitPass, rare+" --format junit", "never struck in 20 runs: full-disk")
+	simrun(t, cli.ExitPass, "report store -v", "- full-disk", "switched off in this night: messages, clock, goroutine, aimed, reset, sigterm,")
+	simrun(t, cli.ExitInconclusive, "--cluster . campaign mixed --seeds 1-10 --faults full-disk --set disk.full=1/1000000", "no evidence: no fault struck")
 	simrun(t, cli.ExitPass, "--cluster . run mixed -v --faults kill", "kill (at any time) ")
 	simrun(t, cli.ExitPass, "--cluster . list disturbances", "sigterm (at a call): a server gets SIGTERM")
 	simrun(t, cli.ExitUsage, "--cluster . run mixed --set faults.kill=1", "kill is a fault, not an option")

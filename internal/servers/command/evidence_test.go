@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/evidence"
@@ -134,6 +135,34 @@ func TestCampaignWithoutEvidenceIsInconclusive(t *testing.T) {
 	if r := reportOf("campaign mixed --seeds 1 --faults torn"); r.Verdict != "inconclusive" || !r.Evidence.Lacks() || r.Evidence.Counts.Answered.Of("put") == 0 {
 		t.Errorf("verdict %s, evidence %+v", r.Verdict, r.Evidence)
 	}
+}
+
+func TestNightOfACampaignThatCannotStart(t *testing.T) {
+	enterLateServer(t)
+	useFile()
+	const campaign = "campaign calm --seeds 1 --store store --night "
+	command(t, cli.ExitPass, campaign+"1")
+	edit("main.go", "func main() {", "func main() { unused := 1")
+	command(t, cli.ExitUsage, campaign+"1")
+	simrun(t, cli.ExitInconclusive, "report store", "it could not start", "unused")
+	time.Sleep(time.Second) // a store has the start of a campaign in seconds
+	edit("main.go", "unused := 1", "log.Print()")
+	command(t, cli.ExitPass, campaign+"1")
+	simrun(t, cli.ExitPass, "report store")
+	useFile("count = 2", "cuont = 2")
+	command(t, cli.ExitUsage, campaign+"2")
+	simrun(t, cli.ExitInconclusive, "report store", "Night 2 is not green", "cuont")
+}
+
+func TestFindingOfTheRunWithoutFaultsGetsFixed(t *testing.T) {
+	enterLateServer(t)
+	useFile(`"50ms"`, `"5ms"`, "count = 2\nready", "count = [1, 2]\nready", `package = "."`, "package = '.'\nargs = ['only-${count}']")
+	edit("main.go", `has("idle")`, `has("only-1")`)
+	const campaign = "campaign mixed --workers 1 --shrink 0 --set cluster.nodes=2 --store store"
+	command(t, cli.ExitViolation, campaign+" --seeds 1 --night 1", "1 finding in the run without faults")
+	edit("main.go", `has("only-1")`, "false")
+	command(t, cli.ExitPass, campaign+" --seeds 1-5 --night 2")
+	simrun(t, cli.ExitPass, "report store --format json", `"state": "fixed"`)
 }
 
 func reportOf(line string) (r cli.Report) {

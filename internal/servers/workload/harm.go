@@ -22,6 +22,7 @@ const (
 	missedAtLast // the last reads miss the write, but they are too few to rule out old reads
 	lackingWrite // one server goes on to miss the write, and has later ones
 	lostWrite
+	droppedDelete // a read finds no value after a delete that had no effect, says its client
 
 	// They cannot explain these.
 	wrongSuccess
@@ -58,6 +59,8 @@ func (h harm) mark() string {
 		return "one server lacks a write"
 	case lostWrite:
 		return lostMark + h.restart.String()
+	case droppedDelete:
+		return h.verb + " saw a delete that had no effect"
 	case wrongSuccess:
 		return h.verb + " succeeded " + h.restart.String()
 	case wrongRefusal:

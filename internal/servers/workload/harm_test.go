@@ -47,6 +47,7 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		{"kv", "", "c1 put k0 ok; c1 put k1 ok; kill; c2 get k1 nothing; c1 cas k1 refused; c1 put k1 ok; " + last, "a write was lost after a restart"},
 		{"kv", "", "c1 put k0 ok; c1 put k1 ok; c2 get@n2 k1 c1-2; " + sixTimes("c2 GET@n2 k0 nothing") + "c3 GET k0 c1-1", "one server lacks a write"},
 		{"kv", "", "c1 put k0 ok; c1 put k1 ok; " + sixTimes("c2 GET@n2 k0 nothing") + "c3 GET k0 c1-1", old},
+		{"kv", "", oldRead + "c1 delete k0 failed; c2 get k0 nothing; c1 put k0 ok", "get saw a delete that had no effect; " + old},
 		// The old read makes the next answers contradict it, although they are right.
 		{"kv", "", "c1 put k0; c2 put k0 ok; c1 ok; c3 get k0 c2-1; c1 GET k0 c1-1; c1 cas k0 ok", old},
 

@@ -29,6 +29,9 @@ func (k *keyHistory) missOf(o *operation) harm {
 		return h
 	} else if loss, isLost := k.lost[write.Value]; isLost {
 		return loss
+	} else if o.seen == "" && w.restartBetween(write, o) == noRestart && k.hasFailedDelete(write, o) {
+		h.kind = droppedDelete
+		return h
 	}
 	since := k.lastSighting(write, o)
 	same := slices.DeleteFunc(k.readsAfter(since), func(other *operation) bool { return !other.hasAnswerOf(o) })
@@ -44,6 +47,13 @@ func (k *keyHistory) missOf(o *operation) harm {
 		return h
 	}
 	return k.lossBefore(first)
+}
+
+// hasFailedDelete reports whether a delete without effect lies between a write and a read.
+func (k *keyHistory) hasFailedDelete(write, read *operation) bool {
+	return slices.ContainsFunc(k.operations(), func(o *operation) bool {
+		return o.verb.does == deletes && o.outcome == failed && o.ret > write.call && o.call < read.ret
+	})
 }
 
 // lossBefore names the loss that a read shows. Another server can show the write after the restart that dooms it.
