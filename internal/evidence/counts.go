@@ -46,7 +46,15 @@ type Counts struct {
 	// Passed has the runs in which each test or subtest has passed, by its scenario, a space and its name. A store
 	// needs it to confirm a fix. A sum has only the first mostTests names.
 	Passed ByName `json:"passed,omitempty"`
+	// Skipped has the first MostSkipped tests that have skipped: the name as in Passed, a colon and the reason.
+	Skipped ByName `json:"skipped,omitempty"`
+	// Unpassed has the skips that name a variable which the caller has set and not passed: the name as in Passed, a space and
+	// the variable.
+	Unpassed ByName `json:"unpassed,omitempty"`
 }
+
+// MostSkipped bounds Counts.Skipped, because reasons can differ in each run.
+const MostSkipped = 100
 
 // mostTests bounds Counts.Passed, because the names of subtests can differ in each run.
 const mostTests = 50_000
@@ -91,6 +99,10 @@ func (c *Counts) Add(other *Counts) {
 	c.TestsLeft.merge(other.TestsLeft)
 	c.Passed.merge(other.Passed)
 	c.Passed = c.Passed[:min(len(c.Passed), mostTests)]
+	c.Skipped.merge(other.Skipped)
+	c.Skipped = c.Skipped[:min(len(c.Skipped), MostSkipped)]
+	c.Unpassed.merge(other.Unpassed)
+	c.Unpassed = c.Unpassed[:min(len(c.Unpassed), mostTests)]
 }
 
 // One returns the count of a run for which something is true or not.

@@ -221,12 +221,12 @@ func alsoWords(also []CountedFinding) string {
 }
 
 // writeKnownLines prints the entries that make findings known.
-func writeKnownLines(w io.Writer, findings []campaign.Finding) {
+func writeKnownLines(w io.Writer, findings []campaign.Finding, said *testMessages) {
 	if len(findings) > 0 {
 		fmt.Fprintln(w, "To list a finding as known, add its lines to the file of --known:")
 	}
 	for _, f := range findings {
-		fmt.Fprintf(w, "  %s\n", strings.Join(campaign.KnownLines(f.Identity), "\n  "))
+		fmt.Fprintf(w, "  %s\n", strings.Join(said.knownLines(f.Identity), "\n  "))
 	}
 }
 

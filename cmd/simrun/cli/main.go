@@ -160,6 +160,8 @@ type app struct {
 	verbose, quiet bool              // of the commands that have these flags
 	several        bool              // seed files are replayed
 	broken         map[string]uint64 // by rule: how many of them break it
+
+	messages testMessages // of a campaign with a reporter
 }
 
 const (

@@ -63,8 +63,8 @@ with the recorded one:
                         another path, or a line names a message that is never
                         sent; only for a file that records a result (3)
   undecided             no broken rule was found, but the search for a legal
-                        order of the operations was too long, or clients got no
-                        answer (3)
+                        order of the operations was too long, clients got no
+                        answer, or the recorded Go test did not run (3)
 
 If two runs of a file differ, the code under test is not deterministic. Then the
 report says where they differ, and the exit code is 4.

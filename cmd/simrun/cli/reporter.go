@@ -21,6 +21,7 @@ func (a *app) useReporter(f *campaignFlags, show *progress) {
 		}
 	}
 	f.config.Ran = func(run campaign.Run, res *scenarios.Result) {
+		a.messages.add(res)
 		tell(func(w *strings.Builder) { r.Ran(w, run, res) })
 	}
 	f.config.Found = func(k campaign.Kept) {
@@ -45,12 +46,13 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	var notes, text strings.Builder
 	writeAllFurther(&notes, s)
 	writeNotes(&notes, "", slices.Concat(
-		findingNotes("no seed file, because there are too many messages:", s.Surplus), knownNotes(s), f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes()))
+		findingNotes("no seed file, because there are too many messages:", s.Surplus), knownNotes(s), a.messages.hiddenNotes(s),
+		f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes()))
 	if v := evidenceOf(s); v.Lacks() {
 		writeNotes(&notes, "", []string{"inconclusive: " + v.Missing[0].String()})
 	}
 	if f.known != "" {
-		writeKnownLines(&notes, slices.Concat(s.Findings, f.night.onlyStored(s)))
+		writeKnownLines(&notes, slices.Concat(s.Findings, f.night.onlyStored(s)), &a.messages)
 	}
 	if f.night != nil {
 		writeCommands(&notes, "", []campaign.Command{{What: "all nights", Line: a.program() + " report " + campaign.Quoted(f.store.dir)}})

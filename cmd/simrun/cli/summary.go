@@ -52,7 +52,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		writeFurther(w, furtherCases(s, finding))
 	}
 	if f.known != "" {
-		writeKnownLines(w, slices.Concat(s.Findings, f.night.onlyStored(s)))
+		writeKnownLines(w, slices.Concat(s.Findings, f.night.onlyStored(s)), &a.messages)
 		writeExactEntries(w, s)
 	}
 	if a.verbose {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/evidence"
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/gotest"
 	"raftsim/internal/servers/logs"
@@ -230,12 +231,13 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 			}
 		}
 		ended, left := totals.Evidence.Tests.Sum(), totals.Evidence.TestsLeft.Sum()
+		withheld, _ := totals.Evidence.Withheld()
 		end, word := testEvent{Action: "pass", Elapsed: s.Wall.Seconds()}, "ok  "
 		text := fmt.Sprintf("%s, %v of virtual time", sentences.Counted(int(runs), "seed"), virtual.Round(time.Millisecond))
 		switch {
 		case failures > 0:
 			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
-		case left > 0:
+		case left > 0, len(withheld) > 0:
 			end.Action, word, text = "fail", "open", "inconclusive after "+text
 		case runs == 0 && !s.Empty() && !s.Stopped:
 			end.Action, word, text = "fail", "open", "inconclusive: no seed ran"
@@ -257,8 +259,28 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 			text += fmt.Sprintf(" of %d", ended+left)
 		}
 		r.print(w, p, fmt.Sprintf("%s  %s  %s\n%s", word, p.Package.Name, text, p.left))
+		r.skippedTests(w, p, totals.Evidence.Skipped)
 		r.failingTests(w, p)
 		r.event(w, p, end)
+	}
+}
+
+// skippedTests names the first tests that have skipped, each with one reason.
+func (r *testReport) skippedTests(w io.Writer, p *testedPackage, skips evidence.ByName) {
+	const mostNamed = 3
+	var named []string
+	for _, skip := range skips {
+		_, text, _ := strings.Cut(skip.Name, " ")
+		test, _, _ := strings.Cut(text, ": ")
+		if slices.Contains(named, test) {
+			continue
+		}
+		if len(named) == mostNamed {
+			r.print(w, p, "    -v shows the other skipped tests\n")
+			return
+		}
+		named = append(named, test)
+		r.print(w, p, "    skipped "+sim.Printable(text)+"\n")
 	}
 }
 

@@ -41,7 +41,8 @@ type agenda struct {
 // progress is how far a test has come, in all starts together.
 type progress struct {
 	ended, skipped, failed bool
-	culprit                bool // it has ended the program, and does not run again
+	culprit                bool   // it has ended the program, and does not run again
+	said                   string // the message of its skip
 }
 
 func newAgenda(hasMain bool) *agenda {
@@ -114,6 +115,7 @@ func (a *agenda) note(j *judge, e ending) (hasAdvanced bool) {
 		waits := slices.ContainsFunc(a.postponed, func(test string) bool { return isInside(test, result.Test) })
 		if !p.ended && !waits && !slices.Contains(e.unwound, result.Test) {
 			p.ended, p.skipped, hasAdvanced = true, result.Action == "skip", true
+			p.said = j.said[result.Test]
 		}
 	}
 	return hasAdvanced

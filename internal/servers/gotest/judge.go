@@ -44,10 +44,11 @@ type judge struct {
 	beforeSilence Line
 	bare          *bareCall
 	since         map[string]sinceFailure // by test
+	said          map[string]string       // by test: its last message
 }
 
 func newJudge(w *world) *judge {
-	j := &judge{world: w, failed: map[string]bool{}, falling: map[string][]string{}, since: map[string]sinceFailure{}}
+	j := &judge{world: w, failed: map[string]bool{}, falling: map[string][]string{}, since: map[string]sinceFailure{}, said: map[string]string{}}
 	j.Take = j.take
 	return j
 }
@@ -79,6 +80,7 @@ func (j *judge) take(l Line) {
 		}
 	}
 	j.follow(l)
+	j.noteMessage(l)
 	if l.Hidden() {
 		return
 	}

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"hash/fnv"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
 )
 
@@ -43,7 +45,7 @@ func (m *Module) read(name string) (content, error) {
 	if c, ok := m.contents[name]; ok {
 		return c, nil
 	}
-	bytes, err := os.ReadFile(name)
+	text, err := os.ReadFile(name)
 	if err != nil {
 		return content{}, err
 	}
@@ -51,8 +53,8 @@ func (m *Module) read(name string) (content, error) {
 		m.contents = map[string]content{}
 	}
 	h := fnv.New64a()
-	h.Write(bytes)
-	m.contents[name] = content{bytes: bytes, hash: h.Sum64()}
+	h.Write(text)
+	m.contents[name] = content{bytes: text, hash: h.Sum64()}
 	return m.contents[name], nil
 }
 
@@ -68,6 +70,8 @@ type moduleCopy struct {
 	hash      uint64            // of the names and contents of the files
 	leftOut   []string          // for lack of room
 	lostLinks []string
+	alias     files.Alias
+	skips     skipIndex
 }
 
 // copyModule reads the package first, so that large files elsewhere leave room for its own.
@@ -75,7 +79,22 @@ func copyModule(p Package, shared *Module) (moduleCopy, error) {
 	m := moduleCopy{shared: shared, root: p.Root, room: ModuleRoom, sources: map[string][]byte{}}
 	m.tested = m.inside(p.Path)
 	err := errors.Join(m.add(p.Path, ""), m.add(p.Root, p.Path))
+	m.alias = m.aliasOf(p)
+	m.skips = indexSkips(m.files)
 	return m, err
+}
+
+// aliasOf lets the paths of runtime.Caller lead to the copy. They begin with the path of the module. If that is a plain word
+// like raft, tests may use it for a folder of their own, so only a module that asks for such paths gets the alias.
+func (m *moduleCopy) aliasOf(p Package) files.Alias {
+	name := strings.TrimSuffix(p.Name, strings.TrimPrefix(m.tested, "/src"))
+	asks := func(f native.File) bool {
+		return path.Ext(f.Name) == ".go" && bytes.Contains(f.Content, []byte("runtime.Caller"))
+	}
+	if !strings.ContainsAny(name, "./") && !slices.ContainsFunc(m.files, asks) {
+		return files.Alias{}
+	}
+	return files.Alias{Name: name, Target: "/src", Home: m.tested}
 }
 
 var testMain = regexp.MustCompile(`(?m)^func TestMain\(`)

@@ -165,6 +165,7 @@ func (w *world) outcome() *runs.Outcome {
 	}
 	o.Evidence.Tests.Add(name, counts.Passed+counts.Failed)
 	o.Evidence.Passed = w.agenda.passed(w.system.Scenario().Name)
+	w.countSkips(&o.Evidence)
 	if left, why := w.agenda.left(); left > 0 {
 		o.Evidence.TestsLeft.Add(name, left)
 		o.CutOff = why
@@ -190,7 +191,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 		w.flags.Run = "^" + regexp.QuoteMeta(only.Text) + "$"
 	}
 	alone := native.Alone{
-		Seed: w.seed, Args: w.arguments(w.flags.Skip), Env: w.flags.Env, Dir: s.module.tested, Files: s.module.files,
+		Seed: w.seed, Args: w.arguments(w.flags.Skip), Env: w.flags.Env, Dir: s.module.tested, Files: s.module.files, Alias: s.module.alias,
 		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Again: w.again,
 	}
 	if w.kept != nil {

@@ -33,6 +33,7 @@ type Alone struct {
 	Output   io.Writer
 
 	Env       []string           // NAME=value, besides HOME
+	Alias     files.Alias        // of a folder among Files
 	Programs  []Program          // that tests can start, besides their own
 	Scheduler Scheduler          // may be nil
 	Debug     func(pid int) bool // see Config
@@ -179,8 +180,8 @@ func (m *loneMachine) assemble(a Alone) error {
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), loneEpoch + int64(k.Now()) },
 		Output: func(b []byte) { _, _ = a.Output.Write(b) },
 		Files: files.New(files.Config{
-			Disk: m.disk,
-			Now:  func() int64 { return loneEpoch + int64(k.Now()) },
+			Disk: m.disk, Alias: a.Alias,
+			Now: func() int64 { return loneEpoch + int64(k.Now()) },
 		}),
 		Sockets: sockets.New(sockets.Config{
 			Run: m.run, Proc: loneID, Address: address, Timer: loneSockets,

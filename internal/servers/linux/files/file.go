@@ -38,7 +38,7 @@ func (fs *FS) Open(dir *File, path string, flags int, mode uint32) (*File, linux
 	} else if flags&linux.O_CREAT != 0 && flags&linux.O_DIRECTORY != 0 {
 		return nil, linux.EINVAL
 	}
-	p, errno := fs.locate(dir, path)
+	p, errno := fs.locateFor(dir, path, flags&linux.O_CREAT == 0)
 	if errno != 0 {
 		return nil, errno
 	}

@@ -40,6 +40,7 @@ type Config struct {
 	Disk  *disk.Disk   // empty, after Reset
 	Now   func() int64 // nanoseconds since 1970
 	Model Model
+	Alias Alias
 	// Moment may be nil. If it returns false, a fault has ended the process. The call then has no effect and
 	// returns EIO; after OpSynced, the process never hears of the sync.
 	Moment func(Op) (alive bool)

@@ -36,8 +36,13 @@ func (p *place) inode() (*inode, linux.Errno) {
 	return p.dir.names.find(p.name), 0
 }
 
-// locate follows a path up to its last part.
+// locate follows a path up to its last part, for a call that changes this name.
 func (fs *FS) locate(dir *File, path string) (place, linux.Errno) {
+	return fs.locateFor(dir, path, false)
+}
+
+// locateFor is locate. Only a call that keeps the name can mean an Alias itself.
+func (fs *FS) locateFor(dir *File, path string, keepsName bool) (place, linux.Errno) {
 	start := fs.root
 	switch {
 	case path == "":
@@ -52,7 +57,7 @@ func (fs *FS) locate(dir *File, path string) (place, linux.Errno) {
 	default:
 		start = dir.inode
 	}
-	return fs.walk(start, path, 0)
+	return fs.walk(start, fs.unalias(start, path, keepsName), 0)
 }
 
 func (fs *FS) walk(dir *inode, path string, links int) (place, linux.Errno) {
@@ -115,7 +120,7 @@ func (fs *FS) find(dir *File, path string, follow bool) (*inode, linux.Errno) {
 
 // findSlot is find that also returns the slot in which the path ends.
 func (fs *FS) findSlot(dir *File, path string, follow bool) (*inode, slot, linux.Errno) {
-	p, errno := fs.locate(dir, path)
+	p, errno := fs.locateFor(dir, path, true)
 	if errno != 0 {
 		return nil, slot{}, errno
 	}

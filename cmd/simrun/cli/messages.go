@@ -1,0 +1,114 @@
+package cli
+
+// The name of a failure of a Go test has no values, so one name can stand for several rows of a table. Only the key detail
+// tells these apart.
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// testMessages has the messages of failing Go tests, by identity, in the runs of this process.
+type testMessages struct {
+	counting, known map[string]*messages
+}
+
+// messages are those of one finding.
+type messages struct {
+	runs  uint64
+	texts map[string]uint64 // runs by checker.Violation.Detail; at most mostMessages
+}
+
+const (
+	mostMessages = 100
+	// mostDetails bounds the entries that are proposed for one finding, and mostQuoted the messages in a note.
+	mostDetails, mostQuoted = 8, 3
+)
+
+// testAndLine matches the beginning of the detail of a failure. The line changes while the bug stays.
+var testAndLine = regexp.MustCompile(`^\S+: \S+\.go:\d+: `)
+
+func (t *testMessages) add(res *scenarios.Result) {
+	t.counting = addMessages(t.counting, res.Violations)
+	t.known = addMessages(t.known, res.Known)
+}
+
+func addMessages(all map[string]*messages, violations []checker.Violation) map[string]*messages {
+	ofRun := map[string][]string{}
+	for _, v := range violations {
+		if v.Signature() == "TEST/failed" && testAndLine.MatchString(v.Detail) {
+			texts := strings.Split(v.Detail+"\x00"+v.Repeats, "\x00")
+			ofRun[v.Identity()] = append(ofRun[v.Identity()], texts...)
+		}
+	}
+	if all == nil {
+		all = map[string]*messages{}
+	}
+	for identity, texts := range ofRun {
+		if all[identity] == nil {
+			all[identity] = &messages{texts: map[string]uint64{}}
+		}
+		m := all[identity]
+		m.runs++
+		slices.Sort(texts)
+		for _, text := range slices.Compact(texts) {
+			if text != "" && (m.texts[text] > 0 || len(m.texts) < mostMessages) {
+				m.texts[text]++
+			}
+		}
+	}
+	return all
+}
+
+// knownLines is campaign.KnownLines. If all runs of a finding have had the same messages, each gets an entry with a detail.
+func (t *testMessages) knownLines(identity string) (lines []string) {
+	plain, m := campaign.KnownLines(identity), t.counting[identity]
+	if m == nil || len(m.texts) > mostDetails {
+		return plain
+	}
+	for _, text := range slices.Sorted(maps.Keys(m.texts)) {
+		detail := testAndLine.ReplaceAllString(text, "")
+		if m.texts[text] < m.runs || strings.Contains(identity, `"`+detail+`"`) || detail == "" {
+			return plain
+		}
+		if detail[0] >= '0' && detail[0] <= '9' { // 2 must not cover 12
+			detail = ": " + detail
+		}
+		lines = slices.Concat(lines, plain[:2], []string{"detail = " + strconv.Quote(detail)}, plain[2:])
+	}
+	return lines
+}
+
+// hiddenNotes names the entries that have hidden different messages of one finding.
+func (t *testMessages) hiddenNotes(s *campaign.Summary) (notes []string) {
+	for _, h := range s.Hidden {
+		entry, m := s.Known[h.Entry], t.known[h.Identity]
+		if m == nil {
+			continue
+		}
+		var quoted []string
+		for _, text := range slices.Sorted(maps.Keys(m.texts)) {
+			if strings.Contains(text, entry.Detail) {
+				quoted = appendNew(quoted, strconv.Quote(sim.Printable(testAndLine.ReplaceAllString(text, ""))))
+			}
+		}
+		if len(quoted) < 2 {
+			continue
+		}
+		shown := strings.Join(quoted[:min(len(quoted), mostQuoted)], ", ")
+		if len(quoted) > mostQuoted {
+			shown += " and more"
+		}
+		notes = append(notes, fmt.Sprintf("%s hides different messages: %s. If these are different bugs, give each an entry with the key detail.", entry.Place, shown))
+	}
+	return notes
+}

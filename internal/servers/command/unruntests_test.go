@@ -1,0 +1,155 @@
+//go:build linux && amd64
+
+package command
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+const unrunTests = `package inner
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"testing"
+)
+
+func has(word string) bool { return os.Getenv("VARIANT") == word }
+
+func TestCalm(t *testing.T) {}
+
+func TestRecorded(t *testing.T) {
+	if has("gone") {
+		return
+	}
+	t.Run("sub", func(t *testing.T) {
+		switch {
+		case has("skips"):
+			t.Skip()
+		case has("fails"):
+			t.Error("wrong")
+		case has("panics"):
+			panic("wrong")
+		}
+	})
+}
+
+func TestGolden(t *testing.T) {
+	_, me, _, _ := runtime.Caller(0)
+	whole, _ := filepath.Abs(me)
+	for _, name := range []string{me, whole, filepath.Join(me, "../../go.mod")} {
+		if _, err := os.ReadFile(name); err != nil {
+			t.Error(err)
+		}
+	}
+	os.RemoveAll("mine")
+	if all, _ := os.ReadDir("."); len(all) != 2 {
+		t.Error("the folder has", all)
+	}
+	t.Chdir(t.TempDir())
+	for _, pattern := range []string{"../testdata/*.txt", "../../*.mod"} {
+		if all, _ := filepath.Glob(filepath.Join(me, pattern)); len(all) != 1 {
+			t.Error(pattern, "finds", all)
+		}
+	}
+	if err := os.Mkdir("mine", 0o700); err != nil {
+		t.Error(err)
+	}
+	if _, err := os.Stat(me); err == nil {
+		t.Error("a real folder does not hide the module")
+	}
+}
+
+func TestTable(t *testing.T) {
+	for _, month := range map[bool][]int{false: {2}, true: {2, 12}}[has("row")] {
+		t.Errorf("%d is wrong", month)
+	}
+}
+
+const database = "MINE_CONSTANT"
+
+func needs(t *testing.T) {
+	t.Helper()
+	if os.Getenv("MINE_HELPER") == "" {
+		t.Skip("no service")
+	}
+}
+
+func TestSkipMessage(t *testing.T) {
+	if os.Getenv("MINE_"+"MESSAGE") == "" {
+		t.Skip("set MINE_MESSAGE")
+	}
+	t.Error("it runs")
+}
+
+func TestSkipSource(t *testing.T) {
+	if os.Getenv("MINE_SOURCE") == "" {
+		t.SkipNow()
+	}
+}
+
+func TestSkipConstant(t *testing.T) {
+	if os.Getenv(database) == "" {
+		t.Skip("no database")
+	}
+}
+
+func TestSkipHelper(t *testing.T) { needs(t) }
+
+func TestSkipOther(t *testing.T) {
+	if os.Getenv("MINE_OTHER") != "" {
+		t.Skip("not here")
+	}
+	t.Skip("no docker in PATH")
+}
+`
+
+func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"inner/a_test.go": unrunTests, "inner/testdata/one.txt": "1"})
+	compileOnce(t)
+	const test = "test ./inner --shrink 0 -count 2 -run Calm|"
+
+	t.Run("replay", func(t *testing.T) {
+		for _, failure := range []string{"fails", "panics"} {
+			out := simrun(t, cli.ExitViolation, test+"Recorded --env VARIANT="+failure)
+			replay := commandIn(t, out, "replay") + " --search 2 --env VARIANT="
+			simrun(t, cli.ExitInconclusive, replay+"gone", "TestRecorded/sub has not passed")
+			simrun(t, cli.ExitInconclusive, replay+"skips", "TestRecorded/sub has not passed")
+			simrun(t, cli.ExitPass, replay+"mended", "passes now")
+		}
+	})
+
+	t.Run("caller", func(t *testing.T) { simrun(t, cli.ExitPass, test+"Golden", "2 passed") })
+
+	t.Run("variables", func(t *testing.T) {
+		t.Setenv("MINE_OTHER", "1")
+		simrun(t, cli.ExitPass, test+"Skip", "5 skipped", "skipped TestSkipConstant: no database", "-v shows the other")
+		for _, name := range []string{"MINE_MESSAGE", "MINE_SOURCE", "MINE_CONSTANT", "MINE_HELPER"} {
+			t.Setenv(name, "1")
+			simrun(t, cli.ExitInconclusive, test+"Skip", "open  mine/inner", "give --env "+name+",")
+			t.Setenv(name, "")
+		}
+		t.Setenv("MINE_MESSAGE", "1")
+		simrun(t, cli.ExitViolation, test+"Skip --env MINE_MESSAGE", "it runs")
+		simrun(t, cli.ExitPass, test+"Skip --env MINE_MESSAGE=")
+	})
+
+	t.Run("rows", func(t *testing.T) {
+		const table = test + "Table --known known.toml"
+		entries := regexp.MustCompile(`(?m)^  (\[\[known|finding|detail|reason).*\n`)
+		writeKnown()
+		proposed := entries.FindAllString(simrun(t, cli.ExitViolation, table, `detail = ": 2 is wrong"`), -1)
+		must(0, os.WriteFile("known.toml", []byte(strings.Join(proposed, "")), 0o600))
+		simrun(t, cli.ExitPass, table)
+		simrun(t, cli.ExitViolation, table+" --env VARIANT=row", `detail = ": 12 is wrong"`)
+		writeKnown(proposed[1])
+		simrun(t, cli.ExitPass, table+" --env VARIANT=row", `known.toml:1 hides different messages: "12 is wrong", "2 is wrong"`)
+	})
+}
