@@ -253,6 +253,17 @@ func TestBare(t *testing.T) {
 	}
 }
 
+func FuzzKnown(f *testing.F) {
+	f.Error("known")
+}
+
+func FuzzBare(f *testing.F) {
+	f.Error("known")
+	if has("bare") {
+		f.Fail()
+	}
+}
+
 func TestBareAlone(t *testing.T) {
 	if has("one") {
 		t.Fail()
@@ -336,6 +347,8 @@ func TestKnownFailuresHideNoneBeside(t *testing.T) {
 	test(cli.ExitViolation, "Bare$", "stops", "TestBare: t.FailNow(), in mine")
 	test(cli.ExitViolation, "FailsThenPanics", "", "TestFailsThenPanics: t.Fail()")
 	test(cli.ExitPass, "Repeats", "")
+	simrun(t, cli.ExitPass, "test --known known.toml -run FuzzKnown")
+	simrun(t, cli.ExitInconclusive, "test --known known.toml -run FuzzBare --env VARIANT=bare", "may hide its call of f.Fail")
 
 	test(cli.ExitPass, "Left", "panic")
 	test(cli.ExitViolation, "Left", "panic,earlier", "panic: of an earlier test")

@@ -4,8 +4,12 @@ package gotest
 // its own, unless it only repeats one: testify calls t.FailNow after each message, and so do many tests.
 
 import (
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
+
+	"raftsim/checker"
 )
 
 // callSite is a line in a file.
@@ -90,4 +94,20 @@ func (j *judge) endBare(next Line) {
 	}
 	f.mark = joined(call.test, j.world.system.module.nameOf(call.at), wordsOf(said))
 	j.find(f)
+}
+
+// hidesBareFuzzCall says why a run cannot pass even if its violations are known, or returns "". Calls of f.Fail and f.FailNow
+// get no line of their own, so any other failure of that fuzz test may hide one.
+func (m *moduleCopy) hidesBareFuzzCall(all []checker.Violation) string {
+	for _, v := range all {
+		test, _, _ := strings.Cut(TestOf(v), "/")
+		if !strings.HasPrefix(test, "Fuzz") || v.Mark == test { // that is the bare call itself
+			continue
+		}
+		bareCall := regexp.MustCompile(`(?m)^func ` + regexp.QuoteMeta(test) + `\(.*\n(?:[^}\n].*\n|\n)*?.*\bf\.Fail(Now)?\(\)`)
+		if slices.ContainsFunc(slices.Collect(maps.Values(m.sources)), bareCall.Match) {
+			return "the failure of " + test + " may hide its call of f.Fail or f.FailNow: use f.Error or f.Fatal there"
+		}
+	}
+	return ""
 }

@@ -171,6 +171,8 @@ func (w *world) outcome() *runs.Outcome {
 		o.CutOff = why
 	} else if counts.Passed+counts.Failed == 0 {
 		o.CutOff = "no test ran"
+	} else {
+		o.CutOff = w.system.module.hidesBareFuzzCall(o.Violations)
 	}
 	o.Own = counts.own()
 	return o
