@@ -348,7 +348,7 @@ func TestKnownFailuresHideNoneBeside(t *testing.T) {
 	test(cli.ExitViolation, "FailsThenPanics", "", "TestFailsThenPanics: t.Fail()")
 	test(cli.ExitPass, "Repeats", "")
 	simrun(t, cli.ExitPass, "test --known known.toml -run FuzzKnown")
-	simrun(t, cli.ExitInconclusive, "test --known known.toml -run FuzzBare --env VARIANT=bare", "may hide its call of f.Fail")
+	simrun(t, cli.ExitInconclusive, "test --known known.toml -run FuzzBare --env VARIANT=bare", "open mine inconclusive", "may hide its call of f.Fail")
 
 	test(cli.ExitPass, "Left", "panic")
 	test(cli.ExitViolation, "Left", "panic,earlier", "panic: of an earlier test")

@@ -31,12 +31,13 @@ type testReport struct {
 
 type testedPackage struct {
 	*gotest.System
-	leftOut int // files
-	begun   bool
-	last    gotest.Counts
-	failing map[string]*failingTest // by name
-	printed map[string]bool         // the words of messages
-	left    string                  // about the first seed that has left tests
+	leftOut   int // files
+	begun     bool
+	last      gotest.Counts
+	failing   map[string]*failingTest // by name
+	printed   map[string]bool         // the words of messages
+	left      string                  // about the first seed that has left tests, or has no verdict
+	undecided uint64                  // seeds whose tests ran, and that have no verdict
 }
 
 type failingTest struct {
@@ -95,7 +96,9 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 			p.failing[test].seeds++
 		}
 	}
-	if p.left == "" && res.Evidence.TestsLeft.Sum() > 0 {
+	undecided := res.Verdict == scenarios.Inconclusive && res.Evidence.Tests.Sum() > 0
+	p.undecided += evidence.One(undecided)
+	if p.left == "" && (undecided || res.Evidence.TestsLeft.Sum() > 0) {
 		p.left = fmt.Sprintf("    seed %d: %s\n", run.Seed, sim.Printable(res.Undecided))
 	}
 	if p.Verbose {
@@ -237,7 +240,7 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 		switch {
 		case failures > 0:
 			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
-		case left > 0, len(withheld) > 0:
+		case left > 0, len(withheld) > 0, campaign.Exceeds(p.undecided, runs, sim.Ratio{Num: 1, Den: 100}):
 			end.Action, word, text = "fail", "open", "inconclusive after "+text
 		case runs == 0 && !s.Empty() && !s.Stopped:
 			end.Action, word, text = "fail", "open", "inconclusive: no seed ran"
