@@ -67,7 +67,7 @@ func TestGolden(t *testing.T) {
 }
 
 func TestTable(t *testing.T) {
-	for _, month := range map[bool][]int{false: {2}, true: {2, 12}}[has("row")] {
+	for _, month := range map[bool][]int{false: {2}, true: {2, 12, 13}}[has("row")] {
 		t.Errorf("%d is wrong", month)
 	}
 }
@@ -150,6 +150,8 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		simrun(t, cli.ExitPass, table)
 		simrun(t, cli.ExitViolation, table+" --env VARIANT=row", `detail = ": 12 is wrong"`)
 		writeKnown(proposed[1])
-		simrun(t, cli.ExitPass, table+" --env VARIANT=row", `known.toml:1 hides different messages: "12 is wrong", "2 is wrong"`)
+		simrun(t, cli.ExitViolation, table+" --env VARIANT=row", "in mine/inner, again with other numbers")
+		writeKnown(proposed[1], strings.Replace(proposed[1], "mine/inner", "mine/inner, again with other numbers", 1))
+		simrun(t, cli.ExitPass, table+" --env VARIANT=row", `hides different messages: "12 is wrong", "13 is wrong"`)
 	})
 }

@@ -233,6 +233,12 @@ func (w *world) logged(text string) {
 
 // find adds a violation. excerpt is the end of the log, with the stacks.
 func (w *world) find(v checker.Violation, excerpt, stacks string) {
+	// The rows of a table differ only in their numbers, which marks leave out. An entry for one row must not cover a second one.
+	all := w.stage.Findings.All()
+	first := slices.IndexFunc(all, func(old checker.Violation) bool { return old.Rule == v.Rule && old.Mark == v.Mark })
+	if v.Rule == ruleFailed && first >= 0 && all[first].Detail != v.Detail {
+		v.Mark += ", again with other numbers"
+	}
 	isSame := func(old checker.Violation) bool { return old.Mark == v.Mark && old.Detail == v.Detail }
 	if w.agenda.starts > 0 && slices.ContainsFunc(w.stage.Findings.All(), isSame) { // its test has run again
 		return
