@@ -14,7 +14,7 @@ import (
 type ending struct {
 	whole      bool     // it came after the last test
 	failsAfter bool     // the program has failed after that, by more than the exit code for failed tests
-	isBeside   bool     // a goroutine that is no test has crashed
+	isBeside   bool     // a goroutine that does not run a test has crashed
 	culprits   []string // the tests that have ended the program, if that is certain
 	unwound    []string // the tests around a panic: they have a result, but have not come to their end
 	refusal    string   // what the simulator lacks, if that has ended the program
@@ -89,7 +89,7 @@ func (j *judge) endWithPanic(crash *logs.Panic) ending {
 	return ending{culprits: chain[:1], unwound: chain[1:]}
 }
 
-// findBeside adds the crash of a goroutine that is no test.
+// findBeside adds the crash of a goroutine that does not run a test.
 func (j *judge) findBeside(crash *logs.Panic) {
 	f := panicOf(j.current(), crash)
 	f.isBeside = true
@@ -150,7 +150,7 @@ func (j *judge) findExit(code int) {
 }
 
 // findEnd adds a failure that has ended the program, and puts its test before its mark. If several tests run, a later start
-// repeats the failure in one of them, and that is no second finding.
+// repeats the failure in one of them, and that is not a second finding.
 func (j *judge) findEnd(f failure) {
 	w, cause := j.world, f.mark
 	f.test = j.current()

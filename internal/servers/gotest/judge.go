@@ -214,7 +214,7 @@ type failure struct {
 	rule, test, text string
 	mark, former     string // see marks.go
 	stacks           string // replace those in the log
-	isBeside         bool   // it is the panic of a goroutine that is no test
+	isBeside         bool   // it is the panic of a goroutine that does not run a test
 }
 
 // find adds a violation, and keeps the end of the log before it.

@@ -14,7 +14,7 @@ type Scheduler interface {
 	BeginsTest(*Child) (seed uint64)
 	// StartsChild is called before a child runs. It returns the seed of its random numbers.
 	StartsChild(*Child) (seed uint64)
-	// OutlivesPanics reports whether the panic of a goroutine that is no test ends only that goroutine. Children never do.
+	// OutlivesPanics reports whether the panic of a goroutine that does not run a test ends only that goroutine. Children never do.
 	OutlivesPanics() bool
 	// Passes is called at the first passage of a place, and then as its answers say.
 	Passes(Passage) Answer
