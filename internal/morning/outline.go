@@ -373,6 +373,9 @@ func (r *Report) skippedLines() (all []Line) {
 
 func (r *Report) planLines() (all []Line) {
 	for _, p := range r.Plans {
+		if len(p.Scenarios) == 0 && len(p.Failures) > 0 { // it could not start, as the reasons say
+			continue
+		}
 		what := some(p.Scenarios, 15)
 		if len(p.Set) > 0 {
 			what += " with " + some(p.Set, 10)

@@ -8,15 +8,16 @@ import (
 )
 
 // NoteUnstarted tells an existing store of a campaign that could not start, for example because its programs do not compile. Otherwise its
-// report would call the night green for an earlier build. night may be "" for the date.
-func NoteUnstarted(dir, night string, now time.Time, code int, problem string) error {
+// report would call the night green for an earlier build. night may be "" for the date. A shard does not begin a night in
+// this way, because the report that expects it finds it missing.
+func NoteUnstarted(dir, night string, isShard bool, now time.Time, code int, problem string) error {
 	folder, err := store.Open(dir)
 	if err != nil {
 		return nil // no report can be green
 	}
 	defer folder.Close()
 	night = cmp.Or(night, now.UTC().Format(time.DateOnly))
-	if folder.LastNight() == "" || store.CheckNight(night) != nil {
+	if last := folder.LastNight(); last == "" || isShard && last != night || store.CheckNight(night) != nil {
 		return nil
 	}
 	started := folder.Start(night, now)

@@ -114,7 +114,7 @@ func (a *app) noteUnstarted(cmd *cobra.Command, failed error) {
 		return
 	}
 	problem := fmt.Sprintf("it could not start: %.300s", strings.Join(strings.Fields(failed.Error()), " "))
-	if err := night.NoteUnstarted(dir.Value.String(), name.Value.String(), time.Now(), a.code, problem); err != nil {
+	if err := night.NoteUnstarted(dir.Value.String(), name.Value.String(), cmd.Flags().Changed("shard"), time.Now(), a.code, problem); err != nil {
 		a.complain(err)
 	}
 }
