@@ -251,9 +251,9 @@ type KnownReport struct {
 	Tried    uint64 `json:"tried"` // runs of its scenarios, and with the violation of with
 	Expired  bool   `json:"expired"`
 	Finding  string `json:"finding,omitempty"` // the identity that the entry names
-	// Broad says that the entry hides findings which it does not name. ReplaceWith has an entry for each, in TOML.
-	Broad       bool     `json:"broad,omitempty"`
-	ReplaceWith []string `json:"replace_with,omitempty"`
+	// Broad says that the entry hides findings which it does not name. ReplaceWith is a text in TOML with an entry for each.
+	Broad       bool   `json:"broad,omitempty"`
+	ReplaceWith string `json:"replace_with,omitempty"`
 }
 
 // HiddenReport is a finding that does not count, because it is known.

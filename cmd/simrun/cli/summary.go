@@ -284,7 +284,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 	for i, u := range s.Known {
 		c.Known = append(c.Known, KnownReport{
 			Rule: u.Rule, Scenario: u.Scenario, Detail: u.Detail, With: u.With, Reason: u.Reason, Place: u.Place, Runs: u.Runs, Tried: u.Tried, Expired: u.Expired,
-			Finding: u.Finding, Broad: isBroad(u, s.HiddenBy(i)), ReplaceWith: exactEntries(u, s.HiddenBy(i)),
+			Finding: u.Finding, Broad: isBroad(u, s.HiddenBy(i)), ReplaceWith: strings.Join(exactEntries(u, s.HiddenBy(i)), "\n"),
 		})
 		for _, f := range countedFindings(s.HiddenBy(i)) {
 			c.Hidden = append(c.Hidden, HiddenReport{f, u.Place})
