@@ -61,7 +61,8 @@ func TestKnownStandstillCoversNoneWithoutFaults(t *testing.T) {
 	calm := checker.Violation{Property: checker.Liveness, Rule: "no-progress", Mark: "without faults", Former: usual.Identity()}
 	k := Known{entries: []KnownEntry{{Rule: usual.Signature(), Finding: usual.Identity()}}}
 	res := &scenarios.Result{Violations: []checker.Violation{usual, calm}}
-	if k.Accept("mixed", res, time.Time{}); !slices.Equal(res.Violations, []checker.Violation{calm}) {
+	k.Accept("mixed", res, time.Time{})
+	if !slices.Equal(res.Violations, []checker.Violation{calm}) {
 		t.Errorf("these count: %v", res.Violations)
 	}
 }
@@ -70,7 +71,8 @@ func TestKnownRuleDecidesNoOpenRunOfRealServers(t *testing.T) {
 	wrong := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable"}
 	k := Known{entries: []KnownEntry{{Rule: "LIN"}}}
 	res := &scenarios.Result{Violations: []checker.Violation{wrong}, Open: 1, InOrder: true}
-	if k.Accept("mixed", res, time.Time{}); res.Verdict != scenarios.Inconclusive {
+	k.Accept("mixed", res, time.Time{})
+	if res.Verdict != scenarios.Inconclusive {
 		t.Errorf("the verdict is %v", res.Verdict)
 	}
 }

@@ -32,7 +32,7 @@ const (
 // These are further kinds of abi.SimPlace.
 const (
 	SimShows  = abi.SimBeginsTest + 1 + iota // the frames hold output; the third argument is its length
-	SimPanics                                // a goroutine that is no test panics; with the result 1, the program goes on
+	SimPanics                                // a goroutine panics that does not run a test; with the result 1, the program goes on
 )
 
 // FailureLine is followed by the name of a test. It comes before the message with which that test fails.
