@@ -146,6 +146,9 @@ type Violation struct {
 	// Repeats has the Detail of each later violation of this finding that was not stored, with a zero byte after each.
 	// A list of known violations must cover these too. An empty one stands for those that found no room.
 	Repeats string `json:"-"`
+	// Tests has the Go tests that began before the violation, because each may have left its cause. "TestA TestB/3" means
+	// TestA, and TestB with three subtests. Tests that skip are left out.
+	Tests string `json:"-"`
 }
 
 // Evidence names what a violation contradicts, so that tools find it in the record of the run. The zero

@@ -41,6 +41,8 @@ type Expect struct {
 	Program string
 	// Identity is that of the violation, see checker.Violation.Identity. Files of older programs have none.
 	Identity string
+	// Tests is checker.Violation.Tests. Files of older programs have none.
+	Tests string
 }
 
 // caseFile is case.toml. Seeds are strings, because TOML's integers end at 2^63.
@@ -84,6 +86,9 @@ type expectFile struct {
 // findingComment begins the line of the section expect that has the identity. It is a comment, because
 // older programs refuse a file with a new key, and bisect gives files to older programs.
 const findingComment = "# finding:"
+
+// testsComment begins the line with Expect.Tests.
+const testsComment = "# tests:"
 
 const operationsListed = "listed"
 
@@ -137,6 +142,9 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		}
 		if f.Expect.Identity != "" {
 			expect = fmt.Appendf(expect, "%s %s\n", findingComment, sim.Printable(f.Expect.Identity))
+		}
+		if f.Expect.Tests != "" {
+			expect = fmt.Appendf(expect, "%s %s\n", testsComment, sim.Printable(f.Expect.Tests))
 		}
 		sections = append(sections, txtar.File{Name: sectionExpect, Data: expect})
 	}
@@ -374,6 +382,9 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 		identity, ok := strings.CutPrefix(strings.TrimSpace(line), findingComment)
 		if identity = strings.TrimSpace(identity); ok && e.Signature != "" && (identity == e.Signature || strings.HasPrefix(identity, e.Signature+": ")) {
 			e.Identity = identity
+		}
+		if tests, ok := strings.CutPrefix(strings.TrimSpace(line), testsComment); ok {
+			e.Tests = strings.TrimSpace(tests)
 		}
 	}
 	return e, nil

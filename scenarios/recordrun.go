@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/internal/fingerprint"
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
@@ -75,7 +76,7 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 		if broken == primary {
 			at = 0
 		}
-		broken.Fingerprint, broken.Repeats = fingerprint.Fingerprint{}, "" // a saved record has neither
+		broken.Fingerprint, broken.Repeats, broken.Tests = fingerprint.Fingerprint{}, "", "" // a saved record lacks these
 		s.Findings = slices.Insert(s.Findings, at, record.Finding{Violation: broken, Promise: rule.Doc})
 	}
 	for e := range res.Exemptions.All() {
@@ -94,6 +95,9 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 	}
 	s.Accounts, _ = r.Accounts(c.Scenario)
 	file := SeedFile{Case: c, Expect: Expect{Verdict: res.Verdict, Signature: res.Signature, Identity: res.Identity(), Digest: res.Digest, Steps: res.Steps}}
+	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Identity() == file.Expect.Identity }); at >= 0 {
+		file.Expect.Tests = res.Violations[at].Tests
+	}
 	text, err := r.catalogue.FormatSeedFile(&file)
 	s.Case = string(text)
 	return s, err

@@ -38,7 +38,7 @@ func Text(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, fi
 	}
 	expect := scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps, Program: cat.Build(c.Scenario)}
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == res.Signature }); at >= 0 {
-		expect.Identity = res.Violations[at].Identity()
+		expect.Identity, expect.Tests = res.Violations[at].Identity(), res.Violations[at].Tests
 	}
 	if res.Signature == signatureOfHang {
 		// The run did not end, so there is no result to compare with.

@@ -2,14 +2,11 @@ package campaign
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/recordfile"
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -25,7 +22,7 @@ const (
 	// NotReached: no violation, but some recorded faults found no subject, so the run differs from
 	// the recorded one.
 	NotReached
-	Undecided // no violation, but the run is inconclusive: see Result.Undecided; or the recorded Go test did not run
+	Undecided // no violation, but the run is inconclusive: see Result.Undecided; or a Go test of the failure did not run
 	Moved     // the violation is not in this run, but in a similar one
 	// Another: the run breaks the expected rule, but with another identity. The cause is another bug, or
 	// a version of raftsim that marks the violation differently.
@@ -73,7 +70,7 @@ type Replayed struct {
 	// RunOptions.Subjects was set.
 	Idle []string
 
-	absent string // the Go test of the recorded failure, if it has neither passed nor failed
+	absent string // the result of absentTest
 }
 
 // effects says for each timed fault whether it has changed anything.
@@ -102,7 +99,7 @@ func (r *Replayed) Summary() string {
 	missed := fmt.Sprintf("%d of %s had no effect", r.Missed, plural(r.Faults, "fault"))
 	switch {
 	case r.Outcome == Undecided && r.absent != "":
-		return r.String() + ": the recorded test " + sim.Printable(r.absent) + " has not passed: it is renamed, deleted, skipped or cut off"
+		return r.String() + ": " + r.absent
 	case r.Outcome == NotReached && r.Result.Verdict == scenarios.Inconclusive:
 		return r.String() + ": undecided, and " + missed
 	case r.Outcome == NotReached:
@@ -146,31 +143,12 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 		}
 	}
 	r.Outcome = outcome(f.Expect, res, r.Missed)
-	if test := failedTest(f); test != "" && res.Verdict != scenarios.Violation && res.Evidence.Passed.Of(f.Case.Scenario+" "+test) == 0 {
-		r.Outcome = Undecided
-		r.absent = test
+	if res.Verdict != scenarios.Violation {
+		if r.absent = absentTest(f, res.Evidence.Passed); r.absent != "" {
+			r.Outcome = Undecided
+		}
 	}
 	return r, nil
-}
-
-// The identity of a failure begins with its Go test. That of a panic does not, so only the text for people has the test.
-var (
-	testInIdentity = regexp.MustCompile(`^TEST/(?:failed|stuck|exited): ((?:Test|Example|Fuzz)\S*?)(?:: |, in |$)`)
-	testInHuman    = regexp.MustCompile(`Broke: [^(]*\(TEST/\w+\)[^:]*: (\S+): `)
-)
-
-// failedTest returns the Go test or subtest whose failure a seed file records, or "".
-func failedTest(f *scenarios.SeedFile) string {
-	if f.Expect.Verdict != scenarios.Violation || f.Case.Options.Workload.Application != seedflags.GoTest {
-		return ""
-	}
-	if m := testInIdentity.FindStringSubmatch(f.Expect.Identity); m != nil {
-		return m[1]
-	}
-	if m := testInHuman.FindStringSubmatch(strings.Join(strings.Fields(f.Human), " ")); m != nil {
-		return m[1]
-	}
-	return ""
 }
 
 func outcome(want scenarios.Expect, res *scenarios.Result, missed int) Outcome {

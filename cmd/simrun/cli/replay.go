@@ -64,7 +64,7 @@ with the recorded one:
                         sent; only for a file that records a result (3)
   undecided             no broken rule was found, but the search for a legal
                         order of the operations was too long, clients got no
-                        answer, or the recorded Go test did not run (3)
+                        answer, or a Go test of the failure did not run (3)
 
 If two runs of a file differ, the code under test is not deterministic. Then the
 report says where they differ, and the exit code is 4.

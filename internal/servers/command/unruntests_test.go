@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+	"time"
 )
 
 func has(word string) bool { return os.Getenv("VARIANT") == word }
@@ -38,6 +39,38 @@ func TestRecorded(t *testing.T) {
 			panic("wrong")
 		}
 	})
+}
+
+var victimRuns, dirty = make(chan bool), false
+
+func TestCause(t *testing.T) {
+	if has("gone") {
+		t.Skip()
+	}
+	t.Run("other", func(t *testing.T) {})
+	if has("row") {
+		return
+	}
+	t.Run("leaves", func(t *testing.T) {
+		if dirty = has("fails"); has("panics") {
+			go func() { <-victimRuns; panic("late") }()
+		}
+	})
+}
+
+func TestCauseIsAbsent(t *testing.T) { t.Skip() }
+
+func TestVictim(t *testing.T) {
+	close(victimRuns)
+	if time.Sleep(time.Second); dirty {
+		t.Error("dirty")
+	}
+}
+
+func TestVictimLater(t *testing.T) {
+	if has("mended") {
+		t.Skip()
+	}
 }
 
 func TestGolden(t *testing.T) {
@@ -122,6 +155,16 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 			replay := commandIn(t, out, "replay") + " --search 2 --env VARIANT="
 			simrun(t, cli.ExitInconclusive, replay+"gone", "TestRecorded/sub has not passed")
 			simrun(t, cli.ExitInconclusive, replay+"skips", "TestRecorded/sub has not passed")
+			simrun(t, cli.ExitPass, replay+"mended", "passes now")
+		}
+	})
+
+	t.Run("replay without an earlier test", func(t *testing.T) {
+		for _, failure := range []string{"fails", "panics"} {
+			out := simrun(t, cli.ExitViolation, test+"Cause|Victim --env VARIANT="+failure)
+			replay := commandIn(t, out, "replay") + " --search 0 --env VARIANT="
+			simrun(t, cli.ExitInconclusive, replay+"gone", "may need TestCause,")
+			simrun(t, cli.ExitInconclusive, replay+"row", "a subtest of TestCause,")
 			simrun(t, cli.ExitPass, replay+"mended", "passes now")
 		}
 	})

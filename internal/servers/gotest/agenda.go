@@ -263,6 +263,27 @@ func (a *agenda) passed(scenario string) (all evidence.ByName) {
 	return all
 }
 
+// listed returns top-level tests as checker.Violation.Tests. It only counts subtests, because their names can differ in each run.
+func (a *agenda) listed(tests []string) string {
+	ran := map[string]int{}
+	for test, p := range a.tests {
+		if p.ended && !p.skipped {
+			ran[topLevel(test)]++
+		}
+	}
+	var fields []string
+	for _, test := range slices.Compact(slices.Sorted(slices.Values(tests))) {
+		switch p := a.tests[test]; {
+		case p == nil || p.skipped:
+		case ran[test] > 1:
+			fields = append(fields, fmt.Sprintf("%s/%d", test, ran[test]-1))
+		default:
+			fields = append(fields, test)
+		}
+	}
+	return strings.Join(fields, " ")
+}
+
 // left counts the tests that have not come to their end, and says why in one line. Tests that never began count as one.
 func (a *agenda) left() (count uint64, why string) {
 	const mostNamed = 10

@@ -148,6 +148,7 @@ func (j *judge) begin(test string) {
 	delete(j.falling, topLevel(test))
 	if topLevel(test) == test {
 		j.begun, j.tail, j.ended, j.afterEnd = test, j.tail[:0], false, ""
+		j.world.begun = append(j.world.begun, test)
 	}
 }
 

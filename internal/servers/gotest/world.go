@@ -50,12 +50,16 @@ type world struct {
 	failed     bool        // some start has not ended with the exit code 0; go test asks only for that
 	unnamed    string      // the cause of an end in one of several parallel tests, until a later start shows which
 	err        error       // why the simulator could not go on
+
+	begun  []string            // the top-level tests, in all starts
+	before map[string][]string // by identity: those that had begun at its first violation
 }
 
 // Run implements scenarios.World.
 func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	w.config, w.agenda, w.output = c, newAgenda(w.system.hasTestMain), newJudge(w)
 	w.transcript, w.none, w.failed, w.unnamed, w.err = nil, false, false, "", nil
+	w.begun, w.before = nil, map[string][]string{}
 	w.delays = newScheduler(w)
 	setup := c.Setup(w.delays.noise)
 	setup.Window = horizon
@@ -158,6 +162,9 @@ func (w *world) outcome() *runs.Outcome {
 	if w.failed {
 		o.Violations = slices.Clone(w.stage.Findings.All())
 	}
+	for i, v := range o.Violations {
+		o.Violations[i].Tests = w.agenda.listed(w.before[v.Identity()])
+	}
 	counts := w.agenda.counts()
 	counts.Delays = w.delays.count
 	if w.none {
@@ -248,6 +255,9 @@ func (w *world) find(v checker.Violation, excerpt, stacks string) {
 	}
 	v.Step, v.At = w.stage.Kernel.Steps(), int64(w.stage.Kernel.Now())
 	w.stage.Findings.Add(v)
+	if _, has := w.before[v.Identity()]; !has {
+		w.before[v.Identity()] = w.begun
+	}
 	if w.kept != nil && !w.kept.found && v.Identity() == w.kept.identity {
 		w.kept.Excerpt, w.kept.found = excerpt, true
 	}

@@ -1,0 +1,58 @@
+package campaign
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"raftsim/internal/evidence"
+	"raftsim/internal/seedflags"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// absentTest says which Go test the failure of a seed file may need, and a run without a violation lacks. It returns "" if
+// all of them have passed.
+func absentTest(f *scenarios.SeedFile, passed evidence.ByName) string {
+	if f.Expect.Verdict != scenarios.Violation || f.Case.Options.Workload.Application != seedflags.GoTest {
+		return ""
+	}
+	const gone = "has not passed: it is renamed, deleted, skipped or cut off"
+	if test := failedTest(f); test != "" && passed.Of(f.Case.Scenario+" "+test) == 0 {
+		return fmt.Sprintf("the recorded test %s %s", sim.Printable(test), gone)
+	}
+	passes := make(map[string]int) // of each test and its subtests
+	for _, c := range passed {
+		test, _, _ := strings.Cut(strings.TrimPrefix(c.Name, f.Case.Scenario+" "), "/")
+		passes[sim.Printable(test)] += int(c.Count)
+	}
+	for field := range strings.FieldsSeq(f.Expect.Tests) {
+		test, count, _ := strings.Cut(field, "/")
+		subtests, _ := strconv.Atoi(count) // 0 without a count
+		switch {
+		case passes[test] == 0:
+			return fmt.Sprintf("the failure may need %s, which %s", test, gone)
+		case passes[test]-1 < subtests:
+			return fmt.Sprintf("the failure may need a subtest of %s, which had %d, and passes only %d now", test, subtests, passes[test]-1)
+		}
+	}
+	return ""
+}
+
+// The identity of a failure begins with its Go test. That of a panic does not, so only the text for people has the test.
+var (
+	testInIdentity = regexp.MustCompile(`^TEST/(?:failed|stuck|exited): ((?:Test|Example|Fuzz)\S*?)(?:: |, in |$)`)
+	testInHuman    = regexp.MustCompile(`Broke: [^(]*\(TEST/\w+\)[^:]*: (\S+): `)
+)
+
+// failedTest returns the Go test or subtest whose failure a seed file records, or "".
+func failedTest(f *scenarios.SeedFile) string {
+	if m := testInIdentity.FindStringSubmatch(f.Expect.Identity); m != nil {
+		return m[1]
+	}
+	if m := testInHuman.FindStringSubmatch(strings.Join(strings.Fields(f.Human), " ")); m != nil {
+		return m[1]
+	}
+	return ""
+}
