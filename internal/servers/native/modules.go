@@ -168,7 +168,11 @@ func (b *builder) withOwnModFile(change func() error) error {
 	sums, _ := os.ReadFile(strings.TrimSuffix(original, ".mod") + ".sum") // a module without dependencies has none
 	s := b.source
 	checkout, _ := filepath.Abs(s.Checkout)
-	module, err := keptModule([]any{original, mod, s.Module, s.Version, checkout, s.Require}, func(draft string) error {
+	key := []any{original, mod, s.Module, s.Version, checkout, s.Require}
+	if s.Checkout != "" {
+		key = append(key, "all requirements") // the cache may have a file of an older program, without the indirect ones
+	}
+	module, err := keptModule(key, func(draft string) error {
 		b.modFile = filepath.Join(draft, "go.mod")
 		err := errors.Join(os.WriteFile(b.modFile, mod, 0o644), os.WriteFile(filepath.Join(draft, "go.sum"), sums, 0o644))
 		if err == nil {
@@ -183,8 +187,9 @@ func (b *builder) withOwnModFile(change func() error) error {
 	return err
 }
 
-// exchangeLibrary gives the module under test its version, or replaces it by the local modules. It drops the indirect
-// requirements first, or an old version would get the dependencies of today's.
+// exchangeLibrary gives the module under test its version, or replaces it by the local modules. For a version it drops the
+// indirect requirements first, or an old one would get the dependencies of today's. A checkout keeps them, so that a fix is the
+// only change of the build.
 func (b *builder) exchangeLibrary(local map[string]string) error {
 	s := b.source
 	text, err := b.run("mod", "edit", "-json")
@@ -204,7 +209,7 @@ func (b *builder) exchangeLibrary(local map[string]string) error {
 	}
 	edit := []string{"mod", "edit", "-fmt"}
 	for _, r := range mod.Require {
-		if r.Path == s.Module && local == nil || r.Path != s.Module && r.Indirect {
+		if local == nil && (r.Path == s.Module || r.Indirect) {
 			edit = append(edit, "-droprequire="+r.Path)
 		}
 	}

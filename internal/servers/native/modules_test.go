@@ -68,6 +68,7 @@ func TestModuleUnderTest(t *testing.T) {
 	}{
 		{Source{Module: module, Version: "v1.0.0"}, "lib0 dep0 v1.0.0"},
 		{Source{Module: module, Checkout: checkout}, "local mine "},
+		{Source{Module: module, Checkout: folderWith(t, lib("local", "v1.0.0"))}, "local dep1 "},
 		{Source{Package: command, Checkout: checkout}, "local mine "},
 		{Source{Package: command, Checkout: folderWith(t, lib("local", "v1.0.0")), Require: least}, "local dep1 "},
 		{Source{Package: command, Version: "v1.0.0", Require: least}, "lib0 dep1 v1.0.0"},
