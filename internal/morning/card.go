@@ -44,14 +44,17 @@ type Fact struct{ Name, Text string }
 const (
 	unlistedWords = "seen before but not listed"
 	listedWords   = "seen before and listed"
+	goneWords     = "gone with a changed test or client"
 )
 
 // headings has the results of [Finding.heading], in the order of a report.
-var headings = []string{string(store.New), string(store.BackAgain), unlistedWords, listedWords, string(store.NotSeen), string(store.Fixed)}
+var headings = []string{string(store.New), string(store.BackAgain), unlistedWords, listedWords, string(store.NotSeen), goneWords, string(store.Fixed)}
 
 // heading returns the state of a finding for people.
 func (f *Finding) heading() string {
 	switch {
+	case f.State == store.Gone:
+		return goneWords
 	case f.State != store.Known:
 		return string(f.State)
 	case f.Counts:
@@ -69,7 +72,7 @@ func (r *Report) groups() (all []Group) {
 			if f.heading() != state {
 				continue
 			}
-			if n++; n > mostOfAState || n > mostFixed && f.State == store.Fixed && f.FixedIn.Night != r.Night {
+			if n++; n > mostOfAState || n > mostFixed && f.closedIn() != "" && f.closedIn() != r.Night {
 				continue
 			}
 			c := f.Card(open < mostOpen)
@@ -140,6 +143,8 @@ func (f *Finding) brief() string {
 	switch f.State {
 	case store.Fixed:
 		return line("Fixed since night %s, after %s. Last seen in night %s.", f.FixedIn.Night, count(f.Clean, "clean run"), f.Last.Night)
+	case store.Gone:
+		return line("Gone since night %s, but that proves no fix, because this changed too: %s. Last seen in night %s.", f.GoneIn.Night, some(f.Changed, 4), f.Last.Night)
 	case store.NotSeen:
 		text := line("Last seen in night %s. Clean runs on other builds: %s of the %s that confirm a fix.", f.Last.Night, number(f.Clean), number(f.Needed))
 		if f.Clean >= f.Needed {
@@ -156,6 +161,9 @@ func (f *Finding) brief() string {
 	}
 	if f.State == store.BackAgain && f.FixedIn.Night != "" {
 		text += line(" It was fixed in night %s.", f.FixedIn.Night)
+	}
+	if f.State == store.BackAgain && f.GoneIn.Night != "" {
+		text += line(" It was gone in night %s.", f.GoneIn.Night)
 	}
 	switch e := f.Entry; {
 	case f.expired != "":

@@ -27,7 +27,9 @@ type Finding struct {
 	First     Seen     `json:"first"`
 	Last      Seen     `json:"last"`
 	FixedIn   Seen     `json:"fixed_in,omitzero"`
-	Clean     uint64   `json:"clean_runs"` // on other builds, since it was last seen
+	GoneIn    Seen     `json:"gone_in,omitzero"`
+	Changed   []string `json:"changed,omitempty"` // see store.Finding.Changed
+	Clean     uint64   `json:"clean_runs"`        // on other builds, since it was last seen
 	Needed    uint64   `json:"clean_runs_needed"`
 	Lacking   []string `json:"not_clean_because,omitempty"` // see store.Finding.Lacking
 	Scenarios []string `json:"scenarios"`
@@ -67,7 +69,7 @@ type Case struct {
 }
 
 // states are in the order of a report.
-var states = []store.State{store.New, store.BackAgain, store.Known, store.NotSeen, store.Fixed}
+var states = []store.State{store.New, store.BackAgain, store.Known, store.NotSeen, store.Gone, store.Fixed}
 
 func findings(h *store.History, p Place) []Finding {
 	all := make([]Finding, len(h.Findings))
@@ -85,8 +87,8 @@ func findings(h *store.History, p Place) []Finding {
 	}
 	// The history has those that count first, and they stay first within their state.
 	slices.SortStableFunc(all, func(a, b Finding) int {
-		if a.State == store.Fixed && b.State == store.Fixed {
-			return night[b.FixedIn.Night] - night[a.FixedIn.Night]
+		if a.State == b.State && a.closedIn() != "" {
+			return night[b.closedIn()] - night[a.closedIn()]
 		}
 		return cmp.Or(slices.Index(states, a.State)-slices.Index(states, b.State), night[b.Last.Night]-night[a.Last.Night])
 	})
@@ -98,6 +100,7 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
 		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
+		GoneIn: Seen(from.GoneIn), Changed: from.Changed,
 	}
 	for _, night := range from.Nights {
 		f.Runs = night.Runs // the last one stays
@@ -159,6 +162,14 @@ func (f *Finding) needs() (all []string) {
 		all = append(all, c.Needs.String())
 	}
 	return all
+}
+
+// closedIn returns the night since which the finding is fixed or gone, or "" if it is open.
+func (f *Finding) closedIn() string {
+	if f.State != store.Fixed && f.State != store.Gone {
+		return ""
+	}
+	return cmp.Or(f.FixedIn.Night, f.GoneIn.Night)
 }
 
 // isSeen reports whether a night with this state of a finding has shown the finding.

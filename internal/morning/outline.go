@@ -257,8 +257,8 @@ func (r *Report) entryLines() (all []Line) {
 		if e.Broad {
 			l.Text += " It is broad, and can hide new bugs. List these in its place:"
 			l.Parts = hiddenParts(e)
-		} else if slices.ContainsFunc(r.Findings, func(f Finding) bool { return f.Identity == e.Finding && f.State == store.Fixed }) {
-			l.Text += " The finding is fixed, so you can remove the entry."
+		} else if at := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Identity == e.Finding && f.closedIn() != "" }); at >= 0 {
+			l.Text += line(" The finding is %s, so you can remove the entry.", r.Findings[at].State)
 		}
 		all = append(all, l)
 	}

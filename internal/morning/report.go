@@ -31,7 +31,7 @@ type Report struct {
 	Lost       bool           `json:"store_lost,omitempty"`    // earlier nights were expected, but the store has none
 	Gap        uint64         `json:"nights_lost,omitempty"`   // right before this one
 	Unreplayed []store.Replay `json:"unreadable_cases,omitempty"`
-	Findings   []Finding      `json:"findings"`         // new, back again, known, not seen, fixed
+	Findings   []Finding      `json:"findings"`         // new, back again, known, not seen, gone, fixed
 	Causes     []Cause        `json:"causes,omitempty"` // the worst first
 	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
 	Setup map[string]string `json:"setup,omitempty"`

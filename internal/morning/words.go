@@ -19,7 +19,7 @@ const (
 	explanationBytes = 8000
 	mostOpen         = 25  // findings with all their details
 	mostOfAState     = 100 // findings
-	mostFixed        = 5   // findings, apart from those that became fixed in the night
+	mostFixed        = 5   // findings, apart from those that became fixed or gone in the night
 	mostLines        = 100 // of a list
 	mostReasons      = 6   // apart from findings
 	mostCauses       = 25

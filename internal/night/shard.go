@@ -252,7 +252,7 @@ func (s *Shard) State(identity string) store.State {
 	switch cmp.Or(earlier[identity], earlier[s.tally.Former[identity]]) {
 	case "":
 		return store.New
-	case store.Fixed:
+	case store.Fixed, store.Gone:
 		return store.BackAgain
 	}
 	return store.Known

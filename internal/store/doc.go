@@ -50,11 +50,12 @@
 // A night has seen a finding if a run, the replay of a stored case, or a case of that night shows it.
 //
 //   - New: seen for the first time.
-//   - Known: seen again, and it was not fixed.
-//   - Not seen: not seen, and not fixed.
+//   - Known: seen again, and it was neither gone nor fixed.
+//   - Not seen: not seen, and neither gone nor fixed.
 //   - Fixed: at its former rate p, it stayed away from 4.6/p clean runs, which a bug does with a
 //     probability of 1 %. If a stored case has reproduced it, a later replay must have happened.
-//   - Back again: seen after it was fixed. Its rate starts anew.
+//   - Gone: the same, but only with runs whose test or client has changed ([Checks]). Runs with the former one can still fix it.
+//   - Back again: seen after it was gone or fixed. Its rate starts anew.
 //
 // A run is clean if it passed in a scenario that showed the finding, with the same --set and Build.Draws, with programs
 // that never showed it ([Build.Programs]), and without a known finding that has the same rule or

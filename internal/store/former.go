@@ -19,11 +19,15 @@ func (c *contents) formerNames() (former map[string]string) {
 func (m *memory) newTrack(identity string, build Build, former *track) *track {
 	rule, _, _ := strings.Cut(identity, ": ")
 	if former == nil || former.renamed && !former.upgraded[build.programs()] {
-		return &track{Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, builds: map[string]bool{}, scopes: map[string][]Scope{}, tests: map[string][]string{}, hadFormer: former != nil}
+		return &track{
+			Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, hadFormer: former != nil,
+			builds: map[string]bool{}, scopes: map[string][]Scope{}, tests: map[string][]string{}, checks: map[string][]Checks{},
+		}
 	}
 	t := &track{
 		Finding: former.Finding, builds: maps.Clone(former.builds), hits: maps.Clone(former.hits), runs: maps.Clone(former.runs),
 		since: maps.Clone(former.since), clean: maps.Clone(former.clean), scopes: maps.Clone(former.scopes), tests: maps.Clone(former.tests),
+		proving: maps.Clone(former.proving), checks: maps.Clone(former.checks),
 	}
 	t.Identity, t.Rule, t.Nights = identity, rule, slices.Clone(former.Nights)
 	return t

@@ -79,6 +79,7 @@ const (
 	BackAgain State = "back again"
 	Known     State = "known"
 	NotSeen   State = "not seen"
+	Gone      State = "gone"
 	Fixed     State = "fixed"
 )
 
@@ -100,7 +101,8 @@ type Finding struct {
 	// of that night counted. Entry.Finding is "" if only a broad entry hides the finding.
 	Entry       *Entry
 	First, Last Seen
-	FixedIn     Seen // the night in which it last became fixed; zero if it never did
+	FixedIn     Seen // the night in which it last became fixed; zero if it never did, or was gone later
+	GoneIn      Seen // the same for the state Gone
 	// Its rate is Hits of Runs. Both count its scenarios only, since it was new or back again, and
 	// without the clean runs.
 	Hits, Runs uint64
@@ -108,7 +110,9 @@ type Finding struct {
 	// It is fixed after Needed of them. Then all four numbers stay as they are.
 	Clean, Needed uint64
 	// Lacking says why runs of the last night were not clean: these parts of their [Scope] are weaker. It is sorted.
-	Lacking   []string
+	Lacking []string
+	// Changed names the [Checks] that were different in some clean runs. It is sorted, and empty for a fixed finding.
+	Changed   []string
 	Scenarios []string
 	Nights    []FindingNight // by index of History.Nights
 	// Scenario, Seed, Set and Detail describe a run that showed it, from the latest night with one.

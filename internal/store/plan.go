@@ -18,6 +18,8 @@ type Plan struct {
 	Known     []Entry       `json:"known,omitempty"`
 	// Scopes has the scope of each scenario of real servers or Go tests. Older plans have none.
 	Scopes map[string]Scope `json:"scopes,omitempty"`
+	// Checks has the checks of the same scenarios. Older plans have none.
+	Checks map[string]Checks `json:"checks,omitempty"`
 	// Unstarted is the time of a campaign that could not start, in nanoseconds since 1970. Such a plan has no build and no
 	// runs, and counts only until a later campaign of its night has started.
 	Unstarted int64 `json:"unstarted,omitempty"`

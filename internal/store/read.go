@@ -232,6 +232,6 @@ func (m *memory) further(f *Finding, runs []storedCase) (all []FurtherCase) {
 }
 
 func gravestFirst(a, b Finding) int {
-	order := []State{New, BackAgain, Known, NotSeen, Fixed}
+	order := []State{New, BackAgain, Known, NotSeen, Gone, Fixed}
 	return cmp.Or(trueFirst(a.Counts, b.Counts), slices.Index(order, a.State)-slices.Index(order, b.State), strings.Compare(a.Identity, b.Identity))
 }

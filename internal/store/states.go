@@ -14,6 +14,9 @@ import (
 // probability of 1 %.
 const confidence = 4.6
 
+// ruleOfClients is the only rule that a change of a client mends.
+const ruleOfClients = "CRASH/client-ended"
+
 // memory follows all findings through the nights.
 type memory struct {
 	nights   int
@@ -52,6 +55,8 @@ type track struct {
 	hits, runs map[place]uint64    // of its rate; hits has 0 where only a case has shown it
 	since      map[place]uint64    // runs on other builds since it was last seen
 	clean      map[batch]uint64    // those of its places that passed
+	proving    map[batch]uint64    // the clean ones whose checks have shown it
+	checks     map[string][]Checks // by scenario: those that have shown it
 	scopes     map[string][]Scope  // by scenario: those in which it has shown
 	tests      map[string][]string // by scenario: those that must pass in a clean run
 	replayed   bool                // a stored case has shown it, and no replay says otherwise yet
@@ -71,7 +76,7 @@ func (t *track) blame(b Build) {
 // isIn reports whether a build is known to have the bug. Another client may only fail to notice it, so that mends
 // nothing but the crash of a client.
 func (t *track) isIn(b Build) bool {
-	return t.builds[b.programs()] || b.Servers != "" && t.builds[b.Servers] && t.Rule != "CRASH/client-ended"
+	return t.builds[b.programs()] || b.Servers != "" && t.builds[b.Servers] && t.Rule != ruleOfClients
 }
 
 // sight is a sighting in runs, in a replay or in a case.
@@ -211,7 +216,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	switch t.State {
 	case "":
 		t.State, t.First = New, t.Last
-	case Fixed:
+	case Fixed, Gone:
 		t.State = BackAgain
 	default:
 		t.State = Known
@@ -225,7 +230,8 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 
 	combine(&t.runs, t.since, plus) // they were not clean: the bug was still there
 	clear(t.since)
-	t.clean, t.Lacking = map[batch]uint64{}, nil
+	t.clean, t.proving, t.Lacking, t.Changed = map[batch]uint64{}, map[batch]uint64{}, nil, nil
+	t.noteChecks(c, sights)
 	t.noteScopes(sights)
 	t.noteTests(sights)
 	for _, s := range sights {
@@ -240,7 +246,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 			p.addRuns(t.since) // this build may have the fix
 		}
 	}
-	t.measure()
+	t.measure(t.clean)
 
 	// A sighting that counts wins, then an entry that names the finding.
 	t.Entry = slices.MinFunc(sights, func(a, b sight) int {
@@ -280,7 +286,7 @@ func (t *track) miss(c *contents) {
 	if t.Counts = false; t.State == Fixed {
 		return
 	}
-	t.State, t.Lacking = NotSeen, nil
+	t.Lacking = nil
 	var other Build
 	for _, p := range c.plans {
 		if p.Build.programs() == "" { // it may be any build
@@ -301,21 +307,45 @@ func (t *track) miss(c *contents) {
 			}
 			lacking := t.lackingIn(scenario, p.Scopes[scenario])
 			without, tests := t.withoutTests(scenario, p.Tally.Scenarios[scenario].Judged(), p.Tally.Evidence.Passed)
-			if clean := p.clean(scenario, t.Rule); len(lacking) == 0 {
-				t.clean[b] = max(t.clean[b], clean-min(without, clean))
+			if clean := p.clean(scenario, t.Rule); len(lacking) == 0 && clean > without {
+				t.addClean(b, clean-without, t.changedIn(scenario, p.Checks[scenario]))
 			}
 			t.Lacking = slices.Concat(t.Lacking, lacking, tests)
 		}
 	}
 	t.Lacking = slices.Compact(slices.Sorted(slices.Values(t.Lacking)))
-	if t.measure(); t.Clean >= t.Needed && !t.replayed && other != (Build{}) {
-		t.State, t.FixedIn, t.clean, t.Lacking = Fixed, Seen{c.night, other}, nil, nil
+	t.settle(Seen{c.night, other})
+}
+
+// addClean takes the clean runs of a batch, and the checks that have changed for them.
+func (t *track) addClean(b batch, runs uint64, changed []string) {
+	t.clean[b] = max(t.clean[b], runs)
+	if len(changed) == 0 {
+		t.proving[b] = max(t.proving[b], runs)
+	}
+	t.Changed = slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.Changed, changed))))
+}
+
+// settle sets the state after a night without the finding. now has no build if all builds of that night have the bug.
+func (t *track) settle(now Seen) {
+	suffice := func(clean map[batch]uint64) bool {
+		t.measure(clean)
+		return t.Clean >= t.Needed && !t.replayed && now.Build != (Build{})
+	}
+	switch {
+	case suffice(t.proving):
+		t.State, t.FixedIn, t.GoneIn = Fixed, now, Seen{}
+		t.clean, t.proving, t.Lacking, t.Changed = nil, nil, nil, nil
+	case suffice(t.clean) && t.State != Gone:
+		t.State, t.FixedIn, t.GoneIn = Gone, Seen{}, now
+	case t.State != Gone:
+		t.State = NotSeen
 	}
 }
 
 // measure sets the rate, the clean runs, and the number of them that a fix needs. Each place has its
 // own rate, so runs of a scenario that seldom showed the finding prove little.
-func (t *track) measure() {
+func (t *track) measure(batches map[batch]uint64) {
 	places := slices.SortedFunc(maps.Keys(t.hits), func(a, b place) int {
 		return cmp.Or(strings.Compare(a.scenario, b.scenario), strings.Compare(a.set, b.set))
 	})
@@ -326,7 +356,7 @@ func (t *track) measure() {
 	}
 	inRuns := slices.ContainsFunc(places, func(at place) bool { return t.hits[at] > 0 })
 	clean := make(map[place]uint64)
-	for b, runs := range t.clean {
+	for b, runs := range batches {
 		clean[b.place] = plus(clean[b.place], runs)
 	}
 	t.Hits, t.Runs, t.Clean, t.Scenarios = 0, 0, 0, nil

@@ -57,12 +57,24 @@ func TestStatesOfFindings(t *testing.T) {
 	scope := func(s Scope) change { return func(c *Checkpoint) { c.Plan.Scopes = map[string]Scope{"calm": s} } }
 	kills, pauses := scope(Scope{"kill": 1, "recovery": -5}), scope(Scope{"pause": 1, "recovery": -5})
 	afterKill := is("new 0/46 exit 1", shows(bugA, 10), kills)
+	client := func(hash string) change {
+		return func(c *Checkpoint) { c.Plan.Checks = map[string]Checks{"calm": {"the client": hash}} }
+	}
+	withClient := is("new 0/46 exit 1", shows(bugA, 10), client("a"))
 	for name, nights := range map[string][]night{
-		"an unlisted finding stays red": {first, is("known 0/46 exit 1", shows(bugA, 10))},
-		"a listed finding is green":     {first, is("known 0/46 exit 0", hides(namesA, bugA))},
-		"a fix needs 4.6/p runs":        {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 46/46 exit 0", runs("calm", 1)), is("fixed 46/46 exit 0")},
-		"back again, then known":        {first, is("fixed 100/46 exit 0"), is("back again 0/92 exit 1", shows(bugA, 5)), is("known 0/62 exit 0", hides(namesA, bugA))},
-		"back again is red if listed":   {first, is("fixed 100/46 exit 0"), is("back again 0/46 exit 1", hides(namesA, bugA))},
+		"with another client it is only gone": {
+			withClient, is("not seen 9/46 exit 0", runs("calm", 9), client("b")), is("gone 109/46 exit 0", client("b")), is("gone 209/46 exit 0", client("b")),
+			is("gone 218/46 exit 0", runs("calm", 9), client("a")), is("fixed 109/46 exit 0", client("a")),
+		},
+		"a gone finding is back again":         {withClient, is("gone 100/46 exit 0", client("b")), is("back again 0/46 exit 1", hides(namesA, bugA))},
+		"each client that has shown it counts": {withClient, is("known 0/92 exit 1", replays(Reproduced, ""), client("b")), is("fixed 100/92 exit 0", replays(Passes, ""), client("b"))},
+		"an older night names no client":       {first, is("gone 100/46 exit 0", client("a"))},
+		"which matters only with a program":    {first, is("fixed 100/46 exit 0", client(""))},
+		"an unlisted finding stays red":        {first, is("known 0/46 exit 1", shows(bugA, 10))},
+		"a listed finding is green":            {first, is("known 0/46 exit 0", hides(namesA, bugA))},
+		"a fix needs 4.6/p runs":               {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 46/46 exit 0", runs("calm", 1)), is("fixed 46/46 exit 0")},
+		"back again, then known":               {first, is("fixed 100/46 exit 0"), is("back again 0/92 exit 1", shows(bugA, 5)), is("known 0/62 exit 0", hides(namesA, bugA))},
+		"back again is red if listed":          {first, is("fixed 100/46 exit 0"), is("back again 0/46 exit 1", hides(namesA, bugA))},
 		"seen after not seen is known, at a lower rate": {
 			is("new 0/460 exit 1", shows(bugA, 1)), is("not seen 100/460 exit 0"), is("known 0/690 exit 1", shows(bugA, 1)),
 		},

@@ -17,16 +17,26 @@ func (s *System) Configuration() string {
 }
 
 // Programs returns a hash of what a fix can change: the built programs, and what they start with.
-func (s *System) Programs() string { return s.hashOfPrograms(s.file.roles) }
+func (s *System) Programs() string { return s.hashOfPrograms(s.serverArgs, s.file.roles) }
 
 // Servers is Programs without the clients.
 func (s *System) Servers() string {
-	return s.hashOfPrograms(slices.DeleteFunc(slices.Clone(s.file.roles), func(r *role) bool { return slices.Contains(s.file.clients, r) }))
+	return s.hashOfPrograms(s.serverArgs, slices.DeleteFunc(slices.Clone(s.file.roles), func(r *role) bool { return slices.Contains(s.file.clients, r) }))
 }
 
-func (s *System) hashOfPrograms(roles []*role) string {
+// Checks returns a store.Checks. It leaves out the client for HTTP and Redis, whose rules are in the scope.
+func (s *System) Checks() map[string]string {
+	own := slices.DeleteFunc(slices.Clone(s.file.roles), func(r *role) bool { return !slices.Contains(s.file.clients, r) || r.requests != nil })
+	hash := ""
+	if len(own) > 0 {
+		hash = s.hashOfPrograms(nil, own)[:16]
+	}
+	return map[string]string{"the client's program": hash}
+}
+
+func (s *System) hashOfPrograms(serverArgs []string, roles []*role) string {
 	all := sha256.New()
-	fmt.Fprintf(all, "%q", s.serverArgs)
+	fmt.Fprintf(all, "%q", serverArgs)
 	for _, r := range roles {
 		fmt.Fprintf(all, "%q %q %q", r.args, r.env, r.files)
 		for _, b := range s.binaries[r] {

@@ -1,0 +1,61 @@
+package store
+
+// A finding also stays away if its test or its client demands less. A store cannot tell that from a fix, so it calls the finding gone.
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Checks has a hash of each piece of the user's code that drives and judges the runs of a scenario. Its name is that of a
+// top-level Go test, or several words for a piece that all runs depend on. The hash of an absent piece is "".
+//
+//	{"TestVote": "5c1f0e2a", "the folder testdata": ""}
+type Checks map[string]string
+
+// unknownChecks stands for the names of changed checks if only older plans have shown a finding.
+const unknownChecks = "perhaps its test or client, which older nights do not record"
+
+// noteChecks takes the sightings of a night.
+func (t *track) noteChecks(c *contents, sights []sight) {
+	for _, s := range sights {
+		for _, p := range c.plans {
+			checks, have := p.Checks[s.Scenario], t.checks[s.Scenario]
+			if p.Build == s.build && checks != nil && !slices.ContainsFunc(have, func(old Checks) bool { return maps.Equal(old, checks) }) {
+				t.checks[s.Scenario] = append(slices.Clip(have), checks)
+			}
+		}
+	}
+}
+
+// changedIn returns the checks of the finding that differ from the nearest ones that have shown it.
+func (t *track) changedIn(scenario string, now Checks) (fewest []string) {
+	if t.Rule == ruleOfClients {
+		return nil
+	}
+	if len(t.checks[scenario]) == 0 && slices.ContainsFunc(slices.Collect(maps.Values(now)), func(hash string) bool { return hash != "" }) {
+		return []string{unknownChecks}
+	}
+	for i, shown := range t.checks[scenario] {
+		var names []string
+		for name, hash := range shown {
+			if now[name] != hash && t.needs(scenario, name) {
+				names = append(names, name)
+			}
+		}
+		if i == 0 || len(names) < len(fewest) {
+			fewest = names
+		}
+	}
+	return fewest
+}
+
+// needs reports whether the finding may depend on a check.
+func (t *track) needs(scenario, check string) bool {
+	tests := t.tests[scenario]
+	return len(tests) == 0 || strings.Contains(check, " ") || slices.ContainsFunc(tests, func(test string) bool {
+		top, _, _ := strings.Cut(strings.TrimPrefix(test, scenario+" "), "/")
+		return top == check
+	})
+}
