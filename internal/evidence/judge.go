@@ -47,6 +47,7 @@ func Judge(c *Counts) *Verdict {
 		v.judgeAnswers(c)
 		v.judgeLeaders(c)
 		v.judgeReplicas(c)
+		v.judgeTrial(c)
 	default:
 		return nil
 	}
@@ -158,6 +159,21 @@ func (v *Verdict) judgeReplicas(c *Counts) {
 		help += "; an inspection failed " + c.InspectionError.Text
 	}
 	v.missing(Gap{Name: "not-compared", Text: "the inspections never compared " + list(never), Help: help})
+}
+
+func (v *Verdict) judgeTrial(c *Counts) {
+	if len(c.Falsified) == 0 || c.Objected > 0 {
+		return
+	}
+	_, tried := c.Falsified.names()
+	gap := Gap{Name: "judge-accepts-all", Text: "the judge of the client program accepted all false answers to " + list(tried)}
+	if c.OtherChecks > 0 {
+		v.thin(gap)
+		return
+	}
+	_, answered := c.Answered.names()
+	gap.Help = "check that Client.Judge looks for these names and returns its errors, or choose a built-in model under [workload]"
+	v.add(!slices.ContainsFunc(answered, func(name string) bool { return c.Falsified.Of(name) == 0 }), gap)
 }
 
 // sentenceOfServers gives the counts that apply.

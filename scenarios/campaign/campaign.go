@@ -196,6 +196,9 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	if err := collector.resume(); err != nil {
 		return collector.summary, err
 	}
+	if first := &collector.summary.Totals[0].Evidence; total > 0 && collector.summary.Runs == 0 && len(first.Falsified) == 0 {
+		first.Add(new(TryJudge(ctx, c.Catalogue, c.Scenarios[0], c.Hang)))
+	}
 	collector.save()
 	t.awake = newAwake(t.begun, t.watchEvery())
 	if c.Time > 0 {

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"path/filepath"
@@ -174,6 +175,9 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 	if campaign.Exceeds(undecided, s.runs, s.share) {
 		problems = append(problems, fmt.Sprintf("%s: %d of %d runs are inconclusive, more than %s: no judge could decide them (-sim.max-inconclusive); first %s",
 			name, undecided, s.runs, s.share, first))
+	}
+	if len(problems) == 0 && !limit.over() {
+		made.Evidence.Add(new(campaign.TryJudge(context.Background(), cat, name, limit.next())))
 	}
 	tested := evidence.Judge(&made.Evidence)
 	for _, line := range evidence.Lines(tested, nil) {

@@ -31,6 +31,7 @@ func (w *Workload) assertion(who sim.ProcID, name, details string) {
 		return
 	}
 	w.note(who, kind.Told, text, "mark", 1)
+	w.trial.asserted = w.trial.asserted || w.Judges(who)
 	v := w.violation(checker.Crash, "assertion-"+cmp.Or(slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
 	if name != "" {
 		v.Former, v.Mark = v.Identity(), logs.Shortened(name)

@@ -69,8 +69,11 @@ func (c *client) instruct() reply {
 		c.plan()
 	}
 	if c.id == 1 && w.judging == judgeWaits && (w.closed || w.owing() == nil) {
-		w.judging = judgeRuns
-		return reply{Judge: true, History: w.records()}
+		if history, ok := w.nextHistory(); ok {
+			w.judging = judgeRuns
+			return reply{Judge: true, History: history}
+		}
+		w.judging = judged
 	}
 	if w.closed {
 		return reply{Wait: longestSleep}

@@ -180,7 +180,9 @@ func (d *device) handle(m *message) reply {
 		if w.takeVerdict(m); m.More {
 			return reply{}
 		}
-		w.judging = judged
+		if w.judging = judged; w.config.Trial {
+			w.judging = judgeWaits
+		}
 	case m.Is != "next" || c == nil || busy:
 		w.misuse(d.proc, "writes %.40q to %s out of turn: only package simclient may use this device", m.Is, clientPath)
 	}

@@ -50,6 +50,8 @@ type Config struct {
 	Triggers bool
 	// With Forms, the noise draws the operations of forming.go and writeonce.go. With Control, it draws only the final ones.
 	Forms, Control bool
+	// With Trial, the judge of the client program gets only false histories: see trial.go.
+	Trial bool
 	// Assertions has names that get a counter, also if no program reports them.
 	Assertions []string
 	// Inspection is nil if the run has no inspector.
@@ -106,6 +108,7 @@ type Workload struct {
 	counts    counts
 	mistake   error
 
+	trial    trial
 	forming  forming
 	once     []onceKey
 	answerAt sim.Time // the last one
