@@ -43,6 +43,8 @@ type Expect struct {
 	Identity string
 	// Tests is checker.Violation.Tests. Files of older programs have none.
 	Tests string
+	// Similar says how many similar runs have shown the finding, for real servers and Go tests. It is zero if they were not counted.
+	Similar Share
 }
 
 // caseFile is case.toml. Seeds are strings, because TOML's integers end at 2^63.
@@ -89,6 +91,9 @@ const findingComment = "# finding:"
 
 // testsComment begins the line with Expect.Tests.
 const testsComment = "# tests:"
+
+// similarComment begins the line with Expect.Similar.
+const similarComment = "# similar runs that fail:"
 
 const operationsListed = "listed"
 
@@ -145,6 +150,9 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		}
 		if f.Expect.Tests != "" {
 			expect = fmt.Appendf(expect, "%s %s\n", testsComment, sim.Printable(f.Expect.Tests))
+		}
+		if f.Expect.Similar.Runs > 0 {
+			expect = fmt.Appendf(expect, "%s %v\n", similarComment, f.Expect.Similar)
 		}
 		sections = append(sections, txtar.File{Name: sectionExpect, Data: expect})
 	}
@@ -377,7 +385,14 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 		return e, p.fail(p.lineOf(sectionExpect, "steps"), "steps %d: must be at least 0", ef.Steps)
 	}
 	e.Signature, e.Steps, e.Program = ef.Signature, uint64(ef.Steps), ef.Program
+	at := p.first[sectionExpect] - 1
 	for line := range strings.Lines(p.text[sectionExpect]) {
+		at++
+		if share, ok := strings.CutPrefix(strings.TrimSpace(line), similarComment); ok {
+			if e.Similar, ok = parseShare(strings.Join(strings.Fields(share), " ")); !ok {
+				return e, p.fail(at, "%q: must be like \"7 of 20\", or delete the line", strings.TrimSpace(share))
+			}
+		}
 		// After a person has changed the signature, the comment is out of date.
 		identity, ok := strings.CutPrefix(strings.TrimSpace(line), findingComment)
 		if identity = strings.TrimSpace(identity); ok && e.Signature != "" && (identity == e.Signature || strings.HasPrefix(identity, e.Signature+": ")) {

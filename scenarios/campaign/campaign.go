@@ -54,7 +54,8 @@ type Config struct {
 	// Out. 0: do not look.
 	Shrink time.Duration
 	// ShrinkRuns replaces Shrink for systems with scenarios.Description.Chaotic, unless it is 0. A search makes at most so
-	// many runs, so a busy machine finds the same case. It uses several workers, and ends when Time is over.
+	// many runs, so a busy machine finds the same case. It uses several workers, and ends when Time is over. For real
+	// servers and Go tests, a fifth of either limit is for the similar runs of the smaller case: see shrink.CountSimilar.
 	ShrinkRuns uint64
 	// Shrunk is called for each smaller case after it was written, or after writing it has failed
 	// (Kept.Unkept), on the goroutine of Progress. It may be nil.

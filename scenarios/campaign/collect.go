@@ -72,7 +72,7 @@ func newCollector(ctx context.Context, t *team) *collector {
 		},
 	}
 	if t.config.Out != "" || t.config.Found != nil {
-		c.keeper = newKeeper(&t.config)
+		c.keeper = newKeeper(ctx, &t.config)
 	}
 	if t.config.Out != "" && (t.config.Shrink > 0 || t.config.ShrinkRuns > 0) {
 		c.shrinker = newShrinker(ctx, t)
@@ -152,7 +152,7 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 		t.config.Progress(c.progress())
 	}
 	c.save()
-	c.keepFurther()
+	c.keepFurther(ctx)
 	return c.result()
 }
 

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"context"
 	"slices"
 
 	"raftsim/internal/fingerprint"
@@ -8,7 +9,8 @@ import (
 )
 
 // Several bugs can have one identity. So a campaign chooses a few runs of each finding whose fingerprints differ. A later
-// run can take the place of an earlier one, so their seed files are written at the end. That needs no further run.
+// run can take the place of an earlier one, so their seed files are written at the end. They get the lasting form only
+// within the time of the campaign.
 
 // furtherJournal is a Journal that keeps these runs.
 type furtherJournal interface {
@@ -36,8 +38,13 @@ func (c *collector) choose(at int, run Run, res *scenarios.Result) {
 }
 
 // keepFurther writes the seed files of the chosen runs, and gives them to the journal.
-func (c *collector) keepFurther() {
+func (c *collector) keepFurther(ctx context.Context) {
 	config := &c.team.config
+	if config.Time > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, c.team.deadline)
+		defer cancel()
+	}
 	journal, _ := config.Journal.(furtherJournal)
 	for _, hits := range c.hits {
 		if !slices.ContainsFunc(hits, func(h hit) bool { return h.fingerprint() != fingerprint.Fingerprint{} }) {
@@ -46,7 +53,7 @@ func (c *collector) keepFurther() {
 		for i, h := range fingerprint.Choose(hits, c.split) { // later runs may have made some lines usual
 			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result, Differs: c.split(h).Beside(c.split(hits[0]))}
 			if i > 0 && config.Out != "" {
-				k.File, k.Problem = config.writeFurther(h)
+				k.File, k.Problem = config.writeFurther(ctx, h)
 				c.summary.Further = append(c.summary.Further, k)
 			}
 			if journal != nil && c.unsaved == nil {
@@ -56,12 +63,12 @@ func (c *collector) keepFurther() {
 	}
 }
 
-func (c *Config) writeFurther(h hit) (file string, err error) {
+func (c *Config) writeFurther(ctx context.Context, h hit) (file string, err error) {
 	made, err := CaseOfRun(c.Catalogue, h.Run, c.Set, &h.Result)
 	if err != nil {
 		return "", err
 	}
-	file, err = Keep(c.Catalogue, made, &h.Result, c.Out, c.hints(h.Run.Scenario))
+	file, err = Written{Case: made, Result: &h.Result}.Lasting(ctx, c.Catalogue, c.Hang).Keep(c.Catalogue, c.Out, c.hints(h.Run.Scenario))
 	if err != nil {
 		return "", &WriteError{Folder: c.Out, Err: err}
 	}

@@ -19,24 +19,42 @@ func Record(cat *scenarios.Catalogue, c *scenarios.Case, hang time.Duration) (*s
 // TextOf is Text for a seed file that is named after a certain rule or finding, if the run has several.
 // signature may be an identity.
 func TextOf(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, signature, file string, h Hints) ([]byte, error) {
+	return Text(cat, c, namedAfter(res, signature), file, h)
+}
+
+// namedAfter returns a result in which a rule or finding comes first, if the run has it.
+func namedAfter(res *scenarios.Result, signature string) *scenarios.Result {
 	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == signature || v.HasIdentity(signature) })
-	if at >= 0 {
-		named := *res
-		named.Signature = res.Violations[at].Signature()
-		named.Violations = append([]checker.Violation{res.Violations[at]}, slices.Delete(slices.Clone(res.Violations), at, at+1)...)
-		res = &named
+	if at < 0 {
+		return res
 	}
-	return Text(cat, c, res, file, h)
+	named := *res
+	named.Signature = res.Violations[at].Signature()
+	named.Violations = append([]checker.Violation{res.Violations[at]}, slices.Delete(slices.Clone(res.Violations), at, at+1)...)
+	return &named
 }
 
 // Text returns the seed file of a case. res is its recorded result. file is the future path of the
 // file, for the commands in it, and h has the programs for them.
 func Text(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, file string, h Hints) ([]byte, error) {
+	return Written{Case: c, Result: res}.Text(cat, file, h)
+}
+
+// Written is what a seed file has.
+type Written struct {
+	Case    *scenarios.Case
+	Result  *scenarios.Result // of its recorded run
+	Similar scenarios.Share   // see scenarios.Expect
+}
+
+// Text is the function [Text] with the share of similar runs.
+func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, error) {
+	c, res := w.Case, w.Result
 	v, err := cat.Vocabulary(c.Scenario)
 	if err != nil {
 		return nil, err
 	}
-	expect := scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps, Program: cat.Build(c.Scenario)}
+	expect := scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps, Program: cat.Build(c.Scenario), Similar: w.Similar}
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == res.Signature }); at >= 0 {
 		expect.Identity, expect.Tests = res.Violations[at].Identity(), res.Violations[at].Tests
 	}
@@ -87,5 +105,10 @@ func aboutFinding(cat *scenarios.Catalogue, dir string, names []string, run Run)
 
 // Keep writes the seed file of a recorded run to dir and returns its path.
 func Keep(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, dir string, h Hints) (path string, err error) {
-	return WriteNew(dir, Stem(c, res), func(path string) ([]byte, error) { return Text(cat, c, res, path, h) })
+	return Written{Case: c, Result: res}.Keep(cat, dir, h)
+}
+
+// Keep is the function [Keep] with the share of similar runs.
+func (w Written) Keep(cat *scenarios.Catalogue, dir string, h Hints) (path string, err error) {
+	return WriteNew(dir, Stem(w.Case, w.Result), func(path string) ([]byte, error) { return w.Text(cat, path, h) })
 }

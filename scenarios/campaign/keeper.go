@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"context"
 	"errors"
 	"os"
 	"time"
@@ -16,6 +17,8 @@ type Kept struct {
 	Finding
 	Result *scenarios.Result // of the recorded run, or of the first run if the second one failed
 	File   string            // the seed file; "" if it was not written
+	// Written is what the file has. For real servers and Go tests, that is not the case of the seed: see Written.Lasting.
+	Written Written
 	// Problem: why the file is missing, or a *DivergedError if the second run differed.
 	Problem error
 	// Before: a known violation that the run showed first, and that may have led to this one, or "".
@@ -41,6 +44,7 @@ type Kept struct {
 
 // keeper records findings while the workers continue.
 type keeper struct {
+	ctx    context.Context
 	config *Config
 	older  []string // names in the folder before the campaign
 	in     chan found
@@ -53,8 +57,8 @@ type found struct {
 	result *scenarios.Result
 }
 
-func newKeeper(c *Config) *keeper {
-	k := &keeper{config: c, in: make(chan found), out: make(chan Kept)}
+func newKeeper(ctx context.Context, c *Config) *keeper {
+	k := &keeper{ctx: ctx, config: c, in: make(chan found), out: make(chan Kept)}
 	if c.Out != "" && c.Journal == nil { // a journal knows better, and the files may be from this campaign
 		entries, _ := os.ReadDir(c.Out) // it need not exist
 		for _, e := range entries {
@@ -92,7 +96,10 @@ func (k *keeper) keep(f found) Kept {
 	if c.Out == "" {
 		return kept
 	}
-	file, err := Keep(c.Catalogue, made, kept.Result, c.Out, c.hints(f.Scenario))
+	if kept.Written = (Written{Case: made, Result: kept.Result}); kept.Problem == nil && f.Signature != signatureOfHang {
+		kept.Written = kept.Written.Lasting(k.ctx, c.Catalogue, c.Hang).Counted(k.ctx, c.Catalogue, FewSimilar, c.Hang)
+	}
+	file, err := kept.Written.Keep(c.Catalogue, c.Out, c.hints(f.Scenario))
 	if err != nil {
 		kept.Problem = errors.Join(kept.Problem, &WriteError{Folder: c.Out, Err: err})
 		return kept

@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/recordfile"
 	"raftsim/scenarios"
+	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 
@@ -27,6 +28,8 @@ const (
 	// Another: the run breaks the expected rule, but with another identity. The cause is another bug, or
 	// a version of raftsim that marks the violation differently.
 	Another
+	// CannotTell: another build of real servers or Go tests passes, but that can be luck. See Replayed.Recheck.
+	CannotTell
 )
 
 // String returns the outcome in words.
@@ -48,6 +51,8 @@ func (o Outcome) String() string {
 		return "moved"
 	case Another:
 		return "the same rule, but another finding"
+	case CannotTell:
+		return "cannot tell"
 	}
 	return fmt.Sprintf("outcome %d", uint8(o))
 }
@@ -69,6 +74,8 @@ type Replayed struct {
 	// down. They do not count for Outcome: a recorded run may have such faults. It is empty if
 	// RunOptions.Subjects was set.
 	Idle []string
+	// Similar is set by Recheck, or nil.
+	Similar *shrink.Comparison
 
 	absent string // the result of absentTest
 }
@@ -94,10 +101,12 @@ func (r *Replayed) String() string {
 	return r.Outcome.String()
 }
 
-// Summary is String with the number of faults that found no subject, if the run passes.
+// Summary is String with the shares of similar runs, or the number of faults that found no subject, if the run passes.
 func (r *Replayed) Summary() string {
 	missed := fmt.Sprintf("%d of %s had no effect", r.Missed, plural(r.Faults, "fault"))
 	switch {
+	case r.Similar != nil && (r.Outcome == PassesNow || r.Outcome == CannotTell):
+		return fmt.Sprintf("%v (%v)", r, r.Similar)
 	case r.Outcome == Undecided && r.absent != "":
 		return r.String() + ": " + r.absent
 	case r.Outcome == NotReached && r.Result.Verdict == scenarios.Inconclusive:

@@ -59,13 +59,19 @@ func (c *collector) searchWorkers() int {
 
 func (s *shrinker) shrink(k Kept) Kept {
 	c := s.config
-	ctx, config, cancel := s.limited(k)
+	whole, config, cancel := s.limited(k)
+	defer cancel()
+	ctx, count, cancel := s.reserveCount(whole, &config, k.Scenario)
 	defer cancel()
 	if k.later {
-		return s.shrinkLater(ctx, config, k)
+		if k = s.shrinkLater(ctx, config, k); k.Shrunk != nil {
+			k.Shrunk = count(k.Shrunk)
+		}
+		return k
 	}
 	write := func(found []*shrink.Result) {
 		if len(found) > 0 {
+			found[len(found)-1] = count(found[len(found)-1])
 			k.Small, k.Shrunk, k.Unkept = writeBeside(c.Catalogue, found, k.File, c.hints(found[0].Case.Scenario), c.Hang)
 		}
 	}
@@ -97,6 +103,30 @@ func (s *shrinker) limited(k Kept) (context.Context, shrink.Config, context.Canc
 	config.Runs, config.Workers = c.ShrinkRuns, k.workers
 	config.Known = func(*scenarios.Result) { watch.Reset(hang) }
 	return ctx, config, func() { watch.Stop(); cancel() }
+}
+
+// reserveCount takes a fifth of the runs or of the time from a search, if its case will need the share of its similar runs. It
+// returns the context of the search, and a function that returns a result with that share.
+func (s *shrinker) reserveCount(whole context.Context, search *shrink.Config, scenario string) (context.Context, func(*shrink.Result) *shrink.Result, context.CancelFunc) {
+	const parts = 5
+	config, limit := *search, time.Duration(0)
+	switch config.Runs = min(shrink.CountedRuns, search.Runs/parts); {
+	case !shrink.Reseeds(config.Catalogue, scenario):
+		config.Runs = 0
+	case search.Runs > 0:
+		search.Runs -= config.Runs
+	default:
+		config.Runs, limit = shrink.CountedRuns, s.config.Shrink-s.config.Shrink/parts
+	}
+	ctx, cancel := withLimit(whole, limit)
+	return ctx, func(r *shrink.Result) *shrink.Result {
+		if config.Runs == 0 || r.Similar.Runs > 0 {
+			return r
+		}
+		counted := *r
+		CountSimilar(whole, config, &counted)
+		return &counted
+	}, cancel
 }
 
 // of returns the configuration for a case. The search neither begins nor ends with a known violation.
@@ -191,11 +221,8 @@ func writeBeside(cat *scenarios.Catalogue, found []*shrink.Result, file string, 
 // Nearby is shrink.Nearby for code that may hang or panic. It returns nil if it has found no case within
 // the time of hang (0: no limit).
 func Nearby(ctx context.Context, c shrink.Config, hang time.Duration) *shrink.Result {
-	if hang > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, hang)
-		defer cancel()
-	}
+	ctx, cancel := withLimit(ctx, hang)
+	defer cancel()
 	found, _ := search(ctx, c, hang, func(c shrink.Config) (*shrink.Result, error) { return shrink.Nearby(ctx, c) })
 	if len(found) == 0 {
 		return nil

@@ -85,7 +85,7 @@ func (f *smallFile) replay(path string, hang time.Duration) (shows bool, err err
 }
 
 func (f *smallFile) text(path string) ([]byte, error) {
-	text, err := TextOf(f.cat, f.small.Case, f.recorded, cmp.Or(f.small.Identity, f.small.Signature), path, f.hints)
+	text, err := Written{Case: f.small.Case, Result: namedAfter(f.recorded, cmp.Or(f.small.Identity, f.small.Signature)), Similar: f.small.Similar}.Text(f.cat, path, f.hints)
 	if err != nil || f.small.Whole {
 		return text, err
 	}

@@ -5,8 +5,6 @@ package shrink
 // finds the last delay that the failure needs, and new runs with delays only at its place mostly fail again.
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -195,37 +193,4 @@ func with(from *scenarios.Case, lines ...sim.Disturbance) *scenarios.Case {
 	slices.SortStableFunc(c.Overrides, func(a, b sim.Disturbance) int { return a.Key.Compare(b.Key) })
 	c.Overrides = slices.CompactFunc(c.Overrides, func(a, b sim.Disturbance) bool { return a.Key == b.Key })
 	return &c
-}
-
-// nearbyDelays is Nearby for such a system. A change of a function gives its places other keys, but they keep their alias.
-// So a similar run has another seed, and delays at all places with the aliases of the case.
-func (s *search) nearbyDelays(seen subjects) bool {
-	const delaysOfAPlace = 16
-	from, places := s.best, slices.SortedFunc(maps.Keys(seen), sim.Key.Compare)
-	_, found := s.first(int(cmp.Or(s.config.Runs, mostTries)), func(try int) *scenarios.Case {
-		if from.Base.Noisy {
-			c := *from
-			c.Base.Seed += uint64(try + 1)
-			return &c
-		}
-		words := sim.KnobWords(uint64(try), "nearby.delays")
-		var lines []sim.Disturbance
-		for _, d := range from.Overrides[:min(len(from.Overrides), fewDisturbances)] {
-			for _, place := range places {
-				if d.Alias == 0 || seen[place] != d.Alias || place.Subject().Ordinal > 0 {
-					continue
-				}
-				d.Key = place.WithOrdinal(d.Key.Subject().Ordinal)
-				lines = append(lines, d)
-				for range min(try, delaysOfAPlace) {
-					lines = append(lines, s.like(d, &words))
-				}
-			}
-		}
-		return s.withSeed(with(from, lines...), uint64(try))
-	})
-	if found {
-		s.dropUnused()
-	}
-	return found
 }

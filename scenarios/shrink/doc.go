@@ -36,6 +36,11 @@
 // if it breaks the same rule, and if no rule is broken before that which the original run did not
 // break before it. In a chaotic system, the findings of the original run may come in any order. So a case cannot slide from one bug to another that merely ends in the same way.
 //
+// # Is it fixed?
+//
+// Another build of real servers or Go tests gives a case another run, which may pass by luck. [CountSimilar] counts how many
+// similar runs fail while the bug is there. [Recheck] makes the same runs with the other build, and [Comparison.Answer] decides.
+//
 // # The same result
 //
 // The search has no clock, and what it draws depends only on the case. The same case gives the same

@@ -19,10 +19,20 @@ import (
 // neighbouring ones. Disturbances with a time of their own are moved in time. The smallest moves
 // are tried first, and Config.Runs bounds their number.
 //
+// For real servers and Go tests it makes the similar runs of Recheck instead, which have new seeds for the processes.
+//
 // The signature must be given. The error is ErrPasses if no case near this one shows the violation.
 func Nearby(ctx context.Context, c Config) (*Result, error) {
 	if c.Signature == "" {
 		return nil, errors.New("a search needs the signature of the violation")
+	}
+	if Reseeds(c.Catalogue, c.Case.Scenario) {
+		c.Runs = cmp.Or(c.Runs, mostTries)
+		now, err := Recheck(ctx, c, scenarios.Share{})
+		if err != nil || now.Found == nil {
+			return nil, cmp.Or(err, ErrPasses)
+		}
+		return now.Found, nil
 	}
 	s, err := newSearch(ctx, &c)
 	if err != nil {
@@ -38,12 +48,6 @@ func Nearby(ctx context.Context, c Config) (*Result, error) {
 	s.signature, s.steps, s.best = c.Signature, max(res.Steps, 100_000), c.Case
 	s.anyBefore = true
 	s.before = s.size(c.Case)
-	if s.delays != nil {
-		if s.nearbyDelays(subjects) {
-			return s.result(true), nil
-		}
-		return nil, cmp.Or(ctx.Err(), ErrPasses)
-	}
 	moves := make([][]move, 0, len(c.Case.Overrides)+1)
 	moves = append(moves, wholeMoves())
 	for _, d := range c.Case.Overrides {

@@ -57,6 +57,8 @@ type Result struct {
 	// files. The search does not set it: campaign.WriteSmallest does.
 	Refuted  int
 	Identity string // of the violation that the case shows
+	// Similar is the result of CountSimilar for the case. The search does not set it: campaigns and the command do.
+	Similar scenarios.Share
 }
 
 // ErrPasses says that the run of a case breaks no rule, or not the one that was asked for.

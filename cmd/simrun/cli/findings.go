@@ -120,7 +120,7 @@ func shrinkReport(r *shrink.Result) *ShrinkReport {
 	if r == nil {
 		return nil
 	}
-	return &ShrinkReport{Runs: r.Runs, Finished: r.Whole, Before: SizeReport(r.Before), After: SizeReport(r.After)}
+	return &ShrinkReport{Runs: r.Runs, Finished: r.Whole, Before: SizeReport(r.Before), After: SizeReport(r.After), Similar: r.Similar}
 }
 
 // goOnShrinking is the command that continues a search for a smaller case with the case that it has

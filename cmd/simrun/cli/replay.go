@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -30,6 +31,7 @@ type replayFlags struct {
 	story    bool
 	explicit string
 	force    bool
+	measure  bool
 	search   uint64
 	stopAt   string
 	hang     time.Duration
@@ -56,6 +58,8 @@ with the recorded one:
   different violation   another rule is broken (1)
   passes now            the recorded rule was broken, and no rule is broken now
                         (0)
+  cannot tell           another build of real servers or Go tests passes, but
+                        that can be luck (3)
   passes, as recorded   no rule was broken, and no rule is broken now (0)
   violation, or passes  the file records no result to compare with (1, or 0)
   no longer reaches it  no rule is broken, but some faults in the file had
@@ -66,6 +70,14 @@ with the recorded one:
                         order of the operations was too long, clients got no
                         answer, or a Go test of the failure did not run (3)
 
+A change of real servers or Go tests gives a file another run, with or without
+the bug. So their files record how many similar runs fail, and "passes now" on
+another build needs so many passes that the chance of luck is below 1 %:
+
+  passes now (before: 5 of 14 similar runs; now: 0 of 60)
+
+For a file without the first figure, give --measure while the bug is there.
+
 If two runs of a file differ, the code under test is not deterministic. Then the
 report says where they differ, and the exit code is 4.
 
@@ -73,7 +85,7 @@ With several files, the exit code is the first of 130, 70, 2, 4, 1, 3 and 0 that
 applies to one of them. After Ctrl-C (130), the other files are not replayed.
 
 --explicit writes a seed file with the same run, in which every disturbance is a
-line that you can edit.`,
+line that you can edit. Operations of real servers get fixed times.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -89,6 +101,7 @@ line that you can edit.`,
 	flags.BoolVar(&f.force, "force", false, "let --explicit replace a file with other content")
 	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace,\nor violation")
 	flags.Uint64Var(&f.search, "search", similarRuns, "if a file does not show its violation any more, try this many\nsimilar runs; 0 for none")
+	flags.BoolVar(&f.measure, "measure", false, "count how many similar runs fail, up to --search runs, and\nwrite that into the file; for real servers and Go tests")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run after this long; 0 for no limit")
 	a.addVolume(cmd)
 	return cmd
@@ -245,7 +258,10 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	}
 	f.exempt.Add(r.Result.Exemptions)
 	f.tested = appendNew(f.tested, a.tested(file.Case.Scenario))
-	moved, failed := a.findMoved(path, file, r, f)
+	moved, failed := "", a.measureFile(path, file, r, f)
+	if failed == nil {
+		moved, failed = a.findMoved(path, file, r, f)
+	}
 	a.code = replayCode(r.Outcome)
 	var diverged *campaign.DivergedError
 	// Another digest means that the code has changed, or that it is not deterministic.
@@ -261,7 +277,7 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	written := f.explicit
 	if written == "" {
 		written = moved
-	} else if err := a.writeExplicit(file.Case, f); err != nil {
+	} else if err := a.writeExplicit(file, f); err != nil {
 		written, failed = "", errors.Join(failed, err)
 	}
 	failed = a.after(failed)
@@ -300,18 +316,23 @@ func replayCode(o campaign.Outcome) int {
 	switch o {
 	case campaign.Reproduced, campaign.Different, campaign.Moved, campaign.Another:
 		return ExitViolation
-	case campaign.NotReached, campaign.Undecided:
+	case campaign.NotReached, campaign.Undecided, campaign.CannotTell:
 		return ExitInconclusive
 	}
 	return ExitPass
 }
 
-func (a *app) writeExplicit(c *scenarios.Case, f *replayFlags) error {
+func (a *app) writeExplicit(file *scenarios.SeedFile, f *replayFlags) error {
+	c, ctx := file.Case, context.Background()
 	explicit, res, err := campaign.Explicit(a.cat, c, f.hang)
 	if err != nil {
 		return err
 	}
-	text, err := campaign.Text(a.cat, explicit, res, f.explicit, a.hints(c.Scenario))
+	written := campaign.Written{Case: explicit, Result: res}.Lasting(ctx, a.cat, f.hang)
+	if written.Similar = file.Expect.Similar; written.Similar.Runs == 0 || c.Base.Noisy || sim.Printable(res.Identity()) != file.Expect.Identity {
+		written = written.Counted(ctx, a.cat, campaign.FewSimilar, f.hang)
+	}
+	text, err := written.Text(a.cat, f.explicit, a.hints(c.Scenario))
 	if err != nil {
 		return err
 	}
@@ -334,13 +355,13 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 		report := runReport(file.Case, r.Result, counters)
 		report.words, report.finding = path+": "+r.Summary(), findingOf(r.Result, file.Expect)
 		report.File, report.Commands, report.Tested = written, commands, a.tested(file.Case.Scenario)
-		report.Advice = advice
+		report.Advice, report.Notes = advice, append(report.Notes, a.doubts(file, r)...)
 		if diverged != nil {
 			report.Problem = diverged.Error()
 		}
 		report.Replay = &ReplayReport{
 			Outcome: r.String(), SameDigest: r.SameDigest, Faults: r.Faults, Missed: r.Missed, Choices: r.Choices, Unasked: r.Unasked,
-			Idle: len(r.Idle), OtherBuild: a.cat.OtherBuild(file),
+			Idle: len(r.Idle), OtherBuild: a.cat.OtherBuild(file), Similar: similarReport(file, r),
 		}
 		if !r.Unstated {
 			report.Replay.ExpectedVerdict, report.Replay.ExpectedSignature = file.Expect.Verdict.String(), file.Expect.Signature
@@ -359,6 +380,9 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	}
 	if r.Outcome == campaign.Another {
 		wrap(w, "  ", "    ", "recorded was "+file.Expect.Identity)
+	}
+	for _, doubt := range a.doubts(file, r) {
+		wrap(w, "  ", "  ", doubt)
 	}
 	writeUndecided(w, r.Result)
 	a.writeViolations(w, r.Result, findingOf(r.Result, file.Expect))

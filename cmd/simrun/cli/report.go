@@ -103,6 +103,16 @@ type ReplayReport struct {
 	OtherBuild        bool   `json:"other_build,omitempty"` // another build of a hosted program has written the file
 	ExpectedIdentity  string `json:"expected_identity,omitempty"`
 	Idle              int    `json:"idle"` // faults that had a subject, but changed nothing
+	// Similar is there for real servers and Go tests, if the file or the command has counted similar runs.
+	Similar *SimilarReport `json:"similar,omitempty"`
+}
+
+// SimilarReport says how many similar runs show the finding of a seed file.
+type SimilarReport struct {
+	Before  scenarios.Share `json:"before,omitzero"`   // as the file records it
+	Now     scenarios.Share `json:"now,omitzero"`      // of the runs that pass or show the finding
+	Unclear int             `json:"unclear,omitempty"` // further runs, which break another rule or are undecided
+	Needed  int             `json:"needed,omitempty"`  // runs that must pass to show a fix; missing if no number does
 }
 
 // ShrinkReport is the result of the search for a smaller case.
@@ -111,6 +121,8 @@ type ShrinkReport struct {
 	Finished bool       `json:"finished"` // nothing more can go; false if the search was ended before
 	Before   SizeReport `json:"before"`
 	After    SizeReport `json:"after"`
+	// Similar says how many similar runs of the small case fail, for real servers and Go tests.
+	Similar scenarios.Share `json:"similar,omitzero"`
 }
 
 // SizeReport counts the parts of a case.

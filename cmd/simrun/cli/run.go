@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -146,8 +147,12 @@ func (a *app) traced(c *scenarios.Case, trace, story bool, hang time.Duration) (
 // keepRun writes the seed files of a recorded run that the flags ask for, and returns the last one
 // that could be written.
 func (a *app) keepRun(c *scenarios.Case, recorded *scenarios.Result, f *runFlags) (file string, err error) {
+	written := campaign.Written{Case: c, Result: recorded}
+	if f.out != "" || f.save != "" {
+		written = written.Counted(context.Background(), a.cat, campaign.FewSimilar, f.hang)
+	}
 	if f.out != "" && recorded.Verdict == scenarios.Violation {
-		file, err = campaign.Keep(a.cat, c, recorded, f.out, a.hints(c.Scenario))
+		file, err = written.Keep(a.cat, f.out, a.hints(c.Scenario))
 		if err != nil {
 			file, err = "", &campaign.WriteError{Folder: f.out, Err: err}
 		}
@@ -155,7 +160,7 @@ func (a *app) keepRun(c *scenarios.Case, recorded *scenarios.Result, f *runFlags
 	if f.save == "" {
 		return file, err
 	}
-	text, unsaved := campaign.Text(a.cat, c, recorded, f.save, a.hints(c.Scenario))
+	text, unsaved := written.Text(a.cat, f.save, a.hints(c.Scenario))
 	if unsaved == nil {
 		unsaved = campaign.WriteFile(f.save, text, f.force)
 	}

@@ -44,6 +44,9 @@ The small file is replayed from scratch before it is written. If it does not
 show the violation, the smallest earlier case that does is written instead. If
 there is no such case, the exit code is 4.
 
+For real servers and Go tests, up to 20 similar runs follow the search. The file
+records how many fail, so that replay can tell a fix from luck.
+
 If the file for the small case exists and contains another case, the name gets a
 number, unless --force is given.`,
 		Args: exactly(1, "a seed file"),
@@ -118,6 +121,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	case err != nil:
 		return err
 	}
+	campaign.CountSimilar(ctx, shrink.Config{Catalogue: a.cat, Workers: f.workers}, res)
 	var recorded *scenarios.Result
 	f.out, res, recorded, err = campaign.WriteSmallest(a.cat, append(found, res), f.out, f.force, a.hints(res.Case.Scenario), f.hang)
 	done()
@@ -145,6 +149,9 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	writeTested(w, "  ", a.tested(res.Case.Scenario))
 	wrap(w, "  before: ", "    ", res.Before.String())
 	wrap(w, "  after:  ", "    ", res.After.String()+fmt.Sprintf(" (%s)", counted(res.Runs, "run")))
+	if res.Similar.Runs > 0 {
+		fmt.Fprintf(w, "  %v similar runs fail\n", res.Similar)
+	}
 	if refuted := campaign.RefutedSentence(res); refuted != "" {
 		wrap(w, "  ", "  ", refuted)
 	}

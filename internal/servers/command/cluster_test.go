@@ -41,7 +41,7 @@ func TestStartRuns(t *testing.T) {
 	simrun(t, cli.ExitPass, "report store", "Tested: the servers of mine/cluster.toml.")
 	simrun(t, cli.ExitViolation, "--cluster mine --server-arg=-data=/nowhere run calm --save a.seed", "chdir /nowhere", "--cluster mine --server-arg=-data=/nowhere replay")
 	simrun(t, cli.ExitViolation, "replay a.seed", "this is the same run", "tested: the servers of mine/cluster.toml with --server-arg=-data=/nowhere")
-	simrun(t, cli.ExitPass, "replay a.seed --server-arg=default --search 0", "passes now")
+	simrun(t, cli.ExitPass, "replay a.seed --server-arg=default --search 7", "passes now")
 	t.Chdir("mine")
 	simrun(t, cli.ExitViolation, "replay ../a.seed --explicit ../b.seed")
 	t.Chdir("..")

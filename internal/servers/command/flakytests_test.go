@@ -168,7 +168,7 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 	}
 	whole, small := strings.TrimPrefix(commandIn(t, out, "replay"), "replay "), strings.TrimPrefix(commandIn(t, out, "explain"), "explain ")
 	stem := strings.TrimSuffix(whole, ".seed")
-	for name, part := range map[string]string{stem + ".log": "--- PASS: TestOther", stem + "-files/tmp/timeline.html": "two votes", small: "only-test = TestVote"} {
+	for name, part := range map[string]string{stem + ".log": "--- PASS: TestOther", stem + "-files/tmp/timeline.html": "two votes", small: "only-test = TestVote", whole: `base = "calm"`} {
 		if text := string(must(os.ReadFile(name))); !strings.Contains(text, part) {
 			t.Errorf("%s lacks %q:\n%s", name, part, text)
 		}
@@ -191,7 +191,7 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 	must(0, os.WriteFile("a_test.go", []byte(strings.NewReplacer("mu.Unlock() // first", "", "mu.Lock()   // second", "").Replace(votes)), 0o600))
 	var text strings.Builder
 	t.Chdir(t.TempDir()) // the file finds its module
-	if code := runSimrun([]string{"replay", filepath.Join(folder, small)}, &text, &text); code != cli.ExitPass || !strings.Contains(text.String(), "and 100 of them pass") {
+	if code := runSimrun([]string{"replay", filepath.Join(folder, small)}, &text, &text); code != cli.ExitPass || !strings.Contains(strings.Join(strings.Fields(text.String()), " "), "similar runs; now: 0 of 60") {
 		t.Errorf("exit code %d\n%s", code, &text)
 	}
 	t.Chdir(folder)

@@ -29,7 +29,7 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 	go func(text []byte) { _, _ = to.Write(text); to.Close() }(must(os.ReadFile("a.seed")))
 	command(t, cli.ExitViolation, fmt.Sprint("replay --search 0 /dev/fd/", pipe.Fd()), "this is the same run")
 	command(t, cli.ExitPass, "--faults upgrade run calm", "no run upgrades")
-	command(t, cli.ExitPass, "replay a.seed --setting folder=/data", "passes now")
+	command(t, cli.ExitPass, "replay a.seed --search 7 --setting folder=/data", "passes now")
 	command(t, cli.ExitPass, "export a.seed --go -o a_test.go")
 	if text := string(must(os.ReadFile("a_test.go"))); !strings.Contains(text, `"--server-dir=sim", "--setting=folder=/nowhere"`) {
 		t.Errorf("the test lacks the flags:\n%s", text)
@@ -37,10 +37,10 @@ func TestSeedFilesRememberFlags(t *testing.T) {
 
 	must(0, os.WriteFile("b.seed", must(os.ReadFile("a.seed")), 0o644))
 	edit("b.seed", "--setting=folder=/nowhere", "--setting=folder=/data")
-	command(t, cli.ExitViolation, "replay . --search 0", "a.seed: reproduced", "b.seed: passes now")
-	simrun(t, cli.ExitViolation, "replay . --search 0 --format json", `"outcome": "reproduced"`, `"outcome": "passes now"`)
-	command(t, cli.ExitUsage, "replay . --search 0 --cover cover.out", "b.seed remembers other flags")
-	command(t, cli.ExitPass, "replay . --search 0 --cover cover.out --setting folder=/data", "2 seed files: 2 pass")
+	command(t, cli.ExitViolation, "replay . --search 7", "a.seed: reproduced", "b.seed: passes now")
+	simrun(t, cli.ExitViolation, "replay . --search 7 --format json", `"outcome": "reproduced"`, `"outcome": "passes now"`)
+	command(t, cli.ExitUsage, "replay . --search 7 --cover cover.out", "b.seed remembers other flags")
+	command(t, cli.ExitPass, "replay . --search 7 --cover cover.out --setting folder=/data", "2 seed files: 2 pass")
 	edit("b.seed", "--setting=folder", "--setting=place")
 	command(t, cli.ExitUsage, "explain b.seed", `b.seed remembers: --setting: cluster.toml has no setting "place"`)
 	command(t, cli.ExitUsage, "--program . --faults kill list", "--faults needs a cluster.toml")

@@ -93,7 +93,7 @@ func TestBisectServer(t *testing.T) {
 	edit(serverFile, "fun main", "func main")
 	delayStart()
 	commit("delay")
-	command(t, cli.ExitPass, "replay lost.seed --search 0", "another build")
+	command(t, cli.ExitInconclusive, "replay lost.seed --search 0", "another build")
 	edit(serverFile, "func main", "uncommitted")
 	state := func() string {
 		return tool(t, true, "git", "status", "--short") + tool(t, true, "git", "diff") + tool(t, true, "git", "worktree", "list")

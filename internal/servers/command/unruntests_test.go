@@ -152,7 +152,7 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 	t.Run("replay", func(t *testing.T) {
 		for _, failure := range []string{"fails", "panics"} {
 			out := simrun(t, cli.ExitViolation, test+"Recorded --env VARIANT="+failure)
-			replay := commandIn(t, out, "replay") + " --search 2 --env VARIANT="
+			replay := commandIn(t, out, "replay") + " --search 7 --env VARIANT="
 			simrun(t, cli.ExitInconclusive, replay+"gone", "TestRecorded/sub has not passed")
 			simrun(t, cli.ExitInconclusive, replay+"skips", "TestRecorded/sub has not passed")
 			simrun(t, cli.ExitPass, replay+"mended", "passes now")
@@ -162,7 +162,7 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 	t.Run("replay without an earlier test", func(t *testing.T) {
 		for _, failure := range []string{"fails", "panics"} {
 			out := simrun(t, cli.ExitViolation, test+"Cause|Victim --env VARIANT="+failure)
-			replay := commandIn(t, out, "replay") + " --search 0 --env VARIANT="
+			replay := commandIn(t, out, "replay") + " --search 7 --env VARIANT="
 			simrun(t, cli.ExitInconclusive, replay+"gone", "may need TestCause,")
 			simrun(t, cli.ExitInconclusive, replay+"row", "a subtest of TestCause,")
 			simrun(t, cli.ExitPass, replay+"mended", "passes now")

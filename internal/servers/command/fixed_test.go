@@ -1,0 +1,69 @@
+//go:build linux && amd64
+
+package command
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+func textOf(name string) string { return string(must(os.ReadFile(name))) }
+
+// The server skips its sync in about half of its lives, as its random numbers decide.
+func TestFixIsMeasured(t *testing.T) {
+	enterProject(t)
+	edit(serverFile, `"sync"`, `"sync"; "math/rand"`)
+	edit(serverFile, "func main", "var draw = rand.Intn(2)\n\nfunc main")
+	edit(serverFile, syncs, "if draw == 0 { "+syncs+" }")
+	if runSimrun(strings.Fields("--cluster . replay case.seed"), new(strings.Builder), new(strings.Builder)) == cli.ExitPass {
+		edit(serverFile, "rand.Intn(2)", "1 - rand.Intn(2)")
+	}
+	command(t, cli.ExitViolation, "replay case.seed --explicit lost.seed")
+	simrun(t, cli.ExitPass, "shrink lost.seed", "5 of ", " similar runs fail")
+	share := regexp.MustCompile(`# similar runs that fail: (.*)\n`)
+	small := textOf("lost-small.seed")
+	before := share.FindStringSubmatch(small)[1]
+	for name, text := range map[string]string{
+		"old.seed":      share.ReplaceAllString(small, ""),
+		"measured.seed": share.ReplaceAllString(small, ""),
+		"rare.seed":     strings.Replace(small, before, "2 of 20", 1),
+		"idle.seed":     strings.Replace(small, "-- overrides --\n", "-- overrides --\ncrash n1 sync t7 #900 = for 1ms\n", 1),
+	} {
+		must(0, os.WriteFile(name, []byte(text), 0o644))
+	}
+	simrun(t, cli.ExitViolation, "replay measured.seed --measure", before+" similar runs fail")
+
+	// The run of the file passes by luck. Only other seeds of the process show the bug.
+	edit(serverFile, "draw == 0", "draw == 1")
+	simrun(t, cli.ExitInconclusive, "replay old.seed --search 0", "cannot tell")
+	simrun(t, cli.ExitViolation, "replay old.seed", "old.seed: moved")
+	if text := textOf("old-moved.seed"); !strings.Contains(text, "schedule n1 t1 = ") || strings.Contains(text, "schedule n1 t8") || !share.MatchString(text) {
+		t.Errorf("want the seeds that the run uses, and a share:\n%s", text)
+	}
+
+	edit(serverFile, "draw == 1", "true")
+	simrun(t, cli.ExitPass, "replay lost-small.seed", "passes now (before: "+before+" similar runs; now: 0 of 60)")
+	simrun(t, cli.ExitPass, "replay measured.seed --search 20 --format json", `"outcome": "passes now"`, `"before": { "failed": 5,`, `"now": { "failed": 0, "runs": 20 }`)
+	simrun(t, cli.ExitInconclusive, "replay rare.seed --search 5", "cannot tell (before: 2 of 20", "176 similar runs must pass")
+	simrun(t, cli.ExitInconclusive, "replay idle.seed --search 20", "cannot tell", "crash n1 sync t7 #900")
+	simrun(t, cli.ExitInconclusive, "replay old.seed --search 5", "cannot tell (before: not measured; now: 0 of 5 similar runs)", "--measure")
+	if simrun(t, cli.ExitPass, "replay lost-small.seed --search 20 --measure", "needs a build that has the bug"); textOf("lost-small.seed") != small {
+		t.Error("a build without the bug has changed the share")
+	}
+}
+
+func TestCampaignWritesTheLastingForm(t *testing.T) {
+	enterProject(t)
+	edit(serverFile, syncs, syncsNot)
+	replay := commandIn(t, simrun(t, cli.ExitViolation, "--cluster . --faults power campaign mixed --seeds 1-20 --stop-at LIN --shrink 0"), "replay")
+	file := replay[strings.LastIndex(replay, " ")+1:]
+	if text := textOf(file); !strings.Contains(text, "base = \"calm\"\n") || !strings.Contains(text, `operations = "listed"`) ||
+		!regexp.MustCompile(`(?m)^op .* from `).MatchString(text) || regexp.MustCompile(`(?m)^op .* after `).MatchString(text) || !strings.Contains(text, " of 3\n") {
+		t.Errorf("want a calm base, operations with times, and a share:\n%s", text)
+	}
+	simrun(t, cli.ExitViolation, replay, "reproduced", "this is the same run")
+}

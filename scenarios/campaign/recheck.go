@@ -1,0 +1,47 @@
+package campaign
+
+import (
+	"context"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+	"raftsim/scenarios/shrink"
+)
+
+// SearchOf returns the configuration of a search for the finding of a seed file, with at most so many runs.
+func SearchOf(cat *scenarios.Catalogue, f *scenarios.SeedFile, runs uint64) shrink.Config {
+	return shrink.Config{Catalogue: cat, Case: f.Case, Signature: checker.CurrentSignature(f.Expect.Signature), Identity: f.Expect.Identity, Runs: runs}
+}
+
+// Recheck completes the replay of a file of real servers or Go tests whose run has lost its finding. It does nothing for
+// other replays. c comes from [SearchOf]. Recheck sets Similar, and changes Outcome:
+//
+//   - to Moved if a similar run shows the finding. Similar.Found has its case.
+//   - from PassesNow or NotReached, if the file is from another build, to PassesNow or CannotTell, as
+//     [shrink.Comparison.Answer] decides. With the build of the file, the file was edited, and its run is the answer.
+func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.Config) error {
+	if f.Expect.Verdict != scenarios.Violation || r.Outcome == Reproduced || !shrink.Reseeds(c.Catalogue, f.Case.Scenario) {
+		return nil
+	}
+	similar, err := shrink.Recheck(ctx, c, f.Expect.Similar)
+	if (r.Outcome == PassesNow || r.Outcome == NotReached) && (f.Expect.Program == "" || c.Catalogue.OtherBuild(f)) {
+		if r.Outcome = CannotTell; err == nil && similar.Answer() == shrink.Fixed {
+			r.Outcome = PassesNow
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if r.Similar = similar; similar.Found != nil {
+		r.Outcome = Moved
+	}
+	return nil
+}
+
+// CountSimilar sets the share of similar runs of the result of a search, if its scenario has such runs. c gives the catalogue,
+// the workers and the most runs. If the count fails, or ctx is done, the runs until then count.
+func CountSimilar(ctx context.Context, c shrink.Config, r *shrink.Result) {
+	if c.Case, c.Signature, c.Identity = r.Case, r.Signature, r.Identity; shrink.Reseeds(c.Catalogue, c.Case.Scenario) {
+		r.Similar, _ = protect(func() (scenarios.Share, error) { return shrink.CountSimilar(ctx, c) })
+	}
+}

@@ -1,0 +1,34 @@
+package scenarios
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestShareInASeedFile(t *testing.T) {
+	const file = "mine\n-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'calm'\n-- overrides --\n// a note\n" +
+		"-- expect --\nverdict = 'violation'\nsignature = 'ES/two-leaders'\ndigest = '0000000000000001'"
+	cat, err := NewCatalogue(Builtin()...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := Share{Failed: 7, Runs: 20}
+	for _, text := range []string{file, strings.ReplaceAll(file, "\n", "\r\n")} {
+		twice := want.Into(Share{Runs: 3}.Into([]byte(text)))
+		if n := strings.Count(string(twice), "\n"); n != strings.Count(text, "\n")+1 {
+			t.Errorf("want one more line:\n%s", twice)
+		}
+		f, err := cat.ParseSeedFile("a.seed", twice)
+		if err != nil || f.Expect.Similar != want {
+			t.Fatalf("%v, %v", f, err)
+		}
+		if again, _ := cat.FormatSeedFile(f); !strings.HasSuffix(string(again), "\n# similar runs that fail: 7 of 20\n") {
+			t.Errorf("the file lacks the share:\n%s", again)
+		}
+	}
+	for _, bad := range []string{"", "many", "21 of 20", "-1 of 20", "0 of 0", "7 of 20 or so", "1 of 99999999999"} {
+		if _, err := cat.ParseSeedFile("a.seed", []byte(file+"\n"+similarComment+" "+bad)); err == nil || !strings.HasPrefix(err.Error(), "a.seed:13: ") {
+			t.Errorf("%q: %v", bad, err)
+		}
+	}
+}

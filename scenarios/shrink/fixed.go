@@ -1,0 +1,155 @@
+package shrink
+
+// This file has the one rule that decides whether a bug of real servers or Go tests is fixed.
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// These are numbers of similar runs.
+const (
+	// CountedRuns is the default of Config.Runs for CountSimilar.
+	CountedRuns = 20
+	// enoughFailed ends a count: with so many of CountedRuns, checkedRuns can show a fix.
+	enoughFailed = 5
+	// checkedRuns is what Recheck makes even if fewer would do, because another build may only make a bug rarer.
+	checkedRuns = 60
+)
+
+// mostLuck is the highest chance with which a bug that is as frequent as before counts as fixed.
+const mostLuck = 0.01
+
+// CountSimilar counts how many similar runs of a case show its finding. Call it with a build that has the bug, and keep the
+// result for Recheck, as scenarios.Expect.Similar does. It makes Config.Runs runs, but stops when five have failed. When ctx is
+// done, it returns the share until then with the error.
+func CountSimilar(ctx context.Context, c Config) (share scenarios.Share, err error) {
+	s, err := newSimilar(ctx, &c)
+	if err != nil {
+		return share, err
+	}
+	err = s.each(int(min(cmp.Or(c.Runs, CountedRuns), math.MaxInt32)), func(r *similarRun) bool {
+		if share.Runs++; r.shown != nil {
+			share.Failed++
+		}
+		return share.Failed < enoughFailed
+	})
+	return share, err
+}
+
+// Answer says whether a build has the bug of a case.
+type Answer uint8
+
+const (
+	CannotTell Answer = iota // no similar run shows the finding, but that can be luck
+	StillThere               // a similar run shows it
+	Fixed                    // so many similar runs pass that luck is unlikely
+)
+
+// Comparison has the similar runs of a case on two builds.
+type Comparison struct {
+	Before scenarios.Share // zero if they were never counted
+	// Now has only the runs that pass or show the finding. The others could hide it, and are Unclear.
+	Now     scenarios.Share
+	Unclear int
+	// Idle has the faults of the case that have struck in no run, if these are more than a tenth. The runs then test too little.
+	Idle []sim.Disturbance
+	// Found is the case of the run that shows the finding, or nil.
+	Found *Result
+}
+
+// Recheck makes the similar runs of a case whose own run has lost its finding. before is the result of CountSimilar for that
+// case. Recheck stops at the first run that shows the finding, or when 60 runs and as many as the share needs have passed. It
+// makes at most Config.Runs runs, and none if that is 0. Config.Known lets runs with other known violations count as passed.
+func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison, error) {
+	now := &Comparison{Before: before}
+	if c.Runs == 0 {
+		return now, nil
+	}
+	s, err := newSimilar(ctx, &c)
+	if err != nil {
+		return nil, err
+	}
+	struck, needed := make([]bool, len(s.from.Overrides)), now.Needed()
+	err = s.each(int(min(c.Runs, math.MaxInt32)), func(r *similarRun) bool {
+		switch {
+		case r.shown != nil:
+			now.Now.Failed, now.Now.Runs = 1, now.Now.Runs+1
+			now.Found = s.found(r, now.Now.Runs+now.Unclear)
+			return false
+		case !r.passes:
+			now.Unclear++
+			return true
+		}
+		for i, origin := range r.origins {
+			if origin >= 0 && r.hits[i] > 0 {
+				struck[origin] = true
+			}
+		}
+		now.Now.Runs++
+		return needed == 0 || now.Now.Runs < max(needed, checkedRuns)
+	})
+	if now.Found == nil && now.Now.Runs > 0 {
+		now.Idle = s.idle(struck)
+	}
+	return now, err
+}
+
+// idle returns Comparison.Idle. The delays of one function stand for each other.
+func (s *similar) idle(struck []bool) (idle []sim.Disturbance) {
+	faults, delayed := 0, map[uint64]bool{}
+	for i, d := range s.from.Overrides {
+		delayed[d.Alias] = delayed[d.Alias] || struck[i] && s.delays != nil && d.Alias != 0
+		if s.is(d, sim.ClassFault) {
+			if faults++; !struck[i] {
+				idle = append(idle, d)
+			}
+		}
+	}
+	if idle = slices.DeleteFunc(idle, func(d sim.Disturbance) bool { return delayed[d.Alias] }); 10*len(idle) <= faults {
+		return nil
+	}
+	return idle
+}
+
+// Answer applies the rule.
+func (c *Comparison) Answer() Answer {
+	switch needed := c.Needed(); {
+	case c.Now.Failed > 0:
+		return StillThere
+	case needed > 0 && c.Now.Runs >= needed && len(c.Idle) == 0:
+		return Fixed
+	}
+	return CannotTell
+}
+
+// Needed returns how many similar runs must pass to show a fix, or 0 if no number does.
+//
+// If both builds fail equally often, each failure is as likely in one run as in any other. The chance that all of them were
+// among the runs before must be below 1 % (Fisher's exact test).
+func (c *Comparison) Needed() int {
+	if c.Before.Failed == 0 {
+		return 0
+	}
+	more := 0
+	for luck := 1.0; luck >= mostLuck; {
+		more++
+		all := float64(c.Before.Runs + more)
+		luck *= (all - float64(c.Before.Failed)) / all
+	}
+	return more
+}
+
+// String returns a text like "before: 7 of 20 similar runs; now: 0 of 60".
+func (c *Comparison) String() string {
+	if c.Before.Runs == 0 {
+		return fmt.Sprintf("before: not measured; now: %v similar runs", c.Now)
+	}
+	return fmt.Sprintf("before: %v similar runs; now: %v", c.Before, c.Now)
+}

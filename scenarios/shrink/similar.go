@@ -1,0 +1,227 @@
+package shrink
+
+// Any real change of a program gives its cases other runs, whether it fixes their bugs or not. So one run says little about a
+// fix. A similar run has the faults and operations of a case, and new seeds for all processes. It owes nothing to the luck of
+// the case's own run, so the share of such runs that fail is a property of the bug, and can be compared between builds.
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// Reseeds reports whether the similar runs of a scenario have new seeds for its processes, as those of real servers and Go
+// tests do. CountSimilar and Recheck are only for such scenarios.
+func Reseeds(cat *scenarios.Catalogue, scenario string) bool { return scheduleOf(cat, scenario) != nil }
+
+// scheduleOf returns the kind of line that has the seed of a process, or nil.
+func scheduleOf(cat *scenarios.Catalogue, scenario string) *sim.Spec {
+	system, _ := cat.Describe(scenario) // an unknown scenario has no such line
+	if v, err := cat.Vocabulary(scenario); err == nil && (system.Chaotic || system.Delays != nil) {
+		for _, spec := range v.Specs() {
+			if spec.Name == "schedule" {
+				return spec
+			}
+		}
+	}
+	return nil
+}
+
+// similar makes the similar runs of a case. They depend only on their number, the case, and the places that its run passes.
+type similar struct {
+	*search
+	from     *scenarios.Case
+	schedule *sim.Spec
+	places   map[uint64][]sim.Key // with delays: by alias, those that the run of the case passes
+}
+
+func newSimilar(ctx context.Context, c *Config) (*similar, error) {
+	if c.Signature == "" {
+		return nil, errors.New("a search needs the signature of the violation")
+	}
+	s, err := newSearch(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	from := *c.Case
+	from.Options.Run.EarlyEnd = false // another violation must not end a run before the finding
+	all := &similar{search: s, from: &from, schedule: scheduleOf(c.Catalogue, from.Scenario), places: map[uint64][]sim.Key{}}
+	if all.schedule == nil {
+		return nil, errors.New("only real servers and Go tests have similar runs that can be counted")
+	}
+	if s.delays == nil || len(from.Overrides) == 0 {
+		return all, nil
+	}
+	seen := make(subjects)
+	_, err = s.runners[0].Run(&from, scenarios.RunOptions{Stop: stopper{ctx}, Subjects: seen})
+	for _, place := range slices.SortedFunc(maps.Keys(seen), sim.Key.Compare) {
+		if alias := seen[place]; alias != 0 && place.Subject().Ordinal == 0 {
+			all.places[alias] = append(all.places[alias], place)
+		}
+	}
+	return all, err
+}
+
+// similarRun is one of them.
+type similarRun struct {
+	made    *scenarios.Case
+	origins []int              // by line: the position of the line of the case that it stands for, or -1
+	hits    []uint32           // by line
+	shown   *checker.Violation // the finding, known or not; nil if the run lacks it
+	passes  bool
+	err     error
+}
+
+// each makes up to n runs, and passes them in their order to take, until that returns false.
+func (s *similar) each(n int, take func(*similarRun) bool) error {
+	defer s.forget()
+	for begin := 0; begin < n; begin += len(s.runners) {
+		wave := make([]*similarRun, min(n-begin, len(s.runners)))
+		var done sync.WaitGroup
+		for worker := range wave {
+			wave[worker] = s.draw(begin + worker)
+			done.Go(func() { s.run(worker, wave[worker]) })
+		}
+		done.Wait()
+		for _, r := range wave {
+			if err := cmp.Or(s.ctx.Err(), r.err); err != nil || !take(r) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *similar) run(worker int, r *similarRun) {
+	defer func() {
+		if recover() != nil { // the run neither passes nor shows the finding
+			s.runners[worker] = scenarios.NewRunner(s.config.Catalogue)
+		}
+	}()
+	c := s.config
+	res, err := s.runners[worker].Run(r.made, scenarios.RunOptions{Until: cmp.Or(c.Identity, c.Signature), NoDigest: true, Stop: stopper{s.ctx}})
+	if r.err = err; err != nil {
+		return
+	}
+	r.hits, r.passes = res.Hits, c.counting(res).Verdict == scenarios.Pass
+	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool {
+		return v.Signature() == c.Signature && (c.Identity == "" || v.HasIdentity(c.Identity) || sim.Printable(v.Identity()) == c.Identity)
+	}); at >= 0 {
+		r.shown = &res.Violations[at]
+	}
+}
+
+// found returns the case of a run that shows the finding, without the seeds and delays that the run has not used.
+func (s *similar) found(r *similarRun, runs int) *Result {
+	c := *r.made
+	c.Overrides = nil
+	for i, d := range r.made.Overrides {
+		if r.hits[i] > 0 || s.delays == nil && r.origins[i] >= 0 {
+			c.Overrides = append(c.Overrides, d)
+		}
+	}
+	sim.SortDisturbances(c.Overrides)
+	return &Result{
+		Case: &c, Signature: s.config.Signature, Identity: r.shown.Identity(), Runs: uint64(runs), Whole: true, Before: s.size(s.from), After: s.size(&c),
+	}
+}
+
+// draw returns the run with a number, before it is made.
+func (s *similar) draw(n int) *similarRun {
+	c, words := *s.from, sim.KnobWords(uint64(n), "similar run")
+	c.Overrides = nil
+	r, taken := &similarRun{made: &c}, map[sim.Key]bool{}
+	add := func(origin int, d sim.Disturbance) {
+		if !taken[d.Key] {
+			taken[d.Key], c.Overrides, r.origins = true, append(c.Overrides, d), append(r.origins, origin)
+		}
+	}
+	for _, key := range s.processes() {
+		add(-1, sim.Disturbance{Key: key, Value: sim.Value{N: words.Between(1, math.MaxInt32)}})
+	}
+	if s.delays != nil && c.Base.Noisy {
+		c.Base.Seed += uint64(n + 1)
+	}
+	for i, d := range s.from.Overrides {
+		switch {
+		case !s.is(d, sim.ClassFault):
+			add(i, d)
+		case s.delays == nil:
+			add(i, s.shifted(d, n, &words))
+		default:
+			for _, d := range s.spread(d, &words) {
+				add(i, d)
+			}
+		}
+	}
+	return r
+}
+
+// processes returns the keys of the seeds that a run may ask for.
+func (s *similar) processes() (keys []sim.Key) {
+	if s.delays != nil {
+		return []sim.Key{s.delays.Seed}
+	}
+	const lives = 8
+	life := func(id sim.ProcID, n int) {
+		keys = append(keys, sim.MakeKey(s.schedule.Purpose, sim.Subject{A: id, Epoch: uint64(n)}))
+	}
+	for _, server := range upTo(s.from.Options.Cluster.Nodes) {
+		for _, n := range upTo(lives) {
+			life(sim.ProcID(server), n)
+		}
+	}
+	for _, client := range upTo(s.from.Options.Workload.Clients) {
+		life(stage.ClientBase+sim.ProcID(client), 1)
+	}
+	return keys
+}
+
+// shifted returns a fault of real servers as it is in a run. Another build may be slower, or write once more. So every second
+// run moves the faults in time, and every fourth one also moves those that count their subject.
+func (s *similar) shifted(d sim.Disturbance, n int, words *sim.Words) sim.Disturbance {
+	shifts := [...]time.Duration{30, -3, -30, 3, 100, -10, -100, 10, 1, -1}
+	moved := d
+	switch {
+	case n%2 == 1 && s.timed(&d):
+		moved.Value.At = max(0, d.Value.At+int64(shifts[n/2%len(shifts)]*time.Millisecond))
+	case n%4 == 3 && s.vocabulary.Spec(d.Key.Purpose()).Fields&sim.FieldOrdinal != 0:
+		moved.Key = d.Key.WithOrdinal(uint32(max(0, int64(d.Key.Subject().Ordinal)+words.Between(0, 4)-2)))
+	}
+	if s.vocabulary.CheckValue(moved) != nil {
+		return d
+	}
+	return moved
+}
+
+// spread returns the delays that stand for one of a Go test. A fix can move the race to another place of the function, and
+// give its places other keys, but they keep their alias. So a delay of a small case goes to all places with its alias, and to
+// further passages there. A delay of a large case goes to one of them.
+func (s *similar) spread(d sim.Disturbance, words *sim.Words) (all []sim.Disturbance) {
+	const delaysOfAPlace = 16
+	places, more := s.places[d.Alias], words.Below(delaysOfAPlace+1)
+	if len(places) == 0 {
+		return []sim.Disturbance{d}
+	}
+	if len(s.from.Overrides) > fewDisturbances {
+		places, more = places[words.Below(uint64(len(places))):][:1], 0
+	}
+	for _, place := range places {
+		d.Key = place.WithOrdinal(d.Key.Subject().Ordinal)
+		all = append(all, d)
+		for range more {
+			all = append(all, s.like(d, words))
+		}
+	}
+	return all
+}
