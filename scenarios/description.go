@@ -44,6 +44,13 @@ type Description struct {
 	Records bool
 	// Build names the build of the program under test, as Builder does.
 	Build string
+	// Prepare compiles the programs that a case needs, if Build may not stand for them, and returns their Build. It may be nil.
+	Prepare func(*Case) (build string, err error)
+	// CarryOver returns a case of runtime 1 as one of the newest runtime, with the keys that its places have there. It
+	// makes one run. It is nil for a system without the option run.runtime.
+	CarryOver func(*Runner, *Case) (*Case, error)
+	// Lacks returns the function of the place in a line, if the programs do not have that function, or else "". It may be nil.
+	Lacks func(sim.Disturbance) string
 	// Flags are the flags of the command that have chosen this system, each on one line. Seed files remember them.
 	Flags []string
 	// FindingsOfARule raises the number of findings of one rule that get a seed file in a campaign. It is for a system
@@ -176,4 +183,17 @@ func (c *Catalogue) Build(name string) string {
 		return stated(s.protocol()).Build
 	}
 	return ""
+}
+
+// BuildOf is Build for the programs that a case needs. It compiles them if it must, which can take minutes.
+func (c *Catalogue) BuildOf(of *Case) (string, error) {
+	s, err := c.Lookup(of.Scenario)
+	if err != nil {
+		return "", err
+	}
+	d := stated(s.protocol())
+	if d.Prepare == nil {
+		return d.Build, nil
+	}
+	return d.Prepare(of)
 }

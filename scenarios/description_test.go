@@ -41,7 +41,8 @@ func describing(t *testing.T, p Protocol) (*Catalogue, Description) {
 
 func TestRaftHasAllRulesAndOptions(t *testing.T) {
 	_, d := describing(t, nil)
-	if !slices.Equal(d.Options, ListOptions()) || !slices.Equal(d.Rules, checker.Rules()) {
+	ofRaft := slices.DeleteFunc(ListOptions(), func(o Option) bool { return o.Key == "run.runtime" })
+	if !slices.Equal(d.Options, ofRaft) || !slices.Equal(d.Rules, checker.Rules()) {
 		t.Errorf("%d of %d options, %d of %d rules", len(d.Options), len(ListOptions()), len(d.Rules), len(checker.Rules()))
 	}
 }

@@ -238,7 +238,8 @@ func (cat *Catalogue) ParseSeedFile(name string, data []byte) (*SeedFile, error)
 // OtherBuild reports whether a seed file is known to be from another build of the program under test. Its
 // case is still valid, but may lead to another run. See Builder.
 func (c *Catalogue) OtherBuild(f *SeedFile) bool {
-	now, then := c.Build(f.Case.Scenario), f.Expect.Program
+	now, _ := c.BuildOf(f.Case) // a run reports the error
+	then := f.Expect.Program
 	hashNow, versionNow, _ := strings.Cut(now, "/")
 	hashThen, versionThen, _ := strings.Cut(then, "/")
 	programsNow, _, _ := strings.Cut(hashNow, "+") // earlier files of real servers lack the hash of their cluster.toml

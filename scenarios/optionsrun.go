@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/seedflags"
 )
 
 // RunLimits has the lengths and limits of a run.
@@ -17,6 +18,7 @@ type RunLimits struct {
 	SearchSteps      uint64        `toml:"search_steps" doc:"most steps of the model in the search for a legal order of the operations on one key"`
 	Settle           bool          `toml:"settle" doc:"the last requested membership must be reached in the last phase"`
 	DecodeDisks      bool          `toml:"decode_disks" doc:"judges decode the bytes on disk to decide what is durable"`
+	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime, for real servers and Go tests: 1 or 2; 0 means 1"`
 }
 
 // stepsMax is the upper limit of max_steps and similar options. A negative number in a file is
@@ -33,6 +35,8 @@ func (o *Options) validateRun() error {
 		return bad("run.absent", "%v: must name servers", r.Absent)
 	case r.MaxSteps == 0 || r.MaxSteps > stepsMax || r.MaxInstantSteps == 0 || r.MaxInstantSteps > stepsMax:
 		return bad("run.max_steps", "max_steps and max_instant_steps must be 1 to 2^62")
+	case r.Runtime < 0 || r.Runtime > seedflags.NewestRuntime:
+		return bad("run.runtime", "%d: must be 1 or %d; a higher one needs a newer simrun", r.Runtime, seedflags.NewestRuntime)
 	case r.SearchSteps > stepsMax:
 		return bad("run.search_steps", "must be 0 to 2^62")
 	}

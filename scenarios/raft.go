@@ -21,7 +21,7 @@ func (raftProtocol) Describe() Description {
 }
 
 // Take implements Protocol. Raft uses all options.
-func (raftProtocol) Take(o *Options) { *o = Options{} }
+func (raftProtocol) Take(o *Options) { *o = Options{Run: RunLimits{Runtime: o.Run.Runtime}} }
 
 // NewVocabulary implements Protocol.
 func (p raftProtocol) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {

@@ -59,8 +59,9 @@ func (r *Runner) recordOnce(c *Case, system *Description, w *record.Writer, stop
 }
 
 func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *Result) (record.Summary, error) {
+	build, _ := r.catalogue.BuildOf(c) // the run has reported an error
 	s := record.Summary{
-		System: "raft", Build: system.Build, Scenario: c.Scenario, Seed: c.Seed, Given: r.given(c, v, system),
+		System: "raft", Build: build, Scenario: c.Scenario, Seed: c.Seed, Given: r.given(c, v, system),
 		Noisy: c.Base.Noisy, ListedOperations: c.ListedOperations,
 		Servers: c.Options.Cluster.Nodes, Spares: c.Options.Cluster.Spares, Clients: c.Options.Workload.Clients,
 		Verdict: res.Verdict.String(), Undecided: res.Undecided, Digest: res.Digest, Steps: res.Steps,

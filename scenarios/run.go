@@ -55,6 +55,12 @@ type RunOptions struct {
 // of the system under test are in the result.
 func (r *Runner) Run(c *Case, o RunOptions) (*Result, error) { return r.run(c, o, nil) }
 
+// Prepare compiles the programs that a case needs. Run does that too, so call it only to keep that time apart.
+func (r *Runner) Prepare(c *Case) error {
+	_, err := r.catalogue.BuildOf(c)
+	return err
+}
+
 func (r *Runner) run(c *Case, o RunOptions, events *record.Writer) (*Result, error) {
 	s, err := r.catalogue.Lookup(c.Scenario)
 	if err != nil {

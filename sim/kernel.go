@@ -198,6 +198,9 @@ func (k *Kernel) schedule(ev Event, class uint64) {
 	k.events.push(ev)
 }
 
+// AllowStep raises the limit of steps of this run by one, for a step in which nothing has happened.
+func (k *Kernel) AllowStep() { k.bounds.Steps++ }
+
 // Lay queues a disturbance for the time in its value. It panics if the time has passed.
 func (k *Kernel) Lay(d Disturbance) {
 	if Time(d.Value.At) < k.now {

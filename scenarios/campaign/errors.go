@@ -150,12 +150,14 @@ func Guarded(cat *scenarios.Catalogue, c *scenarios.Case, o scenarios.RunOptions
 // GuardedBy makes one run with an existing runner. After an error the runner must not be used
 // again.
 func GuardedBy(r *scenarios.Runner, c *scenarios.Case, o scenarios.RunOptions, hang time.Duration) (*scenarios.Result, error) {
+	_ = r.Prepare(c) // a build does not count as a hang; the run reports its error
 	return guarded(c, hang, func() (*scenarios.Result, error) { return r.Run(c, o) })
 }
 
 // GuardedRecord is Guarded for scenarios.Runner.Record. w may be nil.
 func GuardedRecord(cat *scenarios.Catalogue, c *scenarios.Case, w *record.Writer, hang time.Duration) (*record.Record, error) {
 	var rec *record.Record
+	_, _ = cat.BuildOf(c) // as in GuardedBy
 	if _, err := guarded(c, hang, func() (res *scenarios.Result, err error) {
 		rec, res, err = scenarios.NewRunner(cat).Record(c, w, nil)
 		return res, err

@@ -54,7 +54,8 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 	if err != nil {
 		return nil, err
 	}
-	expect := scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps, Program: cat.Build(c.Scenario), Similar: w.Similar}
+	program, _ := cat.BuildOf(c) // the run has reported an error
+	expect := scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps, Program: program, Similar: w.Similar}
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == res.Signature }); at >= 0 {
 		expect.Identity, expect.Tests = res.Violations[at].Identity(), res.Violations[at].Tests
 	}

@@ -69,6 +69,8 @@ type Config struct {
 	EarlyEnd bool          // the liveness phase ends as soon as its demands are met
 	// A minority that stays down for half of the liveness phase, unless it may be needed.
 	Absent faults.Side
+	// The option run.runtime, for real servers and Go tests.
+	Runtime int
 
 	Noisy     bool
 	Seed      uint64

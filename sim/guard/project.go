@@ -168,9 +168,12 @@ var rooms = []room{
 	{name: "internal/servers/toolchain", floor: 6, imports: []string{"internal/servers/cache"}},
 	{name: "internal/servers/native/abi", floor: 6},
 	{name: "internal/servers/native/overlay", floor: 6, imports: []string{"internal/servers/native/abi"}},
+	{name: "internal/servers/native/overlay/runtime1", floor: 6, imports: []string{"internal/servers/native/abi", "internal/servers/native/overlay"}},
+	{name: "internal/servers/native/symbols", floor: 6, imports: []string{"internal/servers/native/abi"}},
 	{name: "internal/servers/native", floor: 6, below: 5, imports: []string{
 		"internal/servers/cache", "internal/servers/coverage", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/native/abi", "internal/servers/native/overlay", "internal/servers/toolchain",
+		"internal/servers/native/overlay/runtime1", "internal/servers/native/symbols", "scenarios",
 	}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",

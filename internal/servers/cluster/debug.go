@@ -52,7 +52,7 @@ func (s *System) StopAt(place string) (*Stop, error) {
 func (s *Stop) Missed() bool { return s.over.Load() && !s.reached }
 
 // compile links the programs of the process again, with debug information. Their code and data stay the same.
-func (s *Stop) compile(ctx context.Context, f *File) error {
+func (s *Stop) compile(ctx context.Context, f *File, runtime1 bool) error {
 	s.binaries = make(map[*role][]*native.Binary)
 	for _, servers := range f.serverCounts() {
 		if s.proc < stage.ClientBase && int(s.proc) > servers {
@@ -60,7 +60,7 @@ func (s *Stop) compile(ctx context.Context, f *File) error {
 		}
 		r := f.roleOf(s.proc, servers)
 		for _, source := range r.builds[len(s.binaries[r]):] {
-			source.Debug = true
+			source.Debug, source.Runtime1 = true, runtime1
 			b, err := native.Build(ctx, source)
 			if err != nil {
 				return err
@@ -85,9 +85,9 @@ func (w stoppedWorld) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, erro
 // startProcess starts the program of a life.
 func (n *node) startProcess(l *life) (*native.Process, error) {
 	w := n.world
-	binary, c := w.system.binaries[n.role][n.build], n.processConfig(l)
+	binary, c := w.programs.binaries[n.role][n.build], n.processConfig(l)
 	// A world with another disk model makes a second run inside the first one: see judgeModel.
-	if s := w.system.stop; s != nil && s.proc == n.Proc && !s.over.Load() && !s.reached && w.model == w.file.disk {
+	if s := w.programs.stop; s != nil && s.proc == n.Proc && !s.over.Load() && !s.reached && w.model == w.file.disk {
 		binary = s.binaries[n.role][n.build]
 		c.Debug = func(pid int) bool {
 			now := time.Duration(w.stage.Kernel.Now())

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/sim"
 	"raftsim/sim/disk"
@@ -97,6 +98,7 @@ func (f *File) makeCalm(seed uint64) *scenarios.Case {
 	o.Workload.AttemptTimeout = min(o.Workload.AttemptTimeout, f.plan.Timeout) // unused, but must not be longer
 	o.Disk.SyncLatency = time.Duration(d.between("disk.sync_latency", int64(100*time.Microsecond), int64(4*time.Millisecond)))
 	o.Run.Window, o.Run.LivenessTimeouts = f.window, int((max(f.recovery, 4*f.plan.Timeout)+time.Second-1)/time.Second)
+	o.Run.Runtime = seedflags.NewestRuntime
 	c := &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}}
 	if f.inspector() != nil {
 		c.Overrides = []sim.Disturbance{flagLine(purposeInspections)}

@@ -83,6 +83,9 @@ const (
 	uptime = int64(time.Hour)
 )
 
+// phasesApart gives each machine its own native.Config.Phase.
+const phasesApart = 13 * time.Nanosecond
+
 func (w *world) addNode(id sim.ProcID) {
 	n := &node{world: w, role: w.file.roleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: w.file.date - uptime + int64(id)*apart}
 	n.Machine.Reset(&w.stage, id, w.config.Disk)
@@ -197,6 +200,7 @@ func (n *node) processConfig(l *life) native.Config {
 		Alive:       func() bool { return n.Death == stage.Alive },
 		HidesKernel: w.hidesKernel,
 		LastBoot:    n.lastBoot,
+		Phase:       time.Duration(n.Proc) * phasesApart % time.Microsecond,
 	}
 	// Libraries seed random numbers with the process id. So a stored case without this line keeps the id, and its run.
 	if n.lives > 1 && n.ask(purposeNewID) != 0 {
@@ -228,6 +232,9 @@ func (n *node) run() {
 		ahead := n.life.process.Ahead()
 		goesOn := n.life.process.Run()
 		n.worked += n.life.process.Ahead() - ahead
+		if n.life.process.WasIdle() { // as at most ticks of a fast ticker
+			w.stage.Kernel.AllowStep()
+		}
 		n.life.trouble.note(n)
 		switch {
 		case n.Death != stage.Alive:

@@ -78,6 +78,9 @@ func (s *System) Coverage() (*coverage.Result, error) {
 	var programs []*coverage.Program
 	for _, r := range s.file.underTest() {
 		programs = append(programs, s.binaries[r][0].Coverage)
+		if other := s.compiledOther.Load(); other != nil {
+			programs = append(programs, other.binaries[r][0].Coverage)
+		}
 	}
 	return coverage.Merge(programs)
 }

@@ -1,12 +1,13 @@
 package cluster
 
 // Stalls. A goroutine may stand still for any time at any place, because a thread may lose its processor. The
-// places before locks, channel operations and calls of the disk are those at which others can notice it.
+// places before locks, channel operations, atomics and calls of the disk are those at which others can notice it.
 //
 // The fates are asked once about each place of a server. So a place that a run passes once gets a stall as often as
 // one that it passes a million times.
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -50,6 +51,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 		if v := w.stage.Fates.Ask(key, now, 0); !v.Calm() {
 			s = &stall{Disturbance: sim.Disturbance{Key: key, Value: v}}
 			w.cues.names[key] = p.Name
+			w.rename(key, p)
 		}
 		w.cues.stalls[key] = s
 	}
@@ -112,18 +114,25 @@ func (w *world) drawStall(words *sim.Words) sim.Value {
 	if isPlumbing(w.cues.place.Package) {
 		odds *= 8
 	}
+	if w.cues.place.Operation == native.Atomic { // most are counters
+		odds *= 4
+	}
 	at, chosen := w.drawCue(words, odds)
 	if !chosen || initializes.MatchString(w.cues.place.Name) {
 		return sim.Value{}
 	}
+	name := ""
+	if !w.programs.runtime1 {
+		name = w.cues.place.Name
+	}
 	if w.focus == focusPlaces {
-		return sim.Value{At: at, For: logBelow(words, timeout, 6)}
+		return sim.Value{At: at, For: logBelow(words, timeout, 6), Text: name}
 	}
 	longest := timeout * rarity / 32
 	if w.isRare() {
 		longest = min(4*longest, 8*timeout)
 	}
-	v := sim.Value{At: at, For: logBelow(words, longest, 9)}
+	v := sim.Value{At: at, For: logBelow(words, longest, 9), Text: name}
 	if words.Below(512) < uint64(rarity) { // a slow place, which makes queues grow
 		v.N = min(logBelow(words, 4*timeout, 4)/v.For, mostPassages-1)
 	}
@@ -151,10 +160,10 @@ func logBelow(words *sim.Words, longest int64, powers uint64) int64 {
 
 func stallSpec() sim.Spec {
 	return sim.Spec{
-		Purpose: purposeGoroutine, Name: "goroutine", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: stallFormat{},
+		Purpose: purposeGoroutine, Name: "goroutine", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: native.PlaceFormat{ValueFormat: stallFormat{}},
 		Doc: "from the given time on, the next goroutines that come to a place in the code stand still; the number is a hash of the place",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
-			return stallWords(d, fmt.Sprint("the place ", d.Key.Subject().Ordinal))
+			return stallWords(d, cmp.Or(d.Value.Text, fmt.Sprint("the place ", d.Key.Subject().Ordinal)))
 		},
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"raftsim/checker"
@@ -29,6 +30,10 @@ type System struct {
 	build      string
 	patience   time.Duration // see native.Config; only tests set it
 	stop       *Stop         // nil without a debugger
+
+	runtime1      bool                    // of binaries
+	other         func() (*System, error) // see runtimes.go; nil before Compile
+	compiledOther atomic.Pointer[System]
 }
 
 // NewSystem returns the system of a file. Each server gets serverArgs after its own arguments. They may
@@ -49,6 +54,18 @@ func (s *System) Compile(ctx context.Context) error {
 	if err := native.Supported(); err != nil {
 		return err
 	}
+	if err := s.compilePrograms(ctx); err != nil {
+		return err
+	}
+	s.settleVersions()
+	s.planOther()
+	if s.stop != nil {
+		return s.stop.compile(ctx, s.file, s.runtime1)
+	}
+	return nil
+}
+
+func (s *System) compilePrograms(ctx context.Context) error {
 	f, binaries, all := s.file, make(map[*role][]*native.Binary), sha256.New()
 	// Clients come first, so that a mistake in one shows before the long build of a server.
 	clients := slices.IndexFunc(f.roles, func(r *role) bool { return r == f.clients[0] })
@@ -60,6 +77,7 @@ func (s *System) Compile(ctx context.Context) error {
 			}
 		}
 		for _, source := range r.builds {
+			source.Runtime1 = s.runtime1
 			if s.Progress != nil {
 				source.Progress = func(p native.Progress) { s.Progress(r.name, p) }
 			}
@@ -83,10 +101,6 @@ func (s *System) Compile(ctx context.Context) error {
 	fmt.Fprint(all, f.choices[FlagFaults])
 	// Earlier seed files and stores have only the first part, so what it hashes must not change.
 	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])+"+"+s.Configuration()[:8]
-	s.settleVersions()
-	if s.stop != nil {
-		return s.stop.compile(ctx, f)
-	}
 	return nil
 }
 
@@ -117,7 +131,7 @@ func (*System) Take(o *scenarios.Options) {
 	zero(&f.PauseMin, &f.PauseMax, &f.StallMin, &f.StallMax, &f.StepMin, &f.StepMax)
 	zero(&f.Isolate, &f.AimIsolate, &f.Split, &f.Cut, &f.Partition, &f.Hold, &f.ClockStep, &f.ClockRate, &f.Suspend, &f.Pause, &f.AimPause)
 	zero(&f.CrashAt, &f.AimCrash, &f.CrashLoop, &f.PowerAt, &f.AimPower, &f.Blackout, &f.Stall, &f.AimStall, &f.Damage, &f.ReadErrors)
-	r.MaxSteps, r.MaxInstantSteps, r.SearchSteps = 0, 0, 0
+	r.MaxSteps, r.MaxInstantSteps, r.SearchSteps, r.Runtime = 0, 0, 0, 0
 }
 
 func zero[T any](options ...*T) {
@@ -151,7 +165,11 @@ const findingsOfARule = 32
 
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
-	return scenarios.Description{Records: true, Chaotic: true, Simpler: simplerFaults, EndsEarly: true, ListsOperations: true, Build: s.build, Flags: slices.Concat(s.pathFlag, s.Flags()), FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions()}
+	return scenarios.Description{
+		Records: true, Chaotic: true, Simpler: simplerFaults, EndsEarly: true, ListsOperations: true,
+		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Flags: slices.Concat(s.pathFlag, s.Flags()),
+		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(),
+	}
 }
 
 func ownRules() []checker.Rule {

@@ -89,6 +89,7 @@ pause = "40ms"
 attempt_timeout = "500ms"
 operation_timeout = "500ms"
 [run]
+runtime = 2
 window = "%v"
 liveness_timeouts = 3
 -- overrides --

@@ -17,13 +17,13 @@ func hasTriggers(overrides []sim.Disturbance) bool {
 	return slices.Contains(overrides, flagLine(purposeTriggers))
 }
 
-// noteKindOfLine counts a line of a server. The first of its kind in a life asks for an inspection. It also triggers
+// noteKindOfLine counts a line of a server. The first of its kind in a life triggers
 // operations, as do the second, the fourth and so on. So a rare kind triggers about as many as a frequent one.
 func (n *node) noteKindOfLine(l *life, hash uint64) {
 	w := n.world
 	l.kindsOfLines[hash]++
 	count := l.kindsOfLines[hash]
-	if count == 1 {
+	if count == 1 && w.programs.runtime1 { // an inspection moves the run, which a new log line must not do
 		w.workload.InspectSoon()
 	}
 	if l.ready && w.workload.Serves() && bits.OnesCount(count) == 1 {

@@ -120,7 +120,7 @@ func ownSpecs(momentNames []string) []sim.Spec {
 		wallStepSpec(), stallSpec(), aimedSpec(), atSendSpec(), resetSpec(),
 		{
 			Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Fields: life, Value: sim.CountFormat{},
-			Doc:   "the goroutines of a process take turns in a random order, and it gets other random numbers",
+			Doc:   "the goroutines of a process take turns in another order, and it gets other random numbers",
 			Words: lifeWords("lets its goroutines take turns in a random order"),
 		}, {
 			Purpose: purposeNewID, Name: "new-id", Class: sim.ClassTiming, Fields: life, Value: sim.FlagFormat{},

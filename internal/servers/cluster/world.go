@@ -40,6 +40,7 @@ type world struct {
 // run is the part of a world that each case begins anew.
 type run struct {
 	config   runs.Config
+	programs *System // for the runtime of the case
 	setup    stage.Setup
 	drawer   drawer
 	nodes    []*node // the servers, the clients, and perhaps the inspector
@@ -137,7 +138,11 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	case w.worker == nil:
 		w.worker = native.NewWorker()
 	}
-	w.run = run{config: c, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
+	programs, err := w.system.inRuntime(c.Runtime)
+	if err != nil {
+		return err
+	}
+	w.run = run{config: c, programs: programs, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
 	w.window = window{waited: waitedIn(c.Overrides), formedAt: sim.Never}
 	w.config.Window += w.window.waited
 	w.drawer = drawer{seed: c.Seed, triggers: hasTriggers(c.Overrides)}

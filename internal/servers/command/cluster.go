@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
@@ -41,6 +42,9 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 		c = s.opened[same]
 	}
 	if r.Runs && !c.compiled {
+		if r.RealServers && seedflags.IsForRuntime1(m.text) {
+			c.system.PreferRuntime1()
+		}
 		c.compiled, c.failure = true, s.compile(r, c)
 	}
 	if c.failure != nil {

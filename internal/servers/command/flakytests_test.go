@@ -185,9 +185,9 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 		t.Errorf("not all of 100 replays have the digest:\n%.3000s", out)
 	}
 
-	// A log line gives the places of the function other keys.
+	// A log line moves nothing.
 	must(0, os.WriteFile("a_test.go", []byte(strings.Replace(votes, "	mu.Lock()\n	free", "	println()\n	mu.Lock()\n	free", 1)), 0o600))
-	simrun(t, cli.ExitViolation, "replay "+small, "moved", "-moved.seed")
+	simrun(t, cli.ExitViolation, "replay "+small, "reproduced")
 	must(0, os.WriteFile("a_test.go", []byte(strings.NewReplacer("mu.Unlock() // first", "", "mu.Lock()   // second", "").Replace(votes)), 0o600))
 	var text strings.Builder
 	t.Chdir(t.TempDir()) // the file finds its module

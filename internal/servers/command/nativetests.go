@@ -185,7 +185,7 @@ func (s *source) newTests(r subject.Request, m remembered, name string, flags go
 	if !slices.ContainsFunc(packages, func(p Package) bool { return p.Name == name }) {
 		return nil, m.refuse("--package="+name, fmt.Errorf("the file is for the tests of %s: run the command in a folder of their module", name))
 	}
-	system := &gotest.System{Package: packages[0], Flags: flags}
+	system := &gotest.System{Package: packages[0], Flags: flags, Runtime1: seedflags.IsForRuntime1(m.text)}
 	if !r.Runs {
 		return system, nil
 	}

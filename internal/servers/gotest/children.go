@@ -12,13 +12,13 @@ import (
 type scope struct {
 	test     string // "" before the first one; for a child, with its number
 	process  string // "" for the tests, or like " of child 2 (server)"
-	sites    map[*native.Place]*site
+	sites    map[siteKey]*site
 	followed []followed
 }
 
 // begin gives a process new places, and returns the seed of its random numbers.
 func (s *scheduler) begin(child *native.Child, test, process string) uint64 {
-	s.scopes[child] = &scope{test: test, process: process, sites: map[*native.Place]*site{}}
+	s.scopes[child] = &scope{test: test, process: process, sites: map[siteKey]*site{}}
 	words := sim.KnobWords(s.world.seed, test)
 	return words.Next()
 }

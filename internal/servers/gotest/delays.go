@@ -27,7 +27,7 @@ func keyOfSeed() sim.Key { return sim.MakeKey(purposeSchedule, sim.Subject{}) }
 
 func specs() []sim.Spec {
 	return []sim.Spec{{
-		Purpose: purposeDelay, Name: "delay", Fault: true, Fields: sim.FieldEpoch | sim.FieldOrdinal, Value: sim.DelayFormat{},
+		Purpose: purposeDelay, Name: "delay", Fault: true, Fields: sim.FieldEpoch | sim.FieldOrdinal, Value: native.PlaceFormat{ValueFormat: sim.DelayFormat{}},
 		Doc: "a goroutine stands still; t is a hash of the test and the place in the code, # counts its passages, and ~ is a hash of the function",
 	}, {
 		Purpose: purposeOnly, Name: "only-test", Class: sim.ClassSetting, Value: nameFormat{}, Doc: "the other tests do not run",
@@ -85,9 +85,16 @@ func planOf(seed uint64, longest time.Duration) plan {
 	return plans[words.Below(uint64(len(plans)))]
 }
 
+// siteKey finds a site. In runtime 1, each chain of callers is one, also if it has the path of another.
+type siteKey struct {
+	path  uint64
+	place *native.Place
+}
+
 // site is a place in one test.
 type site struct {
 	id, function uint64
+	name         string
 	words        sim.Words
 	passage      uint64   // the one of the next call
 	drawn        uint64   // the next passage with a drawn delay
@@ -112,6 +119,7 @@ type scheduler struct {
 	taken   map[uint64]bool     // the ids of sites
 	length  int64               // that the noise gives to the passage that the fates are asked about
 	passage native.Passage      // that one
+	site    *site               // its place
 	count   uint64
 
 	*scope   // of the current passage
@@ -136,11 +144,18 @@ func (s *scheduler) noise(p sim.Purpose) sim.Noise {
 	always := sim.Ratio{Num: 1, Den: 1}
 	switch p {
 	case purposeDelay:
-		return sim.Noise{Chance: always, Draw: func(*sim.Words) sim.Value { return sim.Value{For: s.length} }}
+		return sim.Noise{Chance: always, Draw: s.drawDelay}
 	case purposeSchedule:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} }}
 	}
 	return sim.Noise{}
+}
+
+func (s *scheduler) drawDelay(*sim.Words) sim.Value {
+	if s.length == 0 || s.world.programs.Runtime1 {
+		return sim.Value{For: s.length}
+	}
+	return sim.Value{For: s.length, Text: s.site.name}
 }
 
 // Passes implements native.Scheduler.
@@ -148,15 +163,20 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	if s.scope = s.scopes[p.Child]; s.test == "" || !isOwn(p.Place) {
 		return native.Answer{Unheard: none}
 	}
-	at := s.sites[p.Place]
+	key := siteKey{path: p.Place.Path}
+	if s.world.programs.Runtime1 {
+		key.place = p.Place
+	}
+	at := s.sites[key]
 	if at == nil {
 		at = s.newSite(p.Place)
+		s.sites[key] = at
 	}
 	if s.length = 0; at.passage == at.drawn {
 		s.length = at.words.Between(1, max(1, s.plan.longest.Microseconds())) * int64(time.Microsecond)
 		at.drawn = s.nextDrawn(at, at.passage+1)
 	}
-	s.passage = p
+	s.passage, s.site = p, at
 	answer := s.ask(at)
 	for len(at.given) > 0 && at.given[0] <= at.passage {
 		at.given = at.given[1:]
@@ -172,15 +192,21 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 }
 
 // isOwn reports whether the code under test or one of its modules has a part in a place.
-func isOwn(p *native.Place) bool { return p.Package != "" && p.Library != "testing" }
+func isOwn(p *native.Place) bool { return p.Direct && p.Library != "testing" }
+
+func (s *scheduler) idOf(p *native.Place) uint64 { return hashOf(s.test, p.Path) }
+
+func (s *scheduler) functionOf(p *native.Place) uint64 {
+	function, _, _ := strings.Cut(p.Name, " (")
+	return hashOf(s.test, wrapper.ReplaceAllString(function, ""))
+}
 
 func (s *scheduler) newSite(p *native.Place) *site {
-	function, _, _ := strings.Cut(p.Name, " (")
-	at := &site{id: hashOf(s.test, p.Path), function: hashOf(s.test, wrapper.ReplaceAllString(function, ""))}
+	at := &site{id: s.idOf(p), function: s.functionOf(p), name: nameOf(p)}
 	for at.id == 0 || s.taken[at.id] { // one line can have several places
 		at.id++
 	}
-	s.taken[at.id], s.sites[p] = true, at
+	s.taken[at.id] = true
 	at.given = slices.Sorted(slices.Values(s.given[at.id]))
 	at.words = sim.KnobWords(s.world.config.Seed^at.id<<32, "site")
 	if at.drawn = s.nextDrawn(at, 0); s.plan.places > 0 && at.words.Below(s.plan.places) == 0 {
@@ -211,5 +237,6 @@ func (s *scheduler) ask(at *site) native.Answer {
 		return native.Answer{}
 	}
 	s.count++
+	s.rename(d)
 	return native.Answer{Delay: time.Duration(d.Value.For), Follow: s.tell(d)}
 }

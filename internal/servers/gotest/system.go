@@ -1,7 +1,9 @@
 // Package gotest runs the unchanged tests of a Go package as a scenario, so that they get seed files, shrinking and
 // campaigns. The tests are one native process without faults. Their only disturbances are delays of goroutines:
 //
-//	delay t2874411907 #4 ~5c1f0e2a = 3ms    // the fifth passage of a place in one test takes 3 ms longer
+//	delay t2874411907 #4 ~5c1f0e2a = 3ms in kv.(*Store).Put (store.go:31)
+//
+// That line makes the fifth passage of a place in one test take 3 ms longer.
 package gotest
 
 import (
@@ -38,7 +40,10 @@ type System struct {
 	Progress func(native.Progress)
 	// Module is shared by the systems of one command. It may be nil.
 	Module *Module
+	// Runtime1 makes Compile build for runtime 1, and not for the newest one.
+	Runtime1 bool
 
+	other       func() (*System, error) // see runtimes.go; nil before Compile
 	hasTestMain bool
 	binary      *native.Binary
 	module      moduleCopy
@@ -59,7 +64,7 @@ func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
 
 // Compile builds the tests, and reads the files of their module. It writes what limits them to notes.
 func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
-	source := native.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.BuildTags(), Progress: s.Progress}
+	source := native.Source{Dir: s.Package.Path, Test: true, Runtime1: s.Runtime1, Tags: s.Flags.BuildTags(), Progress: s.Progress}
 	if s.binary, err = native.Build(ctx, source); err != nil {
 		return err
 	}
@@ -82,6 +87,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	}
 	s.hasTestMain = s.module.hasTestMain()
 	s.compilePrograms(ctx)
+	s.planOther()
 	return err
 }
 
@@ -92,14 +98,18 @@ func (s *System) Scenario() scenarios.Scenario {
 }
 
 func makeCase(seed uint64) *scenarios.Case {
-	return &scenarios.Case{Options: scenarios.Defaults(), Base: scenarios.Base{Noisy: true, Seed: seed}}
+	o := scenarios.Defaults()
+	o.Run.Runtime = seedflags.NewestRuntime
+	return &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}}
 }
 
 // Name implements scenarios.Protocol.
 func (*System) Name() string { return seedflags.GoTest }
 
 // Take implements scenarios.Protocol.
-func (*System) Take(o *scenarios.Options) { o.Workload.Application, o.Run.MaxSteps = "", 0 }
+func (*System) Take(o *scenarios.Options) {
+	o.Workload.Application, o.Run.MaxSteps, o.Run.Runtime = "", 0, 0
+}
 
 // NewVocabulary implements scenarios.Protocol.
 func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
@@ -136,11 +146,17 @@ func (s *System) Describe() scenarios.Description {
 		{Property: checker.Test, Name: ruleExited, Doc: "The program of the tests ends only after the last one, with the exit code 0; it did not."},
 		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory; they did not."},
 	}}
-	if s.binary != nil {
-		d.Build = fmt.Sprintf("%s+%08x", s.Programs(), hashOf(d.Flags))
-	}
+	d.Build, d.Prepare, d.CarryOver, d.Lacks = s.build(), s.prepare, carryOver, s.lacks
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
 	return d
+}
+
+// build is "" before Compile.
+func (s *System) build() string {
+	if s.binary == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s+%08x", s.Programs(), hashOf(s.Flags.remembered(s.Package.Name)))
 }
 
 // Programs returns a hash of the tests and their programs, for a store.

@@ -34,12 +34,13 @@ const (
 
 // world runs cases, one at a time. It implements scenarios.World.
 type world struct {
-	system *System
-	kept   *Kept // nil unless the run is that of System.Keep
-	stage  stage.Run
-	config runs.Config
-	seed   uint64 // of the random numbers of the tests
-	flags  Flags  // of this run
+	system   *System
+	programs *System // for the runtime of the case
+	kept     *Kept   // nil unless the run is that of System.Keep
+	stage    stage.Run
+	config   runs.Config
+	seed     uint64 // of the random numbers of the tests
+	flags    Flags  // of this run
 
 	agenda     *agenda
 	delays     *scheduler
@@ -57,6 +58,10 @@ type world struct {
 
 // Run implements scenarios.World.
 func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
+	var err error
+	if w.programs, err = w.system.inRuntime(c.Runtime); err != nil {
+		return nil, err
+	}
 	w.config, w.agenda, w.output = c, newAgenda(w.system.hasTestMain), newJudge(w)
 	w.transcript, w.none, w.failed, w.unnamed, w.err = nil, false, false, "", nil
 	w.begun, w.before = nil, map[string][]string{}
@@ -77,7 +82,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		w.transcript = newTranscript()
 	}
 	alone, binary := w.program()
-	_, err := alone.RunOn(&w.stage, binary)
+	_, err = alone.RunOn(&w.stage, binary)
 	if err != nil || w.err != nil {
 		return nil, cmp.Or(err, w.err)
 	}
@@ -194,8 +199,8 @@ func (w *world) arguments(skip string) []string {
 
 // program returns the process of a run.
 func (w *world) program() (native.Alone, *native.Binary) {
-	s := w.system
-	w.flags = s.Flags
+	s := w.programs
+	w.flags = w.system.Flags
 	if only := w.stage.Fates.Ask(sim.MakeKey(purposeOnly, sim.Subject{}), 0, 0); !only.Calm() {
 		w.flags.Run = "^" + regexp.QuoteMeta(only.Text) + "$"
 	}

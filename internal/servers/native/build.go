@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/servers/cache"
 	"raftsim/internal/servers/coverage"
 	"raftsim/internal/servers/native/overlay"
+	"raftsim/internal/servers/native/overlay/runtime1"
 	"raftsim/internal/servers/toolchain"
 )
 
@@ -37,6 +38,7 @@ type Source struct {
 	Tags          []string
 	Test          bool     // build the tests of the package
 	Child         bool     // build a program that tests start
+	Runtime1      bool     // build with the overlay of older cases
 	Env           []string // for the go command
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
 	Progress func(Progress)
@@ -44,8 +46,9 @@ type Source struct {
 
 // Binary is a program that Build has made. It does not depend on the folder or the user that builds it.
 type Binary struct {
-	Path string // in the user's cache, which keeps it for some days
-	Hash string // SHA-256 of the file, in hex
+	Path     string // in the user's cache, which keeps it for some days
+	Hash     string // SHA-256 of the file, in hex
+	Runtime1 bool   // as in its Source
 	// Module is the module under test. Its Version is "" if it is in a local folder.
 	Module, Version string
 	Coverage        *coverage.Program // with Source.Cover: it gets the counters of each process that ends
@@ -156,7 +159,13 @@ func (b *builder) overlay() (string, error) {
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return "", &UnsupportedError{GoVersion, tools.Version}
 	}
-	changed, err := overlay.Files(tools.Root, b.source.Test || b.source.Child)
+	files := overlay.Files
+	if b.source.Runtime1 {
+		files = runtime1.Files
+	} else {
+		b.flags = append(b.flags, overlay.CompilerFlags(tools.Root)...)
+	}
+	changed, err := files(tools.Root, b.source.Test || b.source.Child)
 	if err != nil {
 		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", tools.Version, err)}
 	}
@@ -196,7 +205,7 @@ func writeOnce(name string, content []byte) error {
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*Binary, error) {
 	s := b.source
-	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Child, s.Debug, s.Cover, s.CoverPackages)
+	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Child, s.Debug, s.Cover, s.CoverPackages, s.Runtime1)
 	if err != nil {
 		return nil, err
 	}
@@ -234,7 +243,7 @@ func (b *builder) link(replaced string) (*Binary, error) {
 	if err != nil {
 		return nil, err
 	}
-	binary := &Binary{Path: filepath.Join(kept, "guest"), Hash: hash}
+	binary := &Binary{Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1}
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package native
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 )
@@ -13,7 +12,7 @@ var wrappers = []string{"runtime", "syscall", "internal/runtime/syscall/linux", 
 // lack ends a process whose current call needs something that the simulator does not have.
 func (p *Process) lack(feature Feature, name string) int64 {
 	var err error = &UnsupportedError{Feature: feature, Name: name}
-	if callers := placesOf(p.binary).chain(p.binary.Path, p.returnAddresses()); callers != "" {
+	if callers := placesOf(p.binary).chain(p.binary, p.returnAddresses()); callers != "" {
 		err = fmt.Errorf("%w. The call is in %s", err, callers)
 	}
 	p.end(Exit{})
@@ -36,21 +35,18 @@ func (p *Process) returnAddresses() []uint64 {
 }
 
 // chain names the first callers outside the wrappers, with their packages. It returns "" if it finds none.
-func (ps *places) chain(binary string, addresses []uint64) string {
+func (ps *places) chain(b *Binary, addresses []uint64) string {
 	const mostCallers = 3
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	if ps.known == nil && ps.read(binary) != nil {
+	if ps.known == nil && ps.read(b) != nil {
 		return ""
 	}
 	var callers []string
-	for _, pc := range addresses {
-		f := ps.symbols.PCToFunc(pc - 1)
-		if f == nil || slices.Contains(wrappers, f.PackageName()) {
-			continue
+	for _, f := range slices.Concat(ps.symbols.Frames(addresses)...) {
+		if pkg := packageOf(f.Function); !slices.Contains(wrappers, pkg) {
+			callers = append(callers, pkg[:strings.LastIndexByte(pkg, '/')+1]+nameOfFrame(f))
 		}
-		folder := f.Name[:strings.LastIndexByte(f.PackageName(), '/')+1]
-		callers = append(callers, folder+ps.caller(pc-1, io.Discard))
 	}
 	return strings.Join(callers[:min(len(callers), mostCallers)], ", called by ")
 }

@@ -41,7 +41,10 @@ type Config struct {
 	LastBoot func() Boot
 
 	Seed    uint64 // of all randomness in the process
-	Shuffle bool   // ready goroutines run in a random order
+	Shuffle bool   // for runtime 1: ready goroutines run in a random order, as they always do in runtime 2
+	// Phase is below a microsecond. The timers of runtime 2 fire so long after a full one. Give each machine its own, or timers
+	// of two machines fire at once, in an order that depends on earlier timers.
+	Phase time.Duration
 	// AtPlace is called when a goroutine comes to a place for the first time since Process.Watch. It returns for
 	// how long the goroutine stands still, and from which time of the monotonic clock on it wants the next call
 	// for this place. It may be called earlier, because a place can have several callers.
@@ -170,7 +173,7 @@ const (
 func (e *LimitError) Error() string {
 	switch e.Limit {
 	case Spin:
-		return "the program computed for " + e.Amount + " of real CPU time without a pause. The simulator runs no timer and no other goroutine during such a loop, but real Go does. So this is a false alarm if the loop waits for one of them: call runtime.Gosched in it"
+		return "the program computed for " + e.Amount + " of real CPU time without a pause. The simulator runs no timer and no other goroutine during a loop without a lock, a channel or an atomic variable, but real Go does. So this is a false alarm if the loop waits for one of them: call runtime.Gosched in it"
 	case Hang:
 		return "the program did not answer for " + e.Amount + " of real time; check whether its process was stopped"
 	case Memory:

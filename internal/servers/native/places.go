@@ -3,32 +3,36 @@ package native
 import (
 	"cmp"
 	"debug/buildinfo"
-	"debug/elf"
 	"debug/gosym"
-	"errors"
 	"fmt"
 	"hash/fnv"
 	"io"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 
 	"raftsim/internal/servers/native/abi"
+	"raftsim/internal/servers/native/symbols"
 )
 
 // Place is where a goroutine is about to take a lock, use a channel or call the disk. It consists of the two
 // innermost callers outside the standard library.
 type Place struct {
-	// ID is a hash of the functions, and of the lines within them. So it outlasts changes of other functions.
-	ID      uint64
-	Name    string // "backend.(*batchTx).Lock (batch_tx.go:57), called by mvcc.(*store).Write (kvstore_txn.go:80)"
-	Package string // of the inner caller; "" if all callers are in the standard library
-	Disk    bool
-	// These are for tests. Path is like ID, but of all callers and the operation. Library is the package of the innermost
+	// ID is a hash of the two calls, as symbols.Table.Key names them.
+	ID        uint64
+	Name      string // "backend.(*batchTx).Lock (batch_tx.go:57), called by mvcc.(*store).Write (kvstore_txn.go:80)"
+	Package   string // of the inner caller; "" if all callers are in the standard library
+	Disk      bool
+	Operation Operation // in runtime 1, only for tests
+	// These are for tests. Path is like ID, but of more callers and the operation. Library is the package of the innermost
 	// caller, if that is in the standard library.
-	Operation Operation
-	Path      uint64
-	Library   string
+	Path    uint64
+	Library string
+	Direct  bool // only a few calls lie between Package and the operation
+
+	from   *places
+	frames frames
 }
 
 // Watch says whether the process calls Config.AtPlace. Call it between two turns.
@@ -39,6 +43,9 @@ func (p *Process) Watch(on bool) {
 	// A call of the disk passes more functions of the standard library than a lock does.
 	if p.guest.header.Depths = [2]int64{}; on && (p.config.AtPlace != nil || p.config.Scheduler != nil) {
 		p.guest.header.Depths = [2]int64{abi.SimAtLock: 3, abi.SimAtDisk: 8}
+		if p.config.Scheduler != nil && !p.binary.Runtime1 { // with room for wrappers, which come and go with edits
+			p.guest.header.Depths[abi.SimAtLock] = ownFrames + 2
+		}
 	}
 }
 
@@ -51,6 +58,7 @@ func (p *Process) atPlace(c *call) int64 {
 	for i := range len(c.in[0]) / 8 {
 		at.callers[i] = uint64(word(c.in[0], i))
 	}
+	at.operation, at.callers[abi.SimWordOperation] = Operation(at.callers[abi.SimWordOperation]), 0
 	place := p.placeAt(at)
 	if place == nil {
 		return p.putWords(c.Args[2], never)
@@ -62,7 +70,7 @@ func (p *Process) atPlace(c *call) int64 {
 
 // placeAt returns nil for a place at which no goroutine may stand still, and if it has ended the process.
 func (p *Process) placeAt(at frames) *Place {
-	place, err := placesOf(p.binary).find(p.binary.Path, at)
+	place, err := placesOf(p.binary).find(p.binary, at)
 	if err != nil {
 		p.end(Exit{Err: fmt.Errorf("the symbols of %s cannot be read: %w", p.binary.Path, err)})
 	}
@@ -79,7 +87,8 @@ type frames struct {
 // places names the places of one binary. All workers share it.
 type places struct {
 	mu      sync.Mutex
-	symbols *gosym.Table
+	symbols *symbols.Table
+	lines   *gosym.Table // only for runtime 1
 	modules []string
 	known   map[frames]*Place
 }
@@ -96,24 +105,28 @@ func placesOf(b *Binary) *places {
 }
 
 // find returns nil for the goroutines of the runtime, which must not stand still.
-func (ps *places) find(binary string, at frames) (*Place, error) {
+func (ps *places) find(b *Binary, at frames) (*Place, error) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	if ps.known == nil {
-		if err := ps.read(binary); err != nil {
+		if err := ps.read(b); err != nil {
 			return nil, err
 		}
 	}
 	place, ok := ps.known[at]
 	if !ok {
-		place = ps.name(at)
+		if b.Runtime1 {
+			place = ps.nameByLines(at)
+		} else {
+			place = ps.name(at)
+		}
 		ps.known[at] = place
 	}
 	return place, nil
 }
 
-func (ps *places) read(binary string) error {
-	info, err := buildinfo.ReadFile(binary)
+func (ps *places) read(b *Binary) error {
+	info, err := buildinfo.ReadFile(b.Path)
 	if err != nil {
 		return err
 	}
@@ -121,18 +134,8 @@ func (ps *places) read(binary string) error {
 	for _, m := range info.Deps {
 		ps.modules = append(ps.modules, m.Path)
 	}
-	f, err := elf.Open(binary)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	lines, text := f.Section(".gopclntab"), f.Section(".text")
-	if lines == nil || text == nil {
-		return errors.New("it has no table of lines")
-	}
-	table, err := lines.Data()
-	if err == nil {
-		ps.symbols, err = gosym.NewTable(nil, gosym.NewLineTable(table, text.Addr))
+	if ps.symbols, err = symbols.Open(b.Path); err == nil && b.Runtime1 {
+		ps.lines, err = readLines(b.Path)
 	}
 	if err == nil {
 		ps.known = make(map[frames]*Place)
@@ -140,55 +143,95 @@ func (ps *places) read(binary string) error {
 	return err
 }
 
+const (
+	// ownFrames is the most callers outside the standard library that tell places apart. They count only among the
+	// first so many addresses, or among the first diskFrames of a system call.
+	ownFrames  = 3
+	diskFrames = 7
+)
+
 func (ps *places) name(at frames) *Place {
-	var own, standard []uint64
-	place, hash := &Place{Disk: at.disk, Operation: at.operation}, fnv.New64a()
-	for _, pc := range at.callers {
-		switch f := ps.symbols.PCToFunc(pc - 1); {
-		case f == nil:
-			continue
-		case len(own)+len(standard) == 0 && f.PackageName() == "runtime":
-			return nil
-		case ps.inModule(f.PackageName()):
-			own = append(own, pc-1)
-		default:
-			if standard = append(standard, pc-1); len(own) == 0 {
-				place.Library = cmp.Or(place.Library, f.PackageName())
+	var own, standard []symbols.Frame
+	place, most := &Place{Disk: at.disk, Operation: at.operation, from: ps, frames: at}, ownFrames
+	if at.operation == abi.SimSystemCall {
+		most = diskFrames
+	}
+	deferred := false // the last frame is a deferred call, so the next one is the end of the same function
+	for i, list := range ps.symbols.Frames(at.callers[:]) {
+		for _, f := range list {
+			pkg, wasDeferred := packageOf(f.Function), deferred
+			switch {
+			case i == 0 && pkg == "runtime":
+				return nil
+			case f.File == "<autogenerated>", len(own) > 0 && (symbols.IsGoWrapper(f.Function) || !ps.inModule(pkg)):
+			case !ps.inModule(pkg):
+				standard, place.Library = append(standard, f), cmp.Or(place.Library, pkg)
+			default:
+				if len(own) == 0 {
+					place.Package, most = pkg, min(most-i, ownFrames)
+				}
+				if deferred = symbols.IsDeferWrapper(f.Function); !wasDeferred {
+					own = append(own, f)
+				}
 			}
 		}
-		ps.caller(pc-1, hash)
 	}
-	place.Path = hash.Sum64() + uint64(at.operation)
-	hash.Reset()
-	if len(own) > 0 {
-		place.Package = ps.symbols.PCToFunc(own[0]).PackageName()
-	} else if own = standard; len(own) == 0 {
+	place.Direct = len(own) > 0 && most > 0
+	place.Path = ps.hash(slices.Concat(standard, own[:min(len(own), max(most, 0))])) + uint64(at.operation)
+	if len(own) == 0 {
+		own = standard
+	}
+	if own = own[:min(len(own), 2)]; len(own) == 0 {
 		return nil
 	}
 	var callers []string
-	for _, pc := range own[:min(len(own), 2)] {
-		callers = append(callers, ps.caller(pc, hash))
+	for _, f := range own {
+		callers = append(callers, nameOfFrame(f))
 	}
-	place.ID, place.Name = hash.Sum64(), strings.Join(callers, ", called by ")
+	place.ID, place.Name = ps.hash(own), strings.Join(callers, ", called by ")
 	return place
 }
 
-// caller returns the name of a caller, and adds it to a hash.
-func (ps *places) caller(pc uint64, hash io.Writer) string {
-	file, line, f := ps.symbols.PCToLine(pc)
-	home, first, _ := ps.symbols.PCToLine(f.Entry)
-	// Inlined code, such as that of Mutex.Lock, has its own lines. An instruction before it has the line of the call.
-	for ; file != home && pc > f.Entry; file, line, _ = ps.symbols.PCToLine(pc) {
-		pc--
-	}
-	name := shortName(f)
-	fmt.Fprintln(hash, name, line-first)
-	return fmt.Sprintf("%s (%s:%d)", name, path.Base(file), line)
+func nameOfFrame(f symbols.Frame) string {
+	return fmt.Sprintf("%s (%s:%d)", shortName(f.Function), path.Base(f.File), f.Line)
 }
 
+func (ps *places) hash(callers []symbols.Frame) uint64 {
+	h := fnv.New64a()
+	for _, f := range callers {
+		io.WriteString(h, ps.symbols.Key(f))
+	}
+	return h.Sum64()
+}
+
+// InRuntime2 returns a place of runtime 1 as runtime 2 names it, or nil.
+func (p *Place) InRuntime2() *Place {
+	p.from.mu.Lock()
+	defer p.from.mu.Unlock()
+	return p.from.name(p.frames)
+}
+
+// Lacks returns the innermost function in a Place.Name if the program has no such function, and otherwise "".
+func (b *Binary) Lacks(place string) string {
+	function, _, _ := strings.Cut(place, " (")
+	function = symbols.WithoutNumbers(function)
+	table, err := symbols.Open(b.Path)
+	if function == "" || err != nil {
+		return ""
+	}
+	for _, name := range table.Names() {
+		if symbols.WithoutNumbers(shortName(string(name))) == function {
+			return ""
+		}
+	}
+	return function
+}
+
+func packageOf(function string) string { return (&gosym.Sym{Name: function}).PackageName() }
+
 // shortName returns the name of a function without the folders of its package, and without type arguments.
-func shortName(f *gosym.Func) string {
-	name := f.Name[strings.LastIndexByte(f.PackageName(), '/')+1:]
+func shortName(function string) string {
+	name := function[strings.LastIndexByte(packageOf(function), '/')+1:]
 	if before, _, generic := strings.Cut(name, "["); generic {
 		name = before + "[...]" + name[strings.LastIndexByte(name, ']')+1:]
 	}

@@ -28,6 +28,7 @@ type Process struct {
 	serving  bool // the host is inside a call
 	exit     Exit
 	now      int64 // the guest's monotonic clock
+	began    int64 // its last turn
 	wall     int64 // the time since 1970, less now
 	deadline int64 // of the guest's first timer
 	call     call  // the last one
@@ -45,7 +46,8 @@ type Process struct {
 	mappings    []*mapping
 	mirrors     int64 // how many there have been
 	scratch     []byte
-	unfolded    sim.Digest // of the places of a test, whose answers name delays that may never come
+	counters    map[uint64]int64 // see counterOf
+	unfolded    sim.Digest       // of the places of a test, whose answers name delays that may never come
 }
 
 // state says why a process does not run.
@@ -105,7 +107,7 @@ func (p *Process) Run() bool {
 	}
 	monotonic, wall := p.config.Clock()
 	p.now, p.wall = max(p.now, monotonic+uptime), wall-monotonic-uptime
-	begin := p.now
+	p.began = p.now
 	p.wakeSleepers()
 	switch p.state {
 	case waiting:
@@ -124,7 +126,7 @@ func (p *Process) Run() bool {
 		}
 	}
 	// A goroutine that only makes raw calls never yields, so the host ends its turn.
-	for p.state == held && p.now-begin < 20*slice {
+	for p.state == held && p.now-p.began < 20*slice {
 		p.publish()
 		h.Now, h.Wall, h.Queued = p.now, p.wall, 0
 		if limit := p.switchToGuest(); limit != 0 {

@@ -83,9 +83,6 @@ func TestSameSeedSameRun(t *testing.T) {
 	if trace(t, 2, withPauses) == want {
 		t.Error("another seed gives the same run")
 	}
-	if trace(t, 1, func(*Config) {}) == trace(t, 1, func(c *Config) { c.Shuffle = false }) {
-		t.Error("Shuffle changes nothing")
-	}
 }
 
 // stallFirst lets goroutines stand still at the first places of the test program.

@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/internal/servers/native/abi"
@@ -45,10 +46,7 @@ type Passage struct {
 
 // Function returns the name of the function with which the goroutine began.
 func (p Passage) Function() string {
-	if f := p.places.symbols.PCToFunc(p.start); f != nil {
-		return shortName(f)
-	}
-	return ""
+	return shortName(p.places.symbols.NameAt(p.start))
 }
 
 // Operation is what a goroutine of a test does at a place.
@@ -57,12 +55,16 @@ type Operation uint8
 // At these, the goroutine has released its lock, and the delay is that of the new goroutine.
 const Unlocked, Starts Operation = abi.SimUnlocked, abi.SimStart
 
+// Atomic is the operation of a function of sync/atomic.
+const Atomic Operation = abi.SimAtomic
+
 // Verb says what a goroutine does at such a place.
 func (o Operation) Verb() string {
 	return [...]string{
 		abi.SimLock: "takes a lock", abi.SimUnlocked: "has released a lock", abi.SimSend: "sends on a channel", abi.SimReceive: "receives from a channel",
 		abi.SimClose: "closes a channel", abi.SimSelect: "enters a select", abi.SimWaitGroup: "changes a WaitGroup",
 		abi.SimSystemCall: "makes a system call", abi.SimStart: "starts a goroutine", abi.SimStarted: "has started a goroutine",
+		abi.SimAtomic: "uses an atomic variable", abi.SimAwait: "waits for a sync.Cond", abi.SimWake: "signals a sync.Cond",
 	}[o]
 }
 
@@ -79,6 +81,7 @@ func (p *Process) inTest(c *call) int64 {
 	s, child, words := p.config.Scheduler, p.config.member.child, c.in[0]
 	switch c.Args[1] {
 	case abi.SimBeginsTest:
+		clear(p.counters)
 		return int64(s.BeginsTest(child) >> 1) // a negative result is an error number
 	case overlay.SimShows:
 		if child == nil {
@@ -107,10 +110,27 @@ func (p *Process) inTest(c *call) int64 {
 	}
 	answer := Answer{Unheard: never}
 	if passage.Place != nil {
+		if first := p.counterOf(passage.Place, c.Args[2]); first != c.Args[2] {
+			p.putWords(c.Args[2], 0, first)
+			return abi.SimShared
+		}
 		answer = s.Passes(passage)
 	}
 	if p.putWords(c.Args[2], answer.Unheard); answer.Follow {
 		return int64(answer.Delay) | abi.SimFollow
 	}
 	return int64(answer.Delay)
+}
+
+// counterOf returns the address at which the guest counts the passages of a place. Several chains of callers can be
+// one place, and the first one of them has the counter.
+func (p *Process) counterOf(place *Place, own int64) int64 {
+	if p.binary.Runtime1 || !place.Direct {
+		return own
+	}
+	if p.counters == nil {
+		p.counters = map[uint64]int64{}
+	}
+	p.counters[place.Path] = cmp.Or(p.counters[place.Path], own)
+	return p.counters[place.Path]
 }

@@ -3,8 +3,11 @@ package native
 import "time"
 
 // Ahead returns by how much the clock of the process is ahead of that of its machine. After a turn, that is the
-// virtual time of its work: its calls, its looks at the clock and its switches of goroutines.
+// virtual time of its work: its system calls and its long loops.
 func (p *Process) Ahead() time.Duration {
 	now, _ := p.config.Clock()
 	return time.Duration(max(0, p.now-uptime-now))
 }
+
+// WasIdle reports whether the last turn took no virtual time. In runtime 1, each turn takes some.
+func (p *Process) WasIdle() bool { return p.now == p.began && !p.binary.Runtime1 }

@@ -31,6 +31,11 @@ const (
 // SimFrames is the most callers that a place has.
 const SimFrames = 12
 
+// SimWaits are the functions by whose calls the closures of one function are told apart.
+var SimWaits = [...]string{
+	"runtime.chansend1", "runtime.chanrecv1", "runtime.chanrecv2", "runtime.selectgo", "time.Sleep", "time.NewTicker", "time.NewTimer",
+}
+
 // SimLater is the error number that parks the calling goroutine until an event names it.
 const SimLater = 1000
 
@@ -109,7 +114,7 @@ type SimHeader struct {
 
 	// The host writes these before the guest starts.
 	Seed                           [2]uint64
-	Shuffle                        int64
+	Shuffle                        int64 // only runtime 1 reads it
 	LookCost, SwitchCost, CallCost int64 // virtual nanoseconds
 	Slice                          int64
 	Memory                         int64
@@ -138,4 +143,8 @@ type SimHeader struct {
 	Fetched [SimMaxIO]byte
 	Queue   [SimMaxIO + 1<<20]byte
 	Reply   [SimMaxIO + 1<<20]byte // address, length, padded bytes, and so on
+
+	// Runtime 1 has the fields above, so new ones come here. They must fit into the last page.
+
+	Phase int64 // the host writes it before the start: the clock shows so many nanoseconds after each full microsecond
 }

@@ -1,6 +1,6 @@
 package abi
 
-// This file is also compiled into the runtime of Go tests. There, SimPlace counts passages in place of time: its
+// This file is also compiled into the runtime of guests. In Go tests, SimPlace counts passages in place of time: its
 // third argument is the address of the number of passages that make no call.
 
 // These are further kinds of SimPlace.
@@ -29,7 +29,14 @@ const (
 	SimSystemCall
 	SimStart   // the delay is that of the new goroutine
 	SimStarted // the delay is that of the goroutine with the go statement
+	SimAtomic
+	SimAwait // Cond.Wait
+	SimWake  // Cond.Signal and Broadcast
 )
+
+// SimShared is the result of SimPlace for callers that are the same place as others before them. The host has written the
+// address of their number after that of these callers, and the guest counts the passage there.
+const SimShared = 1 << 61
 
 // With the bit SimFollow in the length of a delay, the host hears of the passages during it, and of the next ones of its
 // goroutine. A test has at most SimFollowed such delays.

@@ -1,17 +1,20 @@
 // Package overlay changes the Go standard library for native guests. The changes are for `go build -overlay`,
-// so the installed library stays as it is. Packages net, os and internal/poll are not changed.
+// so the installed library stays as it is. This is runtime 2; package runtime1 has the changes for older cases.
 //
 //   - Each SYSCALL becomes a call of a small kernel inside the guest (kernel.go.txt), which asks the host.
 //   - The runtime has one thread. No signal preempts a goroutine, and LockOSThread does nothing.
 //   - The collector stops the world.
-//   - The clock moves only when the program reads it, switches goroutines, makes a call, or waits.
-//   - Ready goroutines can run in a seeded order, and stand still before locks, channel operations and calls of the disk.
+//   - The clock moves when the program makes a system call, waits, or works for long (clock.go.txt).
+//   - No random choice depends on an earlier one (random.go.txt), also for the order of goroutines (order.go.txt).
+//   - Goroutines can stand still before locks, channel operations, atomics and calls of the disk (places.go.txt).
 //
-// Each change of the overlay compiles all packages of all guests again.
+// A change must not move stored cases. It may add code and fields, because no choice depends on an address or a line.
+// It must not add a paid system call, a choice, or a switch of goroutines. Each change compiles all guests again.
 package overlay
 
 import (
-	_ "embed"
+	"cmp"
+	"embed"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,30 +23,23 @@ import (
 	"raftsim/internal/servers/native/abi"
 )
 
-var (
-	//go:embed gate.s.txt
-	gate string
-	//go:embed kernel.go.txt
-	kernel string
-	//go:embed places.go.txt
-	places string
-	//go:embed predict.go.txt
-	predict string
-	//go:embed scheduler.go.txt
-	scheduler string
-)
+//go:embed *.txt
+var texts embed.FS
+
+func textOf(name string) string {
+	text, err := texts.ReadFile(name + ".txt")
+	if err != nil {
+		panic(err)
+	}
+	return string(text)
+}
 
 // gated are the files whose SYSCALL instructions become calls of simGate.
 var gated = []string{"runtime/sys_linux_amd64.s", "syscall/asm_linux_amd64.s", "internal/runtime/syscall/linux/asm_linux_amd64.s"}
 
-const diskCalls = "syscall/zsyscall_linux_amd64.go"
-
 // results ends Syscall and Syscall6. On Linux, their second result is the register that still has the third
 // argument. Badger's mremap checks that.
 const results = "if r2 != 0 { return r1, 0, Errno(r2) }; return r1, a3, 0"
-
-// change names the only place in a file where anchor stands.
-type change struct{ file, anchor, text string }
 
 // insertions put a line after the line of the anchor.
 var insertions = []change{
@@ -58,7 +54,10 @@ var insertions = []change{
 	{"os/exec/exec.go", "func (c *Cmd) Start() ", "syscall.Exec(c.Path, nil, nil)"},
 	// Clocks.
 	{"runtime/time_nofake.go", "func nanotime() ", "return simNow"},
-	{"runtime/time.go", "func time_runtimeNano() ", "simSpend(simHeader().LookCost)"},
+	{"runtime/time.go", "func time_runtimeNano() ", "if getg().bubble == nil { return simLook() }"},
+	{"runtime/time.go", "func (t *timer) modify(", "when = simSetTimer(t, when, arg)"},
+	{"runtime/time.go", "func (ts *timers) check(", "if simCollecting { return now, 0, false }"},
+	{"time/zoneinfo_unix.go", "func initLocal() ", "simAside(1); defer simAside(-1)"},
 	{"runtime/asm_amd64.s", "TEXT runtime·cputicks(SB)", "MOVQ runtime·simNow(SB), AX; MOVQ AX, ret+0(FP); RET"},
 	// One thread.
 	{"runtime/proc.go", "func startTemplateThread() ", "return"},
@@ -68,28 +67,22 @@ var insertions = []change{
 	{"runtime/lock_futex.go", "func notetsleepg(", "return simAwait(n, ns)"},
 	// The scheduler and the poller.
 	{"runtime/proc.go", "func findRunnable() ", "simSwitched()"},
-	{"runtime/proc.go", "func runqget(", "simPick(pp)"},
+	{"runtime/proc.go", "func casgstatus(", "if newval == _Grunnable { simReady(gp, oldval) }"},
+	{"runtime/proc.go", "func runqget(", "return simNext(pp), false"},
 	{"runtime/lock_futex.go", "func beforeIdle(", "simIdle(); return nil, true"},
 	{"runtime/netpoll_epoll.go", "func netpollinit() ", "return"},
 	{"runtime/netpoll_epoll.go", "func netpollBreak() ", "return"},
-	// Places.
-	{"runtime/chan.go", "func chansend1(", "simAtLock()"},
-	{"runtime/chan.go", "func chanrecv1(", "simAtLock()"},
-	{"runtime/chan.go", "func chanrecv2(", "simAtLock()"},
-	{"runtime/chan.go", "func selectnbsend(", "simAtLock()"},
-	{"runtime/chan.go", "func closechan(", "simAtLock()"},
-	{"runtime/select.go", "func selectgo(", "simAtLock()"},
-	{"internal/sync/mutex.go", "func (m *Mutex) Lock() ", "simAtLock()"},
-	{"sync/rwmutex.go", "func (rw *RWMutex) RLock() ", "simAtReadLock()"},
-	{diskCalls, "func openat(", "simAtDisk()"},
-	{diskCalls, "func Mkdirat(", "simAtDisk()"},
-	{diskCalls, "func Fsync(", "simAtDisk()"},
-	{diskCalls, "func Fdatasync(", "simAtDisk()"},
-	{diskCalls, "func Ftruncate(", "simAtDisk()"},
-	{diskCalls, "func Renameat(", "simAtDisk()"},
-	{diskCalls, "func unlinkat(", "simAtDisk()"},
+	// Random choices.
+	{"runtime/runtime2.go", "\tvalgrindStackID ", "sim simGoroutine"},
+	{"runtime/time.go", "\tisFake bool ", "simChild uint64"},
+	{"runtime/time.go", "func (t *timer) unlockAndRun(", "simFiring = t.simChild"},
+	{"runtime/proc.go", "newg.startpc = fn.fn", "simBorn(newg, callergp)"},
+	{"runtime/rand.go", "func maps_rand() ", "return simSeed[1]"},
+	{"runtime/select.go", "// generate permuted order", "simOrder := simSelectKey(sys.GetCallerPC(), ncases)"},
+	{"crypto/internal/sysrand/rand.go", "func Read(", "simFill(b); return"},
 	// The collector.
 	{"runtime/mgc.go", "func gcinit() ", "debug.gcstoptheworld, debug.asyncpreemptoff, debug.gcshrinkstackoff = 2, 1, 1"},
+	{"runtime/mgc.go", "// Pick up the remaining unswept/not being swept spans concurrently", "if !simCollecting { simCollect(true); defer simCollect(false) }"},
 	{"runtime/mgcscavenge.go", "func (s *scavengerState) wake() ", "return"},
 }
 
@@ -98,6 +91,18 @@ var replacements = []change{
 	{"runtime/proc.go", "const haveSysmon = ", "const haveSysmon = false && "},
 	{"runtime/proc.go", "if mp.spinning || 2*", "if false && 2*"},
 	{"runtime/timeasm.go", "nsec int32, mono int64)", "nsec int32, mono int64) { return simTime() }"},
+	{"time/sleep.go", "\t\treturn runtimeNano()\n", "\t\treturn simTimerBase()\n"},
+	{"time/sleep.go", "runtimeNano() + int64(d)", "simTimerBase() + int64(d)"},
+	// Random choices.
+	{"runtime/rand.go", "//go:linkname rand\nfunc rand() ", "func _() "},
+	{"runtime/rand.go", "//go:linkname cheaprand\n", "//go:linkname cheaprand runtime.simPlainCheap\n"},
+	{"runtime/rand.go", "//go:linkname cheaprandn\n", "//go:linkname cheaprandn runtime.simPlainCheapBelow\n"},
+	{"runtime/proc.go", "func newproc(", "func _("},
+	{"runtime/proc.go", "if pp.schedtick%61 == 0 ", "if false "},
+	{"runtime/select.go", "cheaprandn(", "simBelow(simOrder, "},
+	{"runtime/time.go", "t.rand = cheaprand()", ""},
+	{"internal/runtime/maps/table.go", "it.entryOffset = rand()", "it.entryOffset = simMapOffset(typ.Hash)"},
+	{"internal/runtime/maps/table.go", "it.dirOffset = rand()", "it.dirOffset = it.entryOffset >> 32"},
 	// The return from a real signal is a real call.
 	{"runtime/sys_linux_amd64.s", "TEXT runtime·sigreturn__sigaction(SB),NOSPLIT,$0",
 		"TEXT runtime·sigreturn__sigaction(SB),NOSPLIT|NOFRAME,$0\n\tMOVQ $SYS_rt_sigreturn, AX; SYSCALL"},
@@ -108,69 +113,46 @@ var replacements = []change{
 func Files(goroot string, test bool) (map[string]string, error) {
 	l := library{source: filepath.Join(goroot, "src"), files: map[string]string{
 		"runtime/simabi.go":          strings.Replace(abi.Source, "package abi", "package runtime", 1),
-		"runtime/simkernel.go":       kernel,
-		"runtime/simplaces.go":       places,
-		"runtime/simpredict.go":      predict,
-		"runtime/simscheduler.go":    scheduler,
+		"runtime/simtestsabi.go":     strings.Replace(abi.TestSource, "package abi", "package runtime", 1),
 		"runtime/time_linux_amd64.s": "// time.now is in timeasm.go.\n",
-		"internal/sync/sim.go":       declaration("sync", "simAtLock"),
-		"sync/sim.go":                declaration("sync", "simAtReadLock"),
-		"syscall/sim.go":             declaration("syscall", "simAtDisk"),
 	}}
+	for _, name := range []string{"clock.go", "kernel.go", "names.go", "order.go", "places.go", "predict.go", "random.go", "scheduler.go"} {
+		l.files["runtime/sim"+name] = textOf(name)
+	}
 	for _, name := range gated {
 		l.files[name] = strings.ReplaceAll(l.read(name), "\tSYSCALL\n", "\tCALL runtime·simGate(SB)\n")
 	}
 	l.insert(insertions...)
 	l.replace(replacements...)
-	l.files[gated[0]] += gate
+	l.files[gated[0]] += textOf("gate.s")
+	l.declare("simclock.go", []string{"time"}, "simTimerBase() int64", "simAside(int32)")
+	l.declare("simrandom.go", []string{"internal/runtime/maps"}, "simMapOffset(uint32) uint64")
+	l.declare("simrandom.go", []string{"crypto/internal/sysrand"}, "simFill([]byte)")
+	l.listPackages()
+	l.addPlaces()
 	if test {
 		l.addTests()
+	} else {
+		l.files["runtime/simservers.go"] = textOf("servers.go")
 	}
 	return l.files, l.err
 }
 
-// declaration returns a file that lets a package call a function of the runtime.
-func declaration(pkg, name string) string {
-	return fmt.Sprintf("package %s\n\nimport _ \"unsafe\"\n\n//go:linkname %s\nfunc %[2]s()\n", pkg, name)
+// listPackages tells the runtime which packages are those of the library.
+func (l *library) listPackages() {
+	tops, err := standardFolders(l.source)
+	l.err = cmp.Or(l.err, err)
+	const function = "\nfunc simIsStandard(top string) bool {\n\tswitch top {\n\tcase \"%s\":\n\t\treturn true\n\t}\n\treturn false\n}\n"
+	l.files["runtime/simnames.go"] += fmt.Sprintf(function, strings.Join(tops, `", "`))
 }
 
-// library holds the files that have been changed, and the first error.
-type library struct {
-	source string
-	files  map[string]string
-	err    error
-}
-
-func (l *library) read(name string) string {
-	if text, ok := l.files[name]; ok {
-		return text
+// standardFolders returns the first elements of the import paths of the library.
+func standardFolders(source string) (tops []string, err error) {
+	entries, err := os.ReadDir(source)
+	for _, e := range entries {
+		if e.IsDir() && e.Name() != "cmd" {
+			tops = append(tops, e.Name())
+		}
 	}
-	text, err := os.ReadFile(filepath.Join(l.source, name))
-	if l.err == nil {
-		l.err = err
-	}
-	return string(text)
-}
-
-func (l *library) insert(changes ...change) {
-	for _, c := range changes {
-		before, after := l.cut(c)
-		l.files[c.file] = before + c.anchor + strings.Replace(after, "\n", "\n\t"+c.text+"\n", 1)
-	}
-}
-
-func (l *library) replace(changes ...change) {
-	for _, c := range changes {
-		before, after := l.cut(c)
-		l.files[c.file] = before + c.text + after
-	}
-}
-
-func (l *library) cut(c change) (before, after string) {
-	text := l.read(c.file)
-	if n := strings.Count(text, c.anchor); n != 1 && l.err == nil {
-		l.err = fmt.Errorf("%s has %q %d times", c.file, c.anchor, n)
-	}
-	before, after, _ = strings.Cut(text, c.anchor)
-	return before, after
+	return tops, err
 }

@@ -68,15 +68,13 @@ func stuck() { select {} }
 
 func spin() {
 	fmt.Println("spins")
-	var flag atomic.Bool
-	go flag.Store(true)
-	for !flag.Load() {
+	for {
 	}
 }
 
 // busy waits for another goroutine in each way that lets time pass.
 func busy() {
-	for _, step := range []func(){runtime.Gosched, func() { time.Now() }, func() { os.Stat("/") }} {
+	for _, step := range []func(){runtime.Gosched, func() { time.Now() }, func() { os.Stat("/") }, func() {}} {
 		var flag atomic.Bool
 		time.AfterFunc(3*time.Millisecond, func() { flag.Store(true) })
 		for !flag.Load() {
