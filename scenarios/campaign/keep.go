@@ -24,7 +24,9 @@ func TextOf(cat *scenarios.Catalogue, c *scenarios.Case, res *scenarios.Result, 
 
 // namedAfter returns a result in which a rule or finding comes first, if the run has it.
 func namedAfter(res *scenarios.Result, signature string) *scenarios.Result {
-	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == signature || v.HasIdentity(signature) })
+	at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool {
+		return v.Signature() == signature || v.HasIdentity(signature) || sim.Printable(v.Identity()) == signature
+	})
 	if at < 0 {
 		return res
 	}

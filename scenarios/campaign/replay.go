@@ -76,6 +76,8 @@ type Replayed struct {
 	Idle []string
 	// Similar is set by Recheck, or nil.
 	Similar *shrink.Comparison
+	// Gone has the functions in which the file has faults, and which the program no longer has.
+	Gone []string
 
 	absent string // the result of absentTest
 }
@@ -151,13 +153,18 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 			r.Idle = append(r.Idle, v.Line(d))
 		}
 	}
-	r.Outcome = outcome(f.Expect, res, r.Missed)
+	r.Outcome, r.Gone = outcome(f.Expect, res, r.Missed), goneFunctions(cat, f.Case, res.Hits)
 	if res.Verdict != scenarios.Violation {
 		if r.absent = absentTest(f, res.Evidence.Passed); r.absent != "" {
 			r.Outcome = Undecided
 		}
 	}
 	return r, nil
+}
+
+// MoveTo makes r the replay of a file whose finding has moved to another run.
+func (r *Replayed) MoveTo(res *scenarios.Result) {
+	r.Result, r.Outcome, r.Missed, r.Lost, r.Idle = res, Moved, 0, nil, nil
 }
 
 func outcome(want scenarios.Expect, res *scenarios.Result, missed int) Outcome {

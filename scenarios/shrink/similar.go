@@ -11,6 +11,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -217,7 +218,11 @@ func (s *similar) spread(d sim.Disturbance, words *sim.Words) (all []sim.Disturb
 		places, more = places[words.Below(uint64(len(places))):][:1], 0
 	}
 	for _, place := range places {
-		d.Key = place.WithOrdinal(d.Key.Subject().Ordinal)
+		d := d
+		if key := place.WithOrdinal(d.Key.Subject().Ordinal); key != d.Key {
+			d.Key = key
+			d.Value.Text, _, _ = strings.Cut(d.Value.Text, " (") // of the name of the place, only its function is still right
+		}
 		all = append(all, d)
 		for range more {
 			all = append(all, s.like(d, words))

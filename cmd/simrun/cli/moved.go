@@ -44,7 +44,7 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 		return "", &failure{ExitNotDeterministic, fmt.Errorf("%s: %w", path, err)}
 	}
 	if res != nil {
-		r.Result, r.Outcome, r.Missed, r.Lost, r.Idle = res, campaign.Moved, 0, nil, nil
+		r.MoveTo(res)
 	}
 	return written, err
 }

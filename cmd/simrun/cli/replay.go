@@ -32,6 +32,7 @@ type replayFlags struct {
 	explicit string
 	force    bool
 	measure  bool
+	carry    bool
 	search   uint64
 	stopAt   string
 	hang     time.Duration
@@ -78,6 +79,10 @@ another build needs so many passes that the chance of luck is below 1 %:
 
 For a file without the first figure, give --measure while the bug is there.
 
+Older files of real servers and Go tests have runtime 1, and lose their runs
+after harmless edits. --carry-over looks for the same finding with runtime 2,
+in up to --search similar runs, and writes FILE-runtime2.seed. FILE stays.
+
 If two runs of a file differ, the code under test is not deterministic. Then the
 report says where they differ, and the exit code is 4.
 
@@ -102,6 +107,7 @@ line that you can edit. Operations of real servers get fixed times.`,
 	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace,\nor violation")
 	flags.Uint64Var(&f.search, "search", similarRuns, "if a file does not show its violation any more, try this many\nsimilar runs; 0 for none")
 	flags.BoolVar(&f.measure, "measure", false, "count how many similar runs fail, up to --search runs, and\nwrite that into the file; for real servers and Go tests")
+	flags.BoolVar(&f.carry, "carry-over", false, "write a file with the same finding and runtime 2 beside each\nfile with runtime 1")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run after this long; 0 for no limit")
 	a.addVolume(cmd)
 	return cmd
@@ -259,7 +265,10 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	f.exempt.Add(r.Result.Exemptions)
 	f.tested = appendNew(f.tested, a.tested(file.Case.Scenario))
 	moved, failed := "", a.measureFile(path, file, r, f)
-	if failed == nil {
+	if failed == nil && f.carry {
+		moved, failed = a.carryOver(path, file, r, f)
+	}
+	if failed == nil && moved == "" {
 		moved, failed = a.findMoved(path, file, r, f)
 	}
 	a.code = replayCode(r.Outcome)
@@ -281,7 +290,7 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 		written, failed = "", errors.Join(failed, err)
 	}
 	failed = a.after(failed)
-	report, err := a.reportReplay(path, written, file, r, diverged, a.setupAdvice(file.Case, r.Result, f.hang))
+	report, err := a.reportReplay(path, written, file, r, f, diverged, a.setupAdvice(file.Case, r.Result, f.hang))
 	if report != nil && failed != nil && report.Problem == "" {
 		report.Problem = failed.Error()
 	}
@@ -339,11 +348,12 @@ func (a *app) writeExplicit(file *scenarios.SeedFile, f *replayFlags) error {
 	return campaign.WriteFile(f.explicit, text, f.force)
 }
 
-func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *campaign.Replayed, diverged *campaign.DivergedError, advice []string) (*Report, error) {
+func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *campaign.Replayed, f *replayFlags, diverged *campaign.DivergedError, advice []string) (*Report, error) {
 	counters, err := a.runCounters(file.Case, r.Result)
 	if err != nil {
 		return nil, err
 	}
+	doubts := append(a.doubts(file, r), a.lostRun(file, r, f)...)
 	var commands []campaign.Command
 	switch { // suggest the explicit file for the next command
 	case written != "":
@@ -355,7 +365,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 		report := runReport(file.Case, r.Result, counters)
 		report.words, report.finding = path+": "+r.Summary(), findingOf(r.Result, file.Expect)
 		report.File, report.Commands, report.Tested = written, commands, a.tested(file.Case.Scenario)
-		report.Advice, report.Notes = advice, append(report.Notes, a.doubts(file, r)...)
+		report.Advice, report.Notes = advice, append(report.Notes, doubts...)
 		if diverged != nil {
 			report.Problem = diverged.Error()
 		}
@@ -381,7 +391,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if r.Outcome == campaign.Another {
 		wrap(w, "  ", "    ", "recorded was "+file.Expect.Identity)
 	}
-	for _, doubt := range a.doubts(file, r) {
+	for _, doubt := range doubts {
 		wrap(w, "  ", "  ", doubt)
 	}
 	writeUndecided(w, r.Result)
@@ -400,9 +410,9 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 		a.writeCounters(w, nonzero(counters))
 	}
 	if written != "" {
-		what := "explicit seed file:"
-		if r.Outcome == campaign.Moved {
-			what = "new seed file:"
+		what := "new seed file:"
+		if written == f.explicit {
+			what = "explicit seed file:"
 		}
 		wrapWords(w, "", "  ", []string{what, written})
 	}

@@ -1,0 +1,58 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/shrink"
+	"raftsim/sim"
+)
+
+// carryOver does the work of replay --carry-over, and returns the name of the new file, or "". If the run of the old file has lost
+// its finding, r becomes the result of the new one.
+func (a *app) carryOver(path string, file *scenarios.SeedFile, r *campaign.Replayed, f *replayFlags) (written string, err error) {
+	if file.Expect.Verdict != scenarios.Violation || !campaign.HasOldRuntime(a.cat, file.Case) {
+		wrap(a.err, a.name+": ", "  ", path+": not carried over: that is for files that record a violation of real servers or Go tests with runtime 1.")
+		return "", nil
+	}
+	ctx, release := untilInterrupted()
+	defer release()
+	carried, err := campaign.CarryOver(ctx, campaign.SearchOf(a.cat, file, f.search), f.hang)
+	switch {
+	case ctx.Err() != nil:
+		return "", &failure{ExitInterrupted, fmt.Errorf("%s: interrupted before it was carried over", path)}
+	case errors.Is(err, shrink.ErrPasses):
+		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: not carried over: with runtime 2, its run and %s lack the finding. Keep this file, or raise --search.", path, counted(f.search, "similar run")))
+		return "", nil
+	case errors.Is(err, campaign.ErrNotReplayed):
+		return "", &failure{ExitNotDeterministic, fmt.Errorf("%s: %w", path, err)}
+	case err != nil:
+		return "", err
+	}
+	if r.Outcome != campaign.Reproduced {
+		r.MoveTo(carried.Result)
+	}
+	return campaign.WriteNew(filepath.Dir(path), strings.TrimSuffix(filepath.Base(path), ".seed")+"-runtime2", func(name string) ([]byte, error) {
+		return carried.Text(a.cat, name, a.hints(file.Case.Scenario))
+	})
+}
+
+// lostRun returns sentences about why a file has lost its run.
+func (a *app) lostRun(file *scenarios.SeedFile, r *campaign.Replayed, f *replayFlags) (all []string) {
+	const named = 3
+	if n := len(r.Gone); n > 0 {
+		names := sim.Printable(strings.Join(r.Gone[:min(n, named)], ", "))
+		if n > named {
+			names += fmt.Sprintf(" and %d more", n-named)
+		}
+		all = append(all, "The file has faults in code that the program no longer has: "+names+".")
+	}
+	if file.Expect.Verdict == scenarios.Violation && !r.SameDigest && r.Outcome != campaign.PassesNow && !f.carry && campaign.HasOldRuntime(a.cat, file.Case) {
+		all = append(all, "The file has runtime 1, in which any edit of the program can change the run. While the bug is there, replay --carry-over writes a case that survives harmless edits.")
+	}
+	return all
+}
