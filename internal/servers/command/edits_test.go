@@ -1,6 +1,7 @@
 package command
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -23,11 +24,12 @@ func editHarmlessly(file, withTicker string) {
 		}
 		return header + added
 	})
-	text = strings.Replace(text, "import (", "import (\nlogger \"log\"\nclock \"time\"", 1) + "\nfunc Unused() {}\n"
+	text = strings.Replace(text, "import (", "import (\nlogger \"log\"\nclock \"time\"", 1) + "\nfunc Beside" + withTicker + "() {}\n"
 	must(0, os.WriteFile(file, []byte(text), 0o644))
 }
 
-var timeOfViolation = regexp.MustCompile(`\) (on \w+ )?at [\d.]+.?s, step`)
+// times matches the time of a violation, and that of the end of the run, which follows from the last answer.
+var times = regexp.MustCompile(`at [\d.]+.?s, step|[\d.]+.?s of virtual time`)
 
 // sameAfterEdits replays files before and after an edit. Each must have its failure at the same nanosecond.
 func sameAfterEdits(t *testing.T, pattern string, edit func()) {
@@ -36,18 +38,18 @@ func sameAfterEdits(t *testing.T, pattern string, edit func()) {
 	if len(files) < 4 {
 		t.Fatalf("only these files: %v", files)
 	}
-	times := func() (all []string) {
+	replay := func() (all []string) {
 		for _, file := range files {
 			out := simrun(t, cli.ExitViolation, "replay --search 0 "+file, ": reproduced")
-			all = append(all, file+" "+timeOfViolation.FindStringSubmatch(strings.Join(strings.Fields(out), " "))[0])
+			all = append(all, fmt.Sprint(file, times.FindAllString(strings.Join(strings.Fields(out), " "), -1)))
 		}
 		return all
 	}
-	before := times()
+	before := replay()
 	edit()
 	simrun(t, cli.ExitViolation, "replay --search 0 "+files[0], "another build")
-	for i, after := range times() {
-		if after != before[i] {
+	for i, after := range replay() {
+		if after != before[i] || !strings.Contains(after, "virtual time") {
 			t.Errorf("before: %s; after: %s", before[i], after)
 		}
 	}
