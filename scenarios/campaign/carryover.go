@@ -59,7 +59,7 @@ func withFinding(ctx context.Context, c shrink.Config, hang time.Duration) (Writ
 	switch {
 	case err != nil:
 		return Written{}, err
-	case broke(res, c.Signature) && has(res, sim.Printable(c.Identity)):
+	case broke(res, c.Signature) && has(res, sim.Printable(c.Identity)) && (c.Accepts == nil || c.Accepts(c.Case)):
 		return Written{Case: c.Case, Result: namedAfter(res, cmp.Or(c.Identity, c.Signature))}, nil
 	case c.Runs == 0:
 		return Written{}, shrink.ErrPasses

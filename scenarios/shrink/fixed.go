@@ -79,6 +79,9 @@ func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison
 	struck, needed := make([]bool, len(s.from.Overrides)), now.Needed()
 	err = s.each(int(min(c.Runs, math.MaxInt32)), func(r *similarRun) bool {
 		switch {
+		case r.shown != nil && c.Accepts != nil && !c.Accepts(s.found(r, 0).Case):
+			now.Unclear++
+			return true
 		case r.shown != nil:
 			now.Now.Failed, now.Now.Runs = 1, now.Now.Runs+1
 			now.Found = s.found(r, now.Now.Runs+now.Unclear)

@@ -105,6 +105,9 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	file = filepath.Join(t.system.dir, file)
 	system, err := cluster.Open(file, flags)
 	if err == nil && compile {
+		if seedFile != nil && isForRuntime1(filepath.Join(t.system.dir, *seedFile)) {
+			system.PreferRuntime1()
+		}
 		err = system.Compile(context.Background())
 	}
 	if err != nil {
@@ -120,10 +123,14 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 }
 
 // flagsIn returns the flags that a seed file remembers. It leaves the errors of the file to campaign.Read.
-func flagsIn(name string) []string {
+func flagsIn(name string) []string { return seedflags.Read(textIn(name)) }
+
+func isForRuntime1(name string) bool { return seedflags.IsForRuntime1(textIn(name)) }
+
+func textIn(name string) string {
 	data, _ := os.ReadFile(name)
 	text, _ := scenarios.DecodeText(name, data)
-	return seedflags.Read(text)
+	return text
 }
 
 // trial is a run that has been made.

@@ -227,7 +227,18 @@ func (b *Binary) Lacks(place string) string {
 	return function
 }
 
-func packageOf(function string) string { return (&gosym.Sym{Name: function}).PackageName() }
+// packageOf returns the import path in the name of a function, or "" for one that the compiler has made for a type.
+func packageOf(function string) string {
+	if strings.HasPrefix(function, "go:") || strings.HasPrefix(function, "type:") {
+		return ""
+	}
+	function, _, _ = strings.Cut(function, "[")
+	last := strings.LastIndexByte(function, '/') + 1
+	if end := strings.IndexByte(function[last:], '.'); end >= 0 {
+		return function[:last+end]
+	}
+	return ""
+}
 
 // shortName returns the name of a function without the folders of its package, and without type arguments.
 func shortName(function string) string {
