@@ -29,7 +29,7 @@ import (
 
 // unusual returns the options of a whole run that a part of it may do without.
 func unusual(whole *scenarios.Case) []scenarios.Difference {
-	return slices.DeleteFunc(whole.Options.Differences(), func(d scenarios.Difference) bool { return named(d.Key) })
+	return slices.DeleteFunc(whole.Options.Differences(), func(d scenarios.Difference) bool { return named(d.Key) || d.Key == "run.runtime" })
 }
 
 // part returns a case with some lines and some unusual options of a whole run. The other options get

@@ -76,5 +76,9 @@ func TestEditsKeepTheFailureOfAServer(t *testing.T) {
 	for _, seeds := range []string{"1-15", "16-30", "31-45", "46-60"} {
 		simrun(t, cli.ExitViolation, "--cluster . campaign mixed --workers 1 --shrink 0 --stop-at LIN --seeds "+seeds)
 	}
+	simrun(t, cli.ExitPass, "shrink "+must(filepath.Glob("simrun-out/*.seed"))[0])
+	if small := must(filepath.Glob("simrun-out/*-small.seed"))[0]; !strings.Contains(string(must(os.ReadFile(small))), "runtime = 2") {
+		t.Error("shrinking has changed the runtime")
+	}
 	sameAfterEdits(t, "simrun-out/*.seed", func() { editHarmlessly("sim/server/main.go", "main") })
 }
