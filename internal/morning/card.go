@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"raftsim/internal/store"
+	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 
@@ -153,6 +155,9 @@ func (f *Finding) brief() string {
 		if len(f.Lacking) > 0 {
 			text += line(" Runs of this night do not count, because they test less than those that showed it: %s.", some(f.Lacking, 4))
 		}
+		if f.UpgradedIn != "" {
+			text += line(" The programs got a newer runtime in night %s, which hides whether their source has changed. Runs count after their next change.", f.UpgradedIn)
+		}
 		return text
 	}
 	text := "This night: " + rate(f.Runs, f.Tried) + "."
@@ -253,7 +258,9 @@ func (f *Finding) outcomes() (all []string) {
 		case r.Outcome == store.Another:
 			text = "a stored case now shows " + r.Shows
 		case r.Outcome == store.Passes:
-			text = "a stored case passes"
+			text = "a stored case passes" + shares(r.Similar)
+		case r.Outcome == store.CannotTell:
+			text = "a stored case cannot tell" + shares(r.Similar)
 		case r.Outcome == store.OtherPath:
 			text = "a stored case takes another path, which proves nothing"
 		default:
@@ -264,4 +271,12 @@ func (f *Finding) outcomes() (all []string) {
 		}
 	}
 	return all
+}
+
+// shares returns a text like " (before: 7 of 20 similar runs; now: 0 of 60)", or "" without such runs.
+func shares(s store.Similar) string {
+	if s == (store.Similar{}) {
+		return ""
+	}
+	return fmt.Sprintf(" (%v)", &shrink.Comparison{Before: scenarios.Share(s.Before), Now: scenarios.Share(s.Now)})
 }

@@ -21,18 +21,19 @@ type Finding struct {
 	Runs     uint64       `json:"runs"`  // of the night that showed it
 	Tried    uint64       `json:"tried"` // runs of the night in its scenarios
 	// Its rate since it was new or back again is RateHits of RateRuns.
-	RateHits  uint64   `json:"rate_hits"`
-	RateRuns  uint64   `json:"rate_runs"`
-	Nights    uint64   `json:"nights"` // in which it was seen
-	First     Seen     `json:"first"`
-	Last      Seen     `json:"last"`
-	FixedIn   Seen     `json:"fixed_in,omitzero"`
-	GoneIn    Seen     `json:"gone_in,omitzero"`
-	Changed   []string `json:"changed,omitempty"` // see store.Finding.Changed
-	Clean     uint64   `json:"clean_runs"`        // on other builds, since it was last seen
-	Needed    uint64   `json:"clean_runs_needed"`
-	Lacking   []string `json:"not_clean_because,omitempty"` // see store.Finding.Lacking
-	Scenarios []string `json:"scenarios"`
+	RateHits   uint64   `json:"rate_hits"`
+	RateRuns   uint64   `json:"rate_runs"`
+	Nights     uint64   `json:"nights"` // in which it was seen
+	First      Seen     `json:"first"`
+	Last       Seen     `json:"last"`
+	FixedIn    Seen     `json:"fixed_in,omitzero"`
+	GoneIn     Seen     `json:"gone_in,omitzero"`
+	Changed    []string `json:"changed,omitempty"` // see store.Finding.Changed
+	Clean      uint64   `json:"clean_runs"`        // on other builds, since it was last seen
+	Needed     uint64   `json:"clean_runs_needed"`
+	Lacking    []string `json:"not_clean_because,omitempty"` // see store.Finding.Lacking
+	UpgradedIn string   `json:"upgraded_in,omitempty"`       // see store.Finding.UpgradedIn
+	Scenarios  []string `json:"scenarios"`
 	// Scenario and Seed name a run that showed it. Seed is "" if only a stored case did.
 	Scenario string             `json:"scenario,omitempty"`
 	Seed     string             `json:"seed,omitempty"`
@@ -100,7 +101,7 @@ func finding(from *store.Finding, last *store.Night, p Place) Finding {
 		Identity: from.Identity, Rule: from.Rule, State: from.State, Counts: from.Counts, Entry: from.Entry, Detail: from.Detail,
 		RateHits: from.Hits, RateRuns: from.Runs, First: Seen(from.First), Last: Seen(from.Last), FixedIn: Seen(from.FixedIn),
 		Clean: from.Clean, Needed: from.Needed, Lacking: from.Lacking, Scenarios: from.Scenarios, Replays: from.Replays, Commands: []campaign.Command{},
-		GoneIn: Seen(from.GoneIn), Changed: from.Changed,
+		GoneIn: Seen(from.GoneIn), Changed: from.Changed, UpgradedIn: from.UpgradedIn,
 	}
 	for _, night := range from.Nights {
 		f.Runs = night.Runs // the last one stays

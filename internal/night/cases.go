@@ -19,8 +19,9 @@ import (
 // liveCase is the best case that shows a finding with this build. Its ID is "" until it is stored.
 type liveCase struct {
 	store.Case
-	made  *scenarios.Case
-	moved bool // it is similar to a case of another build
+	made    *scenarios.Case
+	similar scenarios.Share // of made; zero until it is counted
+	moved   bool            // it is similar to a case of another build
 }
 
 // search is store.Case.Search: what a report says about the search that has found the case.
@@ -55,13 +56,13 @@ func (s *Shard) liveCase(identity string) *liveCase {
 	for _, c := range cases {
 		if c.Build == s.plan.Build && !mustCount {
 			if file, err := s.read(&c); err == nil {
-				live = &liveCase{Case: c, made: file.Case}
+				live = &liveCase{Case: c, made: file.Case, similar: file.Expect.Similar}
 				break
 			}
 		} else if tries++; tries <= triedMost || c.Build == s.plan.Build {
 			if r := s.try(c); (r.Outcome == store.Reproduced || r.Outcome == store.Moved) && (r.Known == "" || !mustCount) {
-				if live = (&liveCase{Case: c, made: r.made}); r.Outcome == store.Moved {
-					live.ID, live.moved = "", true
+				if live = (&liveCase{Case: c, made: r.made, similar: r.before}); r.Outcome == store.Moved {
+					live.ID, live.From, live.similar, live.moved = "", "", scenarios.Share{}, true
 				}
 				break
 			}
@@ -87,12 +88,12 @@ func (s *Shard) Keep(k campaign.Kept) error {
 	}
 	// A finding that is ahead of slower runs is not in the next checkpoint, so only a case can tell of it.
 	counted := slices.ContainsFunc(s.sightings(), func(o store.Sighting) bool { return o.Identity == identity && o.Known == "" })
-	return s.keepFirst(store.Sighting{Identity: identity, Scenario: k.Scenario, Seed: k.Seed}, k.Result, !counted)
+	return s.keepFirst(store.Sighting{Identity: identity, Scenario: k.Scenario, Seed: k.Seed}, k, !counted)
 }
 
-// keepFirst stores the case of a seed, if always is set or if no stored case shows its finding. res is the
-// recorded result, or nil.
-func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) error {
+// keepFirst stores the case of a seed, if always is set or if no stored case shows its finding. k is zero if
+// the campaign has not recorded the run.
+func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error {
 	live := s.liveCase(f.Identity)
 	if live != nil && live.ID == "" {
 		live.Known = f.Known
@@ -103,11 +104,17 @@ func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) 
 	if live != nil && live.ID != "" && !always {
 		return nil
 	}
-	made, err := campaign.CaseOfRun(s.config.Catalogue, campaign.Run{Scenario: f.Scenario, Seed: f.Seed}, s.config.Set, res)
+	made, err := campaign.CaseOfRun(s.config.Catalogue, campaign.Run{Scenario: f.Scenario, Seed: f.Seed}, s.config.Set, k.Result)
 	if err != nil {
 		return nil // the checkpoint has the seed
 	}
 	first := &liveCase{Case: store.Case{Identity: f.Identity, Set: s.config.Set, Known: f.Known}, made: made}
+	res := k.Result
+	if w := k.Written; w.Similar.Runs > 0 { // the campaign has done the work of measure
+		if v, _ := w.Result.Primary(); nameOf(v) == f.Identity {
+			first.made, first.similar, res = w.Case, w.Similar, w.Result
+		}
+	}
 	if err = s.add(first, res); first.ID != "" && (live == nil || live.ID == "") {
 		s.live[f.Identity] = first
 	}
@@ -115,7 +122,7 @@ func (s *Shard) keepFirst(f store.Sighting, res *scenarios.Result, always bool) 
 }
 
 // KeepFurther stores a run that the campaign has chosen for its fingerprint, unless the store has one like it from the
-// same programs. It makes no run.
+// same programs.
 func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
@@ -135,7 +142,7 @@ func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 func (s *Shard) keepSmaller(identity, known string, r *shrink.Result) error {
 	live := s.liveCase(identity)
 	worse := live != nil && (live.Shrunk || !r.Whole && len(live.Search) > 0 && len(live.made.Overrides) <= len(r.Case.Overrides))
-	small := &liveCase{Case: store.Case{Identity: identity, Set: s.config.Set, Known: known, Shrunk: r.Whole}, made: r.Case}
+	small := &liveCase{Case: store.Case{Identity: identity, Set: s.config.Set, Known: known, Shrunk: r.Whole}, made: r.Case, similar: r.Similar}
 	small.SizeWords = r.After.String()
 	small.Search, _ = json.Marshal(search{Runs: r.Runs, Before: r.Before, After: r.After, Refuted: r.Refuted}) // numbers cannot fail
 	if worse && !s.lacks(identity, s.needs(small)) {
@@ -181,12 +188,16 @@ func (s *Shard) Unfinished() (all []*shrink.Result) {
 
 // result returns the case as the result of its search. Without a search, the numbers are 0.
 func (c *liveCase) result(identity string) *shrink.Result {
-	found, _ := c.search()
+	found, searched := c.search()
 	signature, _ := checker.SplitIdentity(identity)
-	return &shrink.Result{
+	r := &shrink.Result{
 		Case: c.made, Signature: signature, Identity: identity, Whole: c.Shrunk,
 		Runs: found.Runs, Before: found.Before, After: found.After, Refuted: found.Refuted,
 	}
+	if searched { // the few runs of a whole case do not replace the count after a search
+		r.Similar = c.similar
+	}
+	return r
 }
 
 // ownName stands for the name of a stored seed file in its own text. The name is a hash of that text.
@@ -208,10 +219,15 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	if !shows {
 		return nil
 	}
+	res = s.measure(c, res, v)
+	v, _ = violationOf(res, c.Identity)
 	hints := s.Hints(c.made.Scenario)
 	text, err := campaign.TextOf(cat, c.made, res, v.Identity(), ownName, hints)
 	if err != nil {
 		return nil
+	}
+	if c.similar.Runs > 0 {
+		text = c.similar.Into(text)
 	}
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil

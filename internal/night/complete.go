@@ -74,7 +74,7 @@ func (s *Shard) keepSetup(f store.Sighting) error {
 // unfinished search, because a known finding is not worth that time in every night. A search that counts runs
 // is too long for it, and would come after the time of the campaign.
 func (s *Shard) keepHidden(f store.Sighting) error {
-	if err := s.keepFirst(f, nil, false); err != nil {
+	if err := s.keepFirst(f, campaign.Kept{}, false); err != nil {
 		return err
 	}
 	live := s.liveCase(f.Identity)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"raftsim/internal/seedflags"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -110,6 +111,7 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		}
 		if cluster, ok := s.Protocol.(configured); ok {
 			files, servers = append(files, cluster.Configuration()), append(servers, cluster.Programs())
+			b.Runtime = seedflags.NewestRuntime
 		}
 		if cluster, ok := s.Protocol.(served); ok {
 			withoutClients = append(withoutClients, cluster.Servers())

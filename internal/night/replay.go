@@ -14,7 +14,6 @@ import (
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
-	"raftsim/scenarios/shrink"
 )
 
 // Replayed is what a stored case did.
@@ -24,6 +23,7 @@ type Replayed struct {
 	Stored store.Case
 
 	made     *scenarios.Case
+	before   scenarios.Share   // of the seed file
 	result   *scenarios.Result // with its known violations
 	counting *campaign.Shown   // another finding of the run, beside a known one
 }
@@ -57,6 +57,9 @@ func (s *Shard) Replay(tell func(Replayed)) error {
 			continue
 		}
 		r := s.try(c)
+		if err := s.carryOver(r); err != nil {
+			return err
+		}
 		if s.ctx.Err() != nil {
 			return s.save()
 		}
@@ -123,6 +126,7 @@ func (s *Shard) keepShown(r *Replayed) error {
 		live = &liveCase{Case: store.Case{Identity: r.Finding(), Set: r.Stored.Set}, made: r.made}
 		if renamed {
 			live.Shrunk, live.Search, live.SizeWords = r.Stored.Shrunk, r.Stored.Search, r.Stored.SizeWords
+			live.similar = r.before
 		}
 		s.live[r.Finding()] = live
 	}
@@ -158,6 +162,10 @@ func (s *Shard) replay(r *Replayed) error {
 	if err != nil {
 		return err
 	}
+	build, err := s.config.Catalogue.BuildOf(file.Case)
+	if err != nil {
+		return err
+	}
 	replayed, err := s.run(file)
 	if err != nil {
 		return err
@@ -169,12 +177,12 @@ func (s *Shard) replay(r *Replayed) error {
 			return err
 		}
 	}
-	r.made, r.result = file.Case, replayed.Result
-	r.SamePrograms = s.plan.Build.Programs != "" && programsOf(file.Expect.Program) == programsOf(s.config.Catalogue.Build(file.Case.Scenario))
+	r.made, r.before, r.result = file.Case, file.Expect.Similar, replayed.Result
+	r.SamePrograms = s.plan.Build.Programs != "" && programsOf(file.Expect.Program) == programsOf(build)
 	_, same := violationOf(r.result, r.Identity)
 	if r.Outcome = store.Reproduced; !same || !asStored {
 		r.Outcome = store.Moved
-		same = same || r.Stored.Build != s.plan.Build && !r.Stored.IsFurther() && len(file.Case.Overrides) > 0 && s.findMoved(r)
+		same = same || r.Stored.Build != s.plan.Build && s.findMoved(r, file, replayed)
 	}
 	s.noteFormers(r.result)
 	if v, ok := violationOf(r.result, r.Identity); ok {
@@ -191,10 +199,13 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Detail = campaign.ViolationLine(v)
 	case len(shown) > 0:
 		r.shows(shown[0])
-	case file.Case.Base.Noisy && r.Stored.Build.Draws != s.plan.Build.Draws: // its seed has drawn another run
+	case file.Case.Base.Noisy && r.Stored.Build.Draws != s.plan.Build.Draws, // its seed has drawn another run
+		hasOtherTestFlags(file, build):
 		r.Outcome = store.OtherPath
-	case replayed.Outcome == campaign.PassesNow && !s.hasOtherTestFlags(file):
+	case replayed.Outcome == campaign.PassesNow:
 		r.Outcome = store.Passes
+	case replayed.Outcome == campaign.CannotTell:
+		r.Outcome = store.CannotTell
 	default:
 		r.Outcome = store.OtherPath
 	}
@@ -247,29 +258,6 @@ func (s *Shard) accepts(r *Replayed) bool {
 	return !counts
 }
 
-// findMoved looks for the finding in similar runs. If one shows it, that run becomes the run of r.
-func (s *Shard) findMoved(r *Replayed) bool {
-	signature, _ := checker.SplitIdentity(r.Identity)
-	whole := *r.made
-	if system, _ := s.config.Catalogue.Describe(r.Scenario); system.EndsEarly {
-		whole.Options.Run.EarlyEnd = false // another violation could end a similar run
-	}
-	config := shrink.Config{Catalogue: s.config.Catalogue, Case: &whole, Signature: signature, Identity: r.Identity, Runs: s.Similar, Workers: s.config.Workers}
-	found := campaign.Nearby(s.ctx, config, s.config.Hang)
-	if found == nil {
-		return false
-	}
-	res, err := campaign.Guarded(s.config.Catalogue, found.Case, scenarios.RunOptions{}, s.config.Hang)
-	if err != nil {
-		return false
-	}
-	_, shows := violationOf(res, r.Identity)
-	if shows {
-		r.made, r.result = found.Case, res
-	}
-	return shows
-}
-
 func (s *Shard) read(c *store.Case) (*scenarios.SeedFile, error) {
 	text, err := s.store.ReadFile(c.File)
 	if err != nil {
@@ -278,11 +266,11 @@ func (s *Shard) read(c *store.Case) (*scenarios.SeedFile, error) {
 	return s.config.Catalogue.ParseSeedFile(s.store.Path(c.File), text)
 }
 
-// hasOtherTestFlags reports whether a case of Go tests was made with other flags than those of the campaign. Then the
+// hasOtherTestFlags reports whether a case of Go tests was made with other flags than those of a build. Then the
 // failing test may not have run.
-func (s *Shard) hasOtherTestFlags(file *scenarios.SeedFile) bool {
+func hasOtherTestFlags(file *scenarios.SeedFile, build string) bool {
 	_, then, _ := strings.Cut(file.Expect.Program, "+")
-	_, now, _ := strings.Cut(s.config.Catalogue.Build(file.Case.Scenario), "+")
+	_, now, _ := strings.Cut(build, "+")
 	return file.Case.Options.Workload.Application == seedflags.GoTest && then != now
 }
 

@@ -39,6 +39,20 @@ type Replay struct {
 	// SamePrograms says that the case is from the real servers of this build. It is the only sign of that
 	// in older stores, which have no Build.Programs.
 	SamePrograms bool `json:"-"`
+	// Similar is set if a case of real servers or Go tests has lost its finding with another build.
+	Similar Similar `json:"similar,omitzero"`
+}
+
+// Similar says how many similar runs of a case showed its finding when it was stored, and how many do now.
+type Similar struct {
+	Before Share `json:"before,omitzero"` // zero if they were never counted
+	Now    Share `json:"now,omitzero"`
+}
+
+// Share is a scenarios.Share.
+type Share struct {
+	Failed int `json:"failed"`
+	Runs   int `json:"runs"`
 }
 
 // Outcome says what a stored case did.
@@ -51,6 +65,7 @@ const (
 	Another    Outcome = "another finding" // see Replay.Shows
 	Passes     Outcome = "passes"
 	OtherPath  Outcome = "another path" // the run no longer reaches the situation
+	CannotTell Outcome = "cannot tell"  // real servers or Go tests pass, but the similar runs do not rule out luck
 	Unreadable Outcome = "unreadable"
 )
 

@@ -26,11 +26,11 @@
 // The first line of a .dat file is "simrun store 1 KIND", where 1 is the version. The second line is
 // JSON. A checkpoint and a sum go on with five tables, and the bytes of [Checkpoint.State]. An empty
 // line ends each table. Tabs separate the fields of a row. A text with a tab, a quote or a line break
-// is quoted as in Go. Older files lack the last field of scenarios and replays.
+// is quoted as in Go. Older files lack the last field of scenarios, and replays may end after the detail or after same programs.
 //
 //	scenarios   passed, violated, inconclusive, failed, refused, name, cut short
 //	sightings   runs, seed, identity, scenario, known, detail
-//	replays     case, identity, scenario, outcome, shows, known, detail, same programs
+//	replays     case, identity, scenario, outcome, shows, known, detail, same programs, the four numbers of [Similar]
 //	counters    number, name
 //	asked       number, name
 //
@@ -61,7 +61,8 @@
 // that never showed it ([Build.Programs]), and without a known finding that has the same rule or
 // [CutsShort]. Its [Scope] must lack nothing of one in which the finding has shown. Each scenario counts with its own rate.
 // Real servers must differ, and not only their clients ([Build.Servers]). The Go test of a finding must have passed in the run.
-// Ranges with the same first seed count once, also on different builds. A replay never proves a fix: its case may take another path.
+// Ranges with the same first seed count once, also on different builds. A replay alone never proves a fix: a finding may have other bugs than those of its cases.
+// The first builds with a newer runtime ([Build.Runtime]) count as builds that showed the finding, if the last ones with runtime 1 do.
 //
 // A finding with a former identity ([Tally.Former]) begins with the state and the rate that earlier nights have given
 // to that, until the programs change. Later ones are new, and an entry with the former identity is broad. The former identity then leaves the list of findings.

@@ -103,6 +103,8 @@ type Finding struct {
 	First, Last Seen
 	FixedIn     Seen // the night in which it last became fixed; zero if it never did, or was gone later
 	GoneIn      Seen // the same for the state Gone
+	// UpgradedIn is the night in which its programs got a newer runtime, if since then it was not seen and they have not changed.
+	UpgradedIn string
 	// Its rate is Hits of Runs. Both count its scenarios only, since it was new or back again, and
 	// without the clean runs.
 	Hits, Runs uint64

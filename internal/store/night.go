@@ -164,9 +164,9 @@ func (d *folder) sums(files []file) (all []*storedSum) {
 func addReplays(all, more []Replay) []Replay {
 	for _, r := range more {
 		at, found := slices.BinarySearchFunc(all, r, func(a, b Replay) int {
-			return slices.Compare(
+			return cmp.Or(slices.Compare(
 				[]string{a.Identity, a.Case, string(a.Outcome), a.Shows, a.Known, a.Scenario, a.Detail},
-				[]string{b.Identity, b.Case, string(b.Outcome), b.Shows, b.Known, b.Scenario, b.Detail})
+				[]string{b.Identity, b.Case, string(b.Outcome), b.Shows, b.Known, b.Scenario, b.Detail}), a.Similar.Now.Runs-b.Similar.Now.Runs)
 		})
 		if !found {
 			all = slices.Insert(all, at, r)

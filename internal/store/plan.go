@@ -49,6 +49,8 @@ type Build struct {
 	Servers string `json:"servers,omitempty"`
 	// Draws has the flags that change which faults and operations the seeds of real servers draw.
 	Draws string `json:"draws,omitempty"`
+	// Runtime is the runtime in the hashes of real servers and Go tests. Older plans have 0, which is runtime 1.
+	Runtime int `json:"runtime,omitempty"`
 }
 
 func (b Build) key() string { return cmp.Or(b.Hash, b.Commit, b.Version) }

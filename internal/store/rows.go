@@ -42,7 +42,11 @@ func (p *part) appendTables(data []byte) []byte {
 	}
 	data = append(data, '\n')
 	for _, r := range p.Replays {
-		data = appendRow(data, nil, r.Case, r.Identity, r.Scenario, string(r.Outcome), r.Shows, r.Known, r.Detail, strconv.FormatBool(r.SamePrograms))
+		fields := []string{r.Case, r.Identity, r.Scenario, string(r.Outcome), r.Shows, r.Known, r.Detail, strconv.FormatBool(r.SamePrograms)}
+		if s := r.Similar; s != (Similar{}) {
+			fields = append(fields, strconv.Itoa(s.Before.Failed), strconv.Itoa(s.Before.Runs), strconv.Itoa(s.Now.Failed), strconv.Itoa(s.Now.Runs))
+		}
+		data = appendRow(data, nil, fields...)
 	}
 	data = append(data, '\n')
 	for _, counts := range []map[string]uint64{t.Counters, t.Asked} {
@@ -73,7 +77,7 @@ func (p *part) readTables(data []byte) (rest []byte, err error) {
 	for in.table(); in.row(); {
 		p.Replays = append(p.Replays, Replay{
 			Case: in.text(), Identity: in.text(), Scenario: in.text(), Outcome: Outcome(in.text()), Shows: in.text(), Known: in.text(), Detail: in.text(),
-			SamePrograms: in.text() == "true",
+			SamePrograms: in.text() == "true", Similar: Similar{Before: in.share(), Now: in.share()},
 		})
 	}
 	p.counters, p.asked = in.counts(p.counters), in.counts(p.asked)
@@ -119,6 +123,14 @@ func (in *tables) number() uint64 {
 	n, err := strconv.ParseUint(in.text(), 10, 64)
 	in.bad = in.bad || err != nil
 	return n
+}
+
+// share returns the zero value at the end of a row.
+func (in *tables) share() Share {
+	if in.fields == "" {
+		return Share{}
+	}
+	return Share{Failed: int(in.number()), Runs: int(in.number())}
 }
 
 type count struct {

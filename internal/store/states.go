@@ -59,6 +59,7 @@ type track struct {
 	checks     map[string][]Checks // by scenario: those that have shown it
 	scopes     map[string][]Scope  // by scenario: those in which it has shown
 	tests      map[string][]string // by scenario: those that must pass in a clean run
+	inRuntime1 bool                // the last builds with runtime 1 have the bug, and none with a newer one has tested it yet
 	replayed   bool                // a stored case has shown it, and no replay says otherwise yet
 	renamed    bool                // its identity is a former one, and other tracks have its findings
 	upgraded   map[string]bool     // with renamed: the builds of the first night with new names
@@ -118,6 +119,7 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 	}
 	m.noteReplays(c)
 	for identity, t := range m.tracks {
+		t.followRuntime(c, seen[identity])
 		if sights := seen[identity]; sights != nil {
 			t.see(c, sights, &t.Nights[i])
 		} else {
@@ -212,7 +214,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	best := slices.MinFunc(sights, func(a, b sight) int {
 		return cmp.Or(trueFirst(!a.replay, !b.replay), trueFirst(a.entry == nil, b.entry == nil), cmp.Compare(a.Seed, b.Seed))
 	})
-	t.Last = Seen{c.night, best.build}
+	t.Last, t.UpgradedIn = Seen{c.night, best.build}, ""
 	switch t.State {
 	case "":
 		t.State, t.First = New, t.Last
@@ -297,7 +299,7 @@ func (t *track) miss(c *contents) {
 			p.addRuns(t.runs)
 			continue
 		}
-		other = p.Build
+		other, t.UpgradedIn = p.Build, ""
 		p.addRuns(t.since)
 		first, _, _ := strings.Cut(p.Seeds, "-")
 		for scenario := range p.Tally.Scenarios {

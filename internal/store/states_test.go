@@ -60,21 +60,31 @@ func TestStatesOfFindings(t *testing.T) {
 	client := func(hash string) change {
 		return func(c *Checkpoint) { c.Plan.Checks = map[string]Checks{"calm": {"the client": hash}} }
 	}
+	upgraded := func(hash string) change {
+		return func(c *Checkpoint) { c.Plan.Build.Programs, c.Plan.Build.Runtime = hash, 2 }
+	}
 	withClient := is("new 0/46 exit 1", shows(bugA, 10), client("a"))
 	for name, nights := range map[string][]night{
 		"with another client it is only gone": {
 			withClient, is("not seen 9/46 exit 0", runs("calm", 9), client("b")), is("gone 109/46 exit 0", client("b")), is("gone 209/46 exit 0", client("b")),
 			is("gone 218/46 exit 0", runs("calm", 9), client("a")), is("fixed 109/46 exit 0", client("a")),
 		},
-		"a gone finding is back again":         {withClient, is("gone 100/46 exit 0", client("b")), is("back again 0/46 exit 1", hides(namesA, bugA))},
-		"each client that has shown it counts": {withClient, is("known 0/92 exit 1", replays(Reproduced, ""), client("b")), is("fixed 100/92 exit 0", replays(Passes, ""), client("b"))},
-		"an older night names no client":       {first, is("gone 100/46 exit 0", client("a"))},
-		"which matters only with a program":    {first, is("fixed 100/46 exit 0", client(""))},
-		"an unlisted finding stays red":        {first, is("known 0/46 exit 1", shows(bugA, 10))},
-		"a listed finding is green":            {first, is("known 0/46 exit 0", hides(namesA, bugA))},
-		"a fix needs 4.6/p runs":               {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 46/46 exit 0", runs("calm", 1)), is("fixed 46/46 exit 0")},
-		"back again, then known":               {first, is("fixed 100/46 exit 0"), is("back again 0/92 exit 1", shows(bugA, 5)), is("known 0/62 exit 0", hides(namesA, bugA))},
-		"back again is red if listed":          {first, is("fixed 100/46 exit 0"), is("back again 0/46 exit 1", hides(namesA, bugA))},
+		"a newer runtime is no fix": {
+			first, is("not seen 0/92 exit 0", upgraded("a")), is("not seen 0/138 exit 0", upgraded("a")), is("not seen 100/138 exit 0", upgraded("b")), is("fixed 200/138 exit 0", upgraded("b")),
+		},
+		"nor does it make a finding gone":         {withClient, is("not seen 0/92 exit 0", upgraded("a"), client("b"))},
+		"a fix before the newer runtime counts":   {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 145/46 exit 0", upgraded("a"))},
+		"a fix within the newer runtime counts":   {is("new 0/46 exit 1", shows(bugA, 10), upgraded("a")), is("fixed 100/46 exit 0", upgraded("b"))},
+		"clean runs decide if a case cannot tell": {first, is("known 0/92 exit 1", replays(Reproduced, "")), is("fixed 100/92 exit 0", replays(CannotTell, ""))},
+		"a gone finding is back again":            {withClient, is("gone 100/46 exit 0", client("b")), is("back again 0/46 exit 1", hides(namesA, bugA))},
+		"each client that has shown it counts":    {withClient, is("known 0/92 exit 1", replays(Reproduced, ""), client("b")), is("fixed 100/92 exit 0", replays(Passes, ""), client("b"))},
+		"an older night names no client":          {first, is("gone 100/46 exit 0", client("a"))},
+		"which matters only with a program":       {first, is("fixed 100/46 exit 0", client(""))},
+		"an unlisted finding stays red":           {first, is("known 0/46 exit 1", shows(bugA, 10))},
+		"a listed finding is green":               {first, is("known 0/46 exit 0", hides(namesA, bugA))},
+		"a fix needs 4.6/p runs":                  {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 46/46 exit 0", runs("calm", 1)), is("fixed 46/46 exit 0")},
+		"back again, then known":                  {first, is("fixed 100/46 exit 0"), is("back again 0/92 exit 1", shows(bugA, 5)), is("known 0/62 exit 0", hides(namesA, bugA))},
+		"back again is red if listed":             {first, is("fixed 100/46 exit 0"), is("back again 0/46 exit 1", hides(namesA, bugA))},
 		"seen after not seen is known, at a lower rate": {
 			is("new 0/460 exit 1", shows(bugA, 1)), is("not seen 100/460 exit 0"), is("known 0/690 exit 1", shows(bugA, 1)),
 		},

@@ -120,7 +120,7 @@ var rooms = []room{
 
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/flat"}},
-	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign"}},
+	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/shrink"}},
 	{name: "internal/subject", floor: 6, imports: []string{"internal/evidence", "scenarios", "scenarios/campaign", "scenarios/record"}},
 	{name: "internal/recordfile", floor: 6, below: 6},
 	{name: "internal/cifiles", floor: 6, imports: []string{"scenarios/campaign"}},
@@ -130,7 +130,7 @@ var rooms = []room{
 	{name: "scenarios/measure", floor: 6, below: 6},
 	{name: "scenarios/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign"}},
 	{name: "scenarios/shrink", floor: 6, below: 6},
-	{name: "scenarios/bisect", floor: 6, below: 6},
+	{name: "scenarios/bisect", floor: 6, below: 6, imports: []string{"scenarios/shrink"}},
 	{name: "scenarios/casegen", floor: 6, below: 6, imports: []string{"scenarios/campaign"}},
 	{name: "scenarios/likelihood", floor: 6, below: 6},
 	{name: "scenarios/mutants", floor: 6, below: 6, imports: []string{"scenarios/campaign"}},

@@ -173,6 +173,7 @@ func (n *storedCampaign) addTo(r *Report, s *campaign.Summary) {
 	for _, replayed := range n.replayed {
 		c.Store.Replays = append(c.Store.Replays, StoredReplayReport{
 			Identity: replayed.Identity, File: n.fileOf(&replayed), Outcome: string(replayed.Outcome), Shows: replayed.Shows, Known: replayed.Known, Detail: replayed.Detail,
+			Similar: SimilarReport{Before: scenarios.Share(replayed.Similar.Before), Now: scenarios.Share(replayed.Similar.Now)},
 		})
 	}
 	for i := range c.Findings {

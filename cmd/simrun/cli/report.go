@@ -184,11 +184,13 @@ type StoreReport struct {
 type StoredReplayReport struct {
 	Identity string `json:"identity"`
 	File     string `json:"file"`
-	// Outcome is reproduced, moved, another finding, passes, another path, or unreadable.
+	// Outcome is reproduced, moved, another finding, passes, cannot tell, another path, or unreadable.
 	Outcome string `json:"outcome"`
 	Shows   string `json:"shows,omitempty"` // the other finding
 	Known   string `json:"known,omitempty"` // place of the entry that covers what the case shows
 	Detail  string `json:"detail,omitempty"`
+	// Similar is there if a case of real servers or Go tests has lost its finding with another build. It has only Before and Now.
+	Similar SimilarReport `json:"similar,omitzero"`
 }
 
 // CountedFinding is a finding without a seed file.

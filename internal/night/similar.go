@@ -1,0 +1,114 @@
+package night
+
+// This file has the runs that are similar to a stored case: those that look for its finding, and those that give it its share.
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/shrink"
+)
+
+// searchFor returns the configuration of a search for the finding of a replay.
+func (s *Shard) searchFor(r *Replayed) shrink.Config {
+	signature, _ := checker.SplitIdentity(r.Identity)
+	whole := *r.made
+	if system, _ := s.config.Catalogue.Describe(r.Scenario); system.EndsEarly {
+		whole.Options.Run.EarlyEnd = false // another violation could end a similar run
+	}
+	return shrink.Config{Catalogue: s.config.Catalogue, Case: &whole, Signature: signature, Identity: r.Identity, Runs: s.Similar, Workers: s.config.Workers}
+}
+
+// findMoved looks for the finding in similar runs. If one shows it, that run becomes the run of r. For real servers and Go
+// tests, it also lets the similar runs decide the outcome of replayed.
+func (s *Shard) findMoved(r *Replayed, file *scenarios.SeedFile, replayed *campaign.Replayed) bool {
+	var found *shrink.Result
+	if shrink.Reseeds(s.config.Catalogue, r.Scenario) {
+		found = s.recheck(r, file, replayed)
+	} else if len(file.Case.Overrides) > 0 && !r.Stored.IsFurther() {
+		found = campaign.Nearby(s.ctx, s.searchFor(r), s.config.Hang)
+	}
+	if found == nil {
+		return false
+	}
+	res, err := campaign.Guarded(s.config.Catalogue, found.Case, scenarios.RunOptions{}, s.config.Hang)
+	if err != nil {
+		return false
+	}
+	_, shows := violationOf(res, r.Identity)
+	if shows {
+		r.made, r.result = found.Case, res
+	}
+	return shows
+}
+
+// recheck applies the rule of shrink.Recheck, and returns the similar run that shows the finding, or nil.
+func (s *Shard) recheck(r *Replayed, file *scenarios.SeedFile, replayed *campaign.Replayed) *shrink.Result {
+	ctx, cancel := context.WithCancel(s.ctx)
+	defer cancel()
+	hang := cmp.Or(s.config.Hang, math.MaxInt64)
+	watch := time.AfterFunc(hang, cancel)
+	defer watch.Stop()
+	search := s.searchFor(r)
+	search.Known = func(res *scenarios.Result) {
+		watch.Reset(hang)
+		s.config.Known.Accept(r.Scenario, res, s.today())
+	}
+	if r.Stored.IsFurther() {
+		search.Runs = 0
+	}
+	if err := replayed.Recheck(ctx, file, search); err != nil || replayed.Similar == nil { // after an error, the case cannot tell
+		return nil
+	}
+	r.Similar = store.Similar{Before: store.Share(replayed.Similar.Before), Now: store.Share(replayed.Similar.Now)}
+	return replayed.Similar.Found
+}
+
+// carryOver stores a case of the newest runtime for one of runtime 1 that shows its finding. If no similar run has the
+// finding there, the original stays in use.
+func (s *Shard) carryOver(r *Replayed) error {
+	from := r.Stored
+	if r.Finding() != r.Identity || from.IsFurther() || hangs(r.Identity) || !campaign.HasOldRuntime(s.config.Catalogue, r.made) ||
+		slices.ContainsFunc(s.store.CasesOf(r.Identity), func(c store.Case) bool { return c.From == from.ID }) {
+		return nil
+	}
+	w, err := campaign.CarryOver(s.ctx, s.searchFor(r), s.config.Hang)
+	if err != nil {
+		return nil
+	}
+	delete(s.live, r.Identity)
+	return s.add(&liveCase{made: w.Case, similar: w.Similar, Case: store.Case{
+		Identity: r.Identity, Set: from.Set, Known: r.Known, Shrunk: from.Shrunk, Search: from.Search, SizeWords: from.SizeWords, From: from.ID,
+	}}, w.Result)
+}
+
+// measure gives a case of real servers or Go tests the form that survives edits and the share of its similar runs, unless it has
+// that share. v is its finding in the run res. measure returns the run of the new form.
+func (s *Shard) measure(c *liveCase, res *scenarios.Result, v checker.Violation) *scenarios.Result {
+	cat := s.config.Catalogue
+	if c.similar.Runs > 0 || hangs(c.Identity) || !shrink.Reseeds(cat, c.made.Scenario) {
+		return res
+	}
+	only := *res // Lasting and Counted look at the primary violation
+	only.Violations = []checker.Violation{v}
+	w, runs := campaign.Written{Case: c.made, Result: &only}, uint64(shrink.CountedRuns)
+	if c.made.Base.Noisy && len(c.Search) == 0 {
+		w, runs = w.Lasting(s.ctx, cat, s.config.Hang), campaign.FewSimilar
+	}
+	if !c.IsFurther() {
+		c.similar = w.Counted(s.ctx, cat, runs, s.config.Hang).Similar
+	}
+	if c.made = w.Case; w.Result.Digest != res.Digest {
+		return w.Result
+	}
+	same := *res
+	same.Recorded = w.Result.Recorded
+	return &same
+}

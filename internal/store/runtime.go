@@ -1,0 +1,55 @@
+package store
+
+// A newer runtime gives real servers and Go tests other hashes, although their source is the same. A store cannot tell that from
+// a fix in the same night. So the first builds with that runtime have the bugs of the last builds with the older one.
+
+import "slices"
+
+// followRuntime takes a night, before its runs count. sights are those of the finding.
+func (t *track) followRuntime(c *contents, sights []sight) {
+	if t.State == Fixed && sights == nil {
+		return
+	}
+	tests := func(p *planFiles) bool {
+		return slices.ContainsFunc(p.Scenarios, func(name string) bool {
+			return slices.Contains(t.Scenarios, name) || slices.ContainsFunc(sights, func(s sight) bool { return s.Scenario == name })
+		})
+	}
+	var older, has bool
+	for _, p := range c.plans {
+		if p.Build.Runtime == 0 && p.Build.programs() != "" {
+			older = older || tests(p)
+			has = has || t.isIn(p.Build) || slices.ContainsFunc(sights, func(s sight) bool { return s.build == p.Build })
+		}
+	}
+	if older || has {
+		t.inRuntime1 = has
+	}
+	newer := false
+	for _, p := range c.plans {
+		if p.Build.Runtime > 0 && t.inRuntime1 {
+			t.blame(p.Build)
+			t.UpgradedIn, newer = c.night, newer || tests(p)
+		}
+	}
+	t.inRuntime1 = t.inRuntime1 && !newer
+}
+
+// takePlaces puts each case that was carried over to a newer runtime in the places of its original.
+func (b *shelved) takePlaces() {
+	for _, c := range b.carried {
+		for _, place := range []*storedCase{&b.smallest, &b.latest, &b.counted} {
+			if place.ID == c.From && (place != &b.counted || c.Known == "") {
+				*place = c
+			}
+		}
+		if at := slices.IndexFunc(b.small, func(o storedCase) bool { return o.ID == c.From }); at >= 0 {
+			b.small = differing(append([]storedCase{c}, slices.Delete(b.small, at, at+1)...))
+		}
+	}
+}
+
+// isReplaced reports whether one of some cases was carried over from c.
+func (c *Case) isReplaced(by []storedCase) bool {
+	return slices.ContainsFunc(by, func(o storedCase) bool { return o.From != "" && o.From == c.ID })
+}
