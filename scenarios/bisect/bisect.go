@@ -29,7 +29,7 @@ type Config struct {
 	// Replay is for a command that builds the program under test itself. If it is not nil, the search
 	// builds no command, and calls Replay at each commit instead. folder returns the folder of that
 	// commit for a folder of the checkout. Replay returns the output and the exit code of
-	// "replay FILE --format json". After an error, the commit is skipped.
+	// "replay FILE --format json". After an error, the commit is skipped. The first call is for the bad commit.
 	Replay func(ctx context.Context, folder func(string) (string, error), file string) (report []byte, exitCode int, err error)
 }
 
@@ -52,7 +52,7 @@ type Candidate struct {
 }
 
 // Find looks for the first commit that shows the violation. It skips a commit if the command does not
-// build there or cannot read the file, or if the run is inconclusive or breaks only other rules.
+// build there or cannot read the file, or if the run is inconclusive or breaks only other rules, or if the replay cannot tell.
 func Find(ctx context.Context, c Config) (*Result, error) { return find(ctx, c, goBuild) }
 
 func find(ctx context.Context, c Config, build builder) (r *Result, err error) {

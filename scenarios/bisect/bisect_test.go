@@ -216,6 +216,7 @@ func TestOnlyAPassIsGood(t *testing.T) {
 		{"no longer reaches it", "pass", 3, passes},
 		{"no longer reaches it", "inconclusive", 3, unjudged},
 		{"passes now", "pass", exitNotDeterministic, unjudged},
+		{"cannot tell", "pass", 3, unjudged},
 		{"an outcome of a later version", "pass", 0, unjudged},
 	} {
 		r := report{Verdict: tc.verdict}

@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/scenarios"
+	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 
@@ -124,7 +126,8 @@ type report struct {
 	Verdict   string `json:"verdict"`
 	Signature string `json:"signature"`
 	Replay    struct {
-		Outcome string `json:"outcome"`
+		Outcome string                                `json:"outcome"`
+		Similar struct{ Before, Now scenarios.Share } `json:"similar"`
 	} `json:"replay"`
 }
 
@@ -133,7 +136,7 @@ const exitNotDeterministic = 4
 
 // judge returns the outcome of a replay, and the problem if it is unjudged. Only a run that passes
 // makes a commit good. That includes a run in which some faults had no effect, because a run without
-// the bug often sends other messages.
+// the bug often sends other messages. For real servers and Go tests, the similar runs must also rule out luck.
 func (r *report) judge(exitCode int) (o outcome, problem string) {
 	switch r.Replay.Outcome {
 	case "reproduced", "moved", "violation":
@@ -142,6 +145,8 @@ func (r *report) judge(exitCode int) (o outcome, problem string) {
 		return unjudged, "the run breaks " + cmp.Or(r.Signature, "another rule") + " instead"
 	case "the same rule, but another finding":
 		return unjudged, "the run breaks the same rule, but with another finding"
+	case "cannot tell":
+		return unjudged, fmt.Sprintf("the run passes, but that can be luck (%v)", &shrink.Comparison{Before: r.Replay.Similar.Before, Now: r.Replay.Similar.Now})
 	case "passes now", "passes", "passes, as recorded", "no longer reaches it", "undecided":
 		switch {
 		case r.Verdict == "inconclusive" || r.Replay.Outcome == "undecided":

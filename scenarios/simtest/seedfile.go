@@ -1,16 +1,23 @@
 package simtest
 
 import (
+	"context"
 	"errors"
+	"math"
 	"testing"
 
-	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
 )
 
-const similarRuns = 30
+// These are numbers of similar runs.
+const (
+	similarRuns = 30
+	// Real servers and Go tests get what replay makes by default, or what their file needs, up to mostRecheckedRuns.
+	recheckedRuns     = 100
+	mostRecheckedRuns = 1000
+)
 
 // SeedFile replays the text of a seed file. The test fails if the run breaks a rule, even if the
 // file records this violation, because fixed bugs must stay fixed. "simrun export FILE --go" writes
@@ -18,29 +25,65 @@ const similarRuns = 30
 //
 // If the file is from another build of the program under test, the run can miss a bug that is still there.
 // So the test also fails if one of 30 similar runs shows the recorded violation.
+//
+// Real servers and Go tests get as many similar runs as [shrink.Recheck] needs to rule out luck. If no number up to 1000 does,
+// as for a file without [scenarios.Expect.Similar], the test passes after 100 runs, and logs that it cannot tell.
 func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	t.Helper()
 	f, err := cat.ParseSeedFile(t.Name(), []byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := campaign.Replay(cat, f, scenarios.RunOptions{}, newLimit(t, campaign.DefaultHang).next())
+	limit := newLimit(t, campaign.DefaultHang)
+	r, err := campaign.Replay(cat, f, scenarios.RunOptions{}, limit.next())
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, v := range r.Result.Violations {
 		t.Error(campaign.ViolationLine(v))
 	}
-	if len(r.Result.Violations) == 0 && f.Expect.Verdict == scenarios.Violation && len(f.Case.Overrides) > 0 && cat.OtherBuild(f) {
-		signature := checker.CurrentSignature(f.Expect.Signature)
-		_, err := shrink.Nearby(t.Context(), shrink.Config{Catalogue: cat, Case: f.Case, Signature: signature, Identity: f.Expect.Identity, Runs: similarRuns, Workers: 1})
-		if err == nil {
-			t.Errorf("the run passes with this build, but a similar run breaks %s: replay the seed file to get that run", signature)
+	switch {
+	case len(r.Result.Violations) > 0 || f.Expect.Verdict != scenarios.Violation || !cat.OtherBuild(f):
+	case shrink.Reseeds(cat, f.Case.Scenario):
+		recheck(t, cat, f, limit)
+	case len(f.Case.Overrides) > 0:
+		search := campaign.SearchOf(cat, f, similarRuns)
+		search.Workers = 1
+		if _, err := shrink.Nearby(t.Context(), search); err == nil {
+			t.Errorf(similarRunFails, search.Signature)
 		} else if !errors.Is(err, shrink.ErrPasses) {
 			t.Fatal(err)
 		}
 	}
 	if r.Missed > 0 {
 		t.Logf("%d of %d recorded faults had no effect: the code has changed since the file was written", r.Missed, r.Faults)
+	}
+}
+
+const similarRunFails = "the run passes with this build, but a similar run breaks %s: replay the seed file to get that run"
+
+// recheck applies the rule for a fix to a file of real servers or Go tests whose own run passes.
+func recheck(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l limit) {
+	t.Helper()
+	search := campaign.SearchOf(cat, f, recheckedRuns)
+	needed := (&shrink.Comparison{Before: f.Expect.Similar}).Needed()
+	decides := 0 < needed && needed <= mostRecheckedRuns
+	if decides {
+		search.Runs += uint64(needed) // runs with another violation do not count
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), l.search(math.MaxInt64))
+	defer cancel()
+	now, err := shrink.Recheck(ctx, search, f.Expect.Similar)
+	switch {
+	case now == nil || err != nil && ctx.Err() == nil:
+		t.Fatal(err)
+	case now.Answer() == shrink.StillThere:
+		t.Errorf(similarRunFails, search.Signature)
+	case now.Answer() == shrink.Fixed:
+		t.Logf("passes now (%v)", now)
+	case err != nil && decides:
+		t.Errorf("too little time is left for %d similar runs (%v): raise -timeout", needed, now)
+	default:
+		t.Logf("the run passes, but this case cannot tell whether its bug is fixed (%v): replay the seed file for advice", now)
 	}
 }

@@ -19,10 +19,12 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/bisect"
 	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/shrink"
 )
 
 func newBisect(a *app) *cobra.Command {
 	var c bisect.Config
+	var search uint64
 	cmd := &cobra.Command{
 		Use:   "bisect FILE --good REV",
 		Short: "Find the commit that introduced the violation of a seed file",
@@ -45,13 +47,14 @@ the violation, or the bad one does not.`,
 		Args: exactly(1, "a seed file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c.File = args[0]
-			return a.bisect(c, cmd.Flags().Changed("package"))
+			return a.bisect(c, search, cmd.Flags().Changed("package"))
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&c.Good, "good", "", "a `REVISION` without the violation, like v1.2 or HEAD~50")
 	flags.StringVar(&c.Bad, "bad", "HEAD", "a `REVISION` with the violation")
 	flags.StringVar(&c.Package, "package", mainPackage(), "import `PATH` of the command to build")
+	flags.Uint64Var(&search, "search", similarRuns, "for real servers and WebAssembly programs: make at most this\nmany similar runs at a commit")
 	if a.builds.Rebuild != nil || a.source != nil {
 		cmd.Long += rebuildHelp
 	}
@@ -63,17 +66,45 @@ const rebuildHelp = `
 For real servers and WebAssembly programs, your program is built at each commit
 instead of this command, unless --package is given. With a cluster.toml, only
 the servers without a version come from each commit. The file and the clients
-are those of your checkout, and need no commit.`
+are those of your checkout, and need no commit.
 
-// replayRebuilt is a bisect.Config.Replay.
-func (a *app) replayRebuilt(ctx context.Context, folder func(string) (string, error), file string) ([]byte, int, error) {
-	cat, err := a.builds.Rebuild(ctx, folder)
+A run of real servers can pass by luck. So bisect counts how many similar runs
+fail at the bad commit, and a commit is good only if so many of them pass that
+the chance of luck is below 1 % (see replay). Otherwise it is skipped. A rare
+failure needs a higher --search.`
+
+// rebuiltReplays replays a file with the programs of one commit after another.
+type rebuiltReplays struct {
+	app     *app
+	search  uint64          // most similar runs
+	share   scenarios.Share // of similar runs that fail
+	measure bool            // the next commit is the bad one, and must give the share
+}
+
+// replay is a bisect.Config.Replay.
+func (r *rebuiltReplays) replay(ctx context.Context, folder func(string) (string, error), file string) ([]byte, int, error) {
+	cat, err := r.app.builds.Rebuild(ctx, folder)
 	if err != nil {
 		return nil, 0, err
 	}
+	if r.share.Runs > 0 {
+		text, err := os.ReadFile(file)
+		if err == nil {
+			err = os.WriteFile(file, r.share.Into(text), 0o600)
+		}
+		if err != nil {
+			return nil, 0, err
+		}
+	}
 	var out bytes.Buffer
-	there := &app{cat: cat, own: cat, name: a.name, out: &out, err: io.Discard, format: formatJSON}
-	err = there.replayAll([]string{file}, &replayFlags{search: similarRuns, hang: campaign.DefaultHang})
+	there := &app{cat: cat, own: cat, name: r.app.name, out: &out, err: io.Discard, format: formatJSON}
+	flags := &replayFlags{search: r.search, measure: r.measure, hang: campaign.DefaultHang}
+	if err = there.replayAll([]string{file}, flags); err == nil && r.measure {
+		var measured *scenarios.SeedFile
+		if measured, err = campaign.Read(cat, file); err == nil {
+			r.share, r.measure = measured.Expect.Similar, false
+		}
+	}
 	return out.Bytes(), there.code, err
 }
 
@@ -86,7 +117,7 @@ func mainPackage() string {
 }
 
 // bisect searches the history of the program under test, or with ofCommand that of Config.Package.
-func (a *app) bisect(c bisect.Config, ofCommand bool) error {
+func (a *app) bisect(c bisect.Config, search uint64, ofCommand bool) error {
 	if c.Good == "" {
 		return errors.New("--good: name a commit that does not show the violation, like --good HEAD~50")
 	}
@@ -94,13 +125,16 @@ func (a *app) bisect(c bisect.Config, ofCommand bool) error {
 	if err != nil {
 		return err
 	}
+	reseeds := shrink.Reseeds(a.cat, file.Case.Scenario)
 	if a.builds.Rebuild != nil && !ofCommand {
-		c.Replay = a.replayRebuilt
+		c.Replay = (&rebuiltReplays{app: a, search: search, measure: reseeds}).replay
+	} else if search != similarRuns {
+		return errors.New("--search is for real servers and WebAssembly programs, without --package")
 	}
 	if file.Expect.Verdict != scenarios.Violation {
 		return fmt.Errorf("%s: the file records no violation (section expect)", c.File)
 	}
-	if c.Replay != nil && len(file.Case.Overrides) == 0 {
+	if c.Replay != nil && !reseeds && len(file.Case.Overrides) == 0 {
 		wrap(a.err, a.name+": ", "  ", c.File+": the file lists no disturbances, so it has no similar runs, and a commit can pass by chance. Shrink the file first.")
 	}
 	changed := file.Case.Options.Differences()

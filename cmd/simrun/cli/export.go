@@ -23,6 +23,7 @@ import (
 	"raftsim/scenarios/explain"
 	"raftsim/scenarios/export"
 	"raftsim/scenarios/record"
+	"raftsim/scenarios/shrink"
 )
 
 type exportFlags struct {
@@ -65,7 +66,9 @@ function that returns your *scenarios.Catalogue.`,
 		cmd.Long += `
 
 For a cluster.toml, the test builds the programs itself. It finds the file from
-the folder of --out. Its module must require raftsim: see docs/install.md.`
+the folder of --out. Its module must require raftsim: see docs/install.md.
+After a change of the servers, it also fails if a similar run shows the
+violation (see replay).`
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.golang, "go", false, "write a Go test")
@@ -174,6 +177,10 @@ func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) ([]byt
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
+	}
+	if file.Expect.Verdict == scenarios.Violation && file.Expect.Similar.Failed < 2 && shrink.Reseeds(a.cat, file.Case.Scenario) {
+		wrap(a.err, a.name+": ", "  ", path+": the file records too few similar runs that fail, so after a change the test can pass by luck. "+
+			"While the bug is there, shrink the file or replay it with --measure, and export it again.")
 	}
 	if f.catalog == "" && a.builds.GoScenarios != nil {
 		if f.scenarios, f.imports, err = a.builds.GoScenarios(filepath.Dir(f.out)); err != nil {

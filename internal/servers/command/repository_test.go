@@ -100,6 +100,10 @@ func TestBisectServer(t *testing.T) {
 	}
 	before := state()
 	simrun(t, cli.ExitPass, "bisect lost.seed --good HEAD~3", "tested: the servers of cluster.toml", culprit+" is the first commit", "delay: shows the violation")
+	must(0, os.WriteFile("old.seed", shareLine.ReplaceAll([]byte(textOf("lost.seed")), nil), 0o644))
+	simrun(t, cli.ExitUsage, "bisect old.seed --good HEAD~3 --bad HEAD~2 --search 2", "can be luck (before: 2 of 2 similar runs; now: 0 of 2)")
+	simrun(t, cli.ExitPass, "bisect old.seed --good HEAD~3 --bad HEAD~2 --search 10", culprit+" is the first commit")
+	must(0, os.Remove("old.seed"))
 	command(t, cli.ExitUsage, "bisect lost.seed --good HEAD~3 --bad HEAD~1", "cannot be tried at HEAD~1", "does not build", "syntax error")
 	if after := state(); after != before {
 		t.Errorf("the checkout was\n%s\nand is\n%s", before, after)
@@ -116,13 +120,17 @@ func TestExportedTest(t *testing.T) {
 	root := must(filepath.Abs("../../.."))
 	enterProject(t)
 	plantBug(t)
+	must(0, os.WriteFile("old.seed", shareLine.ReplaceAll([]byte(textOf("lost.seed")), nil), 0o644))
+	command(t, cli.ExitPass, "export old.seed --go -o sim/old_test.go", "can pass by luck")
+	edit("sim/old_test.go", "func Test", "func TestOld")
+	simrun(t, cli.ExitViolation, "replay lost.seed --measure")
 	command(t, cli.ExitPass, "--server-arg=-cache=false export lost.seed --go -o sim/lost_test.go")
 	if text := string(must(os.ReadFile("sim/lost_test.go"))); !strings.Contains(text, `"../cluster.toml", "--server-arg=-cache=false")`) {
 		t.Error(text)
 	}
 	must(0, os.WriteFile("sim/go.sum", must(os.ReadFile(filepath.Join(root, "go.sum"))), 0o644))
 	tool(t, true, "go", "-C", "sim", "mod", "edit", "-require=raftsim@v0.0.0", "-replace=raftsim="+root)
-	test := []string{"go", "-C", "sim", "test", "-mod=mod", "-vet=off", "-ldflags=-w", "."}
+	test := []string{"go", "-C", "sim", "test", "-mod=mod", "-vet=off", "-ldflags=-w", "-v", "."}
 	fails := func(how string) {
 		t.Helper()
 		if out := tool(t, false, test...); !strings.Contains(out, how) {
@@ -130,7 +138,9 @@ func TestExportedTest(t *testing.T) {
 		}
 	}
 	edit(serverFile, syncsNot, syncs)
-	tool(t, true, test...)
+	if out := tool(t, true, test...); !strings.Contains(out, "passes now (before: 5 of ") || !strings.Contains(out, "cannot tell whether its bug is fixed") {
+		t.Errorf("want an answer only from the file with a share:\n%s", out)
+	}
 	edit(serverFile, syncs, syncsNot)
 	if sweep.Long() {
 		fails("(LIN/not-linearizable), step")
