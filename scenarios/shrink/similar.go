@@ -160,7 +160,7 @@ func (s *similar) draw(n int) *similarRun {
 		case s.delays == nil:
 			add(i, s.shifted(d, n, &words))
 		default:
-			for _, d := range s.spread(d, &words) {
+			for _, d := range s.spread(d, n, &words) {
 				add(i, d)
 			}
 		}
@@ -207,15 +207,21 @@ func (s *similar) shifted(d sim.Disturbance, n int, words *sim.Words) sim.Distur
 
 // spread returns the delays that stand for one of a Go test. A fix can move the race to another place of the function, and
 // give its places other keys, but they keep their alias. So a delay of a small case goes to all places with its alias, and to
-// further passages there. A delay of a large case goes to one of them.
-func (s *similar) spread(d sim.Disturbance, words *sim.Words) (all []sim.Disturbance) {
+// further passages there. That can delay both sides of a race, so every second run takes only one place: its own, if that is
+// still there. A delay of a large case goes to any one place.
+func (s *similar) spread(d sim.Disturbance, n int, words *sim.Words) (all []sim.Disturbance) {
 	const delaysOfAPlace = 16
 	places, more := s.places[d.Alias], words.Below(delaysOfAPlace+1)
 	if len(places) == 0 {
 		return []sim.Disturbance{d}
 	}
-	if len(s.from.Overrides) > fewDisturbances {
-		places, more = places[words.Below(uint64(len(places))):][:1], 0
+	switch own, one := d.Key.WithOrdinal(0), places[words.Below(uint64(len(places)))]; {
+	case len(s.from.Overrides) > fewDisturbances:
+		places, more = []sim.Key{one}, 0
+	case n%2 == 1 && slices.Contains(places, own):
+		places = []sim.Key{own}
+	case n%2 == 1:
+		places = []sim.Key{one}
 	}
 	for _, place := range places {
 		d := d

@@ -4,6 +4,7 @@ package command
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -66,4 +67,29 @@ func TestCampaignWritesTheLastingForm(t *testing.T) {
 		t.Errorf("want a calm base, operations with times, and a share:\n%s", text)
 	}
 	simrun(t, cli.ExitViolation, replay, "reproduced", "this is the same run")
+}
+
+// Both sides of this race are in one function, so a run that delays all its places does not show it.
+func TestSimilarRunsOfARaceInOneFunction(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"a_test.go": `package mine
+
+import ("sync"; "testing"; "time")
+
+func TestLate(t *testing.T) {
+	var mu sync.Mutex
+	done := false
+	go func() { mu.Lock(); done = true; mu.Unlock() }()
+	time.Sleep(time.Millisecond)
+	mu.Lock()
+	defer mu.Unlock()
+	if !done {
+		t.Error("not done")
+	}
+}
+`})
+	simrun(t, cli.ExitViolation, "test --workers 1 -count 100 -failfast --shrink 1h")
+	if text := string(must(os.ReadFile(must(filepath.Glob("simrun-out/*-small.seed"))[0]))); !strings.Contains(text, "# similar runs that fail: 5 of") {
+		t.Error(text)
+	}
 }
