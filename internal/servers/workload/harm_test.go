@@ -29,6 +29,7 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		old      = "get saw an old value"
 		invented = " saw a value that no client wrote to its key"
 	)
+	const unanswered = "c1 put k0 ok; c1 get k0 c1-1; c2 put k0 unknown; c1 get k0 c2-1; "
 	sixTimes := func(line string) string { return strings.Repeat(line+"; ", readsOfALoss) }
 	for _, c := range []struct{ model, reads, script, marks string }{
 		{"kv", "", oldRead + "c2 GET k0 c1-2", old},
@@ -41,6 +42,9 @@ func TestEachHarmOfAKeyHasItsMark(t *testing.T) {
 		{"kv", "", "c1 put k0 ok; " + last, "a write was lost without a restart"},
 		{"kv", "", oldRead + sixTimes("c2 get k0 nothing") + last, "a write was lost without a restart; " + old},
 		{"kv", "", oldRead + "kill; " + last, "a write was lost after a restart; " + old},
+		{"kv", "", unanswered + "power; " + sixTimes("c1 get k0 c1-1") + "c1 GET k0 c1-1", "a write was lost after a power loss"},
+		{"kv", "", unanswered + "kill; c1 get k0 c1-1; c1 put k0 ok", "get missed a write after a restart"},
+		{"kv", "", unanswered + sixTimes("c1 get k0 c1-1") + "c1 GET k0 c1-1", "a write was lost without a restart"},
 		{"kv", "", oldRead + "kill; power; " + last, "a write was lost after a power loss; " + old},
 		{"kv", "", oldRead + "kill; c2 get k0 nothing; power; " + last, "a write was lost after a restart; " + old},
 		{"kv", "", oldRead + "kill; c2 get k0 nothing; c1 put k0 ok", "get missed a write after a restart; " + old},

@@ -59,6 +59,9 @@ func (k *keyHistory) hasFailedDelete(write, read *operation) bool {
 // lossBefore names the loss that a read shows. Another server can show the write after the restart that dooms it.
 func (k *keyHistory) lossBefore(read *operation) harm {
 	w, write := k.workload, k.lastChange(read)
+	if seen := k.sightingsOfUnanswered(write, read); len(seen) > 0 {
+		return harm{kind: lostWrite, restart: cmp.Or(w.restartBetween(seen[len(seen)-1], read), w.restartBetween(seen[0], read))}
+	}
 	return harm{kind: lostWrite, restart: cmp.Or(w.restartBetween(k.lastSighting(write, read), read), w.restartBetween(write, read))}
 }
 
@@ -125,7 +128,9 @@ func (k *keyHistory) lastChange(o *operation) (last *operation) {
 
 // lastSighting returns the last operation that has shown a write before a read missed it. That may be the write.
 func (k *keyHistory) lastSighting(write, read *operation) *operation {
-	if write == nil || read.shows(write) {
+	if seen := k.sightingsOfUnanswered(write, read); len(seen) > 0 {
+		return seen[len(seen)-1]
+	} else if write == nil || read.shows(write) {
 		return write
 	}
 	for _, o := range slices.Backward(k.readsAfter(write)) {
@@ -134,6 +139,20 @@ func (k *keyHistory) lastSighting(write, read *operation) *operation {
 		}
 	}
 	return write
+}
+
+// sightingsOfUnanswered is for a read that shows the last answered write. It returns the reads between them that show a write
+// without an answer, which this read misses. Such a write counts from the time at which a client saw it.
+func (k *keyHistory) sightingsOfUnanswered(write, read *operation) []*operation {
+	if write == nil || !read.shows(write) {
+		return nil
+	}
+	return slices.DeleteFunc(k.readsAfter(write), func(o *operation) bool {
+		return o.ret > read.call || !slices.ContainsFunc(o.values(), func(value string) bool {
+			writer := k.writers[value]
+			return writer != nil && writer.outcome != answered && !read.shows(writer)
+		})
+	})
 }
 
 // readsAfter returns the reads that began after the answer of an operation, or all if that is nil.
