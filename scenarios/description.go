@@ -67,6 +67,13 @@ type Delays struct {
 	Narrow func(checker.Violation) (line sim.Disturbance, ok bool)
 }
 
+// CallerListener is a sim.SubjectListener that also learns the caller of each place of a system with Delays.
+type CallerListener interface {
+	sim.SubjectListener
+	// CalledBy gets the key, the alias and the name of a place, and the alias of the function that has called the place's function.
+	CalledBy(place sim.Disturbance, caller uint64)
+}
+
 // Describer is a Protocol that describes itself. It needs to be no RuleLister, OperationLister or
 // Builder: the catalogue asks those only for other protocols.
 type Describer interface {

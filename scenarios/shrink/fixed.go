@@ -34,7 +34,7 @@ func CountSimilar(ctx context.Context, c Config) (share scenarios.Share, err err
 	if err != nil {
 		return share, err
 	}
-	err = s.each(int(min(cmp.Or(c.Runs, CountedRuns), math.MaxInt32)), func(r *similarRun) bool {
+	err = s.each(int(min(cmp.Or(c.Runs, CountedRuns), math.MaxInt32)), s.draw, func(r *similarRun) bool {
 		if share.Runs++; r.shown != nil {
 			share.Failed++
 		}
@@ -59,14 +59,21 @@ type Comparison struct {
 	Now     scenarios.Share
 	Unclear int
 	// Idle has the faults of the case that have struck in no run, if these are more than a tenth. The runs then test too little.
+	// A stall of a server's goroutine always counts, because its race may have moved to another place.
 	Idle []sim.Disturbance
+	// Fresh has the runs with random delays that Recheck adds if a delay of a Go test has lost its place. They cannot show a fix.
+	Fresh scenarios.Share
 	// Found is the case of the run that shows the finding, or nil.
 	Found *Result
+
+	cutShort bool // the fresh runs are needed, and have not ended
 }
 
 // Recheck makes the similar runs of a case whose own run has lost its finding. before is the result of CountSimilar for that
 // case. Recheck stops at the first run that shows the finding, or when 60 runs and as many as the share needs have passed. It
 // makes at most Config.Runs runs, and none if that is 0. Config.Known lets runs with other known violations count as passed.
+//
+// If a delay of a Go test has lost its place, up to 60 fresh seeds follow, again at most Config.Runs.
 func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison, error) {
 	now := &Comparison{Before: before}
 	if c.Runs == 0 {
@@ -77,7 +84,7 @@ func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison
 		return nil, err
 	}
 	struck, needed := make([]bool, len(s.from.Overrides)), now.Needed()
-	err = s.each(int(min(c.Runs, math.MaxInt32)), func(r *similarRun) bool {
+	err = s.each(int(min(c.Runs, math.MaxInt32)), s.draw, func(r *similarRun) bool {
 		switch {
 		case r.shown != nil && c.Accepts != nil && !c.Accepts(s.found(r, 0).Case):
 			now.Unclear++
@@ -101,7 +108,31 @@ func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison
 	if now.Found == nil && now.Now.Runs > 0 {
 		now.Idle = s.idle(struck)
 	}
+	if now.Found == nil && !s.from.Base.Noisy && slices.ContainsFunc(s.from.Overrides, s.isGone) {
+		if err == nil {
+			err = s.searchAnew(now)
+		}
+		now.cutShort = err != nil
+	}
 	return now, err
+}
+
+// searchAnew makes the runs of Comparison.Fresh.
+func (s *similar) searchAnew(now *Comparison) error {
+	c := s.config
+	return s.each(int(min(c.Runs, checkedRuns)), s.fresh, func(r *similarRun) bool {
+		if now.Fresh.Runs++; r.shown == nil {
+			return true
+		}
+		found := s.found(r, now.Now.Runs+now.Unclear+now.Fresh.Runs)
+		if lines, err := Pinned(s.ctx, c.Catalogue, found.Case); err == nil { // they survive edits
+			found.Case, found.After = lines, s.size(lines)
+		}
+		if c.Accepts == nil || c.Accepts(found.Case) {
+			now.Fresh.Failed, now.Found = 1, found
+		}
+		return now.Found == nil
+	})
 }
 
 // idle returns Comparison.Idle. The delays of one function stand for each other.
@@ -116,7 +147,7 @@ func (s *similar) idle(struck []bool) (idle []sim.Disturbance) {
 		}
 	}
 	if idle = slices.DeleteFunc(idle, func(d sim.Disturbance) bool { return delayed[d.Alias] }); 10*len(idle) <= faults {
-		return nil
+		return slices.DeleteFunc(idle, func(d sim.Disturbance) bool { return s.vocabulary.Spec(d.Key.Purpose()).Name != "goroutine" })
 	}
 	return idle
 }
@@ -124,9 +155,9 @@ func (s *similar) idle(struck []bool) (idle []sim.Disturbance) {
 // Answer applies the rule.
 func (c *Comparison) Answer() Answer {
 	switch needed := c.Needed(); {
-	case c.Now.Failed > 0:
+	case c.Now.Failed > 0 || c.Fresh.Failed > 0:
 		return StillThere
-	case needed > 0 && c.Now.Runs >= needed && len(c.Idle) == 0:
+	case needed > 0 && c.Now.Runs >= needed && len(c.Idle) == 0 && !c.cutShort:
 		return Fixed
 	}
 	return CannotTell

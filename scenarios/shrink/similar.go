@@ -43,7 +43,22 @@ type similar struct {
 	*search
 	from     *scenarios.Case
 	schedule *sim.Spec
-	places   map[uint64][]sim.Key // with delays: by alias, those that the run of the case passes
+	passed
+}
+
+// passed has the places that the run of a case with delays passes.
+type passed struct {
+	subjects
+	places map[uint64][]sim.Key // by alias
+	called map[uint64][]sim.Key // by the alias of their caller
+	texts  map[sim.Key]string   // the names of those in called
+}
+
+// CalledBy implements scenarios.CallerListener.
+func (p passed) CalledBy(place sim.Disturbance, caller uint64) {
+	if place.Alias != caller {
+		p.called[caller], p.texts[place.Key] = append(p.called[caller], place.Key), place.Value.Text
+	}
 }
 
 func newSimilar(ctx context.Context, c *Config) (*similar, error) {
@@ -56,7 +71,7 @@ func newSimilar(ctx context.Context, c *Config) (*similar, error) {
 	}
 	from := *c.Case
 	from.Options.Run.EarlyEnd = false // another violation must not end a run before the finding
-	all := &similar{search: s, from: &from, schedule: scheduleOf(c.Catalogue, from.Scenario), places: map[uint64][]sim.Key{}}
+	all := &similar{search: s, from: &from, schedule: scheduleOf(c.Catalogue, from.Scenario)}
 	if all.schedule == nil {
 		return nil, errors.New("only real servers and Go tests have similar runs that can be counted")
 	}
@@ -64,7 +79,8 @@ func newSimilar(ctx context.Context, c *Config) (*similar, error) {
 		return all, nil
 	}
 	seen := make(subjects)
-	_, err = s.runners[0].Run(&from, scenarios.RunOptions{Stop: stopper{ctx}, Subjects: seen})
+	all.passed = passed{seen, map[uint64][]sim.Key{}, map[uint64][]sim.Key{}, map[sim.Key]string{}}
+	_, err = s.runners[0].Run(&from, scenarios.RunOptions{Stop: stopper{ctx}, Subjects: all.passed})
 	for _, place := range slices.SortedFunc(maps.Keys(seen), sim.Key.Compare) {
 		if alias := seen[place]; alias != 0 && place.Subject().Ordinal == 0 {
 			all.places[alias] = append(all.places[alias], place)
@@ -83,14 +99,14 @@ type similarRun struct {
 	err     error
 }
 
-// each makes up to n runs, and passes them in their order to take, until that returns false.
-func (s *similar) each(n int, take func(*similarRun) bool) error {
+// each makes up to n runs of draw, and passes them in their order to take, until that returns false.
+func (s *similar) each(n int, draw func(int) *similarRun, take func(*similarRun) bool) error {
 	defer s.forget()
 	for begin := 0; begin < n; begin += len(s.runners) {
 		wave := make([]*similarRun, min(n-begin, len(s.runners)))
 		var done sync.WaitGroup
 		for worker := range wave {
-			wave[worker] = s.draw(begin + worker)
+			wave[worker] = draw(begin + worker)
 			done.Go(func() { s.run(worker, wave[worker]) })
 		}
 		done.Wait()
@@ -205,29 +221,36 @@ func (s *similar) shifted(d sim.Disturbance, n int, words *sim.Words) sim.Distur
 	return moved
 }
 
-// spread returns the delays that stand for one of a Go test. A fix can move the race to another place of the function, and
-// give its places other keys, but they keep their alias. So a delay of a small case goes to all places with its alias, and to
-// further passages there. That can delay both sides of a race, so every second run takes only one place: its own, if that is
-// still there. A delay of a large case goes to any one place.
+// spread returns the delays that stand for one of a Go test. An edit can move the race to another place of the function, and
+// give its places other keys, but they keep their alias. It can also move the race into a function that this one calls.
+//
+// So a delay of a small case goes to all places with its alias, and to further passages there. Every fourth run adds the places
+// of the called functions. That can delay both sides of a race, so every second run takes only one place: the delay's own, if that
+// is still there. A delay of a large case goes to any one place.
 func (s *similar) spread(d sim.Disturbance, n int, words *sim.Words) (all []sim.Disturbance) {
 	const delaysOfAPlace = 16
 	places, more := s.places[d.Alias], words.Below(delaysOfAPlace+1)
+	if n%4 == 2 || n%2 == 1 && s.isGone(d) || len(places) == 0 {
+		places = slices.Concat(places, s.called[d.Alias])
+	}
 	if len(places) == 0 {
 		return []sim.Disturbance{d}
 	}
-	switch own, one := d.Key.WithOrdinal(0), places[words.Below(uint64(len(places)))]; {
+	switch one := places[words.Below(uint64(len(places)))]; {
 	case len(s.from.Overrides) > fewDisturbances:
 		places, more = []sim.Key{one}, 0
-	case n%2 == 1 && slices.Contains(places, own):
-		places = []sim.Key{own}
+	case n%2 == 1 && !s.isGone(d):
+		places = []sim.Key{d.Key}
 	case n%2 == 1:
 		places = []sim.Key{one}
 	}
 	for _, place := range places {
 		d := d
 		if key := place.WithOrdinal(d.Key.Subject().Ordinal); key != d.Key {
-			d.Key = key
-			d.Value.Text, _, _ = strings.Cut(d.Value.Text, " (") // of the name of the place, only its function is still right
+			d.Key, d.Alias = key, s.subjects[place]
+			if d.Value.Text, _, _ = strings.Cut(d.Value.Text, " ("); d.Value.Text != "" { // only the function of the old name is still right
+				d.Value.Text = cmp.Or(s.texts[place], d.Value.Text)
+			}
 		}
 		all = append(all, d)
 		for range more {
@@ -235,4 +258,23 @@ func (s *similar) spread(d sim.Disturbance, n int, words *sim.Words) (all []sim.
 		}
 	}
 	return all
+}
+
+// isGone reports whether a line is a delay whose place the run of the case does not pass.
+func (s *similar) isGone(d sim.Disturbance) bool {
+	_, passed := s.subjects[d.Key.WithOrdinal(0)]
+	return s.delays != nil && s.is(d, sim.ClassFault) && !passed
+}
+
+// fresh returns a run of a search for the bug: it has the tests of the case, and the random delays of a seed.
+func (s *similar) fresh(n int) *similarRun {
+	c := *s.from
+	c.Base, c.Masks, c.Overrides = scenarios.Base{Noisy: true, Seed: uint64(n + 1)}, nil, nil
+	r := &similarRun{made: &c}
+	for i, d := range s.from.Overrides {
+		if s.is(d, sim.ClassSetting) {
+			c.Overrides, r.origins = append(c.Overrides, d), append(r.origins, i)
+		}
+	}
+	return r
 }

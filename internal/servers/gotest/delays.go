@@ -14,6 +14,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/servers/native"
+	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
@@ -196,17 +197,24 @@ func isOwn(p *native.Place) bool { return p.Direct && p.Library != "testing" }
 
 func (s *scheduler) idOf(p *native.Place) uint64 { return hashOf(s.test, p.Path) }
 
-func (s *scheduler) functionOf(p *native.Place) uint64 {
-	function, _, _ := strings.Cut(p.Name, " (")
+// functionOf returns the alias of the first function in the name of a place.
+func (s *scheduler) functionOf(name string) uint64 {
+	function, _, _ := strings.Cut(name, " (")
 	return hashOf(s.test, wrapper.ReplaceAllString(function, ""))
 }
 
 func (s *scheduler) newSite(p *native.Place) *site {
-	at := &site{id: s.idOf(p), function: s.functionOf(p), name: nameOf(p)}
+	at := &site{id: s.idOf(p), function: s.functionOf(p.Name), name: nameOf(p)}
 	for at.id == 0 || s.taken[at.id] { // one line can have several places
 		at.id++
 	}
 	s.taken[at.id] = true
+	if listener, ok := s.world.config.Subjects.(scenarios.CallerListener); ok {
+		if _, caller, isCalled := strings.Cut(p.Name, ", called by "); isCalled {
+			place := sim.Disturbance{Key: sim.MakeKey(purposeDelay, sim.Subject{Epoch: at.id}), Alias: at.function, Value: sim.Value{Text: at.name}}
+			listener.CalledBy(place, s.functionOf(caller))
+		}
+	}
 	at.given = slices.Sorted(slices.Values(s.given[at.id]))
 	at.words = sim.KnobWords(s.world.config.Seed^at.id<<32, "site")
 	if at.drawn = s.nextDrawn(at, 0); s.plan.places > 0 && at.words.Below(s.plan.places) == 0 {

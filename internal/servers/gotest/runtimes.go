@@ -47,7 +47,7 @@ func (s *scheduler) rename(d sim.Disturbance) {
 	}
 	if place := s.passage.Place.InRuntime2(); place != nil {
 		line := sim.Disturbance{Key: sim.MakeKey(purposeDelay, sim.Subject{Epoch: s.idOf(place), Ordinal: d.Key.Subject().Ordinal}), Value: d.Value}
-		line.Value.Text, line.Alias = nameOf(place), s.functionOf(place)
+		line.Value.Text, line.Alias = nameOf(place), s.functionOf(place.Name)
 		renamed[d.Key] = line
 	}
 }
