@@ -137,7 +137,15 @@ func (b built) Describe() scenarios.Description {
 func TestFileOfAnotherBuildReplaysWithANotice(t *testing.T) {
 	f, path := registerFailure(), filepath.Join(t.TempDir(), "my.seed")
 	must(t, os.WriteFile(path, []byte(f.Seed+"-- expect --\nverdict = \"violation\"\nsignature = \""+f.Rule+"\"\ndigest = \"0000000000000001\"\nsteps = 1\nprogram = \"old/1\"\n"), 0o644))
-	for build, notice := range map[string]bool{"old/1": false, "new/1": true} {
+	lost := filepath.Join(t.TempDir(), "lost.seed")
+	text, err := os.ReadFile(path)
+	must(t, err)
+	must(t, os.WriteFile(lost, append(text, "# finding: "+f.Rule+": another one\n"...), 0o644))
+	for _, c := range []struct {
+		build, path string
+		notice      bool
+	}{{"old/1", lost, false}, {"new/1", lost, true}, {"new/1", path, false}} {
+		build, path, notice := c.build, c.path, c.notice
 		r := trial{cat: builtin(t, "register", func(s *scenarios.Scenario) { s.Protocol = built{s.Protocol, build} })}
 		for command, code := range map[string]int{"replay": cli.ExitViolation, "explain": cli.ExitPass} {
 			if text := r.command(t, code, command, path); strings.Contains(strings.Join(strings.Fields(text), " "), "another build") != notice || !strings.Contains(text, f.Rule) {

@@ -26,7 +26,11 @@ func (a *app) carryOver(path string, file *scenarios.SeedFile, r *campaign.Repla
 	case ctx.Err() != nil:
 		return "", &failure{ExitInterrupted, fmt.Errorf("%s: interrupted before it was carried over", path)}
 	case errors.Is(err, shrink.ErrPasses):
-		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: not carried over: with runtime 2, its run and %s lack the finding. Keep this file, or raise --search.", path, counted(f.search, "similar run")))
+		advice := "Keep this file, or raise --search."
+		if r.Outcome != campaign.Reproduced {
+			advice = "The old file does not reproduce it either, so use a build that has the bug."
+		}
+		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: not carried over: with runtime 2, its run and %s lack the finding. %s", path, counted(f.search, "similar run"), advice))
 		return "", nil
 	case errors.Is(err, campaign.ErrNotReplayed):
 		return "", &failure{ExitNotDeterministic, fmt.Errorf("%s: %w", path, err)}
@@ -51,7 +55,11 @@ func (a *app) lostRun(file *scenarios.SeedFile, r *campaign.Replayed, f *replayF
 		}
 		all = append(all, "The file has faults in code that the program no longer has: "+names+".")
 	}
-	if file.Expect.Verdict == scenarios.Violation && !r.SameDigest && r.Outcome != campaign.PassesNow && !f.carry && campaign.HasOldRuntime(a.cat, file.Case) {
+	switch {
+	case file.Expect.Verdict != scenarios.Violation || f.carry || !campaign.HasOldRuntime(a.cat, file.Case):
+	case r.Outcome == campaign.Reproduced && !a.several:
+		all = append(all, "Before you edit the program, replay this older file with --carry-over.")
+	case !isAsRecorded(r) && r.Outcome != campaign.PassesNow:
 		all = append(all, "The file has runtime 1, in which any edit of the program can change the run. While the bug is there, replay --carry-over writes a case that survives harmless edits.")
 	}
 	return all

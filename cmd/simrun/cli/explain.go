@@ -62,7 +62,7 @@ func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
 		r, err := recordfile.Read(path)
 		return explained{Record: r, saved: true, cutShort: err == nil && r.CutShort}, err
 	}
-	file, err := a.readSeedFile(path)
+	file, err := a.openSeedFile(path, true)
 	if err != nil {
 		return explained{}, err
 	}
@@ -71,8 +71,11 @@ func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
 	}
 	r, err := campaign.GuardedRecord(a.cat, file.Case, nil, hang)
 	name := file.Expect.Signature
+	breaksRule := func(f record.Finding) bool { return strings.HasPrefix(f.Identity(), name) && name != "" }
 	if err == nil && slices.ContainsFunc(r.Findings, func(f record.Finding) bool { return f.Identity() == file.Expect.Identity }) {
 		name = file.Expect.Identity
+	} else if err != nil || r.Digest != file.Expect.Digest && (file.Expect.Identity != "" || !slices.ContainsFunc(r.Findings, breaksRule)) {
+		a.noteOtherBuild(path, file)
 	}
 	return explained{Record: r, signature: name, cutShort: campaign.CutShort(file)}, err
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 
 	"raftsim/scenarios"
@@ -12,14 +14,37 @@ import (
 	"raftsim/scenarios/shrink"
 )
 
-// readSeedFile reads a file whose case the command will run. It says so if another build has written it.
+// readSeedFile reads a file whose case the command will run. If another build has written it, a first run shows whether
+// that matters.
 func (a *app) readSeedFile(path string) (*scenarios.SeedFile, error) {
 	file, err := a.openSeedFile(path, true)
 	if err == nil && a.cat.OtherBuild(file) {
-		wrap(a.err, a.name+": ", "  ", path+": the file is from another build of the program, or from other settings, so the run can differ. "+
-			"The commands at the top of the file have the settings.")
+		if r, err := campaign.Replay(a.cat, file, scenarios.RunOptions{}, campaign.DefaultHang); err != nil || !isAsRecorded(r) {
+			a.noteOtherBuild(path, file)
+		}
 	}
 	return file, err
+}
+
+func isAsRecorded(r *campaign.Replayed) bool { return r.SameDigest || r.Outcome == campaign.Reproduced }
+
+// These find the words before replay in the command at the top of a seed file, and the variables and flags among them.
+var (
+	callInFile = regexp.MustCompile(`(?s)reproduce: (.*?) replay `)
+	setting    = regexp.MustCompile(`--[\w-]+|\b[A-Z_]\w*=`)
+)
+
+// noteOtherBuild is for a file whose run differs from the recorded one. It says so if another build has written the file.
+func (a *app) noteOtherBuild(path string, file *scenarios.SeedFile) {
+	if !a.cat.OtherBuild(file) {
+		return
+	}
+	note := "the file is from another build of the program, so the run can differ."
+	isSetting := func(word string) bool { return word != "--cluster" && word != "--program" }
+	if call := callInFile.FindStringSubmatch(file.Human); call != nil && slices.ContainsFunc(setting.FindAllString(call[1], -1), isSetting) {
+		note += " Other settings count as another build. The commands at the top of the file have its settings."
+	}
+	wrap(a.err, a.name+": ", "  ", path+": "+note)
 }
 
 // findMoved looks near the case of a file for the violation that the file records and its run does

@@ -20,6 +20,7 @@ import (
 	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 
@@ -51,8 +52,9 @@ with the recorded one:
 
   reproduced            the run has the recorded finding again (exit code 1)
   the same rule, but another finding
-                        the recorded rule is broken in another way, probably by
-                        another bug (1)
+                        the recorded rule is broken under another name: by
+                        another bug, or by the same one after an edit of the
+                        failing line or message of a Go test (1)
   moved                 this run does not show the violation any more, but a
                         similar run does: the code has changed. The similar run
                         is in a new file beside this one (1)
@@ -90,7 +92,8 @@ With several files, the exit code is the first of 130, 70, 2, 4, 1, 3 and 0 that
 applies to one of them. After Ctrl-C (130), the other files are not replayed.
 
 --explicit writes a seed file with the same run, in which every disturbance is a
-line that you can edit. Operations of real servers get fixed times.`,
+line that you can edit. Operations of real servers get fixed times. Faults that
+had no effect are left out, so keep the original file after a fix.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -241,7 +244,7 @@ func seedFiles(args []string) (files []string, err error) {
 // replay replays one file and reports it: as text on stdout, or as what it returns. Once the file
 // was replayed there is a report, also with an error.
 func (a *app) replay(path string, f *replayFlags) (*Report, error) {
-	file, err := a.readSeedFile(path)
+	file, err := a.openSeedFile(path, true)
 	if err != nil {
 		return nil, err
 	}
@@ -262,6 +265,10 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	if err := a.wrote(t.end()); err != nil {
 		return nil, err
 	}
+	if !isAsRecorded(r) {
+		a.noteOtherBuild(path, file)
+	}
+	own := *r // r can become the result of a similar run
 	f.exempt.Add(r.Result.Exemptions)
 	f.tested = appendNew(f.tested, a.tested(file.Case.Scenario))
 	moved, failed := "", a.measureFile(path, file, r, f)
@@ -288,6 +295,8 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 		written = moved
 	} else if err := a.writeExplicit(file, f); err != nil {
 		written, failed = "", errors.Join(failed, err)
+	} else if note := a.explicitLacks(file, &own); note != "" {
+		wrap(a.err, a.name+": ", "  ", written+": "+note)
 	}
 	failed = a.after(failed)
 	report, err := a.reportReplay(path, written, file, r, f, diverged, a.setupAdvice(file.Case, r.Result, f.hang))
@@ -348,6 +357,22 @@ func (a *app) writeExplicit(file *scenarios.SeedFile, f *replayFlags) error {
 	return campaign.WriteFile(f.explicit, text, f.force)
 }
 
+// explicitLacks says why the file of --explicit tests less than the original, or returns "".
+func (a *app) explicitLacks(file *scenarios.SeedFile, r *campaign.Replayed) (note string) {
+	if file.Expect.Verdict != scenarios.Violation || r.Outcome == campaign.Reproduced {
+		return ""
+	}
+	switch {
+	case r.Missed > 0:
+		note = fmt.Sprintf("the new file lacks %s that had no effect in this run", counted(uint64(r.Missed), "fault"))
+	case shrink.Reseeds(a.cat, file.Case.Scenario):
+		note = "the new file does not record the finding, and gets no similar runs for it"
+	default:
+		return ""
+	}
+	return note + ". So it can pass with the bug. Keep the original file as the test for that bug."
+}
+
 func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *campaign.Replayed, f *replayFlags, diverged *campaign.DivergedError, advice []string) (*Report, error) {
 	counters, err := a.runCounters(file.Case, r.Result)
 	if err != nil {
@@ -360,6 +385,9 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 		commands = a.hints(file.Case.Scenario).File(written)
 	case a.code != ExitPass:
 		commands = a.hints(file.Case.Scenario).File(path)
+	}
+	if r.Similar != nil && (r.Outcome == campaign.PassesNow || r.Outcome == campaign.CannotTell) {
+		commands = append(commands, a.newSearch(file.Case.Scenario))
 	}
 	if a.document() {
 		report := runReport(file.Case, r.Result, counters)
@@ -390,6 +418,9 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	}
 	if r.Outcome == campaign.Another {
 		wrap(w, "  ", "    ", "recorded was "+file.Expect.Identity)
+		if file.Case.Options.Workload.Application == seedflags.GoTest {
+			wrap(w, "  ", "  ", "The name of a finding has the test's failing line and its message. If you have edited these, the bug can be the same.")
+		}
 	}
 	for _, doubt := range doubts {
 		wrap(w, "  ", "  ", doubt)

@@ -113,6 +113,7 @@ type SimilarReport struct {
 	Now     scenarios.Share `json:"now,omitzero"`      // of the runs that pass or show the finding
 	Unclear int             `json:"unclear,omitempty"` // further runs, which break another rule or are undecided
 	Needed  int             `json:"needed,omitempty"`  // runs that must pass to show a fix; missing if no number does
+	Fresh   scenarios.Share `json:"fresh,omitzero"`    // of the seeds with random delays, if a delay of a Go test has lost its place
 }
 
 // ShrinkReport is the result of the search for a smaller case.

@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
+	"strconv"
+	"strings"
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -47,23 +50,59 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 // doubts returns sentences about what the similar runs of a replay leave open, and about the way to an answer.
 func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []string) {
 	s := r.Similar
+	if r.Outcome == campaign.Moved {
+		other := "A similar run"
+		if s != nil && s.Fresh.Failed > 0 {
+			other = "A fresh seed with random delays"
+		}
+		return []string{"The file's own run lacks the finding now. " + other + " has it."}
+	}
 	if s == nil || r.Outcome != campaign.CannotTell && r.Outcome != campaign.PassesNow {
 		return nil
 	}
 	if s.Unclear > 0 {
 		all = append(all, fmt.Sprintf("Not counted: %s with another violation, or without a verdict.", counted(uint64(s.Unclear), "similar run")))
 	}
+	if s.Fresh.Runs > 0 {
+		all = append(all, fmt.Sprintf("A delay of the file has lost its place in the code. The finding is also absent from %s with random delays.", counted(uint64(s.Fresh.Runs), "fresh seed")))
+	}
 	switch needed := s.Needed(); {
 	case r.Outcome == campaign.PassesNow:
 	case len(s.Idle) > 0:
 		v, _ := a.cat.Vocabulary(file.Case.Scenario) // it has made a run
-		all = append(all, fmt.Sprintf("No similar run has %s of the file, such as %q. Look for the bug with a new search.", counted(uint64(len(s.Idle)), "fault"), v.Line(s.Idle[0])))
+		all = append(all, fmt.Sprintf("The similar runs test too little: %s of the file never struck in them, such as %q.", counted(uint64(len(s.Idle)), "fault"), v.Line(s.Idle[0])))
 	case needed > 0 && s.Before.Runs > campaign.FewSimilar || s.Before.Failed > 1:
 		all = append(all, fmt.Sprintf("To rule out luck, %s must pass: raise --search.", counted(uint64(needed), "similar run")))
 	default:
 		all = append(all, "These runs may pass by luck. With a build that has the bug, shrink the file, or replay it with --measure. Then replay it with this build again.")
 	}
 	return all
+}
+
+// newSearch returns the command that looks for bugs of real servers or Go tests anew. A wrong fix can make a bug too rare for similar runs.
+func (a *app) newSearch(scenario string) campaign.Command {
+	hints := a.hints(scenario)
+	call := cmp.Or(hints.Call, campaign.Program(hints.Program))
+	system, _ := a.cat.Describe(scenario) // it has made a run
+	if system.Delays == nil {
+		return campaign.Command{What: "search", Line: call + " campaign " + campaign.Quoted(scenario) + " --time 10m"}
+	}
+	line, arguments := call+" test", ""
+	for _, flag := range system.Flags {
+		name, value, _ := strings.Cut(flag, "=")
+		if plain, err := strconv.Unquote(value); err == nil && value[0] == '"' {
+			value = plain
+		}
+		switch word := campaign.Quoted(value); {
+		case name == "--package":
+			line += " " + word + " --time 1m"
+		case name == "--arg":
+			arguments = cmp.Or(arguments, " -args") + " " + word
+		case !strings.Contains(call, name+"="+value):
+			line += " " + name + "=" + word
+		}
+	}
+	return campaign.Command{What: "search", Line: line + arguments}
 }
 
 func similarReport(file *scenarios.SeedFile, r *campaign.Replayed) *SimilarReport {
@@ -73,5 +112,5 @@ func similarReport(file *scenarios.SeedFile, r *campaign.Replayed) *SimilarRepor
 	} else if s == nil {
 		s = &shrink.Comparison{Before: file.Expect.Similar}
 	}
-	return &SimilarReport{Before: s.Before, Now: s.Now, Unclear: s.Unclear, Needed: s.Needed()}
+	return &SimilarReport{Before: s.Before, Now: s.Now, Unclear: s.Unclear, Needed: s.Needed(), Fresh: s.Fresh}
 }

@@ -16,14 +16,12 @@ func TestServersAreCarriedOver(t *testing.T) {
 	enterProject(t)
 	plantBug(t)
 	old := textOf("lost.seed")
-	if out := simrun(t, cli.ExitViolation, "replay lost.seed"); strings.Contains(out, "--carry-over") {
-		t.Errorf("the file has its run:\n%s", out)
-	}
+	simrun(t, cli.ExitViolation, "replay lost.seed", "reproduced", "with --carry-over")
 
 	// The run passes in both runtimes, so it takes a similar one.
 	delayStart()
 	simrun(t, cli.ExitInconclusive, "replay lost.seed --search 0", "cannot tell", "replay --carry-over")
-	simrun(t, cli.ExitInconclusive, "replay lost.seed --search 0 --carry-over", "not carried over", "cannot tell")
+	simrun(t, cli.ExitInconclusive, "replay lost.seed --search 0 --carry-over", "not carried over", "a build that has the bug", "cannot tell", "campaign mixed --time")
 	simrun(t, cli.ExitViolation, "replay lost.seed --carry-over", "lost.seed: moved", "new seed file: lost-runtime2.seed")
 	for _, part := range []string{"runtime = 2", "at n1 from ", "# similar runs that fail: 5 of "} {
 		if text := textOf("lost-runtime2.seed"); !strings.Contains(text, part) || textOf("lost.seed") != old {

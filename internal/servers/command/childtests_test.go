@@ -296,5 +296,5 @@ func TestRaceBetweenChildren(t *testing.T) {
 
 	// A change of only the child is another build.
 	must(0, os.WriteFile("cmd/voter/main.go", []byte(voterProgram+"\nfunc init() { println() }\n"), 0o600))
-	simrun(t, cli.ExitViolation, "replay "+small, "another build")
+	simrun(t, cli.ExitViolation, "replay --format json "+small, `"other_build": true`)
 }

@@ -47,7 +47,7 @@ func sameAfterEdits(t *testing.T, pattern string, edit func()) {
 	}
 	before := replay()
 	edit()
-	simrun(t, cli.ExitViolation, "replay --search 0 "+files[0], "another build")
+	simrun(t, cli.ExitViolation, "replay --search 0 "+files[0], "has changed since")
 	for i, after := range replay() {
 		if after != before[i] || !strings.Contains(after, "virtual time") {
 			t.Errorf("before: %s; after: %s", before[i], after)

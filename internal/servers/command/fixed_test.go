@@ -3,6 +3,7 @@
 package command
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -28,10 +29,15 @@ func TestFixIsMeasured(t *testing.T) {
 	share := regexp.MustCompile(`# similar runs that fail: (.*)\n`)
 	small := textOf("lost-small.seed")
 	before := share.FindStringSubmatch(small)[1]
+	harmless := "" // with these, one idle fault is less than a tenth
+	for i := range 10 {
+		harmless += fmt.Sprintf("pause n1 #%d = at %dms for 1us\n", 100+i, 1+i)
+	}
 	for name, text := range map[string]string{
 		"old.seed":      share.ReplaceAllString(small, ""),
 		"measured.seed": share.ReplaceAllString(small, ""),
 		"rare.seed":     strings.Replace(small, before, "2 of 20", 1),
+		"stall.seed":    strings.Replace(small, "-- overrides --\n", "-- overrides --\ngoroutine n1 #5 = at 1ms for 1ms\n"+harmless, 1),
 		"idle.seed":     strings.Replace(small, "-- overrides --\n", "-- overrides --\ncrash n1 sync t7 #900 = for 1ms\n", 1),
 	} {
 		must(0, os.WriteFile(name, []byte(text), 0o644))
@@ -50,6 +56,7 @@ func TestFixIsMeasured(t *testing.T) {
 	simrun(t, cli.ExitPass, "replay lost-small.seed", "passes now (before: "+before+" similar runs; now: 0 of 60)")
 	simrun(t, cli.ExitPass, "replay measured.seed --search 20 --format json", `"outcome": "passes now"`, `"before": { "failed": 5,`, `"now": { "failed": 0, "runs": 20 }`)
 	simrun(t, cli.ExitInconclusive, "replay rare.seed --search 5", "cannot tell (before: 2 of 20", "176 similar runs must pass")
+	simrun(t, cli.ExitInconclusive, "replay stall.seed --search 20", "cannot tell", "1 fault of the file never struck", "goroutine n1 #5")
 	simrun(t, cli.ExitInconclusive, "replay idle.seed --search 20", "cannot tell", "crash n1 sync t7 #900")
 	simrun(t, cli.ExitInconclusive, "replay old.seed --search 5", "cannot tell (before: not measured; now: 0 of 5 similar runs)", "--measure")
 	if simrun(t, cli.ExitPass, "replay lost-small.seed --search 20 --measure", "needs a build that has the bug"); textOf("lost-small.seed") != small {
@@ -92,4 +99,42 @@ func TestLate(t *testing.T) {
 	if text := string(must(os.ReadFile(must(filepath.Glob("simrun-out/*-small.seed"))[0]))); !strings.Contains(text, "# similar runs that fail: 5 of") {
 		t.Error(text)
 	}
+}
+
+// The function of the delay keeps a place after each edit, so its delay still strikes.
+func TestRaceThatMovesIsNotFixed(t *testing.T) {
+	buildsServers(t)
+	const race = "mu.Lock(); ok := balance > 0; mu.Unlock(); if ok { mu.Lock(); balance--; mu.Unlock() }"
+	source := func(body, helpers string) string {
+		return `package mine
+
+import ("sync"; "sync/atomic"; "testing")
+
+var (mu sync.Mutex; balance int; calls atomic.Int64)
+
+func TestWithdraw(t *testing.T) {
+	balance = 1
+	var wg sync.WaitGroup
+	for range 2 {
+		wg.Go(func() { withdraw() })
+	}
+	if wg.Wait(); balance < 0 {
+		t.Fatal("overdrawn")
+	}
+}
+
+func withdraw() { ` + body + "; calls.Add(1) }\n" + helpers
+	}
+	enterModule(t, map[string]string{"a_test.go": source(race, "")})
+	simrun(t, cli.ExitViolation, "test --workers 1 -count 100 -failfast --shrink 1h")
+	replay := "replay " + must(filepath.Glob("simrun-out/*-small.seed"))[0]
+	change := func(body, helpers string) { must(0, os.WriteFile("a_test.go", []byte(source(body, helpers)), 0o644)) }
+
+	change("take()", "func take() { "+race+" }")
+	simrun(t, cli.ExitViolation, replay, ": moved", "A similar run has it")
+	change("outer()", "func outer() { take() }\nfunc take() { "+race+" }")
+	simrun(t, cli.ExitViolation, replay, ": moved", "A fresh seed with random delays has it")
+	change("take()", "func take() { mu.Lock(); defer mu.Unlock(); balance = max(0, balance-1) }")
+	out := simrun(t, cli.ExitPass, replay+" --explicit fixed.seed", "passes now", "60 fresh seeds", "lacks 1 fault", "Keep the original")
+	simrun(t, cli.ExitPass, strings.NewReplacer("--time 1m", "-count 2", "\\", "").Replace(out[strings.LastIndex(out, " test ")+1:]))
 }
