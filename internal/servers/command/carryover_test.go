@@ -55,5 +55,5 @@ func TestGoTestsAreCarriedOver(t *testing.T) {
 	write("	mu.Lock()\n	free", "	println()\n	mu.Lock()\n	free")
 	simrun(t, cli.ExitViolation, "replay "+carried, "reproduced")
 	write("vote(", "ballot(")
-	simrun(t, cli.ExitInconclusive, "replay --search 20 "+carried, "cannot tell", "the program no longer has: mine.vote.")
+	simrun(t, cli.ExitViolation, "replay --search 20 "+carried, ": moved", "the program no longer has: mine.vote.")
 }
