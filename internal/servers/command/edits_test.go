@@ -82,3 +82,38 @@ func TestEditsKeepTheFailureOfAServer(t *testing.T) {
 	}
 	sameAfterEdits(t, "simrun-out/*.seed", func() { editHarmlessly("sim/server/main.go", "main") })
 }
+
+// busyTest fails in each run. How far its loop gets shows when the clock has jumped.
+const busyTest = `package mine
+
+import (
+	"sync"
+	"testing"
+	"time"
+)
+
+var mu sync.Mutex
+
+func step() {
+	mu.Lock()
+	mu.Unlock()
+}
+
+func TestBusy(t *testing.T) {
+	steps := 0
+	for start := time.Now(); time.Since(start) < 7*time.Millisecond; steps++ {
+		step()
+	}
+	time.Sleep(time.Duration(steps) * time.Microsecond)
+	t.Fatal("over")
+}
+`
+
+func TestEditsKeepTheRunOfABusyLoop(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"a_test.go": busyTest})
+	for _, seed := range []string{"1", "2", "3", "4"} {
+		simrun(t, cli.ExitViolation, "test --workers 1 --shrink 0 --max-delay 10us --seed "+seed)
+	}
+	sameAfterEdits(t, "simrun-out/*.seed", func() { editHarmlessly("a_test.go", "TestBusy") })
+}

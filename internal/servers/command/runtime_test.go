@@ -8,7 +8,7 @@ import (
 	"raftsim/cmd/simrun/cli"
 )
 
-// soundTests pass on a real machine, so each seed must pass them. racyTests do not.
+// Each seed must pass soundTests. racyTests have one race each.
 const soundTests = `package mine
 
 import (
@@ -62,6 +62,43 @@ func TestSoundNumbers(t *testing.T) {
 		stop()
 	}
 	wg.Wait()
+}
+
+var taken sync.Map
+
+func setUp(t *testing.T) {
+	t.Parallel()
+	if _, twice := taken.LoadOrStore(newName(), true); twice {
+		t.Error("two tests have one name")
+	}
+}
+
+func newName() string { return rand.Text() }
+
+func TestSoundFirst(t *testing.T)  { setUp(t) }
+func TestSoundSecond(t *testing.T) { setUp(t) }
+
+// The print moves the second map to the heap.
+func TestSoundMaps(t *testing.T) {
+	onStack, onHeap := map[int]bool{}, map[int]bool{}
+	for i := range 20 {
+		onStack[i], onHeap[i] = true, true
+	}
+	t.Log(onHeap)
+	orders := map[[20]int]bool{}
+	for range 400 {
+		var a, b []int
+		for key := range onStack {
+			a = append(a, key)
+		}
+		for key := range onHeap {
+			b = append(b, key)
+		}
+		orders[[20]int(a)], orders[[20]int(b)] = true, true
+	}
+	if len(orders) != 20 {
+		t.Error(len(orders), "orders")
+	}
 }
 
 func TestSoundChoices(t *testing.T) {
@@ -177,7 +214,7 @@ func TestRacyCond(t *testing.T) {
 func TestRuntimeOfGoTests(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"sound_test.go": soundTests, "racy_test.go": racyTests})
-	simrun(t, cli.ExitPass, "test --workers 1 -count 30 -run Sound", "5 passed")
+	simrun(t, cli.ExitPass, "test --workers 1 -count 30 -run Sound", "8 passed")
 	for _, race := range []string{"Type", "Function", "Pointer", "Bubble", "Cond"} {
 		simrun(t, cli.ExitViolation, "test --workers 1 -count 200 -failfast --shrink 0 -run Racy"+race, "TestRacy"+race)
 	}

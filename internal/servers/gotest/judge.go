@@ -57,6 +57,13 @@ func newJudge(w *world) *judge {
 type message struct {
 	test  string
 	lines []string
+	began moment // its end shows only at the next line, which can come much later
+}
+
+// moment is a step of a run with its time. The zero value is the current one.
+type moment struct {
+	step uint64
+	at   int64
 }
 
 const (
@@ -113,7 +120,7 @@ func (j *judge) follow(l Line) {
 	case actionFails:
 		j.endMessage()
 		j.fail(l.Test)
-		j.message = &message{test: l.Test}
+		j.message = &message{test: l.Test, began: j.world.now()}
 		return
 	case actionBare:
 		j.endMessage()
@@ -186,7 +193,7 @@ func (j *judge) endMessage() {
 	if j.message = nil; m == nil {
 		return
 	}
-	f := failure{rule: ruleFailed, test: m.test, text: "it fails", mark: m.test, former: m.test}
+	f := failure{rule: ruleFailed, test: m.test, text: "it fails", mark: m.test, former: m.test, began: m.began}
 	if len(m.lines) > 0 {
 		f.text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
 		j.since[m.test] = sinceFailure{at: siteOf(m.lines[0])}
@@ -215,7 +222,8 @@ type failure struct {
 	rule, test, text string
 	mark, former     string // see marks.go
 	stacks           string // replace those in the log
-	isBeside         bool   // it is the panic of a goroutine that does not run a test
+	began            moment
+	isBeside         bool // it is the panic of a goroutine that does not run a test
 }
 
 // find adds a violation, and keeps the end of the log before it.
@@ -239,6 +247,8 @@ func (j *judge) find(f failure) {
 	}
 	excerpt := strings.TrimRight(strings.Join(lines[max(0, len(lines)-excerptLines):], "\n")+"\n"+f.stacks, "\n")
 	v := checker.Violation{Property: checker.Test, Rule: f.rule, Detail: cmp.Or(f.test, "in no single test") + ": " + f.text}
+	when := cmp.Or(f.began, j.world.now())
+	v.Step, v.At = when.step, when.at
 	v.Mark = logs.Shortened(f.mark)
 	v.Fingerprint.Calls = calls
 	if f.rule != rulePanicked { // that mark has the function, with its package

@@ -243,6 +243,10 @@ func (w *world) logged(text string) {
 	}
 }
 
+func (w *world) now() moment {
+	return moment{step: w.stage.Kernel.Steps(), at: int64(w.stage.Kernel.Now())}
+}
+
 // find adds a violation. excerpt is the end of the log, with the stacks.
 func (w *world) find(v checker.Violation, excerpt, stacks string) {
 	// The rows of a table differ only in their numbers, which marks leave out. An entry for one row must not cover a second one.
@@ -258,7 +262,6 @@ func (w *world) find(v checker.Violation, excerpt, stacks string) {
 	if w.stage.Events != nil && stacks != "" {
 		w.stage.Events.Add(machine, kind.Panicked, "ends: "+v.Detail, "reason", v.Detail, "stack", stacks)
 	}
-	v.Step, v.At = w.stage.Kernel.Steps(), int64(w.stage.Kernel.Now())
 	w.stage.Findings.Add(v)
 	if _, has := w.before[v.Identity()]; !has {
 		w.before[v.Identity()] = w.begun

@@ -13,6 +13,7 @@
 package overlay
 
 import (
+	"errors"
 	"cmp"
 	"embed"
 	"fmt"
@@ -77,7 +78,7 @@ var insertions = []change{
 	{"runtime/time.go", "\tisFake bool ", "simChild uint64"},
 	{"runtime/time.go", "func (t *timer) unlockAndRun(", "simFiring = t.simChild"},
 	{"runtime/proc.go", "newg.startpc = fn.fn", "simBorn(newg, callergp)"},
-	{"runtime/rand.go", "func maps_rand() ", "return simSeed[1]"},
+	{"runtime/rand.go", "func maps_rand() ", "return 0"},
 	{"runtime/select.go", "// generate permuted order", "simOrder := simSelectKey(sys.GetCallerPC(), ncases)"},
 	{"crypto/internal/sysrand/rand.go", "func Read(", "simFill(b); return"},
 	// The collector.
@@ -128,6 +129,7 @@ func Files(goroot string, test bool) (map[string]string, error) {
 	l.declare("simclock.go", []string{"time"}, "simTimerBase() int64", "simAside(int32)")
 	l.declare("simrandom.go", []string{"internal/runtime/maps"}, "simMapOffset(uint32) uint64")
 	l.declare("simrandom.go", []string{"crypto/internal/sysrand"}, "simFill([]byte)")
+	l.shareSeedOfMaps()
 	l.listPackages()
 	l.addPlaces()
 	if test {
@@ -136,6 +138,20 @@ func Files(goroot string, test bool) (map[string]string, error) {
 		l.files["runtime/simservers.go"] = textOf("servers.go")
 	}
 	return l.files, l.err
+}
+
+// shareSeedOfMaps gives all maps of a process one seed. Otherwise a print could change the order of a map, by moving it from
+// the stack to the heap.
+func (l *library) shareSeedOfMaps() {
+	const pkg = "internal/runtime/maps/"
+	l.files[pkg+"simrandom.go"] += "\n//go:linkname simSeed runtime.simSeed\nvar simSeed [2]uint64\n"
+	for _, name := range []string{"map.go", "runtime.go", "runtime_fast32.go", "runtime_fast64.go", "runtime_faststr.go", "table.go"} {
+		text := strings.ReplaceAll(l.read(pkg+name), ", m.seed", ", uintptr(simSeed[1])")
+		if strings.Count(text, ".seed") != strings.Count(text, ".seed = ") {
+			l.err = cmp.Or(l.err, errors.New(pkg+name+" has another use of the seed"))
+		}
+		l.files[pkg+name] = text
+	}
 }
 
 // listPackages tells the runtime which packages are those of the library.

@@ -25,6 +25,9 @@ const (
 // FailureLine is followed by the name of a test. It comes before the message with which that test fails.
 const FailureLine = "\x16=== FAILS "
 
+// noteOnAllocations follows a count above 0. With CompilerFlags, such a function costs more for the compiler.
+const noteOnAllocations = "raftsim: AllocsPerRun can count more than in go test: functions that call sync/atomic or math/bits are inlined less often\n"
+
 // addTests makes the changes that only Go tests get. There are more places, and the host hears when a test begins or fails.
 func (l *library) addTests() {
 	l.files["runtime/simtests.go"] = textOf("tests.go")
@@ -37,7 +40,7 @@ func (l *library) addTests() {
 		place("net/net.go", "func (c *conn) Write(", "c", abi.SimSystemCall),
 		place("os/file.go", "func (f *File) Write(", "f", abi.SimSystemCall),
 		place("os/file.go", "func (f *File) WriteAt(", "f", abi.SimSystemCall),
-		change{"testing/allocs.go", "func AllocsPerRun(", "simCountsAllocations(1); defer simCountsAllocations(-1)"},
+		change{"testing/allocs.go", "func AllocsPerRun(", fmt.Sprintf("simCountsAllocations(1); defer func() { if simCountsAllocations(-1); avg > 0 { simShow(%q) } }()", noteOnAllocations)},
 		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
 	)
 	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {
