@@ -161,7 +161,7 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 
 	t.Run("replay without an earlier test", func(t *testing.T) {
 		for _, failure := range []string{"fails", "panics"} {
-			out := simrun(t, cli.ExitViolation, test+"Cause|Victim --env VARIANT="+failure)
+			out := simrun(t, cli.ExitViolation, test+"Cause|Victim --max-delay 0 --env VARIANT="+failure)
 			replay := commandIn(t, out, "replay") + " --search 7 --env VARIANT="
 			simrun(t, cli.ExitInconclusive, replay+"gone", "may need TestCause,")
 			simrun(t, cli.ExitInconclusive, replay+"row", "a subtest of TestCause,")
