@@ -13,9 +13,9 @@
 package overlay
 
 import (
-	"errors"
 	"cmp"
 	"embed"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
