@@ -56,6 +56,26 @@ func replicas(t *testing.T, arguments string, replace ...string) *System {
 	return s
 }
 
+// A new kind of log line asks for an inspection at once only in runtime 1. In runtime 2 it must not move the run.
+func TestInspectionAtARareLine(t *testing.T) {
+	s := replicas(t, "-odd=n2 -mistake=line")
+	for runtime, atOnce := range map[int]bool{1: true, 2: false} {
+		cat := catalogueOf(t, s)
+		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 1500*time.Millisecond, inspected)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		file.Case.Options.Run.Runtime = runtime
+		var r trial
+		if r.record, r.Result, err = scenarios.NewRunner(cat).Record(file.Case, nil, nil); err != nil {
+			t.Fatal(err)
+		}
+		if seen := time.Duration(r.first(t, "n2", kind.Differed, `had "right"`).Int("seen")); (seen < 850*time.Millisecond) != atOnce {
+			t.Errorf("runtime %d: the damage at 730ms shows at %v", runtime, seen)
+		}
+	}
+}
+
 func TestInspectionNamesTheOddServer(t *testing.T) {
 	const ms = time.Millisecond
 	for name, c := range map[string]struct {
@@ -65,7 +85,6 @@ func TestInspectionNamesTheOddServer(t *testing.T) {
 		tie                         bool
 	}{
 		"the first that is asked": {arguments: "-odd=n1 -mistake=silent", odd: "n1", mark: "without a restart", damaged: 730 * ms, seenBy: 1400 * ms},
-		"at a rare line":          {arguments: "-odd=n2 -mistake=line", odd: "n2", mark: "without a restart", damaged: 730 * ms, seenBy: 850 * ms},
 		"at a restart": {
 			arguments: "-odd=n3 -mistake=restart", fault: "crash-at n3 #0 = at 700ms for 30ms", odd: "n3", mark: "after a restart", damaged: 700 * ms, seenBy: 850 * ms,
 		},

@@ -18,11 +18,11 @@ func textOf(name string) string { return string(must(os.ReadFile(name))) }
 // The server skips its sync in about half of its lives, as its random numbers decide.
 func TestFixIsMeasured(t *testing.T) {
 	enterProject(t)
-	edit(serverFile, `"sync"`, `"sync"; "math/rand"`)
-	edit(serverFile, "func main", "var draw = rand.Intn(2)\n\nfunc main")
+	edit(serverFile, `"sync"`, `"sync"; simulated "math/rand"`)
+	edit(serverFile, "func main", "var draw = simulated.Intn(2)\n\nfunc main")
 	edit(serverFile, syncs, "if draw == 0 { "+syncs+" }")
 	if runSimrun(strings.Fields("--cluster . replay case.seed"), new(strings.Builder), new(strings.Builder)) == cli.ExitPass {
-		edit(serverFile, "rand.Intn(2)", "1 - rand.Intn(2)")
+		edit(serverFile, "simulated.Intn(2)", "1 - simulated.Intn(2)")
 	}
 	command(t, cli.ExitViolation, "replay case.seed --explicit lost.seed")
 	simrun(t, cli.ExitPass, "shrink lost.seed", "5 of ", " similar runs fail")
