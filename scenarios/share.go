@@ -26,15 +26,22 @@ func parseShare(text string) (s Share, ok bool) {
 }
 
 // Into returns the text of a seed file with s as its Expect.Similar. All other lines stay as they are.
-func (s Share) Into(seedFile []byte) []byte {
+func (s Share) Into(seedFile []byte) []byte { return withComment(seedFile, similarComment, s.String()) }
+
+// WithTests is Share.Into for Expect.Tests.
+func WithTests(seedFile []byte, tests string) []byte {
+	return withComment(seedFile, testsComment, tests)
+}
+
+func withComment(seedFile []byte, comment, value string) []byte {
 	var text []byte
 	expect := false
 	for line := range strings.Lines(string(seedFile)) {
-		if !expect || !strings.HasPrefix(strings.TrimSpace(line), similarComment) {
+		if !expect || !strings.HasPrefix(strings.TrimSpace(line), comment) {
 			text = append(text, line...)
 		}
 		if name, _ := sectionMark(line); name == sectionExpect {
-			expect, text = true, fmt.Appendf(text, "%s %v%s", similarComment, s, line[len(strings.TrimRight(line, "\r\n")):])
+			expect, text = true, fmt.Appendf(text, "%s %s%s", comment, value, line[len(strings.TrimRight(line, "\r\n")):])
 		}
 	}
 	return text

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -24,6 +25,13 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return fmt.Errorf("--measure writes into %s, so that must be a regular file", path)
 	}
+	// A figure lets the file pass, so an older file must also learn which tests its failure may need.
+	found, _ := violationOf(r.Result, file.Expect)
+	lacksTests := file.Case.Options.Workload.Application == seedflags.GoTest && file.Expect.Tests == ""
+	if lacksTests && r.Outcome != campaign.Reproduced {
+		wrap(a.err, a.name+": ", "  ", path+": not measured: this older file needs a build on which its own run has the finding.")
+		return nil
+	}
 	ctx, release := untilInterrupted()
 	defer release()
 	share, err := shrink.CountSimilar(ctx, campaign.SearchOf(a.cat, file, f.search))
@@ -37,8 +45,11 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 		return nil
 	}
 	text, err := os.ReadFile(path)
+	if text = share.Into(text); lacksTests {
+		text = scenarios.WithTests(text, found.Tests)
+	}
 	if err == nil {
-		err = campaign.WriteFile(path, share.Into(text), true)
+		err = campaign.WriteFile(path, text, true)
 	}
 	if err == nil {
 		file.Expect.Similar = share

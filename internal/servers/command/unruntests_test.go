@@ -163,6 +163,11 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		for _, failure := range []string{"fails", "panics"} {
 			out := simrun(t, cli.ExitViolation, test+"Cause|Victim --max-delay 0 --env VARIANT="+failure)
 			replay := commandIn(t, out, "replay") + " --search 7 --env VARIANT="
+			if failure == "panics" { // an older file lacks the line, and --measure adds it
+				file := strings.Fields(replay)[1]
+				edit(file, "# tests:", "# none:")
+				simrun(t, cli.ExitViolation, replay+failure+" --measure", "The file now records that")
+			}
 			simrun(t, cli.ExitInconclusive, replay+"gone", "may need TestCause,")
 			simrun(t, cli.ExitInconclusive, replay+"row", "a subtest of TestCause,")
 			simrun(t, cli.ExitPass, replay+"mended", "passes now")
