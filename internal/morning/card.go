@@ -74,7 +74,8 @@ func (r *Report) groups() (all []Group) {
 			if f.heading() != state {
 				continue
 			}
-			if n++; n > mostOfAState || n > mostFixed && f.closedIn() != "" && f.closedIn() != r.Night {
+			n++
+			if n > mostOfAState || n > mostFixed && f.closedIn() != "" && f.closedIn() != r.Night {
 				continue
 			}
 			c := f.Card(open < mostOpen)

@@ -59,7 +59,8 @@ func TestFixIsMeasured(t *testing.T) {
 	simrun(t, cli.ExitInconclusive, "replay stall.seed --search 20", "cannot tell", "1 fault of the file never struck", "goroutine n1 #5")
 	simrun(t, cli.ExitInconclusive, "replay idle.seed --search 20", "cannot tell", "crash n1 sync t7 #900")
 	simrun(t, cli.ExitInconclusive, "replay old.seed --search 5", "cannot tell (before: not measured; now: 0 of 5 similar runs)", "--measure")
-	if simrun(t, cli.ExitPass, "replay lost-small.seed --search 20 --measure", "needs a build that has the bug"); textOf("lost-small.seed") != small {
+	simrun(t, cli.ExitPass, "replay lost-small.seed --search 20 --measure", "needs a build that has the bug")
+	if textOf("lost-small.seed") != small {
 		t.Error("a build without the bug has changed the share")
 	}
 }
@@ -118,7 +119,8 @@ func TestWithdraw(t *testing.T) {
 	for range 2 {
 		wg.Go(func() { withdraw() })
 	}
-	if wg.Wait(); balance < 0 {
+	wg.Wait()
+	if balance < 0 {
 		t.Fatal("overdrawn")
 	}
 }

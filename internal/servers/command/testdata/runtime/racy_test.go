@@ -16,7 +16,8 @@ func vote(t *testing.T, hasVoted func() bool, set func()) {
 	for i := range won {
 		wg.Go(func() { won[i] = !hasVoted(); set() })
 	}
-	if wg.Wait(); won[0] && won[1] {
+	wg.Wait()
+	if won[0] && won[1] {
 		t.Error("two votes")
 	}
 }

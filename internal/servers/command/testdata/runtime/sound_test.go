@@ -27,7 +27,8 @@ func TestSoundClock(t *testing.T) {
 				time.Now()
 			}
 			start := time.Now()
-			if time.Sleep(length); time.Since(start) < length {
+			time.Sleep(length)
+			if time.Since(start) < length {
 				t.Fatal("the sleep has ended early")
 			}
 		}
