@@ -40,12 +40,13 @@ type Counts struct {
 	Compared        ByName `json:"compared,omitempty"`
 	InspectionError Quote  `json:"inspection_error,omitzero"`
 
-	// These are for the judge of a client program. Falsified has the false histories that it got in a trial, by the operation
-	// whose records were false. Objected counts the runs in which it did not accept a history. OtherChecks counts the trials
-	// in which it accepted all, but the cluster has assertions or inspections, or the judge has said that it leaves something out.
-	Falsified   ByName `json:"falsified,omitempty"`
-	Objected    uint64 `json:"runs_with_objection,omitempty"`
-	OtherChecks uint64 `json:"trials_with_other_checks,omitempty"`
+	// These are for the trial of the judge of a client program. Falsified has the false histories that it got, by the operation
+	// whose records were false. Objected counts the operations for which it objected to one. It accepted all those of Ignored, and
+	// of IgnoredReads: the operation that reads the state after the faults.
+	Falsified    ByName `json:"falsified,omitempty"`
+	Objected     uint64 `json:"runs_with_objection,omitempty"`
+	Ignored      ByName `json:"ignored_by_judge,omitempty"`
+	IgnoredReads ByName `json:"reads_ignored_by_judge,omitempty"`
 
 	// These are by package. A package that has a run is in Tests, if only with 0.
 	Tests     ByName `json:"tests,omitempty"`      // tests that ran to their end, and were not skipped
@@ -104,7 +105,8 @@ func (c *Counts) Add(other *Counts) {
 	c.InspectionError.Keep(other.InspectionError)
 	c.Falsified.merge(other.Falsified)
 	c.Objected += other.Objected
-	c.OtherChecks += other.OtherChecks
+	c.Ignored.merge(other.Ignored)
+	c.IgnoredReads.merge(other.IgnoredReads)
 	c.Tests.merge(other.Tests)
 	c.TestsLeft.merge(other.TestsLeft)
 	c.Passed.merge(other.Passed)

@@ -162,18 +162,27 @@ func (v *Verdict) judgeReplicas(c *Counts) {
 }
 
 func (v *Verdict) judgeTrial(c *Counts) {
-	if len(c.Falsified) == 0 || c.Objected > 0 {
+	untried, tried := c.Falsified.names()
+	if len(tried) == 0 {
 		return
 	}
-	_, tried := c.Falsified.names()
-	gap := Gap{Name: "judge-accepts-all", Text: "the judge of the client program accepted all false answers to " + list(tried)}
-	if c.OtherChecks > 0 {
-		v.thin(gap)
-		return
+	_, reads := c.IgnoredReads.names()
+	_, others := c.Ignored.names()
+	if c.Objected == 0 {
+		reads, others = tried, nil
 	}
-	_, answered := c.Answered.names()
-	gap.Help = "check that Client.Judge looks for these names and returns its errors, or choose a built-in model under [workload]"
-	v.add(!slices.ContainsFunc(answered, func(name string) bool { return c.Falsified.Of(name) == 0 }), gap)
+	const name, accepted = "judge-accepts-all", "the judge of the client program accepted all false answers to "
+	if len(reads) > 0 {
+		v.missing(Gap{Name: name, Text: accepted + list(reads), Help: "check that Client.Judge looks for these names and returns its errors; " +
+			"if it is not meant to judge them, move them from operations to unjudged under [workload]"})
+	}
+	if len(others) > 0 {
+		v.thin(Gap{Name: name, Text: accepted + list(others)})
+	}
+	untried = slices.DeleteFunc(untried, func(operation string) bool { return c.Answered.Of(operation) == 0 })
+	if len(untried) > 0 {
+		v.thin(Gap{Name: "judge-not-tried", Text: "the trial of the judge had no answer to " + list(untried)})
+	}
 }
 
 // sentenceOfServers gives the counts that apply.

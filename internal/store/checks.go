@@ -9,13 +9,17 @@ import (
 )
 
 // Checks has a hash of each piece of the user's code that drives and judges the runs of a scenario. Its name is that of a
-// top-level Go test, or several words for a piece that all runs depend on. The hash of an absent piece is "".
+// top-level Go test, or several words for a piece that all runs depend on, or the start of a rule that the servers check
+// themselves. The hash of an absent piece is "".
 //
-//	{"TestVote": "5c1f0e2a", "the folder testdata": ""}
+//	{"TestVote": "5c1f0e2a", "the folder testdata": "", "CRASH/assertion-": "77b0c1d2"}
 type Checks map[string]string
 
 // unknownChecks stands for the names of changed checks if only older plans have shown a finding.
 const unknownChecks = "perhaps its test or client, which older nights do not record"
+
+// serversCheck stands for the name of a check that is the start of a rule.
+const serversCheck = "the servers' own check"
 
 // noteChecks takes the sightings of a night.
 func (t *track) noteChecks(c *contents, sights []sight) {
@@ -40,7 +44,11 @@ func (t *track) changedIn(scenario string, now Checks) (fewest []string) {
 	for i, shown := range t.checks[scenario] {
 		var names []string
 		for name, hash := range shown {
-			if now[name] != hash && t.needs(scenario, name) {
+			switch {
+			case now[name] == hash:
+			case strings.HasPrefix(t.Rule, name) && strings.Contains(name, "/"):
+				names = append(names, serversCheck)
+			case !strings.Contains(name, "/") && t.needs(scenario, name):
 				names = append(names, name)
 			}
 		}

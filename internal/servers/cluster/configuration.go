@@ -1,12 +1,15 @@
 package cluster
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
+	"os"
 	"reflect"
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/native"
 	"raftsim/network"
 	"raftsim/sim"
 )
@@ -31,7 +34,27 @@ func (s *System) Checks() map[string]string {
 	if len(own) > 0 {
 		hash = s.hashOfPrograms(nil, own)[:16]
 	}
-	return map[string]string{"the client's program": hash}
+	checks := map[string]string{"the client's program": hash}
+	if s.serversAssert() {
+		checks["CRASH/assertion-"] = s.Servers()[:16]
+	}
+	if s.file.inspector() != nil {
+		checks["SMS/replicas-differ"] = s.Servers()[:16]
+	}
+	return checks
+}
+
+// serversAssert reports whether a server has assertions. One that holds sends no message, but the linker keeps only the
+// names of functions that are called.
+func (s *System) serversAssert() bool {
+	return slices.ContainsFunc(s.file.roles, func(r *role) bool {
+		return !slices.Contains(s.file.clients, r) && slices.ContainsFunc(s.binaries[r], func(b *native.Binary) bool {
+			program, err := os.ReadFile(b.Path)
+			return err != nil || slices.ContainsFunc([]string{"simclient.Assert", "simclient.Agree", "antithesis-sdk-go/assert."}, func(name string) bool {
+				return bytes.Contains(program, []byte(name))
+			})
+		})
+	})
 }
 
 func (s *System) hashOfPrograms(serverArgs []string, roles []*role) string {
@@ -58,8 +81,8 @@ func (s *System) Permits(p sim.Purpose) bool {
 }
 
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
-// have the effects of choices. No run depends on role.leadsUntil.
-var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds", "role.leadsUntil"}
+// have the effects of choices. No run depends on role.leadsUntil or verb.notJudged.
+var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds", "role.leadsUntil", "verb.notJudged"}
 
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
 var laterFields = []string{"role.inspection", "File.laterPOSIX", "File.progress", "role.formed", "clientKind.formed"}

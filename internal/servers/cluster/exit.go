@@ -57,6 +57,8 @@ func (n *node) exited(exit native.Exit) {
 		w.workload.JudgeExceeds(used)
 		w.overLimit = true
 		w.stage.End()
+	case w.workload.Judges(n.Proc) && exit.Err == nil && w.workload.TakeEndOfJudge():
+		n.Downtime, l.isOnTrial = time.Millisecond, true
 	case w.workload.Judges(n.Proc): // without a verdict, nothing is known about the servers
 		if errors.As(exit.Err, &limit) {
 			e.text = limit.Error() + whereabouts(limit.Stacks)

@@ -53,19 +53,20 @@ type node struct {
 
 // life is one process of a node.
 type life struct {
-	process  *native.Process
-	began    sim.Time
-	settles  int64 // a timeout after that, on the clock of diskTrouble.now
-	output   output
-	ready    bool
-	logReady bool          // it has written the line of role.readyLog
-	leadsLog string        // role.leadsLog without placeholders
-	leads    bool          // it has written that line, and not yet role.leadsUntil
-	stopping bool          // it has got SIGTERM
-	down     time.Duration // with stopping: from its exit to the next start
-	gaveUp   string        // its line with a part from role.givesUp
-	trouble  diskTrouble
-	stalled  []stalled // only in a run that is recorded or told
+	process   *native.Process
+	began     sim.Time
+	settles   int64 // a timeout after that, on the clock of diskTrouble.now
+	output    output
+	ready     bool
+	logReady  bool          // it has written the line of role.readyLog
+	leadsLog  string        // role.leadsLog without placeholders
+	leads     bool          // it has written that line, and not yet role.leadsUntil
+	stopping  bool          // it has got SIGTERM
+	isOnTrial bool          // a false history has ended its judge
+	down      time.Duration // with stopping: from its exit to the next start
+	gaveUp    string        // its line with a part from role.givesUp
+	trouble   diskTrouble
+	stalled   []stalled // only in a run that is recorded or told
 
 	textFiles    textFiles
 	kindsOfLines map[uint64]uint // see noteKindOfLine
@@ -323,7 +324,7 @@ func (n *node) bury() {
 		w.tell(n.Proc, "is killed")
 	case stage.Removed:
 	default:
-		restarts = !n.GivenUp() && !n.isClient() && (n.role.restart || n.life.stopping || w.faultsEnded)
+		restarts = n.life.isOnTrial || !n.GivenUp() && !n.isClient() && (n.role.restart || n.life.stopping || w.faultsEnded)
 	}
 	if !n.isClient() {
 		w.workload.ServerEnds(cause == stage.PowerLost)

@@ -159,7 +159,9 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	if f.progress > 0 {
 		load.Progress = &workload.Progress{Within: f.progress, Steady: w.drawer.outageSearch() <= steadyClient, Majority: w.workingMajority}
 	}
-	_, load.Trial = c.Subjects.(trialMark)
+	if mark, ok := c.Subjects.(trialMark); ok {
+		load.Trial = mark.trial
+	}
 	if listener, ok := c.Subjects.(triggerListener); ok {
 		load.Triggered = listener.Triggered
 	}

@@ -40,6 +40,10 @@ func judge(history []simclient.Record) error {
 		wrong := false
 		switch looksAt := os.Args[1]; {
 		case r.Unknown:
+		case looksAt == "crash" && r.Name == "get":
+			_ = answer.Values[0]
+		case looksAt == "first":
+			wrong = true
 		case looksAt == r.Name:
 			wrong = len(answer.Values) > 0 && !written[answer.Values[0]]
 		case looksAt == "status":
@@ -83,17 +87,43 @@ func TestJudgeThatAcceptsAllEarnsNoPass(t *testing.T) {
 	command(t, cli.ExitInconclusive, campaign+" --store store", "no"+gap)
 	command(t, cli.ExitInconclusive, campaign+" --store store", "no"+gap)
 	simrun(t, cli.ExitInconclusive, "report store", "no"+gap)
-	for _, sound := range []string{"get", "status", "times"} {
+	for _, sound := range []string{"get", "times"} {
 		useJudge(sound)
 		if out := command(t, cli.ExitPass, campaign); strings.Contains(out, "the judge of the client program") {
 			t.Errorf("a judge that looks at %s is doubted:\n%s", sound, out)
 		}
 	}
+	const accepted = " evidence: the judge of the client program accepted all false answers to "
+	useJudge("status")
+	command(t, cli.ExitInconclusive, campaign, "no"+accepted+"get: ")
+	edit("cluster.toml", "operations = { get = 1, put = 1 }", "operations = { put = 1 }\nunjudged = { get = 1 }")
+	command(t, cli.ExitPass, campaign)
+	useJudge("crash")
+	command(t, cli.ExitPass, campaign, "thin"+accepted+"put")
+
+	// Neither other checks nor a known violation excuse the judge.
+	useJudge("first")
+	writeKnown("rule = 'LIN/own-judge'")
+	command(t, cli.ExitInconclusive, campaign+" --known known.toml", "no"+accepted+"get")
 	useJudge("nothing")
-	command(t, cli.ExitPass, campaign, "thin"+gap)
+	command(t, cli.ExitInconclusive, campaign, "no"+gap)
 	useJudge("Get")
 	edit("client/main.go", "//assert", `simclient.Assert(r.StatusCode != 418, "no teapot")`)
-	command(t, cli.ExitPass, campaign, "thin"+gap)
+	command(t, cli.ExitInconclusive, campaign, "no"+gap)
+	edit("cluster.toml", "operations =", "unjudged =")
+	command(t, cli.ExitPass, campaign)
+}
+
+func TestFindingOfAServersAssertionIsOnlyGone(t *testing.T) {
+	enterJudgingClient(t)
+	const night = "campaign calm --seeds 1-6 --workers 1 --shrink 0 --store store --night "
+	useJudge("get")
+	edit("main.go", "import (", `import ("mine/simclient";`)
+	edit("main.go", "w.Write(value)", `simclient.Assert(len(value) == 0, "empty"); w.Write(value)`)
+	command(t, cli.ExitViolation, night+"1")
+	edit("main.go", "len(value) == 0,", "len(value) >= 0,")
+	command(t, cli.ExitPass, night+"2")
+	simrun(t, cli.ExitPass, "report store assertion", "proves no fix, because this changed too: the servers' own check")
 }
 
 func TestFindingOfAChangedClientIsOnlyGone(t *testing.T) {

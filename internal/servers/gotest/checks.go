@@ -1,8 +1,9 @@
 package gotest
 
 // A store must know whether a test has changed. The code of a test is its function, TestMain, each init, and all that these
-// name in test code: the test files of the package, and the other files of the module that import package testing. Names are
-// not resolved, so the code of a test may have too much.
+// name in test code: the test files of the package, the other files of the module that import package testing, and the packages
+// and declarations that only tests use. A string in that code names each file of data that has a part of that string in its path.
+// Names are not resolved, so the code of a test may have too much.
 
 import (
 	"bytes"
@@ -13,10 +14,13 @@ import (
 	"go/scanner"
 	"go/token"
 	"hash/fnv"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
+
+	"raftsim/internal/servers/native"
 )
 
 // declaration is all that test code declares under one name. Methods belong to their type.
@@ -27,7 +31,13 @@ type declaration struct {
 
 type declarations map[string]declaration
 
+const (
+	quotes = "\"`"
+	embed  = "//go:embed "
+)
+
 var (
+	mainPackage   = regexp.MustCompile(`(?m)^package main\b`)
 	testName      = regexp.MustCompile(`^(Test|Example|Fuzz)`)
 	exampleOutput = regexp.MustCompile(`(?i)^(//|/\*)\s*(unordered )?output:`)
 )
@@ -35,8 +45,9 @@ var (
 // Checks returns a store.Checks. Comments and layout do not count.
 func (s *System) Checks() map[string]string {
 	const testdata = "the folder testdata"
-	code, data := declarations{}, fnv.New64a()
+	code, tested, data := declarations{}, declarations{}, fnv.New64a()
 	var tests []string
+	helpers := s.helperFolders()
 	for _, f := range s.module.files {
 		switch isTest := strings.HasSuffix(f.Name, "_test.go"); {
 		case strings.HasPrefix(f.Name, s.module.tested+"/testdata/"):
@@ -44,9 +55,16 @@ func (s *System) Checks() map[string]string {
 			data.Write(f.Content)
 		case isTest && path.Dir(f.Name) == s.module.tested:
 			tests = append(tests, code.addFile(f.Content)...)
-		case !isTest && path.Ext(f.Name) == ".go" && importsTesting(f.Content):
+		case path.Ext(f.Name) != ".go":
+			code.addData(f)
+		case !isTest && (helpers[path.Dir(f.Name)] || slices.Contains(importsOf(f.Content), "testing")):
 			code.addFile(f.Content)
+		case path.Dir(f.Name) == s.module.tested:
+			tested.addFile(f.Content)
 		}
+	}
+	for name, d := range tested.onlyForTests() {
+		code[name] = declaration{hash: code[name].hash + d.hash, uses: append(code[name].uses, d.uses...)}
 	}
 	checks := map[string]string{testdata: fmt.Sprintf("%08x", uint32(data.Sum64()))}
 	for _, test := range tests {
@@ -55,19 +73,76 @@ func (s *System) Checks() map[string]string {
 	return checks
 }
 
-func importsTesting(source []byte) bool {
-	const quoted = `"testing"`
-	if !bytes.Contains(source, []byte(quoted)) {
-		return false
+// onlyForTests returns the declarations of a package that no program can use. If that would be all, it is the code under test.
+func (all declarations) onlyForTests() declarations {
+	used := slices.DeleteFunc(slices.Collect(maps.Keys(all)), func(name string) bool {
+		return !token.IsExported(name) && name != "main" && name != "init"
+	})
+	if len(used) == 0 {
+		return nil
 	}
+	reached, rest := reach(func(name string) []string { return all[name].uses }, used...), maps.Clone(all)
+	maps.DeleteFunc(rest, func(name string, _ declaration) bool { return reached[name] })
+	return rest
+}
+
+// helperFolders returns the packages of the module that the tests import, directly or not. It leaves out the code under test: the
+// package itself, the top package of the module, its programs, and all that these import.
+func (s *System) helperFolders() map[string]bool {
+	const top, theTests, theCode = "/src", "the tests", "the code under test"
+	module := strings.TrimSuffix(s.Package.Name, strings.TrimPrefix(s.module.tested, top))
+	imports := map[string][]string{theCode: {top, s.module.tested}}
+	for _, f := range s.module.files {
+		from := path.Dir(f.Name)
+		isTest := strings.HasSuffix(f.Name, "_test.go")
+		if path.Ext(f.Name) != ".go" || isTest && from != s.module.tested {
+			continue
+		}
+		paths := importsOf(f.Content)
+		if isTest || from == s.module.tested && slices.Contains(paths, "testing") {
+			from = theTests
+		} else if mainPackage.Match(f.Content) {
+			imports[theCode] = append(imports[theCode], from)
+		}
+		for _, imported := range paths {
+			if below, ours := strings.CutPrefix(imported+"/", module+"/"); ours {
+				imports[from] = append(imports[from], path.Join(top, below))
+			}
+		}
+	}
+	helpers := reach(func(folder string) []string { return imports[folder] }, theTests)
+	for folder := range reach(func(folder string) []string { return imports[folder] }, theCode) {
+		delete(helpers, folder)
+	}
+	return helpers
+}
+
+func importsOf(source []byte) (paths []string) {
 	file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.ImportsOnly) // see addFile
-	return slices.ContainsFunc(file.Imports, func(i *ast.ImportSpec) bool { return i.Path.Value == quoted })
+	for _, i := range file.Imports {
+		paths = append(paths, strings.Trim(i.Path.Value, quotes))
+	}
+	return paths
+}
+
+// addData declares a file under each part of its path, and under the pattern of its extension. A slash keeps these names apart
+// from those of Go.
+func (all declarations) addData(f native.File) {
+	if strings.HasSuffix(f.Name, "/") || path.Ext(f.Name) == ".md" {
+		return
+	}
+	hash := fnv.New64a()
+	fmt.Fprintln(hash, f.Name)
+	hash.Write(f.Content)
+	for _, part := range append(strings.Split(strings.TrimPrefix(f.Name, "/src/"), "/"), "*"+path.Ext(f.Name)) {
+		all["/"+part] = declaration{hash: all["/"+part].hash + hash.Sum64()}
+	}
 }
 
 // addFile returns the tests of a file.
 func (all declarations) addFile(source []byte) (tests []string) {
-	file, err := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution)
-	if err != nil { // so it is no part of the build
+	file, err := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution|parser.ParseComments)
+	if err != nil { // so the build leaves it out
 		return nil
 	}
 	text := func(n ast.Node) []byte { return source[n.Pos()-file.FileStart : n.End()-file.FileStart] }
@@ -93,6 +168,9 @@ func (all declarations) addFile(source []byte) (tests []string) {
 					}
 					for _, name := range spec.Names {
 						all.add(name.Name, text(whole))
+						if doc := cmp.Or(spec.Doc, d.Doc); doc != nil && bytes.Contains(text(doc), []byte(embed)) {
+							all.add(name.Name, text(doc))
+						}
 					}
 				}
 			}
@@ -107,6 +185,11 @@ func (all declarations) add(name string, source []byte) {
 	d, hash, isOutput := all[name], fnv.New64a(), false
 	for _, kind, text := s.Scan(); kind != token.EOF; _, kind, text = s.Scan() {
 		isOutput = isOutput || kind == token.COMMENT && strings.HasPrefix(name, "Example") && exampleOutput.MatchString(text)
+		if kind == token.STRING || kind == token.COMMENT && strings.HasPrefix(text, embed) {
+			for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(quotes+"/ ", r) }) {
+				d.uses = append(d.uses, "/"+part)
+			}
+		}
 		if kind == token.SEMICOLON || kind == token.COMMA || kind == token.COMMENT && !isOutput {
 			continue
 		}
@@ -121,14 +204,21 @@ func (all declarations) add(name string, source []byte) {
 
 // hashOf returns a hash of some declarations, and of all that they use.
 func (all declarations) hashOf(names ...string) string {
-	reached, sum := map[string]bool{}, uint64(0)
-	for len(names) > 0 {
-		name := names[len(names)-1]
-		names = names[:len(names)-1]
-		if d, declared := all[name]; declared && !reached[name] {
-			reached[name], names = true, append(names, d.uses...)
-			sum += d.hash
-		}
+	var sum uint64
+	for name := range reach(func(name string) []string { return all[name].uses }, names...) {
+		sum += all[name].hash
 	}
 	return fmt.Sprintf("%08x", uint32(sum>>32^sum))
+}
+
+// reach returns some names, and all that follow from them.
+func reach(next func(string) []string, names ...string) map[string]bool {
+	reached := map[string]bool{}
+	for i := 0; i < len(names); i++ {
+		if !reached[names[i]] {
+			reached[names[i]] = true
+			names = append(names, next(names[i])...)
+		}
+	}
+	return reached
 }

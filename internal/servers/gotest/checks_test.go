@@ -11,9 +11,13 @@ import (
 
 func TestChecksFollowWhatATestUses(t *testing.T) {
 	module := map[string]string{
-		"/src/a/a.go":              "package a\nfunc Sum() int { return 1 }",
+		"/src/a/a.go":              "package a\nimport \"m/lib\"\nfunc Sum() int { return one() }\nfunc one() int { return 1 }\nfunc sane() bool { return sorted }",
 		"/src/a/testdata/want.txt": "golden",
 		"/src/a/a_test.go": `package a
+import ("m/judge"; "m/lib"; "m/server")
+//go:embed limits.txt
+var limits string
+func TestThree(t *testing.T) { judge.Valid(lib.Get(), server.Run(), sane(), one(), limits, read("../fixtures"), glob("*.csv")) }
 const limit, other = 5, 6
 const (
 	first = iota
@@ -29,11 +33,21 @@ func Example() {
 	// Output:
 	// 3
 }`,
-		"/src/util/util.go": "package util\nimport \"testing\"\nfunc Equal(t *testing.T, n int) { t.Fail() }",
-		"/src/b/b_test.go":  "package b\nfunc TestOne(t *testing.T) { t.Log() }",
+		"/src/util/util.go":         "package util\nimport \"testing\"\nfunc Equal(t *testing.T, n int) { t.Fail() }",
+		"/src/judge/judge.go":       "package judge\nimport \"m/judge/model\"\nfunc Valid() bool { return model.Step() && strict }",
+		"/src/judge/model/model.go": "package model\nfunc Step() bool { return exact }",
+		"/src/lib/lib.go":           "package lib\nfunc Get() int { return 7 }",
+		"/src/server/server.go":     "package server\nfunc Run() int { return 8 }",
+		"/src/cmd/main.go":          "package main\nimport \"m/server\"",
+		"/src/a/limits.txt":         "embedded",
+		"/src/fixtures/deep/x.json": "sample",
+		"/src/fixtures/README.md":   "prose",
+		"/src/a/rows.csv":           "row",
+		"/src/Makefile":             "recipe",
+		"/src/b/b_test.go":          "package b\nfunc TestOne(t *testing.T) { t.Log() }",
 	}
 	checks := func(old, now string) map[string]string {
-		s := System{module: moduleCopy{tested: "/src/a"}}
+		s := System{Package: Package{Name: "m/a"}, module: moduleCopy{tested: "/src/a"}}
 		for _, name := range slices.Sorted(maps.Keys(module)) {
 			s.module.files = append(s.module.files, native.File{Name: name, Content: []byte(strings.Replace(module[name], old, now, 1))})
 		}
@@ -52,7 +66,17 @@ func Example() {
 		{"t.Fail()", "", "TestTwo"},
 		{"// 3", "// 4", "Example"},
 		{"golden", "silver", "the folder testdata"},
-		{"m.Run()", "m.Run(); os.Exit(0)", "Example TestMain TestOne TestTwo"},
+		{"strict", "true", "TestThree"},
+		{"sorted", "true", "TestThree"},
+		{"exact", "true", "TestThree"},
+		{"return 7", "return 0", ""},
+		{"return 8", "return 0", ""},
+		{"embedded", "other", "TestThree"},
+		{"sample", "other", "TestThree"},
+		{"row", "other", "TestThree"},
+		{"prose", "other", ""},
+		{"recipe", "other", ""},
+		{"m.Run()", "m.Run(); os.Exit(0)", "Example TestMain TestOne TestThree TestTwo"},
 	} {
 		after := checks(edit.old, edit.now)
 		changed := slices.DeleteFunc(slices.Sorted(maps.Keys(before)), func(name string) bool { return before[name] == after[name] })

@@ -31,7 +31,10 @@ func (w *Workload) assertion(who sim.ProcID, name, details string) {
 		return
 	}
 	w.note(who, kind.Told, text, "mark", 1)
-	w.trial.asserted = w.trial.asserted || w.Judges(who)
+	if w.config.Trial != nil && w.Judges(who) {
+		w.trial.verdict += text
+		return
+	}
 	v := w.violation(checker.Crash, "assertion-"+cmp.Or(slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
 	if name != "" {
 		v.Former, v.Mark = v.Identity(), logs.Shortened(name)

@@ -180,7 +180,8 @@ func (d *device) handle(m *message) reply {
 		if w.takeVerdict(m); m.More {
 			return reply{}
 		}
-		if w.judging = judged; w.config.Trial {
+		w.judging = judged
+		if w.config.Trial != nil {
 			w.judging = judgeWaits
 		}
 	case m.Is != "next" || c == nil || busy:

@@ -48,7 +48,6 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 		}
 	}
 	c.CalmError, c.ReadBack = calmErrors.commonest(), w.readBack()
-	c.Falsified, c.Objected = w.trial.shown, evidence.One(w.hasObjected())
 	w.addComparisons(c)
 }
 

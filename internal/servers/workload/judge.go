@@ -253,10 +253,12 @@ func (w *Workload) records() []record {
 
 // takeVerdict takes a part of the verdict of the client's own judge.
 func (w *Workload) takeVerdict(m *message) {
-	switch m.Is {
-	case "undecided":
+	switch {
+	case w.config.Trial != nil:
+		w.trial.verdict += fmt.Sprint(m.Is, m.Name, m.Text, m.Calls)
+	case m.Is == "undecided":
 		w.undecided = append(w.undecided, m.Text)
-	case "rejected":
+	case m.Is == "rejected":
 		w.reject(m.Name, m.Text, m.Calls)
 	}
 }

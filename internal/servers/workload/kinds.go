@@ -64,7 +64,7 @@ func (p *Plan) addClientVerbs(s *Settings) *SettingError {
 			case len(p.verbs) == maxVerbs:
 				return wrong(key, "has too many operations: a workload has at most %d", maxVerbs).ofClient(i)
 			default:
-				at, p.verbs = len(p.verbs), append(p.verbs, verb{name: name, weight: 1, reserved: true})
+				at, p.verbs = len(p.verbs), append(p.verbs, verb{name: name, weight: 1, reserved: true, notJudged: !only})
 			}
 			p.verbs[at].reserved = p.verbs[at].reserved || only
 		}

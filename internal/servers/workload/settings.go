@@ -17,7 +17,8 @@ type Settings struct {
 	Reads string `toml:"reads"`
 	// Operations has the weight of each operation. Without it, all those of the model have the same.
 	Operations map[string]int `toml:"operations"`
-	// Unjudged has the weights of further operations, which change nothing that the model sees.
+	// Unjudged has the weights of further operations, which change nothing that the model sees. With the model own, the judge
+	// gets them too, and may ignore them.
 	Unjudged map[string]int `toml:"unjudged"`
 	// Always names the operations that every run has. Each seed draws which of the others it has.
 	Always []string `toml:"always"`
@@ -79,12 +80,13 @@ type Plan struct {
 
 // verb is a kind of operation.
 type verb struct {
-	name     string
-	does     effect
-	weight   uint64
-	always   bool // every seed has it
-	seldom   bool
-	reserved bool // only clients whose table names it do it
+	name      string
+	does      effect
+	weight    uint64
+	always    bool // every seed has it
+	seldom    bool
+	reserved  bool // only clients whose table names it do it
+	notJudged bool // it is in Settings.Unjudged, or only in ClientSettings.Final
 }
 
 const (
@@ -139,7 +141,7 @@ func (s Settings) Plan() (*Plan, error) {
 func (p *Plan) addVerbs(s *Settings) *SettingError {
 	known := verbsOf(p.model)
 	if len(s.Operations) == 0 {
-		if p.model == ownModel {
+		if p.model == ownModel && len(s.Unjudged) == 0 {
 			return wrong("operations", "must name the operations of the model own with their weights, like { deposit = 2, balance = 1 }")
 		}
 		p.verbs = slices.Clone(known)
@@ -150,7 +152,7 @@ func (p *Plan) addVerbs(s *Settings) *SettingError {
 	}{{"operations", s.Operations}, {"unjudged", s.Unjudged}} {
 		for _, name := range slices.Sorted(maps.Keys(table.weights)) {
 			weight, at := table.weights[name], position(known, name)
-			v := verb{name: name, weight: uint64(weight)}
+			v := verb{name: name, weight: uint64(weight), notJudged: table.key == "unjudged"}
 			switch {
 			case !validName(name):
 				return wrong(table.key, "has %q: a name consists of a-z, 0-9, '-' and '_'", name)
@@ -211,7 +213,11 @@ func (p *Plan) chooseFinal(s *Settings) *SettingError {
 	case p.model != ownModel:
 		final = []string{known[0].name, known[1].name}
 	case len(final) == 0:
-		final = slices.DeleteFunc(slices.Sorted(maps.Keys(s.Operations)), func(name string) bool { return p.verbs[position(p.verbs, name)].reserved })
+		weights := s.Operations
+		if len(weights) == 0 {
+			weights = s.Unjudged
+		}
+		final = slices.DeleteFunc(slices.Sorted(maps.Keys(weights)), func(name string) bool { return p.verbs[position(p.verbs, name)].reserved })
 	}
 	if len(final) == 0 {
 		return wrong("operations", "has only operations that tables of clients reserve: the other clients need one, too")

@@ -107,7 +107,11 @@ func oneOf[T any](words *sim.Words, values ...T) T { return values[words.Below(u
 // Draw is the noise of PurposeOperation. It chooses for the client that asks the fates.
 func (w *Workload) Draw(words *sim.Words) sim.Value {
 	c := w.asking
-	if c.habits == nil {
+	switch {
+	case c.habits != nil:
+	case w.config.Trial != nil:
+		c.habits = c.drawHabits(w.config.Trial.weights())
+	default:
 		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed))
 	}
 	if !w.config.Forms {

@@ -1,8 +1,8 @@
 package workload
 
-// In a trial, the judge of the client program gets one false history after another, until it objects. Each history is false
-// in one way, and for one operation: false answers to several operations could agree with each other. An answer keeps its
-// type, so that a judge which only decodes it does not object.
+// In a trial, the judge of the client program gets the true history, and then false ones for each operation, until its verdict
+// changes. Each history is false in one way, and for one operation: false answers to several operations could agree with each
+// other. An answer keeps its type, so that a judge which only decodes it does not object.
 
 import (
 	"bytes"
@@ -15,43 +15,123 @@ import (
 	"raftsim/internal/evidence"
 )
 
-// trial is the state of a run with Config.Trial.
-type trial struct {
-	tried    int // pairs of an operation and a falsification
-	shown    evidence.ByName
-	asserted bool // an assertion has failed in the judge
+// Trial has what some runs have shown about a judge. They must not run at the same time.
+type Trial struct {
+	plan    *Plan
+	verbs   []triedVerb // by position in Plan.verbs
+	waiting *triedVerb  // the judge has a false history of this verb, and has given no verdict
 }
 
-// HasOwnModel reports whether only the judge of the client program judges the answers.
-func (p *Plan) HasOwnModel() bool { return p.model == ownModel }
+type triedVerb struct {
+	falsified uint64 // histories
+	objected  bool   // a judge that crashes or does not end objects, too
+	reads     bool   // it is the first final operation, and its answers differ
+}
+
+// trialRun is the state of one run of a Trial.
+type trialRun struct {
+	histories int    // that the judge has got
+	pairs     int    // of an operation and a falsification, that are done
+	verdict   string // on the last history
+	ofTruth   string // the verdict on the true history
+}
+
+// NewTrial returns nil unless only the judge of the client program judges the answers.
+func (p *Plan) NewTrial() *Trial {
+	if p.model != ownModel || !slices.ContainsFunc(p.verbs, verb.needsJudge) {
+		return nil
+	}
+	return &Trial{plan: p, verbs: make([]triedVerb, len(p.verbs))}
+}
+
+func (v verb) needsJudge() bool { return v.weight > 0 && !v.notJudged }
+
+// TakeEndOfJudge reports whether a false history has ended the judge. Its next process gets those of the other operations.
+func (w *Workload) TakeEndOfJudge() bool {
+	t := w.config.Trial
+	if t == nil || t.waiting == nil {
+		return false
+	}
+	t.waiting = nil
+	return true
+}
+
+// Counts returns the result so far.
+func (t *Trial) Counts() (c evidence.Counts) {
+	for at, tried := range t.verbs {
+		v := t.plan.verbs[at]
+		if !v.needsJudge() {
+			continue
+		}
+		c.Falsified.Add(v.name, tried.falsified)
+		switch {
+		case tried.objected:
+			c.Objected++
+		case tried.reads && tried.falsified > 0:
+			c.IgnoredReads.Add(v.name, 1)
+		case tried.falsified > 0:
+			c.Ignored.Add(v.name, 1)
+		}
+	}
+	return c
+}
+
+// weights gives a run all operations, and more of those to which the judge has not objected yet.
+func (t *Trial) weights() (all []uint64) {
+	var most uint64
+	for _, v := range t.plan.verbs {
+		most = max(most, v.weight)
+	}
+	for at, v := range t.plan.verbs {
+		if v.needsJudge() && !t.verbs[at].objected {
+			v.weight += most / 2
+		}
+		all = append(all, v.weight)
+	}
+	return all
+}
 
 // nextHistory returns what the judge gets next, or false if it has seen all.
 func (w *Workload) nextHistory() ([]record, bool) {
-	if !w.config.Trial {
+	t, run := w.config.Trial, &w.trial
+	if t == nil {
 		return w.records(), true
 	}
-	t, verbs, ways := &w.trial, w.plan.verbs, falsifications()
-	for ; t.tried < len(verbs)*len(ways) && !w.hasObjected(); t.tried++ {
-		name := verbs[(w.plan.final[0]+t.tried/len(ways))%len(verbs)].name // most judges look at the reads
+	switch run.histories++; {
+	case run.histories == 1:
+		t.waiting = nil
+		return w.records(), true
+	case run.histories == 2:
+		run.ofTruth = run.verdict
+	case t.waiting != nil:
+		t.waiting.objected = run.verdict != run.ofTruth
+	}
+	run.verdict, t.waiting = "", nil
+	for ways := falsifications(); run.pairs < len(t.verbs)*len(ways); run.pairs++ {
+		at := run.pairs / len(ways)
+		tried := &t.verbs[at]
+		if tried.objected || !w.plan.verbs[at].needsJudge() {
+			continue
+		}
 		history := w.records()
 		var answered []*record
 		for i := range history {
-			if r := &history[i]; r.Name == name && !r.Unknown {
+			if r := &history[i]; r.Name == w.plan.verbs[at].name && !r.Unknown {
 				answered = append(answered, r)
 			}
 		}
-		ways[t.tried%len(ways)](answered)
-		if history = slices.DeleteFunc(history, func(r record) bool { return r.Name == "" }); !reflect.DeepEqual(history, w.records()) {
-			t.tried++
-			t.shown.Add(name, 1)
+		differs := func(r *record) bool { return !bytes.Equal(r.Answer, answered[0].Answer) }
+		tried.reads = tried.reads || at == w.plan.final[0] && slices.ContainsFunc(answered, differs)
+		ways[run.pairs%len(ways)](answered)
+		history = slices.DeleteFunc(history, func(r record) bool { return r.Name == "" })
+		if !reflect.DeepEqual(history, w.records()) {
+			run.pairs++
+			tried.falsified++
+			tried.objected, t.waiting = true, tried
 			return history, true
 		}
 	}
 	return nil, false
-}
-
-func (w *Workload) hasObjected() bool {
-	return len(w.verdict) > 0 || w.trial.asserted || w.config.Trial && (len(w.undecided) > 0 || w.judging == judgeRuns)
 }
 
 // falsifications change the answered records of an operation. A record without a name is deleted.

@@ -50,8 +50,8 @@ type Config struct {
 	Triggers bool
 	// With Forms, the noise draws the operations of forming.go and writeonce.go. With Control, it draws only the final ones.
 	Forms, Control bool
-	// With Trial, the judge of the client program gets only false histories: see trial.go.
-	Trial bool
+	// Trial is nil in a usual run. With one, the run has no verdict: see trial.go.
+	Trial *Trial
 	// Assertions has names that get a counter, also if no program reports them.
 	Assertions []string
 	// Inspection is nil if the run has no inspector.
@@ -108,7 +108,7 @@ type Workload struct {
 	counts    counts
 	mistake   error
 
-	trial    trial
+	trial    trialRun
 	forming  forming
 	once     []onceKey
 	answerAt sim.Time // the last one
