@@ -5,7 +5,6 @@ package shrink
 // shown (pieces.go), and then makes the rest plainer (plainer.go).
 
 import (
-	"math"
 	"slices"
 
 	"raftsim/scenarios"
@@ -25,23 +24,14 @@ func (s *search) fewestInChaos() {
 	s.tryWithout(s.faults())
 	s.deletePieces(shortPatience, func() bool { return s.size(s.best).Faults <= readableFaults || s.runs >= earlyRuns })
 	s.tryFewerServers(1)
-	if s.deletePieces(shortPatience, s.readable); s.size(s.best).Faults > readableFaults {
-		s.fixEarlyFaults()
-	}
-	for round := 0; round < maxRounds && !s.over(); round++ {
-		s.deletePieces(longPatience, s.readable)
-		s.tryFewerServers(1)
-		s.onlyActiveClients()
-		s.closeGaps()
-		s.deletePieces(longPatience, s.fewRunsLeft)
-		before := s.size(s.best)
-		s.deleteSingles(s.faults())
-		s.tryFewerServers(3)
-		s.simplerFaults(math.MaxInt64)
-		if s.size(s.best) == before {
-			break
-		}
-	}
+	s.deletePieces(longPatience, s.readable)
+	s.tryFewerServers(1)
+	s.onlyActiveClients()
+	s.closeGaps()
+	s.deletePieces(longPatience, s.fewRunsLeft)
+	s.deleteSingles(s.faults())
+	s.tryFewerServers(3)
+	s.simplerFaults()
 	s.atMost(optionRuns, s.plainerOptions)
 	s.defaultOptions()
 	s.deletePieces(longPatience, func() bool { return false })
@@ -149,15 +139,11 @@ func (s *search) deletePieces(patience int, enough func() bool) {
 		// Workers try the next pieces before they know that this one has failed.
 		at, ok := s.firstOf(patience, func(int) (*scenarios.Case, bool) {
 			gone := bestPiece(lines, failed, least, s.config.Seed)
-			if len(gone) == 0 {
+			if len(gone) == 0 || slices.ContainsFunc(failed[len(s.failed):], func(f []sim.Key) bool { return slices.Equal(f, gone) }) {
 				return nil, false
 			}
-			c := withoutKeys(from, gone)
-			if slices.ContainsFunc(failed[len(s.failed):], func(f []sim.Key) bool { return slices.Equal(f, gone) }) {
-				c = s.varied(c, s.config.Seed+uint64(len(failed)))
-			}
 			failed = append(slices.Clip(failed), gone)
-			return c, true
+			return withoutKeys(from, gone), true
 		})
 		if !ok {
 			s.failed = failed
@@ -184,25 +170,4 @@ func (s *search) deleteSingles(keys []sim.Key) {
 			keys = s.course.renamed([][]sim.Key{keys})[0]
 		}
 	}
-}
-
-// varied changes a candidate that has failed, so that it gets another run: a timed fault moves by up to a tenth of a
-// second. Without a deleted fault another server may lead, so the servers may also swap their names.
-func (s *search) varied(c *scenarios.Case, seed uint64) *scenarios.Case {
-	words := sim.KnobWords(seed, "shrink.varied")
-	var movable []*sim.Disturbance
-	for i := range c.Overrides {
-		if d := &c.Overrides[i]; d.Value.At > 0 && s.timed(d) {
-			movable = append(movable, d)
-		}
-	}
-	if len(movable) > 0 {
-		d, most := movable[words.Below(uint64(len(movable)))], int64(cutUnit)>>words.Below(12)
-		d.Value.At = max(0, d.Value.At+words.Between(0, 2*most)-most)
-	}
-	servers := upTo(c.Options.Cluster.Nodes)
-	if by := words.Below(uint64(len(servers))); by > 0 && c.Options.Cluster.Spares == 0 {
-		return s.renumber(c, "n", slices.Concat(servers[by:], servers[:by]))
-	}
-	return c
 }

@@ -82,13 +82,13 @@ func (s *search) onlyActiveClients() {
 	s.try(cases...)
 }
 
-// simplerFaults replaces each fault that struck before a time by the simplest one that shows the bug, if there are few.
-func (s *search) simplerFaults(before sim.Time) {
+// simplerFaults replaces each fault by the simplest one that shows the bug, if there are few.
+func (s *search) simplerFaults() {
 	var asked []sim.Key
 	for s.simpleFaults != nil && s.size(s.best).Faults <= fewDisturbances && !s.over() {
 		from := s.pinned()
 		at := slices.IndexFunc(from.Overrides, func(d sim.Disturbance) bool {
-			return s.is(d, sim.ClassFault) && s.course.struck[d.Key] < before && !slices.Contains(asked, d.Key)
+			return s.is(d, sim.ClassFault) && !slices.Contains(asked, d.Key)
 		})
 		if at < 0 {
 			return
@@ -109,16 +109,6 @@ func (s *search) simplerFaults(before sim.Time) {
 			})
 		}
 	}
-}
-
-// fixEarlyFaults gives times to all faults but the last one. Then they stay where they are when others go. The last one
-// keeps its cue, with which it follows the moment that the bug needs.
-func (s *search) fixEarlyFaults() {
-	var last sim.Time
-	for _, key := range s.faults() {
-		last = max(last, s.course.struck[key])
-	}
-	s.simplerFaults(last)
 }
 
 // defaultOptions gives the options their defaults. The limits of time stay, because they fit the servers.
