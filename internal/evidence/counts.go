@@ -56,6 +56,9 @@ type Counts struct {
 	Passed ByName `json:"passed,omitempty"`
 	// Skipped has the first MostSkipped tests that have skipped: the name as in Passed, a colon and the reason.
 	Skipped ByName `json:"skipped,omitempty"`
+	// Leaked has the runs in which tests have left a goroutine that can never go on, for the first MostLeaks places: the scenario, a
+	// space, the test, a colon and the wait.
+	Leaked ByName `json:"leaked,omitempty"`
 	// Unpassed has the skips that name a variable which the caller has set and not passed: the name as in Passed, a space and
 	// the variable.
 	Unpassed ByName `json:"unpassed,omitempty"`
@@ -63,6 +66,9 @@ type Counts struct {
 
 // MostSkipped bounds Counts.Skipped, because reasons can differ in each run.
 const MostSkipped = 100
+
+// MostLeaks bounds Counts.Leaked.
+const MostLeaks = 100
 
 // mostTests bounds Counts.Passed, because the names of subtests can differ in each run.
 const mostTests = 50_000
@@ -113,6 +119,8 @@ func (c *Counts) Add(other *Counts) {
 	c.Passed = c.Passed[:min(len(c.Passed), mostTests)]
 	c.Skipped.merge(other.Skipped)
 	c.Skipped = c.Skipped[:min(len(c.Skipped), MostSkipped)]
+	c.Leaked.merge(other.Leaked)
+	c.Leaked = c.Leaked[:min(len(c.Leaked), MostLeaks)]
 	c.Unpassed.merge(other.Unpassed)
 	c.Unpassed = c.Unpassed[:min(len(c.Unpassed), mostTests)]
 }

@@ -38,7 +38,7 @@ const (
 const (
 	// Started: a process begins a life.
 	Started = "started"
-	// Panicked: the program fails by itself. Values: reason, stack.
+	// Panicked: the program fails by itself. Values: reason, stack, [race] (1 if stack has several stacks, each with a title).
 	Panicked = "panicked"
 	// Invoked: a client begins an operation. Values: number (from 1 for each client), what (in the
 	// user's words: "set k0 17"), [key].

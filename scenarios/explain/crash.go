@@ -20,7 +20,19 @@ func (h *history) stack() []string {
 	if e == nil || e.At != h.shows.At && !h.afterRun() {
 		return nil
 	}
+	if e.Int("race") == 1 {
+		return titledStacks(e.Str("stack"))
+	}
 	return frames(e.Str("stack"))
+}
+
+// titledStacks returns a line for each of several stacks.
+func titledStacks(stacks string) (all []string) {
+	for group := range strings.SplitSeq(stacks, "\n\n") {
+		head, _, _ := strings.Cut(group, "\n")
+		all = append(all, sim.Printable(head)+" "+strings.Join(frames(group), ", called by "))
+	}
+	return all
 }
 
 // frames returns a line for each frame in the first stack of a traceback of Go: "main.(*node).open

@@ -79,14 +79,11 @@ func passages(events []record.Event, fit func(*record.Event) bool) string {
 }
 
 // testStacks returns a line for each group of goroutines at the end of the tests.
-func (h *history) testStacks() (all []string) {
+func (h *history) testStacks() []string {
 	if e := h.newest(func(e *record.Event) bool { return e.Kind == kind.Panicked && e.Str("reason") == h.finding.Detail }); e != nil {
-		for group := range strings.SplitSeq(e.Str("stack"), "\n\n") {
-			head, _, _ := strings.Cut(group, "\n")
-			all = append(all, sim.Printable(head)+" "+strings.Join(frames(group), ", called by "))
-		}
+		return titledStacks(e.Str("stack"))
 	}
-	return all
+	return nil
 }
 
 // testLog returns the log lines and the delays up to the violation.

@@ -28,6 +28,9 @@ func (a *app) extend(root *cobra.Command) {
 			continue
 		}
 		for _, f := range sourceFlags(root) {
+			if cmd.Flags().Lookup(f.Name) != nil { // it has a meaning of its own there
+				continue
+			}
 			hidden := *f
 			hidden.Hidden = true
 			cmd.Flags().AddFlag(&hidden)

@@ -28,6 +28,7 @@ const (
 	FlagFaults     = "--faults"
 	FlagOperations = "--only-operations"
 	FlagDisk       = "--disk-model"
+	FlagRace       = "--race" // its value is true or false
 )
 
 // AsInFile is the value that undoes the choice of a seed file.
@@ -57,9 +58,15 @@ func (c Choices) Set(flag, value string) error {
 		}
 	case FlagFaults, FlagOperations, FlagDisk:
 		value = strings.ToLower(strings.ReplaceAll(value, " ", ""))
+	case FlagRace:
+		if value == "false" {
+			value = AsInFile
+		} else if value != "true" {
+			return fmt.Errorf("%s=%s: must be true or false", flag, value)
+		}
 	case FlagCheckout:
 	default:
-		flags := []string{FlagVersion, FlagCheckout, FlagUpgrade, FlagSetting, FlagFaults, FlagOperations, FlagDisk}
+		flags := []string{FlagVersion, FlagCheckout, FlagUpgrade, FlagSetting, FlagFaults, FlagOperations, FlagDisk, FlagRace}
 		return fmt.Errorf("%s is not a flag that changes a %s: those are %s", flag, FileName, strings.Join(flags, ", "))
 	}
 	c[flag] = value
@@ -148,6 +155,12 @@ func (f *File) Choose(c Choices) error {
 			err = f.chooseFaults(value)
 		case FlagOperations:
 			err = f.plan.Narrow(strings.Split(value, ","))
+		case FlagRace:
+			for _, r := range f.servers {
+				for i := range r.builds {
+					r.builds[i].Race = true
+				}
+			}
 		case FlagDisk:
 			f.setDisk(value)
 			if !slices.Contains(DiskModels(), value) {

@@ -212,6 +212,9 @@ func (n *node) processConfig(l *life) native.Config {
 		arguments, c.AtPlace = slices.Concat(arguments, w.system.serverArgs), n.atPlace
 		c.FileWritten = l.textFiles.written
 		c.Patience = cmp.Or(c.Patience, serverPatience)
+		if n.role.builds[0].Race {
+			c.Race, c.Patience = n.findRace, c.Patience*slowdownOfRace
+		}
 	}
 	for _, argument := range arguments {
 		if text := n.expand(argument); text != "" || argument == "" {

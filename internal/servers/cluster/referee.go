@@ -242,6 +242,9 @@ func (w *world) noteStandstill() {
 		} else if !n.life.ready {
 			text = n.lack()
 		}
+		if why := locksIn(stacks); why != "" {
+			text += ". It has " + why
+		}
 		e.Add(n.Proc, kind.Waits, text, "for", "", "stack", dump.GroupStacks(stacks))
 	}
 }

@@ -27,6 +27,9 @@ func (s *System) Scope() map[string]int64 {
 	scope["faults.window"] = int64(f.window)
 	scope["faults.recovery"] = -int64(f.recovery)
 	scope["faults.work"] = -int64(f.work)
+	if f.choices[FlagRace] == "true" {
+		scope[FlagRace] = 1
+	}
 	if f.progress > 0 {
 		scope["faults.progress"] = math.MaxInt64 - int64(f.progress) // any limit is more than none
 	}

@@ -49,6 +49,7 @@ func (f *flags) add(root *cobra.Command) {
 	set.StringVar(&f.cover.profile, "cover", "", "report which code of the servers no run reached, and write Go's coverage profile to this `file`")
 	set.StringVar(&f.cover.packages, "cover-packages", "", "with --cover: these `patterns` of packages instead of the module under test")
 	set.StringVar(&f.debug.place, "debug", "", "let run or replay wait for a debugger at `PROCESS@TIME`, like n2@1.5s")
+	set.Bool(bare(cluster.FlagRace), false, "build the servers with Go's race detector, and report data races")
 	for _, choice := range choiceFlags {
 		set.String(bare(choice.name), "", choice.usage)
 		if choice.words != nil {
@@ -94,13 +95,17 @@ func (f *flags) readChoices(cmd *cobra.Command) error {
 			return err
 		}
 	}
+	names := []string{cluster.FlagRace}
 	for _, choice := range choiceFlags {
-		given := cmd.Flags().Lookup(bare(choice.name))
+		names = append(names, choice.name)
+	}
+	for _, name := range names {
+		given := cmd.Flags().Lookup(bare(name))
 		if !given.Changed {
 			continue
 		}
-		f.forCluster = choice.name
-		if err := f.choices.Set(choice.name, given.Value.String()); err != nil {
+		f.forCluster = name
+		if err := f.choices.Set(name, given.Value.String()); err != nil {
 			return err
 		}
 	}

@@ -41,6 +41,22 @@ var campaignFlags = [...]struct{ name, usual, usage string }{
 	{name: "workers"}, {name: "out"}, {name: "shard"}, {name: "known"}, {name: "store"}, {name: "night"}, {name: "build"}, {name: "checkpoint"},
 }
 
+// refusedFlags are flags of go test, each with the reason.
+var refusedFlags = map[string]string{
+	"cover": "for coverage, run go test", "coverprofile": "for coverage, run go test",
+	"list": "the names need no simulator, so run go test -list",
+}
+
+// idleFlags are flags of go test that may only ask for what the command does anyway.
+var idleFlags = [...]struct {
+	name, why string
+	values    []string
+}{
+	{name: "vet", values: []string{"off"}, why: "the command never runs vet, so run go vet"},
+	{name: "cpu", values: []string{"1"}, why: "the tests have one processor, and seeds vary the order of goroutines instead, so raise -count"},
+	{name: "mod", values: []string{"readonly", "vendor"}, why: "the command never changes go.mod, and uses the folder vendor if the module has one"},
+}
+
 // newTest returns the command test. root has the command campaign.
 func newTest(root *cobra.Command, s *source) *cobra.Command {
 	t := new(testCommand)
@@ -64,7 +80,7 @@ func newTest(root *cobra.Command, s *source) *cobra.Command {
 	}
 	flags := t.cmd.Flags()
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		long := map[string]string{"v": "verbose", "h": "help", "count": "runs"} // Go's flags take --v too
+		long := map[string]string{"v": "verbose", "h": "help", "count": "runs", "p": "workers"} // Go's flags take --v too
 		return pflag.NormalizedName(cmp.Or(long[name], name))
 	})
 	t.flags.Add(flags)
@@ -73,6 +89,10 @@ func newTest(root *cobra.Command, s *source) *cobra.Command {
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
 	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
 	flags.BoolVar(&t.json, "json", false, "print the events of go test -json")
+	for _, idle := range idleFlags {
+		flags.String(idle.name, idle.values[0], "")
+		flags.Lookup(idle.name).Hidden = true
+	}
 	ofCampaign, _, _ := root.Find([]string{"campaign"})
 	for _, own := range campaignFlags {
 		flag := *ofCampaign.Flags().Lookup(own.name)
@@ -99,11 +119,8 @@ func (t *testCommand) parse(args []string) error {
 			t.flags.Args = args[i+1:]
 			break
 		}
-		if isFlag && name == "race" {
-			return errors.New("-race needs cgo and threads, which the simulator does not have: run go test -race as well")
-		}
-		if isFlag && (name == "cover" || name == "coverprofile") {
-			return fmt.Errorf("%s takes no --%s: for coverage, run go test", t.cmd.CommandPath(), name)
+		if why, isRefused := refusedFlags[name]; isFlag && isRefused {
+			return fmt.Errorf("%s takes no --%s: %s", t.cmd.CommandPath(), name, why)
 		}
 		if isFlag {
 			word = "--" + strings.TrimLeft(word, "-")
@@ -121,8 +138,13 @@ func (t *testCommand) parse(args []string) error {
 
 // run runs the tests of the packages that the command line names.
 func (t *testCommand) run(wasm *WebAssembly) error {
-	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format"), t.flags.Check()); err != nil {
+	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format", "race"), t.flags.Check()); err != nil {
 		return err
+	}
+	for _, idle := range idleFlags {
+		if value := t.cmd.Flag(idle.name).Value.String(); !slices.Contains(idle.values, value) {
+			return fmt.Errorf("--%s %q: must be %s: %s", idle.name, value, strings.Join(idle.values, " or "), idle.why)
+		}
 	}
 	if t.runs < 1 || t.seed+t.runs-1 < t.seed {
 		return errors.New("--runs must be above 0, and the last seed below 2^64")

@@ -263,6 +263,7 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 		}
 		r.print(w, p, fmt.Sprintf("%s  %s  %s\n%s", word, p.Package.Name, text, p.left))
 		r.skippedTests(w, p, totals.Evidence.Skipped)
+		r.leaks(w, p, totals.Evidence.Leaked)
 		r.failingTests(w, p)
 		r.event(w, p, end)
 	}
@@ -284,6 +285,22 @@ func (r *testReport) skippedTests(w io.Writer, p *testedPackage, skips evidence.
 		}
 		named = append(named, test)
 		r.print(w, p, "    skipped "+sim.Printable(text)+"\n")
+	}
+}
+
+// leaks names the first places of goroutines that can never go on, unless those are failures.
+func (r *testReport) leaks(w io.Writer, p *testedPackage, leaks evidence.ByName) {
+	const mostNamed = 5
+	if r.flags.Leaks || len(leaks) == 0 {
+		return
+	}
+	r.print(w, p, "    note: the tests leave goroutines that can never go on; with --leaks, each place is a failure\n")
+	for _, leak := range leaks[:min(len(leaks), mostNamed)] {
+		_, text, _ := strings.Cut(leak.Name, " ")
+		r.print(w, p, fmt.Sprintf("    in %s: %s\n", sentences.Counted(int(leak.Count), "seed"), sim.Printable(text)))
+	}
+	if more := len(leaks) - mostNamed; more > 0 {
+		r.print(w, p, fmt.Sprintf("    and at %s\n", sentences.Counted(more, "further place")))
 	}
 }
 

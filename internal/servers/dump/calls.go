@@ -29,7 +29,7 @@ func Waits(stacks string) []string {
 		lines := slices.DeleteFunc(strings.Split(frames, "\n"), func(line string) bool { return strings.HasPrefix(line, "...") })
 		place := firstCalls(lines, callsOfAWait, isLibrary)
 		state := stateOf(head)
-		if place == "" || state == "IO wait" {
+		if place == "" || state == "IO wait" || strings.HasPrefix(head, "holds ") {
 			continue
 		}
 		all = append(all, place)

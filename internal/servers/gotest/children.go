@@ -32,7 +32,9 @@ func (s *scheduler) BeginsTest(child *native.Child) uint64 {
 		return s.begin(child, old.test+"+", old.process)
 	}
 	s.children = 0
-	return s.begin(nil, s.world.output.begun, "")
+	j := s.world.output
+	j.watch.tests = append(j.watch.tests, j.begun)
+	return s.begin(nil, j.begun, "")
 }
 
 // StartsChild implements native.Scheduler.

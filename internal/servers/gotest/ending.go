@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
 )
@@ -43,18 +44,20 @@ func (j *judge) end(exit native.Exit) (ending, error) {
 	case limit != nil:
 		e.culprits = j.soleTest()
 		j.findEnd(failure{rule: ruleStuck, text: limit.Error(), mark: markOfLimit(limit.Limit), former: topLevel(j.current()), stacks: limit.Stacks})
+	case errors.Is(exit.Err, native.ErrDeadlock):
+		e.culprits = j.watch.culprits
 	case errors.Is(exit.Err, native.ErrStuck):
-		e.culprits = j.findStuck(exit.Err.Error(), stacks)
+		e.culprits = j.findStuck(exit.Err.Error()+whyStuck(dump.ReadGoroutines("goroutine "+stacks)), stacks)
 	case exit.Err != nil:
 		e.culprits, e.refusal = j.soleTest(), strings.Join(strings.Fields(exit.Err.Error()), " ")
 	case crash != nil && strings.Contains(crash.Text, "test timed out after"):
-		e.culprits = j.findStuck(firstLine(crash.Text), stacks)
+		e.culprits = j.findStuck(firstLine(crash.Text)+whyStuck(j.watch.atTimeout), stacks)
 	case crash != nil:
 		e.isBeside = true
 		j.findBeside(crash)
 	case exit.Signal != 0:
 		j.findEnd(failure{rule: ruleExited, text: fmt.Sprintf("signal %d has ended the tests", exit.Signal), mark: fmt.Sprint("signal ", exit.Signal)})
-	case e.whole && (exit.Code == 0 || exit.Code == 1 && len(j.failed) > 0):
+	case e.whole && (exit.Code == 0 || exit.Code == 1 && (len(j.failed) > 0 || j.hasRace)):
 		return e, nil
 	default: // as after log.Fatal
 		j.findExit(exit.Code)
@@ -118,10 +121,11 @@ func markOfLimit(limit native.Limit) string {
 	return "computes without a pause"
 }
 
+const markOfStuck = "does not end"
+
 // findStuck adds a violation for each test that runs at the timeout, and returns these tests.
 func (j *judge) findStuck(text, stacks string) []string {
-	const mark = "does not end"
-	f := failure{rule: ruleStuck, text: text, mark: mark, former: topLevel(j.current()), stacks: "goroutine " + stacks}
+	f := failure{rule: ruleStuck, text: text, mark: markOfStuck, former: topLevel(j.current()), stacks: "goroutine " + stacks}
 	tests := innermost(j.running, j.open) // the others wait for their subtests
 	if len(tests) == 0 {
 		tests = innermost(j.running, j.running)
@@ -130,7 +134,7 @@ func (j *judge) findStuck(text, stacks string) []string {
 		j.findEnd(f)
 	}
 	for _, test := range tests {
-		f.test, f.mark = test, joined(test, mark)
+		f.test, f.mark = test, joined(test, markOfStuck)
 		j.find(f)
 	}
 	return tests

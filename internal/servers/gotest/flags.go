@@ -18,6 +18,9 @@ import (
 type Flags struct {
 	Run, Skip       string
 	Short, FailFast bool
+	Race, Leaks     bool
+	Parallel        int
+	Shuffle         string // off, on, or a number
 	Tags            string
 	Timeout         time.Duration // of virtual time; 0 for no limit
 	MaxDelay        time.Duration
@@ -26,8 +29,10 @@ type Flags struct {
 }
 
 const (
-	usualTimeout = time.Hour
-	usualDelay   = 10 * time.Millisecond
+	usualTimeout            = time.Hour
+	usualDelay              = 10 * time.Millisecond
+	usualParallel           = 8 // the default of package testing would be the one processor
+	noShuffle, drawnShuffle = "off", "on"
 	// LongestDelay bounds Flags.MaxDelay, and the delays of seed files.
 	LongestDelay = time.Minute
 	// noTimeout is longer than any run.
@@ -40,6 +45,10 @@ func (f *Flags) Add(set *pflag.FlagSet) {
 	set.StringVar(&f.Skip, "skip", "", "leave out the tests that match this regular `expression`")
 	set.BoolVar(&f.Short, "short", false, "tell long tests to be short")
 	set.BoolVar(&f.FailFast, "failfast", false, "start no further test or seed after a failure")
+	set.BoolVar(&f.Race, "race", false, "build with Go's race detector, and report data races")
+	set.BoolVar(&f.Leaks, "leaks", false, "fail if the tests leave a goroutine that can never go on")
+	set.IntVar(&f.Parallel, "parallel", usualParallel, "run at most this `number` of tests with t.Parallel at once")
+	set.StringVar(&f.Shuffle, "shuffle", noShuffle, "the `order` of the tests: off, on for one that the seed draws, or a number")
 	set.StringVar(&f.Tags, "tags", "", "build with these `tags`, separated by commas")
 	set.DurationVar(&f.Timeout, "timeout", usualTimeout, "virtual time after which a run is stuck; 0 for no limit")
 	set.DurationVar(&f.MaxDelay, "max-delay", usualDelay, "the longest delay of a goroutine; 0 for no delays")
@@ -63,6 +72,12 @@ func (f *Flags) Check() error {
 	}
 	if f.MaxDelay < 0 || f.MaxDelay > LongestDelay {
 		return fmt.Errorf("--max-delay: must be 0 to %v", LongestDelay)
+	}
+	if f.Parallel < 1 {
+		return errors.New("--parallel: must be 1 or more")
+	}
+	if _, err := strconv.ParseInt(f.Shuffle, 10, 64); err != nil && f.Shuffle != noShuffle && f.Shuffle != drawnShuffle {
+		return fmt.Errorf("--shuffle %q: must be off, on or a number", f.Shuffle)
 	}
 	var env []string
 	for _, variable := range f.Env {
@@ -101,6 +116,7 @@ func (f *Flags) Given() (all []string) {
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
 	same.Add(set)
 	same = *f
+	same.Parallel, same.Shuffle = cmp.Or(f.Parallel, usualParallel), cmp.Or(f.Shuffle, noShuffle)
 	set.VisitAll(func(flag *pflag.Flag) {
 		if value := flag.Value.String(); value != flag.DefValue {
 			all = append(all, flag.Name+"="+value)

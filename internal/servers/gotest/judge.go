@@ -29,6 +29,8 @@ type judge struct {
 	none  bool   // --run has selected no test, or no subtest
 	// rechecks: the tests have their results. This start only shows what TestMain and the goroutines of passed tests do.
 	rechecks bool
+	watch    watch
+	hasRace  bool
 
 	tail          []string            // the last lines since that test began
 	last          Line                // the last one that is not empty
@@ -197,6 +199,9 @@ func (j *judge) endMessage() {
 	if len(m.lines) > 0 {
 		f.text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
 		j.since[m.test] = sinceFailure{at: siteOf(m.lines[0])}
+		if j.hasRace && strings.HasSuffix(f.text, raceMessage) {
+			return
+		}
 		now, former := j.world.system.module.assertionOf(m.lines)
 		f.mark, f.former = m.test+": "+now, m.test+": "+former
 	}
@@ -221,9 +226,12 @@ func (j *judge) endSilence() {
 type failure struct {
 	rule, test, text string
 	mark, former     string // see marks.go
+	formerRule       string // if it is not rule
 	stacks           string // replace those in the log
+	isGrouped        bool   // they have the form of dump.GroupStacks
+	calls            string // for the fingerprint
 	began            moment
-	isBeside         bool // it is the panic of a goroutine that does not run a test
+	isBeside         bool // it is of a goroutine that does not run a test
 }
 
 // find adds a violation, and keeps the end of the log before it.
@@ -235,11 +243,11 @@ func (j *judge) find(f failure) {
 	if len(f.text) > mostBytes {
 		f.text = strings.ToValidUTF8(f.text[:mostBytes], "") + " ..."
 	}
-	lines, calls := j.tail, ""
+	lines, calls := j.tail, f.calls
 	if f.rule == rulePanicked {
 		calls = dump.Calls(f.stacks)
 	}
-	if f.stacks != "" {
+	if f.stacks != "" && !f.isGrouped {
 		if at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "goroutine ") }); at >= 0 {
 			lines = lines[:at]
 		}
@@ -253,6 +261,8 @@ func (j *judge) find(f failure) {
 	v.Fingerprint.Calls = calls
 	if f.rule != rulePanicked { // that mark has the function, with its package
 		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
+	}
+	if f.rule != rulePanicked && (!isOfGoroutines(v) || f.formerRule != "") {
 		v.Former = formerIdentity(f)
 	}
 	j.world.find(v, excerpt, f.stacks)

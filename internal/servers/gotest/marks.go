@@ -24,7 +24,7 @@ func inPackage(mark, name string) string { return mark + ", in " + name }
 // formerIdentity returns the checker.Violation.Former of a failure.
 func formerIdentity(f failure) string {
 	mark := strings.Join(strings.Fields(sim.Printable(logs.Shortened(f.former))), " ")
-	return checker.Violation{Property: checker.Test, Rule: f.rule, Mark: mark}.Identity()
+	return checker.Violation{Property: checker.Test, Rule: cmp.Or(f.formerRule, f.rule), Mark: mark}.Identity()
 }
 
 // joined puts a colon between the parts that are not empty.

@@ -63,6 +63,7 @@ func (m *Module) read(name string) (content, error) {
 type moduleCopy struct {
 	shared    *Module
 	root      string
+	name      string // the import path of the package
 	tested    string // the folder of the package on the machine
 	room      int64
 	files     []native.File
@@ -76,7 +77,7 @@ type moduleCopy struct {
 
 // copyModule reads the package first, so that large files elsewhere leave room for its own.
 func copyModule(p Package, shared *Module) (moduleCopy, error) {
-	m := moduleCopy{shared: shared, root: p.Root, room: ModuleRoom, sources: map[string][]byte{}}
+	m := moduleCopy{shared: shared, root: p.Root, name: p.Name, room: ModuleRoom, sources: map[string][]byte{}}
 	m.tested = m.inside(p.Path)
 	err := errors.Join(m.add(p.Path, ""), m.add(p.Root, p.Path))
 	m.alias = m.aliasOf(p)

@@ -50,7 +50,7 @@ func (s *System) compilePrograms(ctx context.Context) {
 		m := mains[at]
 		mains = slices.Delete(mains, at, at+1)
 		code.read(m.folder, m.files) // it may start others
-		source := native.Source{Dir: m.folder, Package: m.source, Child: true, Runtime1: s.Runtime1, Tags: s.Flags.BuildTags(), Progress: s.Progress}
+		source := native.Source{Dir: m.folder, Package: m.source, Child: true, Race: s.Flags.Race, Runtime1: s.Runtime1, Tags: s.Flags.BuildTags(), Progress: s.Progress}
 		program := native.Program{Name: m.name, Folder: s.module.inside(m.folder)}
 		program.Binary, program.Err = native.Build(ctx, source)
 		s.programs = append(s.programs, program)

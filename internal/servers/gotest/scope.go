@@ -18,6 +18,14 @@ func (s *System) Scope() map[string]int64 {
 	if f.Skip != "" {
 		scope["-skip "+f.Skip] = -1
 	}
+	for name, isOn := range map[string]bool{"-race": f.Race, "--leaks": f.Leaks, "-shuffle " + f.Shuffle: cmp.Or(f.Shuffle, noShuffle) != noShuffle} {
+		if isOn {
+			scope[name] = 1
+		}
+	}
+	if f.Parallel != 0 && f.Parallel != usualParallel {
+		scope["-parallel"] = int64(f.Parallel - usualParallel)
+	}
 	if f.Short {
 		scope["-short"] = -1
 	}

@@ -64,7 +64,7 @@ func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
 
 // Compile builds the tests, and reads the files of their module. It writes what limits them to notes.
 func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
-	source := native.Source{Dir: s.Package.Path, Test: true, Runtime1: s.Runtime1, Tags: s.Flags.BuildTags(), Progress: s.Progress}
+	source := native.Source{Dir: s.Package.Path, Test: true, Race: s.Flags.Race, Runtime1: s.Runtime1, Tags: s.Flags.BuildTags(), Progress: s.Progress}
 	if s.binary, err = native.Build(ctx, source); err != nil {
 		return err
 	}
@@ -145,6 +145,9 @@ func (s *System) Describe() scenarios.Description {
 		{Property: checker.Test, Name: rulePanicked, Doc: "No test panics; one did."},
 		{Property: checker.Test, Name: ruleExited, Doc: "The program of the tests ends only after the last one, with the exit code 0; it did not."},
 		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory; they did not."},
+		{Property: checker.Test, Name: ruleDeadlock, Doc: "Goroutines do not wait for each other's locks for ever; some did."},
+		{Property: checker.Test, Name: ruleLeak, Doc: "With --leaks, each goroutine that the tests leave can go on; one cannot."},
+		{Property: checker.Test, Name: ruleRace, Doc: "With -race, no two goroutines use a variable without an order, unless both only read; two did."},
 	}}
 	d.Build, d.Prepare, d.CarryOver, d.Lacks = s.build(), s.prepare, carryOver, s.lacks
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}

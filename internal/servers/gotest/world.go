@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/evidence"
 	"raftsim/internal/kind"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios"
@@ -23,8 +24,6 @@ const machine sim.ProcID = 1
 const (
 	// patience is how long a test may calculate without a system call.
 	patience = time.Minute
-	// parallel is the number of tests with t.Parallel that run at once. The default would be the one processor.
-	parallel = "-test.parallel=8"
 
 	// These bound the starts of the program in one run.
 	mostStarts        = 500
@@ -42,15 +41,18 @@ type world struct {
 	seed     uint64 // of the random numbers of the tests
 	flags    Flags  // of this run
 
-	agenda     *agenda
-	delays     *scheduler
-	output     *judge      // of the current start
-	transcript *transcript // nil unless the system is verbose
-	digest     uint64      // of the first start
-	none       bool        // that start has found no test to run
-	failed     bool        // some start has not ended with the exit code 0; go test asks only for that
-	unnamed    string      // the cause of an end in one of several parallel tests, until a later start shows which
-	err        error       // why the simulator could not go on
+	agenda       *agenda
+	delays       *scheduler
+	output       *judge      // of the current start
+	transcript   *transcript // nil unless the system is verbose
+	digest       uint64      // of the first start
+	none         bool        // that start has found no test to run
+	failed       bool        // some start has not ended with the exit code 0; go test asks only for that
+	leftUnjudged bool        // goroutines that the tests have left could not be judged
+	unnamed      string      // the cause of an end in one of several parallel tests, until a later start shows which
+	err          error       // why the simulator could not go on
+
+	leaks evidence.ByName // by test and place
 
 	begun  []string            // the top-level tests, in all starts
 	before map[string][]string // by identity: those that had begun at its first violation
@@ -63,8 +65,8 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		return nil, err
 	}
 	w.config, w.agenda, w.output = c, newAgenda(w.system.hasTestMain), newJudge(w)
-	w.transcript, w.none, w.failed, w.unnamed, w.err = nil, false, false, "", nil
-	w.begun, w.before = nil, map[string][]string{}
+	w.transcript, w.none, w.failed, w.leftUnjudged, w.unnamed, w.err = nil, false, false, false, "", nil
+	w.leaks, w.begun, w.before = nil, nil, map[string][]string{}
 	w.delays = newScheduler(w)
 	setup := c.Setup(w.delays.noise)
 	setup.Window = horizon
@@ -93,6 +95,9 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 
 // Write takes the output of the program.
 func (w *world) Write(b []byte) (int, error) {
+	if w.output.watch.exit != nil { // it has come after the exit
+		return len(b), nil
+	}
 	if w.transcript != nil && !w.output.rechecks {
 		w.transcript.add(b)
 	}
@@ -104,6 +109,10 @@ func (w *world) again(exit native.Exit) []string {
 	if w.agenda.starts == 0 {
 		// Later starts have no part in the digest. So a seed file that is older than they are still has its run.
 		w.digest, w.none = w.stage.Kernel.Digest().Sum(), w.output.none
+	}
+	if watch := &w.output.watch; watch.exit != nil {
+		w.leftUnjudged = w.leftUnjudged || !watch.isJudged
+		exit = *watch.exit
 	}
 	w.failed = w.failed || exit != native.Exit{}
 	if w.stage.Unfinished != nil || w.stage.Ended() {
@@ -164,8 +173,9 @@ func (w *world) outcome() *runs.Outcome {
 		o.Output = w.transcript.close()
 		w.transcript = nil
 	}
-	if w.failed {
-		o.Violations = slices.Clone(w.stage.Findings.All())
+	o.Violations = slices.DeleteFunc(slices.Clone(w.stage.Findings.All()), func(v checker.Violation) bool { return !w.failed && !isOfGoroutines(v) })
+	for _, leak := range w.leaks {
+		o.Evidence.Leaked.Add(w.system.Scenario().Name+" "+leak.Name, 1)
 	}
 	for i, v := range o.Violations {
 		o.Violations[i].Tests = w.agenda.listed(w.before[v.Identity()])
@@ -183,6 +193,8 @@ func (w *world) outcome() *runs.Outcome {
 		o.CutOff = why
 	} else if counts.Passed+counts.Failed == 0 {
 		o.CutOff = "no test ran"
+	} else if w.leftUnjudged && w.flags.Leaks {
+		o.CutOff = "a goroutine that the tests have left has ended the program or has kept the processor, so leaks are unknown"
 	} else {
 		o.CutOff = w.system.module.hidesBareFuzzCall(o.Violations)
 	}
@@ -194,7 +206,15 @@ func (w *world) outcome() *runs.Outcome {
 func (w *world) arguments(skip string) []string {
 	flags := w.flags
 	flags.Skip = skip
-	return slices.Concat(flags.Arguments(), []string{"-test.v=test2json", "-test.paniconexit0", parallel}, flags.Args)
+	own := []string{"-test.v=test2json", "-test.paniconexit0", fmt.Sprint("-test.parallel=", cmp.Or(flags.Parallel, usualParallel))}
+	switch flags.Shuffle {
+	case "", noShuffle:
+	case drawnShuffle:
+		own = append(own, fmt.Sprint("-test.shuffle=", w.seed))
+	default:
+		own = append(own, "-test.shuffle="+flags.Shuffle)
+	}
+	return slices.Concat(flags.Arguments(), own, flags.Args)
 }
 
 // program returns the process of a run.
@@ -206,7 +226,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 	}
 	alone := native.Alone{
 		Seed: w.seed, Args: w.arguments(w.flags.Skip), Env: w.flags.Env, Dir: s.module.tested, Files: s.module.files, Alias: s.module.alias,
-		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Again: w.again,
+		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Watcher: w, Race: w.findRace, Again: w.again,
 	}
 	if w.kept != nil {
 		alone.Ended = w.kept.copyFiles
@@ -256,11 +276,19 @@ func (w *world) find(v checker.Violation, excerpt, stacks string) {
 		v.Mark += ", again with other numbers"
 	}
 	isSame := func(old checker.Violation) bool { return old.Mark == v.Mark && old.Detail == v.Detail }
-	if w.agenda.starts > 0 && slices.ContainsFunc(w.stage.Findings.All(), isSame) { // its test has run again
+	if w.agenda.starts > 0 && slices.ContainsFunc(all, isSame) { // its test has run again
+		return
+	}
+	isAlike := func(old checker.Violation) bool { return old.Identity() == v.Identity() && TestOf(old) == TestOf(v) }
+	if isOfGoroutines(v) && slices.ContainsFunc(all, isAlike) { // goroutines have other numbers in each start
 		return
 	}
 	if w.stage.Events != nil && stacks != "" {
-		w.stage.Events.Add(machine, kind.Panicked, "ends: "+v.Detail, "reason", v.Detail, "stack", stacks)
+		verb := "ends: "
+		if isOfGoroutines(v) {
+			verb = "fails: "
+		}
+		w.stage.Events.Add(machine, kind.Panicked, verb+v.Detail, "reason", v.Detail, "stack", stacks)
 	}
 	w.stage.Findings.Add(v)
 	if _, has := w.before[v.Identity()]; !has {

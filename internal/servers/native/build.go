@@ -38,6 +38,7 @@ type Source struct {
 	Tags          []string
 	Test          bool     // build the tests of the package
 	Child         bool     // build a program that tests start
+	Race          bool     // build with Go's race detector, which runtime 1 lacks
 	Runtime1      bool     // build with the overlay of older cases
 	Env           []string // for the go command
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
@@ -72,6 +73,12 @@ func Build(ctx context.Context, s Source) (*Binary, error) {
 	s.Package = cmp.Or(s.Package, ".")
 	if strings.HasPrefix(s.Package, "-") {
 		return nil, fmt.Errorf("%s is not a package; name a folder such as ./server, or an import path", s.Package)
+	}
+	if s.Race && s.Runtime1 {
+		return nil, errors.New("a case of runtime 1 cannot run with the race detector: carry it over first, with replay --carry-over")
+	}
+	if s.Race {
+		s.Tags = append(slices.Clip(s.Tags), "race")
 	}
 	b := newBuilder(ctx, s, dir)
 	if err := b.selectModules(); err != nil {
@@ -159,13 +166,14 @@ func (b *builder) overlay() (string, error) {
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return "", &UnsupportedError{GoVersion, tools.Version}
 	}
-	files := overlay.Files
+	var changed map[string]string
+	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race}
 	if b.source.Runtime1 {
-		files = runtime1.Files
+		changed, err = runtime1.Files(tools.Root, options.Test)
 	} else {
-		b.flags = append(b.flags, overlay.CompilerFlags(tools.Root)...)
+		b.flags = append(b.flags, overlay.CompilerFlags(tools.Root, options)...)
+		changed, err = overlay.Files(tools.Root, options)
 	}
-	changed, err := files(tools.Root, b.source.Test || b.source.Child)
 	if err != nil {
 		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", tools.Version, err)}
 	}
@@ -224,7 +232,11 @@ func (b *builder) link(replaced string) (*Binary, error) {
 		b.flags = append(b.flags, "-cover", "-covermode=set", "-coverpkg="+patterns)
 	}
 	// From Go 1.27 on, the linker would refuse the call of the runtime's gate from package syscall.
-	b.flags = append(b.flags, "-trimpath", fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug), "-tags="+strings.Join(s.Tags, ","), "-overlay", replaced)
+	linker := fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug)
+	if s.Race {
+		linker += overlay.RaceLinkerFlags
+	}
+	b.flags = append(b.flags, "-trimpath", linker, "-tags="+strings.Join(s.Tags, ","), "-overlay", replaced)
 	if s.Progress != nil {
 		args = append(args, "-v")
 	}
@@ -234,6 +246,11 @@ func (b *builder) link(replaced string) (*Binary, error) {
 	}
 	if err := b.checkCgo(); err != nil {
 		return nil, err
+	}
+	if s.Race {
+		if err := dropLoader(output); err != nil {
+			return nil, err
+		}
 	}
 	hash, err := hashOfProgram(output)
 	if err != nil {

@@ -51,6 +51,9 @@ type Config struct {
 	AtPlace func(*Place) (stall time.Duration, again int64)
 	// Scheduler may be nil. With one, calls and switches of goroutines take as long as on a real machine.
 	Scheduler Scheduler
+	Watcher   Watcher // it may be nil
+	// Race gets each report of a program that was built with Source.Race. It may be nil.
+	Race func(report string)
 
 	Files   *files.FS
 	Sockets *sockets.Stack

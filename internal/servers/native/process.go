@@ -46,6 +46,7 @@ type Process struct {
 	mappings    []*mapping
 	mirrors     int64 // how many there have been
 	scratch     []byte
+	race        []byte           // the start of a report
 	counters    map[uint64]int64 // see counterOf
 	unfolded    sim.Digest       // of the places of a test, whose answers name delays that may never come
 }
@@ -193,7 +194,7 @@ func (c *call) int(i int) int { return int(int32(c.Args[i])) }
 // serve makes a call, and writes its answer.
 func (p *Process) serve(c *call) {
 	h, digest := p.guest.header, p.config.Digest
-	if c.Number == abi.SimPlace && p.config.Scheduler != nil {
+	if c.Number == abi.SimPlace && p.config.Scheduler != nil || c.Number == abi.SimReport {
 		digest = &p.unfolded
 	}
 	p.now, h.Replied = max(p.now, c.Now), 0

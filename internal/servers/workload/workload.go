@@ -50,6 +50,8 @@ type Config struct {
 	Triggers bool
 	// With Forms, the noise draws the operations of forming.go and writeonce.go. With Control, it draws only the final ones.
 	Forms, Control bool
+	// WaitOf says where the operation of a client waits, or returns "". It may be nil.
+	WaitOf func(client sim.ProcID) string
 	// Trial is nil in a usual run. With one, the run has no verdict: see trial.go.
 	Trial *Trial
 	// Assertions has names that get a counter, also if no program reports them.
@@ -241,7 +243,7 @@ func (w *Workload) Overdue(when string) {
 	case !c.ran:
 		w.misuse(c.proc, "has not called simclient.Run %s: call it at once, and connect within the operations", when)
 	case o != nil && w.now() > max(o.began, w.finalAt).Add(w.ClosingTime()):
-		w.misuse(c.proc, "has not returned from %s, although its context has ended: pass the context to the library", o.what())
+		w.misuse(c.proc, "has not returned from %s, although its context has ended: %s", o.what(), w.adviceForStuck(c))
 	default:
 		rule, text := c.debt()
 		v := w.violation(checker.Liveness, rule, 0, fmt.Sprintf("%s %s. %s", text, when, c.failuresText()))
@@ -348,4 +350,14 @@ func (p *Plan) counters(c *counts) []world.OwnCount {
 		all = append(all, world.OwnCount{Group: "milestones", Name: counterName(name), Count: c.named[i], Doc: "times that a program reported: " + name})
 	}
 	return all
+}
+
+func (w *Workload) adviceForStuck(c *client) string {
+	const advice = "pass the context to the library"
+	if w.config.WaitOf != nil {
+		if wait := w.config.WaitOf(c.proc); wait != "" {
+			return wait + ". So " + advice + ", or call it in a goroutine and return when the context ends"
+		}
+	}
+	return advice
 }

@@ -14,6 +14,11 @@ import _ "embed"
 //go:embed abi.go
 var Source string
 
+// ReportSource is the text of reports.go.
+//
+//go:embed reports.go
+var ReportSource string
+
 // TestSource is the text of tests.go.
 //
 //go:embed tests.go

@@ -14,6 +14,7 @@ type change struct{ file, anchor, text string }
 // library holds the files that have been changed, and the first error.
 type library struct {
 	source string
+	race   bool
 	files  map[string]string
 	err    error
 }

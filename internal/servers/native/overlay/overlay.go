@@ -7,6 +7,7 @@
 //   - The clock moves when the program makes a system call, waits, or works for long (clock.go.txt).
 //   - No random choice depends on an earlier one (random.go.txt), also for the order of goroutines (order.go.txt).
 //   - Goroutines can stand still before locks, channel operations, atomics and calls of the disk (places.go.txt).
+//   - The runtime knows who holds a lock (locks.go.txt), and tests look for deadlocks (deadlocks.go.txt).
 //
 // A change must not move stored cases. It may add code and fields, because no choice depends on an address or a line.
 // It must not add a paid system call, a choice, or a switch of goroutines. Each change compiles all guests again.
@@ -109,15 +110,22 @@ var replacements = []change{
 		"TEXT runtime·sigreturn__sigaction(SB),NOSPLIT|NOFRAME,$0\n\tMOVQ $SYS_rt_sigreturn, AX; SYSCALL"},
 }
 
+// Options select further changes.
+type Options struct {
+	Test bool // for Go tests, and the programs that they start
+	Race bool // with Go's race detector
+}
+
 // Files returns the changed and the new files of the library in goroot, by their names below its folder src.
-// It returns an error if the library looks different from what the changes expect. test is for the build of Go tests.
-func Files(goroot string, test bool) (map[string]string, error) {
-	l := library{source: filepath.Join(goroot, "src"), files: map[string]string{
+// It returns an error if the library looks different from what the changes expect.
+func Files(goroot string, o Options) (map[string]string, error) {
+	l := library{source: filepath.Join(goroot, "src"), race: o.Race, files: map[string]string{
 		"runtime/simabi.go":          strings.Replace(abi.Source, "package abi", "package runtime", 1),
 		"runtime/simtestsabi.go":     strings.Replace(abi.TestSource, "package abi", "package runtime", 1),
+		"runtime/simreportsabi.go":   strings.Replace(abi.ReportSource, "package abi", "package runtime", 1),
 		"runtime/time_linux_amd64.s": "// time.now is in timeasm.go.\n",
 	}}
-	for _, name := range []string{"clock.go", "kernel.go", "names.go", "order.go", "places.go", "predict.go", "random.go", "scheduler.go"} {
+	for _, name := range []string{"clock.go", "kernel.go", "locks.go", "names.go", "order.go", "places.go", "predict.go", "random.go", "scheduler.go"} {
 		l.files["runtime/sim"+name] = textOf(name)
 	}
 	for _, name := range gated {
@@ -132,7 +140,11 @@ func Files(goroot string, test bool) (map[string]string, error) {
 	l.shareSeedOfMaps()
 	l.listPackages()
 	l.addPlaces()
-	if test {
+	l.addHolders()
+	if o.Race {
+		l.addRaceDetector()
+	}
+	if o.Test {
 		l.addTests()
 	} else {
 		l.files["runtime/simservers.go"] = textOf("servers.go")

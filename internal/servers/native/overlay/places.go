@@ -13,11 +13,15 @@ import (
 
 // CompilerFlags are for the go command. Outside the standard library, they make the compiler call the functions of
 // sync/atomic, which it would replace by instructions.
-func CompilerFlags(goroot string) []string {
-	flags := []string{"-gcflags=all=-d=ssa/intrinsics/off"}
+func CompilerFlags(goroot string, o Options) []string {
+	common := ""
+	if o.Race {
+		common = "-race "
+	}
+	flags := []string{"-gcflags=all=" + common + "-d=ssa/intrinsics/off"}
 	tops, _ := standardFolders(filepath.Join(goroot, "src")) // Files reports the error
 	for _, top := range tops {                               // go test of Go 1.27 misses the pattern std
-		flags = append(flags, "-gcflags="+top+"/...=")
+		flags = append(flags, "-gcflags="+top+"/...="+strings.TrimSpace(common))
 	}
 	return flags
 }
@@ -47,6 +51,21 @@ func (l *library) addPlaces() {
 		l.insert(place(diskCalls, "func "+call+"(", "nil", abi.SimSystemCall))
 	}
 	l.addAtomics()
+}
+
+// addHolders tells the runtime who has taken a lock.
+func (l *library) addHolders() {
+	const mutex, readWrite = "internal/sync/mutex.go", "sync/rwmutex.go"
+	const writes, reads = "simHolds(uintptr(simPointer(m)), 0)", "simHolds(uintptr(simPointer(rw)), 1)"
+	l.declare("simlocks.go", []string{"internal/sync", "sync"}, "simHolds(lock, reader uintptr)", "simEndsRead(lock uintptr)")
+	l.insert(
+		change{mutex, "if atomic.CompareAndSwapInt32(&m.state, 0, mutexLocked) ", writes},
+		change{mutex, "\tm.lockSlow()", writes},
+		change{readWrite, "if rw.readerCount.CompareAndSwap(c, c+1) ", reads},
+		change{readWrite, "func (rw *RWMutex) RUnlock() ", "simEndsRead(uintptr(simPointer(rw)))"},
+	)
+	const waited = "runtime_SemacquireRWMutexR(&rw.readerSem, false, 0)\n\t}"
+	l.replace(change{mutex, "\treturn true\n", "\t" + writes + "\n\treturn true\n"}, change{readWrite, waited, waited + "\n\t" + reads})
 }
 
 func (l *library) declarePlaces(packages ...string) {
@@ -80,7 +99,7 @@ func (l *library) addAtomics() {
 		if !atomicFunction.MatchString(old) {
 			l.err = cmp.Or(l.err, errors.New(file+" declares no function"))
 		}
-		l.files[file] = atomicFunction.ReplaceAllStringFunc(old, withPlace)
+		l.files[file] = atomicFunction.ReplaceAllStringFunc(old, l.withPlace)
 	}
 	l.files["sync/atomic/asm.s"] = "// The functions are in doc.go.\n"
 	for _, method := range []string{"Load", "Store", "Swap", "CompareAndSwap"} {
@@ -91,22 +110,29 @@ func (l *library) addAtomics() {
 	// A pointer must not pass a place as a uintptr, where the collector would miss it.
 	for function, instruction := range map[string]string{"Store": "Store", "Swap": "Xchg", "CompareAndSwap": "Cas"} {
 		l.insert(place(inRuntime, "func sync_atomic_"+function+"Pointer(", "ptr", abi.SimAtomic))
-		l.replace(change{inRuntime, "sync_atomic_" + function + "Uintptr((", "atomic." + instruction + "uintptr(("})
+		if !l.race {
+			l.replace(change{inRuntime, "sync_atomic_" + function + "Uintptr((", "atomic." + instruction + "uintptr(("})
+		}
 	}
 	l.replace(change{"crypto/internal/constanttime/constant_time.go", `panic("unreachable; must be intrinsicified")`, "if b { return 1 }; return 0"})
 }
 
-func withPlace(declaration string) string {
+func (l *library) withPlace(declaration string) string {
 	parts := atomicFunction.FindStringSubmatch(declaration)
 	pragmas, name, parameters, results := parts[1], parts[2], parts[3], parts[4]
-	call := name + "(" + parameter.ReplaceAllString(parameters, "$1$2") + ")"
-	switch {
-	case name == "LoadPointer": // so that escape analysis sees the flow
-		call = "return *addr"
-	case strings.HasSuffix(name, "Pointer"): // the runtime has these
+	if strings.HasSuffix(name, "Pointer") && name != "LoadPointer" { // the runtime has these
 		return declaration
-	case results != "":
+	}
+	before := callAt("addr", abi.SimAtomic)
+	call, further := name+"("+parameter.ReplaceAllString(parameters, "$1$2")+")", ""
+	if l.race {
+		call, before = ofDetector+call, before+"; simEnters(); defer simLeaves()"
+		further = "\n\n" + strings.Replace(strings.Replace(declaration, pragmas, "", 1), "func ", "func "+ofDetector, 1)
+	} else if name == "LoadPointer" { // so that escape analysis sees the flow
+		call = "*addr"
+	}
+	if results != "" {
 		call = "return " + call
 	}
-	return fmt.Sprintf("%s//go:noinline\nfunc %s(%s)%s { %s; %s }", pragmas, name, parameters, results, callAt("addr", abi.SimAtomic), call)
+	return fmt.Sprintf("%s//go:noinline\nfunc %s(%s)%s { %s; %s }%s", pragmas, name, parameters, results, before, call, further)
 }

@@ -32,7 +32,8 @@ const noteOnAllocations = "raftsim: AllocsPerRun can count more than in go test:
 func (l *library) addTests() {
 	l.files["runtime/simtests.go"] = textOf("tests.go")
 	l.declarePlaces("net", "os")
-	l.declare("simtests.go", []string{"testing"}, "simBeginTest()", "simCountsAllocations(change int)")
+	l.declare("simtests.go", []string{"testing"}, "simBeginTest()", "simCountsAllocations(change int)", "simLookAtTimeout()")
+	l.files["runtime/simdeadlocks.go"] = textOf("deadlocks.go")
 	l.addPrograms()
 	l.addFailures()
 	l.insert(
@@ -41,6 +42,8 @@ func (l *library) addTests() {
 		place("os/file.go", "func (f *File) Write(", "f", abi.SimSystemCall),
 		place("os/file.go", "func (f *File) WriteAt(", "f", abi.SimSystemCall),
 		change{"testing/allocs.go", "func AllocsPerRun(", fmt.Sprintf("simCountsAllocations(1); defer func() { if simCountsAllocations(-1); avg > 0 { simShow(%q) } }()", noteOnAllocations)},
+		change{"testing/testing.go", "m.timer = time.AfterFunc(*timeout, ", "simLookAtTimeout()"},
+		change{"runtime/proc.go", "func runExitHooks(", "defer simBeforeExit(code)"},
 		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
 	)
 	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {

@@ -1,0 +1,53 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/servers/dump"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// longWait is that for a lock which a standstill is worth naming.
+const longWait = time.Second
+
+// locksIn says who holds the locks for which goroutines wait in a standstill, or returns "".
+func locksIn(stacks string) string {
+	all := dump.ReadGoroutines(stacks)
+	if cycles := all.Cycles(); len(cycles) > 0 {
+		return "a deadlock: " + all.Explain(cycles[0][0])
+	}
+	waiting := slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.WaitsForLock() || g.Waited < longWait })
+	if len(waiting) == 0 {
+		return ""
+	}
+	return "a long wait for a lock: " + all.Explain(slices.MaxFunc(waiting, func(a, b *dump.Goroutine) int { return int(a.Waited - b.Waited) }))
+}
+
+// locksInStandstill returns a sentence about the first server that has such a wait, or "".
+func (w *world) locksInStandstill() string {
+	for _, n := range w.servers() {
+		if text := locksIn(w.traces.stacks[n.Proc]); text != "" {
+			return stage.NameOf(n.Proc) + " has " + text
+		}
+	}
+	return ""
+}
+
+// waitOfOperation is workload.Config.WaitOf.
+func (w *world) waitOfOperation(client sim.ProcID) string {
+	n := w.node(client)
+	if !n.up() {
+		return ""
+	}
+	all := dump.ReadGoroutines(n.life.process.Stacks())
+	at := slices.IndexFunc(all, func(g *dump.Goroutine) bool {
+		return slices.ContainsFunc(g.Stack, func(f dump.Frame) bool { return strings.HasSuffix(f.Function, "simclient.carryOut") })
+	})
+	if at < 0 {
+		return ""
+	}
+	return all.Explain(all[at])
+}

@@ -1,0 +1,251 @@
+package dump
+
+// Any goroutine may unlock a mutex, so a cycle of locks is not yet a deadlock: the holder of a lock may have handed it on.
+// A cycle is certain if the collector has found its goroutines leaked, or if it has lasted.
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A wait for a lock counts as endless after these times.
+const (
+	CycleLasts = 10 * time.Second // in a cycle of several goroutines
+	LatchLasts = time.Minute      // if the holder is the goroutine itself, or has ended: some programs wait for a signal in that way
+)
+
+// Goroutine is one of a native process.
+type Goroutine struct {
+	ID     int
+	State  string // "chan send"
+	Leaked bool   // nothing that can go on leads to its lock or channel
+	IsTest bool   // it runs a test, an example or TestMain, and does not wait for another test
+	Test   int    // the top-level test from which it descends, from 1; 0 for none
+	Waited time.Duration
+	Stack  Stack
+
+	object  uint64 // its lock or channel
+	element string // the type in that channel
+	holds   []hold // that keep it from its lock
+}
+
+type hold struct {
+	by    *Goroutine // nil if it has ended
+	id    int
+	reads bool
+	stack Stack
+}
+
+// Goroutines are sorted as the runtime has printed them.
+type Goroutines []*Goroutine
+
+const waitsForReaders, leakedState = "sync.RWMutex.Lock", " (leaked)"
+
+// ReadGoroutines reads the stacks of one native process, with the blocks about waits and holders that follow them.
+func ReadGoroutines(text string) (all Goroutines) {
+	text, _, _ = strings.Cut(text, "\nprocess ")
+	byID := map[int]*Goroutine{}
+	var waiter *Goroutine
+	for block := range strings.SplitSeq(text, "\n\n") {
+		head, frames, _ := strings.Cut(strings.TrimSpace(block), "\n")
+		const fieldsOfAWait = 6
+		fields := append(strings.SplitN(head, " ", fieldsOfAWait), make([]string, fieldsOfAWait)...)
+		number := func(field int) int64 {
+			n, _ := strconv.ParseInt(fields[field], 10, 64) // the runtime prints only digits there
+			return n
+		}
+		switch id := int(number(1)); fields[0] {
+		case "goroutine":
+			g := &Goroutine{ID: id, Stack: readFrames(frames)}
+			if _, creator, _ := strings.Cut(frames, "created by "); !slices.ContainsFunc(g.Stack, Frame.isOwn) { // as after go mu.Lock()
+				g.Stack = append(g.Stack, readFrames(strings.Replace(creator, " in goroutine ", "(", 1))...)
+			}
+			g.State, g.Leaked = strings.CutSuffix(stateOf(head), leakedState)
+			isOfTesting := func(f Frame) bool { return strings.HasPrefix(f.Function, "testing.") }
+			g.IsTest = (id == 1 || slices.ContainsFunc(g.Stack, func(f Frame) bool { return f.Function == "testing.tRunner" })) &&
+				len(g.Stack) > 0 && !isOfTesting(g.Stack[0])
+			byID[id], all = g, append(all, g)
+		case "waits":
+			if waiter = byID[id]; waiter != nil {
+				waiter.Test, waiter.Waited, waiter.object, waiter.element = int(number(2)), time.Duration(number(3)), uint64(number(4)), fields[5]
+			}
+		case "holds":
+			if reads := number(3) == 1; waiter != nil && reads == (waiter.State == waitsForReaders) {
+				waiter.holds = append(waiter.holds, hold{by: byID[id], id: id, reads: reads, stack: readFrames(frames)})
+			}
+		}
+	}
+	return all
+}
+
+// Cycle has goroutines that each wait for a lock of the next one.
+type Cycle []*Goroutine
+
+// Cycles returns the cycles of locks, also those that are not certain. No goroutine is in two.
+func (all Goroutines) Cycles() (cycles []Cycle) {
+	seen := map[*Goroutine]bool{}
+	var visit func(path Cycle, g *Goroutine) bool
+	visit = func(path Cycle, g *Goroutine) bool {
+		if at := slices.Index(path, g); at >= 0 {
+			cycles = append(cycles, slices.Clone(path[at:]))
+			return true
+		}
+		if g == nil || seen[g] {
+			return false
+		}
+		seen[g] = true
+		return slices.ContainsFunc(g.holds, func(h hold) bool { return visit(append(path, g), h.by) })
+	}
+	for _, g := range all {
+		visit(nil, g)
+	}
+	return cycles
+}
+
+// Lacks returns how long the cycle must still last until it is certain, or 0.
+func (c Cycle) Lacks() (most time.Duration) {
+	needed := CycleLasts
+	if len(c) == 1 {
+		needed = LatchLasts
+	}
+	for _, g := range c {
+		if !g.Leaked {
+			most = max(most, needed-g.Waited)
+		}
+	}
+	return most
+}
+
+// Mark names the functions that wait.
+func (c Cycle) Mark() string {
+	var names []string
+	for _, g := range c {
+		names = append(names, g.Stack.Own().Name())
+	}
+	slices.Sort(names)
+	return "in " + strings.Join(slices.Compact(names), " and ")
+}
+
+// Lacks returns how long a goroutine must still wait until it is certain that it never goes on, or 0. It returns false if another
+// goroutine can end the wait.
+func (g *Goroutine) Lacks() (time.Duration, bool) { return g.lacks(nil) }
+
+func (g *Goroutine) lacks(path Cycle) (least time.Duration, isStuck bool) {
+	if g.Leaked {
+		return 0, true
+	}
+	if at := slices.Index(path, g); at >= 0 {
+		return path[at:].Lacks(), true
+	}
+	const longestPath = 8 // bounds the search among readers
+	for _, h := range g.holds {
+		lacking, stuck := max(0, LatchLasts-g.Waited), h.by == nil
+		if h.by != nil && len(path) < longestPath {
+			lacking, stuck = h.by.lacks(append(slices.Clip(path), g))
+		}
+		if stuck && (!isStuck || lacking < least) {
+			least, isStuck = lacking, true
+		}
+	}
+	return least, isStuck
+}
+
+// IsStuck reports whether a goroutine can never go on.
+func (g *Goroutine) IsStuck() bool {
+	lacking, isStuck := g.Lacks()
+	return isStuck && lacking == 0
+}
+
+// WaitsForLock reports whether a goroutine waits for a mutex.
+func (g *Goroutine) WaitsForLock() bool { return strings.Contains(g.State, "Mutex.") }
+
+// Explain says what some goroutines wait for, then the same about the holders of their locks, and then about the cycles.
+func (all Goroutines) Explain(first ...*Goroutine) string {
+	const mostSentences = 6
+	queue := slices.Clone(first)
+	for _, c := range all.Cycles() {
+		queue = append(queue, c...)
+	}
+	var told []*Goroutine
+	var sentences []string
+	for len(queue) > 0 && len(sentences) < mostSentences {
+		g := queue[0]
+		queue = queue[1:]
+		if slices.Contains(told, g) {
+			continue
+		}
+		told = append(told, g)
+		sentence, holder := g.sentence()
+		if holder != nil && holder != g && slices.Contains(told, holder) && holder.waitsFor(g) {
+			sentence += ", which closes the cycle"
+		}
+		sentences = append(sentences, sentence)
+		if holder != nil {
+			queue = slices.Insert(queue, 0, holder)
+		}
+	}
+	return strings.Join(sentences, "; ")
+}
+
+// waitsFor follows the holders that sentence names.
+func (g *Goroutine) waitsFor(other *Goroutine) bool {
+	var passed []*Goroutine
+	for ; g != nil && g != other && !slices.Contains(passed, g); _, g = g.sentence() {
+		passed = append(passed, g)
+	}
+	return g == other
+}
+
+func (g *Goroutine) name() string {
+	if g.IsTest && g.ID != 1 {
+		return fmt.Sprintf("goroutine %d (the test)", g.ID)
+	}
+	return fmt.Sprint("goroutine ", g.ID)
+}
+
+// sentence says what a goroutine waits for. Of several readers, it prefers one that is stuck.
+func (g *Goroutine) sentence() (text string, holder *Goroutine) {
+	text = g.name() + " " + g.Wait()
+	if len(g.holds) == 0 {
+		return text, nil
+	}
+	h := g.holds[max(0, slices.IndexFunc(g.holds, func(h hold) bool { return h.by == nil || h.by.Leaked || h.by.WaitsForLock() }))]
+	took := "has taken it"
+	switch {
+	case h.reads:
+		took = "has taken it for reading"
+	case h.by != nil && h.by.State == waitsForReaders && h.by.object == g.object:
+		took = "has asked for it first, to write,"
+	}
+	switch h.by {
+	case nil:
+		return fmt.Sprintf("%s, and goroutine %d %s in %v and has ended", text, h.id, took, h.stack), nil
+	case g:
+		return fmt.Sprintf("%s, and %s itself in %v", text, took, h.stack), g
+	}
+	return fmt.Sprintf("%s, and goroutine %d %s in %v", text, h.id, took, h.stack), h.by
+}
+
+// Wait says what a goroutine waits for, and where: "waits for a lock in kv.(*Store).Put (store.go:31)".
+func (g *Goroutine) Wait() string { return fmt.Sprintf("%s in %v", g.verb(), g.Stack) }
+
+func (g *Goroutine) verb() string {
+	channel := "a channel"
+	if g.element != "" {
+		channel += " of " + g.element
+	}
+	verb, has := map[string]string{
+		"sync.Mutex.Lock": "waits for a lock", waitsForReaders: "waits for a lock", "sync.RWMutex.RLock": "waits for a read lock",
+		"chan send": "waits to send on " + channel, "chan receive": "waits to receive from " + channel,
+		"chan send (nil chan)": "sends on a nil channel", "chan receive (nil chan)": "receives from a nil channel",
+		"select": "waits at a select", "select (no cases)": "waits at an empty select", "sleep": "sleeps", "IO wait": "waits for input or output",
+		"sync.WaitGroup.Wait": "waits for a WaitGroup", "sync.Cond.Wait": "waits for a sync.Cond", "runnable": "runs", "running": "runs",
+	}[g.State]
+	if !has {
+		return "has the state [" + g.State + "]"
+	}
+	return verb
+}

@@ -1,0 +1,184 @@
+package gotest
+
+// A deadlock in a test that runs ends the program. After the last test, the goroutines that are left go on for a while. Only
+// their deadlocks, leaks and races count then: go test would never have seen their output, their panics or their exits.
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/evidence"
+	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/native"
+)
+
+const ruleDeadlock, ruleLeak = "deadlock", "leak"
+
+const (
+	afterTests = time.Second
+	// mostLooksAfter bounds how often a wait for a lock makes that time longer.
+	mostLooksAfter = 3
+)
+
+// watch is what one start of the program has said about its goroutines.
+type watch struct {
+	tests      []string // the top-level ones, as dump.Goroutine.Test counts them
+	atTimeout  dump.Goroutines
+	culprits   []string     // of a deadlock
+	exit       *native.Exit // of the tests, if goroutines have gone on after it
+	looksAfter int
+	isJudged   bool // those goroutines are
+}
+
+func (j *judge) testOf(g *dump.Goroutine) string {
+	if g.Test < 1 || g.Test > len(j.watch.tests) {
+		return ""
+	}
+	return j.watch.tests[g.Test-1]
+}
+
+// Looks implements native.Watcher.
+func (w *world) Looks(text string) bool {
+	j, all := w.output, dump.ReadGoroutines(text)
+	stuck := slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.IsTest || !g.IsStuck() })
+	if len(stuck) > 0 {
+		j.endMessage()
+		for _, g := range stuck {
+			j.findStuckTest(all, g, text)
+		}
+		return true
+	}
+	for _, c := range all.Cycles() {
+		if test := j.testOf(c[0]); c.Lacks() == 0 && slices.Contains(j.running, test) {
+			j.endMessage()
+			f := deadlockOf(all, c, test, text)
+			f.formerRule, f.former = ruleStuck, test
+			j.find(f)
+			j.watch.culprits = append(j.watch.culprits, j.innermostOf(test)...)
+		}
+	}
+	return len(j.watch.culprits) > 0
+}
+
+// innermostOf returns the subtests of a top-level test that run, or that test.
+func (j *judge) innermostOf(top string) []string {
+	return slices.DeleteFunc(innermost(j.running, j.running), func(test string) bool { return topLevel(test) != top })
+}
+
+// findStuckTest adds the violation that the test would have at its timeout.
+func (j *judge) findStuckTest(all dump.Goroutines, g *dump.Goroutine, stacks string) {
+	f := failure{rule: ruleStuck, text: "deadlock: " + explainAround(all, g), mark: markOfStuck, former: j.testOf(g), stacks: stacks}
+	tests := j.innermostOf(j.testOf(g))
+	if g.Test == 0 { // an example, or TestMain
+		tests = j.soleTest()
+	}
+	switch len(tests) {
+	case 0:
+		j.findEnd(f)
+		return
+	case 1:
+		f.test = tests[0]
+		j.watch.culprits = append(j.watch.culprits, f.test)
+	default: // a later start has fewer of these parallel subtests
+		j.findEnd(f)
+		return
+	}
+	f.mark = joined(f.test, markOfStuck)
+	j.find(f)
+}
+
+// explainAround names some goroutines, and then the others of their tests that can never go on.
+func explainAround(all dump.Goroutines, first ...*dump.Goroutine) string {
+	var others []*dump.Goroutine
+	for _, g := range all {
+		isNear := slices.ContainsFunc(first, func(f *dump.Goroutine) bool { return f.Test == g.Test })
+		isTold := slices.ContainsFunc(others, func(o *dump.Goroutine) bool { return o.Stack.Own() == g.Stack.Own() })
+		if isNear && !isTold && isLeak(g) && !slices.Contains(first, g) {
+			others = append(others, g)
+		}
+	}
+	return all.Explain(slices.Concat(first, others)...)
+}
+
+// isLeak leaves out the goroutines of package testing, and those of the rest of the standard library that no code of the user waits in.
+func isLeak(g *dump.Goroutine) bool { return g.IsStuck() && g.Stack.WaitsInOwnCode() }
+
+func deadlockOf(all dump.Goroutines, c dump.Cycle, test, stacks string) failure {
+	return failure{rule: ruleDeadlock, test: test, text: "deadlock: " + dump.Goroutines(c).Explain(c[0]), mark: c.Mark(), stacks: stacks, isBeside: true}
+}
+
+// TimesOut implements native.Watcher.
+func (w *world) TimesOut(text string) { w.output.watch.atTimeout = dump.ReadGoroutines(text) }
+
+// whyStuck returns what to add to the message of a timeout, or "".
+func whyStuck(all dump.Goroutines) string {
+	waiting := slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.IsTest })
+	if len(waiting) == 0 {
+		return ""
+	}
+	for _, g := range all {
+		if g.WaitsForLock() && g.Waited >= dump.CycleLasts {
+			waiting = append(waiting, g)
+		}
+	}
+	return ": " + explainAround(all, waiting...)
+}
+
+// Exits implements native.Watcher.
+func (w *world) Exits(exit native.Exit) time.Duration {
+	j := w.output
+	if len(j.open) > 0 || !j.ended {
+		return 0
+	}
+	j.watch.exit = &exit
+	return afterTests
+}
+
+// LooksAfter implements native.Watcher.
+func (w *world) LooksAfter(text string) (further time.Duration) {
+	j, all := w.output, dump.ReadGoroutines(text)
+	for _, g := range all {
+		lacking, _ := g.Lacks()
+		further = max(further, lacking)
+	}
+	j.watch.looksAfter++
+	if further > 0 && j.watch.looksAfter < mostLooksAfter {
+		return further + time.Millisecond
+	}
+	j.watch.isJudged = further == 0
+	var inCycles []*dump.Goroutine
+	for _, c := range all.Cycles() {
+		if c.Lacks() == 0 {
+			j.find(deadlockOf(all, c, j.testOf(c[0]), text))
+			inCycles = append(inCycles, c...)
+		}
+	}
+	for _, g := range all {
+		if isLeak(g) && !slices.Contains(inCycles, g) {
+			j.noteLeak(g, text)
+		}
+	}
+	return 0
+}
+
+// noteLeak takes a goroutine that can never go on. Those with one test and one place count once.
+func (j *judge) noteLeak(g *dump.Goroutine, stacks string) {
+	w, test := j.world, j.testOf(g)
+	where := joined(test, g.Wait())
+	if w.leaks.Of(where) > 0 || len(w.leaks) >= evidence.MostLeaks {
+		return
+	}
+	w.leaks.Add(where, 1)
+	if w.flags.Leaks {
+		own := g.Stack.Own()
+		text := fmt.Sprintf("%s, and can never go on", dump.Goroutines{g}.Explain(g))
+		j.find(failure{rule: ruleLeak, test: test, text: text, mark: joined(test, own.Name(), w.system.module.sourceOf(own)), stacks: g.Stack.Grouped(g.State), isGrouped: true, isBeside: true})
+	}
+}
+
+// isOfGoroutines reports whether a violation counts although the program has passed.
+func isOfGoroutines(v checker.Violation) bool {
+	return v.Rule == ruleDeadlock || v.Rule == ruleLeak || v.Rule == ruleRace
+}

@@ -1,0 +1,39 @@
+package gotest
+
+import (
+	"path"
+	"strconv"
+	"strings"
+
+	"raftsim/internal/servers/dump"
+)
+
+const ruleRace = "data-race"
+
+// raceMessage is that with which package testing fails a test during which the detector has reported a race.
+const raceMessage = "race detected during execution of test"
+
+// findRace is native.Config.Race. The mark has no test, because the detector reports a race only once in a process.
+func (w *world) findRace(report string) {
+	j, race := w.output, dump.ReadRace(report)
+	j.endMessage()
+	test := j.current()
+	if tests := j.watch.tests; test == "" && j.ended && len(tests) == 1 {
+		test = tests[0]
+	}
+	j.hasRace = true
+	j.find(failure{
+		rule: ruleRace, test: test, text: race.String(), mark: race.Mark(w.system.module.sourceOf),
+		stacks: race.Stacks(), isGrouped: true, calls: race.Calls(), isBeside: true,
+	})
+}
+
+// sourceOf returns the line of a frame in the tested package, or "".
+func (m *moduleCopy) sourceOf(f dump.Frame) string {
+	number, _ := strconv.Atoi(f.Line) // 0 is no line
+	if strings.Contains(f.File, "@v") || path.Dir(f.File) != m.name {
+		return ""
+	}
+	text, _ := m.line(path.Base(f.File), number)
+	return text
+}

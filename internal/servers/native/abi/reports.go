@@ -1,0 +1,17 @@
+package abi
+
+// This file is also compiled into the runtime of guests.
+
+// SimReport is the call (text, its bytes, kind, argument). It takes no time, and stays out of the digest.
+const SimReport = 509
+
+// These are the kinds of SimReport. Those from SimAsksToLook on come only from Go tests.
+const (
+	SimRacePiece    = iota // a piece of the output of the race detector
+	SimDetectorEnds        // that detector cannot go on
+	SimAsksToLook          // with the result 0, the guest never looks at its goroutines
+	SimLooks               // the text has the goroutines, while tests run
+	SimTimesOut            // the same, at their timeout
+	SimExits               // the argument is the exit code; the result is for how long the goroutines go on, or 0
+	SimLooksAfter          // the text has the goroutines after that time; the result is a further time
+)
