@@ -57,7 +57,7 @@ const (
 	// Log: the program writes a line. The text is that line.
 	Log = "log"
 	// State: the state of a process from now on. The text is its short form: "leads term 3". Values:
-	// status (up, down, paused, gone or spare), and any others. Tools draw these if they are there:
+	// status (up, down, paused, gone or spare), [kind] (the name of its table in cluster.toml), and any others. Tools draw these if they are there:
 	// role (leader, candidate, asks, follower), term, vote, leader (processes), commit, durable, applied,
 	// first and last (indexes of the log), terms (a list of pairs: the index from which a term holds, and
 	// the term), snapshot (its index), voters, outgoing, learners (lists of processes), changes (a list of
@@ -70,11 +70,12 @@ const (
 	// (a list of processes), theirs (their digest), odd (1 if it is the odd one; 0 if the others may as well be).
 	Differed = "differed"
 	// Passes: a goroutine of a Go test passes a place during a delay. Values: line (of that delay), place, object (the address of
-	// its lock or channel, or 0), near (1 in the package of the delay), own (1 for the delayed goroutine, also after the delay).
+	// its lock or channel, or 0), near (1 in the package of the delay), own (1 for the delayed goroutine, also after the delay),
+	// wakes (1 if a sleep or a timeout of a test ends).
 	Passes = "passes"
 	// Situation: a rare situation occurs. Values: name. The text describes it.
 	Situation = "situation"
-	// Told: anything else, in words only.
+	// Told: anything else. A redirect that a client has followed has the values number, server and redirect.
 	Told = "told"
 )
 

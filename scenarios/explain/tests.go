@@ -38,17 +38,33 @@ func (h *history) testNeeds() (all []string) {
 	return all
 }
 
-// overtaking says what others did during the delay of a line: at the next lock or channel of the delayed goroutine that they
-// have used, or else last in its package, or else last at all.
+// overtaking says what others did during the delay of a line.
 func (h *history) overtaking(line string) string {
-	var own, others []record.Event
+	var own, others, wakes []record.Event
 	for _, e := range h.before {
-		if e.Kind == kind.Passes && e.Str("line") == line && e.Int("own") == 1 {
+		switch {
+		case e.Kind != kind.Passes || e.Str("line") != line:
+		case e.Int("wakes") == 1:
+			wakes = append(wakes, e)
+		case e.Int("own") == 1:
 			own = append(own, e)
-		} else if e.Kind == kind.Passes && e.Str("line") == line {
+		default:
 			others = append(others, e)
 		}
 	}
+	if len(wakes) == 0 {
+		return overtakersOf(own, others)
+	}
+	text := "During that wait, " + passages(wakes, func(*record.Event) bool { return true })
+	if len(others) > 0 {
+		text += " " + overtakersOf(own, others)
+	}
+	return text
+}
+
+// overtakersOf says what others did at the next lock or channel of a delayed goroutine that they have used, or else last in
+// its package, or else last at all.
+func overtakersOf(own, others []record.Event) string {
 	for _, next := range own {
 		if same := passages(others, func(e *record.Event) bool { return e.Int("object") == next.Int("object") }); same != "" && next.Int("object") != 0 {
 			return "Meanwhile, at the lock or channel that it uses next: " + same

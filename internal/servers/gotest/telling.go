@@ -78,5 +78,5 @@ func (s *scheduler) Follows(p native.Passage, delay int, own bool) {
 	}
 	f.seen[key] = f.seen[key] || !own
 	s.world.stage.Events.Add(machine, kind.Passes, s.goroutineOf(p)+" "+p.Place.Operation.Verb()+" in "+nameOf(p.Place),
-		"line", f.line, "place", p.Place.Name, "object", p.Object, "own", own, "near", p.Place.Package == f.pkg, "mark", -1)
+		"line", f.line, "place", p.Place.Name, "object", p.Object, "own", own, "near", p.Place.Package == f.pkg, "wakes", p.Place.Operation == native.Wakes, "mark", -1)
 }

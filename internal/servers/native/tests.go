@@ -58,6 +58,9 @@ const Unlocked, Starts Operation = abi.SimUnlocked, abi.SimStart
 // Atomic is the operation of a function of sync/atomic.
 const Atomic Operation = abi.SimAtomic
 
+// Wakes is only for Scheduler.Follows: a sleep or a timeout of a test has ended.
+const Wakes Operation = abi.SimWakes
+
 // Verb says what a goroutine does at such a place.
 func (o Operation) Verb() string {
 	return [...]string{
@@ -65,6 +68,7 @@ func (o Operation) Verb() string {
 		abi.SimClose: "closes a channel", abi.SimSelect: "enters a select", abi.SimWaitGroup: "changes a WaitGroup",
 		abi.SimSystemCall: "makes a system call", abi.SimStart: "starts a goroutine", abi.SimStarted: "has started a goroutine",
 		abi.SimAtomic: "uses an atomic variable", abi.SimAwait: "waits for a sync.Cond", abi.SimWake: "signals a sync.Cond",
+		abi.SimWakes: "ends a sleep or reaches a timeout",
 	}[o]
 }
 

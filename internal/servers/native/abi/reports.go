@@ -15,3 +15,6 @@ const (
 	SimExits               // the argument is the exit code; the result is for how long the goroutines go on, or 0
 	SimLooksAfter          // the text has the goroutines after that time; the result is a further time
 )
+
+// SimWakes is a further operation of SimFollows: a timer has ended the wait of a test.
+const SimWakes = SimWake + 1

@@ -77,7 +77,7 @@ var insertions = []change{
 	// Random choices.
 	{"runtime/runtime2.go", "\tvalgrindStackID ", "sim simGoroutine"},
 	{"runtime/time.go", "\tisFake bool ", "simChild uint64"},
-	{"runtime/time.go", "func (t *timer) unlockAndRun(", "simFiring = t.simChild"},
+	{"runtime/time.go", "func (t *timer) unlockAndRun(", "simFiring, simInTimer = t.simChild, true"},
 	{"runtime/proc.go", "newg.startpc = fn.fn", "simBorn(newg, callergp)"},
 	{"runtime/rand.go", "func maps_rand() ", "return 0"},
 	{"runtime/select.go", "// generate permuted order", "simOrder := simSelectKey(sys.GetCallerPC(), ncases)"},

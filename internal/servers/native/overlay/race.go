@@ -57,6 +57,8 @@ func (l *library) addRaceDetector() {
 	)
 	l.insert(
 		change{"runtime/race.go", "func racefini() ", "return"}, // the host has each report, so the exit code stays
+		// The one processor would pass on what each timer's creator has done to all later timers, and so hide races.
+		change{"runtime/time.go", "func (t *timer) unlockAndRun(", "if ts := &getg().m.p.ptr().timers; ts.raceCtx != 0 && bubble == nil { racectxend(ts.raceCtx); ts.raceCtx = 0 }"},
 		change{kernel, "number, a := simRegisters[0]", "if simIsDetector() { if result, ok := simForDetector(number, a); ok { return result } }"},
 		change{kernel, "at, size, access, flags := a[0]", "if size > 0 && simIsFixed(at, size) { return simMapFixed(a, size) }"},
 		change{kernel, "func simUnmap(", "if simIsFixed(a[0], a[1]) { return simReal(11, a[0], a[1], 0, 0, 0, 0) }"},

@@ -1,0 +1,98 @@
+//go:build linux && amd64
+
+package command
+
+import (
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+const oneSeed = "test --workers 1 --shrink 0 "
+
+func enterGoroutines(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{
+		"deadlocks_test.go": textOf("testdata/goroutines/deadlocks_test.go"), "races_test.go": textOf("testdata/goroutines/races_test.go"),
+	})
+}
+
+func TestDeadlocksAndLeaks(t *testing.T) {
+	enterGoroutines(t)
+	for test, parts := range map[string][]string{
+		"StuckAtOwnLock":   {"(the test) waits for a lock in mine.rejectStale", "has taken it itself in mine.rejectStale"},
+		"StuckBehindCycle": {"waits for a lock in mine.takeBoth", "which closes the cycle"},
+		"StuckAtChannel":   {"deadlock: goroutine", "waits to receive from a channel of int"},
+		"StuckReader":      {"has asked for it first, to write", "has taken it for reading", "which closes the cycle"},
+		"CycleAfterwards":  {"TestCycleAfterwards: deadlock: ", "which closes the cycle"},
+	} {
+		out := simrun(t, cli.ExitViolation, oneSeed+"-run "+test, parts...)
+		if strings.Contains(out, "timed out") {
+			t.Errorf("%s lasts until its timeout:\n%s", test, out)
+		}
+	}
+	simrun(t, cli.ExitViolation, oneSeed+"-timeout 2s -run StuckAtOwnLock", "timed out after 2s: ", "has taken it itself")
+	simrun(t, cli.ExitViolation, oneSeed+"-run Stuck|Leak", "tests run to their end: 5", "TestLeak: waits to send")
+	simrun(t, cli.ExitPass, oneSeed+"-run Leak", "with --leaks", "in 1 seed: TestLeak: waits to send on a channel of string in mine.answer")
+	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run Leak", "can never go on")
+	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run Sound", "3 passed")
+	repeatsItself(t, "TEST-deadlock")
+}
+
+func TestExplainNamesTheSleepOfATest(t *testing.T) {
+	enterGoroutines(t)
+	for _, test := range []string{"TestLateAnswer", "TestEarlyLook"} {
+		out := simrun(t, cli.ExitViolation, "test --workers 1 -count 100 -failfast -run "+test)
+		simrun(t, cli.ExitPass, commandIn(t, out, "explain"), "(the test) ends a sleep or reaches a timeout in mine."+test)
+	}
+}
+
+func TestRacesOfTests(t *testing.T) {
+	enterGoroutines(t)
+	simrun(t, cli.ExitPass, oneSeed+"-run Race")
+	simrun(t, cli.ExitPass, oneSeed+"-race -short -count 30 -run Ordered")
+	simrun(t, cli.ExitViolation, oneSeed+"-race -run OrderedMemory", "2048 MiB")
+	simrun(t, cli.ExitViolation, oneSeed+"-race -run Race", "in mine.(*counter).add", "in mine.TestRaceWithAtomic.func1",
+		"in mine.TestRaceWithAtomicType.func1", "in mine.TestRaceInMap.func1")
+	simrun(t, cli.ExitViolation, oneSeed+"-race -run RaceAfterwards", "in mine.TestRaceAfterwards.func1.1")
+	simrun(t, cli.ExitViolation, oneSeed+"-race -run RaceBehindTimers", "in mine.TestRaceBehindTimers.func1")
+	out := simrun(t, cli.ExitViolation, "test --workers 1 -race -run Race$")
+	simrun(t, cli.ExitPass, commandIn(t, out, "explain"), "the later read, by goroutine", "the earlier write, by goroutine", "was started in")
+	repeatsItself(t, "TEST-data-race")
+
+	// A known race does not hide another one, and package testing adds no failure of its own.
+	writeKnown(`finding = "TEST/data-race: counter.add: func (c *counter) add() { c.n++ }, and counter.add: func (c *counter) add() { c.n++ }, in mine"`)
+	simrun(t, cli.ExitPass, oneSeed+"-race --known known.toml -run Race$")
+	simrun(t, cli.ExitViolation, oneSeed+"-race --known known.toml -run Race$|InMap")
+}
+
+// repeatsItself replays the first seed file of a rule.
+func repeatsItself(t *testing.T, rule string) {
+	t.Helper()
+	file := must(filepath.Glob("simrun-out/*" + rule + "*.seed"))[0]
+	simrun(t, cli.ExitViolation, "replay "+file, "reproduced", "this is the same run")
+}
+
+func TestRaceAndDeadlockOfAServer(t *testing.T) {
+	buildsServers(t)
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster .")
+	const campaign = "--cluster . campaign mixed --seeds 1-3 --workers 1 --shrink 0"
+	simrun(t, cli.ExitPass, campaign+" --race")
+	edit("sim/server/main.go", `"sync"`, `"sync"; "time"`)
+	edit("sim/server/main.go", "flag.Parse()", `flag.Parse()
+	beats := 0
+	for range 2 {
+		go func() { time.Sleep(time.Millisecond); beats++ }()
+	}
+	//deadlock`)
+	out := simrun(t, cli.ExitViolation, campaign+" --race", "CRASH/data-race", "in main.main.func1")
+	repeatsItself(t, "CRASH-data-race")
+	simrun(t, cli.ExitPass, "explain "+regexp.MustCompile(`\S+data-race\S+\.seed`).FindString(out), "the later read, by goroutine", "the earlier write, by goroutine")
+
+	edit("sim/server/main.go", "//deadlock", "time.AfterFunc(time.Second, func() { mutex.Lock() })")
+	simrun(t, cli.ExitViolation, "--cluster . run calm", "n1 has a long wait for a lock", "has taken it in main.main.func2", "and has ended")
+}

@@ -1,0 +1,126 @@
+package mine
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"sync"
+	"testing"
+	"time"
+)
+
+var global sync.Mutex
+
+func tick() {
+	go func() {
+		for range time.Tick(500 * time.Millisecond) {
+		}
+	}()
+}
+
+func takeBoth(first, second *sync.Mutex) {
+	first.Lock()
+	defer first.Unlock()
+	time.Sleep(100 * time.Millisecond)
+	second.Lock()
+	defer second.Unlock()
+}
+
+func rejectStale(term int) {
+	global.Lock()
+	if term < 2 {
+		return
+	}
+	global.Unlock()
+}
+
+func TestStuckAtOwnLock(t *testing.T) {
+	tick()
+	rejectStale(1)
+	rejectStale(2)
+}
+
+var a, b sync.Mutex
+
+func TestStuckBehindCycle(t *testing.T) {
+	tick()
+	var wg sync.WaitGroup
+	wg.Go(func() { takeBoth(&a, &b) })
+	wg.Go(func() { takeBoth(&b, &a) })
+	wg.Wait()
+}
+
+func TestStuckAtChannel(t *testing.T) {
+	tick()
+	votes := make(chan int)
+	go func() { votes <- 1 }()
+	<-votes
+	<-votes
+}
+
+var table sync.RWMutex
+
+func TestStuckReader(t *testing.T) {
+	table.RLock()
+	go table.Lock()
+	time.Sleep(time.Second)
+	table.RLock()
+}
+
+func TestCycleAfterwards(t *testing.T) {
+	var log, peers sync.Mutex
+	go takeBoth(&log, &peers)
+	go takeBoth(&peers, &log)
+}
+
+func answer(to chan string) { to <- "late" }
+
+func TestLeak(t *testing.T) { go answer(make(chan string)) }
+
+var work = make(chan int)
+
+func TestSoundIdleWorker(t *testing.T) {
+	go func() {
+		for range work {
+		}
+	}()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Hour)
+	go func() { <-ctx.Done(); cancel() }()
+}
+
+func TestSoundLatch(t *testing.T) {
+	var latch sync.Mutex
+	latch.Lock()
+	time.AfterFunc(30*time.Second, latch.Unlock)
+	latch.Lock()
+	done := make(chan bool)
+	time.AfterFunc(5*time.Minute, func() { close(done) })
+	<-done
+}
+
+func TestSoundLateGoroutines(t *testing.T) {
+	for i, late := range []func(){func() { panic("late") }, func() { os.Exit(3) }, func() { t.Error("late") }, func() { fmt.Println("FAIL") }} {
+		done := make(chan bool)
+		go func() { time.Sleep(time.Duration(i+1) * 100 * time.Millisecond); late(); close(done) }()
+		go func() { <-done }()
+	}
+}
+
+func TestLateAnswer(t *testing.T) {
+	answers := make(chan bool, 1)
+	go func() { answers <- true }()
+	select {
+	case <-answers:
+	case <-time.After(2 * time.Millisecond):
+		t.Fatal("no answer")
+	}
+}
+
+func TestEarlyLook(t *testing.T) {
+	answers := make(chan bool, 1)
+	go func() { answers <- true }()
+	time.Sleep(2 * time.Millisecond)
+	if len(answers) == 0 {
+		t.Fatal("no answer")
+	}
+}
