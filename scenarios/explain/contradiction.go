@@ -18,10 +18,19 @@ type conflict struct {
 type access struct {
 	*checker.Account
 	key, value string
-	empty      bool // the read found no value
+	values     []any // the elements of value, if it is a list; else only value
+	empty      bool  // the read found no value, or the write is a delete
 }
 
 func (a *access) id() operationID { return idOf(a.Client, a.Seq) }
+
+// leaves returns the value that a write, a cas or an append puts into its key, or nil.
+func (a *access) leaves() any {
+	if a.Verb == "read" || len(a.values) == 0 {
+		return nil
+	}
+	return a.values[len(a.values)-1]
+}
 
 // before reports whether a had ended when b began.
 func (a *access) before(b *access) bool { return a.Return > 0 && a.Return < b.Call }
@@ -34,18 +43,18 @@ func (a *access) before(b *access) bool { return a.Return > 0 && a.Return < b.Ca
 // that ends before one of the other begins.
 func contradiction(accounts []checker.Account, named []operationID) *conflict {
 	byKey, mixed := make(map[string][]*access), make(map[string]bool)
+	changes := make(map[string][]*access) // by key, with those that failed
 	var reads []*access
 	for i := range accounts {
 		a := &accounts[i]
-		if a.Failed {
-			continue
+		one := accessOf(a)
+		if one != nil && a.Verb != "read" {
+			changes[one.key] = append(changes[one.key], one)
 		}
-		pair, _ := a.Answer.([]any)
-		if len(pair) != 2 {
-			return nil // not a map of keys
-		}
-		one := &access{Account: a, key: fmt.Sprint(pair[0]), value: fmt.Sprint(pair[1]), empty: pair[1] == nil}
 		switch {
+		case a.Failed:
+		case one == nil:
+			return nil // not a map of keys
 		case a.Verb == "write" && !one.empty:
 			byKey[one.key] = append(byKey[one.key], one)
 		case a.Verb != "read":
@@ -59,18 +68,58 @@ func contradiction(accounts []checker.Account, named []operationID) *conflict {
 	}
 	slices.SortFunc(reads, func(a, b *access) int { return cmp.Compare(a.Return, b.Return) })
 	for _, read := range reads {
+		if source := failedSource(read, changes[read.key]); source != nil {
+			return found(fmt.Sprintf("%v reads the value of %v, which its client had counted as without effect.", read.id(), source.id()), read, source)
+		}
 		if mixed[read.key] {
 			continue
 		}
-		if found := against(read, byKey[read.key]); found != nil {
+		if found := against(read, byKey[read.key], changes[read.key]); found != nil {
 			return found
 		}
 	}
 	return nil
 }
 
+// accessOf returns nil for an operation that is not one on a map of keys.
+func accessOf(a *checker.Account) *access {
+	pair, _ := a.Answer.([]any)
+	if len(pair) != 2 {
+		return nil
+	}
+	values, isList := pair[1].([]any)
+	if !isList && pair[1] != nil {
+		values = pair[1:]
+	}
+	return &access{Account: a, key: fmt.Sprint(pair[0]), value: fmt.Sprint(pair[1]), values: values, empty: pair[1] == nil}
+}
+
+// failedSource returns a change without effect whose value a read shows, and that no other change has written; or nil.
+func failedSource(read *access, changes []*access) *access {
+	for _, a := range changes {
+		if !a.Failed || a.leaves() == nil {
+			continue
+		}
+		same := func(value any) bool { return fmt.Sprint(value) == fmt.Sprint(a.leaves()) }
+		if slices.ContainsFunc(read.values, same) && !slices.ContainsFunc(changes, func(b *access) bool { return !b.Failed && same(b.leaves()) }) {
+			return a
+		}
+	}
+	return nil
+}
+
+// failedDelete returns the last delete without effect that can lie between a write and a read, or nil.
+func failedDelete(write, read *access, changes []*access) *access {
+	for _, a := range slices.Backward(changes) {
+		if a.Failed && a.Verb == "write" && a.empty && !a.before(write) && !read.before(a) {
+			return a
+		}
+	}
+	return nil
+}
+
 // against returns what contradicts a read among the accesses of its key, or nil.
-func against(read *access, all []*access) *conflict {
+func against(read *access, all, changes []*access) *conflict {
 	writes, lastBegun := make(map[string]*access), make(map[string]*access) // by value
 	var firstEnded *access                                                  // in the group of the read
 	for _, a := range all {
@@ -104,6 +153,10 @@ func against(read *access, all []*access) *conflict {
 			text := fmt.Sprintf("The write %v had ended before %v began", newer.id(), read.id())
 			if newer != its {
 				text = fmt.Sprintf("%v had read the value of %v before %v began", newer.id(), its.id(), read.id())
+			}
+			if deleted := failedDelete(its, read, changes); read.empty && deleted != nil {
+				return found(fmt.Sprintf("%s, but %v finds no value. The client had counted the delete %v as without effect.", text, read.id(), deleted.id()),
+					read, newer, its, deleted)
 			}
 			if read.empty {
 				return found(fmt.Sprintf("%s, but %v finds no value.", text, read.id()), read, newer, its)

@@ -11,8 +11,25 @@ func account(client, call, ret uint64, verb string, value any) checker.Account {
 	return checker.Account{Client: client, Seq: 1, Call: call, Return: ret, Verb: verb, Answer: []any{"k0", value}}
 }
 
+func failed(a checker.Account) checker.Account {
+	a.Failed = true
+	return a
+}
+
 func TestContradictions(t *testing.T) {
+	const noEffect = ", which its client had counted as without effect."
 	for want, accounts := range map[string][]checker.Account{
+		"c2#1 reads the value of c1#1" + noEffect: {failed(account(1, 1, 2, "write", "a")), account(2, 3, 4, "read", "a")},
+		"c3#1 reads the value of c1#1" + noEffect: {failed(account(1, 1, 2, "cas", []any{nil, "a"})), account(3, 3, 4, "read", "a")},
+		"c3#1 reads the value of c2#1" + noEffect: {
+			account(1, 1, 2, "append", "a"), failed(account(2, 3, 4, "append", "b")), account(3, 5, 6, "read", []any{"a", "b"}),
+		},
+		"The write c1#1 had ended before c3#1 began, but c3#1 finds no value. The client had counted the delete c2#1 as without effect.": {
+			account(1, 1, 2, "write", "a"), failed(account(2, 3, 4, "write", nil)), account(3, 5, 6, "read", nil),
+		},
+		"c2#1 reads the value of c3#1, which began only later.": {
+			failed(account(1, 1, 2, "write", "a")), account(2, 3, 4, "read", "a"), account(3, 5, 6, "write", "a"),
+		},
 		"c1#1 reads a value that no client wrote to k0.":                       {account(1, 1, 2, "read", "a")},
 		"c1#1 reads the value of c2#1, which began only later.":                {account(1, 1, 2, "read", "a"), account(2, 3, 4, "write", "a")},
 		"The write c1#1 had ended before c2#1 began, but c2#1 finds no value.": {account(1, 1, 2, "write", "a"), account(2, 3, 4, "read", nil)},

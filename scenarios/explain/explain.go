@@ -41,6 +41,8 @@ type Explanation struct {
 	Losses []string
 	// Waits says for a standstill which process waits for which one. Errors counts the errors that clients got.
 	Waits, Errors []string
+	// Stopped is when the answers stopped at a standstill. It is 0 if the violation names no operation without an answer.
+	Stopped sim.Time
 	// LastLines has the last distinct log lines of a server that crashed, or of all servers at a standstill.
 	LastLines []Event
 	// LeftOut says which events the record lacks; "" if it is whole.
@@ -146,7 +148,7 @@ func FromRecord(r *record.Record, signature string) (*Explanation, error) {
 		e.Stack, e.Losses, e.LastLines = h.stack(), h.losses(), h.lastLines(last.Procs, linesBeforeCrash)
 	case f.Property == checker.Liveness:
 		e.Servers, e.drawsLogs = h.states()
-		e.Stack = h.goroutines()
+		e.Stack, e.Stopped = h.goroutines(), h.stopped()
 		e.Waits, e.Errors, e.LastLines = h.waits(), h.errors(), h.lastLines(h.servers(), linesAtStandstill)
 	}
 	return e, nil

@@ -17,7 +17,7 @@ const realServers = "native"
 type odd struct {
 	servers []string
 	since   sim.Time
-	when    string   // that time in words: "the last agreement"
+	when    string   // that time in words: "the first fault"
 	detail  string   // of the violation
 	serves  sim.Time // the end of the first starts: a client has an answer, or a fault strikes
 }
@@ -42,7 +42,7 @@ func (h *history) findOdd(operations []Operation, shrunk bool) odd {
 			o.servers = append(o.servers, e.Strs("others")...)
 		}
 		if o.since > 0 {
-			o.when = "the last agreement"
+			o.since, o.when = h.firstReached(e), "the agreed position"
 		}
 		return o
 	}
@@ -56,6 +56,21 @@ func (h *history) findOdd(operations []Operation, shrunk bool) odd {
 		}
 	}
 	return o
+}
+
+// firstReached returns when a server first showed the position of the last agreement before a difference. In an idle
+// cluster, servers agree on that position long after the cause. If the record lacks the agreement, it returns its time.
+func (h *history) firstReached(differed *record.Event) sim.Time {
+	since := sim.Time(differed.Int("since"))
+	shows := func(e *record.Event) bool {
+		return e.Kind == kind.Inspected && e.Value("position") != nil && e.Str("part") == differed.Str("part")
+	}
+	agreed := h.newest(func(e *record.Event) bool { return shows(e) && e.Proc == differed.Proc && e.At == since })
+	if agreed == nil {
+		return since
+	}
+	first := slices.IndexFunc(h.before, func(e record.Event) bool { return shows(&e) && e.Int("position") == agreed.Int("position") })
+	return h.before[first].At
 }
 
 // struckBy returns the servers that an event strikes. A fault at a cue shows its target only by the effect.

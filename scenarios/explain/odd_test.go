@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/scenarios/record"
+	"raftsim/sim"
 )
 
 // lostWrite plays real servers. West answers a write, loses it with its power, and gives its revision out again.
@@ -85,8 +86,8 @@ func TestRealServersShowTheCause(t *testing.T) {
 
 func TestInspectionNamesTheOddServer(t *testing.T) {
 	for odd, want := range [][]string{
-		{"What east and west did, logged and lost since the last agreement, at 0.500000", "HERE THE CONTRADICTION SHOWS", "The violation shows"},
-		{"What east did, logged and lost since the last agreement, at 0.500000", "THIS BREAKS THE RULE", "east broke the rule"},
+		{"What east and west did, logged and lost since the agreed position, at 0.500000", "HERE THE CONTRADICTION SHOWS", "The violation shows"},
+		{"What east did, logged and lost since the agreed position, at 0.500000", "THIS BREAKS THE RULE", "east broke the rule"},
 	} {
 		p := lostWrite()
 		p.send("west", "east", "data", 0)
@@ -94,6 +95,73 @@ func TestInspectionNamesTheOddServer(t *testing.T) {
 		text := written(t, explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed)), TextOptions{})
 		if inOrder(t, text, want...); strings.Contains(text, "differs") {
 			t.Error("the violation has the words of that event already:\n", text)
+		}
+	}
+}
+
+func TestLogBeginsWhereTheAgreedPositionWasReached(t *testing.T) {
+	p := lostWrite()
+	shows := func(server, part string, position int) int {
+		p.timer(server)
+		p.add(server, kind.Inspected, "", "part", part, "position", position)
+		return int(p.now)
+	}
+	shows("east", "other", 7)
+	shows("east", "kv", 6)
+	reached := shows("west", "kv", 7)
+	p.timer("east")
+	p.log("east", "skips entry 8")
+	shows("east", "kv", 7)
+	since := shows("east", "kv", 7)
+	shows("east", "kv", 9)
+	differed := p.add("east", kind.Differed, "differs", "part", "kv", "since", since, "others", []string{"west"}, "odd", 1)
+	text := written(t, explanationOf(t, p.broken(checker.StateMachineSafety, "east", differed)), TextOptions{})
+	inOrder(t, text, "the agreed position, at "+seconds(sim.Time(reached)), "> skips entry 8", "THIS BREAKS THE RULE")
+}
+
+func TestOutcomeComesBeforeALongRequest(t *testing.T) {
+	p := lostWrite()
+	request := "4716 (ttl=5s): " + strings.Repeat("grant; ", 40)
+	p.operation(1, 3, "west", "write", request)
+	text := written(t, explanationOf(t, p.judged([2]uint64{1, 3})), TextOptions{})
+	inOrder(t, text, "c1 begins set k0 4716; the answer at", "is ok; in full: set k0 4716 (ttl=5s): grant;",
+		"c1#3 set k0 4716: ok (WRONG), from west; in full: set k0 4716 (ttl=5s): grant;")
+}
+
+// West applies a write, and redirects its client to a server that is down.
+func TestRedirectedWriteIsShown(t *testing.T) {
+	p := newPlay()
+	p.System, p.ListedOperations = realServers, true
+	p.operation(1, 1, "east", "read", "")
+	p.timer("c1")
+	write := checker.Account{Client: 1, Seq: 2, Verb: "write", Answer: []any{"k0", "v:17"}, Failed: true}
+	write.Call = p.add("c1", kind.Invoked, "begins set k0 17", "number", 2, "what", "set k0 17")
+	p.timer("c1")
+	p.add("c1", kind.Told, "has followed a redirect", "number", 2, "server", "west", "redirect", "307 (to east)")
+	write.Return = p.add("c1", kind.Failed, "fails", "number", 2, "server", "east", "error", "refused")
+	p.Accounts = append(p.Accounts, write)
+	p.operation(2, 1, "west", "read", "17")
+	const redirect = "refused; west had redirected it with 307 (to east)"
+	inOrder(t, written(t, explanationOf(t, p.broken(checker.Linearizability, "")), TextOptions{}), "c1 begins set k0 17; it fails at", redirect,
+		"c1#2 set k0 17: counted as without effect, after the error "+redirect, "c2#1 reads the value of c1#2, which its client had counted as without effect.")
+}
+
+// The reads of c1 get no answers, while its writes still do.
+func TestAnswersStop(t *testing.T) {
+	p := lostWrite()
+	p.operation(1, 3, "west", "read", "4715")
+	p.operation(2, 5, "west", "read", "4715")
+	want := sim.Time(p.now)
+	for number := 4; number <= 8; number += 2 {
+		p.timer("c1")
+		p.add("c1", kind.Invoked, "begins get k0", "number", number, "what", "get k0")
+		p.operation(1, number+1, "west", "write", "4716")
+	}
+	r := p.broken(checker.Liveness, "")
+	for number, want := range map[uint64]sim.Time{8: want, 9: 0} {
+		r.Findings[0].Against = checker.Evidence{}.With(1, number)
+		if got := explanationOf(t, r).Stopped; got != want {
+			t.Errorf("with c1#%d the answers stop at %v, want %v", number, got, want)
 		}
 	}
 }

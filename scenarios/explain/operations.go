@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
@@ -16,11 +17,16 @@ type Operation struct {
 	Name   string // "c2#4"
 	What   string // in the user's words: "set k0 17"
 	Answer string
-	// Ended is sim.Never if the client got no answer. The operation may then take effect at any later time.
+	// Ended is sim.Never if the outcome is unknown. The operation may then take effect at any later time.
 	Began, Ended sim.Time
 	Servers      []string // that handled it; the one that answered is the last
 	Wrong        bool     // its answer shows the violation
+	NoEffect     bool     // its client has counted it as without effect; Answer is the error
+	Redirects    []Redirect
 }
+
+// Redirect is an answer after which a client has sent its request again.
+type Redirect struct{ Server, Answer string }
 
 // ownJudge is the rule of a judge that the user has written.
 const ownJudge = "own-judge"
@@ -103,6 +109,7 @@ func (h *history) adopt(ids []operationID) bool {
 // operation collects the events of an operation. It reports false if the record lacks its beginning.
 func (h *history) operation(id operationID) (o Operation, found bool) {
 	o = Operation{Name: id.String(), Ended: sim.Never}
+	noEffect := slices.ContainsFunc(h.Accounts, func(a checker.Account) bool { return a.Failed && idOf(a.Client, a.Seq) == id })
 	handles := func(server string) {
 		if server != "" && o.Ended == sim.Never {
 			o.Servers = append(slices.DeleteFunc(o.Servers, func(name string) bool { return name == server }), server)
@@ -118,10 +125,47 @@ func (h *history) operation(id operationID) (o Operation, found bool) {
 			o.What, o.Began, found = sim.Printable(e.Str("what")), e.At, true
 		case kind.Handled:
 			handles(e.Proc)
+		case kind.Told:
+			if isRedirect(e) {
+				handles(e.Str("server"))
+				o.Redirects = append(o.Redirects, redirectOf(e))
+			}
+		case kind.Failed:
+			if noEffect && h.System == realServers { // other clients make several attempts
+				o.Answer, o.Ended, o.NoEffect = sim.Printable(e.Str("error")), e.At, true
+			}
 		case kind.Completed:
 			handles(e.Str("server"))
 			o.Answer, o.Ended, o.Wrong = sim.Printable(e.Str("answer")), e.At, e == h.shows && !h.tie
 		}
 	}
 	return o, found
+}
+
+func isRedirect(e *record.Event) bool { return e.Kind == kind.Told && e.Value("redirect") != nil }
+
+func redirectOf(e *record.Event) Redirect {
+	return Redirect{Server: sim.Printable(e.Str("server")), Answer: sim.Printable(e.Str("redirect"))}
+}
+
+// redirectWords returns the words that follow an outcome. They name a repeated redirect once.
+func redirectWords(all []Redirect) (text string) {
+	for i, r := range all {
+		if slices.Index(all, r) == i {
+			text += fmt.Sprintf("; %s had redirected it with %s", r.Server, r.Answer)
+		}
+	}
+	return text
+}
+
+// splitRequest returns the words that stand before an outcome, and those after it. Only the beginning of a long request
+// stands before it.
+func splitRequest(what string) (before, after string) {
+	const most = 48 // bytes
+	if len(what) <= most {
+		return what, ""
+	}
+	before, _, _ = strings.Cut(what, " (") // options
+	before, _, _ = strings.Cut(before, ": ")
+	return clipped(before, most), "; in full: " + what
 }

@@ -195,7 +195,7 @@ func joins(e *record.Event) bool {
 	case kind.Log, kind.Fault, kind.Invoked, kind.Completed, kind.Abandoned:
 		return false
 	}
-	return e.Str("file") == ""
+	return e.Str("file") == "" && !isRedirect(e)
 }
 
 // add appends what the same step has done next.
@@ -242,6 +242,8 @@ func (h *history) event(e *record.Event) Event {
 		one.operation, one.failed, one.mark = true, true, -1
 	case kind.Invoked, kind.Handled, kind.Completed, kind.Abandoned:
 		one.operation = true
+	case kind.Told:
+		one.operation = isRedirect(e)
 	}
 	if first := h.firstOfStep(e); first != nil && first.Kind == kind.Delivered && first.Proc == e.Proc {
 		one.From = first.Str("from")

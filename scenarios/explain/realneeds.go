@@ -15,6 +15,7 @@ import (
 // asked is an operation of the case, and those like it that its client did next.
 type asked struct {
 	begin, end *record.Event // end is the answer or the error, or nil
+	redirects  []Redirect
 	times      int
 	until      sim.Time
 }
@@ -29,7 +30,7 @@ func (h *history) realNeeds() (all []string) {
 	if len(operations) > 2*maxNeeds {
 		var verbs []record.Event
 		for _, a := range operations {
-			verbs = append(verbs, slices.Repeat([]record.Event{{Values: []record.Value{{Name: "name", Is: a.verb()}}}}, a.times)...)
+			verbs = append(verbs, slices.Repeat([]record.Event{{Values: []record.Value{{Name: "name", Is: verbOf(a.begin)}}}}, a.times)...)
 		}
 		all, operations = append(all, h.sentences(verbs, "operation")...), nil
 	}
@@ -80,6 +81,10 @@ func (h *history) asked() (all []asked) {
 				open[operationOf(e)] = len(each)
 				each = append(each, asked{begin: e, times: 1})
 			}
+		case kind.Told:
+			if at, ok := open[operationOf(e)]; ok && isRedirect(e) {
+				each[at].redirects = append(each[at].redirects, redirectOf(e))
+			}
 		case kind.Completed, kind.Failed:
 			if at, ok := open[operationOf(e)]; ok {
 				each[at].end = e
@@ -100,20 +105,21 @@ func (h *history) asked() (all []asked) {
 	return all
 }
 
-func (a *asked) verb() string {
-	verb, _, _ := strings.Cut(a.begin.Str("what"), " ")
+func verbOf(invoked *record.Event) string {
+	verb, _, _ := strings.Cut(invoked.Str("what"), " ")
 	return verb
 }
 
 // sort is equal for operations that one sentence can tell.
-func (a *asked) sort() [5]string {
+func (a *asked) sort() [6]string {
 	end := cmp.Or(a.end, new(record.Event))
-	return [...]string{a.begin.Proc, a.verb(), a.begin.Str("key"), end.Kind, end.Str("server")}
+	return [...]string{a.begin.Proc, verbOf(a.begin), a.begin.Str("key"), end.Kind, end.Str("server"), fmt.Sprint(len(a.redirects))}
 }
 
 func (a *asked) words() string {
 	const most = 180 // bytes of an answer
-	text := a.begin.Proc + " " + a.begin.Text
+	what, request := splitRequest(a.begin.Str("what"))
+	text := a.begin.Proc + " " + strings.Replace(a.begin.Text, a.begin.Str("what"), what, 1)
 	switch {
 	case a.end == nil:
 		text += "; it has no answer yet"
@@ -122,6 +128,7 @@ func (a *asked) words() string {
 	default:
 		text += fmt.Sprintf("; the answer at %s is %s", seconds(a.end.At), clipped(plainJSON(a.end.Str("answer")), most))
 	}
+	text += redirectWords(a.redirects) + request
 	if a.times > 1 {
 		text += fmt.Sprintf("; %d more like it follow, until %s", a.times-1, seconds(a.until))
 	}

@@ -27,6 +27,38 @@ func (h *history) waits() (all []string) {
 	return all
 }
 
+// stopped returns the time of the last answer before the standstill; without such an answer, the beginning of the standstill.
+func (h *history) stopped() sim.Time {
+	first := h.firstUnanswered()
+	if first == nil {
+		return 0
+	}
+	answer := h.newest(func(e *record.Event) bool { return e.Kind == kind.Completed && e.Number < first.Number })
+	return cmp.Or(answer, first).At
+}
+
+// firstUnanswered returns the event that begins a standstill, or nil. Other clients and verbs may still get answers. So it
+// takes the client and the verb of the operation that the violation names, and finds the first attempt since their last answer.
+func (h *history) firstUnanswered() (first *record.Event) {
+	if len(h.named) == 0 {
+		return nil
+	}
+	id, answered := h.named[0], make(map[int64]bool)
+	for i := len(h.before) - 1; i >= 0; i-- {
+		switch e := &h.before[i]; {
+		case operationOf(e).client != id.client || e.Int("number") > id.number:
+		case e.Kind == kind.Completed:
+			answered[e.Int("number")] = true
+		case e.Kind != kind.Invoked, first != nil && verbOf(e) != verbOf(first):
+		case answered[e.Int("number")]:
+			return first
+		default:
+			first = e
+		}
+	}
+	return first
+}
+
 // goroutines says where the goroutines of programs wait. The record has the most suspicious ones of each
 // process first. They keep that order, and the processes in which something hangs come first.
 func (h *history) goroutines() (all []string) {

@@ -214,10 +214,13 @@ func (e *Explanation) writeOperations(p *page) {
 			if e.real && !p.All {
 				o.Answer = plainJSON(o.Answer)
 			}
-			ended, text, servers := "-", o.Name+" "+p.short(o.What, most)+": ", o.Servers
+			what, request := splitRequest(o.What)
+			ended, text, servers := "-", o.Name+" "+what+": ", o.Servers
 			switch {
 			case o.Ended == sim.Never:
 				text += "no answer"
+			case o.NoEffect:
+				ended, text, servers = seconds(o.Ended), text+"counted as without effect, after the error "+p.short(o.Answer, 2*most), nil
 			case o.Answer == "":
 				ended, text = seconds(o.Ended), text+"an empty answer"
 			case e.Violation.Rule == ownJudge: // the evidence can be anywhere in the answer
@@ -231,9 +234,10 @@ func (e *Explanation) writeOperations(p *page) {
 			if n := len(servers) - 1; n >= 0 && o.Ended != sim.Never {
 				text, servers = text+", from "+servers[n], servers[:n]
 			}
-			if len(servers) > 0 {
+			if len(servers) > 0 && len(o.Redirects) == 0 { // the redirects name them
 				text += " (sent to " + sentences.List(servers) + strings.Repeat(" too", btoi(o.Ended != sim.Never)) + ")"
 			}
+			text += redirectWords(o.Redirects) + p.short(request, most+len(what))
 			wrap(w, fmt.Sprintf("%10s %10s  ", seconds(o.Began), ended), strings.Repeat(" ", 25), text)
 		}
 	})

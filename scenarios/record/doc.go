@@ -12,8 +12,9 @@
 //	failed     number, error, [server]    an attempt fails
 //	completed  number, answer, [server]   the client has its answer
 //	abandoned  number                     the client gives up
+//	told       number, server, redirect   the client has followed this answer to another place
 //	waits      for, [since], [stack]      at a standstill, a process waits for another one
-//	state      status, ...                the state of a process from now on
+//	state      status, [kind], ...        the state of a process from now on; kind names its [[server]] table
 //	log        [info]                     the program writes a line; info is 1 below the level of a warning
 //
 // A system may add kinds of its own, such as "voted" with a term and a peer. Any event may have the

@@ -22,6 +22,8 @@ type report struct {
 	Text   string `json:",omitempty"` // the error; or the error that a rule has turned into the answer "missing"
 	Server string `json:",omitempty"` // the last one that was asked
 	Advice string `json:",omitempty"` // if no rule covers the answer
+
+	Redirects []redirect `json:",omitempty"` // those that the client has followed
 }
 
 // client carries out operations, one at a time.
@@ -66,6 +68,7 @@ func (c *client) server(host string) Server {
 func (c *client) ask(r Request, op operation, deadline time.Time) report {
 	r.Field, _ = op.fill(r.Field, asItIs) // Check has seen it
 	at, untried := (target{Server: c.server(op.Server)}), c.asked()
+	var followed []redirect
 	for hops := 0; ; {
 		untried = slices.DeleteFunc(untried, func(s Server) bool { return s.Name == at.Name })
 		a, sent, err := c.exchange(r, op, at, deadline)
@@ -78,17 +81,21 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 		case err != nil && !sent && at.guessed && len(untried) > 0:
 			at = target{Server: untried[0], guessed: true}
 		case err != nil && !sent:
-			return report{Is: failed, Server: at.Name, Text: err.Error()}
+			return report{Is: failed, Server: at.Name, Text: err.Error(), Redirects: followed}
 		case err != nil:
-			return report{Is: unknown, Server: at.Name, Text: err.Error()}
+			return report{Is: unknown, Server: at.Name, Text: err.Error(), Redirects: followed}
 		case means == Redirect && leadsOn && hops < maxHops:
+			followed = append(followed, redirectOf(at, a))
 			at = next
 			hops++
 		case means == Redirect && len(untried) > 0:
+			followed = append(followed, redirectOf(at, a))
 			server, _ := namedIn(a.text, untried)
 			at = target{Server: server, guessed: true}
 		default:
-			return c.conclude(r, op, at.Name, a, means)
+			end := c.conclude(r, op, at.Name, a, means)
+			end.Redirects = followed
+			return end
 		}
 	}
 }

@@ -211,6 +211,19 @@ func TestRedirects(t *testing.T) {
 	}
 }
 
+func TestReportHasTheRedirects(t *testing.T) {
+	for _, last := range []string{"200 ", "hang up", "down"} {
+		b := withHTTP(t, "503 not leader", "307 http://LAST/set", last)
+		b.Operations = map[string]Request{"put": {Words: Words("PUT /set"), Rules: rules(Redirect, "not leader")}}
+		end := b.carryOut(operation{Name: "put", Server: "n1"}, time.Now().Add(time.Minute))
+		place := "http://localhost:" + b.Servers[2].Port + "/set"
+		want := []redirect{{Server: "n1", Answer: "503 not leader"}, {Server: "n2", Answer: "307 http://LAST/set", Location: place}}
+		if diff := cmp.Diff(want, end.Redirects); diff != "" {
+			t.Errorf("%s: %s", last, diff)
+		}
+	}
+}
+
 // An old value comes from a server, so it can be any text.
 func TestValuesStayText(t *testing.T) {
 	const old = "a/b?&\"\r\nX: ${key}"

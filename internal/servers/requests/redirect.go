@@ -21,6 +21,21 @@ type target struct {
 // maxHops is how many redirects of HTTP or of Redis Cluster an operation follows.
 const maxHops = 10
 
+// redirect is an answer after which the client has sent its request again.
+type redirect struct {
+	Server   string // that gave the answer
+	Answer   string
+	Location string `json:",omitempty"` // of HTTP
+}
+
+func redirectOf(from target, a answer) redirect {
+	r := redirect{Server: from.Name, Answer: a.String()}
+	if a.location != nil {
+		r.Location = a.location.String()
+	}
+	return r
+}
+
 // follow returns where the protocol itself sends a request after an answer. found is false if it names no place.
 func (c *client) follow(from target, a answer) (to target, found bool) {
 	if a.location != nil {

@@ -229,6 +229,7 @@ func (c *client) complete(m *message) {
 		c.pay(o)
 	}
 	if w.listens() {
+		c.noteRedirects(o, m.Redirects)
 		w.note(c.proc, kind.Completed, fmt.Sprintf("has the answer to %s%s: %s", o.name(), o.fromAnother(), o.answerText()), "number", o.Number, "answer", o.answerText(), "server", o.endedAt)
 	}
 	if !w.serves {
@@ -262,6 +263,7 @@ func (c *client) abandon(how outcome, m *message) {
 		means += fmt.Sprintf("; it tried %.200s", o.tried)
 	}
 	if w.listens() {
+		c.noteRedirects(o, m.Redirects)
 		values := []any{"number", o.Number, "error", fmt.Sprintf("%.200s", reason), "server", o.endedAt}
 		if m.Advice != "" {
 			values = append(values, "advice", m.Advice)
@@ -270,4 +272,16 @@ func (c *client) abandon(how outcome, m *message) {
 		w.note(c.proc, kind.Abandoned, fmt.Sprintf("gives up %s: %s", o.name(), means), "number", o.Number)
 	}
 	w.judgeProgress(o, len(m.Options) == 0)
+}
+
+// noteRedirects notes the redirects of an operation. The client reports them only at its end.
+func (c *client) noteRedirects(o *operation, all []redirect) {
+	for _, r := range all {
+		answer := r.Answer
+		if r.Location != "" {
+			answer += fmt.Sprintf(" (to %.140s)", r.Location)
+		}
+		text := fmt.Sprintf("has followed a redirect of %s for %s: %s", r.Server, o.name(), answer)
+		c.workload.note(c.proc, kind.Told, text, "number", o.Number, "server", r.Server, "redirect", answer, "mark", -1)
+	}
 }

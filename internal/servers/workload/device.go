@@ -96,7 +96,12 @@ type message struct {
 	// Only the client of package requests sets these, at the end of an operation.
 	Server string // the last one that it has asked
 	Advice string // a sentence on the key of cluster.toml that would cover the answer; "" if one does
+
+	Redirects []redirect // those that it has followed
 }
+
+// redirect is that of package requests.
+type redirect struct{ Server, Answer, Location string }
 
 type reply struct {
 	Servers []string      `json:",omitempty"`

@@ -73,6 +73,31 @@ func TestOptionsInWords(t *testing.T) {
 	}
 }
 
+func TestRedirectsAreRecorded(t *testing.T) {
+	b := newBench(t, Settings{Model: "kv"}, "op c1 t0 = put k0 at n1 after 1s with 7", "op c2 t0 = put k1 at n1 after 2s with 8")
+	events, s := new(runs.Writer), newStore()
+	b.run.Events = events
+	wantPass(t, b, b.play(func(o op) message {
+		if o.Draw == 8 {
+			return message{Is: "failed", Redirects: []redirect{{Server: "n1", Answer: "307", Location: "http://n2/k1"}}}
+		}
+		m := s.serve(o)
+		if o.Draw == 7 {
+			m.Redirects = []redirect{{Server: "n1", Answer: "MOVED 1 n2"}}
+		}
+		return m
+	}))
+	var got []string
+	for _, e := range events.Finish(runs.Summary{}).Events {
+		if e.Value("redirect") != nil {
+			got = append(got, e.Str("server")+" "+e.Str("redirect"))
+		}
+	}
+	if want := []string{"n1 MOVED 1 n2", "n1 307 (to http://n2/k1)"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestLongAnswerEndsAfterAField(t *testing.T) {
 	field := `"Key":"` + strings.Repeat("k", 120) + `"`
 	o := operation{answer: []byte("{" + field + "," + field + "}"), verb: new(verb)}
