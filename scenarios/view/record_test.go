@@ -163,6 +163,28 @@ func TestCauseOfHostedAnswer(t *testing.T) {
 	}
 }
 
+// TestStandstill opens at the last answer, a minute before the violation.
+func TestStandstill(t *testing.T) {
+	const client = 101
+	w := &record.Writer{Vocabulary: new(sim.Vocabulary)}
+	w.AddProcess(1, "server")
+	w.Begin(1, 1e9, 0, 1, kind.Step, "")
+	w.Add(1, kind.State, "runs", "status", "up", "kind", "coordinator")
+	w.Add(client, kind.Invoked, "begins", "client", "c1", "number", 1, "what", "get k0")
+	w.Add(client, kind.Completed, "has the answer", "client", "c1", "number", 1)
+	w.Begin(2, 2e9, 0, client, kind.Step, "")
+	w.Add(client, kind.Invoked, "begins", "client", "c1", "number", 2, "what", "get k0")
+	w.Begin(3, 60e9, 0, 0, kind.Step, "")
+	broken := checker.Violation{Property: checker.Liveness, Rule: "no-progress", At: 60e9, Step: 3, Against: checker.Evidence{}.With(1, 2)}
+	w.AddViolation(broken)
+	c := play(t, w.Finish(record.Summary{Verdict: "violation", Steps: 3, End: 60e9, Findings: []record.Finding{{Violation: broken}}}))
+	c.Shows("#verdict", "The answers stopped at 1.0")
+	c.Shows("#clock", "1.0")
+	c.Shows(".server .kind", "coordinator")
+	c.Click(browsertest.MiddleOf("#broke"))
+	c.Shows("#clock", "60.0")
+}
+
 // TestForeignRecord plays the record of an unknown system. Its text stays text, and its values have the
 // names that pages draw, but other types.
 func TestForeignRecord(t *testing.T) {

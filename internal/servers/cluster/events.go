@@ -87,6 +87,9 @@ func (w *world) noteStates() {
 		if s.leads {
 			text, values = text+", leads", append(values, "role", "leader")
 		}
+		if n.role.name != "server" { // the default
+			values = append(values, "kind", n.role.name)
+		}
 		w.stage.Events.Add(n.Proc, kind.State, text, values...)
 	}
 }

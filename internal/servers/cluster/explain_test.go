@@ -79,3 +79,10 @@ func TestAnOldLeaderLeadsUntilItSaysSo(t *testing.T) {
 		}
 	}
 }
+
+func TestStatesNameTheKindOfServer(t *testing.T) {
+	r := play(t, systemOf(t, "", "#server", `name = "store"`))
+	if got := r.events("n1", kind.State, "")[0].Str("kind"); got != "store" {
+		t.Errorf("n1 is of the kind %q", got)
+	}
+}

@@ -61,6 +61,8 @@ type Why struct {
 	Key         []WhyEvent `json:"key"`
 	Contradicts []uint64   `json:"contradicts"`
 	Shows       uint64     `json:"shows"`
+	// Stopped is when the answers stopped at a standstill, or 0.
+	Stopped int64 `json:"stopped"`
 }
 
 // WhyEvent is an event in the causal past.
@@ -86,7 +88,7 @@ func (g *Guest) conclude(id int, rec *record.Record, done *Done) {
 		}
 		g.tell(id, "why", Why{
 			Needs: e.Needs, Broken: e.Broken, Steps: e.Past, Events: whyEvents(e.Events), Key: whyEvents(e.Key),
-			Contradicts: f.Contradicts, Shows: f.Shows,
+			Contradicts: f.Contradicts, Shows: f.Shows, Stopped: int64(e.Stopped),
 		})
 	} else if len(rec.Findings) > 0 {
 		g.tell(id, "why", Why{Broken: []string{sim.Printable(err.Error())}})

@@ -84,9 +84,10 @@ function refuse(run, error) {
   buildPanes();
 }
 
-// showFirst goes to the time that the page shows first: where the run broke, or its first election.
+// showFirst goes to the time that the page shows first: where the answers stopped, where the run broke, or its first election.
 function showFirst(run) {
-  if (run.done.broken.length > 0) showBroken(run);
+  if (run.why?.stopped) jump(run.why.stopped);
+  else if (run.done.broken.length > 0) showBroken(run);
   else if (run.request.servers && run.commits.length > 2) goTo(run.commits[2].at);
   else goTo(run.elections[0]?.at ?? run.done.wholeFrom);
 }
@@ -126,6 +127,7 @@ function conclude(run) {
   const rule = b?.signature.endsWith("/own-judge") ? clipped(b.detail, 250) : b?.promise; // only that judge knows its promises
   let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${rule ? ": " + rule : "."}`
     : d.verdict === "pass" ? ["No rule is broken.", ...(d.notJudged ?? []).map(sentence)].join(" ") : "Undecided: " + d.undecided;
+  if (run.why?.stopped) text += ` The answers stopped at ${seconds(run.why.stopped)}.`;
   if (run === changed) {
     text = (d.differs < 0 ? "The changes change nothing. " : `The runs differ from ${seconds(d.differs)} on. `) + text;
     const news = before[1] ? d.new : d.differs; // what the last of several changes has changed

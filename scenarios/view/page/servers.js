@@ -57,11 +57,12 @@ class Servers {
     const [condition, term] = [conditionOf(run, s, time), s?.role && s.term !== undefined || s?.term ? "term " + s.term : ""];
     const second = members || (run.hasLogs || condition === s?.text ? "" : otherValues(s));
     const look = `server ${lookOf(s)}` + (broke ? " broken" : "") + (isPicked ? " picked" : "");
-    if (!outdated(element, look, condition, term, flag, second, differs)) return;
+    const kind = asText(run.states.get(name)?.[0].values.kind); // also before its first start
+    if (!outdated(element, look, kind, condition, term, flag, second, differs)) return;
     element.className = look;
-    element.title = [name, condition, term, flag, second, differs ? `${leader.proc}, the leader, has other members` : ""].filter(Boolean).join("; ");
+    element.title = [name, kind, condition, term, flag, second, differs ? `${leader.proc}, the leader, has other members` : ""].filter(Boolean).join("; ");
     element.replaceChildren(
-      html("div", {}, html("b", {}, name), html("span", { class: "condition" }, condition), html("span", { class: "flag" }, flag), html("span", { class: "term" }, term)),
+      html("div", {}, html("b", {}, name), kind && html("span", { class: "kind" }, kind), html("span", { class: "condition" }, condition), html("span", { class: "flag" }, flag), html("span", { class: "term" }, term)),
       html("div", { class: differs ? "members differs" : "members" }, (differs ? "\u2260 " : "") + second));
   }
 }
@@ -86,7 +87,7 @@ function otherMembers(a, b) {
 
 // otherValues returns the values of a state that its card has no place for.
 function otherValues(s) {
-  const others = Object.entries(s?.values ?? {}).filter(([name, value]) => !["status", "role", "term", "mark"].includes(name) && value && asText(value));
+  const others = Object.entries(s?.values ?? {}).filter(([name, value]) => !["status", "role", "term", "mark", "kind"].includes(name) && value && asText(value));
   return clipped(others.map(([name, value]) => `${name} ${asText(value)}`).join(", "), 200);
 }
 
