@@ -162,6 +162,11 @@ func (g *Goroutine) IsStuck() bool {
 // WaitsForLock reports whether a goroutine waits for a mutex.
 func (g *Goroutine) WaitsForLock() bool { return strings.Contains(g.State, "Mutex.") }
 
+// WaitsBeside reports whether two goroutines wait for one lock.
+func (g *Goroutine) WaitsBeside(other *Goroutine) bool {
+	return g.WaitsForLock() && other.WaitsForLock() && g.object == other.object
+}
+
 // Explain says what some goroutines wait for, then the same about the holders of their locks, and then about the cycles.
 func (all Goroutines) Explain(first ...*Goroutine) string {
 	const mostSentences = 6

@@ -95,6 +95,7 @@ func explainAround(all dump.Goroutines, first ...*dump.Goroutine) string {
 	for _, g := range all {
 		isNear := slices.ContainsFunc(first, func(f *dump.Goroutine) bool { return f.Test == g.Test })
 		isTold := slices.ContainsFunc(others, func(o *dump.Goroutine) bool { return o.Stack.Own() == g.Stack.Own() })
+		isTold = isTold || slices.ContainsFunc(slices.Concat(first, others), g.WaitsBeside)
 		if isNear && !isTold && isLeak(g) && !slices.Contains(first, g) {
 			others = append(others, g)
 		}
@@ -119,7 +120,7 @@ func whyStuck(all dump.Goroutines) string {
 		return ""
 	}
 	for _, g := range all {
-		if g.WaitsForLock() && g.Waited >= dump.CycleLasts {
+		if g.WaitsForLock() && g.Waited >= dump.CycleLasts && !slices.ContainsFunc(waiting, g.WaitsBeside) {
 			waiting = append(waiting, g)
 		}
 	}

@@ -37,8 +37,18 @@ TEXT simTrapOfC<>(SB),NOSPLIT|NOFRAME,$0
 	BYTE $0xc2; BYTE $128; BYTE $0 // RET 128
 `
 
+// otherStack follows the boot, and keeps AX. The detector watches all global variables, but must not watch the stack of the system,
+// on which timers run code of package time.
+const otherStack = `MOVQ AX, BX
+	MOVL $9, AX; XORL DI, DI; MOVL $const_simSystemStackSize, SI; MOVL $3, DX; MOVL $0x22, R10 // mmap
+	CALL runtime·simGate(SB)
+	MOVQ AX, runtime·simSystemStack(SB)
+	LEAQ (const_simSystemStackSize-1024)(AX), SP
+	MOVQ BX, AX
+	`
+
 func (l *library) addRaceDetector() {
-	const kernel = "runtime/simkernel.go"
+	const kernel, thunk = "runtime/simkernel.go", "runtime/race_amd64.s"
 	stubs := "#include \"textflag.h\"\n\nGLOBL errno<>(SB),NOPTR,$8\n"
 	for _, f := range libraryOfC {
 		for name := range strings.FieldsSeq(f.names) {
@@ -52,6 +62,7 @@ func (l *library) addRaceDetector() {
 	l.files[gated[0]] += trapOfC
 	l.replace(
 		change{"runtime/race.go", `if !iscgo && GOOS != "darwin"`, "if false"},
+		change{gated[0], "MOVQ\tAX, DI\n\tLEAQ\truntime·simArguments", otherStack + "MOVQ\tAX, DI\n\tLEAQ\truntime·simArguments"},
 		change{gated[0], "SUBQ\t$8, AX\n\tMOVQ\tCX, (AX)", "SUBQ\t$136, AX\n\tMOVQ\tCX, (AX)"},
 		change{gated[0], "LEAQ\truntime·simGate(SB), CX", "LEAQ\tsimTrapOfC<>(SB), CX"},
 	)
@@ -64,8 +75,10 @@ func (l *library) addRaceDetector() {
 		change{kernel, "func simUnmap(", "if simIsFixed(a[0], a[1]) { return simReal(11, a[0], a[1], 0, 0, 0, 0) }"},
 	)
 	// The detector has the functions of sync/atomic. They get other names, so that the usual ones can have a place.
+	// Go 1.26 loses its goroutine if a report comes from a timer.
+	l.files[thunk] = strings.Replace(l.read(thunk), "CMPQ\tR13, R15\n\tJEQ\tnoswitch", "CMPQ\tR14, R15\n\tJEQ\tnoswitch", 1)
 	l.declare("simrace.go", []string{"sync/atomic"}, "simEnters()", "simLeaves()")
-	for file, pkg := range map[string]string{"runtime/race.go": "sync/atomic.", "runtime/race_amd64.s": "sync∕atomic·"} {
+	for file, pkg := range map[string]string{"runtime/race.go": "sync/atomic.", thunk: "sync∕atomic·"} {
 		l.files[file] = strings.ReplaceAll(l.read(file), pkg, pkg+ofDetector)
 	}
 	for _, function := range []string{"Store", "Swap", "CompareAndSwap"} {

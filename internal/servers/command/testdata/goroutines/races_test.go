@@ -73,6 +73,21 @@ func TestRaceAfterwards(t *testing.T) {
 	}
 }
 
+func TestOrderedTimers(t *testing.T) {
+	var wg sync.WaitGroup
+	for range 3 {
+		wg.Go(func() {
+			ticker := time.NewTicker(time.Millisecond)
+			defer ticker.Stop()
+			for range 300 {
+				<-ticker.C
+				<-time.After(time.Millisecond)
+			}
+		})
+	}
+	wg.Wait()
+}
+
 func TestOrderedMemory(t *testing.T) {
 	if testing.Short() {
 		t.Skip()
