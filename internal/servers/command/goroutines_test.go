@@ -27,6 +27,8 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 		"StuckBehindCycle": {"waits for a lock in mine.takeBoth", "which closes the cycle"},
 		"StuckAtChannel":   {"deadlock: goroutine", "waits to receive from a channel of int"},
 		"StuckReader":      {"has asked for it first, to write", "has taken it for reading", "which closes the cycle"},
+		"StuckInOneOfTwo":  {"TestStuckInOneOfTwo/b: deadlock: "},
+		"CycleOfGlobals":   {"which closes the cycle"},
 		"CycleAfterwards":  {"TestCycleAfterwards: deadlock: ", "which closes the cycle"},
 	} {
 		out := simrun(t, cli.ExitViolation, oneSeed+"-run "+test, parts...)
@@ -35,10 +37,12 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 		}
 	}
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 2s -run StuckAtOwnLock", "timed out after 2s: ", "has taken it itself")
-	simrun(t, cli.ExitViolation, oneSeed+"-run Stuck|Leak", "tests run to their end: 5", "TestLeak: waits to send")
+	simrun(t, cli.ExitViolation, oneSeed+"-run StuckAt|StuckB|StuckR|Leak$", "tests run to their end: 5", "TestLeak: waits to send")
 	simrun(t, cli.ExitPass, oneSeed+"-run Leak", "with --leaks", "in 1 seed: TestLeak: waits to send on a channel of string in mine.answer")
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run Leak", "can never go on")
-	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run Sound", "3 passed")
+	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run LeakOfATimer|BesideIt", "TestLeakOfATimer: goroutine")
+	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run Sound(Idle|Lat)", "3 passed")
+	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run HandedOn")
 	repeatsItself(t, "TEST-deadlock")
 }
 

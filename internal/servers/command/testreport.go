@@ -34,13 +34,14 @@ type testedPackage struct {
 	leftOut   int // files
 	begun     bool
 	last      gotest.Counts
-	failing   map[string]*failingTest // by name
+	failing   map[string]*failingTest // by name; all failures but failing calls have their identity after it
 	printed   map[string]bool         // the words of messages
 	left      string                  // about the first seed that has left tests, or has no verdict
 	undecided uint64                  // seeds whose tests ran, and that have no verdict
 }
 
 type failingTest struct {
+	test         string // it may be ""
 	seeds, first uint64
 	message      string // of the first seed
 }
@@ -91,9 +92,14 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 	p.last = gotest.CountsOf(res.Own)
 	counted := make(map[string]bool)
 	for _, v := range res.Violations {
-		if test, _, _ := strings.Cut(gotest.TestOf(v), "/"); test != "" && !counted[test] {
-			p.failing[test], counted[test] = cmp.Or(p.failing[test], &failingTest{first: run.Seed, message: v.Detail}), true
-			p.failing[test].seeds++
+		test, _, _ := strings.Cut(gotest.TestOf(v), "/")
+		key := test
+		if v.Rule != "failed" {
+			key += " " + v.Identity()
+		}
+		if !counted[key] {
+			p.failing[key], counted[key] = cmp.Or(p.failing[key], &failingTest{test: test, first: run.Seed, message: v.Detail}), true
+			p.failing[key].seeds++
 		}
 	}
 	undecided := res.Verdict == scenarios.Inconclusive && res.Evidence.Tests.Sum() > 0
@@ -304,14 +310,16 @@ func (r *testReport) leaks(w io.Writer, p *testedPackage, leaks evidence.ByName)
 	}
 }
 
-// failingTests lists the tests that have failed, if there are several. Only the first failure of a run gets a seed file.
+// failingTests lists the failures, if there are several. Only the first failure of a run gets a seed file.
 func (r *testReport) failingTests(w io.Writer, p *testedPackage) {
 	if len(p.failing) < 2 {
 		return
 	}
-	for _, test := range slices.Sorted(maps.Keys(p.failing)) {
-		f, flags := p.failing[test], r.flags
-		flags.Run = "^" + regexp.QuoteMeta(test) + "$"
-		r.print(w, p, fmt.Sprintf("    in %d: %s\n        try alone: %s\n", f.seeds, f.message, r.repetition(p.Package, f.first, flags)))
+	for _, key := range slices.Sorted(maps.Keys(p.failing)) {
+		f, flags, advice := p.failing[key], r.flags, "repeat"
+		if f.test != "" {
+			flags.Run, advice = "^"+regexp.QuoteMeta(f.test)+"$", "try alone"
+		}
+		r.print(w, p, fmt.Sprintf("    in %d: %s\n        %s: %s\n", f.seeds, f.message, advice, r.repetition(p.Package, f.first, flags)))
 	}
 }

@@ -4,38 +4,46 @@ package dump
 // A cycle is certain if the collector has found its goroutines leaked, or if it has lasted.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"raftsim/internal/servers/native/abi"
 )
 
 // A wait for a lock counts as endless after these times.
 const (
 	CycleLasts = 10 * time.Second // in a cycle of several goroutines
-	LatchLasts = time.Minute      // if the holder is the goroutine itself, or has ended: some programs wait for a signal in that way
+	// latchLasts is for a holder that is the goroutine itself, or has ended: some programs wait for a signal in that way. While a
+	// timer has been running for half of the wait, that may give the signal, and longestLatch holds.
+	latchLasts   = time.Minute
+	longestLatch = time.Duration(abi.SimLongestLatch)
 )
 
 // Goroutine is one of a native process.
 type Goroutine struct {
 	ID     int
-	State  string // "chan send"
-	Leaked bool   // nothing that can go on leads to its lock or channel
-	IsTest bool   // it runs a test, an example or TestMain, and does not wait for another test
-	Test   int    // the top-level test from which it descends, from 1; 0 for none
-	Waited time.Duration
+	State  string        // "chan send"
+	Leaked bool          // nothing that can go on leads to its lock or channel
+	IsTest bool          // it runs a test, an example or TestMain, and does not wait for another test
+	Test   int           // the top-level test from which it descends, from 1; 0 for none
+	Waited time.Duration // for a lock: at most since its holders have taken it
 	Stack  Stack
 
-	object  uint64 // its lock or channel
-	element string // the type in that channel
-	holds   []hold // that keep it from its lock
+	oldestTimer time.Duration // its age, in the process
+	object      uint64        // its lock or channel
+	element     string        // the type in that channel
+	holds       []hold        // that keep it from its lock
 }
 
 type hold struct {
 	by    *Goroutine // nil if it has ended
 	id    int
 	reads bool
+	age   time.Duration
 	stack Stack
 }
 
@@ -68,14 +76,23 @@ func ReadGoroutines(text string) (all Goroutines) {
 			g.IsTest = (id == 1 || slices.ContainsFunc(g.Stack, func(f Frame) bool { return f.Function == "testing.tRunner" })) &&
 				len(g.Stack) > 0 && !isOfTesting(g.Stack[0])
 			byID[id], all = g, append(all, g)
+		case "timer":
+			for _, g := range all {
+				g.oldestTimer = time.Duration(number(1))
+			}
 		case "waits":
 			if waiter = byID[id]; waiter != nil {
 				waiter.Test, waiter.Waited, waiter.object, waiter.element = int(number(2)), time.Duration(number(3)), uint64(number(4)), fields[5]
 			}
 		case "holds":
 			if reads := number(3) == 1; waiter != nil && reads == (waiter.State == waitsForReaders) {
-				waiter.holds = append(waiter.holds, hold{by: byID[id], id: id, reads: reads, stack: readFrames(frames)})
+				waiter.holds = append(waiter.holds, hold{by: byID[id], id: id, reads: reads, stack: readFrames(frames), age: time.Duration(number(4))})
 			}
+		}
+	}
+	for _, g := range all {
+		if len(g.holds) > 0 {
+			g.Waited = min(g.Waited, slices.MaxFunc(g.holds, func(a, b hold) int { return cmp.Compare(a.age, b.age) }).age)
 		}
 	}
 	return all
@@ -107,16 +124,23 @@ func (all Goroutines) Cycles() (cycles []Cycle) {
 
 // Lacks returns how long the cycle must still last until it is certain, or 0.
 func (c Cycle) Lacks() (most time.Duration) {
-	needed := CycleLasts
-	if len(c) == 1 {
-		needed = LatchLasts
-	}
 	for _, g := range c {
-		if !g.Leaked {
-			most = max(most, needed-g.Waited)
+		switch {
+		case g.Leaked:
+		case len(c) == 1:
+			return g.lacksAtLatch()
+		default:
+			most = max(most, CycleLasts-g.Waited)
 		}
 	}
 	return most
+}
+
+func (g *Goroutine) lacksAtLatch() time.Duration {
+	if g.oldestTimer > g.Waited/2 {
+		return max(0, longestLatch-g.Waited)
+	}
+	return max(0, latchLasts-g.Waited)
 }
 
 // Mark names the functions that wait.
@@ -142,7 +166,7 @@ func (g *Goroutine) lacks(path Cycle) (least time.Duration, isStuck bool) {
 	}
 	const longestPath = 8 // bounds the search among readers
 	for _, h := range g.holds {
-		lacking, stuck := max(0, LatchLasts-g.Waited), h.by == nil
+		lacking, stuck := g.lacksAtLatch(), h.by == nil
 		if h.by != nil && len(path) < longestPath {
 			lacking, stuck = h.by.lacks(append(slices.Clip(path), g))
 		}
@@ -167,12 +191,14 @@ func (g *Goroutine) WaitsBeside(other *Goroutine) bool {
 	return g.WaitsForLock() && other.WaitsForLock() && g.object == other.object
 }
 
-// Explain says what some goroutines wait for, then the same about the holders of their locks, and then about the cycles.
+// Explain says what some goroutines wait for, then the same about the holders of their locks, and then about the cycles of their tests.
 func (all Goroutines) Explain(first ...*Goroutine) string {
 	const mostSentences = 6
 	queue := slices.Clone(first)
 	for _, c := range all.Cycles() {
-		queue = append(queue, c...)
+		if slices.ContainsFunc(first, func(g *Goroutine) bool { return g.Test == c[0].Test }) {
+			queue = append(queue, c...)
+		}
 	}
 	var told []*Goroutine
 	var sentences []string

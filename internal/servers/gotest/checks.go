@@ -23,7 +23,7 @@ import (
 	"raftsim/internal/servers/native"
 )
 
-// declaration is all that test code declares under one name. Methods belong to their type.
+// declaration is all that test code declares under one name. Methods belong to their type, too.
 type declaration struct {
 	hash uint64   // of its tokens; a sum, so that their order in files does not count
 	uses []string // names
@@ -151,6 +151,7 @@ func (all declarations) addFile(source []byte) (tests []string) {
 		case *ast.FuncDecl:
 			name := d.Name.Name
 			if d.Recv != nil && len(d.Recv.List) > 0 {
+				all.add(name, text(d)) // a test need not name the type
 				name = string(anyWord.Find(text(d.Recv.List[0].Type)))
 			} else if testName.MatchString(name) {
 				tests = append(tests, name)

@@ -17,7 +17,8 @@ func TestChecksFollowWhatATestUses(t *testing.T) {
 import ("m/judge"; "m/lib"; "m/server")
 //go:embed limits.txt
 var limits string
-func TestThree(t *testing.T) { judge.Valid(lib.Get(), server.Run(), sane(), one(), limits, read("../fixtures"), glob("*.csv")) }
+func (s *Server) check() { _ = 44 }
+func TestThree(t *testing.T) { New().check(); judge.Valid(lib.Get(), server.Run(), sane(), one(), limits, read("../fixtures"), glob("*.csv")) }
 const limit, other = 5, 6
 const (
 	first = iota
@@ -67,6 +68,7 @@ func Example() {
 		{"// 3", "// 4", "Example"},
 		{"golden", "silver", "the folder testdata"},
 		{"strict", "true", "TestThree"},
+		{"= 44", "= 4", "TestThree"},
 		{"sorted", "true", "TestThree"},
 		{"exact", "true", "TestThree"},
 		{"return 7", "return 0", ""},

@@ -43,20 +43,30 @@ func (j *judge) testOf(g *dump.Goroutine) string {
 func (w *world) Looks(text string) bool {
 	j, all := w.output, dump.ReadGoroutines(text)
 	stuck := slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.IsTest || !g.IsStuck() })
-	if len(stuck) > 0 {
-		j.endMessage()
-		for _, g := range stuck {
-			j.findStuckTest(all, g, text)
+	for i, g := range stuck {
+		others := slices.DeleteFunc(slices.Clone(stuck), func(other *dump.Goroutine) bool { return other.Test != g.Test })
+		f := failure{rule: ruleStuck, text: "deadlock: " + explainAround(all, others...), mark: markOfStuck, former: j.testOf(g), stacks: text}
+		tests := j.innermostOf(j.testOf(g))
+		switch {
+		case slices.Index(stuck, others[0]) < i:
+		case len(j.open) == 0: // TestMain
+			j.findEnd(f)
+			return true
+		case g.Test == 0 && g.ID == 1: // an example
+			f.former = j.current()
+			j.findStuckIn(j.soleTest(), f)
+		case len(tests) == len(others): // or else it is not known yet which of the parallel subtests are stuck
+			j.findStuckIn(tests, f)
 		}
-		return true
 	}
 	for _, c := range all.Cycles() {
-		if test := j.testOf(c[0]); c.Lacks() == 0 && slices.Contains(j.running, test) {
-			j.endMessage()
-			f := deadlockOf(all, c, test, text)
+		test := j.testOf(c[0])
+		if tests := j.innermostOf(test); c.Lacks() == 0 && len(tests) == 1 && !slices.Contains(j.watch.culprits, tests[0]) {
+			f := deadlockOf(c, test, text)
 			f.formerRule, f.former = ruleStuck, test
+			j.endMessage()
 			j.find(f)
-			j.watch.culprits = append(j.watch.culprits, j.innermostOf(test)...)
+			j.watch.culprits = append(j.watch.culprits, tests[0])
 		}
 	}
 	return len(j.watch.culprits) > 0
@@ -67,26 +77,14 @@ func (j *judge) innermostOf(top string) []string {
 	return slices.DeleteFunc(innermost(j.running, j.running), func(test string) bool { return topLevel(test) != top })
 }
 
-// findStuckTest adds the violation that the test would have at its timeout.
-func (j *judge) findStuckTest(all dump.Goroutines, g *dump.Goroutine, stacks string) {
-	f := failure{rule: ruleStuck, text: "deadlock: " + explainAround(all, g), mark: markOfStuck, former: j.testOf(g), stacks: stacks}
-	tests := j.innermostOf(j.testOf(g))
-	if g.Test == 0 { // an example, or TestMain
-		tests = j.soleTest()
+// findStuckIn adds the violations that some tests would have at their timeout.
+func (j *judge) findStuckIn(tests []string, f failure) {
+	j.endMessage()
+	for _, test := range tests {
+		f.test, f.mark = test, joined(test, markOfStuck)
+		j.find(f)
 	}
-	switch len(tests) {
-	case 0:
-		j.findEnd(f)
-		return
-	case 1:
-		f.test = tests[0]
-		j.watch.culprits = append(j.watch.culprits, f.test)
-	default: // a later start has fewer of these parallel subtests
-		j.findEnd(f)
-		return
-	}
-	f.mark = joined(f.test, markOfStuck)
-	j.find(f)
+	j.watch.culprits = append(j.watch.culprits, tests...)
 }
 
 // explainAround names some goroutines, and then the others of their tests that can never go on.
@@ -106,7 +104,7 @@ func explainAround(all dump.Goroutines, first ...*dump.Goroutine) string {
 // isLeak leaves out the goroutines of package testing, and those of the rest of the standard library that no code of the user waits in.
 func isLeak(g *dump.Goroutine) bool { return g.IsStuck() && g.Stack.WaitsInOwnCode() }
 
-func deadlockOf(all dump.Goroutines, c dump.Cycle, test, stacks string) failure {
+func deadlockOf(c dump.Cycle, test, stacks string) failure {
 	return failure{rule: ruleDeadlock, test: test, text: "deadlock: " + dump.Goroutines(c).Explain(c[0]), mark: c.Mark(), stacks: stacks, isBeside: true}
 }
 
@@ -148,11 +146,11 @@ func (w *world) LooksAfter(text string) (further time.Duration) {
 	if further > 0 && j.watch.looksAfter < mostLooksAfter {
 		return further + time.Millisecond
 	}
-	j.watch.isJudged = further == 0
+	j.watch.isJudged = further == 0 && len(text) < native.LongestReport
 	var inCycles []*dump.Goroutine
 	for _, c := range all.Cycles() {
-		if c.Lacks() == 0 {
-			j.find(deadlockOf(all, c, j.testOf(c[0]), text))
+		if c.Lacks() == 0 || len(c) > 1 { // the work of other goroutines has cut the time short
+			j.find(deadlockOf(c, j.testOf(c[0]), text))
 			inCycles = append(inCycles, c...)
 		}
 	}

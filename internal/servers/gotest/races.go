@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,8 +19,12 @@ func (w *world) findRace(report string) {
 	j, race := w.output, dump.ReadRace(report)
 	j.endMessage()
 	test := j.current()
-	if tests := j.watch.tests; test == "" && j.ended && len(tests) == 1 {
-		test = tests[0]
+	for _, a := range race.Accesses {
+		for _, f := range slices.Concat(a.Stack, a.Start) {
+			if _, name, _ := strings.Cut(f.Name(), "."); test == "" && slices.Contains(j.watch.tests, name) {
+				test = name
+			}
+		}
 	}
 	j.hasRace = true
 	j.find(failure{

@@ -194,7 +194,7 @@ func (w *world) outcome() *runs.Outcome {
 	} else if counts.Passed+counts.Failed == 0 {
 		o.CutOff = "no test ran"
 	} else if w.leftUnjudged && w.flags.Leaks {
-		o.CutOff = "a goroutine that the tests have left has ended the program or has kept the processor, so leaks are unknown"
+		o.CutOff = "the goroutines that the tests have left are too many, work too much, or have ended the program, so leaks are unknown"
 	} else {
 		o.CutOff = w.system.module.hidesBareFuzzCall(o.Violations)
 	}

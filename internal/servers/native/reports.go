@@ -24,6 +24,9 @@ type Watcher interface {
 	LooksAfter(text string) time.Duration
 }
 
+// LongestReport is the number of bytes at which a text is cut off.
+const LongestReport = abi.SimMaxReport
+
 // ErrDeadlock is the error of a process that Watcher.Looks has ended.
 var ErrDeadlock = errors.New("deadlock")
 

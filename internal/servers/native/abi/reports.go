@@ -18,3 +18,9 @@ const (
 
 // SimWakes is a further operation of SimFollows: a timer has ended the wait of a test.
 const SimWakes = SimWake + 1
+
+// SimMaxReport is the length at which the text of a report is cut off.
+const SimMaxReport = SimMaxIO - 1<<20
+
+// SimLongestLatch is in nanoseconds. A later timer is no reason to wait for a lock; that of go test would end the test.
+const SimLongestLatch = 600e9

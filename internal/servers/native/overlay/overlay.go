@@ -76,8 +76,8 @@ var insertions = []change{
 	{"runtime/netpoll_epoll.go", "func netpollBreak() ", "return"},
 	// Random choices.
 	{"runtime/runtime2.go", "\tvalgrindStackID ", "sim simGoroutine"},
-	{"runtime/time.go", "\tisFake bool ", "simChild uint64"},
-	{"runtime/time.go", "func (t *timer) unlockAndRun(", "simFiring, simInTimer = t.simChild, true"},
+	{"runtime/time.go", "\tisFake bool ", "simChild uint64; sim simOrigin"},
+	{"runtime/time.go", "func (t *timer) unlockAndRun(", "simFiring, simFiringTest, simInTimer = t.simChild, t.sim.test, true"},
 	{"runtime/proc.go", "newg.startpc = fn.fn", "simBorn(newg, callergp)"},
 	{"runtime/rand.go", "func maps_rand() ", "return 0"},
 	{"runtime/select.go", "// generate permuted order", "simOrder := simSelectKey(sys.GetCallerPC(), ncases)"},

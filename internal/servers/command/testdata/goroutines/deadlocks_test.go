@@ -124,3 +124,32 @@ func TestEarlyLook(t *testing.T) {
 		t.Fatal("no answer")
 	}
 }
+
+func TestCycleOfGlobalsAfterwards(t *testing.T) {
+	go takeBoth(&a, &b)
+	go takeBoth(&b, &a)
+}
+
+func TestLeakOfATimer(t *testing.T) {
+	t.Parallel()
+	time.AfterFunc(700*time.Millisecond, func() { answer(make(chan string)) })
+}
+
+func TestSoundBesideIt(t *testing.T) {}
+
+func TestStuckInOneOfTwo(t *testing.T) {
+	t.Run("a", func(t *testing.T) { t.Parallel(); time.Sleep(time.Minute) })
+	t.Run("b", func(t *testing.T) { t.Parallel(); <-make(chan int) })
+}
+
+func TestSoundLocksHandedOn(t *testing.T) {
+	var wg sync.WaitGroup
+	for range 100 {
+		wg.Go(func() { a.Lock(); go func() { time.Sleep(time.Second); a.Unlock() }() })
+	}
+	a.Lock()
+	time.AfterFunc(5*time.Minute, a.Unlock)
+	wg.Wait()
+	a.Lock()
+	a.Unlock()
+}
