@@ -132,7 +132,14 @@ func (s *source) compile(r subject.Request, c *openedCluster) error {
 // flags returns the words of a command line that change the file in the same way.
 func (c *openedCluster) flags() (words []string) {
 	for _, flag := range c.file.Choices().Flags() {
-		words = append(words, strings.SplitN(flag, "=", 2)...)
+		switch name, value, _ := strings.Cut(flag, "="); {
+		case name != cluster.FlagRace:
+			words = append(words, name, value)
+		case value == cluster.AsInFile:
+			words = append(words, name+"=false")
+		default:
+			words = append(words, name)
+		}
 	}
 	for _, argument := range c.serverArgs {
 		words = append(words, cluster.FlagServerArg+"="+argument)

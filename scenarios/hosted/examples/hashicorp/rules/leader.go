@@ -65,10 +65,10 @@ func (j *Judge) sends(term uint64, to raft.ServerID, last uint64, accepted *bool
 // collect takes the answers that have arrived.
 func (o *office) collect() {
 	o.open = slices.DeleteFunc(o.open, func(r request) bool {
-		if *r.accepted {
+		if r.isAccepted() {
 			o.has[r.to], o.heard[r.to] = max(o.has[r.to], r.last), max(o.heard[r.to], r.clock)
 		}
-		return *r.accepted
+		return r.isAccepted()
 	})
 }
 
@@ -187,3 +187,8 @@ func voters(c raft.Configuration) (n int) {
 	}
 	return n
 }
+
+// isAccepted hides its look at the answer from the race detector: see request.
+//
+//go:norace
+func (r request) isAccepted() bool { return *r.accepted }
