@@ -38,7 +38,8 @@ func (h *history) testNeeds() (all []string) {
 	return all
 }
 
-// overtaking says what others did during the delay of a line.
+// overtaking says what others did during the delay of a line: at the next lock or channel of the delayed goroutine that they
+// have used. Or else it names the sleeps of tests that ended, and what others did last in its package, or last at all.
 func (h *history) overtaking(line string) string {
 	var own, others, wakes []record.Event
 	for _, e := range h.before {
@@ -52,29 +53,20 @@ func (h *history) overtaking(line string) string {
 			others = append(others, e)
 		}
 	}
-	if len(wakes) == 0 {
-		return overtakersOf(own, others)
-	}
-	text := "During that wait, " + passages(wakes, func(*record.Event) bool { return true })
-	if len(others) > 0 {
-		text += " " + overtakersOf(own, others)
-	}
-	return text
-}
-
-// overtakersOf says what others did at the next lock or channel of a delayed goroutine that they have used, or else last in
-// its package, or else last at all.
-func overtakersOf(own, others []record.Event) string {
 	for _, next := range own {
 		if same := passages(others, func(e *record.Event) bool { return e.Int("object") == next.Int("object") }); same != "" && next.Int("object") != 0 {
 			return "Meanwhile, at the lock or channel that it uses next: " + same
 		}
 	}
-	if len(others) == 0 {
-		return "No other goroutine passes a place meanwhile."
+	var texts []string
+	if len(wakes) > 0 {
+		texts = append(texts, "During that wait, "+passages(wakes, func(*record.Event) bool { return true }))
 	}
-	near := passages(others, func(e *record.Event) bool { return e.Int("near") == 1 })
-	return "Meanwhile, at other locks or channels: " + cmp.Or(near, passages(others, func(*record.Event) bool { return true }))
+	if len(others) > 0 {
+		near := passages(others, func(e *record.Event) bool { return e.Int("near") == 1 })
+		texts = append(texts, "Meanwhile, at other locks or channels: "+cmp.Or(near, passages(others, func(*record.Event) bool { return true })))
+	}
+	return cmp.Or(strings.Join(texts, " "), "No other goroutine passes a place meanwhile.")
 }
 
 // passages names the last events that fit, one for each place, or returns "".

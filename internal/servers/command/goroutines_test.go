@@ -32,7 +32,7 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 		"CycleAfterwards":  {"TestCycleAfterwards: deadlock: ", "which closes the cycle"},
 	} {
 		out := simrun(t, cli.ExitViolation, oneSeed+"-run "+test, parts...)
-		if strings.Contains(out, "timed out") {
+		if strings.Contains(out, ": panic: test timed out") {
 			t.Errorf("%s lasts until its timeout:\n%s", test, out)
 		}
 	}

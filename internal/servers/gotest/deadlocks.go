@@ -6,12 +6,14 @@ package gotest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/evidence"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/native"
+	"raftsim/sim"
 )
 
 const ruleDeadlock, ruleLeak = "deadlock", "leak"
@@ -28,6 +30,7 @@ type watch struct {
 	atTimeout  dump.Goroutines
 	culprits   []string     // of a deadlock
 	exit       *native.Exit // of the tests, if goroutines have gone on after it
+	exitAt     sim.Time
 	looksAfter int
 	isJudged   bool // those goroutines are
 }
@@ -45,14 +48,14 @@ func (w *world) Looks(text string) bool {
 	stuck := slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.IsTest || !g.IsStuck() })
 	for i, g := range stuck {
 		others := slices.DeleteFunc(slices.Clone(stuck), func(other *dump.Goroutine) bool { return other.Test != g.Test })
-		f := failure{rule: ruleStuck, text: "deadlock: " + explainAround(all, others...), mark: markOfStuck, former: j.testOf(g), stacks: text}
+		f := failure{rule: ruleStuck, text: j.withTimeout("deadlock: " + explainAround(all, others...)), mark: markOfStuck, former: j.testOf(g), stacks: text}
 		tests := j.innermostOf(j.testOf(g))
 		switch {
 		case slices.Index(stuck, others[0]) < i:
 		case len(j.open) == 0: // TestMain
 			j.findEnd(f)
 			return true
-		case g.Test == 0 && g.ID == 1: // an example
+		case g.ID == 1 && strings.HasPrefix(j.current(), "Example"):
 			f.former = j.current()
 			j.findStuckIn(j.soleTest(), f)
 		case len(tests) == len(others): // or else it is not known yet which of the parallel subtests are stuck
@@ -63,13 +66,22 @@ func (w *world) Looks(text string) bool {
 		test := j.testOf(c[0])
 		if tests := j.innermostOf(test); c.Lacks() == 0 && len(tests) == 1 && !slices.Contains(j.watch.culprits, tests[0]) {
 			f := deadlockOf(c, test, text)
-			f.formerRule, f.former = ruleStuck, test
+			f.formerRule, f.former, f.text = ruleStuck, test, j.withTimeout(f.text)
 			j.endMessage()
 			j.find(f)
 			j.watch.culprits = append(j.watch.culprits, tests[0])
 		}
 	}
 	return len(j.watch.culprits) > 0
+}
+
+// withTimeout adds the message that the test would get later. Known entries may have it as their detail.
+func (j *judge) withTimeout(text string) string {
+	if timeout := j.world.flags.Timeout; timeout > 0 {
+		const room = mostBytes - 100
+		return fmt.Sprintf("%s. Waiting on would give \"panic: test timed out after %v\"", shortened(text, room), timeout)
+	}
+	return text
 }
 
 // innermostOf returns the subtests of a top-level test that run, or that test.
@@ -131,7 +143,7 @@ func (w *world) Exits(exit native.Exit) time.Duration {
 	if len(j.open) > 0 || !j.ended {
 		return 0
 	}
-	j.watch.exit = &exit
+	j.watch.exit, j.watch.exitAt = &exit, w.stage.Kernel.Now()
 	return afterTests
 }
 

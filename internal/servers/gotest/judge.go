@@ -234,15 +234,22 @@ type failure struct {
 	isBeside         bool // it is of a goroutine that does not run a test
 }
 
+// mostBytes bounds the text of a failure.
+const mostBytes = 1000
+
+func shortened(text string, bytes int) string {
+	if len(text) <= bytes {
+		return text
+	}
+	return strings.ToValidUTF8(text[:bytes], "") + " ..."
+}
+
 // find adds a violation, and keeps the end of the log before it.
 func (j *judge) find(f failure) {
 	if j.rechecks && !j.ended && !f.isBeside {
 		return
 	}
-	const mostBytes = 1000
-	if len(f.text) > mostBytes {
-		f.text = strings.ToValidUTF8(f.text[:mostBytes], "") + " ..."
-	}
+	f.text = shortened(f.text, mostBytes)
 	lines, calls := j.tail, f.calls
 	if f.rule == rulePanicked {
 		calls = dump.Calls(f.stacks)

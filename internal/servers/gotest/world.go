@@ -174,6 +174,9 @@ func (w *world) outcome() *runs.Outcome {
 		w.transcript = nil
 	}
 	o.Violations = slices.DeleteFunc(slices.Clone(w.stage.Findings.All()), func(v checker.Violation) bool { return !w.failed && !isOfGoroutines(v) })
+	if watch := &w.output.watch; watch.exit != nil && !slices.ContainsFunc(o.Violations, isOfGoroutines) {
+		o.End = watch.exitAt // the time after the tests has shown nothing
+	}
 	for _, leak := range w.leaks {
 		o.Evidence.Leaked.Add(w.system.Scenario().Name+" "+leak.Name, 1)
 	}

@@ -108,7 +108,7 @@ func (w *Workload) nextHistory() ([]record, bool) {
 	}
 	run.verdict, t.waiting = "", nil
 	for ways := falsifications(); run.pairs < len(t.verbs)*len(ways); run.pairs++ {
-		at := run.pairs / len(ways)
+		at := (w.plan.final[0] + run.pairs/len(ways)) % len(t.verbs) // the final read comes first, in case the judge does not end
 		tried := &t.verbs[at]
 		if tried.objected || !w.plan.verbs[at].needsJudge() {
 			continue
