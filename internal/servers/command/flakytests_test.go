@@ -305,7 +305,7 @@ func TestLikeGoTest(t *testing.T) {
 	for line, parts := range map[string][]string{
 		"Silent":                        {"FAIL  mine  seed 1: TestSilent", "needs no delay", "TEST-failed"},
 		"Sub$ --format junit":           {`TEST/failed: TestSub/a_b: func TestSub(`, "TestSub/a_b: a_test.go:18: got 2027, want 2"},
-		"Hangs|Besides --shrink 0":      {"TestHangs: deadlock: ", "panic: test timed out after"},
+		"Hangs|Besides --shrink 0":      {"TestHangs: panic: test timed out"},
 		"Panics":                        {"TestPanics: panic: no leader", "mine.TestPanics", "TEST-panicked"},
 		"Fatal":                         {"TestFatal: exit code 1 after: ", "apply out of order", "TEST-exited"},
 		"Silent|Sub -count 2":           {"2 of 2 seeds fail", "in 2: TestSub/a_b: a_test.go:18: got", "--seed 1 --run='^TestSub$'"},

@@ -10,8 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"raftsim/internal/servers/native/abi"
 )
 
 // A wait for a lock counts as endless after these times.
@@ -20,7 +18,7 @@ const (
 	// latchLasts is for a holder that is the goroutine itself, or has ended: some programs wait for a signal in that way. While a
 	// timer has been running for half of the wait, that may give the signal, and longestLatch holds.
 	latchLasts   = time.Minute
-	longestLatch = time.Duration(abi.SimLongestLatch)
+	longestLatch = 10 * time.Minute // as abi.SimLongestLatch
 )
 
 // Goroutine is one of a native process.

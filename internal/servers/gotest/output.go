@@ -26,6 +26,12 @@ type Line struct {
 // frame begins each line of package testing, with -test.v=test2json.
 const frame = "\x16"
 
+// From Go 1.27 on, marks stand around the message of a failure. An escape comes before such a byte in the message.
+const errorBegins, errorEnds, escape = "\x0f", "\x0e", "\x1b"
+
+var withoutMarks = strings.NewReplacer(
+	escape+escape, escape, escape+frame, frame, escape+errorBegins, errorBegins, escape+errorEnds, errorEnds, errorBegins, "", errorEnds, "")
+
 var (
 	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT|OUTLIVED) *(.*)`)
 	attribute = regexp.MustCompile(`^=== ATTR +(\S+) (\S*) (.*)`)
@@ -52,9 +58,13 @@ func (l *Lines) Write(b []byte) (int, error) {
 			l.rest = append(l.rest, rest...)
 			break
 		}
-		if l.rest = append(l.rest, rest[:end]...); rest[end] == '\n' {
+		l.rest = append(l.rest, rest[:end]...)
+		switch escapes := len(l.rest) - len(bytes.TrimRight(l.rest, escape)); {
+		case rest[end] == '\n':
 			l.end()
-		} else {
+		case escapes%2 == 1:
+			l.rest = append(l.rest, frame...)
+		default:
 			l.Flush()
 			l.rest = append(l.rest, frame...)
 		}
@@ -75,7 +85,7 @@ func (l *Lines) Flush() {
 
 func (l *Lines) end() {
 	text, framed := strings.CutPrefix(string(l.rest), frame)
-	l.rest = l.rest[:0]
+	text, l.rest = withoutMarks.Replace(text), l.rest[:0]
 	line := Line{Text: text, Test: l.test}
 	if !framed {
 		l.Take(line)

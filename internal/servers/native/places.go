@@ -54,6 +54,9 @@ func (p *Process) atPlace(c *call) int64 {
 	if p.config.Scheduler != nil {
 		return p.inTest(c)
 	}
+	if c.Args[1] > abi.SimAtDisk { // only a Scheduler hears what else tests say
+		return 0
+	}
 	at := frames{disk: c.Args[1] == abi.SimAtDisk}
 	for i := range len(c.in[0]) / 8 {
 		at.callers[i] = uint64(word(c.in[0], i))
