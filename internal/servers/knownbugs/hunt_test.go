@@ -138,6 +138,9 @@ func TestReplayDemandsTheRecordedFinding(t *testing.T) {
 	enterExample(t, "")
 	command(t, 0, "search --store store --budget 1ns")
 	seed := string(must(os.ReadFile(must(filepath.Glob("store/*/*.seed"))[0])))
+	if similarLine.FindString(seed) == "" {
+		seed += "# similar runs that fail: 5 of 9\n"
+	}
 	write("examples/log/bugs.toml", list)
 
 	// The run breaks the recorded rule, but with another finding. Renewal does not hide that.

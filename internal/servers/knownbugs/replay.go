@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"raftsim/scenarios"
@@ -69,7 +70,10 @@ func (o *options) replay(_ context.Context, s *system, b *bug, out io.Writer) (o
 	return true, err
 }
 
-// renew replaces the description and the result in the seed file of the run. It keeps the case, and the note of a shrink.
+var similarLine = regexp.MustCompile(`(?m)^# similar runs that fail:.*\n`)
+
+// renew replaces the description and the result in the seed file of the run. It keeps the case, the note of a shrink, and
+// the share of similar runs.
 func (r *trial) renew(name, identity string) error {
 	text, err := os.ReadFile(name)
 	if err != nil {
@@ -84,6 +88,7 @@ func (r *trial) renew(name, identity string) error {
 	if at(text, head) < 0 {
 		return fmt.Errorf("%s: no line begins with %q: write the file with simrun", name, head)
 	}
+	fresh = append(fresh, similarLine.Find(text)...)
 	text = slices.Concat(text[:at(text, head)], fresh[at(fresh, head):at(fresh, body)], text[at(text, body):at(text, result)], fresh[at(fresh, result):])
 	return campaign.WriteFile(name, text, true)
 }
