@@ -35,7 +35,7 @@ func (w *world) findRace(report string) {
 
 // sourceOf returns the line of a frame in the tested package, or "".
 func (m *moduleCopy) sourceOf(f dump.Frame) string {
-	number, _ := strconv.Atoi(f.Line) // 0 is no line
+	number, _ := strconv.Atoi(f.Line) // after an error, line finds nothing
 	if strings.Contains(f.File, "@v") || path.Dir(f.File) != m.name {
 		return ""
 	}

@@ -53,7 +53,7 @@ func (l *library) addPlaces() {
 	l.addAtomics()
 }
 
-// addHolders tells the runtime who has taken a lock.
+// addHolders makes package sync record the holder of each lock.
 func (l *library) addHolders() {
 	const mutex, readWrite = "internal/sync/mutex.go", "sync/rwmutex.go"
 	const writes, reads = "simHolds(uintptr(simPointer(m)), 0)", "simHolds(uintptr(simPointer(rw)), 1)"
