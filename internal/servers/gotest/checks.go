@@ -1,9 +1,9 @@
 package gotest
 
 // A store must know whether a test has changed. The code of a test is its function, TestMain, each init, and all that these
-// name in test code: the test files of the package, the other files of the module that import package testing, and the packages
-// and declarations that only tests use. A string in that code names each file of data that has a part of that string in its path.
-// Names are not resolved, so the code of a test may have too much.
+// name in test code: the test files of the package, the other files that import package testing, and the packages and
+// declarations that only tests use, also in other modules. A string in that code names each file of data that has a part
+// of that string in its path. Names are not resolved, so the code of a test may have too much.
 
 import (
 	"bytes"
@@ -37,18 +37,26 @@ const (
 )
 
 var (
-	mainPackage   = regexp.MustCompile(`(?m)^package main\b`)
 	testName      = regexp.MustCompile(`^(Test|Example|Fuzz)`)
 	exampleOutput = regexp.MustCompile(`(?i)^(//|/\*)\s*(unordered )?output:`)
 )
 
 // Checks returns a store.Checks. Comments and layout do not count.
 func (s *System) Checks() map[string]string {
+	others, err := s.otherPackages()
+	checks := s.checksWith(others)
+	if err != nil {
+		checks["perhaps a helper in another module, which go list has not read"] = s.Programs()
+	}
+	return checks
+}
+
+func (s *System) checksWith(others otherPackages) map[string]string {
 	const testdata = "the folder testdata"
 	code, tested, data := declarations{}, declarations{}, fnv.New64a()
 	var tests []string
-	helpers := s.helperFolders()
-	for _, f := range s.module.files {
+	helpers := s.helperFolders(others)
+	for _, f := range slices.Concat(s.module.files, others.testCode(helpers)) {
 		switch isTest := strings.HasSuffix(f.Name, "_test.go"); {
 		case strings.HasPrefix(f.Name, s.module.tested+"/testdata/"):
 			fmt.Fprintln(data, f.Name, len(f.Content))
@@ -84,45 +92,6 @@ func (all declarations) onlyForTests() declarations {
 	reached, rest := reach(func(name string) []string { return all[name].uses }, used...), maps.Clone(all)
 	maps.DeleteFunc(rest, func(name string, _ declaration) bool { return reached[name] })
 	return rest
-}
-
-// helperFolders returns the packages of the module that the tests import, directly or not. It leaves out the code under test: the
-// package itself, the top package of the module, its programs, and all that these import.
-func (s *System) helperFolders() map[string]bool {
-	const top, theTests, theCode = "/src", "the tests", "the code under test"
-	module := strings.TrimSuffix(s.Package.Name, strings.TrimPrefix(s.module.tested, top))
-	imports := map[string][]string{theCode: {top, s.module.tested}}
-	for _, f := range s.module.files {
-		from := path.Dir(f.Name)
-		isTest := strings.HasSuffix(f.Name, "_test.go")
-		if path.Ext(f.Name) != ".go" || isTest && from != s.module.tested {
-			continue
-		}
-		paths := importsOf(f.Content)
-		if isTest || from == s.module.tested && slices.Contains(paths, "testing") {
-			from = theTests
-		} else if mainPackage.Match(f.Content) {
-			imports[theCode] = append(imports[theCode], from)
-		}
-		for _, imported := range paths {
-			if below, ours := strings.CutPrefix(imported+"/", module+"/"); ours {
-				imports[from] = append(imports[from], path.Join(top, below))
-			}
-		}
-	}
-	helpers := reach(func(folder string) []string { return imports[folder] }, theTests)
-	for folder := range reach(func(folder string) []string { return imports[folder] }, theCode) {
-		delete(helpers, folder)
-	}
-	return helpers
-}
-
-func importsOf(source []byte) (paths []string) {
-	file, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.ImportsOnly) // see addFile
-	for _, i := range file.Imports {
-		paths = append(paths, strings.Trim(i.Path.Value, quotes))
-	}
-	return paths
 }
 
 // addData declares a file under each part of its path, and under the pattern of its extension. A slash keeps these names apart

@@ -52,7 +52,7 @@ func Example() {
 		for _, name := range slices.Sorted(maps.Keys(module)) {
 			s.module.files = append(s.module.files, native.File{Name: name, Content: []byte(strings.Replace(module[name], old, now, 1))})
 		}
-		return s.Checks()
+		return s.checksWith(nil)
 	}
 	before := checks("", "")
 	for _, edit := range []struct{ old, now, changes string }{

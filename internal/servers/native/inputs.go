@@ -3,7 +3,10 @@ package native
 import (
 	"cmp"
 	"context"
+	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
 )
 
 // Inputs returns the files and folders from which Build makes a program, without those of the standard library
@@ -22,4 +25,34 @@ func Inputs(ctx context.Context, s Source) ([]string, error) {
 	all, err := b.list(false, names, "-deps", cmp.Or(s.Package, "."))
 	slices.Sort(all)
 	return slices.Compact(all), err
+}
+
+// Dependency is a package outside the standard library.
+type Dependency struct {
+	ImportPath, Dir              string
+	Module                       struct{ Path string }
+	GoFiles, EmbedFiles, Imports []string
+}
+
+// Dependencies returns the packages from which Build makes a program.
+func Dependencies(ctx context.Context, s Source) ([]Dependency, error) {
+	b := newBuilder(ctx, s, s.Dir)
+	if err := b.selectModules(); err != nil {
+		return nil, err
+	}
+	text, err := b.run("list", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(s.Tags, ","),
+		"-json=ImportPath,Dir,Module,GoFiles,EmbedFiles,Imports", cmp.Or(s.Package, "."))
+	var all []Dependency
+	for packages := json.NewDecoder(strings.NewReader(text)); err == nil && packages.More(); {
+		var d Dependency
+		err = packages.Decode(&d)
+		d.ImportPath, _, _ = strings.Cut(d.ImportPath, " ") // a package that is compiled again for the tests has their name there
+		for i, imported := range d.Imports {
+			d.Imports[i], _, _ = strings.Cut(imported, " ")
+		}
+		if d.Module.Path != "" {
+			all = append(all, d)
+		}
+	}
+	return all, err
 }
