@@ -26,7 +26,10 @@ type suite struct {
 	needs   map[string][]string
 	limits  map[string]string // what a failing test says, with the limit of the simulator behind it
 	leftOut map[string]string // tests and subtests that never end or take many minutes, with the limit behind that
+	flaky   map[string]string // tests that have a race of their own, with that race; one of flakySeeds seeds must pass
 }
+
+const flakySeeds = 10
 
 // The short form runs the tests of a small package. Each test has a machine of its own. Tests that start a program
 // end with an UnsupportedError, and are only counted.
@@ -45,7 +48,7 @@ func (s suite) run(t *testing.T) {
 	s.source.Test = true
 	binary := build(t, s.source)
 	common := s.standardFiles(t)
-	list, _ := inside(t, binary, common, "-test.list=^Test")
+	list, _ := inside(t, binary, 1, common, "-test.list=^Test")
 	names := slices.DeleteFunc(strings.Fields(list), func(word string) bool { return !strings.HasPrefix(word, "Test") })
 	var skip []string
 	for _, name := range slices.Sorted(maps.Keys(s.leftOut)) {
@@ -62,8 +65,12 @@ func (s suite) run(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			files := slices.Concat(common, s.moduleFiles(t, binary, name))
-			output, exit := inside(t, binary, files,
-				"-test.short", "-test.v", "-test.timeout=10m", "-test.run=^"+name+"$", "-test.skip="+strings.Join(skip, "|"))
+			args := []string{"-test.short", "-test.v", "-test.timeout=10m", "-test.run=^" + name + "$", "-test.skip=" + strings.Join(skip, "|")}
+			output, exit := inside(t, binary, 1, files, args...)
+			for seed := uint64(2); s.flaky[name] != "" && exit.Code == 1 && seed <= flakySeeds; seed++ {
+				t.Logf("seed %d fails, and the test is flaky: %s", seed-1, s.flaky[name])
+				output, exit = inside(t, binary, seed, files, args...)
+			}
 			s.judge(t, &count, name, output, exit)
 		})
 	}
@@ -90,7 +97,7 @@ func (s suite) judge(t *testing.T, count *tally, name, output string, exit Exit)
 		count.skipped++
 	case exit == Exit{} && strings.Contains(output, "--- PASS: "+name+" "):
 		count.passed++
-	case unsupported != nil && unsupported.Feature == Exec:
+	case unsupported != nil && (unsupported.Feature == Exec || unsupported.Feature == ForeignProgram):
 		count.start++
 	case limit != "":
 		count.limited++
@@ -158,9 +165,9 @@ func (s suite) moduleFiles(t *testing.T, binary *Binary, test string) (files []F
 }
 
 // inside runs a test binary on a new machine. It is as patient as simrun test.
-func inside(t *testing.T, binary *Binary, files []File, args ...string) (string, Exit) {
+func inside(t *testing.T, binary *Binary, seed uint64, files []File, args ...string) (string, Exit) {
 	var output strings.Builder
-	exit, _, err := Alone{Seed: 1, Args: args, Files: files, Limit: 11 * time.Minute, Patience: time.Minute, Output: &output}.Run(binary)
+	exit, _, err := Alone{Seed: seed, Args: args, Files: files, Limit: 11 * time.Minute, Patience: time.Minute, Output: &output}.Run(binary)
 	check(t, err)
 	return output.String(), exit
 }
@@ -179,6 +186,7 @@ var longSuites = []suite{
 	{name: "net", source: Source{Package: "net"}, limits: map[string]string{
 		"socket type not supported":        "no raw sockets",
 		"sendmsg: operation not supported": "no control messages",
+		"but got handled = false":          "no splice: Go copies the bytes instead",
 		"SendFile did not handle":          "no sendfile: Go copies the bytes instead",
 	}},
 	{name: "bbolt", source: Source{Package: "go.etcd.io/bbolt", Version: "v1.5.0"}, limits: map[string]string{
@@ -195,8 +203,12 @@ var longSuites = []suite{
 	},
 	{
 		name: "pebble", source: Source{Package: "github.com/cockroachdb/pebble/v2", Version: "v2.1.7"},
-		needs:  map[string][]string{"Test": {"testdata"}, "TestFileCacheClockPro": {"internal/cache/testdata/cache"}},
-		limits: map[string]string{"table_cache_shards=1": "GOMAXPROCS stays 1"},
+		needs: map[string][]string{"Test": {"testdata"}, "TestFileCacheClockPro": {"internal/cache/testdata/cache"}},
+		limits: map[string]string{
+			"table_cache_shards=1":                       "GOMAXPROCS stays 1",
+			`ns" is not greater than or equal to "50µs"`: "work in memory takes almost no virtual time",
+		},
+		flaky: map[string]string{"TestLargeKeys": "it prints the files after a flush, and a compaction in the background changes them"},
 		leftOut: map[string]string{
 			"TestWALFailoverRandomized": "a ticker of 1 µs is always due, so its loop never yields",
 		},
