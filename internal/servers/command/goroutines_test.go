@@ -42,7 +42,8 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run Leak", "can never go on")
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run LeakOfATimer|BesideIt", "TestLeakOfATimer: goroutine")
 	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run Sound(Idle|Lat)", "3 passed")
-	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run HandedOn")
+	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run HandedOn|WeakChannel")
+	simrun(t, cli.ExitViolation, oneSeed+"-timeout 5s -run FastTicker", "FastTicker: deadlock: ") // the first look would come after 10 s
 	repeatsItself(t, "TEST-deadlock")
 }
 

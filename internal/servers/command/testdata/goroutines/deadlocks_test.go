@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"runtime"
 	"sync"
 	"testing"
 	"time"
+	"weak"
 )
 
 var global sync.Mutex
@@ -152,4 +154,20 @@ func TestSoundLocksHandedOn(t *testing.T) {
 	wg.Wait()
 	a.Lock()
 	a.Unlock()
+}
+
+func TestSoundWeakChannel(t *testing.T) {
+	answers := make(chan int)
+	pointer := weak.Make(&answers)
+	time.AfterFunc(time.Minute, func() { *pointer.Value() <- 1 })
+	<-answers
+	runtime.KeepAlive(&answers)
+}
+
+func TestHangsBesideAFastTicker(t *testing.T) {
+	go func() {
+		for range time.Tick(time.Nanosecond) {
+		}
+	}()
+	<-make(chan int)
 }
