@@ -16,10 +16,13 @@ const longWait = time.Second
 // locksIn says who holds the locks for which goroutines wait in a standstill, or returns "".
 func locksIn(stacks string) string {
 	all := dump.ReadGoroutines(stacks)
-	if cycles := all.Cycles(); len(cycles) > 0 {
-		return "a deadlock: " + all.Explain(cycles[0][0])
+	isBrief := func(g *dump.Goroutine) bool { return !g.WaitsForLock() || g.Waited < longWait }
+	for _, c := range all.Cycles() {
+		if !slices.ContainsFunc(c, isBrief) {
+			return "a deadlock: " + all.Explain(c[0])
+		}
 	}
-	waiting := slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.WaitsForLock() || g.Waited < longWait })
+	waiting := slices.DeleteFunc(slices.Clone(all), isBrief)
 	if len(waiting) == 0 {
 		return ""
 	}

@@ -101,3 +101,36 @@ func TestRaceAndDeadlockOfAServer(t *testing.T) {
 	edit("sim/server/main.go", "//deadlock", "time.AfterFunc(time.Second, func() { mutex.Lock() })")
 	simrun(t, cli.ExitViolation, "--cluster . run calm", "n1 has a long wait for a lock", "has taken it in main.main.func2", "and has ended")
 }
+
+func TestDelayDeepInALibraryNamesItsCaller(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{
+		"lib/go.mod": "module example.com/lib\ngo 1.24\n",
+		"lib/lib.go": "package lib\n//go:noinline\nfunc Send(c chan int) { queue(c) }\n//go:noinline\nfunc queue(c chan int) { push(c) }\n" +
+			"//go:noinline\nfunc push(c chan int) { c <- 1 }\n",
+		"a_test.go": `package mine
+
+import (
+	"testing"
+	"time"
+
+	"example.com/lib"
+)
+
+var answers = make(chan int, 1)
+
+func TestEarlyLook(t *testing.T) {
+	time.AfterFunc(0, answer)
+	time.Sleep(2 * time.Millisecond)
+	if len(answers) == 0 {
+		t.Fatal("no answer")
+	}
+}
+
+func answer() { lib.Send(answers) }
+`,
+	})
+	edit("go.mod", "go 1.24", "go 1.24\nrequire example.com/lib v1.0.0\nreplace example.com/lib => ./lib")
+	out := simrun(t, cli.ExitViolation, "test --workers 1 -count 100 -failfast")
+	simrun(t, cli.ExitPass, commandIn(t, out, "explain"), "in lib.push (lib.go:7), called by mine.answer (a_test.go:20)")
+}

@@ -46,9 +46,9 @@ func (s *scheduler) tell(d sim.Disturbance) bool {
 func (s *scheduler) wordsOf(d sim.Disturbance) string {
 	p, length := s.passage, sentences.Roughly(time.Duration(d.Value.For))
 	if p.Place.Operation == native.Starts {
-		return fmt.Sprintf("a new goroutine%s waits %s before it begins; goroutine %d has started it in %s", s.process, length, p.Goroutine, nameOf(p.Place))
+		return fmt.Sprintf("a new goroutine%s waits %s before it begins; goroutine %d has started it in %s", s.process, length, p.Goroutine, wordsOfPlace(p.Place))
 	}
-	return fmt.Sprintf("%s waits %s %s, in %s", s.goroutineOf(p), length, p.Place.Operation.When(), nameOf(p.Place))
+	return fmt.Sprintf("%s waits %s %s, in %s", s.goroutineOf(p), length, p.Place.Operation.When(), wordsOfPlace(p.Place))
 }
 
 // wrapper matches the functions that the compiler makes for go and defer statements.
@@ -60,6 +60,14 @@ func nameOf(p *native.Place) string {
 		return name
 	}
 	return wrapper.ReplaceAllString(p.Name, "")
+}
+
+// wordsOfPlace prefers the user's caller to that in a library.
+func wordsOfPlace(p *native.Place) string {
+	if name, _, _ := strings.Cut(p.Name, ", called by "); p.Caller != "" {
+		return wrapper.ReplaceAllString(name+", called by "+p.Caller, "")
+	}
+	return nameOf(p)
 }
 
 func (s *scheduler) goroutineOf(p native.Passage) string {
@@ -77,6 +85,6 @@ func (s *scheduler) Follows(p native.Passage, delay int, own bool) {
 		return
 	}
 	f.seen[key] = f.seen[key] || !own
-	s.world.stage.Events.Add(machine, kind.Passes, s.goroutineOf(p)+" "+p.Place.Operation.Verb()+" in "+nameOf(p.Place),
+	s.world.stage.Events.Add(machine, kind.Passes, s.goroutineOf(p)+" "+p.Place.Operation.Verb()+" in "+wordsOfPlace(p.Place),
 		"line", f.line, "place", p.Place.Name, "object", p.Object, "own", own, "near", p.Place.Package == f.pkg, "wakes", p.Place.Operation == native.Wakes, "mark", -1)
 }

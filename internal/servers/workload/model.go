@@ -140,14 +140,7 @@ func (o *operation) answerText() string {
 	case o.did || string(o.answer) == "null":
 		return "ok"
 	}
-	short := fmt.Sprintf("%.200s", o.answer)
-	if len(short) == len(o.answer) {
-		return short
-	}
-	if field := strings.LastIndex(short, `,"`); field > len(short)/2 {
-		short = short[:field+1]
-	}
-	return short + " ..."
+	return briefAnswer(o.answer)
 }
 
 func (o *operation) refused() bool {

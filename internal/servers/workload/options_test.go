@@ -105,3 +105,10 @@ func TestLongAnswerEndsAfterAField(t *testing.T) {
 		t.Errorf("the answer is %s", got)
 	}
 }
+
+func TestLongRequestLeavesRoomForItsOutcome(t *testing.T) {
+	answer := `{"Calls":[{"Txn":{"If":[` + strings.Repeat(`{"Key":"}"},`, 30) + `1]},"Response":{"Revision":7}}]}`
+	if got := briefAnswer([]byte(answer)); !strings.HasSuffix(got, ` ...},"Response":{"Revision":7}}]}`) {
+		t.Errorf("the answer is %s", got)
+	}
+}
