@@ -41,8 +41,9 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 	simrun(t, cli.ExitPass, oneSeed+"-run Leak", "with --leaks", "in 1 seed: TestLeak: waits to send on a channel of string in mine.answer")
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run Leak", "can never go on")
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run LeakOfATimer|BesideIt", "TestLeakOfATimer: goroutine")
+	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run LockedOut", "waits for a lock in mine.TestLockedOut.func2", "waits to send")
 	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run Sound(Idle|Lat)", "3 passed")
-	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run HandedOn|WeakChannel")
+	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run HandedOn|WeakChannel|ForATick")
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 5s -run FastTicker", "FastTicker: deadlock: ") // the first look would come after 10 s
 	repeatsItself(t, "TEST-deadlock")
 }

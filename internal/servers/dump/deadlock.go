@@ -32,6 +32,7 @@ type Goroutine struct {
 	Stack  Stack
 
 	oldestTimer time.Duration // its age, in the process
+	noTimer     bool          // runs in the process; only tests say so
 	object      uint64        // its lock or channel
 	element     string        // the type in that channel
 	holds       []hold        // that keep it from its lock
@@ -77,6 +78,10 @@ func ReadGoroutines(text string) (all Goroutines) {
 		case "timer":
 			for _, g := range all {
 				g.oldestTimer = time.Duration(number(1))
+			}
+		case "no-timer":
+			for _, g := range all {
+				g.noTimer = true
 			}
 		case "waits":
 			if waiter = byID[id]; waiter != nil {
@@ -179,6 +184,14 @@ func (g *Goroutine) lacks(path Cycle) (least time.Duration, isStuck bool) {
 func (g *Goroutine) IsStuck() bool {
 	lacking, isStuck := g.Lacks()
 	return isStuck && lacking == 0
+}
+
+// AtRest reports whether nothing can wake any goroutine: each waits for another one, and no timer runs.
+func (all Goroutines) AtRest() bool {
+	return !slices.ContainsFunc(all, func(g *Goroutine) bool {
+		waitsForOthers := strings.HasPrefix(g.State, "chan ") || strings.HasPrefix(g.State, "select") || strings.HasPrefix(g.State, "sync.")
+		return !waitsForOthers || !g.noTimer
+	})
 }
 
 // WaitsForLock reports whether a goroutine waits for a mutex.

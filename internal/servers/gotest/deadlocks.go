@@ -166,8 +166,10 @@ func (w *world) LooksAfter(text string) (further time.Duration) {
 			inCycles = append(inCycles, c...)
 		}
 	}
+	isAtRest := all.AtRest()
 	for _, g := range all {
-		if isLeak(g) && !slices.Contains(inCycles, g) {
+		isLockedOut := isAtRest && g.WaitsForLock() && g.Stack.WaitsInOwnCode() // an idle worker does not wait for a lock
+		if (isLeak(g) || isLockedOut) && !slices.Contains(inCycles, g) {
 			j.noteLeak(g, text)
 		}
 	}

@@ -171,3 +171,15 @@ func TestHangsBesideAFastTicker(t *testing.T) {
 	}()
 	<-make(chan int)
 }
+
+var updates = make(chan int)
+
+func TestLockedOut(t *testing.T) {
+	go func() { global.Lock(); updates <- 1 }()
+	go func() { time.Sleep(100 * time.Millisecond); global.Lock(); <-updates }()
+}
+
+func TestSoundWaitForATick(t *testing.T) {
+	go func() { global.Lock(); <-time.Tick(time.Hour); global.Unlock() }()
+	go func() { time.Sleep(100 * time.Millisecond); global.Lock(); global.Unlock() }()
+}
