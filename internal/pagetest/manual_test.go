@@ -118,7 +118,7 @@ func TestListingsOfTheFrontPages(t *testing.T) {
 	if err := os.WriteFile(file, []byte(readme.listings["toml"][0]), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := cluster.Load(file); err != nil {
+	if _, err := cluster.LoadFile(file); err != nil {
 		t.Error(err)
 	}
 	_, tutorial := load(t, "docs/real-servers.md")

@@ -175,7 +175,11 @@ var rooms = []room{
 		"internal/servers/linux/system", "internal/servers/native/abi", "internal/servers/native/overlay", "internal/servers/toolchain",
 		"internal/servers/native/overlay/runtime1", "internal/servers/native/symbols", "scenarios",
 	}},
+	{name: "internal/servers/clusterfile", floor: 6, below: 5, imports: []string{
+		"internal/servers/linux/files", "internal/servers/linux/system", "internal/servers/native", "internal/servers/requests", "internal/servers/workload", "scenarios",
+	}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
+		"internal/servers/clusterfile",
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
 	}},

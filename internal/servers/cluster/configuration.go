@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
 	"raftsim/network"
 	"raftsim/sim"
@@ -20,16 +21,16 @@ func (s *System) Configuration() string {
 }
 
 // Programs returns a hash of what a fix can change: the built programs, and what they start with.
-func (s *System) Programs() string { return s.hashOfPrograms(s.serverArgs, s.file.roles) }
+func (s *System) Programs() string { return s.hashOfPrograms(s.serverArgs, s.file.Roles) }
 
 // Servers is Programs without the clients.
 func (s *System) Servers() string {
-	return s.hashOfPrograms(s.serverArgs, slices.DeleteFunc(slices.Clone(s.file.roles), func(r *role) bool { return slices.Contains(s.file.clients, r) }))
+	return s.hashOfPrograms(s.serverArgs, slices.DeleteFunc(slices.Clone(s.file.Roles), func(r *clusterfile.Role) bool { return slices.Contains(s.file.Clients, r) }))
 }
 
 // Checks returns a store.Checks. It leaves out the client for HTTP and Redis, whose rules are in the scope.
 func (s *System) Checks() map[string]string {
-	own := slices.DeleteFunc(slices.Clone(s.file.roles), func(r *role) bool { return !slices.Contains(s.file.clients, r) || r.requests != nil })
+	own := slices.DeleteFunc(slices.Clone(s.file.Roles), func(r *clusterfile.Role) bool { return !slices.Contains(s.file.Clients, r) || r.Requests != nil })
 	hash := ""
 	if len(own) > 0 {
 		hash = s.hashOfPrograms(nil, own)[:16]
@@ -38,7 +39,7 @@ func (s *System) Checks() map[string]string {
 	if s.serversAssert() {
 		checks["CRASH/assertion-"] = s.Servers()[:16]
 	}
-	if s.file.inspector() != nil {
+	if s.file.Inspector() != nil {
 		checks["SMS/replicas-differ"] = s.Servers()[:16]
 	}
 	return checks
@@ -47,8 +48,8 @@ func (s *System) Checks() map[string]string {
 // serversAssert reports whether a server has assertions. One that holds sends no message, but the linker keeps only the
 // names of functions that are called.
 func (s *System) serversAssert() bool {
-	return slices.ContainsFunc(s.file.roles, func(r *role) bool {
-		return !slices.Contains(s.file.clients, r) && slices.ContainsFunc(s.binaries[r], func(b *native.Binary) bool {
+	return slices.ContainsFunc(s.file.Roles, func(r *clusterfile.Role) bool {
+		return !slices.Contains(s.file.Clients, r) && slices.ContainsFunc(s.binaries[r], func(b *native.Binary) bool {
 			program, err := os.ReadFile(b.Path)
 			return err != nil || slices.ContainsFunc([]string{"simclient.Assert", "simclient.Agree", "antithesis-sdk-go/assert."}, func(name string) bool {
 				return bytes.Contains(program, []byte(name))
@@ -57,11 +58,11 @@ func (s *System) serversAssert() bool {
 	})
 }
 
-func (s *System) hashOfPrograms(serverArgs []string, roles []*role) string {
+func (s *System) hashOfPrograms(serverArgs []string, roles []*clusterfile.Role) string {
 	all := sha256.New()
 	fmt.Fprintf(all, "%q", serverArgs)
 	for _, r := range roles {
-		fmt.Fprintf(all, "%q %q %q", r.args, r.env, r.files)
+		fmt.Fprintf(all, "%q %q %q", r.Args, r.Env, r.Files)
 		for _, b := range s.binaries[r] {
 			fmt.Fprint(all, b.Hash)
 		}
@@ -73,19 +74,19 @@ func (s *System) hashOfPrograms(serverArgs []string, roles []*role) string {
 func (s *System) Permits(p sim.Purpose) bool {
 	switch p {
 	case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
-		return slices.Contains(s.file.survives, "messages")
+		return slices.Contains(s.file.Survives, "messages")
 	case purposeUpgrade:
-		return s.file.permits(p) && s.file.upgrades()
+		return permits(s.file, p) && s.file.Upgrades()
 	}
-	return s.file.permits(p)
+	return permits(s.file, p)
 }
 
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
-// have the effects of choices. No run depends on role.leadsUntil or verb.notJudged.
-var placeFields = []string{"File.name", "File.choices", "role.line", "role.builds", "role.leadsUntil", "verb.notJudged"}
+// have the effects of choices. No run depends on Role.LeadsUntil or verb.notJudged.
+var placeFields = []string{"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Role.LeadsUntil", "verb.notJudged"}
 
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
-var laterFields = []string{"role.inspection", "File.laterPOSIX", "File.progress", "role.formed", "clientKind.formed"}
+var laterFields = []string{"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed"}
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.
 func spell(v reflect.Value) string {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/network"
 	"raftsim/sim"
 )
@@ -68,7 +69,7 @@ func TestEachKeyAndFlagChangesTheConfiguration(t *testing.T) {
 
 func TestTheFormOfAFileIsNotItsConfiguration(t *testing.T) {
 	text := "# A comment moves all lines.\n" + strings.NewReplacer("get = 1, put = 1", "put = 1, get = 1", "min = 1, max = 9", "max = 9, min = 1").Replace(plainFile)
-	f, err := parse("another/folder/other.toml", []byte(text))
+	f, err := clusterfile.Parse("another/folder/other.toml", []byte(text), faultsOfFiles())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,10 +28,10 @@ type control struct {
 func (s *System) ControlCase() *scenarios.Case {
 	const pausesOfClients = 8 // so that each client writes after the moment to which the disks go back
 	f := s.file
-	c := f.makeCalm(1)
+	c := makeCalm(f, 1)
 	c.Scenario, c.Seed = "calm", 1
 	c.Options.Workload.Application = s.Name()
-	c.Options.Run.Window = f.timeout + max(f.timeout, pausesOfClients*f.plan.Pause)
+	c.Options.Run.Window = f.Timeout + max(f.Timeout, pausesOfClients*f.Plan.Pause)
 	c.Overrides = append(c.Overrides, flagLine(purposeControl))
 	return c
 }
@@ -41,7 +41,7 @@ func (w *world) beginControl() error {
 	if !w.control.on || !w.window.formed() {
 		return nil
 	}
-	err := w.stage.RunUntil(min(w.stage.Kernel.Now().Add(w.file.timeout), sim.Time(w.config.Window)-1))
+	err := w.stage.RunUntil(min(w.stage.Kernel.Now().Add(w.file.Timeout), sim.Time(w.config.Window)-1))
 	w.control.keptAt = w.stage.Kernel.Now()
 	w.tell(0, "the disks make nothing durable from now on")
 	for _, n := range w.servers() {

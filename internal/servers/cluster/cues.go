@@ -293,13 +293,13 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 	if focused {
 		a.blow, some = w.blowOfFocus(words, focusLog)
 	} else {
-		a.blow, some = w.file.drawBlow(words, noFocus)
+		a.blow, some = drawBlow(w.file, words, noFocus)
 	}
 	if !some {
 		return sim.Value{}
 	}
 	a.target = [...]target{targetLeader, targetLeader, targetOthers, targetAll, 9: targetSelf}[words.Below(10)]
-	if a.target == targetLeader && !w.file.logsLeader() {
+	if a.target == targetLeader && !logsLeader(w.file) {
 		a.target = targetSelf
 	}
 	if isStall {

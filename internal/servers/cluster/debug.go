@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
@@ -22,7 +23,7 @@ type Stop struct {
 
 	proc     sim.ProcID
 	at       time.Duration
-	binaries map[*role][]*native.Binary // with debug information
+	binaries map[*clusterfile.Role][]*native.Binary // with debug information
 	reached  bool
 	over     atomic.Bool // the first run has ended
 }
@@ -34,8 +35,8 @@ func (s *System) StopAt(place string) (*Stop, error) {
 	if err != nil || at < 0 {
 		return nil, fmt.Errorf("%q must be a process and a virtual time, like n2@1.5s", place)
 	}
-	ids := serverIDs(slices.Max(s.file.serverCounts()))
-	for i := range s.file.clients {
+	ids := serverIDs(slices.Max(s.file.ServerCounts()))
+	for i := range s.file.Clients {
 		ids = append(ids, stage.ClientBase+sim.ProcID(i+1))
 	}
 	var names []string
@@ -45,21 +46,21 @@ func (s *System) StopAt(place string) (*Stop, error) {
 			return s.stop, nil
 		}
 	}
-	return nil, fmt.Errorf("%s has no process %q; it has %s", s.file.name, name, strings.Join(names, ", "))
+	return nil, fmt.Errorf("%s has no process %q; it has %s", s.file.Path, name, strings.Join(names, ", "))
 }
 
 // Missed reports whether the first run has ended without the stop.
 func (s *Stop) Missed() bool { return s.over.Load() && !s.reached }
 
 // compile links the programs of the process again, with debug information. Their code and data stay the same.
-func (s *Stop) compile(ctx context.Context, f *File, runtime1 bool) error {
-	s.binaries = make(map[*role][]*native.Binary)
-	for _, servers := range f.serverCounts() {
+func (s *Stop) compile(ctx context.Context, f *clusterfile.File, runtime1 bool) error {
+	s.binaries = make(map[*clusterfile.Role][]*native.Binary)
+	for _, servers := range f.ServerCounts() {
 		if s.proc < stage.ClientBase && int(s.proc) > servers {
 			continue
 		}
-		r := f.roleOf(s.proc, servers)
-		for _, source := range r.builds[len(s.binaries[r]):] {
+		r := f.RoleOf(s.proc, servers)
+		for _, source := range r.Builds[len(s.binaries[r]):] {
 			source.Debug, source.Runtime1 = true, runtime1
 			b, err := native.Build(ctx, source)
 			if err != nil {
@@ -87,7 +88,7 @@ func (n *node) startProcess(l *life) (*native.Process, error) {
 	w := n.world
 	binary, c := w.programs.binaries[n.role][n.build], n.processConfig(l)
 	// A world with another disk model makes a second run inside the first one: see judgeModel.
-	if s := w.programs.stop; s != nil && s.proc == n.Proc && !s.over.Load() && !s.reached && w.model == w.file.disk {
+	if s := w.programs.stop; s != nil && s.proc == n.Proc && !s.over.Load() && !s.reached && w.model == w.file.Disk {
 		binary = s.binaries[n.role][n.build]
 		c.Debug = func(pid int) bool {
 			now := time.Duration(w.stage.Kernel.Now())

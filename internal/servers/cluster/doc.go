@@ -1,7 +1,7 @@
 // Package cluster runs real servers and their clients, as a cluster.toml describes them. It is the
 // protocol "native" of package scenarios. Every process is an unmodified Go program on its own simulated
 // Linux machine: the servers are n1, n2, ... at 10.0.0.1, ..., and the clients c1, ... at 10.0.1.1, ...
-// docs/cluster-toml.md explains the keys of the file, and testdata/version1.toml shows them.
+// Package clusterfile reads that file.
 //
 // Servers run as processes, because a profile promised little gain from running them inside the simulator.
 //

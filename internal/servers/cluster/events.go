@@ -68,7 +68,7 @@ type state struct {
 func (w *world) noteStates() {
 	for _, n := range w.servers() {
 		s := state{"up", w.leader == n.Proc}
-		if n.role.leadsUntil != "" {
+		if n.role.LeadsUntil != "" {
 			s.leads = n.up() && n.life.leads
 		}
 		switch {
@@ -87,8 +87,8 @@ func (w *world) noteStates() {
 		if s.leads {
 			text, values = text+", leads", append(values, "role", "leader")
 		}
-		if n.role.name != "server" { // the default
-			values = append(values, "kind", n.role.name)
+		if n.role.Name != "server" { // the default
+			values = append(values, "kind", n.role.Name)
 		}
 		w.stage.Events.Add(n.Proc, kind.State, text, values...)
 	}
@@ -172,8 +172,8 @@ func (n *node) noteLine(l *life) {
 		n.logged(l, line)
 		n.noteForming(line)
 	}
-	l.logReady = l.logReady || r.readyLog != "" && bytes.Contains(line, []byte(r.readyLog))
-	if l.gaveUp == "" && slices.ContainsFunc(r.givesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
+	l.logReady = l.logReady || r.ReadyLog != "" && bytes.Contains(line, []byte(r.ReadyLog))
+	if l.gaveUp == "" && slices.ContainsFunc(r.GivesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
 		l.gaveUp = string(line)
 	}
 	n.noteLeader(l, line)
@@ -181,7 +181,7 @@ func (n *node) noteLine(l *life) {
 
 // noteLeader takes a line that may say that the server leads, or leads no more. Faults aim at the newest leader.
 func (n *node) noteLeader(l *life, line []byte) {
-	w, until := n.world, n.role.leadsUntil
+	w, until := n.world, n.role.LeadsUntil
 	switch {
 	case l.leadsLog != "" && bytes.Contains(line, []byte(l.leadsLog)):
 		news := w.leader != n.Proc

@@ -14,7 +14,7 @@ func (w *world) evidence() evidence.Counts {
 	c := evidence.Counts{
 		Runs: 1, ManyServers: evidence.One(w.config.Servers > 1), Formed: evidence.One(formed), Waited: uint64(w.window.waited),
 		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
-		WatchedLeader: evidence.One(w.file.logsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
+		WatchedLeader: evidence.One(logsLeader(w.file)), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
 	}
 	for i, count := range w.felt() {
 		name, struck := allFamilies[i].name, formed && count > w.struckBefore[i]
@@ -34,16 +34,16 @@ func (w *world) canStrike(family string) bool {
 	const fewestForRot = 3
 	f := w.file
 	switch {
-	case !slices.Contains(f.survives, family):
+	case !slices.Contains(f.Survives, family):
 		return false
 	case family == "upgrade":
-		return f.upgrades()
+		return f.Upgrades()
 	case family == "torn":
-		return f.permits(faults.PurposePowerAt)
+		return permits(f, faults.PurposePowerAt)
 	case family == "rot":
-		return slices.Max(f.serverCounts()) >= fewestForRot
+		return slices.Max(f.ServerCounts()) >= fewestForRot
 	case family == "aimed":
-		_, some := f.drawBlow(new(sim.Words), noFocus)
+		_, some := drawBlow(f, new(sim.Words), noFocus)
 		return some
 	}
 	return true

@@ -38,12 +38,12 @@ func whereabouts(stacks string) string {
 func (n *node) exited(exit native.Exit) {
 	w, l := n.world, n.life
 	n.endLine()
-	e := endingOf(exit, l.output.lost+string(l.output.tail), n.ageOfLine, w.file.timeout)
+	e := endingOf(exit, l.output.lost+string(l.output.tail), n.ageOfLine, w.file.Timeout)
 	if l.gaveUp != "" && e.panic == nil {
 		e = gaveUpWith(l.gaveUp)
 	}
 	n.judgeRecovered(&e)
-	n.Death, n.Downtime = stage.Halted, w.file.timeout
+	n.Death, n.Downtime = stage.Halted, w.file.Timeout
 	if l.stopping {
 		n.Downtime = l.down
 	}
@@ -151,7 +151,7 @@ func (n *node) exemption(e ending) (checker.Exemption, bool) {
 	case explains(t.errorUntil, "input/output error"):
 		return checker.ExemptExitOnDiskError, true
 	}
-	return checker.ExemptExitAllowed, planned && n.role.mayExit.covers(strings.Join(e.lastLines, "\n"))
+	return checker.ExemptExitAllowed, planned && n.role.MayExit.Covers(strings.Join(e.lastLines, "\n"))
 }
 
 func (n *node) hasReadDamage() bool { return n.damagedReads() > n.oldDamage }
@@ -199,7 +199,7 @@ func (t *diskTrouble) note(n *node) {
 }
 
 // limit returns until when an error of this instant explains an exit.
-func (t *diskTrouble) limit(n *node) int64 { return t.now(n) + int64(n.world.file.timeout) }
+func (t *diskTrouble) limit(n *node) int64 { return t.now(n) + int64(n.world.file.Timeout) }
 
 // now returns the time that the process has had.
 func (t *diskTrouble) now(n *node) int64 {

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/faultname"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/network"
 	"raftsim/sim"
@@ -55,4 +56,8 @@ func checkFault(name, more string) error {
 		}
 	}
 	return fmt.Errorf("%q is unknown: the faults are %s%s", name, strings.Join(FaultNames(), ", "), more)
+}
+
+func faultsOfFiles() clusterfile.Faults {
+	return clusterfile.Faults{Names: FaultNames(), Check: checkFault}
 }

@@ -19,6 +19,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/workload"
@@ -194,11 +195,11 @@ func (n *node) terminate(down time.Duration) {
 	w.note(n.Proc, kindSignalled, "gets SIGTERM", "signal", "SIGTERM", "mark", 1)
 	n.life.process.Signal(native.SIGTERM)
 	k := &w.stage.Kernel
-	k.ScheduleTimer(sim.Event{At: k.Now().Add(w.file.grace()), To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})
+	k.ScheduleTimer(sim.Event{At: k.Now().Add(grace(w.file)), To: n.Proc, Kind: eventGraceOver, Payload: uint32(n.lives)})
 }
 
 // grace returns the time from SIGTERM to the kill. It leaves most of the recovery to the next start.
-func (f *File) grace() time.Duration { return min(10*f.timeout, f.recovery/3) }
+func grace(f *clusterfile.File) time.Duration { return min(10*f.Timeout, f.Recovery/3) }
 
 // rolling is an upgrade or a rollback that is under way.
 type rolling struct {
@@ -214,7 +215,7 @@ func (w *world) roll() {
 	if !r.active || r.last != nil && !r.last.retired && !(r.last.up() && r.last.life.ready) {
 		return
 	}
-	at := slices.IndexFunc(w.servers(), func(n *node) bool { return len(n.role.builds) > 1 && n.build != r.build })
+	at := slices.IndexFunc(w.servers(), func(n *node) bool { return len(n.role.Builds) > 1 && n.build != r.build })
 	if r.active = at >= 0; !r.active {
 		return
 	}

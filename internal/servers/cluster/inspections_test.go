@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 )
@@ -195,13 +196,13 @@ func TestMistakesInTheKeyInspect(t *testing.T) {
 		{second: `inspect = { request = "/state", position = "a", digest = "b" }`, says: "a method and a path", line: 16},
 		{first: goInspection, second: requestInspection, says: "keep it in only one", line: 16},
 	} {
-		_, err := parse(FileName, []byte(strings.NewReplacer(goInspection, c.first, "#plain", c.second).Replace(replicaFile)))
+		_, err := clusterfile.Parse(clusterfile.FileName, []byte(strings.NewReplacer(goInspection, c.first, "#plain", c.second).Replace(replicaFile)), faultsOfFiles())
 		if wrong, ok := errors.AsType[*scenarios.FileError](err); !ok || wrong.Line != c.line || !strings.Contains(wrong.Problem, c.says) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
 	// An operation could always have that name.
-	if f := mustParse(t, strings.NewReplacer(goInspection, "", "touch =", "inspect =").Replace(replicaFile)); f.inspector() != nil {
+	if f := mustParse(t, strings.NewReplacer(goInspection, "", "touch =", "inspect =").Replace(replicaFile)); f.Inspector() != nil {
 		t.Error("the operation counts as the key")
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -28,7 +29,7 @@ func (w *world) startWaiting() {
 // pauseForJoin returns the time before a first start. With after_leader, the server before may be ready before it has joined.
 func (w *world) pauseForJoin() time.Duration {
 	if w.hasHadLeader && slices.ContainsFunc(w.servers(), (*node).followsLeader) {
-		return w.file.timeout / 4
+		return w.file.Timeout / 4
 	}
 	return 0
 }
@@ -47,20 +48,20 @@ func (w *world) judgeMissingLeader(when string) {
 	if at < 0 || w.hasHadLeader || slices.ContainsFunc(w.servers(), (*node).hasReadDamage) {
 		return
 	}
-	leading := w.file.roles[slices.IndexFunc(w.file.roles, func(r *role) bool { return r.leadsLog != "" })]
+	leading := w.file.Roles[slices.IndexFunc(w.file.Roles, func(r *clusterfile.Role) bool { return r.LeadsLog != "" })]
 	w.find(checker.Liveness, "server-not-ready", 1, fmt.Sprintf("no server has written a line with %q %s, so %s still waits for a leader. See the keys leads and after_leader of %s",
-		leading.leadsLog, when, stage.NameOf(w.nodes[at].Proc), FileName), checker.Evidence{Kind: kind.Started, Node: 1})
+		leading.LeadsLog, when, stage.NameOf(w.nodes[at].Proc), clusterfile.FileName), checker.Evidence{Kind: kind.Started, Node: 1})
 }
 
 // followsLeader reports whether the key after_leader applies.
-func (n *node) followsLeader() bool { return n.role.afterLeader && n.Proc != 1 }
+func (n *node) followsLeader() bool { return n.role.AfterLeader && n.Proc != 1 }
 
 // waitsFor reports whether another process holds up the first start.
 func (n *node) waitsFor(other *node) bool {
 	switch {
 	case other.wasReady:
 		return false
-	case other.role == n.role.after, n.followsLeader() && other.Proc < n.Proc:
+	case other.role == n.role.After, n.followsLeader() && other.Proc < n.Proc:
 		return true
 	}
 	owesNothing := n.world.faultsEnded && other.hasReadDamage()
@@ -79,15 +80,15 @@ const joinTimeouts = 3
 // an exit after a kill, a power loss or an error of its disk is more likely a failed recovery.
 func (n *node) mayRetry() bool {
 	w, s := n.world, n.Disk.Stats()
-	if !n.role.restart || n.calmRetries == maxRetries {
+	if !n.role.Restart || n.calmRetries == maxRetries {
 		return false
 	}
 	if n.followsLeader() {
-		isNew := !n.installed.joined && w.stage.Kernel.Now() < n.life.began.Add(joinTimeouts*w.file.timeout)
+		isNew := !n.installed.Joined && w.stage.Kernel.Now() < n.life.began.Add(joinTimeouts*w.file.Timeout)
 		return n.joining() || isNew && !w.workload.HasAnswered(n.Proc)
 	}
 	struck := n.lives > n.retries+1 || s.NoSpace > 0 || s.ReadErrors > 0 || n.files.SyncErrors() > 0
-	return n.joining() && (n.role.after != nil || len(w.servers()) > 1 && !struck)
+	return n.joining() && (n.role.After != nil || len(w.servers()) > 1 && !struck)
 }
 
 // retry notes a failed join.
@@ -100,7 +101,7 @@ func (n *node) retry() {
 }
 
 // asks reports whether a client sends its operations to a server.
-func (n *node) asks(server *node) bool { return n.role.ask == nil || n.role.ask == server.role }
+func (n *node) asks(server *node) bool { return n.role.Ask == nil || n.role.Ask == server.role }
 
 // asked is a workload.Config.Asked.
 func (w *world) asked(client sim.ProcID) (ids []sim.ProcID) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/sweep"
 )
@@ -24,14 +25,14 @@ func joiners(t *testing.T, arguments string, replace ...string) *System {
 		if err := s.Compile(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		joinerBinaries = [][]*native.Binary{s.binaries[s.file.servers[0]], s.binaries[s.file.clients[0]]}
+		joinerBinaries = [][]*native.Binary{s.binaries[s.file.Servers[0]], s.binaries[s.file.Clients[0]]}
 	}
 	f := mustParse(t, strings.NewReplacer(replace...).Replace(joinerFile))
-	s := &System{file: f, serverArgs: strings.Fields(arguments), binaries: make(map[*role][]*native.Binary), build: "test"}
-	for _, r := range f.servers {
+	s := &System{file: f, serverArgs: strings.Fields(arguments), binaries: make(map[*clusterfile.Role][]*native.Binary), build: "test"}
+	for _, r := range f.Servers {
 		s.binaries[r] = joinerBinaries[0]
 	}
-	s.binaries[f.clients[0]] = joinerBinaries[1]
+	s.binaries[f.Clients[0]] = joinerBinaries[1]
 	return s
 }
 
@@ -119,3 +120,26 @@ func TestClientsCannotDoWithoutTheirOnlyServer(t *testing.T) {
 		t.Errorf("violations %v, exemptions %v", r.Violations, r.exemptions())
 	}
 }
+
+// joinerFile has servers that join, and clients without Go.
+const joinerFile = `version = 1
+#top
+[[server]]
+dir = "testdata/joiner"
+package = "."
+count = 3
+args = ["${first ${except n1 -join=n1}}"]
+ready = { port = 8000 }
+leads = { log = "has won" }
+#server
+[[client]]
+http = 8000
+get = "GET /kv/${key}"
+put = { request = "PUT /kv/${key}", body = "${value}" }
+missing = [404]
+#client
+[faults]
+timeout = "200ms"
+recovery = "3s"
+#workload
+`

@@ -6,20 +6,6 @@ package cluster
 
 import "raftsim/internal/servers/linux/files"
 
-const laterPOSIX = "ext4-then-posix"
-
-// DiskModels returns the models that cluster.toml and --disk-model can name.
-func DiskModels() []string { return []string{"posix", "ext4", laterPOSIX} }
-
-// setDisk takes one of DiskModels.
-func (f *File) setDisk(model string) {
-	f.laterPOSIX = model == laterPOSIX
-	f.disk = files.Ext4
-	if model == "posix" {
-		f.disk = files.POSIX
-	}
-}
-
 // changeToPOSIX is called after each turn. A server has started if it is ready, has run for a timeout, and the cluster serves.
 func (n *node) changeToPOSIX() {
 	w := n.world

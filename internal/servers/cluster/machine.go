@@ -3,30 +3,23 @@ package cluster
 import (
 	"fmt"
 
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/system"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
-// machineFiles returns the names that install writes. That of a folder ends with a slash.
-func machineFiles() (names []pair) {
-	for _, f := range system.First("") {
-		names = append(names, pair{key: f.Path})
-	}
-	return names
-}
-
 // install writes the files that the machine has before the run.
 func (n *node) install() {
 	hosts := ""
 	for _, other := range n.world.nodes {
-		hosts += fmt.Sprintf("%v %s\n", addressOf(other.Proc), stage.NameOf(other.Proc))
+		hosts += fmt.Sprintf("%v %s\n", clusterfile.AddressOf(other.Proc), stage.NameOf(other.Proc))
 	}
 	all := system.First(hosts)
 	n.installed = n.place()
-	for _, f := range n.role.files {
-		all = append(all, system.File{Path: f.key, Text: n.expand(f.value), Mode: 0o600})
+	for _, f := range n.role.Files {
+		all = append(all, system.File{Path: f.Key, Text: n.expand(f.Value), Mode: 0o600})
 	}
 	for _, f := range all {
 		if errno := n.files.Put(f.Path, []byte(f.Text), f.Mode); errno != 0 {

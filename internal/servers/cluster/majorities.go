@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/sim"
 )
 
@@ -34,8 +35,8 @@ func inRounds(p sim.Purpose) bool {
 }
 
 // pickPermitted returns one of the purposes that the file permits, or 0.
-func (f *File) pickPermitted(words *sim.Words, among []sim.Purpose) sim.Purpose {
-	if among = slices.DeleteFunc(among, func(p sim.Purpose) bool { return !f.permits(p) }); len(among) == 0 {
+func pickPermitted(f *clusterfile.File, words *sim.Words, among []sim.Purpose) sim.Purpose {
+	if among = slices.DeleteFunc(among, func(p sim.Purpose) bool { return !permits(f, p) }); len(among) == 0 {
 		return 0
 	}
 	return among[words.Below(uint64(len(among)))]
@@ -43,7 +44,7 @@ func (f *File) pickPermitted(words *sim.Words, among []sim.Purpose) sim.Purpose 
 
 // roundNoise returns the noise of a purpose that rounds use. It gives the fault that layRounds has planned, and no other.
 func (w *world) roundNoise(p sim.Purpose) (n sim.Noise, used bool) {
-	if w.focus != focusMajorities || !w.file.permits(p) || !inRounds(p) {
+	if w.focus != focusMajorities || !permits(w.file, p) || !inRounds(p) {
 		return n, false
 	}
 	usual := w.plainNoise(p).Draw
@@ -60,7 +61,7 @@ func (w *world) roundNoise(p sim.Purpose) (n sim.Noise, used bool) {
 func (w *world) layRounds() {
 	k, words := &w.config.Faults, sim.KnobWords(w.config.Seed, "rounds")
 	timeout, servers := int64(k.Timeout), w.stage.Servers
-	out, restart := w.file.pickPermitted(&words, waysOut()), w.file.pickPermitted(&words, restarts())
+	out, restart := pickPermitted(w.file, &words, waysOut()), pickPermitted(w.file, &words, restarts())
 	rots, samePivot, longest := k.Damage.Count > 0, words.Below(2) == 0, [...]int64{3, 5, 5, 7}[words.Below(4)]*timeout
 
 	// order has the pivot, then the servers that are out, and then the rest of the majority.

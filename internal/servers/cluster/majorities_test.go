@@ -19,7 +19,7 @@ func TestMajoritiesShareOneServer(t *testing.T) {
 		for seed := uint64(1); len(seen) < 5; seed++ {
 			if seed == 400 {
 				t.Fatalf("%s servers: the rounds have only the purposes %v", servers, seen)
-			} else if s.file.focusOf(drawer{seed: seed, triggers: true}) != focusMajorities {
+			} else if focusOf(s.file, drawer{seed: seed, triggers: true}) != focusMajorities {
 				continue
 			}
 			c, err := cat.Case("mixed", seed)

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/sim"
 	"raftsim/sim/disk"
@@ -84,23 +85,23 @@ func FaultNames() (names []string) {
 }
 
 // permits reports whether the system is meant to survive the faults of a purpose.
-func (f *File) permits(p sim.Purpose) bool {
-	return slices.ContainsFunc(families(), func(of family) bool { return slices.Contains(of.purposes, p) && slices.Contains(f.survives, of.name) })
+func permits(f *clusterfile.File, p sim.Purpose) bool {
+	return slices.ContainsFunc(families(), func(of family) bool { return slices.Contains(of.purposes, p) && slices.Contains(f.Survives, of.name) })
 }
 
-func (f *File) makeCalm(seed uint64) *scenarios.Case {
+func makeCalm(f *clusterfile.File, seed uint64) *scenarios.Case {
 	o, d := scenarios.Defaults(), drawer{seed: seed}
-	o.Cluster.Nodes, o.Workload.Clients = len(f.servers), len(f.clients)
-	o.Workload.Keys, o.Workload.Pause, o.Workload.OperationTimeout = int(d.between("workload.keys", 1, int64(f.plan.Keys))), f.plan.Pause, f.plan.Timeout
-	if f.plan.WritesValues() { // the last key is written once
-		o.Workload.Keys = min(o.Workload.Keys+1, f.plan.Keys)
+	o.Cluster.Nodes, o.Workload.Clients = len(f.Servers), len(f.Clients)
+	o.Workload.Keys, o.Workload.Pause, o.Workload.OperationTimeout = int(d.between("workload.keys", 1, int64(f.Plan.Keys))), f.Plan.Pause, f.Plan.Timeout
+	if f.Plan.WritesValues() { // the last key is written once
+		o.Workload.Keys = min(o.Workload.Keys+1, f.Plan.Keys)
 	}
-	o.Workload.AttemptTimeout = min(o.Workload.AttemptTimeout, f.plan.Timeout) // unused, but must not be longer
+	o.Workload.AttemptTimeout = min(o.Workload.AttemptTimeout, f.Plan.Timeout) // unused, but must not be longer
 	o.Disk.SyncLatency = time.Duration(d.between("disk.sync_latency", int64(100*time.Microsecond), int64(4*time.Millisecond)))
-	o.Run.Window, o.Run.LivenessTimeouts = f.window, int((max(f.recovery, 4*f.plan.Timeout)+time.Second-1)/time.Second)
+	o.Run.Window, o.Run.LivenessTimeouts = f.Window, int((max(f.Recovery, 4*f.Plan.Timeout)+time.Second-1)/time.Second)
 	o.Run.Runtime = seedflags.NewestRuntime
 	c := &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}}
-	if f.inspector() != nil {
+	if f.Inspector() != nil {
 		c.Overrides = []sim.Disturbance{flagLine(purposeInspections)}
 	}
 	c.Overrides = append(c.Overrides, drawnLines()...)
@@ -112,14 +113,14 @@ func drawnLines() []sim.Disturbance {
 	return []sim.Disturbance{flagLine(purposeTriggers), flagLine(purposeFormed), flagLine(purposeWaits)}
 }
 
-func (f *File) makeMixed(seed uint64) *scenarios.Case {
-	d := drawer{seed: seed, servers: int64(f.drawServers(seed)), leader: f.logsLeader(), triggers: true}
-	c, t, storm := f.makeCalm(seed), f.timeout, d.storm()
-	if f.focusOf(d) == focusRequests && d.between("fewest servers", 0, 3) == 0 { // what a restart forgets shows there, too, and at a lower cost
-		d.servers = int64(f.serverCounts()[0])
+func makeMixed(f *clusterfile.File, seed uint64) *scenarios.Case {
+	d := drawer{seed: seed, servers: int64(drawServers(f, seed)), leader: logsLeader(f), triggers: true}
+	c, t, storm := makeCalm(f, seed), f.Timeout, d.storm()
+	if focusOf(f, d) == focusRequests && d.between("fewest servers", 0, 3) == 0 { // what a restart forgets shows there, too, and at a lower cost
+		d.servers = int64(f.ServerCounts()[0])
 	}
 	c.Options.Cluster.Nodes = int(d.servers)
-	if f.progress > 0 && d.outageSearch() == loneFault && f.addLoneFault(c, d) {
+	if f.Progress > 0 && d.outageSearch() == loneFault && addLoneFault(f, c, d) {
 		return c
 	}
 	longest := max(10*t/time.Duration(storm.density), 4*t) // so that dense faults leave time between them
@@ -128,11 +129,11 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 		Timeout: t, Window: c.Options.Run.Window, CutMin: t / 2, CutMax: longest, OnDeadline: sim.Ratio{Num: 1, Den: 4},
 		DownMin: t / 10, DownMax: 3 * longest / 10, PauseMin: t / 5, PauseMax: max(longest/2, 3*t), StallMin: t, StallMax: longest,
 	}
-	if f.laterPOSIX && d.between("later posix", 0, 3) == 0 {
+	if f.LaterPOSIX && d.between("later posix", 0, 3) == 0 {
 		c.Overrides = append(c.Overrides, flagLine(purposeLaterPOSIX))
 	}
 	// Slow links and disks make all windows of races wider.
-	if slow := int64(min(t, f.plan.Timeout, 2*time.Second) / 100); slow > int64(time.Millisecond) {
+	if slow := int64(min(t, f.Plan.Timeout, 2*time.Second) / 100); slow > int64(time.Millisecond) {
 		if o := &c.Options; d.between("slow links", 0, 4) == 0 {
 			o.Network.Delay = time.Duration(d.between("network.delay", int64(time.Millisecond), slow))
 		}
@@ -144,10 +145,10 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 		k.Meet, k.MeetAt = sim.Ratio{Num: 3, Den: 4}, time.Duration(d.between("faults.meet_at", int64(k.Window/8), int64(k.Window*3/4)))
 	}
 	for _, family := range families() {
-		if family.set != nil && f.chosen(d, family) {
+		if family.set != nil && chosen(f, d, family) {
 			family.set(&c.Options, d)
 		}
-		if family.name == "goroutine" && !f.chosen(d, family) {
+		if family.name == "goroutine" && !chosen(f, d, family) {
 			c.Overrides = append(c.Overrides, flagLine(purposeNoPlaces))
 		}
 	}
@@ -155,8 +156,8 @@ func (f *File) makeMixed(seed uint64) *scenarios.Case {
 }
 
 // logsLeader reports whether the log says which server leads.
-func (f *File) logsLeader() bool {
-	return slices.ContainsFunc(f.servers, func(r *role) bool { return r.leadsLog != "" })
+func logsLeader(f *clusterfile.File) bool {
+	return slices.ContainsFunc(f.Servers, func(r *clusterfile.Role) bool { return r.LeadsLog != "" })
 }
 
 func setMessages(o *scenarios.Options, d drawer) {
@@ -217,3 +218,8 @@ func (d drawer) aimed(name string) faults.Slots {
 
 // perMoment returns the chance of a fault at a moment, before its weight.
 func (d drawer) perMoment(name string) sim.Ratio { return d.oneIn(name, 10_000, 60_000) }
+
+// drawServers returns the number of servers in the runs of a seed.
+func drawServers(f *clusterfile.File, seed uint64) int {
+	return len(f.Lineups[drawer{seed: seed}.between("cluster.nodes", 0, int64(len(f.Lineups)-1))])
+}

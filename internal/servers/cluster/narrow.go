@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/workload"
 	"raftsim/network"
 	"raftsim/scenarios"
@@ -15,7 +16,7 @@ import (
 func (s *System) Draws() string {
 	flags := slices.DeleteFunc(s.file.Flags(), func(flag string) bool {
 		name, _, _ := strings.Cut(flag, "=")
-		return name != FlagFaults && name != FlagOperations
+		return name != clusterfile.FlagFaults && name != clusterfile.FlagOperations
 	})
 	return strings.Join(flags, " ")
 }
@@ -27,7 +28,7 @@ func (s *System) FlagsLike(c *scenarios.Case) []string {
 	for _, d := range c.Overrides {
 		switch p := d.Key.Purpose(); p {
 		case workload.PurposeOperation:
-			operations = append(operations, s.file.plan.VerbOf(d.Value))
+			operations = append(operations, s.file.Plan.VerbOf(d.Value))
 		case purposeAimed, purposeAtSend:
 			purposes = append(purposes, blows()[aimOf(d.Value).blow].purpose)
 		case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
@@ -41,10 +42,10 @@ func (s *System) FlagsLike(c *scenarios.Case) []string {
 			names = append(names, f.name)
 		}
 	}
-	flags := []string{FlagLine(FlagFaults, strings.Join(names, ","))}
+	flags := []string{FlagLine(clusterfile.FlagFaults, strings.Join(names, ","))}
 	if len(operations) > 0 {
 		slices.Sort(operations)
-		flags = append(flags, FlagLine(FlagOperations, strings.Join(slices.Compact(operations), ",")))
+		flags = append(flags, FlagLine(clusterfile.FlagOperations, strings.Join(slices.Compact(operations), ",")))
 	}
 	return flags
 }
@@ -58,14 +59,14 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 		setRot(o, drawer{seed: c.Seed, servers: int64(o.Cluster.Nodes), triggers: true})
 	}
 	o.Workload.Keys = other.Options.Workload.Keys
-	lone := slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !s.file.permits(d.Key.Purpose()) })
+	lone := slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !permits(s.file, d.Key.Purpose()) })
 	if len(lone) == 0 { // a single long fault needs its window
 		o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
 		o.Faults.Window = o.Run.Window
 		o.Faults.MeetAt = min(o.Faults.MeetAt, o.Run.Window/2)
 	}
 	c.Overrides = nil
-	for i := range s.file.settings {
+	for i := range s.file.Settings {
 		c.Overrides = append(c.Overrides, sim.Disturbance{Key: sim.MakeKey(purposeSetting, sim.Subject{Kind: uint8(i)})})
 	}
 	for _, d := range other.Overrides {

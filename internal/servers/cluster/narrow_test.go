@@ -14,10 +14,7 @@ func TestFlagsLikeACase(t *testing.T) {
 	if got := strings.Join(s.FlagsLike(c), " "); got != want {
 		t.Errorf("got %s", got)
 	}
-	f, err := chosen(t, "--disk-model=ext4 "+want)
-	if err != nil {
-		t.Fatal(err)
-	}
+	f := withFlags(t, "--disk-model=ext4 "+want)
 	if got := (&System{file: f}).Draws(); got != want {
 		t.Errorf("a store gets %q", got)
 	}

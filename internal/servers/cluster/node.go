@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/kind"
 	"raftsim/internal/localclock"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
@@ -22,18 +23,18 @@ import (
 type node struct {
 	stage.Machine
 	world     *world
-	role      *role
+	role      *clusterfile.Role
 	files     *files.FS
 	sockets   *sockets.Stack
 	clock     localclock.Clock
 	booted    int64 // the wall clock less the monotonic one
 	life      *life // nil while its process is down
 	lives     uint64
-	boot      native.Boot   // the last one
-	build     int           // the position in role.builds of what it starts next
-	installed place         // for which its files are written
-	worked    time.Duration // since the last answer to a client; see limitWork
-	held      int           // pauses of its process; Machine counts the suspensions
+	boot      native.Boot       // the last one
+	build     int               // the position in role.builds of what it starts next
+	installed clusterfile.Place // for which its files are written
+	worked    time.Duration     // since the last answer to a client; see limitWork
+	held      int               // pauses of its process; Machine counts the suspensions
 	frozen    freeze
 	absence   absence
 	heard     sim.Time // when its last packet has arrived
@@ -88,13 +89,13 @@ const (
 const phasesApart = 13 * time.Nanosecond
 
 func (w *world) addNode(id sim.ProcID) {
-	n := &node{world: w, role: w.file.roleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: w.file.date - uptime + int64(id)*apart}
+	n := &node{world: w, role: w.file.RoleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: w.file.Date - uptime + int64(id)*apart}
 	n.Machine.Reset(&w.stage, id, w.config.Disk)
 	n.files = files.New(files.Config{
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(moment(op)) },
 	})
 	n.sockets = sockets.New(sockets.Config{
-		Run: &w.stage, Proc: id, Address: addressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
+		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
 	})
 	w.stage.Host(id, n)
 	w.nodes = append(w.nodes, n)
@@ -109,7 +110,7 @@ func (n *node) now() int64 { return n.clock.Shows(n.world.stage.Kernel.Now()) }
 
 // expand replaces placeholders. Load and NewSystem have checked them.
 func (n *node) expand(text string) string {
-	text, err := n.place().expand(text)
+	text, err := n.place().Expand(text)
 	if err != nil {
 		n.world.fail(n.Proc, err)
 	}
@@ -141,7 +142,7 @@ func (n *node) Deliver(ev sim.Event) {
 	case eventGraceOver:
 		if n.up() && ev.Payload == uint32(n.lives) {
 			n.world.counts.forced++
-			n.world.note(n.Proc, kindSignalled, fmt.Sprintf("gets SIGKILL, because it still runs %v after SIGTERM", n.world.file.grace()), "signal", "SIGKILL", "mark", 1)
+			n.world.note(n.Proc, kindSignalled, fmt.Sprintf("gets SIGKILL, because it still runs %v after SIGTERM", grace(n.world.file)), "signal", "SIGKILL", "mark", 1)
 			n.kill(stage.Crashed, n.life.down)
 		}
 	}
@@ -157,13 +158,13 @@ func (n *node) start() {
 		w.counts.Restarts++
 		text = "starts again"
 	}
-	if len(n.role.builds) > 1 && w.counts.upgrades > 0 {
+	if len(n.role.Builds) > 1 && w.counts.upgrades > 0 {
 		text += ", with " + buildWords(n.build)
 	}
 	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
 	n.renewFiles()
 	n.sockets.PowerOn()
-	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.leadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
+	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.LeadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
 	l.settles = l.trouble.limit(n)
 	l.kindsOfLines = map[uint64]uint{}
 	process, err := n.startProcess(l)
@@ -193,7 +194,7 @@ func (n *node) processConfig(l *life) native.Config {
 	schedule := n.ask(purposeSchedule)
 	random := sim.KeyedWords(uint64(schedule), sim.MakeKey(purposeSchedule, sim.Subject{A: n.Proc, Epoch: n.lives}))
 	c := native.Config{
-		Args: []string{path.Join("/usr/bin", n.role.name)}, Dir: "/data", Hostname: name, Seed: random.Next(), Shuffle: schedule != 0,
+		Args: []string{path.Join("/usr/bin", n.role.Name)}, Dir: "/data", Hostname: name, Seed: random.Next(), Shuffle: schedule != 0,
 		Files: n.files, Sockets: n.sockets, Digest: w.stage.Kernel.Digest(), Patience: w.system.patience,
 		Clock:       func() (monotonic, wall int64) { now := n.now(); return now, n.booted + now },
 		Output:      func(b []byte) { n.written(l, b) },
@@ -207,12 +208,12 @@ func (n *node) processConfig(l *life) native.Config {
 	if n.lives > 1 && n.ask(purposeNewID) != 0 {
 		c.Restarts = n.lives - 1
 	}
-	arguments := n.role.args
+	arguments := n.role.Args
 	if !n.isClient() {
 		arguments, c.AtPlace = slices.Concat(arguments, w.system.serverArgs), n.atPlace
 		c.FileWritten = l.textFiles.written
 		c.Patience = cmp.Or(c.Patience, serverPatience)
-		if n.role.builds[0].Race {
+		if n.role.Builds[0].Race {
 			c.Race, c.Patience = n.findRace, c.Patience*slowdownOfRace
 		}
 	}
@@ -222,8 +223,8 @@ func (n *node) processConfig(l *life) native.Config {
 		}
 	}
 	c.Args = append(c.Args, n.furtherArgs...)
-	for _, variable := range n.role.env { // of two with one name, Go takes the first
-		c.Env = append(c.Env, variable.key+"="+n.expand(variable.value))
+	for _, variable := range n.role.Env { // of two with one name, Go takes the first
+		c.Env = append(c.Env, variable.Key+"="+n.expand(variable.Value))
 	}
 	c.Env = append(c.Env, "HOME=/root", "HOSTNAME="+name, workload.Env)
 	return c
@@ -284,10 +285,10 @@ func (n *node) setAlarm() {
 
 func (n *node) checkReady() {
 	l, r := n.life, n.role
-	if l.ready || l.stopping || r.readyLog != "" && !l.logReady || r.readyPort != 0 && !n.sockets.Listens(r.readyPort) {
+	if l.ready || l.stopping || r.ReadyLog != "" && !l.logReady || r.ReadyPort != 0 && !n.sockets.Listens(r.ReadyPort) {
 		return
 	}
-	if r.readyLog != "" && !n.wasReady {
+	if r.ReadyLog != "" && !n.wasReady {
 		n.readyPorts = len(n.ports())
 	}
 	l.ready, n.wasReady = true, true
@@ -295,7 +296,7 @@ func (n *node) checkReady() {
 	if n.lives > 1 {
 		n.recovers(recoveryReady)
 	}
-	if r.readyLog != "" || r.readyPort != 0 {
+	if r.ReadyLog != "" || r.ReadyPort != 0 {
 		n.world.note(n.Proc, kindReady, "is ready", "mark", -1)
 	}
 	n.world.startWaiting()
@@ -327,7 +328,7 @@ func (n *node) bury() {
 		w.tell(n.Proc, "is killed")
 	case stage.Removed:
 	default:
-		restarts = n.life.isOnTrial || !n.GivenUp() && !n.isClient() && (n.role.restart || n.life.stopping || w.faultsEnded)
+		restarts = n.life.isOnTrial || !n.GivenUp() && !n.isClient() && (n.role.Restart || n.life.stopping || w.faultsEnded)
 	}
 	if !n.isClient() {
 		w.workload.ServerEnds(cause == stage.PowerLost)
@@ -344,7 +345,7 @@ func (n *node) bury() {
 		w.leader = 0
 	}
 	if w.faultsEnded {
-		n.Downtime = min(n.Downtime, w.file.timeout)
+		n.Downtime = min(n.Downtime, w.file.Timeout)
 	}
 	if restarts {
 		n.ScheduleRestart(n.Downtime)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -24,7 +25,7 @@ func (w *world) noise(v *sim.Vocabulary) func(sim.Purpose) sim.Noise {
 		switch {
 		case draw == nil, !spec.Fault, p == faults.PurposeClock: // a clock drifts from the start
 		case p == purposeGoroutine, p == purposeAimed: // they are asked about only while faults strike
-		case p == faults.PurposeDamage && !w.file.permits(faults.PurposePowerAt):
+		case p == faults.PurposeDamage && !permits(w.file, faults.PurposePowerAt):
 			n.Draw = func(words *sim.Words) sim.Value {
 				v := draw(words)
 				v.For = 0 // the time without power
@@ -32,7 +33,7 @@ func (w *world) noise(v *sim.Vocabulary) func(sim.Purpose) sim.Noise {
 			}
 		case p == faults.PurposeReadErrors:
 			n.Draw = func(words *sim.Words) sim.Value {
-				return w.postponed(faults.LimitStop(draw(words), w.file.permittedStops()))
+				return w.postponed(faults.LimitStop(draw(words), permittedStops(w.file)))
 			}
 		case spec.Timed:
 			n.Draw = func(words *sim.Words) sim.Value { return w.postponed(draw(words)) }
@@ -49,11 +50,11 @@ func (w *world) noise(v *sim.Vocabulary) func(sim.Purpose) sim.Noise {
 }
 
 // permittedStops returns the ways in which a read error may stop a server.
-func (f *File) permittedStops() (stops []int64) {
-	if f.permits(faults.PurposeCrashAt) {
+func permittedStops(f *clusterfile.File) (stops []int64) {
+	if permits(f, faults.PurposeCrashAt) {
 		stops = append(stops, faults.StopProcess)
 	}
-	if f.permits(faults.PurposePowerAt) {
+	if permits(f, faults.PurposePowerAt) {
 		stops = append(stops, faults.StopMachine)
 	}
 	return stops
@@ -91,7 +92,7 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 	case p == purposeNewID, p == purposeKernelFiles, p == purposeNewBoot:
 		return sim.Noise{Chance: always, Draw: func(*sim.Words) sim.Value { return sim.Value{N: 1} }}
 	case p == purposeSetting:
-		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return w.file.settings[w.drawing].draw(words) }}
+		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return drawDistance(w.file.Settings[w.drawing], words) }}
 	case p == purposeEarly && k.Window > 0:
 		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 8}, Draw: func(*sim.Words) sim.Value { return sim.Value{N: 1} }}
 	case p == disk.EarlySize && c.Torn.AboveHalf(): // seed files from before these two faults have 1/2, and keep their runs
@@ -118,7 +119,7 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 		return sim.Noise{Chance: d.always(int64(c.Servers)).Chance, Draw: func(words *sim.Words) sim.Value {
 			return sim.Value{At: words.Between(0, int64(k.Window)-1), N: drawStep(words, k.Timeout)}
 		}}
-	case p == purposeUpgrade && w.has(p) && w.file.upgrades():
+	case p == purposeUpgrade && w.has(p) && w.file.Upgrades():
 		// The first slot is an upgrade in the first third of the window, and the second one a rollback after that.
 		return sim.Noise{Chance: sim.Ratio{Num: 3, Den: 4}, Draw: func(words *sim.Words) sim.Value {
 			third, slot := int64(k.Window)/3, int64(w.drawing)
@@ -134,14 +135,14 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 // has reports whether the run has random faults of a purpose that no option controls.
 func (w *world) has(p sim.Purpose) bool {
 	return w.config.Faults.Window > 0 && slices.ContainsFunc(families(), func(f family) bool {
-		return slices.Contains(f.purposes, p) && w.file.chosen(w.drawer, f)
+		return slices.Contains(f.purposes, p) && chosen(w.file, w.drawer, f)
 	})
 }
 
 // switchOff clears the counts of faults that the file does not permit, so that no report expects them.
 func (w *world) switchOff(counts *[256]sim.Count) {
 	for _, f := range families() {
-		if slices.Contains(w.file.survives, f.name) && (f.name != "upgrade" || w.file.upgrades()) {
+		if slices.Contains(w.file.Survives, f.name) && (f.name != "upgrade" || w.file.Upgrades()) {
 			continue
 		}
 		for _, p := range f.purposes {

@@ -39,7 +39,7 @@ func (w *world) obey() {
 			n.replace(o.Args)
 		case workload.Restart:
 			note("is restarted by %s")
-			n.terminate(w.file.timeout / 10)
+			n.terminate(w.file.Timeout / 10)
 			n.setAlarm()
 		}
 		w.roll()
@@ -86,7 +86,7 @@ func (w *world) noteMembers() {
 // of them, or whether all servers that a client asks are damaged. The cluster may then stand still for ever.
 func (w *world) majorityLost() bool {
 	for _, c := range w.nodes[w.config.Servers:] {
-		if c.role.ask != nil && !slices.ContainsFunc(w.servers(), func(s *node) bool { return c.asks(s) && !s.hasReadDamage() }) {
+		if c.role.Ask != nil && !slices.ContainsFunc(w.servers(), func(s *node) bool { return c.asks(s) && !s.hasReadDamage() }) {
 			return true
 		}
 	}

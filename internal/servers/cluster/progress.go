@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -51,7 +52,7 @@ func (n *node) holdUp(length time.Duration) {
 
 // unsettle is called after a fault or a step of a recovery. The time for an answer begins anew after the given time.
 func (w *world) unsettle(length time.Duration) {
-	if w.file.progress > 0 {
+	if w.file.Progress > 0 {
 		w.workingMajority()
 		w.majority.since = max(w.majority.since, w.stage.Kernel.Now().Add(length))
 	}
@@ -60,13 +61,13 @@ func (w *world) unsettle(length time.Duration) {
 // workingMajority implements workload.Progress.Majority.
 func (w *world) workingMajority() ([]sim.ProcID, sim.Time) {
 	m, now := &w.majority, w.stage.Kernel.Now()
-	if m.servers != nil && !w.faultsEnded && now >= m.since.Add(w.file.progress) {
+	if m.servers != nil && !w.faultsEnded && now >= m.since.Add(w.file.Progress) {
 		m.lasted = true
-		m.silent = m.silent || now > w.workload.LastProgress().Add(w.file.progress)
+		m.silent = m.silent || now > w.workload.LastProgress().Add(w.file.Progress)
 	}
 	if m.servers == nil {
 		m.formed = now
-	} else if !w.faultsEnded && now > max(m.formed, w.workload.LastProgress()).Add(w.file.progress) {
+	} else if !w.faultsEnded && now > max(m.formed, w.workload.LastProgress()).Add(w.file.Progress) {
 		m.unanswered = true
 	}
 	var servers []sim.ProcID
@@ -134,7 +135,7 @@ func (w *world) connected() []*node {
 
 // isMajority reports whether the servers are more than half of each kind.
 func (w *world) isMajority(servers []sim.ProcID) bool {
-	lead := make(map[*role]int)
+	lead := make(map[*clusterfile.Role]int)
 	for _, n := range w.servers() {
 		if slices.Contains(servers, n.Proc) {
 			lead[n.role]++
@@ -151,7 +152,7 @@ func (w *world) exemptProgress() {
 		w.stage.Exempt(checker.ExemptIdleClients)
 	}
 	switch {
-	case w.file.progress == 0:
+	case w.file.Progress == 0:
 		w.stage.Exempt(checker.ExemptOnlyAfterFaults)
 	case w.hasLastingFault():
 		w.stage.Exempt(checker.ExemptSlowInFaults)
@@ -164,26 +165,23 @@ func (w *world) exemptProgress() {
 
 // addLoneFault takes one server away for the rest of a calm case, and reports whether the file permits a fault for that.
 // In a usual run, the next fault comes before the judge has a verdict.
-func (f *File) addLoneFault(c *scenarios.Case, d drawer) bool {
+func addLoneFault(f *clusterfile.File, c *scenarios.Case, d drawer) bool {
 	purposes := []sim.Purpose{faults.PurposeIsolate, faults.PurposePause, faults.PurposeCrashAt, faults.PurposePowerAt, faults.PurposeStall}
 	const fewestWithSpare = 3 // --set may lower the number of servers
-	server := sim.ProcID(d.between("lone fault.server", 1, min(d.servers, int64(max(fewestWithSpare, f.serverCounts()[0])))))
+	server := sim.ProcID(d.between("lone fault.server", 1, min(d.servers, int64(max(fewestWithSpare, f.ServerCounts()[0])))))
 	if d.leader && d.between("lone fault.aimed", 0, 1) == 0 {
 		purposes = []sim.Purpose{faults.PurposeAimIsolate, faults.PurposeAimPause, faults.PurposeAimCrash, faults.PurposeAimPower, faults.PurposeAimStall}
 		server = 0
 	}
-	purposes = slices.DeleteFunc(purposes, func(p sim.Purpose) bool { return !f.permits(p) })
+	purposes = slices.DeleteFunc(purposes, func(p sim.Purpose) bool { return !permits(f, p) })
 	if len(purposes) == 0 {
 		return false
 	}
 	purpose := purposes[d.between("lone fault.kind", 0, int64(len(purposes)-1))]
-	at := d.between("lone fault.at", 0, int64(f.window/2))
-	length := max(f.window, f.timeToJudge()+2*time.Duration(d.servers)*f.plan.Timeout) // a read and a write may time out at each server
-	c.Options.Run.Window, c.Options.Faults.Timeout = length+time.Duration(at), f.timeout
+	at := d.between("lone fault.at", 0, int64(f.Window/2))
+	length := max(f.Window, f.TimeToJudge()+2*time.Duration(d.servers)*f.Plan.Timeout) // a read and a write may time out at each server
+	c.Options.Run.Window, c.Options.Faults.Timeout = length+time.Duration(at), f.Timeout
 	fault := sim.Disturbance{Key: sim.MakeKey(purpose, sim.Subject{A: server}), Value: sim.Value{At: at, For: int64(length)}}
 	c.Overrides = append(c.Overrides, fault, flagLine(purposeNoPlaces))
 	return true
 }
-
-// timeToJudge returns the time from a fault to a violation, if an earlier attempt, the first and the last one time out.
-func (f *File) timeToJudge() time.Duration { return f.progress + 3*f.plan.Timeout }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -66,7 +67,7 @@ func TestProgressDuringFaults(t *testing.T) {
 }
 
 func TestProgressNeedsAWindow(t *testing.T) {
-	_, err := parse(FileName, []byte(strings.Replace(testFile, "#faults", "progress = '1s'", 1)))
+	_, err := clusterfile.Parse(clusterfile.FileName, []byte(strings.Replace(testFile, "#faults", "progress = '1s'", 1)), faultsOfFiles())
 	if err == nil || !strings.Contains(err.Error(), "cluster.toml:24: faults.progress: needs a window of at least 2.5s") {
 		t.Errorf("got %v", err)
 	}

@@ -33,7 +33,7 @@ func (n *node) judgeRecovered(end *ending) {
 		}
 		switch {
 		case crashed && strings.Contains(end.panic.Text, p.Text): // the program has logged it, and has panicked again
-		case !p.OfRuntime() && n.role.mayRecover.covers(p.Text):
+		case !p.OfRuntime() && n.role.MayRecover.Covers(p.Text):
 			w.stage.Exempt(checker.ExemptExitAllowed)
 			w.note(n.Proc, kind.Told, "recovers a panic, which may_recover permits: "+first)
 		case end != nil && !crashed && i == len(panics)-1:
@@ -44,7 +44,7 @@ func (n *node) judgeRecovered(end *ending) {
 			end.text += ". Before that, it recovered a panic: " + first
 		default:
 			hint := ""
-			if n.role.mayRecover.covers(p.Text) {
+			if n.role.MayRecover.Covers(p.Text) {
 				first += ". may_recover does not cover a runtime error"
 			} else if !p.OfRuntime() {
 				hint = ". If it does so on purpose, see the key may_recover"

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/scenarios/stage"
@@ -97,7 +98,7 @@ func (n *node) isLate() bool { return n.begun && !(n.up() && n.life.ready) && !n
 // hasJustStarted reports whether the run must give a server the rest of its first timeout, in which it may still crash.
 func (n *node) hasJustStarted() bool {
 	w := n.world
-	return w.drawer.triggers && n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.timeout)
+	return w.drawer.triggers && n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.Timeout)
 }
 
 // endIfDone ends a run that has met all demands, without waiting for the next look.
@@ -132,8 +133,8 @@ func (w *world) endEarly() {
 	if !w.config.EarlyEnd || w.closing || len(found) == 0 {
 		return
 	}
-	busy := w.drawer.triggers && slices.ContainsFunc(w.servers(), func(n *node) bool { return n.worked > w.file.work/busyPart })
-	if busy || w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.timeout) {
+	busy := w.drawer.triggers && slices.ContainsFunc(w.servers(), func(n *node) bool { return n.worked > w.file.Work/busyPart })
+	if busy || w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.Timeout) {
 		w.endedEarly = true
 		w.finish()
 	}
@@ -153,7 +154,7 @@ func (w *world) limitWork() {
 			busiest = n
 		}
 	}
-	if w.answers = answers; sum <= w.file.work || w.closing {
+	if w.answers = answers; sum <= w.file.Work || w.closing {
 		return
 	}
 	var server sim.ProcID
@@ -163,14 +164,14 @@ func (w *world) limitWork() {
 	w.noteStandstill()
 	w.find(checker.Bound, "busy-without-answers", server, fmt.Sprintf(
 		"the programs have worked for %v of virtual time, and no client got an answer meanwhile; %s did %d%% of that work. If no loop spins there, raise work under [faults] in %s",
-		w.file.work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, FileName), checker.Evidence{Kind: kind.Started, Node: uint64(server)})
+		w.file.Work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, clusterfile.FileName), checker.Evidence{Kind: kind.Started, Node: uint64(server)})
 	w.finish()
 }
 
 // lacksOnlyLine reports whether a server was ready in an earlier life, and would be so now with the line of the key ready.
 // One that hangs at its start usually listens at fewer ports than it did then.
 func (n *node) lacksOnlyLine() bool {
-	port := n.role.readyPort
+	port := n.role.ReadyPort
 	if !n.wasReady || !n.up() || n.life.stopping || n.life.logReady {
 		return false
 	}
@@ -182,12 +183,12 @@ func (n *node) lack() string {
 	switch r := n.role; {
 	case !n.up():
 		return "does not run"
-	case r.readyLog != "" && !n.life.logReady && n.wasReady:
-		return fmt.Sprintf("has written no line with %q since its restart", r.readyLog)
-	case r.readyLog != "" && !n.life.logReady:
-		return fmt.Sprintf("has written no line with %q", r.readyLog)
-	case r.readyPort != 0 && !n.life.stopping:
-		return fmt.Sprintf("does not listen at port %d", r.readyPort)
+	case r.ReadyLog != "" && !n.life.logReady && n.wasReady:
+		return fmt.Sprintf("has written no line with %q since its restart", r.ReadyLog)
+	case r.ReadyLog != "" && !n.life.logReady:
+		return fmt.Sprintf("has written no line with %q", r.ReadyLog)
+	case r.ReadyPort != 0 && !n.life.stopping:
+		return fmt.Sprintf("does not listen at port %d", r.ReadyPort)
 	}
 	return "is not ready"
 }
@@ -197,11 +198,11 @@ func (n *node) readyHint() string {
 	if !n.up() || n.life.stopping {
 		return ""
 	}
-	key := fmt.Sprintf("port = %d", n.role.readyPort)
-	if n.role.readyLog != "" && !n.life.logReady {
-		key = fmt.Sprintf("log = %q", n.role.readyLog)
+	key := fmt.Sprintf("port = %d", n.role.ReadyPort)
+	if n.role.ReadyLog != "" && !n.life.logReady {
+		key = fmt.Sprintf("log = %q", n.role.ReadyLog)
 	}
-	return fmt.Sprintf(". So it does not meet ready = { %s } of %s. It listens at %s", key, FileName, portWords(n.ports()))
+	return fmt.Sprintf(". So it does not meet ready = { %s } of %s. It listens at %s", key, clusterfile.FileName, portWords(n.ports()))
 }
 
 // ports returns the TCP ports at which a machine listens.

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/servers/clusterfile"
 )
 
 // Seed files remember these flags besides the Choices.
@@ -12,9 +14,12 @@ const (
 	FlagServerArg = "--server-arg"
 )
 
+// LoadFile reads a cluster.toml, or that of a folder. Its error is a *scenarios.FileError.
+func LoadFile(name string) (*clusterfile.File, error) { return clusterfile.Load(name, faultsOfFiles()) }
+
 // Open returns the system of a file with flags in the form of [System.Flags].
 func Open(path string, flags []string) (*System, error) {
-	file, err := Load(path)
+	file, err := LoadFile(path)
 	if err != nil {
 		return nil, err
 	}
@@ -46,14 +51,14 @@ func (s *System) RememberPath(path string) {
 	if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {
 		path = below
 	}
-	if path != FileName {
+	if path != clusterfile.FileName {
 		s.pathFlag = []string{FlagLine(FlagCluster, filepath.ToSlash(path))}
 	}
 }
 
 // FlagLine returns FLAG=VALUE. It quotes a value as Go does, if a line of a seed file cannot keep it.
 func FlagLine(flag, value string) string {
-	if !fitsComment(value) || strings.HasPrefix(value, `"`) {
+	if !clusterfile.FitsComment(value) || strings.HasPrefix(value, `"`) {
 		value = strconv.Quote(value)
 	}
 	return flag + "=" + value

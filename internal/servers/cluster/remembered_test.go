@@ -1,10 +1,14 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/native"
 )
 
 // A seed file keeps each argument as it is.
@@ -19,4 +23,36 @@ func TestArgumentsSurviveSeedFiles(t *testing.T) {
 	if !slices.Equal(got, want) || !slices.Equal(rest, lines[:1]) {
 		t.Errorf("got %q and %q from\n%s", got, rest, text)
 	}
+}
+
+func TestSeedFilesKeepTheMeaningOfChoices(t *testing.T) {
+	if err := make(clusterfile.Choices).Set(clusterfile.FlagSetting, "cache=1 "); err == nil {
+		t.Error("a setting may end with a space, which its seed file loses")
+	}
+	for flags, want := range map[string]string{
+		"--server-dir=default":                           "[]",
+		"--server-dir=./default":                         "[--server-dir=./default]",
+		"--server-version=default":                       "[]",
+		"--server-version=main":                          "[--server-version=v1.0.1-0.20270101000000-0123456789ab]",
+		"--server-version=v1.0.0 --upgrade-version=v1.1": "[--server-version=v1.0.0 --upgrade-version=v1.1.7]",
+	} {
+		f := withFlags(t, flags)
+		s := &System{file: f, binaries: map[*clusterfile.Role][]*native.Binary{f.Servers[0]: {{Version: "v1.0.1-0.20270101000000-0123456789ab"}, {Version: "v1.1.7"}}}}
+		if s.settleVersions(); fmt.Sprint(s.Describe().Flags) != want {
+			t.Errorf("%s: a seed file has %v, want %s", flags, s.Describe().Flags, want)
+		}
+	}
+}
+
+// withFlags returns a small file with some flags.
+func withFlags(t *testing.T, flags string) *clusterfile.File {
+	f := mustParse(t, "version = 1\n[[server]]\npackage = 'example.com/db'\n[[client]]\npackage = './client'\n[workload]\nmodel = 'kv'\n")
+	choices, err := f.ParseChoices(strings.Fields(flags))
+	if err == nil {
+		err = f.Choose(choices)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
 }

@@ -73,9 +73,9 @@ func (s *System) lacks(d sim.Disturbance) (function string) {
 	if d.Key.Purpose() != purposeGoroutine {
 		return ""
 	}
-	for _, r := range s.file.roles {
+	for _, r := range s.file.Roles {
 		for _, b := range s.binaries[r] {
-			if slices.Contains(s.file.clients, r) {
+			if slices.Contains(s.file.Clients, r) {
 				continue
 			}
 			if function = b.Lacks(d.Value.Text); function == "" {

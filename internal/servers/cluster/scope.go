@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"math"
 
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/requests"
 )
@@ -13,77 +14,77 @@ import (
 // fault or a demand, or that excuses something, needs a line here. Otherwise it would make a store call bugs fixed.
 func (s *System) Scope() map[string]int64 {
 	f := s.file
-	scope := f.plan.Scope()
-	for _, name := range f.survives {
-		if name != "upgrade" || f.upgrades() {
+	scope := f.Plan.Scope()
+	for _, name := range f.Survives {
+		if name != "upgrade" || f.Upgrades() {
 			scope["fault "+name] = 1
 		}
 	}
-	for _, lineup := range f.lineups {
+	for _, lineup := range f.Lineups {
 		scope[fmt.Sprintf("runs with %d servers", len(lineup))] = 1
 	}
-	scope["number of clients"] = int64(len(f.clients))
-	scope["faults.timeout"] = int64(f.timeout)
-	scope["faults.window"] = int64(f.window)
-	scope["faults.recovery"] = -int64(f.recovery)
-	scope["faults.work"] = -int64(f.work)
-	if f.choices[FlagRace] == "true" {
-		scope[FlagRace] = 1
+	scope["number of clients"] = int64(len(f.Clients))
+	scope["faults.timeout"] = int64(f.Timeout)
+	scope["faults.window"] = int64(f.Window)
+	scope["faults.recovery"] = -int64(f.Recovery)
+	scope["faults.work"] = -int64(f.Work)
+	if f.Choices[clusterfile.FlagRace] == "true" {
+		scope[clusterfile.FlagRace] = 1
 	}
-	if f.progress > 0 {
-		scope["faults.progress"] = math.MaxInt64 - int64(f.progress) // any limit is more than none
+	if f.Progress > 0 {
+		scope["faults.progress"] = math.MaxInt64 - int64(f.Progress) // any limit is more than none
 	}
 	switch {
-	case f.disk == files.POSIX:
+	case f.Disk == files.POSIX:
 		scope["disk.model"] = 2
-	case f.laterPOSIX:
+	case f.LaterPOSIX:
 		scope["disk.model"] = 1
 	}
-	for _, setting := range f.settings {
-		setting.addTo(scope)
+	for _, setting := range f.Settings {
+		addSetting(setting, scope)
 	}
-	for _, r := range f.roles {
-		r.addTo(scope)
+	for _, r := range f.Roles {
+		addRole(r, scope)
 	}
 	return scope
 }
 
-// addTo adds the values that seeds draw. The numbers of a range are positive, so that a new setting takes nothing away.
-func (s setting) addTo(scope map[string]int64) {
-	name, values := "setting "+s.name, s.values
-	if s.pinned != nil {
-		values = s.pinned
+// addSetting adds the values that seeds draw. The numbers of a range are positive, so that a new setting takes nothing away.
+func addSetting(s clusterfile.Setting, scope map[string]int64) {
+	name, values := "setting "+s.Name, s.Values
+	if s.Pinned != nil {
+		values = s.Pinned
 	}
 	for _, value := range values {
 		scope[name+"="+value] = 1
 	}
 	if values == nil {
-		scope[name+".min"] = math.MaxInt64 - s.low
-		scope[name+".max"] = s.high + 1
+		scope[name+".min"] = math.MaxInt64 - s.Low
+		scope[name+".max"] = s.High + 1
 	}
 }
 
-// addTo counts the keys of a table. It leaves out the name of the table, which changes no run.
-func (r *role) addTo(scope map[string]int64) {
+// addRole counts the keys of a table. It leaves out the name of the table, which changes no run.
+func addRole(r *clusterfile.Role, scope map[string]int64) {
 	demands := map[string]bool{
-		"ready.port": r.readyPort != 0, "ready.log": r.readyLog != "", "leads": r.leadsLog != "",
-		keyInspect: r.inspection != nil, keyFormed: r.formed != formed{},
+		"ready.port": r.ReadyPort != 0, "ready.log": r.ReadyLog != "", "leads": r.LeadsLog != "",
+		clusterfile.KeyInspect: r.Inspection != nil, clusterfile.KeyFormed: r.Formed != clusterfile.Formed{},
 	}
-	for _, part := range r.givesUp {
+	for _, part := range r.GivesUp {
 		demands[fmt.Sprintf("gives_up %q", part)] = true
 	}
-	excuses := map[string]bool{"restart = false": !r.restart, "ask": r.ask != nil, "may_exit": r.mayExit.always, "may_recover": r.mayRecover.always}
-	for _, part := range r.mayExit.parts {
+	excuses := map[string]bool{"restart = false": !r.Restart, "ask": r.Ask != nil, "may_exit": r.MayExit.Always, "may_recover": r.MayRecover.Always}
+	for _, part := range r.MayExit.Parts {
 		excuses[fmt.Sprintf("may_exit %q", part)] = true
 	}
-	for _, part := range r.mayRecover.parts {
+	for _, part := range r.MayRecover.Parts {
 		excuses[fmt.Sprintf("may_recover %q", part)] = true
 	}
-	if r.requests != nil {
-		for name, request := range r.requests.Operations {
+	if r.Requests != nil {
+		for name, request := range r.Requests.Operations {
 			demands[answerRules(name, request)] = true
 		}
-		if create := r.requests.Create; create != nil {
+		if create := r.Requests.Create; create != nil {
 			demands[answerRules("create", *create)] = true
 		}
 	}

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/requests"
 )
 
 // testsLess reports whether a store refuses the runs of one system as proof for a finding of another.
@@ -67,7 +69,8 @@ func TestAnotherClientMendsNothing(t *testing.T) {
 		return &System{file: mustParse(t, strings.Replace(joinerFile, old, with, 1))}
 	}
 	first := system("", "")
-	for _, key := range ruleKeys() {
+	for _, meaning := range requests.Meanings() {
+		key := string(meaning)
 		with := key + " = [500]"
 		if key != "missing" {
 			with += "\nmissing = [404]"
@@ -77,7 +80,7 @@ func TestAnotherClientMendsNothing(t *testing.T) {
 		}
 	}
 	built := func(client, server string) *System {
-		binaries := map[*role][]*native.Binary{first.file.clients[0]: {{Hash: client}}, first.file.servers[0]: {{Hash: server}}}
+		binaries := map[*clusterfile.Role][]*native.Binary{first.file.Clients[0]: {{Hash: client}}, first.file.Servers[0]: {{Hash: server}}}
 		return &System{file: first.file, binaries: binaries}
 	}
 	if old := built("a", "a").Servers(); built("b", "a").Servers() != old || built("a", "b").Servers() == old {

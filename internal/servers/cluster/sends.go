@@ -42,8 +42,8 @@ func (n *node) sent() {
 	s, now := &w.sends, w.stage.Kernel.Now()
 	switch {
 	case !n.survives(momentSent), len(s.waiting) == 0, now < sim.Time(s.waiting[0].Value.At), n.isClient(), w.faultsEnded:
-	case w.file.logsLeader() && w.leader != n.Proc, now > n.heard.Add(reaction):
-	case now < s.quiet && (s.last == n.Proc || !w.file.logsLeader()):
+	case logsLeader(w.file) && w.leader != n.Proc, now > n.heard.Add(reaction):
+	case now < s.quiet && (s.last == n.Proc || !logsLeader(w.file)):
 	default:
 		d := s.waiting[0]
 		delay := aimOf(d.Value).delay
@@ -106,7 +106,7 @@ func (w *world) atSendWords(d sim.Disturbance) string {
 		return ""
 	}
 	name, role := stage.NameOf(sender), ""
-	if w.file.logsLeader() {
+	if logsLeader(w.file) {
 		role = "the leader "
 	}
 	return aimedWords(d, fmt.Sprintf("%s%s has sent data", role, name), name)

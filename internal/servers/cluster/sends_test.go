@@ -49,7 +49,7 @@ func TestFocusOfAStorm(t *testing.T) {
 	for focus, words := range map[focus]string{focusPlaces: "is about to go on in", focusLog: "logs a line like", focusLeader: "has sent data", focusRequests: "a client asks"} {
 		found := 0
 		for seed, runs := uint64(1), 0; runs < 80 && found == 0; seed++ {
-			if s.file.focusOf(drawer{seed: seed, triggers: true}) != focus {
+			if focusOf(s.file, drawer{seed: seed, triggers: true}) != focus {
 				continue
 			}
 			runs++
@@ -69,7 +69,7 @@ func TestFocusOfAStorm(t *testing.T) {
 	}
 	few := systemOf(t, "", "#faults", "survives = ['power']")
 	for seed := range uint64(50) {
-		if few.file.focusOf(drawer{seed: seed, triggers: true}) != noFocus {
+		if focusOf(few.file, drawer{seed: seed, triggers: true}) != noFocus {
 			t.Fatalf("seed %d has a focus, but the file permits no aimed faults", seed)
 		}
 	}

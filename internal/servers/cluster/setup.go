@@ -12,6 +12,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -178,7 +179,7 @@ func unruledAnswers(r *record.Record) string {
 		return ""
 	}
 	e, _ := commonestError(r, func(e *record.Event) bool { return e.At >= served && e.Str("advice") != "" })
-	return fmt.Sprintf("%d of %d answers fit no rule of %s, like %q from %s. %s", unruled, operations, FileName, e.Str("error"), e.Str("server"), e.Str("advice"))
+	return fmt.Sprintf("%d of %d answers fit no rule of %s, like %q from %s. %s", unruled, operations, clusterfile.FileName, e.Str("error"), e.Str("server"), e.Str("advice"))
 }
 
 // failedInspections quotes the last error of the inspections, if none has shown a state.
@@ -196,7 +197,7 @@ func failedInspections(r *record.Record) string {
 		return ""
 	}
 	return fmt.Sprintf("no inspection got a state, so the servers were not compared. Correct the key %s of %s. The last error, from %s: %s",
-		keyInspect, FileName, last.Proc, sim.Printable(last.Str("error")))
+		clusterfile.KeyInspect, clusterfile.FileName, last.Proc, sim.Printable(last.Str("error")))
 }
 
 // numbered matches the names of keys, values and machines, which differ between errors with one cause.

@@ -72,7 +72,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	if s.passed++; s.passed == 1 {
 		w.layAfter(0, s.Disturbance)
 		w.note(n.Proc, kindGoroutine, fmt.Sprintf("has a goroutine that stands still for %s in %s", sentences.Roughly(length), p.Name), "place", p.Name, "for", int64(length))
-		if length > w.file.timeout/longStall {
+		if length > w.file.Timeout/longStall {
 			w.workload.Cue(n.Proc, false)
 		}
 		n.cue(cueStall, p.ID, 0, func() string { return p.Name })

@@ -6,6 +6,7 @@ package cluster
 import (
 	"slices"
 
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/sim"
 )
 
@@ -74,15 +75,15 @@ func (s storm) faults() uint32 { return uint32(s.length * s.density) }
 const usualSlots = 2
 
 // focusOf returns the focus of a seed, if the file permits its faults.
-func (f *File) focusOf(d drawer) focus {
+func focusOf(f *clusterfile.File, d drawer) focus {
 	focus := d.storm().focus
 	if focus == focusMajorities {
-		if slices.ContainsFunc(waysOut(), f.permits) {
+		if slices.ContainsFunc(waysOut(), func(p sim.Purpose) bool { return permits(f, p) }) {
 			return focus
 		}
 		return noFocus
 	}
-	if _, some := f.drawBlow(new(sim.Words), focus); !some || !f.permits(purposeAimed) || focus == focusPlaces && !f.permits(purposeGoroutine) {
+	if _, some := drawBlow(f, new(sim.Words), focus); !some || !permits(f, purposeAimed) || focus == focusPlaces && !permits(f, purposeGoroutine) {
 		return noFocus
 	}
 	return focus
@@ -90,11 +91,11 @@ func (f *File) focusOf(d drawer) focus {
 
 // chosen reports whether the mixed run of a seed has a family. Each run has only some, so that no
 // fault hides the effects of the others in all runs. If the file permits few families, each is in more runs.
-func (f *File) chosen(d drawer, family family) bool {
-	if !slices.Contains(f.survives, family.name) {
+func chosen(f *clusterfile.File, d drawer, family family) bool {
+	if !slices.Contains(f.Survives, family.name) {
 		return false
 	}
-	percent, focus, draw := family.percent, f.focusOf(d), d.between(family.name, 0, 99)
+	percent, focus, draw := family.percent, focusOf(f, d), d.between(family.name, 0, 99)
 	switch {
 	case focus == focusMajorities && family.name == "rot":
 		return draw < 75
@@ -108,19 +109,19 @@ func (f *File) chosen(d drawer, family family) bool {
 	if !slices.Contains([]string{"torn", "goroutine", "aimed"}, family.name) { // these stop no server for long
 		percent = percent * d.storm().breadth / 100
 	}
-	if len(f.survives) <= 3 {
+	if len(f.Survives) <= 3 {
 		percent = 90
 	} else if focus == noFocus {
-		percent = max(percent, 150/int64(len(f.survives)))
+		percent = max(percent, 150/int64(len(f.Survives)))
 	}
 	return draw < percent
 }
 
 // drawBlow draws one of the blows that the file permits, with the weights of a focus.
-func (f *File) drawBlow(words *sim.Words, focus focus) (blow uint8, some bool) {
+func drawBlow(f *clusterfile.File, words *sim.Words, focus focus) (blow uint8, some bool) {
 	var sum uint64
 	for i, b := range blows() {
-		if weight := b.weights[focus]; weight > 0 && f.permits(b.purpose) {
+		if weight := b.weights[focus]; weight > 0 && permits(f, b.purpose) {
 			if sum += weight; words.Below(sum) < weight {
 				blow = uint8(i)
 			}
@@ -134,7 +135,7 @@ func (w *world) blowOfFocus(words *sim.Words, focus focus) (blow uint8, some boo
 	if same := sim.KnobWords(w.config.Seed, "focus.blow"); same.Below(3) != 0 {
 		words = &same
 	}
-	return w.file.drawBlow(words, focus)
+	return drawBlow(w.file, words, focus)
 }
 
 // thinning returns by how much the storm multiplies the pauses of the clients.

@@ -38,7 +38,7 @@ func (w *world) beginSureFaults() {
 // withSureFaults lets the noise of a purpose give the fault that atSync has planned.
 func (w *world) withSureFaults(p sim.Purpose, usual sim.Noise) sim.Noise {
 	planned := map[sim.Purpose]*sim.Value{faults.PurposePowerAt: &w.sure.power, disk.SyncFails: &w.sure.fails, disk.Torn: &w.sure.torn}[p]
-	if !w.sure.possible || planned == nil || !w.file.permits(p) {
+	if !w.sure.possible || planned == nil || !permits(w.file, p) {
 		return usual
 	}
 	return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(words *sim.Words) sim.Value {
@@ -59,19 +59,19 @@ func (n *node) atSync() {
 	}
 	key := sim.MakeKey(faults.PurposePowerAt, sim.Subject{A: n.Proc, Ordinal: uint32(firstSureSlot + s.syncs)})
 	words, now := sim.KeyedWords(w.config.Seed, key), int64(w.stage.Kernel.Now())
-	timeout, part := int64(w.file.timeout), (w.faultsEnd()-int64(w.window.formedAt))/sureSyncs
+	timeout, part := int64(w.file.Timeout), (w.faultsEnd()-int64(w.window.formedAt))/sureSyncs
 	if now < int64(w.window.formedAt)+s.syncs*part+words.Between(0, max(part/2, 0)) {
 		return
 	}
 	power := sim.Value{At: now + 1, For: logBelow(&words, timeout, 4)}
-	if s.syncs == w.drawer.between("failing sync", 0, sureSyncs-1) && w.file.permits(disk.SyncFails) {
+	if s.syncs == w.drawer.between("failing sync", 0, sureSyncs-1) && permits(w.file, disk.SyncFails) {
 		s.fails = disk.DrawSyncFails(&words)
 		power.At += logBelow(&words, timeout, 3)
 	} else {
 		s.torn = disk.DrawTorn(&words)
 	}
 	s.syncs++
-	if w.file.permits(faults.PurposePowerAt) && !w.isGiven(key) {
+	if permits(w.file, faults.PurposePowerAt) && !w.isGiven(key) {
 		s.power = power
 		w.lay(key)
 		s.power = sim.Value{}
@@ -85,6 +85,6 @@ func (w *world) drawSureStall(words *sim.Words) sim.Value {
 		return sim.Value{}
 	}
 	s.stalls++
-	now, longest := int64(w.stage.Kernel.Now()), int64(min(2*w.file.plan.Pause, w.file.timeout))
+	now, longest := int64(w.stage.Kernel.Now()), int64(min(2*w.file.Plan.Pause, w.file.Timeout))
 	return sim.Value{At: words.Between(now, max(now, (now+w.faultsEnd())/2)), For: logBelow(words, longest, 2), N: surePassages - 1}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios"
@@ -23,10 +24,10 @@ type System struct {
 	// Progress is called during a long build, with the name of its table. It may be nil.
 	Progress func(name string, p native.Progress)
 
-	file       *File
+	file       *clusterfile.File
 	serverArgs []string
-	pathFlag   []string                   // see RememberPath
-	binaries   map[*role][]*native.Binary // nil before Build
+	pathFlag   []string                               // see RememberPath
+	binaries   map[*clusterfile.Role][]*native.Binary // nil before Build
 	build      string
 	patience   time.Duration // see native.Config; only tests set it
 	stop       *Stop         // nil without a debugger
@@ -38,11 +39,11 @@ type System struct {
 
 // NewSystem returns the system of a file. Each server gets serverArgs after its own arguments. They may
 // have placeholders.
-func NewSystem(f *File, serverArgs ...string) (*System, error) {
+func NewSystem(f *clusterfile.File, serverArgs ...string) (*System, error) {
 	for _, argument := range serverArgs {
-		trial := f.trialPlace()
-		trial.servers, trial.anyKind = f.servers, false
-		if _, err := trial.expand(argument); err != nil {
+		trial := f.TrialPlace()
+		trial.Servers, trial.AnyKind = f.Servers, false
+		if _, err := trial.Expand(argument); err != nil {
 			return nil, err
 		}
 	}
@@ -66,39 +67,39 @@ func (s *System) Compile(ctx context.Context) error {
 }
 
 func (s *System) compilePrograms(ctx context.Context) error {
-	f, binaries, all := s.file, make(map[*role][]*native.Binary), sha256.New()
+	f, binaries, all := s.file, make(map[*clusterfile.Role][]*native.Binary), sha256.New()
 	// Clients come first, so that a mistake in one shows before the long build of a server.
-	clients := slices.IndexFunc(f.roles, func(r *role) bool { return r == f.clients[0] })
-	for _, r := range slices.Concat(f.roles[clients:], f.roles[:clients]) {
-		if r.requests != nil {
+	clients := slices.IndexFunc(f.Roles, func(r *clusterfile.Role) bool { return r == f.Clients[0] })
+	for _, r := range slices.Concat(f.Roles[clients:], f.Roles[:clients]) {
+		if r.Requests != nil {
 			var err error
-			if r.builds[0].Dir, err = native.WriteModule(requests.Source()); err != nil {
+			if r.Builds[0].Dir, err = native.WriteModule(requests.Source()); err != nil {
 				return err
 			}
 		}
-		for _, source := range r.builds {
+		for _, source := range r.Builds {
 			source.Runtime1 = s.runtime1
 			if s.Progress != nil {
-				source.Progress = func(p native.Progress) { s.Progress(r.name, p) }
+				source.Progress = func(p native.Progress) { s.Progress(r.Name, p) }
 			}
 			b, err := native.Build(ctx, source)
 			if err != nil {
-				return fmt.Errorf("%s:%d: %s: %w", f.name, r.line, r.name, err)
+				return fmt.Errorf("%s:%d: %s: %w", f.Path, r.Line, r.Name, err)
 			}
 			binaries[r] = append(binaries[r], b)
 		}
 	}
-	for _, r := range f.roles {
+	for _, r := range f.Roles {
 		for _, b := range binaries[r] {
 			fmt.Fprintln(all, b.Hash)
 		}
-		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.name, r.args, r.env, r.files, r.readyPort, r.readyLog, r.leadsLog, r.restart, r.mayExit.always, r.givesUp)
-		for _, part := range r.mayExit.parts {
+		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.Name, r.Args, r.Env, r.Files, r.ReadyPort, r.ReadyLog, r.LeadsLog, r.Restart, r.MayExit.Always, r.GivesUp)
+		for _, part := range r.MayExit.Parts {
 			fmt.Fprintln(all, part)
 		}
 	}
-	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.settings, f.disk, f.timeout, f.recovery, f.work)
-	fmt.Fprint(all, f.choices[FlagFaults])
+	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.Settings, f.Disk, f.Timeout, f.Recovery, f.Work)
+	fmt.Fprint(all, f.Choices[clusterfile.FlagFaults])
 	// Earlier seed files and stores have only the first part, so what it hashes must not change.
 	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])+"+"+s.Configuration()[:8]
 	return nil
@@ -107,10 +108,13 @@ func (s *System) compilePrograms(ctx context.Context) error {
 // Scenarios returns the scenarios of the system.
 func (s *System) Scenarios() []scenarios.Scenario {
 	return []scenarios.Scenario{
-		{Name: "calm", Doc: "no faults: delays, operations, settings and the turns of goroutines vary", Make: s.file.makeCalm, Protocol: s},
-		{Name: "mixed", Doc: "the faults that cluster.toml says the system survives; each run has its own selection and rates", Make: s.file.makeMixed, Protocol: s},
+		{Name: "calm", Doc: "no faults: delays, operations, settings and the turns of goroutines vary", Make: s.makeCalm, Protocol: s},
+		{Name: "mixed", Doc: "the faults that cluster.toml says the system survives; each run has its own selection and rates", Make: s.makeMixed, Protocol: s},
 	}
 }
+
+func (s *System) makeCalm(seed uint64) *scenarios.Case  { return makeCalm(s.file, seed) }
+func (s *System) makeMixed(seed uint64) *scenarios.Case { return makeMixed(s.file, seed) }
 
 // Name implements scenarios.Protocol.
 func (*System) Name() string { return "native" }
@@ -142,22 +146,22 @@ func zero[T any](options ...*T) {
 
 // NewVocabulary implements scenarios.Protocol.
 func (s *System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
-	return sim.NewVocabulary(stage.ProcNames(), append(s.file.specs(), extra...)...)
+	return sim.NewVocabulary(stage.ProcNames(), append(specs(s.file), extra...)...)
 }
 
 // CheckDisturbance implements scenarios.Protocol.
 func (s *System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
-	return s.file.checkDisturbance(v, d, o)
+	return checkDisturbance(s.file, v, d, o)
 }
 
 // Counters implements scenarios.Protocol.
 func (s *System) Counters() []runs.OwnCount {
-	return append(new(counts).own(), s.file.plan.Counters()...)
+	return append(new(counts).own(), s.file.Plan.Counters()...)
 }
 
 // NewWorld implements scenarios.Protocol.
 func (s *System) NewWorld() scenarios.World {
-	return stoppedWorld{&world{system: s, file: s.file, model: s.file.disk, worker: native.NewWorker()}}
+	return stoppedWorld{&world{system: s, file: s.file, model: s.file.Disk, worker: native.NewWorker()}}
 }
 
 // findingsOfARule is high, because all panics of a server break one rule, and all promises of a client's judge another.

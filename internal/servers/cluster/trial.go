@@ -18,9 +18,9 @@ const mostTrials = 10
 
 // TryJudge shows false histories of runs without faults to the judge of the model own.
 func (s *System) TryJudge(run func(*scenarios.Case, scenarios.RunOptions) (*scenarios.Result, error)) (all evidence.Counts) {
-	trial := s.file.plan.NewTrial()
+	trial := s.file.Plan.NewTrial()
 	for seed := uint64(1); trial != nil && seed <= mostTrials; seed++ {
-		c := s.file.makeCalm(seed)
+		c := makeCalm(s.file, seed)
 		c.Seed, c.Options.Workload.Application = seed, s.Name()
 		_, err := run(c, scenarios.RunOptions{Subjects: trialMark{trial}})
 		all = trial.Counts()

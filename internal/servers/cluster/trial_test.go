@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/sweep"
 	"raftsim/scenarios"
@@ -47,13 +48,13 @@ recovery = "3s"
 
 // compiled has the two builds of the test program.
 var compiled = sync.OnceValues(func() ([]*native.Binary, error) {
-	f, err := parse(FileName, []byte(testFile))
+	f, err := clusterfile.Parse(clusterfile.FileName, []byte(testFile), faultsOfFiles())
 	if err != nil {
 		return nil, err
 	}
 	s := &System{file: f}
 	err = s.Compile(context.Background())
-	return s.binaries[f.servers[0]], err
+	return s.binaries[f.Servers[0]], err
 })
 
 // systemOf returns testFile with some texts replaced. Its servers make these mistakes.
@@ -65,8 +66,8 @@ func systemOf(t *testing.T, mistakes string, replace ...string) *System {
 		t.Fatal(err)
 	}
 	f := mustParse(t, strings.NewReplacer(replace...).Replace(testFile))
-	s := &System{file: f, serverArgs: strings.Fields(mistakes), binaries: make(map[*role][]*native.Binary), build: "test"}
-	for _, r := range f.roles {
+	s := &System{file: f, serverArgs: strings.Fields(mistakes), binaries: make(map[*clusterfile.Role][]*native.Binary), build: "test"}
+	for _, r := range f.Roles {
 		s.binaries[r] = binaries
 	}
 	return s
@@ -94,7 +95,7 @@ window = "%v"
 liveness_timeouts = 3
 -- overrides --
 %s
-`, len(s.file.servers), window, strings.Join(lines, "\n"))
+`, len(s.file.Servers), window, strings.Join(lines, "\n"))
 }
 
 // trial is a run with its record.

@@ -40,7 +40,7 @@ type triggerListener interface {
 // of operation can get many faults.
 func (w *world) requested(server sim.ProcID, name string) {
 	if n := w.node(server); n.mayRun() && n.life.ready {
-		period := uint64(w.stage.Kernel.Now()) / uint64(w.file.timeout)
+		period := uint64(w.stage.Kernel.Now()) / uint64(w.file.Timeout)
 		w.cues.request = name
 		n.cue(cueRequest, hashOf(hashStart+period, name), 0, func() string { return name })
 	}

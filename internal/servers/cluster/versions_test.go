@@ -12,7 +12,7 @@ import (
 // An upgrade and its rollback change the arguments and the files of a server.
 func TestTextsFollowTheBuild(t *testing.T) {
 	s := systemOf(t, "", "#server", `args = ["${before v2.0.0 old}", "${since v2.0.0 new}"]`+"\n"+`files = { "/etc/conf" = "${since v2.0.0 new} file" }`)
-	r := s.file.servers[0]
+	r := s.file.Servers[0]
 	old, newer := *s.binaries[r][0], *s.binaries[r][1]
 	old.Version, newer.Version = "v1.9.0", "v2.0.0"
 	s.binaries[r] = []*native.Binary{&old, &newer}

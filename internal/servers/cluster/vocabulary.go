@@ -8,6 +8,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/internal/servers/workload"
@@ -80,12 +81,12 @@ const (
 )
 
 // specs declares all disturbances. A case may name a fault that the system is not meant to survive.
-func (f *File) specs() []sim.Spec {
+func specs(f *clusterfile.File) []sim.Spec {
 	var names []string
 	for _, row := range momentRows() {
 		names = append(names, row.name)
 	}
-	all := slices.Concat(sockets.Specs(), f.plan.Specs(), ownSpecs(names))
+	all := slices.Concat(sockets.Specs(), f.Plan.Specs(), ownSpecs(names))
 	for _, s := range slices.Concat(faults.Specs(names), disk.Specs(), disk.WriteBackSpecs()) {
 		if !slices.ContainsFunc(families(), func(f family) bool { return slices.Contains(f.purposes, s.Purpose) }) {
 			continue
@@ -108,8 +109,8 @@ func (f *File) specs() []sim.Spec {
 	for i := range all {
 		all[i].Label = labelOf(all[i])
 	}
-	if len(f.settings) > 0 {
-		all = append(all, settingSpec(f.settings))
+	if len(f.Settings) > 0 {
+		all = append(all, settingSpec(f.Settings))
 	}
 	return all
 }
@@ -218,7 +219,7 @@ func momentWords(what string) func(*sim.Vocabulary, sim.Disturbance) string {
 }
 
 // checkDisturbance returns an error if a disturbance cannot strike in a run with these options.
-func (f *File) checkDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
+func checkDisturbance(f *clusterfile.File, v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
 	servers, clients := o.Cluster.Nodes, o.Workload.Clients
 	p, s := d.Key.Purpose(), d.Key.Subject()
 	spec, present := v.Spec(p), stage.Present(servers, clients)
@@ -232,12 +233,12 @@ func (f *File) checkDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenari
 		return fmt.Errorf("%s is a client: %s is about servers", stage.NameOf(s.A), spec.Name)
 	case !client && spec.Class == sim.ClassOperation:
 		return fmt.Errorf("%s is a server: %s is about clients", stage.NameOf(s.A), spec.Name)
-	case p == purposeSetting && (d.Value.N < 0 || d.Value.N > f.settings[s.Kind].steps()):
-		return fmt.Errorf("%d: the setting %s has the steps 0 to %d", d.Value.N, f.settings[s.Kind].name, f.settings[s.Kind].steps())
-	case p == purposeUpgrade && !f.upgrades():
-		return fmt.Errorf("no server has the key upgrade in %s", f.name)
+	case p == purposeSetting && (d.Value.N < 0 || d.Value.N > f.Settings[s.Kind].Steps()):
+		return fmt.Errorf("%d: the setting %s has the steps 0 to %d", d.Value.N, f.Settings[s.Kind].Name, f.Settings[s.Kind].Steps())
+	case p == purposeUpgrade && !f.Upgrades():
+		return fmt.Errorf("no server has the key upgrade in %s", f.Path)
 	}
-	if err := f.plan.CheckDisturbance(d, serverIDs(servers), o.Workload.Keys); err != nil {
+	if err := f.Plan.CheckDisturbance(d, serverIDs(servers), o.Workload.Keys); err != nil {
 		return err
 	}
 	return faults.Check(d, present)

@@ -144,7 +144,7 @@ func (n *node) noteForming(line []byte) {
 		return
 	}
 	for _, about := range w.servers() {
-		if about.formedLog != "" && (about == n || !about.role.formed.each) && bytes.Contains(line, []byte(about.formedLog)) {
+		if about.formedLog != "" && (about == n || !about.role.Formed.Each) && bytes.Contains(line, []byte(about.formedLog)) {
 			about.formedLog = ""
 		}
 	}
@@ -162,7 +162,7 @@ func (w *world) neverFormed() string {
 	switch {
 	case s.formed():
 		return text + ": it formed later, so raise recovery under [faults]"
-	case n != nil && n.role.formed.each:
+	case n != nil && n.role.Formed.Each:
 		text += fmt.Sprintf(": %s has written no line with %q", stage.NameOf(n.Proc), n.formedLog)
 	case n != nil:
 		text += fmt.Sprintf(": no server has written a line with %q", n.formedLog)
@@ -175,5 +175,5 @@ func (w *world) neverFormed() string {
 // awaitsLateHarm reports whether the run must go on, because its last answer is less than a timeout old. Servers put off
 // work until they are idle, and may crash in it.
 func (w *world) awaitsLateHarm() bool {
-	return w.window.seesForming && w.stage.Kernel.Now() < w.workload.LastAnswer().Add(w.file.timeout)
+	return w.window.seesForming && w.stage.Kernel.Now() < w.workload.LastAnswer().Add(w.file.Timeout)
 }

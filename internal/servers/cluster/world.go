@@ -11,6 +11,7 @@ import (
 	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/workload"
@@ -25,7 +26,7 @@ type world struct {
 	stage.Links
 
 	system   *System
-	file     *File
+	file     *clusterfile.File
 	model    files.Model
 	worker   *native.Worker
 	stage    stage.Run
@@ -89,12 +90,12 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	w.askFlag(purposeTriggers) // so that a recorded case has it
 	w.hasPlaces = w.askPlaces()
-	w.laterPOSIX = w.file.laterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
+	w.laterPOSIX = w.file.LaterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
 	w.drawSettings()
 	for _, n := range w.nodes {
 		n.install()
-		n.formedLog = n.expand(n.role.formed.log)
-		if n.role.requests != nil {
+		n.formedLog = n.expand(n.role.Formed.Log)
+		if n.role.Requests != nil {
 			n.installRequests()
 		}
 	}
@@ -129,12 +130,12 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	switch {
 	case w.system.binaries == nil:
 		return errors.New("the programs are not compiled")
-	case f.lineup(c.Servers) == nil:
-		return fmt.Errorf("cluster.nodes is %d: it must be %s, as in %s", c.Servers, f.serverCountWords(), f.name)
-	case c.Plan.Clients < 1 || c.Plan.Clients > len(f.clients):
-		return fmt.Errorf("workload.clients is %d: it must be 1 to %d, as in %s", c.Plan.Clients, len(f.clients), f.name)
-	case !f.plan.CanServe(c.Plan.Clients):
-		return fmt.Errorf("workload.clients is %d: it must include a client without the key operations in %s", c.Plan.Clients, f.name)
+	case f.Lineup(c.Servers) == nil:
+		return fmt.Errorf("cluster.nodes is %d: it must be %s, as in %s", c.Servers, f.ServerCountWords(), f.Path)
+	case c.Plan.Clients < 1 || c.Plan.Clients > len(f.Clients):
+		return fmt.Errorf("workload.clients is %d: it must be 1 to %d, as in %s", c.Plan.Clients, len(f.Clients), f.Path)
+	case !f.Plan.CanServe(c.Plan.Clients):
+		return fmt.Errorf("workload.clients is %d: it must include a client without the key operations in %s", c.Plan.Clients, f.Path)
 	case w.worker == nil:
 		w.worker = native.NewWorker()
 	}
@@ -147,17 +148,17 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	w.config.Window += w.window.waited
 	w.drawer = drawer{seed: c.Seed, triggers: hasTriggers(c.Overrides)}
 	if c.Faults.Window > 0 {
-		w.focus = f.focusOf(w.drawer)
+		w.focus = focusOf(f, w.drawer)
 		w.sure.possible = c.Noisy && slices.Contains(c.Overrides, flagLine(purposeFormed))
 	}
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
-		WaitOf: w.waitOfOperation, Settling: f.timeout, Triggers: w.drawer.triggers, Requested: w.requested,
+		WaitOf: w.waitOfOperation, Settling: f.Timeout, Triggers: w.drawer.triggers, Requested: w.requested,
 		Struck: w.faultsSoFar, Waits: func() bool { return w.window.waits }, FormedAt: func() sim.Time { return w.window.formedAt }, Progressed: w.checkFormed, Down: func(id sim.ProcID) bool { return !w.Up(id) },
 	}
-	if f.progress > 0 {
-		load.Progress = &workload.Progress{Within: f.progress, Steady: w.drawer.outageSearch() <= steadyClient, Majority: w.workingMajority}
+	if f.Progress > 0 {
+		load.Progress = &workload.Progress{Within: f.Progress, Steady: w.drawer.outageSearch() <= steadyClient, Majority: w.workingMajority}
 	}
 	if mark, ok := c.Subjects.(trialMark); ok {
 		load.Trial = mark.trial
@@ -165,7 +166,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	if listener, ok := c.Subjects.(triggerListener); ok {
 		load.Triggered = listener.Triggered
 	}
-	for _, r := range f.roles {
+	for _, r := range f.Roles {
 		load.Assertions = append(load.Assertions, w.system.binaries[r][0].Assertions...)
 	}
 	if c.Narrator != nil {
@@ -186,7 +187,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	w.window.seesForming = w.askFlag(purposeFormed)
 	w.control.on = w.askFlag(purposeControl)
 	load.Forms, load.Control = w.window.seesForming, w.control.on
-	w.workload = f.plan.New(load)
+	w.workload = f.Plan.New(load)
 	if e := w.stage.Events; e != nil {
 		e.AfterStep(w.noteStates)
 		e.Words = func(d sim.Disturbance) string { return cmp.Or(sim.Printable(w.cueWords(d)), sentences.Of(v, d)) }
@@ -201,7 +202,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 
 // recovery returns the time after the faults. The option cannot lower that of the file, or shrink could
 // turn a slow cluster into one that stands still.
-func (w *world) recovery() time.Duration { return max(w.file.recovery, w.config.Liveness) }
+func (w *world) recovery() time.Duration { return max(w.file.Recovery, w.config.Liveness) }
 
 func (w *world) servers() []*node { return w.nodes[:w.config.Servers] }
 
@@ -217,7 +218,7 @@ func (w *world) node(id sim.ProcID) *node {
 // locate returns the machine that has an address, or 0.
 func (w *world) locate(address netip.Addr) sim.ProcID {
 	for _, n := range w.nodes {
-		if addressOf(n.Proc) == address {
+		if clusterfile.AddressOf(n.Proc) == address {
 			return n.Proc
 		}
 	}
@@ -227,7 +228,7 @@ func (w *world) locate(address netip.Addr) sim.ProcID {
 // fail ends the run without an outcome.
 func (w *world) fail(who sim.ProcID, err error) {
 	if w.err == nil {
-		w.err = fmt.Errorf("%s (%s): %w", stage.NameOf(who), w.file.roleOf(who, w.config.Servers).name, err)
+		w.err = fmt.Errorf("%s (%s): %w", stage.NameOf(who), w.file.RoleOf(who, w.config.Servers).Name, err)
 	}
 	w.stage.End()
 }

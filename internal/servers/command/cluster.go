@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
@@ -18,7 +19,7 @@ import (
 // openedCluster is a cluster.toml with the flags of a command and of a seed file.
 type openedCluster struct {
 	path       string // as the user has named it
-	file       *cluster.File
+	file       *clusterfile.File
 	serverArgs []string // of --server-arg, or of the seed file
 	asked      []string // the flags that made the system, before Compile settled their versions
 	system     *cluster.System
@@ -34,7 +35,7 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 		return nil, err
 	}
 	same := slices.IndexFunc(s.opened, func(other *openedCluster) bool {
-		return sameFile(other.file.Path(), c.file.Path()) && slices.Equal(other.asked, c.asked)
+		return sameFile(other.file.Path, c.file.Path) && slices.Equal(other.asked, c.asked)
 	})
 	if same < 0 {
 		s.opened = append(s.opened, c)
@@ -52,11 +53,11 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 	}
 	flags := c.flags()
 	call := subject.Call{GoScenarios: c.goScenarios, Rebuild: c.rebuild}
-	if s.wasm == nil || path != cluster.FileName {
+	if s.wasm == nil || path != clusterfile.FileName {
 		call.Arguments = []string{cluster.FlagCluster, path}
 	}
 	call.Arguments = append(append(call.Arguments, flags...), s.cover.arguments()...)
-	name := "the servers of " + c.file.Path()
+	name := "the servers of " + c.file.Path
 	if len(flags) > 0 {
 		name += " with " + strings.Join(flags, " ")
 	}
@@ -74,7 +75,7 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	if m.undoneBy(s.serverArgs) {
 		arguments = nil
 	}
-	if c.file, err = cluster.Load(path); err != nil {
+	if c.file, err = cluster.LoadFile(path); err != nil {
 		return nil, err
 	}
 	if err := m.choose(c.file, s.choices); err != nil {
@@ -84,10 +85,10 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 		return nil, fmt.Errorf("%s: %w", from, err)
 	}
 	c.asked = c.system.Flags()
-	if s.cluster == "" && m.cluster != "" && path != cluster.FileName {
+	if s.cluster == "" && m.cluster != "" && path != clusterfile.FileName {
 		c.system.RememberPath(m.cluster) // so a smaller case finds it from the same folders
 	} else {
-		c.system.RememberPath(c.file.Path())
+		c.system.RememberPath(c.file.Path)
 	}
 	c.catalogue, err = scenarios.NewCatalogue(c.system.Scenarios()...)
 	return c, err
@@ -106,18 +107,18 @@ func (s *source) compile(r subject.Request, c *openedCluster) error {
 	}
 	notices, name := r.Command.ErrOrStderr(), r.Command.Root().Name()
 	if ignored := native.IgnoredFlags(context.Background()); ignored != "" && len(s.compiled) == 0 {
-		fmt.Fprintf(notices, "%s: %s; for build tags, %s has the key tags\n", name, ignored, cluster.FileName)
+		fmt.Fprintf(notices, "%s: %s; for build tags, %s has the key tags\n", name, ignored, clusterfile.FileName)
 	}
 	c.system.Progress = func(table string, p native.Progress) {
-		fmt.Fprintf(notices, "building %q of %s: %s\n", table, c.file.Path(), p)
+		fmt.Fprintf(notices, "building %q of %s: %s\n", table, c.file.Path, p)
 	}
-	asked := c.file.Choices()
+	asked := c.file.Choices
 	if err := c.system.Compile(context.Background()); err != nil {
 		return &subject.BuildError{Err: err}
 	}
 	s.compiled = append(s.compiled, c.system)
-	for _, flag := range [...]string{cluster.FlagVersion, cluster.FlagUpgrade} {
-		if built := c.file.Choices()[flag]; built != asked[flag] {
+	for _, flag := range [...]string{clusterfile.FlagVersion, clusterfile.FlagUpgrade} {
+		if built := c.file.Choices[flag]; built != asked[flag] {
 			fmt.Fprintf(notices, "%s: %s %s is %s. The cache keeps that meaning; for a newer one, name its commit.\n", name, flag, asked[flag], built)
 		}
 	}
@@ -131,11 +132,11 @@ func (s *source) compile(r subject.Request, c *openedCluster) error {
 
 // flags returns the words of a command line that change the file in the same way.
 func (c *openedCluster) flags() (words []string) {
-	for _, flag := range c.file.Choices().Flags() {
+	for _, flag := range c.file.Choices.Flags() {
 		switch name, value, _ := strings.Cut(flag, "="); {
-		case name != cluster.FlagRace:
+		case name != clusterfile.FlagRace:
 			words = append(words, name, value)
-		case value == cluster.AsInFile:
+		case value == clusterfile.AsInFile:
 			words = append(words, name+"=false")
 		default:
 			words = append(words, name)
@@ -161,7 +162,7 @@ func (c *openedCluster) rebuild(ctx context.Context, folder func(string) (string
 
 // goScenarios is a subject.Call.GoScenarios.
 func (c *openedCluster) goScenarios(folder string) (expression, importPath string, err error) {
-	file, err := filepath.Abs(c.file.Path())
+	file, err := filepath.Abs(c.file.Path)
 	if err == nil {
 		folder, err = filepath.Abs(folder)
 	}

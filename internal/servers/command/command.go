@@ -13,6 +13,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/gotest"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
@@ -101,8 +102,8 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 	}
 	// The report of a store needs the flags only for its commands, so it also works beside a wrong file.
 	needsFile := r.Command.Name() != "report" || s.forCluster != ""
-	if path == "" && s.wasm != nil && isFile(cluster.FileName) && needsFile {
-		path = cluster.FileName
+	if path == "" && s.wasm != nil && isFile(clusterfile.FileName) && needsFile {
+		path = clusterfile.FileName
 	}
 	switch {
 	case path != "":
@@ -111,7 +112,7 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 		return nil, s.needsCluster()
 	case s.wasm != nil:
 		return s.openProgram(r, ".")
-	case isFile(cluster.FileName) && r.SeedFile == "":
+	case isFile(clusterfile.FileName) && r.SeedFile == "":
 		return &subject.Subject{Unused: "for the servers of cluster.toml, add --cluster ."}, nil
 	}
 	return new(subject.Subject), nil
@@ -129,7 +130,7 @@ func (s *source) openProgram(r subject.Request, folder string) (*subject.Subject
 	if err != nil {
 		return nil, &subject.BuildError{Err: err}
 	}
-	if folder != "." || s.program != "" && isFile(cluster.FileName) {
+	if folder != "." || s.program != "" && isFile(clusterfile.FileName) {
 		program.Call.Arguments = []string{"--program", folder}
 	}
 	if r.Runs {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 )
 
 // flags are the flags that select and change the servers.
@@ -20,21 +21,21 @@ type flags struct {
 	cover            covering
 	debug            debugging
 
-	choices    cluster.Choices // nil before check
-	forCluster string          // the name of a given flag that needs a cluster.toml, or ""
+	choices    clusterfile.Choices // nil before check
+	forCluster string              // the name of a given flag that needs a cluster.toml, or ""
 }
 
-// choiceFlags have one value each, and become cluster.Choices.
+// choiceFlags have one value each, and become clusterfile.Choices.
 var choiceFlags = [...]struct {
 	name, usage string
 	words       []string // that a shell offers
 }{
-	{name: cluster.FlagVersion, usage: "build this `version` of the servers, like v1.2.3"},
-	{name: cluster.FlagCheckout, usage: "build the servers from the checkout in this `folder`"},
-	{name: cluster.FlagUpgrade, usage: "let seeds upgrade the servers to this `version`"},
-	{name: cluster.FlagFaults, usage: "permit only these `faults`, like kill,partition, or all", words: append(cluster.FaultNames(), "all")},
-	{name: cluster.FlagOperations, usage: "give each run only these `operations`, like put,compact, besides the write of the model and the key always"},
-	{name: cluster.FlagDisk, usage: "the `model` of what a power loss takes: posix, ext4 or ext4-then-posix", words: cluster.DiskModels()},
+	{name: clusterfile.FlagVersion, usage: "build this `version` of the servers, like v1.2.3"},
+	{name: clusterfile.FlagCheckout, usage: "build the servers from the checkout in this `folder`"},
+	{name: clusterfile.FlagUpgrade, usage: "let seeds upgrade the servers to this `version`"},
+	{name: clusterfile.FlagFaults, usage: "permit only these `faults`, like kill,partition, or all", words: append(cluster.FaultNames(), "all")},
+	{name: clusterfile.FlagOperations, usage: "give each run only these `operations`, like put,compact, besides the write of the model and the key always"},
+	{name: clusterfile.FlagDisk, usage: "the `model` of what a power loss takes: posix, ext4 or ext4-then-posix", words: clusterfile.DiskModels()},
 }
 
 // bare returns the name of a flag without its dashes.
@@ -44,12 +45,12 @@ func (f *flags) add(root *cobra.Command) {
 	set := root.PersistentFlags()
 	set.StringVar(&f.cluster, bare(cluster.FlagCluster), "", "test the servers of this cluster.toml: the `file` or its folder")
 	set.StringArrayVar(&f.serverArgs, bare(cluster.FlagServerArg), nil, "give each server this further `argument`; may be repeated")
-	set.StringArrayVar(&f.settings, bare(cluster.FlagSetting), nil, "give a setting of cluster.toml one value in all runs, `NAME=VALUE`; may be repeated")
+	set.StringArrayVar(&f.settings, bare(clusterfile.FlagSetting), nil, "give a setting of cluster.toml one value in all runs, `NAME=VALUE`; may be repeated")
 	set.StringArrayVar(&f.env, "env", nil, "give Go tests this variable, `NAME=VALUE`, or NAME for its value here; may be repeated")
 	set.StringVar(&f.cover.profile, "cover", "", "report which code of the servers no run reached, and write Go's coverage profile to this `file`")
 	set.StringVar(&f.cover.packages, "cover-packages", "", "with --cover: these `patterns` of packages instead of the module under test")
 	set.StringVar(&f.debug.place, "debug", "", "let run or replay wait for a debugger at `PROCESS@TIME`, like n2@1.5s")
-	set.Bool(bare(cluster.FlagRace), false, "build the servers with Go's race detector, and report data races")
+	set.Bool(bare(clusterfile.FlagRace), false, "build the servers with Go's race detector, and report data races")
 	for _, choice := range choiceFlags {
 		set.String(bare(choice.name), "", choice.usage)
 		if choice.words != nil {
@@ -66,7 +67,7 @@ func (f *flags) check(cmd *cobra.Command) error {
 	if err := f.readChoices(cmd); err != nil {
 		return err
 	}
-	for _, name := range [...]string{cluster.FlagServerArg, cluster.FlagSetting, "--cover", "--cover-packages"} {
+	for _, name := range [...]string{cluster.FlagServerArg, clusterfile.FlagSetting, "--cover", "--cover-packages"} {
 		if cmd.Flags().Changed(bare(name)) {
 			f.forCluster = name
 		}
@@ -89,13 +90,13 @@ func (f *flags) check(cmd *cobra.Command) error {
 }
 
 func (f *flags) readChoices(cmd *cobra.Command) error {
-	f.choices = make(cluster.Choices)
+	f.choices = make(clusterfile.Choices)
 	for _, setting := range f.settings {
-		if err := f.choices.Set(cluster.FlagSetting, setting); err != nil {
+		if err := f.choices.Set(clusterfile.FlagSetting, setting); err != nil {
 			return err
 		}
 	}
-	names := []string{cluster.FlagRace}
+	names := []string{clusterfile.FlagRace}
 	for _, choice := range choiceFlags {
 		names = append(names, choice.name)
 	}

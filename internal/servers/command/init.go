@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/subject"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -72,7 +72,7 @@ It overwrites no file.`,
 
 // initSample writes a cluster that runs, for the user to change.
 func initSample(cmd *cobra.Command, folder string) error {
-	file, module := filepath.Join(folder, cluster.FileName), filepath.Join(folder, "sim")
+	file, module := filepath.Join(folder, clusterfile.FileName), filepath.Join(folder, "sim")
 	if err := cmp.Or(mustBeNew(file), mustBeNew(module)); err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ For your own server, run init cluster in the root of its module.
 // initOwn writes a file for the first of some main packages. It also writes the module sim: other protocols than HTTP and
 // Redis need its client, and scripts of users rely on it.
 func initOwn(cmd *cobra.Command, folder string, mains []string) error {
-	file, module := filepath.Join(folder, cluster.FileName), filepath.Join(folder, "sim")
+	file, module := filepath.Join(folder, clusterfile.FileName), filepath.Join(folder, "sim")
 	if err := mustBeNew(file); err != nil {
 		return err
 	}

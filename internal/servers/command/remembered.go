@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -21,7 +22,7 @@ type remembered struct {
 	file, text string
 	cluster    string // as the command that wrote the file had it, or ""
 	serverArgs []string
-	others     []string // for cluster.Choices
+	others     []string // for clusterfile.Choices
 }
 
 func readRemembered(r subject.Request) (m remembered, err error) {
@@ -39,8 +40,8 @@ func readRemembered(r subject.Request) (m remembered, err error) {
 }
 
 // choices returns the choices of the seed file.
-func (m *remembered) choices(file *cluster.File) (cluster.Choices, error) {
-	all := make(cluster.Choices)
+func (m *remembered) choices(file *clusterfile.File) (clusterfile.Choices, error) {
+	all := make(clusterfile.Choices)
 	for _, flag := range m.others {
 		one, err := file.ParseChoices([]string{flag})
 		if err != nil {
@@ -60,7 +61,7 @@ func (m *remembered) refuse(flag string, err error) error {
 }
 
 // choose changes a file as the command says, and as the seed file says where the command does not.
-func (m *remembered) choose(file *cluster.File, given cluster.Choices) error {
+func (m *remembered) choose(file *clusterfile.File, given clusterfile.Choices) error {
 	own, err := m.choices(file)
 	if err != nil {
 		return err
@@ -75,14 +76,14 @@ func (m *remembered) choose(file *cluster.File, given cluster.Choices) error {
 
 // undoneBy reports whether the values of --server-arg only remove those of the seed file.
 func (m *remembered) undoneBy(given []string) bool {
-	return m.file != "" && slices.Equal(given, []string{cluster.AsInFile})
+	return m.file != "" && slices.Equal(given, []string{clusterfile.AsInFile})
 }
 
 // findCluster returns the cluster.toml of the seed file. The path that the file remembers, or else the name cluster.toml, may
 // begin at the current folder or at a folder above the file. A run with the servers of another project could pass by
 // mistake. So if both lead to a file, they must agree, unless the current folder is the default.
 func (m *remembered) findCluster(hereIsDefault bool) (string, error) {
-	name := cmp.Or(m.cluster, cluster.FileName)
+	name := cmp.Or(m.cluster, clusterfile.FileName)
 	above := ""
 	for _, folder := range foldersAbove(m.file) {
 		if path := filepath.Join(folder, name); above == "" && isFile(path) {
@@ -97,8 +98,8 @@ func (m *remembered) findCluster(hereIsDefault bool) (string, error) {
 		problem = fmt.Sprintf("the file can be for the servers of %s or of %s: name one with --cluster", name, above)
 	case above != "":
 		return above, nil
-	case hereIsDefault && isFile(cluster.FileName):
-		return cluster.FileName, nil
+	case hereIsDefault && isFile(clusterfile.FileName):
+		return clusterfile.FileName, nil
 	default:
 		problem = fmt.Sprintf("the file is for real servers, and there is no %s here or above it: name their file with --cluster", name)
 	}

@@ -139,7 +139,7 @@ func TestPassedCheckIsRemembered(t *testing.T) {
 	t.Setenv("GOCACHE", tool(t, true, "go", "env", "GOCACHE"))
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	needsCheck := func() bool {
-		system := must(cluster.NewSystem(must(cluster.Load("."))))
+		system := must(cluster.NewSystem(must(cluster.LoadFile("."))))
 		must(0, system.Compile(t.Context()))
 		return clusterSetup{system: system}.NeedsCheck()
 	}

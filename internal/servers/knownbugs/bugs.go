@@ -13,7 +13,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 )
 
@@ -133,7 +133,7 @@ func (s *system) problemOf(b *bug) string {
 	case b.Case != "" && len(b.Sign) == 0:
 		return b.ID + ": a bug with a case needs a [[bug.sign]]"
 	case slices.ContainsFunc(b.Flags, func(flag string) bool {
-		return strings.HasPrefix(flag, cluster.FlagVersion) || strings.HasPrefix(flag, cluster.FlagCheckout)
+		return strings.HasPrefix(flag, clusterfile.FlagVersion) || strings.HasPrefix(flag, clusterfile.FlagCheckout)
 	}):
 		return b.ID + ": the keys version and fixed name the builds, so flags must not"
 	}

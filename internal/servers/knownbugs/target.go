@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/kind"
 	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -87,7 +88,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	}
 	if t.version != "" {
 		_, flags = cluster.TakeFlag(flags, cluster.FlagServerArg) // the target has its own
-		flags = append(flags, cluster.FlagVersion+"="+t.version)
+		flags = append(flags, clusterfile.FlagVersion+"="+t.version)
 	}
 	for i := 0; i < len(t.flags); i++ {
 		flag := t.flags[i]
@@ -97,7 +98,7 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 		}
 		flags = append(flags, flag)
 	}
-	file := cluster.FileName
+	file := clusterfile.FileName
 	others, flags := cluster.TakeFlag(flags, cluster.FlagCluster)
 	if len(others) > 0 {
 		file = filepath.Base(others[0])

@@ -13,6 +13,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -30,7 +31,7 @@ func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario s
 			t.Fatal(err)
 		}
 	}
-	file, err := cluster.Load(folder)
+	file, err := cluster.LoadFile(folder)
 	check(err)
 	system, err := cluster.NewSystem(file, serverArgs...)
 	check(err)
@@ -38,7 +39,7 @@ func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario s
 	cat, err := scenarios.NewCatalogue(system.Scenarios()...)
 	check(err)
 	var known campaign.Known
-	if list := filepath.Join(filepath.Dir(folder), "known.toml"); filepath.Base(folder) == cluster.FileName {
+	if list := filepath.Join(filepath.Dir(folder), "known.toml"); filepath.Base(folder) == clusterfile.FileName {
 		if _, err := os.Stat(list); err == nil {
 			check(known.ReadKnown(cat, list))
 		}
@@ -73,13 +74,13 @@ func TestPrograms(t *testing.T) {
 
 // To compile an example takes minutes. So the short form only reads the files.
 func TestExamples(t *testing.T) {
-	files, _ := filepath.Glob("../../../scenarios/hosted/examples/*/" + cluster.FileName)
+	files, _ := filepath.Glob("../../../scenarios/hosted/examples/*/" + clusterfile.FileName)
 	if len(files) == 0 {
 		t.Fatal("there are no examples")
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(filepath.Dir(file)), func(t *testing.T) {
-			if _, err := cluster.Load(file); err != nil {
+			if _, err := cluster.LoadFile(file); err != nil {
 				t.Fatal(err)
 			}
 			if !sweep.Long() {
@@ -129,13 +130,13 @@ func replicasWith(t *testing.T, variant, reads string) func(scenario string, see
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(filepath.Join(source, cluster.FileName))
+	text, err := os.ReadFile(filepath.Join(source, clusterfile.FileName))
 	if err != nil {
 		t.Fatal(err)
 	}
 	changed := strings.NewReplacer(`package = "."`, fmt.Sprintf("package = \".\"\ndir = %q", source), `"stale"`, `"`+reads+`"`).Replace(string(text))
 	folder := t.TempDir()
-	if err := os.WriteFile(filepath.Join(folder, cluster.FileName), []byte(changed), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(folder, clusterfile.FileName), []byte(changed), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	return runnerOf(t, folder, variant)

@@ -1,4 +1,4 @@
-package cluster
+package clusterfile
 
 import (
 	"fmt"
@@ -49,9 +49,9 @@ func TestChosenBuilds(t *testing.T) {
 	} {
 		f, err := chosen(t, c.flags, "#proxy", c.proxy)
 		var got []string
-		for _, r := range f.roles {
-			for _, b := range r.builds {
-				got = append(got, r.name+":"+b.Version+b.Checkout)
+		for _, r := range f.Roles {
+			for _, b := range r.Builds {
+				got = append(got, r.Name+":"+b.Version+b.Checkout)
 			}
 		}
 		if err != nil || strings.Join(got, " ") != c.want {
@@ -62,7 +62,7 @@ func TestChosenBuilds(t *testing.T) {
 
 func TestOtherChoices(t *testing.T) {
 	f, err := chosen(t, "--setting=Cache-Size=a=b --faults=Kill,rot,kill --disk-model=ext4")
-	got := fmt.Sprint(f.settings[0].value(3), f.survives, f.disk != 0, f.Flags(), err)
+	got := fmt.Sprint(f.Settings[0].Value(3), f.Survives, f.Disk != 0, f.Flags(), err)
 	if want := "a=b[kill rot] true [--disk-model=ext4 --faults=kill,rot,kill --setting=cache_size=a=b] <nil>"; got != want {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
@@ -72,9 +72,6 @@ func TestOtherChoices(t *testing.T) {
 		"--setting=cache_size=\x1b":              "a seed file cannot keep",
 		"--setting=cache_size=\xff":              "a seed file cannot keep",
 		"--faults=kil":                           `--faults: "kil" is unknown: the faults are`,
-		"--faults=fault_term":                    "this fault has the name sigterm",
-		"--faults=sync-fails":                    "this fault has the name failed-sync",
-		"--faults=slow_disk":                     "this fault has the name slow-disk",
 		"--only-operations=put,gett":             `--only-operations: "gett" must be one of the operations`,
 		"--disk-model=xfs":                       "must be posix, ext4 or ext4-then-posix",
 		"--server-version=-x":                    "must be a version",
@@ -87,28 +84,6 @@ func TestOtherChoices(t *testing.T) {
 	}
 	if _, err := chosen(t, "--server-version=v1.0.0", "example.com/db", "./db", `upgrade = { version = "v1.3.0" }`, ""); err == nil || !strings.Contains(err.Error(), ":2: the folder ./db has no versions") {
 		t.Errorf("got %v", err)
-	}
-}
-
-func TestSeedFilesKeepTheMeaningOfChoices(t *testing.T) {
-	if err := make(Choices).Set(FlagSetting, "cache=1 "); err == nil {
-		t.Error("a setting may end with a space, which its seed file loses")
-	}
-	for flags, want := range map[string]string{
-		"--server-dir=default":                           "[]",
-		"--server-dir=./default":                         "[--server-dir=./default]",
-		"--server-version=default":                       "[]",
-		"--server-version=main":                          "[--server-version=v1.0.1-0.20270101000000-0123456789ab]",
-		"--server-version=v1.0.0 --upgrade-version=v1.1": "[--server-version=v1.0.0 --upgrade-version=v1.1.7]",
-	} {
-		f, err := chosen(t, flags)
-		if err != nil {
-			t.Fatal(err)
-		}
-		s := &System{file: f, binaries: map[*role][]*native.Binary{f.servers[0]: {{Version: "v1.0.1-0.20270101000000-0123456789ab"}, {Version: "v1.1.7"}}}}
-		if s.settleVersions(); fmt.Sprint(s.Describe().Flags) != want {
-			t.Errorf("%s: a seed file has %v, want %s", flags, s.Describe().Flags, want)
-		}
 	}
 }
 
@@ -126,12 +101,12 @@ func TestIdleChoices(t *testing.T) {
 func TestTextsByVersion(t *testing.T) {
 	const text = "${before v3.6.0 --old=${number}}${since v3.6.0 --new}${since v3.5.10 ${before v3.7.0 +}}"
 	for version, want := range map[string]string{"v3.5.2": "--old=2", "v3.5.12": "--old=2+", "v3.6.0-rc.1": "--new+", "v3.10.0": "--new", "": "--new"} {
-		if got, err := (place{proc: 2, release: native.ReleaseOf(version)}).expand(text); got != want || err != nil {
+		if got, err := (Place{Proc: 2, Release: native.ReleaseOf(version)}).Expand(text); got != want || err != nil {
 			t.Errorf("%s: got %q, %v; want %q", version, got, err, want)
 		}
 	}
 	for _, wrong := range []string{"${since 3.6 x}", "${since v3.6.0}", "${before v1.0.0 ${nmae}}"} {
-		if _, err := (place{}).expand(wrong); err == nil {
+		if _, err := (Place{}).Expand(wrong); err == nil {
 			t.Errorf("%s is accepted", wrong)
 		}
 	}

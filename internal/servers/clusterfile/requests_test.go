@@ -1,4 +1,4 @@
-package cluster
+package clusterfile
 
 import (
 	"errors"
@@ -39,7 +39,7 @@ func TestOperationsComeFromTheRequests(t *testing.T) {
 		"snap = 'POST /snap'\n[workload]\nunjudged = { snap = 1 }": {"get", "put", "snap"},
 	} {
 		f := mustParse(t, strings.Replace(joinerFile, "#client", added, 1))
-		if got := f.plan.OperationsOfClient(1); !slices.Equal(got, want) {
+		if got := f.Plan.OperationsOfClient(1); !slices.Equal(got, want) {
 			t.Errorf("%s: %v, want %v", added, got, want)
 		}
 	}
@@ -86,7 +86,7 @@ func TestMistakesInRequestsAndJoins(t *testing.T) {
 		{"#top", `date = 1900-01-01`, "the years 1971 to 2199"},
 	} {
 		line := 1 + strings.Count(joinerFile[:strings.Index(joinerFile, c.old)], "\n")
-		_, err := parse("cluster.toml", []byte(strings.Replace(joinerFile, c.old, c.wrong, 1)))
+		_, err := Parse("cluster.toml", []byte(strings.Replace(joinerFile, c.old, c.wrong, 1)), testFaults)
 		var wrong *scenarios.FileError
 		if !errors.As(err, &wrong) || wrong.Line != line || !strings.Contains(wrong.Problem, c.says) || strings.Contains(wrong.Problem, "\n") {
 			t.Errorf("%s: %v; want line %d and %q", c.wrong, err, line, c.says)
@@ -95,14 +95,14 @@ func TestMistakesInRequestsAndJoins(t *testing.T) {
 }
 
 func TestPlaceholdersOfKindsAndStarts(t *testing.T) {
-	master, volume := &role{name: "Master"}, &role{name: "volume"}
+	master, volume := &Role{Name: "Master"}, &Role{Name: "volume"}
 	const text = `${servers:master separator="; " ${name},${index}} ${others:volume} ${on n3 a}${except n3 b} ${first c}${later d}`
-	for want, p := range map[string]place{
-		"n1,0; n2,1 10.0.0.4 a c":          {proc: 3},
-		"n1,0; n2,1 10.0.0.3,10.0.0.4 b d": {proc: 1, joined: true},
+	for want, p := range map[string]Place{
+		"n1,0; n2,1 10.0.0.4 a c":          {Proc: 3},
+		"n1,0; n2,1 10.0.0.3,10.0.0.4 b d": {Proc: 1, Joined: true},
 	} {
-		p.servers = []*role{master, master, volume, volume}
-		if got, err := p.expand(text); got != want || err != nil {
+		p.Servers = []*Role{master, master, volume, volume}
+		if got, err := p.Expand(text); got != want || err != nil {
 			t.Errorf("%q, %v; want %q", got, err, want)
 		}
 	}

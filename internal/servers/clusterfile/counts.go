@@ -1,4 +1,4 @@
-package cluster
+package clusterfile
 
 import (
 	"fmt"
@@ -30,63 +30,59 @@ func readCounts(t table, word string, most int) (counts []int) {
 
 // readRoles reads the tables of servers or clients. It returns the role of each process, for each number in
 // the list of the key count.
-func (f *File) readRoles(file table, word string, most int) (lineups [][]*role) {
+func (f *File) readRoles(file table, word string, most int) (lineups [][]*Role) {
 	tables := file.tables(word)
 	if len(tables) == 0 {
 		file.failAt(len(file.lines), `the file needs a table [[%s]] with package = "./%s"`, word, word)
 	}
-	lineups = [][]*role{nil}
+	lineups = [][]*Role{nil}
 	for _, t := range tables {
 		r, counts := f.readRole(file, t, word), readCounts(t, word, most)
 		if len(counts) > 1 && len(lineups) > 1 {
 			t.fail("count", "only one table may have a list: write one number here")
 			counts = counts[:1]
 		}
-		var longer [][]*role
+		var longer [][]*Role
 		for _, before := range lineups {
 			for _, count := range counts {
-				if longer = append(longer, slices.Concat(before, slices.Repeat([]*role{r}, count))); len(before)+count > most {
+				if longer = append(longer, slices.Concat(before, slices.Repeat([]*Role{r}, count))); len(before)+count > most {
 					t.fail("count", "all kinds together may have at most %d %ss", most, word)
 				}
 			}
 		}
-		lineups, f.roles = longer, append(f.roles, r)
+		lineups, f.Roles = longer, append(f.Roles, r)
 	}
 	return lineups
 }
 
-// lineup returns the roles of so many servers, or nil if the file does not permit that number.
-func (f *File) lineup(servers int) []*role {
-	if at := slices.IndexFunc(f.lineups, func(l []*role) bool { return len(l) == servers }); at >= 0 {
-		return f.lineups[at]
+// Lineup returns the roles of so many servers, or nil if the file does not permit that number.
+func (f *File) Lineup(servers int) []*Role {
+	if at := slices.IndexFunc(f.Lineups, func(l []*Role) bool { return len(l) == servers }); at >= 0 {
+		return f.Lineups[at]
 	}
 	return nil
 }
 
-// serverCounts returns the numbers of servers that the file permits, in rising order.
-func (f *File) serverCounts() (counts []int) {
-	for _, l := range f.lineups {
+// ServerCounts returns the numbers of servers that the file permits, in rising order.
+func (f *File) ServerCounts() (counts []int) {
+	for _, l := range f.Lineups {
 		counts = append(counts, len(l))
 	}
 	slices.Sort(counts)
 	return slices.Compact(counts)
 }
 
-func (f *File) serverCountWords() string {
-	return strings.ReplaceAll(strings.Trim(fmt.Sprint(f.serverCounts()), "[]"), " ", " or ")
+// ServerCountWords returns ServerCounts as "3 or 5".
+func (f *File) ServerCountWords() string {
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(f.ServerCounts()), "[]"), " ", " or ")
 }
 
-// drawServers returns the number of servers in the runs of a seed.
-func (f *File) drawServers(seed uint64) int {
-	return len(f.lineups[drawer{seed: seed}.between("cluster.nodes", 0, int64(len(f.lineups)-1))])
-}
-
-// roleOf returns the role of a server or client in a run with so many servers.
-func (f *File) roleOf(id sim.ProcID, servers int) *role {
+// RoleOf returns the role of a server or client in a run with so many servers.
+func (f *File) RoleOf(id sim.ProcID, servers int) *Role {
 	if id == workload.Inspector {
-		return f.inspector()
+		return f.Inspector()
 	} else if id > stage.ClientBase {
-		return f.clients[id-stage.ClientBase-1]
+		return f.Clients[id-stage.ClientBase-1]
 	}
-	return f.lineup(servers)[id-1]
+	return f.Lineup(servers)[id-1]
 }

@@ -1,4 +1,4 @@
-package cluster
+package clusterfile
 
 import (
 	"strings"
@@ -19,7 +19,7 @@ func TestWrongKeyFormed(t *testing.T) {
 		{at: "#client", line: "formed = { answer = 'cas' }", want: ":9: client.formed has \"cas\""},
 		{at: "#client", line: "formed = { request = 'GET /', okay = [200] }", want: ":9: "},
 	} {
-		_, err := parse(FileName, []byte(strings.Replace(file, c.at, c.line, 1)))
+		_, err := Parse(FileName, []byte(strings.Replace(file, c.at, c.line, 1)), testFaults)
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want an error with %q", c.line, err, c.want)
 		}

@@ -1,4 +1,4 @@
-package cluster
+package clusterfile
 
 import (
 	"cmp"
@@ -40,7 +40,7 @@ func (c Choices) Set(flag, value string) error {
 		name, pinned, ok := strings.Cut(value, "=")
 		if !ok || strings.ContainsAny(pinned, "\x00\r\n") {
 			return fmt.Errorf("%s %q: must be NAME=VALUE on one line, like %[1]s cache=10", flag, value)
-		} else if !fitsComment(pinned) {
+		} else if !FitsComment(pinned) {
 			return fmt.Errorf("%s %q: a seed file cannot keep a control character, or a space at the end: remove it, or put the value into %s", flag, value, FileName)
 		}
 		c[flag+" "+strings.ReplaceAll(strings.ToLower(strings.TrimSpace(name)), "-", "_")] = pinned
@@ -73,8 +73,8 @@ func (c Choices) Set(flag, value string) error {
 	return nil
 }
 
-// fitsComment reports whether a text can end a comment of TOML, and is read back as it is.
-func fitsComment(text string) bool {
+// FitsComment reports whether a text can end a comment of TOML, and is read back as it is.
+func FitsComment(text string) bool {
 	return utf8.ValidString(text) && text == strings.TrimRightFunc(text, unicode.IsSpace) &&
 		!strings.ContainsFunc(text, func(c rune) bool { return unicode.IsControl(c) && c != '\t' })
 }
@@ -93,7 +93,7 @@ func (f *File) ParseChoices(flags []string) (Choices, error) {
 	for _, flag := range flags {
 		name, value, _ := strings.Cut(flag, "=")
 		if name == FlagCheckout && value != "" && value != AsInFile && !filepath.IsAbs(value) {
-			value = asFolder(filepath.Join(filepath.Dir(f.name), value))
+			value = asFolder(filepath.Join(filepath.Dir(f.Path), value))
 		}
 		if err := c.Set(name, value); err != nil {
 			return nil, err
@@ -122,15 +122,12 @@ func (c Choices) Flags() (flags []string) {
 	return flags
 }
 
-// Choices returns the choices that have changed the file.
-func (f *File) Choices() Choices { return f.choices }
-
 // Flags returns the choices of the file for a seed file, which may be read in another folder.
 func (f *File) Flags() []string {
-	c := maps.Clone(f.choices)
+	c := maps.Clone(f.Choices)
 	maps.DeleteFunc(c, func(flag, value string) bool { return value == AsInFile && !strings.HasPrefix(flag, FlagSetting) })
 	if checkout := c[FlagCheckout]; checkout != "" && !filepath.IsAbs(checkout) {
-		from, _ := filepath.Abs(filepath.Dir(f.name))
+		from, _ := filepath.Abs(filepath.Dir(f.Path))
 		checkout, _ = filepath.Abs(checkout)
 		relative, _ := filepath.Rel(from, checkout)
 		c[FlagCheckout] = asFolder(cmp.Or(filepath.ToSlash(relative), checkout))
@@ -140,7 +137,7 @@ func (f *File) Flags() []string {
 
 // Choose changes the file. Call it at most once, before NewSystem.
 func (f *File) Choose(c Choices) error {
-	f.choices = c
+	f.Choices = c
 	for _, key := range slices.Sorted(maps.Keys(c)) {
 		var err error
 		flag, name, _ := strings.Cut(key, " ")
@@ -154,11 +151,11 @@ func (f *File) Choose(c Choices) error {
 		case FlagFaults:
 			err = f.chooseFaults(value)
 		case FlagOperations:
-			err = f.plan.Narrow(strings.Split(value, ","))
+			err = f.Plan.Narrow(strings.Split(value, ","))
 		case FlagRace:
-			for _, r := range f.servers {
-				for i := range r.builds {
-					r.builds[i].Race = true
+			for _, r := range f.Servers {
+				for i := range r.Builds {
+					r.Builds[i].Race = true
 				}
 			}
 		case FlagDisk:
@@ -179,9 +176,9 @@ func (f *File) Choose(c Choices) error {
 // Idle returns a sentence for each choice that has no effect on random faults. A case can still list any fault.
 func (f *File) Idle() (sentences []string) {
 	switch {
-	case cmp.Or(f.choices[FlagUpgrade], AsInFile) != AsInFile && !slices.Contains(f.survives, "upgrade"):
+	case cmp.Or(f.Choices[FlagUpgrade], AsInFile) != AsInFile && !slices.Contains(f.Survives, "upgrade"):
 		sentences = append(sentences, "no run upgrades, because the fault upgrade is not permitted: add it to "+FlagFaults)
-	case strings.Contains(f.choices[FlagFaults], "upgrade") && !f.upgrades():
+	case strings.Contains(f.Choices[FlagFaults], "upgrade") && !f.Upgrades():
 		sentences = append(sentences, "no run upgrades, because the servers have no second build: name one with "+FlagUpgrade)
 	}
 	return sentences
@@ -189,24 +186,24 @@ func (f *File) Idle() (sentences []string) {
 
 func (f *File) pin(name, value string) error {
 	var names []string
-	for i, s := range f.settings {
-		if names = append(names, s.name); s.word() == (setting{name: name}).word() {
-			f.settings[i].pinned = []string{value}
+	for i, s := range f.Settings {
+		if names = append(names, s.Name); s.Word() == (Setting{Name: name}).Word() {
+			f.Settings[i].Pinned = []string{value}
 			return nil
 		}
 	}
-	return fmt.Errorf("%s has no setting %q; it has %s", f.name, name, cmp.Or(strings.Join(names, ", "), "no settings"))
+	return fmt.Errorf("%s has no setting %q; it has %s", f.Path, name, cmp.Or(strings.Join(names, ", "), "no settings"))
 }
 
 func (f *File) chooseFaults(list string) error {
-	f.survives = nil
+	f.Survives = nil
 	for name := range strings.SplitSeq(list, ",") {
 		if name == "all" {
-			f.survives = FaultNames()
-		} else if err := checkFault(name, ", or all"); err != nil {
+			f.Survives = slices.Clone(f.faults.Names)
+		} else if err := f.faults.Check(name, ", or all"); err != nil {
 			return err
-		} else if !slices.Contains(f.survives, name) {
-			f.survives = append(f.survives, name)
+		} else if !slices.Contains(f.Survives, name) {
+			f.Survives = append(f.Survives, name)
 		}
 	}
 	return nil
@@ -215,11 +212,11 @@ func (f *File) chooseFaults(list string) error {
 // chooseBuild changes the builds of the system under test. Another first build drops the upgrade of the file, because
 // that upgrade may not be a supported one any more. FlagUpgrade comes last in the order of the flags.
 func (f *File) chooseBuild(flag, value string) error {
-	if f.choices[FlagVersion] != "" && f.choices[FlagCheckout] != "" {
+	if f.Choices[FlagVersion] != "" && f.Choices[FlagCheckout] != "" {
 		return errors.New("give it or " + FlagVersion + ", not both")
 	}
-	for _, r := range f.underTest() {
-		source := r.builds[0]
+	for _, r := range f.UnderTest() {
+		source := r.Builds[0]
 		own := source.Module == "" && strings.HasPrefix(source.Package, ".")
 		source.Version, source.Checkout = "", ""
 		switch {
@@ -228,26 +225,26 @@ func (f *File) chooseBuild(flag, value string) error {
 		case flag == FlagCheckout:
 			source.Checkout = value
 		case own:
-			return fmt.Errorf(`%s:%d: the folder %s has no versions: name the module under test there, like module = "example.com/raft"`, f.name, r.line, source.Package)
+			return fmt.Errorf(`%s:%d: the folder %s has no versions: name the module under test there, like module = "example.com/raft"`, f.Path, r.Line, source.Package)
 		default:
 			source.Version = value
 		}
 		if flag == FlagUpgrade {
-			r.builds = []native.Source{r.builds[0], source}
+			r.Builds = []native.Source{r.Builds[0], source}
 		} else {
-			r.builds = []native.Source{source}
+			r.Builds = []native.Source{source}
 		}
 	}
 	return nil
 }
 
-// underTest returns the kinds of servers that are the system under test: those with the module of the first kind that
+// UnderTest returns the kinds of servers that are the system under test: those with the module of the first kind that
 // names one, or else those with the package of the first kind.
-func (f *File) underTest() (kinds []*role) {
-	at := slices.IndexFunc(f.servers, func(r *role) bool { return r.builds[0].Module != "" })
-	first := f.servers[max(at, 0)].builds[0]
-	for _, r := range f.roles {
-		if b := r.builds[0]; slices.Contains(f.servers, r) && b.Module == first.Module && (at >= 0 || b.Package == first.Package) {
+func (f *File) UnderTest() (kinds []*Role) {
+	at := slices.IndexFunc(f.Servers, func(r *Role) bool { return r.Builds[0].Module != "" })
+	first := f.Servers[max(at, 0)].Builds[0]
+	for _, r := range f.Roles {
+		if b := r.Builds[0]; slices.Contains(f.Servers, r) && b.Module == first.Module && (at >= 0 || b.Package == first.Package) {
 			kinds = append(kinds, r)
 		}
 	}
