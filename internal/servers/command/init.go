@@ -5,9 +5,11 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"go/version"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -98,7 +100,7 @@ func initOwn(cmd *cobra.Command, folder string, mains []string) error {
 	const mostOthers = 5
 	others := ""
 	if len(mains) > 1 {
-		others = " # also found: " + sim.Printable(strings.Join(mains[1:min(len(mains), 1+mostOthers)], " "))
+		others = " # CHANGE if the server is another one: " + sim.Printable(strings.Join(mains[1:min(len(mains), 1+mostOthers)], " "))
 	}
 	if err := os.WriteFile(file, fmt.Appendf(nil, ownFile, mains[0], others), 0o666); err != nil {
 		return err
@@ -109,10 +111,33 @@ func initOwn(cmd *cobra.Command, folder string, mains []string) error {
 		if err := copyStart("start/sim", module); err != nil {
 			return err
 		}
+		if err := writeWorkspace(folder, module); err != nil {
+			return err
+		}
 		text += fmt.Sprintf("\n%s has a Go client for other protocols than HTTP and Redis. If you need none, delete it.\n", module)
 	}
 	_, err := fmt.Fprint(cmd.OutOrStdout(), text)
 	return err
+}
+
+var goLine = regexp.MustCompile(`(?m)^go\s+(\S+)`)
+
+// writeWorkspace lets the client in the folder sim import the module of the server, with that module's dependencies.
+func writeWorkspace(folder, sim string) error {
+	const versionOfSim = "1.26"
+	up := ".."
+	for _, above := range foldersAbove(filepath.Join(folder, "go.mod")) {
+		if text, err := os.ReadFile(filepath.Join(above, "go.mod")); err == nil {
+			needed := versionOfSim
+			if match := goLine.FindSubmatch(text); match != nil && version.Compare("go"+string(match[1]), "go"+needed) > 0 {
+				needed = string(match[1])
+			}
+			work := fmt.Sprintf("// With this file, the client can import the packages of the server.\ngo %s\n\nuse (\n\t.\n\t%s\n)\n", needed, up)
+			return os.WriteFile(filepath.Join(sim, "go.work"), []byte(work), 0o666)
+		}
+		up += "/.."
+	}
+	return nil
 }
 
 func mustBeNew(path string) error {

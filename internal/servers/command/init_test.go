@@ -38,7 +38,7 @@ func TestInitNamesTheServerOfTheModule(t *testing.T) {
 	simrun(t, cli.ExitPass, "init cluster", "with the server ./cmd/node", "--cluster . run calm")
 	must(cluster.LoadFile("."))
 	text := string(must(os.ReadFile("cluster.toml")))
-	if !strings.Contains(text, "package = \"./cmd/node\" # also found: ./cmd/bench\n") || !strings.Contains(text, `model = "ext4"`) || !isFile("sim/client/main.go") {
+	if !strings.Contains(text, "package = \"./cmd/node\" # CHANGE if the server is another one: ./cmd/bench\n") || !strings.Contains(text, `model = "ext4"`) || !isFile("sim/client/main.go") {
 		t.Error(text)
 	}
 	simrun(t, cli.ExitUsage, "init cluster", "cluster.toml exists")

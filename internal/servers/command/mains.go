@@ -28,6 +28,7 @@ func mainPackages(folder string) []string {
 	}
 	linux := build.Default
 	linux.GOOS, linux.GOARCH = "linux", "amd64"
+	module := shortNameOfModule(folder)
 	var all []string
 	scores := make(map[string]int)
 	_ = fs.WalkDir(os.DirFS(folder), ".", func(name string, d fs.DirEntry, err error) error {
@@ -41,7 +42,7 @@ func mainPackages(folder string) []string {
 		}
 		if p, _ := linux.ImportDir(dir, 0); p.IsCommand() && len(p.GoFiles) > 0 {
 			relative := strings.TrimSuffix("./"+name, "/.")
-			all, scores[relative] = append(all, relative), serverScore(name, p.Imports)
+			all, scores[relative] = append(all, relative), serverScore(name, module, p.Imports)
 		}
 		return nil
 	})
@@ -49,8 +50,25 @@ func mainPackages(folder string) []string {
 	return all
 }
 
+var moduleLine = regexp.MustCompile(`(?m)^\s*module\s+"?([^\s"]+?)(/v\d+)?"?\s`)
+
+// shortNameOfModule returns the last element in the path of the module of a folder, without a major version, or "".
+func shortNameOfModule(folder string) string {
+	text, _ := os.ReadFile(filepath.Join(folder, "go.mod")) // a folder inside a module has none
+	if match := moduleLine.FindSubmatch(append(text, '\n')); match != nil {
+		return path.Base(string(match[1]))
+	}
+	return ""
+}
+
 // serverScore is higher for a package that is more likely a server.
-func serverScore(name string, imports []string) (score int) {
+func serverScore(name, module string, imports []string) (score int) {
+	if base := path.Base(name); module != "" && slices.Contains([]string{module, module + "d", module + "-server"}, base) {
+		score += 3
+		if base != module { // beside it, the plain name is that of a client
+			score++
+		}
+	}
 	for _, sign := range []bool{
 		name == "." || serverName.MatchString(name), name == "." || path.Base(path.Dir(name)) == "cmd",
 		slices.Contains(imports, "net") || slices.Contains(imports, "net/http"), slices.Contains(imports, "os/signal"),

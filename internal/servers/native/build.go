@@ -241,11 +241,12 @@ func (b *builder) link(replaced string) (*Binary, error) {
 		args = append(args, "-v")
 	}
 	args = slices.Concat(args, b.flags, []string{"-o", output, s.Package})
-	if _, err := b.run(args...); err != nil {
-		return nil, b.explain(err)
-	}
-	if err := b.checkCgo(); err != nil {
+	withC, _ := b.packagesWithC() // the compiler says better what is wrong
+	if err := refuseCgo(withC); err != nil {
 		return nil, err
+	}
+	if _, err := b.run(args...); err != nil {
+		return nil, b.explain(err, withC)
 	}
 	if s.Race {
 		if err := dropLoader(output); err != nil {

@@ -123,6 +123,8 @@ func TestFilesForCgo(t *testing.T) {
 		"tagged/a.go":    "package tagged\n",
 		"tagged/c.go":    "//go:build cgo && fast\n\npackage tagged\n",
 		"main.go":        "package main\n\nimport (_ \"library\"; _ \"own/both\"; _ \"own/tagged\")" + main,
+		"needs/main.go":  "package main\n\nimport _ \"own/inner\"" + main,
+		"inner/a.go":     "package inner\n\nimport \"library\"\n\nvar _ = library.OnlyWithC\n",
 		"c_windows.go":   "package main" + importsC,
 		"drops/main.go":  "package main\n\nimport _ \"own/both\"" + main,
 		"drops/c.go":     "package main" + importsC,
@@ -130,8 +132,12 @@ func TestFilesForCgo(t *testing.T) {
 	build(t, Source{Dir: dir})
 	_, err := Build(t.Context(), Source{Dir: dir, Package: "./drops"})
 	wantUnsupported(t, err, CgoFile, "own/drops/c.go")
-	_, err = Build(t.Context(), Source{Dir: dir, Tags: []string{"fast"}})
-	wantUnsupported(t, err, CgoFile, "own/tagged/c.go")
+	build(t, Source{Dir: dir, Tags: []string{"fast"}}) // its file has no C
+	_, err = Build(t.Context(), Source{Dir: dir, Package: "./needs"})
+	wantUnsupported(t, err, Cgo, "library")
+	if want := "own/needs > own/inner > library\nThe build without cgo says"; !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
 }
 
 // The long form also builds the guest with the next version of Go, which the go command downloads.

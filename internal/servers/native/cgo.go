@@ -2,7 +2,8 @@ package native
 
 import (
 	"fmt"
-	"path"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -16,39 +17,87 @@ func (b builder) list(cgo bool, format string, args ...string) ([]string, error)
 	return strings.FieldsFunc(out, func(r rune) bool { return r == '\n' }), err
 }
 
-// explain names cgo if a package has files for it and the go command has complained about that package.
-func (b *builder) explain(failure error) error {
-	names, _ := b.list(true, "{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}", "-deps", fmt.Sprint("-test=", b.source.Test), b.source.Package)
-	for _, name := range names {
-		if strings.Contains(failure.Error(), name) {
-			return &UnsupportedError{Cgo, name}
-		}
-	}
-	return fmt.Errorf("%s in %s does not build: %w", b.source.Package, b.dir, failure)
+// withC is a package of the build that has files which import "C". The go command leaves those out without a word.
+type withC struct {
+	path, name string
+	file       string // the first of them
+	isOwn      bool   // it is in the main module
+	isEmpty    bool   // it has no other files
+	hasStub    bool   // it has a file that only builds without cgo have
+	chain      string // the imports that lead to it
 }
 
-// checkCgo refuses a program that lacks a file of its own module, because the go command leaves out files for
-// cgo without a word. A package with a file for builds without cgo passes, and so do the packages of other modules.
-func (b *builder) checkCgo() error {
-	const suspects = "{{if and .Module .Module.Main .IgnoredGoFiles}}{{.ImportPath}}{{end}}"
-	const files = `{{range .GoFiles}}{{$.ImportPath}}/{{.}}{{"\n"}}{{end}}{{range .CgoFiles}}{{$.ImportPath}}/{{.}}{{"\n"}}{{end}}`
-	packages, err := b.list(false, suspects, "-deps", b.source.Package)
-	if err != nil || len(packages) == 0 {
-		return err
+// packagesWithC reads the packages of a build, without compiling any.
+func (b *builder) packagesWithC() (all []withC, err error) {
+	const without = `{{if not .Standard}}{{.ImportPath}}|{{join .Imports ","}}|{{join .GoFiles ","}}|{{len .IgnoredGoFiles}}{{end}}`
+	const with = `{{if .CgoFiles}}{{.ImportPath}}|{{.Name}}|{{index .CgoFiles 0}}|{{join .GoFiles ","}}|{{and .Module .Module.Main}}{{end}}`
+	lines, err := b.list(false, without, "-deps", fmt.Sprint("-test=", b.source.Test), b.source.Package)
+	importers, built, suspects := map[string]string{}, map[string][]string{}, map[string]bool{}
+	for _, line := range lines { // a package comes before those that import it
+		fields := strings.Split(line, "|")
+		path, _, _ := strings.Cut(fields[0], " ") // a package that is compiled again for the tests has their name there
+		for imported := range strings.SplitSeq(fields[1], ",") {
+			if imported, _, _ = strings.Cut(imported, " "); imported != path {
+				importers[imported] = path
+			}
+		}
+		if _, has := built[path]; !has {
+			built[path] = strings.FieldsFunc(fields[2], func(r rune) bool { return r == ',' })
+		}
+		if fields[3] != "0" && !strings.HasSuffix(path, ".test") && path != "command-line-arguments" {
+			suspects[path] = true
+		}
 	}
-	built, err := b.list(false, files, packages...)
-	if err != nil {
-		return err
+	if err != nil || len(suspects) == 0 {
+		return nil, err
 	}
-	withCgo, err := b.list(true, files, packages...)
-	if err != nil {
-		return err
+	lines, err = b.list(true, with, slices.Sorted(maps.Keys(suspects))...)
+	for _, line := range lines {
+		fields := strings.Split(line, "|")
+		p := withC{path: fields[0], name: fields[1], file: fields[2], isOwn: fields[4] == "true", isEmpty: len(built[fields[0]]) == 0, chain: chainTo(fields[0], importers)}
+		p.hasStub = slices.ContainsFunc(built[p.path], func(file string) bool { return !slices.Contains(strings.Split(fields[3], ","), file) })
+		all = append(all, p)
 	}
-	for _, file := range withCgo {
-		replaces := func(other string) bool { return path.Dir(other) == path.Dir(file) && !slices.Contains(withCgo, other) }
-		if !slices.Contains(built, file) && !slices.ContainsFunc(built, replaces) {
-			return &UnsupportedError{CgoFile, file}
+	return all, err
+}
+
+// chainTo returns a note with the imports from the program to a package, or "" for the program itself.
+func chainTo(path string, importers map[string]string) string {
+	var chain []string
+	for ; path != "" && !slices.Contains(chain, path) && !strings.HasSuffix(path, ".test"); path = importers[path] {
+		chain = slices.Insert(chain, 0, path)
+	}
+	if len(chain) < 2 {
+		return ""
+	}
+	return " The imports are " + strings.Join(chain, " > ")
+}
+
+// refuseCgo refuses a package that has only files with C, and one of the main module that would lose such a file.
+func refuseCgo(all []withC) error {
+	for _, p := range all {
+		if p.isEmpty {
+			return p.refusal(Cgo, p.path)
+		} else if p.isOwn && !p.hasStub {
+			return p.refusal(CgoFile, p.path+"/"+p.file)
 		}
 	}
 	return nil
+}
+
+func (p withC) refusal(f Feature, name string) error {
+	if p.chain == "" {
+		return &UnsupportedError{f, name}
+	}
+	return fmt.Errorf("%w.%s", &UnsupportedError{f, name}, p.chain)
+}
+
+// explain names cgo if the compiler has complained about a package with C, or has missed a name of one.
+func (b *builder) explain(failure error, all []withC) error {
+	for _, p := range all {
+		if regexp.MustCompile(`(?m)^# ` + regexp.QuoteMeta(p.path) + `$|\b` + p.name + `\.\w`).MatchString(failure.Error()) {
+			return fmt.Errorf("%w\nThe build without cgo says: %v", p.refusal(Cgo, p.path), failure)
+		}
+	}
+	return fmt.Errorf("%s in %s does not build: %w", b.source.Package, b.dir, failure)
 }

@@ -43,6 +43,14 @@ const (
 	optionReceiveTimeToLive
 	optionReceiveTypeOfService
 	optionLatePort
+	optionFreeBind
+	optionTransparent
+	optionBusyPoll
+	optionZeroCopy
+	optionFastOpenConnect
+	optionThinTimeouts
+	optionWindowClamp
+	optionLingerAfterClose
 	optionsEnd
 )
 
@@ -100,6 +108,14 @@ var rules = [...]rule{
 	{level: levelIP, name: 12, option: optionReceiveTimeToLive, flag: true},
 	{level: levelIP, name: 13, option: optionReceiveTypeOfService, flag: true},
 	{level: levelIP, name: 24, option: optionLatePort, flag: true},
+	{level: levelIP, name: 15, option: optionFreeBind, flag: true},
+	{level: levelIP, name: 19, option: optionTransparent, flag: true},
+	{level: levelSocket, name: 46, option: optionBusyPoll, highest: math.MaxInt32},
+	{level: levelSocket, name: 60, option: optionZeroCopy, flag: true},
+	{level: levelTCP, name: 8, option: optionLingerAfterClose, lowest: math.MinInt32, highest: math.MaxInt32},
+	{level: levelTCP, name: 10, option: optionWindowClamp, highest: math.MaxInt32},
+	{level: levelTCP, name: 16, option: optionThinTimeouts, flag: true},
+	{level: levelTCP, name: 30, option: optionFastOpenConnect, flag: true},
 }
 
 const (
