@@ -28,7 +28,7 @@ func (h *history) testNeeds() (all []string) {
 	}
 	switch {
 	case len(delays) == 0:
-		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work."}
+		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work." + h.firstPassages()}
 	case len(delays) > maxNeeds:
 		return []string{fmt.Sprintf("%d delays of goroutines, of at most %s.", len(delays), sentences.Roughly(longest))}
 	}
@@ -38,8 +38,23 @@ func (h *history) testNeeds() (all []string) {
 	return all
 }
 
-// overtaking says what others did during the delay of a line: at the next lock or channel of the delayed goroutine that they
-// have used. Or else it names the sleeps of tests that ended, and what others did last in its package, or last at all.
+// firstPassages gives the order in which a run without delays first comes to its last places, or "".
+func (h *history) firstPassages() string {
+	const most = 10
+	var texts []string
+	for _, e := range h.before {
+		if e.Kind == kind.Passes && e.Str("line") == "" {
+			texts = append(texts, sim.Printable(e.Text))
+		}
+	}
+	if len(texts) < 2 {
+		return ""
+	}
+	return " These are the last places that the run reaches for the first time, in their order: " + strings.Join(texts[max(0, len(texts)-most):], "; ") + "."
+}
+
+// overtaking names the sleeps of tests that ended during the delay of a line. It also says what others did meanwhile: at the next lock
+// or channel of the delayed goroutine that they have used, or else last in its package, or last at all.
 func (h *history) overtaking(line string) string {
 	var own, others, wakes []record.Event
 	for _, e := range h.before {
@@ -53,14 +68,14 @@ func (h *history) overtaking(line string) string {
 			others = append(others, e)
 		}
 	}
-	for _, next := range own {
-		if same := passages(others, func(e *record.Event) bool { return e.Int("object") == next.Int("object") }); same != "" && next.Int("object") != 0 {
-			return "Meanwhile, at the lock or channel that it uses next: " + same
-		}
-	}
 	var texts []string
 	if len(wakes) > 0 {
 		texts = append(texts, "During that wait, "+passages(wakes, func(*record.Event) bool { return true }))
+	}
+	for _, next := range own {
+		if same := passages(others, func(e *record.Event) bool { return e.Int("object") == next.Int("object") }); same != "" && next.Int("object") != 0 {
+			return strings.Join(append(texts, "Meanwhile, at the lock or channel that it uses next: "+same), " ")
+		}
 	}
 	if len(others) > 0 {
 		near := passages(others, func(e *record.Event) bool { return e.Int("near") == 1 })

@@ -43,7 +43,9 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run LeakOfATimer|BesideIt", "TestLeakOfATimer: goroutine")
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run LockedOut", "waits for a lock in mine.TestLockedOut.func2", "waits to send")
 	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run Sound(Idle|Lat)", "3 passed")
-	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run HandedOn|WeakChannel|ForATick")
+	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run HandedOn|WeakChannel|ForATick|PoolOf")
+	simrun(t, cli.ExitViolation, oneSeed+"-cpu 1 -run PoolOf", "deadlock: ")
+	simrun(t, cli.ExitViolation, oneSeed+"-timeout 1s -run AmongMany", "TestTimeoutAmongMany: panic: test timed out after 1s")
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 5s -run FastTicker", "FastTicker: deadlock: ") // the first look would come after 10 s
 	repeatsItself(t, "TEST-deadlock")
 }
@@ -54,6 +56,8 @@ func TestExplainNamesTheSleepOfATest(t *testing.T) {
 		out := simrun(t, cli.ExitViolation, "test --workers 1 -count 100 -failfast -run "+test)
 		simrun(t, cli.ExitPass, commandIn(t, out, "explain"), "(the test) ends a sleep or reaches a timeout in mine."+test)
 	}
+	out := simrun(t, cli.ExitViolation, "test --workers 1 --max-delay 0 -run LateStart")
+	simrun(t, cli.ExitPass, commandIn(t, out, "explain"), "No delay", "in their order: ", "sends on a channel in mine.TestLateStart.func1")
 }
 
 func TestRacesOfTests(t *testing.T) {

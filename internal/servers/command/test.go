@@ -54,7 +54,6 @@ var idleFlags = [...]struct {
 	values    []string
 }{
 	{name: "vet", values: []string{"off"}, why: "the command never runs vet, so run go vet"},
-	{name: "cpu", values: []string{"1"}, why: "the tests have one processor, and seeds vary the order of goroutines instead, so raise -count"},
 	{name: "mod", values: []string{"readonly", "vendor"}, why: "the command never changes go.mod, and uses the folder vendor if the module has one"},
 }
 

@@ -165,6 +165,8 @@ func (r *testReport) output(w io.Writer, p *testedPackage, seed uint64, res *sce
 	}
 }
 
+var placeInCode = regexp.MustCompile(`\S+\.go:\d+`)
+
 // Found implements subject.Reporter.
 func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	p := r.packages[k.Scenario]
@@ -175,9 +177,9 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	v, _ := k.Result.Primary()
 	text := fmt.Sprintf("FAIL  %s  seed %d: %s\n", p.Package.Name, k.Seed, cmp.Or(gotest.TestOf(v), v.Detail))
 	kept, err := p.Keep(k.Seed, k.Identity, strings.TrimSuffix(k.File, ".seed"))
-	message := logs.Words(strings.TrimPrefix(v.Detail, gotest.TestOf(v)))
+	message := placeInCode.FindString(v.Detail) + logs.Words(strings.TrimPrefix(v.Detail, gotest.TestOf(v)))
 	if p.printed[message] {
-		kept.Excerpt = "the same message as above"
+		kept.Excerpt = "a message like one above, from the same line"
 	}
 	p.printed[message] = true
 	for line := range strings.Lines(kept.Excerpt) {

@@ -22,6 +22,7 @@ const (
 	purposeDelay sim.Purpose = 85 + iota
 	purposeOnly
 	purposeSchedule
+	purposeProcessors
 )
 
 func keyOfSeed() sim.Key { return sim.MakeKey(purposeSchedule, sim.Subject{}) }
@@ -34,6 +35,8 @@ func specs() []sim.Spec {
 		Purpose: purposeOnly, Name: "only-test", Class: sim.ClassSetting, Value: nameFormat{}, Doc: "the other tests do not run",
 	}, {
 		Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Value: sim.CountFormat{}, Doc: "the seed of the order of goroutines, and of all random numbers",
+	}, {
+		Purpose: purposeProcessors, Name: "processors", Class: sim.ClassSetting, Value: sim.CountFormat{}, Doc: "the tests see this many processors, and not one",
 	}}
 }
 
@@ -148,6 +151,10 @@ func (s *scheduler) noise(p sim.Purpose) sim.Noise {
 		return sim.Noise{Chance: always, Draw: s.drawDelay}
 	case purposeSchedule:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return sim.Value{N: words.Between(1, math.MaxInt32)} }}
+	case purposeProcessors:
+		if !s.world.programs.Runtime1 {
+			return sim.Noise{Chance: always, Draw: func(*sim.Words) sim.Value { return sim.Value{N: int64(cmp.Or(s.world.system.Flags.CPU, usualCPU))} }}
+		}
 	}
 	return sim.Noise{}
 }
@@ -172,6 +179,7 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	if at == nil {
 		at = s.newSite(p.Place)
 		s.sites[key] = at
+		s.tellFirst(p)
 	}
 	if s.length = 0; at.passage == at.drawn {
 		s.length = at.words.Between(1, max(1, s.plan.longest.Microseconds())) * int64(time.Microsecond)

@@ -20,6 +20,7 @@ type Flags struct {
 	Short, FailFast bool
 	Race, Leaks     bool
 	Parallel        int
+	CPU             int    // the processors that tests see; 0 is the default
 	Shuffle         string // off, on, or a number
 	Tags            string
 	Timeout         time.Duration // of virtual time; 0 for no limit
@@ -31,7 +32,8 @@ type Flags struct {
 const (
 	usualTimeout            = time.Hour
 	usualDelay              = 10 * time.Millisecond
-	usualParallel           = 8 // the default of package testing would be the one processor
+	usualParallel           = 8
+	usualCPU, mostCPU       = 4, 32
 	noShuffle, drawnShuffle = "off", "on"
 	// LongestDelay bounds Flags.MaxDelay, and the delays of seed files.
 	LongestDelay = time.Minute
@@ -48,6 +50,7 @@ func (f *Flags) Add(set *pflag.FlagSet) {
 	set.BoolVar(&f.Race, "race", false, "build with Go's race detector, and report data races")
 	set.BoolVar(&f.Leaks, "leaks", false, "fail if the tests leave a goroutine that can never go on")
 	set.IntVar(&f.Parallel, "parallel", usualParallel, "run at most this `number` of tests with t.Parallel at once")
+	set.IntVar(&f.CPU, "cpu", usualCPU, "the one `number` that runtime.NumCPU and GOMAXPROCS give; goroutines still take turns")
 	set.StringVar(&f.Shuffle, "shuffle", noShuffle, "the `order` of the tests: off, on for one that the seed draws, or a number")
 	set.StringVar(&f.Tags, "tags", "", "build with these `tags`, separated by commas")
 	set.DurationVar(&f.Timeout, "timeout", usualTimeout, "virtual time after which a run is stuck; 0 for no limit")
@@ -75,6 +78,9 @@ func (f *Flags) Check() error {
 	}
 	if f.Parallel < 1 {
 		return errors.New("--parallel: must be 1 or more")
+	}
+	if f.CPU < 1 || f.CPU > mostCPU {
+		return fmt.Errorf("--cpu: must be one number from 1 to %d", mostCPU)
 	}
 	if _, err := strconv.ParseInt(f.Shuffle, 10, 64); err != nil && f.Shuffle != noShuffle && f.Shuffle != drawnShuffle {
 		return fmt.Errorf("--shuffle %q: must be off, on or a number", f.Shuffle)
@@ -117,6 +123,7 @@ func (f *Flags) Given() (all []string) {
 	same.Add(set)
 	same = *f
 	same.Parallel, same.Shuffle = cmp.Or(f.Parallel, usualParallel), cmp.Or(f.Shuffle, noShuffle)
+	same.CPU = cmp.Or(f.CPU, usualCPU)
 	set.VisitAll(func(flag *pflag.Flag) {
 		if value := flag.Value.String(); value != flag.DefValue {
 			all = append(all, flag.Name+"="+value)

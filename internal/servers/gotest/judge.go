@@ -102,11 +102,25 @@ func (j *judge) take(l Line) {
 			j.afterEnd = l.Text
 		}
 	}
-	if j.tail = append(j.tail, l.Text); len(j.tail) == 2*tailLines {
-		j.tail = slices.Delete(j.tail, 0, tailLines)
+	j.tail = append(j.tail, l.Text)
+	if len(j.tail) >= 2*tailLines && len(j.tail)%tailLines == 0 {
+		j.trimTail()
 	}
 	j.world.logged(l.Text)
 }
+
+// trimTail drops old lines. The stacks of a crash can be far longer than the tail, and their start says what has happened.
+func (j *judge) trimTail() {
+	const longestStack, mostLines = 300, 40 * tailLines
+	switch end := len(j.tail); {
+	case !slices.ContainsFunc(j.tail[end-longestStack:], isHeadOfStack):
+		j.tail = slices.Delete(j.tail, 0, end-tailLines)
+	case end >= mostLines:
+		j.tail = slices.Delete(j.tail, end/2, end-tailLines)
+	}
+}
+
+func isHeadOfStack(line string) bool { return strings.HasPrefix(line, "goroutine ") }
 
 // follow notes what a line says about the tests.
 func (j *judge) follow(l Line) {
@@ -255,7 +269,7 @@ func (j *judge) find(f failure) {
 		calls = dump.Calls(f.stacks)
 	}
 	if f.stacks != "" && !f.isGrouped {
-		if at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, "goroutine ") }); at >= 0 {
+		if at := slices.IndexFunc(lines, isHeadOfStack); at >= 0 {
 			lines = lines[:at]
 		}
 		f.stacks = dump.GroupStacks(f.stacks)

@@ -26,6 +26,9 @@ func (s *System) Scope() map[string]int64 {
 	if f.Parallel != 0 && f.Parallel != usualParallel {
 		scope["-parallel"] = int64(f.Parallel - usualParallel)
 	}
+	if f.CPU != 0 && f.CPU != usualCPU {
+		scope[fmt.Sprint("-cpu ", f.CPU)] = 1
+	}
 	if f.Short {
 		scope["-short"] = -1
 	}

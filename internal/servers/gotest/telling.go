@@ -42,6 +42,13 @@ func (s *scheduler) tell(d sim.Disturbance) bool {
 	return true
 }
 
+// tellFirst tells of the first passage of a place, in a run without delays. There only the order of goroutines can be the cause.
+func (s *scheduler) tellFirst(p native.Passage) {
+	if e := s.world.stage.Events; e != nil && s.plan == (plan{}) && len(s.given) == 0 && p.Place.Operation != native.Unlocked {
+		e.Add(machine, kind.Passes, s.goroutineOf(p)+" "+p.Place.Operation.Verb()+" in "+wordsOfPlace(p.Place), "line", "", "place", p.Place.Name, "mark", -1)
+	}
+}
+
 // wordsOf is a record.Writer.Words for the delay of the current passage.
 func (s *scheduler) wordsOf(d sim.Disturbance) string {
 	p, length := s.passage, sentences.Roughly(time.Duration(d.Value.For))

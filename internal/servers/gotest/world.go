@@ -231,6 +231,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 		Seed: w.seed, Args: w.arguments(w.flags.Skip), Env: w.flags.Env, Dir: s.module.tested, Files: s.module.files, Alias: s.module.alias,
 		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Watcher: w, Race: w.findRace, Again: w.again,
 	}
+	alone.Processors = int(w.stage.Fates.Ask(sim.MakeKey(purposeProcessors, sim.Subject{}), 0, 0).N)
 	if w.kept != nil {
 		alone.Ended = w.kept.copyFiles
 	}

@@ -32,13 +32,14 @@ type Alone struct {
 	Patience time.Duration // see Config
 	Output   io.Writer
 
-	Env       []string            // NAME=value, besides HOME
-	Alias     files.Alias         // of a folder among Files
-	Programs  []Program           // that tests can start, besides their own
-	Scheduler Scheduler           // may be nil
-	Watcher   Watcher             // may be nil
-	Race      func(report string) // see Config
-	Debug     func(pid int) bool  // see Config
+	Env        []string            // NAME=value, besides HOME
+	Processors int                 // see Config
+	Alias      files.Alias         // of a folder among Files
+	Programs   []Program           // that tests can start, besides their own
+	Scheduler  Scheduler           // may be nil
+	Watcher    Watcher             // may be nil
+	Race       func(report string) // see Config
+	Debug      func(pid int) bool  // see Config
 	// Again is called after each end of the program. If it returns arguments, the program starts again with these, on a
 	// fresh disk and with a new Limit. It may be nil.
 	Again func(Exit) (args []string)
@@ -178,7 +179,7 @@ func (m *loneMachine) assemble(a Alone) error {
 	m.disk = disk.New(k, loneID, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond})
 	m.config = Config{
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: "n1",
-		Seed: a.Seed, Shuffle: true, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Digest: k.Digest(),
+		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Digest: k.Digest(),
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), loneEpoch + int64(k.Now()) },
 		Output: func(b []byte) { _, _ = a.Output.Write(b) },
 		Files: files.New(files.Config{

@@ -31,6 +31,8 @@ type Config struct {
 	Env      []string // NAME=value
 	Dir      string   // the working directory, which must exist; "" is the root
 	Hostname string
+	// Processors is how many the process sees, up to 32; 0 is one. Only a build for tests may have more. It still has one thread.
+	Processors int
 	// Restarts is how many processes the machine has had before. The first one has the id 100, and the next 899
 	// have other ids of three digits.
 	Restarts uint64

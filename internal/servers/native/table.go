@@ -157,7 +157,7 @@ var systemCalls = []callRow{
 		return p.putWords(c.Args[0], p.sinceBoot()/1e9, 0, 0, 0, totalMemory, totalMemory/2, 0, 0, 0, 0, 1, 0, 0, 1)
 	}, full},
 	{"time", "n", func(p *Process, c *call) int64 { return p.putWords(c.Args[0], (p.now+p.wall)/1e9) + (p.now+p.wall)/1e9 }, full},
-	{"sched_getaffinity", "nnn", func(p *Process, c *call) int64 { return p.putWords(c.Args[2], 1) + 8 }, oneProcessor},
+	{"sched_getaffinity", "nnn", func(p *Process, c *call) int64 { return p.putWords(c.Args[2], 1<<max(p.config.Processors, 1)-1) + 8 }, fixed("one processor; tests get those of -cpu")},
 	{"clock_gettime", "nn", (*Process).clock, full},
 	{"clock_getres", "nn", func(p *Process, c *call) int64 { return p.putWords(c.Args[1], 0, 1) }, full},
 	{"clock_nanosleep", "nnt", (*Process).clockSleep, full},

@@ -43,6 +43,7 @@ func (l *library) addTests() {
 		place("os/file.go", "func (f *File) WriteAt(", "f", abi.SimSystemCall),
 		change{"testing/allocs.go", "func AllocsPerRun(", fmt.Sprintf("simCountsAllocations(1); defer func() { if simCountsAllocations(-1); avg > 0 { simShow(%q) } }()", noteOnAllocations)},
 		change{"testing/testing.go", "m.timer = time.AfterFunc(*timeout, ", "simLookAtTimeout()"},
+		change{"runtime/debug.go", "func GOMAXPROCS(", "if NumCPU() > 1 { return simShowProcessors(n) }"},
 		change{"runtime/mgcmark.go", "spw := (*specialWeakHandle)(unsafe.Pointer(sp))", "simKeepWeak(s.base()+uintptr(sp.offset), gcw)"},
 		change{"runtime/proc.go", "func runExitHooks(", "defer simBeforeExit(code)"},
 		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},

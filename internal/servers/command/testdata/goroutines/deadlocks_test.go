@@ -183,3 +183,29 @@ func TestSoundWaitForATick(t *testing.T) {
 	go func() { global.Lock(); <-time.Tick(time.Hour); global.Unlock() }()
 	go func() { time.Sleep(100 * time.Millisecond); global.Lock(); global.Unlock() }()
 }
+
+func TestSoundPoolOfProcessors(t *testing.T) {
+	for _, size := range []int{runtime.NumCPU(), runtime.GOMAXPROCS(0)} {
+		workers := make(chan bool, size)
+		workers <- true
+		workers <- true
+	}
+}
+
+func TestTimeoutAmongMany(t *testing.T) {
+	for range 3000 {
+		go func() { <-updates }()
+	}
+	time.Sleep(time.Hour)
+}
+
+func TestLateStart(t *testing.T) {
+	ready := make(chan bool, 1)
+	go func() { ready <- true }()
+	select {
+	case <-ready:
+	default:
+		<-ready
+		t.Fatal("too late")
+	}
+}
