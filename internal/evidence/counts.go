@@ -36,6 +36,10 @@ type Counts struct {
 	HadLeader     uint64 `json:"runs_with_leader,omitempty"`
 	LeaderChanges uint64 `json:"leader_changes,omitempty"` // to another server, in the formed cluster
 
+	// These count the runs in which the table [operator] can replace servers, and the replacements that it has completed.
+	WithOperator uint64 `json:"runs_with_operator,omitempty"`
+	Replaced     uint64 `json:"members_replaced,omitempty"`
+
 	// Compared has each server that the key inspect covers. It counts its states that were compared with another one.
 	Compared        ByName `json:"compared,omitempty"`
 	InspectionError Quote  `json:"inspection_error,omitzero"`
@@ -107,6 +111,8 @@ func (c *Counts) Add(other *Counts) {
 	c.WatchedLeader += other.WatchedLeader
 	c.HadLeader += other.HadLeader
 	c.LeaderChanges += other.LeaderChanges
+	c.WithOperator += other.WithOperator
+	c.Replaced += other.Replaced
 	c.Compared.merge(other.Compared)
 	c.InspectionError.Keep(other.InspectionError)
 	c.Falsified.merge(other.Falsified)

@@ -46,6 +46,7 @@ func Judge(c *Counts) *Verdict {
 		v.judgeFaults(c)
 		v.judgeAnswers(c)
 		v.judgeLeaders(c)
+		v.judgeMembers(c)
 		v.judgeReplicas(c)
 		v.judgeTrial(c)
 	default:
@@ -149,6 +150,12 @@ func (v *Verdict) judgeLeaders(c *Counts) {
 	}
 }
 
+func (v *Verdict) judgeMembers(c *Counts) {
+	if c.WithOperator > 0 && c.Replaced == 0 {
+		v.add(c.WithOperator >= enoughRuns, Gap{Name: "no-replacement", Text: "the operator never replaced a member", Help: "run the scenario calm with --story, to see the answers to its requests"})
+	}
+}
+
 func (v *Verdict) judgeReplicas(c *Counts) {
 	never, _ := c.Compared.names()
 	if len(never) == 0 {
@@ -197,6 +204,9 @@ func sentenceOfServers(c *Counts) string {
 	}
 	if c.WatchedLeader > 0 && c.ManyServers > 0 {
 		parts = append(parts, counted(c.LeaderChanges, "change")+" of the leader")
+	}
+	if c.WithOperator > 0 {
+		parts = append(parts, counted(c.Replaced, "member")+" replaced")
 	}
 	if len(c.Compared) > 0 {
 		parts = append(parts, counted(c.Compared.Sum(), "state")+" of replicas compared")

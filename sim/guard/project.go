@@ -175,11 +175,13 @@ var rooms = []room{
 		"internal/servers/linux/system", "internal/servers/native/abi", "internal/servers/native/overlay", "internal/servers/toolchain",
 		"internal/servers/native/overlay/runtime1", "internal/servers/native/symbols", "scenarios",
 	}},
+	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/servers/native", "internal/servers/requests", "sim"}},
 	{name: "internal/servers/clusterfile", floor: 6, below: 5, imports: []string{
+		"internal/servers/grpcclient",
 		"internal/servers/linux/files", "internal/servers/linux/system", "internal/servers/native", "internal/servers/requests", "internal/servers/workload", "scenarios",
 	}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
-		"internal/servers/clusterfile",
+		"internal/servers/clusterfile", "internal/servers/grpcclient",
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
 	}},

@@ -61,6 +61,9 @@ func (s *System) serversAssert() bool {
 func (s *System) hashOfPrograms(serverArgs []string, roles []*clusterfile.Role) string {
 	all := sha256.New()
 	fmt.Fprintf(all, "%q", serverArgs)
+	if slices.Contains(roles, s.file.Servers[0]) {
+		s.hashCommands(all)
+	}
 	for _, r := range roles {
 		fmt.Fprintf(all, "%q %q %q", r.Args, r.Env, r.Files)
 		for _, b := range s.binaries[r] {
@@ -83,10 +86,17 @@ func (s *System) Permits(p sim.Purpose) bool {
 
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
 // have the effects of choices. No run depends on Role.LeadsUntil or verb.notJudged.
-var placeFields = []string{"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Role.LeadsUntil", "verb.notJudged"}
+var placeFields = []string{
+	"File.captures", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
+	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Role.LeadsUntil", "verb.notJudged",
+}
 
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
-var laterFields = []string{"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed"}
+var laterFields = []string{
+	"File.Steps", "File.Certifies", "Role.NewMemberArgs", "Request.Version", "Table.GRPC", "Table.StaleReads", "Table.Values", "Table.Certificate",
+	"Table.PrivateKey", "Table.Step", "Table.Operator",
+	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
+}
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.
 func spell(v reflect.Value) string {

@@ -32,6 +32,9 @@ func (s *System) ControlCase() *scenarios.Case {
 	c.Scenario, c.Seed = "calm", 1
 	c.Options.Workload.Application = s.Name()
 	c.Options.Run.Window = f.Timeout + max(f.Timeout, pausesOfClients*f.Plan.Pause)
+	if f.Operator != nil { // it would meet members that the disks have forgotten
+		c.Options.Workload.Clients--
+	}
 	c.Overrides = append(c.Overrides, flagLine(purposeControl))
 	return c
 }

@@ -5,6 +5,8 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/requests"
+	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
@@ -25,6 +27,7 @@ func (w *world) evidence() evidence.Counts {
 			c.Struck = 1
 		}
 	}
+	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
 	w.workload.AddEvidence(&c)
 	return c
 }
@@ -60,4 +63,13 @@ func (w *world) countLeader(server sim.ProcID) {
 		l.changes++
 	}
 	w.leaders.last = server
+}
+
+// mayReplace reports whether the run has an operator that can replace a server.
+func (w *world) mayReplace() bool {
+	f := w.file
+	if f.Operator == nil || f.Operator.Requests.Operator.Remove == nil || w.config.Plan.Clients < len(f.Clients) {
+		return false
+	}
+	return len(w.asked(stage.ClientBase+sim.ProcID(len(f.Clients)))) >= requests.FewestToReplace
 }

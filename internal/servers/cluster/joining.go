@@ -19,7 +19,7 @@ import (
 func (w *world) startWaiting() {
 	for _, n := range w.nodes {
 		waitsForLeader := n.followsLeader() && !w.hasHadLeader
-		if !n.begun && !waitsForLeader && !slices.ContainsFunc(w.nodes, n.waitsFor) {
+		if !n.begun && !waitsForLeader && !slices.ContainsFunc(w.nodes, n.waitsFor) && (!n.isClient() || w.isSetUp()) && n.lacksCapture() == nil {
 			n.begun = true
 			n.ScheduleRestart(w.pauseForJoin())
 		}
@@ -83,6 +83,9 @@ func (n *node) mayRetry() bool {
 	if !n.role.Restart || n.calmRetries == maxRetries {
 		return false
 	}
+	if n.rejoins {
+		return true
+	}
 	if n.followsLeader() {
 		isNew := !n.installed.Joined && w.stage.Kernel.Now() < n.life.began.Add(joinTimeouts*w.file.Timeout)
 		return n.joining() || isNew && !w.workload.HasAnswered(n.Proc)
@@ -93,7 +96,7 @@ func (n *node) mayRetry() bool {
 
 // retry notes a failed join.
 func (n *node) retry() {
-	n.wasReady = false
+	n.wasReady = n.wasReady && n.rejoins // a new member must not get the arguments for the start of the cluster
 	n.retries++
 	if w := n.world; !w.faultsBegun || w.faultsEnded {
 		n.calmRetries++

@@ -16,11 +16,11 @@ func (n *node) install() {
 	for _, other := range n.world.nodes {
 		hosts += fmt.Sprintf("%v %s\n", clusterfile.AddressOf(other.Proc), stage.NameOf(other.Proc))
 	}
-	all := system.First(hosts)
 	n.installed = n.place()
-	for _, f := range n.role.Files {
-		all = append(all, system.File{Path: f.Key, Text: n.expand(f.Value), Mode: 0o600})
-	}
+	n.put(append(system.First(hosts), n.ownFiles()...))
+}
+
+func (n *node) put(all []system.File) {
 	for _, f := range all {
 		if errno := n.files.Put(f.Path, []byte(f.Text), f.Mode); errno != 0 {
 			n.world.fail(n.Proc, fmt.Errorf("the file %s cannot be written: %v", f.Path, errno))

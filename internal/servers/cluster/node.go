@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/servers/linux/system"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
@@ -42,6 +43,11 @@ type node struct {
 	retired     bool     // see operator.go
 	furtherArgs []string // from its last replacement
 	oldDamage   uint64   // the damaged reads of the disks that were replaced
+
+	steps   stepsOfServer
+	made    []system.File // by the commands before the first start on this disk
+	disks   uint64        // that it has had
+	rejoins bool          // an operator has given it an empty disk, and has yet to make it a member
 
 	begun      bool   // its turn to start has come
 	formedLog  string // role.formed.log without placeholders, until a server has written it
@@ -105,6 +111,8 @@ func (n *node) up() bool { return n.life != nil }
 
 func (n *node) isClient() bool { return n.Proc > stage.ClientBase }
 
+func (n *node) runsSteps() bool { return n == n.world.steps.machine }
+
 // now returns the time on the monotonic clock of the machine.
 func (n *node) now() int64 { return n.clock.Shows(n.world.stage.Kernel.Now()) }
 
@@ -136,17 +144,22 @@ func (n *node) Deliver(ev sim.Event) {
 	case stage.EventSync:
 		n.synced(ev.Payload)
 	case stage.EventRestart:
-		if !n.up() && !n.retired && n.IsNewestRestart(ev) {
+		if n.runsSteps() {
+			n.world.startAttempt()
+		} else if !n.up() && !n.retired && n.IsNewestRestart(ev) {
 			n.start()
 		}
 	case eventGraceOver:
-		if n.up() && ev.Payload == uint32(n.lives) {
+		if isMeant := n.up() && ev.Payload == uint32(n.lives); isMeant && n.runsSteps() {
+			n.world.cutAttempt("it has outlasted its key timeout")
+		} else if isMeant {
 			n.world.counts.forced++
 			n.world.note(n.Proc, kindSignalled, fmt.Sprintf("gets SIGKILL, because it still runs %v after SIGTERM", grace(n.world.file)), "signal", "SIGKILL", "mark", 1)
 			n.kill(stage.Crashed, n.life.down)
 		}
 	}
 	n.run()
+	n.world.planStep()
 }
 
 // start starts the program on what the disk holds.
@@ -163,6 +176,10 @@ func (n *node) start() {
 	}
 	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
 	n.renewFiles()
+	n.beginSteps()
+	if n.role.Requests != nil && len(w.file.Steps) > 0 {
+		n.installRequests()
+	}
 	n.sockets.PowerOn()
 	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.LeadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
 	l.settles = l.trouble.limit(n)
@@ -217,12 +234,7 @@ func (n *node) processConfig(l *life) native.Config {
 			c.Race, c.Patience = n.findRace, c.Patience*slowdownOfRace
 		}
 	}
-	for _, argument := range arguments {
-		if text := n.expand(argument); text != "" || argument == "" {
-			c.Args = append(c.Args, text)
-		}
-	}
-	c.Args = append(c.Args, n.furtherArgs...)
+	c.Args = slices.Concat(c.Args, n.expandAll(arguments), n.furtherArgs)
 	for _, variable := range n.role.Env { // of two with one name, Go takes the first
 		c.Env = append(c.Env, variable.Key+"="+n.expand(variable.Value))
 	}
@@ -244,6 +256,8 @@ func (n *node) run() {
 		switch {
 		case n.Death != stage.Alive:
 			n.bury()
+		case !goesOn && n.runsSteps():
+			w.stepExited(n.life.process.Exit())
 		case !goesOn:
 			n.exited(n.life.process.Exit())
 		case n.life.gaveUp != "":
@@ -285,7 +299,7 @@ func (n *node) setAlarm() {
 
 func (n *node) checkReady() {
 	l, r := n.life, n.role
-	if l.ready || l.stopping || r.ReadyLog != "" && !l.logReady || r.ReadyPort != 0 && !n.sockets.Listens(r.ReadyPort) {
+	if l.ready || l.stopping || r.ReadyLog != "" && !l.logReady || r.ReadyPort != 0 && !n.sockets.Listens(r.ReadyPort) || n.owesOwnStep() {
 		return
 	}
 	if r.ReadyLog != "" && !n.wasReady {

@@ -37,6 +37,17 @@ func (w *world) obey() {
 		case workload.Replace:
 			note("is replaced by %s: it gets an empty disk" + strings.ReplaceAll(argumentWords(o.Args), "%", "%%"))
 			n.replace(o.Args)
+		case workload.Stop:
+			note("is stopped by %s")
+			n.kill(stage.Removed, 0)
+		case workload.Rejoin:
+			note("is replaced by %s: it gets an empty disk")
+			n.rejoins, n.calmRetries = true, 0
+			n.replace(n.expandAll(w.file.Operator.NewMemberArgs))
+		case workload.Rejoined:
+			note("has been made a member again by %s")
+			n.rejoins = false
+			w.counts.rejoined++
 		case workload.Restart:
 			note("is restarted by %s")
 			n.terminate(w.file.Timeout / 10)
@@ -61,6 +72,8 @@ func (n *node) replace(args []string) {
 	n.kill(stage.Removed, 0)
 	n.Disk.Wipe()
 	n.files.SetModel(w.model)
+	w.prepareDisks(n)
+	n.put(n.made)
 	n.retired, n.furtherArgs, n.Panics, n.oldDamage = false, args, 0, n.damagedReads()
 	w.counts.replaced++
 	n.ScheduleRestart(0)

@@ -32,5 +32,17 @@ func (n *node) renewFiles() {
 // place returns what the placeholders stand for at the next start.
 func (n *node) place() clusterfile.Place {
 	w := n.world
-	return clusterfile.Place{Proc: n.Proc, Servers: w.file.Lineup(w.config.Servers), Settings: w.file.Settings, Values: w.values, Release: n.release(), Joined: !n.joining()}
+	return clusterfile.Place{
+		Proc: n.Proc, Servers: w.file.Lineup(w.config.Servers), Settings: w.file.Settings, Values: w.values, Release: n.release(), Joined: !n.joining(), Captured: w.steps.captured,
+	}
+}
+
+// expandAll replaces the placeholders of arguments. It leaves out those that become empty.
+func (n *node) expandAll(arguments []string) (all []string) {
+	for _, argument := range arguments {
+		if text := n.expand(argument); text != "" || argument == "" {
+			all = append(all, text)
+		}
+	}
+	return all
 }

@@ -80,6 +80,8 @@ func (r rules) Deadline(number int) {
 	r.noteStandstill()
 	if when := fmt.Sprintf("%v after all faults ended", r.recovery()); r.majorityLost() {
 		r.stage.Exempt(checker.ExemptMajorityLost)
+	} else if r.judgeSteps(when) {
+		r.workload.JudgeOpenKeys(when)
 	} else if late >= 0 {
 		n := r.nodes[late]
 		r.find(checker.Liveness, "server-not-ready", n.Proc, fmt.Sprintf("%s %s %s%s", stage.NameOf(n.Proc), n.lack(), when, n.readyHint()), checker.Evidence{Kind: kind.Started, Node: uint64(n.Proc)})

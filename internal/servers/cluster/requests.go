@@ -1,32 +1,74 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/json"
-	"fmt"
 
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/grpcclient"
+	"raftsim/internal/servers/linux/system"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 )
 
-// installRequests gives a client its table, with the servers and the settings of the run.
+// installRequests gives a client its table, with the servers, the settings and the captured values of the run.
 func (n *node) installRequests() {
-	w, t := n.world, n.role.Requests.Table
+	w, c := n.world, n.role.Requests
+	t, all := n.tableOf(c, n.asks), c.Requests()
 	if n.Proc == workload.Inspector {
 		t.Operations = map[string]requests.Request{clusterfile.KeyInspect: n.role.Inspection.Request}
+		all = append(all, n.role.Inspection.Request)
 	}
+	if c.Operator == nil {
+		t.Values = n.valuesOf(c, all...)
+	} else {
+		for i, s := range w.servers() {
+			t.Servers[i].Values = s.valuesOf(c, all...)
+		}
+	}
+	n.putTable(c, t)
+}
+
+// installStep gives the machine of the steps the table for one request.
+func (n *node) installStep(s *clusterfile.Step, server *node) {
+	to := n.world.node(cmp.Or(s.To, server.Proc))
+	t := n.tableOf(s.Client, func(other *node) bool { return other == to || s.When == clusterfile.Once && other.role == to.role })
+	t.Step, t.Values = &requests.Step{Request: s.Request, Server: stage.NameOf(to.Proc), Timeout: s.Timeout}, server.valuesOf(s.Client, s.Request)
+	n.putTable(s.Client, t)
+}
+
+func (n *node) tableOf(c *clusterfile.RequestClient, asks func(*node) bool) requests.Table {
+	w, t := n.world, c.Table
 	t.Settings = make(map[string]string)
 	for i, s := range w.file.Settings {
 		t.Settings[s.Name] = w.values[i]
 	}
 	for _, s := range w.servers() {
 		t.Servers = append(t.Servers, requests.Server{
-			Name: stage.NameOf(s.Proc), Address: clusterfile.AddressOf(s.Proc).String(), Port: s.expand(n.role.Requests.Port), Asked: n.asks(s),
+			Name: stage.NameOf(s.Proc), Address: clusterfile.AddressOf(s.Proc).String(), Port: s.expand(c.Port), Asked: asks(s),
 		})
 	}
-	text, _ := json.Marshal(t) // the type allows no error
-	if errno := n.files.Put(requests.TablePath, text, 0o600); errno != 0 {
-		w.fail(n.Proc, fmt.Errorf("the file %s cannot be written: %v", requests.TablePath, errno))
+	if w.file.Certifies {
+		own := clusterfile.CertificateOf(n.Proc)
+		t.Certificate, t.PrivateKey = own.Certificate, own.PrivateKey
 	}
+	return t
+}
+
+func (n *node) valuesOf(c *clusterfile.RequestClient, all ...requests.Request) map[string]string {
+	values, err := c.ValuesOf(n.place(), all...)
+	if err != nil {
+		n.world.fail(n.Proc, err)
+	}
+	return values
+}
+
+func (n *node) putTable(c *clusterfile.RequestClient, t requests.Table) {
+	text, _ := json.Marshal(t) // the type allows no error
+	files := []system.File{{Path: requests.TablePath, Text: string(text), Mode: 0o600}}
+	if c.GRPC {
+		files = append(files, system.File{Path: grpcclient.TypesPath, Text: n.world.system.types[c.Types], Mode: 0o600})
+	}
+	n.put(files)
 }

@@ -18,7 +18,7 @@ func (s *System) PreferRuntime1() { s.runtime1 = true }
 // planOther prepares the system of the other runtime.
 func (s *System) planOther() {
 	s.other = sync.OnceValues(func() (*System, error) {
-		other := &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, runtime1: !s.runtime1}
+		other := &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, types: s.types, runtime1: !s.runtime1}
 		err := other.compilePrograms(context.Background())
 		if err == nil {
 			s.compiledOther.Store(other)

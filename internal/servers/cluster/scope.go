@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
+	"reflect"
 
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
@@ -42,6 +43,12 @@ func (s *System) Scope() map[string]int64 {
 	}
 	for _, setting := range f.Settings {
 		addSetting(setting, scope)
+	}
+	for i, step := range f.Steps { // a step can switch off what a bug needs
+		scope[fmt.Sprintf("step %d (%08x)", i+1, crc32.ChecksumIEEE([]byte(spell(reflect.ValueOf(step)))))] = 1
+	}
+	if len(f.Steps) > 0 {
+		scope["number of steps"] = -int64(len(f.Steps))
 	}
 	for _, r := range f.Roles {
 		addRole(r, scope)
@@ -83,6 +90,9 @@ func addRole(r *clusterfile.Role, scope map[string]int64) {
 	if r.Requests != nil {
 		for name, request := range r.Requests.Operations {
 			demands[answerRules(name, request)] = true
+		}
+		if o := r.Requests.Operator; o != nil {
+			demands[fmt.Sprintf("the requests of the operator (%08x)", crc32.ChecksumIEEE([]byte(spell(reflect.ValueOf(o)))))] = true
 		}
 		if create := r.Requests.Create; create != nil {
 			demands[answerRules("create", *create)] = true

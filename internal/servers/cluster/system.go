@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -12,7 +13,6 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
-	"raftsim/internal/servers/requests"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
@@ -24,13 +24,15 @@ type System struct {
 	// Progress is called during a long build, with the name of its table. It may be nil.
 	Progress func(name string, p native.Progress)
 
-	file       *clusterfile.File
-	serverArgs []string
-	pathFlag   []string                               // see RememberPath
-	binaries   map[*clusterfile.Role][]*native.Binary // nil before Build
-	build      string
-	patience   time.Duration // see native.Config; only tests set it
-	stop       *Stop         // nil without a debugger
+	file         *clusterfile.File
+	serverArgs   []string
+	pathFlag     []string                               // see RememberPath
+	binaries     map[*clusterfile.Role][]*native.Binary // nil before Build
+	stepBinaries map[*clusterfile.Step]*native.Binary
+	types        map[*clusterfile.Types]string // the files for the clients of gRPC
+	build        string
+	patience     time.Duration // see native.Config; only tests set it
+	stop         *Stop         // nil without a debugger
 
 	runtime1      bool                    // of binaries
 	other         func() (*System, error) // see runtimes.go; nil before Compile
@@ -55,6 +57,9 @@ func (s *System) Compile(ctx context.Context) error {
 	if err := native.Supported(); err != nil {
 		return err
 	}
+	if err := s.describeTypes(ctx); err != nil {
+		return err
+	}
 	if err := s.compilePrograms(ctx); err != nil {
 		return err
 	}
@@ -73,21 +78,24 @@ func (s *System) compilePrograms(ctx context.Context) error {
 	for _, r := range slices.Concat(f.Roles[clients:], f.Roles[:clients]) {
 		if r.Requests != nil {
 			var err error
-			if r.Builds[0].Dir, err = native.WriteModule(requests.Source()); err != nil {
+			if r.Builds[0].Dir, err = moduleOf(r.Requests); err != nil {
 				return err
 			}
 		}
 		for _, source := range r.Builds {
-			source.Runtime1 = s.runtime1
-			if s.Progress != nil {
-				source.Progress = func(p native.Progress) { s.Progress(r.Name, p) }
-			}
-			b, err := native.Build(ctx, source)
+			b, err := s.compile(ctx, r.Name, source)
 			if err != nil {
 				return fmt.Errorf("%s:%d: %s: %w", f.Path, r.Line, r.Name, err)
 			}
 			binaries[r] = append(binaries[r], b)
 		}
+	}
+	if err := s.compileSteps(ctx); err != nil {
+		return err
+	}
+	s.hashCommands(all)
+	for _, types := range slices.Sorted(maps.Values(s.types)) {
+		fmt.Fprint(all, types)
 	}
 	for _, r := range f.Roles {
 		for _, b := range binaries[r] {

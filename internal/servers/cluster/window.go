@@ -60,7 +60,7 @@ func (w *world) openWindow() {
 	}
 	w.window.early = w.askFlag(purposeEarly)
 	w.window.waits = waits && (listsFaults || !w.window.early)
-	if w.window.early && !w.window.waits {
+	if w.window.early && !w.window.waits && w.isSetUp() { // a lost answer could end the cluster before it begins
 		w.beginFaults()
 	}
 }

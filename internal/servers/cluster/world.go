@@ -50,6 +50,8 @@ type run struct {
 	counts   counts
 	err      error // why the run cannot go on; it has no outcome then
 
+	steps        steps
+	cutOff       string // why the run has no verdict
 	window       window
 	control      control
 	leaders      leaders
@@ -92,10 +94,11 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	w.hasPlaces = w.askPlaces()
 	w.laterPOSIX = w.file.LaterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
 	w.drawSettings()
+	w.prepareDisks(w.servers()...)
 	for _, n := range w.nodes {
 		n.install()
 		n.formedLog = n.expand(n.role.Formed.Log)
-		if n.role.Requests != nil {
+		if n.role.Requests != nil && len(w.file.Steps) == 0 { // or else it may need what they capture
 			n.installRequests()
 		}
 	}
@@ -183,6 +186,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	for i := range c.Plan.Clients {
 		w.addNode(stage.ClientBase + sim.ProcID(i+1))
 	}
+	w.addStepMachine()
 	load.Inspection = w.addInspector()
 	w.window.seesForming = w.askFlag(purposeFormed)
 	w.control.on = w.askFlag(purposeControl)
@@ -209,6 +213,8 @@ func (w *world) servers() []*node { return w.nodes[:w.config.Servers] }
 func (w *world) node(id sim.ProcID) *node {
 	if id == workload.Inspector {
 		return w.nodes[len(w.nodes)-1]
+	} else if m := w.steps.machine; m != nil && id == m.Proc {
+		return m
 	} else if id > stage.ClientBase {
 		return w.nodes[w.config.Servers+int(id-stage.ClientBase)-1]
 	}
@@ -266,7 +272,7 @@ func (w *world) conclude() *runs.Outcome {
 	o.Counts.Faults.Add(s.Hazards.Counts())
 	w.workload.Conclude(o)
 	w.addFingerprints(o)
-	o.Evidence, o.CutOff = w.evidence(), cmp.Or(o.CutOff, w.neverFormed())
+	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed())
 	w.exemptProgress()
 	if w.counts.lateAnswer {
 		s.Exempt(checker.ExemptNoAnswerInFaults)
@@ -288,9 +294,9 @@ type counts struct {
 	runs.Counts
 	aimed []sim.Purpose // faults at cues that package faults does not count
 
-	resets, terms, forced, upgrades, replaced, excused, goroutines uint64
-	moments                                                        [moments]uint64
-	lateAnswer                                                     bool // the first answer came after the faults
+	resets, terms, forced, upgrades, replaced, rejoined, excused, goroutines uint64
+	moments                                                                  [moments]uint64
+	lateAnswer                                                               bool // the first answer came after the faults
 }
 
 func (c *counts) own() []runs.OwnCount {

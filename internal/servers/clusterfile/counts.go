@@ -81,6 +81,8 @@ func (f *File) ServerCountWords() string {
 func (f *File) RoleOf(id sim.ProcID, servers int) *Role {
 	if id == workload.Inspector {
 		return f.Inspector()
+	} else if id == StepMachine && len(f.Steps) > 0 {
+		return &Role{Name: "steps"}
 	} else if id > stage.ClientBase {
 		return f.Clients[id-stage.ClientBase-1]
 	}

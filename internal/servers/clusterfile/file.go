@@ -42,7 +42,12 @@ type File struct {
 	Progress                  time.Duration // 0 without the key
 	Plan                      *workload.Plan
 	Choices                   Choices
-	faults                    Faults
+	Steps                     []*Step
+	Operator                  *Role // the last of Clients, or nil
+	Certifies                 bool  // the file has placeholders for certificates, so clients with requests get one, too
+
+	faults   Faults
+	captures map[Capture]string // samples, for TrialPlace
 }
 
 // Faults tells the reader which faults a file may name.
@@ -84,12 +89,14 @@ func Parse(name string, data []byte, faults Faults) (*File, error) {
 	if v := t.number("version", 0, 1, 1<<30); v > fileVersion {
 		t.fail("version", "%d is from a newer simrun: this one reads version = %d", v, fileVersion)
 	}
-	t.allow("version", "server", "client", "settings", "faults", "disk", "workload", "date")
+	t.allow("version", "server", "client", "settings", "faults", "disk", "workload", "date", "step", "operator")
 	if !t.has("version") {
 		t.failAt(1, "the file must begin with version = %d", fileVersion)
 	}
 	f := &File{Path: name, Date: readDate(t), faults: faults}
 	f.readSettings(t.table("settings"))
+	f.noteCaptures(t.tables("step"))
+	f.Certifies = slices.ContainsFunc(t.lines, usesCertificates.MatchString)
 	f.Lineups = f.readRoles(t, "server", maxServers)
 	f.Servers = f.Lineups[0]
 	f.Clients = f.readRoles(t, "client", maxClients)[0]
@@ -99,7 +106,9 @@ func Parse(name string, data []byte, faults Faults) (*File, error) {
 	disk := t.table("disk")
 	disk.allow("model")
 	f.setDisk(disk.word("model", DiskModels()...))
-	f.readWorkload(t.table("workload"), modelOf(t), t.tables("client"))
+	operator := f.readOperator(t)
+	f.readWorkload(t.table("workload"), modelOf(t), t.tables("client"), operator)
+	f.readSteps(t)
 	if t.err == nil && f.Progress > 0 && f.Window < f.TimeToJudge() {
 		t.table("faults").fail("progress", "needs a window of at least %v, for itself and three timeouts of an operation: raise window", f.TimeToJudge())
 	}
@@ -133,7 +142,7 @@ func (f *File) readFaults(t table) {
 	f.Survives = slices.DeleteFunc(f.Survives, func(name string) bool { return slices.Contains(except, name) })
 }
 
-func (f *File) readWorkload(t table, model string, clients []table) {
+func (f *File) readWorkload(t table, model string, clients []table, operator []workload.ClientSettings) {
 	t.allow("model", "reads", "operations", "unjudged", "always", "seldom", "final", "keys", "pause", "timeout", "milestones", "ignored_assertions")
 	weights := func(t table) (all map[string]int) {
 		if t.values != nil {
@@ -167,10 +176,10 @@ func (f *File) readWorkload(t table, model string, clients []table) {
 	f.Plan, err = workload.Settings{
 		Model: model, Reads: strings.ToLower(strings.TrimSpace(t.text("reads", ""))), Operations: operations, Unjudged: weights(t.table("unjudged")), Final: t.list("final"),
 		Keys: int(t.number("keys", 0, 1, 1000)), Pause: t.duration("pause", 0, time.Millisecond, time.Hour), Timeout: t.duration("timeout", 0, time.Millisecond, 30*time.Minute),
-		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"), Always: t.list("always"), Seldom: t.list("seldom"), Clients: kinds,
+		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"), Always: t.list("always"), Seldom: t.list("seldom"), Clients: append(kinds, operator...),
 	}.Plan()
 	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
-		if wrong.Client > 0 {
+		if wrong.Client > 0 && wrong.Client <= len(clients) {
 			t = clients[wrong.Client-1]
 		}
 		t.failAt(t.lineOf(wrong.Key), "%v", err)

@@ -23,13 +23,51 @@ type Place struct {
 	Servers  []*Role // of n1, n2, ...
 	AnyKind  bool    // not all kinds of servers are known yet
 	Settings []Setting
-	Values   []string       // of the settings
-	Release  native.Release // of the build that starts
-	Joined   bool           // its first start is over
+	Values   []string           // of the settings
+	Release  native.Release     // of the build that starts
+	Joined   bool               // its first start is over
+	Captured map[Capture]string // by steps so far; it does not change
+}
+
+// Capture names a value that a step has captured. Server is 0 if that step runs once for the cluster.
+type Capture struct {
+	Server sim.ProcID
+	Name   string
+}
+
+const wordCaptured = "captured"
+
+// NotCaptured is the error for the name of a value that no step has captured so far.
+type NotCaptured struct {
+	name    string
+	nearest string
+}
+
+func (e NotCaptured) Error() string {
+	if e.nearest == e.name {
+		return fmt.Sprintf("${captured %s}: each server has its own, so only servers can use it; capture it in a step with when = \"once\"", e.name)
+	} else if e.nearest != "" {
+		return fmt.Sprintf("${captured %s}: no earlier [[step]] captures that name; did you mean %s?", e.name, e.nearest)
+	}
+	return fmt.Sprintf(`${captured %s}: no earlier [[step]] has a key like capture = { %[1]s = "field" }`, e.name)
+}
+
+func (p Place) captured(name string) (string, error) {
+	for _, server := range []sim.ProcID{p.Proc, 0} {
+		if value, has := p.Captured[Capture{Server: server, Name: name}]; has {
+			return value, nil
+		}
+	}
+	var names []string
+	for c := range p.Captured {
+		names = append(names, c.Name)
+	}
+	slices.Sort(names)
+	return "", NotCaptured{name: name, nearest: sim.Nearest(name, names)}
 }
 
 const placeholders = "${name}, ${number}, ${index}, ${address}, ${count}, ${setting NAME}, ${servers PATTERN}, ${others PATTERN}, ${servers:KIND PATTERN}, " +
-	"${first TEXT}, ${later TEXT}, ${on n1 TEXT}, ${except n1 TEXT}, ${since VERSION TEXT} and ${before VERSION TEXT}; write $${ for a plain ${"
+	"${captured NAME}, ${ca}, ${certificate}, ${private_key}, ${first TEXT}, ${later TEXT}, ${on n1 TEXT}, ${except n1 TEXT}, ${since VERSION TEXT} and ${before VERSION TEXT}; write $${ for a plain ${"
 
 // Expand replaces the placeholders in a text.
 func (p Place) Expand(text string) (string, error) {
@@ -59,7 +97,15 @@ func (p Place) lookUp(word, rest string) (string, error) {
 			return p.Values[at], nil
 		}
 		return "", fmt.Errorf("${setting %s}: the table [settings] must have the key %[1]s", rest)
+	case word == wordCaptured:
+		return p.captured(strings.ToLower(rest))
 	case rest != "":
+	case word == "ca":
+		return authority().pem, nil
+	case word == "certificate":
+		return CertificateOf(p.Proc).Certificate, nil
+	case word == "private_key":
+		return CertificateOf(p.Proc).PrivateKey, nil
 	case word == "name":
 		return stage.NameOf(p.Proc), nil
 	case word == "number":
@@ -79,7 +125,9 @@ var serverName = regexp.MustCompile(`^n[1-9]\d?$`)
 // only returns a text if it applies. It also finds the mistakes of one that does not.
 func (p Place) only(applies bool, text string) (string, error) {
 	text, err := p.Expand(text)
-	if !applies {
+	if !applies && !p.AnyKind && errors.As(err, new(NotCaptured)) { // so a run does not wait for it
+		return "", nil
+	} else if !applies {
 		return "", err
 	}
 	return text, err
@@ -163,7 +211,7 @@ func (f *File) checkTexts(t table, key string, texts ...string) {
 
 // TrialPlace returns a place with which Expand finds the mistakes of a text.
 func (f *File) TrialPlace() Place {
-	return Place{Proc: 1, Servers: []*Role{{}}, Settings: f.Settings, Values: make([]string, len(f.Settings)), AnyKind: true}
+	return Place{Proc: 1, Servers: []*Role{{}}, Settings: f.Settings, Values: make([]string, len(f.Settings)), AnyKind: true, Captured: f.captures}
 }
 
 // checkKinds refuses placeholders with an unknown kind of server. A table may name a later one, so checkTexts cannot do that.
@@ -180,7 +228,13 @@ func (f *File) checkKinds(file table) {
 		}
 		for _, text := range texts {
 			var unknown unknownKind
-			if _, err := trial.Expand(text); errors.As(err, &unknown) {
+			var missing NotCaptured
+			if trial.Proc = 1; slices.Contains(f.Clients, r) {
+				trial.Proc = stage.ClientBase + 1
+			}
+			if _, err := trial.Expand(text); errors.As(err, &missing) {
+				file.failAt(file.find(r.Line, func(line string) bool { return strings.Contains(line, missing.name) }), "%v", err)
+			} else if errors.As(err, &unknown) {
 				line := file.find(r.Line, func(line string) bool { return strings.Contains(strings.ToLower(line), ":"+string(unknown)) })
 				file.failAt(line, "%v: the kinds are %s", err, f.kindNames())
 			}

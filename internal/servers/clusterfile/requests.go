@@ -1,6 +1,6 @@
 package clusterfile
 
-// A [[client]] with the key http or redis has requests in place of a package. Package requests is its program.
+// A [[client]] with the key http, redis or grpc has requests in place of a package. Package requests is its program.
 
 import (
 	"fmt"
@@ -13,18 +13,26 @@ import (
 
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
+	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
-// RequestClient is such a table.
+// RequestClient is such a table, or the part of a step or an operator that sends requests.
 type RequestClient struct {
 	requests.Table        // without the servers and the settings of a run
 	Port           string // it can have placeholders of the server
+	Types          *Types // of gRPC, or nil
+
+	file *File
+	// ofServer says that the requests have the placeholders of a server, and not those of an operation.
+	ofServer bool
 }
 
-// protocolsOf returns those of the keys http, https and redis that a table has.
+var protocols = []string{"http", "https", "redis", "grpc"}
+
+// protocolsOf returns those that a table has as keys.
 func protocolsOf(t table) []string {
-	return slices.DeleteFunc([]string{"http", "https", "redis"}, func(key string) bool { return !t.has(key) })
+	return slices.DeleteFunc(slices.Clone(protocols), func(key string) bool { return !t.has(key) })
 }
 
 func hasRequests(t table) bool { return len(protocolsOf(t)) > 0 }
@@ -53,17 +61,15 @@ func ruleKeys() (keys []string) {
 	return keys
 }
 
-// readRequestClient reads the table of such a client. keys are those that all clients have.
-func (f *File) readRequestClient(file, t table, keys []string) *RequestClient {
-	c := &RequestClient{Table: requests.Table{Redis: t.has("redis"), TLS: t.has("https"), Operations: map[string]requests.Request{}, Settings: map[string]string{}}}
-	protocol, names := protocolsOf(t)[0], operationNames(file, t)
+// readProtocol reads the keys that say how to reach the servers. It returns their names, too.
+func (f *File) readProtocol(t table) (c *RequestClient, keys []string) {
+	protocol := protocolsOf(t)[0]
+	c = &RequestClient{file: f, Table: requests.Table{
+		Redis: t.has("redis"), GRPC: t.has("grpc"), TLS: t.flag("tls", t.has("https")), Operations: map[string]requests.Request{}, Settings: map[string]string{},
+	}}
 	if t.has("package") || len(protocolsOf(t)) > 1 {
-		t.fail(protocol, "a client has only one of the keys package, http, https and redis: give each its own [[client]] with a name")
+		t.fail(protocol, "a client has only one of the keys package, http, https, redis and grpc: give each its own [[client]] with a name")
 	}
-	if model := modelOf(file); len(workload.OperationsOf(model)) == 0 && !strings.EqualFold(strings.TrimSpace(model), "own") {
-		file.table("workload").fail("model", "must be register, kv, lock, log or own, not %q", model)
-	}
-	t.allow(slices.Concat(keys, []string{protocol, "setup", "create", "headers"}, ruleKeys(), names)...)
 	for _, s := range f.Settings {
 		c.Settings[s.Name] = s.Value(0)
 	}
@@ -76,6 +82,41 @@ func (f *File) readRequestClient(file, t table, keys []string) *RequestClient {
 			t.fail(protocol, `must be the port of the servers, like %s = 8000, or "800${number}" if each has its own`, protocol)
 		}
 	}
+	if !c.GRPC {
+		return c, []string{protocol, "tls"}
+	}
+	c.Types = f.readTypes(t)
+	return c, []string{protocol, "tls", "types", "proto_path"}
+}
+
+// protocolFor returns the protocol of a step or an operator: its own, or else that of the first client with requests.
+func (f *File) protocolFor(t table, key string) (c *RequestClient, keys []string) {
+	at := slices.IndexFunc(f.Clients, func(r *Role) bool { return r.Requests != nil })
+	switch {
+	case hasRequests(t):
+		c, keys = f.readProtocol(t)
+	case at < 0:
+		t.fail(key, "needs the port of the servers, like http = 8000, because no [[client]] has one")
+		c = &RequestClient{file: f}
+	default:
+		first := f.Clients[at].Requests
+		c = &RequestClient{file: f, Port: first.Port, Types: first.Types, Table: requests.Table{Redis: first.Redis, GRPC: first.GRPC, TLS: first.TLS}}
+		if c.Redis {
+			c.Setup, c.Settings = first.Setup, first.Settings
+		}
+	}
+	c.ofServer = true
+	return c, keys
+}
+
+// readRequestClient reads the table of such a client. keys are those that all clients have.
+func (f *File) readRequestClient(file, t table, keys []string) *RequestClient {
+	c, ownKeys := f.readProtocol(t)
+	names := operationNames(file, t)
+	if model := modelOf(file); len(workload.OperationsOf(model)) == 0 && !strings.EqualFold(strings.TrimSpace(model), "own") {
+		file.table("workload").fail("model", "must be register, kv, lock, log or own, not %q", model)
+	}
+	t.allow(slices.Concat(keys, ownKeys, []string{"setup", "create", "headers"}, ruleKeys(), names)...)
 	answers := workload.OperationsOf(modelOf(file))
 	for _, name := range names {
 		if t.has(name) && (name == KeyInspect || name == KeyFormed || !slices.Contains(keys, name)) {
@@ -91,6 +132,13 @@ func (f *File) readRequestClient(file, t table, keys []string) *RequestClient {
 	}
 	for _, value := range elementsOf(t.value("setup")) {
 		c.Setup = append(c.Setup, c.readRequest(t, "setup", value, requests.Nothing))
+	}
+	if c.Operations["cas"].HasVersion() {
+		if c.Operations["get"].Version+c.Operations["read"].Version == "" {
+			t.fail("cas", `sends ${version}, so the request that reads must name that field of its answer, like version = "metadata.version"`)
+		}
+		reads := strings.ToLower(strings.TrimSpace(file.table("workload").text("reads", "")))
+		c.StaleReads = reads != "" && reads != "linearizable"
 	}
 	return c
 }
@@ -133,9 +181,20 @@ func (c *RequestClient) readRequest(client table, key string, value any, result 
 		values = map[string]any{"request": value}
 	}
 	t := table{client.document, client.path + key + ".", client.lineOf(key), values}
-	t.allow(slices.Concat([]string{"request", "body", "headers", "json", "base64"}, ruleKeys())...)
+	t.allow(append(requestKeys(), "base64", "version")...)
+	return c.requestIn(t, client, key, result)
+}
+
+// requestKeys returns the keys that each request can have.
+func requestKeys() []string {
+	return append([]string{"request", "body", "headers", "json"}, ruleKeys()...)
+}
+
+// requestIn reads the request of a table. client has the common headers and rules, and gets the mistakes under a key.
+func (c *RequestClient) requestIn(t, client table, key string, result requests.Result) requests.Request {
 	r := requests.Request{
 		Body: t.text("body", ""), Headers: map[string]string{}, Result: result, Field: strings.TrimSpace(t.text("json", "")), Base64: t.flag("base64", false),
+		Version: strings.TrimSpace(t.text("version", "")),
 	}
 	if text, isText := t.value("request").(string); isText {
 		r.Words = requests.Words(text)
@@ -158,7 +217,18 @@ func (c *RequestClient) readRequest(client table, key string, value any, result 
 		r.Rules = slices.Concat(r.Rules, own, common)
 	}
 	text := textOf(r)
-	switch err := c.Check(r); {
+	trial := c.file.TrialPlace()
+	if !c.ofServer {
+		trial.Proc = stage.ClientBase + 1
+	}
+	values, err := c.ValuesOf(trial, r)
+	if err == nil {
+		err = c.Check(r, values)
+	}
+	if err == nil && c.GRPC {
+		c.Types.use(client, key, c.SampleCall(r, values), r)
+	}
+	switch {
 	case err != nil:
 		client.fail(key, "%v", err)
 	case c.Redis && (r.Body != "" || len(r.Headers) > 0):
@@ -167,10 +237,49 @@ func (c *RequestClient) readRequest(client table, key string, value any, result 
 		t.fail("json", `must name a field, like "value" or "rows.0.value", or be "." for the whole answer`)
 	case slices.Contains([]string{"put", "write", "append", "cas", "create"}, key) && result != requests.Value && !strings.Contains(text, "${value}"):
 		client.fail(key, "must send ${value}, in its request, body or headers")
-	case key == "cas" && result == requests.Truth && !strings.Contains(text, "${old}"):
-		client.fail(key, "must send ${old}, the value that it expects")
+	case key == "cas" && result == requests.Truth && !strings.Contains(text, "${old}") && !r.HasVersion():
+		client.fail(key, "must send ${old}, the value that it expects, or ${version}, the version of that value")
+	case key != "cas" && r.HasVersion():
+		client.fail(key, "must not send ${version}: only cas has one")
 	}
 	return r
+}
+
+// ValuesOf returns requests.Table.Values for some requests.
+func (c *RequestClient) ValuesOf(p Place, all ...requests.Request) (values map[string]string, err error) {
+	for _, r := range all {
+		for _, name := range r.Placeholders() {
+			value := "1" // a sample; the operator knows the real one
+			if !c.ofServer && !strings.HasPrefix(name, wordCaptured) {
+				continue
+			} else if name != "id" || c.Operator == nil {
+				value, err = p.Expand("${" + name + "}")
+			}
+			if err != nil {
+				return nil, err
+			}
+			if values == nil {
+				values = map[string]string{}
+			}
+			values[name] = value
+		}
+	}
+	return values, nil
+}
+
+// Requests returns all requests of a client.
+func (c *RequestClient) Requests() []requests.Request {
+	all := slices.Concat(c.Setup, slices.Collect(maps.Values(c.Operations)))
+	optional := []*requests.Request{c.Create}
+	if o := c.Operator; o != nil {
+		optional = append(optional, o.Find, o.Remove, o.Add, o.Promote, o.Transfer, o.Snapshot)
+	}
+	for _, r := range optional {
+		if r != nil {
+			all = append(all, *r)
+		}
+	}
+	return all
 }
 
 // textOf returns all that a request sends, in lower case.
@@ -186,7 +295,12 @@ func (c *RequestClient) readRules(t table, means requests.Meaning) (rules []requ
 	for _, value := range elementsOf(t.value(string(means))) {
 		part, _ := value.(string)
 		status, _ := value.(int64)
-		switch {
+		switch code := codeOf(part); {
+		case c.GRPC && code >= 0:
+			part, status = "", int64(requests.FirstCode+code)
+		case c.GRPC && strings.TrimSpace(part) == "":
+			t.fail(string(means), `must list codes of gRPC, or parts of answers, like ["NotFound", "not the leader"]`)
+		case c.GRPC:
 		case !c.Redis && statusInQuotes.MatchString(part):
 			t.fail(string(means), "%q would be a part of the body: write each status without quotes, like [200, 204]", part)
 		case strings.TrimSpace(part) != "":
@@ -198,6 +312,14 @@ func (c *RequestClient) readRules(t table, means requests.Meaning) (rules []requ
 		rules = append(rules, requests.Rule{Means: means, Status: int(status), Part: part})
 	}
 	return rules
+}
+
+// codeOf returns the number of a code of gRPC, like NotFound or NOT_FOUND, or -1.
+func codeOf(name string) int {
+	isCapital := name == strings.ToUpper(name)
+	return slices.IndexFunc(requests.Codes(), func(code string) bool {
+		return name == code || isCapital && strings.EqualFold(strings.NewReplacer("_", "", "CANCELLED", "CANCELED").Replace(name), code)
+	})
 }
 
 // requestedOperations returns equal weights for the operations of the model that each client has, or nil if no client has
@@ -248,6 +370,8 @@ func (f *File) checkRequests(model string, clients []table) {
 func (c *RequestClient) example(name string) string {
 	reads := name == "get" || name == "read"
 	switch {
+	case c.GRPC:
+		return name + ` = { request = "kv.Store/Method", body = '{"key": "${key}"}' }`
 	case c.Redis && name == "cas":
 		return `cas = "SET ${key} ${value} IFEQ ${old}"`
 	case name == "cas":

@@ -31,6 +31,8 @@ type Role struct {
 	Restart     bool
 	MayExit     Permission
 	MayRecover  Permission
+	// NewMemberArgs are the further arguments of a server that this operator has replaced.
+	NewMemberArgs []string
 }
 
 // Permission is the value of a key that excuses something: always, or with one of some parts of lines.
@@ -125,7 +127,7 @@ func (f *File) readRole(file, t table, word string) *Role {
 	checkParts(t, "gives_up", r.GivesUp...)
 	f.checkTexts(t, "args", r.Args...)
 	f.checkTexts(leads, "log", r.LeadsLog)
-	r.Env = f.readPairs(t.table("env"), "a name without =", func(name string) bool { return name != "" && !strings.ContainsAny(name, "=\x00") })
+	r.Env = f.readEnv(t)
 	r.Files = f.readPairs(t.table("files"), `the whole path of a file, like "/etc/node.conf"`, func(name string) bool {
 		return path.IsAbs(name) && path.Clean(name) == name && name != "/"
 	})
@@ -139,6 +141,10 @@ func (f *File) readRole(file, t table, word string) *Role {
 		}
 	}
 	return r
+}
+
+func (f *File) readEnv(t table) []Pair {
+	return f.readPairs(t.table("env"), "a name without =", func(name string) bool { return name != "" && !strings.ContainsAny(name, "=\x00") })
 }
 
 func readPermission(t table, key string) (p Permission) {

@@ -208,6 +208,14 @@ func (t table) list(key string) (all []string) {
 	return all
 }
 
+// texts is list, but also takes a single text.
+func (t table) texts(key string) []string {
+	if text, isText := t.value(key).(string); isText {
+		return []string{text}
+	}
+	return t.list(key)
+}
+
 // table returns an inner table. It is empty if the file lacks it.
 func (t table) table(key string) table {
 	values := typed[map[string]any](t, key, nil, "a table, like "+key+" = { key = value } or ["+t.path+key+"]")

@@ -5,11 +5,9 @@ import (
 	"errors"
 	"io"
 	"os"
-	"path"
 	"path/filepath"
 
 	"raftsim/internal/servers/linux"
-	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios"
 )
@@ -65,21 +63,10 @@ func (k *Kept) copyFiles(disk native.Remains) {
 		return
 	}
 	k.copied = true
-	for folders := []string{"/"}; len(folders) > 0; folders = folders[1:] {
-		folder, errno := disk.Open(nil, folders[0], linux.O_DIRECTORY, 0)
-		if errno != 0 {
-			continue
+	for name, info := range disk.Written {
+		if info.Mode&linux.ModeType == linux.ModeFile && k.err == nil {
+			k.err = k.copyFile(disk, name)
 		}
-		folder.ReadDir(func(e files.Entry) bool {
-			switch name := path.Join(folders[0], e.Name); {
-			case e.Type == linux.ModeDirectory && e.Name != "." && e.Name != "..":
-				folders = append(folders, name)
-			case e.Type == linux.ModeFile && k.err == nil:
-				k.err = k.copyFile(disk, name)
-			}
-			return true
-		})
-		folder.Close()
 	}
 }
 
@@ -87,17 +74,8 @@ func (k *Kept) copyFiles(disk native.Remains) {
 const mostKept = 64 << 20
 
 func (k *Kept) copyFile(disk native.Remains, name string) error {
-	f, errno := disk.Open(nil, name, linux.O_RDONLY, 0)
+	content, errno := disk.Content(name, mostKept)
 	if errno != 0 {
-		return nil
-	}
-	defer f.Close()
-	info := f.Stat()
-	if !disk.IsWritten(info) {
-		return nil
-	}
-	content := make([]byte, min(info.Size, mostKept))
-	if _, errno := f.ReadAt(content, 0); errno != 0 {
 		return io.ErrUnexpectedEOF
 	}
 	k.Files++

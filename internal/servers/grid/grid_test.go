@@ -14,17 +14,12 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/servers/command"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/sweep"
 	"raftsim/scenarios/campaign"
 )
 
 func TestGrid(t *testing.T) {
-	sweep.Costly(t, "builds servers")
-	err := native.Supported()
-	if err != nil {
-		t.Skip(err)
-	}
+	buildsServers(t)
 	lists := map[string]*knownList{} // by setup and model
 	for _, c := range cells() {
 		list := cmp.Or(lists[c.name+c.model()], new(knownList))

@@ -18,6 +18,7 @@ type setup struct {
 	// These are further lines of the tables of cluster.toml.
 	serverKeys, workloadKeys, clientKeys string
 	answerLists                          string // in place of the usual list
+	tables                               string // further ones
 	argument                             string // of the servers
 }
 
@@ -43,6 +44,11 @@ func setups() (all []setup) {
 		{name: "no-effect", answerLists: `no_effect = ["busy", "aborted"]`},
 		{name: "error", answerLists: `error = ["busy", "aborted", "unknown"]`},
 		{name: "unjudged", workloadKeys: `unjudged = { ping = 1 }`, clientKeys: `ping = "GET /ping"`},
+
+		{name: "grpc", client: "grpc", serverKeys: serverOfGRPC},
+		{name: "versions", client: "versions"},
+		{name: "steps", habit: "sealed", tables: steps},
+		{name: "operator", tables: operator},
 
 		{name: "serves-late", argument: fmt.Sprint("-serve-after=", slowStart)},
 		{name: "replicates-late", argument: fmt.Sprint("-copy-after=", slowStart), serverKeys: `formed = { log = "all followers have joined" }`},
@@ -106,7 +112,7 @@ func (c cell) file(store string) string {
 		args += fmt.Sprintf(", %q", c.argument)
 	}
 	promise := cmp.Or(c.promise, "linearizable")
-	return fmt.Sprintf(clusterFile, store, args, c.serverKeys, c.clientTable(store), c.clientKeys, c.model(), promise, c.workloadKeys, timeout)
+	return fmt.Sprintf(clusterFile, store, args, c.serverKeys, c.clientTable(store), c.clientKeys, c.model(), promise, c.workloadKeys, timeout) + c.tables
 }
 
 func (c cell) clientTable(store string) string {
@@ -114,10 +120,47 @@ func (c cell) clientTable(store string) string {
 		return fmt.Sprintf("dir = %q\npackage = '.'\nargs = ['-client']\ninspect = 'status'", store)
 	}
 	client := cmp.Or(c.client, "http")
-	return protocols[client] + requests[client][c.model()] + "\n" + cmp.Or(c.answerLists, `no_effect = ["busy"]`)
+	lines := protocols[client] + requests[client][c.model()]
+	if client == "versions" {
+		lines = protocols["http"] + strings.NewReplacer(`json = "value"`, `json = "value", version = "version"`, "/cas", "/swap", "${old}", "${version}").Replace(requests["http"][c.model()])
+	}
+	return strings.ReplaceAll(lines, "STORE", store) + "\n" + cmp.Or(c.answerLists, `no_effect = ["busy"]`)
 }
 
+const serverOfGRPC = `tags = ["grpc"]
+env = { CA = "${ca}" }
+files = { "/etc/own.pem" = "${certificate}", "/etc/own.key" = "${private_key}" }`
+
+const steps = `
+[[step]]
+when = "before-first-start"
+args = ["make-key"]
+capture = { key = "key" }
+
+[[step]]
+when = "once"
+request = "POST /init"
+capture = { token = "auth.token" }
+
+[[step]]
+when = "after-start"
+request = "POST /unseal?key=${captured key}&value=${captured token}"
+ok = ["unsealed: true"]
+`
+
+const operator = `
+[operator]
+find = { request = "GET /members", json = "[name=${name}].id" }
+remove = { request = "POST /remove?key=${id}", missing = [404], no_effect = [409] }
+add = "POST /add?key=${name}"
+`
+
 var protocols = map[string]string{
+	"grpc": `grpc = 9000
+tls = true
+types = ['STORE/store.proto']
+missing = ["NOT_FOUND"]
+inspect = { request = "Store/Call", body = '{"name": "status"}', json = "value", position = "position", digest = "digest" }`,
 	"http": `http = 8000
 missing = [404]
 inspect = { request = "GET /status", position = "position", digest = "digest" }`,
@@ -136,6 +179,16 @@ cas = { request = "POST /cas?key=${key}&value=${value}&old=${old}", refused = [4
 		"log": `
 read = "GET /read?key=${key}"
 append = "POST /append?key=${key}&value=${value}"`,
+	},
+	"grpc": {
+		"kv": `
+get = { request = "grid.Store/Read", body = '{"name": "get", "key": "${base64 ${key}}"}', json = "0.value" }
+put = { request = "Call", body = '{"name": "put", "key": "${base64 ${key}}", "value": "${value}"}' }
+delete = { request = "Call", body = '{"name": "delete", "key": "${base64 ${key}}"}' }
+cas = { request = "Call", body = '{"name": "cas", "key": "${base64 ${key}}", "value": "${value}", "old": "${old}"}', refused = ["FailedPrecondition"] }`,
+		"log": `
+read = { request = "Call", body = '{"name": "read", "key": "${base64 ${key}}"}', json = "values" }
+append = { request = "Call", body = '{"name": "append", "key": "${base64 ${key}}", "value": "${value}"}' }`,
 	},
 	"redis": {
 		"kv": `

@@ -32,6 +32,8 @@ type Alone struct {
 	Patience time.Duration // see Config
 	Output   io.Writer
 
+	Hostname   string              // "" is n1
+	Date       int64               // of the start, in nanoseconds since 1970; 0 is 1 January 2027
 	Env        []string            // NAME=value, besides HOME
 	Processors int                 // see Config
 	Alias      files.Alias         // of a folder among Files
@@ -54,9 +56,36 @@ type Remains struct {
 	began     int64  // nanoseconds since 1970
 }
 
-// IsWritten reports whether the program has made or changed a file.
-func (r Remains) IsWritten(file linux.Stat) bool {
-	return file.Inode > r.lastInode || file.Modified > r.began
+// Written yields the paths of the plain files that the program has made or changed, and of the folders that it has made. It follows no link.
+func (r Remains) Written(yield func(string, linux.Stat) bool) {
+	for paths := []string{"/"}; len(paths) > 0; paths = paths[1:] {
+		info, _ := r.Stat(nil, paths[0], false) // its folder has listed it
+		isFolder := info.Mode&linux.ModeType == linux.ModeDirectory
+		if (info.Inode > r.lastInode || !isFolder && info.Modified > r.began) && !yield(paths[0], info) {
+			return
+		}
+		if folder, errno := r.Open(nil, paths[0], linux.O_DIRECTORY, 0); errno == 0 {
+			folder.ReadDir(func(e files.Entry) bool {
+				if e.Type == linux.ModeFile || e.Type == linux.ModeDirectory && e.Name != "." && e.Name != ".." {
+					paths = append(paths, path.Join(paths[0], e.Name))
+				}
+				return true
+			})
+			folder.Close()
+		}
+	}
+}
+
+// Content returns the first bytes of a file.
+func (r Remains) Content(name string, most int64) ([]byte, linux.Errno) {
+	f, errno := r.Open(nil, name, linux.O_RDONLY, 0)
+	if errno != 0 {
+		return nil, errno
+	}
+	defer f.Close()
+	content := make([]byte, min(f.Stat().Size, most))
+	_, errno = f.ReadAt(content, 0)
+	return content, errno
 }
 
 // File is a file that a machine has from the start. The name of a folder ends with a slash.
@@ -106,7 +135,7 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (Exit, error) {
 	defer worker.Close()
 	programs := append(slices.Clip(a.Programs), Program{Name: path.Base(lonePath), Folder: path.Dir(lonePath), Binary: b})
 	for start := uint64(1); ; start++ {
-		remains := Remains{FS: m.config.Files, lastInode: start * firstNewInode, began: loneEpoch + int64(run.Kernel.Now())}
+		remains := Remains{FS: m.config.Files, lastInode: start * firstNewInode, began: a.date() + int64(run.Kernel.Now())}
 		remains.NumberFrom(remains.lastInode)
 		m.family, m.err, m.over = family{programs: programs}, nil, false
 		if err := m.family.add(new(member), worker, b, m.config); err != nil {
@@ -127,6 +156,8 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (Exit, error) {
 		m.config.Args = append([]string{lonePath}, args...)
 	}
 }
+
+func (a *Alone) date() int64 { return cmp.Or(a.Date, loneEpoch) }
 
 // loneMachine is the only process of the stage of an Alone.
 type loneMachine struct {
@@ -178,13 +209,13 @@ func (m *loneMachine) assemble(a Alone) error {
 	k, address := &m.run.Kernel, netip.AddrFrom4([4]byte{10, 0, 0, loneID})
 	m.disk = disk.New(k, loneID, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond})
 	m.config = Config{
-		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: "n1",
+		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Digest: k.Digest(),
-		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), loneEpoch + int64(k.Now()) },
+		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
 		Output: func(b []byte) { _, _ = a.Output.Write(b) },
 		Files: files.New(files.Config{
 			Disk: m.disk, Alias: a.Alias,
-			Now: func() int64 { return loneEpoch + int64(k.Now()) },
+			Now: func() int64 { return a.date() + int64(k.Now()) },
 		}),
 		Sockets: sockets.New(sockets.Config{
 			Run: m.run, Proc: loneID, Address: address, Timer: loneSockets,

@@ -20,7 +20,7 @@ var errTooLong = errors.New("the answer is longer than 1 MiB")
 
 // answer is what a server has sent.
 type answer struct {
-	status   int      // of HTTP; 0 for Redis
+	status   int      // as Rule.Status; 0 for Redis
 	location *url.URL // of HTTP, or nil
 	host     string   // with location: the header Host for it
 	failed   bool     // the protocol calls it an error
@@ -32,6 +32,8 @@ func (a answer) String() string {
 	switch {
 	case a.null:
 		return "nil"
+	case a.code() != "":
+		return fmt.Sprintf("%s: %.140s", a.code(), a.text)
 	case a.status == 0, a.failed && strings.HasPrefix(a.text, fmt.Sprint(a.status, " ")):
 		return fmt.Sprintf("%.140s", a.text)
 	}
@@ -127,13 +129,28 @@ func (r Request) values(a answer) (texts []string, found bool) {
 	return texts, found
 }
 
+// PartsOf splits a path in JSON into names, positions, and filters such as the one in members[name=n1].id.
+func PartsOf(path string) (parts []string) {
+	for rest := strings.TrimPrefix(path, "$."); rest != ""; {
+		end := strings.IndexAny(rest+".", ".[]")
+		if inner, _, _ := strings.Cut(rest, "]"); rest[0] == '[' && strings.Contains(inner, "=") {
+			rest, end = rest[1:], len(inner)-1
+		}
+		if end > 0 {
+			parts = append(parts, rest[:end])
+		}
+		rest = rest[max(end, 1):]
+	}
+	return parts
+}
+
 // valuesAt returns the texts at a path in a document of JSON: none for null, and one for each element of an array.
 func valuesAt(document, path string) (texts []string, found bool) {
 	at := json.RawMessage(document)
 	if !json.Valid(at) {
 		return nil, false
 	}
-	for name := range strings.FieldsFuncSeq(strings.TrimPrefix(path, "$."), func(c rune) bool { return strings.ContainsRune(".[]", c) }) {
+	for _, name := range PartsOf(path) {
 		var object map[string]json.RawMessage
 		var array []json.RawMessage
 		position, err := strconv.Atoi(name)
@@ -141,6 +158,16 @@ func valuesAt(document, path string) (texts []string, found bool) {
 		case json.Unmarshal(at, &object) == nil && object[name] != nil:
 			at = object[name]
 		case json.Unmarshal(at, &array) == nil && err == nil && position >= 0 && position < len(array):
+			at = array[position]
+		case strings.Contains(name, "="):
+			field, wanted, _ := strings.Cut(name, "=")
+			position = slices.IndexFunc(array, func(element json.RawMessage) bool {
+				values, _ := valuesAt(string(element), field)
+				return slices.Contains(values, wanted)
+			})
+			if position < 0 {
+				return nil, false
+			}
 			at = array[position]
 		default:
 			return nil, false
@@ -174,7 +201,7 @@ func (r Request) advice(a answer) string {
 		means, words, part = Redirect, "another server must be asked", leader
 	case r.Result == Nothing && a.status == http.StatusNotFound, a.status == http.StatusMethodNotAllowed:
 		return "No rule covers this answer. The method or the path of the request is probably wrong"
-	case r.Result != Nothing && (missing != "" || a.status == http.StatusNotFound):
+	case r.Result != Nothing && (missing != "" || a.status == http.StatusNotFound || a.code() == "NotFound"):
 		means, words, part = Missing, "the key has no value", missing
 	case !a.failed:
 		means, words = Success, "the operation took effect"
@@ -186,7 +213,9 @@ func (r Request) advice(a answer) string {
 
 // asRule returns a line of cluster.toml that covers an answer. part may be "".
 func (a answer) asRule(means Meaning, part string) string {
-	if part == "" && a.status != 0 {
+	if part == "" && a.code() != "" {
+		return fmt.Sprintf("%s = [%q]", means, a.code())
+	} else if part == "" && a.status != 0 {
 		return fmt.Sprintf("%s = [%d]", means, a.status)
 	}
 	return fmt.Sprintf("%s = [%.40q]", means, cmp.Or(part, a.text))

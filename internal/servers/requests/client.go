@@ -24,6 +24,8 @@ type report struct {
 	Advice string `json:",omitempty"` // if no rule covers the answer
 
 	Redirects []redirect `json:",omitempty"` // those that the client has followed
+
+	last answer // the zero value if none has come
 }
 
 // client carries out operations, one at a time.
@@ -33,11 +35,16 @@ type client struct {
 	setupFails int
 	usual      usualFields // nil until an answer to a read has had the form that the table describes
 	casCreates bool        // a cas that expects no value has succeeded
+	caller     Caller
+	versions   map[string]string // by value
+	operating  operating
+	final      bool                               // the faults have ended
+	order      func(action string, server Server) // tells the simulator what an operator does to a machine
 }
 
 // carryOut does an operation. It returns by the deadline.
 func (c *client) carryOut(op operation, deadline time.Time) report {
-	op.settings = c.Settings
+	op.settings, op.values, c.final = c.Settings, c.Values, op.Final
 	for ; !c.Redis && c.setUp < len(c.Setup); c.setUp++ {
 		asked, first := c.asked(), op
 		first.Server = asked[c.setupFails%len(asked)].Name
@@ -49,8 +56,13 @@ func (c *client) carryOut(op operation, deadline time.Time) report {
 			return report{Is: failed, Text: "setup: " + r.Text, Server: r.Server, Advice: r.Advice}
 		}
 	}
-	if op.Name == "cas" && op.Old == "" && c.Create != nil {
+	switch {
+	case c.Operator != nil:
+		return c.operate(op, deadline)
+	case op.Name == "cas" && op.Old == "" && c.Create != nil:
 		return c.ask(*c.Create, op, deadline)
+	case op.Name == "cas" && c.Operations["cas"].HasVersion():
+		return c.swapByVersion(op, deadline)
 	}
 	return c.ask(c.Operations[op.Name], op, deadline)
 }
@@ -97,7 +109,10 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 			at = target{Server: server, guessed: true}
 		default:
 			end := c.conclude(r, op, at.Name, a, means)
-			end.Redirects = followed
+			end.Redirects, end.last = followed, a
+			if r.Version != "" {
+				c.noteVersion(r, op, end)
+			}
 			return end
 		}
 	}
@@ -166,8 +181,11 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 	}
 	defer connection.Close()
 	_ = connection.SetDeadline(deadline) // it is open
+	if c.Operator != nil {               // so that the kernel does not send a request long after its time
+		_ = connection.(*net.TCPConn).SetLinger(0)
+	}
 	if c.usesTLS(at) {
-		secure := tls.Client(connection, &tls.Config{InsecureSkipVerify: true}) // no other host is in the simulator
+		secure := tls.Client(connection, c.configOfTLS())
 		if err := secure.Handshake(); err != nil {
 			return a, false, err
 		}
@@ -175,6 +193,9 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 	}
 	if c.Redis {
 		return c.exchangeRedis(connection, r, op, at)
+	}
+	if c.GRPC {
+		return c.exchangeGRPC(connection, r, op, host, deadline)
 	}
 	request, err := httpRequest(r, op, host)
 	if err != nil {
@@ -185,4 +206,18 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 	}
 	a, err = exchangeHTTP(connection, request)
 	return a, true, err
+}
+
+func (c *client) configOfTLS() *tls.Config {
+	config := &tls.Config{InsecureSkipVerify: true} // no other host is in the simulator
+	if c.GRPC {
+		config.NextProtos = []string{"h2"}
+	}
+	if c.Certificate != "" {
+		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			own, err := tls.X509KeyPair([]byte(c.Certificate), []byte(c.PrivateKey))
+			return &own, err
+		}
+	}
+	return config
 }

@@ -80,16 +80,21 @@ func Words(command string) []string {
 type operation struct {
 	Client, Name, Server, Key, Value, Old string
 	Number                                int
+	Final                                 bool
 
-	settings map[string]string
+	settings, values map[string]string
+	version          string // of Old
 }
 
-const placeholders = "${key}, ${value}, ${old}, ${client}, ${sequence}, ${setting NAME} and ${base64 TEXT}"
+const placeholders = "${key}, ${value}, ${old}, ${version}, ${client}, ${sequence}, ${setting NAME}, ${captured NAME} and ${base64 TEXT}"
 
 // fill replaces the placeholders of a request. escape makes their values plain text at that place.
 func (op operation) fill(text string, escape func(string) string) (string, error) {
-	values := map[string]string{"key": op.Key, "value": op.Value, "old": op.Old, "client": op.Client, "sequence": strconv.Itoa(op.Number)}
+	values := map[string]string{"key": op.Key, "value": op.Value, "old": op.Old, "client": op.Client, "sequence": strconv.Itoa(op.Number), "version": op.version}
 	return Expand(text, func(word, rest string) (string, error) {
+		if value, known := op.values[strings.TrimSpace(word+" "+rest)]; known {
+			return escape(value), nil
+		}
 		if value, known := values[word]; known && rest == "" {
 			return escape(value), nil
 		}
@@ -105,17 +110,3 @@ func (op operation) fill(text string, escape func(string) string) (string, error
 }
 
 func asItIs(text string) string { return text }
-
-// Check returns why a client could not send a request, or nil.
-func (t *Table) Check(r Request) error {
-	op := operation{Client: "c1", Number: 1, Key: "k0", Value: "c1-2", Old: "c1-1", settings: t.Settings}
-	if _, err := op.fill(r.Field, asItIs); err != nil {
-		return err
-	}
-	if t.Redis {
-		_, err := command(r, op)
-		return err
-	}
-	_, err := httpRequest(r, op, "n1")
-	return err
-}

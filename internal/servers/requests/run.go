@@ -18,6 +18,7 @@ type message struct {
 	Version int
 	report
 	Operations []string `json:",omitempty"`
+	Name       string   `json:",omitempty"` // of a server
 }
 
 type reply struct {
@@ -25,9 +26,9 @@ type reply struct {
 	Timeout, Wait time.Duration
 }
 
-// Run carries out the operations that the simulator chooses. In the simulator it does not return.
-func Run() error {
-	var c client
+// Run carries out the operations that the simulator chooses. In the simulator it does not return. caller is nil without gRPC.
+func Run(caller Caller) error {
+	c := client{caller: caller}
 	text, err := os.ReadFile(TablePath)
 	if err != nil {
 		return err
@@ -35,12 +36,22 @@ func Run() error {
 	if err := json.Unmarshal(text, &c.Table); err != nil {
 		return err
 	}
+	if c.Step != nil {
+		os.Exit(c.doStep())
+	}
 	device, err := os.OpenFile(devicePath, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
 	out, in := json.NewEncoder(device), json.NewDecoder(device)
 	m := message{Version: version, report: report{Is: "run"}, Operations: slices.Sorted(maps.Keys(c.Operations))}
+	if c.Operator != nil {
+		m.Operations = append(c.Operator.Operations(), SettleMembers)
+		c.order = func(action string, server Server) { // an error of the device ends the loop below
+			_ = out.Encode(message{Version: version, report: report{Is: action}, Name: server.Name})
+			_ = in.Decode(new(reply))
+		}
+	}
 	for {
 		var r reply
 		if err := out.Encode(m); err != nil {

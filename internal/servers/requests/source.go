@@ -2,7 +2,7 @@ package requests
 
 import "embed"
 
-//go:embed answer.go client.go http.go placeholders.go redirect.go redis.go run.go table.go usual.go
+//go:embed answer.go client.go grpc.go http.go operator.go placeholders.go redirect.go redis.go run.go step.go table.go usual.go versions.go
 var files embed.FS
 
 const mainFile = `package main
@@ -13,7 +13,7 @@ import (
 	"client/requests"
 )
 
-func main() { log.Fatal(requests.Run()) }
+func main() { log.Fatal(requests.Run(nil)) }
 `
 
 // Source returns the files of a module whose main package is the client program, by their paths.

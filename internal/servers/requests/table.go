@@ -1,5 +1,5 @@
 // Package requests is the client program for a [[client]] of cluster.toml that has requests in place of a package. It speaks
-// HTTP and the Redis protocol, and runs in the simulator as any other client does.
+// HTTP, the Redis protocol and gRPC, and runs in the simulator as any other client does.
 //
 // Each request has a connection of its own, so no library can repeat it. The client sends an operation to a further server
 // only after an answer that says that it had no effect.
@@ -13,7 +13,7 @@ const TablePath = "/etc/requests.json"
 // Table is what a client knows: its table of cluster.toml, and the servers of the run.
 type Table struct {
 	Redis      bool
-	TLS        bool // HTTPS, with any certificate
+	TLS        bool // it accepts any certificate
 	Operations map[string]Request
 	// Create replaces the operation cas if that expects no value. It may be nil.
 	Create *Request
@@ -21,23 +21,35 @@ type Table struct {
 	Setup    []Request
 	Servers  []Server
 	Settings map[string]string
+
+	GRPC       bool `json:",omitempty"`
+	StaleReads bool `json:",omitempty"` // reads are not linearizable
+	// Values has the further placeholders of the requests, without their braces: "captured token".
+	Values map[string]string `json:",omitempty"`
+	// Certificate and PrivateKey are PEM, for servers that ask for them.
+	Certificate, PrivateKey string    `json:",omitempty"`
+	Step                    *Step     `json:",omitempty"`
+	Operator                *Operator `json:",omitempty"`
 }
 
 // Server is a server of the run.
 type Server struct {
 	Name, Address, Port string
 	Asked               bool // it is of the kind that the client asks
+	// Values is Table.Values for the requests of an operator about this server.
+	Values map[string]string `json:",omitempty"`
 }
 
 // Request is how a client asks for one operation, and reads the answer. Its texts have placeholders.
 type Request struct {
-	Words   []string // a method and a path, or a command of Redis with its arguments
+	Words   []string // a method and a path, a command of Redis with its arguments, or a method of gRPC
 	Headers map[string]string
 	Body    string
 	Result  Result
 	Field   string // where the JSON of the answer has the result: "kvs.0.value", or "." for all of it; "" if it is not JSON
 	Base64  bool   // the result is encoded
 	Rules   []Rule // of two that fit equally, the first one counts
+	Version string `json:",omitempty"` // like Field, for the version of the value
 }
 
 // Result is what an operation must return to the model.
@@ -52,7 +64,7 @@ const (
 	Truth // whether it took effect
 )
 
-// Rule gives a meaning to the answers with a status of HTTP, or with a part of text.
+// Rule gives a meaning to the answers with a status of HTTP or gRPC, or with a part of text.
 type Rule struct {
 	Means  Meaning
 	Status int

@@ -153,7 +153,7 @@ func (d *device) handle(m *message) reply {
 		return reply{}
 	case m.Is == "faults":
 		return reply{Faults: w.config.Faults()}
-	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart}, Action(m.Is)):
+	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart, Stop, Rejoin, Rejoined}, Action(m.Is)):
 		w.order(d.proc, m)
 		return reply{}
 	case m.Is == "exempt":

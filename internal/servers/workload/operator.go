@@ -15,6 +15,12 @@ const (
 	Reinstate Action = "reinstate"
 	Replace   Action = "replace"
 	Restart   Action = "restart"
+
+	// Only the operator of package requests has these. Stop kills a retired server. Rejoin is Replace, but the server may exit
+	// and try again until Rejoined.
+	Stop     Action = "stop"
+	Rejoin   Action = "rejoin"
+	Rejoined Action = "rejoined"
 )
 
 // Order is an action that a client has asked for.
@@ -37,7 +43,7 @@ func (w *Workload) order(who sim.ProcID, m *message) {
 		w.misuse(who, "calls simclient.%s with a zero byte in an argument", function)
 	default:
 		server := w.config.Servers[at]
-		if action != Restart {
+		if action != Restart && action != Stop {
 			w.retired[at] = action == Retire
 		}
 		w.InspectSoon()

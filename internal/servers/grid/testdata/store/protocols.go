@@ -48,8 +48,12 @@ func replyWith(value string) reply {
 // text is the value. A reply that has none is "OK".
 func (r reply) text() string { return cmp.Or(r.Value, string(r.Outcome)) }
 
+// serveGRPC needs the build tag grpc.
+var serveGRPC = func(*server) {}
+
 // listen opens the port of HTTP last, so the server is ready then.
 func listen(s *server) {
+	go serveGRPC(s)
 	go accept(open(ownPort), s.serveOwn)
 	go accept(open(redisPort), s.serveRedis)
 	accept(open(httpPort), s.serveHTTP)
@@ -148,9 +152,10 @@ func (s *server) serveHTTP(c net.Conn) {
 	status, body := cmp.Or(statuses[r.Outcome], "503 Service Unavailable"), r.text()
 	if q.Name == "get" && r.Outcome == done { // many servers name their leader in each answer
 		text, err := json.Marshal(struct {
-			Leader string `json:"leader"`
-			Value  string `json:"value,omitempty"`
-		}{Leader: primary, Value: r.Value})
+			Leader  string `json:"leader"`
+			Value   string `json:"value,omitempty"`
+			Version string `json:"version"`
+		}{Leader: primary, Value: r.Value, Version: versionOf(r.Value)})
 		check(err)
 		body = string(text)
 	}

@@ -45,6 +45,7 @@ type server struct {
 	name      string
 	restarted bool // after it was a member
 	requests  atomic.Int64
+	unsealed  atomic.Bool
 
 	sync.Mutex
 	state state
@@ -101,6 +102,9 @@ func (s *server) askPrimary(q request) (reply, error) {
 func (s *server) handle(q request) (r reply) {
 	sleepUntil(*serveAfter)
 	defer recoverInto(&r)
+	if r, isAnswered := s.admit(q); isAnswered {
+		return r
+	}
 	switch {
 	case q.Name == "ping":
 		return reply{Outcome: done}
@@ -142,7 +146,10 @@ func (s *server) carryOut(q request) reply {
 		return reply{Outcome: done, State: s.state}
 	case q.isRead():
 		return s.read(q.Key)
-	case q.Name == "cas" && q.Old != s.state.Values[q.Key] && !has("blind-cas"):
+	case q.Name == "members", q.Name == "add", q.Name == "remove":
+		return s.changeMembers(q)
+	case has("blind-cas"):
+	case q.Name == "cas" && q.Old != s.state.Values[q.Key], q.Name == "swap" && q.Old != versionOf(s.state.Values[q.Key]):
 		return reply{Outcome: refused}
 	}
 	return s.write(q)
@@ -180,9 +187,7 @@ func (s *server) write(q request) reply {
 		}
 		value = strings.TrimSpace(s.state.Values[q.Key] + "\n" + value)
 	}
-	s.state = s.state.with(q.Key, value)
-	s.state.Position = max(s.state.Position+1, uint64(time.Now().UnixMicro()))
-	s.journal.add(s.state)
+	s.store(q.Key, value)
 	if !has("unsynced") {
 		s.journal.sync()
 	}
@@ -190,4 +195,10 @@ func (s *server) write(q request) reply {
 		return reply{Outcome: busy}
 	}
 	return reply{Outcome: done}
+}
+
+func (s *server) store(key, value string) {
+	s.state = s.state.with(key, value)
+	s.state.Position = max(s.state.Position+1, uint64(time.Now().UnixMicro()))
+	s.journal.add(s.state)
 }

@@ -1,0 +1,79 @@
+package grid
+
+// These tests are about steps, gRPC and the operator themselves.
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/command"
+	"raftsim/internal/servers/native"
+	"raftsim/internal/sweep"
+)
+
+func buildsServers(t *testing.T) {
+	sweep.Costly(t, "builds servers")
+	if err := native.Supported(); err != nil {
+		t.Skip(err)
+	}
+}
+
+func named(name string) setup {
+	all := setups()
+	return all[slices.IndexFunc(all, func(s setup) bool { return s.name == name })]
+}
+
+func TestOperatorReplacesMembers(t *testing.T) {
+	buildsServers(t)
+	keepsIDs := setup{tables: strings.NewReplacer("find =", "# find =", "${id}", "${name}", `"POST /add?key=${name}"`, `{ request = "POST /add?key=${name}", ok = [200, 409] }`).Replace(operator)}
+	withSteps := setup{habit: "sealed", tables: steps + operator}
+	for _, s := range []setup{named("operator"), keepsIDs, withSteps} {
+		r := cell{bug: noBug, setup: s}.campaign(t, "", "--seeds", "1-12")
+		if r.ExitCode != cli.ExitPass || r.Evidence.Counts.Replaced == 0 {
+			t.Errorf("want a pass with replacements; got %v", r)
+		}
+	}
+	cell{bug: bug{name: "removes-primary", findings: []string{wrongAnswer}}, setup: named("operator")}.mustFail(t, "")
+
+	refused := setup{tables: strings.Replace(operator, "key=${id}", "key=n1&old=${id}", 1)}
+	if r := (cell{bug: noBug, setup: refused}).campaign(t, "", "--seeds", "1-10"); r.ExitCode != cli.ExitInconclusive {
+		t.Errorf("an operator that replaces no server earns a pass: %v", r)
+	}
+}
+
+func TestMistakesInProductionFiles(t *testing.T) {
+	buildsServers(t)
+	store, err := filepath.Abs("testdata/store")
+	check(t, err)
+	for _, m := range []struct {
+		setup, old, now string
+		code            int
+		want            string
+	}{
+		{"grpc", "Store/Read", "Store/Raed", cli.ExitUsage, "client.get: the types have no method grid.Store/Raed: did you mean grid.Store/Read?"},
+		{"grpc", `"old":`, `"odl":`, cli.ExitUsage, "client.cas: Request has no field odl: did you mean old?"},
+		{"grpc", "0.value", "0.valeu", cli.ExitUsage, "did you mean value?"},
+		{"grpc", "0.value", "value", cli.ExitUsage, "put a position before it"},
+		{"grpc", "${base64 ${key}}", "${key}", cli.ExitUsage, "the field key has bytes"},
+		{"grpc", `"put"`, "7", cli.ExitUsage, "the body does not fit Request"},
+		{"steps", "${captured token}", "${captured tokn}", cli.ExitUsage, "did you mean token?"},
+		{"steps", `["make-key"]`, `["-no-such-flag"]`, cli.ExitUsage, "has failed: \"exit code 2 after: "},
+		{"steps", "&value=", "&value=x", cli.ExitViolation, "unsealed: false"},
+		{"steps", "auth.token", "auth.tokens", cli.ExitViolation, "n1 has not finished the step in line"},
+		{"versions", `version = "version"`, `version = "revision"`, cli.ExitPass, "the answer has no field revision"},
+	} {
+		folder := t.TempDir()
+		text := strings.Replace(cell{bug: noBug, setup: named(m.setup)}.file(store), m.old, m.now, 1)
+		check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), []byte(text), 0o644))
+		var out bytes.Buffer
+		code := command.Main(nil, []string{"campaign", "calm", "--seeds", "1-4", "--shrink", "0", "--cluster", folder, "--out", folder}, &out, &out)
+		if got := strings.Join(strings.Fields(out.String()), " "); code != m.code || !strings.Contains(got, m.want) {
+			t.Errorf("%s: exit code %d, want %d and %q:\n%s", m.now, code, m.code, m.want, got)
+		}
+	}
+}

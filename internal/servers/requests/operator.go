@@ -1,0 +1,283 @@
+package requests
+
+// The operator replaces one server at a time, as after the loss of its machine. It wipes a disk only when the cluster has
+// removed that member, so it never destroys a majority. It repeats each request until it knows the outcome.
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// Operator has the requests of the table [operator]. Each may be nil.
+type Operator struct {
+	Find, Remove, Add, Promote, Transfer, Snapshot *Request
+}
+
+// These are the operations of an operator.
+const (
+	ReplaceMember  = "replace-member"
+	TransferLeader = "transfer-leader"
+	TakeSnapshot   = "take-snapshot"
+	SettleMembers  = "settle-members" // after the faults
+)
+
+// FewestToReplace is the smallest cluster in which the operator replaces a server. Of two members, the other one may never
+// learn of a removal.
+const FewestToReplace = 3
+
+// Operations returns those that the operator can do during the faults.
+func (o *Operator) Operations() (names []string) {
+	for name, r := range map[string]*Request{ReplaceMember: o.Remove, TransferLeader: o.Transfer, TakeSnapshot: o.Snapshot} {
+		if r != nil {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// hasNewIDs reports whether the cluster gives each new member an id of its own.
+func (o *Operator) hasNewIDs() bool { return o.Remove.sends("${id}") }
+
+type phase uint8
+
+const (
+	removing phase = iota
+	adding
+	promoting
+)
+
+// replacement is one that is under way.
+type replacement struct {
+	server    Server
+	phase     phase
+	oldID     string
+	newID     string
+	doubtful  bool // a request to remove it has an unknown outcome
+	confirmed bool // such a request has succeeded
+}
+
+// operating is what an operator remembers.
+type operating struct {
+	current *replacement
+	oldIDs  []string // of the members that it has replaced; a server that lags can still list them
+	// haunted is a server that a late request may still remove, because it has kept its id. No other one is replaced meanwhile.
+	haunted string
+	turn    int // of the servers that it asks
+}
+
+// operate does an operation of the operator. It first goes on with a replacement.
+func (c *client) operate(op operation, deadline time.Time) report {
+	o, state := c.Operator, &c.operating
+	server := c.server(op.Server)
+	switch {
+	case state.current != nil && op.Name != ReplaceMember && op.Name != SettleMembers:
+		c.goOn(op, deadline)
+		return report{Is: failed, Text: "a server is being replaced"}
+	case state.current != nil:
+	case op.Name == TakeSnapshot:
+		return c.askAbout(o.Snapshot, op, server, server, "", deadline)
+	case op.Name == TransferLeader:
+		return c.transfer(op, server, deadline)
+	case state.haunted != "":
+		server = c.server(state.haunted)
+		fallthrough
+	case op.Name == ReplaceMember:
+		if end := c.begin(op, server, deadline); state.current == nil {
+			return end
+		}
+	default:
+		return report{Is: answered}
+	}
+	end := c.goOn(op, deadline)
+	if op.Final && end.Is == answered && (state.current != nil || state.haunted != "") {
+		end = report{Is: failed, Text: "a server is being replaced"}
+	}
+	return end
+}
+
+func (c *client) transfer(op operation, to Server, deadline time.Time) report {
+	id := ""
+	if c.Operator.Transfer.sends("${id}") {
+		var end report
+		if id, end = c.find(op, to, c.another(to), deadline); id == "" {
+			return lacking(end, to.Name+" is not among the members")
+		}
+	}
+	return c.askAbout(c.Operator.Transfer, op, to, c.another(to), id, deadline)
+}
+
+// begin begins to replace a server, or returns why not.
+func (c *client) begin(op operation, server Server, deadline time.Time) report {
+	if len(c.asked()) < FewestToReplace {
+		return report{Is: answered, Answer: "the cluster is too small"}
+	}
+	r := &replacement{server: server}
+	if c.Operator.hasNewIDs() {
+		var end report
+		if r.oldID, end = c.find(op, server, c.another(server), deadline); r.oldID == "" || slices.Contains(c.operating.oldIDs, r.oldID) {
+			return lacking(end, server.Name+" is not among the members: check the key json of find")
+		}
+	}
+	c.operating.current = r
+	c.order("retire", server)
+	return report{Is: answered}
+}
+
+// goOn makes steps until the replacement is over, or the time. It has an answer if it has come further.
+func (c *client) goOn(op operation, deadline time.Time) (end report) {
+	const pause = 100 * time.Millisecond
+	r := c.operating.current
+	before := r.phase
+	for c.operating.current != nil && time.Until(deadline) > 0 {
+		if end = c.advance(r, op, deadline); end.Is == answered {
+			continue
+		} else if time.Until(deadline) < 2*pause {
+			break
+		}
+		time.Sleep(pause)
+	}
+	if end.Is == answered || r.phase > before && !op.Final {
+		return report{Is: answered, Server: end.Server, Answer: "the replacement of " + r.server.Name + " has come further"}
+	}
+	end.Text = fmt.Sprintf("to %s %s: %s", [...]string{removing: "remove", adding: "add", promoting: "promote"}[r.phase], r.server.Name, end.Text)
+	return lacking(end, "")
+}
+
+// advance tries to end the phase of a replacement.
+func (c *client) advance(r *replacement, op operation, deadline time.Time) report {
+	o, through := c.Operator, c.another(r.server)
+	end := report{Is: answered}
+	switch {
+	case r.phase == removing:
+		return c.remove(r, op, through, deadline)
+	case r.phase == adding && o.hasNewIDs():
+		return c.addWithNewID(r, op, through, deadline)
+	case r.phase == adding && o.Add != nil:
+		end = c.askAbout(o.Add, op, r.server, through, "", deadline)
+	case r.phase == adding: // the server joins by itself
+		if r.newID, end = c.find(op, r.server, through, deadline); r.newID == "" {
+			end = lacking(end, "it has not joined yet")
+		}
+	case o.Promote != nil:
+		end = c.askAbout(o.Promote, op, r.server, through, r.newID, deadline)
+	}
+	if end.Is == answered && r.phase == promoting {
+		c.finish(r)
+	} else if end.Is == answered {
+		r.phase = promoting
+	}
+	return end
+}
+
+func (c *client) remove(r *replacement, op operation, through Server, deadline time.Time) report {
+	end := c.askAbout(c.Operator.Remove, op, r.server, through, r.oldID, deadline)
+	r.confirmed, r.doubtful = end.Is == answered, r.doubtful || end.Is == unknown
+	isGone := r.confirmed
+	if !isGone && r.doubtful && c.Operator.hasNewIDs() {
+		id, found := c.find(op, r.server, through, deadline)
+		isGone = found.Is == answered && id == ""
+	}
+	switch {
+	case !isGone && !r.doubtful && c.operating.haunted == "":
+		c.operating.current = nil
+		c.order("reinstate", r.server)
+		return end
+	case !isGone:
+		return end
+	case c.Operator.hasNewIDs():
+		c.order("stop", r.server)
+	default:
+		c.order("rejoin", r.server)
+	}
+	r.phase = adding
+	return report{Is: answered, Server: end.Server}
+}
+
+// addWithNewID starts the new member when all others know it, because it may ask any of them for its id.
+func (c *client) addWithNewID(r *replacement, op operation, through Server, deadline time.Time) report {
+	id, end := c.find(op, r.server, through, deadline)
+	switch {
+	case end.Is != answered:
+		return end
+	case id == r.oldID && !r.confirmed:
+		r.phase = removing
+		return lacking(end, "it is still a member")
+	case id == r.oldID, slices.Contains(c.operating.oldIDs, id):
+		return lacking(end, through.Name+" still lists the old member")
+	case id == "":
+		return lacking(c.askAbout(c.Operator.Add, op, r.server, through, "", deadline), "it is not among the members yet")
+	}
+	for _, other := range c.others(r.server) {
+		known, end := c.find(op, r.server, other, deadline)
+		if isDown := op.Final && end.Is == failed && end.last == (answer{}); known != id && !isDown {
+			return lacking(end, other.Name+" does not know the new member yet")
+		}
+	}
+	r.phase, r.newID = promoting, id
+	c.order("rejoin", r.server)
+	return end
+}
+
+func (c *client) finish(r *replacement) {
+	state := &c.operating
+	state.current, state.oldIDs = nil, append(state.oldIDs, r.oldID)
+	if c.Operator.hasNewIDs() || !r.doubtful && (state.haunted == "" || c.final) {
+		state.haunted = ""
+		c.order("rejoined", r.server)
+	} else {
+		state.haunted = r.server.Name
+	}
+}
+
+// find returns the id of a member, or "" if the answer of a server lacks it.
+func (c *client) find(op operation, member, at Server, deadline time.Time) (id string, end report) {
+	request := *c.Operator.Find
+	request.Field = ""
+	if end = c.askAbout(&request, op, member, at, "", deadline); end.Is != answered {
+		return "", end
+	}
+	op.values = c.valuesOf(member, "")
+	field, _ := op.fill(c.Operator.Find.Field, asItIs) // Check has seen it
+	if ids, _ := valuesAt(end.last.text, field); len(ids) == 1 {
+		id = ids[0]
+	}
+	return id, end
+}
+
+// askAbout sends a request whose placeholders stand for a member.
+func (c *client) askAbout(r *Request, op operation, member, at Server, id string, deadline time.Time) report {
+	op.Server, op.values = at.Name, c.valuesOf(member, id)
+	return c.ask(*r, op, deadline)
+}
+
+func (c *client) valuesOf(member Server, id string) map[string]string {
+	values := map[string]string{"id": id}
+	maps.Copy(values, member.Values)
+	return values
+}
+
+func (c *client) others(than Server) []Server {
+	return slices.DeleteFunc(c.asked(), func(s Server) bool { return s.Name == than.Name })
+}
+
+// another returns the other servers in turn.
+func (c *client) another(than Server) Server {
+	others := c.others(than)
+	if len(others) == 0 {
+		return than
+	}
+	c.operating.turn++
+	return others[c.operating.turn%len(others)]
+}
+
+// lacking returns the report of an operation that has not come to its end. why is for a request that has succeeded.
+func lacking(end report, why string) report {
+	if end.Is == answered {
+		end.Text = why
+	}
+	end.Is, end.Answer = failed, nil
+	return end
+}

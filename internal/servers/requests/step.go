@@ -1,0 +1,33 @@
+package requests
+
+import (
+	"fmt"
+	"time"
+)
+
+// Step makes the program send one request, print its answer or its error, and exit.
+type Step struct {
+	Request Request
+	Server  string
+	Timeout time.Duration
+}
+
+// These are the exit codes of a step without success.
+const (
+	StepFailed  = 1
+	StepUnknown = 3 // the request may have got there, and no answer has come back
+)
+
+// doStep returns the exit code.
+func (c *client) doStep() int {
+	end := c.ask(c.Step.Request, operation{Server: c.Step.Server, values: c.Values}, time.Now().Add(c.Step.Timeout))
+	if end.Is == answered {
+		fmt.Println(end.last.text)
+		return 0
+	}
+	fmt.Println(end.Text)
+	if end.Is == unknown && end.last == (answer{}) {
+		return StepUnknown
+	}
+	return StepFailed
+}

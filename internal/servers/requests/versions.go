@@ -1,0 +1,68 @@
+package requests
+
+// Some servers compare a version, and not a value. No two writes have one value, so each value has one version, and the model
+// can judge such a cas as one of values.
+
+import (
+	"strings"
+	"time"
+)
+
+// noVersion is that of a key without a value.
+const noVersion = "0"
+
+// noteVersion remembers the version of the value that an operation has read or written.
+func (c *client) noteVersion(r Request, op operation, end report) {
+	value := op.Value
+	if r.Result == Value {
+		value, _ = end.Answer.(string)
+	}
+	versions, _ := valuesAt(end.last.text, r.Version)
+	if end.Is != answered || end.Answer == false || value == "" || len(versions) != 1 {
+		return
+	}
+	if c.versions == nil {
+		c.versions = map[string]string{}
+	}
+	c.versions[value] = versions[0]
+}
+
+// swapByVersion does a cas. If the client does not know the version of the expected value, it reads the key first.
+func (c *client) swapByVersion(op operation, deadline time.Time) report {
+	op.version = c.versions[op.Old]
+	if op.Old == "" {
+		op.version = noVersion
+	}
+	if op.version != "" {
+		return c.ask(c.Operations["cas"], op, deadline)
+	}
+	get, has := c.Operations["get"]
+	if !has {
+		get = c.Operations["read"]
+	}
+	read := c.ask(get, op, deadline)
+	switch value, _ := read.Answer.(string); {
+	case read.Is != answered:
+		read.Is, read.Text = failed, "the read of the version: "+read.Text
+		return read
+	case value != op.Old && c.StaleReads:
+		return report{Is: failed, Server: read.Server, Text: "the version of " + op.Old + " is not known"}
+	case value != op.Old: // that read is the moment at which the cas is refused
+		return report{Is: answered, Server: read.Server, Answer: false}
+	case c.versions[value] == "":
+		advice := "Correct the key version: the answer has no field " + get.Version
+		return report{Is: failed, Server: read.Server, Text: read.Server + " answers " + read.last.String(), Advice: advice}
+	}
+	return c.swapByVersion(op, deadline)
+}
+
+// HasVersion reports whether a request sends ${version}.
+func (r Request) HasVersion() bool { return r.sends("${version}") }
+
+func (r Request) sends(placeholder string) bool {
+	text := strings.Join(r.Words, " ") + r.Body
+	for _, value := range r.Headers {
+		text += value
+	}
+	return strings.Contains(strings.ToLower(text), placeholder)
+}
