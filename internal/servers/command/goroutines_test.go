@@ -44,6 +44,11 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run LockedOut", "waits for a lock in mine.TestLockedOut.func2", "waits to send")
 	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run Sound(Idle|Lat)", "3 passed")
 	simrun(t, cli.ExitPass, oneSeed+"--leaks -count 10 -run HandedOn|WeakChannel|ForATick|PoolOf")
+	simrun(t, cli.ExitPass, oneSeed+"--leaks -run SendOfAField|LongLatch")
+	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run ItsVariable", "TestSendsItsVariable.func1", "TestSendsItsVariable.func2")
+	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run BlocksLate", "can never go on")
+	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run BlocksAfter", "can never go on")
+	simrun(t, cli.ExitInconclusive, oneSeed+"--leaks -run Outruns", "leaks are unknown")
 	simrun(t, cli.ExitViolation, oneSeed+"-cpu 1 -run PoolOf", "deadlock: ")
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 1s -run AmongMany", "TestTimeoutAmongMany: panic: test timed out after 1s")
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 5s -run FastTicker", "FastTicker: deadlock: ") // the first look would come after 10 s

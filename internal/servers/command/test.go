@@ -27,7 +27,7 @@ type testCommand struct {
 }
 
 const testHelp = `Run the tests of packages in virtual time. Sleeps cost nothing. A seed decides the order in which goroutines take turns, and
-delays some of them at locks, channels, go statements and system calls. Each distinct failure gets a seed file, which is shrunk
+delays some of them at locks, channels, go statements and system calls. The first failure of a run gets a seed file, which is shrunk
 to the delays that it needs. Flags may have one dash, as those of go test do, and all words after -args go to the tests.
 A deadlock is a failure, and with -race so is a data race.
 After a panic, a hang or an exit, the other tests still run. If no test runs, or one cannot, the exit code is 3.

@@ -16,7 +16,7 @@ import (
 const (
 	CycleLasts = 10 * time.Second // in a cycle of several goroutines
 	// latchLasts is for a holder that is the goroutine itself, or has ended: some programs wait for a signal in that way. While a
-	// timer has been running for half of the wait, that may give the signal, and longestLatch holds.
+	// timer has been running for half of the wait, that may give the signal, and longestLatch holds. A longer timer of a test must fire first.
 	latchLasts   = time.Minute
 	longestLatch = 10 * time.Minute // as abi.SimLongestLatch
 )
@@ -32,6 +32,7 @@ type Goroutine struct {
 	Stack  Stack
 
 	oldestTimer time.Duration // its age, in the process
+	longTimer   time.Duration // until the last timer of a test fires that is longer than longestLatch
 	noTimer     bool          // runs in the process; only tests say so
 	object      uint64        // its lock or channel
 	element     string        // the type in that channel
@@ -78,6 +79,10 @@ func ReadGoroutines(text string) (all Goroutines) {
 		case "timer":
 			for _, g := range all {
 				g.oldestTimer = time.Duration(number(1))
+			}
+		case "long-timer":
+			for _, g := range all {
+				g.longTimer = time.Duration(number(1))
 			}
 		case "no-timer":
 			for _, g := range all {
@@ -140,7 +145,9 @@ func (c Cycle) Lacks() (most time.Duration) {
 }
 
 func (g *Goroutine) lacksAtLatch() time.Duration {
-	if g.oldestTimer > g.Waited/2 {
+	if g.longTimer > 0 {
+		return g.longTimer
+	} else if g.oldestTimer > g.Waited/2 {
 		return max(0, longestLatch-g.Waited)
 	}
 	return max(0, latchLasts-g.Waited)

@@ -22,17 +22,23 @@ const (
 	afterTests = time.Second
 	// mostLooksAfter bounds how often a wait for a lock makes that time longer.
 	mostLooksAfter = 3
+	// With --leaks, busy goroutines get their turns for so many looks to reach afterTests. All then go on until afterTestsForLeaks.
+	mostLooksForLeaks  = 10
+	afterTestsForLeaks = time.Minute
 )
 
 // watch is what one start of the program has said about its goroutines.
 type watch struct {
-	tests      []string // the top-level ones, as dump.Goroutine.Test counts them
-	atTimeout  dump.Goroutines
-	culprits   []string     // of a deadlock
-	exit       *native.Exit // of the tests, if goroutines have gone on after it
-	exitAt     sim.Time
-	looksAfter int
-	isJudged   bool // those goroutines are
+	tests         []string // the top-level ones, as dump.Goroutine.Test counts them
+	atTimeout     dump.Goroutines
+	culprits      []string     // of a deadlock
+	exit          *native.Exit // of the tests, if goroutines have gone on after it
+	exitAt        sim.Time
+	looksAfter    int
+	looksForLeaks int
+	passed        time.Duration // from exitAt to the last of those looks
+	hadItsTime    bool          // the goroutines have gone on for afterTests, or have nothing more to do
+	isJudged      bool          // those goroutines are
 }
 
 func (j *judge) testOf(g *dump.Goroutine) string {
@@ -150,6 +156,9 @@ func (w *world) Exits(exit native.Exit) time.Duration {
 // LooksAfter implements native.Watcher.
 func (w *world) LooksAfter(text string) (further time.Duration) {
 	j, all := w.output, dump.ReadGoroutines(text)
+	if further = j.timeForLeaks(); further > 0 {
+		return further
+	}
 	for _, g := range all {
 		lacking, _ := g.Lacks()
 		further = max(further, lacking)
@@ -158,7 +167,7 @@ func (w *world) LooksAfter(text string) (further time.Duration) {
 	if further > 0 && j.watch.looksAfter < mostLooksAfter {
 		return further + time.Millisecond
 	}
-	j.watch.isJudged = further == 0 && len(text) < native.LongestReport
+	j.watch.isJudged = further == 0 && j.watch.hadItsTime && len(text) < native.LongestReport
 	var inCycles []*dump.Goroutine
 	for _, c := range all.Cycles() {
 		if c.Lacks() == 0 || len(c) > 1 { // the work of other goroutines has cut the time short
@@ -174,6 +183,22 @@ func (w *world) LooksAfter(text string) (further time.Duration) {
 		}
 	}
 	return 0
+}
+
+// timeForLeaks returns how much longer the goroutines go on for the flag --leaks.
+func (j *judge) timeForLeaks() time.Duration {
+	watch := &j.watch
+	passed := time.Duration(j.world.stage.Kernel.Now() - watch.exitAt)
+	if watch.hadItsTime || !j.world.flags.Leaks || watch.looksForLeaks == mostLooksForLeaks {
+		return 0
+	}
+	watch.looksForLeaks++
+	if passed >= afterTests || passed == watch.passed {
+		watch.hadItsTime = true
+		return max(0, afterTestsForLeaks-passed)
+	}
+	watch.passed = passed
+	return afterTests - passed
 }
 
 // noteLeak takes a goroutine that can never go on. Those with one test and one place count once.

@@ -51,7 +51,8 @@ func (j *judge) end(exit native.Exit) (ending, error) {
 	case exit.Err != nil:
 		e.culprits, e.refusal = j.soleTest(), strings.Join(strings.Fields(exit.Err.Error()), " ")
 	case crash != nil && strings.Contains(crash.Text, "test timed out after"):
-		e.culprits = j.findStuck(firstLine(crash.Text)+whyStuck(j.watch.atTimeout), stacks)
+		why := cmp.Or(whyStuck(j.watch.atTimeout), whyStuck(dump.ReadGoroutines("goroutine "+stacks)))
+		e.culprits = j.findStuck(firstLine(crash.Text)+why, stacks)
 	case crash != nil:
 		e.isBeside = true
 		j.findBeside(crash)

@@ -50,7 +50,7 @@ func (f *Flags) Add(set *pflag.FlagSet) {
 	set.BoolVar(&f.Race, "race", false, "build with Go's race detector, and report data races")
 	set.BoolVar(&f.Leaks, "leaks", false, "fail if the tests leave a goroutine that can never go on")
 	set.IntVar(&f.Parallel, "parallel", usualParallel, "run at most this `number` of tests with t.Parallel at once")
-	set.IntVar(&f.CPU, "cpu", usualCPU, "the one `number` that runtime.NumCPU and GOMAXPROCS give; goroutines still take turns")
+	set.IntVar(&f.CPU, "cpu", usualCPU, "one `number` up to 32, which runtime.NumCPU and GOMAXPROCS give; goroutines still take turns")
 	set.StringVar(&f.Shuffle, "shuffle", noShuffle, "the `order` of the tests: off, on for one that the seed draws, or a number")
 	set.StringVar(&f.Tags, "tags", "", "build with these `tags`, separated by commas")
 	set.DurationVar(&f.Timeout, "timeout", usualTimeout, "virtual time after which a run is stuck; 0 for no limit")

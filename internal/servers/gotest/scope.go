@@ -27,7 +27,7 @@ func (s *System) Scope() map[string]int64 {
 		scope["-parallel"] = int64(f.Parallel - usualParallel)
 	}
 	if f.CPU != 0 && f.CPU != usualCPU {
-		scope[fmt.Sprint("-cpu ", f.CPU)] = 1
+		scope["-cpu"] = int64(f.CPU - usualCPU)
 	}
 	if f.Short {
 		scope["-short"] = -1

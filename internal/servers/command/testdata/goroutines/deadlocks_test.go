@@ -185,6 +185,8 @@ func TestSoundWaitForATick(t *testing.T) {
 }
 
 func TestSoundPoolOfProcessors(t *testing.T) {
+	runtime.GOMAXPROCS(1)
+	runtime.SetDefaultGOMAXPROCS()
 	for _, size := range []int{runtime.NumCPU(), runtime.GOMAXPROCS(0)} {
 		workers := make(chan bool, size)
 		workers <- true
@@ -208,4 +210,69 @@ func TestLateStart(t *testing.T) {
 		<-ready
 		t.Fatal("too late")
 	}
+}
+
+func TestSendsItsVariable(t *testing.T) {
+	answers := make(chan int)
+	for i := range 2 {
+		i := i + len(t.Name())
+		i++
+		go func() { answers <- i }()
+	}
+	type job struct {
+		out   chan []int
+		value []int
+	}
+	j := &job{out: make(chan []int), value: []int{1}}
+	go func() { j.out <- j.value }()
+}
+
+func TestSoundSendOfAField(t *testing.T) {
+	answers := make(chan []int)
+	go func() { value := &struct{ list []int }{make([]int, 1000)}; value.list[999] = 7; escapes(value); answers <- value.list }()
+	select {
+	case <-updates:
+	case <-make(chan int):
+	case <-after(time.Minute):
+	}
+	runtime.GC()
+	if list := <-answers; list[999] != 7 {
+		t.Fatal("the value is damaged")
+	}
+}
+
+var escapes = func(any) {}
+
+func after(d time.Duration) chan bool {
+	c := make(chan bool)
+	time.AfterFunc(d, func() { close(c) })
+	return c
+}
+
+func TestBlocksLateBesideTickers(t *testing.T) {
+	for range 20 {
+		go func() {
+			for range time.Tick(time.Millisecond) {
+			}
+		}()
+	}
+	go func() { time.Sleep(900 * time.Millisecond); answer(make(chan string)) }()
+}
+
+func TestBlocksAfterSeconds(t *testing.T) {
+	go func() { time.Sleep(20 * time.Second); answer(make(chan string)) }()
+}
+
+func TestOutrunsItsTurns(t *testing.T) {
+	go func() {
+		for range time.Tick(time.Microsecond) {
+		}
+	}()
+}
+
+func TestSoundLongLatch(t *testing.T) {
+	global.Lock()
+	time.AfterFunc(15*time.Minute, global.Unlock)
+	global.Lock()
+	global.Unlock()
 }
