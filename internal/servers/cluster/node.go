@@ -41,6 +41,7 @@ type node struct {
 	heard     sim.Time // when its last packet has arrived
 
 	retired     bool     // see operator.go
+	leaves      bool     // with retired: it still starts, because the cluster may need it for its own removal
 	furtherArgs []string // from its last replacement
 	oldDamage   uint64   // the damaged reads of the disks that were replaced
 
@@ -146,7 +147,7 @@ func (n *node) Deliver(ev sim.Event) {
 	case stage.EventRestart:
 		if n.runsSteps() {
 			n.world.startAttempt()
-		} else if !n.up() && !n.retired && n.IsNewestRestart(ev) {
+		} else if !n.up() && (!n.retired || n.leaves) && n.IsNewestRestart(ev) {
 			n.start()
 		}
 	case eventGraceOver:

@@ -26,7 +26,7 @@ func (w *world) obey() {
 		switch o.Action {
 		case workload.Retire:
 			note("is retired by %s: it is no member any more")
-			n.retired = true
+			n.retired, n.leaves = true, w.node(o.Client).role == w.file.Operator
 			w.noteMembers()
 		case workload.Reinstate:
 			note("is reinstated by %s: it is a member again")
@@ -39,6 +39,7 @@ func (w *world) obey() {
 			n.replace(o.Args)
 		case workload.Stop:
 			note("is stopped by %s")
+			n.leaves = false
 			n.kill(stage.Removed, 0)
 		case workload.Rejoin:
 			note("is replaced by %s: it gets an empty disk")

@@ -172,11 +172,15 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 	if len(operations) == 0 {
 		operations = f.requestedOperations(model, clients)
 	}
+	always := t.list("always")
+	for _, o := range operator {
+		always = append(always, slices.DeleteFunc(slices.Clone(o.Operations), func(name string) bool { return slices.Contains(t.list("seldom"), name) })...)
+	}
 	var err error
 	f.Plan, err = workload.Settings{
 		Model: model, Reads: strings.ToLower(strings.TrimSpace(t.text("reads", ""))), Operations: operations, Unjudged: weights(t.table("unjudged")), Final: t.list("final"),
 		Keys: int(t.number("keys", 0, 1, 1000)), Pause: t.duration("pause", 0, time.Millisecond, time.Hour), Timeout: t.duration("timeout", 0, time.Millisecond, 30*time.Minute),
-		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"), Always: t.list("always"), Seldom: t.list("seldom"), Clients: append(kinds, operator...),
+		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"), Always: always, Seldom: t.list("seldom"), Clients: append(kinds, operator...),
 	}.Plan()
 	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
 		if wrong.Client > 0 && wrong.Client <= len(clients) {

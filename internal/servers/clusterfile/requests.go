@@ -3,6 +3,7 @@ package clusterfile
 // A [[client]] with the key http, redis or grpc has requests in place of a package. Package requests is its program.
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"net/textproto"
@@ -228,7 +229,9 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 	if err == nil && c.GRPC {
 		c.Types.use(client, key, c.SampleCall(r, values), r)
 	}
-	switch {
+	switch missing, isMissing := errors.AsType[NotCaptured](err); {
+	case isMissing: // it may be in the headers of the client
+		client.failAt(client.find(client.line, func(line string) bool { return strings.Contains(line, " "+missing.name+"}") }), "%s%s: %v", client.path, key, err)
 	case err != nil:
 		client.fail(key, "%v", err)
 	case c.Redis && (r.Body != "" || len(r.Headers) > 0):

@@ -38,7 +38,7 @@ func TestOperatorReplacesMembers(t *testing.T) {
 			t.Errorf("want a pass with replacements; got %v", r)
 		}
 	}
-	cell{bug: bug{name: "removes-primary", findings: []string{wrongAnswer}}, setup: named("operator")}.mustFail(t, "")
+	cell{bug: bug{name: "removes-primary", findings: []string{wrongAnswer}}, setup: keepsIDs}.mustFail(t, "")
 
 	refused := setup{tables: strings.Replace(operator, "key=${id}", "key=n1&old=${id}", 1)}
 	if r := (cell{bug: noBug, setup: refused}).campaign(t, "", "--seeds", "1-10"); r.ExitCode != cli.ExitInconclusive {
@@ -63,15 +63,15 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		{"grpc", `"put"`, "7", cli.ExitUsage, "the body does not fit Request"},
 		{"steps", "${captured token}", "${captured tokn}", cli.ExitUsage, "did you mean token?"},
 		{"steps", `["make-key"]`, `["-no-such-flag"]`, cli.ExitUsage, "has failed: \"exit code 2 after: "},
-		{"steps", "&value=", "&value=x", cli.ExitViolation, "unsealed: false"},
+		{"steps", "${captured token}", "x", cli.ExitViolation, "unsealed: false"},
 		{"steps", "auth.token", "auth.tokens", cli.ExitViolation, "n1 has not finished the step in line"},
-		{"versions", `version = "version"`, `version = "revision"`, cli.ExitPass, "the answer has no field revision"},
+		{"versions", `version = "version"`, `version = "revision"`, cli.ExitViolation, "the answer has no field revision"},
 	} {
 		folder := t.TempDir()
 		text := strings.Replace(cell{bug: noBug, setup: named(m.setup)}.file(store), m.old, m.now, 1)
 		check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), []byte(text), 0o644))
 		var out bytes.Buffer
-		code := command.Main(nil, []string{"campaign", "calm", "--seeds", "1-4", "--shrink", "0", "--cluster", folder, "--out", folder}, &out, &out)
+		code := command.Main(nil, []string{"run", "calm", "--cluster", folder, "--out", folder}, &out, &out)
 		if got := strings.Join(strings.Fields(out.String()), " "); code != m.code || !strings.Contains(got, m.want) {
 			t.Errorf("%s: exit code %d, want %d and %q:\n%s", m.now, code, m.code, m.want, got)
 		}

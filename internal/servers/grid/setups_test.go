@@ -151,7 +151,7 @@ ok = ["unsealed: true"]
 const operator = `
 [operator]
 find = { request = "GET /members", json = "[name=${name}].id" }
-remove = { request = "POST /remove?key=${id}", missing = [404], no_effect = [409] }
+remove = { request = "POST /remove?key=${id}", missing = [404], refused = [409] }
 add = "POST /add?key=${name}"
 `
 

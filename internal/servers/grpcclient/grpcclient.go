@@ -1,5 +1,5 @@
 // Package grpcclient adds gRPC to the client of package requests. The libraries for that belong neither into this module nor into
-// that of a server. So the folder program has the files of a module of its own, which the go command builds on the user's machine.
+// that of a server. So the folder _program has the files of a module of its own, which the go command builds on the user's machine.
 //
 // That module has two programs. The client runs in the simulator. The other one, describe, runs before any build of a server:
 // it checks the requests against the types, and gives the client those that it needs.
@@ -24,7 +24,7 @@ import (
 // TypesPath is the file on the machine of a client that has the result of Describe.
 const TypesPath = "/etc/types.protoset"
 
-//go:embed program
+//go:embed _program
 var program embed.FS
 
 // Source returns the files of the module by their paths. Its main package is the client.
@@ -34,8 +34,8 @@ func Source() map[string]string {
 		"go.mod.txt": "go.mod", "go.sum.txt": "go.sum", "client.go": "main.go", "describe.go": "describe/main.go", "check.go": "describe/check.go",
 		"methods.go": "methods/methods.go",
 	} {
-		text, _ := program.ReadFile("program/" + from) // embedded files give no error
-		all[to] = strings.TrimPrefix(string(text), "//go:build ignore\n\n")
+		text, _ := program.ReadFile("_program/" + from) // embedded files give no error
+		all[to] = string(text)
 	}
 	return all
 }

@@ -111,7 +111,7 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 			end := c.conclude(r, op, at.Name, a, means)
 			end.Redirects, end.last = followed, a
 			if r.Version != "" {
-				c.noteVersion(r, op, end)
+				c.noteVersion(r, op, &end)
 			}
 			return end
 		}

@@ -128,8 +128,8 @@ func (c *client) begin(op operation, server Server, deadline time.Time) report {
 
 // goOn makes steps until the replacement is over, or the time. It has an answer if it has come further.
 func (c *client) goOn(op operation, deadline time.Time) (end report) {
-	const pause = 100 * time.Millisecond
-	r := c.operating.current
+	const triesAtMost = 8
+	r, pause := c.operating.current, time.Until(deadline)/triesAtMost
 	before := r.phase
 	for c.operating.current != nil && time.Until(deadline) > 0 {
 		if end = c.advance(r, op, deadline); end.Is == answered {
@@ -174,14 +174,19 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 
 func (c *client) remove(r *replacement, op operation, through Server, deadline time.Time) report {
 	end := c.askAbout(c.Operator.Remove, op, r.server, through, r.oldID, deadline)
-	r.confirmed, r.doubtful = end.Is == answered, r.doubtful || end.Is == unknown
-	isGone := r.confirmed
+	isRefused := end.Is == failed && c.Operator.Remove.meaning(end.last) == Refused
+	isMissing := end.Is == answered && c.Operator.Remove.meaning(end.last) == Missing
+	r.confirmed, r.doubtful = end.Is == answered && !isMissing, r.doubtful || end.Is == unknown
+	isGone := r.confirmed || isMissing && (r.doubtful || c.operating.haunted != "") // or else the request may have a wrong path
+	if isMissing && !isGone {
+		end = lacking(end, fmt.Sprintf("%s answers %v, although the operator has not removed it", end.Server, end.last))
+	}
 	if !isGone && r.doubtful && c.Operator.hasNewIDs() {
 		id, found := c.find(op, r.server, through, deadline)
 		isGone = found.Is == answered && id == ""
 	}
 	switch {
-	case !isGone && !r.doubtful && c.operating.haunted == "":
+	case !isGone && (!r.doubtful || isRefused) && c.operating.haunted == "":
 		c.operating.current = nil
 		c.order("reinstate", r.server)
 		return end
@@ -254,8 +259,9 @@ func (c *client) askAbout(r *Request, op operation, member, at Server, id string
 }
 
 func (c *client) valuesOf(member Server, id string) map[string]string {
-	values := map[string]string{"id": id}
+	values := map[string]string{}
 	maps.Copy(values, member.Values)
+	values["id"] = id
 	return values
 }
 

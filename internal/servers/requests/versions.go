@@ -11,20 +11,25 @@ import (
 // noVersion is that of a key without a value.
 const noVersion = "0"
 
-// noteVersion remembers the version of the value that an operation has read or written.
-func (c *client) noteVersion(r Request, op operation, end report) {
+// noteVersion remembers the version of the value that an operation has read or written. A read without one is an error, because
+// no cas could then reach a server.
+func (c *client) noteVersion(r Request, op operation, end *report) {
+	if c.versions == nil {
+		c.versions = map[string]string{}
+	}
 	value := op.Value
 	if r.Result == Value {
 		value, _ = end.Answer.(string)
 	}
 	versions, _ := valuesAt(end.last.text, r.Version)
-	if end.Is != answered || end.Answer == false || value == "" || len(versions) != 1 {
-		return
+	switch {
+	case end.Is != answered || end.Answer == false || value == "":
+	case len(versions) == 1 && versions[0] != "":
+		c.versions[value] = versions[0]
+	case r.Result == Value && r.hasField(end.last):
+		end.Is, end.Answer, end.Text = failed, nil, end.Server+" answers "+end.last.String()
+		end.Advice = "Correct the key version: the answer has no field " + r.Version
 	}
-	if c.versions == nil {
-		c.versions = map[string]string{}
-	}
-	c.versions[value] = versions[0]
 }
 
 // swapByVersion does a cas. If the client does not know the version of the expected value, it reads the key first.
@@ -45,13 +50,10 @@ func (c *client) swapByVersion(op operation, deadline time.Time) report {
 	case read.Is != answered:
 		read.Is, read.Text = failed, "the read of the version: "+read.Text
 		return read
-	case value != op.Old && c.StaleReads:
-		return report{Is: failed, Server: read.Server, Text: "the version of " + op.Old + " is not known"}
-	case value != op.Old: // that read is the moment at which the cas is refused
+	case value != op.Old && !c.StaleReads: // that read is the moment at which the cas is refused
 		return report{Is: answered, Server: read.Server, Answer: false}
-	case c.versions[value] == "":
-		advice := "Correct the key version: the answer has no field " + get.Version
-		return report{Is: failed, Server: read.Server, Text: read.Server + " answers " + read.last.String(), Advice: advice}
+	case c.versions[op.Old] == "":
+		return report{Is: failed, Server: read.Server, Text: "the version of " + op.Old + " is not known"}
 	}
 	return c.swapByVersion(op, deadline)
 }

@@ -1,5 +1,3 @@
-//go:build ignore
-
 // This is the client of package requests, with gRPC.
 package main
 

@@ -1,5 +1,3 @@
-//go:build ignore
-
 // Package methods finds a method of gRPC by its name.
 package methods
 

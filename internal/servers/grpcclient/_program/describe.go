@@ -1,5 +1,3 @@
-//go:build ignore
-
 // This program reads a question of grpcclient.Describe from its input, and prints the answer.
 package main
 
