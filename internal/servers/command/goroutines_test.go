@@ -49,6 +49,7 @@ func TestDeadlocksAndLeaks(t *testing.T) {
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run BlocksLate", "can never go on")
 	simrun(t, cli.ExitViolation, oneSeed+"--leaks -run BlocksAfter", "can never go on")
 	simrun(t, cli.ExitInconclusive, oneSeed+"--leaks -run Outruns", "leaks are unknown")
+	simrun(t, cli.ExitInconclusive, oneSeed+"--leaks -run ASpinner", "leaks are unknown")
 	simrun(t, cli.ExitViolation, oneSeed+"-cpu 1 -run PoolOf", "deadlock: ")
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 1s -run AmongMany", "TestTimeoutAmongMany: panic: test timed out after 1s")
 	simrun(t, cli.ExitViolation, oneSeed+"-timeout 5s -run FastTicker", "FastTicker: deadlock: ") // the first look would come after 10 s

@@ -4,6 +4,8 @@ package grid
 
 import (
 	"bytes"
+	"encoding/json"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -75,5 +77,20 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		if got := strings.Join(strings.Fields(out.String()), " "); code != m.code || !strings.Contains(got, m.want) {
 			t.Errorf("%s: exit code %d, want %d and %q:\n%s", m.now, code, m.code, m.want, got)
 		}
+	}
+}
+
+func TestEtcdWithoutGo(t *testing.T) {
+	buildsServers(t)
+	if !sweep.Long() {
+		t.Skip("the build of etcd takes minutes; RAFTSIM_NIGHTLY=1 runs it")
+	}
+	var out bytes.Buffer
+	args := []string{"campaign", "calm", "--seeds", "1-3", "--cluster", "../../../scenarios/hosted/examples/etcd/grpc.toml", "--out", t.TempDir(), "--format", "json"}
+	code := command.Main(nil, args, &out, io.Discard)
+	var r cli.Report
+	check(t, json.Unmarshal(out.Bytes(), &r))
+	if c := r.Evidence.Counts; code != cli.ExitPass || c.Replaced == 0 || c.Answered.Of("cas") == 0 {
+		t.Errorf("exit code %d, with the evidence %+v", code, r.Evidence)
 	}
 }

@@ -276,3 +276,11 @@ func TestSoundLongLatch(t *testing.T) {
 	global.Lock()
 	global.Unlock()
 }
+
+func TestLeavesASpinner(t *testing.T) {
+	go func() {
+		for {
+			runtime.Gosched()
+		}
+	}()
+}
