@@ -229,7 +229,12 @@ func TestSendsItsVariable(t *testing.T) {
 
 func TestSoundSendOfAField(t *testing.T) {
 	answers := make(chan []int)
-	go func() { value := &struct{ list []int }{make([]int, 1000)}; value.list[999] = 7; escapes(value); answers <- value.list }()
+	go func() {
+		value := &struct{ list []int }{make([]int, 1000)}
+		value.list[999] = 7
+		escapes(value)
+		answers <- value.list
+	}()
 	select {
 	case <-updates:
 	case <-make(chan int):
