@@ -74,7 +74,7 @@ func (h *history) overtaking(line string) string {
 	}
 	for _, next := range own {
 		if same := passages(others, func(e *record.Event) bool { return e.Int("object") == next.Int("object") }); same != "" && next.Int("object") != 0 {
-			return strings.Join(append(texts, "Meanwhile, at the lock or channel that it uses next: "+same), " ")
+			return strings.Join(slices.Insert(texts, 0, "Meanwhile, at the lock or channel that it uses next: "+same), " ")
 		}
 	}
 	if len(others) > 0 {
