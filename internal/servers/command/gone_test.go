@@ -86,6 +86,7 @@ func TestWeakened(t *testing.T) {
 			}
 			if link.work != "" {
 				files["go.work"] = link.work
+				t.Setenv("GOWORK", "")
 			}
 			enterModule(t, files)
 			t.Chdir("inner")

@@ -59,3 +59,20 @@ func TestKnownListBesideClusterFile(t *testing.T) {
 		simrun(t, cli.ExitUsage, "campaign "+flags, ": for the servers of cluster.toml, add --cluster . (without that: ")
 	}
 }
+
+func TestInitFitsTheModuleOfTheServer(t *testing.T) {
+	buildsServers(t)
+	const main = "package main\n\nfunc main() {}\n"
+	enterModule(t, map[string]string{"cmd/mine/main.go": main, "cmd/key_server/main.go": main, "api/api.go": "package api\n"})
+	t.Setenv("GOWORK", "")
+	simrun(t, cli.ExitPass, "init cluster", "with the server ./cmd/mine")
+	edit("sim/client/main.go", `"log"`, `"log"; _ "mine/api"`)
+	edit("cluster.toml", `"./cmd/mine"`, `"./server"`+"\ndir = 'sim'")
+	for _, key := range []string{"args", "get", "put", "missing"} {
+		edit("cluster.toml", "\n"+key+" =", "\n# "+key+" =")
+	}
+	edit("cluster.toml", "count = 3", "count = 1")
+	edit("cluster.toml", "port = 8000", "port = 7000")
+	edit("cluster.toml", "http = 8000", "dir = 'sim'\npackage = './client'")
+	simrun(t, cli.ExitPass, "--cluster . run calm")
+}

@@ -67,6 +67,7 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		{"steps", `["make-key"]`, `["-no-such-flag"]`, cli.ExitUsage, "has failed: \"exit code 2 after: "},
 		{"steps", "${captured token}", "x", cli.ExitViolation, "unsealed: false"},
 		{"steps", "auth.token", "auth.tokens", cli.ExitViolation, "n1 has not finished the step in line"},
+		{"steps", "no_effect =", "setup = ['POST /init']\nno_effect =", cli.ExitViolation, "list it under ok in that request"},
 		{"versions", `version = "version"`, `version = "revision"`, cli.ExitViolation, "the answer has no field revision"},
 	} {
 		folder := t.TempDir()
