@@ -92,11 +92,6 @@ func formerMark(prefix, line string) string {
 	return dump.Mark(prefix + text)
 }
 
-// hasPart reports whether a text has one of some parts.
-func hasPart(text string, parts []string) bool {
-	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
-}
-
 // briefly returns a line of a log for the text of a violation, without its stack.
 func briefly(line string) string {
 	text, _ := readable(line)
