@@ -34,7 +34,9 @@ func (s *server) serveGRPC() {
 		for rest := body[head:]; len(rest) > 0; rest = rest[2+rest[1]:] {
 			*[]*string{&q.Name, &q.Key, &q.Value, &q.Old}[rest[0]>>3-1] = string(rest[2 : 2+rest[1]])
 		}
-		answer := s.handle(q)
+		answers := make(chan reply)
+		go func() { answers <- s.handle(q) }() // package http would recover a panic
+		answer := <-answers
 		w.Header().Set("Content-Type", "application/grpc")
 		w.Header().Set(http.TrailerPrefix+"Grpc-Status", cmp.Or(codes[answer.Outcome], unavailable))
 		w.Header().Set(http.TrailerPrefix+"Grpc-Message", string(answer.Outcome))
