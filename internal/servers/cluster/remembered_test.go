@@ -38,7 +38,8 @@ func TestSeedFilesKeepTheMeaningOfChoices(t *testing.T) {
 	} {
 		f := withFlags(t, flags)
 		s := &System{file: f, binaries: map[*clusterfile.Role][]*native.Binary{f.Servers[0]: {{Version: "v1.0.1-0.20270101000000-0123456789ab"}, {Version: "v1.1.7"}}}}
-		if s.settleVersions(); fmt.Sprint(s.Describe().Flags) != want {
+		s.settleVersions()
+		if fmt.Sprint(s.Describe().Flags) != want {
 			t.Errorf("%s: a seed file has %v, want %s", flags, s.Describe().Flags, want)
 		}
 	}

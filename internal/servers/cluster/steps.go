@@ -219,7 +219,8 @@ func (w *world) endAttempt(err error, isUnknown bool) {
 	if n.up() {
 		n.checkReady()
 	}
-	if w.startWaiting(); w.window.early && !w.window.waits && w.isSetUp() {
+	w.startWaiting()
+	if w.window.early && !w.window.waits && w.isSetUp() {
 		w.beginFaults()
 	}
 }

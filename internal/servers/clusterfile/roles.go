@@ -93,7 +93,8 @@ func (f *File) readRole(file, t table, word string) *Role {
 		}
 	}
 	if upgrade := t.table("upgrade"); t.has("upgrade") {
-		if upgrade.allow("package", "dir", "version", "tags"); len(upgrade.values) == 0 {
+		upgrade.allow("package", "dir", "version", "tags")
+		if len(upgrade.values) == 0 {
 			t.fail("upgrade", `must name another build, like { version = "v1.2.3" }`)
 		}
 		r.Builds = append(r.Builds, f.readSource(upgrade, r.Builds[0]))
