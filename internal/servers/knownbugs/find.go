@@ -22,7 +22,7 @@ import (
 func (o *options) narrowedSearches() (all []*hunt) {
 	for _, s := range o.systems {
 		for _, b := range s.rows() {
-			named := slices.ContainsFunc(o.only, func(word string) bool { return strings.EqualFold(word, b.ID) })
+			named := slices.ContainsFunc(o.only, b.hasName)
 			if b.Case == "" || len(b.Sign) == 0 || !o.selects(s, b) || b.madeByTools() && !named {
 				continue
 			}
@@ -33,6 +33,11 @@ func (o *options) narrowedSearches() (all []*hunt) {
 		}
 	}
 	return all
+}
+
+// hasName reports whether word is the id of a row, or the name of its case without folder and extension.
+func (b *bug) hasName(word string) bool {
+	return strings.EqualFold(word, b.ID) || strings.EqualFold(word+".seed", filepath.Base(b.Case))
 }
 
 func (b *bug) madeByTools() bool { return b.Origin == originSearch || b.Origin == originNarrowed }

@@ -196,7 +196,7 @@ func (o *options) idle(command, word string) string {
 
 // names reports whether a word of the command line names a system, or a bug of it. b may be nil.
 func names(word string, s *system, b *bug) bool {
-	return strings.EqualFold(word, s.name) || b != nil && (strings.EqualFold(word, b.ID) || strings.EqualFold(word, s.name+"@"+b.Version))
+	return strings.EqualFold(word, s.name) || b != nil && (b.hasName(word) || strings.EqualFold(word, s.name+"@"+b.Version))
 }
 
 func (o *options) selects(s *system, b *bug) bool {
