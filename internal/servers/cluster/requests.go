@@ -57,7 +57,7 @@ func (n *node) tableOf(c *clusterfile.RequestClient, asks func(*node) bool) requ
 }
 
 func (n *node) valuesOf(c *clusterfile.RequestClient, all ...requests.Request) map[string]string {
-	values, err := c.ValuesOf(n.place(), all...)
+	values, err := c.ValuesWithSetup(n.place(), all...)
 	if err != nil {
 		n.world.fail(n.Proc, err)
 	}

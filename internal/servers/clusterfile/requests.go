@@ -3,6 +3,7 @@ package clusterfile
 // A [[client]] with the key http, redis or grpc has requests in place of a package. Package requests is its program.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -103,11 +104,27 @@ func (f *File) protocolFor(t table, key string) (c *RequestClient, keys []string
 		first := f.Clients[at].Requests
 		c = &RequestClient{file: f, Port: first.Port, Types: first.Types, Table: requests.Table{Redis: first.Redis, GRPC: first.GRPC, TLS: first.TLS}}
 		if c.Redis {
-			c.Setup, c.Settings = first.Setup, first.Settings
+			c.Setup, c.Settings = slices.DeleteFunc(slices.Clone(first.Setup), f.needsLaterCapture), first.Settings
 		}
 	}
 	c.ofServer = true
 	return c, keys
+}
+
+// needsLaterCapture reports whether a request of a client has a value that the steps so far do not capture.
+func (f *File) needsLaterCapture(r requests.Request) bool {
+	_, err := (&RequestClient{}).ValuesOf(f.TrialPlace(), r)
+	return err != nil
+}
+
+// ValuesWithSetup is ValuesOf for some requests and the setup. That has the placeholders of a client, also in a step.
+func (c *RequestClient) ValuesWithSetup(p Place, all ...requests.Request) (map[string]string, error) {
+	values := map[string]string{}
+	ofSetup, err := (&RequestClient{}).ValuesOf(p, c.Setup...)
+	own, ownErr := c.ValuesOf(p, all...)
+	maps.Copy(values, ofSetup)
+	maps.Copy(values, own)
+	return values, cmp.Or(err, ownErr)
 }
 
 // readRequestClient reads the table of such a client. keys are those that all clients have.
@@ -270,9 +287,9 @@ func (c *RequestClient) ValuesOf(p Place, all ...requests.Request) (values map[s
 	return values, nil
 }
 
-// Requests returns all requests of a client.
+// Requests returns all requests of a client, except its setup.
 func (c *RequestClient) Requests() []requests.Request {
-	all := slices.Concat(c.Setup, slices.Collect(maps.Values(c.Operations)))
+	all := slices.Collect(maps.Values(c.Operations))
 	optional := []*requests.Request{c.Create}
 	if o := c.Operator; o != nil {
 		optional = append(optional, o.Find, o.Remove, o.Add, o.Promote, o.Transfer, o.Snapshot)

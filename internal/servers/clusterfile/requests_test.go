@@ -107,3 +107,29 @@ func TestPlaceholdersOfKindsAndStarts(t *testing.T) {
 		}
 	}
 }
+
+// A step that captures a password cannot send it first.
+func TestStepsOfRedisHaveTheSetupThatTheyCanFill(t *testing.T) {
+	f := mustParse(t, `version = 1
+[[server]]
+package = "."
+ready = { port = 6379 }
+[[client]]
+redis = 6379
+setup = ["SELECT 1", "AUTH ${captured password}"]
+get = "GET ${key}"
+put = "SET ${key} ${value}"
+[[step]]
+when = "once"
+request = "ACL GENPASS"
+capture = { password = "." }
+[[step]]
+when = "after-start"
+request = "PING ${name}"
+`)
+	first, second := f.Steps[0], f.Steps[1]
+	values, err := second.Client.ValuesWithSetup(f.TrialPlace(), second.Request)
+	if len(first.Client.Setup) != 1 || len(second.Client.Setup) != 2 || err != nil || values["captured password"] == "" || values["name"] != "n1" {
+		t.Errorf("the steps have the setups %v and %v, and the values %v, %v", first.Client.Setup, second.Client.Setup, values, err)
+	}
+}

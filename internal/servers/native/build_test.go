@@ -116,8 +116,11 @@ func TestFilesForCgo(t *testing.T) {
 	dir := folderWith(t, map[string]string{
 		"go.mod":         "module own\n\ngo 1.26\n\nrequire library v0.0.0\n\nreplace library => ./library\n",
 		"library/go.mod": "module library\n",
-		"library/a.go":   "package library\n",
-		"library/c.go":   "package library" + importsC,
+		"library/a.go":   "package library\n\ntype T struct{}\n",
+		"library/b.go":   "//go:build !cgo\n\npackage library\n\nfunc Both() {}\n",
+		"method/main.go": "package main\n\nimport \"library\"\n\nvar _ = library.T.Method" + main,
+		"hides.go":       "package main\n\nimport \"library\"\n\nvar _ = library.Both\n\nfunc _(library struct{ OnlyWithC int }) { _ = library.OnlyWithC }\n",
+		"library/c.go":   "package library" + importsC + "\nfunc OnlyWithC() {}\n\nfunc Both() {}\n\nfunc (T) Method() {}\n",
 		"both/c.go":      "package both" + importsC,
 		"both/pure.go":   "//go:build !cgo\n\npackage both\n",
 		"tagged/a.go":    "package tagged\n",
@@ -135,7 +138,12 @@ func TestFilesForCgo(t *testing.T) {
 	build(t, Source{Dir: dir, Tags: []string{"fast"}}) // its file has no C
 	_, err = Build(t.Context(), Source{Dir: dir, Package: "./needs"})
 	wantUnsupported(t, err, Cgo, "library")
-	if want := "own/needs > own/inner > library\nThe build without cgo says"; !strings.Contains(err.Error(), want) {
+	if want := "own/needs > own/inner > library, and only files with C declare library.OnlyWithC"; !strings.HasSuffix(err.Error(), want) {
+		t.Errorf("got %v, want %q before any build", err, want)
+	}
+	_, err = Build(t.Context(), Source{Dir: dir, Package: "./method"})
+	wantUnsupported(t, err, Cgo, "library")
+	if want := "own/method > library\nThe build without cgo says"; !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }

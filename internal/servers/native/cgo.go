@@ -25,16 +25,18 @@ type withC struct {
 	isEmpty    bool   // it has no other files
 	hasStub    bool   // it has a file that only builds without cgo have
 	chain      string // the imports that lead to it
+	lacks      string // a name that the program uses, and that only those files declare
 }
 
 // packagesWithC reads the packages of a build, without compiling any.
 func (b *builder) packagesWithC() (all []withC, err error) {
-	const without = `{{if not .Standard}}{{.ImportPath}}|{{join .Imports ","}}|{{join .GoFiles ","}}|{{len .IgnoredGoFiles}}{{end}}`
-	const with = `{{if .CgoFiles}}{{.ImportPath}}|{{.Name}}|{{index .CgoFiles 0}}|{{join .GoFiles ","}}|{{and .Module .Module.Main}}{{end}}`
+	const without = `{{if not .Standard}}{{.ImportPath}}|{{join .Imports ","}}|{{join .GoFiles ","}}|{{len .IgnoredGoFiles}}|{{.Dir}}{{end}}`
+	const with = `{{if .CgoFiles}}{{.ImportPath}}|{{.Name}}|{{join .CgoFiles ","}}|{{join .GoFiles ","}}|{{and .Module .Module.Main}}{{end}}`
 	lines, err := b.list(false, without, "-deps", fmt.Sprint("-test=", b.source.Test), b.source.Package)
 	importers, built, suspects := map[string]string{}, map[string][]string{}, map[string]bool{}
+	sources := map[string]goSource{}
 	for _, line := range lines { // a package comes before those that import it
-		fields := strings.Split(line, "|")
+		fields := strings.SplitN(line, "|", 5)
 		path, _, _ := strings.Cut(fields[0], " ") // a package that is compiled again for the tests has their name there
 		for imported := range strings.SplitSeq(fields[1], ",") {
 			if imported, _, _ = strings.Cut(imported, " "); imported != path {
@@ -43,6 +45,7 @@ func (b *builder) packagesWithC() (all []withC, err error) {
 		}
 		if _, has := built[path]; !has {
 			built[path] = strings.FieldsFunc(fields[2], func(r rune) bool { return r == ',' })
+			sources[path] = goSource{dir: fields[4], files: built[path], imports: strings.Split(fields[1], ",")}
 		}
 		if fields[3] != "0" && !strings.HasSuffix(path, ".test") && path != "command-line-arguments" {
 			suspects[path] = true
@@ -54,8 +57,12 @@ func (b *builder) packagesWithC() (all []withC, err error) {
 	lines, err = b.list(true, with, slices.Sorted(maps.Keys(suspects))...)
 	for _, line := range lines {
 		fields := strings.Split(line, "|")
-		p := withC{path: fields[0], name: fields[1], file: fields[2], isOwn: fields[4] == "true", isEmpty: len(built[fields[0]]) == 0, chain: chainTo(fields[0], importers)}
+		withCgo := strings.Split(fields[2], ",")
+		p := withC{path: fields[0], name: fields[1], file: withCgo[0], isOwn: fields[4] == "true", isEmpty: len(built[fields[0]]) == 0, chain: chainTo(fields[0], importers)}
 		p.hasStub = slices.ContainsFunc(built[p.path], func(file string) bool { return !slices.Contains(strings.Split(fields[3], ","), file) })
+		if name, user := p.firstMissing(withCgo, sources); name != "" {
+			p.lacks, p.chain = name, chainTo(p.path, withEntry(importers, p.path, user))
+		}
 		all = append(all, p)
 	}
 	return all, err
@@ -73,11 +80,20 @@ func chainTo(path string, importers map[string]string) string {
 	return " The imports are " + strings.Join(chain, " > ")
 }
 
-// refuseCgo refuses a package that has only files with C, and one of the main module that would lose such a file.
+func withEntry(importers map[string]string, path, importer string) map[string]string {
+	importers = maps.Clone(importers)
+	importers[path] = importer
+	return importers
+}
+
+// refuseCgo refuses a package that has only files with C, one that would lose a name that another package uses, and one of the
+// main module that would lose a file.
 func refuseCgo(all []withC) error {
 	for _, p := range all {
 		if p.isEmpty {
 			return p.refusal(Cgo, p.path)
+		} else if p.lacks != "" {
+			return fmt.Errorf("%w, and only files with C declare %s.%s", p.refusal(Cgo, p.path), p.name, p.lacks)
 		} else if p.isOwn && !p.hasStub {
 			return p.refusal(CgoFile, p.path+"/"+p.file)
 		}
