@@ -39,6 +39,8 @@ type Counts struct {
 	// These count the runs in which the table [operator] can replace servers, and the replacements that it has completed.
 	WithOperator uint64 `json:"runs_with_operator,omitempty"`
 	Replaced     uint64 `json:"members_replaced,omitempty"`
+	// Operated counts the answers to its other operations, if a run has asked for them.
+	Operated ByName `json:"operated,omitempty"`
 
 	// Compared has each server that the key inspect covers. It counts its states that were compared with another one.
 	Compared        ByName `json:"compared,omitempty"`
@@ -113,6 +115,7 @@ func (c *Counts) Add(other *Counts) {
 	c.LeaderChanges += other.LeaderChanges
 	c.WithOperator += other.WithOperator
 	c.Replaced += other.Replaced
+	c.Operated.merge(other.Operated)
 	c.Compared.merge(other.Compared)
 	c.InspectionError.Keep(other.InspectionError)
 	c.Falsified.merge(other.Falsified)

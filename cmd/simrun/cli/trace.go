@@ -63,7 +63,7 @@ func (a *app) listen(c *scenarios.Case, trace, story bool, stopAt, rule string, 
 func (a *app) findBroken(t *lineTracer, c *scenarios.Case, hang time.Duration) error {
 	res, err := campaign.Guarded(a.cat, c, scenarios.RunOptions{}, hang)
 	if errors.As(err, new(*campaign.HangError)) {
-		fmt.Fprintln(a.err, "the run did not end; running it again to write what happens before that")
+		fmt.Fprintln(a.err, "the run did not end within --hang; running it again to write what happens before that")
 		return nil
 	} else if err != nil {
 		return err

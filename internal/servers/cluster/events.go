@@ -9,6 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
 	"raftsim/scenarios/stage"
@@ -172,7 +173,7 @@ func (n *node) noteLine(l *life) {
 		n.logged(l, line)
 		n.noteForming(line)
 	}
-	l.logReady = l.logReady || r.ReadyLog != "" && bytes.Contains(line, []byte(r.ReadyLog))
+	l.logReady = l.logReady || clusterfile.LineHas(line, r.ReadyLog)
 	if l.gaveUp == "" && slices.ContainsFunc(r.GivesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
 		l.gaveUp = string(line)
 	}
@@ -183,7 +184,7 @@ func (n *node) noteLine(l *life) {
 func (n *node) noteLeader(l *life, line []byte) {
 	w, until := n.world, n.role.LeadsUntil
 	switch {
-	case l.leadsLog != "" && bytes.Contains(line, []byte(l.leadsLog)):
+	case clusterfile.LineHas(line, l.leadsLog):
 		news := w.leader != n.Proc
 		if news || !l.leads {
 			w.note(n.Proc, kindLed, "leads", "mark", 1)
@@ -193,7 +194,7 @@ func (n *node) noteLeader(l *life, line []byte) {
 			w.countLeader(n.Proc)
 			w.led()
 		}
-	case l.leads && until != "" && bytes.Contains(line, []byte(until)):
+	case l.leads && clusterfile.LineHas(line, until):
 		l.leads = false
 		w.note(n.Proc, kind.SteppedDown, "leads no more", "mark", 1)
 	}

@@ -29,6 +29,11 @@ func (w *world) evidence() evidence.Counts {
 	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
 	w.workload.AddEvidence(&c)
+	for _, name := range []string{requests.TransferLeader, requests.TakeSnapshot} {
+		if w.file.Operator != nil && w.config.Servers > 1 && c.Asked.Of(name) > 0 {
+			c.Operated.Add(name, c.Answered.Of(name))
+		}
+	}
 	return c
 }
 

@@ -19,6 +19,8 @@ import (
 // mostMade bounds the bytes of one file that such a command writes.
 const mostMade = 64 << 20
 
+const permissions = 0o7777
+
 // prepareDisks runs those commands for some servers. One command can use what the earlier ones have captured for any server.
 func (w *world) prepareDisks(servers ...*node) {
 	for _, n := range servers {
@@ -40,48 +42,73 @@ func (w *world) prepareDisks(servers ...*node) {
 func (n *node) runAlone(s *clusterfile.Step) error {
 	w, seed := n.world, fnv.New64a()
 	fmt.Fprintln(seed, n.Proc, n.disks, slices.Index(w.file.Steps, s))
-	var output strings.Builder
-	var tooLarge error
+	var output printed
+	var unkept error
 	alone := native.Alone{
 		Seed: seed.Sum64(), Args: n.expandAll(s.Args), Env: append(n.envOfStep(s), "HOME=/root"), Hostname: stage.NameOf(n.Proc), Date: w.file.Date,
-		Limit: s.Timeout, Patience: w.system.patience, Output: &output,
+		Limit: s.Timeout, Patience: w.system.patience, Output: &output, ErrorOutput: output.addError,
 	}
 	for _, f := range n.ownFiles() {
-		alone.Files = append(alone.Files, native.File{Name: f.Path, Content: []byte(f.Text)})
+		alone.Files = append(alone.Files, native.File{Name: f.Path, Content: []byte(f.Text), Mode: f.Mode & permissions})
 	}
-	alone.Ended = func(disk native.Remains) {
-		for name, info := range disk.Written {
-			f := system.File{Path: name + "/", Mode: info.Mode}
-			if info.Mode&linux.ModeType == linux.ModeFile {
-				content, _ := disk.Content(name, mostMade) // this disk has no faults
-				f.Path, f.Text = name, string(content)
-			}
-			if n.made = append(n.made, f); info.Size > mostMade {
-				tooLarge = fmt.Errorf("%s has more than %d MiB", name, mostMade>>20)
-			}
-		}
-	}
+	alone.Ended = func(disk native.Remains) { n.made, unkept = n.madeOn(disk) }
 	exit, _, err := alone.Run(w.programs.binaryOf(s, n))
-	switch text := strings.TrimSpace(output.String()); {
+	switch {
 	case err != nil:
 		return err
 	case exit.Err != nil:
 		return exit.Err
-	case exit != native.Exit{}:
-		return fmt.Errorf("%q", failureOfCommand(exit, text))
-	case tooLarge != nil:
-		return tooLarge
+	case !s.Accepts(exit, output.String()):
+		return fmt.Errorf("%q", failureOfCommand(exit, output.String()))
+	case unkept != nil:
+		return unkept
 	default:
-		return w.capture(s, n.Proc, text)
+		return w.capture(s, n.Proc, &output)
 	}
 }
 
-// ownFiles returns the files of a table as far as steps have captured their values, and then those that steps have made.
-func (n *node) ownFiles() (all []system.File) {
+// madeOn returns what the commands so far have left on a disk, without the files that each machine gets anyway.
+func (n *node) madeOn(disk native.Remains) (made []system.File, err error) {
+	given, first := n.filesOfTable(), system.First("")
+	for name, info := range disk.All {
+		f, kind := system.File{Path: name, Mode: info.Mode & permissions}, info.Mode&linux.ModeType
+		isFirst := strings.HasPrefix(name, "/usr/bin/") || slices.ContainsFunc(first, func(f system.File) bool { return f.Path == name })
+		switch {
+		case kind == linux.ModeDirectory:
+			made = append(made, system.File{Path: name + "/", Mode: f.Mode})
+		case isFirst && !disk.IsWritten(info):
+		case kind != linux.ModeFile:
+			return nil, fmt.Errorf("%s is a link, and the disk of a server can only get files and folders", name)
+		case info.Size > mostMade:
+			return nil, fmt.Errorf("%s has more than %d MiB", name, mostMade>>20)
+		default:
+			content, _ := disk.Content(name, mostMade) // this disk has no faults
+			f.Text = string(content)
+			if !slices.Contains(given, f) {
+				made = append(made, f)
+			}
+		}
+	}
+	return made, nil
+}
+
+// putMade gives the disk of a server those files. They go with it.
+func (n *node) putMade() {
+	for _, f := range n.made {
+		if errno := n.files.PutUntilWipe(f.Path, []byte(f.Text), f.Mode); errno != 0 {
+			n.world.fail(n.Proc, fmt.Errorf("the file %s cannot be written: %v", f.Path, errno))
+		}
+	}
+}
+
+func (n *node) ownFiles() []system.File { return append(n.filesOfTable(), n.made...) }
+
+// filesOfTable returns those of the key files, as far as steps have captured their values.
+func (n *node) filesOfTable() (all []system.File) {
 	for _, f := range n.role.Files {
 		if text, err := n.place().Expand(f.Value); err == nil { // the reader has seen all other errors
 			all = append(all, system.File{Path: f.Key, Text: text, Mode: 0o600})
 		}
 	}
-	return append(all, n.made...)
+	return all
 }

@@ -17,7 +17,8 @@ func (n *node) install() {
 		hosts += fmt.Sprintf("%v %s\n", clusterfile.AddressOf(other.Proc), stage.NameOf(other.Proc))
 	}
 	n.installed = n.place()
-	n.put(append(system.First(hosts), n.ownFiles()...))
+	n.put(append(system.First(hosts), n.filesOfTable()...))
+	n.putMade()
 }
 
 func (n *node) put(all []system.File) {

@@ -342,6 +342,7 @@ func (n *node) bury() {
 		w.counts.Crashes++
 		w.tell(n.Proc, "is killed")
 	case stage.Removed:
+		restarts = !n.runsSteps() // planStep knows when
 	default:
 		restarts = n.life.isOnTrial || !n.GivenUp() && !n.isClient() && (n.role.Restart || n.life.stopping || w.faultsEnded)
 	}

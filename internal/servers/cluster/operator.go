@@ -74,7 +74,7 @@ func (n *node) replace(args []string) {
 	n.Disk.Wipe()
 	n.files.SetModel(w.model)
 	w.prepareDisks(n)
-	n.put(n.made)
+	n.putMade()
 	n.retired, n.furtherArgs, n.Panics, n.oldDamage = false, args, 0, n.damagedReads()
 	w.counts.replaced++
 	n.ScheduleRestart(0)

@@ -174,7 +174,7 @@ func (w *world) limitWork() {
 // One that hangs at its start usually listens at fewer ports than it did then.
 func (n *node) lacksOnlyLine() bool {
 	port := n.role.ReadyPort
-	if !n.wasReady || !n.up() || n.life.stopping || n.life.logReady {
+	if !n.wasReady || !n.up() || n.life.stopping || n.life.logReady || n.owesOwnStep() {
 		return false
 	}
 	return len(n.ports()) >= max(1, n.readyPorts) && (port == 0 || n.sockets.Listens(port))
@@ -189,15 +189,18 @@ func (n *node) lack() string {
 		return fmt.Sprintf("has written no line with %q since its restart", r.ReadyLog)
 	case r.ReadyLog != "" && !n.life.logReady:
 		return fmt.Sprintf("has written no line with %q", r.ReadyLog)
-	case r.ReadyPort != 0 && !n.life.stopping:
+	case r.ReadyPort != 0 && !n.life.stopping && !n.waitsOnlyForStep():
 		return fmt.Sprintf("does not listen at port %d", r.ReadyPort)
+	case n.waitsOnlyForStep():
+		step, _ := n.nextStep()
+		return "has not finished " + n.world.nameOf(step)
 	}
 	return "is not ready"
 }
 
 // readyHint names the key that a running server does not meet, and its ports, because the key may be wrong.
 func (n *node) readyHint() string {
-	if !n.up() || n.life.stopping {
+	if !n.up() || n.life.stopping || n.waitsOnlyForStep() {
 		return ""
 	}
 	key := fmt.Sprintf("port = %d", n.role.ReadyPort)

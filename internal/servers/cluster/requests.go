@@ -3,7 +3,9 @@ package cluster
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 
+	"raftsim/checker"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 	"raftsim/internal/servers/linux/system"
@@ -71,4 +73,24 @@ func (n *node) putTable(c *clusterfile.RequestClient, t requests.Table) {
 		files = append(files, system.File{Path: grpcclient.TypesPath, Text: n.world.system.types[c.Types], Mode: 0o600})
 	}
 	n.put(files)
+}
+
+// adviseOnCas names the usual mistakes of a file if a cas goes wrong without any fault.
+func (w *world) adviseOnCas(all []checker.Violation) {
+	at := slices.IndexFunc(w.file.Clients, func(r *clusterfile.Role) bool { return r.Requests != nil && r.Requests.Operations["cas"].Words != nil })
+	if at < 0 || w.faultsSoFar() > 0 {
+		return
+	}
+	c := w.file.Clients[at].Requests
+	_, deletes := c.Operations["delete"]
+	byVersion := c.Operations["cas"].HasVersion()
+	for i, v := range all {
+		switch {
+		case !workload.IsWrongCas(v):
+		case byVersion && deletes:
+			all[i].Detail += ". A key must never have one version twice, and version 0 must mean that it has no value. If a delete breaks that, leave the request delete out"
+		case !byVersion && c.Create == nil:
+			all[i].Detail += ". A cas that expects no value sends an empty ${old}. If the server needs another request for that, add it to [[client]] as create"
+		}
+	}
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
@@ -39,16 +40,28 @@ type stepsOfServer struct {
 	due         sim.Time
 	failures    int
 	lastError   string
+	lacked      string            // the first error of a capture; later attempts may only hear that the step is done
 	interrupted *clusterfile.Step // a fault may have taken away the answer to it
+	doubt       doubt             // of the last attempt
+	inFaults    bool              // that one has overlapped the time of the faults
 }
 
 type attempt struct {
 	step   *clusterfile.Step
 	server *node
 	life   uint64 // of the server
-	faults uint64 // that had struck before
-	output []byte
+	early  bool   // it has begun before the faults ended
+	output printed
 }
+
+// doubt says how sure it is that a failed attempt has had no effect.
+type doubt uint8
+
+const (
+	noDoubt    doubt = iota
+	unclear          // it has an answer that no rule covers
+	unanswered       // it has none
+)
 
 func (w *world) addStepMachine() {
 	if len(w.file.Steps) == 0 {
@@ -72,14 +85,18 @@ func (n *node) owes(s *clusterfile.Step) bool {
 	return s.RunsFor(n.Proc, n.role) && !n.steps.done[s]
 }
 
-// nextStep returns the first step that a server owes, or nil. It returns false while an earlier step for the cluster is open.
+// nextStep returns the first step that a server owes, or nil. It returns false while that must wait: for an earlier step for the
+// cluster, or for a value of another server. A step for the cluster also waits for the earlier steps of all servers that have begun.
 func (n *node) nextStep() (next *clusterfile.Step, mayRun bool) {
-	mayRun = true
-	for _, s := range n.world.file.Steps {
-		if n.owes(s) {
-			return s, mayRun
+	w := n.world
+	for i, s := range w.file.Steps {
+		if !n.owes(s) {
+			continue
 		}
-		mayRun = mayRun && !n.world.isOpen(s)
+		holdsUp := func(earlier *clusterfile.Step) bool {
+			return w.isOpen(earlier) || s.When == clusterfile.Once && w.isOwed(earlier)
+		}
+		return s, !slices.ContainsFunc(w.file.Steps[:i], holdsUp) && n.place().Lacks(s.Texts()) == nil
 	}
 	return nil, false
 }
@@ -89,6 +106,10 @@ func (w *world) isOpen(s *clusterfile.Step) bool {
 	return s.When == clusterfile.Once && !w.steps.once[s] && w.file.FirstFor(s, w.config.Servers) != 0
 }
 
+func (w *world) isOwed(s *clusterfile.Step) bool {
+	return slices.ContainsFunc(w.servers(), func(n *node) bool { return n.begun && n.owes(s) })
+}
+
 func (w *world) isSetUp() bool { return !slices.ContainsFunc(w.file.Steps, w.isOpen) }
 
 // owesOwnStep reports whether a server is not ready for lack of a step. Those for the cluster may need the servers that wait for it.
@@ -96,16 +117,26 @@ func (n *node) owesOwnStep() bool {
 	return !n.isClient() && slices.ContainsFunc(n.world.file.Steps, func(s *clusterfile.Step) bool { return s.When != clusterfile.Once && n.owes(s) })
 }
 
+func (n *node) waitsOnlyForStep() bool { return n.owesOwnStep() && n.takesSteps() }
+
+// takesSteps reports whether a server runs, and listens at the port of the key ready.
+func (n *node) takesSteps() bool {
+	return n.up() && !n.life.stopping && (n.role.ReadyPort == 0 || n.sockets.Listens(n.role.ReadyPort))
+}
+
 // beginSteps is for each start of a server.
 func (n *node) beginSteps() {
 	maps.DeleteFunc(n.steps.done, func(s *clusterfile.Step, _ bool) bool { return s.When == clusterfile.AfterStart })
 	n.steps.due, n.steps.failures = 0, 0
+	if s := n.steps.interrupted; s != nil && s.When == clusterfile.AfterStart { // its effect has ended with the process
+		n.steps.interrupted = nil
+	}
 }
 
 // nextForStep returns the server that has waited longest for a step, or nil.
 func (w *world) nextForStep() (first *node) {
 	for _, n := range w.servers() {
-		if !n.up() || n.life.stopping || n.role.ReadyPort != 0 && !n.sockets.Listens(n.role.ReadyPort) {
+		if !n.takesSteps() {
 			continue
 		}
 		if _, mayRun := n.nextStep(); mayRun && (first == nil || n.steps.due < first.steps.due) {
@@ -137,12 +168,12 @@ func (w *world) startAttempt() {
 		return
 	}
 	step, _ := server.nextStep()
-	a := &attempt{step: step, server: server, life: server.lives, faults: w.faultsSoFar()}
+	a := &attempt{step: step, server: server, life: server.lives, early: !w.faultsEnded}
 	m.lives++
 	m.sockets.PowerOn()
 	l := &life{began: k.Now(), ready: true}
 	c := m.processConfig(l)
-	c.Output = func(b []byte) { a.output = append(a.output, b[:min(len(b), max(0, mostOutput-len(a.output)))]...) }
+	c.Output, c.ErrorOutput = func(b []byte) { _, _ = a.output.Write(b) }, a.output.addError
 	if step.Client != nil {
 		m.installStep(step, server)
 	} else {
@@ -158,9 +189,6 @@ func (w *world) startAttempt() {
 	k.ScheduleTimer(sim.Event{At: k.Now().Add(step.Timeout + w.file.Timeout/10), To: m.Proc, Kind: eventGraceOver, Payload: uint32(m.lives)})
 }
 
-// mostOutput bounds the bytes that count of what a step prints.
-const mostOutput = 2 << 20
-
 func (n *node) envOfStep(s *clusterfile.Step) (env []string) {
 	for _, variable := range slices.Concat(s.Env, n.role.Env) { // of two with one name, Go takes the first
 		if text, err := n.place().Expand(variable.Value); err == nil { // the step may be the one that captures a value of the server
@@ -173,16 +201,20 @@ func (n *node) envOfStep(s *clusterfile.Step) (env []string) {
 // stepExited takes the place of node.exited.
 func (w *world) stepExited(exit native.Exit) {
 	a := w.steps.attempt
-	output := strings.TrimSpace(string(a.output))
+	output := a.output.String()
 	switch {
 	case exit.Err != nil:
 		w.fail(a.server.Proc, fmt.Errorf("%s: %w", w.nameOf(a.step), exit.Err))
 	case exit != native.Exit{} && a.step.Client != nil:
-		w.endAttempt(errors.New(output), exit.Code == requests.StepUnknown)
-	case exit != native.Exit{}:
-		w.endAttempt(errors.New(failureOfCommand(exit, output)), w.faultsSoFar() > a.faults)
+		w.endAttempt(errors.New(output), map[int]doubt{requests.StepUnclear: unclear, requests.StepUnanswered: unanswered}[exit.Code])
+	case !a.step.Accepts(exit, output):
+		w.endAttempt(errors.New(failureOfCommand(exit, output)), unclear)
 	default:
-		w.endAttempt(w.capture(a.step, a.server.Proc, output), false)
+		err := w.capture(a.step, a.server.Proc, &a.output)
+		if own := &a.server.steps; err != nil && own.lacked == "" {
+			own.lacked = err.Error()
+		}
+		w.endAttempt(err, noDoubt)
 	}
 }
 
@@ -193,9 +225,9 @@ func failureOfCommand(exit native.Exit, output string) string {
 }
 
 // cutAttempt ends a process that has not come to its end.
-func (w *world) cutAttempt(why string) { w.endAttempt(errors.New(why), true) }
+func (w *world) cutAttempt(why string) { w.endAttempt(errors.New(why), unanswered) }
 
-func (w *world) endAttempt(err error, isUnknown bool) {
+func (w *world) endAttempt(err error, d doubt) {
 	a, now := w.steps.attempt, w.stage.Kernel.Now()
 	n, own := a.server, &a.server.steps
 	w.steps.attempt = nil
@@ -203,10 +235,13 @@ func (w *world) endAttempt(err error, isUnknown bool) {
 	if err != nil {
 		const mostDoublings = 3
 		own.due = now.Add(w.file.Timeout >> (mostDoublings - min(own.failures, mostDoublings)))
-		own.failures, own.lastError = own.failures+1, err.Error()
-		if isUnknown && w.faultsSoFar() > 0 && (a.step.When != clusterfile.AfterStart || n.up()) {
+		// An unclear answer may have been a success only if a later one differs.
+		mayHaveWorked := d == unanswered && w.faultsSoFar() > 0 || own.doubt == unclear && own.inFaults && !sameWords(own.lastError, err.Error())
+		if mayHaveWorked && (a.step.When != clusterfile.AfterStart || n.up()) {
 			own.interrupted = a.step
 		}
+		own.failures++
+		own.lastError, own.doubt, own.inFaults = err.Error(), d, a.early && w.faultsSoFar() > 0
 		w.note(n.Proc, kindStep, fmt.Sprintf("has not finished %s: %.300v", w.nameOf(a.step), err), "line", a.step.Line, "error", err.Error(), "mark", -1)
 		return
 	}
@@ -215,7 +250,7 @@ func (w *world) endAttempt(err error, isUnknown bool) {
 		own.done = map[*clusterfile.Step]bool{}
 	}
 	own.done[a.step], w.steps.once[a.step] = a.life == n.lives, true
-	own.due, own.failures, own.lastError, own.interrupted = now, 0, "", nil
+	*own = stepsOfServer{done: own.done, due: now}
 	if n.up() {
 		n.checkReady()
 	}
@@ -225,21 +260,26 @@ func (w *world) endAttempt(err error, isUnknown bool) {
 	}
 }
 
+// sameWords reports whether two texts differ only in their numbers, such as the time.
+func sameWords(a, b string) bool {
+	return slices.Equal(strings.FieldsFunc(a, unicode.IsDigit), strings.FieldsFunc(b, unicode.IsDigit))
+}
+
 func (w *world) nameOf(s *clusterfile.Step) string {
 	return fmt.Sprintf("the step in line %d of %s", s.Line, clusterfile.FileName)
 }
 
 // capture keeps the values of a step, or returns which one its output lacks.
-func (w *world) capture(s *clusterfile.Step, server sim.ProcID, output string) error {
+func (w *world) capture(s *clusterfile.Step, server sim.ProcID, output *printed) error {
 	all := map[clusterfile.Capture]string{}
 	maps.Copy(all, w.steps.captured)
 	if s.When == clusterfile.Once {
 		server = 0
 	}
 	for _, c := range s.Capture {
-		value, found := requests.FieldOf(output, c.Value)
-		if !found || strings.Contains(value, "\x00") {
-			return fmt.Errorf("the key capture needs the field %s, but the answer is %s", c.Value, output)
+		value, found := output.field(c.Value)
+		if !found {
+			return fmt.Errorf("the key capture needs a value in the field %s, but the answer is %s", c.Value, output)
 		}
 		all[clusterfile.Capture{Server: server, Name: c.Key}] = value
 	}
@@ -252,16 +292,7 @@ func (n *node) lacksCapture() error {
 	if len(n.world.file.Steps) == 0 {
 		return nil
 	}
-	texts := slices.Clone(n.role.Args)
-	for _, p := range slices.Concat(n.role.Env, n.role.Files) {
-		texts = append(texts, p.Value)
-	}
-	for _, text := range texts {
-		if _, err := n.place().Expand(text); errors.As(err, new(clusterfile.NotCaptured)) {
-			return err
-		}
-	}
-	return nil
+	return n.place().Lacks(n.role.TextsOfStart())
 }
 
 // judgeSteps is for the last deadline. It reports whether a step is why the cluster does not serve.
@@ -273,7 +304,10 @@ func (w *world) judgeSteps(when string) bool {
 		}
 		text := fmt.Sprintf("%s has not finished %s %s. The last attempt ended with %.300q", stage.NameOf(n.Proc), w.nameOf(step), when,
 			cmp.Or(n.steps.lastError, "nothing, because the server "+n.lack()))
-		if n.steps.interrupted == step {
+		if first := n.steps.lacked; first != "" && first != n.steps.lastError {
+			text += fmt.Sprintf(", and an earlier one with %.300q", first)
+		}
+		if n.steps.interrupted == step && n.steps.doubt != unanswered {
 			w.cutOff = text + ". A fault may have taken away an earlier answer. If this one means that the step is done, list it under ok"
 		} else {
 			w.find(checker.Liveness, "server-not-ready", n.Proc, text, checker.Evidence{Kind: kind.Started, Node: uint64(n.Proc)})

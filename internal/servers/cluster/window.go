@@ -6,12 +6,12 @@ package cluster
 // Only a case with the line "formed" has these rules, so that earlier cases keep their runs.
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"time"
 
 	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -144,7 +144,7 @@ func (n *node) noteForming(line []byte) {
 		return
 	}
 	for _, about := range w.servers() {
-		if about.formedLog != "" && (about == n || !about.role.Formed.Each) && bytes.Contains(line, []byte(about.formedLog)) {
+		if (about == n || !about.role.Formed.Each) && clusterfile.LineHas(line, about.formedLog) {
 			about.formedLog = ""
 		}
 	}

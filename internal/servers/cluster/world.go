@@ -271,6 +271,7 @@ func (w *world) conclude() *runs.Outcome {
 	o.Counts.Network, o.Counts.Faults = s.Network.Stats(), s.Engine.Counts()
 	o.Counts.Faults.Add(s.Hazards.Counts())
 	w.workload.Conclude(o)
+	w.adviseOnCas(o.Violations)
 	w.addFingerprints(o)
 	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed())
 	w.exemptProgress()

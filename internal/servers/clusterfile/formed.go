@@ -25,7 +25,7 @@ type Formed struct {
 func (f *File) readFormedLine(server table) Formed {
 	t := server.table(KeyFormed)
 	t.allow("log", "each")
-	key := Formed{Log: t.text("log", ""), Each: t.flag("each", false)}
+	key := Formed{Log: keepingGaps(t.text("log", "")), Each: t.flag("each", false)}
 	if server.has(KeyFormed) && strings.TrimSpace(key.Log) == "" {
 		server.fail(KeyFormed, `must be like { log = "part of a line" }; for an answer, put the key into a [[client]]`)
 	}

@@ -20,10 +20,10 @@ func (f *File) readOperator(file table) []workload.ClientSettings {
 	if len(f.Clients) == maxClients || f.role(keyOperator) != nil {
 		file.fail(keyOperator, "is a further client with the name operator: have at most %d others, with other names", maxClients-1)
 	}
+	restore := f.hideOwnCaptures() // a new member has other ones than the operator knows
 	c, keys := f.protocolFor(t, "remove")
 	t.allow(slices.Concat(keys, ruleKeys(), []string{"find", "remove", "add", "promote", "transfer", "snapshot", "headers", "args", "pause"})...)
 	role := &Role{Name: keyOperator, Line: t.line, Requests: c, Restart: true, Builds: []native.Source{{Env: []string{"GOWORK=off"}}}, NewMemberArgs: t.list("args")}
-	f.checkTexts(t, "args", role.NewMemberArgs...)
 	if at := slices.IndexFunc(file.tables("client"), hasRequests); at >= 0 {
 		role.Ask = slices.Compact(slices.Clone(f.Clients))[at].Ask
 		if !hasRequests(t) {
@@ -45,6 +45,9 @@ func (f *File) readOperator(file table) []workload.ClientSettings {
 	o.Find, o.Remove, o.Add = read("find", requests.Nothing), read("remove", requests.Removal), read("add", requests.Nothing)
 	o.Promote, o.Transfer, o.Snapshot = read("promote", requests.Nothing), read("transfer", requests.Nothing), read("snapshot", requests.Nothing)
 	checkOperator(t, o)
+	restore()
+	f.checkTexts(t, "args", role.NewMemberArgs...)
+	f.checkKindsIn(file, t.line, 1, role.NewMemberArgs)
 	f.Operator, f.Roles, f.Clients = role, append(f.Roles, role), append(f.Clients, role)
 	return []workload.ClientSettings{{
 		Count: 1, Operations: o.Operations(), Final: []string{requests.SettleMembers}, Pause: t.duration("pause", usualPauses*f.Timeout, time.Millisecond, time.Hour),

@@ -29,43 +29,6 @@ type Place struct {
 	Captured map[Capture]string // by steps so far; it does not change
 }
 
-// Capture names a value that a step has captured. Server is 0 if that step runs once for the cluster.
-type Capture struct {
-	Server sim.ProcID
-	Name   string
-}
-
-const wordCaptured = "captured"
-
-// NotCaptured is the error for the name of a value that no step has captured so far.
-type NotCaptured struct {
-	name    string
-	nearest string
-}
-
-func (e NotCaptured) Error() string {
-	if e.nearest == e.name {
-		return fmt.Sprintf("${captured %s}: each server has its own, so only servers can use it; capture it in a step with when = \"once\"", e.name)
-	} else if e.nearest != "" {
-		return fmt.Sprintf("${captured %s}: no earlier [[step]] captures that name; did you mean %s?", e.name, e.nearest)
-	}
-	return fmt.Sprintf(`${captured %s}: no earlier [[step]] has a key like capture = { %[1]s = "field" }`, e.name)
-}
-
-func (p Place) captured(name string) (string, error) {
-	for _, server := range []sim.ProcID{p.Proc, 0} {
-		if value, has := p.Captured[Capture{Server: server, Name: name}]; has {
-			return value, nil
-		}
-	}
-	var names []string
-	for c := range p.Captured {
-		names = append(names, c.Name)
-	}
-	slices.Sort(names)
-	return "", NotCaptured{name: name, nearest: sim.Nearest(name, names)}
-}
-
 const placeholders = "${name}, ${number}, ${index}, ${address}, ${count}, ${setting NAME}, ${servers PATTERN}, ${others PATTERN}, ${servers:KIND PATTERN}, " +
 	"${captured NAME}, ${ca}, ${certificate}, ${private_key}, ${first TEXT}, ${later TEXT}, ${on n1 TEXT}, ${except n1 TEXT}, ${since VERSION TEXT} and ${before VERSION TEXT}; write $${ for a plain ${"
 
@@ -117,8 +80,10 @@ func (p Place) lookUp(word, rest string) (string, error) {
 	case word == "count":
 		return strconv.Itoa(len(p.Servers)), nil
 	}
-	return "", fmt.Errorf("${%s} is unknown: the placeholders are %s", strings.TrimSpace(word+" "+rest), placeholders)
+	return "", fmt.Errorf("${%s} is unknown: the placeholders are %s%s", strings.TrimSpace(word+" "+rest), placeholders, didYouMean(word, placeholderWords))
 }
+
+var placeholderWords = regexp.MustCompile(`\b[a-z_]{2,}\b`).FindAllString(placeholders[:strings.Index(placeholders, ";")], -1)
 
 var serverName = regexp.MustCompile(`^n[1-9]\d?$`)
 
@@ -211,7 +176,11 @@ func (f *File) checkTexts(t table, key string, texts ...string) {
 
 // TrialPlace returns a place with which Expand finds the mistakes of a text.
 func (f *File) TrialPlace() Place {
-	return Place{Proc: 1, Servers: []*Role{{}}, Settings: f.Settings, Values: make([]string, len(f.Settings)), AnyKind: true, Captured: f.captures}
+	var values []string
+	for _, s := range f.Settings {
+		values = append(values, s.Value(0))
+	}
+	return Place{Proc: 1, Servers: []*Role{{}}, Settings: f.Settings, Values: values, AnyKind: true, Captured: f.captures}
 }
 
 // checkKinds refuses placeholders with an unknown kind of server. A table may name a later one, so checkTexts cannot do that.
@@ -219,25 +188,27 @@ func (f *File) checkKinds(file table) {
 	if file.err != nil {
 		return
 	}
-	trial := f.TrialPlace()
-	trial.Servers, trial.AnyKind = f.Servers, false
 	for _, r := range f.Roles {
-		texts := append(slices.Clone(r.Args), r.LeadsLog, r.Formed.Log)
-		for _, p := range slices.Concat(r.Env, r.Files) {
-			texts = append(texts, p.Value)
+		proc := sim.ProcID(1)
+		if slices.Contains(f.Clients, r) {
+			proc = stage.ClientBase + 1
 		}
-		for _, text := range texts {
-			var unknown unknownKind
-			var missing NotCaptured
-			if trial.Proc = 1; slices.Contains(f.Clients, r) {
-				trial.Proc = stage.ClientBase + 1
-			}
-			if _, err := trial.Expand(text); errors.As(err, &missing) {
-				file.failAt(file.find(r.Line, func(line string) bool { return strings.Contains(line, missing.name) }), "%v", err)
-			} else if errors.As(err, &unknown) {
-				line := file.find(r.Line, func(line string) bool { return strings.Contains(strings.ToLower(line), ":"+string(unknown)) })
-				file.failAt(line, "%v: the kinds are %s", err, f.kindNames())
-			}
+		f.checkKindsIn(file, r.Line, proc, append(r.TextsOfStart(), r.Formed.Log))
+	}
+}
+
+// checkKindsIn is checkKinds for the texts of the table in a line.
+func (f *File) checkKindsIn(file table, line int, proc sim.ProcID, texts []string) {
+	trial := f.TrialPlace()
+	trial.Servers, trial.AnyKind, trial.Proc = f.Servers, false, proc
+	for _, text := range texts {
+		var unknown unknownKind
+		var missing NotCaptured
+		if _, err := trial.Expand(text); errors.As(err, &missing) {
+			file.failAt(file.find(line, func(line string) bool { return strings.Contains(line, missing.name) }), "%v", err)
+		} else if errors.As(err, &unknown) {
+			at := file.find(line, func(line string) bool { return strings.Contains(strings.ToLower(line), ":"+string(unknown)) })
+			file.failAt(at, "%v: the kinds are %s", err, f.kindNames())
 		}
 	}
 }

@@ -229,7 +229,7 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 	}
 	for _, means := range requests.Meanings() {
 		own, common := c.readRules(t, means), c.readRules(client, means)
-		if means == requests.Refused && result != requests.Truth {
+		if means == requests.Refused && result != requests.Truth && c.Operator == nil {
 			common = nil // these are for requests with a condition
 		}
 		r.Rules = slices.Concat(r.Rules, own, common)
@@ -253,6 +253,8 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 		client.fail(key, "%v", err)
 	case c.Redis && (r.Body != "" || len(r.Headers) > 0):
 		client.fail(key, `a command of Redis has no body and no headers: write all of it like "SET ${key} ${value}"`)
+	case c.GRPC && r.Field == "" && (key == "get" || key == "read") && result != requests.Nothing:
+		client.fail(key, `must name the field of the answer that has the value, like json = "value"`)
 	case t.has("json") && r.Field == "":
 		t.fail("json", `must name a field, like "value" or "rows.0.value", or be "." for the whole answer`)
 	case slices.Contains([]string{"put", "write", "append", "cas", "create"}, key) && result != requests.Value && !strings.Contains(text, "${value}"):
@@ -269,8 +271,8 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 func (c *RequestClient) ValuesOf(p Place, all ...requests.Request) (values map[string]string, err error) {
 	for _, r := range all {
 		for _, name := range r.Placeholders() {
-			value := "1" // a sample; the operator knows the real one
-			if !c.ofServer && !strings.HasPrefix(name, wordCaptured) {
+			value := sampleValue // the operator knows the real one
+			if isOfClient := !c.ofServer || c.Operator != nil && (name == "client" || name == "sequence"); isOfClient && !strings.HasPrefix(name, wordCaptured) {
 				continue
 			} else if name != "id" || c.Operator == nil {
 				value, err = p.Expand("${" + name + "}")
@@ -320,6 +322,8 @@ func (c *RequestClient) readRules(t table, means requests.Meaning) (rules []requ
 			part, status = "", int64(requests.FirstCode+code)
 		case c.GRPC && strings.TrimSpace(part) == "":
 			t.fail(string(means), `must list codes of gRPC, or parts of answers, like ["NotFound", "not the leader"]`)
+		case c.GRPC && codeLike(part) != "":
+			t.fail(string(means), "%q is not a code of gRPC, so it would be a part of a message: did you mean %s?", part, codeLike(part))
 		case c.GRPC:
 		case !c.Redis && statusInQuotes.MatchString(part):
 			t.fail(string(means), "%q would be a part of the body: write each status without quotes, like [200, 204]", part)
@@ -340,6 +344,32 @@ func codeOf(name string) int {
 	return slices.IndexFunc(requests.Codes(), func(code string) bool {
 		return name == code || isCapital && strings.EqualFold(strings.NewReplacer("_", "", "CANCELLED", "CANCELED").Replace(name), code)
 	})
+}
+
+// codeLike returns the code that a word misspells, or "". A word in small letters can be a part of a message.
+func codeLike(word string) string {
+	const mostMistakes = 1
+	plain := strings.ToLower(strings.ReplaceAll(word, "_", ""))
+	if word == plain || strings.Contains(word, " ") {
+		return ""
+	}
+	for _, code := range requests.Codes() {
+		if len(code) > len("OK") && differences(plain, strings.ToLower(code)) <= mostMistakes {
+			return code
+		}
+	}
+	return ""
+}
+
+// differences returns the length of the longer word, less the letters at the start and at the end that both have.
+func differences(a, b string) int {
+	for a != "" && b != "" && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
+		a, b = a[:len(a)-1], b[:len(b)-1]
+	}
+	return max(len(a), len(b))
 }
 
 // requestedOperations returns equal weights for the operations of the model that each client has, or nil if no client has

@@ -109,7 +109,7 @@ func (f *File) readRole(file, t table, word string) *Role {
 	ready, leads := t.table("ready"), t.table("leads")
 	ready.allow("port", "log")
 	leads.allow("log", "until")
-	r.ReadyPort, r.ReadyLog, r.LeadsLog = uint16(ready.number("port", 0, 1, 65535)), ready.text("log", ""), leads.text("log", "")
+	r.ReadyPort, r.ReadyLog, r.LeadsLog = uint16(ready.number("port", 0, 1, 65535)), ready.text("log", ""), keepingGaps(leads.text("log", ""))
 	if t.has("ready") && r.ReadyPort == 0 && r.ReadyLog == "" {
 		t.fail("ready", `must be like { port = 7000 } or { log = "part of a line" }`)
 	} else if t.has("leads") && r.LeadsLog == "" {

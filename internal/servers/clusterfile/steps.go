@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -40,27 +41,18 @@ type Step struct {
 	Package string // "" for the program of the server
 	Args    []string
 	Env     []Pair
+	OK      []string // parts of an output that means success, whatever the exit code is
+}
+
+// Accepts reports whether a command has succeeded.
+func (s *Step) Accepts(exit native.Exit, output string) bool {
+	return exit == native.Exit{} || slices.ContainsFunc(s.OK, func(part string) bool { return strings.Contains(output, part) })
 }
 
 // RunsFor reports whether a step is for a server. One that runs once is only for the first such server.
 func (s *Step) RunsFor(server sim.ProcID, kind *Role) bool {
 	names := func(name string) bool { return name == stage.NameOf(server) || strings.EqualFold(name, kind.Name) }
 	return (s.on == nil || slices.ContainsFunc(s.on, names)) && !slices.ContainsFunc(s.except, names)
-}
-
-// noteCaptures lets the placeholders of later tables use the values of some steps.
-func (f *File) noteCaptures(steps []table) {
-	f.captures = map[Capture]string{}
-	for _, t := range steps {
-		isOnce := strings.EqualFold(strings.TrimSpace(t.text("when", "")), string(Once))
-		for _, name := range t.table("capture").keys() {
-			for server := range sim.ProcID(maxServers + 1) {
-				if isOnce == (server == 0) {
-					f.captures[Capture{Server: server, Name: strings.ToLower(name)}] = "1234"
-				}
-			}
-		}
-	}
 }
 
 func (f *File) readSteps(file table) {
@@ -77,9 +69,11 @@ func (f *File) readSteps(file table) {
 		if s.When == BeforeFirstStart && i > 0 && f.Steps[i-1].When != BeforeFirstStart {
 			t.fail("when", "steps run in the order of the file: move this one above those that need a running server")
 		}
+		f.checkKindsIn(file, s.Line, 1, s.Texts())
 		f.Steps = append(f.Steps, s)
 	}
 	f.noteCaptures(tables)
+	f.checkCaptures(file)
 }
 
 func (f *File) readStep(t table) *Step {
@@ -97,11 +91,16 @@ func (f *File) readStep(t table) *Step {
 		t.fail("request", "no server runs before its first start: give a command with args, or choose another value for when")
 	case t.has("request"):
 		client, own := f.protocolFor(t, "request")
-		t.allow(slices.Concat(keys, own, requestKeys(), []string{"to"})...)
+		hasNoUse := func(key string) bool { return key == string(requests.Missing) }
+		t.allow(slices.Concat(keys, own, slices.DeleteFunc(requestKeys(), hasNoUse), []string{"to"})...)
 		common := table{document: t.document, path: t.path, line: t.line, values: map[string]any{"request": t.value("request")}}
 		s.Client, s.Request, s.To = client, client.requestIn(t, common, "request", requests.Nothing), f.readTo(t)
-	case t.has("package"), t.has("args"):
-		t.allow(append(keys, "package", "args", "env")...)
+	case t.has("package"), len(t.list("args")) > 0:
+		t.allow(append(keys, "package", "args", "env", "ok")...)
+		s.OK = t.texts("ok")
+		if slices.ContainsFunc(s.OK, func(part string) bool { return strings.Trim(part, " 0123456789") == "" }) {
+			t.fail("ok", `must list parts of what the command prints, like ["already a member"]`)
+		}
 		s.Package, s.Args, s.Env = strings.TrimSpace(t.text("package", "")), t.list("args"), f.readEnv(t)
 		f.checkTexts(t, "args", s.Args...)
 		if strings.HasPrefix(s.Package, "-") || strings.Contains(s.Package, "@") {
@@ -115,6 +114,8 @@ func (f *File) readStep(t table) *Step {
 		field := strings.TrimSpace(capture.text(name, ""))
 		if !settingName.MatchString(strings.ToLower(name)) || field == "" {
 			capture.fail(name, `must be a name of letters, digits, _ and -, with a field of the answer, like token = "auth.token"`)
+		} else if slices.ContainsFunc(s.Capture, func(c Pair) bool { return strings.EqualFold(c.Key, name) }) {
+			capture.fail(name, "appears twice, in two spellings: delete one")
 		} else if s.Client != nil && s.Client.GRPC {
 			s.Client.Types.usePath(field)
 		}
@@ -139,6 +140,9 @@ func (f *File) FirstFor(s *Step, servers int) sim.ProcID {
 // readServers reads names of servers or of their kinds.
 func (f *File) readServers(t table, key string) []string {
 	names := t.texts(key)
+	if key == "on" && t.has(key) && len(names) == 0 {
+		t.fail(key, `must list servers, like ["n1"]`)
+	}
 	for _, name := range names {
 		if f.numberOf(name, slices.Max(f.ServerCounts())) == 0 && !slices.Contains(f.Servers, f.role(name)) {
 			t.fail(key, "%q: must be a server like n1, or the name of a table of servers: %s", name, f.kindNames())

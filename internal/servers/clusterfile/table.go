@@ -116,13 +116,21 @@ func (t table) allow(known ...string) {
 	seen := make(map[string]bool)
 	for _, key := range t.keys() {
 		if lower := strings.ToLower(key); !slices.Contains(known, lower) {
-			t.fail(key, "unknown key: the keys here are %s", strings.Join(known, ", "))
+			t.fail(key, "unknown key: the keys here are %s%s", strings.Join(known, ", "), didYouMean(lower, known))
 		} else if seen[lower] {
 			t.fail(key, "appears twice, in two spellings: delete one")
 		} else {
 			seen[lower] = true
 		}
 	}
+}
+
+// didYouMean returns the end of an error, or "" if no word is near.
+func didYouMean(word string, known []string) string {
+	if nearest := sim.Nearest(word, known); nearest != "" && nearest != word {
+		return "; did you mean " + nearest + "?"
+	}
+	return ""
 }
 
 func (t table) value(key string) any {

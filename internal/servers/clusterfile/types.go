@@ -58,7 +58,8 @@ func (f *File) readTypes(t table) *Types {
 }
 
 func (types *Types) use(t table, key string, call requests.Call, r requests.Request) {
-	wanted := grpcclient.Call{Method: call.Method, Body: call.Body}
+	isRead := (key == "get" || key == "read") && r.Result != requests.Nothing
+	wanted := grpcclient.Call{Method: call.Method, Body: call.Body, IsText: isRead && !r.Base64}
 	for _, path := range []string{r.Field, r.Version} {
 		wanted.Paths = append(wanted.Paths, requests.PartsOf(path))
 	}

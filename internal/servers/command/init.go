@@ -90,7 +90,7 @@ For your own server, run init cluster in the root of its module.
 	return err
 }
 
-// initOwn writes a file for the first of some main packages. It also writes the module sim: other protocols than HTTP and
+// initOwn writes a file for the first of some main packages. It also writes the module sim: other protocols than HTTP, gRPC and
 // Redis need its client, and scripts of users rely on it.
 func initOwn(cmd *cobra.Command, folder string, mains []string) error {
 	file, module := filepath.Join(folder, clusterfile.FileName), filepath.Join(folder, "sim")
@@ -114,7 +114,7 @@ func initOwn(cmd *cobra.Command, folder string, mains []string) error {
 		if err := writeWorkspace(folder, module); err != nil {
 			return err
 		}
-		text += fmt.Sprintf("\n%s has a Go client for other protocols than HTTP and Redis. If you need none, delete it.\n", module)
+		text += fmt.Sprintf("\n%s has a Go client for other protocols than HTTP, gRPC and Redis. If you need none, delete it.\n", module)
 	}
 	_, err := fmt.Fprint(cmd.OutOrStdout(), text)
 	return err

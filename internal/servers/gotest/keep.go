@@ -63,8 +63,8 @@ func (k *Kept) copyFiles(disk native.Remains) {
 		return
 	}
 	k.copied = true
-	for name, info := range disk.Written {
-		if info.Mode&linux.ModeType == linux.ModeFile && k.err == nil {
+	for name, info := range disk.All {
+		if info.Mode&linux.ModeType == linux.ModeFile && disk.IsWritten(info) && k.err == nil {
 			k.err = k.copyFile(disk, name)
 		}
 	}

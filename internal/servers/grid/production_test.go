@@ -46,6 +46,10 @@ func TestOperatorReplacesMembers(t *testing.T) {
 	if r := (cell{bug: noBug, setup: refused}).campaign(t, "", "--seeds", "1-10"); r.ExitCode != cli.ExitInconclusive {
 		t.Errorf("an operator that replaces no server earns a pass: %v", r)
 	}
+	wrongPath := setup{tables: operator + `snapshot = "PATCH /no/such/path"`}
+	if r := (cell{bug: noBug, setup: wrongPath}).campaign(t, "", "--seeds", "1-10"); r.ExitCode != cli.ExitInconclusive {
+		t.Errorf("an operator that takes no snapshot earns a pass: %v", r)
+	}
 }
 
 func TestMistakesInProductionFiles(t *testing.T) {
@@ -62,6 +66,8 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		{"grpc", "0.value", "0.valeu", cli.ExitUsage, "did you mean value?"},
 		{"grpc", "0.value", "value", cli.ExitUsage, "put a position before it"},
 		{"grpc", "${base64 ${key}}", "${key}", cli.ExitUsage, "the field key has bytes"},
+		{"grpc", `missing = ["NOT_FOUND"]`, `missing = ["NotFund"]`, cli.ExitUsage, "did you mean NotFound?"},
+		{"grpc", `, json = "0.value"`, "", cli.ExitUsage, "must name the field of the answer"},
 		{"grpc", `"put"`, "7", cli.ExitUsage, "the body does not fit Request"},
 		{"steps", "${captured token}", "${captured tokn}", cli.ExitUsage, "did you mean token?"},
 		{"steps", `["make-key"]`, `["-no-such-flag"]`, cli.ExitUsage, "has failed: \"exit code 2 after: "},

@@ -52,6 +52,7 @@ type Wanted struct {
 type Call struct {
 	Method, Body string
 	Paths        [][]string // of fields of its answer
+	IsText       bool       // the first of them is compared as it is, so it must not have bytes
 }
 
 // Mistake is a request that does not fit the types.

@@ -32,16 +32,17 @@ type Alone struct {
 	Patience time.Duration // see Config
 	Output   io.Writer
 
-	Hostname   string              // "" is n1
-	Date       int64               // of the start, in nanoseconds since 1970; 0 is 1 January 2027
-	Env        []string            // NAME=value, besides HOME
-	Processors int                 // see Config
-	Alias      files.Alias         // of a folder among Files
-	Programs   []Program           // that tests can start, besides their own
-	Scheduler  Scheduler           // may be nil
-	Watcher    Watcher             // may be nil
-	Race       func(report string) // see Config
-	Debug      func(pid int) bool  // see Config
+	ErrorOutput func([]byte)        // see Config
+	Hostname    string              // "" is n1
+	Date        int64               // of the start, in nanoseconds since 1970; 0 is 1 January 2027
+	Env         []string            // NAME=value, besides HOME
+	Processors  int                 // see Config
+	Alias       files.Alias         // of a folder among Files
+	Programs    []Program           // that tests can start, besides their own
+	Scheduler   Scheduler           // may be nil
+	Watcher     Watcher             // may be nil
+	Race        func(report string) // see Config
+	Debug       func(pid int) bool  // see Config
 	// Again is called after each end of the program. If it returns arguments, the program starts again with these, on a
 	// fresh disk and with a new Limit. It may be nil.
 	Again func(Exit) (args []string)
@@ -56,17 +57,24 @@ type Remains struct {
 	began     int64  // nanoseconds since 1970
 }
 
-// Written yields the paths of the plain files that the program has made or changed, and of the folders that it has made. It follows no link.
-func (r Remains) Written(yield func(string, linux.Stat) bool) {
+// IsWritten reports whether the program has made a file, a folder or a link, or has changed a file.
+func (r Remains) IsWritten(info linux.Stat) bool {
+	return info.Inode > r.lastInode || info.Mode&linux.ModeType != linux.ModeDirectory && info.Modified > r.began
+}
+
+// All yields the paths of the plain files, folders and symbolic links. It follows no link.
+func (r Remains) All(yield func(string, linux.Stat) bool) {
 	for paths := []string{"/"}; len(paths) > 0; paths = paths[1:] {
 		info, _ := r.Stat(nil, paths[0], false) // its folder has listed it
-		isFolder := info.Mode&linux.ModeType == linux.ModeDirectory
-		if (info.Inode > r.lastInode || !isFolder && info.Modified > r.began) && !yield(paths[0], info) {
+		if !yield(paths[0], info) {
 			return
+		}
+		if info.Mode&linux.ModeType != linux.ModeDirectory {
+			continue
 		}
 		if folder, errno := r.Open(nil, paths[0], linux.O_DIRECTORY, 0); errno == 0 {
 			folder.ReadDir(func(e files.Entry) bool {
-				if e.Type == linux.ModeFile || e.Type == linux.ModeDirectory && e.Name != "." && e.Name != ".." {
+				if e.Type == linux.ModeFile || e.Type == linux.ModeLink || e.Type == linux.ModeDirectory && e.Name != "." && e.Name != ".." {
 					paths = append(paths, path.Join(paths[0], e.Name))
 				}
 				return true
@@ -92,6 +100,7 @@ func (r Remains) Content(name string, most int64) ([]byte, linux.Errno) {
 type File struct {
 	Name    string
 	Content []byte
+	Mode    uint32 // its permissions; 0 is 0o755
 }
 
 // ErrStuck is the error of a process that still runs at Alone.Limit.
@@ -212,7 +221,7 @@ func (m *loneMachine) assemble(a Alone) error {
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Digest: k.Digest(),
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
-		Output: func(b []byte) { _, _ = a.Output.Write(b) },
+		Output: func(b []byte) { _, _ = a.Output.Write(b) }, ErrorOutput: a.ErrorOutput,
 		Files: files.New(files.Config{
 			Disk: m.disk, Alias: a.Alias,
 			Now: func() int64 { return a.date() + int64(k.Now()) },
@@ -232,7 +241,7 @@ func (m *loneMachine) assemble(a Alone) error {
 		m.config.Files.Put(f.Path, []byte(f.Text), f.Mode)
 	}
 	for _, f := range append([]File{{Name: m.config.Args[0]}}, a.Files...) {
-		if errno := m.config.Files.PutLazily(f.Name, f.Content, 0o755); errno != 0 {
+		if errno := m.config.Files.PutLazily(f.Name, f.Content, cmp.Or(f.Mode, 0o755)); errno != 0 {
 			return fmt.Errorf("the file %s cannot be written: %v", f.Name, errno)
 		}
 	}

@@ -126,7 +126,7 @@ func (m *member) start(program *Program, r startRequest) (*member, error) {
 	}
 	child := &member{child: &Child{Program: program.Name}, parent: m, group: r.group, orphanSignal: r.orphanSignal}
 	c := m.config
-	c.Args, c.Env, c.Dir, c.Output, c.Debug = r.args, r.env, r.dir, nil, nil
+	c.Args, c.Env, c.Dir, c.Output, c.ErrorOutput, c.Debug = r.args, r.env, r.dir, nil, nil, nil
 	if c.Seed = m.random.Uint64(); c.Scheduler != nil {
 		c.Seed = c.Scheduler.StartsChild(child.child)
 	}

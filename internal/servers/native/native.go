@@ -64,6 +64,8 @@ type Config struct {
 	Clock func() (monotonic, wall int64)
 	// Output gets what the process writes to its standard output and error. It must not keep the bytes.
 	Output func([]byte)
+	// ErrorOutput gets the standard error in place of Output, unless it is nil.
+	ErrorOutput func([]byte)
 	// FileWritten gets what the program writes to a file of the disk, with the path by which it has opened the file. It
 	// must not keep the bytes, and may be nil.
 	FileWritten func(path string, b []byte)

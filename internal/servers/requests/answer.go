@@ -130,19 +130,23 @@ func (r Request) values(a answer) (texts []string, found bool) {
 }
 
 // PartsOf splits a path in JSON into names, positions, and filters such as the one in members[name=n1].id.
+// A dot after a backslash is a part of a name.
 func PartsOf(path string) (parts []string) {
-	for rest := strings.TrimPrefix(path, "$."); rest != ""; {
+	const plainDot = "\x00"
+	for rest := strings.ReplaceAll(strings.TrimPrefix(path, "$."), `\.`, plainDot); rest != ""; {
 		end := strings.IndexAny(rest+".", ".[]")
 		if inner, _, _ := strings.Cut(rest, "]"); rest[0] == '[' && strings.Contains(inner, "=") {
 			rest, end = rest[1:], len(inner)-1
 		}
 		if end > 0 {
-			parts = append(parts, rest[:end])
+			parts = append(parts, strings.ReplaceAll(rest[:end], plainDot, "."))
 		}
 		rest = rest[max(end, 1):]
 	}
 	return parts
 }
+
+func inPath(text string) string { return strings.ReplaceAll(text, ".", `\.`) }
 
 // valuesAt returns the texts at a path in a document of JSON: none for null, and one for each element of an array.
 func valuesAt(document, path string) (texts []string, found bool) {

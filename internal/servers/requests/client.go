@@ -31,15 +31,16 @@ type report struct {
 // client carries out operations, one at a time.
 type client struct {
 	Table
-	setUp      int // how many requests of Setup have succeeded, with HTTP
-	setupFails int
-	usual      usualFields // nil until an answer to a read has had the form that the table describes
-	casCreates bool        // a cas that expects no value has succeeded
-	caller     Caller
-	versions   map[string]string // by value
-	operating  operating
-	final      bool                               // the faults have ended
-	order      func(action string, server Server) // tells the simulator what an operator does to a machine
+	setUp         int // how many requests of Setup have succeeded, with HTTP
+	setupFails    int
+	usual         usualFields // nil until an answer to a read has had the form that the table describes
+	casCreates    bool        // a cas that expects no value has succeeded
+	caller        Caller
+	versions      map[string]string // by value
+	readsVersions bool              // an answer to a read has had the field of the key version
+	operating     operating
+	final         bool                               // the faults have ended
+	order         func(action string, server Server) // tells the simulator what an operator does to a machine
 }
 
 // carryOut does an operation. It returns by the deadline.
@@ -81,7 +82,7 @@ func (c *client) server(host string) Server {
 
 // ask sends a request to the server of the operation, and to others as long as the answers say so.
 func (c *client) ask(r Request, op operation, deadline time.Time) report {
-	r.Field, _ = op.fill(r.Field, asItIs) // Check has seen it
+	r.Field, _ = op.fill(r.Field, inPath) // Check has seen it
 	at, untried := (target{Server: c.server(op.Server)}), c.asked()
 	var followed []redirect
 	for hops := 0; ; {

@@ -46,13 +46,21 @@ func (a answer) code() string {
 	return ""
 }
 
+var (
+	nameOfMethod   = regexp.MustCompile(`^/?([\w.]+/)?[\w.]+$`)
+	nameOfMetadata = regexp.MustCompile(`^[\w.-]+$`)
+)
+
 // callOf returns the call for an operation.
 func callOf(r Request, op operation) (call Call, err error) {
-	if len(r.Words) != 1 || !regexp.MustCompile(`^/?([\w.]+/)?[\w.]+$`).MatchString(r.Words[0]) {
+	if len(r.Words) != 1 || !nameOfMethod.MatchString(r.Words[0]) {
 		return call, errors.New(`must be a service and a method, like "kv.Store/Get"`)
 	}
 	call = Call{Method: r.Words[0], Body: "{}", Metadata: map[string]string{}}
 	for name, text := range r.Headers {
+		if !nameOfMetadata.MatchString(name) {
+			return call, fmt.Errorf("the header %q must have only letters, digits, '-', '_' and '.'", name)
+		}
 		if call.Metadata[name], err = op.fill(text, asItIs); err != nil {
 			return call, err
 		}

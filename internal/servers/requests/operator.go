@@ -159,8 +159,9 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 		end = c.askAbout(o.Add, op, r.server, through, "", deadline)
 	case r.phase == adding: // the server joins by itself
 		if r.newID, end = c.find(op, r.server, through, deadline); r.newID == "" {
-			end = lacking(end, "it has not joined yet")
+			return lacking(end, "it has not joined yet")
 		}
+		end = c.askAllFor(r.newID, r.server, op, deadline) // a server that lags still lists the old member
 	case o.Promote != nil:
 		end = c.askAbout(o.Promote, op, r.server, through, r.newID, deadline)
 	}
@@ -185,10 +186,17 @@ func (c *client) remove(r *replacement, op operation, through Server, deadline t
 		id, found := c.find(op, r.server, through, deadline)
 		isGone = found.Is == answered && id == ""
 	}
+	if end.Advice != "" {
+		end.Advice = "No rule covers this answer. If it means that the cluster keeps this member, list it under refused for remove; if the member is gone, under missing"
+	}
 	switch {
-	case !isGone && (!r.doubtful || isRefused) && c.operating.haunted == "":
+	case !isGone && (isRefused || !r.doubtful && c.operating.haunted == ""):
 		c.operating.current = nil
 		c.order("reinstate", r.server)
+		if c.operating.haunted != "" && c.final { // the refusal shows that no late request has removed it
+			c.operating.haunted = ""
+			c.order("rejoined", r.server)
+		}
 		return end
 	case !isGone:
 		return end
@@ -215,15 +223,26 @@ func (c *client) addWithNewID(r *replacement, op operation, through Server, dead
 	case id == "":
 		return lacking(c.askAbout(c.Operator.Add, op, r.server, through, "", deadline), "it is not among the members yet")
 	}
-	for _, other := range c.others(r.server) {
-		known, end := c.find(op, r.server, other, deadline)
-		if isDown := op.Final && end.Is == failed && end.last == (answer{}); known != id && !isDown {
+	end = c.askAllFor(id, r.server, op, deadline)
+	if end.Is == answered {
+		r.phase, r.newID = promoting, id
+		c.order("rejoin", r.server)
+	}
+	return end
+}
+
+// askAllFor has an answer if all other servers list a member with an id.
+func (c *client) askAllFor(id string, member Server, op operation, deadline time.Time) report {
+	last := report{Is: answered}
+	for _, other := range c.others(member) {
+		known, end := c.find(op, member, other, deadline)
+		if isDown := op.Final && end.Is == failed && end.last == (answer{}); known == id {
+			last = end
+		} else if !isDown {
 			return lacking(end, other.Name+" does not know the new member yet")
 		}
 	}
-	r.phase, r.newID = promoting, id
-	c.order("rejoin", r.server)
-	return end
+	return last
 }
 
 func (c *client) finish(r *replacement) {
@@ -245,7 +264,7 @@ func (c *client) find(op operation, member, at Server, deadline time.Time) (id s
 		return "", end
 	}
 	op.values = c.valuesOf(member, "")
-	field, _ := op.fill(c.Operator.Find.Field, asItIs) // Check has seen it
+	field, _ := op.fill(c.Operator.Find.Field, inPath) // Check has seen it
 	if ids, _ := valuesAt(end.last.text, field); len(ids) == 1 {
 		id = ids[0]
 	}

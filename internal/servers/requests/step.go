@@ -14,8 +14,9 @@ type Step struct {
 
 // These are the exit codes of a step without success.
 const (
-	StepFailed  = 1
-	StepUnknown = 3 // the request may have got there, and no answer has come back
+	StepFailed     = 1
+	StepUnanswered = 3 // the request may have got there, and no answer has come back
+	StepUnclear    = 4 // no rule says that the answer means no effect
 )
 
 // doStep returns the exit code.
@@ -26,8 +27,11 @@ func (c *client) doStep() int {
 		return 0
 	}
 	fmt.Println(end.Text)
-	if end.Is == unknown && end.last == (answer{}) {
-		return StepUnknown
+	switch {
+	case end.Is != unknown:
+		return StepFailed
+	case end.last == answer{}:
+		return StepUnanswered
 	}
-	return StepFailed
+	return StepUnclear
 }

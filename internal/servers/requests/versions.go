@@ -11,8 +11,8 @@ import (
 // noVersion is that of a key without a value.
 const noVersion = "0"
 
-// noteVersion remembers the version of the value that an operation has read or written. A read without one is an error, because
-// no cas could then reach a server.
+// noteVersion remembers the version of the value that an operation has read or written. If no read has had one by the end,
+// the file names the wrong field, and the final read fails.
 func (c *client) noteVersion(r Request, op operation, end *report) {
 	if c.versions == nil {
 		c.versions = map[string]string{}
@@ -26,7 +26,8 @@ func (c *client) noteVersion(r Request, op operation, end *report) {
 	case end.Is != answered || end.Answer == false || value == "":
 	case len(versions) == 1 && versions[0] != "":
 		c.versions[value] = versions[0]
-	case r.Result == Value && r.hasField(end.last):
+		c.readsVersions = c.readsVersions || r.Result == Value
+	case r.Result == Value && r.hasField(end.last) && op.Final && !c.readsVersions:
 		end.Is, end.Answer, end.Text = failed, nil, end.Server+" answers "+end.last.String()
 		end.Advice = "Correct the key version: the answer has no field " + r.Version
 	}

@@ -49,6 +49,11 @@ func IsLoss(v checker.Violation) bool {
 	return v.Rule == writeLost || strings.HasPrefix(v.Mark, lostMark)
 }
 
+// IsWrongCas reports whether a cas has succeeded or failed wrongly, although no server has started again.
+func IsWrongCas(v checker.Violation) bool {
+	return v.Mark == harm{kind: wrongSuccess, verb: "cas"}.mark() || v.Mark == harm{kind: wrongRefusal, verb: "cas"}.mark()
+}
+
 func (h harm) mark() string {
 	switch h.kind {
 	case oldValue:

@@ -20,6 +20,7 @@ import (
 type call struct {
 	Method, Body string
 	Paths        [][]string
+	IsText       bool
 }
 
 type mistake struct {
@@ -58,8 +59,8 @@ func checkCall(all []protoreflect.MethodDescriptor, c call, types *dynamicpb.Typ
 		}
 		return &mistake{Problem: fmt.Sprintf("the body does not fit %s: %s", method.Input().Name(), problem)}
 	}
-	for _, path := range c.Paths {
-		if m := checkPath(method.Output(), method.IsStreamingServer(), path); m != nil {
+	for i, path := range c.Paths {
+		if m := checkPath(method.Output(), method.IsStreamingServer(), path, c.IsText && i == 0); m != nil {
 			return m
 		}
 	}
@@ -112,8 +113,8 @@ func checkFields(message protoreflect.MessageDescriptor, body json.RawMessage) *
 	return nil
 }
 
-// checkPath follows a path through an answer.
-func checkPath(message protoreflect.MessageDescriptor, isList bool, path []string) *mistake {
+// checkPath follows a path through an answer. With isText, it must not lead to bytes.
+func checkPath(message protoreflect.MessageDescriptor, isList bool, path []string, isText bool) *mistake {
 	for _, part := range path {
 		name, _, isFilter := strings.Cut(part, "=")
 		_, notNumber := strconv.Atoi(part)
@@ -121,7 +122,7 @@ func checkPath(message protoreflect.MessageDescriptor, isList bool, path []strin
 		case isList && !isFilter && notNumber != nil:
 			return &mistake{Problem: fmt.Sprintf("%s is a field of the elements of a list or a stream: put a position before it, like 0.%[1]s", part)}
 		case isList && isFilter:
-			if m := checkPath(message, false, strings.Split(name, ".")); m != nil {
+			if m := checkPath(message, false, strings.Split(name, "."), false); m != nil {
 				return m
 			}
 			isList = false
@@ -137,6 +138,8 @@ func checkPath(message protoreflect.MessageDescriptor, isList bool, path []strin
 				return lacksField(message, part)
 			} else if field.IsMap() {
 				return nil
+			} else if isText && field.Kind() == protoreflect.BytesKind {
+				return &mistake{Problem: fmt.Sprintf("the field %s has bytes, which JSON gives in base64: add base64 = true", part)}
 			}
 			message, isList = field.Message(), field.IsList()
 		}

@@ -133,6 +133,11 @@ func (fs *FS) Put(path string, content []byte, mode uint32) linux.Errno {
 	return fs.give(given{path: path, content: content, mode: mode & permissions})
 }
 
+// PutUntilWipe is Put for a file that a wipe removes.
+func (fs *FS) PutUntilWipe(path string, content []byte, mode uint32) linux.Errno {
+	return fs.setup(func() linux.Errno { return fs.put(given{path: path, content: content, mode: mode & permissions}) })
+}
+
 func (fs *FS) give(g given) linux.Errno {
 	errno := fs.setup(func() linux.Errno { return fs.put(g) })
 	if errno == 0 {

@@ -16,13 +16,25 @@ import (
 var (
 	join    = flag.String("join", "", "the host of the leader")
 	mistake = flag.String("mistake", "", "what goes wrong")
+	tell    = flag.String("tell", "", "send a note to this host, and exit")
 )
 
 func main() {
 	log.SetFlags(0)
 	flag.Parse()
+	if *tell != "" {
+		if _, err := http.Get("http://" + *tell + ":8000/note?command-for-" + *tell); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
+	http.HandleFunc("/note", func(_ http.ResponseWriter, r *http.Request) { log.Print("has got ", r.URL.RawQuery) })
+	http.HandleFunc("/unseal", unseal(os.Mkdir("sealed", 0o700) != nil))
 	conf, _ := os.ReadFile("/etc/conf")
 	log.Printf("starts in %s with %q and %q", time.Now().Format(time.DateOnly), os.Args[1:], conf)
+	if keys, _ := os.ReadDir("keys"); keys != nil {
+		log.Print("has the keys ", keys)
+	}
 	if name, _ := os.Hostname(); name == "n1" {
 		lead()
 	} else {
@@ -94,4 +106,21 @@ func follow() {
 	http.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, "http://n1:8000"+r.URL.Path, http.StatusTemporaryRedirect)
 	})
+}
+
+// unseal answers a step. After a restart, the query says what goes wrong.
+func unseal(isRestart bool) http.HandlerFunc {
+	var attempts atomic.Int32
+	return func(w http.ResponseWriter, r *http.Request) {
+		switch first := attempts.Add(1) == 1; {
+		case r.URL.RawQuery == "only-once" && !first, isRestart && r.URL.RawQuery == "unclear" && !first:
+			http.Error(w, "already done", http.StatusConflict)
+		case !isRestart:
+			fmt.Fprint(w, `{"token": "t", "empty": null}`)
+		case r.URL.RawQuery == "hangs":
+			<-r.Context().Done()
+		default:
+			http.Error(w, fmt.Sprint("attempt ", attempts.Load(), " has failed"), http.StatusInternalServerError)
+		}
+	}
 }

@@ -1,0 +1,55 @@
+package requests
+
+import (
+	"slices"
+	"testing"
+	"time"
+)
+
+// withOperator returns a bench whose servers always give these answers, and the orders of its operator.
+func withOperator(t *testing.T, o Operator, answers ...string) (*bench, *[]string) {
+	b, orders := withHTTP(t, answers...), new([]string)
+	for i, s := range b.Servers {
+		b.Servers[i].Values = map[string]string{"name": s.Name, "address": "10.0.0." + s.Name[1:]}
+	}
+	b.Operator, b.order = &o, func(action string, s Server) { *orders = append(*orders, action+" "+s.Name) }
+	return b, orders
+}
+
+func soon() time.Time { return time.Now().Add(time.Minute) }
+
+func TestOneStaleListIsNotAJoin(t *testing.T) {
+	const listed, absent = `200 {"10.0.0.3": {"id": "n3"}}`, `200 {}`
+	find := Operator{Find: &Request{Words: []string{"GET", "/"}, Field: "${address}.id"}, Remove: &Request{Words: []string{"POST", "/${name}"}}}
+	for first, want := range map[string]phase{listed: promoting, absent: adding} {
+		b, _ := withOperator(t, find, first, listed, listed)
+		r := &replacement{server: b.Servers[2], phase: adding}
+		b.advance(r, operation{}, soon())
+		if r.phase != want {
+			t.Errorf("with %s from n1, the phase is %d, want %d", first, r.phase, want)
+		}
+	}
+}
+
+func TestARefusalShowsThatAServerIsAMember(t *testing.T) {
+	remove := &Request{Words: []string{"POST", "/${name}"}, Result: Removal, Rules: []Rule{{Means: Refused, Status: 409}}}
+	b, orders := withOperator(t, Operator{Remove: remove, Add: remove}, "409", "409", "409")
+	b.operating.haunted = "n3"
+	for range 2 {
+		b.carryOut(operation{Name: SettleMembers, Server: "n1", Final: true}, time.Now().Add(time.Second))
+	}
+	if want := []string{"retire n3", "reinstate n3", "rejoined n3"}; !slices.Equal(*orders, want) {
+		t.Errorf("got %v, want %v", *orders, want)
+	}
+}
+
+func TestAReadWithoutItsVersionReachesTheModel(t *testing.T) {
+	b := withHTTP(t, `200 {"value": "invented"}`)
+	b.Operations = map[string]Request{"get": {Words: []string{"GET", "/"}, Result: Value, Field: "value", Version: "rev"}}
+	if end := b.carryOut(operation{Name: "get", Server: "n1"}, soon()); end.Answer != "invented" {
+		t.Errorf("got %+v", end)
+	}
+	if end := b.carryOut(operation{Name: "get", Server: "n1", Final: true}, soon()); end.Is != failed || end.Advice == "" {
+		t.Errorf("no read has had a version, and the last one gives %+v", end)
+	}
+}
