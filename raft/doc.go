@@ -9,7 +9,7 @@
 // A returned error means that the input was wrong. A panic means that a guarantee of Raft, or a
 // duty of the host towards the core, was broken. The panic names it.
 //
-// A code such as (R10) in a comment is the number of a planted bug in docs/planted-bugs.md, which
+// A code such as (R10) in a comment is the number of a planted bug in docs/evidence/planted-bugs.md, which
 // breaks the rule of that comment.
 //
 // Terms:

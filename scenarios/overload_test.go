@@ -27,7 +27,7 @@ func (l *load) Operation(o world.Metered) {
 
 // Each step of a server takes 5 ms. Thirty clients with three operations at a time pause less and less,
 // until they offer twice the best throughput. The cluster must keep its first leader, and 80 % of this
-// throughput. With -v, the test prints the figures of docs/figures.md.
+// throughput. With -v, the test prints the figures of docs/evidence/figures.md.
 func TestOverload(t *testing.T) {
 	sweep.Costly(t, "makes many runs")
 	const seconds = 20

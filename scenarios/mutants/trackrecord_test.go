@@ -22,11 +22,11 @@ import (
 	"raftsim/scenarios/simtest"
 )
 
-// The track record has the bugs that this project has fixed. Each has a row in docs/planted-bugs.md,
+// The track record has the bugs that this project has fixed. Each has a row in docs/evidence/planted-bugs.md,
 // and two files in testdata/seeds: NAME.patch puts the bug back, and NAME.seed shows it.
 const (
 	root        = "../.."
-	pageFile    = root + "/docs/planted-bugs.md"
+	pageFile    = root + "/docs/evidence/planted-bugs.md"
 	seedsFolder = root + "/testdata/seeds"
 )
 

@@ -1,5 +1,5 @@
 // Command knownbugs keeps the evidence of the examples true. It replays their stored cases, measures how long general
-// campaigns take to find their known bugs, and writes the tables of docs/findings.md, of the README and of each example.
+// campaigns take to find their known bugs, and writes the tables of docs/evidence/findings.md, of the README and of each example.
 // Run it in the root of the repository. Without arguments, it lists its flags.
 //
 //	go run ./internal/servers/knownbugs replay               # each stored case must show its finding

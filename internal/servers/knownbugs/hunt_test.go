@@ -39,7 +39,7 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	}
 	// This budget allows one run. Its violation is no hit, because no event fits.
 	command(t, 0, "measure --store store --budget 1ns -v", "unused-1: finished; 1 runs", "1 x LIN/own-judge", "seed 1000000000")
-	page(" --store store", "before\n", "bugs.toml): 0 of 2 known bugs found", "| no: search | more than ", "| no: judge |  |", "after\n")
+	page(" --store store", "before\n", "bugs.toml): 0 of 2 known bugs found", "| no: not reached | more than ", "| no: no judge sees it |  |", "after\n")
 
 	// Results by other signs do not count. The campaigns find the hits among their earlier runs.
 	bugs := strings.Replace(rejected, ", 'NEVER'", "", 1)
@@ -50,7 +50,7 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	// A case alone does not make a bug found.
 	write("examples/log/X.seed", string(must(os.ReadFile("store/log-default-server-arg-unused-1/X.seed"))))
 	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "case = 'X.seed'\norigin = 'search'\nwhy", 1))
-	page("", "bugs.toml): 0 of 1", "| no: search |", "(examples/log/X.seed)")
+	page("", "bugs.toml): 0 of 1", "| no: not reached |", "(examples/log/X.seed)")
 
 	bugs = strings.Replace(bugs, `missed = "search"`, "case = 'X.seed'\norigin = 'search'", 1)
 	write("examples/log/bugs.toml", bugs)

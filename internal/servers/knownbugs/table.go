@@ -184,6 +184,11 @@ func (all results) score(s *system) string {
 	return fmt.Sprintf("%d of %d", found, listed)
 }
 
+// missWords explains the values of the key missed.
+var missWords = map[string]string{
+	"workload": "an operation is missing", "fault": "a fault is missing", "judge": "no judge sees it", "search": "not reached",
+}
+
 // writeBugs writes the table of the known bugs of a system.
 func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 	if len(s.bugs) == 0 {
@@ -194,12 +199,12 @@ func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 	for _, b := range s.bugs {
 		state := "yes"
 		if !all.found(s, b) {
-			state = "no: " + cmp.Or(b.Missed, "search")
+			state = "no: " + missWords[cmp.Or(b.Missed, "search")]
 		}
 		if b.Further {
-			state += ", further"
+			state += "; not counted: not on our list"
 		} else if b.Control {
-			state += ", control"
+			state += "; not counted: documented behaviour"
 		}
 		size, err := o.caseCell(s, b)
 		if err != nil {

@@ -1,5 +1,5 @@
 // Package old runs former releases of etcd's Raft in this project's simulator, to show the defects that
-// they had. docs/found-in-the-wild.md lists them.
+// they had. docs/evidence/findings.md lists them.
 //
 // A file such as v3.5.36.mod stands for each release, and replaces go.mod:
 //

@@ -62,15 +62,13 @@ func TestCasesFailUntilPatched(t *testing.T) {
 	}
 }
 
-// The commands of the pages give the results that they state.
-func TestFoundInTheWild(t *testing.T) {
-	pagetest.Complete(t, "docs/found-in-the-wild.md")
-	pagetest.Check(t, "docs/found-in-the-wild.md", "scenarios/hosted", pagetest.Options{
+// The commands of the README give the results that it states.
+func TestPage(t *testing.T) {
+	pagetest.Complete(t, "scenarios/hosted/hashicorp/README.md")
+	pagetest.Check(t, "scenarios/hosted/hashicorp/README.md", "scenarios/hosted", pagetest.Options{
 		Long:          func(command string) bool { return strings.Contains(command, " campaign ") },
 		CampaignFlags: "--shrink 0",
 	})
-	pagetest.Complete(t, "scenarios/hosted/hashicorp/README.md")
-	pagetest.Check(t, "scenarios/hosted/hashicorp/README.md", "scenarios/hosted", pagetest.Options{})
 }
 
 // The leader keeps its office while its disk hangs, so the cluster stops. Without the hang, the same case
