@@ -10,9 +10,9 @@
 //	LIVE/no-leader, first in mixed seed 3
 //	... no leader 10s after all faults ended.
 //
-// "cd" names the folder of all later commands, from the root of the repository. The command must print
-// the words of the result in this order. Spaces and line ends do not count. The word "..." stands for any
-// words, and the output may have more words before and after the result.
+// "cd" names the folder of all later commands, from the root of the repository; one that begins with ".." goes up from
+// the last folder. The command must print the words of the result in this order. Spaces and line ends do not count.
+// The word "..." stands for any words, and the output may have more words before and after the result.
 //
 // A fence for go or toml is a listing, which has no commands.
 package pagetest
@@ -68,6 +68,8 @@ func parse(text string) (p page) {
 			last := &p.commands[len(p.commands)-1]
 			code, continued = strings.CutSuffix(code, `\`)
 			last.text += code
+		case isCommand && isCd && strings.HasPrefix(to, ".."):
+			folder, open = path.Join(folder, to), false
 		case isCommand && isCd:
 			folder, open = path.Clean(to), false
 		case isCommand:

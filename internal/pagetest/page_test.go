@@ -32,6 +32,13 @@ func TestParse(t *testing.T) {
 	}
 }
 
+func TestCdGoesUp(t *testing.T) {
+	p := parse("    $ cd a/b\n    $ cd ../..\n    $ echo one\n")
+	if want := []command{{3, ".", "echo one", ""}}; !slices.Equal(p.commands, want) {
+		t.Errorf("got %+v, want %+v", p.commands, want)
+	}
+}
+
 func TestCompare(t *testing.T) {
 	const output = "first in mixed seed 31\n  no leader\n  after 10s\n"
 	for result, want := range map[string]bool{
