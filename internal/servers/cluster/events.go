@@ -157,7 +157,7 @@ func (n *node) noteLine(l *life) {
 	o.times[o.lines%len(o.times)] = l.trouble.now(n)
 	o.lines++
 	if w.config.Narrator != nil {
-		w.tell(n.Proc, "writes: %s", line)
+		w.tell(n.Proc, "writes: %s", logs.WithoutColours(string(line)))
 	}
 	if e := w.stage.Events; e != nil {
 		text, routine := readable(logs.WithoutColours(string(line)))

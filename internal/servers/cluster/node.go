@@ -223,7 +223,7 @@ func (n *node) processConfig(l *life) native.Config {
 		Phase:       time.Duration(n.Proc) * phasesApart % time.Microsecond,
 	}
 	// Libraries seed random numbers with the process id. So a stored case without this line keeps the id, and its run.
-	if n.lives > 1 && n.ask(purposeNewID) != 0 {
+	if n.lives > 1 && !n.runsSteps() && n.ask(purposeNewID) != 0 {
 		c.Restarts = n.lives - 1
 	}
 	arguments := n.role.Args
@@ -352,7 +352,12 @@ func (n *node) bury() {
 	n.life.process.Kill()
 	n.life = nil
 	n.files.ProcessEnded()
-	n.EndProcess()
+	if n.runsSteps() { // the step has an event of its own
+		n.Disk.Crash()
+		n.Death = stage.Alive
+	} else {
+		n.EndProcess()
+	}
 	if cause == stage.PowerLost {
 		n.reboot()
 	}

@@ -11,6 +11,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
+	"raftsim/sim"
 )
 
 // kindOperated is the event of an action of an operator. Values: action, client.
@@ -56,6 +57,11 @@ func (w *world) obey() {
 		}
 		w.roll()
 	}
+}
+
+// waitsToOperate keeps the table [operator] from changing a cluster that has yet to form.
+func (w *world) waitsToOperate(client sim.ProcID) bool {
+	return w.node(client).role == w.file.Operator && !w.window.formed()
 }
 
 func argumentWords(args []string) string {

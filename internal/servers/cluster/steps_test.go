@@ -147,3 +147,11 @@ func TestOperatorAsksForSnapshotsAndTransfers(t *testing.T) {
 		t.Errorf("the other servers have got %d requests for the transfer", others)
 	}
 }
+
+func TestOperatorWaitsUntilTheClusterHasFormed(t *testing.T) {
+	s := joinersWith(t, "[operator]\nsnapshot = 'POST /note?snapshot'")
+	s.file.Servers[0].Formed.Log = "never"
+	if got := operate(t, s, "formed = yes", "op c2 t0 = take-snapshot k0 at n2 after 100ms").events("n2", kind.Log, "has got snapshot"); len(got) > 0 {
+		t.Error(got)
+	}
+}

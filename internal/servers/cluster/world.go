@@ -156,7 +156,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	}
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
-		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Held: w.waitsToOperate, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
 		WaitOf: w.waitOfOperation, Settling: f.Timeout, Triggers: w.drawer.triggers, Requested: w.requested,
 		Struck: w.faultsSoFar, Waits: func() bool { return w.window.waits }, FormedAt: func() sim.Time { return w.window.formedAt }, Progressed: w.checkFormed, Down: func(id sim.ProcID) bool { return !w.Up(id) },
 	}

@@ -191,6 +191,7 @@ func valuesAt(document, path string) (texts []string, found bool) {
 
 var (
 	saysNotLeader = regexp.MustCompile(`(?i)\b(not?\W?(the |a |known )?|wrong\W?)(leader|master|primary)\b|\bleader (is )?(not found|unknown)`)
+	saysCluster   = regexp.MustCompile(`(?i)\b(node|server|member|peer|cluster|shard|leader)\b`)
 	saysMissing   = regexp.MustCompile(`(?i)not\W?(found|exists?)|no such \w+|no\W?key`)
 )
 
@@ -198,6 +199,9 @@ var (
 func (r Request) advice(a answer) string {
 	means, words, part := NoEffect, "the request had no effect", ""
 	leader, missing := saysNotLeader.FindString(a.text), saysMissing.FindString(a.text)
+	if saysCluster.MatchString(a.text) {
+		missing = ""
+	}
 	switch {
 	case strings.Contains(a.text, "HTTP request to an HTTPS server"):
 		return "The server wants TLS: write https in place of http"

@@ -140,10 +140,20 @@ func (c *client) goOn(op operation, deadline time.Time) (end report) {
 		time.Sleep(pause)
 	}
 	if end.Is == answered || r.phase > before && !op.Final {
-		return report{Is: answered, Server: end.Server, Answer: "the replacement of " + r.server.Name + " has come further"}
+		return report{Is: answered, Server: end.Server, Answer: c.progressOf(r)}
 	}
 	end.Text = fmt.Sprintf("to %s %s: %s", [...]string{removing: "remove", adding: "add", promoting: "promote"}[r.phase], r.server.Name, end.Text)
 	return lacking(end, "")
+}
+
+func (c *client) progressOf(r *replacement) string {
+	switch {
+	case c.operating.current != nil:
+		return r.server.Name + [...]string{removing: " is still a member", adding: " is removed", promoting: " is added"}[r.phase]
+	case c.operating.haunted != "":
+		return r.server.Name + " is replaced, but a late request may remove it again"
+	}
+	return r.server.Name + " is replaced"
 }
 
 // advance tries to end the phase of a replacement.

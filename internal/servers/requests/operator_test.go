@@ -2,6 +2,7 @@ package requests
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -51,5 +52,11 @@ func TestAReadWithoutItsVersionReachesTheModel(t *testing.T) {
 	}
 	if end := b.carryOut(operation{Name: "get", Server: "n1", Final: true}, soon()); end.Is != failed || end.Advice == "" {
 		t.Errorf("no read has had a version, and the last one gives %+v", end)
+	}
+}
+
+func TestAMissingLeaderIsNotAMissingKey(t *testing.T) {
+	if advice := (Request{Result: Value}).advice(answer{status: 500, failed: true, text: "active cluster node not found"}); strings.Contains(advice, string(Missing)) {
+		t.Error(advice)
 	}
 }

@@ -63,6 +63,7 @@ type Config struct {
 
 	// The functions may be nil. They are called within a system call of a guest.
 	Asked      func(client sim.ProcID) []sim.ProcID             // returns the servers that a client asks; the default is all
+	Held       func(client sim.ProcID) bool                     // it may be nil; such a client begins no operation before the faults end
 	Serves     func()                                           // is called at the first answer
 	Progressed func()                                           // is called at each answer until Formed is true
 	FormedAt   func() sim.Time                                  // returns when the cluster has formed, or sim.Never; Forms and AddEvidence need it
