@@ -19,6 +19,8 @@ import (
 type Source interface {
 	// Extend adds flags and commands. The flags are persistent flags of root.
 	Extend(root *cobra.Command)
+	// Help returns what it adds to the help of a command.
+	Help(*cobra.Command) Help
 	// Open returns the subject of a command whose flags are parsed. A command may call it several times.
 	Open(Request) (*Subject, error)
 	// Finish writes what follows the report of a command, such as the coverage of its runs.

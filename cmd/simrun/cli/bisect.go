@@ -54,7 +54,7 @@ the violation, or the bad one does not.`,
 	flags.StringVar(&c.Good, "good", "", "a `REVISION` without the violation, like v1.2 or HEAD~50")
 	flags.StringVar(&c.Bad, "bad", "HEAD", "a `REVISION` with the violation")
 	flags.StringVar(&c.Package, "package", mainPackage(), "import `PATH` of the command to build")
-	flags.Uint64Var(&search, "search", similarRuns, "for real servers and WebAssembly programs: make at most this\nmany similar runs at a commit")
+	flags.Uint64Var(&search, "search", similarRuns, "for real servers and WebAssembly programs: make at most this many similar runs at a commit")
 	if a.builds.Rebuild != nil || a.source != nil {
 		cmd.Long += rebuildHelp
 	}

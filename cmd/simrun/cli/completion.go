@@ -59,9 +59,6 @@ func (a *app) addCompletion(root *cobra.Command) {
 			}
 			return cmd.Help()
 		}
-		for _, shell := range cmd.Commands() {
-			fitHelp(shell)
-		}
 	}
 }
 

@@ -79,7 +79,7 @@ violation (see replay).`
 	flags.StringVar(&f.seed, "seed", "1", "`seed` of the scenario: decimal, 0x hexadecimal, a commit hash, or random")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option of the scenario, `KEY=VALUE`; may be repeated")
 	flags.StringVarP(&f.out, "out", "o", "", "write to `FILE`, like lost_update_test.go or trace.json (default: stdout)")
-	flags.StringVar(&f.pkg, "package", "", "`NAME` of the package of the test (default: fits the other Go files\nin the folder of --out, or regress)")
+	flags.StringVar(&f.pkg, "package", "", "`NAME` of the package of the test (default: fits the other Go files in the folder of --out, or regress)")
 	flags.StringVar(&f.catalog, "catalogue", "", "`CALL` that returns the catalogue, like catalogue(t)")
 	flags.BoolVar(&f.force, "force", false, "replace an existing file")
 	addSeedNames(cmd, "seed")

@@ -65,7 +65,7 @@ func formatsOf(cmd *cobra.Command) []string {
 		return []string{formatText, formatJSON, formatMarkdown}
 	case "report":
 		return []string{formatText, formatJSON, formatMarkdown, formatGitHub, formatJUnit, formatHTML}
-	case "run", "campaign", "replay":
+	case "run", "campaign", "replay", "test":
 		return []string{formatText, formatJSON, formatGitHub, formatJUnit}
 	}
 	return []string{formatText, formatJSON}

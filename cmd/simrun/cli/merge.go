@@ -26,7 +26,6 @@ func newMerge(a *app) *cobra.Command {
 If all shards die before they write, the last night of the stores is an earlier one. So name the night with --night, and the number of its shards with --shards. If a cache can lose the store, add --not-first. If it can bring back an older store, count the nights with --number.
 
 The exit code is that of the last night: 0 green, 1 a finding counts, 3 a shard is missing or dead or the store was lost, 4 and 70 as a shard had them. With each of these, DIR is complete. With 2 it is not.`,
-		Example: "  " + a.name + " merge store shard-1 shard-2 --out store --night 2027-03-31 --shards 2",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
 			case len(args) == 0:

@@ -145,10 +145,10 @@ compile.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringArrayVar(&f.config.Patches, "patch", nil, "plant the bug of this `FILE`; may be repeated\n(default: all of testdata/mutants)")
-	flags.StringVar(&f.config.Violates, "violates", "", "`PROPERTIES` or rules that the bug breaks,\nlike LC,DUR/vote-not-on-disk")
-	flags.StringVar(&f.config.Scenario, "scenario", "", "`SCENARIOS` to run, like mixed,crashes\n(default: those of the patch, else "+mutants.DefaultScenario+")")
-	flags.DurationVar(&f.config.Time, "time", time.Minute, "CPU time for each bug, on all cores together,\nwithout builds (with --auto: "+autoTime.String()+")")
+	flags.StringArrayVar(&f.config.Patches, "patch", nil, "plant the bug of this `FILE`; may be repeated (default: all of testdata/mutants)")
+	flags.StringVar(&f.config.Violates, "violates", "", "`PROPERTIES` or rules that the bug breaks, like LC,DUR/vote-not-on-disk")
+	flags.StringVar(&f.config.Scenario, "scenario", "", "`SCENARIOS` to run, like mixed,crashes (default: those of the patch, else "+mutants.DefaultScenario+")")
+	flags.DurationVar(&f.config.Time, "time", time.Minute, "CPU time for each bug, on all cores together, without builds (with --auto: "+autoTime.String()+")")
 	flags.BoolVar(&f.config.Requirements, "requirements", false, "plant the bug of each requirement")
 	flags.StringVar(&f.first, "first-seed", "1", "`seed` to begin with")
 	f.auto.add(cmd)
@@ -156,11 +156,11 @@ compile.`,
 	addSeedNames(cmd, "first-seed")
 	flags.IntVar(&f.config.Workers, "workers", 1, "number of parallel runs")
 	flags.BoolVar(&f.config.Control, "control", false, "also run the unmodified program, which must pass")
-	flags.StringVar(&f.config.Source, "source", "", "`folder` of the source tree (default: the one\naround the working directory)")
+	flags.StringVar(&f.config.Source, "source", "", "`folder` of the source tree (default: the one around the working directory)")
 	flags.BoolVar(&f.config.Shrink, "shrink", false, "find the smallest case that shows each bug")
-	flags.StringVar(&f.config.Fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances or deliveries, as in\nsimrun shrink --fewest; needs --shrink")
-	flags.BoolVar(&f.config.Edits, "edits", false, "also replay the smallest case of each bug after each\nharmless edit of "+mutants.EditsFolder+"; needs --shrink")
-	flags.BoolVar(&f.config.Keep, "keep", false, "keep the changed files and the programs, and\nprint commands that repeat the runs")
+	flags.StringVar(&f.config.Fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances or deliveries, as in simrun shrink --fewest; needs --shrink")
+	flags.BoolVar(&f.config.Edits, "edits", false, "also replay the smallest case of each bug after each harmless edit of "+mutants.EditsFolder+"; needs --shrink")
+	flags.BoolVar(&f.config.Keep, "keep", false, "keep the changed files and the programs, and print commands that repeat the runs")
 	return cmd
 }
 

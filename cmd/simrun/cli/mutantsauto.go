@@ -33,10 +33,10 @@ type autoFlags struct {
 func (f *autoFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&f.on, "auto", false, "make bugs from the source of the named packages")
-	flags.IntVar(&f.sample, "sample", 0, "with --auto: test this `number` of the bugs\n(default: all)")
+	flags.IntVar(&f.sample, "sample", 0, "with --auto: test this `number` of the bugs (default: all)")
 	flags.StringVar(&f.seed, "seed", "1", "with --auto: `seed` that draws the bugs of --sample")
-	flags.Uint64Var(&f.runs, "runs", 2000, "with --auto: `number` of runs to compare with the\nunmodified program")
-	flags.StringVar(&f.results, "results", "simrun-out/mutants.jsonl", "with --auto: `FILE` for a line about each bug;\nwith --scoreboard: for each hunt, and the default\nis "+scoreboardResults)
+	flags.Uint64Var(&f.runs, "runs", 2000, "with --auto: `number` of runs to compare with the unmodified program")
+	flags.StringVar(&f.results, "results", "simrun-out/mutants.jsonl", "with --auto: `FILE` for a line about each bug; with --scoreboard: for each hunt, and the default is "+scoreboardResults)
 }
 
 // unused refuses flags that have no effect without --auto.

@@ -17,9 +17,8 @@ func newPrune(a *app) *cobra.Command {
 		Long: `Delete the checkpoints that newer ones have replaced. The last --keep nights stay whole. Older nights get one sum in place of their shards. Of their cases, each finding keeps its smallest, its latest, and one with a page. Totals, findings and their states stay the same.
 
 No other command deletes files of a store. A file that cannot be read is named, and stays. Merge the stores of a night before you prune them.`,
-		Example: "  " + a.name + " prune store --keep 30",
-		Args:    exactly(1, "one store"),
-		RunE:    func(_ *cobra.Command, args []string) error { return a.prune(args[0], keep) },
+		Args: exactly(1, "one store"),
+		RunE: func(_ *cobra.Command, args []string) error { return a.prune(args[0], keep) },
 	}
 	cmd.Flags().IntVar(&keep, "keep", 7, "keep the shards and all cases of the last `N` nights")
 	return cmd

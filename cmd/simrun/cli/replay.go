@@ -103,14 +103,14 @@ had no effect are left out, so keep the original file after a fix.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&f.trace, "trace", false, "print one line per event, and the log output of your code\n(to stderr with --format json)")
-	flags.BoolVar(&f.story, "story", false, "print the run as a story: sentences and pictures of the logs,\nup to the last broken rule, or whole with -v\n(to stderr with --format json)")
+	flags.BoolVar(&f.trace, "trace", false, "print one line per event, and the log output of your code (to stderr with --format json)")
+	flags.BoolVar(&f.story, "story", false, "print the run as a story: sentences and pictures of the logs, up to the last broken rule, or whole with -v (to stderr with --format json)")
 	flags.StringVar(&f.explicit, "explicit", "", "write a seed file to `FILE` that has a line for every disturbance")
 	flags.BoolVar(&f.force, "force", false, "let --explicit replace a file with other content")
-	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace,\nor violation")
-	flags.Uint64Var(&f.search, "search", similarRuns, "if a file does not show its violation any more, try this many\nsimilar runs; 0 for none")
-	flags.BoolVar(&f.measure, "measure", false, "count how many similar runs fail, up to --search runs, and\nwrite that into the file; for real servers and Go tests")
-	flags.BoolVar(&f.carry, "carry-over", false, "write a file with the same finding and runtime 2 beside each\nfile with runtime 1")
+	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace, or violation")
+	flags.Uint64Var(&f.search, "search", similarRuns, "if a file does not show its violation any more, try this many similar runs; 0 for none")
+	flags.BoolVar(&f.measure, "measure", false, "count how many similar runs fail, up to --search runs, and write that into the file; for real servers and Go tests")
+	flags.BoolVar(&f.carry, "carry-over", false, "write a file with the same finding and runtime 2 beside each file with runtime 1")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run after this long; 0 for no limit")
 	a.addVolume(cmd)
 	return cmd

@@ -66,7 +66,7 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			return a.selectSubject(cmd, args)
 		},
 	}
-	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results: text or json; run, campaign and replay\nalso have github and junit, explain has markdown, report has all these and html")
+	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results")
 	root.Flags().BoolVar(&version, "version", false, "print the versions of the program, its seed files and Go")
 	root.SetFlagErrorFunc(flagError)
 	root.SetHelpCommand(&cobra.Command{
@@ -82,12 +82,8 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 	})
 	a.addCommands(root)
 	a.extend(root)
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprint(".FlagUsagesWrapped ", columns)))
+	root.SetHelpFunc(a.writeHelp)
 	a.addCompletion(root)
-	fitHelp(root)
-	for _, cmd := range root.Commands() {
-		fitHelp(cmd)
-	}
 	return root
 }
 

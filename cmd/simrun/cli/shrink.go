@@ -54,8 +54,8 @@ number, unless --force is given.`,
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.out, "out", "o", "", "write the small case to `FILE` (default: FILE-small.seed beside it)")
-	flags.StringVar(&f.rule, "rule", "", "the broken `RULE` to keep, like LC/missing-commitment\n(default: the signature of the run)")
-	flags.StringVar(&f.fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances, or deliveries (the\nmessages that arrive before the violation)")
+	flags.StringVar(&f.rule, "rule", "", "the broken `RULE` to keep, like LC/missing-commitment (default: the signature of the run)")
+	flags.StringVar(&f.fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances, or deliveries (the messages that arrive before the violation)")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
 	flags.Uint64Var(&f.runs, "runs", 0, "end the search after this many runs; 0 for no limit")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up if the run of FILE takes longer (exit code 70); 0 for no limit")

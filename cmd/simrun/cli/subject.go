@@ -16,7 +16,7 @@ import (
 )
 
 // extend gives the command line the flags and commands of Options.Source. Commands that test nothing accept these
-// flags too, because scripts give the same flags to each command. Their help leaves the flags out.
+// flags too, because scripts give the same flags to each command. Their completions leave the flags out.
 func (a *app) extend(root *cobra.Command) {
 	if a.source == nil {
 		return

@@ -7,7 +7,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"raftsim/scenarios/campaign"
 )
@@ -113,42 +112,6 @@ func shellWords(command string) (words []string) {
 		}
 	}
 	return append(words, command[begin:])
-}
-
-// fitHelp makes the help of a command fit the page. Indented lines keep their indent, and the rest
-// of a line with two columns stays in the second one.
-func fitHelp(cmd *cobra.Command) {
-	joined := func(f *pflag.Flag) { f.Usage = strings.ReplaceAll(f.Usage, "\n", " ") } // the page wraps it
-	cmd.Flags().VisitAll(joined)
-	cmd.PersistentFlags().VisitAll(joined)
-	var text strings.Builder
-	var paragraph []string
-	flush := func() {
-		if len(paragraph) > 0 {
-			wrap(&text, "", "", strings.Join(paragraph, " "))
-		}
-		paragraph = nil
-	}
-	for line := range strings.SplitSeq(strings.ReplaceAll(cmd.Long, "\t", "    "), "\n") {
-		words := strings.TrimLeft(line, " ")
-		if words != "" && words == line {
-			paragraph = append(paragraph, line)
-			continue
-		}
-		flush()
-		first := line[:len(line)-len(words)]
-		if at := strings.Index(words, "  "); at > 0 {
-			words = strings.TrimLeft(words[at:], " ")
-			first = line[:len(line)-len(words)]
-		}
-		if utf8.RuneCountInString(line) <= columns {
-			fmt.Fprintln(&text, line)
-		} else {
-			wrap(&text, first, strings.Repeat(" ", utf8.RuneCountInString(first)), words)
-		}
-	}
-	flush()
-	cmd.Long = strings.TrimRight(text.String(), "\n")
 }
 
 func list(words []string) string { return strings.Join(words, ", ") }

@@ -116,8 +116,9 @@ type testSource struct {
 	subject *subject.Subject
 }
 
-func (*testSource) Extend(*cobra.Command)       {}
-func (*testSource) Finish(*cobra.Command) error { return nil }
+func (*testSource) Extend(*cobra.Command)            {}
+func (*testSource) Help(*cobra.Command) subject.Help { return subject.Help{} }
+func (*testSource) Finish(*cobra.Command) error      { return nil }
 
 func (s *testSource) Open(r subject.Request) (*subject.Subject, error) {
 	for ; r.Runs && len(s.systems) > 0; s.systems = s.systems[1:] {

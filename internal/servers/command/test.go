@@ -42,6 +42,9 @@ var campaignFlags = [...]struct{ name, usual, usage string }{
 	{name: "workers"}, {name: "out"}, {name: "shard"}, {name: "known"}, {name: "store"}, {name: "night"}, {name: "build"}, {name: "checkpoint"},
 }
 
+// wasmFlags are the flags that tests take as WebAssembly.
+var wasmFlags = []string{"native", "seed", "runs", "verbose", "run", "skip", "short", "timeout"}
+
 // refusedFlags are flags of go test, each with the reason.
 var refusedFlags = map[string]string{
 	"cover": "for coverage, run go test", "coverprofile": "for coverage, run go test",
@@ -154,7 +157,7 @@ func (t *testCommand) run(wasm *WebAssembly) error {
 	}
 	var err error
 	t.cmd.Flags().Visit(func(f *pflag.Flag) {
-		if !slices.Contains([]string{"native", "seed", "runs", "verbose", "run", "skip", "short", "timeout"}, f.Name) {
+		if !slices.Contains(wasmFlags, f.Name) {
 			err = fmt.Errorf("%s takes no --%s without --native", t.cmd.CommandPath(), f.Name)
 		}
 	})
