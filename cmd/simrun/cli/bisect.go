@@ -28,9 +28,7 @@ func newBisect(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bisect FILE --good REV",
 		Short: "Find the commit that introduced the violation of a seed file",
-		Long: `Find the first commit that shows the violation of a seed file.
-
-git chooses commits between a good one, which does not show the violation, and a
+		Long: `git chooses commits between a good one, which does not show the violation, and a
 bad one, which does. At each commit, this command is built in a folder of its
 own and replays the file. A commit also shows the violation if a similar run
 does (see replay). This needs Go and a clone of the repository. Your checkout

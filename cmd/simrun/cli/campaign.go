@@ -63,37 +63,25 @@ func newCampaign(a *app) *cobra.Command {
 	var f campaignFlags
 	cmd := &cobra.Command{
 		Use:   "campaign [SCENARIO...]",
-		Short: "Run many seeds and keep the first of each kind of violation",
-		Long: `Run many seeds of the named scenarios. Without names, run all scenarios except
-the stories, those that fail on purpose, harm and long-faults.
+		Short: "Run many seeds, and keep the first failure of each finding",
+		Long: `Without names, all scenarios run except the stories, those that fail on purpose,
+harm and long-faults. Each finding gets a seed file at once, and then a smaller
+case beside it. The findings and the digest do not depend on the number of
+workers, unless --time ends the campaign.
 
-The campaign prints each kind of violation at its first occurrence. Before that,
-it writes the seed file to --out, so the file exists even if the campaign is
-killed later. It also searches for a smaller case with the same violation, and
-writes it beside the first file.
-
-The violations that a campaign finds, and its digest, do not depend on the
-number of workers, unless --time ends it. A run that takes longer than --hang is
-reported too, and the campaign continues.
-
-You can exclude known violations, so that they do not hide new ones. --ignore
-excludes one rule. --known reads a list with reasons:
+--known reads a list of the violations that do not count:
 
     [[known]]
-    rule = "LIVE/no-leader"     # or a whole property: "LIVE"
-    scenario = "partitions"     # without it: every scenario
-    reason = "a vote is lost, fixed in 1.3"
-    expires = 2027-03-31        # the last day on which the entry holds (UTC)
-    detail = "n3"               # only if the description contains this text
-    with = "LIVE/no-progress"   # only if the run also has this known violation;
-                                # then rule = "*" covers all that comes after it
+    finding = "LIN/not-linearizable: put answered too much"
+    reason = "put counts a retry twice"
+    expires = 2027-03-31    # optional: its last day (UTC)
 
-The report lists known violations separately. It also names entries that have
-expired, and entries that matched no run.
+Prefer finding. An entry with rule = "LIVE/no-leader" in its place also hides
+each future bug that breaks this rule, and so does --ignore. For the keys
+scenario, detail and with, see docs/continuous-integration.md.
 
-With --store, the campaign keeps its totals, findings and cases in a folder. It
-first replays the cases that the folder has. If it is killed, the same command
-goes on after the last checkpoint. See also merge and report.`,
+Exit codes: 0 pass, 1 violation, 3 too many inconclusive runs or no evidence,
+4 not deterministic, 70 the harness failed or a run did not end.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if f.typed, err = typedSeedFlag(cmd); err != nil {
@@ -120,9 +108,9 @@ goes on after the last checkpoint. See also merge and report.`,
 	flags.StringVar(&f.maxInconclusive, "max-inconclusive", "1/100", "`share` of inconclusive runs above which the exit code is 3")
 	flags.StringSliceVar(&f.stopAt, "stop-at", nil, "end the campaign at the first run that breaks one of these `properties` or rules, like ES,LIN/not-linearizable (see list --rules)")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option in every run, `KEY=VALUE`; may be repeated; seeds whose other options contradict it are left out")
-	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer (exit code 70); 0 for no limit")
-	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each kind of violation; 0 for no search; without this flag, real servers get 100 runs for each, within --time")
-	flags.BoolVar(&f.pages, "pages", false, "also write a page for each kind of violation beside its seed files, which shows it in the browser (4 MB each; see view)")
+	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer, and go on (exit code 70); 0 for no limit")
+	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each finding; 0 for no search; without this flag, real servers get 100 runs for each, within --time")
+	flags.BoolVar(&f.pages, "pages", false, "also write the page of view for each finding (4 MB each)")
 	flags.BoolVar(&f.requireControl, "require-control", false, "for real servers: exit with 3 unless the judges notice the planted loss of the control run")
 	f.store.add(cmd)
 	a.addVolume(cmd)

@@ -20,27 +20,23 @@ import (
 	"raftsim/scenarios/record"
 )
 
+// violationCodes ends the help of the commands that need a run with a violation.
+const violationCodes = "Exit codes: 0 the run shows the violation, 3 it does not."
+
 func newExplain(a *app) *cobra.Command {
 	var all bool
 	var hang time.Duration
 	cmd := &cobra.Command{
 		Use:   "explain FILE",
 		Short: "Explain why the run of a seed file breaks a rule",
-		Long: `Explain why a run breaks a rule: what the failure needs, which events led to it,
-what the rule promises, and which step broke it. FILE is a seed file, or a
-record from export --record. Shrink a seed file first: then the explanation is
-short.
+		Long: `The report says what the failure needs, which events led to it, and which step
+broke the rule. FILE is a seed file, or a record from export --record. Shrink a
+seed file first: then the explanation is short.
 
-A wrong answer comes with the operations that contradict it. A crash comes with
-its stack, and with what the last power loss took. A standstill comes with who
-waits for whom, and with the errors that clients got. For real servers, it shows
-what the odd server did, logged and lost since it last agreed with the others.
+Of many events, the diagram shows only the most relevant ones. --format json has
+all events.
 
-If there are many events, the diagram shows the most relevant ones, among them a
-program's log lines. --all shows all that can have influenced the violation.
-
---format markdown writes the same for an issue tracker, with the seed file at
-the end. --format json has all events.`,
+` + violationCodes,
 		Args: exactly(1, "a seed file or a record"),
 		RunE: func(_ *cobra.Command, args []string) error { return a.explainFile(args[0], all, hang) },
 	}

@@ -44,15 +44,7 @@ func newExport(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "export FILE|SCENARIO --go|--record|--perfetto|--shiviz|--jepsen",
 		Short: "Write a run as a Go test, as a record, or for Perfetto, ShiViz or Jepsen",
-		Long: `Write a run in the format of another tool.
-
-  --go        a Go test that replays a seed file
-  --record    all events of the run, as JSON Lines
-  --perfetto  a trace for ui.perfetto.dev or chrome://tracing, as JSON
-  --shiviz    a log with vector clocks for ShiViz
-  --jepsen    the history of the clients, as EDN
-
-explain, view and export read a record without the program that made it. FILE
+		Long: `explain, view and export read a record without the program that made it. FILE
 may be a record, except for --go.
 
 The Go test contains the seed file. It fails as long as the run breaks a rule.
@@ -71,11 +63,11 @@ After a change of the servers, it also fails if a similar run shows the
 violation (see replay).`
 	}
 	flags := cmd.Flags()
-	flags.BoolVar(&f.golang, "go", false, "write a Go test")
-	flags.BoolVar(&f.record, "record", false, "write a record for explain, view and export")
-	flags.BoolVar(&f.perfetto, "perfetto", false, "write a trace for Perfetto or Chrome")
-	flags.BoolVar(&f.shiviz, "shiviz", false, "write a log for ShiViz")
-	flags.BoolVar(&f.jepsen, "jepsen", false, "write a history for Jepsen")
+	flags.BoolVar(&f.golang, "go", false, "a Go test that replays a seed file")
+	flags.BoolVar(&f.record, "record", false, "all events of the run, as JSON Lines")
+	flags.BoolVar(&f.perfetto, "perfetto", false, "a trace for ui.perfetto.dev or chrome://tracing, as JSON")
+	flags.BoolVar(&f.shiviz, "shiviz", false, "a log with vector clocks for ShiViz")
+	flags.BoolVar(&f.jepsen, "jepsen", false, "the history of the clients, as EDN")
 	flags.StringVar(&f.seed, "seed", "1", "`seed` of the scenario: decimal, 0x hexadecimal, a commit hash, or random")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option of the scenario, `KEY=VALUE`; may be repeated")
 	flags.StringVarP(&f.out, "out", "o", "", "write to `FILE`, like lost_update_test.go or trace.json (default: stdout)")

@@ -22,15 +22,15 @@ func newLikelihood(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "likelihood FILE",
 		Short: "Find the step after which a violation was hard to avoid",
-		Long: `Find out after which step the violation of a seed file was hard to avoid.
-
-The command repeats the run up to a moment. From there, it makes many runs with
+		Long: `The command repeats the run up to a moment. From there, it makes many runs with
 new random faults, operations and election timeouts, and counts how often the
 same violation follows. It does so for many moments, and names the first step
 after which the violation follows in most runs.
 
 Use the file that the campaign found. A shrunk file has few faults to draw
-again.`,
+again.
+
+` + violationCodes,
 		Args: exactly(1, "a seed file"),
 		RunE: func(_ *cobra.Command, args []string) error { return a.likelihood(args[0], c) },
 	}

@@ -64,7 +64,7 @@ func newList(a *app) *cobra.Command {
 	var disturbances, options, counters, rules, exemptions bool
 	cmd := &cobra.Command{
 		Use:   "list [" + strings.Join(lists, "|") + "]",
-		Short: "List scenarios, disturbances, options, counters, rules or exemptions",
+		Short: "List scenarios, faults, options, counters, rules or exemptions",
 		Args:  listArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			only := ""
@@ -99,7 +99,7 @@ func newList(a *app) *cobra.Command {
 			return a.listScenarios()
 		},
 	}
-	cmd.Flags().BoolVar(&disturbances, "disturbances", false, "the kinds of disturbances, as lines of a seed file")
+	cmd.Flags().BoolVar(&disturbances, "disturbances", false, "the kinds of faults and of the other lines of a seed file")
 	cmd.Flags().BoolVar(&options, "options", false, "the options of --set and of seed files, with their defaults")
 	cmd.Flags().BoolVar(&counters, "counters", false, "the counters of reports and what they count")
 	cmd.Flags().BoolVar(&rules, "rules", false, "the rules that runs are judged by: what each promises, what a violation means, and its conditions; ES, a rule or words of a decision after it select some")

@@ -33,9 +33,7 @@ func newMeasure(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "measure [TABLE...]",
 		Short: "Compare designs by latency and throughput in virtual time",
-		Long: `Compare optimisations, reads, ways to find the leader, queues and the built-in protocols by their latency and throughput in virtual time.
-
-Links, disks and servers need time for each byte or event. Each table states these costs. The figures are the same on every machine. Without arguments, the command prints all tables:
+		Long: `Links, disks and servers need time for each byte or event. Each table states these costs. The figures are the same on every machine. Without arguments, the command prints all tables:
 
 ` + help.String() + `
 The file of --sites has the round trips between 3 to 7 sites in milliseconds, as a full table or as one triangle. If the two directions differ, their mean counts. Raft's leader and the sequencer of SDPaxos begin at the first site:

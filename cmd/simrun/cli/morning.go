@@ -29,8 +29,7 @@ func newReport(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "report STORE [FINDING]",
 		Short: "Say whether the last night of a store is green, and what it found",
-		Long: `Say whether the last night of a store is green, and why not. STORE is the folder
-of campaign --store, or of merge --out. The command runs no case.
+		Long: `STORE is the folder of campaign --store, or of merge --out. The command runs no case.
 
 The report has a line for each probable cause, the worst first. Findings share a
 line if they occur together in runs, or if their small cases have the same
@@ -38,11 +37,8 @@ needs. FINDING is a part of a name. Such findings get their explanation, the
 command that repeats them, and the lines that list them as known. -v prints all
 findings, and what the night did not reach or judge.
 
---format is text, json, markdown, junit, github or html. The HTML page also has
-plots over the nights, and needs no network. Its links to seed files and viewer
-pages are relative, so keep it together with the store:
-
-    ` + a.name + ` report store -o store/report.html
+The HTML page needs no network. Its links to seed files and viewer pages are
+relative, so keep it together with the store.
 
 The exit code is the verdict of the night, in every format: 0 green, 1 a finding
 counts, 3 the night is incomplete, 4 and 70 as in campaign.`,

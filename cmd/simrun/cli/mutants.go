@@ -32,15 +32,8 @@ func newMutants(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "mutants [--requirements [ID...] | --auto PACKAGE...]",
 		Short: "Plant known bugs one at a time, and report which are found",
-		Long: `Plant known bugs one at a time, and report which are found.
-
-A bug is a patch. To try one of your own, put it into the source, and run
-
-    git diff >my.diff
-    simrun mutants --patch my.diff --violates LC,DUR/vote-not-on-disk
-
-The command builds the program with the patch. This needs Go and a clone of the
-repository, which does not change. Then it runs seeds until a run breaks one of
+		Long: `A bug is a patch. The command builds the program with it, which needs Go and a clone of the
+repository. The clone does not change. Then it runs seeds until a run breaks one of
 the properties or rules that the bug violates, or the CPU time is used up. The
 bug counts as caught only in the first case. The report also lists the other
 rules that broke. With several scenarios, the bug is caught if one of them shows
@@ -65,7 +58,7 @@ Without --patch, the command plants all bugs of testdata/mutants. It also makes
 With --requirements, the command plants the bugs of scenarios/REQUIREMENTS.md.
 It runs each in the scenario of its row, and only the judge of its row counts.
 The whole table takes about 50 builds and ten minutes of CPU time. To run some
-rows only, name them: simrun mutants --requirements A1 C9.4
+rows only, name them.
 
 With --auto, the command makes its own bugs from the source of packages, like
 raft or raft/quorum: it negates or drops conditions, takes < for <=, changes
@@ -76,8 +69,6 @@ the bugs that change runs although no judge speaks, unless the list
 line of the file of --results. If you interrupt the command, the next start
 continues there.
 
-    simrun mutants --auto raft raft/quorum --sample 100 --seed 7
-
 With --scoreboard, the command measures how fast each bug is found, and writes a
 page about it. It hunts each bug from several seeds. If clients can notice the
 bug, it also hunts it with only those judges that see what clients see. One
@@ -85,8 +76,6 @@ program contains the bugs. --compare reads such a page, hunts the bugs that the
 page calls caught, and fails if one is not caught any more. Each hunt is a line
 in the file of --results. If you interrupt the command, the next start continues
 there.
-
-    simrun mutants --scoreboard scoreboard.md
 
 Builds are cached in the folder raftsim-mutants of your cache folder. You can
 delete it.
@@ -158,7 +147,7 @@ compile.`,
 	flags.BoolVar(&f.config.Control, "control", false, "also run the unmodified program, which must pass")
 	flags.StringVar(&f.config.Source, "source", "", "`folder` of the source tree (default: the one around the working directory)")
 	flags.BoolVar(&f.config.Shrink, "shrink", false, "find the smallest case that shows each bug")
-	flags.StringVar(&f.config.Fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances or deliveries, as in simrun shrink --fewest; needs --shrink")
+	flags.StringVar(&f.config.Fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances (faults) or deliveries, as in shrink --fewest; needs --shrink")
 	flags.BoolVar(&f.config.Edits, "edits", false, "also replay the smallest case of each bug after each harmless edit of "+mutants.EditsFolder+"; needs --shrink")
 	flags.BoolVar(&f.config.Keep, "keep", false, "keep the changed files and the programs, and print commands that repeat the runs")
 	return cmd

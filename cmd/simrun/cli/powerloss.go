@@ -17,10 +17,8 @@ func newPowerLoss(a *app) *cobra.Command {
 	var seed string
 	cmd := &cobra.Command{
 		Use:   "powerloss",
-		Short: "Try every power loss that can strike its log",
-		Long: `Test whether the write-ahead log of the built-in Raft survives a power loss at any moment, in every state that the disk can then be in.
-
-The command first records a workload of the log: appends, truncations, compactions, snapshots sent and received, and restarts. Then
+		Short: "Test whether the write-ahead log survives every power loss",
+		Long: `The command first records a workload of the built-in Raft's log: appends, truncations, compactions, snapshots sent and received, and restarts. Then
 it cuts the power before and after every change and sync of the disk. For each power loss it creates the states that the disk may be
 in: every subset of the unsynced sectors if there are at most 6, selected subsets if there are more, old and new file sizes, and
 every subset of the unsynced names. In each state it opens the log again. The log must still contain all acknowledged data.

@@ -47,8 +47,7 @@ func newReplay(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replay FILE|FOLDER...",
 		Short: "Replay seed files and compare the results with the recorded ones",
-		Long: `Replay seed files, or all *.seed files below a folder, and compare each result
-with the recorded one:
+		Long: `A FOLDER stands for all *.seed files below it. The outcomes are:
 
   reproduced            the run has the recorded finding again (exit code 1)
   the same rule, but another finding
@@ -91,7 +90,7 @@ report says where they differ, and the exit code is 4.
 With several files, the exit code is the first of 130, 70, 2, 4, 1, 3 and 0 that
 applies to one of them. After Ctrl-C (130), the other files are not replayed.
 
---explicit writes a seed file with the same run, in which every disturbance is a
+--explicit writes a seed file with the same run, in which every fault is a
 line that you can edit. Operations of real servers get fixed times. Faults that
 had no effect are left out, so keep the original file after a fix.`,
 		Args: cobra.ArbitraryArgs,
@@ -105,7 +104,7 @@ had no effect are left out, so keep the original file after a fix.`,
 	flags := cmd.Flags()
 	flags.BoolVar(&f.trace, "trace", false, "print one line per event, and the log output of your code (to stderr with --format json)")
 	flags.BoolVar(&f.story, "story", false, "print the run as a story: sentences and pictures of the logs, up to the last broken rule, or whole with -v (to stderr with --format json)")
-	flags.StringVar(&f.explicit, "explicit", "", "write a seed file to `FILE` that has a line for every disturbance")
+	flags.StringVar(&f.explicit, "explicit", "", "write a seed file to `FILE` that has a line for every fault")
 	flags.BoolVar(&f.force, "force", false, "let --explicit replace a file with other content")
 	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace, or violation")
 	flags.Uint64Var(&f.search, "search", similarRuns, "if a file does not show its violation any more, try this many similar runs; 0 for none")

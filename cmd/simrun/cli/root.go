@@ -41,8 +41,8 @@ func newRoot(a *app) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
 		Use:   a.name,
-		Short: "Test Raft by deterministic simulation with faults",
-		Long: a.name + ` tests Go servers and Raft cores by deterministic simulation with faults. A scenario and a seed make one run, which repeats exactly.
+		Short: "Test Go servers and Raft cores by deterministic simulation with faults",
+		Long: `A scenario and a seed make one run, which repeats exactly.
 
 Exit codes: 0 pass, 1 violation, 2 invalid command line, file, or user-defined scenario or application, 3 inconclusive,
 4 not deterministic, 70 the harness failed or a run did not end, 130 interrupted. Results go to stdout, progress and errors to stderr.

@@ -38,11 +38,8 @@ func newRun(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run SCENARIO",
 		Short: "Run one seed of a scenario",
-		Long: `Run one seed of a scenario and print the result.
-
-If a rule is broken, the report ends with commands that repeat, trace and keep the run.
-With --out, the seed file of a violation is written to that folder.`,
-		Args: exactly(1, "the name of a scenario"),
+		Long:  `If a rule is broken, the report ends with commands that repeat, trace and keep the run.`,
+		Args:  exactly(1, "the name of a scenario"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if f.parsed, err = a.oneSeed(cmd, f.seed); err != nil {
 				return err

@@ -33,8 +33,7 @@ func newShrink(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "shrink FILE",
 		Short: "Find the smallest case that still shows the violation of a seed file",
-		Long: `Find the smallest case that still shows the violation of a seed file: the one
-with the fewest disturbances, operations, servers and changed options.
+		Long: `The smallest case has the fewest faults, operations, servers and changed options.
 
 The result is the same each time, with any number of workers. Ctrl-C ends the
 search: the smallest case so far is written, and the exit code is 130. To
@@ -48,14 +47,16 @@ For real servers and Go tests, up to 20 similar runs follow the search. The file
 records how many fail, so that replay can tell a fix from luck.
 
 If the file for the small case exists and contains another case, the name gets a
-number, unless --force is given.`,
+number, unless --force is given.
+
+` + violationCodes,
 		Args: exactly(1, "a seed file"),
 		RunE: func(_ *cobra.Command, args []string) error { return a.shrink(args[0], &f) },
 	}
 	flags := cmd.Flags()
 	flags.StringVarP(&f.out, "out", "o", "", "write the small case to `FILE` (default: FILE-small.seed beside it)")
 	flags.StringVar(&f.rule, "rule", "", "the broken `RULE` to keep, like LC/missing-commitment (default: the signature of the run)")
-	flags.StringVar(&f.fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances, or deliveries (the messages that arrive before the violation)")
+	flags.StringVar(&f.fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances (faults), or deliveries (the messages that arrive before the violation)")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
 	flags.Uint64Var(&f.runs, "runs", 0, "end the search after this many runs; 0 for no limit")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up if the run of FILE takes longer (exit code 70); 0 for no limit")

@@ -33,7 +33,7 @@ func newView(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "view [FILE|SCENARIO]",
 		Short: "Write a page that shows a run in the browser, and runs it again with changes",
-		Long: `Write a web page that shows a run: servers, logs, messages, faults and the
+		Long: `The page shows servers, logs, messages, faults and the
 operations of clients, with a slider over its time. The page of a failure shows
 its cause. The page is one file that needs no network. FILE is a seed file, or
 a record that export --record has written.

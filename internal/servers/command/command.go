@@ -50,7 +50,7 @@ type source struct {
 
 const serversHelp = `
 
-Your own Go servers run unmodified on a simulated Linux (linux/amd64). To begin, run init cluster. It writes a cluster.toml, and
+Real servers are your own Go programs. They run unmodified on a simulated Linux (linux/amd64). To begin, run init cluster. It writes a cluster.toml, and
 --cluster makes a command test its servers. Their seed files need no flag.`
 
 const wasmHelp = `

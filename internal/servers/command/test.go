@@ -26,7 +26,7 @@ type testCommand struct {
 	out io.Writer
 }
 
-const testHelp = `Run the tests of packages in virtual time. Sleeps cost nothing. A seed decides the order in which goroutines take turns, and
+const testHelp = `Sleeps cost nothing. A seed decides the order in which goroutines take turns, and
 delays some of them at locks, channels, go statements and system calls. The first failure of a run gets a seed file, which is shrunk
 to the delays that it needs. Flags may have one dash, as those of go test do, and all words after -args go to the tests.
 A deadlock is a failure, and with -race so is a data race.
@@ -87,7 +87,7 @@ func newTest(root *cobra.Command, s *source) *cobra.Command {
 		return pflag.NormalizedName(cmp.Or(long[name], name))
 	})
 	t.flags.Add(flags)
-	flags.BoolVar(&t.native, "native", false, "run the tests as a native process on a simulated Linux")
+	flags.BoolVar(&t.native, "native", false, "run the tests on the simulated Linux of real servers")
 	flags.Uint64Var(&t.seed, "seed", 1, "the first seed")
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
 	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
