@@ -17,7 +17,7 @@ type Example struct {
 // FlagGroup is a part of the list of flags.
 type FlagGroup struct {
 	Title string
-	Names []string // without dashes; names that the command lacks or hides are left out
+	Names []string // without dashes; names that the command lacks are left out
 }
 
 // Example adds an example.

@@ -33,7 +33,10 @@ func (a *app) writeHelp(cmd *cobra.Command, _ []string) {
 }
 
 func writeSubcommands(w io.Writer, cmd *cobra.Command) {
-	ungrouped := &cobra.Group{Title: "Other commands:"}
+	ungrouped := &cobra.Group{Title: "Commands:"}
+	if len(cmd.Groups()) > 0 {
+		ungrouped.Title = "Other commands:"
+	}
 	for _, group := range append(cmd.Groups(), ungrouped) {
 		var rows []row
 		for _, sub := range cmd.Commands() {
@@ -80,7 +83,11 @@ func writeDescription(w io.Writer, text string) {
 // writeFlags lists the flags that the groups name, and then the command's own flags that they do not name.
 func writeFlags(w io.Writer, cmd *cobra.Command, groups []subject.FlagGroup) {
 	rest := subject.FlagGroup{Title: "Flags"}
-	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) { rest.Names = append(rest.Names, f.Name) })
+	cmd.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			rest.Names = append(rest.Names, f.Name)
+		}
+	})
 	listed := map[string]bool{"help": true}
 	for _, group := range append(groups, rest) {
 		set := pflag.NewFlagSet(group.Title, pflag.ContinueOnError)
@@ -92,12 +99,13 @@ func writeFlags(w io.Writer, cmd *cobra.Command, groups []subject.FlagGroup) {
 			}
 			listed[name] = true
 			shown := *flag
+			shown.Hidden = false // see extend
 			if flag == cmd.Root().Flag("format") { // all commands share this flag, but not its values
 				shown.Usage = "one of " + list(formatsOf(cmd))
 			}
 			set.AddFlag(&shown)
 		}
-		if set.HasAvailableFlags() {
+		if set.HasFlags() {
 			fmt.Fprintf(w, "\n%s:\n%s", group.Title, set.FlagUsagesWrapped(columns))
 		}
 	}

@@ -105,8 +105,6 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 	}
 	root := newRoot(a)
 	root.SetArgs(args)
-	root.SetOut(stdout)
-	root.SetErr(stderr)
 	cmd, err := root.ExecuteC()
 	if err != nil {
 		a.code = a.explain(err)

@@ -68,6 +68,8 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 	}
 	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results")
 	root.Flags().BoolVar(&version, "version", false, "print the versions of the program, its seed files and Go")
+	root.SetOut(a.out) // cobra's command completion takes it when it is added
+	root.SetErr(a.err)
 	root.SetFlagErrorFunc(flagError)
 	root.SetHelpCommand(&cobra.Command{
 		Use:   "help [command]",

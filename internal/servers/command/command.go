@@ -35,7 +35,7 @@ func Main(wasm *WebAssembly, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "simrun:", err)
 		return cli.ExitInternal
 	}
-	return cli.MainOf(cat, cli.Options{Source: &source{wasm: wasm, tests: make(map[string]*gotest.System)}}, args, stdout, stderr)
+	return cli.MainOf(cat, cli.Options{Source: newSource(wasm)}, args, stdout, stderr)
 }
 
 // source implements subject.Source for one command.
@@ -46,6 +46,10 @@ type source struct {
 	compiled []*cluster.System
 	tests    map[string]*gotest.System // compiled for seed files, by their flags
 	built    *subject.Subject          // the WebAssembly program, once it is compiled
+}
+
+func newSource(wasm *WebAssembly) *source {
+	return &source{wasm: wasm, tests: make(map[string]*gotest.System)}
 }
 
 const serversHelp = `

@@ -22,6 +22,7 @@ func (s *source) Help(cmd *cobra.Command) (h subject.Help) {
 	case cmd.Root().Name():
 		h.Example("Find flaky failures of your Go tests.", "test ./... --runs 100")
 		h.Example("Write a cluster.toml for your server.", "init cluster")
+		h.Group("What a command tests", "cluster", "program")
 		return h
 	case "test":
 		return s.testHelp()

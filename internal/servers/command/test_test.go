@@ -32,7 +32,7 @@ func TestGoSpellingOfFlags(t *testing.T) {
 		t.Errorf("packages %q\n%s", c.cmd.Flags().Args(), diff)
 	}
 	t.Chdir(t.TempDir())
-	simrun(t, 0, "test -h", "--runs", "simulated Linux")
+	simrun(t, 0, "test -h", "--runs", "--env", "simulated Linux")
 	simrun(t, 0, "help test", "--runs")
 	simrun(t, 2, "test --timeuot 3", "did you mean --timeout?")
 	simrun(t, 2, "test -bench=.", "unknown flag: --bench")
