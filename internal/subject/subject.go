@@ -6,6 +6,7 @@ import (
 	"context"
 	"io"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,12 +14,13 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
+	"raftsim/sim"
 )
 
 // Source selects what a command tests.
 type Source interface {
-	// Extend adds flags and commands. The flags are persistent flags of root.
-	Extend(root *cobra.Command)
+	// Extend adds flags and commands. The flags are persistent flags of root. The commands may call run, which reports a campaign.
+	Extend(root *cobra.Command, run func(Campaign) error)
 	// Help returns what it adds to the help of a command.
 	Help(*cobra.Command) Help
 	// Open returns the subject of a command whose flags are parsed. A command may call it several times.
@@ -35,6 +37,16 @@ type Request struct {
 	SeedFile    string // the name of the file whose case it will run, or ""
 	SeedText    []byte
 	RealServers bool // that file is for the servers of a cluster.toml, or for Go tests
+}
+
+// Campaign has the settings that a command of a Source chooses. For the others, it can share the flags of the command campaign.
+type Campaign struct {
+	Open               func(Request) (*Subject, error) // replaces Source.Open
+	Seeds              campaign.Range
+	Time, Shrink, Hang time.Duration
+	MaxInconclusive    sim.Ratio
+	StopAt             []string
+	Quiet              bool
 }
 
 // Subject is what a command tests.

@@ -121,7 +121,7 @@ var rooms = []room{
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/flat"}},
 	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/shrink"}},
-	{name: "internal/subject", floor: 6, imports: []string{"internal/evidence", "scenarios", "scenarios/campaign", "scenarios/record"}},
+	{name: "internal/subject", floor: 6, imports: []string{"sim", "internal/evidence", "scenarios", "scenarios/campaign", "scenarios/record"}},
 	{name: "internal/recordfile", floor: 6, below: 6},
 	{name: "internal/cifiles", floor: 6, imports: []string{"scenarios/campaign"}},
 	{name: "internal/store", floor: 6, imports: []string{"internal/evidence", "internal/fingerprint"}},

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -13,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/evidence"
+	"raftsim/internal/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -60,7 +62,7 @@ const neverFiredRuns = 1000
 const neverFiredHostedRuns = 20
 
 func newCampaign(a *app) *cobra.Command {
-	var f campaignFlags
+	f := &a.campaignFlags
 	cmd := &cobra.Command{
 		Use:   "campaign [SCENARIO...]",
 		Short: "Run many seeds, and keep the first failure of each finding",
@@ -93,7 +95,10 @@ harness failed or a run did not end.`,
 			if !cmd.Flags().Changed("shrink") {
 				f.shrinkRuns = shrinkRuns
 			}
-			return a.campaign(args, &f)
+			if err := a.readCampaign(args, f); err != nil {
+				return err
+			}
+			return a.campaign(args, f)
 		},
 	}
 	flags := cmd.Flags()
@@ -115,6 +120,22 @@ harness failed or a run did not end.`,
 	f.store.add(cmd)
 	a.addVolume(cmd)
 	return cmd
+}
+
+// campaignOfSource makes a campaign for a command of Options.Source.
+func (a *app) campaignOfSource(c subject.Campaign) error {
+	a.cmd, _, _ = a.cmd.Root().Find([]string{"campaign"})
+	a.openSubject, a.quiet = c.Open, c.Quiet
+	f := &a.campaignFlags
+	f.config.Seeds, f.share, f.stopAt = c.Seeds, c.MaxInconclusive, c.StopAt
+	f.time, f.shrink, f.hang = c.Time, c.Shrink, c.Hang
+	if err := cmp.Or(a.checkFlags(a.cmd), f.store.check(a.cmd)); err != nil {
+		return err
+	}
+	if err := a.open(subject.Request{}); err != nil {
+		return err
+	}
+	return a.campaign(nil, f)
 }
 
 func (a *app) campaign(names []string, f *campaignFlags) error {
@@ -200,12 +221,8 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 // the garbage collector would start every few runs. Unlike a higher GOGC, the block does not multiply a large heap.
 const ballastBytes = 32 << 20
 
-// checkCampaign makes the configuration, or says what is wrong with the command line.
-func (a *app) checkCampaign(names []string, f *campaignFlags) error {
-	named := len(names) > 0
-	if !named {
-		names = a.cat.Names(false)
-	}
+// readCampaign checks the scenarios of the command line, and reads its seeds and its share of inconclusive runs.
+func (a *app) readCampaign(names []string, f *campaignFlags) (err error) {
 	for i, name := range names {
 		if _, err := a.cat.Lookup(name); err != nil {
 			return err
@@ -214,18 +231,26 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) error {
 			return fmt.Errorf("scenario %q is named twice", name)
 		}
 	}
-	seeds, err := a.seeds(f)
-	if err != nil {
+	if f.config.Seeds, err = a.seeds(f); err != nil {
 		return fmt.Errorf("--%s: %w", f.typed, err)
+	}
+	if f.share, err = sim.ParseRatio(f.maxInconclusive); err != nil {
+		return fmt.Errorf("--max-inconclusive: %w", err)
+	}
+	return nil
+}
+
+// checkCampaign makes the configuration, or says what is wrong with the command line.
+func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
+	named, seeds := len(names) > 0, f.config.Seeds
+	if !named {
+		names = a.cat.Names(false)
 	}
 	var shard campaign.Shard
 	if f.shard != "" {
 		if shard, err = campaign.ParseShard(f.shard); err != nil {
 			return fmt.Errorf("--shard %w", err)
 		}
-	}
-	if f.share, err = sim.ParseRatio(f.maxInconclusive); err != nil {
-		return fmt.Errorf("--max-inconclusive: %w", err)
 	}
 	if err := errors.Join(positive("time", f.time), positive("hang", f.hang), positive("shrink", f.shrink)); err != nil {
 		return err

@@ -98,9 +98,9 @@ func (a *app) checkFlags(cmd *cobra.Command) error {
 // checkEmpty refuses an empty value of a flag whose default is empty, as in --out "$OUT" without
 // OUT. The command would do the same as without the flag.
 func checkEmpty(cmd *cobra.Command) (err error) {
-	cmd.Flags().Visit(func(f *pflag.Flag) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		empty := f.Value.Type() == "string" && f.Value.String() == "" || f.Value.Type() == "stringSlice" && f.Value.String() == "[]"
-		if !empty || f.DefValue != f.Value.String() || f.Name == "good" || f.Name == "model" {
+		if !f.Changed || !empty || f.DefValue != f.Value.String() || f.Name == "good" || f.Name == "model" {
 			return // --good and --model say themselves what they need
 		}
 		switch what, _ := pflag.UnquoteUsage(f); strings.ToLower(what) {

@@ -99,7 +99,7 @@ func writeFlags(w io.Writer, cmd *cobra.Command, groups []subject.FlagGroup) {
 			}
 			listed[name] = true
 			shown := *flag
-			shown.Hidden = false // see extend
+			shown.Hidden = false                   // see extend
 			if flag == cmd.Root().Flag("format") { // all commands share this flag, but not its values
 				shown.Usage = "one of " + list(formatsOf(cmd))
 			}

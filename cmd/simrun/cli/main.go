@@ -142,6 +142,9 @@ type app struct {
 	cmd     *cobra.Command       // that runs
 	subject subject.Subject      // that the source has opened last
 
+	openSubject   func(subject.Request) (*subject.Subject, error) // nil without a source
+	campaignFlags campaignFlags                                   // commands of the source share some
+
 	cat     *scenarios.Catalogue // of the subject
 	command string               // to paste; the name if it is ""
 	call    string               // the beginning of a command to paste, with Options.Call

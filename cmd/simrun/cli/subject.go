@@ -22,7 +22,8 @@ func (a *app) extend(root *cobra.Command) {
 		return
 	}
 	root.Annotations = map[string]string{subject.Program: a.program()}
-	a.source.Extend(root)
+	a.openSubject = a.source.Open
+	a.source.Extend(root, a.campaignOfSource)
 	for _, cmd := range root.Commands() {
 		if slices.Contains([]string{groupSearch, groupSeedFile}, cmd.GroupID) || cmd.Name() == "init" {
 			continue
@@ -83,7 +84,7 @@ func (a *app) open(r subject.Request) error {
 		return nil
 	}
 	r.Command = a.cmd
-	s, err := a.source.Open(r)
+	s, err := a.openSubject(r)
 	if err != nil {
 		return err
 	}

@@ -63,7 +63,7 @@ const wasmHelp = `
 for it. Without --cluster and --program, a command tests ./cluster.toml if there is one, and otherwise --program .`
 
 // Extend implements subject.Source.
-func (s *source) Extend(root *cobra.Command) {
+func (s *source) Extend(root *cobra.Command, run func(subject.Campaign) error) {
 	root.Long += serversHelp
 	if s.wasm != nil {
 		root.Long += wasmHelp
@@ -72,7 +72,7 @@ func (s *source) Extend(root *cobra.Command) {
 		root.Long += " Without --cluster or such a file, a command tests the built-in Raft."
 	}
 	s.flags.add(root)
-	root.AddCommand(newTest(root, s))
+	root.AddCommand(newTest(root, s, run))
 	for _, cmd := range root.Commands() {
 		switch cmd.Name() {
 		case "init":

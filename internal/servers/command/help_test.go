@@ -54,8 +54,8 @@ type changedSource struct {
 	change func(root *cobra.Command)
 }
 
-func (s changedSource) Extend(root *cobra.Command) {
-	s.source.Extend(root)
+func (s changedSource) Extend(root *cobra.Command, run func(subject.Campaign) error) {
+	s.source.Extend(root, run)
 	if s.change != nil {
 		s.change(root)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +18,8 @@ import (
 	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
 )
 
 var nativeEngine = Engine{GOOS: "linux", GOARCH: "amd64", Target: "linux/amd64 without cgo"}
@@ -56,8 +59,16 @@ func (t *testCommand) runNative() error {
 		return err
 	}
 	tests.Reporter = report
-	options := cli.Options{Source: &testSource{command: t, systems: systems, subject: tests}}
-	return subject.Exit(cli.MainOf(tests.Catalogue, options, t.campaignArguments(), t.out, t.cmd.ErrOrStderr()))
+	c := t.campaignSettings()
+	c.Open = func(r subject.Request) (*subject.Subject, error) {
+		for ; r.Runs && len(systems) > 0; systems = systems[1:] {
+			if err := compileTests(systems[0], r.Command, c.Quiet); err != nil {
+				return nil, t.buildFailed(systems[0].Package.Name, err)
+			}
+		}
+		return tests, nil
+	}
+	return t.runCampaign(c)
 }
 
 // ownFiles returns the files and folders that the flags name, and those that take the output.
@@ -75,28 +86,19 @@ func (t *testCommand) ownFiles() (all []os.FileInfo) {
 	return all
 }
 
-func (t *testCommand) campaignArguments() []string {
-	given := t.cmd.Flags().Changed
-	seeds := fmt.Sprintf("--seeds=%d-%d", t.seed, t.seed+t.runs-1)
-	if timed := given("time") && t.cmd.Flag("time").Value.String() != "0s"; timed && !given("runs") {
-		seeds = fmt.Sprintf("--seeds=%d-", t.seed)
+func (t *testCommand) campaignSettings() subject.Campaign {
+	c := t.campaign
+	c.Seeds = campaign.Range{First: t.seed, Last: t.seed + t.runs - 1}
+	if c.Time != 0 && !t.cmd.Flags().Changed("runs") {
+		c.Seeds.Last = math.MaxUint64
 	}
 	// A run without a test is inconclusive. The command is so only if all its runs are, or if a run has left tests.
-	words := []string{"campaign", seeds, "--max-inconclusive=999999/1000000", "--format=" + t.cmd.Flag("format").Value.String()}
-	for _, f := range campaignFlags {
-		if given(f.name) {
-			words = append(words, "--"+f.name+"="+t.cmd.Flag(f.name).Value.String())
-		} else if f.usual != "" {
-			words = append(words, "--"+f.name+"="+f.usual)
-		}
-	}
-	if t.json { // readers of these events take each line on stderr for an error
-		words = append(words, "--quiet")
-	}
+	c.MaxInconclusive = sim.Ratio{Num: 999_999, Den: 1_000_000}
+	c.Quiet = t.json // readers of these events take each line on stderr for an error
 	if t.flags.FailFast {
-		words = append(words, "--stop-at=TEST")
+		c.StopAt = []string{"TEST"}
 	}
-	return words
+	return c
 }
 
 func subjectOf(systems ...*gotest.System) (*subject.Subject, error) {
@@ -109,31 +111,11 @@ func subjectOf(systems ...*gotest.System) (*subject.Subject, error) {
 	return &subject.Subject{Catalogue: cat, Name: "the Go tests of " + strings.Join(names, ", ")}, err
 }
 
-// testSource implements subject.Source for the campaign of the command test.
-type testSource struct {
-	command *testCommand
-	systems []*gotest.System
-	subject *subject.Subject
-}
-
-func (*testSource) Extend(*cobra.Command)            {}
-func (*testSource) Help(*cobra.Command) subject.Help { return subject.Help{} }
-func (*testSource) Finish(*cobra.Command) error      { return nil }
-
-func (s *testSource) Open(r subject.Request) (*subject.Subject, error) {
-	for ; r.Runs && len(s.systems) > 0; s.systems = s.systems[1:] {
-		if err := compileTests(s.systems[0], r.Command); err != nil {
-			return nil, s.command.buildFailed(s.systems[0].Package.Name, err)
-		}
-	}
-	return s.subject, nil
-}
-
 // compileSystem is a variable, so that a test with many commands can build once.
 var compileSystem = (*gotest.System).Compile
 
-func compileTests(s *gotest.System, cmd *cobra.Command) error {
-	if !cmd.Flags().Changed("quiet") {
+func compileTests(s *gotest.System, cmd *cobra.Command, quiet bool) error {
+	if !quiet {
 		s.Progress = func(p native.Progress) {
 			fmt.Fprintf(cmd.ErrOrStderr(), "building the tests of %s: %s\n", s.Package.Name, p)
 		}
@@ -193,5 +175,5 @@ func (s *source) newTests(r subject.Request, m remembered, name string, flags go
 	if err := s.debug.prepareTests(r.Command, system); err != nil {
 		return nil, err
 	}
-	return system, compileTests(system, r.Command)
+	return system, compileTests(system, r.Command, r.Command.Flags().Changed("quiet"))
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -21,6 +22,8 @@ type testCommand struct {
 	flags                 gotest.Flags
 	native, verbose, json bool
 	seed, runs            uint64
+	campaign              subject.Campaign
+	runCampaign           func(subject.Campaign) error
 
 	cmd *cobra.Command
 	out io.Writer
@@ -34,13 +37,7 @@ After a panic, a hang or an exit, the other tests still run. If no test runs, or
 
 `
 
-// campaignFlags are the flags of the command campaign that test has, too. Those with a default have other words.
-var campaignFlags = [...]struct{ name, usual, usage string }{
-	{name: "time", usual: "0s", usage: "start no new seed after this long; without --runs, only this ends the command"},
-	{name: "shrink", usual: "20s", usage: "search this long for a smaller case of each failure; 0 for no search"},
-	{name: "hang", usual: "0s"},
-	{name: "workers"}, {name: "out"}, {name: "shard"}, {name: "known"}, {name: "store"}, {name: "night"}, {name: "build"}, {name: "checkpoint"},
-}
+const usualShrink = 20 * time.Second
 
 // wasmFlags are the flags that tests take as WebAssembly.
 var wasmFlags = []string{"native", "seed", "runs", "verbose", "run", "skip", "short", "timeout"}
@@ -61,8 +58,8 @@ var idleFlags = [...]struct {
 }
 
 // newTest returns the command test. root has the command campaign.
-func newTest(root *cobra.Command, s *source) *cobra.Command {
-	t := new(testCommand)
+func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *cobra.Command {
+	t := &testCommand{runCampaign: run}
 	t.cmd = &cobra.Command{
 		Use:     "test [PACKAGES]",
 		Short:   "Run Go tests in virtual time, and find those that are flaky",
@@ -90,6 +87,9 @@ func newTest(root *cobra.Command, s *source) *cobra.Command {
 	flags.BoolVar(&t.native, "native", false, "run the tests on the simulated Linux of real servers")
 	flags.Uint64Var(&t.seed, "seed", 1, "the first seed")
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
+	flags.DurationVar(&t.campaign.Time, "time", 0, "start no new seed after this long; without --runs, only this ends the command")
+	flags.DurationVar(&t.campaign.Shrink, "shrink", usualShrink, "search this long for a smaller case of each failure; 0 for no search")
+	flags.DurationVar(&t.campaign.Hang, "hang", 0, "give up a run that takes longer, and go on (exit code 70); 0 for no limit")
 	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
 	flags.BoolVar(&t.json, "json", false, "print the events of go test -json")
 	for _, idle := range idleFlags {
@@ -97,10 +97,8 @@ func newTest(root *cobra.Command, s *source) *cobra.Command {
 		flags.Lookup(idle.name).Hidden = true
 	}
 	ofCampaign, _, _ := root.Find([]string{"campaign"})
-	for _, own := range campaignFlags {
-		flag := *ofCampaign.Flags().Lookup(own.name)
-		flag.DefValue, flag.Usage = cmp.Or(own.usual, flag.DefValue), cmp.Or(own.usage, flag.Usage)
-		flags.AddFlag(&flag)
+	for _, name := range [...]string{"workers", "out", "shard", "known", "store", "night", "build", "checkpoint"} {
+		flags.AddFlag(ofCampaign.Flag(name))
 	}
 	if s.wasm == nil {
 		flags.Lookup("native").Hidden = true
