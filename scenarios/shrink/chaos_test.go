@@ -33,15 +33,7 @@ func TestChaoticCaseShrinks(t *testing.T) {
 	}
 	var results []*Result
 	for _, workers := range []int{1, 3} {
-		s, err := newSearch(t.Context(), &Config{Catalogue: cat, Case: c, Workers: workers, Runs: 60, Known: hide})
-		if err == nil {
-			s.chaotic = true
-			err = s.begin()
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.fewestInChaos()
+		s := searchAsChaotic(t, &Config{Catalogue: cat, Case: c, Workers: workers, Runs: 60, Known: hide})
 		results = append(results, s.result(true))
 	}
 	if r := results[0]; r.Before.Faults < 20 || r.After.Faults > readableFaults {
@@ -50,6 +42,19 @@ func TestChaoticCaseShrinks(t *testing.T) {
 	if diff := cmp.Diff(results[0], results[1]); diff != "" {
 		t.Errorf("with three workers (-one +three):\n%s", diff)
 	}
+}
+
+func searchAsChaotic(t *testing.T, c *Config) *search {
+	s, err := newSearch(t.Context(), c)
+	if err == nil {
+		s.method = methodFor(&scenarios.Description{Chaotic: true})
+		err = s.begin()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.passes(s)
+	return s
 }
 
 // A search that accepts no smaller case keeps all faults. With another seed it tries other cases.
@@ -66,15 +71,7 @@ func TestSeedVariesTheTries(t *testing.T) {
 			asked++
 			return asked == 1
 		}
-		s, err := newSearch(t.Context(), &Config{Catalogue: cat, Case: c, Workers: 1, Runs: 12, Seed: seed, Accepts: onlyFirst})
-		if err == nil {
-			s.chaotic = true
-			err = s.begin()
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		s.fewestInChaos()
+		s := searchAsChaotic(t, &Config{Catalogue: cat, Case: c, Workers: 1, Runs: 12, Seed: seed, Accepts: onlyFirst})
 		if r := s.result(true); asked < 2 || r.After != r.Before {
 			t.Errorf("after %d questions, the case has %v, and had %v", asked, r.After, r.Before)
 		}

@@ -16,7 +16,7 @@ func Pinned(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case) (*
 		return nil, err
 	}
 	options := scenarios.RunOptions{Record: true, RecordCalm: true, NoDigest: true, Stop: stopper{ctx}}
-	if s.chaotic {
+	if s.follows {
 		s.course = s.newCourse(c)
 		options.Subjects, options.Tracer = s.course, s.course
 	}
@@ -24,7 +24,8 @@ func Pinned(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case) (*
 	if err != nil {
 		return nil, err
 	}
-	if s.best = cat.ExplicitOperations(c, res.Recorded); s.chaotic {
+	s.best = cat.ExplicitOperations(c, res.Recorded)
+	if s.follows {
 		s.best = s.pinned()
 	}
 	if !s.opens(s.best) {

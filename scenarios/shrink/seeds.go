@@ -22,7 +22,7 @@ func Smallest(ctx context.Context, c Config, seed uint64, caseOf func(seed uint6
 	if err != nil {
 		return nil, err
 	}
-	if system, _ := c.Catalogue.Describe(c.Case.Scenario); system.Chaotic || system.Delays != nil { // a rare bug is not in the next runs
+	if system, _ := c.Catalogue.Describe(c.Case.Scenario); methodFor(&system).costly {
 		return best, nil
 	}
 	improved := c.Improved

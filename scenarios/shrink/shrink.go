@@ -76,12 +76,8 @@ func Do(ctx context.Context, c Config) (*Result, error) {
 	}
 	if c.Fewest == Deliveries {
 		s.fewestDeliveries()
-	} else if s.delays != nil {
-		s.fewestDelays()
-	} else if s.chaotic {
-		s.fewestInChaos()
 	} else {
-		s.fewestDisturbances()
+		s.passes(s)
 	}
 	return s.result(!s.over()), nil
 }
@@ -215,6 +211,7 @@ const maxRounds = 40
 
 // search is the state of Do.
 type search struct {
+	method
 	ctx        context.Context
 	config     *Config
 	vocabulary *sim.Vocabulary
@@ -230,7 +227,7 @@ type search struct {
 	budget uint64  // the present part of the search ends when spent reaches it; 0: no limit
 	reach  uint64  // steps of the best case until the violation; cutTail and take set it
 
-	chaotic      bool // see fewestInChaos, which has the next fields
+	// These are for fewestInChaos.
 	simpleFaults func(*scenarios.Case, sim.Disturbance, sim.Time) []sim.Disturbance
 	course       *course         // of the best case
 	keepCounts   bool            // the candidates have other times than that course
@@ -271,7 +268,7 @@ func newSearch(ctx context.Context, c *Config) (*search, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &search{ctx: ctx, config: c, vocabulary: v, chaotic: system.Chaotic, delays: system.Delays, simpleFaults: system.Simpler, tried: map[string]bool{}}
+	s := &search{ctx: ctx, config: c, vocabulary: v, method: methodFor(&system), delays: system.Delays, simpleFaults: system.Simpler, tried: map[string]bool{}}
 	for range c.Workers {
 		s.runners, s.trials = append(s.runners, scenarios.NewRunner(c.Catalogue)), append(s.trials, trial{})
 	}
@@ -302,7 +299,7 @@ func (s *search) begin() error {
 	if s.until = s.identity; slices.ContainsFunc(res.Violations[:at], func(v checker.Violation) bool { return v.Identity() == s.identity || v.Signature() == s.identity }) {
 		s.until = "" // a known violation would end the run too early
 	}
-	if s.chaotic {
+	if s.anyOrder {
 		for _, v := range c.counting(res).Violations {
 			s.names = append(s.names, v.Identity())
 		}
@@ -334,7 +331,7 @@ func (s *search) record() (*scenarios.Result, error) {
 		return res, err
 	}
 	whole := s.config.Case.Options.Run.MaxSteps
-	if s.signature == "" || s.chaotic || s.delays != nil || whole <= stormSteps {
+	if s.signature == "" || s.costly || whole <= stormSteps {
 		return run(whole)
 	}
 	res, err := run(stormSteps)

@@ -28,7 +28,7 @@ func Reseeds(cat *scenarios.Catalogue, scenario string) bool { return scheduleOf
 // scheduleOf returns the kind of line that has the seed of a process, or nil.
 func scheduleOf(cat *scenarios.Catalogue, scenario string) *sim.Spec {
 	system, _ := cat.Describe(scenario) // an unknown scenario has no such line
-	if v, err := cat.Vocabulary(scenario); err == nil && (system.Chaotic || system.Delays != nil) {
+	if v, err := cat.Vocabulary(scenario); err == nil && methodFor(&system).costly {
 		for _, spec := range v.Specs() {
 			if spec.Name == "schedule" {
 				return spec

@@ -47,7 +47,7 @@ func (s *search) firstOf(n int, candidate func(i int) (c *scenarios.Case, there 
 			if s.spentAll() {
 				break
 			}
-			if !s.chaotic || s.trials[at].cost > 0 { // a system refuses some numbers of servers
+			if !s.checksCases || s.trials[at].cost > 0 {
 				s.runs++
 			}
 			s.spent += s.trials[at].cost
@@ -78,7 +78,7 @@ func (s *search) take(c *scenarios.Case, t trial) {
 		s.deliveries = t.deliveries
 	}
 	s.course, s.taken = t.course, t
-	if s.chaotic {
+	if s.follows {
 		s.failed = s.course.renamed(s.failed)
 	}
 	if s.reach = t.steps; s.best == c {
@@ -86,7 +86,7 @@ func (s *search) take(c *scenarios.Case, t trial) {
 	}
 	s.best = c
 	s.tell()
-	if s.chaotic || s.delays != nil || s.counting || s.anyBefore || len(t.hits) != len(c.Overrides) {
+	if s.costly || s.counting || s.anyBefore || len(t.hits) != len(c.Overrides) {
 		return
 	}
 	used := s.without(func(i int, d *sim.Disturbance) bool { return t.hits[i] == 0 && !s.is(*d, sim.ClassOperation) })
@@ -116,7 +116,7 @@ func (s *search) unheard(part func()) {
 // another rule is broken before.
 func (s *search) shows(worker int, c *scenarios.Case) (yes bool) {
 	s.trials[worker] = trial{}
-	if c == nil || s.config.Catalogue.Check(c) != nil || s.chaotic && !s.opens(c) {
+	if c == nil || s.config.Catalogue.Check(c) != nil || s.checksCases && !s.opens(c) {
 		return false
 	}
 	breaks := s.breaks(worker, c, s.few) && (s.few == watch.Selection{} || s.breaks(worker, c, watch.Selection{}))
@@ -126,7 +126,7 @@ func (s *search) shows(worker int, c *scenarios.Case) (yes bool) {
 // fewestWatchers returns the watchers that the violation needs. If they do not see it in the run of
 // the best case, it needs all of them.
 func (s *search) fewestWatchers() watch.Selection {
-	if s.chaotic || s.delays != nil { // its runs cost more than its judges
+	if s.costly {
 		return watch.Selection{}
 	}
 	few := watch.SelectionFor(s.signature)
@@ -155,12 +155,12 @@ func (s *search) breaks(worker int, c *scenarios.Case, w watch.Selection) (yes b
 	}()
 	bounded := *c
 	bounded.Options.Run.MaxSteps = min(c.Options.Run.MaxSteps, 2*s.steps+1000)
-	if s.rough && !s.chaotic {
+	if s.rough && !s.follows {
 		bounded.Options.Run.MaxSteps = min(bounded.Options.Run.MaxSteps, s.reach*3/2+1000)
 	}
 	options := scenarios.RunOptions{Watch: w, Until: s.until, NoDigest: true, Similar: !s.checking, Stop: stopper{s.ctx}}
 	var seen *course
-	if s.chaotic {
+	if s.follows {
 		seen = s.newCourse(c)
 		options.Subjects, options.Tracer = seen, seen
 	}
