@@ -28,9 +28,7 @@ func newBisect(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "bisect FILE --good REV",
 		Short: "Find the commit that introduced the violation of a seed file",
-		Long: `Find the first commit that shows the violation of a seed file.
-
-git chooses commits between a good one, which does not show the violation, and a
+		Long: `git chooses commits between a good one, which does not show the violation, and a
 bad one, which does. At each commit, this command is built in a folder of its
 own and replays the file. A commit also shows the violation if a similar run
 does (see replay). This needs Go and a clone of the repository. Your checkout
@@ -54,7 +52,7 @@ the violation, or the bad one does not.`,
 	flags.StringVar(&c.Good, "good", "", "a `REVISION` without the violation, like v1.2 or HEAD~50")
 	flags.StringVar(&c.Bad, "bad", "HEAD", "a `REVISION` with the violation")
 	flags.StringVar(&c.Package, "package", mainPackage(), "import `PATH` of the command to build")
-	flags.Uint64Var(&search, "search", similarRuns, "for real servers and WebAssembly programs: make at most this\nmany similar runs at a commit")
+	flags.Uint64Var(&search, "search", similarRuns, "for real servers and WebAssembly programs: make at most this many similar runs at a commit")
 	if a.builds.Rebuild != nil || a.source != nil {
 		cmd.Long += rebuildHelp
 	}

@@ -105,8 +105,6 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 	}
 	root := newRoot(a)
 	root.SetArgs(args)
-	root.SetOut(stdout)
-	root.SetErr(stderr)
 	cmd, err := root.ExecuteC()
 	if err != nil {
 		a.code = a.explain(err)
@@ -143,6 +141,9 @@ type app struct {
 	source  subject.Source       // may be nil
 	cmd     *cobra.Command       // that runs
 	subject subject.Subject      // that the source has opened last
+
+	openSubject   func(subject.Request) (*subject.Subject, error) // nil without a source
+	campaignFlags campaignFlags                                   // commands of the source share some
 
 	cat     *scenarios.Catalogue // of the subject
 	command string               // to paste; the name if it is ""

@@ -41,8 +41,8 @@ func newRoot(a *app) *cobra.Command {
 	var version bool
 	root := &cobra.Command{
 		Use:   a.name,
-		Short: "Test Raft by deterministic simulation with faults",
-		Long: a.name + ` tests Go servers and Raft cores by deterministic simulation with faults. A scenario and a seed make one run, which repeats exactly.
+		Short: "Test Go servers and Raft cores by deterministic simulation with faults",
+		Long: `A scenario and a seed make one run, which repeats exactly.
 
 Exit codes: 0 pass, 1 violation, 2 invalid command line, file, or user-defined scenario or application, 3 inconclusive,
 4 not deterministic, 70 the harness failed or a run did not end, 130 interrupted. Results go to stdout, progress and errors to stderr.
@@ -66,8 +66,10 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			return a.selectSubject(cmd, args)
 		},
 	}
-	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results: text or json; run, campaign and replay\nalso have github and junit, explain has markdown, report has all these and html")
+	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results")
 	root.Flags().BoolVar(&version, "version", false, "print the versions of the program, its seed files and Go")
+	root.SetOut(a.out) // cobra's command completion takes it when it is added
+	root.SetErr(a.err)
 	root.SetFlagErrorFunc(flagError)
 	root.SetHelpCommand(&cobra.Command{
 		Use:   "help [command]",
@@ -82,12 +84,8 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 	})
 	a.addCommands(root)
 	a.extend(root)
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprint(".FlagUsagesWrapped ", columns)))
+	root.SetHelpFunc(a.writeHelp)
 	a.addCompletion(root)
-	fitHelp(root)
-	for _, cmd := range root.Commands() {
-		fitHelp(cmd)
-	}
 	return root
 }
 

@@ -38,11 +38,8 @@ func newRun(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run SCENARIO",
 		Short: "Run one seed of a scenario",
-		Long: `Run one seed of a scenario and print the result.
-
-If a rule is broken, the report ends with commands that repeat, trace and keep the run.
-With --out, the seed file of a violation is written to that folder.`,
-		Args: exactly(1, "the name of a scenario"),
+		Long:  `If a rule is broken, the report ends with commands that repeat, trace and keep the run.`,
+		Args:  exactly(1, "the name of a scenario"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if f.parsed, err = a.oneSeed(cmd, f.seed); err != nil {
 				return err
@@ -54,8 +51,8 @@ With --out, the seed file of a violation is written to that folder.`,
 	flags.StringVar(&f.seed, "seed", "1", "`seed`: decimal, 0x hexadecimal, a commit hash, or random")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option, `KEY=VALUE`; may be repeated (see "+a.name+" list --options)")
 	flags.BoolVar(&f.twice, "twice", false, "run it twice, and report the first difference between the runs (exit code 4)")
-	flags.BoolVar(&f.trace, "trace", false, "print one line per event, and the log output of your code\n(to stderr with --format json)")
-	flags.BoolVar(&f.story, "story", false, "print the run as a story: sentences and pictures of the logs,\nup to the last broken rule, or whole with -v\n(to stderr with --format json)")
+	flags.BoolVar(&f.trace, "trace", false, "print one line per event, and the log output of your code (to stderr with --format json)")
+	flags.BoolVar(&f.story, "story", false, "print the run as a story: sentences and pictures of the logs, up to the last broken rule, or whole with -v (to stderr with --format json)")
 	flags.StringVar(&f.out, "out", "", "write the seed file of a violation into this `folder`")
 	flags.StringVar(&f.save, "save", "", "write the run's seed file to `FILE`, even if it passes")
 	flags.BoolVar(&f.force, "force", false, "let --save replace a file with other content")

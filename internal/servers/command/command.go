@@ -35,7 +35,7 @@ func Main(wasm *WebAssembly, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "simrun:", err)
 		return cli.ExitInternal
 	}
-	return cli.MainOf(cat, cli.Options{Source: &source{wasm: wasm, tests: make(map[string]*gotest.System)}}, args, stdout, stderr)
+	return cli.MainOf(cat, cli.Options{Source: newSource(wasm)}, args, stdout, stderr)
 }
 
 // source implements subject.Source for one command.
@@ -48,9 +48,13 @@ type source struct {
 	built    *subject.Subject          // the WebAssembly program, once it is compiled
 }
 
+func newSource(wasm *WebAssembly) *source {
+	return &source{wasm: wasm, tests: make(map[string]*gotest.System)}
+}
+
 const serversHelp = `
 
-Your own Go servers run unmodified on a simulated Linux (linux/amd64). To begin, run init cluster. It writes a cluster.toml, and
+Real servers are your own Go programs. They run unmodified on a simulated Linux (linux/amd64). To begin, run init cluster. It writes a cluster.toml, and
 --cluster makes a command test its servers. Their seed files need no flag.`
 
 const wasmHelp = `
@@ -59,7 +63,7 @@ const wasmHelp = `
 for it. Without --cluster and --program, a command tests ./cluster.toml if there is one, and otherwise --program .`
 
 // Extend implements subject.Source.
-func (s *source) Extend(root *cobra.Command) {
+func (s *source) Extend(root *cobra.Command, run func(subject.Campaign) error) {
 	root.Long += serversHelp
 	if s.wasm != nil {
 		root.Long += wasmHelp
@@ -68,7 +72,7 @@ func (s *source) Extend(root *cobra.Command) {
 		root.Long += " Without --cluster or such a file, a command tests the built-in Raft."
 	}
 	s.flags.add(root)
-	root.AddCommand(newTest(root, s))
+	root.AddCommand(newTest(root, s, run))
 	for _, cmd := range root.Commands() {
 		switch cmd.Name() {
 		case "init":
