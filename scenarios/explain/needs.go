@@ -21,6 +21,9 @@ const maxNeeds = 12
 
 // shrunk reports whether a case is so small that shrinking it would probably change little.
 func shrunk(s *record.Summary) bool {
+	if s.System == realServers && len(linesOf(s, sim.ClassOperation)) > 3*maxNeeds { // a campaign lists all operations of its hit
+		return false
+	}
 	return !s.Noisy && len(linesOf(s, sim.ClassFault)) <= 2*maxNeeds && len(options(s)) <= maxNeeds
 }
 

@@ -143,3 +143,12 @@ timeout = "200ms"
 recovery = "3s"
 #workload
 `
+
+func TestAWrongLineOfTheLeaderIsNamed(t *testing.T) {
+	if advice := Advice(play(t, joiners(t, "", `"has won"`, `"has lost"`)).record); len(advice) != 1 || !strings.Contains(advice[0], `line with "has lost"`) {
+		t.Errorf("got %q", advice)
+	}
+	if advice := Advice(play(t, joiners(t, "")).record); len(advice) > 0 {
+		t.Errorf("got %q", advice)
+	}
+}

@@ -23,6 +23,9 @@ type rules struct{ *world }
 // kindListens is the event of each server that runs when the faults end. Values: ports (of TCP).
 const kindListens = "listens"
 
+// kindLeaderless is the event of a run in which no server has written the line of the key leads by the end of the faults.
+const kindLeaderless = "leaderless"
+
 // looks is how often the referee looks during the recovery whether all demands are met.
 const looks = 100
 
@@ -45,6 +48,9 @@ func (r rules) EndFaults() {
 		if e := r.stage.Events; e != nil && n.up() {
 			e.Add(n.Proc, kindListens, "", "ports", n.ports(), "mark", -1)
 		}
+	}
+	if at := slices.IndexFunc(r.servers(), func(n *node) bool { return n.role.LeadsLog != "" }); at >= 0 && !r.hasHadLeader && r.stage.Events != nil {
+		r.stage.Events.Add(0, kindLeaderless, fmt.Sprintf("no server has written a line with %q", r.nodes[at].role.LeadsLog), "mark", -1)
 	}
 	r.workload.BeginFinal()
 	deadlines := make([]time.Duration, looks)

@@ -22,7 +22,7 @@ import (
 // that passes, it only quotes the answers that fit no rule of the file, if they are many, and inspections that all fail.
 func Advice(r *record.Record) []string {
 	if len(r.Findings) == 0 {
-		return nonEmpty(unruledAnswers(r), failedInspections(r))
+		return nonEmpty(unruledAnswers(r), failedInspections(r), unseenLeader(r))
 	}
 	// Each of these explains what the later ones would find.
 	if cause := cmp.Or(exitOf(r), closedPort(r)); cause != "" {
@@ -43,6 +43,15 @@ func Advice(r *record.Record) []string {
 
 func nonEmpty(texts ...string) []string {
 	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
+}
+
+// unseenLeader says that the key leads has matched no line.
+func unseenLeader(r *record.Record) string {
+	at := slices.IndexFunc(r.Events, func(e record.Event) bool { return e.Kind == kindLeaderless })
+	if at < 0 {
+		return ""
+	}
+	return r.Events[at].Text + ", so no fault will aim at a leader. Correct the key leads of " + clusterfile.FileName
 }
 
 // exitOf quotes the server whose end is the finding.

@@ -58,3 +58,11 @@ func TestGapsInLines(t *testing.T) {
 		}
 	}
 }
+
+func TestOperatorAsksItsOwnKind(t *testing.T) {
+	f := mustParse(t, strings.NewReplacer("#server", "[[server]]\nname = 'front'\npackage = '.'", "#client", "ask = 'front'",
+		"#workload", "[operator]\nsnapshot = 'POST /'\nask = 'server'").Replace(joinerFile))
+	if f.Operator.Ask != f.Servers[0] {
+		t.Errorf("it asks %s", f.Operator.Ask.Name)
+	}
+}

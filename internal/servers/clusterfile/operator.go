@@ -22,13 +22,16 @@ func (f *File) readOperator(file table) []workload.ClientSettings {
 	}
 	restore := f.hideOwnCaptures() // a new member has other ones than the operator knows
 	c, keys := f.protocolFor(t, "remove")
-	t.allow(slices.Concat(keys, ruleKeys(), []string{"find", "remove", "add", "promote", "transfer", "snapshot", "headers", "args", "pause"})...)
+	t.allow(slices.Concat(keys, ruleKeys(), []string{"find", "remove", "add", "promote", "transfer", "snapshot", "headers", "args", "pause", "ask"})...)
 	role := &Role{Name: keyOperator, Line: t.line, Requests: c, Restart: true, Builds: []native.Source{{Env: []string{"GOWORK=off"}}}, NewMemberArgs: t.list("args")}
 	if at := slices.IndexFunc(file.tables("client"), hasRequests); at >= 0 {
 		role.Ask = slices.Compact(slices.Clone(f.Clients))[at].Ask
 		if !hasRequests(t) {
 			t = withKeysOf(t, file.tables("client")[at], "headers", string(requests.Redirect), string(requests.NoEffect), string(requests.Failure))
 		}
+	}
+	if t.has("ask") {
+		role.Ask = f.readAsk(t)
 	}
 	o := new(requests.Operator)
 	c.Operator = o

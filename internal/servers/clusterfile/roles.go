@@ -87,10 +87,8 @@ func (f *File) readRole(file, t table, word string) *Role {
 	case r.Builds[0].Package == "":
 		t.fail("package", `must name a main package, like "./cmd/node"`)
 	}
-	if ask := t.text("ask", ""); t.has("ask") {
-		if r.Ask = f.role(ask); !slices.Contains(f.Servers, r.Ask) {
-			t.fail("ask", "%q: must be the name of a table of servers: %s", ask, f.kindNames())
-		}
+	if t.has("ask") {
+		r.Ask = f.readAsk(t)
 	}
 	if upgrade := t.table("upgrade"); t.has("upgrade") {
 		upgrade.allow("package", "dir", "version", "tags")
@@ -160,6 +158,15 @@ func readPermission(t table, key string) (p Permission) {
 }
 
 // checkParts refuses parts of log lines that no line can have.
+func (f *File) readAsk(t table) *Role {
+	name := t.text("ask", "")
+	kind := f.role(name)
+	if !slices.Contains(f.Servers, kind) {
+		t.fail("ask", "%q: must be the name of a table of servers: %s", name, f.kindNames())
+	}
+	return kind
+}
+
 func checkParts(t table, key string, parts ...string) {
 	if strings.ContainsAny(strings.Join(parts, ""), "\r\n") {
 		t.fail(key, "must be a part of one line, without a line end")

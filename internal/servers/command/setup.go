@@ -23,7 +23,7 @@ func (clusterSetup) Advice(r *record.Record) []string { return cluster.Advice(r)
 func (clusterSetup) Doubts(res *scenarios.Result) bool {
 	operations := res.Counts.Operations
 	return res.Verdict == scenarios.Violation || operations.Abandoned*cluster.ManyErrors > operations.Completed ||
-		res.Exemptions.Has(checker.ExemptOnlyErrors)
+		res.Exemptions.Has(checker.ExemptOnlyErrors) || res.Evidence.WatchedLeader > res.Evidence.HadLeader
 }
 
 func (s clusterSetup) Control() *scenarios.Case {

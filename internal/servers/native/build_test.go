@@ -125,6 +125,7 @@ func TestFilesForCgo(t *testing.T) {
 		"both/pure.go":   "//go:build !cgo\n\npackage both\n",
 		"tagged/a.go":    "package tagged\n",
 		"tagged/c.go":    "//go:build cgo && fast\n\npackage tagged\n",
+		"tagged/mem.go":  "//go:build linux && cgo\n\npackage tagged" + importsC,
 		"main.go":        "package main\n\nimport (_ \"library\"; _ \"own/both\"; _ \"own/tagged\")" + main,
 		"needs/main.go":  "package main\n\nimport _ \"own/inner\"" + main,
 		"inner/a.go":     "package inner\n\nimport \"library\"\n\nvar _ = library.OnlyWithC\n",

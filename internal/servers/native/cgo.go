@@ -24,6 +24,7 @@ type withC struct {
 	isOwn      bool   // it is in the main module
 	isEmpty    bool   // it has no other files
 	hasStub    bool   // it has a file that only builds without cgo have
+	isOptional bool   // the build constraint of each of those files names cgo, so the authors expect builds without them
 	chain      string // the imports that lead to it
 	lacks      string // a name that the program uses, and that only those files declare
 }
@@ -60,6 +61,7 @@ func (b *builder) packagesWithC() (all []withC, err error) {
 		withCgo := strings.Split(fields[2], ",")
 		p := withC{path: fields[0], name: fields[1], file: withCgo[0], isOwn: fields[4] == "true", isEmpty: len(built[fields[0]]) == 0, chain: chainTo(fields[0], importers)}
 		p.hasStub = slices.ContainsFunc(built[p.path], func(file string) bool { return !slices.Contains(strings.Split(fields[3], ","), file) })
+		p.isOptional = sources[p.path].allNameCgo(withCgo)
 		if name, user := p.firstMissing(withCgo, sources); name != "" {
 			p.lacks, p.chain = name, chainTo(p.path, withEntry(importers, p.path, user))
 		}
@@ -94,7 +96,7 @@ func refuseCgo(all []withC) error {
 			return p.refusal(Cgo, p.path)
 		} else if p.lacks != "" {
 			return fmt.Errorf("%w, and only files with C declare %s.%s", p.refusal(Cgo, p.path), p.name, p.lacks)
-		} else if p.isOwn && !p.hasStub {
+		} else if p.isOwn && !p.hasStub && !p.isOptional {
 			return p.refusal(CgoFile, p.path+"/"+p.file)
 		}
 	}

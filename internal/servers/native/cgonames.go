@@ -8,6 +8,7 @@ import (
 	"go/token"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 )
@@ -21,11 +22,19 @@ type goSource struct {
 // parse leaves out a file with errors, which the compiler reports better.
 func (s goSource) parse(files []string) (all []*ast.File) {
 	for _, name := range files {
-		if f, err := parser.ParseFile(token.NewFileSet(), filepath.Join(s.dir, name), nil, 0); err == nil {
+		if f, err := parser.ParseFile(token.NewFileSet(), filepath.Join(s.dir, name), nil, parser.ParseComments); err == nil {
 			all = append(all, f)
 		}
 	}
 	return all
+}
+
+var namesCgo = regexp.MustCompile(`^//go:build .*\bcgo\b`)
+
+func (s goSource) allNameCgo(files []string) bool {
+	isConstraint := func(c *ast.Comment) bool { return namesCgo.MatchString(c.Text) }
+	hasOne := func(group *ast.CommentGroup) bool { return slices.ContainsFunc(group.List, isConstraint) }
+	return !slices.ContainsFunc(s.parse(files), func(f *ast.File) bool { return !slices.ContainsFunc(f.Comments, hasOne) })
 }
 
 // declared returns the names that some files of a package declare at their top level.

@@ -125,7 +125,7 @@ func (s suite) standardFiles(t *testing.T) (files []File) {
 	const book = "/testdata/Isaac.Newton-Opticks.txt" // beside the folder
 	text, err := os.ReadFile(source + book)
 	check(t, err)
-	files = append(files, File{book, text})
+	files = append(files, File{Name: book, Content: text})
 	folder := os.DirFS(filepath.Join(source, s.source.Package))
 	check(t, fs.WalkDir(folder, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
@@ -135,7 +135,7 @@ func (s suite) standardFiles(t *testing.T) (files []File) {
 		case !d.IsDir() && (!strings.Contains(name, "/") || strings.HasPrefix(name, "testdata/")):
 			var content []byte
 			content, err = fs.ReadFile(folder, name)
-			files = append(files, File{"/data/" + name, content})
+			files = append(files, File{Name: "/data/" + name, Content: content})
 		}
 		return err
 	}))
@@ -156,7 +156,7 @@ func (s suite) moduleFiles(t *testing.T, binary *Binary, test string) (files []F
 					return err
 				}
 				content, err := fs.ReadFile(folder, name)
-				files = append(files, File{"/data/" + name, content})
+				files = append(files, File{Name: "/data/" + name, Content: content})
 				return err
 			}))
 		}

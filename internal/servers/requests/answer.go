@@ -215,6 +215,8 @@ func (r Request) advice(a answer) string {
 		means, words = Success, "the operation took effect"
 	case r.Result == Truth && (a.status == http.StatusConflict || a.status == http.StatusPreconditionFailed):
 		means, words = Refused, "the operation was refused"
+	case a.status == http.StatusInternalServerError: // it covers all kinds of errors
+		part = strings.TrimSpace(a.text)
 	}
 	return fmt.Sprintf("No rule covers this answer. If it always means that %s, add %s to [[client]]", words, a.asRule(means, part))
 }
