@@ -145,3 +145,26 @@ func answer() { lib.Send(answers) }
 	out := simrun(t, cli.ExitViolation, "test --workers 1 -count 100 -failfast")
 	simrun(t, cli.ExitPass, commandIn(t, out, "explain"), "in lib.push (lib.go:7), called by mine.answer (a_test.go:20)")
 }
+
+func TestClockCanTakeTime(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{"work_test.go": `package mine
+
+import (
+	"testing"
+	"time"
+)
+
+func TestWork(t *testing.T) {
+	began := time.Now()
+	for range 100 {
+		time.Now()
+	}
+	if time.Since(began) < 50*time.Microsecond {
+		t.Fatal("too fast")
+	}
+}
+`})
+	simrun(t, cli.ExitViolation, oneSeed+"-count 2", "too fast")
+	simrun(t, cli.ExitPass, oneSeed+"-count 2 --clock-takes-time")
+}

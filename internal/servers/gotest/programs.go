@@ -50,7 +50,8 @@ func (s *System) compilePrograms(ctx context.Context) {
 		m := mains[at]
 		mains = slices.Delete(mains, at, at+1)
 		code.read(m.folder, m.files) // it may start others
-		source := native.Source{Dir: m.folder, Package: m.source, Child: true, Race: s.Flags.Race, Runtime1: s.Runtime1, Tags: s.Flags.BuildTags(), Progress: s.Progress}
+		source := s.sourceIn(m.folder)
+		source.Package, source.Child = m.source, true
 		program := native.Program{Name: m.name, Folder: s.module.inside(m.folder)}
 		program.Binary, program.Err = native.Build(ctx, source)
 		s.programs = append(s.programs, program)
@@ -166,4 +167,10 @@ func (c *moduleCode) mainsIn(folder, name string) (all []mainProgram) {
 	}
 	all[0].source, all[0].files = whole.source, whole.files
 	return append(all, whole)
+}
+
+// sourceIn returns what the tests and their children have in common.
+func (s *System) sourceIn(folder string) native.Source {
+	f := &s.Flags
+	return native.Source{Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Runtime1: s.Runtime1, Tags: f.BuildTags(), Progress: s.Progress}
 }

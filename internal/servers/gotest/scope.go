@@ -29,6 +29,9 @@ func (s *System) Scope() map[string]int64 {
 	if f.CPU != 0 && f.CPU != usualCPU {
 		scope["-cpu"] = int64(f.CPU - usualCPU)
 	}
+	if f.ClockTakesTime { // it makes some tests pass
+		scope["--clock-takes-time"] = -1
+	}
 	if f.Short {
 		scope["-short"] = -1
 	}

@@ -64,7 +64,8 @@ func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
 
 // Compile builds the tests, and reads the files of their module. It writes what limits them to notes.
 func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
-	source := native.Source{Dir: s.Package.Path, Test: true, Race: s.Flags.Race, Runtime1: s.Runtime1, Tags: s.Flags.BuildTags(), Progress: s.Progress}
+	source := s.sourceIn(s.Package.Path)
+	source.Test = true
 	if s.binary, err = native.Build(ctx, source); err != nil {
 		return err
 	}

@@ -33,14 +33,15 @@ type Source struct {
 	Module, Version, Checkout string
 	Require                   []string // MODULE@VERSION: with Version or Checkout, the lowest versions of dependencies
 	// Cover builds with Go's coverage of CoverPackages, which are patterns with commas. "" is the module under test.
-	Cover         bool
-	CoverPackages string
-	Tags          []string
-	Test          bool     // build the tests of the package
-	Child         bool     // build a program that tests start
-	Race          bool     // build with Go's race detector, which runtime 1 lacks
-	Runtime1      bool     // build with the overlay of older cases
-	Env           []string // for the go command
+	Cover          bool
+	CoverPackages  string
+	Tags           []string
+	Test           bool     // build the tests of the package
+	Child          bool     // build a program that tests start
+	Race           bool     // build with Go's race detector, which runtime 1 lacks
+	ClockTakesTime bool     // each look at the clock takes a microsecond, as it always does in runtime 1
+	Runtime1       bool     // build with the overlay of older cases
+	Env            []string // for the go command
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
 	Progress func(Progress)
 }
@@ -167,7 +168,7 @@ func (b *builder) overlay() (string, error) {
 		return "", &UnsupportedError{GoVersion, tools.Version}
 	}
 	var changed map[string]string
-	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race}
+	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, ClockTakesTime: b.source.ClockTakesTime}
 	if b.source.Runtime1 {
 		changed, err = runtime1.Files(tools.Root, options.Test)
 	} else {

@@ -26,6 +26,7 @@ type suite struct {
 	needs   map[string][]string
 	limits  map[string]string // what a failing test says, with the limit of the simulator behind it
 	leftOut map[string]string // tests and subtests that never end or take many minutes, with the limit behind that
+	timed   []string          // tests that demand that work in memory takes time, and run with Source.ClockTakesTime
 	flaky   map[string]string // tests that have a race of their own, with that race; one of flakySeeds seeds must pass
 }
 
@@ -64,6 +65,12 @@ func (s suite) run(t *testing.T) {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
+			binary := binary
+			if slices.Contains(s.timed, name) {
+				timed := s.source
+				timed.ClockTakesTime = true
+				binary = build(t, timed)
+			}
 			files := slices.Concat(common, s.moduleFiles(t, binary, name))
 			args := []string{"-test.short", "-test.v", "-test.timeout=10m", "-test.run=^" + name + "$", "-test.skip=" + strings.Join(skip, "|")}
 			output, exit := inside(t, binary, 1, files, args...)
@@ -203,12 +210,10 @@ var longSuites = []suite{
 	},
 	{
 		name: "pebble", source: Source{Package: "github.com/cockroachdb/pebble/v2", Version: "v2.1.7"},
-		needs: map[string][]string{"Test": {"testdata"}, "TestFileCacheClockPro": {"internal/cache/testdata/cache"}},
-		limits: map[string]string{
-			"table_cache_shards=1":                       "GOMAXPROCS stays 1",
-			`ns" is not greater than or equal to "50µs"`: "work in memory takes almost no virtual time",
-		},
-		flaky: map[string]string{"TestLargeKeys": "it prints the files after a flush, and a compaction in the background changes them"},
+		needs:  map[string][]string{"Test": {"testdata"}, "TestFileCacheClockPro": {"internal/cache/testdata/cache"}},
+		limits: map[string]string{"table_cache_shards=1": "GOMAXPROCS stays 1"},
+		timed:  []string{"TestCompactFlushQueuedMemTableAndFlushMetrics"},
+		flaky:  map[string]string{"TestLargeKeys": "it prints the files after a flush, and a compaction in the background changes them"},
 		leftOut: map[string]string{
 			"TestWALFailoverRandomized": "a ticker of 1 µs is always due, so its loop never yields",
 		},

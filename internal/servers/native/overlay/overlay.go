@@ -114,6 +114,8 @@ var replacements = []change{
 type Options struct {
 	Test bool // for Go tests, and the programs that they start
 	Race bool // with Go's race detector
+	// ClockTakesTime makes each look at the clock take a tick, so a further one moves the run.
+	ClockTakesTime bool
 }
 
 // Files returns the changed and the new files of the library in goroot, by their names below its folder src.
@@ -143,6 +145,9 @@ func Files(goroot string, o Options) (map[string]string, error) {
 	l.addHolders()
 	if o.Race {
 		l.addRaceDetector()
+	}
+	if o.ClockTakesTime {
+		l.replace(change{"runtime/simclock.go", "simShown++", "before := simNow; simNow += simTick; simShown = simNow; simYieldIfLate(before)"})
 	}
 	if o.Test {
 		l.addTests()
