@@ -32,6 +32,9 @@ type RequestClient struct {
 
 var protocols = []string{"http", "https", "redis", "grpc"}
 
+// writesByVersion are the operations that can send ${version}.
+var writesByVersion = []string{"cas", "put", "write"}
+
 // protocolsOf returns those that a table has as keys.
 func protocolsOf(t table) []string {
 	return slices.DeleteFunc(slices.Clone(protocols), func(key string) bool { return !t.has(key) })
@@ -142,7 +145,7 @@ func (f *File) readRequestClient(file, t table, keys []string) *RequestClient {
 		}
 	}
 	if t.has("create") && !slices.Contains(names, "create") {
-		if !t.has("cas") {
+		if !t.has("cas") && !c.Operations["put"].HasVersion() && !c.Operations["write"].HasVersion() {
 			t.fail("create", "replaces the request for cas if that expects no value: add cas")
 		}
 		create := c.readRequest(t, "create", t.value("create"), requests.Truth)
@@ -151,9 +154,12 @@ func (f *File) readRequestClient(file, t table, keys []string) *RequestClient {
 	for _, value := range elementsOf(t.value("setup")) {
 		c.Setup = append(c.Setup, c.readRequest(t, "setup", value, requests.Nothing))
 	}
-	if c.Operations["cas"].HasVersion() {
+	for _, name := range writesByVersion {
+		if !c.Operations[name].HasVersion() {
+			continue
+		}
 		if c.Operations["get"].Version+c.Operations["read"].Version == "" {
-			t.fail("cas", `sends ${version}, so the request that reads must name that field of its answer, like version = "metadata.version"`)
+			t.fail(name, `sends ${version}, so the request that reads must name that field of its answer, like version = "metadata.version"`)
 		}
 		reads := strings.ToLower(strings.TrimSpace(file.table("workload").text("reads", "")))
 		c.StaleReads = reads != "" && reads != "linearizable"
@@ -229,7 +235,7 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 	}
 	for _, means := range requests.Meanings() {
 		own, common := c.readRules(t, means), c.readRules(client, means)
-		if means == requests.Refused && result != requests.Truth && c.Operator == nil {
+		if means == requests.Refused && result != requests.Truth && c.Operator == nil && !r.HasVersion() {
 			common = nil // these are for requests with a condition
 		}
 		r.Rules = slices.Concat(r.Rules, own, common)
@@ -261,8 +267,8 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 		client.fail(key, "must send ${value}, in its request, body or headers")
 	case key == "cas" && result == requests.Truth && !strings.Contains(text, "${old}") && !r.HasVersion():
 		client.fail(key, "must send ${old}, the value that it expects, or ${version}, the version of that value")
-	case key != "cas" && r.HasVersion():
-		client.fail(key, "must not send ${version}: only cas has one")
+	case !slices.Contains(writesByVersion, key) && r.HasVersion():
+		client.fail(key, "must not send ${version}: only cas, put and write have one")
 	}
 	return r
 }

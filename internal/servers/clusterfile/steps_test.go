@@ -40,7 +40,7 @@ func TestMistakesInStepsAndOperators(t *testing.T) {
 		{"--token=${captured token}", "${captured tokne}", "did you mean token?"},
 		{`"${captured token}" }`, `"${captured key}" }`, "only servers can use it"},
 		{`, version = "revision"`, "", "must name that field"},
-		{`"PUT /${key}/${value}"`, `"PUT /${key}/${value}/${version}"`, "only cas has one"},
+		{`"GET /${key}"`, `"GET /${key}/${version}"`, "only cas, put and write have one"},
 		{`"before-first-start"`, `"always"`, `"once" or`},
 		{`args = ["keygen"]`, `request = "GET /"`, "no server runs before"},
 		{`args = ["keygen"]`, `on = "n4"`, "must be a server like n1"},

@@ -46,9 +46,17 @@ func TestOperatorReplacesMembers(t *testing.T) {
 	if r := (cell{bug: noBug, setup: refused}).campaign(t, "", "--seeds", "1-10"); r.ExitCode != cli.ExitInconclusive {
 		t.Errorf("an operator that replaces no server earns a pass: %v", r)
 	}
-	wrongPath := setup{tables: operator + `snapshot = "PATCH /no/such/path"`}
-	if r := (cell{bug: noBug, setup: wrongPath}).campaign(t, "", "--seeds", "1-10"); r.ExitCode != cli.ExitInconclusive {
+	neverDone := setup{tables: operator + `snapshot = { request = "POST /ping", ok = ["has a snapshot"] }`}
+	if r := (cell{bug: noBug, setup: neverDone}).campaign(t, "", "--seeds", "1-10"); r.ExitCode != cli.ExitInconclusive {
 		t.Errorf("an operator that takes no snapshot earns a pass: %v", r)
+	}
+}
+
+func TestServerWithOnlyConditionalWrites(t *testing.T) {
+	buildsServers(t)
+	conditional := setup{client: "only-versions"}
+	if r := (cell{bug: noBug, setup: conditional}).campaign(t, "", "--seeds", "1-10"); r.ExitCode != cli.ExitPass || r.Evidence.Counts.Answered.Of("put") == 0 {
+		t.Errorf("want a pass with puts; got %v", r)
 	}
 }
 

@@ -121,8 +121,11 @@ func (c cell) clientTable(store string) string {
 	}
 	client := cmp.Or(c.client, "http")
 	lines := protocols[client] + requests[client][c.model()]
-	if client == "versions" {
+	if strings.HasSuffix(client, "versions") {
 		lines = protocols["http"] + strings.NewReplacer(`json = "value"`, `json = "value", version = "version"`, "/cas", "/swap", "${old}", "${version}").Replace(requests["http"][c.model()])
+	}
+	if client == "only-versions" {
+		lines = strings.Replace(lines, `/put?key=${key}&value=${value}"`, `/swap?key=${key}&value=${value}&old=${version}"`+"\nrefused = [409]", 1)
 	}
 	return strings.ReplaceAll(lines, "STORE", store) + "\n" + cmp.Or(c.answerLists, `no_effect = ["busy"]`)
 }

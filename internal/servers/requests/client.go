@@ -64,6 +64,8 @@ func (c *client) carryOut(op operation, deadline time.Time) report {
 		return c.ask(*c.Create, op, deadline)
 	case op.Name == "cas" && c.Operations["cas"].HasVersion():
 		return c.swapByVersion(op, deadline)
+	case c.Operations[op.Name].HasVersion():
+		return c.writeByVersion(op, deadline)
 	}
 	return c.ask(c.Operations[op.Name], op, deadline)
 }

@@ -60,3 +60,16 @@ func TestAMissingLeaderIsNotAMissingKey(t *testing.T) {
 		t.Error(advice)
 	}
 }
+
+func TestAPutByVersionReadsFirst(t *testing.T) {
+	get := Request{Words: []string{"GET", "/"}, Result: Value, Field: "value", Version: "rev"}
+	for refusal, want := range map[string]string{"stale": answered, "old": failed} {
+		b := withHTTP(t, `200 {"value": "old", "rev": 7}`)
+		put := Request{Words: []string{"PUT", "/?if=${version}"}, Result: Nothing, Rules: []Rule{{Means: Refused, Part: refusal}}}
+		b.Operations = map[string]Request{"get": get, "put": put}
+		end := b.carryOut(operation{Name: "put", Server: "n1", Value: "new"}, soon())
+		if got := b.requests(); end.Is != want || !slices.Equal(got, []string{"n1 GET /", "n1 PUT /?if=7"}) {
+			t.Errorf("got %+v after %q, want %s", end, got, want)
+		}
+	}
+}

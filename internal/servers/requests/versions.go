@@ -42,14 +42,9 @@ func (c *client) swapByVersion(op operation, deadline time.Time) report {
 	if op.version != "" {
 		return c.ask(c.Operations["cas"], op, deadline)
 	}
-	get, has := c.Operations["get"]
-	if !has {
-		get = c.Operations["read"]
-	}
-	read := c.ask(get, op, deadline)
+	read := c.readVersion(op, deadline)
 	switch value, _ := read.Answer.(string); {
 	case read.Is != answered:
-		read.Is, read.Text = failed, "the read of the version: "+read.Text
 		return read
 	case value != op.Old && !c.StaleReads: // that read is the moment at which the cas is refused
 		return report{Is: answered, Server: read.Server, Answer: false}
@@ -57,6 +52,43 @@ func (c *client) swapByVersion(op operation, deadline time.Time) report {
 		return report{Is: failed, Server: read.Server, Text: "the version of " + op.Old + " is not known"}
 	}
 	return c.swapByVersion(op, deadline)
+}
+
+// writeByVersion is a plain write for a server that takes only writes with a condition. If another client comes between its read
+// and its write, it has no effect.
+func (c *client) writeByVersion(op operation, deadline time.Time) report {
+	read := c.readVersion(op, deadline)
+	value, _ := read.Answer.(string)
+	op.version = c.versions[value]
+	switch {
+	case read.Is != answered:
+		return read
+	case value == "" && c.Create != nil:
+		end := c.ask(*c.Create, op, deadline)
+		if end.Answer == false {
+			end.Is, end.Text = failed, "the key has got a value meanwhile"
+		}
+		end.Answer = nil
+		return end
+	case value == "":
+		op.version = noVersion
+	case op.version == "":
+		return report{Is: failed, Server: read.Server, Text: "the version of " + value + " is not known"}
+	}
+	return c.ask(c.Operations[op.Name], op, deadline)
+}
+
+// readVersion reads the key of a write. Without an answer, that write has no effect.
+func (c *client) readVersion(op operation, deadline time.Time) report {
+	get, has := c.Operations["get"]
+	if !has {
+		get = c.Operations["read"]
+	}
+	read := c.ask(get, op, deadline)
+	if read.Is != answered {
+		read.Is, read.Text = failed, "the read of the version: "+read.Text
+	}
+	return read
 }
 
 // HasVersion reports whether a request sends ${version}.
