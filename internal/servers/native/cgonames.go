@@ -41,7 +41,7 @@ func (s goSource) allNameCgo(files []string) bool {
 func (s goSource) declared(files []string) map[string]bool {
 	names := map[string]bool{}
 	for _, f := range s.parse(files) {
-		for name := range f.Scope.Objects { //lint:ignore SA1019 the names at the top level need no types
+		for name := range f.Scope.Objects {
 			names[name] = true
 		}
 	}
@@ -83,7 +83,7 @@ func (p withC) firstUsed(f *ast.File, names map[string]bool) string {
 			continue
 		}
 		// The parser links a variable of the file to its declaration, and leaves the name of a package unresolved.
-		if x, _ := selector.X.(*ast.Ident); x != nil && x.Name == local && slices.Contains(f.Unresolved, x) { //lint:ignore SA1019 as above
+		if x, _ := selector.X.(*ast.Ident); x != nil && x.Name == local && slices.Contains(f.Unresolved, x) {
 			return selector.Sel.Name
 		}
 	}
