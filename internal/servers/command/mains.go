@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 )
@@ -27,7 +28,7 @@ func mainPackages(folder string) []string {
 		return nil
 	}
 	linux := build.Default
-	linux.GOOS, linux.GOARCH = "linux", "amd64"
+	linux.GOOS, linux.GOARCH = "linux", runtime.GOARCH
 	module := shortNameOfModule(folder)
 	var all []string
 	scores := make(map[string]int)

@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -22,7 +23,7 @@ import (
 	"raftsim/sim"
 )
 
-var nativeEngine = Engine{GOOS: "linux", GOARCH: "amd64", Target: "linux/amd64 without cgo"}
+var nativeEngine = Engine{GOOS: "linux", GOARCH: runtime.GOARCH, Target: "linux/" + runtime.GOARCH + " without cgo"}
 
 // runNative makes a campaign, in which each package is a scenario.
 func (t *testCommand) runNative() error {

@@ -15,6 +15,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -100,7 +101,7 @@ type moduleCode struct {
 
 func newModuleCode(p Package, tags []string) *moduleCode {
 	c := &moduleCode{context: build.Default, root: p.Root, seen: map[string]bool{}, names: map[string]bool{}}
-	c.context.GOOS, c.context.GOARCH, c.context.CgoEnabled, c.context.BuildTags = "linux", "amd64", false, tags
+	c.context.GOOS, c.context.GOARCH, c.context.CgoEnabled, c.context.BuildTags = "linux", runtime.GOARCH, false, tags
 	c.path = strings.TrimSuffix(p.Name, filepath.ToSlash(strings.TrimPrefix(p.Path, p.Root)))
 	return c
 }

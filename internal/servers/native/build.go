@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -64,6 +65,9 @@ func Build(ctx context.Context, s Source) (*Binary, error) {
 	if err := Supported(); err != nil {
 		return nil, err
 	}
+	if err := arch.refuse(s); err != nil {
+		return nil, err
+	}
 	dir, err := filepath.Abs(s.Dir)
 	if err != nil {
 		return nil, err
@@ -104,7 +108,7 @@ type builder struct {
 
 func newBuilder(ctx context.Context, s Source, dir string) *builder {
 	return &builder{ctx: ctx, source: s, dir: dir, program: "go", env: append([]string{
-		"GOOS=linux", "GOARCH=amd64", "GOAMD64=v1", "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOFIPS140=off"}, s.Env...)}
+		"GOOS=linux", "GOARCH=" + runtime.GOARCH, "GOAMD64=v1", "GOARM64=v8.0", "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOFIPS140=off"}, s.Env...)}
 }
 
 // run returns the standard output of the go command. Its error has what the command has said.

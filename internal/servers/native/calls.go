@@ -42,7 +42,7 @@ func kindOf(letter byte) byte {
 	case 'i': // int
 		return abi.SimSized + 4
 	case 'e': // struct epoll_event
-		return abi.SimSized + 12
+		return abi.SimSized + byte(arch.epollEvent)
 	case 't': // struct timespec
 		return abi.SimSized + 16
 	case 'T': // two of them

@@ -98,7 +98,7 @@ func (p *Process) epollControl(c *call) int64 {
 		member.polled--
 	}
 	if operation != epollDelete {
-		d.token, member.full = int64(le.Uint64(event[4:])), true
+		d.token, member.full = int64(le.Uint64(event[arch.epollEvent-8:])), true
 		member.polled++
 		p.notice(member)
 	}
@@ -129,21 +129,23 @@ func (p *Process) changeSet(set, member *open, c *call) int64 {
 		return failure(linux.EINVAL)
 	}
 	i := e.interests[at]
-	i.events, i.data, i.fresh = le.Uint32(c.in[0]), le.Uint64(c.in[0][4:]), true
+	i.events, i.data, i.fresh = le.Uint32(c.in[0]), le.Uint64(c.in[0][arch.epollEvent-8:]), true
 	p.notice(set)
 	return 0
 }
 
 func (p *Process) epollWait(c *call, set *open) int64 {
-	const size = 12
+	const fields = 4 + 8 // the events and the data; padding lies between them
+	size := arch.epollEvent
 	e, ok := set.Description.(*epoll)
 	if !ok || c.int(2) <= 0 {
 		return failure(linux.EINVAL)
 	}
-	out := p.buffer(int64(c.int(2)) * size)[:0]
+	out := p.buffer(int64(c.int(2)) * int64(size))[:0]
 	for _, i := range e.interests {
 		if events := i.ready(); events != 0 && len(out)/size < c.int(2) {
-			out = le.AppendUint64(le.AppendUint32(out, events), i.data)
+			out = append(le.AppendUint32(out, events), make([]byte, size-fields)...)
+			out = le.AppendUint64(out, i.data)
 			if i.fresh = false; i.events&epollOnce != 0 {
 				i.events = 0
 			}

@@ -104,8 +104,10 @@ func (p *Process) putStat(at int64, s linux.Stat) int64 {
 		disk = 2
 	}
 	sec, nsec := s.Modified/1e9, s.Modified%1e9
-	return p.putWords(at, disk, int64(s.Inode), int64(s.Links), int64(s.Mode), 0, 0, s.Size, files.BlockSize,
-		(s.Size+files.BlockSize-1)/files.BlockSize*(files.BlockSize/512), sec, nsec, sec, nsec, sec, nsec, 0, 0, 0)
+	third, fourth := arch.modeAndLinks(s)
+	words := [...]int64{disk, int64(s.Inode), third, fourth, 0, 0, s.Size, files.BlockSize,
+		(s.Size + files.BlockSize - 1) / files.BlockSize * (files.BlockSize / 512), sec, nsec, sec, nsec, sec, nsec, 0, 0, 0}
+	return p.putWords(at, words[:arch.statWords]...)
 }
 
 // exists answers the calls that only need a path to exist: all files belong to root, who may do anything.

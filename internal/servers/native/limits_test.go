@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -94,7 +94,7 @@ func TestUnsupportedCalls(t *testing.T) {
 	}{
 		{"exec", Exec, "uname", `main\.init\.func\d+ \(main\.go:\d+\), called by main\.main \(main\.go:\d+\)$`},
 		{"unknown", SystemCall, "sethostname", `main\.init\.func\d+ \(main\.go:\d+\), called by main\.main `},
-		{"unknown-raw", SystemCall, "number 9999", `main\.raw \(raw_amd64\.s:\d+\), called by main\.`},
+		{"unknown-raw", SystemCall, "number 9999", `main\.raw \(raw_\w+\.s:\d+\), called by main\.`},
 	} {
 		m := newWorld(t, 1).n1.start(c.mode)
 		m.w.pass(time.Second)

@@ -94,7 +94,7 @@ func (p *Process) uname(c *call) int64 {
 	const field = 65
 	b := p.buffer(6 * field)
 	clear(b)
-	for i, s := range []string{"Linux", p.hostname(), system.Release, "#1", "x86_64", "(none)"} {
+	for i, s := range []string{"Linux", p.hostname(), system.Release, "#1", arch.machine, "(none)"} {
 		copy(b[i*field:][:field-1], s)
 	}
 	p.put(c.Args[0], b)

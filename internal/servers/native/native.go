@@ -1,4 +1,4 @@
-// Package native builds unmodified Go programs for linux/amd64, and runs them on a simulated Linux.
+// Package native builds unmodified Go programs for linux/amd64 or linux/arm64, and runs them on a simulated Linux.
 //
 // A guest is a real process with one thread. Its runtime is changed (see package overlay), so that each system
 // call reaches the host through shared memory (see package abi). A seccomp filter keeps the guest from real
@@ -9,7 +9,7 @@
 // Its own clock runs ahead within a turn, and it gets its next turn no earlier than that clock says.
 //
 // The same binary and Config give the same calls, if the machine gives the same answers. Packages with assembly
-// that reads CPUID, RDTSC or RDRAND see the real processor.
+// that reads CPUID, RDTSC or RDRAND, or system registers of arm64, see the real processor.
 //
 // [Calls] lists the system calls. The host sees stores in a writable mapping only before a read or a
 // sync of the file, and when the mapping or the process ends. A mapping has zeros after the end of its file, where
@@ -135,12 +135,25 @@ const (
 	SystemCall
 	CgoFile
 	ForeignProgram
+	Emulation
+	PageSize
+	Addresses
 )
+
+// containerCommand works in sh and in PowerShell. Its volumes keep Go's caches and the installed command between runs.
+const containerCommand = `docker run --rm -it -v "${PWD}:/src" -w /src -v simrun-go:/go -v simrun-cache:/root/.cache golang:1.26`
 
 func (e *UnsupportedError) Error() string {
 	switch e.Feature {
 	case Platform:
-		return "native servers need linux/amd64, and this is " + e.Name + "; use a virtual machine, or WebAssembly with simrun-hosted"
+		return "native servers need linux/amd64 or linux/arm64, and this is " + e.Name + "; use WebAssembly with simrun-hosted, or start a container " +
+			"in a folder that has your module and a clone of raftsim, and install simrun there:\n" + containerCommand
+	case Emulation:
+		return "seccomp filters are missing here (" + e.Name + "), as in an emulator of another processor; use simrun and a container for the machine's own processor, without --platform, on a kernel with seccomp"
+	case PageSize:
+		return "native servers need memory pages of 4 KiB, and this kernel has " + e.Name + "; use a kernel or virtual machine with 4 KiB"
+	case Addresses:
+		return "native servers need virtual addresses of " + e.Name + ", and this kernel has fewer; use a kernel or virtual machine with CONFIG_ARM64_VA_BITS=48"
 	case Processor:
 		return "native servers need a processor with " + e.Name + "; use another machine, or WebAssembly with simrun-hosted"
 	case Filter:

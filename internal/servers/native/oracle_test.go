@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -19,7 +19,11 @@ func TestSameAsTheRealKernel(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, "./testdata/guest").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	for _, mode := range []string{"remap", "proc", "older", "poll", "notify", "listings", "batches", "refusals"} {
+	modes := []string{"remap", "proc", "notify", "listings", "batches", "refusals"}
+	if arch == &amd64 { // arm64 does not have these calls
+		modes = append(modes, "older", "poll")
+	}
+	for _, mode := range modes {
 		t.Run(mode, func(t *testing.T) {
 			command := exec.Command(program, mode)
 			command.Dir = t.TempDir()

@@ -399,7 +399,7 @@ func (p *Process) listen() string {
 	}
 	// Before the stacks comes the signal, and after them the registers.
 	if _, stacks, ok := strings.Cut(string(text), "\ngoroutine "); ok {
-		stacks, _, _ = strings.Cut(stacks, "\nrax ")
+		stacks, _, _ = strings.Cut(stacks, "\n"+arch.firstRegister+" ")
 		return "goroutine " + stacks
 	}
 	return ""

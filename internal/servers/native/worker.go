@@ -188,18 +188,15 @@ func (p *Process) openFirst() error {
 
 type filterFunc func(gate uint64) []uint64
 
-// filter returns the seccomp program of a guest whose only real SYSCALL is shortly after gate. That instruction
+// filter returns the seccomp program of a guest whose only real system call is shortly after gate. That instruction
 // may make a few calls, none of which opens a file or a socket. All other calls raise SIGSYS, whose
 // handler sends them to the host.
 func filter(gate uint64) []uint64 {
 	const (
 		load, equal, above, atLeast, finish = 0x20, 0x15, 0x25, 0x35, 0x06
 		number, architecture, low, high     = 0, 4, 8, 12 // in struct seccomp_data
-		amd64, sigreturn                    = 0xc000003e, 15
 		kill, trap, allow                   = 0x80000000, 0x30000, 0x7fff0000
 	)
-	// futex, mmap, mprotect, munmap, rt_sigaction, pwrite64 (of the shared memory), mremap, madvise, sigaltstack, arch_prctl, exit_group
-	allowed := []uint64{202, 9, 10, 11, 13, 18, 25, 28, 131, 158, 231}
 	var program []uint64
 	add := func(code, value uint64, yes, no int) {
 		program = append(program, code|uint64(yes)<<16|uint64(no)<<24|value<<32)
@@ -214,16 +211,16 @@ func filter(gate uint64) []uint64 {
 		add(finish, verdict, 0, 0)
 	}
 	add(load, architecture, 0, 0)
-	require(equal, amd64, true, kill)
+	require(equal, arch.audit, true, kill)
 	add(load, number, 0, 0)
-	require(equal, sigreturn, false, allow)
+	require(equal, arch.sigreturn, false, allow)
 	add(load, high, 0, 0)
 	require(equal, gate>>32, true, trap)
 	add(load, low, 0, 0)
 	require(atLeast, gate&0xffffffff, true, trap)
-	require(above, gate&0xffffffff+16, false, trap)
+	require(above, gate&0xffffffff+arch.gateSize, false, trap)
 	add(load, number, 0, 0)
-	for _, n := range allowed {
+	for _, n := range arch.realCalls {
 		require(equal, n, false, allow)
 	}
 	add(finish, kill, 0, 0)

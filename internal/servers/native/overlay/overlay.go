@@ -1,7 +1,7 @@
 // Package overlay changes the Go standard library for native guests. The changes are for `go build -overlay`,
 // so the installed library stays as it is. This is runtime 2; package runtime1 has the changes for older cases.
 //
-//   - Each SYSCALL becomes a call of a small kernel inside the guest (kernel.go.txt), which asks the host.
+//   - Each system call becomes a call of a small kernel inside the guest (kernel.go.txt), which asks the host.
 //   - The runtime has one thread. No signal preempts a goroutine, and LockOSThread does nothing.
 //   - The collector stops the world.
 //   - The clock moves when the program makes a system call, waits, or works for long (clock.go.txt).
@@ -20,6 +20,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"raftsim/internal/servers/native/abi"
@@ -36,21 +37,14 @@ func textOf(name string) string {
 	return string(text)
 }
 
-// gated are the files whose SYSCALL instructions become calls of simGate.
-var gated = []string{"runtime/sys_linux_amd64.s", "syscall/asm_linux_amd64.s", "internal/runtime/syscall/linux/asm_linux_amd64.s"}
+// gated are the files whose system calls become calls of simGate.
+var gated = []string{"runtime/sys" + ofPlatform + ".s", "syscall/asm" + ofPlatform + ".s", "internal/runtime/syscall/linux/asm" + ofPlatform + ".s"}
 
-// results ends Syscall and Syscall6. On Linux, their second result is the register that still has the third
-// argument. Badger's mremap checks that.
-const results = "if r2 != 0 { return r1, 0, Errno(r2) }; return r1, a3, 0"
+// ofPlatform ends the names of the files for the platform of guests, which is that of the host.
+const ofPlatform = "_linux_" + runtime.GOARCH
 
 // insertions put a line after the line of the anchor.
 var insertions = []change{
-	// The start, and calls.
-	{"runtime/rt0_linux_amd64.s", "TEXT _rt0_amd64_linux(SB)", "JMP runtime·simStart(SB)"},
-	{"runtime/proc.go", "cpu.Initialize(env)", "simProcessor()"},
-	{"syscall/syscall_linux.go", "func runtime_exitsyscall()", "\n//go:linkname simSyscall\nfunc simSyscall(number, a, b, c, d, e, f uintptr) (result, errno uintptr)"},
-	{"syscall/syscall_linux.go", "func Syscall(", "r1, r2 = simSyscall(trap, a1, a2, a3, 0, 0, 0); " + results},
-	{"syscall/syscall_linux.go", "func Syscall6(", "r1, r2 = simSyscall(trap, a1, a2, a3, a4, a5, a6); " + results},
 	// The host hears the name of a program that the guest wants to start.
 	{"syscall/exec_unix.go", "func forkExec(", "return 0, Exec(argv0, nil, nil)"},
 	{"os/exec/exec.go", "func (c *Cmd) Start() ", "syscall.Exec(c.Path, nil, nil)"},
@@ -60,7 +54,6 @@ var insertions = []change{
 	{"runtime/time.go", "func (t *timer) modify(", "when = simSetTimer(t, when, arg)"},
 	{"runtime/time.go", "func (ts *timers) check(", "if simCollecting { return now, 0, false }"},
 	{"time/zoneinfo_unix.go", "func initLocal() ", "simAside(1); defer simAside(-1)"},
-	{"runtime/asm_amd64.s", "TEXT runtime·cputicks(SB)", "MOVQ runtime·simNow(SB), AX; MOVQ AX, ret+0(FP); RET"},
 	// One thread.
 	{"runtime/proc.go", "func startTemplateThread() ", "return"},
 	{"runtime/proc.go", "func dolockOSThread() ", "return"},
@@ -92,7 +85,6 @@ var insertions = []change{
 var replacements = []change{
 	{"runtime/proc.go", "const haveSysmon = ", "const haveSysmon = false && "},
 	{"runtime/proc.go", "if mp.spinning || 2*", "if false && 2*"},
-	{"runtime/timeasm.go", "nsec int32, mono int64)", "nsec int32, mono int64) { return simTime() }"},
 	{"time/sleep.go", "\t\treturn runtimeNano()\n", "\t\treturn simTimerBase()\n"},
 	{"time/sleep.go", "runtimeNano() + int64(d)", "simTimerBase() + int64(d)"},
 	// Random choices.
@@ -105,15 +97,12 @@ var replacements = []change{
 	{"runtime/time.go", "t.rand = cheaprand()", ""},
 	{"internal/runtime/maps/table.go", "it.entryOffset = rand()", "it.entryOffset = simMapOffset(typ.Hash)"},
 	{"internal/runtime/maps/table.go", "it.dirOffset = rand()", "it.dirOffset = it.entryOffset >> 32"},
-	// The return from a real signal is a real call.
-	{"runtime/sys_linux_amd64.s", "TEXT runtime·sigreturn__sigaction(SB),NOSPLIT,$0",
-		"TEXT runtime·sigreturn__sigaction(SB),NOSPLIT|NOFRAME,$0\n\tMOVQ $SYS_rt_sigreturn, AX; SYSCALL"},
 }
 
 // Options select further changes.
 type Options struct {
 	Test bool // for Go tests, and the programs that they start
-	Race bool // with Go's race detector
+	Race bool // with Go's race detector; only on amd64
 	// ClockTakesTime makes each look at the clock take a tick, so a further one moves the run.
 	ClockTakesTime bool
 }
@@ -122,20 +111,20 @@ type Options struct {
 // It returns an error if the library looks different from what the changes expect.
 func Files(goroot string, o Options) (map[string]string, error) {
 	l := library{source: filepath.Join(goroot, "src"), race: o.Race, files: map[string]string{
-		"runtime/simabi.go":          strings.Replace(abi.Source, "package abi", "package runtime", 1),
-		"runtime/simtestsabi.go":     strings.Replace(abi.TestSource, "package abi", "package runtime", 1),
-		"runtime/simreportsabi.go":   strings.Replace(abi.ReportSource, "package abi", "package runtime", 1),
-		"runtime/time_linux_amd64.s": "// time.now is in timeasm.go.\n",
+		"runtime/simabi.go":        strings.Replace(abi.Source, "package abi", "package runtime", 1),
+		"runtime/simtestsabi.go":   strings.Replace(abi.TestSource, "package abi", "package runtime", 1),
+		"runtime/simreportsabi.go": strings.Replace(abi.ReportSource, "package abi", "package runtime", 1),
 	}}
 	for _, name := range []string{"clock.go", "kernel.go", "locks.go", "names.go", "order.go", "places.go", "predict.go", "random.go", "scheduler.go"} {
 		l.files["runtime/sim"+name] = textOf(name)
 	}
-	for _, name := range gated {
-		l.files[name] = strings.ReplaceAll(l.read(name), "\tSYSCALL\n", "\tCALL runtime·simGate(SB)\n")
+	if runtime.GOARCH == "arm64" {
+		l.addARM64()
+	} else {
+		l.addAMD64()
 	}
 	l.insert(insertions...)
 	l.replace(replacements...)
-	l.files[gated[0]] += textOf("gate.s")
 	l.declare("simclock.go", []string{"time"}, "simTimerBase() int64", "simAside(int32)")
 	l.declare("simrandom.go", []string{"internal/runtime/maps"}, "simMapOffset(uint32) uint64")
 	l.declare("simrandom.go", []string{"crypto/internal/sysrand"}, "simFill([]byte)")
@@ -155,6 +144,25 @@ func Files(goroot string, o Options) (map[string]string, error) {
 		l.files["runtime/simservers.go"] = textOf("servers.go")
 	}
 	return l.files, l.err
+}
+
+// addGate puts a call in the place of each instruction that enters the kernel, and adds the assembly of the gate.
+func (l *library) addGate(instruction, call, gate string) {
+	for _, name := range gated {
+		l.files[name] = strings.ReplaceAll(l.read(name), "\t"+instruction+"\n", "\t"+call+"\n")
+	}
+	l.files[gated[0]] += gate
+}
+
+// addSyscalls lets Syscall and Syscall6 park their goroutine. second names the argument that is their second result.
+func (l *library) addSyscalls(second string) {
+	const file = "syscall/syscall_linux.go"
+	results := "if r2 != 0 { return r1, 0, Errno(r2) }; return r1, " + second + ", 0"
+	l.insert(
+		change{file, "func runtime_exitsyscall()", "\n//go:linkname simSyscall\nfunc simSyscall(number, a, b, c, d, e, f uintptr) (result, errno uintptr)"},
+		change{file, "func Syscall(", "r1, r2 = simSyscall(trap, a1, a2, a3, 0, 0, 0); " + results},
+		change{file, "func Syscall6(", "r1, r2 = simSyscall(trap, a1, a2, a3, a4, a5, a6); " + results},
+	)
 }
 
 // shareSeedOfMaps gives all maps of a process one seed. Otherwise a print could change the order of a map, by moving it from

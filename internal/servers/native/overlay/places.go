@@ -28,7 +28,7 @@ func CompilerFlags(goroot string, o Options) []string {
 
 // addPlaces adds the places that servers and tests have in common.
 func (l *library) addPlaces() {
-	const diskCalls = "syscall/zsyscall_linux_amd64.go"
+	const diskCalls = "syscall/zsyscall" + ofPlatform + ".go"
 	l.declarePlaces("internal/sync", "sync", "sync/atomic", "syscall")
 	l.files["runtime/simplaces.go"] += "\ntype simPointer = unsafe.Pointer\n"
 	l.insert(

@@ -26,7 +26,7 @@ func (t *Table) Frames(addresses []uint64) (all [][]Frame) {
 			continue
 		}
 		if all == nil {
-			if f := t.target(after - callSize); f != nil {
+			if f := t.target(after - t.code.callSize); f != nil {
 				callee = f.whole
 			}
 		}

@@ -1,4 +1,4 @@
-// Package symbols reads the table of functions in a Go program for linux/amd64. Unlike debug/gosym, it knows which
+// Package symbols reads the table of functions in a Go program for Linux. Unlike debug/gosym, it knows which
 // calls the compiler has inlined. The layouts are those of the runtime's pcHeader, _func and inlinedCall in Go 1.26 and 1.27.
 package symbols
 
@@ -18,6 +18,7 @@ type Table struct {
 	data                                   []byte // from the symbol go:func.* on
 	text                                   []byte
 	textAt                                 uint64
+	code                                   instructions
 
 	read     map[int]*function
 	closures map[string][]int // by the function around them; nil until it is needed
@@ -41,6 +42,10 @@ func Open(path string) (*Table, error) {
 	if lines == nil || text == nil || at < 0 {
 		return nil, errors.New("it has no table of lines")
 	}
+	set := amd64
+	if f.Machine == elf.EM_AARCH64 {
+		set = arm64
+	}
 	home := f.Sections[symbols[at].Section]
 	all, errLines := lines.Data()
 	code, errText := text.Data()
@@ -54,7 +59,7 @@ func Open(path string) (*Table, error) {
 	word := func(i int) uint64 { return le.Uint64(all[8+8*i:]) }
 	return &Table{
 		count: int(word(0)), names: all[word(3):], units: all[word(4):], files: all[word(5):], values: all[word(6):], functions: all[word(7):],
-		data: data[symbols[at].Value-home.Addr:], text: code, textAt: text.Addr, read: map[int]*function{},
+		data: data[symbols[at].Value-home.Addr:], text: code, textAt: text.Addr, code: set, read: map[int]*function{},
 	}, nil
 }
 
@@ -123,7 +128,7 @@ func (t *Table) stepsAt(offset uint32, entry uint64) (all steps) {
 	for rest := t.values[offset:]; offset != 0 && (rest[0] != 0 || all == nil); {
 		change, n := binary.Varint(rest)
 		length, m := binary.Uvarint(rest[n:])
-		last = step{end: last.end + length, value: last.value + int32(change)}
+		last = step{end: last.end + length*t.code.unit, value: last.value + int32(change)}
 		all, rest = append(all, last), rest[n+m:]
 	}
 	return all
@@ -177,15 +182,25 @@ type call struct {
 	callee body
 }
 
-const callOpcode, callSize = 0xe8, 5
+// instructions describes the machine code of an architecture.
+type instructions struct {
+	unit     uint64 // the size of each instruction is a multiple of it
+	callSize uint64
+	// distance returns how far the direct call at the start of code leads from there, or false if there is no such call.
+	distance func(code []byte) (int64, bool)
+}
 
 // target returns the function that is called by an instruction at pc, or nil. Other bytes rarely look like such a call.
 func (t *Table) target(pc uint64) *function {
 	code := t.text[pc-t.textAt:]
-	if len(code) < callSize || code[0] != callOpcode {
+	if uint64(len(code)) < t.code.callSize {
 		return nil
 	}
-	to := pc + callSize + uint64(int32(le.Uint32(code[1:])))
+	distance, ok := t.code.distance(code)
+	if !ok {
+		return nil
+	}
+	to := pc + uint64(distance)
 	if i := t.find(to); i >= 0 && t.entry(i) == to {
 		return t.function(i)
 	}
@@ -197,7 +212,7 @@ func (t *Table) callsOf(f *function) []call {
 		return f.calls
 	}
 	f.calls = []call{}
-	for pc := f.entry; pc < f.end; pc++ {
+	for pc := f.entry; pc < f.end; pc += t.code.unit {
 		if callee := t.target(pc); callee != nil {
 			f.calls = append(f.calls, call{from: f.inner.at(pc), line: f.lines.at(pc), callee: callee.whole})
 		}

@@ -31,7 +31,6 @@ func useListings() {
 
 // useBatches sends a datagram with a control message on loopback, as QUIC does.
 func useBatches() {
-	const sendmmsg, recvmmsg = 307, 299
 	c := must(net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}))
 	sender := must(net.DialUDP("udp4", nil, c.LocalAddr().(*net.UDPAddr)))
 	typeOfService := []byte{20, 12: syscall.IP_TOS, 16: 2, 23: 0}

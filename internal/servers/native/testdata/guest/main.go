@@ -21,8 +21,6 @@ var modes = map[string]func(){
 	"exec":        func() { exec.Command("uname").Run() },
 	"unknown":     func() { syscall.Sethostname([]byte("other")) },
 	"unknown-raw": func() { raw(9999, 0, 0) },
-	"older":       olderCalls,
-	"poll":        usePoll,
 	"notify":      notify,
 	"identity":    showID,
 	"remap":       remap,

@@ -7,7 +7,7 @@ import (
 	"unsafe"
 )
 
-// The modes of this file and of older.go print the same on the real kernel.
+// The modes of this file and of older*.go print the same on the real kernel.
 
 const page = 4096
 

@@ -140,7 +140,7 @@ func useRefusals() {
 	var limit syscall.Rlimit
 	fmt.Println(syscall.Getrlimit(99, &limit), syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 31, Max: 30}))
 	fmt.Println(syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 20, Max: 30}), syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit))
-	fmt.Println(limit, field("/proc/self/limits", "Max open files"), syscall.Dup2(1, 20))
+	fmt.Println(limit, field("/proc/self/limits", "Max open files"), duplicate(1, 20))
 	last := 0
 	for fd := 0; err == nil; fd, err = syscall.Dup(1) {
 		last = fd

@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package native
 
 import (
@@ -8,27 +10,17 @@ import (
 	"time"
 	"unsafe"
 
-	"golang.org/x/sys/cpu"
 	"golang.org/x/sys/unix"
 
 	"raftsim/internal/servers/coverage"
 	"raftsim/internal/servers/native/abi"
 )
 
-// Supported returns an *UnsupportedError if this machine cannot run guests.
-func Supported() error {
-	x := &cpu.X86
-	if !(x.HasAES && x.HasAVX && x.HasAVX2 && x.HasBMI1 && x.HasBMI2 && x.HasFMA && x.HasPCLMULQDQ && x.HasPOPCNT && x.HasSSE42) {
-		return &UnsupportedError{Processor, "x86-64-v3 and AES"}
-	}
-	var limit unix.Rlimit
-	if unix.Getrlimit(unix.RLIMIT_FSIZE, &limit) == nil && limit.Cur < uint64(sharedSize) {
-		return fmt.Errorf("ulimit -f limits files to %d bytes, but each process needs a huge sparse file in memory: run ulimit -f unlimited", limit.Cur)
-	}
-	return nil
-}
-
 // guest is the real process of a Process.
+//
+// Host and guest use only Turn and HostSleeps of the header at the same time, and both do so atomically. Each other shared
+// word, also of a mapped file, belongs to the side that has the turn. The store of Turn releases these words and its load
+// acquires them, so plain accesses are safe in the weak memory order of arm64 too.
 type guest struct {
 	header   *abi.SimHeader
 	mapped   []byte // the header

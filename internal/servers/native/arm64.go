@@ -1,0 +1,40 @@
+package native
+
+import (
+	"errors"
+
+	"golang.org/x/sys/cpu"
+
+	"raftsim/internal/servers/linux"
+)
+
+var arm64 = architecture{
+	machine:  "aarch64",
+	features: "AES, PMULL, SHA-1, SHA-2 and CRC32",
+	hasFeatures: func() bool {
+		a := &cpu.ARM64
+		return a.HasAES && a.HasPMULL && a.HasSHA1 && a.HasSHA2 && a.HasCRC32
+	},
+	firstRegister: "r0",
+	refuse:        refuseOnARM64,
+
+	epollEvent:   16,
+	statWords:    16,
+	modeAndLinks: func(s linux.Stat) (int64, int64) { return int64(s.Mode) | int64(s.Links)<<32, 0 },
+
+	audit:     0xc00000b7,
+	gateSize:  40,
+	sigreturn: 139,
+	// futex, mmap, mprotect, munmap, rt_sigaction, pwrite64 (of the shared memory), mremap, madvise, sigaltstack, exit_group
+	realCalls: []uint64{98, 222, 226, 215, 134, 68, 216, 233, 132, 94},
+}
+
+func refuseOnARM64(s Source) error {
+	switch {
+	case s.Runtime1:
+		return errors.New("a case of runtime 1 runs only on linux/amd64: carry it over there, with replay --carry-over")
+	case s.Race:
+		return errors.New("the simulator has the race detector only on linux/amd64: run without it, or on that platform")
+	}
+	return nil
+}
