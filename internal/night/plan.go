@@ -5,6 +5,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -119,6 +120,9 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		if cluster, ok := s.Protocol.(narrowed); ok {
 			b.Draws = cluster.Draws()
 		}
+	}
+	if len(files) > 0 && runtime.GOARCH != store.PlainArchitecture {
+		b.Architecture = runtime.GOARCH
 	}
 	fmt.Fprint(hash, programs)
 	switch len(files) {

@@ -57,7 +57,7 @@
 //   - Gone: the same, but only with runs whose test or client has changed ([Checks]). Runs with the former one can still fix it.
 //   - Back again: seen after it was gone or fixed. Its rate starts anew.
 //
-// A run is clean if it passed in a scenario that showed the finding, with the same --set and Build.Draws, with programs
+// A run is clean if it passed in a scenario that showed the finding, with the same --set, Build.Draws and Build.Architecture, with programs
 // that never showed it ([Build.Programs]), and without a known finding that has the same rule or
 // [CutsShort]. Its [Scope] must lack nothing of one in which the finding has shown. Each scenario counts with its own rate.
 // Real servers must differ, and not only their clients ([Build.Servers]). The Go test of a finding must have passed in the run.

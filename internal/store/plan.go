@@ -51,6 +51,8 @@ type Build struct {
 	Draws string `json:"draws,omitempty"`
 	// Runtime is the runtime in the hashes of real servers and Go tests. Older plans have 0, which is runtime 1.
 	Runtime int `json:"runtime,omitempty"`
+	// Architecture is that of real servers and Go tests, unless it is amd64. The same source has another hash and other runs there.
+	Architecture string `json:"architecture,omitempty"`
 }
 
 func (b Build) key() string { return cmp.Or(b.Hash, b.Commit, b.Version) }

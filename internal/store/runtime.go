@@ -27,7 +27,7 @@ func (t *track) followRuntime(c *contents, sights []sight) {
 	}
 	newer := false
 	for _, p := range c.plans {
-		if p.Build.Runtime > 0 && t.inRuntime1 {
+		if p.Build.Runtime > 0 && p.Build.Architecture == "" && t.inRuntime1 { // no other architecture has runtime 1
 			t.blame(p.Build)
 			t.UpgradedIn, newer = c.night, newer || tests(p)
 		}

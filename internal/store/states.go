@@ -34,11 +34,11 @@ func newMemory(nights int) *memory {
 	}
 }
 
-// place is a scenario with the options of --set, and Build.Draws. Only runs of the same place have the same rate.
-type place struct{ scenario, set string }
+// place is a scenario with the options of --set, Build.Draws and Build.Architecture. Only runs of the same place have the same rate.
+type place struct{ scenario, set, architecture string }
 
 func placeOf(scenario string, set []string, b Build) place {
-	return place{scenario: scenario, set: strings.Join(set, "\n") + b.Draws}
+	return place{scenario: scenario, set: strings.Join(set, "\n") + b.Draws, architecture: b.Architecture}
 }
 
 // batch names runs that may repeat each other, because they have the same seeds. Most edits give a new
@@ -138,14 +138,14 @@ func (m *memory) noteReplays(c *contents) {
 	for _, p := range c.plans {
 		replays = append(replays, p.Replays...)
 		for _, r := range p.Replays {
-			if t := m.tracks[r.Identity]; t != nil && r.SamePrograms {
+			m.silent[r.Case] = true
+			t := m.tracks[r.Identity]
+			if t != nil && r.SamePrograms {
 				t.blame(p.Build)
 			}
-		}
-	}
-	for _, r := range replays {
-		if m.silent[r.Case] = true; m.tracks[r.Identity] != nil && r.Outcome != Unreadable {
-			m.tracks[r.Identity].replayed = false
+			if t != nil && r.Outcome != Unreadable && t.otherArchitecture(p.Build) == "" {
+				t.replayed = false
+			}
 		}
 	}
 	for _, r := range replays {
@@ -294,6 +294,10 @@ func (t *track) miss(c *contents) {
 		if p.Build.programs() == "" { // it may be any build
 			continue
 		}
+		if lacking := t.otherArchitecture(p.Build); lacking != "" {
+			t.Lacking = append(t.Lacking, lacking)
+			continue
+		}
 		if t.isIn(p.Build) {
 			t.blame(p.Build) // an older night names no servers
 			p.addRuns(t.runs)
@@ -349,7 +353,7 @@ func (t *track) settle(now Seen) {
 // own rate, so runs of a scenario that seldom showed the finding prove little.
 func (t *track) measure(batches map[batch]uint64) {
 	places := slices.SortedFunc(maps.Keys(t.hits), func(a, b place) int {
-		return cmp.Or(strings.Compare(a.scenario, b.scenario), strings.Compare(a.set, b.set))
+		return cmp.Or(strings.Compare(a.scenario, b.scenario), strings.Compare(a.set, b.set), strings.Compare(a.architecture, b.architecture))
 	})
 	// If only cases have shown it, its rate is at most one in all runs.
 	var anyRuns uint64

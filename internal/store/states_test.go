@@ -63,6 +63,7 @@ func TestStatesOfFindings(t *testing.T) {
 	upgraded := func(hash string) change {
 		return func(c *Checkpoint) { c.Plan.Build.Programs, c.Plan.Build.Runtime = hash, 2 }
 	}
+	onARM := func(c *Checkpoint) { c.Plan.Build.Architecture = "arm64" }
 	withClient := is("new 0/46 exit 1", shows(bugA, 10), client("a"))
 	for name, nights := range map[string][]night{
 		"with another client it is only gone": {
@@ -72,19 +73,25 @@ func TestStatesOfFindings(t *testing.T) {
 		"a newer runtime is no fix": {
 			first, is("not seen 0/92 exit 0", upgraded("a")), is("not seen 0/138 exit 0", upgraded("a")), is("not seen 100/138 exit 0", upgraded("b")), is("fixed 200/138 exit 0", upgraded("b")),
 		},
-		"nor does it make a finding gone":         {withClient, is("not seen 0/92 exit 0", upgraded("a"), client("b"))},
-		"a fix before the newer runtime counts":   {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 145/46 exit 0", upgraded("a"))},
-		"a fix within the newer runtime counts":   {is("new 0/46 exit 1", shows(bugA, 10), upgraded("a")), is("fixed 100/46 exit 0", upgraded("b"))},
-		"clean runs decide if a case cannot tell": {first, is("known 0/92 exit 1", replays(Reproduced, "")), is("fixed 100/92 exit 0", replays(CannotTell, ""))},
-		"a gone finding is back again":            {withClient, is("gone 100/46 exit 0", client("b")), is("back again 0/46 exit 1", hides(namesA, bugA))},
-		"each client that has shown it counts":    {withClient, is("known 0/92 exit 1", replays(Reproduced, ""), client("b")), is("fixed 100/92 exit 0", replays(Passes, ""), client("b"))},
-		"an older night names no client":          {first, is("gone 100/46 exit 0", client("a"))},
-		"which matters only with a program":       {first, is("fixed 100/46 exit 0", client(""))},
-		"an unlisted finding stays red":           {first, is("known 0/46 exit 1", shows(bugA, 10))},
-		"a listed finding is green":               {first, is("known 0/46 exit 0", hides(namesA, bugA))},
-		"a fix needs 4.6/p runs":                  {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 46/46 exit 0", runs("calm", 1)), is("fixed 46/46 exit 0")},
-		"back again, then known":                  {first, is("fixed 100/46 exit 0"), is("back again 0/92 exit 1", shows(bugA, 5)), is("known 0/62 exit 0", hides(namesA, bugA))},
-		"back again is red if listed":             {first, is("fixed 100/46 exit 0"), is("back again 0/46 exit 1", hides(namesA, bugA))},
+		"another architecture is no fix":      {first, is("not seen 0/46 exit 0", onARM), is("fixed 100/46 exit 0")},
+		"nor is amd64 for a finding of arm64": {is("new 0/46 exit 1", shows(bugA, 10), onARM), is("not seen 0/46 exit 0"), is("fixed 100/46 exit 0", onARM)},
+		"a replay on another architecture does not count": {
+			first, is("known 0/92 exit 1", replays(Reproduced, "")), is("not seen 0/92 exit 0", replays(Passes, ""), onARM), is("not seen 100/92 exit 0"),
+		},
+		"another architecture does not stand for the newer runtime": {first, is("not seen 0/46 exit 0", upgraded("a"), onARM), is("not seen 0/92 exit 0", upgraded("b"))},
+		"a newer runtime makes no finding gone":                     {withClient, is("not seen 0/92 exit 0", upgraded("a"), client("b"))},
+		"a fix before the newer runtime counts":                     {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 145/46 exit 0", upgraded("a"))},
+		"a fix within the newer runtime counts":                     {is("new 0/46 exit 1", shows(bugA, 10), upgraded("a")), is("fixed 100/46 exit 0", upgraded("b"))},
+		"clean runs decide if a case cannot tell":                   {first, is("known 0/92 exit 1", replays(Reproduced, "")), is("fixed 100/92 exit 0", replays(CannotTell, ""))},
+		"a gone finding is back again":                              {withClient, is("gone 100/46 exit 0", client("b")), is("back again 0/46 exit 1", hides(namesA, bugA))},
+		"each client that has shown it counts":                      {withClient, is("known 0/92 exit 1", replays(Reproduced, ""), client("b")), is("fixed 100/92 exit 0", replays(Passes, ""), client("b"))},
+		"an older night names no client":                            {first, is("gone 100/46 exit 0", client("a"))},
+		"which matters only with a program":                         {first, is("fixed 100/46 exit 0", client(""))},
+		"an unlisted finding stays red":                             {first, is("known 0/46 exit 1", shows(bugA, 10))},
+		"a listed finding is green":                                 {first, is("known 0/46 exit 0", hides(namesA, bugA))},
+		"a fix needs 4.6/p runs":                                    {first, is("not seen 45/46 exit 0", runs("calm", 45)), is("fixed 46/46 exit 0", runs("calm", 1)), is("fixed 46/46 exit 0")},
+		"back again, then known":                                    {first, is("fixed 100/46 exit 0"), is("back again 0/92 exit 1", shows(bugA, 5)), is("known 0/62 exit 0", hides(namesA, bugA))},
+		"back again is red if listed":                               {first, is("fixed 100/46 exit 0"), is("back again 0/46 exit 1", hides(namesA, bugA))},
 		"seen after not seen is known, at a lower rate": {
 			is("new 0/460 exit 1", shows(bugA, 1)), is("not seen 100/460 exit 0"), is("known 0/690 exit 1", shows(bugA, 1)),
 		},
