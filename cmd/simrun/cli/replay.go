@@ -433,7 +433,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	writeDiverged(w, diverged)
 	if !a.quiet && !a.several {
 		writeTested(w, "  ", a.tested(file.Case.Scenario))
-		writeReplayFigures(w, file, r, diverged != nil)
+		a.writeReplayFigures(w, file, r, diverged != nil)
 		writeNotes(w, "  ", runNotes(r.Result))
 	}
 	if a.verbose {
@@ -453,13 +453,17 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	return nil, a.wrote(w.Flush())
 }
 
-func writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campaign.Replayed, diverged bool) {
+func (a *app) writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campaign.Replayed, diverged bool) {
 	writeRunFigures(w, r.Result)
 	switch {
 	case r.SameDigest:
 		fmt.Fprintln(w, "  the digest is the one recorded: this is the same run")
 	case !r.Unstated && !diverged:
-		wrap(w, "  ", "    ", fmt.Sprintf("the digest recorded was %s: the code or the file has changed since", scenarios.FormatDigest(file.Expect.Digest)))
+		why := "the code or the file has changed since"
+		if other := a.otherArchitecture(file); other != "" {
+			why = "the file is from " + other + ", and each architecture has its own digests"
+		}
+		wrap(w, "  ", "    ", fmt.Sprintf("the digest recorded was %s: %s", scenarios.FormatDigest(file.Expect.Digest), why))
 	}
 	recorded := "recorded "
 	if r.Unstated { // the file was written by hand
