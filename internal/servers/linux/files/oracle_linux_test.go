@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package files
 
 import (
@@ -167,10 +169,22 @@ func (o *oracle) offset() int64 {
 
 func (o *oracle) openBoth(dir pair, path string, flags int) {
 	mode := pick[uint32](o, "mode", 0o777, 0o700, 0o754)
-	fd, err := unix.Openat(dir.fd, path, flags, mode)
+	fd, err := unix.Openat(dir.fd, path, realFlags(flags), mode)
 	if f, errno := o.Open(dir.File, path, flags, mode); o.agree(err, errno) {
 		o.files = append(o.files, pair{fd, f})
 	}
+}
+
+// realFlags returns flags of package linux with the numbers of this architecture.
+func realFlags(flags int) int {
+	own := flags &^ (linux.O_DIRECTORY | linux.O_NOFOLLOW)
+	if flags&linux.O_DIRECTORY != 0 {
+		own |= unix.O_DIRECTORY
+	}
+	if flags&linux.O_NOFOLLOW != 0 {
+		own |= unix.O_NOFOLLOW
+	}
+	return own
 }
 
 func (o *oracle) compareStats(want *unix.Stat_t, got linux.Stat) {
