@@ -54,7 +54,7 @@ func newSource(wasm *WebAssembly) *source {
 
 const serversHelp = `
 
-Real servers are your own Go programs. They run unmodified on a simulated Linux (linux/amd64). To begin, run init cluster. It writes a cluster.toml, and
+Real servers are your own Go programs. They run unmodified on a simulated Linux (amd64 or arm64). To begin, run init cluster. It writes a cluster.toml, and
 --cluster makes a command test its servers. Their seed files need no flag.`
 
 const wasmHelp = `

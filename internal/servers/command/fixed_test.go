@@ -13,8 +13,6 @@ import (
 	"raftsim/cmd/simrun/cli"
 )
 
-func textOf(name string) string { return string(must(os.ReadFile(name))) }
-
 // The server skips its sync in about half of its lives, as its random numbers decide.
 func TestFixIsMeasured(t *testing.T) {
 	enterProject(t)

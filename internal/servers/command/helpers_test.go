@@ -104,3 +104,5 @@ func enterModule(t *testing.T, files map[string]string) (folder string) {
 	t.Chdir(folder)
 	return folder
 }
+
+func textOf(name string) string { return string(must(os.ReadFile(name))) }

@@ -63,7 +63,7 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 	t.cmd = &cobra.Command{
 		Use:     "test [PACKAGES]",
 		Short:   "Run Go tests in virtual time, and find those that are flaky",
-		Long:    testHelp + "The tests run on the simulated Linux of real servers, which needs linux/amd64.",
+		Long:    testHelp + "The tests run on the simulated Linux of real servers, which needs Linux on amd64 or arm64.",
 		GroupID: subject.GroupOwnCode,
 		// RunE parses the flags, after it has translated Go's spelling.
 		DisableFlagParsing: true,
@@ -104,7 +104,7 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 		flags.Lookup("native").Hidden = true
 	} else {
 		t.cmd.Long = testHelp + "The tests run as WebAssembly, without delays and seed files. With --native, they run on the simulated Linux of real servers, " +
-			"which needs linux/amd64. A seed is another run there."
+			"which needs Linux on amd64 or arm64. A seed is another run there."
 	}
 	return t.cmd
 }

@@ -153,7 +153,7 @@ func (e *UnsupportedError) Error() string {
 	case PageSize:
 		return "native servers need memory pages of 4 KiB, and this kernel has " + e.Name + "; use a kernel or virtual machine with 4 KiB"
 	case Addresses:
-		return "native servers need virtual addresses of " + e.Name + ", and this kernel has fewer; use a kernel or virtual machine with CONFIG_ARM64_VA_BITS=48"
+		return "native servers need virtual addresses of " + e.Name + ", and this kernel has shorter ones; use a kernel or virtual machine with addresses of 48 bits"
 	case Processor:
 		return "native servers need a processor with " + e.Name + "; use another machine, or WebAssembly with simrun-hosted"
 	case Filter:

@@ -1,0 +1,75 @@
+//go:build linux && amd64
+
+package command
+
+// These cases are of runtime 1, which only amd64 has.
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+func TestReleasedCasesReplay(t *testing.T) {
+	buildsServers(t)
+	enterReleased(t)
+	simrun(t, cli.ExitViolation, "replay lost.seed --search 0", "lost.seed: reproduced", "a write was lost after a power loss")
+	simrun(t, cli.ExitViolation, "--cluster . --faults power campaign calm --seeds 1 --store store --night 2026-12-28 --format json", `"outcome": "reproduced"`)
+	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-28", "1 seen before", "Tested: the servers of cluster.toml with --faults power.")
+
+	// An edit of the file lets the ended campaign run again.
+	const calm = "--cluster . --faults power campaign calm --seeds 1 --store store --night 2026-12-28"
+	simrun(t, cli.ExitViolation, calm, "has ended before")
+	edit("cluster.toml", "# always", "always")
+	if out := simrun(t, cli.ExitViolation, calm); strings.Contains(out, "has ended before") {
+		t.Error(out)
+	}
+}
+
+// Commit 42a42530 gave one name to three exits, and none to an assertion in Russian.
+func TestReleasedIdentitiesLeadToTheNewOnes(t *testing.T) {
+	buildsServers(t)
+	released := must(filepath.Abs("testdata/42a42530-exits"))
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster")
+	must(0, os.Remove("cluster.toml"))
+	must(0, os.CopyFS(".", os.DirFS(released)))
+	must(0, os.Rename("fail.go.txt", "sim/server/fail.go"))
+	const log, snapshot = "CRASH/program-ended: exit code 1: cannot go on: no log", "CRASH/program-ended: exit code 1: cannot go on: no snapshot"
+	const campaign = "--cluster . campaign calm --workers 1 --shrink 0 "
+	simrun(t, cli.ExitViolation, "replay old.seed --search 0", "old.seed: reproduced")
+	simrun(t, cli.ExitPass, campaign+"--seeds 1-8 --store store --night 2026-12-28 --known known.toml -v", "known.toml:1 is broad: it has the name of an earlier version", log, snapshot)
+
+	var report struct {
+		Store struct {
+			Findings []struct{ Identity, State string }
+		}
+	}
+	must(0, json.Unmarshal([]byte(simrun(t, cli.ExitPass, "report store --format json")), &report))
+	var got []string
+	for _, f := range report.Store.Findings {
+		got = append(got, f.State+" "+f.Identity)
+	}
+	want := []string{"known CRASH/assertion-without-name: журнал цел", "known " + log, "known " + snapshot, "known CRASH/program-ended: exit code 1: cannot go on: no журнал"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	// A seed file notices any change of cluster.toml.
+	simrun(t, cli.ExitViolation, "--cluster . run calm --seed 1 --save new.seed")
+	simrun(t, cli.ExitViolation, "replay new.seed --format json", `"outcome": "reproduced"`)
+	edit("cluster.toml", "get = 1", "get = 2")
+	simrun(t, cli.ExitViolation, "replay new.seed --format json", `"other_build": true`)
+
+	// An entry with a new name covers only that finding, also in one run.
+	must(0, os.WriteFile("known.toml", []byte("[[known]]\nreason = 'x'\nfinding = '"+log+"'"), 0o644))
+	simrun(t, cli.ExitPass, campaign+"--seeds 1 --setting missing=log --known known.toml")
+	simrun(t, cli.ExitViolation, campaign+"--seeds 1 --setting missing=snapshot --known known.toml", snapshot)
+	simrun(t, cli.ExitViolation, campaign+"--seeds 1 --setting missing=журнал --store other", "also in these runs: CRASH/program-ended: exit code 1: cannot go on: no журнал (1, first seed 1)")
+	simrun(t, cli.ExitViolation, "report other", "Other violations of the failing runs", "no журнал, in 1 run")
+}
