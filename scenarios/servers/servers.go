@@ -16,7 +16,7 @@ import (
 // flags are those that seed files remember, each as FLAG=VALUE: "--server-version=v1.2.3", "--setting=cache=10",
 // "--server-arg=-no-sync". A relative --server-dir begins at the folder of the cluster.toml.
 //
-// It returns an error for a wrong file or flag, for a program that does not compile, and on other platforms than linux/amd64.
+// It returns an error for a wrong file or flag, for a program that does not compile, and on other platforms than linux/amd64 and linux/arm64.
 func Scenarios(ctx context.Context, path string, flags ...string) ([]scenarios.Scenario, error) {
 	system, err := cluster.Open(path, flags)
 	if err != nil {
