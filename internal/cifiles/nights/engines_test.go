@@ -154,7 +154,7 @@ func (job kubernetesJob) checkRestricted(t *testing.T, dockerfile string) {
 			t.Errorf("a container has %+v", s)
 		}
 	}
-	if len(spec.Volumes) != 1 || spec.Volumes[0]["persistentVolumeClaim"] == nil || len(spec.Others) != 1 || spec.Others["restartPolicy"] == nil {
+	if len(spec.Volumes) != 1 || spec.Volumes[0]["persistentVolumeClaim"] == nil || len(spec.Others) != 2 || spec.Others["restartPolicy"] == nil || spec.Others["nodeSelector"] == nil {
 		t.Errorf("volumes %v and fields %v: the standard forbids some, such as those of the host", spec.Volumes, spec.Others)
 	}
 }

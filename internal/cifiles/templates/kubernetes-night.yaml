@@ -39,6 +39,8 @@ spec:
       template:
         spec:
           restartPolicy: Never
+          nodeSelector: # the architecture of the image; runs on another one prove no fix
+            kubernetes.io/arch: amd64
           securityContext: # with that of the container, it meets the Pod Security Standard "restricted"
             runAsNonRoot: true
             runAsUser: 65532 # it owns the caches of the image
