@@ -281,6 +281,9 @@ func (s *session) use(o object, st step) {
 			s.add(accepted)
 		}
 	case "write":
+		if s.theme == "unixgram" && s.has(o, "shutdown") && !hasPeer(o) { // Linux 6.1 gives ENOTCONN, and later versions EPIPE
+			return
+		}
 		n, err := o.Write(data)
 		s.note(o, "write", err, len(data), n)
 	case "send":
@@ -319,6 +322,11 @@ func (s *session) use(o object, st step) {
 		names := []int{soType, soAcceptConn, soProtocol, soDomain, soLinger, sys.SO_REUSEADDR, sys.SO_KEEPALIVE, 9999}
 		s.get(o, levelSocket, names[st.a%len(names)])
 	}
+}
+
+func hasPeer(o object) bool {
+	_, err := o.Peer()
+	return err == 0
 }
 
 // ready compares Ready with poll(2), where that says whether a call would return EAGAIN. It does not after the
