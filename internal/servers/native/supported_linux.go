@@ -5,7 +5,6 @@ package native
 import (
 	"fmt"
 	"os"
-	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -26,7 +25,7 @@ func Supported() error {
 const guestPage, guestEnd = 4096, 0x58 << 40
 
 // checkMachine looks for an emulator first, because that may also lack features of the processor.
-var checkMachine = sync.OnceValue(func() error {
+func checkMachine() error {
 	// Without a program, the call installs nothing. A kernel with filters answers EFAULT.
 	switch _, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, 0); {
 	case errno == unix.ENOSYS, errno == unix.EINVAL:
@@ -41,7 +40,7 @@ var checkMachine = sync.OnceValue(func() error {
 		return &UnsupportedError{Addresses, "47 bits"}
 	}
 	return nil
-})
+}
 
 // canMap reports whether a process may have a page at an address.
 func canMap(address uintptr) bool {

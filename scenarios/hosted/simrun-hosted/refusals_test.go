@@ -52,14 +52,14 @@ func TestUnsupportedIsRefused(t *testing.T) {
 		refused(t, "campaign mixed", parts...)
 		refused(t, "test --native", parts...)
 	}
-	if platform := runtime.GOOS + "/" + runtime.GOARCH; platform != "linux/amd64" {
+	if platform := runtime.GOOS + "/" + runtime.GOARCH; platform != "linux/amd64" && platform != "linux/arm64" {
 		both("this is "+platform, "WebAssembly")
 		return
 	}
-	has := cpu.X86.HasAVX2
-	cpu.X86.HasAVX2 = false
-	both("x86-64-v3", "another machine")
-	cpu.X86.HasAVX2 = has
+	feature := map[string]*bool{"amd64": &cpu.X86.HasAES, "arm64": &cpu.ARM64.HasAES}[runtime.GOARCH]
+	*feature = false
+	both("AES", "another machine")
+	*feature = true
 
 	const main = "package main\n\nimport \"syscall\"\n\nfunc main() { "
 	for text, parts := range map[string][]string{
