@@ -146,7 +146,16 @@ func PartsOf(path string) (parts []string) {
 	return parts
 }
 
-func inPath(text string) string { return strings.ReplaceAll(text, ".", `\.`) }
+// fillPath replaces the placeholders of a path that Check has seen. A setting may give several parts, and any other value only one.
+func (op operation) fillPath(path string) string {
+	values := map[string]string{}
+	for name, value := range op.values {
+		values[name] = strings.ReplaceAll(value, ".", `\.`)
+	}
+	op.values = values
+	path, _ = op.fill(path, asItIs)
+	return path
+}
 
 // valuesAt returns the texts at a path in a document of JSON: none for null, and one for each element of an array.
 func valuesAt(document, path string) (texts []string, found bool) {

@@ -84,7 +84,7 @@ func (c *client) server(host string) Server {
 
 // ask sends a request to the server of the operation, and to others as long as the answers say so.
 func (c *client) ask(r Request, op operation, deadline time.Time) report {
-	r.Field, _ = op.fill(r.Field, inPath) // Check has seen it
+	r.Field = op.fillPath(r.Field)
 	at, untried := (target{Server: c.server(op.Server)}), c.asked()
 	var followed []redirect
 	for hops := 0; ; {

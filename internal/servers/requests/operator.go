@@ -274,7 +274,7 @@ func (c *client) find(op operation, member, at Server, deadline time.Time) (id s
 		return "", end
 	}
 	op.values = c.valuesOf(member, "")
-	field, _ := op.fill(c.Operator.Find.Field, inPath) // Check has seen it
+	field := op.fillPath(c.Operator.Find.Field)
 	if ids, _ := valuesAt(end.last.text, field); len(ids) == 1 {
 		id = ids[0]
 	}

@@ -73,3 +73,12 @@ func TestAPutByVersionReadsFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestASettingCanBeAPath(t *testing.T) {
+	b := withHTTP(t, `200 {"data": {"value": "v"}}`)
+	b.Settings = map[string]string{"field": "data.value"}
+	b.Operations = map[string]Request{"get": {Words: []string{"GET", "/"}, Result: Value, Field: "${setting field}"}}
+	if end := b.carryOut(operation{Name: "get", Server: "n1"}, soon()); end.Answer != "v" {
+		t.Errorf("got %+v", end)
+	}
+}
