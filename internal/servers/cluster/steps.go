@@ -131,6 +131,9 @@ func (n *node) beginSteps() {
 	if s := n.steps.interrupted; s != nil && s.When == clusterfile.AfterStart { // its effect has ended with the process
 		n.steps.interrupted = nil
 	}
+	if s, _ := n.nextStep(); s != nil && s.When == clusterfile.AfterStart {
+		n.steps.doubt = noDoubt
+	}
 }
 
 // nextForStep returns the server that has waited longest for a step, or nil.
@@ -250,7 +253,10 @@ func (w *world) endAttempt(err error, d doubt) {
 		own.done = map[*clusterfile.Step]bool{}
 	}
 	own.done[a.step], w.steps.once[a.step] = a.life == n.lives, true
-	*own = stepsOfServer{done: own.done, due: now}
+	if own.interrupted == a.step { // or else a later step may still have lost its answer
+		own.interrupted = nil
+	}
+	*own = stepsOfServer{done: own.done, due: now, interrupted: own.interrupted}
 	if n.up() {
 		n.checkReady()
 	}

@@ -94,6 +94,15 @@ func TestAStepThatFailsAfterARestart(t *testing.T) {
 	}
 }
 
+// The step after the restart succeeds, and must not make the run forget that the join has lost its answer.
+func TestAnInterruptedJoinIsRememberedOverARestart(t *testing.T) {
+	s := joinersWith(t, "[[step]]\nwhen = 'after-start'\nrequest = 'POST /note'\n"+
+		"[[step]]\nwhen = 'after-first-start'\non = 'n1'\nrequest = 'POST /unseal?joins'")
+	if r := play(t, s, "crash-at n1 #0 = at 1.1s for 10ms"); len(r.Violations) > 0 || !strings.Contains(r.Undecided, "already a member") {
+		t.Errorf("violations %v, undecided %q", r.Violations, r.Undecided)
+	}
+}
+
 func TestACaptureWithoutAValueIsQuoted(t *testing.T) {
 	for _, field := range []string{"tokn", "empty"} {
 		s := joinersWith(t, "[[step]]\nwhen = 'once'\nrequest = 'POST /unseal?only-once'\ncapture = { token = '"+field+"' }")

@@ -115,6 +115,10 @@ func unseal(isRestart bool) http.HandlerFunc {
 		switch first := attempts.Add(1) == 1; {
 		case r.URL.RawQuery == "only-once" && !first, isRestart && r.URL.RawQuery == "unclear" && !first:
 			http.Error(w, "already done", http.StatusConflict)
+		case r.URL.RawQuery == "joins" && isRestart:
+			http.Error(w, "already a member", http.StatusConflict)
+		case r.URL.RawQuery == "joins":
+			<-r.Context().Done()
 		case !isRestart:
 			fmt.Fprint(w, `{"token": "t", "empty": null}`)
 		case r.URL.RawQuery == "hangs":
