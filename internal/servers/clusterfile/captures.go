@@ -107,13 +107,15 @@ func (f *File) hideOwnCaptures() (restore func()) {
 	return func() { f.captures = all }
 }
 
-// checkCaptures sets up a cluster of each size in thought.
+// checkCaptures follows the values through the steps, for each number of servers.
 func (f *File) checkCaptures(file table) {
 	if file.err != nil || len(f.Steps) == 0 {
 		return
 	}
+	beforeSteps := f.TrialPlace()
+	beforeSteps.Captured = nil
 	for _, r := range f.Servers {
-		if (Place{Proc: 1, Servers: f.Servers, AnyKind: true, Settings: f.Settings, Values: f.TrialPlace().Values}).Lacks([]string{r.Formed.Log}) != nil {
+		if beforeSteps.Lacks([]string{r.Formed.Log}) != nil {
 			file.failAt(file.find(r.Line, func(line string) bool { return strings.Contains(line, KeyFormed) }), "server.formed: must not have a captured value")
 		}
 	}

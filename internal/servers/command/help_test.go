@@ -101,7 +101,7 @@ func TestHelpsBeginWithExamplesThatParse(t *testing.T) {
 	}
 }
 
-// These command lines come to all checks of their flags. Then they end soon, mostly because there is no go command.
+// Each of these commands checks all its flags. Most then fail at once, because PATH lacks the go command.
 var linesForFlags = map[string]string{
 	"": "--version", "init": "init ci github --cluster .", "init cluster": "init cluster demo", "test": "test --native",
 	"campaign": "campaign calm --cluster .", "run": "run calm --cluster .", "list": "list --cluster .",

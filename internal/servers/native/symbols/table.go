@@ -186,7 +186,7 @@ type call struct {
 type instructions struct {
 	unit     uint64 // the size of each instruction is a multiple of it
 	callSize uint64
-	// distance returns how far the direct call at the start of code leads from there, or false if there is no such call.
+	// distance returns the offset of the target of a direct call. It returns false if code does not begin with one.
 	distance func(code []byte) (int64, bool)
 }
 
