@@ -43,7 +43,8 @@ type Expect struct {
 	Identity string
 	// Tests is checker.Violation.Tests. Files of older programs have none.
 	Tests string
-	// Similar says how many similar runs have shown the finding, for real servers and Go tests. It is zero if they were not counted.
+	// Similar says how many similar runs have shown the finding, for real servers and Go tests. It is zero if they were not counted
+	// on this architecture.
 	Similar Share
 }
 
@@ -92,8 +93,12 @@ const findingComment = "# finding:"
 // testsComment begins the line with Expect.Tests.
 const testsComment = "# tests:"
 
-// similarComment begins the line with Expect.Similar.
-const similarComment = "# similar runs that fail:"
+// One of these is similarComment, which begins the line with Expect.Similar. Each architecture reads and writes only its own
+// line, because a bug can be rarer on another one, and would then look fixed.
+const (
+	similarOnAMD64 = "# similar runs that fail:"
+	similarOnARM64 = "# similar runs that fail on arm64:"
+)
 
 const operationsListed = "listed"
 

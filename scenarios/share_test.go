@@ -22,9 +22,17 @@ func TestShareInASeedFile(t *testing.T) {
 		if err != nil || f.Expect.Similar != want {
 			t.Fatalf("%v, %v", f, err)
 		}
-		if again, _ := cat.FormatSeedFile(f); !strings.HasSuffix(string(again), "\n# similar runs that fail: 7 of 20\n") {
+		if again, _ := cat.FormatSeedFile(f); !strings.HasSuffix(string(again), "\n"+similarComment+" 7 of 20\n") {
 			t.Errorf("the file lacks the share:\n%s", again)
 		}
+	}
+	// The count of another architecture proves no fix here, and stays in the file.
+	foreign := file + "\n" + otherSimilarComment + " 5 of 5\n"
+	if f, err := cat.ParseSeedFile("a.seed", []byte(foreign)); err != nil || f.Expect.Similar != (Share{}) {
+		t.Errorf("%v, %v", f, err)
+	}
+	if both := string(want.Into([]byte(foreign))); !strings.Contains(both, " 5 of 5\n") || !strings.Contains(both, " 7 of 20\n") {
+		t.Errorf("the file lacks a share:\n%s", both)
 	}
 	for _, bad := range []string{"", "many", "21 of 20", "-1 of 20", "0 of 0", "7 of 20 or so", "1 of 99999999999"} {
 		if _, err := cat.ParseSeedFile("a.seed", []byte(file+"\n"+similarComment+" "+bad)); err == nil || !strings.HasPrefix(err.Error(), "a.seed:13: ") {

@@ -38,7 +38,7 @@ var (
 // noteOtherBuild is for a file whose run differs from the recorded one. It says so if another build has written the file.
 func (a *app) noteOtherBuild(path string, file *scenarios.SeedFile) {
 	if other := a.otherArchitecture(file); other != "" {
-		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the file is from %s, and this is %s, so the run can differ. Only a pass on %[2]s shows a fix.", path, other, runtime.GOARCH))
+		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the file is from %s, and this is %s, so the run can differ. A fix shows here only if --measure has seen the bug here.", path, other, runtime.GOARCH))
 		return
 	}
 	if !a.cat.OtherBuild(file) {

@@ -106,16 +106,6 @@ func TestEachKindOfPlaceHasDelays(t *testing.T) {
 	}
 }
 
-// commandIn returns the arguments of the first command with a name in an output.
-func commandIn(t *testing.T, out, name string) string {
-	t.Helper()
-	found := regexp.MustCompile(`(?m) (` + name + ` \S+\.seed)$`).FindStringSubmatch(out)
-	if found == nil {
-		t.Fatalf("no command %s in\n%s", name, out)
-	}
-	return found[1]
-}
-
 const votes = `package mine
 
 import (

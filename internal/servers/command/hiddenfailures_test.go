@@ -99,14 +99,6 @@ func Example_next() {
 }
 `
 
-func writeKnown(lines ...string) {
-	text := ""
-	for _, line := range lines {
-		text += "[[known]]\nreason = 'old'\n" + line + "\n"
-	}
-	must(0, os.WriteFile("known.toml", []byte(text), 0o600))
-}
-
 func TestKnownEntriesOfTests(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": hiddenFailures})

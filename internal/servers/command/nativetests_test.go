@@ -102,3 +102,21 @@ func TestNativeTests(t *testing.T) {
 	}
 	command(t, cli.ExitUsage, "test --native ./usesc", "the package mine/withc needs cgo")
 }
+
+// commandIn returns the arguments of the first command with a name in an output.
+func commandIn(t *testing.T, out, name string) string {
+	t.Helper()
+	found := regexp.MustCompile(`(?m) (` + name + ` \S+\.seed)$`).FindStringSubmatch(out)
+	if found == nil {
+		t.Fatalf("no command %s in\n%s", name, out)
+	}
+	return found[1]
+}
+
+func writeKnown(lines ...string) {
+	text := ""
+	for _, line := range lines {
+		text += "[[known]]\nreason = 'old'\n" + line + "\n"
+	}
+	must(0, os.WriteFile("known.toml", []byte(text), 0o600))
+}

@@ -7,10 +7,8 @@ import (
 )
 
 func TestARM64RefusesWhatItLacks(t *testing.T) {
-	for want, s := range map[string]Source{"--carry-over": {Runtime1: true}, "race detector": {Race: true}} {
-		if err := arm64.refuse(s); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
-		}
+	if err := arm64.refuse(Source{Runtime1: true}); err == nil || !strings.Contains(err.Error(), "--carry-over") {
+		t.Errorf("got %v, want the advice to carry the case over", err)
 	}
 }
 

@@ -30,11 +30,8 @@ var arm64 = architecture{
 }
 
 func refuseOnARM64(s Source) error {
-	switch {
-	case s.Runtime1:
+	if s.Runtime1 {
 		return errors.New("a case of runtime 1 runs only on linux/amd64: carry it over there, with replay --carry-over")
-	case s.Race:
-		return errors.New("the simulator has the race detector only on linux/amd64: run without it, or on that platform")
 	}
 	return nil
 }

@@ -30,6 +30,13 @@ func TestPrograms(t *testing.T) {
 	}
 }
 
+// The checksum is that of amd64. On arm64, the overlay computes the same hashes.
+func TestMapsHaveOneOrderOnAllArchitectures(t *testing.T) {
+	if got, want := newWorld(t, 1).n1.start("maps").finish(Exit{}), "18085a17\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestEachLifeHasItsOwnID(t *testing.T) {
 	for restarts, want := range []string{"100 <nil>\n", "137 no such process\n"} {
 		m := newWorld(t, 1).n1

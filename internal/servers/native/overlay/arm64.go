@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"regexp"
 	"strconv"
+	"strings"
 )
 
 // addARM64 connects the library with the guest's kernel on arm64. It edits the shared texts, which are written for amd64.
@@ -18,6 +20,7 @@ func (l *library) addARM64() {
 	}
 	// On Linux, the second result is the register that still has the second argument.
 	l.addSyscalls("a2")
+	l.addHashOfAMD64()
 	l.insert(
 		change{"runtime/rt0_linux_arm64.s", "TEXT _rt0_arm64_linux(SB)", "JMP runtime·simStart(SB)"},
 		change{"runtime/proc.go", "cpu.Initialize(env)", "simProcessorARM64()"},
@@ -32,6 +35,41 @@ func (l *library) addARM64() {
 		change{names, "f.datap.etext; pc++", "f.datap.etext; pc += callSize"},
 		change{names, "*(*byte)(unsafe.Pointer(pc)) != callOpcode", "*(*uint32)(unsafe.Pointer(pc))>>26 != callOpcode"},
 		change{names, "callSize + uintptr(*(*int32)(unsafe.Pointer(pc + 1)))", "callSize*uintptr(*(*int32)(unsafe.Pointer(pc))<<6>>6)"},
+	)
+}
+
+// addHashOfAMD64 leads the hash functions of maps to those of hash_arm64.go.txt.
+func (l *library) addHashOfAMD64() {
+	const word, bytes = "JMP ·simHashWord<ABIInternal>(SB)", "JMP ·simHashBytes<ABIInternal>(SB)"
+	file := "runtime/asm_arm64.s"
+	jumps := []change{
+		{file, "TEXT runtime·memhash32<", "MOVWU (R0), R0; " + word},
+		{file, "TEXT runtime·memhash64<", "MOVD (R0), R0; " + word},
+		{file, "TEXT runtime·memhash<", bytes},
+		{file, "TEXT runtime·strhash<", "JMP ·simHashString<ABIInternal>(SB)"},
+	}
+	if !strings.Contains(l.read(file), jumps[0].anchor) { // from Go 1.27 on
+		file = "internal/runtime/maps/memhash_arm64.s"
+		jumps = []change{{file, "TEXT ·memHash32AES<", "MOVWU R0, R0; " + word}, {file, "TEXT ·memHash64AES<", word}, {file, "TEXT ·memHashAES<", bytes}}
+	}
+	l.insert(jumps...)
+	l.files[file] += textOf("hash_arm64.s")
+	pkg := path.Dir(file)
+	l.files[pkg+"/simhash.go"] = strings.Replace(textOf("hash_arm64.go"), "package runtime", "package "+path.Base(pkg), 1)
+}
+
+// addDetectorOfARM64 lets the race detector make system calls, and gives it a stack.
+func (l *library) addDetectorOfARM64() {
+	l.files[gated[0]] += textOf("race_arm64.s")
+	l.insert(
+		change{gated[0], "TEXT runtime·simTrap(SB)", "JMP simTrapOfC<>(SB)\nTEXT simTrapOfGo<>(SB),NOSPLIT|NOFRAME,$0"},
+		// Without cgo, the thread has no storage of its own. There is only one thread, so a variable does the job.
+		change{"runtime/tls_arm64.s", "TEXT runtime·save_g(SB)", "MOVD g, runtime·simSavedG(SB)"},
+	)
+	l.replace(
+		change{gated[0], "simArguments(SB), R1\n", "simArguments(SB), R1\n\tJMP\tsimOtherStack<>(SB)\n"},
+		change{raceThunk, "#define load_g ", "#define load_g MOVD $runtime·simSavedG(SB), R11; MOVD (R11), g\n#define load_g_of_thread "},
+		change{"runtime/simrace.go", " && uint64(simRegisters[12]-simSystemStack) < simSystemStackSize", ""}, // simTrapOfC has checked that
 	)
 }
 

@@ -102,7 +102,7 @@ var replacements = []change{
 // Options select further changes.
 type Options struct {
 	Test bool // for Go tests, and the programs that they start
-	Race bool // with Go's race detector; only on amd64
+	Race bool // with Go's race detector
 	// ClockTakesTime makes each look at the clock take a tick, so a further one moves the run.
 	ClockTakesTime bool
 }

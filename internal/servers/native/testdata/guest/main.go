@@ -3,10 +3,13 @@ package main
 
 import (
 	"fmt"
+	"hash/crc32"
+	"maps"
 	"os"
 	"os/exec"
 	"os/signal"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -24,6 +27,7 @@ var modes = map[string]func(){
 	"notify":      notify,
 	"identity":    showID,
 	"remap":       remap,
+	"maps":        showOrderOfMaps,
 	"spin":        spin,
 	"eat":         eat,
 	"sleep":       func() { time.Sleep(time.Hour) },
@@ -111,6 +115,22 @@ func race() {
 	}
 	wg.Wait()
 	fmt.Println(seen)
+}
+
+// showOrderOfMaps prints a checksum of the order of maps with keys of many sizes.
+func showOrderOfMaps() {
+	texts, small, large, arrays := map[string]int{}, map[int32]int{}, map[int64]int{}, map[[3]int64]int{}
+	text := ""
+	for i := range 400 {
+		texts[text], small[int32(-i)], large[int64(i)<<30], arrays[[3]int64{int64(i)}] = i, i, i, i
+		if texts[""] != 0 || texts[text] != i || small[int32(-i)] != i || large[int64(i)<<30] != i {
+			panic("a map has lost a key")
+		}
+		text += string(rune('a' + i%23))
+	}
+	order := fmt.Append(nil, slices.Collect(maps.Values(texts)), slices.Collect(maps.Values(small)), slices.Collect(maps.Values(large)),
+		slices.Collect(maps.Values(arrays)))
+	fmt.Printf("%08x\n", crc32.ChecksumIEEE(order))
 }
 
 func raw(number, a, b uintptr) int

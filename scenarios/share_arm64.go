@@ -1,0 +1,3 @@
+package scenarios
+
+const similarComment, otherSimilarComment = similarOnARM64, similarOnAMD64

@@ -1,0 +1,5 @@
+//go:build !arm64
+
+package scenarios
+
+const similarComment, otherSimilarComment = similarOnAMD64, similarOnARM64
