@@ -51,6 +51,8 @@ type Description struct {
 	CarryOver func(*Runner, *Case) (*Case, error)
 	// Lacks returns the function of the place in a line, if the programs do not have that function, or else "". It may be nil.
 	Lacks func(sim.Disturbance) string
+	// Drawn returns lines for people about what the seed of a case has drawn besides its options. It may be nil.
+	Drawn func(*Case) []string
 	// Flags are the flags of the command that have chosen this system, each on one line. Seed files remember them.
 	Flags []string
 	// FindingsOfARule raises the number of findings of one rule that get a seed file in a campaign. It is for a system

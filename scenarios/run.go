@@ -48,6 +48,8 @@ type RunOptions struct {
 	// the common part from those, and keep memory and processes for that until Runner.Forget. Do not set it in a
 	// run that checks whether the code is deterministic.
 	Similar bool
+	// NoRemarks: the text of a violation may lack remarks that cost a further run, such as whether it needs its disk model.
+	NoRemarks bool
 }
 
 // Run runs a case. It returns an error if the case is invalid, if user code of the application
@@ -80,7 +82,7 @@ func (r *Runner) run(c *Case, o RunOptions, events *record.Writer) (*Result, err
 	cfg.Record, cfg.CheckOnce, cfg.Tracer, cfg.Events = o.Record, o.CheckOnce, o.Tracer, events
 	cfg.Narrator, cfg.Meter, cfg.Bounds.Stop = o.Narrator, o.Meter, o.Stop
 	cfg.Watch, cfg.Until, cfg.Subjects, cfg.NoDigest = o.Watch, o.Until, o.Subjects, o.NoDigest
-	cfg.Similar = o.Similar
+	cfg.Similar, cfg.NoRemarks = o.Similar, o.NoRemarks
 	if o.Narrator != nil {
 		cfg.Narrator = printing{o.Narrator}
 	}

@@ -13,6 +13,9 @@ type Counts struct {
 	WithFaults  uint64 `json:"runs_with_faults,omitempty"` // their scenario draws faults
 	Struck      uint64 `json:"runs_struck,omitempty"`      // a fault struck the formed cluster
 	Faults      ByName `json:"faults,omitempty"`           // the same, by each kind of fault that can strike
+	// DiskCalls has the first mostDiskCalls places in the servers that have called the disk during the faults, if the file permits
+	// power losses. It counts the power losses while a goroutine stood still there.
+	DiskCalls ByName `json:"disk_calls,omitempty"`
 	// Waited is the virtual nanoseconds by which fault windows began later, because they waited for the cluster.
 	Waited uint64 `json:"waited_ns,omitempty"`
 
@@ -76,6 +79,9 @@ const MostSkipped = 100
 // MostLeaks bounds Counts.Leaked.
 const MostLeaks = 100
 
+// mostDiskCalls bounds Counts.DiskCalls.
+const mostDiskCalls = 2000
+
 // mostTests bounds Counts.Passed, because the names of subtests can differ in each run.
 const mostTests = 50_000
 
@@ -100,6 +106,8 @@ func (c *Counts) Add(other *Counts) {
 	c.WithFaults += other.WithFaults
 	c.Struck += other.Struck
 	c.Faults.merge(other.Faults)
+	c.DiskCalls.merge(other.DiskCalls)
+	c.DiskCalls = c.DiskCalls[:min(len(c.DiskCalls), mostDiskCalls)]
 	c.Waited += other.Waited
 	c.Asked.merge(other.Asked)
 	c.Answered.merge(other.Answered)

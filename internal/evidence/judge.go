@@ -205,6 +205,9 @@ func sentenceOfServers(c *Counts) string {
 		faults := fmt.Sprintf("%s of faults struck the formed cluster in %d of %s", counted(uint64(len(struck)), "kind"), c.Struck, counted(c.WithFaults, "run"))
 		parts = []string{faults, parts[0], counted(c.ReadBack, "write") + " read back after a fault"}
 	}
+	if _, struck := c.DiskCalls.names(); len(c.DiskCalls) > 0 {
+		parts = append(parts, fmt.Sprintf("power lost at %d of %s of the disk", len(struck), counted(uint64(len(c.DiskCalls)), "call")))
+	}
 	if c.WatchedLeader > 0 && c.ManyServers > 0 {
 		parts = append(parts, counted(c.LeaderChanges, "change")+" of the leader")
 	}

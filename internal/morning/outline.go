@@ -80,6 +80,7 @@ func (r *Report) Outline() *Outline {
 		tested,
 		{"unjudged", "Not judged in this night", r.unjudgedLines()},
 		{"unreached", "Not reached", r.unreachedLines()},
+		{"unstruck", "Calls of the disk without a power loss in this night", r.unstruckLines()},
 		{"skipped", "Files that were skipped", r.skippedLines()},
 		{"plans", "Campaigns of this night", r.planLines()},
 	} {
@@ -218,6 +219,13 @@ func (r *Report) evidenceLines() (all []Line) {
 	}
 	if r.Control != nil && r.Control.Result == evidence.Missed {
 		all[len(all)-1].Warn = true
+	}
+	return all
+}
+
+func (r *Report) unstruckLines() (all []Line) {
+	for _, call := range r.Evidence.Unstruck() {
+		all = append(all, Line{Text: line("%s", call)})
 	}
 	return all
 }

@@ -7,6 +7,7 @@ package morning
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -170,12 +171,29 @@ func New(h *store.History, p Place) *Report {
 	r.causes, r.Setup = causes(r.Findings, &last.Tally), last.Tally.Setup
 	r.Causes = named(r.causes)
 	r.Evidence, r.Control = evidence.Judge(&last.Tally.Evidence), last.Tally.Control
+	if r.Evidence != nil {
+		r.Evidence.Sentence += sinceLastNew(r.Nights)
+	}
 	r.Also = maps.Clone(last.Tally.Also)
 	for _, s := range last.Tally.Sightings {
 		delete(r.Also, s.Identity)
 	}
 	r.addGaps(h, &last.Tally)
 	return r
+}
+
+// sinceLastNew returns the end of the sentence about the evidence, or "" if no night had a new finding.
+func sinceLastNew(nights []Night) string {
+	var runs uint64
+	for _, n := range slices.Backward(nights) {
+		if n.New > 0 && runs == 0 {
+			return "; last new finding in night " + n.Name
+		} else if n.New > 0 {
+			return fmt.Sprintf("; last new finding in night %s, and none in the %d runs since", n.Name, runs)
+		}
+		runs += n.Runs()
+	}
+	return ""
 }
 
 // addEntry adds an entry of a night that began at a time, which may be zero.

@@ -100,7 +100,9 @@ type Summary struct {
 	// MaxFindingsOfARule of one rule. Surplus has the others, which get no seed file.
 	Findings []Finding
 	Surplus  []Finding
-	Also     []Also // the other violations of the failing runs
+	// LastNew is the number of the last run that was the first of its finding, from 1. It is 0 without findings.
+	LastNew uint64
+	Also    []Also // the other violations of the failing runs
 	// ByScenario has a finding for each kind of violation in each scenario, in the order of their
 	// first runs.
 	ByScenario []Finding

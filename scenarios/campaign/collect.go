@@ -356,12 +356,12 @@ func (c *collector) sum(r result) {
 		if at := slices.IndexFunc(s.Surplus, func(f Finding) bool { return f.Identity == run.Identity }); at >= 0 {
 			s.Surplus[at].Count++
 		} else {
-			s.Surplus = append(s.Surplus, finding)
+			s.Surplus, s.LastNew = append(s.Surplus, finding), s.Runs
 		}
 		return
 	}
 	c.kinds[run.Identity] = len(s.Findings)
-	s.Findings = append(s.Findings, finding)
+	s.Findings, s.LastNew = append(s.Findings, finding), s.Runs
 	c.hits = append(c.hits, []hit{{Run: run, Result: essence(res)}})
 	if c.keeper != nil && !slices.Contains(c.early, finding) {
 		c.queue = append(c.queue, found{finding, res})

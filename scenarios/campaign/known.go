@@ -38,6 +38,11 @@ import (
 // It covers no other finding. The identity of an earlier version covers the findings that had it.
 type Known struct{ entries []KnownEntry }
 
+// readsDetails reports whether an entry looks at the text of violations. k may be nil.
+func (k *Known) readsDetails() bool {
+	return k != nil && slices.ContainsFunc(k.entries, func(e KnownEntry) bool { return e.Detail != "" })
+}
+
 // KnownEntry is one entry of the list.
 type KnownEntry struct {
 	Rule     string // signature or property code; with With also "*", for what follows

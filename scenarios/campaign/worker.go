@@ -90,7 +90,8 @@ func (w *worker) make(runner *scenarios.Runner, index uint64) (*scenarios.Result
 		if err != nil {
 			return nil, &caseError{err}
 		}
-		o := scenarios.RunOptions{Stop: stopper{&w.late, index + 1}}
+		// A case that is kept gets its remarks from its second run.
+		o := scenarios.RunOptions{Stop: stopper{&w.late, index + 1}, NoRemarks: !c.Known.readsDetails()}
 		res, err := runner.Run(made, o)
 		if err != nil || !w.team.endedAtKnown(name, res) {
 			return res, err

@@ -86,10 +86,11 @@ type Config struct {
 	Meter     Meter          // receives the clients' operations; may be nil
 	Watch     watch.Selection
 	// Subjects is told each subject that the run asks about, and its content. It may be nil.
-	Subjects sim.SubjectListener
-	NoDigest bool   // the digest of the run means nothing
-	Until    string // signature of the violation that ends the run; "" for no such end
-	Similar  bool   // see scenarios.RunOptions
+	Subjects  sim.SubjectListener
+	NoDigest  bool   // the digest of the run means nothing
+	Until     string // signature of the violation that ends the run; "" for no such end
+	Similar   bool   // see scenarios.RunOptions
+	NoRemarks bool   // the same
 }
 
 // Setup returns the part of the configuration that runs of all protocols share, for stage.Run.Reset.

@@ -180,8 +180,9 @@ var rooms = []room{
 		"internal/servers/grpcclient",
 		"internal/servers/linux/files", "internal/servers/linux/system", "internal/servers/native", "internal/servers/requests", "internal/servers/workload", "scenarios",
 	}},
+	{name: "internal/servers/draw", floor: 6, below: 5, imports: []string{"internal/servers/clusterfile", "scenarios"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/grpcclient",
+		"internal/servers/clusterfile", "internal/servers/draw", "internal/servers/grpcclient",
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
 	}},

@@ -57,7 +57,11 @@ func evidenceOf(s *campaign.Summary) *evidence.Verdict {
 	for i := range s.Totals {
 		all.Add(&s.Totals[i].Evidence)
 	}
-	return evidence.Judge(&all)
+	v := evidence.Judge(&all)
+	if v != nil && s.LastNew > 0 {
+		v.Sentence += fmt.Sprintf("; last new finding in run %d of %d", s.LastNew, s.Runs)
+	}
+	return v
 }
 
 // evidenceLines returns the last lines of a campaign before its verdict. Gaps matter only without a violation, which often causes them.

@@ -206,6 +206,9 @@ func (a *app) reportRun(c *scenarios.Case, res *scenarios.Result, diverged *camp
 		}
 	}
 	if a.verbose {
+		if system, _ := a.cat.Describe(c.Scenario); system.Drawn != nil { // it has made a run
+			writeNotes(w, "  ", system.Drawn(c))
+		}
 		a.writeCounters(w, nonzero(counters))
 	}
 	if file != "" {

@@ -68,6 +68,9 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	if a.verbose {
 		writeCampaign(w, s)
 		a.writeCounters(w, nonzero(s.Counters()))
+		for _, call := range evidenceOf(s).Unstruck() {
+			wrap(w, "", "  ", "never lost power at "+sim.Printable(call))
+		}
 	}
 	writeNotes(w, "", evidenceLines(s, f))
 	writeTested(w, "", a.tested(s.Scenarios...))

@@ -15,6 +15,8 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
@@ -67,31 +69,58 @@ type blow struct {
 }
 
 // byFocus has a weight for each focus that draws blows.
-type byFocus [focusRequests + 1]uint64
+type byFocus [draw.FocusRequests + 1]uint64
 
 func blows() []blow {
 	return []blow{
-		{name: "kill", purpose: faults.PurposeCrashAt, weights: byFocus{noFocus: 4, focusPlaces: 1, focusLog: 4, focusLeader: 1, focusRequests: 3},
+		{name: "kill", purpose: faults.PurposeCrashAt, weights: byFocus{draw.NoFocus: 4, draw.FocusPlaces: 1, draw.FocusLog: 4, draw.FocusLeader: 1, draw.FocusRequests: 3},
 			words: "is killed, and is back after %s"},
-		{name: "power", purpose: faults.PurposePowerAt, weights: byFocus{noFocus: 4, focusPlaces: 1, focusLog: 4, focusLeader: 2, focusRequests: 2},
+		{name: "power", purpose: faults.PurposePowerAt, weights: byFocus{draw.NoFocus: 4, draw.FocusPlaces: 1, draw.FocusLog: 4, draw.FocusLeader: 2, draw.FocusRequests: 2},
 			words: "loses power, and is back after %s"},
-		{name: "term", purpose: purposeTermAt, weights: byFocus{noFocus: 2, focusLog: 1, focusRequests: 2},
+		{name: "term", purpose: purposeTermAt, weights: byFocus{draw.NoFocus: 2, draw.FocusLog: 1, draw.FocusRequests: 2},
 			words: "gets SIGTERM, and is back %s after its exit"},
-		{name: "pause", purpose: faults.PurposePause, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 1},
+		{name: "pause", purpose: faults.PurposePause, weights: byFocus{draw.NoFocus: 1, draw.FocusLog: 1, draw.FocusLeader: 1},
 			words: "stands still for %s"},
-		{name: "isolate", purpose: faults.PurposeIsolate, weights: byFocus{noFocus: 2, focusLog: 2, focusLeader: 2, focusRequests: 3},
+		{name: "isolate", purpose: faults.PurposeIsolate, weights: byFocus{draw.NoFocus: 2, draw.FocusLog: 2, draw.FocusLeader: 2, draw.FocusRequests: 3},
 			words: "is cut off from the other servers for %s"},
-		{name: "deafen", purpose: faults.PurposeIsolate, n: 1, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 1},
+		{name: "deafen", purpose: faults.PurposeIsolate, n: 1, weights: byFocus{draw.NoFocus: 1, draw.FocusLog: 1, draw.FocusLeader: 1},
 			words: "gets nothing from the other servers for %s"},
-		{name: "mute", purpose: faults.PurposeIsolate, n: 2, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 1},
+		{name: "mute", purpose: faults.PurposeIsolate, n: 2, weights: byFocus{draw.NoFocus: 1, draw.FocusLog: 1, draw.FocusLeader: 1},
 			words: "cannot reach the other servers for %s"},
-		{name: "stall", purpose: faults.PurposeStall, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 2},
+		{name: "stall", purpose: faults.PurposeStall, weights: byFocus{draw.NoFocus: 1, draw.FocusLog: 1, draw.FocusLeader: 2},
 			words: "completes no sync for %s"},
-		{name: "reset", purpose: purposeReset, n: resetServers, weights: byFocus{noFocus: 2, focusLog: 1},
+		{name: "reset", purpose: purposeReset, n: resetServers, weights: byFocus{draw.NoFocus: 2, draw.FocusLog: 1},
 			words: "has its connections with the other servers reset%.0s"},
-		{name: "freeze", purpose: faults.PurposePause, n: frozen, weights: byFocus{noFocus: 1, focusLog: 1, focusLeader: 4},
+		{name: "freeze", purpose: faults.PurposePause, n: frozen, weights: byFocus{draw.NoFocus: 1, draw.FocusLog: 1, draw.FocusLeader: 4},
 			words: "stands still for %s, and gets the packets of the other servers only after that"},
 	}
+}
+
+// These are positions in blows.
+const (
+	blowKill = iota
+	blowPower
+)
+
+// drawBlow draws one of the blows that the file permits, with the weights of a focus.
+func drawBlow(f *clusterfile.File, words *sim.Words, focus draw.Focus) (blow uint8, some bool) {
+	var sum uint64
+	for i, b := range blows() {
+		if weight := b.weights[focus]; weight > 0 && permits(f, b.purpose) {
+			if sum += weight; words.Below(sum) < weight {
+				blow = uint8(i)
+			}
+		}
+	}
+	return blow, sum > 0
+}
+
+// blowOfFocus draws a blow at what the profile aims at. Two of three runs have only one.
+func (w *world) blowOfFocus(words *sim.Words, focus draw.Focus) (blow uint8, some bool) {
+	if same := sim.KnobWords(w.config.Seed, "focus.blow"); same.Below(3) != 0 {
+		words = &same
+	}
+	return drawBlow(w.file, words, focus)
 }
 
 // target says whom an aimed fault strikes.
@@ -244,7 +273,7 @@ func (w *world) isCrippled() bool {
 // many at the start of a server, and the cues of a crippled cluster are less likely.
 func (w *world) drawCue(words *sim.Words, odds int64) (at int64, chosen bool) {
 	switch {
-	case w.cues.starting && w.drawer.between("starts", 0, 2) != 0:
+	case w.cues.starting && !w.draw.StrikesStarts:
 		odds *= 24
 	case w.cues.starting:
 		odds *= 3
@@ -270,19 +299,22 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 	if kind == cueRequest {
 		return w.drawAtRequest(words)
 	}
-	if w.focus == focusPlaces && kind == cueStallEnd {
-		blow, _ := w.blowOfFocus(words, focusPlaces)
+	if w.focus == draw.FocusDisk && kind == cueStallEnd && isDiskCall(w.cues.place) {
+		return w.drawAfterStallAtDisk(words)
+	}
+	if w.focus == draw.FocusPlaces && kind == cueStallEnd {
+		blow, _ := w.blowOfFocus(words, draw.FocusPlaces)
 		return sim.Value{N: aim{blow: blow}.number(), For: logBelow(words, int64(k.DownMax), 5)}
 	}
-	odds, isStall := cueRows()[kind].odds>>w.drawer.between("aimed.rate", 0, 2), kind == cueStall || kind == cueStallEnd
-	focused := w.focus == focusLog && !isStall
+	odds, isStall := cueRows()[kind].odds>>w.draw.TriggerDoubles, kind == cueStall || kind == cueStallEnd
+	focused := w.focus == draw.FocusLog && !isStall
 	switch {
 	case isStall:
-		odds = max(odds/w.stallRarity(), 1)
+		odds = max(odds/w.draw.StallRarity(w.config.Servers), 1)
 	case focused && kind == cueLog:
 		odds /= 4
 	}
-	if w.focus != noFocus && !focused { // the focus needs a cluster that works
+	if w.focus != draw.NoFocus && !focused { // the focus needs a cluster that works
 		odds *= 6
 	}
 	at, chosen := w.drawCue(words, odds)
@@ -291,15 +323,15 @@ func (w *world) drawAimed(words *sim.Words) sim.Value {
 	}
 	a, some := aim{}, false
 	if focused {
-		a.blow, some = w.blowOfFocus(words, focusLog)
+		a.blow, some = w.blowOfFocus(words, draw.FocusLog)
 	} else {
-		a.blow, some = drawBlow(w.file, words, noFocus)
+		a.blow, some = drawBlow(w.file, words, draw.NoFocus)
 	}
 	if !some {
 		return sim.Value{}
 	}
 	a.target = [...]target{targetLeader, targetLeader, targetOthers, targetAll, 9: targetSelf}[words.Below(10)]
-	if a.target == targetLeader && !logsLeader(w.file) {
+	if a.target == targetLeader && !w.file.LogsLeader() {
 		a.target = targetSelf
 	}
 	if isStall {

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -16,7 +17,7 @@ func (w *world) evidence() evidence.Counts {
 	c := evidence.Counts{
 		Runs: 1, ManyServers: evidence.One(w.config.Servers > 1), Formed: evidence.One(formed), Waited: uint64(w.window.waited),
 		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
-		WatchedLeader: evidence.One(logsLeader(w.file)), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
+		WatchedLeader: evidence.One(w.file.LogsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
 	}
 	for i, count := range w.felt() {
 		name, struck := allFamilies[i].name, formed && count > w.struckBefore[i]
@@ -28,6 +29,9 @@ func (w *world) evidence() evidence.Counts {
 		}
 	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
+	if permits(w.file, faults.PurposePowerAt) {
+		c.DiskCalls = w.diskCalls
+	}
 	w.workload.AddEvidence(&c)
 	for _, name := range []string{requests.TransferLeader, requests.TakeSnapshot} {
 		if w.file.Operator != nil && w.config.Servers > 1 && c.Asked.Of(name) > 0 {
@@ -51,7 +55,7 @@ func (w *world) canStrike(family string) bool {
 	case family == "rot":
 		return slices.Max(f.ServerCounts()) >= fewestForRot
 	case family == "aimed":
-		_, some := drawBlow(f, new(sim.Words), noFocus)
+		_, some := drawBlow(f, new(sim.Words), draw.NoFocus)
 		return some
 	}
 	return true

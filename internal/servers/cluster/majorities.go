@@ -12,6 +12,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/draw"
 	"raftsim/sim"
 )
 
@@ -44,7 +45,7 @@ func pickPermitted(f *clusterfile.File, words *sim.Words, among []sim.Purpose) s
 
 // roundNoise returns the noise of a purpose that rounds use. It gives the fault that layRounds has planned, and no other.
 func (w *world) roundNoise(p sim.Purpose) (n sim.Noise, used bool) {
-	if w.focus != focusMajorities || !permits(w.file, p) || !inRounds(p) {
+	if w.focus != draw.FocusMajorities || !permits(w.file, p) || !inRounds(p) {
 		return n, false
 	}
 	usual := w.plainNoise(p).Draw

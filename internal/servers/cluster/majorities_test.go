@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/draw"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -19,7 +20,7 @@ func TestMajoritiesShareOneServer(t *testing.T) {
 		for seed := uint64(1); len(seen) < 5; seed++ {
 			if seed == 400 {
 				t.Fatalf("%s servers: the rounds have only the purposes %v", servers, seen)
-			} else if focusOf(s.file, drawer{seed: seed, triggers: true}) != focusMajorities {
+			} else if draw.Of(s.file, seed, draw.WayOf(s.file, seed)).Focus != draw.FocusMajorities {
 				continue
 			}
 			c, err := cat.Case("mixed", seed)

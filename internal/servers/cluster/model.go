@@ -23,7 +23,7 @@ const (
 // judgeModel makes a failing run again on ext4, and adds the result to each violation. The models differ only
 // in a power loss and on a full disk. The search for a smaller case sets Until, and does not read the text.
 func (w *world) judgeModel(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) error {
-	if w.model == files.Ext4 && !w.laterPOSIX || len(o.Violations) == 0 || o.Counts.PowerLosses+o.Counts.Disk.NoSpace == 0 || c.Until != "" || w.overLimit {
+	if w.model == files.Ext4 && !w.laterPOSIX || len(o.Violations) == 0 || o.Counts.PowerLosses+o.Counts.Disk.NoSpace == 0 || c.Until != "" || c.NoRemarks || w.overLimit {
 		return nil
 	}
 	if w.onExt4 == nil {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/workload"
 	"raftsim/network"
 	"raftsim/scenarios"
@@ -55,10 +55,13 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 	o := &c.Options
 	o.Cluster.Nodes = other.Options.Cluster.Nodes
 	if o.Faults.Damageable != 0 { // it is a minority of the drawn number of servers
-		o.Faults.Damageable, o.Faults.Damage = 0, faults.Slots{}
-		setRot(o, drawer{seed: c.Seed, servers: int64(o.Cluster.Nodes), triggers: true})
+		d := draw.Of(s.file, c.Seed, wayIn(c.Overrides))
+		d.Servers = o.Cluster.Nodes
+		drawn := d.Mixed().Faults
+		o.Faults.Damageable, o.Faults.Damage = drawn.Damageable, drawn.Damage
 	}
 	o.Workload.Keys = other.Options.Workload.Keys
+	way := slices.DeleteFunc(slices.Clone(c.Overrides), func(d sim.Disturbance) bool { return d != flagLine(purposeWide) && d != flagLine(purposeSweep) })
 	lone := slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !permits(s.file, d.Key.Purpose()) })
 	if len(lone) == 0 { // a single long fault needs its window
 		o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
@@ -77,7 +80,6 @@ func (s *System) SetLike(c, other *scenarios.Case) {
 			c.Overrides = append(c.Overrides, d)
 		}
 	}
-	c.Overrides = append(c.Overrides, lone...)
-	c.Overrides = append(c.Overrides, drawnLines()...)
+	c.Overrides = slices.Concat(c.Overrides, lone, way, drawnLines())
 	sim.SortDisturbances(c.Overrides)
 }

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -21,28 +22,28 @@ func (w *world) noise(v *sim.Vocabulary) func(sim.Purpose) sim.Noise {
 			return n
 		}
 		n, spec := w.plainNoise(p), v.Spec(p)
-		draw := n.Draw
+		usual := n.Draw
 		switch {
-		case draw == nil, !spec.Fault, p == faults.PurposeClock: // a clock drifts from the start
+		case usual == nil, !spec.Fault, p == faults.PurposeClock: // a clock drifts from the start
 		case p == purposeGoroutine, p == purposeAimed: // they are asked about only while faults strike
 		case p == faults.PurposeDamage && !permits(w.file, faults.PurposePowerAt):
 			n.Draw = func(words *sim.Words) sim.Value {
-				v := draw(words)
+				v := usual(words)
 				v.For = 0 // the time without power
 				return w.postponed(v)
 			}
 		case p == faults.PurposeReadErrors:
 			n.Draw = func(words *sim.Words) sim.Value {
-				return w.postponed(faults.LimitStop(draw(words), permittedStops(w.file)))
+				return w.postponed(faults.LimitStop(usual(words), permittedStops(w.file)))
 			}
 		case spec.Timed:
-			n.Draw = func(words *sim.Words) sim.Value { return w.postponed(draw(words)) }
+			n.Draw = func(words *sim.Words) sim.Value { return w.postponed(usual(words)) }
 		default:
 			n.Draw = func(words *sim.Words) sim.Value {
 				if !w.faultsBegun {
 					return sim.Value{}
 				}
-				return draw(words)
+				return usual(words)
 			}
 		}
 		return w.withSureFaults(p, n)
@@ -68,7 +69,7 @@ func (w *world) postponed(v sim.Value) sim.Value {
 		return sim.Value{}
 	}
 	if w.workload.Serves() {
-		begin += (end - begin) * w.drawer.between("quiet time", 0, 2) / 10
+		begin += (end - begin) * w.draw.QuietTenths / 10
 	}
 	high, low := bits.Mul64(uint64(min(v.At, window)), uint64(end-begin))
 	after, _ := bits.Div64(high, low, uint64(window))
@@ -78,7 +79,7 @@ func (w *world) postponed(v sim.Value) sim.Value {
 
 func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 	c, always := &w.config, sim.Ratio{Num: 1, Den: 1}
-	k, d := &c.Faults, w.drawer
+	k, d := &c.Faults, w.draw
 	var weights []uint32
 	for _, row := range momentRows() {
 		weights = append(weights, row.weight)
@@ -94,7 +95,7 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 	case p == purposeSetting:
 		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return drawDistance(w.file.Settings[w.drawing], words) }}
 	case p == purposeEarly && k.Window > 0:
-		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 8}, Draw: func(*sim.Words) sim.Value { return sim.Value{N: 1} }}
+		return sim.Noise{Chance: d.Early(), Draw: func(*sim.Words) sim.Value { return sim.Value{N: 1} }}
 	case p == disk.EarlySize && c.Torn.AboveHalf(): // seed files from before these two faults have 1/2, and keep their runs
 		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 8}, Draw: disk.DrawEarlySize}
 	case p == disk.EarlyPages && c.Torn.AboveHalf():
@@ -106,9 +107,9 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 	case p == purposeAtSend && w.has(p):
 		return sim.Noise{Chance: always, Draw: w.drawAtSend}
 	case p == purposeTerm && w.has(p):
-		return sim.Noise{Chance: d.perMoment("term"), Weights: weights, Draw: func(words *sim.Words) sim.Value { return sim.Value{For: down(words)} }}
+		return sim.Noise{Chance: d.PerMoment("term"), Weights: weights, Draw: func(words *sim.Words) sim.Value { return sim.Value{For: down(words)} }}
 	case p == purposeTermAt && w.has(p):
-		return sim.Noise{Chance: d.always(int64(c.Servers)).Chance, Draw: func(words *sim.Words) sim.Value {
+		return sim.Noise{Chance: d.Always(c.Servers).Chance, Draw: func(words *sim.Words) sim.Value {
 			return sim.Value{At: words.Between(0, int64(k.Window)-1), For: down(words)}
 		}}
 	case p == purposeReset && w.has(p):
@@ -116,7 +117,7 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 			return sim.Value{At: words.Between(0, int64(k.Window)-1), N: 1 + words.Between(0, 3)%3}
 		}}
 	case p == purposeWallStep && w.has(p):
-		return sim.Noise{Chance: d.always(int64(c.Servers)).Chance, Draw: func(words *sim.Words) sim.Value {
+		return sim.Noise{Chance: d.Always(c.Servers).Chance, Draw: func(words *sim.Words) sim.Value {
 			return sim.Value{At: words.Between(0, int64(k.Window)-1), N: drawStep(words, k.Timeout)}
 		}}
 	case p == purposeUpgrade && w.has(p) && w.file.Upgrades():
@@ -135,7 +136,7 @@ func (w *world) plainNoise(p sim.Purpose) sim.Noise {
 // has reports whether the run has random faults of a purpose that no option controls.
 func (w *world) has(p sim.Purpose) bool {
 	return w.config.Faults.Window > 0 && slices.ContainsFunc(families(), func(f family) bool {
-		return slices.Contains(f.purposes, p) && chosen(w.file, w.drawer, f)
+		return slices.Contains(f.purposes, p) && w.draw.Has(f.name)
 	})
 }
 
@@ -173,12 +174,12 @@ func (w *world) beginFaults() {
 	w.faultsBegun = true
 	w.watch(true)
 	w.stage.Engine.LayDrawn()
-	if w.focus == focusMajorities {
+	if w.focus == draw.FocusMajorities {
 		w.layRounds()
 	}
-	for w.drawing = 0; w.drawing < usualSlots*int(w.drawer.storm().faults()); w.drawing++ {
+	for w.drawing = 0; w.drawing < draw.UsualSlots*int(w.draw.Intensity()); w.drawing++ {
 		var keys []sim.Key
-		if w.drawing < usualSlots {
+		if w.drawing < draw.UsualSlots {
 			keys = append(keys, sim.MakeKey(purposeUpgrade, sim.Subject{Ordinal: uint32(w.drawing)}))
 		}
 		for _, id := range w.stage.Servers {

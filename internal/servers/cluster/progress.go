@@ -9,9 +9,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
@@ -24,15 +22,6 @@ type majority struct {
 	silent     bool         // and reads or writes had no answer in that time
 	unanswered bool         // they had none for that long while enough servers worked, with or without new faults
 }
-
-// Half of the seeds have a client that only looks for outages. Half of these also have a single long fault.
-const (
-	loneFault = iota
-	steadyClient
-	outageSearches = 4
-)
-
-func (d drawer) outageSearch() int64 { return d.between("lone fault", 0, outageSearches-1) }
 
 // absence is the last time in which a server did not work, or was cut off.
 type absence struct {
@@ -161,27 +150,4 @@ func (w *world) exemptProgress() {
 	case !w.majority.lasted, w.majority.unanswered && !w.majority.silent:
 		w.stage.Exempt(checker.ExemptShortFaults)
 	}
-}
-
-// addLoneFault takes one server away for the rest of a calm case, and reports whether the file permits a fault for that.
-// In a usual run, the next fault comes before the judge has a verdict.
-func addLoneFault(f *clusterfile.File, c *scenarios.Case, d drawer) bool {
-	purposes := []sim.Purpose{faults.PurposeIsolate, faults.PurposePause, faults.PurposeCrashAt, faults.PurposePowerAt, faults.PurposeStall}
-	const fewestWithSpare = 3 // --set may lower the number of servers
-	server := sim.ProcID(d.between("lone fault.server", 1, min(d.servers, int64(max(fewestWithSpare, f.ServerCounts()[0])))))
-	if d.leader && d.between("lone fault.aimed", 0, 1) == 0 {
-		purposes = []sim.Purpose{faults.PurposeAimIsolate, faults.PurposeAimPause, faults.PurposeAimCrash, faults.PurposeAimPower, faults.PurposeAimStall}
-		server = 0
-	}
-	purposes = slices.DeleteFunc(purposes, func(p sim.Purpose) bool { return !permits(f, p) })
-	if len(purposes) == 0 {
-		return false
-	}
-	purpose := purposes[d.between("lone fault.kind", 0, int64(len(purposes)-1))]
-	at := d.between("lone fault.at", 0, int64(f.Window/2))
-	length := max(f.Window, f.TimeToJudge()+2*time.Duration(d.servers)*f.Plan.Timeout) // a read and a write may time out at each server
-	c.Options.Run.Window, c.Options.Faults.Timeout = length+time.Duration(at), f.Timeout
-	fault := sim.Disturbance{Key: sim.MakeKey(purpose, sim.Subject{A: server}), Value: sim.Value{At: at, For: int64(length)}}
-	c.Overrides = append(c.Overrides, fault, flagLine(purposeNoPlaces))
-	return true
 }

@@ -106,12 +106,12 @@ func (n *node) isLate() bool { return n.begun && !(n.up() && n.life.ready) && !n
 // hasJustStarted reports whether the run must give a server the rest of its first timeout, in which it may still crash.
 func (n *node) hasJustStarted() bool {
 	w := n.world
-	return w.drawer.triggers && n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.Timeout)
+	return w.draw.Triggers && n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.Timeout)
 }
 
 // endIfDone ends a run that has met all demands, without waiting for the next look.
 func (w *world) endIfDone() {
-	if !w.faultsEnded || !w.drawer.triggers || w.closing || !w.workload.Done() {
+	if !w.faultsEnded || !w.draw.Triggers || w.closing || !w.workload.Done() {
 		return
 	}
 	waits := slices.ContainsFunc(w.servers(), func(n *node) bool {
@@ -141,7 +141,7 @@ func (w *world) endEarly() {
 	if !w.config.EarlyEnd || w.closing || len(found) == 0 {
 		return
 	}
-	busy := w.drawer.triggers && slices.ContainsFunc(w.servers(), func(n *node) bool { return n.worked > w.file.Work/busyPart })
+	busy := w.draw.Triggers && slices.ContainsFunc(w.servers(), func(n *node) bool { return n.worked > w.file.Work/busyPart })
 	if busy || w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.Timeout) {
 		w.endedEarly = true
 		w.finish()

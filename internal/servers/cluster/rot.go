@@ -6,25 +6,12 @@ import (
 	"slices"
 
 	"raftsim/faults"
-	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
 // kindDamaged is the event of a damaged file. Values: path.
 const kindDamaged = "damaged"
-
-// setRot lets rot strike a minority of the servers, several times.
-func setRot(o *scenarios.Options, d drawer) {
-	if d.servers < 3 {
-		return
-	}
-	first := d.between("damageable", 0, d.servers-1)
-	for i := range d.between("damageable.count", 1, (d.servers-1)/2) {
-		o.Faults.Damageable |= faults.SideOf(sim.ProcID((first+i)%d.servers + 1))
-	}
-	o.Faults.Damage = faults.Slots{Count: 2 * d.storm().faults() << d.between("damage.rate", 0, 2), Chance: sim.Ratio{Num: 1, Den: 2}}
-}
 
 // damageWords leaves the file to the event kindDamaged, because the case has only its number.
 func damageWords(_ *sim.Vocabulary, d sim.Disturbance) string {

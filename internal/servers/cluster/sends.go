@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/servers/draw"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -42,8 +43,8 @@ func (n *node) sent() {
 	s, now := &w.sends, w.stage.Kernel.Now()
 	switch {
 	case !n.survives(momentSent), len(s.waiting) == 0, now < sim.Time(s.waiting[0].Value.At), n.isClient(), w.faultsEnded:
-	case logsLeader(w.file) && w.leader != n.Proc, now > n.heard.Add(reaction):
-	case now < s.quiet && (s.last == n.Proc || !logsLeader(w.file)):
+	case w.file.LogsLeader() && w.leader != n.Proc, now > n.heard.Add(reaction):
+	case now < s.quiet && (s.last == n.Proc || !w.file.LogsLeader()):
 	default:
 		d := s.waiting[0]
 		delay := aimOf(d.Value).delay
@@ -54,20 +55,20 @@ func (n *node) sent() {
 
 // sendSlots returns the number of slots that the noise may fill.
 func (w *world) sendSlots() int {
-	if k := &w.config.Faults; w.focus == focusLeader {
+	if k := &w.config.Faults; w.focus == draw.FocusLeader {
 		return int(k.Window / max(k.Timeout, 1))
 	}
-	return int(w.drawer.storm().faults())
+	return int(w.draw.Intensity())
 }
 
-// drawAtSend draws the fate of the slot that is asked about. Most of these faults last longer than an election. Most storms
+// drawAtSend draws the fate of the slot that is asked about. Most of these faults last longer than an election. Most runs
 // with this focus let the cluster recover after each one. The others strike each new leader at once.
 func (w *world) drawAtSend(words *sim.Words) sim.Value {
 	k, a, some := &w.config.Faults, aim{}, false
-	if w.focus != focusLeader && words.Below(2) == 0 {
+	if w.focus != draw.FocusLeader && words.Below(2) == 0 {
 		return sim.Value{}
 	}
-	if a.blow, some = w.blowOfFocus(words, focusLeader); !some {
+	if a.blow, some = w.blowOfFocus(words, draw.FocusLeader); !some {
 		return sim.Value{}
 	}
 	if words.Below(8) == 0 {
@@ -78,9 +79,9 @@ func (w *world) drawAtSend(words *sim.Words) sim.Value {
 	}
 	timeout := int64(k.Timeout)
 	v := sim.Value{N: a.number(), At: words.Between(0, int64(k.Window)-1), For: words.Between(timeout, 5*timeout)}
-	if w.focus == focusLeader {
+	if w.focus == draw.FocusLeader {
 		v.At = w.sends.drawn + words.Between(timeout/2, 3*timeout/2)
-		if w.sends.drawn = v.At; w.drawer.between("focus.hurry", 0, 3) != 0 {
+		if w.sends.drawn = v.At; !w.draw.Hurries {
 			w.sends.drawn += v.For
 		}
 	}
@@ -106,7 +107,7 @@ func (w *world) atSendWords(d sim.Disturbance) string {
 		return ""
 	}
 	name, role := stage.NameOf(sender), ""
-	if logsLeader(w.file) {
+	if w.file.LogsLeader() {
 		role = "the leader "
 	}
 	return aimedWords(d, fmt.Sprintf("%s%s has sent data", role, name), name)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/draw"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -43,13 +44,13 @@ func TestFreezeDelaysThePast(t *testing.T) {
 }
 
 // Each focus gives its faults, in a longer window.
-func TestFocusOfAStorm(t *testing.T) {
+func TestFocusOfAProfile(t *testing.T) {
 	s := systemOf(t, "locks")
 	cat := catalogueOf(t, s)
-	for focus, words := range map[focus]string{focusPlaces: "is about to go on in", focusLog: "logs a line like", focusLeader: "has sent data", focusRequests: "a client asks"} {
+	for focus, words := range map[draw.Focus]string{draw.FocusPlaces: "is about to go on in", draw.FocusLog: "logs a line like", draw.FocusLeader: "has sent data", draw.FocusRequests: "a client asks"} {
 		found := 0
 		for seed, runs := uint64(1), 0; runs < 80 && found == 0; seed++ {
-			if focusOf(s.file, drawer{seed: seed, triggers: true}) != focus {
+			if draw.Of(s.file, seed, draw.WayOf(s.file, seed)).Focus != focus {
 				continue
 			}
 			runs++
@@ -69,7 +70,7 @@ func TestFocusOfAStorm(t *testing.T) {
 	}
 	few := systemOf(t, "", "#faults", "survives = ['power']")
 	for seed := range uint64(50) {
-		if focusOf(few.file, drawer{seed: seed, triggers: true}) != noFocus {
+		if draw.Of(few.file, seed, draw.WayOf(few.file, seed)).Focus != draw.NoFocus {
 			t.Fatalf("seed %d has a focus, but the file permits no aimed faults", seed)
 		}
 	}

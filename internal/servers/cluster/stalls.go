@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -46,8 +47,12 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	w, now := n.world, n.world.stage.Kernel.Now()
 	key := sim.MakeKey(purposeGoroutine, sim.Subject{A: n.Proc, Ordinal: ordinalOf(p.ID)})
 	s, asked := w.cues.stalls[key]
+	w.cues.place = p
 	if !asked {
-		w.cues.place, w.cues.starting = p, !n.life.ready
+		w.cues.starting = !n.life.ready
+		if isDiskCall(p) {
+			w.diskCalls.Add(p.Name, 0)
+		}
 		if v := w.stage.Fates.Ask(key, now, 0); !v.Calm() {
 			s = &stall{Disturbance: sim.Disturbance{Key: key, Value: v}}
 			w.cues.names[key] = p.Name
@@ -66,8 +71,8 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	w.counts.goroutines++
 	n.holdUp(length)
 	n.life.trouble.skip(n, length)
-	if w.stage.Events != nil || w.config.Narrator != nil {
-		n.life.stalled = append(n.life.stalled, stalled{p.Name, now.Add(length)})
+	if w.stage.Events != nil || w.config.Narrator != nil || p.Disk {
+		n.life.stalled = append(n.life.stalled, stalled{place: p, until: now.Add(length)})
 	}
 	if s.passed++; s.passed == 1 {
 		w.layAfter(0, s.Disturbance)
@@ -83,25 +88,21 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 
 // stalled is a goroutine that has begun to stand still.
 type stalled struct {
-	place string
+	place *native.Place
 	until sim.Time
 }
 
-// noteStalled names the goroutines that stand still when their process ends.
+// noteStalled names the goroutines that stand still when their process ends, and counts a power loss at a call of the disk.
 func (n *node) noteStalled() {
 	for _, s := range n.life.stalled {
-		if s.until >= n.world.stage.Kernel.Now() {
-			n.world.note(n.Proc, kindStalledAtEnd, "ends while a goroutine stands still in "+s.place, "place", s.place)
+		if s.until < n.world.stage.Kernel.Now() {
+			continue
+		}
+		n.world.note(n.Proc, kindStalledAtEnd, "ends while a goroutine stands still in "+s.place.Name, "place", s.place.Name)
+		if n.Death == stage.PowerLost && isDiskCall(s.place) {
+			n.world.diskCalls.Add(s.place.Name, 1)
 		}
 	}
-}
-
-// stallRarity returns one in how many places of this run have a stall.
-func (w *world) stallRarity() int64 {
-	if w.focus == focusPlaces {
-		return int64(w.config.Servers) * 16 << w.drawer.between("goroutine.rate", 0, 2)
-	}
-	return 1 << w.drawer.between("goroutine.rate", 3, 7)
 }
 
 // drawStall draws the fate of the place that is asked about. A run has many short stalls or a few long ones.
@@ -109,7 +110,10 @@ func (w *world) drawStall(words *sim.Words) sim.Value {
 	if v := w.drawSureStall(words); !v.Calm() {
 		return v
 	}
-	rarity, timeout := w.stallRarity(), int64(w.config.Faults.Timeout)
+	if w.focus == draw.FocusDisk && isDiskCall(w.cues.place) {
+		return w.drawStallAtDisk(words)
+	}
+	rarity, timeout := w.draw.StallRarity(w.config.Servers), int64(w.config.Faults.Timeout)
 	odds := rarity
 	if isPlumbing(w.cues.place.Package) {
 		odds *= 8
@@ -125,7 +129,7 @@ func (w *world) drawStall(words *sim.Words) sim.Value {
 	if !w.programs.runtime1 {
 		name = w.cues.place.Name
 	}
-	if w.focus == focusPlaces {
+	if w.focus == draw.FocusPlaces {
 		return sim.Value{At: at, For: logBelow(words, timeout, 6), Text: name}
 	}
 	longest := timeout * rarity / 32

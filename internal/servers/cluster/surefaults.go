@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/draw"
 	"raftsim/sim"
 	"raftsim/sim/disk"
 )
@@ -64,7 +65,7 @@ func (n *node) atSync() {
 		return
 	}
 	power := sim.Value{At: now + 1, For: logBelow(&words, timeout, 4)}
-	if s.syncs == w.drawer.between("failing sync", 0, sureSyncs-1) && permits(w.file, disk.SyncFails) {
+	if s.syncs == w.draw.FailingSync(sureSyncs) && permits(w.file, disk.SyncFails) {
 		s.fails = disk.DrawSyncFails(&words)
 		power.At += logBelow(&words, timeout, 3)
 	} else {
@@ -81,7 +82,7 @@ func (n *node) atSync() {
 // drawSureStall returns the stall of the place that is asked about, or calm.
 func (w *world) drawSureStall(words *sim.Words) sim.Value {
 	s, place := &w.sure, w.cues.place
-	if !s.on || s.stalls == sureStalls || w.focus == focusPlaces || w.cues.starting || place.Disk || isPlumbing(place.Package) || words.Below(2) == 0 {
+	if !s.on || s.stalls == sureStalls || w.focus == draw.FocusPlaces || w.cues.starting || place.Disk || isPlumbing(place.Package) || words.Below(2) == 0 {
 		return sim.Value{}
 	}
 	s.stalls++

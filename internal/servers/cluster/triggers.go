@@ -5,17 +5,12 @@ package cluster
 
 import (
 	"math/bits"
-	"slices"
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/draw"
 	"raftsim/sim"
 )
-
-// hasTriggers reports whether a case has the line. The noise needs to know that before the fates can be asked.
-func hasTriggers(overrides []sim.Disturbance) bool {
-	return slices.Contains(overrides, flagLine(purposeTriggers))
-}
 
 // noteKindOfLine counts a line of a server. The first of its kind in a life triggers
 // operations, as do the second, the fourth and so on. So a rare kind triggers about as many as a frequent one.
@@ -49,22 +44,22 @@ func (w *world) requested(server sim.ProcID, name string) {
 // drawAtRequest draws the fate of that cue. Only the focus on requests has such faults, mostly at a third of the kinds of
 // operations. The next one waits for some answers after the last, so that the cluster has something new to lose.
 func (w *world) drawAtRequest(words *sim.Words) sim.Value {
-	if w.focus != focusRequests {
+	if w.focus != draw.FocusRequests {
 		return sim.Value{}
 	}
 	k, now := &w.config.Faults, w.stage.Kernel.Now()
 	if now < w.cues.struckUntil {
 		w.cues.answers = w.workload.Answers()
 	}
-	odds, apart := uint64(16), uint64(2)<<w.drawer.between("requests.apart", 0, 3)
-	if w.drawer.between("faults at "+w.cues.request, 0, 2) == 0 {
+	odds, apart := uint64(16), uint64(w.draw.AnswersApart)
+	if w.draw.StrikesAt(w.cues.request) {
 		odds = 1
 	}
 	if w.workload.Answers() < w.cues.answers+apart || words.Below(odds) != 0 {
 		return sim.Value{}
 	}
 	a := aim{delay: drawDelay(words, k.Timeout/2)}
-	a.blow, _ = w.blowOfFocus(words, focusRequests)
+	a.blow, _ = w.blowOfFocus(words, draw.FocusRequests)
 	a.target = [...]target{targetAll, targetAll, targetOthers, 7: targetSelf}[words.Below(8)]
 	length := logBelow(words, int64(k.DownMax), 7)
 	if blows()[a.blow].purpose == faults.PurposeIsolate { // the others go on, so that the server must catch up

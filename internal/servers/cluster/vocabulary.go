@@ -42,6 +42,8 @@ const (
 	_ // purposeWaited
 	purposeFormed
 	purposeControl
+	purposeWide
+	purposeSweep
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -145,6 +147,14 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			Purpose: purposeTriggers, Name: "triggers", Class: sim.ClassTiming, Value: sim.FlagFormat{},
 			Doc:   "the seed of a noisy base also draws cued operations and faults at requests; a run ends as soon as its verdict is clear",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the seed draws operations at rare events" },
+		}, {
+			Purpose: purposeWide, Name: "wide", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "the seed of a noisy base draws most operations, with like weights",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the seed draws most operations" },
+		}, {
+			Purpose: purposeSweep, Name: "sweep", Class: sim.ClassTiming, Value: sim.FlagFormat{},
+			Doc:   "the seed of a noisy base aims power losses at calls of the disk",
+			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the seed aims at calls of the disk" },
 		}, {
 			Purpose: purposeLaterPOSIX, Name: "later-posix", Class: sim.ClassSetting, Value: sim.FlagFormat{},
 			Doc:   "with the disk model ext4-then-posix, each server gets the model posix once it has started",

@@ -10,8 +10,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/evidence"
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/workload"
@@ -43,7 +45,7 @@ type run struct {
 	config   runs.Config
 	programs *System // for the runtime of the case
 	setup    stage.Setup
-	drawer   drawer
+	draw     *draw.Draw
 	nodes    []*node // the servers, the clients, and perhaps the inspector
 	workload *workload.Workload
 	referee  stage.Referee
@@ -56,7 +58,8 @@ type run struct {
 	control      control
 	leaders      leaders
 	sure         sureFaults
-	struckBefore struckCounts // the cluster formed
+	diskCalls    evidence.ByName // see evidence.Counts
+	struckBefore struckCounts    // the cluster formed
 
 	faultsBegun, faultsEnded bool
 	drawing                  int // the setting or the slot that the fates are asked about
@@ -69,7 +72,7 @@ type run struct {
 	cues                     cues
 	sends                    sends
 	traces                   traces
-	focus                    focus           // of the noise
+	focus                    draw.Focus      // of the noise
 	planned                  sim.Value       // the fault of a round that the fates are asked about
 	striking                 sim.Key         // the last timed fault
 	returns                  []workload.Turn // when servers come back from their faults
@@ -91,6 +94,12 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		w.referee.Schedule(w.config.Window)
 	}
 	w.askFlag(purposeTriggers) // so that a recorded case has it
+	if w.draw.Wide {
+		w.askFlag(purposeWide)
+	}
+	if w.draw.Sweep {
+		w.askFlag(purposeSweep)
+	}
 	w.hasPlaces = w.askPlaces()
 	w.laterPOSIX = w.file.LaterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
 	w.drawSettings()
@@ -149,19 +158,22 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	w.run = run{config: c, programs: programs, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
 	w.window = window{waited: waitedIn(c.Overrides), formedAt: sim.Never}
 	w.config.Window += w.window.waited
-	w.drawer = drawer{seed: c.Seed, triggers: hasTriggers(c.Overrides)}
+	w.draw = draw.Of(f, c.Seed, wayIn(c.Overrides))
 	if c.Faults.Window > 0 {
-		w.focus = focusOf(f, w.drawer)
+		w.focus = w.draw.Focus
 		w.sure.possible = c.Noisy && slices.Contains(c.Overrides, flagLine(purposeFormed))
 	}
 	load := workload.Config{
 		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
-		Thinning: w.thinning(), NextTurn: w.nextTurn, Budget: c.Budget, Held: w.waitsToOperate, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
-		WaitOf: w.waitOfOperation, Settling: f.Timeout, Triggers: w.drawer.triggers, Requested: w.requested,
+		Wide: w.draw.Wide, NextTurn: w.nextTurn, Budget: c.Budget, Held: w.waitsToOperate, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+		WaitOf: w.waitOfOperation, Settling: f.Timeout, Triggers: w.draw.Triggers, Requested: w.requested,
 		Struck: w.faultsSoFar, Waits: func() bool { return w.window.waits }, FormedAt: func() sim.Time { return w.window.formedAt }, Progressed: w.checkFormed, Down: func(id sim.ProcID) bool { return !w.Up(id) },
 	}
+	if w.focus != draw.NoFocus {
+		load.Thinning = w.draw.Thinning
+	}
 	if f.Progress > 0 {
-		load.Progress = &workload.Progress{Within: f.Progress, Steady: w.drawer.outageSearch() <= steadyClient, Majority: w.workingMajority}
+		load.Progress = &workload.Progress{Within: f.Progress, Steady: w.draw.SteadyClient, Majority: w.workingMajority}
 	}
 	if mark, ok := c.Subjects.(trialMark); ok {
 		load.Trial = mark.trial

@@ -214,6 +214,11 @@ func (f *File) readPairs(t table, want string, valid func(key string) bool) (all
 	return all
 }
 
+// LogsLeader reports whether the log says which server leads.
+func (f *File) LogsLeader() bool {
+	return slices.ContainsFunc(f.Servers, func(r *Role) bool { return r.LeadsLog != "" })
+}
+
 // Upgrades reports whether a server has a second build.
 func (f *File) Upgrades() bool {
 	return slices.ContainsFunc(f.Roles, func(r *Role) bool { return len(r.Builds) > 1 })

@@ -1,11 +1,12 @@
-// Command knownbugs keeps the evidence of the examples true. It replays their stored cases, measures how long general
-// campaigns take to find their known bugs, and writes the tables of docs/evidence/findings.md, of the README and of each example.
+// Command knownbugs keeps the evidence of the examples true. It replays their stored cases, measures which known bugs general
+// campaigns find, compares two searches, and writes the tables of docs/evidence/findings.md, of the README and of each example.
 // Run it in the root of the repository. Without arguments, it lists its flags.
 //
 //	go run ./internal/servers/knownbugs replay               # each stored case must show its finding
 //	go run ./internal/servers/knownbugs check etcd           # the fixed releases must not show their bugs
 //	go run ./internal/servers/knownbugs measure --store DIR  # the campaigns for known bugs
 //	go run ./internal/servers/knownbugs search --store DIR   # the campaigns for defects
+//	go run ./internal/servers/knownbugs compare --store DIR --with OTHER etcd
 //	go run ./internal/servers/knownbugs find --store DIR     # narrowed campaigns replace prepared cases
 //	go run ./internal/servers/knownbugs table --store DIR    # write all tables
 //
@@ -14,6 +15,9 @@
 // A command uses one core. A signal ends it, and so does --time. The next command resumes from the store, and several can
 // share one. A campaign of measure ends when it has hit all bugs that it can find, or has used --budget. It saves the first
 // hit of each bug and of each other finding. A campaign of search counts each violation of a run, not only the first.
+//
+// To judge a change of the search, run search with each build and a store of its own, at the same time. Then compare prints the hits
+// per CPU minute, for each cause and each profile. A cause is a defect of bugs.toml. The quarters of a campaign show the spread.
 //
 // The result of check is weak if few similar runs show the bug on its own version, or if a fault does not strike on the
 // fixed release. The command prints both. If --time leaves a case out, check and replay exit with code 3.

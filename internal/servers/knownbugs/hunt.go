@@ -43,22 +43,21 @@ type totals struct {
 	Budget       float64           `json:"budget_seconds"`
 	CutShort     bool              `json:"cut_short"`         // it has neither all hits nor used its budget
 	Signs        map[string]string `json:"signs"`             // by bug: the hash of the signs with which all runs were compared
-	Hits         map[string]moment `json:"hits"`              // by bug
+	Hits         map[string]seeded `json:"hits"`              // by bug
 	Failing      map[string]int    `json:"failing,omitempty"` // on today's release: the runs with each label
 	Counted      uint64            `json:"counted,omitempty"` // the last runs, which Failing covers
 }
 
-// moment is the end of a run.
-type moment struct {
-	Seed uint64  `json:"seed"`
-	CPU  float64 `json:"cpu_seconds"` // of this run and all before it
+// seeded names a run of a campaign.
+type seeded struct {
+	Seed uint64 `json:"seed"`
 }
 
 // finding has the runs with one identity, whether it is their first violation or not.
 type finding struct {
 	Identity string   `json:"identity"`
 	File     string   `json:"file,omitempty"`
-	Runs     []moment `json:"runs"`
+	Runs     []seeded `json:"runs"`
 }
 
 // hunt is one general campaign. A folder of the store has its state and its seed files.
@@ -70,6 +69,7 @@ type hunt struct {
 	// On today's release: the labels of each failing run by its seed, and the hash of the signs that gave them.
 	Labels     map[uint64][]string `json:"labels,omitempty"`
 	LabelledBy string              `json:"labelled_by,omitempty"`
+	Made       []madeRun           `json:"made,omitempty"` // on today's release: all runs, in their order
 
 	target target
 	dir    string
@@ -85,7 +85,7 @@ func newHunt(store string, t target, suffix string, bugs []*bug) *hunt {
 
 // forget returns to the state before the first run.
 func (h *hunt) forget() {
-	blank := totals{Name: filepath.Base(h.dir), Signs: map[string]string{}, Hits: map[string]moment{}, Failing: map[string]int{}}
+	blank := totals{Name: filepath.Base(h.dir), Signs: map[string]string{}, Hits: map[string]seeded{}, Failing: map[string]int{}}
 	*h = hunt{totals: blank, Labels: map[uint64][]string{}, target: h.target, dir: h.dir, bugs: h.bugs}
 }
 
@@ -197,11 +197,13 @@ func (h *hunt) work(ctx context.Context, s *subject, commit string, budget float
 		if ctx.Err() != nil {
 			return nil
 		}
-		h.Runs, h.CPU = h.Runs+1, h.CPU+cpuSeconds()-before
+		cpu := cpuSeconds() - before
+		h.Runs, h.CPU = h.Runs+1, h.CPU+cpu
 		h.noteMaker(s, commit, out)
-		at := moment{seed, h.CPU}
+		at := seeded{seed}
 		if h.target.surveys() {
 			h.Counted++
+			h.Made = append(h.Made, madeRun{Profile: s.system.Profile(seed), CPU: cpu})
 		}
 		if err == nil {
 			failed, err = 0, h.note(r, at, out)
@@ -241,7 +243,7 @@ func (h *hunt) noteMaker(s *subject, commit string, out io.Writer) {
 }
 
 // note takes the violations of a run.
-func (h *hunt) note(r *trial, at moment, out io.Writer) (err error) {
+func (h *hunt) note(r *trial, at seeded, out io.Writer) (err error) {
 	if r.inconclusive {
 		h.Inconclusive++
 	}
@@ -262,7 +264,7 @@ func (h *hunt) note(r *trial, at moment, out io.Writer) (err error) {
 }
 
 // finding adds a run to the finding with an identity.
-func (h *hunt) finding(identity string, at moment) *finding {
+func (h *hunt) finding(identity string, at seeded) *finding {
 	i := slices.IndexFunc(h.Findings, func(f *finding) bool { return f.Identity == identity })
 	if i < 0 {
 		i, h.Findings = len(h.Findings), append(h.Findings, &finding{Identity: identity})
@@ -275,7 +277,7 @@ func (h *hunt) finding(identity string, at moment) *finding {
 }
 
 // compare notes a run if it is the first hit of a bug.
-func (h *hunt) compare(b *bug, r *trial, at moment, out io.Writer) error {
+func (h *hunt) compare(b *bug, r *trial, at seeded, out io.Writer) error {
 	if _, hit := h.Hits[b.ID]; hit || len(r.violations) == 0 {
 		return nil
 	}
@@ -285,7 +287,7 @@ func (h *hunt) compare(b *bug, r *trial, at moment, out io.Writer) error {
 	}
 	h.Hits[b.ID] = at
 	name := filepath.Join(h.dir, b.ID+".seed")
-	fmt.Fprintf(out, "%s: %s after %s: %s\n", h.Name, b.ID, seconds(at.CPU), name)
+	fmt.Fprintf(out, "%s: %s in seed %d: %s\n", h.Name, b.ID, at.Seed, name)
 	return r.save(name, identity)
 }
 
@@ -295,7 +297,7 @@ func (h *hunt) compareEarlierRuns(ctx context.Context, s *subject, out io.Writer
 		if h.Signs[b.ID] == b.signsHash() {
 			continue
 		}
-		var runs []moment
+		var runs []seeded
 		for _, f := range h.Findings {
 			if b.mayHave(f.Identity) {
 				runs = append(runs, f.Runs...)
@@ -305,7 +307,7 @@ func (h *hunt) compareEarlierRuns(ctx context.Context, s *subject, out io.Writer
 		if h.Continued || len(runs) > 0 && !slices.Equal(h.Builds, []string{s.catalogue.Build(scenario)}) {
 			return lost
 		}
-		slices.SortFunc(runs, func(a, b moment) int { return int(a.Seed - b.Seed) })
+		slices.SortFunc(runs, func(a, b seeded) int { return int(a.Seed - b.Seed) })
 		delete(h.Hits, b.ID)
 		for _, at := range slices.Compact(runs) {
 			r, err := s.runSeed(at.Seed, false)
@@ -333,7 +335,7 @@ func (h *hunt) describe(out io.Writer, budget float64, findings bool) {
 	}
 	for _, b := range h.bugs {
 		if at, hit := h.Hits[b.ID]; hit {
-			hits += fmt.Sprintf("; %s after %s", b.ID, seconds(at.CPU))
+			hits += fmt.Sprintf("; %s in seed %d", b.ID, at.Seed)
 		}
 	}
 	fmt.Fprintf(out, "%s: %s; %d runs in %s; inconclusive: %d, errors: %d, findings: %d%s\n", h.Name, state, h.Runs, seconds(h.CPU), h.Inconclusive, h.Errors, len(h.Findings), hits)
@@ -344,7 +346,7 @@ func (h *hunt) describe(out io.Writer, budget float64, findings bool) {
 		h.describeLabels(out)
 	} else if findings {
 		for _, f := range h.Findings {
-			fmt.Fprintf(out, "%7d x %s\n          first after %s, seed %d: %s\n", len(f.Runs), f.Identity, seconds(f.Runs[0].CPU), f.Runs[0].Seed, filepath.Join(h.dir, f.File))
+			fmt.Fprintf(out, "%7d x %s\n          first in seed %d: %s\n", len(f.Runs), f.Identity, f.Runs[0].Seed, filepath.Join(h.dir, f.File))
 		}
 	}
 }

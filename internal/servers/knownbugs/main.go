@@ -25,6 +25,7 @@ const usage = `usage: knownbugs COMMAND [FLAGS] [SYSTEM | SYSTEM@VERSION | BUG |
   check     the case of each bug must show it; on the fixed release, the case and similar runs must not
   measure   make one campaign on each version with known bugs, on one core
   search    make one campaign on the release of each example, and list its findings
+  compare   compare the campaigns of search in two stores: --store and --with
   find      replace each edited or prepared case, or the cases of a named row, with the shrunk hit of a narrowed campaign
   status    show the campaigns of the store
   table     write the tables; with --store, first copy its campaigns into the results, unless those have had more time
@@ -33,14 +34,15 @@ go doc ./internal/servers/knownbugs has the keys of bugs.toml.
 
 `
 
-// measured ends the name of the campaign that measures the bugs of a target.
-const measured = "1"
+// These end the names of the campaigns of measure and of search.
+const measured, searched = "1", "search"
 
 // turn is the CPU time in seconds after which another campaign goes on.
 const turn = 60
 
 type options struct {
 	examples, store    string
+	with               string
 	page, readme       string
 	time, budget       time.Duration
 	similar, runs      uint64
@@ -68,6 +70,7 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 	flags.StringVar(&o.readme, "readme", "README.md", "the `file` with the counts")
 	flags.BoolVar(&o.renew, "renew", false, "replay writes the build, the digest and the description anew into each file that passes")
 	flags.StringVar(&o.store, "store", "", "the `folder` from which campaigns resume; several commands may share it")
+	flags.StringVar(&o.with, "with", "", "the `folder` of the second store of compare")
 	flags.DurationVar(&o.time, "time", 0, "start no run after this real time; 0 for no limit")
 	flags.DurationVar(&o.budget, "budget", time.Hour, "CPU time of each campaign")
 	flags.BoolVar(&o.continues, "continue", false, "a campaign that the store lacks goes on from the results, and not from its start")
@@ -120,6 +123,11 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	switch command {
 	case "table":
 		return true, o.writeTable(out)
+	case "compare":
+		if o.store == "" || o.with == "" {
+			return false, errors.New("compare needs --store FOLDER and --with FOLDER")
+		}
+		return true, o.compare(out)
 	case "check":
 		return o.eachCase(ctx, out, func(s *system) []*bug { return s.bugs }, o.check)
 	case "replay":
@@ -139,7 +147,7 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	case "status":
 		hunts = append(o.measurements(), o.searches()...)
 	default:
-		return false, fmt.Errorf("%q must be replay, check, measure, search, find, status or table", command)
+		return false, fmt.Errorf("%q must be replay, check, measure, search, compare, find, status or table", command)
 	}
 	if o.store == "" {
 		return false, errors.New(command + " needs --store FOLDER")
@@ -182,7 +190,7 @@ func (o *options) idle(command, word string) string {
 		return slices.ContainsFunc(rows, func(b *bug) bool { return b.Case != "" && one.selects(s, b) })
 	}
 	switch {
-	case command == "search" && len(one.searches()) == 0:
+	case (command == "search" || command == "compare") && len(one.searches()) == 0:
 		return "name a system, like etcd; measure takes versions and bugs"
 	case command == "find" && len(one.narrowedSearches()) == 0:
 		return "name a row with a case and a sign, or a system with an edited or prepared case"
@@ -219,7 +227,7 @@ func (o *options) measurements() (all []*hunt) {
 func (o *options) searches() (all []*hunt) {
 	for _, s := range o.systems {
 		if o.selects(s, nil) {
-			all = append(all, newHunt(o.store, target{system: s, version: today}, "search", nil))
+			all = append(all, newHunt(o.store, target{system: s, version: today}, searched, nil))
 		}
 	}
 	return all

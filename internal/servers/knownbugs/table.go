@@ -91,9 +91,6 @@ func (o *options) copyResults(out io.Writer) error {
 			fmt.Fprintf(out, "%s: the results keep a campaign of %s, because the store has only %s. To replace it, delete its line in %s.\n", h.Name, seconds(old.CPU), seconds(h.CPU), o.resultsFile())
 		} else if h.Runs > 0 {
 			h.CPU = math.Ceil(10*h.CPU) / 10
-			for id, at := range h.Hits {
-				h.Hits[id] = moment{at.Seed, math.Round(10*at.CPU) / 10}
-			}
 			all[h.Name] = h.totals
 		}
 	}
@@ -195,11 +192,11 @@ func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 		return nil
 	}
 	fmt.Fprintf(page, "\n### %s: %s known bugs found\n\n", link(s.name, wayTo(o.page, s, "bugs.toml")), all.score(s))
-	page.WriteString("| bug | version | fixed in | found | CPU time to the first hit | stored case | effort of others |\n|---|---|---|---|---|---|---|\n")
+	page.WriteString("| bug | version | fixed in | found | stored case | effort of others |\n|---|---|---|---|---|---|\n")
 	for _, b := range s.bugs {
 		state := "yes"
 		if !all.found(s, b) {
-			state = "no: " + missWords[cmp.Or(b.Missed, "search")]
+			state = "no: " + missWords[cmp.Or(b.Missed, "search")] + all.effort(s, b)
 		}
 		if b.Further {
 			state += "; not counted: not on our list"
@@ -214,7 +211,7 @@ func (o *options) writeBugs(page *bytes.Buffer, s *system, all results) error {
 		if len(b.Flags) > 0 {
 			version += " with `" + strings.Join(b.Flags, " ") + "`"
 		}
-		writeRow(page, link(b.ID, b.Link)+" "+b.Title, version, cmp.Or(b.FirstFixed, b.Fixed), state, all.timeCell(s, b), size, b.Effort)
+		writeRow(page, link(b.ID, b.Link)+" "+b.Title, version, cmp.Or(b.FirstFixed, b.Fixed), state, size, b.Effort)
 	}
 	return nil
 }
@@ -304,19 +301,17 @@ func (o *options) caseCell(s *system, b *bug) (string, error) {
 	return link(b.Origin+": "+size, wayTo(o.page, s, b.Case)), nil
 }
 
-// timeCell returns the time to the first hit, or the time that was not enough.
-func (all results) timeCell(s *system, b *bug) string {
+// effort returns the end of the cell of a bug that a campaign could find: the CPU time that was not enough.
+func (all results) effort(s *system, b *bug) string {
 	t := all.campaignOf(s, b)
-	at, hit := t.Hits[b.ID]
+	_, hit := t.Hits[b.ID]
 	switch {
-	case !b.findable():
+	case !b.findable() || hit:
 		return ""
 	case t.Name == "":
-		return "not measured"
-	case hit:
-		return seconds(at.CPU)
+		return ", not measured"
 	}
-	text := "more than " + seconds(t.CPU)
+	text := " in " + seconds(t.CPU)
 	// A campaign also ends early if it did not wait for this bug. The results have rounded times.
 	if t.CutShort || t.CPU+0.1 < t.Budget {
 		text += ", cut short"

@@ -7,6 +7,7 @@ package workload
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/sim"
@@ -46,7 +47,7 @@ func (p *Plan) Narrow(operations []string) error {
 }
 
 // drawWeights returns the weight of each verb in the runs of a seed. It is 0 for those that they lack.
-func (p *Plan) drawWeights(seed uint64) []uint64 {
+func (p *Plan) drawWeights(seed uint64, wide bool) []uint64 {
 	words := sim.KnobWords(seed, "operations")
 	percent, narrow := oneOf[uint64](&words, 100, 75, 50, 33), words.Below(3) == 0
 	weights, some := make([]uint64, len(p.verbs)), false
@@ -61,13 +62,19 @@ func (p *Plan) drawWeights(seed uint64) []uint64 {
 		switch {
 		case v.seldom:
 			chance = 20
+		case wide:
+			chance = 75
 		case narrow && v.reserved:
 			chance = 25
 		case narrow: // about three verbs, mostly the heavy ones
 			chance = min(300*v.weight/max(total, 1), 75)
 		}
+		doublings := uint64(4)
+		if wide { // so that light operations do not starve
+			v.weight, doublings = min(v.weight, 1), 3
+		}
 		if words.Below(100) < chance || v.always {
-			weights[at], some = v.weight<<words.Below(4), some || !v.reserved
+			weights[at], some = v.weight<<words.Below(doublings), some || !v.reserved
 		}
 	}
 	for at, v := range p.verbs {
@@ -76,6 +83,17 @@ func (p *Plan) drawWeights(seed uint64) []uint64 {
 		}
 	}
 	return weights
+}
+
+// DrawnWeights lists the operations of a seed for people: "get 8, put 2".
+func (p *Plan) DrawnWeights(seed uint64, wide bool) string {
+	var list []string
+	for at, weight := range p.drawWeights(seed, wide) {
+		if weight > 0 {
+			list = append(list, fmt.Sprint(p.verbs[at].name, " ", weight))
+		}
+	}
+	return strings.Join(list, ", ")
 }
 
 func (c *client) drawHabits(weights []uint64) *habits {
@@ -112,7 +130,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	case w.config.Trial != nil:
 		c.habits = c.drawHabits(w.config.Trial.weights())
 	default:
-		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed))
+		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed, w.config.Wide))
 	}
 	if !w.config.Forms {
 		return c.draw(words)

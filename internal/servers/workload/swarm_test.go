@@ -37,7 +37,7 @@ func TestSeedsDiffer(t *testing.T) {
 		if count(func(o *operation) bool { return (o.client == 2) != (o.Name == "move") }) > 0 || own > 4*50+4 {
 			t.Fatalf("seed %d: a client does what it must not, or %d operations", seed, own)
 		}
-		if weights := b.plan.drawWeights(seed); weights[position(b.plan.verbs, "cas")] == 0 || weights[position(b.plan.verbs, "put")] == 0 {
+		if weights := b.plan.drawWeights(seed, false); weights[position(b.plan.verbs, "cas")] == 0 || weights[position(b.plan.verbs, "put")] == 0 {
 			t.Fatalf("seed %d has the weights %v", seed, weights)
 		}
 		add(&lacksGet, own > 30 && count(func(o *operation) bool { return o.Name == "get" }) == 0)
@@ -183,7 +183,7 @@ func TestSeldomOperationsAndFewOptions(t *testing.T) {
 	b := newBench(t, settings)
 	moves, narrow := 0, 0
 	for seed := range uint64(200) {
-		if b.plan.drawWeights(seed)[position(b.plan.verbs, "move")] > 0 {
+		if b.plan.drawWeights(seed, false)[position(b.plan.verbs, "move")] > 0 {
 			moves++
 		}
 		w, draws := &Workload{plan: b.plan, config: Config{Seed: seed}}, make(map[uint32]bool)
@@ -225,7 +225,7 @@ func TestNarrowedRunsHaveExactlyTheirOperations(t *testing.T) {
 	}
 	for seed := range uint64(50) {
 		var drawn []verb
-		for at, weight := range p.drawWeights(seed) {
+		for at, weight := range p.drawWeights(seed, false) {
 			if weight > 0 {
 				drawn = append(drawn, p.verbs[at])
 			}

@@ -45,6 +45,8 @@ type Config struct {
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
 	// Thinning multiplies the drawn pauses of the clients whose table has no pause; 0 is 1.
 	Thinning int64
+	// Wide gives the run most operations, with like weights.
+	Wide bool
 	// Settling is the time for which a cue draws clients to its server. Only with Triggers does the noise draw cued operations.
 	Settling time.Duration
 	Triggers bool

@@ -1,0 +1,53 @@
+package cluster
+
+// The profile sweep takes the power at calls of the disk, and the evidence counts at which ones that has happened.
+// A run knows nothing of other runs, so a seed stays the same in each campaign. A call that a run first reaches late is
+// probably rare, and gets the highest chance.
+
+import (
+	"raftsim/faults"
+	"raftsim/internal/servers/native"
+	"raftsim/sim"
+)
+
+// One in so many calls of a server gets a stall.
+const (
+	oddsOfRareCall   = 3
+	oddsOfStartCall  = 16
+	oddsOfSteadyCall = 24
+)
+
+// isDiskCall reports whether a place is a call of the disk in the code of the server, and not in a logger or the like.
+func isDiskCall(p *native.Place) bool { return p.Disk && !isPlumbing(p.Package) }
+
+// drawStallAtDisk draws the fate of the call that is asked about.
+func (w *world) drawStallAtDisk(words *sim.Words) sim.Value {
+	v := sim.Value{For: logBelow(words, int64(w.config.Faults.Timeout), 6), Text: w.cues.place.Name}
+	odds := uint64(oddsOfSteadyCall)
+	switch now := int64(w.stage.Kernel.Now()); {
+	case w.cues.starting:
+		odds = oddsOfStartCall
+	case w.isRare():
+		odds = oddsOfRareCall
+	default:
+		v.At = words.Between(now, max(now, w.faultsEnd()-1))
+	}
+	if words.Below(odds) != 0 {
+		return sim.Value{}
+	}
+	return v
+}
+
+// drawAfterStallAtDisk draws the fault at the end of such a stall. It is mostly a power loss just before the call.
+func (w *world) drawAfterStallAtDisk(words *sim.Words) sim.Value {
+	k, a := &w.config.Faults, aim{blow: blowPower}
+	switch words.Below(6) {
+	case 0:
+		a.delay = drawDelay(words, k.Timeout)
+	case 1:
+		if permits(w.file, faults.PurposeCrashAt) {
+			a.blow = blowKill
+		}
+	}
+	return sim.Value{N: a.number(), For: logBelow(words, int64(k.DownMax), 6)}
+}

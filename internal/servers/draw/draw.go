@@ -1,0 +1,166 @@
+// Package draw decides what kind of run a seed of real servers is: its profile, its servers, its faults and their rates.
+// Each choice depends only on the seed, the cluster.toml and its own name. "simrun run -v" prints them.
+//
+// The table in profiles.go has the kinds of runs, and faults.go has the chance of each family of faults. Most runs have only a
+// few families, so that no fault hides the effects of the others in all runs. Package cluster then asks at each message, sync
+// and place whether a fault strikes there, and package workload chooses the operations.
+//
+// A seed file that a campaign has not shrunk repeats these draws. So a choice must keep its name and its range, and a new way of
+// drawing needs a field in [Way].
+package draw
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/sim"
+)
+
+// Way has the ways of drawing that came after the first seed files. A case has a line for each.
+type Way struct {
+	Triggers bool // rare events trigger operations, and operations trigger faults
+	Wide     bool // most operations, with like weights, and at most fewServers
+	Sweep    bool // the profile is sweep
+}
+
+const (
+	widePercent  = 50 // of the seeds
+	sweepPercent = 60 // of the wide ones
+	fewServers   = 3
+)
+
+// WayOf returns today's way for a mixed run.
+func WayOf(f *clusterfile.File, seed uint64) Way {
+	k := knobs(seed)
+	wide := k.between("wide", 0, 99) < widePercent
+	return Way{Triggers: true, Wide: wide, Sweep: wide && sweep.fits(f) && k.between("sweep", 0, 99) < sweepPercent}
+}
+
+// Draw is what a seed has drawn.
+type Draw struct {
+	Way
+	Profile
+	Servers  int
+	Families []string // of the faults that the run has
+
+	QuietTenths    int64 // of the window have no timed faults, so that the clients first write something that can be lost
+	StrikesStarts  bool  // many triggers strike a server that is starting
+	TriggerDoubles int64 // how often the chance of a fault at a trigger is doubled
+	Thinning       int64 // multiplies the pauses of the clients, with a focus
+	Hurries        bool  // FocusLeader strikes each new leader at once
+	AnswersApart   int64 // between two faults of FocusRequests
+	SteadyClient   bool  // with the key progress, one client only looks for outages
+	Lone           bool  // with the key progress, a single long fault takes the place of the profile
+
+	file *clusterfile.File
+	knobs
+}
+
+// Of returns the draw of a seed.
+func Of(f *clusterfile.File, seed uint64, way Way) *Draw {
+	k := knobs(seed)
+	outage := k.between("lone fault", 0, 3)
+	d := &Draw{
+		Way: way, Profile: k.profile(way), file: f, knobs: k,
+		QuietTenths:    k.between("quiet time", 0, 2),
+		StrikesStarts:  k.onceIn("starts", 3),
+		TriggerDoubles: k.between("aimed.rate", 0, 2),
+		Thinning:       2 << k.between("focus.load", 0, 2),
+		Hurries:        k.onceIn("focus.hurry", 4),
+		AnswersApart:   2 << k.between("requests.apart", 0, 3),
+		SteadyClient:   outage <= 1,
+	}
+	if !d.fits(f) {
+		d.Focus = NoFocus
+	}
+	d.Lone = f.Progress > 0 && outage == 0 && len(d.lonePurposes(false)) > 0
+	d.Servers = d.servers()
+	for _, family := range families {
+		if d.chooses(family) {
+			d.Families = append(d.Families, family.name)
+		}
+	}
+	return d
+}
+
+// servers draws one of the numbers of the key count.
+func (d *Draw) servers() int {
+	if d.Focus == FocusRequests && d.onceIn("fewest servers", 4) { // what a restart forgets shows there too, at a lower cost
+		return d.file.ServerCounts()[0]
+	}
+	lineups := d.file.Lineups
+	few := slices.DeleteFunc(slices.Clone(lineups), func(servers []*clusterfile.Role) bool { return len(servers) > fewServers })
+	if d.Wide && len(few) > 0 && len(few) < len(lineups) {
+		lineups = few
+	}
+	return len(lineups[d.between("cluster.nodes", 0, int64(len(lineups)-1))])
+}
+
+// Has reports whether the run has a family of faults.
+func (d *Draw) Has(family string) bool { return slices.Contains(d.Families, family) }
+
+// StallRarity returns one in how many places have a stall.
+func (d *Draw) StallRarity(servers int) int64 {
+	if d.Focus == FocusPlaces {
+		return int64(servers) * 16 << d.between("goroutine.rate", 0, 2)
+	}
+	return 1 << d.between("goroutine.rate", 3, 7)
+}
+
+// Early returns the chance that the faults begin with the first start. Some calls of the disk come only then.
+func (d *Draw) Early() sim.Ratio {
+	if d.Focus == FocusDisk {
+		return sim.Ratio{Num: 1, Den: 4}
+	}
+	return sim.Ratio{Num: 1, Den: 8}
+}
+
+// StrikesAt reports whether FocusRequests aims at an operation. It takes a third of them.
+func (d *Draw) StrikesAt(operation string) bool { return d.onceIn("faults at "+operation, 3) }
+
+// FailingSync returns which one of the syncs that a small server always loses will fail.
+func (d *Draw) FailingSync(syncs int64) int64 { return d.between("failing sync", 0, syncs-1) }
+
+// Label names the kind of a mixed run: "leader", or "leader, wide".
+func (d *Draw) Label() string {
+	name := d.Name
+	if d.Lone {
+		name = "lone-fault"
+	} else if d.Focus == NoFocus && len(d.needsOne) > 0 {
+		name += " without its focus"
+	}
+	if d.Wide {
+		name += ", wide"
+	}
+	return name
+}
+
+// Lines describes a mixed run for people.
+func (d *Draw) Lines() []string {
+	if d.Lone {
+		return []string{"profile: " + d.Label() + ": one server is away for long"}
+	}
+	return []string{
+		fmt.Sprintf("profile: %s: %s", d.Label(), d.doc),
+		"faults that can strike: " + cmp.Or(strings.Join(d.Families, ", "), "none"),
+	}
+}
+
+// knobs is a seed, from which choices are drawn by their names.
+type knobs uint64
+
+func (k knobs) between(name string, low, high int64) int64 {
+	words := sim.KnobWords(uint64(k), name)
+	return words.Between(low, high)
+}
+
+// onceIn is true for one in n seeds.
+func (k knobs) onceIn(name string, n int64) bool { return k.between(name, 0, n-1) == 0 }
+
+// rate returns a chance between 1/high and 1/low.
+func (k knobs) rate(name string, low, high int64) sim.Ratio {
+	return sim.Ratio{Num: 1, Den: uint64(k.between(name+".rate", low, high))}
+}
