@@ -273,7 +273,7 @@ func TestDamagedSeedFiles(t *testing.T) {
 		{"unknown kind", replace("late n1>n2 app", "late n1>n2 apple"), `:71: late: unknown kind "apple": one of request, forward, reply, app, app-resp, heartbeat, heartbeat-resp, vote, vote-resp, pre-vote, pre-vote-resp, snap, snap-resp, timeout-now, read-index, read-index-resp, beacon`},
 		{"a read index to a client", replace("late n1>n2 app t1", "late n1>c2 read-index t1"), `:71: no message of kind read-index goes from n1 to c2`},
 		{"field missing", replace("late n1>n2 app t1 #4", "late n1>n2 app #4"), `:71: late: epoch: must be tNUMBER, not "#4"`},
-		{"no value", replace("#4 ~10010 = 12ms", "#4 ~10010"), `:71: a disturbance reads SUBJECT = VALUE, like: late n1>n2 app t3 #4 = 12ms`},
+		{"no value", replace("#4 ~10010 = 12ms", "#4 ~10010"), `:71: a line reads SUBJECT = VALUE, like: late n1>n2 app t3 #4 = 12ms`},
 		{"bad value", replace("= 12ms", "= soon"), `:71: late: value "soon": must be a duration above 0, like 12ms, or calm`},
 		{"bad operation", replace("put k1 after", "push k1 after"), `:73: op: "push k1" is not an operation: write get, put, delete, cas or append and a key, like: put k1; or a read outside the log, like: get-leader k1 (leader, lease, follower, stale, sequential)`},
 		{"a write outside the log", replace("put k1 after", "put-leader k1 after"), `:73: op: "put-leader k1" is not an operation: write get, put, delete, cas or append and a key, like: put k1; or a read outside the log, like: get-leader k1 (leader, lease, follower, stale, sequential)`},

@@ -12,7 +12,7 @@ import (
 func engineOf(application string) (servers, command string) {
 	switch application {
 	case seedflags.RealServers:
-		return "the native servers of a cluster.toml", "simrun --cluster cluster.toml"
+		return "the real servers of a cluster.toml", "simrun --cluster cluster.toml"
 	case seedflags.GoTest:
 		return "the Go tests of a package", "simrun"
 	case "hosted":

@@ -73,7 +73,7 @@ func (v *Vocabulary) ParseLine(line string) (Disturbance, error) {
 	subject, value, ok := strings.Cut(line, "=")
 	words := strings.Fields(subject)
 	if value = strings.TrimSpace(value); !ok || len(words) == 0 || value == "" {
-		return Disturbance{}, errors.New("a disturbance reads SUBJECT = VALUE, like: late n1>n2 app t3 #4 = 12ms")
+		return Disturbance{}, errors.New("a line reads SUBJECT = VALUE, like: late n1>n2 app t3 #4 = 12ms")
 	}
 	spec := v.byName[words[0]]
 	if spec == nil {

@@ -66,7 +66,7 @@ func TestLinesReadLeniently(t *testing.T) {
 func TestMalformedLines(t *testing.T) {
 	v := toyVocabulary(t)
 	const (
-		shape = "a disturbance reads SUBJECT = VALUE, like: late n1>n2 app t3 #4 = 12ms"
+		shape = "a line reads SUBJECT = VALUE, like: late n1>n2 app t3 #4 = 12ms"
 		known = "known are lost, doubled, late, crash, pause, isolate, timeout, aim, knob"
 	)
 	for _, c := range []struct{ rule, line, want string }{

@@ -100,7 +100,7 @@ func caseSentence(v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result) s
 		return text + "."
 	}
 	disturbances, kinds := disturbed(v, res.Recorded)
-	text += ". What happened: " + plural(disturbances, "disturbance")
+	text += ". What happened: " + plural(disturbances, "fault")
 	if len(kinds) > 0 {
 		text += " (" + strings.Join(kinds, ", ") + ")"
 	}

@@ -26,7 +26,7 @@ func legend(w io.Writer, rows []row, logs bool) {
 		text += ", o sent the message that made it act"
 	}
 	if has(func(r *row) bool { return r.Disturbance }) {
-		text += ", ! is a disturbance"
+		text += ", ! is a fault"
 	}
 	text += "."
 	if has(func(r *row) bool { return r.alike > 1 }) {

@@ -81,7 +81,7 @@ func (h *history) needs(shrunk bool) []string {
 	if shrunk && h.System == realServers && h.ListedOperations {
 		return slices.Concat(all, h.realNeeds(), h.optionNeeds())
 	}
-	all = append(all, h.sentences(h.faults(), "disturbance")...)
+	all = append(all, h.sentences(h.faults(), "fault")...)
 	all = append(all, h.sentences(h.settings(), "setting")...)
 	if !shrunk {
 		if n := len(options(&h.Summary)); n > 0 {

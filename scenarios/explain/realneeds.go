@@ -25,7 +25,7 @@ type asked struct {
 func (h *history) realNeeds() (all []string) {
 	steps, operations := h.faults(), h.asked()
 	if len(steps) > maxNeeds {
-		all, steps = h.sentences(steps, "disturbance"), nil
+		all, steps = h.sentences(steps, "fault"), nil
 	}
 	if len(operations) > 2*maxNeeds {
 		var verbs []record.Event

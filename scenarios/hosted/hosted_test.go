@@ -75,7 +75,7 @@ func TestProgramsFindASystem(t *testing.T) {
 	}
 }
 
-// The order in which goroutines take turns is a disturbance: each seed has its own.
+// The order in which goroutines take turns is a fault: each seed has its own.
 func TestTurnsOfGoroutinesVary(t *testing.T) {
 	p := compile(t, "wasi/testdata/guest")
 	orders := make(map[string]bool)

@@ -88,6 +88,6 @@ func TestLongRunIsCutAfterItsViolation(t *testing.T) {
 func TestServersAgainstDisturbances(t *testing.T) {
 	four := Size{Servers: 4, Faults: 2}
 	if (Size{Servers: 3, Faults: 12}).compare(four) >= 0 || (Size{Servers: 3, Faults: 500}).compare(four) <= 0 {
-		t.Error("three servers must be smaller with 12 disturbances, and larger with 500")
+		t.Error("three servers must be smaller with 12 faults, and larger with 500")
 	}
 }

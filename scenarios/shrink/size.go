@@ -30,7 +30,7 @@ func (s Size) String() string {
 		n    int
 		noun string
 	}{
-		{s.Deliveries, "delivered message"}, {s.Faults, "disturbance"}, {s.Elections, "election timeout"},
+		{s.Deliveries, "delivered message"}, {s.Faults, "fault"}, {s.Elections, "election timeout"},
 		{s.Timings, "timing"}, {s.Settings, "setting"}, {s.Operations, "operation"},
 		{s.Servers, "server"}, {s.Clients, "client"}, {s.Options, "changed option"},
 	} {

@@ -22,7 +22,7 @@ func TestFailuresAreShrunk(t *testing.T) {
 	t.Setenv("SIM_OUT", out)
 	cat := builtin(t)
 	problems := seeds(t, cat, "canary", settings{seed: 1, runs: 2, shrink: time.Minute}, nil)
-	if len(problems) != 1 || !strings.Contains(problems[0], "shrunk to 1 disturbance, 1 server, 1 client") {
+	if len(problems) != 1 || !strings.Contains(problems[0], "shrunk to 1 fault, 1 server, 1 client") {
 		t.Errorf("%q", problems)
 	}
 	page := "view:      simrun view " + filepath.Join(out, "canary-ES-term-went-back-1-small.seed")

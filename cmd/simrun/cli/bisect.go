@@ -133,7 +133,7 @@ func (a *app) bisect(c bisect.Config, search uint64, ofCommand bool) error {
 		return fmt.Errorf("%s: the file records no violation (section expect)", c.File)
 	}
 	if c.Replay != nil && !reseeds && len(file.Case.Overrides) == 0 {
-		wrap(a.err, a.name+": ", "  ", c.File+": the file lists no disturbances, so it has no similar runs, and a commit can pass by chance. Shrink the file first.")
+		wrap(a.err, a.name+": ", "  ", c.File+": the file lists no faults, so it has no similar runs, and a commit can pass by chance. Shrink the file first.")
 	}
 	changed := file.Case.Options.Differences()
 	c.Default = func(key string) bool {

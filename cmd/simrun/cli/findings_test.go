@@ -21,8 +21,8 @@ func TestWriteSmaller(t *testing.T) {
 	}
 	a := &app{name: "banksim", cat: cat}
 	for whole, want := range map[bool]string{
-		true: "ES/term-went-back, shrunk to 2 disturbances, 3 servers\n  explain:   banksim explain out/x-small.seed\n  view:      banksim view out/x-small.seed\n\n",
-		false: "ES/term-went-back, shrunk so far to 2 disturbances, 3 servers\n" +
+		true: "ES/term-went-back, shrunk to 2 faults, 3 servers\n  explain:   banksim explain out/x-small.seed\n  view:      banksim view out/x-small.seed\n\n",
+		false: "ES/term-went-back, shrunk so far to 2 faults, 3 servers\n" +
 			"  not finished; go on with: banksim shrink out/x-small.seed\n  explain:   banksim explain out/x-small.seed\n  view:      banksim view out/x-small.seed\n\n",
 	} {
 		k.Shrunk.Whole = whole

@@ -101,7 +101,7 @@ func writeLikelihood(w io.Writer, r *likelihood.Result) {
 	wrap(w, "", "  ", fmt.Sprintf("Hard to avoid after step %d (%s): before it the violation follows in %.0f%% of the runs, after it in %.0f%%.",
 		r.Decided.Step, seconds(time.Duration(r.Decided.At)), 100*r.Before.Share(), 100*r.Decided.Share()))
 	for i, line := range r.Events {
-		what := "disturbance"
+		what := "fault"
 		if i == len(r.Events)-1 {
 			what = fmt.Sprintf("step %d", r.Decided.Step)
 		}

@@ -91,7 +91,7 @@ func (a *app) similarRun(ctx context.Context, path string, file *scenarios.SeedF
 	if runs == 0 {
 		return nil, nil
 	}
-	note := "the file lists no disturbances, so it has no similar runs. The bug may still be there: run a campaign, or replay a shrunk file."
+	note := "the file lists no faults, so it has no similar runs. The bug may still be there: run a campaign, or replay a shrunk file."
 	if len(file.Case.Overrides) > 0 {
 		if found, err := shrink.Nearby(ctx, search); !errors.Is(err, shrink.ErrPasses) {
 			return found, err

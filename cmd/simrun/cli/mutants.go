@@ -228,7 +228,7 @@ func writeMutants(w io.Writer, r *mutants.Report, own bool) {
 	fmt.Fprintf(w, "%d of %d caught with up to %s of CPU for each hunt\n", caught, tried, r.Time)
 	if s, ok := r.Shrunk(); ok {
 		text := fmt.Sprintf("%d smallest cases: median %s and %.2fs of CPU, 90%% have at most %s",
-			s.Cases, counted(uint64(s.MedianDisturbances), "disturbance"), s.MedianCPU.Seconds(), counted(uint64(s.NinetyPercent), "disturbance"))
+			s.Cases, counted(uint64(s.MedianDisturbances), "fault"), s.MedianCPU.Seconds(), counted(uint64(s.NinetyPercent), "fault"))
 		if s.MedianDeliveries > 0 {
 			text = fmt.Sprintf("%d smallest cases: median %s and %.2fs of CPU", s.Cases, counted(uint64(s.MedianDeliveries), "delivered message"), s.MedianCPU.Seconds())
 		}

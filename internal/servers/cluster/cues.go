@@ -369,7 +369,7 @@ func (w *world) cueWords(d sim.Disturbance) string {
 func aimedSpec() sim.Spec {
 	s := sim.Spec{
 		Purpose: purposeAimed, Name: "aimed", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldKind | sim.FieldOrdinal, Value: aimFormat{},
-		Doc: "a fault strikes when a server next shows a cue, from the given time on; the number is a hash of the cue",
+		Doc: "a fault strikes when a server next shows a trigger, from the given time on; the number is a hash of the trigger",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			return atCueWords(d, fmt.Sprint("#", d.Key.Subject().Ordinal))
 		},

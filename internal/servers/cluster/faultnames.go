@@ -20,7 +20,7 @@ var partWords = map[string]string{
 	"isolate": "one server", "aim-isolate": "the leader", "split": "two sides", "cut": "one link", "partition": "overlapping sides", "hold": "held packets",
 	"clock": "drifts", "clock-step": "jumps forward", "clock-rate": "changes its rate", "wall-step": "the date jumps",
 	"pause": "of any server", "aim-pause": "of the leader",
-	"aimed": "at a cue", "at-send": "after a send",
+	"aimed": "at a trigger", "at-send": "after a send",
 	"term-at": "at any time", "term": "at a call",
 	"crash-at": "at any time", "crash": "at a call", "aim-crash": "of the leader", "crash-loop": "after each start",
 	"power-at": "at any time", "power": "at a call", "aim-power": "of the leader", "blackout": "of several servers",

@@ -145,7 +145,7 @@ func ownSpecs(momentNames []string) []sim.Spec {
 			},
 		}, {
 			Purpose: purposeTriggers, Name: "triggers", Class: sim.ClassTiming, Value: sim.FlagFormat{},
-			Doc:   "the seed of a noisy base also draws cued operations and faults at requests; a run ends as soon as its verdict is clear",
+			Doc:   "the seed of a noisy base also draws operations at triggers, and faults at requests; a run ends as soon as its verdict is clear",
 			Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the seed draws operations at rare events" },
 		}, {
 			Purpose: purposeWide, Name: "wide", Class: sim.ClassTiming, Value: sim.FlagFormat{},

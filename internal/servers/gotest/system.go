@@ -125,7 +125,7 @@ func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, _ *scenarios.Options) error {
 	switch p := d.Key.Purpose(); {
 	case p != purposeDelay && p != purposeOnly && p != purposeSchedule && p != purposeProcessors:
-		return fmt.Errorf("tests have no disturbance %s: they have delay, only-test, schedule and processors", v.Spec(p).Name)
+		return fmt.Errorf("tests have no line %s: they have delay, only-test, schedule and processors", v.Spec(p).Name)
 	case p == purposeProcessors && (d.Value.N < 0 || d.Value.N > mostCPU):
 		return fmt.Errorf("tests can have at most %d processors", mostCPU)
 	case time.Duration(d.Value.For) > LongestDelay:

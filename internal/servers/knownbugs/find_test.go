@@ -42,7 +42,7 @@ op c1 t0 = put k0 at n1 after 1ms
 
 	write("examples/log/bugs.toml", list)
 	command(t, 0, "find --store store --runs 1", "raise --runs above 1")
-	command(t, 0, "find --store store bugs.toml", "X.seed: 1 disturbance, 1 server")
+	command(t, 0, "find --store store bugs.toml", "X.seed: 1 fault, 1 server")
 	pageHas(t, "examples/log/bugs.toml", strings.Replace(list, "prepared", "narrowed", 1))
 	if text := string(must(os.ReadFile(name))); strings.Contains(text, "333ms") || strings.Contains(text, "--faults") {
 		t.Errorf("the case has the prepared fault, or the flags of its campaign:\n%s", text)
@@ -55,5 +55,5 @@ op c1 t0 = put k0 at n1 after 1ms
 	write("examples/log/findings/Y.seed", prepared)
 	write("examples/log/bugs.toml", strings.Replace(list, `"prepared"`, `'prepared', 'findings/Y.seed' = 'search'`, 1)+
 		"[[defect.sign]]\nrule = 'LIN/own-judge'\nabsent = ['^n1 started life=2']\n")
-	command(t, 0, "find --store two", "X.seed: 1 disturbance")
+	command(t, 0, "find --store two", "X.seed: 1 fault")
 }

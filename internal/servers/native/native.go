@@ -146,20 +146,20 @@ const containerCommand = `docker run --rm -it -v "${PWD}:/src" -w /src -v simrun
 func (e *UnsupportedError) Error() string {
 	switch e.Feature {
 	case Platform:
-		return "native servers need linux/amd64 or linux/arm64, and this is " + e.Name + "; use WebAssembly with simrun-hosted, or start a container " +
+		return "real servers and Go tests need linux/amd64 or linux/arm64, and this is " + e.Name + "; use WebAssembly with simrun-hosted, or start a container " +
 			"in a folder that has your module and a clone of raftsim, and install simrun there:\n" + containerCommand
 	case Emulation:
 		return "seccomp filters are missing here (" + e.Name + "), as in an emulator of another processor; use simrun and a container for the machine's own processor, without --platform, on a kernel with seccomp"
 	case PageSize:
-		return "native servers need memory pages of 4 KiB, and this kernel has " + e.Name + "; use a kernel or virtual machine with 4 KiB"
+		return "real servers and Go tests need memory pages of 4 KiB, and this kernel has " + e.Name + "; use a kernel or virtual machine with 4 KiB"
 	case Addresses:
-		return "native servers need virtual addresses of " + e.Name + ", and this kernel has shorter ones; use a kernel or virtual machine with addresses of 48 bits"
+		return "real servers and Go tests need virtual addresses of " + e.Name + ", and this kernel has shorter ones; use a kernel or virtual machine with addresses of 48 bits"
 	case Processor:
-		return "native servers need a processor with " + e.Name + "; use another machine, or WebAssembly with simrun-hosted"
+		return "real servers and Go tests need a processor with " + e.Name + "; use another machine, or WebAssembly with simrun-hosted"
 	case Filter:
 		return "the kernel refuses the seccomp filter that keeps servers from real files and networks (" + e.Name + "); use a machine or container that allows seccomp"
 	case GoVersion:
-		return "native servers need Go 1.26 or 1.27, and this is " + e.Name + "; choose one of them with GOTOOLCHAIN"
+		return "real servers and Go tests need Go 1.26 or 1.27, and this is " + e.Name + "; choose one of them with GOTOOLCHAIN"
 	case Cgo:
 		return "the package " + e.Name + " needs cgo, which the simulator does not have; choose a replacement in pure Go, for example with a build tag"
 	case CgoFile:

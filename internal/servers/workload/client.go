@@ -82,7 +82,7 @@ func (c *client) instruct() reply {
 	if c.beginAt > w.now() {
 		return reply{Wait: min(time.Duration(c.beginAt-w.now()), c.sleepLimit())}
 	}
-	return reply{Op: c.begin(), Timeout: w.config.Timeout, History: historyWith(w.positionsFor(c.next))}
+	return reply{Op: c.begin(), Timeout: w.config.Timeout, Positions: w.positionsFor(c.next)}
 }
 
 // plan chooses the next operation.

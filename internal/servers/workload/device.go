@@ -17,7 +17,7 @@ const (
 	// Env belongs into the environment of every process. It makes the Antithesis SDK report to the workload.
 	Env = "ANTITHESIS_SDK_LOCAL_OUTPUT=" + antithesisPath
 
-	version = 1       // of the messages of package simclient
+	version = 2       // of the messages of package simclient
 	maxLine = 8 << 20 // bytes of a message
 )
 
@@ -92,6 +92,7 @@ type message struct {
 	Calls      []int64
 	More       bool
 	Args       []string
+	Positions  []involved
 
 	// Only the client of package requests sets these, at the end of an operation.
 	Server string // the last one that it has asked
@@ -104,13 +105,14 @@ type message struct {
 type redirect struct{ Server, Answer, Location string }
 
 type reply struct {
-	Servers []string      `json:",omitempty"`
-	Faults  []string      `json:",omitempty"`
-	Op      *op           `json:",omitempty"`
-	Timeout time.Duration `json:",omitempty"`
-	Wait    time.Duration `json:",omitempty"`
-	Judge   bool          `json:",omitempty"`
-	History []record      `json:",omitempty"`
+	Servers   []string      `json:",omitempty"`
+	Faults    []string      `json:",omitempty"`
+	Op        *op           `json:",omitempty"`
+	Timeout   time.Duration `json:",omitempty"`
+	Wait      time.Duration `json:",omitempty"`
+	Judge     bool          `json:",omitempty"`
+	History   []record      `json:",omitempty"`
+	Positions []involved    `json:",omitempty"`
 }
 
 type op struct {
@@ -128,6 +130,8 @@ func (d *device) answer(line []byte) {
 	var r reply
 	if m, err := parseMessage(line); err != nil || m.Version == 0 {
 		w.misuse(d.proc, "writes %.40q to %s: only package simclient may use this device", line, clientPath)
+	} else if m.Version == 1 && w.mistake == nil {
+		r = d.handleVersion1(&m)
 	} else if m.Version != version {
 		w.misuse(d.proc, "has a package simclient of another release: use the one that came with this simrun")
 	} else if w.mistake == nil {

@@ -102,7 +102,7 @@ func (w *Workload) takeInspection(m *message) {
 		return
 	}
 	w.counts.inspections++
-	w.involve(w.config.Inspection.Operation, stage.NameOf(i.server), m.positions())
+	w.involve(w.config.Inspection.Operation, stage.NameOf(i.server), m.Positions)
 	for _, s := range all {
 		i.states.add(sighting{State: s, server: i.server, life: i.life, at: w.now()})
 		if w.listens() {

@@ -11,12 +11,15 @@ import (
 
 // parseMessage reads a line of a process. The message has no bytes of the line.
 func parseMessage(line []byte) (message, error) {
-	if string(line) == `{"Version":1,"Is":"next"}` {
-		return message{Version: 1, Is: "next"}, nil
-	}
-	if rest, ok := bytes.CutPrefix(line, []byte(`{"Version":1,"Is":"ok","Answer":`)); ok {
-		if answer, ok := bytes.CutSuffix(rest, []byte("}")); ok && json.Valid(answer) {
-			return message{Version: 1, Is: "ok", Answer: bytes.Clone(bytes.TrimSpace(answer))}, nil
+	if rest, ok := bytes.CutPrefix(line, []byte(`{"Version":`)); ok && len(rest) > 0 && rest[0] >= '1' && rest[0] <= '9' {
+		version, rest := int(rest[0]-'0'), rest[1:]
+		if string(rest) == `,"Is":"next"}` {
+			return message{Version: version, Is: "next"}, nil
+		}
+		answer, begins := bytes.CutPrefix(rest, []byte(`,"Is":"ok","Answer":`))
+		answer, ends := bytes.CutSuffix(answer, []byte("}"))
+		if begins && ends && json.Valid(answer) {
+			return message{Version: version, Is: "ok", Answer: bytes.Clone(bytes.TrimSpace(answer))}, nil
 		}
 	}
 	var m message

@@ -10,7 +10,7 @@ import (
 
 // takeOptions takes what a client says about an operation at its end: see simclient/options.go.
 func (w *Workload) takeOptions(o *operation, m *message) {
-	w.involve(o.Name, o.endedAt, m.positions())
+	w.involve(o.Name, o.endedAt, m.Positions)
 	options := distinct(m.Options)
 	if listener := w.config.Run.Fates.OptionListener(); listener != nil {
 		for _, option := range options {

@@ -5,7 +5,6 @@ package workload
 // "cued" in its line. The next cue of its server ends its pause, and it gets the positions for simclient's Op.Near.
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -57,25 +56,6 @@ func (c *client) endPauseAtCue() {
 	if w.config.Triggered != nil {
 		w.config.Triggered(c.next.line, w.now())
 	}
-}
-
-// positions returns those that an outcome has as its argument.
-func (m *message) positions() []involved {
-	if len(m.Args) == 0 {
-		return nil
-	}
-	var all []involved
-	_ = json.Unmarshal([]byte(m.Args[0]), &all) // package simclient has encoded it
-	return all
-}
-
-// historyWith returns positions in the form in which they come with an operation.
-func historyWith(all []involved) []record {
-	if len(all) == 0 {
-		return nil
-	}
-	text, _ := json.Marshal(all) // it has only plain values
-	return []record{{Answer: text}}
 }
 
 // involve remembers the positions of an operation for its name and for its server.

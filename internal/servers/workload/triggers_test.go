@@ -1,7 +1,10 @@
 package workload
 
 import (
+	"io"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -32,8 +35,7 @@ func TestClientsGoToACue(t *testing.T) {
 
 func TestCuedOperationGetsTheLastPositions(t *testing.T) {
 	b := newBench(t, Settings{Model: "kv"})
-	outcome := message{Args: []string{`[{"Kind":"index","Number":5}]`}}
-	b.involve("compact", "n1", outcome.positions())
+	b.involve("compact", "n1", []involved{{Kind: "index", Number: 5}})
 	for number := range int64(100) {
 		b.involve("put", "n2", []involved{{Kind: "index", Number: number}})
 	}
@@ -51,6 +53,23 @@ func TestCuedLineIsReadAsWritten(t *testing.T) {
 	for _, line := range []string{"op c1 t0 = put k1 at n2 after 1s cued", "op c1 t0 = get k0 at n1 from 2s cued with 16777215 only limit"} {
 		if d, err := v.ParseLine(line); err != nil || v.Line(d) != line {
 			t.Errorf("%s: %v, %v", line, d, err)
+		}
+	}
+}
+
+// A released simclient has the version 1, and other places for its positions.
+func TestPositionsOfBothVersions(t *testing.T) {
+	const list = `[{"Kind":"index","Number":5}]`
+	for outcome, want := range map[string]string{
+		`{"Version":1,"Is":"ok","Answer":"","Args":[` + strconv.Quote(list) + `]}`: `"Answer":[{"Kind":"index","Number":5,"From":"get"}`,
+		`{"Version":2,"Is":"ok","Answer":"","Positions":` + list + `}`:             `"Positions":[{"Kind":"index","Number":5,"From":"get"}`,
+	} {
+		b := newBench(t, Settings{Model: "kv"}, "op c1 t0 = get k0 at n1 after 0s cued")
+		d := b.Open(b.clients[0].proc, clientPath)
+		b.send(d, message{Is: "run", Operations: []string{"get", "put", "delete", "cas"}})
+		d.Write([]byte(outcome + "\n"))
+		if got, _ := io.ReadAll(reader{d}); !strings.Contains(string(got), want) {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

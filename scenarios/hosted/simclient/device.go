@@ -15,10 +15,10 @@ import (
 // reply is there at once. version rises if a simulator could misread the messages.
 const (
 	devicePath = "/dev/raftsim"
-	version    = 1
+	version    = 2
 )
 
-// A new field of message or reply changes the stored runs of all programs that use this package, also of servers.
+// A new field of message or reply changes the digests of all programs that use this package, also of servers.
 type message struct {
 	Version    int
 	Is         string
@@ -32,16 +32,18 @@ type message struct {
 	Calls      []int64         `json:",omitempty"`
 	More       bool            `json:",omitempty"` // the verdict goes on
 	Args       []string        `json:",omitempty"`
+	Positions  []position      `json:",omitempty"` // that the operation has involved
 }
 
 type reply struct {
-	Servers []string
-	Faults  []string
-	Op      *Op
-	Timeout time.Duration
-	Wait    time.Duration
-	Judge   bool
-	History []Record
+	Servers   []string
+	Faults    []string
+	Op        *Op
+	Timeout   time.Duration
+	Wait      time.Duration
+	Judge     bool
+	History   []Record
+	Positions []position // recent ones, for Op.Near
 }
 
 var device struct {

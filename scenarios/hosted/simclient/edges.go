@@ -1,7 +1,6 @@
 package simclient
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/bits"
 )
@@ -39,25 +38,6 @@ type position struct {
 	Kind   string
 	Number int64
 	From   string `json:",omitempty"` // the simulator sets it to the name of the operation, or of its server
-}
-
-// encodePositions returns the arguments of an outcome: none, or the list as JSON.
-func encodePositions(all []position) []string {
-	if len(all) == 0 {
-		return nil
-	}
-	text, _ := json.Marshal(all) // it has only plain values
-	return []string{string(text)}
-}
-
-// decodePositions reads the history that comes with an operation: none, or one record whose answer is the list.
-func decodePositions(history []Record) []position {
-	if len(history) == 0 {
-		return nil
-	}
-	var all []position
-	_ = json.Unmarshal(history[0].Answer, &all) // the simulator has encoded it
-	return all
 }
 
 // Involves tells the simulator about a position or an id that the operation has touched, like

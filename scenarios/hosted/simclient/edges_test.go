@@ -61,7 +61,7 @@ func TestLastPositionOfAKindCounts(t *testing.T) {
 	op.Involves("index", 2)
 	var m message
 	op.notes.addTo(&m)
-	if got := decodePositions([]Record{{Answer: []byte(m.Args[0])}}); !reflect.DeepEqual(got, []position{{Kind: "index", Number: 2}}) {
+	if got := m.Positions; !reflect.DeepEqual(got, []position{{Kind: "index", Number: 2}}) {
 		t.Errorf("got %v", got)
 	}
 }

@@ -90,5 +90,5 @@ func (n *notes) addTo(m *message) {
 	n.Lock()
 	defer n.Unlock()
 	m.Options, m.Requests = n.options, n.requests
-	m.Args = encodePositions(n.involved)
+	m.Positions = n.involved
 }

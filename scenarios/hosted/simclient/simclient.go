@@ -112,7 +112,7 @@ func Run(c Client) error {
 		case err != nil:
 			return err
 		case r.Op != nil:
-			r.Op.notes = &notes{recent: decodePositions(r.History)}
+			r.Op.notes = &notes{recent: r.Positions}
 			m = carryOut(c.Operations[r.Op.Name], *r.Op, r.Timeout)
 			r.Op.notes.addTo(&m)
 		case r.Judge:

@@ -54,7 +54,7 @@ func TestOutcomes(t *testing.T) {
 			}
 			return c.answer, c.err
 		}}})
-		want := `{"Version":1,"Is":"run","Operations":["get"]}` + "\n" + `{"Version":1,"Is":"next"}` + "\n" + `{"Version":1,"Is":` + c.want
+		want := `{"Version":2,"Is":"run","Operations":["get"]}` + "\n" + `{"Version":2,"Is":"next"}` + "\n" + `{"Version":2,"Is":` + c.want
 		if !errors.Is(err, io.EOF) || !strings.HasPrefix(sent.String(), want) {
 			t.Errorf("Run returned %v after\n%swant\n%s", err, sent, want)
 		}
@@ -80,10 +80,10 @@ func TestEachJoinedErrorIsAFinding(t *testing.T) {
 	_ = Run(Client{Judge: func(h []Record) error {
 		return joined{Broken("ordered", "b before a", h[0]), fmt.Errorf("k1: %w", joined{Undecided("too long"), io.EOF}), fmt.Errorf("k2: %w", Undecided("too wide"))}
 	}})
-	want := `{"Version":1,"Is":"rejected","Name":"ordered","Text":"b before a","Calls":[1],"More":true}
-{"Version":1,"Is":"undecided","Text":"k1: too long","More":true}
-{"Version":1,"Is":"rejected","Text":"k1: EOF","More":true}
-{"Version":1,"Is":"undecided","Text":"k2: too wide"}
+	want := `{"Version":2,"Is":"rejected","Name":"ordered","Text":"b before a","Calls":[1],"More":true}
+{"Version":2,"Is":"undecided","Text":"k1: too long","More":true}
+{"Version":2,"Is":"rejected","Text":"k1: EOF","More":true}
+{"Version":2,"Is":"undecided","Text":"k2: too wide"}
 `
 	if !strings.HasSuffix(sent.String(), want) {
 		t.Errorf("got %swant %s", sent, want)
@@ -139,7 +139,7 @@ func TestOnlyFailedAssertionsAreSent(t *testing.T) {
 	sent := script(t, "{}")
 	Assert(true, "holds")
 	Assert(false, "fails", "term", 3)
-	if want := `{"Version":1,"Is":"assertion","Name":"fails","Text":"term 3"}` + "\n"; sent.String() != want {
+	if want := `{"Version":2,"Is":"assertion","Name":"fails","Text":"term 3"}` + "\n"; sent.String() != want {
 		t.Errorf("got %swant %s", sent, want)
 	}
 }
