@@ -150,15 +150,17 @@ func aimOf(v sim.Value) aim {
 
 // cues has the fates of the places and cues that a run has asked about.
 type cues struct {
-	watching bool
-	since    sim.Time
-	stalls   map[sim.Key]*stall    // nil if calm
-	aims     map[sim.Key]sim.Value // calm after the fault has struck
-	names    map[sim.Key]string    // of those that are not calm
-	place    *native.Place         // that the fates are asked about
-	kind     cue                   // the same
-	starting bool                  // their server is not ready
-	request  string                // the operation of a cueRequest
+	watching  bool
+	since     sim.Time
+	stalls    map[sim.Key]*stall    // nil if calm
+	aims      map[sim.Key]sim.Value // calm after the fault has struck
+	names     map[sim.Key]string    // of those that are not calm
+	place     *native.Place         // that the fates are asked about
+	kind      cue                   // the same
+	starting  bool                  // their server is not ready
+	newCall   bool                  // the place is a call of the disk that no server has made before
+	restarted bool                  // a server has got ready again
+	request   string                // the operation of a cueRequest
 
 	struckUntil sim.Time // the end of the last fault that the noise has drawn for a request
 	answers     uint64   // to clients, until then
@@ -219,6 +221,9 @@ func (w *world) reached(who sim.ProcID, name string) {
 func (n *node) recovers(step uint64) {
 	n.world.unsettle(0)
 	n.world.workload.InspectSoon()
+	if step == recoveryReady {
+		n.world.cues.restarted = true
+	}
 	if step != recoveryStart {
 		n.world.workload.Cue(n.Proc, true)
 	}

@@ -51,7 +51,9 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	if !asked {
 		w.cues.starting = !n.life.ready
 		if isDiskCall(p) {
+			known := len(w.diskCalls)
 			w.diskCalls.Add(p.Name, 0)
+			w.cues.newCall = len(w.diskCalls) > known
 		}
 		if v := w.stage.Fates.Ask(key, now, 0); !v.Calm() {
 			s = &stall{Disturbance: sim.Disturbance{Key: key, Value: v}}

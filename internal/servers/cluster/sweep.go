@@ -2,7 +2,7 @@ package cluster
 
 // The profile sweep takes the power at calls of the disk, and the evidence counts at which ones that has happened.
 // A run knows nothing of other runs, so a seed stays the same in each campaign. A call that a run first reaches late is
-// probably rare, and gets the highest chance.
+// probably rare, and gets the highest chance. So is a call of a start that an earlier restart has not made.
 
 import (
 	"raftsim/faults"
@@ -13,6 +13,7 @@ import (
 // One in so many calls of a server gets a stall.
 const (
 	oddsOfRareCall   = 3
+	oddsOfLateCall   = 6 // that another server has made before
 	oddsOfStartCall  = 16
 	oddsOfSteadyCall = 24
 )
@@ -25,10 +26,12 @@ func (w *world) drawStallAtDisk(words *sim.Words) sim.Value {
 	v := sim.Value{For: logBelow(words, int64(w.config.Faults.Timeout), 6), Text: w.cues.place.Name}
 	odds := uint64(oddsOfSteadyCall)
 	switch now := int64(w.stage.Kernel.Now()); {
+	case w.cues.newCall && (w.isRare() || w.cues.starting && w.cues.restarted):
+		odds = oddsOfRareCall
 	case w.cues.starting:
 		odds = oddsOfStartCall
 	case w.isRare():
-		odds = oddsOfRareCall
+		odds = oddsOfLateCall
 	default:
 		v.At = words.Between(now, max(now, w.faultsEnd()-1))
 	}
