@@ -2,7 +2,9 @@
 # are in ci/simrun.sh. The store is in the cache, so all runners must share one cache.
 
 .simrun:
-  image: golang:@GO@
+  image:
+    name: golang:@GO@
+    docker: { platform: linux/amd64 } # a store needs one architecture; if some runners have another one, also add tags
   before_script:
     - sh ci/simrun.sh build
   cache:

@@ -18,13 +18,12 @@
 //
 // # What a seed draws
 //
-// Most runs have only a few of the permitted faults. One run in five has slow links, and one in five slow
-// syncs, of about a hundredth of faults.timeout, or of 2 seconds if that is less. If "power" is permitted,
-// most faults of "rot" come with a power loss.
+// Package draw chooses the profile, the servers and the families of faults. If "power" is permitted, most faults of "rot" come
+// with a power loss.
 //
 // Small servers also get a fixed number of faults at syncs and places (see surefaults.go).
 //
-// One run in three has only about three operations, mostly those with high weights. In half of the runs, most
+// A wide run has most operations, with like weights. A third of the others have only about three, mostly the heavy ones. In half of the runs, most
 // operations repeat a few sets of options. Each client is up to 4 times as fast or 16 times as slow as
 // workload.pause, sends in bursts or not, and asks one server or all. A busy client sends just before a fault
 // begins or ends. A client slows down after errors, and does at most about 4 times the operations that
@@ -48,16 +47,6 @@
 // A seed file has a hash of the functions and of the lines within them, or of the first words of the log line.
 // So the fault keeps its place when other code changes.
 //
-// About seven runs in ten have a focus. They last two or three windows, have a thin load, and repeat one way of aiming:
-//
-//   - Places: a goroutine stands still while the others go on. Then its server is killed, or loses power.
-//     This does the work of failpoints. It needs the faults "aimed", "goroutine", and "kill" or "power".
-//   - Log: faults strike at log lines, milestones and recoveries. It needs "aimed".
-//   - Leader: a fault strikes one leader after the other, just after it has reacted to a packet. It needs
-//     "aimed". Without the key leads, it strikes any server.
-//   - Requests: during or just after an operation, its server, the others or all restart, or its server is cut off.
-//     A quarter of these runs have the fewest servers. It needs "aimed", and "kill", "power", "sigterm" or "partition".
-//   - Majorities: only a bare majority works, and then another one that shares one server with it. That server
-//     often restarts in between, with "rot" also from a damaged disk. What it forgets is lost for the cluster.
-//     It needs "partition", "pause" or "kill".
+// Most profiles have a focus: they repeat one way of aiming. The files named stalls, cues, sends, triggers, majorities and sweep
+// draw these faults.
 package cluster

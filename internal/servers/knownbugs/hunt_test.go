@@ -39,13 +39,13 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	}
 	// This budget allows one run. Its violation is no hit, because no event fits.
 	command(t, 0, "measure --store store --budget 1ns -v", "unused-1: finished; 1 runs", "1 x LIN/own-judge", "seed 1000000000")
-	page(" --store store", "before\n", "bugs.toml): 0 of 2 known bugs found", "| no: not reached | more than ", "| no: no judge sees it |  |", "after\n")
+	page(" --store store", "before\n", "bugs.toml): 0 of 2 known bugs found", "| no: not reached in ", "| no: no judge sees it |  |", "after\n")
 
 	// Results by other signs do not count. The campaigns find the hits among their earlier runs.
 	bugs := strings.Replace(rejected, ", 'NEVER'", "", 1)
 	write("examples/log/bugs.toml", bugs)
 	page("", "not measured")
-	command(t, 0, "measure --store store", "unused-1: finished; 1 runs", "unused-1: X after")
+	command(t, 0, "measure --store store", "unused-1: finished; 1 runs", "unused-1: X in seed")
 
 	// A case alone does not make a bug found.
 	write("examples/log/X.seed", string(must(os.ReadFile("store/log-default-server-arg-unused-1/X.seed"))))

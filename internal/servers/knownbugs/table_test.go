@@ -185,7 +185,7 @@ func TestPageSaysWhatResultsLack(t *testing.T) {
 {"name":"log-default-search","version":"v1.0.1","first_seed":2,"runs":9,"cpu_seconds":20,"budget_seconds":50,"signs":{"M":"` + hash + `"},"failing":{"like gone.md":2}}]`
 	write("examples/results.json", results)
 	command(t, 0, "table")
-	pageHas(t, "page.md", "more than 20 s, cut short, 8 of 9 runs without a result")
+	pageHas(t, "page.md", "not reached in 20 s, cut short, 8 of 9 runs without a result")
 	pageHas(t, "examples/log/README.md", "on v1.0.0 and v1.0.1 have", "Other failing runs: `"+unsure+"gone.md` 2")
 	write("examples/results.json", strings.Replace(results, `"first_seed":2`, `"first_seed":1`, 1))
 	command(t, 2, "table", "both begin with the seed 1")

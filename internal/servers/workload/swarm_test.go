@@ -235,3 +235,12 @@ func TestNarrowedRunsHaveExactlyTheirOperations(t *testing.T) {
 		}
 	}
 }
+
+func TestWideSeedsFeedLightOperations(t *testing.T) {
+	b := newBench(t, Settings{Model: "kv", Operations: map[string]int{"get": 100, "put": 100, "delete": 1}})
+	for seed := range uint64(50) {
+		if weights := b.plan.drawWeights(seed, true); slices.Max(weights) > 4 {
+			t.Errorf("seed %d: %s", seed, b.plan.DrawnWeights(seed, true))
+		}
+	}
+}
