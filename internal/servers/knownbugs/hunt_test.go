@@ -50,7 +50,7 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	// A case alone does not make a bug found.
 	write("examples/log/X.seed", string(must(os.ReadFile("store/log-default-server-arg-unused-1/X.seed"))))
 	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "case = 'X.seed'\norigin = 'search'\nwhy", 1))
-	page("", "bugs.toml): 0 of 1", "| no: not reached |", "(examples/log/X.seed)")
+	page("", "bugs.toml): 0 of 1", "| no: not reached, not measured |", "(examples/log/X.seed)")
 
 	bugs = strings.Replace(bugs, `missed = "search"`, "case = 'X.seed'\norigin = 'search'", 1)
 	write("examples/log/bugs.toml", bugs)
