@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"runtime"
 	"strconv"
 	"strings"
 
@@ -93,12 +94,14 @@ const findingComment = "# finding:"
 // testsComment begins the line with Expect.Tests.
 const testsComment = "# tests:"
 
-// One of these is similarComment, which begins the line with Expect.Similar. Each architecture reads and writes only its own
-// line, because a bug can be rarer on another one, and would then look fixed.
-const (
-	similarOnAMD64 = "# similar runs that fail:"
-	similarOnARM64 = "# similar runs that fail on arm64:"
-)
+// similarComment begins the line with Expect.Similar. Each architecture reads and writes only its own line, because a bug can be
+// rarer on another one, and would then look fixed.
+func similarComment(architecture string) string {
+	if architecture == "arm64" {
+		return "# similar runs that fail on arm64:"
+	}
+	return "# similar runs that fail:"
+}
 
 const operationsListed = "listed"
 
@@ -157,7 +160,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 			expect = fmt.Appendf(expect, "%s %s\n", testsComment, sim.Printable(f.Expect.Tests))
 		}
 		if f.Expect.Similar.Runs > 0 {
-			expect = fmt.Appendf(expect, "%s %v\n", similarComment, f.Expect.Similar)
+			expect = fmt.Appendf(expect, "%s %v\n", similarComment(runtime.GOARCH), f.Expect.Similar)
 		}
 		sections = append(sections, txtar.File{Name: sectionExpect, Data: expect})
 	}
@@ -394,7 +397,7 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 	at := p.first[sectionExpect] - 1
 	for line := range strings.Lines(p.text[sectionExpect]) {
 		at++
-		if share, ok := strings.CutPrefix(strings.TrimSpace(line), similarComment); ok {
+		if share, ok := strings.CutPrefix(strings.TrimSpace(line), similarComment(runtime.GOARCH)); ok {
 			if e.Similar, ok = parseShare(strings.Join(strings.Fields(share), " ")); !ok {
 				return e, p.fail(at, "%q: must be like \"7 of 20\", or delete the line", strings.TrimSpace(share))
 			}

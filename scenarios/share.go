@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"runtime"
 	"strconv"
 	"strings"
 )
@@ -26,7 +27,9 @@ func parseShare(text string) (s Share, ok bool) {
 }
 
 // Into returns the text of a seed file with s as its Expect.Similar. All other lines stay as they are.
-func (s Share) Into(seedFile []byte) []byte { return withComment(seedFile, similarComment, s.String()) }
+func (s Share) Into(seedFile []byte) []byte {
+	return withComment(seedFile, similarComment(runtime.GOARCH), s.String())
+}
 
 // WithTests is Share.Into for Expect.Tests.
 func WithTests(seedFile []byte, tests string) []byte {

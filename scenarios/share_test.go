@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -12,6 +13,10 @@ func TestShareInASeedFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	own, other := similarComment("amd64"), similarComment("arm64")
+	if runtime.GOARCH == "arm64" {
+		own, other = other, own
+	}
 	want := Share{Failed: 7, Runs: 20}
 	for _, text := range []string{file, strings.ReplaceAll(file, "\n", "\r\n")} {
 		twice := want.Into(Share{Runs: 3}.Into([]byte(text)))
@@ -22,12 +27,12 @@ func TestShareInASeedFile(t *testing.T) {
 		if err != nil || f.Expect.Similar != want {
 			t.Fatalf("%v, %v", f, err)
 		}
-		if again, _ := cat.FormatSeedFile(f); !strings.HasSuffix(string(again), "\n"+similarComment+" 7 of 20\n") {
+		if again, _ := cat.FormatSeedFile(f); !strings.HasSuffix(string(again), "\n"+own+" 7 of 20\n") {
 			t.Errorf("the file lacks the share:\n%s", again)
 		}
 	}
 	// The count of another architecture proves no fix here, and stays in the file.
-	foreign := file + "\n" + otherSimilarComment + " 5 of 5\n"
+	foreign := file + "\n" + other + " 5 of 5\n"
 	if f, err := cat.ParseSeedFile("a.seed", []byte(foreign)); err != nil || f.Expect.Similar != (Share{}) {
 		t.Errorf("%v, %v", f, err)
 	}
@@ -35,7 +40,7 @@ func TestShareInASeedFile(t *testing.T) {
 		t.Errorf("the file lacks a share:\n%s", both)
 	}
 	for _, bad := range []string{"", "many", "21 of 20", "-1 of 20", "0 of 0", "7 of 20 or so", "1 of 99999999999"} {
-		if _, err := cat.ParseSeedFile("a.seed", []byte(file+"\n"+similarComment+" "+bad)); err == nil || !strings.HasPrefix(err.Error(), "a.seed:13: ") {
+		if _, err := cat.ParseSeedFile("a.seed", []byte(file+"\n"+own+" "+bad)); err == nil || !strings.HasPrefix(err.Error(), "a.seed:13: ") {
 			t.Errorf("%q: %v", bad, err)
 		}
 	}

@@ -32,7 +32,7 @@ func (t *track) followRuntime(c *contents, sights []sight) {
 			t.UpgradedIn, newer = c.night, newer || tests(p)
 		}
 	}
-	t.inRuntime1 = t.inRuntime1 && !newer
+	t.inRuntime1, t.olderSearch = t.inRuntime1 && !newer, t.olderSearch || newer
 }
 
 // takePlaces puts each case that was carried over to a newer runtime in the places of its original.

@@ -51,19 +51,20 @@ type batch struct {
 // track is a finding with what decides its next state.
 type track struct {
 	Finding
-	builds     map[string]bool     // that have shown it, by Build.programs and Build.Servers
-	hits, runs map[place]uint64    // of its rate; hits has 0 where only a case has shown it
-	since      map[place]uint64    // runs on other builds since it was last seen
-	clean      map[batch]uint64    // those of its places that passed
-	proving    map[batch]uint64    // the clean ones whose checks have shown it
-	checks     map[string][]Checks // by scenario: those that have shown it
-	scopes     map[string][]Scope  // by scenario: those in which it has shown
-	tests      map[string][]string // by scenario: those that must pass in a clean run
-	inRuntime1 bool                // the last builds with runtime 1 have the bug, and none with a newer one has tested it yet
-	replayed   bool                // a stored case has shown it, and no replay says otherwise yet
-	renamed    bool                // its identity is a former one, and other tracks have its findings
-	upgraded   map[string]bool     // with renamed: the builds of the first night with new names
-	hadFormer  bool                // it is new, although earlier nights have its former identity
+	builds      map[string]bool     // that have shown it, by Build.programs and Build.Servers
+	hits, runs  map[place]uint64    // of its rate; hits has 0 where only a case has shown it
+	since       map[place]uint64    // runs on other builds since it was last seen
+	clean       map[batch]uint64    // those of its places that passed
+	proving     map[batch]uint64    // the clean ones whose checks have shown it
+	checks      map[string][]Checks // by scenario: those that have shown it
+	scopes      map[string][]Scope  // by scenario: those in which it has shown
+	tests       map[string][]string // by scenario: those that must pass in a clean run
+	inRuntime1  bool                // the last builds with runtime 1 have the bug, and none with a newer one has tested it yet
+	olderSearch bool                // its rate is from runs of runtime 1, and the store has gone on to a newer one
+	replayed    bool                // a stored case has shown it, and no replay says otherwise yet
+	renamed     bool                // its identity is a former one, and other tracks have its findings
+	upgraded    map[string]bool     // with renamed: the builds of the first night with new names
+	hadFormer   bool                // it is new, although earlier nights have its former identity
 }
 
 // blame notes that a build has the bug.
@@ -385,6 +386,9 @@ func (t *track) measure(batches map[batch]uint64) {
 		perHit = float64(t.Clean) / expected
 	} else if inRuns {
 		perHit = float64(max(t.Runs, t.Hits)) / float64(t.Hits)
+	}
+	if t.olderSearch { // the seeds of runtime 2 can show a bug half as often, above all with many servers
+		perHit *= 2
 	}
 	t.Needed = uint64(min(math.Ceil(confidence*perHit*(1-1e-12)), 1<<63)) // a rounding error must not ask for one more run
 }

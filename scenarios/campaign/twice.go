@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/sentences"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -102,10 +103,13 @@ func Confirm(cat *scenarios.Catalogue, c *scenarios.Case, first *scenarios.Resul
 	return &with, Diverged(cat, c, first, again, hang), nil
 }
 
-// listsViolation reports whether a list has a violation. A checkpoint keeps no repetitions, so these do not count.
+// listsViolation reports whether a list has a violation. A checkpoint keeps no repetitions, and a first run may lack
+// remarks, so these do not count.
 func listsViolation(list []checker.Violation, v checker.Violation) bool {
+	v.Detail, _ = sentences.CutCaseNote(v.Detail)
 	return slices.ContainsFunc(list, func(other checker.Violation) bool {
 		other.Repeats = v.Repeats
+		other.Detail, _ = sentences.CutCaseNote(other.Detail)
 		return other == v
 	})
 }

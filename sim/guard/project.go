@@ -21,8 +21,8 @@ func Project() (patterns []string, rules Rules) {
 			"internal/wronganswer":           {"reflect"},       // of answers; it reads no map
 			"internal/servers/linux/files":   {"path"},
 			"internal/servers/linux/sockets": {"net/netip"},
-			"internal/servers/linux/system":  {"net/netip", "path", "testing/fstest"}, // it lists the names of its map in order
-			"scenarios":                      {porcupine, "golang.org/x/tools/txtar", "github.com/BurntSushi/toml", "embed"},
+			"internal/servers/linux/system":  {"net/netip", "path", "testing/fstest"},                                                   // it lists the names of its map in order
+			"scenarios":                      {porcupine, "golang.org/x/tools/txtar", "github.com/BurntSushi/toml", "embed", "runtime"}, // for a comment in seed files
 		},
 		SingleFileImports: map[string]string{noiseGenerator: "sim/noise.go"},
 		Layers:            map[string][]string{},

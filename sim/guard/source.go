@@ -157,6 +157,7 @@ var onlyThese = map[string][]string{
 		"Duration", "ParseDuration", "Time", "Month", "Weekday",
 		"Nanosecond", "Microsecond", "Millisecond", "Second", "Minute", "Hour",
 	},
+	"runtime":       {"GOARCH"},
 	"runtime/debug": {"Stack"},
 	"context":       {"Background"},
 }

@@ -57,8 +57,13 @@ func evidenceOf(s *campaign.Summary) *evidence.Verdict {
 	for i := range s.Totals {
 		all.Add(&s.Totals[i].Evidence)
 	}
-	v := evidence.Judge(&all)
-	if v != nil && s.LastNew > 0 {
+	return evidence.Judge(&all)
+}
+
+// shownEvidence is evidenceOf with the run of the last new finding. With a store, only its report knows which findings are new.
+func shownEvidence(s *campaign.Summary, f *campaignFlags) *evidence.Verdict {
+	v := evidenceOf(s)
+	if v != nil && s.LastNew > 0 && f.night == nil {
 		v.Sentence += fmt.Sprintf("; last new finding in run %d of %d", s.LastNew, s.Runs)
 	}
 	return v
@@ -66,7 +71,7 @@ func evidenceOf(s *campaign.Summary) *evidence.Verdict {
 
 // evidenceLines returns the last lines of a campaign before its verdict. Gaps matter only without a violation, which often causes them.
 func evidenceLines(s *campaign.Summary, f *campaignFlags) []string {
-	v := evidenceOf(s)
+	v := shownEvidence(s, f)
 	if v != nil && s.Verdicts[scenarios.Violation] > 0 {
 		v.Missing, v.Thin = nil, nil
 	}

@@ -38,7 +38,11 @@ var (
 // noteOtherBuild is for a file whose run differs from the recorded one. It says so if another build has written the file.
 func (a *app) noteOtherBuild(path string, file *scenarios.SeedFile) {
 	if other := a.otherArchitecture(file); other != "" {
-		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the file is from %s, and this is %s, so the run can differ. A fix shows here only if --measure has seen the bug here.", path, other, runtime.GOARCH))
+		note := fmt.Sprintf("%s: the file is from %s, and this is %s, so the run can differ.", path, other, runtime.GOARCH)
+		if file.Expect.Similar.Runs == 0 {
+			note += " To check a fix here, first replay it here with the bug and with --measure."
+		}
+		wrap(a.err, a.name+": ", "  ", note)
 		return
 	}
 	if !a.cat.OtherBuild(file) {

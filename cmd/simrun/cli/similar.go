@@ -81,7 +81,7 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 	case r.Outcome == campaign.PassesNow:
 	case len(s.Idle) > 0:
 		v, _ := a.cat.Vocabulary(file.Case.Scenario) // it has made a run
-		all = append(all, fmt.Sprintf("The similar runs test too little: %s of the file never struck in them, such as %q.", counted(uint64(len(s.Idle)), "fault"), v.Line(s.Idle[0])))
+		all = append(all, fmt.Sprintf("The similar runs test too little: %s of the file never struck in them, such as %q. With a build that has the bug, shrink the file, and replay the small one with this build.", counted(uint64(len(s.Idle)), "fault"), v.Line(s.Idle[0])))
 	case needed > 0 && s.Before.Runs > campaign.FewSimilar || s.Before.Failed > 1:
 		all = append(all, fmt.Sprintf("To rule out luck, %s must pass: raise --search.", counted(uint64(needed), "similar run")))
 	default:

@@ -22,7 +22,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	if a.document() {
 		report := a.campaignReport(s, silent, f)
 		report.Notes = append(campaignNotes(s, silent, f, "warning:"), evidenceLines(s, f)...)
-		report.Evidence, report.Control = evidenceOf(s), f.control
+		report.Evidence, report.Control = shownEvidence(s, f), f.control
 		report.words, report.Tested = a.campaignWords(s, f), a.tested(s.Scenarios...)
 		a.addSetup(report, s, f)
 		f.night.addTo(report, s)
@@ -69,7 +69,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		writeCampaign(w, s)
 		a.writeCounters(w, nonzero(s.Counters()))
 		for _, call := range evidenceOf(s).Unstruck() {
-			wrap(w, "", "  ", "never lost power at "+sim.Printable(call))
+			wrap(w, "", "  ", "no power loss was aimed at "+sim.Printable(call))
 		}
 	}
 	writeNotes(w, "", evidenceLines(s, f))

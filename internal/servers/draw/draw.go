@@ -129,7 +129,7 @@ func (d *Draw) Label() string {
 	name := d.Name
 	if d.Lone {
 		name = "lone-fault"
-	} else if d.Focus == NoFocus && len(d.needsOne) > 0 {
+	} else if d.lacksFocus() {
 		name += " without its focus"
 	}
 	if d.Wide {
@@ -138,14 +138,20 @@ func (d *Draw) Label() string {
 	return name
 }
 
+func (d *Draw) lacksFocus() bool { return d.Focus == NoFocus && len(d.needsOne) > 0 }
+
 // Lines describes a mixed run for people.
 func (d *Draw) Lines() []string {
 	if d.Lone {
 		return []string{"profile: " + d.Label() + ": one server is away for long"}
 	}
+	doc := d.doc
+	if d.lacksFocus() {
+		doc = "the file does not permit its faults, so " + plain.doc
+	}
 	return []string{
-		fmt.Sprintf("profile: %s: %s", d.Label(), d.doc),
-		"faults that can strike: " + cmp.Or(strings.Join(d.Families, ", "), "none"),
+		fmt.Sprintf("profile: %s: %s", d.Label(), doc),
+		"random faults: " + cmp.Or(strings.Join(d.Families, ", "), "none"),
 	}
 }
 

@@ -23,6 +23,7 @@ type yield struct {
 	runs    int
 	minutes float64        // of CPU time
 	hits    map[string]int // by label
+	squares int            // of the numbers of causes in each run; their hits are not independent
 }
 
 func (y *yield) add(run madeRun, labels []string) {
@@ -31,9 +32,14 @@ func (y *yield) add(run madeRun, labels []string) {
 	}
 	y.runs++
 	y.minutes += run.CPU / 60
+	causes := 0
 	for _, label := range labels {
 		y.hits[label]++
+		if strings.HasPrefix(label, like) {
+			causes++
+		}
 	}
+	y.squares += causes * causes
 }
 
 // causes returns the number of listed defects that a random part of the runs is expected to hit, and all hits of such defects.
@@ -48,8 +54,8 @@ func (y *yield) causes(minutes float64) (expected float64, hits int) {
 }
 
 // rate returns hits per CPU minute, with one standard deviation.
-func (y *yield) rate(hits int) string {
-	return fmt.Sprintf("%.2f ± %.2f", float64(hits)/y.minutes, math.Sqrt(float64(max(hits, 1)))/y.minutes)
+func (y *yield) rate(hits, variance int) string {
+	return fmt.Sprintf("%.2f ± %.2f", float64(hits)/y.minutes, math.Sqrt(float64(max(variance, 1)))/y.minutes)
 }
 
 // side is one of the two campaigns.
@@ -88,20 +94,24 @@ func (o *options) compare(out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		b, err := sideOf(newHunt(o.with, h.target, searched, nil))
+		other := newHunt(o.with, h.target, searched, nil)
+		b, err := sideOf(other)
 		if err != nil {
 			return err
+		} else if h.Version != other.Version {
+			return fmt.Errorf("%s has runs of %s, and %s of %s: search the same version", h.dir, h.Version, other.dir, other.Version)
 		}
 		w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 		fmt.Fprintf(w, "%s %s\t%s\t%s\n", h.target.system.name, h.Version, o.store, o.with)
 		writeSums(w, a, b)
-		fmt.Fprint(w, "\nhits per CPU minute\t\t\n")
+		fmt.Fprintf(w, "\n%s\t%s\thits per CPU minute\n", o.store, o.with)
 		both := maps.Clone(a.all.hits)
 		for label, n := range b.all.hits {
 			both[label] += n
 		}
 		for _, label := range byCount(both) {
-			fmt.Fprintf(w, "%.70s\t%s\t%s\n", label, a.all.rate(a.all.hits[label]), b.all.rate(b.all.hits[label]))
+			inA, inB := a.all.hits[label], b.all.hits[label]
+			fmt.Fprintf(w, "%s\t%s\t%s\n", a.all.rate(inA, inA), b.all.rate(inB, inB), label)
 		}
 		a.writeProfiles(w, o.store)
 		b.writeProfiles(w, o.with)
@@ -132,7 +142,7 @@ func writeSums(w io.Writer, a, b *side) {
 	})
 	row("their hits per CPU minute", func(s *side) string {
 		_, hits := s.all.causes(0)
-		return s.all.rate(hits)
+		return s.all.rate(hits, s.all.squares)
 	})
 }
 
@@ -146,6 +156,6 @@ func (s *side) writeProfiles(w io.Writer, store string) {
 			}
 		}
 		causes, hits := y.causes(y.minutes)
-		fmt.Fprintf(w, "%s\t%d\t%.1f\t%s\t%.0f\t%d\n", name, y.runs, y.minutes, y.rate(hits), causes, own)
+		fmt.Fprintf(w, "%s\t%d\t%.1f\t%s\t%.0f\t%d\n", name, y.runs, y.minutes, y.rate(hits, y.squares), causes, own)
 	}
 }

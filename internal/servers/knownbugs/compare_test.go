@@ -23,7 +23,7 @@ func TestCompare(t *testing.T) {
 	out := strings.Join(strings.Fields(command(t, 0, "compare --store old --with new")), " ")
 	for _, want := range []string{
 		"causes after 1.0 minutes 0.6 0.7", "causes after 3.0 minutes 1.0 2.0", "causes in each quarter 1 1 0 0 1 0 0 1",
-		"like a.md 0.67 ± 0.47 0.33 ± 0.33", "LIN/new 0.33 ± 0.33 0.00 ± 0.33", "sweep 2 1.0 1.00 ± 1.00 1 1",
+		"0.67 ± 0.47 0.33 ± 0.33 like a.md", "0.33 ± 0.33 0.00 ± 0.33 LIN/new", "sweep 2 1.0 1.00 ± 1.00 1 1",
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %q in %s", want, out)

@@ -90,5 +90,5 @@ func (n *notes) addTo(m *message) {
 	n.Lock()
 	defer n.Unlock()
 	m.Options, m.Requests = n.options, n.requests
-	m.Positions = n.involved
+	m.Positions = append([]position(nil), n.involved...) // a goroutine of the operation may still change them
 }

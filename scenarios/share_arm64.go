@@ -1,3 +1,0 @@
-package scenarios
-
-const similarComment, otherSimilarComment = similarOnARM64, similarOnAMD64
