@@ -83,8 +83,8 @@ each future bug that breaks this rule, and so does --ignore. For the keys
 scenario, detail and with, see docs/continuous-integration.md.
 
 Exit codes: 0 pass, 1 violation, 2 a wrong flag or file or a program that does
-not build, 3 inconclusive, 4 not deterministic, 70 the
-harness failed or a run did not end.`,
+not build, 3 inconclusive, 4 not deterministic, 70 the harness failed or a run
+did not end.`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if f.typed, err = typedSeedFlag(cmd); err != nil {

@@ -41,7 +41,7 @@ The HTML page needs no network. Its links to seed files and viewer pages are
 relative, so keep it together with the store.
 
 The exit code is the verdict of the night, in every format: 0 green, 1 a finding
-counts, 3 the night is incomplete, 4 and 70 as in campaign.`,
+counts, 3 the night is incomplete, 2, 4 and 70 as in campaign.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 2 {
 				f.finding, args = args[1], args[:1]
