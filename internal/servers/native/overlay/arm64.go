@@ -71,6 +71,8 @@ func (l *library) addDetectorOfARM64() {
 		change{raceThunk, "#define load_g ", "#define load_g MOVD $runtime·simSavedG(SB), R11; MOVD (R11), g\n#define load_g_of_thread "},
 		change{"runtime/simrace.go", " && uint64(simRegisters[12]-simSystemStack) < simSystemStackSize", ""}, // simTrapOfC has checked that
 	)
+	// Go gives an address in the detector as the place of an atomic access, which has no name. Take the return address, as on amd64.
+	l.files[raceThunk] = strings.ReplaceAll(l.read(raceThunk), "MOVD\tR9, R2\t// pc", "MOVD\t0(RSP), R2")
 }
 
 // callGate puts the return address into R17, because many callers have no frame and keep their own in R30.
