@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"math"
+	"runtime"
+	"strings"
 	"testing"
 
 	"raftsim/scenarios"
@@ -27,7 +29,8 @@ const (
 // So the test also fails if one of 30 similar runs shows the recorded violation.
 //
 // Real servers and Go tests get as many similar runs as [shrink.Recheck] needs to rule out luck. If no number up to 1000 does,
-// as for a file without [scenarios.Expect.Similar], the test passes after 100 runs, and logs that it cannot tell.
+// as for a file without [scenarios.Expect.Similar], the test passes after 100 runs, and logs that it cannot tell. On arm64,
+// or with a file from there, it skips instead.
 func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	t.Helper()
 	f, err := cat.ParseSeedFile(t.Name(), []byte(text))
@@ -45,7 +48,7 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	switch {
 	case len(r.Result.Violations) > 0 || f.Expect.Verdict != scenarios.Violation || !cat.OtherBuild(f):
 	case shrink.Reseeds(cat, f.Case.Scenario):
-		recheck(t, cat, f, limit)
+		recheck(t, cat, f, limit, runtime.GOARCH == "arm64" || strings.Contains(text, " fail on arm64:"))
 	case len(f.Case.Overrides) > 0:
 		search := campaign.SearchOf(cat, f, similarRuns)
 		search.Workers = 1
@@ -62,8 +65,9 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 
 const similarRunFails = "the run passes with this build, but a similar run breaks %s: replay the seed file to get that run"
 
-// recheck applies the rule for a fix to a file of real servers or Go tests whose own run passes.
-func recheck(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l limit) {
+// recheck applies the rule for a fix to a file of real servers or Go tests whose own run passes. Released tests
+// pass if they cannot tell, but none of them has run on arm64.
+func recheck(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l limit, withARM64 bool) {
 	t.Helper()
 	search := campaign.SearchOf(cat, f, recheckedRuns)
 	needed := (&shrink.Comparison{Before: f.Expect.Similar}).Needed()
@@ -83,6 +87,8 @@ func recheck(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l li
 		t.Logf("passes now (%v)", now)
 	case err != nil && decides:
 		t.Errorf("too little time is left for %d similar runs (%v): raise -timeout", needed, now)
+	case withARM64:
+		t.Skipf("this case cannot tell on this architecture whether its bug is fixed (%v): replay the seed file for advice", now)
 	default:
 		t.Logf("the run passes, but this case cannot tell whether its bug is fixed (%v): replay the seed file for advice", now)
 	}

@@ -124,6 +124,9 @@ func TestExportedTest(t *testing.T) {
 	command(t, cli.ExitPass, "export old.seed --go -o sim/old_test.go", "can pass by luck")
 	edit("sim/old_test.go", "func Test", "func TestOld")
 	simrun(t, cli.ExitViolation, "replay lost.seed --measure")
+	must(0, os.WriteFile("arm.seed", []byte(strings.Replace(textOf("lost.seed"), "that fail:", "that fail on arm64:", 1)), 0o644))
+	command(t, cli.ExitPass, "export arm.seed --go -o sim/arm_test.go")
+	edit("sim/arm_test.go", "func Test", "func TestARM")
 	command(t, cli.ExitPass, "--server-arg=-cache=false export lost.seed --go -o sim/lost_test.go")
 	if text := string(must(os.ReadFile("sim/lost_test.go"))); !strings.Contains(text, `"../cluster.toml", "--server-arg=-cache=false")`) {
 		t.Error(text)
@@ -140,7 +143,11 @@ func TestExportedTest(t *testing.T) {
 	edit(serverFile, syncsNot, syncs)
 	if out := tool(t, true, test...); !strings.Contains(out, "passes now (before: 5 of ") || !strings.Contains(out, "cannot tell whether its bug is fixed") {
 		t.Errorf("want an answer only from the file with a share:\n%s", out)
+	} else if !strings.Contains(out, "--- SKIP: TestARM") {
+		t.Errorf("the share of another architecture gives an answer:\n%s", out)
 	}
+	simrun(t, cli.ExitInconclusive, "replay arm.seed --search 10", "cannot tell (before: not measured")
+	must(0, os.Remove("sim/arm_test.go"))
 	edit(serverFile, syncs, syncsNot)
 	if sweep.Long() {
 		fails("(LIN/not-linearizable), step")
