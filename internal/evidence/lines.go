@@ -33,7 +33,7 @@ func (v *Verdict) GapLines() (lines []string) {
 	return lines
 }
 
-// Unstruck returns the calls of the disk at which no server has lost power. v may be nil.
+// Unstruck returns the calls of the disk for which Counts.DiskCalls has no power loss. v may be nil.
 func (v *Verdict) Unstruck() (calls []string) {
 	if v != nil {
 		calls, _ = v.Counts.DiskCalls.names()

@@ -62,7 +62,7 @@ type Draw struct {
 // Of returns the draw of a seed.
 func Of(f *clusterfile.File, seed uint64, way Way) *Draw {
 	k := knobs(seed)
-	outage := k.between("lone fault", 0, 3)
+	outage := k.between("lone fault", 0, 3) // half of the seeds have a steady client, and half of these a lone fault
 	d := &Draw{
 		Way: way, Profile: k.profile(way), file: f, knobs: k,
 		QuietTenths:    k.between("quiet time", 0, 2),
