@@ -13,6 +13,12 @@ type Counts struct {
 	WithFaults  uint64 `json:"runs_with_faults,omitempty"` // their scenario draws faults
 	Struck      uint64 `json:"runs_struck,omitempty"`      // a fault struck the formed cluster
 	Faults      ByName `json:"faults,omitempty"`           // the same, by each kind of fault that can strike
+	// Disturbed counts the runs whose scenario draws no faults, and in which a fault of --set has struck.
+	Disturbed uint64 `json:"runs_disturbed,omitempty"`
+	// Unable has the faults that the user has named and the cluster cannot have: the name, and the reason in brackets.
+	Unable ByName `json:"cannot_strike,omitempty"`
+	// SameBuilds is not empty if upgrades are permitted and change nothing. It says what helps.
+	SameBuilds string `json:"same_builds,omitempty"`
 	// DiskCalls has the first mostDiskCalls places in the servers that have called the disk during the faults, if the file permits
 	// power losses. It counts the power losses while a goroutine stood still there.
 	DiskCalls ByName `json:"disk_calls,omitempty"`
@@ -71,6 +77,9 @@ type Counts struct {
 	// Unpassed has the skips that name a variable which the caller has set and not passed: the name as in Passed, a space and
 	// the variable.
 	Unpassed ByName `json:"unpassed,omitempty"`
+	// NotBegun has the runs that have ended with 0 before their first test, and did not skip: a sentence about the package, with
+	// advice. A sum has only the first MostSkipped.
+	NotBegun ByName `json:"not_begun,omitempty"`
 }
 
 // MostSkipped bounds Counts.Skipped, because reasons can differ in each run.
@@ -106,6 +115,9 @@ func (c *Counts) Add(other *Counts) {
 	c.WithFaults += other.WithFaults
 	c.Struck += other.Struck
 	c.Faults.merge(other.Faults)
+	c.Disturbed += other.Disturbed
+	c.Unable.merge(other.Unable)
+	c.SameBuilds = max(c.SameBuilds, other.SameBuilds)
 	c.DiskCalls.merge(other.DiskCalls)
 	c.DiskCalls = c.DiskCalls[:min(len(c.DiskCalls), mostDiskCalls)]
 	c.Waited += other.Waited
@@ -140,6 +152,8 @@ func (c *Counts) Add(other *Counts) {
 	c.Leaked = c.Leaked[:min(len(c.Leaked), MostLeaks)]
 	c.Unpassed.merge(other.Unpassed)
 	c.Unpassed = c.Unpassed[:min(len(c.Unpassed), mostTests)]
+	c.NotBegun.merge(other.NotBegun)
+	c.NotBegun = c.NotBegun[:min(len(c.NotBegun), MostSkipped)]
 }
 
 // One returns the count of a run for which something is true or not.

@@ -73,6 +73,9 @@ func (v *Verdict) thin(g Gap) { v.Thin = append(v.Thin, g) }
 
 func (v *Verdict) judgeTests(c *Counts) {
 	v.Sentence = fmt.Sprintf("%s of %s ran to their end, over all seeds", counted(c.Tests.Sum(), "test"), counted(uint64(len(c.Tests)), "package"))
+	if len(c.NotBegun) > 0 {
+		v.missing(Gap{Name: "not-begun", Text: c.NotBegun[0].Name})
+	}
 	if tests, variables := c.Withheld(); len(tests) > 0 {
 		text := tests[0] + " skips in every seed"
 		if len(tests) > 1 {
@@ -85,7 +88,7 @@ func (v *Verdict) judgeTests(c *Counts) {
 	}
 	if _, unfinished := c.TestsLeft.names(); len(unfinished) > 0 {
 		v.missing(Gap{Name: "tests-left", Text: "tests of " + list(unfinished) + " did not run to their end", Help: "mend the failure that cuts them off, or leave its test out with -skip"})
-	} else if c.Tests.Sum() == 0 {
+	} else if c.Tests.Sum() == 0 && len(c.NotBegun) == 0 {
 		v.missing(Gap{Name: "no-test", Text: "no test ran", Help: "check -run, -skip, -short and the build tags"})
 	}
 }
@@ -116,6 +119,17 @@ func (v *Verdict) judgeFaults(c *Counts) {
 		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "no fault struck the formed cluster", Help: "run more seeds, raise window, or permit other faults with survives under [faults]"})
 	case len(never) > 0:
 		v.thin(Gap{Name: "never-struck", Text: "never struck: " + list(never)})
+	}
+	_, unable := c.Unable.names()
+	unable = slices.DeleteFunc(unable, func(text string) bool {
+		fault, _, _ := strings.Cut(text, " (")
+		return c.Faults.Of(fault) > 0 // with --set
+	})
+	if len(unable) > 0 {
+		v.thin(Gap{Name: "cannot-strike", Text: "cannot strike this cluster: " + list(unable)})
+	}
+	if c.SameBuilds != "" {
+		v.missing(Gap{Name: "no-upgrade", Text: "both builds of the upgrade are the same program", Help: c.SameBuilds})
 	}
 }
 
@@ -198,11 +212,15 @@ func (v *Verdict) judgeTrial(c *Counts) {
 // sentenceOfServers gives the counts that apply.
 func sentenceOfServers(c *Counts) string {
 	parts := []string{fmt.Sprintf("%d of %s were answered", c.Answered.Sum(), counted(c.Asked.Sum(), "operation"))}
-	if c.WithFaults == 0 {
+	runs := c.WithFaults
+	if c.Disturbed > 0 { // --set applies to all runs
+		runs = c.Runs
+	}
+	if runs == 0 {
 		parts = slices.Insert(parts, 0, "no run had faults")
 	} else {
 		_, struck := c.Faults.names()
-		faults := fmt.Sprintf("%s of faults struck the formed cluster in %d of %s", counted(uint64(len(struck)), "kind"), c.Struck, counted(c.WithFaults, "run"))
+		faults := fmt.Sprintf("%s of faults struck the formed cluster in %d of %s", counted(uint64(len(struck)), "kind"), c.Struck, counted(runs, "run"))
 		parts = []string{faults, parts[0], counted(c.ReadBack, "write") + " read back after a fault"}
 	}
 	if _, struck := c.DiskCalls.names(); len(c.DiskCalls) > 0 {

@@ -33,7 +33,8 @@ const testHelp = `Sleeps cost nothing. A seed decides the order in which gorouti
 delays some of them at locks, channels, go statements and system calls. The first failure of a run gets a seed file, which is shrunk
 to the delays that it needs. Flags may have one dash, as those of go test do, and all words after -args go to the tests.
 A deadlock is a failure, and with -race so is a data race.
-After a panic, a hang or an exit, the other tests still run. If no test runs, or one cannot, the exit code is 3.
+After a panic, a hang or an exit, the other tests still run. The exit code is 3 if no package runs a test, if a test cannot run,
+or if TestMain exits before the tests, unless -short or a variable that you have not set is the reason.
 
 `
 

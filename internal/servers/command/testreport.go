@@ -104,7 +104,7 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 	}
 	undecided := res.Verdict == scenarios.Inconclusive && res.Evidence.Tests.Sum() > 0
 	p.undecided += evidence.One(undecided)
-	if p.left == "" && (undecided || res.Evidence.TestsLeft.Sum() > 0) {
+	if p.left == "" && (undecided || res.Evidence.TestsLeft.Sum() > 0 || len(res.Evidence.NotBegun) > 0) {
 		p.left = fmt.Sprintf("    seed %d: %s\n", run.Seed, sim.Printable(res.Undecided))
 	}
 	if p.Verbose {
@@ -248,7 +248,7 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 		switch {
 		case failures > 0:
 			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
-		case left > 0, len(withheld) > 0, campaign.Exceeds(p.undecided, runs, sim.Ratio{Num: 1, Den: 100}):
+		case left > 0, len(withheld) > 0, len(totals.Evidence.NotBegun) > 0, campaign.Exceeds(p.undecided, runs, sim.Ratio{Num: 1, Den: 100}):
 			end.Action, word, text = "fail", "open", "inconclusive after "+text
 		case runs == 0 && !s.Empty() && !s.Stopped:
 			end.Action, word, text = "fail", "open", "inconclusive: no seed ran"

@@ -143,9 +143,35 @@ func TestSkipOther(t *testing.T) {
 }
 `
 
+const gatedTests = `package gated
+
+import (
+	"flag"
+	"os"
+	"testing"
+)
+
+func TestMain(m *testing.M) {
+	if flag.Parse(); testing.Short() {
+		return
+	}
+	if os.Getenv("MINE_GATE") == "" {
+		println("no service")
+		os.Exit(0)
+	}
+	if _, err := os.Stat("/run/docker.sock"); err != nil {
+		println("no docker")
+		return
+	}
+	m.Run()
+}
+
+func TestGated(t *testing.T) { t.Error("it runs") }
+`
+
 func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 	buildsServers(t)
-	enterModule(t, map[string]string{"inner/a_test.go": unrunTests, "inner/testdata/one.txt": "1"})
+	enterModule(t, map[string]string{"inner/a_test.go": unrunTests, "inner/testdata/one.txt": "1", "gated/a_test.go": gatedTests})
 	compileOnce(t)
 	const test = "test ./inner --shrink 0 -count 2 -run Calm|"
 
@@ -187,6 +213,17 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		t.Setenv("MINE_MESSAGE", "1")
 		simrun(t, cli.ExitViolation, test+"Skip --env MINE_MESSAGE", "it runs")
 		simrun(t, cli.ExitPass, test+"Skip --env MINE_MESSAGE=")
+	})
+
+	t.Run("TestMain", func(t *testing.T) {
+		const both = test + "Gated ./gated "
+		simrun(t, cli.ExitPass, both, "none  mine/gated", "skipped TestMain: no service")
+		t.Setenv("MINE_GATE", "1")
+		simrun(t, cli.ExitPass, both+"-short", "none  mine/gated")
+		simrun(t, cli.ExitPass, both+"-skip Gated", "none  mine/gated")
+		simrun(t, cli.ExitInconclusive, both, "open  mine/gated", `"no service"`, "give --env MINE_GATE,")
+		simrun(t, cli.ExitInconclusive, both+"--env MINE_GATE --format junit --store gates", `errors="1"`, "no docker")
+		simrun(t, cli.ExitInconclusive, "report gates", "mine/gated exits with 0 before its first test", "no docker")
 	})
 
 	t.Run("rows", func(t *testing.T) {

@@ -194,6 +194,8 @@ func (w *world) outcome() *runs.Outcome {
 	if left, why := w.agenda.left(); left > 0 {
 		o.Evidence.TestsLeft.Add(name, left)
 		o.CutOff = why
+	} else if !w.failed && len(w.begun) == 0 && !w.output.ended {
+		o.CutOff = cmp.Or(w.countEarlyEnd(&o.Evidence, w.output.last.Text), "no test ran")
 	} else if counts.Passed+counts.Failed == 0 {
 		o.CutOff = "no test ran"
 	} else if w.leftUnjudged && w.flags.Leaks {
