@@ -85,10 +85,11 @@ func (s *System) Permits(p sim.Purpose) bool {
 }
 
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
-// have the effects of choices. No run depends on Role.LeadsUntil or verb.notJudged.
+// have the effects of choices. No run depends on the fields of the last line.
 var placeFields = []string{
 	"File.captures", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
-	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Role.LeadsUntil", "verb.notJudged",
+	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds",
+	"Role.LeadsUntil", "verb.notJudged", "File.Named", "Role.InheritsVersion",
 }
 
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.

@@ -1,11 +1,15 @@
 package cluster
 
 import (
+	"fmt"
+	"reflect"
 	"slices"
 
 	"raftsim/faults"
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/draw"
+	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -21,12 +25,17 @@ func (w *world) evidence() evidence.Counts {
 	}
 	for i, count := range w.felt() {
 		name, struck := allFamilies[i].name, formed && count > w.struckBefore[i]
-		if struck || c.WithFaults > 0 && w.canStrike(name) {
+		if struck || c.WithFaults > 0 && slices.Contains(w.file.Survives, name) && obstacle(w.file, name) == "" {
 			c.Faults.Add(name, evidence.One(struck))
 		}
 		if struck && name != "aimed" {
 			c.Struck = 1
 		}
+	}
+	if c.WithFaults > 0 {
+		w.system.addUntestable(&c)
+	} else {
+		c.Disturbed = evidence.One(w.faultsSoFar() > 0)
 	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
 	if permits(w.file, faults.PurposePowerAt) {
@@ -41,24 +50,81 @@ func (w *world) evidence() evidence.Counts {
 	return c
 }
 
-// canStrike reports whether the file permits a family of faults, and has what that needs.
-func (w *world) canStrike(family string) bool {
+// obstacle returns why a family of faults can never strike the cluster, or "".
+func obstacle(f *clusterfile.File, family string) string {
 	const fewestForRot = 3
-	f := w.file
 	switch {
-	case !slices.Contains(f.Survives, family):
-		return false
-	case family == "upgrade":
-		return f.Upgrades()
-	case family == "torn":
-		return permits(f, faults.PurposePowerAt)
-	case family == "rot":
-		return slices.Max(f.ServerCounts()) >= fewestForRot
+	case family == "upgrade" && !f.Upgrades():
+		return "needs the key upgrade or " + clusterfile.FlagUpgrade
+	case family == "torn" && !permits(f, faults.PurposePowerAt):
+		return "needs the fault power"
+	case family == "rot" && slices.Max(f.ServerCounts()) < fewestForRot:
+		return fmt.Sprintf("needs at least %d servers", fewestForRot)
 	case family == "aimed":
-		_, some := drawBlow(f, new(sim.Words), draw.NoFocus)
-		return some
+		if _, some := drawBlow(f, new(sim.Words), draw.NoFocus); !some {
+			return "needs a fault that it can aim, such as kill"
+		}
 	}
-	return true
+	return ""
+}
+
+// addUntestable adds the faults that the user has asked for, and that no run can test.
+func (s *System) addUntestable(c *evidence.Counts) {
+	f := s.file
+	for _, name := range f.Survives {
+		if why := obstacle(f, name); why != "" && slices.Contains(f.Named, name) {
+			c.Unable.Add(name+" ("+why+")", 1)
+		}
+	}
+	if !f.Upgrades() || !slices.Contains(f.Survives, "upgrade") {
+		return
+	}
+	same := slices.DeleteFunc(slices.Clone(f.Roles), func(r *clusterfile.Role) bool { return len(r.Builds) == 1 })
+	upgraded := len(same)
+	same = slices.DeleteFunc(same, s.upgradeChanges)
+	switch {
+	case len(same) < upgraded: // a release need not change each kind of server
+		for _, r := range same {
+			c.Unable.Add("upgrade of "+r.Name+" (both builds are the same program)", 1)
+		}
+	case slices.ContainsFunc(same, func(r *clusterfile.Role) bool { return r.InheritsVersion }):
+		c.SameBuilds = `the upgrade inherits the key version; for the code of your folder or go.mod, write upgrade = { version = "" }`
+	default:
+		c.SameBuilds = "name another build with the key upgrade or " + clusterfile.FlagUpgrade + ", or leave the fault upgrade out"
+	}
+}
+
+// upgradeChanges reports whether the second build of a kind has another program than the first, or other arguments, variables or files.
+func (s *System) upgradeChanges(r *clusterfile.Role) bool {
+	first, second := s.binaries[r][0], s.binaries[r][1]
+	// Only the first build has the counters of Cover, so the sources must tell.
+	sources := slices.Clone(r.Builds)
+	for i := range sources {
+		b := &sources[i]
+		b.Cover, b.CoverPackages, b.Version = false, "", s.binaries[r][i].Version
+	}
+	if first.Hash != second.Hash && !(r.Builds[0].Cover && reflect.DeepEqual(sources[0], sources[1])) {
+		return true
+	}
+	if first.Version == second.Version { // texts follow only the version
+		return false
+	}
+	place := s.file.TrialPlace()
+	place.Joined = true
+	for i := range slices.Max(s.file.ServerCounts()) {
+		place.Proc = sim.ProcID(i + 1)
+		for _, text := range slices.Concat(r.TextsOfStart(), s.serverArgs) {
+			expand := func(b *native.Binary) string {
+				place.Release = native.ReleaseOf(b.Version)
+				expanded, _ := place.Expand(text) // the reader has seen all errors
+				return expanded
+			}
+			if expand(first) != expand(second) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // leaders counts how often another server has taken over in the formed cluster.

@@ -196,7 +196,7 @@ func (f *File) pin(name, value string) error {
 }
 
 func (f *File) chooseFaults(list string) error {
-	f.Survives = nil
+	f.Survives, f.Named = nil, strings.Split(list, ",")
 	for name := range strings.SplitSeq(list, ",") {
 		if name == "all" {
 			f.Survives = slices.Clone(f.faults.Names)
@@ -218,7 +218,7 @@ func (f *File) chooseBuild(flag, value string) error {
 	for _, r := range f.UnderTest() {
 		source := r.Builds[0]
 		own := source.Module == "" && strings.HasPrefix(source.Package, ".")
-		source.Version, source.Checkout = "", ""
+		source.Version, source.Checkout, r.InheritsVersion = "", "", false
 		switch {
 		case flag == FlagCheckout && own:
 			source.Dir = value

@@ -111,3 +111,12 @@ func TestTextsByVersion(t *testing.T) {
 		}
 	}
 }
+
+func TestUpgradeToAFolderNamesTheInheritedVersion(t *testing.T) {
+	text := strings.Replace(threeKinds, `upgrade = { version = "v1.3.0" }`, "version = 'v1.0.0'\nupgrade = { package = './db' }", 1)
+	const want = `:6: server.upgrade.package: a folder has no versions, but the upgrade inherits version = "v1.0.0": add version = ""`
+	if _, err := Parse(FileName, []byte(text), testFaults); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+	mustParse(t, strings.Replace(text, "'./db'", "'./db', version = ''", 1))
+}

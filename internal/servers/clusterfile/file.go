@@ -37,6 +37,7 @@ type File struct {
 	Date                      int64         // the start of a run, in nanoseconds since 1970
 	Work                      time.Duration // the virtual time that all programs may work between two answers
 	Survives                  []string      // names of families
+	Named                     []string      // the words of survives or FlagFaults
 	Disk                      files.Model
 	LaterPOSIX                bool          // some runs change to the model posix once a server serves
 	Progress                  time.Duration // 0 without the key
@@ -135,7 +136,9 @@ func (f *File) readFaults(t table) {
 		}
 		return names
 	}
-	if f.Survives = named("survives"); !t.has("survives") {
+	f.Named = named("survives")
+	f.Survives = slices.Clone(f.Named)
+	if !t.has("survives") {
 		f.Survives = slices.Clone(f.faults.Names)
 	}
 	except := named("except")

@@ -33,6 +33,8 @@ type Role struct {
 	MayRecover  Permission
 	// NewMemberArgs are the further arguments of a server that this operator has replaced.
 	NewMemberArgs []string
+	// InheritsVersion says that the upgrade has the version of the first build, because it names no other.
+	InheritsVersion bool
 }
 
 // Permission is the value of a key that excuses something: always, or with one of some parts of lines.
@@ -96,6 +98,7 @@ func (f *File) readRole(file, t table, word string) *Role {
 			t.fail("upgrade", `must name another build, like { version = "v1.2.3" }`)
 		}
 		r.Builds = append(r.Builds, f.readSource(upgrade, r.Builds[0]))
+		r.InheritsVersion = r.Builds[0].Version != "" && !upgrade.has("version")
 	}
 	if after := t.text("after", ""); t.has("after") {
 		if r.After = f.role(after); r.After == nil && word == "server" {
@@ -195,6 +198,9 @@ func (f *File) readSource(t table, s native.Source) native.Source {
 	if strings.HasPrefix(s.Package, "-") || strings.Contains(s.Package, "@") {
 		t.fail("package", `must be a folder or an import path; a version has its own key, like version = "v1.2.3"`)
 	} else if s.Version != "" && s.Module == "" && strings.HasPrefix(s.Package, ".") {
+		if !t.has("version") {
+			t.fail("package", `a folder has no versions, but the upgrade inherits version = %q: add version = "" to it`, s.Version)
+		}
 		t.fail("version", `needs an import path as the package, or the key module; a folder has no versions`)
 	}
 	return s

@@ -1,0 +1,77 @@
+package cluster
+
+import (
+	"strings"
+	"testing"
+
+	"raftsim/internal/evidence"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/native"
+)
+
+// gapsOf returns the lines about the faults that a system cannot test.
+func gapsOf(s *System) string {
+	c := evidence.Counts{Runs: 1, Answered: evidence.ByName{{Name: "get", Count: 1}}}
+	s.addUntestable(&c)
+	return strings.Join(evidence.Judge(&c).GapLines(), "\n")
+}
+
+func TestUpgradeToTheSameProgram(t *testing.T) {
+	const (
+		same      = "no evidence: both builds of the upgrade are the same program: "
+		other     = same + "name another build"
+		inherited = same + `the upgrade inherits the key version; for the code of your folder or go.mod, write upgrade = { version = "" }`
+		released  = "module = 'example.com/db'\nversion = 'v1.0.0'\n"
+		here      = "upgrade = { dir = '.' }\n"
+	)
+	a, b := native.Binary{Hash: "a"}, native.Binary{Hash: "b"}
+	for _, c := range []struct {
+		keys, flag string
+		second     native.Binary
+		cover      bool
+		want       string
+	}{
+		{keys: here, second: a, want: other},
+		{keys: here, second: b},
+		{keys: here, second: a, flag: "--faults=kill"},
+		{keys: released + here, second: a, want: inherited},
+		{keys: released + "upgrade = { version = 'v1.0.0' }", second: a, want: other},
+		{keys: released + here, second: a, flag: "--upgrade-version=v1.0.0", want: other},
+		{keys: here, second: b, cover: true, want: other},
+		{keys: "upgrade = { dir = 'new' }", second: b, cover: true},
+		{keys: here + "env = { A = '${before v2.0.0 old}' }", second: native.Binary{Hash: "a", Version: "v1.0.0"}},
+		{keys: here + "env = { A = '${before v0.1.0 old}' }", second: native.Binary{Hash: "a", Version: "v1.0.0"}, want: other},
+		{keys: here + "[[server]]\nname = 'proxy'\npackage = './proxy'\n" + here, second: a, want: "thin evidence: cannot strike this cluster: upgrade of server (both"},
+	} {
+		s := configured(t, "server: "+c.keys)
+		f := s.file
+		choices, err := f.ParseChoices(strings.Fields(c.flag))
+		if err != nil || f.Choose(choices) != nil {
+			t.Fatal("wrong flag", c.flag)
+		}
+		if c.cover {
+			s.Cover("")
+		}
+		s.binaries = map[*clusterfile.Role][]*native.Binary{f.Roles[0]: {&a, &c.second}, f.Roles[1]: {&a, &b}}
+		if got := gapsOf(s); !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%q %s, cover %v: got %q, want %q", c.keys, c.flag, c.cover, got, c.want)
+		}
+	}
+}
+
+func TestNamedFaultsThatCannotStrike(t *testing.T) {
+	for change, want := range map[string]string{
+		"":                           "",
+		"--faults=all":               "",
+		"faults: except = ['power']": "",
+		"--faults=torn,power,aimed":  "",
+		"faults: survives = ['rot']\nexcept = ['rot']": "",
+		"--faults=rot,kill":                            "rot (needs at least 3 servers)",
+		"--faults=upgrade":                             "upgrade (needs the key upgrade or --upgrade-version)",
+		"faults: survives = ['torn', 'aimed']":         "aimed (needs a fault that it can aim, such as kill), torn (needs the fault power)",
+	} {
+		if got := strings.TrimPrefix(gapsOf(configured(t, change)), "thin evidence: cannot strike this cluster: "); got != want {
+			t.Errorf("%s: got %q, want %q", change, got, want)
+		}
+	}
+}
