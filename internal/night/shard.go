@@ -271,6 +271,28 @@ func (s *Shard) earlierStates() map[string]store.State {
 	return states
 }
 
+// Repeats returns an earlier night that has run the seeds of this one on the same build, or "".
+func (s *Shard) Repeats() string {
+	h, err := s.store.History(store.Expect{Night: s.Night})
+	if err != nil { // Open has checked the name of the night
+		return ""
+	}
+	seeds := s.config.Seeds
+	for _, n := range h.Nights[:len(h.Nights)-1] {
+		for _, p := range n.Plans {
+			old, err := campaign.ParseRange(p.Seeds)
+			if err != nil || p.Build.Hash != s.plan.Build.Hash || !slices.Equal(p.Scenarios, s.plan.Scenarios) || seeds.First < old.First {
+				continue
+			}
+			ran := p.Tally.Total().Judged() / uint64(max(len(p.Scenarios), 1))
+			if seeds.Last-old.First < ran || seeds == old && ran > 0 && s.plan.Time > 0 && s.plan.Time <= p.Time {
+				return n.Name
+			}
+		}
+	}
+	return ""
+}
+
 // skip notes files that could not be used.
 func (s *Shard) skip(files []store.Skipped) {
 	for _, f := range files {

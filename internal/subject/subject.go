@@ -43,6 +43,7 @@ type Request struct {
 type Campaign struct {
 	Open               func(Request) (*Subject, error) // replaces Source.Open
 	Seeds              campaign.Range
+	Random             bool // a store moves Seeds, as for --seeds random
 	Time, Shrink, Hang time.Duration
 	MaxInconclusive    sim.Ratio
 	StopAt             []string

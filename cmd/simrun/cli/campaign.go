@@ -130,6 +130,9 @@ func (a *app) campaignOfSource(c subject.Campaign) error {
 	f := &a.campaignFlags
 	f.config.Seeds, f.share, f.stopAt = c.Seeds, c.MaxInconclusive, c.StopAt
 	f.time, f.shrink, f.hang = c.Time, c.Shrink, c.Hang
+	if c.Random {
+		f.seeds = campaign.RandomSeed
+	}
 	if err := cmp.Or(a.checkFlags(a.cmd), f.store.check(a.cmd)); err != nil {
 		return err
 	}

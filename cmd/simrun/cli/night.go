@@ -156,8 +156,11 @@ func (a *app) portableHints(string) campaign.Hints {
 // writeStart says on stderr which night this is, and where it goes on.
 func (n *storedCampaign) writeStart() {
 	a, f := n.app, n.flags
-	if n.Random {
+	if n.Random && (!a.quiet || a.subject.Reporter == nil) {
 		fmt.Fprintf(a.err, "drawn for this night and build: --seeds %s\n", f.config.Seeds)
+	}
+	if !a.quiet {
+		fmt.Fprint(a.err, n.repetitionNote())
 	}
 	text := fmt.Sprintf("night %s, build %s", n.Night, n.Build())
 	switch before := n.Resumed; {
@@ -172,6 +175,17 @@ func (n *storedCampaign) writeStart() {
 	if f.config.Shard.Count > 1 && f.store.build == "" && night.HasPaths() && !a.quiet {
 		wrap(a.err, "", "  ", "All shards must be of one build: run copies of one program, or compile it with -trimpath.")
 	}
+}
+
+// repetitionNote returns a line if a night of Go tests has no new seeds, or "".
+func (n *storedCampaign) repetitionNote() string {
+	if n == nil || n.Random || n.app.subject.Reporter == nil {
+		return ""
+	}
+	if earlier := n.Repeats(); earlier != "" {
+		return "this night repeats the seeds of night " + earlier + " on the same build: for new seeds, give --seed random\n"
+	}
+	return ""
 }
 
 // end completes the store after the runs, and sets the exit code. failed is the error of the campaign.

@@ -44,6 +44,9 @@ func (a *app) useReporter(f *campaignFlags, show *progress) {
 // endReporter is reportCampaign for a subject with a reporter.
 func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	var notes, text strings.Builder
+	if a.quiet { // stderr has not got it
+		notes.WriteString(f.night.repetitionNote())
+	}
 	writeAllFurther(&notes, s)
 	writeNotes(&notes, "", slices.Concat(
 		findingNotes("no seed file, because there are too many messages:", s.Surplus), knownNotes(s), a.messages.hiddenNotes(s),

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -19,7 +18,6 @@ import (
 	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 
@@ -89,10 +87,6 @@ func (t *testCommand) ownFiles() (all []os.FileInfo) {
 
 func (t *testCommand) campaignSettings() subject.Campaign {
 	c := t.campaign
-	c.Seeds = campaign.Range{First: t.seed, Last: t.seed + t.runs - 1}
-	if c.Time != 0 && !t.cmd.Flags().Changed("runs") {
-		c.Seeds.Last = math.MaxUint64
-	}
 	// A run without a test is inconclusive. The command is so only if all its runs are, or if a run has left tests.
 	c.MaxInconclusive = sim.Ratio{Num: 999_999, Den: 1_000_000}
 	c.Quiet = t.json // readers of these events take each line on stderr for an error

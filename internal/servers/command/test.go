@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,6 +23,7 @@ import (
 type testCommand struct {
 	flags                 gotest.Flags
 	native, verbose, json bool
+	seeds                 string // as typed
 	seed, runs            uint64
 	campaign              subject.Campaign
 	runCampaign           func(subject.Campaign) error
@@ -81,12 +84,12 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 	}
 	flags := t.cmd.Flags()
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		long := map[string]string{"v": "verbose", "h": "help", "count": "runs", "p": "workers"} // Go's flags take --v too
+		long := map[string]string{"v": "verbose", "h": "help", "count": "runs", "p": "workers", "seeds": "seed"} // Go's flags take --v too
 		return pflag.NormalizedName(cmp.Or(long[name], name))
 	})
 	t.flags.Add(flags)
 	flags.BoolVar(&t.native, "native", false, "run the tests on the simulated Linux of real servers")
-	flags.Uint64Var(&t.seed, "seed", 1, "the first seed")
+	flags.StringVar(&t.seeds, "seed", "1", "the first `seed`: a number, a commit hash, or random; or a range A-B; --seeds is the same")
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
 	flags.DurationVar(&t.campaign.Time, "time", 0, "start no new seed after this long; without --runs, only this ends the command")
 	flags.DurationVar(&t.campaign.Shrink, "shrink", usualShrink, "search this long for a smaller case of each failure; 0 for no search")
@@ -148,8 +151,8 @@ func (t *testCommand) run(wasm *WebAssembly) error {
 			return fmt.Errorf("--%s %q: must be %s: %s", idle.name, value, strings.Join(idle.values, " or "), idle.why)
 		}
 	}
-	if t.runs < 1 || t.seed+t.runs-1 < t.seed {
-		return errors.New("--runs must be above 0, and the last seed below 2^64")
+	if err := t.readSeeds(); err != nil {
+		return err
 	}
 	if wasm == nil || t.native {
 		return t.runNative()
@@ -168,6 +171,42 @@ func (t *testCommand) run(wasm *WebAssembly) error {
 		return err
 	}
 	return (&tester{testCommand: t, engine: wasm.Tests}).testAll(packages)
+}
+
+// readSeeds sets the first seed, the number of runs, and the seeds of the campaign.
+func (t *testCommand) readSeeds() error {
+	changed, c := t.cmd.Flags().Changed, &t.campaign
+	c.Random = strings.EqualFold(t.seeds, campaign.RandomSeed)
+	draws := c.Random && !changed("store")
+	given, err := campaign.ParseRange(t.seeds)
+	hasLast := err == nil && strings.Contains(strings.TrimSuffix(t.seeds, "-"), "-")
+	switch number, notNumber := strconv.ParseUint(t.seeds, 0, 64); {
+	case notNumber == nil: // in each spelling of Go
+		t.seed = number
+	case draws && changed("shard"):
+		return errors.New("--seed random: each shard would draw other seeds: give all shards the same number, or --store and --night")
+	case c.Random:
+		t.seed = campaign.DrawSeed() // a store replaces it
+	case err != nil:
+		return fmt.Errorf("--seed %q: must be a number below 2^64, a commit hash, random, or a range like 1-100", t.seeds)
+	case hasLast && changed("runs") && t.runs != given.Last-given.First+1:
+		return fmt.Errorf("--seed %s and --runs %d give different numbers of seeds: leave one out", t.seeds, t.runs)
+	case changed("runs"):
+		t.seed = given.First
+	default:
+		t.seed, t.runs = given.First, given.Last-given.First+1
+	}
+	if t.runs < 1 || t.seed+t.runs-1 < t.seed {
+		return errors.New("--runs must be above 0, and the last seed below 2^64")
+	}
+	c.Seeds = campaign.Range{First: t.seed, Last: t.seed + t.runs - 1}
+	if c.Time != 0 && !changed("runs") && !hasLast {
+		c.Seeds.Last = math.MaxUint64
+	}
+	if draws && !t.json {
+		fmt.Fprintf(t.cmd.ErrOrStderr(), "drawn: --seeds %s\n", c.Seeds)
+	}
+	return nil
 }
 
 // repetition returns the command that makes one run again.

@@ -36,6 +36,9 @@ func TestGoSpellingOfFlags(t *testing.T) {
 	simrun(t, 0, "help test", "--runs")
 	simrun(t, 2, "test --timeuot 3", "did you mean --timeout?")
 	simrun(t, 2, "test -bench=.", "unknown flag: --bench")
+	simrun(t, 2, "test --seed random --shard 1/2", "each shard would draw other seeds")
+	simrun(t, 2, "test --seed x", "a commit hash")
+	simrun(t, 2, "test --seeds 1-3 -count 2", "different numbers of seeds")
 	simrun(t, 2, "test -runs 0", "must be above 0")
 	simrun(t, 2, "--cluster . test", "test takes no --cluster")
 }

@@ -226,6 +226,25 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		simrun(t, cli.ExitInconclusive, "report gates", "mine/gated exits with 0 before its first test", "no docker")
 	})
 
+	t.Run("seeds", func(t *testing.T) {
+		const calm, night = "test ./inner -run Calm -v ", "-count 2 --store seeds --night "
+		simrun(t, cli.ExitPass, calm+"--seed 4f2a9c1", "SEED  83012033")
+		simrun(t, cli.ExitPass, calm+"--seeds 7-9", "SEED  9", "3 seeds")
+		simrun(t, cli.ExitPass, calm+"--seed random", "drawn: --seeds ")
+		simrun(t, cli.ExitPass, calm+night+"a")
+		simrun(t, cli.ExitPass, calm+night+"b", "repeats the seeds of night a on the same build: for new seeds, give --seed random")
+		if out := simrun(t, cli.ExitPass, calm+night+"c --seed 2"); strings.Contains(out, "repeats") {
+			t.Error(out)
+		}
+		drawn := regexp.MustCompile(`drawn for this night and build: --seeds \d+-\d+`)
+		first := drawn.FindString(simrun(t, cli.ExitPass, calm+night+"d --seeds random --shard 1/2", "drawn for"))
+		simrun(t, cli.ExitPass, calm+night+"d --seed random --shard 2/2", first)
+		simrun(t, cli.ExitPass, calm+night+"d --seed random --shard 2/2", first, "has ended before")
+		if out := simrun(t, cli.ExitPass, calm+night+"e --seed random"); strings.Contains(out, first) {
+			t.Error(out)
+		}
+	})
+
 	t.Run("rows", func(t *testing.T) {
 		const table = test + "Table --known known.toml"
 		entries := regexp.MustCompile(`(?m)^  (\[\[known|finding|detail|reason).*\n`)
