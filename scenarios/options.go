@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/faults"
+	"raftsim/internal/seedflags"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -123,6 +124,8 @@ func (o *Options) validateTiming() error {
 		return bad("cluster.heartbeat_interval", "%v: must be below keep_alive (%v)", c.HeartbeatInterval, c.KeepAlive)
 	case n.Delay <= 0 || n.Spread < 0:
 		return bad("network.delay", "the delay must be above 0 and the spread at least 0, not %v and %v", n.Delay, n.Spread)
+	case o.hasRealServers():
+		return o.validateRealTimes()
 	case registerAtSites && 2*roundTrip > c.ElectionTimeout:
 		return bad("network.round_trips", "the longest calm round trip (%v) must be at most half of cluster.election_timeout (%v)", roundTrip, c.ElectionTimeout)
 	case !registerAtSites && c.HeartbeatInterval <= roundTrip:
@@ -133,6 +136,22 @@ func (o *Options) validateTiming() error {
 		return bad("disk.sync_latency", "%v: must be at least 0", d.SyncLatency)
 	case d.SyncLatency > c.ElectionTimeout || d.SyncLatency > 0 && 2*(2*d.SyncLatency+roundTrip) > c.ElectionTimeout:
 		return bad("disk.sync_latency", "%v: two syncs and a round trip (%v) must take at most half of the election timeout (%v)", d.SyncLatency, roundTrip, c.ElectionTimeout)
+	}
+	return nil
+}
+
+// hasRealServers reports whether the servers have their own heartbeats and elections, so that those of Cluster limit nothing.
+func (o *Options) hasRealServers() bool { return o.Workload.Application == seedflags.RealServers }
+
+// validateRealTimes only keeps sums of times from overflowing.
+func (o *Options) validateRealTimes() error {
+	switch n, d := &o.Network, &o.Disk; {
+	case max(n.Delay, n.Spread) > time.Hour:
+		return bad("network.delay", "the delay and the spread must be at most 1h, not %v and %v", n.Delay, n.Spread)
+	case d.SyncLatency < 0 || d.SyncLatency > time.Hour:
+		return bad("disk.sync_latency", "%v: must be 0s to 1h", d.SyncLatency)
+	case d.SyncPerByte < 0 || d.SyncPerByte > time.Second:
+		return bad("disk.sync_per_byte", "%v: must be 0s to 1s", d.SyncPerByte)
 	}
 	return nil
 }
@@ -150,7 +169,7 @@ const smallMessage = 100
 // validateCosts refuses costs that would delay heartbeats or elections too much.
 func (o *Options) validateCosts() error {
 	c, n, d := &o.Cluster, &o.Network, &o.Disk
-	if err := (limit{"network.bandwidth", n.Bandwidth, "bytes per second", 0, 1 << 40}).check(); err != nil {
+	if err := (limit{"network.bandwidth", n.Bandwidth, "bytes per second", 0, 1 << 40}).check(); err != nil || o.hasRealServers() {
 		return err
 	}
 	switch {

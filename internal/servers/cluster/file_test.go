@@ -98,3 +98,22 @@ func TestIncompleteFiles(t *testing.T) {
 		}
 	}
 }
+
+// Real servers have their own heartbeats and elections.
+func TestSlowLinksAndDisksAreValid(t *testing.T) {
+	cat := catalogueOf(t, &System{file: mustParse(t, sample(t))})
+	for option, valid := range map[string]bool{
+		"network.delay=150ms": true, "network.round_trips=2ms 160ms; 160ms": true, "network.bandwidth=500": true,
+		"disk.sync_latency=2s": true, "disk.sync_per_byte=5ms": true,
+		"network.delay=0s": false, "network.spread=2h": false, "network.bandwidth=-1": false,
+		"disk.sync_latency=-1s": false, "disk.sync_latency=2h": false, "disk.sync_per_byte=2s": false,
+	} {
+		c, err := cat.Case("calm", 1)
+		if err != nil || c.Options.Set(option) != nil {
+			t.Fatal(option, err)
+		}
+		if err := c.Options.Validate(); (err == nil) != valid {
+			t.Errorf("%s: got %v", option, err)
+		}
+	}
+}
