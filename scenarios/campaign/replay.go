@@ -71,8 +71,8 @@ type Replayed struct {
 	Unasked    int      // number of choices that were not needed, because the run took another path
 	Lost       []string // the lines of the faults that found no subject, at most ten
 	// Idle has the lines of the other faults that changed nothing, such as the crash of a server that was
-	// down. They do not count for Outcome: a recorded run may have such faults. It is empty if
-	// RunOptions.Subjects was set.
+	// down. They do not count for Outcome: a recorded run may have such faults. If RunOptions.Subjects
+	// was set, it has only the faults that can never have an effect.
 	Idle []string
 	// Similar is set by Recheck, or nil.
 	Similar *shrink.Comparison
@@ -80,6 +80,7 @@ type Replayed struct {
 	Gone []string
 
 	absent string // the result of absentTest
+	futile string // why a fault can have no effect; see scenarios.Description.Futile
 }
 
 // effects says for each timed fault whether it has changed anything.
@@ -117,6 +118,8 @@ func (r *Replayed) Summary() string {
 		return r.String() + ": passes, but " + missed
 	case r.Missed > 0 && r.Result.Verdict != scenarios.Violation:
 		return r.String() + "; " + missed
+	case r.futile != "" && r.Result.Verdict != scenarios.Violation:
+		return r.String() + "; a fault had no effect: " + r.futile
 	}
 	return r.String()
 }
@@ -138,7 +141,13 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 	}
 	unstated := f.Expect.Verdict == scenarios.Unstated
 	r := &Replayed{Result: res, Unstated: unstated, SameDigest: !unstated && res.Digest == f.Expect.Digest}
+	system, _ := cat.Describe(f.Case.Scenario) // it has made a run
 	for i, d := range f.Case.Overrides {
+		remark := ""
+		if system.Futile != nil && system.Futile(d) != "" {
+			r.futile = system.Futile(d)
+			remark, took[d.Key] = " // "+r.futile, false
+		}
 		all, none := &r.Choices, &r.Unasked
 		if v.Spec(d.Key.Purpose()).Fault {
 			all, none = &r.Faults, &r.Missed
@@ -147,10 +156,10 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 		if res.Hits[i] == 0 {
 			*none++
 			if none == &r.Missed && len(r.Lost) < 10 {
-				r.Lost = append(r.Lost, v.Line(d))
+				r.Lost = append(r.Lost, v.Line(d)+remark)
 			}
 		} else if yes, known := took[d.Key]; known && !yes && all == &r.Faults {
-			r.Idle = append(r.Idle, v.Line(d))
+			r.Idle = append(r.Idle, v.Line(d)+remark)
 		}
 	}
 	r.Outcome, r.Gone = outcome(f.Expect, res, r.Missed), goneFunctions(cat, f.Case, res.Hits)

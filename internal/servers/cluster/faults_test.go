@@ -240,6 +240,33 @@ func TestSmallServersGetFaultsAtTheirSyncs(t *testing.T) {
 	}
 }
 
+func TestReplaySaysThatTheLeaderIsUnknown(t *testing.T) {
+	const why = "no server has the key leads"
+	for _, c := range []struct {
+		key, line string
+		futile    bool
+	}{
+		{line: "aim-power #0 = at 500ms for 100ms leader", futile: true},
+		{line: "at-send #0 = at 500ms for 100ms kill leader after 2ms", futile: true},
+		{line: "at-send #0 = at 500ms for 100ms kill itself after 2ms"},
+		{line: "aim-power #0 = at 500ms for 100ms leader", key: "leads = { log = 'serves' }"},
+	} {
+		s := systemOf(t, "", "#server", c.key)
+		cat := catalogueOf(t, s)
+		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, time.Second, c.line)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := campaign.Replay(cat, file, scenarios.RunOptions{}, time.Minute)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Outcome != campaign.PassesNow || strings.Contains(r.Summary(), why) != c.futile || strings.Contains(strings.Join(r.Idle, ""), why) != c.futile {
+			t.Errorf("%s, %s: %s; without an effect: %q", c.key, c.line, r.Summary(), r.Idle)
+		}
+	}
+}
+
 func TestEvidenceOfFaultsInACalmScenario(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
 		{want: "no run had faults"},

@@ -179,7 +179,7 @@ const findingsOfARule = 32
 func (s *System) Describe() scenarios.Description {
 	return scenarios.Description{
 		Records: true, Chaotic: true, Simpler: simplerFaults, EndsEarly: true, ListsOperations: true,
-		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Drawn: s.drawn, Flags: slices.Concat(s.pathFlag, s.Flags()),
+		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Futile: s.futile, Drawn: s.drawn, Flags: slices.Concat(s.pathFlag, s.Flags()),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(),
 	}
 }

@@ -254,6 +254,21 @@ func checkDisturbance(f *clusterfile.File, v *sim.Vocabulary, d sim.Disturbance,
 	return faults.Check(d, present)
 }
 
+// futile is a scenarios.Description.Futile. checkDisturbance accepts these lines, because stored files may have them.
+func (s *System) futile(d sim.Disturbance) string {
+	atLeader := false
+	switch d.Key.Purpose() {
+	case faults.PurposeAimIsolate, faults.PurposeAimCrash, faults.PurposeAimPower, faults.PurposeAimPause, faults.PurposeAimStall:
+		atLeader = true
+	case purposeAimed, purposeAtSend:
+		atLeader = aimOf(d.Value).target == targetLeader
+	}
+	if !atLeader || d.Value.Calm() || s.file.LogsLeader() {
+		return ""
+	}
+	return "the leader is unknown, because no server has the key leads in " + s.file.Path
+}
+
 func serverIDs(count int) (ids []sim.ProcID) {
 	for i := range count {
 		ids = append(ids, sim.ProcID(i+1))
