@@ -8,10 +8,11 @@ type Difference struct{ Key, Value, Default string }
 
 // Differences returns the options that differ from their defaults, in the order of the seed file.
 func (o Options) Differences() (all []Difference) {
-	defaults := optionLines(Defaults())
-	for i, l := range optionLines(o) {
-		if l.value != defaults[i].value {
-			all = append(all, Difference{Key: l.key, Value: l.value, Default: defaults[i].value})
+	defaults := Defaults()
+	for _, key := range fieldtags.Differing(o, defaults) {
+		d := Difference{Key: key, Value: optionValue(o, key), Default: optionValue(defaults, key)}
+		if d.Value != d.Default { // a nil list and an empty one have the same text
+			all = append(all, d)
 		}
 	}
 	return all

@@ -330,22 +330,19 @@ func wanted(key string) string {
 	case "masks":
 		return aList
 	}
-	for _, known := range optionLines(Defaults()) {
-		switch {
-		case known.key != key:
-		case known.duration():
-			return aDuration
-		case known.value[0] == '"':
-			return aText
-		case known.value[0] == '[':
-			return aList
-		case known.value == "true" || known.value == "false":
-			return aBool
-		default:
-			return aNumber
-		}
+	switch known := (optionLine{key: key, value: optionValue(Defaults(), key)}); {
+	case known.value == "":
+		return ""
+	case known.duration():
+		return aDuration
+	case known.value[0] == '"':
+		return aText
+	case known.value[0] == '[':
+		return aList
+	case known.value == "true" || known.value == "false":
+		return aBool
 	}
-	return ""
+	return aNumber
 }
 
 // tomlProblem splits an error of the TOML decoder into the line, from 1, and the problem.

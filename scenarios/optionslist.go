@@ -46,6 +46,19 @@ func optionLines(o Options) (lines []optionLine) {
 	return lines
 }
 
+// optionValue returns one option as in a seed file, or "" for an unknown key.
+func optionValue(o Options, key string) string {
+	value := fieldtags.Value(o, key)
+	if value == nil {
+		return ""
+	}
+	text, err := marshal(struct{ V any }{value})
+	if err != nil {
+		panic(fmt.Sprintf("scenarios: option %s does not marshal: %v", key, err))
+	}
+	return strings.TrimSpace(strings.TrimPrefix(string(text), "V = "))
+}
+
 // optionKeys returns the keys of all options in the order of the seed file.
 func optionKeys() (keys []string) {
 	for _, o := range fieldtags.Sections(Options{}) {

@@ -63,3 +63,19 @@ func TestResetOptions(t *testing.T) {
 		t.Errorf("left: %v", left)
 	}
 }
+
+// One option alone has the same text as in a whole seed file.
+func TestOptionValue(t *testing.T) {
+	for _, o := range []Options{Defaults(), MakeMixed(1).Options, MakeMixed(2).Options} {
+		for _, line := range optionLines(o) {
+			if got := optionValue(o, line.key); got != line.value {
+				t.Errorf("%s = %s, want %s", line.key, got, line.value)
+			}
+		}
+	}
+	for _, key := range []string{"", "cluster", "cluster.", "cluster.nodes.more", "nodes"} {
+		if got := optionValue(Defaults(), key); got != "" {
+			t.Errorf("the unknown key %q has the value %s", key, got)
+		}
+	}
+}

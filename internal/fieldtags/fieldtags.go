@@ -4,6 +4,7 @@ package fieldtags
 
 import (
 	"reflect"
+	"strings"
 	"time"
 )
 
@@ -31,37 +32,58 @@ func Sections(v any) (all []Field) {
 // Copy copies the field with a key from one struct of structs to another one of the same type. Both are pointers. It reports whether
 // there is such a field.
 func Copy(to, from any, key string) bool {
-	target, source := reflect.ValueOf(to).Elem(), reflect.ValueOf(from).Elem()
-	for i := range target.NumField() {
-		section := target.Type().Field(i)
+	source := fieldOf(reflect.ValueOf(from).Elem(), key)
+	if source.IsValid() {
+		fieldOf(reflect.ValueOf(to).Elem(), key).Set(source)
+	}
+	return source.IsValid()
+}
+
+// Value returns the field with a key of a struct of structs, or nil if there is none.
+func Value(v any, key string) any {
+	if field := fieldOf(reflect.ValueOf(v), key); field.IsValid() {
+		return field.Interface()
+	}
+	return nil
+}
+
+// fieldOf returns the zero Value for an unknown key.
+func fieldOf(v reflect.Value, key string) reflect.Value {
+	section, name, _ := strings.Cut(key, ".")
+	return fieldNamed(fieldNamed(v, section), name)
+}
+
+func fieldNamed(v reflect.Value, name string) reflect.Value {
+	for i := 0; v.Kind() == reflect.Struct && i < v.NumField(); i++ {
+		if v.Type().Field(i).Tag.Get("toml") == name {
+			return v.Field(i)
+		}
+	}
+	return reflect.Value{}
+}
+
+// Differing returns the keys of the fields in which two structs of structs differ, in order.
+func Differing[T any](a, b T) (keys []string) {
+	first, second := reflect.ValueOf(a), reflect.ValueOf(b)
+	for i := range first.NumField() {
+		section := first.Type().Field(i)
 		for j := range section.Type.NumField() {
-			if section.Tag.Get("toml")+"."+section.Type.Field(j).Tag.Get("toml") == key {
-				target.Field(i).Field(j).Set(source.Field(i).Field(j))
-				return true
+			if !reflect.DeepEqual(first.Field(i).Field(j).Interface(), second.Field(i).Field(j).Interface()) {
+				keys = append(keys, section.Tag.Get("toml")+"."+section.Type.Field(j).Tag.Get("toml"))
 			}
 		}
 	}
-	return false
+	return keys
 }
 
 // Changed returns the keys of the fields that a function changes in a struct of structs, in order. It
 // calls the function once, with a struct in which no field is zero.
 func Changed[T any](change func(*T)) (keys []string) {
 	var before, after T
-	old, changed := reflect.ValueOf(&before).Elem(), reflect.ValueOf(&after).Elem()
-	fill(old)
-	fill(changed)
+	fill(reflect.ValueOf(&before).Elem())
+	fill(reflect.ValueOf(&after).Elem())
 	change(&after)
-	fields := Sections(before)
-	for i := range old.NumField() {
-		for j := range old.Field(i).NumField() {
-			if !reflect.DeepEqual(old.Field(i).Field(j).Interface(), changed.Field(i).Field(j).Interface()) {
-				keys = append(keys, fields[0].Key)
-			}
-			fields = fields[1:]
-		}
-	}
-	return keys
+	return Differing(before, after)
 }
 
 // fill sets all exported parts of v to something other than zero.
