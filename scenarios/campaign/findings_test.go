@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"raftsim/checker"
@@ -81,6 +82,14 @@ func TestSmallerCaseWithoutAFile(t *testing.T) {
 // A run that does not end is a finding with a seed file, and the campaign continues. This holds for
 // a run with endless events, and for one that never returns.
 func TestHangingRunsAreFindings(t *testing.T) {
+	if sweep.Long() {
+		hangingRunsAreFindings(t) // the clock of synctest would stand still during the busy run
+		return
+	}
+	synctest.Test(t, hangingRunsAreFindings)
+}
+
+func hangingRunsAreFindings(t *testing.T) {
 	hanging := uint64(sweep.Size(1, 2)) // the busy run keeps a core busy until it is stopped
 	base := scenarios.Builtin()[0].Make
 	block := make(chan struct{})

@@ -1,10 +1,11 @@
 package campaign
 
 import (
+	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"raftsim/internal/sweep"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -12,16 +13,17 @@ import (
 )
 
 // halting is a core that panics once its leader has committed some entries. With another election
-// timeout than that of seed 1, it never returns instead.
+// timeout than that of seed 1, it hangs instead.
 type halting struct {
 	*raft.Raft
 	timeout time.Duration
+	ended   chan struct{} // closed after the test
 }
 
 func (c halting) Step(now int64, m *raft.Message) error {
 	if c.Raft.Status().Commit > 2 {
 		if c.timeout != haltingTimeout {
-			select {}
+			<-c.ended
 		}
 		panic("enough")
 	}
@@ -32,7 +34,11 @@ const haltingTimeout = 200 * time.Millisecond
 
 // The search for a smaller case tries the next seeds, too. If one of them hangs, the campaign ends
 // all the same.
-func TestSearchThatHangs(t *testing.T) {
+func TestSearchThatHangs(t *testing.T) { synctest.Test(t, searchThatHangs) }
+
+func searchThatHangs(t *testing.T) {
+	ended := make(chan struct{})
+	defer close(ended)
 	cat := catalogue(t, scenarios.Scenario{
 		Name: "halting",
 		Make: func(seed uint64) *scenarios.Case {
@@ -46,24 +52,21 @@ func TestSearchThatHangs(t *testing.T) {
 		},
 		NewCore: func(c raft.Config, now int64, initial raft.InitialState) (server.Core, error) {
 			core, err := raft.New(c, now, initial)
-			return halting{core, c.ElectionTimeout}, err
+			return halting{Raft: core, timeout: c.ElectionTimeout, ended: ended}, err
 		},
 	})
-	shrinking := time.Duration(sweep.Size(5, 30)) * time.Second // only this time ends the search, and the race detector is slow
-	done := make(chan *Summary, 1)
-	go func() {
-		s, _ := Do(t.Context(), Config{
-			Catalogue: cat, Scenarios: []string{"halting"}, Seeds: Range{1, 1}, Workers: 1, Out: t.TempDir(), Hang: 2 * shrinking, Shrink: shrinking,
-		})
-		done <- s
-	}()
-	select {
-	case s := <-done:
-		if len(s.Kept) != 1 || s.Kept[0].Small == "" {
-			t.Errorf("kept %+v", s.Kept)
-		}
-	case <-time.After(3 * time.Minute):
-		t.Fatal("the campaign does not end")
+	const shrinking = 5 * time.Second // only this time ends the search
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+	defer cancel()
+	s, _ := Do(ctx, Config{
+		Catalogue: cat, Scenarios: []string{"halting"}, Seeds: Range{1, 1}, Workers: 1, Out: t.TempDir(), Hang: 2 * shrinking, Shrink: shrinking,
+	})
+	if virtual := time.Since(began); virtual < shrinking || virtual > 3*time.Minute {
+		t.Errorf("the campaign ends after %v of the test's clock, which moves only while a run hangs", virtual)
+	}
+	if len(s.Kept) != 1 || s.Kept[0].Small == "" {
+		t.Errorf("kept %+v", s.Kept)
 	}
 }
 
