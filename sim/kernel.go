@@ -65,6 +65,7 @@ const stopEvery = 1 << 10
 type StoppedError struct {
 	Steps uint64 // steps made before the stop
 	At    Time
+	Where string // what the system under test was running; "" if unknown
 }
 
 func (e *StoppedError) Error() string {

@@ -101,7 +101,7 @@ func (w *worker) make(runner *scenarios.Runner, index uint64) (*scenarios.Result
 		return runner.Run(made, o)
 	})
 	if stopped := (*sim.StoppedError)(nil); errors.As(err, &stopped) {
-		err = &HangError{After: c.Hang, Steps: stopped.Steps, Reached: stopped.At}
+		err = &HangError{After: c.Hang, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At}
 	}
 	if err != nil {
 		return nil, &RunError{Scenario: name, Seed: seed, Err: err}

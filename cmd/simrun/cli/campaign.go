@@ -156,6 +156,9 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	}
 	ctx, release := untilInterrupted(closed...)
 	defer release()
+	if a.subject.Reporter != nil { // a run of Go tests can take any time
+		defer a.exitSoonAfter(ctx)()
+	}
 
 	show := a.newProgress(f.time)
 	f.config.Progress, f.config.Every = show.update, show.every

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
@@ -24,6 +25,22 @@ func untilInterrupted(more ...os.Signal) (ctx context.Context, release context.C
 		}
 	}()
 	return ctx, release
+}
+
+// exitSoonAfter ends the process some seconds after ctx, unless the caller has called cancel. A store loses nothing, because a
+// campaign may be killed at any time.
+func (a *app) exitSoonAfter(ctx context.Context) (cancel func()) {
+	const grace = 5 * time.Second // CI systems kill a job some seconds later
+	canceled := make(chan struct{})
+	context.AfterFunc(ctx, func() {
+		select {
+		case <-canceled:
+		case <-time.After(grace):
+			fmt.Fprintf(a.err, "%s: interrupted: the current runs have not ended within %v, so there is no summary\n", a.name, grace)
+			os.Exit(ExitInterrupted)
+		}
+	})
+	return func() { close(canceled) }
 }
 
 // repeatsWithin returns for how long further signals count as the first one. timeout(1) signals the

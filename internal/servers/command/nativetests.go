@@ -47,7 +47,7 @@ func (t *testCommand) runNative() error {
 		}
 		if system := (&gotest.System{Package: p, Flags: flags, Module: module, Verbose: t.verbose || t.json}); files.hasTests {
 			systems = append(systems, system)
-			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut), failing: map[string]*failingTest{}, printed: map[string]bool{}}
+			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut), failing: map[string]*failingTest{}, printed: map[string]bool{}, announced: map[string]bool{}}
 		}
 	}
 	if len(systems) == 0 {

@@ -36,6 +36,7 @@ type testedPackage struct {
 	last      gotest.Counts
 	failing   map[string]*failingTest // by name; all failures but failing calls have their identity after it
 	printed   map[string]bool         // the words of messages
+	announced map[string]bool         // the identities of failures in slow runs
 	left      string                  // about the first seed that has left tests, or has no verdict
 	undecided uint64                  // seeds whose tests ran, and that have no verdict
 }
@@ -102,6 +103,10 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 			p.failing[key].seeds++
 		}
 	}
+	if v, _ := res.Primary(); res.Verdict == scenarios.Violation && isSlow(res) && !p.announced[v.Identity()] {
+		p.announced[v.Identity()] = true
+		r.print(w, p, fmt.Sprintf("found %s  seed %d: %s\n    This run was long, and its report needs several more like it.\n", p.Package.Name, run.Seed, sim.Printable(v.Detail)))
+	}
 	undecided := res.Verdict == scenarios.Inconclusive && res.Evidence.Tests.Sum() > 0
 	p.undecided += evidence.One(undecided)
 	if p.left == "" && (undecided || res.Evidence.TestsLeft.Sum() > 0 || len(res.Evidence.NotBegun) > 0) {
@@ -111,6 +116,12 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 		r.print(w, p, fmt.Sprintf("=== SEED  %d\n", run.Seed))
 		r.output(w, p, run.Seed, res)
 	}
+}
+
+// isSlow reports whether a run has probably taken seconds of real time.
+func isSlow(res *scenarios.Result) bool {
+	const manySteps = 100_000
+	return res.Steps >= manySteps || slices.ContainsFunc(res.Violations, gotest.IsSpin)
 }
 
 // output passes on the output of a run. A test can run in several starts of the program; after a failure it cannot pass.
@@ -176,7 +187,11 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	}
 	v, _ := k.Result.Primary()
 	text := fmt.Sprintf("FAIL  %s  seed %d: %s\n", p.Package.Name, k.Seed, cmp.Or(gotest.TestOf(v), v.Detail))
-	kept, err := p.Keep(k.Seed, k.Identity, strings.TrimSuffix(k.File, ".seed"))
+	if k.Signature == new(campaign.HangError).Result().Signature { // another run would not end either
+		r.print(w, p, text+"    repeat: "+r.command("replay", k.File)+"\n")
+		return
+	}
+	kept, err := p.Keep(k.Seed, k.Identity, strings.TrimSuffix(k.File, ".seed"), r.campaign.Hang)
 	message := placeInCode.FindString(v.Detail) + logs.Words(strings.TrimPrefix(v.Detail, gotest.TestOf(v)))
 	if p.printed[message] {
 		kept.Excerpt = "a message like one above, from the same line"

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
@@ -67,6 +69,23 @@ func (j *judge) end(exit native.Exit) (ending, error) {
 	return e, nil
 }
 
+// registers matches what follows the line of a call in the stacks after a signal.
+var registers = regexp.MustCompile(` fp=0x.*`)
+
+// whereAt names the tests that ran when the caller stopped the program, and the line of a loop without a pause.
+func (j *judge) whereAt(exit native.Exit) string {
+	j.Flush()
+	where := cmp.Or(strings.Join(innermost(j.running, j.running), ", "), "no test")
+	if limit, ok := errors.AsType[*native.LimitError](exit.Err); ok {
+		for _, g := range dump.ReadGoroutines(registers.ReplaceAllString(limit.Stacks, "")) {
+			if strings.HasPrefix(g.State, "running") {
+				return where + ", at " + g.Stack.String()
+			}
+		}
+	}
+	return where
+}
+
 // isInTest reports whether package testing has seen a panic. It then prints the results of that test and of those around it.
 func isInTest(crash *logs.Panic) bool {
 	stack, _, _ := strings.Cut(crash.Stack, "\n\n") // of the first goroutine
@@ -115,11 +134,18 @@ func panicOf(test string, crash *logs.Panic) failure {
 // soleTest returns the current test as a list.
 func (j *judge) soleTest() []string { return strings.Fields(j.current()) }
 
+const markOfSpin = "computes without a pause"
+
+// IsSpin reports whether a violation is about a loop that has used up its real CPU time.
+func IsSpin(v checker.Violation) bool {
+	return v.Rule == ruleStuck && strings.Contains(v.Mark, markOfSpin)
+}
+
 func markOfLimit(limit native.Limit) string {
 	if limit == native.Memory {
 		return "needs too much memory"
 	}
-	return "computes without a pause"
+	return markOfSpin
 }
 
 const markOfStuck = "does not end"

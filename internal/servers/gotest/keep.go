@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"time"
 
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/native"
@@ -27,8 +28,8 @@ type Kept struct {
 }
 
 // Keep runs a seed again. It writes the log and the files of that run beside its seed file, whose path without the
-// extension is stem.
-func (s *System) Keep(seed uint64, identity, stem string) (*Kept, error) {
+// extension is stem. The run ends after the real time hang, unless that is 0.
+func (s *System) Keep(seed uint64, identity, stem string, hang time.Duration) (*Kept, error) {
 	k := &Kept{Log: stem + ".log", Folder: stem + "-files", identity: identity}
 	file, err := os.Create(k.Log)
 	if err != nil {
@@ -42,11 +43,20 @@ func (s *System) Keep(seed uint64, identity, stem string) (*Kept, error) {
 	if err == nil {
 		c, err = cat.Case(scenario.Name, seed)
 	}
+	var options scenarios.RunOptions
+	if hang > 0 {
+		options.Stop = deadline(time.Now().Add(hang))
+	}
 	if err == nil {
-		_, err = scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{})
+		_, err = scenarios.NewRunner(cat).Run(c, options)
 	}
 	return k, errors.Join(err, k.err, k.log.Flush(), file.Close())
 }
+
+// deadline implements sim.Stopper.
+type deadline time.Time
+
+func (d deadline) Stopped() bool { return time.Now().After(time.Time(d)) }
 
 // keeper is a system whose runs fill a Kept.
 type keeper struct {

@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -50,6 +51,7 @@ type world struct {
 	failed       bool        // some start has not ended with the exit code 0; go test asks only for that
 	leftUnjudged bool        // goroutines that the tests have left could not be judged
 	unnamed      string      // the cause of an end in one of several parallel tests, until a later start shows which
+	stopped      bool        // the caller has ended the run
 	err          error       // why the simulator could not go on
 
 	leaks evidence.ByName // by test and place
@@ -66,7 +68,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	w.config, w.agenda, w.output = c, newAgenda(w.system.hasTestMain), newJudge(w)
 	w.transcript, w.none, w.failed, w.leftUnjudged, w.unnamed, w.err = nil, false, false, false, "", nil
-	w.leaks, w.begun, w.before = nil, nil, map[string][]string{}
+	w.leaks, w.begun, w.before, w.stopped = nil, nil, map[string][]string{}, false
 	w.delays = newScheduler(w)
 	setup := c.Setup(w.delays.noise)
 	setup.Window = horizon
@@ -84,7 +86,10 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		w.transcript = newTranscript()
 	}
 	alone, binary := w.program()
-	_, err = alone.RunOn(&w.stage, binary)
+	exit, err := alone.RunOn(&w.stage, binary)
+	if w.stopped || errors.As(err, new(*sim.StoppedError)) {
+		return nil, &sim.StoppedError{Steps: w.stage.Kernel.Steps(), At: w.stage.Kernel.Now(), Where: w.output.whereAt(exit)}
+	}
 	if err != nil || w.err != nil {
 		return nil, cmp.Or(err, w.err)
 	}
@@ -106,6 +111,9 @@ func (w *world) Write(b []byte) (int, error) {
 
 // again is native.Alone.Again.
 func (w *world) again(exit native.Exit) []string {
+	if w.stopped {
+		return nil
+	}
 	if w.agenda.starts == 0 {
 		// Later starts have no part in the digest. So a seed file that is older than they are still has its run.
 		w.digest, w.none = w.stage.Kernel.Digest().Sum(), w.output.none
@@ -234,6 +242,12 @@ func (w *world) program() (native.Alone, *native.Binary) {
 		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Watcher: w, Race: w.findRace, Again: w.again,
 	}
 	alone.Processors = int(w.stage.Fates.Ask(sim.MakeKey(purposeProcessors, sim.Subject{}), 0, 0).N)
+	if stop := w.config.Bounds.Stop; stop != nil {
+		alone.Stop = func() bool {
+			w.stopped = w.stopped || stop.Stopped()
+			return w.stopped
+		}
+	}
 	if w.kept != nil {
 		alone.Ended = w.kept.copyFiles
 	}

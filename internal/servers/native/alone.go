@@ -43,6 +43,7 @@ type Alone struct {
 	Watcher     Watcher             // may be nil
 	Race        func(report string) // see Config
 	Debug       func(pid int) bool  // see Config
+	Stop        func() bool         // see Config; it is also asked after each turn
 	// Again is called after each end of the program. If it returns arguments, the program starts again with these, on a
 	// fresh disk and with a new Limit. It may be nil.
 	Again func(Exit) (args []string)
@@ -219,7 +220,7 @@ func (m *loneMachine) assemble(a Alone) error {
 	m.disk = disk.New(k, loneID, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond})
 	m.config = Config{
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
-		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Digest: k.Digest(),
+		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Stop: a.Stop, Digest: k.Digest(),
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
 		Output: func(b []byte) { _, _ = a.Output.Write(b) }, ErrorOutput: a.ErrorOutput,
 		Files: files.New(files.Config{
@@ -271,7 +272,7 @@ func (m *loneMachine) turn() {
 		if err := next.exit.Err; err != nil && next.child != nil {
 			m.err = fmt.Errorf("in the child %s: %w", next.child.Program, err)
 		}
-		if !lives && next.child == nil || m.err != nil || m.run.Ended() {
+		if !lives && next.child == nil || m.err != nil || m.run.Ended() || m.config.Stop != nil && m.config.Stop() {
 			m.over = true
 			k.Stop()
 			return

@@ -30,6 +30,7 @@ type guest struct {
 	cpu      int               // to which it is pinned, plus 1
 	dead     chan struct{}     // closed when it has died. It stays a zombie until end, so that its pid stays its own.
 	ended    chan struct{}     // closed by end
+	stop     func() bool       // see Config.Stop
 }
 
 // newGuest makes the shared memory.
@@ -118,6 +119,9 @@ func (g *guest) await(patience time.Duration) Limit {
 		case errno != unix.ETIMEDOUT && errno != unix.EINTR:
 		case since.IsZero():
 			since, used = time.Now(), g.used()
+		case g.stop != nil && g.stop():
+			g.stop = nil // the stacks take their own time
+			return Spin
 		case g.used()-used > patience:
 			return Spin
 		case time.Since(since) > hangFactor*patience && atomic.LoadUint32(&g.header.Turn) == abi.SimGuest:

@@ -19,6 +19,7 @@ type guest struct {
 	mapped   []byte
 	pid      int
 	coverage *coverage.Program // gets the counters of the process at its end; may be nil
+	stop     func() bool
 }
 
 func newGuest() (*guest, error)            { return nil, Supported() }

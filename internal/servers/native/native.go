@@ -76,6 +76,8 @@ type Config struct {
 	// Alive is asked after each call. If it returns false, a fault has ended the process in that call.
 	// The fault may also call Kill.
 	Alive func() bool
+	// Stop is asked while a guest calculates for long. If it returns true, the guest ends as at its Patience. It may be nil.
+	Stop func() bool
 
 	// Patience is how much real CPU time a guest may use without a system call. 0 means 10 seconds.
 	Patience time.Duration

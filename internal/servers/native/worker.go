@@ -101,6 +101,7 @@ func (w *Worker) start(b *Binary, c Config, filter filterFunc) (*Process, error)
 		err = w.boot(g, b, c.Patience, filter)
 	}
 	if err == nil {
+		g.stop = c.Stop
 		err = p.openFirst()
 	}
 	if err != nil {

@@ -1,0 +1,66 @@
+//go:build linux && amd64
+
+package command
+
+import (
+	"bufio"
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/gotest"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+func TestEndlessLoopEndsTheCommand(t *testing.T) {
+	const child = "RAFTSIM_TEST_SIGNALLED"
+	if os.Getenv(child) != "" {
+		os.Exit(runSimrun([]string{"test"}, os.Stdout, os.Stderr))
+	}
+	buildsServers(t)
+	enterModule(t, map[string]string{"a_test.go": "package mine\n\nimport \"testing\"\n\nfunc TestLoop(t *testing.T) { for {} }\n"})
+	compileOnce(t)
+	simrun(t, cli.ExitInternal, "test --hang 2s", "FAIL  mine  seed 1: the run did not end within 2s; it is in TestLoop, at mine.TestLoop (a_test.go:5)")
+
+	system := &gotest.System{Package: Package{Name: "mine"}}
+	must(0, compileSystem(system, t.Context(), io.Discard))
+	if _, err := system.Keep(1, "", "kept", time.Millisecond); err == nil || !strings.Contains(err.Error(), "stopped") {
+		t.Errorf("the run for the log ends with %v", err)
+	}
+
+	c := exec.CommandContext(t.Context(), must(os.Executable()), "-test.run=^"+t.Name()+"$")
+	c.Env = append(os.Environ(), child+"=1")
+	lines := bufio.NewScanner(must(c.StderrPipe()))
+	must(0, c.Start())
+	for lines.Scan() && !strings.Contains(lines.Text(), "0/1 runs") {
+	}
+	must(0, c.Process.Signal(syscall.SIGTERM))
+	var rest string
+	for lines.Scan() {
+		rest += lines.Text() + "\n"
+	}
+	if err := c.Wait(); !errors.As(err, new(*exec.ExitError)) || c.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(rest, "no summary") {
+		t.Errorf("after SIGTERM: %v\n%s", err, rest)
+	}
+}
+
+func TestFailureOfALongRunComesAtOnce(t *testing.T) {
+	p := &testedPackage{System: new(gotest.System), failing: map[string]*failingTest{}, announced: map[string]bool{}}
+	r := &testReport{testCommand: new(testCommand), packages: map[string]*testedPackage{"": p}}
+	v := checker.Violation{Property: checker.Test, Rule: "stuck", Detail: "TestA: it waits"}
+	var out strings.Builder
+	for seed, steps := range []uint64{10, 1e6, 1e6} {
+		r.Ran(&out, campaign.Run{Seed: uint64(seed)}, &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}, Steps: steps})
+	}
+	if text := out.String(); strings.Count(text, "found ") != 1 || !strings.Contains(text, "seed 1: TestA: it waits") {
+		t.Error(text)
+	}
+}
