@@ -45,10 +45,21 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	for _, v := range r.Result.Violations {
 		t.Error(campaign.ViolationLine(v))
 	}
+	if r.Missed > 0 {
+		t.Logf("%d of %d recorded faults had no effect: the code has changed since the file was written", r.Missed, r.Faults)
+	}
+	if len(r.Result.Violations) == 0 {
+		trySimilarRuns(t, cat, f, text, limit)
+	}
+}
+
+// trySimilarRuns looks for the recorded violation of a file from another build, whose own run passes. text is that of the file.
+func trySimilarRuns(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, text string, l limit) {
+	t.Helper()
 	switch {
-	case len(r.Result.Violations) > 0 || f.Expect.Verdict != scenarios.Violation || !cat.OtherBuild(f):
+	case f.Expect.Verdict != scenarios.Violation || !cat.OtherBuild(f):
 	case shrink.Reseeds(cat, f.Case.Scenario):
-		recheck(t, cat, f, limit, runtime.GOARCH == "arm64" || strings.Contains(text, " fail on arm64:"))
+		recheck(t, cat, f, l, runtime.GOARCH == "arm64" || strings.Contains(text, " fail on arm64:"))
 	case len(f.Case.Overrides) > 0:
 		search := campaign.SearchOf(cat, f, similarRuns)
 		search.Workers = 1
@@ -57,9 +68,6 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 		} else if !errors.Is(err, shrink.ErrPasses) {
 			t.Fatal(err)
 		}
-	}
-	if r.Missed > 0 {
-		t.Logf("%d of %d recorded faults had no effect: the code has changed since the file was written", r.Missed, r.Faults)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,7 +34,7 @@ func (f *Flags) Seeds(t *testing.T, cat *scenarios.Catalogue, names ...string) {
 	}
 	if s.replay != "" {
 		file := locate(s.replay)
-		if problem := replay(cat, file, goTest(t.Name()), true, nothing, newLimit(t, s.hang)); problem != "" {
+		if problem := replay(t, cat, file, goTest(t.Name()), true, nothing, newLimit(t, s.hang)); problem != "" {
 			t.Error(problem)
 		}
 		return
@@ -95,18 +96,22 @@ func chosen(cat *scenarios.Catalogue, names []string, run string, depth int) ([]
 }
 
 // Corpus replays every seed file in a folder as a subtest. Each must pass, because fixed bugs must
-// stay fixed. Only files of Unsafe scenarios may still fail as recorded. A missing folder counts as
-// empty.
+// stay fixed. Only files of Unsafe scenarios may still fail as recorded. A file from another build of
+// the program under test also gets similar runs, as in [SeedFile]. If the folder is missing or has
+// no seed files, a skipped subtest says so.
 func Corpus(t *testing.T, cat *scenarios.Catalogue, folder string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(folder, "*.seed"))
 	if err != nil {
 		t.Fatal(err)
 	}
+	if len(files) == 0 {
+		t.Run("none", func(t *testing.T) { t.Skipf("%s has no seed files, so nothing was replayed", folder) })
+	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".seed"), func(t *testing.T) {
 			t.Parallel()
-			if problem := replay(cat, file, goTest(t.Name()), false, outsideContract, newLimit(t, campaign.DefaultHang)); problem != "" {
+			if problem := replay(t, cat, file, goTest(t.Name()), false, outsideContract, newLimit(t, campaign.DefaultHang)); problem != "" {
 				t.Error(problem)
 			}
 		})
@@ -253,7 +258,9 @@ func outsideContract(s *scenarios.Scenario) bool { return s.Unsafe }
 
 // replay runs the case of a seed file and returns an error text, or "" if the run is as it should
 // be. test is the command of the test. If named is set, that command takes the name of the file.
-func replay(cat *scenarios.Catalogue, file, test string, named bool, accept accepted, l limit) string {
+// If the run passes with another build, similar runs follow, and report to t.
+func replay(t testing.TB, cat *scenarios.Catalogue, file, test string, named bool, accept accepted, l limit) string {
+	t.Helper()
 	f, err := campaign.Read(cat, file)
 	if err != nil {
 		return err.Error()
@@ -265,6 +272,11 @@ func replay(cat *scenarios.Catalogue, file, test string, named bool, accept acce
 	what := broke(r.Result)
 	switch r.Outcome {
 	case campaign.AsRecorded, campaign.PassesNow:
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return err.Error()
+		}
+		trySimilarRuns(t, cat, f, string(text), l)
 		return ""
 	case campaign.Reproduced, campaign.Another:
 		if s, err := cat.Lookup(f.Case.Scenario); err == nil && accept(s) {

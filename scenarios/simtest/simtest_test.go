@@ -94,13 +94,13 @@ func TestViolationsAreReported(t *testing.T) {
 		kinds[kind] = true
 	}
 
-	if p := replay(cat, files[0], "go test", true, nothing, limit{}); !strings.Contains(p, campaign.Reproduced.String()) {
+	if p := replay(t, cat, files[0], "go test", true, nothing, limit{}); !strings.Contains(p, campaign.Reproduced.String()) {
 		t.Errorf("replayed: %q", p)
 	}
-	if p := replay(cat, files[0], "go test", true, outsideContract, limit{}); p != "" {
+	if p := replay(t, cat, files[0], "go test", true, outsideContract, limit{}); p != "" {
 		t.Errorf("a scenario outside the contract may fail: %q", p)
 	}
-	if p := replay(cat, filepath.Join(out, "none.seed"), "go test", true, nothing, limit{}); !strings.Contains(p, "none.seed: no such file") {
+	if p := replay(t, cat, filepath.Join(out, "none.seed"), "go test", true, nothing, limit{}); !strings.Contains(p, "none.seed: no such file") {
 		t.Errorf("no file: %q", p)
 	}
 }
@@ -256,7 +256,7 @@ func TestNotDeterministicIsExplained(t *testing.T) {
 	if len(files) != 1 {
 		t.Fatalf("seed files %v", files)
 	}
-	if p := replay(cat, files[0], "go test", true, nothing, limit{}); !strings.Contains(p, campaign.Reproduced.String()) {
+	if p := replay(t, cat, files[0], "go test", true, nothing, limit{}); !strings.Contains(p, campaign.Reproduced.String()) {
 		t.Errorf("replayed: %q", p)
 	}
 }

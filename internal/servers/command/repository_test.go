@@ -115,6 +115,31 @@ func TestBisectServer(t *testing.T) {
 	command(t, cli.ExitUsage, "--cluster "+outside+" bisect lost.seed --good HEAD~3", "no source of the program under test is in the git repository")
 }
 
+// corpusTest replays the seed files beside it, and those of a missing folder.
+const corpusTest = `package regress
+
+import (
+	"testing"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/servers"
+	"raftsim/scenarios/simtest"
+)
+
+func TestCorpus(t *testing.T) {
+	all, err := servers.Scenarios(t.Context(), "..", "--server-arg=-cache=false")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cat, err := scenarios.NewCatalogue(all...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	simtest.Corpus(t, cat, "missing")
+	simtest.Corpus(t, cat, ".")
+}
+`
+
 // The test is in another module than the server, so only servers.Scenarios can tell go test that the server has changed.
 func TestExportedTest(t *testing.T) {
 	root := must(filepath.Abs("../../.."))
@@ -131,13 +156,18 @@ func TestExportedTest(t *testing.T) {
 	if text := string(must(os.ReadFile("sim/lost_test.go"))); !strings.Contains(text, `"../cluster.toml", "--server-arg=-cache=false")`) {
 		t.Error(text)
 	}
+	must(0, os.WriteFile("sim/corpus_test.go", []byte(corpusTest), 0o644))
+	must(0, os.WriteFile("sim/kept.seed", []byte(textOf("lost.seed")), 0o644))
 	must(0, os.WriteFile("sim/go.sum", must(os.ReadFile(filepath.Join(root, "go.sum"))), 0o644))
 	tool(t, true, "go", "-C", "sim", "mod", "edit", "-require=raftsim@v0.0.0", "-replace=raftsim="+root)
 	test := []string{"go", "-C", "sim", "test", "-mod=mod", "-vet=off", "-ldflags=-w", "-v", "."}
 	fails := func(how string) {
 		t.Helper()
-		if out := tool(t, false, test...); !strings.Contains(out, how) {
-			t.Errorf("want %q:\n%s", how, out)
+		out := tool(t, false, test...)
+		for _, want := range []string{how, "--- FAIL: TestCorpus/kept", "--- SKIP: TestCorpus/none"} {
+			if !strings.Contains(out, want) {
+				t.Errorf("want %q:\n%s", want, out)
+			}
 		}
 	}
 	edit(serverFile, syncsNot, syncs)
