@@ -16,6 +16,7 @@ type Judgement struct {
 	Verdict    checker.Verdict // Inconclusive also if no operation has an answer
 	Operations int             // without those that failed
 	Answered   int             // of Operations; the outcome of the others is unknown
+	Observed   int             // of Answered: those whose answer depends on the state. With 0, every order is legal.
 	Failed     int             // operations that had no effect
 	Keys       int
 	Steps      uint64    // of searches; 0 if none was needed
@@ -105,11 +106,12 @@ func (h *History) check(key string, at []int32, steps uint64) (checker.AttemptRe
 // count counts the outcomes, and adds the readings that can matter for the verdict.
 func (h *History) count(j *Judgement) {
 	j.Failed = len(h.failed)
-	shown := false // an answer depends on the state
 	for i := range h.Operations {
 		if o := &h.Operations[i]; o.Outcome != checker.OutcomeUnknown {
 			j.Answered++
-			shown = shown || o.Kind == checker.OpGet || o.Kind == checker.OpCAS
+			if o.Kind == checker.OpGet || o.Kind == checker.OpCAS {
+				j.Observed++
+			}
 		}
 	}
 	for _, r := range h.readings {
@@ -121,7 +123,7 @@ func (h *History) count(j *Judgement) {
 		j.Readings = append(j.Readings, Reading{Taken: "--initial nil", Other: "--initial VALUE",
 			Text: "At the beginning there is no value. --initial VALUE gives another initial value."})
 	}
-	if j.Answered > 0 && !shown {
+	if j.Answered > 0 && j.Observed == 0 {
 		j.Readings = append(j.Readings, Reading{Text: "Only writes have an answer. Without a read or a cas, every order explains them."})
 	}
 	slices.SortStableFunc(j.Readings, func(a, b Reading) int { return cmp.Compare(a.Line, b.Line) })

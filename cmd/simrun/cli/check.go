@@ -47,7 +47,7 @@ Some files can be read in more than one way. The report then says which way it
 took, and names the flag for the other one.
 
 Exit codes: 0 linearizable, 1 not linearizable, 2 mistake in the command line or
-in FILE, 3 undecided, or no operation has an answer.`,
+in FILE, 3 undecided, or no read or cas has an answer.`,
 		Args: exactly(1, "the file of a history"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			options := recorded.Options{}
@@ -73,7 +73,7 @@ in FILE, 3 undecided, or no operation has an answer.`,
 
 // CheckReport is the verdict on a history that another program has recorded.
 type CheckReport struct {
-	Verdict    string             `json:"verdict"` // linearizable, not linearizable, undecided or no answer
+	Verdict    string             `json:"verdict"` // linearizable, not linearizable, undecided, no answer or only writes
 	Model      string             `json:"model"`
 	Operations int                `json:"operations"` // without those that failed
 	Answered   int                `json:"answered"`   // of them; the outcome of the others is unknown
@@ -133,6 +133,8 @@ func (a *app) check(path, model string, steps uint64, options recorded.Options) 
 		verdict, words, a.code = "inconclusive", "no answer", ExitInconclusive
 	case j.Verdict == checker.Inconclusive:
 		verdict, words, a.code = "inconclusive", "undecided", ExitInconclusive
+	case j.Observed == 0:
+		verdict, words, a.code = "inconclusive", "only writes", ExitInconclusive
 	}
 	if !a.json() {
 		w := bufio.NewWriter(a.out)
