@@ -92,6 +92,7 @@ func TestSIGTERMSavesACheckpoint(t *testing.T) {
 				<-heard
 			}
 		}), flags, cli.ExitInterrupted)
+		equal(t, "verdict", r.Verdict, "inconclusive")
 		equal(t, "saved runs", p.history().Last().Tally.Total().Judged(), r.Campaign.Runs)
 		return r
 	}

@@ -313,7 +313,7 @@ func (a *app) campaignReport(s *campaign.Summary, silent silentFaults, f *campai
 		r.Verdict, r.Signature = scenarios.Violation.String(), s.Findings[0].Signature
 	case s.Empty():
 		r.Verdict = ""
-	case s.Verdicts[scenarios.Pass] == 0, len(s.Failures) > 0, campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share), evidenceOf(s).Lacks(), f.lacksControl():
+	case c.Interrupted, s.Verdicts[scenarios.Pass] == 0, len(s.Failures) > 0, campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share), evidenceOf(s).Lacks(), f.lacksControl():
 		r.Verdict = scenarios.Inconclusive.String()
 	}
 	return r
