@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/recordfile"
+	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/explain"
@@ -165,6 +166,9 @@ func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) ([]byt
 	file, err := a.openSeedFile(path, false)
 	if err != nil {
 		return nil, err
+	}
+	if f.catalog == "" && file.Case.Options.Workload.Application == seedflags.GoTest {
+		return nil, fmt.Errorf("go test cannot replay a seed file of Go tests: keep the file, and run %s replay %s", a.name, campaign.Quoted(path))
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
