@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,7 @@ var nativeEngine = Engine{GOOS: "linux", GOARCH: runtime.GOARCH, Target: "linux/
 
 // runNative makes a campaign, in which each package is a scenario.
 func (t *testCommand) runNative() error {
-	if err := native.Supported(); err != nil {
+	if err := cmp.Or(t.checkArgs(), native.Supported()); err != nil {
 		return err
 	}
 	if t.json && t.cmd.Flags().Changed("format") {

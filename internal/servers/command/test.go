@@ -46,9 +46,17 @@ const usualShrink = 20 * time.Second
 // wasmFlags are the flags that tests take as WebAssembly.
 var wasmFlags = []string{"native", "seed", "runs", "verbose", "run", "skip", "short", "timeout"}
 
+const (
+	forCoverage   = "for coverage, run go test"
+	forBenchmarks = "time is virtual, so run benchmarks with go test"
+	forFuzzing    = "only the seed inputs of fuzz tests run, so fuzz with go test"
+)
+
 // refusedFlags are flags of go test, each with the reason.
 var refusedFlags = map[string]string{
-	"cover": "for coverage, run go test", "coverprofile": "for coverage, run go test",
+	"cover": forCoverage, "coverprofile": forCoverage, "covermode": forCoverage, "coverpkg": forCoverage,
+	"bench": forBenchmarks, "benchtime": forBenchmarks, "benchmem": forBenchmarks, "fuzz": forFuzzing, "fuzztime": forFuzzing,
+	"ldflags": "the command sets the flags of the linker itself", "gcflags": "the command sets the flags of the compiler itself",
 	"list": "the names need no simulator, so run go test -list",
 }
 
@@ -125,7 +133,7 @@ func (t *testCommand) parse(args []string) error {
 			break
 		}
 		if why, isRefused := refusedFlags[name]; isFlag && isRefused {
-			return fmt.Errorf("%s takes no --%s: %s", t.cmd.CommandPath(), name, why)
+			return fmt.Errorf("%s does not support -%s: %s", t.cmd.CommandPath(), name, why)
 		}
 		if isFlag {
 			word = "--" + strings.TrimLeft(word, "-")
@@ -135,8 +143,24 @@ func (t *testCommand) parse(args []string) error {
 		words = append(words, word)
 	}
 	t.cmd.DisableFlagParsing = false
-	if err := t.cmd.ParseFlags(words); err != nil {
+	err := t.cmd.ParseFlags(words)
+	if errors.As(err, new(*pflag.NotExistError)) {
+		return fmt.Errorf("%w; flags of your tests go after -args", t.cmd.FlagErrorFunc()(t.cmd, err))
+	}
+	if err != nil {
 		return t.cmd.FlagErrorFunc()(t.cmd, err)
+	}
+	return nil
+}
+
+// checkArgs refuses benchmarks and fuzzing after -args.
+func (t *testCommand) checkArgs() error {
+	for _, word := range t.flags.Args {
+		name, pattern, joined := strings.Cut(strings.TrimLeft(word, "-"), "=")
+		selectsNothing := joined && (pattern == "" || pattern == "^$")
+		if strings.HasPrefix(word, "-") && (name == "test.bench" || name == "test.fuzz") && !selectsNothing {
+			return fmt.Errorf("%s does not support -%s: %s", t.cmd.CommandPath(), name, refusedFlags[strings.TrimPrefix(name, "test.")])
+		}
 	}
 	return nil
 }

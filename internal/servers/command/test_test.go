@@ -35,7 +35,12 @@ func TestGoSpellingOfFlags(t *testing.T) {
 	simrun(t, 0, "test -h", "--runs", "--env", "simulated Linux")
 	simrun(t, 0, "help test", "--runs")
 	simrun(t, 2, "test --timeuot 3", "did you mean --timeout?")
-	simrun(t, 2, "test -bench=.", "unknown flag: --bench")
+	simrun(t, 2, "test . -update", "unknown flag: --update", "after -args")
+	for _, flag := range strings.Fields("-cover -bench -fuzz -ldflags -gcflags") {
+		simrun(t, 2, "test "+flag+"=.", "does not support "+flag)
+	}
+	simrun(t, 2, "test -args -test.bench=.", "does not support -test.bench")
+	simrun(t, 2, "test -args --test.fuzz Vote", "does not support -test.fuzz")
 	simrun(t, 2, "test --seed random --shard 1/2", "each shard would draw other seeds")
 	simrun(t, 2, "test --seed x", "a commit hash")
 	simrun(t, 2, "test --seeds 1-3 -count 2", "different numbers of seeds")

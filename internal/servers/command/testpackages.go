@@ -72,6 +72,9 @@ func listPackages(folder string, tags, patterns []string) (tested []Package, oth
 			tested = append(tested, Package{Name: parts[0], Path: parts[1], Root: parts[2]})
 		}
 	}
+	if file, err := os.Stat(patterns[0]); len(tested) == 0 && err == nil && !file.IsDir() {
+		return nil, nil, fmt.Errorf("%s is a file: name packages, and choose their tests with -run", patterns[0])
+	}
 	if len(tested) == 0 {
 		return nil, nil, fmt.Errorf("no tests in %s: name packages of a module that have some", strings.Join(patterns, " "))
 	}

@@ -245,6 +245,13 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		}
 	})
 
+	t.Run("mistakes", func(t *testing.T) {
+		simrun(t, cli.ExitUsage, "test inner/a_test.go", "is a file: name packages")
+		simrun(t, cli.ExitUsage, test+"Calm -args -nope", "refuse the words after -args: flag provided but not defined: -nope")
+		replay := commandIn(t, simrun(t, cli.ExitViolation, test+"Table"), "replay")
+		simrun(t, cli.ExitUsage, "export --go "+strings.Fields(replay)[1], "keep the file, and run ", replay)
+	})
+
 	t.Run("rows", func(t *testing.T) {
 		const table = test + "Table --known known.toml"
 		entries := regexp.MustCompile(`(?m)^  (\[\[known|finding|detail|reason).*\n`)

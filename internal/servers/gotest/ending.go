@@ -23,6 +23,9 @@ type ending struct {
 	refusal    string   // what the simulator lacks, if that has ended the program
 }
 
+// wrongFlag matches the errors of package flag.
+var wrongFlag = regexp.MustCompile(`(?m)^(flag provided but not defined: |flag needs an argument: |bad flag syntax: |invalid (boolean )?value ".*" for (flag )?-).*`)
+
 // end judges how the program has ended. It returns an error if the real machine has failed.
 func (j *judge) end(exit native.Exit) (ending, error) {
 	j.Flush()
@@ -62,6 +65,8 @@ func (j *judge) end(exit native.Exit) (ending, error) {
 		j.findEnd(failure{rule: ruleExited, text: fmt.Sprintf("signal %d has ended the tests", exit.Signal), mark: fmt.Sprint("signal ", exit.Signal)})
 	case e.whole && (exit.Code == 0 || exit.Code == 1 && (len(j.failed) > 0 || j.hasRace)):
 		return e, nil
+	case exit.Code == 2 && len(j.world.begun) == 0 && len(j.world.flags.Args) > 0 && wrongFlag.MatchString(text):
+		return e, fmt.Errorf("the tests refuse the words after -args: %s", wrongFlag.FindString(text))
 	default: // as after log.Fatal
 		j.findExit(exit.Code)
 	}
