@@ -74,8 +74,13 @@ func (w *world) concludeControl(o *runs.Outcome) {
 	o.Violations = slices.DeleteFunc(slices.Clone(o.Violations), func(v checker.Violation) bool { return lostStep == 0 || v.Step < lostStep })
 	if o.CutOff == "" && (lostStep == 0 || !w.workload.HasChangedSince(w.control.keptAt)) {
 		o.Violations, o.CutOff = nil, "the clients changed nothing that could be taken away"
+	} else if o.CutOff == "" && len(o.Violations) == 0 && o.Counts.Disk.BytesWritten == 0 && w.workload.Outlived(w.control.keptAt, lostStep, w.sendsRequests) {
+		o.CutOff = "no server has written to its disk, and the servers still had the data after the power loss"
 	}
 }
+
+// sendsRequests reports whether the answers of a client come from the servers. A client in Go may answer from its own memory.
+func (w *world) sendsRequests(client sim.ProcID) bool { return w.node(client).role.Requests != nil }
 
 // JudgeControl returns what the result of the control says, after the known violations were accepted.
 func JudgeControl(res *scenarios.Result) evidence.Control {

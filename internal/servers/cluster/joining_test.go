@@ -152,3 +152,19 @@ func TestAWrongLineOfTheLeaderIsNamed(t *testing.T) {
 		t.Errorf("got %q", advice)
 	}
 }
+
+func TestMessagesHaveTheNameOfTheFile(t *testing.T) {
+	named := func(replace ...string) *System {
+		s := systemOf(t, "", replace...)
+		s.file.Path = "sim/other.toml"
+		return s
+	}
+	play(t, named("port = 7000", "port = 7001")).ends(t, "LIVE/server-not-ready", " of other.toml.")
+	if _, err := tryRun(t, named("get = 1,", "get = 1, cas = 1,")); err == nil || !strings.Contains(err.Error(), " of other.toml") {
+		t.Errorf("got %v", err)
+	}
+	s := named("#server", "leads = { log = 'has won' }")
+	if advice := s.Advice(play(t, s).record); len(advice) != 1 || !strings.HasSuffix(advice[0], " of other.toml") {
+		t.Errorf("got %q", advice)
+	}
+}

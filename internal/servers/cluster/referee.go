@@ -10,7 +10,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
-	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/scenarios/stage"
@@ -172,7 +171,7 @@ func (w *world) limitWork() {
 	w.noteStandstill()
 	w.find(checker.Bound, "busy-without-answers", server, fmt.Sprintf(
 		"the programs have worked for %v of virtual time, and no client got an answer meanwhile; %s did %d%% of that work. If no loop spins there, raise work under [faults] in %s",
-		w.file.Work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, clusterfile.FileName), checker.Evidence{Kind: kind.Started, Node: uint64(server)})
+		w.file.Work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, w.file.Name()), checker.Evidence{Kind: kind.Started, Node: uint64(server)})
 	w.finish()
 }
 
@@ -213,7 +212,7 @@ func (n *node) readyHint() string {
 	if n.role.ReadyLog != "" && !n.life.logReady {
 		key = fmt.Sprintf("log = %q", n.role.ReadyLog)
 	}
-	return fmt.Sprintf(". So it does not meet ready = { %s } of %s. It listens at %s", key, clusterfile.FileName, portWords(n.ports()))
+	return fmt.Sprintf(". So it does not meet ready = { %s } of %s. It listens at %s", key, n.world.file.Name(), portWords(n.ports()))
 }
 
 // ports returns the TCP ports at which a machine listens.

@@ -20,16 +20,21 @@ import (
 
 // Advice says what the record of a run without faults shows about the setup, and what usually helps. For a run
 // that passes, it only quotes the answers that fit no rule of the file, if they are many, and inspections that all fail.
-func Advice(r *record.Record) []string {
+func Advice(r *record.Record) []string { return advice(r, clusterfile.FileName) }
+
+// Advice is the function Advice with the name of the system's file.
+func (s *System) Advice(r *record.Record) []string { return advice(r, s.file.Name()) }
+
+func advice(r *record.Record, file string) []string {
 	if len(r.Findings) == 0 {
-		return nonEmpty(unruledAnswers(r), failedInspections(r), unseenLeader(r))
+		return nonEmpty(unruledAnswers(r, file), failedInspections(r, file), unseenLeader(r, file))
 	}
 	// Each of these explains what the later ones would find.
 	if cause := cmp.Or(exitOf(r), closedPort(r)); cause != "" {
 		return []string{cause}
 	}
 	apart := serversApart(r)
-	all := []string{apart, cmp.Or(failedOperations(r), unruledAnswers(r)), failedInspections(r)}
+	all := []string{apart, cmp.Or(failedOperations(r), unruledAnswers(r, file)), failedInspections(r, file)}
 	switch value, isRead := wrongRead(r); {
 	case !isRead, strings.Contains(r.Findings[0].Detail, workload.CheckThePath):
 	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return valueOf(a.Asked) == value }):
@@ -46,12 +51,12 @@ func nonEmpty(texts ...string) []string {
 }
 
 // unseenLeader says that the key leads has matched no line.
-func unseenLeader(r *record.Record) string {
+func unseenLeader(r *record.Record, file string) string {
 	at := slices.IndexFunc(r.Events, func(e record.Event) bool { return e.Kind == kindLeaderless })
 	if at < 0 {
 		return ""
 	}
-	return r.Events[at].Text + ", so no fault will aim at a leader. Correct the key leads of " + clusterfile.FileName
+	return r.Events[at].Text + ", so no fault will aim at a leader. Correct the key leads of " + file
 }
 
 // exitOf quotes the server whose end is the finding.
@@ -171,7 +176,7 @@ func failedOperations(r *record.Record) string {
 const ManyErrors = 10
 
 // unruledAnswers quotes the commonest of the answers that fit no rule, if they are many.
-func unruledAnswers(r *record.Record) string {
+func unruledAnswers(r *record.Record, file string) string {
 	var operations, unruled int
 	var served sim.Time // before the first answer, errors are normal
 	for _, e := range r.Events {
@@ -188,11 +193,11 @@ func unruledAnswers(r *record.Record) string {
 		return ""
 	}
 	e, _ := commonestError(r, func(e *record.Event) bool { return e.At >= served && e.Str("advice") != "" })
-	return fmt.Sprintf("%d of %d answers fit no rule of %s, like %q from %s. %s", unruled, operations, clusterfile.FileName, e.Str("error"), e.Str("server"), e.Str("advice"))
+	return fmt.Sprintf("%d of %d answers fit no rule of %s, like %q from %s. %s", unruled, operations, file, e.Str("error"), e.Str("server"), e.Str("advice"))
 }
 
 // failedInspections quotes the last error of the inspections, if none has shown a state.
-func failedInspections(r *record.Record) string {
+func failedInspections(r *record.Record, file string) string {
 	var last *record.Event
 	for i := range r.Events {
 		if e := &r.Events[i]; e.Kind == kind.Inspected {
@@ -206,7 +211,7 @@ func failedInspections(r *record.Record) string {
 		return ""
 	}
 	return fmt.Sprintf("no inspection got a state, so the servers were not compared. Correct the key %s of %s. The last error, from %s: %s",
-		clusterfile.KeyInspect, clusterfile.FileName, last.Proc, sim.Printable(last.Str("error")))
+		clusterfile.KeyInspect, file, last.Proc, sim.Printable(last.Str("error")))
 }
 
 // numbered matches the names of keys, values and machines, which differ between errors with one cause.

@@ -272,7 +272,7 @@ func sameWords(a, b string) bool {
 }
 
 func (w *world) nameOf(s *clusterfile.Step) string {
-	return fmt.Sprintf("the step in line %d of %s", s.Line, clusterfile.FileName)
+	return fmt.Sprintf("the step in line %d of %s", s.Line, w.file.Name())
 }
 
 // capture keeps the values of a step, or returns which one its output lacks.

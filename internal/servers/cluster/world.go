@@ -164,7 +164,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		w.sure.possible = c.Noisy && slices.Contains(c.Overrides, flagLine(purposeFormed))
 	}
 	load := workload.Config{
-		Run: &w.stage, Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
+		Run: &w.stage, File: f.Name(), Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
 		Wide: w.draw.Wide, NextTurn: w.nextTurn, Budget: c.Budget, Held: w.waitsToOperate, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
 		WaitOf: w.waitOfOperation, Settling: f.Timeout, Triggers: w.draw.Triggers, Requested: w.requested,
 		Struck: w.faultsSoFar, Waits: func() bool { return w.window.waits }, FormedAt: func() sim.Time { return w.window.formedAt }, Progressed: w.checkFormed, Down: func(id sim.ProcID) bool { return !w.Up(id) },

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -173,13 +175,30 @@ func (f *File) Choose(c Choices) error {
 	return nil
 }
 
-// Idle returns a sentence for each choice that has no effect on random faults. A case can still list any fault.
+// namesServer matches the beginning of ${on n1 TEXT} and ${except n1 TEXT}.
+var namesServer = regexp.MustCompile(`(?i)(?:^|[^$])\$\{(on|except) +n(\d+)`)
+
+// Idle returns a sentence for each choice that has no effect on random faults. A case can still list any fault. It also names
+// placeholders for servers that no run has. These are not errors, so that a user can lower count for a while.
 func (f *File) Idle() (sentences []string) {
 	switch {
 	case cmp.Or(f.Choices[FlagUpgrade], AsInFile) != AsInFile && !slices.Contains(f.Survives, "upgrade"):
 		sentences = append(sentences, "no run upgrades, because the fault upgrade is not permitted: add it to "+FlagFaults)
 	case strings.Contains(f.Choices[FlagFaults], "upgrade") && !f.Upgrades():
 		sentences = append(sentences, "no run upgrades, because the servers have no second build: name one with "+FlagUpgrade)
+	}
+	var texts []string
+	for _, r := range f.Roles {
+		texts = slices.Concat(texts, r.TextsOfStart(), r.NewMemberArgs, []string{r.Formed.Log})
+	}
+	for _, s := range f.Steps {
+		texts = append(texts, s.Texts()...)
+	}
+	for _, match := range namesServer.FindAllStringSubmatch(strings.Join(texts, "\n"), -1) {
+		sentence := fmt.Sprintf("%s has ${%s n%s ...}, but no run has the server n%[3]s: see the key count", f.Path, match[1], match[2])
+		if number, _ := strconv.Atoi(match[2]); number > slices.Max(f.ServerCounts()) && !slices.Contains(sentences, sentence) {
+			sentences = append(sentences, sentence)
+		}
 	}
 	return sentences
 }

@@ -120,3 +120,16 @@ func TestUpgradeToAFolderNamesTheInheritedVersion(t *testing.T) {
 	}
 	mustParse(t, strings.Replace(text, "'./db'", "'./db', version = ''", 1))
 }
+
+func TestPlaceholderForAServerThatNoRunHas(t *testing.T) {
+	for keys, want := range map[string]int{
+		"args = ['${on n3 a}', '$${on n7 a}']":              0,
+		"args = ['${on n5 a}']\ncount = [1, 3]":             0,
+		"args = ['${on n4 a}', '${on n4 b}']":               1,
+		"env = { A = '${first ${except n7 a}}${on n8 b}' }": 2,
+	} {
+		if f, err := chosen(t, "", "#a", keys); err != nil || len(f.Idle()) != want {
+			t.Errorf("%s: got %q, %v", keys, f.Idle(), err)
+		}
+	}
+}

@@ -51,6 +51,9 @@ type File struct {
 	captures map[Capture]string // samples, for TrialPlace
 }
 
+// Name returns the name of the file without its folder, so that the texts of a run do not depend on that.
+func (f *File) Name() string { return filepath.Base(f.Path) }
+
 // Faults tells the reader which faults a file may name.
 type Faults struct {
 	Names []string

@@ -18,7 +18,7 @@ type clusterSetup struct {
 	covered bool // a further run would add to the coverage
 }
 
-func (clusterSetup) Advice(r *record.Record) []string { return cluster.Advice(r) }
+func (s clusterSetup) Advice(r *record.Record) []string { return s.system.Advice(r) }
 
 func (clusterSetup) Doubts(res *scenarios.Result) bool {
 	operations := res.Counts.Operations

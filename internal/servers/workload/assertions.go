@@ -27,7 +27,7 @@ func (w *Workload) assertion(who sim.ProcID, name, details string) {
 	if slices.Contains(w.plan.ignored, name) {
 		w.counts.ignored++
 		w.config.Run.Exempt(checker.ExemptIgnoredAssertion)
-		w.note(who, kind.Told, text+" (cluster.toml says to ignore it)")
+		w.note(who, kind.Told, text+" ("+w.config.File+" says to ignore it)")
 		return
 	}
 	w.note(who, kind.Told, text, "mark", 1)

@@ -3,6 +3,8 @@ package workload
 import (
 	"cmp"
 	"fmt"
+	"regexp"
+	"strings"
 	"time"
 
 	"raftsim/internal/kind"
@@ -172,6 +174,17 @@ func (c *client) failuresText() string {
 	return fmt.Sprintf("c%d got only errors (%d); the last one was %.200q%s", c.id, c.failures, c.lastError, withAdvice(c.lastAdvice))
 }
 
+// refusedLogin matches the error for an answer of HTTP, gRPC or Redis that asks for credentials.
+var refusedLogin = regexp.MustCompile(`^(setup: )?\S+ answers (401|403|Unauthenticated|PermissionDenied|NOAUTH|WRONGPASS|NOPERM)\b`)
+
+// adviceOf returns the advice for an error. This rule is not in the client's program, because an edit there can move stored cases.
+func adviceOf(m *message) string {
+	if m.Advice == "" || strings.Contains(m.Advice, "redirect = ") || !refusedLogin.MatchString(m.Text) {
+		return m.Advice
+	}
+	return "The server does not let this client in. Give [[client]] the credentials: with the key headers, or as a request of the key setup"
+}
+
 // withAdvice returns the sentence that follows an error, if any.
 func withAdvice(advice string) string {
 	if advice == "" {
@@ -243,7 +256,7 @@ func (c *client) complete(m *message) {
 // abandon ends the current operation without an answer.
 func (c *client) abandon(how outcome, m *message) {
 	w, o, reason := c.workload, c.current, m.Text
-	o.endedAt = cmp.Or(m.Server, o.Server)
+	o.endedAt, m.Advice = cmp.Or(m.Server, o.Server), adviceOf(m)
 	w.takeOptions(o, m)
 	o.outcome, o.ended, o.reason, c.current = how, w.now(), fmt.Sprintf("%.500s", reason), nil
 	o.faultsAtEnd, o.advice = w.faults(), m.Advice

@@ -217,9 +217,9 @@ func (d *device) run(m *message) {
 	case id < 1 || id > len(w.clients):
 		w.misuse(d.proc, "calls simclient.Run, but only a client may: a server may call Assert and Milestone")
 	case d.client != nil:
-		w.misuse(d.proc, "calls simclient.Run twice: for more operations at a time, raise the number of clients in cluster.toml")
+		w.misuse(d.proc, "calls simclient.Run twice: for more operations at a time, raise the number of clients in %s", w.config.File)
 	case missing >= 0:
-		w.misuse(d.proc, "has no function for the operation %s: add one, or list only the others in workload.operations of cluster.toml", w.plan.verbs[missing].name)
+		w.misuse(d.proc, "has no function for the operation %s: add one, or list only the others in workload.operations of %s", w.plan.verbs[missing].name, w.config.File)
 	case id == 1 && w.plan.model == ownModel && !m.Judge:
 		w.misuse(d.proc, "has no Judge, so nothing would judge the model own: set Judge in simclient.Client")
 	default:
@@ -233,7 +233,7 @@ func (d *device) run(m *message) {
 			w.unheard = d.proc
 		}
 		if w.unheard != 0 && w.clients[0].ran && w.judging == noJudge {
-			w.misuse(w.unheard, "has a Judge, but only that of c1 is called, and c1 has none: make this kind the first [[client]] of cluster.toml")
+			w.misuse(w.unheard, "has a Judge, but only that of c1 is called, and c1 has none: make this kind the first [[client]] of %s", w.config.File)
 		}
 	}
 }

@@ -99,7 +99,7 @@ func (w *Workload) addComparisons(c *evidence.Counts) {
 // withoutInspections says why a run that has come to its last inspection has no verdict, or returns "".
 func (w *Workload) withoutInspections() string {
 	if i := &w.inspector; i.last && i.asked > 0 && w.counts.inspections == 0 {
-		return "no inspection got a state, so the servers were not compared. Correct the key inspect of cluster.toml. An inspection failed " + i.errors.commonest().Text
+		return "no inspection got a state, so the servers were not compared. Correct the key inspect of " + w.config.File + ". An inspection failed " + i.errors.commonest().Text
 	}
 	return ""
 }
@@ -144,4 +144,22 @@ func (w *Workload) HasChangedSince(at sim.Time) bool {
 		}
 	}
 	return !maps.Equal(then, now)
+}
+
+// Outlived reports whether a value that was written after a time and before a step is in the answer to a later operation.
+// It counts only the answers of some clients.
+func (w *Workload) Outlived(after sim.Time, step uint64, counts func(client sim.ProcID) bool) bool {
+	var values []string
+	for _, o := range w.history {
+		switch {
+		case o.outcome != answered:
+		case o.began > after && o.endedStep < step && o.written() != "":
+			values = append(values, o.written())
+		case o.beganStep > step && counts(stage.ClientBase+sim.ProcID(o.client)):
+			if slices.ContainsFunc(values, func(value string) bool { return o.seen == value || slices.Contains(o.list, value) }) {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -64,7 +64,7 @@ func (w *Workload) InspectsLast() bool {
 func (w *Workload) inspect(m *message) reply {
 	i, how := &w.inspector, w.config.Inspection
 	if m.Is == "run" && !slices.Contains(m.Operations, how.Operation) {
-		w.misuse(Inspector, "has no function for the operation %s: add one, or correct the key inspect of cluster.toml", how.Operation)
+		w.misuse(Inspector, "has no function for the operation %s: add one, or correct the key inspect of %s", how.Operation, w.config.File)
 	}
 	if i.server != 0 {
 		w.takeInspection(m)

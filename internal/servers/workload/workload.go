@@ -35,6 +35,7 @@ import (
 // Config describes the workload of one run.
 type Config struct {
 	Run     *stage.Run
+	File    string        // the name of the cluster.toml, for messages
 	Seed    uint64        // of the noise
 	Window  time.Duration // of the faults
 	Servers []sim.ProcID  // at least one
