@@ -19,8 +19,11 @@ type Description struct {
 	// rules of that package.
 	Rules []checker.Rule
 	// Options are the options that it uses. Those that Take sets to zero may be left out. An option
-	// needs only its Key, and a Doc if the system gives it a meaning of its own.
+	// needs only its Key, and a Doc if the system gives it a meaning of its own. It has a Default if the scenarios
+	// replace that of seed files.
 	Options []Option
+	// Epochs says what tEPOCH means in the lines of a case, if it is not a term of Raft.
+	Epochs string
 	// Varies says that two runs of one case can differ. Tools that compare runs then refuse to work.
 	Varies bool
 	// Chaotic says that a small change of a case changes all the rest of its run, and that runs are costly. A search
@@ -161,6 +164,9 @@ func (c *Catalogue) Describe(name string) (Description, error) {
 	for _, o := range ListOptions() {
 		if named, ok := own.option(o.Key); ok || slices.Contains(taken, o.Key) {
 			o.Doc = cmp.Or(named.Doc, o.Doc)
+			if named.Default != "" && named.Default != o.Default {
+				o.Default, o.Doc = named.Default, o.Doc+"; a seed file without it has "+o.Default
+			}
 			d.Options = append(d.Options, o)
 		}
 	}

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -138,8 +139,10 @@ func (a *app) listScenarios() error {
 func (a *app) listDisturbances() error {
 	var all []ListedDisturbance
 	seen := make(map[string]bool)
-	users := make(formUsers)
+	users, epochs := make(formUsers), ""
 	for _, s := range a.cat.Scenarios() {
+		system, _ := a.cat.Describe(s.Name) // the scenario exists
+		epochs = cmp.Or(epochs, system.Epochs)
 		v, err := a.cat.Vocabulary(s.Name)
 		if err != nil {
 			return err
@@ -153,7 +156,7 @@ func (a *app) listDisturbances() error {
 			}
 		}
 	}
-	return a.writeList("disturbances", len(all), all, func(w io.Writer) { writeDisturbances(w, all, users, a.labels()) })
+	return a.writeList("disturbances", len(all), all, func(w io.Writer) { writeDisturbances(w, all, users, a.labels(), epochs) })
 }
 
 // formUsers is which scenarios use each form of a disturbance, by the name of the disturbance.
@@ -186,7 +189,7 @@ func (u formUsers) where(name, form string) string {
 }
 
 // writeDisturbances writes the kinds once per set of names, at the end.
-func writeDisturbances(w io.Writer, all []ListedDisturbance, forms formUsers, labels faultname.Labels) {
+func writeDisturbances(w io.Writer, all []ListedDisturbance, forms formUsers, labels faultname.Labels, epochs string) {
 	var sets []string
 	users, shown, where := make(map[string][]string), make(map[string]bool), make(map[string]string)
 	for _, d := range all {
@@ -208,9 +211,9 @@ func writeDisturbances(w io.Writer, all []ListedDisturbance, forms formUsers, la
 	fmt.Fprintln(w)
 	for _, text := range [...]string{
 		"A and B are servers (n1, n2, ...) or clients (c1, c2, ...). N counts from 0.",
-		"EPOCH is a term. In messages between clients and servers it is an operation: t1.171 is operation 171 of c1. In op it is the number of the " +
-			"operation, from 0. In torn, names and landed it is the number of the power loss of this server, from 1. In rot, unreadable, freeze, options and version it " +
-			"is the number of the start of this server, from 1.",
+		cmp.Or(epochs, "EPOCH is a term. In messages between clients and servers it is an operation: t1.171 is operation 171 of c1. In op it is the number of the "+
+			"operation, from 0. In torn, names and landed it is the number of the power loss of this server, from 1. In rot, unreadable, freeze, options and version it "+
+			"is the number of the start of this server, from 1."),
 		"leader, winner and reader are roles: the leader, the server that is about to win an election, and a leader with an unanswered read.",
 		"Thousandths are parts of the data, or places in them: 250 is the first quarter, or the place after it. \"hole 250\" loses only what is at that place, and \"survivor 250\" keeps only that. \"bytes 250\" can end inside a sector. A number like 417 after a word selects one of the servers to which the disturbance can apply.",
 		"The numbers after mask, random, garbage and stale are hexadecimal. They select the sectors that survive, and the bytes that replace lost ones.",
@@ -222,7 +225,9 @@ func writeDisturbances(w io.Writer, all []ListedDisturbance, forms formUsers, la
 		"In aim-members, aim-transfer and aim-snapshot, the time after \"for\" is the longest time to wait for a server in the role.",
 		"Recorded lines may have a word like ~1 before the \"=\": a number for the content of the message. You can leave it out.",
 	} {
-		wrap(w, "", "  ", text)
+		if !strings.HasPrefix(text, "In aim-") || forms["aim-members"] != nil {
+			wrap(w, "", "  ", text)
+		}
 	}
 	for _, set := range sets {
 		wrap(w, "", "  ", fmt.Sprintf("KIND of %s%s: %s", list(users[set]), where[set], set))

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"sync/atomic"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
@@ -180,7 +182,7 @@ func (s *System) Describe() scenarios.Description {
 	return scenarios.Description{
 		Records: true, Chaotic: true, Simpler: simplerFaults, EndsEarly: true, ListsOperations: true,
 		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Futile: s.futile, Drawn: s.drawn, Flags: slices.Concat(s.pathFlag, s.Flags()),
-		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(),
+		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.file), Epochs: epochs,
 	}
 }
 
@@ -210,16 +212,26 @@ func ownRules() []checker.Rule {
 	}
 }
 
-// ownOptions returns the options whose usual text speaks of raftsim's own Raft.
-func ownOptions() []scenarios.Option {
+const epochs = "In a packet of TCP, EPOCH names the connection: t1007000 is dial 1 to port 7000, and t1107000 is its way back. In a datagram it is the port. " +
+	"In crash, power, term, schedule and new-id it is the number of the start of this process, from 1. In op it is the number of the operation, from 0. " +
+	"In torn, names and landed it is the number of the power loss of this server, from 1. In early-size and early-pages it is the number of the file, from 1."
+
+// ownOptions returns the options whose usual text or default is that of raftsim's own Raft.
+func ownOptions(f *clusterfile.File) []scenarios.Option {
+	calm := draw.Of(f, 1, draw.Way{}).Calm()
+	quoted := func(d time.Duration) string { return strconv.Quote(d.String()) }
 	const leader, slots = "the leader, which the key leads of cluster.toml finds", ", as COUNT x CHANCE"
 	const moment = " at a call of its disk or after a send; rare calls are up to 400 times as likely"
 	return []scenarios.Option{
-		{Key: "cluster.nodes", Doc: "servers; must be a number that count in cluster.toml permits"},
-		{Key: "workload.application", Doc: `must be "native"; every scenario sets it`},
-		{Key: "workload.clients", Doc: "clients, at most as many as cluster.toml has"},
-		{Key: "workload.attempt_timeout", Doc: "only a lower limit of operation_timeout; a client library has its own attempts"},
-		{Key: "workload.operation_timeout", Doc: "time after which the context of an operation ends"},
+		{Key: "cluster.nodes", Default: fmt.Sprint(calm.Cluster.Nodes), Doc: "servers; must be a number that count in cluster.toml permits"},
+		{Key: "workload.application", Default: `"native"`, Doc: `must be "native"; every scenario sets it`},
+		{Key: "workload.keys", Default: fmt.Sprint(f.Plan.Keys), Doc: "keys, 1 to 1000; each seed draws at most as many as cluster.toml has"},
+		{Key: "workload.pause", Default: quoted(calm.Workload.Pause)},
+		{Key: "run.window", Default: quoted(calm.Run.Window)},
+		{Key: "run.runtime", Default: fmt.Sprint(calm.Run.Runtime)},
+		{Key: "workload.clients", Default: fmt.Sprint(calm.Workload.Clients), Doc: "clients, at most as many as cluster.toml has"},
+		{Key: "workload.attempt_timeout", Default: quoted(calm.Workload.AttemptTimeout), Doc: "only a lower limit of operation_timeout; a client library has its own attempts"},
+		{Key: "workload.operation_timeout", Default: quoted(calm.Workload.OperationTimeout), Doc: "time after which the context of an operation ends"},
 		{Key: "disk.sync_latency", Doc: "time that a sync (fsync) of a file or directory takes"},
 		{Key: "disk.torn", Doc: "fraction of power losses after which the disk has some of the unsynced data; above 1/2, it can also have earlier contents and sizes of a file"},
 		{Key: "disk.lying_sync", Doc: "syncs report success and make nothing durable, which no program can survive"},
@@ -235,7 +247,7 @@ func ownOptions() []scenarios.Option {
 		{Key: "faults.clock_step", Doc: "forward jumps of each server's clocks" + slots + "; requires step_max"},
 		{Key: "faults.clock_rate", Doc: "times in which each server's clocks run faster or slower" + slots + "; requires rate_max"},
 		{Key: "faults.on_deadline", Doc: "fraction of cuts that end within 1 ms of a multiple of faults.timeout"},
-		{Key: "run.liveness_timeouts", Doc: "seconds after the faults in which each client must get its answers; a run has at least faults.recovery of cluster.toml"},
+		{Key: "run.liveness_timeouts", Default: fmt.Sprint(calm.Run.LivenessTimeouts), Doc: "seconds after the faults in which each client must get its answers; a run has at least faults.recovery of cluster.toml"},
 		{Key: "run.early_end", Doc: "the run ends faults.timeout of cluster.toml after its first violation; campaigns set it, unless that is a known one"},
 		{Key: "faults.meet", Doc: "fraction of timed faults that begin within twice faults.timeout after meet_at"},
 	}
