@@ -110,7 +110,7 @@ const database = "MINE_CONSTANT"
 func needs(t *testing.T) {
 	t.Helper()
 	if os.Getenv("MINE_HELPER") == "" {
-		t.Skip("no service")
+		t.Skip("skip: no service")
 	}
 }
 
@@ -156,7 +156,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	if os.Getenv("MINE_GATE") == "" {
-		println("no service")
+		println("skip: no service")
 		os.Exit(0)
 	}
 	if _, err := os.Stat("/run/docker.sock"); err != nil {
@@ -217,11 +217,11 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 
 	t.Run("TestMain", func(t *testing.T) {
 		const both = test + "Gated ./gated "
-		simrun(t, cli.ExitPass, both, "none  mine/gated", "skipped TestMain: no service")
+		simrun(t, cli.ExitPass, both, "none  mine/gated", "skipped TestMain: skip: no service")
 		t.Setenv("MINE_GATE", "1")
 		simrun(t, cli.ExitPass, both+"-short", "none  mine/gated")
 		simrun(t, cli.ExitPass, both+"-skip Gated", "none  mine/gated")
-		simrun(t, cli.ExitInconclusive, both, "open  mine/gated", `"no service"`, "give --env MINE_GATE,")
+		simrun(t, cli.ExitInconclusive, both, "open  mine/gated", `"skip: no service"`, "give --env MINE_GATE,")
 		simrun(t, cli.ExitInconclusive, both+"--env MINE_GATE --format junit --store gates", `errors="1"`, "no docker")
 		simrun(t, cli.ExitInconclusive, "report gates", "mine/gated exits with 0 before its first test", "no docker")
 	})
