@@ -1,8 +1,8 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
 
 	"raftsim/faults"
@@ -97,13 +97,7 @@ func (s *System) addUntestable(c *evidence.Counts) {
 // upgradeChanges reports whether the second build of a kind has another program than the first, or other arguments, variables or files.
 func (s *System) upgradeChanges(r *clusterfile.Role) bool {
 	first, second := s.binaries[r][0], s.binaries[r][1]
-	// Only the first build has the counters of Cover, so the sources must tell.
-	sources := slices.Clone(r.Builds)
-	for i := range sources {
-		b := &sources[i]
-		b.Cover, b.CoverPackages, b.Version = false, "", s.binaries[r][i].Version
-	}
-	if first.Hash != second.Hash && !(r.Builds[0].Cover && reflect.DeepEqual(sources[0], sources[1])) {
+	if cmp.Or(s.uncovered[r], first.Hash) != second.Hash {
 		return true
 	}
 	if first.Version == second.Version { // texts follow only the version

@@ -28,7 +28,7 @@ func TestUpgradeToTheSameProgram(t *testing.T) {
 	for _, c := range []struct {
 		keys, flag string
 		second     native.Binary
-		cover      bool
+		uncovered  string
 		want       string
 	}{
 		{keys: here, second: a, want: other},
@@ -37,8 +37,8 @@ func TestUpgradeToTheSameProgram(t *testing.T) {
 		{keys: released + here, second: a, want: inherited},
 		{keys: released + "upgrade = { version = 'v1.0.0' }", second: a, want: other},
 		{keys: released + here, second: a, flag: "--upgrade-version=v1.0.0", want: other},
-		{keys: here, second: b, cover: true, want: other},
-		{keys: "upgrade = { dir = 'new' }", second: b, cover: true},
+		{keys: "upgrade = { dir = 'copy' }", second: b, uncovered: "b", want: other},
+		{keys: "upgrade = { dir = 'new' }", second: b, uncovered: "c"},
 		{keys: here + "env = { A = '${before v2.0.0 old}' }", second: native.Binary{Hash: "a", Version: "v1.0.0"}},
 		{keys: here + "env = { A = '${before v0.1.0 old}' }", second: native.Binary{Hash: "a", Version: "v1.0.0"}, want: other},
 		{keys: here + "[[server]]\nname = 'proxy'\npackage = './proxy'\n" + here, second: a, want: "thin evidence: cannot strike this cluster: upgrade of server (both"},
@@ -49,12 +49,10 @@ func TestUpgradeToTheSameProgram(t *testing.T) {
 		if err != nil || f.Choose(choices) != nil {
 			t.Fatal("wrong flag", c.flag)
 		}
-		if c.cover {
-			s.Cover("")
-		}
+		s.uncovered = map[*clusterfile.Role]string{f.Roles[0]: c.uncovered}
 		s.binaries = map[*clusterfile.Role][]*native.Binary{f.Roles[0]: {&a, &c.second}, f.Roles[1]: {&a, &b}}
 		if got := gapsOf(s); !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%q %s, cover %v: got %q, want %q", c.keys, c.flag, c.cover, got, c.want)
+			t.Errorf("%q %s, without coverage %q: got %q, want %q", c.keys, c.flag, c.uncovered, got, c.want)
 		}
 	}
 }

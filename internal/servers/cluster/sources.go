@@ -73,6 +73,24 @@ func (s *System) Cover(packages string) {
 	}
 }
 
+// hashUncovered builds each program that has coverage and an upgrade again, without coverage. Only that hash can equal the upgrade's.
+func (s *System) hashUncovered(ctx context.Context) error {
+	s.uncovered = map[*clusterfile.Role]string{}
+	for _, r := range s.file.UnderTest() {
+		source := r.Builds[0]
+		if !source.Cover || len(r.Builds) == 1 {
+			continue
+		}
+		source.Cover, source.CoverPackages = false, ""
+		b, err := s.compile(ctx, r.Name, source)
+		if err != nil {
+			return fmt.Errorf("%s:%d: %s: %w", s.file.Path, r.Line, r.Name, err)
+		}
+		s.uncovered[r] = b.Hash
+	}
+	return nil
+}
+
 // Coverage returns what the runs have reached since Cover and Compile.
 func (s *System) Coverage() (*coverage.Result, error) {
 	var programs []*coverage.Program

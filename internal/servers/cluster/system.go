@@ -30,6 +30,7 @@ type System struct {
 	serverArgs   []string
 	pathFlag     []string                               // see RememberPath
 	binaries     map[*clusterfile.Role][]*native.Binary // nil before Build
+	uncovered    map[*clusterfile.Role]string           // see hashUncovered
 	stepBinaries map[*clusterfile.Step]*native.Binary
 	types        map[*clusterfile.Types]string // the files for the clients of gRPC
 	build        string
@@ -63,6 +64,9 @@ func (s *System) Compile(ctx context.Context) error {
 		return err
 	}
 	if err := s.compilePrograms(ctx); err != nil {
+		return err
+	}
+	if err := s.hashUncovered(ctx); err != nil {
 		return err
 	}
 	s.settleVersions()

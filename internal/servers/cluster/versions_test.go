@@ -3,10 +3,12 @@
 package cluster
 
 import (
+	"strings"
 	"testing"
 
 	"raftsim/internal/kind"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/sweep"
 )
 
 // An upgrade and its rollback change the arguments and the files of a server.
@@ -21,6 +23,21 @@ func TestTextsFollowTheBuild(t *testing.T) {
 	for part, want := range map[string]int{`arguments ["old"], ID=, conf " file"`: 2, `arguments ["new"], ID=, conf "new file"`: 1} {
 		if got := len(run.events("n1", kind.Log, part)); got != want {
 			t.Errorf("%d starts with %s, want %d: %v", got, part, want, run.events("n1", kind.Log, "arguments"))
+		}
+	}
+}
+
+// The two sources differ in their words, so only a build can tell.
+func TestCoverageDoesNotHideAnUpgradeToTheSameProgram(t *testing.T) {
+	sweep.Costly(t, "builds programs")
+	for upgrade, same := range map[string]bool{`package = "program"`: true, `tags = ["second"]`: false} {
+		s := &System{file: mustParse(t, strings.Replace(testFile, `tags = ["second"]`, upgrade, 1))}
+		s.Cover("")
+		if err := s.Compile(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if got := gapsOf(s); strings.Contains(got, "same program") != same {
+			t.Errorf("%s: got %q", upgrade, got)
 		}
 	}
 }
