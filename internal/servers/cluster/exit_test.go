@@ -258,6 +258,16 @@ func TestWrongReadyKey(t *testing.T) {
 	}
 }
 
+func TestAdviceOnAServerThatIsNotReady(t *testing.T) {
+	const starting = ". If the server is still starting, raise recovery under [faults]"
+	play(t, systemOf(t, "hang"), "crash-at n1 #0 = at 500ms for 100ms").ends(t, "LIVE/server-not-ready", starting)
+	r := play(t, systemOf(t, "", "port = 7000", `log = "listens"`))
+	r.ends(t, "LIVE/server-not-ready", "ready reads only standard output and error")
+	if detail := r.Violations[0].Detail; strings.Contains(detail, starting) {
+		t.Errorf("the server listens: %s", detail)
+	}
+}
+
 func TestExitQuotesTheError(t *testing.T) {
 	const zap = `{"level":"fatal","ts":"1","msg":"no commit","error":"bad","stacktrace":"main.main"}`
 	if got := endedWith(1, zap).reason; got != `exit code 1: fatal: no commit error="bad"` {

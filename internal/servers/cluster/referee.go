@@ -208,11 +208,17 @@ func (n *node) readyHint() string {
 	if !n.up() || n.life.stopping || n.waitsOnlyForStep() {
 		return ""
 	}
-	key := fmt.Sprintf("port = %d", n.role.ReadyPort)
+	key, ports, advice := fmt.Sprintf("port = %d", n.role.ReadyPort), n.ports(), ""
 	if n.role.ReadyLog != "" && !n.life.logReady {
 		key = fmt.Sprintf("log = %q", n.role.ReadyLog)
+		if !n.wasReady {
+			advice = ". The key ready reads only standard output and error, not log files"
+		}
 	}
-	return fmt.Sprintf(". So it does not meet ready = { %s } of %s. It listens at %s", key, n.world.file.Name(), portWords(n.ports()))
+	if len(ports) == 0 || n.wasReady { // the key is right, or nothing speaks against it
+		advice += ". If the server is still starting, raise recovery under [faults]"
+	}
+	return fmt.Sprintf(". So it does not meet ready = { %s } of %s. It listens at %s%s", key, n.world.file.Name(), portWords(ports), advice)
 }
 
 // ports returns the TCP ports at which a machine listens.

@@ -235,6 +235,10 @@ func (w *world) endAttempt(err error, d doubt) {
 	n, own := a.server, &a.server.steps
 	w.steps.attempt = nil
 	w.steps.machine.kill(stage.Removed, 0)
+	step := w.nameOf(a.step)
+	if a.step.Client == nil {
+		step += fmt.Sprintf(" (its command ran on %s, without the disk of %s)", stage.NameOf(w.steps.machine.Proc), stage.NameOf(n.Proc))
+	}
 	if err != nil {
 		const mostDoublings = 3
 		own.due = now.Add(w.file.Timeout >> (mostDoublings - min(own.failures, mostDoublings)))
@@ -245,10 +249,10 @@ func (w *world) endAttempt(err error, d doubt) {
 		}
 		own.failures++
 		own.lastError, own.doubt, own.inFaults = err.Error(), d, a.early && w.faultsSoFar() > 0
-		w.note(n.Proc, kindStep, fmt.Sprintf("has not finished %s: %.300v", w.nameOf(a.step), err), "line", a.step.Line, "error", err.Error(), "mark", -1)
+		w.note(n.Proc, kindStep, fmt.Sprintf("has not finished %s: %.300v", step, err), "line", a.step.Line, "error", err.Error(), "mark", -1)
 		return
 	}
-	w.note(n.Proc, kindStep, "has finished "+w.nameOf(a.step), "line", a.step.Line)
+	w.note(n.Proc, kindStep, "has finished "+step, "line", a.step.Line)
 	if own.done == nil {
 		own.done = map[*clusterfile.Step]bool{}
 	}

@@ -68,6 +68,9 @@ args = ["-tell=${name}"]
 			t.Errorf("%s has got %s %d times, want %d", want.server, want.note, got, want.times)
 		}
 	}
+	if got := len(r.events("n3", kindStep, "(its command ran on c30, without the disk of n3)")); got != 1 {
+		t.Errorf("%d steps of n3 name their machine, want only the command", got)
+	}
 }
 
 func TestACommandThatAlwaysFailsIsQuoted(t *testing.T) {

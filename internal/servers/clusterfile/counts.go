@@ -32,7 +32,9 @@ func readCounts(t table, word string, most int) (counts []int) {
 // the list of the key count.
 func (f *File) readRoles(file table, word string, most int) (lineups [][]*Role) {
 	tables := file.tables(word)
-	if len(tables) == 0 {
+	if len(tables) == 0 && word == "client" {
+		file.failAt(len(file.lines), `the file needs a table [[client]]: with a port like http = 8000 and requests like get = "GET /kv/${key}", or with package = "./client" for a client in Go`)
+	} else if len(tables) == 0 {
 		file.failAt(len(file.lines), `the file needs a table [[%s]] with package = "./%s"`, word, word)
 	}
 	lineups = [][]*Role{nil}

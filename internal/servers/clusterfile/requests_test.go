@@ -133,3 +133,16 @@ request = "PING ${name}"
 		t.Errorf("the steps have the setups %v and %v, and the values %v, %v", first.Client.Setup, second.Client.Setup, values, err)
 	}
 }
+
+func TestErrorsOfferRequests(t *testing.T) {
+	const server = "version = 1\n[[server]]\npackage = '.'\n"
+	const client = "[[client]]\nhttp = 8000\nget = 'GET /${key}'\nput = 'PUT /${key}/${value}'\n"
+	for text, want := range map[string]string{
+		server: "http = 8000",
+		server + client + client + "name = 'writer'\noperations = ['put']\n": "under redirect",
+	} {
+		if _, err := Parse(FileName, []byte(text), testFaults); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}

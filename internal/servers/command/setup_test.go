@@ -233,7 +233,7 @@ func TestAnswersThatFitNoRule(t *testing.T) {
 		var stderr strings.Builder
 		code := run(strings.Fields("campaign calm --seeds 2 --workers 1 --quiet"+flags), io.Discard, &stderr)
 		quoted := strings.Count(stderr.String(), "operations got no answer before any fault")
-		if code != cli.ExitPass || quoted != lines || lines > 0 && !strings.Contains(stderr.String(), "add no_effect = [503] to [[client]]\n") {
+		if code != cli.ExitPass || quoted != lines || lines > 0 && !strings.Contains(stderr.String(), "add error = [503] to [[client]]. ") {
 			t.Errorf("%q: exit code %d\n%s", flags, code, &stderr)
 		}
 	}

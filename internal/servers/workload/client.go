@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -177,12 +178,32 @@ func (c *client) failuresText() string {
 // refusedLogin matches the error for an answer of HTTP, gRPC or Redis that asks for credentials.
 var refusedLogin = regexp.MustCompile(`^(setup: )?\S+ answers (401|403|Unauthenticated|PermissionDenied|NOAUTH|WRONGPASS|NOPERM)\b`)
 
-// adviceOf returns the advice for an error. This rule is not in the client's program, because an edit there can move stored cases.
-func adviceOf(m *message) string {
-	if m.Advice == "" || strings.Contains(m.Advice, "redirect = ") || !refusedLogin.MatchString(m.Text) {
-		return m.Advice
+// forbidden has the rules for those of these answers with which a replica may refuse a request.
+var forbidden = map[string]string{"403": "403", "PermissionDenied": `"PermissionDenied"`}
+
+// refusedEarly matches the error for an answer of HTTP, gRPC or Redis that servers send before they write.
+// Any other one can follow a write: etcd answers 503 or Unavailable after a timeout.
+var refusedEarly = regexp.MustCompile(`^\S+ answers (40[0-79]|4[1-5]\d|InvalidArgument|FailedPrecondition|NotFound|AlreadyExists|Unimplemented|LOADING|READONLY|BUSY|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|WRONGTYPE)\b`)
+
+var errorForNoEffect = strings.NewReplacer("add no_effect = ", "add error = ", "the request had no effect", "the request has failed")
+
+// adviceOf returns the advice for an error. These rules are not in the client's program, because an edit there can move stored cases.
+// Runs depend on whether an error has advice, but not on its words.
+func (w *Workload) adviceOf(o *operation, m *message) string {
+	login := refusedLogin.FindStringSubmatch(m.Text)
+	answeredElsewhere := func(other *operation) bool {
+		return other.outcome == answered && other.verb == o.verb && other.endedAt != o.endedAt
 	}
-	return "The server does not let this client in. Give [[client]] the credentials: with the key headers, or as a request of the key setup"
+	switch {
+	case m.Advice == "", strings.Contains(m.Advice, "redirect = "):
+	case login != nil && login[1] == "" && forbidden[login[2]] != "" && slices.ContainsFunc(w.history, answeredElsewhere):
+		return fmt.Sprintf("Another server has answered %s. If this answer always means that another server must be asked, add redirect = [%s] to [[client]]", o.Name, forbidden[login[2]])
+	case login != nil:
+		return "The server does not let this client in. Give [[client]] the credentials: with the key headers, or as a request of the key setup"
+	case strings.Contains(m.Advice, "add no_effect = ") && !refusedEarly.MatchString(m.Text):
+		return errorForNoEffect.Replace(m.Advice) + ". Such an answer can follow a write, so the outcome stays unknown"
+	}
+	return m.Advice
 }
 
 // withAdvice returns the sentence that follows an error, if any.
@@ -256,7 +277,8 @@ func (c *client) complete(m *message) {
 // abandon ends the current operation without an answer.
 func (c *client) abandon(how outcome, m *message) {
 	w, o, reason := c.workload, c.current, m.Text
-	o.endedAt, m.Advice = cmp.Or(m.Server, o.Server), adviceOf(m)
+	o.endedAt = cmp.Or(m.Server, o.Server)
+	m.Advice = w.adviceOf(o, m)
 	w.takeOptions(o, m)
 	o.outcome, o.ended, o.reason, c.current = how, w.now(), fmt.Sprintf("%.500s", reason), nil
 	o.faultsAtEnd, o.advice = w.faults(), m.Advice

@@ -91,7 +91,8 @@ func (p *Plan) addKinds(s *Settings) *SettingError {
 		for _, name := range c.Operations {
 			at := position(p.verbs, name)
 			if slices.Contains(p.final, at) {
-				return wrong("operations", "has %s, which the other clients need as a final operation: remove it here", name).ofClient(i)
+				return wrong("operations", "has %s, which the other clients need as a final operation: remove it here. "+
+					"If only a primary takes writes, list the refusal of the other servers under redirect, or let a client in Go find the primary", name).ofClient(i)
 			}
 			k.only = append(k.only, at)
 		}
