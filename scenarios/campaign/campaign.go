@@ -40,6 +40,9 @@ type Config struct {
 
 	// Ran gets each run with a result, in order, on the goroutine of Progress. It may be nil.
 	Ran func(Run, *scenarios.Result)
+	// Dropped gets each run that its system has stopped after an interrupt, on the same goroutine. Such a run does not
+	// count, and a resumed campaign makes it again. where is sim.StoppedError.Where. It may be nil.
+	Dropped func(scenario string, seed uint64, where string)
 
 	Known *Known // violations that do not count; may be nil
 	// Out is the folder for seed files. The campaign writes one for each kind of violation, as soon

@@ -43,6 +43,7 @@ type collector struct {
 	usual fingerprint.Usual
 
 	// The rest is for Config.Journal.
+	journal   Journal   // nil after the last checkpoint that can be resumed
 	searched  []string  // identities whose search for a smaller case has had all its time
 	complete  bool      // an earlier process has made all runs
 	saved     time.Time // of the last checkpoint
@@ -65,7 +66,7 @@ const (
 
 func newCollector(ctx context.Context, t *team) *collector {
 	c := &collector{
-		team: t, pending: make(map[uint64]result), kinds: make(map[string]int), working: t.config.Workers,
+		team: t, pending: make(map[uint64]result), kinds: make(map[string]int), working: t.config.Workers, journal: t.config.Journal,
 		summary: &Summary{
 			Scenarios: t.config.Scenarios, Seeds: t.config.Seeds, Shard: t.config.Shard, Workers: t.config.Workers,
 			Totals: make([]Totals, len(t.config.Scenarios)), Known: t.config.Known.uses(t.begun), catalogue: t.config.Catalogue,
@@ -233,6 +234,12 @@ var signatureOfHang = new(HangError).Result().Signature
 
 // add takes a result and adds up all results that are next in order.
 func (c *collector) add(r result) {
+	if stopped := r.err.stopped(); stopped != nil {
+		if tell := c.team.config.Dropped; tell != nil {
+			tell(r.err.Scenario, r.err.Seed, stopped.Where)
+		}
+		return
+	}
 	if r.err != nil && r.err.refused() == nil {
 		c.fail(r.index, r.err)
 		if hang, ok := r.err.Err.(*HangError); ok {
@@ -264,8 +271,14 @@ func (c *collector) add(r result) {
 	}
 }
 
-// addRest adds up the results after a run that was never made.
+// addRest adds up the results after a run that was dropped. A resumed campaign makes them again, so the journal must not
+// count them.
 func (c *collector) addRest() {
+	if len(c.pending) == 0 {
+		return
+	}
+	c.save()
+	c.journal = nil
 	var rest []uint64
 	for index := range c.pending {
 		rest = append(rest, index)

@@ -109,6 +109,14 @@ func (e *RunError) refused() (reason *RefusedError) {
 	return reason
 }
 
+// stopped returns the reason if the run was dropped, see Config.Dropped, and nil otherwise.
+func (e *RunError) stopped() (reason *sim.StoppedError) {
+	if e != nil {
+		errors.As(e.Err, &reason)
+	}
+	return reason
+}
+
 // caseError marks an error in the options of the caller.
 type caseError struct{ err error }
 

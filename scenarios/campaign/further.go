@@ -45,7 +45,7 @@ func (c *collector) keepFurther(ctx context.Context) {
 		ctx, cancel = context.WithDeadline(ctx, c.team.deadline)
 		defer cancel()
 	}
-	journal, _ := config.Journal.(furtherJournal)
+	journal, _ := c.journal.(furtherJournal)
 	for _, hits := range c.hits {
 		if !slices.ContainsFunc(hits, func(h hit) bool { return h.fingerprint() != fingerprint.Fingerprint{} }) {
 			continue

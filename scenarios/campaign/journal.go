@@ -75,36 +75,34 @@ const firstCheckpoint = 2 * time.Second
 
 // count gives a run to the journal.
 func (c *collector) count(r result) {
-	journal := c.team.config.Journal
-	if journal == nil {
+	if c.journal == nil {
 		return
 	}
 	if r.result == nil {
 		k, seed := c.team.at(r.index)
-		journal.Count(Run{Scenario: c.summary.Scenarios[k], Seed: seed}, nil, r.err)
+		c.journal.Count(Run{Scenario: c.summary.Scenarios[k], Seed: seed}, nil, r.err)
 		return
 	}
 	run := c.run(r)
 	run.Exemptions = r.result.Exemptions
-	journal.Count(run, shownIn(c.summary.Known, run.Scenario, r.result), nil)
+	c.journal.Count(run, shownIn(c.summary.Known, run.Scenario, r.result), nil)
 }
 
 // saveIfDue saves new runs if the last checkpoint is old enough.
 func (c *collector) saveIfDue(now time.Time) {
 	t := c.team
-	if t.config.Journal != nil && c.next > c.savedNext && now.Sub(c.saved) >= min(max(c.saved.Sub(t.begun), firstCheckpoint), t.saveEvery) {
+	if c.journal != nil && c.next > c.savedNext && now.Sub(c.saved) >= min(max(c.saved.Sub(t.begun), firstCheckpoint), t.saveEvery) {
 		c.save()
 	}
 }
 
 // save gives a checkpoint to the journal, and returns its error.
 func (c *collector) save() error {
-	journal := c.team.config.Journal
-	if journal == nil {
+	if c.journal == nil {
 		return nil
 	}
 	used := c.team.used()
-	err := journal.Save(&Checkpoint{Summary: c.summary, Next: c.next, Used: used, State: c.state(used)})
+	err := c.journal.Save(&Checkpoint{Summary: c.summary, Next: c.next, Used: used, State: c.state(used)})
 	c.saved, c.savedNext = time.Now(), c.next
 	c.lose(err)
 	return err

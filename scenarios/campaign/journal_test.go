@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/flat"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
@@ -85,6 +86,47 @@ func TestResumeKeepsFailuresOfTheHarness(t *testing.T) {
 	c.Seeds.Last++
 	if _, err := Do(t.Context(), c); err == nil || Internal(err) {
 		t.Errorf("other seeds: %v", err)
+	}
+}
+
+// endsAtInterrupt is a protocol whose runs end with an interrupt. Seed 1 lasts until then. Seed 2 fails, and causes the interrupt.
+type endsAtInterrupt struct {
+	scenarios.Protocol
+	scenarios.World
+	ctx       context.Context
+	interrupt func()
+}
+
+func (h endsAtInterrupt) NewWorld() scenarios.World { h.World = h.Protocol.NewWorld(); return h }
+
+func (h endsAtInterrupt) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+	if c.Seed == 1 || h.ctx.Err() != nil {
+		<-h.ctx.Done()
+		return nil, &sim.StoppedError{Where: "TestLong"}
+	}
+	defer h.interrupt()
+	o, err := h.World.Run(v, c)
+	o.Violations = append(o.Violations, checker.Violation{Property: checker.Test, Rule: "failed"})
+	return o, err
+}
+
+func TestInterruptKeepsFailuresAfterADroppedRun(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	whole, n, dropped := shortRegister(t), new(notebook), ""
+	short, _ := whole.Lookup("short") // Do would report its absence
+	plain := scenarios.Scenario{Name: short.Name, Make: short.Make, Protocol: short.Protocol.(panicsAtTwo).Protocol}
+	halts := plain
+	halts.Protocol = endsAtInterrupt{Protocol: plain.Protocol, ctx: ctx, interrupt: interrupt}
+	c := Config{Catalogue: catalogue(t, halts), Scenarios: []string{"short"}, Seeds: Range{1, 2}, Workers: 2, Journal: n, Out: t.TempDir()}
+	c.Dropped = func(_ string, _ uint64, where string) { dropped += where }
+	s, err := Do(ctx, c)
+	if err != nil || !s.Interrupted || s.Runs != 1 || dropped != "TestLong" || len(s.Kept) != 1 || s.Kept[0].File == "" || s.Kept[0].Problem != nil {
+		t.Fatalf("error %v, dropped %q, %+v", err, dropped, s)
+	}
+	c.Catalogue = catalogue(t, plain)
+	if s, err = Do(t.Context(), c); err != nil || s.Runs != 2 || !reflect.DeepEqual(n.counted, []uint64{1, 2}) {
+		t.Errorf("resumed: error %v, %d runs, counted %v", err, s.Runs, n.counted)
 	}
 }
 

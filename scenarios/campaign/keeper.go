@@ -8,6 +8,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
+	"raftsim/sim"
 )
 
 // Kept is a finding with its seed file. The campaign runs the case again to record it, and then
@@ -85,6 +86,7 @@ func (k *keeper) keep(f found) Kept {
 	if f.Signature != signatureOfHang {
 		again, diverged, err := Confirm(c.Catalogue, made, f.result, c.Hang)
 		switch {
+		case k.ctx.Err() != nil && errors.As(err, new(*sim.StoppedError)): // after an interrupt, the first run is enough
 		case err != nil:
 			kept.Problem = err // the second run failed; use the result of the first
 		case diverged != nil:

@@ -76,12 +76,12 @@ func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, index 
 		w.team.results <- result{index: index, err: &RunError{Scenario: c.Scenarios[k], Seed: seed, Err: errEnded}}
 		go w.work(ctx)
 	}()
-	res, err = w.make(runner, index)
+	res, err = w.make(ctx, runner, index)
 	returned = true
 	return res, err
 }
 
-func (w *worker) make(runner *scenarios.Runner, index uint64) (*scenarios.Result, *RunError) {
+func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint64) (*scenarios.Result, *RunError) {
 	c := &w.team.config
 	k, seed := w.team.at(index)
 	name := c.Scenarios[k]
@@ -100,7 +100,8 @@ func (w *worker) make(runner *scenarios.Runner, index uint64) (*scenarios.Result
 		w.since.Store(int64(w.team.awake.at(time.Now())))
 		return runner.Run(made, o)
 	})
-	if stopped := (*sim.StoppedError)(nil); errors.As(err, &stopped) {
+	dropped := ctx.Err() != nil && w.late.Load() != index+1
+	if stopped, ok := errors.AsType[*sim.StoppedError](err); ok && !dropped {
 		err = &HangError{After: c.Hang, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At}
 	}
 	if err != nil {

@@ -156,8 +156,8 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	}
 	ctx, release := untilInterrupted(closed...)
 	defer release()
-	if a.subject.Reporter != nil { // a run of Go tests can take any time
-		defer a.exitSoonAfter(ctx)()
+	if h, ok := a.subject.Reporter.(halter); ok {
+		h.HaltRunsAt(soonAfter(ctx))
 	}
 
 	show := a.newProgress(f.time)
@@ -190,6 +190,10 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		a.writeUnshrunk(&text, k, f)
 		show.find(text.String())
 	}
+	f.config.Dropped = func(scenario string, seed uint64, where string) {
+		show.clear()
+		fmt.Fprintf(a.err, "%s: interrupted: %s, seed %d does not count; it was in %s\n", a.name, scenario, seed, where)
+	}
 	a.useReporter(f, show)
 	f.setup = a.checkSetup(ctx, f, show)
 	f.control = a.runControl(ctx, f)
@@ -221,7 +225,20 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		f.written, unwritten = pages.writePages(s.Kept)
 		failed = errors.Join(failed, a.after(unwritten))
 	}
+	if a.format == formatJUnit { // it has no case for a Go test that skips
+		a.subject.Name += skippedWords(s)
+	}
 	return errors.Join(a.reportCampaign(s, f), failed)
+}
+
+// skippedWords names each Go test that has skipped. The words follow the name of the subject.
+func skippedWords(s *campaign.Summary) (text string) {
+	for i := range s.Totals {
+		for _, skip := range s.Totals[i].Evidence.Skipped {
+			text += fmt.Sprintf("; skipped in %s: %s", counted(skip.Count, "seed"), sim.Printable(skip.Name))
+		}
+	}
+	return text
 }
 
 // ballastBytes is the size of a block that a campaign allocates and never touches. Runs keep only a few megabytes, so

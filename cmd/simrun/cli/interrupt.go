@@ -2,11 +2,12 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
 	"time"
+
+	"raftsim/sim"
 )
 
 // untilInterrupted returns a context that ends with Ctrl-C, SIGTERM, or one of more signals. A
@@ -27,20 +28,15 @@ func untilInterrupted(more ...os.Signal) (ctx context.Context, release context.C
 	return ctx, release
 }
 
-// exitSoonAfter ends the process some seconds after ctx, unless the caller has called cancel. A store loses nothing, because a
-// campaign may be killed at any time.
-func (a *app) exitSoonAfter(ctx context.Context) (cancel func()) {
-	const grace = 5 * time.Second // CI systems kill a job some seconds later
-	canceled := make(chan struct{})
-	context.AfterFunc(ctx, func() {
-		select {
-		case <-canceled:
-		case <-time.After(grace):
-			fmt.Fprintf(a.err, "%s: interrupted: the current runs have not ended within %v, so there is no summary\n", a.name, grace)
-			os.Exit(ExitInterrupted)
-		}
-	})
-	return func() { close(canceled) }
+// halter is a subject.Reporter whose runs can take any time, as those of Go tests can.
+type halter interface{ HaltRunsAt(sim.Stopper) }
+
+// soonAfter stops runs a moment after a context is done. Short runs and their reports end before that.
+func soonAfter(ctx context.Context) sim.Stopper {
+	const grace = 2 * time.Second // CI systems kill a job some seconds later
+	later, cancel := context.WithCancel(context.Background())
+	context.AfterFunc(ctx, func() { time.AfterFunc(grace, cancel) })
+	return untilDone{later}
 }
 
 // repeatsWithin returns for how long further signals count as the first one. timeout(1) signals the

@@ -23,12 +23,13 @@ import (
 func TestEndlessLoopEndsTheCommand(t *testing.T) {
 	const child = "RAFTSIM_TEST_SIGNALLED"
 	if os.Getenv(child) != "" {
-		os.Exit(runSimrun([]string{"test"}, os.Stdout, os.Stderr))
+		os.Exit(runSimrun([]string{"test"}, os.Stderr, os.Stderr))
 	}
 	buildsServers(t)
-	enterModule(t, map[string]string{"a_test.go": "package mine\n\nimport \"testing\"\n\nfunc TestLoop(t *testing.T) { for {} }\n"})
+	enterModule(t, map[string]string{"a_test.go": "package mine\n\nimport \"testing\"\n\nfunc TestLoop(t *testing.T) { t.Error(\"bug\"); for {} }\n"})
 	compileOnce(t)
-	simrun(t, cli.ExitInternal, "test --hang 2s", "FAIL  mine  seed 1: the run did not end within 2s; it is in TestLoop, at mine.TestLoop (a_test.go:5)")
+	simrun(t, cli.ExitInternal, "test --hang 2s", "FAIL  mine  seed 1: the run did not end within 2s; it is in TestLoop, at mine.TestLoop (a_test.go:5)",
+		"; failed before: TestLoop: a_test.go:5: bug")
 
 	system := &gotest.System{Package: Package{Name: "mine"}}
 	must(0, compileSystem(system, t.Context(), io.Discard))
@@ -47,7 +48,8 @@ func TestEndlessLoopEndsTheCommand(t *testing.T) {
 	for lines.Scan() {
 		rest += lines.Text() + "\n"
 	}
-	if err := c.Wait(); !errors.As(err, new(*exec.ExitError)) || c.ProcessState.ExitCode() != cli.ExitInterrupted || !strings.Contains(rest, "no summary") {
+	if err := c.Wait(); !errors.As(err, new(*exec.ExitError)) || c.ProcessState.ExitCode() != cli.ExitInterrupted ||
+		!strings.Contains(rest, "seed 1 does not count; it was in TestLoop") || !strings.Contains(rest, "open  mine  inconclusive: no seed ran") {
 		t.Errorf("after SIGTERM: %v\n%s", err, rest)
 	}
 }

@@ -78,6 +78,13 @@ func (r *testReport) print(w io.Writer, p *testedPackage, text string) {
 	}
 }
 
+// HaltRunsAt lets package cli stop all runs after a signal.
+func (r *testReport) HaltRunsAt(halt sim.Stopper) {
+	for _, p := range r.packages {
+		p.Halt = halt
+	}
+}
+
 // Ran implements subject.Reporter.
 func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 	p := r.packages[run.Scenario]
@@ -201,11 +208,12 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 		text += "    | " + sim.Printable(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")) + "\n"
 	}
 	isAlike := func(known checker.Violation) bool { return known.Identity() == v.Identity() } // the excerpt may show that one
-	if v.Rule != "failed" || slices.ContainsFunc(k.Result.Known, isAlike) {
+	if v.Rule != "failed" || kept.Excerpt == "" || slices.ContainsFunc(k.Result.Known, isAlike) {
 		text += "    " + v.Detail + "\n"
 	}
 	if time.Duration(v.At) >= r.flags.Timeout && r.flags.Timeout > time.Minute {
-		text += "    Each run with this failure lasts until the timeout. With a lower -timeout, the search and shrink are faster.\n"
+		text += "    Each run with this failure lasts until the timeout. With a lower -timeout, the search and shrink are faster.\n" +
+			"    If the tests only sleep that long, give a higher -timeout: it is for all tests of the package together.\n"
 	}
 	if err != nil {
 		text += fmt.Sprintf("    the log and the files are not whole: %v\n", err)
@@ -268,7 +276,9 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
 		case left > 0, len(withheld) > 0, len(totals.Evidence.NotBegun) > 0, campaign.Exceeds(p.undecided, runs, sim.Ratio{Num: 1, Den: 100}):
 			end.Action, word, text = "fail", "open", "inconclusive after "+text
-		case runs == 0 && !s.Empty() && !s.Stopped:
+		case s.Empty():
+			end.Action, word, text = "skip", "none", fmt.Sprintf("no test ran: shard %s gets no seed of %s, so raise -count to %d", s.Shard, s.Seeds, s.Shard.Count)
+		case runs == 0 && !s.Stopped:
 			end.Action, word, text = "fail", "open", "inconclusive: no seed ran"
 		case ended == 0:
 			end.Action, word, text = "skip", "none", "no test ran"

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
+	"raftsim/sim"
 )
 
 // ending is how a start of the program has ended.
@@ -89,6 +90,18 @@ func (j *judge) whereAt(exit native.Exit) string {
 		}
 	}
 	return where
+}
+
+// failedBefore names the first failures of a run that the caller has stopped, because that run has no result.
+func (j *judge) failedBefore() (text string) {
+	const mostNamed = 5
+	j.endMessage()
+	j.endSilence()
+	all := j.world.stage.Findings.All()
+	for _, v := range all[:min(len(all), mostNamed)] {
+		text += "; failed before: " + sim.Printable(v.Detail)
+	}
+	return text
 }
 
 // isInTest reports whether package testing has seen a panic. It then prints the results of that test and of those around it.

@@ -36,6 +36,8 @@ type System struct {
 	Verbose bool
 	// Stop makes the first run wait for a debugger. It may be nil.
 	Stop *Stop
+	// Halt stops each run, whichever caller has begun it. It may be nil.
+	Halt sim.Stopper
 	// Progress is called during a long build. It may be nil.
 	Progress func(native.Progress)
 	// Module is shared by the systems of one command. It may be nil.

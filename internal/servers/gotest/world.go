@@ -88,7 +88,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	alone, binary := w.program()
 	exit, err := alone.RunOn(&w.stage, binary)
 	if w.stopped || errors.As(err, new(*sim.StoppedError)) {
-		return nil, &sim.StoppedError{Steps: w.stage.Kernel.Steps(), At: w.stage.Kernel.Now(), Where: w.output.whereAt(exit)}
+		return nil, &sim.StoppedError{Steps: w.stage.Kernel.Steps(), At: w.stage.Kernel.Now(), Where: w.output.whereAt(exit) + w.output.failedBefore()}
 	}
 	if err != nil || w.err != nil {
 		return nil, cmp.Or(err, w.err)
@@ -242,11 +242,10 @@ func (w *world) program() (native.Alone, *native.Binary) {
 		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Watcher: w, Race: w.findRace, Again: w.again,
 	}
 	alone.Processors = int(w.stage.Fates.Ask(sim.MakeKey(purposeProcessors, sim.Subject{}), 0, 0).N)
-	if stop := w.config.Bounds.Stop; stop != nil {
-		alone.Stop = func() bool {
-			w.stopped = w.stopped || stop.Stopped()
-			return w.stopped
-		}
+	alone.Stop = func() bool {
+		stop, halt := w.config.Bounds.Stop, w.system.Halt
+		w.stopped = w.stopped || stop != nil && stop.Stopped() || halt != nil && halt.Stopped()
+		return w.stopped
 	}
 	if w.kept != nil {
 		alone.Ended = w.kept.copyFiles
