@@ -279,23 +279,25 @@ func TestLikeGoTest(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": endings, "b/b_test.go": "//go:build long\n\npackage b\n\nimport \"testing\"\n\nfunc TestB(t *testing.T) {}\n"})
 	for line, parts := range map[string][]string{
-		"-run Allocations -count 50":              {"ok    mine  50 seeds"},
-		"-run Polls|Meet|Lines -count 3":          {"ok    mine  3 seeds", "4 passed"},
-		"-v -run Passes -args -word -x":           {"open line -x\n", "--- PASS: TestPasses/sub"},
-		"-v -run Home --env HOME=/tmp":            {"home /tmp"},
-		"./... -tags long -run Passes|TestB":      {"ok    mine  1 seed", "ok    mine/b  1 seed"},
-		"./... -tags long -run TestB$ -timeout 0": {"none  mine  no test ran", "ok    mine/b"},
-		"-run Passes -count 10 --shard 2/5":       {"ok    mine  2 seeds"},
-		"-run Passes --time 1ns":                  {"ok    mine  "},
-		"-run Passes -count 2 --format junit":     {"<testsuite ", `failures="0"`},
-		"-run Passes -count 2 --store nights":     {"ok    mine  2 seeds", "report nights"},
+		"-run Allocations -count 50":                {"ok    mine  50 seeds"},
+		"-run Polls|Meet|Lines -count 3":            {"ok    mine  3 seeds", "4 passed"},
+		"-v -run Passes -args -word -x":             {"open line -x\n", "--- PASS: TestPasses/sub"},
+		"-v -run Home --env HOME=/tmp":              {"home /tmp"},
+		"./... -tags long -run Passes|TestB":        {"ok    mine  1 seed", "ok    mine/b  1 seed"},
+		"./... -tags long -run TestB$ -timeout 0":   {"none  mine  no test ran", "ok    mine/b"},
+		"-run Passes -count 10 --shard 2/5":         {"ok    mine  2 seeds"},
+		"-run Passes --time 1ns":                    {"ok    mine  "},
+		"-run Passes --time 1ns --seed 0-":          {"ok    mine  "},
+		"-run Passes --shard 2/2":                   {"no test ran: shard 2/2 gets no seed of 1, so raise -count to 2"},
+		"-run Passes|Skips -count 2 --format junit": {"<testsuite ", `failures="0"`, "skipped in 2 seeds: mine TestSkips"},
+		"-run Passes -count 2 --store nights":       {"ok    mine  2 seeds", "report nights"},
 	} {
 		simrun(t, cli.ExitPass, "test "+line, parts...)
 	}
 	for line, parts := range map[string][]string{
 		"Silent":                        {"FAIL  mine  seed 1: TestSilent", "needs no delay", "TEST-failed"},
 		"Sub$ --format junit":           {`TEST/failed: TestSub/a_b: func TestSub(`, "TestSub/a_b: a_test.go:18: got 2027, want 2"},
-		"Hangs|Besides --shrink 0":      {"TestHangs: panic: test timed out"},
+		"Hangs|Besides --shrink 0":      {"TestHangs: panic: test timed out", "a higher -timeout"},
 		"Panics":                        {"TestPanics: panic: no leader", "mine.TestPanics", "TEST-panicked"},
 		"Fatal":                         {"TestFatal: exit code 1 after: ", "apply out of order", "TEST-exited"},
 		"Silent|Sub -count 2":           {"2 of 2 seeds fail", "in 2: TestSub/a_b: a_test.go:18: got", "--seed 1 --run='^TestSub$'"},
@@ -310,7 +312,7 @@ func TestLikeGoTest(t *testing.T) {
 	const known = "[[known]]\nreason = \"flaky\"\nfinding = 'TEST/failed: TestOne: t.Errorf(\"got %d\", 1)'\n" +
 		"[[known]]\nreason = \"flaky\"\nfinding = 'TEST/failed: TestTable/a'\n"
 	must(0, os.WriteFile("known.toml", []byte(known), 0o600))
-	simrun(t, cli.ExitPass, "test -run TestOne --known known.toml", "ok    mine", "known")
+	simrun(t, cli.ExitPass, "test -run TestOne|Home --known known.toml", "ok    mine", "known", "; 1 passed")
 	simrun(t, cli.ExitViolation, "test -run TestOne|TestTwo --known known.toml --shrink 0", "FAIL  mine  seed 1: TestTwo")
 	simrun(t, cli.ExitViolation, "test -run TestOne|TestExits -failfast --known known.toml --shrink 0", "TestExits: exit code 1")
 	simrun(t, cli.ExitViolation, "test -run Table --known known.toml --shrink 0", "FAIL  mine  seed 1: TestTable/b")

@@ -17,6 +17,7 @@ func enterGoroutines(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{
 		"deadlocks_test.go": textOf("testdata/goroutines/deadlocks_test.go"), "races_test.go": textOf("testdata/goroutines/races_test.go"),
+		"norace_test.go": "//go:build !race\n\npackage mine\n",
 	})
 }
 
@@ -69,7 +70,7 @@ func TestExplainNamesTheSleepOfATest(t *testing.T) {
 func TestRacesOfTests(t *testing.T) {
 	enterGoroutines(t)
 	simrun(t, cli.ExitPass, oneSeed+"-run Race")
-	simrun(t, cli.ExitPass, oneSeed+"-race -short -count 30 -run Ordered")
+	simrun(t, cli.ExitPass, oneSeed+"-race -short -count 30 -run Ordered", "without cgo: norace_test.go")
 	simrun(t, cli.ExitViolation, oneSeed+"-race -run OrderedMemory", "2048 MiB")
 	simrun(t, cli.ExitViolation, oneSeed+"-race -run Race", "in mine.(*counter).add", "in mine.TestRaceWithAtomic.func1",
 		"in mine.TestRaceWithAtomicType.func1", "in mine.TestRaceInMap.func1")

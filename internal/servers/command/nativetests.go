@@ -40,9 +40,13 @@ func (t *testCommand) runNative() error {
 	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage)}
 	flags := t.flags
 	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") // a known failure must not end the other tests
+	tags := flags.BuildTags()
+	if flags.Race {
+		tags = append(tags, "race")
+	}
 	var systems []*gotest.System
 	for _, p := range packages {
-		files, err := nativeEngine.filesOf(p, t.flags.BuildTags(), t.cmd.ErrOrStderr())
+		files, err := nativeEngine.filesOf(p, tags, t.cmd.ErrOrStderr())
 		if err != nil {
 			return err
 		}

@@ -49,6 +49,7 @@ var wasmFlags = []string{"native", "seed", "runs", "verbose", "run", "skip", "sh
 const (
 	forCoverage   = "for coverage, run go test"
 	forBenchmarks = "time is virtual, so run benchmarks with go test"
+	forProfiles   = "time is virtual and files stay on the simulated disk, so measure with go test"
 	forFuzzing    = "only the seed inputs of fuzz tests run, so fuzz with go test"
 )
 
@@ -57,6 +58,7 @@ var refusedFlags = map[string]string{
 	"cover": forCoverage, "coverprofile": forCoverage, "covermode": forCoverage, "coverpkg": forCoverage,
 	"bench": forBenchmarks, "benchtime": forBenchmarks, "benchmem": forBenchmarks, "fuzz": forFuzzing, "fuzztime": forFuzzing,
 	"ldflags": "the command sets the flags of the linker itself", "gcflags": "the command sets the flags of the compiler itself",
+	"cpuprofile": forProfiles, "memprofile": forProfiles, "trace": forProfiles,
 	"list": "the names need no simulator, so run go test -list",
 }
 
@@ -144,7 +146,7 @@ func (t *testCommand) parse(args []string) error {
 	}
 	t.cmd.DisableFlagParsing = false
 	err := t.cmd.ParseFlags(words)
-	if errors.As(err, new(*pflag.NotExistError)) {
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && unknown.GetSpecifiedName() != "q" { // other commands have -q
 		return fmt.Errorf("%w; flags of your tests go after -args", t.cmd.FlagErrorFunc()(t.cmd, err))
 	}
 	if err != nil {
@@ -218,13 +220,13 @@ func (t *testCommand) readSeeds() error {
 	case changed("runs"):
 		t.seed = given.First
 	default:
-		t.seed, t.runs = given.First, given.Last-given.First+1
+		t.seed, t.runs = given.First, min(given.Last-given.First, math.MaxUint64-1)+1 // "0-" has 2^64 seeds
 	}
 	if t.runs < 1 || t.seed+t.runs-1 < t.seed {
 		return errors.New("--runs must be above 0, and the last seed below 2^64")
 	}
 	c.Seeds = campaign.Range{First: t.seed, Last: t.seed + t.runs - 1}
-	if c.Time != 0 && !changed("runs") && !hasLast {
+	if (c.Time != 0 || strings.HasSuffix(t.seeds, "-")) && !changed("runs") && !hasLast {
 		c.Seeds.Last = math.MaxUint64
 	}
 	if draws && !t.json {

@@ -36,7 +36,10 @@ func TestGoSpellingOfFlags(t *testing.T) {
 	simrun(t, 0, "help test", "--runs")
 	simrun(t, 2, "test --timeuot 3", "did you mean --timeout?")
 	simrun(t, 2, "test . -update", "unknown flag: --update", "after -args")
-	for _, flag := range strings.Fields("-cover -bench -fuzz -ldflags -gcflags") {
+	if out := simrun(t, 2, "test -q", "unknown flag"); strings.Contains(out, "-args") {
+		t.Error(out)
+	}
+	for _, flag := range strings.Fields("-cover -bench -fuzz -ldflags -gcflags -cpuprofile -memprofile -trace") {
 		simrun(t, 2, "test "+flag+"=.", "does not support "+flag)
 	}
 	simrun(t, 2, "test -args -test.bench=.", "does not support -test.bench")

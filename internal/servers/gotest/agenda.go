@@ -105,9 +105,6 @@ func (a *agenda) note(j *judge, e ending) (hasAdvanced bool) {
 	for _, test := range j.open {
 		a.of(test)
 	}
-	for test := range j.failed {
-		a.fail(test)
-	}
 	for _, result := range j.results {
 		p := a.of(result.Test)
 		isOver := !slices.Contains(e.culprits, result.Test) && !slices.Contains(e.unwound, result.Test)
@@ -117,6 +114,9 @@ func (a *agenda) note(j *judge, e ending) (hasAdvanced bool) {
 			p.ended, p.skipped, hasAdvanced = true, result.Action == "skip", true
 			p.said = j.said[result.Test]
 		}
+	}
+	for test := range j.failed {
+		a.fail(test)
 	}
 	return hasAdvanced
 }
