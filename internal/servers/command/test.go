@@ -37,7 +37,7 @@ delays some of them at locks, channels, go statements and system calls. The firs
 to the delays that it needs. Flags may have one dash, as those of go test do, and all words after -args go to the tests.
 A deadlock is a failure, and with -race so is a data race.
 After a panic, a hang or an exit, the other tests still run. The exit code is 3 if no package runs a test, if a test cannot run,
-or if TestMain exits before the tests, unless -short or a variable that you have not set is the reason.
+or if TestMain exits before the tests, unless it says that it skips.
 
 `
 
