@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"runtime"
-	"strings"
 	"testing"
 
 	"raftsim/scenarios"
@@ -28,9 +26,9 @@ const (
 // If the file is from another build of the program under test, the run can miss a bug that is still there.
 // So the test also fails if one of 30 similar runs shows the recorded violation.
 //
-// Real servers and Go tests get as many similar runs as [shrink.Recheck] needs to rule out luck. If no number up to 1000 does,
-// as for a file without [scenarios.Expect.Similar], the test passes after 100 runs, and logs that it cannot tell. On arm64,
-// or with a file from there, it skips instead.
+// Real servers and Go tests get as many similar runs as [shrink.Recheck] needs to rule out luck. The test fails if they
+// cannot, for example because the faults of the file no longer strike. If no number up to 1000 is enough, as for a file without
+// [scenarios.Expect.Similar] of this architecture, it makes 100 runs, and counts as skipped if they pass.
 func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	t.Helper()
 	f, err := cat.ParseSeedFile(t.Name(), []byte(text))
@@ -49,17 +47,17 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 		t.Logf("%d of %d recorded faults had no effect: the code has changed since the file was written", r.Missed, r.Faults)
 	}
 	if len(r.Result.Violations) == 0 {
-		trySimilarRuns(t, cat, f, text, limit)
+		trySimilarRuns(t, cat, f, limit)
 	}
 }
 
-// trySimilarRuns looks for the recorded violation of a file from another build, whose own run passes. text is that of the file.
-func trySimilarRuns(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, text string, l limit) {
+// trySimilarRuns looks for the recorded violation of a file from another build, whose own run passes.
+func trySimilarRuns(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l limit) {
 	t.Helper()
 	switch {
 	case f.Expect.Verdict != scenarios.Violation || !cat.OtherBuild(f):
 	case shrink.Reseeds(cat, f.Case.Scenario):
-		recheck(t, cat, f, l, runtime.GOARCH == "arm64" || strings.Contains(text, " fail on arm64:"))
+		recheck(t, cat, f, l)
 	case len(f.Case.Overrides) > 0:
 		search := campaign.SearchOf(cat, f, similarRuns)
 		search.Workers = 1
@@ -73,9 +71,9 @@ func trySimilarRuns(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFil
 
 const similarRunFails = "the run passes with this build, but a similar run breaks %s: replay the seed file to get that run"
 
-// recheck applies the rule for a fix to a file of real servers or Go tests whose own run passes. Released tests
-// pass if they cannot tell, but none of them has run on arm64.
-func recheck(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l limit, withARM64 bool) {
+// recheck applies the rule for a fix to a file of real servers or Go tests whose own run passes. The files of
+// released tests have no figure, so such a file must not fail its test.
+func recheck(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l limit) {
 	t.Helper()
 	search := campaign.SearchOf(cat, f, recheckedRuns)
 	needed := (&shrink.Comparison{Before: f.Expect.Similar}).Needed()
@@ -95,9 +93,11 @@ func recheck(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l li
 		t.Logf("passes now (%v)", now)
 	case err != nil && decides:
 		t.Errorf("too little time is left for %d similar runs (%v): raise -timeout", needed, now)
-	case withARM64:
-		t.Skipf("this case cannot tell on this architecture whether its bug is fixed (%v): replay the seed file for advice", now)
+	case decides:
+		t.Errorf(cannotTell, now)
 	default:
-		t.Logf("the run passes, but this case cannot tell whether its bug is fixed (%v): replay the seed file for advice", now)
+		t.Cleanup(func() { t.Skipf(cannotTell, now) }) // the caller may have further files
 	}
 }
+
+const cannotTell = "the run passes, but this case cannot tell whether its bug is fixed (%v): replay the seed file for advice"

@@ -4,7 +4,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -272,11 +271,7 @@ func replay(t testing.TB, cat *scenarios.Catalogue, file, test string, named boo
 	what := broke(r.Result)
 	switch r.Outcome {
 	case campaign.AsRecorded, campaign.PassesNow:
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return err.Error()
-		}
-		trySimilarRuns(t, cat, f, string(text), l)
+		trySimilarRuns(t, cat, f, l)
 		return ""
 	case campaign.Reproduced, campaign.Another:
 		if s, err := cat.Lookup(f.Case.Scenario); err == nil && accept(s) {

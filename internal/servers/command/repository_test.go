@@ -152,6 +152,10 @@ func TestExportedTest(t *testing.T) {
 	must(0, os.WriteFile("arm.seed", []byte(strings.Replace(textOf("lost.seed"), "that fail:", "that fail on arm64:", 1)), 0o644))
 	command(t, cli.ExitPass, "export arm.seed --go -o sim/arm_test.go")
 	edit("sim/arm_test.go", "func Test", "func TestARM")
+	idle := strings.Replace(textOf("lost.seed"), "-- overrides --\n", "-- overrides --\npower n1 remove t1 #50 = for 100ms\n", 1)
+	must(0, os.WriteFile("idle.seed", []byte(idle), 0o644))
+	command(t, cli.ExitPass, "export idle.seed --go -o sim/idle_test.go")
+	edit("sim/idle_test.go", "func Test", "func TestIdle")
 	command(t, cli.ExitPass, "--server-arg=-cache=false export lost.seed --go -o sim/lost_test.go")
 	if text := string(must(os.ReadFile("sim/lost_test.go"))); !strings.Contains(text, `"../cluster.toml", "--server-arg=-cache=false")`) {
 		t.Error(text)
@@ -171,11 +175,14 @@ func TestExportedTest(t *testing.T) {
 		}
 	}
 	edit(serverFile, syncsNot, syncs)
-	if out := tool(t, true, test...); !strings.Contains(out, "passes now (before: 5 of ") || !strings.Contains(out, "cannot tell whether its bug is fixed") {
-		t.Errorf("want an answer only from the file with a share:\n%s", out)
-	} else if !strings.Contains(out, "--- SKIP: TestARM") {
-		t.Errorf("the share of another architecture gives an answer:\n%s", out)
+	out := tool(t, false, test...)
+	// Only a file with a share of this architecture, and whose faults strike, can tell.
+	for _, want := range []string{"passes now (before: 5 of ", "--- PASS: TestMixed", "--- PASS: TestCorpus/kept", "--- SKIP: TestOld", "--- SKIP: TestARM", "--- FAIL: TestIdle"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("want %q:\n%s", want, out)
+		}
 	}
+	must(0, os.Remove("sim/idle_test.go"))
 	simrun(t, cli.ExitInconclusive, "replay arm.seed --search 10", "cannot tell (before: not measured")
 	must(0, os.Remove("sim/arm_test.go"))
 	edit(serverFile, syncs, syncsNot)
