@@ -100,6 +100,9 @@ func revisionOf(b campaign.Build) string {
 
 // ownScenarios returns the scenarios of the user, or nil if a campaign without names is right.
 func (a *app) ownScenarios() []string {
+	if a.subject.Setup != nil { // each campaign begins with a run of calm
+		return []string{"mixed"}
+	}
 	usual := a.cat.Names(false)
 	if a.needs || len(usual) > 0 && !slices.ContainsFunc(usual, a.cat.IsBuiltin) {
 		return nil

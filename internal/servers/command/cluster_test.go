@@ -48,6 +48,13 @@ func TestStartRuns(t *testing.T) {
 	simrun(t, cli.ExitViolation, "replay b.seed", "this is the same run")
 }
 
+// With the scenario calm, half of the runs of a night would have no faults.
+func TestJobsOfAClusterRunMixed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	simrun(t, cli.ExitPass, "init cluster")
+	simrun(t, cli.ExitPass, "--cluster . init ci github --source https://example.com/raftsim.git", "scenarios  mixed\n")
+}
+
 // Without --cluster, simrun tests the built-in Raft, and says so.
 func TestClusterFileAloneChangesNothing(t *testing.T) {
 	t.Chdir(t.TempDir())
