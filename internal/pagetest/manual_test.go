@@ -16,7 +16,7 @@ import (
 )
 
 // These pages are followed from top to bottom, as a reader does, in a copy of the repository.
-var frontPages = []string{"README.md", "docs/first-failure.md", "docs/real-servers.md", "docs/flaky-tests.md", "docs/passing.md", "docs/races.md", "docs/tune-faults.md", "docs/search.md", "docs/write-faults.md"}
+var frontPages = []string{"README.md", "docs/first-failure.md", "docs/real-servers.md", "docs/flaky-tests.md", "docs/passing.md", "docs/races.md", "docs/determinism.md", "docs/tune-faults.md", "docs/search.md", "docs/write-faults.md"}
 
 func TestFrontPagesHaveNoOtherCommands(t *testing.T) {
 	for _, name := range frontPages {
