@@ -110,6 +110,7 @@ func NewCatalogue(scenarios ...Scenario) (*Catalogue, error) {
 		return nil, errors.New("a catalogue needs at least one scenario")
 	}
 	c := &Catalogue{scenarios: append([]Scenario(nil), scenarios...)}
+	keys := optionKeys()
 	for i := range c.scenarios {
 		s := &c.scenarios[i]
 		if s.Name == "" || s.Make == nil {
@@ -131,7 +132,7 @@ func NewCatalogue(scenarios ...Scenario) (*Catalogue, error) {
 		}
 		v, err := s.newVocabulary()
 		if err == nil {
-			err = checkDescription(s.protocol())
+			err = checkDescription(s.protocol(), keys)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("scenario %q: %w", s.Name, err)

@@ -116,13 +116,12 @@ func (d *Description) option(key string) (Option, bool) {
 	return Option{}, false
 }
 
-// checkDescription refuses a description that names an option which does not exist.
-func checkDescription(p Protocol) error {
+// checkDescription refuses a description that names an option which is not among the keys.
+func checkDescription(p Protocol, keys []string) error {
 	own, ok := p.(Describer)
 	if !ok {
 		return nil
 	}
-	keys := optionKeys()
 	for _, o := range own.Describe().Options {
 		if !slices.Contains(keys, o.Key) {
 			return fmt.Errorf("its description has the unknown option %q%s", o.Key, suggestKey(o.Key))
