@@ -29,8 +29,12 @@ func TestInitCI(t *testing.T) {
 		must(0, os.WriteFile("main.go", nil, 0o666))
 		hostedCommand(t, cli.ExitUsage, arguments+" init ci github", "add --source URL")
 		hostedCommand(t, cli.ExitPass, arguments+" init ci github --source https://git.example.com/raftsim.git", "wrote ci/simrun.sh")
-		if script := string(must(os.ReadFile("ci/simrun.sh"))); !strings.Contains(script, want) || !strings.Contains(script, "scenarios='' ") {
-			t.Errorf("%s: want %s in:\n%s", arguments, want, script)
+		scenarios := "scenarios=mixed "
+		if strings.HasPrefix(arguments, "--program") {
+			scenarios = "scenarios='' "
+		}
+		if script := string(must(os.ReadFile("ci/simrun.sh"))); !strings.Contains(script, want) || !strings.Contains(script, scenarios) {
+			t.Errorf("%s: want %s and %s in:\n%s", arguments, want, scenarios, script)
 		}
 	}
 }
