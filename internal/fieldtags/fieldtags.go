@@ -39,7 +39,7 @@ func Copy(to, from any, key string) bool {
 	return source.IsValid()
 }
 
-// Value returns the field with a key of a struct of structs, or nil if there is none.
+// Value returns the field with a key of a struct of structs, or nil for an unknown key.
 func Value(v any, key string) any {
 	if field := fieldOf(reflect.ValueOf(v), key); field.IsValid() {
 		return field.Interface()

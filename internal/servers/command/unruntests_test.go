@@ -152,7 +152,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if flag.Parse(); testing.Short() {
+	flag.Parse()
+	if testing.Short() {
 		return
 	}
 	if os.Getenv("MINE_GATE") == "" {
