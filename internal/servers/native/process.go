@@ -344,7 +344,7 @@ func (p *Process) giveUp(limit Limit) {
 			err.Amount = (hangFactor * p.config.Patience).String()
 		}
 		if p.interrupt() == 0 {
-			err.Stacks = p.listen()
+			err.Stacks = placesOf(p.binary).withLinesOfLoops(p.binary, p.listen())
 		}
 	}
 	p.end(Exit{Err: err})
