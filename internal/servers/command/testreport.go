@@ -114,7 +114,7 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 		p.announced[v.Identity()] = true
 		r.print(w, p, fmt.Sprintf("found %s  seed %d: %s\n    This run was long, and its report needs several more like it.\n", p.Package.Name, run.Seed, sim.Printable(v.Detail)))
 	}
-	undecided := res.Verdict == scenarios.Inconclusive && res.Evidence.Tests.Sum() > 0
+	undecided := res.Verdict == scenarios.Inconclusive && p.last.Passed+p.last.Failed > 0
 	p.undecided += evidence.One(undecided)
 	if p.left == "" && (undecided || res.Evidence.TestsLeft.Sum() > 0 || len(res.Evidence.NotBegun) > 0) {
 		p.left = fmt.Sprintf("    seed %d: %s\n", run.Seed, sim.Printable(res.Undecided))

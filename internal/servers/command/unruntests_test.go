@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+	"testing/quick"
 	"time"
 )
 
@@ -102,6 +103,27 @@ func TestGolden(t *testing.T) {
 func TestTable(t *testing.T) {
 	for _, month := range map[bool][]int{false: {2}, true: {2, 12, 13}}[has("row")] {
 		t.Errorf("%d is wrong", month)
+	}
+}
+
+func TestRows(t *testing.T) {
+	t.Run("group", func(t *testing.T) {
+		t.Run("row", func(t *testing.T) { t.Skip("no database") })
+	})
+	if has("fails") {
+		t.Error("wrong")
+	}
+}
+
+func TestQuick(t *testing.T) {
+	if quick.Check(func(n uint16) bool { return n%500 != 7 }, nil) != nil {
+		t.Error("a rare input")
+	}
+}
+
+func TestMidnight(t *testing.T) {
+	if now := time.Now(); now.Sub(now.Truncate(24*time.Hour)) > time.Second {
+		t.Error("it is later")
 	}
 }
 
@@ -199,6 +221,30 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 			simrun(t, cli.ExitInconclusive, replay+"row", "a subtest of TestCause,")
 			simrun(t, cli.ExitPass, replay+"mended", "passes now")
 		}
+	})
+
+	t.Run("all subtests skip", func(t *testing.T) {
+		const rows = "test ./inner --shrink 0 -run Rows"
+		simrun(t, cli.ExitInconclusive, rows, "no test ran", "skipped TestRows/group/row: no database")
+		simrun(t, cli.ExitPass, rows+"|Calm", "tests run to their end: 1\n")
+		replay := commandIn(t, simrun(t, cli.ExitViolation, rows+" --env VARIANT=fails"), "replay")
+		simrun(t, cli.ExitPass, replay+" --search 7 --env VARIANT=mended", "passes now")
+	})
+
+	t.Run("inputs from the clock", func(t *testing.T) {
+		const plain = "test ./inner --shrink 0 --max-delay 0 -run "
+		out := simrun(t, cli.ExitViolation, plain+"Quick -count 40", "a rare input")
+		if strings.Contains(out, "40 of 40") {
+			t.Errorf("all seeds have the same inputs:\n%s", out)
+		}
+		simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "reproduced")
+
+		replay := commandIn(t, simrun(t, cli.ExitViolation, plain+"Midnight"), "replay")
+		file := strings.Fields(replay)[1]
+		edit(file, "clock-within = 1h0m0s", "clock-within = 25h")
+		simrun(t, cli.ExitUsage, replay, "at most 24h")
+		edit(file, "clock-within = 25h\n", "") // as in older files
+		simrun(t, cli.ExitPass, replay+" --search 7 --env VARIANT=other", "passes now")
 	})
 
 	t.Run("caller", func(t *testing.T) { simrun(t, cli.ExitPass, test+"Golden", "2 passed") })

@@ -128,11 +128,17 @@ func lastTest(output string) (name string) {
 // resultsOf counts the tests and subtests that have passed and that were skipped, in the output of
 // -test.v. If --run selects no subtest, the test around it passes, but that does not count.
 func resultsOf(output string) (passes, skips int) {
-	if !strings.Contains(output, "testing: warning: no tests to run\n") {
-		passes = strings.Count(output, "--- PASS: ")
+	byResult := map[string][]string{}
+	for _, m := range testEnds.FindAllStringSubmatch(output, -1) {
+		byResult[m[1]] = append(byResult[m[1]], m[2])
 	}
-	return passes, strings.Count(output, "--- SKIP: ")
+	if !strings.Contains(output, "testing: warning: no tests to run\n") {
+		passes = gotest.ProvenPasses(byResult["PASS"], byResult["SKIP"])
+	}
+	return passes, len(byResult["SKIP"])
 }
+
+var testEnds = regexp.MustCompile(`--- (PASS|SKIP): (\S+)`)
 
 // files says which Go files of a package the simulator gets.
 type files struct {

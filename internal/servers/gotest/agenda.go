@@ -254,6 +254,21 @@ func (a *agenda) counts() (c Counts) {
 	return c
 }
 
+// provenPasses is ProvenPasses of all starts.
+func (a *agenda) provenPasses() uint64 {
+	var passed, skipped []string
+	for test, p := range a.tests {
+		switch {
+		case !p.ended, p.failed:
+		case p.skipped:
+			skipped = append(skipped, test)
+		default:
+			passed = append(passed, test)
+		}
+	}
+	return uint64(ProvenPasses(passed, skipped))
+}
+
 // passed returns evidence.Counts.Passed.
 func (a *agenda) passed(scenario string) (all evidence.ByName) {
 	for _, test := range slices.Sorted(maps.Keys(a.tests)) {

@@ -23,6 +23,7 @@ const (
 	purposeOnly
 	purposeSchedule
 	purposeProcessors
+	purposeClock
 )
 
 func keyOfSeed() sim.Key { return sim.MakeKey(purposeSchedule, sim.Subject{}) }
@@ -37,6 +38,9 @@ func specs() []sim.Spec {
 		Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Value: sim.CountFormat{}, Doc: "the seed of the order of goroutines, and of all random numbers",
 	}, {
 		Purpose: purposeProcessors, Name: "processors", Class: sim.ClassSetting, Value: sim.CountFormat{}, Doc: "the tests see this many processors, and not one",
+	}, {
+		Purpose: purposeClock, Name: "clock-within", Class: sim.ClassSetting, Value: sim.DelayFormat{},
+		Doc: "the schedule draws the time of day at the start, up to so long after midnight",
 	}}
 }
 

@@ -103,7 +103,8 @@ func (s *System) Scenario() scenarios.Scenario {
 func makeCase(seed uint64) *scenarios.Case {
 	o := scenarios.Defaults()
 	o.Run.Runtime = seedflags.NewestRuntime
-	return &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}}
+	clock := sim.Disturbance{Key: keyOfClock(), Value: sim.Value{For: int64(usualClockSpan)}}
+	return &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}, Overrides: []sim.Disturbance{clock}}
 }
 
 // Name implements scenarios.Protocol.
@@ -126,11 +127,13 @@ func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 // CheckDisturbance implements scenarios.Protocol.
 func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, _ *scenarios.Options) error {
 	switch p := d.Key.Purpose(); {
-	case p != purposeDelay && p != purposeOnly && p != purposeSchedule && p != purposeProcessors:
-		return fmt.Errorf("tests have no line %s: they have delay, only-test, schedule and processors", v.Spec(p).Name)
+	case p != purposeDelay && p != purposeOnly && p != purposeSchedule && p != purposeProcessors && p != purposeClock:
+		return fmt.Errorf("tests have no line %s: they have delay, only-test, schedule, processors and clock-within", v.Spec(p).Name)
 	case p == purposeProcessors && (d.Value.N < 0 || d.Value.N > mostCPU):
 		return fmt.Errorf("tests can have at most %d processors", mostCPU)
-	case time.Duration(d.Value.For) > LongestDelay:
+	case p == purposeClock && time.Duration(d.Value.For) > longestClockSpan:
+		return fmt.Errorf("clock-within must be at most %v", longestClockSpan)
+	case p == purposeDelay && time.Duration(d.Value.For) > LongestDelay:
 		return fmt.Errorf("a delay must be at most %v", LongestDelay)
 	}
 	return nil

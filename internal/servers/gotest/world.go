@@ -196,7 +196,7 @@ func (w *world) outcome() *runs.Outcome {
 	if w.none {
 		counts.Passed = 0
 	}
-	o.Evidence.Tests.Add(name, counts.Passed+counts.Failed)
+	o.Evidence.Tests.Add(name, counts.Failed+min(counts.Passed, w.agenda.provenPasses()))
 	o.Evidence.Passed = w.agenda.passed(w.system.Scenario().Name)
 	w.countSkips(&o.Evidence)
 	if left, why := w.agenda.left(); left > 0 {
@@ -242,6 +242,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Watcher: w, Race: w.findRace, Again: w.again,
 	}
 	alone.Processors = int(w.stage.Fates.Ask(sim.MakeKey(purposeProcessors, sim.Subject{}), 0, 0).N)
+	alone.Date = w.date()
 	alone.Stop = func() bool {
 		stop, halt := w.config.Bounds.Stop, w.system.Halt
 		w.stopped = w.stopped || stop != nil && stop.Stopped() || halt != nil && halt.Stopped()

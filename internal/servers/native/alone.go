@@ -22,7 +22,7 @@ import (
 
 // Alone is a run of one program and its children without faults, such as the tests of a package.
 // Its machine is n1, at 10.0.0.1.
-// The run begins on 1 January 2027. A packet and a sync take 1 ms.
+// A packet and a sync take 1 ms.
 type Alone struct {
 	Seed     uint64   // decides the turns of goroutines, and all random numbers
 	Args     []string // after the name of the program
@@ -167,7 +167,10 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (Exit, error) {
 	}
 }
 
-func (a *Alone) date() int64 { return cmp.Or(a.Date, loneEpoch) }
+// UsualDate is 1 January 2027, in nanoseconds since 1970.
+const UsualDate = 1_798_761_600 * int64(time.Second)
+
+func (a *Alone) date() int64 { return cmp.Or(a.Date, UsualDate) }
 
 // loneMachine is the only process of the stage of an Alone.
 type loneMachine struct {
@@ -210,7 +213,6 @@ const (
 	loneID      = 1
 	lonePath    = "/usr/bin/guest"
 	loneSockets = stage.FirstProtocolEvent
-	loneEpoch   = 1_798_761_600 * int64(time.Second)
 	// firstNewInode keeps the digest of a run the same if the machine has other files that it does not use.
 	firstNewInode = 1 << 30
 )

@@ -1,0 +1,25 @@
+package gotest
+
+import "slices"
+
+// ProvenPasses counts the tests and subtests that have passed, but not those whose subtests have all skipped. Package testing
+// passes such a test, although it may have checked nothing.
+func ProvenPasses(passed, skipped []string) (count int) {
+	hasSubtests, isProven := map[string]bool{}, map[string]bool{}
+	for _, test := range slices.Concat(passed, skipped) {
+		for name := range withOuter(test) {
+			hasSubtests[name] = hasSubtests[name] || name != test
+		}
+	}
+	for _, test := range passed {
+		for name := range withOuter(test) {
+			isProven[name] = isProven[name] || !hasSubtests[test]
+		}
+	}
+	for _, test := range passed {
+		if isProven[test] {
+			count++
+		}
+	}
+	return count
+}
