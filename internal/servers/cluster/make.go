@@ -43,7 +43,7 @@ func drawnCase(f *clusterfile.File, seed uint64, o scenarios.Options) *scenarios
 
 // drawnLines returns the lines that each drawn case has today. Older seed files lack some, and so keep their runs.
 func drawnLines() []sim.Disturbance {
-	return []sim.Disturbance{flagLine(purposeTriggers), flagLine(purposeFormed), flagLine(purposeWaits)}
+	return []sim.Disturbance{flagLine(purposeTriggers), flagLine(purposeFormed), flagLine(purposeWaits), flagLine(purposeDrawnClock)}
 }
 
 // wayIn returns the way of drawing that the lines of a case select. The noise needs it before the fates can be asked.

@@ -210,6 +210,7 @@ func (n *node) processConfig(l *life) native.Config {
 	w, name := n.world, stage.NameOf(n.Proc)
 	// Each life has other random numbers, also in a calm world. Equal election timeouts would never end.
 	schedule := n.ask(purposeSchedule)
+	w.setClocks(schedule)
 	random := sim.KeyedWords(uint64(schedule), sim.MakeKey(purposeSchedule, sim.Subject{A: n.Proc, Epoch: n.lives}))
 	c := native.Config{
 		Args: []string{path.Join("/usr/bin", n.role.Name)}, Dir: "/data", Hostname: name, Seed: random.Next(), Shuffle: schedule != 0,

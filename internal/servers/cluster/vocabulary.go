@@ -44,6 +44,7 @@ const (
 	purposeControl
 	purposeWide
 	purposeSweep
+	purposeDrawnClock
 )
 
 // moment is a point in the work of a server at which a fault can strike. The first ones are the calls of
@@ -120,7 +121,7 @@ func specs(f *clusterfile.File) []sim.Spec {
 func ownSpecs(momentNames []string) []sim.Spec {
 	const life = sim.FieldA | sim.FieldEpoch
 	return []sim.Spec{
-		wallStepSpec(), stallSpec(), aimedSpec(), atSendSpec(), resetSpec(),
+		wallStepSpec(), drawnClockSpec(), stallSpec(), aimedSpec(), atSendSpec(), resetSpec(),
 		{
 			Purpose: purposeSchedule, Name: "schedule", Class: sim.ClassTiming, Fields: life, Value: sim.CountFormat{},
 			Doc:   "the goroutines of a process take turns in another order, and it gets other random numbers",

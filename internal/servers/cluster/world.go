@@ -64,6 +64,7 @@ type run struct {
 	faultsBegun, faultsEnded bool
 	drawing                  int // the setting or the slot that the fates are asked about
 	leader                   sim.ProcID
+	clocksAreSet             bool
 	kernelFiles, newBoot     *sim.Value // nil until a process needs it; see askOnce
 	laterPOSIX, hasPlaces    bool
 	majority                 majority
