@@ -72,7 +72,11 @@ func (v *Verdict) missing(g Gap) { v.Missing = append(v.Missing, g) }
 func (v *Verdict) thin(g Gap) { v.Thin = append(v.Thin, g) }
 
 func (v *Verdict) judgeTests(c *Counts) {
-	v.Sentence = fmt.Sprintf("%s of %s ran to their end, over all seeds", counted(c.Tests.Sum(), "test"), counted(uint64(len(c.Tests)), "package"))
+	idle, tested := c.Tests.names()
+	v.Sentence = fmt.Sprintf("%s of %s ran to their end, over all seeds", counted(c.Tests.Sum(), "test"), counted(uint64(len(tested)), "package"))
+	if len(idle) > 0 && len(tested) > 0 {
+		v.Sentence += "; no test ran in " + list(idle)
+	}
 	if len(c.NotBegun) > 0 {
 		v.missing(Gap{Name: "not-begun", Text: c.NotBegun[0].Name})
 	}
@@ -89,7 +93,11 @@ func (v *Verdict) judgeTests(c *Counts) {
 	if _, unfinished := c.TestsLeft.names(); len(unfinished) > 0 {
 		v.missing(Gap{Name: "tests-left", Text: "tests of " + list(unfinished) + " did not run to their end", Help: "mend the failure that cuts them off, or leave its test out with -skip"})
 	} else if c.Tests.Sum() == 0 && len(c.NotBegun) == 0 {
-		v.missing(Gap{Name: "no-test", Text: "no test ran", Help: "check -run, -skip, -short and the build tags"})
+		help := "check -run, -skip, -short and the build tags"
+		if len(c.Skipped) > 0 {
+			help = "each selected test has skipped itself or all its subtests"
+		}
+		v.missing(Gap{Name: "no-test", Text: "no test ran", Help: help})
 	}
 }
 

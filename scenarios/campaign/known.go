@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -395,8 +396,18 @@ func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 // namesFormer reports whether the entry has the identity that an earlier version gave to a violation. That of a
 // standstill does not count: it is still in use, for a standstill of another sort.
 func (e *KnownEntry) namesFormer(v checker.Violation) bool {
-	return e.Finding == v.Former && v.Property != checker.Liveness
+	return e.Finding == v.Former && v.Property != checker.Liveness || e.namesWithInput(v)
 }
+
+// quickInput matches the words of an input in a former identity of a failure of testing/quick.
+var quickInput = regexp.MustCompile(`(failed on input) [^,]*`)
+
+// namesWithInput reports whether the entry has such an identity. All seeds then had the same input.
+func (e *KnownEntry) namesWithInput(v checker.Violation) bool {
+	return v.Property == checker.Test && quickError.MatchString(v.Detail) && v.HasIdentity(quickInput.ReplaceAllString(e.Finding, "$1"))
+}
+
+var quickError = regexp.MustCompile(`#\d+: failed on input `)
 
 // names reports whether the entry has the identity of a violation.
 func (e *KnownEntry) names(v checker.Violation) bool { return e.Finding == asListed(v.Identity()) }

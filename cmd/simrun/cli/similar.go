@@ -87,6 +87,9 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 	default:
 		all = append(all, "These runs may pass by luck. With a build that has the bug, shrink the file, or replay it with --measure. Then replay it with this build again.")
 	}
+	if r.Outcome == campaign.CannotTell && file.Case.Options.Workload.Application == seedflags.GoTest && s.Before.Runs > campaign.FewSimilar && s.Before.Failed < 2 {
+		all = append(all, "Similar runs have other random numbers. If the failure needs a rare input, put that input into an ordinary test, in place of this file.")
+	}
 	return all
 }
 

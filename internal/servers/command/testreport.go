@@ -237,13 +237,9 @@ func (r *testReport) Shrunk(w io.Writer, k campaign.Kept, usual string) {
 		r.print(w, p, usual)
 		return
 	}
-	var longest time.Duration
-	for _, d := range k.Shrunk.Case.Overrides {
-		longest = max(longest, time.Duration(d.Value.For))
-	}
 	needs := "needs no delay"
 	if n := k.Shrunk.After.Faults; n > 0 {
-		needs = fmt.Sprintf("needs %s of at most %s", sentences.Counted(n, "delay"), sentences.Roughly(longest))
+		needs = fmt.Sprintf("needs %s of at most %s", sentences.Counted(n, "delay"), sentences.Roughly(gotest.LongestDelayIn(k.Shrunk.Case.Overrides)))
 	}
 	next := "    explain: " + r.command("explain", k.Small)
 	if !k.Shrunk.Whole {

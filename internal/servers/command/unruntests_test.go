@@ -116,8 +116,8 @@ func TestRows(t *testing.T) {
 }
 
 func TestQuick(t *testing.T) {
-	if quick.Check(func(n uint16) bool { return n%500 != 7 }, nil) != nil {
-		t.Error("a rare input")
+	if err := quick.Check(func(n uint16, _, _ bool) bool { return n%500 != 7 }, nil); err != nil {
+		t.Error(err)
 	}
 }
 
@@ -225,7 +225,7 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 
 	t.Run("all subtests skip", func(t *testing.T) {
 		const rows = "test ./inner --shrink 0 -run Rows"
-		simrun(t, cli.ExitInconclusive, rows, "no test ran", "skipped TestRows/group/row: no database")
+		simrun(t, cli.ExitInconclusive, rows, "no test ran", "or all its subtests", "skipped TestRows/group/row: no database")
 		simrun(t, cli.ExitPass, rows+"|Calm", "tests run to their end: 1\n")
 		replay := commandIn(t, simrun(t, cli.ExitViolation, rows+" --env VARIANT=fails"), "replay")
 		simrun(t, cli.ExitPass, replay+" --search 7 --env VARIANT=mended", "passes now")
@@ -233,11 +233,15 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 
 	t.Run("inputs from the clock", func(t *testing.T) {
 		const plain = "test ./inner --shrink 0 --max-delay 0 -run "
-		out := simrun(t, cli.ExitViolation, plain+"Quick -count 40", "a rare input")
+		out := simrun(t, cli.ExitViolation, plain+"Quick -count 40", "failed on input")
 		if strings.Contains(out, "40 of 40") {
 			t.Errorf("all seeds have the same inputs:\n%s", out)
 		}
 		simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "reproduced")
+		for _, end := range []string{", in mine/inner", " true false, in mine/inner", " true false"} { // today's name, and two former ones
+			writeKnown(`finding = "TEST/failed: TestQuick: t.Error(err): failed on input` + end + `"`)
+			simrun(t, cli.ExitPass, plain+"Quick -count 40 --known known.toml")
+		}
 
 		replay := commandIn(t, simrun(t, cli.ExitViolation, plain+"Midnight"), "replay")
 		file := strings.Fields(replay)[1]

@@ -44,6 +44,16 @@ func specs() []sim.Spec {
 	}}
 }
 
+// LongestDelayIn returns the length of the longest delay among the lines of a case.
+func LongestDelayIn(lines []sim.Disturbance) (longest time.Duration) {
+	for _, d := range lines {
+		if d.Key.Purpose() == purposeDelay {
+			longest = max(longest, time.Duration(d.Value.For))
+		}
+	}
+	return longest
+}
+
 // nameFormat is for the name of a test.
 type nameFormat struct{}
 

@@ -216,7 +216,7 @@ func (j *judge) endMessage() {
 		if j.hasRace && strings.HasSuffix(f.text, raceMessage) {
 			return
 		}
-		now, former := j.world.system.module.assertionOf(m.lines)
+		now, former := j.world.system.module.assertionOf(j.world.withoutInputs(m.lines))
 		f.mark, f.former = m.test+": "+now, m.test+": "+former
 	}
 	j.find(f)

@@ -34,13 +34,14 @@ const (
 
 // world runs cases, one at a time. It implements scenarios.World.
 type world struct {
-	system   *System
-	programs *System // for the runtime of the case
-	kept     *Kept   // nil unless the run is that of System.Keep
-	stage    stage.Run
-	config   runs.Config
-	seed     uint64 // of the random numbers of the tests
-	flags    Flags  // of this run
+	system    *System
+	programs  *System // for the runtime of the case
+	kept      *Kept   // nil unless the run is that of System.Keep
+	stage     stage.Run
+	config    runs.Config
+	seed      uint64 // of the random numbers of the tests
+	clockSpan int64  // in nanoseconds; see clock.go
+	flags     Flags  // of this run
 
 	agenda       *agenda
 	delays       *scheduler
@@ -82,6 +83,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 		w.stage.Events.Words = w.delays.wordsOf
 	}
 	w.seed = uint64(w.stage.Fates.Ask(keyOfSeed(), 0, 0).N)
+	w.clockSpan = w.stage.Fates.Ask(keyOfClock(), 0, 0).For
 	if w.system.Verbose {
 		w.transcript = newTranscript()
 	}
