@@ -101,13 +101,13 @@ func (r *reader) follow(c command) error {
 	return c.compare(string(output))
 }
 
-// sources is a repository without hidden files, and without what the commands of the manual leave in it.
+// sources is a repository without hidden files other than .ci, and without what the commands of the manual leave in it.
 type sources struct{ fs.FS }
 
 func (s sources) ReadDir(name string) ([]fs.DirEntry, error) {
 	entries, err := fs.ReadDir(s.FS, name)
 	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool {
-		return e.Name()[0] == '.' || slices.Contains([]string{"simrun-out", "demo", "dist", "bin"}, e.Name())
+		return e.Name()[0] == '.' && e.Name() != ".ci" || slices.Contains([]string{"simrun-out", "demo", "dist", "bin"}, e.Name())
 	}), err
 }
 

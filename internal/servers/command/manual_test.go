@@ -20,7 +20,7 @@ var (
 	wrongWords = regexp.MustCompile(refusal.String() + `|unknown command|does not support`)
 )
 
-// Package pagetest runs the commands of the tutorials. Those of other pages need the reader's own files, so they are only parsed.
+// Package pagetest runs the commands in blocks, many of them only at night. This test parses them, and those in sentences.
 func TestCommandsOfTheManualParse(t *testing.T) {
 	pages := must(filepath.Glob(must(filepath.Abs("../../../docs")) + "/*.md"))
 	pages = append(pages, must(filepath.Glob(must(filepath.Abs("../../../docs/evidence"))+"/*.md"))...)
