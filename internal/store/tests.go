@@ -9,9 +9,11 @@ import (
 	"raftsim/internal/evidence"
 )
 
+const ruleOfHang = "BOUND/run-without-end"
+
 // noteTests takes the sightings of a night, and sets the tests that can show the finding.
 func (t *track) noteTests(sights []sight) {
-	if !strings.HasPrefix(t.Rule, "TEST/") {
+	if !strings.HasPrefix(t.Rule, "TEST/") && t.Rule != ruleOfHang {
 		return
 	}
 	tests := map[string][]string{}
@@ -30,6 +32,12 @@ func (t *track) noteTests(sights []sight) {
 // tests returns the test of a sighting, as in evidence.Counts.Passed. Unless that test has failed by its own call or does not
 // end, each other test may have left the cause, so they count too.
 func (s *sight) tests() (names []string) {
+	if s.Identity == ruleOfHang {
+		for _, test := range evidence.HungTests(s.Detail) {
+			names = append(names, s.Scenario+" "+test)
+		}
+		return names
+	}
 	parts := strings.SplitN(s.Detail, ": ", 3) // the rule with its time, the test, and its message
 	if len(parts) == 3 && !strings.Contains(parts[1], " ") {
 		names = append(names, s.Scenario+" "+parts[1])

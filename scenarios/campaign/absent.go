@@ -15,12 +15,14 @@ import (
 // absentTest says which Go test the failure of a seed file may need, and a run without a violation lacks. It returns "" if
 // all of them have passed.
 func absentTest(f *scenarios.SeedFile, passed evidence.ByName) string {
-	if f.Expect.Verdict != scenarios.Violation || f.Case.Options.Workload.Application != seedflags.GoTest {
+	if f.Expect.Verdict != scenarios.Violation && f.Expect.Verdict != scenarios.Unstated || f.Case.Options.Workload.Application != seedflags.GoTest {
 		return ""
 	}
 	const gone = "has not passed: it is renamed, deleted, skipped or cut off"
-	if test := failedTest(f); test != "" && passed.Of(f.Case.Scenario+" "+test) == 0 {
-		return fmt.Sprintf("the recorded test %s %s", sim.Printable(test), gone)
+	for _, test := range failedTests(f) {
+		if passed.Of(f.Case.Scenario+" "+test) == 0 {
+			return fmt.Sprintf("the recorded test %s %s", sim.Printable(test), gone)
+		}
 	}
 	passes := make(map[string]int) // of each test and its subtests
 	for _, c := range passed {
@@ -40,19 +42,24 @@ func absentTest(f *scenarios.SeedFile, passed evidence.ByName) string {
 	return ""
 }
 
-// The identity of a failure begins with its Go test. That of a panic does not, so only the text for people has the test.
+// The identity of a failure begins with its Go test. That of a panic does not, and a run without end has no identity.
+// There, only the text for people has the test.
 var (
 	testInIdentity = regexp.MustCompile(`^TEST/(?:failed|stuck|exited): ((?:Test|Example|Fuzz)\S*?)(?:: |, in |$)`)
 	testInHuman    = regexp.MustCompile(`Broke: [^(]*\(TEST/\w+\)[^:]*: (\S+): `)
 )
 
-// failedTest returns the Go test or subtest whose failure a seed file records, or "".
-func failedTest(f *scenarios.SeedFile) string {
+// failedTests returns the Go test or subtest whose failure a seed file records, or those in which its run did not end.
+func failedTests(f *scenarios.SeedFile) []string {
+	human := strings.Join(strings.Fields(f.Human), " ")
+	if f.Expect.Verdict == scenarios.Unstated {
+		return evidence.HungTests(human)
+	}
 	if m := testInIdentity.FindStringSubmatch(f.Expect.Identity); m != nil {
-		return m[1]
+		return m[1:]
 	}
-	if m := testInHuman.FindStringSubmatch(strings.Join(strings.Fields(f.Human), " ")); m != nil {
-		return m[1]
+	if m := testInHuman.FindStringSubmatch(human); m != nil {
+		return m[1:]
 	}
-	return ""
+	return nil
 }

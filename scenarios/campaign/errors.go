@@ -10,7 +10,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/scenarios"
-	"raftsim/scenarios/record"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
@@ -44,6 +43,10 @@ type HangError struct {
 	Where   string   // the function that was running; "" if unknown
 	Steps   uint64   // steps before the run was stopped; 0 if it could not be stopped
 	Reached sim.Time // virtual time when the run was stopped
+}
+
+func hangOf(stopped *sim.StoppedError, after time.Duration) *HangError {
+	return &HangError{After: after, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At}
 }
 
 func (e *HangError) Error() string {
@@ -144,68 +147,4 @@ func protect[T any](f func() (T, error)) (v T, err error) {
 		}
 	}()
 	return f()
-}
-
-// errEnded is the error of a run whose goroutine was ended by user code.
-var errEnded = errors.New("code of the application or of its model ended the goroutine of the run: it must not call t.Fatal, t.FailNow or runtime.Goexit")
-
-// Guarded makes one run. It returns an error if the run panics or takes longer than hang (0: no
-// limit).
-func Guarded(cat *scenarios.Catalogue, c *scenarios.Case, o scenarios.RunOptions, hang time.Duration) (*scenarios.Result, error) {
-	return GuardedBy(scenarios.NewRunner(cat), c, o, hang)
-}
-
-// GuardedBy makes one run with an existing runner. After an error the runner must not be used
-// again.
-func GuardedBy(r *scenarios.Runner, c *scenarios.Case, o scenarios.RunOptions, hang time.Duration) (*scenarios.Result, error) {
-	_ = r.Prepare(c) // a build does not count as a hang; the run reports its error
-	return guarded(c, hang, func() (*scenarios.Result, error) { return r.Run(c, o) })
-}
-
-// GuardedRecord is Guarded for scenarios.Runner.Record. w may be nil.
-func GuardedRecord(cat *scenarios.Catalogue, c *scenarios.Case, w *record.Writer, hang time.Duration) (*record.Record, error) {
-	var rec *record.Record
-	_, _ = cat.BuildOf(c) // as in GuardedBy
-	if _, err := guarded(c, hang, func() (res *scenarios.Result, err error) {
-		rec, res, err = scenarios.NewRunner(cat).Record(c, w, nil)
-		return res, err
-	}); err != nil {
-		return nil, err
-	}
-	return rec, nil
-}
-
-func guarded(c *scenarios.Case, hang time.Duration, run func() (*scenarios.Result, error)) (*scenarios.Result, error) {
-	type answer struct {
-		res *scenarios.Result
-		err error
-	}
-	answers, names := make(chan answer, 1), make(chan string, 1)
-	go func() {
-		a := answer{err: errEnded}
-		defer func() { answers <- a }()
-		names <- goroutineName()
-		a.res, a.err = protect(run)
-	}()
-	var ticks <-chan time.Time
-	var clock *awake
-	if hang > 0 {
-		every := max(min(hang/32, time.Second), time.Millisecond)
-		ticker := time.NewTicker(every)
-		defer ticker.Stop()
-		ticks, clock = ticker.C, newAwake(time.Now(), every)
-	}
-	for {
-		select {
-		case a := <-answers:
-			if a.err != nil {
-				return nil, &RunError{Scenario: c.Scenario, Seed: c.Seed, Err: a.err}
-			}
-			return a.res, nil
-		case now := <-ticks:
-			if clock.tick(now); clock.at(now) >= hang {
-				return nil, &RunError{Scenario: c.Scenario, Seed: c.Seed, Err: &HangError{After: hang, Where: placeOf(<-names)}}
-			}
-		}
-	}
 }

@@ -102,7 +102,7 @@ func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint6
 	})
 	dropped := ctx.Err() != nil && w.late.Load() != index+1
 	if stopped, ok := errors.AsType[*sim.StoppedError](err); ok && !dropped {
-		err = &HangError{After: c.Hang, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At}
+		err = hangOf(stopped, c.Hang)
 	}
 	if err != nil {
 		return nil, &RunError{Scenario: name, Seed: seed, Err: err}
@@ -112,7 +112,9 @@ func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint6
 
 // grace is how long a run may continue after it was asked to stop. A run checks this every thousand
 // steps. If it hangs in a single event, it never checks.
-func (c *Config) grace() time.Duration { return min(max(c.Hang, 100*time.Millisecond), 2*time.Second) }
+func (c *Config) grace() time.Duration { return min(max(c.Hang, 100*time.Millisecond), longestGrace) }
+
+const longestGrace = 2 * time.Second
 
 // hangs asks the current run to stop if it takes too long. If the run does not stop in time, hangs
 // abandons the worker and returns gone = true with the index of the run.

@@ -65,7 +65,7 @@ func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
 	if err := a.cat.CheckRepeats(file.Case.Scenario, "explain"); err != nil {
 		return explained{}, err
 	}
-	r, err := campaign.GuardedRecord(a.cat, file.Case, nil, hang)
+	r, err := campaign.GuardedRecord(a.cat, file.Case, nil, a.hangFor(file, hang))
 	name := file.Expect.Signature
 	breaksRule := func(f record.Finding) bool { return strings.HasPrefix(f.Identity(), name) && name != "" }
 	if err == nil && slices.ContainsFunc(r.Findings, func(f record.Finding) bool { return f.Identity() == file.Expect.Identity }) {

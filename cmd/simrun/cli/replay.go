@@ -247,6 +247,8 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer func(given time.Duration) { f.hang = given }(f.hang) // for the next file
+	f.hang = a.hangFor(file, f.hang)
 	var o scenarios.RunOptions
 	hang := f.hang
 	if f.stopAt != "" {

@@ -95,6 +95,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	done := sync.OnceFunc(a.busy(firstSilence, "shrinking"))
 	defer done()
 	interrupted := &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the first run: nothing was written", path)}
+	f.hang = a.hangFor(file, f.hang)
 	first, err := campaign.Guarded(a.cat, file.Case, scenarios.RunOptions{Stop: untilDone{ctx}}, f.hang)
 	if ctx.Err() != nil {
 		return interrupted

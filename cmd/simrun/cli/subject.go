@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -128,6 +129,16 @@ func (a *app) openSeedFile(path string, runs bool) (*scenarios.SeedFile, error) 
 	}
 	r.Runs = runs
 	return file, a.open(r)
+}
+
+// hangFor returns the limit of real time for the run of a seed file. A Go test counts as stuck after it has computed for a
+// CPU minute, so the default of --hang would end that run before its finding.
+func (a *app) hangFor(file *scenarios.SeedFile, hang time.Duration) time.Duration {
+	const forStuckTests = 10 * time.Minute
+	if file.Expect.Signature == "TEST/stuck" && !a.cmd.Flags().Changed("hang") {
+		return forStuckTests
+	}
+	return hang
 }
 
 // withUnused begins an error about a rule with the subject that the user may have meant, which has other rules.

@@ -1,0 +1,22 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+func TestStuckTestsGetMoreTime(t *testing.T) {
+	a := &app{cmd: new(cobra.Command)}
+	hang := a.cmd.Flags().Duration("hang", campaign.DefaultHang, "")
+	stuck := &scenarios.SeedFile{Expect: scenarios.Expect{Signature: "TEST/stuck"}}
+	if a.hangFor(stuck, *hang) <= *hang || a.hangFor(new(scenarios.SeedFile), *hang) != *hang {
+		t.Error("a stuck test, and no other file, must get more than the default")
+	}
+	if err := a.cmd.Flags().Set("hang", "1m"); err != nil || a.hangFor(stuck, *hang) != *hang {
+		t.Errorf("the flag must hold: %v", err)
+	}
+}

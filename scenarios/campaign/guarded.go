@@ -1,0 +1,97 @@
+package campaign
+
+import (
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"raftsim/internal/seedflags"
+	"raftsim/scenarios"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+// errEnded is the error of a run whose goroutine was ended by user code.
+var errEnded = errors.New("code of the application or of its model ended the goroutine of the run: it must not call t.Fatal, t.FailNow or runtime.Goexit")
+
+// Guarded makes one run. It returns an error if the run panics or takes longer than hang (0: no
+// limit).
+func Guarded(cat *scenarios.Catalogue, c *scenarios.Case, o scenarios.RunOptions, hang time.Duration) (*scenarios.Result, error) {
+	return GuardedBy(scenarios.NewRunner(cat), c, o, hang)
+}
+
+// GuardedBy makes one run with an existing runner. After an error the runner must not be used
+// again.
+func GuardedBy(r *scenarios.Runner, c *scenarios.Case, o scenarios.RunOptions, hang time.Duration) (*scenarios.Result, error) {
+	_ = r.Prepare(c) // a build does not count as a hang; the run reports its error
+	return guarded(c, hang, o.Stop, func(stop sim.Stopper) (*scenarios.Result, error) {
+		o.Stop = stop
+		return r.Run(c, o)
+	})
+}
+
+// GuardedRecord is Guarded for scenarios.Runner.Record. w may be nil.
+func GuardedRecord(cat *scenarios.Catalogue, c *scenarios.Case, w *record.Writer, hang time.Duration) (*record.Record, error) {
+	var rec *record.Record
+	_, _ = cat.BuildOf(c) // as in GuardedBy
+	if _, err := guarded(c, hang, nil, func(stop sim.Stopper) (res *scenarios.Result, err error) {
+		rec, res, err = scenarios.NewRunner(cat).Record(c, w, stop)
+		return res, err
+	}); err != nil {
+		return nil, err
+	}
+	return rec, nil
+}
+
+func guarded(c *scenarios.Case, hang time.Duration, stop sim.Stopper, run func(sim.Stopper) (*scenarios.Result, error)) (*scenarios.Result, error) {
+	late := &overdue{other: stop}
+	var grace time.Duration
+	if c.Options.Workload.Application == seedflags.GoTest {
+		stop, grace = late, longestGrace
+	}
+	type answer struct {
+		res *scenarios.Result
+		err error
+	}
+	answers, names := make(chan answer, 1), make(chan string, 1)
+	go func() {
+		a := answer{err: errEnded}
+		defer func() { answers <- a }()
+		names <- goroutineName()
+		a.res, a.err = protect(func() (*scenarios.Result, error) { return run(stop) })
+	}()
+	var ticks <-chan time.Time
+	var clock *awake
+	if hang > 0 {
+		every := max(min(hang/32, time.Second), time.Millisecond)
+		ticker := time.NewTicker(every)
+		defer ticker.Stop()
+		ticks, clock = ticker.C, newAwake(time.Now(), every)
+	}
+	for {
+		select {
+		case a := <-answers:
+			if stopped, ok := errors.AsType[*sim.StoppedError](a.err); ok && late.asked.Load() {
+				a.err = hangOf(stopped, hang)
+			}
+			if a.err != nil {
+				return nil, &RunError{Scenario: c.Scenario, Seed: c.Seed, Err: a.err}
+			}
+			return a.res, nil
+		case now := <-ticks:
+			clock.tick(now)
+			late.asked.Store(grace > 0 && clock.at(now) >= hang)
+			if clock.at(now)-grace >= hang {
+				return nil, &RunError{Scenario: c.Scenario, Seed: c.Seed, Err: &HangError{After: hang, Where: placeOf(<-names)}}
+			}
+		}
+	}
+}
+
+// overdue stops a run of Go tests at the limit of real time. Only the run itself can say where its process is. It implements sim.Stopper.
+type overdue struct {
+	asked atomic.Bool
+	other sim.Stopper // may be nil
+}
+
+func (o *overdue) Stopped() bool { return o.asked.Load() || o.other != nil && o.other.Stopped() }
