@@ -48,6 +48,8 @@ var guides = map[string]guide{
 		before:  map[string]string{"go get": localHost, "=../raftsim": "cd docs/counter", "-replace raftsim/scenarios": "cd simrun-tool"},
 		leftOut: map[string]string{"docker run": "it needs a Docker engine and a terminal"},
 	},
+	"json-and-junit.md":   {isShort: true, exits: map[string]int{"canary": 1}},
+	"known-violations.md": {prepare: starter + lostWrite, exits: map[string]int{"campaign": 1}},
 	"mutants.md":          {prepare: oneBug, replace: []string{"--sample 100", "--sample 2 --runs 50 --time 2s", "--compare", "--patch testdata/mutants/E25.patch --compare"}},
 	"paxos.md":            {replace: []string{"1-1000", "1-20"}},
 	"regression-tests.md": {prepare: starter + lostWrite + mend},

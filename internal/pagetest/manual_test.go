@@ -111,7 +111,7 @@ func (s sources) ReadDir(name string) ([]fs.DirEntry, error) {
 	}), err
 }
 
-// The README has a whole cluster.toml, and the tutorial has the file that its command runs.
+// The README has a whole cluster.toml, and two pages have the files that their commands run.
 func TestListingsOfTheFrontPages(t *testing.T) {
 	root, readme := load(t, "README.md")
 	file := filepath.Join(t.TempDir(), "cluster.toml")
@@ -121,12 +121,17 @@ func TestListingsOfTheFrontPages(t *testing.T) {
 	if _, err := cluster.LoadFile(file); err != nil {
 		t.Error(err)
 	}
-	_, tutorial := load(t, "docs/real-servers.md")
-	text, err := os.ReadFile(filepath.Join(root, "scenarios/hosted/examples/hashicorp/http.toml"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if listing := tutorial.listings["toml"][0]; strings.TrimSpace(listing) != strings.TrimSpace(string(text)) {
-		t.Errorf("the tutorial does not have the text of http.toml, but:\n%s", listing)
+	for _, shown := range []struct{ page, language, file string }{
+		{page: "docs/real-servers.md", language: "toml", file: "scenarios/hosted/examples/hashicorp/http.toml"},
+		{page: "docs/write-faults.md", language: "txtar", file: "docs/incident.seed"},
+	} {
+		text, err := os.ReadFile(filepath.Join(root, shown.file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, p := load(t, shown.page)
+		if listing := p.listings[shown.language][0]; strings.TrimSpace(listing) != strings.TrimSpace(string(text)) {
+			t.Errorf("%s does not have the text of %s, but:\n%s", shown.page, shown.file, listing)
+		}
 	}
 }

@@ -14,7 +14,7 @@
 // the last folder. The command must print the words of the result in this order. Spaces and line ends do not count.
 // The word "..." stands for any words, and the output may have more words before and after the result.
 //
-// A fence for go or toml is a listing, which has no commands.
+// A fence for go, toml or txtar is a listing, which has no commands.
 package pagetest
 
 import (
@@ -44,7 +44,7 @@ type page struct {
 var inline = regexp.MustCompile("`(\\$ |go\\s+(run|test|build|tool)\\s|simrun\\S*\\s)[^`]*`")
 
 // listing matches a fence with its language and its text.
-var listing = regexp.MustCompile("(?ms)^```(go|toml)\r?\n(.*?)^```")
+var listing = regexp.MustCompile("(?ms)^```(go|toml|txtar)\r?\n(.*?)^```")
 
 // parse finds the commands in the text of a page.
 func parse(text string) (p page) {
