@@ -147,7 +147,7 @@ type Violation struct {
 	// A list of known violations must cover these too. An empty one stands for those that found no room.
 	Repeats string `json:"-"`
 	// Tests has the Go tests that began before the violation, because each may have left its cause. "TestA TestB/3" means
-	// TestA, and TestB with three subtests. Tests that skip are left out.
+	// TestA, and TestB with three subtests. "TestB/3+skips" has further subtests that skip. Tests that skip are left out.
 	Tests string `json:"-"`
 }
 

@@ -94,6 +94,23 @@ const findingComment = "# finding:"
 // testsComment begins the line with Expect.Tests.
 const testsComment = "# tests:"
 
+func appendTests(section []byte, tests string) []byte {
+	if tests == "" {
+		return section
+	}
+	return fmt.Appendf(section, "%s %s\n", testsComment, sim.Printable(tests))
+}
+
+// testsIn returns the Expect.Tests of a section.
+func testsIn(section string) (tests string) {
+	for line := range strings.Lines(section) {
+		if rest, ok := strings.CutPrefix(strings.TrimSpace(line), testsComment); ok {
+			tests = strings.TrimSpace(rest)
+		}
+	}
+	return tests
+}
+
 // similarComment begins the line with Expect.Similar. Each architecture reads and writes only its own line, because a bug can be
 // rarer on another one, and would then look fixed.
 func similarComment(architecture string) string {
@@ -139,6 +156,9 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 	if keys != nil {
 		head = withOptions(string(head), keys)
 	}
+	if f.Expect.Verdict == Unstated { // such a file has no section expect
+		head = append(appendTests(nil, f.Expect.Tests), head...)
+	}
 	head = append(seedflags.Append(nil, flags), head...)
 	var overrides []byte
 	for _, d := range c.Overrides {
@@ -156,9 +176,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		if f.Expect.Identity != "" {
 			expect = fmt.Appendf(expect, "%s %s\n", findingComment, sim.Printable(f.Expect.Identity))
 		}
-		if f.Expect.Tests != "" {
-			expect = fmt.Appendf(expect, "%s %s\n", testsComment, sim.Printable(f.Expect.Tests))
-		}
+		expect = appendTests(expect, f.Expect.Tests)
 		if f.Expect.Similar.Runs > 0 {
 			expect = fmt.Appendf(expect, "%s %v\n", similarComment(runtime.GOARCH), f.Expect.Similar)
 		}
@@ -235,6 +253,7 @@ func (cat *Catalogue) ParseSeedFile(name string, data []byte) (*SeedFile, error)
 		return nil, err
 	}
 	if !expects {
+		f.Expect.Tests = testsIn(p.text[sectionCase])
 		return f, nil
 	}
 	if f.Expect, err = p.parseExpect(); err != nil {
@@ -407,10 +426,8 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 		if identity = strings.TrimSpace(identity); ok && e.Signature != "" && (identity == e.Signature || strings.HasPrefix(identity, e.Signature+": ")) {
 			e.Identity = identity
 		}
-		if tests, ok := strings.CutPrefix(strings.TrimSpace(line), testsComment); ok {
-			e.Tests = strings.TrimSpace(tests)
-		}
 	}
+	e.Tests = testsIn(p.text[sectionExpect])
 	return e, nil
 }
 

@@ -66,6 +66,7 @@ type StoppedError struct {
 	Steps uint64 // steps made before the stop
 	At    Time
 	Where string // what the system under test was running; "" if unknown
+	Tests string // the Go tests that had begun, as in checker.Violation.Tests
 }
 
 func (e *StoppedError) Error() string {

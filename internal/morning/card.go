@@ -262,6 +262,8 @@ func (f *Finding) outcomes() (all []string) {
 			text = "a stored case passes" + shares(r.Similar)
 		case r.Outcome == store.CannotTell:
 			text = "a stored case cannot tell" + shares(r.Similar)
+		case r.LacksTests():
+			text = "a stored case is " + r.Detail
 		case r.Outcome == store.OtherPath:
 			text = "a stored case takes another path, which proves nothing"
 		default:

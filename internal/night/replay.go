@@ -199,6 +199,8 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Detail = campaign.ViolationLine(v)
 	case len(shown) > 0:
 		r.shows(shown[0])
+	case replayed.Outcome == campaign.Undecided && file.Case.Options.Workload.Application == seedflags.GoTest:
+		r.Outcome, r.Detail = store.OtherPath, replayed.Summary()
 	case file.Case.Base.Noisy && r.Stored.Build.Draws != s.plan.Build.Draws, // its seed has drawn another run
 		hasOtherTestFlags(file, build):
 		r.Outcome = store.OtherPath

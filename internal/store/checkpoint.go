@@ -35,7 +35,7 @@ type Replay struct {
 	Outcome  Outcome `json:"outcome"`
 	Shows    string  `json:"shows,omitempty"`  // with Another: the identity that the case shows now
 	Known    string  `json:"known,omitempty"`  // Place of the entry that accepts what the case shows
-	Detail   string  `json:"detail,omitempty"` // the violation's sentence, or the error
+	Detail   string  `json:"detail,omitempty"` // the violation's sentence, the error, or why Go tests are undecided
 	// SamePrograms says that the case is from the real servers of this build. It is the only sign of that
 	// in older stores, which have no Build.Programs.
 	SamePrograms bool `json:"-"`
@@ -68,6 +68,9 @@ const (
 	CannotTell Outcome = "cannot tell"  // real servers or Go tests pass, but the similar runs do not rule out luck
 	Unreadable Outcome = "unreadable"
 )
+
+// LacksTests reports whether a case of Go tests has not run each test that its failure may need.
+func (r *Replay) LacksTests() bool { return r.Outcome == OtherPath && r.Detail != "" }
 
 // shown returns the identity that the case has shown, or "".
 func (r *Replay) shown() string {

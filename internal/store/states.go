@@ -62,6 +62,7 @@ type track struct {
 	inRuntime1  bool                // the last builds with runtime 1 have the bug, and none with a newer one has tested it yet
 	olderSearch bool                // its rate is from runs of runtime 1, and the store has gone on to a newer one
 	replayed    bool                // a stored case has shown it, and no replay says otherwise yet
+	lacksTests  string              // the Detail of a case with Replay.LacksTests, in the last night that has replayed one
 	renamed     bool                // its identity is a former one, and other tracks have its findings
 	upgraded    map[string]bool     // with renamed: the builds of the first night with new names
 	hadFormer   bool                // it is new, although earlier nights have its former identity
@@ -145,13 +146,15 @@ func (m *memory) noteReplays(c *contents) {
 				t.blame(p.Build)
 			}
 			if t != nil && r.Outcome != Unreadable && t.otherArchitecture(p.Build) == "" {
-				t.replayed = false
+				t.replayed, t.lacksTests = false, ""
 			}
 		}
 	}
 	for _, r := range replays {
 		if t := m.tracks[r.Identity]; t != nil && r.shown() == r.Identity {
 			m.silent[r.Case], t.replayed = false, true
+		} else if t != nil && r.LacksTests() {
+			t.lacksTests = r.Detail
 		}
 	}
 }
@@ -315,7 +318,11 @@ func (t *track) miss(c *contents) {
 			lacking := t.lackingIn(scenario, p.Scopes[scenario])
 			without, tests := t.withoutTests(scenario, p.Tally.Scenarios[scenario].Judged(), p.Tally.Evidence.Passed)
 			if clean := p.clean(scenario, t.Rule); len(lacking) == 0 && clean > without {
-				t.addClean(b, clean-without, t.changedIn(scenario, p.Checks[scenario]))
+				changed := t.changedIn(scenario, p.Checks[scenario])
+				if t.lacksTests != "" { // an earlier test may have left the cause
+					changed = append(changed, "the tests that a stored case runs ("+t.lacksTests+")")
+				}
+				t.addClean(b, clean-without, changed)
 			}
 			t.Lacking = slices.Concat(t.Lacking, lacking, tests)
 		}

@@ -3,6 +3,7 @@ package campaign
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,9 +20,18 @@ func absentTest(f *scenarios.SeedFile, passed evidence.ByName) string {
 		return ""
 	}
 	const gone = "has not passed: it is renamed, deleted, skipped or cut off"
+	recorded := recordedTests(f.Expect.Tests)
+	beginsToSkip := func(test string) bool {
+		top, _, _ := strings.Cut(sim.Printable(test), "/")
+		hadSkips := slices.ContainsFunc(recorded, func(r recordedTest) bool { return r.name == top && r.skips })
+		return !hadSkips && evidence.OnlySkips(passed, f.Case.Scenario+" "+test)
+	}
 	for _, test := range failedTests(f) {
-		if passed.Of(f.Case.Scenario+" "+test) == 0 {
+		switch {
+		case passed.Of(f.Case.Scenario+" "+test) == 0:
 			return fmt.Sprintf("the recorded test %s %s", sim.Printable(test), gone)
+		case beginsToSkip(test):
+			return fmt.Sprintf("the recorded test %s has only subtests that skip", sim.Printable(test))
 		}
 	}
 	passes := make(map[string]int) // of each test and its subtests
@@ -29,17 +39,34 @@ func absentTest(f *scenarios.SeedFile, passed evidence.ByName) string {
 		test, _, _ := strings.Cut(strings.TrimPrefix(c.Name, f.Case.Scenario+" "), "/")
 		passes[sim.Printable(test)] += int(c.Count)
 	}
-	for field := range strings.FieldsSeq(f.Expect.Tests) {
-		test, count, _ := strings.Cut(field, "/")
-		subtests, _ := strconv.Atoi(count) // 0 without a count
-		switch {
-		case passes[test] == 0:
-			return fmt.Sprintf("the failure may need %s, which %s", test, gone)
-		case passes[test]-1 < subtests:
-			return fmt.Sprintf("the failure may need a subtest of %s, which had %d, and passes only %d now", test, subtests, passes[test]-1)
+	for _, test := range recorded {
+		switch subtests := passes[test.name] - 1; {
+		case subtests < 0:
+			return fmt.Sprintf("the failure may need %s, which %s", test.name, gone)
+		case subtests < test.subtests:
+			return fmt.Sprintf("the failure may need a subtest of %s, which had %d, and passes only %d now", test.name, test.subtests, subtests)
+		case beginsToSkip(test.name):
+			return fmt.Sprintf("the failure may need %s, which has only subtests that skip", test.name)
 		}
 	}
 	return ""
+}
+
+// recordedTest is a word of scenarios.Expect.Tests.
+type recordedTest struct {
+	name     string
+	subtests int  // that have run to their end
+	skips    bool // others have skipped
+}
+
+func recordedTests(text string) (tests []recordedTest) {
+	for field := range strings.FieldsSeq(text) {
+		field, skips := strings.CutSuffix(field, evidence.WithSkips)
+		name, count, _ := strings.Cut(field, "/")
+		subtests, _ := strconv.Atoi(count) // 0 without a count
+		tests = append(tests, recordedTest{name: name, subtests: subtests, skips: skips})
+	}
+	return tests
 }
 
 // The identity of a failure begins with its Go test. That of a panic does not, and a run without end has no identity.

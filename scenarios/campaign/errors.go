@@ -43,10 +43,11 @@ type HangError struct {
 	Where   string   // the function that was running; "" if unknown
 	Steps   uint64   // steps before the run was stopped; 0 if it could not be stopped
 	Reached sim.Time // virtual time when the run was stopped
+	tests   string   // sim.StoppedError.Tests
 }
 
 func hangOf(stopped *sim.StoppedError, after time.Duration) *HangError {
-	return &HangError{After: after, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At}
+	return &HangError{After: after, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At, tests: stopped.Tests}
 }
 
 func (e *HangError) Error() string {
@@ -62,7 +63,7 @@ func (e *HangError) Error() string {
 
 // Result returns the result that stands for the run: a violation of BOUND/run-without-end.
 func (e *HangError) Result() *scenarios.Result {
-	v := checker.Violation{Property: checker.Bound, Rule: "run-without-end", Detail: e.Error()}
+	v := checker.Violation{Property: checker.Bound, Rule: "run-without-end", Detail: e.Error(), Tests: e.tests}
 	return &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}}
 }
 

@@ -399,15 +399,26 @@ func (e *KnownEntry) namesFormer(v checker.Violation) bool {
 	return e.Finding == v.Former && v.Property != checker.Liveness || e.namesWithInput(v)
 }
 
-// quickInput matches the words of an input in a former identity of a failure of testing/quick.
-var quickInput = regexp.MustCompile(`(failed on input) [^,]*`)
-
-// namesWithInput reports whether the entry has such an identity. All seeds then had the same input.
+// namesWithInput reports whether the entry has a former identity of a failure of testing/quick, with the words of its input.
+// All seeds then had the same input.
 func (e *KnownEntry) namesWithInput(v checker.Violation) bool {
-	return v.Property == checker.Test && quickError.MatchString(v.Detail) && v.HasIdentity(quickInput.ReplaceAllString(e.Finding, "$1"))
+	const quickError = "failed on input"
+	before, rest, ok := strings.Cut(e.Finding, quickError)
+	if !ok || v.Property != checker.Test || !strings.Contains(v.Detail, ": "+quickError) {
+		return false
+	}
+	for !v.HasIdentity(before + quickError + rest) {
+		m := wordOfInput.FindStringSubmatch(rest)
+		if m == nil || m[1] != "" && !strings.Contains(v.Detail, m[1]) {
+			return false
+		}
+		rest = rest[len(m[0]):]
+	}
+	return true
 }
 
-var quickError = regexp.MustCompile(`#\d+: failed on input `)
+// wordOfInput matches a value, or a part of a random string. Any other word is its group, and must be the name of a type.
+var wordOfInput = regexp.MustCompile(`^ (?:true\b|false\b|nil\b|[^ ,]*[^[:ascii:]][^ ,]*|([^ ,]+))`)
 
 // names reports whether the entry has the identity of a violation.
 func (e *KnownEntry) names(v checker.Violation) bool { return e.Finding == asListed(v.Identity()) }

@@ -50,6 +50,7 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 			replay := commandIn(t, out, "replay") + " --search 7 --env VARIANT="
 			simrun(t, cli.ExitInconclusive, replay+"gone", "TestRecorded/sub has not passed")
 			simrun(t, cli.ExitInconclusive, replay+"skips", "TestRecorded/sub has not passed")
+			simrun(t, cli.ExitInconclusive, replay+"hides", "TestRecorded/sub has only subtests that skip")
 			simrun(t, cli.ExitPass, replay+"mended", "passes now")
 		}
 	})
@@ -72,6 +73,7 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 	t.Run("all subtests skip", func(t *testing.T) {
 		const rows = "test ./inner --shrink 0 -run Rows"
 		simrun(t, cli.ExitInconclusive, rows, "no test ran", "or all its subtests", "skipped TestRows/group/row: no database")
+		simrun(t, cli.ExitInconclusive, "test ./inner -run Fuzz", "no test ran")
 		simrun(t, cli.ExitPass, rows+"|Calm", "tests run to their end: 1\n")
 		replay := commandIn(t, simrun(t, cli.ExitViolation, rows+" --env VARIANT=fails"), "replay")
 		simrun(t, cli.ExitPass, replay+" --search 7 --env VARIANT=mended", "passes now")
@@ -87,6 +89,12 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		for _, end := range []string{", in mine/inner", " true false, in mine/inner", " true false"} { // today's name, and two former ones
 			writeKnown(`finding = "TEST/failed: TestQuick: t.Error(err): failed on input` + end + `"`)
 			simrun(t, cli.ExitPass, plain+"Quick -count 40 --known known.toml")
+		}
+		for _, input := range []string{"", " 文 true"} {
+			writeKnown(`finding = 'TEST/failed: TestInputsWithWords: t.Errorf("%v: %s", err, os.Getenv("VARIANT")): failed on input` + input + ` slow, in mine/inner'`)
+			simrun(t, cli.ExitPass, plain+"WithWords -count 10 --known known.toml --env VARIANT=slow")
+			simrun(t, cli.ExitViolation, plain+"WithWords --known known.toml --env VARIANT=lost")
+			simrun(t, cli.ExitViolation, plain+"WithWords --known known.toml --env VARIANT=")
 		}
 
 		replay := commandIn(t, simrun(t, cli.ExitViolation, plain+"Midnight"), "replay")

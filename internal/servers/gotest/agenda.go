@@ -280,18 +280,24 @@ func (a *agenda) passed(scenario string) (all evidence.ByName) {
 
 // listed returns top-level tests as checker.Violation.Tests. It only counts subtests, because their names can differ in each run.
 func (a *agenda) listed(tests []string) string {
-	ran := map[string]int{}
+	ran, skips := map[string]int{}, map[string]bool{} // of the subtests
 	for test, p := range a.tests {
-		if p.ended && !p.skipped {
-			ran[topLevel(test)]++
+		switch top := topLevel(test); {
+		case top == test:
+		case p.skipped:
+			skips[top] = true
+		case p.ended:
+			ran[top]++
 		}
 	}
 	var fields []string
 	for _, test := range slices.Compact(slices.Sorted(slices.Values(tests))) {
 		switch p := a.tests[test]; {
 		case p == nil || p.skipped:
-		case ran[test] > 1:
-			fields = append(fields, fmt.Sprintf("%s/%d", test, ran[test]-1))
+		case skips[test]:
+			fields = append(fields, fmt.Sprintf("%s/%d%s", test, ran[test], evidence.WithSkips))
+		case ran[test] > 0:
+			fields = append(fields, fmt.Sprintf("%s/%d", test, ran[test]))
 		default:
 			fields = append(fields, test)
 		}

@@ -4,7 +4,6 @@ package gotest
 // inputs. The time follows from the schedule, so similar runs vary it too. A case without the line begins at midnight.
 
 import (
-	"regexp"
 	"time"
 
 	"raftsim/internal/servers/native"
@@ -19,19 +18,4 @@ func keyOfClock() sim.Key { return sim.MakeKey(purposeClock, sim.Subject{}) }
 func (w *world) date() int64 {
 	words := sim.KeyedWords(w.seed, keyOfClock())
 	return native.UsualDate + words.Between(0, w.clockSpan)
-}
-
-// quickInput matches the error of testing/quick, and the input after it.
-var quickInput = regexp.MustCompile(`(#\d+: failed on input) .*`)
-
-// withoutInputs returns the lines of a message for its mark. Each seed has other inputs, and all fail at one bug. A case that begins
-// at midnight keeps its input, and so its mark.
-func (w *world) withoutInputs(message []string) (lines []string) {
-	if w.clockSpan == 0 {
-		return message
-	}
-	for _, line := range message {
-		lines = append(lines, quickInput.ReplaceAllString(line, "$1"))
-	}
-	return lines
 }

@@ -1,9 +1,12 @@
 package gotest
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
-// ProvenPasses counts the tests and subtests that have passed, but not those whose subtests have all skipped. Package testing
-// passes such a test, although it may have checked nothing.
+// ProvenPasses counts the tests and subtests that have passed, but not those whose subtests have all skipped, nor fuzz tests
+// without an input. Package testing passes such a test, although it may have checked nothing.
 func ProvenPasses(passed, skipped []string) (count int) {
 	hasSubtests, isProven := map[string]bool{}, map[string]bool{}
 	for _, test := range slices.Concat(passed, skipped) {
@@ -12,8 +15,9 @@ func ProvenPasses(passed, skipped []string) (count int) {
 		}
 	}
 	for _, test := range passed {
+		needsSubtests := hasSubtests[test] || strings.HasPrefix(test, "Fuzz") && topLevel(test) == test
 		for name := range withOuter(test) {
-			isProven[name] = isProven[name] || !hasSubtests[test]
+			isProven[name] = isProven[name] || !needsSubtests
 		}
 	}
 	for _, test := range passed {

@@ -18,6 +18,8 @@ func TestProvenPasses(t *testing.T) {
 		{passed: "A A/x A/y", skipped: "A/x/1", want: 2},
 		{passed: "A", skipped: "A/name/with/slashes", want: 0},
 		{passed: "A/x", skipped: "A", want: 1},
+		{passed: "FuzzA", want: 0},
+		{passed: "FuzzA FuzzA/seed#0", want: 2},
 	} {
 		if got := ProvenPasses(strings.Fields(c.passed), strings.Fields(c.skipped)); got != c.want {
 			t.Errorf("%+v: got %d", c, got)

@@ -90,7 +90,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	alone, binary := w.program()
 	exit, err := alone.RunOn(&w.stage, binary)
 	if w.stopped || errors.As(err, new(*sim.StoppedError)) {
-		return nil, &sim.StoppedError{Steps: w.stage.Kernel.Steps(), At: w.stage.Kernel.Now(), Where: w.output.whereAt(exit) + w.output.failedBefore()}
+		return nil, w.stoppedAt(exit)
 	}
 	if err != nil || w.err != nil {
 		return nil, cmp.Or(err, w.err)
@@ -98,6 +98,13 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	o := w.outcome()
 	o.Fates, o.Recorded, o.Hits = w.stage.Disturbances(&setup)
 	return o, nil
+}
+
+// stoppedAt returns the error of a run that the caller has stopped.
+func (w *world) stoppedAt(exit native.Exit) error {
+	where := w.output.whereAt(exit) + w.output.failedBefore()
+	w.agenda.note(w.output, ending{})
+	return &sim.StoppedError{Steps: w.stage.Kernel.Steps(), At: w.stage.Kernel.Now(), Where: where, Tests: w.agenda.listed(w.begun)}
 }
 
 // Write takes the output of the program.

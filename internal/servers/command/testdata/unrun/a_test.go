@@ -19,6 +19,8 @@ func TestRecorded(t *testing.T) {
 	}
 	t.Run("sub", func(t *testing.T) {
 		switch {
+		case has("hides"):
+			t.Run("inner", func(t *testing.T) { t.Skip() })
 		case has("skips"):
 			t.Skip()
 		case has("fails"):
@@ -107,6 +109,14 @@ func TestQuick(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestInputsWithWords(t *testing.T) {
+	if err := quick.Check(func(string, bool) bool { return false }, nil); err != nil {
+		t.Errorf("%v: %s", err, os.Getenv("VARIANT"))
+	}
+}
+
+func FuzzWithoutInputs(f *testing.F) { f.Fuzz(func(t *testing.T, _ []byte) { t.Error("wrong") }) }
 
 func TestMidnight(t *testing.T) {
 	if now := time.Now(); now.Sub(now.Truncate(24*time.Hour)) > time.Second {
