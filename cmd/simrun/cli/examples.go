@@ -61,6 +61,7 @@ func searchHelp(command, scenario string) (h subject.Help) {
 		h.Group("Output", "story", "trace", "format", "verbose", "quiet")
 	case "list":
 		h.Example("List the scenarios.", "list")
+		h.Example("Explain each fault, and its line in a seed file.", "list faults")
 		h.Example("Explain the rules of one property.", "list --rules LIN")
 		h.Group("Lists", "disturbances", "options", "counters", "rules", "exemptions", "calls")
 		h.Group("Output", "format")
@@ -153,7 +154,7 @@ func builtinHelp(command string) (h subject.Help) {
 func otherHelp(command string) (h subject.Help) {
 	switch command {
 	case "init":
-		h.Example("Write the jobs for GitHub Actions, with four machines each night.", "init ci github --shards 4")
+		h.Example("Write the jobs for GitHub Actions, with four machines each night.", "init ci github --shards 4 --source URL")
 		h.Group("Jobs", "shards", "time", "source")
 	case "check":
 		h.Example("Judge the history of a key-value store.", "check history.jsonl --model kv")

@@ -68,7 +68,7 @@ func newList(a *app) *cobra.Command {
 		Short: "List scenarios, faults, options, counters, rules or exemptions",
 		Args:  listArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			only := ""
+			only, args := "", withListNames(args)
 			if n := len(args); n > 0 && !slices.Contains(lists, args[n-1]) {
 				only, args = args[n-1], args[:n-1]
 			}
@@ -111,7 +111,16 @@ func newList(a *app) *cobra.Command {
 // lists are the arguments of list.
 var lists = []string{"scenarios", "disturbances", "options", "counters", "rules", "exemptions"}
 
+// withListNames takes "faults" for the name of the flag --disturbances.
+func withListNames(args []string) []string {
+	if slices.Equal(args, []string{"faults"}) {
+		return []string{"disturbances"}
+	}
+	return args
+}
+
 func listArgs(cmd *cobra.Command, args []string) error {
+	args = withListNames(args)
 	rules, _ := cmd.Flags().GetBool("rules")
 	if len(args) == 1 && rules || len(args) == 2 && args[0] == "rules" && !slices.Contains(lists, args[1]) {
 		return nil // the last argument selects rules
@@ -215,7 +224,7 @@ func writeDisturbances(w io.Writer, all []ListedDisturbance, forms formUsers, la
 			"operation, from 0. In torn, names and landed it is the number of the power loss of this server, from 1. In rot, unreadable, freeze, options and version it "+
 			"is the number of the start of this server, from 1."),
 		"leader, winner and reader are roles: the leader, the server that is about to win an election, and a leader with an unanswered read.",
-		"Thousandths are parts of the data, or places in them: 250 is the first quarter, or the place after it. \"hole 250\" loses only what is at that place, and \"survivor 250\" keeps only that. \"bytes 250\" can end inside a sector. A number like 417 after a word selects one of the servers to which the disturbance can apply.",
+		"Thousandths are parts of the data, or places in them: 250 is the first quarter, or the place after it. \"hole 250\" loses only what is at that place, and \"survivor 250\" keeps only that. \"bytes 250\" can end inside a sector. A number like 417 after a word selects one of the servers to which the fault can apply.",
 		"The numbers after mask, random, garbage and stale are hexadecimal. They select the sectors that survive, and the bytes that replace lost ones.",
 		"In corrupt, the value is the number of the bit, from 1. The count begins again after the last bit.",
 		"A seed file that lists all faults of a run has cut lines instead of partition, crash-at lines instead of crash-loop, and lines of other faults instead of pair.",

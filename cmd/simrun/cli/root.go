@@ -75,8 +75,8 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 		Use:   "help [command]",
 		Short: "Explain a command",
 		RunE: func(_ *cobra.Command, args []string) error {
-			cmd, rest, err := root.Find(args)
-			if err != nil || cmd == nil || len(rest) > 0 {
+			cmd, _, err := root.Find(args) // further words are arguments, as in "help init ci"
+			if err != nil || cmd == root && len(args) > 0 {
 				return unknownCommand(root, args[0])
 			}
 			return cmd.Help()

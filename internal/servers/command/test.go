@@ -85,7 +85,7 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 			if err := t.parse(args); err != nil {
 				return err
 			}
-			if cmd.Flags().Changed("help") {
+			if help, _ := cmd.Flags().GetBool("help"); help {
 				return cmd.Help()
 			}
 			t.out, t.flags.Env = cmd.OutOrStdout(), s.env
