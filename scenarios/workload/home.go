@@ -18,6 +18,9 @@ type home struct {
 	begun   sim.ProcID // the process that got its first attempt
 	stays   uint64     // number of operations that began at the same process as the last one
 	strayed error
+	// opener has answered a request for a session after the client went on with another operation.
+	// That may be the last answer, so the next operation may begin there too.
+	opener sim.ProcID
 }
 
 func newHome(cfg *client.Config) home {
@@ -32,11 +35,11 @@ func (h *home) asks(server sim.ProcID, r *client.Request) {
 	if r.Attempt == 1 && h.at != 0 {
 		if server == h.at {
 			h.stays++
-		} else if h.strayed == nil {
+		} else if server != h.opener && h.strayed == nil {
 			h.strayed = fmt.Errorf("c%d was answered by process %d and begins #%d at process %d", r.Client, h.at, r.Seq, server)
 		}
 	}
-	h.at, h.asked, h.begun = 0, r.Seq, server
+	h.at, h.asked, h.begun, h.opener = 0, r.Seq, server, 0
 	if r.Attempt > 1 {
 		h.asked = 0
 	}
@@ -52,7 +55,9 @@ func (h *home) listed(knows func(server uint64) bool) {
 // hears records a reply.
 func (h *home) hears(from sim.ProcID, r *client.Reply) {
 	if h.judged && r.Status == client.ReplyOK && r.Seq == h.asked && from == h.begun {
-		h.at, h.asked = from, 0
+		h.at, h.asked, h.opener = from, 0, 0
+	} else if r.Status == client.ReplyOK && r.Session != 0 {
+		h.opener = from
 	}
 }
 

@@ -17,6 +17,9 @@ func TestStickyClientsAreJudged(t *testing.T) {
 	answer := func(h *home, server sim.ProcID, seq uint64) {
 		h.hears(server, &client.Reply{Seq: seq, Status: client.ReplyOK})
 	}
+	open := func(h *home, server sim.ProcID) {
+		h.hears(server, &client.Reply{Seq: 1, Status: client.ReplyOK, Session: 7})
+	}
 	for _, tc := range []struct {
 		name    string
 		cfg     client.Config
@@ -34,6 +37,9 @@ func TestStickyClientsAreJudged(t *testing.T) {
 		}, 0, false},
 		{"it had to ask again", sticky, func(h *home) { ask(h, 1, 1, 1); ask(h, 2, 1, 2); answer(h, 1, 1); ask(h, 3, 2, 1) }, 0, false},
 		{"an old answer", sticky, func(h *home) { ask(h, 1, 2, 1); answer(h, 1, 1); ask(h, 3, 3, 1) }, 0, false},
+		{"it follows a late session", sticky, func(h *home) { ask(h, 1, 2, 1); answer(h, 1, 2); open(h, 2); ask(h, 2, 3, 1) }, 0, false},
+		{"it goes after a late session", sticky, func(h *home) { ask(h, 1, 2, 1); answer(h, 1, 2); open(h, 2); ask(h, 3, 3, 1) }, 0, true},
+		{"it follows an earlier session", sticky, func(h *home) { ask(h, 1, 2, 1); open(h, 2); answer(h, 1, 2); ask(h, 2, 3, 1) }, 0, true},
 		{"its server has left the members", sticky, func(h *home) {
 			ask(h, 1, 1, 1)
 			answer(h, 1, 1)
