@@ -54,7 +54,7 @@ func TestAdviceOnAnswersThatCanFollowAWrite(t *testing.T) {
 		"400 bad key": false, "429": false, "InvalidArgument: x": false, "LOADING wait": false,
 	} {
 		got := new(Workload).adviceOf(new(operation), &message{Text: "n1 answers " + answer, Advice: advice})
-		if canFollow && (strings.Contains(got, "effect") || !strings.Contains(got, `add error = ["x"]`)) || !canFollow && got != advice {
+		if canFollow && (strings.Contains(got, "effect") || !strings.Contains(got, `add error = ["x"]`) || !strings.Contains(got, "under redirect")) || !canFollow && got != advice {
 			t.Errorf("%s: got %q", answer, got)
 		}
 	}

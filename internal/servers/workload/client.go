@@ -201,7 +201,8 @@ func (w *Workload) adviceOf(o *operation, m *message) string {
 	case login != nil:
 		return "The server does not let this client in. Give [[client]] the credentials: with the key headers, or as a request of the key setup"
 	case strings.Contains(m.Advice, "add no_effect = ") && !refusedEarly.MatchString(m.Text):
-		return errorForNoEffect.Replace(m.Advice) + ". Such an answer can follow a write, so the outcome stays unknown"
+		return errorForNoEffect.Replace(m.Advice) + ". Such an answer can follow a write, so the outcome stays unknown. " +
+			"But if followers give it, and have written nothing, list it under redirect"
 	}
 	return m.Advice
 }
