@@ -1,5 +1,6 @@
 // Package statemachinetest checks a statemachine.StateMachine against the contract of that
-// interface. It also checks Snapshotter and Reader, if the machine implements them.
+// interface. It also checks Snapshotter and Reader, if the machine implements them. It refuses a
+// machine that has a method Restore or AppendSnapshot, and is not a Snapshotter.
 //
 // It finds:
 //
@@ -21,6 +22,7 @@ package statemachinetest
 import (
 	"bytes"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -108,12 +110,26 @@ func drawDamaged(rt *rapid.T, draw func(*rapid.T) []byte) []byte {
 //
 // If two instances with equal treatment also differ, the error names the likely cause.
 func Verify(new func() statemachine.StateMachine, commands [][]byte, queries ...[]byte) error {
+	if err := halfOfSnapshotter(new()); err != nil {
+		return err
+	}
 	err := verify(new, commands, queries)
 	if err != nil && !alike(new, commands, queries) {
 		err = fmt.Errorf("%w. Two instances with equal treatment also differ: the machine depends on something besides its commands, "+
 			"such as time, map order, a global variable or math/rand", err)
 	}
 	return err
+}
+
+// halfOfSnapshotter refuses a machine that is meant to have snapshots, and whose snapshots no check and no server would use.
+func halfOfSnapshotter(m statemachine.StateMachine) error {
+	_, isWhole := m.(statemachine.Snapshotter)
+	has := func(method string) bool { return m != nil && reflect.ValueOf(m).MethodByName(method).IsValid() }
+	if isWhole || !has("AppendSnapshot") && !has("Restore") {
+		return nil
+	}
+	return fmt.Errorf("%T is not a statemachine.Snapshotter, so its snapshots would not be checked: it needs both "+
+		"AppendSnapshot(dst []byte) []byte and Restore(b []byte) error", m)
 }
 
 // pairs is the number of pairs of instances that alike compares. Instances that depend on chance

@@ -443,6 +443,17 @@ func (r *recorder) stop() {
 	}
 }
 
+type onlyRestores struct{ register }
+
+func (*onlyRestores) Restore([]byte) error { return nil }
+
+func TestHalfOfASnapshotterIsRefused(t *testing.T) {
+	err := Verify(func() statemachine.StateMachine { return new(onlyRestores) }, [][]byte{{1}})
+	if err == nil || !strings.Contains(err.Error(), "AppendSnapshot(dst") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestCheck(t *testing.T) {
 	commands := func(rt *rapid.T) []byte { return rapid.SliceOfN(rapid.Byte(), 0, 6).Draw(rt, "command") }
 	Check(t, newRegister, commands)
