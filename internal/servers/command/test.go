@@ -235,9 +235,12 @@ func (t *testCommand) readSeeds() error {
 	return nil
 }
 
-// repetition returns the command that makes one run again.
-func (t *testCommand) repetition(p Package, seed uint64, flags gotest.Flags) string {
+// repetition returns the command that makes one run again, and further seeds up to the first failure.
+func (t *testCommand) repetition(p Package, seed, seeds uint64, flags gotest.Flags) string {
 	words := []string{t.cmd.Root().Annotations[subject.Program], "test", p.Name, fmt.Sprint("--seed ", seed)}
+	if seeds > 1 {
+		words, flags.FailFast = append(words, fmt.Sprint("--runs ", seeds)), true
+	}
 	if t.native {
 		words = append(words, "--native")
 	}

@@ -139,7 +139,7 @@ func (r *testReport) output(w io.Writer, p *testedPackage, seed uint64, res *sce
 		open = slices.DeleteFunc(open, func(test string) bool { return test == e.Test })
 		if e.Action == "fail" || failed[e.Test] { // tools show only the output of the test
 			e.Action, failed[e.Test] = "fail", true
-			r.event(w, p, testEvent{Action: "output", Test: e.Test, Output: "    repeat: " + r.repetition(p.Package, seed, r.flags) + "\n"})
+			r.event(w, p, testEvent{Action: "output", Test: e.Test, Output: "    repeat: " + r.repetition(p.Package, seed, 1, r.flags) + "\n"})
 		}
 		r.event(w, p, e)
 	}
@@ -338,14 +338,16 @@ func (r *testReport) leaks(w io.Writer, p *testedPackage, leaks evidence.ByName)
 
 // failingTests lists the failures, if there are several. Only the first failure of a run gets a seed file.
 func (r *testReport) failingTests(w io.Writer, p *testedPackage) {
+	const seedsAlone = 100 // without the other tests, the same seed has other inputs and delays
 	if len(p.failing) < 2 {
 		return
 	}
 	for _, key := range slices.Sorted(maps.Keys(p.failing)) {
-		f, flags, advice := p.failing[key], r.flags, "repeat"
+		f, flags, advice, seeds := p.failing[key], r.flags, "repeat", uint64(1)
 		if f.test != "" {
 			flags.Run, advice = "^"+regexp.QuoteMeta(f.test)+"$", "try alone"
+			seeds = seedsAlone
 		}
-		r.print(w, p, fmt.Sprintf("    in %d: %s\n        %s: %s\n", f.seeds, f.message, advice, r.repetition(p.Package, f.first, flags)))
+		r.print(w, p, fmt.Sprintf("    in %d: %s\n        %s: %s\n", f.seeds, f.message, advice, r.repetition(p.Package, f.first, seeds, flags)))
 	}
 }

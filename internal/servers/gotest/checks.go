@@ -58,6 +58,7 @@ func (s *System) checksWith(others otherPackages) map[string]string {
 	helpers := s.helperFolders(others)
 	for _, f := range slices.Concat(s.module.files, others.testCode(helpers)) {
 		switch isTest := strings.HasSuffix(f.Name, "_test.go"); {
+		case strings.Contains(f.Name, "/testdata/simrun/") && path.Ext(f.Name) == ".seed": // a kept failure, which comes with its fix
 		case strings.HasPrefix(f.Name, s.module.tested+"/testdata/"):
 			fmt.Fprintln(data, f.Name, len(f.Content))
 			data.Write(f.Content)

@@ -11,8 +11,9 @@ import (
 
 func TestChecksFollowWhatATestUses(t *testing.T) {
 	module := map[string]string{
-		"/src/a/a.go":              "package a\nimport \"m/lib\"\nfunc Sum() int { return one() }\nfunc one() int { return 1 }\nfunc sane() bool { return sorted }",
-		"/src/a/testdata/want.txt": "golden",
+		"/src/a/a.go":                   "package a\nimport \"m/lib\"\nfunc Sum() int { return one() }\nfunc one() int { return 1 }\nfunc sane() bool { return sorted }",
+		"/src/a/testdata/want.txt":      "golden",
+		"/src/a/testdata/simrun/a.seed": "kept",
 		"/src/a/a_test.go": `package a
 import ("m/judge"; "m/lib"; "m/server")
 //go:embed limits.txt
@@ -67,6 +68,7 @@ func Example() {
 		{"t.Fail()", "", "TestTwo"},
 		{"// 3", "// 4", "Example"},
 		{"golden", "silver", "the folder testdata"},
+		{"kept", "other", ""},
 		{"strict", "true", "TestThree"},
 		{"= 44", "= 4", "TestThree"},
 		{"sorted", "true", "TestThree"},

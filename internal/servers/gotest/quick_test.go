@@ -1,8 +1,9 @@
 package gotest
 
 import (
+	"fmt"
+	"strings"
 	"testing"
-	"testing/quick"
 )
 
 func TestWithoutQuickValues(t *testing.T) {
@@ -15,11 +16,15 @@ func TestWithoutQuickValues(t *testing.T) {
 		pair{Name: "x y"}, &pair{}, (*pair)(nil), struct{ A int }{1},
 	}
 	for i := range inputs {
-		in := inputs[i:]
-		plain := quick.CheckError{Count: 3, In: in}
-		for _, err := range []error{&plain, &quick.CheckEqualError{CheckError: plain, Out1: in, Out2: in[:1]}} {
+		var values []string
+		for _, input := range inputs[i:] {
+			values = append(values, fmt.Sprintf("%#v", input))
+		}
+		list := strings.Join(values, ", ")
+		ofCheck := "#3: failed on input " + list
+		for _, err := range []string{ofCheck, ofCheck + ". Output 1: " + list + ". Output 2: " + values[0]} {
 			for _, words := range []string{"", ".", ": data is lost", ", data is lost", " (data is lost)", ". Data is lost", ", truely lost", ") is lost"} {
-				if got, want := withoutQuickValues("bad: "+err.Error()+words), "bad: #3: failed on input"+words; got != want {
+				if got, want := withoutQuickValues("bad: "+err+words), "bad: #3: failed on input"+words; got != want {
 					t.Errorf("%v%s: got %q, want %q", err, words, got, want)
 				}
 			}
