@@ -39,6 +39,8 @@ type Counts struct {
 	// model whose value came back in an answer, with a fault between the two.
 	Writes   uint64 `json:"writes,omitempty"`
 	ReadBack uint64 `json:"read_back,omitempty"`
+	// UnreadEnds is for runs without random faults. It counts the kills and power losses after which no earlier write was read.
+	UnreadEnds uint64 `json:"unread_ends,omitempty"`
 
 	// These count runs with the key leads, and those in which a server has written its line.
 	WatchedLeader uint64 `json:"runs_with_leads,omitempty"`
@@ -130,6 +132,7 @@ func (c *Counts) Add(other *Counts) {
 	c.CalmError.Keep(other.CalmError)
 	c.Writes += other.Writes
 	c.ReadBack += other.ReadBack
+	c.UnreadEnds += other.UnreadEnds
 	c.WatchedLeader += other.WatchedLeader
 	c.HadLeader += other.HadLeader
 	c.LeaderChanges += other.LeaderChanges

@@ -23,7 +23,7 @@ const (
 	// NotReached: no violation, but some recorded faults found no subject, so the run differs from
 	// the recorded one.
 	NotReached
-	Undecided // no violation, but the run is inconclusive: see Result.Undecided; or a Go test of the failure did not run
+	Undecided // no violation, but the run is inconclusive: see Result.Undecided; or a Go test of the failure did not run, or written faults tested nothing
 	Moved     // the violation is not in this run, but in a similar one
 	// Another: the run breaks the expected rule, but with another identity. The cause is another bug, or
 	// a version of raftsim that marks the violation differently.
@@ -79,7 +79,7 @@ type Replayed struct {
 	// Gone has the functions in which the file has faults, and which the program no longer has.
 	Gone []string
 
-	absent string // the result of absentTest
+	doubt  string // why a run without a violation is undecided: the result of absentTest or untested
 	futile string // why a fault can have no effect; see scenarios.Description.Futile
 }
 
@@ -110,8 +110,8 @@ func (r *Replayed) Summary() string {
 	switch {
 	case r.Similar != nil && (r.Outcome == PassesNow || r.Outcome == CannotTell):
 		return fmt.Sprintf("%v (%v)", r, r.Similar)
-	case r.Outcome == Undecided && r.absent != "":
-		return r.String() + ": " + r.absent
+	case r.Outcome == Undecided && r.doubt != "":
+		return r.String() + ": " + r.doubt
 	case r.Outcome == NotReached && r.Result.Verdict == scenarios.Inconclusive:
 		return r.String() + ": undecided, and " + missed
 	case r.Outcome == NotReached:
@@ -142,10 +142,12 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 	unstated := f.Expect.Verdict == scenarios.Unstated
 	r := &Replayed{Result: res, Unstated: unstated, SameDigest: !unstated && res.Digest == f.Expect.Digest}
 	system, _ := cat.Describe(f.Case.Scenario) // it has made a run
+	futile := 0
 	for i, d := range f.Case.Overrides {
 		remark := ""
 		if system.Futile != nil && system.Futile(d) != "" {
 			r.futile = system.Futile(d)
+			futile += int(min(res.Hits[i], 1)) // the others are missed
 			remark, took[d.Key] = " // "+r.futile, false
 		}
 		all, none := &r.Choices, &r.Unasked
@@ -164,9 +166,13 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 	}
 	r.Outcome, r.Gone = outcome(f.Expect, res, r.Missed), goneFunctions(cat, f.Case, res.Hits)
 	if res.Verdict != scenarios.Violation {
-		if r.absent = absentTest(f, res.Evidence.Passed); r.absent != "" {
-			r.Outcome = Undecided
-		}
+		r.doubt = absentTest(f, res.Evidence.Passed)
+	}
+	if r.doubt == "" && unstated && r.Outcome == PassesNow {
+		r.doubt = r.untested(f.Case, futile)
+	}
+	if r.doubt != "" {
+		r.Outcome = Undecided
 	}
 	return r, nil
 }

@@ -35,7 +35,7 @@ func (w *world) evidence() evidence.Counts {
 	if c.WithFaults > 0 {
 		w.system.addUntestable(&c)
 	} else {
-		c.Disturbed = evidence.One(w.faultsSoFar() > 0)
+		c.Disturbed, c.UnreadEnds = evidence.One(w.faultsSoFar() > 0), w.workload.UnreadEnds()
 	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
 	if permits(w.file, faults.PurposePowerAt) {

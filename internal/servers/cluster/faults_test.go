@@ -261,7 +261,7 @@ func TestReplaySaysThatTheLeaderIsUnknown(t *testing.T) {
 		{line: "aim-power #0 = at 500ms for 100ms leader", futile: true},
 		{line: "at-send #0 = at 500ms for 100ms kill leader after 2ms", futile: true},
 		{line: "at-send #0 = at 500ms for 100ms kill itself after 2ms"},
-		{line: "aim-power #0 = at 500ms for 100ms leader", key: "leads = { log = 'serves' }"},
+		{line: "aim-pause #0 = at 500ms for 100ms leader", key: "leads = { log = 'serves' }"},
 	} {
 		s := systemOf(t, "", "#server", c.key)
 		cat := catalogueOf(t, s)
@@ -273,7 +273,8 @@ func TestReplaySaysThatTheLeaderIsUnknown(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.Outcome != campaign.PassesNow || strings.Contains(r.Summary(), why) != c.futile || strings.Contains(strings.Join(r.Idle, ""), why) != c.futile {
+		want := map[bool]campaign.Outcome{false: campaign.PassesNow, true: campaign.Undecided}[c.futile]
+		if r.Outcome != want || strings.Contains(r.Summary(), why) != c.futile || strings.Contains(strings.Join(r.Idle, ""), why) != c.futile {
 			t.Errorf("%s, %s: %s; without an effect: %q", c.key, c.line, r.Summary(), r.Idle)
 		}
 	}

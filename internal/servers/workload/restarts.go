@@ -1,5 +1,10 @@
 package workload
 
+import (
+	"cmp"
+	"slices"
+)
+
 // restart is the worst end of a server between two operations. It tells a loss at a kill from one at a power loss.
 type restart uint8
 
@@ -37,4 +42,42 @@ func (w *Workload) restartBetween(from, to *operation) (worst restart) {
 		}
 	}
 	return worst
+}
+
+// UnreadEnds counts the ends of servers that could have lost an acknowledged write, and after which no read has shown one from before.
+func (w *Workload) UnreadEnds() (count uint64) {
+	if len(w.ends) == 0 || !w.plan.WritesValues() {
+		return 0
+	}
+	type state struct {
+		key   int
+		value string // "" after a delete
+	}
+	type span struct{ written, read int64 }
+	written := map[state]int64{}
+	var first int64 // the end of the first write
+	var spans []span
+	for _, o := range w.history {
+		switch does := o.verb.does; {
+		case o.outcome != answered, o.refused():
+		case o.written() != "" || does == deletes && first > 0:
+			written[state{key: o.key, value: o.written()}] = o.ret
+			first = min(cmp.Or(first, o.ret), o.ret)
+		case does == reads || does == readsLog:
+			oldest := o.seen
+			if len(o.list) > 0 {
+				oldest = o.list[0]
+			}
+			if at, ok := written[state{key: o.key, value: oldest}]; ok {
+				spans = append(spans, span{written: at, read: o.call})
+			}
+		}
+	}
+	for _, end := range w.ends {
+		crosses := func(s span) bool { return s.written <= end.after && end.after < s.read }
+		if first > 0 && first <= end.after && !slices.ContainsFunc(spans, crosses) {
+			count++
+		}
+	}
+	return count
 }

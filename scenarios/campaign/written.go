@@ -1,0 +1,27 @@
+package campaign
+
+import (
+	"fmt"
+
+	"raftsim/internal/seedflags"
+	"raftsim/scenarios"
+)
+
+// untested says why the passing run of a file that a person has written has not tested its faults, or returns "". futile of
+// these faults can never strike.
+func (r *Replayed) untested(c *scenarios.Case, futile int) string {
+	const tolerated = 10 // one fault in so many may miss, as in similar runs
+	isReal, missed := c.Options.Workload.Application == seedflags.RealServers, min(r.Missed+futile, r.Faults)
+	switch {
+	case isReal && missed*tolerated > r.Faults, missed > 0 && missed == r.Faults:
+		text := fmt.Sprintf("%d of %s had no effect", missed, plural(r.Faults, "fault"))
+		if r.futile != "" {
+			text += ": " + r.futile
+		}
+		return text
+	case r.Result.Evidence.UnreadEnds > 0:
+		return "after a kill or a power loss, the clients overwrote each key before they read it, so a lost write would not show: " +
+			`write base = "noise 1" for random operations, and raise workload.keys`
+	}
+	return ""
+}
