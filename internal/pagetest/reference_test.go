@@ -12,10 +12,20 @@ import (
 
 // Other tests run the code of the page: the starter of docs/real-servers.md, and an example of package simclient.
 func TestListingsOfTheClient(t *testing.T) {
-	root, p := load(t, "docs/write-a-client.md")
-	files := []string{"internal/servers/command/start/sim/client/main.go.txt", "scenarios/hosted/simclient/example_test.go"}
-	if len(p.listings["go"]) != len(files) {
-		t.Fatalf("the page has %d listings of Go, and this test knows %d", len(p.listings["go"]), len(files))
+	compareListings(t, "docs/write-a-client.md", 2, "internal/servers/command/start/sim/client/main.go.txt", "scenarios/hosted/simclient/example_test.go")
+}
+
+// Only its first listing is a whole function.
+func TestListingOfTheContract(t *testing.T) {
+	compareListings(t, "docs/your-own-state-machine.md", 2, "docs/counter/contract_test.go")
+}
+
+// compareListings demands that a page has so many listings of Go, and that the first ones are parts of these files.
+func compareListings(t *testing.T, name string, count int, files ...string) {
+	t.Helper()
+	root, p := load(t, name)
+	if len(p.listings["go"]) != count {
+		t.Fatalf("the page has %d listings of Go, and this test knows %d", len(p.listings["go"]), count)
 	}
 	for i, file := range files {
 		source, err := os.ReadFile(filepath.Join(root, file))
