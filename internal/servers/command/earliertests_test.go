@@ -20,7 +20,8 @@ var dirty bool
 func TestCause(t *testing.T) { dirty = true }
 
 func TestVictim(t *testing.T) {
-	if time.Sleep(time.Second); dirty {
+	time.Sleep(time.Second)
+	if dirty {
 		SYMPTOM
 	}
 }
