@@ -41,6 +41,8 @@ type Counts struct {
 	ReadBack uint64 `json:"read_back,omitempty"`
 	// UnreadEnds is for runs without random faults. It counts the kills and power losses after which no earlier write was read.
 	UnreadEnds uint64 `json:"unread_ends,omitempty"`
+	// Unfelt is for such runs too. It has the kinds of faults that have begun, and that no server has felt.
+	Unfelt ByName `json:"unfelt,omitempty"`
 
 	// These count runs with the key leads, and those in which a server has written its line.
 	WatchedLeader uint64 `json:"runs_with_leads,omitempty"`
@@ -133,6 +135,7 @@ func (c *Counts) Add(other *Counts) {
 	c.Writes += other.Writes
 	c.ReadBack += other.ReadBack
 	c.UnreadEnds += other.UnreadEnds
+	c.Unfelt.merge(other.Unfelt)
 	c.WatchedLeader += other.WatchedLeader
 	c.HadLeader += other.HadLeader
 	c.LeaderChanges += other.LeaderChanges

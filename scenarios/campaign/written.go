@@ -19,8 +19,8 @@ func (r *Replayed) untested(c *scenarios.Case, futile int) string {
 			text += ": " + r.futile
 		}
 		return text
-	case isReal && r.Faults > 0 && r.Result.Evidence.WithFaults+r.Result.Evidence.Disturbed == 0:
-		return "the servers felt none of the faults, as when a full disk refuses no write"
+	case r.Faults > 0 && len(r.Result.Evidence.Unfelt) > 0:
+		return "the fault " + r.Result.Evidence.Unfelt[0].Name + " began, but no server felt it: let it last longer, or begin at another moment"
 	case r.Result.Evidence.UnreadEnds > 0:
 		return "after a kill or a power loss, the clients overwrote each key before they read it, so a lost write would not show: " +
 			`write base = "noise 1" for random operations, and raise workload.keys`

@@ -23,10 +23,14 @@ func (w *world) evidence() evidence.Counts {
 		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
 		WatchedLeader: evidence.One(w.file.LogsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
 	}
+	begun := w.struckFamilies()
 	for i, count := range w.felt() {
 		name, struck := allFamilies[i].name, formed && count > w.struckBefore[i]
 		if struck || c.WithFaults > 0 && slices.Contains(w.file.Survives, name) && obstacle(w.file, name) == "" {
 			c.Faults.Add(name, evidence.One(struck))
+		}
+		if c.WithFaults == 0 && count == 0 && name != "aimed" && slices.Contains(begun, name) {
+			c.Unfelt.Add(name, 1)
 		}
 		if struck && name != "aimed" {
 			c.Struck = 1

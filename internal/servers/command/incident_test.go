@@ -31,6 +31,6 @@ func TestWrittenFaultsMustTestSomething(t *testing.T) {
 	edit("case.seed", "crash-at n1 #0 = at 2s for 1s", "op c1 t0 = put k0 at n1 after 1s\nop c1 t1 = put k0 at n1 from 9s")
 	simrun(t, cli.ExitInconclusive, replay, "a lost write would not show")
 
-	edit("case.seed", "blackout #0 = at 7s for 1s side n1", "no-space n1 #0 = after 1000000 for 100ms")
-	simrun(t, cli.ExitInconclusive, replay, "felt none of the faults")
+	edit("case.seed", "blackout #0 = at 7s for 1s side n1", "pause n1 #0 = at 7s for 1s\nno-space n1 #0 = after 1000000 for 100ms")
+	simrun(t, cli.ExitInconclusive, replay, "full-disk began, but no server felt it")
 }
