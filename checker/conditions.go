@@ -1,7 +1,7 @@
 package checker
 
 // Conditions returns sentences that say when the rule applies and how it counts, or "" if Doc says all.
-// docs/judges.md#progress-during-faults defines when a server, a link or a majority "works".
+// docs/raft/checkers.md#progress-during-faults defines when a server, a link or a majority "works".
 func (r Rule) Conditions() string { return conditions()[r.Signature()] }
 
 // Conditions that several rules share.

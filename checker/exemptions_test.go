@@ -9,7 +9,7 @@ import (
 
 // The manual has the table of exemptions, row by row.
 func TestExemptionsAreInTheManual(t *testing.T) {
-	page, err := os.ReadFile("../docs/judges.md")
+	page, err := os.ReadFile("../docs/raft/checkers.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,6 +22,6 @@ func TestExemptionsAreInTheManual(t *testing.T) {
 		table += fmt.Sprintf("| `%v` | %s | %s |\n", e, e.Subject(), e.Reason())
 	}
 	if !strings.Contains(strings.ReplaceAll(string(page), "\r", ""), table+"\n") {
-		t.Errorf("docs/judges.md must have this table:\n%s", table)
+		t.Errorf("docs/raft/checkers.md must have this table:\n%s", table)
 	}
 }

@@ -22,7 +22,7 @@ func makeMixed(seed uint64) *Case {
 
 // theme is a kind of case of scenario mixed. The zero value is the selection of all faults.
 type theme struct {
-	name string // as in docs/scenarios.md
+	name string // as in docs/raft/scenarios.md
 	make func(knobs) *Case
 }
 

@@ -1,5 +1,5 @@
 // Package recorded reads histories that other programs have written, and judges them with
-// [raftsim/checker]. docs/recorded-histories.md describes the formats for their users.
+// [raftsim/checker]. docs/reference/recorded-histories.md describes the formats for their users.
 //
 // # Formats
 //

@@ -1,4 +1,4 @@
-// Package counter is a replicated counter: the example of docs/your-own-state-machine.md.
+// Package counter is a replicated counter: the example of docs/raft/your-own-state-machine.md.
 package counter
 
 import (

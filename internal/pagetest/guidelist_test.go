@@ -3,7 +3,7 @@ package pagetest
 // These scripts give a page the files that it speaks of.
 const (
 	starter = "simrun init cluster demo\n"
-	// lostWrite follows docs/real-servers.md up to lostFile.
+	// lostWrite follows docs/servers/real-servers.md up to lostFile.
 	lostWrite = `sed -i '/folder.Sync()/d' demo/sim/server/main.go
 		simrun --cluster demo campaign mixed --seeds 9 --shrink 0 || test $? = 1
 		simrun shrink simrun-out/mixed-LIN-not-linearizable-9.seed || test $? = 1
@@ -24,12 +24,12 @@ const (
 )
 
 var guides = map[string]guide{
-	"any-go-program.md": {
+	"reference/any-go-program.md": {
 		replace: []string{"simrun-out/FILE-small.seed", "$(ls simrun-out/*.seed | head -n 1)"},
 		exits:   map[string]int{"--seeds 1-20": 1},
 	},
-	"command.md": {isShort: true, replace: []string{"1-2000", "1-2", "--stop-at", "--seeds 1 --stop-at"}},
-	"continuous-integration.md": {
+	"reference/command.md": {isShort: true, replace: []string{"1-2000", "1-2", "--stop-at", "--seeds 1 --stop-at"}},
+	"ci/continuous-integration.md": {
 		prepare: repository + commit,
 		replace: []string{"30m", "2s"},
 		before: map[string]string{
@@ -37,39 +37,39 @@ var guides = map[string]guide{
 			"go test":      "cd docs/counter",
 		},
 	},
-	"edits.md": {isShort: true, prepare: starter + lostWrite, exits: map[string]int{"replay": 1}},
-	"from-failure-to-reason.md": {
+	"failures/edits.md": {isShort: true, prepare: starter + lostWrite, exits: map[string]int{"replay": 1}},
+	"failures/from-failure-to-reason.md": {
 		prepare: starter + repository + commit + "git tag v1.2\n" + lostWrite + "git commit -qa --no-gpg-sign -m bug\n" + mend,
 		replace: []string{"simrun-out/FILE.seed", lostFile, "FILE", lostFile},
 		exits:   map[string]int{"--measure": 1},
 	},
-	"install.md": {
+	"start/install.md": {
 		prepare: repository + commit + "git tag v1.0.0 && .ci/release v1.0.0 . linux/amd64",
 		before:  map[string]string{"go get": localHost, "=../raftsim": "cd docs/counter", "-replace raftsim/scenarios": "cd simrun-tool"},
 		leftOut: map[string]string{"docker run": "it needs a Docker engine and a terminal"},
 	},
-	"json-and-junit.md":   {isShort: true, exits: map[string]int{"canary": 1}},
-	"known-violations.md": {prepare: starter + lostWrite, exits: map[string]int{"campaign": 1}},
-	"mutants.md":          {prepare: oneBug, replace: []string{"--sample 100", "--sample 2 --runs 50 --time 2s", "--compare", "--patch testdata/mutants/E25.patch --compare"}},
-	"paxos.md":            {replace: []string{"1-1000", "1-20"}},
-	"regression-tests.md": {prepare: starter + lostWrite + mend},
-	"release-gate.md":     {needs: "jq", prepare: starter, folder: "demo", replace: []string{"2000", "200"}},
-	"seed-files.md": {
+	"reference/json-and-junit.md":  {isShort: true, exits: map[string]int{"canary": 1}},
+	"failures/known-violations.md": {prepare: starter + lostWrite, exits: map[string]int{"campaign": 1}},
+	"project/mutants.md":           {prepare: oneBug, replace: []string{"--sample 100", "--sample 2 --runs 50 --time 2s", "--compare", "--patch testdata/mutants/E25.patch --compare"}},
+	"raft/paxos.md":                {replace: []string{"1-1000", "1-20"}},
+	"failures/regression-tests.md": {prepare: starter + lostWrite + mend},
+	"ci/release-gate.md":           {needs: "jq", prepare: starter, folder: "demo", replace: []string{"2000", "200"}},
+	"reference/seed-files.md": {
 		prepare: starter + `cp internal/servers/command/testdata/42a42530/{lost.seed,cluster.toml} demo && sed -i '/folder.Sync()/d' demo/sim/server/main.go`,
 		folder:  "demo",
 		exits:   map[string]int{"replay": 1},
 	},
-	"server-commands.md": {replace: []string{"mixed", "mixed --seeds 1 --shrink 0"}, exits: map[string]int{"campaign": 1}},
-	"simulated-linux.md": {prepare: starter + lostWrite, replace: []string{"n2@", "n1@", "FILE", lostFile + " <<< ''"}, exits: map[string]int{"replay": 1}},
-	"tests-in-ci.md": {
+	"reference/server-commands.md": {replace: []string{"mixed", "mixed --seeds 1 --shrink 0"}, exits: map[string]int{"campaign": 1}},
+	"reference/simulated-linux.md": {prepare: starter + lostWrite, replace: []string{"n2@", "n1@", "FILE", lostFile + " <<< ''"}, exits: map[string]int{"replay": 1}},
+	"ci/tests-in-ci.md": {
 		isShort: true,
 		folder:  "testdata/racy",
 		replace: []string{"--seed random --time 30m", "--seed 2 --time 1s"},
 		before:  map[string]string{"replay": "mkdir -p testdata/simrun && cp simrun-out/*.seed testdata/simrun"},
 		exits:   map[string]int{"simrun ": 1},
 	},
-	"wan.md":                    {replace: []string{"sdpaxos", "sdpaxos --seeds 1-20"}},
-	"your-own-state-machine.md": {folder: "docs/counter", replace: []string{"10m", "10x"}},
+	"raft/wan.md":                    {replace: []string{"sdpaxos", "sdpaxos --seeds 1-20"}},
+	"raft/your-own-state-machine.md": {folder: "docs/counter", replace: []string{"10m", "10x"}},
 
 	"evidence/figures.md": {
 		replace: []string{"NAME", "Idle", "-count 3", "", "-count 4", "", "20m etcd nats", "1m etcd", "OTHER etcd nats", "DIR etcd", "KERNEL", "Agreement", "--rounds 5", "--rounds 1"},

@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -36,10 +35,9 @@ var bareCommand = regexp.MustCompile(`(?m)^    ((\w+=\S+ )*(simrun(-hosted)?|\.c
 func guideCommands(t *testing.T) map[string][][]command {
 	t.Helper()
 	const docs = "../../docs/"
-	pages, _ := filepath.Glob(docs + "*.md") // the patterns are valid
-	evidence, _ := filepath.Glob(docs + "evidence/*.md")
+	pages, _ := filepath.Glob(docs + "*/*.md") // the pattern is valid
 	all := map[string][][]command{}
-	for _, file := range slices.Concat(pages, evidence) {
+	for _, file := range pages {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -12,8 +12,8 @@ import (
 )
 
 var (
-	link    = regexp.MustCompile(`\]\(([^):\s]+)\)`)                                     // in a page; it has no scheme
-	mention = regexp.MustCompile(`\bdocs/(evidence/)?[a-z-]+\.md(#[a-z0-9-]*[a-z0-9])?`) // in source and scripts
+	link    = regexp.MustCompile(`\]\(([^):\s]+)\)`)                                   // in a page; it has no scheme
+	mention = regexp.MustCompile(`\bdocs/([a-z]+/)?[a-z-]+\.md(#[a-z0-9-]*[a-z0-9])?`) // in source and scripts
 	heading = regexp.MustCompile(`(?m)^#+ ([^\r\n]+)`)
 	unsaid  = regexp.MustCompile(`[^a-z0-9 _-]`) // what GitHub leaves out of an anchor
 )

@@ -16,7 +16,11 @@ import (
 )
 
 // These pages are followed from top to bottom, as a reader does, in a copy of the repository.
-var frontPages = []string{"README.md", "docs/first-failure.md", "docs/real-servers.md", "docs/flaky-tests.md", "docs/passing.md", "docs/races.md", "docs/determinism.md", "docs/tune-faults.md", "docs/search.md", "docs/write-faults.md"}
+var frontPages = []string{
+	"README.md", "docs/start/first-failure.md", "docs/servers/real-servers.md", "docs/tests/flaky-tests.md",
+	"docs/servers/passing.md", "docs/tests/races.md", "docs/start/how-it-works.md",
+	"docs/servers/tune-faults.md", "docs/servers/search.md", "docs/servers/write-faults.md",
+}
 
 func TestFrontPagesHaveNoOtherCommands(t *testing.T) {
 	for _, name := range frontPages {
@@ -122,8 +126,8 @@ func TestListingsOfTheFrontPages(t *testing.T) {
 		t.Error(err)
 	}
 	for _, shown := range []struct{ page, language, file string }{
-		{page: "docs/real-servers.md", language: "toml", file: "scenarios/hosted/examples/hashicorp/http.toml"},
-		{page: "docs/write-faults.md", language: "txtar", file: "docs/incident.seed"},
+		{page: "docs/servers/real-servers.md", language: "toml", file: "scenarios/hosted/examples/hashicorp/http.toml"},
+		{page: "docs/servers/write-faults.md", language: "txtar", file: "docs/servers/incident.seed"},
 	} {
 		text, err := os.ReadFile(filepath.Join(root, shown.file))
 		if err != nil {

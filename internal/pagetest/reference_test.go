@@ -10,14 +10,14 @@ import (
 	"raftsim/internal/servers/cluster"
 )
 
-// Other tests run the code of the page: the starter of docs/real-servers.md, and an example of package simclient.
+// Other tests run the code of the page: the starter of docs/servers/real-servers.md, and an example of package simclient.
 func TestListingsOfTheClient(t *testing.T) {
-	compareListings(t, "docs/write-a-client.md", 2, "internal/servers/command/start/sim/client/main.go.txt", "scenarios/hosted/simclient/example_test.go")
+	compareListings(t, "docs/servers/write-a-client.md", 2, "internal/servers/command/start/sim/client/main.go.txt", "scenarios/hosted/simclient/example_test.go")
 }
 
 // Only its first listing is a whole function.
 func TestListingOfTheContract(t *testing.T) {
-	compareListings(t, "docs/your-own-state-machine.md", 2, "docs/counter/contract_test.go")
+	compareListings(t, "docs/raft/your-own-state-machine.md", 2, "docs/counter/contract_test.go")
 }
 
 // compareListings demands that a page has so many listings of Go, and that the first ones are parts of these files.
@@ -69,7 +69,7 @@ put = { request = "PUT /kv/${key}", body = "${value}" }
 
 // The first listing is a whole cluster.toml, and so are the examples of all keys together.
 func TestExamplesOfTheKeys(t *testing.T) {
-	const name = "docs/cluster-toml.md"
+	const name = "docs/servers/cluster-toml.md"
 	root, p := load(t, name)
 	text, err := os.ReadFile(filepath.Join(root, name))
 	if err != nil {

@@ -25,7 +25,7 @@ func TestCommandsOfTheTutorials(t *testing.T) {
 		"your-own-state-machine.md", "your-own-raft.md", "recorded-histories.md",
 		"from-failure-to-reason.md", "scenarios.md", "judges.md", "seed-files.md",
 	} {
-		t.Run(name, func(t *testing.T) {
+		t.Run(filepath.Base(name), func(t *testing.T) {
 			page, err := os.ReadFile(filepath.Join(clone.root, "docs", name))
 			if err != nil {
 				t.Fatal(err)

@@ -18,7 +18,7 @@ import (
 var ErrNoAccounts = errors.New("the application does not keep what its clients ask for and see (workload.Accountant)")
 
 // Jepsen writes the history of the clients as EDN, with one event of Jepsen in each line. "simrun check"
-// reads it. Knossos needs a conversion and a model: see docs/recorded-histories.md.
+// reads it. Knossos needs a conversion and a model: see docs/reference/recorded-histories.md.
 //
 // As in Jepsen, a process does one operation after the other, and ends with the first one whose outcome
 // is unknown. Client c1 begins as process 1. After an unknown outcome it continues as process 1 + the

@@ -96,7 +96,7 @@ func showsIn(p *mutants.Patch) string {
 	case p.Test != mutants.Test{}:
 		return "only in a Go test"
 	case slices.ContainsFunc(scenarios.Builtin(), isStory):
-		return "in a [story](../scenarios.md), which is a prepared case"
+		return "in a [story](../raft/scenarios.md), which is a prepared case"
 	}
 	return "in random runs"
 }

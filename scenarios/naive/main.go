@@ -1,5 +1,5 @@
 // Command naive is simrun with the Raft of this folder, which has typical mistakes. See
-// docs/your-own-raft.md, which also explains how to put another Raft in its place.
+// docs/raft/your-own-raft.md, which also explains how to put another Raft in its place.
 package main
 
 import (

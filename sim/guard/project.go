@@ -196,7 +196,7 @@ var rooms = []room{
 	{name: "internal/servers/command", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
 	{name: "scenarios/servers", floor: 7, imports: []string{"scenarios", "internal/servers/cluster"}},
 	{name: "internal/servers/knownbugs", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
-	// The example of docs/your-own-raft.md is copied out of this module.
+	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 7, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 
 	{name: "sim/guard", floor: testTool},

@@ -1,4 +1,4 @@
-// Package racy is a small Raft with one race, for docs/flaky-tests.md. It has no disk, and messages are calls.
+// Package racy is a small Raft with one race, for docs/tests/flaky-tests.md. It has no disk, and messages are calls.
 package racy
 
 import (

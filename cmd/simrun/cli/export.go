@@ -59,7 +59,7 @@ function that returns your *scenarios.Catalogue.`,
 		cmd.Long += `
 
 For a cluster.toml, the test builds the programs itself. It finds the file from
-the folder of --out. Its module must require raftsim: see docs/install.md.
+the folder of --out. Its module must require raftsim: see docs/start/install.md.
 After a change of the servers, it also fails if a similar run shows the
 violation (see replay).`
 	}

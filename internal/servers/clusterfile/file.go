@@ -1,4 +1,4 @@
-// Package clusterfile reads a cluster.toml, and the flags that change it. docs/cluster-toml.md explains the keys, and
+// Package clusterfile reads a cluster.toml, and the flags that change it. docs/servers/cluster-toml.md explains the keys, and
 // testdata/version1.toml shows them. The reader refuses each mistake that it can see, with its line, so that no run meets one.
 package clusterfile
 

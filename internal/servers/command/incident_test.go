@@ -11,7 +11,7 @@ import (
 
 // The server loses the names of its files at each power loss.
 func TestWrittenFaultsMustTestSomething(t *testing.T) {
-	incident := textOf("../../../docs/incident.seed")
+	incident := textOf("../../../docs/servers/incident.seed")
 	enterProject(t)
 	must(0, os.WriteFile("case.seed", []byte(incident), 0o644))
 	edit("case.seed", "nodes = 3", "nodes = 1")

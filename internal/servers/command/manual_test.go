@@ -22,8 +22,7 @@ var (
 
 // Package pagetest runs the commands in blocks, many of them only at night. This test parses them, and those in sentences.
 func TestCommandsOfTheManualParse(t *testing.T) {
-	pages := must(filepath.Glob(must(filepath.Abs("../../../docs")) + "/*.md"))
-	pages = append(pages, must(filepath.Glob(must(filepath.Abs("../../../docs/evidence"))+"/*.md"))...)
+	pages := must(filepath.Glob(must(filepath.Abs("../../../docs")) + "/*/*.md"))
 	enterReleased(t)
 	t.Setenv("PATH", "")                            // so no command builds a program
 	parseSubcommands := func(root *cobra.Command) { // the root itself refuses unknown commands

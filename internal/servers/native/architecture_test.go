@@ -13,8 +13,8 @@ func TestARM64RefusesWhatItLacks(t *testing.T) {
 }
 
 func TestManualHasTheContainerCommand(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/install.md")
+	page, err := os.ReadFile("../../../docs/start/install.md")
 	if err != nil || !strings.Contains(string(page), containerCommand) {
-		t.Errorf("docs/install.md lacks %s: %v", containerCommand, err)
+		t.Errorf("docs/start/install.md lacks %s: %v", containerCommand, err)
 	}
 }

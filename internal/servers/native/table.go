@@ -19,7 +19,7 @@ var (
 )
 
 // systemCalls has each call of Linux that the simulator knows, with its level of support. `list --calls` and the
-// list in docs/simulated-linux.md come from it: go test ./internal/servers/native -run Manual -rewrite.
+// list in docs/reference/simulated-linux.md come from it: go test ./internal/servers/native -run Manual -rewrite.
 var systemCalls = []callRow{
 	// Descriptors.
 	{"read", "nnn", onOpen((*Process).read), full},

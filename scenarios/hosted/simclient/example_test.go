@@ -6,7 +6,7 @@ import (
 	"raftsim/scenarios/hosted/simclient"
 )
 
-// docs/write-a-client.md shows this function.
+// docs/servers/write-a-client.md shows this function.
 
 // judge demands that the operation next-id never gives one id twice.
 func judge(history []simclient.Record) error {

@@ -49,7 +49,7 @@ Longer hunts may catch the others.
 - **Found by** is the rule that ended most hunts.
 - **Runs** and **seconds** belong to the median hunt. The seconds are CPU time, without builds.
 - **Judges of clients alone** see only requests, answers and their times. One more hunt uses only these judges. It makes
-  runs of the bug's scenario and of [harm](../scenarios.md) in turn.
+  runs of the bug's scenario and of [harm](../raft/scenarios.md) in turn.
 `, command, seeds, b.Time, t.Caught, t.Bugs, b.limit(t.Median), b.limit(t.Ninety), t.Noticeable, t.HuntedAlone, t.Alone)
 	b.writeTable(w, "yes", "Bugs that clients can notice")
 	b.writeTable(w, "no", "Bugs that clients cannot notice")

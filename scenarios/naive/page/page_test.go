@@ -1,5 +1,5 @@
 // Package page_test checks scenarios/naive/README.md: its commands print what it says, with each
-// mistake of the Raft that is not mended yet. docs/your-own-raft.md must name the same rules.
+// mistake of the Raft that is not mended yet. docs/raft/your-own-raft.md must name the same rules.
 package page_test
 
 import (
@@ -36,7 +36,7 @@ func TestManualListsTheMistakes(t *testing.T) {
 		return list
 	}
 	want := rules(`(?m)^    ([^\s:]+)(?:: .*)?, first in `, page(t))
-	got := rules("(?m)^\\| [^|]+ \\| `([A-Z]+/[a-z-]+)` \\|", read(t, "../../../docs/your-own-raft.md"))
+	got := rules("(?m)^\\| [^|]+ \\| `([A-Z]+/[a-z-]+)` \\|", read(t, "../../../docs/raft/your-own-raft.md"))
 	if len(want) == 0 || !slices.Equal(got, want) {
 		t.Errorf("the manual has the rules %q, want %q", got, want)
 	}
