@@ -170,25 +170,30 @@ var rooms = []room{
 	{name: "internal/servers/native/overlay", floor: 6, imports: []string{"internal/servers/native/abi"}},
 	{name: "internal/servers/native/overlay/runtime1", floor: 6, imports: []string{"internal/servers/native/abi", "internal/servers/native/overlay"}},
 	{name: "internal/servers/native/symbols", floor: 6, imports: []string{"internal/servers/native/abi"}},
-	{name: "internal/servers/native", floor: 6, below: 5, imports: []string{
-		"internal/servers/cache", "internal/servers/coverage", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
-		"internal/servers/linux/system", "internal/servers/native/abi", "internal/servers/native/overlay", "internal/servers/toolchain",
-		"internal/servers/native/overlay/runtime1", "internal/servers/native/symbols", "scenarios",
+	{name: "internal/servers/program", floor: 6},
+	{name: "internal/servers/build", floor: 6, imports: []string{
+		"internal/servers/cache", "internal/servers/native/overlay", "internal/servers/native/overlay/runtime1",
+		"internal/servers/program", "internal/servers/toolchain",
 	}},
-	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/servers/native", "internal/servers/requests", "sim"}},
+	{name: "internal/servers/native", floor: 6, below: 5, imports: []string{
+		"internal/servers/coverage", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
+		"internal/servers/linux/system", "internal/servers/native/abi", "internal/servers/native/overlay",
+		"internal/servers/program", "internal/servers/native/symbols", "scenarios",
+	}},
+	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/servers/build", "internal/servers/requests", "sim"}},
 	{name: "internal/servers/clusterfile", floor: 6, below: 5, imports: []string{
-		"internal/servers/grpcclient",
+		"internal/servers/grpcclient", "internal/servers/build",
 		"internal/servers/linux/files", "internal/servers/linux/system", "internal/servers/native", "internal/servers/requests", "internal/servers/workload", "scenarios",
 	}},
 	{name: "internal/servers/draw", floor: 6, below: 5, imports: []string{"internal/servers/clusterfile", "scenarios"}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/draw", "internal/servers/grpcclient",
+		"internal/servers/clusterfile", "internal/servers/draw", "internal/servers/grpcclient", "internal/servers/build",
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
 	}},
 	{name: "internal/servers/gotest", floor: 6, below: 6, imports: []string{
 		"internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/logs", "internal/servers/native",
-		"internal/servers/native/overlay",
+		"internal/servers/native/overlay", "internal/servers/build",
 	}},
 
 	{name: "cmd/simrun/cli", floor: 7, below: 7},

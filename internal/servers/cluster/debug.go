@@ -62,7 +62,7 @@ func (s *Stop) compile(ctx context.Context, f *clusterfile.File, runtime1 bool) 
 		r := f.RoleOf(s.proc, servers)
 		for _, source := range r.Builds[len(s.binaries[r]):] {
 			source.Debug, source.Runtime1 = true, runtime1
-			b, err := native.Build(ctx, source)
+			b, err := buildAndOpen(ctx, source)
 			if err != nil {
 				return err
 			}

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/native"
@@ -113,7 +114,7 @@ func (s *System) upgradeChanges(r *clusterfile.Role) bool {
 		place.Proc = sim.ProcID(i + 1)
 		for _, text := range slices.Concat(r.TextsOfStart(), s.serverArgs) {
 			expand := func(b *native.Binary) string {
-				place.Release = native.ReleaseOf(b.Version)
+				place.Release = build.ReleaseOf(b.Version)
 				expanded, _ := place.Expand(text) // the reader has seen all errors
 				return expanded
 			}

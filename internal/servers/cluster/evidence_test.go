@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/evidence"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/program"
 )
 
 // gapsOf returns the lines about the faults that a system cannot test.
@@ -24,7 +25,7 @@ func TestUpgradeToTheSameProgram(t *testing.T) {
 		released  = "module = 'example.com/db'\nversion = 'v1.0.0'\n"
 		here      = "upgrade = { dir = '.' }\n"
 	)
-	a, b := native.Binary{Hash: "a"}, native.Binary{Hash: "b"}
+	a, b := native.Binary{Executable: program.Executable{Hash: "a"}}, native.Binary{Executable: program.Executable{Hash: "b"}}
 	for _, c := range []struct {
 		keys, flag string
 		second     native.Binary
@@ -39,8 +40,8 @@ func TestUpgradeToTheSameProgram(t *testing.T) {
 		{keys: released + here, second: a, flag: "--upgrade-version=v1.0.0", want: other},
 		{keys: "upgrade = { dir = 'copy' }", second: b, uncovered: "b", want: other},
 		{keys: "upgrade = { dir = 'new' }", second: b, uncovered: "c"},
-		{keys: here + "env = { A = '${before v2.0.0 old}' }", second: native.Binary{Hash: "a", Version: "v1.0.0"}},
-		{keys: here + "env = { A = '${before v0.1.0 old}' }", second: native.Binary{Hash: "a", Version: "v1.0.0"}, want: other},
+		{keys: here + "env = { A = '${before v2.0.0 old}' }", second: native.Binary{Executable: program.Executable{Hash: "a", Version: "v1.0.0"}}},
+		{keys: here + "env = { A = '${before v0.1.0 old}' }", second: native.Binary{Executable: program.Executable{Hash: "a", Version: "v1.0.0"}}, want: other},
 		{keys: here + "[[server]]\nname = 'proxy'\npackage = './proxy'\n" + here, second: a, want: "thin evidence: cannot strike this cluster: upgrade of server (both"},
 	} {
 		s := configured(t, "server: "+c.keys)

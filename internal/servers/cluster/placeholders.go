@@ -3,17 +3,17 @@ package cluster
 import (
 	"fmt"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
 )
 
 // release returns the release of the build that a server starts next. A client gets that of the first server.
-func (n *node) release() native.Release {
-	r, build := n.role, n.build
+func (n *node) release() build.Release {
+	r, index := n.role, n.build
 	if n.isClient() {
-		r, build = n.world.file.UnderTest()[0], 0
+		r, index = n.world.file.UnderTest()[0], 0
 	}
-	return native.ReleaseOf(n.world.system.binaries[r][build].Version)
+	return build.ReleaseOf(n.world.system.binaries[r][index].Version)
 }
 
 // renewFiles writes those files again that differ for this start, as an operator does after a join and in an upgrade.

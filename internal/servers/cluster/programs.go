@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 	"raftsim/internal/servers/native"
@@ -40,9 +41,9 @@ func (s *System) describeTypes(ctx context.Context) error {
 // moduleOf writes the module of a client, and returns its folder.
 func moduleOf(c *clusterfile.RequestClient) (string, error) {
 	if c.GRPC {
-		return native.WriteModule(grpcclient.Source())
+		return build.WriteModule(grpcclient.Source())
 	}
-	return native.WriteModule(requests.Source())
+	return build.WriteModule(requests.Source())
 }
 
 func (s *System) compileSteps(ctx context.Context) error {
@@ -50,7 +51,7 @@ func (s *System) compileSteps(ctx context.Context) error {
 	s.stepBinaries = map[*clusterfile.Step]*native.Binary{}
 	for _, step := range f.Steps {
 		var err error
-		source := native.Source{Env: []string{"GOWORK=off"}}
+		source := build.Source{Env: []string{"GOWORK=off"}}
 		switch most := slices.Max(f.ServerCounts()); {
 		case step.Client != nil:
 			source.Dir, err = moduleOf(step.Client)
@@ -70,12 +71,12 @@ func (s *System) compileSteps(ctx context.Context) error {
 	return nil
 }
 
-func (s *System) compile(ctx context.Context, name string, source native.Source) (*native.Binary, error) {
+func (s *System) compile(ctx context.Context, name string, source build.Source) (*native.Binary, error) {
 	source.Runtime1 = s.runtime1
 	if s.Progress != nil {
-		source.Progress = func(p native.Progress) { s.Progress(name, p) }
+		source.Progress = func(p build.Progress) { s.Progress(name, p) }
 	}
-	return native.Build(ctx, source)
+	return buildAndOpen(ctx, source)
 }
 
 // binaryOf returns the program of a step.
@@ -93,4 +94,12 @@ func (s *System) hashCommands(hash io.Writer) {
 			fmt.Fprintln(hash, b.Hash)
 		}
 	}
+}
+
+func buildAndOpen(ctx context.Context, source build.Source) (*native.Binary, error) {
+	executable, err := build.Program(ctx, source)
+	if err != nil {
+		return nil, err
+	}
+	return native.Open(executable)
 }

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/program"
 )
 
 // A seed file keeps each argument as it is.
@@ -37,7 +38,7 @@ func TestSeedFilesKeepTheMeaningOfChoices(t *testing.T) {
 		"--server-version=v1.0.0 --upgrade-version=v1.1": "[--server-version=v1.0.0 --upgrade-version=v1.1.7]",
 	} {
 		f := withFlags(t, flags)
-		s := &System{file: f, binaries: map[*clusterfile.Role][]*native.Binary{f.Servers[0]: {{Version: "v1.0.1-0.20270101000000-0123456789ab"}, {Version: "v1.1.7"}}}}
+		s := &System{file: f, binaries: map[*clusterfile.Role][]*native.Binary{f.Servers[0]: {{Executable: program.Executable{Version: "v1.0.1-0.20270101000000-0123456789ab"}}, {Executable: program.Executable{Version: "v1.1.7"}}}}}
 		s.settleVersions()
 		if fmt.Sprint(s.Describe().Flags) != want {
 			t.Errorf("%s: a seed file has %v, want %s", flags, s.Describe().Flags, want)

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/program"
 	"raftsim/internal/servers/requests"
 )
 
@@ -82,7 +83,7 @@ func TestAnotherClientMendsNothing(t *testing.T) {
 		}
 	}
 	built := func(client, server string) *System {
-		binaries := map[*clusterfile.Role][]*native.Binary{first.file.Clients[0]: {{Hash: client}}, first.file.Servers[0]: {{Hash: server}}}
+		binaries := map[*clusterfile.Role][]*native.Binary{first.file.Clients[0]: {{Executable: program.Executable{Hash: client}}}, first.file.Servers[0]: {{Executable: program.Executable{Hash: server}}}}
 		return &System{file: first.file, binaries: binaries}
 	}
 	if old := built("a", "a").Servers(); built("b", "a").Servers() != old || built("a", "b").Servers() == old {

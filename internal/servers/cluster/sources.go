@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/coverage"
 	"raftsim/internal/servers/native"
@@ -58,7 +59,7 @@ func (s *System) Version() string {
 func (s *System) settleVersions() {
 	binaries, settled := s.binaries[s.file.UnderTest()[0]], maps.Clone(s.file.Choices)
 	for flag, b := range map[string]*native.Binary{clusterfile.FlagVersion: binaries[0], clusterfile.FlagUpgrade: binaries[len(binaries)-1]} {
-		if name := settled[flag]; name != "" && name != clusterfile.AsInFile && native.ReleaseOf(name) == nil && b.Version != "" {
+		if name := settled[flag]; name != "" && name != clusterfile.AsInFile && build.ReleaseOf(name) == nil && b.Version != "" {
 			settled[flag] = b.Version
 		}
 	}
@@ -115,7 +116,7 @@ func (s *System) Inputs(ctx context.Context) ([]string, error) {
 			continue
 		}
 		for _, source := range r.Builds {
-			names, err := native.Inputs(ctx, source)
+			names, err := build.Inputs(ctx, source)
 			if err != nil {
 				return nil, err
 			}

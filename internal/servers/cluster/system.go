@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/native"
@@ -24,7 +25,7 @@ import (
 // System is a cluster with its programs. It implements scenarios.Protocol.
 type System struct {
 	// Progress is called during a long build, with the name of its table. It may be nil.
-	Progress func(name string, p native.Progress)
+	Progress func(name string, p build.Progress)
 
 	file         *clusterfile.File
 	serverArgs   []string

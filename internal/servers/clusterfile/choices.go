@@ -13,7 +13,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/build"
 	"raftsim/sim"
 )
 
@@ -53,7 +53,7 @@ func (c Choices) Set(flag, value string) error {
 	}
 	switch flag {
 	case FlagVersion, FlagUpgrade:
-		if numbers := "v" + strings.TrimPrefix(value, "V"); native.ReleaseOf(numbers) != nil {
+		if numbers := "v" + strings.TrimPrefix(value, "V"); build.ReleaseOf(numbers) != nil {
 			value = numbers
 		} else if strings.ContainsAny(value, "@ ") || value[0] == '-' {
 			return fmt.Errorf("%s %q: must be a version, a branch or a commit, like v1.2.3", flag, value)
@@ -249,9 +249,9 @@ func (f *File) chooseBuild(flag, value string) error {
 			source.Version = value
 		}
 		if flag == FlagUpgrade {
-			r.Builds = []native.Source{r.Builds[0], source}
+			r.Builds = []build.Source{r.Builds[0], source}
 		} else {
-			r.Builds = []native.Source{source}
+			r.Builds = []build.Source{source}
 		}
 	}
 	return nil

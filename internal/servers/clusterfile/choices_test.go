@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/build"
 )
 
 const threeKinds = `version = 1
@@ -101,7 +101,7 @@ func TestIdleChoices(t *testing.T) {
 func TestTextsByVersion(t *testing.T) {
 	const text = "${before v3.6.0 --old=${number}}${since v3.6.0 --new}${since v3.5.10 ${before v3.7.0 +}}"
 	for version, want := range map[string]string{"v3.5.2": "--old=2", "v3.5.12": "--old=2+", "v3.6.0-rc.1": "--new+", "v3.10.0": "--new", "": "--new"} {
-		if got, err := (Place{Proc: 2, Release: native.ReleaseOf(version)}).Expand(text); got != want || err != nil {
+		if got, err := (Place{Proc: 2, Release: build.ReleaseOf(version)}).Expand(text); got != want || err != nil {
 			t.Errorf("%s: got %q, %v; want %q", version, got, err, want)
 		}
 	}

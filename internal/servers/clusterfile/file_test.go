@@ -12,8 +12,8 @@ import (
 	"time"
 	"unicode/utf16"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/linux/files"
-	"raftsim/internal/servers/native"
 	"raftsim/scenarios"
 )
 
@@ -48,7 +48,7 @@ func mustParse(t *testing.T, text string) *File {
 
 func TestVersion1(t *testing.T) {
 	f := mustParse(t, sample(t))
-	db := native.Source{Dir: "db", Package: "example.com/db/cmd/db", Version: "v1.2.3", Tags: []string{"small"}}
+	db := build.Source{Dir: "db", Package: "example.com/db/cmd/db", Version: "v1.2.3", Tags: []string{"small"}}
 	newer := db
 	newer.Version = "v1.3.0"
 	first, joiner := f.Servers[0], f.Servers[2]
@@ -59,7 +59,7 @@ func TestVersion1(t *testing.T) {
 		texts = append(texts, text)
 	}
 	for _, c := range []struct{ got, want any }{
-		{first.Builds, []native.Source{db, newer}},
+		{first.Builds, []build.Source{db, newer}},
 		{texts, []string{"--name=n2", "--peers=n1=10.0.0.1:7000,n3=10.0.0.3:7000", "--cache=17", "2 of 3", "servers { 10.0.0.1,10.0.0.2,10.0.0.3 } mode = fast ${HOME}"}},
 		{[]any{first.ReadyPort, first.ReadyLog, first.LeadsLog, first.Restart, first.MayExit.Always}, []any{uint16(7000), "serves", "became leader", true, false}},
 		{[]any{joiner.GivesUp, f.Work}, []any{[]string{"disk has failed"}, 3 * time.Second}},

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
 )
@@ -23,7 +23,7 @@ func (f *File) readOperator(file table) []workload.ClientSettings {
 	restore := f.hideOwnCaptures() // a new member has other ones than the operator knows
 	c, keys := f.protocolFor(t, "remove")
 	t.allow(slices.Concat(keys, ruleKeys(), []string{"find", "remove", "add", "promote", "transfer", "snapshot", "headers", "args", "pause", "ask"})...)
-	role := &Role{Name: keyOperator, Line: t.line, Requests: c, Restart: true, Builds: []native.Source{{Env: []string{"GOWORK=off"}}}, NewMemberArgs: t.list("args")}
+	role := &Role{Name: keyOperator, Line: t.line, Requests: c, Restart: true, Builds: []build.Source{{Env: []string{"GOWORK=off"}}}, NewMemberArgs: t.list("args")}
 	if at := slices.IndexFunc(file.tables("client"), hasRequests); at >= 0 {
 		role.Ask = slices.Compact(slices.Clone(f.Clients))[at].Ask
 		if !hasRequests(t) {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"unicode"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -24,7 +24,7 @@ type Place struct {
 	AnyKind  bool    // not all kinds of servers are known yet
 	Settings []Setting
 	Values   []string           // of the settings
-	Release  native.Release     // of the build that starts
+	Release  build.Release      // of the build that starts
 	Joined   bool               // its first start is over
 	Captured map[Capture]string // by steps so far; it does not change
 }
@@ -101,10 +101,10 @@ func (p Place) only(applies bool, text string) (string, error) {
 // byVersion returns the text of ${since VERSION TEXT} or ${before VERSION TEXT}, or nothing.
 func (p Place) byVersion(word, rest string) (string, error) {
 	end := strings.IndexFunc(rest, unicode.IsSpace)
-	if end < 0 || native.ReleaseOf(rest[:end]) == nil {
+	if end < 0 || build.ReleaseOf(rest[:end]) == nil {
 		return "", fmt.Errorf("${%s %s} must have a version with three numbers and a text, like ${%[1]s v1.2.0 --fast}", word, rest)
 	}
-	return p.only(p.Release.Before(native.ReleaseOf(rest[:end])) == (word == "before"), strings.TrimSpace(rest[end:]))
+	return p.only(p.Release.Before(build.ReleaseOf(rest[:end])) == (word == "before"), strings.TrimSpace(rest[end:]))
 }
 
 // unknownKind is the error for a name that no table of servers has.

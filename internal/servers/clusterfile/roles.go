@@ -6,15 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/linux/system"
-	"raftsim/internal/servers/native"
 )
 
 // Role is one kind of process.
 type Role struct {
 	Name        string
 	Line        int
-	Builds      []native.Source // the first one, and that of an upgrade
+	Builds      []build.Source // the first one, and that of an upgrade
 	Args        []string
 	Env, Files  []Pair
 	After       *Role // nil: it waits for no other kind
@@ -82,10 +82,10 @@ func (f *File) readRole(file, t table, word string) *Role {
 	if f.role(r.Name) != nil {
 		t.fail("name", "%q is the name of an earlier table: give each kind its own name", r.Name)
 	}
-	r.Builds = []native.Source{f.readSource(t, native.Source{Dir: filepath.Dir(f.Path)})}
+	r.Builds = []build.Source{f.readSource(t, build.Source{Dir: filepath.Dir(f.Path)})}
 	switch {
 	case r.Requests != nil:
-		r.Builds[0] = native.Source{Env: []string{"GOWORK=off"}} // Compile sets the folder
+		r.Builds[0] = build.Source{Env: []string{"GOWORK=off"}} // Compile sets the folder
 	case r.Builds[0].Package == "":
 		t.fail("package", `must name a main package, like "./cmd/node"`)
 	}
@@ -184,7 +184,7 @@ func (f *File) role(name string) *Role {
 }
 
 // readSource returns s with the keys that a table has.
-func (f *File) readSource(t table, s native.Source) native.Source {
+func (f *File) readSource(t table, s build.Source) build.Source {
 	s.Package, s.Version = strings.TrimSpace(t.text("package", s.Package)), strings.TrimSpace(t.text("version", s.Version))
 	readModules(t, &s)
 	if t.has("tags") {
@@ -240,13 +240,13 @@ func (f *File) kindNames() string {
 }
 
 // readModules reads the keys module and require of a server.
-func readModules(t table, s *native.Source) {
+func readModules(t table, s *build.Source) {
 	if s.Module = strings.TrimSpace(t.text("module", s.Module)); t.has("module") && (s.Module == "" || strings.ContainsAny(s.Module, "@ ") || strings.ContainsAny(s.Module[:1], "-./")) {
 		t.fail("module", `must be the path of a module as go.mod has it, without a version, like "example.com/raft/v2"`)
 	}
 	for _, wanted := range t.list("require") {
 		wanted = strings.TrimSpace(wanted)
-		if name, version, _ := strings.Cut(wanted, "@"); name == "" || name[0] == '-' || native.ReleaseOf(version) == nil {
+		if name, version, _ := strings.Cut(wanted, "@"); name == "" || name[0] == '-' || build.ReleaseOf(version) == nil {
 			t.fail("require", `%q must be a module and its lowest version, like "example.com/sdk@v1.2.3"`, wanted)
 		}
 		s.Require = append(s.Require, wanted)

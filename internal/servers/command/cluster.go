@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
 )
@@ -106,10 +106,10 @@ func (s *source) compile(r subject.Request, c *openedCluster) error {
 		c.system.Cover(s.cover.packages)
 	}
 	notices, name := r.Command.ErrOrStderr(), r.Command.Root().Name()
-	if ignored := native.IgnoredFlags(context.Background()); ignored != "" && len(s.compiled) == 0 {
+	if ignored := build.IgnoredFlags(context.Background()); ignored != "" && len(s.compiled) == 0 {
 		fmt.Fprintf(notices, "%s: %s; for build tags, %s has the key tags\n", name, ignored, clusterfile.FileName)
 	}
-	c.system.Progress = func(table string, p native.Progress) {
+	c.system.Progress = func(table string, p build.Progress) {
 		fmt.Fprintf(notices, "building %q of %s: %s\n", table, c.file.Path, p)
 	}
 	asked := c.file.Choices

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
 	"raftsim/internal/sweep"
@@ -70,7 +71,9 @@ func needsSimulatedLinux(t *testing.T, folder string) {
 		_, err = scenarios.NewRunner(cat).Run(must(cat.Case("calm", 1)), scenarios.RunOptions{})
 	}
 	lacks, ok := errors.AsType[*native.UnsupportedError](err)
-	if ok && slices.Contains([]native.Feature{native.Platform, native.Processor, native.Filter, native.GoVersion}, lacks.Feature) {
+	badMachine := ok && slices.Contains([]native.Feature{native.Platform, native.Processor, native.Filter}, lacks.Feature)
+	unbuilt, ok := errors.AsType[*build.UnsupportedError](err)
+	if badMachine || ok && unbuilt.Feature == build.GoVersion {
 		t.Skip(err)
 	}
 	must(0, err)

@@ -15,6 +15,7 @@ import (
 
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/gotest"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/subject"
@@ -116,7 +117,7 @@ var compileSystem = (*gotest.System).Compile
 
 func compileTests(s *gotest.System, cmd *cobra.Command, quiet bool) error {
 	if !quiet {
-		s.Progress = func(p native.Progress) {
+		s.Progress = func(p build.Progress) {
 			fmt.Fprintf(cmd.ErrOrStderr(), "building the tests of %s: %s\n", s.Package.Name, p)
 		}
 	}

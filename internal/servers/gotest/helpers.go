@@ -14,11 +14,12 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/native"
 )
 
 // otherPackages has the packages of other modules in the build of the tests. The key is the import path below otherModules.
-type otherPackages map[string]native.Dependency
+type otherPackages map[string]build.Dependency
 
 const (
 	moduleTop    = "/src"
@@ -36,7 +37,7 @@ func (s *System) otherPackages() (otherPackages, error) {
 	if s.Flags.Race {
 		tags = append(slices.Clip(tags), "race")
 	}
-	all, err := native.Dependencies(context.Background(), native.Source{Dir: s.Package.Path, Test: true, Tags: tags})
+	all, err := build.Dependencies(context.Background(), build.Source{Dir: s.Package.Path, Test: true, Tags: tags})
 	others := otherPackages{}
 	for _, d := range all {
 		if d.Module.Path != s.modulePath() {

@@ -8,7 +8,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"go/build"
+	gobuild "go/build"
 	"go/scanner"
 	"go/token"
 	"os"
@@ -20,6 +20,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/native"
 )
 
@@ -54,7 +55,7 @@ func (s *System) compilePrograms(ctx context.Context) {
 		source := s.sourceIn(m.folder)
 		source.Package, source.Child = m.source, true
 		program := native.Program{Name: m.name, Folder: s.module.inside(m.folder)}
-		program.Binary, program.Err = native.Build(ctx, source)
+		program.Binary, program.Err = buildAndOpen(ctx, source)
 		s.programs = append(s.programs, program)
 		s.module.addEmpty(path.Join(program.Folder, m.name))
 	}
@@ -91,7 +92,7 @@ func (m *moduleCopy) addEmpty(name string) {
 
 // moduleCode reads the source of a module. It leaves all errors to the compiler.
 type moduleCode struct {
-	context    build.Context
+	context    gobuild.Context
 	root, path string // the folder of the module, and its import path
 
 	seen   map[string]bool // imported packages
@@ -100,13 +101,13 @@ type moduleCode struct {
 }
 
 func newModuleCode(p Package, tags []string) *moduleCode {
-	c := &moduleCode{context: build.Default, root: p.Root, seen: map[string]bool{}, names: map[string]bool{}}
+	c := &moduleCode{context: gobuild.Default, root: p.Root, seen: map[string]bool{}, names: map[string]bool{}}
 	c.context.GOOS, c.context.GOARCH, c.context.CgoEnabled, c.context.BuildTags = "linux", runtime.GOARCH, false, tags
 	c.path = strings.TrimSuffix(p.Name, filepath.ToSlash(strings.TrimPrefix(p.Path, p.Root)))
 	return c
 }
 
-func (c *moduleCode) packageIn(folder string) *build.Package {
+func (c *moduleCode) packageIn(folder string) *gobuild.Package {
 	p, _ := c.context.ImportDir(folder, 0)
 	return p
 }
@@ -171,7 +172,18 @@ func (c *moduleCode) mainsIn(folder, name string) (all []mainProgram) {
 }
 
 // sourceIn returns what the tests and their children have in common.
-func (s *System) sourceIn(folder string) native.Source {
+func (s *System) sourceIn(folder string) build.Source {
 	f := &s.Flags
-	return native.Source{Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Runtime1: s.Runtime1, Tags: f.BuildTags(), Progress: s.Progress}
+	return build.Source{Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Runtime1: s.Runtime1, Tags: f.BuildTags(), Progress: s.Progress}
+}
+
+func buildAndOpen(ctx context.Context, source build.Source) (*native.Binary, error) {
+	if err := native.Supported(); err != nil {
+		return nil, err
+	}
+	executable, err := build.Program(ctx, source)
+	if err != nil {
+		return nil, err
+	}
+	return native.Open(executable)
 }

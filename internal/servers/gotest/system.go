@@ -18,6 +18,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
@@ -39,7 +40,7 @@ type System struct {
 	// Halt stops each run, whichever caller has begun it. It may be nil.
 	Halt sim.Stopper
 	// Progress is called during a long build. It may be nil.
-	Progress func(native.Progress)
+	Progress func(build.Progress)
 	// Module is shared by the systems of one command. It may be nil.
 	Module *Module
 	// Runtime1 makes Compile build for runtime 1, and not for the newest one.
@@ -68,15 +69,15 @@ func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
 func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	source := s.sourceIn(s.Package.Path)
 	source.Test = true
-	if s.binary, err = native.Build(ctx, source); err != nil {
+	if s.binary, err = buildAndOpen(ctx, source); err != nil {
 		return err
 	}
 	if source.Debug = true; s.Stop != nil {
-		if s.Stop.binary, err = native.Build(ctx, source); err != nil {
+		if s.Stop.binary, err = buildAndOpen(ctx, source); err != nil {
 			return err
 		}
 	}
-	if ignored := native.IgnoredFlags(ctx); ignored != "" {
+	if ignored := build.IgnoredFlags(ctx); ignored != "" {
 		fmt.Fprintf(notes, "note  %s  %s\n", s.Package.Name, ignored)
 	}
 	s.module, err = copyModule(s.Package, cmp.Or(s.Module, new(Module)))

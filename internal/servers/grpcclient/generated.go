@@ -16,14 +16,14 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/build"
 )
 
 var descriptorName = regexp.MustCompile(`^(file_\w+_rawDesc|fileDescriptor\w*)$`)
 
 // descriptorsOf returns those of a package and of all that it imports. Those of the package come first.
-func descriptorsOf(ctx context.Context, source native.Source) (all [][]byte, err error) {
-	packages, err := native.Dependencies(ctx, source)
+func descriptorsOf(ctx context.Context, source build.Source) (all [][]byte, err error) {
+	packages, err := build.Dependencies(ctx, source)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"testing"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/sweep"
 )
 
@@ -36,7 +36,7 @@ func f() { var fileDescriptor = "no" }`, zipped.Bytes())
 // The go command leaves the folder of that module out of ./..., so no other check sees it.
 func TestProgramsPassVet(t *testing.T) {
 	sweep.Costly(t, "builds grpc-go")
-	dir, err := native.WriteModule(Source())
+	dir, err := build.WriteModule(Source())
 	if err != nil {
 		t.Fatal(err)
 	}

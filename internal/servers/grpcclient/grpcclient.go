@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
@@ -76,7 +76,7 @@ func (m *Mistake) Error() string {
 }
 
 // Describe returns the types that the calls need, as a FileDescriptorSet. If a call does not fit them, the error is a *Mistake.
-func Describe(ctx context.Context, w Wanted, server native.Source) ([]byte, error) {
+func Describe(ctx context.Context, w Wanted, server build.Source) ([]byte, error) {
 	question := struct {
 		Wanted
 		Descriptors [][]byte
@@ -89,7 +89,7 @@ func Describe(ctx context.Context, w Wanted, server native.Source) ([]byte, erro
 		}
 		question.Descriptors = slices.Concat(question.Descriptors, descriptors)
 	}
-	dir, err := native.WriteModule(Source())
+	dir, err := build.WriteModule(Source())
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,6 @@ var amd64 = architecture{
 		return x.HasAES && x.HasAVX && x.HasAVX2 && x.HasBMI1 && x.HasBMI2 && x.HasFMA && x.HasPCLMULQDQ && x.HasPOPCNT && x.HasSSE42
 	},
 	firstRegister: "rax",
-	refuse:        func(Source) error { return nil },
 
 	epollEvent:   12,
 	statWords:    18,

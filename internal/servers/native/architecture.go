@@ -12,8 +12,6 @@ type architecture struct {
 	features      string // that the guest's runtime uses
 	hasFeatures   func() bool
 	firstRegister string // in the runtime's report of a signal
-	// refuse returns an error for a build that the architecture lacks.
-	refuse func(Source) error
 
 	epollEvent int // the size of struct epoll_event, which ends with its 8 bytes of data
 	statWords  int // the size of struct stat, in words of 8 bytes

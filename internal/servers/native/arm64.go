@@ -1,8 +1,6 @@
 package native
 
 import (
-	"errors"
-
 	"golang.org/x/sys/cpu"
 
 	"raftsim/internal/servers/linux"
@@ -16,7 +14,6 @@ var arm64 = architecture{
 		return a.HasAES && a.HasPMULL && a.HasSHA1 && a.HasSHA2 && a.HasCRC32
 	},
 	firstRegister: "r0",
-	refuse:        refuseOnARM64,
 
 	epollEvent:   16,
 	statWords:    16,
@@ -27,11 +24,4 @@ var arm64 = architecture{
 	sigreturn: 139,
 	// futex, mmap, mprotect, munmap, rt_sigaction, pwrite64 (of the shared memory), mremap, madvise, sigaltstack, exit_group
 	realCalls: []uint64{98, 222, 226, 215, 134, 68, 216, 233, 132, 94},
-}
-
-func refuseOnARM64(s Source) error {
-	if s.Runtime1 {
-		return errors.New("a case of runtime 1 runs only on linux/amd64: carry it over there, with replay --carry-over")
-	}
-	return nil
 }

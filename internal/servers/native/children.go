@@ -16,7 +16,7 @@ import (
 type Program struct {
 	Name   string
 	Folder string  // of its source, on the simulated machine
-	Binary *Binary // built with Source.Child
+	Binary *Binary // built with build.Source.Child
 	Err    error   // of the build; it ends a run that starts the program
 }
 

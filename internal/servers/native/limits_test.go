@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"raftsim/internal/servers/program"
 )
 
 func TestGuestReachesNothingReal(t *testing.T) {
@@ -149,7 +151,7 @@ func TestLimits(t *testing.T) {
 func TestNoGuestOutlivesItsHost(t *testing.T) {
 	const variable = "RAFTSIM_TEST_GUEST"
 	if path := os.Getenv(variable); path != "" {
-		buildGuest = func() (*Binary, error) { return &Binary{Path: path}, nil }
+		buildGuest = func() (*Binary, error) { return &Binary{Executable: program.Executable{Path: path}}, nil }
 		w := newWorld(t, 1)
 		w.n2.config.Patience = time.Hour
 		fmt.Println(w.n1.start("sleep").process.guest.pid, w.n2.start("spin").process.guest.pid)

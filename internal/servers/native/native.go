@@ -1,4 +1,5 @@
-// Package native builds unmodified Go programs for linux/amd64 or linux/arm64, and runs them on a simulated Linux.
+// Package native runs finished programs for linux/amd64 or linux/arm64 on a simulated Linux. It never starts the go
+// command: package build makes the programs.
 //
 // A guest is a real process with one thread. Its runtime is changed (see package overlay), so that each system
 // call reaches the host through shared memory (see package abi). A seccomp filter keeps the guest from real
@@ -54,7 +55,7 @@ type Config struct {
 	// Scheduler may be nil. With one, calls and switches of goroutines take as long as on a real machine.
 	Scheduler Scheduler
 	Watcher   Watcher // it may be nil
-	// Race gets each report of a program that was built with Source.Race. It may be nil.
+	// Race gets each report of a program that was built with build.Source.Race. It may be nil.
 	Race func(report string)
 
 	Files   *files.FS
@@ -120,7 +121,7 @@ const (
 // UnsupportedError says that a program needs something that the simulator does not have.
 type UnsupportedError struct {
 	Feature Feature
-	Name    string // of the platform, Go version, package, file, program or system call
+	Name    string // of the platform, program or system call
 }
 
 // Feature is a kind of thing that the simulator may lack.
@@ -131,11 +132,8 @@ const (
 	Platform Feature = iota + 1
 	Processor
 	Filter
-	GoVersion
-	Cgo
 	Exec
 	SystemCall
-	CgoFile
 	ForeignProgram
 	Emulation
 	PageSize
@@ -160,12 +158,6 @@ func (e *UnsupportedError) Error() string {
 		return "real servers and Go tests need a processor with " + e.Name + "; use another machine, or WebAssembly with simrun-hosted"
 	case Filter:
 		return "the kernel refuses the seccomp filter that keeps servers from real files and networks (" + e.Name + "); use a machine or container that allows seccomp"
-	case GoVersion:
-		return "real servers and Go tests need Go 1.26 or 1.27, and this is " + e.Name + "; choose one of them with GOTOOLCHAIN"
-	case Cgo:
-		return "the package " + e.Name + " needs cgo, which the simulator does not have; choose a replacement in pure Go, for example with a build tag"
-	case CgoFile:
-		return "the file " + e.Name + " needs cgo, which the simulator does not have; give its package a replacement in pure Go, in a file with //go:build !cgo"
 	case ForeignProgram:
 		return "the program starts another program (" + e.Name + "), but tests can start only the Go programs of their module. The path must end with the name of one main package or file, and so must a string in the code"
 	case Exec:

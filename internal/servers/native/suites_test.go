@@ -14,19 +14,20 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/sweep"
 )
 
 // suite is the short tests of a package, which run inside the simulator.
 type suite struct {
 	name   string
-	source Source
+	source build.Source
 	// needs has the files and folders of a module that tests read, from the folder of the package. Its key is the
 	// beginning of the names of those tests.
 	needs   map[string][]string
 	limits  map[string]string // what a failing test says, with the limit of the simulator behind it
 	leftOut map[string]string // tests and subtests that never end or take many minutes, with the limit behind that
-	timed   []string          // tests that demand that work in memory takes time, and run with Source.ClockTakesTime
+	timed   []string          // tests that demand that work in memory takes time, and run with build.Source.ClockTakesTime
 	flaky   map[string]string // tests that have a race of their own, with that race; one of flakySeeds seeds must pass
 }
 
@@ -36,7 +37,7 @@ const flakySeeds = 10
 // end with an UnsupportedError, and are only counted.
 func TestSuites(t *testing.T) {
 	sweep.Costly(t, "builds programs")
-	suites := []suite{{name: "suite", source: Source{Dir: "testdata/suite"}}}
+	suites := []suite{{name: "suite", source: build.Source{Dir: "testdata/suite"}}}
 	if sweep.Long() {
 		suites = append(suites, longSuites...)
 	}
@@ -47,7 +48,7 @@ func TestSuites(t *testing.T) {
 
 func (s suite) run(t *testing.T) {
 	s.source.Test = true
-	binary := build(t, s.source)
+	binary := mustBuild(t, s.source)
 	common := s.standardFiles(t)
 	list, _ := inside(t, binary, 1, common, "-test.list=^Test")
 	names := slices.DeleteFunc(strings.Fields(list), func(word string) bool { return !strings.HasPrefix(word, "Test") })
@@ -69,7 +70,7 @@ func (s suite) run(t *testing.T) {
 			if slices.Contains(s.timed, name) {
 				timed := s.source
 				timed.ClockTakesTime = true
-				binary = build(t, timed)
+				binary = mustBuild(t, timed)
 			}
 			files := slices.Concat(common, s.moduleFiles(t, binary, name))
 			args := []string{"-test.short", "-test.v", "-test.timeout=10m", "-test.run=^" + name + "$", "-test.skip=" + strings.Join(skip, "|")}
@@ -185,22 +186,22 @@ const (
 )
 
 var longSuites = []suite{
-	{name: "os", source: Source{Package: "os"}, limits: map[string]string{
+	{name: "os", source: build.Source{Package: "os"}, limits: map[string]string{
 		"system call mknodat":       "no named pipes",
 		"atime":                     "files have no time of the last access",
 		"executable file not found": "no other programs",
 	}},
-	{name: "net", source: Source{Package: "net"}, limits: map[string]string{
+	{name: "net", source: build.Source{Package: "net"}, limits: map[string]string{
 		"socket type not supported":        "no raw sockets",
 		"sendmsg: operation not supported": "no control messages",
 		"but got handled = false":          "no splice: Go copies the bytes instead",
 		"SendFile did not handle":          "no sendfile: Go copies the bytes instead",
 	}},
-	{name: "bbolt", source: Source{Package: "go.etcd.io/bbolt", Version: "v1.5.0"}, limits: map[string]string{
+	{name: "bbolt", source: build.Source{Package: "go.etcd.io/bbolt", Version: "v1.5.0"}, limits: map[string]string{
 		"needs more than 2048 MiB": "the limit of memory",
 	}},
 	{
-		name: "badger", source: Source{Package: "github.com/dgraph-io/badger/v4", Version: "v4.9.6"},
+		name: "badger", source: build.Source{Package: "github.com/dgraph-io/badger/v4", Version: "v4.9.6"},
 		limits: map[string]string{"needs more than 2048 MiB": "the limit of memory"},
 		leftOut: map[string]string{
 			"TestCloseDBWhileReading":      timedWork,
@@ -209,7 +210,7 @@ var longSuites = []suite{
 		},
 	},
 	{
-		name: "pebble", source: Source{Package: "github.com/cockroachdb/pebble/v2", Version: "v2.1.7"},
+		name: "pebble", source: build.Source{Package: "github.com/cockroachdb/pebble/v2", Version: "v2.1.7"},
 		needs:  map[string][]string{"Test": {"testdata"}, "TestFileCacheClockPro": {"internal/cache/testdata/cache"}},
 		limits: map[string]string{"table_cache_shards=1": "GOMAXPROCS stays 1"},
 		timed:  []string{"TestCompactFlushQueuedMemTableAndFlushMetrics"},
@@ -219,19 +220,19 @@ var longSuites = []suite{
 		},
 	},
 	{
-		name: "pebble-record", source: Source{Package: "github.com/cockroachdb/pebble/v2/record", Version: "v2.1.7"},
+		name: "pebble-record", source: build.Source{Package: "github.com/cockroachdb/pebble/v2/record", Version: "v2.1.7"},
 		needs:   map[string][]string{"Test": {"testdata"}},
 		leftOut: map[string]string{"TestSyncQueue": busyWait, "TestPendingSyncsWithHighestSyncIndex": busyWait},
 	},
 	{
-		name: "goleveldb", source: Source{Package: "github.com/syndtr/goleveldb/leveldb", Version: "v1.0.0"},
+		name: "goleveldb", source: build.Source{Package: "github.com/syndtr/goleveldb/leveldb", Version: "v1.0.0"},
 		leftOut: map[string]string{
 			"TestDB_GoleveldbIssue74":      timedWork,
 			"TestDB_GoleveldbIssue72and83": timedWork,
 		},
 	},
 	{
-		name: "sqlite", source: Source{Package: "modernc.org/sqlite", Version: "v1.63.0"},
+		name: "sqlite", source: build.Source{Package: "modernc.org/sqlite", Version: "v1.63.0"},
 		needs: map[string][]string{"TestVendorStamp": {"go.mod", "vendor.json", "LICENSE-SQLITE_VEC", "lib", "vec"}},
 		limits: map[string]string{
 			"executable file not found": "no other programs",

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/servers/native/overlay"
 )
 
-// Scheduler delays the goroutines of a program that was built with Source.Test. It takes the place of Config.AtPlace.
+// Scheduler delays the goroutines of a program that was built with build.Source.Test. It takes the place of Config.AtPlace.
 type Scheduler interface {
 	// BeginsTest is called after the line "=== RUN" of a top-level test. All places are new then. It returns the
 	// seed of the random numbers in that test. The child is nil in the first process.

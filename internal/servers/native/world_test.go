@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/internal/sweep"
@@ -20,7 +21,7 @@ import (
 )
 
 var buildGuest = sync.OnceValues(func() (*Binary, error) {
-	return Build(context.Background(), Source{Dir: "testdata/guest"})
+	return buildAndOpen(context.Background(), build.Source{Dir: "testdata/guest"})
 })
 
 // world has machines n1 and n2, at 10.0.0.1 and 10.0.0.2. A packet and a sync take 1 ms.

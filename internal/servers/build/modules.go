@@ -1,4 +1,4 @@
-package native
+package build
 
 import (
 	"debug/buildinfo"
@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/servers/program"
 )
 
 // Release is the three numbers of a version. A release candidate counts as its release. nil is newer than all.
@@ -251,7 +253,7 @@ func (b *builder) lift() error {
 }
 
 // readVersion sets the module and the version from the program itself, and refuses another version than the named one.
-func (b *builder) readVersion(binary *Binary) error {
+func (b *builder) readVersion(binary *program.Executable) error {
 	s := b.source
 	info, err := buildinfo.ReadFile(binary.Path)
 	if err != nil {

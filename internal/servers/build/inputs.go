@@ -1,4 +1,4 @@
-package native
+package build
 
 import (
 	"cmp"
@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Inputs returns the files and folders from which Build makes a program, without those of the standard library
+// Inputs returns the files and folders from which Program makes a program, without those of the standard library
 // and of downloaded modules.
 func Inputs(ctx context.Context, s Source) ([]string, error) {
 	if s.Version != "" && s.Module == "" {
@@ -34,7 +34,7 @@ type Dependency struct {
 	GoFiles, EmbedFiles, Imports []string
 }
 
-// Dependencies returns the packages from which Build makes a program.
+// Dependencies returns the packages from which Program makes a program.
 func Dependencies(ctx context.Context, s Source) ([]Dependency, error) {
 	b := newBuilder(ctx, s, s.Dir)
 	if err := b.selectModules(); err != nil {

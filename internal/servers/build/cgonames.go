@@ -1,4 +1,4 @@
-package native
+package build
 
 // This file finds the names that a package loses without cgo. It reads only the syntax, so it misses methods and fields.
 

@@ -1,4 +1,4 @@
-package native
+package build
 
 import (
 	"errors"
@@ -7,13 +7,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"raftsim/internal/servers/program"
 )
 
-// Scripts returns the files with the first commands for gdb and for Delve. Only a build with Source.Debug has them.
-func (b *Binary) Scripts() (gdb, delve string) { return b.Path + ".gdb", b.Path + ".dlv" }
-
 // writeScripts tells debuggers where the source files are. The binary has only the paths of their modules.
-func (b *builder) writeScripts(binary *Binary) error {
+func (b *builder) writeScripts(binary *program.Executable) error {
 	const format = "{{with .Module}}{{if .Dir}}{{.Path}}{{with .Version}}@{{.}}{{end}} {{.Dir}}{{end}}{{end}}"
 	modules, err := b.list(false, format, "-deps", b.source.Package)
 	if err != nil {

@@ -1,4 +1,4 @@
-package native
+package build
 
 import (
 	"context"
@@ -7,12 +7,12 @@ import (
 	"strings"
 )
 
-// harmlessFlags change nothing that a program does. Build has its own -buildvcs and -trimpath.
+// harmlessFlags change nothing that a program does. Program has its own -buildvcs and -trimpath.
 var harmlessFlags = []string{"a", "buildvcs", "count", "failfast", "json", "modcacherw", "p", "timeout", "trimpath", "v", "vet", "x"}
 
-// IgnoredFlags returns a sentence that names the user's GOFLAGS which Build leaves out, or "".
+// IgnoredFlags returns a sentence that names the user's GOFLAGS which Program leaves out, or "".
 func IgnoredFlags(ctx context.Context) string {
-	out, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output() // Build reports a go command that fails
+	out, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output() // Program reports a go command that fails
 	ignored := slices.DeleteFunc(strings.Fields(string(out)), func(flag string) bool {
 		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
 		return !strings.HasPrefix(flag, "-") || slices.Contains(harmlessFlags, name)

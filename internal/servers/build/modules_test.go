@@ -1,6 +1,6 @@
 //go:build linux && (amd64 || arm64)
 
-package native
+package build
 
 import (
 	"archive/zip"
@@ -78,16 +78,14 @@ func TestModuleUnderTest(t *testing.T) {
 		{Source{Package: command, Checkout: own}, "names a module with the package"},
 	} {
 		c.Dir = own
-		b, err := Build(t.Context(), c.Source)
+		b, err := Program(t.Context(), c.Source)
 		if err != nil {
 			if !strings.Contains(err.Error(), c.want) {
 				t.Errorf("%+v: %v", c, err)
 			}
 			continue
 		}
-		w := newWorld(t, 1)
-		w.binary = b
-		if got := w.n1.start().finish(Exit{}) + " " + b.Version; got != c.want || b.Module != module {
+		if got := outputOf(t, b) + " " + b.Version; got != c.want || b.Module != module {
 			t.Errorf("%+v: got %q of %s", c, got, b.Module)
 		}
 	}

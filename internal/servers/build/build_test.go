@@ -1,16 +1,19 @@
 //go:build linux && (amd64 || arm64)
 
-package native
+package build
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
 	"strings"
-	"syscall"
 	"testing"
+	"time"
 
+	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/program"
 	"raftsim/internal/sweep"
 )
 
@@ -34,11 +37,25 @@ func folderWith(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-func build(t *testing.T, s Source) *Binary {
+func mustBuild(t *testing.T, s Source) *program.Executable {
 	t.Helper()
-	b, err := Build(t.Context(), s)
+	b, err := Program(t.Context(), s)
 	check(t, err)
 	return b
+}
+
+// outputOf runs a program, which must exit with 0.
+func outputOf(t *testing.T, e *program.Executable) string {
+	t.Helper()
+	binary, err := native.Open(e)
+	check(t, err)
+	var output strings.Builder
+	exit, _, err := native.Alone{Seed: 1, Args: []string{"guest"}, Limit: time.Minute, Output: &output}.Run(binary)
+	check(t, err)
+	if exit != (native.Exit{}) {
+		t.Fatalf("the program ended with %+v: %s", exit, &output)
+	}
+	return output.String()
 }
 
 func goEnv(t *testing.T, name string) string {
@@ -49,8 +66,6 @@ func goEnv(t *testing.T, name string) string {
 
 // ownCache keeps the test's programs out of the user's cache. Compiled packages stay shared.
 func ownCache(t *testing.T) {
-	_, err := buildGuest()
-	check(t, err)
 	t.Setenv("GOCACHE", goEnv(t, "GOCACHE"))
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 }
@@ -58,8 +73,8 @@ func ownCache(t *testing.T) {
 func TestBinaryDependsOnNoFolder(t *testing.T) {
 	ownCache(t)
 	dir := folderWith(t, hello)
-	first := build(t, Source{Dir: dir})
-	if again := build(t, Source{Dir: dir}); !reflect.DeepEqual(again, first) {
+	first := mustBuild(t, Source{Dir: dir})
+	if again := mustBuild(t, Source{Dir: dir}); !reflect.DeepEqual(again, first) {
 		t.Errorf("got %v and then %v", first, again)
 	}
 
@@ -71,7 +86,7 @@ func TestBinaryDependsOnNoFolder(t *testing.T) {
 	t.Setenv("GOTOOLCHAIN", "local")
 	t.Setenv("GOMODCACHE", modules)
 	t.Setenv("GOROOT", filepath.Join(modules, "toolchain"))
-	if other := build(t, Source{Dir: folderWith(t, hello)}); other.Hash != first.Hash {
+	if other := mustBuild(t, Source{Dir: folderWith(t, hello)}); other.Hash != first.Hash {
 		t.Errorf("got %v and, in other folders, %v", first, other)
 	}
 }
@@ -79,12 +94,11 @@ func TestBinaryDependsOnNoFolder(t *testing.T) {
 func TestPackageAtAVersion(t *testing.T) {
 	ownCache(t)
 	serveModules(t, map[string]map[string]string{"example.test/hello@v1.0.0": {"go.mod": hello["go.mod"], "main.go": hello["main.go"]}})
-	w := newWorld(t, 1)
-	w.binary = build(t, Source{Dir: t.TempDir(), Package: "example.test/hello", Version: "v1.0.0"})
-	if got := w.n1.start().finish(Exit{}); got != "hello\n" {
+	b := mustBuild(t, Source{Dir: t.TempDir(), Package: "example.test/hello", Version: "v1.0.0"})
+	if got := outputOf(t, b); got != "hello\n" {
 		t.Errorf("got %q", got)
 	}
-	if _, err := Build(t.Context(), Source{Package: "example.test/hello", Version: "v1.2.3"}); err == nil || !strings.Contains(err.Error(), "hello@v1.2.3 cannot be fetched") {
+	if _, err := Program(t.Context(), Source{Package: "example.test/hello", Version: "v1.2.3"}); err == nil || !strings.Contains(err.Error(), "hello@v1.2.3 cannot be fetched") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -98,15 +112,15 @@ func TestBadSources(t *testing.T) {
 		"is not a package":   {Dir: dir, Package: "-a"},
 		"undefined: missing": {Dir: dir, Package: "./wrong"},
 	} {
-		if _, err := Build(t.Context(), s); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Program(t.Context(), s); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
-	_, err := Build(t.Context(), Source{Dir: dir, Package: "./usesc"})
+	_, err := Program(t.Context(), Source{Dir: dir, Package: "./usesc"})
 	wantUnsupported(t, err, Cgo, "example.test/hello/withc")
 
 	t.Setenv("PATH", folderWith(t, map[string]string{"go": "#!/bin/sh\necho '{\"GOVERSION\": \"go1.25.1\"}'\n"}))
-	_, err = Build(t.Context(), Source{Dir: dir})
+	_, err = Program(t.Context(), Source{Dir: dir})
 	wantUnsupported(t, err, GoVersion, "go1.25.1")
 }
 
@@ -133,43 +147,19 @@ func TestFilesForCgo(t *testing.T) {
 		"drops/main.go":  "package main\n\nimport _ \"own/both\"" + main,
 		"drops/c.go":     "package main" + importsC,
 	})
-	build(t, Source{Dir: dir})
-	_, err := Build(t.Context(), Source{Dir: dir, Package: "./drops"})
+	mustBuild(t, Source{Dir: dir})
+	_, err := Program(t.Context(), Source{Dir: dir, Package: "./drops"})
 	wantUnsupported(t, err, CgoFile, "own/drops/c.go")
-	build(t, Source{Dir: dir, Tags: []string{"fast"}}) // its file has no C
-	_, err = Build(t.Context(), Source{Dir: dir, Package: "./needs"})
+	mustBuild(t, Source{Dir: dir, Tags: []string{"fast"}}) // its file has no C
+	_, err = Program(t.Context(), Source{Dir: dir, Package: "./needs"})
 	wantUnsupported(t, err, Cgo, "library")
 	if want := "own/needs > own/inner > library, and only files with C declare library.OnlyWithC"; !strings.HasSuffix(err.Error(), want) {
 		t.Errorf("got %v, want %q before any build", err, want)
 	}
-	_, err = Build(t.Context(), Source{Dir: dir, Package: "./method"})
+	_, err = Program(t.Context(), Source{Dir: dir, Package: "./method"})
 	wantUnsupported(t, err, Cgo, "library")
 	if want := "own/method > library\nThe build without cgo says"; !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
-	}
-}
-
-// The long form also builds the guest with the next version of Go, which the go command downloads.
-func TestToolchains(t *testing.T) {
-	sweep.Costly(t, "builds programs")
-	toolchains := []string{goEnv(t, "GOTOOLCHAIN")}
-	if sweep.Long() {
-		toolchains = append(toolchains, "go1.27.3")
-	}
-	for _, toolchain := range toolchains {
-		t.Setenv("GOTOOLCHAIN", toolchain)
-		binary := build(t, Source{Dir: "testdata/guest"})
-		for _, mode := range []string{"churn", "files", "descriptors", "machine"} {
-			var digests [3]uint64
-			for i := range digests {
-				w := newWorld(t, 1)
-				w.binary = binary
-				w.n1.start(mode).finish(Exit{})
-				if digests[i] = w.run.Kernel.Digest().Sum(); digests[i] != digests[0] {
-					t.Errorf("%s, %s: the digests are %x", toolchain, mode, digests)
-				}
-			}
-		}
 	}
 }
 
@@ -182,9 +172,9 @@ func TestWorkspaceWithoutTheModule(t *testing.T) {
 		"listed/go.mod": "module example.test/listed\n\ngo 1.26\n", "listed/main.go": uses,
 		"apart/go.mod": hello["go.mod"], "apart/main.go": hello["main.go"],
 	})
-	build(t, Source{Dir: dir, Package: "./listed"}) // it needs the workspace
+	mustBuild(t, Source{Dir: dir, Package: "./listed"}) // it needs the workspace
 	apart := Source{Dir: filepath.Join(dir, "apart")}
-	build(t, apart)
+	mustBuild(t, apart)
 	if names, err := Inputs(t.Context(), apart); err != nil || len(names) == 0 {
 		t.Errorf("inputs %q: %v", names, err)
 	}
@@ -201,13 +191,23 @@ func TestIgnoredFlagsAreNamed(t *testing.T) {
 	}
 }
 
-func TestLimitOfFilesIsNamed(t *testing.T) {
-	var old syscall.Rlimit
-	check(t, syscall.Getrlimit(syscall.RLIMIT_FSIZE, &old))
-	check(t, syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: 1 << 40, Max: old.Max}))
-	_, err := Build(t.Context(), Source{})
-	check(t, syscall.Setrlimit(syscall.RLIMIT_FSIZE, &old))
-	if err == nil || !strings.Contains(err.Error(), "ulimit -f unlimited") {
-		t.Errorf("got %v", err)
+func TestARM64RefusesWhatItLacks(t *testing.T) {
+	err := Source{Runtime1: true}.checkArchitecture("arm64")
+	if err == nil || !strings.Contains(err.Error(), "--carry-over") {
+		t.Errorf("got %v, want the advice to carry the case over", err)
+	}
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func wantUnsupported(t *testing.T, err error, feature Feature, name string) {
+	t.Helper()
+	if got, ok := errors.AsType[*UnsupportedError](err); !ok || *got != (UnsupportedError{feature, name}) || !strings.Contains(err.Error(), name) {
+		t.Errorf("got %v, want that %s is not supported", err, name)
 	}
 }

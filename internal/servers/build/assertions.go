@@ -1,4 +1,4 @@
-package native
+package build
 
 import (
 	"debug/buildinfo"
@@ -9,6 +9,8 @@ import (
 	"runtime/debug"
 	"slices"
 	"strconv"
+
+	"raftsim/internal/servers/program"
 )
 
 const assertionModule = "github.com/antithesishq/antithesis-sdk-go"
@@ -17,7 +19,7 @@ const assertionModule = "github.com/antithesishq/antithesis-sdk-go"
 var demand = regexp.MustCompile(`^(Reachable|Sometimes\w*|Always|AlwaysSome|Always(Greater|Less)\w+)$`)
 
 // findAssertions reads the names of the assertions from the source. A program reports only those that it reaches.
-func (b *builder) findAssertions(binary *Binary) error {
+func (b *builder) findAssertions(binary *program.Executable) error {
 	info, err := buildinfo.ReadFile(binary.Path)
 	if err != nil || !slices.ContainsFunc(info.Deps, func(m *debug.Module) bool { return m.Path == assertionModule }) {
 		return err

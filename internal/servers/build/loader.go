@@ -1,4 +1,4 @@
-package native
+package build
 
 import (
 	"bytes"
@@ -9,6 +9,8 @@ import (
 	"os"
 	"slices"
 )
+
+var le = binary.LittleEndian
 
 // dropLoader removes the name of the dynamic loader from a program that needs no shared library, and does the loader's work.
 func dropLoader(program string) error {

@@ -1,4 +1,6 @@
-package native
+// Package build turns Go source into programs for the simulator. It selects the modules, runs the go command with the
+// changed runtime of package overlay, and keeps the results in the user's cache. Package native runs them.
+package build
 
 import (
 	"cmp"
@@ -18,9 +20,9 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/cache"
-	"raftsim/internal/servers/coverage"
 	"raftsim/internal/servers/native/overlay"
 	"raftsim/internal/servers/native/overlay/runtime1"
+	"raftsim/internal/servers/program"
 	"raftsim/internal/servers/toolchain"
 )
 
@@ -28,7 +30,7 @@ import (
 type Source struct {
 	Dir     string // where the go command runs
 	Package string // a path such as ./server, or an import path; "" is the package in Dir
-	Debug   bool   // add debug information, and write Binary.Scripts
+	Debug   bool   // add debug information, and write the scripts for debuggers
 	// The module under test is Module, or else that of Package. At most one of Version and Checkout replaces what the
 	// go.mod of Dir says about it. Without Module, Package is then built outside the module of Dir.
 	Module, Version, Checkout string
@@ -47,25 +49,10 @@ type Source struct {
 	Progress func(Progress)
 }
 
-// Binary is a program that Build has made. It does not depend on the folder or the user that builds it.
-type Binary struct {
-	Path     string // in the user's cache, which keeps it for some days
-	Hash     string // SHA-256 of the file, in hex
-	Runtime1 bool   // as in its Source
-	// Module is the module under test. Its Version is "" if it is in a local folder.
-	Module, Version string
-	Coverage        *coverage.Program // with Source.Cover: it gets the counters of each process that ends
-	// Assertions has the names of those assertions of the Antithesis SDK that some run must reach.
-	Assertions []string
-}
-
-// Build compiles a program for the simulator. If nothing has changed, it neither compiles nor links again.
+// Program compiles a program for the simulator. If nothing has changed, it neither compiles nor links again.
 // Several processes may build at the same time.
-func Build(ctx context.Context, s Source) (*Binary, error) {
-	if err := Supported(); err != nil {
-		return nil, err
-	}
-	if err := arch.refuse(s); err != nil {
+func Program(ctx context.Context, s Source) (*program.Executable, error) {
+	if err := s.checkArchitecture(runtime.GOARCH); err != nil {
 		return nil, err
 	}
 	dir, err := filepath.Abs(s.Dir)
@@ -102,6 +89,7 @@ type builder struct {
 	source       Source
 	dir, program string
 	env          []string
+	root         string   // the GOROOT of the toolchain, once overlay has found it
 	modFile      string   // if not "", the go command reads and completes this file in place of go.mod
 	flags        []string // of the go command that compiles, once it runs
 }
@@ -167,7 +155,7 @@ func (b *builder) overlay() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("the go command does not run in %s: %w", b.dir, err)
 	}
-	b.program, b.env = tools.Program, append(b.env, tools.Env...)
+	b.program, b.root, b.env = tools.Program, tools.Root, append(b.env, tools.Env...)
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return "", &UnsupportedError{GoVersion, tools.Version}
 	}
@@ -216,7 +204,7 @@ func writeOnce(name string, content []byte) error {
 
 // link builds the program. The go command finds the last binary of the same source at its output, and leaves
 // it there if it is up to date.
-func (b *builder) link(replaced string) (*Binary, error) {
+func (b *builder) link(replaced string) (*program.Executable, error) {
 	s := b.source
 	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Child, s.Debug, s.Cover, s.CoverPackages, s.Runtime1)
 	if err != nil {
@@ -266,7 +254,10 @@ func (b *builder) link(replaced string) (*Binary, error) {
 	if err != nil {
 		return nil, err
 	}
-	binary := &Binary{Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1}
+	binary := &program.Executable{
+		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1,
+		Zones: filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
+	}
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {
 		return nil, err
 	}
@@ -274,7 +265,7 @@ func (b *builder) link(replaced string) (*Binary, error) {
 		err = b.writeScripts(binary)
 	}
 	if s.Cover && err == nil {
-		binary.Coverage, err = b.openCoverage(binary)
+		binary.CoverFolders, err = b.packageFolders()
 	}
 	return binary, errors.Join(err, os.Rename(output, last), b.readVersion(binary), b.findAssertions(binary))
 }
@@ -291,7 +282,7 @@ func (b *builder) covered() (string, error) {
 	return strings.Join(modules, ","), err
 }
 
-func (b *builder) openCoverage(binary *Binary) (*coverage.Program, error) {
+func (b *builder) packageFolders() (map[string]string, error) {
 	lines, err := b.list(false, "{{.ImportPath}} {{.Dir}}", "-deps", b.source.Package)
 	if err != nil {
 		return nil, err
@@ -301,7 +292,7 @@ func (b *builder) openCoverage(binary *Binary) (*coverage.Program, error) {
 		name, dir, _ := strings.Cut(line, " ")
 		folders[name] = dir
 	}
-	return coverage.Open(binary.Path, folders)
+	return folders, nil
 }
 
 func hashOfProgram(name string) (string, error) {

@@ -1,0 +1,20 @@
+// Package program describes a finished program. Package build makes one, and package native runs it.
+package program
+
+// Executable is a program for the simulator. It is plain data: a run needs only this value and the files that it names.
+// The bytes of the program do not depend on the folder or the user that builds it.
+type Executable struct {
+	Path     string // after a build, it is in the user's cache, which keeps it for some days
+	Hash     string // SHA-256 of the file, in hex
+	Zones    string // the path of the zoneinfo.zip of its Go toolchain
+	Runtime1 bool   // it has the overlay of older cases
+	// Module is the module under test. Its Version is "" if it is in a local folder.
+	Module, Version string
+	// CoverFolders has the source folder of each package, by import path. It is nil without coverage counters.
+	CoverFolders map[string]string
+	// Assertions has the names of those assertions of the Antithesis SDK that some run must reach.
+	Assertions []string
+}
+
+// Scripts returns the files with the first commands for gdb and for Delve. Only a debug build has them.
+func (e *Executable) Scripts() (gdb, delve string) { return e.Path + ".gdb", e.Path + ".dlv" }
