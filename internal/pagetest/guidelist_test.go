@@ -13,6 +13,8 @@ const (
 
 	repository = "git init -q && git config user.name reader && git config user.email reader@example.com\n"
 	commit     = "git add -A && git commit -q --no-gpg-sign -m change\n"
+	// fixedBug has a good tag, a commit with the bug, and its fix in the working tree.
+	fixedBug = starter + repository + commit + "git tag v1.2\n" + lostWrite + "git commit -qa --no-gpg-sign -m bug\n" + mend
 	// localHost lets the copy stand for git.example.com, and keeps its tag out of the user's module cache.
 	localHost = `root=$(git rev-parse --show-toplevel)
 		export GIT_ALLOW_PROTOCOL=file:https GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0="url.file://$root.insteadOf" GIT_CONFIG_VALUE_0=https://git.example.com/team/raftsim
@@ -37,14 +39,18 @@ var guides = map[string]guide{
 			"go test":      "cd docs/counter",
 		},
 	},
-	"failures/edits.md": {isShort: true, prepare: starter + lostWrite, exits: map[string]int{"replay": 1}},
-	"failures/from-failure-to-reason.md": {
-		prepare: starter + repository + commit + "git tag v1.2\n" + lostWrite + "git commit -qa --no-gpg-sign -m bug\n" + mend,
-		replace: []string{"simrun-out/FILE.seed", lostFile, "FILE", lostFile},
+	"failures/edits.md": {
+		prepare: fixedBug,
+		replace: []string{"FILE", lostFile},
 		exits:   map[string]int{"--measure": 1},
+	},
+	"failures/from-failure-to-reason.md": {
+		prepare: fixedBug,
+		replace: []string{"simrun-out/FILE.seed", lostFile, "FILE", lostFile},
 	},
 	"start/install.md": {
 		prepare: repository + commit + "git tag v1.0.0 && .ci/release v1.0.0 . linux/amd64",
+		replace: []string{"VERSION", "v1.0.0"},
 		before:  map[string]string{"go get": localHost, "=../raftsim": "cd docs/counter", "-replace raftsim/scenarios": "cd simrun-tool"},
 		leftOut: map[string]string{"docker run": "it needs a Docker engine and a terminal"},
 	},
@@ -54,7 +60,7 @@ var guides = map[string]guide{
 	"raft/paxos.md":                {replace: []string{"1-1000", "1-20"}},
 	"failures/regression-tests.md": {prepare: starter + lostWrite + mend},
 	"ci/release-gate.md":           {needs: "jq", prepare: starter, folder: "demo", replace: []string{"2000", "200"}},
-	"reference/seed-files.md": {
+	"start/upgrading.md": {
 		prepare: starter + `cp internal/servers/command/testdata/42a42530/{lost.seed,cluster.toml} demo && sed -i '/folder.Sync()/d' demo/sim/server/main.go`,
 		folder:  "demo",
 		exits:   map[string]int{"replay": 1},

@@ -77,6 +77,20 @@ func TestLinksOfTheRepository(t *testing.T) {
 	}
 }
 
+func TestIndexListsEachPage(t *testing.T) {
+	docs := os.DirFS("../../docs")
+	index, err := fs.ReadFile(docs, "README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pages, _ := fs.Glob(docs, "*/*.md") // the pattern is valid
+	for _, page := range pages {
+		if !strings.Contains(string(index), "]("+page+")") {
+			t.Errorf("docs/README.md has no link to %s", page)
+		}
+	}
+}
+
 func TestBrokenLinksAreFound(t *testing.T) {
 	got := brokenLinks(t, fstest.MapFS{
 		"a.go":      {Data: []byte("// See docs/a.md#etcds-raft and docs/b.md.")},

@@ -67,7 +67,7 @@ func leftOut(command string) string {
 		return native.Supported().Error()
 	case realServers && !strings.HasPrefix(runtime.Version(), "go1.26"):
 		return "the page shows the runs of servers that Go 1.26 has built"
-	case (etcd || strings.Contains(command, "--seeds 1-200")) && !sweep.Long():
+	case etcd && !sweep.Long():
 		return ".ci/nightly runs it"
 	}
 	return ""
