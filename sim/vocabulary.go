@@ -42,6 +42,8 @@ type Spec struct {
 	// Label is the name of a fault in reports, if users choose it by another name than Name. Words in
 	// brackets tell apart the purposes of one fault: "clock (jumps forward)".
 	Label string
+	// Unlisted keeps the purpose out of "simrun list faults". It is for lines that only keep the run of a stored case.
+	Unlisted bool
 }
 
 // ProcName gives names to a range of process ids: Prefix followed by id-Base.

@@ -185,9 +185,12 @@ var rooms = []room{
 		"internal/servers/grpcclient", "internal/servers/build",
 		"internal/servers/linux/files", "internal/servers/linux/system", "internal/servers/native", "internal/servers/requests", "internal/servers/workload", "scenarios",
 	}},
-	{name: "internal/servers/draw", floor: 6, below: 5, imports: []string{"internal/servers/clusterfile", "scenarios"}},
+	{name: "internal/servers/nemesis", floor: 6, below: 5, imports: []string{
+		"internal/servers/clusterfile", "internal/servers/linux/files", "internal/servers/linux/sockets", "internal/servers/native",
+		"internal/servers/workload", "scenarios",
+	}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/draw", "internal/servers/grpcclient", "internal/servers/build",
+		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/grpcclient", "internal/servers/build",
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
 	}},

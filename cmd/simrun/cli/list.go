@@ -157,6 +157,9 @@ func (a *app) listDisturbances() error {
 			return err
 		}
 		for _, spec := range v.Specs() {
+			if spec.Unlisted {
+				continue
+			}
 			d := ListedDisturbance{Name: spec.Name, Form: form(spec), Doc: spec.Doc, Kinds: spec.Kinds, Fault: spec.Fault, Scenario: s.Name}
 			users.add(d.Name, d.Form, s.Name)
 			if what := d.Name + d.Form + list(d.Kinds); !seen[what] {

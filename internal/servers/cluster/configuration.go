@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/network"
 	"raftsim/sim"
 )
@@ -78,10 +79,10 @@ func (s *System) Permits(p sim.Purpose) bool {
 	switch p {
 	case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
 		return slices.Contains(s.file.Survives, "messages")
-	case purposeUpgrade:
-		return permits(s.file, p) && s.file.Upgrades()
+	case nemesis.PurposeUpgrade:
+		return nemesis.Permits(s.file, p) && s.file.Upgrades()
 	}
-	return permits(s.file, p)
+	return nemesis.Permits(s.file, p)
 }
 
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields

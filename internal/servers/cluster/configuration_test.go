@@ -6,6 +6,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/network"
 	"raftsim/sim"
 )
@@ -81,7 +82,7 @@ func TestTheFormOfAFileIsNotItsConfiguration(t *testing.T) {
 func TestPermittedFaults(t *testing.T) {
 	all, kill := configured(t, "--faults=all"), configured(t, "--faults=kill")
 	for p, want := range map[sim.Purpose][2]bool{
-		faults.PurposeAimCrash: {true, true}, faults.PurposeClockStep: {true, false}, network.PurposeLost: {true, false}, purposeUpgrade: {false, false},
+		faults.PurposeAimCrash: {true, true}, faults.PurposeClockStep: {true, false}, network.PurposeLost: {true, false}, nemesis.PurposeUpgrade: {false, false},
 	} {
 		if got := [2]bool{all.Permits(p), kill.Permits(p)}; got != want {
 			t.Errorf("purpose %d: got %v, want %v", p, got, want)

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
@@ -19,7 +20,6 @@ import (
 
 // control is the state of a run with the line "control".
 type control struct {
-	on       bool
 	keptAt   sim.Time // the moment to which the disks go back
 	lostStep uint64   // in which they did, or 0
 }
@@ -28,20 +28,19 @@ type control struct {
 func (s *System) ControlCase() *scenarios.Case {
 	const pausesOfClients = 8 // so that each client writes after the moment to which the disks go back
 	f := s.file
-	c := makeCalm(f, 1)
+	c := nemesis.ControlCase(f, 1)
 	c.Scenario, c.Seed = "calm", 1
 	c.Options.Workload.Application = s.Name()
 	c.Options.Run.Window = f.Timeout + max(f.Timeout, pausesOfClients*f.Plan.Pause)
 	if f.Operator != nil { // it would meet members that the disks have forgotten
 		c.Options.Workload.Clients--
 	}
-	c.Overrides = append(c.Overrides, flagLine(purposeControl))
 	return c
 }
 
 // beginControl is for the beginning of the window.
 func (w *world) beginControl() error {
-	if !w.control.on || !w.window.formed() {
+	if !w.switches.Control || !w.window.formed() {
 		return nil
 	}
 	err := w.stage.RunUntil(min(w.stage.Kernel.Now().Add(w.file.Timeout), sim.Time(w.config.Window)-1))

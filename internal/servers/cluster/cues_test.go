@@ -12,6 +12,7 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -33,7 +34,7 @@ func drawnStall(t *testing.T) uint32 {
 			t.Fatal(err)
 		}
 		r := trial{res, rec}
-		early := r.Fates[purposeEarly].Departed > 0
+		early := r.Fates[purposeNamed("early")].Departed > 0
 		for _, e := range r.events("n1", kindGoroutine, "") {
 			if !early && !slices.ContainsFunc(rec.Events, func(a record.Event) bool { return a.Kind == kind.Completed && a.At <= e.At }) {
 				t.Errorf("seed %d: %s, before the first answer", seed+1, e.Text)
@@ -53,7 +54,9 @@ func drawnStall(t *testing.T) uint32 {
 	return 0
 }
 
-func cueNumber(words ...string) uint32 { return ordinalOf(hashOf(hashStart, strings.Join(words, ""))) }
+func cueNumber(words ...string) uint32 {
+	return nemesis.OrdinalOf(nemesis.HashOf(nemesis.HashStart, strings.Join(words, "")))
+}
 
 func TestStalls(t *testing.T) {
 	s, place := systemOf(t, "locks"), drawnStall(t)
@@ -84,7 +87,7 @@ func TestStalls(t *testing.T) {
 		t.Errorf("the kill at the milestone comes at %v", at)
 	}
 	r = play(t, s, stall, fmt.Sprintf("aimed n1 stall #%d = at 0s for 100ms term itself after 0s", place))
-	if count := r.Fates[purposeTermAt].Departed; count != 1 {
+	if count := r.Fates[nemesis.PurposeTermAt].Departed; count != 1 {
 		t.Errorf("a SIGTERM at a cue counts %d times", count)
 	}
 }
@@ -141,8 +144,8 @@ func TestFaultsAimAtRecoveries(t *testing.T) {
 		fault string
 		at    time.Duration
 	}{
-		recoveryStart: {"crash-at n1 #0 = at 500ms for 100ms", 600 * ms}, recoveryReady: {"crash-at n1 #0 = at 500ms for 100ms", 900 * ms},
-		recoveryResume: {"pause n1 #0 = at 500ms for 100ms", 600 * ms}, recoveryHeal: {"isolate n1 #0 = at 500ms for 100ms both", 600 * ms},
+		nemesis.RecoveryStart: {"crash-at n1 #0 = at 500ms for 100ms", 600 * ms}, nemesis.RecoveryReady: {"crash-at n1 #0 = at 500ms for 100ms", 900 * ms},
+		nemesis.RecoveryResume: {"pause n1 #0 = at 500ms for 100ms", 600 * ms}, nemesis.RecoveryHeal: {"isolate n1 #0 = at 500ms for 100ms both", 600 * ms},
 	} {
 		r := play(t, s, first.fault, fmt.Sprintf("aimed n1 recovery #%d = at 0s for 100ms kill others after 0s", step))
 		if at := r.restartOf(t, "n2") - 100*ms; at < first.at || at > first.at+50*ms {
@@ -165,24 +168,6 @@ func TestTemplatesOfLogLines(t *testing.T) {
 	}
 }
 
-func TestValuesOfStallsAndAims(t *testing.T) {
-	for format, texts := range map[sim.ValueFormat]map[string]bool{
-		stallFormat{}: {"at 1s for 2ms": true, "at 0s for 2ms times 1000": true, "calm": true, "at 1s for 2ms times 1": false, "at 1s for 2ms times 1001": false, "calm times 2": false, "3": false},
-		resetFormat{}: {"at 0s half": true, "calm": true, "at 1s": false, "at -1s servers": false},
-		aimFormat{}: {
-			"at 0s for 1s kill itself after 0s": true, "at 1s for 1s stall all after 24h0m0s": true, "calm": true,
-			"at 0s for 1s kill itself after -1s": false, "at 0s for 1s burn itself after 0s": false, "at 0s for 1s kill n2 after 0s": false, "at 0s for 1s kill": false,
-		},
-	} {
-		for text, legal := range texts {
-			v, err := format.Parse(text)
-			if again := string(format.Append(nil, v)); legal && (err != nil || again != text) || !legal && (err == nil || !strings.Contains(err.Error(), format.Form())) {
-				t.Errorf("%q: %q, %v", text, again, err)
-			}
-		}
-	}
-}
-
 // A reset ends the connection on which a client waits for its answer.
 func TestResets(t *testing.T) {
 	s := systemOf(t, "")
@@ -193,4 +178,9 @@ func TestResets(t *testing.T) {
 			t.Errorf("%s: the client gets a reset: %v", which, got)
 		}
 	}
+}
+
+func purposeNamed(name string) sim.Purpose {
+	all := nemesis.Specs()
+	return all[slices.IndexFunc(all, func(s sim.Spec) bool { return s.Name == name })].Purpose
 }

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
@@ -35,7 +36,7 @@ func (s *System) StopAt(place string) (*Stop, error) {
 	if err != nil || at < 0 {
 		return nil, fmt.Errorf("%q must be a process and a virtual time, like n2@1.5s", place)
 	}
-	ids := serverIDs(slices.Max(s.file.ServerCounts()))
+	ids := nemesis.ServerIDs(slices.Max(s.file.ServerCounts()))
 	for i := range s.file.Clients {
 		ids = append(ids, stage.ClientBase+sim.ProcID(i+1))
 	}

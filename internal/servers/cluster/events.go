@@ -68,7 +68,7 @@ type state struct {
 // noteStates writes the states that have changed.
 func (w *world) noteStates() {
 	for _, n := range w.servers() {
-		s := state{"up", w.leader == n.Proc}
+		s := state{"up", w.Leader() == n.Proc}
 		if n.role.LeadsUntil != "" {
 			s.leads = n.up() && n.life.leads
 		}
@@ -185,12 +185,12 @@ func (n *node) noteLeader(l *life, line []byte) {
 	w, until := n.world, n.role.LeadsUntil
 	switch {
 	case clusterfile.LineHas(line, l.leadsLog):
-		news := w.leader != n.Proc
+		news := w.Leader() != n.Proc
 		if news || !l.leads {
 			w.note(n.Proc, kindLed, "leads", "mark", 1)
 		}
 		if l.leads = true; news {
-			w.leader = n.Proc
+			w.nemesis.Leads(n.Proc)
 			w.countLeader(n.Proc)
 			w.led()
 		}

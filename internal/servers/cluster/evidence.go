@@ -9,8 +9,8 @@ import (
 	"raftsim/internal/evidence"
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -26,7 +26,7 @@ func (w *world) evidence() evidence.Counts {
 	}
 	begun := w.struckFamilies()
 	for i, count := range w.felt() {
-		name, struck := allFamilies[i].name, formed && count > w.struckBefore[i]
+		name, struck := nemesis.Families[i].Name, formed && count > w.struckBefore[i]
 		if struck || c.WithFaults > 0 && slices.Contains(w.file.Survives, name) && obstacle(w.file, name) == "" {
 			c.Faults.Add(name, evidence.One(struck))
 		}
@@ -43,8 +43,8 @@ func (w *world) evidence() evidence.Counts {
 		c.Disturbed, c.UnreadEnds = evidence.One(w.faultsSoFar() > 0), w.workload.UnreadEnds()
 	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
-	if permits(w.file, faults.PurposePowerAt) {
-		c.DiskCalls = w.diskCalls
+	if nemesis.Permits(w.file, faults.PurposePowerAt) {
+		c.DiskCalls = w.nemesis.CrashPoints()
 	}
 	w.workload.AddEvidence(&c)
 	for _, name := range []string{requests.TransferLeader, requests.TakeSnapshot} {
@@ -61,14 +61,12 @@ func obstacle(f *clusterfile.File, family string) string {
 	switch {
 	case family == "upgrade" && !f.Upgrades():
 		return "needs the key upgrade or " + clusterfile.FlagUpgrade
-	case family == "torn" && !permits(f, faults.PurposePowerAt):
+	case family == "torn" && !nemesis.Permits(f, faults.PurposePowerAt):
 		return "needs the fault power"
 	case family == "rot" && slices.Max(f.ServerCounts()) < fewestForRot:
 		return fmt.Sprintf("needs at least %d servers", fewestForRot)
-	case family == "aimed":
-		if _, some := drawBlow(f, new(sim.Words), draw.NoFocus); !some {
-			return "needs a fault that it can aim, such as kill"
-		}
+	case family == "aimed" && !nemesis.CanAim(f):
+		return "needs a fault that it can aim, such as kill"
 	}
 	return ""
 }

@@ -22,7 +22,7 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
-	"raftsim/internal/servers/workload"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -42,59 +42,56 @@ func (w *world) Disturb(d sim.Disturbance) {
 
 func (w *world) strike(d sim.Disturbance) {
 	w.disturbed[d.Key.Purpose()]++
+	w.nemesis.Injected(d)
 	switch down := time.Duration(d.Value.For); d.Key.Purpose() {
-	case purposeGoroutine: // it has begun in the turn of the server
-	case purposeAimed, purposeAtSend:
+	case nemesis.PurposeGoroutine: // it has begun in the turn of the server
+	case nemesis.PurposeAimed, nemesis.PurposeAtSend:
 		w.strikeAimed(d)
-	case purposeTermAt:
+	case nemesis.PurposeTermAt:
 		n := w.node(d.Key.Subject().A)
 		n.terminate(down)
 		n.setAlarm()
-	case purposeReset:
+	case nemesis.PurposeReset:
 		w.node(d.Key.Subject().A).reset(d.Value.N)
-	case purposeWallStep:
+	case nemesis.PurposeWallStep:
 		w.node(d.Key.Subject().A).booted += d.Value.N
-	case purposeUpgrade:
+	case nemesis.PurposeUpgrade:
 		w.rolling.active, w.rolling.down, w.rolling.build = true, down, 0
-		if d.Value.N == upgradeForward {
+		if d.Value.N == nemesis.UpgradeForward {
 			w.rolling.build = 1
 		}
 		w.roll()
-	case faults.PurposePause, faults.PurposeSuspend, faults.PurposeIsolate, faults.PurposeStall, faults.PurposeCrashAt, faults.PurposePowerAt:
-		w.returns = append(w.returns, workload.Turn{At: w.stage.Kernel.Now().Add(down), Server: d.Key.Subject().A})
-		fallthrough
 	default:
 		w.stage.Engine.Disturb(d)
 	}
 }
 
-// nextTurn implements workload.Config.NextTurn.
-func (w *world) nextTurn() workload.Turn {
-	k := &w.stage.Kernel
-	next := workload.Turn{At: k.NextDisturbance()}
-	if s := w.sends.waiting; len(s) > 0 && sim.Time(s[0].Value.At) > k.Now() {
-		next.At = min(next.At, sim.Time(s[0].Value.At))
-	}
-	w.returns = slices.DeleteFunc(w.returns, func(t workload.Turn) bool { return t.At <= k.Now() })
-	for _, t := range w.returns {
-		if t.At < next.At {
-			next = t
+// strikeAimed injects an aimed fault at each of its targets.
+func (w *world) strikeAimed(aimed sim.Disturbance) {
+	for _, d := range w.nemesis.Resolve(aimed) {
+		p := d.Key.Purpose()
+		if p == faults.PurposePause && d.Value.N == nemesis.Frozen {
+			w.node(d.Key.Subject().A).freeze(d.Value)
+			d.Value.N = 0
 		}
+		if !faults.Counted(p) {
+			w.counts.aimed = append(w.counts.aimed, p)
+		}
+		w.strike(d)
 	}
-	return next
 }
 
 // The methods below implement faults.World, together with stage.Links and faults.Basic.
 
 func (w *world) Up(id sim.ProcID) bool { return w.node(id).up() }
 
-func (w *world) Leader() sim.ProcID { return w.leader }
+func (w *world) Leader() sim.ProcID { return w.nemesis.Leader() }
 
 func (w *world) Members() (voters, learners faults.Side) { return w.members(), 0 }
 
 func (w *world) Unblock(from, to sim.ProcID) {
 	w.Links.Unblock(from, to)
-	w.node(to).recovers(recoveryHeal)
+	w.node(to).recovers(nemesis.RecoveryHeal)
 }
 
 func (w *world) Crash(id sim.ProcID, down time.Duration) { w.node(id).kill(stage.Crashed, down) }
@@ -112,7 +109,7 @@ func (w *world) Resume(id sim.ProcID) {
 	n := w.node(id)
 	if n.held--; n.held == 0 {
 		w.note(id, kind.Resumed, "goes on")
-		n.recovers(recoveryResume)
+		n.recovers(nemesis.RecoveryResume)
 		n.wake()
 	}
 }
@@ -153,7 +150,7 @@ func (w *world) FailReads(id sim.ProcID, what faults.ReadErrors, length time.Dur
 }
 
 // survives lets a fault strike a server at a moment, and reports whether its process goes on.
-func (n *node) survives(m moment) bool {
+func (n *node) survives(m nemesis.Moment) bool {
 	w := n.world
 	if !n.up() || n.isClient() || w.stopped || n.Death != stage.Alive {
 		return true // what a dying process has stored in mapped files reaches them
@@ -165,14 +162,11 @@ func (n *node) survives(m moment) bool {
 		}
 		return false
 	}
-	if m == moment(files.OpSync) {
-		n.atSync()
+	if m == nemesis.Moment(files.OpSync) {
+		w.queue(w.nemesis.SyncBegins(n.Proc))
 	}
-	if fates := &w.stage.Fates; fates.Active(purposeTerm) {
-		key := w.terms.Next(1, sim.Subject{A: n.Proc, Kind: uint8(m), Epoch: n.lives}).WithPurpose(purposeTerm)
-		if v := fates.Ask(key, w.stage.Kernel.Now(), 0); !v.Calm() {
-			n.terminate(time.Duration(v.For))
-		}
+	if down, yes := w.nemesis.Terminates(n.Proc, n.lives, m); yes {
+		n.terminate(down)
 	}
 	return true
 }
@@ -233,4 +227,21 @@ func (w *world) roll() {
 
 func buildWords(build int) string {
 	return [...]string{"its first build", "the build of the upgrade"}[build]
+}
+
+// reset ends connections of a machine. A suspended one notices nothing.
+func (n *node) reset(which int64) {
+	if n.Paused() {
+		return
+	}
+	second := true
+	n.sockets.Reset(func(peer sim.ProcID) bool {
+		second = !second
+		chosen := which == nemesis.ResetHalf && second || which == nemesis.ResetServers && peer < stage.ClientBase || which == nemesis.ResetClients && peer > stage.ClientBase
+		if chosen {
+			n.world.counts.resets++
+		}
+		return chosen
+	})
+	n.setAlarm()
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -42,10 +43,10 @@ func TestSeedsDrawServersAndKeys(t *testing.T) {
 	f := mustParse(t, sample(t))
 	var servers, keys [6]int
 	for seed := range uint64(300) {
-		o := makeMixed(f, seed).Options
+		o := nemesis.MixedCase(f, seed).Options
 		servers[o.Cluster.Nodes]++
 		keys[o.Workload.Keys]++
-		if calm := makeCalm(f, seed).Options.Cluster.Nodes; calm != 3 {
+		if calm := nemesis.CalmCase(f, seed).Options.Cluster.Nodes; calm != 3 {
 			t.Fatalf("calm has %d servers", calm)
 		}
 	}

@@ -12,21 +12,13 @@ import (
 // latestClock is small, so that the times in logs stay those of the run.
 const latestClock = time.Millisecond
 
-func drawnClockSpec() sim.Spec {
-	return sim.Spec{
-		Purpose: purposeDrawnClock, Name: "drawn-clock", Class: sim.ClassTiming, Value: sim.FlagFormat{},
-		Doc:   "the schedule of the first process sets all wall clocks forward by less than 1ms",
-		Words: func(*sim.Vocabulary, sim.Disturbance) string { return "the wall clocks begin at a drawn nanosecond" },
-	}
-}
-
 // setClocks takes the schedule of each process before it starts.
 func (w *world) setClocks(schedule int64) {
 	if w.clocksAreSet {
 		return
 	}
 	w.clocksAreSet = true
-	if !w.askFlag(purposeDrawnClock) {
+	if !w.switches.DrawnClock {
 		return
 	}
 	words := sim.KnobWords(uint64(schedule), "clock")

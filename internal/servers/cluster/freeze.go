@@ -6,12 +6,10 @@ package cluster
 import (
 	"time"
 
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
-
-// frozen is blow.n of the pause that is a freeze.
-const frozen = 1
 
 // freeze is the last freeze of a node. Each link delivers its packets in their order, after a lag of its own.
 type freeze struct {
@@ -22,7 +20,7 @@ type freeze struct {
 // freeze takes its random numbers from the length, so that a case without noise has the same.
 func (n *node) freeze(v sim.Value) {
 	words := sim.KnobWords(uint64(v.For), "freeze")
-	n.frozen = freeze{sim.Time(v.At), sim.Time(min(v.At+v.For, int64(n.world.config.Window))), logBelow(&words, int64(n.world.config.Faults.Timeout/100), 3)}
+	n.frozen = freeze{sim.Time(v.At), sim.Time(min(v.At+v.For, int64(n.world.config.Window))), nemesis.LogBelow(&words, int64(n.world.config.Faults.Timeout/100), 3)}
 }
 
 // holdsBack lets a packet arrive after the freeze, and reports whether it did.

@@ -11,7 +11,7 @@ import (
 // addInspector returns nil if the run has no inspections.
 func (w *world) addInspector() *workload.Inspection {
 	r := w.file.Inspector()
-	if r == nil || !w.askFlag(purposeInspections) {
+	if !w.switches.Inspections {
 		return nil
 	}
 	w.addNode(workload.Inspector)

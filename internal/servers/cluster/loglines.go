@@ -6,6 +6,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
+
+	"raftsim/internal/servers/nemesis"
 )
 
 // readable returns a line of a log as the record has it. A line of JSON with a message, as zap and slog
@@ -86,24 +88,15 @@ func (n *node) logged(l *life, line []byte) {
 	hash := hashOfLine(line)
 	n.noteKindOfLine(l, hash)
 	n.noteFirstLine(l, line, hash)
-	n.cue(cueLog, hash, 0, func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) })
+	words := func() string { return string(bytes.Join(slices.Collect(template(line)), []byte(" "))) }
+	n.world.queue(n.world.nemesis.Logged(n.Proc, hash, words))
 }
 
 // hashOfLine returns the hash of the template of a line.
 func hashOfLine(line []byte) uint64 {
-	hash := uint64(hashStart)
+	hash := uint64(nemesis.HashStart)
 	for word := range template(line) {
-		hash = hashOf(hash, word)
-	}
-	return hash
-}
-
-const hashStart = 14695981039346656037
-
-// hashOf adds a text to a hash (FNV-1a).
-func hashOf[Text string | []byte](hash uint64, text Text) uint64 {
-	for i := range len(text) {
-		hash = (hash ^ uint64(text[i])) * 1099511628211
+		hash = nemesis.HashOf(hash, word)
 	}
 	return hash
 }

@@ -7,7 +7,6 @@ import (
 	"raftsim/internal/servers/linux/system"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
-	"raftsim/sim"
 )
 
 // install writes the files that the machine has before the run.
@@ -31,7 +30,7 @@ func (n *node) put(all []system.File) {
 
 // hidesKernel is a native.Config.HidesKernel. Each seed has routes, /proc and /sys. A server that finds them draws other
 // random numbers, so a stored case from before these keeps its run without them.
-func (w *world) hidesKernel() bool { return !w.askOnce(&w.kernelFiles, purposeKernelFiles) }
+func (w *world) hidesKernel() bool { return !w.switches.KernelFiles() }
 
 // reboot follows a power loss. It empties the folders that are in memory.
 func (n *node) reboot() {
@@ -46,16 +45,8 @@ func (n *node) reboot() {
 // lastBoot is a native.Config.LastBoot. Each seed has the line new-boot. Many servers read the uptime for their metrics,
 // so a stored case without that line keeps the first boot, and its run.
 func (n *node) lastBoot() native.Boot {
-	if n.boot.Number == 0 || !n.world.askOnce(&n.world.newBoot, purposeNewBoot) {
+	if n.boot.Number == 0 || !n.world.switches.NewBoot() {
 		return native.Boot{}
 	}
 	return n.boot
-}
-
-// askOnce reports whether the run has a line. It asks the fates only if answer is still nil.
-func (w *world) askOnce(answer **sim.Value, p sim.Purpose) bool {
-	if *answer == nil {
-		*answer = new(w.stage.Fates.Ask(sim.MakeKey(p, sim.Subject{}), 0, 0))
-	}
-	return !(*answer).Calm()
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"raftsim/faults"
-	"raftsim/internal/servers/draw"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -20,7 +20,7 @@ func TestMajoritiesShareOneServer(t *testing.T) {
 		for seed := uint64(1); len(seen) < 5; seed++ {
 			if seed == 400 {
 				t.Fatalf("%s servers: the rounds have only the purposes %v", servers, seen)
-			} else if draw.Of(s.file, seed, draw.WayOf(s.file, seed)).Focus != draw.FocusMajorities {
+			} else if nemesis.Of(s.file, seed, nemesis.WayOf(s.file, seed)).Focus != nemesis.FocusMajorities {
 				continue
 			}
 			c, err := cat.Case("mixed", seed)

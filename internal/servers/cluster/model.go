@@ -58,4 +58,6 @@ func noteOnModel(found checker.Violation, onExt4 []checker.Violation, decided bo
 }
 
 // Words implements scenarios.Wording.
-func (w *world) Words(d sim.Disturbance) string { return cmp.Or(w.cueWords(d), w.workload.Words(d)) }
+func (w *world) Words(d sim.Disturbance) string {
+	return cmp.Or(w.nemesis.Words(d), w.workload.Words(d))
+}

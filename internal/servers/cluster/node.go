@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/internal/servers/linux/system"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -99,7 +100,7 @@ func (w *world) addNode(id sim.ProcID) {
 	n := &node{world: w, role: w.file.RoleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: w.file.Date - uptime + int64(id)*apart}
 	n.Machine.Reset(&w.stage, id, w.config.Disk)
 	n.files = files.New(files.Config{
-		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(moment(op)) },
+		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
@@ -191,8 +192,9 @@ func (n *node) start() {
 		return
 	}
 	l.process, n.life = process, l
-	if process.Watch(w.cues.watching && w.hasPlaces); n.lives > 1 {
-		n.recovers(recoveryStart)
+	process.Watch(w.nemesis.Active() && w.switches.Places)
+	if n.lives > 1 {
+		n.recovers(nemesis.RecoveryStart)
 	}
 }
 
@@ -209,9 +211,9 @@ const serverPatience = 5 * time.Second
 func (n *node) processConfig(l *life) native.Config {
 	w, name := n.world, stage.NameOf(n.Proc)
 	// Each life has other random numbers, also in a calm world. Equal election timeouts would never end.
-	schedule := n.ask(purposeSchedule)
+	schedule := n.ask(nemesis.PurposeSchedule)
 	w.setClocks(schedule)
-	random := sim.KeyedWords(uint64(schedule), sim.MakeKey(purposeSchedule, sim.Subject{A: n.Proc, Epoch: n.lives}))
+	random := sim.KeyedWords(uint64(schedule), sim.MakeKey(nemesis.PurposeSchedule, sim.Subject{A: n.Proc, Epoch: n.lives}))
 	c := native.Config{
 		Args: []string{path.Join("/usr/bin", n.role.Name)}, Dir: "/data", Hostname: name, Seed: random.Next(), Shuffle: schedule != 0,
 		Files: n.files, Sockets: n.sockets, Digest: w.stage.Kernel.Digest(), Patience: w.system.patience,
@@ -224,7 +226,7 @@ func (n *node) processConfig(l *life) native.Config {
 		Phase:       time.Duration(n.Proc) * phasesApart % time.Microsecond,
 	}
 	// Libraries seed random numbers with the process id. So a stored case without this line keeps the id, and its run.
-	if n.lives > 1 && !n.runsSteps() && n.ask(purposeNewID) != 0 {
+	if n.lives > 1 && !n.runsSteps() && w.switches.NewID(n.Proc, n.lives, w.stage.Kernel.Now()) {
 		c.Restarts = n.lives - 1
 	}
 	arguments := n.role.Args
@@ -310,7 +312,7 @@ func (n *node) checkReady() {
 	l.ready, n.wasReady = true, true
 	n.world.unsettle(0)
 	if n.lives > 1 {
-		n.recovers(recoveryReady)
+		n.recovers(nemesis.RecoveryReady)
 	}
 	if r.ReadyLog != "" || r.ReadyPort != 0 {
 		n.world.note(n.Proc, kindReady, "is ready", "mark", -1)
@@ -363,9 +365,7 @@ func (n *node) bury() {
 		n.reboot()
 	}
 	w.unsettle(0)
-	if w.leader == n.Proc {
-		w.leader = 0
-	}
+	w.nemesis.Stopped(n.Proc)
 	if w.faultsEnded {
 		n.Downtime = min(n.Downtime, w.file.Timeout)
 	}

@@ -37,7 +37,8 @@ func (r rules) EndFaults() {
 	r.unsettle(0)
 	r.faultsEnded, r.rolling.active = true, false
 	r.tell(0, "all faults end")
-	r.watch(false)
+	r.nemesis.End()
+	r.watchPlaces(false)
 	r.stage.EndFaults()
 	for _, n := range r.servers() {
 		n.Disk.Full(0, 0)
@@ -105,12 +106,12 @@ func (n *node) isLate() bool { return n.begun && !(n.up() && n.life.ready) && !n
 // hasJustStarted reports whether the run must give a server the rest of its first timeout, in which it may still crash.
 func (n *node) hasJustStarted() bool {
 	w := n.world
-	return w.draw.Triggers && n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.Timeout)
+	return w.switches.Triggers && n.up() && w.stage.Kernel.Now() < n.life.began.Add(w.file.Timeout)
 }
 
 // endIfDone ends a run that has met all demands, without waiting for the next look.
 func (w *world) endIfDone() {
-	if !w.faultsEnded || !w.draw.Triggers || w.closing || !w.workload.Done() {
+	if !w.faultsEnded || !w.switches.Triggers || w.closing || !w.workload.Done() {
 		return
 	}
 	waits := slices.ContainsFunc(w.servers(), func(n *node) bool {
@@ -140,7 +141,7 @@ func (w *world) endEarly() {
 	if !w.config.EarlyEnd || w.closing || len(found) == 0 {
 		return
 	}
-	busy := w.draw.Triggers && slices.ContainsFunc(w.servers(), func(n *node) bool { return n.worked > w.file.Work/busyPart })
+	busy := w.switches.Triggers && slices.ContainsFunc(w.servers(), func(n *node) bool { return n.worked > w.file.Work/busyPart })
 	if busy || w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.Timeout) {
 		w.endedEarly = true
 		w.finish()

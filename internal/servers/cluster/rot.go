@@ -2,25 +2,14 @@ package cluster
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"raftsim/faults"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
 // kindDamaged is the event of a damaged file. Values: path.
 const kindDamaged = "damaged"
-
-// damageWords leaves the file to the event kindDamaged, because the case has only its number.
-func damageWords(_ *sim.Vocabulary, d sim.Disturbance) string {
-	server := stage.NameOf(d.Key.Subject().A)
-	if d.Value.For > 0 {
-		return fmt.Sprintf("%s loses power, and is back with a damaged disk after %s", server, lengthOf(d))
-	}
-	return fmt.Sprintf("the disk of %s is damaged", server)
-}
 
 // Damage implements faults.World.
 func (w *world) Damage(id sim.ProcID, what faults.Damage) bool {

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -42,10 +43,7 @@ func (s *System) prepare(c *scenarios.Case) (string, error) {
 }
 
 func carryOver(r *scenarios.Runner, c *scenarios.Case) (*scenarios.Case, error) {
-	return native.CarryOver(r, c, func(k sim.Key) bool {
-		kind := cue(k.Subject().Kind)
-		return k.Purpose() == purposeGoroutine || k.Purpose() == purposeAimed && (kind == cueStall || kind == cueStallEnd)
-	})
+	return native.CarryOver(r, c, nemesis.NamesPlace)
 }
 
 // rename tells a native.Renaming of the stall at a place, and of the faults that are aimed at it.
@@ -60,7 +58,7 @@ func (w *world) rename(stall sim.Key, old *native.Place) {
 		if place == nil || at.A != stall.Subject().A || at.Ordinal != stall.Subject().Ordinal {
 			continue
 		}
-		line := sim.Disturbance{Key: d.Key.WithOrdinal(ordinalOf(place.ID)), Value: d.Value}
+		line := sim.Disturbance{Key: d.Key.WithOrdinal(nemesis.OrdinalOf(place.ID)), Value: d.Value}
 		if d.Key == stall {
 			line.Value.Text = place.Name
 		}
@@ -70,7 +68,7 @@ func (w *world) rename(stall sim.Key, old *native.Place) {
 
 // lacks is a scenarios.Description.Lacks.
 func (s *System) lacks(d sim.Disturbance) (function string) {
-	if d.Key.Purpose() != purposeGoroutine {
+	if d.Key.Purpose() != nemesis.PurposeGoroutine {
 		return ""
 	}
 	for _, r := range s.file.Roles {

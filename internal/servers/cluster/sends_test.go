@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/kind"
-	"raftsim/internal/servers/draw"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -47,10 +47,10 @@ func TestFreezeDelaysThePast(t *testing.T) {
 func TestFocusOfAProfile(t *testing.T) {
 	s := systemOf(t, "locks")
 	cat := catalogueOf(t, s)
-	for focus, words := range map[draw.Focus]string{draw.FocusPlaces: "is about to go on in", draw.FocusLog: "logs a line like", draw.FocusLeader: "has sent data", draw.FocusRequests: "a client asks"} {
+	for focus, words := range map[nemesis.Focus]string{nemesis.FocusPlaces: "is about to go on in", nemesis.FocusLog: "logs a line like", nemesis.FocusLeader: "has sent data", nemesis.FocusRequests: "a client asks"} {
 		found := 0
 		for seed, runs := uint64(1), 0; runs < 80 && found == 0; seed++ {
-			if draw.Of(s.file, seed, draw.WayOf(s.file, seed)).Focus != focus {
+			if nemesis.Of(s.file, seed, nemesis.WayOf(s.file, seed)).Focus != focus {
 				continue
 			}
 			runs++
@@ -70,7 +70,7 @@ func TestFocusOfAProfile(t *testing.T) {
 	}
 	few := systemOf(t, "", "#faults", "survives = ['power']")
 	for seed := range uint64(50) {
-		if draw.Of(few.file, seed, draw.WayOf(few.file, seed)).Focus != draw.NoFocus {
+		if nemesis.Of(few.file, seed, nemesis.WayOf(few.file, seed)).Focus != nemesis.NoFocus {
 			t.Fatalf("seed %d has a focus, but the file permits no aimed faults", seed)
 		}
 	}

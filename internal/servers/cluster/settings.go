@@ -6,6 +6,7 @@ import (
 	"math/bits"
 
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
 )
 
@@ -27,7 +28,7 @@ func drawDistance(s clusterfile.Setting, w *sim.Words) sim.Value {
 // settingSpec declares the disturbance of the settings.
 func settingSpec(settings []clusterfile.Setting) sim.Spec {
 	spec := sim.Spec{
-		Purpose: purposeSetting, Name: "setting", Class: sim.ClassSetting, Fields: sim.FieldKind, Value: sim.CountFormat{},
+		Purpose: nemesis.PurposeSetting, Name: "setting", Class: sim.ClassSetting, Fields: sim.FieldKind, Value: sim.CountFormat{},
 		Doc: "a setting of cluster.toml is this many steps from its first or lowest value",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			s := settings[d.Key.Subject().Kind]
@@ -48,8 +49,7 @@ func settingSpec(settings []clusterfile.Setting) sim.Spec {
 func (w *world) drawSettings() {
 	w.values = w.values[:0]
 	for i, s := range w.file.Settings {
-		w.drawing = i
-		value := s.Value(w.stage.Fates.Ask(sim.MakeKey(purposeSetting, sim.Subject{Kind: uint8(i)}), 0, 0).N)
+		value := s.Value(w.stage.Fates.Ask(sim.MakeKey(nemesis.PurposeSetting, sim.Subject{Kind: uint8(i)}), 0, 0).N)
 		w.values = append(w.values, value)
 		w.note(0, kindSetting, fmt.Sprintf("the setting %s is %s", s.Name, value), "name", s.Name, "value", value, "mark", -1,
 			"key", "setting "+s.Word(), "default", value == s.Value(0))

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"raftsim/internal/kind"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
@@ -38,7 +39,7 @@ func TestSimplerFaults(t *testing.T) {
 		cat, c := listedCase(t, s, fault)
 		v, _ := cat.Vocabulary(c.Scenario)
 		var got []string
-		for _, d := range simplerFaults(c, c.Overrides[0], sim.Time(1200e6)) {
+		for _, d := range nemesis.SimplerFaults(c, c.Overrides[0], sim.Time(1200e6)) {
 			got = append(got, v.Line(d))
 		}
 		if diff := cmp.Diff(want, got); diff != "" {

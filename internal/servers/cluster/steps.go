@@ -265,7 +265,7 @@ func (w *world) endAttempt(err error, d doubt) {
 		n.checkReady()
 	}
 	w.startWaiting()
-	if w.window.early && !w.window.waits && w.isSetUp() {
+	if w.switches.Early && !w.window.waits && w.isSetUp() {
 		w.beginFaults()
 	}
 }

@@ -4,31 +4,27 @@ import (
 	"slices"
 
 	"raftsim/faults"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/sim"
 	"raftsim/sim/disk"
 )
 
 // struckCounts has the number of faults of each family that have struck, in the order of families.
-type struckCounts [familyCount]uint64
-
-const familyCount = 18
-
-// allFamilies saves their allocation at each operation.
-var allFamilies = [familyCount]family(families())
+type struckCounts [len(nemesis.Families)]uint64
 
 // struck counts the faults so far. The fates count a timed one long before its time.
 func (w *world) struck() (counts struckCounts) {
 	packets, timed := w.stage.Network.Stats(), w.stage.Engine.Counts()
-	for i := range allFamilies {
-		f := &allFamilies[i]
-		if f.name == "messages" {
+	for i := range nemesis.Families {
+		f := &nemesis.Families[i]
+		if f.Name == "messages" {
 			counts[i] = packets.Lost + packets.Doubled + packets.Late
 		}
-		for _, p := range f.purposes {
-			switch {
+		for _, part := range f.Parts {
+			switch p := part.Purpose; {
 			case !w.stage.Vocabulary.Spec(p).Timed:
 				counts[i] += w.stage.Fates.Counts(p).Departed
-			case p == purposeReset:
+			case p == nemesis.PurposeReset:
 				counts[i] += w.counts.resets
 			case faults.Counted(p):
 				counts[i] += timed.Of(p)
@@ -47,8 +43,8 @@ func (w *world) felt() struckCounts {
 		disks.Add(new(n.Disk.Stats()))
 	}
 	counts, packets := w.struck(), w.stage.Network.Stats()
-	for i := range allFamilies {
-		switch allFamilies[i].name {
+	for i := range nemesis.Families {
+		switch nemesis.Families[i].Name {
 		case "partition":
 			counts[i] = packets.CutAtSend + packets.CutAtArrival + packets.Held + packets.Detained
 		case "slow-disk":
@@ -67,7 +63,7 @@ func (w *world) felt() struckCounts {
 // faultsSoFar implements workload.Config.Struck. An aimed fault counts as what it does.
 func (w *world) faultsSoFar() (sum uint64) {
 	for i, count := range w.felt() {
-		if allFamilies[i].name != "aimed" {
+		if nemesis.Families[i].Name != "aimed" {
 			sum += count
 		}
 	}
@@ -77,9 +73,23 @@ func (w *world) faultsSoFar() (sum uint64) {
 // struckFamilies returns the names of the families of faults that have had their time so far, with or without an effect.
 func (w *world) struckFamilies() (names []string) {
 	for i, count := range w.struck() {
-		if f := &allFamilies[i]; count > 0 || slices.ContainsFunc(f.purposes, func(p sim.Purpose) bool { return w.disturbed[p] > 0 }) {
-			names = append(names, f.name)
+		if f := &nemesis.Families[i]; count > 0 || slices.ContainsFunc(f.Parts, func(p nemesis.Part) bool { return w.disturbed[p.Purpose] > 0 }) {
+			names = append(names, f.Name)
 		}
 	}
 	return names
+}
+
+// switchOff clears the counts of faults that the file does not permit, so that no report expects them.
+func (w *world) switchOff(counts *[256]sim.Count) {
+	for _, f := range nemesis.Families {
+		if slices.Contains(w.file.Survives, f.Name) && (f.Name != "upgrade" || w.file.Upgrades()) {
+			continue
+		}
+		for _, part := range f.Parts {
+			if p := part.Purpose; counts[p].Departed == 0 { // a case can list any fault
+				counts[p].Asked = 0
+			}
+		}
+	}
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"raftsim/internal/evidence"
-	"raftsim/internal/servers/draw"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -20,7 +20,7 @@ func TestSweepStrikesCallsOfTheDisk(t *testing.T) {
 	runner := scenarios.NewRunner(cat)
 	var with, without evidence.Counts
 	for seed := uint64(1); with.Runs < 20; seed++ {
-		if !draw.WayOf(s.file, seed).Sweep {
+		if !nemesis.WayOf(s.file, seed).Sweep {
 			continue
 		}
 		c, err := cat.Case("mixed", seed)
@@ -33,33 +33,10 @@ func TestSweepStrikesCallsOfTheDisk(t *testing.T) {
 				t.Fatal(err)
 			}
 			sum.Add(&res.Evidence)
-			c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return d == flagLine(purposeSweep) })
+			c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == purposeNamed("sweep") })
 		}
 	}
 	if with.DiskCalls.Sum() <= 2*without.DiskCalls.Sum() || !strings.Contains(evidence.Judge(&with).Sentence, "; power lost at ") {
 		t.Errorf("power losses at calls with the sweep: %v, and without it: %v", with.DiskCalls, without.DiskCalls)
-	}
-}
-
-// Packages draw and cluster name the same families, and each seed has a profile.
-func TestSeedsDrawEachProfileAndFamily(t *testing.T) {
-	f := mustParse(t, sample(t))
-	f.Survives = FaultNames()
-	var profiles, families []string
-	for seed := range uint64(500) {
-		d := draw.Of(f, seed, draw.WayOf(f, seed))
-		profiles, families = append(profiles, d.Name), append(families, d.Families...)
-		if d.Wide && d.Servers > 3 {
-			t.Errorf("the wide seed %d has %d servers", seed, d.Servers)
-		}
-	}
-	distinct := func(names []string) string {
-		return strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), " ")
-	}
-	if got, want := distinct(families), distinct(FaultNames()); got != want {
-		t.Errorf("seeds draw the families %s, want %s", got, want)
-	}
-	if got, want := distinct(profiles), "dense leader log majorities places plain requests sweep"; got != want {
-		t.Errorf("seeds draw the profiles %s, want %s", got, want)
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
@@ -128,8 +128,8 @@ func (s *System) Scenarios() []scenarios.Scenario {
 	}
 }
 
-func (s *System) makeCalm(seed uint64) *scenarios.Case  { return makeCalm(s.file, seed) }
-func (s *System) makeMixed(seed uint64) *scenarios.Case { return makeMixed(s.file, seed) }
+func (s *System) makeCalm(seed uint64) *scenarios.Case  { return nemesis.CalmCase(s.file, seed) }
+func (s *System) makeMixed(seed uint64) *scenarios.Case { return nemesis.MixedCase(s.file, seed) }
 
 // Name implements scenarios.Protocol.
 func (*System) Name() string { return "native" }
@@ -185,7 +185,7 @@ const findingsOfARule = 32
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
 	return scenarios.Description{
-		Records: true, Chaotic: true, Simpler: simplerFaults, EndsEarly: true, ListsOperations: true,
+		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
 		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Futile: s.futile, Drawn: s.drawn, Flags: slices.Concat(s.pathFlag, s.Flags()),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.file), Epochs: epochs,
 	}
@@ -223,7 +223,7 @@ const epochs = "In a packet of TCP, EPOCH names the connection: t1007000 is dial
 
 // ownOptions returns the options whose usual text or default is that of raftsim's own Raft.
 func ownOptions(f *clusterfile.File) []scenarios.Option {
-	calm := draw.Of(f, 1, draw.Way{}).Calm()
+	calm := nemesis.Of(f, 1, nemesis.Way{}).Calm()
 	quoted := func(d time.Duration) string { return strconv.Quote(d.String()) }
 	const leader, slots = "the leader, which the key leads of cluster.toml finds", ", as COUNT x CHANCE"
 	const moment = " at a call of its disk or after a send; rare calls are up to 400 times as likely"
@@ -256,4 +256,18 @@ func ownOptions(f *clusterfile.File) []scenarios.Option {
 		{Key: "run.early_end", Doc: "the run ends faults.timeout of cluster.toml after its first violation; campaigns set it, unless that is a known one"},
 		{Key: "faults.meet", Doc: "fraction of timed faults that begin within twice faults.timeout after meet_at"},
 	}
+}
+
+// Profile names the kind of the mixed run of a seed.
+func (s *System) Profile(seed uint64) string {
+	return nemesis.Of(s.file, seed, nemesis.WayOf(s.file, seed)).Label()
+}
+
+// drawn implements scenarios.Description.Drawn.
+func (s *System) drawn(c *scenarios.Case) (lines []string) {
+	d := nemesis.Of(s.file, c.Seed, nemesis.WayIn(c.Overrides))
+	if c.Options.Faults.Timeout > 0 {
+		lines = d.Lines()
+	}
+	return append(lines, "operations, with their weights: "+s.file.Plan.DrawnWeights(c.Seed, d.Wide))
 }

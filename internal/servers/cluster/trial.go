@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -20,7 +21,7 @@ const mostTrials = 10
 func (s *System) TryJudge(run func(*scenarios.Case, scenarios.RunOptions) (*scenarios.Result, error)) (all evidence.Counts) {
 	trial := s.file.Plan.NewTrial()
 	for seed := uint64(1); trial != nil && seed <= mostTrials; seed++ {
-		c := makeCalm(s.file, seed)
+		c := nemesis.CalmCase(s.file, seed)
 		c.Seed, c.Options.Workload.Application = seed, s.Name()
 		_, err := run(c, scenarios.RunOptions{Subjects: trialMark{trial}})
 		all = trial.Counts()

@@ -5,10 +5,7 @@ package cluster
 
 import (
 	"math/bits"
-	"time"
 
-	"raftsim/faults"
-	"raftsim/internal/servers/draw"
 	"raftsim/sim"
 )
 
@@ -29,44 +26,4 @@ func (n *node) noteKindOfLine(l *life, hash uint64) {
 // triggerListener is a sim.SubjectListener that also hears when a cue ends the pause of an operation. Package shrink has one.
 type triggerListener interface {
 	Triggered(line sim.Key, at sim.Time)
-}
-
-// requested is the cue of an operation that a client begins. Each timeout of a run has cues of its own, so that one kind
-// of operation can get many faults.
-func (w *world) requested(server sim.ProcID, name string) {
-	if n := w.node(server); n.mayRun() && n.life.ready {
-		period := uint64(w.stage.Kernel.Now()) / uint64(w.file.Timeout)
-		w.cues.request = name
-		n.cue(cueRequest, hashOf(hashStart+period, name), 0, func() string { return name })
-	}
-}
-
-// drawAtRequest draws the fate of that cue. Only the focus on requests has such faults, mostly at a third of the kinds of
-// operations. The next one waits for some answers after the last, so that the cluster has something new to lose.
-func (w *world) drawAtRequest(words *sim.Words) sim.Value {
-	if w.focus != draw.FocusRequests {
-		return sim.Value{}
-	}
-	k, now := &w.config.Faults, w.stage.Kernel.Now()
-	if now < w.cues.struckUntil {
-		w.cues.answers = w.workload.Answers()
-	}
-	odds, apart := uint64(16), uint64(w.draw.AnswersApart)
-	if w.draw.StrikesAt(w.cues.request) {
-		odds = 1
-	}
-	if w.workload.Answers() < w.cues.answers+apart || words.Below(odds) != 0 {
-		return sim.Value{}
-	}
-	a := aim{delay: drawDelay(words, k.Timeout/2)}
-	a.blow, _ = w.blowOfFocus(words, draw.FocusRequests)
-	a.target = [...]target{targetAll, targetAll, targetOthers, 7: targetSelf}[words.Below(8)]
-	length := logBelow(words, int64(k.DownMax), 7)
-	if blows()[a.blow].purpose == faults.PurposeIsolate { // the others go on, so that the server must catch up
-		a.target = targetSelf
-		length = logBelow(words, int64(k.PauseMax), 3)
-	}
-	w.cues.answers = w.workload.Answers()
-	w.cues.struckUntil = now.Add(a.delay + time.Duration(length))
-	return sim.Value{N: a.number(), For: length}
 }

@@ -39,7 +39,7 @@ func TestOnlyTheLineDrawsTriggers(t *testing.T) {
 		var lines strings.Builder
 		for seed := range uint64(15) {
 			c, _ := cat.Case("mixed", seed)
-			c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !keep && d == flagLine(purposeTriggers) })
+			c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !keep && d.Key.Purpose() == purposeNamed("triggers") })
 			res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{Record: true})
 			if err != nil {
 				t.Fatal(err)

@@ -10,57 +10,37 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
-const (
-	purposeWaits  sim.Purpose = seedflags.PurposeWindowWaits
-	purposeWaited sim.Purpose = seedflags.PurposeWindowWaited
-)
-
 // window says how far the start of the faults is.
 type window struct {
-	seesForming bool          // the case has the line "formed"
-	early       bool          // the faults begin at once, to test the start
-	waits       bool          // the window has yet to begin
-	movesFault  bool          // and the single long fault of the case with it
-	waited      time.Duration // world.config.Window includes it
-	formedAt    sim.Time      // sim.Never before
-	formedLate  bool          // after the end of the faults
+	waits      bool          // the window has yet to begin
+	movesFault bool          // and the single long fault of the case with it
+	waited     time.Duration // world.config.Window includes it
+	formedAt   sim.Time      // sim.Never before
+	formedLate bool          // after the end of the faults
 }
 
 func (s *window) formed() bool { return s.formedAt != sim.Never }
 
-func keyOfWaited() sim.Key { return sim.MakeKey(purposeWaited, sim.Subject{}) }
-
-// waitedIn returns the time in the recorded line of a case, or 0.
-func waitedIn(overrides []sim.Disturbance) time.Duration {
-	if at := slices.IndexFunc(overrides, func(d sim.Disturbance) bool { return d.Key == keyOfWaited() }); at >= 0 {
-		return time.Duration(overrides[at].Value.For)
-	}
-	return 0
-}
-
-// openWindow asks the fates when the faults begin, and queues those that the case lists.
+// openWindow decides when the faults begin, and queues those that the case lists.
 func (w *world) openWindow() {
 	c := &w.config
 	listsFaults := slices.ContainsFunc(c.Overrides, func(d sim.Disturbance) bool { return w.stage.Vocabulary.Spec(d.Key.Purpose()).Fault })
 	// A single long fault moves with the window. Any other fault that a case lists has its own time, so the window stays.
-	waits := w.askFlag(purposeWaits) && w.window.seesForming && c.Noisy && (!listsFaults || c.Faults.Window == 0)
+	waits := w.switches.Waits && w.switches.Formed && c.Noisy && (!listsFaults || c.Faults.Window == 0)
 	if w.window.waited > 0 {
-		w.stage.Fates.Ask(keyOfWaited(), 0, 0) // so that a recorded case has it
 		waits = false
 	}
 	w.window.movesFault = waits && listsFaults
 	if !w.window.movesFault {
 		w.layGiven()
 	}
-	w.window.early = w.askFlag(purposeEarly)
-	w.window.waits = waits && (listsFaults || !w.window.early)
-	if w.window.early && !w.window.waits && w.isSetUp() { // a lost answer could end the cluster before it begins
+	w.window.waits = waits && (listsFaults || !w.switches.Early)
+	if w.switches.Early && !w.window.waits && w.isSetUp() { // a lost answer could end the cluster before it begins
 		w.beginFaults()
 	}
 }
@@ -92,24 +72,20 @@ func (w *world) playWindow() (ends bool, err error) {
 func (w *world) postponeWindow(by time.Duration) {
 	w.window.waits, w.window.waited = false, by
 	w.config.Window += by
-	w.stage.Fates.Postpone(by)
-	w.stage.Fates.Emit(sim.Disturbance{Key: keyOfWaited(), Value: sim.Value{For: int64(by)}})
+	w.nemesis.Postpone(by)
 }
-
-// faultsEnd returns the time before which all drawn faults begin. Faults.Window is the length over which they are drawn.
-func (w *world) faultsEnd() int64 { return int64(w.config.Faults.Window + w.window.waited) }
 
 // serves takes the first answer to a client.
 func (w *world) serves() {
 	w.counts.lateAnswer = w.faultsEnded
-	if !w.window.seesForming {
+	if !w.switches.Formed {
 		w.form()
 	}
 }
 
 // checkFormed is called after each answer or line that the cluster has waited for.
 func (w *world) checkFormed() {
-	if w.window.seesForming && !w.window.formed() && w.workload.Formed() && w.lacksLine() == nil {
+	if w.switches.Formed && !w.window.formed() && w.workload.Formed() && w.lacksLine() == nil {
 		w.tell(0, "the cluster has formed")
 		w.form()
 	}
@@ -118,7 +94,13 @@ func (w *world) checkFormed() {
 func (w *world) form() {
 	w.window.formedAt, w.window.formedLate = w.stage.Kernel.Now(), w.faultsEnded
 	w.struckBefore = w.felt()
-	w.beginSureFaults()
+	kindsOfLines := 0
+	for _, n := range w.servers() {
+		if n.up() {
+			kindsOfLines = max(kindsOfLines, len(n.life.kindsOfLines))
+		}
+	}
+	w.nemesis.Formed(kindsOfLines)
 	if w.window.waits {
 		w.postponeWindow(time.Duration(w.stage.Kernel.Now()).Truncate(time.Millisecond) + time.Millisecond)
 		if w.window.movesFault {
@@ -154,7 +136,7 @@ func (n *node) noteForming(line []byte) {
 // neverFormed says why a run that has given the cluster all its time has tested nothing, or returns "".
 func (w *world) neverFormed() string {
 	s := &w.window
-	if !s.seesForming || s.early || !w.faultsEnded || s.formed() && !s.formedLate || w.config.Window <= w.recovery() {
+	if !w.switches.Formed || w.switches.Early || !w.faultsEnded || s.formed() && !s.formedLate || w.config.Window <= w.recovery() {
 		return ""
 	}
 	text := fmt.Sprintf("the cluster had not formed after %v, so no fault met it", w.config.Window)
@@ -175,5 +157,5 @@ func (w *world) neverFormed() string {
 // awaitsLateHarm reports whether the run must go on, because its last answer is less than a timeout old. Servers put off
 // work until they are idle, and may crash in it.
 func (w *world) awaitsLateHarm() bool {
-	return w.window.seesForming && w.stage.Kernel.Now() < w.workload.LastAnswer().Add(w.file.Timeout)
+	return w.switches.Formed && w.stage.Kernel.Now() < w.workload.LastAnswer().Add(w.file.Timeout)
 }

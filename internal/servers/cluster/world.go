@@ -5,17 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"slices"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/evidence"
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/draw"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
@@ -32,10 +30,9 @@ type world struct {
 	model    files.Model
 	worker   *native.Worker
 	stage    stage.Run
-	terms    sim.Ordinals // of the moments at which SIGTERM can come
-	values   []string     // of the settings
-	onExt4   *world       // see judgeModel
-	onlyExt4 bool         // it is that world
+	values   []string // of the settings
+	onExt4   *world   // see judgeModel
+	onlyExt4 bool     // it is that world
 
 	run
 }
@@ -45,7 +42,8 @@ type run struct {
 	config   runs.Config
 	programs *System // for the runtime of the case
 	setup    stage.Setup
-	draw     *draw.Draw
+	nemesis  *nemesis.Nemesis
+	switches nemesis.Switches
 	nodes    []*node // the servers, the clients, and perhaps the inspector
 	workload *workload.Workload
 	referee  stage.Referee
@@ -57,33 +55,23 @@ type run struct {
 	window       window
 	control      control
 	leaders      leaders
-	sure         sureFaults
-	diskCalls    evidence.ByName // see evidence.Counts
-	struckBefore struckCounts    // the cluster formed
+	struckBefore struckCounts // the cluster formed
 
 	faultsBegun, faultsEnded bool
-	drawing                  int // the setting or the slot that the fates are asked about
-	leader                   sim.ProcID
 	clocksAreSet             bool
-	kernelFiles, newBoot     *sim.Value // nil until a process needs it; see askOnce
-	laterPOSIX, hasPlaces    bool
+	laterPOSIX               bool
 	majority                 majority
 	hasHadLeader             bool
 	rolling                  rolling
-	cues                     cues
-	sends                    sends
 	traces                   traces
-	focus                    draw.Focus      // of the noise
-	planned                  sim.Value       // the fault of a round that the fates are asked about
-	striking                 sim.Key         // the last timed fault
-	returns                  []workload.Turn // when servers come back from their faults
-	disturbed                [256]uint32     // by purpose: the timed faults that have had their time
-	memberships              []faults.Side   // the members after each action that took one away
-	overLimit                bool            // a program has used too much real time or memory
-	answers                  uint64          // to clients, when limitWork looked last
-	closing                  bool            // see finish
-	endedEarly               bool            // see endEarly
-	stopped                  bool            // the run is over
+	striking                 sim.Key       // the last timed fault
+	disturbed                [256]uint32   // by purpose: the timed faults that have had their time
+	memberships              []faults.Side // the members after each action that took one away
+	overLimit                bool          // a program has used too much real time or memory
+	answers                  uint64        // to clients, when limitWork looked last
+	closing                  bool          // see finish
+	endedEarly               bool          // see endEarly
+	stopped                  bool          // the run is over
 }
 
 // Run implements scenarios.World.
@@ -91,18 +79,10 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	if err := w.assemble(v, c); err != nil {
 		return nil, err
 	}
-	if !w.window.seesForming {
+	if !w.switches.Formed {
 		w.referee.Schedule(w.config.Window)
 	}
-	w.askFlag(purposeTriggers) // so that a recorded case has it
-	if w.draw.Wide {
-		w.askFlag(purposeWide)
-	}
-	if w.draw.Sweep {
-		w.askFlag(purposeSweep)
-	}
-	w.hasPlaces = w.askPlaces()
-	w.laterPOSIX = w.file.LaterPOSIX && !w.onlyExt4 && w.askFlag(purposeLaterPOSIX)
+	w.laterPOSIX = w.switches.LaterPOSIX && !w.onlyExt4
 	w.drawSettings()
 	w.prepareDisks(w.servers()...)
 	for _, n := range w.nodes {
@@ -120,7 +100,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	w.workload.EndInspections()
 	o := w.conclude()
 	w.switchOff(&o.Fates)
-	if w.control.on {
+	if w.switches.Control {
 		w.concludeControl(o)
 		return o, nil
 	}
@@ -130,7 +110,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 // play makes the steps of the run, and ends the processes.
 func (w *world) play() error {
 	defer w.stop()
-	if w.window.seesForming {
+	if w.switches.Formed {
 		if goesOn, err := w.playWindow(); !goesOn {
 			return err
 		}
@@ -156,25 +136,17 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	if err != nil {
 		return err
 	}
-	w.run = run{config: c, programs: programs, sends: sends{senders: map[sim.Key]sim.ProcID{}}}
-	w.window = window{waited: waitedIn(c.Overrides), formedAt: sim.Never}
-	w.config.Window += w.window.waited
-	w.draw = draw.Of(f, c.Seed, wayIn(c.Overrides))
-	if c.Faults.Window > 0 {
-		w.focus = w.draw.Focus
-		w.sure.possible = c.Noisy && slices.Contains(c.Overrides, flagLine(purposeFormed))
-	}
+	w.run = run{config: c, programs: programs, window: window{formedAt: sim.Never}}
+	w.nemesis = nemesis.New(f, c, &w.stage.Fates, view{w})
+	w.config.Window = w.nemesis.Window()
 	load := workload.Config{
-		Run: &w.stage, File: f.Name(), Seed: c.Seed, Window: c.Window, Servers: serverIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
-		Wide: w.draw.Wide, NextTurn: w.nextTurn, Budget: c.Budget, Held: w.waitsToOperate, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
-		WaitOf: w.waitOfOperation, Settling: f.Timeout, Triggers: w.draw.Triggers, Requested: w.requested,
+		Run: &w.stage, File: f.Name(), Seed: c.Seed, Window: c.Window, Servers: nemesis.ServerIDs(c.Servers), Clients: c.Plan.Clients, Keys: c.Plan.Keys, Pace: c.Pace, Timeout: c.Client.OperationTimeout,
+		NextTurn: w.nextTurn, Budget: c.Budget, Held: w.waitsToOperate, Asked: w.asked, Serves: w.serves, Reached: w.reached, Faults: w.struckFamilies, Gone: func(id sim.ProcID) bool { return w.node(id).excused() },
+		WaitOf: w.waitOfOperation, Settling: f.Timeout, Requested: w.requested,
 		Struck: w.faultsSoFar, Waits: func() bool { return w.window.waits }, FormedAt: func() sim.Time { return w.window.formedAt }, Progressed: w.checkFormed, Down: func(id sim.ProcID) bool { return !w.Up(id) },
 	}
-	if w.focus != draw.NoFocus {
-		load.Thinning = w.draw.Thinning
-	}
 	if f.Progress > 0 {
-		load.Progress = &workload.Progress{Within: f.Progress, Steady: w.draw.SteadyClient, Majority: w.workingMajority}
+		load.Progress = &workload.Progress{Within: f.Progress, Majority: w.workingMajority}
 	}
 	if mark, ok := c.Subjects.(trialMark); ok {
 		load.Trial = mark.trial
@@ -188,10 +160,12 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	if c.Narrator != nil {
 		load.Tell = w.tell
 	}
-	w.setup = w.config.Setup(w.noise(v))
+	w.setup = w.config.Setup(w.noise)
 	if err := w.stage.Reset(v, w, w.setup); err != nil {
 		return err
 	}
+	w.switches = w.nemesis.ReadSwitches()
+	w.window.waited = w.switches.Waited
 	w.Links = stage.LinksOf(&w.stage)
 	for i := range c.Servers {
 		w.addNode(sim.ProcID(i + 1))
@@ -201,17 +175,15 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	}
 	w.addStepMachine()
 	load.Inspection = w.addInspector()
-	w.window.seesForming = w.askFlag(purposeFormed)
-	w.control.on = w.askFlag(purposeControl)
-	load.Forms, load.Control = w.window.seesForming, w.control.on
+	load.Control = w.switches.Control
+	w.nemesis.ShapeLoad(&load)
 	w.workload = f.Plan.New(load)
 	if e := w.stage.Events; e != nil {
 		e.AfterStep(w.noteStates)
-		e.Words = func(d sim.Disturbance) string { return cmp.Or(sim.Printable(w.cueWords(d)), sentences.Of(v, d)) }
+		e.Words = func(d sim.Disturbance) string { return cmp.Or(sim.Printable(w.nemesis.Words(d)), sentences.Of(v, d)) }
 	}
 	w.referee = stage.Referee{Run: &w.stage, Rules: rules{w}}
 	w.stage.Kernel.Host(stage.RefereeProc, &w.referee)
-	w.terms.Reset()
 	w.stage.Hazards.Reset(&w.stage.Fates)
 	w.stage.Engine.Reset(&w.stage.Kernel, w, c.Faults)
 	return nil
@@ -309,7 +281,7 @@ type counts struct {
 	aimed []sim.Purpose // faults at cues that package faults does not count
 
 	resets, terms, forced, upgrades, replaced, rejoined, excused, goroutines uint64
-	moments                                                                  [moments]uint64
+	moments                                                                  [nemesis.Moments]uint64
 	lateAnswer                                                               bool // the first answer came after the faults
 }
 
@@ -323,8 +295,8 @@ func (c *counts) own() []runs.OwnCount {
 		{Group: "servers", Name: "goroutine_pauses", Count: c.goroutines, Doc: "times that a goroutine stood still before a lock, a channel operation or a call of the disk"},
 		{Group: "servers", Name: "exits_excused", Count: c.excused, Doc: "exits of servers that an exemption explains"},
 	}
-	for m, row := range momentRows() {
-		all = append(all, runs.OwnCount{Group: "moments", Name: "moment_" + row.name, Count: c.moments[m], Doc: "times that a fault could strike a server " + row.words})
+	for m, row := range nemesis.MomentRows() {
+		all = append(all, runs.OwnCount{Group: "moments", Name: "moment_" + row.Name, Count: c.moments[m], Doc: "times that a fault could strike a server " + row.Words})
 	}
 	return all
 }

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
 )
 
 // flags are the flags that select and change the servers.
@@ -33,7 +34,7 @@ var choiceFlags = [...]struct {
 	{name: clusterfile.FlagVersion, usage: "build this `version` of the servers, like v1.2.3"},
 	{name: clusterfile.FlagCheckout, usage: "build the servers from the checkout in this `folder`"},
 	{name: clusterfile.FlagUpgrade, usage: "let seeds upgrade the servers to this `version`"},
-	{name: clusterfile.FlagFaults, usage: "permit only these `faults`, like kill,partition, or all", words: append(cluster.FaultNames(), "all")},
+	{name: clusterfile.FlagFaults, usage: "permit only these `faults`, like kill,partition, or all", words: append(nemesis.FaultNames(), "all")},
 	{name: clusterfile.FlagOperations, usage: "give each run only these `operations`, like put,compact, besides the write of the model and the key always"},
 	{name: clusterfile.FlagDisk, usage: "the `model` of what a power loss takes: posix, ext4 or ext4-then-posix", words: clusterfile.DiskModels()},
 }

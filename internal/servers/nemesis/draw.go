@@ -1,13 +1,4 @@
-// Package draw decides what kind of run a seed of real servers is: its profile, its servers, its faults and their rates.
-// Each choice depends only on the seed, the cluster.toml and its own name. "simrun run -v" prints them.
-//
-// The table in profiles.go has the kinds of runs, and faults.go has the chance of each family of faults. Most runs have only a
-// few families, so that no fault hides the effects of the others in all runs. Package cluster then asks at each message, sync
-// and place whether a fault strikes there, and package workload chooses the operations.
-//
-// A seed file that a campaign has not shrunk repeats these draws. So a choice must keep its name and its range, and a new way of
-// drawing needs a field in [Way].
-package draw
+package nemesis
 
 import (
 	"cmp"
@@ -19,13 +10,6 @@ import (
 	"raftsim/sim"
 )
 
-// Way has the ways of drawing that came after the first seed files. A case has a line for each.
-type Way struct {
-	Triggers bool // rare events trigger operations, and operations trigger faults
-	Wide     bool // most operations, with like weights, and at most fewServers
-	Sweep    bool // the profile is sweep
-}
-
 const (
 	widePercent  = 50 // of the seeds
 	sweepPercent = 60 // of the wide ones
@@ -36,7 +20,8 @@ const (
 func WayOf(f *clusterfile.File, seed uint64) Way {
 	k := knobs(seed)
 	wide := k.between("wide", 0, 99) < widePercent
-	return Way{Triggers: true, Wide: wide, Sweep: wide && sweep.fits(f) && k.between("sweep", 0, 99) < sweepPercent}
+	sweeps := wide && sweep.fits(f) && k.between("sweep", 0, 99) < sweepPercent
+	return Way{Version: NewestVersion, Triggers: true, Formed: true, Wide: wide, Sweep: sweeps}
 }
 
 // Draw is what a seed has drawn.
@@ -78,9 +63,9 @@ func Of(f *clusterfile.File, seed uint64, way Way) *Draw {
 	}
 	d.Lone = f.Progress > 0 && outage == 0 && len(d.lonePurposes(false)) > 0
 	d.Servers = d.servers()
-	for _, family := range families {
+	for _, family := range Families {
 		if d.chooses(family) {
-			d.Families = append(d.Families, family.name)
+			d.Families = append(d.Families, family.Name)
 		}
 	}
 	return d

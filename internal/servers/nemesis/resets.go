@@ -1,4 +1,4 @@
-package cluster
+package nemesis
 
 import (
 	"fmt"
@@ -15,16 +15,24 @@ import (
 
 // These are the values of N: the connections that a reset ends.
 const (
-	resetServers = 1 + iota
-	resetClients
-	resetHalf
+	ResetServers = 1 + iota
+	ResetClients
+	ResetHalf
 )
 
 func resetChoices() []string { return []string{"servers", "clients", "half"} }
 
+func resetFault() ownFault {
+	return ownFault{spec: resetSpec(), timing: slotsOfServers, noise: func(n *Nemesis) sim.Noise {
+		return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 2}, Draw: func(words *sim.Words) sim.Value {
+			return sim.Value{At: n.anyTime(words), N: 1 + words.Between(0, 3)%3}
+		}}
+	}}
+}
+
 func resetSpec() sim.Spec {
 	return sim.Spec{
-		Purpose: purposeReset, Name: "reset", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: resetFormat{},
+		Purpose: PurposeReset, Name: "reset", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: resetFormat{},
 		Doc: "the TCP connections of a server are reset: those with servers, those with clients, or every second one",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			return fmt.Sprintf([...]string{
@@ -34,30 +42,13 @@ func resetSpec() sim.Spec {
 	}
 }
 
-// reset ends connections of a machine. A suspended one notices nothing.
-func (n *node) reset(which int64) {
-	if n.Paused() {
-		return
-	}
-	second := true
-	n.sockets.Reset(func(peer sim.ProcID) bool {
-		second = !second
-		chosen := which == resetHalf && second || which == resetServers && peer < stage.ClientBase || which == resetClients && peer > stage.ClientBase
-		if chosen {
-			n.world.counts.resets++
-		}
-		return chosen
-	})
-	n.setAlarm()
-}
-
 // resetFormat is "at 1.2s servers". It implements sim.ValueFormat.
 type resetFormat struct{}
 
 func (resetFormat) Form() string { return "at 1.2s " + strings.Join(resetChoices(), "|") }
 
 func (resetFormat) Append(dst []byte, v sim.Value) []byte {
-	if v.N < resetServers || v.N > resetHalf {
+	if v.N < ResetServers || v.N > ResetHalf {
 		return append(dst, "calm"...)
 	}
 	return fmt.Appendf(dst, "at %v %s", time.Duration(v.At), resetChoices()[v.N-1])

@@ -1,4 +1,4 @@
-package cluster
+package nemesis
 
 // The profile sweep takes the power at calls of the disk, and the evidence counts at which ones that has happened.
 // A run knows nothing of other runs, so a seed stays the same in each campaign. A call that a run first reaches late is
@@ -6,6 +6,7 @@ package cluster
 
 import (
 	"raftsim/faults"
+	"raftsim/internal/evidence"
 	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
@@ -21,19 +22,29 @@ const (
 // isDiskCall reports whether a place is a call of the disk in the code of the server, and not in a logger or the like.
 func isDiskCall(p *native.Place) bool { return p.Disk && !isPlumbing(p.Package) }
 
+// LostPowerAt is the event of a power loss while a goroutine is paused at a place.
+func (n *Nemesis) LostPowerAt(p *native.Place) {
+	if isDiskCall(p) {
+		n.crashPoints.Add(p.Name, 1)
+	}
+}
+
+// CrashPoints returns the calls of the disk that the servers have made, with the power losses at each.
+func (n *Nemesis) CrashPoints() evidence.ByName { return n.crashPoints }
+
 // drawStallAtDisk draws the fate of the call that is asked about.
-func (w *world) drawStallAtDisk(words *sim.Words) sim.Value {
-	v := sim.Value{For: logBelow(words, int64(w.config.Faults.Timeout), 6), Text: w.cues.place.Name}
+func (n *Nemesis) drawStallAtDisk(words *sim.Words) sim.Value {
+	v := sim.Value{For: LogBelow(words, int64(n.config.Faults.Timeout), 6), Text: n.cues.place.Name}
 	odds := uint64(oddsOfSteadyCall)
-	switch now := int64(w.stage.Kernel.Now()); {
-	case w.cues.newCall && (w.isRare() || w.cues.starting && w.cues.restarted):
+	switch now := int64(n.cluster.Now()); {
+	case n.cues.newCall && (n.isRare() || n.cues.starting && n.cues.restarted):
 		odds = oddsOfRareCall
-	case w.cues.starting:
+	case n.cues.starting:
 		odds = oddsOfStartCall
-	case w.isRare():
+	case n.isRare():
 		odds = oddsOfLateCall
 	default:
-		v.At = words.Between(now, max(now, w.faultsEnd()-1))
+		v.At = words.Between(now, max(now, n.faultsEnd()-1))
 	}
 	if words.Below(odds) != 0 {
 		return sim.Value{}
@@ -42,15 +53,15 @@ func (w *world) drawStallAtDisk(words *sim.Words) sim.Value {
 }
 
 // drawAfterStallAtDisk draws the fault at the end of such a stall. It is mostly a power loss just before the call.
-func (w *world) drawAfterStallAtDisk(words *sim.Words) sim.Value {
-	k, a := &w.config.Faults, aim{blow: blowPower}
+func (n *Nemesis) drawAfterStallAtDisk(words *sim.Words) sim.Value {
+	k, a := &n.config.Faults, aim{blow: blowPower}
 	switch words.Below(6) {
 	case 0:
 		a.delay = drawDelay(words, k.Timeout)
 	case 1:
-		if permits(w.file, faults.PurposeCrashAt) {
+		if Permits(n.file, faults.PurposeCrashAt) {
 			a.blow = blowKill
 		}
 	}
-	return sim.Value{N: a.number(), For: logBelow(words, int64(k.DownMax), 6)}
+	return sim.Value{N: a.number(), For: LogBelow(words, int64(k.DownMax), 6)}
 }

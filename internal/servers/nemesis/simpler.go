@@ -1,4 +1,4 @@
-package cluster
+package nemesis
 
 import (
 	"slices"
@@ -8,23 +8,23 @@ import (
 	"raftsim/sim"
 )
 
-// simplerFaults implements scenarios.Description.Simpler. A fault at a cue or a moment becomes one at a time, a compound
+// SimplerFaults implements scenarios.Description.Simpler. A fault at a cue or a moment becomes one at a time, a compound
 // fault becomes one of its parts, and a power loss becomes a kill.
-func simplerFaults(c *scenarios.Case, d sim.Disturbance, struck sim.Time) (all []sim.Disturbance) {
-	self, servers := d.Key.Subject().A, serverIDs(c.Options.Cluster.Nodes)
+func SimplerFaults(c *scenarios.Case, d sim.Disturbance, struck sim.Time) (all []sim.Disturbance) {
+	self, servers := d.Key.Subject().A, ServerIDs(c.Options.Cluster.Nodes)
 	timed := func(p sim.Purpose, n, length int64, ids ...sim.ProcID) {
 		for _, id := range ids {
 			all = append(all, sim.Disturbance{Key: freeKey(c, p, id), Value: sim.Value{N: n, At: int64(struck), For: length}})
 		}
 	}
 	switch length := d.Value.For; d.Key.Purpose() {
-	case purposeAimed, purposeAtSend:
+	case PurposeAimed, PurposeAtSend:
 		a := aimOf(d.Value)
 		b, targets := blows()[a.blow], servers
 		if a.target == targetSelf && self != 0 {
 			targets = []sim.ProcID{self}
 		}
-		if b.purpose != faults.PurposePause || b.n != frozen {
+		if b.purpose != faults.PurposePause || b.n != Frozen {
 			timed(b.purpose, b.n, length, targets...)
 		}
 		if b.purpose == faults.PurposePowerAt {
@@ -40,15 +40,15 @@ func simplerFaults(c *scenarios.Case, d sim.Disturbance, struck sim.Time) (all [
 		timed(faults.PurposeCrashAt, 0, length/2, self)
 		timed(faults.PurposePowerAt, 0, length/2, self)
 	case purposeTerm:
-		timed(purposeTermAt, 0, length, self)
+		timed(PurposeTermAt, 0, length, self)
 	case faults.PurposeSuspend:
 		timed(faults.PurposePause, 0, length, self)
 	case faults.PurposeBlackout:
 		timed(faults.PurposePowerAt, 0, length, slices.DeleteFunc(servers, func(id sim.ProcID) bool { return !faults.Side(d.Value.N).Has(id) })...)
 	case faults.PurposeSplit, faults.PurposePartition:
 		timed(faults.PurposeIsolate, 0, length, servers...)
-	case purposeUpgrade:
-		timed(purposeTermAt, 0, length, servers[0])
+	case PurposeUpgrade:
+		timed(PurposeTermAt, 0, length, servers[0])
 	}
 	return all
 }

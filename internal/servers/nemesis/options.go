@@ -1,4 +1,4 @@
-package draw
+package nemesis
 
 import (
 	"slices"
@@ -46,8 +46,8 @@ func (d *Draw) Mixed() scenarios.Options {
 	if k := &o.Faults; d.onceIn("faults.meet", 3) { // the cluster works for a while, and then much happens at once
 		k.Meet, k.MeetAt = sim.Ratio{Num: 3, Den: 4}, d.duration("faults.meet_at", k.Window/8, k.Window*3/4)
 	}
-	for _, f := range families {
-		if f.set != nil && d.Has(f.name) {
+	for _, f := range Families {
+		if f.set != nil && d.Has(f.Name) {
 			f.set(d, &o)
 		}
 	}

@@ -1,4 +1,4 @@
-package cluster
+package nemesis
 
 import (
 	"fmt"
@@ -16,9 +16,17 @@ import (
 // longestStep bounds one step.
 const longestStep = 24 * time.Hour
 
+func wallStepFault() ownFault {
+	return ownFault{spec: wallStepSpec(), timing: slotsOfServers, noise: func(n *Nemesis) sim.Noise {
+		return sim.Noise{Chance: n.draw.Always(n.config.Servers).Chance, Draw: func(words *sim.Words) sim.Value {
+			return sim.Value{At: n.anyTime(words), N: drawStep(words, n.config.Faults.Timeout)}
+		}}
+	}}
+}
+
 func wallStepSpec() sim.Spec {
 	return sim.Spec{
-		Purpose: purposeWallStep, Name: "wall-step", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: stepFormat{},
+		Purpose: PurposeWallStep, Name: "wall-step", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: stepFormat{},
 		Doc: "the wall clock of a server is set forward or back, and its monotonic clock goes on",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			by, way := time.Duration(d.Value.N), "forward"

@@ -1,4 +1,4 @@
-package cluster
+package nemesis
 
 // Replication is safe because any two majorities share a server. Random faults seldom test that: most writes reach all
 // servers, so one that forgets does no harm. The focus on majorities has rounds, in each of which only a bare majority
@@ -12,7 +12,6 @@ import (
 
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/draw"
 	"raftsim/sim"
 )
 
@@ -28,7 +27,7 @@ func waysOut() []sim.Purpose {
 }
 
 func restarts() []sim.Purpose {
-	return []sim.Purpose{faults.PurposePowerAt, faults.PurposePowerAt, faults.PurposePowerAt, faults.PurposeCrashAt, faults.PurposeCrashAt, purposeTermAt}
+	return []sim.Purpose{faults.PurposePowerAt, faults.PurposePowerAt, faults.PurposePowerAt, faults.PurposeCrashAt, faults.PurposeCrashAt, PurposeTermAt}
 }
 
 func inRounds(p sim.Purpose) bool {
@@ -37,20 +36,20 @@ func inRounds(p sim.Purpose) bool {
 
 // pickPermitted returns one of the purposes that the file permits, or 0.
 func pickPermitted(f *clusterfile.File, words *sim.Words, among []sim.Purpose) sim.Purpose {
-	if among = slices.DeleteFunc(among, func(p sim.Purpose) bool { return !permits(f, p) }); len(among) == 0 {
+	if among = slices.DeleteFunc(among, func(p sim.Purpose) bool { return !Permits(f, p) }); len(among) == 0 {
 		return 0
 	}
 	return among[words.Below(uint64(len(among)))]
 }
 
-// roundNoise returns the noise of a purpose that rounds use. It gives the fault that layRounds has planned, and no other.
-func (w *world) roundNoise(p sim.Purpose) (n sim.Noise, used bool) {
-	if w.focus != draw.FocusMajorities || !permits(w.file, p) || !inRounds(p) {
-		return n, false
+// roundNoise returns the noise of a purpose that rounds use. It gives the fault that rounds has planned, and no other.
+func (n *Nemesis) roundNoise(p sim.Purpose) (noise sim.Noise, used bool) {
+	if n.focus != FocusMajorities || !Permits(n.file, p) || !inRounds(p) {
+		return noise, false
 	}
-	usual := w.plainNoise(p).Draw
+	usual := n.plainNoise(p).Draw
 	return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(words *sim.Words) sim.Value {
-		v := w.planned
+		v := n.question.Value
 		if p == faults.PurposeDamage && usual != nil && !v.Calm() {
 			v.N = usual(words).N // the file and its bytes
 		}
@@ -58,11 +57,11 @@ func (w *world) roundNoise(p sim.Purpose) (n sim.Noise, used bool) {
 	}}, true
 }
 
-// layRounds queues the rounds for the rest of the window.
-func (w *world) layRounds() {
-	k, words := &w.config.Faults, sim.KnobWords(w.config.Seed, "rounds")
-	timeout, servers := int64(k.Timeout), w.stage.Servers
-	out, restart := pickPermitted(w.file, &words, waysOut()), pickPermitted(w.file, &words, restarts())
+// rounds returns the faults of the rounds for the rest of the window.
+func (n *Nemesis) rounds() (all []sim.Disturbance) {
+	k, words := &n.config.Faults, sim.KnobWords(n.config.Seed, "rounds")
+	timeout, servers := int64(k.Timeout), n.servers
+	out, restart := pickPermitted(n.file, &words, waysOut()), pickPermitted(n.file, &words, restarts())
 	rots, samePivot, longest := k.Damage.Count > 0, words.Below(2) == 0, [...]int64{3, 5, 5, 7}[words.Below(4)]*timeout
 
 	// order has the pivot, then the servers that are out, and then the rest of the majority.
@@ -74,13 +73,11 @@ func (w *world) layRounds() {
 	if at := slices.IndexFunc(order, k.Damageable.Has); rots && at >= 0 {
 		order[0], order[at], samePivot = order[at], order[0], true
 	}
-	begin := int64(w.stage.Kernel.Now()) + words.Between(1, 2*timeout)
-	for slot := uint32(firstRoundSlot); begin < w.faultsEnd(); slot += slotsOfARound {
+	begin := int64(n.cluster.Now()) + words.Between(1, 2*timeout)
+	for slot := uint32(firstRoundSlot); begin < n.faultsEnd(); slot += slotsOfARound {
 		plan := func(p sim.Purpose, id sim.ProcID, more uint32, v sim.Value) {
-			if key := sim.MakeKey(p, sim.Subject{A: id, Ordinal: slot + more}); p != 0 && v.At < w.faultsEnd() && !w.isGiven(key) {
-				w.planned = v
-				w.lay(key)
-				w.planned = sim.Value{}
+			if p != 0 && v.At < n.faultsEnd() {
+				all = n.plan(all, sim.MakeKey(p, sim.Subject{A: id, Ordinal: slot + more}), v)
 			}
 		}
 		length := words.Between(3*timeout/2, longest)
@@ -108,8 +105,9 @@ func (w *world) layRounds() {
 					plan(faults.PurposeDamage, order[0], more, sim.Value{At: begin - 2, N: 1})
 				}
 			}
-			plan(restart, order[0], 1, sim.Value{At: begin - 1, For: logBelow(&words, timeout, 4)})
+			plan(restart, order[0], 1, sim.Value{At: begin - 1, For: LogBelow(&words, timeout, 4)})
 		}
 		slices.Reverse(order[1:]) // the others go out
 	}
+	return all
 }

@@ -1,4 +1,4 @@
-package cluster
+package nemesis
 
 // A fault at a random time mostly meets an idle server. A fault just after a send meets an exchange that has begun: the
 // others act on the data, and their answers wait for the server or get lost.
@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/servers/draw"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -24,9 +23,9 @@ type sends struct {
 }
 
 // askAtSend asks the fates about a slot.
-func (w *world) askAtSend(key sim.Key) {
-	if v := w.stage.Fates.Ask(key, w.stage.Kernel.Now(), 0); !v.Calm() {
-		s := &w.sends
+func (n *Nemesis) askAtSend(key sim.Key) {
+	if v := n.ask(key); !v.Calm() {
+		s := &n.sends
 		s.waiting = append(s.waiting, sim.Disturbance{Key: key, Value: v})
 		slices.SortFunc(s.waiting, func(a, b sim.Disturbance) int {
 			return cmp.Or(cmp.Compare(a.Value.At, b.Value.At), a.Key.Compare(b.Key))
@@ -37,38 +36,45 @@ func (w *world) askAtSend(key sim.Key) {
 // reaction is the longest time from a packet to a send that counts. Sends at other times are mostly idle heartbeats.
 const reaction = 10 * time.Millisecond
 
-// sent is called after each write of a node to another machine.
-func (n *node) sent() {
-	w := n.world
-	s, now := &w.sends, w.stage.Kernel.Now()
+// Send is a write of a server to another machine.
+type Send struct {
+	From  sim.ProcID
+	Heard sim.Time // when the server has got its last packet
+}
+
+// Sent is the event of a send.
+func (n *Nemesis) Sent(e Send) []sim.Disturbance {
+	s, now := &n.sends, n.cluster.Now()
 	switch {
-	case !n.survives(momentSent), len(s.waiting) == 0, now < sim.Time(s.waiting[0].Value.At), n.isClient(), w.faultsEnded:
-	case w.file.LogsLeader() && w.leader != n.Proc, now > n.heard.Add(reaction):
-	case now < s.quiet && (s.last == n.Proc || !w.file.LogsLeader()):
+	case len(s.waiting) == 0, now < sim.Time(s.waiting[0].Value.At), n.ended:
+	case n.file.LogsLeader() && n.leader != e.From, now > e.Heard.Add(reaction):
+	case now < s.quiet && (s.last == e.From || !n.file.LogsLeader()):
 	default:
 		d := s.waiting[0]
 		delay := aimOf(d.Value).delay
-		s.waiting, s.senders[d.Key], s.last, s.quiet = s.waiting[1:], n.Proc, n.Proc, now.Add(delay)+sim.Time(d.Value.For)
-		w.layAfter(delay, d)
+		s.waiting, s.senders[d.Key] = s.waiting[1:], e.From
+		s.last, s.quiet = e.From, now.Add(delay)+sim.Time(d.Value.For)
+		return n.after(delay, d)
 	}
+	return nil
 }
 
 // sendSlots returns the number of slots that the noise may fill.
-func (w *world) sendSlots() int {
-	if k := &w.config.Faults; w.focus == draw.FocusLeader {
+func (n *Nemesis) sendSlots() int {
+	if k := &n.config.Faults; n.focus == FocusLeader {
 		return int(k.Window / max(k.Timeout, 1))
 	}
-	return int(w.draw.Intensity())
+	return int(n.draw.Intensity())
 }
 
 // drawAtSend draws the fate of the slot that is asked about. Most of these faults last longer than an election. Most runs
 // with this focus let the cluster recover after each one. The others strike each new leader at once.
-func (w *world) drawAtSend(words *sim.Words) sim.Value {
-	k, a, some := &w.config.Faults, aim{}, false
-	if w.focus != draw.FocusLeader && words.Below(2) == 0 {
+func (n *Nemesis) drawAtSend(words *sim.Words) sim.Value {
+	k, a, some := &n.config.Faults, aim{}, false
+	if n.focus != FocusLeader && words.Below(2) == 0 {
 		return sim.Value{}
 	}
-	if a.blow, some = w.blowOfFocus(words, draw.FocusLeader); !some {
+	if a.blow, some = n.blowOfFocus(words, FocusLeader); !some {
 		return sim.Value{}
 	}
 	if words.Below(8) == 0 {
@@ -79,10 +85,10 @@ func (w *world) drawAtSend(words *sim.Words) sim.Value {
 	}
 	timeout := int64(k.Timeout)
 	v := sim.Value{N: a.number(), At: words.Between(0, int64(k.Window)-1), For: words.Between(timeout, 5*timeout)}
-	if w.focus == draw.FocusLeader {
-		v.At = w.sends.drawn + words.Between(timeout/2, 3*timeout/2)
-		if w.sends.drawn = v.At; !w.draw.Hurries {
-			w.sends.drawn += v.For
+	if n.focus == FocusLeader {
+		v.At = n.sends.drawn + words.Between(timeout/2, 3*timeout/2)
+		if n.sends.drawn = v.At; !n.draw.Hurries {
+			n.sends.drawn += v.For
 		}
 	}
 	if v.At >= int64(k.Window) {
@@ -91,9 +97,13 @@ func (w *world) drawAtSend(words *sim.Words) sim.Value {
 	return v
 }
 
+func atSendFault() ownFault {
+	return ownFault{spec: atSendSpec(), noise: func(n *Nemesis) sim.Noise { return always(n.drawAtSend) }}
+}
+
 func atSendSpec() sim.Spec {
 	return sim.Spec{
-		Purpose: purposeAtSend, Name: "at-send", Fault: true, Timed: true, Fields: sim.FieldOrdinal, Value: aimFormat{},
+		Purpose: PurposeAtSend, Name: "at-send", Fault: true, Timed: true, Fields: sim.FieldOrdinal, Value: aimFormat{},
 		Doc: "a fault strikes when the leader next sends data just after it has got a packet, from the given time on",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			return aimedWords(d, "the leader has sent data", "it")
@@ -101,13 +111,13 @@ func atSendSpec() sim.Spec {
 	}
 }
 
-func (w *world) atSendWords(d sim.Disturbance) string {
-	sender, struck := w.sends.senders[d.Key]
+func (n *Nemesis) atSendWords(d sim.Disturbance) string {
+	sender, struck := n.sends.senders[d.Key]
 	if !struck {
 		return ""
 	}
 	name, role := stage.NameOf(sender), ""
-	if w.file.LogsLeader() {
+	if n.file.LogsLeader() {
 		role = "the leader "
 	}
 	return aimedWords(d, fmt.Sprintf("%s%s has sent data", role, name), name)

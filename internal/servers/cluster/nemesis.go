@@ -1,0 +1,97 @@
+package cluster
+
+// This file tells the nemesis what the servers do, and queues the faults that it returns.
+
+import (
+	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/workload"
+	"raftsim/sim"
+)
+
+// view implements nemesis.Cluster.
+type view struct{ *world }
+
+func (v view) Now() sim.Time            { return v.stage.Kernel.Now() }
+func (v view) Ready(id sim.ProcID) bool { return v.Up(id) && v.node(id).life.ready }
+func (v view) Serves() bool             { return v.workload.Serves() }
+func (v view) Answers() uint64          { return v.workload.Answers() }
+
+// noise returns how often purposes depart from calm.
+func (w *world) noise(p sim.Purpose) sim.Noise {
+	always := sim.Ratio{Num: 1, Den: 1}
+	switch p {
+	case workload.PurposeOperation:
+		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value { return w.workload.Draw(words) }}
+	case nemesis.PurposeSetting: // drawSettings asks in their order
+		return sim.Noise{Chance: always, Draw: func(words *sim.Words) sim.Value {
+			return drawDistance(w.file.Settings[len(w.values)], words)
+		}}
+	}
+	return w.nemesis.Noise(w.stage.Vocabulary.Spec(p))
+}
+
+func (w *world) queue(timed []sim.Disturbance) {
+	for _, d := range timed {
+		w.stage.Kernel.Lay(d)
+	}
+}
+
+// layGiven queues the timed faults that the case lists.
+func (w *world) layGiven() {
+	w.stage.Engine.LayGiven()
+	w.queue(w.nemesis.Listed())
+}
+
+// beginFaults starts the random faults.
+func (w *world) beginFaults() {
+	if w.faultsBegun || w.faultsEnded {
+		return
+	}
+	w.faultsBegun = true
+	w.watchPlaces(w.switches.Places)
+	w.stage.Engine.LayDrawn()
+	w.queue(w.nemesis.Begin())
+}
+
+// watchPlaces says whether the servers that run report their places.
+func (w *world) watchPlaces(on bool) {
+	for _, n := range w.servers() {
+		if n.up() {
+			n.life.process.Watch(on)
+		}
+	}
+}
+
+// nextTurn implements workload.Config.NextTurn.
+func (w *world) nextTurn() workload.Turn { return w.nemesis.NextTurn(w.stage.Kernel.NextDisturbance()) }
+
+// reached takes a milestone.
+func (w *world) reached(who sim.ProcID, name string) {
+	w.workload.Cue(who, false)
+	w.queue(w.nemesis.Milestone(who, name))
+}
+
+// requested takes an operation that a client begins.
+func (w *world) requested(server sim.ProcID, operation string) {
+	if n := w.node(server); n.mayRun() && n.life.ready {
+		w.queue(w.nemesis.Requested(server, operation))
+	}
+}
+
+// recovers takes a step with which a server gets over a fault. It also calls for an inspection.
+func (n *node) recovers(step nemesis.Recovery) {
+	w := n.world
+	w.unsettle(0)
+	w.workload.InspectSoon()
+	if step != nemesis.RecoveryStart {
+		w.workload.Cue(n.Proc, true)
+	}
+	w.queue(w.nemesis.Recovered(n.Proc, step))
+}
+
+// sent is called after each write of a node to another machine.
+func (n *node) sent() {
+	if n.survives(nemesis.MomentSent) && !n.isClient() {
+		n.world.queue(n.world.nemesis.Sent(nemesis.Send{From: n.Proc, Heard: n.heard}))
+	}
+}

@@ -1,0 +1,142 @@
+package nemesis
+
+// A new fault needs a purpose, a part in Families and an entry in ownFaults here, a file with its ownFault, and a case in
+// world.strike of package cluster.
+
+import (
+	"slices"
+
+	"raftsim/faults"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/scenarios"
+	"raftsim/sim"
+	"raftsim/sim/disk"
+)
+
+// The choices of a seed depend on these numbers. Package workload has those from 80 to 84.
+const (
+	PurposeSchedule sim.Purpose = 85 + iota
+	PurposeSetting
+	PurposeGoroutine
+	PurposeTermAt
+	purposeTerm
+	PurposeUpgrade
+	PurposeWallStep
+	PurposeAimed
+	purposeEarly
+	PurposeReset
+	PurposeAtSend
+	purposeNewID
+	purposeKernelFiles
+	purposeInspections
+	purposeTriggers
+	purposeLaterPOSIX
+	purposeNoPlaces
+	purposeNewBoot
+	_ // seedflags.PurposeWindowWaits
+	_ // seedflags.PurposeWindowWaited
+	purposeFormed
+	purposeControl
+	purposeWide
+	purposeSweep
+	purposeDrawnClock
+	purposeSearch
+)
+
+// Family is a group of faults, which a system survives or not.
+type Family struct {
+	Name    string // in cluster.toml
+	Parts   []Part
+	percent int64 // of the runs with the broadest profile have it
+	// set turns it on in the options. It is nil if the family has only own faults.
+	set func(*Draw, *scenarios.Options)
+}
+
+// Part is one fault of a family.
+type Part struct {
+	Purpose sim.Purpose
+	label   string // tells it from the other parts
+}
+
+// Families has all faults. The family messages has no parts, because late packets also come in a run without faults.
+var Families = [...]Family{
+	{Name: "messages", percent: 60, set: (*Draw).setMessages},
+	{Name: "partition", percent: 60, set: (*Draw).setPartitions, Parts: []Part{
+		{faults.PurposeIsolate, "one server"}, {faults.PurposeAimIsolate, "the leader"}, {faults.PurposeSplit, "two sides"},
+		{faults.PurposeCut, "one link"}, {faults.PurposePartition, "overlapping sides"}, {faults.PurposeHold, "held packets"},
+	}},
+	{Name: "reset", percent: 35, Parts: []Part{{Purpose: PurposeReset}}},
+	{Name: "clock", percent: 25, set: (*Draw).setClocks, Parts: []Part{
+		{faults.PurposeClock, "drifts"}, {faults.PurposeClockStep, "jumps forward"},
+		{faults.PurposeClockRate, "changes its rate"}, {PurposeWallStep, "the date jumps"},
+	}},
+	{Name: "suspend", percent: 15, set: (*Draw).setSuspensions, Parts: []Part{{Purpose: faults.PurposeSuspend}}},
+	{Name: "pause", percent: 30, set: (*Draw).setPauses, Parts: []Part{
+		{faults.PurposePause, "of any server"}, {faults.PurposeAimPause, "of the leader"},
+	}},
+	{Name: "goroutine", percent: 60, Parts: []Part{{Purpose: PurposeGoroutine}}},
+	{Name: "aimed", percent: 60, Parts: []Part{{PurposeAimed, "at a trigger"}, {PurposeAtSend, "after a send"}}},
+	{Name: "sigterm", percent: 30, Parts: []Part{{PurposeTermAt, "at any time"}, {purposeTerm, "at a call"}}},
+	{Name: "kill", percent: 40, set: (*Draw).setKills, Parts: []Part{
+		{faults.PurposeCrashAt, "at any time"}, {faults.PurposeAimCrash, "of the leader"},
+		{faults.PurposeCrash, "at a call"}, {faults.PurposeCrashLoop, "after each start"},
+	}},
+	{Name: "power", percent: 50, set: (*Draw).setPowerLosses, Parts: []Part{
+		{faults.PurposePowerAt, "at any time"}, {faults.PurposeAimPower, "of the leader"},
+		{faults.PurposePower, "at a call"}, {faults.PurposeBlackout, "of several servers"},
+	}},
+	{Name: "torn", percent: 75, set: (*Draw).setTornWrites, Parts: []Part{
+		{disk.Torn, "bytes"}, {disk.Names, "names of files"}, {disk.Landed, "syncs under way"},
+		{disk.EarlySize, "earlier sizes"}, {disk.EarlyPages, "earlier pages"},
+	}},
+	{Name: "slow-disk", percent: 25, set: (*Draw).setSlowDisks, Parts: []Part{
+		{disk.SlowSync, "one sync"}, {faults.PurposeStall, "hangs"}, {faults.PurposeAimStall, "hangs at the leader"},
+	}},
+	{Name: "full-disk", percent: 15, set: (*Draw).setFullDisks, Parts: []Part{{Purpose: disk.NoSpace}}},
+	{Name: "failed-sync", percent: 15, set: (*Draw).setFailedSyncs, Parts: []Part{{Purpose: disk.SyncFails}}},
+	{Name: "read-error", percent: 10, set: (*Draw).setReadErrors, Parts: []Part{{Purpose: faults.PurposeReadErrors}}},
+	{Name: "rot", percent: 15, set: (*Draw).setRot, Parts: []Part{{Purpose: faults.PurposeDamage}}},
+	{Name: "upgrade", percent: 60, Parts: []Part{{Purpose: PurposeUpgrade}}},
+}
+
+// ownFault is a fault that only real servers have. No option sets its rate.
+type ownFault struct {
+	spec   sim.Spec
+	noise  func(*Nemesis) sim.Noise // in a run that has its family
+	timing timing
+}
+
+// timing says when a run asks the fates about an own fault.
+type timing uint8
+
+const (
+	atEvents       timing = iota // the method for an event asks
+	slotsOfServers               // when the faults begin, for some slots of each server
+	slotsOfRun                   // when the faults begin, for UsualSlots slots
+)
+
+func ownFaults() []ownFault {
+	return []ownFault{wallStepFault(), stallFault(), aimedFault(), atSendFault(), resetFault(), termAtFault(), termFault(), upgradeFault()}
+}
+
+// FamilyOf returns the name of the family that has a purpose as a part, or "".
+func FamilyOf(p sim.Purpose) string {
+	family, _ := partOf(p)
+	return family
+}
+
+func partOf(p sim.Purpose) (family string, part Part) {
+	for i := range Families {
+		for _, part := range Families[i].Parts {
+			if part.Purpose == p {
+				return Families[i].Name, part
+			}
+		}
+	}
+	return "", Part{}
+}
+
+// Permits reports whether the system is meant to survive the faults of a purpose.
+func Permits(f *clusterfile.File, p sim.Purpose) bool {
+	return slices.Contains(f.Survives, FamilyOf(p))
+}

@@ -1,0 +1,46 @@
+package nemesis
+
+import (
+	"time"
+
+	"raftsim/faults"
+	"raftsim/sim"
+)
+
+// Requested is the event of an operation that a client begins at a server that is ready. Each timeout of a run has cues of
+// its own, so that one kind of operation can get many faults.
+func (n *Nemesis) Requested(server sim.ProcID, operation string) []sim.Disturbance {
+	period := uint64(n.cluster.Now()) / uint64(n.file.Timeout)
+	n.cues.request = operation
+	return n.cue(server, cueRequest, HashOf(HashStart+period, operation), 0, func() string { return operation })
+}
+
+// drawAtRequest draws the fate of that cue. Only the focus on requests has such faults, mostly at a third of the kinds of
+// operations. The next one waits for some answers after the last, so that the cluster has something new to lose.
+func (n *Nemesis) drawAtRequest(words *sim.Words) sim.Value {
+	if n.focus != FocusRequests {
+		return sim.Value{}
+	}
+	k, now := &n.config.Faults, n.cluster.Now()
+	if now < n.cues.struckUntil {
+		n.cues.answers = n.cluster.Answers()
+	}
+	odds, apart := uint64(16), uint64(n.draw.AnswersApart)
+	if n.draw.StrikesAt(n.cues.request) {
+		odds = 1
+	}
+	if n.cluster.Answers() < n.cues.answers+apart || words.Below(odds) != 0 {
+		return sim.Value{}
+	}
+	a := aim{delay: drawDelay(words, k.Timeout/2)}
+	a.blow, _ = n.blowOfFocus(words, FocusRequests)
+	a.target = [...]target{targetAll, targetAll, targetOthers, 7: targetSelf}[words.Below(8)]
+	length := LogBelow(words, int64(k.DownMax), 7)
+	if blows()[a.blow].purpose == faults.PurposeIsolate { // the others go on, so that the server must catch up
+		a.target = targetSelf
+		length = LogBelow(words, int64(k.PauseMax), 3)
+	}
+	n.cues.answers = n.cluster.Answers()
+	n.cues.struckUntil = now.Add(a.delay + time.Duration(length))
+	return sim.Value{N: a.number(), For: length}
+}

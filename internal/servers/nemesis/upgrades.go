@@ -1,0 +1,36 @@
+package nemesis
+
+import (
+	"fmt"
+
+	"raftsim/sim"
+)
+
+// These are the choices of an upgrade.
+const (
+	UpgradeForward = 0
+	upgradeBack    = 1
+)
+
+func upgradeFault() ownFault {
+	return ownFault{timing: slotsOfRun, noise: (*Nemesis).upgradeNoise, spec: sim.Spec{
+		Purpose: PurposeUpgrade, Name: "upgrade", Fault: true, Timed: true, Fields: sim.FieldOrdinal,
+		Value: sim.SpanFormat{Choices: []string{UpgradeForward: "forward", upgradeBack: "back"}},
+		Doc:   "one server after the other gets SIGTERM, stays down for the given time, and starts with its other build",
+		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
+			what := [...]string{UpgradeForward: "upgrade", upgradeBack: "rollback"}[d.Value.N&1]
+			return fmt.Sprintf("a rolling %s begins, in which each server is down for %s", what, lengthOf(d))
+		},
+	}}
+}
+
+// upgradeNoise makes the first slot an upgrade in the first third of the window, and the second one a rollback after that.
+func (n *Nemesis) upgradeNoise() sim.Noise {
+	if !n.file.Upgrades() {
+		return sim.Noise{}
+	}
+	return sim.Noise{Chance: sim.Ratio{Num: 3, Den: 4}, Draw: func(words *sim.Words) sim.Value {
+		third, slot := int64(n.config.Faults.Window)/3, int64(n.question.Key.Subject().Ordinal)
+		return sim.Value{N: slot, At: words.Between(slot*third, (2*slot+1)*third), For: max(1, n.downtime(words)/4)}
+	}}
+}
