@@ -13,7 +13,7 @@ import (
 )
 
 // NewestVersion is the version of the search that new cases have. A case without the line "search" has version 1.
-const NewestVersion = 1
+const NewestVersion = 2
 
 // Way has the lines that decide what a seed chooses.
 type Way struct {
