@@ -88,8 +88,8 @@ func valuesOfPairs(pairs []Pair) (values []string) {
 func (f *File) noteCaptures(steps []table) {
 	f.captures = map[Capture]string{}
 	for _, t := range steps {
-		isOnce := strings.EqualFold(strings.TrimSpace(t.text("when", "")), string(Once))
-		for _, name := range t.table("capture").keys() {
+		isOnce := strings.EqualFold(strings.TrimSpace(t.text(keyWhen.name, "")), string(Once))
+		for _, name := range keyCapture.read(t).keys() {
 			for server := range sim.ProcID(maxServers + 1) {
 				if isOnce == (server == 0) {
 					f.captures[Capture{Server: server, Name: strings.ToLower(name)}] = sampleValue

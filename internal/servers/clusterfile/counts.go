@@ -10,11 +10,35 @@ import (
 	"raftsim/sim"
 )
 
+var (
+	keyServerCount = declare(serverKeys, "count", aCountOrList(maxServers), about{
+		doc: "The number of servers. The limit is for all kinds together. One table may have a list: the scenario " +
+			"`mixed` chooses from it, and `calm` takes the first number. `--set cluster.nodes=5` chooses one.",
+		example: "[3, 3, 1, 5]", otherwise: "1",
+	})
+	keyClientCount = declare(clientKeys, "count", aCount(maxClients), about{
+		doc:     "The number of clients. The limit is for all kinds together.",
+		example: "3", otherwise: "1",
+	})
+)
+
+// aCount gives a list of one number.
+func aCount(most int) valueType[[]int] {
+	number := aNumber(1, int64(most))
+	return typeOf(number.syntax, func(t table, key string) []int { return []int{int(number.read(t, key, 1))} })
+}
+
+func aCountOrList(most int) valueType[[]int] {
+	one := aCount(most)
+	s := syntax{words: one.words + ", or a list", schema: oneOrList(one.schema)}
+	return typeOf(s, func(t table, key string) []int { return readCounts(t, key, most) })
+}
+
 // readCounts returns the numbers of processes that a table permits. The first is the usual one.
-func readCounts(t table, word string, most int) (counts []int) {
-	list, isList := t.value("count").([]any)
-	if !isList || word != "server" {
-		return []int{int(t.number("count", 1, 1, int64(most)))}
+func readCounts(t table, key string, most int) (counts []int) {
+	list, isList := t.value(key).([]any)
+	if !isList {
+		return aCount(most).read(t, key, nil)
 	}
 	for _, v := range list {
 		if n, _ := v.(int64); n >= 1 && n <= int64(most) {
@@ -22,7 +46,7 @@ func readCounts(t table, word string, most int) (counts []int) {
 		}
 	}
 	if len(counts) == 0 || len(counts) < len(list) {
-		t.fail("count", "must be a whole number from 1 to %d, or a list of such numbers, like [3, 1, 5]", most)
+		t.fail(key, "must be a whole number from 1 to %d, or a list of such numbers, like [3, 1, 5]", most)
 		return []int{1}
 	}
 	return counts
@@ -30,8 +54,8 @@ func readCounts(t table, word string, most int) (counts []int) {
 
 // readRoles reads the tables of servers or clients. It returns the role of each process, for each number in
 // the list of the key count.
-func (f *File) readRoles(file table, word string, most int) (lineups [][]*Role) {
-	tables := file.tables(word)
+func (f *File) readRoles(file table, kinds key[[]table], keyCount key[[]int], most int) (lineups [][]*Role) {
+	word, tables := kinds.name, kinds.read(file)
 	if len(tables) == 0 && word == "client" {
 		file.failAt(len(file.lines), `the file needs a table [[client]]: with a port like http = 8000 and requests like get = "GET /kv/${key}", or with package = "./client" for a client in Go`)
 	} else if len(tables) == 0 {
@@ -39,16 +63,16 @@ func (f *File) readRoles(file table, word string, most int) (lineups [][]*Role) 
 	}
 	lineups = [][]*Role{nil}
 	for _, t := range tables {
-		r, counts := f.readRole(file, t, word), readCounts(t, word, most)
+		r, counts := f.readRole(file, t, word), keyCount.read(t)
 		if len(counts) > 1 && len(lineups) > 1 {
-			t.fail("count", "only one table may have a list: write one number here")
+			keyCount.fail(t, "only one table may have a list: write one number here")
 			counts = counts[:1]
 		}
 		var longer [][]*Role
 		for _, before := range lineups {
 			for _, count := range counts {
 				if longer = append(longer, slices.Concat(before, slices.Repeat([]*Role{r}, count))); len(before)+count > most {
-					t.fail("count", "all kinds together may have at most %d %ss", most, word)
+					keyCount.fail(t, "all kinds together may have at most %d %ss", most, word)
 				}
 			}
 		}

@@ -1,5 +1,5 @@
-// Package clusterfile reads a cluster.toml, and the flags that change it. docs/servers/cluster-toml.md explains the keys, and
-// testdata/version1.toml shows them. The reader refuses each mistake that it can see, with its line, so that no run meets one.
+// Package clusterfile reads a cluster.toml, and the flags that change it. docs/reference/cluster-keys.md lists the keys,
+// and keys.go says how to add one. The reader refuses each mistake that it can see, with its line, so that no run meets one.
 package clusterfile
 
 import (
@@ -84,37 +84,72 @@ func readStart(name string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(f, maxEncodedBytes+1))
 }
 
+var (
+	fileKeys = new(keySet)
+	fileForm = &form{sets: []*keySet{fileKeys}, needsOneOf: []*declaration{keyFormat.declaration}}
+
+	keyFormat = declare(fileKeys, "version", aFormatVersion(), about{
+		doc:     "Required. The version of the format.",
+		example: "1",
+	})
+	keyDate = declare(fileKeys, "date", aDay(1971, 2199).or("2027-01-01"), about{
+		doc: "The day on which each run begins, within a millisecond after 00:00 UTC. The seed chooses the " +
+			"nanoseconds. Your certificates must be valid then.",
+		example: "2030-06-01",
+	})
+	keyServers = declare(fileKeys, "server", tablesOf(serverForm), about{
+		doc: "Required. One `[[server]]` for each kind of server.",
+	})
+	keyClients = declare(fileKeys, "client", tablesOf(requestClientForm, goClientForm), about{
+		doc: "Required. One `[[client]]` for each kind of client.",
+	})
+	keySettings = declare(fileKeys, "settings", namedTables(settingForm), about{
+		doc: "Values that each seed chooses, for `${setting NAME}`. All processes of a run get the same value.",
+	})
+	keyWorkload = declare(fileKeys, "workload", aTable(formOf("workload", workloadKeys)), about{
+		doc: "The operations of the clients, and the model that checks the responses.",
+	})
+	keyFaults = declare(fileKeys, "faults", aTable(formOf("faults", faultKeys)), about{
+		doc: "The faults that the servers must survive, and the time limits.",
+	})
+	keyDisk = declare(fileKeys, "disk", aTable(formOf("disk", diskKeys)), about{
+		doc: "The file system of the servers.",
+	})
+	keySteps = declare(fileKeys, "step", tablesOf(requestStepForm, commandStepForm), about{
+		doc: "One `[[step]]` for each request or command that sets the cluster up.",
+	})
+	keyOperator = declare(fileKeys, "operator", aTableOf(operatorForm), about{
+		doc: "A further client that replaces servers during the faults.",
+	})
+)
+
 // Parse is Load for the content of a file.
 func Parse(name string, data []byte, faults Faults) (*File, error) {
 	t, err := parseTables(name, data)
 	if err != nil {
 		return nil, err
 	}
-	if v := t.number("version", 0, 1, 1<<30); v > fileVersion {
-		t.fail("version", "%d is from a newer simrun: this one reads version = %d", v, fileVersion)
-	}
-	t.allow("version", "server", "client", "settings", "faults", "disk", "workload", "date", "step", "operator")
-	if !t.has("version") {
+	keyFormat.read(t) // first, because a newer file may have unknown keys
+	fileForm.check(t)
+	if !keyFormat.in(t) {
 		t.failAt(1, "the file must begin with version = %d", fileVersion)
 	}
 	f := &File{Path: name, Date: readDate(t), faults: faults}
-	f.readSettings(t.table("settings"))
-	f.noteCaptures(t.tables("step"))
+	f.readSettings(keySettings.read(t))
+	f.noteCaptures(keySteps.read(t))
 	f.Certifies = slices.ContainsFunc(t.lines, usesCertificates.MatchString)
-	f.Lineups = f.readRoles(t, "server", maxServers)
+	f.Lineups = f.readRoles(t, keyServers, keyServerCount, maxServers)
 	f.Servers = f.Lineups[0]
-	f.Clients = f.readRoles(t, "client", maxClients)[0]
+	f.Clients = f.readRoles(t, keyClients, keyClientCount, maxClients)[0]
 	f.checkKinds(t)
 	f.checkFormedLines(t)
-	f.readFaults(t.table("faults"))
-	disk := t.table("disk")
-	disk.allow("model")
-	f.setDisk(disk.word("model", DiskModels()...))
+	f.readFaults(keyFaults.read(t))
+	f.setDisk(keyDiskModel.read(keyDisk.read(t)))
 	operator := f.readOperator(t)
-	f.readWorkload(t.table("workload"), modelOf(t), t.tables("client"), operator)
+	f.readWorkload(keyWorkload.read(t), modelOf(t), keyClients.read(t), operator)
 	f.readSteps(t)
 	if t.err == nil && f.Progress > 0 && f.Window < f.TimeToJudge() {
-		t.table("faults").fail("progress", "needs a window of at least %v, for itself and three timeouts of an operation: raise window", f.TimeToJudge())
+		keyProgress.fail(keyFaults.read(t), "needs a window of at least %v, for itself and three timeouts of an operation: raise window", f.TimeToJudge())
 	}
 	if t.err != nil {
 		return nil, t.err
@@ -122,96 +157,49 @@ func Parse(name string, data []byte, faults Faults) (*File, error) {
 	return f, nil
 }
 
-func (f *File) readFaults(t table) {
-	t.allow("timeout", "window", "recovery", "progress", "work", "survives", "except")
-	f.Timeout = t.duration("timeout", time.Second, time.Millisecond, 5*time.Minute)
-	f.Window = t.duration("window", 10*f.Timeout, time.Millisecond, 10*time.Hour)
-	f.Recovery = t.duration("recovery", max(30*f.Timeout, 2*time.Second), 2*time.Second, 10_000*time.Second)
-	f.Progress = t.duration("progress", 0, f.Timeout, time.Hour)
-	f.Work = t.duration("work", time.Second, time.Millisecond, 10*time.Hour)
-	named := func(key string) (names []string) {
-		for _, name := range t.list(key) {
-			name = strings.ToLower(strings.TrimSpace(name))
-			if err := f.faults.Check(name, ""); err != nil {
-				t.fail(key, "%v", err)
-			}
-			names = append(names, name)
+func aFormatVersion() valueType[int64] {
+	return typeOf(syntax{words: "number", schema: integers(1, fileVersion)}, func(t table, key string) int64 {
+		v := t.number(key, 0, 1, 1<<30)
+		if v > fileVersion {
+			t.fail(key, "%d is from a newer simrun: this one reads version = %d", v, fileVersion)
 		}
-		return names
-	}
-	f.Named = named("survives")
-	f.Survives = slices.Clone(f.Named)
-	if !t.has("survives") {
-		f.Survives = slices.Clone(f.faults.Names)
-	}
-	except := named("except")
-	f.Survives = slices.DeleteFunc(f.Survives, func(name string) bool { return slices.Contains(except, name) })
+		return v
+	})
 }
 
-func (f *File) readWorkload(t table, model string, clients []table, operator []workload.ClientSettings) {
-	t.allow("model", "reads", "operations", "unjudged", "always", "seldom", "final", "keys", "pause", "timeout", "milestones", "ignored_assertions")
-	weights := func(t table) (all map[string]int) {
-		if t.values != nil {
-			all = make(map[string]int)
+// aDay takes a date of TOML or a text, and gives it as time.DateOnly.
+func aDay(firstYear, lastYear int) valueType[string] {
+	v := aText()
+	v.words = fmt.Sprintf("a day of %d to %d", firstYear, lastYear)
+	v.schema.Pattern = `^\s*\d{4}-\d\d-\d\d`
+	v.read = func(t table, key, otherwise string) string {
+		date, isDate := t.value(key).(time.Time)
+		if !isDate {
+			date, _ = time.Parse(time.DateOnly, strings.TrimSpace(typed(t, key, otherwise, "a day, like "+key+" = 2030-06-01")))
 		}
-		for _, name := range t.keys() {
-			all[name] = int(t.number(name, 1, 1, 1_000_000))
+		if date.Year() < firstYear || date.Year() > lastYear {
+			t.fail(key, "must be a day of the years %d to %d, like %s = 2030-06-01", firstYear, lastYear, key)
 		}
-		return all
+		return date.Format(time.DateOnly) // a day of TOML has the time zone of the real machine
 	}
-	var kinds []workload.ClientSettings
-	clientRoles := slices.Compact(slices.Clone(f.Clients))
-	for i, c := range clients {
-		var formed Formed
-		if i < len(clientRoles) { // it is not after an error
-			formed = clientRoles[i].Formed
-		}
-		kinds = append(kinds, workload.ClientSettings{
-			Formed: formed.answer(),
-			Count:  readCounts(c, "client", maxClients)[0], Operations: c.list("operations"), Final: c.list("final"), Pause: c.duration("pause", 0, time.Millisecond, time.Hour),
-		})
-		if c.has("operations") && len(c.list("operations")) == 0 {
-			c.fail("operations", `must name operations, like ["add-member"]; without the key, these clients do all that no table names`)
-		}
-	}
-	operations := weights(t.table("operations"))
-	if len(operations) == 0 {
-		operations = f.requestedOperations(model, clients)
-	}
-	always := t.list("always")
-	for _, o := range operator {
-		always = append(always, slices.DeleteFunc(slices.Clone(o.Operations), func(name string) bool { return slices.Contains(t.list("seldom"), name) })...)
-	}
-	var err error
-	f.Plan, err = workload.Settings{
-		Model: model, Reads: strings.ToLower(strings.TrimSpace(t.text("reads", ""))), Operations: operations, Unjudged: weights(t.table("unjudged")), Final: t.list("final"),
-		Keys: int(t.number("keys", 0, 1, 1000)), Pause: t.duration("pause", 0, time.Millisecond, time.Hour), Timeout: t.duration("timeout", 0, time.Millisecond, 30*time.Minute),
-		Milestones: t.list("milestones"), IgnoredAssertions: t.list("ignored_assertions"), Always: always, Seldom: t.list("seldom"), Clients: append(kinds, operator...),
-	}.Plan()
-	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
-		if wrong.Client > 0 && wrong.Client <= len(clients) {
-			t = clients[wrong.Client-1]
-		}
-		t.failAt(t.lineOf(wrong.Key), "%v", err)
-	}
-	if t.err == nil {
-		f.checkRequests(model, clients)
-	}
+	return v
 }
 
 // readDate returns the time at which each run begins.
 func readDate(t table) int64 {
-	const usual, first, last = "2027-01-01", 1971, 2199
-	date, isDate := t.value("date").(time.Time)
-	if !isDate {
-		date, _ = time.Parse(time.DateOnly, strings.TrimSpace(typed(t, "date", usual, "a day, like date = 2030-06-01")))
-	}
-	if date.Year() < first || date.Year() > last {
-		t.fail("date", "must be a day of the years %d to %d, like date = 2030-06-01", first, last)
-	}
-	year, month, day := date.Date() // a day of TOML has the time zone of the real machine
-	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC).UnixNano()
+	date, _ := time.Parse(time.DateOnly, keyDate.read(t)) // aDay has written it so
+	return date.UnixNano()
 }
+
+var (
+	diskKeys = new(keySet)
+
+	keyDiskModel = declare(diskKeys, "model", aWord(DiskModels()...).or("posix"), about{
+		doc: "What a power loss may take. `posix` takes more than `ext4`. With `ext4-then-posix`, each run begins with " +
+			"`ext4`, and one `mixed` run in four changes to `posix` once a server serves.",
+		example: `"ext4"`,
+	})
+)
 
 const laterPOSIX = "ext4-then-posix"
 

@@ -3,7 +3,6 @@ package clusterfile
 // The key formed says when the faults may begin: in a [[server]] by a line of the log, and in a [[client]] by an answer.
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -22,15 +21,53 @@ type Formed struct {
 	Each      bool // each server must write its own line, or give the answer
 }
 
+var (
+	formedLineKeys   = new(keySet)
+	formedAnswerKeys = new(keySet)
+	formedEachKeys   = new(keySet)
+	formedAnswerForm = &form{
+		name: "formed-answer", sets: []*keySet{formedAnswerKeys, formedEachKeys},
+		needsOneOf: []*declaration{keyAnswer.declaration},
+	}
+	formedRequestForm = requestFormWith("formed-request", formedEachKeys)
+
+	keyFormedLine = declare(logKeys, KeyFormed, aTable(formOf("formed-line", formedLineKeys)), about{
+		doc:     "A log line that the faults wait for.",
+		example: `{ log = "joined", each = true }`,
+	})
+	keyFormedLog = declare(formedLineKeys, "log", aText(), about{
+		doc: "Required. The faults wait until any server has logged this text. With placeholders, they wait for the " +
+			"text of each server of the table.",
+		example: `"${except n1 promoted ${name}}"`,
+	})
+	keyEachLogs = declare(formedLineKeys, "each", aFlag().or(false), about{
+		doc:     "Each server of the table must log the text itself.",
+		example: "true",
+	})
+	keyFormedAnswer = declare(clientKeys, KeyFormed, aTableOf(formedAnswerForm, formedRequestForm), about{
+		doc: "A response that the faults wait for. It has `answer`, or the keys of a request that must succeed. Only " +
+			"one table may have it.",
+		example: `{ request = "GET /status", ok = ['"voters":3'] }`,
+	})
+	keyAnswer = declare(formedAnswerKeys, "answer", aTrimmedText(), about{
+		doc: "The operation that must succeed. A Go client needs a function for it, which fails until the cluster has " +
+			"formed.",
+		example: `"get"`,
+	})
+	keyEachAnswers = declare(formedEachKeys, "each", aFlag().or(false), about{
+		doc:     "The operation or the request must succeed at each server that the client asks.",
+		example: "true",
+	})
+)
+
 func (f *File) readFormedLine(server table) Formed {
-	t := server.table(KeyFormed)
-	t.allow("log", "each")
-	key := Formed{Log: keepingGaps(t.text("log", "")), Each: t.flag("each", false)}
+	t := keyFormedLine.read(server)
+	key := Formed{Log: keepingGaps(keyFormedLog.read(t)), Each: keyEachLogs.read(t)}
 	if server.has(KeyFormed) && strings.TrimSpace(key.Log) == "" {
 		server.fail(KeyFormed, `must be like { log = "part of a line" }; for an answer, put the key into a [[client]]`)
 	}
-	checkParts(t, "log", key.Log)
-	f.checkTexts(t, "log", key.Log)
+	checkParts(t, keyFormedLog.name, key.Log)
+	f.checkTexts(t, keyFormedLog.name, key.Log)
 	return key
 }
 
@@ -63,15 +100,14 @@ func (f *File) readFormedAnswer(file, t table, client *RequestClient) Formed {
 	if slices.ContainsFunc(f.Roles, func(r *Role) bool { return r.Formed.operation != "" }) {
 		t.fail(KeyFormed, "an earlier [[client]] has this key: keep it in only one")
 	}
-	values := t.table(KeyFormed)
-	key := Formed{operation: strings.TrimSpace(values.text("answer", "")), Each: values.flag("each", false)}
+	values := keyFormedAnswer.read(t)
+	key := Formed{operation: keyAnswer.read(values), Each: keyEachAnswers.read(values)}
 	switch {
 	case key.operation != "":
-		values.allow("answer", "each")
-	case client != nil && values.has("request"):
-		request := maps.Clone(values.values)
-		delete(request, "each")
-		r := client.readRequest(t, KeyFormed, request, requests.Nothing)
+		formedAnswerForm.check(values)
+	case client != nil && keyRequest.in(values):
+		formedRequestForm.check(values)
+		r := client.requestIn(values, t, KeyFormed, requests.Nothing)
 		if own := client.readRules(values, requests.Success); len(own) > 0 { // the key ok of the client must not widen them
 			r.Rules = slices.DeleteFunc(r.Rules, func(rule requests.Rule) bool { return rule.Means == requests.Success && !slices.Contains(own, rule) })
 		}

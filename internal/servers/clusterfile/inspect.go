@@ -3,7 +3,6 @@ package clusterfile
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,6 +21,30 @@ type Inspection struct {
 	position, digest string           // the fields of its answer
 }
 
+var (
+	inspectKeys = new(keySet)
+	inspectForm = requestFormWith("inspect", inspectKeys)
+
+	keyInspect = declare(clientKeys, KeyInspect, anInspection(), about{
+		doc: "Asks each server for its state, to compare the replicas. It has the keys of a request, `position` and " +
+			"`digest`. A Go client names an operation that returns a `simclient.State`. Only one table may have it.",
+		example: `{ request = "GET /status", position = "index", digest = "hash" }`,
+	})
+	keyPosition = declare(inspectKeys, "position", aText(), about{
+		doc:     "Required. The field of the response with the position of the replica, such as its applied index.",
+		example: `"index"`,
+	})
+	keyDigest = declare(inspectKeys, "digest", aText(), about{
+		doc:     "Required. The field of the response with a hash of the state at that position.",
+		example: `"hash"`,
+	})
+)
+
+func anInspection() valueType[any] {
+	either := tableOr(inspectForm, aText().schema)
+	return typeOf(syntax{words: "table, or text", schema: either, forms: []*form{inspectForm}}, table.value)
+}
+
 // readInspection returns nil if the table of a client lacks the key.
 func (f *File) readInspection(file, t table, client *RequestClient) *Inspection {
 	if !t.has(KeyInspect) || client != nil && slices.Contains(operationNames(file, t), KeyInspect) {
@@ -31,23 +54,19 @@ func (f *File) readInspection(file, t table, client *RequestClient) *Inspection 
 		t.fail(KeyInspect, "an earlier table has this key: keep it in only one")
 	}
 	if client == nil {
-		name, _ := t.value(KeyInspect).(string)
+		name, _ := keyInspect.read(t).(string)
 		if strings.TrimSpace(name) == "" {
 			t.fail(KeyInspect, `must name an operation of the client program that returns a simclient.State, like "inspect"`)
 		}
 		return &Inspection{Operation: strings.TrimSpace(name)}
 	}
-	values, _ := t.value(KeyInspect).(map[string]any)
-	i := &Inspection{Operation: KeyInspect}
-	i.position, _ = values["position"].(string)
-	i.digest, _ = values["digest"].(string)
+	values := requestTable(t, KeyInspect, keyInspect.read(t))
+	inspectForm.check(values)
+	i := &Inspection{Operation: KeyInspect, position: keyPosition.read(values), digest: keyDigest.read(values)}
 	if i.position == "" || i.digest == "" {
 		t.fail(KeyInspect, `must have a request and two fields of its answer, like { request = "GET /status", position = "index", digest = "hash" }`)
 	}
-	values = maps.Clone(values)
-	delete(values, "position")
-	delete(values, "digest")
-	i.Request = client.readRequest(t, KeyInspect, values, requests.Value)
+	i.Request = client.requestIn(values, t, KeyInspect, requests.Value)
 	return i
 }
 

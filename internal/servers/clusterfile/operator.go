@@ -3,57 +3,108 @@ package clusterfile
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
 )
 
+const operatorTimeouts = 2
+
+var (
+	operatorKeys = new(keySet)
+	operatorForm = &form{
+		name: "operator", sets: []*keySet{operatorKeys, portKeys, tlsKeys, grpcKeys, headerKeys, ruleKeys},
+		needsOneOf: []*declaration{keyRemove.declaration, keyTransfer.declaration, keySnapshot.declaration},
+	}
+
+	keyRemove = declare(operatorKeys, "remove", aRequest(), about{
+		doc: "Removes a member, as the first part of a replacement. The requests of a replacement go to the other " +
+			"servers in turn, and their placeholders stand for the member.",
+		example: `"DELETE /members/${name}"`,
+	})
+	keyAdd = declare(operatorKeys, "add", aRequest(), about{
+		doc:     "Adds the member again, as the second part of a replacement.",
+		example: `"PUT /members/${name}"`,
+	})
+	keyPromote = declare(operatorKeys, "promote", aRequest(), about{
+		doc:     "Makes the new member a voter, as the last part of a replacement.",
+		example: `"POST /voters/${name}"`,
+	})
+	keyFind = declare(operatorKeys, "find", aRequest(), about{
+		doc:     "Gives `${id}` for `remove`, `promote` and `transfer`.",
+		example: `{ request = "GET /members", json = "members[name=${name}].id" }`,
+	})
+	keyTransfer = declare(operatorKeys, "transfer", aRequest(), about{
+		doc:     "Makes the member the leader.",
+		example: `"POST /transfer?to=${name}"`,
+	})
+	keySnapshot = declare(operatorKeys, "snapshot", aRequest(), about{
+		doc:     "Asks for a snapshot. It goes to the member itself.",
+		example: `"POST /snapshot"`,
+	})
+	keyNewMemberArgs = declare(operatorKeys, "args", aList(), about{
+		doc:     "Further arguments for a replaced server, which has an empty disk.",
+		example: `["--initial-cluster-state=existing"]`,
+	})
+	keyOperatorAsk = declare(operatorKeys, "ask", aText(), about{
+		doc:     "The kind of servers that the operator asks and replaces.",
+		example: `"master"`, otherwise: "that of the first client with requests",
+	})
+	keyOperatorPause = declare(operatorKeys, "pause", aPause(), about{
+		doc:     "The mean time between two operations.",
+		example: `"5s"`, otherwise: timeouts(operatorTimeouts),
+	})
+)
+
 // readOperator adds the client of the table [operator]. It returns its settings, or nil if the file has no such table.
 func (f *File) readOperator(file table) []workload.ClientSettings {
-	const keyOperator, usualPauses = "operator", 2
-	t := file.table(keyOperator)
-	if !file.has(keyOperator) || file.err != nil {
+	t := keyOperator.read(file)
+	if !keyOperator.in(file) || file.err != nil {
 		return nil
 	}
-	if len(f.Clients) == maxClients || f.role(keyOperator) != nil {
-		file.fail(keyOperator, "is a further client with the name operator: have at most %d others, with other names", maxClients-1)
+	if len(f.Clients) == maxClients || f.role(keyOperator.name) != nil {
+		keyOperator.fail(file, "is a further client with the name operator: have at most %d others, with other names", maxClients-1)
 	}
 	restore := f.hideOwnCaptures() // a new member has other ones than the operator knows
-	c, keys := f.protocolFor(t, "remove")
-	t.allow(slices.Concat(keys, ruleKeys(), []string{"find", "remove", "add", "promote", "transfer", "snapshot", "headers", "args", "pause", "ask"})...)
-	role := &Role{Name: keyOperator, Line: t.line, Requests: c, Restart: true, Builds: []build.Source{{Env: []string{"GOWORK=off"}}}, NewMemberArgs: t.list("args")}
-	if at := slices.IndexFunc(file.tables("client"), hasRequests); at >= 0 {
+	c := f.protocolFor(t, keyRemove.name)
+	operatorForm.checkWithProtocol(t)
+	role := &Role{
+		Name: keyOperator.name, Line: t.line, Requests: c, Restart: true,
+		Builds: []build.Source{{Env: []string{"GOWORK=off"}}}, NewMemberArgs: keyNewMemberArgs.read(t),
+	}
+	if at := slices.IndexFunc(keyClients.read(file), hasRequests); at >= 0 {
 		role.Ask = slices.Compact(slices.Clone(f.Clients))[at].Ask
 		if !hasRequests(t) {
-			t = withKeysOf(t, file.tables("client")[at], "headers", string(requests.Redirect), string(requests.NoEffect), string(requests.Failure))
+			t = withKeysOf(t, keyClients.read(file)[at], keyCommonHeaders.name, keyRedirect.name, keyNoEffect.name, keyError.name)
 		}
 	}
-	if t.has("ask") {
-		role.Ask = f.readAsk(t)
+	if keyOperatorAsk.in(t) {
+		role.Ask = f.readAsk(t, keyOperatorAsk)
 	}
 	o := new(requests.Operator)
 	c.Operator = o
-	read := func(key string, result requests.Result) *requests.Request {
-		if !t.has(key) {
+	read := func(k key[any], result requests.Result) *requests.Request {
+		if !k.in(t) {
 			return nil
 		}
-		r := c.readRequest(t, key, t.value(key), result)
-		if slices.Contains(r.Placeholders(), "id") && (!t.has("find") || key == "find" || key == "add" || key == "snapshot") {
-			t.fail(key, "only remove, promote and transfer can send ${id}, and that needs the request find")
+		r := c.readRequest(t, k.name, k.read(t), result)
+		knowsID := keyFind.in(t) && slices.Contains([]string{keyRemove.name, keyPromote.name, keyTransfer.name}, k.name)
+		if slices.Contains(r.Placeholders(), "id") && !knowsID {
+			k.fail(t, "only remove, promote and transfer can send ${id}, and that needs the request find")
 		}
 		return &r
 	}
-	o.Find, o.Remove, o.Add = read("find", requests.Nothing), read("remove", requests.Removal), read("add", requests.Nothing)
-	o.Promote, o.Transfer, o.Snapshot = read("promote", requests.Nothing), read("transfer", requests.Nothing), read("snapshot", requests.Nothing)
+	o.Find, o.Remove, o.Add = read(keyFind, requests.Nothing), read(keyRemove, requests.Removal), read(keyAdd, requests.Nothing)
+	o.Promote, o.Transfer, o.Snapshot = read(keyPromote, requests.Nothing), read(keyTransfer, requests.Nothing), read(keySnapshot, requests.Nothing)
 	checkOperator(t, o)
 	restore()
-	f.checkTexts(t, "args", role.NewMemberArgs...)
+	f.checkTexts(t, keyNewMemberArgs.name, role.NewMemberArgs...)
 	f.checkKindsIn(file, t.line, 1, role.NewMemberArgs)
 	f.Operator, f.Roles, f.Clients = role, append(f.Roles, role), append(f.Clients, role)
 	return []workload.ClientSettings{{
-		Count: 1, Operations: o.Operations(), Final: []string{requests.SettleMembers}, Pause: t.duration("pause", usualPauses*f.Timeout, time.Millisecond, time.Hour),
+		Count: 1, Operations: o.Operations(), Final: []string{requests.SettleMembers},
+		Pause: keyOperatorPause.readOr(t, operatorTimeouts*f.Timeout),
 	}}
 }
 
@@ -77,10 +128,10 @@ func checkOperator(t table, o *requests.Operator) {
 	case o.Remove == nil && (o.Add != nil || o.Promote != nil):
 		t.failAt(t.line, "the operator adds a server only after it has removed it: give the request remove")
 	case o.Find != nil && o.Find.Field == "":
-		t.fail("find", `must name the id of the member in its answer, like json = "members[name=${name}].id"`)
+		keyFind.fail(t, `must name the id of the member in its answer, like json = "members[name=${name}].id"`)
 	case o.Remove != nil && o.Add == nil && (o.Find == nil || sendsID(o.Remove)):
-		t.fail("remove", "needs the request add. If a server joins by itself and keeps its name as the id, the request find is enough")
+		keyRemove.fail(t, "needs the request add. If a server joins by itself and keeps its name as the id, the request find is enough")
 	case sendsID(o.Promote) && !sendsID(o.Remove):
-		t.fail("promote", "sends ${id}, so remove must do that too; if members keep their ids, send ${name}")
+		keyPromote.fail(t, "sends ${id}, so remove must do that too; if members keep their ids, send ${name}")
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"net/textproto"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,55 +29,91 @@ type RequestClient struct {
 	ofServer bool
 }
 
-var protocols = []string{"http", "https", "redis", "grpc"}
+var (
+	portKeys = new(keySet)
+	tlsKeys  = new(keySet)
+
+	keyHTTP = declare(portKeys, "http", aPort(), about{
+		doc:     "The port of the servers, for HTTP. Write `\"800${number}\"` if each server has its own.",
+		example: "8000",
+	})
+	keyHTTPS = declare(portKeys, "https", aPort(), about{
+		doc:     "The port of the servers, for HTTP with TLS.",
+		example: "8443",
+	})
+	keyRedis = declare(portKeys, "redis", aPort(), about{
+		doc:     "The port of the servers, for the protocol of Redis.",
+		example: "6379",
+	})
+	keyGRPC = declare(portKeys, "grpc", aPort(), about{
+		doc:     "The port of the servers, for gRPC.",
+		example: "2379",
+	})
+	keyTLS = declare(tlsKeys, "tls", aFlag(), about{
+		doc:     "Connects with TLS. It needs a port in the same table.",
+		example: "true", otherwise: "`true` only with `https`",
+	})
+
+	protocols = []*declaration{keyHTTP.declaration, keyHTTPS.declaration, keyRedis.declaration, keyGRPC.declaration}
+)
+
+// aPort can have placeholders, so readProtocol checks it for each server.
+func aPort() valueType[string] {
+	return typeOf(syntax{words: "port", schema: anyOf(integers(1, 65535), aText().schema)}, readPort)
+}
+
+func readPort(t table, key string) string {
+	port, _ := scalar(t.value(key))
+	return port
+}
 
 // writesByVersion are the operations that can send ${version}.
 var writesByVersion = []string{"cas", "put", "write"}
 
 // protocolsOf returns those that a table has as keys.
 func protocolsOf(t table) []string {
-	return slices.DeleteFunc(slices.Clone(protocols), func(key string) bool { return !t.has(key) })
+	return slices.DeleteFunc(namesOf(protocols), func(key string) bool { return !t.has(key) })
 }
 
 func hasRequests(t table) bool { return len(protocolsOf(t)) > 0 }
 
-// modelOf returns the model of a file. With requests, the default is kv.
-func modelOf(file table) string {
-	if slices.ContainsFunc(file.tables("client"), hasRequests) {
-		return file.table("workload").text("model", "kv")
-	}
-	return file.table("workload").text("model", "")
-}
-
 // operationNames returns the operations that the table of a client can have requests for.
 func operationNames(file, client table) []string {
-	load := file.table("workload")
+	load := keyWorkload.read(file)
 	all := slices.Concat(slices.Collect(maps.Keys(workload.OperationsOf(modelOf(file)))),
-		load.table("operations").keys(), load.table("unjudged").keys(), client.list("operations"), client.list("final"))
+		load.table(keyOperations.name).keys(), load.table(keyUnjudged.name).keys(),
+		keyReserved.read(client), keyClientFinal.read(client))
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-func ruleKeys() (keys []string) {
-	for _, m := range requests.Meanings() {
-		keys = append(keys, string(m))
-	}
-	return keys
+// checkWithProtocol is check for a table with requests. It also refuses keys that its protocol does not have.
+func (f *form) checkWithProtocol(t table, operations ...string) {
+	keys := slices.DeleteFunc(f.keys(), func(d *declaration) bool {
+		if slices.Contains(grpcKeys.keys, d) {
+			return !keyGRPC.in(t)
+		}
+		if hasRequests(t) {
+			return slices.Contains(protocols, d) && !d.in(t)
+		}
+		return slices.Contains(tlsKeys.keys, d)
+	})
+	t.allow(append(namesOf(keys), operations...)...)
 }
 
-// readProtocol reads the keys that say how to reach the servers. It returns their names, too.
-func (f *File) readProtocol(t table) (c *RequestClient, keys []string) {
+// readProtocol reads the keys that say how to reach the servers.
+func (f *File) readProtocol(t table) (c *RequestClient) {
 	protocol := protocolsOf(t)[0]
 	c = &RequestClient{file: f, Table: requests.Table{
-		Redis: t.has("redis"), GRPC: t.has("grpc"), TLS: t.flag("tls", t.has("https")), Operations: map[string]requests.Request{}, Settings: map[string]string{},
+		Redis: keyRedis.in(t), GRPC: keyGRPC.in(t), TLS: keyTLS.readOr(t, keyHTTPS.in(t)), Operations: map[string]requests.Request{}, Settings: map[string]string{},
 	}}
-	if t.has("package") || len(protocolsOf(t)) > 1 {
+	if keyPackage.in(t) || len(protocolsOf(t)) > 1 {
 		t.fail(protocol, "a client has only one of the keys package, http, https, redis and grpc: give each its own [[client]] with a name")
 	}
 	for _, s := range f.Settings {
 		c.Settings[s.Name] = s.Value(0)
 	}
-	c.Port, _ = scalar(t.value(protocol))
+	c.Port = readPort(t, protocol)
 	for id := range slices.Max(f.ServerCounts()) {
 		p := f.TrialPlace()
 		p.Proc = sim.ProcID(id + 1)
@@ -87,19 +122,18 @@ func (f *File) readProtocol(t table) (c *RequestClient, keys []string) {
 			t.fail(protocol, `must be the port of the servers, like %s = 8000, or "800${number}" if each has its own`, protocol)
 		}
 	}
-	if !c.GRPC {
-		return c, []string{protocol, "tls"}
+	if c.GRPC {
+		c.Types = f.readTypes(t)
 	}
-	c.Types = f.readTypes(t)
-	return c, []string{protocol, "tls", "types", "proto_path"}
+	return c
 }
 
 // protocolFor returns the protocol of a step or an operator: its own, or else that of the first client with requests.
-func (f *File) protocolFor(t table, key string) (c *RequestClient, keys []string) {
+func (f *File) protocolFor(t table, key string) (c *RequestClient) {
 	at := slices.IndexFunc(f.Clients, func(r *Role) bool { return r.Requests != nil })
 	switch {
 	case hasRequests(t):
-		c, keys = f.readProtocol(t)
+		c = f.readProtocol(t)
 	case at < 0:
 		t.fail(key, "needs the port of the servers, like http = 8000, because no [[client]] has one")
 		c = &RequestClient{file: f}
@@ -111,7 +145,7 @@ func (f *File) protocolFor(t table, key string) (c *RequestClient, keys []string
 		}
 	}
 	c.ofServer = true
-	return c, keys
+	return c
 }
 
 // needsLaterCapture reports whether a request of a client has a value that the steps so far do not capture.
@@ -130,29 +164,53 @@ func (c *RequestClient) ValuesWithSetup(p Place, all ...requests.Request) (map[s
 	return values, cmp.Or(err, ownErr)
 }
 
-// readRequestClient reads the table of such a client. keys are those that all clients have.
-func (f *File) readRequestClient(file, t table, keys []string) *RequestClient {
-	c, ownKeys := f.readProtocol(t)
+var (
+	requestClientKeys = new(keySet)
+	headerKeys        = new(keySet) // of such a client, and of the operator
+	requestClientForm = &form{
+		name: "request-client", needsOneOf: protocols, operations: true,
+		sets: []*keySet{nameKeys, orderKeys, clientKeys, portKeys, tlsKeys, grpcKeys, requestClientKeys, headerKeys, ruleKeys},
+	}
+
+	keyCreate = declare(requestClientKeys, "create", aRequest(), about{
+		doc:     "The request for a `cas` that expects no value. For Redis, that is `\"SET ${key} ${value} NX\"`.",
+		example: `"POST /new/${key}?value=${value}"`, otherwise: "the request of `cas`, with an empty `${old}`",
+	})
+	keySetup = declare(requestClientKeys, "setup", oneOrMore(aRequest().syntax), about{
+		doc: "Requests that each client repeats until they succeed, before its first operation. With Redis, it sends " +
+			"them on each connection.",
+		example: `["PUT /buckets/test"]`,
+	})
+	keyCommonHeaders = declare(headerKeys, "headers", aMap("table of texts", aText().schema), about{
+		doc:     "Headers of all requests. For gRPC, they are the metadata.",
+		example: `{ Accept = "application/json" }`,
+	})
+)
+
+// readRequestClient reads the table of such a client.
+func (f *File) readRequestClient(file, t table) *RequestClient {
+	c := f.readProtocol(t)
 	names := operationNames(file, t)
 	if model := modelOf(file); len(workload.OperationsOf(model)) == 0 && !strings.EqualFold(strings.TrimSpace(model), "own") {
-		file.table("workload").fail("model", "must be register, kv, lock, log or own, not %q", model)
+		keyModel.fail(keyWorkload.read(file), "must be register, kv, lock, log or own, not %q", model)
 	}
-	t.allow(slices.Concat(keys, ownKeys, []string{"setup", "create", "headers"}, ruleKeys(), names)...)
+	requestClientForm.checkWithProtocol(t, names...)
+	keys := namesOf(slices.Concat(nameKeys.keys, orderKeys.keys, clientKeys.keys))
 	answers := workload.OperationsOf(modelOf(file))
 	for _, name := range names {
 		if t.has(name) && (name == KeyInspect || name == KeyFormed || !slices.Contains(keys, name)) {
 			c.Operations[name] = c.readRequest(t, name, t.value(name), resultOf(name, answers))
 		}
 	}
-	if t.has("create") && !slices.Contains(names, "create") {
+	if keyCreate.in(t) && !slices.Contains(names, keyCreate.name) {
 		if !t.has("cas") && !c.Operations["put"].HasVersion() && !c.Operations["write"].HasVersion() {
-			t.fail("create", "replaces the request for cas if that expects no value: add cas")
+			keyCreate.fail(t, "replaces the request for cas if that expects no value: add cas")
 		}
-		create := c.readRequest(t, "create", t.value("create"), requests.Truth)
+		create := c.readRequest(t, keyCreate.name, keyCreate.read(t), requests.Truth)
 		c.Create = &create
 	}
-	for _, value := range elementsOf(t.value("setup")) {
-		c.Setup = append(c.Setup, c.readRequest(t, "setup", value, requests.Nothing))
+	for _, value := range keySetup.read(t) {
+		c.Setup = append(c.Setup, c.readRequest(t, keySetup.name, value, requests.Nothing))
 	}
 	for _, name := range writesByVersion {
 		if !c.Operations[name].HasVersion() {
@@ -161,7 +219,7 @@ func (f *File) readRequestClient(file, t table, keys []string) *RequestClient {
 		if c.Operations["get"].Version+c.Operations["read"].Version == "" {
 			t.fail(name, `sends ${version}, so the request that reads must name that field of its answer, like version = "metadata.version"`)
 		}
-		reads := strings.ToLower(strings.TrimSpace(file.table("workload").text("reads", "")))
+		reads := readsOf(keyWorkload.read(file))
 		c.StaleReads = reads != "" && reads != "linearizable"
 	}
 	return c
@@ -198,37 +256,92 @@ func elementsOf(value any) (all []any) {
 	return all
 }
 
-// readRequest reads a value of a key of a client: a table, or only what that has in its key request.
-func (c *RequestClient) readRequest(client table, key string, value any, result requests.Result) requests.Request {
-	values, isTable := value.(map[string]any)
-	if !isTable {
-		values = map[string]any{"request": value}
-	}
-	t := table{client.document, client.path + key + ".", client.lineOf(key), values}
-	t.allow(append(requestKeys(), "base64", "version")...)
-	return c.requestIn(t, client, key, result)
+var (
+	requestKeys = new(keySet)
+	resultKeys  = new(keySet) // a step lacks these
+	requestForm = requestFormWith("request-table")
+
+	keyRequest = declare(requestKeys, "request", aTextOrList(), about{
+		doc: "Required. A method and a path, or a command of Redis. Write a list if an argument has spaces. For gRPC, " +
+			"it is `package.Service/Method`; you may leave out its start, if only one method fits.",
+		example: `"POST /kv/${key}"`,
+	})
+	keyBody = declare(requestKeys, "body", aText(), about{
+		doc: "The body. For gRPC, it is the [JSON of protobuf](https://protobuf.dev/programming-guides/json/), where " +
+			"fields of bytes need `${base64 ...}`.",
+		example: `'{"op": "get"}'`, otherwise: "empty",
+	})
+	keyHeaders = declare(requestKeys, "headers", keyCommonHeaders.value, about{
+		doc:     "Headers, in addition to those of the client. For gRPC, they are the metadata.",
+		example: `{ X-Client = "${client}" }`,
+	})
+	keyJSON = declare(requestKeys, "json", aTrimmedText(), about{
+		doc: "The field of the response that has the result. `\"rows[key=${key}].value\"` selects an element by its " +
+			"content, and `\\.` is a dot in a name. With gRPC, each read needs it, with the names of the `.proto` " +
+			"file. A stream is a list of its messages, so `\"0.value\"` is in the first one.",
+		example: `"kvs.0.value"`, otherwise: "the whole body",
+	})
+	keyBase64 = declare(resultKeys, "base64", aFlag().or(false), about{
+		doc:     "The result is encoded in base64, as a field of bytes is with gRPC.",
+		example: "true",
+	})
+	keyValueVersion = declare(resultKeys, "version", aTrimmedText(), about{
+		doc: "The field of the body with the version of the value, for `${version}`. A header, such as `ETag`, needs a " +
+			"Go client.",
+		example: `"revision"`,
+	})
+)
+
+// requestFormWith returns the form of a request that has further keys.
+func requestFormWith(name string, more ...*keySet) *form {
+	sets := append([]*keySet{requestKeys, ruleKeys, resultKeys}, more...)
+	return &form{name: name, sets: sets, needsOneOf: []*declaration{keyRequest.declaration}}
 }
 
-// requestKeys returns the keys that each request can have.
-func requestKeys() []string {
-	return append([]string{"request", "body", "headers", "json"}, ruleKeys()...)
+// aRequest gives a value for readRequest.
+func aRequest() valueType[any] {
+	s := syntax{words: "request", schema: described(requestDefinition), forms: []*form{requestForm}}
+	return typeOf(s, table.value)
+}
+
+// oneOrMore gives the elements of a list, or a single value as one.
+func oneOrMore(s syntax) valueType[[]any] {
+	s.words += ", or a list"
+	s.schema = oneOrList(s.schema)
+	return typeOf(s, func(t table, key string) []any { return elementsOf(t.value(key)) })
+}
+
+// requestTable takes a value of a key of a client: a table, or only what that has in its key request.
+func requestTable(client table, key string, value any) table {
+	values, isTable := value.(map[string]any)
+	if !isTable {
+		values = map[string]any{keyRequest.name: value}
+	}
+	return table{client.document, client.path + key + ".", client.lineOf(key), values}
+}
+
+// readRequest reads such a value.
+func (c *RequestClient) readRequest(client table, key string, value any, result requests.Result) requests.Request {
+	t := requestTable(client, key, value)
+	requestForm.check(t)
+	return c.requestIn(t, client, key, result)
 }
 
 // requestIn reads the request of a table. client has the common headers and rules, and gets the mistakes under a key.
 func (c *RequestClient) requestIn(t, client table, key string, result requests.Result) requests.Request {
 	r := requests.Request{
-		Body: t.text("body", ""), Headers: map[string]string{}, Result: result, Field: strings.TrimSpace(t.text("json", "")), Base64: t.flag("base64", false),
-		Version: strings.TrimSpace(t.text("version", "")),
+		Body: keyBody.read(t), Headers: map[string]string{}, Result: result, Field: keyJSON.read(t), Base64: keyBase64.read(t),
+		Version: keyValueVersion.read(t),
 	}
-	if text, isText := t.value("request").(string); isText {
+	if text, isText := t.value(keyRequest.name).(string); isText {
 		r.Words = requests.Words(text)
 		if c.Redis && slices.ContainsFunc(r.Words, func(word string) bool { return strings.ContainsAny(word[:1], `"'`) }) {
 			client.fail(key, `the server would get the quotes: for an argument with spaces, write a list like ["SET", "my ${key}", "${value}"]`)
 		}
-	} else if _, isList := t.value("request").([]any); isList {
-		r.Words = t.list("request")
+	} else if _, isList := t.value(keyRequest.name).([]any); isList {
+		r.Words = keyRequest.read(t)
 	}
-	for _, headers := range []table{client.table("headers"), t.table("headers")} {
+	for _, headers := range []table{keyCommonHeaders.read(client), keyHeaders.read(t)} {
 		for _, name := range headers.keys() {
 			r.Headers[textproto.CanonicalMIMEHeaderKey(name)] = headers.text(name, "")
 		}
@@ -261,8 +374,8 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 		client.fail(key, `a command of Redis has no body and no headers: write all of it like "SET ${key} ${value}"`)
 	case c.GRPC && r.Field == "" && (key == "get" || key == "read") && result != requests.Nothing:
 		client.fail(key, `must name the field of the answer that has the value, like json = "value"`)
-	case t.has("json") && r.Field == "":
-		t.fail("json", `must name a field, like "value" or "rows.0.value", or be "." for the whole answer`)
+	case keyJSON.in(t) && r.Field == "":
+		keyJSON.fail(t, `must name a field, like "value" or "rows.0.value", or be "." for the whole answer`)
 	case slices.Contains([]string{"put", "write", "append", "cas", "create"}, key) && result != requests.Value && !strings.Contains(text, "${value}"):
 		client.fail(key, "must send ${value}, in its request, body or headers")
 	case key == "cas" && result == requests.Truth && !strings.Contains(text, "${old}") && !r.HasVersion():
@@ -315,74 +428,11 @@ func textOf(r requests.Request) string {
 	return strings.ToLower(fmt.Sprint(r.Words, r.Headers, r.Body))
 }
 
-var statusInQuotes = regexp.MustCompile(`^[2-5](\d\d|xx|XX)$`)
-
-// readRules reads a key such as missing = [404, "no such key"].
-func (c *RequestClient) readRules(t table, means requests.Meaning) (rules []requests.Rule) {
-	const firstStatus, lastStatus = 200, 599
-	for _, value := range elementsOf(t.value(string(means))) {
-		part, _ := value.(string)
-		status, _ := value.(int64)
-		switch code := codeOf(part); {
-		case c.GRPC && code >= 0:
-			part, status = "", int64(requests.FirstCode+code)
-		case c.GRPC && strings.TrimSpace(part) == "":
-			t.fail(string(means), `must list codes of gRPC, or parts of answers, like ["NotFound", "not the leader"]`)
-		case c.GRPC && codeLike(part) != "":
-			t.fail(string(means), "%q is not a code of gRPC, so it would be a part of a message: did you mean %s?", part, codeLike(part))
-		case c.GRPC:
-		case !c.Redis && statusInQuotes.MatchString(part):
-			t.fail(string(means), "%q would be a part of the body: write each status without quotes, like [200, 204]", part)
-		case strings.TrimSpace(part) != "":
-		case c.Redis:
-			t.fail(string(means), `must list parts of answers, like ["not the leader"]`)
-		case status < firstStatus || status > lastStatus:
-			t.fail(string(means), `must list statuses from %d to %d, or parts of answers, like [503, "not the leader"]`, firstStatus, lastStatus)
-		}
-		rules = append(rules, requests.Rule{Means: means, Status: int(status), Part: part})
-	}
-	return rules
-}
-
-// codeOf returns the number of a code of gRPC, like NotFound or NOT_FOUND, or -1.
-func codeOf(name string) int {
-	isCapital := name == strings.ToUpper(name)
-	return slices.IndexFunc(requests.Codes(), func(code string) bool {
-		return name == code || isCapital && strings.EqualFold(strings.NewReplacer("_", "", "CANCELLED", "CANCELED").Replace(name), code)
-	})
-}
-
-// codeLike returns the code that a word misspells, or "". A word in small letters can be a part of a message.
-func codeLike(word string) string {
-	const mostMistakes = 1
-	plain := strings.ToLower(strings.ReplaceAll(word, "_", ""))
-	if word == plain || strings.Contains(word, " ") {
-		return ""
-	}
-	for _, code := range requests.Codes() {
-		if len(code) > len("OK") && differences(plain, strings.ToLower(code)) <= mostMistakes {
-			return code
-		}
-	}
-	return ""
-}
-
-// differences returns the length of the longer word, less the letters at the start and at the end that both have.
-func differences(a, b string) int {
-	for a != "" && b != "" && a[0] == b[0] {
-		a, b = a[1:], b[1:]
-	}
-	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
-	}
-	return max(len(a), len(b))
-}
-
 // requestedOperations returns equal weights for the operations of the model that each client has, or nil if no client has
 // requests. Clients with the key operations do not count.
 func (f *File) requestedOperations(model string, clients []table) (weights map[string]int) {
 	for _, t := range clients {
-		if !hasRequests(t) || t.has("operations") {
+		if !hasRequests(t) || keyReserved.in(t) {
 			continue
 		}
 		if weights == nil {
@@ -419,7 +469,7 @@ func (f *File) checkRequests(model string, clients []table) {
 				t.failAt(t.line, "the model own needs the judge of a Go client: make that the first [[client]], or choose another model")
 			}
 		}
-		first += readCounts(t, "client", maxClients)[0]
+		first += keyClientCount.read(t)[0]
 	}
 }
 

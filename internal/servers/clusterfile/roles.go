@@ -57,22 +57,120 @@ const (
 	maxClients = 30
 )
 
+var (
+	nameKeys    = new(keySet) // of all servers and clients
+	sourceKeys  = new(keySet) // of a server, its upgrade, and a client in Go
+	processKeys = new(keySet) // of a server, and a client in Go
+	orderKeys   = new(keySet) // of all servers and clients
+	serverKeys  = new(keySet)
+	logKeys     = new(keySet) // of a server
+	readyKeys   = new(keySet)
+	leadsKeys   = new(keySet)
+	clientKeys  = new(keySet)
+
+	serverForm = &form{
+		name: "server", sets: []*keySet{nameKeys, sourceKeys, processKeys, orderKeys, serverKeys, logKeys},
+		needsOneOf: []*declaration{keyPackage.declaration},
+	}
+	goClientForm = &form{
+		name: "go-client", sets: []*keySet{nameKeys, sourceKeys, processKeys, orderKeys, clientKeys},
+		needsOneOf: []*declaration{keyPackage.declaration},
+	}
+
+	keyName = declare(nameKeys, "name", aText(), about{
+		doc:     "The name of this kind. Each table needs a different one.",
+		example: `"filer"`, otherwise: "`\"server\"` or `\"client\"`",
+	})
+	keyArgs = declare(processKeys, "args", aList(), about{
+		doc:     "Arguments, with placeholders. An argument that becomes empty is left out.",
+		example: `["-id=${number}"]`,
+	})
+	keyEnv = declare(processKeys, "env", aMap("table of texts", scalars()), about{
+		doc:     "Environment variables, with placeholders.",
+		example: `{ LOG_LEVEL = "info" }`,
+	})
+	keyFiles = declare(processKeys, "files", aMap("table of texts", scalars()), about{
+		doc: "Files of the machine, by their whole path, with placeholders. For several lines, use a TOML string in " +
+			"`\"\"\"`.",
+		example: `{ "/etc/db.conf" = "id = ${number}" }`,
+	})
+	keyAfter = declare(orderKeys, "after", aText(), about{
+		doc: "These processes wait until those of an earlier kind are ready. Without it, servers start at once. " +
+			"Clients always wait for all servers.",
+		example: `"master"`,
+	})
+	keyAfterLeader = declare(serverKeys, "after_leader", aFlag().or(false), about{
+		doc:     "These servers start one by one, once a server leads. `n1` does not wait. It needs `leads`.",
+		example: "true",
+	})
+	keyRestart = declare(serverKeys, "restart", aFlag().or(true), about{
+		doc:     "With `false`, a server that exits by itself stays down until the faults end.",
+		example: "false",
+	})
+	keyUpgrade = declare(serverKeys, "upgrade", aTable(formOf("upgrade", sourceKeys)), about{
+		doc: "A second build, with another `package`, `dir`, `version` or `tags`. Seeds then choose rolling upgrades " +
+			"and rollbacks.",
+		example: `{ version = "v1.3.0" }`,
+	})
+	keyAsk = declare(clientKeys, "ask", aText(), about{
+		doc:     "The clients ask only this kind of server.",
+		example: `"master"`, otherwise: "all servers",
+	})
+
+	keyReady = declare(logKeys, "ready", aTable(formOf("ready", readyKeys)), about{
+		doc:     "Says when the server is ready.",
+		example: "{ port = 7000 }", otherwise: "ready when it runs",
+	})
+	keyReadyPort = declare(readyKeys, "port", aNumber(1, 65535), about{
+		doc:     "The server is ready when it listens at this port.",
+		example: "7000",
+	})
+	keyReadyLog = declare(readyKeys, "log", aText(), about{
+		doc:     "The server is ready when it has logged this text.",
+		example: `"serving"`,
+	})
+	keyLeads = declare(logKeys, "leads", aTable(formOf("leads", leadsKeys)), about{
+		doc:     "Names the leader, so that faults aim at it. Only the log can name the leader.",
+		example: `{ log = "became leader" }`, otherwise: "the leader is unknown",
+	})
+	keyLeadsLog = declare(leadsKeys, "log", aText(), about{
+		doc:     "Required. The last server that has logged this text is the leader. It can have placeholders.",
+		example: `"became leader"`,
+	})
+	keyLeadsUntil = declare(leadsKeys, "until", aText(), about{
+		doc:     "A server that logs this text no longer leads. With it, `view` shows old leaders too.",
+		example: `"became follower"`,
+	})
+	keyMayExit = declare(logKeys, "may_exit", aPermission(), about{
+		doc: "Accepts an exit without a panic, if one of the last ten log lines has such a text and no later error " +
+			"explains the exit. `true` accepts each exit without a panic.",
+		example: `["cannot reach a peer"]`, otherwise: "`false`",
+	})
+	keyMayRecover = declare(logKeys, "may_recover", aPermission(), about{
+		doc:     "Accepts a recovered panic whose log line has such a text. `true` accepts all.",
+		example: `["client went away"]`, otherwise: "`false`",
+	})
+	keyGivesUp = declare(logKeys, "gives_up", aList(), about{
+		doc: "For a server that stops its work and does not exit. Such a line counts as an exit: raftsim kills the " +
+			"server and starts it again.",
+		example: `["Critical write error"]`,
+	})
+)
+
 func (f *File) readRole(file, t table, word string) *Role {
-	programKeys := []string{"name", "package", "dir", "version", "tags", "count", "args", "env", "files", "after"}
-	clientKeys := []string{"ask", "operations", "final", "pause", KeyInspect, KeyFormed}
 	var client *RequestClient
 	switch {
 	case word == "server":
-		t.allow(append(programKeys, "after_leader", "ready", KeyFormed, "leads", "restart", "may_exit", "may_recover", "gives_up", "upgrade", "module", "require")...)
+		serverForm.check(t)
 	case hasRequests(t):
-		client = f.readRequestClient(file, t, append(clientKeys, "name", "count", "after"))
-	case !t.has("package"):
-		t.fail("package", `must name a main package, like "./client"; or give the port of the servers, like http = 8000 or redis = 6379, and requests`)
+		client = f.readRequestClient(file, t)
+	case !keyPackage.in(t):
+		keyPackage.fail(t, `must name a main package, like "./client"; or give the port of the servers, like http = 8000 or redis = 6379, and requests`)
 	default:
-		t.allow(slices.Concat(programKeys, clientKeys)...)
+		goClientForm.check(t)
 	}
-	r := &Role{Name: t.text("name", word), Line: t.line, Args: t.list("args"), Restart: t.flag("restart", true), Requests: client}
-	r.MayExit, r.MayRecover = readPermission(t, "may_exit"), readPermission(t, "may_recover")
+	r := &Role{Name: keyName.readOr(t, word), Line: t.line, Args: keyArgs.read(t), Restart: keyRestart.read(t), Requests: client}
+	r.MayExit, r.MayRecover = keyMayExit.read(t), keyMayRecover.read(t)
 	r.Inspection = f.readInspection(file, t, client)
 	if word == "server" {
 		r.Formed = f.readFormedLine(t)
@@ -80,73 +178,74 @@ func (f *File) readRole(file, t table, word string) *Role {
 		r.Formed = f.readFormedAnswer(file, t, client)
 	}
 	if f.role(r.Name) != nil {
-		t.fail("name", "%q is the name of an earlier table: give each kind its own name", r.Name)
+		keyName.fail(t, "%q is the name of an earlier table: give each kind its own name", r.Name)
 	}
 	r.Builds = []build.Source{f.readSource(t, build.Source{Dir: filepath.Dir(f.Path)})}
 	switch {
 	case r.Requests != nil:
 		r.Builds[0] = build.Source{Env: []string{"GOWORK=off"}} // Compile sets the folder
 	case r.Builds[0].Package == "":
-		t.fail("package", `must name a main package, like "./cmd/node"`)
+		keyPackage.fail(t, `must name a main package, like "./cmd/node"`)
 	}
-	if t.has("ask") {
-		r.Ask = f.readAsk(t)
+	if keyAsk.in(t) {
+		r.Ask = f.readAsk(t, keyAsk)
 	}
-	if upgrade := t.table("upgrade"); t.has("upgrade") {
-		upgrade.allow("package", "dir", "version", "tags")
+	if upgrade := keyUpgrade.read(t); keyUpgrade.in(t) {
 		if len(upgrade.values) == 0 {
-			t.fail("upgrade", `must name another build, like { version = "v1.2.3" }`)
+			keyUpgrade.fail(t, `must name another build, like { version = "v1.2.3" }`)
 		}
 		r.Builds = append(r.Builds, f.readSource(upgrade, r.Builds[0]))
-		r.InheritsVersion = r.Builds[0].Version != "" && !upgrade.has("version")
+		r.InheritsVersion = r.Builds[0].Version != "" && !keyVersion.in(upgrade)
 	}
-	if after := t.text("after", ""); t.has("after") {
+	if after := keyAfter.read(t); keyAfter.in(t) {
 		if r.After = f.role(after); r.After == nil && word == "server" {
-			t.fail("after", "%q: must be the name of an earlier table of servers", after)
+			keyAfter.fail(t, "%q: must be the name of an earlier table of servers", after)
 		} else if r.After == nil {
-			t.fail("after", "%q: must be the name of an earlier table", after)
+			keyAfter.fail(t, "%q: must be the name of an earlier table", after)
 		}
 	}
-	ready, leads := t.table("ready"), t.table("leads")
-	ready.allow("port", "log")
-	leads.allow("log", "until")
-	r.ReadyPort, r.ReadyLog, r.LeadsLog = uint16(ready.number("port", 0, 1, 65535)), ready.text("log", ""), keepingGaps(leads.text("log", ""))
-	if t.has("ready") && r.ReadyPort == 0 && r.ReadyLog == "" {
-		t.fail("ready", `must be like { port = 7000 } or { log = "part of a line" }`)
-	} else if t.has("leads") && r.LeadsLog == "" {
-		t.fail("leads", `must be like { log = "became leader" }`)
+	ready, leads := keyReady.read(t), keyLeads.read(t)
+	r.ReadyPort, r.ReadyLog, r.LeadsLog = uint16(keyReadyPort.read(ready)), keyReadyLog.read(ready), keepingGaps(keyLeadsLog.read(leads))
+	if keyReady.in(t) && r.ReadyPort == 0 && r.ReadyLog == "" {
+		keyReady.fail(t, `must be like { port = 7000 } or { log = "part of a line" }`)
+	} else if keyLeads.in(t) && r.LeadsLog == "" {
+		keyLeads.fail(t, `must be like { log = "became leader" }`)
 	}
-	if r.AfterLeader = t.flag("after_leader", false); r.AfterLeader && r.LeadsLog == "" && !slices.ContainsFunc(f.Roles, func(r *Role) bool { return r.LeadsLog != "" }) {
-		t.fail("after_leader", `needs a key like leads = { log = "became leader" }, here or in an earlier table`)
+	if r.AfterLeader = keyAfterLeader.read(t); r.AfterLeader && r.LeadsLog == "" && !slices.ContainsFunc(f.Roles, func(r *Role) bool { return r.LeadsLog != "" }) {
+		keyAfterLeader.fail(t, `needs a key like leads = { log = "became leader" }, here or in an earlier table`)
 	}
-	if r.GivesUp = t.list("gives_up"); slices.ContainsFunc(r.GivesUp, func(part string) bool { return strings.TrimSpace(part) == "" }) {
-		t.fail("gives_up", `must list parts of lines, like ["disk has failed"]`)
+	if r.GivesUp = keyGivesUp.read(t); slices.ContainsFunc(r.GivesUp, func(part string) bool { return strings.TrimSpace(part) == "" }) {
+		keyGivesUp.fail(t, `must list parts of lines, like ["disk has failed"]`)
 	}
-	checkParts(ready, "log", r.ReadyLog)
-	r.LeadsUntil = leads.text("until", "")
-	checkParts(leads, "log", r.LeadsLog)
-	checkParts(leads, "until", r.LeadsUntil)
-	checkParts(t, "gives_up", r.GivesUp...)
-	f.checkTexts(t, "args", r.Args...)
-	f.checkTexts(leads, "log", r.LeadsLog)
-	r.Env = f.readEnv(t)
-	r.Files = f.readPairs(t.table("files"), `the whole path of a file, like "/etc/node.conf"`, func(name string) bool {
+	checkParts(ready, keyReadyLog.name, r.ReadyLog)
+	r.LeadsUntil = keyLeadsUntil.read(leads)
+	checkParts(leads, keyLeadsLog.name, r.LeadsLog)
+	checkParts(leads, keyLeadsUntil.name, r.LeadsUntil)
+	checkParts(t, keyGivesUp.name, r.GivesUp...)
+	f.checkTexts(t, keyArgs.name, r.Args...)
+	f.checkTexts(leads, keyLeadsLog.name, r.LeadsLog)
+	r.Env = f.readEnv(keyEnv.read(t))
+	r.Files = f.readPairs(keyFiles.read(t), `the whole path of a file, like "/etc/node.conf"`, func(name string) bool {
 		return path.IsAbs(name) && path.Clean(name) == name && name != "/"
 	})
 	for _, file := range r.Files {
 		for _, other := range slices.Concat(machineFiles(), r.Files) {
 			if strings.HasPrefix(other.Key, file.Key+"/") {
-				t.table("files").fail(file.Key, "is a folder, because the machine has %s: name a file", other.Key)
+				keyFiles.read(t).fail(file.Key, "is a folder, because the machine has %s: name a file", other.Key)
 			} else if !strings.HasSuffix(other.Key, "/") && strings.HasPrefix(file.Key, other.Key+"/") {
-				t.table("files").fail(file.Key, "%s is a file: name a path in a folder", other.Key)
+				keyFiles.read(t).fail(file.Key, "%s is a file: name a path in a folder", other.Key)
 			}
 		}
 	}
 	return r
 }
 
-func (f *File) readEnv(t table) []Pair {
-	return f.readPairs(t.table("env"), "a name without =", func(name string) bool { return name != "" && !strings.ContainsAny(name, "=\x00") })
+func (f *File) readEnv(env table) []Pair {
+	return f.readPairs(env, "a name without =", func(name string) bool { return name != "" && !strings.ContainsAny(name, "=\x00") })
+}
+
+func aPermission() valueType[Permission] {
+	return typeOf(syntax{words: "boolean, or list of texts", schema: anyOf(aFlag().schema, aList().schema)}, readPermission)
 }
 
 func readPermission(t table, key string) (p Permission) {
@@ -160,16 +259,16 @@ func readPermission(t table, key string) (p Permission) {
 	return p
 }
 
-// checkParts refuses parts of log lines that no line can have.
-func (f *File) readAsk(t table) *Role {
-	name := t.text("ask", "")
+func (f *File) readAsk(t table, ask key[string]) *Role {
+	name := ask.read(t)
 	kind := f.role(name)
 	if !slices.Contains(f.Servers, kind) {
-		t.fail("ask", "%q: must be the name of a table of servers: %s", name, f.kindNames())
+		ask.fail(t, "%q: must be the name of a table of servers: %s", name, f.kindNames())
 	}
 	return kind
 }
 
+// checkParts refuses parts of log lines that no line can have.
 func checkParts(t table, key string, parts ...string) {
 	if strings.ContainsAny(strings.Join(parts, ""), "\r\n") {
 		t.fail(key, "must be a part of one line, without a line end")
@@ -183,25 +282,54 @@ func (f *File) role(name string) *Role {
 	return nil
 }
 
+var (
+	keyPackage = declare(sourceKeys, "package", aTrimmedText(), about{
+		doc: "Required, except in `upgrade`. The main package, as `go build` takes it: an import path, or a folder " +
+			"such as `\"./cmd/node\"`.",
+		example: `"example.com/db/cmd/db"`,
+	})
+	keyDir = declare(sourceKeys, "dir", aText(), about{
+		doc:     "The folder in which `go build` runs.",
+		example: `"sim"`, otherwise: "the folder of the file",
+	})
+	keyVersion = declare(sourceKeys, "version", aTrimmedText(), about{
+		doc:     "The version to build. It needs an import path as `package`, or the key `module` of a server.",
+		example: `"v1.2.3"`, otherwise: "that of `go.mod`",
+	})
+	keyTags = declare(sourceKeys, "tags", aList(), about{
+		doc:     "Build tags.",
+		example: `["small"]`,
+	})
+	keyModule = declare(serverKeys, "module", aTrimmedText(), about{
+		doc: "The module under test, if the main package is only your wrapper around it. `version` and the flags for " +
+			"versions then change this module.",
+		example: `"example.com/raft"`, otherwise: "the module of `package`",
+	})
+	keyRequire = declare(serverKeys, "require", aList(), about{
+		doc:     "The lowest versions of dependencies, for a build of another version or of a checkout.",
+		example: `["example.com/sdk@v1.2.3"]`,
+	})
+)
+
 // readSource returns s with the keys that a table has.
 func (f *File) readSource(t table, s build.Source) build.Source {
-	s.Package, s.Version = strings.TrimSpace(t.text("package", s.Package)), strings.TrimSpace(t.text("version", s.Version))
+	s.Package, s.Version = keyPackage.readOr(t, s.Package), keyVersion.readOr(t, s.Version)
 	readModules(t, &s)
-	if t.has("tags") {
-		s.Tags = t.list("tags")
+	if keyTags.in(t) {
+		s.Tags = keyTags.read(t)
 	}
-	if dir := t.text("dir", ""); dir != "" {
+	if dir := keyDir.read(t); dir != "" {
 		if s.Dir = dir; !filepath.IsAbs(dir) {
 			s.Dir = filepath.Join(filepath.Dir(f.Path), dir)
 		}
 	}
 	if strings.HasPrefix(s.Package, "-") || strings.Contains(s.Package, "@") {
-		t.fail("package", `must be a folder or an import path; a version has its own key, like version = "v1.2.3"`)
+		keyPackage.fail(t, `must be a folder or an import path; a version has its own key, like version = "v1.2.3"`)
 	} else if s.Version != "" && s.Module == "" && strings.HasPrefix(s.Package, ".") {
-		if !t.has("version") {
-			t.fail("package", `a folder has no versions, but the upgrade inherits version = %q: add version = "" to it`, s.Version)
+		if !keyVersion.in(t) {
+			keyPackage.fail(t, `a folder has no versions, but the upgrade inherits version = %q: add version = "" to it`, s.Version)
 		}
-		t.fail("version", `needs an import path as the package, or the key module; a folder has no versions`)
+		keyVersion.fail(t, `needs an import path as the package, or the key module; a folder has no versions`)
 	}
 	return s
 }
@@ -241,13 +369,13 @@ func (f *File) kindNames() string {
 
 // readModules reads the keys module and require of a server.
 func readModules(t table, s *build.Source) {
-	if s.Module = strings.TrimSpace(t.text("module", s.Module)); t.has("module") && (s.Module == "" || strings.ContainsAny(s.Module, "@ ") || strings.ContainsAny(s.Module[:1], "-./")) {
-		t.fail("module", `must be the path of a module as go.mod has it, without a version, like "example.com/raft/v2"`)
+	if s.Module = keyModule.readOr(t, s.Module); keyModule.in(t) && (s.Module == "" || strings.ContainsAny(s.Module, "@ ") || strings.ContainsAny(s.Module[:1], "-./")) {
+		keyModule.fail(t, `must be the path of a module as go.mod has it, without a version, like "example.com/raft/v2"`)
 	}
-	for _, wanted := range t.list("require") {
+	for _, wanted := range keyRequire.read(t) {
 		wanted = strings.TrimSpace(wanted)
 		if name, version, _ := strings.Cut(wanted, "@"); name == "" || name[0] == '-' || build.ReleaseOf(version) == nil {
-			t.fail("require", `%q must be a module and its lowest version, like "example.com/sdk@v1.2.3"`, wanted)
+			keyRequire.fail(t, `%q must be a module and its lowest version, like "example.com/sdk@v1.2.3"`, wanted)
 		}
 		s.Require = append(s.Require, wanted)
 	}

@@ -38,16 +38,34 @@ var settingName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
 // maxSettings is the number of kinds that a key can have.
 const maxSettings = 255
 
+var (
+	settingKeys = new(keySet)
+	settingForm = formOf("setting", settingKeys)
+
+	keyValues = declare(settingKeys, "values", aList(), about{
+		doc:     "The values from which a seed chooses one.",
+		example: `["safe", "fast"]`,
+	})
+	keyMin = declare(settingKeys, "min", aNumber(0, 1<<40), about{
+		doc:     "The lowest number that a seed can choose.",
+		example: "1",
+	})
+	keyMax = declare(settingKeys, "max", keyMin.value, about{
+		doc:     "The highest number that a seed can choose. It must be at least `min`.",
+		example: "1000",
+	})
+)
+
 func (f *File) readSettings(all table) {
 	for _, name := range all.keys() {
 		t := all.table(name)
-		t.allow("values", "min", "max")
-		s := Setting{Name: strings.ToLower(name), Values: t.list("values"), Low: t.number("min", 0, 0, 1<<40)}
-		s.High = t.number("max", s.Low, s.Low, 1<<40)
+		settingForm.check(t)
+		s := Setting{Name: strings.ToLower(name), Values: keyValues.read(t), Low: keyMin.read(t)}
+		s.High = keyMax.readAtLeast(t, s.Low)
 		switch {
 		case !settingName.MatchString(s.Name):
 			all.fail(name, "a name has letters, digits, _ and -, and begins with a letter")
-		case (len(s.Values) > 0) == t.has("max") || t.has("min") != t.has("max"):
+		case (len(s.Values) > 0) == keyMax.in(t) || keyMin.in(t) != keyMax.in(t):
 			all.fail(name, `must be like { values = ["a", "b"] } or { min = 1, max = 100 }`)
 		case slices.ContainsFunc(f.Settings, func(other Setting) bool { return other.Word() == s.Word() }):
 			all.fail(name, "another setting has this name: rename one")

@@ -55,10 +55,75 @@ func (s *Step) RunsFor(server sim.ProcID, kind *Role) bool {
 	return (s.on == nil || slices.ContainsFunc(s.on, names)) && !slices.ContainsFunc(s.except, names)
 }
 
+const stepTimeouts = 10
+
+var (
+	stepKeys        = new(keySet)
+	requestStepKeys = new(keySet)
+	commandKeys     = new(keySet)
+	requestStepForm = &form{
+		name: "request-step", sets: []*keySet{stepKeys, portKeys, tlsKeys, grpcKeys, requestKeys, ruleKeys, requestStepKeys},
+		without: keyMissing.declaration, needsOneOf: []*declaration{keyRequest.declaration},
+	}
+	commandStepForm = &form{
+		name: "command-step", sets: []*keySet{stepKeys, commandKeys},
+		needsOneOf: []*declaration{keyCommandArgs.declaration, keyCommandPackage.declaration},
+	}
+	timesOfSteps = []string{string(BeforeFirstStart), string(Once), string(AfterFirstStart), string(AfterStart)}
+
+	keyWhen = declare(stepKeys, "when", aWord(timesOfSteps...), about{
+		doc: "Required. With `before-first-start`, a command runs for each server, on its empty disk and without a " +
+			"network. Its files and folders stay on the disk; a link is an error. With `once`, the step runs at the " +
+			"first server, and the clients and the faults wait for it. With `after-first-start`, it runs for each " +
+			"server, once for each disk, as a join does. With `after-start`, it runs for each server, after each " +
+			"start.",
+		example: `"once"`,
+	})
+	keyOn = declare(stepKeys, "on", aTextOrList(), about{
+		doc:     "The step is only for these servers, or kinds of servers.",
+		example: `"master"`, otherwise: "all servers",
+	})
+	keyExceptServers = declare(stepKeys, "except", aTextOrList(), about{
+		doc:     "The step is not for these servers, or kinds of servers.",
+		example: `["n1"]`,
+	})
+	keyStepTimeout = declare(stepKeys, "timeout", aDuration(time.Millisecond, time.Hour), about{
+		doc:     "The time for one attempt.",
+		example: `"30s"`, otherwise: timeouts(stepTimeouts),
+	})
+	keyCapture = declare(stepKeys, "capture", aMap("table of texts", aText().schema), about{
+		doc: "Names for parts of the response or the output, for `${captured NAME}`. A part is a path as in `json`, " +
+			"the name in a line like `id: 7`, or `\".\"` for all. A command's standard output counts before its " +
+			"standard error. While a part is missing or empty, the step is repeated.",
+		example: `{ token = "auth.token" }`,
+	})
+	keyTo = declare(requestStepKeys, "to", aText(), about{
+		doc:     "The server that gets the request, as for a join.",
+		example: `"n1"`, otherwise: "the server of the step",
+	})
+	keyCommandPackage = declare(commandKeys, "package", aTrimmedText(), about{
+		doc:     "The program of a command: another main package of the server's module.",
+		example: `"./cmd/admin"`, otherwise: "the program of the server",
+	})
+	keyCommandArgs = declare(commandKeys, "args", aList(), about{
+		doc:     "The arguments of a command. It succeeds with exit code 0.",
+		example: `["init"]`,
+	})
+	keyCommandEnv = declare(commandKeys, "env", keyEnv.value, about{
+		doc: "Environment variables of a command. It also has the `env` and `files` of its server, and the files of " +
+			"earlier commands.",
+		example: `{ ADDRESS = "${address}" }`,
+	})
+	keyCommandOK = declare(commandKeys, "ok", aTextOrList(), about{
+		doc:     "A command that prints such a text succeeds with any exit code.",
+		example: `["already a member"]`,
+	})
+)
+
 func (f *File) readSteps(file table) {
-	tables := file.tables("step")
+	tables := keySteps.read(file)
 	if len(tables) > 0 && len(f.Clients) == maxClients {
-		file.fail("step", "steps need a machine of their own: have at most %d clients", maxClients-1)
+		keySteps.fail(file, "steps need a machine of their own: have at most %d clients", maxClients-1)
 	}
 	if file.err != nil {
 		return
@@ -67,7 +132,7 @@ func (f *File) readSteps(file table) {
 		f.noteCaptures(tables[:i])
 		s := f.readStep(t)
 		if s.When == BeforeFirstStart && i > 0 && f.Steps[i-1].When != BeforeFirstStart {
-			t.fail("when", "steps run in the order of the file: move this one above those that need a running server")
+			keyWhen.fail(t, "steps run in the order of the file: move this one above those that need a running server")
 		}
 		f.checkKindsIn(file, s.Line, 1, s.Texts())
 		f.Steps = append(f.Steps, s)
@@ -77,39 +142,36 @@ func (f *File) readSteps(file table) {
 }
 
 func (f *File) readStep(t table) *Step {
-	const usualTimeouts = 10
-	keys := []string{"when", "on", "except", "timeout", "capture"}
-	if !t.has("when") {
-		t.fail("when", `must say when the step runs: "%s", "%s", "%s" or "%s"`, BeforeFirstStart, Once, AfterFirstStart, AfterStart)
+	if !keyWhen.in(t) {
+		keyWhen.fail(t, `must say when the step runs: "%s", "%s", "%s" or "%s"`, BeforeFirstStart, Once, AfterFirstStart, AfterStart)
 	}
 	s := &Step{
-		Line: t.line, When: When(t.word("when", string(BeforeFirstStart), string(Once), string(AfterFirstStart), string(AfterStart))),
-		on: f.readServers(t, "on"), except: f.readServers(t, "except"), Timeout: t.duration("timeout", usualTimeouts*f.Timeout, time.Millisecond, time.Hour),
+		Line: t.line, When: When(keyWhen.read(t)),
+		on: f.readServers(t, keyOn), except: f.readServers(t, keyExceptServers), Timeout: keyStepTimeout.readOr(t, stepTimeouts*f.Timeout),
 	}
 	switch {
-	case t.has("request") && s.When == BeforeFirstStart:
-		t.fail("request", "no server runs before its first start: give a command with args, or choose another value for when")
-	case t.has("request"):
-		client, own := f.protocolFor(t, "request")
-		hasNoUse := func(key string) bool { return key == string(requests.Missing) }
-		t.allow(slices.Concat(keys, own, slices.DeleteFunc(requestKeys(), hasNoUse), []string{"to"})...)
-		common := table{document: t.document, path: t.path, line: t.line, values: map[string]any{"request": t.value("request")}}
-		s.Client, s.Request, s.To = client, client.requestIn(t, common, "request", requests.Nothing), f.readTo(t)
-	case t.has("package"), len(t.list("args")) > 0:
-		t.allow(append(keys, "package", "args", "env", "ok")...)
-		s.OK = t.texts("ok")
+	case keyRequest.in(t) && s.When == BeforeFirstStart:
+		keyRequest.fail(t, "no server runs before its first start: give a command with args, or choose another value for when")
+	case keyRequest.in(t):
+		client := f.protocolFor(t, keyRequest.name)
+		requestStepForm.checkWithProtocol(t)
+		common := table{document: t.document, path: t.path, line: t.line, values: map[string]any{keyRequest.name: t.value(keyRequest.name)}}
+		s.Client, s.Request, s.To = client, client.requestIn(t, common, keyRequest.name, requests.Nothing), f.readTo(t)
+	case keyCommandPackage.in(t), len(keyCommandArgs.read(t)) > 0:
+		commandStepForm.check(t)
+		s.OK = keyCommandOK.read(t)
 		if slices.ContainsFunc(s.OK, func(part string) bool { return strings.Trim(part, " 0123456789") == "" }) {
-			t.fail("ok", `must list parts of what the command prints, like ["already a member"]`)
+			keyCommandOK.fail(t, `must list parts of what the command prints, like ["already a member"]`)
 		}
-		s.Package, s.Args, s.Env = strings.TrimSpace(t.text("package", "")), t.list("args"), f.readEnv(t)
-		f.checkTexts(t, "args", s.Args...)
-		if strings.HasPrefix(s.Package, "-") || strings.Contains(s.Package, "@") {
-			t.fail("package", "must be a folder or an import path in the module of the server")
+		s.Package, s.Args, s.Env = keyCommandPackage.read(t), keyCommandArgs.read(t), f.readEnv(keyCommandEnv.read(t))
+		f.checkTexts(t, keyCommandArgs.name, s.Args...)
+		if strings.HasPrefix(s.Package, "-") || strings.Contains(s.Package, timeouts(stepTimeouts)) {
+			keyCommandPackage.fail(t, "must be a folder or an import path in the module of the server")
 		}
 	default:
 		t.failAt(t.line, `a step needs a request, like request = "POST /init", or the arguments for the program of the server, like args = ["init"]`)
 	}
-	capture := t.table("capture")
+	capture := keyCapture.read(t)
 	for _, name := range slices.Sorted(maps.Keys(capture.values)) {
 		field := strings.TrimSpace(capture.text(name, ""))
 		if !settingName.MatchString(strings.ToLower(name)) || field == "" {
@@ -138,23 +200,23 @@ func (f *File) FirstFor(s *Step, servers int) sim.ProcID {
 }
 
 // readServers reads names of servers or of their kinds.
-func (f *File) readServers(t table, key string) []string {
-	names := t.texts(key)
-	if key == "on" && t.has(key) && len(names) == 0 {
-		t.fail(key, `must list servers, like ["n1"]`)
+func (f *File) readServers(t table, k key[[]string]) []string {
+	names := k.read(t)
+	if k.name == keyOn.name && k.in(t) && len(names) == 0 {
+		k.fail(t, `must list servers, like ["n1"]`)
 	}
 	for _, name := range names {
 		if f.numberOf(name, slices.Max(f.ServerCounts())) == 0 && !slices.Contains(f.Servers, f.role(name)) {
-			t.fail(key, "%q: must be a server like n1, or the name of a table of servers: %s", name, f.kindNames())
+			k.fail(t, "%q: must be a server like n1, or the name of a table of servers: %s", name, f.kindNames())
 		}
 	}
 	return names
 }
 
 func (f *File) readTo(t table) sim.ProcID {
-	to := f.numberOf(t.text("to", ""), f.ServerCounts()[0])
-	if t.has("to") && to == 0 {
-		t.fail("to", `must be a server that each run has, like "n1"`)
+	to := f.numberOf(keyTo.read(t), f.ServerCounts()[0])
+	if keyTo.in(t) && to == 0 {
+		keyTo.fail(t, `must be a server that each run has, like "n1"`)
 	}
 	return to
 }

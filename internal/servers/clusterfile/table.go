@@ -186,9 +186,9 @@ func (t table) duration(key string, otherwise, least, most time.Duration) time.D
 	return d
 }
 
-// word returns one of some words. The first one is the default.
-func (t table) word(key string, words ...string) string {
-	word := strings.ToLower(strings.TrimSpace(t.text(key, words[0])))
+// word returns one of some words.
+func (t table) word(key, otherwise string, words []string) string {
+	word := strings.ToLower(strings.TrimSpace(t.text(key, otherwise)))
 	if !slices.Contains(words, word) {
 		t.fail(key, `must be "%s"`, strings.Join(words, `" or "`))
 	}

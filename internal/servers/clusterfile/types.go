@@ -25,8 +25,23 @@ type use struct {
 	line int
 }
 
+var (
+	grpcKeys = new(keySet)
+
+	keyTypes = declare(grpcKeys, "types", aTextOrList(), about{
+		doc: "Required with `grpc`. Generated Go packages, as the module of the server imports them, or `.proto` " +
+			"files, like `[\"api/kv.proto\"]`. Paths begin at the folder of `cluster.toml`. You need no `protoc`, and " +
+			"the server no reflection.",
+		example: `"example.com/db/api"`,
+	})
+	keyProtoPath = declare(grpcKeys, "proto_path", aTextOrList(), about{
+		doc:     "Only with `grpc`. The folders in which the imports of the `.proto` files begin.",
+		example: `["."]`, otherwise: "the folder of each file",
+	})
+)
+
 func (f *File) readTypes(t table) *Types {
-	types, folder := &Types{path: f.Path, line: t.lineOf("types")}, filepath.Dir(f.Path)
+	types, folder := &Types{path: f.Path, line: t.lineOf(keyTypes.name)}, filepath.Dir(f.Path)
 	inFolder := func(key, name string) string {
 		if !filepath.IsAbs(name) {
 			name = filepath.Join(folder, name)
@@ -38,21 +53,21 @@ func (f *File) readTypes(t table) *Types {
 		return name
 	}
 	w := &types.Wanted
-	for _, name := range t.texts("proto_path") {
-		w.Folders = append(w.Folders, inFolder("proto_path", name))
+	for _, name := range keyProtoPath.read(t) {
+		w.Folders = append(w.Folders, inFolder(keyProtoPath.name, name))
 	}
-	for _, name := range t.texts("types") {
+	for _, name := range keyTypes.read(t) {
 		switch {
 		case strings.HasSuffix(name, ".proto"):
-			w.Protos = append(w.Protos, inFolder("types", name))
+			w.Protos = append(w.Protos, inFolder(keyTypes.name, name))
 		case name == "" || name[0] == '-' || strings.ContainsAny(name, "@ "):
-			t.fail("types", "%q must be a Go package or a .proto file", name)
+			keyTypes.fail(t, "%q must be a Go package or a .proto file", name)
 		default:
 			w.Packages = append(w.Packages, name)
 		}
 	}
 	if len(w.Protos)+len(w.Packages) == 0 {
-		t.fail("types", `gRPC needs the generated Go package or the .proto files of the server, like types = ["./api"] or ["api/kv.proto"]`)
+		keyTypes.fail(t, `gRPC needs the generated Go package or the .proto files of the server, like types = ["./api"] or ["api/kv.proto"]`)
 	}
 	return types
 }
@@ -76,7 +91,7 @@ func (types *Types) usePath(path string) {
 
 // Locate returns an error of grpcclient.Describe with its line.
 func (types *Types) Locate(err error) error {
-	at := use{key: "types", line: types.line}
+	at := use{key: keyTypes.name, line: types.line}
 	if m, isMistake := err.(*grpcclient.Mistake); isMistake {
 		at = types.uses[m.Call]
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/subject"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -44,7 +45,7 @@ func addInitCluster(parent *cobra.Command) {
 packages there, the file names the likeliest server, and has clients for HTTP.
 Otherwise it names a sample server and a Go client, which run as they are.
 Both are in the module sim, which the command writes in either case.
-It overwrites no file.`,
+It also writes cluster.schema.json for your editor. It overwrites no file.`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return errors.New("init cluster takes at most one argument, the folder for cluster.toml and sim/")
@@ -81,7 +82,11 @@ func initSample(cmd *cobra.Command, folder string) error {
 	if err := copyStart("start", folder); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), `wrote %s, and a server and a client in %s. Run them:
+	err := writeSchema(folder)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), `wrote %s, and a server and a client in %s. Run them:
 
   %s --cluster %s campaign mixed --seeds 1-20
 
@@ -105,6 +110,10 @@ func initOwn(cmd *cobra.Command, folder string, mains []string) error {
 	if err := os.WriteFile(file, fmt.Appendf(nil, ownFile, mains[0], others), 0o666); err != nil {
 		return err
 	}
+	err := writeSchema(folder)
+	if err != nil {
+		return err
+	}
 	text := fmt.Sprintf("wrote %s with the server %s\nChange the lines that say CHANGE, and then try a run without faults:\n\n  %s --cluster %s run calm\n",
 		file, mains[0], cmd.Root().Annotations[subject.Program], campaign.Quoted(folder))
 	if mustBeNew(module) == nil {
@@ -116,8 +125,17 @@ func initOwn(cmd *cobra.Command, folder string, mains []string) error {
 		}
 		text += fmt.Sprintf("\n%s has a Go client for other protocols than HTTP, gRPC and Redis. If you need none, delete it.\n", module)
 	}
-	_, err := fmt.Fprint(cmd.OutOrStdout(), text)
+	_, err = fmt.Fprint(cmd.OutOrStdout(), text)
 	return err
+}
+
+// writeSchema writes the file that the first line of cluster.toml names, unless the folder has one.
+func writeSchema(folder string) error {
+	path := filepath.Join(folder, clusterfile.SchemaName)
+	if mustBeNew(path) != nil {
+		return nil
+	}
+	return os.WriteFile(path, clusterfile.Schema(nemesis.FaultNames()), 0o666)
 }
 
 var goLine = regexp.MustCompile(`(?m)^go\s+(\S+)`)

@@ -52,6 +52,19 @@ func TestInitNamesTheServerOfTheModule(t *testing.T) {
 	simrun(t, cli.ExitUsage, "init cluster new --faults kill", "takes no --faults")
 }
 
+func TestInitWritesAndLinksTheSchema(t *testing.T) {
+	published := string(must(os.ReadFile("../../../docs/reference/cluster.schema.json")))
+	enterModule(t, map[string]string{"own/main.go": mainFile, "kept/cluster.schema.json": "{}"})
+	for folder, want := range map[string]string{"own": published, "sample": published, "kept": "{}"} {
+		simrun(t, cli.ExitPass, "init cluster "+folder)
+		firstLine, _, _ := strings.Cut(string(must(os.ReadFile(folder+"/cluster.toml"))), "\n")
+		link, isLink := strings.CutPrefix(firstLine, "#:schema ")
+		if !isLink || string(must(os.ReadFile(folder+"/"+link))) != want {
+			t.Errorf("%s: %q does not name the expected schema", folder, firstLine)
+		}
+	}
+}
+
 // The built-in Raft does not have the rules of real servers.
 func TestKnownListBesideClusterFile(t *testing.T) {
 	enterModule(t, map[string]string{"cluster.toml": "", "known.toml": "[[known]]\nrule = 'CRASH/program-ended'\nreason = 'a test'\n"})

@@ -1,0 +1,157 @@
+package clusterfile
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/servers/workload"
+)
+
+var builtInModels = []string{"kv", "register", "lock", "log"}
+
+var (
+	workloadKeys = new(keySet)
+
+	keyModel = declare(workloadKeys, "model", aWordOfWorkload(append(builtInModels, "own")...).or("kv"), about{
+		doc: "The model, which says which operations there are, and which responses are right. It is required if all " +
+			"clients are Go programs.",
+		example: `"kv"`,
+	})
+	keyReads = declare(workloadKeys, "reads", aWordOfWorkload("linearizable", "monotonic", "stale"), about{
+		doc: "The consistency model of reads. `monotonic` and `stale` allow old values. Only for `kv`, `register` and " +
+			"`log`.",
+		example: `"stale"`, otherwise: "`\"linearizable\"`",
+	})
+	keyOperations = declare(workloadKeys, "operations", aMapOfWeights(), about{
+		doc: "The operations and their weights. For a client with requests, the default has only operations with a " +
+			"request.",
+		example: "{ get = 2, put = 1 }", otherwise: "those of the model, with equal weights",
+	})
+	keyUnjudged = declare(workloadKeys, "unjudged", aMapOfWeights(), about{
+		doc: "Further operations and their weights. The model ignores them. Your own checker gets them, and may ignore " +
+			"them.",
+		example: "{ compact = 1 }",
+	})
+	keyAlways = declare(workloadKeys, "always", aList(), about{
+		doc:     "Further operations that every run has.",
+		example: `["get"]`, otherwise: "the write of a built-in model",
+	})
+	keySeldom = declare(workloadKeys, "seldom", aList(), about{
+		doc: "Operations that only one run in five has. Name those that leave the cluster weak for long, such as the " +
+			"replacement of a member.",
+		example: `["compact"]`,
+	})
+	keyFinal = declare(workloadKeys, "final", aList(), about{
+		doc: "Only for the model `own`: the operations that must get a response after the faults. Put a read first and " +
+			"a write second.",
+		example: `["balance", "deposit"]`, otherwise: "all that no client reserves, by name",
+	})
+	keyKeys = declare(workloadKeys, "keys", aNumber(1, 1000), about{
+		doc:     "The most keys of a run.",
+		example: "5", otherwise: "3; 1 for `register`",
+	})
+	keyPause = declare(workloadKeys, "pause", aPause().or(100*time.Millisecond), about{
+		doc:     "The mean time between two operations of a client.",
+		example: `"30ms"`,
+	})
+	keyOperationTimeout = declare(workloadKeys, "timeout", aDuration(time.Millisecond, 30*time.Minute).or(time.Second), about{
+		doc:     "The time limit of one operation.",
+		example: `"2s"`,
+	})
+	keyMilestones = declare(workloadKeys, "milestones", aList(), about{
+		doc:     "The names of milestones that a campaign counts one by one.",
+		example: `["snapshot sent"]`,
+	})
+	keyIgnoredAssertions = declare(workloadKeys, "ignored_assertions", aList(), about{
+		doc:     "Assertions whose failure is not a violation. The report names an exemption.",
+		example: `["cache is warm"]`,
+	})
+
+	keyReserved = declare(clientKeys, "operations", aList(), about{
+		doc: "Reserves these operations: only these clients do them, and they do no others. One table must lack this " +
+			"key.",
+		example: `["compact"]`, otherwise: "all that no table reserves",
+	})
+	keyClientFinal = declare(clientKeys, "final", aList(), about{
+		doc: "Operations of these clients that must get a response after the faults, before the other clients begin " +
+			"their final ones.",
+		example: `["compact"]`,
+	})
+	keyClientPause = declare(clientKeys, "pause", aPause(), about{
+		doc:     "The mean time between two operations of one of these clients.",
+		example: `"1s"`, otherwise: "that of `[workload]`",
+	})
+)
+
+func aPause() valueType[time.Duration] { return aDuration(time.Millisecond, time.Hour) }
+
+// aWordOfWorkload leaves it to workload.Settings.Plan to refuse other words.
+func aWordOfWorkload(words ...string) valueType[string] {
+	return valueType[string]{syntax: aWord(words...).syntax, read: table.text}
+}
+
+func aMapOfWeights() valueType[map[string]int] {
+	weight := aNumber(1, 1_000_000)
+	return typeOf(aMap("table of "+weight.words, weight.schema).syntax, func(outer table, key string) map[string]int {
+		t, all := outer.table(key), map[string]int{}
+		for _, name := range t.keys() {
+			all[name] = int(weight.read(t, name, 1))
+		}
+		return all
+	})
+}
+
+// modelOf returns the model of a file. It has a default only if a client has requests.
+func modelOf(file table) string {
+	if slices.ContainsFunc(keyClients.read(file), hasRequests) {
+		return keyModel.read(keyWorkload.read(file))
+	}
+	return keyModel.readOr(keyWorkload.read(file), "")
+}
+
+func readsOf(load table) string { return strings.ToLower(strings.TrimSpace(keyReads.read(load))) }
+
+func (f *File) readWorkload(t table, model string, clients []table, operator []workload.ClientSettings) {
+	var kinds []workload.ClientSettings
+	clientRoles := slices.Compact(slices.Clone(f.Clients))
+	for i, c := range clients {
+		var formed Formed
+		if i < len(clientRoles) { // it is not after an error
+			formed = clientRoles[i].Formed
+		}
+		kinds = append(kinds, workload.ClientSettings{
+			Formed:     formed.answer(),
+			Count:      keyClientCount.read(c)[0],
+			Operations: keyReserved.read(c), Final: keyClientFinal.read(c), Pause: keyClientPause.read(c),
+		})
+		if keyReserved.in(c) && len(keyReserved.read(c)) == 0 {
+			keyReserved.fail(c, `must name operations, like ["add-member"]; without the key, these clients do all that no table names`)
+		}
+	}
+	operations := keyOperations.read(t)
+	if len(operations) == 0 {
+		operations = f.requestedOperations(model, clients)
+	}
+	always := keyAlways.read(t)
+	for _, o := range operator {
+		always = append(always, slices.DeleteFunc(slices.Clone(o.Operations), func(name string) bool { return slices.Contains(keySeldom.read(t), name) })...)
+	}
+	var err error
+	f.Plan, err = workload.Settings{
+		Model: model, Reads: readsOf(t), Operations: operations, Unjudged: keyUnjudged.read(t), Final: keyFinal.read(t),
+		Keys: int(keyKeys.read(t)), Pause: keyPause.read(t), Timeout: keyOperationTimeout.read(t),
+		Milestones: keyMilestones.read(t), IgnoredAssertions: keyIgnoredAssertions.read(t),
+		Always: always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),
+	}.Plan()
+	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
+		if wrong.Client > 0 && wrong.Client <= len(clients) {
+			t = clients[wrong.Client-1]
+		}
+		t.failAt(t.lineOf(wrong.Key), "%v", err)
+	}
+	if t.err == nil {
+		f.checkRequests(model, clients)
+	}
+}
