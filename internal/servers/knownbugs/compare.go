@@ -12,10 +12,11 @@ import (
 	"text/tabwriter"
 )
 
-// madeRun is a run of a campaign on today's release.
+// madeRun is a run of a campaign on today's release, or of the benchmark.
 type madeRun struct {
 	Profile string  `json:"profile"`
 	CPU     float64 `json:"cpu_seconds"`
+	Seed    uint64  `json:"seed,omitempty"` // only in the benchmark, which can leave seeds out
 }
 
 // yield is what some runs have found.
@@ -65,24 +66,31 @@ type side struct {
 	profiles map[string]*yield
 }
 
+func (s *side) add(run madeRun, labels []string) {
+	if s.profiles == nil {
+		s.profiles = make(map[string]*yield)
+	}
+	if s.profiles[run.Profile] == nil {
+		s.profiles[run.Profile] = new(yield)
+	}
+	s.all.add(run, labels)
+	s.profiles[run.Profile].add(run, labels)
+}
+
 func sideOf(h *hunt) (*side, error) {
 	if err := h.load(); err != nil {
 		return nil, err
 	} else if err := h.relabel(); err != nil {
 		return nil, err
 	}
-	s := &side{profiles: make(map[string]*yield)}
+	s := new(side)
 	if len(h.Made) < len(s.quarters) || uint64(len(h.Made)) != h.Runs {
 		return nil, fmt.Errorf("%s lacks the runs to compare: make them in a new store with the command search", h.dir)
 	}
 	for i, run := range h.Made {
 		labels := h.Labels[h.FirstSeed+uint64(i)]
-		if s.profiles[run.Profile] == nil {
-			s.profiles[run.Profile] = new(yield)
-		}
-		s.all.add(run, labels)
+		s.add(run, labels)
 		s.quarters[i*len(s.quarters)/len(h.Made)].add(run, labels)
-		s.profiles[run.Profile].add(run, labels)
 	}
 	return s, nil
 }

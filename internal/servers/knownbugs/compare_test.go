@@ -16,7 +16,8 @@ func TestCompare(t *testing.T) {
 		h := (&options{systems: systems, store: store}).searches()[0]
 		must(0, h.relabel())
 		h.FirstSeed, h.Runs, h.Labels = 1, 4, labels
-		h.Made = []madeRun{{"plain", 60}, {"plain", 60}, {"sweep", 30}, {"sweep", 30}}
+		plain, sweep := madeRun{Profile: "plain", CPU: 60}, madeRun{Profile: "sweep", CPU: 30}
+		h.Made = []madeRun{plain, plain, sweep, sweep}
 		must(0, os.MkdirAll(h.dir, 0o755))
 		must(0, h.save())
 	}

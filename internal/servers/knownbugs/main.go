@@ -25,7 +25,8 @@ const usage = `usage: knownbugs COMMAND [FLAGS] [SYSTEM | SYSTEM@VERSION | BUG |
   check     the case of each bug must show it; on the fixed release, the case and similar runs must not
   measure   make one campaign on each version with known bugs, on one core
   search    make one campaign on the release of each example, and list its findings
-  compare   compare the campaigns of search in two stores: --store and --with
+  bench     count the failing runs of each planted bug; it takes suites and their bugs, like classic, vote or members/none
+  compare   compare two stores, --store and --with: the campaigns of search, or those of bench for the named suites or bugs
   find      replace each edited or prepared case, or the cases of a named row, with the shrunk hit of a narrowed campaign
   status    show the campaigns of the store
   table     write the tables; with --store, first copy its campaigns into the results, unless those have had more time
@@ -48,6 +49,7 @@ type options struct {
 	similar, runs      uint64
 	verbose, continues bool
 	renew              bool
+	bench              benchOptions
 	only               []string
 	systems            []*system
 	subjects           map[string]*subject // of replay, by system and flags
@@ -77,6 +79,7 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 	flags.Uint64Var(&o.similar, "similar", 30, "similar runs of check")
 	flags.Uint64Var(&o.runs, "runs", 100, "most runs with which find shrinks a hit, also after --time; with 0 it replaces no case")
 	flags.BoolVar(&o.verbose, "v", false, "list all findings; with check, print the events that signs see")
+	o.bench.register(flags)
 	var words []string
 	for err := flags.Parse(arguments); err != nil || flags.NArg() > 0; err = flags.Parse(flags.Args()[1:]) {
 		if errors.Is(err, flag.ErrHelp) {
@@ -107,6 +110,18 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 }
 
 func (o *options) do(ctx context.Context, command string, out io.Writer) (ok bool, err error) {
+	suites, _ := selectSuites(o.only) // nil if the words name examples
+	switch {
+	case command == "bench":
+		return o.benchmark(ctx, out)
+	case command == "compare" && (o.store == "" || o.with == ""):
+		return false, errors.New("compare needs --store FOLDER and --with FOLDER")
+	case command == "compare" && len(o.only) > 0 && suites != nil:
+		for _, s := range suites {
+			err = errors.Join(err, o.compareSuite(s, out))
+		}
+		return true, err
+	}
 	if o.systems, err = readSystems(o.examples); err != nil {
 		return false, err
 	}
@@ -124,9 +139,6 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	case "table":
 		return true, o.writeTable(out)
 	case "compare":
-		if o.store == "" || o.with == "" {
-			return false, errors.New("compare needs --store FOLDER and --with FOLDER")
-		}
 		return true, o.compare(out)
 	case "check":
 		return o.eachCase(ctx, out, func(s *system) []*bug { return s.bugs }, o.check)
@@ -147,7 +159,7 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	case "status":
 		hunts = append(o.measurements(), o.searches()...)
 	default:
-		return false, fmt.Errorf("%q must be replay, check, measure, search, compare, find, status or table", command)
+		return false, fmt.Errorf("%q must be replay, check, measure, search, bench, compare, find, status or table", command)
 	}
 	if o.store == "" {
 		return false, errors.New(command + " needs --store FOLDER")

@@ -1,0 +1,117 @@
+package main
+
+// This file prints the results of the benchmark.
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+)
+
+// addPlanted adds the runs of the campaign for a planted bug. That bug is the cause of each failing run.
+func (s *side) addPlanted(bug string, h *hunt) {
+	for _, run := range h.Made {
+		var labels []string
+		if len(h.Labels[run.Seed]) > 0 {
+			labels = []string{like + bug}
+		}
+		s.add(run, labels)
+	}
+}
+
+// failing returns the number of failing runs of planted bugs, and their rate.
+func (y *yield) failing() (runs int, rate string) {
+	_, runs = y.causes(0)
+	return runs, y.rate(runs, runs)
+}
+
+// scores is the table of a suite. Its columns have fixed widths, so that it can print each row at once.
+type scores struct {
+	out   io.Writer
+	suite string
+	bugs  int
+	sum   side // without the correct server
+}
+
+const scoreRow = "%-12s %5v %8v %18s %11v  %s\n"
+
+func newScores(suite string, out io.Writer) *scores {
+	fmt.Fprintf(out, scoreRow, suite, "runs", "failing", "per CPU minute", "first seed", "by profile")
+	return &scores{out: out, suite: suite}
+}
+
+func (t *scores) writeRow(bug string, h *hunt) {
+	var own side
+	own.addPlanted(bug, h)
+	if bug != noBug {
+		t.bugs++
+		t.sum.addPlanted(bug, h)
+	}
+	first := "-"
+	if len(h.Labels) > 0 {
+		first = fmt.Sprint(slices.Sorted(maps.Keys(h.Labels))[0])
+	}
+	var notes []string
+	for _, name := range slices.Sorted(maps.Keys(own.profiles)) {
+		if failing, _ := own.profiles[name].failing(); failing > 0 {
+			notes = append(notes, fmt.Sprintf("%s %d/%d", name, failing, own.profiles[name].runs))
+		}
+	}
+	if h.Inconclusive > 0 {
+		notes = append(notes, fmt.Sprintf("(%d inconclusive)", h.Inconclusive))
+	}
+	failing, rate := own.all.failing()
+	fmt.Fprintf(t.out, scoreRow, bug, h.Runs, failing, rate, first, strings.Join(notes, ", "))
+}
+
+func (t *scores) writeSums() {
+	if t.bugs == 0 {
+		return
+	}
+	w := tabwriter.NewWriter(t.out, 0, 0, 2, ' ', 0)
+	t.sum.writeProfiles(w, t.suite)
+	w.Flush()
+	fmt.Fprintf(t.out, "\n%s: %s\n\n", t.suite, t.sum.found(t.bugs))
+}
+
+func (s *side) found(bugs int) string {
+	return fmt.Sprintf("%d of %d found in %.1f CPU minutes", len(s.all.hits), bugs, s.all.minutes)
+}
+
+// compareSuite writes the results of two stores side by side.
+func (o *options) compareSuite(s suite, out io.Writer) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(w, "%s\tfailing in %s\tper CPU minute\tfailing in %s\tper CPU minute\n", s.name, o.store, o.with)
+	stores, sums, bugs := [2]string{o.store, o.with}, [2]side{}, 0
+	for _, bug := range s.bugs {
+		row := bug
+		for i, store := range stores {
+			h := s.hunt(store, bug)
+			if err := h.load(); err != nil {
+				return err
+			}
+			if len(h.Made) == 0 {
+				return fmt.Errorf("%s lacks the runs to compare: make them with the command bench, or name other bugs", h.dir)
+			}
+			var own side
+			own.addPlanted(bug, h)
+			failing, rate := own.all.failing()
+			row += fmt.Sprintf("\t%d of %d\t%s", failing, h.Runs, rate)
+			if bug != noBug {
+				sums[i].addPlanted(bug, h)
+			}
+		}
+		if bug != noBug {
+			bugs++
+		}
+		fmt.Fprintln(w, row)
+	}
+	for i, store := range stores {
+		sums[i].writeProfiles(w, store)
+		fmt.Fprintf(w, "\n%s: %s\n", store, sums[i].found(bugs))
+	}
+	return w.Flush()
+}
