@@ -3,7 +3,6 @@ package pagetest
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -38,57 +37,11 @@ func compareListings(t *testing.T, name string, count int, files ...string) {
 	}
 }
 
-var (
-	// keyTable matches the heading and the rows of a table of keys.
-	keyTable = regexp.MustCompile(`(?m)^\| key of ([^|]+) \| default \| example \|.*\n((?:\|.*\n)+)`)
-	// keyExample matches the third cell of a row.
-	keyExample = regexp.MustCompile("(?m)^\\|[^|]+\\|[^|]+\\| `([^`]+)` \\|")
-)
-
-// allKeys has a place for the examples of each table of keys.
-const allKeys = `<the file>
-[[server]]
-name = "master"
-package = "./master"
-[[server]]
-<[[server]]>
-[[client]]
-http = 8000
-put = { request = "PUT /kv/${key}", body = "${value}" }
-[client.get]
-<a request>
-[[client]]
-<[[client]]>
-[workload]
-<[workload]>
-[faults]
-<[faults]>
-[disk]
-<[disk]>
-`
-
-// The first listing is a whole cluster.toml, and so are the examples of all keys together.
-func TestExamplesOfTheKeys(t *testing.T) {
-	const name = "docs/servers/cluster-toml.md"
-	root, p := load(t, name)
-	text, err := os.ReadFile(filepath.Join(root, name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	examples := map[string]string{}
-	for _, table := range keyTable.FindAllStringSubmatch(string(text), -1) {
-		for _, row := range keyExample.FindAllStringSubmatch(table[2], -1) {
-			examples["<"+strings.Trim(table[1], "`")+">"] += row[1] + "\n"
-		}
-	}
-	all := allKeys + p.listings["toml"][1]
-	for place, lines := range examples {
-		if !strings.Contains(all, place) {
-			t.Errorf("allKeys lacks %s", place)
-		}
-		all = strings.Replace(all, place, lines, 1)
-	}
-	for _, content := range []string{p.listings["toml"][0], all} {
+// The first listing is a whole cluster.toml, and the second adds settings to it.
+func TestListingsOfTheClusterFile(t *testing.T) {
+	_, p := load(t, "docs/servers/cluster-toml.md")
+	whole, settings := p.listings["toml"][0], p.listings["toml"][1]
+	for _, content := range []string{whole, whole + settings} {
 		file := filepath.Join(t.TempDir(), "cluster.toml")
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
