@@ -50,6 +50,8 @@ const (
 	ExemptOnlyErrors
 	ExemptLeftOutByJudge
 	ExemptRetiredServer
+	ExemptUnknownTerm
+	ExemptLostVotes
 	exemptionEnd
 )
 
@@ -92,6 +94,8 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptOnlyErrors:       {"only-errors", "one kind of operation", "it got only errors, and cluster.toml demands no answer to it"},
 	ExemptLeftOutByJudge:   {"left-out-by-judge", "a promise", "the judge of the client program called simclient.Exempt; the record of the run has its reason"},
 	ExemptRetiredServer:    {"retired-server", "the exits and the progress of one server", "a client has retired it, to remove it from the cluster"},
+	ExemptUnknownTerm:      {"unknown-term", "two leaders in a term, for some elections", "the key leads has ${term}, and the log did not give the term"},
+	ExemptLostVotes:        {"lost-votes", "two leaders in a term, for the rest of the run", "a server got an empty disk or read corrupted data, so it may vote twice"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -48,6 +48,12 @@ type Counts struct {
 	WatchedLeader uint64 `json:"runs_with_leads,omitempty"`
 	HadLeader     uint64 `json:"runs_with_leader,omitempty"`
 	LeaderChanges uint64 `json:"leader_changes,omitempty"` // to another server, in the formed cluster
+	// LoggedTerms has each Raft cluster of several servers whose key leads has ${term}, by its first kind of server. It
+	// counts the terms with a leader. CheckedTerms counts those of them that had no exemption when their leader won.
+	LoggedTerms  ByName `json:"terms_logged,omitempty"`
+	CheckedTerms uint64 `json:"terms_checked,omitempty"`
+	// LoneTerms counts the runs of several servers in which one has ${term}, and shares its terms with no other.
+	LoneTerms uint64 `json:"runs_with_lone_terms,omitempty"`
 
 	// These count the runs in which the table [operator] can replace servers, and the replacements that it has completed.
 	WithOperator uint64 `json:"runs_with_operator,omitempty"`
@@ -139,6 +145,9 @@ func (c *Counts) Add(other *Counts) {
 	c.WatchedLeader += other.WatchedLeader
 	c.HadLeader += other.HadLeader
 	c.LeaderChanges += other.LeaderChanges
+	c.LoggedTerms.merge(other.LoggedTerms)
+	c.CheckedTerms += other.CheckedTerms
+	c.LoneTerms += other.LoneTerms
 	c.WithOperator += other.WithOperator
 	c.Replaced += other.Replaced
 	c.Operated.merge(other.Operated)

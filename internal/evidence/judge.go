@@ -11,7 +11,10 @@ type Verdict struct {
 	Sentence string `json:"sentence"`          // the counts, for people
 	Missing  []Gap  `json:"missing,omitempty"` // checks that had nothing to judge; with one, runs without a violation are inconclusive
 	Thin     []Gap  `json:"thin,omitempty"`    // what a pass says little about
-	Counts   Counts `json:"counts"`
+	// Off has the checks that a key of cluster.toml would turn on. Not every system can have them, so they are not in Thin,
+	// which a release gate may demand to be empty.
+	Off    []Gap  `json:"off,omitempty"`
+	Counts Counts `json:"counts"`
 }
 
 // Gap is something that the runs have not tested.
@@ -46,9 +49,11 @@ func Judge(c *Counts) *Verdict {
 		v.judgeFaults(c)
 		v.judgeAnswers(c)
 		v.judgeLeaders(c)
+		v.judgeTerms(c)
 		v.judgeMembers(c)
 		v.judgeReplicas(c)
 		v.judgeTrial(c)
+		v.Off = checksThatAreOff(c)
 	default:
 		return nil
 	}
@@ -172,6 +177,37 @@ func (v *Verdict) judgeLeaders(c *Counts) {
 	}
 }
 
+func (v *Verdict) judgeTerms(c *Counts) {
+	never, logged := c.LoggedTerms.names()
+	switch {
+	case len(never) > 0:
+		v.missing(Gap{
+			Name: "no-term", Text: "${term} of the key leads never gave the term of a leader, for the kind " + list(never),
+			Help: "run the scenario calm with --story, to see the log lines",
+		})
+	case len(logged) > 0 && c.CheckedTerms == 0:
+		v.add(c.Runs >= enoughRuns, Gap{Name: "no-term", Text: "each term had the exemption lost-votes"})
+	}
+}
+
+func checksThatAreOff(c *Counts) (off []Gap) {
+	if c.ManyServers == 0 {
+		return nil
+	}
+	switch {
+	case c.WatchedLeader == 0:
+		off = append(off, Gap{Name: "leads", Text: "failovers and terms", Help: "add the key leads to [[server]]"})
+	case c.LoneTerms > 0:
+		off = append(off, Gap{Name: "with", Text: "the terms of a kind with one server", Help: "add the key leads.with"})
+	case len(c.LoggedTerms) == 0:
+		off = append(off, Gap{Name: "term", Text: "one leader in each term", Help: "add ${term} to the key leads"})
+	}
+	if len(c.Compared) == 0 {
+		off = append(off, Gap{Name: "inspect", Text: "equal replicas", Help: "add the key inspect to [[client]]"})
+	}
+	return off
+}
+
 func (v *Verdict) judgeMembers(c *Counts) {
 	if c.WithOperator > 0 && c.Replaced == 0 {
 		v.add(c.WithOperator >= enoughRuns, Gap{Name: "no-replacement", Text: "the operator never replaced a member", Help: "run the scenario calm with --story, to see the answers to its requests"})
@@ -236,6 +272,9 @@ func sentenceOfServers(c *Counts) string {
 	}
 	if c.WatchedLeader > 0 && c.ManyServers > 0 {
 		parts = append(parts, counted(c.LeaderChanges, "change")+" of the leader")
+	}
+	if len(c.LoggedTerms) > 0 {
+		parts = append(parts, counted(c.CheckedTerms, "term")+" checked")
 	}
 	if c.WithOperator > 0 {
 		parts = append(parts, counted(c.Replaced, "member")+" replaced")

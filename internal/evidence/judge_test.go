@@ -15,6 +15,7 @@ func sound() Counts {
 		Asked: ByName{{Name: "get", Count: 50}}, Answered: ByName{{Name: "get", Count: 40}}, AnsweredBy: ByName{{Name: "n1", Count: 40}},
 		InFaults: 20, CalmAsked: 10, CalmAnswered: 10, Writes: 9, ReadBack: 3,
 		WatchedLeader: 1, HadLeader: 1, LeaderChanges: 2, Compared: ByName{{Name: "n1", Count: 4}},
+		LoggedTerms: ByName{{Name: "server", Count: 3}}, CheckedTerms: 3,
 	}
 }
 
@@ -28,11 +29,13 @@ func namesOf(gaps []Gap) string {
 
 func TestJudge(t *testing.T) {
 	unstruck := func(c *Counts) { c.Struck, c.Faults, c.ReadBack = 0, ByName{{Name: "kill"}}, 0 }
+	withoutKeys := func(c *Counts) { c.WatchedLeader, c.LoggedTerms, c.Compared = 0, nil, nil }
 	for _, row := range []struct {
 		name          string
 		runs          int
 		change        func(*Counts)
 		missing, thin string
+		off           string
 	}{
 		{name: "sound", runs: 20, change: func(*Counts) {}},
 		{name: "calm", runs: 20, change: func(c *Counts) { c.WithFaults, c.Struck, c.Faults, c.ReadBack, c.LeaderChanges = 0, 0, nil, 0, 0 }},
@@ -54,6 +57,12 @@ func TestJudge(t *testing.T) {
 		{name: "a server", runs: 1, change: func(c *Counts) { c.AnsweredBy.Add("n2", 0) }, thin: "server-silent"},
 		{name: "wrong key leads", runs: 1, change: func(c *Counts) { c.HadLeader, c.LeaderChanges = 0, 0 }, thin: "no-leader"},
 		{name: "one leader", runs: 20, change: func(c *Counts) { c.LeaderChanges = 0 }, thin: "no-failover"},
+		{name: "no term of one kind", runs: 1, change: func(c *Counts) { c.LoggedTerms.Add("store", 0) }, missing: "no-term"},
+		{name: "all terms exempt", runs: enoughRuns, change: func(c *Counts) { c.CheckedTerms = 0 }, missing: "no-term"},
+		{name: "without a term", runs: 1, change: func(c *Counts) { c.LoggedTerms = nil }, off: "term"},
+		{name: "a lone kind", runs: 1, change: func(c *Counts) { c.LoneTerms = 1 }, off: "with"},
+		{name: "without keys", runs: 1, change: withoutKeys, off: "leads inspect"},
+		{name: "one server without keys", runs: 1, change: func(c *Counts) { withoutKeys(c); c.ManyServers = 0 }},
 		{name: "never compared", runs: 1, change: func(c *Counts) { c.Compared.Add("n3", 0) }, missing: "not-compared"},
 		{name: "tests", runs: 3, change: func(c *Counts) { *c = Counts{Tests: ByName{{Name: "a", Count: 2}, {Name: "b"}}} }},
 		{name: "no test", runs: 3, change: func(c *Counts) { *c = Counts{Tests: ByName{{Name: "a"}}} }, missing: "no-test"},
@@ -71,7 +80,10 @@ func TestJudge(t *testing.T) {
 		if namesOf(v.Missing) != row.missing || namesOf(v.Thin) != row.thin || v.Lacks() != (row.missing != "") {
 			t.Errorf("%s: missing %v, thin %v; want %q and %q", row.name, v.Missing, v.Thin, row.missing, row.thin)
 		}
-		for _, g := range slices.Concat(v.Missing, v.Thin) {
+		if namesOf(v.Off) != row.off {
+			t.Errorf("%s: off %v, want %q", row.name, v.Off, row.off)
+		}
+		for _, g := range slices.Concat(v.Missing, v.Thin, v.Off) {
 			if !strings.Contains(strings.Join(Lines(v, nil), "\n"), g.String()) {
 				t.Errorf("%s: the lines lack %q", row.name, g)
 			}

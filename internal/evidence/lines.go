@@ -7,6 +7,9 @@ func Lines(v *Verdict, control *Control) (lines []string) {
 	if v != nil {
 		lines = append(lines, "evidence: "+v.Sentence)
 		lines = append(lines, v.GapLines()...)
+		for _, g := range v.Off {
+			lines = append(lines, "not checked: "+g.String())
+		}
 	}
 	if control != nil {
 		lines = append(lines, "control: "+control.String())

@@ -51,6 +51,7 @@ type Explanation struct {
 	drawsLogs bool // Servers is a picture of logs
 	real      bool // the servers are those of a cluster.toml
 	odd       odd
+	tenures   []tenure
 }
 
 // Event is an action of a process, or a disturbance, at one point in virtual time.
@@ -138,6 +139,7 @@ func FromRecord(r *record.Record, signature string) (*Explanation, error) {
 		e.Broken = append(e.Broken, e.Why)
 	}
 	e.Key = append(h.key(), last)
+	e.tenures = h.tenures(last)
 	e.odd, e.real = h.findOdd(e.Operations, e.Shrunk), r.System == realServers
 	switch {
 	case f.Property == checker.Test:

@@ -120,6 +120,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		e.writeNeeds(p)
 	}
 	e.writeOperations(p)
+	e.writeElections(p)
 	standstill, logs := e.Violation.Property == checker.Liveness, hasLogs(e.Events)
 	if !standstill {
 		p.list("The stack", e.Stack)

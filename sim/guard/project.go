@@ -182,7 +182,7 @@ var rooms = []room{
 	}},
 	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/servers/build", "internal/servers/requests", "sim"}},
 	{name: "internal/servers/clusterfile", floor: 6, below: 5, imports: []string{
-		"internal/servers/grpcclient", "internal/servers/build",
+		"internal/servers/grpcclient", "internal/servers/build", "internal/servers/logs",
 		"internal/servers/linux/files", "internal/servers/linux/system", "internal/servers/native", "internal/servers/requests", "internal/servers/workload", "scenarios",
 	}},
 	{name: "internal/servers/nemesis", floor: 6, below: 5, imports: []string{

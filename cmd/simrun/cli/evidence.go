@@ -73,7 +73,7 @@ func shownEvidence(s *campaign.Summary, f *campaignFlags) *evidence.Verdict {
 func evidenceLines(s *campaign.Summary, f *campaignFlags) []string {
 	v := shownEvidence(s, f)
 	if v != nil && s.Verdicts[scenarios.Violation] > 0 {
-		v.Missing, v.Thin = nil, nil
+		v.Missing, v.Thin, v.Off = nil, nil, nil
 	}
 	return evidence.Lines(v, f.control)
 }

@@ -113,7 +113,7 @@ func TestAimedFaults(t *testing.T) {
 	if want := r.wrote(t, "n1", "tick 6") + 7*ms; time.Duration(fault.At) != want || r.restartOf(t, "n1") != want+200*ms || r.Counts.Crashes != 1 {
 		t.Errorf("%d kills, the first at %v; want one at %v", r.Counts.Crashes, fault.At, want)
 	}
-	leader := r.events("n1", kindLed, "")[0].At < r.events("n2", kindLed, "")[0].At || r.first(t, "n2", kindLed, "").Number > r.first(t, "n1", kindLed, "").Number
+	leader := r.events("n1", kind.Led, "")[0].At < r.events("n2", kind.Led, "")[0].At || r.first(t, "n2", kind.Led, "").Number > r.first(t, "n1", kind.Led, "").Number
 	for target, want := range map[string][2]bool{"others": {false, true}, "all": {true, true}, "leader": {!leader, leader}} {
 		r := aimed("power " + target)
 		if got := [2]bool{r.restartOf(t, "n1") > 0, r.restartOf(t, "n2") > 0}; got != want || r.Counts.PowerLosses == 0 {

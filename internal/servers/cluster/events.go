@@ -19,7 +19,6 @@ import (
 // These are the kinds of events that these runs have besides those of package kind.
 const (
 	kindReady        = "ready"          // a server is ready, as cluster.toml defines it
-	kindLed          = "led"            // a server writes the line that the key leads names
 	kindSignalled    = "signalled"      // Values: signal (SIGTERM or SIGKILL).
 	kindGoroutine    = "goroutine"      // a goroutine begins to stand still
 	kindStalledAtEnd = "stalled-at-end" // a process ends while a goroutine stands still
@@ -102,6 +101,8 @@ type output struct {
 	open    int    // so many of them belong to a line without an end
 	dumping bool   // the Go runtime writes the stacks of a panic
 
+	interrupted bool // a panic ends the open line
+
 	crashing bool // like dumping, but a line of the program does not set it
 	unjudged int  // so many of the last bytes are new to judgeRecovered
 	lines    int
@@ -123,7 +124,9 @@ func (n *node) written(l *life, b []byte) {
 	o := &l.output
 	if string(b) == "panic: " || string(b) == "fatal error: " {
 		if o.crashing = true; o.open > 0 && o.tail[len(o.tail)-1] != '\t' {
+			o.interrupted = true
 			n.written(l, []byte("\n")) // the runtime does not end the program's last line; it indents a second panic
+			o.interrupted = false
 		}
 	}
 	o.unjudged += len(b)
@@ -177,25 +180,5 @@ func (n *node) noteLine(l *life) {
 	if l.gaveUp == "" && slices.ContainsFunc(r.GivesUp, func(part string) bool { return bytes.Contains(line, []byte(part)) }) {
 		l.gaveUp = string(line)
 	}
-	n.noteLeader(l, line)
-}
-
-// noteLeader takes a line that may say that the server leads, or leads no more. Faults aim at the newest leader.
-func (n *node) noteLeader(l *life, line []byte) {
-	w, until := n.world, n.role.LeadsUntil
-	switch {
-	case clusterfile.LineHas(line, l.leadsLog):
-		news := w.Leader() != n.Proc
-		if news || !l.leads {
-			w.note(n.Proc, kindLed, "leads", "mark", 1)
-		}
-		if l.leads = true; news {
-			w.nemesis.Leads(n.Proc)
-			w.countLeader(n.Proc)
-			w.led()
-		}
-	case l.leads && clusterfile.LineHas(line, until):
-		l.leads = false
-		w.note(n.Proc, kind.SteppedDown, "leads no more", "mark", 1)
-	}
+	n.noteLeader(l, line, bytes.HasSuffix(o.tail, []byte("\n")) && !o.interrupted)
 }

@@ -50,7 +50,7 @@ func (w *world) judgeMissingLeader(when string) {
 	}
 	leading := w.file.Roles[slices.IndexFunc(w.file.Roles, func(r *clusterfile.Role) bool { return r.LeadsLog != "" })]
 	w.find(checker.Liveness, "server-not-ready", 1, fmt.Sprintf("no server has written a line with %q %s, so %s still waits for a leader. See the keys leads and after_leader of %s",
-		leading.LeadsLog, when, stage.NameOf(w.nodes[at].Proc), w.file.Name()), checker.Evidence{Kind: kind.Started, Node: 1})
+		leading.LeadsText(), when, stage.NameOf(w.nodes[at].Proc), w.file.Name()), checker.Evidence{Kind: kind.Started, Node: 1})
 }
 
 // followsLeader reports whether the key after_leader applies.

@@ -41,8 +41,9 @@ type node struct {
 	absence   absence
 	heard     sim.Time // when its last packet has arrived
 
-	retired     bool     // see operator.go
-	leaves      bool     // with retired: it still starts, because the cluster may need it for its own removal
+	retired     bool // see operator.go
+	leaves      bool // with retired: it still starts, because the cluster may need it for its own removal
+	wasReplaced bool
 	furtherArgs []string // from its last replacement
 	oldDamage   uint64   // the damaged reads of the disks that were replaced
 
@@ -67,9 +68,9 @@ type life struct {
 	settles   int64 // a timeout after that, on the clock of diskTrouble.now
 	output    output
 	ready     bool
-	logReady  bool          // it has written the line of role.readyLog
-	leadsLog  string        // role.leadsLog without placeholders
-	leads     bool          // it has written that line, and not yet role.leadsUntil
+	logReady  bool // it has written the line of role.readyLog
+	leaderLog leaderLog
+	leads     bool          // it has written the line of role.leadsLog, and not yet role.leadsUntil
 	stopping  bool          // it has got SIGTERM
 	isOnTrial bool          // a false history has ended its judge
 	down      time.Duration // with stopping: from its exit to the next start
@@ -183,7 +184,8 @@ func (n *node) start() {
 		n.installRequests()
 	}
 	n.sockets.PowerOn()
-	l := &life{began: w.stage.Kernel.Now(), leadsLog: n.expand(n.role.LeadsLog), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
+	l := &life{began: w.stage.Kernel.Now(), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
+	l.leaderLog = newLeaderLog(n.expand(n.role.LeadsLog), n.expand(n.role.LeadsTerm))
 	l.settles = l.trouble.limit(n)
 	l.kindsOfLines = map[uint64]uint{}
 	process, err := n.startProcess(l)

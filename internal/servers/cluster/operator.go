@@ -78,6 +78,7 @@ func (n *node) replace(args []string) {
 	w.noteMembers()
 	n.kill(stage.Removed, 0)
 	n.Disk.Wipe()
+	n.wasReplaced = true
 	n.files.SetModel(w.model)
 	w.prepareDisks(n)
 	n.putMade()

@@ -50,7 +50,7 @@ func (r rules) EndFaults() {
 		}
 	}
 	if at := slices.IndexFunc(r.servers(), func(n *node) bool { return n.role.LeadsLog != "" }); at >= 0 && !r.hasHadLeader && r.stage.Events != nil {
-		r.stage.Events.Add(0, kindLeaderless, fmt.Sprintf("no server has written a line with %q", r.nodes[at].role.LeadsLog), "mark", -1)
+		r.stage.Events.Add(0, kindLeaderless, fmt.Sprintf("no server has written a line with %q", r.nodes[at].role.LeadsText()), "mark", -1)
 	}
 	r.workload.BeginFinal()
 	deadlines := make([]time.Duration, looks)

@@ -75,6 +75,7 @@ func addSetting(s clusterfile.Setting, scope map[string]int64) {
 func addRole(r *clusterfile.Role, scope map[string]int64) {
 	demands := map[string]bool{
 		"ready.port": r.ReadyPort != 0, "ready.log": r.ReadyLog != "", "leads": r.LeadsLog != "",
+		"leads with ${term}": r.LogsTerm(), "leads without ${group}": r.LogsTerm() && !r.LogsGroup(), "leads.with": r.LeadsWith != "",
 		clusterfile.KeyInspect: r.Inspection != nil, clusterfile.KeyFormed: r.Formed != clusterfile.Formed{},
 	}
 	for _, part := range r.GivesUp {

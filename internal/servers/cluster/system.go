@@ -200,6 +200,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.Crash, Name: "program-busy", Doc: "A program waits from time to time; it calculated without a pause."},
 		{Property: checker.Crash, Name: "program-too-large", Doc: "A program keeps to the limit of memory; it asked for more."},
 		{Property: checker.Liveness, Name: "server-not-ready", Doc: "After the faults each server gets ready, as cluster.toml defines it; one did not."},
+		{Property: checker.ElectionSafety, Name: ruleTwoLeaders},
 		{Property: checker.Linearizability, Name: "not-linearizable"},
 		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
 		{Property: checker.Linearizability, Name: "own-judge", Doc: "The answers keep each promise that the judge of the client program checks. The violation names the broken promise, and says how."},

@@ -55,6 +55,7 @@ type run struct {
 	window       window
 	control      control
 	leaders      leaders
+	elections    elections
 	struckBefore struckCounts // the cluster formed
 
 	faultsBegun, faultsEnded bool
@@ -137,6 +138,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		return err
 	}
 	w.run = run{config: c, programs: programs, window: window{formedAt: sim.Never}}
+	w.elections.winners = map[clusterTerm][]winner{}
 	w.nemesis = nemesis.New(f, c, &w.stage.Fates, view{w})
 	w.config.Window = w.nemesis.Window()
 	load := workload.Config{
@@ -259,6 +261,7 @@ func (w *world) conclude() *runs.Outcome {
 	w.adviseOnCas(o.Violations)
 	w.addFingerprints(o)
 	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed())
+	w.concludeElections(&o.Evidence)
 	w.exemptProgress()
 	if w.counts.lateAnswer {
 		s.Exempt(checker.ExemptNoAnswerInFaults)

@@ -65,7 +65,7 @@ func (p Place) Lacks(texts []string) error {
 
 // TextsOfStart returns the texts with placeholders that a process needs for its start.
 func (r *Role) TextsOfStart() []string {
-	return slices.Concat(r.Args, valuesOfPairs(r.Env), valuesOfPairs(r.Files), []string{r.LeadsLog})
+	return slices.Concat(r.Args, valuesOfPairs(r.Env), valuesOfPairs(r.Files), []string{r.LeadsLog, r.LeadsTerm})
 }
 
 // Texts returns those of a step that have placeholders.

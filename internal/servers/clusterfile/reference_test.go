@@ -116,7 +116,7 @@ func row(d *declaration, prefix string) string {
 func surroundings(set *keySet, d *declaration) (start, lastTable string) {
 	const (
 		top      = "version = 1\n"
-		master   = "[[server]]\nname = 'master'\npackage = './master'\ncount = 3\nleads.log = 'leads'\n"
+		master   = "[[server]]\nname = 'master'\npackage = './master'\ncount = 3\nleads.log = 'leads ${term}'\n"
 		server   = "[[server]]\npackage = 'example.com/db'\n"
 		goClient = "[[client]]\nname = 'go'\npackage = './client'\n"
 		load     = "[workload]\nmodel = 'kv'\nunjudged = { compact = 1 }\n"
@@ -129,6 +129,8 @@ func surroundings(set *keySet, d *declaration) (start, lastTable string) {
 		return top + master + goClient, "[workload]\nmodel = 'own'\noperations = { balance = 1, deposit = 1 }\n"
 	case keyCreate.declaration:
 		return whole, "[[client]]\nhttp = 1\noperations = ['cas']\ncas = 'PUT /${key}/${old}/${value}'\n"
+	case keyLeadsWith.declaration:
+		return whole + server, "[server.leads]\nlog = 'a ${term}'\n"
 	case keyValues.declaration:
 		return whole, "[settings.mode]\n"
 	case keyGRPC.declaration:

@@ -26,6 +26,8 @@ type Role struct {
 	ReadyPort   uint16
 	ReadyLog    string
 	LeadsLog    string
+	LeadsTerm   string
+	LeadsWith   string   // the first kind of its Raft cluster, if that is another one
 	LeadsUntil  string   // only records use it
 	GivesUp     []string // parts of lines that count as an exit
 	Restart     bool
@@ -133,14 +135,6 @@ var (
 		doc:     "Names the leader, so that faults aim at it. Only the log can name the leader.",
 		example: `{ log = "became leader" }`, otherwise: "the leader is unknown",
 	})
-	keyLeadsLog = declare(leadsKeys, "log", aText(), about{
-		doc:     "Required. The last server that has logged this text is the leader. It can have placeholders.",
-		example: `"became leader"`,
-	})
-	keyLeadsUntil = declare(leadsKeys, "until", aText(), about{
-		doc:     "A server that logs this text no longer leads. With it, `view` shows old leaders too.",
-		example: `"became follower"`,
-	})
 	keyMayExit = declare(logKeys, "may_exit", aPermission(), about{
 		doc: "Accepts an exit without a panic, if one of the last ten log lines has such a text and no later error " +
 			"explains the exit. `true` accepts each exit without a panic.",
@@ -204,13 +198,12 @@ func (f *File) readRole(file, t table, word string) *Role {
 			keyAfter.fail(t, "%q: must be the name of an earlier table", after)
 		}
 	}
-	ready, leads := keyReady.read(t), keyLeads.read(t)
-	r.ReadyPort, r.ReadyLog, r.LeadsLog = uint16(keyReadyPort.read(ready)), keyReadyLog.read(ready), keepingGaps(keyLeadsLog.read(leads))
+	ready := keyReady.read(t)
+	r.ReadyPort, r.ReadyLog = uint16(keyReadyPort.read(ready)), keyReadyLog.read(ready)
 	if keyReady.in(t) && r.ReadyPort == 0 && r.ReadyLog == "" {
 		keyReady.fail(t, `must be like { port = 7000 } or { log = "part of a line" }`)
-	} else if keyLeads.in(t) && r.LeadsLog == "" {
-		keyLeads.fail(t, `must be like { log = "became leader" }`)
 	}
+	f.readLeads(t, r)
 	if r.AfterLeader = keyAfterLeader.read(t); r.AfterLeader && r.LeadsLog == "" && !slices.ContainsFunc(f.Roles, func(r *Role) bool { return r.LeadsLog != "" }) {
 		keyAfterLeader.fail(t, `needs a key like leads = { log = "became leader" }, here or in an earlier table`)
 	}
@@ -218,12 +211,8 @@ func (f *File) readRole(file, t table, word string) *Role {
 		keyGivesUp.fail(t, `must list parts of lines, like ["disk has failed"]`)
 	}
 	checkParts(ready, keyReadyLog.name, r.ReadyLog)
-	r.LeadsUntil = keyLeadsUntil.read(leads)
-	checkParts(leads, keyLeadsLog.name, r.LeadsLog)
-	checkParts(leads, keyLeadsUntil.name, r.LeadsUntil)
 	checkParts(t, keyGivesUp.name, r.GivesUp...)
 	f.checkTexts(t, keyArgs.name, r.Args...)
-	f.checkTexts(leads, keyLeadsLog.name, r.LeadsLog)
 	r.Env = f.readEnv(keyEnv.read(t))
 	r.Files = f.readPairs(keyFiles.read(t), `the whole path of a file, like "/etc/node.conf"`, func(name string) bool {
 		return path.IsAbs(name) && path.Clean(name) == name && name != "/"

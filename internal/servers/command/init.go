@@ -28,7 +28,8 @@ import (
 //go:embed start
 var start embed.FS
 
-// ownFile is the cluster.toml for the user's own server. Its verbs stand for the package, and a comment on the others.
+// ownFile is the cluster.toml for the user's own server. Its verbs stand for the package, a comment on the others,
+// and the key leads.
 //
 //go:embed own.toml.txt
 var ownFile string
@@ -107,7 +108,7 @@ func initOwn(cmd *cobra.Command, folder string, mains []string) error {
 	if len(mains) > 1 {
 		others = " # CHANGE if the server is another one: " + sim.Printable(strings.Join(mains[1:min(len(mains), 1+mostOthers)], " "))
 	}
-	if err := os.WriteFile(file, fmt.Appendf(nil, ownFile, mains[0], others), 0o666); err != nil {
+	if err := os.WriteFile(file, fmt.Appendf(nil, ownFile, mains[0], others, leadsLines(filepath.Join(folder, mains[0]))), 0o666); err != nil {
 		return err
 	}
 	err := writeSchema(folder)

@@ -1,0 +1,97 @@
+package clusterfile
+
+import (
+	"cmp"
+	"strings"
+)
+
+var (
+	keyLeadsLog = declare(leadsKeys, "log", aText(), about{
+		doc: "Required. The last server that has logged this text is the leader. It can have placeholders. " +
+			"With `${term}`, two leaders in one term are a violation. Add `${group}` if a server has several Raft groups.",
+		example: `"became leader in term ${term}"`,
+	})
+	keyLeadsUntil = declare(leadsKeys, "until", aText(), about{
+		doc:     "A server that logs this text no longer leads. With it, `view` shows old leaders too.",
+		example: `"became follower"`,
+	})
+	keyLeadsTerm = declare(leadsKeys, "term", aText(), about{
+		doc:     "A line with `${term}` that the winner of an election logs before the line of `log`, if that one has no term.",
+		example: `"election won: term=${term}"`,
+	})
+	keyLeadsWith = declare(leadsKeys, "with", aText(), about{
+		doc:     "An earlier kind of server that takes part in the same elections. The terms of both kinds are then compared.",
+		example: `"master"`, otherwise: "each kind has its own terms",
+	})
+)
+
+// LogsTerm reports whether the key leads has ${term}.
+func (r *Role) LogsTerm() bool { return strings.Contains(r.LeadsLog+r.LeadsTerm, termPlaceholder) }
+
+// LogsGroup reports whether the key leads has ${group}.
+func (r *Role) LogsGroup() bool { return strings.Contains(r.LeadsLog, groupPlaceholder) }
+
+// RaftCluster returns a name that is equal for the kinds of servers that share their terms.
+func (r *Role) RaftCluster() string { return cmp.Or(r.LeadsWith, r.Name) }
+
+// LeadsText returns leads.log as the file has it.
+func (r *Role) LeadsText() string { return strings.ReplaceAll(r.LeadsLog, "$${", "${") }
+
+func (f *File) readLeads(server table, r *Role) {
+	t := keyLeads.read(server)
+	r.LeadsLog = f.readPattern(t, keyLeadsLog)
+	r.LeadsTerm = f.readPattern(t, keyLeadsTerm)
+	r.LeadsUntil = keyLeadsUntil.read(t)
+	checkParts(t, keyLeadsUntil.name, r.LeadsUntil)
+	switch hasTermKey := keyLeadsTerm.in(t); {
+	case keyLeads.in(server) && r.LeadsLog == "":
+		keyLeads.fail(server, `must be like { log = "became leader" }`)
+	case hasTermKey && !strings.Contains(r.LeadsTerm, termPlaceholder):
+		keyLeadsTerm.fail(t, `must have ${term}, like "election won: term=${term}"`)
+	case hasTermKey && strings.Contains(r.LeadsLog, termPlaceholder):
+		keyLeadsTerm.fail(t, "log has ${term} already: leave this key out")
+	case hasTermKey && r.LogsGroup() != strings.Contains(r.LeadsTerm, groupPlaceholder):
+		keyLeadsTerm.fail(t, "both or neither of log and term must have ${group}")
+	case r.LogsGroup() && !r.LogsTerm():
+		keyLeadsLog.fail(t, "${group} needs ${term}; for any text, write ${any}")
+	case captures(r.LeadsUntil):
+		keyLeadsUntil.fail(t, "must not have ${term} or ${group}: write ${any}")
+	case keyLeadsWith.in(t):
+		r.LeadsWith = f.readLeadsWith(t, r)
+	}
+}
+
+func captures(text string) bool {
+	return strings.Contains(text, termPlaceholder) || strings.Contains(text, groupPlaceholder)
+}
+
+// readPattern returns a text in which Place.Expand leaves the placeholders of a Pattern.
+func (f *File) readPattern(t table, k key[string]) string {
+	text := linePlaceholder.ReplaceAllStringFunc(k.read(t), func(placeholder string) string { return "$" + placeholder })
+	checkParts(t, k.name, text)
+	switch pattern, err := f.TrialPlace().Expand(text); {
+	case err != nil:
+		k.fail(t, "%v; leads can also have ${any}, ${term} and ${group}, in lower case", err)
+	case strings.Count(pattern, termPlaceholder) > 1, strings.Count(pattern, groupPlaceholder) > 1:
+		k.fail(t, "must have ${term} and ${group} at most once each: write ${any} for the others")
+	case strings.Contains(pattern, termPlaceholder+groupPlaceholder), strings.Contains(pattern, groupPlaceholder+termPlaceholder):
+		k.fail(t, "must have text between ${term} and ${group}")
+	case captures(pattern) && strings.TrimSpace(linePlaceholder.ReplaceAllString(pattern, "")) == "":
+		k.fail(t, `must also have words of the line, like "became leader in term ${term}"`)
+	}
+	f.checkTexts(t, k.name, text)
+	return text
+}
+
+func (f *File) readLeadsWith(t table, r *Role) string {
+	name := keyLeadsWith.read(t)
+	other := f.role(name)
+	if other == nil {
+		keyLeadsWith.fail(t, "%q: must be the name of an earlier table of servers", name)
+		return ""
+	}
+	if !r.LogsTerm() || !other.LogsTerm() || r.LogsGroup() != other.LogsGroup() {
+		keyLeadsWith.fail(t, "the key leads of both kinds must have ${term}, and both or neither ${group}")
+	}
+	return other.RaftCluster()
+}
