@@ -36,7 +36,7 @@ func (c *Case) Explicit(recorded []sim.Disturbance) *Case {
 	e.Masks = nil
 	e.Overrides = append([]sim.Disturbance(nil), recorded...)
 	sim.SortDisturbances(e.Overrides)
-	if c.Options.Workload.Application == seedflags.RealServers {
+	if c.Options.hasRealServers() {
 		e.settleWindow()
 	}
 	return &e

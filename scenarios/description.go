@@ -63,6 +63,8 @@ type Description struct {
 	// FindingsOfARule raises the number of findings of one rule that get a seed file in a campaign. It is for a system
 	// whose rules each stand for many promises.
 	FindingsOfARule int
+	// Traits say how campaigns and replays treat its runs.
+	Traits Traits
 }
 
 // Delays tells a search for a smaller case about delays of goroutines. The ordinal of a delay counts the passages of its

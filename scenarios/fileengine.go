@@ -86,3 +86,7 @@ func withOptions(text string, keys []string) []byte {
 	}
 	return kept
 }
+
+// hasRealServers is for code that has a case and no catalogue; other code asks for [Traits]. Real servers have their own
+// heartbeats and elections, and their fault window waits for the cluster.
+func (o *Options) hasRealServers() bool { return o.Workload.Application == seedflags.RealServers }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/seedflags"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -139,9 +138,6 @@ func (o *Options) validateTiming() error {
 	}
 	return nil
 }
-
-// hasRealServers reports whether the servers have their own heartbeats and elections, so that those of Cluster limit nothing.
-func (o *Options) hasRealServers() bool { return o.Workload.Application == seedflags.RealServers }
 
 // validateRealTimes only keeps sums of times from overflowing.
 func (o *Options) validateRealTimes() error {

@@ -10,7 +10,6 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"raftsim/checker"
-	"raftsim/internal/seedflags"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -188,6 +187,7 @@ func (s *Shard) replay(r *Replayed) error {
 	if v, ok := violationOf(r.result, r.Identity); ok {
 		r.Identity = nameOf(v) // the case may have a former one
 	}
+	runsTests := s.config.Catalogue.Traits(file.Case.Scenario).RunsTests
 	shown := s.findings(r.Scenario, r.result)
 	switch at := slices.IndexFunc(shown, func(f campaign.Shown) bool { return nameOf(f.Violation) == r.Identity }); {
 	case same && at >= 0 && shown[at].Known != "":
@@ -199,10 +199,10 @@ func (s *Shard) replay(r *Replayed) error {
 		r.Detail = campaign.ViolationLine(v)
 	case len(shown) > 0:
 		r.shows(shown[0])
-	case replayed.Outcome == campaign.Undecided && file.Case.Options.Workload.Application == seedflags.GoTest:
+	case replayed.Outcome == campaign.Undecided && runsTests:
 		r.Outcome, r.Detail = store.OtherPath, replayed.Summary()
 	case file.Case.Base.Noisy && r.Stored.Build.Draws != s.plan.Build.Draws, // its seed has drawn another run
-		hasOtherTestFlags(file, build):
+		runsTests && hasOtherTestFlags(file, build):
 		r.Outcome = store.OtherPath
 	case replayed.Outcome == campaign.PassesNow:
 		r.Outcome = store.Passes
@@ -273,7 +273,7 @@ func (s *Shard) read(c *store.Case) (*scenarios.SeedFile, error) {
 func hasOtherTestFlags(file *scenarios.SeedFile, build string) bool {
 	_, then, _ := strings.Cut(file.Expect.Program, "+")
 	_, now, _ := strings.Cut(build, "+")
-	return file.Case.Options.Workload.Application == seedflags.GoTest && then != now
+	return then != now
 }
 
 // violationOf returns the first violation of a run that has an identity.

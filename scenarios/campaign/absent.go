@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"raftsim/internal/evidence"
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -16,7 +15,7 @@ import (
 // absentTest says which Go test the failure of a seed file may need, and a run without a violation lacks. It returns "" if
 // all of them have passed.
 func absentTest(f *scenarios.SeedFile, passed evidence.ByName) string {
-	if f.Expect.Verdict != scenarios.Violation && f.Expect.Verdict != scenarios.Unstated || f.Case.Options.Workload.Application != seedflags.GoTest {
+	if f.Expect.Verdict != scenarios.Violation && f.Expect.Verdict != scenarios.Unstated {
 		return ""
 	}
 	const gone = "has not passed: it is renamed, deleted, skipped or cut off"

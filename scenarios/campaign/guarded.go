@@ -5,7 +5,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -24,7 +23,7 @@ func Guarded(cat *scenarios.Catalogue, c *scenarios.Case, o scenarios.RunOptions
 // again.
 func GuardedBy(r *scenarios.Runner, c *scenarios.Case, o scenarios.RunOptions, hang time.Duration) (*scenarios.Result, error) {
 	_ = r.Prepare(c) // a build does not count as a hang; the run reports its error
-	return guarded(c, hang, o.Stop, func(stop sim.Stopper) (*scenarios.Result, error) {
+	return guarded(c, r.Traits(c.Scenario), hang, o.Stop, func(stop sim.Stopper) (*scenarios.Result, error) {
 		o.Stop = stop
 		return r.Run(c, o)
 	})
@@ -34,19 +33,21 @@ func GuardedBy(r *scenarios.Runner, c *scenarios.Case, o scenarios.RunOptions, h
 func GuardedRecord(cat *scenarios.Catalogue, c *scenarios.Case, w *record.Writer, hang time.Duration) (*record.Record, error) {
 	var rec *record.Record
 	_, _ = cat.BuildOf(c) // as in GuardedBy
-	if _, err := guarded(c, hang, nil, func(stop sim.Stopper) (res *scenarios.Result, err error) {
+	_, err := guarded(c, cat.Traits(c.Scenario), hang, nil, func(stop sim.Stopper) (res *scenarios.Result, err error) {
 		rec, res, err = scenarios.NewRunner(cat).Record(c, w, stop)
 		return res, err
-	}); err != nil {
+	})
+	if err != nil {
 		return nil, err
 	}
 	return rec, nil
 }
 
-func guarded(c *scenarios.Case, hang time.Duration, stop sim.Stopper, run func(sim.Stopper) (*scenarios.Result, error)) (*scenarios.Result, error) {
+func guarded(c *scenarios.Case, traits scenarios.Traits, hang time.Duration, stop sim.Stopper,
+	run func(sim.Stopper) (*scenarios.Result, error)) (*scenarios.Result, error) {
 	late := &overdue{other: stop}
 	var grace time.Duration
-	if c.Options.Workload.Application == seedflags.GoTest {
+	if traits.ExplainsHangs {
 		stop, grace = late, longestGrace
 	}
 	type answer struct {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -16,6 +15,10 @@ import (
 // case, and the commands to continue with. file is the future path of the file, and h has the
 // programs for the commands. res must have been recorded.
 func Human(v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result, file string, h Hints) string {
+	return human(scenarios.Traits{}, v, c, res, file, h)
+}
+
+func human(traits scenarios.Traits, v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result, file string, h Hints) string {
 	var b strings.Builder
 	b.WriteString(scenarios.SeedFileTitle + "\n\n")
 	paragraph(&b, outcomeSentence(res))
@@ -24,7 +27,7 @@ func Human(v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result, file str
 			paragraph(&b, strings.ToUpper(line[:1])+line[1:]+".")
 		}
 	}
-	paragraph(&b, caseSentence(v, c, res))
+	paragraph(&b, caseSentence(traits, v, c, res))
 	b.WriteString("\n")
 	for _, cmd := range h.File(file) {
 		fmt.Fprintf(&b, "  %-10s %s\n", cmd.What+":", cmd.Line)
@@ -83,14 +86,14 @@ func signatures(violations []checker.Violation) []string {
 }
 
 // caseSentence describes the case and its disturbances.
-func caseSentence(v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result) string {
+func caseSentence(traits scenarios.Traits, v *sim.Vocabulary, c *scenarios.Case, res *scenarios.Result) string {
 	base := "a calm base"
 	if c.Base.Noisy {
 		base = "the noise of seed " + scenarios.FormatSeed(c.Base.Seed)
 	}
 	text := fmt.Sprintf("Case: scenario %s, seed %s: %s and %s, %s of faults, %s", c.Scenario, scenarios.FormatSeed(c.Seed),
 		plural(c.Options.Cluster.Nodes, "server"), plural(c.Options.Workload.Clients, "client"), c.Options.Run.Window, base)
-	if c.Options.Workload.Application == seedflags.GoTest {
+	if traits.RunsTests {
 		text = fmt.Sprintf("Case: the Go tests of %s, seed %s: %s", c.Scenario, scenarios.FormatSeed(c.Seed), base)
 	}
 	if n := len(c.Overrides); n > 0 {

@@ -65,7 +65,7 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 		// The run did not end, so there is no result to compare with.
 		expect = scenarios.Expect{Verdict: scenarios.Unstated, Tests: expect.Tests}
 	}
-	f := scenarios.SeedFile{Human: Human(v, c, res, file, h), Case: c, Expect: expect}
+	f := scenarios.SeedFile{Human: human(cat.Traits(c.Scenario), v, c, res, file, h), Case: c, Expect: expect}
 	return cat.FormatSeedFile(&f)
 }
 

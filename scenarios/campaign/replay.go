@@ -165,11 +165,11 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 		}
 	}
 	r.Outcome, r.Gone = outcome(f.Expect, res, r.Missed), goneFunctions(cat, f.Case, res.Hits)
-	if res.Verdict != scenarios.Violation {
+	if res.Verdict != scenarios.Violation && system.Traits.RunsTests {
 		r.doubt = absentTest(f, res.Evidence.Passed)
 	}
 	if r.doubt == "" && unstated && r.Outcome == PassesNow {
-		r.doubt = r.untested(f.Case, futile)
+		r.doubt = r.untested(system.Traits, futile)
 	}
 	if r.doubt != "" {
 		r.Outcome = Undecided

@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 )
 
@@ -41,7 +40,7 @@ func (c *Config) round() (turns []turn) {
 
 // least returns the number of runs that begin even if the time is over. Each package of Go tests needs one.
 func (c *Config) least() uint64 {
-	if s, err := c.Catalogue.Lookup(c.Scenarios[0]); err == nil && s.Protocol != nil && s.Protocol.Name() == seedflags.GoTest {
+	if c.Catalogue.Traits(c.Scenarios[0]).RunsTests {
 		return uint64(len(c.Scenarios))
 	}
 	return 1

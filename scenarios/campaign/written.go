@@ -3,17 +3,16 @@ package campaign
 import (
 	"fmt"
 
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 )
 
-// untested says why the passing run of a file that a person has written has not tested its faults, or returns "". futile of
-// these faults can never strike.
-func (r *Replayed) untested(c *scenarios.Case, futile int) string {
+// untested says why the passing run of a file that a person has written has not tested its faults, or returns "".
+// futile counts the faults that cannot fire.
+func (r *Replayed) untested(traits scenarios.Traits, futile int) string {
 	const tolerated = 10 // one fault in so many may miss, as in similar runs
-	isReal, missed := c.Options.Workload.Application == seedflags.RealServers, min(r.Missed+futile, r.Faults)
+	missed := min(r.Missed+futile, r.Faults)
 	switch {
-	case isReal && missed*tolerated > r.Faults, missed > 0 && missed == r.Faults:
+	case traits.NeedsMostFaults && missed*tolerated > r.Faults, missed > 0 && missed == r.Faults:
 		text := fmt.Sprintf("%d of %s had no effect", missed, plural(r.Faults, "fault"))
 		if r.futile != "" {
 			text += ": " + r.futile

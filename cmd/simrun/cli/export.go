@@ -18,7 +18,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/recordfile"
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/explain"
@@ -167,7 +166,7 @@ func (a *app) exportTest(cmd *cobra.Command, path string, f *exportFlags) ([]byt
 	if err != nil {
 		return nil, err
 	}
-	if f.catalog == "" && file.Case.Options.Workload.Application == seedflags.GoTest {
+	if f.catalog == "" && a.cat.Traits(file.Case.Scenario).RunsTests {
 		return nil, fmt.Errorf("go test cannot replay a seed file of Go tests: keep the file, and run %s replay %s", a.name, campaign.Quoted(path))
 	}
 	text, err := os.ReadFile(path)

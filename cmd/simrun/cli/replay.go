@@ -17,7 +17,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -420,7 +419,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	}
 	if r.Outcome == campaign.Another {
 		wrap(w, "  ", "    ", "recorded was "+file.Expect.Identity)
-		if file.Case.Options.Workload.Application == seedflags.GoTest {
+		if a.cat.Traits(file.Case.Scenario).RunsTests {
 			wrap(w, "  ", "  ", "The name of a finding has the test's failing line and its message. If you have edited these, the bug can be the same.")
 		}
 	}
@@ -481,7 +480,7 @@ func (a *app) writeReplayFigures(w io.Writer, file *scenarios.SeedFile, r *campa
 	for _, line := range r.Idle[:min(len(r.Idle), 10)] {
 		wrapWords(w, "    ", "      ", []string{"changed nothing:", line})
 	}
-	if r.Choices > 0 && file.Case.Options.Workload.Application != seedflags.GoTest {
+	if r.Choices > 0 && !a.cat.Traits(file.Case.Scenario).RunsTests {
 		fmt.Fprintf(w, "  %soperations and election timeouts: %d, %s\n", recorded, r.Choices, allOrNot(r.Unasked, "all used", "not used"))
 	}
 }

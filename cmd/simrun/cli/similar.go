@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/internal/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -27,7 +26,7 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	}
 	// A figure lets the file pass, so an older file must also learn which tests its failure may need.
 	found, _ := violationOf(r.Result, file.Expect)
-	lacksTests := file.Case.Options.Workload.Application == seedflags.GoTest && file.Expect.Tests == ""
+	lacksTests := a.cat.Traits(file.Case.Scenario).RunsTests && file.Expect.Tests == ""
 	if lacksTests && r.Outcome != campaign.Reproduced {
 		wrap(a.err, a.name+": ", "  ", path+": not measured: this older file needs a build on which its own run has the finding.")
 		return nil
@@ -87,7 +86,8 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 	default:
 		all = append(all, "These runs may pass by luck. With a build that has the bug, shrink the file, or replay it with --measure. Then replay it with this build again.")
 	}
-	if r.Outcome == campaign.CannotTell && file.Case.Options.Workload.Application == seedflags.GoTest && s.Before.Runs > campaign.FewSimilar && s.Before.Failed < 2 {
+	isRare := s.Before.Runs > campaign.FewSimilar && s.Before.Failed < 2
+	if r.Outcome == campaign.CannotTell && isRare && a.cat.Traits(file.Case.Scenario).RunsTests {
 		all = append(all, "Similar runs have other random numbers. If the failure needs a rare input, put that input into an ordinary test, in place of this file.")
 	}
 	return all

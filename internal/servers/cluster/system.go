@@ -188,6 +188,7 @@ func (s *System) Describe() scenarios.Description {
 		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
 		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Futile: s.futile, Drawn: s.drawn, Flags: slices.Concat(s.pathFlag, s.Flags()),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.file), Epochs: epochs,
+		Traits: scenarios.Traits{NeedsMostFaults: true},
 	}
 }
 

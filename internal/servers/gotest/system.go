@@ -159,6 +159,7 @@ func (s *System) Describe() scenarios.Description {
 		{Property: checker.Test, Name: ruleRace, Doc: "With -race, no two goroutines use a variable without an order, unless both only read; two did."},
 	}}
 	d.Build, d.Prepare, d.CarryOver, d.Lacks = s.build(), s.prepare, carryOver, s.lacks
+	d.Traits = scenarios.Traits{RunsTests: true, ExplainsHangs: true}
 	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
 	return d
 }
