@@ -47,6 +47,8 @@ type Expect struct {
 	// Similar says how many similar runs have shown the finding, for real servers and Go tests. It is zero if they were not counted
 	// on this architecture.
 	Similar Share
+	// Architecture is the GOARCH of the run, for real servers and Go tests. Files of older programs have none.
+	Architecture string
 }
 
 // caseFile is case.toml. Seeds are strings, because TOML's integers end at 2^63.
@@ -120,6 +122,9 @@ func similarComment(architecture string) string {
 	return "# similar runs that fail:"
 }
 
+// architectureComment begins the line with Expect.Architecture.
+const architectureComment = "# architecture:"
+
 const operationsListed = "listed"
 
 const (
@@ -172,6 +177,9 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		})
 		if err != nil {
 			return nil, err
+		}
+		if f.Expect.Architecture != "" {
+			expect = fmt.Appendf(expect, "%s %s\n", architectureComment, sim.Printable(f.Expect.Architecture))
 		}
 		if f.Expect.Identity != "" {
 			expect = fmt.Appendf(expect, "%s %s\n", findingComment, sim.Printable(f.Expect.Identity))
@@ -420,6 +428,9 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 			if e.Similar, ok = parseShare(strings.Join(strings.Fields(share), " ")); !ok {
 				return e, p.fail(at, "%q: must be like \"7 of 20\", or delete the line", strings.TrimSpace(share))
 			}
+		}
+		if name, ok := strings.CutPrefix(strings.TrimSpace(line), architectureComment); ok {
+			e.Architecture = sim.Printable(strings.TrimSpace(name))
 		}
 		// After a person has changed the signature, the comment is out of date.
 		identity, ok := strings.CutPrefix(strings.TrimSpace(line), findingComment)

@@ -2,12 +2,14 @@ package campaign
 
 import (
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/scenarios"
+	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 
@@ -60,6 +62,9 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 	expect := scenarios.Expect{Verdict: res.Verdict, Signature: res.Signature, Digest: res.Digest, Steps: res.Steps, Program: program, Similar: w.Similar}
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == res.Signature }); at >= 0 {
 		expect.Identity, expect.Tests = res.Violations[at].Identity(), res.Violations[at].Tests
+	}
+	if shrink.Reseeds(cat, c.Scenario) { // other runs are the same on each architecture
+		expect.Architecture = runtime.GOARCH
 	}
 	if res.Signature == signatureOfHang {
 		// The run did not end, so there is no result to compare with.

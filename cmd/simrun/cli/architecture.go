@@ -8,15 +8,22 @@ import (
 	"raftsim/scenarios/shrink"
 )
 
-// writtenOn finds the architecture in the last line of campaign.Human.
+// writtenOn finds the architecture in the last line of campaign.Human, for files without Expect.Architecture.
 var writtenOn = regexp.MustCompile(`(?m)^Written by .* linux/(\w+)\s*$`)
 
 // otherArchitecture returns the architecture on which a file of real servers or Go tests was written, or "" if that is this one.
 // Other runs are the same on each architecture.
 func (a *app) otherArchitecture(file *scenarios.SeedFile) string {
-	match := writtenOn.FindStringSubmatch(file.Human)
-	if match == nil || match[1] == runtime.GOARCH || !shrink.Reseeds(a.cat, file.Case.Scenario) {
+	written := architectureOf(file)
+	if written == runtime.GOARCH || !shrink.Reseeds(a.cat, file.Case.Scenario) {
 		return ""
 	}
-	return match[1]
+	return written
+}
+
+func architectureOf(file *scenarios.SeedFile) string {
+	if match := writtenOn.FindStringSubmatch(file.Human); match != nil && file.Expect.Architecture == "" {
+		return match[1]
+	}
+	return file.Expect.Architecture
 }
