@@ -81,8 +81,7 @@ type Counts struct {
 	// Unpassed has the skips that name a variable which the caller has set and not passed: the name as in Passed, a space and
 	// the variable.
 	Unpassed ByName `json:"unpassed,omitempty"`
-	// NotBegun has the runs that have ended with 0 before their first test, and did not skip: a sentence about the package, with
-	// advice. A sum has only the first MostSkipped.
+	// NotBegun counts the runs with each [EarlyExit]. A sum has only the first MostSkipped.
 	NotBegun ByName `json:"not_begun,omitempty"`
 }
 

@@ -5,7 +5,6 @@ package gotest
 
 import (
 	"bytes"
-	"fmt"
 	"go/ast"
 	"go/build"
 	"go/doc"
@@ -37,17 +36,9 @@ func (w *world) countEarlyEnd(c *evidence.Counts, said string) string {
 		c.Skipped.Add(s.Scenario().Name+" "+joined("TestMain", said), 1)
 		return ""
 	}
-	why := s.Package.Name + " exits with 0 before its first test"
-	if said != "" {
-		why += fmt.Sprintf(", after the line %q", said)
-	}
-	help := `if that is meant, let TestMain print "skip", or leave the package out`
-	if len(withheld) > 0 {
-		why += ", and does not get " + strings.Join(withheld, ", ") + " from your environment"
-		help = "give --env " + strings.Join(withheld, " --env ") + ", or leave the package out"
-	}
-	c.NotBegun.Add(joined(why, help), 1)
-	return joined(why, help)
+	exit := evidence.EarlyExit{Package: s.Package.Name, LastLine: said, Withheld: withheld}
+	c.AddEarlyExit(exit)
+	return exit.String()
 }
 
 var (
