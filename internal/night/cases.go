@@ -55,10 +55,12 @@ func (s *Shard) liveCase(identity string) *liveCase {
 	}
 	for _, c := range cases {
 		if c.Build == s.plan.Build && !mustCount {
-			if file, err := s.read(&c); err == nil {
+			file, err := s.read(&c)
+			if err == nil {
 				live = &liveCase{Case: c, made: file.Case, similar: file.Expect.Similar}
 				break
 			}
+			s.omit(PartOldCase, identity, err)
 		} else if tries++; tries <= triedMost || c.Build == s.plan.Build {
 			if r := s.try(c); (r.Outcome == store.Reproduced || r.Outcome == store.Moved) && (r.Known == "" || !mustCount) {
 				if live = (&liveCase{Case: c, made: r.made, similar: r.before}); r.Outcome == store.Moved {
@@ -106,6 +108,7 @@ func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error 
 	}
 	made, err := campaign.CaseOfRun(s.config.Catalogue, campaign.Run{Scenario: f.Scenario, Seed: f.Seed}, s.config.Set, k.Result)
 	if err != nil {
+		s.omit(PartCase, f.Identity, err)
 		return nil // the checkpoint has the seed
 	}
 	first := &liveCase{Case: store.Case{Identity: f.Identity, Set: s.config.Set, Known: f.Known}, made: made}
@@ -130,8 +133,12 @@ func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 	stored := slices.ContainsFunc(s.store.CasesOf(identity), func(c store.Case) bool {
 		return c.IsFurther() && c.Build.Programs == s.plan.Build.Programs && fingerprint.Alike(*c.Fingerprint, f)
 	})
+	if stored {
+		return nil
+	}
 	made, err := campaign.CaseOfRun(s.config.Catalogue, k.Run, s.config.Set, k.Result)
-	if stored || err != nil {
+	if err != nil {
+		s.omit(PartCase, identity, err)
 		return nil
 	}
 	further := store.Case{Identity: identity, Set: s.config.Set, Fingerprint: &f}
@@ -203,8 +210,8 @@ func (c *liveCase) result(identity string) *shrink.Result {
 // ownName stands for the name of a stored seed file in its own text. The name is a hash of that text.
 const ownName = "THIS-FILE"
 
-// add stores a case for this night and build. res is its recorded result, or nil. A case whose run does not
-// show the finding is left out, and its ID stays "".
+// add stores a case for this night and build. res is its recorded result, or nil. A case that cannot be made, or
+// whose run does not show the finding, is an omission, and its ID stays "".
 func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	cat := s.config.Catalogue
 	if res == nil {
@@ -212,11 +219,13 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 		if hang, ok := errors.AsType[*campaign.HangError](err); ok {
 			res = hang.Result()
 		} else if err != nil {
+			s.omit(PartCase, c.Identity, err)
 			return nil
 		}
 	}
 	v, shows := violationOf(res, c.Identity)
 	if !shows {
+		s.omit(PartCase, c.Identity, errNotReproduced)
 		return nil
 	}
 	res = s.measure(c, res, v)
@@ -224,6 +233,7 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	hints := s.Hints(c.made.Scenario)
 	text, err := campaign.TextOf(cat, c.made, res, v.Identity(), ownName, hints)
 	if err != nil {
+		s.omit(PartCase, c.Identity, err)
 		return nil
 	}
 	if c.similar.Runs > 0 {
@@ -231,7 +241,7 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	}
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
-	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(*c.made, res)
+	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(c.Identity, *c.made, res)
 	if !hangs(c.Identity) && !c.IsFurther() {
 		c.Explanation = s.explanation(c, v)
 	}
@@ -244,11 +254,12 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 }
 
 // stuck reports whether a case ends in a standstill. If its run has ended early, it makes the whole one.
-func (s *Shard) stuck(c scenarios.Case, res *scenarios.Result) bool {
+func (s *Shard) stuck(identity string, c scenarios.Case, res *scenarios.Result) bool {
 	var err error
 	if res.EndedEarly {
 		c.Options.Run.EarlyEnd = false
 		res, err = campaign.Guarded(s.config.Catalogue, &c, scenarios.RunOptions{}, s.config.Hang)
+		s.omit(PartLiveness, identity, err)
 	}
 	return err == nil && slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return v.Property == checker.Liveness })
 }
@@ -282,10 +293,12 @@ func (s *Shard) explanation(c *liveCase, v checker.Violation) string {
 	}
 	rec, err := campaign.GuardedRecord(cat, c.made, nil, s.config.Hang)
 	if err != nil {
+		s.omit(PartExplanation, c.Identity, err)
 		return ""
 	}
 	e, err := explain.FromRecord(rec, v.Identity())
 	if err != nil {
+		s.omit(PartExplanation, c.Identity, err)
 		return ""
 	}
 	cutShort := len(c.Search) > 0 && !c.Shrunk

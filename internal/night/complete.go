@@ -3,6 +3,7 @@ package night
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,8 +14,8 @@ import (
 )
 
 // Complete stores what the campaign does not make itself: cases for the findings that known entries hide and for
-// that of the run without faults, and pages. A page that cannot be made is left out, and lacking hears of it.
-func (s *Shard) Complete(lacking func(identity string, err error)) error {
+// that of the run without faults, and pages. A page that cannot be made is an [Omission].
+func (s *Shard) Complete() error {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
 	var identities []string
@@ -49,7 +50,7 @@ func (s *Shard) Complete(lacking func(identity string, err error)) error {
 	slices.Sort(identities)
 	for _, identity := range slices.Compact(identities) {
 		if identity != "" && s.Page != nil && s.ctx.Err() == nil {
-			if err := s.addPage(identity, lacking); err != nil {
+			if err := s.addPage(identity); err != nil {
 				return err
 			}
 		}
@@ -64,7 +65,8 @@ func (s *Shard) keepSetup(f store.Sighting) error {
 	}
 	made, err := s.config.Catalogue.Case(f.Scenario, f.Seed)
 	if err != nil {
-		return err
+		s.omit(PartCase, f.Identity, err)
+		return nil
 	}
 	s.live[f.Identity] = &liveCase{Case: store.Case{Identity: f.Identity}, made: made}
 	return s.add(s.live[f.Identity], nil)
@@ -88,7 +90,10 @@ func (s *Shard) keepHidden(f store.Sighting) error {
 	defer os.RemoveAll(dir)
 	ctx, cancel := context.WithTimeout(s.ctx, s.config.Shrink)
 	defer cancel()
-	_, r, _ := campaign.Smaller(ctx, s.config.Catalogue, live.made, live.Set, f.Identity, filepath.Join(dir, "case.seed"), campaign.Hints{}, s.config.Hang)
+	_, r, err := campaign.Smaller(ctx, s.config.Catalogue, live.made, live.Set, f.Identity, filepath.Join(dir, "case.seed"), campaign.Hints{}, s.config.Hang)
+	if r == nil && !errors.Is(err, ctx.Err()) { // with a result, the error is about the temporary file
+		s.omit(PartSmallCase, f.Identity, err)
+	}
 	if r == nil || s.ctx.Err() != nil {
 		return nil
 	}
@@ -96,7 +101,7 @@ func (s *Shard) keepHidden(f store.Sighting) error {
 }
 
 // addPage gives a finding a page, unless one of its cases has one.
-func (s *Shard) addPage(identity string, lacking func(string, error)) error {
+func (s *Shard) addPage(identity string) error {
 	if slices.ContainsFunc(s.store.CasesOf(identity), func(c store.Case) bool { return c.Page != "" }) {
 		return nil
 	}
@@ -110,7 +115,7 @@ func (s *Shard) addPage(identity string, lacking func(string, error)) error {
 		page, err = s.Page(live.made, text, live.File)
 	}
 	if err != nil {
-		lacking(identity, err)
+		s.omit(PartPage, identity, err)
 		return nil
 	}
 	if live.Night != s.Night { // the entry that hides it may have changed

@@ -26,12 +26,12 @@ type buggy struct {
 	scope    store.Scope
 }
 
-func (b buggy) Programs() string          { return b.programs }
-func (b buggy) Configuration() string     { return fmt.Sprint(b.scope) }
-func (buggy) Permits(sim.Purpose) bool    { return false }
-func (buggy) Checks() map[string]string   { return nil }
-func (b buggy) Scope() map[string]int64   { return b.scope }
-func (b buggy) NewWorld() scenarios.World { return buggyWorld{b.Protocol.NewWorld()} }
+func (b buggy) Programs() string                 { return b.programs }
+func (b buggy) Configuration() string            { return fmt.Sprint(b.scope) }
+func (buggy) Permits(sim.Purpose) bool           { return false }
+func (buggy) Checks() (map[string]string, error) { return nil, nil }
+func (b buggy) Scope() map[string]int64          { return b.scope }
+func (b buggy) NewWorld() scenarios.World        { return buggyWorld{b.Protocol.NewWorld()} }
 
 type buggyWorld struct{ scenarios.World }
 

@@ -33,7 +33,6 @@ func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
 		Build: build, Scenarios: c.Scenarios, Set: c.Set, Shards: int(max(c.Shard.Count, 1)), Time: c.Time, StopAt: c.StopAt,
 		Inconclusive: store.Fraction{Num: o.Inconclusive.Num, Den: max(o.Inconclusive.Den, 1)},
 	}
-	p.Scopes, p.Checks = scopesOf(c.Catalogue, c.Scenarios)
 	for _, e := range c.Known.Entries() {
 		entry := store.Entry{Place: e.Place, Rule: e.Rule, Finding: e.Finding, Scenario: e.Scenario, Detail: e.Detail, With: e.With, Reason: e.Reason}
 		if !e.Expires.IsZero() {
@@ -70,19 +69,27 @@ type narrowed interface {
 type scoped interface {
 	// Scope returns a store.Scope.
 	Scope() map[string]int64
-	// Checks returns a store.Checks.
-	Checks() map[string]string
+	// Checks returns a store.Checks. With an error, it is incomplete but not nil.
+	Checks() (map[string]string, error)
+	// Programs is configured.Programs.
+	Programs() string
 }
 
-// scopesOf returns store.Plan.Scopes and store.Plan.Checks.
-func scopesOf(cat *scenarios.Catalogue, names []string) (map[string]store.Scope, map[string]store.Checks) {
-	scopes, checks := make(map[string]store.Scope), make(map[string]store.Checks)
-	for _, s := range cat.Scenarios() {
-		if system, ok := s.Protocol.(scoped); ok && slices.Contains(names, s.Name) {
-			scopes[s.Name], checks[s.Name] = system.Scope(), system.Checks()
+// addScopes sets the scopes and the checks of the plan.
+func (s *Shard) addScopes() {
+	s.plan.Scopes, s.plan.Checks = make(map[string]store.Scope), make(map[string]store.Checks)
+	for _, scenario := range s.config.Catalogue.Scenarios() {
+		system, ok := scenario.Protocol.(scoped)
+		if !ok || !slices.Contains(s.plan.Scenarios, scenario.Name) {
+			continue
 		}
+		checks, err := system.Checks()
+		if err != nil {
+			store.Checks(checks).MarkIncomplete(system.Programs())
+			s.omit(PartChecks, scenario.Name, err)
+		}
+		s.plan.Scopes[scenario.Name], s.plan.Checks[scenario.Name] = system.Scope(), checks
 	}
-	return scopes, checks
 }
 
 // programsOf returns the build of real servers without the hash of their cluster.toml.

@@ -68,10 +68,11 @@ type Shard struct {
 	counting sync.Mutex
 	tally    store.Tally // without counters
 
-	keeping sync.Mutex
-	live    map[string]*liveCase // by identity; nil: no stored case shows it
-	tried   map[string]*Replayed // by ID of the case
-	counts  map[string]bool      // by identity: a run has shown it, and no entry hides that run
+	keeping   sync.Mutex
+	live      map[string]*liveCase // by identity; nil: no stored case shows it
+	tried     map[string]*Replayed // by ID of the case
+	counts    map[string]bool      // by identity: a run has shown it, and no entry hides that run
+	omissions []Omission
 
 	earlier func() map[string]store.State // by identity: its state before this night
 }
@@ -119,6 +120,7 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 		folder.Close()
 		return nil, err
 	}
+	s.addScopes()
 	s.earlier = sync.OnceValue(s.earlierStates)
 	if last := folder.LastNight(); o.Night != "" || last == "" || !s.enter(last, c.Seeds) || s.Resumed.Ended {
 		s.enter(cmp.Or(o.Night, o.Now.UTC().Format(time.DateOnly)), c.Seeds)

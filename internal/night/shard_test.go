@@ -114,7 +114,10 @@ func play(ctx context.Context, t *testing.T, o Options) (s *Shard, replays int) 
 	must(t, s.Replay(func(Replayed) { replays++ }))
 	_, err = campaign.Do(ctx, c)
 	if must(t, err); ctx.Err() == nil {
-		must(t, s.Complete(func(_ string, err error) { t.Error(err) }))
+		must(t, s.Complete())
+		for _, omission := range s.Omissions() {
+			t.Error(omission)
+		}
 		must(t, s.End(0, ""))
 	}
 	return s, replays

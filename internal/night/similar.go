@@ -5,6 +5,7 @@ package night
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math"
 	"slices"
 	"time"
@@ -40,6 +41,7 @@ func (s *Shard) findMoved(r *Replayed, file *scenarios.SeedFile, replayed *campa
 	}
 	res, err := campaign.Guarded(s.config.Catalogue, found.Case, scenarios.RunOptions{}, s.config.Hang)
 	if err != nil {
+		s.omit(PartSimilar, r.Identity, err)
 		return false
 	}
 	_, shows := violationOf(res, r.Identity)
@@ -64,7 +66,9 @@ func (s *Shard) recheck(r *Replayed, file *scenarios.SeedFile, replayed *campaig
 	if r.Stored.IsFurther() {
 		search.Runs = 0
 	}
-	if err := replayed.Recheck(ctx, file, search); err != nil || replayed.Similar == nil { // after an error, the case cannot tell
+	err := replayed.Recheck(ctx, file, search)
+	s.omit(PartSimilar, r.Identity, err)
+	if err != nil || replayed.Similar == nil { // after an error, the case cannot tell
 		return nil
 	}
 	r.Similar = store.Similar{Before: store.Share(replayed.Similar.Before), Now: store.Share(replayed.Similar.Now)}
@@ -81,6 +85,9 @@ func (s *Shard) carryOver(r *Replayed) error {
 	}
 	w, err := campaign.CarryOver(s.ctx, s.searchFor(r), s.config.Hang)
 	if err != nil {
+		if !errors.Is(err, shrink.ErrPasses) {
+			s.omit(PartCarryOver, r.Identity, err)
+		}
 		return nil
 	}
 	delete(s.live, r.Identity)

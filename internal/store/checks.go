@@ -15,6 +15,13 @@ import (
 //	{"TestVote": "5c1f0e2a", "the folder testdata": "", "CRASH/assertion-": "77b0c1d2"}
 type Checks map[string]string
 
+// unreadChecks is the stored name of the code that could not be read. It must not change.
+const unreadChecks = "perhaps a helper in another module, which go list has not read"
+
+// MarkIncomplete notes that some code of the checks could not be read. Each change of the programs, whose hash it gets,
+// then counts as a change of the checks.
+func (c Checks) MarkIncomplete(programs string) { c[unreadChecks] = programs }
+
 // unknownChecks stands for the names of changed checks if only older plans have shown a finding.
 const unknownChecks = "perhaps its test or client, which older nights do not record"
 

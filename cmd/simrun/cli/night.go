@@ -101,10 +101,17 @@ func (a *app) openNight(ctx context.Context, f *campaignFlags, pages *pager, sho
 		a.complain(fmt.Errorf("skipped %s: %s", file.Path, file.Why))
 	}
 	if err != nil {
+		n.reportOmissions()
 		shard.Close()
 		return nil, storeFailure(err)
 	}
 	return n, nil
+}
+
+func (n *storedCampaign) reportOmissions() {
+	for _, omission := range n.Omissions() {
+		n.app.complain(omission)
+	}
 }
 
 // noteUnstarted tells the store of a command that its campaign could not start, because of the code or the files under test.
@@ -202,9 +209,10 @@ func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed er
 	err := failed
 	if !isUnstored(err) && ctx.Err() == nil {
 		done := a.busy(firstSilence, "storing the small cases and pages of findings")
-		err = n.Complete(func(identity string, err error) { a.complain(fmt.Errorf("no page for %s: %w", identity, err)) })
+		err = n.Complete()
 		done()
 	}
+	n.reportOmissions()
 	switch {
 	case isUnstored(err):
 	case ctx.Err() != nil:

@@ -30,7 +30,7 @@ func (s *System) Servers() string {
 }
 
 // Checks returns a store.Checks. It leaves out the client for HTTP and Redis, whose rules are in the scope.
-func (s *System) Checks() map[string]string {
+func (s *System) Checks() (map[string]string, error) {
 	own := slices.DeleteFunc(slices.Clone(s.file.Roles), func(r *clusterfile.Role) bool { return !slices.Contains(s.file.Clients, r) || r.Requests != nil })
 	hash := ""
 	if len(own) > 0 {
@@ -43,7 +43,7 @@ func (s *System) Checks() map[string]string {
 	if s.file.Inspector() != nil {
 		checks["SMS/replicas-differ"] = s.Servers()[:16]
 	}
-	return checks
+	return checks, nil
 }
 
 // serversAssert reports whether a server has assertions. One that holds sends no message, but the linker keeps only the

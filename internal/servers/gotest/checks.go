@@ -41,14 +41,11 @@ var (
 	exampleOutput = regexp.MustCompile(`(?i)^(//|/\*)\s*(unordered )?output:`)
 )
 
-// Checks returns a store.Checks. Comments and layout do not count.
-func (s *System) Checks() map[string]string {
+// Checks returns a store.Checks. Comments and layout do not count. With an error, the hashes may lack the helpers in
+// other modules.
+func (s *System) Checks() (map[string]string, error) {
 	others, err := s.otherPackages()
-	checks := s.checksWith(others)
-	if err != nil {
-		checks["perhaps a helper in another module, which go list has not read"] = s.Programs()
-	}
-	return checks
+	return s.checksWith(others), err
 }
 
 func (s *System) checksWith(others otherPackages) map[string]string {
