@@ -2,12 +2,14 @@ package campaign
 
 import (
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
 
 	"raftsim/checker"
 	"raftsim/scenarios"
+	"raftsim/scenarios/shrink"
 	"raftsim/sim"
 )
 
@@ -61,11 +63,14 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool { return v.Signature() == res.Signature }); at >= 0 {
 		expect.Identity, expect.Tests = res.Violations[at].Identity(), res.Violations[at].Tests
 	}
+	if shrink.Reseeds(cat, c.Scenario) { // other runs are the same on each architecture
+		expect.Architecture = runtime.GOARCH
+	}
 	if res.Signature == signatureOfHang {
 		// The run did not end, so there is no result to compare with.
 		expect = scenarios.Expect{Verdict: scenarios.Unstated, Tests: expect.Tests}
 	}
-	f := scenarios.SeedFile{Human: Human(v, c, res, file, h), Case: c, Expect: expect}
+	f := scenarios.SeedFile{Human: human(cat.Traits(c.Scenario), v, c, res, file, h), Case: c, Expect: expect}
 	return cat.FormatSeedFile(&f)
 }
 
