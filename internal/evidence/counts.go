@@ -19,8 +19,8 @@ type Counts struct {
 	Unable ByName `json:"cannot_strike,omitempty"`
 	// SameBuilds is not empty if upgrades are permitted and change nothing. It says what helps.
 	SameBuilds string `json:"same_builds,omitempty"`
-	// DiskCalls has the first mostDiskCalls places in the servers that have called the disk during the faults, if the file permits
-	// power losses. It counts the power losses while a goroutine stood still there.
+	// DiskCalls has the first mostDiskCalls crash points that the servers have reached during the faults. It counts the power
+	// losses while a goroutine was paused there, or the kills if the file permits no power loss.
 	DiskCalls ByName `json:"disk_calls,omitempty"`
 	// Waited is the virtual nanoseconds by which fault windows began later, because they waited for the cluster.
 	Waited uint64 `json:"waited_ns,omitempty"`

@@ -268,7 +268,7 @@ func sentenceOfServers(c *Counts) string {
 		parts = []string{faults, parts[0], counted(c.ReadBack, "write") + " read back after a fault"}
 	}
 	if _, struck := c.DiskCalls.names(); len(c.DiskCalls) > 0 {
-		parts = append(parts, fmt.Sprintf("power lost at %d of %s of the disk", len(struck), counted(uint64(len(c.DiskCalls)), "call")))
+		parts = append(parts, fmt.Sprintf("%d of %s covered", len(struck), counted(uint64(len(c.DiskCalls)), "crash point")))
 	}
 	if c.WatchedLeader > 0 && c.ManyServers > 0 {
 		parts = append(parts, counted(c.LeaderChanges, "change")+" of the leader")

@@ -36,7 +36,7 @@ func (v *Verdict) GapLines() (lines []string) {
 	return lines
 }
 
-// Unstruck returns the calls of the disk for which Counts.DiskCalls has no power loss. v may be nil.
+// Unstruck returns the crash points for which Counts.DiskCalls has no crash. v may be nil.
 func (v *Verdict) Unstruck() (calls []string) {
 	if v != nil {
 		calls, _ = v.Counts.DiskCalls.names()

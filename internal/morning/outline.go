@@ -80,7 +80,7 @@ func (r *Report) Outline() *Outline {
 		tested,
 		{"unjudged", "Not judged in this night", r.unjudgedLines()},
 		{"unreached", "Not reached", r.unreachedLines()},
-		{"unstruck", "Calls of the disk at which this night has aimed no power loss", r.unstruckLines()},
+		{"unstruck", "Crash points that this night has not covered", r.unstruckLines()},
 		{"skipped", "Files that were skipped", r.skippedLines()},
 		{"plans", "Campaigns of this night", r.planLines()},
 	} {

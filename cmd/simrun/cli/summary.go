@@ -69,7 +69,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		writeCampaign(w, s)
 		a.writeCounters(w, nonzero(s.Counters()))
 		for _, call := range evidenceOf(s).Unstruck() {
-			wrap(w, "", "  ", "no power loss was aimed at "+sim.Printable(call))
+			wrap(w, "", "  ", "no crash was aimed at "+sim.Printable(call))
 		}
 	}
 	writeNotes(w, "", evidenceLines(s, f))

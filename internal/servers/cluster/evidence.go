@@ -43,9 +43,7 @@ func (w *world) evidence() evidence.Counts {
 		c.Disturbed, c.UnreadEnds = evidence.One(w.faultsSoFar() > 0), w.workload.UnreadEnds()
 	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
-	if nemesis.Permits(w.file, faults.PurposePowerAt) {
-		c.DiskCalls = w.nemesis.CrashPoints()
-	}
+	c.DiskCalls = w.nemesis.CrashPoints()
 	w.workload.AddEvidence(&c)
 	for _, name := range []string{requests.TransferLeader, requests.TakeSnapshot} {
 		if w.file.Operator != nil && w.config.Servers > 1 && c.Asked.Of(name) > 0 {

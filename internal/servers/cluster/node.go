@@ -234,6 +234,9 @@ func (n *node) processConfig(l *life) native.Config {
 	arguments := n.role.Args
 	if !n.isClient() {
 		arguments, c.AtPlace = slices.Concat(arguments, w.system.serverArgs), n.atPlace
+		if w.switches.ByFile {
+			c.AtFile = n.atFile
+		}
 		c.FileWritten = l.textFiles.written
 		c.Patience = cmp.Or(c.Patience, serverPatience)
 		if n.role.Builds[0].Race {

@@ -7,7 +7,6 @@ import (
 
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/native"
-	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
 
@@ -45,21 +44,25 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	return s.Length, 0
 }
 
+// atFile implements native.Config.AtFile.
+func (n *node) atFile(p *native.Place, path string) time.Duration {
+	length, _ := n.atPlace(n.world.nemesis.CrashPoint(p, path))
+	return length
+}
+
 // stalled is a goroutine that has begun to stand still.
 type stalled struct {
 	place *native.Place
 	until sim.Time
 }
 
-// noteStalled names the goroutines that stand still when their process ends, and counts a power loss at a call of the disk.
+// noteStalled names the goroutines that stand still when their process ends, and counts their crash points.
 func (n *node) noteStalled() {
 	for _, s := range n.life.stalled {
 		if s.until < n.world.stage.Kernel.Now() {
 			continue
 		}
 		n.world.note(n.Proc, kindStalledAtEnd, "ends while a goroutine stands still in "+s.place.Name, "place", s.place.Name)
-		if n.Death == stage.PowerLost {
-			n.world.nemesis.LostPowerAt(s.place)
-		}
+		n.world.nemesis.EndedAt(s.place, n.Death)
 	}
 }

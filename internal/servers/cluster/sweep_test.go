@@ -36,7 +36,7 @@ func TestSweepStrikesCallsOfTheDisk(t *testing.T) {
 			c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return d.Key.Purpose() == purposeNamed("sweep") })
 		}
 	}
-	if with.DiskCalls.Sum() <= 2*without.DiskCalls.Sum() || !strings.Contains(evidence.Judge(&with).Sentence, "; power lost at ") {
+	if with.DiskCalls.Sum() <= 2*without.DiskCalls.Sum() || !strings.Contains(evidence.Judge(&with).Sentence, " crash points covered") {
 		t.Errorf("power losses at calls with the sweep: %v, and without it: %v", with.DiskCalls, without.DiskCalls)
 	}
 }

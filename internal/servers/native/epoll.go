@@ -166,7 +166,7 @@ func (p *Process) pollResult(c *call, o *open, ready, timeout int64) int64 {
 		return ready
 	}
 	if at < 0 && timeout > 0 {
-		p.sleepers = append(p.sleepers, sleeper{c.Caller, p.now + timeout, o})
+		p.sleepers = append(p.sleepers, sleeper{caller: c.Caller, until: p.now + timeout, in: o})
 	}
 	o.blocked = append(o.blocked, c.Caller)
 	return later

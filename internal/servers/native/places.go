@@ -68,6 +68,10 @@ func (p *Process) atPlace(c *call) int64 {
 	if place == nil {
 		return p.putWords(c.Args[2], never)
 	}
+	if place.Disk && p.config.AtFile != nil {
+		p.diskPlace = place
+		return 0
+	}
 	stall, again := p.config.AtPlace(place)
 	p.putWords(c.Args[2], min(again, never-uptime)+uptime)
 	return int64(stall)

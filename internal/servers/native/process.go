@@ -46,6 +46,7 @@ type Process struct {
 	mappings    []*mapping
 	mirrors     int64 // how many there have been
 	scratch     []byte
+	diskPlace   *Place           // of the next call of the disk, with Config.AtFile
 	race        []byte           // the start of a report
 	counters    map[uint64]int64 // see counterOf
 	unfolded    sim.Digest       // of the places of a test, whose answers name delays that may never come

@@ -70,6 +70,7 @@ func (p *Process) block(c *call, o *open, result int64) int64 {
 type sleeper struct {
 	caller, until int64
 	in            *open // in which the caller is also blocked, or nil
+	retries       bool  // the caller then makes its call again
 }
 
 func (p *Process) wakeSleepers() {
@@ -77,7 +78,9 @@ func (p *Process) wakeSleepers() {
 		if s.until > p.now {
 			return false
 		}
-		if s.in == nil {
+		if s.retries {
+			p.wake(s.caller, abi.SimRetry, 0)
+		} else if s.in == nil {
 			p.wake(s.caller, abi.SimReturn, 0)
 		} else if i := slices.Index(s.in.blocked, s.caller); i >= 0 {
 			s.in.blocked = slices.Delete(s.in.blocked, i, i+1)

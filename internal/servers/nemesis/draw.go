@@ -76,6 +76,9 @@ func (d *Draw) servers() int {
 	if d.Focus == FocusRequests && d.onceIn("fewest servers", 4) { // what a restart forgets shows there too, at a lower cost
 		return d.file.ServerCounts()[0]
 	}
+	if d.sweepsFewest() {
+		return d.file.ServerCounts()[0]
+	}
 	lineups := d.file.Lineups
 	few := slices.DeleteFunc(slices.Clone(lineups), func(servers []*clusterfile.Role) bool { return len(servers) > fewServers })
 	if d.Wide && len(few) > 0 && len(few) < len(lineups) {

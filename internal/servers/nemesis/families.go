@@ -13,7 +13,7 @@ import (
 	"raftsim/sim/disk"
 )
 
-// The choices of a seed depend on these numbers. Package workload has those from 80 to 84.
+// The choices of a seed depend on these numbers. Package workload has those from 80 to 83.
 const (
 	PurposeSchedule sim.Purpose = 85 + iota
 	PurposeSetting
@@ -42,6 +42,8 @@ const (
 	purposeDrawnClock
 	purposeSearch
 )
+
+const purposeByFile sim.Purpose = 84
 
 // Family is a group of faults, which a system survives or not.
 type Family struct {

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/evidence"
 	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/workload"
@@ -39,7 +38,7 @@ type Nemesis struct {
 	question     sim.Disturbance // the arguments of plan, for the noise
 	moments      sim.Ordinals
 	returns      []workload.Turn // when servers come back from their faults
-	crashPoints  evidence.ByName
+	crashPoints  crashPoints
 
 	cues  cues
 	sends sends
@@ -54,6 +53,7 @@ func New(f *clusterfile.File, c runs.Config, fates *sim.Fates, cluster Cluster) 
 		waited: time.Duration(valueIn(c.Overrides, seedflags.PurposeWindowWaited).For),
 		sends:  sends{senders: map[sim.Key]sim.ProcID{}},
 	}
+	n.crashPoints = crashPoints{kinds: map[uint64]*kindsOfFile{}, stalls: map[uint64]sim.Value{}}
 	n.moments.Reset()
 	if c.Faults.Window > 0 {
 		n.focus = n.draw.Focus

@@ -66,8 +66,8 @@ var (
 	}.with(shape{percent: 30, length: 2, density: 1, breadth: 10})
 	// sweep takes its share from all others, with Way.Sweep.
 	sweep = Profile{
-		Name: "sweep", Focus: FocusDisk, doc: "servers lose power at calls of the disk, above all at rare ones",
-		needsAll: []string{"aimed", "goroutine"}, needsOne: []string{"power"},
+		Name: "sweep", Focus: FocusDisk, doc: "servers crash at calls of the disk, above all at rare ones",
+		needsAll: []string{"aimed", "goroutine"}, needsOne: []string{"kill", "power"},
 	}.with(shape{length: 2, density: 1, breadth: 30})
 )
 
@@ -98,7 +98,7 @@ func (p Profile) with(s shape) Profile {
 func (k knobs) profile(way Way) Profile {
 	switch {
 	case way.Sweep:
-		return sweep
+		return sweepOf(way.Version)
 	case way.Triggers && k.between("storm of requests", 0, 99) < requests.percent:
 		return requests
 	}

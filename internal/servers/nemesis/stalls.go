@@ -70,9 +70,9 @@ func (n *Nemesis) Reached(server sim.ProcID, p *native.Place) Passage {
 func (n *Nemesis) askStall(key sim.Key, p *native.Place) *stall {
 	n.cues.starting = !n.cluster.Ready(key.Subject().A)
 	if isDiskCall(p) {
-		known := len(n.crashPoints)
-		n.crashPoints.Add(p.Name, 0)
-		n.cues.newCall = len(n.crashPoints) > known
+		known := len(n.crashPoints.crashes)
+		n.crashPoints.crashes.Add(p.Name, 0)
+		n.cues.newCall = len(n.crashPoints.crashes) > known
 	}
 	v := n.ask(key)
 	if v.Calm() {

@@ -1,12 +1,11 @@
 package nemesis
 
-// The profile sweep takes the power at calls of the disk, and the evidence counts at which ones that has happened.
+// The profile sweep ends servers at crash points, and the evidence counts at which ones that has happened.
 // A run knows nothing of other runs, so a seed stays the same in each campaign. A call that a run first reaches late is
 // probably rare, and gets the highest chance. So is a call of a start that an earlier restart has not made.
 
 import (
 	"raftsim/faults"
-	"raftsim/internal/evidence"
 	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
@@ -19,21 +18,39 @@ const (
 	oddsOfSteadyCall = 24
 )
 
-// isDiskCall reports whether a place is a call of the disk in the code of the server, and not in a logger or the like.
-func isDiskCall(p *native.Place) bool { return p.Disk && !isPlumbing(p.Package) }
-
-// LostPowerAt is the event of a power loss while a goroutine is paused at a place.
-func (n *Nemesis) LostPowerAt(p *native.Place) {
-	if isDiskCall(p) {
-		n.crashPoints.Add(p.Name, 1)
+// sweepOf returns the profile in a version of the search.
+func sweepOf(version int64) Profile {
+	p := sweep
+	if version < 2 {
+		p.needsOne = []string{"power"}
 	}
+	return p
 }
 
-// CrashPoints returns the calls of the disk that the servers have made, with the power losses at each.
-func (n *Nemesis) CrashPoints() evidence.ByName { return n.crashPoints }
+func (n *Nemesis) sweepsByFile() bool {
+	return n.focus == FocusDisk && n.draw.Version >= 2 && !n.draw.Lone && !native.IsRuntime1(n.config.Runtime)
+}
 
-// drawStallAtDisk draws the fate of the call that is asked about.
+// Healthy replicas repair what one server loses. So some runs have the fewest servers that the file permits, and in
+// some, each server crashes at the same crash points.
+
+func (d *Draw) sweepsFewest() bool {
+	return d.Focus == FocusDisk && d.Version >= 2 && d.onceIn("fewest servers", 4)
+}
+
+func (d *Draw) sweepsTogether() bool { return d.Version >= 2 && d.onceIn("sweep together", 3) }
+
+// drawStallAtDisk draws the fate of the crash point that is asked about. With sweepsTogether, all servers get that of the first one.
 func (n *Nemesis) drawStallAtDisk(words *sim.Words) sim.Value {
+	v, drawn := n.crashPoints.stalls[n.cues.place.ID]
+	if !drawn || !n.draw.sweepsTogether() {
+		v = n.drawStallByRarity(words)
+		n.crashPoints.stalls[n.cues.place.ID] = v
+	}
+	return v
+}
+
+func (n *Nemesis) drawStallByRarity(words *sim.Words) sim.Value {
 	v := sim.Value{For: LogBelow(words, int64(n.config.Faults.Timeout), 6), Text: n.cues.place.Name}
 	odds := uint64(oddsOfSteadyCall)
 	switch now := int64(n.cluster.Now()); {
@@ -55,10 +72,16 @@ func (n *Nemesis) drawStallAtDisk(words *sim.Words) sim.Value {
 // drawAfterStallAtDisk draws the fault at the end of such a stall. It is mostly a power loss just before the call.
 func (n *Nemesis) drawAfterStallAtDisk(words *sim.Words) sim.Value {
 	k, a := &n.config.Faults, aim{blow: blowPower}
-	switch words.Below(6) {
-	case 0:
+	if !Permits(n.file, faults.PurposePowerAt) {
+		a.blow = blowKill
+	}
+	if n.draw.sweepsTogether() {
+		words = new(sim.KeyedWords(n.config.Seed, sim.MakeKey(PurposeAimed, sim.Subject{Ordinal: OrdinalOf(n.cues.place.ID)})))
+	}
+	switch choice := words.Below(6); {
+	case choice == 0:
 		a.delay = drawDelay(words, k.Timeout)
-	case 1:
+	case choice == 1, choice == 2 && n.draw.Version >= 2: // a power loss can undo a harmful step that a kill keeps
 		if Permits(n.file, faults.PurposeCrashAt) {
 			a.blow = blowKill
 		}

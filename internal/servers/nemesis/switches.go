@@ -31,6 +31,7 @@ type Switches struct {
 	Waited      time.Duration // how long the window of a recorded run has waited for that
 	Early       bool          // the faults begin at the start
 	Places      bool          // the servers report their places
+	ByFile      bool          // each kind of file at a call of the disk is a place of its own
 	Inspections bool          // a further client compares the states of the servers
 	LaterPOSIX  bool          // each disk gets the model posix once its server has started
 	DrawnClock  bool          // the wall clocks begin at a random nanosecond
@@ -80,6 +81,8 @@ func (n *Nemesis) ReadSwitches() Switches {
 	s.Inspections = n.file.Inspector() != nil && s.ask(purposeInspections)
 	s.LaterPOSIX = n.file.LaterPOSIX && s.ask(purposeLaterPOSIX)
 	s.DrawnClock = s.ask(purposeDrawnClock)
+	s.ByFile = s.ask(purposeByFile)
+	n.crashPoints.byFile = s.ByFile
 	s.Control = s.ask(purposeControl)
 
 	// Reports of places are a third of the switches between processes, so a seed without stalls turns them off. They take
@@ -148,6 +151,7 @@ func switchSpecs() []sim.Spec {
 		flag(purposeTriggers, "triggers", sim.ClassTiming, "the seed draws operations at rare events"),
 		flag(purposeWide, "wide", sim.ClassTiming, "the seed draws most operations"),
 		flag(purposeSweep, "sweep", sim.ClassTiming, "the seed aims at calls of the disk"),
+		flag(purposeByFile, "by-file", sim.ClassSetting, "each kind of file has its own crash points"),
 		flag(purposeLaterPOSIX, "later-posix", sim.ClassSetting, "the disks have the model posix after the start"),
 		flag(purposeNoPlaces, "no-places", sim.ClassTiming, "the servers do not report their places"),
 		flag(purposeFormed, "formed", sim.ClassTiming, "the faults wait until the cluster has formed"),

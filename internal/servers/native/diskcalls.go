@@ -1,0 +1,32 @@
+package native
+
+// A guest reports a place before the host can know the file. So with Config.AtFile, the guest reports each passage of a place
+// that calls the disk, and the host pauses the goroutine in the system call that follows. That also suits a predicted sync,
+// because the guest has only predicted that it must wait.
+
+// afterPlace makes the handler of a call that has a place. file returns the path that the call is about.
+func afterPlace(file func(*Process, *call) string, serve handler) handler {
+	return func(p *Process, c *call) int64 {
+		place := p.diskPlace
+		if place == nil {
+			return serve(p, c)
+		}
+		p.diskPlace = nil
+		stall := p.config.AtFile(place, file(p, c))
+		if stall == 0 {
+			return serve(p, c)
+		}
+		p.sleepers = append(p.sleepers, sleeper{caller: c.Caller, until: p.now + int64(stall), retries: true})
+		return later
+	}
+}
+
+func firstPath(_ *Process, c *call) string  { return string(c.in[0]) }
+func secondPath(_ *Process, c *call) string { return string(c.in[1]) }
+
+func openedPath(p *Process, c *call) string {
+	if o := p.open(c.int(0)); o != nil {
+		return o.path
+	}
+	return ""
+}
