@@ -86,5 +86,9 @@ func (n *Nemesis) drawAfterStallAtDisk(words *sim.Words) sim.Value {
 			a.blow = blowKill
 		}
 	}
-	return sim.Value{N: a.number(), For: LogBelow(words, int64(k.DownMax), 6)}
+	down := LogBelow(words, int64(k.DownMax), 6)
+	if n.draw.sweepsTogether() { // the others must reach the crash point before they can repair this server
+		down = max(down, int64(k.Timeout))
+	}
+	return sim.Value{N: a.number(), For: down}
 }
