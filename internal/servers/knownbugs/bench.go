@@ -23,6 +23,8 @@ import (
 type benchOptions struct {
 	seeds, profile       string
 	inspect, first, save bool
+	counts               string
+	rewrite              bool
 }
 
 func (b *benchOptions) register(flags *flag.FlagSet) {
@@ -31,9 +33,11 @@ func (b *benchOptions) register(flags *flag.FlagSet) {
 	flags.BoolVar(&b.inspect, "inspect", false, "bench also compares the states of the servers")
 	flags.BoolVar(&b.first, "first", false, "bench stops at the first hit of each bug")
 	flags.BoolVar(&b.save, "save", false, "bench saves the first hit of each bug in the store, as SUITE-BUG/first.seed")
+	flags.StringVar(&b.counts, "counts", "", "bench fails unless its counts are those of this `file`")
+	flags.BoolVar(&b.rewrite, "rewrite", false, "bench replaces the file of --counts")
 }
 
-// benchmark reports whether the correct servers pass.
+// benchmark reports whether the correct servers pass, and the counts are the stored ones.
 func (o *options) benchmark(ctx context.Context, out io.Writer) (bool, error) {
 	suites, err := selectSuites(o.only)
 	if err != nil {
@@ -47,12 +51,23 @@ func (o *options) benchmark(ctx context.Context, out io.Writer) (bool, error) {
 		return false, errors.New("--seeds must begin above 0 and have an end, like 1-100")
 	case o.bench.save && o.store == "":
 		return false, errors.New("--save needs --store FOLDER")
+	case o.bench.rewrite && o.bench.counts == "":
+		return false, errors.New("--rewrite needs --counts FILE")
 	}
+	stored, err := o.bench.readCounts()
+	if err != nil {
+		return false, err
+	}
+	var measured []string
 	ok := true
 	for _, s := range suites {
+		control, err := s.openControl(ctx)
+		if err != nil {
+			return false, err
+		}
 		table := newScores(s.name, out)
 		for _, bug := range s.bugs {
-			h, err := o.benchBug(ctx, s, bug, seeds)
+			h, err := o.benchBug(ctx, s, bug, seeds, control)
 			if err != nil {
 				return false, fmt.Errorf("%s/%s: %w", s.name, bug, err)
 			}
@@ -60,15 +75,20 @@ func (o *options) benchmark(ctx context.Context, out io.Writer) (bool, error) {
 			if o.verbose {
 				h.describeLabels(out)
 			}
-			ok = ok && (bug != noBug || len(h.Labels) == 0)
+			measured = append(measured, o.bench.countLine(h))
+			ok = ok && (bug != noBug || s.isLibrary || len(h.Labels) == 0)
 		}
 		table.writeSums()
 	}
-	return ok, nil
+	if o.bench.counts == "" {
+		return ok, nil
+	}
+	same, err := o.bench.checkCounts(stored, measured, out)
+	return ok && same, err
 }
 
 // benchBug makes the campaign for one bug. It replaces that of the store, which another search may have made.
-func (o *options) benchBug(ctx context.Context, s suite, bug string, seeds campaign.Range) (*hunt, error) {
+func (o *options) benchBug(ctx context.Context, s suite, bug string, seeds campaign.Range, control *control) (*hunt, error) {
 	server, err := s.open(ctx, bug)
 	if err != nil {
 		return nil, err
@@ -88,6 +108,9 @@ func (o *options) benchBug(ctx context.Context, s suite, bug string, seeds campa
 		}
 		h.Runs++
 		h.Made = append(h.Made, madeRun{Seed: seed, Profile: profile, CPU: cpuSeconds() - before})
+		if err := control.excuse(r, bug, o.bench.inspect); err != nil {
+			return nil, fmt.Errorf("seed %d without the bug: %w", seed, err)
+		}
 		if len(r.violations) > 0 {
 			h.setLabels(seed, []string{r.violations[0].Identity()})
 			first = cmp.Or(first, r)

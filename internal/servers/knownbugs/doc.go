@@ -7,6 +7,7 @@
 //	go run ./internal/servers/knownbugs measure --store DIR  # the campaigns for known bugs
 //	go run ./internal/servers/knownbugs search --store DIR   # the campaigns for defects
 //	go run ./internal/servers/knownbugs compare --store DIR --with OTHER etcd
+//	go run ./internal/servers/knownbugs bench classic        # how often the search finds planted bugs
 //	go run ./internal/servers/knownbugs find --store DIR     # narrowed campaigns replace prepared cases
 //	go run ./internal/servers/knownbugs table --store DIR    # write all tables
 //
@@ -21,6 +22,37 @@
 //
 // The result of check is weak if few similar runs show the bug on its own version, or if a fault does not strike on the
 // fixed release. The command prints both. If --time leaves a case out, check and replay exit with code 3.
+//
+// # The benchmark
+//
+// The command bench measures the search on classic bugs of Raft. It has three suites:
+//
+//   - classic: 18 bugs of a small server without assertions. testdata/classic/bugs.go describes them.
+//   - members: 4 bugs of membership changes in that server, with an operator.
+//   - library: 8 edits of hashicorp/raft, in the server of its example with the assertions off. library.go describes them.
+//
+// Name suites, or bugs like vote and library/vote. The bug "none" is the server without a planted bug.
+//
+//	knownbugs bench classic --seeds 1-100 --store new
+//	knownbugs bench merge overcommit --inspect --profile leader    # only the seeds of one profile
+//	knownbugs bench index --seeds 1-1000 --first --store hits --save
+//	knownbugs compare --store old --with new classic
+//
+// Each seed makes one run of the scenario mixed, which ends soon after its first violation. A row has the failing runs of a bug,
+// their rate per CPU minute with one standard deviation, the first failing seed, and their profiles. With -v, it lists the findings.
+// The counts repeat exactly, and the rates depend on the machine. bench does not resume, and has no use for --time and --budget.
+//
+// If the correct server of classic or members fails, bench exits with code 1. The library has defects of its own. So its run does
+// not count if the known.toml of the example has a violation of it, or if the seed also fails without the edit. An edit can still
+// lead a run to such a defect: the row "none" shows how frequent they are. --inspect does not change that suite.
+//
+// With --counts FILE, bench exits with code 1 if a count differs from that file. .ci/nightly uses testdata/counts.txt.
+// After a change of the search, run the command of that stage with --rewrite, and review the difference.
+//
+// testdata/cases has a written case for each bug, which passes without the bug. In these cases the clocks run at a tenth of their
+// speed, so a server starts an election only when its clock jumps. simrun replays those of classic and members. This runs all:
+//
+//	RAFTSIM_FULL=1 go test ./internal/servers/knownbugs -run EachPlantedBug -v
 //
 // # Stored cases
 //

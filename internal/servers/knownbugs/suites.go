@@ -8,20 +8,22 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 )
 
 // benchData has the files of the benchmark.
 const benchData = "internal/servers/knownbugs/testdata"
 
-// noBug is the name of the correct server of each suite.
+// noBug is the name of the server of a suite without a planted bug.
 const noBug = "none"
 
 // suite is a server with planted bugs. Its flag -bug switches one on.
 type suite struct {
-	name string
-	file string // in benchData
-	bugs []string
+	name      string
+	file      string // in benchData
+	bugs      []string
+	isLibrary bool // see library.go
 }
 
 func allSuites() []suite {
@@ -31,6 +33,7 @@ func allSuites() []suite {
 			"oldsnap", "oldterm", "overcommit", "rename", "staleack", "stalevote", "term", "truncate", "vote",
 		}},
 		{name: "members", file: "classic/members.toml", bugs: []string{noBug, "bootstrap", "earlychange", "half", "snapmembers"}},
+		{name: "library", file: "library.toml", bugs: libraryBugs(), isLibrary: true},
 	}
 }
 
@@ -66,15 +69,34 @@ func (s suite) bugsNamed(word string) []string {
 
 // open builds the server, and switches a bug on.
 func (s suite) open(ctx context.Context, bug string) (*subject, error) {
-	file := filepath.Join(benchData, s.file)
-	system, err := cluster.Open(file, []string{cluster.FlagLine(cluster.FlagServerArg, "-bug="+bug)})
+	file, err := s.load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return buildSubject(ctx, file, "-bug="+bug)
+}
+
+func (s suite) load(ctx context.Context) (*clusterfile.File, error) {
+	file, err := cluster.LoadFile(filepath.Join(benchData, s.file))
+	if err != nil || !s.isLibrary {
+		return file, err
+	}
+	edited, err := editLibrary(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return file, file.Choose(clusterfile.Choices{clusterfile.FlagCheckout: edited})
+}
+
+func buildSubject(ctx context.Context, file *clusterfile.File, serverArgs ...string) (*subject, error) {
+	system, err := cluster.NewSystem(file, serverArgs...)
 	if err != nil {
 		return nil, err
 	}
 	if err := system.Compile(ctx); err != nil {
 		return nil, err
 	}
-	system.RememberPath(file)
+	system.RememberPath(file.Path)
 	catalogue, err := scenarios.NewCatalogue(system.Scenarios()...)
 	return &subject{system: system, catalogue: catalogue}, err
 }

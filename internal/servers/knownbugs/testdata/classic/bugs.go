@@ -36,7 +36,7 @@ const (
 
 	// Membership changes
 	bugBootstrap   bug = "bootstrap"   // a new server is a cluster of its own until it learns of the members
-	bugEarlyChange bug = "earlychange" // the leader confirms a change before it commits
+	bugEarlyChange bug = "earlychange" // the leader confirms a change, and accepts the next one, before it commits
 	bugHalf        bug = "half"        // half of the members are a majority, which is harmless while there are three
 	bugSnapMembers bug = "snapmembers" // a snapshot lacks the members
 )

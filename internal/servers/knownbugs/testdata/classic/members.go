@@ -112,7 +112,7 @@ func askForID(name string) (string, error) {
 }
 
 func (s *server) change(members []string, done chan<- response) {
-	if s.isChanging() || !s.hasCommittedInTerm() {
+	if s.isChanging() && s.bug != bugEarlyChange || !s.hasCommittedInTerm() {
 		done <- tryAgain
 		return
 	}
