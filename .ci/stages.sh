@@ -13,11 +13,9 @@ trap 'rm -rf "$work"' EXIT
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/cifiles/nights docs/counter)
 examples=(scenarios/hosted/examples/*/) # modules whose servers take minutes to build; only .ci/nightly starts those
 
-# run_stages stop|continue [NAME...] runs the named stages, or all in $stages, and prints a summary. The first argument says what
-# happens after a stage fails.
+# run_stages [NAME...] runs the named stages, or all in $stages, also after one has failed. It ends with a table.
 run_stages() {
-	local after_failure=$1 name code begun failed=()
-	shift
+	local name code skips result failed=() interrupted='' TIMEFORMAT='%0R %0U %0S'
 	for name in "$@"; do
 		if [[ " ${stages[*]} " != *" $name "* || $name == *" "* ]]; then
 			echo "$0: there is no stage \"$name\". The stages are: ${stages[*]}" >&2
@@ -27,32 +25,58 @@ run_stages() {
 	[ $# -gt 0 ] || set -- "${stages[@]}"
 
 	echo "$(go version), $(getconf _NPROCESSORS_ONLN 2>/dev/null || echo '?') cores"
-	trap 'echo "FAILED after ${SECONDS}s: ended by a signal or the time limit in: $name"; exit 1' INT TERM
+	touch "$work/skipped"
+	trap 'interrupted=1' INT TERM
 	for name in "$@"; do
-		echo "--- $name"
-		begun=$SECONDS
-		set +e # in a condition, the shell would ignore set -e in the whole stage
-		(
-			set -e
-			"stage_$name"
-		)
-		code=$?
-		set -e
-		if [ "$code" -eq 0 ]; then
-			echo "    $((SECONDS - begun))s"
+		if [ -n "$interrupted" ]; then
+			echo "$name 0 0 0 not run" >>"$work/table"
+			failed+=("$name")
 			continue
 		fi
-		echo "    FAILED after $((SECONDS - begun))s (exit code $code)"
-		failed+=("$name")
-		[ "$after_failure" = continue ] || break
+		echo "--- $name"
+		skips=$(wc -l <"$work/skipped")
+		set +e # in a condition, the shell would ignore set -e in the whole stage
+		{ time run_stage "$name" 2>&3 3>&-; } 3>&2 2>"$work/time"
+		code=$?
+		set -e
+		if [ -n "$interrupted" ]; then
+			result="FAILED: ended by a signal or the time limit"
+		elif [ "$code" -ne 0 ]; then
+			result="FAILED with exit code $code"
+		elif [ "$(wc -l <"$work/skipped")" != "$skips" ]; then
+			result="skipped a check"
+		else
+			result=passed
+		fi
+		[[ $result != FAILED* ]] || failed+=("$name")
+		echo "    $result"
+		echo "$name $(tail -n 1 "$work/time") $result" >>"$work/table"
 	done
 
-	[ ! -f "$work/skipped" ] || cat "$work/skipped"
+	print_table <"$work/table"
+	cat "$work/skipped"
 	if [ ${#failed[@]} -gt 0 ]; then
 		echo "FAILED after ${SECONDS}s. To repeat: $0 ${failed[*]}"
 		exit 1
 	fi
 	echo "PASSED in ${SECONDS}s"
+}
+
+run_stage() (
+	set -e
+	"stage_$1"
+)
+
+# print_table reads a line for each stage: its name, its real, user and system seconds, and its result.
+print_table() {
+	local row='%-12s %7s %7s  %s\n' name real user system result all_real=0 all_cpu=0
+	printf "\n$row" stage real CPU result
+	while read -r name real user system result; do
+		printf "$row" "$name" "${real}s" "$((user + system))s" "$result"
+		all_real=$((all_real + real))
+		all_cpu=$((all_cpu + user + system))
+	done
+	printf "$row" total "${all_real}s" "${all_cpu}s" ""
 }
 
 # skip WHAT WHY notes a check that this machine cannot make. The summary repeats it.
@@ -70,8 +94,25 @@ in_modules() {
 	return "$code"
 }
 
-# note_browser says so if the tests cannot open pages.
-note_browser() { command -v chromium >/dev/null || skip "pages of simrun view" "chromium is not installed"; }
+# full_tests ARGUMENT... runs the short forms of tests, with the costly ones: see internal/sweep. The seed is that of internal/fixed,
+# which docs/counter cannot import.
+full_tests() { RAFTSIM_FULL=1 RAFTSIM_NIGHTLY=0 RAPID_SEED=1073741824 go test -timeout="$test_limit" "$@"; }
+
+# has_browser fails, and notes a skipped check, if the tests cannot open pages. With CI=true, it first tries to install Chromium.
+has_browser() {
+	if [ "${CI:-}" = true ] && ! command -v chromium >/dev/null; then
+		install_chromium &>"$work/installation" || tail -n 5 "$work/installation"
+	fi
+	command -v chromium >/dev/null && return
+	skip "tests in a browser" "chromium is not installed; with CI=true, this script installs it as root on Debian"
+	return 1
+}
+
+install_chromium() {
+	[ "$(id -u)" = 0 ] && grep -qsx ID=debian /etc/os-release || return
+	apt-get update
+	DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends chromium
+}
 
 # has_native WHAT fails, and notes a skipped check, if real servers cannot run here.
 has_native() {
@@ -136,8 +177,7 @@ on_32_bits() {
 	same_digests as_campaign "$1" "$work/simrun-32"
 }
 
-# with_race_detector SEEDS TIMEOUT [FLAG...] tests the packages that have goroutines, and compares digests. The flags are for the
-# tests of the command.
+# with_race_detector SEEDS TIMEOUT tests the packages that have goroutines, and compares digests.
 with_race_detector() {
 	local compiler
 	compiler=$(go env CC)
@@ -145,8 +185,7 @@ with_race_detector() {
 		skip "-race tests and digests" "no cgo or no C compiler, which the race detector needs"
 		return
 	fi
-	go test -race -timeout="$2" ./scenarios/campaign/...
-	go test -race -timeout="$2" "${@:3}" ./cmd/...
+	go test -race -timeout="$2" ./scenarios/campaign/... ./cmd/...
 	build simrun-race -race
 	same_digests as_campaign "$1" "$work/simrun-race"
 }

@@ -234,7 +234,7 @@ func TestEveryFaultBites(t *testing.T) {
 		if tried[name] && !sweep.Full() { // go test tries one line of each kind of fault
 			continue
 		}
-		b.brief = tried[name] && !sweep.Long() // .ci/run makes all runs for that line only
+		b.brief = tried[name] && !sweep.Long() // RAFTSIM_FULL=1 makes all runs for that line only
 		tried[name] = true
 		for _, problem := range b.complaints(t, cat, r) {
 			t.Errorf("%s: %s", b.fault, problem)

@@ -25,7 +25,7 @@ type guide struct {
 	exits   map[string]int    // the default is 0
 	leftOut map[string]string // with the reason
 	needs   string            // a program
-	isShort bool              // .ci/run follows it, and not only .ci/nightly
+	isShort bool              // the short form of the test follows it, too
 }
 
 // bareCommand matches the start of a command without "$ ".

@@ -1,8 +1,8 @@
 // Package sweep tells a test how much to do. Only tests import it. There are three levels:
 //
-//	go test      the short forms, without the tests that build programs or drive a browser
-//	.ci/run      the short forms of all tests (RAFTSIM_FULL=1)
-//	.ci/nightly  the long forms of all tests (RAFTSIM_NIGHTLY=1)
+//	go test            the short forms, without the tests that build programs or drive a browser
+//	RAFTSIM_FULL=1     the short forms of all tests: .ci/nightly full, and .ci/run for real servers and the browser
+//	RAFTSIM_NIGHTLY=1  the long forms of all tests: .ci/nightly test grid
 package sweep
 
 import (
@@ -17,7 +17,7 @@ func Full() bool { return os.Getenv("RAFTSIM_FULL") == "1" || Long() }
 func Costly(t testing.TB, reason string) {
 	t.Helper()
 	if !Full() || testing.Short() {
-		t.Skipf("this test %s: .ci/run runs it, and so does RAFTSIM_FULL=1 go test", reason)
+		t.Skipf("this test %s: RAFTSIM_FULL=1 go test runs it", reason)
 	}
 }
 
