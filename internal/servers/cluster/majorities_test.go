@@ -13,9 +13,11 @@ import (
 
 // Two rounds in a row have only the pivot in common. No other server is restarted or damaged between them.
 func TestMajoritiesShareOneServer(t *testing.T) {
+	const firstRoundSlot, slotsOfARound = 100, 4 // seed files have these ordinals
 	for _, servers := range []string{"3", "5"} {
 		s := systemOf(t, "", "count = 2\nready", "count = "+servers+"\nready", "#faults", "survives = ['partition', 'pause', 'kill', 'power', 'rot']")
 		cat := catalogueOf(t, s)
+		v, _ := cat.Vocabulary("mixed")
 		seen := map[sim.Purpose]bool{}
 		for seed := uint64(1); len(seen) < 5; seed++ {
 			if seed == 400 {
@@ -34,7 +36,7 @@ func TestMajoritiesShareOneServer(t *testing.T) {
 			out, struck := map[uint32]faults.Side{}, map[uint32]faults.Side{}
 			for _, d := range res.Recorded {
 				p, slot := d.Key.Purpose(), d.Key.Subject()
-				if !inRounds(p) {
+				if !v.Spec(p).Timed || slot.Ordinal < firstRoundSlot {
 					continue
 				}
 				seen[p] = true
