@@ -19,6 +19,9 @@ type Counts struct {
 	Unable ByName `json:"cannot_strike,omitempty"`
 	// SameBuilds is not empty if upgrades are permitted and change nothing. It says what helps.
 	SameBuilds string `json:"same_builds,omitempty"`
+	// These count the runs with faults in which upgrades are permitted, and those of them in which a server has started the new build.
+	WithUpgrade uint64 `json:"runs_with_upgrade,omitempty"`
+	Upgraded    uint64 `json:"runs_of_new_build,omitempty"`
 	// DiskCalls has the first mostDiskCalls crash points that the servers have reached during the faults. It counts the power
 	// losses while a goroutine was paused there, or the kills if the file permits no power loss.
 	DiskCalls ByName `json:"disk_calls,omitempty"`
@@ -129,6 +132,8 @@ func (c *Counts) Add(other *Counts) {
 	c.SameBuilds = max(c.SameBuilds, other.SameBuilds)
 	c.DiskCalls.merge(other.DiskCalls)
 	c.DiskCalls = c.DiskCalls[:min(len(c.DiskCalls), mostDiskCalls)]
+	c.WithUpgrade += other.WithUpgrade
+	c.Upgraded += other.Upgraded
 	c.Waited += other.Waited
 	c.Asked.merge(other.Asked)
 	c.Answered.merge(other.Answered)

@@ -143,6 +143,8 @@ func (v *Verdict) judgeFaults(c *Counts) {
 	}
 	if c.SameBuilds != "" {
 		v.missing(Gap{Name: "no-upgrade", Text: "both builds of the upgrade are the same program", Help: c.SameBuilds})
+	} else if c.WithUpgrade > 0 && c.Upgraded == 0 {
+		v.add(c.WithUpgrade >= enoughRuns, Gap{Name: "no-upgrade", Text: "no run started the new build", Help: "run more seeds, or raise window under [faults]"})
 	}
 }
 
@@ -275,6 +277,9 @@ func sentenceOfServers(c *Counts) string {
 	}
 	if len(c.LoggedTerms) > 0 {
 		parts = append(parts, counted(c.CheckedTerms, "term")+" checked")
+	}
+	if c.WithUpgrade > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s started the new build", c.Upgraded, counted(c.WithUpgrade, "run")))
 	}
 	if c.WithOperator > 0 {
 		parts = append(parts, counted(c.Replaced, "member")+" replaced")

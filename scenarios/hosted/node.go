@@ -53,7 +53,7 @@ func (w *World) newNode(id sim.ProcID) *node {
 	// Work takes no time here. So an exchange within a machine must, or it could keep the rest of the run waiting.
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: addressOf(id), Locate: w.locate, Timer: eventSockets, Label: packetLabel, SlowLoopback: true,
-		Sent: func() { n.process.moment(momentSent) },
+		Sent: func(sim.ProcID) { n.process.moment(momentSent) },
 	})
 	return n
 }

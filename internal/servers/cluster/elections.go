@@ -89,8 +89,8 @@ func (n *node) noteLeader(l *life, line []byte, whole bool) {
 		w.stage.Exempt(checker.ExemptUnknownTerm)
 	}
 	l.leads = true
+	w.queue(w.nemesis.Leads(n.Proc))
 	if isNewLeader {
-		w.nemesis.Leads(n.Proc)
 		w.countLeader(n.Proc)
 		w.led()
 	}

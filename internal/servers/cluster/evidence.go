@@ -42,6 +42,9 @@ func (w *world) evidence() evidence.Counts {
 	} else {
 		c.Disturbed, c.UnreadEnds = evidence.One(w.faultsSoFar() > 0), w.workload.UnreadEnds()
 	}
+	if c.WithFaults > 0 && w.system.Permits(nemesis.PurposeUpgrade) {
+		c.WithUpgrade, c.Upgraded = 1, evidence.One(w.counts.startedUpgrade)
+	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
 	c.DiskCalls = w.nemesis.CrashPoints()
 	w.workload.AddEvidence(&c)

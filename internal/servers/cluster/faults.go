@@ -33,6 +33,9 @@ func (w *world) Disturb(d sim.Disturbance) {
 		w.tell(0, "%s", w.stage.Vocabulary.Line(d))
 	}
 	w.striking = d.Key
+	if nemesis.Uncounted(d.Key) {
+		w.counts.aimed = append(w.counts.aimed, d.Key.Purpose())
+	}
 	w.strike(d)
 	w.unsettle(0)
 	if d.Key.Purpose() == faults.PurposeHold {
@@ -44,13 +47,17 @@ func (w *world) strike(d sim.Disturbance) {
 	w.disturbed[d.Key.Purpose()]++
 	w.nemesis.Injected(d)
 	switch down := time.Duration(d.Value.For); d.Key.Purpose() {
-	case nemesis.PurposeGoroutine: // it has begun in the turn of the server
+	case nemesis.PurposeGoroutine, nemesis.PurposeDepose: // it has begun in the turn of the server
 	case nemesis.PurposeAimed, nemesis.PurposeAtSend:
 		w.strikeAimed(d)
 	case nemesis.PurposeTermAt:
 		n := w.node(d.Key.Subject().A)
 		n.terminate(down)
 		n.setAlarm()
+	case nemesis.PurposeRepartition:
+		w.repartition(faults.Side(d.Value.N), down)
+	case nemesis.PurposeLag:
+		w.node(d.Key.Subject().A).beginLag(down)
 	case nemesis.PurposeReset:
 		w.node(d.Key.Subject().A).reset(d.Value.N)
 	case nemesis.PurposeWallStep:

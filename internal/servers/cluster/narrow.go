@@ -26,15 +26,13 @@ func (s *System) FlagsLike(c *scenarios.Case) []string {
 	purposes := []sim.Purpose{nemesis.PurposeAimed}
 	var names, operations []string
 	for _, d := range c.Overrides {
-		switch p := d.Key.Purpose(); p {
+		switch d.Key.Purpose() {
 		case workload.PurposeOperation:
 			operations = append(operations, s.file.Plan.VerbOf(d.Value))
-		case nemesis.PurposeAimed, nemesis.PurposeAtSend:
-			purposes = append(purposes, nemesis.Becomes(d))
 		case network.PurposeLost, network.PurposeDoubled, network.PurposeLate:
 			names = []string{"messages"}
 		default:
-			purposes = append(purposes, p)
+			purposes = append(purposes, nemesis.Becomes(d)...)
 		}
 	}
 	for _, f := range nemesis.Families {

@@ -38,6 +38,7 @@ type node struct {
 	worked    time.Duration     // since the last answer to a client; see limitWork
 	held      int               // pauses of its process; Machine counts the suspensions
 	frozen    freeze
+	lag       lag
 	absence   absence
 	heard     sim.Time // when its last packet has arrived
 
@@ -83,8 +84,9 @@ type life struct {
 }
 
 const (
-	eventSockets   = stage.FirstProtocolEvent + iota
-	eventGraceOver // the payload is the life
+	eventSockets       = stage.FirstProtocolEvent + iota
+	eventGraceOver     // the payload is the life
+	eventPartitionOver // the payload is partition.number
 )
 
 // A run begins at 00:00 UTC of its date, on machines that have been up for an hour. No two wall clocks agree to the
@@ -130,12 +132,16 @@ func (n *node) expand(text string) string {
 
 // Deliver implements sim.Process.
 func (n *node) Deliver(ev sim.Event) {
+	if ev.Kind == eventPartitionOver { // also at a suspended machine
+		n.world.endPartition(ev.Payload)
+		return
+	}
 	if n.Defer(&ev) {
 		return
 	}
 	switch ev.Kind {
 	case stage.EventMessage:
-		if n.holdsBack(ev) {
+		if n.holdsBack(ev) || n.lagsBehind(ev) {
 			return
 		}
 		n.heard = n.world.stage.Kernel.Now()
@@ -178,6 +184,7 @@ func (n *node) start() {
 		text += ", with " + buildWords(n.build)
 	}
 	w.note(n.Proc, kind.Started, text, "life", n.lives, "mark", n.lives > 1)
+	w.counts.startedUpgrade = w.counts.startedUpgrade || n.build > 0
 	n.renewFiles()
 	n.beginSteps()
 	if n.role.Requests != nil && len(w.file.Steps) > 0 {
@@ -395,7 +402,7 @@ func (n *node) Describe(ev sim.Event, dst []byte) []byte {
 	}
 	what := [...]string{
 		stage.EventTimer: "timer", stage.EventSync: "sync done", stage.EventRestart: "start", stage.EventLastOperations: "last operations",
-		eventSockets: "timer of connections", eventGraceOver: "end of the time after SIGTERM",
+		eventSockets: "timer of connections", eventGraceOver: "end of the time after SIGTERM", eventPartitionOver: "end of a partition",
 	}
 	return n.AppendRemarks(append(dst, what[ev.Kind]...), ev)
 }

@@ -39,6 +39,7 @@ func (r rules) EndFaults() {
 	r.tell(0, "all faults end")
 	r.nemesis.End()
 	r.watchPlaces(false)
+	r.cutOffSide(0)
 	r.stage.EndFaults()
 	for _, n := range r.servers() {
 		n.Disk.Full(0, 0)

@@ -46,7 +46,7 @@ func (w *world) felt() struckCounts {
 	for i := range nemesis.Families {
 		switch nemesis.Families[i].Name {
 		case "partition":
-			counts[i] = packets.CutAtSend + packets.CutAtArrival + packets.Held + packets.Detained
+			counts[i] = packets.CutAtSend + packets.CutAtArrival + packets.Held + packets.Detained + w.counts.lagged
 		case "slow-disk":
 			counts[i] = disks.SlowSyncs + disks.StalledSyncs
 		case "full-disk":

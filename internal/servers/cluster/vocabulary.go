@@ -49,7 +49,7 @@ func checkDisturbance(f *clusterfile.File, v *sim.Vocabulary, d sim.Disturbance,
 	if err := f.Plan.CheckDisturbance(d, nemesis.ServerIDs(servers), o.Workload.Keys); err != nil {
 		return err
 	}
-	return cmp.Or(nemesis.CheckVersion(d), faults.Check(d, present))
+	return cmp.Or(nemesis.Check(d, servers), faults.Check(d, present))
 }
 
 // futile is a scenarios.Description.Futile. checkDisturbance accepts these lines, because stored files may have them.

@@ -63,6 +63,7 @@ type run struct {
 	laterPOSIX               bool
 	majority                 majority
 	hasHadLeader             bool
+	partition                partition
 	rolling                  rolling
 	traces                   traces
 	striking                 sim.Key       // the last timed fault
@@ -285,7 +286,9 @@ type counts struct {
 
 	resets, terms, forced, upgrades, replaced, rejoined, excused, goroutines uint64
 	moments                                                                  [nemesis.Moments]uint64
-	lateAnswer                                                               bool // the first answer came after the faults
+	startedUpgrade                                                           bool   // a server has started with its second build
+	lagged                                                                   uint64 // packets
+	lateAnswer                                                               bool   // the first answer came after the faults
 }
 
 func (c *counts) own() []runs.OwnCount {

@@ -117,8 +117,19 @@ func (n *Nemesis) Resolve(d sim.Disturbance) (all []sim.Disturbance) {
 	return all
 }
 
-// Becomes returns the purpose of these timed faults.
-func Becomes(aimed sim.Disturbance) sim.Purpose { return blows()[aimOf(aimed.Value).blow].purpose }
+// Becomes returns the purposes of the timed faults that a line becomes.
+func Becomes(d sim.Disturbance) (all []sim.Purpose) {
+	switch d.Key.Purpose() {
+	case PurposeAimed, PurposeAtSend:
+		return []sim.Purpose{blows()[aimOf(d.Value).blow].purpose}
+	case PurposeDepose:
+		for _, row := range (actions(d.Value.N) &^ (endings | secondEvent)).all() {
+			all = append(all, row.purpose)
+		}
+		return all
+	}
+	return []sim.Purpose{d.Key.Purpose()}
+}
 
 // CanAim reports whether a file permits any fault that can be aimed.
 func CanAim(f *clusterfile.File) bool {
@@ -128,7 +139,7 @@ func CanAim(f *clusterfile.File) bool {
 // AimsAtLeader reports whether a fault needs the key leads.
 func AimsAtLeader(d sim.Disturbance) bool {
 	switch d.Key.Purpose() {
-	case faults.PurposeAimIsolate, faults.PurposeAimCrash, faults.PurposeAimPower, faults.PurposeAimPause, faults.PurposeAimStall:
+	case faults.PurposeAimIsolate, faults.PurposeAimCrash, faults.PurposeAimPower, faults.PurposeAimPause, faults.PurposeAimStall, PurposeDepose:
 		return true
 	case PurposeAimed, PurposeAtSend:
 		return aimOf(d.Value).target == targetLeader

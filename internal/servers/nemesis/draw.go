@@ -21,6 +21,9 @@ func WayOf(f *clusterfile.File, seed uint64) Way {
 	k := knobs(seed)
 	wide := k.between("wide", 0, 99) < widePercent
 	sweeps := wide && sweep.fits(f) && k.between("sweep", 0, 99) < sweepPercent
+	if k.elects(f) {
+		wide, sweeps = true, false
+	}
 	return Way{Version: NewestVersion, Triggers: true, Formed: true, Wide: wide, Sweep: sweeps}
 }
 
@@ -49,7 +52,7 @@ func Of(f *clusterfile.File, seed uint64, way Way) *Draw {
 	k := knobs(seed)
 	outage := k.between("lone fault", 0, 3) // half of the seeds have a steady client, and half of these a lone fault
 	d := &Draw{
-		Way: way, Profile: k.profile(way), file: f, knobs: k,
+		Way: way, Profile: k.profile(f, way), file: f, knobs: k,
 		QuietTenths:    k.between("quiet time", 0, 2),
 		StrikesStarts:  k.onceIn("starts", 3),
 		TriggerDoubles: k.between("aimed.rate", 0, 2),
@@ -80,6 +83,10 @@ func (d *Draw) servers() int {
 		return d.file.ServerCounts()[0]
 	}
 	lineups := d.file.Lineups
+	if d.Focus == FocusElections {
+		lineups = slices.DeleteFunc(slices.Clone(lineups), func(servers []*clusterfile.Role) bool { return len(servers) < fewServers })
+		return len(lineups[d.between("cluster.nodes", 0, int64(len(lineups)-1))])
+	}
 	few := slices.DeleteFunc(slices.Clone(lineups), func(servers []*clusterfile.Role) bool { return len(servers) > fewServers })
 	if d.Wide && len(few) > 0 && len(few) < len(lineups) {
 		lineups = few
@@ -109,7 +116,7 @@ func (d *Draw) Early() sim.Ratio {
 // StrikesAt reports whether FocusRequests aims at an operation. It takes a third of them.
 func (d *Draw) StrikesAt(operation string) bool { return d.onceIn("faults at "+operation, 3) }
 
-// FailingSync returns which one of the syncs that a small server always loses will fail.
+// FailingSync returns which one of the syncs that interruptSync hits will fail.
 func (d *Draw) FailingSync(syncs int64) int64 { return d.between("failing sync", 0, syncs-1) }
 
 // Label names the kind of a mixed run: "leader", or "leader, wide".

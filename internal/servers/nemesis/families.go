@@ -13,7 +13,7 @@ import (
 	"raftsim/sim/disk"
 )
 
-// The choices of a seed depend on these numbers. Package workload has those from 80 to 83.
+// The choices of a seed depend on these numbers. Package workload has those from 80 to 84.
 const (
 	PurposeSchedule sim.Purpose = 85 + iota
 	PurposeSetting
@@ -41,9 +41,15 @@ const (
 	purposeSweep
 	purposeDrawnClock
 	purposeSearch
+	purposeByFile
 )
 
-const purposeByFile sim.Purpose = 84
+// Package faults has the numbers from 112 on.
+const (
+	PurposeRepartition sim.Purpose = 160 + iota
+	PurposeLag
+	PurposeDepose
+)
 
 // Family is a group of faults, which a system survives or not.
 type Family struct {
@@ -66,6 +72,7 @@ var Families = [...]Family{
 	{Name: "partition", percent: 60, set: (*Draw).setPartitions, Parts: []Part{
 		{faults.PurposeIsolate, "one server"}, {faults.PurposeAimIsolate, "the leader"}, {faults.PurposeSplit, "two sides"},
 		{faults.PurposeCut, "one link"}, {faults.PurposePartition, "overlapping sides"}, {faults.PurposeHold, "held packets"},
+		{PurposeRepartition, "until the next one"}, {PurposeLag, "one connection"},
 	}},
 	{Name: "reset", percent: 35, Parts: []Part{{Purpose: PurposeReset}}},
 	{Name: "clock", percent: 25, set: (*Draw).setClocks, Parts: []Part{
@@ -77,7 +84,9 @@ var Families = [...]Family{
 		{faults.PurposePause, "of any server"}, {faults.PurposeAimPause, "of the leader"},
 	}},
 	{Name: "goroutine", percent: 60, Parts: []Part{{Purpose: PurposeGoroutine}}},
-	{Name: "aimed", percent: 60, Parts: []Part{{PurposeAimed, "at a trigger"}, {PurposeAtSend, "after a send"}}},
+	{Name: "aimed", percent: 60, Parts: []Part{
+		{PurposeAimed, "at a trigger"}, {PurposeAtSend, "after a send"}, {PurposeDepose, "deposes the leader"},
+	}},
 	{Name: "sigterm", percent: 30, Parts: []Part{{PurposeTermAt, "at any time"}, {purposeTerm, "at a call"}}},
 	{Name: "kill", percent: 40, set: (*Draw).setKills, Parts: []Part{
 		{faults.PurposeCrashAt, "at any time"}, {faults.PurposeAimCrash, "of the leader"},
@@ -104,7 +113,7 @@ var Families = [...]Family{
 // ownFault is a fault that only real servers have. No option sets its rate.
 type ownFault struct {
 	spec   sim.Spec
-	noise  func(*Nemesis) sim.Noise // in a run that has its family
+	noise  func(*Nemesis) sim.Noise // in a run that has its family; may be nil
 	timing timing
 }
 
@@ -115,10 +124,14 @@ const (
 	atEvents       timing = iota // the method for an event asks
 	slotsOfServers               // when the faults begin, for some slots of each server
 	slotsOfRun                   // when the faults begin, for UsualSlots slots
+	onlyListed                   // at the start, if the case lists it
 )
 
 func ownFaults() []ownFault {
-	return []ownFault{wallStepFault(), stallFault(), aimedFault(), atSendFault(), resetFault(), termAtFault(), termFault(), upgradeFault()}
+	return []ownFault{
+		wallStepFault(), stallFault(), aimedFault(), atSendFault(), resetFault(), termAtFault(), termFault(), upgradeFault(),
+		repartitionFault(), lagFault(), deposeFault(),
+	}
 }
 
 // FamilyOf returns the name of the family that has a purpose as a part, or "".

@@ -28,6 +28,7 @@ type Nemesis struct {
 	fates   *sim.Fates
 	draw    *Draw
 	focus   Focus // of the noise
+	plans   bool  // the noise takes proposals
 	servers []sim.ProcID
 	own     []ownFault
 
@@ -43,6 +44,9 @@ type Nemesis struct {
 	cues  cues
 	sends sends
 	sure  sureFaults
+	terms terms
+	drawn drawnTerms
+	next  diskAnswers
 }
 
 // New returns the nemesis of a case. The caller must then reset the fates with its Noise.
@@ -57,8 +61,9 @@ func New(f *clusterfile.File, c runs.Config, fates *sim.Fates, cluster Cluster) 
 	n.moments.Reset()
 	if c.Faults.Window > 0 {
 		n.focus = n.draw.Focus
-		n.sure.possible = c.Noisy && n.draw.Formed
+		n.plans = c.Noisy && n.draw.Formed
 	}
+	n.terms.Nemesis = n
 	return n
 }
 
@@ -68,6 +73,10 @@ func (n *Nemesis) ShapeLoad(load *workload.Config) {
 	if n.focus != NoFocus {
 		load.Thinning = n.draw.Thinning
 	}
+	if n.focus == FocusElections {
+		load.Beat = n.draw.beat()
+	}
+	load.Leaders = n.terms.leaders
 	if load.Progress != nil {
 		load.Progress.Steady = n.draw.SteadyClient
 	}
@@ -91,6 +100,8 @@ func (n *Nemesis) Listed() (all []sim.Disturbance) {
 	for _, d := range n.fates.Overrides() {
 		if p := d.Key.Purpose(); p == PurposeAtSend {
 			n.askAtSend(d.Key)
+		} else if p == PurposeDepose {
+			n.terms.add(d.Key)
 		} else if own := n.ownFault(p); own != nil && own.timing != atEvents {
 			all = appendFault(all, d.Key, n.ask(d.Key))
 		}
@@ -98,10 +109,11 @@ func (n *Nemesis) Listed() (all []sim.Disturbance) {
 	return all
 }
 
-// Formed is the event of a cluster that has formed. No server has logged more kinds of lines than the given number.
+// Formed is the event of a cluster that has formed. Only version 1 of the search needs the most kinds of lines that a
+// server has logged.
 func (n *Nemesis) Formed(kindsOfLines int) {
 	n.formedAt = n.cluster.Now()
-	n.sure.on = n.sure.possible && kindsOfLines < fewKindsOfLines
+	n.beginSureFaults(kindsOfLines)
 }
 
 // Begin starts the random faults, and returns those that wait for no event, except those of faults.Engine.
@@ -144,7 +156,19 @@ func (n *Nemesis) End() { n.ended = true }
 func (n *Nemesis) Active() bool { return n.begun && !n.ended }
 
 // Leads is the event of a server that logs that it leads.
-func (n *Nemesis) Leads(server sim.ProcID) { n.leader = server }
+func (n *Nemesis) Leads(server sim.ProcID) []sim.Disturbance {
+	n.leader = server
+	return n.terms.elected()
+}
+
+// SyncBegins is the event of a server that is about to sync a file or a folder.
+func (n *Nemesis) SyncBegins(server sim.ProcID) []sim.Disturbance {
+	if n.ended || !n.cluster.Ready(server) {
+		return nil
+	}
+	n.spoilSync()
+	return append(n.interruptSync(server), n.terms.syncBegins(server)...)
+}
 
 // Stopped is the event of a process that has ended.
 func (n *Nemesis) Stopped(server sim.ProcID) {
@@ -159,6 +183,8 @@ func (n *Nemesis) Leader() sim.ProcID { return n.leader }
 // Injected is the event of a timed fault whose time has come.
 func (n *Nemesis) Injected(d sim.Disturbance) {
 	switch d.Key.Purpose() {
+	case PurposeRepartition:
+		n.terms.side, n.terms.sideUntil = faults.Side(d.Value.N), sim.Time(d.Value.At+d.Value.For)
 	case faults.PurposePause, faults.PurposeSuspend, faults.PurposeIsolate, faults.PurposeStall, faults.PurposeCrashAt, faults.PurposePowerAt:
 		n.returns = append(n.returns, workload.Turn{At: n.cluster.Now() + sim.Time(d.Value.For), Server: d.Key.Subject().A})
 	}

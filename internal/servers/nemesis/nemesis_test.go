@@ -139,11 +139,7 @@ func TestSeedsChooseOnlyPermittedFaults(t *testing.T) {
 		for seed := range uint64(40) {
 			r := runOf(t, f, MixedCase(f, seed))
 			for _, d := range r.play(0) {
-				p := d.Key.Purpose()
-				if p == PurposeAtSend {
-					p = Becomes(d)
-				}
-				if FamilyOf(p) != family {
+				if slices.ContainsFunc(Becomes(d), func(p sim.Purpose) bool { return FamilyOf(p) != family }) {
 					t.Fatalf("seed %d with %s has %s", seed, family, r.vocabulary.Line(d))
 				}
 				count++
@@ -170,7 +166,7 @@ func TestRecordedCaseKeepsItsSwitches(t *testing.T) {
 
 func TestNewerSearchIsRefused(t *testing.T) {
 	for version, known := range map[int64]bool{NewestVersion: true, NewestVersion + 1: false} {
-		if err := CheckVersion(sim.Disturbance{Key: keyOf(purposeSearch), Value: sim.Value{N: version}}); (err == nil) != known {
+		if err := checkVersion(sim.Disturbance{Key: keyOf(purposeSearch), Value: sim.Value{N: version}}); (err == nil) != known {
 			t.Errorf("version %d: %v", version, err)
 		}
 	}
@@ -194,7 +190,7 @@ func TestSeedsDrawEachProfileAndFamily(t *testing.T) {
 	if got, want := distinct(families), distinct(FaultNames()); got != want {
 		t.Errorf("seeds draw the families %s, want %s", got, want)
 	}
-	if got, want := distinct(profiles), "dense leader log majorities places plain requests sweep"; got != want {
+	if got, want := distinct(profiles), "dense elections leader log majorities places plain requests sweep"; got != want {
 		t.Errorf("seeds draw the profiles %s, want %s", got, want)
 	}
 }

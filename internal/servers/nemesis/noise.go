@@ -19,6 +19,9 @@ func (n *Nemesis) Noise(spec *sim.Spec) sim.Noise {
 	if noise, used := n.roundNoise(p); used {
 		return noise
 	}
+	if p == PurposeDepose && n.focus == FocusElections {
+		return always(n.drawTerm)
+	}
 	noise := n.plainNoise(p)
 	usual := noise.Draw
 	switch {
@@ -44,13 +47,15 @@ func (n *Nemesis) Noise(spec *sim.Spec) sim.Noise {
 			return usual(words)
 		}
 	}
-	return n.withSureFaults(p, noise)
+	return n.withPlans(p, noise)
 }
 
 func (n *Nemesis) plainNoise(p sim.Purpose) sim.Noise {
 	c := &n.config
 	yes := func(*sim.Words) sim.Value { return sim.Value{N: 1} }
 	switch own := n.ownFault(p); {
+	case own != nil && own.noise == nil:
+		return sim.Noise{}
 	case own != nil && c.Faults.Window > 0 && n.draw.Has(FamilyOf(p)):
 		return own.noise(n)
 	case p == PurposeSchedule:
@@ -143,4 +148,39 @@ func appendFault(all []sim.Disturbance, key sim.Key, v sim.Value) []sim.Disturba
 		return all
 	}
 	return append(all, sim.Disturbance{Key: key, Value: v})
+}
+
+// diskAnswers has proposals for the next questions that a disk asks the fates, or calm.
+type diskAnswers struct{ fails, full, torn sim.Value }
+
+// withPlans lets the noise of a purpose give the values that are proposed for it.
+func (n *Nemesis) withPlans(p sim.Purpose, usual sim.Noise) sim.Noise {
+	proposed := n.proposalFor(p)
+	if !n.plans || proposed == nil || !Permits(n.file, p) {
+		return usual
+	}
+	return always(func(words *sim.Words) sim.Value {
+		v := *proposed
+		*proposed = sim.Value{}
+		hasNoise := usual.Draw != nil && !usual.Chance.Zero()
+		if v.Calm() && hasNoise && words.Chance(usual.Chance) {
+			return usual.Draw(words)
+		}
+		return v
+	})
+}
+
+// proposalFor returns nil if the run proposes no values for a purpose.
+func (n *Nemesis) proposalFor(p sim.Purpose) *sim.Value {
+	switch {
+	case p == disk.SyncFails:
+		return &n.next.fails
+	case p == disk.Torn:
+		return &n.next.torn
+	case p == disk.NoSpace && n.draw.Version >= 2 && !n.config.Full.Chance.Zero():
+		return &n.next.full
+	case p == faults.PurposePowerAt:
+		return &n.question.Value
+	}
+	return nil
 }

@@ -46,6 +46,12 @@ func (d *Draw) Mixed() scenarios.Options {
 	if k := &o.Faults; d.onceIn("faults.meet", 3) { // the cluster works for a while, and then much happens at once
 		k.Meet, k.MeetAt = sim.Ratio{Num: 3, Den: 4}, d.duration("faults.meet_at", k.Window/8, k.Window*3/4)
 	}
+	if d.Focus == FocusElections {
+		o.Workload.Keys = max(o.Workload.Keys, min(d.file.Plan.Keys, volleyKeys))
+		if !d.onceIn("elections.lossy cuts", 4) {
+			o.Network.Hold = heldPackets
+		}
+	}
 	for _, f := range Families {
 		if f.set != nil && d.Has(f.Name) {
 			f.set(d, &o)

@@ -35,6 +35,7 @@ const (
 	FocusRequests
 	FocusMajorities
 	FocusDisk
+	FocusElections
 )
 
 // The profiles. A cluster that is down all the time has nothing to lose, so most have few families of faults. A mistake that needs
@@ -59,6 +60,11 @@ var (
 		Name: "majorities", Focus: FocusMajorities, doc: "one bare majority works, and then another one that shares a single server with it",
 		needsOne: []string{"partition", "pause", "kill"},
 	}
+	// electionsProfile takes its share first, from version 2 on.
+	electionsProfile = Profile{
+		Name: "elections", Focus: FocusElections, doc: "one leader after the other is deposed in the middle of its work",
+		needsAll: []string{"aimed"}, needsOne: []string{"partition", "kill", "power", "pause"},
+	}.with(shape{percent: 30, length: 5, density: 1})
 	// requests takes its share from all profiles of the table, with Way.Triggers.
 	requests = Profile{
 		Name: "requests", Focus: FocusRequests, doc: "servers restart or are cut off, during or just after an operation",
@@ -95,8 +101,10 @@ func (p Profile) with(s shape) Profile {
 }
 
 // profile draws the profile of a seed.
-func (k knobs) profile(way Way) Profile {
+func (k knobs) profile(f *clusterfile.File, way Way) Profile {
 	switch {
+	case way.Version >= 2 && k.elects(f):
+		return electionsProfile
 	case way.Sweep:
 		return sweepOf(way.Version)
 	case way.Triggers && k.between("storm of requests", 0, 99) < requests.percent:
@@ -111,6 +119,12 @@ func (k knobs) profile(way Way) Profile {
 		}
 	}
 	panic("the shares of the profiles must add up to 100")
+}
+
+// elects reports whether a seed has the profile elections, which needs the leader, and a majority without it.
+func (k knobs) elects(f *clusterfile.File) bool {
+	possible := f.LogsLeader() && slices.Max(f.ServerCounts()) >= fewServers && electionsProfile.fits(f)
+	return possible && k.between("elections", 0, 99) < electionsProfile.percent
 }
 
 // fits reports whether a file permits the faults of the focus.

@@ -8,6 +8,10 @@ import (
 	"raftsim/sim"
 )
 
+// inTurn has the families that no profile aims. Consecutive seeds take them in turn, so that a short campaign has each.
+// The length is a prime number, so that each shard has them too.
+var inTurn = [13]string{"messages", "reset", "clock", "suspend", "slow-disk", "full-disk", "failed-sync", "read-error", "rot"}
+
 // chooses reports whether the run has a family. If the file permits few families, each is in more runs.
 func (d *Draw) chooses(f Family) bool {
 	permitted := d.file.Survives
@@ -19,6 +23,14 @@ func (d *Draw) chooses(f Family) bool {
 		percent = percent * d.breadth / 100
 	}
 	switch {
+	case d.Version >= 2 && f.Name == "upgrade":
+		percent = 90
+	case d.Focus == FocusElections && f.Name == "torn":
+		percent = 50
+	case d.Focus == FocusElections: // it plans its own faults
+		percent = 0
+	case d.Version >= 2 && f.Name == inTurn[uint64(d.knobs)%uint64(len(inTurn))]:
+		percent = 100
 	case d.Focus == FocusMajorities && f.Name == "rot":
 		percent = 75
 	case d.Focus == FocusMajorities && (f.Name == "aimed" || f.Name == "goroutine"): // a bare majority has no server to spare

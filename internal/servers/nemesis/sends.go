@@ -38,12 +38,15 @@ const reaction = 10 * time.Millisecond
 
 // Send is a write of a server to another machine.
 type Send struct {
-	From  sim.ProcID
-	Heard sim.Time // when the server has got its last packet
+	From, To sim.ProcID
+	Heard    sim.Time // when the server has got its last packet
 }
 
 // Sent is the event of a send.
-func (n *Nemesis) Sent(e Send) []sim.Disturbance {
+func (n *Nemesis) Sent(e Send) []sim.Disturbance { return append(n.atSend(e), n.terms.sent(e)...) }
+
+// atSend returns the waiting fault that a send sets off.
+func (n *Nemesis) atSend(e Send) []sim.Disturbance {
 	s, now := &n.sends, n.cluster.Now()
 	switch {
 	case len(s.waiting) == 0, now < sim.Time(s.waiting[0].Value.At), n.ended:

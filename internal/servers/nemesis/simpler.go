@@ -39,6 +39,14 @@ func SimplerFaults(c *scenarios.Case, d sim.Disturbance, struck sim.Time) (all [
 	case faults.PurposeReadErrors: // the server is down for half of the time
 		timed(faults.PurposeCrashAt, 0, length/2, self)
 		timed(faults.PurposePowerAt, 0, length/2, self)
+	case PurposeDepose:
+		a := actions(d.Value.N)
+		for one := range (a &^ endings).all() {
+			if a&^endings != one {
+				d.Value.N = int64(a &^ one)
+				all = append(all, d)
+			}
+		}
 	case purposeTerm:
 		timed(PurposeTermAt, 0, length, self)
 	case faults.PurposeSuspend:

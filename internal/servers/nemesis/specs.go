@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -56,6 +57,11 @@ func scheduleSpec() sim.Spec {
 
 // ofLife has the fields of a line about one process of a machine.
 const ofLife = sim.FieldA | sim.FieldEpoch
+
+// Check returns an error if a run of so many servers cannot have the value of a line.
+func Check(d sim.Disturbance, servers int) error {
+	return cmp.Or(checkVersion(d), checkSide(d, servers))
+}
 
 // OnlyForServers reports whether a fault of a purpose cannot name a client. Package faults checks its own.
 func OnlyForServers(p sim.Purpose) bool {

@@ -1,11 +1,13 @@
 package nemesis
 
-// The rates of faults suit servers with thousands of syncs and places. A small server has a few dozen, and most of its runs
-// would get no fault there. So a run of small servers also has a fixed number of them, if the file permits them:
+// One server makes ten syncs in a run, and another one thousands, so no chance for each sync suits both. The same holds for
+// places. Therefore runs also have faults whose number hardly depends on the size of the server, if the file permits them:
 //
-//   - In each quarter of the window, a server loses power during a sync, which tears its write. One of these syncs fails instead, and the power
-//     goes when the server has had the time to acknowledge the write.
-//   - Some of the first places at locks and channels hold their goroutines for about the pause of a client.
+//   - In each quarter of the window, a server loses power during a sync, which tears its write. One of these syncs fails
+//     instead, and the power goes when the server has had the time to acknowledge the write.
+//   - Some places at locks and channels hold their goroutines for about the pause of a client. The chance of a place falls
+//     with the number of places that the run has counted.
+//   - A run with failed syncs or full disks has at least one.
 
 import (
 	"raftsim/faults"
@@ -14,8 +16,9 @@ import (
 )
 
 const (
-	fewKindsOfLines = 8 // a small server has logged fewer when its cluster forms
+	fewKindsOfLines = 8 // in version 1, only servers that have logged fewer get these faults
 	sureSyncs       = 4
+	longestBurst    = 8 // of the syncs that belong to one piece of work
 	sureStalls      = 8
 	surePassages    = 6  // of each of these places
 	firstSureSlot   = 50 // above those of the noise, and below firstRoundSlot
@@ -23,45 +26,66 @@ const (
 
 // sureFaults says which of these faults the noise has drawn.
 type sureFaults struct {
-	possible, on  bool
-	syncs, stalls int64
-	fails, torn   sim.Value // the next answers of the noise, or calm
+	on            bool
+	syncs, stalls int64 // with a fault
+	counted       struct{ syncs, places int64 }
+	passed        int64    // the syncs since the next power loss is due
+	spoilAt       sim.Time // the next sync from then on fails, or fills the disk; 0 for none
 }
 
-// withSureFaults lets the noise of a purpose give the fault that SyncBegins has planned.
-func (n *Nemesis) withSureFaults(p sim.Purpose, usual sim.Noise) sim.Noise {
-	planned := map[sim.Purpose]*sim.Value{faults.PurposePowerAt: &n.question.Value, disk.SyncFails: &n.sure.fails, disk.Torn: &n.sure.torn}[p]
-	if !n.sure.possible || planned == nil || !Permits(n.file, p) {
-		return usual
+func (n *Nemesis) beginSureFaults(kindsOfLines int) {
+	if !n.plans {
+		return
 	}
-	return sim.Noise{Chance: sim.Ratio{Num: 1, Den: 1}, Draw: func(words *sim.Words) sim.Value {
-		v := *planned
-		*planned = sim.Value{}
-		if v.Calm() && usual.Draw != nil && !usual.Chance.Zero() && words.Chance(usual.Chance) {
-			return usual.Draw(words)
-		}
-		return v
-	}}
+	if n.draw.Version == 1 {
+		n.sure.on = kindsOfLines < fewKindsOfLines
+		return
+	}
+	n.sure.on = n.focus != FocusElections && n.draw.onceIn("sure faults", 2)
+	n.sure.spoilAt = n.formedAt + sim.Time(n.draw.between("spoilt sync", 1, 1+int64(n.config.Faults.Window)/2))
 }
 
-// SyncBegins is the event of a server that is about to sync a file or a folder.
-func (n *Nemesis) SyncBegins(server sim.ProcID) []sim.Disturbance {
+// spoilSync proposes the faults of the disk that the options turn on, if their time has come.
+func (n *Nemesis) spoilSync() {
+	if n.sure.spoilAt == 0 || n.cluster.Now() < n.sure.spoilAt {
+		return
+	}
+	n.sure.spoilAt = 0
+	words := sim.KnobWords(n.config.Seed, "spoilt sync.value")
+	if !n.config.Fails.Zero() {
+		n.next.fails = disk.DrawSyncFails(&words)
+	}
+	if full := n.config.MachineNoise(disk.NoSpace); full.Draw != nil {
+		n.next.full = sim.Value{For: full.Draw(&words).For}
+	}
+}
+
+// interruptSync returns the power loss of a quarter, if this sync is the one for it.
+func (n *Nemesis) interruptSync(server sim.ProcID) []sim.Disturbance {
 	s := &n.sure
-	if !s.on || s.syncs == sureSyncs || n.ended || !n.cluster.Ready(server) {
+	if !s.on || s.syncs == sureSyncs {
 		return nil
 	}
+	s.counted.syncs++
 	key := sim.MakeKey(faults.PurposePowerAt, sim.Subject{A: server, Ordinal: uint32(firstSureSlot + s.syncs)})
 	words, now := sim.KeyedWords(n.config.Seed, key), int64(n.cluster.Now())
 	timeout, part := int64(n.file.Timeout), (n.faultsEnd()-int64(n.formedAt))/sureSyncs
 	if now < int64(n.formedAt)+s.syncs*part+words.Between(0, max(part/2, 0)) {
 		return nil
 	}
+	// The first sync after a given time is mostly the first of a burst. A server with syncs to spare gets later ones too.
+	spare := min(s.counted.syncs/(s.syncs+1)/2, longestBurst)
+	if n.draw.Version >= 2 && s.passed < words.Between(0, spare) {
+		s.passed++
+		return nil
+	}
+	s.passed = 0
 	power := sim.Value{At: now + 1, For: LogBelow(&words, timeout, 4)}
 	if s.syncs == n.draw.FailingSync(sureSyncs) && Permits(n.file, disk.SyncFails) {
-		s.fails = disk.DrawSyncFails(&words)
+		n.next.fails = disk.DrawSyncFails(&words)
 		power.At += LogBelow(&words, timeout, 3)
 	} else {
-		s.torn = disk.DrawTorn(&words)
+		n.next.torn = disk.DrawTorn(&words)
 	}
 	s.syncs++
 	if !Permits(n.file, faults.PurposePowerAt) || n.focus == FocusMajorities { // its rounds have all power losses
@@ -73,7 +97,15 @@ func (n *Nemesis) SyncBegins(server sim.ProcID) []sim.Disturbance {
 // drawSureStall returns the stall of the place that is asked about, or calm.
 func (n *Nemesis) drawSureStall(words *sim.Words) sim.Value {
 	s, place := &n.sure, n.cues.place
-	if !s.on || s.stalls == sureStalls || n.focus == FocusPlaces || n.cues.starting || place.Disk || isPlumbing(place.Package) || words.Below(2) == 0 {
+	suits := !n.cues.starting && !place.Disk && !isPlumbing(place.Package)
+	if !s.on || n.focus == FocusPlaces || !suits {
+		return sim.Value{}
+	}
+	s.counted.places++
+	if n.draw.Version == 1 && (s.stalls == sureStalls || words.Below(2) == 0) {
+		return sim.Value{}
+	}
+	if n.draw.Version >= 2 && words.Between(1, sureStalls+s.counted.places) > sureStalls*3/4 {
 		return sim.Value{}
 	}
 	s.stalls++

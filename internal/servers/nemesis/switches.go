@@ -129,8 +129,8 @@ func valueIn(lines []sim.Disturbance, p sim.Purpose) sim.Value {
 	return lines[at].Value
 }
 
-// CheckVersion returns an error if a line names a version of the search that this program lacks.
-func CheckVersion(d sim.Disturbance) error {
+// checkVersion returns an error if a line names a version of the search that this program lacks.
+func checkVersion(d sim.Disturbance) error {
 	if d.Key.Purpose() == purposeSearch && d.Value.N > NewestVersion {
 		return fmt.Errorf("the version of the search must be at most %d: use the newer simrun that wrote this case", NewestVersion)
 	}

@@ -29,8 +29,23 @@ func (n *Nemesis) upgradeNoise() sim.Noise {
 	if !n.file.Upgrades() {
 		return sim.Noise{}
 	}
+	if n.draw.Version >= 2 {
+		return always(n.drawUpgrade)
+	}
 	return sim.Noise{Chance: sim.Ratio{Num: 3, Den: 4}, Draw: func(words *sim.Words) sim.Value {
 		third, slot := int64(n.config.Faults.Window)/3, int64(n.question.Key.Subject().Ordinal)
 		return sim.Value{N: slot, At: words.Between(slot*third, (2*slot+1)*third), For: max(1, n.downtime(words)/4)}
 	}}
+}
+
+// drawUpgrade always upgrades, mostly early, because the new build is the one under test. Half of the runs roll it back.
+func (n *Nemesis) drawUpgrade(words *sim.Words) sim.Value {
+	third, down := int64(n.config.Faults.Window)/3, max(1, n.downtime(words)/4)
+	if n.question.Key.Subject().Ordinal == 0 {
+		return sim.Value{N: UpgradeForward, At: LogBelow(words, third, 3), For: down}
+	}
+	if words.Below(2) == 0 {
+		return sim.Value{}
+	}
+	return sim.Value{N: upgradeBack, At: words.Between(third, 3*third), For: down}
 }

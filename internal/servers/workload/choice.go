@@ -21,6 +21,7 @@ type choice struct {
 	server    sim.ProcID
 	draw      uint32 // below maxDraw
 	cued      bool   // see triggers.go
+	role      role   // see volleys.go
 
 	// These are not part of its number.
 	only string  // see simclient.Op.Only
@@ -28,8 +29,9 @@ type choice struct {
 }
 
 const (
-	maxDraw = 1 << 24
-	cuedBit = 1 << 62 // of the number of a choice
+	maxDraw   = 1 << 24
+	cuedBit   = 1 << 62 // of the number of a choice
+	roleShift = 60
 )
 
 // number packs a choice. It is above 0, because servers count from 1.
@@ -38,15 +40,15 @@ func (c choice) number() int64 {
 	if c.cued {
 		n |= cuedBit
 	}
-	return n
+	return n | int64(c.role)<<roleShift
 }
 
 func choiceOf(n int64) choice {
 	const servers = int64(stage.ClientBase)
-	cued := n&cuedBit != 0
-	n &^= cuedBit
+	cued, asked := n&cuedBit != 0, role(n>>roleShift&3)
+	n &^= cuedBit | 3<<roleShift
 	rest := n / maxVerbs / maxKeys
-	return choice{verb: int(n % maxVerbs), key: int(n / maxVerbs % maxKeys), server: sim.ProcID(rest % servers), draw: uint32(rest / servers % maxDraw), cued: cued}
+	return choice{verb: int(n % maxVerbs), key: int(n / maxVerbs % maxKeys), server: sim.ProcID(rest % servers), draw: uint32(rest / servers % maxDraw), cued: cued, role: asked}
 }
 
 // Specs returns the purposes of the workload, for the vocabulary.
@@ -123,12 +125,12 @@ func hostNames(servers []sim.ProcID) []string {
 // choiceFormat is the text of a choice with the pause before it: "put k1 at n2 after 12ms". A draw other than 0
 // follows: "put k1 at n2 after 12ms with 4711". With "only lease, previous" after the draw, all other options are
 // plain. In place of the pause it may have the earliest time at which the operation begins: "put k1 at n2 from 1.5s".
-// The word "cued" can follow the pause or the time.
+// The word "cued" can follow the pause or the time. A role can come before the server: "at leader or n2".
 type choiceFormat struct{ plan *Plan }
 
 // Form implements sim.ValueFormat.
 func (f choiceFormat) Form() string {
-	return fmt.Sprintf("an operation (%s), a key, a server, a pause (or a time, as in \"from 1.5s\"), perhaps the word cued, and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711 (or: with 4711 only lease, limit)", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
+	return fmt.Sprintf("an operation (%s), a key, a server (or \"leader or n1\"), a pause (or a time, as in \"from 1.5s\"), perhaps the word cued, and perhaps a draw below %d, like: %s k0 at n1 after 12ms with 4711 (or: with 4711 only lease, limit)", names(f.plan.verbs), maxDraw, f.plan.verbs[0].name)
 }
 
 // Append implements sim.ValueFormat.
@@ -137,7 +139,11 @@ func (f choiceFormat) Append(dst []byte, v sim.Value) []byte {
 	if v.Calm() || c.verb < 0 || c.verb >= len(f.plan.verbs) {
 		return append(dst, "calm"...)
 	}
-	dst = fmt.Appendf(dst, "%s k%d at n%d", f.plan.verbs[c.verb].name, c.key, c.server)
+	dst = fmt.Appendf(dst, "%s k%d at ", f.plan.verbs[c.verb].name, c.key)
+	if c.role != anyRole {
+		dst = append(dst, roleNames[c.role]+" or "...)
+	}
+	dst = fmt.Appendf(dst, "n%d", c.server)
 	if v.At > 0 {
 		dst = fmt.Appendf(dst, " from %v", time.Duration(v.At))
 	} else {
@@ -165,6 +171,11 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 	for i := range only {
 		only[i] = strings.TrimSpace(only[i])
 	}
+	asked := anyRole
+	if len(w) > 4 && w[4] == "or" && slices.Contains(roleNames, w[3]) {
+		asked = role(slices.Index(roleNames, w[3]))
+		w = slices.Delete(w, 3, 5)
+	}
 	cued := len(w) > 6 && w[6] == "cued"
 	if cued {
 		w = slices.Delete(w, 6, 7)
@@ -183,7 +194,7 @@ func (f choiceFormat) Parse(s string) (sim.Value, error) {
 		return sim.Value{}, fmt.Errorf("value %q: only lists options without their values, which the draw gives, like: with 4711 only lease, limit", s)
 	}
 	if len(w) == 6 && w[2] == "at" && (w[4] == "after" || w[4] == "from") {
-		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1]), draw: uint32(draw), cued: cued}
+		c := choice{verb: position(f.plan.verbs, w[0]), key: numberAfter("k", w[1]), draw: uint32(draw), cued: cued, role: asked}
 		server := numberAfter("n", w[3])
 		pause, err := time.ParseDuration(w[5])
 		if c.server = sim.ProcID(server); err == nil && pause >= 0 && c.verb >= 0 && c.key >= 0 && server >= 1 && server < int(stage.ClientBase) {

@@ -85,6 +85,9 @@ func (c *client) instruct() reply {
 	if c.beginAt > w.now() {
 		return reply{Wait: min(time.Duration(c.beginAt-w.now()), c.sleepLimit())}
 	}
+	if c.next.role != anyRole && !c.chooseByRole() {
+		return reply{Wait: w.timeBetweenLooks()}
+	}
 	return reply{Op: c.begin(), Timeout: w.config.Timeout, Positions: w.positionsFor(c.next)}
 }
 
@@ -92,7 +95,7 @@ func (c *client) instruct() reply {
 func (c *client) plan() {
 	w := c.workload
 	c.planned, c.probing, c.beginAt = true, false, w.now()
-	c.next.cued = false
+	c.next.cued, c.next.role = false, anyRole
 	if c.failures > 0 {
 		c.beginAt = w.now().Add(c.pauseAfterError())
 	}
@@ -254,6 +257,7 @@ func (c *client) complete(m *message) {
 	o.ended, o.reason, c.current, c.failures = w.now(), m.Text, nil, 0
 	o.faultsAtEnd, w.answerAt = w.faults(), w.now()
 	w.noteOnce(o)
+	w.noteVolley(o)
 	w.counts.operations.Completed++
 	w.noteRecent(c.next)
 	w.judgeProgress(o, len(m.Options) == 0)

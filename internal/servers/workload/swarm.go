@@ -194,6 +194,9 @@ func (c *client) draw(words *sim.Words) sim.Value {
 	}
 	chosen.draw = w.narrowed(chosen)
 	chosen.server = c.avoidDown(words, chosen.server)
+	if w.config.Beat > 0 && c.kind.pause == 0 {
+		return c.drawInVolley(words, chosen)
+	}
 	turn := Turn{At: sim.Never}
 	if w.config.NextTurn != nil {
 		turn = w.config.NextTurn()

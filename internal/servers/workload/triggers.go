@@ -43,7 +43,11 @@ func (c *client) sleepLimit() time.Duration {
 	if !c.next.cued || c.workload.final {
 		return longestSleep
 	}
-	return min(max(c.workload.config.Settling/looksForCue, time.Millisecond), longestSleep)
+	return c.workload.timeBetweenLooks()
+}
+
+func (w *Workload) timeBetweenLooks() time.Duration {
+	return min(max(w.config.Settling/looksForCue, time.Millisecond), longestSleep)
 }
 
 // endPauseAtCue lets a cued operation begin now if its server has shown a cue during its pause.

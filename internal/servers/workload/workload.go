@@ -46,6 +46,10 @@ type Config struct {
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
 	// Thinning multiplies the drawn pauses of the clients whose table has no pause; 0 is 1.
 	Thinning int64
+	// Beat is the time between two volleys of these clients. With 0, each has its own pace.
+	Beat time.Duration
+	// Leaders is needed with Beat, and for operations at the leader.
+	Leaders func() Leaders
 	// Wide gives the run most operations, with like weights.
 	Wide bool
 	// Settling is the time for which a cue draws clients to its server. Only with Triggers does the noise draw cued operations.
@@ -116,6 +120,7 @@ type Workload struct {
 
 	trial    trialRun
 	forming  forming
+	readAt   map[int]int // with Config.Beat: Leaders.Changes at the last read of each key
 	once     []onceKey
 	answerAt sim.Time // the last one
 

@@ -26,7 +26,8 @@ func (w *Workload) planOnceKeys() {
 	if c.Keys == 1 && w.plan.weak() && general && c.Progress == nil && words.Below(oneKeyOdds) == 0 {
 		count = 1
 	}
-	if !w.plan.WritesValues() || c.Control {
+	keysRest := c.Beat > 0 && !w.plan.weak()
+	if !w.plan.WritesValues() || c.Control || keysRest {
 		count = 0
 	}
 	w.once = make([]onceKey, count)

@@ -24,6 +24,9 @@ const (
 	packetUnreachable // no socket has the port to which a datagram went
 )
 
+// HasData reports whether a label is that of a TCP segment with data, or of its retransmission.
+func HasData(l network.Label) bool { return l.Kind == packetData || l.Kind == packetResent }
+
 // Kinds returns the names of the kinds of packets.
 func Kinds() []string {
 	return []string{"connect", "accept", "data", "ack", "close", "reset", "resent", "probe", "datagram", "unreachable"}

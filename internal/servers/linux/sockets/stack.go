@@ -21,7 +21,7 @@ type Config struct {
 	// Timer is the kind of the events with which the stack wakes itself. The machine passes them to Wake.
 	Timer uint8
 	// Sent is called at the end of each write to another machine. It may end the process. It may be nil.
-	Sent func()
+	Sent func(to sim.ProcID)
 	// Label may be nil. It names packets in another way than the package comment says. kind is a position in Kinds.
 	// number is that of the dial among all dials of its machine, from 1, or the port to which a datagram goes.
 	Label func(kind uint8, number uint64) network.Label
@@ -233,7 +233,7 @@ func (s *Stack) settle() {
 func (s *Stack) wrote(to sim.ProcID) {
 	s.settle()
 	if to != s.config.Proc && s.config.Sent != nil {
-		s.config.Sent()
+		s.config.Sent(to)
 	}
 }
 

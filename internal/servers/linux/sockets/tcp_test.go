@@ -261,7 +261,7 @@ func TestOneTimeoutMendsTheLossOfManySegments(t *testing.T) {
 func TestSentMayCutThePower(t *testing.T) {
 	w := calm(t)
 	client, server := w.connect()
-	w.n1.config.Sent = func() {
+	w.n1.config.Sent = func(sim.ProcID) {
 		w.n1.PowerLost()
 		client.Close()
 	}
