@@ -4,7 +4,6 @@ package cluster
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -13,7 +12,6 @@ import (
 	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
-	"raftsim/sim"
 )
 
 // twoFiles returns a cluster of testdata/twofiles that permits one kind of crash.
@@ -70,8 +68,7 @@ func runSweep(t *testing.T, s *System, runs uint64) (failed []*scenarios.Case, s
 		if v, _ := res.Primary(); !strings.Contains(v.Detail, "the members are lost") {
 			t.Fatalf("seed %d: %v", seed, v)
 		}
-		isVersion := func(d sim.Disturbance) bool { return d.Key.Purpose() == purposeNamed("search") }
-		recorded := c.Explicit(slices.DeleteFunc(res.Recorded, isVersion))
+		recorded := c.Explicit(res.Recorded)
 		again, err := runner.Run(recorded, scenarios.RunOptions{})
 		if err != nil || again.Digest != res.Digest {
 			t.Fatalf("seed %d: the recorded case gives another run; error: %v", seed, err)

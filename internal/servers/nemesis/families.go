@@ -41,7 +41,6 @@ const (
 	purposeSweep
 	purposeDrawnClock
 	purposeSearch
-	purposeByFile
 )
 
 // Package faults has the numbers from 112 on.

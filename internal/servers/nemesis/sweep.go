@@ -6,7 +6,6 @@ package nemesis
 
 import (
 	"raftsim/faults"
-	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
 
@@ -25,10 +24,6 @@ func sweepOf(version int64) Profile {
 		p.needsOne = []string{"power"}
 	}
 	return p
-}
-
-func (n *Nemesis) sweepsByFile() bool {
-	return n.focus == FocusDisk && n.draw.Version >= 2 && !n.draw.Lone && !native.IsRuntime1(n.config.Runtime)
 }
 
 // Healthy replicas repair what one server loses. So some runs have the fewest servers that the file permits, and in

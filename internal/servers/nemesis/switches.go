@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
 
@@ -81,7 +82,7 @@ func (n *Nemesis) ReadSwitches() Switches {
 	s.Inspections = n.file.Inspector() != nil && s.ask(purposeInspections)
 	s.LaterPOSIX = n.file.LaterPOSIX && s.ask(purposeLaterPOSIX)
 	s.DrawnClock = s.ask(purposeDrawnClock)
-	s.ByFile = s.ask(purposeByFile)
+	s.ByFile = s.Sweep && s.Version >= 2 && !native.IsRuntime1(n.config.Runtime)
 	n.crashPoints.byFile = s.ByFile
 	s.Control = s.ask(purposeControl)
 
@@ -151,7 +152,6 @@ func switchSpecs() []sim.Spec {
 		flag(purposeTriggers, "triggers", sim.ClassTiming, "the seed draws operations at rare events"),
 		flag(purposeWide, "wide", sim.ClassTiming, "the seed draws most operations"),
 		flag(purposeSweep, "sweep", sim.ClassTiming, "the seed aims at calls of the disk"),
-		flag(purposeByFile, "by-file", sim.ClassSetting, "each kind of file has its own crash points"),
 		flag(purposeLaterPOSIX, "later-posix", sim.ClassSetting, "the disks have the model posix after the start"),
 		flag(purposeNoPlaces, "no-places", sim.ClassTiming, "the servers do not report their places"),
 		flag(purposeFormed, "formed", sim.ClassTiming, "the faults wait until the cluster has formed"),
