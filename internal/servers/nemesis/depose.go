@@ -154,7 +154,7 @@ func deposeWords(_ *sim.Vocabulary, d sim.Disturbance) string {
 	case a.has(atResponse):
 		when = "just after it has acknowledged a write"
 	}
-	return fmt.Sprintf("the leader will be deposed %s (%s)", when, strings.Join((a&^endings).names(), ", "))
+	return fmt.Sprintf("the plan for this leader: depose it %s (%s)", when, strings.Join((a&^endings).names(), ", "))
 }
 
 // deposeFormat is "at 1.2s for 300ms at-response cut reboot-others". It implements sim.ValueFormat.
