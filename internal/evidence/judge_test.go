@@ -48,6 +48,8 @@ func TestJudge(t *testing.T) {
 		{name: "one kind cannot strike", runs: 1, change: func(c *Counts) { c.Unable.Add("rot (why)", 1) }, thin: "cannot-strike"},
 		{name: "--set lets it strike", runs: 1, change: func(c *Counts) { c.Unable.Add("kill (why)", 1) }},
 		{name: "upgrade to the same program", runs: 1, change: func(c *Counts) { c.SameBuilds = "help" }, missing: "no-upgrade"},
+		{name: "no run upgrades", runs: enoughRuns, change: func(c *Counts) { c.WithUpgrade = 1 }, missing: "no-upgrade"},
+		{name: "runs upgrade", runs: enoughRuns, change: func(c *Counts) { c.WithUpgrade, c.Upgraded = 1, 1 }},
 		{name: "no answer", runs: 1, change: func(c *Counts) { c.Answered = nil }, missing: "no-answer"},
 		{name: "nothing read back", runs: enoughRuns, change: func(c *Counts) { c.ReadBack = 0 }, missing: "no-read-back"},
 		{name: "a model without values", runs: 20, change: func(c *Counts) { c.Writes, c.ReadBack = 0, 0 }},

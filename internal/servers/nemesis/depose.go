@@ -49,6 +49,7 @@ const (
 	rebootOthers
 	cutVoter
 	keepCut
+	slowClock
 	resetClients
 	cutCandidate
 
@@ -72,6 +73,7 @@ type actionRow struct {
 	name     string
 	phase    phase
 	purpose  sim.Purpose
+	n        int64 // of its value
 	whom     func(*terms) faults.Side
 	after    int64
 	from, to int64 // the range of the length
@@ -79,6 +81,9 @@ type actionRow struct {
 
 // longestCut is in tenths of a timeout. The next election mostly ends a cut earlier.
 const longestCut = 80
+
+// tenthOfRate keeps a leader that is cut off from stepping down, as it would after a timeout without responses.
+const tenthOfRate = -faults.PerMillion * 9 / 10
 
 func actionRows() []actionRow {
 	const stall, kill, power = faults.PurposeStall, faults.PurposeCrashAt, faults.PurposePowerAt
@@ -113,6 +118,7 @@ func actionRows() []actionRow {
 		{name: "reboot-others", phase: termEnd, purpose: power, whom: followers, to: 2},
 		cut("cut-voter", termEnd, voter),
 		cut("keep-cut", termEnd, cutOff),
+		{name: "slow-clock", phase: termEnd, purpose: faults.PurposeClockRate, n: tenthOfRate, whom: leader, from: 30, to: 50},
 		{name: "reset-clients", phase: termEnd, purpose: PurposeReset, whom: leader, after: 7},
 		cut("cut-candidate", never, nil), // see terms.lookForVote
 	}

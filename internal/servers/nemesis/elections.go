@@ -79,7 +79,7 @@ func (c termChooser) choose() (a actions, length int64) {
 	}
 	switch tenth := c.words.Below(10); {
 	case last.has(resetClients): // it commits less than its predecessor has appended
-		a = atResponse | c.start() | c.endAfterResponse()
+		a = atResponse | c.onceIn(2, secondEvent) | c.start() | c.endAfterResponse()
 	case last == 0, tenth >= repairTenths+atOnceTenths:
 		a, length = c.work()
 	case tenth < repairTenths:
@@ -148,7 +148,7 @@ func (c termChooser) end() actions {
 	if c.words.Below(8) == 0 {
 		return c.stop()
 	}
-	return cutLeader | c.onceIn(4, resetClients)
+	return cutLeader | c.onceIn(4, resetClients|slowClock) | c.onceIn(4, slowClock)
 }
 
 // stop lets the last packets of the leader arrive.

@@ -180,7 +180,7 @@ func TestSeedsDrawEachProfileAndFamily(t *testing.T) {
 	for seed := range uint64(500) {
 		d := Of(f, seed, WayOf(f, seed))
 		profiles, families = append(profiles, d.Name), append(families, d.Families...)
-		if d.Wide && d.Servers > 3 {
+		if d.Focus == FocusElections && d.Servers < 3 || d.Focus != FocusElections && d.Wide && d.Servers > 3 {
 			t.Errorf("the wide seed %d has %d servers", seed, d.Servers)
 		}
 	}
@@ -192,5 +192,30 @@ func TestSeedsDrawEachProfileAndFamily(t *testing.T) {
 	}
 	if got, want := distinct(profiles), "dense elections leader log majorities places plain requests sweep"; got != want {
 		t.Errorf("seeds draw the profiles %s, want %s", got, want)
+	}
+}
+
+func TestLogLinesDoNotChangeTheFaults(t *testing.T) {
+	f := fileWith(t, "")
+	for seed := range uint64(40) {
+		quiet, talkative := runOf(t, f, MixedCase(f, seed)).play(0), runOf(t, f, MixedCase(f, seed)).play(100)
+		if !slices.Equal(quiet, talkative) {
+			t.Errorf("seed %d has %d faults, and with log lines %d", seed, len(quiet), len(talkative))
+		}
+	}
+}
+
+func TestEachHundredSeedsHaveEachFamily(t *testing.T) {
+	f := fileWith(t, "")
+	for first := uint64(0); first < 3000; first += 100 {
+		runs := map[string]int{}
+		for seed := first; seed < first+100; seed++ {
+			for _, name := range Of(f, seed, WayOf(f, seed)).Families {
+				runs[name]++
+			}
+		}
+		if slices.ContainsFunc(FaultNames(), func(name string) bool { return runs[name] < 2 }) || runs["upgrade"] < 75 {
+			t.Errorf("the seeds from %d on have %v", first, runs)
+		}
 	}
 }

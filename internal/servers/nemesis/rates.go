@@ -8,9 +8,11 @@ import (
 	"raftsim/sim"
 )
 
-// inTurn has the families that no profile aims. Consecutive seeds take them in turn, so that a short campaign has each.
+// inTurn has the families that few runs would have. Consecutive seeds take them in turn, so that a short campaign has each.
 // The length is a prime number, so that each shard has them too.
-var inTurn = [13]string{"messages", "reset", "clock", "suspend", "slow-disk", "full-disk", "failed-sync", "read-error", "rot"}
+var inTurn = [13]string{
+	"messages", "reset", "clock", "suspend", "slow-disk", "full-disk", "failed-sync", "read-error", "rot", "sigterm", "pause",
+}
 
 // chooses reports whether the run has a family. If the file permits few families, each is in more runs.
 func (d *Draw) chooses(f Family) bool {

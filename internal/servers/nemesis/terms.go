@@ -186,7 +186,7 @@ func (t *terms) inject(row actionRow, side faults.Side) {
 	wait := time.Duration(t.tenths(row.after))
 	left := t.Window() - time.Duration(t.cluster.Now()) - wait
 	length := t.current.words.Between(int64(t.tenths(row.from)), int64(t.tenths(row.to)))
-	v := sim.Value{For: max(min(length, int64(left)), 1)}
+	v := sim.Value{N: row.n, For: max(min(length, int64(left)), 1)}
 	add := func(server sim.ProcID) {
 		t.slot++
 		key := sim.MakeKey(row.purpose, sim.Subject{A: server, Ordinal: firstTermSlot + t.slot})

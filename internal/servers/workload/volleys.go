@@ -77,7 +77,7 @@ func (c *client) drawInVolley(words *sim.Words, chosen choice) sim.Value {
 			at = int64(w.now()) + 1
 		}
 	case words.Below(16) == 0: // at any server
-	case reads && words.Below(6) == 0:
+	case reads && words.Below(4) == 0:
 		chosen.role, chosen.key = roleFormerLeader, busyKey
 	case reads:
 		chosen.role = roleLeader
