@@ -63,6 +63,8 @@ type served interface {
 type narrowed interface {
 	// Draws returns store.Build.Draws.
 	Draws() string
+	// SearchVersion returns store.Build.Search.
+	SearchVersion() int
 }
 
 // scoped is a protocol whose file or flags limit what its runs can show.
@@ -125,7 +127,7 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 			withoutClients = append(withoutClients, cluster.Servers())
 		}
 		if cluster, ok := s.Protocol.(narrowed); ok {
-			b.Draws = cluster.Draws()
+			b.Draws, b.Search = cluster.Draws(), cluster.SearchVersion()
 		}
 	}
 	if len(files) > 0 && runtime.GOARCH != store.PlainArchitecture {

@@ -49,6 +49,8 @@ type Build struct {
 	Servers string `json:"servers,omitempty"`
 	// Draws has the flags that change which faults and operations the seeds of real servers draw.
 	Draws string `json:"draws,omitempty"`
+	// Search is the version of the search of real servers. Older plans have 0.
+	Search int `json:"search,omitempty"`
 	// Runtime is the runtime in the hashes of real servers and Go tests. Older plans have 0, which is runtime 1.
 	Runtime int `json:"runtime,omitempty"`
 	// Architecture is that of real servers and Go tests, unless it is amd64. The same source has another hash and other runs there.

@@ -1,6 +1,9 @@
 package store
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 func TestACarriedCaseTakesThePlaceOfItsOriginal(t *testing.T) {
 	s := newStore(t)
@@ -29,4 +32,16 @@ func TestACarriedCaseTakesThePlaceOfItsOriginal(t *testing.T) {
 	must(t, s.AddCase(renamed, []byte("renamed"), nil))
 	cases, _ = s.Cases("next")
 	same(t, "cases to replay with a new identity", []Case{*renamed}, cases)
+}
+
+func TestAnotherSearchNeedsMoreCleanRuns(t *testing.T) {
+	for search, want := range map[int]string{0: "fixed 100/46", 2: fmt.Sprint(NotSeen, " 100/138")} {
+		s := newStore(t)
+		must(t, s.Save(checkpoint(1, 1, 1, 100).show(bugA, "calm", 10, "")))
+		clean := checkpoint(2, 1, 1, 100)
+		clean.Plan.Build.Search = search
+		must(t, s.Save(clean))
+		f := finding(t, history(t, s), bugA)
+		same(t, fmt.Sprint("search ", search), want, fmt.Sprintf("%s %d/%d", f.State, f.Clean, f.Needed))
+	}
 }

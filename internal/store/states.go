@@ -61,6 +61,8 @@ type track struct {
 	tests       map[string][]string // by scenario: those that must pass in a clean run
 	inRuntime1  bool                // the last builds with runtime 1 have the bug, and none with a newer one has tested it yet
 	olderSearch bool                // its rate is from runs of runtime 1, and the store has gone on to a newer one
+	search      int                 // Build.Search of the first runs of its rate
+	otherSearch bool                // clean runs have had another one
 	replayed    bool                // a stored case has shown it, and no replay says otherwise yet
 	lacksTests  string              // the Detail of a case with Replay.LacksTests, in the last night that has replayed one
 	renamed     bool                // its identity is a former one, and other tracks have its findings
@@ -229,6 +231,7 @@ func (t *track) see(c *contents, sights []sight, tonight *FindingNight) {
 	}
 	if t.State != Known {
 		t.hits, t.runs, t.since = map[place]uint64{}, map[place]uint64{}, map[place]uint64{}
+		t.search, t.otherSearch = best.build.Search, false
 	}
 	if !best.replay || t.State == New {
 		t.Scenario, t.Seed, t.Set, t.Detail = best.Scenario, best.Seed, best.set, best.Detail
@@ -308,6 +311,7 @@ func (t *track) miss(c *contents) {
 			continue
 		}
 		other, t.UpgradedIn = p.Build, ""
+		t.otherSearch = t.otherSearch || p.Build.Search != t.search
 		p.addRuns(t.since)
 		first, _, _ := strings.Cut(p.Seeds, "-")
 		for scenario := range p.Tally.Scenarios {
@@ -396,6 +400,9 @@ func (t *track) measure(batches map[batch]uint64) {
 	}
 	if t.olderSearch { // the seeds of runtime 2 can show a bug half as often, above all with many servers
 		perHit *= 2
+	}
+	if t.otherSearch { // version 2 gives some faults to a third of the runs that version 1 gave to all
+		perHit *= 3
 	}
 	t.Needed = uint64(min(math.Ceil(confidence*perHit*(1-1e-12)), 1<<63)) // a rounding error must not ask for one more run
 }

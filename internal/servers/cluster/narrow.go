@@ -21,6 +21,9 @@ func (s *System) Draws() string {
 	return strings.Join(flags, " ")
 }
 
+// SearchVersion returns the version of the search with which the seeds draw.
+func (*System) SearchVersion() int { return nemesis.NewestVersion }
+
 // FlagsLike returns the flags that permit only the kinds of faults and operations that a case lists. The faults may be aimed.
 func (s *System) FlagsLike(c *scenarios.Case) []string {
 	purposes := []sim.Purpose{nemesis.PurposeAimed}
