@@ -34,7 +34,9 @@ func (s *Shard) findMoved(r *Replayed, file *scenarios.SeedFile, replayed *campa
 	if shrink.Reseeds(s.config.Catalogue, r.Scenario) {
 		found = s.recheck(r, file, replayed)
 	} else if len(file.Case.Overrides) > 0 && !r.Stored.IsFurther() {
-		found = campaign.Nearby(s.ctx, s.searchFor(r), s.config.Hang)
+		var err error
+		found, err = campaign.SearchNearby(s.ctx, s.searchFor(r), s.config.Hang)
+		s.omit(PartSimilar, r.Identity, err)
 	}
 	if found == nil {
 		return false

@@ -3,6 +3,7 @@ package campaign
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math"
 	"path/filepath"
 	"strings"
@@ -221,13 +222,22 @@ func writeBeside(cat *scenarios.Catalogue, found []*shrink.Result, file string, 
 // Nearby is shrink.Nearby for code that may hang or panic. It returns nil if it has found no case within
 // the time of hang (0: no limit).
 func Nearby(ctx context.Context, c shrink.Config, hang time.Duration) *shrink.Result {
+	found, _ := SearchNearby(ctx, c, hang)
+	return found
+}
+
+// SearchNearby is Nearby, with the error of a search that has failed. Finding no case is not an error.
+func SearchNearby(ctx context.Context, c shrink.Config, hang time.Duration) (*shrink.Result, error) {
 	ctx, cancel := withLimit(ctx, hang)
 	defer cancel()
-	found, _ := search(ctx, c, hang, func(c shrink.Config) (*shrink.Result, error) { return shrink.Nearby(ctx, c) })
-	if len(found) == 0 {
-		return nil
+	found, err := search(ctx, c, hang, func(c shrink.Config) (*shrink.Result, error) { return shrink.Nearby(ctx, c) })
+	switch {
+	case len(found) > 0:
+		return found[len(found)-1], nil
+	case errors.Is(err, shrink.ErrPasses):
+		return nil, nil
 	}
-	return found[len(found)-1]
+	return nil, err
 }
 
 // search runs a search of package shrink for code that may hang or panic: it makes other runs than the
