@@ -80,6 +80,7 @@ func (n *node) noteLeader(l *life, line []byte, whole bool) {
 	}
 	isNewLeader := w.Leader() != n.Proc
 	changesRole := isNewLeader || !l.leads
+	winners := w.elections.logged
 	if election.HasTerm {
 		n.noteTerm(election, changesRole)
 	} else if changesRole {
@@ -89,7 +90,9 @@ func (n *node) noteLeader(l *life, line []byte, whole bool) {
 		w.stage.Exempt(checker.ExemptUnknownTerm)
 	}
 	l.leads = true
-	w.queue(w.nemesis.Leads(n.Proc))
+	if changesRole || w.elections.logged > winners { // a server may repeat its line
+		w.queue(w.nemesis.Leads(n.Proc))
+	}
 	if isNewLeader {
 		w.countLeader(n.Proc)
 		w.led()

@@ -41,6 +41,9 @@ func (w *world) evidence() evidence.Counts {
 		w.system.addUntestable(&c)
 	} else {
 		c.Disturbed, c.UnreadEnds = evidence.One(w.faultsSoFar() > 0), w.workload.UnreadEnds()
+		if w.nemesis.HasIdlePlan() {
+			c.Unfelt.Add("depose", 1)
+		}
 	}
 	if c.WithFaults > 0 && w.system.Permits(nemesis.PurposeUpgrade) {
 		c.WithUpgrade, c.Upgraded = 1, evidence.One(w.counts.startedUpgrade)

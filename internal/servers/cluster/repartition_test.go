@@ -41,3 +41,12 @@ func TestOperationWaitsForALeader(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanThatDeposesNoLeaderIsNoEvidence(t *testing.T) {
+	s := systemOf(t, "", "#server", "leads = { log = 'serves' }")
+	for plan, want := range map[string]uint64{"0s at-once restart": 0, "1h at-once restart": 1, "0s at-once keep-cut": 1} {
+		if got := play(t, s, "depose #1 = at 200ms for "+plan).Evidence.Unfelt.Of("depose"); got != want {
+			t.Errorf("%s: %d plans without an effect, want %d", plan, got, want)
+		}
+	}
+}

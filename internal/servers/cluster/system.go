@@ -220,7 +220,7 @@ func ownRules() []checker.Rule {
 }
 
 const epochs = "In a packet of TCP, EPOCH names the connection: t1007000 is dial 1 to port 7000, and t1107000 is its way back. In a datagram it is the port. " +
-	"In crash, power, term, schedule and new-id it is the number of the start of this process, from 1. In op it is the number of the operation, from 0. " +
+	"In crash, power, term and schedule it is the number of the start of this process, from 1. In op it is the number of the operation, from 0. " +
 	"In torn, names and landed it is the number of the power loss of this server, from 1. In early-size and early-pages it is the number of the file, from 1."
 
 // ownOptions returns the options whose usual text or default is that of raftsim's own Raft.

@@ -181,23 +181,23 @@ func (f deposeFormat) Parse(text string) (sim.Value, error) {
 	if text == "calm" {
 		return sim.Value{}, nil
 	}
-	wrong := func() (sim.Value, error) {
-		return sim.Value{}, fmt.Errorf("value %q: must be %s; or calm", text, f.Form())
+	wrong := func(mistake string) (sim.Value, error) {
+		return sim.Value{}, fmt.Errorf("value %q: %s: it must be %s; or calm", text, mistake, f.Form())
 	}
 	words := strings.Fields(text)
 	if len(words) < 6 || words[0] != "at" || words[2] != "for" {
-		return wrong()
+		return wrong("it lacks a time, a length, an event or a fault")
 	}
 	at, wrongTime := time.ParseDuration(words[1])
 	length, wrongLength := time.ParseDuration(words[3])
 	if cmp.Or(wrongTime, wrongLength) != nil || min(at, length) < 0 {
-		return wrong()
+		return wrong("its times must be like 1.2s, and not negative")
 	}
 	var a actions
 	for i, word := range words[4:] {
 		row := slices.Index((^actions(0)).names(), word)
 		if row < 0 || endings.has(1<<row) != (i == 0) {
-			return wrong()
+			return wrong(fmt.Sprintf("%q does not fit there", word))
 		}
 		a |= 1 << row
 	}

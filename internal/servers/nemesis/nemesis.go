@@ -63,7 +63,7 @@ func New(f *clusterfile.File, c runs.Config, fates *sim.Fates, cluster Cluster) 
 		n.focus = n.draw.Focus
 		n.plans = c.Noisy && n.draw.Formed
 	}
-	n.terms.Nemesis = n
+	n.terms = terms{Nemesis: n, idle: map[sim.Key]bool{}}
 	return n
 }
 

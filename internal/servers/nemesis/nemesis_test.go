@@ -165,7 +165,7 @@ func TestRecordedCaseKeepsItsSwitches(t *testing.T) {
 }
 
 func TestNewerSearchIsRefused(t *testing.T) {
-	for version, known := range map[int64]bool{NewestVersion: true, NewestVersion + 1: false} {
+	for version, known := range map[int64]bool{NewestVersion: true, NewestVersion + 1: false, -1: false} {
 		if err := checkVersion(sim.Disturbance{Key: keyOf(purposeSearch), Value: sim.Value{N: version}}); (err == nil) != known {
 			t.Errorf("version %d: %v", version, err)
 		}

@@ -132,8 +132,8 @@ func valueIn(lines []sim.Disturbance, p sim.Purpose) sim.Value {
 
 // checkVersion returns an error if a line names a version of the search that this program lacks.
 func checkVersion(d sim.Disturbance) error {
-	if d.Key.Purpose() == purposeSearch && d.Value.N > NewestVersion {
-		return fmt.Errorf("the version of the search must be at most %d: use the newer simrun that wrote this case", NewestVersion)
+	if d.Key.Purpose() == purposeSearch && (d.Value.N < 0 || d.Value.N > NewestVersion) {
+		return fmt.Errorf("the version of the search must be 1 to %d; a higher one needs a newer simrun", NewestVersion)
 	}
 	return nil
 }

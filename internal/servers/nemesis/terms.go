@@ -16,6 +16,7 @@ type terms struct {
 	*Nemesis
 	waiting []sim.Disturbance // by number
 	current term
+	idle    map[sim.Key]bool  // the lines that have not deposed a leader so far
 	slot    uint32            // of the last timed fault
 	faults  []sim.Disturbance // of the current event
 
@@ -51,14 +52,30 @@ type candidacy struct {
 // firstTermSlot is the first ordinal of the timed faults that these lines become. No line of a drawn case has such a one.
 const firstTermSlot = 100 * faults.AimedOrdinal
 
+// afterLine lets a record have a line before its faults.
+const afterLine = 2 * time.Nanosecond
+
 // patience is the tenths of a timeout for which a line waits for its event.
 const patience = 20
 
 // add asks the fates about a line.
 func (t *terms) add(key sim.Key) {
-	t.waiting = appendFault(t.waiting, key, t.ask(key))
-	sim.SortDisturbances(t.waiting)
+	if v := t.ask(key); !v.Calm() {
+		t.waiting = append(t.waiting, sim.Disturbance{Key: key, Value: v})
+		sim.SortDisturbances(t.waiting)
+		t.idle[key] = true
+		t.tellEffect(key)
+	}
 }
+
+func (t *terms) tellEffect(line sim.Key) {
+	if listener := t.fates.EffectListener(); listener != nil {
+		listener.TookEffect(line, !t.idle[line])
+	}
+}
+
+// HasIdlePlan reports whether a line "depose" has injected no fault at the end of its term.
+func (n *Nemesis) HasIdlePlan() bool { return len(n.terms.idle) > 0 }
 
 // elected takes an election.
 func (t *terms) elected() []sim.Disturbance {
@@ -183,22 +200,30 @@ func (t *terms) act(p phase) {
 }
 
 func (t *terms) inject(row actionRow, side faults.Side) {
-	wait := time.Duration(t.tenths(row.after))
+	wait := max(time.Duration(t.tenths(row.after)), afterLine)
 	left := t.Window() - time.Duration(t.cluster.Now()) - wait
 	length := t.current.words.Between(int64(t.tenths(row.from)), int64(t.tenths(row.to)))
-	v := sim.Value{N: row.n, For: max(min(length, int64(left)), 1)}
+	if side == 0 || left <= 0 {
+		return
+	}
+	if row.phase == termEnd {
+		line := sim.MakeKey(PurposeDepose, sim.Subject{Ordinal: t.current.number})
+		delete(t.idle, line)
+		t.tellEffect(line)
+	}
+	v := sim.Value{N: row.n, At: int64(t.cluster.Now().Add(wait)), For: max(min(length, int64(left)), 1)}
 	add := func(server sim.ProcID) {
 		t.slot++
 		key := sim.MakeKey(row.purpose, sim.Subject{A: server, Ordinal: firstTermSlot + t.slot})
-		t.faults = append(t.faults, t.after(wait, sim.Disturbance{Key: key, Value: v})...)
+		t.faults = append(t.faults, sim.Disturbance{Key: key, Value: v})
 	}
-	if row.purpose == PurposeRepartition && side != 0 {
+	if row.purpose == PurposeRepartition {
 		v.N = int64(t.minorityWith(side))
 		add(0)
 		return
 	}
 	if row.purpose == PurposeReset {
-		v = sim.Value{N: ResetClients}
+		v.N, v.For = ResetClients, 0
 	}
 	for _, server := range t.servers {
 		if side.Has(server) {
