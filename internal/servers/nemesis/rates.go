@@ -127,8 +127,13 @@ func (d *Draw) setRot(o *scenarios.Options) {
 
 // anyRate returns 1/16, 1/32 ... or 1/1024. One server makes ten syncs in a run, and another one thousands.
 func (d *Draw) anyRate(name string) sim.Ratio {
-	return sim.Ratio{Num: 1, Den: 1 << d.between(name+".rate", 4, 10)}
+	return sim.Ratio{Num: 1, Den: 1 << d.between(name+".rate", 4, mostHalvings)}
 }
+
+const mostHalvings = 10
+
+// isUsualRate is false for a rate that the user has set below those of anyRate.
+func isUsualRate(r sim.Ratio) bool { return !r.Zero() && r.Den/r.Num <= 1<<mostHalvings }
 
 // Always returns slots with which that many subjects have one fault together on average, at the intensity 1.
 func (d *Draw) Always(subjects int) faults.Slots {

@@ -52,11 +52,11 @@ func (n *Nemesis) spoilSync() {
 	}
 	n.sure.spoilAt = 0
 	words := sim.KnobWords(n.config.Seed, "spoilt sync.value")
-	if !n.config.Fails.Zero() {
+	if isUsualRate(n.config.Fails) {
 		n.next.fails = disk.DrawSyncFails(&words)
 	}
-	if full := n.config.MachineNoise(disk.NoSpace); full.Draw != nil {
-		n.next.full = sim.Value{For: full.Draw(&words).For}
+	if isUsualRate(n.config.Full.Chance) {
+		n.next.full = sim.Value{For: n.config.MachineNoise(disk.NoSpace).Draw(&words).For}
 	}
 }
 
