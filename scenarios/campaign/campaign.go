@@ -195,6 +195,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 	}
 	t := &team{config: c, cores: cores, total: total, least: c.least(), turns: c.round(), begun: time.Now(), results: make(chan result, 4*c.Workers)}
 	t.today = t.begun
+	t.interrupted = ctx.Err
 	ctx, t.cancel = context.WithCancel(ctx)
 	defer t.cancel()
 	collector := newCollector(ctx, t)
@@ -293,6 +294,8 @@ type team struct {
 	stop     atomic.Bool
 	cut      atomic.Bool // a worker left because ctx was cancelled
 	cancel   context.CancelFunc
+	// interrupted is Err of the caller's context. A system can see its end before the context of the workers does.
+	interrupted func() error
 
 	// A resumed campaign has used time before, and its first start decides which known entries have expired.
 	before    time.Duration

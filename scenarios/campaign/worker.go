@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -100,7 +101,7 @@ func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint6
 		w.since.Store(int64(w.team.awake.at(time.Now())))
 		return runner.Run(made, o)
 	})
-	dropped := ctx.Err() != nil && w.late.Load() != index+1
+	dropped := cmp.Or(ctx.Err(), w.team.interrupted()) != nil && w.late.Load() != index+1
 	if stopped, ok := errors.AsType[*sim.StoppedError](err); ok && !dropped {
 		err = hangOf(stopped, c.Hang)
 	}
