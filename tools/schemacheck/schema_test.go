@@ -48,7 +48,7 @@ func TestClusterFilesOfTheRepositoryAreValid(t *testing.T) {
 			return nil
 		}
 		found++
-		text = strings.Replace(text, "%q%s", `"./cmd/node"`, 1) // as init cluster does
+		text = strings.NewReplacer("%q%s", `"./cmd/node"`, "\n%s\n", "\nleads = { log = 'leads' }\n").Replace(text) // as init cluster does
 		if err := schema.Validate(asJSON(text)); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
