@@ -59,6 +59,8 @@ type Subject struct {
 	// Unused says how to test another subject, which the user may have meant.
 	Unused string
 	Setup  Setup // may be nil
+	// NoSeedFiles keeps a campaign from writing the seed files of its findings.
+	NoSeedFiles bool
 	// Reporter replaces the text of a campaign. It may be nil.
 	Reporter Reporter
 }

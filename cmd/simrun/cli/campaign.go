@@ -315,6 +315,9 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 		Catalogue: a.cat, Scenarios: names, Seeds: seeds, Shard: shard, Time: f.time, Workers: f.workers, Set: f.set, Hang: f.hang,
 		StopAt: f.stopAt, KeepRuns: listedRuns, Known: known, Out: f.out, Hints: a.hints, Shrink: f.shrink, ShrinkRuns: f.shrinkRuns,
 	}
+	if a.subject.NoSeedFiles {
+		f.config.Out = ""
+	}
 	return nil
 }
 

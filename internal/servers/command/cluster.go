@@ -62,7 +62,7 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 		name += " with " + strings.Join(flags, " ")
 	}
 	setup := clusterSetup{system: c.system, covered: s.cover.profile != ""}
-	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: name, Setup: setup}, nil
+	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: name, Setup: setup, NoSeedFiles: s.noSeedFiles}, nil
 }
 
 func (s *source) load(path string, m remembered) (c *openedCluster, err error) {

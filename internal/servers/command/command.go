@@ -30,12 +30,23 @@ type WebAssembly struct {
 
 // Main runs the command line args, and returns the exit code. wasm may be nil.
 func Main(wasm *WebAssembly, args []string, stdout, stderr io.Writer) int {
+	return newSource(wasm).main(args, stdout, stderr)
+}
+
+// MainWithoutSeedFiles is Main for tests that read only the verdicts of many short campaigns. A seed file costs seven further runs.
+func MainWithoutSeedFiles(args []string, stdout, stderr io.Writer) int {
+	s := newSource(nil)
+	s.noSeedFiles = true
+	return s.main(args, stdout, stderr)
+}
+
+func (s *source) main(args []string, stdout, stderr io.Writer) int {
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		fmt.Fprintln(stderr, "simrun:", err)
 		return cli.ExitInternal
 	}
-	return cli.MainOf(cat, cli.Options{Source: newSource(wasm)}, args, stdout, stderr)
+	return cli.MainOf(cat, cli.Options{Source: s}, args, stdout, stderr)
 }
 
 // source implements subject.Source for one command.
@@ -46,6 +57,8 @@ type source struct {
 	compiled []*cluster.System
 	tests    map[string]*gotest.System // compiled for seed files, by their flags
 	built    *subject.Subject          // the WebAssembly program, once it is compiled
+
+	noSeedFiles bool
 }
 
 func newSource(wasm *WebAssembly) *source {

@@ -139,7 +139,7 @@ func (c cell) campaign(t *testing.T, known string, flags ...string) result {
 		"--workers", "1", "--shrink", "0", "--hang", "0", "--format", "json",
 	}
 	var stdout, stderr bytes.Buffer
-	code := command.Main(nil, append(args, flags...), &stdout, &stderr)
+	code := command.MainWithoutSeedFiles(append(args, flags...), &stdout, &stderr)
 	r := result{inputs: c.file(store) + "\n" + known}
 	err = json.Unmarshal(stdout.Bytes(), &r.Report)
 	if err != nil || r.Campaign == nil || r.ExitCode != code {
