@@ -70,13 +70,14 @@ write_api() {
 	mv "$1.$$" "$1"
 }
 
-# api_changes ARGUMENT... runs apidiff and prints the incompatible changes. It leaves out two kinds that break no user: types that have
-# moved to another package, where an alias with the same name stays in their place; and new texts of constant errors, which programs
-# compare by name.
+# api_changes ARGUMENT... runs apidiff and prints the incompatible changes. It leaves out three kinds that break no user: types that have
+# moved to another package, where an alias with the same name stays in their place; new texts of constant errors, which programs
+# compare by name; and the value of checker.AllExemptions, which has a bit for each exemption, also for a new one.
 api_changes() {
 	"$work/apidiff" -incompatible "$@" >"$work/changes" 2>"$work/complaints" || {
 		cat "$work/complaints" >&2 # without a failure, it only names the internal packages
 		return 1
 	}
-	sed -E -e 's,raftsim/[a-z/]+\.,,g' -e '/changed from (.+) to \1$/d' -e '/[ .]Err[A-Za-z]+: value changed from "/d' "$work/changes"
+	sed -E -e 's,raftsim/[a-z/]+\.,,g' -e '/changed from (.+) to \1$/d' -e '/[ .]Err[A-Za-z]+: value changed from "/d' \
+		-e '/checker\.AllExemptions: value changed /d' "$work/changes"
 }
