@@ -43,9 +43,10 @@ func TestOperationWaitsForALeader(t *testing.T) {
 }
 
 func TestPlanThatDeposesNoLeaderIsNoEvidence(t *testing.T) {
+	const n1LeadsLast = "crash-at n1 #0 = at 50ms for 10ms" // only n1 sends
 	s := systemOf(t, "", "#server", "leads = { log = 'serves' }")
 	for plan, want := range map[string]uint64{"0s at-once restart": 0, "1h at-once restart": 1, "0s at-once keep-cut": 1} {
-		if got := play(t, s, "depose #1 = at 200ms for "+plan).Evidence.Unfelt.Of("depose"); got != want {
+		if got := play(t, s, n1LeadsLast, "depose #1 = at 200ms for "+plan).Evidence.Unfelt.Of("depose"); got != want {
 			t.Errorf("%s: %d plans without an effect, want %d", plan, got, want)
 		}
 	}
