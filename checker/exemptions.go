@@ -52,6 +52,7 @@ const (
 	ExemptRetiredServer
 	ExemptUnknownTerm
 	ExemptLostVotes
+	ExemptNoInspections
 	exemptionEnd
 )
 
@@ -96,6 +97,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptRetiredServer:    {"retired-server", "the exits and the progress of one server", "a client has retired it, to remove it from the cluster"},
 	ExemptUnknownTerm:      {"unknown-term", "two leaders in a term, for some elections", "the key leads has ${term}, and the log did not give the term"},
 	ExemptLostVotes:        {"lost-votes", "two leaders in a term, for the rest of the run", "a server got an empty disk or read corrupted data, so it may vote twice"},
+	ExemptNoInspections:    {"no-inspections", "equal replicas", "the seed file lacks the line inspections = yes"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -4,6 +4,7 @@ package cluster
 // "inspections" has it, so that earlier cases keep their runs.
 
 import (
+	"raftsim/checker"
 	"raftsim/internal/servers/workload"
 	"raftsim/sim"
 )
@@ -12,6 +13,9 @@ import (
 func (w *world) addInspector() *workload.Inspection {
 	r := w.file.Inspector()
 	if !w.switches.Inspections {
+		if r != nil && w.config.Servers > 1 {
+			w.stage.Exempt(checker.ExemptNoInspections)
+		}
 		return nil
 	}
 	w.addNode(workload.Inspector)

@@ -131,6 +131,9 @@ func TestInspectionsLeaveTheRestAlone(t *testing.T) {
 	if with.Counts.Operations != without.Counts.Operations || a[len(a)-1].At != b[len(b)-1].At {
 		t.Errorf("operations: %+v with inspections, and %+v without", with.Counts.Operations, without.Counts.Operations)
 	}
+	if !slices.Contains(without.exemptions(), "no-inspections") || slices.Contains(with.exemptions(), "no-inspections") {
+		t.Errorf("exemptions: %v with inspections, and %v without", with.exemptions(), without.exemptions())
+	}
 	if before := play(t, replicas(t, "", goInspection, "")); before.Digest != without.Digest {
 		t.Error("the key changes the run of a case without the line")
 	}
