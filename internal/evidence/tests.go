@@ -1,0 +1,51 @@
+package evidence
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+func (v *Verdict) judgeTests(c *Counts) {
+	idle, tested := c.Tests.names()
+	v.Sentence = fmt.Sprintf("%s of %s ran to their end, over all seeds", counted(c.Tests.Sum(), "test"), counted(uint64(len(tested)), "package"))
+	if len(idle) > 0 && len(tested) > 0 {
+		v.Sentence += "; no test ran in " + list(idle)
+	}
+	if len(c.NotBegun) > 0 {
+		v.missing(Gap{Name: "not-begun", Text: c.NotBegun[0].Name})
+	}
+	if tests, variables := c.Withheld(); len(tests) > 0 {
+		text := tests[0] + " skips in every seed"
+		if len(tests) > 1 {
+			text = fmt.Sprintf("%s and %d more skip in every seed", tests[0], len(tests)-1)
+		}
+		v.missing(Gap{
+			Name: "not-passed-on", Text: text + ", and the tests do not get " + list(variables) + " from your environment",
+			Help: "give --env " + strings.Join(variables, " --env ") + ", or leave such tests out with -skip",
+		})
+	}
+	if _, unfinished := c.TestsLeft.names(); len(unfinished) > 0 {
+		v.missing(Gap{Name: "tests-left", Text: "tests of " + list(unfinished) + " did not run to their end", Help: "mend the failure that cuts them off, or leave its test out with -skip"})
+	} else if c.Tests.Sum() == 0 && len(c.NotBegun) == 0 {
+		help := "check -run, -skip, -short and the build tags"
+		if len(c.Skipped) > 0 {
+			help = "each selected test has skipped itself or all its subtests"
+		}
+		v.missing(Gap{Name: "no-test", Text: "no test ran", Help: help})
+	}
+}
+
+// Withheld returns the tests of Unpassed that have never passed, and their variables.
+func (c *Counts) Withheld() (tests, variables []string) {
+	for _, skip := range c.Unpassed {
+		at := strings.LastIndexByte(skip.Name, ' ')
+		if name := skip.Name[:max(at, 0)]; c.Passed.Of(name) == 0 {
+			_, test, _ := strings.Cut(name, " ")
+			tests = append(tests, test)
+			variables = append(variables, skip.Name[at+1:])
+		}
+	}
+	slices.Sort(variables)
+	return slices.Compact(tests), slices.Compact(variables)
+}
