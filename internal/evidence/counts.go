@@ -6,6 +6,9 @@ package evidence
 
 // Counts says what runs have tested. The zero value has no runs.
 type Counts struct {
+	// WithRace counts the runs of servers or tests that had the race detector.
+	WithRace uint64 `json:"runs_with_race_detector,omitempty"`
+
 	// These count runs of real servers.
 	Runs        uint64 `json:"runs,omitempty"`
 	ManyServers uint64 `json:"runs_of_several_servers,omitempty"`
@@ -121,6 +124,7 @@ func (q *Quote) Keep(other Quote) {
 
 // Add adds other to c. It is commutative and associative. Afterwards c shares no memory with other.
 func (c *Counts) Add(other *Counts) {
+	c.WithRace += other.WithRace
 	c.Runs += other.Runs
 	c.ManyServers += other.ManyServers
 	c.Formed += other.Formed

@@ -24,6 +24,7 @@ func (w *world) evidence() evidence.Counts {
 		WithFaults:    evidence.One(w.config.Faults.Timeout > 0),
 		WatchedLeader: evidence.One(w.file.LogsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
 	}
+	c.WithRace = evidence.One(w.file.Choices[clusterfile.FlagRace] == "true")
 	begun := w.struckFamilies()
 	for i, count := range w.felt() {
 		name, struck := nemesis.Families[i].Name, formed && count > w.struckBefore[i]

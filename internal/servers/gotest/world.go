@@ -206,6 +206,7 @@ func (w *world) outcome() *runs.Outcome {
 		counts.Passed = 0
 	}
 	o.Evidence.Tests.Add(name, counts.Failed+min(counts.Passed, w.agenda.provenPasses()))
+	o.Evidence.WithRace = evidence.One(w.system.Flags.Race)
 	o.Evidence.Passed = w.agenda.passed(w.system.Scenario().Name)
 	w.countSkips(&o.Evidence)
 	if left, why := w.agenda.left(); left > 0 {
