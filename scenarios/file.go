@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"runtime"
 	"strconv"
 	"strings"
 
@@ -185,8 +184,8 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 			expect = fmt.Appendf(expect, "%s %s\n", findingComment, sim.Printable(f.Expect.Identity))
 		}
 		expect = appendTests(expect, f.Expect.Tests)
-		if f.Expect.Similar.Runs > 0 {
-			expect = fmt.Appendf(expect, "%s %v\n", similarComment(runtime.GOARCH), f.Expect.Similar)
+		for _, c := range f.Expect.Similar.comments() {
+			expect = c.appendTo(expect, "\n")
 		}
 		sections = append(sections, txtar.File{Name: sectionExpect, Data: expect})
 	}
@@ -424,10 +423,8 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 	at := p.first[sectionExpect] - 1
 	for line := range strings.Lines(p.text[sectionExpect]) {
 		at++
-		if share, ok := strings.CutPrefix(strings.TrimSpace(line), similarComment(runtime.GOARCH)); ok {
-			if e.Similar, ok = parseShare(strings.Join(strings.Fields(share), " ")); !ok {
-				return e, p.fail(at, "%q: must be like \"7 of 20\", or delete the line", strings.TrimSpace(share))
-			}
+		if err := e.Similar.read(line); err != nil {
+			return e, p.fail(at, "%v, or delete the line", err)
 		}
 		if name, ok := strings.CutPrefix(strings.TrimSpace(line), architectureComment); ok {
 			e.Architecture = sim.Printable(strings.TrimSpace(name))

@@ -5,6 +5,9 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"time"
+
+	"raftsim/internal/evidence"
 )
 
 // Share says how many of some similar runs of a case show its finding. The zero value says that they were not counted.
@@ -12,39 +15,88 @@ import (
 type Share struct {
 	Failed int `json:"failed"`
 	Runs   int `json:"runs"`
+	// Formed is when the cluster of the case formed without its faults, in the same build. It is 0 if that is unknown.
+	Formed time.Duration `json:"-"`
+	// Met is what all failing runs have met, such as a failover.
+	Met evidence.Facts `json:"-"`
 }
 
 // String returns a text like "7 of 20".
 func (s Share) String() string { return fmt.Sprintf("%d of %d", s.Failed, s.Runs) }
 
-// parseShare reads the text of a share of at least one run.
-func parseShare(text string) (s Share, ok bool) {
-	const mostRuns = 1_000_000
-	failed, runs, _ := strings.Cut(text, " of ")
-	s.Failed, _ = strconv.Atoi(failed) // after an error, the text of s is another one
-	s.Runs, _ = strconv.Atoi(runs)
-	return s, s.String() == text && 0 <= s.Failed && max(s.Failed, 1) <= s.Runs && s.Runs <= mostRuns
+// These begin the lines of a seed file with Share.Formed and Share.Met.
+const (
+	formedComment = "# the cluster forms at:"
+	metComment    = "# similar runs must meet:"
+)
+
+// read takes a line of the section expect, if that is a part of a share.
+func (s *Share) read(line string) (err error) {
+	const mostRuns, latest = 1_000_000, 24 * time.Hour
+	name, text, _ := strings.Cut(strings.TrimSpace(line), ":")
+	text = strings.Join(strings.Fields(text), " ")
+	switch name + ":" {
+	case similarComment(runtime.GOARCH):
+		failed, runs, _ := strings.Cut(text, " of ")
+		s.Failed, _ = strconv.Atoi(failed) // after an error, the text of s is another one
+		s.Runs, _ = strconv.Atoi(runs)
+		isPossible := 0 <= s.Failed && max(s.Failed, 1) <= s.Runs && s.Runs <= mostRuns
+		if s.String() != text || !isPossible {
+			return fmt.Errorf(`%q: must be like "7 of 20"`, text)
+		}
+	case formedComment:
+		if s.Formed, err = time.ParseDuration(text); err != nil || s.Formed < 0 || s.Formed > latest {
+			return fmt.Errorf("%q: must be a time like 1.2s", text)
+		}
+	case metComment:
+		s.Met, err = evidence.ParseFacts(text)
+	}
+	return err
+}
+
+// comment is a line of the section expect. One without a value is left out.
+type comment struct{ name, value string }
+
+func (s Share) comments() []comment {
+	formed, failed := comment{name: formedComment}, comment{name: similarComment(runtime.GOARCH)}
+	if s.Formed > 0 {
+		formed.value = s.Formed.String()
+	}
+	if s.Runs > 0 {
+		failed.value = s.String()
+	}
+	return []comment{formed, {name: metComment, value: s.Met.String()}, failed}
+}
+
+func (c comment) appendTo(text []byte, lineEnd string) []byte {
+	if c.value == "" {
+		return text
+	}
+	return fmt.Appendf(text, "%s %s%s", c.name, c.value, lineEnd)
 }
 
 // Into returns the text of a seed file with s as its Expect.Similar. All other lines stay as they are.
 func (s Share) Into(seedFile []byte) []byte {
-	return withComment(seedFile, similarComment(runtime.GOARCH), s.String())
+	for _, c := range s.comments() {
+		seedFile = c.into(seedFile)
+	}
+	return seedFile
 }
 
 // WithTests is Share.Into for Expect.Tests.
 func WithTests(seedFile []byte, tests string) []byte {
-	return withComment(seedFile, testsComment, tests)
+	return comment{name: testsComment, value: tests}.into(seedFile)
 }
 
-func withComment(seedFile []byte, comment, value string) []byte {
+func (c comment) into(seedFile []byte) []byte {
 	var text []byte
 	expect := false
 	for line := range strings.Lines(string(seedFile)) {
-		if !expect || !strings.HasPrefix(strings.TrimSpace(line), comment) {
+		if !expect || !strings.HasPrefix(strings.TrimSpace(line), c.name) {
 			text = append(text, line...)
 		}
 		if name, _ := sectionMark(line); name == sectionExpect {
-			expect, text = true, fmt.Appendf(text, "%s %s%s", comment, value, line[len(strings.TrimRight(line, "\r\n")):])
+			expect, text = true, c.appendTo(text, line[len(strings.TrimRight(line, "\r\n")):])
 		}
 	}
 	return text

@@ -49,6 +49,12 @@ func (b ByName) Sum() (sum uint64) {
 	return sum
 }
 
+// Occurred returns the number of names whose count is above 0.
+func (b ByName) Occurred() uint64 {
+	_, some := b.names()
+	return uint64(len(some))
+}
+
 // names returns the names whose count is 0, and the others.
 func (b ByName) names() (never, some []string) {
 	for _, c := range b {

@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,6 +23,16 @@ type Gap struct {
 	Name string `json:"name"`           // does not change: "no-fault"
 	Text string `json:"text"`           // what is lacking
 	Help string `json:"help,omitempty"` // what usually helps
+	// Short replaces Text and Help in a summary, if it is set. JSON and JUnit keep their words.
+	Short string `json:"-"`
+}
+
+// Brief returns the gap for a summary.
+func (g Gap) Brief() string {
+	if g.Short != "" || g.Help == "" {
+		return cmp.Or(g.Short, g.Text)
+	}
+	return g.Text + " (" + g.Help + ")"
 }
 
 func (g Gap) String() string {
@@ -81,13 +92,22 @@ func (v *Verdict) judgeFaults(c *Counts) {
 	switch {
 	case c.WithFaults == 0:
 	case len(c.Faults) == 0:
-		v.missing(Gap{Name: "no-fault", Text: "none of the permitted faults can strike this cluster", Help: "permit others with survives and except under [faults], or run only the scenario calm"})
+		v.missing(Gap{
+			Name: "no-fault", Text: "none of the permitted faults can strike this cluster", Help: "permit others with survives and except under [faults], or run only the scenario calm",
+			Short: "no permitted fault can be injected (permit others with --faults, or with survives and except under [faults])",
+		})
 	case c.Formed == 0:
 		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "the cluster never formed in time", Help: "check the key formed, or raise recovery under [faults]"})
 	case c.Struck == 0:
-		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "no fault struck the formed cluster", Help: "run more seeds, raise window, or permit other faults with survives under [faults]"})
+		v.add(c.WithFaults >= enoughRuns, Gap{
+			Name: "no-fault", Text: "no fault struck the formed cluster", Help: "run more seeds, raise window, or permit other faults with survives under [faults]",
+			Short: "no fault took effect (run more seeds, or change window or survives under [faults])",
+		})
 	case len(never) > 0:
-		v.thin(Gap{Name: "never-struck", Text: "never struck: " + list(never)})
+		v.thin(Gap{
+			Name: "never-struck", Text: "never struck: " + list(never),
+			Short: "faults that never took effect: " + list(never) + " (more seeds, --faults)",
+		})
 	}
 	_, unable := c.Unable.names()
 	unable = slices.DeleteFunc(unable, func(text string) bool {
@@ -95,7 +115,10 @@ func (v *Verdict) judgeFaults(c *Counts) {
 		return c.Faults.Of(fault) > 0 // with --set
 	})
 	if len(unable) > 0 {
-		v.thin(Gap{Name: "cannot-strike", Text: "cannot strike this cluster: " + list(unable)})
+		v.thin(Gap{
+			Name: "cannot-strike", Text: "cannot strike this cluster: " + list(unable),
+			Short: "faults that cannot be injected: " + list(unable),
+		})
 	}
 	if c.SameBuilds != "" {
 		v.missing(Gap{Name: "no-upgrade", Text: "both builds of the upgrade are the same program", Help: c.SameBuilds})
@@ -113,25 +136,40 @@ func (v *Verdict) judgeAnswers(c *Counts) {
 		v.add(c.Struck >= enoughRuns, Gap{Name: "no-read-back", Text: "no write was read back after a fault", Help: "check the request for reads, and whether a known violation cuts the runs short"})
 	}
 	if c.Struck >= enoughRuns && c.InFaults == 0 {
-		v.thin(Gap{Name: "no-answer-in-faults", Text: "no operation was answered during the faults", Help: "raise timeout or window under [faults]"})
+		v.thin(Gap{
+			Name: "no-answer-in-faults", Text: "no operation was answered during the faults", Help: "raise timeout or window under [faults]",
+			Short: "responses during faults, as none came (raise timeout or window under [faults])",
+		})
 	}
 	if failed := c.CalmAsked - c.CalmAnswered; failed > 1 && failed*manyErrors >= c.CalmAsked {
 		v.thin(Gap{Name: "calm-errors", Text: fmt.Sprintf("%d of %d operations got no answer before any fault", failed, c.CalmAsked), Help: c.CalmError.Text})
 	}
 	if never, _ := c.Answered.names(); len(never) > 0 {
-		v.thin(Gap{Name: "operation-unanswered", Text: "operations without an answer: " + list(never)})
+		v.thin(Gap{
+			Name: "operation-unanswered", Text: "operations without an answer: " + list(never),
+			Short: "operations that never got a response: " + list(never),
+		})
 	}
 	if never, _ := c.AnsweredBy.names(); len(never) > 0 {
-		v.thin(Gap{Name: "server-silent", Text: "never answered an operation itself: " + list(never)})
+		v.thin(Gap{
+			Name: "server-silent", Text: "never answered an operation itself: " + list(never),
+			Short: "responses of " + list(never) + ", as none came",
+		})
 	}
 }
 
 func (v *Verdict) judgeLeaders(c *Counts) {
 	switch {
 	case c.WatchedLeader > 0 && c.HadLeader == 0:
-		v.thin(Gap{Name: "no-leader", Text: "no server wrote the line of the key leads, so no fault aimed at a leader"})
+		v.thin(Gap{
+			Name: "no-leader", Text: "no server wrote the line of the key leads, so no fault aimed at a leader",
+			Short: "failovers, as no server wrote the line of the key leads (correct that key)",
+		})
 	case c.WatchedLeader > 0 && c.ManyServers > 0 && c.Struck > 0 && c.LeaderChanges == 0:
-		v.thin(Gap{Name: "no-failover", Text: "the leader never changed, so no failover was tested", Help: "the faults may come too early (key formed), or be too short for an election (key timeout)"})
+		v.thin(Gap{
+			Name: "no-failover", Text: "the leader never changed, so no failover was tested", Help: "the faults may come too early (key formed), or be too short for an election (key timeout)",
+			Short: "failovers, as the leader never changed (more seeds; keys formed and timeout)",
+		})
 	}
 }
 
@@ -154,14 +192,23 @@ func checksThatAreOff(c *Counts) (off []Gap) {
 	}
 	switch {
 	case c.WatchedLeader == 0:
-		off = append(off, Gap{Name: "leads", Text: "failovers and terms", Help: "add the key leads to [[server]]"})
+		off = append(off, Gap{
+			Name: "leads", Text: "failovers and terms", Help: "add the key leads to [[server]]",
+			Short: "failovers and terms (key leads)",
+		})
 	case c.LoneTerms > 0:
 		off = append(off, Gap{Name: "with", Text: "the terms of a kind with one server", Help: "add the key leads.with"})
 	case len(c.LoggedTerms) == 0:
-		off = append(off, Gap{Name: "term", Text: "one leader in each term", Help: "add ${term} to the key leads"})
+		off = append(off, Gap{
+			Name: "term", Text: "one leader in each term", Help: "add ${term} to the key leads",
+			Short: "one leader in each term (${term} in the key leads)",
+		})
 	}
 	if len(c.Compared) == 0 {
-		off = append(off, Gap{Name: "inspect", Text: "equal replicas", Help: "add the key inspect to [[client]]"})
+		off = append(off, Gap{
+			Name: "inspect", Text: "equal replicas", Help: "add the key inspect to [[client]]",
+			Short: "equal replicas (key inspect)",
+		})
 	}
 	return off
 }

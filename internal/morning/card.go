@@ -281,5 +281,6 @@ func shares(s store.Similar) string {
 	if s == (store.Similar{}) {
 		return ""
 	}
-	return fmt.Sprintf(" (%v)", &shrink.Comparison{Before: scenarios.Share(s.Before), Now: scenarios.Share(s.Now)})
+	before, now := scenarios.Share{Failed: s.Before.Failed, Runs: s.Before.Runs}, scenarios.Share{Failed: s.Now.Failed, Runs: s.Now.Runs}
+	return fmt.Sprintf(" (%v)", &shrink.Comparison{Before: before, Now: now})
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/store"
+	"raftsim/internal/summary"
 )
 
 // Cause is a group of findings that count, and that probably come from one bug.
@@ -18,24 +19,19 @@ type Cause struct {
 
 // cause is a Cause with the whole findings.
 type cause struct {
-	harm     string
+	harm     summary.Harm
 	findings []*Finding // the worst first
 	runs     uint64
 }
 
-const (
-	wrongData   = "Lost or wrong data" // also each other rule of safety
-	staysDown   = "Servers that stay down"
-	standstill  = "Standstills"
-	exits       = "Exits and panics" // after which the cluster serves again, as far as the store knows
-	failedTests = "Failed tests"
-)
-
-// harms has the worst first.
-var harms = []string{wrongData, staysDown, standstill, exits, failedTests}
+// harmNames are for Cause.Harm and for documents.
+var harmNames = [...]string{
+	summary.WrongData: "Lost or wrong data", summary.StaysDown: "Servers that stay down", summary.NoProgress: "Standstills",
+	summary.Exit: "Exits and panics", summary.FailedTest: "Failed tests",
+}
 
 func worseFirst(a, b cause) int {
-	return cmp.Or(slices.Index(harms, a.harm)-slices.Index(harms, b.harm), cmp.Compare(b.runs, a.runs))
+	return cmp.Or(cmp.Compare(a.harm, b.harm), cmp.Compare(b.runs, a.runs))
 }
 
 // causes groups the findings that count in a night with this tally: those that occur together in runs, those that
@@ -50,7 +46,7 @@ func causes(findings []Finding, t *store.Tally) (all []cause) {
 	sharing := make(map[string]*Finding) // by identity or needs
 	for _, alone := range slices.Clone(all) {
 		f := alone.findings[0]
-		if alone.harm == failedTests { // all have the same needs, and the tests of a run are independent
+		if alone.harm == summary.FailedTest { // all have the same needs, and the tests of a run are independent
 			continue
 		}
 		for _, shared := range append(f.needs(), f.Identity, companion(f, t)) {
@@ -65,7 +61,7 @@ func causes(findings []Finding, t *store.Tally) (all []cause) {
 // named returns the causes with the identities of their findings.
 func named(causes []cause) (all []Cause) {
 	for _, c := range causes {
-		one := Cause{Harm: c.harm, Runs: c.runs}
+		one := Cause{Harm: harmNames[c.harm], Runs: c.runs}
 		for _, f := range c.findings {
 			one.Findings = append(one.Findings, f.Identity)
 		}
@@ -125,21 +121,15 @@ func related(both, first, second, all uint64) bool {
 }
 
 func isStandstill(identity string) bool {
-	return strings.HasPrefix(identity, "LIVE/") || strings.HasPrefix(identity, "BOUND/") || strings.HasPrefix(identity, "CRASH/program-busy")
+	harm := summary.HarmOf(identity)
+	return harm == summary.NoProgress || harm == summary.StaysDown
 }
 
-func harmOf(f *Finding) string {
-	switch {
-	case strings.HasPrefix(f.Identity, "TEST/"):
-		return failedTests
-	case f.Rule == "LIVE/server-not-ready" || f.Case != nil && f.Case.stuck:
-		return staysDown
-	case isStandstill(f.Identity):
-		return standstill
-	case strings.HasPrefix(f.Identity, "CRASH/"):
-		return exits
+func harmOf(f *Finding) summary.Harm {
+	if f.Case != nil && f.Case.stuck {
+		return summary.StaysDown
 	}
-	return wrongData
+	return summary.HarmOf(f.Identity)
 }
 
 // causeLists returns a list for each harm, with a line for each cause.
@@ -155,7 +145,7 @@ func (r *Report) causeLists(groups []Group) (lists []List) {
 			return append(lists, List{Title: "Further causes", Lines: []Line{{Text: count(len(r.causes)-i, "cause") + " of no worse harm"}}})
 		}
 		if i == 0 || c.harm != r.causes[i-1].harm {
-			lists = append(lists, List{Title: c.harm})
+			lists = append(lists, List{Title: harmNames[c.harm]})
 		}
 		list := &lists[len(lists)-1]
 		list.Lines = append(list.Lines, Line{Text: c.words(), Card: cards[c.findings[0].Identity], Parts: c.parts()})
@@ -187,7 +177,7 @@ func (c cause) parts() (parts []string) {
 	}
 	for _, f := range c.findings {
 		for _, needs := range f.needs() {
-			if text := name("a case needs: " + needs); !slices.Contains(parts, text) {
+			if text := name("smallest reproduction: " + needs); !slices.Contains(parts, text) {
 				parts = append(parts, text)
 			}
 		}

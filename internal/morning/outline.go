@@ -52,7 +52,7 @@ type List struct {
 
 // Outline puts the report into words.
 func (r *Report) Outline() *Outline {
-	o := &Outline{Code: r.code, Title: "Night " + name(r.Night) + " is green", Summary: r.summary(), Groups: r.groups(), Nights: slices.Clone(r.Nights)}
+	o := &Outline{Code: r.code, Title: "Night " + name(r.Night) + " is green", Summary: r.summary(r.Tested), Groups: r.groups(), Nights: slices.Clone(r.Nights)}
 	switch {
 	case len(r.Nights) == 0:
 		o.Title, o.Why, o.Summary = "Not green", "the store has no nights", "A campaign with --store writes the first one."
@@ -150,7 +150,7 @@ func (r *Report) why() string {
 // affects reports whether a skipped file may belong to the night.
 func (r *Report) affects(s Skipped) bool { return s.Night == r.Night || s.Night == "" }
 
-func (r *Report) summary() string {
+func (r *Report) summary(tested []string) string {
 	if len(r.Plans) == 0 {
 		return "This night has no runs."
 	}
@@ -167,8 +167,8 @@ func (r *Report) summary() string {
 		text += " of build " + some(builds, 3)
 	}
 	text += fmt.Sprintf(". %d of %s ended.", ended, count(shards, "shard"))
-	if len(r.Tested) > 0 {
-		text += " " + line("Tested: %s.", strings.Join(r.Tested, "; "))
+	if len(tested) > 0 {
+		text += " " + line("Tested: %s.", strings.Join(tested, "; "))
 	}
 	var found []string
 	for _, state := range headings {

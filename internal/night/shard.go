@@ -42,7 +42,7 @@ type Options struct {
 	// other seeds, but its shards agree, also after a restart.
 	Random       bool
 	Inconclusive sim.Ratio
-	Similar      uint64                               // most similar runs for a case that does not show its finding
+	Similar      uint64                               // most similar runs for a case of a core; others get what they need, unless this is 0
 	Hints        func(scenario string) campaign.Hints // for commands that work on other machines
 	// Page makes the viewer's page of a case. If it is nil, no pages are stored.
 	Page func(c *scenarios.Case, seedFile []byte, name string) ([]byte, error)

@@ -27,7 +27,7 @@ func (s *Shard) searchFor(r *Replayed) shrink.Config {
 	return shrink.Config{Catalogue: s.config.Catalogue, Case: &whole, Signature: signature, Identity: r.Identity, Runs: s.Similar, Workers: s.config.Workers}
 }
 
-// findMoved looks for the finding in similar runs. If one shows it, that run becomes the run of r. For real servers and Go
+// findMoved looks for the finding in similar runs. If one shows it or a new violation, that run becomes the run of r. For real servers and Go
 // tests, it also lets the similar runs decide the outcome of replayed.
 func (s *Shard) findMoved(r *Replayed, file *scenarios.SeedFile, replayed *campaign.Replayed) bool {
 	var found *shrink.Result
@@ -47,13 +47,16 @@ func (s *Shard) findMoved(r *Replayed, file *scenarios.SeedFile, replayed *campa
 		return false
 	}
 	_, shows := violationOf(res, r.Identity)
-	if shows {
+	if _, fails := violationOf(res, found.Identity); shows || fails {
 		r.made, r.result = found.Case, res
 	}
 	return shows
 }
 
-// recheck applies the rule of shrink.Recheck, and returns the similar run that shows the finding, or nil.
+// manySimilar is the number of similar runs above which a case gets at most a quarter of the night's time.
+const manySimilar = 2000
+
+// recheck applies the rule of shrink.Recheck, and returns the similar run that decides the outcome, or nil.
 func (s *Shard) recheck(r *Replayed, file *scenarios.SeedFile, replayed *campaign.Replayed) *shrink.Result {
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
@@ -65,16 +68,22 @@ func (s *Shard) recheck(r *Replayed, file *scenarios.SeedFile, replayed *campaig
 		watch.Reset(hang)
 		s.config.Known.Accept(r.Scenario, res, s.today())
 	}
-	if r.Stored.IsFurther() {
+	search.Runs = shrink.RunsFor(file.Expect.Similar)
+	if r.Stored.IsFurther() || s.Similar == 0 {
 		search.Runs = 0
+	}
+	if search.Runs > manySimilar && s.plan.Time > 0 {
+		defer time.AfterFunc(s.plan.Time/4, cancel).Stop()
 	}
 	err := replayed.Recheck(ctx, file, search)
 	s.omit(PartSimilar, r.Identity, err)
 	if err != nil || replayed.Similar == nil { // after an error, the case cannot tell
 		return nil
 	}
-	r.Similar = store.Similar{Before: store.Share(replayed.Similar.Before), Now: store.Share(replayed.Similar.Now)}
-	return replayed.Similar.Found
+	before, now := replayed.Similar.Before, replayed.Similar.Now
+	r.Similar.Before = store.Share{Failed: before.Failed, Runs: before.Runs}
+	r.Similar.Now = store.Share{Failed: now.Failed, Runs: now.Runs}
+	return replayed.SimilarRun()
 }
 
 // carryOver stores a case of the newest runtime for one of runtime 1 that shows its finding. If no similar run has the

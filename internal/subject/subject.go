@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/evidence"
+	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -71,8 +72,8 @@ type Reporter interface {
 	// These get a finding, and the usual text about it or about its smaller case.
 	Found(w io.Writer, k campaign.Kept, usual string)
 	Shrunk(w io.Writer, k campaign.Kept, usual string)
-	// Ended gets the notes about known findings and the store.
-	Ended(w io.Writer, s *campaign.Summary, notes string)
+	// Ended gets the notes about known findings and the store, and the summary to complete and write.
+	Ended(w io.Writer, s *campaign.Summary, notes string, last *summary.Summary)
 }
 
 // Setup tells the mistakes in the configuration of a subject from its runs without faults. Such a subject has the scenario calm.

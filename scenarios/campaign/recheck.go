@@ -1,7 +1,9 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/scenarios"
@@ -17,12 +19,14 @@ func SearchOf(cat *scenarios.Catalogue, f *scenarios.SeedFile, runs uint64) shri
 // other replays. c comes from [SearchOf]. Recheck sets Similar, and changes Outcome:
 //
 //   - to Moved if a similar run shows the finding. Similar.Found has its case.
+//   - to Another or Different if its own run has no violation, and a similar run has another one. Similar.Other has its case.
 //   - from PassesNow or NotReached, if the file is from another build, to PassesNow or CannotTell, as
 //     [shrink.Comparison.Answer] decides. With the build of the file, the file was edited, and its run is the answer.
 func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.Config) error {
 	if f.Expect.Verdict != scenarios.Violation || r.Outcome == Reproduced || !shrink.Reseeds(c.Catalogue, f.Case.Scenario) {
 		return nil
 	}
+	r.ownRunFails = r.Outcome == Different || r.Outcome == Another
 	similar, err := shrink.Recheck(ctx, c, f.Expect.Similar)
 	if (r.Outcome == PassesNow || r.Outcome == NotReached) && (f.Expect.Program == "" || c.Catalogue.OtherBuild(f)) {
 		if r.Outcome = CannotTell; err == nil && similar.Answer() == shrink.Fixed {
@@ -32,10 +36,28 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 	if err != nil {
 		return err
 	}
-	if r.Similar = similar; similar.Found != nil {
+	r.Similar = similar
+	switch shown := r.SimilarRun(); {
+	case shown == nil:
+	case shown == similar.Found:
 		r.Outcome = Moved
+	case shown.Signature == c.Signature:
+		r.Outcome = Another
+	default:
+		r.Outcome = Different
 	}
 	return nil
+}
+
+// SimilarRun returns the case of the similar run whose violation has decided Outcome in Recheck, or nil.
+func (r *Replayed) SimilarRun() *shrink.Result {
+	switch {
+	case r.Similar == nil:
+		return nil
+	case r.ownRunFails:
+		return r.Similar.Found
+	}
+	return cmp.Or(r.Similar.Found, r.Similar.Other)
 }
 
 // CountSimilar sets the share of similar runs of the result of a search, if its scenario has such runs. c gives the catalogue,
@@ -44,4 +66,11 @@ func CountSimilar(ctx context.Context, c shrink.Config, r *shrink.Result) {
 	if c.Case, c.Signature, c.Identity = r.Case, r.Signature, r.Identity; shrink.Reseeds(c.Catalogue, c.Case.Scenario) {
 		r.Similar, _ = protect(func() (scenarios.Share, error) { return shrink.CountSimilar(ctx, c) })
 	}
+}
+
+// SearchOf is the function SearchOf, with as many runs as the file needs, and without the known violations.
+func (k *Known) SearchOf(cat *scenarios.Catalogue, f *scenarios.SeedFile) shrink.Config {
+	c := SearchOf(cat, f, shrink.RunsFor(f.Expect.Similar))
+	c.Known = func(res *scenarios.Result) { k.Accept(f.Case.Scenario, res, time.Now()) }
+	return c
 }

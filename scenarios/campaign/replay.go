@@ -79,8 +79,9 @@ type Replayed struct {
 	// Gone has the functions in which the file has faults, and which the program no longer has.
 	Gone []string
 
-	doubt  string // why a run without a violation is undecided: the result of absentTest or untested
-	futile string // why a fault can have no effect; see scenarios.Description.Futile
+	ownRunFails bool   // before Recheck
+	doubt       string // why a run without a violation is undecided: the result of absentTest or untested
+	futile      string // why a fault can have no effect; see scenarios.Description.Futile
 }
 
 // effects says for each timed fault whether it has changed anything.
@@ -126,6 +127,11 @@ func (r *Replayed) Summary() string {
 
 // Replay runs the case of a seed file.
 func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
+	return new(Known).Replay(cat, f, o, hang)
+}
+
+// Replay is the function Replay, but known violations do not count. The finding that the file records always does.
+func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOptions, hang time.Duration) (*Replayed, error) {
 	took := make(effects)
 	o.CheckOnce = true
 	if o.Subjects == nil {
@@ -138,6 +144,9 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 	v, err := cat.Vocabulary(f.Case.Scenario)
 	if err != nil {
 		return nil, err
+	}
+	if outcome(f.Expect, res, 0) != Reproduced {
+		k.Accept(f.Case.Scenario, res, time.Now())
 	}
 	unstated := f.Expect.Verdict == scenarios.Unstated
 	r := &Replayed{Result: res, Unstated: unstated, SameDigest: !unstated && res.Digest == f.Expect.Digest}
@@ -179,7 +188,10 @@ func Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenarios.RunOpti
 
 // MoveTo makes r the replay of a file whose finding has moved to another run.
 func (r *Replayed) MoveTo(res *scenarios.Result) {
-	r.Result, r.Outcome, r.Missed, r.Lost, r.Idle = res, Moved, 0, nil, nil
+	r.Result, r.Missed, r.Lost, r.Idle = res, 0, nil, nil
+	if r.SimilarRun() == nil { // otherwise Recheck has set the outcome
+		r.Outcome = Moved
+	}
 }
 
 func outcome(want scenarios.Expect, res *scenarios.Result, missed int) Outcome {

@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 
+	"raftsim/internal/evidence"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -21,6 +22,12 @@ const (
 	enoughFailed = 5
 	// checkedRuns is what Recheck makes even if fewer would do, because another build may only make a bug rarer.
 	checkedRuns = 60
+	// variedRuns is the number of retimed runs of real servers.
+	variedRuns = 40
+	// searchedRuns look for the finding of a case for which no number of runs can show a fix.
+	searchedRuns = 100
+	// triesPerRun leaves room for runs without evidence.
+	triesPerRun = 4
 )
 
 // mostLuck is the highest chance with which a bug that is as frequent as before counts as fixed.
@@ -34,8 +41,15 @@ func CountSimilar(ctx context.Context, c Config) (share scenarios.Share, err err
 	if err != nil {
 		return share, err
 	}
+	s.measureStart()
+	share.Formed = s.formed
 	err = s.each(int(min(cmp.Or(c.Runs, CountedRuns), math.MaxInt32)), s.draw, func(r *similarRun) bool {
-		if share.Runs++; r.shown != nil {
+		share.Runs++
+		if r.shown != nil {
+			if share.Failed == 0 {
+				share.Met = r.met
+			}
+			share.Met &= r.met
 			share.Failed++
 		}
 		return share.Failed < enoughFailed
@@ -47,7 +61,7 @@ func CountSimilar(ctx context.Context, c Config) (share scenarios.Share, err err
 type Answer uint8
 
 const (
-	CannotTell Answer = iota // no similar run shows the finding, but that can be luck
+	CannotTell Answer = iota // no similar run shows the finding, but that can be luck, or another violation may have taken its place
 	StillThere               // a similar run shows it
 	Fixed                    // so many similar runs pass that luck is unlikely
 )
@@ -55,25 +69,39 @@ const (
 // Comparison has the similar runs of a case on two builds.
 type Comparison struct {
 	Before scenarios.Share // zero if they were never counted
-	// Now has only the runs that pass or show the finding. The others could hide it, and are Unclear.
+	// Now has only the runs that show the finding, or pass and meet Before.Met. The others could hide it, and are Unclear.
 	Now     scenarios.Share
 	Unclear int
+	// Unmet has the parts of Before.Met that a passing run has lacked.
+	Unmet evidence.Facts
 	// Idle has the faults of the case that have struck in no run, if these are more than a tenth. The runs then test too little.
 	// A stall of a server's goroutine always counts, because its race may have moved to another place.
 	Idle []sim.Disturbance
-	// Fresh has the runs with random delays that Recheck adds if a delay of a Go test has lost its place. They cannot show a fix.
+	// Fresh has the runs that look further away: new random delays for Go tests, and other distances between the faults and
+	// operations of real servers. They cannot show a fix.
 	Fresh scenarios.Share
 	// Found is the case of the run that shows the finding, or nil.
 	Found *Result
+	// Other is the case of the first run with another violation that is not known, or nil. An edit can rename a finding.
+	Other *Result
 
-	cutShort bool // the fresh runs are needed, and have not ended
+	cutShort bool // not all runs have ended
+}
+
+// RunsFor returns a Config.Runs with which Recheck can come to a verdict, if any number can.
+func RunsFor(before scenarios.Share) uint64 {
+	needed := (&Comparison{Before: before}).Needed()
+	if needed == 0 {
+		return searchedRuns
+	}
+	return uint64(triesPerRun * max(needed, checkedRuns))
 }
 
 // Recheck makes the similar runs of a case whose own run has lost its finding. before is the result of CountSimilar for that
 // case. Recheck stops at the first run that shows the finding, or when 60 runs and as many as the share needs have passed. It
 // makes at most Config.Runs runs, and none if that is 0. Config.Known lets runs with other known violations count as passed.
 //
-// If a delay of a Go test has lost its place, up to 60 fresh seeds follow, again at most Config.Runs.
+// Up to 60 runs for Comparison.Fresh follow, again at most Config.Runs.
 func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison, error) {
 	now := &Comparison{Before: before}
 	if c.Runs == 0 {
@@ -83,56 +111,76 @@ func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison
 	if err != nil {
 		return nil, err
 	}
+	s.recallStart(before.Formed)
+	err = s.compare(now)
+	if err == nil && now.Found == nil {
+		err = s.lookFurther(now)
+	}
+	now.cutShort = err != nil
+	return now, err
+}
+
+// compare makes the runs that CountSimilar has made with the other build.
+func (s *similar) compare(now *Comparison) error {
 	struck, needed := make([]bool, len(s.from.Overrides)), now.Needed()
-	err = s.each(int(min(c.Runs, math.MaxInt32)), s.draw, func(r *similarRun) bool {
-		switch {
-		case r.shown != nil && c.Accepts != nil && !c.Accepts(s.found(r, 0).Case):
-			now.Unclear++
-			return true
-		case r.shown != nil:
+	err := s.each(int(min(s.config.Runs, math.MaxInt32)), s.draw, func(r *similarRun) bool {
+		s.keepViolation(now, r)
+		switch unmet := now.Before.Met &^ r.met; {
+		case now.Found != nil:
 			now.Now.Failed, now.Now.Runs = 1, now.Now.Runs+1
-			now.Found = s.found(r, now.Now.Runs+now.Unclear)
 			return false
-		case !r.passes:
+		case !r.passes || r.shown != nil:
 			now.Unclear++
-			return true
-		}
-		for i, origin := range r.origins {
-			if origin >= 0 && r.hits[i] > 0 {
-				struck[origin] = true
+		case unmet != 0:
+			now.Unclear++
+			now.Unmet |= unmet
+		default:
+			now.Now.Runs++
+			for i, origin := range r.origins {
+				if origin >= 0 && r.hits[i] > 0 {
+					struck[origin] = true
+				}
 			}
 		}
-		now.Now.Runs++
-		return needed == 0 || now.Now.Runs < max(needed, checkedRuns)
+		isHopeless := now.Now.Runs+now.Unclear >= checkedRuns && (now.Other != nil || now.Now.Runs == 0)
+		return needed == 0 || !isHopeless && now.Now.Runs < max(needed, checkedRuns)
 	})
 	if now.Found == nil && now.Now.Runs > 0 {
 		now.Idle = s.idle(struck)
 	}
-	if now.Found == nil && !s.from.Base.Noisy && slices.ContainsFunc(s.from.Overrides, s.isGone) {
-		if err == nil {
-			err = s.searchAnew(now)
-		}
-		now.cutShort = err != nil
-	}
-	return now, err
+	return err
 }
 
-// searchAnew makes the runs of Comparison.Fresh.
-func (s *similar) searchAnew(now *Comparison) error {
-	c := s.config
-	return s.each(int(min(c.Runs, checkedRuns)), s.fresh, func(r *similarRun) bool {
-		if now.Fresh.Runs++; r.shown == nil {
-			return true
-		}
-		found := s.found(r, now.Now.Runs+now.Unclear+now.Fresh.Runs)
-		if lines, err := Pinned(s.ctx, c.Catalogue, found.Case); err == nil { // they survive edits
-			found.Case, found.After = lines, s.size(lines)
-		}
-		if c.Accepts == nil || c.Accepts(found.Case) {
-			now.Fresh.Failed, now.Found = 1, found
+// lookFurther makes the runs of Comparison.Fresh.
+func (s *similar) lookFurther(now *Comparison) error {
+	runs, draw := uint64(0), s.fresh
+	if s.hasFixedTimes() {
+		runs, draw = variedRuns, s.retimed
+	} else if s.delays != nil && !s.from.Base.Noisy {
+		runs = checkedRuns
+	}
+	return s.each(int(min(s.config.Runs, runs)), draw, func(r *similarRun) bool {
+		s.keepViolation(now, r)
+		now.Fresh.Runs++
+		if now.Found != nil {
+			now.Fresh.Failed = 1
 		}
 		return now.Found == nil
 	})
+}
+
+// keepViolation sets Found or Other, if a run has such a violation.
+func (s *similar) keepViolation(now *Comparison, r *similarRun) {
+	runs := now.Now.Runs + now.Unclear + now.Fresh.Runs + 1
+	if r.shown != nil {
+		if found := s.found(r, r.shown, runs); s.config.Accepts == nil || s.config.Accepts(found.Case) {
+			now.Found = found
+			return
+		}
+	}
+	if r.other != nil && now.Other == nil {
+		now.Other = s.found(r, r.other, runs)
+	}
 }
 
 // idle returns Comparison.Idle. The delays of one function stand for each other.
@@ -157,7 +205,8 @@ func (c *Comparison) Answer() Answer {
 	switch needed := c.Needed(); {
 	case c.Now.Failed > 0 || c.Fresh.Failed > 0:
 		return StillThere
-	case needed > 0 && c.Now.Runs >= needed && len(c.Idle) == 0 && !c.cutShort:
+	case c.Other != nil, len(c.Idle) > 0, c.cutShort:
+	case needed > 0 && c.Now.Runs >= needed:
 		return Fixed
 	}
 	return CannotTell

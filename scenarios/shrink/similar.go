@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -43,6 +44,7 @@ type similar struct {
 	*search
 	from     *scenarios.Case
 	schedule *sim.Spec
+	formed   time.Duration // the times of the case count from this moment; 0 if they do not move
 	passed
 }
 
@@ -91,12 +93,15 @@ func newSimilar(ctx context.Context, c *Config) (*similar, error) {
 
 // similarRun is one of them.
 type similarRun struct {
-	made    *scenarios.Case
-	origins []int              // by line: the position of the line of the case that it stands for, or -1
-	hits    []uint32           // by line
-	shown   *checker.Violation // the finding, known or not; nil if the run lacks it
-	passes  bool
-	err     error
+	made      *scenarios.Case
+	origins   []int              // by line: the position of the line of the case that it stands for, or -1
+	hits      []uint32           // by line
+	shown     *checker.Violation // the finding, known or not; nil if the run lacks it
+	other     *checker.Violation // the first violation that is not known, or nil
+	passes    bool
+	met       evidence.Facts
+	fromStart bool // its times do not follow the forming of its cluster
+	err       error
 }
 
 // each makes up to n runs of draw, and passes them in their order to take, until that returns false.
@@ -125,12 +130,17 @@ func (s *similar) run(worker int, r *similarRun) {
 			s.runners[worker] = scenarios.NewRunner(s.config.Catalogue)
 		}
 	}()
+	s.followStart(worker, r)
 	c := s.config
 	res, err := s.runners[worker].Run(r.made, scenarios.RunOptions{Until: cmp.Or(c.Identity, c.Signature), NoDigest: true, Stop: stopper{s.ctx}})
 	if r.err = err; err != nil {
 		return
 	}
-	r.hits, r.passes = res.Hits, c.counting(res).Verdict == scenarios.Pass
+	counting := c.counting(res)
+	r.hits, r.passes, r.met = res.Hits, counting.Verdict == scenarios.Pass, res.Evidence.Facts()
+	if v, fails := counting.Primary(); fails {
+		r.other = &v
+	}
 	if at := slices.IndexFunc(res.Violations, func(v checker.Violation) bool {
 		return v.Signature() == c.Signature && (c.Identity == "" || v.HasIdentity(c.Identity) || sim.Printable(v.Identity()) == c.Identity)
 	}); at >= 0 {
@@ -138,8 +148,8 @@ func (s *similar) run(worker int, r *similarRun) {
 	}
 }
 
-// found returns the case of a run that shows the finding, without the seeds and delays that the run has not used.
-func (s *similar) found(r *similarRun, runs int) *Result {
+// found returns the case of a run with a violation, without the seeds and delays that the run has not used.
+func (s *similar) found(r *similarRun, v *checker.Violation, runs int) *Result {
 	c := *r.made
 	c.Overrides = nil
 	for i, d := range r.made.Overrides {
@@ -148,8 +158,13 @@ func (s *similar) found(r *similarRun, runs int) *Result {
 		}
 	}
 	sim.SortDisturbances(c.Overrides)
+	if s.delays != nil && c.Base.Noisy && !s.from.Base.Noisy {
+		if lines, err := Pinned(s.ctx, s.config.Catalogue, &c); err == nil { // they survive edits
+			c = *lines
+		}
+	}
 	return &Result{
-		Case: &c, Signature: s.config.Signature, Identity: r.shown.Identity(), Runs: uint64(runs), Whole: true, Before: s.size(s.from), After: s.size(&c),
+		Case: &c, Signature: v.Signature(), Identity: v.Identity(), Runs: uint64(runs), Whole: true, Before: s.size(s.from), After: s.size(&c),
 	}
 }
 
@@ -204,6 +219,9 @@ func (s *similar) processes() (keys []sim.Key) {
 	return keys
 }
 
+// shiftCycle divides the numbers of some runs that shifted leaves as they are.
+const shiftCycle = 4
+
 // shifted returns a fault of real servers as it is in a run. Another build may be slower, or write once more. So every second
 // run moves the faults in time, and every fourth one also moves those that count their subject.
 func (s *similar) shifted(d sim.Disturbance, n int, words *sim.Words) sim.Disturbance {
@@ -212,7 +230,7 @@ func (s *similar) shifted(d sim.Disturbance, n int, words *sim.Words) sim.Distur
 	switch {
 	case n%2 == 1 && s.timed(&d):
 		moved.Value.At = max(0, d.Value.At+int64(shifts[n/2%len(shifts)]*time.Millisecond))
-	case n%4 == 3 && s.vocabulary.Spec(d.Key.Purpose()).Fields&sim.FieldOrdinal != 0:
+	case n%shiftCycle == 3 && s.vocabulary.Spec(d.Key.Purpose()).Fields&sim.FieldOrdinal != 0:
 		moved.Key = d.Key.WithOrdinal(uint32(max(0, int64(d.Key.Subject().Ordinal)+words.Between(0, 4)-2)))
 	}
 	if s.vocabulary.CheckValue(moved) != nil {

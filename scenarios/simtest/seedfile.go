@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"os"
 	"testing"
 
 	"raftsim/scenarios"
@@ -14,9 +15,8 @@ import (
 // These are numbers of similar runs.
 const (
 	similarRuns = 30
-	// Real servers and Go tests get what replay makes by default, or what their file needs, up to mostRecheckedRuns.
-	recheckedRuns     = 100
-	mostRecheckedRuns = 1000
+	// A file that needs more than manyRuns does not fail its test if the time is too short for them.
+	manyRuns = 1000
 )
 
 // SeedFile replays the text of a seed file. The test fails if the run breaks a rule, even if the
@@ -26,9 +26,12 @@ const (
 // If the file is from another build of the program under test, the run can miss a bug that is still there.
 // So the test also fails if one of 30 similar runs shows the recorded violation.
 //
-// Real servers and Go tests get as many similar runs as [shrink.Recheck] needs to rule out luck. The test fails if they
-// cannot, for example because the faults of the file no longer strike. If no number up to 1000 is enough, as for a file without
-// [scenarios.Expect.Similar] of this architecture, it makes 100 runs, and counts as skipped if they pass.
+// Real servers and Go tests get the verdict of "simrun replay", with as many similar runs as [shrink.Recheck] needs to rule out luck.
+// The test fails if one has any violation, or if they cannot tell, for example because the faults of the file no longer take effect.
+// If no number is enough, as for a file without [scenarios.Expect.Similar] of this architecture, it makes 100 runs, and counts as
+// skipped if they pass.
+//
+// For them, the variable SIM_KNOWN can name a list of known violations. The recorded one counts even so.
 func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	t.Helper()
 	f, err := cat.ParseSeedFile(t.Name(), []byte(text))
@@ -36,7 +39,8 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 		t.Fatal(err)
 	}
 	limit := newLimit(t, campaign.DefaultHang)
-	r, err := campaign.Replay(cat, f, scenarios.RunOptions{}, limit.next())
+	known := knownFor(t, cat, f)
+	r, err := known.Replay(cat, f, scenarios.RunOptions{}, limit.next())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,18 +50,34 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	if r.Missed > 0 {
 		t.Logf("%d of %d recorded faults had no effect: the code has changed since the file was written", r.Missed, r.Faults)
 	}
-	if len(r.Result.Violations) == 0 {
-		trySimilarRuns(t, cat, f, limit)
+	switch {
+	case len(r.Result.Violations) > 0:
+	case r.Outcome == campaign.Undecided && shrink.Reseeds(cat, f.Case.Scenario):
+		t.Errorf("%s %s", r.Summary(), r.Result.Undecided)
+	default:
+		trySimilarRuns(t, cat, known, f, limit)
 	}
 }
 
+// knownFor returns the violations that do not count in the runs of a file of real servers or Go tests.
+func knownFor(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile) *campaign.Known {
+	t.Helper()
+	known := new(campaign.Known)
+	if list := os.Getenv("SIM_KNOWN"); list != "" && shrink.Reseeds(cat, f.Case.Scenario) {
+		if err := known.ReadKnown(cat, locate(list)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return known
+}
+
 // trySimilarRuns looks for the recorded violation of a file from another build, whose own run passes.
-func trySimilarRuns(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l limit) {
+func trySimilarRuns(t testing.TB, cat *scenarios.Catalogue, known *campaign.Known, f *scenarios.SeedFile, l limit) {
 	t.Helper()
 	switch {
 	case f.Expect.Verdict != scenarios.Violation || !cat.OtherBuild(f):
 	case shrink.Reseeds(cat, f.Case.Scenario):
-		recheck(t, cat, f, l)
+		recheck(t, known.SearchOf(cat, f), f, l)
 	case len(f.Case.Overrides) > 0:
 		search := campaign.SearchOf(cat, f, similarRuns)
 		search.Workers = 1
@@ -73,22 +93,20 @@ const similarRunFails = "the run passes with this build, but a similar run break
 
 // recheck applies the rule for a fix to a file of real servers or Go tests whose own run passes. The files of
 // released tests have no figure, so such a file must not fail its test.
-func recheck(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile, l limit) {
+func recheck(t testing.TB, search shrink.Config, f *scenarios.SeedFile, l limit) {
 	t.Helper()
-	search := campaign.SearchOf(cat, f, recheckedRuns)
 	needed := (&shrink.Comparison{Before: f.Expect.Similar}).Needed()
-	decides := 0 < needed && needed <= mostRecheckedRuns
-	if decides {
-		search.Runs += uint64(needed) // runs with another violation do not count
-	}
 	ctx, cancel := context.WithTimeout(t.Context(), l.search(math.MaxInt64))
 	defer cancel()
 	now, err := shrink.Recheck(ctx, search, f.Expect.Similar)
+	decides := needed > 0 && (needed <= manyRuns || err == nil)
 	switch {
 	case now == nil || err != nil && ctx.Err() == nil:
 		t.Fatal(err)
 	case now.Answer() == shrink.StillThere:
 		t.Errorf(similarRunFails, search.Signature)
+	case now.Other != nil:
+		t.Errorf(similarRunFails+". If that is another bug, list it in the file of SIM_KNOWN", now.Other.Identity)
 	case now.Answer() == shrink.Fixed:
 		t.Logf("passes now (%v)", now)
 	case err != nil && decides:

@@ -264,20 +264,25 @@ func replay(t testing.TB, cat *scenarios.Catalogue, file, test string, named boo
 	if err != nil {
 		return err.Error()
 	}
-	r, err := campaign.Replay(cat, f, scenarios.RunOptions{}, l.next())
+	known := knownFor(t, cat, f)
+	r, err := known.Replay(cat, f, scenarios.RunOptions{}, l.next())
 	if err != nil {
 		return err.Error()
 	}
 	what := broke(r.Result)
 	switch r.Outcome {
 	case campaign.AsRecorded, campaign.PassesNow:
-		trySimilarRuns(t, cat, f, l)
+		trySimilarRuns(t, cat, known, f, l)
 		return ""
 	case campaign.Reproduced, campaign.Another:
 		if s, err := cat.Lookup(f.Case.Scenario); err == nil && accept(s) {
 			return ""
 		}
 	case campaign.NotReached:
+		if f.Expect.Similar.Failed > 0 && cat.OtherBuild(f) { // the similar runs decide, as in the command replay
+			trySimilarRuns(t, cat, known, f, l)
+			return ""
+		}
 		what = fmt.Sprintf("%d of %d recorded faults had no effect; recorded was %s", r.Missed, r.Faults,
 			strings.TrimSpace(f.Expect.Verdict.String()+" "+f.Expect.Signature))
 	}

@@ -24,7 +24,7 @@ import (
 
 func newBisect(a *app) *cobra.Command {
 	var c bisect.Config
-	var search uint64
+	var search similarFlags
 	cmd := &cobra.Command{
 		Use:   "bisect FILE --good REV",
 		Short: "Find the commit that introduced the violation of a seed file",
@@ -45,6 +45,7 @@ the violation, or the bad one does not.`,
 		Args: exactly(1, "a seed file"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c.File = args[0]
+			search.limited = cmd.Flags().Changed("search")
 			return a.bisect(c, search, cmd.Flags().Changed("package"))
 		},
 	}
@@ -52,7 +53,7 @@ the violation, or the bad one does not.`,
 	flags.StringVar(&c.Good, "good", "", "a `REVISION` without the violation, like v1.2 or HEAD~50")
 	flags.StringVar(&c.Bad, "bad", "HEAD", "a `REVISION` with the violation")
 	flags.StringVar(&c.Package, "package", mainPackage(), "import `PATH` of the command to build")
-	flags.Uint64Var(&search, "search", similarRuns, "for real servers and WebAssembly programs: make at most this many similar runs at a commit")
+	search.add(cmd)
 	if a.builds.Rebuild != nil || a.source != nil {
 		cmd.Long += rebuildHelp
 	}
@@ -68,13 +69,13 @@ are those of your checkout, and need no commit.
 
 A run of real servers can pass by luck. So bisect counts how many similar runs
 fail at the bad commit, and a commit is good only if so many of them pass that
-the chance of luck is below 1 % (see replay). Otherwise it is skipped. A rare
-failure needs a higher --search.`
+the chance of luck is below 1 % (see replay). Otherwise it is skipped. So is a
+commit with another violation, unless --known lists that.`
 
 // rebuiltReplays replays a file with the programs of one commit after another.
 type rebuiltReplays struct {
 	app     *app
-	search  uint64          // most similar runs
+	search  similarFlags
 	share   scenarios.Share // of similar runs that fail
 	measure bool            // the next commit is the bad one, and must give the share
 }
@@ -96,7 +97,7 @@ func (r *rebuiltReplays) replay(ctx context.Context, folder func(string) (string
 	}
 	var out bytes.Buffer
 	there := &app{cat: cat, own: cat, name: r.app.name, out: &out, err: io.Discard, format: formatJSON}
-	flags := &replayFlags{search: r.search, measure: r.measure, hang: campaign.DefaultHang}
+	flags := &replayFlags{similarFlags: r.search, measure: r.measure, hang: campaign.DefaultHang}
 	if err = there.replayAll([]string{file}, flags); err == nil && r.measure {
 		var measured *scenarios.SeedFile
 		if measured, err = campaign.Read(cat, file); err == nil {
@@ -115,7 +116,7 @@ func mainPackage() string {
 }
 
 // bisect searches the history of the program under test, or with ofCommand that of Config.Package.
-func (a *app) bisect(c bisect.Config, search uint64, ofCommand bool) error {
+func (a *app) bisect(c bisect.Config, search similarFlags, ofCommand bool) error {
 	if c.Good == "" {
 		return errors.New("--good: name a commit that does not show the violation, like --good HEAD~50")
 	}
@@ -123,11 +124,14 @@ func (a *app) bisect(c bisect.Config, search uint64, ofCommand bool) error {
 	if err != nil {
 		return err
 	}
+	if err := search.readKnown(a.cat); err != nil {
+		return err
+	}
 	reseeds := shrink.Reseeds(a.cat, file.Case.Scenario)
 	if a.builds.Rebuild != nil && !ofCommand {
 		c.Replay = (&rebuiltReplays{app: a, search: search, measure: reseeds}).replay
-	} else if search != similarRuns {
-		return errors.New("--search is for real servers and WebAssembly programs, without --package")
+	} else if search.search != similarRuns || search.knownFile != "" || search.workers != 0 {
+		return errors.New("each of --known, --workers and --search is for real servers and WebAssembly programs, without --package")
 	}
 	if file.Expect.Verdict != scenarios.Violation {
 		return fmt.Errorf("%s: the file records no violation (section expect)", c.File)

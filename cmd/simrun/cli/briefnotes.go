@@ -2,48 +2,43 @@ package cli
 
 import (
 	"fmt"
-	"io"
-	"slices"
 	"strings"
 
-	"raftsim/checker"
+	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
 
-// writeBriefNotes is the short form of campaignNotes. The notes that give the result stay whole. The others take at
-// most three lines, which are not wrapped: known violations, warnings, and what was not judged.
-func (a *app) writeBriefNotes(w io.Writer, s *campaign.Summary, silent silentFaults, f *campaignFlags) {
-	warning := a.paint(yellow, "warning:")
-	writeNotes(w, "", slices.Concat(stopNotes(s, f), f.night.countingNotes(s)))
-	var warnings briefLine
+// addBriefNotes adds the short form of campaignNotes to a summary.
+func (a *app) addBriefNotes(sum *summary.Summary, s *campaign.Summary, silent silentFaults, f *campaignFlags) {
+	const warning = "warning:"
+	sum.Notes = append(sum.Notes, stopNotes(s, f)...)
+	var warnings, unchecked briefLine
 	if campaign.Exceeds(s.Verdicts[scenarios.Inconclusive], s.Runs, f.share) {
-		writeNotes(w, "", unfinishedNotes(s, warning))
+		sum.Notes = append(sum.Notes, unfinishedNotes(s, warning)...)
 		warnings = append(warnings, tooInconclusive(f.share))
 	} else {
 		warnings.count(unfinishedWords(s), s.Unfinished.Count, "run")
 		warnings.count("without answers", s.Unanswered.Count, "run")
 	}
-	if evidenceOf(s) == nil { // the evidence names them
-		warnings.name("never struck", silent.idle)
-	}
-	warnings.name("switched off", silent.off)
-	warnings.name("assertions never met", unmetAssertions(s))
 	warnings.count("without a seed file", uint64(len(s.Surplus)), "finding")
 	warnings.count("left out by --set", s.Refused.Count, "case")
 	if len(warnings) > 0 {
 		warnings[0] = warning + " " + warnings[0]
 	}
-	var lines []string
-	for _, line := range []briefLine{briefKnown(s, f.night), warnings, briefUnjudged(s)} {
+	for _, line := range []briefLine{briefKnown(s, f.night), warnings} {
 		if len(line) > 0 {
-			lines = append(lines, strings.Join(line, "; "))
+			sum.Notes = append(sum.Notes, strings.Join(line, "; "))
 		}
 	}
-	if len(lines) > 0 {
-		fmt.Fprintln(w, strings.Join(lines, "\n"), "(-v explains)")
+	if sum.Evidence == nil { // the evidence names them
+		unchecked.name("faults that never took effect", silent.idle)
 	}
+	unchecked.name("faults that are switched off", silent.off)
+	unchecked.name("assertions never met", unmetAssertions(s))
+	unchecked.name("what the core cannot do", s.Untried().Names())
+	sum.Unchecked = unchecked
 }
 
 // briefLine has the items of one line of notes.
@@ -99,20 +94,4 @@ func briefKnown(s *campaign.Summary, night *storedCampaign) (line briefLine) {
 	line.name("expired entries", expired)
 	line.name("entries that matched no run", unused)
 	return append(line, night.replayNotes()...)
-}
-
-// briefUnjudged names each exemption that a run has used, however many there are.
-func briefUnjudged(s *campaign.Summary) (line briefLine) {
-	var used []string
-	exempt := s.Exempt()
-	for e := range checker.AllExemptions.All() {
-		if exempt[e] > 0 {
-			used = append(used, e.String())
-		}
-	}
-	if len(used) > 0 {
-		line = append(line, "not judged: "+list(used))
-	}
-	line.name("not tried", s.Untried().Names())
-	return line
 }

@@ -21,7 +21,7 @@ func (a *app) carryOver(path string, file *scenarios.SeedFile, r *campaign.Repla
 	}
 	ctx, release := untilInterrupted()
 	defer release()
-	carried, err := campaign.CarryOver(ctx, campaign.SearchOf(a.cat, file, f.search), f.hang)
+	carried, err := campaign.CarryOver(ctx, f.searchOf(a.cat, file), f.hang)
 	switch {
 	case ctx.Err() != nil:
 		return "", &failure{ExitInterrupted, fmt.Errorf("%s: interrupted before it was carried over", path)}

@@ -74,7 +74,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 	case "replay":
 		h.Example("Print the run of a file as a story.", "replay bug.seed --story")
 		h.Example("After a fix, replay all files that campaigns have written.", "replay simrun-out")
-		h.Group("Runs", "search", "hang", "stop-at")
+		h.Group("Runs", "search", "known", "workers", "hang", "stop-at")
 		h.Group("Seed files", "explicit", "force", "measure", "carry-over")
 		h.Group("Output", "story", "trace", "format", "verbose", "quiet")
 	case "shrink":
@@ -98,7 +98,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 		h.Group("Output", "format")
 	case "bisect":
 		h.Example("Search the last 50 commits.", "bisect bug-small.seed --good HEAD~50")
-		h.Group("Search", "good", "bad", "package", "search")
+		h.Group("Search", "good", "bad", "package", "search", "known", "workers")
 		h.Group("Output", "format")
 	case "export":
 		h.Example("Keep a failure as a Go test.", "export bug-small.seed --go -o bug_test.go")

@@ -100,7 +100,7 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 		command = typed(os.Args[0], o.Name)
 	}
 	a := &app{
-		cat: cat, own: cat, source: o.Source, name: o.Name, command: command, call: o.call(command), test: o.Test,
+		cat: cat, own: cat, args: args, source: o.Source, name: o.Name, command: command, call: o.call(command), test: o.Test,
 		needs: o.Call != nil, builds: *cmp.Or(o.Call, new(Call)), out: stdout, err: stderr, colours: colourful(stdout),
 	}
 	root := newRoot(a)
@@ -139,6 +139,7 @@ func (a *app) program() string { return cmp.Or(a.call, campaign.Program(cmp.Or(a
 type app struct {
 	own     *scenarios.Catalogue // with which the program was built
 	source  subject.Source       // may be nil
+	args    []string             // of the command line
 	cmd     *cobra.Command       // that runs
 	subject subject.Subject      // that the source has opened last
 

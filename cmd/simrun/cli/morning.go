@@ -140,7 +140,7 @@ func (a *app) reportStore(dir string, f *morningFlags) error {
 func (a *app) writeMorning(m *morning.Report, o *morning.Outline, inFile bool) error {
 	switch a.format {
 	case formatText:
-		return a.writeMorningText(o)
+		return a.writeMorningText(m, o)
 	case formatHTML:
 		return a.wrote(o.WriteHTML(a.out))
 	case formatMarkdown:

@@ -10,33 +10,46 @@ import (
 	"strings"
 
 	"raftsim/internal/morning"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
 )
 
-// screenLines is the height of a small terminal. A longer report ends with its verdict, too.
+// screenLines is the height of a small terminal. A longer report begins with its verdict, too.
 const screenLines = 24
 
 // writeMorningText writes the report about a night for a terminal.
-func (a *app) writeMorningText(o *morning.Outline) error {
+func (a *app) writeMorningText(m *morning.Report, o *morning.Outline) error {
+	s := m.Summary(o, partLines)
+	s.Verdict = a.verdictLines(o.Headline())
 	w := new(strings.Builder)
-	wrap(w, "", "  ", a.paint(verdictColour(o.Code), o.Headline()))
-	for _, why := range o.Reasons {
-		wrap(w, "  - ", "    ", why.Text)
-	}
-	wrap(w, "", "", o.Summary)
-	a.writeLists(w, o.Causes)
 	if a.verbose {
 		a.writeGroups(w, o.Groups)
 		a.writeLists(w, o.Lists)
 	} else {
 		a.writeOnlyFinding(w, o.Groups)
 		a.writeWarnings(w, o.Lists)
+		s.Next = a.again([]string{"out", "o"}, "-v")
 	}
-	if strings.Count(w.String(), "\n") > screenLines {
+	if len(m.Causes) > 0 {
+		s.Next = a.again([]string{"out", "o"}, campaign.Quoted(sim.Printable(m.Causes[0].Findings[0])))
+	}
+	if w.Len() > 0 {
 		fmt.Fprintln(w)
-		wrap(w, "", "  ", a.paint(verdictColour(o.Code), o.Headline()))
 	}
-	_, err := io.WriteString(a.out, w.String())
+	text := w.String() + s.String()
+	if strings.Count(text, "\n") > screenLines {
+		text = s.Verdict + text
+	}
+	_, err := io.WriteString(a.out, strings.TrimLeft(text, "\n"))
 	return a.wrote(err)
+}
+
+func partLines(parts []string) string {
+	var text strings.Builder
+	for _, part := range parts {
+		wrap(&text, "  - ", "    ", part)
+	}
+	return text.String()
 }
 
 func (a *app) writeLists(w io.Writer, lists []morning.List) {
@@ -47,9 +60,7 @@ func (a *app) writeLists(w io.Writer, lists []morning.List) {
 		fmt.Fprintf(w, "== %s\n", section.Title)
 		for _, l := range section.Lines {
 			wrap(w, "", "  ", l.Text)
-			for _, part := range l.Parts {
-				wrap(w, "  - ", "    ", part)
-			}
+			fmt.Fprint(w, partLines(l.Parts))
 		}
 	}
 }
@@ -66,20 +77,14 @@ func (a *app) writeOnlyFinding(w io.Writer, groups []morning.Group) {
 	}
 }
 
-// writeWarnings writes the lines of the lists on which the reader should act, and counts the others.
+// writeWarnings writes the lines of the lists on which the reader should act.
 func (a *app) writeWarnings(w io.Writer, lists []morning.List) {
-	rest := []string{"each finding"}
 	for _, section := range lists {
 		warnings := slices.DeleteFunc(slices.Clone(section.Lines), func(l morning.Line) bool { return !l.Warn })
-		if len(warnings) > 0 {
+		if len(warnings) > 0 && section.ID != "evidence" { // the summary has that
 			a.writeLists(w, []morning.List{{Title: section.Title, Lines: warnings}})
 		}
-		if n := len(section.Lines) - len(warnings); n > 0 {
-			rest = append(rest, fmt.Sprintf("%s (%d)", strings.ToLower(section.Title), n))
-		}
 	}
-	fmt.Fprintln(w)
-	wrap(w, "", "", "For the case and the explanation of a finding, add a part of its name to this command. Add -v for: "+strings.Join(rest, "; ")+".")
 }
 
 func (a *app) writeGroups(w io.Writer, groups []morning.Group) {

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -65,33 +66,36 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 	}
 	ctx, release := untilInterrupted()
 	defer release()
-	found, err := a.similarRun(ctx, path, file, r, f.search)
+	found, err := a.similarRun(ctx, path, file, r, &f.similarFlags)
 	if err != nil && ctx.Err() != nil {
 		return "", &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the search for a similar run that shows the violation", path)}
 	} else if found == nil {
 		return "", err
 	}
-	campaign.CountSimilar(ctx, shrink.Config{Catalogue: a.cat}, found)
+	campaign.CountSimilar(ctx, shrink.Config{Catalogue: a.cat, Workers: f.workers}, found)
 	name := strings.TrimSuffix(path, ".seed") + "-moved.seed"
 	written, _, res, err := campaign.WriteSmallest(a.cat, []*shrink.Result{found}, filepath.Clean(name), false, a.hints(found.Case.Scenario), f.hang)
 	if errors.Is(err, campaign.ErrNotReplayed) {
 		return "", &failure{ExitNotDeterministic, fmt.Errorf("%s: %w", path, err)}
 	}
 	if res != nil {
+		if r.SimilarRun() != nil && r.Outcome != campaign.Moved {
+			f.known.Accept(found.Case.Scenario, res, time.Now())
+		}
 		r.MoveTo(res)
 	}
 	return written, err
 }
 
-// similarRun returns the first of so many similar runs that shows the finding of a file, or nil.
-func (a *app) similarRun(ctx context.Context, path string, file *scenarios.SeedFile, r *campaign.Replayed, runs uint64) (*shrink.Result, error) {
-	search := campaign.SearchOf(a.cat, file, runs)
+// similarRun returns the similar run that decides the outcome of a replay, or nil.
+func (a *app) similarRun(ctx context.Context, path string, file *scenarios.SeedFile, r *campaign.Replayed, f *similarFlags) (*shrink.Result, error) {
 	if shrink.Reseeds(a.cat, file.Case.Scenario) {
-		if err := r.Recheck(ctx, file, search); err != nil {
-			return nil, err
-		}
-		return r.Similar.Found, nil
+		search := f.recheckOf(a.cat, file)
+		defer a.busy(3*firstSilence, fmt.Sprintf("making up to %d similar runs (--search)", search.Runs))()
+		err := r.Recheck(ctx, file, search)
+		return r.SimilarRun(), err
 	}
+	search, runs := f.searchOf(a.cat, file), f.search
 	if runs == 0 {
 		return nil, nil
 	}

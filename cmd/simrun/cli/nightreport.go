@@ -93,9 +93,13 @@ func (n *storedCampaign) onlyStored(s *campaign.Summary) (all []campaign.Finding
 // countingNotes names the findings that only stored cases have shown.
 func (n *storedCampaign) countingNotes(s *campaign.Summary) (notes []string) {
 	for _, r := range n.counting(s) {
-		notes = append(notes, sim.Printable(r.Finding())+n.label(r.Finding())+" in a stored case, but in no new run")
+		notes = append(notes, n.countingNote(&r))
 	}
 	return notes
+}
+
+func (n *storedCampaign) countingNote(r *night.Replayed) string {
+	return sim.Printable(r.Finding()) + n.label(r.Finding()) + " in a stored case, but in no new run"
 }
 
 // hiddenNotes names the hidden findings that need a look.
@@ -173,7 +177,7 @@ func (n *storedCampaign) addTo(r *Report, s *campaign.Summary) {
 	for _, replayed := range n.replayed {
 		c.Store.Replays = append(c.Store.Replays, StoredReplayReport{
 			Identity: replayed.Identity, File: n.fileOf(&replayed), Outcome: string(replayed.Outcome), Shows: replayed.Shows, Known: replayed.Known, Detail: replayed.Detail,
-			Similar: SimilarReport{Before: scenarios.Share(replayed.Similar.Before), Now: scenarios.Share(replayed.Similar.Now)},
+			Similar: SimilarReport{Before: shareOf(replayed.Similar.Before), Now: shareOf(replayed.Similar.Now)},
 		})
 	}
 	for i := range c.Findings {
@@ -190,3 +194,5 @@ func (n *storedCampaign) addTo(r *Report, s *campaign.Summary) {
 	}
 	c.Interrupted = c.Interrupted || n.unstored // so that the formats of CI systems show a failure
 }
+
+func shareOf(s store.Share) scenarios.Share { return scenarios.Share{Failed: s.Failed, Runs: s.Runs} }

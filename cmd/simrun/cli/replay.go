@@ -23,17 +23,14 @@ import (
 	"raftsim/sim"
 )
 
-// similarRuns is the default of --search.
-const similarRuns = 100
-
 type replayFlags struct {
+	similarFlags
 	trace    bool
 	story    bool
 	explicit string
 	force    bool
 	measure  bool
 	carry    bool
-	search   uint64
 	stopAt   string
 	hang     time.Duration
 
@@ -56,7 +53,7 @@ func newReplay(a *app) *cobra.Command {
   moved                 this run does not show the violation any more, but a
                         similar run does: the code has changed. The similar run
                         is in a new file beside this one (1)
-  different violation   another rule is broken (1)
+  different violation   this run or a similar one breaks another rule (1)
   passes now            the recorded rule was broken, and no rule is broken now
                         (0)
   cannot tell           another build of real servers or Go tests passes, but
@@ -78,6 +75,8 @@ another build needs so many passes that the chance of luck is below 1 %:
 
   passes now (before: 5 of 14 similar runs; now: 0 of 60)
 
+The times of these runs count from the moment when the cluster has formed. Any
+violation in them counts, unless --known lists it: an edit can rename a bug.
 For a file without the first figure, give --measure while the bug is there.
 
 Older files of real servers and Go tests have runtime 1, and lose their runs
@@ -98,6 +97,7 @@ had no effect are left out, so keep the original file after a fix.`,
 			if len(args) == 0 {
 				return fmt.Errorf("%s needs a seed file or a folder of seed files", cmd.CommandPath())
 			}
+			f.limited = cmd.Flags().Changed("search")
 			return a.replayAll(args, &f)
 		},
 	}
@@ -107,7 +107,7 @@ had no effect are left out, so keep the original file after a fix.`,
 	flags.StringVar(&f.explicit, "explicit", "", "write a seed file to `FILE` that has a line for every fault")
 	flags.BoolVar(&f.force, "force", false, "let --explicit replace a file with other content")
 	flags.StringVar(&f.stopAt, "stop-at", "", "wait for a debugger before this `STEP`: a number from a trace, or violation")
-	flags.Uint64Var(&f.search, "search", similarRuns, "if a file does not show its violation any more, try this many similar runs; 0 for none")
+	f.similarFlags.add(cmd)
 	flags.BoolVar(&f.measure, "measure", false, "count how many similar runs fail, up to --search runs, and write that into the file; for real servers and Go tests")
 	flags.BoolVar(&f.carry, "carry-over", false, "write a file with the same finding and runtime 2 beside each file with runtime 1")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run after this long; 0 for no limit")
@@ -247,6 +247,9 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := f.readKnown(a.cat); err != nil {
+		return nil, err
+	}
 	defer func(given time.Duration) { f.hang = given }(f.hang) // for the next file
 	f.hang = a.hangFor(file, f.hang)
 	var o scenarios.RunOptions
@@ -258,7 +261,7 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := campaign.Replay(a.cat, file, o, hang)
+	r, err := f.known.Replay(a.cat, file, o, hang)
 	if err != nil {
 		t.stop()
 		return nil, err
@@ -283,7 +286,7 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	var diverged *campaign.DivergedError
 	// Another digest means that the code has changed, or that it is not deterministic.
 	confirms := r.Result.Verdict == scenarios.Violation || !r.Unstated && !a.several
-	if !r.SameDigest && confirms && r.Outcome != campaign.Moved {
+	if !r.SameDigest && confirms && r.Result == own.Result {
 		var err error
 		_, diverged, err = campaign.Confirm(a.cat, file.Case, r.Result, f.hang)
 		failed = errors.Join(failed, err)

@@ -111,9 +111,9 @@ type ReplayReport struct {
 type SimilarReport struct {
 	Before  scenarios.Share `json:"before,omitzero"`   // as the file records it
 	Now     scenarios.Share `json:"now,omitzero"`      // of the runs that pass or show the finding
-	Unclear int             `json:"unclear,omitempty"` // further runs, which break another rule or are undecided
+	Unclear int             `json:"unclear,omitempty"` // further runs, which break another rule, are undecided, or lack evidence
 	Needed  int             `json:"needed,omitempty"`  // runs that must pass to show a fix; missing if no number does
-	Fresh   scenarios.Share `json:"fresh,omitzero"`    // of the seeds with random delays, if a delay of a Go test has lost its place
+	Fresh   scenarios.Share `json:"fresh,omitzero"`    // of further runs: with random delays for Go tests, and with other times for real servers
 }
 
 // ShrinkReport is the result of the search for a smaller case.

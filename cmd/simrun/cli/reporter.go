@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -44,23 +46,36 @@ func (a *app) useReporter(f *campaignFlags, show *progress) {
 // endReporter is reportCampaign for a subject with a reporter.
 func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	var notes, text strings.Builder
-	if a.quiet { // stderr has not got it
-		notes.WriteString(f.night.repetitionNote())
-	}
-	writeAllFurther(&notes, s)
 	writeNotes(&notes, "", slices.Concat(
 		findingNotes("no seed file, because there are too many messages:", s.Surplus), knownNotes(s), a.messages.hiddenNotes(s),
-		f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes()))
-	if v := evidenceOf(s); v.Lacks() {
-		writeNotes(&notes, "", []string{"inconclusive: " + v.Missing[0].String()})
-	}
+		f.night.hiddenNotes(s), f.night.replayNotes()))
 	if f.known != "" {
 		writeKnownLines(&notes, slices.Concat(s.Findings, f.night.onlyStored(s)), &a.messages)
 	}
-	if f.night != nil {
-		writeCommands(&notes, "", []campaign.Command{{What: "all nights", Line: a.program() + " report " + campaign.Quoted(f.store.dir)}})
+	if a.quiet {
+		a.writeWithoutSummary(&notes, s, f)
 	}
-	a.subject.Reporter.Ended(&text, s, notes.String())
+	sum := a.summaryOf(s, f)
+	switch {
+	case a.code == ExitInconclusive:
+		sum.Verdict = a.verdictLines(counted(s.Runs, "run") + ": no failure, but inconclusive")
+	case a.code == ExitPass && s.Verdicts[scenarios.Inconclusive] > 0: // packages without a selected test have such runs
+		sum.Verdict = a.verdictLines(fmt.Sprintf("%d of %s pass, and the others show nothing", s.Verdicts[scenarios.Pass], counted(s.Runs, "run")))
+	}
+	a.subject.Reporter.Ended(&text, s, notes.String(), sum)
 	_, err := a.out.Write([]byte(text.String()))
 	return a.wrote(err)
+}
+
+// writeWithoutSummary writes what the events of test -json would lack. They have neither the summary nor stderr.
+func (a *app) writeWithoutSummary(w io.Writer, s *campaign.Summary, f *campaignFlags) {
+	fmt.Fprint(w, f.night.repetitionNote())
+	writeAllFurther(w, s)
+	writeNotes(w, "", f.night.countingNotes(s))
+	if v := evidenceOf(s); v.Lacks() {
+		writeNotes(w, "", []string{"inconclusive: " + v.Missing[0].String()})
+	}
+	if f.night != nil {
+		writeCommands(w, "", []campaign.Command{{What: "all nights", Line: a.nextCommand(s, f)}})
+	}
 }

@@ -7,10 +7,56 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
 )
+
+// similarRuns is the default of --search.
+const similarRuns = 100
+
+// similarFlags are the flags of replay and bisect for similar runs.
+type similarFlags struct {
+	search    uint64
+	limited   bool // --search is given
+	workers   int
+	knownFile string
+	known     *campaign.Known
+}
+
+func (f *similarFlags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.Uint64Var(&f.search, "search", similarRuns, "make at most this many similar runs; 0 for none; without this flag, real servers and Go tests get as many as a verdict needs")
+	flags.IntVar(&f.workers, "workers", 0, "number of parallel similar runs; 0 for one per core")
+	flags.StringVar(&f.knownFile, "known", "", "do not count the violations that this `file` lists, except the recorded one")
+}
+
+func (f *similarFlags) readKnown(cat *scenarios.Catalogue) error {
+	f.known = new(campaign.Known)
+	if f.knownFile == "" {
+		return nil
+	}
+	return f.known.ReadKnown(cat, f.knownFile)
+}
+
+// searchOf returns the search for the finding of a file, in at most --search runs.
+func (f *similarFlags) searchOf(cat *scenarios.Catalogue, file *scenarios.SeedFile) shrink.Config {
+	c := campaign.SearchOf(cat, file, f.search)
+	c.Workers = f.workers
+	return c
+}
+
+// recheckOf returns the search that decides whether the bug of a file is fixed.
+func (f *similarFlags) recheckOf(cat *scenarios.Catalogue, file *scenarios.SeedFile) shrink.Config {
+	c := f.known.SearchOf(cat, file)
+	c.Workers = f.workers
+	if f.limited {
+		c.Runs = f.search
+	}
+	return c
+}
 
 // measureFile does the work of replay --measure. It leaves a file as it is if this build does not show its finding at all.
 func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Replayed, f *replayFlags) error {
@@ -33,7 +79,7 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	}
 	ctx, release := untilInterrupted()
 	defer release()
-	share, err := shrink.CountSimilar(ctx, campaign.SearchOf(a.cat, file, f.search))
+	share, err := shrink.CountSimilar(ctx, f.searchOf(a.cat, file))
 	switch {
 	case ctx.Err() != nil:
 		return &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the similar runs: the file is unchanged", path)}
@@ -59,35 +105,44 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 
 // doubts returns sentences about what the similar runs of a replay leave open, and about the way to an answer.
 func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []string) {
-	s := r.Similar
+	s, runsTests := r.Similar, a.cat.Traits(file.Case.Scenario).RunsTests
 	if r.Outcome == campaign.Moved {
 		other := "A similar run"
-		if s != nil && s.Fresh.Failed > 0 {
+		if s != nil && s.Fresh.Failed > 0 && runsTests {
 			other = "A fresh seed with random delays"
 		}
 		return []string{"The file's own run lacks the finding now. " + other + " has it."}
+	}
+	if r.SimilarRun() != nil {
+		return []string{"The file's own run has no violation, but a similar run has this one. An edit can rename a bug. " +
+			"If this is another bug, list it in a file for --known."}
 	}
 	if s == nil || r.Outcome != campaign.CannotTell && r.Outcome != campaign.PassesNow {
 		return nil
 	}
 	if s.Unclear > 0 {
-		all = append(all, fmt.Sprintf("Not counted: %s with another violation, or without a verdict.", counted(uint64(s.Unclear), "similar run")))
+		all = append(all, fmt.Sprintf("Not counted: %s without a verdict, or without evidence.", counted(uint64(s.Unclear), "similar run")))
 	}
-	if s.Fresh.Runs > 0 {
-		all = append(all, fmt.Sprintf("A delay of the file has lost its place in the code. The finding is also absent from %s with random delays.", counted(uint64(s.Fresh.Runs), "fresh seed")))
+	if fresh := uint64(s.Fresh.Runs); fresh > 0 && runsTests {
+		all = append(all, fmt.Sprintf("The finding is also absent from %s with random delays.", counted(fresh, "fresh seed")))
+	} else if fresh > 0 {
+		all = append(all, fmt.Sprintf("The finding is also absent from %s with longer and shorter times.", counted(fresh, "run")))
 	}
 	switch needed := s.Needed(); {
 	case r.Outcome == campaign.PassesNow:
 	case len(s.Idle) > 0:
 		v, _ := a.cat.Vocabulary(file.Case.Scenario) // it has made a run
-		all = append(all, fmt.Sprintf("The similar runs test too little: %s of the file never struck in them, such as %q. With a build that has the bug, shrink the file, and replay the small one with this build.", counted(uint64(len(s.Idle)), "fault"), v.Line(s.Idle[0])))
+		all = append(all, fmt.Sprintf("The similar runs test too little: %s of the file never took effect in them, such as %q. With a build that has the bug, shrink the file, and replay the small one with this build.", counted(uint64(len(s.Idle)), "fault"), v.Line(s.Idle[0])))
+	case s.Unmet != 0 && s.Unclear > s.Now.Runs:
+		all = append(all, fmt.Sprintf("Most similar runs lack what all failing runs had met: %v. If your fix rightly prevents that, "+
+			`delete it from the file's line "similar runs must meet".`, s.Unmet))
 	case needed > 0 && s.Before.Runs > campaign.FewSimilar || s.Before.Failed > 1:
 		all = append(all, fmt.Sprintf("To rule out luck, %s must pass: raise --search.", counted(uint64(needed), "similar run")))
 	default:
 		all = append(all, "These runs may pass by luck. With a build that has the bug, shrink the file, or replay it with --measure. Then replay it with this build again.")
 	}
 	isRare := s.Before.Runs > campaign.FewSimilar && s.Before.Failed < 2
-	if r.Outcome == campaign.CannotTell && isRare && a.cat.Traits(file.Case.Scenario).RunsTests {
+	if r.Outcome == campaign.CannotTell && isRare && runsTests {
 		all = append(all, "Similar runs have other random numbers. If the failure needs a rare input, put that input into an ordinary test, in place of this file.")
 	}
 	return all

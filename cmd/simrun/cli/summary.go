@@ -9,7 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -36,50 +38,83 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		return nil
 	}
 	w := bufio.NewWriter(a.out)
-	for _, finding := range s.Findings {
-		wrap(w, "", "  ", fmt.Sprintf("%s in %d of %s", finding.Identity+f.night.label(finding.Identity), finding.Count, counted(s.Runs, "run")))
-		if len(s.Scenarios) > 1 {
-			for _, place := range a.places(s, finding.Identity, f.set) {
-				wrap(w, "  ", "    ", place.words())
-			}
-		}
-		if also := countedFindings(s.Besides(finding.Identity)); len(also) > 0 {
-			wrap(w, "  ", "    ", alsoWords(also))
-		}
-		if page := f.written[keptOf(s, finding).File]; page != "" {
-			wrapWords(w, "  ", "    ", []string{"page:", page})
-		}
-		writeFurther(w, furtherCases(s, finding))
-	}
 	if f.known != "" {
 		writeKnownLines(w, slices.Concat(s.Findings, f.night.onlyStored(s)), &a.messages)
 		writeExactEntries(w, s)
 	}
-	if a.verbose {
-		writeNotes(w, "", campaignNotes(s, silent, f, a.paint(yellow, "warning:")))
+	sum := a.summaryOf(s, f)
+	if n := olderFiles(f.out, s); n > 0 && f.night == nil {
+		sum.Notes = append(sum.Notes, counted(n, "older seed file")+": "+a.program()+" replay "+campaign.Quoted(f.out))
+	}
+	if !a.verbose {
+		a.addBriefNotes(sum, s, silent, f)
 	} else {
-		a.writeBriefNotes(w, s, silent, f)
-	}
-	if f.night != nil {
-		writeCommands(w, "", []campaign.Command{{What: "all nights", Line: a.program() + " report " + campaign.Quoted(f.store.dir)}})
-	} else if n := olderFiles(f.out, s); n > 0 {
-		writeCommands(w, "", []campaign.Command{{What: counted(n, "older seed file"), Line: a.program() + " replay " + campaign.Quoted(f.out)}})
-	}
-	if a.verbose {
+		writeNotes(w, "", campaignNotes(s, silent, f, a.paint(yellow, "warning:")))
 		writeCampaign(w, s)
 		a.writeCounters(w, nonzero(s.Counters()))
 		for _, call := range evidenceOf(s).Unstruck() {
 			wrap(w, "", "  ", "no crash was aimed at "+sim.Printable(call))
 		}
 	}
-	writeNotes(w, "", evidenceLines(s, f))
-	writeTested(w, "", a.tested(s.Scenarios...))
-	wrap(w, "", "  ", a.paint(verdictColour(a.code), a.campaignWords(s, f)))
+	fmt.Fprint(w, sum)
 	return a.wrote(w.Flush())
 }
 
+// summaryOf returns the summary of a campaign, without its notes.
+func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary {
+	sum := &summary.Summary{
+		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: a.nextCommand(s, f),
+		Verdict: a.verdictLines(a.campaignWords(s, f)), Passed: a.code == ExitPass, Failed: s.Verdicts[scenarios.Violation] > 0,
+	}
+	for _, finding := range s.Findings {
+		line := ranked(finding)
+		line.Text = fmt.Sprintf("%s in %d of %s", finding.Identity+f.night.label(finding.Identity), finding.Count, counted(s.Runs, "run"))
+		line.Details = a.findingDetails(s, finding, f)
+		sum.Findings = append(sum.Findings, line)
+	}
+	for _, r := range f.night.counting(s) {
+		sum.Findings = append(sum.Findings, summary.Finding{Harm: summary.HarmOf(r.Finding()), Text: f.night.countingNote(&r)})
+	}
+	if sum.Evidence != nil && s.LastNew > 0 && f.night == nil {
+		sum.Facts = append(sum.Facts, fmt.Sprintf("last new finding in run %d of %d", s.LastNew, s.Runs))
+	}
+	for e, runs := range s.Exempt() {
+		if runs > 0 {
+			sum.Exemptions.Add(checker.Exemption(e))
+		}
+	}
+	return sum
+}
+
+func ranked(f campaign.Finding) summary.Finding {
+	return summary.Finding{Harm: summary.HarmOf(f.Identity), Runs: f.Count}
+}
+
+func (a *app) findingDetails(s *campaign.Summary, finding campaign.Finding, f *campaignFlags) string {
+	w := new(strings.Builder)
+	if len(s.Scenarios) > 1 {
+		for _, place := range a.places(s, finding.Identity, f.set) {
+			wrap(w, "  ", "    ", place.words())
+		}
+	}
+	if also := countedFindings(s.Besides(finding.Identity)); len(also) > 0 && a.subject.Reporter == nil { // that lists them itself
+		wrap(w, "  ", "    ", alsoWords(also))
+	}
+	if page := f.written[keptOf(s, finding).File]; page != "" {
+		wrapWords(w, "  ", "    ", []string{"page:", page})
+	}
+	writeFurther(w, furtherCases(s, finding))
+	return w.String()
+}
+
+func (a *app) verdictLines(verdict string) string {
+	var text strings.Builder
+	wrap(&text, "", "  ", a.paint(verdictColour(a.code), verdict))
+	return text.String()
+}
+
 // campaignNotes returns what limits the verdict of a campaign, for reports in all formats. warning is the
-// first word of warnings. writeBriefNotes must name or count each note.
+// first word of warnings. addBriefNotes must name or count each note.
 func campaignNotes(s *campaign.Summary, silent silentFaults, f *campaignFlags, warning string) []string {
 	notes := append(findingNotes("no seed file, because its rule has too many findings:", s.Surplus), knownNotes(s)...)
 	warn := func(format string, args ...any) { notes = append(notes, warning+" "+fmt.Sprintf(format, args...)) }

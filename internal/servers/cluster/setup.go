@@ -40,7 +40,7 @@ func advice(r *record.Record, file string) []string {
 	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return valueOf(a.Asked) == value }):
 		all = append(all, fmt.Sprintf("A read returned %.100q, which no client wrote. If the value is a field of that answer, name the field with json. "+
 			"If the answer means that the key has no value, list it under missing.", value))
-	case r.Findings[0].Rule == "not-linearizable" && apart == "": // servers that are apart keep no promise
+	case r.Findings[0].Rule == "not-linearizable" && strings.Contains(r.Findings[0].Detail, workload.WeakerReads) && apart == "": // servers that are apart keep no promise
 		all = append(all, `A read returned an old value. If the servers do not promise linearizable reads, write reads = "stale" or "monotonic" under [workload].`)
 	}
 	return nonEmpty(all...)

@@ -26,6 +26,9 @@ type window struct {
 
 func (s *window) formed() bool { return s.formedAt != sim.Never }
 
+// formingProbe is the listener of a run that only measures when the cluster forms. Package shrink makes such runs.
+type formingProbe interface{ Formed(at sim.Time) }
+
 // openWindow decides when the faults begin, and queues those that the case lists.
 func (w *world) openWindow() {
 	c := &w.config
@@ -93,6 +96,11 @@ func (w *world) checkFormed() {
 
 func (w *world) form() {
 	w.window.formedAt, w.window.formedLate = w.stage.Kernel.Now(), w.faultsEnded
+	if probe, ok := w.config.Subjects.(formingProbe); ok {
+		probe.Formed(w.window.formedAt)
+		w.stage.End()
+		return
+	}
 	w.struckBefore = w.felt()
 	kindsOfLines := 0
 	for _, n := range w.servers() {

@@ -151,6 +151,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	if f.Progress > 0 {
 		load.Progress = &workload.Progress{Within: f.Progress, Majority: w.workingMajority}
 	}
+	_, load.OnlyForms = c.Subjects.(formingProbe)
 	if mark, ok := c.Subjects.(trialMark); ok {
 		load.Trial = mark.trial
 	}

@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/servers/gotest"
 	"raftsim/internal/servers/logs"
 	"raftsim/internal/subject"
+	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -249,7 +250,7 @@ func (r *testReport) Shrunk(w io.Writer, k campaign.Kept, usual string) {
 }
 
 // Ended implements subject.Reporter.
-func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
+func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last *summary.Summary) {
 	if r.json && r.campaign.Random { // stderr has not got it
 		notes = fmt.Sprintf("drawn: --seeds %s\n", s.Seeds) + notes
 	}
@@ -266,6 +267,9 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 		ended, left := totals.Evidence.Tests.Sum(), totals.Evidence.TestsLeft.Sum()
 		withheld, _ := totals.Evidence.Withheld()
 		end, word := testEvent{Action: "pass", Elapsed: s.Wall.Seconds()}, "ok  "
+		if !last.Passed && !last.Failed && !r.json { // the command as a whole is not ok
+			word = "done"
+		}
 		text := fmt.Sprintf("%s, %v of virtual time", sentences.Counted(int(runs), "seed"), virtual.Round(time.Millisecond))
 		switch {
 		case failures > 0:
@@ -299,6 +303,26 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string) {
 		r.failingTests(w, p)
 		r.event(w, p, end)
 	}
+	if !r.json {
+		last.Unchecked = r.unchecked()
+		fmt.Fprint(w, last)
+	}
+}
+
+// unchecked names what other flags would test.
+func (r *testReport) unchecked() (all []string) {
+	if !r.flags.Leaks {
+		all = append(all, "goroutine leaks (--leaks)")
+	}
+	all = append(all, fmt.Sprintf("delays above %v (--max-delay)", r.flags.MaxDelay))
+	skipped := 0
+	for _, p := range r.packages {
+		skipped += int(p.last.Skipped)
+	}
+	if skipped > 0 {
+		all = append(all, sentences.Counted(skipped, "skipped test"))
+	}
+	return all
 }
 
 // skippedTests names the first tests that have skipped, each with one reason.

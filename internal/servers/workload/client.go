@@ -106,6 +106,8 @@ func (c *client) plan() {
 		c.probing, c.beginAt = true, sim.Never
 	case !w.serves:
 		c.next, c.probing = choice{verb: w.plan.final[0], server: servers[(c.id-1+c.begun)%uint64(len(servers))]}, true
+	case w.config.OnlyForms:
+		c.planToForm()
 	case w.config.Pace.Listed && len(c.listed) == 0:
 		c.beginAt = sim.Never
 	default:

@@ -79,7 +79,8 @@ func (c *client) noteForming(o *operation) {
 // drawToForm returns the operation with which the client helps to see the cluster formed, if it has one.
 func (c *client) drawToForm() (v sim.Value, has bool) {
 	w, f := c.workload, &c.workload.forming
-	needsWrite := !f.written && len(w.once) == 0 && w.now() > f.since.Add(w.config.Settling) // a key that is written once has its own writer
+	isLate := len(w.once) == 0 && w.now() > f.since.Add(w.config.Settling) // a key that is written once has its own writer
+	needsWrite := !f.written && (isLate || w.config.OnlyForms)
 	switch {
 	case needsWrite && c.kind.only == nil && (f.writer == nil || f.writer == c):
 		f.writer = c
@@ -88,6 +89,13 @@ func (c *client) drawToForm() (v sim.Value, has bool) {
 		return c.repeated(position(w.plan.verbs, c.kind.formed.Operation), 0, f.lacking), true
 	}
 	return v, false
+}
+
+func (c *client) planToForm() {
+	c.beginAt = sim.Never
+	if v, has := c.drawToForm(); has {
+		c.next, c.beginAt = choiceOf(v.N), c.workload.now().Add(time.Duration(v.For))
+	}
 }
 
 // repeated returns an operation that the client tries at once. After each failure it waits longer, and asks the next server.

@@ -23,9 +23,10 @@ func (w *Workload) judge() workload.Judgement {
 		return workload.Judgement{Contradiction: err.Error()}
 	}
 	j := workload.Judgement{Stages: workload.Stages{Parts: uint64(found.Keys), OperationsJudged: uint64(found.Operations), PorcupineSteps: found.Steps}}
-	j.Violations, found.Undecided = w.judgeKeys(found)
+	var harms []harm
+	j.Violations, harms, found.Undecided = w.judgeKeys(found)
 	isExplained := w.explainMissing(j.Violations)
-	if !isExplained {
+	if !isExplained && !w.mayBeLoss(harms) {
 		w.advise(j.Violations)
 	}
 	w.explainMissing(w.rounds.violations)
@@ -48,10 +49,9 @@ func (w *Workload) judge() workload.Judgement {
 
 func (w *Workload) budget() uint64 { return cmp.Or(w.config.Budget, recorded.DefaultSteps) }
 
-// judgeKeys returns a violation for each harm of each key, and the keys that need more steps.
-func (w *Workload) judgeKeys(found *recorded.Judgement) (all []checker.Violation, undecided []string) {
+// judgeKeys returns a violation for each harm of each key, these harms, and the keys that need more steps.
+func (w *Workload) judgeKeys(found *recorded.Judgement) (all []checker.Violation, harms []harm, undecided []string) {
 	var wrong [][]wrongAnswer // by key
-	var harms []harm
 	for _, key := range w.keyNames() {
 		refused := slices.ContainsFunc(found.Refused, func(r recorded.Refusal) bool { return r.Key == key })
 		open := slices.Contains(found.Undecided, key)
@@ -84,7 +84,7 @@ func (w *Workload) judgeKeys(found *recorded.Judgement) (all []checker.Violation
 			}
 		}
 	}
-	return all, undecided
+	return all, harms, undecided
 }
 
 // keyNames returns the keys in the order of their first operations.

@@ -100,6 +100,21 @@ func (w *Workload) misses(read *operation, steps uint64) (v checker.Violation, d
 	return v, !k.undecided
 }
 
+// mayBeLoss reports whether lost data can explain the wrong responses of a run. A weaker consistency model would hide that.
+// After a fault, only a later read of a missed write shows that a read was merely old.
+func (w *Workload) mayBeLoss(harms []harm) bool {
+	isOld := func(h harm) bool { return h.kind == oldValue }
+	isLoss := func(h harm) bool {
+		h = h.among(harms)
+		return h.kind == lostWrite || h.kind == lackingWrite || h.restart != noRestart
+	}
+	isUnproven := len(harms) > 0 && w.faults() > 0 && !slices.ContainsFunc(harms, isOld)
+	return isUnproven || slices.ContainsFunc(harms, isLoss)
+}
+
+// WeakerReads is in the text of a violation that old reads can explain.
+const WeakerReads = ". If the server promises no more, set reads = "
+
 // advise adds the weaker promises that the run keeps to the violations of the model.
 func (w *Workload) advise(violations []checker.Violation) {
 	if len(violations) == 0 || w.plan.reads == stale || w.plan.model == lockModel || len(w.rounds.violations) > 0 {
@@ -118,7 +133,7 @@ func (w *Workload) advise(violations []checker.Violation) {
 		kept = fmt.Sprintf("%q or %s", monotonic, kept)
 	}
 	for i := range violations {
-		violations[i].Detail += fmt.Sprintf(". If the server promises no more, set reads = %s under [workload]", kept)
+		violations[i].Detail += WeakerReads + kept + " under [workload]"
 	}
 }
 

@@ -74,6 +74,7 @@ type Config struct {
 	Serves     func()                                           // is called at the first answer
 	Progressed func()                                           // is called at each answer until Formed is true
 	FormedAt   func() sim.Time                                  // returns when the cluster has formed, or sim.Never; Forms and AddEvidence need it
+	OnlyForms  bool                                             // the clients do only the operations that Formed waits for
 	Waits      func() bool                                      // reports whether the faults wait for that; Forms needs it
 	Struck     func() uint64                                    // returns the number of faults so far
 	Reached    func(who sim.ProcID, milestone string)           // is called at each milestone

@@ -1,0 +1,48 @@
+package evidence
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Facts is a set of things that a run has met. A passing run speaks for a fix only if it has met what the failing runs had met.
+type Facts uint8
+
+// factNames are in seed files. Counts.Facts has the same order.
+func factNames() []string {
+	return []string{"fault", "failover", "term", "inspection", "replacement", "upgrade", "test"}
+}
+
+// Facts returns what the runs have met.
+func (c *Counts) Facts() (f Facts) {
+	for i, count := range [...]uint64{
+		c.Struck, c.LeaderChanges, c.CheckedTerms, c.Compared.Sum(), c.Replaced, c.Faults.Of("upgrade"), c.Tests.Sum(),
+	} {
+		f |= Facts(min(count, 1)) << i
+	}
+	return f
+}
+
+// String returns a text like "fault, failover".
+func (f Facts) String() string {
+	var names []string
+	for i, name := range factNames() {
+		if f>>i&1 != 0 {
+			names = append(names, name)
+		}
+	}
+	return list(names)
+}
+
+// ParseFacts is the inverse of String.
+func ParseFacts(text string) (f Facts, err error) {
+	for name := range strings.FieldsSeq(strings.ReplaceAll(text, ",", " ")) {
+		at := slices.Index(factNames(), name)
+		if at < 0 {
+			return 0, fmt.Errorf("%q: must be one of %s", name, list(factNames()))
+		}
+		f |= 1 << at
+	}
+	return f, nil
+}

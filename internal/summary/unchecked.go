@@ -1,0 +1,89 @@
+package summary
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/evidence"
+)
+
+// unchecked returns what the runs say nothing about. Brackets have the flag or the key that changes that.
+func (s *Summary) unchecked() (items []string) {
+	if v := s.Evidence; v != nil {
+		if v.Counts.Runs > 0 && v.Counts.WithFaults+v.Counts.Disturbed == 0 {
+			items = append(items, "any fault (scenario mixed)")
+		}
+		if v.Counts.WithRace == 0 {
+			items = append(items, "data races (--race)")
+		}
+		if s.Exemptions.Has(checker.ExemptOnlyAfterFaults) {
+			items = append(items, "availability during faults (key progress)")
+		}
+		gaps := v.Off
+		if !s.Failed {
+			gaps = slices.Concat(gaps, v.Thin)
+		}
+		for _, gap := range gaps {
+			items = append(items, gap.Brief())
+		}
+	}
+	return slices.Concat(items, s.Unchecked, s.exempt())
+}
+
+// exempt names each exemption. Those that no setting of real servers can lift come last.
+func (s *Summary) exempt() (items []string) {
+	var excused, subjects []string
+	names := make(map[string][]string) // by subject
+	for e := range s.Exemptions.All() {
+		switch {
+		case e == checker.ExemptOnlyAfterFaults && s.Evidence != nil:
+		case excuses[e] != "":
+			excused = append(excused, excuses[e])
+		default:
+			if names[e.Subject()] == nil {
+				subjects = append(subjects, e.Subject())
+			}
+			names[e.Subject()] = append(names[e.Subject()], e.String())
+		}
+	}
+	for _, subject := range subjects {
+		items = append(items, subject+" ("+strings.Join(names[subject], ", ")+")")
+	}
+	if len(items) > 0 {
+		items[0] = "in some runs (-v says why): " + items[0]
+	}
+	if len(excused) > 0 {
+		items = append(items, "by design: "+strings.Join(excused, ", "))
+	}
+	return items
+}
+
+// excuses has the exemptions for what a correct server may do, and for what the user has permitted.
+var excuses = map[checker.Exemption]string{
+	checker.ExemptExitOnFullDisk:   "exits on a full disk",
+	checker.ExemptExitOnDiskError:  "exits after a disk error",
+	checker.ExemptDamagedServer:    "a server with corrupted data",
+	checker.ExemptHungServer:       "a server whose disk hangs",
+	checker.ExemptRetiredServer:    "a removed server",
+	checker.ExemptLostVotes:        "terms after a wiped or corrupted disk",
+	checker.ExemptExitAllowed:      "permitted exits (while joining, may_exit, may_recover)",
+	checker.ExemptIgnoredAssertion: "ignored_assertions",
+}
+
+// problems returns what the user must change before a pass can be trusted.
+func (s *Summary) problems() (lines []string) {
+	switch c := s.SelfCheck; {
+	case c == nil:
+	case c.Result == evidence.Missed:
+		lines = append(lines, "self-check FAILED: deliberate data loss was not detected: "+c.Why)
+	case c.Result == evidence.CouldNotTell:
+		lines = append(lines, "self-check: could not tell whether data loss is detected: "+c.Why)
+	}
+	if s.Evidence != nil && !s.Failed {
+		for _, gap := range s.Evidence.Missing {
+			lines = append(lines, "inconclusive: "+gap.Brief())
+		}
+	}
+	return lines
+}
