@@ -37,14 +37,14 @@ delays some of them at locks, channels, go statements and system calls. The firs
 to the delays that it needs. Flags may have one dash, as those of go test do, and all words after -args go to the tests.
 A deadlock is a failure, and with -race so is a data race.
 After a panic, a hang or an exit, the other tests still run. The exit code is 3 if no package runs a test, if a test cannot run,
-or if TestMain exits before the tests, unless it says that it skips.
+or if TestMain exits before the tests, unless --may-skip declares that.
 
 `
 
 const usualShrink = 20 * time.Second
 
 // wasmFlags are the flags that tests take as WebAssembly.
-var wasmFlags = []string{"native", "seed", "runs", "verbose", "run", "skip", "short", "timeout"}
+var wasmFlags = []string{"native", "seed", "runs", "verbose", "run", "skip", "may-skip", "short", "timeout"}
 
 const (
 	forCoverage   = "for coverage, run go test"
@@ -98,6 +98,8 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 		return pflag.NormalizedName(cmp.Or(long[name], name))
 	})
 	t.flags.Add(flags)
+	flags.StringArrayVar(&t.flags.MaySkip, "may-skip", nil,
+		"let the TestMain of `PKG[=TEXT]` exit before its tests: silently, or with TEXT in its last line; repeatable")
 	flags.BoolVar(&t.native, "native", false, "run the tests on the simulated Linux of real servers")
 	flags.StringVar(&t.seeds, "seed", "1", "the first `seed`: a number, a commit hash, or random; or a range A-B; --seeds is the same")
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")

@@ -121,10 +121,13 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 	})
 
 	t.Run("TestMain", func(t *testing.T) {
-		const both = test + "Gated ./gated "
+		const undeclared = test + "Gated ./gated "
+		const both = undeclared + "--may-skip mine/gated=service "
+		simrun(t, cli.ExitInconclusive, undeclared, "give --may-skip 'mine/gated=skip: no service'")
 		simrun(t, cli.ExitPass, both, "none  mine/gated", "skipped TestMain: skip: no service")
+		simrun(t, cli.ExitInconclusive, both+"-short", "give --may-skip mine/gated")
+		simrun(t, cli.ExitPass, both+"-short --may-skip mine/gated", "none  mine/gated")
 		t.Setenv("MINE_GATE", "1")
-		simrun(t, cli.ExitPass, both+"-short", "none  mine/gated")
 		simrun(t, cli.ExitPass, both+"-skip Gated", "none  mine/gated")
 		simrun(t, cli.ExitInconclusive, both, "open  mine/gated", `"skip: no service"`, "give --env MINE_GATE,")
 		simrun(t, cli.ExitInconclusive, both+"--env MINE_GATE --format junit --store gates", `errors="1"`, "no docker")

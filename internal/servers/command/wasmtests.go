@@ -37,6 +37,7 @@ type tester struct {
 	engine Engine
 
 	passed, failed bool // some run has
+	notBegun       bool // some run has exited before its tests, and --may-skip does not declare that
 	failures       int  // runs of the current package that have failed
 }
 
@@ -50,7 +51,7 @@ func (t *tester) testAll(packages []Package) error {
 	switch {
 	case t.failed:
 		return subject.Exit(cli.ExitViolation)
-	case !t.passed:
+	case !t.passed, t.notBegun:
 		return subject.Exit(cli.ExitInconclusive)
 	}
 	return nil
@@ -93,10 +94,15 @@ func (t *tester) run(program TestProgram, d Package, seed uint64, leftOut int) e
 	}
 	passes, skips := resultsOf(output.String())
 	result, remarks := "ok  ", fmt.Sprintf("; %d passed", passes)
-	switch {
+	lines := strings.Split(strings.TrimSpace(output.String()), "\n")
+	hasBegun := passes+skips > 0 || slices.Contains(lines, "PASS")
+	switch exit, isDeclared := t.flags.EarlyExit(d.Name, lines[len(lines)-1]); {
 	case failed:
 		result, remarks, t.failed = "FAIL", "", true
 		t.failures++
+	case !hasBegun && !isDeclared:
+		result, remarks = "open", "; "+exit.String()
+		t.notBegun = true
 	case passes == 0:
 		result, remarks = "none", "; no test ran"
 	default:
@@ -129,8 +135,14 @@ func lastTest(output string) (name string) {
 // -test.v. If --run selects no subtest, the test around it passes, but that does not count.
 func resultsOf(output string) (passes, skips int) {
 	byResult := map[string][]string{}
-	for _, m := range testEnds.FindAllStringSubmatch(output, -1) {
-		byResult[m[1]] = append(byResult[m[1]], m[2])
+	begun := map[string]bool{}
+	for line := range strings.Lines(output) {
+		isLogged := strings.HasPrefix(line, "    ") // a message can quote the output of other tests
+		if _, test, begins := strings.Cut(line, "=== RUN "); begins && !isLogged {
+			begun[strings.TrimSpace(test)] = true
+		} else if m := testEnds.FindStringSubmatch(line); m != nil && begun[m[2]] {
+			byResult[m[1]] = append(byResult[m[1]], m[2])
+		}
 	}
 	if !strings.Contains(output, "testing: warning: no tests to run\n") {
 		passes = gotest.ProvenPasses(byResult["PASS"], byResult["SKIP"])

@@ -1,7 +1,7 @@
 package gotest
 
-// TestMain can end with 0 before the first test. That is a skip if it says so, or if it is silent and asks for -short or a
-// variable. Any other such end has tested nothing for an unknown reason, so the command is inconclusive.
+// TestMain can end with 0 before the first test. A skip and a failed setup look the same then, so the command is
+// inconclusive, unless --may-skip declares that end.
 
 import (
 	"bytes"
@@ -19,52 +19,54 @@ import (
 	"strings"
 
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/logs"
 	"raftsim/sim"
 )
 
 // countEarlyEnd judges a program that has ended with 0 before its first test. said is its last line. It returns why the
 // command cannot pass, or "".
 func (w *world) countEarlyEnd(c *evidence.Counts, said string) string {
-	const mostBytes = 200
 	s := w.system
 	if !slices.ContainsFunc(s.module.builtTests(&w.flags), w.flags.selects) {
 		return ""
 	}
-	said = shortened(sim.Printable(strings.TrimSpace(said)), mostBytes)
-	skips, withheld := s.module.judgeExit(&w.flags, said)
-	if skips && len(withheld) == 0 {
-		c.Skipped.Add(s.Scenario().Name+" "+joined("TestMain", said), 1)
+	exit, isDeclared := w.flags.EarlyExit(s.Package.Name, said)
+	exit.Withheld = s.module.withheldFromMain(&w.flags, said)
+	if isDeclared && len(exit.Withheld) == 0 {
+		c.Skipped.Add(s.Scenario().Name+" "+joined("TestMain", exit.LastLine), 1)
 		return ""
 	}
-	exit := evidence.EarlyExit{Package: s.Package.Name, LastLine: said, Withheld: withheld}
 	c.AddEarlyExit(exit)
 	return exit.String()
 }
 
-var (
-	wordOfSkip   = regexp.MustCompile(`(?i)\bskip`)
-	wordOfShort  = regexp.MustCompile(`(?i)\bshort\b`)
-	wordOfSet    = regexp.MustCompile(`(?i)\b(un)?set\b`)
-	readVariable = regexp.MustCompile(`(?:Getenv|LookupEnv)\("(\w+)"\)`)
-)
+// EarlyExit describes the exit of a package before its first test, and reports whether --may-skip declares it.
+func (f *Flags) EarlyExit(pkg, lastLine string) (exit evidence.EarlyExit, isDeclared bool) {
+	const mostBytes = 200
+	line := sim.Printable(strings.TrimSpace(logs.WithoutColours(lastLine)))
+	exit = evidence.EarlyExit{Package: pkg, LastLine: shortened(line, mostBytes), Text: logs.SteadyPart(line)}
+	return exit, slices.ContainsFunc(f.MaySkip, func(declared string) bool {
+		name, text, _ := strings.Cut(declared, "=")
+		if text == "" {
+			return name == pkg && line == ""
+		}
+		return name == pkg && strings.Contains(line, text)
+	})
+}
 
-// judgeExit reports whether TestMain meant to skip, and which variables of the caller may have been its reason. Those are the ones
-// that its line or its source names. If it names none, a helper may have asked for any variable that the module reads.
-func (m *moduleCopy) judgeExit(flags *Flags, said string) (skips bool, withheld []string) {
-	body, read := m.bodyOf("TestMain"), m.variables()
-	if flags.Short && (said == "" || wordOfShort.MatchString(said)) {
-		return true, nil
-	}
+var readVariable = regexp.MustCompile(`(?:Getenv|LookupEnv)\("(\w+)"\)`)
+
+// withheldFromMain returns the variables of the caller that TestMain may have missed: those that its last line or its
+// source names. If they name none, and -short cannot be the reason, a helper may have read any variable of the module.
+func (m *moduleCopy) withheldFromMain(flags *Flags, said string) []string {
+	read := m.variables()
 	isRead := func(word string) bool { return slices.Contains(read, word) }
-	words := slices.DeleteFunc(anyWord.FindAllString(said, -1), func(word string) bool { return slices.Contains(usualVariables, word) })
-	skips = wordOfSkip.MatchString(said) || wordOfSet.MatchString(said) && slices.ContainsFunc(words, isRead) ||
-		said == "" && (strings.Contains(body, "Getenv(") || strings.Contains(body, "LookupEnv("))
-	names := append(words, submatches(quotedWord, body)...)
-	if !slices.ContainsFunc(names, isRead) {
-		names = append(names, slices.DeleteFunc(read, func(name string) bool { return slices.Contains(usualVariables, name) })...)
+	names := append(withoutUsual(anyWord.FindAllString(said, -1)), submatches(quotedWord, m.bodyOf("TestMain"))...)
+	if !flags.Short && !slices.ContainsFunc(names, isRead) {
+		names = append(names, withoutUsual(read)...)
 	}
 	slices.Sort(names)
-	return skips, slices.DeleteFunc(slices.Compact(names), func(name string) bool { return !flags.withholds(name) })
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return !flags.withholds(name) })
 }
 
 // variables returns the names that the module gives to os.Getenv and os.LookupEnv as literals.

@@ -2,41 +2,51 @@ package gotest
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"raftsim/internal/servers/native"
 )
 
-func TestEarlyExits(t *testing.T) {
+func TestOnlyADeclaredExitIsASkip(t *testing.T) {
+	lines := []string{"", "skipping", "open skiplist.db", "short read", "DB is not set", "00:10:07 kein Dienst", "17", "\x1b[1mno\tdocker"}
+	for _, declared := range lines {
+		flags := Flags{Short: true}
+		exit, skips := flags.EarlyExit("a", declared)
+		flags.MaySkip = []string{"a=" + exit.Text}
+		if _, other := flags.EarlyExit("b", declared); skips || other {
+			t.Errorf("%q is a skip without a declaration", declared)
+		}
+		for _, line := range lines {
+			if _, skips := flags.EarlyExit("a", strings.ReplaceAll(line, "10:07", "31:00")); skips != (line == declared) {
+				t.Errorf("%q with %q: %v", line, flags.MaySkip, skips)
+			}
+		}
+	}
+}
+
+func TestVariablesOfAnEarlyExit(t *testing.T) {
 	t.Setenv("MINE_WITHHELD", "1")
 	const asksUnset, asksWithheld = `if os.Getenv("MINE_UNSET") == "" { os.Exit(0) }`, `if os.Getenv("MINE_WITHHELD") == "" { os.Exit(0) }`
 	for _, c := range []struct {
-		body, said    string
-		short         bool
-		skips, misses bool // misses: it lacks MINE_WITHHELD
+		body, said string
+		short      bool
+		misses     bool // it lacks MINE_WITHHELD
 	}{
-		{body: asksUnset, skips: true},
-		{body: asksUnset, said: "Skipping integration tests", skips: true},
-		{body: asksUnset, said: "set MINE_UNSET to run them", skips: true},
-		{body: asksUnset, said: "setup failed: no such file"},
-		{body: asksUnset, said: "failed to set up the database"},
-		{body: asksUnset, said: "cannot open the MINE_UNSET folder"},
-		{body: asksUnset, said: "setup failed", short: true},
-		{body: asksWithheld, skips: true, misses: true},
-		{body: asksWithheld, said: "no service", misses: true},
-		{body: asksWithheld, short: true, skips: true},
-		{body: "helpers.Main(m)", said: "skipping in short mode", short: true, skips: true},
-		{body: "helpers.Main(m)", said: "skipping", skips: true, misses: true},
-		{body: "helpers.Main(m)", said: "skipping without MINE_UNSET", skips: true},
+		{body: asksUnset},
+		{body: asksWithheld, misses: true},
+		{body: asksWithheld, said: "no service", short: true, misses: true},
+		{body: "helpers.Main(m)", short: true},
+		{body: "helpers.Main(m)", said: "skipping without MINE_UNSET"},
 		{body: "helpers.Main(m)", misses: true},
 	} {
 		m := moduleCopy{
 			sources: map[string][]byte{"a_test.go": []byte("package a\n\nfunc TestMain(m *testing.M) {\n" + c.body + "\n}\n")},
 			files:   []native.File{{Name: "helpers/main.go", Content: []byte(asksUnset + asksWithheld)}},
 		}
-		skips, withheld := m.judgeExit(&Flags{Short: c.short}, c.said)
-		if skips != c.skips || slices.Equal(withheld, []string{"MINE_WITHHELD"}) != c.misses {
-			t.Errorf("%+v: skips: %v, withheld: %q", c, skips, withheld)
+		withheld := m.withheldFromMain(&Flags{Short: c.short}, c.said)
+		if slices.Equal(withheld, []string{"MINE_WITHHELD"}) != c.misses {
+			t.Errorf("%+v: withheld: %q", c, withheld)
 		}
 	}
 }

@@ -28,6 +28,7 @@ type Flags struct {
 	MaxDelay        time.Duration
 	Env             []string // NAME=VALUE, or NAME before Check
 	Args            []string
+	MaySkip         []string // PACKAGE or PACKAGE=TEXT; it changes no run, so seed files lack it
 }
 
 const (
@@ -42,7 +43,7 @@ const (
 	noTimeout = 100 * 365 * 24 * time.Hour
 )
 
-// Add adds the flags to a set, apart from Env and Args.
+// Add adds the flags to a set, apart from Env, Args and MaySkip.
 func (f *Flags) Add(set *pflag.FlagSet) {
 	set.StringVar(&f.Run, "run", "", "run only the tests that match this regular `expression`")
 	set.StringVar(&f.Skip, "skip", "", "leave out the tests that match this regular `expression`")
@@ -86,6 +87,11 @@ func (f *Flags) Check() error {
 	}
 	if _, err := strconv.ParseInt(f.Shuffle, 10, 64); err != nil && f.Shuffle != noShuffle && f.Shuffle != drawnShuffle {
 		return fmt.Errorf("--shuffle %q: must be off, on or a number", f.Shuffle)
+	}
+	for _, declared := range f.MaySkip {
+		if name, _, _ := strings.Cut(declared, "="); name == "" || name[0] == '.' || strings.Contains(name, "...") {
+			return fmt.Errorf("--may-skip %q: must be PACKAGE or PACKAGE=TEXT, with the import path of one package", declared)
+		}
 	}
 	var env []string
 	for _, variable := range f.Env {

@@ -213,7 +213,7 @@ func (j *judge) endMessage() {
 	if len(m.lines) > 0 {
 		f.text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
 		j.since[m.test] = sinceFailure{at: siteOf(m.lines[0])}
-		if j.hasRace && strings.HasSuffix(f.text, raceMessage) {
+		if j.hasRace && siteOf(m.lines[0]).file == "testing.go" && strings.HasSuffix(f.text, raceMessage) {
 			return
 		}
 		now, former := j.world.system.module.assertionOf(j.world.withoutInputs(m.lines))

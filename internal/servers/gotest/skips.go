@@ -39,6 +39,10 @@ var (
 // usualVariables are set in most shells. A message like "no docker in PATH" does not ask for them.
 var usualVariables = []string{"CI", "HOSTNAME", "LANG", "PATH", "PWD", "SHELL", "TERM", "TMPDIR", "USER", "_"}
 
+func withoutUsual(names []string) []string {
+	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(usualVariables, name) })
+}
+
 // indexSkips prefers the earlier one of two files with one name. The files of the tested package come first.
 func indexSkips(all []native.File) skipIndex {
 	index := skipIndex{byCall: map[callSite][]string{}, byFunction: map[string][]string{}}
@@ -156,7 +160,7 @@ func (w *world) countSkips(c *evidence.Counts) {
 			brief := []rune(sim.Printable(reason))
 			c.Skipped.Add(scenario+" "+joined(test, string(brief[:min(len(brief), mostRunes)])), 1)
 		}
-		names := slices.DeleteFunc(anyWord.FindAllString(reason, -1), func(word string) bool { return slices.Contains(usualVariables, word) })
+		names := withoutUsual(anyWord.FindAllString(reason, -1))
 		names = append(names, w.system.module.wordsBeforeSkip(test, at)...)
 		slices.Sort(names)
 		for _, name := range slices.Compact(names) {

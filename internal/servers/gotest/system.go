@@ -177,7 +177,8 @@ func (s *System) Programs() string { return s.buildHash()[:16] }
 
 // Configuration returns a hash of the flags and of the files that the tests can read, for a store.
 func (s *System) Configuration() string {
-	return fmt.Sprintf("%08x%016x", hashOf(s.Flags.remembered(s.Package.Name)), s.module.hash)
+	flags := append(s.Flags.remembered(s.Package.Name), s.Flags.MaySkip...)
+	return fmt.Sprintf("%08x%016x", hashOf(flags), s.module.hash)
 }
 
 // Permits reports for a store whether seeds draw a fault.

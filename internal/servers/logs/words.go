@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"fmt"
 	"hash/crc32"
 	"regexp"
@@ -38,6 +39,21 @@ func Words(message string) string {
 		}
 	}
 	return Shortened(strings.Join(words, " "))
+}
+
+// unsteady matches a number other than 0 with its word, and the characters that need an escape in quotes.
+var unsteady = regexp.MustCompile(`\w*([1-9]|00)\w*|["\\\pC]`)
+
+// SteadyPart returns a text with which a user can declare a line: its longest part without times and counts.
+func SteadyPart(line string) string { return cmp.Or(longestOf(unsteady.Split(line, -1)), line) }
+
+func longestOf(parts []string) (longest string) {
+	for _, part := range parts {
+		if part = strings.Trim(part, " :"); len(part) > len(longest) {
+			longest = part
+		}
+	}
+	return longest
 }
 
 // longest is in characters.
