@@ -9,6 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
+	"raftsim/scenarios"
 )
 
 // besides has a row for each thing that real servers may do, with bugs right beside it. The arguments of the
@@ -191,6 +192,19 @@ func TestExitWithoutACause(t *testing.T) {
 		r := play(t, systemOf(t, "quiet later:log=two_leaders later:wait="+wait+" later:exit"))
 		if r.Identity() != ended+want || strings.Contains(r.Violations[0].Detail, "would be broad") != strings.Contains(want, "unknown") {
 			t.Errorf("%s: %v", wait, r.Violations)
+		}
+	}
+}
+
+func TestWordsExcuseNoExit(t *testing.T) {
+	const declared = "quiet later:log=ERROR_no_peer later:wait=50ms later:log="
+	for line, want := range map[string]scenarios.Verdict{
+		"apply_loop_stopped": scenarios.Inconclusive, "FATAL_apply:_context_canceled": scenarios.Inconclusive,
+		"apply_loop_died": scenarios.Violation, "INFO_flushed": scenarios.Pass, "ERROR_no_peer": scenarios.Pass,
+	} {
+		r := play(t, systemOf(t, declared+line+" later:exit", "#server", "may_exit = ['no peer']"))
+		if r.Verdict != want {
+			t.Errorf("%s: %v, %v, %q", line, r.Verdict, r.Violations, r.Undecided)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/internal/servers/dump"
+	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -87,6 +88,9 @@ func (n *node) exited(exit native.Exit) {
 	case excused:
 		w.stage.Exempt(exemption)
 		w.counts.excused++
+		if exemption == checker.ExemptExitAllowed && !n.mayRetry() {
+			n.doubtPlannedExit(e)
+		}
 		if exemption == checker.ExemptDamagedServer {
 			n.Panics++ // the damage stays, so the supervisor gives up at some time
 		}
@@ -152,6 +156,18 @@ func (n *node) exemption(e ending) (checker.Exemption, bool) {
 		return checker.ExemptExitOnDiskError, true
 	}
 	return checker.ExemptExitAllowed, planned && n.role.MayExit.Covers(strings.Join(e.lastLines, "\n"))
+}
+
+// doubtPlannedExit makes the run inconclusive if the server went on after the line that may_exit declares. A later line
+// like "the loop has stopped" may belong to that shutdown, or to another failure.
+func (n *node) doubtPlannedExit(e ending) {
+	later := logs.Overtaking(logs.Entries(strings.Join(e.lastLines, "\n")), n.ageOfLine, n.role.MayExit.Covers)
+	if later == nil || n.world.doubt != "" {
+		return
+	}
+	n.world.doubt = fmt.Sprintf("%s went on after a line of may_exit, and exited after %.200q. "+
+		"If it writes that only before planned exits, add %q to may_exit. Otherwise let it log its reason last",
+		stage.NameOf(n.Proc), briefly(later.Line), logs.SteadyPart(later.Line))
 }
 
 func (n *node) hasReadDamage() bool { return n.damagedReads() > n.oldDamage }

@@ -52,6 +52,7 @@ type run struct {
 
 	steps        steps
 	cutOff       string // why the run has no verdict
+	doubt        string // the first line of a log that only the user can call harmless, with advice
 	window       window
 	control      control
 	leaders      leaders
@@ -261,7 +262,7 @@ func (w *world) conclude() *runs.Outcome {
 	w.workload.Conclude(o)
 	w.adviseOnCas(o.Violations)
 	w.addFingerprints(o)
-	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed())
+	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed(), w.doubt)
 	w.concludeElections(&o.Evidence)
 	w.exemptProgress()
 	if w.counts.lateAnswer {
