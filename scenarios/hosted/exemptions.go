@@ -53,7 +53,8 @@ func (r *refusal) extend(from, to sim.Time) {
 // panic only if the panic has the error of the disk. It never explains an error that Go has raised, even
 // if the program has recovered from it.
 func (r *refusal) excuses(now sim.Time, output string) bool {
-	if now >= r.until || slices.ContainsFunc(logs.Recovered(output), func(p logs.Panic) bool { return p.OfRuntime() }) {
+	recovered, _ := logs.Recovered(output)
+	if now >= r.until || slices.ContainsFunc(recovered, func(p logs.Panic) bool { return p.OfRuntime() }) {
 		return false
 	}
 	crash := logs.Crash(output)

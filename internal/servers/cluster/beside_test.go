@@ -208,3 +208,17 @@ func TestWordsExcuseNoExit(t *testing.T) {
 		}
 	}
 }
+
+func TestWordsExcuseNoPanic(t *testing.T) {
+	for _, arguments := range []string{
+		"later:log=WARN_restarts_on_panic:_a_gap", "later:log=prevented_a_panic:_a_gap", "later:log=prevented_send_on_closed_channel",
+		"later:log=4_done,_0_panicked", "later:to-file=events.txt later:log=caught_a_panic:_a_gap",
+	} {
+		r := play(t, systemOf(t, arguments))
+		_, key, _ := strings.Cut(strings.TrimSuffix(r.Undecided, " to [[server]]"), ", add ")
+		declared := play(t, systemOf(t, arguments, "#server", key))
+		if r.Verdict != scenarios.Inconclusive || declared.Verdict != scenarios.Pass || r.Digest != declared.Digest {
+			t.Errorf("%s: %v, and %v with %q", arguments, r.Verdict, declared.Verdict, key)
+		}
+	}
+}

@@ -31,7 +31,7 @@ func (all *textFiles) written(name string, b []byte) {
 }
 
 // A file may have settings or users' data. So the wording of a line is enough only if the file has the name of a log. If
-// that may be a log of writes, the line also needs a time of day.
+// that may be a log of writes, the line also needs a time of day. Otherwise it is unclear.
 var (
 	logName   = regexp.MustCompile(`(?i)(^|[^a-z])log(s|file)?($|[^a-z])|\.(out|err)$|std(out|err)`)
 	dataName  = regexp.MustCompile(`(?i)(wal|raft|journal|commit|data|/\d+)[^/]*$`)
@@ -39,7 +39,7 @@ var (
 )
 
 // recovered returns the panics in the new lines of the files. The last line of a log waits for its end, unless the process is over.
-func (all *textFiles) recovered(isOver bool) (panics []logs.Panic) {
+func (all *textFiles) recovered(isOver bool) (panics, unclear []logs.Panic) {
 	for i := range *all {
 		f := &(*all)[i]
 		isLog, end := logName.MatchString(f.name), len(f.unjudged)
@@ -51,15 +51,19 @@ func (all *textFiles) recovered(isOver bool) (panics []logs.Panic) {
 		if !logs.MayHavePanic(text) {
 			continue
 		}
-		for _, p := range logs.Recovered(string(text)) {
+		told, denied := logs.Recovered(string(text))
+		unclear = append(unclear, denied...)
+		for _, p := range told {
 			p.File, p.Overlooked = f.name, true
 			if p.Stack != "" || p.HasTextOfGo() || isLog && (!dataName.MatchString(f.name) || timeOfDay.MatchString(p.Text)) {
 				panics = append(panics, p)
+			} else {
+				unclear = append(unclear, p)
 			}
 		}
 	}
 	*all = slices.DeleteFunc(*all, func(f textFile) bool { return len(f.unjudged) == 0 })
-	return panics
+	return panics, unclear
 }
 
 // longestOpenLine is in bytes.

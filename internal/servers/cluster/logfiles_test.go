@@ -25,7 +25,8 @@ func TestPanicsInFiles(t *testing.T) {
 		var marks []string
 		for turn := range strings.SplitSeq(c.turns+"|", "|") {
 			files.written(c.name, []byte(turn))
-			for _, p := range files.recovered(turn == "") {
+			panics, _ := files.recovered(turn == "")
+			for _, p := range panics {
 				marks = append(marks, p.Mark)
 			}
 		}

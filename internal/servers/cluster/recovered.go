@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,8 +19,14 @@ func (n *node) judgeRecovered(end *ending) {
 		return
 	}
 	w, crashed := n.world, end != nil && end.panic != nil
-	panics := n.life.output.recovered(crashed)
-	for _, p := range n.life.textFiles.recovered(end != nil || n.Death != stage.Alive) {
+	panics, unclear := n.life.output.recovered(crashed)
+	inFiles, unclearInFiles := n.life.textFiles.recovered(end != nil || n.Death != stage.Alive)
+	for _, p := range slices.Concat(unclear, unclearInFiles) {
+		if !crashed || !end.panic.IsIn(p.Text) {
+			n.doubtPanic(p)
+		}
+	}
+	for _, p := range inFiles {
 		isCopy := slices.ContainsFunc(panics, func(other logs.Panic) bool { return other.Mark == p.Mark })
 		if !isCopy && !(crashed && end.panic.IsIn(p.Text)) {
 			panics = append(panics, p)
@@ -55,18 +62,27 @@ func (n *node) judgeRecovered(end *ending) {
 	}
 }
 
+// doubtPanic makes the run inconclusive, unless may_recover declares the line.
+func (n *node) doubtPanic(p logs.Panic) {
+	if n.world.doubt != "" || n.role.MayRecover.Covers(p.Text) {
+		return
+	}
+	n.world.doubt = fmt.Sprintf("%s may have recovered a panic: it wrote %.200q. "+
+		"If that line is harmless, add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), briefly(p.Text), p.Declaration())
+}
+
 // recovered returns the recovered panics in the lines that are new since the last call. crashed says that the output ends with a crash.
-func (o *output) recovered(crashed bool) []logs.Panic {
+func (o *output) recovered(crashed bool) (panics, unclear []logs.Panic) {
 	fresh := o.tail[max(0, len(o.tail)-o.unjudged) : len(o.tail)-min(o.open, o.unjudged)]
 	o.unjudged = min(o.open, o.unjudged)
 	if !logs.MayHavePanic(fresh) {
-		return nil
+		return nil, nil
 	}
 	text := string(fresh)
 	if message, _, found := dump.PanicOf(text); crashed && found {
 		text = text[:strings.LastIndex(text, message)]
 	} else if crashed {
-		return nil // all of it is stacks
+		return nil, nil // all of it is stacks
 	}
 	return logs.Recovered(text)
 }

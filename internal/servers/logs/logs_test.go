@@ -132,10 +132,15 @@ func TestWords(t *testing.T) {
 	}
 }
 
+func clearPanics(output string) []Panic {
+	all, _ := Recovered(output)
+	return all
+}
+
 func TestRecovered(t *testing.T) {
 	for _, s := range samples(t, "recovered.txt") {
 		marks := func(text string) (all []string) {
-			for _, p := range Recovered(text) {
+			for _, p := range clearPanics(text) {
 				all = append(all, p.Mark)
 			}
 			return all
@@ -159,7 +164,7 @@ func TestRecovered(t *testing.T) {
 		"caught a panic: a gap\ncaught a panic: a hole":                                   "caught a panic a gap; caught a panic a hole",
 	} {
 		var got []string
-		for _, p := range Recovered(text) {
+		for _, p := range clearPanics(text) {
 			got = append(got, p.Mark)
 		}
 		if strings.Join(got, "; ") != want {
@@ -176,7 +181,7 @@ func TestRecovered(t *testing.T) {
 		"INFO script: runtime error: no such table", "WARN will panic in case of a lost entry", "ERROR dropped to prevent a close of closed channel",
 		"INFO level: panic", "INFO mode panic", "INFO recover panic: true", `level=INFO msg=stats panicked=0 panic=none`,
 	} {
-		if got := Recovered(harmless); got != nil {
+		if got := clearPanics(harmless); got != nil {
 			t.Errorf("%q gives %+v", harmless, got)
 		}
 	}
@@ -229,7 +234,7 @@ func TestTheLevelDoesNotHideAPanic(t *testing.T) {
 			"panic in handler: a gap", "handler panic: a gap", `handler panic err="a gap"`, "worker 0 panicked", "worker: 0 panicked: a gap", "4 done, 1 panicked",
 			"10.0.0.1 panicked", "recovered panic shard 0", "recovered panics: 3", "caught a panic: 0 is not valid",
 		} {
-			if line = "2027/01/01 00:00:01 " + level + " " + line; len(Recovered(line)) != 1 {
+			if line = "2027/01/01 00:00:01 " + level + " " + line; len(clearPanics(line)) != 1 {
 				t.Errorf("%q is not a panic", line)
 			}
 		}

@@ -2,6 +2,7 @@ package logs
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -29,14 +30,15 @@ func (p *Panic) OfRuntime() bool {
 	return strings.HasPrefix(p.Text, "fatal error: ") || inDeferredCall || runtimeError.MatchString(p.Text)
 }
 
-// goRuntimeError matches the usual messages that follow "runtime error: " in Go.
-var goRuntimeError = regexp.MustCompile(`^runtime error: (index out of range|slice bounds|invalid memory address|integer |makeslice|growslice|hash of unhashable|comparing uncomparable|negative shift|cannot convert slice)`)
-
 // HasTextOfGo is OfRuntime for text that may be anything. The words "runtime error" alone are not enough.
 func (p *Panic) HasTextOfGo() bool {
-	return slices.ContainsFunc(runtimeError.FindAllStringIndex(p.Text, -1), func(at []int) bool {
-		return p.Text[at[0]:at[1]] != "runtime error: " || goRuntimeError.MatchString(p.Text[at[0]:])
-	})
+	return goErrors.MatchString(p.Text) || runtimeError.MatchString(strings.ReplaceAll(p.Text, anyRuntime, ""))
+}
+
+// Declaration returns a text for may_recover. Unlike SteadyPart, it prefers the words about the panic.
+func (p *Panic) Declaration() string {
+	parts := slices.DeleteFunc(unsteady.Split(p.Text, -1), func(part string) bool { return !MayHavePanic([]byte(part)) })
+	return cmp.Or(longestOf(parts), SteadyPart(p.Text))
 }
 
 // IsIn reports whether a text quotes the message of a panic that Crash has returned.
@@ -95,12 +97,18 @@ func MayHavePanic(output []byte) bool {
 
 var panicParts = bytes.Split([]byte("anic,ANIC,runtime error,by zero, nil , channel,interface conv,makechan,WaitGroup"), []byte(","))
 
-// Recovered returns the panics that a program has logged.
-func Recovered(output string) (all []Panic) {
+// Recovered returns the panics that a program has logged, and the lines that may or may not be about one.
+func Recovered(output string) (all, unclear []Panic) {
 	entries := Entries(output)
 	for i := 0; i < len(entries); i++ {
 		e := &entries[i]
-		if !MayHavePanic([]byte(e.Line+e.Stack)) || !e.tellsOfPanic() {
+		if !MayHavePanic([]byte(e.Line + e.Stack)) {
+			continue
+		}
+		if !e.tellsOfPanic() {
+			if e.mayTellOfPanic() {
+				unclear = append(unclear, Panic{Text: e.Line})
+			}
 			continue
 		}
 		text, words, stack := e.Line, e.words(), e.Stack
@@ -117,5 +125,5 @@ func Recovered(output string) (all []Panic) {
 		}
 		all = append(all, Panic{Text: text, Mark: withPlace(words, stack), Stack: stack, Overlooked: e.wasOverlooked()})
 	}
-	return all
+	return all, unclear
 }

@@ -2,18 +2,21 @@ package logs
 
 // This file decides whether an entry is about a recovered panic. Facts come first: a stack that unwinds, a field for the
 // value, and the texts of Go itself. They count at each level. Only then does the wording of the program count.
+// Wording that denies a panic only makes the entry unclear: "on panic: restart" may be a setting, or a report.
 
 import (
 	"regexp"
 	"strings"
 )
 
+// anyRuntime also begins the errors of scripts, for example.
+const anyRuntime = "runtime error: "
+
 var (
 	// inFormatting matches what fmt, zap and slog write if a method of a value panics.
 	inFormatting = regexp.MustCompile(`\bPANIC=|!PANIC: `)
-	// otherRuntime matches the beginning of an error of a script, for example. Those of Go go on with one of goErrors.
-	otherRuntime = regexp.MustCompile(`runtime error: `)
-	goErrors     = regexp.MustCompile(`runtime error: (index out of range|slice bounds out of range|invalid memory address|integer (divide|overflow)|floating point error|` +
+	// goErrors matches the errors of Go that begin with anyRuntime.
+	goErrors = regexp.MustCompile(`runtime error: (index out of range|slice bounds out of range|invalid memory address|integer (divide|overflow)|floating point error|` +
 		`negative shift amount|hash of unhashable type|comparing uncomparable type|(make|grow)slice: |cannot convert slice|unsafe\.|range function )`)
 	// avoided matches the name of an error that has not happened: "to avoid a send on closed channel".
 	avoided = regexp.MustCompile(`(?i)\b(avoid|prevent|(guard|protect)\w* against|would( cause| be)?)(s|ed|ing)? (an? |the )?(send on|close of|nil pointer|integer divide|assignment to|panic)`)
@@ -37,16 +40,21 @@ func (e *Entry) tellsOfPanic() bool {
 	e.parse()
 	// zap adds its stack to each error, also to those of deferred calls that recover nothing.
 	inRecovery := strings.Contains(e.Stack, "runtime.gopanic") && strings.Contains(strings.ToLower(e.message), "recover")
-	return unwinds(e.Stack) || inRecovery || e.hasPanic || inFormatting.MatchString(e.Line) || e.quotesRuntime() || e.saysPanic()
+	return unwinds(e.Stack) || inRecovery || e.hasPanic || inFormatting.MatchString(e.Line) ||
+		e.quotesRuntime(avoided.ReplaceAllString(e.Line, "")) || e.saysPanic()
+}
+
+// mayTellOfPanic reports whether a parsed entry has the words of a panic, whatever stands around them.
+func (e *Entry) mayTellOfPanic() bool {
+	return e.quotesRuntime(e.Line) || recovery.MatchString(e.message) || e.namesPanicIn(e.message)
 }
 
 func unwinds(stack string) bool { return strings.Contains("\n"+stack, "\npanic(") }
 
-// quotesRuntime reports whether an entry has an error of the runtime. In an error, each "runtime error: " counts.
-func (e *Entry) quotesRuntime() bool {
-	text := avoided.ReplaceAllString(e.Line, "")
+// quotesRuntime reports whether a text of an entry has an error of the runtime. In an error, each "runtime error: " counts.
+func (e *Entry) quotesRuntime(text string) bool {
 	if e.isRoutine() && !goErrors.MatchString(text) {
-		text = otherRuntime.ReplaceAllString(text, "")
+		text = strings.ReplaceAll(text, anyRuntime, "")
 	}
 	return runtimeError.MatchString(text)
 }
@@ -62,6 +70,10 @@ func (e *Entry) saysPanic() bool {
 	if e.isRoutine() {
 		message = planned.ReplaceAllString(message, " ")
 	}
+	return e.namesPanicIn(message)
+}
+
+func (e *Entry) namesPanicIn(message string) bool {
 	hasValue := e.level != information || e.err != ""
 	return e.level != fatal && (namesPanic.MatchString(message) || hasValue && endsWithPanic.MatchString(message)) // a fatal entry comes before its panic
 }
@@ -70,5 +82,5 @@ func (e *Entry) saysPanic() bool {
 func (e *Entry) wasOverlooked() bool {
 	text := e.message + e.err
 	wasSeen := e.level == noLevel || e.level == failure || unwinds(e.Stack) || e.hasPanic || inFormatting.MatchString(e.Line)
-	return !wasSeen && !recovery.MatchString(text) && !otherRuntime.MatchString(text)
+	return !wasSeen && !recovery.MatchString(text) && !strings.Contains(text, anyRuntime)
 }
