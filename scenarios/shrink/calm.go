@@ -62,10 +62,10 @@ func (s *search) brokenAt() (time.Duration, times) {
 }
 
 // unusual returns the options of the best case that do not have their defaults, but for those that
-// say how large or how long it is, and its runtime.
+// say how large or how long it is, and how its programs are built.
 func (s *search) unusual() []scenarios.Difference {
 	return slices.DeleteFunc(s.best.Options.Differences(), func(d scenarios.Difference) bool {
-		return slices.Contains([]string{"cluster.nodes", "workload.clients", "workload.keys", "workload.application", "run.window", "run.runtime"}, d.Key)
+		return slices.Contains([]string{"cluster.nodes", "workload.clients", "workload.keys", "workload.application", "run.window", "run.runtime", "run.own_godebug"}, d.Key)
 	})
 }
 
