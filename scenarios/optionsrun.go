@@ -19,6 +19,7 @@ type RunLimits struct {
 	Settle           bool          `toml:"settle" doc:"the last requested membership must be reached in the last phase"`
 	DecodeDisks      bool          `toml:"decode_disks" doc:"judges decode the bytes on disk to decide what is durable"`
 	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime, for real servers and Go tests: 1 or 2; 0 means 1"`
+	OwnGodebug       bool          `toml:"own_godebug" doc:"a release of a real server has the GODEBUG defaults of its own go.mod, and not those of the module that requires it"`
 }
 
 // stepsMax is the upper limit of max_steps and similar options. A negative number in a file is

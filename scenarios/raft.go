@@ -21,7 +21,9 @@ func (raftProtocol) Describe() Description {
 }
 
 // Take implements Protocol. Raft uses all options.
-func (raftProtocol) Take(o *Options) { *o = Options{Run: RunLimits{Runtime: o.Run.Runtime}} }
+func (raftProtocol) Take(o *Options) {
+	*o = Options{Run: RunLimits{Runtime: o.Run.Runtime, OwnGodebug: o.Run.OwnGodebug}}
+}
 
 // NewVocabulary implements Protocol.
 func (p raftProtocol) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {

@@ -35,6 +35,7 @@ type Source struct {
 	// go.mod of Dir says about it. Without Module, Package is then built outside the module of Dir.
 	Module, Version, Checkout string
 	Require                   []string // MODULE@VERSION: with Version or Checkout, the lowest versions of dependencies
+	CountsAs                  string   // the version that code in a local folder stands for, or ""
 	// Cover builds with Go's coverage of CoverPackages, which are patterns with commas. "" is the module under test.
 	Cover          bool
 	CoverPackages  string
@@ -44,6 +45,7 @@ type Source struct {
 	Race           bool     // build with Go's race detector, which runtime 1 lacks
 	ClockTakesTime bool     // each look at the clock takes a microsecond, as it always does in runtime 1
 	Runtime1       bool     // build with the overlay of older cases
+	OuterGodebug   bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
 	Env            []string // for the go command
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
 	Progress func(Progress)
@@ -90,6 +92,7 @@ type builder struct {
 	dir, program string
 	env          []string
 	root         string   // the GOROOT of the toolchain, once overlay has found it
+	goVersion    string   // of that toolchain
 	modFile      string   // if not "", the go command reads and completes this file in place of go.mod
 	flags        []string // of the go command that compiles, once it runs
 }
@@ -156,6 +159,7 @@ func (b *builder) overlay() (string, error) {
 		return "", fmt.Errorf("the go command does not run in %s: %w", b.dir, err)
 	}
 	b.program, b.root, b.env = tools.Program, tools.Root, append(b.env, tools.Env...)
+	b.goVersion = tools.Version
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
 		return "", &UnsupportedError{GoVersion, tools.Version}
 	}
@@ -206,7 +210,11 @@ func writeOnce(name string, content []byte) error {
 // it there if it is up to date.
 func (b *builder) link(replaced string) (*program.Executable, error) {
 	s := b.source
-	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Child, s.Debug, s.Cover, s.CoverPackages, s.Runtime1)
+	godebug, twoGodebugs, err := b.godebugFlag()
+	if err != nil {
+		return nil, err
+	}
+	dir, err := folder("build", b.dir, b.modFile, s.Package, s.Tags, s.Test, s.Child, s.Debug, s.Cover, s.CoverPackages, s.Runtime1, godebug)
 	if err != nil {
 		return nil, err
 	}
@@ -225,7 +233,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 		b.flags = append(b.flags, "-cover", "-covermode=set", "-coverpkg="+patterns)
 	}
 	// From Go 1.27 on, the linker would refuse the call of the runtime's gate from package syscall.
-	linker := fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug)
+	linker := fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug) + godebug
 	if s.Race {
 		linker += overlay.RaceLinkerFlags
 	}
@@ -255,7 +263,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 		return nil, err
 	}
 	binary := &program.Executable{
-		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1,
+		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs,
 		Zones: filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
 	}
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {

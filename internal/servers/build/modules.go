@@ -1,8 +1,8 @@
 package build
 
 import (
+	"context"
 	"debug/buildinfo"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -194,10 +194,6 @@ func (b *builder) withOwnModFile(change func() error) error {
 // only change of the build.
 func (b *builder) exchangeLibrary(local map[string]string) error {
 	s := b.source
-	text, err := b.run("mod", "edit", "-json")
-	if err != nil {
-		return err
-	}
 	type version struct{ Path, Version string }
 	var mod struct {
 		Require []struct {
@@ -206,7 +202,7 @@ func (b *builder) exchangeLibrary(local map[string]string) error {
 		}
 		Replace []struct{ Old version }
 	}
-	if err := json.Unmarshal([]byte(text), &mod); err != nil {
+	if err := b.runJSON(&mod, "mod", "edit", "-json"); err != nil {
 		return err
 	}
 	edit := []string{"mod", "edit", "-fmt"}
@@ -252,6 +248,25 @@ func (b *builder) lift() error {
 	return nil
 }
 
+// VersionOf returns the version of the module under test without a build. It is "" for a local folder, and for a
+// source that the go command does not find.
+func VersionOf(ctx context.Context, s Source) string {
+	if ReleaseOf(s.Version) != nil {
+		return s.Version
+	}
+	b := newBuilder(ctx, s, s.Dir)
+	if b.selectModules() != nil {
+		return ""
+	}
+	const version = "{{(or .Replace .).Version}}"
+	format, args := "{{with .Module}}"+version+"{{end}}", []string{"-find", s.Package}
+	if s.Module != "" {
+		format, args = version, []string{"-m", s.Module}
+	}
+	lines, _ := b.list(false, format, args...)
+	return strings.Join(lines, "")
+}
+
 // readVersion sets the module and the version from the program itself, and refuses another version than the named one.
 func (b *builder) readVersion(binary *program.Executable) error {
 	s := b.source
@@ -274,6 +289,7 @@ func (b *builder) readVersion(binary *program.Executable) error {
 	if binary.Module = tested.Path; tested.Replace != nil {
 		tested = tested.Replace
 	}
+	binary.Version = s.CountsAs
 	if ReleaseOf(tested.Version) != nil {
 		binary.Version = tested.Version
 	}

@@ -37,6 +37,53 @@ func serveModules(t *testing.T, all map[string]map[string]string) {
 	t.Setenv("GOSUMDB", "off")
 }
 
+// The go command in a checkout says which defaults are right.
+func TestGodebugOfAReleaseIsThatOfItsCheckout(t *testing.T) {
+	ownCache(t)
+	const module = "example.test/db"
+	release := func(mod, directive string) map[string]string {
+		return map[string]string{
+			"go.mod":    "module " + module + "\n" + mod + "\nreplace example.test/absent => ../absent\n",
+			"tagged.go": "//go:build chosen\n\n" + directive + "\npackage main\n",
+			"other.go":  "//go:build !chosen\n\n//go:debug http2client=0\npackage main\n",
+			"main.go": "package main\nimport _ `unsafe`\n//go:linkname defaults runtime.godebugDefault\n" +
+				"var defaults string\nfunc main() { print(defaults) }\n",
+		}
+	}
+	releases := map[string]map[string]string{
+		module + "@v1.0.0": release("go 1.21", ""),
+		module + "@v1.1.0": release("go 1.24\ngodebug (\ndefault=go1.22\npanicnil=1\nhttp2server=0\n)", "//go:debug http2server=1"),
+		module + "@v1.2.0": release("go 1.26", ""),
+	}
+	serveModules(t, releases)
+	for name, files := range releases {
+		_, version, _ := strings.Cut(name, "@")
+		checkout := folderWith(t, files)
+		wrapper := folderWith(t, map[string]string{"go.mod": "module own\ngo 1.26\ngodebug tarinsecurepath=0\n"})
+		_, err := newBuilder(t.Context(), Source{}, wrapper).run("get", name)
+		check(t, err)
+		defaults := func(s Source) string {
+			s.Dir, s.Package, s.Tags = wrapper, module, []string{"chosen"}
+			return outputOf(t, mustBuild(t, s))
+		}
+		want := defaults(Source{Checkout: checkout})
+		for _, s := range []Source{{}, {Version: version}, {Module: module, Checkout: checkout}, {Checkout: checkout, CountsAs: version}} {
+			if got := defaults(s); got != want {
+				t.Errorf("%s, %+v: got %q, want %q", version, s, got, want)
+			}
+		}
+		want = defaults(Source{Version: version, OuterGodebug: true})
+		if got := defaults(Source{Checkout: checkout, CountsAs: version, OuterGodebug: true}); got != want || strings.Contains(got, "tlssha1") {
+			t.Errorf("%s: in an older case, the checkout has %q and the release %q", version, got, want)
+		}
+		for _, s := range []Source{{Dir: wrapper, Package: module}, {Dir: wrapper, Module: module}} {
+			if got := VersionOf(t.Context(), s); got != version {
+				t.Errorf("%+v has the version %q, want %s", s, got, version)
+			}
+		}
+	}
+}
+
 func TestModuleUnderTest(t *testing.T) {
 	ownCache(t)
 	dep := func(says string) map[string]string {

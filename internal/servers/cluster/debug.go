@@ -54,7 +54,7 @@ func (s *System) StopAt(place string) (*Stop, error) {
 func (s *Stop) Missed() bool { return s.over.Load() && !s.reached }
 
 // compile links the programs of the process again, with debug information. Their code and data stay the same.
-func (s *Stop) compile(ctx context.Context, f *clusterfile.File, runtime1 bool) error {
+func (s *Stop) compile(ctx context.Context, f *clusterfile.File, v variant) error {
 	s.binaries = make(map[*clusterfile.Role][]*native.Binary)
 	for _, servers := range f.ServerCounts() {
 		if s.proc < stage.ClientBase && int(s.proc) > servers {
@@ -62,8 +62,8 @@ func (s *Stop) compile(ctx context.Context, f *clusterfile.File, runtime1 bool) 
 		}
 		r := f.RoleOf(s.proc, servers)
 		for _, source := range r.Builds[len(s.binaries[r]):] {
-			source.Debug, source.Runtime1 = true, runtime1
-			b, err := buildAndOpen(ctx, source)
+			source.Debug = true
+			b, err := buildAndOpen(ctx, v.apply(source))
 			if err != nil {
 				return err
 			}

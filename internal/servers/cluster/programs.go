@@ -72,11 +72,14 @@ func (s *System) compileSteps(ctx context.Context) error {
 }
 
 func (s *System) compile(ctx context.Context, name string, source build.Source) (*native.Binary, error) {
-	source.Runtime1 = s.runtime1
 	if s.Progress != nil {
 		source.Progress = func(p build.Progress) { s.Progress(name, p) }
 	}
-	return buildAndOpen(ctx, source)
+	b, err := buildAndOpen(ctx, s.variant.apply(source))
+	if err == nil && b.TwoGodebugs {
+		s.twoGodebugs = true
+	}
+	return b, err
 }
 
 // binaryOf returns the program of a step.

@@ -1,44 +1,86 @@
 package cluster
 
-// A system compiles its programs for one runtime. At the first case for the other one, a second system compiles them again.
+// A system compiles one variant of its programs. At the first case for another one, a further system compiles them again.
 
 import (
 	"context"
 	"slices"
 	"sync"
 
+	"raftsim/internal/seedflags"
+	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
-// PreferRuntime1 makes Compile build for runtime 1, and not for the newest one.
-func (s *System) PreferRuntime1() { s.runtime1 = true }
+// variant has what the options of a case change in its programs. New cases have the zero value.
+type variant struct{ runtime1, outerGodebug bool }
 
-// planOther prepares the system of the other runtime.
-func (s *System) planOther() {
-	s.other = sync.OnceValues(func() (*System, error) {
-		other := &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, types: s.types, runtime1: !s.runtime1}
-		err := other.compilePrograms(context.Background())
-		if err == nil {
-			s.compiledOther.Store(other)
-		}
-		return other, err
-	})
+// variantOf takes the options run.runtime and run.own_godebug.
+func variantOf(runtime int, ownGodebug bool) variant {
+	return variant{runtime1: native.IsRuntime1(runtime), outerGodebug: !ownGodebug}
 }
 
-// inRuntime returns the system for a value of the option run.runtime.
-func (s *System) inRuntime(option int) (*System, error) {
-	if native.IsRuntime1(option) == s.runtime1 || s.other == nil {
+func (v variant) apply(source build.Source) build.Source {
+	source.Runtime1, source.OuterGodebug = v.runtime1, v.outerGodebug
+	return source
+}
+
+// PreferVariantOf makes Compile build the programs for the text of a seed file, and not those for new cases.
+func (s *System) PreferVariantOf(text string) {
+	s.variant = variant{runtime1: seedflags.IsForRuntime1(text), outerGodebug: !seedflags.HasOwnGodebug(text)}
+}
+
+// otherVariants has the further systems.
+type otherVariants struct {
+	sync.Mutex
+	all []otherVariant
+}
+
+type otherVariant struct {
+	system *System
+	err    error // of its compilation
+}
+
+// inVariant returns the system with the programs of a variant.
+func (s *System) inVariant(v variant) (*System, error) {
+	if !s.twoGodebugs {
+		v.outerGodebug = s.outerGodebug
+	}
+	if v == s.variant || s.others == nil {
 		return s, nil
 	}
-	return s.other()
+	s.others.Lock()
+	defer s.others.Unlock()
+	for _, other := range s.others.all {
+		if other.system.variant == v {
+			return other.system, other.err
+		}
+	}
+	other := &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, types: s.types, variant: v}
+	err := other.compilePrograms(context.Background())
+	s.others.all = append(s.others.all, otherVariant{other, err})
+	return other, err
+}
+
+// compiledVariants returns s, and the further systems that have their programs.
+func (s *System) compiledVariants() []*System {
+	s.others.Lock()
+	defer s.others.Unlock()
+	all := []*System{s}
+	for _, other := range s.others.all {
+		if other.err == nil {
+			all = append(all, other.system)
+		}
+	}
+	return all
 }
 
 // prepare is a scenarios.Description.Prepare.
 func (s *System) prepare(c *scenarios.Case) (string, error) {
-	s, err := s.inRuntime(c.Options.Run.Runtime)
+	s, err := s.inVariant(variantOf(c.Options.Run.Runtime, c.Options.Run.OwnGodebug))
 	return s.build, err
 }
 

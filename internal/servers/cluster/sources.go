@@ -46,7 +46,7 @@ func (s *System) WithServersFrom(folder func(string) (string, error)) (*System, 
 	return NewSystem(f, s.serverArgs...)
 }
 
-// Version returns the version of the system under test. It is "" before Compile, and for code in a local folder.
+// Version returns the version of the system under test. It is "" before Compile, and for a local folder without one.
 func (s *System) Version() string {
 	if binaries := s.binaries[s.file.UnderTest()[0]]; binaries != nil {
 		return binaries[0].Version
@@ -96,9 +96,8 @@ func (s *System) hashUncovered(ctx context.Context) error {
 func (s *System) Coverage() (*coverage.Result, error) {
 	var programs []*coverage.Program
 	for _, r := range s.file.UnderTest() {
-		programs = append(programs, s.binaries[r][0].Coverage)
-		if other := s.compiledOther.Load(); other != nil {
-			programs = append(programs, other.binaries[r][0].Coverage)
+		for _, system := range s.compiledVariants() {
+			programs = append(programs, system.binaries[r][0].Coverage)
 		}
 	}
 	return coverage.Merge(programs)

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"sync/atomic"
 	"time"
 
 	"raftsim/checker"
@@ -38,9 +37,9 @@ type System struct {
 	patience     time.Duration // see native.Config; only tests set it
 	stop         *Stop         // nil without a debugger
 
-	runtime1      bool                    // of binaries
-	other         func() (*System, error) // see runtimes.go; nil before Compile
-	compiledOther atomic.Pointer[System]
+	variant                    // of binaries
+	twoGodebugs bool           // some program depends on variant.outerGodebug
+	others      *otherVariants // nil before Compile
 }
 
 // NewSystem returns the system of a file. Each server gets serverArgs after its own arguments. They may
@@ -71,9 +70,9 @@ func (s *System) Compile(ctx context.Context) error {
 		return err
 	}
 	s.settleVersions()
-	s.planOther()
+	s.others = new(otherVariants)
 	if s.stop != nil {
-		return s.stop.compile(ctx, s.file, s.runtime1)
+		return s.stop.compile(ctx, s.file, s.variant)
 	}
 	return nil
 }
@@ -139,7 +138,7 @@ func (*System) Take(o *scenarios.Options) {
 	w, n, d, f, r := &o.Workload, &o.Network, &o.Disk, &o.Faults, &o.Run
 	zero(&o.Cluster.Nodes, &w.Clients, &w.Keys, &n.Hold, &n.Queue, &d.SectorSize, &r.LivenessTimeouts)
 	zero(&w.Application, &n.RoundTrips)
-	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd)
+	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd, &r.OwnGodebug)
 	zero(&n.Bandwidth, &d.FullBytes, &f.ClockDrift, &f.RateMax)
 	zero(&n.LateShape)
 	zero(&f.Damageable)
@@ -236,6 +235,7 @@ func ownOptions(f *clusterfile.File) []scenarios.Option {
 		{Key: "workload.pause", Default: quoted(calm.Workload.Pause)},
 		{Key: "run.window", Default: quoted(calm.Run.Window)},
 		{Key: "run.runtime", Default: fmt.Sprint(calm.Run.Runtime)},
+		{Key: "run.own_godebug", Default: fmt.Sprint(calm.Run.OwnGodebug)},
 		{Key: "workload.clients", Default: fmt.Sprint(calm.Workload.Clients), Doc: "clients, at most as many as cluster.toml has"},
 		{Key: "workload.attempt_timeout", Default: quoted(calm.Workload.AttemptTimeout), Doc: "only a lower limit of operation_timeout; a client library has its own attempts"},
 		{Key: "workload.operation_timeout", Default: quoted(calm.Workload.OperationTimeout), Doc: "time after which the context of an operation ends"},

@@ -134,7 +134,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	case w.worker == nil:
 		w.worker = native.NewWorker()
 	}
-	programs, err := w.system.inRuntime(c.Runtime)
+	programs, err := w.system.inVariant(variantOf(c.Runtime, c.OwnGodebug))
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,7 @@ package clusterfile
 
 import (
 	"cmp"
-	"errors"
+	"context"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -104,17 +104,29 @@ func (f *File) ParseChoices(flags []string) (Choices, error) {
 	return c, nil
 }
 
-// Over returns c, and those of the earlier choices that c does not replace.
-func (c Choices) Over(earlier Choices) Choices {
+// Over returns c, and those choices of a seed file for f that c does not replace. A version replaces a checkout too.
+// A checkout keeps the version of the case, which may be that of f or of its go.mod.
+func (c Choices) Over(ctx context.Context, earlier Choices, f *File) Choices {
 	all := make(Choices)
 	maps.Copy(all, earlier)
-	if c[FlagVersion]+c[FlagCheckout] != "" {
-		delete(all, FlagVersion)
+	switch {
+	case c[FlagVersion] != "":
 		delete(all, FlagCheckout)
+	case c.has(FlagCheckout) && !earlier.has(FlagCheckout):
+		source := f.UnderTest()[0].Builds[0]
+		if earlier.has(FlagVersion) {
+			source.Version = earlier[FlagVersion]
+		}
+		if version := build.VersionOf(ctx, source); version != "" {
+			all[FlagVersion] = version
+		}
 	}
 	maps.Copy(all, c)
 	return all
 }
+
+// has reports whether a flag changes the file.
+func (c Choices) has(flag string) bool { return c[flag] != "" && c[flag] != AsInFile }
 
 // Flags returns each choice as FLAG=VALUE, in a fixed order.
 func (c Choices) Flags() (flags []string) {
@@ -182,7 +194,7 @@ var namesServer = regexp.MustCompile(`(?i)(?:^|[^$])\$\{(on|except) +n(\d+)`)
 // placeholders for servers that no run has. These are not errors, so that a user can lower count for a while.
 func (f *File) Idle() (sentences []string) {
 	switch {
-	case cmp.Or(f.Choices[FlagUpgrade], AsInFile) != AsInFile && !slices.Contains(f.Survives, "upgrade"):
+	case f.Choices.has(FlagUpgrade) && !slices.Contains(f.Survives, "upgrade"):
 		sentences = append(sentences, "no run upgrades, because the fault upgrade is not permitted: add it to "+FlagFaults)
 	case strings.Contains(f.Choices[FlagFaults], "upgrade") && !f.Upgrades():
 		sentences = append(sentences, "no run upgrades, because the servers have no second build: name one with "+FlagUpgrade)
@@ -229,15 +241,16 @@ func (f *File) chooseFaults(list string) error {
 }
 
 // chooseBuild changes the builds of the system under test. Another first build drops the upgrade of the file, because
-// that upgrade may not be a supported one any more. FlagUpgrade comes last in the order of the flags.
+// that upgrade may not be a supported one any more. The flags come in the order checkout, version, upgrade.
 func (f *File) chooseBuild(flag, value string) error {
-	if f.Choices[FlagVersion] != "" && f.Choices[FlagCheckout] != "" {
-		return errors.New("give it or " + FlagVersion + ", not both")
+	if flag == FlagVersion && f.Choices.has(FlagCheckout) {
+		return f.setVersionOfCheckout(value)
 	}
 	for _, r := range f.UnderTest() {
 		source := r.Builds[0]
 		own := source.Module == "" && strings.HasPrefix(source.Package, ".")
-		source.Version, source.Checkout, r.InheritsVersion = "", "", false
+		source.Version, source.Checkout, source.CountsAs = "", "", ""
+		r.InheritsVersion = false
 		switch {
 		case flag == FlagCheckout && own:
 			source.Dir = value
@@ -255,6 +268,26 @@ func (f *File) chooseBuild(flag, value string) error {
 		}
 	}
 	return nil
+}
+
+func (f *File) setVersionOfCheckout(version string) error {
+	if build.ReleaseOf(version) == nil {
+		return fmt.Errorf("%q: with %s, it must be a full version, like v1.2.3", version, FlagCheckout)
+	}
+	for _, r := range f.UnderTest() {
+		r.Builds[0].CountsAs = version
+	}
+	return nil
+}
+
+// MayBuildReleases reports whether a program can come from another module than the one in which it is built.
+func (f *File) MayBuildReleases() bool {
+	for _, r := range f.Roles {
+		if slices.ContainsFunc(r.Builds, func(s build.Source) bool { return build.MayBeForeign(s.Package) }) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(f.Steps, func(s *Step) bool { return build.MayBeForeign(s.Package) })
 }
 
 // UnderTest returns the kinds of servers that are the system under test: those with the module of the first kind that

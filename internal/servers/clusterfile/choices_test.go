@@ -60,6 +60,29 @@ func TestChosenBuilds(t *testing.T) {
 	}
 }
 
+func TestACheckoutKeepsTheVersionOfItsCase(t *testing.T) {
+	const both = "--server-dir=old --server-version=v1.0.0"
+	for _, c := range []struct{ earlier, given, want string }{
+		{"", "--server-dir=new", "new as v1.2.0"},
+		{"--server-version=v1.0.0", "--server-dir=new", "new as v1.0.0"},
+		{"--server-version=v1.0.0", "--server-dir=new --server-version=v1.1.0", "new as v1.1.0"},
+		{"--server-version=v1.0.0", "--server-dir=new --server-version=default", "new as "},
+		{"--server-dir=old", "--server-dir=new", "new as "},
+		{both, "", "old as v1.0.0"},
+		{both, "--server-dir=new", "new as v1.0.0"},
+		{both, "--server-dir=default", "v1.0.0 as "},
+		{both, "--server-version=v1.1.0", "v1.1.0 as "},
+	} {
+		f := mustParse(t, strings.Replace(threeKinds, "#a", `version = "v1.2.0"`, 1))
+		earlier, _ := f.ParseChoices(strings.Fields(c.earlier))
+		given, _ := f.ParseChoices(strings.Fields(c.given))
+		err := f.Choose(given.Over(t.Context(), earlier, f))
+		if b := f.Servers[0].Builds[0]; err != nil || b.Version+b.Checkout+" as "+b.CountsAs != c.want {
+			t.Errorf("%+v: got %+v, %v", c, b, err)
+		}
+	}
+}
+
 func TestOtherChoices(t *testing.T) {
 	f, err := chosen(t, "--setting=Cache-Size=a=b --faults=Kill,rot,kill --disk-model=ext4")
 	got := fmt.Sprint(f.Settings[0].Value(3), f.Survives, f.Disk != 0, f.Flags(), err)
@@ -67,16 +90,16 @@ func TestOtherChoices(t *testing.T) {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
 	for flags, want := range map[string]string{
-		"--setting=size=1":                       `no setting "size"; it has cache_size`,
-		"--setting=cache_size":                   "must be NAME=VALUE",
-		"--setting=cache_size=\x1b":              "a seed file cannot keep",
-		"--setting=cache_size=\xff":              "a seed file cannot keep",
-		"--faults=kil":                           `--faults: "kil" is unknown: the faults are`,
-		"--only-operations=put,gett":             `--only-operations: "gett" must be one of the operations`,
-		"--disk-model=xfs":                       "must be posix, ext4 or ext4-then-posix",
-		"--server-version=-x":                    "must be a version",
-		"--server-version=v1.0.0 --server-dir=x": "not both",
-		"--cluster=x":                            "--cluster is not a flag that changes",
+		"--setting=size=1":                     `no setting "size"; it has cache_size`,
+		"--setting=cache_size":                 "must be NAME=VALUE",
+		"--setting=cache_size=\x1b":            "a seed file cannot keep",
+		"--setting=cache_size=\xff":            "a seed file cannot keep",
+		"--faults=kil":                         `--faults: "kil" is unknown: the faults are`,
+		"--only-operations=put,gett":           `--only-operations: "gett" must be one of the operations`,
+		"--disk-model=xfs":                     "must be posix, ext4 or ext4-then-posix",
+		"--server-version=-x":                  "must be a version",
+		"--server-version=main --server-dir=x": "must be a full version",
+		"--cluster=x":                          "--cluster is not a flag that changes",
 	} {
 		if _, err := chosen(t, flags); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", flags, err, want)

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
@@ -43,8 +42,8 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 		c = s.opened[same]
 	}
 	if r.Runs && !c.compiled {
-		if r.RealServers && seedflags.IsForRuntime1(m.text) {
-			c.system.PreferRuntime1()
+		if r.RealServers {
+			c.system.PreferVariantOf(m.text)
 		}
 		c.compiled, c.failure = true, s.compile(r, c)
 	}

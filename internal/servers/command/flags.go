@@ -31,7 +31,7 @@ var choiceFlags = [...]struct {
 	name, usage string
 	words       []string // that a shell offers
 }{
-	{name: clusterfile.FlagVersion, usage: "build this `version` of the servers, like v1.2.3"},
+	{name: clusterfile.FlagVersion, usage: "build this `version` of the servers, like v1.2.3; with --server-dir, the version of that checkout"},
 	{name: clusterfile.FlagCheckout, usage: "build the servers from the checkout in this `folder`"},
 	{name: clusterfile.FlagUpgrade, usage: "let seeds upgrade the servers to this `version`"},
 	{name: clusterfile.FlagFaults, usage: "permit only these `faults`, like kill,partition, or all", words: append(nemesis.FaultNames(), "all")},

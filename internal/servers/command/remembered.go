@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"os"
@@ -62,11 +63,14 @@ func (m *remembered) refuse(flag string, err error) error {
 
 // choose changes a file as the command says, and as the seed file says where the command does not.
 func (m *remembered) choose(file *clusterfile.File, given clusterfile.Choices) error {
+	if m.file == "" {
+		return file.Choose(given)
+	}
 	own, err := m.choices(file)
 	if err != nil {
 		return err
 	}
-	all := given.Over(own)
+	all := given.Over(context.Background(), own, file)
 	err = file.Choose(all)
 	if err != nil && len(all) > len(given) {
 		return fmt.Errorf("with the flags that %s remembers: %w", m.file, err)

@@ -106,8 +106,8 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 	file = filepath.Join(t.system.dir, file)
 	system, err := cluster.Open(file, flags)
 	if err == nil && compile {
-		if seedFile != nil && isForRuntime1(filepath.Join(t.system.dir, *seedFile)) {
-			system.PreferRuntime1()
+		if seedFile != nil {
+			system.PreferVariantOf(textIn(filepath.Join(t.system.dir, *seedFile)))
 		}
 		err = system.Compile(context.Background())
 	}
@@ -125,8 +125,6 @@ func (t target) open(seedFile *string, compile bool) (*subject, *scenarios.SeedF
 
 // flagsIn returns the flags that a seed file remembers. It leaves the errors of the file to campaign.Read.
 func flagsIn(name string) []string { return seedflags.Read(textIn(name)) }
-
-func isForRuntime1(name string) bool { return seedflags.IsForRuntime1(textIn(name)) }
 
 func textIn(name string) string {
 	data, _ := os.ReadFile(name)

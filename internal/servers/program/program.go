@@ -8,7 +8,9 @@ type Executable struct {
 	Hash     string // SHA-256 of the file, in hex
 	Zones    string // the path of the zoneinfo.zip of its Go toolchain
 	Runtime1 bool   // it has the overlay of older cases
-	// Module is the module under test. Its Version is "" if it is in a local folder.
+	// TwoGodebugs says that the GODEBUG defaults of its source depend on the option run.own_godebug.
+	TwoGodebugs bool
+	// Module is the module under test. In a local folder, its Version is "" unless the user has named one.
 	Module, Version string
 	// CoverFolders has the source folder of each package, by import path. It is nil without coverage counters.
 	CoverFolders map[string]string

@@ -1,0 +1,43 @@
+package command
+
+import (
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/cluster"
+)
+
+// The server has the go line 1.20, with which recover returns nil for panic(nil).
+func TestACaseKeepsItsGodebugDefaults(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{
+		"db/go.mod":  "module example.test/db\ngo 1.20\n",
+		"db/main.go": "package main\nfunc main() { defer func() { println(`own:`, recover() == nil) }(); panic(nil) }\n",
+		"sim/go.mod": "module sim\ngo 1.26\nrequire example.test/db v1.0.0\nreplace example.test/db => ../db\n",
+		"cluster.toml": `version = 1
+[[server]]
+dir = "sim"
+package = "example.test/db"
+count = 1
+ready = { port = 80 }
+[[client]]
+http = 80
+get = "GET /${key}"
+put = "PUT /${key}/${value}"
+missing = [404]
+`,
+	})
+	command(t, cli.ExitViolation, "run calm --save new.seed", "own: true")
+	command(t, cli.ExitViolation, "run calm --set run.own_godebug=false --save old.seed", "own: false")
+	command(t, cli.ExitViolation, "replay old.seed new.seed", "old.seed: reproduced", "new.seed: reproduced", "own: false", "own: true")
+
+	hashInStores := func(seedFile string) string {
+		system := must(cluster.Open(".", nil))
+		system.PreferVariantOf(textOf(seedFile))
+		must(0, system.Compile(t.Context()))
+		return system.Programs()
+	}
+	if hashInStores("old.seed") != hashInStores("new.seed") {
+		t.Error("a store would take the other defaults for a fix")
+	}
+}
