@@ -53,6 +53,7 @@ const (
 	ExemptUnknownTerm
 	ExemptLostVotes
 	ExemptNoInspections
+	ExemptQuietRecovery
 	exemptionEnd
 )
 
@@ -98,6 +99,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptUnknownTerm:      {"unknown-term", "two leaders in a term, for some elections", "the key leads has ${term}, and the log did not give the term"},
 	ExemptLostVotes:        {"lost-votes", "two leaders in a term, for the rest of the run", "a server got an empty disk or read corrupted data, so it may vote twice"},
 	ExemptNoInspections:    {"no-inspections", "equal replicas", "the seed file lacks the line inspections = yes"},
+	ExemptQuietRecovery:    {"quiet-recovery", "a panic that a server has recovered", "its log does not report a panic, and correct code can recover on purpose"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -82,7 +82,7 @@ func (s *Summary) inWidth(width int) string {
 	p.paragraph("tested: ", s.tested()...)
 	p.paragraph("not checked: ", s.unchecked()...)
 	for _, problem := range s.problems() {
-		p.paragraph("", problem)
+		p.line(problem) // it may have a flag to copy
 	}
 	if s.Next != "" {
 		p.line("next: " + s.Next)

@@ -68,6 +68,7 @@ var excuses = map[checker.Exemption]string{
 	checker.ExemptRetiredServer:    "a removed server",
 	checker.ExemptLostVotes:        "terms after a wiped or corrupted disk",
 	checker.ExemptExitAllowed:      "permitted exits (while joining, may_exit, may_recover)",
+	checker.ExemptQuietRecovery:    "panics that a server recovered and did not log as such",
 	checker.ExemptIgnoredAssertion: "ignored_assertions",
 }
 

@@ -20,6 +20,8 @@ const (
 	CountedRuns = 20
 	// enoughFailed ends a count: with so many of CountedRuns, checkedRuns can show a fix.
 	enoughFailed = 5
+	// With fewer failures than usableFailed, a fix needs a hundred times as many runs as were counted.
+	usableFailed = 2
 	// checkedRuns is what Recheck makes even if fewer would do, because another build may only make a bug rarer.
 	checkedRuns = 60
 	// variedRuns is the number of retimed runs of real servers.
@@ -34,8 +36,8 @@ const (
 const mostLuck = 0.01
 
 // CountSimilar counts how many similar runs of a case show its finding. Call it with a build that has the bug, and keep the
-// result for Recheck, as scenarios.Expect.Similar does. It makes Config.Runs runs, but stops when five have failed. When ctx is
-// done, it returns the share until then with the error.
+// result for Recheck, as scenarios.Expect.Similar does. It makes Config.Runs runs, but stops when five have failed. By default
+// it goes on for up to 100 runs until two have failed. When ctx is done, it returns the share until then with the error.
 func CountSimilar(ctx context.Context, c Config) (share scenarios.Share, err error) {
 	s, err := newSimilar(ctx, &c)
 	if err != nil {
@@ -43,7 +45,7 @@ func CountSimilar(ctx context.Context, c Config) (share scenarios.Share, err err
 	}
 	s.measureStart()
 	share.Formed = s.formed
-	err = s.each(int(min(cmp.Or(c.Runs, CountedRuns), math.MaxInt32)), s.draw, func(r *similarRun) bool {
+	err = s.each(int(min(cmp.Or(c.Runs, searchedRuns), math.MaxInt32)), s.draw, func(r *similarRun) bool {
 		share.Runs++
 		if r.shown != nil {
 			if share.Failed == 0 {
@@ -52,7 +54,8 @@ func CountSimilar(ctx context.Context, c Config) (share scenarios.Share, err err
 			share.Met &= r.met
 			share.Failed++
 		}
-		return share.Failed < enoughFailed
+		isUsable := c.Runs == 0 && share.Runs >= CountedRuns && share.Failed >= usableFailed
+		return share.Failed < enoughFailed && !isUsable
 	})
 	return share, err
 }

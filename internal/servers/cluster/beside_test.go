@@ -214,7 +214,14 @@ func TestWordsExcuseNoPanic(t *testing.T) {
 		"later:log=WARN_restarts_on_panic:_a_gap", "later:log=prevented_a_panic:_a_gap", "later:log=prevented_send_on_closed_channel",
 		"later:log=4_done,_0_panicked", "later:to-file=events.txt later:log=caught_a_panic:_a_gap",
 	} {
+		if r := play(t, systemOf(t, arguments)); r.Verdict != scenarios.Pass || slices.Contains(r.exemptions(), "quiet-recovery") {
+			t.Errorf("%s without a panic: %v, %v", arguments, r.Verdict, r.exemptions())
+		}
+		arguments = "later:swallow " + arguments
 		r := play(t, systemOf(t, arguments))
+		if !slices.Contains(r.exemptions(), "quiet-recovery") {
+			t.Errorf("%s: %v", arguments, r.exemptions())
+		}
 		_, key, _ := strings.Cut(strings.TrimSuffix(r.Undecided, " to [[server]]"), ", add ")
 		declared := play(t, systemOf(t, arguments, "#server", key))
 		if r.Verdict != scenarios.Inconclusive || declared.Verdict != scenarios.Pass || r.Digest != declared.Digest {

@@ -79,6 +79,7 @@ type life struct {
 	trouble   diskTrouble
 	stalled   []stalled // only in a run that is recorded or told
 
+	recovery     recovery
 	textFiles    textFiles
 	kindsOfLines map[uint64]uint // see noteKindOfLine
 }

@@ -10,7 +10,12 @@ import (
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
 	"raftsim/scenarios/stage"
+	"raftsim/sim"
 )
+
+// recovery says until when a line of a log may be about a recovered panic. Much correct code recovers panics, so neither the
+// fact nor unclear words count alone.
+type recovery struct{ toldUntil sim.Time }
 
 // judgeRecovered judges the panics that a server has logged since the last call. end is how the server has just ended, or nil.
 // A panic that has led to that end becomes a part of it.
@@ -21,8 +26,16 @@ func (n *node) judgeRecovered(end *ending) {
 	w, crashed := n.world, end != nil && end.panic != nil
 	panics, unclear := n.life.output.recovered(crashed)
 	inFiles, unclearInFiles := n.life.textFiles.recovered(end != nil || n.Death != stage.Alive)
+	now := w.stage.Kernel.Now()
+	if n.life.process.TakeRecovered() {
+		n.life.recovery.toldUntil = now.Add(w.file.Timeout)
+		if !crashed && len(panics)+len(inFiles) == 0 {
+			w.stage.Exempt(checker.ExemptQuietRecovery)
+		}
+	}
 	for _, p := range slices.Concat(unclear, unclearInFiles) {
-		if !crashed || !end.panic.IsIn(p.Text) {
+		isOfCrash := crashed && end.panic.IsIn(p.Text)
+		if now < n.life.recovery.toldUntil && !isOfCrash {
 			n.doubtPanic(p)
 		}
 	}
@@ -67,8 +80,8 @@ func (n *node) doubtPanic(p logs.Panic) {
 	if n.world.doubt != "" || n.role.MayRecover.Covers(p.Text) {
 		return
 	}
-	n.world.doubt = fmt.Sprintf("%s may have recovered a panic: it wrote %.200q. "+
-		"If that line is harmless, add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), briefly(p.Text), p.Declaration())
+	n.world.doubt = fmt.Sprintf("%s recovered a panic, and wrote %.200q. "+
+		"If it does so on purpose, add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), briefly(p.Text), p.Declaration())
 }
 
 // recovered returns the recovered panics in the lines that are new since the last call. crashed says that the output ends with a crash.

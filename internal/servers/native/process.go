@@ -24,18 +24,19 @@ type Process struct {
 	random rand.PCG
 	binary *Binary
 
-	state    state
-	serving  bool // the host is inside a call
-	exit     Exit
-	now      int64 // the guest's monotonic clock
-	began    int64 // its last turn
-	wall     int64 // the time since 1970, less now
-	deadline int64 // of the guest's first timer
-	call     call  // the last one
-	events   []abi.SimEvent
-	release  abi.SimEvent // ends the state blocked, if it has a kind
-	sleepers []sleeper
-	spare    []*waiter
+	state     state
+	serving   bool // the host is inside a call
+	recovered bool // since the last call of TakeRecovered
+	exit      Exit
+	now       int64 // the guest's monotonic clock
+	began     int64 // its last turn
+	wall      int64 // the time since 1970, less now
+	deadline  int64 // of the guest's first timer
+	call      call  // the last one
+	events    []abi.SimEvent
+	release   abi.SimEvent // ends the state blocked, if it has a kind
+	sleepers  []sleeper
+	spare     []*waiter
 
 	limits      system.Limits
 	descriptors []descriptor
@@ -134,6 +135,9 @@ func (p *Process) Run() bool {
 		if limit := p.switchToGuest(); limit != 0 {
 			p.giveUp(limit)
 		}
+		if h.Recovered {
+			p.recovered, h.Recovered = true, false
+		}
 		for at := int64(0); p.state == held && at < h.Queued; {
 			if at = p.call.read(h, at); at < 0 {
 				p.giveUp(Lost)
@@ -146,6 +150,13 @@ func (p *Process) Run() bool {
 		p.free()
 	}
 	return p.state != ended
+}
+
+// TakeRecovered reports whether a server has recovered a panic since the last call. Runtime 1 does not tell that.
+func (p *Process) TakeRecovered() bool {
+	recovered := p.recovered
+	p.recovered = false
+	return recovered
 }
 
 func (p *Process) switchToGuest() Limit {

@@ -147,4 +147,6 @@ type SimHeader struct {
 	// Runtime 1 has the fields above, so new ones come here. They must fit into the last page.
 
 	Phase int64 // the host writes it before the start: the clock shows so many nanoseconds after each full microsecond
+
+	Recovered bool // a server sets it when it recovers a panic, and the host clears it
 }

@@ -99,6 +99,13 @@ var replacements = []change{
 	{"internal/runtime/maps/table.go", "it.dirOffset = rand()", "it.dirOffset = it.entryOffset >> 32"},
 }
 
+// recovery tells the host of a recovered panic. With a constant address, it fits into the padding of its function. So no code
+// moves, and stored cases keep their digests.
+var recovery = change{
+	"runtime/panic.go", "p.recovered = true",
+	"p.recovered = true; *(*bool)(unsafe.Pointer(simHome + unsafe.Offsetof(SimHeader{}.Recovered))) = true",
+}
+
 // Options select further changes.
 type Options struct {
 	Test bool // for Go tests, and the programs that they start
@@ -142,6 +149,7 @@ func Files(goroot string, o Options) (map[string]string, error) {
 		l.addTests()
 	} else {
 		l.files["runtime/simservers.go"] = textOf("servers.go")
+		l.replace(recovery)
 	}
 	return l.files, l.err
 }

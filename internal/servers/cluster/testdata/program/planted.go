@@ -53,6 +53,9 @@ func commit(mistake string) {
 			panic(cause)
 		}()
 		panic(text)
+	case "swallow":
+		defer func() { _ = recover() }()
+		panic(text)
 	case "log":
 		log.Print(text)
 	case "to-file":

@@ -1,0 +1,94 @@
+//go:build linux && amd64
+
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+// plantedBug is a bug in a file of testdata/notfixed. Each list has pairs of an old and a new text.
+type plantedBug struct {
+	name, file      string
+	search          string
+	plant, wrongFix []string
+}
+
+// idleEdits fix nothing. Both files of testdata/notfixed have their texts.
+var idleEdits = []struct {
+	name  string
+	pairs []string
+}{
+	{"a slower start", []string{"startTime = 1000", "startTime = 4000"}},
+	{"a faster start", []string{"startTime = 1000", "startTime = 0"}},
+	{"other timeouts", []string{"tick      = 2", "tick      = 7"}},
+	{"a helper", []string{"// helper\n", "helper(s, v)\n}\nfunc helper(s *state, v string) {\n"}},
+	{"a rename", []string{"apply", "execute"}},
+	{"a new message", []string{"is wrong", "does not fit"}},
+	{"another file name", []string{`"value"`, `"register"`}}, // the source file moves, too
+}
+
+func TestOnlyAFixIsFixed(t *testing.T) {
+	buildsServers(t)
+	const servers, tests = "--cluster . campaign mixed --seeds 1-40 --stop-at LIN,CRASH --faults ", "test -count 200 -failfast --shrink 1h -run "
+	for _, bug := range []plantedBug{{
+		name: "late sync", file: "main.go", search: servers + "power",
+		plant:    []string{"syncFolder() // now", "time.AfterFunc(time.Second, syncFolder)"},
+		wrongFix: []string{"time.Second, syncFolder", "3*time.Millisecond, syncFolder"},
+	}, {
+		name: "panic after a restart", file: "main.go", search: servers + "kill",
+		plant:    []string{"s.length = len(s.value)", "s.length = 0"},
+		wrongFix: []string{"panic(", "log.Fatal("},
+	}, {
+		name: "late cleanup", file: "main.go", search: servers + "kill",
+		plant:    []string{"// cleanup", `time.AfterFunc(100*tick, func() { os.Remove("value") })`},
+		wrongFix: []string{"100*tick", "400*tick"},
+	}, {
+		name: "send after close", file: "a_test.go", search: tests + "Close",
+		plant:    []string{"s.mu.Lock() // close\n\tdefer s.mu.Unlock()", ""},
+		wrongFix: []string{"s.events <- v", "select { case s.events <- v: default: }"},
+	}, {
+		name: "sleep in place of a wait", file: "a_test.go", search: tests + "Count",
+		plant:    []string{"<-done", "time.Sleep(tick)"},
+		wrongFix: []string{"time.Sleep(tick)", "time.Sleep(3 * tick)"},
+	}} {
+		t.Run(bug.name, bug.check)
+	}
+}
+
+func (bug plantedBug) check(t *testing.T) {
+	changed := func(text string, pairs []string) string {
+		if !strings.Contains(text, pairs[0]) {
+			t.Fatalf("the source lacks %q", pairs[0])
+		}
+		return strings.NewReplacer(pairs...).Replace(text)
+	}
+	correct := textOf("testdata/notfixed/" + bug.file)
+	planted := changed(correct, bug.plant)
+	enterModule(t, map[string]string{bug.file: planted, "cluster.toml": textOf("testdata/notfixed/cluster.toml")})
+	simrun(t, cli.ExitViolation, bug.search+" --workers 1")
+	small := must(filepath.Glob("simrun-out/*-small.seed"))[0]
+	must(0, os.Remove(bug.file))
+	replay := func(edit, file, source string, want int) {
+		must(0, os.WriteFile(file, []byte(source), 0o644))
+		defer os.Remove(file)
+		var out strings.Builder
+		if code := runSimrun([]string{"replay", small}, &out, &out); code != want {
+			t.Errorf("%s: exit code %d, want %d\n%s", edit, code, want, &out)
+		}
+	}
+	for i, edit := range idleEdits {
+		file := bug.file
+		if i == len(idleEdits)-1 {
+			file = "other_" + file
+		}
+		replay(edit.name, file, changed(planted, edit.pairs), cli.ExitViolation)
+	}
+	replay("a wrong fix", bug.file, changed(planted, bug.wrongFix), cli.ExitViolation)
+	replay("the fix", bug.file, correct, cli.ExitPass)
+	replay("the fix with a slower start", bug.file, changed(correct, idleEdits[0].pairs), cli.ExitPass)
+}
