@@ -28,6 +28,8 @@ type Counts struct {
 	// DiskCalls has the first mostDiskCalls crash points that the servers have reached during the faults. It counts the power
 	// losses while a goroutine was paused there, or the kills if the file permits no power loss.
 	DiskCalls ByName `json:"disk_calls,omitempty"`
+	// Unreached has the functions whose writes to the disk no run has reached, in the order of their names.
+	Unreached []Unreached `json:"unreached,omitempty"`
 	// Waited is the virtual nanoseconds by which fault windows began later, because they waited for the cluster.
 	Waited uint64 `json:"waited_ns,omitempty"`
 
@@ -124,6 +126,7 @@ func (q *Quote) Keep(other Quote) {
 
 // Add adds other to c. It is commutative and associative. Afterwards c shares no memory with other.
 func (c *Counts) Add(other *Counts) {
+	c.addUnreached(other)
 	c.WithRace += other.WithRace
 	c.Runs += other.Runs
 	c.ManyServers += other.ManyServers

@@ -244,6 +244,7 @@ func (n *node) processConfig(l *life) native.Config {
 		if w.switches.ByFile {
 			c.AtFile = n.atFile
 		}
+		c.Written = w.written
 		c.FileWritten = l.textFiles.written
 		c.Patience = cmp.Or(c.Patience, serverPatience)
 		if n.role.Builds[0].Race {

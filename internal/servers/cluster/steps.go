@@ -176,6 +176,9 @@ func (w *world) startAttempt() {
 	m.sockets.PowerOn()
 	l := &life{began: k.Now(), ready: true}
 	c := m.processConfig(l)
+	if step.Client == nil { // a command may run the code of the servers
+		c.Written = w.written
+	}
 	c.Output, c.ErrorOutput = func(b []byte) { _, _ = a.output.Write(b) }, a.output.addError
 	if step.Client != nil {
 		m.installStep(step, server)

@@ -56,7 +56,8 @@ type run struct {
 	control      control
 	leaders      leaders
 	elections    elections
-	struckBefore struckCounts // the cluster formed
+	struckBefore struckCounts    // the cluster formed
+	written      map[string]bool // see native.Config.Written
 
 	faultsBegun, faultsEnded bool
 	clocksAreSet             bool
@@ -139,6 +140,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		return err
 	}
 	w.run = run{config: c, programs: programs, window: window{formedAt: sim.Never}}
+	w.written = map[string]bool{}
 	w.elections.winners = map[clusterTerm][]winner{}
 	w.nemesis = nemesis.New(f, c, &w.stage.Fates, view{w})
 	w.config.Window = w.nemesis.Window()

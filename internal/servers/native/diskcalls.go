@@ -6,6 +6,7 @@ package native
 
 // afterPlace makes the handler of a call that has a place. file returns the path that the call is about.
 func afterPlace(file func(*Process, *call) string, serve handler) handler {
+	serve = noteWrite(serve)
 	return func(p *Process, c *call) int64 {
 		place := p.diskPlace
 		if place == nil {

@@ -100,15 +100,20 @@ type places struct {
 	lines   *gosym.Table // only for runtime 1
 	modules []string
 	known   map[frames]*Place
+
+	ownModules []string            // the main module, and the one under test
+	writers    []Writer            // nil until they are needed
+	stacks     map[string][]string // the results of writersOn
 }
 
 // allPlaces has a *places for each Binary.
 var allPlaces sync.Map
 
 func placesOf(b *Binary) *places {
-	ps, ok := allPlaces.Load(b.Path)
+	key := [2]string{b.Path, b.Module}
+	ps, ok := allPlaces.Load(key)
 	if !ok {
-		ps, _ = allPlaces.LoadOrStore(b.Path, new(places))
+		ps, _ = allPlaces.LoadOrStore(key, new(places))
 	}
 	return ps.(*places)
 }
@@ -140,6 +145,8 @@ func (ps *places) read(b *Binary) error {
 		return err
 	}
 	ps.modules = []string{"main", cmp.Or(info.Main.Path, "main")}
+	ps.ownModules = []string{info.Main.Path, b.Module}
+	ps.stacks = map[string][]string{}
 	for _, m := range info.Deps {
 		ps.modules = append(ps.modules, m.Path)
 	}

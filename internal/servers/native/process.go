@@ -261,6 +261,16 @@ func (p *Process) putWords(at int64, words ...int64) int64 {
 
 // fetch returns memory of the guest, which is valid until the next fetch. It costs a switch.
 func (p *Process) fetch(at, n int64) []byte {
+	reads := at != 0 && n > 0 && p.state != ended
+	b := p.peek(at, n)
+	if reads {
+		p.config.Digest.Bytes(b)
+	}
+	return b
+}
+
+// peek is fetch without a change of the digest.
+func (p *Process) peek(at, n int64) []byte {
 	h := p.guest.header
 	b := h.Fetched[:min(max(n, 0), abi.SimMaxIO)]
 	if clear(b); at != 0 && len(b) > 0 && p.state != ended {
@@ -270,7 +280,6 @@ func (p *Process) fetch(at, n int64) []byte {
 			p.end(Exit{Err: &LimitError{Limit: Lost, Amount: "a system call had a bad address"}})
 		}
 		h.Fetch = [2]int64{}
-		p.config.Digest.Bytes(b)
 	}
 	return b
 }

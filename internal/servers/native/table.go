@@ -74,7 +74,7 @@ var systemCalls = []callRow{
 	{"fadvise64 readahead", "u", (*Process).advise, fixed("")},
 
 	// Paths.
-	{"truncate", "sn", onPath((*Process).truncate), full},
+	{"truncate", "sn", noteWrite(onPath((*Process).truncate)), full},
 	{"getcwd", "nn", (*Process).workingDirectory, full},
 	{"chdir", "s", onPath((*Process).changeDirectory), full},
 	{"umask", "n", func(p *Process, c *call) int64 { return int64(p.config.Files.Umask(uint32(c.Args[0]))) }, full},
@@ -91,7 +91,7 @@ var systemCalls = []callRow{
 	{"fchmodat", "nsn", onPathAt((*Process).chmod), full},
 	{"faccessat", "nsn", onPathAt((*Process).access), full},
 	{"utimensat", "nsTn", (*Process).setTimes, full},
-	{"renameat2", "nsnsn", onPathAt((*Process).renameOrLink), full},
+	{"renameat2", "nsnsn", noteWrite(onPathAt((*Process).renameOrLink)), full},
 	{"faccessat2", "nsnn", onPathAt((*Process).access), full},
 	{"fchmodat2", "nsnn", onPathAt((*Process).chmod), full},
 	{"inotify_init", "", (*Process).newNotifier, full},

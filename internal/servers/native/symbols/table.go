@@ -192,19 +192,27 @@ type instructions struct {
 
 // target returns the function that is called by an instruction at pc, or nil. Other bytes rarely look like such a call.
 func (t *Table) target(pc uint64) *function {
-	code := t.text[pc-t.textAt:]
-	if uint64(len(code)) < t.code.callSize {
-		return nil
-	}
-	distance, ok := t.code.distance(code)
-	if !ok {
-		return nil
-	}
-	to := pc + uint64(distance)
-	if i := t.find(to); i >= 0 && t.entry(i) == to {
+	if i := t.calleeAt(pc); i >= 0 {
 		return t.function(i)
 	}
 	return nil
+}
+
+// calleeAt returns the number of that function, or -1.
+func (t *Table) calleeAt(pc uint64) int {
+	code := t.text[pc-t.textAt:]
+	if uint64(len(code)) < t.code.callSize {
+		return -1
+	}
+	distance, ok := t.code.distance(code)
+	if !ok {
+		return -1
+	}
+	to := pc + uint64(distance)
+	if i := t.find(to); i >= 0 && t.entry(i) == to {
+		return i
+	}
+	return -1
 }
 
 func (t *Table) callsOf(f *function) []call {

@@ -1,0 +1,59 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/evidence"
+	"raftsim/internal/servers/native"
+)
+
+// unreached returns evidence.Counts.Unreached. It covers all kinds and builds of servers, also those that this run has not
+// started, because a sum keeps only the functions that each run has listed.
+func (w *world) unreached() (all []evidence.Unreached) {
+	var writers []native.Writer
+	for _, r := range w.file.Roles {
+		if !slices.Contains(w.file.Servers, r) {
+			continue
+		}
+		for _, b := range w.programs.binaries[r] {
+			writers = append(writers, b.Writers()...)
+		}
+	}
+	slices.SortStableFunc(writers, func(a, b native.Writer) int { return strings.Compare(a.Name, b.Name) })
+	writers = slices.CompactFunc(writers, func(a, b native.Writer) bool { return a.Name == b.Name })
+	callers, left := map[string][]string{}, map[string]native.Writer{}
+	for _, f := range writers {
+		if !w.written[f.Name] {
+			left[f.Name] = f
+		}
+		for _, callee := range f.Callees {
+			callers[callee] = append(callers[callee], f.Name)
+		}
+	}
+	hasWritten := func(name string) bool { return w.written[name] }
+	for _, f := range writers {
+		if hasWritten(f.Name) {
+			continue
+		}
+		u := evidence.Unreached{Function: f.Name, Calls: callsBelow(f, left, map[string]bool{})}
+		u.Indirect = f.Direct == 0 && !slices.ContainsFunc(f.Callees, hasWritten)
+		if len(callers[f.Name]) == 1 {
+			u.Caller = callers[f.Name][0]
+		}
+		all = append(all, u)
+	}
+	return all
+}
+
+// callsBelow returns evidence.Unreached.Calls.
+func callsBelow(f native.Writer, unreached map[string]native.Writer, counted map[string]bool) int {
+	counted[f.Name] = true
+	sum := f.Direct + len(f.Callees)
+	for _, name := range f.Callees {
+		if callee, ok := unreached[name]; ok && !counted[name] {
+			sum += callsBelow(callee, unreached, counted)
+		}
+	}
+	return sum
+}

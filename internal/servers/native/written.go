@@ -1,0 +1,64 @@
+package native
+
+// This file reads the stack of each write to the disk, for Config.Written. That takes no virtual time, and is not in the digest.
+
+import (
+	"slices"
+)
+
+// noteWrite makes the handler of a call that one of diskWrites can make.
+func noteWrite(serve handler) handler {
+	return func(p *Process, c *call) int64 {
+		if p.config.Written != nil && c.Caller != 0 {
+			for _, name := range placesOf(p.binary).writersOn(p.binary, p.stackOf(c)) {
+				p.config.Written[name] = true
+			}
+		}
+		return serve(p, c)
+	}
+}
+
+// stackOf returns the return addresses of the goroutine of a call, as words. If the call is predicted, it must be a sync,
+// whose goroutine is parked.
+func (p *Process) stackOf(c *call) (addresses []byte) {
+	const atLow, atHigh, atParkedFrame = 0, 1, 12 // the words stack.lo, stack.hi and sched.bp of g in Go 1.26 and 1.27
+	const recordSize = 16                         // the frame pointer of the caller, and the return address
+	g := p.peek(c.Caller, 8*(atParkedFrame+1))
+	low, high, first := word(g, atLow), word(g, atHigh), p.guest.header.Frame
+	if c.Predicted != 0 {
+		first = word(g, atParkedFrame)
+	}
+	if first < low || first >= high {
+		return nil
+	}
+	stack := p.peek(first, high-first)
+	for below, at := int64(-1), int64(0); below < at && at <= int64(len(stack))-recordSize; {
+		addresses = append(addresses, stack[at+8:at+recordSize]...)
+		below, at = at, word(stack[at:], 0)-first
+	}
+	return addresses
+}
+
+// writersOn names the functions on a stack as Writer.Name does. It returns nil if the stack is not that of a write.
+func (ps *places) writersOn(b *Binary, stack []byte) []string {
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	if ps.known == nil && ps.read(b) != nil {
+		return nil
+	}
+	names, ok := ps.stacks[string(stack)]
+	if ok {
+		return names
+	}
+	var addresses []uint64
+	for address := range slices.Chunk(stack, 8) {
+		addresses = append(addresses, le.Uint64(address))
+	}
+	for _, f := range ps.aboveWrite(slices.Concat(ps.symbols.Frames(addresses)...)) {
+		if name := ps.writerName(f); name != "" {
+			names = append(names, name)
+		}
+	}
+	ps.stacks[string(stack)] = names
+	return names
+}
