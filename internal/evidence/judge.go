@@ -54,6 +54,7 @@ func Judge(c *Counts) *Verdict {
 		v.judgeReplicas(c)
 		v.judgeTrial(c)
 		v.Off = checksThatAreOff(c)
+		v.judgeUnreached(c)
 	default:
 		return nil
 	}

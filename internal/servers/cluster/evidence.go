@@ -51,6 +51,7 @@ func (w *world) evidence() evidence.Counts {
 	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
 	c.DiskCalls = w.nemesis.CrashPoints()
+	c.Unreached = w.unreached()
 	w.workload.AddEvidence(&c)
 	for _, name := range []string{requests.TransferLeader, requests.TakeSnapshot} {
 		if w.file.Operator != nil && w.config.Servers > 1 && c.Asked.Of(name) > 0 {
