@@ -12,6 +12,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -75,10 +76,12 @@ type Job struct {
 	Scenarios []string // nil: all that a campaign runs by default
 	Shards    int
 	Time      time.Duration // of each shard
+	Cluster   bool          // the program tests real servers, so it has the flag --race
 }
 
 const (
 	changeTime = 2 * time.Minute
+	raceShare  = 4 // the race detector gets one part in so many of the time
 	// spareTime is how much longer than Job.Time a shard may take, for builds, replays and shrinking.
 	spareTime = 30 * time.Minute
 )
@@ -124,8 +127,12 @@ func (e Engine) Write(folder string, j Job) (text string, err error) {
 	if j.Scenarios != nil {
 		which = strings.Join(j.Scenarios, ", ")
 	}
+	each := short(j.Time) + " each"
+	if _, race := j.split(j.Time); race != "" {
+		each += ", " + race + " of it with the race detector"
+	}
 	try := "sh " + campaign.Quoted(p.shown(script.path))
-	text += fmt.Sprintf("\nprogram    %s\nscenarios  %s\nshards     %d, of %s each\nknown      known.toml in this folder, if it exists\n\n", j.Package, which, j.Shards, short(j.Time))
+	text += fmt.Sprintf("\nprogram    %s\nscenarios  %s\nshards     %d, of %s\nknown      known.toml in this folder, if it exists\n\n", j.Package, which, j.Shards, each)
 	text += p.outsideAdvice()
 	return text + fmt.Sprintf("Try the job for a change here:\n\n  %s build && %[1]s change try\n\n%s", try, e.next), nil
 }
@@ -137,15 +144,27 @@ func (j Job) values(p *place) *strings.Replacer {
 		shards[i] = strconv.Itoa(i + 1)
 	}
 	minutes := int((j.Time + spareTime + time.Minute - 1) / time.Minute)
+	night, raceNight := j.split(j.Time)
+	change, raceChange := j.split(min(j.Time, changeTime))
 	return strings.NewReplacer(
 		"@FOLDER@", campaign.Quoted("./"+strings.TrimPrefix(p.folder+"/", "./")), "@WORK@", path.Join(p.folder, "simrun-ci"),
 		"@NAME@", campaign.Quoted(j.Name), "@BUILD@", p.build, "@CALL@", p.call, "@GO@", j.Go,
 		"@SCENARIOS@", campaign.Quoted(strings.Join(j.Scenarios, " ")),
-		"@TIME@", short(j.Time), "@CHANGE_TIME@", short(min(j.Time, changeTime)),
+		"@TIME@", night, "@CHANGE_TIME@", change, "@RACE_TIME@", raceNight, "@RACE_CHANGE_TIME@", raceChange,
 		"@SHARDS@", strconv.Itoa(j.Shards), "@SHARD_LIST@", strings.Join(shards, ", "), "@PODS@", strconv.Itoa(j.Shards+1),
 		"@LIMIT_MINUTES@", strconv.Itoa(minutes), "@JOB_MINUTES@", strconv.Itoa(minutes+10),
 		"@LIMIT_SECONDS@", strconv.Itoa(60*minutes), "@DEADLINE_SECONDS@", strconv.Itoa(60*(2*minutes+30)),
 	)
+}
+
+// split divides a time between the usual campaign and one with --race. race is "" if the job has no such campaign.
+func (j Job) split(whole time.Duration) (usual, race string) {
+	hasChosen := slices.Contains(j.Arguments, "--race") || slices.Contains(j.Arguments, "--race=false")
+	part := whole / raceShare
+	if !j.Cluster || hasChosen || part == 0 {
+		return short(whole), ""
+	}
+	return short(whole - part), short(part)
 }
 
 // short returns 30m instead of 30m0s, and 1h instead of 1h0m0s.

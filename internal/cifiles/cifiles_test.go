@@ -1,9 +1,12 @@
 package cifiles
 
 import (
+	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -121,5 +124,43 @@ func TestRefusals(t *testing.T) {
 		if _, err := Engines()[0].Write(repository(t, "go.mod", "module shop\n"), j); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
+	}
+}
+
+// fakeProgram logs its arguments. Only the report of the race detector has a finding.
+const fakeProgram = `#!/bin/sh
+echo "$*" >>calls
+case "$*" in
+campaign*) mkdir -p "$3/nights" ;;
+"--race report"*) exit 1 ;;
+esac
+`
+
+func TestClustersGetTheRaceDetector(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("it needs sh")
+	}
+	root, j := repository(t, "go.mod", "module shop\n", "simrun-ci/simrun", fakeProgram), shopJob()
+	j.Cluster = true
+	_, err := Engines()[0].Write(root, j)
+	if err := errors.Join(err, os.Chmod(filepath.Join(root, "simrun-ci/simrun"), 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	step := func(code int, words ...string) {
+		cmd := exec.Command("sh", append([]string{script.path}, words...)...)
+		cmd.Dir, cmd.Env = root, []string{"PATH=" + os.Getenv("PATH")}
+		if out, err := cmd.CombinedOutput(); cmd.ProcessState.ExitCode() != code {
+			t.Fatalf("%s: %v, want exit code %d\n%s", words, err, code, out)
+		}
+	}
+	step(0, "shard", "7", "1", "1")
+	step(1, "report", "7")
+	step(1, "change", "a")
+	contains(t, read(t, root, "calls"), "--shard 1/1 --time 45m\n", "--race --time 15m ", "--race --time 30s ",
+		"merge simrun-ci/store/race simrun-ci/shards/7/1.store/race --out simrun-ci/store/race ")
+
+	j.Arguments = []string{"--race"}
+	if usual, race := j.split(time.Hour); usual != "1h" || race != "" {
+		t.Errorf("with --race, the times are %q and %q", usual, race)
 	}
 }

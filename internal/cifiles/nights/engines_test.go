@@ -97,7 +97,7 @@ func (g *gitlab) job(name string, index int) *machine {
 		}
 	}
 	if junit := job.Artifacts.Reports.JUnit; junit != "" {
-		read(m.path(junit))
+		read(m.path(strings.Replace(junit, "**/", "", 1)))
 	}
 	g.Logf("%s %d: exit code %d\n%s", name, index, m.code, &m.log)
 	return m

@@ -52,7 +52,7 @@ simrun-report:
     when: always
     paths: ["@WORK@/report", "@WORK@/store"]
     reports:
-      junit: "@WORK@/report/junit.xml"
+      junit: "@WORK@/report/**/junit.xml"
 
 simrun-change:
   extends: .simrun
@@ -67,4 +67,4 @@ simrun-change:
     when: on_failure
     paths: ["@WORK@/report", "@WORK@/change"]
     reports:
-      junit: "@WORK@/report/junit.xml"
+      junit: "@WORK@/report/**/junit.xml"

@@ -23,6 +23,9 @@ cd @FOLDER@
 
 night_time=@TIME@ # of each shard; if you raise it, also raise the time limits of the jobs
 change_time=@CHANGE_TIME@
+# Real servers get these further times with the race detector, which needs up to three times the memory. Empty: none.
+race_night_time=@RACE_TIME@
+race_change_time=@RACE_CHANGE_TIME@
 scenarios=@SCENARIOS@ # empty: all that a campaign runs by default
 known=known.toml # the list of known violations, if this file exists
 
@@ -40,12 +43,21 @@ build_program() {
 
 simrun() { @CALL@ "$@"; }
 
-# build runs a shard without seeds, which only compiles.
+# A store would take the build with the race detector for a change of the servers. So that build has a store and a
+# report of its own, each in the folder "race" of the usual one. Commands for that store need the flag.
+with_race() { simrun --race "$@"; }
+
 build() {
 	(build_program)
+	compile simrun
+	[ -z "$race_night_time$race_change_time" ] || compile with_race
+}
+
+# compile COMMAND runs a shard without seeds.
+compile() {
 	rm -rf simrun-ci/build
 	# shellcheck disable=SC2086 # both variables are lists of words
-	simrun campaign $scenarios --store simrun-ci/build/store --out simrun-ci/build/out --pages ${SIMRUN_FLAGS:-} --seeds 1 --shard 2/2 --quiet >/dev/null
+	"$1" campaign $scenarios --store simrun-ci/build/store --out simrun-ci/build/out --pages ${SIMRUN_FLAGS:-} --seeds 1 --shard 2/2 --quiet >/dev/null
 }
 
 # campaign STORE NIGHT FLAG... runs the seeds that follow from NIGHT and the build.
@@ -57,6 +69,13 @@ campaign() {
 	[ ! -f "$known" ] || set -- --known "$known" "$@"
 	# shellcheck disable=SC2086 # both variables are lists of words
 	simrun campaign $scenarios --store "$into" --night "$night" --seeds random --out "$into.out" --pages "$@" ${SIMRUN_FLAGS:-}
+}
+
+# race_campaign STORE NIGHT TIME FLAG... does nothing if TIME is empty.
+race_campaign() {
+	outer=$1 night=$2 time=$3
+	shift 3
+	[ -z "$time" ] || campaign "$outer/race" "$night" --race --time "$time" --hang 5m --out "$outer.out/race" "$@"
 }
 
 # recorded COMMAND... succeeds also if the command ends with a verdict, which the report will repeat.
@@ -98,6 +117,7 @@ shard() {
 	fi
 	code=0
 	recorded campaign "$folder.store" "$1" --shard "$2/$3" --time "$night_time" || code=$?
+	[ "$code" -ne 0 ] || recorded race_campaign "$folder.store" "$1" "$race_night_time" --shard "$2/$3" || code=$?
 	[ "$code" -gt 128 ] || : >"$folder.ended" # after a signal, the engine may start the shard again
 	return "$code"
 }
@@ -117,40 +137,60 @@ wait_for_shards() {
 	done
 }
 
-# publish STORE NIGHT FOLDER writes the report in all formats, and sets code to its exit code unless that is 0.
+# publish STORE NIGHT FOLDER COMMAND writes the report in all formats, and sets code to its exit code unless that is 0.
 publish() {
 	rm -rf "$3"
 	mkdir -p "$3"
 	for format in html:index.html junit:junit.xml json:report.json markdown:report.md; do
-		recorded simrun report "$1" --night "$2" --format "${format%:*}" -o "$3/${format#*:}" >/dev/null || code=$?
+		recorded "$4" report "$1" --night "$2" --format "${format%:*}" -o "$3/${format#*:}" >/dev/null || code=$?
 	done
 	format=text
 	[ -z "${GITHUB_STEP_SUMMARY:-}" ] || format=github
-	simrun report "$1" --night "$2" --format "$format" || code=$?
+	"$4" report "$1" --night "$2" --format "$format" || code=$?
+}
+
+# publish_race STORE NIGHT FOLDER follows publish, and keeps the graver exit code.
+publish_race() {
+	usual=$code
+	printf '\nWith the race detector:\n\n' | tee -a "${GITHUB_STEP_SUMMARY:-/dev/null}"
+	publish "$1/race" "$2" "$3/race" with_race
+	case $usual in 0 | 3) ;; *) code=$usual ;; esac
+}
+
+# merge PART FLAG... merges and prunes the usual store, for an empty PART, or that in /race. It sets failed after an error.
+merge() {
+	part=$1 merged=0
+	shift
+	mkdir -p "$data/store$part"
+	set -- "$@" "$data/store$part"
+	for folder in "$rescued" "$data"/shards/*/*.store; do
+		! has_store "$folder$part" || set -- "$@" "$folder$part"
+	done
+	simrun merge "$@" --out "$data/store$part" --night "$night" >/dev/null || merged=$?
+	case $merged in
+	0 | 1 | 3 | 4 | 70) simrun prune "$data/store$part" || failed=$? ;; # a verdict: all files were copied
+	*) failed=$merged copied=false ;;
+	esac
 }
 
 report() {
-	night=$1 code=0 failed=0 not_first=true
+	night=$1 code=0 failed=0 copied=true not_first=true
 	if [ "${SIMRUN_MAY_BE_FIRST:-}" = true ]; then
 		not_first=false
 		has_store "$data/store" || has_store "$rescued" ||
 			say warning "There is no store of earlier nights. If this is not the first night, THE STORE WAS LOST."
 	fi
-	mkdir -p "$data/store"
-	set -- "$data/store"
-	for folder in "$rescued" "$data"/shards/*/*.store; do
-		! has_store "$folder" || set -- "$@" "$folder"
-	done
-	simrun merge "$@" --out "$data/store" --night "$night" --not-first="$not_first" --number "${SIMRUN_NUMBER:-0}" >/dev/null || failed=$?
-	case $failed in 0 | 1 | 3 | 4 | 70) # a verdict: all files were copied
-		failed=0
-		simrun prune "$data/store" || failed=$?
+	merge "" --not-first="$not_first" --number "${SIMRUN_NUMBER:-0}"
+	if "$copied" && [ -n "$race_night_time" ]; then
+		merge /race
+	fi
+	if "$copied"; then
 		for folder in "$data"/shards/*; do # a volume still has the shards of earlier nights
 			[ "$folder" = "$data/shards/$night" ] || rm -rf "$folder"
 		done
-		;;
-	esac
-	publish "$data/store" "$night" "$data/report"
+	fi
+	publish "$data/store" "$night" "$data/report" simrun
+	[ -z "$race_night_time" ] || publish_race "$data/store" "$night" "$data/report"
 	if grep -qs '^ *"store_lost": true' "$data/report/report.json"; then
 		say error "THE STORE WAS LOST, unless this is the first night. To bring it back, commit a copy, like the one in an earlier artifact, as ci/simrun-store for one night."
 	elif grep -qs '^ *"nights_lost"' "$data/report/report.json"; then
@@ -165,7 +205,11 @@ change() {
 	rm -rf "$work/change"
 	copy_store "$work/change"
 	recorded campaign "$work/change" "change-$1" --time "$change_time" || failed=$?
-	publish "$work/change" "change-$1" "$work/report"
+	publish "$work/change" "change-$1" "$work/report" simrun
+	if [ "$failed" -eq 0 ] && [ -n "$race_change_time" ]; then
+		recorded race_campaign "$work/change" "change-$1" "$race_change_time" || failed=$?
+		publish_race "$work/change" "change-$1" "$work/report"
+	fi
 	[ "$failed" -eq 0 ] || code=$failed
 	return "$code"
 }
