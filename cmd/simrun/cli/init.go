@@ -73,6 +73,7 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	_, job.Go, _ = strings.Cut(info.GoVersion, "go")
 	job.Go, _, _ = strings.Cut(strings.ReplaceAll(job.Go, " ", "-"), "-")
 	job.Scenarios = a.ownScenarios()
+	job.Cluster = a.subject.Setup != nil
 	text, err := engine.Write(".", job)
 	if err != nil {
 		return err
