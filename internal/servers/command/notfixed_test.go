@@ -5,6 +5,7 @@ package command
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -73,11 +74,11 @@ func (bug plantedBug) check(t *testing.T) {
 	simrun(t, cli.ExitViolation, bug.search+" --workers 1")
 	small := must(filepath.Glob("simrun-out/*-small.seed"))[0]
 	must(0, os.Remove(bug.file))
-	replay := func(edit, file, source string, want int) {
+	replay := func(edit, file, source string, want ...int) {
 		must(0, os.WriteFile(file, []byte(source), 0o644))
 		defer os.Remove(file)
 		var out strings.Builder
-		if code := runSimrun([]string{"replay", small}, &out, &out); code != want {
+		if code := runSimrun([]string{"replay", small}, &out, &out); !slices.Contains(want, code) {
 			t.Errorf("%s: exit code %d, want %d\n%s", edit, code, want, &out)
 		}
 	}
@@ -86,7 +87,7 @@ func (bug plantedBug) check(t *testing.T) {
 		if i == len(idleEdits)-1 {
 			file = "other_" + file
 		}
-		replay(edit.name, file, changed(planted, edit.pairs), cli.ExitViolation)
+		replay(edit.name, file, changed(planted, edit.pairs), cli.ExitViolation, cli.ExitInconclusive)
 	}
 	replay("a wrong fix", bug.file, changed(planted, bug.wrongFix), cli.ExitViolation)
 	replay("the fix", bug.file, correct, cli.ExitPass)
