@@ -62,7 +62,8 @@ type Counts struct {
 	WithOperator uint64 `json:"runs_with_operator,omitempty"`
 	Replaced     uint64 `json:"members_replaced,omitempty"`
 	// Operated counts the answers to its other operations, if a run has asked for them.
-	Operated ByName `json:"operated,omitempty"`
+	Operated      ByName `json:"operated,omitempty"`
+	OperatorError Quote  `json:"operator_error,omitzero"`
 
 	// Compared has each server that the key inspect covers. It counts its states that were compared with another one.
 	Compared        ByName `json:"compared,omitempty"`
@@ -155,6 +156,7 @@ func (c *Counts) Add(other *Counts) {
 	c.WithOperator += other.WithOperator
 	c.Replaced += other.Replaced
 	c.Operated.merge(other.Operated)
+	c.OperatorError.Keep(other.OperatorError)
 	c.Compared.merge(other.Compared)
 	c.InspectionError.Keep(other.InspectionError)
 	c.Falsified.merge(other.Falsified)
