@@ -90,6 +90,7 @@ func (s *System) Permits(p sim.Purpose) bool {
 var placeFields = []string{
 	"File.captures", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
 	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds",
+	"Request.Enums", // only the spelling of some of Request.Rules
 	"Role.LeadsUntil", "verb.notJudged", "File.Named", "Role.InheritsVersion",
 }
 

@@ -50,6 +50,9 @@ func (w *world) obey() {
 			note("has been made a member again by %s")
 			n.rejoins = false
 			w.counts.rejoined++
+		case workload.Presumed:
+			note("is taken for a member by %s; add got only an error, so this does not count as a replacement")
+			n.rejoins = false
 		case workload.Restart:
 			note("is restarted by %s")
 			n.terminate(w.file.Timeout / 10)

@@ -36,10 +36,10 @@ func advice(r *record.Record, file string) []string {
 	apart := serversApart(r)
 	all := []string{apart, cmp.Or(failedOperations(r), unruledAnswers(r, file)), failedInspections(r, file)}
 	switch value, isRead := wrongRead(r); {
-	case !isRead, strings.Contains(r.Findings[0].Detail, workload.CheckThePath):
+	case !isRead, strings.Contains(r.Findings[0].Detail, workload.CheckThePath), hasAdvisedAnswer(r):
 	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return valueOf(a.Asked) == value }):
 		all = append(all, fmt.Sprintf("A read returned %.100q, which no client wrote. If the value is a field of that answer, name the field with json. "+
-			"If the answer means that the key has no value, list it under missing.", value))
+			"If the answer means that the key has no value, list it under missing. If it is an error, list it under error.", value))
 	case r.Findings[0].Rule == "not-linearizable" && apart == "": // servers that are apart keep no promise
 		all = append(all, `A read returned an old value. If the servers do not promise linearizable reads, write reads = "stale" or "monotonic" under [workload].`)
 	}
@@ -157,11 +157,22 @@ func wrongRead(r *record.Record) (value string, isRead bool) {
 	return valueOf(r.Accounts[at].Answer), true
 }
 
+// hasAdvisedAnswer reports whether the first finding already has advice on the response of its wrong operation.
+func hasAdvisedAnswer(r *record.Record) bool {
+	return slices.ContainsFunc(r.Events, func(e record.Event) bool {
+		return e.Kind == kind.Completed && e.Str("advice") != "" && strings.Contains(r.Findings[0].Detail, e.Str("advice"))
+	})
+}
+
 // failedOperations quotes the commonest error after the window, if the clients lack answers.
 func failedOperations(r *record.Record) string {
 	e, count := commonestError(r, func(e *record.Event) bool { return e.At >= r.FaultsEnd })
 	if e == nil || r.Findings[0].Property != checker.Liveness {
 		return ""
+	}
+	if source := e.Str("source"); source != "" {
+		text := fmt.Sprintf("The built-in %s reports %s like %q. %s", source, sentences.Counted(count, "error"), e.Str("error"), e.Str("advice"))
+		return strings.TrimSpace(text)
 	}
 	server := e.Str("server")
 	text := fmt.Sprintf("Clients got %s like this one from %s: %q.", sentences.Counted(count, "error"), server, e.Str("error"))

@@ -208,6 +208,8 @@ func (w *world) stepExited(exit native.Exit) {
 	switch {
 	case exit.Err != nil:
 		w.fail(a.server.Proc, fmt.Errorf("%s: %w", w.nameOf(a.step), exit.Err))
+	case exit.Code == requests.StepOwnError && a.step.Client != nil:
+		w.fail(a.server.Proc, fmt.Errorf("raftsim's client cannot do %s: %s", w.nameOf(a.step), output))
 	case exit != native.Exit{} && a.step.Client != nil:
 		w.endAttempt(errors.New(output), map[int]doubt{requests.StepUnclear: unclear, requests.StepUnanswered: unanswered}[exit.Code])
 	case !a.step.Accepts(exit, output):

@@ -352,6 +352,10 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 			common = nil // these are for requests with a condition
 		}
 		r.Rules = slices.Concat(r.Rules, own, common)
+		r.Enums = append(r.Enums, c.readEnums(t, means)...)
+		if common != nil {
+			r.Enums = append(r.Enums, c.readEnums(client, means)...)
+		}
 	}
 	text := textOf(r)
 	trial := c.file.TrialPlace()

@@ -59,7 +59,7 @@ func (c *RequestClient) readRules(t table, means requests.Meaning) (rules []requ
 		case c.GRPC && strings.TrimSpace(part) == "":
 			t.fail(string(means), `must list codes of gRPC, or parts of answers, like ["NotFound", "not the leader"]`)
 		case c.GRPC && codeLike(part) != "":
-			t.fail(string(means), "%q is not a code of gRPC, so it would be a part of a message: did you mean %s?", part, codeLike(part))
+			t.fail(string(means), "%q is not a code of gRPC, so it would be a part of a message: did you mean %s? For an enum, write '%[1]q'", part, codeLike(part))
 		case c.GRPC:
 		case !c.Redis && statusInQuotes.MatchString(part):
 			t.fail(string(means), "%q would be a part of the body: write each status without quotes, like [200, 204]", part)
@@ -70,6 +70,16 @@ func (c *RequestClient) readRules(t table, means requests.Meaning) (rules []requ
 			t.fail(string(means), `must list statuses from %d to %d, or parts of answers, like [503, "not the leader"]`, firstStatus, lastStatus)
 		}
 		rules = append(rules, requests.Rule{Means: means, Status: int(status), Part: part})
+	}
+	return rules
+}
+
+// readEnums returns requests.Request.Enums for such a key. It leaves out OK, the code of each reply.
+func (c *RequestClient) readEnums(t table, means requests.Meaning) (rules []requests.Rule) {
+	for _, value := range elementsOf(t.value(string(means))) {
+		if name, _ := value.(string); c.GRPC && codeOf(name) > 0 {
+			rules = append(rules, requests.Rule{Means: means, Part: name})
+		}
 	}
 	return rules
 }

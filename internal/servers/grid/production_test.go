@@ -5,6 +5,7 @@ package grid
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -93,6 +94,53 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		code := command.Main(nil, []string{"run", "calm", "--cluster", folder, "--out", folder}, &out, &out)
 		if got := strings.Join(strings.Fields(out.String()), " "); code != m.code || !strings.Contains(got, m.want) {
 			t.Errorf("%s: exit code %d, want %d and %q:\n%s", m.now, code, m.code, m.want, got)
+		}
+	}
+}
+
+const repliesFile = `version = 1
+[[server]]
+dir = '%[1]s'
+package = "."
+args = ['%[2]s', '%[3]x']
+ready = { port = 8000 }
+[[client]]
+grpc = 8000
+count = 2
+types = ['%[1]s/kv.proto', '%[1]s/detail.proto']
+get = { request = "Get", body = '{"key": "${key}"}', json = "value" }
+put = { request = "Put", body = '{"key": "${key}", "value": "${value}"}' }
+%[4]s
+[faults]
+timeout = "300ms"
+`
+
+func TestRepliesOfGRPC(t *testing.T) {
+	buildsServers(t)
+	server, err := filepath.Abs("testdata/replies")
+	check(t, err)
+	const busy, unavailable, anyOf = "\x12\x04busy", "\x18\x01", "\x22\x0a\x0a\x08/"
+	for _, c := range []struct {
+		when, fields, rule string
+		code               int
+		want               string
+	}{
+		{"sometimes", busy, "", cli.ExitViolation, `OK: {"error":"busy"}`},
+		{"sometimes", busy, `error = ['"error"']`, cli.ExitPass, ""},
+		{"sometimes", busy, `ok = ['"error":""']`, cli.ExitPass, ""},
+		{"sometimes", unavailable, `no_effect = ["UNAVAILABLE"]`, cli.ExitPass, ""},
+		{"sometimes", unavailable, `ok = ["OK"]`, cli.ExitPass, ""},
+		{"always", anyOf + "kv.Note", "", cli.ExitPass, ""},
+		{"always", anyOf + "kv.Else", "", cli.ExitInconclusive, "kv.Else"},
+		{"sometimes", "\x12\x01\xff", `no_effect = ["Internal"]`, cli.ExitInconclusive, "raftsim's client cannot"},
+	} {
+		folder := t.TempDir()
+		check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), fmt.Appendf(nil, repliesFile, server, c.when, c.fields, c.rule), 0o644))
+		var out bytes.Buffer
+		code := command.Main(nil, []string{"run", "calm", "--cluster", folder, "--out", folder}, &out, &out)
+		got := strings.Join(strings.Fields(out.String()), " ")
+		if code != c.code || !strings.Contains(got, c.want) || strings.Contains(got, `"stale"`) {
+			t.Errorf("%#v: exit code %d:\n%s", c, code, got)
 		}
 	}
 }

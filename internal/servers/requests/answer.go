@@ -16,7 +16,12 @@ import (
 
 const maxAnswerBytes = 1 << 20
 
-var errTooLong = errors.New("the answer is longer than 1 MiB")
+// OwnError is a limit of this client, or a request that it cannot make. It says nothing about the server.
+type OwnError struct{ Cause error }
+
+func (e OwnError) Error() string { return e.Cause.Error() }
+
+var errTooLong error = OwnError{errors.New("the answer is longer than 1 MiB")}
 
 // answer is what a server has sent.
 type answer struct {
@@ -26,6 +31,8 @@ type answer struct {
 	failed   bool     // the protocol calls it an error
 	null     bool     // of Redis
 	text     string   // the elements of an array of Redis are lines
+	wire     string   // see Reply.Wire
+	notOK    bool     // see Reply.NotOK
 }
 
 func (a answer) String() string {
@@ -33,12 +40,15 @@ func (a answer) String() string {
 	case a.null:
 		return "nil"
 	case a.code() != "":
-		return fmt.Sprintf("%s: %.140s", a.code(), a.text)
+		return fmt.Sprintf("%s: %.140s", a.code(), cmp.Or(a.wire, a.text))
 	case a.status == 0, a.failed && strings.HasPrefix(a.text, fmt.Sprint(a.status, " ")):
 		return fmt.Sprintf("%.140s", a.text)
 	}
 	return strings.TrimSpace(fmt.Sprintf("%d %.140s", a.status, a.text))
 }
+
+// isError is failed without the redirects of HTTP, which can follow a success.
+func (a answer) isError() bool { return a.failed && a.location == nil }
 
 // meaning returns what the rules or the protocol say about an answer, or "". A part of text wins over a status. The field
 // of a success wins over the status of missing or refused, because some servers leave out a field that is empty or false.
@@ -47,14 +57,16 @@ func (r Request) meaning(a answer) Meaning {
 	for _, rule := range r.Rules {
 		switch {
 		case rule.Means == Missing && r.Result == Nothing:
-		case rule.Part != "" && strings.Contains(a.text, rule.Part):
+		case rule.Part != "" && strings.Contains(a.text, rule.Part) && !a.onlyNamesDefault(rule):
 			return rule.Means
-		case rule.Part != "" || rule.Status != a.status:
+		case rule.Part != "" || rule.Status != a.status, rule.Means == Success && a.notOK:
 		case byStatus == "", byStatus == Missing && rule.Means == Refused:
 			byStatus = rule.Means
 		}
 	}
-	switch {
+	switch byEnum := r.meaningOfEnum(a); {
+	case byEnum != "":
+		return byEnum
 	case (byStatus == Missing || byStatus == Refused) && r.hasField(a):
 		return Success
 	case byStatus != "":
@@ -214,6 +226,8 @@ func (r Request) advice(a answer) string {
 	switch {
 	case strings.Contains(a.text, "HTTP request to an HTTPS server"):
 		return "The server wants TLS: write https in place of http"
+	case a.notOK:
+		return "An enum of this response is not OK. List its value under the key for its meaning, such as error"
 	case leader != "":
 		means, words, part = Redirect, "another server must be asked", leader
 	case r.Result == Nothing && a.status == http.StatusNotFound, a.status == http.StatusMethodNotAllowed:

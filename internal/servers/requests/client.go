@@ -2,6 +2,7 @@ package requests
 
 import (
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
 	"slices"
@@ -23,7 +24,12 @@ type report struct {
 	Server string `json:",omitempty"` // the last one that was asked
 	Advice string `json:",omitempty"` // if no rule covers the answer
 
-	Redirects []redirect `json:",omitempty"` // those that the client has followed
+	Redirects  []redirect `json:",omitempty"` // those that the client has followed
+	Response   string     `json:",omitempty"` // the last one
+	OwnError   bool       `json:",omitempty"` // the client or its table may have caused the error
+	Undeclared bool       `json:",omitempty"` // only a rule could tell whether the response is an error or a wrong value
+	Operator   bool       `json:",omitempty"` // the report is that of the operator
+	Attempts   []attempt  `json:",omitempty"` // of the operator
 
 	last answer // the zero value if none has come
 }
@@ -54,12 +60,15 @@ func (c *client) carryOut(op operation, deadline time.Time) report {
 			if r.Advice != "" {
 				r.Advice = "Each client sends the setup. If this answer means that it is done, list it under ok in that request, beside the status of a success"
 			}
-			return report{Is: failed, Text: "setup: " + r.Text, Server: r.Server, Advice: r.Advice}
+			return report{Is: failed, Text: "setup: " + r.Text, Server: r.Server, Advice: r.Advice, OwnError: r.OwnError}
 		}
 	}
 	switch {
 	case c.Operator != nil:
-		return c.operate(op, deadline)
+		c.operating.attempts = nil
+		end := c.operate(op, deadline)
+		end.Operator, end.Attempts = true, c.operating.attempts
+		return end
 	case op.Name == "cas" && op.Old == "" && c.Create != nil:
 		return c.ask(*c.Create, op, deadline)
 	case op.Name == "cas" && c.Operations["cas"].HasVersion():
@@ -95,13 +104,14 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 		if means == "" && leadsOn && r.moved(a, next.Name != at.Name) {
 			means = Redirect
 		}
+		_, isOwn := errors.AsType[OwnError](err)
 		switch {
 		case err != nil && !sent && at.guessed && len(untried) > 0:
 			at = target{Server: untried[0], guessed: true}
 		case err != nil && !sent:
-			return report{Is: failed, Server: at.Name, Text: err.Error(), Redirects: followed}
+			return report{Is: failed, Server: at.Name, Text: err.Error(), Redirects: followed, OwnError: isOwn}
 		case err != nil:
-			return report{Is: unknown, Server: at.Name, Text: err.Error(), Redirects: followed}
+			return report{Is: unknown, Server: at.Name, Text: err.Error(), Redirects: followed, OwnError: isOwn}
 		case means == Redirect && leadsOn && hops < maxHops:
 			followed = append(followed, redirectOf(at, a))
 			at = next
@@ -113,6 +123,7 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 		default:
 			end := c.conclude(r, op, at.Name, a, means)
 			end.Redirects, end.last = followed, a
+			end.Response = a.String()
 			if r.Version != "" {
 				c.noteVersion(r, op, &end)
 			}
@@ -139,12 +150,16 @@ func (c *client) conclude(r Request, op operation, server string, a answer, mean
 		result, advice := c.result(r, op, a, means)
 		if advice != "" {
 			end.Advice = advice
+			end.Undeclared = op.isRead() && c.usual != nil
 			break
 		}
 		c.casCreates = c.casCreates || creates && result == true
 		end = report{Is: answered, Server: server, Answer: result}
 		if means == Missing && a.failed {
 			end.Text = a.String()
+		}
+		if means == Success && op.isRead() {
+			end.Advice = r.adviceOnDefault(a)
 		}
 	}
 	return end
@@ -155,7 +170,7 @@ func (c *client) conclude(r Request, op operation, server string, a answer, mean
 func (c *client) result(r Request, op operation, a answer, means Meaning) (result any, advice string) {
 	result, advice = r.result(a, means)
 	switch {
-	case op.Name != "get" && op.Name != "read", advice == "" && means != Success:
+	case !op.isRead(), advice == "" && means != Success:
 	case advice == "":
 		c.learn(a)
 	case c.usual == nil || c.usual.namesError(a.text):
@@ -202,7 +217,7 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 	}
 	request, err := httpRequest(r, op, host)
 	if err != nil {
-		return a, false, err
+		return a, false, OwnError{err}
 	}
 	if at.location != nil {
 		request.URL, request.Host = at.location, at.host

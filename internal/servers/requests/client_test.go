@@ -448,3 +448,20 @@ func TestEncodedBodies(t *testing.T) {
 		}
 	}
 }
+
+func TestReportsSayWhatCannotBeChecked(t *testing.T) {
+	get := func(b *bench, server string) report {
+		b.Operations = map[string]Request{"get": {Words: Words("GET /"), Result: Value, Field: "v"}}
+		return b.carryOut(operation{Name: "get", Server: server}, soon())
+	}
+	long := strings.Repeat("x", maxAnswerBytes+1)
+	b := withHTTP(t, `200 {"v":"a"}`, `200 {"error":"busy"}`, "200 "+long, "hang up", "500 busy")
+	for _, s := range b.Servers {
+		if end := get(b, s.Name); end.Undeclared != (s.Name == "n2") || end.OwnError != (s.Name == "n3") {
+			t.Errorf("%+v", end)
+		}
+	}
+	if end := get(withRedis(t, "+"+long+"\r\n"), "n1"); !end.OwnError {
+		t.Errorf("%+v", end)
+	}
+}

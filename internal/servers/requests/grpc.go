@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net"
 	"regexp"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -19,12 +21,14 @@ type Call struct {
 	Deadline           time.Time
 }
 
-// Reply is the end of a Call. With Err, the server has sent no status.
+// Reply is the end of a Call. With Err, the client has no status of the server.
 type Reply struct {
-	Code int
-	Text string // JSON, or the message of an error. A stream gives a list.
-	Sent bool   // the server may have got the call
-	Err  error
+	Code  int
+	Text  string // JSON, or the message of an error. A stream gives a list.
+	Wire  string // that JSON without the default values, which a server does not send
+	NotOK bool   // an enum that can be OK has another value
+	Sent  bool   // the server may have got the call
+	Err   error
 }
 
 // FirstCode is the Rule.Status of the code OK of gRPC. The other codes follow.
@@ -46,7 +50,41 @@ func (a answer) code() string {
 	return ""
 }
 
+// meaningOfEnum returns the meaning of a value in a reply that the file lists like a code, or "".
+func (r Request) meaningOfEnum(a answer) Meaning {
+	for _, rule := range r.Enums {
+		applies := rule.Means != Missing || r.Result != Nothing
+		if applies && strings.Contains(a.wire, `:"`+rule.Part+`"`) {
+			return rule.Means
+		}
+	}
+	return ""
+}
+
+// onlyNamesDefault reports whether a rule has only the name of a field that the server has not sent. So '"error"' does not
+// match each reply, and '"found":false' still matches a default value.
+func (a answer) onlyNamesDefault(rule Rule) bool {
+	if a.wire == "" || rule.Means == Success || strings.Contains(a.wire, rule.Part) {
+		return false
+	}
+	hasPart := func(start string) bool { return strings.Contains(start, rule.Part) }
+	return slices.ContainsFunc(startOfField.FindAllString(a.text, -1), hasPart)
+}
+
+// adviceOnDefault is for a reply that has other fields in place of its result. They can mean "no value" or an error.
+func (r Request) adviceOnDefault(a answer) string {
+	if r.Field == "" || !startOfField.MatchString(a.wire) {
+		return ""
+	}
+	if _, isSent := valuesAt(a.wire, r.Field); isSent {
+		return ""
+	}
+	return fmt.Sprintf("A response without the field %s counts as its default value. "+
+		"If this one is an error, list a part of it under error in [[client]]", r.Field)
+}
+
 var (
+	startOfField   = regexp.MustCompile(`[{,]"\w+":["[]?`)
 	nameOfMethod   = regexp.MustCompile(`^/?([\w.]+/)?[\w.]+$`)
 	nameOfMetadata = regexp.MustCompile(`^[\w.-]+$`)
 )
@@ -78,12 +116,13 @@ func callOf(r Request, op operation) (call Call, err error) {
 func (c *client) exchangeGRPC(connection net.Conn, r Request, op operation, host string, deadline time.Time) (a answer, sent bool, err error) {
 	call, err := callOf(r, op)
 	if err != nil {
-		return a, false, err
+		return a, false, OwnError{err}
 	}
 	call.Host, call.Deadline = host, deadline
 	reply := c.caller(connection, call)
 	if len(reply.Text) > maxAnswerBytes {
 		return a, true, errTooLong
 	}
-	return answer{status: FirstCode + reply.Code, failed: reply.Code != 0, text: reply.Text}, reply.Sent, reply.Err
+	a = answer{status: FirstCode + reply.Code, failed: reply.Code != 0, text: reply.Text, wire: reply.Wire, notOK: reply.NotOK}
+	return a, reply.Sent, reply.Err
 }

@@ -132,7 +132,7 @@ func decode(body []byte, encoding string) (plain []byte, err error) {
 	case "deflate":
 		in, err = zlib.NewReader(bytes.NewReader(body))
 	case "br", "zstd", "compress", "snappy", "lz4":
-		err = errors.New("the client reads only gzip and deflate: correct Accept-Encoding in headers")
+		err = OwnError{errors.New("the client reads only gzip and deflate: correct Accept-Encoding in headers")}
 	default: // as net/http does; some servers name their character set here
 		return body, nil
 	}

@@ -1,12 +1,14 @@
 package requests
 
 // The operator replaces one server at a time, as after the loss of its machine. It wipes a disk only when the cluster has
-// removed that member, so it never destroys a majority. It repeats each request until it knows the outcome.
+// confirmed the removal, so it never destroys a majority. It repeats each request until it knows the outcome.
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -57,7 +59,17 @@ type replacement struct {
 	newID     string
 	doubtful  bool // a request to remove it has an unknown outcome
 	confirmed bool // such a request has succeeded
+	unproven  bool // a response has called it missing, which a wrong request would get too
 }
+
+// attempt is a request of the operator with its response or its error.
+type attempt struct{ Request, Server, Result string }
+
+// mostAttempts bounds those in a report.
+const mostAttempts = 50
+
+// mostFinalReplacements ends the repetitions after the faults, if each removal has an unknown outcome at first.
+const mostFinalReplacements = 3
 
 // operating is what an operator remembers.
 type operating struct {
@@ -66,6 +78,12 @@ type operating struct {
 	// haunted is a server that a late request may still remove, because it has kept its id. No other one is replaced meanwhile.
 	haunted string
 	turn    int // of the servers that it asks
+
+	hasRemoved        bool // the request remove is known to work
+	addDoubted        bool // the last add has ended with an error that the file lists under ok
+	finalReplacements int
+	attempts          []attempt // of this operation
+	lastError         string    // of a request
 }
 
 // operate does an operation of the operator. It first goes on with a replacement.
@@ -75,7 +93,7 @@ func (c *client) operate(op operation, deadline time.Time) report {
 	switch {
 	case state.current != nil && op.Name != ReplaceMember && op.Name != SettleMembers:
 		c.goOn(op, deadline)
-		return report{Is: failed, Text: "a server is being replaced"}
+		return c.busy()
 	case state.current != nil:
 	case op.Name == TakeSnapshot:
 		return c.askAbout(o.Snapshot, op, server, server, "", deadline)
@@ -92,10 +110,26 @@ func (c *client) operate(op operation, deadline time.Time) report {
 		return report{Is: answered}
 	}
 	end := c.goOn(op, deadline)
-	if op.Final && end.Is == answered && (state.current != nil || state.haunted != "") {
-		end = report{Is: failed, Text: "a server is being replaced"}
+	isUnproven := state.current != nil && state.current.unproven
+	switch {
+	case !op.Final:
+	case isUnproven && !o.hasNewIDs():
+		return report{Is: answered, Answer: state.current.server.Name + " stays retired: its removal is not confirmed"}
+	case isUnproven:
+		return report{Is: failed, OwnError: true, Text: "no remove has succeeded, so check that request: " + state.lastError}
+	case end.Is == answered && (state.current != nil || state.haunted != ""):
+		return c.busy()
 	}
 	return end
+}
+
+// busy is the report of an operation that must wait for a replacement.
+func (c *client) busy() report {
+	text := "the operator is still replacing a server"
+	if last := c.operating.lastError; last != "" {
+		text += "; its last error: " + last
+	}
+	return report{Is: failed, Text: text}
 }
 
 func (c *client) transfer(op operation, to Server, deadline time.Time) report {
@@ -167,6 +201,7 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 		return c.addWithNewID(r, op, through, deadline)
 	case r.phase == adding && o.Add != nil:
 		end = c.askAbout(o.Add, op, r.server, through, "", deadline)
+		c.operating.addDoubted = end.last.isError()
 	case r.phase == adding: // the server joins by itself
 		if r.newID, end = c.find(op, r.server, through, deadline); r.newID == "" {
 			return lacking(end, "it has not joined yet")
@@ -186,11 +221,19 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 func (c *client) remove(r *replacement, op operation, through Server, deadline time.Time) report {
 	end := c.askAbout(c.Operator.Remove, op, r.server, through, r.oldID, deadline)
 	isRefused := end.Is == failed && c.Operator.Remove.meaning(end.last) == Refused
-	isMissing := end.Is == answered && c.Operator.Remove.meaning(end.last) == Missing
+	isMissing := end.Is == answered && (c.Operator.Remove.meaning(end.last) == Missing || end.last.isError())
 	r.confirmed, r.doubtful = end.Is == answered && !isMissing, r.doubtful || end.Is == unknown
 	isGone := r.confirmed || isMissing && (r.doubtful || c.operating.haunted != "") // or else the request may have a wrong path
+	if isMissing && isGone && !c.operating.hasRemoved && !c.Operator.hasNewIDs() {  // addWithNewID has its own proof
+		isGone = c.isUnlisted(r.server, op, through, deadline)
+		r.unproven = true
+	}
+	if r.confirmed || isGone && !c.Operator.hasNewIDs() {
+		c.operating.hasRemoved = true
+		r.unproven = false
+	}
 	if isMissing && !isGone {
-		end = lacking(end, fmt.Sprintf("%s answers %v, although the operator has not removed it", end.Server, end.last))
+		end = lacking(end, "its removal is not confirmed")
 	}
 	if !isGone && r.doubtful && c.Operator.hasNewIDs() {
 		id, found := c.find(op, r.server, through, deadline)
@@ -205,7 +248,7 @@ func (c *client) remove(r *replacement, op operation, through Server, deadline t
 		c.order("reinstate", r.server)
 		if c.operating.haunted != "" && c.final { // the refusal shows that no late request has removed it
 			c.operating.haunted = ""
-			c.order("rejoined", r.server)
+			c.orderRejoined(r.server)
 		}
 		return end
 	case !isGone:
@@ -219,12 +262,24 @@ func (c *client) remove(r *replacement, op operation, through Server, deadline t
 	return report{Is: answered, Server: end.Server}
 }
 
+// isUnlisted reports whether a server lists itself, which shows that the request find works, and does not list a member.
+func (c *client) isUnlisted(member Server, op operation, at Server, deadline time.Time) bool {
+	if c.Operator.Find == nil {
+		return false
+	}
+	own, _ := c.find(op, at, at, deadline)
+	id, end := c.find(op, member, at, deadline)
+	return own != "" && end.Is == answered && id == ""
+}
+
 // addWithNewID starts the new member when all others know it, because it may ask any of them for its id.
 func (c *client) addWithNewID(r *replacement, op operation, through Server, deadline time.Time) report {
 	id, end := c.find(op, r.server, through, deadline)
-	switch {
-	case end.Is != answered:
+	if end.Is != answered {
 		return end
+	}
+	r.unproven = id == r.oldID && !c.operating.hasRemoved
+	switch {
 	case id == r.oldID && !r.confirmed:
 		r.phase = removing
 		return lacking(end, "it is still a member")
@@ -258,11 +313,24 @@ func (c *client) askAllFor(id string, member Server, op operation, deadline time
 func (c *client) finish(r *replacement) {
 	state := &c.operating
 	state.current, state.oldIDs = nil, append(state.oldIDs, r.oldID)
-	if c.Operator.hasNewIDs() || !r.doubtful && (state.haunted == "" || c.final) {
+	if c.final {
+		state.finalReplacements++
+	}
+	isCertain := c.Operator.hasNewIDs() || !r.doubtful && (state.haunted == "" || c.final)
+	if isCertain || state.finalReplacements >= mostFinalReplacements {
 		state.haunted = ""
-		c.order("rejoined", r.server)
+		c.orderRejoined(r.server)
 	} else {
 		state.haunted = r.server.Name
+	}
+}
+
+// orderRejoined ends a replacement. It is evidence only if add has had a real success, which a wrong path never has.
+func (c *client) orderRejoined(server Server) {
+	if c.operating.addDoubted {
+		c.order("presumed", server)
+	} else {
+		c.order("rejoined", server)
 	}
 }
 
@@ -284,7 +352,16 @@ func (c *client) find(op operation, member, at Server, deadline time.Time) (id s
 // askAbout sends a request whose placeholders stand for a member.
 func (c *client) askAbout(r *Request, op operation, member, at Server, id string, deadline time.Time) report {
 	op.Server, op.values = at.Name, c.valuesOf(member, id)
-	return c.ask(*r, op, deadline)
+	end := c.ask(*r, op, deadline)
+	request, _ := op.fill(strings.Join(r.Words, " "), asItIs) // Check has seen it
+	last, state := attempt{Request: request, Server: end.Server, Result: cmp.Or(end.Response, end.Text)}, &c.operating
+	if len(state.attempts) < mostAttempts {
+		state.attempts = append(state.attempts, last)
+	}
+	if end.Is != answered || end.last.isError() {
+		state.lastError = fmt.Sprintf("%s at %s got %s", last.Request, last.Server, last.Result)
+	}
+	return end
 }
 
 func (c *client) valuesOf(member Server, id string) map[string]string {
@@ -311,7 +388,7 @@ func (c *client) another(than Server) Server {
 // lacking returns the report of an operation that has not come to its end. why is for a request that has succeeded.
 func lacking(end report, why string) report {
 	if end.Is == answered {
-		end.Text = why
+		end.Text = fmt.Sprintf("%s; %s answers %v", why, end.Server, end.last)
 	}
 	end.Is, end.Answer = failed, nil
 	return end

@@ -44,6 +44,56 @@ func TestARefusalShowsThatAServerIsAMember(t *testing.T) {
 	}
 }
 
+func TestAWipeNeedsAConfirmedRemoval(t *testing.T) {
+	for _, c := range []struct {
+		means             Meaning
+		members           string // the response to find
+		hasRemoved, wipes bool
+	}{
+		{means: Missing},
+		{means: Success},
+		{means: Missing, members: `{}`},
+		{means: Missing, members: `{"n1": 1, "n3": 3}`},
+		{means: Missing, members: `{"n1": 1}`, wipes: true},
+		{means: Missing, hasRemoved: true, wipes: true},
+	} {
+		o := Operator{Remove: &Request{Words: Words("DELETE /${name}"), Result: Removal, Rules: rules(c.means, 404)}}
+		if c.members != "" {
+			o.Find = &Request{Words: Words("GET /"), Field: "${name}", Rules: rules(Success, 404)}
+		}
+		b, orders := withOperator(t, o, "404 "+c.members, "down", "down")
+		b.operating.hasRemoved = c.hasRemoved
+		b.remove(&replacement{server: b.Servers[2], doubtful: true}, operation{}, b.Servers[0], soon())
+		if slices.Contains(*orders, "rejoin n3") != c.wipes {
+			t.Errorf("%+v: the orders are %v", c, *orders)
+		}
+	}
+}
+
+func TestOnlyAConfirmedAddCounts(t *testing.T) {
+	add := &Request{Words: Words("PUT /${name}"), Rules: rules(Success, 200, 404)}
+	for response, want := range map[string]string{"200 added": "rejoined n3", "404 no page": "presumed n3"} {
+		b, orders := withOperator(t, Operator{Remove: add, Add: add}, response, response, response)
+		b.operating.current = &replacement{server: b.Servers[2], phase: adding}
+		end := b.carryOut(operation{Name: ReplaceMember}, soon())
+		quotes := slices.Equal(end.Attempts, []attempt{{Request: "PUT /n3", Server: "n2", Result: response}})
+		if !quotes || !slices.Equal(*orders, []string{want}) {
+			t.Errorf("%s: %+v, with the orders %v", response, end, *orders)
+		}
+	}
+}
+
+func TestTheOperatorSettlesDespiteDoubts(t *testing.T) {
+	b, orders := withOperator(t, Operator{Remove: &Request{}}, "down")
+	b.final = true
+	for range mostFinalReplacements {
+		b.finish(&replacement{server: b.Servers[0], doubtful: true})
+	}
+	if !slices.Equal(*orders, []string{"rejoined n1"}) {
+		t.Errorf("the orders are %v", *orders)
+	}
+}
+
 func TestAReadWithoutItsVersionReachesTheModel(t *testing.T) {
 	b := withHTTP(t, `200 {"value": "invented"}`)
 	b.Operations = map[string]Request{"get": {Words: []string{"GET", "/"}, Result: Value, Field: "value", Version: "rev"}}

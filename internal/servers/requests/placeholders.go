@@ -86,6 +86,8 @@ type operation struct {
 	version          string // of Old
 }
 
+func (op operation) isRead() bool { return op.Name == "get" || op.Name == "read" }
+
 const placeholders = "${key}, ${value}, ${old}, ${version}, ${client}, ${sequence}, ${setting NAME}, ${captured NAME} and ${base64 TEXT}"
 
 // fill replaces the placeholders of a request. escape makes their values plain text at that place.

@@ -29,13 +29,18 @@ func command(r Request, op operation) ([]byte, error) {
 
 // exchangeRedis is exchange on an open connection.
 func (c *client) exchangeRedis(connection net.Conn, r Request, op operation, at target) (a answer, sent bool, err error) {
-	in := bufio.NewReader(io.LimitReader(connection, maxAnswerBytes))
+	limited := &io.LimitedReader{R: connection, N: maxAnswerBytes}
+	in := bufio.NewReader(limited)
 	send := func(r Request) (answer, error) {
 		text, _ := command(r, op) // Check has seen it
 		if _, err := connection.Write(text); err != nil {
 			return answer{}, err
 		}
-		return readRedis(in)
+		a, err := readRedis(in)
+		if err != nil && limited.N == 0 {
+			err = errTooLong
+		}
+		return a, err
 	}
 	setup := c.Setup
 	if at.asking {

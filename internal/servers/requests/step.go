@@ -17,6 +17,7 @@ const (
 	StepFailed     = 1
 	StepUnanswered = 3 // the request may have got there, and no answer has come back
 	StepUnclear    = 4 // no rule says that the answer means no effect
+	StepOwnError   = 5 // see OwnError
 )
 
 // doStep returns the exit code.
@@ -28,6 +29,8 @@ func (c *client) doStep() int {
 	}
 	fmt.Println(end.Text)
 	switch {
+	case end.OwnError:
+		return StepOwnError
 	case end.Is != unknown:
 		return StepFailed
 	case end.last == answer{}:

@@ -50,6 +50,8 @@ type Request struct {
 	Base64  bool   // the result is encoded
 	Rules   []Rule // of two that fit equally, the first one counts
 	Version string `json:",omitempty"` // like Field, for the version of the value
+	// Enums has each rule for a code of gRPC again, with the spelling of the file as its Part. A reply can have it as a value.
+	Enums []Rule `json:",omitempty"`
 }
 
 // Result is what an operation must return to the model.

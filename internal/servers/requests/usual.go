@@ -5,6 +5,8 @@ import (
 	"strings"
 )
 
+// The words in this file never lead to a pass. A read without its result is a wrong value, or makes its run inconclusive.
+
 // usualFields has the fields of JSON that good answers to reads have had. Such a field is not an error, whatever its name.
 type usualFields map[string]bool
 

@@ -47,7 +47,7 @@ func (c *client) swapByVersion(op operation, deadline time.Time) report {
 	case read.Is != answered:
 		return read
 	case value != op.Old && !c.StaleReads: // that read is the moment at which the cas is refused
-		return report{Is: answered, Server: read.Server, Answer: false}
+		return report{Is: answered, Server: read.Server, Answer: false, Response: read.Response}
 	case c.versions[op.Old] == "":
 		return report{Is: failed, Server: read.Server, Text: "the version of " + op.Old + " is not known"}
 	}

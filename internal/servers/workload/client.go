@@ -44,6 +44,7 @@ type client struct {
 	failures   int // since the last answer, and since the faults ended
 	lastError  string
 	lastAdvice string     // see message.Advice
+	ownError   string     // the last one of the built-in client itself, since the last answer and since the faults ended
 	failedAt   sim.ProcID // the server of the last final operation that failed
 }
 
@@ -256,6 +257,8 @@ func (c *client) complete(m *message) {
 	o.outcome, o.ret, o.endedStep = answered, w.events, w.config.Run.Kernel.Steps()
 	o.ended, o.reason, c.current, c.failures = w.now(), m.Text, nil, 0
 	o.faultsAtEnd, w.answerAt = w.faults(), w.now()
+	o.response, o.advice = m.Response, m.Advice
+	c.ownError = ""
 	w.noteOnce(o)
 	w.noteVolley(o)
 	w.counts.operations.Completed++
@@ -269,7 +272,12 @@ func (c *client) complete(m *message) {
 	}
 	if w.listens() {
 		c.noteRedirects(o, m.Redirects)
-		w.note(c.proc, kind.Completed, fmt.Sprintf("has the answer to %s%s: %s", o.name(), o.fromAnother(), o.answerText()), "number", o.Number, "answer", o.answerText(), "server", o.endedAt)
+		c.noteAttempts(o, m)
+		values := []any{"number", o.Number, "answer", o.answerText(), "server", o.endedAt}
+		if m.Advice != "" {
+			values = append(values, "advice", m.Advice)
+		}
+		w.note(c.proc, kind.Completed, fmt.Sprintf("has the answer to %s%s: %s", o.name(), o.fromAnother(), o.answerText()), values...)
 	}
 	if !w.serves {
 		if w.serves = true; w.config.Serves != nil {
@@ -287,6 +295,7 @@ func (c *client) abandon(how outcome, m *message) {
 	w.takeOptions(o, m)
 	o.outcome, o.ended, o.reason, c.current = how, w.now(), fmt.Sprintf("%.500s", reason), nil
 	o.faultsAtEnd, o.advice = w.faults(), m.Advice
+	c.takeError(o, m)
 	c.failures++
 	c.lastError, c.lastAdvice = reason, m.Advice
 	if o.Final {
@@ -304,14 +313,20 @@ func (c *client) abandon(how outcome, m *message) {
 	}
 	if w.listens() {
 		c.noteRedirects(o, m.Redirects)
+		c.noteAttempts(o, m)
 		values := []any{"number", o.Number, "error", fmt.Sprintf("%.200s", reason), "server", o.endedAt}
 		if m.Advice != "" {
 			values = append(values, "advice", m.Advice)
 		}
+		if m.Operator {
+			values = append(values, "source", "operator")
+		} else if m.OwnError {
+			values = append(values, "source", "client")
+		}
 		w.note(c.proc, kind.Failed, fmt.Sprintf("gets an error for %s at %s: %.200s", o.name(), o.endedAt, reason), values...)
 		w.note(c.proc, kind.Abandoned, fmt.Sprintf("gives up %s: %s", o.name(), means), "number", o.Number)
 	}
-	w.judgeProgress(o, len(m.Options) == 0)
+	w.judgeProgress(o, len(m.Options) == 0 && !m.OwnError)
 }
 
 // noteRedirects notes the redirects of an operation. The client reports them only at its end.

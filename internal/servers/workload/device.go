@@ -99,6 +99,10 @@ type message struct {
 	Advice string // a sentence on the key of cluster.toml that would cover the answer; "" if one does
 
 	Redirects []redirect // those that it has followed
+	// The type report of that package explains these.
+	Response                       string
+	OwnError, Undeclared, Operator bool
+	Attempts                       []struct{ Request, Server, Result string }
 }
 
 // redirect is that of package requests.
@@ -157,7 +161,7 @@ func (d *device) handle(m *message) reply {
 		return reply{}
 	case m.Is == "faults":
 		return reply{Faults: w.config.Faults()}
-	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart, Stop, Rejoin, Rejoined}, Action(m.Is)):
+	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart, Stop, Rejoin, Rejoined, Presumed}, Action(m.Is)):
 		w.order(d.proc, m)
 		return reply{}
 	case m.Is == "exempt":

@@ -48,6 +48,7 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 		}
 	}
 	c.CalmError, c.ReadBack = calmErrors.commonest(), w.readBack()
+	c.OperatorError = w.operatorErrors.commonest()
 	w.addComparisons(c)
 }
 

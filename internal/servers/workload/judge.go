@@ -25,7 +25,7 @@ func (w *Workload) judge() workload.Judgement {
 	j := workload.Judgement{Stages: workload.Stages{Parts: uint64(found.Keys), OperationsJudged: uint64(found.Operations), PorcupineSteps: found.Steps}}
 	j.Violations, found.Undecided = w.judgeKeys(found)
 	isExplained := w.explainMissing(j.Violations)
-	if !isExplained {
+	if !isExplained && !slices.ContainsFunc(j.Violations, w.hasAdvice) {
 		w.advise(j.Violations)
 	}
 	w.explainMissing(w.rounds.violations)
@@ -199,7 +199,7 @@ func contradiction(rule, text string, named []*operation) checker.Violation {
 		}
 		lines = append(lines, fmt.Sprintf("%s %s -> %s", o.name(), o.what(), end))
 	}
-	v.Detail += ": " + strings.Join(lines, "; ")
+	v.Detail += ": " + strings.Join(lines, "; ") + quoteResponses(named)
 	return v
 }
 

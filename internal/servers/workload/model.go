@@ -72,14 +72,15 @@ type operation struct {
 	faultsAtCall, faultsAtEnd uint64 // the number of faults that had struck by then
 	call, ret                 int64  // positions among all beginnings and ends, from 1
 
-	endedAt string          // the server that gave the answer or the error; after a redirect it is not Server
-	tried   json.RawMessage // see simclient.Partial
-	reason  string          // the error; with an answer, the error that a rule has turned into "missing"
-	advice  string          // see message.Advice
-	answer  json.RawMessage
-	seen    string   // the answer of reads
-	list    []string // of readsLog
-	did     bool     // of swaps, acquires and releases
+	endedAt  string          // the server that gave the answer or the error; after a redirect it is not Server
+	tried    json.RawMessage // see simclient.Partial
+	reason   string          // the error; with an answer, the error that a rule has turned into "missing"
+	advice   string          // see message.Advice
+	response string          // as the built-in client got it
+	answer   json.RawMessage
+	seen     string   // the answer of reads
+	list     []string // of readsLog
+	did      bool     // of swaps, acquires and releases
 }
 
 func (o *operation) name() string { return fmt.Sprintf("%s#%d", o.Client, o.Number) }

@@ -17,10 +17,11 @@ const (
 	Restart   Action = "restart"
 
 	// Only the operator of package requests has these. Stop kills a retired server. Rejoin is Replace, but the server may exit
-	// and try again until Rejoined.
+	// and try again until Rejoined. Presumed is Rejoined without a confirmation, so it is not evidence.
 	Stop     Action = "stop"
 	Rejoin   Action = "rejoin"
 	Rejoined Action = "rejoined"
+	Presumed Action = "presumed"
 )
 
 // Order is an action that a client has asked for.

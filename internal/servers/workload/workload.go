@@ -94,29 +94,31 @@ type Turn struct {
 
 // Workload is the workload of one run.
 type Workload struct {
-	plan      *Plan
-	config    Config
-	clients   []client
-	history   []*operation // by invocation
-	events    int64        // beginnings and ends of operations so far
-	serves    bool
-	final     bool
-	finalAt   sim.Time
-	settledAt sim.Time // since then no client waits for another one; see planFinal
-	rounds    rounds
-	ends      []serverEnd
-	asking    *client // see Draw
-	closed    bool
-	cutOff    string // why the run has no verdict, although no program is wrong
-	judging   judging
-	unheard   sim.ProcID          // a client with a judge that is not the first one
-	verdict   []checker.Violation // of the client's own judge
-	undecided []string            // what that judge could not decide
-	exempted  []string            // what judges have left out
-	retired   []bool              // by position in Config.Servers
-	orders    []Order
-	counts    counts
-	mistake   error
+	plan           *Plan
+	config         Config
+	clients        []client
+	history        []*operation // by invocation
+	events         int64        // beginnings and ends of operations so far
+	serves         bool
+	final          bool
+	finalAt        sim.Time
+	settledAt      sim.Time // since then no client waits for another one; see planFinal
+	rounds         rounds
+	ends           []serverEnd
+	asking         *client // see Draw
+	closed         bool
+	unchecked      string // why the model could not check a response
+	operatorErrors errorCounts
+	cutOff         string // why the run has no verdict, although no program is wrong
+	judging        judging
+	unheard        sim.ProcID          // a client with a judge that is not the first one
+	verdict        []checker.Violation // of the client's own judge
+	undecided      []string            // what that judge could not decide
+	exempted       []string            // what judges have left out
+	retired        []bool              // by position in Config.Servers
+	orders         []Order
+	counts         counts
+	mistake        error
 
 	trial    trialRun
 	forming  forming
@@ -249,6 +251,8 @@ func (w *Workload) Overdue(when string) {
 	case c.lacksTime():
 		w.cutOff = fmt.Sprintf("c%d still got answers %s, but only %d of the %d that it needs: raise recovery under [faults], or lower keys under [workload]",
 			c.id, when, c.paid, max(c.paid+1, c.finalOperations()))
+	case c.ownError != "":
+		w.cutOff = c.ownError
 	case !c.ran:
 		w.misuse(c.proc, "has not called simclient.Run %s: call it at once, and connect within the operations", when)
 	case o != nil && w.now() > max(o.began, w.finalAt).Add(w.ClosingTime()):
@@ -289,7 +293,7 @@ func (w *Workload) Conclude(o *world.Outcome) {
 	o.Broken = o.Judgement.Contradiction
 	o.Violations = w.inOrder(o.Violations, o.Judgement.Violations)
 	o.InOrder = true
-	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), cmp.Or(w.cutOff, w.withoutInspections())
+	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), cmp.Or(w.cutOff, w.unchecked, w.withoutInspections())
 	o.Own = slices.Concat(o.Own, w.plan.counters(&w.counts), w.assertionCounters())
 }
 

@@ -129,6 +129,7 @@ func link(all []*file) *descriptorpb.FileDescriptorSet {
 			return
 		}
 		set.File = append(set.File, f)
+		f.Dependency = nil
 		for _, name := range needs[f] {
 			if home := homes[name]; home != nil && home != f && !slices.Contains(f.Dependency, home.GetName()) {
 				f.Dependency = append(f.Dependency, home.GetName())
@@ -139,6 +140,16 @@ func link(all []*file) *descriptorpb.FileDescriptorSet {
 	for _, f := range all {
 		if len(f.Service) > 0 && homes[strings.TrimSuffix("."+f.GetPackage(), ".")+"."+f.Service[0].GetName()] == f {
 			add(f)
+		}
+	}
+	if !slices.Contains(set.File, homes[".google.protobuf.Any"]) {
+		return set
+	}
+	for _, f := range all { // an Any can hold a type of each file
+		before := set.File
+		add(f)
+		if _, err := protodesc.NewFiles(set); err != nil { // generated code can have a type twice
+			set.File = before
 		}
 	}
 	return set

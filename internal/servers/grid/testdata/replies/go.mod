@@ -1,0 +1,3 @@
+module replies
+
+go 1.26
