@@ -26,7 +26,7 @@ func (w *Workload) judge() workload.Judgement {
 	var harms []harm
 	j.Violations, harms, found.Undecided = w.judgeKeys(found)
 	isExplained := w.explainMissing(j.Violations)
-	if !isExplained && !w.mayBeLoss(harms) {
+	if !isExplained && !w.mayBeLoss(harms) && !slices.ContainsFunc(j.Violations, w.hasAdvice) {
 		w.advise(j.Violations)
 	}
 	w.explainMissing(w.rounds.violations)
@@ -199,7 +199,7 @@ func contradiction(rule, text string, named []*operation) checker.Violation {
 		}
 		lines = append(lines, fmt.Sprintf("%s %s -> %s", o.name(), o.what(), end))
 	}
-	v.Detail += ": " + strings.Join(lines, "; ")
+	v.Detail += ": " + strings.Join(lines, "; ") + quoteResponses(named)
 	return v
 }
 
