@@ -41,7 +41,7 @@ func describing(t *testing.T, p Protocol) (*Catalogue, Description) {
 
 func TestRaftHasAllRulesAndOptions(t *testing.T) {
 	_, d := describing(t, nil)
-	ofRaft := slices.DeleteFunc(ListOptions(), func(o Option) bool { return o.Key == "run.runtime" || o.Key == "run.own_godebug" })
+	ofRaft := slices.DeleteFunc(ListOptions(), func(o Option) bool { return o.Key == "run.runtime" || o.Key == "run.revision" })
 	if !slices.Equal(d.Options, ofRaft) || !slices.Equal(d.Rules, checker.Rules()) {
 		t.Errorf("%d of %d options, %d of %d rules", len(d.Options), len(ListOptions()), len(d.Rules), len(checker.Rules()))
 	}

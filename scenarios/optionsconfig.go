@@ -74,7 +74,7 @@ func (c *Case) config(app workload.Application) world.Config {
 		Fails:  o.Disk.Fails,
 		Full:   world.DiskFull{Chance: o.Disk.Full, Bytes: o.Disk.FullBytes, Min: o.Disk.FullMin, Max: o.Disk.FullMax},
 		Faults: o.Faults,
-		Window: o.Run.Window, Liveness: liveness, EarlyEnd: o.Run.EarlyEnd, Absent: o.Run.Absent, Runtime: o.Run.Runtime, OwnGodebug: o.Run.OwnGodebug,
+		Window: o.Run.Window, Liveness: liveness, EarlyEnd: o.Run.EarlyEnd, Absent: o.Run.Absent, Runtime: o.Run.Runtime, Revision: o.Run.Revision,
 		Noisy: c.Base.Noisy, Seed: c.Base.Seed, Masks: c.Masks, Overrides: c.Overrides,
 		Bounds: sim.Bounds{Steps: o.Run.MaxSteps, InstantSteps: o.Run.MaxInstantSteps},
 		Budget: o.Run.SearchSteps,

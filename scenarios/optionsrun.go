@@ -19,7 +19,7 @@ type RunLimits struct {
 	Settle           bool          `toml:"settle" doc:"the last requested membership must be reached in the last phase"`
 	DecodeDisks      bool          `toml:"decode_disks" doc:"judges decode the bytes on disk to decide what is durable"`
 	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime, for real servers and Go tests: 1 or 2; 0 means 1"`
-	OwnGodebug       bool          `toml:"own_godebug" doc:"a release of a real server has the GODEBUG defaults of its own go.mod, and not those of the module that requires it"`
+	Revision         int           `toml:"revision" doc:"0 keeps the run of an older case of real servers; with 1, a release has its own GODEBUG defaults, and the operator needs a confirmed removal"`
 }
 
 // stepsMax is the upper limit of max_steps and similar options. A negative number in a file is
@@ -36,6 +36,8 @@ func (o *Options) validateRun() error {
 		return bad("run.absent", "%v: must name servers", r.Absent)
 	case r.MaxSteps == 0 || r.MaxSteps > stepsMax || r.MaxInstantSteps == 0 || r.MaxInstantSteps > stepsMax:
 		return bad("run.max_steps", "max_steps and max_instant_steps must be 1 to 2^62")
+	case r.Revision < 0 || r.Revision > seedflags.NewestRevision:
+		return bad("run.revision", "%d: must be 0 to %d; a higher one needs a newer simrun", r.Revision, seedflags.NewestRevision)
 	case r.Runtime < 0 || r.Runtime > seedflags.NewestRuntime:
 		return bad("run.runtime", "%d: must be 1 or %d; a higher one needs a newer simrun", r.Runtime, seedflags.NewestRuntime)
 	case r.SearchSteps > stepsMax:

@@ -9,8 +9,17 @@ const NewestRuntime = 2
 // programs before it parses the file.
 func IsForRuntime1(text string) bool { return !hasOption(text, "runtime=2") }
 
-// HasOwnGodebug looks at the option run.own_godebug in the same way.
-func HasOwnGodebug(text string) bool { return hasOption(text, "own_godebug=true") }
+// These are values of the option run.revision. A correction that would move stored cases of real servers raises it.
+const (
+	RevisionOfGodebug = 1 // a release has its own GODEBUG defaults
+	RevisionOfRemoval = 1 // the operator wipes a disk only after a confirmed removal
+	NewestRevision    = 1
+)
+
+// HasOwnGodebug looks at the option run.revision in the same way as IsForRuntime1.
+func HasOwnGodebug(text string) bool {
+	return hasOption(text, "revision=") && !hasOption(text, "revision=0")
+}
 
 // hasOption looks for a line of the table run, without its spaces.
 func hasOption(text, line string) bool {

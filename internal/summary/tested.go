@@ -14,7 +14,7 @@ func (s *Summary) tested() (items []string) {
 	if v := s.Evidence; v != nil && v.Counts.Runs > 0 {
 		items = append(items, ofServers(&v.Counts)...)
 	} else if v != nil {
-		items = append(items, counted(v.Counts.Tests.Sum(), "test")+" ran to their end, over all seeds")
+		items = append(items, counted(v.Counts.Tests.Sum(), "completed test")+", over all seeds")
 	}
 	if s.Evidence != nil && s.Evidence.Counts.WithRace > 0 {
 		items = append(items, "data races in "+counted(s.Evidence.Counts.WithRace, "run"))

@@ -20,6 +20,9 @@ func (s *Summary) unchecked() (items []string) {
 		if s.Exemptions.Has(checker.ExemptOnlyAfterFaults) {
 			items = append(items, "availability during faults (key progress)")
 		}
+		if v.Counts.ManyServers > 0 && v.Counts.WithOperator == 0 {
+			items = append(items, "members replaced by raftsim (table [operator])")
+		}
 		gaps := v.Off
 		if !s.Failed {
 			gaps = slices.Concat(gaps, v.Thin)
@@ -31,32 +34,37 @@ func (s *Summary) unchecked() (items []string) {
 	return slices.Concat(items, s.Unchecked, s.exempt())
 }
 
-// exempt names each exemption. Those that no setting of real servers can lift come last.
+// exempt names each exemption.
 func (s *Summary) exempt() (items []string) {
-	var excused, subjects []string
-	names := make(map[string][]string) // by subject
+	var byDesign, ofLiveness []string
 	for e := range s.Exemptions.All() {
 		switch {
 		case e == checker.ExemptOnlyAfterFaults && s.Evidence != nil:
 		case excuses[e] != "":
-			excused = append(excused, excuses[e])
+			byDesign = append(byDesign, excuses[e])
+		case s.Evidence != nil:
+			items = append(items, "in some runs, "+e.Subject()+" ("+e.Reason()+")")
+		case slices.Contains(liveness, e):
+			ofLiveness = append(ofLiveness, e.String())
 		default:
-			if names[e.Subject()] == nil {
-				subjects = append(subjects, e.Subject())
-			}
-			names[e.Subject()] = append(names[e.Subject()], e.String())
+			items = append(items, e.Subject()+" ("+e.String()+")")
 		}
 	}
-	for _, subject := range subjects {
-		items = append(items, subject+" ("+strings.Join(names[subject], ", ")+")")
+	if len(ofLiveness) > 0 {
+		items = append(items, "liveness in parts of some runs (-v explains: "+strings.Join(ofLiveness, ", ")+")")
 	}
-	if len(items) > 0 {
-		items[0] = "in some runs (-v says why): " + items[0]
-	}
-	if len(excused) > 0 {
-		items = append(items, "by design: "+strings.Join(excused, ", "))
+	if len(byDesign) > 0 {
+		items = append(items, "by design: "+strings.Join(byDesign, ", "))
 	}
 	return items
+}
+
+// liveness has the exemptions from rules about progress that the seeds of Raft cores choose. Most campaigns have several.
+var liveness = []checker.Exemption{
+	checker.ExemptNoPreVote, checker.ExemptShortFaults, checker.ExemptIdleClients, checker.ExemptChangingMembers,
+	checker.ExemptSlowInFaults, checker.ExemptLossyLinks, checker.ExemptLossyForwarding, checker.ExemptSlowLeader,
+	checker.ExemptSlowAnswers, checker.ExemptSlowSnapshots, checker.ExemptSlowCatchUp, checker.ExemptFewPlaces,
+	checker.ExemptOverload, checker.ExemptLostReads, checker.ExemptMajorityLost, checker.ExemptShortTimeout,
 }
 
 // excuses has the exemptions for what a correct server may do, and for what the user has permitted.

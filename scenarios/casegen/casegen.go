@@ -30,7 +30,7 @@ import (
 // unusual returns the options of a whole run that a part of it may do without.
 func unusual(whole *scenarios.Case) []scenarios.Difference {
 	return slices.DeleteFunc(whole.Options.Differences(), func(d scenarios.Difference) bool {
-		return named(d.Key) || d.Key == "run.runtime" || d.Key == "run.own_godebug"
+		return named(d.Key) || d.Key == "run.runtime" || d.Key == "run.revision"
 	})
 }
 

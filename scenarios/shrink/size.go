@@ -56,7 +56,7 @@ func (s *search) size(c *scenarios.Case) Size {
 	}
 	size := Size{Servers: c.Options.Cluster.Nodes + c.Options.Cluster.Spares, Clients: c.Options.Workload.Clients}
 	for _, d := range c.Options.Differences() {
-		if !slices.Contains([]string{"cluster.nodes", "cluster.spares", "workload.clients", "run.window", "run.runtime", "run.own_godebug"}, d.Key) {
+		if !slices.Contains([]string{"cluster.nodes", "cluster.spares", "workload.clients", "run.window", "run.runtime", "run.revision"}, d.Key) {
 			size.Options++
 		}
 	}

@@ -71,8 +71,8 @@ type Config struct {
 	Absent faults.Side
 	// The option run.runtime, for real servers and Go tests.
 	Runtime int
-	// The option run.own_godebug, for real servers.
-	OwnGodebug bool
+	// The option run.revision, for real servers.
+	Revision int
 
 	Noisy     bool
 	Seed      uint64

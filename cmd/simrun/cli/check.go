@@ -18,7 +18,7 @@ func newCheck(a *app) *cobra.Command {
 	var steps uint64
 	cmd := &cobra.Command{
 		Use:   "check FILE --model register|kv|lock",
-		Short: "Judge a history that another program has recorded",
+		Short: "Check a history that another program has recorded",
 		Long: `Check whether a history is linearizable: whether one order of the operations
 explains every answer and respects real time.
 

@@ -18,7 +18,7 @@ func (a *app) runControl(ctx context.Context, f *campaignFlags) *evidence.Contro
 	if setup == nil || !f.hasRuns() || setup.Control() == nil {
 		return nil
 	}
-	res, err := a.runCheck(ctx, setup.Control(), f.hang, "checking whether the judges notice lost writes")
+	res, err := a.runCheck(ctx, setup.Control(), f.hang, "running the self-check")
 	if err != nil {
 		problem, _, _ := strings.Cut(err.Error(), "\n")
 		return &evidence.Control{Result: evidence.CouldNotTell, Why: "its run has no result: " + problem}

@@ -113,7 +113,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 func storeHelp(command string) (h subject.Help) {
 	switch command {
 	case "report":
-		h.Example("Judge the last night.", "report store")
+		h.Example("Check the last night.", "report store")
 		h.Example("Write a page with plots over the nights.", "report store -o store/report.html")
 		h.Group("Night", "night", "shards")
 	case "merge":
@@ -157,8 +157,8 @@ func otherHelp(command string) (h subject.Help) {
 		h.Example("Write the jobs for GitHub Actions, with four machines each night.", "init ci github --shards 4 --source URL")
 		h.Group("Jobs", "shards", "time", "source")
 	case "check":
-		h.Example("Judge the history of a key-value store.", "check history.jsonl --model kv")
-		h.Example("Judge a history of Jepsen.", "check history.edn --model register")
+		h.Example("Check the history of a key-value store.", "check history.jsonl --model kv")
+		h.Example("Check a history of Jepsen.", "check history.edn --model register")
 		h.Group("Judge", "model", "initial", "release", "steps")
 		h.Group("How to read the file", "compare", "empty", "errors", "failed", "keys", "nil-reads", "order", "written")
 		h.Group("Output", "format")

@@ -103,8 +103,8 @@ func newList(a *app) *cobra.Command {
 	cmd.Flags().BoolVar(&disturbances, "disturbances", false, "the kinds of faults and of the other lines of a seed file")
 	cmd.Flags().BoolVar(&options, "options", false, "the options of --set and of seed files, with their defaults")
 	cmd.Flags().BoolVar(&counters, "counters", false, "the counters of reports and what they count")
-	cmd.Flags().BoolVar(&rules, "rules", false, "the rules that runs are judged by: what each promises, what a violation means, and its conditions; ES, a rule or words of a decision after it select some")
-	cmd.Flags().BoolVar(&exemptions, "exemptions", false, "the reasons for which judges leave something out; reports name those that runs used")
+	cmd.Flags().BoolVar(&rules, "rules", false, "the rules that runs must keep: what each promises, what a violation means, and its conditions; ES, a rule or words of a decision after it select some")
+	cmd.Flags().BoolVar(&exemptions, "exemptions", false, "the reasons for which checkers leave something out; reports name those that runs used")
 	return cmd
 }
 

@@ -20,7 +20,7 @@ func newMerge(a *app) *cobra.Command {
 	var expect store.Expect
 	cmd := &cobra.Command{
 		Use:   "merge STORE... --out DIR",
-		Short: "Merge the stores of shards, and judge the last night",
+		Short: "Merge the stores of shards, and check the last night",
 		Long: `Copy the files of each STORE into the store DIR, which may be one of them. The result is the same in any order, and with duplicates. Nothing is deleted. A damaged file and a STORE that does not exist are named and left out.
 
 If all shards die before they write, the last night of the stores is an earlier one. So name the night with --night, and the number of its shards with --shards. If a cache can lose the store, add --not-first. If it can bring back an older store, count the nights with --number.
@@ -37,7 +37,7 @@ The exit code is that of the last night: 0 green, 1 a finding counts, 3 a shard 
 		},
 	}
 	cmd.Flags().StringVar(&out, "out", "", "write the result to the store `DIR`")
-	cmd.Flags().StringVar(&expect.Night, "night", "", "judge the night `NAME`, even if no shard has written a file")
+	cmd.Flags().StringVar(&expect.Night, "night", "", "check the night `NAME`, even if no shard has written a file")
 	cmd.Flags().IntVar(&expect.Shards, "shards", 0, "the night must have `N` shards")
 	cmd.Flags().BoolVar(&expect.NotFirst, "not-first", false, "without an earlier night, record that the store was lost, so that no report of this night is green")
 	cmd.Flags().Uint64Var(&expect.Number, "number", 0, "the night is the `N`th of a series; it is not green if the store has earlier numbers, but lacks N-1")

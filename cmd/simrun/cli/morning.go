@@ -35,7 +35,7 @@ The report has a line for each probable cause, the worst first. Findings share a
 line if they occur together in runs, or if their small cases have the same
 needs. FINDING is a part of a name. Such findings get their explanation, the
 command that repeats them, and the lines that list them as known. -v prints all
-findings, and what the night did not reach or judge.
+findings, and what the night did not reach or check.
 
 The HTML page needs no network. Its links to seed files and viewer pages are
 relative, so keep it together with the store.

@@ -71,7 +71,7 @@ continues there.
 
 With --scoreboard, the command measures how fast each bug is found, and writes a
 page about it. It hunts each bug from several seeds. If clients can notice the
-bug, it also hunts it with only those judges that see what clients see. One
+bug, it also hunts it with only those checkers that see what clients see. One
 program contains the bugs. --compare reads such a page, hunts the bugs that the
 page calls caught, and fails if one is not caught any more. Each hunt is a line
 in the file of --results. If you interrupt the command, the next start continues

@@ -31,7 +31,7 @@ func (f *scoreboardFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.file, "scoreboard", "", "measure how fast each bug is found, and write a page about it to `FILE`")
 	flags.StringVar(&f.compare, "compare", "", "measure, and fail if a bug is not caught that this `FILE` of --scoreboard calls caught")
 	flags.IntVar(&f.hunts, "hunts", 5, "with --scoreboard or --compare: `number` of hunts for each bug, from different seeds")
-	flags.BoolVar(&f.clients, "clients", true, "with --scoreboard or --compare: also hunt with only those judges that see what clients see")
+	flags.BoolVar(&f.clients, "clients", true, "with --scoreboard or --compare: also hunt with only those checkers that see what clients see")
 }
 
 func (f *scoreboardFlags) on(cmd *cobra.Command) bool {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 	"raftsim/internal/servers/linux/system"
@@ -25,6 +26,7 @@ func (n *node) installRequests() {
 	if c.Operator == nil {
 		t.Values = n.valuesOf(c, all...)
 	} else {
+		t.Trusting = w.config.Revision < seedflags.RevisionOfRemoval
 		for i, s := range w.servers() {
 			t.Servers[i].Values = s.valuesOf(c, all...)
 		}

@@ -18,9 +18,9 @@ import (
 // variant has what the options of a case change in its programs. New cases have the zero value.
 type variant struct{ runtime1, outerGodebug bool }
 
-// variantOf takes the options run.runtime and run.own_godebug.
-func variantOf(runtime int, ownGodebug bool) variant {
-	return variant{runtime1: native.IsRuntime1(runtime), outerGodebug: !ownGodebug}
+// variantOf takes the options run.runtime and run.revision.
+func variantOf(runtime, revision int) variant {
+	return variant{runtime1: native.IsRuntime1(runtime), outerGodebug: revision < seedflags.RevisionOfGodebug}
 }
 
 func (v variant) apply(source build.Source) build.Source {
@@ -80,7 +80,7 @@ func (s *System) compiledVariants() []*System {
 
 // prepare is a scenarios.Description.Prepare.
 func (s *System) prepare(c *scenarios.Case) (string, error) {
-	s, err := s.inVariant(variantOf(c.Options.Run.Runtime, c.Options.Run.OwnGodebug))
+	s, err := s.inVariant(variantOf(c.Options.Run.Runtime, c.Options.Run.Revision))
 	return s.build, err
 }
 

@@ -136,9 +136,9 @@ func (*System) Name() string { return "native" }
 // Take implements scenarios.Protocol. It names each option that runs use, so they refuse a new option of another system.
 func (*System) Take(o *scenarios.Options) {
 	w, n, d, f, r := &o.Workload, &o.Network, &o.Disk, &o.Faults, &o.Run
-	zero(&o.Cluster.Nodes, &w.Clients, &w.Keys, &n.Hold, &n.Queue, &d.SectorSize, &r.LivenessTimeouts)
+	zero(&o.Cluster.Nodes, &w.Clients, &w.Keys, &n.Hold, &n.Queue, &d.SectorSize, &r.LivenessTimeouts, &r.Revision)
 	zero(&w.Application, &n.RoundTrips)
-	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd, &r.OwnGodebug)
+	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd)
 	zero(&n.Bandwidth, &d.FullBytes, &f.ClockDrift, &f.RateMax)
 	zero(&n.LateShape)
 	zero(&f.Damageable)
@@ -235,7 +235,7 @@ func ownOptions(f *clusterfile.File) []scenarios.Option {
 		{Key: "workload.pause", Default: quoted(calm.Workload.Pause)},
 		{Key: "run.window", Default: quoted(calm.Run.Window)},
 		{Key: "run.runtime", Default: fmt.Sprint(calm.Run.Runtime)},
-		{Key: "run.own_godebug", Default: fmt.Sprint(calm.Run.OwnGodebug)},
+		{Key: "run.revision", Default: fmt.Sprint(calm.Run.Revision)},
 		{Key: "workload.clients", Default: fmt.Sprint(calm.Workload.Clients), Doc: "clients, at most as many as cluster.toml has"},
 		{Key: "workload.attempt_timeout", Default: quoted(calm.Workload.AttemptTimeout), Doc: "only a lower limit of operation_timeout; a client library has its own attempts"},
 		{Key: "workload.operation_timeout", Default: quoted(calm.Workload.OperationTimeout), Doc: "time after which the context of an operation ends"},

@@ -136,7 +136,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	case w.worker == nil:
 		w.worker = native.NewWorker()
 	}
-	programs, err := w.system.inVariant(variantOf(c.Runtime, c.OwnGodebug))
+	programs, err := w.system.inVariant(variantOf(c.Runtime, c.Revision))
 	if err != nil {
 		return err
 	}

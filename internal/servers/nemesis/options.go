@@ -22,7 +22,9 @@ func (d *Draw) Calm() scenarios.Options {
 	o.Disk.SyncLatency = d.duration("disk.sync_latency", 100*time.Microsecond, 4*time.Millisecond)
 	o.Run.Window, o.Run.LivenessTimeouts = f.Window, int((max(f.Recovery, 4*f.Plan.Timeout)+time.Second-1)/time.Second)
 	o.Run.Runtime = seedflags.NewestRuntime
-	o.Run.OwnGodebug = f.MayBuildReleases()
+	if f.MayBuildReleases() || f.Operator != nil { // other runs are the same in all revisions
+		o.Run.Revision = seedflags.NewestRevision
+	}
 	return o
 }
 

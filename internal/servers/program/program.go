@@ -8,7 +8,7 @@ type Executable struct {
 	Hash     string // SHA-256 of the file, in hex
 	Zones    string // the path of the zoneinfo.zip of its Go toolchain
 	Runtime1 bool   // it has the overlay of older cases
-	// TwoGodebugs says that the GODEBUG defaults of its source depend on the option run.own_godebug.
+	// TwoGodebugs says that the GODEBUG defaults of its source depend on the option run.revision.
 	TwoGodebugs bool
 	// Module is the module under test. In a local folder, its Version is "" unless the user has named one.
 	Module, Version string

@@ -221,10 +221,10 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 func (c *client) remove(r *replacement, op operation, through Server, deadline time.Time) report {
 	end := c.askAbout(c.Operator.Remove, op, r.server, through, r.oldID, deadline)
 	isRefused := end.Is == failed && c.Operator.Remove.meaning(end.last) == Refused
-	isMissing := end.Is == answered && (c.Operator.Remove.meaning(end.last) == Missing || end.last.isError())
+	isMissing := end.Is == answered && (c.Operator.Remove.meaning(end.last) == Missing || end.last.isError() && !c.Trusting)
 	r.confirmed, r.doubtful = end.Is == answered && !isMissing, r.doubtful || end.Is == unknown
 	isGone := r.confirmed || isMissing && (r.doubtful || c.operating.haunted != "") // or else the request may have a wrong path
-	if isMissing && isGone && !c.operating.hasRemoved && !c.Operator.hasNewIDs() {  // addWithNewID has its own proof
+	if isMissing && isGone && c.doubtsRemove() && !c.Operator.hasNewIDs() {         // addWithNewID has its own proof
 		isGone = c.isUnlisted(r.server, op, through, deadline)
 		r.unproven = true
 	}
@@ -262,6 +262,9 @@ func (c *client) remove(r *replacement, op operation, through Server, deadline t
 	return report{Is: answered, Server: end.Server}
 }
 
+// doubtsRemove reports whether the request remove may be wrong.
+func (c *client) doubtsRemove() bool { return !c.operating.hasRemoved && !c.Trusting }
+
 // isUnlisted reports whether a server lists itself, which shows that the request find works, and does not list a member.
 func (c *client) isUnlisted(member Server, op operation, at Server, deadline time.Time) bool {
 	if c.Operator.Find == nil {
@@ -278,7 +281,7 @@ func (c *client) addWithNewID(r *replacement, op operation, through Server, dead
 	if end.Is != answered {
 		return end
 	}
-	r.unproven = id == r.oldID && !c.operating.hasRemoved
+	r.unproven = id == r.oldID && c.doubtsRemove()
 	switch {
 	case id == r.oldID && !r.confirmed:
 		r.phase = removing
@@ -313,7 +316,7 @@ func (c *client) askAllFor(id string, member Server, op operation, deadline time
 func (c *client) finish(r *replacement) {
 	state := &c.operating
 	state.current, state.oldIDs = nil, append(state.oldIDs, r.oldID)
-	if c.final {
+	if c.final && !c.Trusting {
 		state.finalReplacements++
 	}
 	isCertain := c.Operator.hasNewIDs() || !r.doubtful && (state.haunted == "" || c.final)

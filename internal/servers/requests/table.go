@@ -30,6 +30,8 @@ type Table struct {
 	Certificate, PrivateKey string    `json:",omitempty"`
 	Step                    *Step     `json:",omitempty"`
 	Operator                *Operator `json:",omitempty"`
+	// Trusting keeps the run of an older case. Its operator takes "missing" for a removal, and repeats replacements without a limit.
+	Trusting bool `json:",omitempty"`
 }
 
 // Server is a server of the run.
