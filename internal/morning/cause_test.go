@@ -53,7 +53,7 @@ func manyNames(t *testing.T, dir string) *fixture {
 
 func TestCauses(t *testing.T) {
 	r := manyNames(t, t.TempDir()).report(".")
-	first := Cause{Harm: wrongData, Findings: []string{"LIN/own-judge: watch-unique", "LIN/own-judge: watch-ordered"}, Runs: 9}
+	first := Cause{Harm: "Lost or wrong data", Findings: []string{"LIN/own-judge: watch-unique", "LIN/own-judge: watch-ordered"}, Runs: 9}
 	if len(r.Causes) != 8 || !cmp.Equal(r.Causes[0], first) {
 		t.Errorf("the JSON has the causes %+v", r.Causes)
 	}
@@ -69,13 +69,13 @@ func TestCauses(t *testing.T) {
 		"The setup",
 		"A run without faults (run calm) fails: LIVE/no-final-reads. The cause is usually the setup, but can be a bug. Give it more time.",
 		"Lost or wrong data",
-		"LIN/own-judge: watch-unique (new), in 9 runs|also: watch-ordered|a case needs: partition; operations: put, watch",
-		"LIN/own-judge: compaction-keeps-its-revision (new), in 8 runs|a case needs: no fault; operations: compact, delete, watch",
-		"LIN/own-judge: watch-bookmarkable (new), in 6 runs|a case needs: no fault; operations: progress, put, watch",
+		"LIN/own-judge: watch-unique (new), in 9 runs|also: watch-ordered|smallest reproduction: partition; operations: put, watch",
+		"LIN/own-judge: compaction-keeps-its-revision (new), in 8 runs|smallest reproduction: no fault; operations: compact, delete, watch",
+		"LIN/own-judge: watch-bookmarkable (new), in 6 runs|smallest reproduction: no fault; operations: progress, put, watch",
 		"LIN/own-judge: read-is-current (new), in 3 runs|also: same-hash; watch-event-is-true",
-		"LIN/own-judge: permission-is-needed (new), in 1 run|a case needs: no fault; operations: auth, txn|a case needs: no fault; operations: alarm, auth, delete",
+		"LIN/own-judge: permission-is-needed (new), in 1 run|smallest reproduction: no fault; operations: auth, txn|smallest reproduction: no fault; operations: alarm, auth, delete",
 		"Servers that stay down",
-		"CRASH/program-ended: panic: failed to open database (new), in 2 runs|a case needs: full-disk",
+		"CRASH/program-ended: panic: failed to open database (new), in 2 runs|smallest reproduction: full-disk",
 		"Standstills",
 		"LIVE/no-final-reads (new), in 1 run",
 		"Exits and panics",

@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -91,7 +92,7 @@ func (s *Summary) problems() (lines []string) {
 	}
 	if s.Evidence != nil && !s.Failed {
 		for _, gap := range s.Evidence.Missing {
-			lines = append(lines, "inconclusive: "+gap.Brief())
+			lines = append(lines, "inconclusive: "+cmp.Or(gap.Short, gap.String()))
 		}
 	}
 	return lines

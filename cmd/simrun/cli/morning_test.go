@@ -87,7 +87,7 @@ func TestReportHasTheVerdictInEachFormat(t *testing.T) {
 func TestReportHasDetailsOnRequest(t *testing.T) {
 	threeNights(t)
 	short, _, _ := reportOf("store", "--night", "red")
-	for _, want := range []string{"\n== Lost or wrong data\nAPP/x: ", "\nAPP/y (new), in a stored case\n", "Add -v"} {
+	for _, want := range []string{"\n== Lost or wrong data, and other safety violations\nAPP/x: ", "\nAPP/y (new), in a stored case\n", "\nnext: simrun report store --night red 'APP/x: "} {
 		if !strings.Contains(short, want) || strings.Contains(short, "because") {
 			t.Errorf("want %q, and no explanation:\n%s", want, short)
 		}
@@ -149,7 +149,7 @@ func TestReportAsJSON(t *testing.T) {
 
 func TestReportToFile(t *testing.T) {
 	threeNights(t)
-	for file, begins := range map[string]string{"store/r.HTML": "<!doctype", "r.md": "## Night", "r.xml": "<?xml", "r.json": "{", "r.txt": "Night"} {
+	for file, begins := range map[string]string{"store/r.HTML": "<!doctype", "r.md": "## Night", "r.xml": "<?xml", "r.json": "{", "r.txt": "9 runs"} {
 		out, errs, code := reportOf("store", "--night", "green", "-o", file)
 		text, _ := os.ReadFile(file)
 		if code != ExitPass || out != file+": Night green is green\n" || !strings.HasPrefix(string(text), begins) {

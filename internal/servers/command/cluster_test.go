@@ -38,7 +38,7 @@ func TestStartRuns(t *testing.T) {
 	simrun(t, cli.ExitPass, "init cluster mine", "--cluster mine campaign")
 	needsSimulatedLinux(t, "mine")
 	simrun(t, cli.ExitPass, "--cluster mine campaign mixed --seeds 1-3 --workers 1 --store store", "tested: the servers of mine/cluster.toml")
-	simrun(t, cli.ExitPass, "report store", "Tested: the servers of mine/cluster.toml.")
+	simrun(t, cli.ExitPass, "report store", "tested: the servers of mine/cluster.toml;")
 	simrun(t, cli.ExitViolation, "--cluster mine --server-arg=-data=/nowhere run calm --save a.seed", "chdir /nowhere", "--cluster mine --server-arg=-data=/nowhere replay")
 	simrun(t, cli.ExitViolation, "replay a.seed", "this is the same run", "tested: the servers of mine/cluster.toml with --server-arg=-data=/nowhere")
 	simrun(t, cli.ExitPass, "replay a.seed --server-arg=default --search 7", "passes now")
@@ -155,10 +155,10 @@ func TestFewPermittedFaults(t *testing.T) {
 	}
 	// Texts have the names of cluster.toml.
 	const rare = "--cluster . campaign mixed --seeds 1-20 --workers 1 --set disk.full=1/1000000 --store store"
-	simrun(t, cli.ExitPass, rare, "thin evidence: never struck: full-disk")
+	simrun(t, cli.ExitPass, rare, "faults that never took effect: full-disk")
 	simrun(t, cli.ExitPass, rare+" --format junit", "never struck in 20 runs: full-disk")
 	simrun(t, cli.ExitPass, "report store -v", "- full-disk", "switched off in this night: messages, clock, goroutine, aimed, reset, sigterm,")
-	simrun(t, cli.ExitInconclusive, "--cluster . campaign mixed --seeds 1-10 --faults full-disk --set disk.full=1/1000000", "no evidence: no fault struck")
+	simrun(t, cli.ExitInconclusive, "--cluster . campaign mixed --seeds 1-10 --faults full-disk --set disk.full=1/1000000", "inconclusive: no fault took effect")
 	simrun(t, cli.ExitPass, "--cluster . run mixed -v --faults kill", "kill (at any time) ")
 	simrun(t, cli.ExitPass, "--cluster . list disturbances", "sigterm (at a call): a server gets SIGTERM")
 	simrun(t, cli.ExitUsage, "--cluster . run mixed --set faults.kill=1", "kill is a fault, not an option")

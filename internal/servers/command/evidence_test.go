@@ -114,7 +114,7 @@ func TestFaultsWaitUntilTheClusterHasFormed(t *testing.T) {
 	command(t, cli.ExitPass, fewSeeds, "struck the formed cluster")
 
 	useFile("#server", `formed = { log = "promoted n2", each = true }`)
-	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1-10 --workers 1", `n1 has written no line with "promoted n2"`, "no evidence: the cluster never formed")
+	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1-10 --workers 1", `n1 has written no line with "promoted n2"`, "inconclusive: the cluster never formed")
 	useFile("#client", `formed = { request = "GET /nope" }`)
 	command(t, cli.ExitInconclusive, "run calm", "the operation formed has not succeeded", "404")
 }
@@ -123,12 +123,12 @@ func TestCampaignWithoutEvidenceIsInconclusive(t *testing.T) {
 	enterLateServer(t)
 	useFile()
 	const stored = " --store store --night "
-	command(t, cli.ExitPass, fewSeeds+stored+"1", "evidence: 1 kind of faults struck", "read back after a fault", "control: the judges noticed", "all pass")
-	simrun(t, cli.ExitPass, "report store", "evidence: 1 kind of faults struck", "control: the judges noticed")
-	command(t, cli.ExitPass, "campaign calm --seeds 1 --faults torn", "evidence: no run had faults")
+	command(t, cli.ExitPass, fewSeeds+stored+"1", "injected 1 kind of faults", "read back after a fault", "self-check passed", "all pass")
+	simrun(t, cli.ExitPass, "report store", "injected 1 kind of faults", "self-check passed")
+	command(t, cli.ExitPass, "campaign calm --seeds 1 --faults torn", "not checked: any fault")
 
 	const gap = "none of the permitted faults can strike"
-	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --faults torn"+stored+"2", "no evidence: "+gap, "no violation, but inconclusive")
+	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --faults torn"+stored+"2", "inconclusive: no permitted fault", "no violation, but inconclusive")
 	simrun(t, cli.ExitInconclusive, "report store", "Night 2 is not green", gap)
 	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --faults torn --quiet", gap)
 	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --faults torn --format junit", gap)

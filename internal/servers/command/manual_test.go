@@ -52,7 +52,7 @@ func TestCommandsOfTheManualParse(t *testing.T) {
 	if commands < 100 {
 		t.Errorf("the manual has only %d commands", commands)
 	}
-	for _, line := range []string{"campain mixed", "--cluster DIR campaign mixed --seads 1", "test ./... --hnag 5m", "replay FILE --known known.toml"} {
+	for _, line := range []string{"campain mixed", "--cluster DIR campaign mixed --seads 1", "test ./... --hnag 5m", "explain FILE --known known.toml"} {
 		if complaint := complaintAbout(line); !wrongWords.MatchString(complaint) {
 			t.Errorf("the mistake in %q is not seen: %s", line, complaint)
 		}

@@ -81,35 +81,35 @@ func useJudge(looksAt string) {
 
 func TestJudgeThatAcceptsAllEarnsNoPass(t *testing.T) {
 	enterJudgingClient(t)
-	const campaign, gap = "campaign mixed --seeds 1 --workers 1", " evidence: the judge of the client program accepted all false answers to get, put"
+	const campaign, gap = "campaign mixed --seeds 1 --workers 1", "the judge of the client program accepted all false answers to get, put"
 	useJudge("Get")
-	command(t, cli.ExitInconclusive, campaign, "no"+gap)
-	command(t, cli.ExitInconclusive, campaign+" --store store", "no"+gap)
-	command(t, cli.ExitInconclusive, campaign+" --store store", "no"+gap)
-	simrun(t, cli.ExitInconclusive, "report store", "no"+gap)
+	command(t, cli.ExitInconclusive, campaign, "inconclusive: "+gap)
+	command(t, cli.ExitInconclusive, campaign+" --store store", "inconclusive: "+gap)
+	command(t, cli.ExitInconclusive, campaign+" --store store", "inconclusive: "+gap)
+	simrun(t, cli.ExitInconclusive, "report store", "inconclusive: "+gap)
 	for _, sound := range []string{"get", "times"} {
 		useJudge(sound)
 		if out := command(t, cli.ExitPass, campaign); strings.Contains(out, "the judge of the client program") {
 			t.Errorf("a judge that looks at %s is doubted:\n%s", sound, out)
 		}
 	}
-	const accepted = " evidence: the judge of the client program accepted all false answers to "
+	const accepted = "the judge of the client program accepted all false answers to "
 	useJudge("status")
-	command(t, cli.ExitInconclusive, campaign, "no"+accepted+"get: ")
+	command(t, cli.ExitInconclusive, campaign, "inconclusive: "+accepted+"get: ")
 	edit("cluster.toml", "operations = { get = 1, put = 1 }", "operations = { put = 1 }\nunjudged = { get = 1 }")
 	command(t, cli.ExitPass, campaign)
 	useJudge("crash")
-	command(t, cli.ExitPass, campaign, "thin"+accepted+"put")
+	command(t, cli.ExitPass, campaign, accepted+"put")
 
 	// Neither other checks nor a known violation excuse the judge.
 	useJudge("first")
 	writeKnown("rule = 'LIN/own-judge'")
-	command(t, cli.ExitInconclusive, campaign+" --known known.toml", "no"+accepted+"get")
+	command(t, cli.ExitInconclusive, campaign+" --known known.toml", "inconclusive: "+accepted+"get")
 	useJudge("nothing")
-	command(t, cli.ExitInconclusive, campaign, "no"+gap)
+	command(t, cli.ExitInconclusive, campaign, "inconclusive: "+gap)
 	useJudge("Get")
 	edit("client/main.go", "//assert", `simclient.Assert(r.StatusCode != 418, "no teapot")`)
-	command(t, cli.ExitInconclusive, campaign, "no"+gap)
+	command(t, cli.ExitInconclusive, campaign, "inconclusive: "+gap)
 	edit("cluster.toml", "operations =", "unjudged =")
 	command(t, cli.ExitPass, campaign)
 }

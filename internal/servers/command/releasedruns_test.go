@@ -20,7 +20,7 @@ func TestReleasedCasesReplay(t *testing.T) {
 	enterReleased(t)
 	simrun(t, cli.ExitViolation, "replay lost.seed --search 0", "lost.seed: reproduced", "a write was lost after a power loss")
 	simrun(t, cli.ExitViolation, "--cluster . --faults power campaign calm --seeds 1 --store store --night 2026-12-28 --format json", `"outcome": "reproduced"`)
-	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-28", "1 seen before", "Tested: the servers of cluster.toml with --faults power.")
+	simrun(t, cli.ExitViolation, "report store", "Night 2026-12-28", "1 seen before", "tested: the servers of cluster.toml with --faults power")
 
 	// An edit of the file lets the ended campaign run again.
 	const calm = "--cluster . --faults power campaign calm --seeds 1 --store store --night 2026-12-28"
