@@ -15,7 +15,8 @@ import (
 // Summary has the result of many runs. Its texts must be printable.
 type Summary struct {
 	Findings []Finding // in any order
-	Notes    []string  // about known violations, stores, and runs without a verdict
+	Notes    []string  // sentences about stores, and about runs without a verdict
+	Lines    []string  // notes that are not wrapped: lists of known violations, warnings, and commands
 
 	Subject    string            // "the servers of cluster.toml"
 	Evidence   *evidence.Verdict // nil for Raft cores
@@ -29,6 +30,9 @@ type Summary struct {
 	Passed  bool   // the exit code is 0
 	Failed  bool   // runs have violations, which often cause the gaps in their evidence
 }
+
+// NextTitle stands before Summary.Next.
+const NextTitle = "next: "
 
 // Finding is a kind of violation, or several with one probable cause.
 type Finding struct {
@@ -72,12 +76,11 @@ func (s *Summary) inWidth(width int) string {
 	if len(findings) > 0 {
 		p.line("")
 	}
-	if s.Passed && width > usualWidth {
-		p.paragraph("", s.Notes...)
-	} else {
-		for _, note := range s.Notes {
-			p.paragraph("", note)
-		}
+	for _, note := range s.Notes {
+		p.paragraph("", note)
+	}
+	for _, line := range s.Lines {
+		p.line(line)
 	}
 	p.paragraph("tested: ", s.tested()...)
 	p.paragraph("not checked: ", s.unchecked()...)
@@ -85,7 +88,7 @@ func (s *Summary) inWidth(width int) string {
 		p.line(problem) // it may have a flag to copy
 	}
 	if s.Next != "" {
-		p.line("next: " + s.Next)
+		p.line(NextTitle + s.Next)
 	}
 	p.WriteString(s.Verdict)
 	return p.String()

@@ -29,7 +29,7 @@ func (a *app) addBriefNotes(sum *summary.Summary, s *campaign.Summary, silent si
 	}
 	for _, line := range []briefLine{briefKnown(s, f.night), warnings} {
 		if len(line) > 0 {
-			sum.Notes = append(sum.Notes, strings.Join(line, "; "))
+			sum.Lines = append(sum.Lines, strings.Join(line, "; "))
 		}
 	}
 	if sum.Evidence == nil { // the evidence names them

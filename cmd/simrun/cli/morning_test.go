@@ -87,7 +87,7 @@ func TestReportHasTheVerdictInEachFormat(t *testing.T) {
 func TestReportHasDetailsOnRequest(t *testing.T) {
 	threeNights(t)
 	short, _, _ := reportOf("store", "--night", "red")
-	for _, want := range []string{"\n== Lost or wrong data, and other safety violations\nAPP/x: ", "\nAPP/y (new), in a stored case\n", "\nnext: simrun report store --night red 'APP/x: "} {
+	for _, want := range []string{"== Lost or wrong data, and other safety violations\nAPP/x: ", "\nAPP/y (new), in a stored case\n", "\nnext: simrun report store --night red "} {
 		if !strings.Contains(short, want) || strings.Contains(short, "because") {
 			t.Errorf("want %q, and no explanation:\n%s", want, short)
 		}

@@ -33,6 +33,7 @@ func (a *app) writeMorningText(m *morning.Report, o *morning.Outline) error {
 	if len(m.Causes) > 0 {
 		s.Next = a.again([]string{"out", "o"}, campaign.Quoted(sim.Printable(m.Causes[0].Findings[0])))
 	}
+	s.Next = a.folded(s.Next)
 	if w.Len() > 0 {
 		fmt.Fprintln(w)
 	}

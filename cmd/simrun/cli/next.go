@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/summary"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
@@ -79,4 +80,12 @@ func shellWord(word string) string {
 		return word
 	}
 	return strings.TrimSuffix(word, rest) + campaign.Quoted(rest)
+}
+
+// folded breaks a long next command into lines. A pass has no room for that.
+func (a *app) folded(command string) string {
+	if a.code == ExitPass {
+		return command
+	}
+	return strings.TrimPrefix(foldCommand(summary.NextTitle, "    ", command), summary.NextTitle)
 }

@@ -44,7 +44,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 	}
 	sum := a.summaryOf(s, f)
 	if n := olderFiles(f.out, s); n > 0 && f.night == nil {
-		sum.Notes = append(sum.Notes, counted(n, "older seed file")+": "+a.program()+" replay "+campaign.Quoted(f.out))
+		sum.Lines = append(sum.Lines, counted(n, "older seed file")+": "+a.program()+" replay "+campaign.Quoted(f.out))
 	}
 	if !a.verbose {
 		a.addBriefNotes(sum, s, silent, f)
@@ -63,7 +63,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 // summaryOf returns the summary of a campaign, without its notes.
 func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary {
 	sum := &summary.Summary{
-		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: a.nextCommand(s, f),
+		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: a.folded(a.nextCommand(s, f)),
 		Verdict: a.verdictLines(a.campaignWords(s, f)), Passed: a.code == ExitPass, Failed: s.Verdicts[scenarios.Violation] > 0,
 	}
 	for _, finding := range s.Findings {
