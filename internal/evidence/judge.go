@@ -154,7 +154,7 @@ func (v *Verdict) judgeAnswers(c *Counts) {
 	if never, _ := c.AnsweredBy.names(); len(never) > 0 {
 		v.thin(Gap{
 			Name: "server-silent", Text: "never answered an operation itself: " + list(never),
-			Short: "responses of " + list(never) + ", as none came",
+			Short: "responses of " + list(never) + ", which only redirected or failed",
 		})
 	}
 }
@@ -195,20 +195,20 @@ func checksThatAreOff(c *Counts) (off []Gap) {
 	case c.WatchedLeader == 0:
 		off = append(off, Gap{
 			Name: "leads", Text: "failovers and terms", Help: "add the key leads to [[server]]",
-			Short: "failovers and terms (key leads)",
+			Short: "failovers and terms (set leads)",
 		})
 	case c.LoneTerms > 0:
 		off = append(off, Gap{Name: "with", Text: "the terms of a kind with one server", Help: "add the key leads.with"})
 	case len(c.LoggedTerms) == 0:
 		off = append(off, Gap{
 			Name: "term", Text: "one leader in each term", Help: "add ${term} to the key leads",
-			Short: "one leader in each term (${term} in the key leads)",
+			Short: "one leader in each term (add ${term} to leads)",
 		})
 	}
 	if len(c.Compared) == 0 {
 		off = append(off, Gap{
 			Name: "inspect", Text: "equal replicas", Help: "add the key inspect to [[client]]",
-			Short: "equal replicas (key inspect)",
+			Short: "equal replicas (set inspect)",
 		})
 	}
 	return off

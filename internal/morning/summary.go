@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/store"
 	"raftsim/internal/summary"
 )
 
@@ -24,6 +25,16 @@ func (r *Report) Summary(o *Outline, details func(parts []string) string) *summa
 	}
 	for _, l := range slices.Concat(r.setupLines(), o.Reasons) {
 		s.Notes = append(s.Notes, l.Text)
+	}
+	var known []string
+	for _, f := range r.Findings {
+		wasSeen := f.State == store.New || f.State == store.Known
+		if wasSeen && !f.Counts {
+			known = append(known, name(f.Identity))
+		}
+	}
+	if known != nil {
+		s.Lines = append(s.Lines, "known, not counted: "+some(known, 2))
 	}
 	for _, used := range r.Exemptions {
 		if e, found := exemptionNamed(used.Name); found {

@@ -89,6 +89,8 @@ func (s *Summary) inWidth(width int) string {
 	}
 	if s.Next != "" {
 		p.line(NextTitle + s.Next)
+	} else if s.Evidence.Lacks() && !s.Failed {
+		p.line(NextTitle + "make that change, and repeat the command")
 	}
 	p.WriteString(s.Verdict)
 	return p.String()

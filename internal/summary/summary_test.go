@@ -39,7 +39,7 @@ func TestAPassFitsInTenLinesAndNamesEachGap(t *testing.T) {
 		Subject: "the servers", Evidence: evidence.Judge(&counts), SelfCheck: &evidence.Control{Result: evidence.Noticed},
 		Notes: []string{"known, not counted: a", "warning: b"}, Next: "simrun", Verdict: "20 runs: all pass\n", Passed: true,
 	}
-	want := []string{"(--race)", "(key progress)", "(key leads)", "(key inspect)", "full-disk", "warning: b"}
+	want := []string{"(--race)", "(set progress", "(set leads)", "(set inspect)", "full-disk", "warning: b"}
 	s.Exemptions.Add(checker.ExemptOnlyAfterFaults)
 	for e, text := range excuses {
 		s.Exemptions.Add(e)

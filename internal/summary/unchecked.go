@@ -19,10 +19,10 @@ func (s *Summary) unchecked() (items []string) {
 			items = append(items, "data races (--race)")
 		}
 		if s.Exemptions.Has(checker.ExemptOnlyAfterFaults) {
-			items = append(items, "availability during faults (key progress)")
+			items = append(items, "availability during faults (set progress in cluster.toml)")
 		}
 		if v.Counts.ManyServers > 0 && v.Counts.WithOperator == 0 {
-			items = append(items, "members replaced by raftsim (table [operator])")
+			items = append(items, "member replacement (add [operator])")
 		}
 		gaps := v.Off
 		if !s.Failed {
@@ -55,7 +55,7 @@ func (s *Summary) exempt() (items []string) {
 		items = append(items, "liveness in parts of some runs (-v explains: "+strings.Join(ofLiveness, ", ")+")")
 	}
 	if len(byDesign) > 0 {
-		items = append(items, "by design: "+strings.Join(byDesign, ", "))
+		items = append(items, "exempt by design: "+strings.Join(byDesign, ", "))
 	}
 	return items
 }

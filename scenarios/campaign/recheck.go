@@ -26,7 +26,11 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 	if f.Expect.Verdict != scenarios.Violation || r.Outcome == Reproduced || !shrink.Reseeds(c.Catalogue, f.Case.Scenario) {
 		return nil
 	}
-	r.ownRunFails = r.Outcome == Different || r.Outcome == Another
+	own := *r.Result
+	if c.Known != nil {
+		c.Known(&own)
+	}
+	r.ownRunFails = own.Verdict == scenarios.Violation
 	similar, err := shrink.Recheck(ctx, c, f.Expect.Similar)
 	if (r.Outcome == PassesNow || r.Outcome == NotReached) && (f.Expect.Program == "" || c.Catalogue.OtherBuild(f)) {
 		if r.Outcome = CannotTell; err == nil && similar.Answer() == shrink.Fixed {

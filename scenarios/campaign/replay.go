@@ -148,6 +148,11 @@ func (k *Known) Replay(cat *scenarios.Catalogue, f *scenarios.SeedFile, o scenar
 	if outcome(f.Expect, res, 0) != Reproduced {
 		k.Accept(f.Case.Scenario, res, time.Now())
 	}
+	if res.EndedEarly && len(res.Known) > 0 && len(res.Violations) == 0 { // the rest of the run may have one that counts
+		whole, c := *f, *f.Case
+		whole.Case, c.Options.Run.EarlyEnd = &c, false
+		return k.Replay(cat, &whole, scenarios.RunOptions{Stop: o.Stop}, hang)
+	}
 	unstated := f.Expect.Verdict == scenarios.Unstated
 	r := &Replayed{Result: res, Unstated: unstated, SameDigest: !unstated && res.Digest == f.Expect.Digest}
 	system, _ := cat.Describe(f.Case.Scenario) // it has made a run

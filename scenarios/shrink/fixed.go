@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
+	"raftsim/checker"
 	"raftsim/internal/evidence"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -30,6 +32,8 @@ const (
 	searchedRuns = 100
 	// triesPerRun leaves room for runs without evidence.
 	triesPerRun = 4
+	// runsPerUndecided is the default of a campaign.
+	runsPerUndecided = 100
 )
 
 // mostLuck is the highest chance with which a bug that is as frequent as before counts as fixed.
@@ -75,6 +79,13 @@ type Comparison struct {
 	// Now has only the runs that show the finding, or pass and meet Before.Met. The others could hide it, and are Unclear.
 	Now     scenarios.Share
 	Unclear int
+	// Undecided counts the inconclusive runs among those. As in a campaign, a pass allows one in a hundred. Why is about the first.
+	Undecided int
+	Why       string
+	// Hidden counts those among them with a known violation that could hide the finding.
+	Hidden int
+	// OtherStart says that a fault of the case hits a server while it starts, and that this build starts at another speed.
+	OtherStart bool
 	// Unmet has the parts of Before.Met that a passing run has lacked.
 	Unmet evidence.Facts
 	// Idle has the faults of the case that have struck in no run, if these are more than a tenth. The runs then test too little.
@@ -87,6 +98,8 @@ type Comparison struct {
 	Found *Result
 	// Other is the case of the first run with another violation that is not known, or nil. An edit can rename a finding.
 	Other *Result
+	// Known has the violations that Config.Known has taken from the runs.
+	Known []checker.Violation
 
 	cutShort bool // not all runs have ended
 }
@@ -104,7 +117,7 @@ func RunsFor(before scenarios.Share) uint64 {
 // case. Recheck stops at the first run that shows the finding, or when 60 runs and as many as the share needs have passed. It
 // makes at most Config.Runs runs, and none if that is 0. Config.Known lets runs with other known violations count as passed.
 //
-// Up to 60 runs for Comparison.Fresh follow, again at most Config.Runs.
+// Up to 80 runs for Comparison.Fresh follow, at most Config.Runs of each kind.
 func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison, error) {
 	now := &Comparison{Before: before}
 	if c.Runs == 0 {
@@ -115,6 +128,7 @@ func Recheck(ctx context.Context, c Config, before scenarios.Share) (*Comparison
 		return nil, err
 	}
 	s.recallStart(before.Formed)
+	now.OtherStart = s.missesStart()
 	err = s.compare(now)
 	if err == nil && now.Found == nil {
 		err = s.lookFurther(now)
@@ -132,8 +146,15 @@ func (s *similar) compare(now *Comparison) error {
 		case now.Found != nil:
 			now.Now.Failed, now.Now.Runs = 1, now.Now.Runs+1
 			return false
+		case r.undecided != "":
+			now.Unclear++
+			now.Undecided++
+			now.Why = cmp.Or(now.Why, r.undecided)
 		case !r.passes || r.shown != nil:
 			now.Unclear++
+		case slices.ContainsFunc(r.known, s.mayHide):
+			now.Unclear++
+			now.Hidden++
 		case unmet != 0:
 			now.Unclear++
 			now.Unmet |= unmet
@@ -145,8 +166,10 @@ func (s *similar) compare(now *Comparison) error {
 				}
 			}
 		}
-		isHopeless := now.Now.Runs+now.Unclear >= checkedRuns && (now.Other != nil || now.Now.Runs == 0)
-		return needed == 0 || !isHopeless && now.Now.Runs < max(needed, checkedRuns)
+		cannotPass := now.Other != nil || now.Now.Runs == 0 || uint64(now.Undecided*runsPerUndecided) > s.config.Runs
+		isHopeless := now.Now.Runs+now.Unclear >= checkedRuns && cannotPass
+		isEnough := now.Now.Runs >= max(needed, checkedRuns) && !now.IsUndecided()
+		return needed == 0 || !isHopeless && !isEnough
 	})
 	if now.Found == nil && now.Now.Runs > 0 {
 		now.Idle = s.idle(struck)
@@ -154,14 +177,32 @@ func (s *similar) compare(now *Comparison) error {
 	return err
 }
 
+// mayHide reports whether a run with a known violation can lack the finding although its bug is there. Without progress, no
+// client reads the data, and one crash can come before another.
+func (s *similar) mayHide(known checker.Violation) bool {
+	isCrash := strings.HasPrefix(s.config.Signature, "CRASH/")
+	return known.Property == checker.Liveness || known.Property == checker.Crash && isCrash
+}
+
+// IsUndecided reports whether too many runs were inconclusive.
+func (c *Comparison) IsUndecided() bool { return c.Undecided*runsPerUndecided > c.Now.Runs+c.Unclear }
+
 // lookFurther makes the runs of Comparison.Fresh.
 func (s *similar) lookFurther(now *Comparison) error {
-	runs, draw := uint64(0), s.fresh
-	if s.hasFixedTimes() {
-		runs, draw = variedRuns, s.retimed
-	} else if s.delays != nil && !s.from.Base.Noisy {
-		runs = checkedRuns
+	switch {
+	case s.delays != nil && !s.from.Base.Noisy:
+		return s.lookAt(now, checkedRuns, s.fresh)
+	case !s.hasFixedTimes():
+		return nil
+	case s.slower.Abs() > otherStart:
+		if err := s.lookAt(now, variedRuns, s.withOtherStarts); err != nil || now.Found != nil {
+			return err
+		}
 	}
+	return s.lookAt(now, variedRuns, s.retimed)
+}
+
+func (s *similar) lookAt(now *Comparison, runs uint64, draw func(int) *similarRun) error {
 	return s.each(int(min(s.config.Runs, runs)), draw, func(r *similarRun) bool {
 		s.keepViolation(now, r)
 		now.Fresh.Runs++
@@ -174,6 +215,7 @@ func (s *similar) lookFurther(now *Comparison) error {
 
 // keepViolation sets Found or Other, if a run has such a violation.
 func (s *similar) keepViolation(now *Comparison, r *similarRun) {
+	now.Known = append(now.Known, r.known...)
 	runs := now.Now.Runs + now.Unclear + now.Fresh.Runs + 1
 	if r.shown != nil {
 		if found := s.found(r, r.shown, runs); s.config.Accepts == nil || s.config.Accepts(found.Case) {
@@ -208,7 +250,7 @@ func (c *Comparison) Answer() Answer {
 	switch needed := c.Needed(); {
 	case c.Now.Failed > 0 || c.Fresh.Failed > 0:
 		return StillThere
-	case c.Other != nil, len(c.Idle) > 0, c.cutShort:
+	case c.Other != nil, c.IsUndecided(), c.OtherStart, len(c.Idle) > 0, c.cutShort:
 	case needed > 0 && c.Now.Runs >= needed:
 		return Fixed
 	}

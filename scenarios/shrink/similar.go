@@ -45,6 +45,7 @@ type similar struct {
 	from     *scenarios.Case
 	schedule *sim.Spec
 	formed   time.Duration // the times of the case count from this moment; 0 if they do not move
+	slower   time.Duration // this build forms the cluster of the case so much later; it can be negative
 	passed
 }
 
@@ -98,6 +99,8 @@ type similarRun struct {
 	hits      []uint32           // by line
 	shown     *checker.Violation // the finding, known or not; nil if the run lacks it
 	other     *checker.Violation // the first violation that is not known, or nil
+	known     []checker.Violation
+	undecided string // why the run has no verdict
 	passes    bool
 	met       evidence.Facts
 	fromStart bool // its times do not follow the forming of its cluster
@@ -138,6 +141,10 @@ func (s *similar) run(worker int, r *similarRun) {
 	}
 	counting := c.counting(res)
 	r.hits, r.passes, r.met = res.Hits, counting.Verdict == scenarios.Pass, res.Evidence.Facts()
+	r.known = counting.Known
+	if counting.Verdict == scenarios.Inconclusive {
+		r.undecided = cmp.Or(res.Undecided, "its history is too hard to check")
+	}
 	if v, fails := counting.Primary(); fails {
 		r.other = &v
 	}

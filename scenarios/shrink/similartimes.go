@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/faultname"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -53,7 +54,8 @@ func (s *similar) recallStart(formed time.Duration) {
 	s.measureStart()
 	if s.formed > 0 {
 		first := time.Duration(max(s.moments(s.from)[0], 1))
-		s.formed = cmp.Or(formed, min(s.formed, first))
+		formed = cmp.Or(formed, min(s.formed, first))
+		s.slower, s.formed = s.formed-formed, formed
 	}
 }
 
@@ -89,6 +91,59 @@ func (s *similar) retimed(n int) *similarRun {
 	}
 	s.move(r, func(at int64) int64 { return moved[at] })
 	return r
+}
+
+// Clients see the forming only every 100 ms. A change of the start beyond clearlyOtherStart is more than that.
+const otherStart, clearlyOtherStart = 50 * time.Millisecond, 150 * time.Millisecond
+
+// withOtherStarts returns a run for a build that starts more slowly or quickly. Each restart moves all later lines again. A line
+// within a start moves by a part of the difference, because the change can lie before or behind it.
+func (s *similar) withOtherStarts(n int) *similarRun {
+	r, words := s.draw(n*shiftCycle), sim.KnobWords(uint64(n), "other starts")
+	r.fromStart = true
+	whole := int64(s.slower)
+	part := [...]int64{whole, 0, whole * words.Between(0, 100) / 100, whole * int64(n) / variedRuns}[n%4]
+	starts := s.starts()
+	s.move(r, func(at int64) int64 {
+		moved := at
+		for _, start := range starts {
+			if since := at - start; since >= int64(s.formed) {
+				moved += whole
+			} else if since > 0 {
+				moved += max(part, -since)
+			}
+		}
+		return max(moved, min(at, 1))
+	})
+	return r
+}
+
+// starts returns the times at which servers of the case start.
+func (s *similar) starts() []int64 {
+	all := []int64{0}
+	for _, d := range s.from.Overrides {
+		fault, _ := faultname.Split(s.vocabulary.Spec(d.Key.Purpose()).Label)
+		if s.hasTime(d) && slices.Contains([]string{"kill", "power", "sigterm", "upgrade"}, fault) {
+			all = append(all, d.Value.At+d.Value.For)
+		}
+	}
+	return all
+}
+
+// missesStart returns Comparison.OtherStart.
+func (s *similar) missesStart() bool {
+	starts := s.starts()
+	isInStart := func(d sim.Disturbance) bool {
+		began := func(start int64) bool {
+			length := int64(s.formed)
+			if start > 0 { // a restart also has data to recover
+				length += length / 2
+			}
+			return start <= d.Value.At && d.Value.At < start+length
+		}
+		return s.is(d, sim.ClassFault) && s.hasTime(d) && slices.ContainsFunc(starts, began)
+	}
+	return s.slower.Abs() > clearlyOtherStart && slices.ContainsFunc(s.from.Overrides, isInStart)
 }
 
 // moments returns the sorted times at which a line begins or ends, and the end of the faults.

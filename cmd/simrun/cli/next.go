@@ -25,13 +25,9 @@ func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
 		return a.again(budget, "--seeds random --time 10m")
 	case a.code == ExitPass:
 		return a.again(budget, "--seeds random --time "+f.time.String())
-	case a.subject.Reporter != nil:
-		return a.again(append(budget, "v"), "-v")
-	case s.Unfinished.Count > 0:
+	case s.Unfinished.Count > 0 && a.subject.Reporter == nil:
 		first := s.Unfinished.First
 		return a.hints(first.Scenario).Seed(first.Scenario, first.Seed, f.set)[0].Line + " --story"
-	case a.subject.Setup != nil && a.code == ExitInconclusive:
-		return a.program() + " run calm --story"
 	}
 	return ""
 }
@@ -62,7 +58,7 @@ func (a *app) again(without []string, more string) string {
 		name, _, hasValue := strings.Cut(strings.TrimLeft(a.args[i], "-"), "=")
 		if !strings.HasPrefix(a.args[i], "-") || !slices.Contains(without, name) {
 			words = append(words, shellWord(a.args[i]))
-		} else if !hasValue && name != "v" {
+		} else if !hasValue {
 			i++
 		}
 	}

@@ -286,7 +286,7 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	var diverged *campaign.DivergedError
 	// Another digest means that the code has changed, or that it is not deterministic.
 	confirms := r.Result.Verdict == scenarios.Violation || !r.Unstated && !a.several
-	if !r.SameDigest && confirms && r.Result == own.Result {
+	if !r.SameDigest && confirms && r.Result == own.Result && len(r.Result.Known) == 0 {
 		var err error
 		_, diverged, err = campaign.Confirm(a.cat, file.Case, r.Result, f.hang)
 		failed = errors.Join(failed, err)
@@ -382,7 +382,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if err != nil {
 		return nil, err
 	}
-	doubts := append(a.doubts(file, r), a.lostRun(file, r, f)...)
+	doubts := slices.Concat(a.doubts(file, r), knownInReplay(r), a.lostRun(file, r, f))
 	var commands []campaign.Command
 	switch { // suggest the explicit file for the next command
 	case written != "":

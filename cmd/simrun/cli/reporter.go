@@ -60,7 +60,7 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	case a.code == ExitInconclusive:
 		sum.Verdict = a.verdictLines(counted(s.Runs, "run") + ": no failure, but inconclusive")
 	case a.code == ExitPass && s.Verdicts[scenarios.Inconclusive] > 0: // packages without a selected test have such runs
-		sum.Verdict = a.verdictLines(fmt.Sprintf("%d of %s pass, and the others show nothing", s.Verdicts[scenarios.Pass], counted(s.Runs, "run")))
+		sum.Verdict = a.verdictLines(fmt.Sprintf("%s: no failure; %d ran no test or have no verdict", counted(s.Runs, "run"), s.Verdicts[scenarios.Inconclusive]))
 	}
 	a.subject.Reporter.Ended(&text, s, notes.String(), sum)
 	_, err := a.out.Write([]byte(text.String()))

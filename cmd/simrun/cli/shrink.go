@@ -167,7 +167,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 		}
 		fmt.Fprintln(w, "    "+v.Line(d))
 	}
-	writeCommands(w, "", a.hints(res.Case.Scenario).File(f.out))
+	writeCommands(w, "", a.hints(res.Case.Scenario).Finding(f.out, f.out))
 	return a.wrote(w.Flush())
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
+	"raftsim/sim"
 )
 
 // similarRuns is the default of --search.
@@ -117,6 +119,9 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		return []string{"The file's own run has no violation, but a similar run has this one. An edit can rename a bug. " +
 			"If this is another bug, list it in a file for --known."}
 	}
+	if s != nil && s.Now.Runs+s.Unclear > 0 && (r.Outcome == campaign.Another || r.Outcome == campaign.Different) {
+		return []string{"No similar run has the recorded finding. If this is another bug, list it in a file for --known, to confirm the fix."}
+	}
 	if s == nil || r.Outcome != campaign.CannotTell && r.Outcome != campaign.PassesNow {
 		return nil
 	}
@@ -130,6 +135,13 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 	}
 	switch needed := s.Needed(); {
 	case r.Outcome == campaign.PassesNow:
+	case s.IsUndecided():
+		all = append(all, fmt.Sprintf("Inconclusive: %s. In the first, %s.", counted(uint64(s.Undecided), "similar run"), sim.Printable(s.Why)))
+	case s.OtherStart:
+		all = append(all, "A fault of the file hits a server while it starts, and this build starts at another speed. "+
+			"So the fault may miss its moment. Replay the fix without that change, or search again.")
+	case s.Hidden > s.Now.Runs:
+		all = append(all, "In most similar runs, a known crash or loss of liveness could hide the finding. Fix that first.")
 	case len(s.Idle) > 0:
 		v, _ := a.cat.Vocabulary(file.Case.Scenario) // it has made a run
 		all = append(all, fmt.Sprintf("The similar runs test too little: %s of the file never took effect in them, such as %q. With a build that has the bug, shrink the file, and replay the small one with this build.", counted(uint64(len(s.Idle)), "fault"), v.Line(s.Idle[0])))
@@ -146,6 +158,22 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		all = append(all, "Similar runs have other random numbers. If the failure needs a rare input, put that input into an ordinary test, in place of this file.")
 	}
 	return all
+}
+
+// knownInReplay names the violations that --known has hidden in the run of a file, and in its similar runs.
+func knownInReplay(r *campaign.Replayed) []string {
+	known := r.Result.Known
+	if r.Similar != nil {
+		known = slices.Concat(known, r.Similar.Known)
+	}
+	var names []string
+	for _, v := range known {
+		names = appendNew(names, sim.Printable(v.Identity()))
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{"known, not counted: " + strings.Join(names, "; ")}
 }
 
 // newSearch returns the command that looks for bugs of real servers or Go tests anew. A wrong fix can make a bug too rare for similar runs.

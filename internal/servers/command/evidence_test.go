@@ -111,7 +111,7 @@ func TestFaultsWaitUntilTheClusterHasFormed(t *testing.T) {
 		useFile(key...)
 		command(t, cli.ExitViolation, fewSeeds+" --server-arg voters --stop-at LIN")
 	}
-	command(t, cli.ExitPass, fewSeeds, "struck the formed cluster")
+	command(t, cli.ExitPass, fewSeeds, "injected 1 kind of faults")
 
 	useFile("#server", `formed = { log = "promoted n2", each = true }`)
 	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1-10 --workers 1", `n1 has written no line with "promoted n2"`, "inconclusive: the cluster never formed")

@@ -52,12 +52,12 @@ func TestFixIsMeasured(t *testing.T) {
 
 	edit(serverFile, "draw == 1", "true")
 	simrun(t, cli.ExitPass, "replay lost-small.seed", "passes now (before: "+before+" similar runs; now: 0 of 60)")
-	simrun(t, cli.ExitPass, "replay measured.seed --search 20 --format json", `"outcome": "passes now"`, `"before": { "failed": 5,`, `"now": { "failed": 0, "runs": 20 }`)
+	simrun(t, cli.ExitPass, "replay measured.seed --format json", `"outcome": "passes now"`, `"before": { "failed": 5,`, `"now": { "failed": 0, "runs": 60 }`)
 	simrun(t, cli.ExitInconclusive, "replay rare.seed --search 5", "cannot tell (before: 2 of 20", "176 similar runs must pass")
 	simrun(t, cli.ExitInconclusive, "replay stall.seed --search 20", "cannot tell", "1 fault of the file never took effect", "goroutine n1 #5")
 	simrun(t, cli.ExitInconclusive, "replay idle.seed --search 20", "cannot tell", "crash n1 sync t7 #900")
 	simrun(t, cli.ExitInconclusive, "replay old.seed --search 5", "cannot tell (before: not measured; now: 0 of 5 similar runs)", "--measure")
-	simrun(t, cli.ExitPass, "replay lost-small.seed --search 20 --measure", "needs a build that has the bug")
+	simrun(t, cli.ExitPass, "replay lost-small.seed --search 30 --measure", "needs a build that has the bug")
 	if textOf("lost-small.seed") != small {
 		t.Error("a build without the bug has changed the share")
 	}

@@ -93,3 +93,38 @@ func (bug plantedBug) check(t *testing.T) {
 	replay("the fix", bug.file, correct, cli.ExitPass)
 	replay("the fix with a slower start", bug.file, changed(correct, idleEdits[0].pairs), cli.ExitPass)
 }
+
+// enterWrittenCase plants a bug in the server, and writes bug.seed with a put and these faults.
+func enterWrittenCase(t *testing.T, old, with, faults string) {
+	buildsServers(t)
+	head, _, _ := strings.Cut(strings.Replace(lostWrite, `window = "1s"`, "window = '4s'\nruntime = 2", 1), "power-at")
+	enterModule(t, map[string]string{
+		"main.go": textOf("testdata/notfixed/main.go"), "cluster.toml": textOf("testdata/notfixed/cluster.toml"),
+		"case.seed": head + "op c1 t0 = put k0 at n1 from 1.3s\n" + faults,
+	})
+	edit("main.go", old, with)
+	command(t, cli.ExitViolation, "replay case.seed --explicit bug.seed")
+}
+
+func TestASlowerStartHidesNoBugOfARestart(t *testing.T) {
+	enterWrittenCase(t, "// cleanup", `if len(stored) > 0 { os.Remove("value"); time.Sleep(50*tick); apply(s, s.value) }`,
+		"crash-at n1 #0 = at 1.5s for 100ms\ncrash-at n1 #1 = at 2.65s for 100ms\n")
+	edit("main.go", "startTime = 1000", "startTime = 3000")
+	simrun(t, cli.ExitViolation, "replay bug.seed --search 10", ": moved")
+	edit("main.go", `os.Remove("value");`, "")
+	simrun(t, cli.ExitInconclusive, "replay bug.seed --search 10", "starts at another speed")
+}
+
+func TestOtherViolationsOfAReplay(t *testing.T) {
+	enterWrittenCase(t, "syncFolder() // now", "// no sync", "power-at n1 #0 = at 1.5s for 100ms\n")
+	must(0, os.WriteFile("known.toml", []byte("[[known]]\nrule = 'CRASH'\nreason = 'a'\n[[known]]\nrule = 'LIVE'\nreason = 'b'\n"), 0o644))
+	const replay, lock = "replay bug.seed --search 10", `check(os.Mkdir("lock", 0o755)); syncFolder()`
+	edit("main.go", "// cleanup", lock)
+	simrun(t, cli.ExitInconclusive, replay+" --known known.toml", "could hide the finding")
+
+	edit("main.go", lock, `if os.Mkdir("lock", 0o755) != nil { os.Remove("lock"); panic("locked") }; syncFolder()`)
+	simrun(t, cli.ExitViolation, replay+" --known known.toml", "reproduced")
+	edit("main.go", "// no sync", "syncFolder()")
+	simrun(t, cli.ExitViolation, replay, "different violation", "--known")
+	simrun(t, cli.ExitPass, replay+" --known known.toml", "passes now", "known, not counted: CRASH/program-ended")
+}

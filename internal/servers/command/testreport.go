@@ -304,20 +304,28 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last 
 		r.event(w, p, end)
 	}
 	if !r.json {
-		last.Unchecked = r.unchecked()
+		last.Unchecked = r.unchecked(s)
 		fmt.Fprint(w, last)
 	}
 }
 
 // unchecked names what other flags would test.
-func (r *testReport) unchecked() (all []string) {
+func (r *testReport) unchecked(s *campaign.Summary) (all []string) {
 	if !r.flags.Leaks {
 		all = append(all, "goroutine leaks (--leaks)")
 	}
-	all = append(all, fmt.Sprintf("delays above %v (--max-delay)", r.flags.MaxDelay))
+	all = append(all, fmt.Sprintf("goroutine delays above %v (--max-delay)", r.flags.MaxDelay))
 	skipped := 0
-	for _, p := range r.packages {
+	var idle []string
+	for i, scenario := range s.Scenarios {
+		p := r.packages[scenario]
 		skipped += int(p.last.Skipped)
+		if s.Totals[i].Evidence.Tests.Sum() == 0 {
+			idle = append(idle, p.Package.Name)
+		}
+	}
+	if len(idle) > 0 {
+		all = append(all, "packages in which no test ran: "+strings.Join(idle, ", "))
 	}
 	if skipped > 0 {
 		all = append(all, sentences.Counted(skipped, "skipped test"))

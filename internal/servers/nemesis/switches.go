@@ -14,7 +14,7 @@ import (
 )
 
 // NewestVersion is the version of the search that new cases have. A case without the line "search" has version 1.
-const NewestVersion = 2
+const NewestVersion = 3
 
 // Way has the lines that decide what a seed chooses.
 type Way struct {

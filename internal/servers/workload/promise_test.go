@@ -359,3 +359,16 @@ func TestAccountsOfWeakReads(t *testing.T) {
 		}
 	}
 }
+
+func TestNoWeakerReadsForWhatMayBeALoss(t *testing.T) {
+	for script, advises := range map[string]bool{
+		"c1 put k0 ok; c2 get k0 nothing; c1 put k0 ok": false, "c1 put k0 ok; c2 get k0 nothing; c2 get k0 c1-1": true,
+	} {
+		w := scripted(t, Settings{Model: "kv"}, 3)
+		w.config.Struck = func() uint64 { return 1 }
+		play(w, script)
+		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, WeakerReads) != advises {
+			t.Errorf("%s: %s", script, detail)
+		}
+	}
+}
