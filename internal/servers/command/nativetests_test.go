@@ -106,6 +106,7 @@ func TestNativeTests(t *testing.T) {
 // commandIn returns the arguments of the first command with a name in an output.
 func commandIn(t *testing.T, out, name string) string {
 	t.Helper()
+	out = regexp.MustCompile(`\\\n +`).ReplaceAllString(out, "") // a long command has several lines
 	found := regexp.MustCompile(`(?m) (` + name + ` \S+\.seed)$`).FindStringSubmatch(out)
 	if found == nil {
 		t.Fatalf("no command %s in\n%s", name, out)
