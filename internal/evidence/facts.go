@@ -17,7 +17,7 @@ func factNames() []string {
 // Facts returns what the runs have met.
 func (c *Counts) Facts() (f Facts) {
 	for i, count := range [...]uint64{
-		c.Struck, c.LeaderChanges, c.CheckedTerms, c.Compared.Sum(), c.Replaced, c.Faults.Of("upgrade"), c.Tests.Sum(),
+		c.Struck, c.LeaderChanges, c.CheckedTerms, c.Compared.Sum(), c.Replaced, c.Faults.Of("upgrade"), c.Tests.Sum() + c.Passed.Sum(),
 	} {
 		f |= Facts(min(count, 1)) << i
 	}

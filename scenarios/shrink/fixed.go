@@ -9,6 +9,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/evidence"
@@ -43,11 +44,18 @@ const mostLuck = 0.01
 // result for Recheck, as scenarios.Expect.Similar does. It makes Config.Runs runs, but stops when five have failed. By default
 // it goes on for up to 100 runs until two have failed. When ctx is done, it returns the share until then with the error.
 func CountSimilar(ctx context.Context, c Config) (share scenarios.Share, err error) {
+	return CountSimilarFrom(ctx, c, 0)
+}
+
+// CountSimilarFrom is CountSimilar for a case from another build, in which its cluster formed at a time. 0 means this build.
+func CountSimilarFrom(ctx context.Context, c Config, formed time.Duration) (share scenarios.Share, err error) {
 	s, err := newSimilar(ctx, &c)
 	if err != nil {
 		return share, err
 	}
-	s.measureStart()
+	if s.formed = formed; formed == 0 {
+		s.measureStart()
+	}
 	share.Formed = s.formed
 	err = s.each(int(min(cmp.Or(c.Runs, searchedRuns), math.MaxInt32)), s.draw, func(r *similarRun) bool {
 		share.Runs++

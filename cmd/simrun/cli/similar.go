@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -81,7 +82,11 @@ func (a *app) measureFile(path string, file *scenarios.SeedFile, r *campaign.Rep
 	}
 	ctx, release := untilInterrupted()
 	defer release()
-	share, err := shrink.CountSimilar(ctx, f.searchOf(a.cat, file))
+	var formed time.Duration
+	if r.Outcome != campaign.Reproduced && a.cat.OtherBuild(file) { // its times fit the build that has written it
+		formed = file.Expect.Similar.Formed
+	}
+	share, err := shrink.CountSimilarFrom(ctx, f.searchOf(a.cat, file), formed)
 	switch {
 	case ctx.Err() != nil:
 		return &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the similar runs: the file is unchanged", path)}
