@@ -54,6 +54,7 @@ const (
 	ExemptLostVotes
 	ExemptNoInspections
 	ExemptQuietRecovery
+	ExemptOtherGodebug
 	exemptionEnd
 )
 
@@ -100,6 +101,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptLostVotes:        {"lost-votes", "two leaders in a term, for the rest of the run", "a server got an empty disk or read corrupted data, so it may vote twice"},
 	ExemptNoInspections:    {"no-inspections", "equal replicas", "the seed file lacks the line inspections = yes"},
 	ExemptQuietRecovery:    {"quiet-recovery", "a panic that a server has recovered", "its log does not report a panic, and correct code can recover on purpose"},
+	ExemptOtherGodebug:     {"other-godebug", "the release with its own GODEBUG defaults", "the seed file lacks the option run.revision = 1"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

@@ -53,7 +53,7 @@ func (r *refusal) extend(from, to sim.Time) {
 // panic only if the panic has the error of the disk. It never explains an error that Go has raised, even
 // if the program has recovered from it.
 func (r *refusal) excuses(now sim.Time, output string) bool {
-	recovered, _ := logs.Recovered(output)
+	recovered := slices.Concat(logs.Recovered(output))
 	if now >= r.until || slices.ContainsFunc(recovered, func(p logs.Panic) bool { return p.OfRuntime() }) {
 		return false
 	}

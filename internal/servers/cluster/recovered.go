@@ -35,7 +35,8 @@ func (n *node) judgeRecovered(end *ending) {
 	}
 	for _, p := range slices.Concat(unclear, unclearInFiles) {
 		isOfCrash := crashed && end.panic.IsIn(p.Text)
-		if now < n.life.recovery.toldUntil && !isOfCrash {
+		mayHaveRecovered := now < n.life.recovery.toldUntil || w.programs.runtime1
+		if mayHaveRecovered && !isOfCrash {
 			n.doubtPanic(p)
 		}
 	}

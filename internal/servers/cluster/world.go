@@ -268,6 +268,9 @@ func (w *world) conclude() *runs.Outcome {
 	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed(), w.doubt)
 	w.concludeElections(&o.Evidence)
 	w.exemptProgress()
+	if w.system.twoGodebugs && w.programs.outerGodebug {
+		s.Exempt(checker.ExemptOtherGodebug)
+	}
 	if w.counts.lateAnswer {
 		s.Exempt(checker.ExemptNoAnswerInFaults)
 	}
