@@ -112,12 +112,21 @@ func (w *Workload) mayBeLoss(harms []harm) bool {
 	return isUnproven || slices.ContainsFunc(harms, isLoss)
 }
 
+// isBeforeRestarts reports whether the wrong response of a violation came before any server had ended. Later, one server may
+// have lost a write that others still show.
+func (w *Workload) isBeforeRestarts(v checker.Violation) bool {
+	wrong := v.Against.Operations[0]
+	return len(w.ends) == 0 || slices.ContainsFunc(w.history, func(o *operation) bool {
+		return o.client == wrong.Client && o.Number == wrong.Seq && o.ret <= w.ends[0].after
+	})
+}
+
 // WeakerReads is in the text of a violation that old reads can explain.
 const WeakerReads = ". If the server promises no more, set reads = "
 
 // advise adds the weaker promises that the run keeps to the violations of the model.
 func (w *Workload) advise(violations []checker.Violation) {
-	if len(violations) == 0 || w.plan.reads == stale || w.plan.model == lockModel || len(w.rounds.violations) > 0 {
+	if !slices.ContainsFunc(violations, w.isBeforeRestarts) || w.plan.reads == stale || w.plan.model == lockModel || len(w.rounds.violations) > 0 {
 		return
 	}
 	found, err := historyOf(w.history, true).Judge(adviceSteps)

@@ -370,5 +370,9 @@ func TestNoWeakerReadsForWhatMayBeALoss(t *testing.T) {
 		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, WeakerReads) != advises {
 			t.Errorf("%s: %s", script, detail)
 		}
+		w.ends = []serverEnd{{restart: afterRestart}}
+		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, WeakerReads) {
+			t.Errorf("%s, after a restart: %s", script, detail)
+		}
 	}
 }

@@ -100,7 +100,7 @@ var replacements = []change{
 }
 
 // recovery tells the host of a recovered panic. With a constant address, it fits into the padding of its function. So no code
-// moves, and stored cases keep their digests.
+// moves, and most stored cases keep even their digests.
 var recovery = change{
 	"runtime/panic.go", "p.recovered = true",
 	"p.recovered = true; *(*bool)(unsafe.Pointer(simHome + unsafe.Offsetof(SimHeader{}.Recovered))) = true",
