@@ -22,8 +22,8 @@ func TestCommandsOfTheTutorials(t *testing.T) {
 	sweep.Costly(t, "builds programs")
 	clone := newReader(t, "../..")
 	for _, name := range []string{
-		"your-own-state-machine.md", "your-own-raft.md", "recorded-histories.md",
-		"from-failure-to-reason.md", "scenarios.md", "judges.md", "seed-files.md",
+		"raft/your-own-state-machine.md", "raft/your-own-raft.md", "reference/recorded-histories.md",
+		"failures/from-failure-to-reason.md", "raft/scenarios.md", "raft/checkers.md", "reference/seed-files.md",
 	} {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			page, err := os.ReadFile(filepath.Join(clone.root, "docs", name))
