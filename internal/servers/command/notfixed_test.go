@@ -130,3 +130,16 @@ func TestOtherViolationsOfAReplay(t *testing.T) {
 	simrun(t, cli.ExitViolation, replay, "different violation", "--known")
 	simrun(t, cli.ExitPass, replay+" --known known.toml", "passes now", "known, not counted: CRASH/program-ended")
 }
+
+// The stored case's own run has only a known panic. Some similar runs invent a value.
+func TestAKnownViolationHidesNoNewOneFromAStore(t *testing.T) {
+	enterWrittenCase(t, "syncFolder() // now", "// no sync", "power-at n1 #0 = at 1.5s for 100ms\n")
+	const campaign = "--cluster . --faults power campaign --store store "
+	simrun(t, cli.ExitViolation, campaign+"mixed --night 1 --seeds 1-20 --stop-at LIN")
+	edit("main.go", "// no sync", "syncFolder()")
+	edit("main.go", `"sync"`, `"sync"; "math/rand"`)
+	edit("main.go", "// cleanup", `log.Print("recovered a panic: old")
+		if s.value != "" && rand.Intn(20) == 0 { s.value, s.length = "junk", 4 }`)
+	writeKnown("rule = 'CRASH/program-panicked'")
+	simrun(t, cli.ExitViolation, campaign+"calm --night 2 --seeds 1 --shrink 0 --known known.toml", "no client wrote", "in a stored case")
+}
