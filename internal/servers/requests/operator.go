@@ -228,6 +228,10 @@ func (c *client) remove(r *replacement, op operation, through Server, deadline t
 		isGone = c.isUnlisted(r.server, op, through, deadline)
 		r.unproven = true
 	}
+	if r.confirmed && c.isStillListed(r.server, op, Server{Name: end.Server}, deadline) {
+		r.confirmed, r.doubtful, r.unproven = false, true, true
+		return lacking(end, "find still lists it")
+	}
 	if r.confirmed || isGone && !c.Operator.hasNewIDs() {
 		c.operating.hasRemoved = true
 		r.unproven = false
@@ -264,6 +268,15 @@ func (c *client) remove(r *replacement, op operation, through Server, deadline t
 
 // doubtsRemove reports whether the request remove may be wrong.
 func (c *client) doubtsRemove() bool { return !c.operating.hasRemoved && !c.Trusting }
+
+// isStillListed checks the first removal by name with the request find. A server may respond to a wrong path with a success.
+func (c *client) isStillListed(member Server, op operation, at Server, deadline time.Time) bool {
+	if c.Operator.Find == nil || c.Operator.hasNewIDs() || !c.doubtsRemove() {
+		return false
+	}
+	id, _ := c.find(op, member, at, deadline)
+	return id != ""
+}
 
 // isUnlisted reports whether a server lists itself, which shows that the request find works, and does not list a member.
 func (c *client) isUnlisted(member Server, op operation, at Server, deadline time.Time) bool {

@@ -70,6 +70,17 @@ func TestAWipeNeedsAConfirmedRemoval(t *testing.T) {
 	}
 }
 
+func TestASuccessOfRemoveMustAgreeWithFind(t *testing.T) {
+	o := Operator{Remove: &Request{Words: Words("DELETE /${name}"), Result: Removal}, Find: &Request{Words: Words("GET /"), Field: "${name}"}}
+	for members, wipes := range map[string]bool{`{"n1": "a"}`: true, `{"n1": "a", "n3": "c"}`: false} {
+		b, orders := withOperator(t, o, "200 "+members, "down", "down")
+		b.remove(&replacement{server: b.Servers[2]}, operation{}, b.Servers[0], soon())
+		if slices.Contains(*orders, "rejoin n3") != wipes {
+			t.Errorf("%s: the orders are %v", members, *orders)
+		}
+	}
+}
+
 func TestAnOlderCaseKeepsItsOperator(t *testing.T) {
 	remove := &Request{Words: Words("DELETE /${name}"), Result: Removal, Rules: rules(Missing, 404)}
 	b, orders := withOperator(t, Operator{Remove: remove}, "404 no member", "down", "down")
