@@ -139,7 +139,7 @@ func TestAKnownViolationHidesNoNewOneFromAStore(t *testing.T) {
 	edit("main.go", "// no sync", "syncFolder()")
 	edit("main.go", `"sync"`, `"sync"; simulated "math/rand"`)
 	edit("main.go", "// cleanup", `log.Print("recovered a panic: old")
-		if s.value != "" && simulated.Intn(20) == 0 { s.value, s.length = "junk", 4 }`)
+		if s.value != "" && simulated.Intn(5) == 0 { s.value, s.length = "junk", 4 }`)
 	writeKnown("rule = 'CRASH/program-panicked'")
 	simrun(t, cli.ExitViolation, campaign+"calm --night 2 --seeds 1 --shrink 0 --known known.toml", "no client wrote", "in a stored case")
 }
