@@ -47,6 +47,8 @@ type Counts struct {
 	// model whose value came back in an answer, with a fault between the two.
 	Writes   uint64 `json:"writes,omitempty"`
 	ReadBack uint64 `json:"read_back,omitempty"`
+	// WritesAtRisk counts those of Writes that were acknowledged before a fault.
+	WritesAtRisk uint64 `json:"writes_before_fault,omitempty"`
 	// UnreadEnds is for runs without random faults. It counts the kills and power losses after which no earlier write was read.
 	UnreadEnds uint64 `json:"unread_ends,omitempty"`
 	// Unfelt is for such runs too. It has the kinds of faults that have begun, and that no server has felt.
@@ -151,6 +153,7 @@ func (c *Counts) Add(other *Counts) {
 	c.CalmAnswered += other.CalmAnswered
 	c.CalmError.Keep(other.CalmError)
 	c.Writes += other.Writes
+	c.WritesAtRisk += other.WritesAtRisk
 	c.ReadBack += other.ReadBack
 	c.UnreadEnds += other.UnreadEnds
 	c.Unfelt.merge(other.Unfelt)

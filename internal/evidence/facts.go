@@ -11,13 +11,14 @@ type Facts uint8
 
 // factNames are in seed files. Counts.Facts has the same order.
 func factNames() []string {
-	return []string{"fault", "failover", "term", "inspection", "replacement", "upgrade", "test"}
+	return []string{"fault", "failover", "term", "inspection", "replacement", "upgrade", "test", "write-before-fault"}
 }
 
 // Facts returns what the runs have met.
 func (c *Counts) Facts() (f Facts) {
 	for i, count := range [...]uint64{
 		c.Struck, c.LeaderChanges, c.CheckedTerms, c.Compared.Sum(), c.Replaced, c.Faults.Of("upgrade"), c.Tests.Sum() + c.Passed.Sum(),
+		c.WritesAtRisk,
 	} {
 		f |= Facts(min(count, 1)) << i
 	}

@@ -32,7 +32,7 @@ func TestFixIsMeasured(t *testing.T) {
 		harmless += fmt.Sprintf("pause n1 #%d = at %dms for 1us\n", 100+i, 1+i)
 	}
 	for name, text := range map[string]string{
-		"old.seed":      share.ReplaceAllString(small, ""),
+		"old.seed":      regexp.MustCompile(`# (similar runs|the cluster forms).*\n`).ReplaceAllString(small, ""),
 		"measured.seed": share.ReplaceAllString(small, ""),
 		"rare.seed":     strings.Replace(small, before, "2 of 20", 1),
 		"stall.seed":    strings.Replace(small, "-- overrides --\n", "-- overrides --\ngoroutine n1 #5 = at 1ms for 1ms\n"+harmless, 1),
@@ -57,7 +57,7 @@ func TestFixIsMeasured(t *testing.T) {
 	simrun(t, cli.ExitInconclusive, "replay stall.seed --search 20", "cannot tell", "1 fault of the file never took effect", "goroutine n1 #5")
 	simrun(t, cli.ExitInconclusive, "replay idle.seed --search 20", "cannot tell", "crash n1 sync t7 #900")
 	simrun(t, cli.ExitInconclusive, "replay old.seed --search 5", "cannot tell (before: not measured; now: 0 of 5 similar runs)", "--measure")
-	simrun(t, cli.ExitPass, "replay lost-small.seed --search 30 --measure", "needs a build that has the bug")
+	simrun(t, cli.ExitPass, "replay lost-small.seed --search 60 --measure", "needs a build that has the bug")
 	if textOf("lost-small.seed") != small {
 		t.Error("a build without the bug has changed the share")
 	}

@@ -143,3 +143,9 @@ func TestAKnownViolationHidesNoNewOneFromAStore(t *testing.T) {
 	writeKnown("rule = 'CRASH/program-panicked'")
 	simrun(t, cli.ExitViolation, campaign+"calm --night 2 --seeds 1 --shrink 0 --known known.toml", "no client wrote", "in a stored case")
 }
+
+func TestASlowerWriteIsNoFix(t *testing.T) {
+	enterWrittenCase(t, "syncFolder() // now", "// no sync", "power-at n1 #0 = at 1.32s for 100ms\n")
+	edit("main.go", "// helper", "time.Sleep(250 * tick)")
+	simrun(t, cli.ExitInconclusive, "replay bug.seed --search 10", "write-before-fault")
+}

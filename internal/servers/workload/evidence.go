@@ -26,6 +26,7 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 		}
 	}
 	var calmErrors errorCounts
+	faults := w.faults()
 	for _, o := range w.history {
 		if !w.serves || o.ended < w.forming.since {
 			continue
@@ -36,7 +37,9 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 		if got {
 			c.AnsweredBy.Add(o.endedAt, 1)
 			c.InFaults += evidence.One(!o.Final && o.faultsAtCall > 0)
-			c.Writes += evidence.One(o.written() != "" && !o.refused())
+			wrote := o.written() != "" && !o.refused()
+			c.Writes += evidence.One(wrote)
+			c.WritesAtRisk += evidence.One(wrote && o.faultsAtEnd < faults)
 		}
 		if o.faultsAtEnd > 0 || o.began < w.config.FormedAt() {
 			continue
