@@ -62,7 +62,8 @@ func TestEachExemptionShows(t *testing.T) {
 		for _, v := range []*evidence.Verdict{nil, {}} {
 			s := Summary{Evidence: v}
 			without := s.String()
-			if s.Exemptions.Add(e); s.String() == without {
+			s.Exemptions.Add(e)
+			if s.String() == without {
 				t.Errorf("%v is not in:\n%s", e, without)
 			}
 		}

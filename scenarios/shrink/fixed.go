@@ -53,7 +53,8 @@ func CountSimilarFrom(ctx context.Context, c Config, formed time.Duration) (shar
 	if err != nil {
 		return share, err
 	}
-	if s.formed = formed; formed == 0 {
+	s.formed = formed
+	if formed == 0 {
 		s.measureStart()
 	}
 	share.Formed = s.formed

@@ -286,7 +286,8 @@ func (a *app) replay(path string, f *replayFlags) (*Report, error) {
 	var diverged *campaign.DivergedError
 	// Another digest means that the code has changed, or that it is not deterministic.
 	confirms := r.Result.Verdict == scenarios.Violation || !r.Unstated && !a.several
-	if !r.SameDigest && confirms && r.Result == own.Result && len(r.Result.Known) == 0 {
+	isPlainRun := r.Result == own.Result && len(r.Result.Known) == 0 // neither a similar run nor --known has replaced it
+	if !r.SameDigest && confirms && isPlainRun {
 		var err error
 		_, diverged, err = campaign.Confirm(a.cat, file.Case, r.Result, f.hang)
 		failed = errors.Join(failed, err)

@@ -124,7 +124,8 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		return []string{"The file's own run has no violation, but a similar run has this one. An edit can rename a bug. " +
 			"If this is another bug, list it in a file for --known."}
 	}
-	if s != nil && s.Now.Runs+s.Unclear > 0 && (r.Outcome == campaign.Another || r.Outcome == campaign.Different) {
+	hasSimilarRuns := s != nil && s.Now.Runs+s.Unclear > 0
+	if hasSimilarRuns && (r.Outcome == campaign.Another || r.Outcome == campaign.Different) {
 		return []string{"No similar run has the recorded finding. If this is another bug, list it in a file for --known, to confirm the fix."}
 	}
 	if s == nil || r.Outcome != campaign.CannotTell && r.Outcome != campaign.PassesNow {

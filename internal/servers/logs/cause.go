@@ -101,7 +101,8 @@ func Overtaking(entries []Entry, age func(later int) time.Duration, isDeclared f
 		if isDeclared(e.Line + "\n" + e.Stack) {
 			return nil
 		}
-		if e.parse(); last == nil && !e.isRoutine() {
+		e.parse()
+		if last == nil && !e.isRoutine() {
 			last = &e
 		}
 	}
