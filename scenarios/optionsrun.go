@@ -19,7 +19,7 @@ type RunLimits struct {
 	Settle           bool          `toml:"settle" doc:"the last requested membership must be reached in the last phase"`
 	DecodeDisks      bool          `toml:"decode_disks" doc:"judges decode the bytes on disk to decide what is durable"`
 	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime, for real servers and Go tests: 1 or 2; 0 means 1"`
-	Revision         int           `toml:"revision" doc:"0 keeps the run of an older case of real servers; with 1, a release has its own GODEBUG defaults, and the operator needs a confirmed removal"`
+	Revision         int           `toml:"revision" doc:"a number below the newest keeps the run of an older case of real servers or Go tests, without later corrections of the simulator"`
 }
 
 // stepsMax is the upper limit of max_steps and similar options. A negative number in a file is

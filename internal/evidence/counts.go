@@ -68,6 +68,10 @@ type Counts struct {
 	// These count the runs in which the table [operator] can replace servers, and the replacements that it has completed.
 	WithOperator uint64 `json:"runs_with_operator,omitempty"`
 	Replaced     uint64 `json:"members_replaced,omitempty"`
+	// WithoutFind counts those runs without the request find. Unconfirmed counts their replacements in which a server has
+	// responded to remove or add without any other server. They are not in Replaced.
+	WithoutFind uint64 `json:"runs_without_find,omitempty"`
+	Unconfirmed uint64 `json:"unconfirmed_replacements,omitempty"`
 	// Operated counts the answers to its other operations, if a run has asked for them.
 	Operated      ByName `json:"operated,omitempty"`
 	OperatorError Quote  `json:"operator_error,omitzero"`
@@ -165,6 +169,8 @@ func (c *Counts) Add(other *Counts) {
 	c.LoneTerms += other.LoneTerms
 	c.WithOperator += other.WithOperator
 	c.Replaced += other.Replaced
+	c.WithoutFind += other.WithoutFind
+	c.Unconfirmed += other.Unconfirmed
 	c.Operated.merge(other.Operated)
 	c.OperatorError.Keep(other.OperatorError)
 	c.Compared.merge(other.Compared)

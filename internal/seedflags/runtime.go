@@ -11,9 +11,10 @@ func IsForRuntime1(text string) bool { return !hasOption(text, "runtime=2") }
 
 // These are values of the option run.revision. A correction that would move stored cases of real servers raises it.
 const (
-	RevisionOfGodebug = 1 // a release has its own GODEBUG defaults
-	RevisionOfRemoval = 1 // the operator wipes a disk only after a confirmed removal
-	NewestRevision    = 1
+	RevisionOfGodebug  = 1 // a release has its own GODEBUG defaults
+	RevisionOfRemoval  = 1 // the operator wipes a disk only after a confirmed removal
+	RevisionOfAddition = 2 // the operator checks its first add with the request find
+	NewestRevision     = 2
 )
 
 // HasOwnGodebug looks at the option run.revision in the same way as IsForRuntime1.

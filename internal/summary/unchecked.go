@@ -24,6 +24,9 @@ func (s *Summary) unchecked() (items []string) {
 		if v.Counts.ManyServers > 0 && v.Counts.WithOperator == 0 {
 			items = append(items, "member replacement (add [operator])")
 		}
+		if v.Counts.WithoutFind > 0 {
+			items = append(items, "that the member list changes (add find to [operator])")
+		}
 		gaps := v.Off
 		if !s.Failed {
 			gaps = slices.Concat(gaps, v.Thin)

@@ -200,7 +200,7 @@ func TestWordsExcuseNoExit(t *testing.T) {
 	const declared = "quiet later:log=ERROR_no_peer later:wait=50ms later:log="
 	for line, want := range map[string]scenarios.Verdict{
 		"apply_loop_stopped": scenarios.Inconclusive, "FATAL_apply:_context_canceled": scenarios.Inconclusive,
-		"apply_loop_died": scenarios.Violation, "INFO_flushed": scenarios.Pass, "ERROR_no_peer": scenarios.Pass,
+		"apply_loop_died": scenarios.Violation, "INFO_flushed": scenarios.Inconclusive, "ERROR_no_peer": scenarios.Pass,
 	} {
 		r := play(t, systemOf(t, declared+line+" later:exit", "#server", "may_exit = ['no peer']"))
 		if r.Verdict != want {

@@ -50,6 +50,8 @@ func (w *world) evidence() evidence.Counts {
 		c.WithUpgrade, c.Upgraded = 1, evidence.One(w.counts.startedUpgrade)
 	}
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
+	c.Unconfirmed = w.counts.unconfirmed
+	c.WithoutFind = evidence.One(w.mayReplace() && !w.readsMembers())
 	c.DiskCalls = w.nemesis.CrashPoints()
 	c.Unreached = w.unreached()
 	w.workload.AddEvidence(&c)

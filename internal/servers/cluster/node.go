@@ -41,6 +41,7 @@ type node struct {
 	lag       lag
 	absence   absence
 	heard     sim.Time // when its last packet has arrived
+	heardPeer bool     // a packet of a server has arrived since the last one of the operator
 
 	retired     bool // see operator.go
 	leaves      bool // with retired: it still starts, because the cluster may need it for its own removal
@@ -146,6 +147,7 @@ func (n *node) Deliver(ev sim.Event) {
 			return
 		}
 		n.heard = n.world.stage.Kernel.Now()
+		n.noteSender(n.world.stage.Network.Packet(ev.Payload).From)
 		n.sockets.Arrive(ev.Payload)
 	case eventSockets:
 		n.sockets.Wake()

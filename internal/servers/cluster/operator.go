@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
@@ -29,6 +30,7 @@ func (w *world) obey() {
 			note("is retired by %s: it is no member any more")
 			n.retired, n.leaves = true, w.node(o.Client).role == w.file.Operator
 			w.noteMembers()
+			w.change = memberChange{}
 		case workload.Reinstate:
 			note("is reinstated by %s: it is a member again")
 			if n.retired && !n.up() && !n.GivenUp() {
@@ -45,13 +47,15 @@ func (w *world) obey() {
 		case workload.Rejoin:
 			note("is replaced by %s: it gets an empty disk")
 			n.rejoins, n.calmRetries = true, 0
+			w.wipedInDoubt = w.wipedInDoubt || !w.change.waited && !w.readsMembers()
+			w.change = memberChange{removalWaited: w.change.waited}
 			n.replace(n.expandAll(w.file.Operator.NewMemberArgs))
 		case workload.Rejoined:
 			note("has been made a member again by %s")
 			n.rejoins = false
-			w.counts.rejoined++
+			w.countReplacement(n)
 		case workload.Presumed:
-			note("is taken for a member by %s; add got only an error, so this does not count as a replacement")
+			note("is taken for a member by %s; add is not confirmed, so this does not count as a replacement")
 			n.rejoins = false
 		case workload.Restart:
 			note("is restarted by %s")
@@ -59,6 +63,56 @@ func (w *world) obey() {
 			n.setAlarm()
 		}
 		w.roll()
+	}
+}
+
+// memberChange says whether the responses to the operator can confirm its replacement. A change of members needs other
+// servers. A handler that accepts each path responds without them.
+type memberChange struct {
+	waited        bool // in this step, a server has heard from another one between a request and its response
+	removalWaited bool
+}
+
+func (w *world) isOperator(id sim.ProcID) bool {
+	return id > stage.ClientBase && w.file.Operator != nil && w.node(id).role == w.file.Operator
+}
+
+// noteSender takes the sender of a packet that arrives.
+func (n *node) noteSender(from sim.ProcID) {
+	if from <= stage.ClientBase {
+		n.heardPeer = true
+	} else if n.world.isOperator(from) {
+		n.heardPeer = false
+	}
+}
+
+// noteReceiver takes the receiver of a write.
+func (n *node) noteReceiver(to sim.ProcID) {
+	if n.heardPeer && n.world.isOperator(to) {
+		n.world.change.waited = true
+	}
+}
+
+// readsMembers reports whether the operator checks its own work.
+func (w *world) readsMembers() bool { return w.file.Operator.Requests.Operator.Find != nil }
+
+func (w *world) countReplacement(n *node) {
+	if w.readsMembers() || w.change.removalWaited && w.change.waited {
+		w.counts.rejoined++
+		return
+	}
+	w.counts.unconfirmed++
+	w.tell(n.Proc, "does not count as replaced: remove or add got its response before any other server took part")
+}
+
+// adviseOnRemove keeps a user from blaming the servers for a mistake in the table [operator].
+func (w *world) adviseOnRemove(all []checker.Violation) {
+	if !w.wipedInDoubt {
+		return
+	}
+	for i := range all {
+		all[i].Detail += ". The operator may have wiped a member: its remove succeeded before any other server took part. " +
+			"Check that request, or add the request find"
 	}
 }
 

@@ -27,6 +27,7 @@ func (n *node) installRequests() {
 		t.Values = n.valuesOf(c, all...)
 	} else {
 		t.Trusting = w.config.Revision < seedflags.RevisionOfRemoval
+		t.ChecksAdd = c.Operator.Find != nil && w.config.Revision >= seedflags.RevisionOfAddition
 		for i, s := range w.servers() {
 			t.Servers[i].Values = s.valuesOf(c, all...)
 		}

@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"math"
 	"reflect"
+	"strings"
 
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
@@ -91,6 +92,11 @@ func addRole(r *clusterfile.Role, scope map[string]int64) {
 	if r.Requests != nil {
 		for name, request := range r.Requests.Operations {
 			demands[answerRules(name, request)] = true
+		}
+		for _, request := range r.Requests.Requests() {
+			for _, enum := range request.Enums { // a reply can have this spelling as a value
+				demands[fmt.Sprintf("the spelling %q under %s for %s", enum.Part, enum.Means, strings.Join(request.Words, " "))] = true
+			}
 		}
 		if o := r.Requests.Operator; o != nil {
 			demands[fmt.Sprintf("the requests of the operator (%08x)", crc32.ChecksumIEEE([]byte(spell(reflect.ValueOf(o)))))] = true

@@ -4,6 +4,7 @@ package cluster
 
 import (
 	"cmp"
+	"maps"
 	"strings"
 	"testing"
 
@@ -92,5 +93,17 @@ func TestAnotherClientMendsNothing(t *testing.T) {
 	}
 	if old := built("a", "a").Servers(); built("b", "a").Servers() != old || built("a", "b").Servers() == old {
 		t.Error("only another server must change the hash of the servers")
+	}
+}
+
+func TestTheSpellingOfACodeIsInTheScope(t *testing.T) {
+	scopeWith := func(spelling string) map[string]int64 {
+		client, scope := &clusterfile.RequestClient{}, map[string]int64{}
+		client.Operations = map[string]requests.Request{"get": {Enums: []requests.Rule{{Means: requests.Missing, Part: spelling}}}}
+		addRole(&clusterfile.Role{Requests: client}, scope)
+		return scope
+	}
+	if maps.Equal(scopeWith("NotFound"), scopeWith("NOT_FOUND")) {
+		t.Error("both spellings have one scope")
 	}
 }

@@ -150,6 +150,14 @@ func TestEachDiskHasOnlyTheFilesOfItsOwnCommands(t *testing.T) {
 	}
 }
 
+func TestASuccessWithoutOtherServersIsNoReplacement(t *testing.T) {
+	s := joinersWith(t, "[operator]\nremove = 'POST /note?${name}'\nadd = 'POST /note?${name}'")
+	c := operate(t, s, "op c2 t0 = replace-member k0 at n2 after 100ms").Evidence
+	if c.Replaced != 0 || c.Unconfirmed != 1 {
+		t.Errorf("%d replacements count, and %d do not", c.Replaced, c.Unconfirmed)
+	}
+}
+
 func TestOperatorAsksForSnapshotsAndTransfers(t *testing.T) {
 	s := joinersWith(t, "[operator]\nsnapshot = 'POST /note?snapshot-of-${name}'\ntransfer = 'POST /note?transfer-to-${name}'")
 	r := operate(t, s, "op c2 t0 = take-snapshot k0 at n2 after 100ms", "op c2 t1 = transfer-leader k0 at n3 after 100ms")

@@ -71,11 +71,13 @@ type run struct {
 	striking                 sim.Key       // the last timed fault
 	disturbed                [256]uint32   // by purpose: the timed faults that have had their time
 	memberships              []faults.Side // the members after each action that took one away
-	overLimit                bool          // a program has used too much real time or memory
-	answers                  uint64        // to clients, when limitWork looked last
-	closing                  bool          // see finish
-	endedEarly               bool          // see endEarly
-	stopped                  bool          // the run is over
+	change                   memberChange
+	wipedInDoubt             bool   // after a removal that no response confirms
+	overLimit                bool   // a program has used too much real time or memory
+	answers                  uint64 // to clients, when limitWork looked last
+	closing                  bool   // see finish
+	endedEarly               bool   // see endEarly
+	stopped                  bool   // the run is over
 }
 
 // Run implements scenarios.World.
@@ -264,6 +266,7 @@ func (w *world) conclude() *runs.Outcome {
 	o.Counts.Faults.Add(s.Hazards.Counts())
 	w.workload.Conclude(o)
 	w.adviseOnCas(o.Violations)
+	w.adviseOnRemove(o.Violations)
 	w.addFingerprints(o)
 	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed(), w.doubt)
 	w.concludeElections(&o.Evidence)
@@ -291,11 +294,11 @@ type counts struct {
 	runs.Counts
 	aimed []sim.Purpose // faults at cues that package faults does not count
 
-	resets, terms, forced, upgrades, replaced, rejoined, excused, goroutines uint64
-	moments                                                                  [nemesis.Moments]uint64
-	startedUpgrade                                                           bool   // a server has started with its second build
-	lagged                                                                   uint64 // packets
-	lateAnswer                                                               bool   // the first answer came after the faults
+	resets, terms, forced, upgrades, replaced, rejoined, unconfirmed, excused, goroutines uint64
+	moments                                                                               [nemesis.Moments]uint64
+	startedUpgrade                                                                        bool   // a server has started with its second build
+	lagged                                                                                uint64 // packets
+	lateAnswer                                                                            bool   // the first answer came after the faults
 }
 
 func (c *counts) own() []runs.OwnCount {

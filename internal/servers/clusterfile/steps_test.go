@@ -90,3 +90,12 @@ func TestCertificatesFitTheirProcess(t *testing.T) {
 		}
 	}
 }
+
+func TestAPermissionCoversOnlyItsOwnNumbers(t *testing.T) {
+	p := Permission{Parts: []string{"0 panicked", "code 1"}}
+	for line, want := range map[string]bool{"0 panicked": true, "10 panicked": false, "code 12": false, "code 12, code 1.": true} {
+		if p.Covers(line) != want {
+			t.Errorf("%q: want %v", line, want)
+		}
+	}
+}

@@ -90,20 +90,15 @@ func (c *Cause) replaces(failed *Cause, survived, recent bool) bool {
 	return complains.MatchString(c.Mark) || survived && !recent
 }
 
-// Overtaking returns the entry that may explain an exit in place of a declared one, or nil. That is the last entry
-// without a routine level, if it came more than an instant after each declared one. Its words do not count.
+// Overtaking returns the entry that may explain an exit in place of a declared one, or nil. That is the last entry, if it
+// came more than an instant after each declared one. Its words and its level do not count.
 func Overtaking(entries []Entry, age func(later int) time.Duration, isDeclared func(line string) bool) *Entry {
-	var last *Entry
 	for _, e := range slices.Backward(entries) {
-		if last != nil && age(e.Later) > age(last.Later)+instant {
+		if last := &entries[len(entries)-1]; age(e.Later) > age(last.Later)+instant {
 			return last
 		}
 		if isDeclared(e.Line + "\n" + e.Stack) {
-			return nil
-		}
-		e.parse()
-		if last == nil && !e.isRoutine() {
-			last = &e
+			break
 		}
 	}
 	return nil

@@ -80,7 +80,8 @@ type operating struct {
 	turn    int // of the servers that it asks
 
 	hasRemoved        bool // the request remove is known to work
-	addDoubted        bool // the last add has ended with an error that the file lists under ok
+	hasAdded          bool // and so is add
+	addDoubted        bool // the last add has ended with an error that the file lists under ok, or without an effect
 	finalReplacements int
 	attempts          []attempt // of this operation
 	lastError         string    // of a request
@@ -202,6 +203,10 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 	case r.phase == adding && o.Add != nil:
 		end = c.askAbout(o.Add, op, r.server, through, "", deadline)
 		c.operating.addDoubted = end.last.isError()
+		if end.Is == answered && c.ChecksAdd && !c.operating.hasAdded {
+			c.operating.hasAdded = c.getsListed(r.server, op, Server{Name: end.Server}, deadline)
+			c.operating.addDoubted = !c.operating.hasAdded
+		}
 	case r.phase == adding: // the server joins by itself
 		if r.newID, end = c.find(op, r.server, through, deadline); r.newID == "" {
 			return lacking(end, "it has not joined yet")
@@ -221,7 +226,8 @@ func (c *client) advance(r *replacement, op operation, deadline time.Time) repor
 func (c *client) remove(r *replacement, op operation, through Server, deadline time.Time) report {
 	end := c.askAbout(c.Operator.Remove, op, r.server, through, r.oldID, deadline)
 	isRefused := end.Is == failed && c.Operator.Remove.meaning(end.last) == Refused
-	isMissing := end.Is == answered && (c.Operator.Remove.meaning(end.last) == Missing || end.last.isError() && !c.Trusting)
+	isListedError := end.last.isError() && !c.Trusting
+	isMissing := end.Is == answered && (c.Operator.Remove.meaning(end.last) == Missing || isListedError)
 	r.confirmed, r.doubtful = end.Is == answered && !isMissing, r.doubtful || end.Is == unknown
 	isGone := r.confirmed || isMissing && (r.doubtful || c.operating.haunted != "") // or else the request may have a wrong path
 	if isMissing && isGone && c.doubtsRemove() && !c.Operator.hasNewIDs() {         // addWithNewID has its own proof
@@ -276,6 +282,20 @@ func (c *client) isStillListed(member Server, op operation, at Server, deadline 
 	}
 	id, _ := c.find(op, member, at, deadline)
 	return id != ""
+}
+
+// getsListed waits a little for a new member, because a server may respond before the change takes effect.
+func (c *client) getsListed(member Server, op operation, at Server, deadline time.Time) bool {
+	const tries = 4
+	pause := time.Until(deadline) / (2 * tries)
+	for range tries {
+		if id, _ := c.find(op, member, at, deadline); id != "" {
+			return true
+		}
+		time.Sleep(pause)
+	}
+	c.operating.lastError = "add has succeeded, but find does not list " + member.Name
+	return false
 }
 
 // isUnlisted reports whether a server lists itself, which shows that the request find works, and does not list a member.

@@ -104,6 +104,20 @@ func TestOnlyAConfirmedAddCounts(t *testing.T) {
 	}
 }
 
+func TestASuccessOfAddMustAgreeWithFind(t *testing.T) {
+	add := &Request{Words: Words("PUT /${name}")}
+	for members, want := range map[string]string{`200 {"n3": "c"}`: "rejoined n3", `200 {"n1": "a"}`: "presumed n3"} {
+		b, orders := withOperator(t, Operator{Remove: add, Add: add, Find: &Request{Words: Words("GET /"), Field: "${name}"}}, members, members, members)
+		b.ChecksAdd = true
+		r := &replacement{server: b.Servers[2], phase: adding}
+		b.advance(r, operation{}, time.Now().Add(2*time.Second))
+		b.finish(r)
+		if !slices.Equal(*orders, []string{want}) {
+			t.Errorf("%s: the orders are %v", members, *orders)
+		}
+	}
+}
+
 func TestTheOperatorSettlesDespiteDoubts(t *testing.T) {
 	b, orders := withOperator(t, Operator{Remove: &Request{}}, "down")
 	b.final = true

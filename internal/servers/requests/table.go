@@ -32,6 +32,8 @@ type Table struct {
 	Operator                *Operator `json:",omitempty"`
 	// Trusting keeps the run of an older case. Its operator takes "missing" for a removal, and repeats replacements without a limit.
 	Trusting bool `json:",omitempty"`
+	// ChecksAdd lets the operator check its first add by name with the request find. Older cases lack it.
+	ChecksAdd bool `json:",omitempty"`
 }
 
 // Server is a server of the run.
