@@ -9,7 +9,7 @@ const (
 	whileLeaderWorks = "Time counts only while the leader works and reaches a majority that works, and no write of these servers takes more than " +
 		"half an election timeout. A server whose messages wait for it for more than a heartbeat interval (cluster.step_cost) does not work. " +
 		"The rule does not apply after a clock has exceeded its bound, or with cluster.apply_cost."
-	whileUndisturbed = "The judge counts over 8 election timeouts in which all members work and reach the leader without losses, and leaves out " +
+	whileUndisturbed = "The checker counts over 8 election timeouts in which all members work and reach the leader without losses, and leaves out " +
 		"parts of snapshots. The rule does not apply while the membership changes, after a clock has exceeded its bound, or with cluster.apply_cost."
 	judgedLimits = "The limits are those that the process started with. For every core, they are the waiting operations and reads, the size of a " +
 		"command, and the batch of entries to apply. For package raft, they are also the entries and bytes of an append and of the unanswered " +
@@ -17,7 +17,7 @@ const (
 		"entries and bytes that are handed out, and the retained entries."
 	onlyWithReforward = "The rule applies with cluster.reforward."
 	onlyFirstEarly    = "A follower must keep only the first append that overtakes another one."
-	onlyInScoreboard  = "Only the hunts for the scoreboard have this rule, because other judges know the log itself."
+	onlyInScoreboard  = "Only the hunts for the scoreboard have this rule, because other checkers know the log itself."
 )
 
 func conditions() map[string]string {
@@ -27,8 +27,8 @@ func conditions() map[string]string {
 		"LIN/states-differ-at-index": onlyInScoreboard,
 		"LIN/index-without-state":    "Stale reads count too. " + onlyInScoreboard,
 
-		"LIVE/quorum-without-answer": "Time counts only while the client waits for an answer to a command. It is enough if the command takes effect " +
-			"after the client has given it up. A refusal by a busy leader is an answer as long as commands of clients take effect. " +
+		"LIVE/quorum-without-answer": "Time counts only while the client waits for a response to a command. It is enough if the command takes effect " +
+			"after the client has given it up. A refusal by a busy leader is a response as long as commands of clients take effect. " +
 			"The bound is a sum: a leader with a hung disk steps down after 4 timeouts, the others notice that within 2, three elections take up to " +
 			"2 each, and the client asks 4 other servers for 1 timeout each. Clients may still ask removed servers, hence the 2 more. " +
 			"A long attempt_timeout raises the bound. " +
@@ -48,15 +48,15 @@ func conditions() map[string]string {
 			"until it is committed, and a leader accepts each change that its configuration allows.",
 		"LIVE/reply-missing": "A server learns the outcome when it executes the command, finds its session ended, applies another entry in its place, " +
 			"or loads a snapshot with its result. The reply names the latest attempt. A server whose places are all taken may drop a waiting " +
-			"operation, so the judge demands no reply to those that it may have dropped.",
-		"LIVE/message-without-answer": "The answers are due when no write is under way. Other cores have an election timeout more. Package raft also " +
-			"answers parts of snapshots, requests for votes and requests of earlier terms, and its answer to a heartbeat does not wait for entries.",
+			"operation, so the checker demands no reply to those that it may have dropped.",
+		"LIVE/message-without-answer": "The responses are due when no write is under way. Other cores have an election timeout more. Package raft also " +
+			"answers parts of snapshots, requests for votes and requests of earlier terms, and its response to a heartbeat does not wait for entries.",
 		"LIVE/vote-against-leader":       "The rule covers pre-votes too, and applies to a Raft with lease reads.",
 		"LIVE/stepped-down-without-need": "The leader has reached a working majority for 6 election timeouts.",
 		"LIVE/lease-missing":             "The rule applies to a Raft that says whether it has a lease (LeaseHeld).",
 		"LIVE/joint-not-left":            "The leader has 2 election timeouts after the joint configuration is committed.",
 		"LIVE/early-append-lost":         onlyFirstEarly,
-		"LIVE/stopped-below-limit": judgedLimits + " The requests that a server keeps for the next leader count too. The judge does not see the size " +
+		"LIVE/stopped-below-limit": judgedLimits + " The requests that a server keeps for the next leader count too. The checker does not see the size " +
 			"of a refused proposal, and assumes the largest command so far.",
 
 		"BOUND/limit-exceeded":        judgedLimits + " The size of a snapshot counts too.",

@@ -87,7 +87,7 @@ func harshKindOf(p sim.Purpose) kind {
 		}
 	case PurposeComeback:
 		return kind{
-			name: "comeback", doc: "a server leaves this role for this time and returns to it, up to 8 times; meanwhile it may crash, lose power, stand still or be cut off", scope: ofRun, family: memberships,
+			name: "comeback", doc: "a server leaves this role for this time and returns to it, up to 8 times; meanwhile it may crash, lose power, be paused or be cut off", scope: ofRun, family: memberships,
 			slots: func(k *Knobs) *Slots { return &k.Comeback }, format: func() sim.ValueFormat { return pickFormat{choices: formerRoles(), joint: true} },
 			draw: func(k *Knobs, _ *Population, w *sim.Words) sim.Value {
 				at, away := k.begin(w)/3, logBetween(w, k.Timeout/3, 3*k.Timeout)

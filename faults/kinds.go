@@ -113,7 +113,7 @@ type Knobs struct {
 
 	ReadErrors      Slots `toml:"read_errors" doc:"times in which each server's disk, or one sector of it, cannot be read, as COUNT x CHANCE"`
 	SnapshotNoSpace Slots `toml:"snapshot_no_space" doc:"times in which each server's disk has no space for a snapshot, as COUNT x CHANCE; requires stall_max"`
-	Suspend         Slots `toml:"suspend" doc:"times in which each server's machine stands still together with its clock, as COUNT x CHANCE; requires pause_max"`
+	Suspend         Slots `toml:"suspend" doc:"times in which each server's machine is paused together with its clock, as COUNT x CHANCE; requires pause_max"`
 	Partition       Slots `toml:"partition" doc:"partitions in which some servers reach only some others, as COUNT x CHANCE; requires cut_max"`
 	Hold            Slots `toml:"hold" doc:"times in which the messages of each server are held back, to arrive together much later, as COUNT x CHANCE"`
 	Slow            Slots `toml:"slow" doc:"times in which each server needs longer for everything, as COUNT x CHANCE; requires pause_max"`
@@ -147,8 +147,8 @@ type Knobs struct {
 	RateMax    int64         `toml:"rate_max" doc:"parts per million by which clock_rate may make a clock faster, or slower by the same factor, 0 to 9000000"`
 	StepMin    time.Duration `toml:"step_min" doc:"shortest forward jump of a clock"`
 	StepMax    time.Duration `toml:"step_max" doc:"longest forward jump of a clock, at most 1h"`
-	Winner     sim.Ratio     `toml:"winner" doc:"fraction of aimed faults that strike the server about to win an election instead of the leader"`
-	Reader     sim.Ratio     `toml:"reader" doc:"fraction of aimed pauses that strike a leader that has not yet answered a read"`
+	Winner     sim.Ratio     `toml:"winner" doc:"fraction of aimed faults that hit the server about to win an election instead of the leader"`
+	Reader     sim.Ratio     `toml:"reader" doc:"fraction of aimed pauses that hit a leader that has not yet answered a read"`
 	Meet       sim.Ratio     `toml:"meet" doc:"fraction of timed faults that begin within two election timeouts after meet_at"`
 	MeetAt     time.Duration `toml:"meet_at" doc:"virtual time after which the faults chosen by meet begin"`
 }
@@ -262,7 +262,7 @@ func kindOf(p sim.Purpose) kind {
 
 	case PurposePause:
 		return kind{
-			name: "pause", doc: "a server stands still: its clock continues, and its input waits", scope: ofServer, family: pauses,
+			name: "pause", doc: "a server is paused: its clock continues, and its input waits", scope: ofServer, family: pauses,
 			slots: func(k *Knobs) *Slots { return &k.Pause }, needs: needsPauses, swarm: portion{class: classPause, share: quarter},
 			format: spanFormat,
 			draw: func(k *Knobs, _ *Population, w *sim.Words) sim.Value {
@@ -273,7 +273,7 @@ func kindOf(p sim.Purpose) kind {
 		}
 	case PurposeAimPause:
 		return kind{
-			name: "aim-pause", doc: "the server in a role stands still", scope: ofRun, family: pauses,
+			name: "aim-pause", doc: "the server in a role is paused", scope: ofRun, family: pauses,
 			slots: func(k *Knobs) *Slots { return &k.AimPause }, needs: needsPauses, swarm: portion{class: classPause, share: 3 * quarter},
 			format: roleFormat,
 			draw: func(k *Knobs, _ *Population, w *sim.Words) sim.Value {
@@ -434,7 +434,7 @@ func kindOf(p sim.Purpose) kind {
 		}
 	case PurposeSuspend:
 		return kind{
-			name: "suspend", doc: "a server and its clock stand still", scope: ofServer, family: clocks,
+			name: "suspend", doc: "a server and its clock are paused", scope: ofServer, family: clocks,
 			slots: func(k *Knobs) *Slots { return &k.Suspend }, needs: needsPauses, swarm: portion{knob: "suspend", percent: 5},
 			format: spanFormat,
 			draw: func(k *Knobs, _ *Population, w *sim.Words) sim.Value {

@@ -196,13 +196,13 @@ func MessageTypeNames() []string {
 // MessageTypeDocs describes the messages of each type, indexed by type.
 func MessageTypeDocs() []string {
 	return []string{
-		MsgApp: "appends: a leader sends entries or its commit index", MsgAppResp: "answers to appends",
-		MsgHeartbeat: "heartbeats of leaders", MsgHeartbeatResp: "answers to heartbeats",
+		MsgApp: "appends: a leader sends entries or its commit index", MsgAppResp: "responses to appends",
+		MsgHeartbeat: "heartbeats of leaders", MsgHeartbeatResp: "responses to heartbeats",
 		MsgVote: "requests of candidates for votes", MsgVoteResp: "votes, granted or refused",
 		MsgPreVote: "requests for pre-votes, before a term begins", MsgPreVoteResp: "pre-votes, granted or refused",
-		MsgSnap: "chunks of snapshots from leaders", MsgSnapResp: "answers to chunks of snapshots",
+		MsgSnap: "chunks of snapshots from leaders", MsgSnapResp: "responses to chunks of snapshots",
 		MsgTimeoutNow: "requests of leaders that a follower campaigns at once, to transfer the leadership",
-		MsgReadIndex:  "requests of followers for a read index", MsgReadIndexResp: "answers to these requests",
+		MsgReadIndex:  "requests of followers for a read index", MsgReadIndexResp: "responses to these requests",
 	}
 }
 

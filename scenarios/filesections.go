@@ -141,5 +141,5 @@ func (p *fileParser) missing(text, name string) error {
 			return p.fail(number, "%q does not begin a section: write -- %s -- at the beginning of a line", line, name)
 		}
 	}
-	return p.fail(0, "damaged, or not a %s: section %q is missing", p.kind, name)
+	return p.fail(0, "corrupted, or not a %s: section %q is missing", p.kind, name)
 }

@@ -170,7 +170,7 @@ func (o *Options) validateCosts() error {
 	}
 	switch {
 	case n.Bandwidth > 0 && c.HeartbeatInterval <= o.roundTrip()+2*smallMessage*time.Second/time.Duration(n.Bandwidth):
-		return bad("network.bandwidth", "%d bytes per second: a heartbeat of %d bytes and its answer must fit the heartbeat interval (%v)", n.Bandwidth, smallMessage, c.HeartbeatInterval)
+		return bad("network.bandwidth", "%d bytes per second: a heartbeat of %d bytes and its response must fit the heartbeat interval (%v)", n.Bandwidth, smallMessage, c.HeartbeatInterval)
 	case c.StepCost < 0 || c.StepCost > c.HeartbeatInterval/time.Duration(2*(c.Nodes+c.Spares)):
 		return bad("cluster.step_cost", "%v: must be 0s to %v, so that two steps per server fit the heartbeat interval (%v)",
 			c.StepCost, c.HeartbeatInterval/time.Duration(2*(c.Nodes+c.Spares)), c.HeartbeatInterval)

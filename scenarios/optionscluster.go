@@ -42,7 +42,7 @@ type Cluster struct {
 	Pipeline            bool          `toml:"pipeline" doc:"a leader sends the next append before the follower answers the last one"`
 	AsyncApply          bool          `toml:"async_apply" doc:"servers apply committed entries in the background, apply_delay after they are handed out"`
 	ApplyDelay          time.Duration `toml:"apply_delay" doc:"time until committed entries are applied with async_apply; at most election_timeout"`
-	ApplyBatch          int           `toml:"apply_batch" doc:"most entries applied at once with async_apply, 1 to 16777216; if clients write more than this in each apply_delay, no judge demands answers"`
+	ApplyBatch          int           `toml:"apply_batch" doc:"most entries applied at once with async_apply, 1 to 16777216; if clients write more than this in each apply_delay, no checker demands responses"`
 	SnapshotEntries     int           `toml:"snapshot_entries" doc:"entries applied between two snapshots; 0: no automatic snapshots, or one every 10000 entries if run.window is above 1m"`
 	RetainEntries       int           `toml:"retain_entries" doc:"entries that stay in the log before a snapshot, for followers that are slightly behind"`
 	ChunkBytes          int           `toml:"chunk_bytes" doc:"most bytes of a snapshot in one message, at least 1"`
@@ -57,7 +57,7 @@ type Cluster struct {
 	MaxCommittedBytes   int           `toml:"max_committed_bytes" doc:"most bytes of committed entries handed out at once to be applied, at least 1; a larger entry is handed out alone"`
 	SnapshotBytes       int           `toml:"snapshot_bytes" doc:"bytes of entries applied between two snapshots; 0: only snapshot_entries matters"`
 	MaxSnapshotBytes    int           `toml:"max_snapshot_bytes" doc:"largest snapshot that a server takes, 1 to 2147483647 bytes; with a larger state, it takes no snapshot and keeps its log"`
-	MaxWaiting          int           `toml:"max_waiting" doc:"most operations that wait for an answer from a server, 1 to 16777216; it refuses others as busy"`
+	MaxWaiting          int           `toml:"max_waiting" doc:"most operations that wait for a response from a server, 1 to 16777216; it refuses others as busy"`
 	MaxReads            int           `toml:"max_reads" doc:"most reads outside the log that wait at a server, 1 to 65536; it refuses others as busy"`
 	MaxCommand          int           `toml:"max_command" doc:"largest command that servers accept, 17 to 33554432 bytes; the last writes of each client must fit"`
 	HoldBackBytes       int           `toml:"hold_back_bytes" doc:"most bytes of the commands that hold_back keeps; 0: as many as max_uncommitted_bytes"`

@@ -17,7 +17,7 @@ type RunLimits struct {
 	MaxInstantSteps  uint64        `toml:"max_instant_steps" doc:"most events at the same virtual time; a run with more breaks BOUND/zero-time-loop"`
 	SearchSteps      uint64        `toml:"search_steps" doc:"most steps of the model in the search for a legal order of the operations on one key"`
 	Settle           bool          `toml:"settle" doc:"the last requested membership must be reached in the last phase"`
-	DecodeDisks      bool          `toml:"decode_disks" doc:"judges decode the bytes on disk to decide what is durable"`
+	DecodeDisks      bool          `toml:"decode_disks" doc:"checkers decode the bytes on disk to decide what is durable"`
 	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime, for real servers and Go tests: 1 or 2; 0 means 1"`
 	Revision         int           `toml:"revision" doc:"a number below the newest keeps the run of an older case of real servers or Go tests, without later corrections of the simulator"`
 }

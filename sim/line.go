@@ -119,7 +119,7 @@ func (v *Vocabulary) CheckValue(d Disturbance) error {
 }
 
 // ErrNoDisturbance is the error of ParseLine for a blank line or a line with only a comment.
-var ErrNoDisturbance = errors.New("no disturbance on this line")
+var ErrNoDisturbance = errors.New("no fault on this line")
 
 func (v *Vocabulary) parseSubject(spec *Spec, words []string) (s Subject, alias uint64, err error) {
 	next := func() string {

@@ -128,11 +128,11 @@ func (b *builder) addWhole(e *entry) error {
 		return problemAt(e.line, `the cas has "found" but not "ok": false: only a cas that was refused shows what it found`)
 	case e.end.isNothing():
 		if !s.answer.isNothing() || e.refused {
-			b.remark(e.line, `the operation has an answer, but no "end". Its outcome counts as unknown, and the answer is not judged.`)
+			b.remark(e.line, `the operation has a response, but no "end". Its outcome counts as unknown, and the response is not checked.`)
 		}
 		return nil
 	case e.refused && o.Kind == checker.OpGet && e.reason == "":
-		return problemAt(e.line, `a %s with "ok": false: write only "value": null if the key was missing, or add an "error" if there was no answer`, e.verb)
+		return problemAt(e.line, `a %s with "ok": false: write only "value": null if the key was missing, or add an "error" if there was no response`, e.verb)
 	case e.refused && o.Kind != checker.OpCAS && e.reason == "":
 		return problemAt(e.line, `a %s with "ok": false: leave out operations that had no effect`, e.verb)
 	case clockOf(&e.start) != clockOf(&e.end) && min(clockOf(&e.start), clockOf(&e.end)) == numbers:
@@ -250,6 +250,6 @@ func (b *builder) unjudged(line int, name string) {
 
 func (b *builder) remarkUnjudged() {
 	if len(b.unjudgedNames) > 0 {
-		b.remark(b.unjudgedLine, "these fields are not judged, here or in later lines: %s.", strings.Join(b.unjudgedNames, ", "))
+		b.remark(b.unjudgedLine, "these fields are not checked, here or in later lines: %s.", strings.Join(b.unjudgedNames, ", "))
 	}
 }

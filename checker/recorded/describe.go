@@ -24,7 +24,7 @@ func (h *History) Describe(o *Operation) string {
 	switch {
 	case h.Model == Lock || o.Verb == "delete" || o.Kind == checker.OpGet && o.failed:
 	case o.Kind == checker.OpGet && o.Outcome == checker.OutcomeUnknown:
-		return text + ", without an answer"
+		return text + ", without a response"
 	case o.Kind == checker.OpGet:
 		return text + " returned " + Show(o.Seen)
 	case o.Kind == checker.OpCAS:

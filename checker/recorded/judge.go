@@ -124,7 +124,7 @@ func (h *History) count(j *Judgement) {
 			Text: "At the beginning there is no value. --initial VALUE gives another initial value."})
 	}
 	if j.Answered > 0 && j.Observed == 0 {
-		j.Readings = append(j.Readings, Reading{Text: "Only writes have an answer. Without a read or a cas, every order explains them."})
+		j.Readings = append(j.Readings, Reading{Text: "Only writes have a response. Without a read or a cas, every order explains them."})
 	}
 	slices.SortStableFunc(j.Readings, func(a, b Reading) int { return cmp.Compare(a.Line, b.Line) })
 }

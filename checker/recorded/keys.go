@@ -92,7 +92,7 @@ func (b *builder) splitKey(o *Operation) error {
 		s.answer = &s.answer.list[1]
 	case !hasKey(o, s.answer):
 		if s.ending == endedOK && o.Kind == checker.OpGet && s.answer != nil {
-			b.remark(o.EndLine, "the answer is not a pair of key and value. All of it counts as the value.")
+			b.remark(o.EndLine, "the response is not a pair of key and value. All of it counts as the value.")
 		}
 	case s.ending == endedOK || s.answer.list[0].notation(b.compare) == s.key.notation(b.compare):
 		if err := b.sameKey(o, &s.answer.list[0]); err != nil {
@@ -141,7 +141,7 @@ func (b *builder) nameKeys() error {
 	case without != nil && with != nil && b.events > 0:
 		return problemAt(without.Line, "the operation has no key, but that of line %d has: give each operation a key", with.Line)
 	case without != nil && with != nil:
-		b.remark(without.Line, "the operation has no key, but that of line %d has. Operations without a key are judged by themselves.", with.Line)
+		b.remark(without.Line, "the operation has no key, but that of line %d has. Operations without a key are checked by themselves.", with.Line)
 	}
 	b.noteTwins("the keys %s and %s look alike", func(visit func(int, *value)) {
 		for i := range b.ops {

@@ -96,7 +96,7 @@ func (b *builder) addLog(text string) error {
 		e, ok := eventIn(line)
 		logged := strings.Contains(e.before, "jepsen.util") || strings.Contains(e.before, "jepsen.print")
 		if events && (ok && analysis && logged || strings.Contains(line, "jepsen.core") && strings.Contains(line, "Running test")) {
-			b.remark(number, "another test begins. Each test is judged by itself.")
+			b.remark(number, "another test begins. Each test is checked by itself.")
 			b.test, events, analysis = b.test+1, false, false
 			clear(b.pending)
 		}

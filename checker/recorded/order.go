@@ -22,7 +22,7 @@ func (b *builder) setTimes() error {
 			s.start, s.end = moment{whole: int64(s.begun)}, moment{whole: int64(s.ended)}
 		}
 		if o.Outcome != checker.OutcomeUnknown && s.end.compare(s.start) < 0 {
-			return problemAt(o.EndLine, "the operation ends before it starts: both times must be from the same clock, and the end must not be below the start; leave it out if there was no answer")
+			return problemAt(o.EndLine, "the operation ends before it starts: both times must be from the same clock, and the end must not be below the start; leave it out if there was no response")
 		}
 		o.Invoke, o.Return = s.start.whole, s.end.whole
 		fit = fit && s.start.part|s.end.part == 0 && o.Invoke != math.MinInt64

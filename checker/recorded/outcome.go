@@ -148,10 +148,10 @@ func (b *builder) takeAnswer(o *Operation) error {
 		return nil
 	}
 	if !asked.isNothing() && asked.notation(b.compare) != s.answer.notation(b.compare) {
-		b.remark(o.Line, "the %s begins with the value %s, which is not judged. A key belongs in the field key, or in [key value].", o.Verb, shortened(asked.notation(b.compare)))
+		b.remark(o.Line, "the %s begins with the value %s, which is not checked. A key belongs in the field key, or in [key value].", o.Verb, shortened(asked.notation(b.compare)))
 	}
 	if s.answer == nil {
-		return problemAt(o.EndLine, `the answer of the %s has no "value": add one; null stands for a missing value`, o.Verb)
+		return problemAt(o.EndLine, `the response of the %s has no "value": add one; null stands for a missing value`, o.Verb)
 	}
 	if s.found = s.answer; s.found.isNothing() && s.ending == endedOK {
 		way := b.options.way(nilReadsChoice, asMissing)

@@ -214,7 +214,7 @@ func TestMistakes(t *testing.T) {
 		{`{"type": "read", "value": 1, "start": 1, "end": 2}`, 1, `the name of an operation belongs to "op"`},
 		{`{:process 1, :type :invoke, :f :txn, :value [[:r 1 nil]]}`, 1, `the model register has no operation "txn"`},
 		{`{"process": 1, "type": "invoke", "f": "write", "valeu": 1}`, 1, `the write has no "value"`},
-		{`{"process": 1, "type": "invoke", "f": "read"}` + "\n" + `{"process": 1, "type": "ok", "f": "read"}`, 2, `the answer of the read has no "value"`},
+		{`{"process": 1, "type": "invoke", "f": "read"}` + "\n" + `{"process": 1, "type": "ok", "f": "read"}`, 2, `the response of the read has no "value"`},
 		{`{"process": 1, "type": "invoke", "f": "write", "value": 1}` + "\n" + `{"process": 1, "type": "ok", "f": "read", "value": 7}`, 2, "process 1 ends a read, but it began a write in line 1"},
 		{`{:process 0, :type :invoke, :f :write, :value [1 2]}` + "\n" + `{:process 0, :type :ok, :f :write, :value [3 2]}`, 2, "on key 3, but that of line 1 is on key 1"},
 		{`{:process 0, :type :invoke, :f :write, :key 1, :value 2}` + "\n" + `{:process 1, :type :invoke, :f :write, :value 3}`, 2, "the operation has no key, but that of line 1 has"},

@@ -40,9 +40,9 @@ func (c Control) String() string {
 	const loss = "a planted loss of acknowledged writes"
 	switch c.Result {
 	case Noticed:
-		return "the judges noticed " + loss
+		return "the checkers noticed " + loss
 	case Missed:
-		return "the judges MISSED " + loss + ": " + c.Why
+		return "the checkers MISSED " + loss + ": " + c.Why
 	}
-	return "could not tell whether the judges notice lost writes: " + c.Why
+	return "could not tell whether the checkers notice lost writes: " + c.Why
 }

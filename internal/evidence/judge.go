@@ -94,19 +94,19 @@ func (v *Verdict) judgeFaults(c *Counts) {
 	case c.WithFaults == 0:
 	case len(c.Faults) == 0:
 		v.missing(Gap{
-			Name: "no-fault", Text: "none of the permitted faults can strike this cluster", Help: "permit others with survives and except under [faults], or run only the scenario calm",
+			Name: "no-fault", Text: "none of the permitted faults can be injected into this cluster", Help: "permit others with survives and except under [faults], or run only the scenario calm",
 			Short: "no permitted fault can be injected (permit others with --faults, or with survives and except under [faults])",
 		})
 	case c.Formed == 0:
 		v.add(c.WithFaults >= enoughRuns, Gap{Name: "no-fault", Text: "the cluster never formed in time", Help: "check the key formed, or raise recovery under [faults]"})
 	case c.Struck == 0:
 		v.add(c.WithFaults >= enoughRuns, Gap{
-			Name: "no-fault", Text: "no fault struck the formed cluster", Help: "run more seeds, raise window, or permit other faults with survives under [faults]",
+			Name: "no-fault", Text: "no fault took effect in the formed cluster", Help: "run more seeds, raise window, or permit other faults with survives under [faults]",
 			Short: "no fault took effect (run more seeds, or change window or survives under [faults])",
 		})
 	case len(never) > 0:
 		v.thin(Gap{
-			Name: "never-struck", Text: "never struck: " + list(never),
+			Name: "never-struck", Text: "never took effect: " + list(never),
 			Short: "faults that never took effect: " + list(never) + " (more seeds, --faults)",
 		})
 	}
@@ -117,7 +117,7 @@ func (v *Verdict) judgeFaults(c *Counts) {
 	})
 	if len(unable) > 0 {
 		v.thin(Gap{
-			Name: "cannot-strike", Text: "cannot strike this cluster: " + list(unable),
+			Name: "cannot-strike", Text: "cannot be injected into this cluster: " + list(unable),
 			Short: "faults that cannot be injected: " + list(unable),
 		})
 	}
@@ -143,11 +143,11 @@ func (v *Verdict) judgeAnswers(c *Counts) {
 		})
 	}
 	if failed := c.CalmAsked - c.CalmAnswered; failed > 1 && failed*manyErrors >= c.CalmAsked {
-		v.thin(Gap{Name: "calm-errors", Text: fmt.Sprintf("%d of %d operations got no answer before any fault", failed, c.CalmAsked), Help: c.CalmError.Text})
+		v.thin(Gap{Name: "calm-errors", Text: fmt.Sprintf("%d of %d operations got no response before any fault", failed, c.CalmAsked), Help: c.CalmError.Text})
 	}
 	if never, _ := c.Answered.names(); len(never) > 0 {
 		v.thin(Gap{
-			Name: "operation-unanswered", Text: "operations without an answer: " + list(never),
+			Name: "operation-unanswered", Text: "operations without a response: " + list(never),
 			Short: "operations that never got a response: " + list(never),
 		})
 	}
@@ -236,17 +236,17 @@ func (v *Verdict) judgeTrial(c *Counts) {
 	if c.Objected == 0 {
 		reads, others = tried, nil
 	}
-	const name, accepted = "judge-accepts-all", "the judge of the client program accepted all false answers to "
+	const name, accepted = "judge-accepts-all", "the checker of the client program accepted all false responses to "
 	if len(reads) > 0 {
 		v.missing(Gap{Name: name, Text: accepted + list(reads), Help: "check that Client.Judge looks for these names and returns its errors; " +
-			"if it is not meant to judge them, move them from operations to unjudged under [workload]"})
+			"if it is not meant to check them, move them from operations to unjudged under [workload]"})
 	}
 	if len(others) > 0 {
 		v.thin(Gap{Name: name, Text: accepted + list(others)})
 	}
 	untried = slices.DeleteFunc(untried, func(operation string) bool { return c.Answered.Of(operation) == 0 })
 	if len(untried) > 0 {
-		v.thin(Gap{Name: "judge-not-tried", Text: "the trial of the judge had no answer to " + list(untried)})
+		v.thin(Gap{Name: "judge-not-tried", Text: "the trial of the checker had no response to " + list(untried)})
 	}
 }
 
@@ -261,7 +261,7 @@ func sentenceOfServers(c *Counts) string {
 		parts = slices.Insert(parts, 0, "no run had faults")
 	} else {
 		_, struck := c.Faults.names()
-		faults := fmt.Sprintf("%s of faults struck the formed cluster in %d of %s", counted(uint64(len(struck)), "kind"), c.Struck, counted(runs, "run"))
+		faults := fmt.Sprintf("%s of faults took effect in the formed cluster in %d of %s", counted(uint64(len(struck)), "kind"), c.Struck, counted(runs, "run"))
 		parts = []string{faults, parts[0], counted(c.ReadBack, "write") + " read back after a fault"}
 	}
 	if _, struck := c.DiskCalls.names(); len(c.DiskCalls) > 0 {

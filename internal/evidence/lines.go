@@ -12,7 +12,7 @@ func Lines(v *Verdict, control *Control) (lines []string) {
 		}
 	}
 	if control != nil {
-		lines = append(lines, "control: "+control.String())
+		lines = append(lines, "self-check: "+control.String())
 	}
 	return lines
 }

@@ -26,7 +26,7 @@ func Decode[T any](data []byte) (*T, error) {
 		return nil, errors.New("another version of the program has written it")
 	}
 	if d.value(reflect.ValueOf(v).Elem()); d.short || len(d.rest) > 0 {
-		return nil, errors.New("it is damaged")
+		return nil, errors.New("it is corrupted")
 	}
 	return v, nil
 }

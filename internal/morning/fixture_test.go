@@ -22,7 +22,7 @@ var words = []store.Word{
 	{Name: "fault_rot", Group: "faults", Doc: "bytes on a disk change"},
 	{Name: "fault_stall", Group: "faults", Doc: "a disk hangs"},
 	{Name: "porcupine_no", Group: "judges", Doc: "is not a situation"},
-	{Name: "no-pre-vote", Group: store.GroupExemptions, Doc: "progress not judged: pre-vote is off"},
+	{Name: "no-pre-vote", Group: store.GroupExemptions, Doc: "progress not checked: pre-vote is off"},
 }
 
 // fixture fills a store.

@@ -78,7 +78,7 @@ func (r *Report) Outline() *Outline {
 		{"unreplayed", "Stored cases that were not replayed", r.unreplayedLines()},
 		{"entries", "Known entries", r.entryLines()},
 		tested,
-		{"unjudged", "Not judged in this night", r.unjudgedLines()},
+		{"unjudged", "Not checked in this night", r.unjudgedLines()},
 		{"unreached", "Not reached", r.unreachedLines()},
 		{"unstruck", "Crash points that this night has not covered", r.unstruckLines()},
 		{"skipped", "Files that were skipped", r.skippedLines()},
@@ -327,7 +327,7 @@ func (r *Report) unreachedLines() (all []Line) {
 		{unmet, func(u Unreached) bool { return u.Never && u.Group == kind.GroupAssertions }},
 		{"Milestones never reached " + ever, func(u Unreached) bool { return u.Never && u.Group == groupMilestones }},
 		{"Situations never reached " + ever, func(u Unreached) bool { return u.Never && u.Group != groupMilestones && isSituation(u.Group) }},
-		{"Faults that are switched on, but never struck " + ever, func(u Unreached) bool { return u.Never && u.Group == campaign.GroupFaults && !u.SwitchedOff }},
+		{"Faults that are switched on, but never injected " + ever, func(u Unreached) bool { return u.Never && u.Group == campaign.GroupFaults && !u.SwitchedOff }},
 		{"Reached in earlier nights, but not in this one", func(u Unreached) bool { return !u.Never && !u.SwitchedOff }},
 	} {
 		var parts, labelled []string

@@ -161,7 +161,7 @@ func wordsOf(cat *scenarios.Catalogue) (words []store.Word, err error) {
 		words = append(words, store.Word{Name: c.Name, Group: c.Group, Doc: c.Doc})
 	}
 	for e := range checker.AllExemptions.All() {
-		words = append(words, store.Word{Name: e.String(), Group: store.GroupExemptions, Doc: e.Subject() + " not judged: " + e.Reason()})
+		words = append(words, store.Word{Name: e.String(), Group: store.GroupExemptions, Doc: e.Subject() + " not checked: " + e.Reason()})
 	}
 	return append(words, faultWords(cat)...), err
 }

@@ -189,7 +189,7 @@ func (p *parser) end() error {
 	for _, f := range r.Findings {
 		for _, n := range append(f.Contradicts[:len(f.Contradicts):len(f.Contradicts)], f.Shows) {
 			if r.Event(n) == nil {
-				return fmt.Errorf("the record is damaged: a finding names event %d, which it lacks; export it again", n)
+				return fmt.Errorf("the record is corrupted: a finding names event %d, which it lacks; export it again", n)
 			}
 		}
 	}
@@ -211,11 +211,11 @@ func decode(line string, into any) error {
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("the record is cut in this line: copy or export it again")
 	case errors.As(err, &wrong):
-		return fmt.Errorf("the record is damaged: the field %q cannot be this %.40s; export it again", wrong.Field, wrong.Value)
+		return fmt.Errorf("the record is corrupted: the field %q cannot be this %.40s; export it again", wrong.Field, wrong.Value)
 	case err != nil:
-		return fmt.Errorf("the record is damaged: %w; export it again", err)
+		return fmt.Errorf("the record is corrupted: %w; export it again", err)
 	case strings.TrimSpace(line[in.InputOffset():]) != "":
-		return errors.New("the record is damaged: a line must have one JSON object; export it again")
+		return errors.New("the record is corrupted: a line must have one JSON object; export it again")
 	}
 	return nil
 }

@@ -106,7 +106,7 @@ func TestBadFilesGetOneLine(t *testing.T) {
 		{with(`"n":3`, `"n":1`), "x:3: an event needs"},
 		{with(`"cause":1`, `"cause":3`), "x:3: the cause"},
 		{with(`"n":3,"step":2`, `"n":3,"step":3`), "x:3: the step"},
-		{with(`[1,2]`, `[1,"2"]`), `x:3: the record is damaged: the value "numbers"`},
+		{with(`[1,2]`, `[1,"2"]`), `x:3: the record is corrupted: the value "numbers"`},
 		{with(`[1,2]`, `1.5`), `"numbers"`},
 	} {
 		_, err := Parse("x", []byte(c.text))

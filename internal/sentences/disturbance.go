@@ -15,12 +15,12 @@ import (
 // Message names a type of message in words: "request for a vote".
 func Message(name string) string {
 	return cmp.Or(map[string]string{
-		"app": "append", "app-resp": "answer to an append", "heartbeat-resp": "answer to a heartbeat",
-		"vote": "request for a vote", "vote-resp": "answer to a request for a vote",
-		"pre-vote": "request for a pre-vote", "pre-vote-resp": "answer to a request for a pre-vote",
-		"snap": "piece of a snapshot", "snap-resp": "answer to a piece of a snapshot",
+		"app": "append", "app-resp": "response to an append", "heartbeat-resp": "response to a heartbeat",
+		"vote": "request for a vote", "vote-resp": "response to a request for a vote",
+		"pre-vote": "request for a pre-vote", "pre-vote-resp": "response to a request for a pre-vote",
+		"snap": "piece of a snapshot", "snap-resp": "response to a piece of a snapshot",
 		"timeout-now": "request to start an election", "read-index": "question for a read index",
-		"read-index-resp": "answer to a question for a read index", "beacon": "announcement of the leader",
+		"read-index-resp": "response to a question for a read index", "beacon": "announcement of the leader",
 		"forward": "forwarded request",
 	}[name], name)
 }
@@ -87,7 +87,7 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 	case "power":
 		return fmt.Sprintf("%s loses power%s when %s, %s", a, term, moment(spec, s.Kind), back)
 	case "pause":
-		return fmt.Sprintf("%s stands still for %s", a, long)
+		return fmt.Sprintf("%s is paused for %s", a, long)
 	case "options":
 		return fmt.Sprintf("start %d of %s has other options than before: %s", s.Epoch, a, value)
 	case "version":
@@ -101,7 +101,7 @@ func Of(v *sim.Vocabulary, d sim.Disturbance) string {
 	case "stall":
 		return fmt.Sprintf("the disk of %s completes nothing for %s", a, long)
 	case "suspend":
-		return fmt.Sprintf("%s and its clock stand still for %s", a, long)
+		return fmt.Sprintf("%s and its clock are paused for %s", a, long)
 	case "read-errors":
 		text := fmt.Sprintf("the disk of %s, or a part of it, cannot be read for %s", a, long)
 		for _, stop := range [...]struct{ word, does string }{{" crash", "crashes"}, {" power", "loses power"}} {

@@ -19,7 +19,7 @@ const (
 )
 
 var (
-	errDamaged = errors.New("it is damaged or half copied: its checksum is wrong")
+	errDamaged = errors.New("it is corrupted or half copied: its checksum is wrong")
 	errForeign = errors.New("it is not a file of a store")
 	errRenamed = errors.New("its name or folder does not fit its content")
 	errNewer   = errors.New("a newer simrun wrote it")

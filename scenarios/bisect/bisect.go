@@ -222,7 +222,7 @@ func (s *search) tryEnds() error {
 // result reads the last output of git bisect.
 func (s *search) result(text string) (r *Result, err error) {
 	if !s.passed {
-		return nil, fmt.Errorf("the file cannot be judged at %s: %s; it passes at no later commit that was tried: name an older commit", s.config.Good, s.problems[s.good])
+		return nil, fmt.Errorf("the file cannot be checked at %s: %s; it passes at no later commit that was tried: name an older commit", s.config.Good, s.problems[s.good])
 	}
 	r = &Result{Tried: s.tried}
 	if m := firstBad.FindStringSubmatch(text); m != nil {

@@ -59,7 +59,7 @@ func (s *search) try() (outcome, error) {
 	case unable:
 		what, s.problems[hash] = "cannot be tried: "+s.problem, s.problem
 	case unjudged:
-		what, s.problems[hash] = "cannot be judged: "+s.problem, s.problem
+		what, s.problems[hash] = "cannot be checked: "+s.problem, s.problem
 	}
 	if s.config.Progress != nil {
 		s.config.Progress(sim.Printable(name + ": " + what))

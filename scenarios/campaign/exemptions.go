@@ -34,7 +34,7 @@ func (x *ExemptRuns) Lines(runs uint64) (lines []string) {
 		if runs > 1 {
 			share = fmt.Sprintf(" in %d of %d runs", x[e], runs)
 		}
-		lines = append(lines, fmt.Sprintf("%s not judged%s: %s (%v)", e.Subject(), share, e.Reason(), e))
+		lines = append(lines, fmt.Sprintf("%s not checked%s: %s (%v)", e.Subject(), share, e.Reason(), e))
 	}
 	return lines
 }

@@ -41,16 +41,16 @@ func outcomeSentence(res *scenarios.Result) string {
 	v, ok := res.Primary()
 	if !ok {
 		if res.Unfinished || res.Unanswered {
-			return "Undecided: no judge objected, but " + sim.Printable(res.Undecided) + "."
+			return "Undecided: no checker objected, but " + sim.Printable(res.Undecided) + "."
 		}
 		if res.Verdict == scenarios.Inconclusive {
-			text := "Undecided: no judge objected, but a part of the client history took too long to check"
+			text := "Undecided: no checker objected, but a part of the client history took too long to check"
 			if res.Undecided != "" {
 				text += ": " + sim.Printable(res.Undecided)
 			}
 			return text + "."
 		}
-		return "Passed: no judge objected."
+		return "Passed: no checker objected."
 	}
 	text := "Broke: " + ViolationLine(v)
 	if n := len(res.Violations); n > 1 {

@@ -29,8 +29,8 @@ func TestHumanSaysWhatWasNotJudged(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, res := range map[string]*scenarios.Result{
-		" not judged: ": {Exemptions: checker.AllExemptions},
-		"Undecided: no judge objected, but no read was answered.": {Verdict: scenarios.Inconclusive, Unanswered: true, Undecided: "no read was answered"},
+		" not checked: ": {Exemptions: checker.AllExemptions},
+		"Undecided: no checker objected, but no read was answered.": {Verdict: scenarios.Inconclusive, Unanswered: true, Undecided: "no read was answered"},
 	} {
 		if text, err := Text(cat, c, res, "a.seed", Hints{}); err != nil || !strings.Contains(string(text), want) {
 			t.Errorf("%v: %q is missing:\n%s", err, want, text)

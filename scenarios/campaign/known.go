@@ -94,7 +94,7 @@ func checkForm(rule string) error {
 	code, name, whole := strings.Cut(rule, "/")
 	if _, ok := checker.ParseProperty(code); !ok {
 		if near := meant(rule); near != "" {
-			return fmt.Errorf("no judge has the rule %q: did you mean %q?", rule, near)
+			return fmt.Errorf("no checker has the rule %q: did you mean %q?", rule, near)
 		}
 		return fmt.Errorf("no property has the code %q: must be a property like ES, or a rule like ES/two-votes-in-term", code)
 	}
@@ -117,9 +117,9 @@ func CheckRule(cat *scenarios.Catalogue, rule string) error {
 		return nil
 	}
 	if near := meant(rule); near != "" {
-		return fmt.Errorf("no judge has the rule %q: did you mean %q?", rule, near)
+		return fmt.Errorf("no checker has the rule %q: did you mean %q?", rule, near)
 	}
-	return fmt.Errorf("no judge has the rule %q: simrun list --rules shows all rules", rule)
+	return fmt.Errorf("no checker has the rule %q: simrun list --rules shows all rules", rule)
 }
 
 // builtinRules returns the rules of package checker, and those of the built-in protocols.

@@ -146,7 +146,7 @@ func diverged(cat *scenarios.Catalogue, cases [2]*scenarios.Case, a, b *scenario
 		e.Finding = ViolationLine(v)
 	}
 	if a.Digest == b.Digest && a.Steps == b.Steps {
-		e.Cause = fmt.Sprintf("both runs took the same steps, and the judges first said %s and then %s: the model of the application %s",
+		e.Cause = fmt.Sprintf("both runs took the same steps, and the checkers first said %s and then %s: the model of the application %s",
 			verdict(a), verdict(b), dependsOnMore("input"))
 		return e
 	}

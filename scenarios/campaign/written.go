@@ -19,7 +19,7 @@ func (r *Replayed) untested(traits scenarios.Traits, futile int) string {
 		}
 		return text
 	case r.Faults > 0 && len(r.Result.Evidence.Unfelt) > 0:
-		return "the fault " + r.Result.Evidence.Unfelt[0].Name + " began, but no server felt it: let it last longer, or begin at another moment"
+		return "the fault " + r.Result.Evidence.Unfelt[0].Name + " began, but it had no effect on any server: let it last longer, or begin at another moment"
 	case r.Result.Evidence.UnreadEnds > 0:
 		return "after a kill or a power loss, the clients overwrote each key before they read it, so a lost write would not show: " +
 			`write base = "noise 1" for random operations, and raise workload.keys`

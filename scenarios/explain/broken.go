@@ -82,9 +82,9 @@ func (h *history) broken(last *Event) []string {
 	when := " at " + seconds(last.At)
 	switch first := h.firstOfStep(h.shows); {
 	case h.afterRun():
-		when = " at the end of the run, where all answers are compared"
+		when = " at the end of the run, where all responses are compared"
 	case h.shows.Kind == kind.Completed:
-		when += ", when " + it + " had its answer"
+		when += ", when " + it + " had its response"
 	case first == nil:
 	case first.Proc == "" && (first.Str("what") == "deadline" || first.Str("what") == "faults-end"):
 		when += ", where all servers are compared"

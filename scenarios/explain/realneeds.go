@@ -122,11 +122,11 @@ func (a *asked) words() string {
 	text := a.begin.Proc + " " + strings.Replace(a.begin.Text, a.begin.Str("what"), what, 1)
 	switch {
 	case a.end == nil:
-		text += "; it has no answer yet"
+		text += "; it has no response yet"
 	case a.end.Kind == kind.Failed:
 		text += fmt.Sprintf("; it fails at %s: %s", seconds(a.end.At), clipped(a.end.Str("error"), most))
 	default:
-		text += fmt.Sprintf("; the answer at %s is %s", seconds(a.end.At), clipped(plainJSON(a.end.Str("answer")), most))
+		text += fmt.Sprintf("; the response at %s is %s", seconds(a.end.At), clipped(plainJSON(a.end.Str("answer")), most))
 	}
 	text += redirectWords(a.redirects) + request
 	if a.times > 1 {

@@ -178,7 +178,7 @@ func TestAnySystem(t *testing.T) {
 		want, absent []string
 	}{
 		"wrong answer": {staleRead(), []string{
-			"c1#2, get k0, has a wrong answer", "0.001000 0.003000 c1#1 set k0 4711: ok, from east", "c2#1 set k0 4712: ok, from west", "c1#2 get k0: 4711 (WRONG), from east",
+			"c1#2, get k0, has a wrong response", "0.001000 0.003000 c1#1 set k0 4711: ok, from east", "c2#1 set k0 4712: ok, from west", "c1#2 get k0: 4711 (WRONG), from east",
 			"The write c2#1 had ended before c1#2 began, but c1#2 reads the older value of c1#1", "west is the boss", "west > taking over", "east > handling get k0",
 		}, []string{"put", "never", "v:", "2000/"}},
 		"crash": {crash(), []string{

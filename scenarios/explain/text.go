@@ -99,7 +99,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	broken := e.Violation
 	if at := slices.IndexFunc(e.Operations, func(o Operation) bool { return o.Wrong }); at >= 0 && e.Why != "" { // the operations below say it better
 		_, note := sentences.CutCaseNote(broken.Detail)
-		broken.Detail = fmt.Sprintf("%s, %s, has a wrong answer%s", e.Operations[at].Name, p.short(e.Operations[at].What, Width), note)
+		broken.Detail = fmt.Sprintf("%s, %s, has a wrong response%s", e.Operations[at].Name, p.short(e.Operations[at].What, Width), note)
 	}
 	if e.real && len(e.Operations) > 0 { // they follow, with their times
 		if at := strings.LastIndex(broken.Detail, ": "+e.Operations[0].Name+" "+e.Operations[0].What+" -> "); at >= 0 && broken.Rule == ownJudge {
@@ -202,7 +202,7 @@ func (e *Explanation) writeOperations(p *page) {
 	case len(e.Operations) == 0:
 		return
 	case e.Violation.Rule == ownJudge:
-		p.head("The operations that the judge names")
+		p.head("The operations that the checker names")
 	case len(e.Operations) > 1 && slices.ContainsFunc(e.Operations, func(o Operation) bool { return o.Wrong }):
 		p.head("The operations that contradict each other")
 	default:
@@ -219,11 +219,11 @@ func (e *Explanation) writeOperations(p *page) {
 			ended, text, servers := "-", o.Name+" "+what+": ", o.Servers
 			switch {
 			case o.Ended == sim.Never:
-				text += "no answer"
+				text += "no response"
 			case o.NoEffect:
 				ended, text, servers = seconds(o.Ended), text+"counted as without effect, after the error "+p.short(o.Answer, 2*most), nil
 			case o.Answer == "":
-				ended, text = seconds(o.Ended), text+"an empty answer"
+				ended, text = seconds(o.Ended), text+"an empty response"
 			case e.Violation.Rule == ownJudge: // the evidence can be anywhere in the answer
 				ended, text = seconds(o.Ended), text+p.short(o.Answer, 6*most)
 			default:
@@ -249,9 +249,9 @@ func (e *Explanation) writeOperations(p *page) {
 
 // writeServers writes the state of all servers at the end.
 func (e *Explanation) writeServers(p *page) {
-	head := "The servers when the wrong answer arrived"
+	head := "The servers when the wrong response arrived"
 	if slices.ContainsFunc(e.Events, func(e Event) bool { return e.tie }) {
-		head = "The servers when the last of these answers arrived"
+		head = "The servers when the last of these responses arrived"
 	}
 	if e.Violation.Property == checker.Liveness {
 		head = "The servers at the end of the run"

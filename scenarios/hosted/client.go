@@ -258,7 +258,7 @@ func (c *client) answered(server sim.ProcID, frame []byte) {
 	}
 	if e := w.stage.Events; e != nil {
 		answer := answerText(result)
-		e.Add(c.proc, kind.Completed, fmt.Sprintf("has the answer to c%d#%d from n%d: %s", c.id, c.seq, server, answer), "number", c.seq, "answer", answer, "server", server)
+		e.Add(c.proc, kind.Completed, fmt.Sprintf("has the response to c%d#%d from n%d: %s", c.id, c.seq, server, answer), "number", c.seq, "answer", answer, "server", server)
 	}
 	out := checker.Completion{Client: c.id, Seq: c.seq, Step: w.stage.Kernel.Steps()}
 	if !c.choice.set && len(result) > 0 {
@@ -278,7 +278,7 @@ func (c *client) answered(server sim.ProcID, frame []byte) {
 	if c.choice.set {
 		w.counts.Sets++
 	}
-	w.tell(c.proc, "has the answer to c%d#%d: %s", c.id, c.seq, result)
+	w.tell(c.proc, "has the response to c%d#%d: %s", c.id, c.seq, result)
 	if c.last && !c.choice.set {
 		c.finalGets++
 	}

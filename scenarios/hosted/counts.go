@@ -57,6 +57,6 @@ func (c *counts) counts() world.Counts {
 func momentDocs() []string {
 	return []string{
 		"times that a program was started", "writes to files", "files that were made, removed or renamed", "syncs that programs asked for",
-		"syncs whose end a program learnt", "packets that programs sent to other servers", "applied entries that programs reported", "answers to clients",
+		"syncs whose end a program learnt", "packets that programs sent to other servers", "applied entries that programs reported", "responses to clients",
 	}
 }

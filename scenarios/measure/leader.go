@@ -50,14 +50,14 @@ func makeLeader(b *bench) (*Table, error) {
 	o := b.options()
 	t := &Table{
 		Title: "cost of finding the leader",
-		Model: append(model(&o), "10 clients, one operation at a time; loss: the leader crashes after a second and stays down for 1 s; outage: the longest time in which no client gets an answer",
+		Model: append(model(&o), "10 clients, one operation at a time; loss: the leader crashes after a second and stays down for 1 s; outage: the longest time in which no client gets a response",
 			fmt.Sprintf("heartbeat %v, election timeout %v; a client asks again after %v", o.Cluster.HeartbeatInterval, o.Cluster.ElectionTimeout, attempt)),
 		Columns: []Column{
 			{Name: "p50", Unit: Nanoseconds}, {Name: "p99", Unit: Nanoseconds}, {Name: "per second", Unit: PerSecond},
 			{Name: "redirects/op", Unit: Hundredths}, {Name: "forwards/op", Unit: Hundredths},
 			{Name: "loss: retries", Unit: Count}, {Name: "redirects", Unit: Count}, {Name: "nobody served", Heading: "outage", Unit: Nanoseconds, Bar: true},
 		},
-		Notes: []string{"each answer names the leader, and the client sends its next command there; a sticky client stays at the server that answered"},
+		Notes: []string{"each response names the leader, and the client sends its next command there; a sticky client stays at the server that answered"},
 	}
 	for _, w := range ways() {
 		o := b.options()

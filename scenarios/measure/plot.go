@@ -57,7 +57,7 @@ func (s *Sites) Plot(t *Table) []byte {
 	}
 	p.legend()
 	p.panels("Latency of a put in ms: the bar is the median, and the line ends at the 99th percentile", latencies)
-	p.panels("Longest wait for an answer after the loss of a site, in ms", outages)
+	p.panels("Longest wait for a response after the loss of a site, in ms", outages)
 	width := p.left + len(latencies)*panelWidth
 	return fmt.Appendf(nil, `%s width="%d" height="%d" viewBox="0 0 %[2]d %[3]d" role="img" font-family="sans-serif" font-size="12" fill="#222">
 <title>%s</title>

@@ -97,12 +97,12 @@ func (w *wideArea) describe(samples int) (model, notes []string) {
 		fmt.Sprintf("one server at each of %d sites, with round trips of up to %v (%s); each message takes %v more, and a sync takes %v;",
 			len(s.names), s.longest().Round(time.Microsecond), s.source, localDelay, wanSync),
 		fmt.Sprintf("Raft's leader and the sequencer of SDPaxos begin at %s; heartbeat %v, timeout %v", s.names[0], w.heartbeat, w.timeout),
-		fmt.Sprintf("each site has %d clients, which ask its server; a client begins a put every %v to %v, but waits for the answer to the last one",
+		fmt.Sprintf("each site has %d clients, which ask its server; a client begins a put every %v to %v, but waits for the response to the last one",
 			w.clientsPerSite(), w.heartbeat, 2*w.heartbeat),
 		"5%: this share of the puts conflicts, because it goes to one shared key; the others go to the client's own key",
 	}
 	return model, []string{
-		fmt.Sprintf("p50, p99: time from a put to its answer, over at least %d puts of the site", samples),
-		fmt.Sprintf("lost: the server of that site crashes and stays down; the figure is the longest time that a put then waits for its answer, up to %d timeouts, as the median of %d runs", lossTimeouts, lossRuns),
+		fmt.Sprintf("p50, p99: time from a put to its response, over at least %d puts of the site", samples),
+		fmt.Sprintf("lost: the server of that site crashes and stays down; the figure is the longest time that a put then waits for its response, up to %d timeouts, as the median of %d runs", lossTimeouts, lossRuns),
 	}
 }

@@ -168,7 +168,7 @@ func parseRequirement(cat *scenarios.Catalogue, cells []string) (r Requirement, 
 	case (r.Scenario == "") != (len(r.Counts) == 0):
 		return r, r.ID + " needs both a scenario and counters, or neither"
 	case r.Scenario == "" && r.Judge.Signature != "":
-		return r, fmt.Sprintf("%s has no scenario in which %s could judge", r.ID, r.Judge.Signature)
+		return r, fmt.Sprintf("%s has no scenario in which %s could check", r.ID, r.Judge.Signature)
 	}
 	if r.Patch = code(cells[5]); !isRow(r.Patch) {
 		return r, fmt.Sprintf("broken by %q: must be the name of a patch in testdata/mutants, like `E25`", cells[5])

@@ -46,7 +46,7 @@ func TestRequirementsAreStrict(t *testing.T) {
 		{"nodes=5", "nodes=five", "x.md:5: --set cluster.nodes=five: cluster.nodes: must be "},
 		{"nodes=5", "nodes=0", `x.md:5: with --set, scenario "mixed" of seed 1 is invalid: cluster.nodes`},
 		{"`mixed cluster.nodes=5`", "-", "x.md:5: A1 needs both a scenario and counters, or neither"},
-		{"`mixed cluster.nodes=5` | `joined`, `forwards` (calm)", "- | -", "x.md:5: A1 has no scenario in which LIVE/no-progress could judge"},
+		{"`mixed cluster.nodes=5` | `joined`, `forwards` (calm)", "- | -", "x.md:5: A1 has no scenario in which LIVE/no-progress could check"},
 		{"`joined`, `forwards` (calm)", "`joined` and `forwards`", "x.md:5: happens "},
 		{"LIVE/no-progress", "LIFE/no-progress", `x.md:5: judge "LIFE/no-progress": must be`},
 		{"LIVE/no-progress", "LIVE", `x.md:5: judge "LIVE": must be`},

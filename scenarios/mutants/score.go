@@ -264,7 +264,7 @@ func (s *scorer) control(ctx context.Context, test Test) error {
 	if err, known := s.sound[test]; known {
 		return err
 	}
-	s.tell("control: %s", test)
+	s.tell("self-check: %s", test)
 	t, err := s.builder.buildTest(ctx, "control", s.builder.unmodified, test)
 	if err != nil {
 		// This is not the fault of the patch.

@@ -250,7 +250,7 @@ func want(t *testing.T, n int) {
 	c.Source = tree(t, map[string]string{"go.mod": "module raftsim\n\ngo 1.24\n", "p/a.go": "package p\n\nconst three = 3\n", "p/a_test.go": test})
 	tried := 0
 	c.Progress = func(line string) {
-		if t.Log(line); strings.HasPrefix(line, "control: ") {
+		if t.Log(line); strings.HasPrefix(line, "self-check: ") {
 			tried++
 		}
 	}
@@ -386,9 +386,9 @@ func TestRequirementsNameWhatThereIs(t *testing.T) {
 	for _, tc := range []struct{ old, new, want string }{
 		{"A01", "A01", ""},
 		{"A01", "A02", "testdata/mutants/A02.patch does not exist: there are A01 to A01"},
-		{"two-votes", "two-vote", `no judge has the rule "ES/two-vote-in-term": did you mean "ES/two-votes-in-term"?`},
-		{"two-votes-in-term", "no-rule", `no judge has the rule "ES/no-rule": simrun list --rules shows all rules`},
-		{"ES/", "LC/", `no judge has the rule "LC/two-votes-in-term": did you mean "ES/two-votes-in-term"?`},
+		{"two-votes", "two-vote", `no checker has the rule "ES/two-vote-in-term": did you mean "ES/two-votes-in-term"?`},
+		{"two-votes-in-term", "no-rule", `no checker has the rule "ES/no-rule": simrun list --rules shows all rules`},
+		{"ES/", "LC/", `no checker has the rule "LC/two-votes-in-term": did you mean "ES/two-votes-in-term"?`},
 		{"ES/two-votes-in-term", "LC/old-term-commit", "LC/old-term-commit is the judge, but the header of A01 names ES"},
 		{"ES/two-votes-in-term", "go test ./raft -run TestThat", "go test ./raft -run TestThat is the judge, but the header of A01 names ES"},
 		{"ES/two-votes-in-term", "go test ./raft -run TestThis", `./raft has no test TestThis: did you mean "TestThat"?`},

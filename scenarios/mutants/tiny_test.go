@@ -247,8 +247,8 @@ func TestDiffIsRefused(t *testing.T) {
 	for _, tc := range []struct{ diff, violates, scenario, want string }{
 		{tinyDiff("1"), "", "", "FILE: nothing says what the bug breaks: use --violates, like --violates ES,DUR, or a line like violates: ES, DUR before the diff"},
 		{tinyDiff("1"), "XX", "", `--violates: unknown property "XX": one of ES, LAO, LM, LC, SMS, LIN, EO, DUR, LIVE, CRASH, BOUND, CFG, SESS, LOCK, ROUTE`},
-		{tinyDiff("1"), "ES/two-vote-in-term", "", `--violates: no judge has the rule "ES/two-vote-in-term": did you mean "ES/two-votes-in-term"?`},
-		{"violates: ES/two-vote-in-term\n" + tinyDiff("1"), "", "", `FILE:1: no judge has the rule "ES/two-vote-in-term": did you mean "ES/two-votes-in-term"?`},
+		{tinyDiff("1"), "ES/two-vote-in-term", "", `--violates: no checker has the rule "ES/two-vote-in-term": did you mean "ES/two-votes-in-term"?`},
+		{"violates: ES/two-vote-in-term\n" + tinyDiff("1"), "", "", `FILE:1: no checker has the rule "ES/two-vote-in-term": did you mean "ES/two-votes-in-term"?`},
 		{tinyDiff("1"), "ES", "mixed,crashs", `--scenario: unknown scenario "crashs": did you mean "crashes"?`},
 		{tinyDiff("1"), "ES", "mixed,mixed", `--scenario: scenario "mixed" is named twice`},
 		{unused, "ES", "", "FILE:1: q/a.go is not compiled into simrun, so no run can show the change. Change a file that is"},

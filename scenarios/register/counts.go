@@ -52,9 +52,9 @@ func (c *Counts) Numbers() []Number {
 		{"register", "ties_broken", c.Ties, "stores that met another version with the same counter"},
 		{"register", "stores", c.Stores, "newer versions that replicas stored"},
 		{"register", "stores_superseded", c.Superseded, "stores of a version older than the replica's"},
-		{"register", "stores_refused", c.Refused, "messages that replicas did not answer because too many answers waited"},
+		{"register", "stores_refused", c.Refused, "messages that replicas did not answer because too many responses waited"},
 		{"register", "messages_repeated", c.Repeats, "messages that clients sent again"},
-		{"register", "answers_late", c.LateAnswers, "answers that arrived too late or twice"},
+		{"register", "answers_late", c.LateAnswers, "responses that arrived too late or twice"},
 		{"register", "files_begun", c.Files, "files that replicas began"},
 	}
 	for m, name := range abd.MomentNames() {

@@ -110,7 +110,7 @@ func (w *World) recordWaits() {
 	for _, c := range w.clients[:w.config.Clients] {
 		for _, n := range w.nodes[:w.config.Servers] {
 			if w.events != nil && c.core.Busy() && c.round.silent.Has(n.Proc) {
-				w.events.Add(c.proc, kind.Waits, fmt.Sprintf("waits for the answer of n%d to c%d#%d", n.Proc, c.id, c.seq),
+				w.events.Add(c.proc, kind.Waits, fmt.Sprintf("waits for the response of n%d to c%d#%d", n.Proc, c.id, c.seq),
 					"for", n.Proc, "since", c.lastBegin, "client", c.proc, "number", c.seq)
 			}
 		}

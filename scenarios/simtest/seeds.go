@@ -177,7 +177,7 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 		}
 	}
 	if campaign.Exceeds(undecided, s.runs, s.share) {
-		problems = append(problems, fmt.Sprintf("%s: %d of %d runs are inconclusive, more than %s: no judge could decide them (-sim.max-inconclusive); first %s",
+		problems = append(problems, fmt.Sprintf("%s: %d of %d runs are inconclusive, more than %s: no checker could decide them (-sim.max-inconclusive); first %s",
 			name, undecided, s.runs, s.share, first))
 	}
 	if len(problems) == 0 && !limit.over() {

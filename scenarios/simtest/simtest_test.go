@@ -170,7 +170,7 @@ func TestTooManyInconclusiveRunsFail(t *testing.T) {
 		share sim.Ratio
 		want  string
 	}{
-		{sim.Ratio{Num: 1, Den: 100}, "half: 2 of 4 runs are inconclusive, more than 1/100: no judge could decide them (-sim.max-inconclusive); " +
+		{sim.Ratio{Num: 1, Den: 100}, "half: 2 of 4 runs are inconclusive, more than 1/100: no checker could decide them (-sim.max-inconclusive); " +
 			"first seed 1: inconclusive: an odd number of clients"},
 		{sim.Ratio{Num: 1, Den: 2}, ""},
 	} {

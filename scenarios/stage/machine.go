@@ -68,7 +68,7 @@ func (m *Machine) Paused() bool { return m.paused > 0 }
 // Pause stops the machine. Pauses may overlap.
 func (m *Machine) Pause() {
 	if m.paused++; m.paused == 1 && m.Run.Events != nil {
-		m.Run.Events.Add(m.Proc, kind.Paused, "stands still")
+		m.Run.Events.Add(m.Proc, kind.Paused, "is paused")
 	}
 }
 

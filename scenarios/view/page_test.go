@@ -217,7 +217,7 @@ func TestPlayground(t *testing.T) {
 	// Of a link without its end, the page says so, and shows its own run.
 	c.Open(link[:len(link)-20], 1280, 800, false)
 	c.Wait("document.body && document.body.dataset.digest")
-	if got := c.Run("document.getElementById('newcomers').innerText"); !strings.HasPrefix(got, "The link is damaged") {
+	if got := c.Run("document.getElementById('newcomers').innerText"); !strings.HasPrefix(got, "The link is corrupted") {
 		t.Errorf("of a damaged link, the page says %q", got)
 	}
 }

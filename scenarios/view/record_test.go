@@ -178,7 +178,7 @@ func TestStandstill(t *testing.T) {
 	broken := checker.Violation{Property: checker.Liveness, Rule: "no-progress", At: 60e9, Step: 3, Against: checker.Evidence{}.With(1, 2)}
 	w.AddViolation(broken)
 	c := play(t, w.Finish(record.Summary{Verdict: "violation", Steps: 3, End: 60e9, Findings: []record.Finding{{Violation: broken}}}))
-	c.Shows("#verdict", "The answers stopped at 1.0")
+	c.Shows("#verdict", "The responses stopped at 1.0")
 	c.Shows("#clock", "1.0")
 	c.Shows(".server .kind", "coordinator")
 	c.Click(browsertest.MiddleOf("#broke"))

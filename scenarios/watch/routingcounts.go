@@ -54,7 +54,7 @@ func (c *RoutingCounts) numbers() []Number {
 		{"routing", "held_requests", &c.Held, "a follower kept a request because it knew of no leader"},
 		{"routing", "reforwarded", &c.Reforwarded, "a follower forwarded a request that it had kept or already forwarded"},
 		{"routing", "lookups", &c.Lookups, "a client asked for the leader"},
-		{"routing", "lookup_timeouts", &c.LookupTimeouts, "a client asked for the leader, and got no answer with a leader in time"},
+		{"routing", "lookup_timeouts", &c.LookupTimeouts, "a client asked for the leader, and got no response with a leader in time"},
 		{"routing", "misled", &c.Misled, "a lookup named a server as the leader, and this server refused the client"},
 		{"routing", "registry_stale", &c.RegistryStale, "of these, lookups at a registry"},
 		{"routing", "registry_down", &c.RegistryDown, "lookups at a registry during its outage"},

@@ -40,7 +40,7 @@ func (s *storySession) Complete(id, seq, step, index uint64, result []byte) erro
 			answer = string(text)
 		}
 	}
-	s.story.addClause(s.proc(id), s.completed(seq, answer), "has its answer: c%d#%d %s -> %s", id, seq, s.story.choices[operation{id, seq}], answer)
+	s.story.addClause(s.proc(id), s.completed(seq, answer), "has its response: c%d#%d %s -> %s", id, seq, s.story.choices[operation{id, seq}], answer)
 	return err
 }
 

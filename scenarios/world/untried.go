@@ -23,7 +23,7 @@ func (u Untried) Names() (names []string) {
 	for i, name := range [...]string{
 		"reads by read index", "reads by lease", "transfers of leadership", "snapshots sent to followers",
 		"changes of the membership", "changes of single servers", "joint configurations", "learners",
-		"former members that return under their old ids", "damaged disks",
+		"former members that return under their old ids", "corrupted disks",
 	} {
 		if u&(1<<i) != 0 {
 			names = append(names, name)

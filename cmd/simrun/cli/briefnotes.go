@@ -20,7 +20,7 @@ func (a *app) addBriefNotes(sum *summary.Summary, s *campaign.Summary, silent si
 		warnings = append(warnings, tooInconclusive(f.share))
 	} else {
 		warnings.count(unfinishedWords(s), s.Unfinished.Count, "run")
-		warnings.count("without answers", s.Unanswered.Count, "run")
+		warnings.count("without responses", s.Unanswered.Count, "run")
 	}
 	warnings.count("without a seed file", uint64(len(s.Surplus)), "finding")
 	warnings.count("left out by --set", s.Refused.Count, "case")

@@ -389,7 +389,7 @@ func (a *app) seeds(f *campaignFlags) (campaign.Range, error) {
 		}
 		return campaign.Range{First: 1, Last: 100}, nil
 	case strings.EqualFold(f.seeds, campaign.RandomSeed) && f.shard != "":
-		return campaign.Range{}, errors.New("each shard would draw other seeds: give all shards the same number")
+		return campaign.Range{}, errors.New("each shard would choose other seeds: give all shards the same number")
 	case strings.EqualFold(f.seeds, campaign.RandomSeed):
 		first := campaign.DrawSeed()
 		last := first + 99
@@ -397,7 +397,7 @@ func (a *app) seeds(f *campaignFlags) (campaign.Range, error) {
 			last = 1<<64 - 1
 		}
 		drawn := campaign.Range{First: first, Last: last}
-		fmt.Fprintf(a.err, "drawn: --seeds %s\n", drawn)
+		fmt.Fprintf(a.err, "chosen: --seeds %s\n", drawn)
 		return drawn, nil
 	case f.typed == "" && f.time > 0:
 		return campaign.Range{First: 1, Last: 1<<64 - 1}, nil

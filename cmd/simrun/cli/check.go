@@ -20,7 +20,7 @@ func newCheck(a *app) *cobra.Command {
 		Use:   "check FILE --model register|kv|lock",
 		Short: "Check a history that another program has recorded",
 		Long: `Check whether a history is linearizable: whether one order of the operations
-explains every answer and respects real time.
+explains every response and respects real time.
 
 FILE has a line of JSON for each operation:
 
@@ -47,7 +47,7 @@ Some files can be read in more than one way. The report then says which way it
 took, and names the flag for the other one.
 
 Exit codes: 0 linearizable, 1 not linearizable, 2 mistake in the command line or
-in FILE, 3 undecided, or no read or cas has an answer.`,
+in FILE, 3 undecided, or no read or cas has a response.`,
 		Args: exactly(1, "the file of a history"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			options := recorded.Options{}

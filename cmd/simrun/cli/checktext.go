@@ -19,7 +19,7 @@ func writeJudgement(w io.Writer, h *recorded.History, j *recorded.Judgement, ver
 	}
 	fmt.Fprintf(w, "%s: %s\n", verdict, what)
 	if j.Answered < j.Operations || j.Failed > 0 {
-		outcomes := fmt.Sprintf("%d with an answer, %d with an unknown outcome", j.Answered, j.Operations-j.Answered)
+		outcomes := fmt.Sprintf("%d with a response, %d with an unknown outcome", j.Answered, j.Operations-j.Answered)
 		if j.Failed > 0 {
 			outcomes += fmt.Sprintf("; %d more failed", j.Failed)
 		}
@@ -33,7 +33,7 @@ func writeJudgement(w io.Writer, h *recorded.History, j *recorded.Judgement, ver
 		}
 	case j.Answered == 0:
 		fmt.Fprintln(w)
-		wrap(w, "", "", `No operation has an answer, so nothing was judged. An answer is an event with the type ok, or a line with an "end" and no error.`)
+		wrap(w, "", "", `No operation has a response, so nothing was checked. A response is an event with the type ok, or a line with an "end" and no error.`)
 	case len(j.Undecided) > 0:
 		fmt.Fprintln(w)
 		wrap(w, "", "", fmt.Sprintf("The search gave up after %d steps. Values that are written only once need no search. --steps %d looks further.", steps, max(10*steps, recorded.DefaultSteps)))
@@ -80,7 +80,7 @@ func writeRefusal(w io.Writer, h *recorded.History, r *recorded.Refusal) {
 	}
 	if len(r.Order) > 0 {
 		fmt.Fprintln(w)
-		wrap(w, "", "", fmt.Sprintf("This order of operations on the %s explains all answers that clients got before %s:", thing, r.Misfit.Lines()))
+		wrap(w, "", "", fmt.Sprintf("This order of operations on the %s explains all responses that clients got before %s:", thing, r.Misfit.Lines()))
 		table.order(r.Order)
 		wrap(w, "", "", fmt.Sprintf("Then the %s %s.", thing, stateText(h, r.After)))
 	}

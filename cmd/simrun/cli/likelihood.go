@@ -27,7 +27,7 @@ new random faults, operations and election timeouts, and counts how often the
 same violation follows. It does so for many moments, and names the first step
 after which the violation follows in most runs.
 
-Use the file that the campaign found. A shrunk file has few faults to draw
+Use the file that the campaign found. A shrunk file has few faults to choose
 again.
 
 ` + violationCodes,

@@ -340,13 +340,13 @@ func (a *app) listRules(only string) error {
 			fmt.Fprintf(w, "  %s\n", r.Signature)
 			wrap(w, "      ", "      ", r.Doc)
 			if r.Decision != "" {
-				wrap(w, "      ", "      ", "Judged when "+r.Decision+".")
+				wrap(w, "      ", "      ", "Checked when "+r.Decision+".")
 			}
 			if r.Conditions != "" {
 				wrap(w, "      ", "      ", r.Conditions)
 			}
 		}
-		wrap(w, "\n", "", "A rule without \"Judged when\" judges the effect of many decisions, such as the answers to clients.")
+		wrap(w, "\n", "", "A rule without \"Checked when\" checks the effect of many decisions, such as the responses to clients.")
 		if !slices.ContainsFunc(all, func(r ListedRule) bool { return strings.Contains(r.Doc+r.Conditions, "§") }) {
 			return
 		}

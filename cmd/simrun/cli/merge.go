@@ -21,7 +21,7 @@ func newMerge(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "merge STORE... --out DIR",
 		Short: "Merge the stores of shards, and check the last night",
-		Long: `Copy the files of each STORE into the store DIR, which may be one of them. The result is the same in any order, and with duplicates. Nothing is deleted. A damaged file and a STORE that does not exist are named and left out.
+		Long: `Copy the files of each STORE into the store DIR, which may be one of them. The result is the same in any order, and with duplicates. Nothing is deleted. A corrupted file and a STORE that does not exist are named and left out.
 
 If all shards die before they write, the last night of the stores is an earlier one. So name the night with --night, and the number of its shards with --shards. If a cache can lose the store, add --not-first. If it can bring back an older store, count the nights with --number.
 

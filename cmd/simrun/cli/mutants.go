@@ -53,10 +53,10 @@ Lines before the diff can describe the bug. Flags override them:
                               show: the Go test that fails with the bug
 
 Without --patch, the command plants all bugs of testdata/mutants. It also makes
-300 runs of the unmodified program as a control. They must pass.
+300 runs of the unmodified program as a self-check. They must pass.
 
 With --requirements, the command plants the bugs of scenarios/REQUIREMENTS.md.
-It runs each in the scenario of its row, and only the judge of its row counts.
+It runs each in the scenario of its row, and only the checker of its row counts.
 The whole table takes about 50 builds and ten minutes of CPU time. To run some
 rows only, name them.
 
@@ -64,7 +64,7 @@ With --auto, the command makes its own bugs from the source of packages, like
 raft or raft/quorum: it negates or drops conditions, takes < for <=, changes
 numbers, takes min for max, and removes statements and early returns. All bugs
 are in one program, and each is tested in a process of its own. The report names
-the bugs that change runs although no judge speaks, unless the list
+the bugs that change runs although no checker objects, unless the list
 ` + auto.HarmlessFile + ` says why they do no harm. Each result is a
 line of the file of --results. If you interrupt the command, the next start
 continues there.
@@ -80,8 +80,8 @@ there.
 Builds are cached in the folder raftsim-mutants of your cache folder. You can
 delete it.
 
-Exit codes: 0 all bugs are caught, and the control passes; 1 a bug is not
-caught, or the control fails; 2 a patch is malformed, does not apply or does not
+Exit codes: 0 all bugs are caught, and the self-check passes; 1 a bug is not
+caught, or the self-check fails; 2 a patch is malformed, does not apply or does not
 compile.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 && !f.config.Requirements && !f.auto.on {
@@ -219,7 +219,7 @@ func writeMutants(w io.Writer, r *mutants.Report, own bool) {
 		if c.Err != nil {
 			silent = "failed: " + oneLine(c.Err)
 		}
-		wrap(w, "", "  ", fmt.Sprintf("control: %d runs of the unmodified program in %.2fs of CPU, %s", c.Runs, c.CPU.Seconds(), silent))
+		wrap(w, "", "  ", fmt.Sprintf("self-check: %d runs of the unmodified program in %.2fs of CPU, %s", c.Runs, c.CPU.Seconds(), silent))
 	}
 	if len(r.Untried) > 0 {
 		wrap(w, "", "  ", "interrupted; not tried: "+list(r.Untried))

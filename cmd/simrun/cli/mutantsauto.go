@@ -34,7 +34,7 @@ func (f *autoFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&f.on, "auto", false, "make bugs from the source of the named packages")
 	flags.IntVar(&f.sample, "sample", 0, "with --auto: test this `number` of the bugs (default: all)")
-	flags.StringVar(&f.seed, "seed", "1", "with --auto: `seed` that draws the bugs of --sample")
+	flags.StringVar(&f.seed, "seed", "1", "with --auto: `seed` that chooses the bugs of --sample")
 	flags.Uint64Var(&f.runs, "runs", 2000, "with --auto: `number` of runs to compare with the unmodified program")
 	flags.StringVar(&f.results, "results", "simrun-out/mutants.jsonl", "with --auto: `FILE` for a line about each bug; with --scoreboard: for each hunt, and the default is "+scoreboardResults)
 }
@@ -73,7 +73,7 @@ func (a *app) mutantsAuto(cmd *cobra.Command, f *mutantsFlags, packages []string
 	case c.Sample < 0 || c.Sample == 0 && cmd.Flags().Changed("sample"):
 		return fmt.Errorf("--sample %d: must be 1 or more", c.Sample)
 	case c.Sample == 0 && cmd.Flags().Changed("seed"):
-		return errors.New("--seed draws the bugs of --sample: add --sample 100, or leave --seed out")
+		return errors.New("--seed chooses the bugs of --sample: add --sample 100, or leave --seed out")
 	case c.Runs < 1 || c.Runs > auto.RunsMost:
 		return fmt.Errorf("--runs %d: must be 1 to %d", c.Runs, auto.RunsMost)
 	case c.Results == "":
@@ -158,7 +158,7 @@ func writeAuto(w io.Writer, r *auto.Report) {
 	wrap(w, "", "  ", fmt.Sprintf("%d of %d bugs that change runs caught with up to %s of CPU for each; %d harmless, %d not seen",
 		caught, caught+unseen+r.CountExcused(""), r.Time, r.CountExcused(""), unseen))
 	if unseen > 0 {
-		text := "A bug that is not seen shows a gap in the judges or the faults, or is harmless. Enter a harmless one in " + auto.HarmlessFile + ", with the reason."
+		text := "A bug that is not seen shows a gap in the checkers or the faults, or is harmless. Enter a harmless one in " + auto.HarmlessFile + ", with the reason."
 		if r.Program == "" {
 			text += " To get a command that repeats its first other run, add --keep."
 		}

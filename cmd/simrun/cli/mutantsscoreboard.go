@@ -129,7 +129,7 @@ func (a *app) mutantsScoreboard(cmd *cobra.Command, f *mutantsFlags) error {
 	}
 	w := bufio.NewWriter(a.out)
 	t := board.Totals()
-	wrap(w, "", "  ", fmt.Sprintf("%d of %d bugs caught; judges of clients alone catch %d of %d", t.Caught, t.Bugs, t.Alone, t.HuntedAlone))
+	wrap(w, "", "  ", fmt.Sprintf("%d of %d bugs caught; checkers of clients alone catch %d of %d", t.Caught, t.Bugs, t.Alone, t.HuntedAlone))
 	if len(uncaught) > 0 {
 		wrap(w, "", "  ", "not caught: "+list(uncaught))
 	}

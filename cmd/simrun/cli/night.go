@@ -164,7 +164,7 @@ func (a *app) portableHints(string) campaign.Hints {
 func (n *storedCampaign) writeStart() {
 	a, f := n.app, n.flags
 	if n.Random && (!a.quiet || a.subject.Reporter == nil) {
-		fmt.Fprintf(a.err, "drawn for this night and build: --seeds %s\n", f.config.Seeds)
+		fmt.Fprintf(a.err, "chosen for this night and build: --seeds %s\n", f.config.Seeds)
 	}
 	if !a.quiet {
 		fmt.Fprint(a.err, n.repetitionNote())

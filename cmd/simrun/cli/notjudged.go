@@ -36,7 +36,7 @@ func (a *app) listExemptions() error {
 	var rows []row
 	for e := range checker.AllExemptions.All() {
 		all = append(all, exemptionReport(e, 0))
-		rows = append(rows, row{e.String(), e.Subject() + " not judged: " + e.Reason()})
+		rows = append(rows, row{e.String(), e.Subject() + " not checked: " + e.Reason()})
 	}
 	return a.writeList("exemptions", len(all), all, func(w io.Writer) { writeTable(w, "", longestName, rows) })
 }
@@ -56,7 +56,7 @@ func judgedShare(s *campaign.Summary) []string {
 	if all == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("in all, progress was judged for %d %% of the time with faults", 100*judged/all)}
+	return []string{fmt.Sprintf("in all, progress was checked for %d %% of the time with faults", 100*judged/all)}
 }
 
 // untriedNotes says what runs left out because of the consensus core.

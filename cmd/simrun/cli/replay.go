@@ -66,7 +66,7 @@ func newReplay(a *app) *cobra.Command {
                         sent; only for a file that records a result (3)
   undecided             no broken rule was found, but the search for a legal
                         order of the operations was too long, clients got no
-                        answer, a Go test of the failure did not run, or the
+                        response, a Go test of the failure did not run, or the
                         faults that you have written tested nothing (3)
 
 A change of real servers or Go tests gives a file another run, with or without

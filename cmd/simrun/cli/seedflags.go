@@ -52,7 +52,7 @@ func (a *app) oneSeed(cmd *cobra.Command, text string) (uint64, error) {
 func (a *app) seedOf(cmd *cobra.Command, name, text string) (uint64, error) {
 	if strings.EqualFold(text, campaign.RandomSeed) {
 		seed := campaign.DrawSeed()
-		fmt.Fprintf(a.err, "drawn: --%s %d\n", name, seed)
+		fmt.Fprintf(a.err, "chosen: --%s %d\n", name, seed)
 		return seed, nil
 	}
 	seed, err := scenarios.ParseSeed(text)

@@ -119,7 +119,7 @@ func campaignNotes(s *campaign.Summary, silent silentFaults, f *campaignFlags, w
 	notes := append(findingNotes("no seed file, because its rule has too many findings:", s.Surplus), knownNotes(s)...)
 	warn := func(format string, args ...any) { notes = append(notes, warning+" "+fmt.Sprintf(format, args...)) }
 	if len(silent.idle) > 0 {
-		warn("switched on, but never struck in %d runs: %s", s.Runs, list(silent.idle))
+		warn("switched on, but never injected in %d runs: %s", s.Runs, list(silent.idle))
 	}
 	if len(silent.off) > 0 {
 		warn("switched off in all %d runs: %s", s.Runs, list(silent.off))
@@ -162,7 +162,7 @@ func unfinishedNotes(s *campaign.Summary, warning string) (notes []string) {
 		}
 	}
 	add(unfinishedWords(s), &s.Unfinished)
-	add("without answers", &s.Unanswered)
+	add("without responses", &s.Unanswered)
 	return notes
 }
 

@@ -48,7 +48,7 @@ func eventOf(e paxos.Event) event {
 		paxos.FoundVote: {"found_vote", both, true, "recoveries that proposed the newest vote", "",
 			"has heard {quorum} about {id}; the newest vote is that of {voter} in ballot {voted}, so it proposes {id} {proposal}"},
 
-		paxos.PreVoted: {"pre_accepted", EPaxos, false, "answers to PreAccept", "", "pre-accepts {id} {value}"},
+		paxos.PreVoted: {"pre_accepted", EPaxos, false, "responses to PreAccept", "", "pre-accepts {id} {value}"},
 		paxos.FastPath: {"fast_path", EPaxos, false, "commands on which a fast quorum agreed", "", "takes the fast path for {id} {proposal}, on which {unchanged} agree"},
 		paxos.SlowPath: {"slow_path", EPaxos, false, "commands that needed a second round", "", "takes the slow path for {id} {proposal}"},
 		paxos.Cycle:    {"cycles", EPaxos, false, "groups of commands that depended on each other", "", "finds a cycle of {last} commands, from {id} on"},
@@ -58,7 +58,7 @@ func eventOf(e paxos.Event) event {
 			"has heard {quorum} about {id}; too few have agreed for a fast commit, so it proposes a no-op"},
 		paxos.Validates: {"validations", EPaxos, true, "rule 4: the fast path may have committed", "",
 			"has heard {quorum} about {id}; the fast path may have committed it with {first}, so it asks them for obstacles"},
-		paxos.Checked:         {"checked", EPaxos, true, "answers to Validate", "", "reports {other} for {id}"},
+		paxos.Checked:         {"checked", EPaxos, true, "responses to Validate", "", "reports {other} for {id}"},
 		paxos.FoundNoObstacle: {"found_no_obstacle", EPaxos, true, "rule 5: no obstacle", "", "has heard of no obstacle, so it proposes {id} {proposal}"},
 		paxos.FoundCommittedObstacle: {"found_committed_obstacle", EPaxos, true, "rule 5: an obstacle was committed", "",
 			"has heard of a committed obstacle, so it proposes a no-op for {id}"},
@@ -71,7 +71,7 @@ func eventOf(e paxos.Event) event {
 		paxos.ObstacleWaits: {"obstacle_waits", EPaxos, true, "rule 6: the recovery of an obstacle waited with too many pre-accepts", "",
 			"hears that too many servers have agreed on an obstacle of {id}, so it proposes a no-op"},
 		paxos.LateCommit: {"late_commit", EPaxos, true, "rule 6: a commit came during the validation", kindCommitted, "learns during its validation that {id} is committed {value}"},
-		paxos.LateVote:   {"late_vote", EPaxos, true, "rule 6: a late answer had a vote", "", "hears late of the vote of {voter} in ballot {voted}, so it proposes {id} {proposal}"},
+		paxos.LateVote:   {"late_vote", EPaxos, true, "rule 6: a late response had a vote", "", "hears late of the vote of {voter} in ballot {voted}, so it proposes {id} {proposal}"},
 		paxos.LateCoordinator: {"late_coordinator", EPaxos, true, "rule 6: the coordinator answered late, without a vote", "",
 			"hears late that the coordinator of {id} has no vote, so it proposes a no-op"},
 

@@ -114,7 +114,7 @@ func (s *session) Complete(client, seq, step, version uint64, result []byte) err
 		if events := w.stage.Events; events != nil && events.Current() != nil {
 			values = append(values, "server", events.Current().Str("from"))
 		}
-		w.tell(procOf(client), kind.Completed, fmt.Sprintf("has its answer: c%d#%d %s -> %s", client, seq, s.what(client), answer), values...)
+		w.tell(procOf(client), kind.Completed, fmt.Sprintf("has its response: c%d#%d %s -> %s", client, seq, s.what(client), answer), values...)
 	}
 	return err
 }

@@ -101,7 +101,7 @@ func JudgeControl(res *scenarios.Result) evidence.Control {
 	if res.Verdict != scenarios.Pass {
 		return evidence.Control{Result: evidence.CouldNotTell, Why: res.Undecided}
 	}
-	return evidence.Control{Result: evidence.Missed, Why: "check that reads go to the servers, and that the judge compares them with the writes"}
+	return evidence.Control{Result: evidence.Missed, Why: "check that reads go to the servers, and that the checker compares them with the writes"}
 }
 
 // showsLoss reports whether a judge objects to answers or states. A crash or a standstill says nothing about that.

@@ -43,7 +43,7 @@ func drawnStall(t *testing.T) uint32 {
 				t.Errorf("seed %d: %s, after the fault window", seed+1, e.Text)
 			}
 		}
-		for _, e := range r.events("", kind.Fault, "a goroutine of n1 stands still") {
+		for _, e := range r.events("", kind.Fault, "a goroutine of n1 is paused") {
 			var place uint32
 			if _, err := fmt.Sscanf(e.Str("line"), "goroutine n1 #%d", &place); err == nil && strings.Contains(e.Text, "in main.watchLocks (main.go:") {
 				return place

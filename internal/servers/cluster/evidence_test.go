@@ -42,7 +42,7 @@ func TestUpgradeToTheSameProgram(t *testing.T) {
 		{keys: "upgrade = { dir = 'new' }", second: b, uncovered: "c"},
 		{keys: here + "env = { A = '${before v2.0.0 old}' }", second: native.Binary{Executable: program.Executable{Hash: "a", Version: "v1.0.0"}}},
 		{keys: here + "env = { A = '${before v0.1.0 old}' }", second: native.Binary{Executable: program.Executable{Hash: "a", Version: "v1.0.0"}}, want: other},
-		{keys: here + "[[server]]\nname = 'proxy'\npackage = './proxy'\n" + here, second: a, want: "thin evidence: cannot strike this cluster: upgrade of server (both"},
+		{keys: here + "[[server]]\nname = 'proxy'\npackage = './proxy'\n" + here, second: a, want: "thin evidence: cannot be injected into this cluster: upgrade of server (both"},
 	} {
 		s := configured(t, "server: "+c.keys)
 		f := s.file
@@ -69,7 +69,7 @@ func TestNamedFaultsThatCannotStrike(t *testing.T) {
 		"--faults=upgrade":                             "upgrade (needs the key upgrade or --upgrade-version)",
 		"faults: survives = ['torn', 'aimed']":         "aimed (needs a fault that it can aim, such as kill), torn (needs the fault power)",
 	} {
-		if got := strings.TrimPrefix(gapsOf(configured(t, change)), "thin evidence: cannot strike this cluster: "); got != want {
+		if got := strings.TrimPrefix(gapsOf(configured(t, change)), "thin evidence: cannot be injected into this cluster: "); got != want {
 			t.Errorf("%s: got %q, want %q", change, got, want)
 		}
 	}

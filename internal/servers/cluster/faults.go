@@ -108,7 +108,7 @@ func (w *world) PowerLoss(id sim.ProcID, down time.Duration) { w.node(id).kill(s
 func (w *world) Pause(id sim.ProcID) {
 	n := w.node(id)
 	if n.held++; n.held == 1 {
-		w.note(id, kind.Paused, "stands still")
+		w.note(id, kind.Paused, "is paused")
 	}
 }
 

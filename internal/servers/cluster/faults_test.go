@@ -283,7 +283,7 @@ func TestReplaySaysThatTheLeaderIsUnknown(t *testing.T) {
 func TestEvidenceOfFaultsInACalmScenario(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
 		{want: "no run had faults"},
-		{line: "crash-at n1 #0 = at 500ms for 100ms", want: "1 kind of faults struck the formed cluster in 1 of 1 run"},
+		{line: "crash-at n1 #0 = at 500ms for 100ms", want: "1 kind of faults took effect in the formed cluster in 1 of 1 run"},
 	} {
 		r := play(t, systemOf(t, ""), c.line, "formed = yes")
 		if got := evidence.Judge(&r.Evidence).Sentence; !strings.HasPrefix(got, c.want) {

@@ -195,7 +195,7 @@ func TestMistakesInTheKeyInspect(t *testing.T) {
 		line                int
 	}{
 		{first: "inspect = true", says: "must name an operation", line: 11},
-		{second: `inspect = "GET /state"`, says: "two fields of its answer", line: 16},
+		{second: `inspect = "GET /state"`, says: "two fields of its response", line: 16},
 		{second: `inspect = { request = "/state", position = "a", digest = "b" }`, says: "a method and a path", line: 16},
 		{first: goInspection, second: requestInspection, says: "keep it in only one", line: 16},
 	} {

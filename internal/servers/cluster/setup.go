@@ -38,8 +38,8 @@ func advice(r *record.Record, file string) []string {
 	switch value, isRead := wrongRead(r); {
 	case !isRead, strings.Contains(r.Findings[0].Detail, workload.CheckThePath), hasAdvisedAnswer(r):
 	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return valueOf(a.Asked) == value }):
-		all = append(all, fmt.Sprintf("A read returned %.100q, which no client wrote. If the value is a field of that answer, name the field with json. "+
-			"If the answer means that the key has no value, list it under missing. If it is an error, list it under error.", value))
+		all = append(all, fmt.Sprintf("A read returned %.100q, which no client wrote. If the value is a field of that response, name the field with json. "+
+			"If the response means that the key has no value, list it under missing. If it is an error, list it under error.", value))
 	case apart != "": // servers that are apart keep no promise
 	case r.Findings[0].Rule == "not-linearizable" && strings.Contains(r.Findings[0].Detail, workload.WeakerReads):
 		all = append(all, `A read returned an old value. If the servers do not promise linearizable reads, write reads = "stale" or "monotonic" under [workload].`)
@@ -180,7 +180,7 @@ func failedOperations(r *record.Record) string {
 	if !slices.ContainsFunc(r.Events, func(e record.Event) bool { return e.Kind == kind.Completed && e.Str("server") == server }) {
 		text = fmt.Sprintf("%s gave only errors, like %q.", server, e.Str("error"))
 	}
-	const usual = `If that means "not leader", the client must ask the leader (key redirect). If it means that the key has no value, it is an answer (key missing). `
+	const usual = `If that means "not leader", the client must ask the leader (key redirect). If it means that the key has no value, it is a response (key missing). `
 	return text + " " + cmp.Or(e.Str("advice"), usual+askAdvice)
 }
 
@@ -205,7 +205,7 @@ func unruledAnswers(r *record.Record, file string) string {
 		return ""
 	}
 	e, _ := commonestError(r, func(e *record.Event) bool { return e.At >= served && e.Str("advice") != "" })
-	return fmt.Sprintf("%d of %d answers fit no rule of %s, like %q from %s. %s", unruled, operations, file, e.Str("error"), e.Str("server"), e.Str("advice"))
+	return fmt.Sprintf("%d of %d responses fit no rule of %s, like %q from %s. %s", unruled, operations, file, e.Str("error"), e.Str("server"), e.Str("advice"))
 }
 
 // failedInspections quotes the last error of the inspections, if none has shown a state.

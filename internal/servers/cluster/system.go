@@ -203,16 +203,16 @@ func ownRules() []checker.Rule {
 		{Property: checker.ElectionSafety, Name: ruleTwoLeaders},
 		{Property: checker.Linearizability, Name: "not-linearizable"},
 		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
-		{Property: checker.Linearizability, Name: "own-judge", Doc: "The answers keep each promise that the judge of the client program checks. The violation names the broken promise, and says how."},
+		{Property: checker.Linearizability, Name: "own-judge", Doc: "The responses keep each promise that the checker of the client program checks. The violation names the broken promise, and says how."},
 		{Property: checker.SessionOrder, Name: "stale-read-of-no-state"},
 		{Property: checker.SessionOrder, Name: "read-went-back", Doc: "A client never reads an older state of a key than it has read before; it did."},
 		{Property: checker.Durability, Name: "write-lost", Doc: "A write stays once a server has acknowledged it or shown its value; a later state lacks it."},
 		{Property: checker.StateMachineSafety, Name: "servers-disagree", Doc: "After the faults all servers come to the same state of each key; two did not."},
 		{Property: checker.StateMachineSafety, Name: "replicas-differ", Doc: "Servers at the same position have the same state; an inspection has found two states."},
-		{Property: checker.Liveness, Name: "quorum-without-answer", Doc: "While a majority works and is connected, clients get answers within the time of the key progress; they got none."},
+		{Property: checker.Liveness, Name: "quorum-without-answer", Doc: "While a majority works and is connected, clients get responses within the time of the key progress; they got none."},
 		{Property: checker.Liveness, Name: "no-progress"},
 		{Property: checker.Liveness, Name: "no-final-reads"},
-		{Property: checker.Bound, Name: "busy-without-answers", Doc: "The programs do a limited amount of work between two answers to clients; they did more."},
+		{Property: checker.Bound, Name: "busy-without-answers", Doc: "The programs do a limited amount of work between two responses to clients; they did more."},
 		{Property: checker.Bound, Name: "zero-time-loop"},
 		{Property: checker.Bound, Name: "steps-per-run"},
 	}
@@ -227,11 +227,11 @@ func ownOptions(f *clusterfile.File) []scenarios.Option {
 	calm := nemesis.Of(f, 1, nemesis.Way{}).Calm()
 	quoted := func(d time.Duration) string { return strconv.Quote(d.String()) }
 	const leader, slots = "the leader, which the key leads of cluster.toml finds", ", as COUNT x CHANCE"
-	const moment = " at a call of its disk or after a send; rare calls are up to 400 times as likely"
+	const moment = " at a disk call or after a send; rare calls are up to 400 times as likely"
 	return []scenarios.Option{
 		{Key: "cluster.nodes", Default: fmt.Sprint(calm.Cluster.Nodes), Doc: "servers; must be a number that count in cluster.toml permits"},
 		{Key: "workload.application", Default: `"native"`, Doc: `must be "native"; every scenario sets it`},
-		{Key: "workload.keys", Default: fmt.Sprint(f.Plan.Keys), Doc: "keys, 1 to 1000; each seed draws at most as many as cluster.toml has"},
+		{Key: "workload.keys", Default: fmt.Sprint(f.Plan.Keys), Doc: "keys, 1 to 1000; each seed chooses at most as many as cluster.toml has"},
 		{Key: "workload.pause", Default: quoted(calm.Workload.Pause)},
 		{Key: "run.window", Default: quoted(calm.Run.Window)},
 		{Key: "run.runtime", Default: fmt.Sprint(calm.Run.Runtime)},
@@ -254,7 +254,7 @@ func ownOptions(f *clusterfile.File) []scenarios.Option {
 		{Key: "faults.clock_step", Doc: "forward jumps of each server's clocks" + slots + "; requires step_max"},
 		{Key: "faults.clock_rate", Doc: "times in which each server's clocks run faster or slower" + slots + "; requires rate_max"},
 		{Key: "faults.on_deadline", Doc: "fraction of cuts that end within 1 ms of a multiple of faults.timeout"},
-		{Key: "run.liveness_timeouts", Default: fmt.Sprint(calm.Run.LivenessTimeouts), Doc: "seconds after the faults in which each client must get its answers; a run has at least faults.recovery of cluster.toml"},
+		{Key: "run.liveness_timeouts", Default: fmt.Sprint(calm.Run.LivenessTimeouts), Doc: "seconds after the faults in which each client must get its responses; a run has at least faults.recovery of cluster.toml"},
 		{Key: "run.early_end", Doc: "the run ends faults.timeout of cluster.toml after its first violation; campaigns set it, unless that is a known one"},
 		{Key: "faults.meet", Doc: "fraction of timed faults that begin within twice faults.timeout after meet_at"},
 	}

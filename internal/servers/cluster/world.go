@@ -308,11 +308,11 @@ func (c *counts) own() []runs.OwnCount {
 		{Group: "servers", Name: "connections_reset", Count: c.resets, Doc: "TCP connections that a fault has reset"},
 		{Group: "servers", Name: "upgrades", Count: c.upgrades, Doc: "times that a server was given its other build"},
 		{Group: "servers", Name: "replacements", Count: c.replaced, Doc: "times that a client gave a server an empty disk"},
-		{Group: "servers", Name: "goroutine_pauses", Count: c.goroutines, Doc: "times that a goroutine stood still before a lock, a channel operation or a call of the disk"},
+		{Group: "servers", Name: "goroutine_pauses", Count: c.goroutines, Doc: "times that a goroutine was paused before a lock, a channel operation or a disk call"},
 		{Group: "servers", Name: "exits_excused", Count: c.excused, Doc: "exits of servers that an exemption explains"},
 	}
 	for m, row := range nemesis.MomentRows() {
-		all = append(all, runs.OwnCount{Group: "moments", Name: "moment_" + row.Name, Count: c.moments[m], Doc: "times that a fault could strike a server " + row.Words})
+		all = append(all, runs.OwnCount{Group: "moments", Name: "moment_" + row.Name, Count: c.moments[m], Doc: "times that a fault could hit a server " + row.Words})
 	}
 	return all
 }

@@ -64,7 +64,7 @@ func (f *File) readInspection(file, t table, client *RequestClient) *Inspection 
 	inspectForm.check(values)
 	i := &Inspection{Operation: KeyInspect, position: keyPosition.read(values), digest: keyDigest.read(values)}
 	if i.position == "" || i.digest == "" {
-		t.fail(KeyInspect, `must have a request and two fields of its answer, like { request = "GET /status", position = "index", digest = "hash" }`)
+		t.fail(KeyInspect, `must have a request and two fields of its response, like { request = "GET /status", position = "index", digest = "hash" }`)
 	}
 	i.Request = client.requestIn(values, t, KeyInspect, requests.Value)
 	return i

@@ -128,7 +128,7 @@ func checkOperator(t table, o *requests.Operator) {
 	case o.Remove == nil && (o.Add != nil || o.Promote != nil):
 		t.failAt(t.line, "the operator adds a server only after it has removed it: give the request remove")
 	case o.Find != nil && o.Find.Field == "":
-		keyFind.fail(t, `must name the id of the member in its answer, like json = "members[name=${name}].id"`)
+		keyFind.fail(t, `must name the id of the member in its response, like json = "members[name=${name}].id"`)
 	case o.Remove != nil && o.Add == nil && (o.Find == nil || sendsID(o.Remove)):
 		keyRemove.fail(t, "needs the request add. If a server joins by itself and keeps its name as the id, the request find is enough")
 	case sendsID(o.Promote) && !sendsID(o.Remove):

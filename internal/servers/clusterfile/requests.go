@@ -217,7 +217,7 @@ func (f *File) readRequestClient(file, t table) *RequestClient {
 			continue
 		}
 		if c.Operations["get"].Version+c.Operations["read"].Version == "" {
-			t.fail(name, `sends ${version}, so the request that reads must name that field of its answer, like version = "metadata.version"`)
+			t.fail(name, `sends ${version}, so the request that reads must name that field of its response, like version = "metadata.version"`)
 		}
 		reads := readsOf(keyWorkload.read(file))
 		c.StaleReads = reads != "" && reads != "linearizable"
@@ -377,9 +377,9 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 	case c.Redis && (r.Body != "" || len(r.Headers) > 0):
 		client.fail(key, `a command of Redis has no body and no headers: write all of it like "SET ${key} ${value}"`)
 	case c.GRPC && r.Field == "" && (key == "get" || key == "read") && result != requests.Nothing:
-		client.fail(key, `must name the field of the answer that has the value, like json = "value"`)
+		client.fail(key, `must name the field of the response that has the value, like json = "value"`)
 	case keyJSON.in(t) && r.Field == "":
-		keyJSON.fail(t, `must name a field, like "value" or "rows.0.value", or be "." for the whole answer`)
+		keyJSON.fail(t, `must name a field, like "value" or "rows.0.value", or be "." for the whole response`)
 	case slices.Contains([]string{"put", "write", "append", "cas", "create"}, key) && result != requests.Value && !strings.Contains(text, "${value}"):
 		client.fail(key, "must send ${value}, in its request, body or headers")
 	case key == "cas" && result == requests.Truth && !strings.Contains(text, "${old}") && !r.HasVersion():
@@ -470,7 +470,7 @@ func (f *File) checkRequests(model string, clients []table) {
 				}
 			}
 			if first == 0 && len(workload.OperationsOf(model)) == 0 {
-				t.failAt(t.line, "the model own needs the judge of a Go client: make that the first [[client]], or choose another model")
+				t.failAt(t.line, "the model own needs the checker of a Go client: make that the first [[client]], or choose another model")
 			}
 		}
 		first += keyClientCount.read(t)[0]

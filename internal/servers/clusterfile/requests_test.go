@@ -77,7 +77,7 @@ func TestMistakesInRequestsAndJoins(t *testing.T) {
 		{put, `put = { request = "PUT /", body = '{"v": ${value}}' }`, "is not JSON"},
 		{"#client", `cas = "PUT /${key}/${value}"`, "must send ${old}"},
 		{"missing = [404]", "missing = [4040]", "statuses from 200 to 599"},
-		{"missing = [404]", "missing = ['']", "or parts of answers"},
+		{"missing = [404]", "missing = ['']", "or parts of responses"},
 		{"#client", `ask = "filer"`, "a table of servers: server"},
 		{"leads = { log = \"has won\" }", "after_leader = true", "needs a key like leads"},
 		{"${except n1 -join=n1}", "${except -join=n1}", "a server and a text"},

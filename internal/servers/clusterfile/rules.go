@@ -57,7 +57,7 @@ func (c *RequestClient) readRules(t table, means requests.Meaning) (rules []requ
 		case c.GRPC && code >= 0:
 			part, status = "", int64(requests.FirstCode+code)
 		case c.GRPC && strings.TrimSpace(part) == "":
-			t.fail(string(means), `must list codes of gRPC, or parts of answers, like ["NotFound", "not the leader"]`)
+			t.fail(string(means), `must list codes of gRPC, or parts of responses, like ["NotFound", "not the leader"]`)
 		case c.GRPC && codeLike(part) != "":
 			t.fail(string(means), "%q is not a code of gRPC, so it would be a part of a message: did you mean %s? For an enum, write '%[1]q'", part, codeLike(part))
 		case c.GRPC:
@@ -65,9 +65,9 @@ func (c *RequestClient) readRules(t table, means requests.Meaning) (rules []requ
 			t.fail(string(means), "%q would be a part of the body: write each status without quotes, like [200, 204]", part)
 		case strings.TrimSpace(part) != "":
 		case c.Redis:
-			t.fail(string(means), `must list parts of answers, like ["not the leader"]`)
+			t.fail(string(means), `must list parts of responses, like ["not the leader"]`)
 		case status < firstStatus || status > lastStatus:
-			t.fail(string(means), `must list statuses from %d to %d, or parts of answers, like [503, "not the leader"]`, firstStatus, lastStatus)
+			t.fail(string(means), `must list statuses from %d to %d, or parts of responses, like [503, "not the leader"]`, firstStatus, lastStatus)
 		}
 		rules = append(rules, requests.Rule{Means: means, Status: int(status), Part: part})
 	}

@@ -44,7 +44,7 @@ func TestMistakesInStepsAndOperators(t *testing.T) {
 		{`"before-first-start"`, `"always"`, `"once" or`},
 		{`args = ["keygen"]`, `request = "GET /"`, "no server runs before"},
 		{`args = ["keygen"]`, `on = "n4"`, "must be a server like n1"},
-		{`{ key = "." }`, `{ key = "" }`, "with a field of the answer"},
+		{`{ key = "." }`, `{ key = "" }`, "with a field of the response"},
 		{"/init?key=${captured key}", "/init?key=${captured token}", "no earlier [[step]]"},
 		{"/init?key=${captured key}", "/init?key=${key}", "${key} is unknown"},
 		{`, json = "[name=${name}].id"`, "", "must name the id"},

@@ -127,7 +127,7 @@ func TestCampaignWithoutEvidenceIsInconclusive(t *testing.T) {
 	simrun(t, cli.ExitPass, "report store", "injected 1 kind of faults", "self-check passed")
 	command(t, cli.ExitPass, "campaign calm --seeds 1 --faults torn", "not checked: any fault")
 
-	const gap = "none of the permitted faults can strike"
+	const gap = "none of the permitted faults can be injected"
 	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --faults torn"+stored+"2", "inconclusive: no permitted fault", "no violation, but inconclusive")
 	simrun(t, cli.ExitInconclusive, "report store", "Night 2 is not green", gap)
 	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --faults torn --quiet", gap)

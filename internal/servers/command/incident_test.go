@@ -32,5 +32,5 @@ func TestWrittenFaultsMustTestSomething(t *testing.T) {
 	simrun(t, cli.ExitInconclusive, replay, "a lost write would not show")
 
 	edit("case.seed", "blackout #0 = at 7s for 1s side n1", "pause n1 #0 = at 7s for 1s\nno-space n1 #0 = after 1000000 for 100ms")
-	simrun(t, cli.ExitInconclusive, replay, "full-disk began, but no server felt it")
+	simrun(t, cli.ExitInconclusive, replay, "full-disk began, but it had no effect on any server")
 }

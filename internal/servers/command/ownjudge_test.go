@@ -81,7 +81,7 @@ func useJudge(looksAt string) {
 
 func TestJudgeThatAcceptsAllEarnsNoPass(t *testing.T) {
 	enterJudgingClient(t)
-	const campaign, gap = "campaign mixed --seeds 1 --workers 1", "the judge of the client program accepted all false answers to get, put"
+	const campaign, gap = "campaign mixed --seeds 1 --workers 1", "the checker of the client program accepted all false responses to get, put"
 	useJudge("Get")
 	command(t, cli.ExitInconclusive, campaign, "inconclusive: "+gap)
 	command(t, cli.ExitInconclusive, campaign+" --store store", "inconclusive: "+gap)
@@ -89,11 +89,11 @@ func TestJudgeThatAcceptsAllEarnsNoPass(t *testing.T) {
 	simrun(t, cli.ExitInconclusive, "report store", "inconclusive: "+gap)
 	for _, sound := range []string{"get", "times"} {
 		useJudge(sound)
-		if out := command(t, cli.ExitPass, campaign); strings.Contains(out, "the judge of the client program") {
+		if out := command(t, cli.ExitPass, campaign); strings.Contains(out, "the checker of the client program") {
 			t.Errorf("a judge that looks at %s is doubted:\n%s", sound, out)
 		}
 	}
-	const accepted = "the judge of the client program accepted all false answers to "
+	const accepted = "the checker of the client program accepted all false responses to "
 	useJudge("status")
 	command(t, cli.ExitInconclusive, campaign, "inconclusive: "+accepted+"get: ")
 	edit("cluster.toml", "operations = { get = 1, put = 1 }", "operations = { put = 1 }\nunjudged = { get = 1 }")

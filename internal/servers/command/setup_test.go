@@ -232,7 +232,7 @@ func TestAnswersThatFitNoRule(t *testing.T) {
 	for flags, lines := range map[string]int{"": 0, " --server-arg=busy": 1} {
 		var stderr strings.Builder
 		code := run(strings.Fields("campaign calm --seeds 2 --workers 1 --quiet"+flags), io.Discard, &stderr)
-		quoted := strings.Count(stderr.String(), "operations got no answer before any fault")
+		quoted := strings.Count(stderr.String(), "operations got no response before any fault")
 		if code != cli.ExitPass || quoted != lines || lines > 0 && !strings.Contains(stderr.String(), "add error = [503] to [[client]]. ") {
 			t.Errorf("%q: exit code %d\n%s", flags, code, &stderr)
 		}

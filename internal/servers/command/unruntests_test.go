@@ -138,14 +138,14 @@ func TestTestsThatDoNotRunEarnNoPass(t *testing.T) {
 		const calm, night = "test ./inner -run Calm -v ", "-count 2 --store seeds --night "
 		simrun(t, cli.ExitPass, calm+"--seed 4f2a9c1", "SEED  83012033")
 		simrun(t, cli.ExitPass, calm+"--seeds 7-9", "SEED  9", "3 seeds")
-		simrun(t, cli.ExitPass, calm+"--seed random", "drawn: --seeds ")
+		simrun(t, cli.ExitPass, calm+"--seed random", "chosen: --seeds ")
 		simrun(t, cli.ExitPass, calm+night+"a")
 		simrun(t, cli.ExitPass, calm+night+"b", "repeats the seeds of night a on the same build: for new seeds, give --seed random")
 		if out := simrun(t, cli.ExitPass, calm+night+"c --seed 2"); strings.Contains(out, "repeats") {
 			t.Error(out)
 		}
-		drawn := regexp.MustCompile(`drawn for this night and build: --seeds \d+-\d+`)
-		first := drawn.FindString(simrun(t, cli.ExitPass, calm+night+"d --seeds random --shard 1/2", "drawn for"))
+		drawn := regexp.MustCompile(`chosen for this night and build: --seeds \d+-\d+`)
+		first := drawn.FindString(simrun(t, cli.ExitPass, calm+night+"d --seeds random --shard 1/2", "chosen for"))
 		simrun(t, cli.ExitPass, calm+night+"d --seed random --shard 2/2", first)
 		simrun(t, cli.ExitPass, calm+night+"d --seed random --shard 2/2", first, "has ended before")
 		if out := simrun(t, cli.ExitPass, calm+night+"e --seed random"); strings.Contains(out, first) {

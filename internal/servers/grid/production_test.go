@@ -76,7 +76,7 @@ func TestMistakesInProductionFiles(t *testing.T) {
 		{"grpc", "0.value", "value", cli.ExitUsage, "put a position before it"},
 		{"grpc", "${base64 ${key}}", "${key}", cli.ExitUsage, "the field key has bytes"},
 		{"grpc", `missing = ["NOT_FOUND"]`, `missing = ["NotFund"]`, cli.ExitUsage, "did you mean NotFound?"},
-		{"grpc", `, json = "0.value"`, "", cli.ExitUsage, "must name the field of the answer"},
+		{"grpc", `, json = "0.value"`, "", cli.ExitUsage, "must name the field of the response"},
 		{"grpc", `"put"`, "7", cli.ExitUsage, "the body does not fit Request"},
 		{"steps", "${captured token}", "${captured tokn}", cli.ExitUsage, "did you mean token?"},
 		{"steps", `["make-key"]`, `["-no-such-flag"]`, cli.ExitUsage, "has failed: \"exit code 2 after: "},

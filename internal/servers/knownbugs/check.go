@@ -70,7 +70,7 @@ func (o *options) check(ctx context.Context, s *system, b *bug, out io.Writer) (
 	}
 	idle, err := fixed.idleFaults(c)
 	for _, line := range idle {
-		fmt.Fprintf(out, "      on %s, this fault does not strike, which makes the check weak: %s\n", fixed.version, line)
+		fmt.Fprintf(out, "      on %s, this fault does not take effect, which makes the check weak: %s\n", fixed.version, line)
 	}
 	return after.hits == 0, err
 }

@@ -39,7 +39,7 @@ func TestFromCampaignsToThePage(t *testing.T) {
 	}
 	// This budget allows one run. Its violation is no hit, because no event fits.
 	command(t, 0, "measure --store store --budget 1ns -v", "unused-1: finished; 1 runs", "1 x LIN/own-judge", "seed 1000000000")
-	page(" --store store", "before\n", "bugs.toml): 0 of 2 known bugs found", "| no: not reached in ", "| no: no judge sees it |  |", "after\n")
+	page(" --store store", "before\n", "bugs.toml): 0 of 2 known bugs found", "| no: not reached in ", "| no: no checker sees it |  |", "after\n")
 
 	// Results by other signs do not count. The campaigns find the hits among their earlier runs.
 	bugs := strings.Replace(rejected, ", 'NEVER'", "", 1)
@@ -125,7 +125,7 @@ crash-at n1 #0 = at 300ms for 50ms
 	command(t, 3, "check --time 1ns", "X: not checked")
 	write("examples/log/X.seed", string(must(os.ReadFile("examples/log/X.seed")))+"goroutine n1 #1 = at 0s for 1ms\n")
 	write("examples/log/bugs.toml", strings.Replace(bugs, "why", "fixed = 'default'\nwhy", 1))
-	command(t, 1, "check --similar 0", "does not strike, which makes the check weak: goroutine n1 #1")
+	command(t, 1, "check --similar 0", "does not take effect, which makes the check weak: goroutine n1 #1")
 	for _, other := range []string{"paused", "panicked"} {
 		write("examples/log/bugs.toml", strings.Replace(bugs, "} ended", "} "+other, 1))
 		command(t, 1, "check", "comes with the last fault that the violation needs")

@@ -183,7 +183,7 @@ func (all results) score(s *system) string {
 
 // missWords explains the values of the key missed.
 var missWords = map[string]string{
-	"workload": "an operation is missing", "fault": "a fault is missing", "judge": "no judge sees it", "search": "not reached",
+	"workload": "an operation is missing", "fault": "a fault is missing", "judge": "no checker sees it", "search": "not reached",
 }
 
 // writeBugs writes the table of the known bugs of a system.

@@ -33,7 +33,7 @@ func blows() []blow {
 		{name: "term", purpose: PurposeTermAt, weights: byFocus{NoFocus: 2, FocusLog: 1, FocusRequests: 2},
 			words: "gets SIGTERM, and is back %s after its exit"},
 		{name: "pause", purpose: faults.PurposePause, weights: byFocus{NoFocus: 1, FocusLog: 1, FocusLeader: 1},
-			words: "stands still for %s"},
+			words: "is paused for %s"},
 		{name: "isolate", purpose: faults.PurposeIsolate, weights: byFocus{NoFocus: 2, FocusLog: 2, FocusLeader: 2, FocusRequests: 3},
 			words: "is cut off from the other servers for %s"},
 		{name: "deafen", purpose: faults.PurposeIsolate, n: 1, weights: byFocus{NoFocus: 1, FocusLog: 1, FocusLeader: 1},
@@ -45,7 +45,7 @@ func blows() []blow {
 		{name: "reset", purpose: PurposeReset, n: ResetServers, weights: byFocus{NoFocus: 2, FocusLog: 1},
 			words: "has its connections with the other servers reset%.0s"},
 		{name: "freeze", purpose: faults.PurposePause, n: Frozen, weights: byFocus{NoFocus: 1, FocusLog: 1, FocusLeader: 4},
-			words: "stands still for %s, and gets the packets of the other servers only after that"},
+			words: "is paused for %s, and gets the packets of the other servers only after that"},
 	}
 }
 

@@ -40,7 +40,7 @@ func cueRows() []cueRow {
 	return []cueRow{
 		cueLog:       {name: "log", odds: 256, words: "%s logs a line like %q"},
 		cueMilestone: {name: "milestone", odds: 16, words: "%s reaches the milestone %q"},
-		cueStall:     {name: "stall", odds: 8192, words: "a goroutine of %s begins to stand still in %s"},
+		cueStall:     {name: "stall", odds: 8192, words: "a goroutine of %s is paused in %s"},
 		cueStallEnd:  {name: "stall-end", odds: 2048, words: "a goroutine of %s is about to go on in %s"},
 		cueRecovery:  {name: "recovery", odds: 16, words: "%s %s"},
 		cueRequest:   {name: "request", words: "a client asks %s for %s"},
@@ -248,7 +248,7 @@ func aimedFault() ownFault {
 func aimedSpec() sim.Spec {
 	s := sim.Spec{
 		Purpose: PurposeAimed, Name: "aimed", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldKind | sim.FieldOrdinal, Value: aimFormat{},
-		Doc: "a fault strikes when a server next shows a trigger, from the given time on; the number is a hash of the trigger",
+		Doc: "a fault is injected when a server next shows a trigger, from the given time on; the number is a hash of the trigger",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			return atCueWords(d, fmt.Sprint("#", d.Key.Subject().Ordinal))
 		},

@@ -41,19 +41,19 @@ const (
 // The profiles. A cluster that is down all the time has nothing to lose, so most have few families of faults. A mistake that needs
 // several changes of the leader needs a long or a dense one.
 var (
-	plain = Profile{Name: "plain", doc: "faults strike at random times"}
-	dense = Profile{Name: "dense", doc: "twice as many faults strike at random times"}
+	plain = Profile{Name: "plain", doc: "faults are injected at random times"}
+	dense = Profile{Name: "dense", doc: "twice as many faults are injected at random times"}
 
 	places = Profile{
-		Name: "places", Focus: FocusPlaces, doc: "a goroutine stands still while the others go on, and then its server ends",
+		Name: "places", Focus: FocusPlaces, doc: "a goroutine is paused while the others go on, and then its server ends",
 		needsAll: []string{"aimed", "goroutine"}, needsOne: []string{"kill", "power"},
 	}
 	logLines = Profile{
-		Name: "log", Focus: FocusLog, doc: "faults strike at log lines, milestones and recoveries",
+		Name: "log", Focus: FocusLog, doc: "faults are injected at log lines, milestones and recoveries",
 		needsAll: []string{"aimed"}, needsOne: []string{"kill", "power", "sigterm", "pause", "partition", "slow-disk", "reset"},
 	}
 	leader = Profile{
-		Name: "leader", Focus: FocusLeader, doc: "a fault strikes one leader after the other, just after it has sent data",
+		Name: "leader", Focus: FocusLeader, doc: "a fault hits one leader after the other, just after it has sent data",
 		needsAll: []string{"aimed"}, needsOne: []string{"kill", "power", "pause", "partition", "slow-disk"},
 	}
 	majorities = Profile{
@@ -72,7 +72,7 @@ var (
 	}.with(shape{percent: 30, length: 2, density: 1, breadth: 10})
 	// sweep takes its share from all others, with Way.Sweep.
 	sweep = Profile{
-		Name: "sweep", Focus: FocusDisk, doc: "servers crash at calls of the disk, above all at rare ones",
+		Name: "sweep", Focus: FocusDisk, doc: "servers crash at disk calls, above all at rare ones",
 		needsAll: []string{"aimed", "goroutine"}, needsOne: []string{"kill", "power"},
 	}.with(shape{length: 2, density: 1, breadth: 30})
 )

@@ -107,7 +107,7 @@ func atSendFault() ownFault {
 func atSendSpec() sim.Spec {
 	return sim.Spec{
 		Purpose: PurposeAtSend, Name: "at-send", Fault: true, Timed: true, Fields: sim.FieldOrdinal, Value: aimFormat{},
-		Doc: "a fault strikes when the leader next sends data just after it has got a packet, from the given time on",
+		Doc: "a fault is injected when the leader next sends data just after it has got a packet, from the given time on",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			return aimedWords(d, "the leader has sent data", "it")
 		},

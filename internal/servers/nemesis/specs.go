@@ -81,9 +81,9 @@ func lifeWords(does string) func(*sim.Vocabulary, sim.Disturbance) string {
 func damageWords(_ *sim.Vocabulary, d sim.Disturbance) string {
 	server := stage.NameOf(d.Key.Subject().A)
 	if d.Value.For > 0 {
-		return fmt.Sprintf("%s loses power, and is back with a damaged disk after %s", server, lengthOf(d))
+		return fmt.Sprintf("%s loses power, and is back with a corrupted disk after %s", server, lengthOf(d))
 	}
-	return fmt.Sprintf("the disk of %s is damaged", server)
+	return fmt.Sprintf("the disk of %s is corrupted", server)
 }
 
 // ServerIDs returns the first servers.

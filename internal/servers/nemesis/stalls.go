@@ -160,7 +160,7 @@ func stallFault() ownFault {
 func stallSpec() sim.Spec {
 	return sim.Spec{
 		Purpose: PurposeGoroutine, Name: "goroutine", Fault: true, Timed: true, Fields: sim.FieldA | sim.FieldOrdinal, Value: native.PlaceFormat{ValueFormat: stallFormat{}},
-		Doc: "from the given time on, the next goroutines that come to a place in the code stand still; the number is a hash of the place",
+		Doc: "from the given time on, the next goroutines that come to a place in the code are paused; the number is a hash of the place",
 		Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 			return stallWords(d, cmp.Or(d.Value.Text, fmt.Sprint("the place ", d.Key.Subject().Ordinal)))
 		},
@@ -168,7 +168,7 @@ func stallSpec() sim.Spec {
 }
 
 func stallWords(d sim.Disturbance, place string) string {
-	text := fmt.Sprintf("a goroutine of %s stands still for %s in %s", stage.NameOf(d.Key.Subject().A), lengthOf(d), place)
+	text := fmt.Sprintf("a goroutine of %s is paused for %s in %s", stage.NameOf(d.Key.Subject().A), lengthOf(d), place)
 	if d.Value.N > 0 {
 		text += fmt.Sprintf(", up to %d times", d.Value.N+1)
 	}

@@ -279,7 +279,7 @@ func (c *client) complete(m *message) {
 		if m.Advice != "" {
 			values = append(values, "advice", m.Advice)
 		}
-		w.note(c.proc, kind.Completed, fmt.Sprintf("has the answer to %s%s: %s", o.name(), o.fromAnother(), o.answerText()), values...)
+		w.note(c.proc, kind.Completed, fmt.Sprintf("has the response to %s%s: %s", o.name(), o.fromAnother(), o.answerText()), values...)
 	}
 	if !w.serves {
 		if w.serves = true; w.config.Serves != nil {

@@ -50,7 +50,7 @@ func (d *device) Write(p []byte) (int, linux.Errno) {
 	for rest := p; len(rest) > 0; {
 		part, after, whole := bytes.Cut(rest, []byte("\n"))
 		if d.in, rest = append(d.in, part...), after; len(d.in) > maxLine {
-			d.workload.misuse(d.proc, "reports more than %d MiB at once: make the answer or the details shorter", maxLine>>20)
+			d.workload.misuse(d.proc, "reports more than %d MiB at once: make the response or the details shorter", maxLine>>20)
 			d.in = nil
 			return 0, linux.EINVAL
 		}
@@ -225,7 +225,7 @@ func (d *device) run(m *message) {
 	case missing >= 0:
 		w.misuse(d.proc, "has no function for the operation %s: add one, or list only the others in workload.operations of %s", w.plan.verbs[missing].name, w.config.File)
 	case id == 1 && w.plan.model == ownModel && !m.Judge:
-		w.misuse(d.proc, "has no Judge, so nothing would judge the model own: set Judge in simclient.Client")
+		w.misuse(d.proc, "has no Judge, so nothing would check the model own: set Judge in simclient.Client")
 	default:
 		c := &w.clients[id-1]
 		if d.client, c.ran = c, true; c.current != nil {

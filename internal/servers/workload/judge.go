@@ -38,11 +38,11 @@ func (w *Workload) judge() workload.Judgement {
 	}
 	if len(w.undecided) > 0 {
 		j.Inconclusive += uint64(len(w.undecided))
-		j.Undecided = fmt.Sprintf("the judge of the client program cannot decide: %.500s", sim.Printable(w.undecided[0]))
+		j.Undecided = fmt.Sprintf("the checker of the client program cannot decide: %.500s", sim.Printable(w.undecided[0]))
 	}
 	if w.judging == judgeWaits || w.judging == judgeRuns {
 		j.Inconclusive++
-		j.Undecided = "the run ended before the judge of the client program had a verdict"
+		j.Undecided = "the run ended before the checker of the client program had a verdict"
 	}
 	return j
 }
@@ -311,6 +311,6 @@ func (w *Workload) reject(name, text string, calls []int64) {
 func (w *Workload) exempt(who sim.ProcID, what string) {
 	if w.config.Run.Exempt(checker.ExemptLeftOutByJudge); w.listens() && !slices.Contains(w.exempted, what) {
 		w.exempted = append(w.exempted, what)
-		w.note(who, kind.Told, fmt.Sprintf("does not judge this: %.500s", what))
+		w.note(who, kind.Told, fmt.Sprintf("does not check this: %.500s", what))
 	}
 }

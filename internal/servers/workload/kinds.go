@@ -60,7 +60,7 @@ func (p *Plan) addClientVerbs(s *Settings) *SettingError {
 			case !validName(name):
 				return wrong(key, "has %q: a name consists of a-z, 0-9, '-' and '_'", name).ofClient(i)
 			case position(verbsOf(p.model), name) >= 0:
-				return wrong(key, "has %s, which the model judges: give it a weight in workload.operations", name).ofClient(i)
+				return wrong(key, "has %s, which the model checks: give it a weight in workload.operations", name).ofClient(i)
 			case len(p.verbs) == maxVerbs:
 				return wrong(key, "has too many operations: a workload has at most %d", maxVerbs).ofClient(i)
 			default:

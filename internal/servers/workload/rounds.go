@@ -228,6 +228,6 @@ func (w *Workload) roundsOverdue(when string) *client {
 			return c
 		}
 	}
-	w.cutOff = fmt.Sprintf("the clients still got answers %s, but had too little time to see that all servers agree: raise recovery under [faults], or lower keys under [workload]", when)
+	w.cutOff = fmt.Sprintf("the clients still got responses %s, but had too little time to see that all servers agree: raise recovery under [faults], or lower keys under [workload]", when)
 	return nil
 }

@@ -159,7 +159,7 @@ func (p *Plan) addVerbs(s *Settings) *SettingError {
 			case weight < 1 || weight > maxWeight:
 				return wrong(table.key, "gives %s the weight %d: it must be from 1 to %d", name, weight, maxWeight)
 			case table.key == "unjudged" && (at >= 0 || position(p.verbs, name) >= 0):
-				return wrong(table.key, "has %s, which the model judges: it belongs into operations only", name)
+				return wrong(table.key, "has %s, which the model checks: it belongs into operations only", name)
 			case table.key == "operations" && p.model != ownModel && at < 0:
 				return wrong(table.key, "has %s, but the model %s has only %s; an operation that changes nothing for the model belongs into unjudged", name, p.model, names(known))
 			case len(p.verbs) == maxVerbs:

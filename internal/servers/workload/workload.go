@@ -250,7 +250,7 @@ func (w *Workload) Overdue(when string) {
 	c = cmp.Or(w.settling(), c)
 	switch o := c.current; {
 	case c.lacksTime():
-		w.cutOff = fmt.Sprintf("c%d still got answers %s, but only %d of the %d that it needs: raise recovery under [faults], or lower keys under [workload]",
+		w.cutOff = fmt.Sprintf("c%d still got responses %s, but only %d of the %d that it needs: raise recovery under [faults], or lower keys under [workload]",
 			c.id, when, c.paid, max(c.paid+1, c.finalOperations()))
 	case c.ownError != "":
 		w.cutOff = c.ownError
@@ -358,7 +358,7 @@ func (p *Plan) counters(c *counts) []world.OwnCount {
 		{Group: "workload", Name: "milestones", Count: c.milestones, Doc: "milestones that programs reported"},
 	}
 	if len(p.ignored) > 0 {
-		all = append(all, world.OwnCount{Group: "workload", Name: "assertions_ignored", Count: c.ignored, Doc: "failed assertions that cluster.toml tells the judges to ignore"})
+		all = append(all, world.OwnCount{Group: "workload", Name: "assertions_ignored", Count: c.ignored, Doc: "failed assertions that cluster.toml tells the checkers to ignore"})
 	}
 	for i, name := range p.milestones {
 		all = append(all, world.OwnCount{Group: "milestones", Name: counterName(name), Count: c.named[i], Doc: "times that a program reported: " + name})

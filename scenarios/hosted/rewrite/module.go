@@ -15,7 +15,7 @@ import (
 )
 
 // errCode is the error of code that does not have the format of WebAssembly.
-var errCode = errors.New("the WebAssembly code is damaged")
+var errCode = errors.New("the WebAssembly code is corrupted")
 
 // The sections of a module that Program reads or changes.
 const (

@@ -137,7 +137,7 @@ func readHarmless(file string) (harmlessList, error) {
 		case strings.Count(h.Mutant, ":") == 0:
 			return nil, fail(line, "mutant = %q: must be an id that simrun mutants --auto prints, or its beginning and a *", h.Mutant)
 		case strings.TrimSpace(h.Reason) == "":
-			return nil, fail(line, "the entry has no reason: say why no judge needs to see this mutant")
+			return nil, fail(line, "the entry has no reason: say why no checker needs to see this mutant")
 		}
 		if first := slices.IndexFunc(list.Harmless[:i], func(o Harmless) bool { return o.Mutant == h.Mutant }); first >= 0 {
 			return nil, fail(line, "%s is already in %s: delete one", h.Mutant, list.Harmless[first].Place)

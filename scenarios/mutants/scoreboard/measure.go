@@ -302,7 +302,7 @@ func (m *meter) do(ctx context.Context, h hunt) error {
 		outcome = fmt.Sprintf("caught by %s in run %d, %.1fs of CPU", r.Rule, r.Runs, r.CPU.Seconds())
 	}
 	if h.clients {
-		outcome += ", with judges of clients only"
+		outcome += ", with checkers of clients only"
 	}
 	m.tell("%d of %d: %s from seed %d: %s", done, m.total, r.Bug, r.First, outcome)
 	return nil

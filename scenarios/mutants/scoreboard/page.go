@@ -28,7 +28,7 @@ func (b *Board) Write(out io.Writer, command string) error {
 	}
 	fmt.Fprintf(w, `# Scoreboard
 
-This page says how fast the judges find the [planted bugs](planted-bugs.md) that a run can show. These bugs are a
+This page says how fast the checkers find the [planted bugs](planted-bugs.md) that a run can show. These bugs are a
 regression suite, so the number of caught ones is not a rate of detection. This command measured and wrote the page:
 
     %s
@@ -42,13 +42,13 @@ Longer hunts may catch the others.
 | Bugs caught | %d of %d |
 | Half of them are caught within | %s |
 | 90 %% of them are caught within | %s |
-| Bugs that clients can notice: a wrong answer, or no answer | %d |
-| Of these, hunted with the judges of clients alone | %d |
-| Of these, caught by the judges of clients alone | %d |
+| Bugs that clients can notice: a wrong response, or no response | %d |
+| Of these, hunted with the checkers of clients alone | %d |
+| Of these, caught by the checkers of clients alone | %d |
 
 - **Found by** is the rule that ended most hunts.
 - **Runs** and **seconds** belong to the median hunt. The seconds are CPU time, without builds.
-- **Judges of clients alone** see only requests, answers and their times. One more hunt uses only these judges. It makes
+- **Checkers of clients alone** see only requests, responses and their times. One more hunt uses only these checkers. It makes
   runs of the bug's scenario and of [harm](../raft/scenarios.md) in turn.
 `, command, seeds, b.Time, t.Caught, t.Bugs, b.limit(t.Median), b.limit(t.Ninety), t.Noticeable, t.HuntedAlone, t.Alone)
 	b.writeTable(w, "yes", "Bugs that clients can notice")
@@ -65,7 +65,7 @@ func (b *Board) writeTable(w io.Writer, clients, title string) {
 	}
 	head := "| bug | found by | in | runs | seconds |"
 	if slices.ContainsFunc(scores, func(s Score) bool { return s.Alone != nil }) {
-		head += " judges of clients alone | runs | seconds |"
+		head += " checkers of clients alone | runs | seconds |"
 	}
 	fmt.Fprintf(w, "\n## %s\n\n%s\n|%s\n", title, head, strings.Repeat("---|", strings.Count(head, "|")-1))
 	for _, s := range scores {

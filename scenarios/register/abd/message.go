@@ -24,7 +24,7 @@ func KindNames() []string { return []string{"query", "store", "answer", "stored"
 func KindDocs() []string {
 	return []string{
 		"requests for the version of a key", "requests to store a version",
-		"answers of replicas with their version", "answers of replicas that a version is durable",
+		"responses of replicas with their version", "responses of replicas that a version is durable",
 	}
 }
 

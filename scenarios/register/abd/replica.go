@@ -32,8 +32,8 @@ func MomentDocs() []string {
 	return []string{
 		"a replica has read what is on its disk", "a replica is about to handle a message",
 		"a replica has written something and submitted no sync", "a replica has submitted the sync of a version",
-		"a replica has submitted the sync of a new file", "data has become durable, but no answer was sent",
-		"an answer was sent", "a replica has removed older files",
+		"a replica has submitted the sync of a new file", "data has become durable, but no response was sent",
+		"a response was sent", "a replica has removed older files",
 	}
 }
 

@@ -39,7 +39,7 @@ function drawWhy(run, time, chosen, show) {
       html("ol", {}, ...key.map((e, i) => html("li", {}, html("button", { onclick: () => show(e), title: clipped(e.text, 400) },
         html("i", {}, String(i + 1)), html("time", {}, decimal(e.at, 3)), html("span", {}, ...subjectOf(run, e), clipped(e.text, 400)))))),
       ...paragraphs(broken),
-      html("details", {}, html("summary", {}, "The judge's words, and what the failure needs"), ...paragraphs([b.detail]),
+      html("details", {}, html("summary", {}, "The checker's words, and what the failure needs"), ...paragraphs([b.detail]),
         html("ul", {}, ...(needs || []).slice(0, 30).map((need) => html("li", {}, need)))));
   }
   key.forEach((e, i) => $("why").firstChild.children[i].classList.toggle("current", chosen?.at === time ? e === (chosen.listed || chosen) : e.at === time));

@@ -20,8 +20,8 @@ function aboutMessage(m) {
 function aboutClient({ client, operation }, run, time) {
   const o = operation || run.operation(client, time);
   if (!o) return [`${client} at ${seconds(time)}`, html("p", {}, "It has not begun an operation yet.")];
-  const end = { completed: `It gets the answer${o.server ? " from " + o.server : ""} at ${seconds(o.end)}.`,
-    abandoned: `It gives up at ${seconds(o.end)}, and does not know the outcome.`, open: "It gets no answer." }[o.outcome];
+  const end = { completed: `It gets the response${o.server ? " from " + o.server : ""} at ${seconds(o.end)}.`,
+    abandoned: `It gives up at ${seconds(o.end)}, and does not know the outcome.`, open: "It gets no response." }[o.outcome];
   const failed = run.told.filter((e) => e.kind === "failed" && e.proc === client && asText(e.values.number) === o.number);
   return [`${client}, operation ${o.number}`, html("p", {}, html("code", {}, clipped(inShort(o), LIST.letters))), html("p", {}, `It begins at ${seconds(o.at)}. ${end}`),
     failed.length ? html("ul", {}, ...failed.slice(-5).map((e) => html("li", {}, `${seconds(e.at, 3)}: ${clipped(e.text, 300)}`))) : ""];

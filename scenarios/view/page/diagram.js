@@ -213,7 +213,7 @@ class Diagram {
       const away = Math.min(0.5, 22 / (Math.abs(ey - ay) || 1));
       const near = isAnswer(m) ? away : 1 - away;
       this.sign(RANK.letter, "letter", letter, ax + (ex - ax) * near, ay + (ey - ay) * near + 3);
-      this.used.set(...(isAnswer(m) ? ["a", "lower case: answer"] : [letter, clipped(text, 40)]));
+      this.used.set(...(isAnswer(m) ? ["a", "lower case: response"] : [letter, clipped(text, 40)]));
     }
     this.hits.push({ picks: { message: m }, text: `${words(m)}, ${seconds(m.sent)}`, from: [ax, ay], to: [ex, ey] });
   }
@@ -229,7 +229,7 @@ class Diagram {
       const [wide, high, contradicts] = [Math.max(3, this.x(Math.min(o.end, to, run.now)) - left), lane.bar - (lane.bar > DIAGRAM.thin ? 2 : 0.5), marked.includes(o)];
       const look = contradicts ? "contradicts" : o.outcome === "completed" ? "answered" : "unknown";
       this.paths.add(`operation ${look}` + (picked?.operation === o ? " picked" : ""), `M${left} ${top}h${wide}v${high}h${-wide}z`);
-      this.used.set(look, { contradicts: "operation that the violation names", answered: "operation", unknown: "without answer" }[look]);
+      this.used.set(look, { contradicts: "operation that the violation names", answered: "operation", unknown: "without response" }[look]);
       this.hits.push({ picks: { client: name, operation: o }, text: inShort(o), from: [left, top + high / 2], to: [left + wide, top + high / 2] });
       const answer = contradicts && o.end <= to && run.answerTo(o);
       const server = contradicts && o.end <= to && this.lanes.get(answer?.proc ?? o.server);

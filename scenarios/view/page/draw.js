@@ -111,13 +111,13 @@ function legend(...entries) {
 // TYPES are the types of Raft's messages: a letter for the picture, and words. Any other type has its name,
 // and the first letter of it that no such type has yet.
 const TYPES = new Map(Object.entries({
-  "app": ["A", "append"], "app-resp": ["a", "answer to an append"],
-  "heartbeat": ["H", "heartbeat"], "heartbeat-resp": ["h", "answer to a heartbeat"],
-  "vote": ["V", "request for a vote"], "vote-resp": ["v", "answer to a request for a vote"],
-  "pre-vote": ["P", "request for a pre-vote"], "pre-vote-resp": ["p", "answer to a request for a pre-vote"],
-  "snap": ["S", "piece of a snapshot"], "snap-resp": ["s", "answer to a piece of a snapshot"],
+  "app": ["A", "append"], "app-resp": ["a", "response to an append"],
+  "heartbeat": ["H", "heartbeat"], "heartbeat-resp": ["h", "response to a heartbeat"],
+  "vote": ["V", "request for a vote"], "vote-resp": ["v", "response to a request for a vote"],
+  "pre-vote": ["P", "request for a pre-vote"], "pre-vote-resp": ["p", "response to a request for a pre-vote"],
+  "snap": ["S", "piece of a snapshot"], "snap-resp": ["s", "response to a piece of a snapshot"],
   "timeout-now": ["T", "request to start an election"],
-  "read-index": ["R", "question for a read index"], "read-index-resp": ["r", "answer to a question for a read index"],
+  "read-index": ["R", "question for a read index"], "read-index-resp": ["r", "response to a question for a read index"],
   "request": ["?", "request of a client"], "reply": ["!", "reply to a client"],
   "forward": ["F", "forwarded request"], "beacon": ["B", "announcement of the leader"],
 }));

@@ -127,7 +127,7 @@ function conclude(run) {
   const rule = b?.signature.endsWith("/own-judge") ? clipped(b.detail, 250) : b?.promise; // only that judge knows its promises
   let text = b ? `${b.proc || "The run"} ${run.roles.get(b.proc) === "client" ? "shows a broken rule" : "broke a rule"} at ${seconds(b.at)}${rule ? ": " + rule : "."}`
     : d.verdict === "pass" ? ["No rule is broken.", ...(d.notJudged ?? []).map(sentence)].join(" ") : "Undecided: " + d.undecided;
-  if (run.why?.stopped) text += ` The answers stopped at ${seconds(run.why.stopped)}.`;
+  if (run.why?.stopped) text += ` The responses stopped at ${seconds(run.why.stopped)}.`;
   if (run === changed) {
     text = (d.differs < 0 ? "The changes change nothing. " : `The runs differ from ${seconds(d.differs)} on. `) + text;
     const news = before[1] ? d.new : d.differs; // what the last of several changes has changed
@@ -286,7 +286,7 @@ function drawSide(run) {
 
 async function openAddress() {
   const linked = await caseInAddress().catch(() => null);
-  if (linked === null) open(start.request, "The link is damaged: a part of it is missing. Copy the whole link. Here is the run of the page itself.");
+  if (linked === null) open(start.request, "The link is corrupted: a part of it is missing. Copy the whole link. Here is the run of the page itself.");
   else open(linked ? { file: linked, name: "the link" } : start.request, start.playground && !linked);
   simulator.ask("menu", { menu: true }, (message) => { if (message.menu) buildMenu(message.menu); });
 }

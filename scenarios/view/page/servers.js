@@ -6,7 +6,7 @@ const SLOW_DISK = 20e6;
 
 const MEMBERS = ["voters", "outgoing", "learners"];
 const ENDED = new Map([["crash", "crashed"], ["power", "without power"], ["panic", "failed"], ["halt", "halted"], ["removal", "removed"]]);
-const STATUS = new Map([["paused", "stands still"], ["gone", "gone for good"], ["spare", "not a member"]]);
+const STATUS = new Map([["paused", "is paused"], ["gone", "gone for good"], ["spare", "not a member"]]);
 const ROLES = new Map([["leader", "\u2605 leads"], ["candidate", "stands for election"], ["asks", "asks for pre-votes"], ["follower", "follows"]]);
 
 class Servers {

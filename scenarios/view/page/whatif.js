@@ -40,7 +40,7 @@ class WhatIf {
     const button = (text, line, happens) => html("button", { onclick: () => this.change(line, `${name} ${happens} at ${seconds(time)}`) }, text);
     return [
       button("Crash", `crash-at ${name} #? = ${at}`, "crashes"), button("Power off", `power-at ${name} #? = ${at}`, "loses power"),
-      button("Pause", `pause ${name} #? = ${at}`, "stands still"), button("Cut off", `isolate ${name} #? = ${at} both`, "is cut off"), length,
+      button("Pause", `pause ${name} #? = ${at}`, "is paused"), button("Cut off", `isolate ${name} #? = ${at} both`, "is cut off"), length,
     ];
   }
 

@@ -53,7 +53,7 @@ func table(r results) string {
 	}
 	compare("one committed operation under the standard load, 3 servers", "Ours/3nodes", "PlainEtcd/3nodes/100ms", "cpu-ns/committed", steps)
 	compare("the same, 5 servers", "Ours/5nodes", "PlainEtcd/5nodes/100ms", "cpu-ns/committed", steps)
-	row("whole runs of `mixed`, with all faults and judges, per second", fmt.Sprintf("%s, %s million steps, %s virtual seconds",
+	row("whole runs of `mixed`, with all faults and checkers, per second", fmt.Sprintf("%s, %s million steps, %s virtual seconds",
 		r.of("mixed", runsPerSecond).text(1, " runs"), number(r.of("mixed", stepsPerSecond).median()/1e6), number(r.of("mixed", virtualPerSecond).median())), "", "")
 	return b.String()
 }
