@@ -159,7 +159,7 @@ func otherHelp(command string) (h subject.Help) {
 	case "check":
 		h.Example("Check the history of a key-value store.", "check history.jsonl --model kv")
 		h.Example("Check a history of Jepsen.", "check history.edn --model register")
-		h.Group("Judge", "model", "initial", "release", "steps")
+		h.Group("Checker", "model", "initial", "release", "steps")
 		h.Group("How to read the file", "compare", "empty", "errors", "failed", "keys", "nil-reads", "order", "written")
 		h.Group("Output", "format")
 	case "version":

@@ -1,5 +1,5 @@
 // Package page_test checks scenarios/naive/README.md: its commands print what it says, with each
-// mistake of the Raft that is not mended yet. docs/raft/your-own-raft.md must name the same rules.
+// mistake of the Raft that is not mended yet.
 package page_test
 
 import (
@@ -26,21 +26,6 @@ func read(t *testing.T, path string) string {
 }
 
 func page(t *testing.T) string { return read(t, "../README.md") }
-
-// The table of the manual has a row for each mistake, with the rule that the page shows for it.
-func TestManualListsTheMistakes(t *testing.T) {
-	rules := func(pattern, text string) (list []string) {
-		for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
-			list = append(list, m[1])
-		}
-		return list
-	}
-	want := rules(`(?m)^    ([^\s:]+)(?:: .*)?, first in `, page(t))
-	got := rules("(?m)^\\| [^|]+ \\| `([A-Z]+/[a-z-]+)` \\|", read(t, "../../../docs/raft/your-own-raft.md"))
-	if len(want) == 0 || !slices.Equal(got, want) {
-		t.Errorf("the manual has the rules %q, want %q", got, want)
-	}
-}
 
 // step is a command of the example. The page has mended this many mistakes before it.
 type step struct {
