@@ -88,7 +88,7 @@ func TestNothingIsDroppedInSilence(t *testing.T) {
 		"Indexes do not order":         events("0 invoke read nil :index 5; 0 ok read nil :index 4"),
 		"no time does":                 events("0 invoke read nil :time 5; 0 ok read nil"),
 		"may be cut off":               "[" + events("0 invoke read nil"),
-		"Only writes have a response":   events(wrote1 + "0 invoke read nil"),
+		"Only writes have a response":  events(wrote1 + "0 invoke read nil"),
 		`but no "end"`:                 `{"op": "read", "value": 99, "time": 5}`,
 		"looks like an event":          "0\t:invoke\t:read\tnil\n0\t:okay\t:read\t1\n",
 		"but lacks a process":          "0 :invoke :read nil\n0 :okay :read 1\n",
@@ -98,7 +98,7 @@ func TestNothingIsDroppedInSilence(t *testing.T) {
 		"None is not JSON":             `{"op": "read", "value": None, "start": 1, "end": 2}`,
 		"that of line 1 ends":          `{"client": 1, "op": "write", "value": 1, "start": 1, "end": 2} {"client": 1, "op": "read", "value": null, "start": 2, "end": 4}`,
 		"later lines: old":             events("0 invoke write 1 :old 2; 0 ok write 1"),
-		"checked by themselves":         `{"op": "write", "key": "", "value": 1, "start": 1, "end": 2} {"op": "read", "value": null, "start": 3, "end": 4}`,
+		"checked by themselves":        `{"op": "write", "key": "", "value": 1, "start": 1, "end": 2} {"op": "read", "value": null, "start": 3, "end": 4}`,
 	} {
 		if j := judgement(t, text, Register); !strings.Contains(fmt.Sprint(j.Readings), want) {
 			t.Errorf("no reading with %q:\n%s%+v", want, text, j.Readings)

@@ -134,7 +134,7 @@ func TestBadFilesAreNamedAndStay(t *testing.T) {
 	}
 	harms := map[string]func(*testing.T, *Store, string) string{
 		"half copied": rewrite(func(data []byte) []byte { return data[:len(data)/2] }, false),
-		"damaged":     rewrite(func(data []byte) []byte { data[len(data)-3] ^= 1; return data }, false),
+		"corrupted":   rewrite(func(data []byte) []byte { data[len(data)-3] ^= 1; return data }, false),
 		"newer":       rewrite(func(data []byte) []byte { return bytes.Replace(data, []byte("store 1"), []byte("store 2"), 1) }, true),
 		"line 2":      rewrite(func(data []byte) []byte { return bytes.Replace(data, []byte("\n"), []byte("\n?"), 1) }, true),
 		"the limit is": func(t *testing.T, s *Store, name string) string {
