@@ -212,7 +212,7 @@ func (t *testCommand) readSeeds() error {
 	case notNumber == nil: // in each spelling of Go
 		t.seed = number
 	case draws && changed("shard"):
-		return errors.New("--seed random: each shard would draw other seeds: give all shards the same number, or --store and --night")
+		return errors.New("--seed random: each shard would choose other seeds: give all shards the same number, or --store and --night")
 	case c.Random:
 		t.seed = campaign.DrawSeed() // a store replaces it
 	case err != nil:
@@ -232,7 +232,7 @@ func (t *testCommand) readSeeds() error {
 		c.Seeds.Last = math.MaxUint64
 	}
 	if draws && !t.json {
-		fmt.Fprintf(t.cmd.ErrOrStderr(), "drawn: --seeds %s\n", c.Seeds)
+		fmt.Fprintf(t.cmd.ErrOrStderr(), "chosen: --seeds %s\n", c.Seeds)
 	}
 	return nil
 }

@@ -45,7 +45,7 @@ func TestGoSpellingOfFlags(t *testing.T) {
 	}
 	simrun(t, 2, "test -args -test.bench=.", "does not support -test.bench")
 	simrun(t, 2, "test -args --test.fuzz Vote", "does not support -test.fuzz")
-	simrun(t, 2, "test --seed random --shard 1/2", "each shard would draw other seeds")
+	simrun(t, 2, "test --seed random --shard 1/2", "each shard would choose other seeds")
 	simrun(t, 2, "test --seed x", "a commit hash")
 	simrun(t, 2, "test --seeds 1-3 -count 2", "different numbers of seeds")
 	simrun(t, 2, "test --may-skip ./db", "import path")

@@ -252,7 +252,7 @@ func (r *testReport) Shrunk(w io.Writer, k campaign.Kept, usual string) {
 // Ended implements subject.Reporter.
 func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last *summary.Summary) {
 	if r.json && r.campaign.Random { // stderr has not got it
-		notes = fmt.Sprintf("drawn: --seeds %s\n", s.Seeds) + notes
+		notes = fmt.Sprintf("chosen: --seeds %s\n", s.Seeds) + notes
 	}
 	for i, scenario := range s.Scenarios {
 		p, totals := r.packages[scenario], &s.Totals[i]
