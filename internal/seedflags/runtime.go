@@ -9,11 +9,13 @@ const NewestRuntime = 2
 // programs before it parses the file.
 func IsForRuntime1(text string) bool { return !hasOption(text, "runtime=2") }
 
-// These are values of the option run.revision. A correction that would move stored cases of real servers raises it.
+// These are values of the option run.revision. A correction that would move stored cases of real servers or Go tests raises it.
 const (
 	RevisionOfGodebug  = 1 // a release has its own GODEBUG defaults
 	RevisionOfRemoval  = 1 // the operator wipes a disk only after a confirmed removal
 	RevisionOfAddition = 2 // the operator checks its first add with the request find
+	RevisionOfSockets  = 2 // the kernel has socket files, and all of sockets.Config.Revised
+	RevisionOfPath     = 2 // Go tests have a PATH
 	NewestRevision     = 2
 )
 

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/kind"
 	"raftsim/internal/localclock"
+	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/files"
@@ -109,6 +110,7 @@ func (w *world) addNode(id sim.ProcID) {
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
+		Revised: w.config.Revision >= seedflags.RevisionOfSockets,
 	})
 	w.stage.Host(id, n)
 	w.nodes = append(w.nodes, n)

@@ -280,16 +280,6 @@ func (f *File) setVersionOfCheckout(version string) error {
 	return nil
 }
 
-// MayBuildReleases reports whether a program can come from another module than the one in which it is built.
-func (f *File) MayBuildReleases() bool {
-	for _, r := range f.Roles {
-		if slices.ContainsFunc(r.Builds, func(s build.Source) bool { return build.MayBeForeign(s.Package) }) {
-			return true
-		}
-	}
-	return slices.ContainsFunc(f.Steps, func(s *Step) bool { return build.MayBeForeign(s.Package) })
-}
-
 // UnderTest returns the kinds of servers that are the system under test: those with the module of the first kind that
 // names one, or else those with the package of the first kind.
 func (f *File) UnderTest() (kinds []*Role) {

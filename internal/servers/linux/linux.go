@@ -30,9 +30,19 @@ type Stat struct {
 	Inode    uint64
 	Mode     uint32 // one of the types ModeFile, ..., and the permissions
 	Links    uint32
+	Owner    User
 	Size     int64
 	Modified int64 // nanoseconds since 1970
 }
+
+// User is the id of a user, and that of the user's only group.
+type User uint32
+
+// These are the users of a machine.
+const (
+	Root         User = 0
+	OrdinaryUser User = 1000
+)
 
 // These are the types in Stat.Mode.
 const (

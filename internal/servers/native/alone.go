@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
@@ -31,6 +32,10 @@ type Alone struct {
 	Limit    time.Duration
 	Patience time.Duration // see Config
 	Output   io.Writer
+
+	Revision int        // the option run.revision
+	User     linux.User // owns /data and /src
+	Limited  linux.LimitationListener
 
 	ErrorOutput func([]byte)        // see Config
 	Hostname    string              // "" is n1
@@ -147,6 +152,7 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (Exit, error) {
 	for start := uint64(1); ; start++ {
 		remains := Remains{FS: m.config.Files, lastInode: start * firstNewInode, began: a.date() + int64(run.Kernel.Now())}
 		remains.NumberFrom(remains.lastInode)
+		m.config.Sockets.SeedPorts(a.Seed)
 		m.family, m.err, m.over = family{programs: programs}, nil, false
 		if err := m.family.add(new(member), worker, b, m.config); err != nil {
 			return Exit{}, err
@@ -157,7 +163,7 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (Exit, error) {
 			args = a.Again(exit)
 		}
 		if a.Ended != nil {
-			a.Ended(remains)
+			remains.AsRoot(func() { a.Ended(remains) })
 		}
 		if args == nil {
 			return exit, err
@@ -224,13 +230,14 @@ func (m *loneMachine) assemble(a Alone) error {
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Stop: a.Stop, Digest: k.Digest(),
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
-		Output: func(b []byte) { _, _ = a.Output.Write(b) }, ErrorOutput: a.ErrorOutput,
+		Output: func(b []byte) { _, _ = a.Output.Write(b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited,
 		Files: files.New(files.Config{
-			Disk: m.disk, Alias: a.Alias,
+			Disk: m.disk, Alias: a.Alias, User: a.User, Homes: []string{"/data/", "/src/"}, Limited: a.Limited,
 			Now: func() int64 { return a.date() + int64(k.Now()) },
 		}),
 		Sockets: sockets.New(sockets.Config{
 			Run: m.run, Proc: loneID, Address: address, Timer: loneSockets,
+			Revised: a.Revision >= seedflags.RevisionOfSockets, Limited: a.Limited,
 			Locate: func(ip netip.Addr) sim.ProcID {
 				if ip == address {
 					return loneID
@@ -240,7 +247,11 @@ func (m *loneMachine) assemble(a Alone) error {
 		}),
 	}
 	m.run.Host(loneID, m)
-	for _, f := range system.First("10.0.0.1 n1\n") {
+	first := system.First("10.0.0.1 n1\n")
+	if a.User != linux.Root {
+		first = append(first, system.Accounts(uint32(a.User))...)
+	}
+	for _, f := range first {
 		m.config.Files.Put(f.Path, []byte(f.Text), f.Mode)
 	}
 	for _, f := range append([]File{{Name: m.config.Args[0]}}, a.Files...) {

@@ -15,9 +15,11 @@ var amd64 = architecture{
 	},
 	firstRegister: "rax",
 
-	epollEvent:   12,
-	statWords:    18,
-	modeAndLinks: func(s linux.Stat) (int64, int64) { return int64(s.Links), int64(s.Mode) },
+	epollEvent: 12,
+	statWords:  18,
+	modeAndOwner: func(s linux.Stat) (int64, int64, int64) {
+		return int64(s.Links), int64(s.Mode) | int64(s.Owner)<<32, int64(s.Owner)
+	},
 
 	audit:     0xc000003e,
 	gateSize:  16,

@@ -15,8 +15,8 @@ type architecture struct {
 
 	epollEvent int // the size of struct epoll_event, which ends with its 8 bytes of data
 	statWords  int // the size of struct stat, in words of 8 bytes
-	// modeAndLinks returns the third and fourth word of struct stat. The other fields have the same places.
-	modeAndLinks func(linux.Stat) (third, fourth int64)
+	// modeAndOwner returns the third to fifth word of struct stat. The other fields have the same places.
+	modeAndOwner func(linux.Stat) (third, fourth, fifth int64)
 
 	// These are for the seccomp filter, which sees the processor's own numbers.
 	audit     uint64   // AUDIT_ARCH_...

@@ -15,9 +15,11 @@ var arm64 = architecture{
 	},
 	firstRegister: "r0",
 
-	epollEvent:   16,
-	statWords:    16,
-	modeAndLinks: func(s linux.Stat) (int64, int64) { return int64(s.Mode) | int64(s.Links)<<32, 0 },
+	epollEvent: 16,
+	statWords:  16,
+	modeAndOwner: func(s linux.Stat) (int64, int64, int64) {
+		return int64(s.Mode) | int64(s.Links)<<32, int64(s.Owner) | int64(s.Owner)<<32, 0
+	},
 
 	audit:     0xc00000b7,
 	gateSize:  40,

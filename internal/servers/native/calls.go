@@ -20,12 +20,15 @@ const (
 	sysWrite       = 1
 	sysPoll        = 7
 	sysReadv       = 19
+	sysSocket      = 41
+	sysConnect     = 42
 	sysSendto      = 44
 	sysRecvfrom    = 45
 	sysBind        = 49
 	sysGetsockname = 51
 	sysFdatasync   = 75
 	sysGetdents    = 78
+	sysPrctl       = 157
 	sysExitGroup   = 231
 	sysLinkat      = 265
 	sysDup3        = 292
@@ -65,12 +68,7 @@ type callRow struct {
 }
 
 // folded returns how many arguments the digest gets. Stored cases have some calls without theirs.
-func (r *callRow) folded() int {
-	if r.kinds == "u" {
-		return 0
-	}
-	return len(r.kinds)
-}
+func (r *callRow) folded() int { return len(strings.TrimRight(r.kinds, "u")) }
 
 // calls has all calls by their numbers. A call that is not here ends the process with an *UnsupportedError.
 var calls = callTable{

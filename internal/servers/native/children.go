@@ -66,7 +66,7 @@ func (m *member) readRequest(c *call) (r startRequest, errno linux.Errno) {
 // absolute returns the whole path of a folder.
 func (p *Process) absolute(folder string) (string, linux.Errno) {
 	p.unpack(place{p.directory, folder})
-	dir, errno := p.config.Files.Open(p.directory, folder, linux.O_DIRECTORY, 0)
+	dir, errno := p.config.Files.Enter(p.directory, folder)
 	if errno != 0 {
 		return "", errno
 	}

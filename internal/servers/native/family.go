@@ -82,7 +82,7 @@ func (m *member) turn() bool {
 // act tells the disk and the sockets which process makes the next calls.
 func (m *member) act() {
 	m.config.Files.ActFor(m.id)
-	m.config.Sockets.UseNames(socketFiles{m.Process})
+	m.useSockets()
 }
 
 // leave tells the parent and the children of a process that it has ended.

@@ -3,6 +3,7 @@
 package native
 
 import (
+	"net"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -19,7 +20,11 @@ func TestSameAsTheRealKernel(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, "./testdata/guest").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	modes := []string{"remap", "proc", "notify", "listings", "batches", "refusals"}
+	modes := []string{"remap", "proc", "notify", "listings", "batches", "refusals", "local", "pktinfo"}
+	if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
+		l.Close()
+		modes = append(modes, "pktinfo6")
+	}
 	if arch == &amd64 { // arm64 does not have these calls
 		modes = append(modes, "older", "poll")
 	}

@@ -20,7 +20,7 @@ func TestPrograms(t *testing.T) {
 		"busy":        "",
 		"files":       "",
 		"descriptors": "",
-		"machine":     "n1 0 100 1 16384 /usr/bin/guest [A=b]\n[127.0.0.1/8 10.0.0.1/16] 1500\n",
+		"machine":     "n1 0 100 1 16384 /usr/bin/guest [A=b]\n[127.0.0.1/8 10.0.0.1/16 ::1/128] 1500\n",
 	} {
 		t.Run(mode, func(t *testing.T) {
 			if got := newWorld(t, 1).n1.start(mode).finish(Exit{}); got != want {

@@ -21,6 +21,9 @@ func (p *Process) limit(resource int, wanted, old int64) int64 {
 		case resource == system.OpenFiles && l.Hard > system.MostOpenFiles:
 			return failure(linux.EPERM)
 		}
+		if resource != system.OpenFiles && l.Soft < former.Soft {
+			p.config.Limited.Note(linux.IgnoredCall, "setrlimit")
+		}
 		p.limits[resource] = l
 	}
 	return p.putWords(old, int64(former.Soft), int64(former.Hard))

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 
 	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/sockets"
 	"raftsim/internal/servers/linux/system"
 )
 
@@ -15,6 +16,7 @@ type routes struct {
 	device
 	address netip.Addr
 	hidden  func() bool // Config.HidesKernel
+	hasIPv6 bool
 	answer  []byte
 }
 
@@ -73,6 +75,10 @@ func (r *routes) Write(request []byte) (int, linux.Errno) {
 			b := le.AppendUint32([]byte{2, byte(face.prefix), 0, 0}, index)
 			add(address, attribute(attribute(b, 1, face.ip[:]), 2, face.ip[:]))
 		}
+	}
+	wantsIPv6 := request[16] == sockets.AF_UNSPEC || request[16] == sockets.AF_INET6
+	if le.Uint16(request[4:]) == getAddresses && wantsIPv6 && r.hasIPv6 {
+		add(address, attribute(le.AppendUint32([]byte{sockets.AF_INET6, 128, 0, 0}, 1), 1, netip.IPv6Loopback().AsSlice()))
 	}
 	if le.Uint16(request[4:]) == getRoutes && request[16] <= 2 && (r.hidden == nil || !r.hidden()) {
 		for _, found := range r.find(request) {

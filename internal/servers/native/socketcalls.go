@@ -1,6 +1,8 @@
 package native
 
 import (
+	"net/netip"
+
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/sockets"
 )
@@ -12,13 +14,32 @@ func socketFlags(flags int) int { return linux.O_RDWR | flags&linux.O_NONBLOCK }
 
 func (p *Process) socket(c *call) int64 {
 	if c.int(0) == afNetlink && c.int(2) == 0 {
-		return p.install(p.newOpen(&routes{hidden: p.config.HidesKernel, address: p.config.Sockets.Address()}, socketFlags(c.int(1))), 0, c.int(1))
+		r := &routes{hidden: p.config.HidesKernel, address: p.config.Sockets.Address(), hasIPv6: p.config.Sockets.Revised()}
+		return p.install(p.newOpen(r, socketFlags(c.int(1))), 0, c.int(1))
 	}
 	s, errno := p.config.Sockets.Socket(c.int(0), c.int(1), c.int(2))
 	if errno != 0 {
 		return failure(errno)
 	}
-	return p.install(p.newOpen(s, socketFlags(c.int(1))), 0, c.int(1))
+	o := p.newOpen(s, socketFlags(c.int(1)))
+	o.isProbe = c.int(0) == sockets.AF_INET6 && c.int(2) != 0 // the other sockets of package net name no protocol
+	return p.install(o, 0, c.int(1))
+}
+
+// takeNoTime gives back the time of a call that package net makes only on a machine with IPv6: it binds and closes two
+// sockets as a probe, and sets IPV6_V6ONLY. So a seed has the same times in the revisions with and without IPv6.
+func (p *Process) takeNoTime(c *call) {
+	if c.Predicted == 0 {
+		p.now = max(p.began, p.now-p.guest.header.CallCost)
+	}
+}
+
+func (p *Process) setOption(c *call, o *open) int64 {
+	errno := o.socket.SetOption(c.int(1), c.int(2), c.in[0])
+	if errno == 0 && sockets.IsOnlyIPv6(c.int(1), c.int(2)) {
+		p.takeNoTime(c)
+	}
+	return failure(errno)
 }
 
 func (p *Process) socketPair(c *call) int64 {
@@ -34,6 +55,9 @@ func (p *Process) bind(c *call, o *open) int64 {
 	a, errno := sockets.ParseAddress(c.in[0])
 	if errno == 0 {
 		errno = o.socket.Bind(a)
+	}
+	if errno == 0 && o.isProbe {
+		p.takeNoTime(c)
 	}
 	return failure(errno)
 }
@@ -106,9 +130,11 @@ func (p *Process) option(c *call, o *open) int64 {
 	return failure(errno)
 }
 
-func (p *Process) sendTo(c *call, o *open) int64 { return p.send(c, o, c.in[0], c.in[1], c.int(3)) }
+func (p *Process) sendTo(c *call, o *open) int64 {
+	return p.send(c, o, netip.Addr{}, c.in[0], c.in[1], c.int(3))
+}
 
-func (p *Process) send(c *call, o *open, b, address []byte, flags int) int64 {
+func (p *Process) send(c *call, o *open, source netip.Addr, b, address []byte, flags int) int64 {
 	var to sockets.Address
 	if len(address) > 0 {
 		var errno linux.Errno
@@ -116,7 +142,7 @@ func (p *Process) send(c *call, o *open, b, address []byte, flags int) int64 {
 			return failure(errno)
 		}
 	}
-	n := outcome(o.socket.SendTo(b, to))
+	n := outcome(o.socket.SendFrom(source, b, to))
 	if o.full = o.full || n < int64(len(b)); flags&msgDontWait != 0 {
 		return n
 	}
@@ -156,26 +182,14 @@ func oneMessage(serve func(p *Process, c *call, o *open, flags int) int64) handl
 	})
 }
 
-// onlyForIP reports whether all control messages have the level IP. These mark a packet or choose its interface,
-// and the simulated network needs neither.
-func onlyForIP(control []byte) bool {
-	const head = 16 // struct cmsghdr
-	for len(control) >= head {
-		if word(control, 0) < head || le.Uint32(control[8:]) != 0 {
-			return false
-		}
-		control = control[min((uint64(word(control, 0))+7)&^7, uint64(len(control))):]
-	}
-	return true
-}
-
 func (p *Process) sendWith(c *call, o *open, flags int) int64 {
 	m := c.in[0]
 	if len(m) == 0 {
 		return failure(linux.EFAULT)
 	}
-	if !onlyForIP(p.fetch(word(m, messageControl), word(m, messageControlLength))) {
-		return failure(linux.EOPNOTSUPP)
+	source, errno := o.socket.SourceIn(p.fetch(word(m, messageControl), word(m, messageControlLength)))
+	if errno != 0 {
+		return failure(errno)
 	}
 	parts, b := p.vector(word(m, messageVector), word(m, messageVectorLength))
 	b = b[:0]
@@ -186,7 +200,7 @@ func (p *Process) sendWith(c *call, o *open, flags int) int64 {
 	if at := word(m, messageName); at != 0 {
 		address = p.fetch(at, int64(int32(word(m, messageNameLength))))
 	}
-	return p.send(c, o, b, address, flags)
+	return p.send(c, o, source, b, address, flags)
 }
 
 func (p *Process) receive(c *call, o *open, b []byte, flags int) (n int64, from sockets.Address, cut bool) {
@@ -219,9 +233,23 @@ func (p *Process) receiveWith(c *call, o *open, flags int) int64 {
 	}
 	p.scatter(parts, b[:min(n, int64(len(b)))])
 	p.putAddress(word(m, messageName), at+8*messageNameLength, m[8*messageNameLength:], from)
-	p.putWords(at+8*messageControlLength, 0)
-	if p.putInt(at+8*messageFlags, 0); cut {
-		p.putInt(at+8*messageFlags, sockets.MSG_TRUNC)
+	result := p.putControl(o, m, at)
+	p.putInt(at+8*messageFlags, result)
+	if cut {
+		p.putInt(at+8*messageFlags, result|sockets.MSG_TRUNC)
 	}
 	return n
+}
+
+// putControl writes the control messages for the struct msghdr m, which has the address at. It returns their flags.
+func (p *Process) putControl(o *open, m []byte, at int64) (flags int) {
+	const mostBytes = 128
+	room := p.buffer(min(word(m, messageControlLength), mostBytes))
+	n, cut := o.socket.Control(room)
+	p.put(word(m, messageControl), room[:n])
+	p.putWords(at+8*messageControlLength, int64(n))
+	if cut {
+		return sockets.MSG_CTRUNC
+	}
+	return 0
 }

@@ -2,12 +2,15 @@ package native
 
 import "raftsim/internal/servers/linux"
 
-// socketFiles implements sockets.Names. The file of a Unix socket is an empty regular file. As on Linux, it
-// outlasts its process, and the path is taken until a program removes it.
+// socketFiles implements sockets.Names. As on Linux, a socket file outlasts its process, and the path is taken until a
+// program removes it. In older cases it is an empty regular file.
 type socketFiles struct{ p *Process }
 
 func (s socketFiles) Create(path string) (uint64, linux.Errno) {
 	s.p.unpack(place{s.p.directory, path})
+	if s.p.config.Sockets.Revised() {
+		return s.p.config.Files.MakeSocket(s.p.directory, path)
+	}
 	f, errno := s.p.config.Files.Open(s.p.directory, path, linux.O_CREAT|linux.O_EXCL, 0o777)
 	if errno != 0 {
 		return 0, errno
@@ -17,6 +20,10 @@ func (s socketFiles) Create(path string) (uint64, linux.Errno) {
 }
 
 func (s socketFiles) Find(path string) (uint64, linux.Errno) {
+	const write = 2
 	stat, errno := s.p.config.Files.Stat(s.p.directory, path, true)
+	if errno == 0 {
+		errno = s.p.config.Files.Access(s.p.directory, path, true, write)
+	}
 	return stat.Inode, errno
 }

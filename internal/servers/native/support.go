@@ -25,13 +25,15 @@ type CallSupport struct {
 
 // level is the support of a call, with what it lacks. The zero value is that of a call that starts a program.
 type level struct {
-	support Support
-	note    string
+	support     Support
+	note        string
+	hasFallback bool // programs get the same result without the call
 }
 
-func partial(note string) level { return level{Partial, note} }
-func fixed(note string) level   { return level{Fixed, note} }
-func refused(note string) level { return level{Refused, note} }
+func partial(note string) level  { return level{support: Partial, note: note} }
+func fixed(note string) level    { return level{support: Fixed, note: note} }
+func refused(note string) level  { return level{support: Refused, note: note} }
+func optional(note string) level { return level{support: Refused, note: note, hasFallback: true} }
 
 // Calls lists the system calls that a program may make. Each other one ends it with an *UnsupportedError.
 func Calls() (all []CallSupport) {
@@ -40,7 +42,7 @@ func Calls() (all []CallSupport) {
 			if row.level.support != support {
 				continue
 			}
-			at := slices.IndexFunc(all, func(c CallSupport) bool { return (level{c.Support, c.Note}) == row.level })
+			at := slices.IndexFunc(all, func(c CallSupport) bool { return c.Support == support && c.Note == row.level.note })
 			if at < 0 {
 				at, all = len(all), append(all, CallSupport{Support: support, Note: row.level.note})
 			}

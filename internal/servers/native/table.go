@@ -10,12 +10,12 @@ var (
 	full          = level{support: Full}
 	inAndOut      = partial("only readable and writable")
 	commonOptions = partial("the common options")
-	noControl     = partial("no control messages")
+	noControl     = partial("no control messages but IP_PKTINFO and IPV6_PKTINFO")
 	oneProcess    = partial("the machine has no other process")
-	noOwners      = fixed("files have no owners")
+	noOwners      = fixed("no file changes its owner")
 	openFiles     = partial("only the limit of open files has an effect")
 	oneProcessor  = fixed("one processor, and no use of it")
-	onlyRoot      = fixed("the process is root")
+	oneUser       = fixed("the process is root, or the user of test --user")
 )
 
 // systemCalls has each call of Linux that the simulator knows, with its level of support. `list --calls` and the
@@ -62,7 +62,7 @@ var systemCalls = []callRow{
 	{"ftruncate", "nn", afterPlace(openedPath, onFile(linux.EINVAL, func(_ *Process, c *call, f *files.File) int64 { return failure(f.Truncate(c.Args[1])) })), full},
 	{"fchdir", "n", onFile(linux.ENOTDIR, func(p *Process, c *call, f *files.File) int64 { return p.changeDirectory(c, place{f, "."}) }), full},
 	{"fchmod", "nn", onFile(0, func(_ *Process, c *call, f *files.File) int64 { return failure(f.Chmod(uint32(c.Args[1]))) }), full},
-	{"fchown", "n", onOpen(func(*Process, *call, *open) int64 { return 0 }), noOwners},
+	{"fchown", "nuu", onOpen(func(p *Process, c *call, _ *open) int64 { return p.changeIDs(c, c.Args[1:3]) }), noOwners},
 	{"fstatfs", "nn", onOpen(func(p *Process, c *call, _ *open) int64 { return p.statfs(c) }), full},
 	{"sync", "", (*Process).syncAll, full},
 	{"getdents getdents64", "nnn", onOpen((*Process).readDirectory), full},
@@ -120,7 +120,7 @@ var systemCalls = []callRow{
 	{"futimesat", "nsT", withOldTimes((*Process).setTimes), full},
 
 	// Sockets.
-	{"socket", "nnn", (*Process).socket, partial("TCP and UDP over IPv4, Unix sockets, netlink for interfaces and routes")},
+	{"socket", "nnn", (*Process).socket, partial("TCP and UDP over IPv4 and [::1], Unix sockets, netlink for interfaces and routes")},
 	{"connect", "nbn", onSocket((*Process).connect), full},
 	{"accept", "nni", onSocket((*Process).accept), full},
 	{"sendto", "nbnnbn", onSocket((*Process).sendTo), full},
@@ -135,9 +135,7 @@ var systemCalls = []callRow{
 	{"getsockname", "nni", onSocket((*Process).localAddress), full},
 	{"getpeername", "nni", onSocket((*Process).peerAddress), full},
 	{"socketpair", "nnnn", (*Process).socketPair, full},
-	{"setsockopt", "nnnbn", onSocket(func(_ *Process, c *call, o *open) int64 {
-		return failure(o.socket.SetOption(c.int(1), c.int(2), c.in[0]))
-	}), commonOptions},
+	{"setsockopt", "nnnbn", onSocket((*Process).setOption), commonOptions},
 	{"getsockopt", "nnnni", onSocket((*Process).option), commonOptions},
 	{"accept4", "nnin", onSocket((*Process).accept), full},
 
@@ -166,18 +164,24 @@ var systemCalls = []callRow{
 	{"prlimit64", "nnnn", func(p *Process, c *call) int64 { return p.limit(c.int(1), c.Args[2], c.Args[3]) }, openFiles},
 	{"times", "n", func(p *Process, c *call) int64 { return p.putWords(c.Args[0], 0, 0, 0, 0) + p.now/1e7 }, oneProcessor},
 	{"getpgid getpgrp getsid setsid", "", func(p *Process, _ *call) int64 { return p.pid() }, fixed("")},
-	{"getresuid getresgid", "nnn", (*Process).rootThrice, onlyRoot},
+	{"getresuid getresgid", "nnn", (*Process).userThrice, oneUser},
+	{"getuid geteuid getgid getegid", "", func(p *Process, _ *call) int64 { return int64(p.user()) }, oneUser},
+	{"setuid setgid", "u", setIDs(1), oneUser},
+	{"setreuid setregid", "uu", setIDs(2), oneUser},
+	{"setresuid setresgid", "uuu", setIDs(3), oneUser},
 
 	// Calls with one result.
-	{"getuid geteuid getgid getegid getgroups setuid setgid setgroups setreuid setregid setresuid setresgid", "", returns(0), onlyRoot},
+	{"getgroups setgroups", "", returns(0), oneUser},
 	{"mlock mlock2 munlock mlockall munlockall setpriority sched_setaffinity setitimer", "", returns(0), fixed("")},
 	{"setpgid ioprio_get ioprio_set sched_getscheduler sched_setscheduler", "", returns(0), fixed("")},
 	{"getppid", "", returns(1), fixed("")},
 	{"getpriority", "", returns(20), fixed("")},
-	{"sendfile copy_file_range statx openat2 pidfd_open pidfd_send_signal io_uring_setup timer_create", "", fails(linux.ENOSYS), refused("ENOSYS")},
+	{"sendfile copy_file_range pidfd_open pidfd_send_signal timer_create", "", fails(linux.ENOSYS), optional("ENOSYS")},
+	{"statx openat2 io_uring_setup", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"membarrier memfd_create close_range preadv2 pwritev2 epoll_pwait2 fanotify_init", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"bpf perf_event_open seccomp landlock_create_ruleset get_mempolicy set_mempolicy mbind", "", fails(linux.ENOSYS), refused("ENOSYS")},
-	{"prctl splice", "", fails(linux.EINVAL), refused("EINVAL")},
+	{"splice", "", fails(linux.EINVAL), optional("EINVAL")},
+	{"prctl", "u", fails(linux.EINVAL), refused("EINVAL")},
 	{"wait4 waitid", "", fails(linux.ECHILD), refused("ECHILD")},
 	{"setxattr lsetxattr fsetxattr getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr", "", fails(linux.EOPNOTSUPP), refused("EOPNOTSUPP")},
 	{"removexattr lremovexattr fremovexattr name_to_handle_at", "", fails(linux.EOPNOTSUPP), refused("EOPNOTSUPP")},

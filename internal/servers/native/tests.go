@@ -86,7 +86,9 @@ func (p *Process) inTest(c *call) int64 {
 	switch c.Args[1] {
 	case abi.SimBeginsTest:
 		clear(p.counters)
-		return int64(s.BeginsTest(child) >> 1) // a negative result is an error number
+		seed := s.BeginsTest(child)
+		p.config.Sockets.SeedPorts(seed)
+		return int64(seed >> 1) // a negative result is an error number
 	case overlay.SimShows:
 		if child == nil {
 			p.config.Output(words[:min(uint64(c.Args[2]), uint64(len(words)))])

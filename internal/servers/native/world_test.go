@@ -80,7 +80,7 @@ func (w *world) add(id sim.ProcID, seed uint64) *machine {
 			Moment: func(op files.Op) bool { return m.moment == nil || m.moment(op) },
 		}),
 		Sockets: sockets.New(sockets.Config{
-			Run: &w.run, Proc: id, Address: netip.AddrFrom4([4]byte{10, 0, 0, byte(id)}), Timer: socketTimer,
+			Run: &w.run, Proc: id, Address: netip.AddrFrom4([4]byte{10, 0, 0, byte(id)}), Timer: socketTimer, Revised: true,
 			Locate: func(ip netip.Addr) sim.ProcID {
 				if b := ip.As4(); b[0] == 10 && b[3] <= 2 {
 					return sim.ProcID(b[3])

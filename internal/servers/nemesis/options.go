@@ -21,10 +21,7 @@ func (d *Draw) Calm() scenarios.Options {
 	o.Workload.AttemptTimeout = min(o.Workload.AttemptTimeout, f.Plan.Timeout) // unused, but must not be longer
 	o.Disk.SyncLatency = d.duration("disk.sync_latency", 100*time.Microsecond, 4*time.Millisecond)
 	o.Run.Window, o.Run.LivenessTimeouts = f.Window, int((max(f.Recovery, 4*f.Plan.Timeout)+time.Second-1)/time.Second)
-	o.Run.Runtime = seedflags.NewestRuntime
-	if f.MayBuildReleases() || f.Operator != nil { // other runs are the same in all revisions
-		o.Run.Revision = seedflags.NewestRevision
-	}
+	o.Run.Runtime, o.Run.Revision = seedflags.NewestRuntime, seedflags.NewestRevision
 	return o
 }
 

@@ -52,9 +52,9 @@
 //
 // # Limits
 //
-// The process is root: modes are kept, and never refuse a call. A power loss does not undo a change of a mode or
+// All processes have one user, and no file changes its owner. A power loss does not undo a change of a mode or
 // a time. A file has one time, that of its last change. It can have 16 TiB, of which 1 GiB may be written. There
-// are no owners, extended attributes, special files, O_TMPFILE or RENAME_EXCHANGE. O_DIRECT changes nothing.
+// are no extended attributes, devices, named pipes, O_TMPFILE or RENAME_EXCHANGE. O_DIRECT changes nothing.
 // A Notifier hears that a file or a directory is gone when it has no name and no open description. Linux can be
 // earlier for a file with several links, and later for a directory in which a removed file is open.
 //

@@ -57,7 +57,12 @@ func (fs *FS) Open(dir *File, path string, flags int, mode uint32) (*File, linux
 		errno = linux.ELOOP
 	case n.isDirectory() && flags&(linux.O_ACCMODE|linux.O_CREAT|linux.O_TRUNC) != 0:
 		errno = linux.EISDIR
-	case flags&linux.O_TRUNC != 0 && !created:
+	case created || flags&linux.O_PATH != 0:
+	case fs.permitOpen(n, flags) != 0:
+		errno = linux.EACCES
+	case n.isSocket():
+		errno = linux.ENXIO
+	case flags&linux.O_TRUNC != 0:
 		errno = fs.truncate(n, p.slotOf(n), 0)
 	}
 	if errno != 0 {
@@ -134,8 +139,7 @@ func (f *File) Chmod(mode uint32) linux.Errno {
 	if !f.usable() {
 		return linux.EBADF
 	}
-	f.fs.chmod(f.inode, f.slot, mode)
-	return 0
+	return f.fs.chmod(f.inode, f.slot, mode)
 }
 
 // SetModified is futimens(3) for the time of the last change.
@@ -143,8 +147,7 @@ func (f *File) SetModified(at int64) linux.Errno {
 	if !f.usable() {
 		return linux.EBADF
 	}
-	f.fs.setModified(f.inode, f.slot, at)
-	return 0
+	return f.fs.setModified(f.inode, f.slot, at)
 }
 
 const (

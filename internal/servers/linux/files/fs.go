@@ -37,10 +37,13 @@ const (
 
 // Config describes a file system.
 type Config struct {
-	Disk  *disk.Disk   // empty, after Reset
-	Now   func() int64 // nanoseconds since 1970
-	Model Model
-	Alias Alias
+	Disk    *disk.Disk   // empty, after Reset
+	Now     func() int64 // nanoseconds since 1970
+	Model   Model
+	Alias   Alias
+	User    linux.User
+	Homes   []string // the directories in which Put makes files of User; each ends with a slash
+	Limited linux.LimitationListener
 	// Moment may be nil. If it returns false, a fault has ended the process. The call then has no effect and
 	// returns EIO; after OpSynced, the process never hears of the sync.
 	Moment func(Op) (alive bool)
@@ -113,6 +116,7 @@ func (fs *FS) format() {
 	fs.setup(func() linux.Errno {
 		fs.root, _ = fs.newInode(linux.ModeDirectory | 0o755)
 		fs.root.parent, fs.root.links, fs.root.holds = fs.root, 1, 1
+		fs.setOwner(fs.root, nil)
 		for _, g := range fs.given {
 			fs.put(g)
 		}
@@ -169,6 +173,7 @@ func (fs *FS) put(g given) linux.Errno {
 			return linux.ENOTDIR
 		case n == nil || isFile:
 			n, _ = fs.newInode(mode)
+			fs.setOwner(n, parts[:i+1])
 			fs.change(change{to: slot{dir, name}, inode: n})
 			fs.commit(func(c *change) bool { return c.number == fs.changes })
 		}

@@ -9,10 +9,12 @@ import (
 	"raftsim/sim/disk"
 )
 
-// inode is a file, a directory or a symbolic link.
+// inode is a file, a directory, a symbolic link or a socket file.
 type inode struct {
 	number   uint64
 	mode     uint32
+	owner    linux.User
+	ofSystem bool // it belongs to root, whichever user the processes have
 	modified int64
 	data     disk.Sparse // empty unless it is a file
 	unloaded []byte      // the content in place of data, see PutLazily
@@ -40,6 +42,7 @@ const permissions = 0o7777
 
 func (n *inode) isDirectory() bool { return n.mode&linux.ModeType == linux.ModeDirectory }
 func (n *inode) isLink() bool      { return n.mode&linux.ModeType == linux.ModeLink }
+func (n *inode) isSocket() bool    { return n.mode&linux.ModeType == linux.ModeSocket }
 
 // writeBack lets the present state of a file reach the disk without a sync, as the fates decide. Call it before a
 // change or a power loss ends that state.
@@ -55,7 +58,7 @@ func (fs *FS) newInode(mode uint32) (*inode, linux.Errno) {
 		return nil, errnoOf(err)
 	}
 	fs.last++
-	n := &inode{number: fs.last + 1, mode: mode, modified: fs.config.Now(), data: data, grown: fs.changes + 1}
+	n := &inode{number: fs.last + 1, mode: mode, owner: fs.config.User, modified: fs.config.Now(), data: data, grown: fs.changes + 1}
 	fs.inodes = append(fs.inodes, n)
 	return n, 0
 }
@@ -91,7 +94,7 @@ func (fs *FS) closed(f *File) {
 func (n *inode) unused() bool { return n.links == 0 && len(n.opened) == 0 }
 
 func (n *inode) stat() linux.Stat {
-	s := linux.Stat{Inode: n.number, Mode: n.mode, Links: n.links, Size: n.data.Size() + int64(len(n.unloaded)), Modified: n.modified}
+	s := linux.Stat{Inode: n.number, Mode: n.mode, Owner: n.owner, Links: n.links, Size: n.data.Size() + int64(len(n.unloaded)), Modified: n.modified}
 	switch {
 	case n.isLink():
 		s.Size = int64(len(n.target))

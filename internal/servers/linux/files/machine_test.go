@@ -162,7 +162,7 @@ func (m *machine) tree() string {
 	keeper{m.FS}.List(func(path string, _ disk.Sparse) {
 		if target, errno := m.Readlink(nil, path); errno == 0 {
 			path += "->" + target
-		} else if !strings.HasSuffix(path, "/") {
+		} else if s, _ := m.Stat(nil, path, false); s.Mode&linux.ModeType == linux.ModeFile {
 			f := m.open(path, linux.O_RDONLY)
 			path = fmt.Sprintf("%s=%s", path, m.readAt(f, int(f.Stat().Size), 0))
 			f.Close()

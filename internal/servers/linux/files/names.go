@@ -34,7 +34,23 @@ func (fs *FS) Symlink(target string, dir *File, path string) linux.Errno {
 	return errno
 }
 
+// MakeSocket makes the file of a Unix socket, and returns its inode.
+func (fs *FS) MakeSocket(dir *File, path string) (uint64, linux.Errno) {
+	s, errno := fs.vacant(dir, path, false)
+	if errno != 0 {
+		return 0, errno
+	}
+	n, errno := fs.create(s, linux.ModeSocket|0o777&^fs.umask)
+	if errno != 0 {
+		return 0, errno
+	}
+	return n.number, 0
+}
+
 func (fs *FS) create(s slot, mode uint32) (*inode, linux.Errno) {
+	if errno := fs.permit(s.dir, mayWrite); errno != 0 {
+		return nil, errno
+	}
 	if !fs.survives(OpCreate) {
 		return nil, linux.EIO
 	}
@@ -55,6 +71,10 @@ func (fs *FS) Link(oldDir *File, oldPath string, newDir *File, newPath string, f
 	switch {
 	case errno != 0:
 		return errno
+	case fs.permitOwner(n) != 0: // as with fs.protected_hardlinks
+		return linux.EPERM
+	case fs.permit(s.dir, mayWrite) != 0:
+		return linux.EACCES
 	case n.isDirectory():
 		return linux.EPERM
 	case !fs.survives(OpCreate):
@@ -71,11 +91,14 @@ func (fs *FS) Remove(dir *File, path string, directory bool) linux.Errno {
 		return errno
 	}
 	n, errno := p.inode()
+	isRemovable := p.plain() && (directory || !p.slash) // as far as the path tells
 	switch {
 	case errno != 0:
 		return errno
 	case n == nil:
 		return linux.ENOENT
+	case isRemovable && fs.permit(p.dir, mayWrite) != 0:
+		return linux.EACCES
 	case !directory && n.isDirectory():
 		return linux.EISDIR
 	case (directory || p.slash) && !n.isDirectory():
@@ -108,7 +131,7 @@ func (fs *FS) Rename(oldDir *File, oldPath string, newDir *File, newPath string,
 	if errno != 0 {
 		return errno
 	}
-	n, replaced, errno := renamed(&from, &to, flags == 0)
+	n, replaced, errno := fs.renamed(&from, &to, flags == 0)
 	if errno != 0 || n == replaced {
 		return errno
 	}
@@ -123,7 +146,7 @@ func (fs *FS) Rename(oldDir *File, oldPath string, newDir *File, newPath string,
 }
 
 // renamed returns the inodes in the two places of a rename, or the error that Linux finds first.
-func renamed(from, to *place, replace bool) (n, replaced *inode, errno linux.Errno) {
+func (fs *FS) renamed(from, to *place, replace bool) (n, replaced *inode, errno linux.Errno) {
 	switch {
 	case !from.plain(), !to.plain() && replace:
 		return nil, nil, linux.EBUSY
@@ -143,14 +166,18 @@ func renamed(from, to *place, replace bool) (n, replaced *inode, errno linux.Err
 		errno = linux.ENOTDIR
 	case to.dir.below(n):
 		errno = linux.EINVAL
-	case replaced == nil || replaced == n:
+	case replaced == n:
 	case from.dir.below(replaced):
 		errno = linux.ENOTEMPTY
-	case n.isDirectory() && !replaced.isDirectory():
+	case fs.permit(from.dir, mayWrite) != 0, fs.permit(to.dir, mayWrite) != 0:
+		errno = linux.EACCES
+	case replaced != nil && n.isDirectory() && !replaced.isDirectory():
 		errno = linux.ENOTDIR
-	case !n.isDirectory() && replaced.isDirectory():
+	case replaced != nil && !n.isDirectory() && replaced.isDirectory():
 		errno = linux.EISDIR
-	case len(replaced.names) > 0:
+	case n.isDirectory() && from.dir != to.dir && fs.permit(n, mayWrite) != 0: // its entry ".." changes
+		errno = linux.EACCES
+	case replaced != nil && len(replaced.names) > 0:
 		errno = linux.ENOTEMPTY
 	}
 	return n, replaced, errno
@@ -180,28 +207,36 @@ func (fs *FS) Stat(dir *File, path string, follow bool) (linux.Stat, linux.Errno
 func (fs *FS) Chmod(dir *File, path string, mode uint32) linux.Errno {
 	n, s, errno := fs.findSlot(dir, path, true)
 	if errno == 0 {
-		fs.chmod(n, s, mode)
+		errno = fs.chmod(n, s, mode)
 	}
 	return errno
 }
 
-func (fs *FS) chmod(n *inode, s slot, mode uint32) {
+func (fs *FS) chmod(n *inode, s slot, mode uint32) linux.Errno {
+	if errno := fs.permitOwner(n); errno != 0 {
+		return errno
+	}
 	n.mode, n.touched = n.mode&linux.ModeType|mode&permissions, fs.changes
 	n.notifyAt(s, inAttrib)
+	return 0
 }
 
 // SetModified is utimensat(2) for the time of the last change.
 func (fs *FS) SetModified(dir *File, path string, follow bool, at int64) linux.Errno {
 	n, s, errno := fs.findSlot(dir, path, follow)
 	if errno == 0 {
-		fs.setModified(n, s, at)
+		errno = fs.setModified(n, s, at)
 	}
 	return errno
 }
 
-func (fs *FS) setModified(n *inode, s slot, at int64) {
+func (fs *FS) setModified(n *inode, s slot, at int64) linux.Errno {
+	if errno := fs.permitOwner(n); errno != 0 {
+		return errno
+	}
 	n.modified, n.touched = at, fs.changes
 	n.notifyAt(s, inAttrib)
+	return 0
 }
 
 // Truncate is truncate(2).
@@ -210,10 +245,15 @@ func (fs *FS) Truncate(dir *File, path string, size int64) linux.Errno {
 		return linux.EINVAL
 	}
 	n, s, errno := fs.findSlot(dir, path, true)
-	if errno != 0 {
+	switch {
+	case errno != 0:
 		return errno
-	} else if n.isDirectory() {
+	case n.isDirectory():
 		return linux.EISDIR
+	case n.isSocket():
+		return linux.EINVAL
+	case fs.permit(n, mayWrite) != 0:
+		return linux.EACCES
 	}
 	return fs.truncate(n, s, size)
 }

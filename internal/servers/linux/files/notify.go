@@ -63,6 +63,8 @@ func (r *Notifier) Add(dir *File, path string, mask uint32) (int, linux.Errno) {
 	switch {
 	case mask&inOnlyDirectory != 0 && !n.isDirectory():
 		return 0, linux.ENOTDIR
+	case r.fs.permit(n, mayRead) != 0:
+		return 0, linux.EACCES
 	case at < 0:
 		r.last++
 		at, n.watches = len(n.watches), append(n.watches, watch{notifier: r, number: r.last})

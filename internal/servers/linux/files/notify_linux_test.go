@@ -41,7 +41,7 @@ func TestNotifiesAsLinuxDoes(t *testing.T) {
 	defer unix.Close(fd)
 	last := int32(0)
 	fixed.Check(t, sweep.Size(300, 10_000), func(t *rapid.T) {
-		o := newOracle(t, base, seen)
+		o := newOracle(t, base, seen, linux.Root)
 		w := watcher{o, fd, o.NewNotifier()}
 		w.notifier.last = last
 		defer func() {

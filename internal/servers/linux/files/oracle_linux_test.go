@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -31,7 +32,7 @@ func TestAgreesWithLinux(t *testing.T) {
 	defer unix.Umask(unix.Umask(usualUmask))
 	base, seen, sequences := t.TempDir(), make(map[string]int), sweep.Size(500, 10_000)
 	fixed.Check(t, sequences, func(t *rapid.T) {
-		o := newOracle(t, base, seen)
+		o := newOracle(t, base, seen, linux.Root)
 		defer o.end()
 		some := calls
 		if rapid.IntRange(0, 4).Draw(t, "only locks") == 4 { // among all calls, few locks meet
@@ -46,7 +47,7 @@ func TestAgreesWithLinux(t *testing.T) {
 	})
 	// The draws are worth something only if calls succeed, and fail in many ways.
 	want := []string{
-		"open 2", "open 17", "open 20", "open 21", "open 36", "open 40", "remove 20", "remove 21", "remove 39",
+		"open 2", "open 6", "open 17", "open 20", "open 21", "open 36", "open 40", "remove 20", "remove 21", "remove 39",
 		"rename 16", "rename 17", "rename 20", "rename 21", "rename 22", "rename 39", "link 1", "link 17",
 		"write 9", "read 9", "read 21", "seek 22", "truncate 22", "flock 11", "lock 9", "lock 11", "map 13",
 	}
@@ -63,6 +64,50 @@ func TestAgreesWithLinux(t *testing.T) {
 		total += count
 	}
 	t.Logf("%d sequences, %d compared calls, %d pairs of call and error number", sequences, total, len(seen))
+}
+
+// TestPermissionsAgreeWithLinux also takes permissions away. Root uses files as an ordinary user on one thread.
+func TestPermissionsAgreeWithLinux(t *testing.T) {
+	defer unix.Umask(unix.Umask(usualUmask))
+	base, seen := t.TempDir(), make(map[string]int)
+	t.Chdir(base) // that user may be unable to reach it from above
+	if err := os.Chmod(base, 0o777); err != nil {
+		t.Fatal(err)
+	}
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	former, _ := unix.SetfsuidRetUid(int(linux.OrdinaryUser)) // without an effect for others than root
+	defer unix.Setfsuid(former)
+	refusable := strings.Fields("open rename mkdir symlink socket remove link truncate stat access readlink times list")
+	some := slices.DeleteFunc(slices.Clone(calls), func(c call) bool { return !slices.Contains(refusable, c.name) })
+	some = slices.Insert(some, 0, call{"restrict", func(o *oracle) {
+		path, mode := pick(o, "path", "d", "a", "b", "d/d", "d/a"), pick[uint32](o, "mode", 0o500, 0o600, 0o300, 0o077, 0o700)
+		o.agree(unix.Fchmodat(o.top.fd, path, mode, 0), o.Chmod(nil, path, mode))
+	}}, call{"access", func(o *oracle) {
+		dir, path := o.path()
+		mode := pick[uint32](o, "mode", mayRead, mayWrite, mayRun, mayRead|mayWrite)
+		o.agree(unix.Faccessat2(dir.fd, path, mode, unix.AT_EACCESS), o.Access(dir.File, path, true, mode))
+	}})
+	fixed.Check(t, sweep.Size(300, 10_000), func(t *rapid.T) {
+		o := newOracle(t, ".", seen, linux.OrdinaryUser)
+		defer o.end()
+		defer filepath.WalkDir(o.folder, func(path string, e fs.DirEntry, _ error) error {
+			if !e.IsDir() {
+				return nil
+			}
+			return os.Chmod(path, 0o700)
+		})
+		for range 60 {
+			call := rapid.SampledFrom(some).Draw(t, "call")
+			o.call = call.name
+			call.make(o)
+		}
+	})
+	for _, name := range refusable {
+		if seen[fmt.Sprint(name, " ", linux.EACCES)] == 0 {
+			t.Errorf("%s was never refused", name)
+		}
+	}
 }
 
 type oracle struct {
@@ -88,8 +133,9 @@ type mapped struct {
 	*Mapping
 }
 
-func newOracle(t *rapid.T, base string, seen map[string]int) *oracle {
+func newOracle(t *rapid.T, base string, seen map[string]int, user linux.User) *oracle {
 	o := &oracle{machine: newMachine(t, Model(rapid.IntRange(0, 1).Draw(t, "model"))), t: t, seen: seen}
+	o.config.User, o.config.Homes, o.root.ofSystem = user, []string{"/"}, false
 	o.folder = filepath.Join(base, "top")
 	o.need(os.MkdirAll(filepath.Join(o.folder, "d"), 0o755))
 	o.need(os.WriteFile(filepath.Join(o.folder, "a"), []byte("first"), 0o755))
@@ -208,7 +254,7 @@ func (o *oracle) compareTrees() {
 			name += "->" + target
 		} else if e.IsDir() {
 			name += "/"
-		} else {
+		} else if e.Type() != fs.ModeSocket {
 			content, err = os.ReadFile(path)
 			name += "=" + string(content)
 		}
@@ -418,6 +464,11 @@ var calls = []call{
 		}
 		own.Close()
 		o.need(unix.Close(fd))
+	}},
+	{"socket", func(o *oracle) {
+		dir, path := o.path()
+		_, errno := o.MakeSocket(dir.File, path)
+		o.agree(unix.Mknodat(dir.fd, path, unix.S_IFSOCK|0o777, 0), errno)
 	}},
 	{"sync", func(o *oracle) {
 		// A real sync is slow, and changes nothing that a process sees. Only its refusals are compared.

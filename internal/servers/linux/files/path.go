@@ -1,6 +1,7 @@
 package files
 
 import (
+	"slices"
 	"strings"
 
 	"raftsim/internal/servers/linux"
@@ -69,6 +70,9 @@ func (fs *FS) walk(dir *inode, path string, links int) (place, linux.Errno) {
 	for {
 		name, rest, slash := strings.Cut(path, "/")
 		p := place{slot{dir, name}, slash, links}
+		if errno := fs.permit(dir, mayRun); errno != 0 {
+			return p, errno
+		}
 		if path = strings.TrimLeft(rest, "/"); path == "" {
 			return p, 0
 		}
@@ -157,13 +161,15 @@ func (f *File) Path() (string, linux.Errno) {
 	case f.inode == f.fs.root:
 		return "/", 0
 	}
-	path := ""
-	for n := f.inode; n != n.parent; n = n.parent {
-		for _, e := range n.parent.names {
-			if e.inode == n {
-				path = "/" + e.name + path
-			}
+	return f.inode.path(), 0
+}
+
+// path returns the path in the directory in which an inode has last got a name. That of the root is "".
+func (n *inode) path() (path string) {
+	for ; n != n.parent; n = n.parent {
+		if i := slices.IndexFunc(n.parent.names, func(e entry) bool { return e.inode == n }); i >= 0 {
+			path = "/" + n.parent.names[i].name + path
 		}
 	}
-	return path, 0
+	return path
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/servers/linux"
 	"raftsim/sim"
 	"raftsim/sim/disk"
 )
@@ -127,5 +128,18 @@ func TestALossIsToldWithPathsAndOffsets(t *testing.T) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("told:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+func TestASocketFileKeepsItsType(t *testing.T) {
+	m := newMachine(t, POSIX)
+	m.MakeSocket(nil, "synced")
+	m.do("sync /")
+	m.MakeSocket(nil, "unsynced")
+	m.do("kill")
+	afterKill := m.tree()
+	m.disk.PowerLoss()
+	if s, _ := m.Stat(nil, "synced", false); afterKill != "synced unsynced" || m.tree() != "synced" || s.Mode != linux.ModeSocket|0o755 {
+		t.Errorf("after a kill: %q; after a power loss: %q, with the mode %o", afterKill, m.tree(), s.Mode)
 	}
 }

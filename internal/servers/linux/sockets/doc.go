@@ -3,8 +3,8 @@
 //
 // # Machines
 //
-// A machine has one IPv4 address and the loopback addresses 127.0.0.0/8. It has no IPv6, like Linux with
-// ipv6.disable=1. Packets between machines go through package network, which may lose, delay, double and
+// A machine has one IPv4 address and the loopback addresses 127.0.0.0/8 and ::1. An IPv6 socket also takes IPv4,
+// unless it has IPV6_V6ONLY. Packets between machines go through package network, which may lose, delay, double and
 // reorder them. Packets within a machine arrive before the call returns, and no fault touches them. An
 // address that no machine has is unreachable at once, but a UDP socket can connect to it. Unless a program
 // has taken 127.0.0.1:53, the stack answers each DNS query there: the name does not exist.
@@ -28,7 +28,9 @@
 //   - Two sockets that dial each other are both refused.
 //   - Options that tune packets, such as TCP_CORK, TCP_DEFER_ACCEPT and TCP_FASTOPEN, only keep their value.
 //     TCP_INFO has only the state.
-//   - There is no urgent data, broadcast or multicast. There are no raw sockets and no control messages.
+//   - There is no urgent data, broadcast or multicast. There are no raw sockets. The only control messages are
+//     IP_PKTINFO and IPV6_PKTINFO.
+//   - TCP dials get their ports in turn. Other ephemeral ports are drawn, but differ from each other and from those of dials.
 //
 // # Names of packets
 //

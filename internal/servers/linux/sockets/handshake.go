@@ -46,7 +46,7 @@ func (s *Stack) receiveConnect(old *tcp, p *packet) {
 	if listener.full() { // the peer will try again
 		return
 	}
-	t := s.newTCP()
+	t := s.newTCP(listener.family)
 	t.options, t.peer, t.call, t.listener, t.limit = listener.options, p.from, callConnected, listener, uint64(p.window)
 	t.shutRead, t.shutWrite, t.ending = listener.shutRead, listener.shutWrite, listener.shutWrite // of a shutdown before Listen
 	s.tcpPorts.add(&t.Socket, p.to)
@@ -145,7 +145,7 @@ func (t *tcp) conclude() {
 		return
 	}
 	s := t.stack
-	rest := s.newTCP()
+	rest := s.newTCP(t.family)
 	rest.options, rest.peer, rest.orphan = t.options, t.peer, true
 	rest.connection = connection{state: stateTimeWait, machine: t.machine, dialled: t.dialled, dial: t.dial, answer: t.answer}
 	rest.confirmed, rest.next, rest.arrived, rest.heardAt = t.confirmed, t.next, t.arrived, s.now()

@@ -47,6 +47,8 @@ type simulated struct {
 func newSimulated(t failer) simulated {
 	s := simulated{calm(t).n1, new(fileNames)}
 	s.UseNames(s.files)
+	s.config.Revised = true
+	s.ActFor(Credentials{PID: uint32(os.Getpid()), User: linux.User(os.Geteuid())})
 	return s
 }
 
@@ -181,6 +183,8 @@ func (d descriptor) SendTo(p []byte, to Address) (int, linux.Errno) {
 	var a sys.Sockaddr = &sys.SockaddrUnix{Name: to.Path}
 	if to.Family == AF_INET {
 		a = &sys.SockaddrInet4{Addr: to.IP.Addr().As4(), Port: int(to.IP.Port())}
+	} else if to.Family == AF_INET6 {
+		a = &sys.SockaddrInet6{Addr: to.IP.Addr().As16(), Port: int(to.IP.Port())}
 	}
 	n, err := sys.SendmsgN(int(d), p, nil, a, 0)
 	return n, errno(err)
@@ -192,6 +196,8 @@ func (d descriptor) ReceiveFrom(p []byte, flags int) (int, Address, bool, linux.
 	switch from := from.(type) {
 	case *sys.SockaddrInet4:
 		a = Inet(netip.AddrPortFrom(netip.AddrFrom4(from.Addr), uint16(from.Port)))
+	case *sys.SockaddrInet6:
+		a = Address{Family: AF_INET6, IP: netip.AddrPortFrom(netip.AddrFrom16(from.Addr).Unmap(), uint16(from.Port))}
 	case *sys.SockaddrUnix:
 		a = Address{Family: AF_UNIX, Path: from.Name}
 	}

@@ -1,6 +1,7 @@
 package sockets
 
 import (
+	"slices"
 	"testing"
 
 	"raftsim/internal/servers/linux"
@@ -136,4 +137,30 @@ func TestDatagramsBetweenMachines(t *testing.T) {
 	w.write(a, "gossip", 0)
 	w.pass(soon)
 	w.read(a, "", linux.ECONNREFUSED)
+}
+
+func TestDrawnPortsDifferAndFollowTheSeed(t *testing.T) {
+	draw := func(seed uint64) (ports []uint16) {
+		w := calm(t)
+		w.n1.config.Revised = true
+		w.n1.SeedPorts(seed)
+		for i := range 500 {
+			k := w.socket(w.n1, AF_INET, []int{SOCK_STREAM, SOCK_DGRAM}[i%2])
+			w.want("bind", k.Bind(at("127.0.0.1:0")), 0)
+			ports = append(ports, k.Local().IP.Port())
+			k.Close()
+		}
+		for range 500 {
+			ports = append(ports, w.dial(w.n1, "10.0.0.2:80").Local().IP.Port())
+		}
+		return ports
+	}
+	ports := draw(1)
+	if !slices.Equal(ports, draw(1)) || slices.Equal(ports, draw(2)) {
+		t.Error("the ports do not follow the seed")
+	}
+	slices.Sort(ports)
+	if ports[0] < firstEphemeral || slices.Max(ports) > lastEphemeral || len(slices.Compact(ports)) != len(ports) {
+		t.Errorf("ports repeat, or are not ephemeral: %v", ports)
+	}
 }

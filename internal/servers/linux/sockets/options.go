@@ -2,6 +2,7 @@ package sockets
 
 import (
 	"encoding/binary"
+	"fmt"
 	"math"
 	"time"
 
@@ -24,8 +25,11 @@ const (
 	optionKeepCount
 	optionSynCount
 	optionUserTimeout
+	optionOnlyIPv6
+	optionPacketInfo
+	optionPacketInfo6
 	// Programs can set and read these, but they change nothing: segments and acknowledgements always leave at once,
-	// the network has neither routers nor broadcasts, and no control message arrives.
+	// the network has neither routers nor broadcasts, and their control messages do not arrive.
 	optionNoDelay
 	optionBroadcast
 	optionTypeOfService
@@ -37,7 +41,6 @@ const (
 	optionQuickAck
 	optionFastOpen
 	optionUnsentLimit
-	optionPacketInfo
 	optionDiscoverMTU
 	optionReceiveErrors
 	optionReceiveTimeToLive
@@ -51,6 +54,13 @@ const (
 	optionThinTimeouts
 	optionWindowClamp
 	optionLingerAfterClose
+	optionHops
+	optionDiscoverMTU6
+	optionReceiveErrors6
+	optionReceiveHops
+	optionNoFragments
+	optionReceiveClass
+	optionClass
 	optionsEnd
 )
 
@@ -59,14 +69,17 @@ const (
 	levelIP     = 0
 	levelSocket = 1
 	levelTCP    = protocolTCP
+	levelIPv6   = 41
 
 	soType       = 3
 	soError      = 4
 	soLinger     = 13
+	soPeerCred   = 17
 	soAcceptConn = 30
 	soProtocol   = 38
 	soDomain     = 39
 	tcpInfo      = 11
+	ipv6Only     = 26
 )
 
 // rule says which option has a level and a name, and which values it takes. A flag takes all, and keeps 0 or 1.
@@ -75,6 +88,7 @@ type rule struct {
 	option          option
 	flag            bool
 	lowest, highest int32
+	ignored         string // its name, if a program can miss its effect
 }
 
 var rules = [...]rule{
@@ -90,32 +104,41 @@ var rules = [...]rule{
 	{level: levelSocket, name: 33, option: optionReceiveBuffer, lowest: 2304, highest: math.MaxInt32 - 1},
 	{level: levelSocket, name: 36, option: optionMark, lowest: math.MinInt32, highest: math.MaxInt32},
 	{level: levelTCP, name: 1, option: optionNoDelay, flag: true},
-	{level: levelTCP, name: 3, option: optionCork, flag: true},
+	{level: levelTCP, name: 3, option: optionCork, flag: true, ignored: "TCP_CORK"},
 	{level: levelTCP, name: 4, option: optionKeepIdle, lowest: 1, highest: 32767},
 	{level: levelTCP, name: 5, option: optionKeepInterval, lowest: 1, highest: 32767},
 	{level: levelTCP, name: 6, option: optionKeepCount, lowest: 1, highest: 127},
 	{level: levelTCP, name: 7, option: optionSynCount, lowest: 1, highest: 127},
-	{level: levelTCP, name: 9, option: optionDeferAccept, highest: math.MaxInt32},
+	{level: levelTCP, name: 9, option: optionDeferAccept, highest: math.MaxInt32, ignored: "TCP_DEFER_ACCEPT"},
 	{level: levelTCP, name: 12, option: optionQuickAck, flag: true},
 	{level: levelTCP, name: 18, option: optionUserTimeout, highest: math.MaxInt32},
-	{level: levelTCP, name: 23, option: optionFastOpen, highest: math.MaxInt32},
-	{level: levelTCP, name: 25, option: optionUnsentLimit, lowest: math.MinInt32, highest: math.MaxInt32},
-	{level: levelIP, name: 1, option: optionTypeOfService, highest: 255},
-	{level: levelIP, name: 2, option: optionTimeToLive, lowest: 1, highest: 255},
+	{level: levelTCP, name: 23, option: optionFastOpen, highest: math.MaxInt32, ignored: "TCP_FASTOPEN"},
+	{level: levelTCP, name: 25, option: optionUnsentLimit, lowest: math.MinInt32, highest: math.MaxInt32, ignored: "TCP_NOTSENT_LOWAT"},
+	{level: levelIP, name: 1, option: optionTypeOfService, highest: 255, ignored: "IP_TOS"},
+	{level: levelIP, name: 2, option: optionTimeToLive, lowest: 1, highest: 255, ignored: "IP_TTL"},
 	{level: levelIP, name: 8, option: optionPacketInfo, flag: true},
-	{level: levelIP, name: 10, option: optionDiscoverMTU, highest: 5},
-	{level: levelIP, name: 11, option: optionReceiveErrors, flag: true},
-	{level: levelIP, name: 12, option: optionReceiveTimeToLive, flag: true},
-	{level: levelIP, name: 13, option: optionReceiveTypeOfService, flag: true},
-	{level: levelIP, name: 24, option: optionLatePort, flag: true},
-	{level: levelIP, name: 15, option: optionFreeBind, flag: true},
-	{level: levelIP, name: 19, option: optionTransparent, flag: true},
+	{level: levelIP, name: 10, option: optionDiscoverMTU, highest: 5, ignored: "IP_MTU_DISCOVER"},
+	{level: levelIP, name: 11, option: optionReceiveErrors, flag: true, ignored: "IP_RECVERR"},
+	{level: levelIP, name: 12, option: optionReceiveTimeToLive, flag: true, ignored: "IP_RECVTTL"},
+	{level: levelIP, name: 13, option: optionReceiveTypeOfService, flag: true, ignored: "IP_RECVTOS"},
+	{level: levelIP, name: 24, option: optionLatePort, flag: true, ignored: "IP_BIND_ADDRESS_NO_PORT"},
+	{level: levelIP, name: 15, option: optionFreeBind, flag: true, ignored: "IP_FREEBIND"},
+	{level: levelIP, name: 19, option: optionTransparent, flag: true, ignored: "IP_TRANSPARENT"},
 	{level: levelSocket, name: 46, option: optionBusyPoll, highest: math.MaxInt32},
-	{level: levelSocket, name: 60, option: optionZeroCopy, flag: true},
-	{level: levelTCP, name: 8, option: optionLingerAfterClose, lowest: math.MinInt32, highest: math.MaxInt32},
-	{level: levelTCP, name: 10, option: optionWindowClamp, highest: math.MaxInt32},
+	{level: levelSocket, name: 60, option: optionZeroCopy, flag: true, ignored: "SO_ZEROCOPY"},
+	{level: levelTCP, name: 8, option: optionLingerAfterClose, lowest: math.MinInt32, highest: math.MaxInt32, ignored: "TCP_LINGER2"},
+	{level: levelTCP, name: 10, option: optionWindowClamp, highest: math.MaxInt32, ignored: "TCP_WINDOW_CLAMP"},
 	{level: levelTCP, name: 16, option: optionThinTimeouts, flag: true},
-	{level: levelTCP, name: 30, option: optionFastOpenConnect, flag: true},
+	{level: levelTCP, name: 30, option: optionFastOpenConnect, flag: true, ignored: "TCP_FASTOPEN_CONNECT"},
+	{level: levelIPv6, name: 16, option: optionHops, lowest: -1, highest: 255, ignored: "IPV6_UNICAST_HOPS"},
+	{level: levelIPv6, name: 23, option: optionDiscoverMTU6, highest: 5, ignored: "IPV6_MTU_DISCOVER"},
+	{level: levelIPv6, name: 25, option: optionReceiveErrors6, flag: true, ignored: "IPV6_RECVERR"},
+	{level: levelIPv6, name: ipv6Only, option: optionOnlyIPv6, flag: true},
+	{level: levelIPv6, name: 49, option: optionPacketInfo6, flag: true},
+	{level: levelIPv6, name: 51, option: optionReceiveHops, flag: true, ignored: "IPV6_RECVHOPLIMIT"},
+	{level: levelIPv6, name: 62, option: optionNoFragments, flag: true, ignored: "IPV6_DONTFRAG"},
+	{level: levelIPv6, name: 66, option: optionReceiveClass, flag: true, ignored: "IPV6_RECVTCLASS"},
+	{level: levelIPv6, name: 67, option: optionClass, lowest: -1, highest: 255, ignored: "IPV6_TCLASS"},
 }
 
 const (
@@ -126,10 +149,10 @@ const (
 
 func defaults(family, kind int) [optionsEnd]int32 {
 	values := [optionsEnd]int32{
-		optionSendBuffer: usualBuffer, optionReceiveBuffer: usualBuffer, optionTimeToLive: 64,
+		optionSendBuffer: usualBuffer, optionReceiveBuffer: usualBuffer, optionTimeToLive: 64, optionHops: 64, optionDiscoverMTU6: 1,
 		optionKeepIdle: 7200, optionKeepInterval: 75, optionKeepCount: 9, optionSynCount: 6, optionQuickAck: 1, optionDiscoverMTU: 1,
 	}
-	if family == AF_INET && kind == SOCK_STREAM {
+	if family != AF_UNIX && kind == SOCK_STREAM {
 		values[optionSendBuffer], values[optionReceiveBuffer] = tcpSendBuffer, tcpReceiveBuffer
 	}
 	return values
@@ -143,7 +166,28 @@ func (k *Socket) seconds(o option) time.Duration { return time.Duration(k.option
 
 // hasLevel reports whether options of a level apply to k.
 func (k *Socket) hasLevel(level int) bool {
-	return level == levelSocket || k.family == AF_INET && (level == levelIP || level == levelTCP && k.kind == SOCK_STREAM)
+	if level == levelIPv6 {
+		return k.family == AF_INET6
+	}
+	return level == levelSocket || k.family != AF_UNIX && (level == levelIP || level == levelTCP && k.kind == SOCK_STREAM)
+}
+
+// IsOnlyIPv6 reports whether an option is IPV6_V6ONLY.
+func IsOnlyIPv6(level, name int) bool { return level == levelIPv6 && name == ipv6Only }
+
+// noteUnknown notes the limitation of an option without a rule.
+func (k *Socket) noteUnknown(level, name int) {
+	const firstMulticast, firstForBoth, lastMulticast, firstMulticast6, lastMulticast6 = 32, 42, 48, 17, 21
+	isIn := func(first, last int) bool { return first <= name && name <= last }
+	isMulticast := level == levelIP && isIn(firstMulticast, lastMulticast) ||
+		level == levelIPv6 && (isIn(firstMulticast6, lastMulticast6) || isIn(firstForBoth, lastMulticast))
+	kind := linux.RefusedOption
+	if isMulticast {
+		kind = linux.NoMulticast
+	}
+	if limited := k.stack.config.Limited; limited != nil {
+		limited.Note(kind, fmt.Sprintf("option %d of level %d", name, level))
+	}
 }
 
 func ruleOf(level, name int) (_ rule, known bool) {
@@ -161,9 +205,12 @@ func (k *Socket) SetOption(level, name int, value []byte) linux.Errno {
 	switch {
 	case k.family == AF_UNIX && level != levelSocket:
 		return linux.EOPNOTSUPP
-	case !known || !k.hasLevel(level):
+	case !known:
+		k.noteUnknown(level, name)
 		return linux.ENOPROTOOPT
-	case len(value) < 4 || r.option == optionLinger && len(value) < 8:
+	case !k.hasLevel(level):
+		return linux.ENOPROTOOPT
+	case len(value) < 4 || r.option == optionLinger && len(value) < 8, r.option == optionOnlyIPv6 && k.bound:
 		return linux.EINVAL
 	}
 	n := int32(binary.LittleEndian.Uint32(value))
@@ -174,6 +221,9 @@ func (k *Socket) SetOption(level, name int, value []byte) linux.Errno {
 		n = 1
 	case !r.flag && (n < r.lowest || n > r.highest):
 		return linux.EINVAL
+	}
+	if r.ignored != "" && n != k.options[r.option] {
+		k.stack.config.Limited.Note(linux.IgnoredOption, r.ignored)
 	}
 	k.options[r.option] = n
 	if r.option == optionLinger && n != 0 {
@@ -192,11 +242,16 @@ func (k *Socket) SetOption(level, name int, value []byte) linux.Errno {
 
 // Option is getsockopt(2). It returns how many bytes of value it has filled.
 func (k *Socket) Option(level, name int, value []byte) (int, linux.Errno) {
-	if !k.hasLevel(level) {
+	if !k.hasLevel(level) && k.family == AF_INET6 {
+		return 0, linux.ENOPROTOOPT
+	} else if !k.hasLevel(level) {
 		return 0, linux.EOPNOTSUPP
 	}
 	if t, ok := k.protocol.(*tcp); ok && level == levelTCP && name == tcpInfo {
 		return copy(value, t.info()), 0
+	}
+	if level == levelSocket && name == soPeerCred && k.stack.config.Revised {
+		return copy(value, k.peerCredentials()), 0
 	}
 	var n int32
 	if r, known := ruleOf(level, name); known {
@@ -204,6 +259,7 @@ func (k *Socket) Option(level, name int, value []byte) (int, linux.Errno) {
 	} else if fact, ok := k.fact(level, name); ok {
 		n = int32(fact)
 	} else {
+		k.noteUnknown(level, name)
 		return 0, linux.ENOPROTOOPT
 	}
 	var memory [8]byte

@@ -94,13 +94,7 @@ func TestStateInTCPInfoAgreesWithLinux(t *testing.T) {
 		dialler, _ := k.socket(AF_INET, SOCK_STREAM)
 		defer dialler.Close()
 		dialler.Connect(listener.Local())
-		if d, real := dialler.(descriptor); real {
-			for {
-				if _, err := sys.Poll([]sys.PollFd{{Fd: int32(d), Events: sys.POLLOUT}}, -1); err != sys.EINTR {
-					break
-				}
-			}
-		}
+		await(dialler, sys.POLLOUT)
 		note(dialler)
 		return all
 	}

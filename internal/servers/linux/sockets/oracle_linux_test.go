@@ -23,7 +23,7 @@ import (
 
 // TestCallsAgreeWithLinux runs drawn sequences of calls on Linux and in the simulator.
 //
-// It only ever addresses ports of 127.0.0.1 that it holds. Two TCP sockets with SO_REUSEADDR hold the ports at
+// It only ever addresses ports of 127.0.0.1 and ::1 that it holds. Two TCP sockets with SO_REUSEADDR hold the ports at
 // which the others listen, and UDP sockets stay open until the sequence ends.
 //
 // Linux nearly always delivers a packet on loopback before the call returns, but a busy machine may be later. So a
@@ -35,13 +35,18 @@ func TestCallsAgreeWithLinux(t *testing.T) {
 	}
 	defer os.RemoveAll(folder)
 	sequences, calls, repeated, errors := 0, 0, 0, make(map[linux.Errno]int)
+	hosts := []Address{anyPort}
+	if hasIPv6() {
+		hosts = append(hosts, at6("[::1]:0"), at6("127.0.0.1:0"))
+	}
 	fixed.Check(t, sweep.Size(1500, 10_000), func(t *rapid.T) {
 		theme := rapid.SampledFrom([]string{"tcp", "tcp", "tcp", "udp", "unix", "unixpacket", "unixgram", "pipe"}).Draw(t, "theme")
 		steps := rapid.SliceOfN(drawStep(theme), 25, 70).Draw(t, "steps")
-		want := play(newSimulated(t), folder, theme, steps, 0)
+		host := rapid.SampledFrom(hosts).Draw(t, "host")
+		want := play(newSimulated(t), host, folder, theme, steps, 0)
 		var got *session
 		for _, pause := range []time.Duration{0, 1, 2, 4, 8, 1, 0} {
-			if got = play(realKernel{}, folder, theme, steps, pause*time.Millisecond); slices.Equal(got.lines, want.lines) {
+			if got = play(realKernel{}, host, folder, theme, steps, pause*time.Millisecond); slices.Equal(got.lines, want.lines) {
 				sequences, calls = sequences+1, calls+len(got.lines)
 				for _, err := range got.errors {
 					errors[err]++
@@ -93,6 +98,7 @@ func drawStep(theme string) *rapid.Generator[step] {
 type session struct {
 	kernel       kernel
 	theme        string
+	host         Address // with the port 0
 	family, kind int
 	pause        time.Duration
 	open         []object
@@ -105,15 +111,15 @@ type session struct {
 
 var anyPort = at("127.0.0.1:0")
 
-func play(k kernel, folder, theme string, steps []step, pause time.Duration) *session {
-	s := &session{kernel: k, theme: theme, family: AF_INET, kind: SOCK_STREAM, pause: pause, names: make(map[object]string)}
+func play(k kernel, host Address, folder, theme string, steps []step, pause time.Duration) *session {
+	s := &session{kernel: k, theme: theme, host: host, family: host.Family, kind: SOCK_STREAM, pause: pause, names: make(map[object]string)}
 	for i := range 2 {
 		switch theme {
 		case "tcp":
-			holder, _ := k.socket(AF_INET, SOCK_STREAM)
+			holder, _ := k.socket(s.family, SOCK_STREAM)
 			defer holder.Close()
 			holder.SetOption(levelSocket, sys.SO_REUSEADDR, integers(1))
-			if err := holder.Bind(anyPort); err != 0 {
+			if err := holder.Bind(host); err != 0 {
 				panic(sys.Errno(err))
 			}
 			s.places = append(s.places, holder.Local())
@@ -156,7 +162,7 @@ func (s *session) name(a Address) string {
 	if i := slices.Index(s.places, a); i >= 0 {
 		return fmt.Sprint("place ", i)
 	}
-	if a.Family == AF_INET && a.IP.Port() != 0 {
+	if a.IP.Port() != 0 {
 		return fmt.Sprint(a.IP.Addr(), ":ephemeral")
 	}
 	return fmt.Sprint(a)
@@ -177,7 +183,7 @@ func (s *session) socket(reuse bool) object {
 	s.add(o)
 	switch s.theme {
 	case "udp":
-		s.note(o, "bind", o.Bind(anyPort))
+		s.note(o, "bind", o.Bind(s.host))
 		s.places = append(s.places, o.Local())
 	case "tcp":
 		o.SetOption(levelTCP, sys.TCP_NODELAY, integers(1))
@@ -249,7 +255,7 @@ func (s *session) use(o object, st step) {
 	size := []int{5, 1, 40, 0}[st.b%4]
 	data, space := bytes.Repeat([]byte{byte('a' + len(s.lines)%26)}, size), make([]byte, size)
 	if s.theme == "udp" && st.b%16 == 15 {
-		data = make([]byte, largestDatagram+1)
+		data = make([]byte, largestIPv6Datagram+1)
 	}
 	if s.theme == "unixpacket" && size == 0 { // at a close, some versions of Linux overlook an unread empty message
 		data = []byte("?")
@@ -263,7 +269,7 @@ func (s *session) use(o object, st step) {
 	case "bind":
 		a := s.place(st)
 		if s.theme == "udp" || s.theme == "tcp" && st.b%4 == 3 {
-			a = anyPort
+			a = s.host
 		}
 		s.note(o, "bind", o.Bind(a), a)
 	case "listen":
@@ -319,7 +325,7 @@ func (s *session) use(o object, st step) {
 			s.get(o, setting.level, setting.name)
 		}
 	case "get":
-		names := []int{soType, soAcceptConn, soProtocol, soDomain, soLinger, sys.SO_REUSEADDR, sys.SO_KEEPALIVE, 9999}
+		names := []int{soPeerCred, soType, soAcceptConn, soProtocol, soDomain, soLinger, sys.SO_REUSEADDR, sys.SO_KEEPALIVE, 9999}
 		s.get(o, levelSocket, names[st.a%len(names)])
 	}
 }

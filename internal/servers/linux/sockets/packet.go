@@ -58,13 +58,18 @@ const (
 	headerSize   = 2 + 2*endpointSize + 4 + 4 + 8 + 8 + 4
 )
 
+// appendEndpoint writes the last four bytes of an address. So ::1, the only IPv6 address, is 0.0.0.1, which no machine has.
 func appendEndpoint(dst []byte, a netip.AddrPort) []byte {
-	ip := a.Addr().As4()
-	return binary.LittleEndian.AppendUint16(append(dst, ip[:]...), a.Port())
+	ip := a.Addr().As16()
+	return binary.LittleEndian.AppendUint16(append(dst, ip[12:]...), a.Port())
 }
 
 func decodeEndpoint(b []byte) netip.AddrPort {
-	return netip.AddrPortFrom(netip.AddrFrom4([4]byte(b)), binary.LittleEndian.Uint16(b[4:]))
+	ip := netip.AddrFrom4([4]byte(b))
+	if binary.BigEndian.Uint32(b) == 1 {
+		ip = netip.IPv6Loopback()
+	}
+	return netip.AddrPortFrom(ip, binary.LittleEndian.Uint16(b[4:]))
 }
 
 func (p *packet) append(dst []byte) []byte {

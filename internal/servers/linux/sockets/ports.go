@@ -1,9 +1,11 @@
 package sockets
 
 import (
+	"fmt"
 	"net/netip"
 
 	"raftsim/internal/servers/linux"
+	"raftsim/sim"
 )
 
 // These are the defaults of ip_local_port_range.
@@ -16,17 +18,22 @@ const (
 // ports has the ports of TCP, or those of UDP. The zero value is ready.
 type ports struct {
 	holders map[uint16][]*Socket // oldest first
-	next    int                  // ephemeral ports are given out in turn
+	next    int                  // of the ephemeral ports that are given out in turn
 }
 
 // bind is bind(2) for a socket that has no port.
 func (ps *ports) bind(k *Socket, a Address) linux.Errno {
 	ip := a.IP.Addr()
 	switch {
-	case a.Family != AF_INET:
+	case k.family == AF_INET6 && a.Family == AF_INET, ip.Is4() && k.on(optionOnlyIPv6):
+		return linux.EINVAL
+	case a.Family != k.family:
 		return linux.EAFNOSUPPORT
 	case !ip.IsUnspecified() && !k.stack.owns(ip):
+		k.stack.noteOutside(ip)
 		return linux.EADDRNOTAVAIL
+	case !k.stack.permitsPort(a.IP.Port()):
+		return linux.EACCES
 	case k.bound:
 		return linux.EINVAL
 	case !ps.take(k, a.IP):
@@ -34,11 +41,27 @@ func (ps *ports) bind(k *Socket, a Address) linux.Errno {
 		return linux.EADDRINUSE
 	}
 	k.keepsAddress, k.keepsPort = k.keepsAddress || !ip.IsUnspecified(), a.IP.Port() != 0
+	if ip == netip.IPv6Loopback() {
+		k.options[optionOnlyIPv6] = 1
+	}
 	return 0
 }
 
+// permitsPort reports whether the caller may bind a port.
+func (s *Stack) permitsPort(port uint16) bool {
+	const firstUnprivileged = 1024
+	if port == 0 || port >= firstUnprivileged {
+		return true
+	}
+	if s.caller.User != linux.Root {
+		return false
+	}
+	s.config.Limited.Note(linux.RootPermission, fmt.Sprint("port ", port))
+	return true
+}
+
 func (k *Socket) forgetAddress() {
-	k.local = netip.AddrPortFrom(netip.IPv4Unspecified(), k.local.Port())
+	k.local = netip.AddrPortFrom(wildcard(k.family), k.local.Port())
 }
 
 // ensure gives k an ephemeral port if it has none. It reports whether k has a port now.
@@ -55,11 +78,44 @@ func (ps *ports) take(k *Socket, a netip.AddrPort) bool {
 		ps.add(k, a)
 		return true
 	}
+	if port, ok := k.stack.drawPort(); ok {
+		ps.add(k, netip.AddrPortFrom(a.Addr(), port))
+		return true
+	}
+	return ps.takeNext(k, a.Addr())
+}
+
+// SeedPorts makes the next drawn ports depend on a seed. Without it they depend only on the machine, because the name of a
+// packet has the port of its listener.
+func (s *Stack) SeedPorts(seed uint64) { s.portWords = sim.KnobWords(seed, "ephemeral ports") }
+
+// drawPort returns a port that is free for TCP and UDP. As on Linux, it is odd. Programs close such a port and bind it
+// later, so no other socket gets it for a long time.
+func (s *Stack) drawPort() (port uint16, ok bool) {
+	const tries, mostReserved = 16, 4096
+	if !s.config.Revised {
+		return 0, false
+	}
+	if s.reserved == nil || len(s.reserved) == mostReserved {
+		s.reserved = make(map[uint16]bool)
+	}
+	for range tries {
+		port = uint16(firstEphemeral+s.portWords.Below(ephemerals)) | 1
+		if !s.reserved[port] && len(s.tcpPorts.holders[port]) == 0 && len(s.udpPorts.holders[port]) == 0 {
+			s.reserved[port] = true
+			return port, true
+		}
+	}
+	return 0, false
+}
+
+// takeNext gives k the next free ephemeral port.
+func (ps *ports) takeNext(k *Socket, ip netip.Addr) bool {
 	for range ephemerals {
 		port := uint16(firstEphemeral + ps.next)
 		ps.next = (ps.next + 1) % ephemerals
-		if len(ps.holders[port]) == 0 {
-			ps.add(k, netip.AddrPortFrom(a.Addr(), port))
+		if len(ps.holders[port]) == 0 && !k.stack.reserved[port] {
+			ps.add(k, netip.AddrPortFrom(ip, port))
 			return true
 		}
 	}
@@ -70,7 +126,7 @@ func (ps *ports) take(k *Socket, a netip.AddrPort) bool {
 func (ps *ports) taken(k *Socket, a netip.AddrPort) bool {
 	for _, other := range ps.holders[a.Port()] {
 		ip := other.local.Addr()
-		overlaps := ip == a.Addr() || ip.IsUnspecified() || a.Addr().IsUnspecified()
+		overlaps := other.covers(ip, a.Addr()) || k.covers(a.Addr(), ip)
 		shares := k.on(optionReuseAddress) && other.on(optionReuseAddress) && !other.listening ||
 			k.on(optionReusePort) && other.on(optionReusePort)
 		if other != k && overlaps && !shares {
@@ -111,7 +167,7 @@ func (ps *ports) receiver(p *packet) (best *Socket) {
 		score := 1
 		if ip := k.local.Addr(); ip == p.to.Addr() {
 			score++
-		} else if !ip.IsUnspecified() {
+		} else if !k.covers(ip, p.to.Addr()) {
 			continue
 		}
 		if k.peer == p.from {
@@ -121,6 +177,8 @@ func (ps *ports) receiver(p *packet) (best *Socket) {
 		}
 		if score > most {
 			best, most = k, score
+		} else if score == most && k.on(optionReusePort) {
+			k.stack.config.Limited.Note(linux.IgnoredOption, "the load balancing of SO_REUSEPORT")
 		}
 	}
 	return best

@@ -27,6 +27,9 @@ type Config struct {
 	Label func(kind uint8, number uint64) network.Label
 	// SlowLoopback sends TCP segments within the machine through the network, too. So they take time.
 	SlowLoopback bool
+	// Revised adds what older cases must not see: IPv6, drawn ports, control messages and SO_PEERCRED.
+	Revised bool
+	Limited linux.LimitationListener
 }
 
 // Stack is the network stack of a machine in one run. It outlives processes. The machine calls Arrive and
@@ -36,6 +39,10 @@ type Stack struct {
 	off    bool
 	alarm  sim.Alarm
 	names  Names // may be nil
+	caller Credentials
+
+	portWords sim.Words
+	reserved  map[uint16]bool // ports that drawPort has returned
 
 	tcpPorts, udpPorts ports
 	connections        map[endpoints]*tcp // active and lingering
@@ -57,8 +64,13 @@ type endpoints struct{ local, peer netip.AddrPort }
 
 // New returns the stack of a machine that has power.
 func New(c Config) *Stack {
-	return &Stack{config: c, connections: make(map[endpoints]*tcp), dials: make(map[netip.AddrPort]uint32)}
+	s := &Stack{config: c, connections: make(map[endpoints]*tcp), dials: make(map[netip.AddrPort]uint32)}
+	s.SeedPorts(uint64(c.Proc))
+	return s
 }
+
+// Revised returns Config.Revised.
+func (s *Stack) Revised() bool { return s.config.Revised }
 
 // Address returns the address at which other machines reach this one.
 func (s *Stack) Address() netip.Addr { return s.config.Address }
@@ -109,7 +121,7 @@ func (s *Stack) PowerLost() {
 	clear(s.connections)
 	clear(s.tcpPorts.holders)
 	clear(s.udpPorts.holders)
-	s.lingering, s.named = nil, nil
+	s.lingering, s.named, s.reserved = nil, nil, nil
 }
 
 // PowerOn makes the machine answer again. It does nothing if the machine has power.
@@ -133,26 +145,35 @@ func (s *Stack) locate(ip netip.Addr) sim.ProcID {
 	switch {
 	case s.owns(ip):
 		return s.config.Proc
-	case s.config.Locate == nil:
+	case s.config.Locate == nil || ip.Is6():
 		return 0
 	}
 	return s.config.Locate(ip)
 }
 
-// route returns the addresses that packets have if a socket that is bound to from sends them to a.
-func (s *Stack) route(from netip.Addr, a Address) (source netip.Addr, to netip.AddrPort, err linux.Errno) {
-	if a.Family != AF_INET {
+// route returns the addresses that packets have if k sends them to a, and is bound to from.
+func (k *Socket) route(from netip.Addr, a Address) (source netip.Addr, to netip.AddrPort, err linux.Errno) {
+	s, ip := k.stack, a.IP.Addr()
+	switch {
+	case a.Family != k.family && a.Family != AF_INET:
 		return from, to, linux.EAFNOSUPPORT
-	}
-	ip := a.IP.Addr()
-	if ip.IsUnspecified() {
-		if ip = from; ip.IsUnspecified() {
-			ip = loopback()
-		}
+	case a.Family != k.family && k.kind == SOCK_STREAM:
+		return from, to, linux.EINVAL
+	case !ip.IsUnspecified():
+	case ip.Is4() && from.Is4() && !from.IsUnspecified():
+		ip = from
+	case ip.Is4() || from.Is4():
+		ip = loopback()
+	default:
+		ip = netip.IPv6Loopback()
 	}
 	switch {
-	case s.locate(ip) == 0:
+	case s.locate(ip) == 0, ip.Is4() && (k.on(optionOnlyIPv6) || from == netip.IPv6Loopback()):
 		err = linux.ENETUNREACH
+	case ip.Is6() && from.Is4():
+		err = linux.EAFNOSUPPORT
+	case ip.Is6():
+		from = ip
 	case from.IsLoopback() && !s.owns(ip):
 		err = linux.EINVAL
 	case from.IsUnspecified() && ip.IsLoopback():
@@ -161,6 +182,17 @@ func (s *Stack) route(from netip.Addr, a Address) (source netip.Addr, to netip.A
 		from = s.config.Address
 	}
 	return from, netip.AddrPortFrom(ip, a.IP.Port()), err
+}
+
+// noteOutside follows a call that has failed. It notes a limitation if no machine has the address.
+func (s *Stack) noteOutside(ip netip.Addr) {
+	switch {
+	case s.config.Limited == nil || !ip.IsValid() || s.locate(ip) != 0:
+	case ip.IsMulticast() || ip == netip.AddrFrom4([4]byte{255, 255, 255, 255}):
+		s.config.Limited.Note(linux.NoMulticast, ip.String())
+	default:
+		s.config.Limited.Note(linux.NoNetwork, ip.String())
+	}
 }
 
 // transmit sends a packet to a machine. A packet to this machine arrives in settle.

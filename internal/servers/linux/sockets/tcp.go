@@ -51,9 +51,9 @@ const (
 	callGivenUp // the program has shut the socket down after a dial failed
 )
 
-func (s *Stack) newTCP() *tcp {
+func (s *Stack) newTCP(family int) *tcp {
 	t := new(tcp)
-	t.Socket = s.newSocket(t, AF_INET, SOCK_STREAM)
+	t.Socket = s.newSocket(t, family, SOCK_STREAM)
 	return t
 }
 
@@ -94,12 +94,13 @@ func (t *tcp) connect(a Address) linux.Errno {
 
 func (t *tcp) startDial(a Address) linux.Errno {
 	s := t.stack
-	source, to, err := s.route(t.local.Addr(), a)
+	source, to, err := t.route(t.local.Addr(), a)
 	if err != 0 {
+		s.noteOutside(to.Addr())
 		return err
 	}
 	s.expire()
-	if !s.tcpPorts.ensure(&t.Socket) {
+	if !t.bound && !s.tcpPorts.takeNext(&t.Socket, t.local.Addr()) {
 		return linux.EADDRNOTAVAIL
 	}
 	local := netip.AddrPortFrom(source, t.local.Port())
@@ -216,7 +217,7 @@ func (t *tcp) ready() (read, write bool) {
 }
 
 func (t *tcp) addresses() (local, peer Address, connected bool) {
-	return Inet(t.local), Inet(t.peer), t.state == stateOpen
+	return t.address(t.local), t.address(t.peer), t.state == stateOpen
 }
 
 func (t *tcp) close() {

@@ -4,17 +4,19 @@ import (
 	"encoding/binary"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"raftsim/internal/servers/linux"
 )
 
 const (
-	largestDatagram = 65507
+	largestDatagram     = 65507
+	largestIPv6Datagram = 65527
 	// datagramCost is roughly what Linux charges a receive buffer for a datagram, besides its data.
 	datagramCost = 768
-	// datagramHead is the size of the sender's address and the length. They precede each datagram in
+	// datagramHead is the size of both addresses and the length. They precede each datagram in
 	// Socket.received.
-	datagramHead = endpointSize + 2
+	datagramHead = 2*endpointSize + 2
 )
 
 // These are the size of the head of a DNS message, and flags in its second word.
@@ -28,7 +30,8 @@ const (
 // udp is a UDP socket.
 type udp struct {
 	Socket
-	datagrams int // in received
+	datagrams   int        // in received
+	destination netip.Addr // of the last datagram that the program has got
 }
 
 func (u *udp) bind(a Address) linux.Errno { return u.stack.udpPorts.bind(&u.Socket, a) }
@@ -39,14 +42,17 @@ func (u *udp) connect(a Address) linux.Errno {
 	if !u.stack.udpPorts.ensure(&u.Socket) {
 		return linux.EAGAIN
 	}
-	source, to, err := u.stack.route(u.local.Addr(), a)
-	if err == linux.ENETUNREACH && !source.IsLoopback() { // programs learn their own address in this way
+	source, to, err := u.route(u.local.Addr(), a)
+	hasDefaultRoute := to.Addr().Is4() && !source.IsLoopback() && !u.on(optionOnlyIPv6)
+	if err == linux.ENETUNREACH && hasDefaultRoute { // programs learn their own address in this way
 		source, err = u.stack.config.Address, 0
 	}
-	if err == 0 {
-		u.local, u.peer = netip.AddrPortFrom(source, u.local.Port()), to
+	if err != 0 {
+		u.stack.noteOutside(to.Addr())
+		return err
 	}
-	return err
+	u.local, u.peer = netip.AddrPortFrom(source, u.local.Port()), to
+	return 0
 }
 
 func (u *udp) shutdown(read, write bool) linux.Errno {
@@ -56,7 +62,9 @@ func (u *udp) shutdown(read, write bool) linux.Errno {
 	return 0
 }
 
-func (u *udp) send(p []byte, a Address) (int, linux.Errno) {
+func (u *udp) send(p []byte, a Address) (int, linux.Errno) { return u.sendFrom(u.local.Addr(), p, a) }
+
+func (u *udp) sendFrom(from netip.Addr, p []byte, a Address) (int, linux.Errno) {
 	s := u.stack
 	switch {
 	case !s.udpPorts.ensure(&u.Socket):
@@ -64,15 +72,16 @@ func (u *udp) send(p []byte, a Address) (int, linux.Errno) {
 	case a.Family == AF_UNSPEC && !u.peer.IsValid():
 		return 0, linux.EDESTADDRREQ
 	case a.Family == AF_UNSPEC:
-		a = Inet(u.peer)
-	case a.Family == AF_INET && a.IP.Port() == 0:
+		a = u.address(u.peer)
+	case a.IP.IsValid() && a.IP.Port() == 0:
 		return 0, linux.EINVAL
 	}
-	source, to, err := s.route(u.local.Addr(), a)
+	source, to, err := u.route(from, a)
 	switch {
 	case err != 0:
+		s.noteOutside(to.Addr())
 		return 0, err
-	case len(p) > largestDatagram:
+	case len(p) > largestIPv6Datagram, len(p) > largestDatagram && source.Is4():
 		return 0, linux.EMSGSIZE
 	case u.err != 0 || u.shutWrite:
 		return 0, u.takeError(linux.EPIPE)
@@ -113,15 +122,30 @@ func (s *Stack) denyName(query *packet) {
 	flags := binary.BigEndian.Uint16(reply.data[2:])
 	binary.BigEndian.PutUint16(reply.data[2:], flags|dnsResponse|dnsRecursive|dnsNoName)
 	s.transmit(s.config.Proc, &reply)
+	if s.config.Limited != nil {
+		s.config.Limited.Note(linux.NoDNS, nameIn(reply.data[dnsHead:]))
+	}
+}
+
+// nameIn returns the name at the beginning of a DNS question.
+func nameIn(question []byte) string {
+	var labels []string
+	for len(question) > 0 && question[0] > 0 && int(question[0]) < len(question) {
+		end := 1 + int(question[0])
+		labels = append(labels, string(question[1:end]))
+		question = question[end:]
+	}
+	return strings.Join(labels, ".")
 }
 
 // take keeps a datagram for the program, unless the buffer is full.
 func (u *udp) take(p *packet) {
-	if u.received.size()+u.datagrams*datagramCost > u.number(optionReceiveBuffer) {
+	if u.received.size()+u.datagrams*(datagramCost-endpointSize) > u.number(optionReceiveBuffer) { // the cost includes the destination
 		return
 	}
 	var head [datagramHead]byte
-	u.received.push(binary.LittleEndian.AppendUint16(appendEndpoint(head[:0], p.from), uint16(len(p.data))))
+	addresses := appendEndpoint(appendEndpoint(head[:0], p.from), p.to)
+	u.received.push(binary.LittleEndian.AppendUint16(addresses, uint16(len(p.data))))
 	u.received.push(p.data)
 	u.datagrams++
 	u.notify()
@@ -132,8 +156,9 @@ func (u *udp) receive(p []byte, peek bool) (n int, from Address, cut bool, err l
 		return 0, Address{}, false, u.takeError(linux.EAGAIN)
 	}
 	first := u.received.bytes()
-	size := int(binary.LittleEndian.Uint16(first[endpointSize:]))
-	n, from = copy(p, first[datagramHead:][:size]), Inet(decodeEndpoint(first))
+	size := int(binary.LittleEndian.Uint16(first[2*endpointSize:]))
+	n, from = copy(p, first[datagramHead:][:size]), u.address(decodeEndpoint(first))
+	u.destination = decodeEndpoint(first[endpointSize:]).Addr()
 	if !peek {
 		u.received.drop(datagramHead + size)
 		u.datagrams--
@@ -144,7 +169,7 @@ func (u *udp) receive(p []byte, peek bool) (n int, from Address, cut bool, err l
 func (u *udp) ready() (read, write bool) { return u.err != 0 || u.datagrams > 0, true }
 
 func (u *udp) addresses() (local, peer Address, connected bool) {
-	return Inet(u.local), Inet(u.peer), u.peer.Port() != 0
+	return u.address(u.local), u.address(u.peer), u.peer.Port() != 0
 }
 
 func (u *udp) close() { u.stack.udpPorts.release(&u.Socket) }

@@ -1,7 +1,9 @@
 package sockets
 
 import (
+	"encoding/binary"
 	"fmt"
+	"math"
 
 	"raftsim/internal/servers/linux"
 )
@@ -10,12 +12,31 @@ import (
 type Names interface {
 	// Create makes the file of a socket, and returns its inode. It returns EEXIST if the path exists.
 	Create(path string) (inode uint64, err linux.Errno)
-	// Find returns the inode of a path.
+	// Find returns the inode of a path. It returns EACCES unless the caller may write to it.
 	Find(path string) (inode uint64, err linux.Errno)
 }
 
 // UseNames makes Unix sockets leave files, as on Linux. Without it, a path is free again when its socket is closed.
 func (s *Stack) UseNames(n Names) { s.names = n }
+
+// Credentials identify a process. The zero value is no process.
+type Credentials struct {
+	PID  uint32
+	User linux.User
+}
+
+// ActFor names the process that makes the next calls.
+func (s *Stack) ActFor(c Credentials) { s.caller = c }
+
+// peerCredentials returns the struct ucred of SO_PEERCRED.
+func (k *Socket) peerCredentials() []byte {
+	c := Credentials{User: math.MaxUint32}
+	if u, ok := k.protocol.(*unix); ok && u.credentials.PID != 0 {
+		c = u.credentials
+	}
+	le := binary.LittleEndian
+	return le.AppendUint32(le.AppendUint32(le.AppendUint32(nil, c.PID), uint32(c.User)), uint32(c.User))
+}
 
 // unix is a Unix socket of any type. A write puts its bytes straight into the other end.
 type unix struct {
@@ -24,6 +45,8 @@ type unix struct {
 	file   uint64 // the inode of name in Stack.names
 	other  *unix  // stays when the other end is closed
 	closed bool
+	// credentials are those of the peer when it has connected or listened. A listener has its own.
+	credentials Credentials
 
 	// These are for the types that keep the bounds of messages.
 	messages []message // their bytes are in received
@@ -45,13 +68,14 @@ func (s *Stack) Pair(family, kind, protocol int) (a, b *Socket, err linux.Errno)
 	if !ok {
 		return nil, nil, linux.EOPNOTSUPP
 	}
+	u.credentials = s.caller
 	return a, &u.join().Socket, 0
 }
 
 // join makes the other end.
 func (u *unix) join() *unix {
 	u.other = u.stack.newUnix(u.kind)
-	u.other.other = u
+	u.other.other, u.other.credentials = u, u.stack.caller
 	return u.other
 }
 
@@ -119,6 +143,7 @@ func (u *unix) listen() linux.Errno {
 	case u.name == "" || u.other != nil:
 		return linux.EINVAL
 	}
+	u.credentials = u.stack.caller
 	return 0
 }
 
@@ -142,6 +167,7 @@ func (u *unix) connect(a Address) linux.Errno {
 		return linux.EINVAL
 	}
 	u.join().name = l.name
+	u.credentials = l.credentials
 	l.waiting = append(l.waiting, &u.other.Socket)
 	l.notify()
 	return 0

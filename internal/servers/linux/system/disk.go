@@ -23,8 +23,18 @@ func First(hosts string) []File {
 		{Path: "/root/", Mode: 0o700},
 		{Path: "/tmp/", Mode: 0o1777},
 		{Path: "/etc/hosts", Text: "127.0.0.1 localhost\n" + hosts, Mode: 0o644},
-		{Path: "/etc/passwd", Text: "root:x:0:0::/root:\n", Mode: 0o644},
-		{Path: "/etc/group", Text: "root:x:0:\n", Mode: 0o644},
+		{Path: "/etc/passwd", Text: rootAccount, Mode: 0o644},
+		{Path: "/etc/group", Text: rootGroup, Mode: 0o644},
+	}
+}
+
+const rootAccount, rootGroup = "root:x:0:0::/root:\n", "root:x:0:\n"
+
+// Accounts returns the files that replace those of First on a machine with an ordinary user.
+func Accounts(user uint32) []File {
+	return []File{
+		{Path: "/etc/passwd", Text: rootAccount + fmt.Sprintf("user:x:%d:%[1]d::/data:\n", user), Mode: 0o644},
+		{Path: "/etc/group", Text: rootGroup + fmt.Sprintf("user:x:%d:\n", user), Mode: 0o644},
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"testing/fstest"
 )
 
-// These hold for each machine. It has one processor, and its only process belongs to root.
+// These hold for each machine. It has one processor.
 const (
 	Memory         = 8 << 30 // half of it is free
 	MaxDescriptors = 16384
@@ -24,6 +24,7 @@ type Facts struct {
 	Reboots        uint64
 
 	PID          int64
+	User         uint32
 	Program, Dir string
 	Args, Env    []string
 	Limits       Limits
@@ -106,7 +107,7 @@ const (
 )
 
 func (t tree) addProcess(f Facts, dir string) {
-	name := path.Base(f.Program)
+	name, ids := path.Base(f.Program), strings.Repeat(fmt.Sprint("\t", f.User), 4)
 	t.link(dir+"exe", f.Program)
 	t.link(dir+"cwd", f.Dir)
 	t.link(fmt.Sprint(dir, "task/", f.PID), "..")
@@ -120,8 +121,8 @@ func (t tree) addProcess(f Facts, dir string) {
 	t.file(dir+"environ", "%s\x00", strings.Join(f.Env, "\x00"))
 	t.file(dir+"stat", "%d (%s) R 1 %[1]d %[1]d 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 0 %[3]d %d%s\n", f.PID, name, virtual, resident/page, strings.Repeat(" 0", 28))
 	t.file(dir+"statm", "%d %d 0 0 0 0 0\n", virtual/page, resident/page)
-	t.file(dir+"status", "Name:\t%s\nState:\tR (running)\nTgid:\t%d\nPid:\t%[2]d\nPPid:\t1\nTracerPid:\t0\nUid:\t0\t0\t0\t0\nGid:\t0\t0\t0\t0\n"+
-		"VmPeak:\t%[3]d kB\nVmSize:\t%[3]d kB\nVmHWM:\t%[4]d kB\nVmRSS:\t%[4]d kB\nThreads:\t1\nCpus_allowed_list:\t0\n", name, f.PID, virtual>>10, resident>>10)
+	t.file(dir+"status", "Name:\t%s\nState:\tR (running)\nTgid:\t%d\nPid:\t%[2]d\nPPid:\t1\nTracerPid:\t0\nUid:%[5]s\nGid:%[5]s\n"+
+		"VmPeak:\t%[3]d kB\nVmSize:\t%[3]d kB\nVmHWM:\t%[4]d kB\nVmRSS:\t%[4]d kB\nThreads:\t1\nCpus_allowed_list:\t0\n", name, f.PID, virtual>>10, resident>>10, ids)
 	t.file(dir+"io", "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n")
 	t.file(dir+"limits", "%s", f.Limits.table())
 	t.file(dir+"cgroup", "0::/\n")
