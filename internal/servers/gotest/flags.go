@@ -20,6 +20,7 @@ type Flags struct {
 	Short, FailFast bool
 	Race, Leaks     bool
 	ClockTakesTime  bool
+	User            bool
 	Parallel        int
 	CPU             int    // the processors that tests see; 0 is the default
 	Shuffle         string // off, on, or a number
@@ -52,6 +53,7 @@ func (f *Flags) Add(set *pflag.FlagSet) {
 	set.BoolVar(&f.Race, "race", false, "build with Go's race detector, and report data races")
 	set.BoolVar(&f.Leaks, "leaks", false, "fail if the tests leave a goroutine that can never go on")
 	set.BoolVar(&f.ClockTakesTime, "clock-takes-time", false, "let each read of the clock take 1µs, for tests that demand that work takes time")
+	set.BoolVar(&f.User, "user", false, "run the tests as an ordinary user and not as root, so that file permissions hold")
 	set.IntVar(&f.Parallel, "parallel", usualParallel, "run at most this `number` of tests with t.Parallel at once")
 	set.IntVar(&f.CPU, "cpu", usualCPU, "one `number` up to 32, which runtime.NumCPU and GOMAXPROCS give; goroutines still take turns")
 	set.StringVar(&f.Shuffle, "shuffle", noShuffle, "the `order` of the tests: off, on for one that the seed draws, or a number")

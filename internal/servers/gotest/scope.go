@@ -32,6 +32,9 @@ func (s *System) Scope() map[string]int64 {
 	if f.ClockTakesTime { // it makes some tests pass
 		scope["--clock-takes-time"] = -1
 	}
+	if f.User { // each of the two users has failures that the other cannot show
+		scope["--user"], scope["tests as root"] = 1, -1
+	}
 	if f.Short {
 		scope["-short"] = -1
 	}

@@ -12,6 +12,7 @@ func TestEachWeakerFlagNarrowsTheScope(t *testing.T) {
 		"run":       func(f *Flags) { f.Run = "TestA" },
 		"skip":      func(f *Flags) { f.Skip = "TestA" },
 		"short":     func(f *Flags) { f.Short = true },
+		"user":      func(f *Flags) { f.User = true },
 		"max-delay": func(f *Flags) { f.MaxDelay = 0 },
 		"timeout":   func(f *Flags) { f.Timeout = 0 },
 		"tags":      func(f *Flags) { f.Tags = "quick" },
