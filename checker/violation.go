@@ -149,6 +149,17 @@ type Violation struct {
 	// Tests has the Go tests that began before the violation, because each may have left its cause. "TestA TestB/3" means
 	// TestA, and TestB with three subtests. "TestB/3+skips" has further subtests that skip. Tests that skip are left out.
 	Tests string `json:"-"`
+	// Limitations has a line for each kind of thing that the simulated kernel ignored or refused during a failing Go test.
+	// It is not part of the identity.
+	Limitations string `json:"-"`
+}
+
+// Notes returns the Limitations as lines of a report.
+func (v Violation) Notes(indent string) (text string) {
+	for line := range strings.Lines(v.Limitations) {
+		text += indent + "note: " + line
+	}
+	return text
 }
 
 // Evidence names what a violation contradicts, so that tools find it in the record of the run. The zero

@@ -244,6 +244,7 @@ func (a *app) writeViolations(w io.Writer, res *scenarios.Result, named string) 
 		primary = res.Violations[at]
 	}
 	wrap(w, "  ", "  ", campaign.ViolationLine(primary))
+	fmt.Fprint(w, primary.Notes("  "))
 	var others []string
 	for _, v := range campaign.Others(res.Violations, primary.Identity()) {
 		name := v.Signature()

@@ -62,7 +62,7 @@ func (s *source) testHelp() (h subject.Help) {
 		h.Group("Both engines", wasmFlags...)
 	}
 	h.Example("Search for five minutes in one test, with the race detector.", "test . -run TestVote -race --time 5m"+engine)
-	h.Group("Tests"+condition, "run", "skip", "short", "tags", "env", "parallel", "cpu", "shuffle", "timeout", "clock-takes-time")
+	h.Group("Tests"+condition, "run", "skip", "short", "tags", "env", "parallel", "cpu", "shuffle", "timeout", "clock-takes-time", "user")
 	h.Group("Runs"+condition, "runs", "seed", "time", "shard", "max-delay", "workers", "hang", "failfast")
 	h.Group("Verdict"+condition, "race", "leaks", "known", "may-skip")
 	h.Group("Output"+condition, "out", "shrink", "json", "format", "verbose")

@@ -46,6 +46,7 @@ type failingTest struct {
 	test         string // it may be ""
 	seeds, first uint64
 	message      string // of the first seed
+	notes        string
 }
 
 // testEvent is a line of go test -json.
@@ -107,7 +108,7 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 			key += " " + v.Identity()
 		}
 		if !counted[key] {
-			p.failing[key], counted[key] = cmp.Or(p.failing[key], &failingTest{test: test, first: run.Seed, message: v.Detail}), true
+			p.failing[key], counted[key] = cmp.Or(p.failing[key], &failingTest{test: test, first: run.Seed, message: v.Detail, notes: v.Notes("        ")}), true
 			p.failing[key].seeds++
 		}
 	}
@@ -212,6 +213,7 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	if v.Rule != "failed" || kept.Excerpt == "" || slices.ContainsFunc(k.Result.Known, isAlike) {
 		text += "    " + v.Detail + "\n"
 	}
+	text += v.Notes("    ")
 	if time.Duration(v.At) >= r.flags.Timeout && r.flags.Timeout > time.Minute {
 		text += "    Each run with this failure lasts until the timeout. With a lower -timeout, the search and shrink are faster.\n" +
 			"    If the tests only sleep that long, give a higher -timeout: it is for all tests of the package together.\n"
@@ -380,6 +382,6 @@ func (r *testReport) failingTests(w io.Writer, p *testedPackage) {
 			flags.Run, advice = "^"+regexp.QuoteMeta(f.test)+"$", "try alone"
 			seeds = seedsAlone
 		}
-		r.print(w, p, fmt.Sprintf("    in %d: %s\n        %s: %s\n", f.seeds, f.message, advice, r.repetition(p.Package, f.first, seeds, flags)))
+		r.print(w, p, fmt.Sprintf("    in %d: %s\n%s        %s: %s\n", f.seeds, f.message, f.notes, advice, r.repetition(p.Package, f.first, seeds, flags)))
 	}
 }

@@ -103,7 +103,7 @@ func (s *System) Scenario() scenarios.Scenario {
 
 func makeCase(seed uint64) *scenarios.Case {
 	o := scenarios.Defaults()
-	o.Run.Runtime = seedflags.NewestRuntime
+	o.Run.Runtime, o.Run.Revision = seedflags.NewestRuntime, seedflags.NewestRevision
 	clock := sim.Disturbance{Key: keyOfClock(), Value: sim.Value{For: int64(usualClockSpan)}}
 	return &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}, Overrides: []sim.Disturbance{clock}}
 }
@@ -113,7 +113,7 @@ func (*System) Name() string { return seedflags.GoTest }
 
 // Take implements scenarios.Protocol.
 func (*System) Take(o *scenarios.Options) {
-	o.Workload.Application, o.Run.MaxSteps, o.Run.Runtime = "", 0, 0
+	o.Workload.Application, o.Run.MaxSteps, o.Run.Runtime, o.Run.Revision = "", 0, 0, 0
 }
 
 // NewVocabulary implements scenarios.Protocol.

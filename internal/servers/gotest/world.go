@@ -57,6 +57,8 @@ type world struct {
 
 	leaks evidence.ByName // by test and place
 
+	limitations limitations
+
 	begun  []string            // the top-level tests, in all starts
 	before map[string][]string // by identity: those that had begun at its first violation
 }
@@ -211,7 +213,7 @@ func (w *world) outcome() *runs.Outcome {
 	w.countSkips(&o.Evidence)
 	if left, why := w.agenda.left(); left > 0 {
 		o.Evidence.TestsLeft.Add(name, left)
-		o.CutOff = why
+		o.CutOff = why + w.adviceToSkip(w.agenda.refusedTests())
 	} else if !w.failed && len(w.begun) == 0 && !w.output.ended {
 		o.CutOff = cmp.Or(w.countEarlyEnd(&o.Evidence, w.output.last.Text), "no test ran")
 	} else if counts.Passed+counts.Failed == 0 {
@@ -253,6 +255,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 	}
 	alone.Processors = int(w.stage.Fates.Ask(sim.MakeKey(purposeProcessors, sim.Subject{}), 0, 0).N)
 	alone.Date = w.date()
+	w.setUpKernel(&alone)
 	alone.Stop = func() bool {
 		stop, halt := w.config.Bounds.Stop, w.system.Halt
 		w.stopped = w.stopped || stop != nil && stop.Stopped() || halt != nil && halt.Stopped()
@@ -320,6 +323,7 @@ func (w *world) find(v checker.Violation, excerpt, stacks string) {
 		}
 		w.stage.Events.Add(machine, kind.Panicked, verb+v.Detail, "reason", v.Detail, "stack", stacks)
 	}
+	v.Limitations = w.limitationsOf(v)
 	w.stage.Findings.Add(v)
 	if _, has := w.before[v.Identity()]; !has {
 		w.before[v.Identity()] = w.begun
