@@ -141,6 +141,8 @@ type Violation struct {
 	// Former is the identity that commit 42a42530 gave this violation, or "" if that is the same. Lists, stores and
 	// seed files of that time have it. Several findings can have one former identity.
 	Former string
+	// Previous is like Former, for commit 7ad81bb7. Only Go tests have one.
+	Previous string `json:",omitempty"`
 	// Fingerprint tells apart the runs of one finding. Only real servers and Go tests have one.
 	Fingerprint fingerprint.Fingerprint `json:"-"`
 	// Repeats has the Detail of each later violation of this finding that was not stored, with a zero byte after each.

@@ -1,6 +1,7 @@
 package night
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -57,8 +58,8 @@ func nameOf(v checker.Violation) string { return sim.Printable(v.Identity()) }
 
 // noteFormer lets the store find the past of a finding that earlier versions named differently. The caller holds s.counting.
 func (s *Shard) noteFormer(v checker.Violation) {
-	if v.Former != "" {
-		s.tally.Add(&store.Tally{Former: map[string]string{nameOf(v): v.Former}})
+	if former := cmp.Or(v.Previous, v.Former); former != "" {
+		s.tally.Add(&store.Tally{Former: map[string]string{nameOf(v): former}})
 	}
 }
 

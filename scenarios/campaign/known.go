@@ -396,7 +396,7 @@ func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 // namesFormer reports whether the entry has the identity that an earlier version gave to a violation. That of a
 // standstill does not count: it is still in use, for a standstill of another sort.
 func (e *KnownEntry) namesFormer(v checker.Violation) bool {
-	return e.Finding == v.Former && v.Property != checker.Liveness || e.namesWithInput(v)
+	return e.Finding == v.Former && v.Property != checker.Liveness || e.Finding == v.Previous || e.namesWithInput(v)
 }
 
 // namesWithInput reports whether the entry has a former identity of a failure of testing/quick, with the words of its input.

@@ -229,7 +229,9 @@ func broke(res *scenarios.Result, signature string) bool {
 
 // has reports whether a run has the finding that a seed file names. It is true if the file names none.
 func has(res *scenarios.Result, identity string) bool {
-	return identity == "" || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return sim.Printable(v.Identity()) == identity || v.Former == identity })
+	return identity == "" || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool {
+		return sim.Printable(v.Identity()) == identity || v.HasIdentity(identity)
+	})
 }
 
 // Read reads a seed file. Its errors name the file, and the line if possible.

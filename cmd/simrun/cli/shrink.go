@@ -206,7 +206,7 @@ func (a *app) findingToKeep(path string, file *scenarios.SeedFile, res *scenario
 		return ""
 	}
 	v, ok := violationOf(res, file.Expect)
-	if ok && sim.Printable(v.Identity()) != file.Expect.Identity && v.Former != file.Expect.Identity {
+	if ok && sim.Printable(v.Identity()) != file.Expect.Identity && !v.HasIdentity(file.Expect.Identity) {
 		wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not show %q any more; this is about %q", path, file.Expect.Identity, v.Identity()))
 	} else if ok {
 		return v.Identity()
