@@ -8,12 +8,14 @@ import (
 )
 
 const (
-	// BareLine is followed by the name of a test, and the file and line at which it calls Fail or FailNow.
+	// BareLine is followed by the name of a test, the file and line at which it calls Fail or FailNow, that method, and the goroutine.
 	BareLine = "\x16=== BARE "
 	// OutlivedLine comes after a panic that has ended only its goroutine.
 	OutlivedLine = "\x16=== OUTLIVED\n"
 	// OnlyThis ends a pattern of -test.skip that matches the test a, and not its sibling a/b.
 	OnlyThis = `$\z`
+	// FramedOutput is the flag with which the host starts the tests. With it, the default of -test.parallel is UsualParallel.
+	FramedOutput, UsualParallel = "-test.v=test2json", 8
 )
 
 // These are further kinds of abi.SimPlace.
@@ -32,7 +34,7 @@ const noteOnAllocations = "raftsim: AllocsPerRun can count more than in go test:
 func (l *library) addTests() {
 	l.files["runtime/simtests.go"] = textOf("tests.go")
 	l.declarePlaces("net", "os")
-	l.declare("simtests.go", []string{"testing"}, "simBeginTest()", "simCountsAllocations(change int)", "simLookAtTimeout()")
+	l.declare("simtests.go", []string{"testing"}, "simBeginTest()", "simCountsAllocations(change int)", "simLookAtTimeout()", "simAside(int32)")
 	l.files["runtime/simdeadlocks.go"] = textOf("deadlocks.go")
 	l.addPrograms()
 	l.addFailures()
@@ -54,6 +56,8 @@ func (l *library) addTests() {
 	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {
 		l.insert(change{"testing/testing.go", "func (c *common) " + method + "(", fmt.Sprintf("if c.chatty != nil { print(%q + c.name + \"\\n\") }", FailureLine)})
 	}
+	usualParallel := fmt.Sprintf("if slices.Contains(os.Args, %q) { *parallel = %d }", FramedOutput, UsualParallel)
+	l.replace(after("testing/testing.go", `tests in parallel")`, "; "+usualParallel))
 	const unlock = "func (m *Mutex) Unlock() {"
 	l.replace(change{"internal/sync/mutex.go", unlock, unlock + " m.unlock(); " + callAt("m", abi.SimUnlocked) + " }\nfunc (m *Mutex) unlock() {"})
 }
@@ -62,11 +66,13 @@ func (l *library) addTests() {
 func (l *library) addFailures() {
 	l.files["runtime/simfailures.go"] = textOf("failures.go") + fmt.Sprintf("\nconst simShows, simPanics, simOutlivedLine = %d, %d, %q\n", SimShows, SimPanics, OutlivedLine)
 	l.files["testing/simbarefail.go"] = textOf("barefail.go") + fmt.Sprintf("\nconst simBareLine = %q\n", BareLine)
+	l.files["testing/simspecs.go"] = textOf("specs.go") + fmt.Sprintf("\nconst simOnlyThis = %q\n", OnlyThis)
 	const fatal = "func fatalpanic(msgs *_panic) {\n\tpc := sys.GetCallerPC()\n\tsp := sys.GetCallerSP()"
 	const matches = "return true, len(name) < len(m)"
 	l.replace(
 		change{"runtime/panic.go", fatal, fatal + "; simOutlive(msgs, pc, sp)"},
 		change{"testing/testing.go", "\tt.Fail()\n", "\tt.common.Fail()\n"},
+		before("testing/testing.go", `if p.lastName == "" {`, "simShowWriter()"),
 		change{"testing/match.go", matches, fmt.Sprintf("if len(m) > 0 && len(name) > len(m) && strings.HasSuffix(m[len(m)-1], %q) { return false, false }; %s", OnlyThis, matches)},
 	)
 }
