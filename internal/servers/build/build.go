@@ -174,14 +174,25 @@ func (b *builder) overlay() (string, error) {
 	if err != nil {
 		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", tools.Version, err)}
 	}
-	dir, err := folder("overlay", tools.Root, changed)
+	files, err := b.ginkgoFiles()
+	if err != nil {
+		return "", err
+	}
+	for name, text := range changed {
+		files[filepath.Join(tools.Root, "src", name)] = text
+	}
+	dir, err := folder("overlay", files)
 	if err != nil {
 		return "", err
 	}
 	replace := make(map[string]string)
-	for name, text := range changed {
-		to := filepath.Join(dir, strings.ReplaceAll(name, "/", "_"))
-		replace[filepath.Join(tools.Root, "src", name)] = to
+	for name, text := range files {
+		below, isOfLibrary := strings.CutPrefix(name, filepath.Join(tools.Root, "src")+"/")
+		if !isOfLibrary {
+			below = fmt.Sprintf("%x", sha256.Sum256([]byte(name)))
+		}
+		to := filepath.Join(dir, strings.ReplaceAll(below, "/", "_"))
+		replace[name] = to
 		if err := writeOnce(to, []byte(text)); err != nil {
 			return "", err
 		}

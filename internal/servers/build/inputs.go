@@ -30,7 +30,7 @@ func Inputs(ctx context.Context, s Source) ([]string, error) {
 // Dependency is a package outside the standard library.
 type Dependency struct {
 	ImportPath, Dir              string
-	Module                       struct{ Path string }
+	Module                       struct{ Path, Version, GoMod string }
 	GoFiles, EmbedFiles, Imports []string
 }
 
