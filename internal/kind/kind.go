@@ -73,6 +73,9 @@ const (
 	// its lock or channel, or 0), near (1 in the package of the delay), own (1 for the delayed goroutine, also after the delay),
 	// wakes (1 if a sleep or a timeout of a test ends).
 	Passes = "passes"
+	// Order: a Go test without delays fails. Values: reason (the detail of the violation), passages (their number so far), before
+	// (some of the last ones, as sentences), late (one after the failure, or ""). A second event can add the late one.
+	Order = "order"
 	// Situation: a rare situation occurs. Values: name. The text describes it.
 	Situation = "situation"
 	// Told: anything else. A redirect that a client has followed has the values number, server and redirect.

@@ -19,6 +19,9 @@ const (
 	NewestRevision     = 2
 )
 
+// RevisionOfTestFlags is the one from which Go tests get no flags that only have their defaults.
+const RevisionOfTestFlags = 2
+
 // HasOwnGodebug looks at the option run.revision in the same way as IsForRuntime1.
 func HasOwnGodebug(text string) bool {
 	return hasOption(text, "revision=") && !hasOption(text, "revision=0")

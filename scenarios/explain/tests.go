@@ -28,7 +28,7 @@ func (h *history) testNeeds() (all []string) {
 	}
 	switch {
 	case len(delays) == 0:
-		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work." + h.firstPassages()}
+		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work." + h.testOrder()}
 	case len(delays) > maxNeeds:
 		return []string{fmt.Sprintf("%d delays of goroutines, of at most %s.", len(delays), sentences.Roughly(longest))}
 	}
@@ -38,19 +38,27 @@ func (h *history) testNeeds() (all []string) {
 	return all
 }
 
-// firstPassages gives the order in which a run without delays first comes to its last places, or "".
-func (h *history) firstPassages() string {
-	const most = 10
-	var texts []string
-	for _, e := range h.before {
-		if e.Kind == kind.Passes && e.Str("line") == "" {
-			texts = append(texts, sim.Printable(e.Text))
+// testOrder returns the order of goroutines before a failure, with a line for each passage, or "". A failure can repeat, and its first time counts.
+func (h *history) testOrder() string {
+	var order *record.Event
+	for i := range h.Events {
+		e := &h.Events[i]
+		if e.Kind == kind.Order && e.Str("reason") == h.finding.Detail && (order == nil || e.Int("passages") == order.Int("passages")) {
+			order = e
 		}
 	}
-	if len(texts) < 2 {
+	if order == nil || len(order.Strs("before")) == 0 {
 		return ""
 	}
-	return " These are the last places that the run reaches for the first time, in their order: " + strings.Join(texts[max(0, len(texts)-most):], "; ") + "."
+	text := " These are the last uses of shared locks and channels, and the last other places, in their order:"
+	for _, passage := range order.Strs("before") {
+		text += "\n" + sim.Printable(passage) + ";"
+	}
+	text += "\nthe test fails."
+	if late := order.Str("late"); late != "" {
+		text += "\nOnly then, " + sim.Printable(late) + "."
+	}
+	return text
 }
 
 // overtaking names the sleeps of tests that ended during the delay of a line. It also says what others did meanwhile: at the next lock

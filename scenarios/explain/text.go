@@ -193,7 +193,11 @@ func (e *Explanation) writeNeeds(p *page) {
 	}
 	p.head(head)
 	for i, need := range e.Needs {
-		p.paragraph(fmt.Sprintf("%3d. ", i+1), need)
+		lines := strings.Split(need, "\n")
+		p.paragraph(fmt.Sprintf("%3d. ", i+1), lines[0])
+		for _, item := range lines[1:] {
+			p.paragraph("     - ", item)
+		}
 	}
 }
 

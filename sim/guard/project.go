@@ -197,7 +197,7 @@ var rooms = []room{
 	}},
 	{name: "internal/servers/gotest", floor: 6, below: 6, imports: []string{
 		"internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/logs", "internal/servers/native",
-		"internal/servers/native/overlay", "internal/servers/build",
+		"internal/servers/native/overlay", "internal/servers/native/abi", "internal/servers/build",
 	}},
 
 	{name: "cmd/simrun/cli", floor: 7, below: 7},

@@ -1,9 +1,11 @@
 package gotest
 
 // A call of t.Fail or t.FailNow has no message, so the simulator adds a line with its place. Such a bare call is a failure of
-// its own, unless it only repeats one: testify calls t.FailNow after each message, and so do many tests.
+// its own, unless it only repeats one: testify calls t.FailNow after each message, and so do many tests. The mark has
+// the line before the call, and the one after t.Fail. Messages of other goroutines do not count, because their order varies.
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -20,25 +22,51 @@ type callSite struct {
 
 // bareCall is a failure that waits for the next line, which may say its reason.
 type bareCall struct {
-	test   string
-	at     callSite
-	before string // the last line of the test since its last failure, or ""
+	test      string
+	at        callSite
+	goroutine uint64
+	stops     bool
+	said      string // the lines for the mark
+	around    string // the lines of the test directly before and after the call, from any goroutine
+	next      moment // of the first line after the call
+	order     *snapshot
 }
 
-// sinceFailure is the last failing call of a test, and its last line after that.
+// sinceFailure is the last failing call of a test, and its last lines after that.
 type sinceFailure struct {
 	at   callSite
 	text string
+	by   map[uint64]string // by goroutine. A line of an unknown one, 0, replaces all.
+}
+
+func (s sinceFailure) with(l Line) sinceFailure {
+	if s.by == nil {
+		s.by = map[uint64]string{}
+	} else if l.goroutine == 0 {
+		clear(s.by)
+	}
+	s.text, s.by[l.goroutine] = l.Text, l.Text
+	return s
 }
 
 // beginBare takes the line about a bare call.
 func (j *judge) beginBare(l Line) {
-	call := bareCall{test: l.Test, at: l.call, before: j.since[l.Test].text}
-	if !j.repeats(call) {
+	since := j.since[l.Test]
+	call := bareCall{test: l.Test, at: l.call, goroutine: l.goroutine, stops: l.stops, around: since.text}
+	call.said = cmp.Or(since.by[l.goroutine], since.by[0])
+	switch {
+	case j.suite.hasReported && l.Test == j.suite.test && !j.hasOpenSubtest(l.Test):
+		j.endSuite(call)
+	case !j.repeats(call):
+		call.order = j.order.now()
 		j.bare = &call
 	}
 	j.fail(l.Test)
 	j.since[l.Test] = sinceFailure{at: l.call}
+}
+
+func (j *judge) hasOpenSubtest(test string) bool {
+	return slices.ContainsFunc(j.open, func(other string) bool { return isInside(other, test) })
 }
 
 // asksForFailure matches a condition that holds after a failure of the test, or of a subtest.
@@ -52,9 +80,9 @@ func (j *judge) repeats(call bareCall) bool {
 	last := j.since[call.test].at
 	text, line, found := j.world.system.module.statementBefore(call.at)
 	if !found { // the call is in a library
-		return call.at.file == "synctest.go" || last.file != "" && call.before == ""
+		return call.at.file == "synctest.go" || last.file != "" && call.said == ""
 	}
-	return last == call.at && call.before == "" || last == callSite{file: call.at.file, line: line} || asksForFailure.MatchString(text)
+	return last == call.at && call.said == "" || last == callSite{file: call.at.file, line: line} || asksForFailure.MatchString(text)
 }
 
 // statementBefore returns the first line of the statement before a call, or of the one that has the call as its first.
@@ -78,22 +106,38 @@ func (m *moduleCopy) statementBefore(call callSite) (text string, line int, foun
 	return text, line, true
 }
 
-// endBare adds the failure of a bare call. next is the line after it.
+// endBare takes a line after a bare call. It adds the failure, unless the goroutine of the call may still say the reason.
 func (j *judge) endBare(next Line) {
 	call := j.bare
-	if j.bare = nil; call == nil {
+	if call == nil {
 		return
 	}
-	f := failure{rule: ruleFailed, test: call.test, text: "it fails without a message", former: call.test}
-	said := call.before
-	if next.Action == "" && next.Test == call.test && logged.MatchString(next.Text) {
-		said += next.Text
+	isMessage := next.Action == "" && next.Test == call.test && logged.MatchString(next.Text)
+	if call.next == (moment{}) {
+		call.next = j.world.now()
+		if isMessage {
+			call.around += next.Text
+		}
 	}
-	if said != "" { // a helper may print in place of t.Error
+	isOfOther := next.Action == "" && next.goroutine != 0 && next.goroutine != call.goroutine
+	switch {
+	case call.stops: // only the clean-up follows
+	case isOfOther:
+		return
+	case isMessage:
+		call.said += next.Text
+	}
+	j.bare = nil
+	f := failure{rule: ruleFailed, test: call.test, text: "it fails without a message", former: call.test, began: call.next, order: call.order}
+	if said := cmp.Or(call.said, call.around); said != "" { // a helper may print in place of t.Error
 		f.text = "it fails after: " + strings.Join(strings.Fields(said), " ")
 	}
-	f.mark = joined(call.test, j.world.system.module.nameOf(call.at), wordsOf(said))
+	f.mark, f.previous = j.markOfBare(*call, call.said), j.markOfBare(*call, call.around)
 	j.find(f)
+}
+
+func (j *judge) markOfBare(call bareCall, said string) string {
+	return joined(call.test, j.world.system.module.nameOf(call.at), wordsOf(said))
 }
 
 // hidesBareFuzzCall says why a run cannot pass even if its violations are known, or returns "". Calls of f.Fail and f.FailNow

@@ -96,6 +96,7 @@ func (j *judge) whereAt(exit native.Exit) string {
 func (j *judge) failedBefore() (text string) {
 	const mostNamed = 5
 	j.endMessage()
+	j.endBare(Line{})
 	j.endSilence()
 	all := j.world.stage.Findings.All()
 	for _, v := range all[:min(len(all), mostNamed)] {
@@ -146,7 +147,11 @@ func (j *judge) findOutlived() {
 }
 
 func panicOf(test string, crash *logs.Panic) failure {
-	return failure{rule: rulePanicked, test: test, text: firstLine(crash.Text), mark: crash.Mark, stacks: "goroutine " + crash.Stack}
+	goroutine, _, _ := strings.Cut(crash.Stack, " ")
+	return failure{
+		rule: rulePanicked, test: test, text: firstLine(crash.Text), mark: crash.Mark,
+		stacks: "goroutine " + crash.Stack, goroutine: numberOf(goroutine),
+	}
 }
 
 // soleTest returns the current test as a list.

@@ -31,6 +31,9 @@ type judge struct {
 	rechecks bool
 	watch    watch
 	hasRace  bool
+	suite    suite
+	order    *order
+	found    string // the identity of the last violation
 
 	tail          []string            // the last lines since that test began
 	last          Line                // the last one that is not empty
@@ -60,6 +63,7 @@ type message struct {
 	test  string
 	lines []string
 	began moment // its end shows only at the next line, which can come much later
+	order *snapshot
 }
 
 // moment is a step of a run with its time. The zero value is the current one.
@@ -96,7 +100,7 @@ func (j *judge) take(l Line) {
 	if strings.TrimSpace(l.Text) != "" {
 		j.last = l
 		if l.Action == "" && j.message == nil {
-			j.since[l.Test] = sinceFailure{at: j.since[l.Test].at, text: l.Text}
+			j.since[l.Test] = j.since[l.Test].with(l)
 		}
 		if j.ended {
 			j.afterEnd = l.Text
@@ -106,7 +110,7 @@ func (j *judge) take(l Line) {
 	if len(j.tail) >= 2*tailLines && len(j.tail)%tailLines == 0 {
 		j.trimTail()
 	}
-	j.world.logged(l.Text)
+	j.world.logged(withoutColours(l.Text))
 }
 
 // trimTail drops old lines. The stacks of a crash can be far longer than the tail, and their start says what has happened.
@@ -136,7 +140,7 @@ func (j *judge) follow(l Line) {
 	case actionFails:
 		j.endMessage()
 		j.fail(l.Test)
-		j.message = &message{test: l.Test, began: j.world.now()}
+		j.message = &message{test: l.Test, began: j.world.now(), order: cmp.Or(j.suite.broken, j.order.now())}
 		return
 	case actionBare:
 		j.endMessage()
@@ -144,6 +148,9 @@ func (j *judge) follow(l Line) {
 		return
 	case actionOutlived:
 		j.findOutlived()
+		return
+	case actionSpec, actionBreaks, actionRecovered, actionReported:
+		j.followSpec(l)
 		return
 	case "run":
 		j.begin(l.Test)
@@ -172,6 +179,8 @@ func (j *judge) begin(test string) {
 	if topLevel(test) == test {
 		j.begun, j.tail, j.ended, j.afterEnd = test, j.tail[:0], false, ""
 		j.world.begun = append(j.world.begun, test)
+		j.suite.broken = nil
+		j.order.begin()
 	}
 }
 
@@ -209,7 +218,7 @@ func (j *judge) endMessage() {
 	if j.message = nil; m == nil {
 		return
 	}
-	f := failure{rule: ruleFailed, test: m.test, text: "it fails", mark: m.test, former: m.test, began: m.began}
+	f := failure{rule: ruleFailed, test: m.test, text: "it fails", mark: m.test, former: m.test, began: m.began, order: m.order}
 	if len(m.lines) > 0 {
 		f.text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
 		j.since[m.test] = sinceFailure{at: siteOf(m.lines[0])}
@@ -240,12 +249,15 @@ func (j *judge) endSilence() {
 type failure struct {
 	rule, test, text string
 	mark, former     string // see marks.go
+	previous         string // the mark for checker.Violation.Previous, or ""
 	formerRule       string // if it is not rule
 	stacks           string // replace those in the log
 	isGrouped        bool   // they have the form of dump.GroupStacks
 	calls            string // for the fingerprint
 	began            moment
-	isBeside         bool // it is of a goroutine that does not run a test
+	order            *snapshot // nil for the current one
+	goroutine        uint64    // of a panic
+	isBeside         bool      // it is of a goroutine that does not run a test
 }
 
 // mostBytes bounds the text of a failure.
@@ -286,5 +298,11 @@ func (j *judge) find(f failure) {
 	if f.rule != rulePanicked && (!isOfGoroutines(v) || f.formerRule != "") {
 		v.Former = formerIdentity(f)
 	}
-	j.world.find(v, excerpt, f.stacks)
+	v.Previous = j.previousIdentity(f)
+	if f.order == nil {
+		f.order = j.order.beforePanic(f.goroutine)
+	}
+	j.order.tell(f.order, v.Detail)
+	j.found = v.Identity()
+	j.world.find(v, withoutColours(excerpt), f.stacks)
 }

@@ -23,8 +23,28 @@ func inPackage(mark, name string) string { return mark + ", in " + name }
 
 // formerIdentity returns the checker.Violation.Former of a failure.
 func formerIdentity(f failure) string {
-	mark := strings.Join(strings.Fields(sim.Printable(logs.Shortened(f.former))), " ")
-	return checker.Violation{Property: checker.Test, Rule: cmp.Or(f.formerRule, f.rule), Mark: mark}.Identity()
+	return listedIdentity(cmp.Or(f.formerRule, f.rule), logs.Shortened(f.former))
+}
+
+// previousIdentity returns the checker.Violation.Previous of a failure. A spec that ended the program had the name of its suite.
+func (j *judge) previousIdentity(f failure) string {
+	if rest, ok := strings.CutPrefix(f.mark, f.test); ok && isInside(f.test, j.suite.test) && (f.rule == ruleStuck || f.rule == ruleExited) {
+		f.previous = j.suite.test + rest
+	}
+	if f.previous == "" || f.previous == f.mark {
+		return ""
+	}
+	return j.identityOf(f.rule, f.previous)
+}
+
+// identityOf returns the identity of a failure with this mark, as a list has it.
+func (j *judge) identityOf(rule, mark string) string {
+	return listedIdentity(rule, inPackage(logs.Shortened(mark), j.world.system.Package.Name))
+}
+
+func listedIdentity(rule, mark string) string {
+	mark = strings.Join(strings.Fields(sim.Printable(mark)), " ")
+	return checker.Violation{Property: checker.Test, Rule: rule, Mark: mark}.Identity()
 }
 
 // joined puts a colon between the parts that are not empty.

@@ -21,6 +21,8 @@ type Line struct {
 	// Key and Value are those of t.Attr.
 	Key, Value string
 	call       callSite // of t.Fail
+	stops      bool     // that call is t.FailNow
+	goroutine  uint64   // that has made the call, or has written a line through package testing; 0 if that is unknown
 }
 
 // frame begins each line of package testing, with -test.v=test2json.
@@ -33,18 +35,31 @@ var withoutMarks = strings.NewReplacer(
 	escape+escape, escape, escape+frame, frame, escape+errorBegins, errorBegins, escape+errorEnds, errorEnds, errorBegins, "", errorEnds, "")
 
 var (
-	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT|OUTLIVED) *(.*)`)
+	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT|OUTLIVED|SPEC|RECOVERED|REPORTED) *(.*)`)
 	attribute = regexp.MustCompile(`^=== ATTR +(\S+) (\S*) (.*)`)
-	bare      = regexp.MustCompile(`^=== BARE (\S+) (.*):(\d+)$`)
+	bare      = regexp.MustCompile(`^=== BARE (\S+) (.*):(\d+)(?: (\w+) (\d+))?$`) // runtime 1 has no method and no goroutine
+	byNumber  = regexp.MustCompile(`^=== (WRITER|BREAKS) (\d+)$`)
 	result    = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): (.*) \(([0-9.]+)s\)$`)
 )
+
+var colour = regexp.MustCompile(escape + `\[[0-9;]*m`)
+
+// withoutColours drops the codes with which a test colours its output, because reports would quote them.
+func withoutColours(text string) string {
+	if !strings.Contains(text, escape) {
+		return text
+	}
+	return colour.ReplaceAllString(text, "")
+}
 
 // Lines splits the output of tests into lines.
 type Lines struct {
 	Take func(Line)
 
-	rest []byte
-	test string
+	rest      []byte
+	test      string
+	writer    uint64 // the goroutine of the next messages
+	inMessage bool   // the last line is part of one
 }
 
 // longestLine is the length at which a line is cut in two.
@@ -87,6 +102,10 @@ func (l *Lines) end() {
 	text, framed := strings.CutPrefix(string(l.rest), frame)
 	text, l.rest = withoutMarks.Replace(text), l.rest[:0]
 	line := Line{Text: text, Test: l.test}
+	l.inMessage = !framed && (logged.MatchString(text) || l.inMessage && strings.HasPrefix(text, "        "))
+	if l.inMessage {
+		line.goroutine = l.writer
+	}
 	if !framed {
 		l.Take(line)
 		return
@@ -101,8 +120,15 @@ func (l *Lines) end() {
 	} else if m := bare.FindStringSubmatch(text); m != nil {
 		line.Action, line.Test, line.call.file = actionBare, m[1], m[2]
 		line.call.line, _ = strconv.Atoi(m[3]) // the pattern has only digits
+		line.stops, line.goroutine = m[4] == "FailNow", numberOf(m[5])
+	} else if m := byNumber.FindStringSubmatch(text); m != nil {
+		line.Action, line.goroutine = strings.ToLower(m[1]), numberOf(m[2])
 	} else if text == "PASS" || text == "FAIL" {
 		line.Action, line.Test = actionName, ""
+	}
+	if line.Action == actionWriter {
+		l.writer = line.goroutine
+		return
 	}
 	if !line.Hidden() || line.Action == actionName {
 		l.test = line.Test
@@ -110,8 +136,23 @@ func (l *Lines) end() {
 	l.Take(line)
 }
 
+// numberOf returns the number of a goroutine, or 0 for another text.
+func numberOf(digits string) uint64 {
+	number, _ := strconv.ParseUint(digits, 10, 64)
+	return number
+}
+
 // These are the actions that go test does not print.
 const actionName, actionFails, actionBare, actionOutlived = "name", "fails", "bare", "outlived"
+
+const (
+	actionWriter = "writer" // Lines takes it itself
+
+	actionSpec      = "spec"      // the last subtest is a spec of this suite
+	actionBreaks    = "breaks"    // a goroutine of that spec fails
+	actionRecovered = "recovered" // the last lines are a panic of this spec
+	actionReported  = "reported"  // this suite has reported the last failure
+)
 
 const (
 	ActionAttr = "attr"
@@ -122,7 +163,11 @@ const (
 
 // Hidden reports whether the line only tells the simulator about the others.
 func (l Line) Hidden() bool {
-	return l.Action == actionName || l.Action == actionFails || l.Action == actionBare || l.Action == actionOutlived
+	return l.Action == actionName || l.Action == actionFails || l.Action == actionBare || l.Action == actionOutlived || l.isOfSpecs()
+}
+
+func (l Line) isOfSpecs() bool {
+	return l.Action == actionSpec || l.Action == actionBreaks || l.Action == actionRecovered || l.Action == actionReported
 }
 
 // topLevel returns the test that has a subtest.

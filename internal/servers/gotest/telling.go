@@ -42,11 +42,17 @@ func (s *scheduler) tell(d sim.Disturbance) bool {
 	return true
 }
 
-// tellFirst tells of the first passage of a place, in a run without delays. There only the order of goroutines can be the cause.
-func (s *scheduler) tellFirst(p native.Passage) {
-	if e := s.world.stage.Events; e != nil && s.plan == (plan{}) && len(s.given) == 0 && p.Place.Operation != native.Unlocked {
-		e.Add(machine, kind.Passes, s.goroutineOf(p)+" "+p.Place.Operation.Verb()+" in "+wordsOfPlace(p.Place), "line", "", "place", p.Place.Name, "mark", -1)
+// followsOrder reports whether the run has a record and no delays; see order.go.
+func (s *scheduler) followsOrder() bool {
+	return s.world.stage.Events != nil && s.plan == (plan{}) && len(s.given) == 0
+}
+
+func (s *scheduler) noteOrder(p native.Passage) {
+	j := s.world.output
+	if j.order == nil && s.followsOrder() {
+		j.order = newOrder(s.world.stage.Events)
 	}
+	j.order.note(p, s.process)
 }
 
 // wordsOf is a record.Writer.Words for the delay of the current passage.
@@ -55,7 +61,7 @@ func (s *scheduler) wordsOf(d sim.Disturbance) string {
 	if p.Place.Operation == native.Starts {
 		return fmt.Sprintf("a new goroutine%s waits %s before it begins; goroutine %d has started it in %s", s.process, length, p.Goroutine, wordsOfPlace(p.Place))
 	}
-	return fmt.Sprintf("%s waits %s %s, in %s", s.goroutineOf(p), length, p.Place.Operation.When(), wordsOfPlace(p.Place))
+	return fmt.Sprintf("%s waits %s %s, in %s", goroutineOf(p, s.process), length, p.Place.Operation.When(), wordsOfPlace(p.Place))
 }
 
 // wrapper matches the functions that the compiler makes for go and defer statements.
@@ -77,11 +83,20 @@ func wordsOfPlace(p *native.Place) string {
 	return nameOf(p)
 }
 
-func (s *scheduler) goroutineOf(p native.Passage) string {
-	if strings.HasPrefix(p.Function(), "testing.") {
-		return fmt.Sprintf("goroutine %d%s (the test)", p.Goroutine, s.process)
+func wordsOfPassage(p native.Passage, process string) string {
+	return goroutineOf(p, process) + " " + p.Place.Operation.Verb() + " in " + wordsOfPlace(p.Place)
+}
+
+func goroutineOf(p native.Passage, process string) string {
+	if runsTest(p) {
+		return fmt.Sprintf("goroutine %d%s (the test)", p.Goroutine, process)
 	}
-	return fmt.Sprintf("goroutine %d%s", p.Goroutine, s.process)
+	return fmt.Sprintf("goroutine %d%s", p.Goroutine, process)
+}
+
+func runsTest(p native.Passage) bool {
+	function := p.Function()
+	return strings.HasPrefix(function, "testing.") || strings.HasPrefix(function, specRunner)
 }
 
 // Follows implements native.Scheduler. The record gets the first use of each place with each object.
@@ -92,6 +107,6 @@ func (s *scheduler) Follows(p native.Passage, delay int, own bool) {
 		return
 	}
 	f.seen[key] = f.seen[key] || !own
-	s.world.stage.Events.Add(machine, kind.Passes, s.goroutineOf(p)+" "+p.Place.Operation.Verb()+" in "+wordsOfPlace(p.Place),
+	s.world.stage.Events.Add(machine, kind.Passes, wordsOfPassage(p, s.process),
 		"line", f.line, "place", p.Place.Name, "object", p.Object, "own", own, "near", p.Place.Package == f.pkg, "wakes", p.Place.Operation == native.Wakes, "mark", -1)
 }
