@@ -131,6 +131,7 @@ func (w *world) TimesOut(text string) { w.output.watch.atTimeout = dump.ReadGoro
 
 // whyStuck returns what to add to the message of a timeout, or "".
 func whyStuck(all dump.Goroutines) string {
+	specInPlaceOfSuite(all)
 	waiting := slices.DeleteFunc(slices.Clone(all), func(g *dump.Goroutine) bool { return !g.IsTest })
 	if len(waiting) == 0 {
 		return ""

@@ -182,7 +182,9 @@ func (s *scheduler) drawDelay(*sim.Words) sim.Value {
 
 // Passes implements native.Scheduler.
 func (s *scheduler) Passes(p native.Passage) native.Answer {
-	if s.scope = s.scopes[p.Child]; s.test == "" || !isOwn(p.Place) {
+	s.scope = s.scopes[p.Child]
+	s.noteOrder(p)
+	if s.test == "" || !isOwn(p.Place) {
 		return native.Answer{Unheard: none}
 	}
 	key := siteKey{path: p.Place.Path}
@@ -193,7 +195,6 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	if at == nil {
 		at = s.newSite(p.Place)
 		s.sites[key] = at
-		s.tellFirst(p)
 	}
 	if s.length = 0; at.passage == at.drawn {
 		s.length = at.words.Between(1, max(1, s.plan.longest.Microseconds())) * int64(time.Microsecond)
@@ -207,6 +208,9 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	passed := at.passage
 	if at.passage = at.drawn; len(at.given) > 0 {
 		at.passage = min(at.passage, at.given[0])
+	}
+	if s.followsOrder() && passed < mostHeard {
+		at.passage = passed + 1
 	}
 	if answer.Unheard = none; at.passage < mostPassages {
 		answer.Unheard = int64(at.passage - passed - 1)

@@ -227,21 +227,6 @@ func (w *world) outcome() *runs.Outcome {
 	return o
 }
 
-// arguments returns those of a start that leaves out some tests.
-func (w *world) arguments(skip string) []string {
-	flags := w.flags
-	flags.Skip = skip
-	own := []string{"-test.v=test2json", "-test.paniconexit0", fmt.Sprint("-test.parallel=", cmp.Or(flags.Parallel, usualParallel))}
-	switch flags.Shuffle {
-	case "", noShuffle:
-	case drawnShuffle:
-		own = append(own, fmt.Sprint("-test.shuffle=", w.seed))
-	default:
-		own = append(own, "-test.shuffle="+flags.Shuffle)
-	}
-	return slices.Concat(flags.Arguments(), own, flags.Args)
-}
-
 // program returns the process of a run.
 func (w *world) program() (native.Alone, *native.Binary) {
 	s := w.programs
@@ -306,7 +291,11 @@ func (w *world) find(v checker.Violation, excerpt, stacks string) {
 	all := w.stage.Findings.All()
 	first := slices.IndexFunc(all, func(old checker.Violation) bool { return old.Rule == v.Rule && old.Mark == v.Mark })
 	if v.Rule == ruleFailed && first >= 0 && all[first].Detail != v.Detail {
-		v.Mark += ", again with other numbers"
+		const again = ", again with other numbers"
+		v.Mark += again
+		if v.Previous != "" && all[first].HasIdentity(v.Previous) {
+			v.Previous += again
+		}
 	}
 	isSame := func(old checker.Violation) bool { return old.Mark == v.Mark && old.Detail == v.Detail }
 	if w.agenda.starts > 0 && slices.ContainsFunc(all, isSame) { // its test has run again
