@@ -55,6 +55,7 @@ const (
 	ExemptNoInspections
 	ExemptQuietRecovery
 	ExemptOtherGodebug
+	ExemptTiming
 	exemptionEnd
 )
 
@@ -102,6 +103,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptNoInspections:    {"no-inspections", "equal replicas", "the seed file lacks the line inspections = yes"},
 	ExemptQuietRecovery:    {"quiet-recovery", "a panic that a server has recovered", "its log does not report a panic, and correct code can recover on purpose"},
 	ExemptOtherGodebug:     {"other-godebug", "the release with its own GODEBUG defaults", "the seed file lacks the option run.revision = 1"},
+	ExemptTiming:           {"allow-timing", "a failed assertion of a Go test", "delays outlasted its sleep or timeout, and --allow-timing permits that"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

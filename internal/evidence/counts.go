@@ -99,6 +99,8 @@ type Counts struct {
 	// Leaked has the runs in which tests have left a goroutine that can never go on, for the first MostLeaks places: the scenario, a
 	// space, the test, a colon and the wait.
 	Leaked ByName `json:"leaked,omitempty"`
+	// Timing has the runs with each failure that --allow-timing has let pass: the name as in Passed, a colon and the wait.
+	Timing ByName `json:"timing,omitempty"`
 	// Unpassed has the skips that name a variable which the caller has set and not passed: the name as in Passed, a space and
 	// the variable.
 	Unpassed ByName `json:"unpassed,omitempty"`
@@ -185,6 +187,8 @@ func (c *Counts) Add(other *Counts) {
 	c.Passed = c.Passed[:min(len(c.Passed), mostTests)]
 	c.Skipped.merge(other.Skipped)
 	c.Skipped = c.Skipped[:min(len(c.Skipped), MostSkipped)]
+	c.Timing.merge(other.Timing)
+	c.Timing = c.Timing[:min(len(c.Timing), mostTests)]
 	c.Leaked.merge(other.Leaked)
 	c.Leaked = c.Leaked[:min(len(c.Leaked), MostLeaks)]
 	c.Unpassed.merge(other.Unpassed)

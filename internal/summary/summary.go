@@ -37,6 +37,7 @@ const NextTitle = "next: "
 // Finding is a kind of violation, or several with one probable cause.
 type Finding struct {
 	Harm    Harm
+	Class   Class
 	Runs    uint64
 	Text    string // its name, and how often it occurred
 	Details string // whole lines
@@ -44,7 +45,7 @@ type Finding struct {
 
 // Compare puts the worst finding first.
 func (f Finding) Compare(other Finding) int {
-	return cmp.Or(cmp.Compare(f.Harm, other.Harm), cmp.Compare(other.Runs, f.Runs))
+	return cmp.Or(cmp.Compare(f.Class, other.Class), cmp.Compare(f.Harm, other.Harm), cmp.Compare(other.Runs, f.Runs))
 }
 
 const (
@@ -67,8 +68,8 @@ func (s *Summary) inWidth(width int) string {
 	p := &page{width: width}
 	findings := slices.SortedStableFunc(slices.Values(s.Findings), Finding.Compare)
 	for i, f := range findings {
-		if i == 0 || f.Harm != findings[i-1].Harm {
-			p.line("== " + f.Harm.String())
+		if i == 0 || f.heading() != findings[i-1].heading() {
+			p.line("== " + f.heading())
 		}
 		p.paragraph("", f.Text)
 		p.WriteString(f.Details)

@@ -172,6 +172,7 @@ const MaxFindingsOfARule = 8
 type Finding struct {
 	Run
 	Count uint64 // number of runs with this identity
+	Cause string // see checker.Violation.Cause
 }
 
 // Do makes the runs of c. If ctx is cancelled, it finishes the current runs and stops. It returns a

@@ -1,12 +1,14 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"time"
 
 	"raftsim/internal/fingerprint"
+	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -42,6 +44,8 @@ type collector struct {
 	hits  [][]hit // by position in Findings: its first run, and those with other fingerprints; see further.go
 	usual fingerprint.Usual
 
+	levels map[string]int // by identity: see queueMilder
+
 	// The rest is for Config.Journal.
 	journal   Journal   // nil after the last checkpoint that can be resumed
 	searched  []string  // identities whose search for a smaller case has had all its time
@@ -67,6 +71,7 @@ const (
 func newCollector(ctx context.Context, t *team) *collector {
 	c := &collector{
 		team: t, pending: make(map[uint64]result), kinds: make(map[string]int), working: t.config.Workers, journal: t.config.Journal,
+		levels: make(map[string]int),
 		summary: &Summary{
 			Scenarios: t.config.Scenarios, Seeds: t.config.Seeds, Shard: t.config.Shard, Workers: t.config.Workers,
 			Totals: make([]Totals, len(t.config.Scenarios)), Known: t.config.Known.uses(t.begun), catalogue: t.config.Catalogue,
@@ -128,7 +133,11 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 			c.queue, c.keeping = c.queue[1:], true
 		case kept := <-out:
 			c.keeping = false
-			c.keep(kept)
+			if kept.isMilder {
+				c.reclassify(kept)
+			} else {
+				c.keep(kept)
+			}
 		case shrink <- large:
 			*searches = (*searches)[1:]
 			c.shrinking, c.current, c.began = true, large, time.Now()
@@ -160,6 +169,7 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 // result completes the summary.
 func (c *collector) result() (*Summary, error) {
 	t, s := c.team, c.summary
+	s.correctAlways()
 	s.Wall = t.used()
 	s.Digest = c.digest.Sum()
 	s.Interrupted = t.cut.Load() && s.Runs+s.Refused.Count < t.total
@@ -213,13 +223,14 @@ func (c *collector) hurry(now time.Time) {
 		if !ok || r.result == nil || c.keeper == nil {
 			continue
 		}
-		f := found{Finding{Run: c.run(r), Count: 1}, r.result}
-		if _, known := c.kinds[f.Identity]; known || slices.ContainsFunc(c.early, func(e Finding) bool { return e.Identity == f.Identity }) ||
-			ofRule(c.summary.Findings, f.Signature)+ofRule(c.early, f.Signature) >= c.mostOfARule(f.Scenario) {
-			continue
+		for _, f := range c.team.config.findingsOf(c.run(r), r.result) {
+			kept := slices.Concat(c.summary.Findings, c.early)
+			isKept := slices.ContainsFunc(kept, func(k Finding) bool { return k.Identity == f.Identity })
+			if !isKept && !c.team.config.isSurplus(f.Finding, kept) {
+				c.early = append(c.early, f.Finding)
+				c.queue = append(c.queue, f)
+			}
 		}
-		c.early = append(c.early, f.Finding)
-		c.queue = append(c.queue, f)
 	}
 }
 
@@ -352,53 +363,47 @@ func (c *collector) sum(r result) {
 		return
 	}
 	s.countAlso(run, res)
-	place := slices.IndexFunc(s.ByScenario, func(f Finding) bool { return f.Identity == run.Identity && f.Scenario == run.Scenario })
+	for _, f := range c.team.config.findingsOf(run, res) {
+		c.countFinding(f)
+	}
+}
+
+// countFinding adds a finding of the last run to the summary.
+func (c *collector) countFinding(f found) {
+	s := c.summary
+	place := slices.IndexFunc(s.ByScenario, func(o Finding) bool { return o.Identity == f.Identity && o.Scenario == f.Scenario })
 	if place < 0 {
 		place = len(s.ByScenario)
-		s.ByScenario = append(s.ByScenario, Finding{Run: run})
+		s.ByScenario = append(s.ByScenario, Finding{Run: f.Run})
 	}
 	s.ByScenario[place].Count++
-	if at, known := c.kinds[run.Identity]; known {
+	if at, known := c.kinds[f.Identity]; known {
 		s.Findings[at].Count++
-		c.choose(at, run, res)
-		c.queueLater(Kept{Finding: Finding{Run: run, Count: s.Findings[at].Count}, Result: res})
+		c.choose(at, f.Run, f.named())
+		c.queueLater(Kept{Finding: Finding{Run: f.Run, Count: s.Findings[at].Count}, Result: f.result})
+		c.queueMilder(f, s.Findings[at].Run)
 		return
 	}
-	finding := Finding{Run: run, Count: 1}
-	if ofRule(s.Findings, run.Signature) >= c.mostOfARule(run.Scenario) {
-		if at := slices.IndexFunc(s.Surplus, func(f Finding) bool { return f.Identity == run.Identity }); at >= 0 {
-			s.Surplus[at].Count++
-		} else {
-			s.Surplus, s.LastNew = append(s.Surplus, finding), s.Runs
-		}
+	if at := slices.IndexFunc(s.Surplus, func(o Finding) bool { return o.Identity == f.Identity }); at >= 0 {
+		s.Surplus[at].Count++
 		return
 	}
-	c.kinds[run.Identity] = len(s.Findings)
-	s.Findings, s.LastNew = append(s.Findings, finding), s.Runs
-	c.hits = append(c.hits, []hit{{Run: run, Result: essence(res)}})
-	if c.keeper != nil && !slices.Contains(c.early, finding) {
-		c.queue = append(c.queue, found{finding, res})
+	s.LastNew = s.Runs
+	if c.team.config.isSurplus(f.Finding, s.Findings) {
+		s.Surplus = append(s.Surplus, f.Finding)
+		return
 	}
-}
-
-// mostOfARule returns how many findings of one rule get a seed file.
-func (c *collector) mostOfARule(scenario string) int {
-	d, _ := c.team.config.Catalogue.Describe(scenario) // it has made a run, so it exists
-	return max(MaxFindingsOfARule, d.FindingsOfARule)
-}
-
-// ofRule counts the findings of a rule.
-func ofRule(findings []Finding, signature string) (n int) {
-	for _, f := range findings {
-		if f.Signature == signature {
-			n++
-		}
+	c.kinds[f.Identity] = len(s.Findings)
+	s.Findings = append(s.Findings, f.Finding)
+	c.hits = append(c.hits, []hit{{Run: f.Run, Result: essence(f.named()), IsBehind: f.isBehind}})
+	if c.keeper != nil && !slices.Contains(c.early, f.Finding) {
+		c.queue = append(c.queue, f)
 	}
-	return n
 }
 
 // keep records the seed file of a finding.
 func (c *collector) keep(k Kept) {
+	k.Repeated = slices.ContainsFunc(c.summary.Kept, func(o Kept) bool { return o.Identity != k.Identity && k.Repeats(o) })
 	c.summary.Kept = append(c.summary.Kept, k)
 	if c.lose(k.unsaved); k.unsaved == nil {
 		k.unsaved = c.save()
@@ -412,6 +417,7 @@ func (c *collector) keep(k Kept) {
 	}
 	if c.shrinker.canShrink(k) {
 		c.large = append(c.large, k)
+		slices.SortStableFunc(c.large, func(a, b Kept) int { return cmp.Compare(a.Diagnosis.Class, b.Diagnosis.Class) })
 	}
 }
 
@@ -429,12 +435,13 @@ func (c *collector) shrunk(ctx context.Context, k Kept) {
 		c.queueLater(Kept{Finding: k.Finding, Result: k.Result})
 	}
 	at := slices.IndexFunc(c.summary.Kept, func(o Kept) bool { return o.Run == k.Run })
+	k.Diagnosis = c.summary.Kept[at].Diagnosis // a later run may have changed it
 	c.summary.Kept[at] = k
 	tell := c.team.config.Shrunk
 	if k.Shrunk == nil {
 		tell = c.team.config.Unshrunk
 	}
-	if tell != nil {
+	if tell != nil && !k.unsearched {
 		tell(k)
 	}
 }
@@ -457,11 +464,12 @@ func (c *collector) progress() Progress {
 			p.ShrinkMost = -min(time.Since(c.began), config.Shrink)
 		}
 	}
-	kinds := make(map[string]bool)
+	kinds, shared := make(map[string]bool), make(map[summary.Class]bool)
 	for _, k := range searches {
 		if kinds[k.Identity] = true; config.CountsRuns(k.Scenario) {
 			p.ShrinkRuns += config.ShrinkRuns
-		} else {
+		} else if class := k.Diagnosis.Class; !k.sharesTime() || !shared[class] {
+			shared[class] = shared[class] || k.sharesTime()
 			p.ShrinkMost += config.Shrink
 		}
 	}

@@ -20,8 +20,9 @@ type furtherJournal interface {
 
 // hit is a run that shows a finding, with the essence of its result.
 type hit struct {
-	Run    Run
-	Result scenarios.Result
+	Run      Run
+	Result   scenarios.Result
+	IsBehind bool // see found
 }
 
 func (h hit) fingerprint() fingerprint.Fingerprint {

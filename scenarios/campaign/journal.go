@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/checker"
@@ -85,7 +86,13 @@ func (c *collector) count(r result) {
 	}
 	run := c.run(r)
 	run.Exemptions = r.result.Exemptions
-	c.journal.Count(run, shownIn(c.summary.Known, run.Scenario, r.result), nil)
+	shown := shownIn(c.summary.Known, run.Scenario, r.result)
+	if c.team.config.diagnoserOf(run.Scenario) != nil {
+		for _, v := range Others(r.result.Violations, run.Identity) {
+			shown = slices.Insert(shown, 1, Shown{Violation: v}) // before the known ones
+		}
+	}
+	c.journal.Count(run, shown, nil)
 }
 
 // saveIfDue saves new runs if the last checkpoint is old enough.

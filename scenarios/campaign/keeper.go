@@ -6,6 +6,7 @@ import (
 	"os"
 	"time"
 
+	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"
@@ -28,6 +29,9 @@ type Kept struct {
 	Earlier string
 	// Differs: in Summary.Further: what tells the run from the first one of its finding.
 	Differs string
+	// Diagnosis has the class of a failure of a Go test. Repeated: an earlier finding has its cause, see Repeats.
+	Diagnosis summary.Diagnosis
+	Repeated  bool
 
 	// Small: the seed file of the smallest case with the same violation; "" if there is none.
 	Small  string
@@ -41,6 +45,9 @@ type Kept struct {
 	workers  int            // for a search that counts runs
 	later    bool           // it is for a further search, see CaseJournal
 	stored   *shrink.Result // with which that search begins; nil: with the run
+
+	isBehind, isMilder bool // see found
+	unsearched         bool // an interrupt or other searches have left no time for its search
 }
 
 // keeper records findings while the workers continue.
@@ -50,16 +57,20 @@ type keeper struct {
 	older  []string // names in the folder before the campaign
 	in     chan found
 	out    chan Kept
+
+	classes map[string]summary.Class // by identity
 }
 
 // found is a finding with the full result of its run.
 type found struct {
 	Finding
-	result *scenarios.Result
+	result   *scenarios.Result
+	isBehind bool // another failure of a Go test names the run
+	isMilder bool // see queueMilder
 }
 
 func newKeeper(ctx context.Context, c *Config) *keeper {
-	k := &keeper{ctx: ctx, config: c, in: make(chan found), out: make(chan Kept)}
+	k := &keeper{ctx: ctx, config: c, in: make(chan found), out: make(chan Kept), classes: map[string]summary.Class{}}
 	if c.Out != "" && c.Journal == nil { // a journal knows better, and the files may be from this campaign
 		entries, _ := os.ReadDir(c.Out) // it need not exist
 		for _, e := range entries {
@@ -68,7 +79,11 @@ func newKeeper(ctx context.Context, c *Config) *keeper {
 	}
 	go func() {
 		for f := range k.in {
-			k.out <- c.journal(k.keep(f))
+			if f.isMilder {
+				k.out <- k.keepMilder(f)
+			} else {
+				k.out <- c.journal(k.keep(f))
+			}
 		}
 	}()
 	return k
@@ -76,14 +91,18 @@ func newKeeper(ctx context.Context, c *Config) *keeper {
 
 func (k *keeper) keep(f found) Kept {
 	c := k.config
-	kept := Kept{Finding: f.Finding, Result: f.result, Before: c.Known.before(f.Scenario, f.result, time.Now())}
+	kept := Kept{Finding: f.Finding, Result: f.named(), isBehind: f.isBehind}
+	kept.Before = c.Known.before(f.Scenario, kept.Result, time.Now())
 	kept.Earlier = aboutFinding(c.Catalogue, c.Out, k.older, f.Run)
 	made, err := CaseOfRun(c.Catalogue, f.Run, c.Set, f.result)
 	if err != nil {
 		kept.Problem = err
 		return kept
 	}
-	if f.Signature != signatureOfHang {
+	var alone *scenarios.Case
+	kept.Diagnosis, alone = k.diagnose(f, made)
+	k.classes[f.Identity] = kept.Diagnosis.Class
+	if f.Signature != signatureOfHang && !f.isBehind {
 		again, diverged, err := Confirm(c.Catalogue, made, f.result, c.Hang)
 		switch {
 		case k.ctx.Err() != nil && errors.As(err, new(*sim.StoppedError)): // after an interrupt, the first run is enough
@@ -98,8 +117,11 @@ func (k *keeper) keep(f found) Kept {
 	if c.Out == "" {
 		return kept
 	}
-	if kept.Written = (Written{Case: made, Result: kept.Result}); kept.Problem == nil && f.Signature != signatureOfHang {
-		kept.Written = kept.Written.Lasting(k.ctx, c.Catalogue, c.Hang).Counted(k.ctx, c.Catalogue, FewSimilar, c.Hang)
+	kept.Written = Written{Case: made, Result: kept.Result}
+	if f.isBehind {
+		kept.Written = k.caseBehind(f, kept.Diagnosis.Class, made, alone)
+	} else if kept.Problem == nil && f.Signature != signatureOfHang {
+		kept.Written = k.lasting(kept.Written)
 	}
 	file, err := kept.Written.Keep(c.Catalogue, c.Out, c.hints(f.Scenario))
 	if err != nil {
@@ -108,6 +130,11 @@ func (k *keeper) keep(f found) Kept {
 	}
 	kept.File = file
 	return kept
+}
+
+func (k *keeper) lasting(w Written) Written {
+	c := k.config
+	return w.Lasting(k.ctx, c.Catalogue, c.Hang).Counted(k.ctx, c.Catalogue, FewSimilar, c.Hang)
 }
 
 func (c *Config) hints(scenario string) Hints {

@@ -145,7 +145,7 @@ func (c *collector) resume() error {
 	for i, f := range s.Findings {
 		c.kinds[f.Identity] = i
 		if f.Count = 1; c.keeper != nil {
-			c.queue = append(c.queue, found{f, &st.Hits[i][0].Result})
+			c.queue = append(c.queue, found{Finding: f, result: &st.Hits[i][0].Result, isBehind: st.Hits[i][0].IsBehind})
 		}
 	}
 	_, c.virtual = s.Work()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 )
@@ -22,11 +23,13 @@ type shrinker struct {
 	config *Config
 	in     chan Kept
 	out    chan Kept
-	hits   map[string]int // by identity: the searches of later hits
+	hits   map[string]int                  // by identity: the searches of later hits
+	spent  map[summary.Class]time.Duration // see Kept.sharesTime
 }
 
 func newShrinker(ctx context.Context, t *team) *shrinker {
 	s := &shrinker{ctx: ctx, team: t, config: &t.config, in: make(chan Kept), out: make(chan Kept), hits: map[string]int{}}
+	s.spent = map[summary.Class]time.Duration{}
 	go func() {
 		for k := range s.in {
 			if k = s.shrink(k); k.Shrunk != nil {
@@ -60,9 +63,20 @@ func (c *collector) searchWorkers() int {
 
 func (s *shrinker) shrink(k Kept) Kept {
 	c := s.config
-	whole, config, cancel := s.limited(k)
+	limit := c.Shrink
+	if k.sharesTime() {
+		const leastPart = 4 // a shorter search would rarely finish
+		limit -= s.spent[k.Diagnosis.Class]
+		k.unsearched = limit < c.Shrink/leastPart
+		defer func(began time.Time) { s.spent[k.Diagnosis.Class] += time.Since(began) }(time.Now())
+	}
+	k.unsearched = k.unsearched || s.ctx.Err() != nil && k.Diagnosis.Class != 0
+	if k.unsearched {
+		return k
+	}
+	whole, config, cancel := s.limited(k, limit)
 	defer cancel()
-	ctx, count, cancel := s.reserveCount(whole, &config, k.Scenario)
+	ctx, count, cancel := s.reserveCount(whole, &config, k.Scenario, limit)
 	defer cancel()
 	if k.later {
 		if k = s.shrinkLater(ctx, config, k); k.Shrunk != nil {
@@ -87,11 +101,11 @@ func (s *shrinker) shrink(k Kept) Kept {
 
 // limited returns the configuration of a search without its case, and a context that ends it. A search that counts
 // runs also ends if no run has ended for the time of Config.Hang.
-func (s *shrinker) limited(k Kept) (context.Context, shrink.Config, context.CancelFunc) {
+func (s *shrinker) limited(k Kept, limit time.Duration) (context.Context, shrink.Config, context.CancelFunc) {
 	c := s.config
 	config := shrink.Config{Catalogue: c.Catalogue, Signature: k.Signature, Identity: k.Identity, Workers: 1, Known: func(*scenarios.Result) {}}
 	if !c.CountsRuns(k.Scenario) {
-		ctx, cancel := context.WithTimeout(s.ctx, c.Shrink)
+		ctx, cancel := context.WithTimeout(s.ctx, limit)
 		return ctx, config, cancel
 	}
 	left := time.Duration(math.MaxInt64)
@@ -108,7 +122,7 @@ func (s *shrinker) limited(k Kept) (context.Context, shrink.Config, context.Canc
 
 // reserveCount takes a fifth of the runs or of the time from a search, if its case will need the share of its similar runs. It
 // returns the context of the search, and a function that returns a result with that share.
-func (s *shrinker) reserveCount(whole context.Context, search *shrink.Config, scenario string) (context.Context, func(*shrink.Result) *shrink.Result, context.CancelFunc) {
+func (s *shrinker) reserveCount(whole context.Context, search *shrink.Config, scenario string, all time.Duration) (context.Context, func(*shrink.Result) *shrink.Result, context.CancelFunc) {
 	const parts = 5
 	config, limit := *search, time.Duration(0)
 	switch config.Runs = min(shrink.CountedRuns, search.Runs/parts); {
@@ -117,7 +131,7 @@ func (s *shrinker) reserveCount(whole context.Context, search *shrink.Config, sc
 	case search.Runs > 0:
 		search.Runs -= config.Runs
 	default:
-		config.Runs, limit = shrink.CountedRuns, s.config.Shrink-s.config.Shrink/parts
+		config.Runs, limit = shrink.CountedRuns, all-all/parts
 	}
 	ctx, cancel := withLimit(whole, limit)
 	return ctx, func(r *shrink.Result) *shrink.Result {
@@ -147,7 +161,11 @@ func (s *shrinker) fromSeed(ctx context.Context, config shrink.Config, k Kept) (
 	if err != nil || ctx.Err() != nil {
 		return nil, nil
 	}
-	config.Identity = "" // the first violation of the rule that is not known
+	if k.isBehind {
+		made = k.Written.Case
+	} else {
+		config.Identity = "" // the first violation of the rule that is not known
+	}
 	return smallest(ctx, s.of(config, made), s.config.Set, s.config.Hang)
 }
 

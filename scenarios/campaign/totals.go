@@ -14,6 +14,7 @@ import (
 // Totals has the sums of several runs. The zero value is ready to use.
 type Totals struct {
 	Runs    uint64
+	Failing uint64 // runs with a violation
 	Steps   uint64
 	Virtual uint64 // nanoseconds
 	Stages  workload.Stages
@@ -30,7 +31,7 @@ type Totals struct {
 func (t *Totals) Add(r *scenarios.Result) {
 	t.Merge(&Totals{
 		Runs: 1, Steps: r.Steps, Virtual: uint64(r.Virtual), Stages: r.Stages, Counts: r.Counts, Own: r.Own, Fates: r.Fates, Untried: r.Untried,
-		Evidence: r.Evidence,
+		Evidence: r.Evidence, Failing: evidence.One(r.Verdict == scenarios.Violation),
 	})
 	t.Exempt.Add(r.Exemptions)
 }
@@ -39,6 +40,7 @@ func (t *Totals) Add(r *scenarios.Result) {
 // and the protocol's own counters by position.
 func (t *Totals) Merge(other *Totals) {
 	t.Runs += other.Runs
+	t.Failing += other.Failing
 	t.Steps += other.Steps
 	t.Virtual += other.Virtual
 	t.Stages.Add(other.Stages)

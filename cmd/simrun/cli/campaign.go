@@ -194,7 +194,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		show.clear()
 		fmt.Fprintf(a.err, "%s: interrupted: %s, seed %d does not count; it was in %s\n", a.name, scenario, seed, where)
 	}
-	a.useReporter(f, show)
+	a.useReporter(ctx, f, show)
 	f.setup = a.checkSetup(ctx, f, show)
 	f.control = a.runControl(ctx, f)
 	if f.store.dir != "" {

@@ -45,6 +45,7 @@ type check struct {
 	code     int      // exit code
 	title    string   // the rule, or what went wrong; "" for a pass
 	text     string   // what happened, in lines
+	class    string   // of the failure of a Go test
 	long     []string // more lines, which only JUnit has room for
 	notes    []string // what limits a pass, see Report.Notes
 	commands []campaign.Command
@@ -146,7 +147,7 @@ func (f *FindingReport) checks(several bool) []check {
 		if p.Scenario != f.Scenario {
 			all = append(all, check{
 				group: p.Scenario, name: f.Identity, code: ExitViolation, title: f.Identity, commands: p.Commands, told: true, again: true,
-				text: joined([]string{fmt.Sprintf("First in %s seed %s", p.Scenario, p.Seed), "In " + p.words()}),
+				class: f.Class, text: joined([]string{fmt.Sprintf("First in %s seed %s", p.Scenario, p.Seed), "In " + p.words()}),
 			})
 		}
 	}
@@ -155,13 +156,16 @@ func (f *FindingReport) checks(several bool) []check {
 
 func (f *FindingReport) check() check {
 	lines := []string{fmt.Sprintf("First in %s seed %s", f.Scenario, f.Seed), f.Violation.line()}
+	if f.Class != "" {
+		lines = append(lines, strings.TrimSuffix("Class "+f.Class+": "+f.Reason, ": "))
+	}
 	if f.State != "" {
 		lines = append(lines, "In the store: "+f.State)
 	}
 	if f.Before != "" {
 		lines = append(lines, knownBefore(f.Before))
 	}
-	if len(f.Also) > 0 {
+	if len(f.Also) > 0 && f.Class == "" { // each failure of a Go test has its own check
 		lines = append(lines, alsoWords(f.Also))
 	}
 	if f.Earlier != "" {
@@ -178,6 +182,7 @@ func (f *FindingReport) check() check {
 	}
 	return check{
 		group: f.Scenario, name: f.Identity, code: ExitViolation, title: f.Identity, text: joined(lines), commands: f.Commands, told: true,
+		class: f.Class,
 	}
 }
 
@@ -210,6 +215,7 @@ func (a *app) findingReport(k campaign.Kept, set []string) FindingReport {
 	r := FindingReport{
 		Identity: k.Identity, Signature: k.Signature, Runs: k.Count, Scenario: k.Scenario, Seed: scenarios.FormatSeed(k.Seed),
 		Digest: scenarios.FormatDigest(k.Digest), Violation: violation(v), File: k.File, Small: k.Small, Before: k.Before, Earlier: k.Earlier, Commands: a.commands(k, set),
+		Class: k.Diagnosis.Class.String(), Reason: k.Diagnosis.Reason, Wait: k.Diagnosis.Wait, Cause: k.Cause,
 	}
 	if err := errors.Join(k.Problem, k.Unkept); err != nil {
 		r.Problem = err.Error()

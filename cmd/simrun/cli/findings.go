@@ -98,16 +98,17 @@ func (a *app) writeUnshrunk(w io.Writer, k campaign.Kept, f *campaignFlags) {
 	if k.Unkept != nil {
 		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case: %v", k.Identity, k.Unkept))
 	} else {
-		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case found %s", k.Identity, f.searchLimit(k.Scenario)))
+		wrap(w, "", "  ", fmt.Sprintf("%s: no smaller case found %s", k.Identity, f.searchLimit(k)))
 		writeCommands(w, "  ", []campaign.Command{a.goOnShrinking(k.File)})
 	}
 	fmt.Fprintln(w)
 }
 
-// searchLimit says what ends a search in a scenario before it has a case.
-func (f *campaignFlags) searchLimit(scenario string) string {
+// searchLimit says what ends a search before it has a case.
+func (f *campaignFlags) searchLimit(k campaign.Kept) string {
 	switch {
-	case !f.config.CountsRuns(scenario):
+	case k.Diagnosis.Class != 0: // searches may have shared their time
+	case !f.config.CountsRuns(k.Scenario):
 		return "in " + f.shrink.String()
 	case f.time == 0 && f.hang > 0:
 		return fmt.Sprintf("before a run of the search took longer than %v (--hang)", f.hang)

@@ -34,6 +34,7 @@ type (
 	}
 	junitProblem struct {
 		Message string `xml:"message,attr"`
+		Type    string `xml:"type,attr,omitempty"`
 		Text    string `xml:",chardata"`
 	}
 )
@@ -50,7 +51,7 @@ func (a *app) writeJUnit(r *Report) error {
 		for _, command := range c.commands {
 			lines = append(lines, command.What+": "+command.Line)
 		}
-		problem := &junitProblem{Message: c.title, Text: strings.Join(append(lines, c.long...), "\n")}
+		problem := &junitProblem{Message: c.title, Type: c.class, Text: strings.Join(append(lines, c.long...), "\n")}
 		switch c.code {
 		case ExitPass:
 			one.Notes = joined(slices.Clone(c.notes))

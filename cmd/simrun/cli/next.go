@@ -17,8 +17,8 @@ func (a *app) nextCommand(s *campaign.Summary, f *campaignFlags) string {
 	case f.night != nil:
 		return a.program() + " report " + campaign.Quoted(f.store.dir)
 	case len(s.Findings) > 0:
-		worst := slices.MinFunc(s.Findings, func(x, y campaign.Finding) int { return ranked(x).Compare(ranked(y)) })
-		return a.nextForFinding(keptOf(s, worst), f)
+		worst := slices.MinFunc(entriesOf(s), func(x, y entry) int { return x.ranked().Compare(y.ranked()) })
+		return a.nextForFinding(worst.Kept, f)
 	case s.Empty():
 		return ""
 	case a.code == ExitPass && f.time == 0:

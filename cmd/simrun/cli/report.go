@@ -239,6 +239,12 @@ type FindingReport struct {
 	Scenarios []PlaceReport      `json:"scenarios"`      // all in which it occurred, in the order of their first runs
 	Also      []CountedFinding   `json:"also,omitempty"` // the other violations of its runs
 
+	// These are for Go tests. Class is crash, order, unsettled, timing or always.
+	Class  string `json:"class,omitempty"`
+	Reason string `json:"class_reason,omitempty"`
+	Wait   string `json:"wait,omitempty"`  // the sleep or timeout of the class timing
+	Cause  string `json:"cause,omitempty"` // the same for findings that one line has failed
+
 	Further []furtherCase `json:"further_cases,omitempty"` // later runs that may show other bugs
 
 	Shrunk         *ShrinkReport `json:"shrunk,omitempty"`           // about the case in Small

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -11,7 +12,7 @@ import (
 )
 
 // useReporter passes what a campaign tells to the reporter of its subject, if there is one.
-func (a *app) useReporter(f *campaignFlags, show *progress) {
+func (a *app) useReporter(ctx context.Context, f *campaignFlags, show *progress) {
 	r := a.subject.Reporter
 	if r == nil || a.format == formatGitHub {
 		return
@@ -35,7 +36,7 @@ func (a *app) useReporter(f *campaignFlags, show *progress) {
 		var usual strings.Builder
 		if k.Shrunk != nil {
 			a.writeSmaller(&usual, k)
-		} else {
+		} else if ctx.Err() == nil {
 			a.writeUnshrunk(&usual, k, f)
 		}
 		tell(func(w *strings.Builder) { r.Shrunk(w, k, usual.String()) })
@@ -47,7 +48,7 @@ func (a *app) useReporter(f *campaignFlags, show *progress) {
 func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 	var notes, text strings.Builder
 	writeNotes(&notes, "", slices.Concat(
-		findingNotes("no seed file, because there are too many messages:", s.Surplus), knownNotes(s), a.messages.hiddenNotes(s),
+		findingNotes("no seed file, because there are too many messages:", unlisted(s)), timingNotes(s), knownNotes(s), a.messages.hiddenNotes(s),
 		f.night.hiddenNotes(s), f.night.replayNotes()))
 	if f.known != "" {
 		writeKnownLines(&notes, slices.Concat(s.Findings, f.night.onlyStored(s)), &a.messages)

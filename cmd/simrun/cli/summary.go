@@ -66,8 +66,8 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: a.folded(a.nextCommand(s, f)),
 		Verdict: a.verdictLines(a.campaignWords(s, f)), Passed: a.code == ExitPass, Failed: s.Verdicts[scenarios.Violation] > 0,
 	}
-	for _, finding := range s.Findings {
-		line := ranked(finding)
+	for _, finding := range entriesOf(s) {
+		line := finding.ranked()
 		line.Text = fmt.Sprintf("%s in %d of %s", finding.Identity+f.night.label(finding.Identity), finding.Count, counted(s.Runs, "run"))
 		line.Details = a.findingDetails(s, finding, f)
 		sum.Findings = append(sum.Findings, line)
@@ -86,24 +86,23 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 	return sum
 }
 
-func ranked(f campaign.Finding) summary.Finding {
-	return summary.Finding{Harm: summary.HarmOf(f.Identity), Runs: f.Count}
-}
-
-func (a *app) findingDetails(s *campaign.Summary, finding campaign.Finding, f *campaignFlags) string {
+func (a *app) findingDetails(s *campaign.Summary, finding entry, f *campaignFlags) string {
 	w := new(strings.Builder)
 	if len(s.Scenarios) > 1 {
 		for _, place := range a.places(s, finding.Identity, f.set) {
 			wrap(w, "  ", "    ", place.words())
 		}
 	}
-	if also := countedFindings(s.Besides(finding.Identity)); len(also) > 0 && a.subject.Reporter == nil { // that lists them itself
+	if also := countedFindings(s.Besides(finding.Identity)); len(also) > 0 && a.subject.Reporter == nil { // there they are findings
 		wrap(w, "  ", "    ", alsoWords(also))
 	}
-	if page := f.written[keptOf(s, finding).File]; page != "" {
+	if finding.Diagnosis.Class != 0 {
+		finding.writeClass(w, s)
+	}
+	if page := f.written[finding.File]; page != "" {
 		wrapWords(w, "  ", "    ", []string{"page:", page})
 	}
-	writeFurther(w, furtherCases(s, finding))
+	writeFurther(w, furtherCases(s, finding.Finding))
 	return w.String()
 }
 
@@ -127,7 +126,7 @@ func campaignNotes(s *campaign.Summary, silent silentFaults, f *campaignFlags, w
 	if unmet := unmetAssertions(s); len(unmet) > 0 {
 		warn("assertions that no run reached, or that were never true for Sometimes: %s", strings.Join(unmet, "; "))
 	}
-	notes = slices.Concat(notes, stopNotes(s, f), f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes())
+	notes = slices.Concat(notes, timingNotes(s), stopNotes(s, f), f.night.countingNotes(s), f.night.hiddenNotes(s), f.night.replayNotes())
 	exempt := s.Exempt()
 	notes = slices.Concat(notes, untriedNotes(s.Untried()), exempt.Lines(s.Runs), judgedShare(s), unfinishedNotes(s, warning))
 	if r := &s.Refused; r.Count > 0 {
@@ -242,6 +241,8 @@ func (a *app) runsWords(s *campaign.Summary, out string) string {
 		return text + "no violation, but inconclusive: a check had nothing to judge"
 	case violations == 0 && undecided == 0 && slices.ContainsFunc(s.Known, func(u campaign.KnownUse) bool { return u.Runs > 0 }):
 		return text + "all pass, apart from known violations"
+	case violations == 0 && undecided == 0 && len(timingNotes(s)) > 0:
+		return text + "all pass, apart from timing failures"
 	case violations == 0 && undecided == 0:
 		return text + "all pass"
 	case violations == 0:

@@ -300,7 +300,7 @@ func TestLikeGoTest(t *testing.T) {
 		"Hangs|Besides --shrink 0":      {"TestHangs: panic: test timed out", "a higher -timeout"},
 		"Panics":                        {"TestPanics: panic: no leader", "mine.TestPanics", "TEST-panicked"},
 		"Fatal":                         {"TestFatal: exit code 1 after: ", "apply out of order", "TEST-exited"},
-		"Silent|Sub -count 2":           {"2 of 2 seeds fail", "in 2: TestSub/a_b: a_test.go:18: got", "--seed 1 --runs 100 --failfast=true --run='^TestSub$'"},
+		"Silent|Sub -count 2":           {"2 of 2 seeds fail", "FAIL  mine  seed 1: TestSub/a_b", "a_test.go:18: got"},
 		"Silent|Sub -count 9 -failfast": {"1 of 1 seeds fail"},
 		"Silent --store failed":         {"report failed"},
 	} {

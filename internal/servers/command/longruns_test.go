@@ -38,7 +38,8 @@ func TestEndlessLoopEndsTheCommand(t *testing.T) {
 
 	system := &gotest.System{Package: Package{Name: "mine"}}
 	must(0, compileSystem(system, t.Context(), io.Discard))
-	if _, err := system.Keep(1, "", "kept", time.Millisecond); err == nil || !strings.Contains(err.Error(), "stopped") {
+	first := must(must(scenarios.NewCatalogue(system.Scenario())).Case("mine", 1))
+	if _, err := system.Keep(first, "", "kept", time.Millisecond); err == nil || !strings.Contains(err.Error(), "stopped") {
 		t.Errorf("the run for the log ends with %v", err)
 	}
 
@@ -60,7 +61,7 @@ func TestEndlessLoopEndsTheCommand(t *testing.T) {
 }
 
 func TestFailureOfALongRunComesAtOnce(t *testing.T) {
-	p := &testedPackage{System: new(gotest.System), failing: map[string]*failingTest{}, announced: map[string]bool{}}
+	p := &testedPackage{System: new(gotest.System), announced: map[string]bool{}}
 	r := &testReport{testCommand: new(testCommand), packages: map[string]*testedPackage{"": p}}
 	v := checker.Violation{Property: checker.Test, Rule: "stuck", Detail: "TestA: it waits"}
 	var out strings.Builder

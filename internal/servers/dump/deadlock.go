@@ -255,13 +255,13 @@ func (g *Goroutine) name() string {
 	return fmt.Sprint("goroutine ", g.ID)
 }
 
-// sentence says what a goroutine waits for. Of several readers, it prefers one that is stuck.
+// sentence says what a goroutine waits for.
 func (g *Goroutine) sentence() (text string, holder *Goroutine) {
 	text = g.name() + " " + g.Wait()
 	if len(g.holds) == 0 {
 		return text, nil
 	}
-	h := g.holds[max(0, slices.IndexFunc(g.holds, func(h hold) bool { return h.by == nil || h.by.Leaked || h.by.WaitsForLock() }))]
+	h := g.worstHold()
 	took := "has taken it"
 	switch {
 	case h.reads:

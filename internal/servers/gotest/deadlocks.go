@@ -55,6 +55,9 @@ func (w *world) Looks(text string) bool {
 	for i, g := range stuck {
 		others := slices.DeleteFunc(slices.Clone(stuck), func(other *dump.Goroutine) bool { return other.Test != g.Test })
 		f := failure{rule: ruleStuck, text: j.withTimeout("deadlock: " + explainAround(all, others...)), mark: markOfStuck, former: j.testOf(g), stacks: text}
+		if len(others) == 1 {
+			f.cause = causeOfWait(g)
+		}
 		tests := j.innermostOf(j.testOf(g))
 		switch {
 		case slices.Index(stuck, others[0]) < i:
@@ -123,7 +126,10 @@ func explainAround(all dump.Goroutines, first ...*dump.Goroutine) string {
 func isLeak(g *dump.Goroutine) bool { return g.IsStuck() && g.Stack.WaitsInOwnCode() }
 
 func deadlockOf(c dump.Cycle, test, stacks string) failure {
-	return failure{rule: ruleDeadlock, test: test, text: "deadlock: " + dump.Goroutines(c).Explain(c[0]), mark: c.Mark(), stacks: stacks, isBeside: true}
+	return failure{
+		rule: ruleDeadlock, test: test, text: "deadlock: " + dump.Goroutines(c).Explain(c[0]), mark: c.Mark(),
+		cause: causeOfWait(c[0]), stacks: stacks, isBeside: true,
+	}
 }
 
 // TimesOut implements native.Watcher.
@@ -213,7 +219,10 @@ func (j *judge) noteLeak(g *dump.Goroutine, stacks string) {
 	if w.flags.Leaks {
 		own := g.Stack.Own()
 		text := fmt.Sprintf("%s, and can never go on", dump.Goroutines{g}.Explain(g))
-		j.find(failure{rule: ruleLeak, test: test, text: text, mark: joined(test, own.Name(), w.system.module.sourceOf(own)), stacks: g.Stack.Grouped(g.State), isGrouped: true, isBeside: true})
+		j.find(failure{
+			rule: ruleLeak, test: test, text: text, mark: joined(test, own.Name(), w.system.module.sourceOf(own)),
+			cause: causeOfWait(g), stacks: g.Stack.Grouped(g.State), isGrouped: true, isBeside: true,
+		})
 	}
 }
 

@@ -140,6 +140,8 @@ type scheduler struct {
 	site    *site               // its place
 	count   uint64
 
+	injected map[sim.Key]bool // the delays; nil unless the run exempts timing failures
+
 	*scope   // of the current passage
 	scopes   map[*native.Child]*scope
 	children int // that the current test has started
@@ -149,6 +151,9 @@ func newScheduler(w *world) *scheduler {
 	s := &scheduler{world: w, given: map[uint64][]uint64{}, taken: map[uint64]bool{}, scopes: map[*native.Child]*scope{nil: {}}}
 	if longest := w.system.Flags.MaxDelay; w.config.Noisy && longest > 0 {
 		s.plan = planOf(w.config.Seed, longest)
+	}
+	if w.system.Flags.exemptsTiming() && w.trace == nil {
+		s.injected = map[sim.Key]bool{}
 	}
 	for _, d := range w.config.Overrides {
 		if at := d.Key.Subject(); d.Key.Purpose() == purposeDelay {
@@ -185,7 +190,7 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	s.scope = s.scopes[p.Child]
 	s.noteOrder(p)
 	if s.test == "" || !isOwn(p.Place) {
-		return native.Answer{Unheard: none}
+		return s.world.trace.hear(s.scope, passage{Passage: p}, native.Answer{Unheard: none})
 	}
 	key := siteKey{path: p.Place.Path}
 	if s.world.programs.Runtime1 {
@@ -201,7 +206,8 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 		at.drawn = s.nextDrawn(at, at.passage+1)
 	}
 	s.passage, s.site = p, at
-	answer := s.ask(at)
+	line := sim.Disturbance{Key: sim.MakeKey(purposeDelay, sim.Subject{Epoch: at.id, Ordinal: uint32(at.passage)})}
+	answer := s.ask(at, line)
 	for len(at.given) > 0 && at.given[0] <= at.passage {
 		at.given = at.given[1:]
 	}
@@ -209,13 +215,13 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	if at.passage = at.drawn; len(at.given) > 0 {
 		at.passage = min(at.passage, at.given[0])
 	}
-	if s.followsOrder() && passed < mostHeard {
+	if s.followsOrder() && passed < mostHeard || s.world.trace.wants(s.scope) {
 		at.passage = passed + 1
 	}
 	if answer.Unheard = none; at.passage < mostPassages {
 		answer.Unheard = int64(at.passage - passed - 1)
 	}
-	return answer
+	return s.world.trace.hear(s.scope, passage{Passage: p, line: line}, answer)
 }
 
 // isOwn reports whether the code under test or one of its modules has a part in a place.
@@ -265,12 +271,14 @@ func hashOf(parts ...any) uint64 {
 }
 
 // ask returns the fate of the current passage.
-func (s *scheduler) ask(at *site) native.Answer {
-	d := sim.Disturbance{Key: sim.MakeKey(purposeDelay, sim.Subject{Epoch: at.id, Ordinal: uint32(at.passage)})}
+func (s *scheduler) ask(at *site, d sim.Disturbance) native.Answer {
 	if d.Value = s.world.stage.Fates.Ask(d.Key, s.world.stage.Kernel.Now(), at.function); d.Value.Calm() {
 		return native.Answer{}
 	}
 	s.count++
+	if s.injected != nil {
+		s.injected[d.Key] = true
+	}
 	s.rename(d)
 	return native.Answer{Delay: time.Duration(d.Value.For), Follow: s.tell(d)}
 }

@@ -27,22 +27,16 @@ type Kept struct {
 	err      error
 }
 
-// Keep runs a seed again. It writes the log and the files of that run beside its seed file, whose path without the
+// Keep runs a case again. It writes the log and the files of that run beside its seed file, whose path without the
 // extension is stem. The run ends after the real time hang, unless that is 0.
-func (s *System) Keep(seed uint64, identity, stem string, hang time.Duration) (*Kept, error) {
+func (s *System) Keep(c *scenarios.Case, identity, stem string, hang time.Duration) (*Kept, error) {
 	k := &Kept{Log: stem + ".log", Folder: stem + "-files", identity: identity}
 	file, err := os.Create(k.Log)
 	if err != nil {
 		return k, err
 	}
 	k.log = bufio.NewWriter(file)
-	scenario := s.Scenario()
-	scenario.Protocol = keeper{System: s, kept: k}
-	var c *scenarios.Case
-	cat, err := scenarios.NewCatalogue(scenario)
-	if err == nil {
-		c, err = cat.Case(scenario.Name, seed)
-	}
+	cat, err := (&world{system: s, kept: k}).catalogue()
 	var options scenarios.RunOptions
 	if hang > 0 {
 		options.Stop = deadline(time.Now().Add(hang))
@@ -58,13 +52,20 @@ type deadline time.Time
 
 func (d deadline) Stopped() bool { return time.Now().After(time.Time(d)) }
 
-// keeper is a system whose runs fill a Kept.
-type keeper struct {
-	*System
-	kept *Kept
+// catalogue returns one whose runs use this world.
+func (w *world) catalogue() (*scenarios.Catalogue, error) {
+	scenario := w.system.Scenario()
+	scenario.Protocol = inWorld{System: w.system, world: w}
+	return scenarios.NewCatalogue(scenario)
 }
 
-func (k keeper) NewWorld() scenarios.World { return &world{system: k.System, kept: k.kept} }
+// inWorld is a system with a given world.
+type inWorld struct {
+	*System
+	world *world
+}
+
+func (s inWorld) NewWorld() scenarios.World { return s.world }
 
 // copyFiles copies the plain files that the tests have made or changed, after the start that has the failure. Links are left
 // out, so all copies stay in the folder.

@@ -37,6 +37,7 @@ type world struct {
 	system    *System
 	programs  *System // for the runtime of the case
 	kept      *Kept   // nil unless the run is that of System.Keep
+	trace     *trace  // nil unless the run is that of an experiment
 	stage     stage.Run
 	config    runs.Config
 	seed      uint64 // of the random numbers of the tests
@@ -86,7 +87,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	w.seed = uint64(w.stage.Fates.Ask(keyOfSeed(), 0, 0).N)
 	w.clockSpan = w.stage.Fates.Ask(keyOfClock(), 0, 0).For
-	if w.system.Verbose {
+	if w.system.Verbose && w.trace == nil {
 		w.transcript = newTranscript()
 	}
 	alone, binary := w.program()
@@ -99,7 +100,10 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	o := w.outcome()
 	o.Fates, o.Recorded, o.Hits = w.stage.Disturbances(&setup)
-	return o, nil
+	if len(w.delays.injected) > 0 {
+		err = w.exemptTiming(o)
+	}
+	return o, err
 }
 
 // stoppedAt returns the error of a run that the caller has stopped.
@@ -249,6 +253,9 @@ func (w *world) program() (native.Alone, *native.Binary) {
 	if w.kept != nil {
 		alone.Ended = w.kept.copyFiles
 	}
+	if w.trace != nil {
+		alone.Scheduler = tracer{w.delays}
+	}
 	if s.Stop == nil || s.Stop.taken.Swap(true) {
 		return alone, s.binary
 	}
@@ -271,6 +278,9 @@ func (w *world) tell(who, text string) {
 
 // logged takes a line of the output.
 func (w *world) logged(text string) {
+	if w.trace != nil {
+		w.trace.look(w)
+	}
 	if w.kept != nil {
 		fmt.Fprintln(w.kept.log, text)
 	}

@@ -1,0 +1,83 @@
+//go:build linux && amd64
+
+package command
+
+import (
+	"encoding/json"
+	"io"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+func TestClassesOfFailures(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{
+		"store.go": textOf("testdata/classes/store.go"), "store_test.go": textOf("testdata/classes/store_test.go"),
+	})
+	compileOnce(t)
+	t.Run("worst first", worstFailureIsFirst)
+	t.Run("behind an assertion", panicBehindAssertionHasItsFile)
+	t.Run("timing passes", timingFailuresCanPass)
+	t.Run("bugs do not", bugsNeverPassAsTiming)
+}
+
+const sorted = "test --workers 1 --shrink 0 "
+
+func worstFailureIsFirst(t *testing.T) {
+	out := simrun(t, cli.ExitViolation, sorted+"-count 20 -run Always|TimingSleep|TestOrder|Stuck|Library", "20 of 20 seeds fail")
+	want := "(?s)== Panics.*TestStuckA.*the same cause fails TestStuckB.*== Failures that need only.*TestOrder.*" +
+		"could not settle.*Library.*== Delays.*TimingSleep.*store_test.go:24.*every seed.*TestAlways.*next: .*TEST-stuck"
+	if !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "TEST/stuck: TestStuckB") {
+		t.Error(out)
+	}
+	simrun(t, cli.ExitViolation, sorted+"-run Always|StuckA --format junit", `type="always"`, `type="crash"`)
+	simrun(t, cli.ExitViolation, sorted+"-run Always -json", `"Class":"always"`)
+	simrun(t, cli.ExitViolation, sorted+"-run TimingSelect -count 20 --format json", `"class": "timing"`, `(store_test.go:31)"`)
+	simrun(t, cli.ExitViolation, sorted+"-run RareOrder -count 100", "timing: delays outlast", "== Failures that need only")
+}
+
+func panicBehindAssertionHasItsFile(t *testing.T) {
+	out := simrun(t, cli.ExitViolation, "test --workers 1 --shrink 1h -run Always|Stream --store store")
+	for _, file := range [...]string{"simrun-out/mine-TEST-panicked-1.seed", "simrun-out/mine-TEST-panicked-1-small.seed"} {
+		if !strings.Contains(out, file) || !strings.Contains(textOf(file), "only-test = TestStream") {
+			t.Errorf("%s is not named, or runs other tests:\n%s", file, out)
+		}
+		simrun(t, cli.ExitViolation, "replay "+file, "reproduced", "closed channel", "this is the same run")
+		simrun(t, cli.ExitPass, "explain "+file, "mine.deliver")
+		simrun(t, cli.ExitPass, "shrink "+file, ".seed: TEST/panicked")
+	}
+	simrun(t, cli.ExitViolation, "report store", "3 new", "TEST/panicked")
+}
+
+func timingFailuresCanPass(t *testing.T) {
+	simrun(t, cli.ExitPass, sorted+"--allow-timing -count 30 -run Timing", "all pass, apart from timing failures",
+		"--allow-timing permits", "store_test.go:24", "store_test.go:31", "store_test.go:39", "store_test.go:57")
+}
+
+func bugsNeverPassAsTiming(t *testing.T) {
+	for _, test := range [...]string{"TestOrder", "LostUpdate", "LostWakeUp", "HalfDone", "Library", "LatePanic"} {
+		out := simrun(t, cli.ExitViolation, sorted+"--allow-timing -count 100 -run "+test)
+		if strings.Contains(out, "not counted") {
+			t.Error(out)
+		}
+	}
+	simrun(t, cli.ExitViolation, sorted+"--allow-timing -run TimingSleep|StuckA -failfast", "not counted", "TestStuckA")
+	simrun(t, cli.ExitViolation, sorted+"--allow-timing -run TimingSleep|StuckA -args -test.failfast")
+
+	// One assertion fails for both causes. Each run that has lost the update must count.
+	const both = sorted + "--allow-timing -count 200 -run BothCauses"
+	logs := strings.Split(simrun(t, cli.ExitViolation, both+" -v", "not counted", "in the end: 1"), "=== SEED")[1:]
+	var text strings.Builder
+	var report cli.Report
+	runSimrun(strings.Fields(both+" --format json"), &text, io.Discard)
+	must(0, json.Unmarshal([]byte(text.String()), &report))
+	for i, run := range report.Campaign.FirstRuns {
+		log, _, _ := strings.Cut(logs[i], "--- ")
+		if strings.Contains(log, "in the end: 1") && run.Verdict != "violation" {
+			t.Errorf("seed %s loses an update, and passes", run.Seed)
+		}
+	}
+}

@@ -1,0 +1,121 @@
+package gotest
+
+// The process reports the end of a test's sleep or timeout only while it follows another goroutine, and it follows only a few.
+// So a first trace shows when the test has waited, and a second one follows goroutines that are blocked at those times.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/servers/native"
+)
+
+// wait is a sleep or a timeout that has expired.
+type wait struct {
+	place     *native.Place
+	goroutine uint64        // of a test
+	from, to  time.Duration // from can be too early: it is the time of the passage before
+}
+
+const (
+	// mostWaits is the number of waits before a failure that experiments try.
+	mostWaits = 3
+	// margin is longer than a few system calls, and far shorter than sleeps.
+	margin = 50 * time.Microsecond
+	// turn is how much the clock of the process can be ahead of the time of a violation.
+	turn = time.Millisecond
+)
+
+func (w wait) isSleep() bool   { return w.place.Library == "time" }
+func (w wait) isContext() bool { return w.place.Operation == native.Locks }
+
+// isInTestCode reports whether a test file has the wait, or a helper package such as testutil or testify. A timer of
+// the tested code can also expire in production.
+func (w wait) isInTestCode(tested string) bool {
+	inner, _, _ := strings.Cut(w.place.Name, ", called by ")
+	isForTests := func(folder string) bool {
+		return strings.HasPrefix(folder, "test") && !slices.Contains(strings.Split(tested, "/"), folder)
+	}
+	return strings.Contains(inner, "_test.go:") || slices.ContainsFunc(strings.Split(w.place.Package, "/"), isForTests)
+}
+
+// witnesses returns the value of trace.follow that shows the last wakes before a failure.
+func (t *trace) witnesses(failure time.Duration) (follow []int) {
+	const mostTimes = 8
+	var times []time.Duration
+	resumed := map[uint64]time.Duration{}
+	for _, p := range t.passages {
+		if p.At < failure && p.isOfTest() {
+			if p.At-resumed[p.Goroutine] > 2*margin {
+				times = append(times, p.At)
+			}
+			resumed[p.Goroutine] = p.resumes()
+		}
+	}
+	times = append(times[max(0, len(times)+1-mostTimes):], failure)
+	for _, at := range times {
+		blocked := t.blockedAt(at)
+		follow = append(follow, blocked[:min(len(blocked), native.MostFollowed/len(times))]...)
+	}
+	return follow
+}
+
+// blockedAt returns the passages whose goroutines are probably still blocked at a time, with the most certain one first.
+func (t *trace) blockedAt(at time.Duration) []int {
+	var delayed, atChannel, others []int
+	seen := map[uint64]bool{}
+	for i, p := range slices.Backward(t.passages) {
+		switch {
+		case p.At >= at:
+			continue
+		case p.end() >= at:
+			delayed = append(delayed, i)
+		case seen[p.Goroutine], p.end() > p.At, p.isOfTest():
+		case p.Place.Operation == native.Selects, p.Place.Operation == native.Receives:
+			atChannel = append(atChannel, i)
+		default:
+			others = append(others, i)
+		}
+		seen[p.Goroutine] = true
+	}
+	return slices.Concat(delayed[max(0, len(delayed)-1):], atChannel, others)
+}
+
+// waits returns the last waits before a failure during which some goroutine had a delay, from the last one back.
+func (t *trace) waits(failure time.Duration) []wait {
+	all := t.expiredContexts()
+	for _, wake := range t.wakes {
+		w := wait{place: wake.Place, goroutine: wake.Goroutine, from: t.began, to: wake.At}
+		before, ok := t.last(w.to-1, func(p passage) bool { return p.Goroutine == w.goroutine })
+		if ok && w.isSleep() {
+			w.from = before.resumes()
+		} else if ok {
+			w.from = before.At
+		}
+		all = append(all, w)
+	}
+	all = slices.DeleteFunc(all, func(w wait) bool { return w.to > failure+turn || t.delayedTime(w.from, w.to) == 0 })
+	slices.SortStableFunc(all, func(a, b wait) int { return cmp.Compare(b.to, a.to) })
+	return all[:min(len(all), mostWaits)]
+}
+
+// expiredContexts returns the deadlines that tests have set with package context. That package first takes the lock of a
+// context when it sets the deadline. When that has passed, it takes the lock in a goroutine of its own.
+func (t *trace) expiredContexts() (all []wait) {
+	first, seen := map[uint64]passage{}, map[uint64]bool{} // by lock, and by goroutine
+	for _, p := range t.passages {
+		if p.Place.Operation != native.Locks {
+			continue
+		}
+		expires := !seen[p.Goroutine] && strings.HasPrefix(p.Function(), "context.WithDeadline")
+		seen[p.Goroutine] = true
+		if set, isSet := first[p.Object]; !isSet {
+			first[p.Object] = p
+		} else if expires && set.isOfTest() {
+			all = append(all, wait{place: set.Place, goroutine: set.Goroutine, from: set.At, to: p.At})
+		}
+	}
+	return all
+}

@@ -1,0 +1,47 @@
+package summary
+
+// Class says what the failure of a Go test needs. The worst one has the lowest number. Other findings have 0.
+type Class uint8
+
+// These are all classes.
+const (
+	Crash     Class = iota + 1 // each failure that is not an assertion
+	Order                      // it also occurs with short delays, or without any
+	Unsettled                  // the experiments have shown no other class
+	Timing                     // delays outlast a sleep or a timeout of the test
+	Always
+)
+
+var classes = [...]struct{ name, heading string }{
+	Crash:     {"crash", "Panics, data races, deadlocks and exits"},
+	Order:     {"order", "Failures that need only an order of goroutines, or random inputs"},
+	Unsettled: {"unsettled", "Failures that the experiments could not settle"},
+	Timing:    {"timing", "Delays that outlast a sleep or timeout of the test (--allow-timing)"},
+	Always:    {"always", "Tests that fail in every seed"},
+}
+
+// String returns the name in JSON and JUnit.
+func (c Class) String() string { return classes[c].name }
+
+// Diagnosis is the result of the experiments with one failure.
+type Diagnosis struct {
+	Class  Class
+	Test   string // it may be ""
+	Wait   string // for Timing: the place of the sleep or timeout
+	Reason string // for people; "" for Crash
+}
+
+// String returns the class with its reason.
+func (d Diagnosis) String() string {
+	if d.Reason == "" {
+		return d.Class.String()
+	}
+	return d.Class.String() + ": " + d.Reason
+}
+
+func (f Finding) heading() string {
+	if f.Class != 0 {
+		return classes[f.Class].heading
+	}
+	return f.Harm.String()
+}

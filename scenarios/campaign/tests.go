@@ -1,0 +1,181 @@
+package campaign
+
+// The tests of a package fail independently. So each violation in a run of Go tests is a finding, and experiments give it a class.
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/summary"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// diagnoser is the protocol of Go tests.
+type diagnoser interface {
+	// Diagnose finds the class of the first violation of a result. alone is the case with only its test, or nil.
+	Diagnose(*scenarios.Case, *scenarios.Result, sim.Stopper) (d summary.Diagnosis, alone *scenarios.Case)
+	// DelayLevel is lower for a seed with shorter delays. It has few values.
+	DelayLevel(seed uint64) int
+}
+
+// diagnoserOf returns nil for other systems.
+func (c *Config) diagnoserOf(scenario string) diagnoser {
+	s, err := c.Catalogue.Lookup(scenario)
+	if err != nil {
+		return nil
+	}
+	d, _ := s.Protocol.(diagnoser)
+	return d
+}
+
+// findingsOf returns the findings of a failing run.
+func (c *Config) findingsOf(run Run, res *scenarios.Result) []found {
+	first, _ := res.Primary()
+	all := []found{{Finding: Finding{Run: run, Count: 1, Cause: first.Cause}, result: res}}
+	if c.diagnoserOf(run.Scenario) == nil {
+		return all
+	}
+	for _, v := range Others(res.Violations, run.Identity) {
+		run.Signature, run.Identity = v.Signature(), v.Identity()
+		all = append(all, found{Finding: Finding{Run: run, Count: 1, Cause: v.Cause}, result: res, isBehind: true})
+	}
+	return all
+}
+
+// named returns the result with the violation of the finding first.
+func (f found) named() *scenarios.Result {
+	if !f.isBehind {
+		return f.result
+	}
+	return namedAfter(f.result, f.Identity)
+}
+
+// isSurplus reports whether a new finding gets no seed file beside those that have one. The failures of one cause, or of one
+// package, must not use up the room of others.
+func (c *Config) isSurplus(f Finding, kept []Finding) bool {
+	system, _ := c.Catalogue.Describe(f.Scenario) // it has made a run, so it exists
+	ofRule, ofCause := 0, 0
+	for _, k := range kept {
+		if k.Signature == f.Signature && (k.Scenario == f.Scenario || !system.Traits.RunsTests) {
+			ofRule++
+		}
+		if k.sharesCause(f) {
+			ofCause++
+		}
+	}
+	return ofRule >= max(MaxFindingsOfARule, system.FindingsOfARule) || ofCause >= MaxFindingsOfARule
+}
+
+func (f Finding) sharesCause(other Finding) bool { return f.Cause != "" && f.Cause == other.Cause }
+
+// Repeats reports whether two findings of Go tests have one cause and one class, so that reports list them as one.
+func (k Kept) Repeats(other Kept) bool {
+	return k.sharesCause(other.Finding) && k.Diagnosis.Class == other.Diagnosis.Class && k.Diagnosis.Wait == other.Diagnosis.Wait
+}
+
+// diagnose returns the zero values for other systems than Go tests.
+func (k *keeper) diagnose(f found, made *scenarios.Case) (d summary.Diagnosis, alone *scenarios.Case) {
+	const mostRuns = 10 // that may each take the time of Config.Hang
+	tests := k.config.diagnoserOf(f.Scenario)
+	if tests == nil {
+		return d, nil
+	}
+	if f.Signature == signatureOfHang {
+		return summary.Diagnosis{Class: summary.Unsettled, Reason: "the run did not end"}, nil
+	}
+	ctx, cancel := withLimit(k.ctx, mostRuns*k.config.Hang)
+	defer cancel()
+	return tests.Diagnose(made, f.named(), untilDone{ctx})
+}
+
+// caseBehind returns the case for a failure that is not the first of its run. A run can have many, so it has only
+// the failing test if that keeps the failure.
+func (k *keeper) caseBehind(f found, class summary.Class, made, alone *scenarios.Case) Written {
+	c := k.config
+	if alone != nil && k.ctx.Err() == nil {
+		res, err := Record(c.Catalogue, alone, c.Hang)
+		if err == nil {
+			c.Known.Accept(f.Scenario, res, time.Now())
+		}
+		if err == nil && has(res, f.Identity) {
+			w := Written{Case: alone, Result: namedAfter(res, f.Identity)}
+			if class == summary.Timing { // it is rarely kept as a test, so it need not outlast edits
+				return w
+			}
+			return k.lasting(w)
+		}
+	}
+	return Written{Case: made, Result: f.named()}.Lasting(k.ctx, c.Catalogue, c.Hang)
+}
+
+// queueMilder asks for the class of a further run of a finding, if it has shorter delays than those before. An assertion that
+// fails for its timing in one seed can show a race in another.
+func (c *collector) queueMilder(f found, first Run) {
+	tests := c.team.config.diagnoserOf(f.Scenario)
+	if tests == nil || c.keeper == nil {
+		return
+	}
+	least, isKnown := c.levels[f.Identity]
+	if !isKnown {
+		least = tests.DelayLevel(first.Seed)
+	}
+	if level := tests.DelayLevel(f.Seed); level < least {
+		c.levels[f.Identity] = level
+		f.isMilder = true
+		c.queue = append(c.queue, f)
+	}
+}
+
+// keepMilder is keep for such a run. It writes a seed file only if the first one shows a timing failure, and this one a race.
+func (k *keeper) keepMilder(f found) Kept {
+	kept, before := Kept{Finding: f.Finding, isMilder: true}, k.classes[f.Identity]
+	made, err := CaseOfRun(k.config.Catalogue, f.Run, k.config.Set, f.result)
+	if err != nil || before != summary.Timing && before != summary.Unsettled {
+		return kept
+	}
+	d, _ := k.diagnose(f, made)
+	if d.Class != summary.Order && d.Class != summary.Always {
+		return kept
+	}
+	if before == summary.Timing {
+		kept = k.config.journal(k.keep(f))
+	}
+	d.Reason = "in seed " + scenarios.FormatSeed(f.Seed) + ", " + d.Reason
+	kept.Diagnosis, kept.isMilder = d, true
+	k.classes[f.Identity] = d.Class
+	return kept
+}
+
+// reclassify takes the result of keepMilder.
+func (c *collector) reclassify(k Kept) {
+	switch at := c.kinds[k.Identity]; {
+	case k.Result != nil:
+		c.summary.Findings[at].Run = k.Run
+		c.hits[at][0] = hit{Run: k.Run, Result: essence(k.Result), IsBehind: k.isBehind}
+		c.keep(k)
+	case k.Diagnosis.Class != 0:
+		for i, old := range c.summary.Kept {
+			if old.Identity == k.Identity {
+				c.summary.Kept[i].Diagnosis = k.Diagnosis
+			}
+		}
+	}
+}
+
+// correctAlways takes the class Always from tests that have passed in some run.
+func (s *Summary) correctAlways() {
+	for i, k := range s.Kept {
+		if k.Diagnosis.Class != summary.Always {
+			continue
+		}
+		passed := s.Totals[slices.Index(s.Scenarios, k.Scenario)].Evidence.Passed
+		if d := &s.Kept[i].Diagnosis; passed.Of(k.Scenario+" "+d.Test) > 0 {
+			d.Class, d.Reason = summary.Order, "it needs no long delay, and some seeds pass"
+		}
+	}
+}
+
+// sharesTime reports whether the search for a smaller case shares Config.Shrink with others of its class. A first try of Go
+// tests can have dozens of failures, so only each new cause of the two worst classes gets all of it.
+func (k Kept) sharesTime() bool { return k.Diagnosis.Class > summary.Order || k.Repeated }
