@@ -40,7 +40,7 @@ func (t *testCommand) runNative() error {
 	module := &gotest.Module{Own: t.ownFiles()}
 	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage)}
 	flags := t.flags
-	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") // a known failure must not end the other tests
+	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") && !flags.AllowTiming // an accepted failure must not end the other tests
 	tags := flags.BuildTags()
 	if flags.Race {
 		tags = append(tags, "race")
@@ -53,7 +53,7 @@ func (t *testCommand) runNative() error {
 		}
 		if system := (&gotest.System{Package: p, Flags: flags, Module: module, Verbose: t.verbose || t.json}); files.hasTests {
 			systems = append(systems, system)
-			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut), failing: map[string]*failingTest{}, printed: map[string]bool{}, announced: map[string]bool{}}
+			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut), announced: map[string]bool{}}
 		}
 	}
 	if len(systems) == 0 {

@@ -33,7 +33,7 @@ type testCommand struct {
 }
 
 const testHelp = `Sleeps cost nothing. A seed decides the order in which goroutines take turns, and
-delays some of them at locks, channels, go statements and system calls. The first failure of a run gets a seed file, which is shrunk
+delays some of them at locks, channels, go statements and system calls. Each failure gets a class and a seed file, which is shrunk
 to the delays that it needs. Flags may have one dash, as those of go test do, and all words after -args go to the tests.
 A deadlock is a failure, and with -race so is a data race.
 After a panic, a hang or an exit, the other tests still run. The exit code is 3 if no package runs a test, if a test cannot run,
@@ -237,12 +237,9 @@ func (t *testCommand) readSeeds() error {
 	return nil
 }
 
-// repetition returns the command that makes one run again, and further seeds up to the first failure.
-func (t *testCommand) repetition(p Package, seed, seeds uint64, flags gotest.Flags) string {
+// repetition returns the command that makes one run again.
+func (t *testCommand) repetition(p Package, seed uint64, flags gotest.Flags) string {
 	words := []string{t.cmd.Root().Annotations[subject.Program], "test", p.Name, fmt.Sprint("--seed ", seed)}
-	if seeds > 1 {
-		words, flags.FailFast = append(words, fmt.Sprint("--runs ", seeds)), true
-	}
 	if t.native {
 		words = append(words, "--native")
 	}

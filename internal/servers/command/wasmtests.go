@@ -116,7 +116,7 @@ func (t *tester) run(program TestProgram, d Package, seed uint64, leftOut int) e
 	}
 	fmt.Fprintf(t.out, "%s  %s  seed %d: %v of virtual time in %v%s\n", result, d.Name, seed, took.Round(time.Millisecond), time.Since(begun).Round(time.Millisecond), remarks)
 	if failed {
-		fmt.Fprintf(t.out, "repeat: %s\n", t.repetition(d, seed, 1, t.flags))
+		fmt.Fprintf(t.out, "repeat: %s\n", t.repetition(d, seed, t.flags))
 	}
 	return nil
 }

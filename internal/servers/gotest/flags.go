@@ -22,6 +22,7 @@ type Flags struct {
 	ClockTakesTime  bool
 	User            bool
 	Parallel        int
+	AllowTiming     bool
 	CPU             int    // the processors that tests see; 0 is the default
 	Shuffle         string // off, on, or a number
 	Tags            string
@@ -60,6 +61,7 @@ func (f *Flags) Add(set *pflag.FlagSet) {
 	set.StringVar(&f.Tags, "tags", "", "build with these `tags`, separated by commas")
 	set.DurationVar(&f.Timeout, "timeout", usualTimeout, "virtual time after which a run is stuck; 0 for no limit")
 	set.DurationVar(&f.MaxDelay, "max-delay", usualDelay, "the longest delay of a goroutine; 0 for no delays")
+	set.BoolVar(&f.AllowTiming, "allow-timing", false, "let a failure pass if experiments show that delays outlast a sleep or timeout of its test")
 }
 
 // Check refuses wrong values. It gives the variables that have only a name their values from the environment.

@@ -254,6 +254,7 @@ type failure struct {
 	stacks           string // replace those in the log
 	isGrouped        bool   // they have the form of dump.GroupStacks
 	calls            string // for the fingerprint
+	cause            string // see causeOf
 	began            moment
 	order            *snapshot // nil for the current one
 	goroutine        uint64    // of a panic
@@ -292,6 +293,7 @@ func (j *judge) find(f failure) {
 	v.Step, v.At = when.step, when.at
 	v.Mark = logs.Shortened(f.mark)
 	v.Fingerprint.Calls = calls
+	v.Cause = causeOf(f, j.world.system.Package.Name)
 	if f.rule != rulePanicked { // that mark has the function, with its package
 		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
 	}

@@ -35,6 +35,9 @@ func (s *System) Scope() map[string]int64 {
 	if f.User { // each of the two users has failures that the other cannot show
 		scope["--user"], scope["tests as root"] = 1, -1
 	}
+	if f.AllowTiming {
+		scope["--allow-timing"] = -1
+	}
 	if f.Short {
 		scope["-short"] = -1
 	}

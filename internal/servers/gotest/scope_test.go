@@ -14,6 +14,7 @@ func TestEachWeakerFlagNarrowsTheScope(t *testing.T) {
 		"short":     func(f *Flags) { f.Short = true },
 		"user":      func(f *Flags) { f.User = true },
 		"max-delay": func(f *Flags) { f.MaxDelay = 0 },
+		"timing":    func(f *Flags) { f.AllowTiming = true },
 		"timeout":   func(f *Flags) { f.Timeout = 0 },
 		"tags":      func(f *Flags) { f.Tags = "quick" },
 		"env":       func(f *Flags) { f.Env = []string{"QUICK=1"} },

@@ -37,9 +37,10 @@ const MostFollowed = abi.SimFollowed
 // Passage is a goroutine at a place.
 type Passage struct {
 	Place     *Place
-	Child     *Child // nil in the first process
-	Goroutine uint64 // its id in stacks
-	Object    uint64 // the address of its lock or channel, or 0
+	Child     *Child        // nil in the first process
+	Goroutine uint64        // its id in stacks
+	Object    uint64        // the address of its lock or channel, or 0
+	At        time.Duration // since the start of the run
 	start     uint64
 	places    *places
 }
@@ -54,6 +55,9 @@ type Operation uint8
 
 // At these, the goroutine has released its lock, and the delay is that of the new goroutine.
 const Unlocked, Starts Operation = abi.SimUnlocked, abi.SimStart
+
+// These are the operations of mutexes and channels.
+const Locks, Sends, Receives, Closes, Selects Operation = abi.SimLock, abi.SimSend, abi.SimReceive, abi.SimClose, abi.SimSelect
 
 // Atomic is the operation of a function of sync/atomic.
 const Atomic Operation = abi.SimAtomic
@@ -106,7 +110,7 @@ func (p *Process) inTest(c *call) int64 {
 	}
 	passage := Passage{
 		Place: p.placeAt(at), Child: child, Goroutine: uint64(word(words, abi.SimWordGoroutine)), Object: uint64(word(words, abi.SimWordObject)),
-		start: uint64(word(words, abi.SimWordFunction)), places: placesOf(p.binary),
+		start: uint64(word(words, abi.SimWordFunction)), places: placesOf(p.binary), At: time.Duration(p.now - uptime),
 	}
 	if c.Args[1] == abi.SimFollows {
 		if passage.Place != nil {
