@@ -83,6 +83,15 @@ type CallerListener interface {
 	CalledBy(place sim.Disturbance, caller uint64)
 }
 
+// TestListener is a RunOptions.Stop that also hears what Go tests do, on the goroutine of the run.
+type TestListener interface {
+	sim.Stopper
+	// Running gets the tests and subtests that run from now on. It must not keep the slice.
+	Running(tests []string)
+	// Failed gets a failure, maybe several times. It has no Mark while its message may go on.
+	Failed(checker.Violation)
+}
+
 // Describer is a Protocol that describes itself. It needs to be no RuleLister, OperationLister or
 // Builder: the catalogue asks those only for other protocols.
 type Describer interface {

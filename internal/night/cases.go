@@ -106,7 +106,7 @@ func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error 
 	if live != nil && live.ID != "" && !always {
 		return nil
 	}
-	made, err := campaign.CaseOfRun(s.config.Catalogue, campaign.Run{Scenario: f.Scenario, Seed: f.Seed}, s.config.Set, k.Result)
+	made, err := campaign.CaseOfRun(s.config.Catalogue, campaign.Run{Scenario: f.Scenario, Seed: f.Seed, Without: k.Without}, s.config.Set, k.Result)
 	if err != nil {
 		s.omit(PartCase, f.Identity, err)
 		return nil // the checkpoint has the seed

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/evidence"
+	"raftsim/internal/status"
 	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -49,6 +50,11 @@ type Campaign struct {
 	MaxInconclusive    sim.Ratio
 	StopAt             []string
 	Quiet              bool
+	Status             *status.Board // shows the progress
+	// These are as in campaign.Config.
+	PutLast time.Duration
+	Tests   campaign.TestWatcher
+	Build   func(ctx context.Context, ready func(scenario int)) error
 }
 
 // Subject is what a command tests.

@@ -30,6 +30,13 @@ type Config struct {
 	Set     []string // assignments of options, in the format of scenarios.Options.Set
 	// Hang: report a run that takes longer, and continue with the others; 0: no limit.
 	Hang time.Duration
+	// PutLast: if a Go test takes longer, the other tests get all their seeds first; 0: keep the order. It has no effect with
+	// StopAt or Journal.
+	PutLast time.Duration
+	Tests   TestWatcher // may be nil
+	// Build compiles the programs beside the runs, and calls ready with each position in Scenarios. Time begins when it
+	// returns, and its error ends the campaign. It may be nil.
+	Build func(ctx context.Context, ready func(scenario int)) error
 	// StopAt has properties ("ES") and rules ("ES/two-votes-in-term"). The campaign ends with the
 	// first run that breaks one of them.
 	StopAt   []string
@@ -73,6 +80,7 @@ type Config struct {
 // Progress is the progress of a campaign.
 type Progress struct {
 	Runs, Total uint64 // Total is 0 if the range of seeds has no end
+	Waiting     uint64 // further runs that have ended, and wait for an earlier one
 	Violations  uint64
 	Virtual     time.Duration
 	Wall        time.Duration
@@ -124,6 +132,8 @@ type Summary struct {
 	Unfinished Unfinished
 	Unanswered Unfinished // inconclusive runs in which clients got no answer, see scenarios.Result
 	Refused    Refused
+	// Withdrawn has a run for each failure that showed only without the tests of Config.PutLast, but there in each seed.
+	Withdrawn []Run
 
 	catalogue *scenarios.Catalogue
 }
@@ -148,6 +158,7 @@ type Run struct {
 	Digest     uint64
 	Identity   string             // of the primary violation, see checker.Violation.Identity
 	Exemptions checker.Exemptions // only for Journal.Count
+	Without    string             // the Go tests that its case leaves out, with spaces between them
 }
 
 // Unfinished counts the runs that were too long and ended early. Why explains the first one.
@@ -213,6 +224,8 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 		t.deadline = t.begun.Add(c.Time - t.before)
 	}
 	collector.queueStored()
+	t.last.heavy = map[string][]string{}
+	t.startBuilds(ctx)
 	for range c.Workers {
 		w := &worker{team: t}
 		t.workers = append(t.workers, w)
@@ -290,6 +303,8 @@ type team struct {
 	awake    *awake // for how long the runs could run since then
 	deadline time.Time
 	workers  []*worker
+	builds   builds
+	last     lastRuns
 	results  chan result
 	next     atomic.Uint64 // index of the next run to hand out
 	stop     atomic.Bool
@@ -313,21 +328,41 @@ type result struct {
 	result *scenarios.Result
 	err    *RunError
 	left   bool // the worker makes no more runs; all other fields are empty
+
+	// These are for Go tests, see putlast.go.
+	without    string // see Run
+	isPreview  bool
+	needsWhole bool    // see lastRun.isNeeded
+	rest       *result // a further run of the seed, without some tests; may be nil
+}
+
+// job is a run for a worker.
+type job struct {
+	index  uint64
+	isLast bool // it was put last
 }
 
 // take hands out the next run. ok is false if there is none. It always hands out the first runs,
 // even if the time is over, because a campaign without any run would prove nothing. On a busy
 // machine the time may be over before a worker starts.
-func (t *team) take(ctx context.Context) (index uint64, ok bool) {
-	if ctx.Err() != nil {
+func (t *team) take(ctx context.Context) (j job, ok bool) {
+	if cmp.Or(ctx.Err(), t.interrupted()) != nil {
 		t.cut.Store(true)
-		return 0, false
+		return j, false
 	}
-	if t.stop.Load() || t.next.Load() >= t.least && !t.deadline.IsZero() && !time.Now().Before(t.deadline) {
-		return 0, false
+	if t.stop.Load() {
+		return j, false
 	}
-	index = t.next.Add(1) - 1
-	return index, index < t.total
+	if j.index, j.isLast = t.takeLast(); j.isLast {
+		return j, true
+	}
+	if t.next.Load() < t.least || !t.hasLessTimeThan(0) {
+		if index := t.next.Add(1) - 1; index < t.total {
+			return job{index: index}, true
+		}
+	}
+	j.index, j.isLast = t.takeLast() // another worker may just have taken the final run
+	return j, j.isLast
 }
 
 // fold adds a run to the digest of a campaign.

@@ -26,6 +26,8 @@ type collector struct {
 	errors  int               // runs that failed in the harness
 	virtual time.Duration
 
+	previews previews
+
 	working int     // number of workers that have not left
 	hanging int     // number of workers that were abandoned
 	keeper  *keeper // nil if no seed files are needed
@@ -71,7 +73,8 @@ const (
 func newCollector(ctx context.Context, t *team) *collector {
 	c := &collector{
 		team: t, pending: make(map[uint64]result), kinds: make(map[string]int), working: t.config.Workers, journal: t.config.Journal,
-		levels: make(map[string]int),
+		levels:   make(map[string]int),
+		previews: newPreviews(),
 		summary: &Summary{
 			Scenarios: t.config.Scenarios, Seeds: t.config.Seeds, Shard: t.config.Shard, Workers: t.config.Workers,
 			Totals: make([]Totals, len(t.config.Scenarios)), Known: t.config.Known.uses(t.begun), catalogue: t.config.Catalogue,
@@ -172,10 +175,14 @@ func (c *collector) result() (*Summary, error) {
 	s.correctAlways()
 	s.Wall = t.used()
 	s.Digest = c.digest.Sum()
-	s.Interrupted = t.cut.Load() && s.Runs+s.Refused.Count < t.total
+	s.Interrupted = t.cut.Load() && min(c.next, s.Runs+s.Refused.Count) < t.total
+	unbuilt := c.endBuilds()
 	s.ShrinkCut = s.ShrinkCut && !s.Interrupted
 	if c.unsaved != nil {
 		return s, c.unsaved
+	}
+	if unbuilt != nil {
+		return s, unbuilt
 	}
 	if c.failed != nil {
 		return s, c.failed
@@ -219,8 +226,11 @@ func (c *collector) watch(ctx context.Context, now time.Duration) {
 func (c *collector) hurry(now time.Time) {
 	for len(c.waiting) > 0 && now.Sub(c.waiting[0].since) > patience {
 		r, ok := c.pending[c.waiting[0].index]
+		if !ok {
+			r, ok = c.previews.byIndex[c.waiting[0].index]
+		}
 		c.waiting = c.waiting[1:]
-		if !ok || r.result == nil || c.keeper == nil {
+		if !ok || r.result == nil || r.result.Verdict != scenarios.Violation || c.keeper == nil {
 			continue
 		}
 		for _, f := range c.team.config.findingsOf(c.run(r), r.result) {
@@ -262,15 +272,23 @@ func (c *collector) add(r result) {
 	if r.result != nil {
 		k, _ := c.team.at(r.index)
 		c.team.config.Known.Accept(c.team.config.Scenarios[k], r.result, c.team.today)
+		if r.rest != nil {
+			c.team.config.Known.Accept(c.team.config.Scenarios[k], r.rest.result, c.team.today)
+		}
 		if r.err != nil && r.result.Verdict == scenarios.Pass {
 			// The hang is known, but no judge has checked the whole run.
 			r.result.Verdict, r.result.Unfinished, r.result.Undecided = scenarios.Inconclusive, true, r.err.Err.Error()
 		}
-		if _, known := c.kinds[r.result.Identity()]; r.result.Verdict == scenarios.Violation && !known && r.index != c.next {
+		waits := r.index != c.next || r.isPreview
+		if _, known := c.kinds[r.result.Identity()]; r.result.Verdict == scenarios.Violation && !known && waits {
 			c.waiting = append(c.waiting, waiting{r.index, time.Now()})
 		}
 	}
-	c.pending[r.index] = r
+	if r.isPreview {
+		c.addPreview(r)
+		return
+	}
+	c.pending[r.index] = c.replacePreview(r)
 	for {
 		r, ok := c.pending[c.next]
 		if !ok {
@@ -278,13 +296,14 @@ func (c *collector) add(r result) {
 		}
 		delete(c.pending, c.next)
 		c.next++
-		c.sum(r)
+		c.sumSeed(r)
 	}
 }
 
 // addRest adds up the results after a run that was dropped. A resumed campaign makes them again, so the journal must not
 // count them.
 func (c *collector) addRest() {
+	c.countPreviews()
 	if len(c.pending) == 0 {
 		return
 	}
@@ -296,7 +315,7 @@ func (c *collector) addRest() {
 	}
 	slices.Sort(rest)
 	for _, index := range rest {
-		c.sum(c.pending[index])
+		c.sumSeed(c.pending[index])
 	}
 	clear(c.pending)
 }
@@ -305,7 +324,7 @@ func (c *collector) run(r result) Run {
 	k, seed := c.team.at(r.index)
 	return Run{
 		Scenario: c.summary.Scenarios[k], Seed: seed, Verdict: r.result.Verdict, Signature: r.result.Signature, Digest: r.result.Digest,
-		Identity: r.result.Identity(),
+		Identity: r.result.Identity(), Without: r.without,
 	}
 }
 
@@ -394,9 +413,10 @@ func (c *collector) countFinding(f found) {
 		return
 	}
 	c.kinds[f.Identity] = len(s.Findings)
-	s.Findings = append(s.Findings, f.Finding)
+	example := c.exampleOf(f.Finding)
+	s.Findings = append(s.Findings, example)
 	c.hits = append(c.hits, []hit{{Run: f.Run, Result: essence(f.named()), IsBehind: f.isBehind}})
-	if c.keeper != nil && !slices.Contains(c.early, f.Finding) {
+	if c.keeper != nil && !slices.Contains(c.early, example) {
 		c.queue = append(c.queue, f)
 	}
 }
@@ -453,7 +473,7 @@ func (c *collector) progress() Progress {
 	}
 	p := Progress{
 		Runs: c.summary.Runs, Total: total, Violations: c.summary.Verdicts[scenarios.Violation],
-		Virtual: c.virtual, Wall: c.team.used(),
+		Virtual: c.virtual, Wall: c.team.used(), Waiting: uint64(len(c.pending) + len(c.previews.byIndex)),
 	}
 	if c.working > 0 {
 		return p

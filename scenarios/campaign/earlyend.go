@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"slices"
+	"strings"
 
 	"raftsim/scenarios"
 )
@@ -32,6 +33,9 @@ func CaseOfRun(cat *scenarios.Catalogue, run Run, set []string, res *scenarios.R
 	c, err := Case(cat, run.Scenario, run.Seed, set)
 	if err == nil && res != nil && res.InOrder {
 		c.Options.Run.EarlyEnd = res.EndedEarly
+	}
+	if selector := selectorOf(cat, run.Scenario); err == nil && selector != nil {
+		selector.SelectTests(c, "", strings.Fields(run.Without))
 	}
 	return c, err
 }

@@ -87,6 +87,9 @@ func (c *collector) count(r result) {
 	run := c.run(r)
 	run.Exemptions = r.result.Exemptions
 	shown := shownIn(c.summary.Known, run.Scenario, r.result)
+	if run.Without != "" { // a journal makes the case of a known finding from its seed alone, and that run hangs
+		shown = slices.DeleteFunc(shown, func(s Shown) bool { return s.Known != "" })
+	}
 	if c.team.config.diagnoserOf(run.Scenario) != nil {
 		for _, v := range Others(r.result.Violations, run.Identity) {
 			shown = slices.Insert(shown, 1, Shown{Violation: v}) // before the known ones

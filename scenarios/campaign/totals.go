@@ -25,6 +25,8 @@ type Totals struct {
 	Exempt  ExemptRuns
 	// Evidence says what runs of real servers or of Go tests have tested.
 	Evidence evidence.Counts
+	// SecondRuns of Runs repeat a seed without some Go tests, as after a hang. In SecondFailures seeds, both runs fail.
+	SecondRuns, SecondFailures uint64
 }
 
 // Add adds one run.
@@ -41,6 +43,8 @@ func (t *Totals) Add(r *scenarios.Result) {
 func (t *Totals) Merge(other *Totals) {
 	t.Runs += other.Runs
 	t.Failing += other.Failing
+	t.SecondRuns += other.SecondRuns
+	t.SecondFailures += other.SecondFailures
 	t.Steps += other.Steps
 	t.Virtual += other.Virtual
 	t.Stages.Add(other.Stages)

@@ -44,15 +44,18 @@ func (w *worker) work(ctx context.Context) {
 	runner := scenarios.NewRunner(t.config.Catalogue)
 	w.name = goroutineName()
 	for {
-		index, ok := t.take(ctx)
+		j, ok := t.take(ctx)
 		if !ok {
 			t.results <- result{left: true}
 			return
 		}
+		index := j.index
+		if scenario, _ := t.at(index); !t.builds.await(scenario) {
+			continue
+		}
 		w.since.Store(int64(t.awake.at(time.Now())))
 		w.run.Store(index + 1)
-		r := result{index: index}
-		r.result, r.err = w.makeOrEnd(ctx, runner, index)
+		r := w.makeOrEnd(ctx, runner, j)
 		if !w.run.CompareAndSwap(index+1, 0) {
 			return // the collector has reported the run and started another worker
 		}
@@ -61,25 +64,31 @@ func (w *worker) work(ctx context.Context) {
 			runner = scenarios.NewRunner(t.config.Catalogue)
 		}
 		t.results <- r
+		if r.isPreview {
+			t.last.add(lastRun{index: index, isNeeded: r.needsWhole})
+		}
 	}
 }
 
 // makeOrEnd makes a run. If user code ends the goroutine, as t.Fatal does, makeOrEnd reports the
 // run, and the worker continues in another goroutine.
-func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, index uint64) (res *scenarios.Result, err *RunError) {
+func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, j job) result {
+	c, index := &w.team.config, j.index
+	k, seed := w.team.at(index)
+	if name := c.Scenarios[k]; selectorOf(c.Catalogue, name) != nil { // their code runs in another process
+		return (&testRuns{ctx: ctx, worker: w, runner: runner, index: index, scenario: name, seed: seed}).make(j.isLast)
+	}
 	returned := false
 	defer func() {
 		if returned || !w.run.CompareAndSwap(index+1, 0) {
 			return
 		}
-		c := &w.team.config
-		k, seed := w.team.at(index)
 		w.team.results <- result{index: index, err: &RunError{Scenario: c.Scenarios[k], Seed: seed, Err: errEnded}}
 		go w.work(ctx)
 	}()
-	res, err = w.make(ctx, runner, index)
+	res, err := w.make(ctx, runner, index)
 	returned = true
-	return res, err
+	return result{index: index, result: res, err: err}
 }
 
 func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint64) (*scenarios.Result, *RunError) {

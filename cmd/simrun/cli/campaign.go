@@ -38,6 +38,7 @@ type campaignFlags struct {
 	requireControl  bool
 	store           storeFlags
 
+	source subject.Campaign // zero for the command campaign
 	config campaign.Config
 	share  sim.Ratio
 	typed  string // the flag that gives the seeds: "seeds", "seed", or "" for none
@@ -128,6 +129,10 @@ func (a *app) campaignOfSource(c subject.Campaign) error {
 	a.cmd, _, _ = a.cmd.Root().Find([]string{"campaign"})
 	a.openSubject, a.quiet = c.Open, c.Quiet
 	f := &a.campaignFlags
+	f.source = c
+	stdout, stderr := a.out, a.err
+	a.out, a.err = c.Status.Guard(stdout), c.Status.Guard(stderr)
+	defer func() { a.out, a.err = stdout, stderr }()
 	f.config.Seeds, f.share, f.stopAt = c.Seeds, c.MaxInconclusive, c.StopAt
 	f.time, f.shrink, f.hang = c.Time, c.Shrink, c.Hang
 	if c.Random {
@@ -276,7 +281,7 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 			return fmt.Errorf("--shard %w", err)
 		}
 	}
-	if err := errors.Join(positive("time", f.time), positive("hang", f.hang), positive("shrink", f.shrink)); err != nil {
+	if err := errors.Join(positive("time", f.time), positive("hang", f.hang), positive("shrink", f.shrink), positive("put-last", f.source.PutLast)); err != nil {
 		return err
 	}
 	if err := checkFolder("--out", f.out); err != nil {
@@ -314,6 +319,7 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 	f.config = campaign.Config{
 		Catalogue: a.cat, Scenarios: names, Seeds: seeds, Shard: shard, Time: f.time, Workers: f.workers, Set: f.set, Hang: f.hang,
 		StopAt: f.stopAt, KeepRuns: listedRuns, Known: known, Out: f.out, Hints: a.hints, Shrink: f.shrink, ShrinkRuns: f.shrinkRuns,
+		PutLast: f.source.PutLast, Tests: f.source.Tests, Build: f.source.Build,
 	}
 	if a.subject.NoSeedFiles {
 		f.config.Out = ""

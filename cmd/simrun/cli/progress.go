@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/term"
 
+	"raftsim/internal/status"
 	"raftsim/scenarios/campaign"
 )
 
@@ -22,6 +23,7 @@ type progress struct {
 	err   io.Writer     // nil for no progress
 	out   io.Writer     // for findings
 	tty   *os.File      // err if it is a terminal
+	board *status.Board // if it is not nil, it shows the progress
 
 	shown int           // length of the line on the terminal
 	last  time.Duration // when the last line was written elsewhere
@@ -32,7 +34,10 @@ func (a *app) newProgress(limit time.Duration) *progress {
 	if a.document() {
 		p.out = a.err
 	}
-	if a.quiet {
+	if p.board = a.campaignFlags.source.Status; p.board != nil {
+		p.every = time.Second / 2
+		p.board.SetTotals("starting the runs")
+	} else if a.quiet {
 		p.err = nil
 	} else if f := terminal(a.err); f != nil && os.Getenv("TERM") != "dumb" {
 		p.every, p.tty = 200*time.Millisecond, f
@@ -58,6 +63,8 @@ func (p *progress) width() int {
 
 func (p *progress) update(c campaign.Progress) {
 	switch {
+	case p.board != nil:
+		p.board.SetTotals(totalsOf(c))
 	case p.err == nil:
 	case p.tty != nil:
 		text := progressLine(c, p.limit, p.width()-1) // the last column would begin a new line
@@ -117,6 +124,20 @@ func progressLine(p campaign.Progress, limit time.Duration, width int) string {
 	}
 	text := texts[len(texts)-1]
 	return text[:max(min(width, len(text)), 0)] // all of it is ASCII
+}
+
+// totalsOf is short, because the names of tests follow it.
+func totalsOf(p campaign.Progress) string {
+	switch runs := p.Runs + p.Waiting; {
+	case p.Shrinking > 0:
+		return "shrinking " + counted(uint64(p.Shrinking), "failure")
+	case p.Total == 0:
+		return counted(runs, "run")
+	case p.Waiting > 0 && runs >= p.Total:
+		return fmt.Sprintf("%d/%d runs with all tests", min(p.Runs, p.Total), p.Total)
+	default:
+		return fmt.Sprintf("%d/%d runs", min(runs, p.Total), p.Total)
+	}
 }
 
 // rounded returns a duration with the digits that people read.

@@ -95,6 +95,8 @@ type builder struct {
 	goVersion    string   // of that toolchain
 	modFile      string   // if not "", the go command reads and completes this file in place of go.mod
 	flags        []string // of the go command that compiles, once it runs
+	// compilesTests is set when go test -c starts, whose -v names no package.
+	compilesTests bool
 }
 
 func newBuilder(ctx context.Context, s Source, dir string) *builder {
@@ -257,6 +259,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	if err := refuseCgo(withC); err != nil {
 		return nil, err
 	}
+	b.compilesTests = s.Test
 	if _, err := b.run(args...); err != nil {
 		return nil, b.explain(err, withC)
 	}

@@ -85,12 +85,13 @@ func (b *builder) progress(lines []string) (p Progress) {
 			p.Downloads++
 		}
 	}
-	if !slices.ContainsFunc(lines, namesPackage) {
+	if !b.compilesTests && !slices.ContainsFunc(lines, namesPackage) {
 		return p // a second go command could still disturb the first one, which may change its go.mod
 	}
 	quiet := *b
 	quiet.source.Progress = nil
-	stale, err := quiet.run(slices.Concat([]string{"list", "-deps", "-f", "{{.Stale}}"}, b.flags, []string{b.source.Package})...)
+	list := []string{"list", "-deps", fmt.Sprint("-test=", b.source.Test), "-f", "{{.Stale}}"}
+	stale, err := quiet.run(slices.Concat(list, b.flags, []string{b.source.Package})...)
 	if err == nil {
 		p.Done = strings.Count(stale, "false")
 		p.All = p.Done + strings.Count(stale, "true")

@@ -63,7 +63,7 @@ func (s *source) testHelp() (h subject.Help) {
 	}
 	h.Example("Search for five minutes in one test, with the race detector.", "test . -run TestVote -race --time 5m"+engine)
 	h.Group("Tests"+condition, "run", "skip", "short", "tags", "env", "parallel", "cpu", "shuffle", "timeout", "clock-takes-time", "user")
-	h.Group("Runs"+condition, "runs", "seed", "time", "shard", "max-delay", "workers", "hang", "failfast")
+	h.Group("Runs"+condition, "runs", "seed", "time", "shard", "max-delay", "workers", "put-last", "hang", "failfast")
 	h.Group("Verdict"+condition, "race", "leaks", "known", "allow-timing", "may-skip")
 	h.Group("Output"+condition, "out", "shrink", "json", "format", "verbose")
 	h.Group("Store"+condition, "store", "night", "build", "checkpoint")

@@ -181,7 +181,7 @@ func TestBrokenPackagesFail(t *testing.T) {
 	simrun(t, cli.ExitUsage, "test . ./tool ./server", "undefined: serve")
 	for flags, name := range map[string]string{". ./server ./tool": "mine/server", ". ./b": "mine/b", "./missing": "./missing"} {
 		want := []string{"build-fail " + name, "start ", "fail " + name}
-		if got := actionsOf(t, cli.ExitUsage, flags); !slices.Equal(got, want) {
+		if got := actionsOf(t, cli.ExitUsage, flags); !slices.Equal(got[max(len(got)-len(want), 0):], want) {
 			t.Errorf("%s: got %q, want %q", flags, got, want)
 		}
 	}
@@ -331,7 +331,7 @@ func TestKnownFailuresHideNoneBeside(t *testing.T) {
 	}
 	writeKnown("rule = 'TEST'\ndetail = 'known'")
 	test(cli.ExitPass, "Siblings", "", "tests run to their end: 3")
-	test(cli.ExitViolation, "Siblings", "sibling", "in the sibling")
+	test(cli.ExitViolation, "Siblings", "sibling", "in the sibling", "without a subtest that it may need")
 
 	test(cli.ExitPass, "Bare$", "")
 	test(cli.ExitViolation, "Bare$", "before", "TestBare: t.Fail(), in mine")

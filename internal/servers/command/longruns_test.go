@@ -13,17 +13,15 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
 	"raftsim/internal/servers/gotest"
 	"raftsim/scenarios"
-	"raftsim/scenarios/campaign"
 )
 
 func TestEndlessLoopEndsTheCommand(t *testing.T) {
 	const child = "RAFTSIM_TEST_SIGNALLED"
 	if os.Getenv(child) != "" {
-		os.Exit(runSimrun([]string{"test"}, os.Stderr, os.Stderr))
+		os.Exit(runSimrun([]string{"test", "--put-last=0"}, os.Stderr, os.Stderr))
 	}
 	buildsServers(t)
 	enterModule(t, map[string]string{"a_test.go": "package mine\n\nimport (\"os\"; \"testing\")\n\nfunc TestLoop(t *testing.T) { if os.Getenv(\"SKIP\") != \"\" { t.Skip() }; " +
@@ -47,7 +45,7 @@ func TestEndlessLoopEndsTheCommand(t *testing.T) {
 	c.Env = append(os.Environ(), child+"=1")
 	lines := bufio.NewScanner(must(c.StderrPipe()))
 	must(0, c.Start())
-	for lines.Scan() && !strings.Contains(lines.Text(), "0/1 runs") {
+	for lines.Scan() && !strings.Contains(lines.Text(), "found mine  seed 1: TestLoop: a_test.go:5: bug") {
 	}
 	must(0, c.Process.Signal(syscall.SIGTERM))
 	var rest string
@@ -57,18 +55,5 @@ func TestEndlessLoopEndsTheCommand(t *testing.T) {
 	if err := c.Wait(); !errors.As(err, new(*exec.ExitError)) || c.ProcessState.ExitCode() != cli.ExitInterrupted ||
 		!strings.Contains(rest, "seed 1 does not count; it was in TestLoop") || !strings.Contains(rest, "open  mine  inconclusive: no seed ran") {
 		t.Errorf("after SIGTERM: %v\n%s", err, rest)
-	}
-}
-
-func TestFailureOfALongRunComesAtOnce(t *testing.T) {
-	p := &testedPackage{System: new(gotest.System), announced: map[string]bool{}}
-	r := &testReport{testCommand: new(testCommand), packages: map[string]*testedPackage{"": p}}
-	v := checker.Violation{Property: checker.Test, Rule: "stuck", Detail: "TestA: it waits"}
-	var out strings.Builder
-	for seed, steps := range []uint64{10, 1e6, 1e6} {
-		r.Ran(&out, campaign.Run{Seed: uint64(seed)}, &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}, Steps: steps})
-	}
-	if text := out.String(); strings.Count(text, "found ") != 1 || !strings.Contains(text, "seed 1: TestA: it waits") {
-		t.Error(text)
 	}
 }

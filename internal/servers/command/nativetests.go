@@ -33,11 +33,11 @@ func (t *testCommand) runNative() error {
 	if t.json && t.cmd.Flags().Changed("format") {
 		return errors.New("give -json or --format, not both")
 	}
-	packages, err := t.packages()
+	packages, untested, err := t.packages()
 	if err != nil {
 		return err
 	}
-	module := &gotest.Module{Own: t.ownFiles()}
+	module := &gotest.Module{Own: t.ownFiles(), Out: t.cmd.Flag("out").Value.String()}
 	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage)}
 	flags := t.flags
 	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") && !flags.AllowTiming // an accepted failure must not end the other tests
@@ -51,25 +51,31 @@ func (t *testCommand) runNative() error {
 		if err != nil {
 			return err
 		}
-		if system := (&gotest.System{Package: p, Flags: flags, Module: module, Verbose: t.verbose || t.json}); files.hasTests {
+		if system := (&gotest.System{Package: p, Flags: flags, Module: module, Status: t.status, Verbose: t.verbose || t.json}); files.hasTests {
 			systems = append(systems, system)
-			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut), announced: map[string]bool{}}
+			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut)}
 		}
 	}
 	if len(systems) == 0 {
-		return subject.Exit(cli.ExitInconclusive)
+		return cmp.Or[error](t.compileUntested(context.Background(), untested), subject.Exit(cli.ExitInconclusive))
 	}
 	tests, err := subjectOf(systems...)
 	if err != nil {
 		return err
 	}
-	tests.Reporter = report
+	return t.runTests(tests, report, &testBuilds{testCommand: t, systems: systems, untested: untested})
+}
+
+// runTests makes the campaign.
+func (t *testCommand) runTests(tests *subject.Subject, report *testReport, builds *testBuilds) error {
+	live := &liveReport{testReport: report, without: map[string]map[string]int{}}
+	defer live.abandon()
+	tests.Reporter = live
 	c := t.campaignSettings()
+	c.Status, c.Tests, c.Build = t.status, live, builds.all
 	c.Open = func(r subject.Request) (*subject.Subject, error) {
-		for ; r.Runs && len(systems) > 0; systems = systems[1:] {
-			if err := compileTests(systems[0], r.Command, c.Quiet); err != nil {
-				return nil, t.buildFailed(systems[0].Package.Name, err)
-			}
+		if r.Runs {
+			return tests, builds.beforeRuns()
 		}
 		return tests, nil
 	}
@@ -78,7 +84,7 @@ func (t *testCommand) runNative() error {
 
 // ownFiles returns the files and folders that the flags name, and those that take the output.
 func (t *testCommand) ownFiles() (all []os.FileInfo) {
-	for _, flag := range [...]string{"store", "out", "known"} {
+	for _, flag := range [...]string{"store", "known"} {
 		if info, err := os.Stat(t.cmd.Flag(flag).Value.String()); err == nil {
 			all = append(all, info)
 		}

@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"raftsim/internal/servers/gotest"
+	"raftsim/internal/status"
 	"raftsim/internal/subject"
 	"raftsim/scenarios/campaign"
 )
@@ -28,8 +30,10 @@ type testCommand struct {
 	campaign              subject.Campaign
 	runCampaign           func(subject.Campaign) error
 
-	cmd *cobra.Command
-	out io.Writer
+	cmd       *cobra.Command
+	out       io.Writer
+	status    *status.Board
+	endStatus func()
 }
 
 const testHelp = `Sleeps cost nothing. A seed decides the order in which goroutines take turns, and
@@ -41,7 +45,7 @@ or if TestMain exits before the tests, unless --may-skip declares that.
 
 `
 
-const usualShrink = 20 * time.Second
+const usualShrink, usualPutLast = 20 * time.Second, 5 * time.Second
 
 // wasmFlags are the flags that tests take as WebAssembly.
 var wasmFlags = []string{"native", "seed", "runs", "verbose", "run", "skip", "may-skip", "short", "timeout"}
@@ -105,7 +109,8 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 	flags.Uint64Var(&t.runs, "runs", 1, "number of seeds; -count is the same")
 	flags.DurationVar(&t.campaign.Time, "time", 0, "start no new seed after this long; without --runs, only this ends the command")
 	flags.DurationVar(&t.campaign.Shrink, "shrink", usualShrink, "search this long for a smaller case of each failure; 0 for no search")
-	flags.DurationVar(&t.campaign.Hang, "hang", 0, "give up a run that takes longer, and go on (exit code 70); 0 for no limit")
+	flags.DurationVar(&t.campaign.Hang, "hang", 0, "give up a run that takes longer, and go on with the other tests (exit code 70); 0 for no limit")
+	flags.DurationVar(&t.campaign.PutLast, "put-last", usualPutLast, "if a test takes longer, the others get all their seeds first; 0 keeps the order")
 	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
 	flags.BoolVar(&t.json, "json", false, "print the events of go test -json")
 	for _, idle := range idleFlags {
@@ -183,7 +188,10 @@ func (t *testCommand) run(wasm *WebAssembly) error {
 		return err
 	}
 	if wasm == nil || t.native {
-		return t.runNative()
+		t.showStatus()
+		err := t.runNative()
+		t.endStatus()
+		return t.buildFailed(err)
 	}
 	var err error
 	t.cmd.Flags().Visit(func(f *pflag.Flag) {
@@ -194,9 +202,12 @@ func (t *testCommand) run(wasm *WebAssembly) error {
 	if err != nil {
 		return err
 	}
-	packages, err := t.packages()
+	packages, untested, err := t.packages()
+	if err == nil {
+		err = t.compileUntested(context.Background(), untested)
+	}
 	if err != nil {
-		return err
+		return t.buildFailed(err)
 	}
 	return (&tester{testCommand: t, engine: wasm.Tests}).testAll(packages)
 }

@@ -171,7 +171,7 @@ func compileOnce(t *testing.T) {
 			built[s.Package.Name] = *s
 			return err
 		}
-		first.Flags, first.Verbose = s.Flags, s.Verbose
+		first.Flags, first.Verbose, first.Status, first.Halt = s.Flags, s.Verbose, s.Status, s.Halt
 		*s = first
 		return nil
 	}

@@ -3,6 +3,7 @@ package command
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,25 +16,36 @@ import (
 	"raftsim/internal/subject"
 )
 
-// packages returns the packages with tests that the command line names. The others must compile, as for go test.
-func (t *testCommand) packages() ([]Package, error) {
-	tags, patterns := t.flags.BuildTags(), t.cmd.Flags().Args()
-	tested, others, err := listPackages("", tags, patterns)
-	if err != nil {
-		return nil, t.buildFailed(cmp.Or(strings.Join(patterns, " "), "."), err)
+// packages returns the packages that the command line names.
+func (t *testCommand) packages() (tested []Package, untested []string, err error) {
+	defer t.status.Begin("", "listing the packages, and downloading their modules").End()
+	patterns := t.cmd.Flags().Args()
+	if tested, untested, err = listPackages("", t.flags.BuildTags(), patterns); err != nil {
+		return nil, nil, &packageError{name: cmp.Or(strings.Join(patterns, " "), "."), err: err}
 	}
-	if len(others) == 0 {
-		return tested, nil
-	}
-	if _, err := runGo("", tags, slices.Concat([]string{"build", "-buildvcs=false", "-o", os.DevNull}, others)...); err != nil {
-		broken := slices.IndexFunc(others, func(name string) bool { return strings.Contains(err.Error(), "# "+name+"\n") })
-		return nil, t.buildFailed(others[max(broken, 0)], err)
-	}
-	return tested, nil
+	return tested, untested, nil
 }
 
-// buildFailed returns the error of the command for a package that does not build. With -json it writes the events of go test.
-func (t *testCommand) buildFailed(name string, err error) error {
+// compileUntested checks that packages without tests compile, as go test does.
+func (t *testCommand) compileUntested(ctx context.Context, names []string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	defer t.status.Begin("", "building the packages without tests").End()
+	if _, err := runGo(ctx, "", t.flags.BuildTags(), slices.Concat([]string{"build", "-buildvcs=false", "-o", os.DevNull}, names)...); err != nil {
+		broken := slices.IndexFunc(names, func(name string) bool { return strings.Contains(err.Error(), "# "+name+"\n") })
+		return &packageError{name: names[max(broken, 0)], err: err}
+	}
+	return nil
+}
+
+// buildFailed returns the error of the command. If a package does not build, it writes the events of go test for -json.
+func (t *testCommand) buildFailed(err error) error {
+	broken, ok := errors.AsType[*packageError](err)
+	if !ok {
+		return err
+	}
+	name := broken.name
 	if t.json {
 		var events []testEvent
 		for line := range strings.Lines(strings.TrimSpace(err.Error()) + "\n") {
@@ -59,7 +71,7 @@ func listPackages(folder string, tags, patterns []string) (tested []Package, oth
 	if len(patterns) == 0 {
 		patterns = []string{"."}
 	}
-	output, err := runGo(folder, tags, append([]string{"list", "-f", format, "--"}, patterns...)...)
+	output, err := runGo(context.Background(), folder, tags, append([]string{"list", "-f", format, "--"}, patterns...)...)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -82,8 +94,8 @@ func listPackages(folder string, tags, patterns []string) (tested []Package, oth
 }
 
 // runGo returns the output of a go command for this machine.
-func runGo(folder string, tags []string, args ...string) (string, error) {
-	c := exec.Command("go", slices.Insert(args, 1, "-tags="+strings.Join(tags, ","))...)
+func runGo(ctx context.Context, folder string, tags []string, args ...string) (string, error) {
+	c := exec.CommandContext(ctx, "go", slices.Insert(args, 1, "-tags="+strings.Join(tags, ","))...)
 	var said bytes.Buffer
 	c.Dir, c.Stderr = folder, &said
 	output, err := c.Output()

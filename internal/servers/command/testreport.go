@@ -27,9 +27,8 @@ type testedPackage struct {
 	leftOut   int // files
 	begun     bool
 	last      gotest.Counts
-	announced map[string]bool // the identities of failures in slow runs
-	left      string          // about the first seed that has left tests, or has no verdict
-	undecided uint64          // seeds whose tests ran, and that have no verdict
+	left      string // about the first seed that has left tests, or has no verdict
+	undecided uint64 // seeds whose tests ran, and that have no verdict
 }
 
 // testEvent is a line of go test -json.
@@ -86,10 +85,6 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 		r.event(w, p, testEvent{Action: "start"})
 	}
 	p.last = gotest.CountsOf(res.Own)
-	if v, _ := res.Primary(); res.Verdict == scenarios.Violation && isSlow(res) && !p.announced[v.Identity()] {
-		p.announced[v.Identity()] = true
-		r.print(w, p, fmt.Sprintf("found %s  seed %d: %s\n    This run was long, and its report needs several more like it.\n", p.Package.Name, run.Seed, sim.Printable(v.Detail)))
-	}
 	undecided := res.Verdict == scenarios.Inconclusive && p.last.Passed+p.last.Failed > 0
 	p.undecided += evidence.One(undecided)
 	if p.left == "" && (undecided || res.Evidence.TestsLeft.Sum() > 0 || len(res.Evidence.NotBegun) > 0) {
@@ -99,12 +94,6 @@ func (r *testReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
 		r.print(w, p, fmt.Sprintf("=== SEED  %d\n", run.Seed))
 		r.output(w, p, run.Seed, res)
 	}
-}
-
-// isSlow reports whether a run has probably taken seconds of real time.
-func isSlow(res *scenarios.Result) bool {
-	const manySteps = 100_000
-	return res.Steps >= manySteps || slices.ContainsFunc(res.Violations, gotest.IsSpin)
 }
 
 // output passes on the output of a run. A test can run in several starts of the program; after a failure it cannot pass.

@@ -24,6 +24,7 @@ func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last 
 		r.print(w, p, notes)
 		notes = ""
 		runs, virtual, failures := totals.Runs, time.Duration(totals.Virtual), totals.Failing
+		runs, failures = runs-totals.SecondRuns, failures-totals.SecondFailures
 		ended, left := totals.Evidence.Tests.Sum(), totals.Evidence.TestsLeft.Sum()
 		withheld, _ := totals.Evidence.Withheld()
 		end, word := testEvent{Action: "pass", Elapsed: s.Wall.Seconds()}, "ok  "

@@ -10,6 +10,8 @@ package gotest
 // An early end takes along the goroutines that finished tests have left. So all tests but the culprits run once more, in a recheck.
 // There the panic of such a goroutine ends only that one. TestMain often makes its own checks only if all tests pass, and its
 // exit code 1 is that of any failure. So with a TestMain, the last recheck has only tests that have passed.
+//
+// restarts.go then checks whether the tests that were left out have changed a result.
 
 import (
 	"fmt"
@@ -204,20 +206,25 @@ func (a *agenda) announcement() string {
 	if a.rechecks {
 		return "=== AGAIN for TestMain and the goroutines that tests leave"
 	}
-	return "=== AGAIN with the remaining tests"
+	return againWithRest
 }
 
-// skipPattern returns -test.skip for the next start. given is that of the user.
-func (a *agenda) skipPattern(given string) string {
-	skipped := a.failing
-	if !a.rechecks {
-		skipped = map[string]bool{}
-		for test, p := range a.tests {
-			if p.culprit || p.ended && (a.searching || topLevel(test) == test) || slices.Contains(a.postponed, test) {
-				skipped[test] = true
-			}
+// skipped returns the tests that the next start leaves out.
+func (a *agenda) skipped() map[string]bool {
+	if a.rechecks {
+		return a.failing
+	}
+	skipped := map[string]bool{}
+	for test, p := range a.tests {
+		if p.culprit || p.ended && (a.searching || topLevel(test) == test) || slices.Contains(a.postponed, test) {
+			skipped[test] = true
 		}
 	}
+	return skipped
+}
+
+// patternOf returns -test.skip for some tests. given is that of the user.
+func patternOf(skipped map[string]bool, given string) string {
 	byOuter := map[string][]string{} // by the pattern of the tests around them
 	for _, test := range slices.Sorted(maps.Keys(skipped)) {
 		if topLevel(test) == test || !skipped[topLevel(test)] {

@@ -3,6 +3,7 @@ package gotest
 import (
 	"fmt"
 
+	"raftsim/internal/evidence"
 	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
@@ -19,7 +20,7 @@ type scope struct {
 // begin gives a process new places, and returns the seed of its random numbers.
 func (s *scheduler) begin(child *native.Child, test, process string) uint64 {
 	s.scopes[child] = &scope{test: test, process: process, sites: map[siteKey]*site{}}
-	words := sim.KnobWords(s.world.seed, test)
+	words := sim.KnobWords(s.world.seed+evidence.One(s.world.restarts.phase == phaseRepetition), test)
 	return words.Next()
 }
 
@@ -44,4 +45,6 @@ func (s *scheduler) StartsChild(child *native.Child) uint64 {
 }
 
 // OutlivesPanics implements native.Scheduler.
-func (s *scheduler) OutlivesPanics() bool { return s.world.output.rechecks }
+func (s *scheduler) OutlivesPanics() bool {
+	return s.world.output.rechecks || s.world.restarts.phase == phaseControl
+}

@@ -24,6 +24,7 @@ const (
 	purposeSchedule
 	purposeProcessors
 	purposeClock
+	purposeWithout
 )
 
 func keyOfSeed() sim.Key { return sim.MakeKey(purposeSchedule, sim.Subject{}) }
@@ -41,6 +42,8 @@ func specs() []sim.Spec {
 	}, {
 		Purpose: purposeClock, Name: "clock-within", Class: sim.ClassSetting, Value: sim.DelayFormat{},
 		Doc: "the schedule draws the time of day at the start, up to so long after midnight",
+	}, {
+		Purpose: purposeWithout, Name: "without-tests", Class: sim.ClassSetting, Value: namesFormat{}, Doc: "these tests do not run",
 	}}
 }
 

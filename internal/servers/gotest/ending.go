@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"strings"
 
-	"raftsim/checker"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
@@ -158,11 +157,6 @@ func panicOf(test string, crash *logs.Panic) failure {
 func (j *judge) soleTest() []string { return strings.Fields(j.current()) }
 
 const markOfSpin = "computes without a pause"
-
-// IsSpin reports whether a violation is about a loop that has used up its real CPU time.
-func IsSpin(v checker.Violation) bool {
-	return v.Rule == ruleStuck && strings.Contains(v.Mark, markOfSpin)
-}
 
 func markOfLimit(limit native.Limit) string {
 	if limit == native.Memory {

@@ -121,8 +121,8 @@ func (w *world) adviceToSkip(tests []string) string {
 	for _, test := range tests {
 		alternatives = append(alternatives, "^"+strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^")+"$")
 	}
-	if w.flags.Skip != "" {
-		alternatives = append(alternatives, w.flags.Skip)
+	if w.system.Flags.Skip != "" {
+		alternatives = append(alternatives, w.system.Flags.Skip)
 	}
 	return "; run the other tests with -skip '" + strings.ReplaceAll(strings.Join(alternatives, "|"), "'", `'\''`) + "'"
 }

@@ -28,6 +28,8 @@ const (
 type Module struct {
 	// Own has the files and folders of the command itself, such as its store. They are no part of what is tested.
 	Own []os.FileInfo
+	// Out is another such folder. The runs of one package may make it while another package is built.
+	Out string
 
 	contents map[string]content // by real path
 }
@@ -38,6 +40,11 @@ type content struct {
 }
 
 func (m *Module) isOwn(info os.FileInfo) bool {
+	if info.IsDir() {
+		if out, err := os.Stat(m.Out); err == nil && os.SameFile(out, info) {
+			return true
+		}
+	}
 	return slices.ContainsFunc(m.Own, func(own os.FileInfo) bool { return os.SameFile(own, info) })
 }
 

@@ -20,6 +20,7 @@ import (
 	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/native"
+	"raftsim/internal/status"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
@@ -41,12 +42,15 @@ type System struct {
 	Halt sim.Stopper
 	// Progress is called during a long build. It may be nil.
 	Progress func(build.Progress)
+	// Status shows the tests of each run. It may be nil.
+	Status *status.Board
 	// Module is shared by the systems of one command. It may be nil.
 	Module *Module
 	// Runtime1 makes Compile build for runtime 1, and not for the newest one.
 	Runtime1 bool
 
 	other       func() (*System, error) // see runtimes.go; nil before Compile
+	hash        atomic.Value            // a string, after Compile; runs of other packages may ask for it before
 	hasTestMain bool
 	binary      *native.Binary
 	module      moduleCopy
@@ -92,6 +96,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	s.hasTestMain = s.module.hasTestMain()
 	s.compilePrograms(ctx)
 	s.planOther()
+	s.hash.Store(s.buildHash())
 	return err
 }
 
@@ -128,8 +133,8 @@ func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 // CheckDisturbance implements scenarios.Protocol.
 func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, _ *scenarios.Options) error {
 	switch p := d.Key.Purpose(); {
-	case p != purposeDelay && p != purposeOnly && p != purposeSchedule && p != purposeProcessors && p != purposeClock:
-		return fmt.Errorf("tests have no line %s: they have delay, only-test, schedule, processors and clock-within", v.Spec(p).Name)
+	case !slices.ContainsFunc(specs(), func(own sim.Spec) bool { return own.Purpose == p }):
+		return fmt.Errorf("tests have no line %s: they have delay, only-test, without-tests, schedule, processors and clock-within", v.Spec(p).Name)
 	case p == purposeProcessors && (d.Value.N < 0 || d.Value.N > mostCPU):
 		return fmt.Errorf("tests can have at most %d processors", mostCPU)
 	case p == purposeClock && time.Duration(d.Value.For) > longestClockSpan:
@@ -166,14 +171,14 @@ func (s *System) Describe() scenarios.Description {
 
 // build is "" before Compile.
 func (s *System) build() string {
-	if s.binary == nil {
+	if s.hash.Load() == nil {
 		return ""
 	}
 	return fmt.Sprintf("%s+%08x", s.Programs(), hashOf(s.Flags.remembered(s.Package.Name)))
 }
 
 // Programs returns a hash of the tests and their programs, for a store.
-func (s *System) Programs() string { return s.buildHash()[:16] }
+func (s *System) Programs() string { return s.hash.Load().(string)[:16] }
 
 // Configuration returns a hash of the flags and of the files that the tests can read, for a store.
 func (s *System) Configuration() string {

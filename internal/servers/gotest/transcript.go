@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"compress/flate"
 	"io"
+	"maps"
+	"slices"
+	"strings"
 )
 
 // transcript is the whole output of a run. It is compressed, because the results of several runs wait for their report.
@@ -21,15 +24,26 @@ func newTranscript() *transcript {
 
 func (t *transcript) add(b []byte) { _, _ = t.packer.Write(b) }
 
-// close returns the value for scenarios.Result.Output.
-func (t *transcript) close() []byte {
+// close returns the value for scenarios.Result.Output. Its first line has the top-level tests that got their results in a
+// control: see restarts.go.
+func (t *transcript) close(controlled map[string]bool) []byte {
 	_ = t.packer.Close()
-	return t.packed.Bytes()
+	return append([]byte(strings.Join(slices.Sorted(maps.Keys(controlled)), " ")+"\n"), t.packed.Bytes()...)
 }
 
-// ReadOutput passes on each line in the Output of a result.
+// ReadOutput passes on the lines in the Output of a result. Each test has only those of the starts that count for it.
 func ReadOutput(output []byte, take func(Line)) {
-	lines := Lines{Take: take}
-	_, _ = io.Copy(&lines, flate.NewReader(bytes.NewReader(output)))
+	names, packed, _ := bytes.Cut(output, []byte("\n"))
+	controlled, start := setOf(strings.Fields(string(names))), ""
+	lines := Lines{Take: func(l Line) {
+		switch {
+		case l.Text == againWithRest, l.Text == againAsControl:
+			start = l.Text
+			take(l)
+		case start == "", controlled[topLevel(l.Test)] == (start == againAsControl):
+			take(l)
+		}
+	}}
+	_, _ = io.Copy(&lines, flate.NewReader(bytes.NewReader(packed)))
 	lines.Flush()
 }

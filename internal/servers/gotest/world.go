@@ -45,6 +45,8 @@ type world struct {
 	flags     Flags  // of this run
 
 	agenda       *agenda
+	restarts     *restarts
+	live         live
 	delays       *scheduler
 	output       *judge      // of the current start
 	transcript   *transcript // nil unless the system is verbose
@@ -73,6 +75,8 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	w.config, w.agenda, w.output = c, newAgenda(w.system.hasTestMain), newJudge(w)
 	w.transcript, w.none, w.failed, w.leftUnjudged, w.unnamed, w.err = nil, false, false, false, "", nil
 	w.leaks, w.begun, w.before, w.stopped = nil, nil, map[string][]string{}, false
+	w.restarts, w.live = newRestarts(), w.newLive()
+	defer w.live.task.End()
 	w.delays = newScheduler(w)
 	setup := c.Setup(w.delays.noise)
 	setup.Window = horizon
@@ -118,10 +122,19 @@ func (w *world) Write(b []byte) (int, error) {
 	if w.output.watch.exit != nil { // it has come after the exit
 		return len(b), nil
 	}
-	if w.transcript != nil && !w.output.rechecks {
+	if w.isTranscribed() {
 		w.transcript.add(b)
 	}
-	return w.output.Write(b)
+	n, err := w.output.Write(b)
+	w.live.follow(w.output.running)
+	if w.agenda.starts == 0 {
+		w.live.failing(w.output)
+	}
+	return n, err
+}
+
+func (w *world) isTranscribed() bool {
+	return w.transcript != nil && !w.output.rechecks && w.restarts.phase != phaseRepetition
 }
 
 // again is native.Alone.Again.
@@ -148,28 +161,49 @@ func (w *world) again(exit native.Exit) []string {
 	for _, test := range end.culprits {
 		w.cut(test)
 	}
+	if w.restarts.phase != phaseAgenda {
+		return w.checkRestarts(end)
+	}
+	w.restarts.note(w.output, end)
 	hasMore := w.agenda.plan(w.output, end)
 	if w.err != nil || !hasMore || !w.failed {
-		return nil
+		return w.checkRestarts(end)
 	}
 	if w.agenda.rechecks && w.flags.FailFast { // no failure is known, so the run counts as it is
 		return nil
 	}
-	args := w.arguments(w.agenda.skipPattern(w.flags.Skip))
+	args := w.arguments(w.restarts.begin(w.agenda, w.flags.Skip))
 	if reason := w.obstacle(args); reason != "" {
 		w.agenda.giveUp(reason)
 		return nil
 	}
-	w.output = newJudge(w)
-	w.output.rechecks = w.agenda.rechecks
-	w.delays.startAgain()
-	fmt.Fprintln(w, w.agenda.announcement())
+	w.startAgain(w.agenda.announcement())
 	return args
+}
+
+// checkRestarts is again after the last start of the agenda.
+func (w *world) checkRestarts(end ending) []string {
+	skip, announcement := w.restarts.plan(w.output, end, w.flags.Skip)
+	args := w.arguments(skip)
+	if w.err != nil || announcement == "" || w.obstacle(args) != "" {
+		return nil
+	}
+	w.agenda.starts++
+	w.delays.plan, w.unnamed = plan{}, ""
+	w.startAgain(announcement)
+	return args
+}
+
+func (w *world) startAgain(announcement string) {
+	w.output = newJudge(w)
+	w.output.rechecks = w.agenda.rechecks && w.restarts.phase == phaseAgenda
+	w.delays.startAgain()
+	fmt.Fprintln(w, announcement)
 }
 
 // cut tells the readers of the transcript that the program has ended in a test.
 func (w *world) cut(test string) {
-	if w.transcript != nil && !w.output.rechecks {
+	if w.isTranscribed() {
 		w.transcript.add([]byte(cutLine + test + "\n"))
 	}
 }
@@ -192,11 +226,12 @@ func (w *world) obstacle(args []string) string {
 func (w *world) outcome() *runs.Outcome {
 	k, name := &w.stage.Kernel, w.system.Package.Name
 	o := &runs.Outcome{Digest: w.digest, Steps: k.Steps(), End: k.Now(), Unfinished: w.stage.Unfinished, InOrder: true}
+	o.Violations = slices.DeleteFunc(slices.Clone(w.stage.Findings.All()), func(v checker.Violation) bool { return !w.failed && !isOfGoroutines(v) })
+	o.Violations = w.restarts.correct(w.agenda, o.Violations)
 	if w.transcript != nil {
-		o.Output = w.transcript.close()
+		o.Output = w.transcript.close(w.restarts.changed)
 		w.transcript = nil
 	}
-	o.Violations = slices.DeleteFunc(slices.Clone(w.stage.Findings.All()), func(v checker.Violation) bool { return !w.failed && !isOfGoroutines(v) })
 	if watch := &w.output.watch; watch.exit != nil && !slices.ContainsFunc(o.Violations, isOfGoroutines) {
 		o.End = watch.exitAt // the time after the tests has shown nothing
 	}
@@ -204,6 +239,7 @@ func (w *world) outcome() *runs.Outcome {
 		o.Evidence.Leaked.Add(w.system.Scenario().Name+" "+leak.Name, 1)
 	}
 	for i, v := range o.Violations {
+		w.live.failed(v)
 		o.Violations[i].Tests = w.agenda.listed(w.before[v.Identity()])
 	}
 	counts := w.agenda.counts()
@@ -235,6 +271,7 @@ func (w *world) outcome() *runs.Outcome {
 func (w *world) program() (native.Alone, *native.Binary) {
 	s := w.programs
 	w.flags = w.system.Flags
+	w.flags.Skip = w.skipOfCase()
 	if only := w.stage.Fates.Ask(sim.MakeKey(purposeOnly, sim.Subject{}), 0, 0); !only.Calm() {
 		w.flags.Run = "^" + regexp.QuoteMeta(only.Text) + "$"
 	}
@@ -295,16 +332,20 @@ func (w *world) now() moment {
 	return moment{step: w.stage.Kernel.Steps(), at: int64(w.stage.Kernel.Now())}
 }
 
+const withOtherNumbers = ", again with other numbers"
+
 // find adds a violation. excerpt is the end of the log, with the stacks.
 func (w *world) find(v checker.Violation, excerpt, stacks string) {
+	if !w.restarts.admits(w.output, v, w.stage.Findings.All()) {
+		return
+	}
 	// The rows of a table differ only in their numbers, which marks leave out. An entry for one row must not cover a second one.
 	all := w.stage.Findings.All()
 	first := slices.IndexFunc(all, func(old checker.Violation) bool { return old.Rule == v.Rule && old.Mark == v.Mark })
 	if v.Rule == ruleFailed && first >= 0 && all[first].Detail != v.Detail {
-		const again = ", again with other numbers"
-		v.Mark += again
+		v.Mark += withOtherNumbers
 		if v.Previous != "" && all[first].HasIdentity(v.Previous) {
-			v.Previous += again
+			v.Previous += withOtherNumbers
 		}
 	}
 	isSame := func(old checker.Violation) bool { return old.Mark == v.Mark && old.Detail == v.Detail }
@@ -324,6 +365,9 @@ func (w *world) find(v checker.Violation, excerpt, stacks string) {
 	}
 	v.Limitations = w.limitationsOf(v)
 	w.stage.Findings.Add(v)
+	if w.restarts.skip == "" { // or else the end of the run may drop it
+		w.live.failed(v)
+	}
 	if _, has := w.before[v.Identity()]; !has {
 		w.before[v.Identity()] = w.begun
 	}

@@ -1,0 +1,143 @@
+package command
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/term"
+
+	"raftsim/checker"
+	"raftsim/internal/sentences"
+	"raftsim/internal/servers/gotest"
+	"raftsim/internal/status"
+	"raftsim/internal/summary"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// showStatus starts the board of the command. All other output then passes its guard.
+func (t *testCommand) showStatus() {
+	stdout, stderr := t.cmd.OutOrStdout(), t.cmd.ErrOrStderr()
+	o := status.Output{Print: func(_, line string) { fmt.Fprintln(stderr, line) }}
+	file, isFile := stderr.(*os.File)
+	switch {
+	case t.json: // readers of these events take each line on stderr for an error
+		last := "" // an event needs a package
+		o.Print = func(pkg, line string) {
+			last = cmp.Or(pkg, last)
+			if last != "" {
+				_ = json.NewEncoder(stdout).Encode(testEvent{Time: time.Now(), Action: "output", Package: last, Output: line + "\n"})
+			}
+		}
+	case isFile && columnsOf(file) > 0 && os.Getenv("TERM") != "dumb":
+		o.Terminal, o.Columns = file, func() int { return columnsOf(file) }
+	}
+	t.status = status.New(o)
+	t.out = t.status.Guard(stdout)
+	t.cmd.SetErr(t.status.Guard(stderr))
+	t.endStatus = t.status.Start()
+}
+
+// columnsOf returns 0 for a file that is not a terminal.
+func columnsOf(file *os.File) int {
+	columns, _, _ := term.GetSize(int(file.Fd()))
+	return max(columns, 0)
+}
+
+// liveReport adds to a report what happens during its runs. It implements campaign.TestWatcher.
+type liveReport struct {
+	*testReport
+	without map[string]map[string]int // by scenario and test: the runs that have left it out
+	ended   bool
+}
+
+func (r *liveReport) nameOf(scenario string) string { return r.packages[scenario].Package.Name }
+
+// keyOf is the same for all rows of a table that fail at one line.
+func keyOf(scenario string, v checker.Violation) string {
+	test, _, _ := strings.Cut(gotest.TestOf(v), "/")
+	if v.Rule != "failed" {
+		return scenario + " " + v.Identity()
+	}
+	_, message, _ := strings.Cut(v.Detail, ": ")
+	place, _, _ := strings.Cut(message, " ")
+	return scenario + " " + test + " " + place
+}
+
+// Failed implements campaign.TestWatcher.
+func (r *liveReport) Failed(scenario string, seed uint64, v checker.Violation) {
+	name := r.nameOf(scenario)
+	r.status.Announce(keyOf(scenario, v), name, fmt.Sprintf("found %s  seed %d: %s", name, seed, v.Detail))
+}
+
+// PutLast implements campaign.TestWatcher.
+func (r *liveReport) PutLast(scenario, test string) {
+	r.note(scenario, fmt.Sprintf("%s takes more than %v (--put-last), so the other tests get their seeds first", test, r.campaign.PutLast))
+}
+
+// BeginsLast implements campaign.TestWatcher.
+func (r *liveReport) BeginsLast(scenario string) {
+	r.note(scenario, "the seeds now run with the slow tests; Ctrl-C gives the results of the others")
+}
+
+func (r *liveReport) note(scenario, text string) {
+	line := fmt.Sprintf("slow  %s  %s", r.nameOf(scenario), text)
+	r.status.Announce(line, r.nameOf(scenario), line)
+}
+
+// Ran implements subject.Reporter.
+func (r *liveReport) Ran(w io.Writer, run campaign.Run, res *scenarios.Result) {
+	if r.without[run.Scenario] == nil {
+		r.without[run.Scenario] = map[string]int{}
+	}
+	for test := range strings.FieldsSeq(run.Without) {
+		r.without[run.Scenario][test]++
+	}
+	r.testReport.Ran(w, run, res)
+}
+
+// Found implements subject.Reporter.
+func (r *liveReport) Found(w io.Writer, k campaign.Kept, usual string) {
+	r.testReport.Found(w, k, usual)
+	v, _ := k.Result.Primary()
+	r.status.Reported(keyOf(k.Scenario, v))
+	if k.Without != "" {
+		r.print(w, r.packages[k.Scenario], "    This run has left out "+sim.Printable(k.Without)+", which the test may need.\n")
+	}
+}
+
+// Ended implements subject.Reporter.
+func (r *liveReport) Ended(w io.Writer, s *campaign.Summary, notes string, last *summary.Summary) {
+	r.endStatus()
+	r.ended = true
+	for _, scenario := range s.Scenarios {
+		for _, test := range slices.Sorted(maps.Keys(r.without[scenario])) {
+			seeds := sentences.Counted(r.without[scenario][test], "seed")
+			notes += fmt.Sprintf("slow  %s  %s ran without %s\n", r.nameOf(scenario), seeds, sim.Printable(test))
+		}
+	}
+	for _, run := range s.Withdrawn {
+		if !slices.ContainsFunc(s.Findings, func(f campaign.Finding) bool { return f.Identity == run.Identity }) {
+			notes += fmt.Sprintf("note  %s  this fails only without %s, and does not count: %s\n",
+				r.nameOf(run.Scenario), sim.Printable(run.Without), run.Identity)
+		}
+	}
+	r.testReport.Ended(w, s, notes, last)
+}
+
+// abandon ends the events of the packages that have begun, if a failed build leaves the command without a report.
+func (r *liveReport) abandon() {
+	for _, scenario := range slices.Sorted(maps.Keys(r.packages)) {
+		if p := r.packages[scenario]; p.begun && !r.ended {
+			r.event(r.out, p, testEvent{Action: "skip"})
+		}
+	}
+}

@@ -1,0 +1,202 @@
+package gotest
+
+// A restart leaves out tests that have ended. A later test may need what they do, and then has a failure that go test cannot
+// show. It may also lose a failure that they cause. So two further kinds of starts end such a run, both without delays:
+//
+//   - A control has the tests that were left out. There the panic of a goroutine ends only that goroutine.
+//   - A repetition leaves them out again, and has other random numbers. It tells a missing setup from a flaky test.
+//
+// The run drops a failure only if its test ends without it in the control, and the repetition has it again.
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+)
+
+// phase is the kind of the current start.
+type phase uint8
+
+const (
+	phaseAgenda phase = iota
+	phaseControl
+	phaseRepetition
+)
+
+const (
+	againWithRest     = "=== AGAIN with the remaining tests"
+	againAsControl    = "=== AGAIN with the earlier tests, which later ones may need"
+	againAsRepetition = "=== AGAIN without the earlier tests, to compare"
+)
+
+// restarts checks the results of the later starts of a run.
+type restarts struct {
+	phase   phase
+	skip    string // the pattern of the current start if it lacks tests that a control would have, or else ""
+	doubts  []*doubt
+	suspect map[string]bool // the top-level tests whose failures in a control count
+	leftOut map[string]bool // by the next control
+	results map[string]Line // of the control that has come to its end
+	changed map[string]bool // the top-level tests that get those results
+
+	// besideCulprits has the failures of tests that lack a subtest which has ended the program. No start can check those.
+	besideCulprits []string
+
+	settled     map[string]bool // the tests that have ended in the first start
+	isRechecked bool            // the failures of further rechecks mean nothing
+}
+
+// doubt is a failure that has first shown in a start without some tests.
+type doubt struct {
+	violation          checker.Violation
+	skip               string
+	isReal, isInvented bool
+}
+
+func newRestarts() *restarts {
+	return &restarts{suspect: map[string]bool{}, leftOut: map[string]bool{}, changed: map[string]bool{}, settled: map[string]bool{}}
+}
+
+// admits takes each violation, and reports whether the run adds it to the earlier ones.
+func (r *restarts) admits(j *judge, v checker.Violation, earlier []checker.Violation) bool {
+	isNew := !slices.ContainsFunc(earlier, func(old checker.Violation) bool { return old.Identity() == v.Identity() })
+	top := topLevel(TestOf(v))
+	for _, d := range r.doubts {
+		isSame := d.violation.Identity() == v.Identity()
+		mayBeSame := v.Rule == d.violation.Rule && (v.Rule == ruleExited || v.Rule == ruleStuck && TestOf(d.violation) == "")
+		d.isReal = d.isReal || r.phase == phaseControl && (isSame || mayBeSame) // an exit is named after any test that runs
+		d.isInvented = d.isInvented || r.phase == phaseRepetition && isSame && d.skip == r.skip && !d.isReal
+	}
+	switch {
+	case r.phase == phaseControl && isNew && r.suspect[top]:
+		r.changed[top] = true
+	case r.phase != phaseAgenda:
+		return false
+	case j.rechecks && v.Rule == rulePanicked: // tests may miss that goroutine from now on
+		r.noteRecheck(j, nil)
+	case r.skip != "" && isNew && !j.ended:
+		r.doubts = append(r.doubts, &doubt{violation: v, skip: r.skip})
+		r.suspect[top] = top != ""
+	}
+	for culprit := range r.leftOut {
+		if isNew && isInside(culprit, top) {
+			r.besideCulprits = append(r.besideCulprits, v.Identity())
+		}
+	}
+	return true
+}
+
+// note takes a start of the agenda that has ended, before the agenda does.
+func (r *restarts) note(j *judge, e ending) {
+	if j.rechecks {
+		r.noteRecheck(j, slices.Clone(e.culprits))
+		return
+	}
+	if r.skip == "" || e.refusal != "" {
+		maps.Copy(r.leftOut, setOf(e.culprits))
+	}
+	if j.world.agenda.starts == 0 {
+		for _, result := range j.results {
+			r.settled[result.Test] = true
+		}
+	}
+}
+
+// noteRecheck suspects the tests that fail in the first recheck, and have passed only without the earlier ones.
+func (r *restarts) noteRecheck(j *judge, cutOff []string) {
+	if r.isRechecked {
+		return
+	}
+	r.isRechecked = true
+	for _, test := range slices.AppendSeq(cutOff, maps.Keys(j.failed)) {
+		if p := j.world.agenda.tests[test]; !r.settled[test] && (p == nil || !p.failed) {
+			r.suspect[topLevel(test)] = true
+		}
+	}
+}
+
+// begin takes the next start of the agenda, and returns its -test.skip. given is that of the first start.
+func (r *restarts) begin(a *agenda, given string) string {
+	skip := patternOf(a.skipped(), given)
+	r.skip = ""
+	if !a.rechecks && skip != patternOf(r.leftOut, given) {
+		r.skip = skip
+	}
+	return skip
+}
+
+// plan takes the last start of the agenda, or a later one. It returns -test.skip and the announcement of the next start,
+// or no announcement at the end of the run.
+func (r *restarts) plan(j *judge, e ending, given string) (skip, announcement string) {
+	switch {
+	case r.phase == phaseAgenda && len(r.suspect) > 0:
+		r.phase, r.skip = phaseControl, ""
+		return patternOf(r.leftOut, given), againAsControl
+	case r.phase == phaseControl && !e.whole:
+		if !r.leaveOutCulprits(j, e) {
+			return "", ""
+		}
+		return patternOf(r.leftOut, given), againAsControl
+	case r.phase == phaseControl:
+		r.results = map[string]Line{}
+		for _, result := range j.results {
+			r.results[result.Test] = result
+		}
+	}
+	for _, d := range r.doubts {
+		test := TestOf(d.violation)
+		hasEnded := test == "" || r.results[test].Action != "" || r.leftOut[test] && r.changed[topLevel(test)]
+		d.isReal = d.isReal || !hasEnded || d.skip == r.skip && !d.isInvented
+	}
+	if at := slices.IndexFunc(r.doubts, func(d *doubt) bool { return !d.isReal && !d.isInvented }); at >= 0 {
+		r.phase, r.skip = phaseRepetition, r.doubts[at].skip
+		return r.skip, againAsRepetition
+	}
+	return "", ""
+}
+
+// leaveOutCulprits takes a control that has ended early, and reports whether another one can come further.
+func (r *restarts) leaveOutCulprits(j *judge, e ending) bool {
+	running := innermost(j.running, j.running)
+	culprits := j.world.agenda.culprits()
+	blamed := slices.DeleteFunc(slices.Clone(running), func(test string) bool {
+		return !culprits[test] || slices.ContainsFunc(r.doubts, func(d *doubt) bool { return TestOf(d.violation) == test })
+	})
+	before := len(r.leftOut)
+	for _, tests := range [...][]string{e.culprits, blamed, running} {
+		if len(tests) > 0 {
+			maps.Copy(r.leftOut, setOf(tests))
+			break
+		}
+	}
+	return len(r.leftOut) > before
+}
+
+// correct returns the violations of a run without the invented ones, and gives their tests the results of the control.
+func (r *restarts) correct(a *agenda, all []checker.Violation) []checker.Violation {
+	for _, d := range r.doubts {
+		if d.isInvented {
+			r.changed[topLevel(TestOf(d.violation))] = true
+			all = slices.DeleteFunc(all, func(v checker.Violation) bool {
+				return strings.TrimSuffix(v.Identity(), withOtherNumbers) == d.violation.Identity()
+			})
+		}
+	}
+	delete(r.changed, "")
+	for test, result := range r.results {
+		if r.changed[topLevel(test)] {
+			*a.of(test) = progress{ended: true, skipped: result.Action == "skip", failed: result.Action == "fail"}
+		}
+	}
+	for i, v := range all {
+		if test := TestOf(v); r.changed[topLevel(test)] {
+			a.fail(test)
+		}
+		if slices.Contains(r.besideCulprits, v.Identity()) {
+			all[i].Detail += " (after a restart without a subtest that it may need)"
+		}
+	}
+	return all
+}

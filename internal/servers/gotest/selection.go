@@ -1,0 +1,59 @@
+package gotest
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+func keyOfWithout() sim.Key { return sim.MakeKey(purposeWithout, sim.Subject{}) }
+
+// SelectTests lets a case run only the top-level test of only, unless that is "", and leaves out some tests or subtests.
+func (s *System) SelectTests(c *scenarios.Case, only string, without []string) {
+	if line, ok := s.onlyTestOf(checker.Violation{Detail: only}); ok {
+		c.Overrides = append(c.Overrides, line)
+	}
+	if len(without) > 0 {
+		c.Overrides = append(c.Overrides, sim.Disturbance{Key: keyOfWithout(), Value: sim.Value{Text: strings.Join(without, " ")}})
+	}
+	slices.SortFunc(c.Overrides, func(a, b sim.Disturbance) int { return a.Key.Compare(b.Key) })
+}
+
+// skipOfCase returns -test.skip for the flag and the line without-tests.
+func (w *world) skipOfCase() string {
+	return patternOf(setOf(strings.Fields(w.stage.Fates.Ask(keyOfWithout(), 0, 0).Text)), w.system.Flags.Skip)
+}
+
+func setOf(tests []string) map[string]bool {
+	set := map[string]bool{}
+	for _, test := range tests {
+		set[test] = true
+	}
+	return set
+}
+
+// namesFormat is for names of tests with spaces between them. The name of a subtest can have any other character, so a line
+// has the escapes of URLs.
+type namesFormat struct{}
+
+func (namesFormat) Form() string { return "names of tests, with + between them" }
+func (namesFormat) Append(dst []byte, v sim.Value) []byte {
+	return append(dst, url.QueryEscape(cmp.Or(v.Text, "calm"))...)
+}
+
+func (namesFormat) Parse(s string) (sim.Value, error) {
+	names, err := url.QueryUnescape(s)
+	switch {
+	case err != nil, strings.TrimSpace(names) == "":
+		return sim.Value{}, fmt.Errorf("value %q: must be names of tests, like TestA+TestB", s)
+	case names == "calm":
+		return sim.Value{}, nil
+	}
+	return sim.Value{Text: names}, nil
+}

@@ -1,0 +1,223 @@
+package campaign
+
+// After a Go test has taken longer than Config.PutLast, each seed of its package first gets a preview: a run without that
+// test. The whole runs come last, and replace the previews. So a campaign that ends has the runs that it has without previews,
+// and still finds what tests do to each other. A preview counts only if its whole run is not made, or lacks its failure.
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"raftsim/checker"
+	"raftsim/internal/evidence"
+	"raftsim/scenarios"
+)
+
+// TestWatcher hears of Go tests before their runs count. Several goroutines call it.
+type TestWatcher interface {
+	// Failed gets each failure that is not known, in the middle of its run. It may get one several times.
+	Failed(scenario string, seed uint64, v checker.Violation)
+	// PutLast gets a test that has taken longer than Config.PutLast.
+	PutLast(scenario, test string)
+	// BeginsLast is called before each run that was put last.
+	BeginsLast(scenario string)
+}
+
+// mostHeld bounds the results that wait in memory for a run that was put last.
+const mostHeld = 10_000
+
+// lastRuns has the runs that were put last.
+type lastRuns struct {
+	mutex   sync.Mutex
+	heavy   map[string][]string // the tests, by scenario
+	waiting []lastRun
+}
+
+type lastRun struct {
+	index    uint64
+	isNeeded bool // also after Config.Time; only this seed may make its test endless
+}
+
+// putsLast reports whether a run may be put last. Checkpoints and Config.StopAt need the results in their order. Whole runs get
+// the second half of Config.Time.
+func (t *team) putsLast(index uint64) bool {
+	c := &t.config
+	return c.Journal == nil && len(c.StopAt) == 0 && (index < t.least || !t.hasLessTimeThan(c.Time/2))
+}
+
+func (l *lastRuns) heavyIn(scenario string) []string {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	return l.heavy[scenario]
+}
+
+// addHeavy returns all heavy tests of a scenario. The second heavy row of a table stands for the whole table.
+func (t *team) addHeavy(scenario string, tests []string) []string {
+	l := &t.last
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	heavy := slices.Clone(l.heavy[scenario])
+	for _, test := range except(tests, heavy...) {
+		table := path.Dir(test)
+		if table != "." && slices.ContainsFunc(heavy, func(other string) bool { return path.Dir(other) == table }) {
+			heavy = append(except(heavy, table), table)
+		}
+		heavy = append(heavy, test)
+	}
+	if watcher := t.config.Tests; watcher != nil {
+		for _, test := range except(heavy, l.heavy[scenario]...) {
+			watcher.PutLast(scenario, test)
+		}
+	}
+	l.heavy[scenario] = heavy
+	return heavy
+}
+
+func (l *lastRuns) add(run lastRun) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	l.waiting = append(l.waiting, run)
+}
+
+// takeLast hands out a run that was put last, if its turn has come.
+func (t *team) takeLast() (index uint64, ok bool) {
+	l, next := &t.last, t.next.Load()
+	if t.config.PutLast == 0 || next < min(t.least, t.total) {
+		return 0, false
+	}
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	if t.hasLessTimeThan(0) {
+		l.waiting = slices.DeleteFunc(l.waiting, func(run lastRun) bool { return !run.isNeeded })
+	}
+	if len(l.waiting) == 0 {
+		return 0, false
+	}
+	index = l.waiting[0].index
+	if next < t.total && next < index+mostHeld && t.putsLast(next) {
+		return 0, false
+	}
+	l.waiting = l.waiting[1:]
+	if watcher := t.config.Tests; watcher != nil {
+		scenario, _ := t.at(index)
+		watcher.BeginsLast(t.config.Scenarios[scenario])
+	}
+	return index, true
+}
+
+// previews has the results of those previews whose whole runs have not ended.
+type previews struct {
+	byIndex map[uint64]result
+	all     map[selection]uint64
+	failing map[selection]map[string]uint64 // by identity
+}
+
+// selection is a package without some tests.
+type selection struct{ scenario, without string }
+
+func newPreviews() previews {
+	return previews{byIndex: map[uint64]result{}, all: map[selection]uint64{}, failing: map[selection]map[string]uint64{}}
+}
+
+func (c *collector) addPreview(r result) {
+	if r.result == nil {
+		return
+	}
+	p, tests := &c.previews, selection{scenario: c.run(r).Scenario, without: r.without}
+	p.byIndex[r.index] = r
+	p.all[tests]++
+	if p.failing[tests] == nil {
+		p.failing[tests] = map[string]uint64{}
+	}
+	for _, identity := range identitiesIn(r.result) {
+		p.failing[tests][identity]++
+	}
+}
+
+func identitiesIn(res *scenarios.Result) (all []string) {
+	for _, v := range res.Violations {
+		all = append(all, v.Identity())
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// replacePreview returns a whole run, with its preview if only that has a failure. A failure of each preview does not count:
+// its test needs one that was left out.
+func (c *collector) replacePreview(whole result) result {
+	preview, ok := c.previews.byIndex[whole.index]
+	delete(c.previews.byIndex, whole.index)
+	if !ok || whole.rest != nil {
+		return whole
+	}
+	run := c.run(preview)
+	tests := selection{scenario: run.Scenario, without: run.Without}
+	for _, identity := range identitiesIn(preview.result) {
+		switch {
+		case whole.err == nil && has(whole.result, identity):
+		case whole.err != nil, c.previews.failing[tests][identity] < c.previews.all[tests]:
+			whole.rest = &preview
+		case !c.isWithdrawn(identity):
+			run.Identity = identity
+			c.summary.Withdrawn = append(c.summary.Withdrawn, run)
+		}
+	}
+	return whole
+}
+
+func (c *collector) isWithdrawn(identity string) bool {
+	return slices.ContainsFunc(c.summary.Withdrawn, func(run Run) bool { return run.Identity == identity })
+}
+
+// countPreviews lets the previews stand for the whole runs that were not made. If only Config.Time has ended the campaign, the
+// heavy tests have fewer seeds than the others, and no run is missing.
+func (c *collector) countPreviews() {
+	for index, r := range c.previews.byIndex {
+		if c.team.cut.Load() || c.team.stop.Load() {
+			r.markUnfinished()
+		}
+		failures := identitiesIn(r.result)
+		if len(failures) == 0 || len(slices.DeleteFunc(failures, c.isWithdrawn)) > 0 {
+			c.pending[index] = r
+		}
+	}
+	clear(c.previews.byIndex)
+}
+
+// sumSeed adds up the runs of a seed.
+func (c *collector) sumSeed(r result) {
+	c.sum(r)
+	if r.rest == nil || c.summary.Stopped {
+		return
+	}
+	if r.err != nil {
+		r.rest.markUnfinished()
+	}
+	c.sum(*r.rest)
+	if r.result != nil {
+		scenario, _ := c.team.at(r.index)
+		totals := &c.summary.Totals[scenario]
+		totals.SecondRuns++
+		totals.SecondFailures += evidence.One(r.result.Verdict == scenarios.Violation && r.rest.result.Verdict == scenarios.Violation)
+	}
+}
+
+// markUnfinished keeps a run without some tests from passing.
+func (r *result) markUnfinished() {
+	res, tests := r.result, strings.Fields(r.without)
+	res.Unfinished, res.Undecided = true, "it ran without "+strings.Join(tests, ", ")
+	res.Verdict = max(res.Verdict, scenarios.Inconclusive)
+	for _, tested := range res.Evidence.Tests {
+		res.Evidence.TestsLeft.Add(tested.Name, uint64(len(tests)))
+	}
+}
+
+// exampleOf returns a finding, or that of a preview. If a preview has its seed file already, further long runs would add nothing.
+func (c *collector) exampleOf(whole Finding) Finding {
+	if at := slices.IndexFunc(c.early, func(f Finding) bool { return f.Identity == whole.Identity && f.Without != "" }); at >= 0 {
+		return c.early[at]
+	}
+	return whole
+}

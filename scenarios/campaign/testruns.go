@@ -1,0 +1,201 @@
+package campaign
+
+// One Go test can keep all later ones from running. So a worker stops such a run, and makes another one whose case leaves
+// that test out. Real time chooses that case, but the case alone decides its run.
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// testSelector is the protocol of Go tests.
+type testSelector interface {
+	// SelectTests lets a case run only the top-level test of only, unless that is "", and leaves out some tests or subtests.
+	SelectTests(c *scenarios.Case, only string, without []string)
+}
+
+func selectorOf(cat *scenarios.Catalogue, scenario string) (selector testSelector) {
+	if s, err := cat.Lookup(scenario); err == nil {
+		selector, _ = s.Protocol.(testSelector)
+	}
+	return selector
+}
+
+// testRuns makes the runs for one seed of a package. It is the scenarios.TestListener of each.
+type testRuns struct {
+	ctx      context.Context
+	worker   *worker
+	runner   *scenarios.Runner
+	index    uint64
+	scenario string
+	seed     uint64
+
+	attempt
+}
+
+// attempt is the state of the current run.
+type attempt struct {
+	limit   time.Duration // of one test; 0 for no limit
+	isProbe bool          // only its time matters
+	running []runningTest // the oldest is first
+	begun   []string      // the top-level tests
+	stopped time.Time     // zero unless a limit has stopped the run
+	hangs   bool          // that limit is Config.Hang
+}
+
+type runningTest struct {
+	name  string
+	since time.Time
+}
+
+// make returns the result of the seed, or its preview.
+func (r *testRuns) make(isLast bool) result {
+	t := r.worker.team
+	var heavy []string
+	var limit time.Duration
+	if !isLast && t.putsLast(r.index) {
+		heavy, limit = t.last.heavyIn(r.scenario), t.config.PutLast
+	}
+	made, wasStopped := r.run("", heavy, limit), false
+	for !r.stopped.IsZero() && !r.hangs {
+		wasStopped = true
+		culprits := r.culprits(heavy, limit)
+		if len(culprits) == 0 { // the program does not obey -test.skip
+			return result{index: r.index, isPreview: true, needsWhole: true}
+		}
+		heavy = t.addHeavy(r.scenario, culprits)
+		made = r.run("", heavy, limit)
+	}
+	switch {
+	case made.err.stopped() != nil:
+	case len(heavy) > 0:
+		made.isPreview, made.needsWhole = true, wasStopped || made.result == nil
+		made.err = nil // the whole run will have it
+	case r.hangs && made.err != nil:
+		made.rest = r.afterHang()
+	}
+	return made
+}
+
+// afterHang runs the tests that a hang has cut off. It returns nil if it finds no such tests.
+func (r *testRuns) afterHang() *result {
+	var without []string
+	var made result
+	for r.hangs {
+		begun := r.begun
+		culprits := r.culprits(without, r.worker.team.config.Hang)
+		if len(culprits) == 0 { // many tests have shared the time
+			culprits = except(begun, without...)
+		}
+		if len(culprits) == 0 {
+			return nil
+		}
+		without = append(without, culprits...)
+		made = r.run("", without, 0)
+	}
+	if made.result == nil || made.result.Evidence.Tests.Sum() == 0 {
+		return nil
+	}
+	return &made
+}
+
+// culprits returns the innermost tests that have taken much of a limit in the stopped run. A parallel test may only have
+// waited for the others, so each of those runs alone.
+func (r *testRuns) culprits(without []string, limit time.Duration) []string {
+	var suspects []string
+	for _, test := range r.running {
+		isLeftOut := slices.Contains(without, test.name) // and still runs, as a spec of Ginkgo does
+		if !isLeftOut && r.stopped.Sub(test.since) >= limit/2 {
+			suspects = slices.DeleteFunc(suspects, func(outer string) bool { return strings.HasPrefix(test.name, outer+"/") })
+			suspects = append(suspects, test.name)
+		}
+	}
+	if len(suspects) < 2 {
+		return suspects
+	}
+	var slow []string
+	for _, test := range suspects {
+		r.run(test, slices.Concat(without, except(suspects, test)), limit/2)
+		if !r.stopped.IsZero() {
+			slow = append(slow, test)
+		}
+	}
+	if len(slow) == 0 {
+		return suspects
+	}
+	return slow
+}
+
+func except(tests []string, others ...string) []string {
+	return slices.DeleteFunc(slices.Clone(tests), func(test string) bool { return slices.Contains(others, test) })
+}
+
+func (r *testRuns) run(only string, without []string, limit time.Duration) result {
+	t, c := r.worker.team, &r.worker.team.config
+	r.attempt = attempt{limit: limit, isProbe: only != ""}
+	r.worker.since.Store(int64(t.awake.at(time.Now())))
+	res, err := protect(func() (*scenarios.Result, error) {
+		made, err := Case(c.Catalogue, r.scenario, r.seed, c.Set)
+		if err != nil {
+			return nil, &caseError{err}
+		}
+		selectorOf(c.Catalogue, r.scenario).SelectTests(made, only, without)
+		return r.runner.Run(made, scenarios.RunOptions{Stop: r})
+	})
+	if stopped, ok := errors.AsType[*sim.StoppedError](err); ok && r.hangs {
+		err = hangOf(stopped, c.Hang)
+	}
+	if err != nil {
+		return result{index: r.index, err: &RunError{Scenario: r.scenario, Seed: r.seed, Err: err}}
+	}
+	return result{index: r.index, result: res, without: strings.Join(without, " ")}
+}
+
+// Stopped implements sim.Stopper.
+func (r *testRuns) Stopped() bool {
+	if !r.stopped.IsZero() {
+		return true
+	}
+	w := r.worker
+	if w.late.Load() == r.index+1 { // the request may be for an earlier run of this seed
+		r.hangs = w.team.awake.at(time.Now())-time.Duration(w.since.Load()) > w.team.config.Hang
+	}
+	isHeavy := r.limit > 0 && len(r.running) > 0 && time.Since(r.running[0].since) > r.limit
+	if r.hangs || isHeavy && r.ctx.Err() == nil {
+		r.stopped = time.Now()
+	}
+	return !r.stopped.IsZero()
+}
+
+// Running implements scenarios.TestListener.
+func (r *testRuns) Running(tests []string) {
+	if !r.stopped.IsZero() {
+		return
+	}
+	r.running = slices.DeleteFunc(r.running, func(old runningTest) bool { return !slices.Contains(tests, old.name) })
+	for _, test := range tests {
+		if slices.ContainsFunc(r.running, func(old runningTest) bool { return old.name == test }) {
+			continue
+		}
+		r.running = append(r.running, runningTest{name: test, since: time.Now()})
+		if !strings.Contains(test, "/") && !slices.Contains(r.begun, test) {
+			r.begun = append(r.begun, test)
+		}
+	}
+}
+
+// Failed implements scenarios.TestListener.
+func (r *testRuns) Failed(v checker.Violation) {
+	t := r.worker.team
+	mayCover := func(e KnownEntry) bool { return e.holds(t.today) && (v.Mark == "" || e.Matches(r.scenario, v)) }
+	if t.config.Tests != nil && !r.isProbe && !slices.ContainsFunc(t.config.Known.Entries(), mayCover) {
+		t.config.Tests.Failed(r.scenario, r.seed, v)
+	}
+}
