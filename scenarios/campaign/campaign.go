@@ -132,7 +132,7 @@ type Summary struct {
 	Unfinished Unfinished
 	Unanswered Unfinished // inconclusive runs in which clients got no answer, see scenarios.Result
 	Refused    Refused
-	// Withdrawn has a run for each failure that showed only without the tests of Config.PutLast, but there in each seed.
+	// Withdrawn has a run for each failure whose test needs the tests of Config.PutLast, as an experiment has shown.
 	Withdrawn []Run
 
 	catalogue *scenarios.Catalogue
@@ -224,7 +224,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 		t.deadline = t.begun.Add(c.Time - t.before)
 	}
 	collector.queueStored()
-	t.last.heavy = map[string][]string{}
+	t.last.heavy, t.last.probes.failures = map[string][]string{}, map[probe][]string{}
 	t.startBuilds(ctx)
 	for range c.Workers {
 		w := &worker{team: t}
@@ -332,14 +332,15 @@ type result struct {
 	// These are for Go tests, see putlast.go.
 	without    string // see Run
 	isPreview  bool
-	needsWhole bool    // see lastRun.isNeeded
-	rest       *result // a further run of the seed, without some tests; may be nil
+	needsWhole bool     // see lastRun.isNeeded
+	dependent  []string // see testRuns.dependentIn
+	rest       *result  // a further run of the seed, without some tests; may be nil
 }
 
 // job is a run for a worker.
 type job struct {
-	index  uint64
-	isLast bool // it was put last
+	index uint64
+	last  *lastRun // nil unless it was put last
 }
 
 // take hands out the next run. ok is false if there is none. It always hands out the first runs,
@@ -353,7 +354,7 @@ func (t *team) take(ctx context.Context) (j job, ok bool) {
 	if t.stop.Load() {
 		return j, false
 	}
-	if j.index, j.isLast = t.takeLast(); j.isLast {
+	if j, ok = t.takeLast(); ok {
 		return j, true
 	}
 	if t.next.Load() < t.least || !t.hasLessTimeThan(0) {
@@ -361,8 +362,7 @@ func (t *team) take(ctx context.Context) (j job, ok bool) {
 			return job{index: index}, true
 		}
 	}
-	j.index, j.isLast = t.takeLast() // another worker may just have taken the final run
-	return j, j.isLast
+	return t.takeLast() // another worker may just have taken the final run
 }
 
 // fold adds a run to the digest of a campaign.

@@ -227,20 +227,30 @@ func (c *collector) hurry(now time.Time) {
 	for len(c.waiting) > 0 && now.Sub(c.waiting[0].since) > patience {
 		r, ok := c.pending[c.waiting[0].index]
 		if !ok {
-			r, ok = c.previews.byIndex[c.waiting[0].index]
+			r = c.previews.byIndex[c.waiting[0].index]
 		}
 		c.waiting = c.waiting[1:]
-		if !ok || r.result == nil || r.result.Verdict != scenarios.Violation || c.keeper == nil {
-			continue
-		}
-		for _, f := range c.team.config.findingsOf(c.run(r), r.result) {
-			kept := slices.Concat(c.summary.Findings, c.early)
-			isKept := slices.ContainsFunc(kept, func(k Finding) bool { return k.Identity == f.Identity })
-			if !isKept && !c.team.config.isSurplus(f.Finding, kept) {
-				c.early = append(c.early, f.Finding)
-				c.queue = append(c.queue, f)
+		mayBeWithdrawn := false
+		for _, f := range c.findingsIn(r) {
+			if r.isPreview && c.previews.allHave(f.Run) {
+				mayBeWithdrawn = true
+			} else {
+				c.keepEarly(f)
 			}
 		}
+		if mayBeWithdrawn { // until a later preview lacks the failure
+			c.waiting = append(c.waiting, waiting{r.index, now})
+		}
+	}
+}
+
+// keepEarly asks for the seed file of a new finding, before its run counts.
+func (c *collector) keepEarly(f found) {
+	kept := slices.Concat(c.summary.Findings, c.early)
+	isKept := slices.ContainsFunc(kept, func(k Finding) bool { return k.Identity == f.Identity })
+	if c.keeper != nil && !isKept && !c.team.config.isSurplus(f.Finding, kept) {
+		c.early = append(c.early, f.Finding)
+		c.queue = append(c.queue, f)
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 // TestWatcher hears of Go tests before their runs count. Several goroutines call it.
 type TestWatcher interface {
 	// Failed gets each failure that is not known, in the middle of its run. It may get one several times.
-	Failed(scenario string, seed uint64, v checker.Violation)
+	Failed(run Run, v checker.Violation)
 	// PutLast gets a test that has taken longer than Config.PutLast.
 	PutLast(scenario, test string)
 	// BeginsLast is called before each run that was put last.
@@ -32,12 +32,28 @@ const mostHeld = 10_000
 type lastRuns struct {
 	mutex   sync.Mutex
 	heavy   map[string][]string // the tests, by scenario
-	waiting []lastRun
+	waiting []*lastRun
+	probes  probes
 }
 
 type lastRun struct {
 	index    uint64
 	isNeeded bool // also after Config.Time; only this seed may make its test endless
+
+	without    string              // of its preview
+	violations []checker.Violation // of its preview
+}
+
+// lastRunOf returns nil unless the result is a preview.
+func lastRunOf(r result) *lastRun {
+	if !r.isPreview {
+		return nil
+	}
+	last := &lastRun{index: r.index, isNeeded: r.needsWhole, without: r.without}
+	if r.result != nil {
+		last.violations = slices.Clone(r.result.Violations)
+	}
+	return last
 }
 
 // putsLast reports whether a run may be put last. Checkpoints and Config.StopAt need the results in their order. Whole runs get
@@ -75,36 +91,36 @@ func (t *team) addHeavy(scenario string, tests []string) []string {
 	return heavy
 }
 
-func (l *lastRuns) add(run lastRun) {
+func (l *lastRuns) add(run *lastRun) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	l.waiting = append(l.waiting, run)
 }
 
 // takeLast hands out a run that was put last, if its turn has come.
-func (t *team) takeLast() (index uint64, ok bool) {
+func (t *team) takeLast() (j job, ok bool) {
 	l, next := &t.last, t.next.Load()
 	if t.config.PutLast == 0 || next < min(t.least, t.total) {
-		return 0, false
+		return job{}, false
 	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	if t.hasLessTimeThan(0) {
-		l.waiting = slices.DeleteFunc(l.waiting, func(run lastRun) bool { return !run.isNeeded })
+		l.waiting = slices.DeleteFunc(l.waiting, func(run *lastRun) bool { return !run.isNeeded })
 	}
 	if len(l.waiting) == 0 {
-		return 0, false
+		return job{}, false
 	}
-	index = l.waiting[0].index
-	if next < t.total && next < index+mostHeld && t.putsLast(next) {
-		return 0, false
+	j = job{index: l.waiting[0].index, last: l.waiting[0]}
+	if next < t.total && next < j.index+mostHeld && t.putsLast(next) {
+		return job{}, false
 	}
 	l.waiting = l.waiting[1:]
 	if watcher := t.config.Tests; watcher != nil {
-		scenario, _ := t.at(index)
+		scenario, _ := t.at(j.index)
 		watcher.BeginsLast(t.config.Scenarios[scenario])
 	}
-	return index, true
+	return j, true
 }
 
 // previews has the results of those previews whose whole runs have not ended.
@@ -144,31 +160,45 @@ func identitiesIn(res *scenarios.Result) (all []string) {
 	return slices.Compact(all)
 }
 
-// replacePreview returns a whole run, with its preview if only that has a failure. A failure of each preview does not count:
-// its test needs one that was left out.
-func (c *collector) replacePreview(whole result) result {
-	preview, ok := c.previews.byIndex[whole.index]
-	delete(c.previews.byIndex, whole.index)
-	if !ok || whole.rest != nil {
-		return whole
-	}
-	run := c.run(preview)
+// allHave reports whether each preview with the tests of a run has its failure. Only such a failure can be withdrawn.
+func (p *previews) allHave(run Run) bool {
 	tests := selection{scenario: run.Scenario, without: run.Without}
-	for _, identity := range identitiesIn(preview.result) {
+	return p.failing[tests][run.Identity] == p.all[tests]
+}
+
+func (c *collector) findingsIn(r result) []found {
+	if r.result == nil || r.result.Verdict != scenarios.Violation {
+		return nil
+	}
+	return c.team.config.findingsOf(c.run(r), r.result)
+}
+
+// replacePreview returns a whole run, with its preview if only that has a failure that counts.
+func (c *collector) replacePreview(whole result) result {
+	preview := c.previews.byIndex[whole.index]
+	delete(c.previews.byIndex, whole.index)
+	counts := false
+	for _, f := range c.findingsIn(preview) {
 		switch {
-		case whole.err == nil && has(whole.result, identity):
-		case whole.err != nil, c.previews.failing[tests][identity] < c.previews.all[tests]:
-			whole.rest = &preview
-		case !c.isWithdrawn(identity):
-			run.Identity = identity
-			c.summary.Withdrawn = append(c.summary.Withdrawn, run)
+		case whole.err == nil && has(whole.result, f.Identity), whole.rest != nil && has(whole.rest.result, f.Identity):
+			c.keepEarly(f)
+		case !slices.Contains(whole.dependent, f.Identity), !c.previews.allHave(f.Run):
+			counts = true
+		case !c.isWithdrawn(f.Run):
+			c.summary.Withdrawn = append(c.summary.Withdrawn, f.Run)
 		}
+	}
+	if counts {
+		preview.rest = whole.rest
+		whole.rest = new(preview)
 	}
 	return whole
 }
 
-func (c *collector) isWithdrawn(identity string) bool {
-	return slices.ContainsFunc(c.summary.Withdrawn, func(run Run) bool { return run.Identity == identity })
+func (c *collector) isWithdrawn(run Run) bool {
+	return slices.ContainsFunc(c.summary.Withdrawn, func(old Run) bool {
+		return old.Identity == run.Identity && old.Scenario == run.Scenario && old.Without == run.Without
+	})
 }
 
 // countPreviews lets the previews stand for the whole runs that were not made. If only Config.Time has ended the campaign, the
@@ -178,8 +208,8 @@ func (c *collector) countPreviews() {
 		if c.team.cut.Load() || c.team.stop.Load() {
 			r.markUnfinished()
 		}
-		failures := identitiesIn(r.result)
-		if len(failures) == 0 || len(slices.DeleteFunc(failures, c.isWithdrawn)) > 0 {
+		counts := func(f found) bool { return !c.previews.allHave(f.Run) || !c.isWithdrawn(f.Run) }
+		if failures := c.findingsIn(r); len(failures) == 0 || slices.ContainsFunc(failures, counts) {
 			c.pending[index] = r
 		}
 	}
@@ -189,18 +219,17 @@ func (c *collector) countPreviews() {
 // sumSeed adds up the runs of a seed.
 func (c *collector) sumSeed(r result) {
 	c.sum(r)
-	if r.rest == nil || c.summary.Stopped {
-		return
-	}
-	if r.err != nil {
-		r.rest.markUnfinished()
-	}
-	c.sum(*r.rest)
-	if r.result != nil {
+	hasFailed := r.result != nil && r.result.Verdict == scenarios.Violation
+	for rest := r.rest; rest != nil && !c.summary.Stopped; rest = rest.rest {
+		if r.err != nil {
+			rest.markUnfinished()
+		}
+		c.sum(*rest)
 		scenario, _ := c.team.at(r.index)
-		totals := &c.summary.Totals[scenario]
-		totals.SecondRuns++
-		totals.SecondFailures += evidence.One(r.result.Verdict == scenarios.Violation && r.rest.result.Verdict == scenarios.Violation)
+		totals, fails := &c.summary.Totals[scenario], rest.result.Verdict == scenarios.Violation
+		totals.SecondRuns += evidence.One(r.result != nil)
+		totals.SecondFailures += evidence.One(hasFailed && fails)
+		hasFailed = hasFailed || fails
 	}
 }
 

@@ -19,6 +19,8 @@ import (
 type testSelector interface {
 	// SelectTests lets a case run only the top-level test of only, unless that is "", and leaves out some tests or subtests.
 	SelectTests(c *scenarios.Case, only string, without []string)
+	// PassesIn reports whether the test of a violation has passed in another run.
+	PassesIn(*scenarios.Result, checker.Violation) bool
 }
 
 func selectorOf(cat *scenarios.Catalogue, scenario string) (selector testSelector) {
@@ -37,13 +39,16 @@ type testRuns struct {
 	scenario string
 	seed     uint64
 
+	isExperiment bool // see dependence.go
+
 	attempt
 }
 
 // attempt is the state of the current run.
 type attempt struct {
 	limit   time.Duration // of one test; 0 for no limit
-	isProbe bool          // only its time matters
+	isProbe bool          // its failures do not count
+	without string        // see Run
 	running []runningTest // the oldest is first
 	begun   []string      // the top-level tests
 	stopped time.Time     // zero unless a limit has stopped the run
@@ -55,12 +60,12 @@ type runningTest struct {
 	since time.Time
 }
 
-// make returns the result of the seed, or its preview.
-func (r *testRuns) make(isLast bool) result {
+// make returns the result of the seed, or its preview. last is nil unless the seed has had a preview.
+func (r *testRuns) make(last *lastRun) result {
 	t := r.worker.team
 	var heavy []string
 	var limit time.Duration
-	if !isLast && t.putsLast(r.index) {
+	if last == nil && t.putsLast(r.index) {
 		heavy, limit = t.last.heavyIn(r.scenario), t.config.PutLast
 	}
 	made, wasStopped := r.run("", heavy, limit), false
@@ -80,6 +85,8 @@ func (r *testRuns) make(isLast bool) result {
 		made.err = nil // the whole run will have it
 	case r.hangs && made.err != nil:
 		made.rest = r.afterHang()
+	case last != nil:
+		made.dependent = r.dependentIn(last, made)
 	}
 	return made
 }
@@ -139,7 +146,7 @@ func except(tests []string, others ...string) []string {
 
 func (r *testRuns) run(only string, without []string, limit time.Duration) result {
 	t, c := r.worker.team, &r.worker.team.config
-	r.attempt = attempt{limit: limit, isProbe: only != ""}
+	r.attempt = attempt{limit: limit, isProbe: only != "" || r.isExperiment, without: strings.Join(without, " ")}
 	r.worker.since.Store(int64(t.awake.at(time.Now())))
 	res, err := protect(func() (*scenarios.Result, error) {
 		made, err := Case(c.Catalogue, r.scenario, r.seed, c.Set)
@@ -155,7 +162,7 @@ func (r *testRuns) run(only string, without []string, limit time.Duration) resul
 	if err != nil {
 		return result{index: r.index, err: &RunError{Scenario: r.scenario, Seed: r.seed, Err: err}}
 	}
-	return result{index: r.index, result: res, without: strings.Join(without, " ")}
+	return result{index: r.index, result: res, without: r.without}
 }
 
 // Stopped implements sim.Stopper.
@@ -196,6 +203,6 @@ func (r *testRuns) Failed(v checker.Violation) {
 	t := r.worker.team
 	mayCover := func(e KnownEntry) bool { return e.holds(t.today) && (v.Mark == "" || e.Matches(r.scenario, v)) }
 	if t.config.Tests != nil && !r.isProbe && !slices.ContainsFunc(t.config.Known.Entries(), mayCover) {
-		t.config.Tests.Failed(r.scenario, r.seed, v)
+		t.config.Tests.Failed(Run{Scenario: r.scenario, Seed: r.seed, Without: r.without}, v)
 	}
 }

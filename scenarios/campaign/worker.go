@@ -63,9 +63,10 @@ func (w *worker) work(ctx context.Context) {
 			// A failed run may have left the runner in an invalid state.
 			runner = scenarios.NewRunner(t.config.Catalogue)
 		}
+		last := lastRunOf(r) // before the collector changes the result
 		t.results <- r
-		if r.isPreview {
-			t.last.add(lastRun{index: index, isNeeded: r.needsWhole})
+		if last != nil {
+			t.last.add(last)
 		}
 	}
 }
@@ -76,7 +77,7 @@ func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, j job)
 	c, index := &w.team.config, j.index
 	k, seed := w.team.at(index)
 	if name := c.Scenarios[k]; selectorOf(c.Catalogue, name) != nil { // their code runs in another process
-		return (&testRuns{ctx: ctx, worker: w, runner: runner, index: index, scenario: name, seed: seed}).make(j.isLast)
+		return (&testRuns{ctx: ctx, worker: w, runner: runner, index: index, scenario: name, seed: seed}).make(j.last)
 	}
 	returned := false
 	defer func() {

@@ -24,6 +24,7 @@ type slowPackages struct {
 	config campaign.Config
 	runs   []string                              // that have ended
 	fails  func(seed uint64, withBulk bool) bool // of a
+	skips  bool                                  // TestLater, unless it fails
 	inBulk func() error                          // after the limit
 }
 
@@ -42,7 +43,7 @@ func (p slowPackage) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, err
 		}
 	}
 	withBulk := name == "a" && !strings.HasSuffix(lines, "TestBulk")
-	if listener := c.Bounds.Stop.(scenarios.TestListener); withBulk {
+	if listener, ok := c.Bounds.Stop.(scenarios.TestListener); ok && withBulk {
 		listener.Running([]string{"TestIdle", "TestBulk"})
 		time.Sleep(2 * p.all.config.PutLast)
 		if listener.Stopped() || p.all.inBulk() != nil {
@@ -53,17 +54,21 @@ func (p slowPackage) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, err
 	o := &world.Outcome{InOrder: true}
 	o.Evidence.Tests.Add(name, 1)
 	if name == "a" && p.all.fails(c.Seed, withBulk) {
-		o.Violations = []checker.Violation{{Property: checker.Test, Rule: "failed", Mark: "TestLater"}}
+		o.Violations = []checker.Violation{{Property: checker.Test, Rule: "failed", Mark: "TestLater", Detail: "TestLater: lost"}}
+	} else if !p.all.skips {
+		o.Evidence.Passed.Add(name+" TestLater", 1)
 	}
 	return o, nil
 }
+
+var usualDelays = gotest.Flags{MaxDelay: 10 * time.Millisecond}
 
 func newSlowPackages() *slowPackages {
 	p := &slowPackages{fails: func(uint64, bool) bool { return false }, inBulk: func() error { return nil }}
 	p.config = campaign.Config{Scenarios: []string{"a", "b"}, Seeds: campaign.Range{First: 1, Last: 2}, Workers: 1, PutLast: time.Millisecond}
 	var all []scenarios.Scenario
 	for _, name := range p.config.Scenarios {
-		system := &gotest.System{Package: Package{Name: name}}
+		system := &gotest.System{Package: Package{Name: name}, Flags: usualDelays}
 		scenario := system.Scenario()
 		scenario.Protocol = slowPackage{System: system, all: p}
 		all = append(all, scenario)
@@ -100,6 +105,39 @@ func TestFailuresBesideASlowTest(t *testing.T) {
 		if s := must(campaign.Do(t.Context(), p.config)); s.Verdicts[scenarios.Violation] != c.counts {
 			t.Errorf("%s: verdicts %v", name, s.Verdicts)
 		}
+	}
+}
+
+func TestOnlyEvidenceWithdrawsAFailure(t *testing.T) {
+	system := &gotest.System{Flags: usualDelays}
+	for name, c := range map[string]struct {
+		fails     func(seed uint64) bool // without TestBulk
+		skips     bool
+		withdrawn int
+	}{
+		"in one seed":     {fails: func(seed uint64) bool { return seed == 1 }},
+		"in most seeds":   {fails: func(seed uint64) bool { return seed%4 != 0 }},
+		"with any delay":  {fails: func(seed uint64) bool { return seed == 1 || system.DelayLevel(seed) > 0 }},
+		"never passes":    {fails: func(uint64) bool { return true }, skips: true},
+		"needs the setup": {fails: func(uint64) bool { return true }, withdrawn: 1},
+	} {
+		p := newSlowPackages()
+		p.config.Seeds.Last, p.skips = 1, c.skips
+		p.fails = func(seed uint64, withBulk bool) bool { return !withBulk && c.fails(seed) }
+		if s := must(campaign.Do(t.Context(), p.config)); len(s.Withdrawn) != c.withdrawn || len(s.Findings) != 1-c.withdrawn {
+			t.Errorf("%s: findings %v, withdrawn %v", name, s.Findings, s.Withdrawn)
+		}
+	}
+}
+
+func TestStatusBeforeTheFirstEvent(t *testing.T) {
+	var stdout, stderr strings.Builder
+	show := statusEvents(&stdout, &stderr)
+	show("", "2s: listing")
+	show("a", "4s: building")
+	show("", "8s: 1 run")
+	if stderr.String() != "go: finding packages (2s: listing)\n" || strings.Count(stdout.String(), `"Package":"a"`) != 2 {
+		t.Errorf("stdout %q, stderr %q", &stdout, &stderr)
 	}
 }
 

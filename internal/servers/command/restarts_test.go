@@ -3,6 +3,7 @@
 package command
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -37,7 +38,7 @@ func TestVictim(t *testing.T) {
 }
 
 func TestFlaky(t *testing.T) {
-	if rand.Intn(4) == 0 && store == nil {
+	if rand.Intn(2) == 0 && store == nil {
 		t.Error("by chance")
 	}
 }
@@ -81,7 +82,9 @@ func TestRestartsInventAndHideNoFailure(t *testing.T) {
 	simrun(t, cli.ExitPass, "test -count 5 "+flags+"Steps|Worker", "3 passed")
 	simrun(t, cli.ExitPass, "test "+flags+"Steps|Exit", "3 passed")
 	simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|Victim", "not empty")
-	simrun(t, cli.ExitViolation, "test -count 20 "+flags+"Setup|Crash|Flaky", "by chance")
+	alone := simrun(t, cli.ExitViolation, "test -count 20 "+flags+"Flaky", " of 20 seeds fail")
+	asOften := regexp.MustCompile(` \d+ of 20 seeds fail`).FindString(alone)
+	simrun(t, cli.ExitViolation, "test -count 20 "+flags+"Setup|Crash|Flaky", "by chance", asOften)
 	if out := simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|Masked", "behind the setup"); strings.Contains(out, "nil map") {
 		t.Error(out)
 	}

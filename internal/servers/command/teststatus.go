@@ -29,14 +29,8 @@ func (t *testCommand) showStatus() {
 	o := status.Output{Print: func(_, line string) { fmt.Fprintln(stderr, line) }}
 	file, isFile := stderr.(*os.File)
 	switch {
-	case t.json: // readers of these events take each line on stderr for an error
-		last := "" // an event needs a package
-		o.Print = func(pkg, line string) {
-			last = cmp.Or(pkg, last)
-			if last != "" {
-				_ = json.NewEncoder(stdout).Encode(testEvent{Time: time.Now(), Action: "output", Package: last, Output: line + "\n"})
-			}
-		}
+	case t.json:
+		o.Print = statusEvents(stdout, stderr)
 	case isFile && columnsOf(file) > 0 && os.Getenv("TERM") != "dumb":
 		o.Terminal, o.Columns = file, func() int { return columnsOf(file) }
 	}
@@ -44,6 +38,20 @@ func (t *testCommand) showStatus() {
 	t.out = t.status.Guard(stdout)
 	t.cmd.SetErr(t.status.Guard(stderr))
 	t.endStatus = t.status.Start()
+}
+
+// statusEvents prints the lines of the board for -json. An event needs a package, so the lines before the first one go to
+// stderr. gotestsum takes each line there for an error, unless it begins like those of the go command about modules.
+func statusEvents(stdout, stderr io.Writer) func(pkg, line string) {
+	last := ""
+	return func(pkg, line string) {
+		last = cmp.Or(pkg, last)
+		if last == "" {
+			fmt.Fprintf(stderr, "go: finding packages (%s)\n", line)
+			return
+		}
+		_ = json.NewEncoder(stdout).Encode(testEvent{Time: time.Now(), Action: "output", Package: last, Output: line + "\n"})
+	}
 }
 
 // columnsOf returns 0 for a file that is not a terminal.
@@ -73,9 +81,12 @@ func keyOf(scenario string, v checker.Violation) string {
 }
 
 // Failed implements campaign.TestWatcher.
-func (r *liveReport) Failed(scenario string, seed uint64, v checker.Violation) {
-	name := r.nameOf(scenario)
-	r.status.Announce(keyOf(scenario, v), name, fmt.Sprintf("found %s  seed %d: %s", name, seed, v.Detail))
+func (r *liveReport) Failed(run campaign.Run, v checker.Violation) {
+	name, without := r.nameOf(run.Scenario), ""
+	if run.Without != "" {
+		without = " without " + run.Without + ", which the test may need"
+	}
+	r.status.Announce(keyOf(run.Scenario, v), name, fmt.Sprintf("found %s  seed %d%s: %s", name, run.Seed, without, v.Detail))
 }
 
 // PutLast implements campaign.TestWatcher.

@@ -3,7 +3,6 @@ package gotest
 import (
 	"fmt"
 
-	"raftsim/internal/evidence"
 	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
@@ -20,7 +19,7 @@ type scope struct {
 // begin gives a process new places, and returns the seed of its random numbers.
 func (s *scheduler) begin(child *native.Child, test, process string) uint64 {
 	s.scopes[child] = &scope{test: test, process: process, sites: map[siteKey]*site{}}
-	words := sim.KnobWords(s.world.seed+evidence.One(s.world.restarts.phase == phaseRepetition), test)
+	words := sim.KnobWords(s.world.seed+s.world.restarts.repetitions, test)
 	return words.Next()
 }
 

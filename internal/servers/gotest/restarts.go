@@ -6,7 +6,7 @@ package gotest
 //   - A control has the tests that were left out. There the panic of a goroutine ends only that goroutine.
 //   - A repetition leaves them out again, and has other random numbers. It tells a missing setup from a flaky test.
 //
-// The run drops a failure only if its test ends without it in the control, and the repetition has it again.
+// The run drops a failure only if its test ends without it in the control, and each of several repetitions has it again.
 
 import (
 	"maps"
@@ -15,6 +15,9 @@ import (
 
 	"raftsim/checker"
 )
+
+// repetitionsToDrop must all have a failure. The first one without it ends them, so a flaky test needs few.
+const repetitionsToDrop = 10
 
 // phase is the kind of the current start.
 type phase uint8
@@ -41,6 +44,8 @@ type restarts struct {
 	results map[string]Line // of the control that has come to its end
 	changed map[string]bool // the top-level tests that get those results
 
+	repetitions uint64 // that have begun; each has other random numbers
+
 	// besideCulprits has the failures of tests that lack a subtest which has ended the program. No start can check those.
 	besideCulprits []string
 
@@ -50,9 +55,25 @@ type restarts struct {
 
 // doubt is a failure that has first shown in a start without some tests.
 type doubt struct {
-	violation          checker.Violation
-	skip               string
-	isReal, isInvented bool
+	violation       checker.Violation
+	skip            string
+	isReal          bool
+	start           int // its number in the agenda
+	times, timesNow int // in that start, and in the current repetition; one row of a table may be flaky
+	repeated        int // the repetitions that have had it
+}
+
+func (d *doubt) isInvented() bool { return d.repeated == repetitionsToDrop }
+func (d *doubt) isOpen() bool     { return !d.isReal && !d.isInvented() }
+
+// endRepetition takes one that has left out the tests of d.skip.
+func (d *doubt) endRepetition() {
+	if d.timesNow < d.times {
+		d.isReal = true
+	} else {
+		d.repeated++
+	}
+	d.timesNow = 0
 }
 
 func newRestarts() *restarts {
@@ -62,12 +83,16 @@ func newRestarts() *restarts {
 // admits takes each violation, and reports whether the run adds it to the earlier ones.
 func (r *restarts) admits(j *judge, v checker.Violation, earlier []checker.Violation) bool {
 	isNew := !slices.ContainsFunc(earlier, func(old checker.Violation) bool { return old.Identity() == v.Identity() })
-	top := topLevel(TestOf(v))
+	top, start, times := topLevel(TestOf(v)), j.world.agenda.starts, timesIn([]checker.Violation{v}, v)
 	for _, d := range r.doubts {
 		isSame := d.violation.Identity() == v.Identity()
 		mayBeSame := v.Rule == d.violation.Rule && (v.Rule == ruleExited || v.Rule == ruleStuck && TestOf(d.violation) == "")
 		d.isReal = d.isReal || r.phase == phaseControl && (isSame || mayBeSame) // an exit is named after any test that runs
-		d.isInvented = d.isInvented || r.phase == phaseRepetition && isSame && d.skip == r.skip && !d.isReal
+		if isSame && d.start == start {
+			d.times += times
+		} else if isSame && r.phase == phaseRepetition && d.skip == r.skip {
+			d.timesNow += times
+		}
 	}
 	switch {
 	case r.phase == phaseControl && isNew && r.suspect[top]:
@@ -77,7 +102,7 @@ func (r *restarts) admits(j *judge, v checker.Violation, earlier []checker.Viola
 	case j.rechecks && v.Rule == rulePanicked: // tests may miss that goroutine from now on
 		r.noteRecheck(j, nil)
 	case r.skip != "" && isNew && !j.ended:
-		r.doubts = append(r.doubts, &doubt{violation: v, skip: r.skip})
+		r.doubts = append(r.doubts, &doubt{violation: v, skip: r.skip, start: start, times: times})
 		r.suspect[top] = top != ""
 	}
 	for culprit := range r.leftOut {
@@ -147,11 +172,16 @@ func (r *restarts) plan(j *judge, e ending, given string) (skip, announcement st
 	}
 	for _, d := range r.doubts {
 		test := TestOf(d.violation)
-		hasEnded := test == "" || r.results[test].Action != "" || r.leftOut[test] && r.changed[topLevel(test)]
-		d.isReal = d.isReal || !hasEnded || d.skip == r.skip && !d.isInvented
+		action := r.results[test].Action
+		hasEnded := test == "" || action == "pass" || action == "fail" || r.leftOut[test] && r.changed[topLevel(test)]
+		d.isReal = d.isReal || !hasEnded
+		if d.isOpen() && d.skip == r.skip {
+			d.endRepetition()
+		}
 	}
-	if at := slices.IndexFunc(r.doubts, func(d *doubt) bool { return !d.isReal && !d.isInvented }); at >= 0 {
+	if at := slices.IndexFunc(r.doubts, (*doubt).isOpen); at >= 0 {
 		r.phase, r.skip = phaseRepetition, r.doubts[at].skip
+		r.repetitions++
 		return r.skip, againAsRepetition
 	}
 	return "", ""
@@ -177,7 +207,7 @@ func (r *restarts) leaveOutCulprits(j *judge, e ending) bool {
 // correct returns the violations of a run without the invented ones, and gives their tests the results of the control.
 func (r *restarts) correct(a *agenda, all []checker.Violation) []checker.Violation {
 	for _, d := range r.doubts {
-		if d.isInvented {
+		if d.isInvented() {
 			r.changed[topLevel(TestOf(d.violation))] = true
 			all = slices.DeleteFunc(all, func(v checker.Violation) bool {
 				return strings.TrimSuffix(v.Identity(), withOtherNumbers) == d.violation.Identity()

@@ -25,6 +25,14 @@ func (s *System) SelectTests(c *scenarios.Case, only string, without []string) {
 	slices.SortFunc(c.Overrides, func(a, b sim.Disturbance) int { return a.Key.Compare(b.Key) })
 }
 
+// PassesIn reports whether the test of a violation has passed in another run.
+func (s *System) PassesIn(res *scenarios.Result, v checker.Violation) bool {
+	if test := TestOf(v); test != "" {
+		return res.Evidence.Passed.Of(s.Scenario().Name+" "+test) > 0
+	}
+	return res.Verdict == scenarios.Pass
+}
+
 // skipOfCase returns -test.skip for the flag and the line without-tests.
 func (w *world) skipOfCase() string {
 	return patternOf(setOf(strings.Fields(w.stage.Fates.Ask(keyOfWithout(), 0, 0).Text)), w.system.Flags.Skip)

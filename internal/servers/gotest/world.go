@@ -107,8 +107,16 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	if len(w.delays.injected) > 0 {
 		err = w.exemptTiming(o)
 	}
+	if err == nil {
+		for _, v := range o.Violations {
+			w.live.failed(v)
+		}
+	}
 	return o, err
 }
+
+// mayExempt reports whether --allow-timing may still remove a failure that the run has now.
+func (w *world) mayExempt(rule string) bool { return rule == ruleFailed && len(w.delays.injected) > 0 }
 
 // stoppedAt returns the error of a run that the caller has stopped.
 func (w *world) stoppedAt(exit native.Exit) error {
@@ -127,7 +135,7 @@ func (w *world) Write(b []byte) (int, error) {
 	}
 	n, err := w.output.Write(b)
 	w.live.follow(w.output.running)
-	if w.agenda.starts == 0 {
+	if w.agenda.starts == 0 && !w.mayExempt(ruleFailed) {
 		w.live.failing(w.output)
 	}
 	return n, err
@@ -239,7 +247,6 @@ func (w *world) outcome() *runs.Outcome {
 		o.Evidence.Leaked.Add(w.system.Scenario().Name+" "+leak.Name, 1)
 	}
 	for i, v := range o.Violations {
-		w.live.failed(v)
 		o.Violations[i].Tests = w.agenda.listed(w.before[v.Identity()])
 	}
 	counts := w.agenda.counts()
@@ -365,7 +372,7 @@ func (w *world) find(v checker.Violation, excerpt, stacks string) {
 	}
 	v.Limitations = w.limitationsOf(v)
 	w.stage.Findings.Add(v)
-	if w.restarts.skip == "" { // or else the end of the run may drop it
+	if w.restarts.skip == "" && !w.mayExempt(v.Rule) { // or else the end of the run may drop it
 		w.live.failed(v)
 	}
 	if _, has := w.before[v.Identity()]; !has {
