@@ -101,6 +101,8 @@ type Counts struct {
 	Leaked ByName `json:"leaked,omitempty"`
 	// Timing has the runs with each failure that --allow-timing has let pass: the name as in Passed, a colon and the wait.
 	Timing ByName `json:"timing,omitempty"`
+	// WholeSuites counts the runs in which a suite of Ginkgo was one test.
+	WholeSuites uint64 `json:"runs_with_whole_suite,omitempty"`
 	// Unpassed has the skips that name a variable which the caller has set and not passed: the name as in Passed, a space and
 	// the variable.
 	Unpassed ByName `json:"unpassed,omitempty"`
@@ -191,6 +193,7 @@ func (c *Counts) Add(other *Counts) {
 	c.Timing = c.Timing[:min(len(c.Timing), mostTests)]
 	c.Leaked.merge(other.Leaked)
 	c.Leaked = c.Leaked[:min(len(c.Leaked), MostLeaks)]
+	c.WholeSuites += other.WholeSuites
 	c.Unpassed.merge(other.Unpassed)
 	c.Unpassed = c.Unpassed[:min(len(c.Unpassed), mostTests)]
 	c.NotBegun.merge(other.NotBegun)

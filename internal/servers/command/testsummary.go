@@ -81,6 +81,9 @@ func (r *testReport) unchecked(s *campaign.Summary) (all []string) {
 	for i, scenario := range s.Scenarios {
 		p := r.packages[scenario]
 		skipped += int(p.last.Skipped)
+		if s.Totals[i].Evidence.WholeSuites > 0 {
+			all = append(all, "whether each spec of "+p.Package.Name+" ran (its suite of Ginkgo is one test)")
+		}
 		if s.Totals[i].Evidence.Tests.Sum() == 0 {
 			idle = append(idle, p.Package.Name)
 		}

@@ -34,6 +34,8 @@ type agenda struct {
 	searching bool     // for the culprit of the last end
 	reasons   []string // why tests are left
 
+	hasWholeSuite bool // see suite.whole
+
 	rechecks   bool            // see judge.rechecks
 	cutOff     bool            // the program has ended early, after some test had
 	mainFailed bool            // the program has failed after the last test
