@@ -77,7 +77,7 @@ func (r *Runner) summary(c *Case, v *sim.Vocabulary, system *Description, res *R
 		if broken == primary {
 			at = 0
 		}
-		broken.Fingerprint, broken.Repeats, broken.Tests, broken.Limitations = fingerprint.Fingerprint{}, "", "", "" // a saved record lacks these
+		broken.Fingerprint, broken.Repeats, broken.Tests = fingerprint.Fingerprint{}, "", "" // a saved record lacks these
 		s.Findings = slices.Insert(s.Findings, at, record.Finding{Violation: broken, Promise: rule.Doc})
 	}
 	for e := range res.Exemptions.All() {

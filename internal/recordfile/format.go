@@ -72,6 +72,7 @@ type finding struct {
 	Shows       uint64   `json:"shows"`
 	Contradicts []uint64 `json:"contradicts,omitempty"`
 	Mark        string   `json:"mark,omitempty"`
+	Limitations string   `json:"limitations,omitempty"`
 }
 
 type evidence struct {

@@ -280,6 +280,9 @@ func (s *finding) finding() (record.Finding, error) {
 		Property: property, Rule: sim.Printable(rule), Step: s.Step, At: s.At, Node: s.Node, Detail: sim.Printable(s.Detail), Mark: sim.Printable(s.Mark),
 		Against: checker.Evidence{Kind: to.Kind, Node: to.Node, Term: to.Term, Peer: to.Peer, Index: to.Index},
 	}}
+	for line := range strings.Lines(s.Limitations) {
+		f.Limitations += sim.Printable(strings.TrimSuffix(line, "\n")) + "\n"
+	}
 	for i, o := range to.Operations[:min(len(to.Operations), len(f.Against.Operations))] {
 		f.Against.Operations[i].Client, f.Against.Operations[i].Seq = o[0], o[1]
 	}

@@ -49,7 +49,9 @@ func headerOf(r *record.Record) *header {
 				against.Operations = append(against.Operations, [2]uint64{o.Client, o.Seq})
 			}
 		}
-		h.Findings = append(h.Findings, finding{f.Signature(), f.Step, f.At, f.Node, f.Detail, f.Promise, against, f.Shows, f.Contradicts, f.Mark})
+		h.Findings = append(h.Findings, finding{
+			f.Signature(), f.Step, f.At, f.Node, f.Detail, f.Promise, against, f.Shows, f.Contradicts, f.Mark, f.Limitations,
+		})
 	}
 	for i := range r.Given {
 		h.Given = append(h.Given, eventOf(&r.Given[i]))

@@ -413,3 +413,13 @@ func TestAServerThatRecoversIsNotDown(t *testing.T) {
 		t.Errorf("n1 has the states %q", states)
 	}
 }
+
+func TestOlderRecordsKeepTheirPlaces(t *testing.T) {
+	p := newPlay()
+	p.add("east", kind.Passes, "goroutine 1 locks", "line", "")
+	p.add("east", kind.Passes, "goroutine 2 sends", "line", "")
+	h := history{Record: &p.Record, before: p.Events}
+	if got := h.testNeeds()[0]; !strings.HasSuffix(got, "order: goroutine 1 locks; goroutine 2 sends.") {
+		t.Error(got)
+	}
+}

@@ -48,7 +48,7 @@ func (h *history) testOrder() string {
 		}
 	}
 	if order == nil || len(order.Strs("before")) == 0 {
-		return ""
+		return h.firstPassages()
 	}
 	text := " These are the last uses of shared locks and channels, and the last other places, in their order:"
 	for _, passage := range order.Strs("before") {
@@ -59,6 +59,22 @@ func (h *history) testOrder() string {
 		text += "\nOnly then, " + sim.Printable(late) + "."
 	}
 	return text
+}
+
+// firstPassages is testOrder for older records, which have only the first passage of each place.
+func (h *history) firstPassages() string {
+	const most = 10
+	var texts []string
+	for _, e := range h.before {
+		if e.Kind == kind.Passes && e.Str("line") == "" {
+			texts = append(texts, sim.Printable(e.Text))
+		}
+	}
+	if len(texts) < 2 {
+		return ""
+	}
+	return " These are the last places that the run reaches for the first time, in their order: " +
+		strings.Join(texts[max(0, len(texts)-most):], "; ") + "."
 }
 
 // overtaking names the sleeps of tests that ended during the delay of a line. It also says what others did meanwhile: at the next lock

@@ -108,6 +108,9 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		}
 	}
 	p.paragraph("  ", campaign.ViolationLine(broken))
+	if broken.Limitations != "" {
+		p.block(func(w io.Writer) { fmt.Fprint(w, broken.Notes("  ")) }) // a note can have a flag to copy, so it keeps one line
+	}
 	if e.LeftOut != "" {
 		p.head("The record is not whole")
 		p.paragraph("  ", e.LeftOut)

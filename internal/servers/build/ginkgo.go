@@ -38,8 +38,11 @@ func (b *builder) ginkgoFiles() (map[string]string, error) {
 		if !top.isGinkgo() {
 			continue
 		}
-		changed, err := overlay.Ginkgo(top.Dir, top.ImportPath)
-		if err != nil { // the suites of this version run as one test each
+		changed, err := overlay.Ginkgo(top.Dir, top.ImportPath, top.GoFiles)
+		if err != nil {
+			return nil, err
+		}
+		if len(changed) == 0 { // the module only has that name
 			continue
 		}
 		dir := top.Dir

@@ -14,12 +14,14 @@ import (
 const limitedTests = `package store
 
 import (
+	"errors"
 	"io"
 	"log/syslog"
 	"net"
 	"os"
 	"os/exec"
 	"os/user"
+	"path"
 	"syscall"
 	"testing"
 	"time"
@@ -71,6 +73,29 @@ func TestReadOnly(t *testing.T) {
 	}
 }
 
+func TestPrivileges(t *testing.T) {
+	fd, _ := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM, 0)
+	set := func(name, value int) error { return syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, name, value) }
+	limit := func(n uint64) error { return syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: n, Max: n}) }
+	start := func(mode os.FileMode) error {
+		name := t.TempDir() + "/" + path.Base(os.Args[0])
+		os.WriteFile(name, nil, mode)
+		return exec.Command(name, "-test.run=Nothing").Run()
+	}
+	if err := errors.Join(set(syscall.SO_PRIORITY, 6), limit(100), start(0o700), syscall.Setpriority(0, 0, 1)); err != nil {
+		t.Error(err)
+	}
+	for i, err := range []error{
+		set(syscall.SO_PRIORITY, 7), set(syscall.SO_MARK, 1), set(syscall.SO_RCVBUFFORCE, 1), set(syscall.SO_SNDBUFFORCE, 1),
+		syscall.SetsockoptInt(fd, syscall.IPPROTO_IP, syscall.IP_TRANSPARENT, 1),
+		limit(200), start(0o601), syscall.Setgroups(nil), syscall.Setpriority(0, 0, -1),
+	} {
+		if os.IsPermission(err) != (os.Getuid() != 0) {
+			t.Error(i, err)
+		}
+	}
+}
+
 func TestUnreadable(t *testing.T) {
 	os.WriteFile("secret", nil, 0)
 	if _, err := os.Open("secret"); err != nil {
@@ -93,6 +118,10 @@ func TestFailuresNameTheLimitsOfTheKernel(t *testing.T) {
 	out := simrun(t, cli.ExitViolation, test+"Lacks", "ignored socket options: IP_RECVTTL", "option 29 of level 1", "no multicast",
 		"family 2 with type 3", "refused 192.0.2.1", "did not find db.test", "/dev/log", "/dev/tty", "fchownat", "setxattr",
 		"did not find git; run the other tests with -skip '^TestLacks$'")
+	const note = "note: the simulator has no DNS"
+	simrun(t, cli.ExitPass, "explain "+strings.Fields(commandIn(t, out, "replay"))[1], note)
+	simrun(t, cli.ExitPass, "export "+strings.Fields(commandIn(t, out, "replay"))[1]+" --record -o lacks.record")
+	simrun(t, cli.ExitPass, "explain lacks.record", note)
 	out = simrun(t, cli.ExitViolation, commandIn(t, out, "replay")+" --format json", `"limitations": "the simulator`)
 	if regexp.MustCompile(`"(identity|detail)": .*simulator`).MatchString(out) {
 		t.Error(out)
@@ -102,7 +131,8 @@ func TestFailuresNameTheLimitsOfTheKernel(t *testing.T) {
 	}
 
 	simrun(t, cli.ExitViolation, test+"ReadOnly", "only root passes the permission check of /src/store/state; --user")
-	simrun(t, cli.ExitPass, test+"ReadOnly --user")
+	simrun(t, cli.ExitPass, test+"ReadOnly|Privileges --user")
+	simrun(t, cli.ExitPass, test+"Privileges")
 	out = simrun(t, cli.ExitViolation, test+"Unreadable --user", "permission denied", "-files (1)")
 	simrun(t, cli.ExitViolation, commandIn(t, out, "replay"), "reproduced")
 

@@ -72,14 +72,23 @@ func TestSpecsOfGinkgoAreSubtests(t *testing.T) {
 	buildsServers(t)
 	const v1, v2 = "github.com/onsi/ginkgo", "github.com/onsi/ginkgo/v2"
 	source := string(must(os.ReadFile("testdata/ginkgo/a_test.go")))
+	ordered := must(os.ReadFile("testdata/ginkgo/ordered_test.go"))
 	for module, version := range map[string]string{v1: "v1.16.5", v2: "v2.32.0"} {
 		t.Run(version, func(t *testing.T) {
 			enterModule(t, map[string]string{"a_test.go": strings.Replace(source, v2, module, 1)})
 			if out, err := exec.Command("go", "get", module+"@"+version).CombinedOutput(); err != nil {
 				t.Fatalf("%v: %s", err, out)
 			}
+			if module == v2 {
+				must(0, os.WriteFile("ordered_test.go", ordered, 0o644))
+			}
 			compileOnce(t)
 			checkSpecs(t)
+			checkHiddenSpecs(t)
+			if module == v2 {
+				simrun(t, cli.ExitInconclusive, withKnown(t, "ordered"), "did not end: TestSuite/a_vote_ends")
+				simrun(t, cli.ExitPass, withKnown(t, "ordered,absent,append"))
+			}
 			if module == v1 { // it ran before its specs had names
 				writeKnown("finding = 'TEST/stuck: TestSuite: does not end, in mine'", "finding = 'TEST/failed: TestSuite: suite.go, in mine'")
 				simrun(t, cli.ExitPass, "test --known known.toml --env VARIANT=hang,append")
@@ -106,9 +115,52 @@ func checkSpecs(t *testing.T) {
 		simrun(t, cli.ExitViolation, test+variant+",twin", "TestSuite/a_log_commits#01")
 		simrun(t, cli.ExitViolation, test+variant+",after", "TestSuite: t.Fail()")
 	}
-	if got := actionsOf(t, cli.ExitViolation, "--shrink 0 --env VARIANT=append"); !slices.Contains(got, "fail TestSuite/a_log_appends") {
+	if got := actionsOf(t, cli.ExitViolation, "--shrink 0 --env VARIANT=append"); !slices.Contains(got, "fail TestSuite/a_log_appends_one") {
 		t.Errorf("the events are %q", got)
 	}
 	checkOrder(t, "--env VARIANT=append", `mine\.lookUp`)
 	checkOrder(t, "--env VARIANT=panic", `mine\.lookUp`)
+}
+
+// withKnown lists the first failure of a variant of the suite as known, and returns its command.
+func withKnown(t *testing.T, variant string) string {
+	t.Helper()
+	command := "test --shrink 0 --known known.toml --env VARIANT=" + variant
+	writeKnown()
+	writeKnown(regexp.MustCompile(`finding = .*`).FindString(simrun(t, cli.ExitViolation, command)))
+	return command
+}
+
+func checkHiddenSpecs(t *testing.T) {
+	test := withKnown(t, "append")
+	simrun(t, cli.ExitViolation, test+",clean", "wrong: clean")
+	simrun(t, cli.ExitViolation, test+",defer", "panic: closed")
+	simrun(t, cli.ExitInconclusive, test+" -args -ginkgo.failFast", "did not end: TestSuite/a_log_commits")
+	simrun(t, cli.ExitInconclusive, test+",pending -args -ginkgo.failOnPending", "pending specs")
+	simrun(t, cli.ExitPass, test+",pending")
+	simrun(t, cli.ExitInconclusive, withKnown(t, "setup"), "3 tests did not end")
+	simrun(t, cli.ExitInconclusive, withKnown(t, "early"), "3 tests did not end")
+	simrun(t, cli.ExitInconclusive, withKnown(t, "focus"), "focused specs")
+	simrun(t, cli.ExitInconclusive, withKnown(t, "block")+",append", "before Ginkgo could report")
+	simrun(t, cli.ExitViolation, withKnown(t, "late")+",hang", "a_log_commits")
+	simrun(t, cli.ExitInconclusive, withKnown(t, "wrap,append")+",twin", "has not got a *testing.T")
+}
+
+func TestAnUnknownGinkgoHidesNoSpecs(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{
+		"fork/go.mod": "module example.org/ginkgo\n",
+		"fork/dsl.go": "package ginkgo\nfunc RunSpecs(t interface{ Fail() }, fails bool) {\nif fails { t.Fail() }\n}\n",
+		"a_test.go": `package mine
+import ("os"; "testing"; "example.org/ginkgo")
+func TestSuite(t *testing.T) { ginkgo.RunSpecs(t, os.Getenv("VARIANT") == "spec") }
+func TestPlain(t *testing.T) { if os.Getenv("VARIANT") == "plain" { t.Error("wrong") } }
+`,
+	})
+	must(exec.Command("go", "mod", "edit", "-require=example.org/ginkgo@v1.0.0", "-replace=example.org/ginkgo=./fork").Output())
+	compileOnce(t)
+	const note = "simrun does not know this version of Ginkgo"
+	simrun(t, cli.ExitViolation, "test --shrink 0 --env VARIANT=spec", "note: "+note)
+	simrun(t, cli.ExitInconclusive, withKnown(t, "spec"), note)
+	simrun(t, cli.ExitPass, withKnown(t, "plain"), "Ginkgo")
 }

@@ -31,6 +31,7 @@ func (j *judge) end(exit native.Exit) (ending, error) {
 	j.Flush()
 	j.endMessage()
 	j.endBare(Line{})
+	j.endSpecs()
 	e := ending{whole: len(j.open) == 0 && (j.ended || exit == native.Exit{})}
 	text := strings.Join(j.tail, "\n")
 	_, stacks, _ := strings.Cut(text, "\ngoroutine ")

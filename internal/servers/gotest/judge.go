@@ -128,6 +128,10 @@ func isHeadOfStack(line string) bool { return strings.HasPrefix(line, "goroutine
 
 // follow notes what a line says about the tests.
 func (j *judge) follow(l Line) {
+	if l.isOfSpecs() {
+		j.followSpec(l)
+		return
+	}
 	switch l.Action {
 	case "":
 		j.none = j.none || l.Text == "testing: warning: no tests to run" && len(j.running) == 0
@@ -148,9 +152,6 @@ func (j *judge) follow(l Line) {
 		return
 	case actionOutlived:
 		j.findOutlived()
-		return
-	case actionSpec, actionBreaks, actionRecovered, actionReported:
-		j.followSpec(l)
 		return
 	case "run":
 		j.begin(l.Test)
@@ -275,6 +276,10 @@ func shortened(text string, bytes int) string {
 func (j *judge) find(f failure) {
 	if j.rechecks && !j.ended && !f.isBeside {
 		return
+	}
+	f = j.suite.rename(f)
+	if note := j.suite.noteOn(f.test); note != "" && f.rule != ruleRace {
+		j.giveUp(note)
 	}
 	f.text = shortened(f.text, mostBytes)
 	lines, calls := j.tail, f.calls

@@ -104,6 +104,9 @@ func (w *world) limitationsOf(v checker.Violation) (text string) {
 		}
 		text += "\n"
 	}
+	if note := w.output.suite.noteOn(test); note != "" {
+		text += note + "\n"
+	}
 	return text
 }
 

@@ -26,11 +26,8 @@ func formerIdentity(f failure) string {
 	return listedIdentity(cmp.Or(f.formerRule, f.rule), logs.Shortened(f.former))
 }
 
-// previousIdentity returns the checker.Violation.Previous of a failure. A spec that ended the program had the name of its suite.
+// previousIdentity returns the checker.Violation.Previous of a failure.
 func (j *judge) previousIdentity(f failure) string {
-	if rest, ok := strings.CutPrefix(f.mark, f.test); ok && isInside(f.test, j.suite.test) && (f.rule == ruleStuck || f.rule == ruleExited) {
-		f.previous = j.suite.test + rest
-	}
 	if f.previous == "" || f.previous == f.mark {
 		return ""
 	}

@@ -35,9 +35,10 @@ var withoutMarks = strings.NewReplacer(
 	escape+escape, escape, escape+frame, frame, escape+errorBegins, errorBegins, escape+errorEnds, errorEnds, errorBegins, "", errorEnds, "")
 
 var (
-	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT|OUTLIVED|SPEC|RECOVERED|REPORTED) *(.*)`)
+	beginning = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME|FAILS|CUT|OUTLIVED|SPEC|RECOVERED|REPORTED|PLANNED) *(.*)`)
 	attribute = regexp.MustCompile(`^=== ATTR +(\S+) (\S*) (.*)`)
 	bare      = regexp.MustCompile(`^=== BARE (\S+) (.*):(\d+)(?: (\w+) (\d+))?$`) // runtime 1 has no method and no goroutine
+	ofSuite   = regexp.MustCompile(`^=== (WHOLE|ALSO) (.*)`)
 	byNumber  = regexp.MustCompile(`^=== (WRITER|BREAKS) (\d+)$`)
 	result    = regexp.MustCompile(`^ *--- (PASS|FAIL|SKIP): (.*) \(([0-9.]+)s\)$`)
 )
@@ -121,6 +122,8 @@ func (l *Lines) end() {
 		line.Action, line.Test, line.call.file = actionBare, m[1], m[2]
 		line.call.line, _ = strconv.Atoi(m[3]) // the pattern has only digits
 		line.stops, line.goroutine = m[4] == "FailNow", numberOf(m[5])
+	} else if m := ofSuite.FindStringSubmatch(text); m != nil {
+		line.Action, line.Value = strings.ToLower(m[1]), m[2]
 	} else if m := byNumber.FindStringSubmatch(text); m != nil {
 		line.Action, line.goroutine = strings.ToLower(m[1]), numberOf(m[2])
 	} else if text == "PASS" || text == "FAIL" {
@@ -152,6 +155,9 @@ const (
 	actionBreaks    = "breaks"    // a goroutine of that spec fails
 	actionRecovered = "recovered" // the last lines are a panic of this spec
 	actionReported  = "reported"  // this suite has reported the last failure
+	actionPlanned   = "planned"   // this spec must get a result
+	actionWhole     = "whole"     // the current suite does not report its specs; Value says why
+	actionAlso      = "also"      // it fails even without failing specs; Value says why
 )
 
 const (
@@ -167,7 +173,11 @@ func (l Line) Hidden() bool {
 }
 
 func (l Line) isOfSpecs() bool {
-	return l.Action == actionSpec || l.Action == actionBreaks || l.Action == actionRecovered || l.Action == actionReported
+	switch l.Action {
+	case actionSpec, actionBreaks, actionRecovered, actionReported, actionPlanned, actionWhole, actionAlso:
+		return true
+	}
+	return false
 }
 
 // topLevel returns the test that has a subtest.

@@ -23,7 +23,7 @@ const (
 	NoService                            // the path of a Unix socket
 	NoProgram                            // its name
 	NoFile                               // a path
-	RootPermission                       // a file or a port that an ordinary user could not have used
+	RootPermission                       // a file, a port or an option that an ordinary user could not have used
 	LimitationKinds
 )
 

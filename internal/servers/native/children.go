@@ -38,6 +38,14 @@ type startRequest struct {
 	descriptors  []*open // nil for a closed one
 }
 
+// file returns the whole path of the program.
+func (r startRequest) file() string {
+	if path.IsAbs(r.path) {
+		return path.Clean(r.path)
+	}
+	return path.Join(r.dir, r.path)
+}
+
 func (m *member) readRequest(c *call) (r startRequest, errno linux.Errno) {
 	const closed, firstArgument = -1, 2
 	texts, words := strings.Split(strings.TrimSuffix(string(c.in[0]), "\x00"), "\x00"), c.in[1]
@@ -80,6 +88,10 @@ func (m *member) startProgram(c *call) int64 {
 	if errno != 0 {
 		return failure(errno)
 	}
+	const run = 1
+	if m.user() != linux.Root && m.config.Files.Access(nil, r.file(), true, run) == linux.EACCES {
+		return failure(linux.EACCES)
+	}
 	program := m.programAt(r)
 	if program == nil {
 		return m.lack(ForeignProgram, r.path)
@@ -93,10 +105,7 @@ func (m *member) startProgram(c *call) int64 {
 
 // programAt returns nil if the path means no program, or several.
 func (m *member) programAt(r startRequest) (found *Program) {
-	name := path.Clean(r.path)
-	if !path.IsAbs(name) {
-		name = path.Join(r.dir, name)
-	}
+	name := r.file()
 	if file, errno := m.config.Files.Stat(nil, name, true); errno == 0 && file.Mode&linux.ModeType == linux.ModeFile && file.Size > 0 { // such as a script
 		return nil
 	}

@@ -43,8 +43,21 @@ func (p *Process) changeIDs(c *call, ids []int64) int64 {
 	if !slices.ContainsFunc(ids, func(id int64) bool { return int32(id) != unchanged && linux.User(id) != p.user() }) {
 		return 0
 	}
+	return p.onlyForRoot(c, linux.EPERM)
+}
+
+// setPriority is setpriority(2). It changes nothing.
+func (p *Process) setPriority(c *call) int64 {
+	if nice := int32(c.Args[2]); nice < 0 {
+		return p.onlyForRoot(c, linux.EACCES)
+	}
+	return 0
+}
+
+// onlyForRoot ignores a privileged call of root, and refuses that of an ordinary user.
+func (p *Process) onlyForRoot(c *call, refusal linux.Errno) int64 {
 	if p.user() != linux.Root {
-		return failure(linux.EPERM)
+		return failure(refusal)
 	}
 	p.config.Limited.Note(linux.IgnoredCall, nameOf(c.Number))
 	return 0

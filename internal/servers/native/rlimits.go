@@ -18,7 +18,7 @@ func (p *Process) limit(resource int, wanted, old int64) int64 {
 		switch {
 		case l.Soft > l.Hard:
 			return failure(linux.EINVAL)
-		case resource == system.OpenFiles && l.Hard > system.MostOpenFiles:
+		case resource == system.OpenFiles && l.Hard > system.MostOpenFiles, l.Hard > former.Hard && p.user() != linux.Root:
 			return failure(linux.EPERM)
 		}
 		if resource != system.OpenFiles && l.Soft < former.Soft {

@@ -169,10 +169,12 @@ var systemCalls = []callRow{
 	{"setuid setgid", "u", setIDs(1), oneUser},
 	{"setreuid setregid", "uu", setIDs(2), oneUser},
 	{"setresuid setresgid", "uuu", setIDs(3), oneUser},
+	{"setgroups", "", func(p *Process, c *call) int64 { return p.onlyForRoot(c, linux.EPERM) }, oneUser},
+	{"setpriority", "uuu", (*Process).setPriority, fixed("")},
 
 	// Calls with one result.
-	{"getgroups setgroups", "", returns(0), oneUser},
-	{"mlock mlock2 munlock mlockall munlockall setpriority sched_setaffinity setitimer", "", returns(0), fixed("")},
+	{"getgroups", "", returns(0), oneUser},
+	{"mlock mlock2 munlock mlockall munlockall sched_setaffinity setitimer", "", returns(0), fixed("")},
 	{"setpgid ioprio_get ioprio_set sched_getscheduler sched_setscheduler", "", returns(0), fixed("")},
 	{"getppid", "", returns(1), fixed("")},
 	{"getpriority", "", returns(20), fixed("")},

@@ -89,6 +89,18 @@ type rule struct {
 	flag            bool
 	lowest, highest int32
 	ignored         string // its name, if a program can miss its effect
+	privileged      string // its name, if some values need root
+}
+
+func (r rule) needsRoot(value int32) bool {
+	const highestOrdinaryPriority = 6
+	switch r.option {
+	case optionPriority:
+		return value < 0 || value > highestOrdinaryPriority
+	case optionTransparent:
+		return value != 0
+	}
+	return r.privileged != ""
 }
 
 var rules = [...]rule{
@@ -97,12 +109,12 @@ var rules = [...]rule{
 	{level: levelSocket, name: 7, option: optionSendBuffer, lowest: 4608, highest: 2 * usualBuffer},
 	{level: levelSocket, name: 8, option: optionReceiveBuffer, lowest: 2304, highest: 2 * usualBuffer},
 	{level: levelSocket, name: 9, option: optionKeepAlive, flag: true},
-	{level: levelSocket, name: 12, option: optionPriority, lowest: math.MinInt32, highest: math.MaxInt32},
+	{level: levelSocket, name: 12, option: optionPriority, lowest: math.MinInt32, highest: math.MaxInt32, privileged: "SO_PRIORITY"},
 	{level: levelSocket, name: soLinger, option: optionLinger, flag: true},
 	{level: levelSocket, name: 15, option: optionReusePort, flag: true},
-	{level: levelSocket, name: 32, option: optionSendBuffer, lowest: 4608, highest: math.MaxInt32 - 1}, // SO_SNDBUFFORCE
-	{level: levelSocket, name: 33, option: optionReceiveBuffer, lowest: 2304, highest: math.MaxInt32 - 1},
-	{level: levelSocket, name: 36, option: optionMark, lowest: math.MinInt32, highest: math.MaxInt32},
+	{level: levelSocket, name: 32, option: optionSendBuffer, lowest: 4608, highest: math.MaxInt32 - 1, privileged: "SO_SNDBUFFORCE"},
+	{level: levelSocket, name: 33, option: optionReceiveBuffer, lowest: 2304, highest: math.MaxInt32 - 1, privileged: "SO_RCVBUFFORCE"},
+	{level: levelSocket, name: 36, option: optionMark, lowest: math.MinInt32, highest: math.MaxInt32, privileged: "SO_MARK"},
 	{level: levelTCP, name: 1, option: optionNoDelay, flag: true},
 	{level: levelTCP, name: 3, option: optionCork, flag: true, ignored: "TCP_CORK"},
 	{level: levelTCP, name: 4, option: optionKeepIdle, lowest: 1, highest: 32767},
@@ -123,7 +135,7 @@ var rules = [...]rule{
 	{level: levelIP, name: 13, option: optionReceiveTypeOfService, flag: true, ignored: "IP_RECVTOS"},
 	{level: levelIP, name: 24, option: optionLatePort, flag: true, ignored: "IP_BIND_ADDRESS_NO_PORT"},
 	{level: levelIP, name: 15, option: optionFreeBind, flag: true, ignored: "IP_FREEBIND"},
-	{level: levelIP, name: 19, option: optionTransparent, flag: true, ignored: "IP_TRANSPARENT"},
+	{level: levelIP, name: 19, option: optionTransparent, flag: true, ignored: "IP_TRANSPARENT", privileged: "IP_TRANSPARENT"},
 	{level: levelSocket, name: 46, option: optionBusyPoll, highest: math.MaxInt32},
 	{level: levelSocket, name: 60, option: optionZeroCopy, flag: true, ignored: "SO_ZEROCOPY"},
 	{level: levelTCP, name: 8, option: optionLingerAfterClose, lowest: math.MinInt32, highest: math.MaxInt32, ignored: "TCP_LINGER2"},
@@ -215,6 +227,8 @@ func (k *Socket) SetOption(level, name int, value []byte) linux.Errno {
 	}
 	n := int32(binary.LittleEndian.Uint32(value))
 	switch {
+	case r.needsRoot(n) && !k.stack.permitsRoot(r.privileged):
+		return linux.EPERM
 	case r.option == optionSendBuffer, r.option == optionReceiveBuffer:
 		n = max(r.lowest, int32(min(2*uint64(uint32(n)), uint64(r.highest)))) // socket(7): the kernel doubles it
 	case r.flag && n != 0:

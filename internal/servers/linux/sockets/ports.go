@@ -50,13 +50,15 @@ func (ps *ports) bind(k *Socket, a Address) linux.Errno {
 // permitsPort reports whether the caller may bind a port.
 func (s *Stack) permitsPort(port uint16) bool {
 	const firstUnprivileged = 1024
-	if port == 0 || port >= firstUnprivileged {
-		return true
-	}
+	return port == 0 || port >= firstUnprivileged || s.permitsRoot(fmt.Sprint("port ", port))
+}
+
+// permitsRoot reports whether the caller may use something that needs root.
+func (s *Stack) permitsRoot(subject string) bool {
 	if s.caller.User != linux.Root {
 		return false
 	}
-	s.config.Limited.Note(linux.RootPermission, fmt.Sprint("port ", port))
+	s.config.Limited.Note(linux.RootPermission, subject)
 	return true
 }
 

@@ -5,40 +5,58 @@ package overlay
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 )
 
-// Ginkgo returns the changed and the new files of the module of Ginkgo in a folder, by their names below it. It returns
-// an error if the module looks different from what the changes expect.
-func Ginkgo(folder, module string) (map[string]string, error) {
+// Ginkgo returns the changed and the new files of the module of Ginkgo in a folder, by their names below it. topFiles are
+// those of its top package. If the module looks different from what the changes expect, each suite only reports that.
+func Ginkgo(folder, module string, topFiles []string) (map[string]string, error) {
 	l := library{source: folder, files: map[string]string{}}
+	l.files["types/simspecs.go"] = hooksOfSpecs("types", "fmt", "strings") + textOf("ginkgo.go")
 	if strings.HasSuffix(module, "/v2") {
 		l.changeGinkgo2(module)
 	} else {
 		l.changeGinkgo1(module)
 	}
+	if l.err != nil {
+		l = library{source: folder, files: map[string]string{}}
+		l.changeUnknownGinkgo(topFiles)
+	}
 	return l.files, l.err
 }
 
+// runSpecs matches the heads of the exported functions that run a suite.
+var runSpecs = regexp.MustCompile(`(?ms)^func RunSpecs\w*\(.*?\{$`)
+
+func (l *library) changeUnknownGinkgo(topFiles []string) {
+	for _, name := range topFiles {
+		if text := l.read(name); runSpecs.MatchString(text) {
+			l.files[name] = runSpecs.ReplaceAllString(text, `$0 simShow("\x16=== WHOLE simrun does not know this version of Ginkgo\n");`)
+			l.files["simspecs.go"] = hooksOfSpecs("ginkgo")
+		}
+	}
+}
+
 func (l *library) changeGinkgo2(module string) {
-	l.files["simspecs.go"] = hooksOfSpecs("ginkgo")
-	l.files["internal/simspecs.go"] = hooksOfSpecs("internal", module+"/types") + textOf("ginkgo2.go")
+	l.files["internal/simspecs.go"] = hooksOfSpecs("internal", module+"/types", "strings") + textOf("ginkgo2.go")
 	l.replace(
 		before("core_dsl.go", "passed, hasFocusedTests := global.Suite.Run(", "simBeginSuite(t)"),
 		after("internal/spec.go", "type Spec struct {", "simName string"),
 		before("internal/focus.go", "return processedSpecs, hasProgrammaticFocus", "simNameAll(processedSpecs)"),
-		before("internal/group.go", "g.suite.reporter.WillRun(", "simBeginSpec(spec.simName)"),
+		before("internal/group.go", "g.suite.reporter.WillRun(", "g.simBegin(spec)"),
+		before("internal/group.go", "g.suite.currentSpecReport.NumAttempts = ", "types.SimForget()"),
+		before("internal/group.go", "if g.suite.currentSpecReport.State == types.SpecStatePassed || ", "simEndCleanUp(state, failure)"),
+		before("internal/suite.go", "suite.reporter.SuiteDidEnd(", "simEndSuite(&suite.report)"),
 		after("internal/suite.go", "func (suite *Suite) processCurrentSpecReport() {", "simEnd(&suite.currentSpecReport)"),
-		before("internal/failer.go", "f.state = types.SpecStateFailed", "simBreaks()"),
-		before("internal/failer.go", "f.state = types.SpecStatePanicked", "simBreaks()"),
 	)
+	l.changeBothGinkgos("core_dsl.go", "internal/failer.go")
 }
 
 func (l *library) changeGinkgo1(module string) {
 	const runner, failer = "internal/specrunner/spec_runner.go", "internal/failer/failer.go"
 	const showFailure = "spec.SimShowFailure(summary.State, summary.Failure)"
 	l.files["internal/suite/simspecs.go"] = hooksOfSpecs("suite")
-	l.files["internal/failer/simspecs.go"] = hooksOfSpecs("failer")
 	l.files["internal/spec/simspecs.go"] = hooksOfSpecs("spec", module+"/types") + textOf("ginkgo1.go")
 	l.replace(
 		before("internal/suite/suite.go", "if config.ParallelTotal < 1 {", "simBeginSuite(t)"),
@@ -48,9 +66,21 @@ func (l *library) changeGinkgo1(module string) {
 		before(runner, "if spec.Failed() && runner.config.FailFast {", "spec.SimEnd()"),
 		after(runner, "reportBeforeSuite(summary *types.SetupSummary) {", showFailure),
 		after(runner, "reportAfterSuite(summary *types.SetupSummary) {", showFailure),
-		before(failer, "f.state = types.SpecStateFailed", "simBreaks()"),
-		before(failer, "f.state = types.SpecStatePanicked", "simBreaks()"),
-		before(failer, "f.state = types.SpecStateTimedOut", "simBreaks()"),
+		after(runner, "if skipRemainingSpecs {", "spec.SimCutOff()"),
+		before(runner, "spec.Run(runner.writer)", "types.SimForget()"),
+		after(runner, "spec.Pending() && runner.config.FailOnPending {", `types.SimAlsoFails("it has pending specs")`),
+		after(failer, "Timeout(location types.CodeLocation) {", `types.SimFail(location, "Timed out")`),
+	)
+	l.changeBothGinkgos("ginkgo_dsl.go", failer)
+}
+
+func (l *library) changeBothGinkgos(top, failer string) {
+	l.files["simspecs.go"] = hooksOfSpecs("ginkgo")
+	l.files[failer] = strings.Replace(l.read(failer), "forwardedPanic any)", "forwardedPanic interface{})", 1)
+	l.replace(
+		before(top, "if passed && hasFocusedTests", `if !passed && hasFocusedTests { types.SimAlsoFails("it has focused specs") }`),
+		after(failer, "Fail(message string, location types.CodeLocation) {", "types.SimFail(location, message)"),
+		after(failer, "forwardedPanic interface{}) {", "types.SimPanic(location, forwardedPanic)"),
 	)
 }
 
@@ -76,5 +106,5 @@ func hooksOfSpecs(pkg string, imports ...string) string {
 		name, _, _ := strings.Cut(signature, "(")
 		text += fmt.Sprintf("\n//go:linkname %s testing.%[1]s\nfunc %s\n", name, signature)
 	}
-	return text
+	return text + "\n//go:linkname simShow runtime.simShow\nfunc simShow(lines string)\n"
 }

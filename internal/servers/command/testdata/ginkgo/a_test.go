@@ -27,7 +27,14 @@ func lookUp()      { mu.Lock(); mu.Unlock() }
 func shutDown()    { mu.Lock(); mu.Unlock() }
 func awaitLeader() { <-make(chan bool) }
 
-var _ = BeforeSuite(func() { check("setup") })
+func hangIf(word string) {
+	if has(word) {
+		awaitLeader()
+	}
+}
+
+var _ = BeforeSuite(func() { check("setup"); hangIf("early") })
+var _ = AfterSuite(func() { hangIf("late") })
 
 var _ = Describe("a log", func() {
 	BeforeEach(func() {
@@ -36,9 +43,17 @@ var _ = Describe("a log", func() {
 		}
 	})
 	AfterEach(shutDown)
-	It("appends", func() {
-		lookUp()
-		check("append")
+	Context("appends", func() {
+		AfterEach(func() { check("clean"); hangIf("block") })
+		It("one", func() {
+			defer func() {
+				if has("defer") {
+					panic("closed")
+				}
+			}()
+			lookUp()
+			check("append")
+		})
 	})
 	It("commits", func() {
 		switch tries++; {
@@ -56,9 +71,19 @@ var _ = Describe("a log", func() {
 		}
 	})
 	It("commits", func() { check("twin") })
+	if has("focus") {
+		FIt("votes", func() { check("focus") })
+	}
+	if has("pending") {
+		PIt("votes", func() {})
+	}
 })
 
 func TestSuite(t *testing.T) {
+	if has("wrap") {
+		RunSpecs(struct{ GinkgoTestingT }{t}, "suite")
+		return
+	}
 	RunSpecs(t, "suite")
 	if has("after") {
 		t.Fail()
