@@ -224,7 +224,10 @@ func outcome(want scenarios.Expect, res *scenarios.Result, missed int) Outcome {
 func broke(res *scenarios.Result, signature string) bool {
 	// In the notation of seed files.
 	same := func(now string) bool { return checker.SameSignature(signature, sim.Printable(now)) }
-	return same(res.Signature) || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return same(v.Signature()) })
+	return same(res.Signature) || slices.ContainsFunc(res.Violations, func(v checker.Violation) bool {
+		previous, _ := checker.SplitIdentity(v.Previous) // the panic of a spec was a failure of its suite
+		return same(v.Signature()) || previous != "" && same(previous)
+	})
 }
 
 // has reports whether a run has the finding that a seed file names. It is true if the file names none.
