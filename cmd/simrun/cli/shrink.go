@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -103,6 +104,9 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 		return err
 	}
 	identity := a.findingToKeep(path, file, first, f.rule)
+	if identity != "" && !strings.HasPrefix(identity, f.rule) { // an earlier version gave it another rule
+		f.rule, _ = checker.SplitIdentity(identity)
+	}
 	var found []*shrink.Result
 	last := ""
 	res, err := shrink.Do(ctx, shrink.Config{
