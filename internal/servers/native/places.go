@@ -45,8 +45,11 @@ func (p *Process) Watch(on bool) {
 	// A call of the disk passes more functions of the standard library than a lock does.
 	if p.guest.header.Depths = [2]int64{}; on && (p.config.AtPlace != nil || p.config.Scheduler != nil) {
 		p.guest.header.Depths = [2]int64{abi.SimAtLock: 3, abi.SimAtDisk: 8}
-		if p.config.Scheduler != nil && !p.binary.Runtime1 { // with room for wrappers, which come and go with edits
-			p.guest.header.Depths[abi.SimAtLock] = ownFrames + 2
+		if p.config.Scheduler != nil && !p.binary.Runtime1 {
+			p.guest.header.Depths[abi.SimAtLock] = testFrames
+			if deep, ok := p.config.Scheduler.(DeepScheduler); ok && deep.WantsAllCallers() {
+				p.guest.header.Depths[abi.SimAtLock] = abi.SimWordObject
+			}
 		}
 	}
 }
@@ -164,6 +167,8 @@ const (
 	// first so many addresses, or among the first diskFrames of a system call.
 	ownFrames  = 3
 	diskFrames = 7
+	// testFrames has room for wrappers, which come and go with edits.
+	testFrames = ownFrames + 2
 )
 
 // name returns nil for no place. A test binary of Go 1.26 does not list its dependencies. There a place belongs to the main module if
@@ -172,10 +177,12 @@ func (ps *places) name(at frames) *Place {
 	if place := ps.nameAmong(at, ps.inModule); place == nil || place.Direct {
 		return place
 	}
-	return ps.nameAmong(at, func(pkg string) bool {
-		host, _, _ := strings.Cut(pkg, "/")
-		return ps.inModule(pkg) || strings.Contains(host, ".")
-	})
+	return ps.nameAmong(at, ps.inAnyModule)
+}
+
+func (ps *places) inAnyModule(pkg string) bool {
+	host, _, _ := strings.Cut(pkg, "/")
+	return ps.inModule(pkg) || strings.Contains(host, ".")
 }
 
 func (ps *places) nameAmong(at frames, isOwn func(pkg string) bool) *Place {

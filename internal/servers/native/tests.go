@@ -24,6 +24,9 @@ type Scheduler interface {
 	Follows(p Passage, delay int, own bool)
 }
 
+// DeepScheduler is a Scheduler that can ask for more callers of the operation Wakes. Other places stay the same.
+type DeepScheduler interface{ WantsAllCallers() bool }
+
 // Answer says what happens at a passage.
 type Answer struct {
 	Delay   time.Duration
@@ -107,6 +110,9 @@ func (p *Process) inTest(c *call) int64 {
 	at := frames{operation: Operation(word(words, abi.SimWordOperation))}
 	for i := range abi.SimWordObject {
 		at.callers[i] = uint64(word(words, i))
+	}
+	if at.operation != Wakes && at.operation != abi.SimSystemCall {
+		clear(at.callers[testFrames:])
 	}
 	passage := Passage{
 		Place: p.placeAt(at), Child: child, Goroutine: uint64(word(words, abi.SimWordGoroutine)), Object: uint64(word(words, abi.SimWordObject)),

@@ -47,6 +47,8 @@ func (l *library) changeGinkgo2(module string) {
 		before("internal/group.go", "g.suite.reporter.WillRun(", "g.simBegin(spec)"),
 		before("internal/group.go", "g.suite.currentSpecReport.NumAttempts = ", "types.SimForget()"),
 		before("internal/group.go", "if g.suite.currentSpecReport.State == types.SpecStatePassed || ", "simEndCleanUp(state, failure)"),
+		change{"internal/suite.go", "go func() {\n\t\tfinished := false", "simStartNode(func() {\n\t\tfinished := false"},
+		change{"internal/suite.go", "finished = true\n\t}()", "finished = true\n\t})"},
 		before("internal/suite.go", "suite.reporter.SuiteDidEnd(", "simEndSuite(&suite.report)"),
 		after("internal/suite.go", "func (suite *Suite) processCurrentSpecReport() {", "simEnd(&suite.currentSpecReport)"),
 	)
