@@ -143,6 +143,8 @@ type Violation struct {
 	Former string
 	// Previous is like Former, for commit 7ad81bb7. Only Go tests have one.
 	Previous string `json:",omitempty"`
+	// Message is the text of a Go test's failure for people, with its line and without its test. It is printable.
+	Message string `json:"-"`
 	// Cause is the same for the findings of Go tests that one line of code has failed. It may be empty.
 	Cause string `json:"-"`
 	// Fingerprint tells apart the runs of one finding. Only real servers and Go tests have one.

@@ -6,8 +6,9 @@ type Class uint8
 // These are all classes.
 const (
 	Crash     Class = iota + 1 // each failure that is not an assertion
-	Order                      // it also occurs with short delays, or without any
+	Order                      // it needs no long delay, or only that a goroutine is overtaken
 	Unsettled                  // the experiments have shown no other class
+	Clock                      // code reads the clock during delays, or they outlast a timer of the tested code
 	Timing                     // delays outlast a sleep or a timeout of the test
 	Always
 )
@@ -16,6 +17,7 @@ var classes = [...]struct{ name, heading string }{
 	Crash:     {"crash", "Panics, data races, deadlocks and exits"},
 	Order:     {"order", "Failures that need only an order of goroutines, or random inputs"},
 	Unsettled: {"unsettled", "Failures that the experiments could not settle"},
+	Clock:     {"clock", "Failures that depend on the clock, or on a timer of the tested code"},
 	Timing:    {"timing", "Delays that outlast a sleep or timeout of the test (--allow-timing)"},
 	Always:    {"always", "Tests that fail in every seed"},
 }
@@ -30,6 +32,9 @@ type Diagnosis struct {
 	Wait   string // for Timing: the place of the sleep or timeout
 	Reason string // for people; "" for Crash
 }
+
+// WithoutDelay is a reason for the class Order.
+const WithoutDelay = "it fails without a delay"
 
 // String returns the class with its reason.
 func (d Diagnosis) String() string {

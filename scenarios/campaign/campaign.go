@@ -184,6 +184,8 @@ type Finding struct {
 	Run
 	Count uint64 // number of runs with this identity
 	Cause string // see checker.Violation.Cause
+	// Follows is the identity of an assertion of the same Go test that has failed before this one in each of its runs, or "".
+	Follows string
 }
 
 // Do makes the runs of c. If ctx is cancelled, it finishes the current runs and stops. It returns a

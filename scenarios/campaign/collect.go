@@ -172,7 +172,7 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 // result completes the summary.
 func (c *collector) result() (*Summary, error) {
 	t, s := c.team, c.summary
-	s.correctAlways()
+	s.correctClasses()
 	s.Wall = t.used()
 	s.Digest = c.digest.Sum()
 	s.Interrupted = t.cut.Load() && min(c.next, s.Runs+s.Refused.Count) < t.total
@@ -408,6 +408,9 @@ func (c *collector) countFinding(f found) {
 	s.ByScenario[place].Count++
 	if at, known := c.kinds[f.Identity]; known {
 		s.Findings[at].Count++
+		if s.Findings[at].Follows != f.Follows {
+			s.Findings[at].Follows = ""
+		}
 		c.choose(at, f.Run, f.named())
 		c.queueLater(Kept{Finding: Finding{Run: f.Run, Count: s.Findings[at].Count}, Result: f.result})
 		c.queueMilder(f, s.Findings[at].Run)

@@ -47,6 +47,7 @@ type Kept struct {
 	stored   *shrink.Result // with which that search begins; nil: with the run
 
 	isBehind, isMilder bool // see found
+	isAlone            bool // Written has only the failing test
 	unsearched         bool // an interrupt or other searches have left no time for its search
 }
 
@@ -118,10 +119,8 @@ func (k *keeper) keep(f found) Kept {
 		return kept
 	}
 	kept.Written = Written{Case: made, Result: kept.Result}
-	if f.isBehind {
-		kept.Written = k.caseBehind(f, kept.Diagnosis.Class, made, alone)
-	} else if kept.Problem == nil && f.Signature != signatureOfHang {
-		kept.Written = k.lasting(kept.Written)
+	if kept.Problem == nil && f.Signature != signatureOfHang {
+		kept.Written, kept.isAlone = k.caseOf(kept, alone)
 	}
 	file, err := kept.Written.Keep(c.Catalogue, c.Out, c.hints(f.Scenario))
 	if err != nil {

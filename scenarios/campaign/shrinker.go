@@ -161,7 +161,7 @@ func (s *shrinker) fromSeed(ctx context.Context, config shrink.Config, k Kept) (
 	if err != nil || ctx.Err() != nil {
 		return nil, nil
 	}
-	if k.isBehind {
+	if k.isBehind || k.isAlone {
 		made = k.Written.Case
 	} else {
 		config.Identity = "" // the first violation of the rule that is not known

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -15,6 +16,10 @@ import (
 type diagnoser interface {
 	// Diagnose finds the class of the first violation of a result. alone is the case with only its test, or nil.
 	Diagnose(*scenarios.Case, *scenarios.Result, sim.Stopper) (d summary.Diagnosis, alone *scenarios.Case)
+	// DiagnoseBriefly only looks for the classes Order and Always.
+	DiagnoseBriefly(*scenarios.Case, *scenarios.Result, sim.Stopper) summary.Diagnosis
+	// Predecessor returns Finding.Follows for one of the violations of a run.
+	Predecessor(checker.Violation, []checker.Violation) string
 	// DelayLevel is lower for a seed with shorter delays. It has few values.
 	DelayLevel(seed uint64) int
 }
@@ -33,12 +38,14 @@ func (c *Config) diagnoserOf(scenario string) diagnoser {
 func (c *Config) findingsOf(run Run, res *scenarios.Result) []found {
 	first, _ := res.Primary()
 	all := []found{{Finding: Finding{Run: run, Count: 1, Cause: first.Cause}, result: res}}
-	if c.diagnoserOf(run.Scenario) == nil {
+	tests := c.diagnoserOf(run.Scenario)
+	if tests == nil {
 		return all
 	}
 	for _, v := range Others(res.Violations, run.Identity) {
 		run.Signature, run.Identity = v.Signature(), v.Identity()
-		all = append(all, found{Finding: Finding{Run: run, Count: 1, Cause: v.Cause}, result: res, isBehind: true})
+		f := Finding{Run: run, Count: 1, Cause: v.Cause, Follows: tests.Predecessor(v, res.Violations)}
+		all = append(all, found{Finding: f, result: res, isBehind: true})
 	}
 	return all
 }
@@ -74,9 +81,11 @@ func (k Kept) Repeats(other Kept) bool {
 	return k.sharesCause(other.Finding) && k.Diagnosis.Class == other.Diagnosis.Class && k.Diagnosis.Wait == other.Diagnosis.Wait
 }
 
+// hangsOfDiagnosis bounds the time of the experiments with one failure, as a multiple of Config.Hang.
+const hangsOfDiagnosis = 10
+
 // diagnose returns the zero values for other systems than Go tests.
 func (k *keeper) diagnose(f found, made *scenarios.Case) (d summary.Diagnosis, alone *scenarios.Case) {
-	const mostRuns = 10 // that may each take the time of Config.Hang
 	tests := k.config.diagnoserOf(f.Scenario)
 	if tests == nil {
 		return d, nil
@@ -84,29 +93,33 @@ func (k *keeper) diagnose(f found, made *scenarios.Case) (d summary.Diagnosis, a
 	if f.Signature == signatureOfHang {
 		return summary.Diagnosis{Class: summary.Unsettled, Reason: "the run did not end"}, nil
 	}
-	ctx, cancel := withLimit(k.ctx, mostRuns*k.config.Hang)
+	ctx, cancel := withLimit(k.ctx, hangsOfDiagnosis*k.config.Hang)
 	defer cancel()
 	return tests.Diagnose(made, f.named(), untilDone{ctx})
 }
 
-// caseBehind returns the case for a failure that is not the first of its run. A run can have many, so it has only
-// the failing test if that keeps the failure.
-func (k *keeper) caseBehind(f found, class summary.Class, made, alone *scenarios.Case) Written {
+// caseOf returns the case for a seed file. Each use of that file makes runs, so it has only the failing Go test if that
+// keeps the failure. alone may be nil.
+func (k *keeper) caseOf(kept Kept, alone *scenarios.Case) (w Written, isAlone bool) {
 	c := k.config
-	if alone != nil && k.ctx.Err() == nil {
+	hasOtherTests := kept.isBehind || kept.Result.Evidence.Tests.Sum() > 1
+	if alone != nil && hasOtherTests && k.ctx.Err() == nil {
 		res, err := Record(c.Catalogue, alone, c.Hang)
 		if err == nil {
-			c.Known.Accept(f.Scenario, res, time.Now())
+			c.Known.Accept(kept.Scenario, res, time.Now())
 		}
-		if err == nil && has(res, f.Identity) {
-			w := Written{Case: alone, Result: namedAfter(res, f.Identity)}
-			if class == summary.Timing { // it is rarely kept as a test, so it need not outlast edits
-				return w
+		if err == nil && has(res, kept.Identity) {
+			w = Written{Case: alone, Result: namedAfter(res, kept.Identity)}
+			if kept.isBehind && kept.Diagnosis.Class == summary.Timing { // it is rarely kept as a test, so it need not outlast edits
+				return w, true
 			}
-			return k.lasting(w)
+			return k.lasting(w), true
 		}
 	}
-	return Written{Case: made, Result: f.named()}.Lasting(k.ctx, c.Catalogue, c.Hang)
+	if kept.isBehind { // a run can have many such failures
+		return kept.Written.Lasting(k.ctx, c.Catalogue, c.Hang), false
+	}
+	return k.lasting(kept.Written), false
 }
 
 // queueMilder asks for the class of a further run of a finding, if it has shorter delays than those before. An assertion that
@@ -131,14 +144,16 @@ func (c *collector) queueMilder(f found, first Run) {
 func (k *keeper) keepMilder(f found) Kept {
 	kept, before := Kept{Finding: f.Finding, isMilder: true}, k.classes[f.Identity]
 	made, err := CaseOfRun(k.config.Catalogue, f.Run, k.config.Set, f.result)
-	if err != nil || before != summary.Timing && before != summary.Unsettled {
+	if err != nil || !needsDelays(before) || f.Signature == signatureOfHang {
 		return kept
 	}
-	d, _ := k.diagnose(f, made)
+	ctx, cancel := withLimit(k.ctx, hangsOfDiagnosis*k.config.Hang)
+	defer cancel()
+	d := k.config.diagnoserOf(f.Scenario).DiagnoseBriefly(made, f.named(), untilDone{ctx})
 	if d.Class != summary.Order && d.Class != summary.Always {
 		return kept
 	}
-	if before == summary.Timing {
+	if before != summary.Unsettled {
 		kept = k.config.journal(k.keep(f))
 	}
 	d.Reason = "in seed " + scenarios.FormatSeed(f.Seed) + ", " + d.Reason
@@ -146,6 +161,8 @@ func (k *keeper) keepMilder(f found) Kept {
 	k.classes[f.Identity] = d.Class
 	return kept
 }
+
+func needsDelays(c summary.Class) bool { return c > summary.Order && c < summary.Always }
 
 // reclassify takes the result of keepMilder.
 func (c *collector) reclassify(k Kept) {
@@ -163,9 +180,13 @@ func (c *collector) reclassify(k Kept) {
 	}
 }
 
-// correctAlways takes the class Always from tests that have passed in some run.
-func (s *Summary) correctAlways() {
+// correctClasses adds what the other runs and the smaller cases have shown.
+func (s *Summary) correctClasses() {
 	for i, k := range s.Kept {
+		needsNoDelay := k.Shrunk != nil && k.Shrunk.After.Faults == 0
+		if d := &s.Kept[i].Diagnosis; needsNoDelay && (d.Class == summary.Order || needsDelays(d.Class)) {
+			*d = summary.Diagnosis{Class: summary.Order, Test: d.Test, Reason: summary.WithoutDelay}
+		}
 		if k.Diagnosis.Class != summary.Always {
 			continue
 		}
@@ -178,4 +199,6 @@ func (s *Summary) correctAlways() {
 
 // sharesTime reports whether the search for a smaller case shares Config.Shrink with others of its class. A first try of Go
 // tests can have dozens of failures, so only each new cause of the two worst classes gets all of it.
-func (k Kept) sharesTime() bool { return k.Diagnosis.Class > summary.Order || k.Repeated }
+func (k Kept) sharesTime() bool {
+	return k.Diagnosis.Class > summary.Order || k.Repeated || k.Follows != ""
+}

@@ -12,19 +12,26 @@ import (
 	"raftsim/sim"
 )
 
-// entry is a finding in the summary, with the failures of further Go tests that have its cause.
+// entry is a finding in the summary, with the failures of Go tests that probably have its cause.
 type entry struct {
 	campaign.Kept
-	others []string // their tests
+	others []string        // further tests
+	later  []campaign.Kept // see campaign.Finding.Follows
 }
 
 // entriesOf has the order of the first runs.
 func entriesOf(s *campaign.Summary) (all []entry) {
+	positions := map[string]int{} // by identity
 	for _, f := range s.Findings {
 		k := keptOf(s, f)
-		if at := slices.IndexFunc(all, func(e entry) bool { return k.Repeats(e.Kept) }); at >= 0 {
+		if at, follows := positions[f.Follows]; follows && all[at].Diagnosis.Class <= k.Diagnosis.Class {
+			all[at].later = append(all[at].later, k)
+		} else if at := slices.IndexFunc(all, func(e entry) bool { return k.Repeats(e.Kept) }); at >= 0 {
 			all[at].others = append(all[at].others, cmp.Or(k.Diagnosis.Test, k.Scenario))
 		} else {
+			if k.Diagnosis.Class != 0 {
+				positions[f.Identity] = len(all)
+			}
 			all = append(all, entry{Kept: k})
 		}
 	}
@@ -35,11 +42,36 @@ func (e entry) ranked() summary.Finding {
 	return summary.Finding{Harm: summary.HarmOf(e.Identity), Class: e.Diagnosis.Class, Runs: e.Count}
 }
 
-// writeClass writes what the summary says about the failure of a Go test.
-func (e entry) writeClass(w io.Writer, s *campaign.Summary) {
+// titleOf names the test of a failure, and its packages with their failing seeds.
+func (a *app) titleOf(s *campaign.Summary, e entry) string {
+	var places []string
+	for _, f := range s.ByScenario {
+		if f.Identity == e.Identity {
+			totals := &s.Totals[slices.Index(s.Scenarios, f.Scenario)]
+			seeds := totals.Runs - totals.SecondRuns
+			places = append(places, fmt.Sprintf("%s, in %d of %s", a.packageOf(f.Scenario), min(f.Count, seeds), counted(seeds, "seed")))
+		}
+	}
+	return cmp.Or(e.Diagnosis.Test, "The tests") + " of " + strings.Join(places, "; ")
+}
+
+func (a *app) packageOf(scenario string) string {
+	if s, err := a.cat.Lookup(scenario); err == nil {
+		if tests, ok := s.Protocol.(interface{ ImportPath() string }); ok {
+			return tests.ImportPath()
+		}
+	}
+	return scenario
+}
+
+// writeFailure writes the lines below that title.
+func (e entry) writeFailure(w io.Writer, s *campaign.Summary) {
+	v, _ := e.Result.Primary()
+	wrap(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
 	if e.Diagnosis.Reason != "" {
 		wrap(w, "  ", "    ", e.Diagnosis.Reason)
 	}
+	fmt.Fprint(w, v.Notes("  "))
 	if len(e.others) > 0 {
 		wrap(w, "  ", "    ", "the same cause fails "+strings.Join(e.others, ", "))
 	}
@@ -49,6 +81,13 @@ func (e entry) writeClass(w io.Writer, s *campaign.Summary) {
 	}
 	if e.File != "" {
 		fmt.Fprintf(w, "  %s\n", cmp.Or(e.Small, e.File))
+	}
+	for _, k := range e.later {
+		v, _ := k.Result.Primary()
+		wrap(w, "  then: ", "    ", cmp.Or(v.Message, v.Detail))
+		if k.File != "" {
+			fmt.Fprintf(w, "    %s\n", cmp.Or(k.Small, k.File))
+		}
 	}
 }
 

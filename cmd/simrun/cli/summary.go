@@ -69,6 +69,9 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 	for _, finding := range entriesOf(s) {
 		line := finding.ranked()
 		line.Text = fmt.Sprintf("%s in %d of %s", finding.Identity+f.night.label(finding.Identity), finding.Count, counted(s.Runs, "run"))
+		if finding.Diagnosis.Class != 0 {
+			line.Text = a.titleOf(s, finding) + f.night.label(finding.Identity)
+		}
 		line.Details = a.findingDetails(s, finding, f)
 		sum.Findings = append(sum.Findings, line)
 	}
@@ -88,16 +91,15 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 
 func (a *app) findingDetails(s *campaign.Summary, finding entry, f *campaignFlags) string {
 	w := new(strings.Builder)
-	if len(s.Scenarios) > 1 {
+	if finding.Diagnosis.Class != 0 {
+		finding.writeFailure(w, s)
+	} else if len(s.Scenarios) > 1 {
 		for _, place := range a.places(s, finding.Identity, f.set) {
 			wrap(w, "  ", "    ", place.words())
 		}
 	}
 	if also := countedFindings(s.Besides(finding.Identity)); len(also) > 0 && a.subject.Reporter == nil { // there they are findings
 		wrap(w, "  ", "    ", alsoWords(also))
-	}
-	if finding.Diagnosis.Class != 0 {
-		finding.writeClass(w, s)
 	}
 	if page := f.written[finding.File]; page != "" {
 		wrapWords(w, "  ", "    ", []string{"page:", page})
@@ -248,7 +250,11 @@ func (a *app) runsWords(s *campaign.Summary, out string) string {
 	case violations == 0:
 		return text + fmt.Sprintf("no violation, %d inconclusive", undecided)
 	}
-	text += fmt.Sprintf("%s of %s", counted(violations, "violation"), counted(uint64(len(s.Findings)+len(s.Surplus)), "kind"))
+	if a.subject.Reporter != nil {
+		text += fmt.Sprintf("%d failed (%s)", violations, counted(uint64(len(entriesOf(s))+len(unlisted(s))), "distinct failure"))
+	} else {
+		text += fmt.Sprintf("%s of %s", counted(violations, "violation"), counted(uint64(len(s.Findings)+len(s.Surplus)), "kind"))
+	}
 	if undecided > 0 {
 		text += fmt.Sprintf(", %d inconclusive", undecided)
 	}

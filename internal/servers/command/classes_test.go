@@ -5,6 +5,7 @@ package command
 import (
 	"encoding/json"
 	"io"
+	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -16,10 +17,18 @@ func TestClassesOfFailures(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{
 		"store.go": textOf("testdata/classes/store.go"), "store_test.go": textOf("testdata/classes/store_test.go"),
+		"other/go.mod": "module example.org/other\n",
+		"other/a.go":   "package other\nimport \"time\"\nfunc Flush(f func()) { go f(); time.Sleep(2 * time.Millisecond) }\n",
+		"other_test.go": `package mine
+import ("testing"; "example.org/other")
+func TestOtherModule(t *testing.T) { done := false; other.Flush(func() { work(9); done = true }); check(t, done) }`,
 	})
+	must(exec.Command("go", "mod", "edit", "-require=example.org/other@v1.0.0", "-replace=example.org/other=./other").Output())
 	compileOnce(t)
 	t.Run("worst first", worstFailureIsFirst)
 	t.Run("behind an assertion", panicBehindAssertionHasItsFile)
+	t.Run("entries", entriesAreForPeople)
+	t.Run("long delays", longDelaysShowOrderOrClock)
 	t.Run("timing passes", timingFailuresCanPass)
 	t.Run("bugs do not", bugsNeverPassAsTiming)
 }
@@ -29,8 +38,8 @@ const sorted = "test --workers 1 --shrink 0 "
 func worstFailureIsFirst(t *testing.T) {
 	out := simrun(t, cli.ExitViolation, sorted+"-count 20 -run Always|TimingSleep|TestOrder|Stuck|Library", "20 of 20 seeds fail")
 	want := "(?s)== Panics.*TestStuckA.*the same cause fails TestStuckB.*== Failures that need only.*TestOrder.*" +
-		"could not settle.*Library.*== Delays.*TimingSleep.*store_test.go:24.*every seed.*TestAlways.*next: .*TEST-stuck"
-	if !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "TEST/stuck: TestStuckB") {
+		"depend on the clock.*Library.*== Delays.*TimingSleep.*store_test.go:24.*every seed.*TestAlways.*next: .*TEST-stuck"
+	if !regexp.MustCompile(want).MatchString(out) || strings.Contains(out, "\nTestStuckB of") {
 		t.Error(out)
 	}
 	simrun(t, cli.ExitViolation, sorted+"-run Always|StuckA --format junit", `type="always"`, `type="crash"`)
@@ -52,13 +61,33 @@ func panicBehindAssertionHasItsFile(t *testing.T) {
 	simrun(t, cli.ExitViolation, "report store", "3 new", "TEST/panicked")
 }
 
+func entriesAreForPeople(t *testing.T) {
+	simrun(t, cli.ExitViolation, sorted+"-count 2 -run TwoMessages|Stream --out two",
+		"TestTwoMessages of mine, in 2 of 2 seeds | store_test.go:200: want 1 got 2 no seed passes",
+		"then: ", "the mock lacks a call two/mine-TEST-failed-1-3.seed", "finding: TEST/failed: TestTwoMessages: t.FailNow()",
+		"closed channel, in mine.deliver (store.go:32)", "2 runs: 2 failed (3 distinct failures)")
+	if !strings.Contains(textOf("two/mine-TEST-failed-1.seed"), "only-test = TestStream") {
+		t.Error("the file of the first failure runs other tests")
+	}
+}
+
+func longDelaysShowOrderOrClock(t *testing.T) {
+	simrun(t, cli.ExitViolation, sorted+"-count 40 -run LostUpdate", "== Failures that need only", "overtaken in mine.addTwice")
+	simrun(t, cli.ExitViolation, sorted+"-count 40 -run Clock", "depend on the clock", "time passes in mine.work")
+	simrun(t, cli.ExitViolation, sorted+"-count 10 -run Watchdog", "depend on the clock", "the timeout in mine.watch")
+}
+
 func timingFailuresCanPass(t *testing.T) {
-	simrun(t, cli.ExitPass, sorted+"--allow-timing -count 30 -run Timing", "all pass, apart from timing failures",
-		"--allow-timing permits", "store_test.go:24", "store_test.go:31", "store_test.go:39", "store_test.go:57")
+	simrun(t, cli.ExitPass, sorted+"--allow-timing -count 40 -run Timing", "all pass, apart from timing failures",
+		"--allow-timing permits", "store_test.go:24", "store_test.go:31", "store_test.go:39", "store_test.go:57",
+		"TestTimingDeadline", "TestTimingPolls")
 }
 
 func bugsNeverPassAsTiming(t *testing.T) {
-	for _, test := range [...]string{"TestOrder", "LostUpdate", "LostWakeUp", "HalfDone", "Library", "LatePanic"} {
+	for _, test := range [...]string{
+		"TestOrder", "LostUpdate", "LostWakeUp", "HalfDone", "Library", "LatePanic",
+		"OtherModule", "NeverHalfway", "EventuallyLost", "Clock", "PacedRace",
+	} {
 		out := simrun(t, cli.ExitViolation, sorted+"--allow-timing -count 100 -run "+test)
 		if strings.Contains(out, "not counted") {
 			t.Error(out)

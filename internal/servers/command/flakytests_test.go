@@ -153,12 +153,12 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 	buildsServers(t)
 	folder := enterModule(t, map[string]string{"a_test.go": votes})
 	out := simrun(t, cli.ExitViolation, "test -count=100 --shrink 1h --env DEBUG=a\\b", "| === RUN   TestVote", "a_test.go:38: 2 votes", "needs 1 delay of at most ", " of 100 seeds fail")
-	if strings.Count(out, "2 votes") != 1 || strings.Contains(out, "TestOther") {
+	if strings.Count(out, "repeat:") != 1 || strings.Contains(out, "TestOther") {
 		t.Errorf("want one failure, and only the log of its test:\n%s", out)
 	}
 	whole, small := strings.TrimPrefix(commandIn(t, out, "replay"), "replay "), strings.TrimPrefix(commandIn(t, out, "explain"), "explain ")
 	stem := strings.TrimSuffix(whole, ".seed")
-	for name, part := range map[string]string{stem + ".log": "--- PASS: TestOther", stem + "-files/tmp/timeline.html": "two votes", small: "only-test = TestVote", whole: `base = "calm"`} {
+	for name, part := range map[string]string{stem + ".log": "--- FAIL: TestVote", stem + "-files/tmp/timeline.html": "two votes", small: "only-test = TestVote", whole: `base = "calm"`} {
 		if text := string(must(os.ReadFile(name))); !strings.Contains(text, part) {
 			t.Errorf("%s lacks %q:\n%s", name, part, text)
 		}

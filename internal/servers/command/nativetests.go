@@ -114,6 +114,10 @@ func subjectOf(systems ...*gotest.System) (*subject.Subject, error) {
 	for _, s := range systems {
 		all, names = append(all, s.Scenario()), append(names, s.Package.Name)
 	}
+	const mostNamed = 2
+	if len(names) > mostNamed {
+		names = []string{fmt.Sprintf("%d packages", len(names))}
+	}
 	cat, err := scenarios.NewCatalogue(all...)
 	return &subject.Subject{Catalogue: cat, Name: "the Go tests of " + strings.Join(names, ", ")}, err
 }

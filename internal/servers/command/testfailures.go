@@ -33,10 +33,10 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	kept, err := p.Keep(k.Written.Case, k.Identity, strings.TrimSuffix(k.File, ".seed"), r.campaign.Hang)
 	if k.Repeated {
 		kept.Excerpt = "the same cause as a failure above"
+	} else if k.Follows != "" {
+		kept.Excerpt = ""
 	}
-	for line := range strings.Lines(kept.Excerpt) {
-		text += "    | " + sim.Printable(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")) + "\n"
-	}
+	text += r.quoted(kept.Excerpt)
 	isAlike := func(known checker.Violation) bool { return known.Identity() == v.Identity() } // the excerpt may show that one
 	if v.Rule != "failed" || kept.Excerpt == "" || slices.ContainsFunc(k.Result.Known, isAlike) {
 		text += "    " + v.Detail + "\n"
@@ -49,6 +49,7 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	if k.Diagnosis.Class == summary.Timing { // the summary has the others, which later seeds often change
 		text += "    " + k.Diagnosis.String() + "\n"
 	}
+	text += "    finding: " + k.Identity + "\n"
 	if err != nil {
 		text += fmt.Sprintf("    the log and the files are not whole: %v\n", err)
 	} else {
@@ -58,6 +59,19 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 		text += fmt.Sprintf("    files:  %s (%d)\n", kept.Folder, kept.Files)
 	}
 	r.print(w, p, text+"    repeat: "+r.command("replay", k.File)+"\n")
+}
+
+// quoted returns the lines of an excerpt. Its stacks can fill many screens.
+func (r *testReport) quoted(excerpt string) (text string) {
+	const mostLines = 60
+	lines := slices.Collect(strings.Lines(excerpt))
+	for i, line := range lines {
+		if i == mostLines && !r.verbose && !r.json {
+			return text + fmt.Sprintf("    | ... -v shows %s\n", sentences.Counted(len(lines)-i, "more line"))
+		}
+		text += "    | " + sim.Printable(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")) + "\n"
+	}
+	return text
 }
 
 func (r *testReport) command(name, file string) string {

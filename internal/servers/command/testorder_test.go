@@ -73,9 +73,12 @@ func TestSpecsOfGinkgoAreSubtests(t *testing.T) {
 	const v1, v2 = "github.com/onsi/ginkgo", "github.com/onsi/ginkgo/v2"
 	source := string(must(os.ReadFile("testdata/ginkgo/a_test.go")))
 	ordered := must(os.ReadFile("testdata/ginkgo/ordered_test.go"))
+	timing := textOf("testdata/ginkgo/timing_test.go")
 	for module, version := range map[string]string{v1: "v1.16.5", v2: "v2.32.0"} {
 		t.Run(version, func(t *testing.T) {
-			enterModule(t, map[string]string{"a_test.go": strings.Replace(source, v2, module, 1)})
+			enterModule(t, map[string]string{
+				"a_test.go": strings.Replace(source, v2, module, 1), "timing_test.go": strings.Replace(timing, v2, module, 1),
+			})
 			if out, err := exec.Command("go", "get", module+"@"+version).CombinedOutput(); err != nil {
 				t.Fatalf("%v: %s", err, out)
 			}
@@ -85,6 +88,7 @@ func TestSpecsOfGinkgoAreSubtests(t *testing.T) {
 			compileOnce(t)
 			checkSpecs(t)
 			checkHiddenSpecs(t)
+			simrun(t, cli.ExitPass, "test --allow-timing -count 5 --env VARIANT=sleep", "timing_test.go:17")
 			if module == v2 {
 				simrun(t, cli.ExitInconclusive, withKnown(t, "ordered"), "did not end: TestSuite/a_vote_ends")
 				simrun(t, cli.ExitPass, withKnown(t, "ordered,absent,append"))

@@ -86,7 +86,12 @@ func (r *liveReport) Failed(run campaign.Run, v checker.Violation) {
 	if run.Without != "" {
 		without = " without " + run.Without + ", which the test may need"
 	}
-	r.status.Announce(keyOf(run.Scenario, v), name, fmt.Sprintf("found %s  seed %d%s: %s", name, run.Seed, without, v.Detail))
+	text := v.Detail
+	if v.Message != "" {
+		test, _, _ := strings.Cut(v.Detail, ": ")
+		text = test + ": " + v.Message
+	}
+	r.status.Announce(keyOf(run.Scenario, v), name, fmt.Sprintf("found %s  seed %d%s: %s", name, run.Seed, without, text))
 }
 
 // PutLast implements campaign.TestWatcher.

@@ -60,3 +60,14 @@ func isLibrary(function string) bool {
 	packages := []string{"sync.", "time.", "context.", "os.", "os/signal.", "io.", "bufio.", "syscall.", "net.", "net/", "crypto/", "encoding/"}
 	return slices.ContainsFunc(packages, func(prefix string) bool { return strings.HasPrefix(function, prefix) })
 }
+
+// LineOfPanic names the function and the line at which the first goroutine of some stacks panics, or returns "".
+func LineOfPanic(stacks string) string {
+	first, _, _ := strings.Cut(stacks, "\n\n")
+	_, frames, _ := strings.Cut(first, "\n")
+	stack := Stack(readFrames(strings.Join(belowPanic(frames), "\n")))
+	if len(stack) == 0 {
+		return ""
+	}
+	return stack.String()
+}

@@ -6,6 +6,7 @@ package gotest
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -27,6 +28,7 @@ type bareCall struct {
 	goroutine uint64
 	stops     bool
 	said      string // the lines for the mark
+	message   string // the whole one that ends with said, or ""
 	around    string // the lines of the test directly before and after the call, from any goroutine
 	next      moment // of the first line after the call
 	order     *snapshot
@@ -54,6 +56,9 @@ func (j *judge) beginBare(l Line) {
 	since := j.since[l.Test]
 	call := bareCall{test: l.Test, at: l.call, goroutine: l.goroutine, stops: l.stops, around: since.text}
 	call.said = cmp.Or(since.by[l.goroutine], since.by[0])
+	if call.said != "" && strings.Contains(j.said[l.Test], call.said) {
+		call.message = j.said[l.Test]
+	}
 	switch {
 	case j.suite.hasReported && l.Test == j.suite.test && !j.hasOpenSubtest(l.Test):
 		j.endSuite(call)
@@ -126,12 +131,14 @@ func (j *judge) endBare(next Line) {
 		return
 	case isMessage:
 		call.said += next.Text
+		call.message += next.Text
 	}
 	j.bare = nil
 	f := failure{rule: ruleFailed, test: call.test, text: "it fails without a message", former: call.test, began: call.next, order: call.order}
 	if said := cmp.Or(call.said, call.around); said != "" { // a helper may print in place of t.Error
 		f.text = "it fails after: " + strings.Join(strings.Fields(said), " ")
 	}
+	f.message = cmp.Or(call.message, fmt.Sprintf("%s:%d: %s", call.at.file, call.at.line, f.text))
 	f.mark, f.previous = j.markOfBare(*call, call.said), j.markOfBare(*call, call.around)
 	j.find(f)
 }

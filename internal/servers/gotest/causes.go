@@ -2,8 +2,10 @@ package gotest
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/internal/servers/dump"
 )
 
@@ -30,4 +32,13 @@ func causeOfWait(g *dump.Goroutine) string {
 		return ""
 	}
 	return "stuck at " + at.File + ":" + at.Line
+}
+
+// Predecessor returns the identity of the first failed assertion in the test of a later one, or "". all are those of its run.
+func (*System) Predecessor(v checker.Violation, all []checker.Violation) string {
+	first := all[slices.IndexFunc(all, func(o checker.Violation) bool { return o.Rule == v.Rule && TestOf(o) == TestOf(v) })]
+	if v.Rule != ruleFailed || first.Identity() == v.Identity() {
+		return ""
+	}
+	return first.Identity()
 }

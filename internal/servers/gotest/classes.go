@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/summary"
@@ -14,7 +13,7 @@ import (
 	"raftsim/sim"
 )
 
-// Experiments divide the delays by these. Short delays can still add up to a sleep, so they count only after a search for one.
+// These divide the usual delays. Short delays can still add up to a sleep, so only tiny ones show the class Order.
 const shortDivisor, tinyDivisor = 10, 100
 
 // DelayLevel is 0 for a seed without delays, 1 for one with short delays, and otherwise 2.
@@ -36,59 +35,70 @@ func (s *System) Diagnose(c *scenarios.Case, res *scenarios.Result, stop sim.Sto
 	if v.Rule != ruleFailed {
 		return summary.Diagnosis{Class: summary.Crash, Test: TestOf(v)}, e.narrowed(c)
 	}
-	t, alone := e.reproduce(c, func(*trace) bool { return true })
-	d, isOpen := e.classify(t)
+	t, alone := e.reproduce(c, trace{hearsAll: true}, func(*trace) bool { return true })
+	return e.conclude(e.classify(t), cmp.Or(alone, c)), alone
+}
+
+// DiagnoseBriefly is Diagnose for a failed assertion, with only the experiments that shorten its delays.
+func (s *System) DiagnoseBriefly(c *scenarios.Case, res *scenarios.Result, stop sim.Stopper) summary.Diagnosis {
+	e := s.newExperiment(res.Violations[0], slices.Concat(res.Violations, res.Known), stop)
+	t, alone := e.reproduce(c, trace{}, func(*trace) bool { return true })
+	return e.conclude(e.classifyByTinyDelays(t), cmp.Or(alone, c))
+}
+
+// conclude completes the diagnosis of a case.
+func (e *experiment) conclude(d summary.Diagnosis, c *scenarios.Case) summary.Diagnosis {
 	switch {
-	case d.Class == summary.Order && e.failsInOtherSeeds(*cmp.Or(alone, c)):
-		d = summary.Diagnosis{Class: summary.Always, Reason: "no seed passes; does the test pass under go test?"}
-	case d.Class == summary.Timing && s.Flags.exemptsTiming(): // the run itself has found no such evidence
+	case d.Class == summary.Order && e.failsInOtherSeeds(*c):
+		d = summary.Diagnosis{Class: summary.Always, Reason: "no seed passes"}
+		if e.failure.Limitations == "" {
+			d.Reason += "; does the test pass under go test?"
+		}
+	case d.Class == summary.Timing && e.world.system.Flags.exemptsTiming(): // the run itself has found no such evidence
 		d = summary.Diagnosis{Class: summary.Unsettled, Reason: "only without the other tests, " + d.Reason}
-	case isOpen && (s.DelayLevel(c.Seed) <= 1 || e.failsWithin(t, e.divisor(shortDivisor))):
-		d = summary.Diagnosis{Class: summary.Order, Reason: "it fails with delays of at most 1ms, and no wait of the test explains it"}
 	}
 	if errors.As(e.err, new(*sim.StoppedError)) {
 		d = summary.Diagnosis{Class: summary.Unsettled, Reason: "an interrupt or --hang has ended the experiments"}
 	} else if e.err != nil {
 		d = summary.Diagnosis{Class: summary.Unsettled, Reason: "an experiment has no result: " + sim.Printable(e.err.Error())}
 	}
-	d.Test = TestOf(v)
-	return d, alone
+	d.Test = TestOf(e.failure)
+	return d
 }
 
-// divisor adapts one for the usual delays to longer ones.
-func (e *experiment) divisor(usual time.Duration) time.Duration {
-	return max(usual, usual*e.world.system.Flags.MaxDelay/usualDelay)
+// classify makes the experiments with one failing run, the cheapest ones first.
+func (e *experiment) classify(t *trace) summary.Diagnosis {
+	if d := e.classifyByTinyDelays(t); d.Class != 0 {
+		return d
+	}
+	if w, followed := e.decisiveWait(t); followed != nil {
+		return e.classifyByWait(followed, w)
+	}
+	return e.classifyByLastDelay(t)
 }
 
-// classify makes the experiments that decide about the class Timing. isOpen says that they have found no explanation.
-func (e *experiment) classify(t *trace) (d summary.Diagnosis, isOpen bool) {
-	switch {
+// classifyByTinyDelays returns the zero value if the failure needs longer delays.
+func (e *experiment) classifyByTinyDelays(t *trace) summary.Diagnosis {
+	switch flags := &e.world.system.Flags; {
 	case !e.fails(t):
-		return summary.Diagnosis{Class: summary.Unsettled, Reason: "the failure is not in the first pass through its test"}, false
-	case len(t.delays) == 0, e.world.system.Flags.AllowTiming && e.fails(e.runWith(nil, trace{})): // otherwise seeds show that
-		return summary.Diagnosis{Class: summary.Order, Reason: "it fails without a delay"}, false
-	case e.failsWithin(t, e.divisor(tinyDivisor)):
-		return summary.Diagnosis{Class: summary.Order, Reason: "it fails with delays of at most 100µs"}, false
+		return summary.Diagnosis{Class: summary.Unsettled, Reason: "the failure is not in the first pass through its test"}
+	case len(t.delays) == 0, flags.AllowTiming && e.fails(e.runWith(nil, trace{})): // otherwise seeds show that
+		return summary.Diagnosis{Class: summary.Order, Reason: summary.WithoutDelay}
+	case e.failsWithin(t, max(tinyDivisor, tinyDivisor*flags.MaxDelay/usualDelay)):
+		return summary.Diagnosis{Class: summary.Order, Reason: "it also fails with delays of at most 100µs"}
 	}
-	w, t := e.decisiveWait(t)
-	if t == nil {
-		const reason = "it may be a race that needs a long delay: no sleep or timeout of the test explains it"
-		return summary.Diagnosis{Class: summary.Unsettled, Reason: reason}, true
-	}
-	place := sim.Printable(wordsOfPlace(w.place))
-	words := "the timeout in " + place
-	if w.isSleep() {
-		words = "the sleep in " + place
-	}
+	return summary.Diagnosis{}
+}
+
+// classifyByWait is for a wait that decides about the failure.
+func (e *experiment) classifyByWait(t *trace, w wait) summary.Diagnosis {
 	switch {
-	case !w.isInTestCode(e.world.system.Package.Name):
-		d = summary.Diagnosis{Class: summary.Unsettled, Reason: "delays outlast " + words + ", which is not test code"}
+	case !w.isInTestCode(e.world.system):
+		return summary.Diagnosis{Class: summary.Clock, Reason: "delays outlast " + w.String()}
 	case !t.isOutlasted(w):
-		d = summary.Diagnosis{Class: summary.Unsettled, Reason: "the test sees unfinished work after " + words + ", but the delays are shorter"}
-	default:
-		d = summary.Diagnosis{Class: summary.Timing, Wait: place, Reason: "delays outlast " + words}
+		return summary.Diagnosis{Class: summary.Unsettled, Reason: "the test sees unfinished work after " + w.String() + ", but the delays are shorter"}
 	}
-	return d, false
+	return summary.Diagnosis{Class: summary.Timing, Wait: sim.Printable(wordsOfPlace(w.place)), Reason: "delays outlast " + w.String()}
 }
 
 // failsInOtherSeeds reports whether the test passes in none of the next seeds, and has the failure in most.
@@ -125,12 +135,12 @@ func (w *world) exemptTiming(o *runs.Outcome) error {
 			continue
 		}
 		e := w.system.newExperiment(v, all, w.config.Bounds.Stop)
-		t, _ := e.reproduce(c, func(alone *trace) bool {
+		t, _ := e.reproduce(c, trace{hearsAll: true}, func(alone *trace) bool {
 			failure, _ := e.failureIn(alone)
 			isOther := func(d passage) bool { return int64(d.At) < failure.At && !w.delays.injected[d.line.Key] }
 			return !slices.ContainsFunc(alone.delays, isOther)
 		})
-		d, _ := e.classify(t)
+		d := e.classify(t)
 		if e.err != nil {
 			return e.err
 		}

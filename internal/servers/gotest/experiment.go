@@ -19,6 +19,7 @@ type experiment struct {
 	failure   checker.Violation
 	all       []checker.Violation // of the first run
 	base      *scenarios.Case     // has the settings of the failing run, and no delay
+	tried     []wait
 	err       error
 }
 
@@ -32,12 +33,12 @@ func (s *System) newExperiment(v checker.Violation, all []checker.Violation, sto
 }
 
 // reproduce traces the failure, with only its test if that fails alike and accepts says so. alone is that case, or nil.
-func (e *experiment) reproduce(c *scenarios.Case, accepts func(*trace) bool) (t *trace, alone *scenarios.Case) {
+func (e *experiment) reproduce(c *scenarios.Case, empty trace, accepts func(*trace) bool) (t *trace, alone *scenarios.Case) {
 	if alone = e.narrowed(c); alone != nil {
-		t = e.run(alone, trace{hearsAll: true})
+		t = e.run(alone, empty)
 	}
 	if alone == nil || !e.failsAlike(t) || !accepts(t) {
-		t, alone = e.run(c, trace{hearsAll: true}), nil
+		t, alone = e.run(c, empty), nil
 	}
 	e.base = c.Explicit(slices.DeleteFunc(t.result.Recorded, isDelay))
 	return t, alone
@@ -64,6 +65,7 @@ func withLines(from *scenarios.Case, lines ...sim.Disturbance) *scenarios.Case {
 // run fills a trace.
 func (e *experiment) run(c *scenarios.Case, t trace) *trace {
 	t.test, t.identity = topLevel(TestOf(e.failure)), e.failure.Identity()
+	t.subtest = TestOf(e.failure)
 	e.world.trace = &t
 	if e.err == nil {
 		t.result, e.err = scenarios.NewRunner(e.catalogue).Run(c, scenarios.RunOptions{Record: e.base == nil, NoDigest: true, Stop: e.stop})
@@ -99,6 +101,11 @@ func (e *experiment) failureIn(t *trace) (checker.Violation, bool) {
 		}
 	}
 	return checker.Violation{}, false
+}
+
+func (e *experiment) failedAt(t *trace) time.Duration {
+	v, _ := e.failureIn(t)
+	return time.Duration(v.At)
 }
 
 func (e *experiment) fails(t *trace) bool { return timesIn(t.result.Violations, e.failure) > 0 }

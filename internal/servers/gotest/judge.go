@@ -9,6 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
+	"raftsim/sim"
 )
 
 const ruleFailed, rulePanicked, ruleExited, ruleStuck = "failed", "panicked", "exited", "stuck"
@@ -249,6 +250,7 @@ func (j *judge) endSilence() {
 // failure is a violation as the output shows it.
 type failure struct {
 	rule, test, text string
+	message          string // for people, if text lacks a part
 	mark, former     string // see marks.go
 	previous         string // the mark for checker.Violation.Previous, or ""
 	formerRule       string // if it is not rule
@@ -260,6 +262,13 @@ type failure struct {
 	order            *snapshot // nil for the current one
 	goroutine        uint64    // of a panic
 	isBeside         bool      // it is of a goroutine that does not run a test
+}
+
+// shown returns the checker.Violation.Message.
+func (f failure) shown() string {
+	const mostShown = 400
+	words := strings.Fields(withoutColours(cmp.Or(f.message, f.text)))
+	return sim.Printable(shortened(strings.Join(words, " "), mostShown))
 }
 
 // mostBytes bounds the text of a failure.
@@ -285,6 +294,7 @@ func (j *judge) find(f failure) {
 	lines, calls := j.tail, f.calls
 	if f.rule == rulePanicked {
 		calls = dump.Calls(f.stacks)
+		f.message = strings.TrimSuffix(f.text+", in "+dump.LineOfPanic(f.stacks), ", in ")
 	}
 	if f.stacks != "" && !f.isGrouped {
 		if at := slices.IndexFunc(lines, isHeadOfStack); at >= 0 {
@@ -298,6 +308,7 @@ func (j *judge) find(f failure) {
 	v.Step, v.At = when.step, when.at
 	v.Mark = logs.Shortened(f.mark)
 	v.Fingerprint.Calls = calls
+	v.Message = f.shown()
 	v.Cause = causeOf(f, j.world.system.Package.Name)
 	if f.rule != rulePanicked { // that mark has the function, with its package
 		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)

@@ -116,6 +116,9 @@ func makeCase(seed uint64) *scenarios.Case {
 // Name implements scenarios.Protocol.
 func (*System) Name() string { return seedflags.GoTest }
 
+// ImportPath names the package in a summary.
+func (s *System) ImportPath() string { return s.Package.Name }
+
 // Take implements scenarios.Protocol.
 func (*System) Take(o *scenarios.Options) {
 	o.Workload.Application, o.Run.MaxSteps, o.Run.Runtime, o.Run.Revision = "", 0, 0, 0

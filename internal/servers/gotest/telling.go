@@ -94,10 +94,7 @@ func goroutineOf(p native.Passage, process string) string {
 	return fmt.Sprintf("goroutine %d%s", p.Goroutine, process)
 }
 
-func runsTest(p native.Passage) bool {
-	function := p.Function()
-	return strings.HasPrefix(function, "testing.") || strings.HasPrefix(function, specRunner)
-}
+func runsTest(p native.Passage) bool { return strings.HasPrefix(p.Function(), "testing.") }
 
 // Follows implements native.Scheduler. The record gets the first use of each place with each object.
 func (s *scheduler) Follows(p native.Passage, delay int, own bool) {

@@ -12,28 +12,28 @@ import (
 	"raftsim/internal/servers/native"
 )
 
-// decisiveWait returns the wait for which such a pair exists, and the trace that has it.
+// decisiveWait returns the one among the last waits for which such a pair exists, and the trace that has it.
 func (e *experiment) decisiveWait(t *trace) (wait, *trace) {
-	v, _ := e.failureIn(t)
-	w, followed := e.searchWaits(t)
-	delays, late := t.withoutLateSelect(time.Duration(v.At))
+	w, followed := e.searchWaits(t, e.failedAt(t), func(w wait) bool { return !t.pacesRace(w) })
+	delays, late := t.withoutLateSelect(e.failedAt(t))
 	if followed != nil || late == nil {
 		return w, followed
 	}
-	w, followed = e.searchWaits(e.runWith(delays, trace{hearsAll: true}))
-	if followed == nil || w.place.Name != late.Name {
-		return wait{}, nil
-	}
-	return w, followed
+	t = e.runWith(delays, trace{hearsAll: true})
+	return e.searchWaits(t, e.failedAt(t), func(w wait) bool { return w.place.Name == late.Name })
 }
 
-func (e *experiment) searchWaits(t *trace) (wait, *trace) {
-	v, _ := e.failureIn(t)
-	t = e.runWith(t.delays, trace{hearsAll: true, follow: t.witnesses(time.Duration(v.At))})
+// searchWaits tries those of the last waits before a time that fit.
+func (e *experiment) searchWaits(t *trace, until time.Duration, fits func(wait) bool) (wait, *trace) {
+	t = e.runWith(t.delays, trace{hearsAll: true, follow: t.witnesses(until)})
 	if !e.failsAlike(t) || len(t.passages) == mostTraced {
 		return wait{}, nil
 	}
-	for _, w := range t.waits(time.Duration(v.At)) {
+	for _, w := range t.waits(until) {
+		if !fits(w) || w.to > e.failedAt(t)+turn {
+			continue
+		}
+		e.tried = append(e.tried, w)
 		if e.decides(t, w) {
 			return w, t
 		}
@@ -62,6 +62,9 @@ func (t *trace) withoutLateSelect(failure time.Duration) (delays []passage, at *
 // decides makes the pair of runs for one wait.
 func (e *experiment) decides(t *trace, w wait) bool {
 	delays, overrun := t.delaysAcross(w)
+	if w.lastPoll > 0 {
+		return e.failsAlike(e.runWith(delays, trace{})) && e.passesAtLastPoll(t, w)
+	}
 	next, canExtend := t.after(w)
 	if canExtend { // each delay gives its goroutine another turn, so both runs have one here
 		delays = withDelay(delays, next.delayedBy(time.Microsecond))
@@ -71,8 +74,9 @@ func (e *experiment) decides(t *trace, w wait) bool {
 	}
 	if canExtend {
 		next = next.delayedBy(overrun + w.to - w.from)
-		longer := e.runWith(withDelay(delays, next), trace{})
-		if e.passes(longer) {
+		longer := e.runWith(withDelay(delays, next), trace{hearsAll: !w.isSleep()})
+		pollsAgain := func(p passage) bool { return p.At >= w.to && w.beginsAt(p) } // then it has only missed a wrong state
+		if e.passes(longer) && !slices.ContainsFunc(longer.passages, pollsAgain) {
 			return true
 		}
 		v, fails := e.failureIn(longer)
@@ -87,7 +91,6 @@ func (e *experiment) decides(t *trace, w wait) bool {
 // passesJustInTime ends the delays ever earlier before a timeout, because the remaining work can take time. That work must
 // explain why the run before was too late.
 func (e *experiment) passesJustInTime(t *trace, w wait) bool {
-	const longestWork = 3 * time.Millisecond // a few syncs of the disk
 	for tooShort := time.Duration(0); tooShort < min(longestWork, w.to-w.from); {
 		cut := max(w.from, w.to-max(2*tooShort, margin))
 		run := e.runWith(t.delaysUntil(cut), trace{hearsAll: true})
@@ -97,6 +100,14 @@ func (e *experiment) passesJustInTime(t *trace, w wait) bool {
 		tooShort = w.to - cut
 	}
 	return false
+}
+
+// passesAtLastPoll ends the delays just before the last poll of a loop like Eventually. The test must then leave the loop
+// early: a loop that goes on checks that something never happens.
+func (e *experiment) passesAtLastPoll(t *trace, w wait) bool {
+	run := e.runWith(t.delaysUntil(w.lastPoll-margin), trace{hearsAll: true})
+	last, ok := run.last(run.ended+turn, w.beginsAt)
+	return ok && e.passes(run) && run.leaves(last) < w.to-margin
 }
 
 // delaysAcross returns the delays that begin before a wait expires, and the later ones of the goroutines that have a delay then.
@@ -141,4 +152,22 @@ func (t *trace) isOutlasted(w wait) bool {
 		return delayed >= length-margin
 	}
 	return delayed >= length/4
+}
+
+// isInLoop reports whether the goroutine of a sleep comes to its next place several times.
+func (t *trace) isInLoop(w wait) bool {
+	next, ok := t.after(w)
+	isAgain := func(p passage) bool { return p.Goroutine == w.goroutine && p.Place == next.Place && p.At != next.At }
+	return w.isSleep() && ok && slices.ContainsFunc(t.passages, isAgain)
+}
+
+// pacesRace reports whether a sleep in a loop ends, and a goroutine then comes to the place of a delayed one. With a
+// longer sleep the test passes only because its requests no longer overlap.
+func (t *trace) pacesRace(w wait) bool {
+	return t.isInLoop(w) && slices.ContainsFunc(t.delays, func(d passage) bool {
+		overtakes := func(p passage) bool {
+			return p.Place == d.Place && p.At >= w.to && (p.Goroutine != d.Goroutine || d.Place.Operation == native.Starts)
+		}
+		return d.At < w.to && d.end() >= w.to && slices.ContainsFunc(t.passages, overtakes)
+	})
 }

@@ -12,17 +12,19 @@ import (
 // trace watches one top-level test in the run of an experiment, and ends the run after that test.
 type trace struct {
 	test, identity string
-	hearsAll       bool  // it wants each passage of the test, which does not change the run
-	follow         []int // the passages during whose delay or next wait the process reports wakes
+	subtest        string // that fails. A spec of Ginkgo takes the place of its test, which is the whole suite.
+	hearsAll       bool   // it wants each passage of the test, which does not change the run
+	follow         []int  // the passages during whose delay or next wait the process reports wakes
 
-	result   *scenarios.Result
-	delays   []passage // of all tests and processes
-	passages []passage
-	wakes    []passage     // at which a timer has ended the wait of a test
-	began    time.Duration // the test
-	ended    time.Duration
-	hasEnded bool
-	passed   bool
+	result      *scenarios.Result
+	delays      []passage // of all tests and processes
+	passages    []passage
+	wakes       []passage     // at which a timer has ended the wait of a test
+	began       time.Duration // the test
+	ended       time.Duration
+	hasEnded    bool
+	passed      bool
+	inOtherSpec bool
 }
 
 // passage is one of a trace.
@@ -65,8 +67,12 @@ func (t *trace) hear(s *scope, p passage, answer native.Answer) native.Answer {
 		p = p.delayedBy(answer.Delay)
 		t.delays = append(t.delays, p)
 	}
-	if t.wants(s) {
-		answer.Unheard, answer.Follow = 0, slices.Contains(t.follow, len(t.passages))
+	if !t.wants(s) {
+		return answer
+	}
+	answer.Unheard = 0
+	if !t.inOtherSpec {
+		answer.Follow = slices.Contains(t.follow, len(t.passages))
 		t.passages = append(t.passages, p)
 	}
 	return answer
@@ -75,8 +81,13 @@ func (t *trace) hear(s *scope, p passage, answer native.Answer) native.Answer {
 // look is called after each line of the output. A failed test may still lack its violation, so its run goes on until it has that.
 func (t *trace) look(w *world) {
 	l, now := w.output.last, time.Duration(w.stage.Kernel.Now())
+	isSpec := w.output.suite.test == t.test && t.subtest != t.test
+	if isSpec && l.Action == "run" {
+		t.inOtherSpec = l.Test != t.subtest
+	}
+	isMeant := l.Test == t.test || isSpec && l.Test == t.subtest
 	switch {
-	case l.Test != t.test, t.hasEnded:
+	case !isMeant, t.hasEnded:
 	case l.Action == "run":
 		t.began = now
 	case l.Action == "pass", l.Action == "fail":
@@ -89,6 +100,9 @@ func (t *trace) look(w *world) {
 
 // tracer is the native.Scheduler of a run with a trace.
 type tracer struct{ *scheduler }
+
+// WantsAllCallers implements native.DeepScheduler. A read from a socket waits five calls below its caller.
+func (s tracer) WantsAllCallers() bool { return len(s.world.trace.follow) > 0 }
 
 // Follows implements native.Scheduler. Each followed goroutine reports the same wake.
 func (s tracer) Follows(p native.Passage, _ int, _ bool) {
@@ -103,6 +117,16 @@ func (s tracer) Follows(p native.Passage, _ int, _ bool) {
 func (t *trace) goesOn(goroutine uint64, from time.Duration) time.Duration {
 	for _, p := range t.passages {
 		if p.Goroutine == goroutine && p.At >= from {
+			return p.At
+		}
+	}
+	return t.ended
+}
+
+// leaves returns the time of the goroutine's next passage, or else the end of the test.
+func (t *trace) leaves(at passage) time.Duration {
+	for _, p := range t.passages[slices.Index(t.passages, at)+1:] {
+		if p.Goroutine == at.Goroutine {
 			return p.At
 		}
 	}

@@ -4,12 +4,14 @@ package gotest
 // So a first trace shows when the test has waited, and a second one follows goroutines that are blocked at those times.
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"raftsim/internal/servers/native"
+	"raftsim/sim"
 )
 
 // wait is a sleep or a timeout that has expired.
@@ -17,6 +19,7 @@ type wait struct {
 	place     *native.Place
 	goroutine uint64        // of a test
 	from, to  time.Duration // from can be too early: it is the time of the passage before
+	lastPoll  time.Duration // when a timer has ended the same select before, or 0
 }
 
 const (
@@ -24,6 +27,8 @@ const (
 	mostWaits = 3
 	// margin is longer than a few system calls, and far shorter than sleeps.
 	margin = 50 * time.Microsecond
+	// longestWork is the time for a few syncs of the disk.
+	longestWork = 3 * time.Millisecond
 	// turn is how much the clock of the process can be ahead of the time of a violation.
 	turn = time.Millisecond
 )
@@ -31,14 +36,36 @@ const (
 func (w wait) isSleep() bool   { return w.place.Library == "time" }
 func (w wait) isContext() bool { return w.place.Operation == native.Locks }
 
+func (w wait) isDeadline() bool { return w.place.Library == "internal/poll" }
+
+func (w wait) String() string {
+	if w.isSleep() {
+		return "the sleep in " + sim.Printable(wordsOfPlace(w.place))
+	}
+	return "the timeout in " + sim.Printable(wordsOfPlace(w.place))
+}
+
+// beginsAt reports whether a passage is the select or receive of the wait.
+func (w wait) beginsAt(p passage) bool {
+	receives := p.Place.Operation == native.Selects || p.Place.Operation == native.Receives
+	return receives && p.Goroutine == w.goroutine && p.Place.ID == w.place.ID
+}
+
 // isInTestCode reports whether a test file has the wait, or a helper package such as testutil or testify. A timer of
 // the tested code can also expire in production.
-func (w wait) isInTestCode(tested string) bool {
+func (w wait) isInTestCode(s *System) bool {
 	inner, _, _ := strings.Cut(w.place.Name, ", called by ")
-	isForTests := func(folder string) bool {
-		return strings.HasPrefix(folder, "test") && !slices.Contains(strings.Split(tested, "/"), folder)
+	file, _, _ := strings.Cut(inner[strings.LastIndexByte(inner, '(')+1:], ":")
+	if w.isDeadline() && !bytes.Contains(s.module.sources[file], []byte("Deadline(")) { // other code has set it
+		return false
 	}
-	return strings.Contains(inner, "_test.go:") || slices.ContainsFunc(strings.Split(w.place.Package, "/"), isForTests)
+	isForTests := func(folder string) bool {
+		isHelper := strings.HasPrefix(folder, "test") || folder == "gomega" || folder == "gotest.tools"
+		return isHelper && !slices.Contains(strings.Split(s.Package.Name, "/"), folder)
+	}
+	pkg := w.place.Callers().Package
+	isInTestFile := pkg == w.place.Package && strings.HasSuffix(file, "_test.go")
+	return isInTestFile || slices.ContainsFunc(strings.Split(pkg, "/"), isForTests)
 }
 
 // witnesses returns the value of trace.follow that shows the last wakes before a failure.
@@ -94,11 +121,29 @@ func (t *trace) waits(failure time.Duration) []wait {
 		} else if ok {
 			w.from = before.At
 		}
-		all = append(all, w)
+		all = append(all, t.withPolls(w))
 	}
 	all = slices.DeleteFunc(all, func(w wait) bool { return w.to > failure+turn || t.delayedTime(w.from, w.to) == 0 })
 	slices.SortStableFunc(all, func(a, b wait) int { return cmp.Compare(b.to, a.to) })
 	return all[:min(len(all), mostWaits)]
+}
+
+// withPolls lets a wait begin with its loop, if timers have ended its select before.
+func (t *trace) withPolls(w wait) wait {
+	last, ok := t.last(w.to, w.beginsAt)
+	if !ok {
+		return w
+	}
+	for _, wake := range t.wakes {
+		if wake.Goroutine == w.goroutine && wake.Place == w.place && wake.At < w.to-2*margin {
+			w.lastPoll = wake.At
+		}
+	}
+	if w.lastPoll > 0 {
+		isOfLoop := func(p passage) bool { return w.beginsAt(p) && p.Place == last.Place }
+		w.from = t.passages[slices.IndexFunc(t.passages, isOfLoop)].At
+	}
+	return w
 }
 
 // expiredContexts returns the deadlines that tests have set with package context. That package first takes the lock of a

@@ -37,3 +37,13 @@ func lockTwice() {
 	mu.Lock()
 	mu.Lock()
 }
+
+// watch reports whether done is closed in time.
+func watch(done chan int, inTime chan bool) {
+	select {
+	case <-done:
+		inTime <- true
+	case <-time.After(12 * time.Millisecond):
+		inTime <- false
+	}
+}

@@ -148,3 +148,72 @@ func TestStream(t *testing.T) {
 
 func TestStuckA(*testing.T) { lockTwice() }
 func TestStuckB(*testing.T) { lockTwice() }
+
+func TestTimingDeadline(t *testing.T) {
+	l, _ := net.Listen("tcp", "localhost:0")
+	from, _ := net.Dial("tcp", l.Addr().String())
+	to, _ := l.Accept()
+	go func() { work(50); from.Close() }()
+	to.SetReadDeadline(time.Now().Add(12 * time.Millisecond))
+	_, err := io.ReadAll(to)
+	check(t, err == nil)
+}
+
+func eventually(holds func() bool) bool {
+	timeout, tick := time.After(20*time.Millisecond), time.Tick(5*time.Millisecond)
+	for !holds() {
+		select {
+		case <-tick:
+		case <-timeout:
+			return false
+		}
+	}
+	return true
+}
+
+func TestTimingPolls(t *testing.T) {
+	up := false
+	go func() { work(400); up = true }()
+	check(t, eventually(func() bool { return up }))
+}
+
+func TestNeverHalfway(t *testing.T) {
+	var steps atomic.Int32
+	time.AfterFunc(7*time.Millisecond, func() { steps.Add(1); steps.Add(1) })
+	check(t, !eventually(func() bool { return steps.Load() == 1 }))
+}
+
+func TestEventuallyLost(t *testing.T) {
+	var sum atomic.Int32
+	addTwice(&sum)
+	check(t, eventually(func() bool { return sum.Load() == 2 }))
+}
+
+func TestClock(t *testing.T) {
+	began := time.Now()
+	work(3)
+	check(t, time.Since(began) < 2*time.Millisecond)
+}
+
+func TestTwoMessages(t *testing.T) {
+	defer t.Error("the mock lacks a call")
+	t.Log("want 1\n\x1b[31mgot 2\x1b[39m")
+	t.FailNow()
+}
+
+func TestPacedRace(t *testing.T) {
+	applied := make(chan int, 3)
+	for i := range 3 {
+		go func() { work(20); applied <- i }()
+		time.Sleep(2 * time.Millisecond)
+	}
+	check(t, <-applied == 0 && <-applied == 1)
+}
+
+func TestWatchdog(t *testing.T) {
+	done, inTime := make(chan int), make(chan bool)
+	go watch(done, inTime)
+	work(200)
+	close(done)
+	check(t, <-inTime)
+}

@@ -1,0 +1,105 @@
+package gotest
+
+// If the last waits of a test do not explain its failure, experiments look for the last delay that the failure needs. A delay
+// lets other goroutines overtake, and it lets time pass. A run in which it ends right after the overtaking tells these apart.
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+
+	"raftsim/internal/servers/native"
+	"raftsim/internal/summary"
+	"raftsim/sim"
+)
+
+// idle is a pause between passages that only a timer or input explains.
+const idle = 5 * time.Microsecond
+
+func (e *experiment) classifyByLastDelay(t *trace) summary.Diagnosis {
+	delays := e.neededDelays(t)
+	if len(delays) == 0 {
+		return summary.Diagnosis{Class: summary.Order, Reason: summary.WithoutDelay}
+	}
+	last := delays[len(delays)-1]
+	isCandidate := func(w wait) bool { return w.to >= last.At && !t.isInLoop(w) && !slices.Contains(e.tried, w) }
+	if w, followed := e.searchWaits(t, last.end(), isCandidate); followed != nil {
+		return e.classifyByWait(followed, w)
+	}
+	for _, w := range e.tried {
+		if !w.isSleep() && w.to >= last.At && cmp.Or(w.lastPoll, w.to) < last.end()+longestWork {
+			return summary.Diagnosis{Class: summary.Unsettled, Reason: "a delay lasts until " + w.String() + ", but that may not be the cause"}
+		}
+	}
+	return e.orderOrClock(delays, last)
+}
+
+// neededDelays returns the first delays of a trace. The test fails with these, and does not without the last one. It
+// returns nil if the test needs no delay of its own.
+func (e *experiment) neededDelays(t *trace) []passage {
+	before := func(at time.Duration) int {
+		return sort.Search(len(t.delays), func(i int) bool { return t.delays[i].At >= at })
+	}
+	earlier := before(t.began)
+	own := sort.Search(before(e.failedAt(t)+turn)-earlier, func(n int) bool {
+		return e.fails(e.runWith(t.delays[:earlier+n], trace{}))
+	})
+	if own == 0 {
+		return nil
+	}
+	return t.delays[:earlier+own]
+}
+
+func (e *experiment) orderOrClock(delays []passage, last passage) summary.Diagnosis {
+	place := sim.Printable(wordsOfPlace(last.Place))
+	unsettled := summary.Diagnosis{Class: summary.Unsettled, Reason: "it needs a long delay in " + place}
+	long := e.runWith(delays, trace{hearsAll: true})
+	if !e.fails(long) || len(long.passages) == mostTraced {
+		return unsettled
+	}
+	failsUntil := func(cut time.Duration) bool {
+		return e.fails(e.runWith(withDelay(delays, last.delayedBy(cut-last.At)), trace{}))
+	}
+	for _, w := range long.timeoutsDuring(last) {
+		if failsUntil(w.to+margin) && !failsUntil(w.to-idle) {
+			return summary.Diagnosis{Class: summary.Clock, Reason: "delays outlast " + w.String()}
+		}
+	}
+	overtaker, isOvertaken := long.last(min(last.end(), e.failedAt(long)), func(p passage) bool {
+		return p.At >= last.At && (p.Goroutine != last.Goroutine || last.Place.Operation == native.Starts)
+	})
+	cut := min(last.end(), max(last.At, overtaker.At)+margin)
+	short := e.runWith(withDelay(delays, last.delayedBy(cut-last.At)), trace{hearsAll: true})
+	switch {
+	case e.fails(short) && isOvertaken:
+		return summary.Diagnosis{Class: summary.Order, Reason: "it fails if a goroutine is overtaken in " + place}
+	case e.passes(short) && long.hasOrderOf(short, e.failedAt(long)):
+		return summary.Diagnosis{Class: summary.Clock, Reason: "with the same order of goroutines, it fails if time passes in " + place}
+	}
+	return unsettled
+}
+
+// timeoutsDuring returns the first selects that end during a delay although no goroutine has just run. The process reports
+// only the timeouts of tests.
+func (t *trace) timeoutsDuring(d passage) (all []wait) {
+	previous, busy := map[uint64]passage{}, time.Duration(0)
+	for _, p := range t.passages {
+		before, ok := previous[p.Goroutine]
+		if ok && before.Place.Operation == native.Selects && p.At > max(d.At, busy)+idle && p.At < d.end() {
+			hasJustEnded := func(other passage) bool { return (other.end()-p.At).Abs() < idle && other.At < p.At }
+			if !slices.ContainsFunc(t.delays, hasJustEnded) {
+				all = append(all, wait{place: before.Place, goroutine: p.Goroutine, from: before.At, to: p.At})
+			}
+		}
+		previous[p.Goroutine], busy = p, p.At
+	}
+	return all[:min(len(all), mostWaits)]
+}
+
+// hasOrderOf reports whether the passages up to a time are also the first ones of another trace.
+func (t *trace) hasOrderOf(other *trace, until time.Duration) bool {
+	n := sort.Search(len(t.passages), func(i int) bool { return t.passages[i].At >= until })
+	isSame := func(a, b passage) bool { return a.Goroutine == b.Goroutine && a.Place == b.Place }
+	return n <= len(other.passages) && slices.EqualFunc(t.passages[:n], other.passages[:n], isSame)
+}
