@@ -14,7 +14,7 @@ import (
 const dependentTests = `package mine
 
 import (
-	"math/rand"
+	simulated "math/rand"
 	"os"
 	"testing"
 	"time"
@@ -38,7 +38,7 @@ func TestVictim(t *testing.T) {
 }
 
 func TestFlaky(t *testing.T) {
-	if rand.Intn(2) == 0 && store == nil {
+	if simulated.Intn(2) == 0 && store == nil {
 		t.Error("by chance")
 	}
 }
