@@ -82,12 +82,18 @@ func TestPrivileges(t *testing.T) {
 		os.WriteFile(name, nil, mode)
 		return exec.Command(name, "-test.run=Nothing").Run()
 	}
-	if err := errors.Join(set(syscall.SO_PRIORITY, 6), limit(100), start(0o700), syscall.Setpriority(0, 0, 1)); err != nil {
+	startAs := func(user, group int, keepsGroups bool) error {
+		cmd := exec.Command(os.Args[0], "-test.run=Nothing")
+		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(user), Gid: uint32(group), NoSetGroups: keepsGroups}}
+		return cmd.Run()
+	}
+	if err := errors.Join(startAs(1000, 1000, true), set(syscall.SO_PRIORITY, 6), limit(100), start(0o700), syscall.Setpriority(0, 0, 1)); err != nil {
 		t.Error(err)
 	}
 	for i, err := range []error{
 		set(syscall.SO_PRIORITY, 7), set(syscall.SO_MARK, 1), set(syscall.SO_RCVBUFFORCE, 1), set(syscall.SO_SNDBUFFORCE, 1),
 		syscall.SetsockoptInt(fd, syscall.IPPROTO_IP, syscall.IP_TRANSPARENT, 1),
+		startAs(0, 1000, true), startAs(1000, 7, true), startAs(1000, 1000, false),
 		limit(200), start(0o601), syscall.Setgroups(nil), syscall.Setpriority(0, 0, -1),
 	} {
 		if os.IsPermission(err) != (os.Getuid() != 0) {

@@ -88,6 +88,9 @@ func (m *member) startProgram(c *call) int64 {
 	if errno != 0 {
 		return failure(errno)
 	}
+	if errno := m.setCredential(c.Args[4], uint64(c.Args[5])); errno != 0 {
+		return failure(errno)
+	}
 	const run = 1
 	if m.user() != linux.Root && m.config.Files.Access(nil, r.file(), true, run) == linux.EACCES {
 		return failure(linux.EACCES)
@@ -101,6 +104,21 @@ func (m *member) startProgram(c *call) int64 {
 		return m.end(Exit{Err: fmt.Errorf("the program %s cannot start: %w", r.path, err)})
 	}
 	return child.id
+}
+
+// setCredential checks SysProcAttr.Credential, and changes nothing. calls says how many of setuid, setgid and setgroups a
+// real child would make. ids has the user in its upper half, and the group in the lower one.
+func (m *member) setCredential(calls int64, ids uint64) linux.Errno {
+	const withGroups = 3
+	own := uint64(m.user())
+	if calls == 0 || calls < withGroups && ids == own<<32|own {
+		return 0
+	}
+	if m.user() != linux.Root {
+		return linux.EPERM
+	}
+	m.config.Limited.Note(linux.IgnoredCall, "setuid")
+	return 0
 }
 
 // programAt returns nil if the path means no program, or several.

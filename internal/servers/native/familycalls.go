@@ -16,7 +16,7 @@ var familyCalls callTable
 // fillFamilyCalls follows the filling of calls.
 func fillFamilyCalls() {
 	familyCalls = calls
-	familyCalls[abi.SimStartProgram] = callRow{kinds: "bnbn", serve: onMember((*member).startProgram)}
+	familyCalls[abi.SimStartProgram] = callRow{kinds: "bnbnuu", serve: onMember((*member).startProgram)}
 	for _, row := range []callRow{
 		{names: "kill", kinds: "nn", serve: onMember((*member).signal)},
 		{names: "wait4", kinds: "nnnn", serve: onMember((*member).waitForChild)},
