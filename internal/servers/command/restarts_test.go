@@ -24,12 +24,21 @@ var store map[string]int
 
 func TestSetup(t *testing.T) { store = map[string]int{"a": 1} }
 func TestCrash(t *testing.T) { panic("known") }
+func TestTimer(t *testing.T) {
+	time.AfterFunc(time.Second, func() { panic("known") })
+	time.Sleep(2 * time.Second)
+}
 func TestReads(t *testing.T) {
 	if store["a"] != 1 {
 		t.Fatal("invented")
 	}
 }
 func TestWrites(t *testing.T) { store["b"] = 1 }
+func TestUnrelated(t *testing.T) {
+	if store["b"] == 1 {
+		t.Error("a stale key")
+	}
+}
 func TestMasked(t *testing.T) { store["c"] = 1; t.Error("behind the setup") }
 func TestVictim(t *testing.T) {
 	if store != nil {
@@ -82,6 +91,9 @@ func TestRestartsInventAndHideNoFailure(t *testing.T) {
 	simrun(t, cli.ExitPass, "test -count 5 "+flags+"Steps|Worker", "3 passed")
 	simrun(t, cli.ExitPass, "test "+flags+"Steps|Exit", "3 passed")
 	simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|Victim", "not empty")
+	simrun(t, cli.ExitViolation, "test "+flags+"Setup|Crash|Writes|Unrelated", "a stale key")
+	simrun(t, cli.ExitPass, "test "+flags+"Setup|Timer|Writes")
+	simrun(t, cli.ExitInconclusive, "test "+flags+"Setup|Timer|Writes|Unrelated", "a stale key")
 	alone := simrun(t, cli.ExitViolation, "test -count 20 "+flags+"Flaky", " of 20 seeds fail")
 	asOften := regexp.MustCompile(` \d+ of 20 seeds fail`).FindString(alone)
 	simrun(t, cli.ExitViolation, "test -count 20 "+flags+"Setup|Crash|Flaky", "by chance", asOften)

@@ -39,11 +39,12 @@ type restarts struct {
 	phase   phase
 	skip    string // the pattern of the current start if it lacks tests that a control would have, or else ""
 	doubts  []*doubt
-	suspect map[string]bool // the top-level tests whose failures in a control count
+	suspect map[string]bool // the top-level tests that need a control
 	leftOut map[string]bool // by the next control
 	results map[string]Line // of the control that has come to its end
 	changed map[string]bool // the top-level tests that get those results
 
+	hasPanicked bool   // the current control goes on without a goroutine
 	repetitions uint64 // that have begun; each has other random numbers
 
 	// besideCulprits has the failures of tests that lack a subtest which has ended the program. No start can check those.
@@ -95,7 +96,12 @@ func (r *restarts) admits(j *judge, v checker.Violation, earlier []checker.Viola
 		}
 	}
 	switch {
-	case r.phase == phaseControl && isNew && r.suspect[top]:
+	case r.phase == phaseControl:
+		counts := isNew && (r.suspect[top] || r.admitsUnsuspected(j, v, earlier))
+		r.hasPanicked = r.hasPanicked || v.Rule == rulePanicked
+		if !counts {
+			return false
+		}
 		r.changed[top] = true
 	case r.phase != phaseAgenda:
 		return false
@@ -111,6 +117,33 @@ func (r *restarts) admits(j *judge, v checker.Violation, earlier []checker.Viola
 		}
 	}
 	return true
+}
+
+// admitsUnsuspected takes a new failure in a control, of a test that did not need one. If the control itself may have caused
+// it, the failure does not count, and the run cannot pass.
+func (r *restarts) admitsUnsuspected(j *judge, v checker.Violation, earlier []checker.Violation) bool {
+	culprits := j.world.agenda.culprits()
+	if r.hasPanicked && culprits[TestOf(v)] { // go test ends that test at its panic
+		return false
+	}
+	isUnsure := r.hasPanicked
+	for test := range r.leftOut {
+		isUnsure = isUnsure || !culprits[test]
+	}
+	_, text, _ := strings.Cut(v.Detail, ": ")
+	for _, old := range earlier {
+		if old.Rule != v.Rule || v.Rule != ruleExited && v.Rule != ruleStuck {
+			continue
+		}
+		if strings.HasSuffix(old.Detail, ": "+text) { // an exit or a timeout is named after any test that runs
+			return false
+		}
+		isUnsure = true
+	}
+	if isUnsure {
+		j.giveUp("a restart has a further failure, which the first one may have caused: " + shortened(v.Detail, mostNameBytes))
+	}
+	return !isUnsure
 }
 
 // note takes a start of the agenda that has ended, before the agenda does.
@@ -155,6 +188,7 @@ func (r *restarts) begin(a *agenda, given string) string {
 // plan takes the last start of the agenda, or a later one. It returns -test.skip and the announcement of the next start,
 // or no announcement at the end of the run.
 func (r *restarts) plan(j *judge, e ending, given string) (skip, announcement string) {
+	r.hasPanicked = false
 	switch {
 	case r.phase == phaseAgenda && len(r.suspect) > 0:
 		r.phase, r.skip = phaseControl, ""
