@@ -20,8 +20,8 @@ func (m *memory) newTrack(identity string, build Build, former *track) *track {
 	rule, _, _ := strings.Cut(identity, ": ")
 	if former == nil || former.renamed && !former.upgraded[build.programs()] {
 		return &track{
-			Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)}, hadFormer: former != nil,
-			builds: map[string]bool{}, scopes: map[string][]Scope{}, tests: map[string][]string{}, checks: map[string][]Checks{},
+			Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)},
+			builds:  map[string]bool{}, scopes: map[string][]Scope{}, tests: map[string][]string{}, checks: map[string][]Checks{},
 		}
 	}
 	t := &track{

@@ -52,3 +52,14 @@ func TestANewBugUnderAnOldEntryIsRedOnce(t *testing.T) {
 		same(t, fmt.Sprint("night ", i+1), night.code, history(t, s).Verdict().Code)
 	}
 }
+
+func TestAnOldEntryIsBroadInANewStore(t *testing.T) {
+	const old, spec = "TEST/failed: TestSuite", "TEST/failed: TestSuite/a"
+	for entry, code := range map[string]int{old: 1, spec: 0} {
+		s, c := newStore(t), checkpoint(1, 1, 1, 100)
+		hides(Entry{Place: "known.toml:1", Finding: entry}, spec)(c)
+		c.Tally.Former = map[string]string{spec: old}
+		must(t, s.Save(c))
+		same(t, entry, code, history(t, s).Verdict().Code)
+	}
+}

@@ -67,7 +67,7 @@ type track struct {
 	lacksTests  string              // the Detail of a case with Replay.LacksTests, in the last night that has replayed one
 	renamed     bool                // its identity is a former one, and other tracks have its findings
 	upgraded    map[string]bool     // with renamed: the builds of the first night with new names
-	hadFormer   bool                // it is new, although earlier nights have its former identity
+	hadFormer   bool                // an earlier version gave it another identity
 }
 
 // blame notes that a build has the bug.
@@ -104,6 +104,7 @@ func (m *memory) add(i int, c *contents) (counting []Finding) {
 		seen[s.Identity] = append(seen[s.Identity], s)
 		if m.tracks[s.Identity] == nil {
 			m.tracks[s.Identity] = m.newTrack(s.Identity, s.build, m.tracks[former[s.Identity]])
+			m.tracks[s.Identity].hadFormer = former[s.Identity] != ""
 		}
 		if s.entry != nil {
 			key := s.entry.key()

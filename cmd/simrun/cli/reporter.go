@@ -52,6 +52,7 @@ func (a *app) endReporter(s *campaign.Summary, f *campaignFlags) error {
 		f.night.hiddenNotes(s), f.night.replayNotes()))
 	if f.known != "" {
 		writeKnownLines(&notes, slices.Concat(s.Findings, f.night.onlyStored(s)), &a.messages)
+		writeExactEntries(&notes, s)
 	}
 	if a.quiet {
 		a.writeWithoutSummary(&notes, s, f)

@@ -25,7 +25,7 @@ func (b *builder) ginkgoFiles() (map[string]string, error) {
 		return nil, err
 	}
 	goMod, goWork, _ := strings.Cut(said, "\n")
-	if text, _ := os.ReadFile(goMod); !bytes.Contains(text, []byte("/ginkgo")) { // that saves most modules a go list
+	if !filepath.IsAbs(goWork) && !namesGinkgo(filepath.Dir(goMod)) { // that saves most modules a go list
 		return files, nil
 	}
 	command, list := "mod", goMod
@@ -63,6 +63,14 @@ func (b *builder) ginkgoFiles() (map[string]string, error) {
 		files[list] += "\n"
 	}
 	return files, err
+}
+
+// namesGinkgo looks at the lists of a module's dependencies. Before Go 1.17, go.mod lacked the indirect ones.
+func namesGinkgo(root string) bool {
+	return slices.ContainsFunc([]string{"go.mod", "go.sum", "vendor/modules.txt"}, func(name string) bool {
+		text, _ := os.ReadFile(filepath.Join(root, name)) // it need not exist
+		return bytes.Contains(text, []byte("ginkgo"))
+	})
 }
 
 // isGinkgo reports whether a package is the top one of Ginkgo, or of a fork.

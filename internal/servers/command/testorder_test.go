@@ -95,7 +95,10 @@ func TestSpecsOfGinkgoAreSubtests(t *testing.T) {
 			}
 			if module == v1 { // it ran before its specs had names
 				writeKnown("finding = 'TEST/stuck: TestSuite: does not end, in mine'", "finding = 'TEST/failed: TestSuite: suite.go, in mine'")
-				simrun(t, cli.ExitPass, "test --known known.toml --env VARIANT=hang,append")
+				simrun(t, cli.ExitPass, "test --known known.toml --env VARIANT=hang,append",
+					"is broad, and can hide new bugs", `finding = "TEST/failed: TestSuite/a_log_appends`)
+				simrun(t, cli.ExitPass, "test --known known.toml --shrink 0 --env VARIANT=append --store store")
+				simrun(t, cli.ExitViolation, "report store", "a broad known entry hides")
 			}
 		})
 	}
@@ -161,7 +164,7 @@ func TestSuite(t *testing.T) { ginkgo.RunSpecs(t, os.Getenv("VARIANT") == "spec"
 func TestPlain(t *testing.T) { if os.Getenv("VARIANT") == "plain" { t.Error("wrong") } }
 `,
 	})
-	must(exec.Command("go", "mod", "edit", "-require=example.org/ginkgo@v1.0.0", "-replace=example.org/ginkgo=./fork").Output())
+	must(0, os.WriteFile("go.work", []byte("go 1.24\nuse .\nuse ./fork\n"), 0o644)) // go.mod does not name Ginkgo
 	compileOnce(t)
 	const note = "simrun does not know this version of Ginkgo"
 	simrun(t, cli.ExitViolation, "test --shrink 0 --env VARIANT=spec", "note: "+note)
