@@ -91,6 +91,8 @@ type Counts struct {
 	// These are by package. A package that has a run is in Tests, if only with 0.
 	Tests     ByName `json:"tests,omitempty"`      // tests that ran to their end, and were not skipped
 	TestsLeft ByName `json:"tests_left,omitempty"` // tests that should have run, and did not run to their end
+	// TestsPutLast counts those of TestsLeft that were slow, and still waited when the campaign was stopped.
+	TestsPutLast uint64 `json:"tests_put_last,omitempty"`
 	// Passed has the runs in which each test or subtest has passed, by its scenario, a space and its name. A store
 	// needs it to confirm a fix. A sum has only the first mostTests names.
 	Passed ByName `json:"passed,omitempty"`
@@ -185,6 +187,7 @@ func (c *Counts) Add(other *Counts) {
 	c.IgnoredReads.merge(other.IgnoredReads)
 	c.Tests.merge(other.Tests)
 	c.TestsLeft.merge(other.TestsLeft)
+	c.TestsPutLast += other.TestsPutLast
 	c.Passed.merge(other.Passed)
 	c.Passed = c.Passed[:min(len(c.Passed), mostTests)]
 	c.Skipped.merge(other.Skipped)

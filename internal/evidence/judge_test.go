@@ -114,3 +114,13 @@ func TestOrderOfAddsDoesNotMatter(t *testing.T) {
 		t.Error("a missed control must stay")
 	}
 }
+
+func TestAdviceOnTestsThatDidNotEnd(t *testing.T) {
+	for putLast, want := range []string{"fix the failure", "fix the failure", "let the command run"} {
+		var v Verdict
+		v.judgeTests(&Counts{TestsLeft: ByName{{Name: "a", Count: 2}}, TestsPutLast: uint64(putLast)})
+		if got := v.Missing[0].Help; !strings.HasPrefix(got, want) {
+			t.Errorf("%d of 2 were put last: %s", putLast, got)
+		}
+	}
+}

@@ -26,7 +26,11 @@ func (v *Verdict) judgeTests(c *Counts) {
 		})
 	}
 	if _, unfinished := c.TestsLeft.names(); len(unfinished) > 0 {
-		v.missing(Gap{Name: "tests-left", Text: "tests of " + list(unfinished) + " did not run to their end", Help: "fix the failure that cuts them off, or leave its test out with -skip"})
+		help := "fix the failure that cuts them off, or leave its test out with -skip"
+		if c.TestsPutLast == c.TestsLeft.Sum() {
+			help = "let the command run until the slow tests end, or leave them out with -skip"
+		}
+		v.missing(Gap{Name: "tests-left", Text: "tests of " + list(unfinished) + " did not run to their end", Help: help})
 	} else if c.Tests.Sum() == 0 && len(c.NotBegun) == 0 {
 		help := "check -run, -skip, -short and the build tags"
 		if len(c.Skipped) > 0 {

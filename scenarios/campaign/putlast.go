@@ -207,6 +207,7 @@ func (c *collector) countPreviews() {
 	for index, r := range c.previews.byIndex {
 		if c.team.cut.Load() || c.team.stop.Load() {
 			r.markUnfinished()
+			r.result.Evidence.TestsPutLast = uint64(len(strings.Fields(r.without)))
 		}
 		counts := func(f found) bool { return !c.previews.allHave(f.Run) || !c.isWithdrawn(f.Run) }
 		if failures := c.findingsIn(r); len(failures) == 0 || slices.ContainsFunc(failures, counts) {

@@ -149,6 +149,9 @@ func TestSlowTestMustEndToPass(t *testing.T) {
 	if !s.Interrupted || s.Verdicts != [3]uint64{scenarios.Pass: 2, scenarios.Inconclusive: 2} || s.Totals[0].Evidence.TestsLeft.Sum() != 2 {
 		t.Errorf("interrupted: %v, verdicts %v", s.Interrupted, s.Verdicts)
 	}
+	if n := s.Totals[0].Evidence.TestsPutLast; n != 2 {
+		t.Errorf("%d tests count as put last", n)
+	}
 
 	p = newSlowPackages()
 	p.config.Time, p.config.Seeds.Last = time.Nanosecond, math.MaxUint64
