@@ -19,6 +19,9 @@ const idle = 5 * time.Microsecond
 
 func (e *experiment) classifyByLastDelay(t *trace) summary.Diagnosis {
 	delays := e.neededDelays(t)
+	if len(delays) == 0 && !e.fails(e.runWith(nil, trace{})) {
+		return summary.Diagnosis{Class: summary.Unsettled, Reason: "it needs a delay in an earlier test"}
+	}
 	if len(delays) == 0 {
 		return summary.Diagnosis{Class: summary.Order, Reason: summary.WithoutDelay}
 	}
