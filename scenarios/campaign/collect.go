@@ -110,7 +110,7 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 		if c.keeper != nil {
 			out = c.keeper.out
 			if len(c.queue) > 0 && !c.keeping {
-				in, next = c.keeper.in, c.queue[0]
+				in, next = c.keeper.in, c.queue[c.nextToKeep()]
 			}
 		}
 		var shrink, shrunk chan Kept
@@ -133,10 +133,13 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 			}
 			c.add(r)
 		case in <- next:
-			c.queue, c.keeping = c.queue[1:], true
+			at := c.nextToKeep()
+			c.queue, c.keeping = slices.Delete(c.queue, at, at+1), true
 		case kept := <-out:
 			c.keeping = false
-			if kept.isMilder {
+			if kept.postponed != nil {
+				c.queue = append(c.queue, *kept.postponed)
+			} else if kept.isMilder {
 				c.reclassify(kept)
 			} else {
 				c.keep(kept)
@@ -436,7 +439,9 @@ func (c *collector) countFinding(f found) {
 
 // keep records the seed file of a finding.
 func (c *collector) keep(k Kept) {
-	k.Repeated = slices.ContainsFunc(c.summary.Kept, func(o Kept) bool { return o.Identity != k.Identity && k.Repeats(o) })
+	k.Repeated = slices.ContainsFunc(c.summary.Kept, func(o Kept) bool {
+		return o.Identity != k.Identity && !o.Inherited && k.Repeats(o)
+	})
 	c.summary.Kept = append(c.summary.Kept, k)
 	if c.lose(k.unsaved); k.unsaved == nil {
 		k.unsaved = c.save()
@@ -448,7 +453,7 @@ func (c *collector) keep(k Kept) {
 	if c.team.config.Found != nil {
 		c.team.config.Found(k)
 	}
-	if c.shrinker.canShrink(k) {
+	if c.shrinker.canShrink(k) && !k.Inherited {
 		c.large = append(c.large, k)
 		slices.SortStableFunc(c.large, func(a, b Kept) int { return cmp.Compare(a.Diagnosis.Class, b.Diagnosis.Class) })
 	}

@@ -32,6 +32,8 @@ type Kept struct {
 	// Diagnosis has the class of a failure of a Go test. Repeated: an earlier finding has its cause, see Repeats.
 	Diagnosis summary.Diagnosis
 	Repeated  bool
+	// Inherited: an earlier failure of its run has its cause, and its test has not failed alone. It is not shrunk.
+	Inherited bool
 
 	// Small: the seed file of the smallest case with the same violation; "" if there is none.
 	Small  string
@@ -49,6 +51,8 @@ type Kept struct {
 	isBehind, isMilder bool // see found
 	isAlone            bool // Written has only the failing test
 	unsearched         bool // an interrupt or other searches have left no time for its search
+
+	postponed *found // if not nil, the keeper has only handed this back
 }
 
 // keeper records findings while the workers continue.
@@ -68,6 +72,8 @@ type found struct {
 	result   *scenarios.Result
 	isBehind bool // another failure of a Go test names the run
 	isMilder bool // see queueMilder
+
+	isPostponed bool // see dependent.go
 }
 
 func newKeeper(ctx context.Context, c *Config) *keeper {
@@ -80,11 +86,7 @@ func newKeeper(ctx context.Context, c *Config) *keeper {
 	}
 	go func() {
 		for f := range k.in {
-			if f.isMilder {
-				k.out <- k.keepMilder(f)
-			} else {
-				k.out <- c.journal(k.keep(f))
-			}
+			k.out <- k.take(f)
 		}
 	}()
 	return k
@@ -122,7 +124,13 @@ func (k *keeper) keep(f found) Kept {
 	if kept.Problem == nil && f.Signature != signatureOfHang {
 		kept.Written, kept.isAlone = k.caseOf(kept, alone)
 	}
-	file, err := kept.Written.Keep(c.Catalogue, c.Out, c.hints(f.Scenario))
+	return k.write(kept)
+}
+
+// write makes the seed file of Kept.Written.
+func (k *keeper) write(kept Kept) Kept {
+	c := k.config
+	file, err := kept.Written.Keep(c.Catalogue, c.Out, c.hints(kept.Scenario))
 	if err != nil {
 		kept.Problem = errors.Join(kept.Problem, &WriteError{Folder: c.Out, Err: err})
 		return kept

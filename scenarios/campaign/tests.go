@@ -18,6 +18,8 @@ type diagnoser interface {
 	Diagnose(*scenarios.Case, *scenarios.Result, sim.Stopper) (d summary.Diagnosis, alone *scenarios.Case)
 	// DiagnoseBriefly only looks for the classes Order and Always.
 	DiagnoseBriefly(*scenarios.Case, *scenarios.Result, sim.Stopper) summary.Diagnosis
+	// NeedsOtherTests reports whether a case lacks a violation if only its test runs.
+	NeedsOtherTests(*scenarios.Case, checker.Violation, sim.Stopper) (test string, needs bool)
 	// Predecessor returns Finding.Follows for one of the violations of a run.
 	Predecessor(checker.Violation, []checker.Violation) string
 	// DelayLevel is lower for a seed with shorter delays. It has few values.
@@ -78,7 +80,8 @@ func (f Finding) sharesCause(other Finding) bool { return f.Cause != "" && f.Cau
 
 // Repeats reports whether two findings of Go tests have one cause and one class, so that reports list them as one.
 func (k Kept) Repeats(other Kept) bool {
-	return k.sharesCause(other.Finding) && k.Diagnosis.Class == other.Diagnosis.Class && k.Diagnosis.Wait == other.Diagnosis.Wait
+	isAlike := k.Diagnosis.Class == other.Diagnosis.Class && k.Diagnosis.Wait == other.Diagnosis.Wait
+	return k.sharesCause(other.Finding) && (isAlike || k.Inherited)
 }
 
 // hangsOfDiagnosis bounds the time of the experiments with one failure, as a multiple of Config.Hang.

@@ -15,8 +15,9 @@ import (
 // entry is a finding in the summary, with the failures of Go tests that probably have its cause.
 type entry struct {
 	campaign.Kept
-	others []string        // further tests
-	later  []campaign.Kept // see campaign.Finding.Follows
+	others  []string        // further tests
+	later   []campaign.Kept // see campaign.Finding.Follows
+	surplus int             // further failures without a seed file
 }
 
 // entriesOf has the order of the first runs.
@@ -24,9 +25,9 @@ func entriesOf(s *campaign.Summary) (all []entry) {
 	positions := map[string]int{} // by identity
 	for _, f := range s.Findings {
 		k := keptOf(s, f)
-		if at, follows := positions[f.Follows]; follows && all[at].Diagnosis.Class <= k.Diagnosis.Class {
+		if at, follows := positions[f.Follows]; follows && !k.Inherited && all[at].Diagnosis.Class <= k.Diagnosis.Class {
 			all[at].later = append(all[at].later, k)
-		} else if at := slices.IndexFunc(all, func(e entry) bool { return k.Repeats(e.Kept) }); at >= 0 {
+		} else if at := slices.IndexFunc(all, func(e entry) bool { return e.isRepeatedBy(k) }); at >= 0 {
 			all[at].others = append(all[at].others, cmp.Or(k.Diagnosis.Test, k.Scenario))
 		} else {
 			if k.Diagnosis.Class != 0 {
@@ -35,7 +36,20 @@ func entriesOf(s *campaign.Summary) (all []entry) {
 			all = append(all, entry{Kept: k})
 		}
 	}
+	for _, f := range s.Surplus {
+		if at := slices.IndexFunc(all, func(e entry) bool { return e.hasCause(f.Cause) }); at >= 0 {
+			all[at].surplus++
+		}
+	}
 	return all
+}
+
+func (e entry) isRepeatedBy(k campaign.Kept) bool {
+	return k.Repeats(e.Kept) || k.Inherited && e.hasCause(k.Cause)
+}
+
+func (e entry) hasCause(cause string) bool {
+	return cause != "" && (e.Cause == cause || slices.ContainsFunc(e.later, func(k campaign.Kept) bool { return k.Cause == cause }))
 }
 
 func (e entry) ranked() summary.Finding {
@@ -65,7 +79,7 @@ func (a *app) packageOf(scenario string) string {
 }
 
 // writeFailure writes the lines below that title.
-func (e entry) writeFailure(w io.Writer, s *campaign.Summary) {
+func (e entry) writeFailure(w io.Writer) {
 	v, _ := e.Result.Primary()
 	wrap(w, "  | ", "  | ", cmp.Or(v.Message, v.Detail))
 	if e.Diagnosis.Reason != "" {
@@ -75,9 +89,8 @@ func (e entry) writeFailure(w io.Writer, s *campaign.Summary) {
 	if len(e.others) > 0 {
 		wrap(w, "  ", "    ", "the same cause fails "+strings.Join(e.others, ", "))
 	}
-	surplus := slices.DeleteFunc(slices.Clone(s.Surplus), func(f campaign.Finding) bool { return f.Cause == "" || f.Cause != e.Cause })
-	if len(surplus) > 0 {
-		wrap(w, "  ", "    ", "with this cause, but without a seed file or a class: "+counted(uint64(len(surplus)), "more failure"))
+	if e.surplus > 0 {
+		wrap(w, "  ", "    ", "with this cause, but without a seed file or a class: "+counted(uint64(e.surplus), "more failure"))
 	}
 	if e.File != "" {
 		fmt.Fprintf(w, "  %s\n", cmp.Or(e.Small, e.File))

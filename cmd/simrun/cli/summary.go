@@ -92,7 +92,7 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 func (a *app) findingDetails(s *campaign.Summary, finding entry, f *campaignFlags) string {
 	w := new(strings.Builder)
 	if finding.Diagnosis.Class != 0 {
-		finding.writeFailure(w, s)
+		finding.writeFailure(w)
 	} else if len(s.Scenarios) > 1 {
 		for _, place := range a.places(s, finding.Identity, f.set) {
 			wrap(w, "  ", "    ", place.words())

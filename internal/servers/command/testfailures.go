@@ -2,6 +2,7 @@ package command
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -22,6 +23,9 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	p := r.packages[k.Scenario]
 	if k.Problem != nil || k.File == "" {
 		r.print(w, p, usual)
+		return
+	}
+	if k.Inherited { // the summary counts it
 		return
 	}
 	v, _ := k.Result.Primary()
@@ -50,7 +54,9 @@ func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
 		text += "    " + k.Diagnosis.String() + "\n"
 	}
 	text += "    finding: " + k.Identity + "\n"
-	if err != nil {
+	if errors.As(err, new(*sim.StoppedError)) {
+		text += "    an interrupt or --hang has cut the log short\n"
+	} else if err != nil {
 		text += fmt.Sprintf("    the log and the files are not whole: %v\n", err)
 	} else {
 		text += "    log:    " + kept.Log + "\n"
@@ -93,5 +99,6 @@ func (r *testReport) Shrunk(w io.Writer, k campaign.Kept, usual string) {
 	if !k.Shrunk.Whole {
 		needs, next = "so far "+needs, "    go on:   "+r.command("shrink", k.Small)+"\n"+next
 	}
-	r.print(w, p, fmt.Sprintf("small %s  seed %d: the failure %s\n%s\n", p.Package.Name, k.Seed, needs, next))
+	test := cmp.Or(k.Diagnosis.Test, "in no single test")
+	r.print(w, p, fmt.Sprintf("small %s  seed %d: %s: the failure %s\n%s\n", p.Package.Name, k.Seed, test, needs, next))
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/term"
@@ -65,6 +66,7 @@ type liveReport struct {
 	*testReport
 	without map[string]map[string]int // by scenario and test: the runs that have left it out
 	ended   bool
+	causes  sync.Map // by checker.Violation.Cause: the key of its first failure
 }
 
 func (r *liveReport) nameOf(scenario string) string { return r.packages[scenario].Package.Name }
@@ -82,6 +84,10 @@ func keyOf(scenario string, v checker.Violation) string {
 
 // Failed implements campaign.TestWatcher.
 func (r *liveReport) Failed(run campaign.Run, v checker.Violation) {
+	key := keyOf(run.Scenario, v)
+	if first, _ := r.causes.LoadOrStore(cmp.Or(v.Cause, key), key); first != key {
+		return
+	}
 	name, without := r.nameOf(run.Scenario), ""
 	if run.Without != "" {
 		without = " without " + run.Without + ", which the test may need"
@@ -91,7 +97,7 @@ func (r *liveReport) Failed(run campaign.Run, v checker.Violation) {
 		test, _, _ := strings.Cut(v.Detail, ": ")
 		text = test + ": " + v.Message
 	}
-	r.status.Announce(keyOf(run.Scenario, v), name, fmt.Sprintf("found %s  seed %d%s: %s", name, run.Seed, without, text))
+	r.status.Announce(key, name, fmt.Sprintf("found %s  seed %d%s: %s", name, run.Seed, without, text))
 }
 
 // PutLast implements campaign.TestWatcher.
@@ -125,7 +131,7 @@ func (r *liveReport) Found(w io.Writer, k campaign.Kept, usual string) {
 	r.testReport.Found(w, k, usual)
 	v, _ := k.Result.Primary()
 	r.status.Reported(keyOf(k.Scenario, v))
-	if k.Without != "" {
+	if k.Without != "" && !k.Inherited {
 		r.print(w, r.packages[k.Scenario], "    This run has left out "+sim.Printable(k.Without)+", which the test may need.\n")
 	}
 }

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/checker"
 	"raftsim/internal/evidence"
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/gotest"
 	"raftsim/internal/summary"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -123,11 +125,26 @@ func (r *testReport) leaks(w io.Writer, p *testedPackage, leaks evidence.ByName)
 		return
 	}
 	r.print(w, p, "    note: the tests leave goroutines that can never go on; with --leaks, each place is a failure\n")
-	for _, leak := range leaks[:min(len(leaks), mostNamed)] {
+	var waits []string
+	lines, tests := map[string]string{}, map[string]int{} // by wait
+	for _, leak := range leaks {
 		_, text, _ := strings.Cut(leak.Name, " ")
-		r.print(w, p, fmt.Sprintf("    in %s: %s\n", sentences.Counted(int(leak.Count), "seed"), sim.Printable(text)))
+		wait := strings.TrimPrefix(text, gotest.TestOf(checker.Violation{Detail: text})+": ")
+		if tests[wait] == 0 {
+			waits = append(waits, wait)
+			lines[wait] = fmt.Sprintf("    in %s: %s", sentences.Counted(int(leak.Count), "seed"), sim.Printable(text))
+		}
+		tests[wait]++
 	}
-	if more := len(leaks) - mostNamed; more > 0 {
+	for _, wait := range waits[:min(len(waits), mostNamed)] {
+		if tests[wait] > 1 {
+			lines[wait] += "; also in " + sentences.Counted(tests[wait]-1, "other test")
+		}
+		r.print(w, p, lines[wait]+"\n")
+	}
+	if len(leaks) >= evidence.MostLeaks {
+		r.print(w, p, "    the list is full, so there may be further tests and places\n")
+	} else if more := len(waits) - mostNamed; more > 0 {
 		r.print(w, p, fmt.Sprintf("    and at %s\n", sentences.Counted(more, "further place")))
 	}
 }

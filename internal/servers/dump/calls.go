@@ -69,5 +69,5 @@ func LineOfPanic(stacks string) string {
 	if len(stack) == 0 {
 		return ""
 	}
-	return stack.String()
+	return stack.Shown()
 }

@@ -83,6 +83,19 @@ func (s Stack) String() string {
 	return own.String() + ", called by " + s[at].String()
 }
 
+// Shown is String with the name of a module in front of its version. Known entries can quote String, so that stays.
+func (s Stack) Shown() string { return BeforeVersion(s.Own().Function) + s.String() }
+
+var versioned = regexp.MustCompile(`([^/]+/)v\d+(_test)?(\.[^/]*)?$`)
+
+// BeforeVersion returns "raft/" for the package a.org/raft/v2 and its functions, and "" for a path with another end.
+func BeforeVersion(name string) string {
+	if m := versioned.FindStringSubmatch(name); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
 // traceback returns the frames as the runtime prints them.
 func (s Stack) traceback() (text string) {
 	for _, f := range s {

@@ -211,7 +211,7 @@ func (j *judge) timeForLeaks() time.Duration {
 // noteLeak takes a goroutine that can never go on. Those with one test and one place count once.
 func (j *judge) noteLeak(g *dump.Goroutine, stacks string) {
 	w, test := j.world, j.testOf(g)
-	where := joined(test, g.Wait())
+	where := joined(test, strings.TrimSuffix(g.Wait(), g.Stack.String())+g.Stack.Shown())
 	if w.leaks.Of(where) > 0 || len(w.leaks) >= evidence.MostLeaks {
 		return
 	}

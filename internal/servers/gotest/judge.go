@@ -48,6 +48,7 @@ type judge struct {
 	message       *message            // that a failing test is writing
 	silent        string              // a test that has failed without a call, as an example does, unless a panic follows
 	beforeSilence Line
+	afterSilence  []string // the lines of that test after its result
 	bare          *bareCall
 	since         map[string]sinceFailure // by test
 	said          map[string]string       // by test: its last message
@@ -106,6 +107,9 @@ func (j *judge) take(l Line) {
 		if j.ended {
 			j.afterEnd = l.Text
 		}
+	}
+	if j.silent != "" && l.Test == j.silent && l.Action == "" && len(j.afterSilence) < tailLines {
+		j.afterSilence = append(j.afterSilence, l.Text)
 	}
 	j.tail = append(j.tail, l.Text)
 	if len(j.tail) >= 2*tailLines && len(j.tail)%tailLines == 0 {
@@ -196,7 +200,7 @@ func (j *judge) fall(test string) {
 	if !j.failed[test] {
 		j.endSilence()
 		j.fail(test)
-		j.silent, j.beforeSilence = test, j.last
+		j.silent, j.beforeSilence, j.afterSilence = test, j.last, nil
 	}
 }
 
@@ -244,6 +248,7 @@ func (j *judge) endSilence() {
 		f.text = "it fails after: " + strings.TrimSpace(l.Text)
 		f.mark = joined(test, wordsOf(l.Text))
 	}
+	f.message = wrongOutputIn(j.afterSilence)
 	j.find(f)
 }
 
@@ -290,6 +295,7 @@ func (j *judge) find(f failure) {
 	if note := j.suite.noteOn(f.test); note != "" && f.rule != ruleRace {
 		j.giveUp(note)
 	}
+	f.cause = causeOf(f, j.world.system.Package.Name)
 	f.text = shortened(f.text, mostBytes)
 	lines, calls := j.tail, f.calls
 	if f.rule == rulePanicked {
@@ -309,7 +315,7 @@ func (j *judge) find(f failure) {
 	v.Mark = logs.Shortened(f.mark)
 	v.Fingerprint.Calls = calls
 	v.Message = f.shown()
-	v.Cause = causeOf(f, j.world.system.Package.Name)
+	v.Cause = f.cause
 	if f.rule != rulePanicked { // that mark has the function, with its package
 		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
 	}

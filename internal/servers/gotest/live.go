@@ -54,14 +54,17 @@ func (l *live) failed(v checker.Violation) {
 
 // failing tells of a failure that the judge adds only at the next line of output, which can come minutes later.
 func (l *live) failing(j *judge) {
-	var detail string
+	f := failure{rule: ruleFailed}
 	switch m := j.message; {
+	case l.listener == nil:
+		return
 	case m != nil && len(m.lines) > 0 && len(m.lines) <= excerptLines && !j.hasRace:
-		detail = m.test + ": " + strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
+		f.test, f.text = m.test, strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
 	case j.bare != nil:
-		detail = j.bare.test + ": it fails"
+		f.test, f.text = j.bare.test, "it fails"
 	default:
 		return
 	}
-	l.failed(checker.Violation{Property: checker.Test, Rule: ruleFailed, Detail: shortened(detail, mostBytes)})
+	detail, cause := shortened(f.test+": "+f.text, mostBytes), causeOf(f, j.world.system.Package.Name)
+	l.failed(checker.Violation{Property: checker.Test, Rule: ruleFailed, Detail: detail, Cause: cause})
 }

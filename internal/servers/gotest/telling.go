@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
+	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/native"
 	"raftsim/sim"
 )
@@ -77,10 +78,11 @@ func nameOf(p *native.Place) string {
 
 // wordsOfPlace prefers the user's caller to that in a library.
 func wordsOfPlace(p *native.Place) string {
+	module := dump.BeforeVersion(p.Package)
 	if name, _, _ := strings.Cut(p.Name, ", called by "); p.Caller != "" {
-		return wrapper.ReplaceAllString(name+", called by "+p.Caller, "")
+		return module + wrapper.ReplaceAllString(name+", called by "+p.Caller, "")
 	}
-	return nameOf(p)
+	return module + nameOf(p)
 }
 
 func wordsOfPassage(p native.Passage, process string) string {
