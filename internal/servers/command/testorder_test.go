@@ -171,3 +171,25 @@ func TestPlain(t *testing.T) { if os.Getenv("VARIANT") == "plain" { t.Error("wro
 	simrun(t, cli.ExitInconclusive, withKnown(t, "spec"), note)
 	simrun(t, cli.ExitPass, withKnown(t, "plain"), "Ginkgo")
 }
+
+func TestOneEntryCoversNoSuiteAndNoOtherOutput(t *testing.T) {
+	buildsServers(t)
+	enterModule(t, map[string]string{
+		"runner/go.mod": "module example.org/runner\n",
+		"runner/run.go": "package runner\nfunc Run(t interface{ Fail() }, fails bool) {\nif fails { println(\"1 failed\"); t.Fail() }\n}\n",
+		"a_test.go": `package mine
+import ("fmt"; "os"; "strings"; "testing"; "example.org/runner")
+func TestSuite(t *testing.T) { runner.Run(t, os.Getenv("VARIANT") == "suite") }
+func Example() {
+	fmt.Println(strings.TrimPrefix(os.Getenv("VARIANT"), "suite"))
+	// Output:
+}
+`,
+	})
+	must(0, os.WriteFile("go.work", []byte("go 1.24\nuse .\nuse ./runner\n"), 0o644))
+	compileOnce(t)
+	simrun(t, cli.ExitInconclusive, withKnown(t, "suite"), "one failure can hide others")
+	late := withKnown(t, "late")
+	simrun(t, cli.ExitPass, late)
+	simrun(t, cli.ExitViolation, strings.Replace(late, "=late", "=lost", 1))
+}

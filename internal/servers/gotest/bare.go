@@ -140,7 +140,18 @@ func (j *judge) endBare(next Line) {
 	}
 	f.message = cmp.Or(call.message, fmt.Sprintf("%s:%d: %s", call.at.file, call.at.line, f.text))
 	f.mark, f.previous = j.markOfBare(*call, call.said), j.markOfBare(*call, call.around)
+	if j.endsSuite(*call) {
+		j.suite.whole = append(j.suite.whole, call.test)
+		j.suite.whyWhole = cmp.Or(j.suite.whyWhole, "a library calls t.Fail without a message")
+	}
 	j.find(f)
+}
+
+// endsSuite reports whether a call may stand for many failures. A library that runs a suite, as gocheck does, prints its
+// own report, and calls t.Fail once.
+func (j *judge) endsSuite(call bareCall) bool {
+	isInLibrary := j.world.system.module.sources[call.at.file] == nil
+	return isInLibrary && !call.stops && call.message == "" && !logged.MatchString(call.said)
 }
 
 func (j *judge) markOfBare(call bareCall, said string) string {

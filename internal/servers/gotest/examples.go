@@ -3,6 +3,7 @@ package gotest
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -26,4 +27,17 @@ func wrongOutputIn(lines []string) string {
 		got, want, from = rest, wantedRest, fmt.Sprintf("from line %d on, ", next)
 	}
 	return fmt.Sprintf("%sgot %q, %s %q", from, shortened(got, mostShown), m[2], shortened(want, mostShown))
+}
+
+// outputOfExample returns the output in such lines. If its order does not count, it is sorted.
+func outputOfExample(lines []string) string {
+	m := wrongOutput.FindStringSubmatch(strings.Join(lines, "\n"))
+	if m == nil {
+		return ""
+	}
+	got := strings.Split(m[1], "\n")
+	if m[2] != "want" {
+		slices.Sort(got)
+	}
+	return strings.Join(got, " ")
 }

@@ -249,6 +249,9 @@ func (j *judge) endSilence() {
 		f.mark = joined(test, wordsOf(l.Text))
 	}
 	f.message = wrongOutputIn(j.afterSilence)
+	if got := outputOfExample(j.afterSilence); f.message != "" {
+		f.previous, f.mark = f.mark, joined(test, wordsOf("got "+got))
+	}
 	j.find(f)
 }
 

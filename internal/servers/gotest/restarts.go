@@ -44,8 +44,9 @@ type restarts struct {
 	results map[string]Line // of the control that has come to its end
 	changed map[string]bool // the top-level tests that get those results
 
-	hasPanicked bool   // the current control goes on without a goroutine
-	repetitions uint64 // that have begun; each has other random numbers
+	hasPanicked bool           // the current control goes on without a goroutine
+	inControl   map[string]int // the failures of the current control, by identity
+	repetitions uint64         // that have begun; each has other random numbers
 
 	// besideCulprits has the failures of tests that lack a subtest which has ended the program. No start can check those.
 	besideCulprits []string
@@ -97,7 +98,9 @@ func (r *restarts) admits(j *judge, v checker.Violation, earlier []checker.Viola
 	}
 	switch {
 	case r.phase == phaseControl:
-		counts := isNew && (r.suspect[top] || r.admitsUnsuspected(j, v, earlier))
+		r.inControl[v.Identity()] += times
+		isFurtherRow := v.Rule == ruleFailed && r.inControl[v.Identity()] > timesIn(earlier, v)
+		counts := (isNew || isFurtherRow) && (r.suspect[top] || r.admitsUnsuspected(j, v, earlier))
 		r.hasPanicked = r.hasPanicked || v.Rule == rulePanicked
 		if !counts {
 			return false
@@ -189,6 +192,7 @@ func (r *restarts) begin(a *agenda, given string) string {
 // or no announcement at the end of the run.
 func (r *restarts) plan(j *judge, e ending, given string) (skip, announcement string) {
 	r.hasPanicked = false
+	r.inControl = map[string]int{}
 	switch {
 	case r.phase == phaseAgenda && len(r.suspect) > 0:
 		r.phase, r.skip = phaseControl, ""
