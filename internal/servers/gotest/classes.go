@@ -81,7 +81,7 @@ func (e *experiment) classify(t *trace) summary.Diagnosis {
 func (e *experiment) classifyByTinyDelays(t *trace) summary.Diagnosis {
 	switch flags := &e.world.system.Flags; {
 	case !e.fails(t):
-		return summary.Diagnosis{Class: summary.Unsettled, Reason: "the failure is not in the first pass through its test"}
+		return summary.Diagnosis{Class: summary.Unsettled, Reason: "the test did not fail in this way when it ran again for the experiments"}
 	case len(t.delays) == 0, flags.AllowTiming && e.fails(e.runWith(nil, trace{})): // otherwise seeds show that
 		return summary.Diagnosis{Class: summary.Order, Reason: summary.WithoutDelay}
 	case e.failsWithin(t, max(tinyDivisor, tinyDivisor*flags.MaxDelay/usualDelay)):
@@ -92,8 +92,10 @@ func (e *experiment) classifyByTinyDelays(t *trace) summary.Diagnosis {
 
 // classifyByWait is for a wait that decides about the failure.
 func (e *experiment) classifyByWait(t *trace, w wait) summary.Diagnosis {
-	switch {
-	case !w.isInTestCode(e.world.system):
+	switch isOfTest := w.isInTestCode(e.world.system); {
+	case !isOfTest && t.testWaitsIn(w.place.Callers().Package, w.to):
+		return summary.Diagnosis{Class: summary.Unsettled, Reason: "delays outlast " + w.String() + "; that module may be a helper or the tested code"}
+	case !isOfTest:
 		return summary.Diagnosis{Class: summary.Clock, Reason: "delays outlast " + w.String()}
 	case !t.isOutlasted(w):
 		return summary.Diagnosis{Class: summary.Unsettled, Reason: "the test sees unfinished work after " + w.String() + ", but the delays are shorter"}

@@ -192,6 +192,9 @@ func (s *scheduler) drawDelay(*sim.Words) sim.Value {
 func (s *scheduler) Passes(p native.Passage) native.Answer {
 	s.scope = s.scopes[p.Child]
 	s.noteOrder(p)
+	if s.countdowns[p.Counter].left > 0 {
+		return s.passesForTrace(p)
+	}
 	if s.test == "" || !isOwn(p.Place) {
 		return s.world.trace.hear(s.scope, passage{Passage: p}, native.Answer{Unheard: none})
 	}
@@ -218,7 +221,7 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	if at.passage = at.drawn; len(at.given) > 0 {
 		at.passage = min(at.passage, at.given[0])
 	}
-	if s.followsOrder() && passed < mostHeard || s.world.trace.wants(s.scope) {
+	if s.followsOrder() && passed < mostHeard {
 		at.passage = passed + 1
 	}
 	if answer.Unheard = none; at.passage < mostPassages {

@@ -14,9 +14,6 @@ import (
 	"raftsim/sim"
 )
 
-// idle is a pause between passages that only a timer or input explains.
-const idle = 5 * time.Microsecond
-
 func (e *experiment) classifyByLastDelay(t *trace) summary.Diagnosis {
 	delays := e.neededDelays(t)
 	if len(delays) == 0 && !e.fails(e.runWith(nil, trace{})) {
@@ -26,13 +23,15 @@ func (e *experiment) classifyByLastDelay(t *trace) summary.Diagnosis {
 		return summary.Diagnosis{Class: summary.Order, Reason: summary.WithoutDelay}
 	}
 	last := delays[len(delays)-1]
-	isCandidate := func(w wait) bool { return w.to >= last.At && !t.isInLoop(w) && !slices.Contains(e.tried, w) }
+	isCandidate := func(w wait) bool {
+		return w.to >= last.At && !t.isInLoop(w) && !t.pacesRace(w) && !slices.Contains(e.tried, w)
+	}
 	if w, followed := e.searchWaits(t, last.end(), isCandidate); followed != nil {
 		return e.classifyByWait(followed, w)
 	}
 	for _, w := range e.tried {
 		if !w.isSleep() && w.to >= last.At && cmp.Or(w.lastPoll, w.to) < last.end()+longestWork {
-			return summary.Diagnosis{Class: summary.Unsettled, Reason: "a delay lasts until " + w.String() + ", but that may not be the cause"}
+			return mayBeCause(w.String())
 		}
 	}
 	return e.orderOrClock(delays, last)
@@ -57,17 +56,12 @@ func (e *experiment) neededDelays(t *trace) []passage {
 func (e *experiment) orderOrClock(delays []passage, last passage) summary.Diagnosis {
 	place := sim.Printable(wordsOfPlace(last.Place))
 	unsettled := summary.Diagnosis{Class: summary.Unsettled, Reason: "it needs a long delay in " + place}
-	long := e.runWith(delays, trace{hearsAll: true})
+	long := e.runWith(delays, trace{hearsAll: true, hasStacks: true})
 	if !e.fails(long) || len(long.passages) == mostTraced {
 		return unsettled
 	}
-	failsUntil := func(cut time.Duration) bool {
-		return e.fails(e.runWith(withDelay(delays, last.delayedBy(cut-last.At)), trace{}))
-	}
-	for _, w := range long.timeoutsDuring(last) {
-		if failsUntil(w.to+margin) && !failsUntil(w.to-idle) {
-			return summary.Diagnosis{Class: summary.Clock, Reason: "delays outlast " + w.String()}
-		}
+	if d := e.classifyByTimer(long, last); d.Class != 0 {
+		return d
 	}
 	overtaker, isOvertaken := long.last(min(last.end(), e.failedAt(long)), func(p passage) bool {
 		return p.At >= last.At && (p.Goroutine != last.Goroutine || last.Place.Operation == native.Starts)
@@ -81,23 +75,6 @@ func (e *experiment) orderOrClock(delays []passage, last passage) summary.Diagno
 		return summary.Diagnosis{Class: summary.Clock, Reason: "with the same order of goroutines, it fails if time passes in " + place}
 	}
 	return unsettled
-}
-
-// timeoutsDuring returns the first selects that end during a delay although no goroutine has just run. The process reports
-// only the timeouts of tests.
-func (t *trace) timeoutsDuring(d passage) (all []wait) {
-	previous, busy := map[uint64]passage{}, time.Duration(0)
-	for _, p := range t.passages {
-		before, ok := previous[p.Goroutine]
-		if ok && before.Place.Operation == native.Selects && p.At > max(d.At, busy)+idle && p.At < d.end() {
-			hasJustEnded := func(other passage) bool { return (other.end()-p.At).Abs() < idle && other.At < p.At }
-			if !slices.ContainsFunc(t.delays, hasJustEnded) {
-				all = append(all, wait{place: before.Place, goroutine: p.Goroutine, from: before.At, to: p.At})
-			}
-		}
-		previous[p.Goroutine], busy = p, p.At
-	}
-	return all[:min(len(all), mostWaits)]
 }
 
 // hasOrderOf reports whether the passages up to a time are also the first ones of another trace.

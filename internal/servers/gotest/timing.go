@@ -25,10 +25,11 @@ func (e *experiment) decisiveWait(t *trace) (wait, *trace) {
 
 // searchWaits tries those of the last waits before a time that fit.
 func (e *experiment) searchWaits(t *trace, until time.Duration, fits func(wait) bool) (wait, *trace) {
-	t = e.runWith(t.delays, trace{hearsAll: true, follow: t.witnesses(until)})
+	t = e.runWith(t.delays, trace{hearsAll: true, hasStacks: true, follow: t.witnesses(until)})
 	if !e.failsAlike(t) || len(t.passages) == mostTraced {
 		return wait{}, nil
 	}
+	t.wakes = append(t.wakes, t.sleepsBesideTest(e.world.system, e.failedAt(t))...)
 	for _, w := range t.waits(until) {
 		if !fits(w) || w.to > e.failedAt(t)+turn {
 			continue
@@ -61,19 +62,23 @@ func (t *trace) withoutLateSelect(failure time.Duration) (delays []passage, at *
 
 // decides makes the pair of runs for one wait.
 func (e *experiment) decides(t *trace, w wait) bool {
-	delays, overrun := t.delaysAcross(w)
+	next, canExtend := t.after(w)
+	whole := w
+	if canExtend && w.isBeside { // a delay right after the sleep is a part of it
+		whole.to += next.end() - next.At
+	}
+	delays, overrun := t.delaysAcross(whole)
 	if w.lastPoll > 0 {
 		return e.failsAlike(e.runWith(delays, trace{})) && e.passesAtLastPoll(t, w)
 	}
-	next, canExtend := t.after(w)
 	if canExtend { // each delay gives its goroutine another turn, so both runs have one here
-		delays = withDelay(delays, next.delayedBy(time.Microsecond))
+		delays = withDelay(delays, next.delayedBy(whole.to-w.to))
 	}
 	if !e.failsAlike(e.runWith(delays, trace{})) {
 		return false
 	}
 	if canExtend {
-		next = next.delayedBy(overrun + w.to - w.from)
+		next = next.delayedBy(overrun + whole.to - w.from)
 		longer := e.runWith(withDelay(delays, next), trace{hearsAll: !w.isSleep()})
 		pollsAgain := func(p passage) bool { return p.At >= w.to && w.beginsAt(p) } // then it has only missed a wrong state
 		if e.passes(longer) && !slices.ContainsFunc(longer.passages, pollsAgain) {
@@ -161,10 +166,10 @@ func (t *trace) isInLoop(w wait) bool {
 	return w.isSleep() && ok && slices.ContainsFunc(t.passages, isAgain)
 }
 
-// pacesRace reports whether a sleep in a loop ends, and a goroutine then comes to the place of a delayed one. With a
-// longer sleep the test passes only because its requests no longer overlap.
+// pacesRace reports whether a sleep in a loop or beside the test ends, and a goroutine then comes to the place of a delayed
+// one. With a longer sleep the test passes only because its requests no longer overlap.
 func (t *trace) pacesRace(w wait) bool {
-	return t.isInLoop(w) && slices.ContainsFunc(t.delays, func(d passage) bool {
+	return (w.isBeside || t.isInLoop(w)) && slices.ContainsFunc(t.delays, func(d passage) bool {
 		overtakes := func(p passage) bool {
 			return p.Place == d.Place && p.At >= w.to && (p.Goroutine != d.Goroutine || d.Place.Operation == native.Starts)
 		}

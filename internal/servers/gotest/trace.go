@@ -14,6 +14,7 @@ type trace struct {
 	test, identity string
 	subtest        string // that fails. A spec of Ginkgo takes the place of its test, which is the whole suite.
 	hearsAll       bool   // it wants each passage of the test, which does not change the run
+	hasStacks      bool   // of those passages
 	follow         []int  // the passages during whose delay or next wait the process reports wakes
 
 	result      *scenarios.Result
@@ -39,6 +40,10 @@ const mostTraced = 1 << 18
 func (p passage) end() time.Duration { return p.At + time.Duration(p.line.Value.For) }
 
 func (p passage) isOfTest() bool { return runsTest(p.Passage) }
+
+func (p passage) receives() bool {
+	return p.Place.Operation == native.Selects || p.Place.Operation == native.Receives
+}
 
 // canStop reports whether a line can delay the goroutine of the passage.
 func (p passage) canStop() bool { return p.line.Key != sim.Key{} && p.Place.Operation != native.Starts }
@@ -70,12 +75,38 @@ func (t *trace) hear(s *scope, p passage, answer native.Answer) native.Answer {
 	if !t.wants(s) {
 		return answer
 	}
+	if p.line.Key != (sim.Key{}) && s.countdowns[p.Counter].left == 0 {
+		s.countdowns[p.Counter] = countdown{path: p.Place.Path, subject: p.line.Key.Subject(), left: answer.Unheard}
+	}
 	answer.Unheard = 0
 	if !t.inOtherSpec {
 		answer.Follow = slices.Contains(t.follow, len(t.passages))
 		t.passages = append(t.passages, p)
 	}
 	return answer
+}
+
+// countdown counts the passages that the process reports only for a trace. Two operations of one function can share a
+// counter in the process. A trace must count them together too, or its run would get other delays.
+type countdown struct {
+	path    uint64      // of the place that has set the counter
+	subject sim.Subject // of the last passage
+	left    int64
+}
+
+// passesForTrace is Passes during a countdown.
+func (s *scheduler) passesForTrace(p native.Passage) native.Answer {
+	c, heard := s.countdowns[p.Counter], passage{Passage: p}
+	c.left--
+	c.subject.Ordinal++
+	if p.Place.Path == c.path {
+		heard.line.Key = sim.MakeKey(purposeDelay, c.subject)
+	}
+	s.countdowns[p.Counter] = c
+	if !s.world.trace.wants(s.scope) { // the process counts the rest
+		delete(s.countdowns, p.Counter)
+	}
+	return s.world.trace.hear(s.scope, heard, native.Answer{Unheard: c.left})
 }
 
 // look is called after each line of the output. A failed test may still lack its violation, so its run goes on until it has that.
@@ -102,7 +133,7 @@ func (t *trace) look(w *world) {
 type tracer struct{ *scheduler }
 
 // WantsAllCallers implements native.DeepScheduler. A read from a socket waits five calls below its caller.
-func (s tracer) WantsAllCallers() bool { return len(s.world.trace.follow) > 0 }
+func (s tracer) WantsAllCallers() bool { return s.world.trace.hasStacks }
 
 // Follows implements native.Scheduler. Each followed goroutine reports the same wake.
 func (s tracer) Follows(p native.Passage, _ int, _ bool) {

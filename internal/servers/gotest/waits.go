@@ -17,7 +17,8 @@ import (
 // wait is a sleep or a timeout that has expired.
 type wait struct {
 	place     *native.Place
-	goroutine uint64        // of a test
+	goroutine uint64
+	isBeside  bool          // that goroutine does not run a test
 	from, to  time.Duration // from can be too early: it is the time of the passage before
 	lastPoll  time.Duration // when a timer has ended the same select before, or 0
 }
@@ -47,8 +48,7 @@ func (w wait) String() string {
 
 // beginsAt reports whether a passage is the select or receive of the wait.
 func (w wait) beginsAt(p passage) bool {
-	receives := p.Place.Operation == native.Selects || p.Place.Operation == native.Receives
-	return receives && p.Goroutine == w.goroutine && p.Place.ID == w.place.ID
+	return p.receives() && p.Goroutine == w.goroutine && p.Place.ID == w.place.ID
 }
 
 // isInTestCode reports whether a test file has the wait, or a helper package such as testutil or testify. A timer of
@@ -59,13 +59,16 @@ func (w wait) isInTestCode(s *System) bool {
 	if w.isDeadline() && !bytes.Contains(s.module.sources[file], []byte("Deadline(")) { // other code has set it
 		return false
 	}
-	isForTests := func(folder string) bool {
-		isHelper := strings.HasPrefix(folder, "test") || folder == "gomega" || folder == "gotest.tools"
-		return isHelper && !slices.Contains(strings.Split(s.Package.Name, "/"), folder)
-	}
 	pkg := w.place.Callers().Package
 	isInTestFile := pkg == w.place.Package && strings.HasSuffix(file, "_test.go")
-	return isInTestFile || slices.ContainsFunc(strings.Split(pkg, "/"), isForTests)
+	return isInTestFile || s.isHelper(pkg)
+}
+
+func (s *System) isHelper(pkg string) bool {
+	return slices.ContainsFunc(strings.Split(pkg, "/"), func(folder string) bool {
+		isForTests := strings.HasPrefix(folder, "test") || folder == "gomega" || folder == "gotest.tools"
+		return isForTests && !slices.Contains(strings.Split(s.Package.Name, "/"), folder)
+	})
 }
 
 // witnesses returns the value of trace.follow that shows the last wakes before a failure.
@@ -100,7 +103,7 @@ func (t *trace) blockedAt(at time.Duration) []int {
 		case p.end() >= at:
 			delayed = append(delayed, i)
 		case seen[p.Goroutine], p.end() > p.At, p.isOfTest():
-		case p.Place.Operation == native.Selects, p.Place.Operation == native.Receives:
+		case p.receives():
 			atChannel = append(atChannel, i)
 		default:
 			others = append(others, i)
@@ -114,7 +117,7 @@ func (t *trace) blockedAt(at time.Duration) []int {
 func (t *trace) waits(failure time.Duration) []wait {
 	all := t.expiredContexts()
 	for _, wake := range t.wakes {
-		w := wait{place: wake.Place, goroutine: wake.Goroutine, from: t.began, to: wake.At}
+		w := wait{place: wake.Place, goroutine: wake.Goroutine, isBeside: !wake.isOfTest(), from: t.began, to: wake.At}
 		before, ok := t.last(w.to-1, func(p passage) bool { return p.Goroutine == w.goroutine })
 		if ok && w.isSleep() {
 			w.from = before.resumes()

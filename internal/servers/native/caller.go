@@ -20,9 +20,11 @@ func (p *Process) lack(feature Feature, name string) int64 {
 	return 0
 }
 
+const mostFrames = 32
+
 // returnAddresses follows the frame pointers of the current call, from the innermost one on.
 func (p *Process) returnAddresses() []uint64 {
-	const mostFrames, largestStack = 32, 1 << 30
+	const largestStack = 1 << 30
 	h := p.guest.header
 	addresses := []uint64{le.Uint64(p.fetch(h.Stack, 8))}
 	below, frame := h.Stack, h.Frame

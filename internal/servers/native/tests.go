@@ -24,7 +24,7 @@ type Scheduler interface {
 	Follows(p Passage, delay int, own bool)
 }
 
-// DeepScheduler is a Scheduler that can ask for more callers of the operation Wakes. Other places stay the same.
+// DeepScheduler is a Scheduler that can ask for more callers of the operation Wakes, and for Passage.Stack. Other places stay the same.
 type DeepScheduler interface{ WantsAllCallers() bool }
 
 // Answer says what happens at a passage.
@@ -44,6 +44,8 @@ type Passage struct {
 	Goroutine uint64        // its id in stacks
 	Object    uint64        // the address of its lock or channel, or 0
 	At        time.Duration // since the start of the run
+	Counter   int64         // the address at which the process counts Answer.Unheard
+	Stack     *Stack        // nil unless a DeepScheduler wants it
 	start     uint64
 	places    *places
 }
@@ -64,6 +66,9 @@ const Locks, Sends, Receives, Closes, Selects Operation = abi.SimLock, abi.SimSe
 
 // Atomic is the operation of a function of sync/atomic.
 const Atomic Operation = abi.SimAtomic
+
+// CallsKernel is the operation before input and output.
+const CallsKernel Operation = abi.SimSystemCall
 
 // Wakes is only for Scheduler.Follows: a sleep or a timeout of a test has ended.
 const Wakes Operation = abi.SimWakes
@@ -129,6 +134,10 @@ func (p *Process) inTest(c *call) int64 {
 		if first := p.counterOf(passage.Place, c.Args[2]); first != c.Args[2] {
 			p.putWords(c.Args[2], 0, first)
 			return abi.SimShared
+		}
+		passage.Counter = c.Args[2]
+		if deep, ok := s.(DeepScheduler); ok && deep.WantsAllCallers() {
+			passage.Stack = &Stack{addresses: p.returnAddresses(), binary: p.binary}
 		}
 		answer = s.Passes(passage)
 	}

@@ -1,6 +1,7 @@
 package symbols
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -39,6 +40,30 @@ func (t *Table) Frames(addresses []uint64) (all [][]Frame) {
 		all = append(all, frames)
 	}
 	return all
+}
+
+// LastCallBetween looks for a call between two return addresses of one function, in the order of the source. If from is not in
+// that function, the search begins at its start. The result is an address in the callee and the return address, or nil.
+func (t *Table) LastCallBetween(from, to uint64, callee string) (stack []uint64) {
+	i := t.find(to - 1)
+	if i < 0 {
+		return nil
+	}
+	for _, c := range t.callsOf(t.function(i)) {
+		if c.callee.name == callee && c.after != 0 && t.precedes(c.after, to) && (t.find(from-1) != i || t.precedes(from, c.after)) {
+			from, stack = c.after, []uint64{c.callee.of.entry + t.code.callSize, c.after}
+		}
+	}
+	return stack
+}
+
+// precedes compares two return addresses of one function by their lines there, and then by their values.
+func (t *Table) precedes(a, b uint64) bool {
+	line := func(address uint64) int {
+		frames := t.Frames([]uint64{address})[0]
+		return frames[len(frames)-1].Line
+	}
+	return cmp.Or(cmp.Compare(line(a), line(b)), cmp.Compare(a, b)) < 0
 }
 
 // NameAt returns the name of the function with an address, or "".
