@@ -17,6 +17,14 @@ func TestClassesOfFailures(t *testing.T) {
 	buildsServers(t)
 	enterModule(t, map[string]string{
 		"store.go": textOf("testdata/classes/store.go"), "store_test.go": textOf("testdata/classes/store_test.go"),
+		"timers.go": textOf("testdata/classes/timers.go"), "timers_test.go": textOf("testdata/classes/timers_test.go"),
+		"other/poll.go": `package other
+import "time"
+func Poll(holds func() bool) {
+	tick := make(chan int)
+	go func() { for { select { case <-time.After(2 * time.Millisecond): tick <- 1; case <-tick: return } } }()
+	for <-tick; !holds(); <-tick {}
+}`,
 		"other/go.mod": "module example.org/other\n",
 		"other/a.go":   "package other\nimport \"time\"\nfunc Flush(f func()) { go f(); time.Sleep(2 * time.Millisecond) }\n",
 		"other_test.go": `package mine
@@ -29,6 +37,7 @@ func TestOtherModule(t *testing.T) { done := false; other.Flush(func() { work(9)
 	t.Run("behind an assertion", panicBehindAssertionHasItsFile)
 	t.Run("entries", entriesAreForPeople)
 	t.Run("long delays", longDelaysShowOrderOrClock)
+	t.Run("same run", experimentsRepeatTheRun)
 	t.Run("timing passes", timingFailuresCanPass)
 	t.Run("bugs do not", bugsNeverPassAsTiming)
 }
@@ -75,18 +84,28 @@ func longDelaysShowOrderOrClock(t *testing.T) {
 	simrun(t, cli.ExitViolation, sorted+"-count 40 -run LostUpdate", "== Failures that need only", "overtaken in mine.addTwice")
 	simrun(t, cli.ExitViolation, sorted+"-count 40 -run Clock", "depend on the clock", "time passes in mine.work")
 	simrun(t, cli.ExitViolation, sorted+"-count 10 -run Watchdog", "depend on the clock", "the timeout in mine.watch")
+	simrun(t, cli.ExitViolation, sorted+"-count 40 -run Lease", "depend on the clock", "the timer that starts mine.")
+	simrun(t, cli.ExitViolation, sorted+"-count 20 -run RaceWithTimer", "== Failures that need only", "overtaken in mine.increase")
+	simrun(t, cli.ExitViolation, sorted+"-count 40 -run AfterPoll", "== Failures that need only", "overtaken in")
+	simrun(t, cli.ExitViolation, sorted+"-count 40 -run OtherModule", "could not settle", "may be a helper")
+}
+
+func experimentsRepeatTheRun(t *testing.T) {
+	if out := simrun(t, cli.ExitViolation, sorted+"-count 4 -run Cancels"); strings.Contains(out, "did not fail in this way") {
+		t.Error(out)
+	}
 }
 
 func timingFailuresCanPass(t *testing.T) {
 	simrun(t, cli.ExitPass, sorted+"--allow-timing -count 40 -run Timing", "all pass, apart from timing failures",
 		"--allow-timing permits", "store_test.go:24", "store_test.go:31", "store_test.go:39", "store_test.go:57",
-		"TestTimingDeadline", "TestTimingPolls")
+		"TestTimingDeadline", "TestTimingPolls", "timers_test.go:17")
 }
 
 func bugsNeverPassAsTiming(t *testing.T) {
 	for _, test := range [...]string{
 		"TestOrder", "LostUpdate", "LostWakeUp", "HalfDone", "Library", "LatePanic",
-		"OtherModule", "NeverHalfway", "EventuallyLost", "Clock", "PacedRace",
+		"OtherModule", "NeverHalfway", "EventuallyLost", "Clock", "PacedRace", "StaggeredRace", "UnusedSleep",
 	} {
 		out := simrun(t, cli.ExitViolation, sorted+"--allow-timing -count 100 -run "+test)
 		if strings.Contains(out, "not counted") {
