@@ -1,0 +1,76 @@
+package origin
+
+import (
+	"os"
+	"os/exec"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// Of returns the origin of the source in a folder, with the versions of this program. The commit is unknown without
+// git, outside a repository, and in a folder that git ignores. Of writes no file.
+func Of(dir string) Origin {
+	o := Origin{Go: runtime.Version(), Raftsim: raftsimVersion()}
+	status, err := git(dir, "status", "--porcelain=v2", "-z", "--branch", "--no-ahead-behind", "--no-renames", "--untracked-files=all")
+	if err != nil || isIgnored(dir) {
+		return o
+	}
+	for entry := range strings.SplitSeq(status, "\x00") {
+		if commit, ok := strings.CutPrefix(entry, "# branch.oid "); ok && commit != "(initial)" {
+			o.Commit = commit
+		} else if o.Commit != "" && isChange(entry) {
+			o.Changed = true
+		}
+	}
+	return o
+}
+
+func isIgnored(dir string) bool {
+	_, err := git(dir, "check-ignore", "--quiet", ".")
+	return err == nil
+}
+
+// isChange reports whether an entry of git status is a change of the source.
+func isChange(entry string) bool {
+	const fieldsOfTracked = 9
+	switch kind, name, _ := strings.Cut(entry, " "); kind {
+	case "?":
+		return isSource(name) && !isOutput(name)
+	case "1":
+		fields := strings.SplitN(entry, " ", fieldsOfTracked)
+		return !isOutput(fields[len(fields)-1])
+	default:
+		return kind == "u" // a conflict
+	}
+}
+
+// isSource tells untracked source from logs, reports and caches, which can have any name.
+func isSource(name string) bool {
+	steps := strings.Split(name, "/")
+	goIgnores := func(step string) bool { return strings.HasPrefix(step, ".") || strings.HasPrefix(step, "_") }
+	if slices.ContainsFunc(steps, goIgnores) {
+		return false
+	}
+	extensions := []string{".go", ".s", ".c", ".h", ".mod", ".work", ".proto", ".toml"}
+	return slices.Contains(extensions, path.Ext(name)) || slices.Contains(steps, "testdata")
+}
+
+// isOutput reports whether simrun writes such a file. A team may commit its seed files and its store.
+func isOutput(name string) bool {
+	has := func(part string) bool { return strings.Contains("/"+name, part) }
+	places := []string{"/simrun-out/", "/simrun-ci/", "/simrun-store-", "/nights/night-"}
+	return path.Ext(name) == ".seed" || slices.ContainsFunc(places, has)
+}
+
+func git(dir string, args ...string) (string, error) {
+	c := exec.Command("git", append([]string{"--no-optional-locks"}, args...)...)
+	c.Dir = dir
+	c.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool { // in a hook, these name another repository
+		name, _, _ := strings.Cut(variable, "=")
+		return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR"}, name)
+	})
+	out, err := c.Output()
+	return string(out), err
+}

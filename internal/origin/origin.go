@@ -1,0 +1,73 @@
+// Package origin names the source and the tools from which a system under test was built. An origin is for people: no
+// binary, run, build identity or verdict depends on it.
+package origin
+
+import (
+	"strings"
+
+	"raftsim/sim"
+)
+
+// Origin says how to build the same programs again. Each unknown text is "".
+type Origin struct {
+	Commit  string `json:"commit,omitempty"`
+	Changed bool   `json:"changed"`          // the source differs from that commit
+	Module  string `json:"module,omitempty"` // PATH@VERSION of a downloaded server; Commit is then that of its cluster.toml
+	Go      string `json:"go,omitempty"`
+	Raftsim string `json:"raftsim,omitempty"`
+}
+
+const (
+	withChanges = " with changes"
+	unknown     = "unknown"
+	shortCommit = 12
+)
+
+// String returns a line like "commit 0e44acb8… with changes, go1.26.1, raftsim v1.2.0", or "" for the zero value.
+func (o Origin) String() string {
+	if o == (Origin{}) {
+		return ""
+	}
+	var parts []string
+	if o.Module != "" {
+		parts = append(parts, "module "+o.Module)
+	}
+	switch {
+	case o.Commit == "":
+		parts = append(parts, "commit "+unknown)
+	case o.Changed:
+		parts = append(parts, "commit "+o.Commit+withChanges)
+	default:
+		parts = append(parts, "commit "+o.Commit)
+	}
+	if o.Go != "" {
+		parts = append(parts, o.Go)
+	}
+	if o.Raftsim != "" {
+		parts = append(parts, "raftsim "+o.Raftsim)
+	}
+	return sim.Printable(strings.Join(parts, ", "))
+}
+
+// Short is String with the start of the commit.
+func (o Origin) Short() string {
+	o.Commit = o.Commit[:min(shortCommit, len(o.Commit))]
+	return o.String()
+}
+
+// Parse reads the result of String. It ignores the parts that a later version may add.
+func Parse(line string) (o Origin) {
+	for part := range strings.SplitSeq(line, ", ") {
+		switch word, rest, _ := strings.Cut(part, " "); {
+		case word == "module":
+			o.Module = rest
+		case word == "commit" && rest != unknown:
+			o.Commit, o.Changed = strings.CutSuffix(rest, withChanges)
+		case word == "raftsim":
+			o.Raftsim = rest
+		case strings.HasPrefix(word, "go"):
+			o.Go = part
+		}
+	}
+	return o
+}
