@@ -19,6 +19,8 @@ type Place struct {
 	// Call begins each command to paste. A report does not print the command lines that a store has,
 	// because they could start any program.
 	Call string
+	// Next is the place of a further store of the same report, or nil.
+	Next *Place
 }
 
 // locate returns the path of a file of the store, and a relative link to it. Both are "" if the store
@@ -28,6 +30,9 @@ func (p Place) locate(name string) (file, link string) {
 		return "", ""
 	}
 	if info, err := fs.Stat(p.Files, name); err != nil || !info.Mode().IsRegular() {
+		if p.Next != nil {
+			return p.Next.locate(name)
+		}
 		return "", ""
 	}
 	file = filepath.Join(p.Store, filepath.FromSlash(name))

@@ -21,15 +21,16 @@ import (
 type morningFlags struct {
 	expect  store.Expect
 	out     string
-	finding string // the second argument
+	finding string // the last argument, unless that is a store
 }
 
 func newReport(a *app) *cobra.Command {
 	var f morningFlags
 	cmd := &cobra.Command{
-		Use:   "report STORE [FINDING]",
+		Use:   "report STORE... [FINDING]",
 		Short: "Say whether the last night of a store is green, and what it found",
 		Long: `STORE is the folder of campaign --store, or of merge --out. The command runs no case.
+It reads several stores as one, also while their shards still run.
 
 The report has a line for each probable cause, the worst first. Findings share a
 line if they occur together in runs, or if their small cases have the same
@@ -42,20 +43,20 @@ relative, so keep it together with the store.
 
 The exit code is the verdict of the night, in every format: 0 green, 1 a finding
 counts, 3 the night is incomplete, 2, 4 and 70 as in campaign.`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 2 {
-				f.finding, args = args[1], args[:1]
-			}
-			return exactly(1, "the folder of one store, and at most one finding")(cmd, args)
-		},
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return fmt.Errorf("%s needs the folder of at least one store", cmd.CommandPath())
+			}
+			if last := len(args) - 1; last > 0 && !isStore(args[last]) {
+				f.finding, args = args[last], args[:last]
+			}
 			if !cmd.Flags().Changed("format") {
 				a.format = formatOfFile(f.out)
 			}
 			if f.finding != "" && (a.format != formatText || f.out != "") {
-				return fmt.Errorf("finding %q: only the text on the terminal can show one finding: leave out --format and --out", f.finding)
+				return fmt.Errorf("%q is not a store, and only the text on the terminal can show one finding: leave out --format and --out", f.finding)
 			}
-			return a.reportStore(args[0], &f)
+			return a.reportStores(args, &f)
 		},
 	}
 	flags := cmd.Flags()
@@ -96,25 +97,34 @@ func checkReportFile(path string, s *store.Store) error {
 	return checkTarget("--out", path)
 }
 
-func (a *app) reportStore(dir string, f *morningFlags) error {
+func isStore(dir string) bool {
 	s, err := store.Open(dir)
+	if err == nil {
+		s.Close()
+	}
+	return err == nil
+}
+
+func (a *app) reportStores(dirs []string, f *morningFlags) error {
+	var stores []*store.Store
+	var place *morning.Place
+	for _, dir := range slices.Backward(dirs) { // links prefer the first store
+		s, err := store.Open(dir)
+		if err != nil {
+			return err
+		}
+		defer s.Close()
+		if err := checkReportFile(f.out, s); err != nil {
+			return err
+		}
+		stores = append(stores, s)
+		place = &morning.Place{Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Call: a.program(), Next: place}
+	}
+	h, err := store.HistoryOf(stores, f.expect)
 	if err != nil {
 		return err
 	}
-	defer s.Close()
-	if err := checkReportFile(f.out, s); err != nil {
-		return err
-	}
-	h, err := s.History(f.expect)
-	if err != nil {
-		return err
-	}
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	m := morning.New(h, morning.Place{Store: dir, Files: root.FS(), From: filepath.Dir(f.out), Call: a.program()})
+	m := morning.New(h, *place)
 	o := m.Outline()
 	a.code = o.Code
 	if f.finding != "" {

@@ -63,6 +63,9 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			if err := a.checkFlags(cmd); err != nil {
 				return err
 			}
+			if err := refuseURLs(cmd, args); err != nil {
+				return err
+			}
 			return a.selectSubject(cmd, args)
 		},
 	}

@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// urlScheme needs two letters, because one is a drive of Windows.
+var urlScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+._-]+://`)
+
+// refuseURLs refuses a URL in place of a file or folder. It would become a local folder, and vanish with its worker.
+func refuseURLs(cmd *cobra.Command, args []string) (err error) {
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		what, _ := pflag.UnquoteUsage(f)
+		if f.Name == "out" || slices.Contains([]string{"file", "folder", "dir"}, strings.ToLower(what)) {
+			err = cmp.Or(err, refuseURL("--"+f.Name, f.Value.String()))
+		}
+	})
+	if cmd.Name() == cobra.ShellCompRequestCmd {
+		return err
+	}
+	if dash := cmd.ArgsLenAtDash(); dash >= 0 && cmd.GroupID != groupStore { // the rest is for another program
+		args = args[:dash]
+	}
+	for _, arg := range args {
+		err = cmp.Or(err, refuseURL(cmd.Name(), arg))
+	}
+	return err
+}
+
+// refuseURL prints only the scheme, because the rest can have a password.
+func refuseURL(taker, path string) error {
+	if scheme := urlScheme.FindString(path); scheme != "" {
+		return fmt.Errorf("%s %s...: must be a local path, not a URL: copy to and from object storage with rclone, "+
+			"like rclone copy FOLDER REMOTE:BUCKET", taker, scheme)
+	}
+	return nil
+}
