@@ -225,6 +225,9 @@ func (f *Finding) facts() (all []Fact) {
 	if c := f.Case; c != nil && (c.scenario != f.Scenario || c.seed != f.Seed) {
 		add("case of", "%s seed %s", c.scenario, c.seed)
 	}
+	if c := f.Case; c != nil && c.Origin.NamesSource() {
+		add("origin", "%s", c.Origin.Short())
+	}
 	switch c := f.Case; {
 	case c == nil:
 		add("case", "the store has no seed file")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/internal/origin"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -56,13 +57,14 @@ type Seen struct {
 
 // Case is a stored case of a finding.
 type Case struct {
-	File        string       `json:"file"`           // as commands name it
-	Page        string       `json:"page,omitempty"` // of the viewer; it may show another case of the finding
-	Size        string       `json:"size,omitempty"` // "2 disturbances, 3 operations"; "" if the case was not shrunk
-	Shrunk      bool         `json:"shrunk"`         // the search for a smaller case has finished
-	Explanation string       `json:"explanation,omitempty"`
-	Needs       *store.Needs `json:"needs,omitempty"`   // nil if the case is not small
-	Differs     string       `json:"differs,omitempty"` // what tells a further case from another run
+	File        string        `json:"file"`           // as commands name it
+	Page        string        `json:"page,omitempty"` // of the viewer; it may show another case of the finding
+	Size        string        `json:"size,omitempty"` // "2 disturbances, 3 operations"; "" if the case was not shrunk
+	Shrunk      bool          `json:"shrunk"`         // the search for a smaller case has finished
+	Explanation string        `json:"explanation,omitempty"`
+	Needs       *store.Needs  `json:"needs,omitempty"`   // nil if the case is not small
+	Differs     string        `json:"differs,omitempty"` // what tells a further case from another run
+	Origin      origin.Origin `json:"origin,omitzero"`
 
 	fileLink, pageLink string
 	scenario, seed     string // of the run from which the case comes
@@ -146,6 +148,7 @@ func (p Place) caseOf(from *store.Case) *Case {
 		return nil
 	}
 	c := &Case{Size: from.SizeWords, Shrunk: from.Shrunk, Explanation: from.Explanation, Needs: from.Needs, stuck: from.Stuck}
+	c.Origin = origin.Parse(from.Origin)
 	c.scenario, c.seed = from.Scenario, scenarios.FormatSeed(from.Seed)
 	if c.File, c.fileLink = p.locate(from.File); c.File == "" {
 		return nil

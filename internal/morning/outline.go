@@ -170,6 +170,13 @@ func (r *Report) summary(tested []string) string {
 	if len(tested) > 0 {
 		text += " " + line("Tested: %s.", strings.Join(tested, "; "))
 	}
+	var origins []string
+	for _, o := range r.Origins {
+		origins = append(origins, o.Short())
+	}
+	if len(origins) > 0 {
+		text += " " + line("Origin: %s.", strings.Join(origins, "; "))
+	}
 	var found []string
 	for _, state := range headings {
 		n := 0

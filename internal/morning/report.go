@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/evidence"
 	"raftsim/internal/faultname"
 	"raftsim/internal/kind"
+	"raftsim/internal/origin"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -23,17 +24,18 @@ import (
 
 // Report has the facts about the last night of a history.
 type Report struct {
-	Night      string         `json:"night"` // "" if the store has no nights
-	Green      bool           `json:"green"`
-	Reasons    []Reason       `json:"reasons"` // why the night is not green, the gravest first
-	Plans      []Plan         `json:"plans"`
-	Tested     []string       `json:"tested,omitempty"`        // older stores do not say it
-	Absent     int            `json:"absent_shards,omitempty"` // expected, but without a plan in the store
-	Lost       bool           `json:"store_lost,omitempty"`    // earlier nights were expected, but the store has none
-	Gap        uint64         `json:"nights_lost,omitempty"`   // right before this one
-	Unreplayed []store.Replay `json:"unreadable_cases,omitempty"`
-	Findings   []Finding      `json:"findings"`         // new, back again, known, not seen, gone, fixed
-	Causes     []Cause        `json:"causes,omitempty"` // the worst first
+	Night      string          `json:"night"` // "" if the store has no nights
+	Green      bool            `json:"green"`
+	Reasons    []Reason        `json:"reasons"` // why the night is not green, the gravest first
+	Plans      []Plan          `json:"plans"`
+	Tested     []string        `json:"tested,omitempty"`        // older stores do not say it
+	Origins    []origin.Origin `json:"origins,omitempty"`       // of the builds; older stores have none
+	Absent     int             `json:"absent_shards,omitempty"` // expected, but without a plan in the store
+	Lost       bool            `json:"store_lost,omitempty"`    // earlier nights were expected, but the store has none
+	Gap        uint64          `json:"nights_lost,omitempty"`   // right before this one
+	Unreplayed []store.Replay  `json:"unreadable_cases,omitempty"`
+	Findings   []Finding       `json:"findings"`         // new, back again, known, not seen, gone, fixed
+	Causes     []Cause         `json:"causes,omitempty"` // the worst first
 	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
 	Setup map[string]string `json:"setup,omitempty"`
 	// These are of the runs of real servers or of Go tests in the night.
@@ -166,6 +168,9 @@ func New(h *store.History, p Place) *Report {
 	for _, w := range h.Words {
 		if w.Group == store.GroupTested {
 			r.Tested = append(r.Tested, w.Name)
+		}
+		if w.Group == store.GroupOrigins && w.Doc == last.Name {
+			r.Origins = append(r.Origins, origin.Parse(w.Name))
 		}
 	}
 	r.causes, r.Setup = causes(r.Findings, &last.Tally), last.Tally.Setup

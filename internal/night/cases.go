@@ -8,6 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/fingerprint"
+	"raftsim/internal/origin"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -240,6 +241,7 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 		text = c.similar.Into(text)
 	}
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
+	c.Origin = origin.OfScenarios(cat, c.Scenario).String()
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
 	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(c.Identity, *c.made, res)
 	if !hangs(c.Identity) && !c.IsFurther() {

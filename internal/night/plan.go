@@ -13,6 +13,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"raftsim/internal/origin"
 	"raftsim/internal/seedflags"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
@@ -164,8 +165,7 @@ func copyProgram(w io.Writer) error {
 		return err
 	}
 	defer f.Close()
-	_, err = io.Copy(w, f)
-	return err
+	return origin.CopyUnstamped(w, f)
 }
 
 // HasPaths reports whether this program contains the folder in which it was compiled. Then the same

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"raftsim/internal/evidence"
+	"raftsim/internal/origin"
 	"raftsim/internal/seedflags"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
@@ -124,6 +125,9 @@ func Open(ctx context.Context, c *campaign.Config, o Options) (*Shard, error) {
 	s.earlier = sync.OnceValue(s.earlierStates)
 	if last := folder.LastNight(); o.Night != "" || last == "" || !s.enter(last, c.Seeds) || s.Resumed.Ended {
 		s.enter(cmp.Or(o.Night, o.Now.UTC().Format(time.DateOnly)), c.Seeds)
+	}
+	if from := origin.OfScenarios(c.Catalogue, c.Scenarios...).String(); from != "" {
+		s.words = append(s.words, store.Word{Name: from, Group: store.GroupOrigins, Doc: s.Night})
 	}
 	if s.Resumed == nil {
 		s.last = store.Checkpoint{Plan: s.plan, Shard: s.number, Started: folder.Start(s.Night, o.Now)}

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -12,24 +13,33 @@ import (
 // Of returns the origin of the source in a folder, with the versions of this program. The commit is unknown without
 // git, outside a repository, and in a folder that git ignores. Of writes no file.
 func Of(dir string) Origin {
-	o := Origin{Go: runtime.Version(), Raftsim: raftsimVersion()}
+	o, _ := inspect(dir)
+	return o
+}
+
+// inspect also reports whether git lists files that are not source, such as our output.
+func inspect(dir string) (o Origin, hasOthers bool) {
+	o = Origin{Go: runtime.Version(), Raftsim: raftsimVersion()}
 	status, err := git(dir, "status", "--porcelain=v2", "-z", "--branch", "--no-ahead-behind", "--no-renames", "--untracked-files=all")
 	if err != nil || isIgnored(dir) {
-		return o
+		return o, false
 	}
 	for entry := range strings.SplitSeq(status, "\x00") {
 		if commit, ok := strings.CutPrefix(entry, "# branch.oid "); ok && commit != "(initial)" {
 			o.Commit = commit
 		} else if o.Commit != "" && isChange(entry) {
 			o.Changed = true
+		} else if entry != "" && entry[0] != '#' {
+			hasOthers = true
 		}
 	}
-	return o
+	return o, hasOthers
 }
 
 func isIgnored(dir string) bool {
 	_, err := git(dir, "check-ignore", "--quiet", ".")
-	return err == nil
+	_, notTop := os.Stat(filepath.Join(dir, ".git")) // the pattern * matches the top too
+	return err == nil && notTop != nil
 }
 
 // isChange reports whether an entry of git status is a change of the source.

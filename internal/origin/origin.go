@@ -5,6 +5,7 @@ package origin
 import (
 	"strings"
 
+	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
@@ -70,4 +71,44 @@ func Parse(line string) (o Origin) {
 		}
 	}
 	return o
+}
+
+// NamesSource reports whether the origin has more than the versions of tools.
+func (o Origin) NamesSource() bool { return o.Commit != "" || o.Module != "" }
+
+// Title begins the line of a seed file. That line is in the part for people, so a commit does not make another case.
+const Title = "Origin: "
+
+// OfSeedFile returns the recorded origin. It is zero for a file of an older program.
+func OfSeedFile(f *scenarios.SeedFile) (o Origin) {
+	for line := range strings.Lines(f.Human) {
+		if rest, ok := strings.CutPrefix(line, Title); ok {
+			o = Parse(strings.TrimSpace(rest))
+		}
+	}
+	return o
+}
+
+// compiler is a protocol that builds its programs. Their origin is zero before that.
+type compiler interface{ Origin() Origin }
+
+// OfScenarios returns the origin of the code that scenarios test: that of the first one that is built.
+func OfScenarios(cat *scenarios.Catalogue, names ...string) Origin {
+	for _, name := range names {
+		s, err := cat.Lookup(name)
+		if err != nil {
+			continue
+		}
+		switch system, compiles := s.Protocol.(compiler); {
+		case Bundled != nil:
+			return *Bundled
+		case !compiles && cat.Build(name) != "": // it hosts a program, whose commit is not that of this one
+			return Origin{Raftsim: raftsimVersion()}
+		case !compiles:
+			return OfProgram()
+		case system.Origin() != Origin{}:
+			return system.Origin()
+		}
+	}
+	return Origin{}
 }

@@ -56,9 +56,14 @@ var ofProgram = sync.OnceValue(func() Origin {
 			o.Changed = s.Value == "true"
 		}
 	}
-	isUsersSource := info.Main.Path != ownModule && info.Main.Sum == ""
+	isUsersSource := !strings.HasPrefix(info.Main.Path+"/", ownModule+"/") && info.Main.Sum == ""
 	if o.Commit == "" && isUsersSource && isJustBuilt() {
 		return Of(".")
+	}
+	if o.Changed { // for the go command, our output is a change too
+		if now, hasOthers := inspect("."); hasOthers && now.Commit == o.Commit {
+			o.Changed = now.Changed
+		}
 	}
 	return o
 })

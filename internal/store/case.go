@@ -15,6 +15,7 @@ type Case struct {
 	Identity    string    `json:"identity"`
 	Night       string    `json:"night"`
 	Build       Build     `json:"build"`
+	Origin      string    `json:"origin,omitempty"` // as in its seed file
 	Scenario    string    `json:"scenario"`
 	Set         []string  `json:"set,omitempty"` // Plan.Set
 	Seed        uint64    `json:"seed"`

@@ -19,6 +19,7 @@ type Summary struct {
 	Lines    []string  // notes that are not wrapped: lists of known violations, warnings, and commands
 
 	Subject    string            // "the servers of cluster.toml"
+	Origin     string            // of its build, or ""
 	Evidence   *evidence.Verdict // nil for Raft cores
 	SelfCheck  *evidence.Control // nil without such a run
 	Facts      []string          // what else was tested
@@ -83,6 +84,7 @@ func (s *Summary) inWidth(width int) string {
 	for _, line := range s.Lines {
 		p.line(line)
 	}
+	p.paragraph("origin: ", s.Origin)
 	p.paragraph("tested: ", s.tested()...)
 	p.paragraph("not checked: ", s.unchecked()...)
 	for _, problem := range s.problems() {

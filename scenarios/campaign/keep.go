@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"
@@ -71,6 +72,7 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 		expect = scenarios.Expect{Verdict: scenarios.Unstated, Tests: expect.Tests}
 	}
 	f := scenarios.SeedFile{Human: human(cat.Traits(c.Scenario), v, c, res, file, h), Case: c, Expect: expect}
+	f.Human += origin.Title + origin.OfScenarios(cat, c.Scenario).String() + "\n"
 	return cat.FormatSeedFile(&f)
 }
 

@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"raftsim/internal/origin"
 	"raftsim/scenarios"
 )
 
@@ -14,6 +15,8 @@ import (
 //
 //	go build -ldflags "-X raftsim/scenarios/campaign.releaseTag=v1.2.0 -X ...releaseCommit=HASH"
 var releaseTag, releaseCommit string
+
+func init() { origin.Release.Tag, origin.Release.Commit = releaseTag, releaseCommit }
 
 // Build describes the build of this program.
 type Build struct {

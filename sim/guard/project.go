@@ -130,7 +130,7 @@ var rooms = []room{
 	{name: "scenarios/measure", floor: 6, below: 6},
 	{name: "scenarios/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign"}},
 	{name: "internal/status", floor: 5, imports: []string{"sim"}},
-	{name: "internal/origin", floor: 5, imports: []string{"sim"}},
+	{name: "internal/origin", floor: 5, imports: []string{"sim", "scenarios"}},
 	{name: "internal/summary", floor: 5, imports: []string{"checker", "internal/evidence"}},
 	{name: "scenarios/shrink", floor: 6, below: 6},
 	{name: "scenarios/bisect", floor: 6, below: 6, imports: []string{"scenarios/shrink"}},

@@ -127,6 +127,9 @@ did not end.`,
 // campaignOfSource makes a campaign for a command of Options.Source.
 func (a *app) campaignOfSource(c subject.Campaign) error {
 	a.cmd, _, _ = a.cmd.Root().Find([]string{"campaign"})
+	if err := refuseURLs(a.cmd, nil); err != nil { // it may have parsed its flags only now
+		return err
+	}
 	a.openSubject, a.quiet = c.Open, c.Quiet
 	f := &a.campaignFlags
 	f.source = c

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/origin"
 	"raftsim/internal/recordfile"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/explain"
@@ -104,6 +105,7 @@ func (a *app) explainFile(path string, all bool, hang time.Duration) error {
 		report := explainReport(&run.Summary, e)
 		report.Tested = tested
 		if !run.saved {
+			report.Origin = a.origin(run.Scenario)
 			report.Commands = a.hints(run.Scenario).File(path)
 		}
 		return a.writeJSON("explain", report)
@@ -150,7 +152,7 @@ func (a *app) attach(w io.Writer, run *explained, name, text string) {
 	fmt.Fprintf(w, "\n### Repeat it\n\n")
 	commit := ""
 	if !run.saved { // another build may have made the record
-		commit = atCommit(campaign.ReadBuild())
+		commit = atCommit(a.origin(run.Scenario))
 	}
 	if len(text) > longestAttached {
 		fmt.Fprintf(w, "Attach the file %s to this issue. Then run this%s:\n\n", campaign.Markdown(name), commit)
@@ -170,12 +172,12 @@ func (a *app) attach(w io.Writer, run *explained, name, text string) {
 }
 
 // atCommit says of which source a program was built, or nothing if that is not known.
-func atCommit(b campaign.Build) string {
-	if b.Commit == "" {
+func atCommit(o origin.Origin) string {
+	if o.Commit == "" {
 		return ""
 	}
-	text := " at commit " + b.Commit[:min(12, len(b.Commit))]
-	if strings.HasSuffix(b.Module, "+dirty") || strings.HasSuffix(b.Module, "+changes") {
+	text := " at commit " + o.Commit[:min(12, len(o.Commit))]
+	if o.Changed {
 		text += " with the same uncommitted changes"
 	}
 	return text

@@ -58,7 +58,7 @@ function that returns your *scenarios.Catalogue.`,
 		cmd.Long += `
 
 For a cluster.toml, the test builds the programs itself. It finds the file from
-the folder of --out. Its module must require raftsim: see docs/start/install.md.
+the folder of --out. The command prints the lines that make its module.
 After a change of the servers, it also fails if a similar run shows the
 violation (see replay).`
 	}
@@ -88,7 +88,9 @@ func (a *app) export(cmd *cobra.Command, name string, f *exportFlags) error {
 	if formats != 1 {
 		return errors.New("export needs the flag --go, --record, --perfetto, --shiviz or --jepsen, and only one of them")
 	}
-	if f.out != "" {
+	_, err := os.Stat(filepath.Dir(f.out))
+	makesFolder := f.golang && errors.Is(err, os.ErrNotExist)
+	if f.out != "" && !makesFolder {
 		if err := checkTarget("--out", f.out); err != nil {
 			return err
 		}
@@ -108,7 +110,16 @@ func (a *app) export(cmd *cobra.Command, name string, f *exportFlags) error {
 		_, err := a.out.Write(text)
 		return a.wrote(err)
 	}
-	return campaign.WriteFile(f.out, text, true)
+	if err := os.MkdirAll(filepath.Dir(f.out), 0o777); err != nil {
+		return err
+	}
+	if err := campaign.WriteFile(f.out, text, true); err != nil {
+		return err
+	}
+	if f.golang {
+		fmt.Fprint(a.err, stepsToRun(filepath.Dir(f.out), f.catalog == ""))
+	}
+	return nil
 }
 
 // exportRun returns a run in the format of another tool.
@@ -232,9 +243,15 @@ func goTestOf(cat *scenarios.Catalogue, file *scenarios.SeedFile, text string, f
 	}
 	what := strings.TrimSpace(file.Expect.Verdict.String() + " " + file.Expect.Signature)
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "package %s\n\nimport (\n\t\"testing\"\n\n%s\t\"raftsim/scenarios/simtest\"\n)\n\n", f.pkg, imports)
+	standard, skip := `"testing"`, ""
+	if f.imports == "raftsim/scenarios/servers" {
+		standard += "\n\"runtime\""
+		skip = "if runtime.GOOS != \"linux\" {\nt.Skip(\"real servers need Linux\")\n}\n"
+	}
+	fmt.Fprintf(&b, "package %s\n\nimport (\n%s\n\n%s\t\"raftsim/scenarios/simtest\"\n)\n\n", f.pkg, standard, imports)
 	name := "Test" + identifier(file.Case.Scenario) + identifier(file.Expect.Signature)
 	fmt.Fprintf(&b, "// %s replays a run of the scenario %s that was recorded as: %s.\nfunc %s(t *testing.T) {\n", name, file.Case.Scenario, what, name)
+	b.WriteString(skip)
 	if catalogue == "" {
 		const check = "\tif err != nil {\n\t\tt.Fatal(err)\n\t}\n"
 		all := "scenarios.Builtin()"

@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"raftsim/scenarios/campaign"
+	"raftsim/internal/origin"
 )
 
 // A seed file is copied into issues and tests with all its sections. They can have any order.
@@ -23,16 +23,15 @@ func TestPortable(t *testing.T) {
 // The text of an issue says if the commit alone does not show the violation.
 func TestAtCommit(t *testing.T) {
 	const hash = "827a575631430123456789012345678901234567"
-	for module, want := range map[string]string{
-		"v1.2.0":                       " at commit 827a57563143",
-		"v1.2.0+dirty":                 " at commit 827a57563143 with the same uncommitted changes",
-		"(devel) 827a57563143+changes": " at commit 827a57563143 with the same uncommitted changes",
+	for changed, want := range map[bool]string{
+		false: " at commit 827a57563143",
+		true:  " at commit 827a57563143 with the same uncommitted changes",
 	} {
-		if got := atCommit(campaign.Build{Module: module, Commit: hash}); got != want {
-			t.Errorf("%s: %q", module, got)
+		if got := atCommit(origin.Origin{Changed: changed, Commit: hash}); got != want {
+			t.Errorf("%v: %q", changed, got)
 		}
 	}
-	if got := atCommit(campaign.Build{Module: "(devel)"}); got != "" {
+	if got := atCommit(origin.Origin{}); got != "" {
 		t.Errorf("without a commit: %q", got)
 	}
 }

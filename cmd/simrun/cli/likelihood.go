@@ -73,7 +73,7 @@ func (a *app) likelihood(path string, c likelihood.Config) error {
 	if a.json() {
 		return a.writeJSON("likelihood", &Report{
 			Verdict: scenarios.Violation.String(), Signature: r.Signature, Scenario: file.Case.Scenario, Seed: scenarios.FormatSeed(file.Case.Seed), Likelihood: r,
-			Tested: a.tested(file.Case.Scenario),
+			Tested: a.tested(file.Case.Scenario), Origin: a.origin(file.Case.Scenario),
 		})
 	}
 	w := bufio.NewWriter(a.out)

@@ -164,6 +164,9 @@ func (a *app) writeMorning(m *morning.Report, o *morning.Outline, inFile bool) e
 			"runs": last.Runs(), "passed": last.Passed, "violated": last.Violated, "inconclusive": last.Inconclusive, "failed": last.Failed,
 		},
 	}
+	if len(m.Origins) == 1 {
+		r.Origin = m.Origins[0]
+	}
 	if m.Green {
 		r.Verdict = "pass"
 	}

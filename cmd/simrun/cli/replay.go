@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/internal/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"
@@ -383,7 +384,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 	if err != nil {
 		return nil, err
 	}
-	doubts := slices.Concat(a.doubts(file, r), knownInReplay(r), a.lostRun(file, r, f))
+	doubts := slices.Concat(a.doubts(file, r), knownInReplay(r), a.lostRun(file, r, f), a.otherOrigin(file, r))
 	var commands []campaign.Command
 	switch { // suggest the explicit file for the next command
 	case written != "":
@@ -406,6 +407,7 @@ func (a *app) reportReplay(path, written string, file *scenarios.SeedFile, r *ca
 			Outcome: r.String(), SameDigest: r.SameDigest, Faults: r.Faults, Missed: r.Missed, Choices: r.Choices, Unasked: r.Unasked,
 			Idle: len(r.Idle), OtherBuild: a.cat.OtherBuild(file), Similar: similarReport(file, r),
 		}
+		report.Origin, report.Replay.ExpectedOrigin = a.origin(file.Case.Scenario), origin.OfSeedFile(file)
 		if !r.Unstated {
 			report.Replay.ExpectedVerdict, report.Replay.ExpectedSignature = file.Expect.Verdict.String(), file.Expect.Signature
 			report.Replay.ExpectedIdentity = file.Expect.Identity

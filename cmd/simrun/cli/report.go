@@ -9,6 +9,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/evidence"
+	"raftsim/internal/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/bisect"
 	"raftsim/scenarios/campaign"
@@ -29,6 +30,8 @@ type Report struct {
 
 	// Tested names the code that the runs have tested, for people: "the built-in Raft", "the servers of etcd/cluster.toml".
 	Tested string `json:"tested,omitempty"`
+	// Origin names the source and the tools of that code. With several origins, only Files or Store have them.
+	Origin origin.Origin `json:"origin,omitzero"`
 
 	Scenario   string             `json:"scenario,omitempty"`
 	Seed       string             `json:"seed,omitempty"` // decimal: JSON's numbers end at 2^53
@@ -105,6 +108,8 @@ type ReplayReport struct {
 	OtherBuild        bool   `json:"other_build,omitempty"` // another build of a hosted program has written the file
 	ExpectedIdentity  string `json:"expected_identity,omitempty"`
 	Idle              int    `json:"idle"` // faults that had a subject, but changed nothing
+	// ExpectedOrigin is missing for a file of an older program.
+	ExpectedOrigin origin.Origin `json:"expected_origin,omitzero"`
 	// Similar is there for real servers and Go tests, if the file or the command has counted similar runs.
 	Similar *SimilarReport `json:"similar,omitempty"`
 }
@@ -325,10 +330,16 @@ func (a *app) wrote(err error) error {
 
 // remarks returns what was tested and the notes, for CI systems.
 func (r *Report) remarks() []string {
-	if r.Tested == "" {
-		return slices.Clone(r.Notes)
+	all := slices.Clone(r.Notes)
+	if r.Tested != "" {
+		all = append(all, "tested: "+r.Tested)
 	}
-	return append(slices.Clone(r.Notes), "tested: "+r.Tested)
+	for _, part := range append([]*Report{r}, r.Files...) {
+		if part.Origin.NamesSource() {
+			all = appendNew(all, "origin: "+part.Origin.String())
+		}
+	}
+	return all
 }
 
 // runReport reports one run.

@@ -180,6 +180,7 @@ func (a *app) reportRun(c *scenarios.Case, res *scenarios.Result, diverged *camp
 	if a.document() {
 		r := runReport(c, res, counters)
 		r.words, r.Tested = title, a.tested(c.Scenario)
+		r.Origin = a.origin(c.Scenario)
 		r.File, r.Commands, r.Advice = file, commands, advice
 		if diverged != nil {
 			r.Problem = diverged.Error()

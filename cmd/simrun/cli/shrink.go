@@ -143,6 +143,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 		r := runReport(res.Case, recorded, nil)
 		r.File, r.Shrunk, r.Problem = f.out, shrinkReport(res), campaign.RefutedSentence(res)
 		r.Tested = a.tested(res.Case.Scenario)
+		r.Origin = a.origin(res.Case.Scenario)
 		return a.writeJSON("shrink", r)
 	}
 	v, err := a.cat.Vocabulary(res.Case.Scenario)

@@ -26,6 +26,7 @@ func (a *app) reportCampaign(s *campaign.Summary, f *campaignFlags) error {
 		report.Notes = append(campaignNotes(s, silent, f, "warning:"), evidenceLines(s, f)...)
 		report.Evidence, report.Control = shownEvidence(s, f), f.control
 		report.words, report.Tested = a.campaignWords(s, f), a.tested(s.Scenarios...)
+		report.Origin = a.origin(s.Scenarios...)
 		a.addSetup(report, s, f)
 		f.night.addTo(report, s)
 		return a.writeReport("campaign", report)
@@ -65,6 +66,7 @@ func (a *app) summaryOf(s *campaign.Summary, f *campaignFlags) *summary.Summary 
 	sum := &summary.Summary{
 		Subject: a.tested(s.Scenarios...), Evidence: evidenceOf(s), SelfCheck: f.control, Next: a.folded(a.nextCommand(s, f)),
 		Verdict: a.verdictLines(a.campaignWords(s, f)), Passed: a.code == ExitPass, Failed: s.Verdicts[scenarios.Violation] > 0,
+		Origin: a.originWords(s.Scenarios...),
 	}
 	for _, finding := range entriesOf(s) {
 		line := finding.ranked()

@@ -22,11 +22,8 @@ func refuseURLs(cmd *cobra.Command, args []string) (err error) {
 			err = cmp.Or(err, refuseURL("--"+f.Name, f.Value.String()))
 		}
 	})
-	if cmd.Name() == cobra.ShellCompRequestCmd {
+	if cmd.DisableFlagParsing { // args has values of any flags
 		return err
-	}
-	if dash := cmd.ArgsLenAtDash(); dash >= 0 && cmd.GroupID != groupStore { // the rest is for another program
-		args = args[:dash]
 	}
 	for _, arg := range args {
 		err = cmp.Or(err, refuseURL(cmd.Name(), arg))
