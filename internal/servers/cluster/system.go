@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/origin"
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
@@ -34,6 +35,7 @@ type System struct {
 	stepBinaries map[*clusterfile.Step]*native.Binary
 	types        map[*clusterfile.Types]string // the files for the clients of gRPC
 	build        string
+	origin       origin.Origin
 	patience     time.Duration // see native.Config; only tests set it
 	stop         *Stop         // nil without a debugger
 
@@ -70,6 +72,7 @@ func (s *System) Compile(ctx context.Context) error {
 		return err
 	}
 	s.settleVersions()
+	s.readOrigin()
 	s.others = new(otherVariants)
 	if s.stop != nil {
 		return s.stop.compile(ctx, s.file, s.variant)

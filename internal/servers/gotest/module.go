@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/origin"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
 )
@@ -32,6 +33,9 @@ type Module struct {
 	Out string
 
 	contents map[string]content // by real path
+
+	origin     origin.Origin // of the module in originRoot
+	originRoot string
 }
 
 type content struct {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/origin"
 	"raftsim/internal/seedflags"
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/native"
@@ -52,6 +53,7 @@ type System struct {
 	other       func() (*System, error) // see runtimes.go; nil before Compile
 	hash        atomic.Value            // a string, after Compile; runs of other packages may ask for it before
 	hasTestMain bool
+	origin      origin.Origin
 	binary      *native.Binary
 	module      moduleCopy
 	programs    []native.Program
@@ -95,6 +97,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	}
 	s.hasTestMain = s.module.hasTestMain()
 	s.compilePrograms(ctx)
+	s.readOrigin()
 	s.planOther()
 	s.hash.Store(s.buildHash())
 	return err
