@@ -16,7 +16,7 @@ var urlScheme = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+._-]+://`)
 
 // refuseURLs refuses a URL in place of a file or folder. It would become a local folder, and vanish with its worker.
 func refuseURLs(cmd *cobra.Command, args []string) (err error) {
-	cmd.Flags().Visit(func(f *pflag.Flag) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		what, _ := pflag.UnquoteUsage(f)
 		if f.Name == "out" || slices.Contains([]string{"file", "folder", "dir"}, strings.ToLower(what)) {
 			err = cmp.Or(err, refuseURL("--"+f.Name, f.Value.String()))
