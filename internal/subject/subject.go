@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/evidence"
+	"raftsim/internal/servers/bundle"
 	"raftsim/internal/status"
 	"raftsim/internal/summary"
 	"raftsim/scenarios"
@@ -22,7 +23,9 @@ import (
 // Source selects what a command tests.
 type Source interface {
 	// Extend adds flags and commands. The flags are persistent flags of root. The commands may call run, which reports a campaign.
-	Extend(root *cobra.Command, run func(Campaign) error)
+	Extend(root *cobra.Command, given *bundle.Flag, run func(Campaign) error)
+	// Pack builds what the command bundle names, and adds it.
+	Pack(*cobra.Command, *bundle.Writer) error
 	// Help returns what it adds to the help of a command.
 	Help(*cobra.Command) Help
 	// Open returns the subject of a command whose flags are parsed. A command may call it several times.

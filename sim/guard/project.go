@@ -121,7 +121,7 @@ var rooms = []room{
 	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/flat"}},
 	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/shrink"}},
-	{name: "internal/subject", floor: 6, imports: []string{"sim", "internal/evidence", "internal/status", "internal/summary", "scenarios", "scenarios/campaign", "scenarios/record"}},
+	{name: "internal/subject", floor: 6, imports: []string{"sim", "internal/servers/bundle", "internal/evidence", "internal/status", "internal/summary", "scenarios", "scenarios/campaign", "scenarios/record"}},
 	{name: "internal/recordfile", floor: 6, below: 6},
 	{name: "internal/cifiles", floor: 6, imports: []string{"scenarios/campaign"}},
 	{name: "internal/store", floor: 6, imports: []string{"internal/evidence", "internal/fingerprint"}},
@@ -174,6 +174,7 @@ var rooms = []room{
 	{name: "internal/servers/native/overlay/runtime1", floor: 6, imports: []string{"internal/servers/native/abi", "internal/servers/native/overlay"}},
 	{name: "internal/servers/native/symbols", floor: 6, imports: []string{"internal/servers/native/abi"}},
 	{name: "internal/servers/program", floor: 6},
+	{name: "internal/servers/bundle", floor: 6, imports: []string{"internal/origin", "internal/servers/program", "sim"}},
 	{name: "internal/servers/build", floor: 6, imports: []string{
 		"internal/servers/cache", "internal/servers/native/overlay", "internal/servers/native/overlay/runtime1",
 		"internal/servers/program", "internal/servers/toolchain",
@@ -193,13 +194,13 @@ var rooms = []room{
 		"internal/servers/workload", "scenarios",
 	}},
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/grpcclient", "internal/servers/build",
+		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/grpcclient", "internal/servers/build", "internal/servers/bundle",
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
 	}},
 	{name: "internal/servers/gotest", floor: 6, below: 6, imports: []string{
 		"internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/logs", "internal/servers/native",
-		"internal/servers/native/overlay", "internal/servers/native/abi", "internal/servers/build",
+		"internal/servers/native/overlay", "internal/servers/native/abi", "internal/servers/build", "internal/servers/bundle",
 	}},
 
 	{name: "cmd/simrun/cli", floor: 7, below: 7},

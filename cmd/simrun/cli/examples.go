@@ -23,6 +23,9 @@ func (a *app) helpOf(cmd *cobra.Command) subject.Help {
 		h = storeHelp(cmd.Name())
 	case cmd.GroupID == groupBuiltin:
 		h = builtinHelp(cmd.Name())
+	case cmd.Name() == "bundle":
+		h.Example("Pack only this program.", "bundle -o bundle.tar.gz")
+		h.Example("Show the origin and the content of a bundle.", "bundle --list bundle.tar.gz")
 	default:
 		h = otherHelp(cmd.Name())
 	}

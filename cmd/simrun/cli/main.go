@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/servers/bundle"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -103,6 +104,7 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 		cat: cat, own: cat, args: args, source: o.Source, name: o.Name, command: command, call: o.call(command), test: o.Test,
 		needs: o.Call != nil, builds: *cmp.Or(o.Call, new(Call)), out: stdout, err: stderr, colours: colourful(stdout),
 	}
+	defer a.bundle.Close()
 	root := newRoot(a)
 	root.SetArgs(args)
 	cmd, err := root.ExecuteC()
@@ -139,9 +141,10 @@ func (a *app) program() string { return cmp.Or(a.call, campaign.Program(cmp.Or(a
 type app struct {
 	own     *scenarios.Catalogue // with which the program was built
 	source  subject.Source       // may be nil
-	args    []string             // of the command line
-	cmd     *cobra.Command       // that runs
-	subject subject.Subject      // that the source has opened last
+	bundle  bundle.Flag
+	args    []string        // of the command line
+	cmd     *cobra.Command  // that runs
+	subject subject.Subject // that the source has opened last
 
 	openSubject   func(subject.Request) (*subject.Subject, error) // nil without a source
 	campaignFlags campaignFlags                                   // commands of the source share some

@@ -29,7 +29,7 @@ func (a *app) addCommands(root *cobra.Command) {
 		}
 		root.AddCommand(commands...)
 	}
-	add(subject.GroupOwnCode, "With your own code, or a history that it has recorded:", newInit(a), newCheck(a))
+	add(subject.GroupOwnCode, "With your own code, or a history that it has recorded:", newInit(a), newCheck(a), newBundle(a))
 	add(groupSearch, "With a system to test:", newCampaign(a), newRun(a), newList(a))
 	add(groupSeedFile, "With a seed file:", newReplay(a), newShrink(a), newExplain(a), newView(a), newLikelihood(a), newBisect(a), newExport(a))
 	add(groupStore, "With the store of a campaign:", newReport(a), newMerge(a), newPrune(a))
@@ -66,10 +66,14 @@ The commands mutants and bisect build programs. They need Go and a clone of the 
 			if err := refuseURLs(cmd, args); err != nil {
 				return err
 			}
+			if err := a.checkBundle(cmd); err != nil {
+				return err
+			}
 			return a.selectSubject(cmd, args)
 		},
 	}
 	root.PersistentFlags().StringVar(&a.format, "format", formatText, "format of results")
+	root.PersistentFlags().Var(&a.bundle, "bundle", "take the programs from this bundle: the `file`, or the folder in which it is unpacked")
 	root.Flags().BoolVar(&version, "version", false, "print the versions of the program, its seed files and Go")
 	root.SetOut(a.out) // cobra's command completion takes it when it is added
 	root.SetErr(a.err)

@@ -24,7 +24,7 @@ func (a *app) extend(root *cobra.Command) {
 	}
 	root.Annotations = map[string]string{subject.Program: a.program()}
 	a.openSubject = a.source.Open
-	a.source.Extend(root, a.campaignOfSource)
+	a.source.Extend(root, &a.bundle, a.campaignOfSource)
 	for _, cmd := range root.Commands() {
 		if slices.Contains([]string{groupSearch, groupSeedFile}, cmd.GroupID) || cmd.Name() == "init" {
 			continue
@@ -55,7 +55,7 @@ func (a *app) selectSubject(cmd *cobra.Command, args []string) error {
 	a.cmd = cmd
 	if cmd.GroupID == groupBuiltin {
 		for _, f := range sourceFlags(cmd.Root()) {
-			if cmd.Flags().Changed(f.Name) {
+			if cmd.Flags().Changed(f.Name) && f.Name != "bundle" {
 				return fmt.Errorf("%s tests only the built-in Raft, so it takes no --%s: to test your own code, use campaign", cmd.Name(), f.Name)
 			}
 		}

@@ -60,6 +60,7 @@ func (s *System) inVariant(v variant) (*System, error) {
 		}
 	}
 	other := &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, types: s.types, variant: v}
+	other.supplier = s.supplier
 	err := other.compilePrograms(context.Background())
 	s.others.all = append(s.others.all, otherVariant{other, err})
 	return other, err

@@ -29,6 +29,7 @@ type System struct {
 
 	file         *clusterfile.File
 	serverArgs   []string
+	supplier     supplier                               // nil without a bundle
 	pathFlag     []string                               // see RememberPath
 	binaries     map[*clusterfile.Role][]*native.Binary // nil before Build
 	uncovered    map[*clusterfile.Role]string           // see hashUncovered
@@ -87,7 +88,7 @@ func (s *System) compilePrograms(ctx context.Context) error {
 	for _, r := range slices.Concat(f.Roles[clients:], f.Roles[:clients]) {
 		if r.Requests != nil {
 			var err error
-			if r.Builds[0].Dir, err = moduleOf(r.Requests); err != nil {
+			if r.Builds[0].Dir, err = s.supplies().module(r.Requests); err != nil {
 				return err
 			}
 		}

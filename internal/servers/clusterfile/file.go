@@ -129,6 +129,20 @@ func Parse(name string, data []byte, faults Faults) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
+	return readFile(name, t, faults)
+}
+
+// ParseWithoutSource is Parse for a machine that lacks the files which only builds read.
+func ParseWithoutSource(name string, data []byte, faults Faults) (*File, error) {
+	t, err := parseTables(name, data)
+	if err != nil {
+		return nil, err
+	}
+	t.withoutSource = true
+	return readFile(name, t, faults)
+}
+
+func readFile(name string, t table, faults Faults) (*File, error) {
 	keyFormat.read(t) // first, because a newer file may have unknown keys
 	fileForm.check(t)
 	if !keyFormat.in(t) {

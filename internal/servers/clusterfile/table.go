@@ -21,6 +21,8 @@ type document struct {
 	name  string
 	lines []string
 	err   error
+
+	withoutSource bool // see ParseWithoutSource
 }
 
 // table is a table of a document. Its methods return the default after a mistake.

@@ -46,7 +46,7 @@ func (f *File) readTypes(t table) *Types {
 		if !filepath.IsAbs(name) {
 			name = filepath.Join(folder, name)
 		}
-		if _, err := os.Stat(name); err != nil {
+		if _, err := os.Stat(name); err != nil && !t.withoutSource {
 			t.fail(key, "%s does not exist: a path begins at the folder of this file", name)
 		}
 		name, _ = filepath.Abs(name) // Stat has found the current folder

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
@@ -34,7 +36,7 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 		return nil, err
 	}
 	same := slices.IndexFunc(s.opened, func(other *openedCluster) bool {
-		return sameFile(other.file.Path, c.file.Path) && slices.Equal(other.asked, c.asked)
+		return (s.bundled != nil || sameFile(other.file.Path, c.file.Path)) && slices.Equal(other.asked, c.asked)
 	})
 	if same < 0 {
 		s.opened = append(s.opened, c)
@@ -50,22 +52,27 @@ func (s *source) openCluster(r subject.Request, path string, m remembered) (*sub
 	if c.failure != nil {
 		return nil, c.failure
 	}
-	flags := c.flags()
 	call := subject.Call{GoScenarios: c.goScenarios, Rebuild: c.rebuild}
-	if s.wasm == nil || path != clusterfile.FileName {
+	if s.bundled != nil {
+		call.Arguments = s.bundle.Arguments()
+	} else if s.wasm == nil || path != clusterfile.FileName {
 		call.Arguments = []string{cluster.FlagCluster, path}
 	}
-	call.Arguments = append(append(call.Arguments, flags...), s.cover.arguments()...)
-	name := "the servers of " + c.file.Path
-	if len(flags) > 0 {
-		name += " with " + strings.Join(flags, " ")
-	}
+	call.Arguments = append(append(call.Arguments, c.flags()...), s.cover.arguments()...)
 	setup := clusterSetup{system: c.system, covered: s.cover.profile != ""}
-	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: name, Setup: setup, NoSeedFiles: s.noSeedFiles}, nil
+	return &subject.Subject{Catalogue: c.catalogue, Call: call, Name: c.name(), Setup: setup, NoSeedFiles: s.noSeedFiles}, nil
 }
 
 func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	c = &openedCluster{path: path, serverArgs: s.serverArgs}
+	if s.bundled != nil {
+		c.file, err = s.loadBundled(&m)
+	} else {
+		c.file, err = cluster.LoadFile(path)
+	}
+	if err != nil {
+		return nil, err
+	}
 	from := cluster.FlagServerArg
 	if s.serverArgs == nil {
 		c.serverArgs, from = m.serverArgs, m.file+": "+from
@@ -74,9 +81,6 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 	if m.undoneBy(s.serverArgs) {
 		arguments = nil
 	}
-	if c.file, err = cluster.LoadFile(path); err != nil {
-		return nil, err
-	}
 	if err := m.choose(c.file, s.choices); err != nil {
 		return nil, err
 	}
@@ -84,7 +88,9 @@ func (s *source) load(path string, m remembered) (c *openedCluster, err error) {
 		return nil, fmt.Errorf("%s: %w", from, err)
 	}
 	c.asked = c.system.Flags()
-	if s.cluster == "" && m.cluster != "" && path != clusterfile.FileName {
+	if s.bundled != nil {
+		c.system.Use(s.bundled)
+	} else if s.cluster == "" && m.cluster != "" && path != clusterfile.FileName {
 		c.system.RememberPath(m.cluster) // so a smaller case finds it from the same folders
 	} else {
 		c.system.RememberPath(c.file.Path)
@@ -101,16 +107,8 @@ func (s *source) compile(r subject.Request, c *openedCluster) error {
 	if err := s.debug.prepare(r.Command, c.system); err != nil {
 		return err
 	}
-	if s.cover.profile != "" {
-		c.system.Cover(s.cover.packages)
-	}
+	s.prepareBuild(r.Command, c)
 	notices, name := r.Command.ErrOrStderr(), r.Command.Root().Name()
-	if ignored := build.IgnoredFlags(context.Background()); ignored != "" && len(s.compiled) == 0 {
-		fmt.Fprintf(notices, "%s: %s; for build tags, %s has the key tags\n", name, ignored, clusterfile.FileName)
-	}
-	c.system.Progress = func(table string, p build.Progress) {
-		fmt.Fprintf(notices, "building %q of %s: %s\n", table, c.file.Path, p)
-	}
 	asked := c.file.Choices
 	if err := c.system.Compile(context.Background()); err != nil {
 		return &subject.BuildError{Err: err}
@@ -127,6 +125,30 @@ func (s *source) compile(r subject.Request, c *openedCluster) error {
 		}
 	}
 	return nil
+}
+
+func (s *source) prepareBuild(cmd *cobra.Command, c *openedCluster) {
+	if s.cover.profile != "" {
+		c.system.Cover(s.cover.packages)
+	}
+	if s.bundled != nil {
+		return
+	}
+	notices, name := cmd.ErrOrStderr(), cmd.Root().Name()
+	if ignored := build.IgnoredFlags(context.Background()); ignored != "" && len(s.compiled) == 0 {
+		fmt.Fprintf(notices, "%s: %s; for build tags, %s has the key tags\n", name, ignored, clusterfile.FileName)
+	}
+	c.system.Progress = func(table string, p build.Progress) {
+		fmt.Fprintf(notices, "building %q of %s: %s\n", table, c.file.Path, p)
+	}
+}
+
+func (c *openedCluster) name() string {
+	name := "the servers of " + c.file.Path
+	if flags := c.flags(); len(flags) > 0 {
+		name += " with " + strings.Join(flags, " ")
+	}
+	return name
 }
 
 // flags returns the words of a command line that change the file in the same way.

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/bundle"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/gotest"
@@ -58,6 +59,10 @@ type source struct {
 	tests    map[string]*gotest.System // compiled for seed files, by their flags
 	built    *subject.Subject          // the WebAssembly program, once it is compiled
 
+	bundle      *bundle.Flag
+	bundled     *cluster.Bundled // nil unless the command tests the servers of a bundle
+	packedFlags gotest.Flags     // of the command bundle
+
 	noSeedFiles bool
 }
 
@@ -76,7 +81,8 @@ const wasmHelp = `
 for it. Without --cluster and --program, a command tests ./cluster.toml if there is one, and otherwise --program .`
 
 // Extend implements subject.Source.
-func (s *source) Extend(root *cobra.Command, run func(subject.Campaign) error) {
+func (s *source) Extend(root *cobra.Command, given *bundle.Flag, run func(subject.Campaign) error) {
+	s.bundle = given
 	root.Long += serversHelp
 	if s.wasm != nil {
 		root.Long += wasmHelp
@@ -90,6 +96,8 @@ func (s *source) Extend(root *cobra.Command, run func(subject.Campaign) error) {
 		switch cmd.Name() {
 		case "init":
 			addInitCluster(cmd)
+		case "bundle":
+			s.extendBundle(cmd)
 		case "list":
 			addListCalls(cmd)
 		}
@@ -100,6 +108,11 @@ func (s *source) Extend(root *cobra.Command, run func(subject.Campaign) error) {
 func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 	if err := s.flags.check(r.Command); err != nil {
 		return nil, err
+	}
+	if b, err := s.bundle.Open(); err != nil {
+		return nil, err
+	} else if b != nil {
+		return s.openBundled(r, b)
 	}
 	if s.program != "" {
 		return s.openProgram(r, s.program)

@@ -22,10 +22,16 @@ func (s *source) Help(cmd *cobra.Command) (h subject.Help) {
 	case cmd.Root().Name():
 		h.Example("Find flaky failures of your Go tests.", "test ./... --runs 100")
 		h.Example("Write a cluster.toml for your server.", "init cluster")
-		h.Group("What a command tests", "cluster", "program")
+		h.Group("What a command tests", "cluster", "bundle", "program")
 		return h
 	case "test":
 		return s.testHelp()
+	case "bundle":
+		h.Example("Pack the real servers of ./cluster.toml.", "bundle -o bundle.tar.gz --cluster .")
+		h.Example("Pack Go tests, with and without the race detector.", "bundle -o bundle.tar.gz --race ./...")
+		h.Group(servers, slices.Concat(search, coverage)...)
+		h.Group("Go tests", "tags", "clock-takes-time")
+		return h
 	case "cluster":
 		h.Example("Describe the server of this module.", "init cluster")
 		h.Example("Write a sample that runs as it is.", "init cluster demo --sample")
@@ -35,16 +41,16 @@ func (s *source) Help(cmd *cobra.Command) (h subject.Help) {
 		h.Group("Real servers of the jobs", search...)
 	case "campaign":
 		h.Example("Test the real servers of ./cluster.toml.", "campaign mixed --cluster . --seeds 1-20")
-		h.Group(servers, slices.Concat(search, coverage)...)
+		h.Group(servers, slices.Concat(search, coverage, []string{"bundle"})...)
 	case "run":
 		h.Example("Run the real servers of ./cluster.toml without faults.", "run calm --cluster .")
 		h.Group(servers, slices.Concat(search, coverage, []string{"debug"})...)
 	case "list":
 		h.Group(servers, "cluster")
 	case "replay":
-		h.Group(ofSeedFile, slices.Concat(builds, coverage, []string{"debug", "env"})...)
+		h.Group(ofSeedFile, slices.Concat(builds, coverage, []string{"debug", "env", "bundle"})...)
 	case "shrink", "explain", "view", "likelihood", "export":
-		h.Group(ofSeedFile, "cluster", "server-version", "server-dir", "env")
+		h.Group(ofSeedFile, "cluster", "server-version", "server-dir", "env", "bundle")
 	case "bisect":
 		h.Group(servers, "cluster")
 	default:
@@ -62,7 +68,7 @@ func (s *source) testHelp() (h subject.Help) {
 		h.Group("Both engines", wasmFlags...)
 	}
 	h.Example("Search for five minutes in one test, with the race detector.", "test . -run TestVote -race --time 5m"+engine)
-	h.Group("Tests"+condition, "run", "skip", "short", "tags", "env", "parallel", "cpu", "shuffle", "timeout", "clock-takes-time", "user")
+	h.Group("Tests"+condition, "run", "skip", "short", "tags", "env", "parallel", "cpu", "shuffle", "timeout", "clock-takes-time", "user", "bundle")
 	h.Group("Runs"+condition, "runs", "seed", "time", "shard", "max-delay", "workers", "put-last", "hang", "failfast")
 	h.Group("Verdict"+condition, "race", "leaks", "known", "allow-timing", "may-skip")
 	h.Group("Output"+condition, "out", "shrink", "json", "format", "verbose")

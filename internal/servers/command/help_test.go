@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/bundle"
 	"raftsim/internal/subject"
 	"raftsim/scenarios"
 )
@@ -54,8 +55,8 @@ type changedSource struct {
 	change func(root *cobra.Command)
 }
 
-func (s changedSource) Extend(root *cobra.Command, run func(subject.Campaign) error) {
-	s.source.Extend(root, run)
+func (s changedSource) Extend(root *cobra.Command, given *bundle.Flag, run func(subject.Campaign) error) {
+	s.source.Extend(root, given, run)
 	if s.change != nil {
 		s.change(root)
 	}

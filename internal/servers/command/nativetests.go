@@ -33,7 +33,7 @@ func (t *testCommand) runNative() error {
 	if t.json && t.cmd.Flags().Changed("format") {
 		return errors.New("give -json or --format, not both")
 	}
-	packages, untested, err := t.packages()
+	packages, untested, err := t.testedPackages()
 	if err != nil {
 		return err
 	}
@@ -41,20 +41,11 @@ func (t *testCommand) runNative() error {
 	report := &testReport{testCommand: t, packages: make(map[string]*testedPackage)}
 	flags := t.flags
 	flags.FailFast = flags.FailFast && !t.cmd.Flags().Changed("known") && !flags.AllowTiming // an accepted failure must not end the other tests
-	tags := flags.BuildTags()
-	if flags.Race {
-		tags = append(tags, "race")
-	}
 	var systems []*gotest.System
 	for _, p := range packages {
-		files, err := nativeEngine.filesOf(p, tags, t.cmd.ErrOrStderr())
-		if err != nil {
-			return err
-		}
-		if system := (&gotest.System{Package: p, Flags: flags, Module: module, Status: t.status, Verbose: t.verbose || t.json}); files.hasTests {
-			systems = append(systems, system)
-			report.packages[system.Scenario().Name] = &testedPackage{System: system, leftOut: len(files.leftOut)}
-		}
+		p.Flags, p.Module, p.Status, p.Verbose = flags, module, t.status, t.verbose || t.json
+		systems = append(systems, p.System)
+		report.packages[p.Scenario().Name] = p
 	}
 	if len(systems) == 0 {
 		return cmp.Or[error](t.compileUntested(context.Background(), untested), subject.Exit(cli.ExitInconclusive))
@@ -63,7 +54,35 @@ func (t *testCommand) runNative() error {
 	if err != nil {
 		return err
 	}
+	tests.Call.Arguments = t.bundle.Arguments()
 	return t.runTests(tests, report, &testBuilds{testCommand: t, systems: systems, untested: untested})
+}
+
+// testedPackages returns the packages that have tests for the simulator, and those that only need to compile.
+func (t *testCommand) testedPackages() (tested []*testedPackage, untested []string, err error) {
+	if t.bundle.Path != "" {
+		tested, err = t.bundledPackages()
+		return tested, nil, err
+	}
+	packages, untested, err := t.packages()
+	for _, p := range packages {
+		files, err := nativeEngine.filesOf(p, constraintTags(t.flags), t.cmd.ErrOrStderr())
+		if err != nil {
+			return nil, nil, err
+		}
+		if files.hasTests {
+			tested = append(tested, &testedPackage{System: &gotest.System{Package: p}, leftOut: len(files.leftOut)})
+		}
+	}
+	return tested, untested, err
+}
+
+// constraintTags returns the tags that build constraints see.
+func constraintTags(flags gotest.Flags) []string {
+	if flags.Race {
+		return append(flags.BuildTags(), "race")
+	}
+	return flags.BuildTags()
 }
 
 // runTests makes the campaign.
@@ -89,6 +108,10 @@ func (t *testCommand) ownFiles() (all []os.FileInfo) {
 			all = append(all, info)
 		}
 	}
+	return append(all, outputFiles()...)
+}
+
+func outputFiles() (all []os.FileInfo) {
 	for _, file := range [...]*os.File{os.Stdout, os.Stderr} {
 		if info, err := file.Stat(); err == nil {
 			all = append(all, info)
@@ -150,7 +173,7 @@ func (s *source) openTestsOf(r subject.Request, m remembered) (*subject.Subject,
 		return nil, nil
 	}
 	flags.Env = append(flags.Env, s.env...)
-	if err := errors.Join(refuseInherited(r.Command, "a seed file of Go tests", "env", "format", "debug"), flags.Check()); err != nil {
+	if err := errors.Join(refuseInherited(r.Command, "a seed file of Go tests", "env", "format", "debug", "bundle"), flags.Check()); err != nil {
 		return nil, err
 	}
 	key := strings.Join(lines, "\n")
@@ -164,22 +187,34 @@ func (s *source) openTestsOf(r subject.Request, m remembered) (*subject.Subject,
 		s.tests[key] = system
 	}
 	tests, err := subjectOf(system)
+	tests.Call.Arguments = s.bundle.Arguments()
 	for _, variable := range s.env {
 		tests.Call.Arguments = append(tests.Call.Arguments, "--env="+variable)
 	}
 	return tests, err
 }
 
-// newTests finds the package of a seed file in the module of the current folder, or in that of the file.
-func (s *source) newTests(r subject.Request, m remembered, name string, flags gotest.Flags) (*gotest.System, error) {
+// findTests finds the package of a seed file in the module of the current folder, or in that of the file.
+func (s *source) findTests(m remembered, name string, flags gotest.Flags) (*gotest.System, error) {
+	if s.bundle.Path != "" {
+		return s.findBundledTests(name, flags)
+	}
 	packages, _, err := listPackages("", flags.BuildTags(), []string{name})
 	if err != nil {
 		packages, _, _ = listPackages(filepath.Dir(m.file), flags.BuildTags(), []string{name})
 	}
 	if !slices.ContainsFunc(packages, func(p Package) bool { return p.Name == name }) {
-		return nil, m.refuse("--package="+name, fmt.Errorf("the file is for the tests of %s: run the command in a folder of their module", name))
+		return nil, fmt.Errorf("the file is for the tests of %s: run the command in a folder of their module", name)
 	}
-	system := &gotest.System{Package: packages[0], Flags: flags, Runtime1: seedflags.IsForRuntime1(m.text)}
+	return &gotest.System{Package: packages[0]}, nil
+}
+
+func (s *source) newTests(r subject.Request, m remembered, name string, flags gotest.Flags) (*gotest.System, error) {
+	system, err := s.findTests(m, name, flags)
+	if err != nil {
+		return nil, m.refuse("--package="+name, err)
+	}
+	system.Flags, system.Runtime1 = flags, seedflags.IsForRuntime1(m.text)
 	if !r.Runs {
 		return system, nil
 	}

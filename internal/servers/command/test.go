@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"raftsim/internal/servers/bundle"
 	"raftsim/internal/servers/gotest"
 	"raftsim/internal/status"
 	"raftsim/internal/subject"
@@ -30,6 +31,7 @@ type testCommand struct {
 	campaign              subject.Campaign
 	runCampaign           func(subject.Campaign) error
 
+	bundle    *bundle.Flag
 	cmd       *cobra.Command
 	out       io.Writer
 	status    *status.Board
@@ -77,7 +79,7 @@ var idleFlags = [...]struct {
 
 // newTest returns the command test. root has the command campaign.
 func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *cobra.Command {
-	t := &testCommand{runCampaign: run}
+	t := &testCommand{runCampaign: run, bundle: s.bundle}
 	t.cmd = &cobra.Command{
 		Use:     "test [PACKAGES]",
 		Short:   "Run Go tests in virtual time, and find those that are flaky",
@@ -176,7 +178,7 @@ func (t *testCommand) checkArgs() error {
 
 // run runs the tests of the packages that the command line names.
 func (t *testCommand) run(wasm *WebAssembly) error {
-	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format", "race"), t.flags.Check()); err != nil {
+	if err := cmp.Or(refuseInherited(t.cmd, t.cmd.CommandPath(), "env", "format", "race", "bundle"), t.flags.Check()); err != nil {
 		return err
 	}
 	for _, idle := range idleFlags {
@@ -248,9 +250,18 @@ func (t *testCommand) readSeeds() error {
 	return nil
 }
 
+// program returns the beginning of a command to paste.
+func (t *testCommand) program() string {
+	program := t.cmd.Root().Annotations[subject.Program]
+	if t.bundle.Path != "" {
+		program += " --bundle " + campaign.Quoted(t.bundle.Path)
+	}
+	return program
+}
+
 // repetition returns the command that makes one run again.
 func (t *testCommand) repetition(p Package, seed uint64, flags gotest.Flags) string {
-	words := []string{t.cmd.Root().Annotations[subject.Program], "test", p.Name, fmt.Sprint("--seed ", seed)}
+	words := []string{t.program(), "test", p.Name, fmt.Sprint("--seed ", seed)}
 	if t.native {
 		words = append(words, "--native")
 	}

@@ -12,7 +12,6 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/gotest"
-	"raftsim/internal/subject"
 	"raftsim/internal/summary"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -81,7 +80,7 @@ func (r *testReport) quoted(excerpt string) (text string) {
 }
 
 func (r *testReport) command(name, file string) string {
-	return r.cmd.Root().Annotations[subject.Program] + " " + name + " " + campaign.Quoted(file)
+	return r.program() + " " + name + " " + campaign.Quoted(file)
 }
 
 // Shrunk implements subject.Reporter.

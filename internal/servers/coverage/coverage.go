@@ -16,6 +16,9 @@ import (
 
 // Program has the counters of all processes of one program. It is safe for concurrent use.
 type Program struct {
+	// Generated has the results of FindGenerated, on a machine without the source. It may be nil.
+	Generated map[string]bool
+
 	folders              map[string]string // of the packages, by import path
 	first, end, listedAt int64             // addresses of the counters, and of the list of packages
 

@@ -9,6 +9,7 @@ import (
 	"go/token"
 	"io"
 	"maps"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -30,7 +31,7 @@ func Merge(programs []*Program) (*Result, error) {
 		}
 		for _, f := range functions {
 			if _, ok := r.sources[f.file]; !ok {
-				r.sources[f.file] = unlessGenerated(filepath.Join(p.folders[f.pkg], path.Base(f.file)))
+				r.sources[f.file] = p.unlessGenerated(filepath.Join(p.folders[f.pkg], path.Base(f.file)))
 			}
 			if r.sources[f.file] == "" || len(f.blocks) == 0 {
 				continue
@@ -47,12 +48,28 @@ func Merge(programs []*Program) (*Result, error) {
 	return r, nil
 }
 
-func unlessGenerated(name string) string {
-	f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly|parser.ParseComments)
-	if err == nil && ast.IsGenerated(f) {
+func (p *Program) unlessGenerated(name string) string {
+	if p.Generated[name] || p.Generated == nil && isGenerated(name) {
 		return ""
 	}
 	return name
+}
+
+func isGenerated(name string) bool {
+	f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly|parser.ParseComments)
+	return err == nil && ast.IsGenerated(f)
+}
+
+// FindGenerated adds the paths of the program's generated source files to a set.
+func (p *Program) FindGenerated(set map[string]bool) {
+	for _, folder := range p.folders {
+		files, _ := os.ReadDir(folder) // the compiler has just read it
+		for _, f := range files {
+			if name := filepath.Join(folder, f.Name()); path.Ext(name) == ".go" && isGenerated(name) {
+				set[name] = true
+			}
+		}
+	}
 }
 
 // Profile returns a profile for `go tool cover`. It has whole paths, because no go.mod of the user may have the version.

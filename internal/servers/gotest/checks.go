@@ -44,6 +44,9 @@ var (
 // Checks returns a store.Checks. Comments and layout do not count. With an error, the hashes may lack the helpers in
 // other modules.
 func (s *System) Checks() (map[string]string, error) {
+	if s.Bundled != nil {
+		return maps.Clone(s.Bundled.checks), nil
+	}
 	others, err := s.otherPackages()
 	return s.checksWith(others), err
 }

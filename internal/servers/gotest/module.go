@@ -31,6 +31,8 @@ type Module struct {
 	Own []os.FileInfo
 	// Out is another such folder. The runs of one package may make it while another package is built.
 	Out string
+	// Omitted is a file that tests do not get: the bundle that the command replaces. It may be nil.
+	Omitted os.FileInfo
 
 	contents map[string]content // by real path
 
@@ -163,7 +165,7 @@ func (m *moduleCopy) add(folder, except string) error {
 }
 
 func (m *moduleCopy) addFile(name string, info os.FileInfo) {
-	if !info.Mode().IsRegular() {
+	if !info.Mode().IsRegular() || os.SameFile(info, m.shared.Omitted) {
 		return
 	}
 	if info.Size() > m.room {
@@ -175,15 +177,19 @@ func (m *moduleCopy) addFile(name string, info os.FileInfo) {
 		return
 	}
 	inside := m.inside(name)
-	m.files = append(m.files, native.File{Name: inside, Content: c.bytes})
+	m.put(native.File{Name: inside, Content: c.bytes})
 	m.room -= info.Size()
-	if path.Dir(inside) == m.tested && path.Ext(inside) == ".go" {
-		m.sources[path.Base(inside)] = c.bytes
-	}
 	if !m.shared.isOwn(info) {
 		h := fnv.New64a()
 		fmt.Fprintln(h, m.hash, inside, c.hash)
 		m.hash = h.Sum64()
+	}
+}
+
+func (m *moduleCopy) put(f native.File) {
+	m.files = append(m.files, f)
+	if path.Dir(f.Name) == m.tested && path.Ext(f.Name) == ".go" {
+		m.sources[path.Base(f.Name)] = f.Content
 	}
 }
 

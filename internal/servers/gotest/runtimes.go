@@ -14,7 +14,7 @@ import (
 
 // planOther prepares the system of the other runtime.
 func (s *System) planOther() {
-	other := &System{Package: s.Package, Flags: s.Flags, Progress: s.Progress, Module: s.Module, Runtime1: !s.Runtime1}
+	other := &System{Package: s.Package, Flags: s.Flags, Progress: s.Progress, Module: s.Module, Bundled: s.Bundled, Runtime1: !s.Runtime1}
 	s.other = sync.OnceValues(func() (*System, error) { return other, other.Compile(context.Background(), io.Discard) })
 }
 

@@ -49,6 +49,8 @@ type System struct {
 	Module *Module
 	// Runtime1 makes Compile build for runtime 1, and not for the newest one.
 	Runtime1 bool
+	// Bundled makes Compile read a bundle, and not the source. It may be nil.
+	Bundled *Bundled
 
 	other       func() (*System, error) // see runtimes.go; nil before Compile
 	hash        atomic.Value            // a string, after Compile; runs of other packages may ask for it before
@@ -73,6 +75,9 @@ func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
 
 // Compile builds the tests, and reads the files of their module. It writes what limits them to notes.
 func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
+	if s.Bundled != nil {
+		return s.unpack(notes)
+	}
 	source := s.sourceIn(s.Package.Path)
 	source.Test = true
 	if s.binary, err = buildAndOpen(ctx, source); err != nil {
@@ -87,6 +92,21 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 		fmt.Fprintf(notes, "note  %s  %s\n", s.Package.Name, ignored)
 	}
 	s.module, err = copyModule(s.Package, cmp.Or(s.Module, new(Module)))
+	s.noteLimits(notes)
+	s.compilePrograms(ctx)
+	s.finishCompile()
+	return err
+}
+
+func (s *System) finishCompile() {
+	s.hasTestMain = s.module.hasTestMain()
+	s.readOrigin()
+	s.planOther()
+	s.hash.Store(s.buildHash())
+}
+
+// noteLimits names the files that tests cannot read.
+func (s *System) noteLimits(notes io.Writer) {
 	if len(s.module.leftOut) > 0 {
 		fmt.Fprintf(notes, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n",
 			s.Package.Name, ModuleRoom>>20, len(s.module.leftOut), s.module.leftOut[0])
@@ -95,12 +115,6 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 		fmt.Fprintf(notes, "note  %s  tests cannot follow links to a folder above the link, or to one with more than %d files; such links: %d, such as %s\n",
 			s.Package.Name, mostLinked, len(s.module.lostLinks), s.module.lostLinks[0])
 	}
-	s.hasTestMain = s.module.hasTestMain()
-	s.compilePrograms(ctx)
-	s.readOrigin()
-	s.planOther()
-	s.hash.Store(s.buildHash())
-	return err
 }
 
 // Scenario returns the scenario of the tests. Its name is the import path, with two dashes for a slash.

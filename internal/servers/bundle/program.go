@@ -1,0 +1,34 @@
+package bundle
+
+import (
+	"os"
+
+	"raftsim/internal/servers/program"
+)
+
+// Program is a program.Executable whose paths are replaced by files of the bundle.
+type Program struct {
+	Executable program.Executable
+	Code       Hash
+	Zones      Hash // "" if the toolchain lacks the file
+}
+
+// AddProgram adds a program, and the files that its runs read.
+func (w *Writer) AddProgram(name string, e program.Executable) Program {
+	p := Program{Executable: e, Code: w.addFile(File{Name: name, Executable: true}, e.Path)}
+	if _, err := os.Stat(e.Zones); err == nil {
+		p.Zones = w.addFile(File{Name: "zoneinfo.zip"}, e.Zones)
+	}
+	p.Executable.Path, p.Executable.Zones = "", ""
+	return p
+}
+
+// Executable returns a program with its paths on this machine.
+func (b *Bundle) Executable(p Program) *program.Executable {
+	e := p.Executable
+	e.Path = b.Path(p.Code)
+	if p.Zones != "" {
+		e.Zones = b.Path(p.Zones)
+	}
+	return &e
+}
