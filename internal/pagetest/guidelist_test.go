@@ -59,6 +59,7 @@ var guides = map[string]guide{
 	"project/mutants.md":           {prepare: oneBug, replace: []string{"--sample 100", "--sample 2 --runs 50 --time 2s", "--compare", "--patch testdata/mutants/E25.patch --compare"}},
 	"raft/paxos.md":                {replace: []string{"1-1000", "1-20"}},
 	"failures/regression-tests.md": {prepare: starter + lostWrite + mend},
+	"ci/bundles.md":                {prepare: starter, folder: "demo"},
 	"ci/release-gate.md":           {needs: "jq", prepare: starter, folder: "demo", replace: []string{"2000", "200", "2300", "2010"}},
 	"start/upgrading.md": {
 		prepare: starter + `cp internal/servers/command/testdata/42a42530/{lost.seed,cluster.toml} demo && sed -i '/folder.Sync()/d' demo/sim/server/main.go`,
