@@ -92,7 +92,7 @@ func (w worker) findsTheSame(line, flagsOfSource string) {
 	simrun(w.T, cli.ExitViolation, "replay "+seedFile)
 	w.run(cli.ExitViolation, "replay --bundle ../b.tgz "+ofSource)
 	w.run(cli.ExitPass, "explain "+ofSource)
-	w.run(cli.ExitPass, "shrink --time 1s "+seedFile)
+	w.run(cli.ExitPass, "shrink  1s "+seedFile)
 	w.run(cli.ExitViolation, "report store", "--bundle .. ")
 	w.refuses("replay --debug n1@1s "+seedFile, "needs the source")
 	w.refuses("bisect --good v1 "+seedFile, "needs the source")
