@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -41,12 +42,13 @@ func (a *app) writeBundle(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return fmt.Errorf("-o %s: %w", path, err)
 	}
-	w.Subject, w.Origin = "only the scenarios that are built into "+a.name, origin.OfProgram()
+	w.Subject = "only the scenarios that are built into " + a.name
 	if a.source != nil {
 		if err := a.source.Pack(cmd, w); err != nil {
 			return err
 		}
 	}
+	w.Origin = cmp.Or(w.Origin, origin.OfProgram())
 	if err := w.Write(); err != nil {
 		return fmt.Errorf("-o %s: %w", path, err)
 	}

@@ -226,6 +226,6 @@ func (b *Bundled) lacks(s build.Source) error {
 	case s.Cover && s.CoverPackages != b.CoverPackages:
 		return bundle.Lacks("--cover-packages " + s.CoverPackages)
 	}
-	return fmt.Errorf("the bundle has no build of %s: its flags are %q; use those, or make another bundle",
-		cmp.Or(s.Version, "the folder "+cmp.Or(s.Checkout, s.Dir)), b.Flags)
+	return fmt.Errorf("the bundle has no build of %s: it has %s; use those flags, or make another bundle",
+		cmp.Or(s.Version, "the folder "+cmp.Or(s.Checkout, s.Dir)), b.bundle.Subject)
 }

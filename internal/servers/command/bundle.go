@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/origin"
 	"raftsim/internal/servers/bundle"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
@@ -69,7 +68,7 @@ func (s *source) packCluster(cmd *cobra.Command, w *bundle.Writer, path string) 
 	if err := c.system.Pack(context.Background(), w); err != nil {
 		return &subject.BuildError{Err: err}
 	}
-	w.Subject, w.Origin = c.name(), origin.Of(filepath.Dir(c.file.Path))
+	w.Subject, w.Origin = c.name(), c.system.Origin()
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	gobuild "go/build"
@@ -14,7 +15,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/origin"
 	"raftsim/internal/servers/build"
 	"raftsim/internal/servers/bundle"
 	"raftsim/internal/servers/gotest"
@@ -66,7 +66,7 @@ func (s *source) packTests(cmd *cobra.Command, w *bundle.Writer) error {
 			all.Packages = append(all.Packages, packed)
 		}
 	}
-	w.Subject, w.Origin = "the Go tests of "+strings.Join(all.Patterns, " "), origin.Of(packages[0].Root)
+	w.Subject = "the Go tests of " + strings.Join(all.Patterns, " ")
 	if given := flags.Given(); len(given) > 0 {
 		w.Subject += " with --" + strings.Join(given, " --")
 	}
@@ -88,6 +88,7 @@ func packPackage(s *gotest.System, w *bundle.Writer, notices io.Writer) (packedP
 	if err := s.Compile(context.Background(), notices); err != nil {
 		return p, err
 	}
+	w.Origin = cmp.Or(w.Origin, s.Origin())
 	p.Build, err = s.Pack(w)
 	return p, err
 }
