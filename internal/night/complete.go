@@ -84,6 +84,9 @@ func (s *Shard) keepHidden(f store.Sighting) error {
 		return nil
 	}
 	dir, err := os.MkdirTemp("", "simrun-")
+	if err != nil { // the current folder may be the only writable one
+		dir, err = os.MkdirTemp(".", ".simrun-")
+	}
 	if err != nil {
 		return unwritten(err)
 	}
