@@ -49,6 +49,8 @@ type Description struct {
 	Build string
 	// Prepare compiles the programs that a case needs, if Build may not stand for them, and returns their Build. It may be nil.
 	Prepare func(*Case) (build string, err error)
+	// PrepareRun compiles only the programs that the run of a case can start. If it is nil, Prepare does that.
+	PrepareRun func(*Case) error
 	// CarryOver returns a case of runtime 1 as one of the newest runtime, with the keys that its places have there. It
 	// makes one run. It is nil for a system without the option run.runtime.
 	CarryOver func(*Runner, *Case) (*Case, error)

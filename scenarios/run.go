@@ -50,6 +50,8 @@ type RunOptions struct {
 	Similar bool
 	// NoRemarks: the text of a violation may lack remarks that cost a further run, such as whether it needs its disk model.
 	NoRemarks bool
+	// Expected: a run of real servers ignores run.early_end if its first violation is one of these; may be nil.
+	Expected world.ViolationSet
 }
 
 // Run runs a case. It returns an error if the case is invalid, if user code of the application
@@ -59,6 +61,11 @@ func (r *Runner) Run(c *Case, o RunOptions) (*Result, error) { return r.run(c, o
 
 // Prepare compiles the programs that a case needs. Run does that too, so call it only to keep that time apart.
 func (r *Runner) Prepare(c *Case) error {
+	if s, err := r.catalogue.Lookup(c.Scenario); err == nil {
+		if prepare := stated(s.protocol()).PrepareRun; prepare != nil {
+			return prepare(c)
+		}
+	}
 	_, err := r.catalogue.BuildOf(c)
 	return err
 }
@@ -82,7 +89,7 @@ func (r *Runner) run(c *Case, o RunOptions, events *record.Writer) (*Result, err
 	cfg.Record, cfg.CheckOnce, cfg.Tracer, cfg.Events = o.Record, o.CheckOnce, o.Tracer, events
 	cfg.Narrator, cfg.Meter, cfg.Bounds.Stop = o.Narrator, o.Meter, o.Stop
 	cfg.Watch, cfg.Until, cfg.Subjects, cfg.NoDigest = o.Watch, o.Until, o.Subjects, o.NoDigest
-	cfg.Similar, cfg.NoRemarks = o.Similar, o.NoRemarks
+	cfg.Similar, cfg.NoRemarks, cfg.Expected = o.Similar, o.NoRemarks, o.Expected
 	if o.Narrator != nil {
 		cfg.Narrator = printing{o.Narrator}
 	}

@@ -96,6 +96,8 @@ type Setup interface {
 	Advice(*record.Record) []string
 	// Control returns a case that loses acknowledged writes on purpose, or nil if a campaign must make no further run.
 	Control() *scenarios.Case
+	// ControlResult returns the result of that case from an earlier campaign, or else from run.
+	ControlResult(run func() (*scenarios.Result, error)) (*scenarios.Result, error)
 	// JudgeControl takes the result of that case, after the known violations were accepted.
 	JudgeControl(*scenarios.Result) evidence.Control
 }

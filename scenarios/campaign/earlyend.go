@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/scenarios"
 )
 
@@ -26,6 +27,17 @@ func (t *team) endedAtKnown(scenario string, res *scenarios.Result) bool {
 	accepted := *res
 	t.config.Known.Accept(scenario, &accepted, t.today)
 	return slices.Contains(accepted.Known, res.Violations[0])
+}
+
+// knownIn has the known violations of a scenario. A run goes on after one, so the campaign need not make it again.
+type knownIn struct {
+	team     *team
+	scenario string
+}
+
+// Has implements world.ViolationSet.
+func (k knownIn) Has(v checker.Violation) bool {
+	return k.team.endedAtKnown(k.scenario, &scenarios.Result{EndedEarly: true, InOrder: true, Violations: []checker.Violation{v}})
 }
 
 // CaseOfRun is Case for a run of a campaign. With its result, the case also ends where that run did. res may be nil.

@@ -103,10 +103,12 @@ func (w *worker) make(ctx context.Context, runner *scenarios.Runner, index uint6
 		}
 		// A case that is kept gets its remarks from its second run.
 		o := scenarios.RunOptions{Stop: stopper{&w.late, index + 1}, NoRemarks: !c.Known.readsDetails()}
+		o.Expected = knownIn{w.team, name}
 		res, err := runner.Run(made, o)
 		if err != nil || !w.team.endedAtKnown(name, res) {
 			return res, err
 		}
+		// Only the end of the run has shown that its first violation is known, such as one in the history.
 		made.Options.Run.EarlyEnd = false
 		w.since.Store(int64(w.team.awake.at(time.Now())))
 		return runner.Run(made, o)

@@ -15,7 +15,7 @@ func Pinned(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Case) (*
 	if err != nil {
 		return nil, err
 	}
-	options := scenarios.RunOptions{Record: true, RecordCalm: true, NoDigest: true, Stop: stopper{ctx}}
+	options := scenarios.RunOptions{Record: true, RecordCalm: true, NoDigest: true, NoRemarks: true, Stop: stopper{ctx}}
 	if s.follows {
 		s.course = s.newCourse(c)
 		options.Subjects, options.Tracer = s.course, s.course

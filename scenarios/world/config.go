@@ -3,6 +3,7 @@ package world
 import (
 	"time"
 
+	"raftsim/checker"
 	"raftsim/faults"
 	"raftsim/network"
 	"raftsim/raft"
@@ -89,10 +90,16 @@ type Config struct {
 	Watch     watch.Selection
 	// Subjects is told each subject that the run asks about, and its content. It may be nil.
 	Subjects  sim.SubjectListener
-	NoDigest  bool   // the digest of the run means nothing
-	Until     string // signature of the violation that ends the run; "" for no such end
-	Similar   bool   // see scenarios.RunOptions
-	NoRemarks bool   // the same
+	NoDigest  bool         // the digest of the run means nothing
+	Until     string       // signature of the violation that ends the run; "" for no such end
+	Similar   bool         // see scenarios.RunOptions
+	NoRemarks bool         // the same
+	Expected  ViolationSet // the same
+}
+
+// ViolationSet selects violations, such as the known ones.
+type ViolationSet interface {
+	Has(checker.Violation) bool
 }
 
 // Setup returns the part of the configuration that runs of all protocols share, for stage.Run.Reset.

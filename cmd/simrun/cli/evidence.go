@@ -18,7 +18,9 @@ func (a *app) runControl(ctx context.Context, f *campaignFlags) *evidence.Contro
 	if setup == nil || !f.hasRuns() || setup.Control() == nil {
 		return nil
 	}
-	res, err := a.runCheck(ctx, setup.Control(), f.hang, "running the self-check")
+	res, err := setup.ControlResult(func() (*scenarios.Result, error) {
+		return a.runCheck(ctx, setup.Control(), f.hang, "running the self-check")
+	})
 	if err != nil {
 		problem, _, _ := strings.Cut(err.Error(), "\n")
 		return &evidence.Control{Result: evidence.CouldNotTell, Why: "its run has no result: " + problem}

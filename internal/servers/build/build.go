@@ -51,7 +51,7 @@ type Source struct {
 	Progress func(Progress)
 }
 
-// Program compiles a program for the simulator. If nothing has changed, it neither compiles nor links again.
+// Program compiles a program for the simulator. If nothing has changed, it returns the last one (see stamp.go).
 // Several processes may build at the same time.
 func Program(ctx context.Context, s Source) (*program.Executable, error) {
 	if err := s.checkArchitecture(runtime.GOARCH); err != nil {
@@ -74,8 +74,13 @@ func Program(ctx context.Context, s Source) (*program.Executable, error) {
 	if s.Race {
 		s.Tags = append(slices.Clip(s.Tags), "race")
 	}
-	b := newBuilder(ctx, s, dir)
-	if err := b.selectModules(); err != nil {
+	return newBuilder(ctx, s, dir).buildIfChanged()
+}
+
+// build asks the go command for the program.
+func (b *builder) build() (*program.Executable, error) {
+	defer limitCache()
+	if err := b.selectInputs(); err != nil {
 		return nil, err
 	}
 	replaced, err := b.overlay()
@@ -94,14 +99,18 @@ type builder struct {
 	root         string   // the GOROOT of the toolchain, once overlay has found it
 	goVersion    string   // of that toolchain
 	modFile      string   // if not "", the go command reads and completes this file in place of go.mod
+	workspace    string   // the GOWORK of the source before selectModules, if it has a stamp
 	flags        []string // of the go command that compiles, once it runs
 	// compilesTests is set when go test -c starts, whose -v names no package.
 	compilesTests bool
 }
 
+// ownFlags replace the user's GOFLAGS.
+const ownFlags = "-buildvcs=false"
+
 func newBuilder(ctx context.Context, s Source, dir string) *builder {
 	return &builder{ctx: ctx, source: s, dir: dir, program: "go", env: append([]string{
-		"GOOS=linux", "GOARCH=" + runtime.GOARCH, "GOAMD64=v1", "GOARM64=v8.0", "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOFIPS140=off"}, s.Env...)}
+		"GOOS=linux", "GOARCH=" + runtime.GOARCH, "GOAMD64=v1", "GOARM64=v8.0", "CGO_ENABLED=0", "GOFLAGS=" + ownFlags, "GOFIPS140=off"}, s.Env...)}
 }
 
 // run returns the standard output of the go command. Its error has what the command has said.
@@ -110,7 +119,7 @@ func (b *builder) run(args ...string) (string, error) {
 	c.Dir = b.dir
 	c.Env = append(c.Environ(), b.env...)
 	if b.modFile != "" {
-		c.Env = append(c.Env, "GOFLAGS=-buildvcs=false -mod=mod '-modfile="+b.modFile+"'")
+		c.Env = append(c.Env, "GOFLAGS="+ownFlags+" -mod=mod '-modfile="+b.modFile+"'")
 	}
 	said := new(remarks)
 	c.Stderr = said
@@ -150,38 +159,47 @@ func folder(kind string, key ...any) (string, error) {
 	return cache.Use(root, prefix, prefix+hex.EncodeToString(sum[:8]))
 }
 
-// overlay writes the changed library, and returns the file for `go build -overlay`.
-func (b *builder) overlay() (string, error) {
+// selectInputs selects the modules, and then their toolchain.
+func (b *builder) selectInputs() error {
+	if err := b.selectModules(); err != nil {
+		return err
+	}
 	kept, err := cacheFolder()
 	if err != nil {
-		return "", err
+		return err
 	}
 	tools, err := toolchain.Find(b.run, kept)
 	if err != nil {
-		return "", fmt.Errorf("the go command does not run in %s: %w", b.dir, err)
+		return fmt.Errorf("the go command does not run in %s: %w", b.dir, err)
 	}
 	b.program, b.root, b.env = tools.Program, tools.Root, append(b.env, tools.Env...)
 	b.goVersion = tools.Version
 	if !strings.HasPrefix(tools.Version, "go1.26") && !strings.HasPrefix(tools.Version, "go1.27") {
-		return "", &UnsupportedError{GoVersion, tools.Version}
+		return &UnsupportedError{GoVersion, tools.Version}
 	}
+	return nil
+}
+
+// overlay writes the changed library, and returns the file for `go build -overlay`.
+func (b *builder) overlay() (string, error) {
+	var err error
 	var changed map[string]string
 	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, ClockTakesTime: b.source.ClockTakesTime}
 	if b.source.Runtime1 {
-		changed, err = runtime1.Files(tools.Root, options.Test)
+		changed, err = runtime1.Files(b.root, options.Test)
 	} else {
-		b.flags = append(b.flags, overlay.CompilerFlags(tools.Root, options)...)
-		changed, err = overlay.Files(tools.Root, options)
+		b.flags = append(b.flags, overlay.CompilerFlags(b.root, options)...)
+		changed, err = overlay.Files(b.root, options)
 	}
 	if err != nil {
-		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", tools.Version, err)}
+		return "", &UnsupportedError{GoVersion, fmt.Sprintf("a changed %s (%v)", b.goVersion, err)}
 	}
 	files, err := b.ginkgoFiles()
 	if err != nil {
 		return "", err
 	}
 	for name, text := range changed {
-		files[filepath.Join(tools.Root, "src", name)] = text
+		files[filepath.Join(b.root, "src", name)] = text
 	}
 	dir, err := folder("overlay", files)
 	if err != nil {
@@ -189,7 +207,7 @@ func (b *builder) overlay() (string, error) {
 	}
 	replace := make(map[string]string)
 	for name, text := range files {
-		below, isOfLibrary := strings.CutPrefix(name, filepath.Join(tools.Root, "src")+"/")
+		below, isOfLibrary := strings.CutPrefix(name, filepath.Join(b.root, "src")+"/")
 		if !isOfLibrary {
 			below = fmt.Sprintf("%x", sha256.Sum256([]byte(name)))
 		}
@@ -276,6 +294,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	if err != nil {
 		return nil, err
 	}
+	cache.Hold(kept)
 	binary := &program.Executable{
 		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs,
 		Zones: filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),

@@ -2,6 +2,7 @@
 package cache
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -36,18 +37,23 @@ func Use(directory, prefix, name string) (string, error) {
 	if os.Chtimes(folder, now, now) != nil || !locked {
 		return folder, nil // without a lock, nothing is deleted
 	}
-	all, err := os.ReadDir(directory)
-	if err != nil {
-		return folder, nil
-	}
-	for _, other := range all {
-		if !other.IsDir() || !strings.HasPrefix(other.Name(), prefix) {
-			continue
-		}
-		info, err := other.Info()
-		if err == nil && now.Sub(info.ModTime()) > Unused {
-			_ = os.RemoveAll(filepath.Join(directory, other.Name())) // what is left is deleted next time
+	for _, other := range foldersIn(directory, prefix) {
+		if now.Sub(other.ModTime()) > Unused {
+			removeUnlessHeld(filepath.Join(directory, other.Name()))
 		}
 	}
 	return folder, nil
+}
+
+func foldersIn(directory, prefix string) (all []fs.FileInfo) {
+	entries, _ := os.ReadDir(directory)
+	for _, entry := range entries {
+		if !entry.IsDir() || !strings.HasPrefix(entry.Name(), prefix) {
+			continue
+		}
+		if info, err := entry.Info(); err == nil {
+			all = append(all, info)
+		}
+	}
+	return all
 }

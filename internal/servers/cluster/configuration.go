@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/servers/cache"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
@@ -19,6 +20,15 @@ import (
 // Configuration returns a hash of the parsed file with its flags. It has every field of File.
 func (s *System) Configuration() string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %s", s.serverArgs, spell(reflect.ValueOf(s.file)))))
+}
+
+// entryOf returns where the cache keeps the result of a check of these programs with this configuration.
+func entryOf[T any](s *System, check string) cache.Entry[T] {
+	hashCoversNewCases := s.others != nil && s.variant == variant{} && s.deferred == nil
+	if !hashCoversNewCases || s.isObserved() {
+		return cache.Entry[T]{}
+	}
+	return cache.EntryOf[T](check, s.build, s.Flags(), spellWithout(reflect.ValueOf(s.file), placeFields))
 }
 
 // Programs returns a hash of what a fix can change: the built programs, and what they start with.
@@ -91,13 +101,15 @@ func (s *System) Permits(p sim.Purpose) bool {
 }
 
 // placeFields say where something is, and not what it is. The hashes of the programs stand for builds, and the other fields
-// have the effects of choices. No run depends on the fields of the last line.
+// have the effects of choices.
 var placeFields = []string{
 	"File.captures", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
 	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds",
 	"Request.Enums", // only the spelling of some of Request.Rules
-	"Role.LeadsUntil", "verb.notJudged", "File.Named", "Role.InheritsVersion",
 }
+
+// reportFields change what raftsim says about a run, and not the run.
+var reportFields = []string{"Role.LeadsUntil", "verb.notJudged", "File.Named", "Role.InheritsVersion"}
 
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
 var laterFields = []string{
@@ -108,25 +120,27 @@ var laterFields = []string{
 }
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.
-func spell(v reflect.Value) string {
+func spell(v reflect.Value) string { return spellWithout(v, slices.Concat(placeFields, reportFields)) }
+
+func spellWithout(v reflect.Value, skipped []string) string {
 	var parts []string
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
-		return spell(v.Elem())
+		return spellWithout(v.Elem(), skipped)
 	case reflect.Struct:
 		for field, value := range v.Fields() {
 			name := v.Type().Name() + "." + field.Name
-			if !slices.Contains(placeFields, name) && !(slices.Contains(laterFields, name) && value.IsZero()) {
-				parts = append(parts, spell(value))
+			if !slices.Contains(skipped, name) && !(slices.Contains(laterFields, name) && value.IsZero()) {
+				parts = append(parts, spellWithout(value, skipped))
 			}
 		}
 	case reflect.Slice, reflect.Array:
 		for _, element := range v.Seq2() {
-			parts = append(parts, spell(element))
+			parts = append(parts, spellWithout(element, skipped))
 		}
 	case reflect.Map:
 		for key, value := range v.Seq2() {
-			parts = append(parts, spell(key)+":"+spell(value))
+			parts = append(parts, spellWithout(key, skipped)+":"+spellWithout(value, skipped))
 		}
 		slices.Sort(parts)
 	case reflect.Func, reflect.Chan: // only an address

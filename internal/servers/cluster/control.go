@@ -38,6 +38,20 @@ func (s *System) ControlCase() *scenarios.Case {
 	return c
 }
 
+// ControlResult returns the result of ControlCase, before known violations are accepted. It calls run unless the cache has
+// that result. The cache keeps only a loss that the checkers have noticed, because a slow machine can cause other results.
+func (s *System) ControlResult(run func() (*scenarios.Result, error)) (*scenarios.Result, error) {
+	entry := entryOf[scenarios.Result](s, "control")
+	if earlier := entry.Load(); earlier != nil {
+		return earlier, nil
+	}
+	res, err := run()
+	if err == nil && JudgeControl(res).Result == evidence.Noticed {
+		entry.Save(res)
+	}
+	return res, err
+}
+
 // beginControl is for the beginning of the window.
 func (w *world) beginControl() error {
 	if !w.switches.Control || !w.window.formed() {

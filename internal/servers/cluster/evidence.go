@@ -87,7 +87,7 @@ func (s *System) addUntestable(c *evidence.Counts) {
 			c.Unable.Add(name+" ("+why+")", 1)
 		}
 	}
-	if !f.Upgrades() || !slices.Contains(f.Survives, "upgrade") {
+	if !f.Upgrades() || s.deferred != nil || !slices.Contains(f.Survives, "upgrade") {
 		return
 	}
 	same := slices.DeleteFunc(slices.Clone(f.Roles), func(r *clusterfile.Role) bool { return len(r.Builds) == 1 })

@@ -4,11 +4,14 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
 )
 
 func identities(res *scenarios.Result) (all []string) {
@@ -26,6 +29,38 @@ func TestEarliestViolationLeads(t *testing.T) {
 		t.Errorf("%s leads %q, want %q", r.Identity(), got, want)
 	}
 	play(t, systemOf(t, "later:assert=holds", `args = ["client"]`, `args = ["client", "judge-names-last"]`)).ends(t, "CRASH/assertion-holds", "")
+}
+
+// countedSystem counts its runs.
+type countedSystem struct {
+	*System
+	runs *int
+}
+
+func (s countedSystem) NewWorld() scenarios.World { return countedWorld{s.System.NewWorld(), s.runs} }
+
+type countedWorld struct {
+	scenarios.World
+	runs *int
+}
+
+func (w countedWorld) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
+	*w.runs++
+	return w.World.Run(v, c)
+}
+
+func TestRunWithKnownViolationIsMadeOnce(t *testing.T) {
+	s := countedSystem{systemOf(t, "later:assert=first"), new(int)}
+	calm, known := s.Scenarios()[0], new(campaign.Known)
+	calm.Protocol = s
+	cat, err := scenarios.NewCatalogue(calm)
+	if err = errors.Join(err, known.Ignore("CRASH/assertion-first", "the test")); err != nil {
+		t.Fatal(err)
+	}
+	config := campaign.Config{Catalogue: cat, Scenarios: []string{"calm"}, Seeds: campaign.Range{First: 1, Last: 1}, Workers: 1, Known: known}
+	if _, err := campaign.Do(t.Context(), config); err != nil || *s.runs != 1 {
+		t.Errorf("%d runs: %v", *s.runs, err)
+	}
 }
 
 // n1 fails one assertion after 750 ms, and another one 600 ms later. The window has 2 s.

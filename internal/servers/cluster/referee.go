@@ -144,6 +144,10 @@ func (w *world) endEarly() {
 	}
 	busy := w.switches.Triggers && slices.ContainsFunc(w.servers(), func(n *node) bool { return n.worked > w.file.Work/busyPart })
 	if busy || w.stage.Kernel.Now() >= sim.Time(found[0].At).Add(w.file.Timeout) {
+		if w.config.Expected != nil && w.config.Expected.Has(w.workload.Named(found[0])) {
+			w.config.EarlyEnd = false
+			return
+		}
 		w.endedEarly = true
 		w.finish()
 	}

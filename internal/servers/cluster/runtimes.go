@@ -81,7 +81,11 @@ func (s *System) compiledVariants() []*System {
 
 // prepare is a scenarios.Description.Prepare.
 func (s *System) prepare(c *scenarios.Case) (string, error) {
-	s, err := s.inVariant(variantOf(c.Options.Run.Runtime, c.Options.Run.Revision))
+	s, err := s.withUpgrades()
+	if err != nil {
+		return s.build, err // it differs from each whole build, so a pass needs similar runs
+	}
+	s, err = s.inVariant(variantOf(c.Options.Run.Runtime, c.Options.Run.Revision))
 	return s.build, err
 }
 
@@ -114,6 +118,7 @@ func (s *System) lacks(d sim.Disturbance) (function string) {
 	if d.Key.Purpose() != nemesis.PurposeGoroutine {
 		return ""
 	}
+	s, _ = s.withUpgrades() // a run that needs them reports the error
 	for _, r := range s.file.Roles {
 		for _, b := range s.binaries[r] {
 			if slices.Contains(s.file.Clients, r) {

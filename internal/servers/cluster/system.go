@@ -43,6 +43,8 @@ type System struct {
 	variant                    // of binaries
 	twoGodebugs bool           // some program depends on variant.outerGodebug
 	others      *otherVariants // nil before Compile
+
+	deferred func() (*System, error) // if not nil, binaries lacks the upgrades; see DeferUpgrades
 }
 
 // NewSystem returns the system of a file. Each server gets serverArgs after its own arguments. They may
@@ -82,7 +84,7 @@ func (s *System) Compile(ctx context.Context) error {
 }
 
 func (s *System) compilePrograms(ctx context.Context) error {
-	f, binaries, all := s.file, make(map[*clusterfile.Role][]*native.Binary), sha256.New()
+	f, binaries := s.file, make(map[*clusterfile.Role][]*native.Binary)
 	// Clients come first, so that a mistake in one shows before the long build of a server.
 	clients := slices.IndexFunc(f.Roles, func(r *clusterfile.Role) bool { return r == f.Clients[0] })
 	for _, r := range slices.Concat(f.Roles[clients:], f.Roles[:clients]) {
@@ -98,17 +100,27 @@ func (s *System) compilePrograms(ctx context.Context) error {
 				return fmt.Errorf("%s:%d: %s: %w", f.Path, r.Line, r.Name, err)
 			}
 			binaries[r] = append(binaries[r], b)
+			if s.deferred != nil {
+				break
+			}
 		}
 	}
 	if err := s.compileSteps(ctx); err != nil {
 		return err
 	}
+	s.binaries = binaries
+	s.build = s.hashOfBuild()
+	return nil
+}
+
+func (s *System) hashOfBuild() string {
+	f, all := s.file, sha256.New()
 	s.hashCommands(all)
 	for _, types := range slices.Sorted(maps.Values(s.types)) {
 		fmt.Fprint(all, types)
 	}
 	for _, r := range f.Roles {
-		for _, b := range binaries[r] {
+		for _, b := range s.binaries[r] {
 			fmt.Fprintln(all, b.Hash)
 		}
 		fmt.Fprintf(all, "%q %q %q %q %d %q %q %v %v %q\n", r.Name, r.Args, r.Env, r.Files, r.ReadyPort, r.ReadyLog, r.LeadsLog, r.Restart, r.MayExit.Always, r.GivesUp)
@@ -119,8 +131,7 @@ func (s *System) compilePrograms(ctx context.Context) error {
 	fmt.Fprintf(all, "%q %v %v %v %v %v", s.serverArgs, f.Settings, f.Disk, f.Timeout, f.Recovery, f.Work)
 	fmt.Fprint(all, f.Choices[clusterfile.FlagFaults])
 	// Earlier seed files and stores have only the first part, so what it hashes must not change.
-	s.binaries, s.build = binaries, hex.EncodeToString(all.Sum(nil)[:8])+"+"+s.Configuration()[:8]
-	return nil
+	return hex.EncodeToString(all.Sum(nil)[:8]) + "+" + s.Configuration()[:8]
 }
 
 // Scenarios returns the scenarios of the system.
@@ -188,7 +199,7 @@ const findingsOfARule = 32
 // Describe implements scenarios.Describer.
 func (s *System) Describe() scenarios.Description {
 	return scenarios.Description{
-		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true,
+		Records: true, Chaotic: true, Simpler: nemesis.SimplerFaults, EndsEarly: true, ListsOperations: true, PrepareRun: s.prepareRun,
 		Build: s.build, Prepare: s.prepare, CarryOver: carryOver, Lacks: s.lacks, Futile: s.futile, Drawn: s.drawn, Flags: slices.Concat(s.pathFlag, s.Flags()),
 		FindingsOfARule: findingsOfARule, Rules: ownRules(), Options: ownOptions(s.file), Epochs: epochs,
 		Traits: scenarios.Traits{NeedsMostFaults: true},

@@ -17,10 +17,18 @@ func (trialMark) Asked(sim.Key, sim.Time, uint64) {}
 // history may give a judge no reason to object.
 const mostTrials = 10
 
-// TryJudge shows false histories of runs without faults to the judge of the model own.
+// TryJudge shows false histories of runs without faults to the judge of the model own. The cache keeps a trial that the
+// judge has passed.
 func (s *System) TryJudge(run func(*scenarios.Case, scenarios.RunOptions) (*scenarios.Result, error)) (all evidence.Counts) {
 	trial := s.file.Plan.NewTrial()
-	for seed := uint64(1); trial != nil && seed <= mostTrials; seed++ {
+	if trial == nil {
+		return all
+	}
+	entry := entryOf[evidence.Counts](s, "trial")
+	if earlier := entry.Load(); earlier != nil {
+		return *earlier
+	}
+	for seed := uint64(1); seed <= mostTrials; seed++ {
 		c := nemesis.CalmCase(s.file, seed)
 		c.Seed, c.Options.Workload.Application = seed, s.Name()
 		_, err := run(c, scenarios.RunOptions{Subjects: trialMark{trial}})
@@ -29,6 +37,7 @@ func (s *System) TryJudge(run func(*scenarios.Case, scenarios.RunOptions) (*scen
 			break
 		}
 		if all.Objected > 0 && len(all.IgnoredReads) == 0 {
+			entry.Save(&all)
 			break
 		}
 	}

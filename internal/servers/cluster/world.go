@@ -138,6 +138,11 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	case w.worker == nil:
 		w.worker = native.NewWorker()
 	}
+	system, err := w.system.forFaults(c.Noisy, c.Overrides)
+	if err != nil {
+		return err
+	}
+	w.system = system
 	programs, err := w.system.inVariant(variantOf(c.Runtime, c.Revision))
 	if err != nil {
 		return err

@@ -108,6 +108,9 @@ func (s *source) compile(r subject.Request, c *openedCluster) error {
 		return err
 	}
 	s.prepareBuild(r.Command, c)
+	if r.RealServers {
+		c.system.DeferUpgrades()
+	}
 	notices, name := r.Command.ErrOrStderr(), r.Command.Root().Name()
 	asked := c.file.Choices
 	if err := c.system.Compile(context.Background()); err != nil {

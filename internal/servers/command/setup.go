@@ -33,6 +33,10 @@ func (s clusterSetup) Control() *scenarios.Case {
 	return s.system.ControlCase()
 }
 
+func (s clusterSetup) ControlResult(run func() (*scenarios.Result, error)) (*scenarios.Result, error) {
+	return s.system.ControlResult(run)
+}
+
 func (clusterSetup) JudgeControl(res *scenarios.Result) evidence.Control {
 	return cluster.JudgeControl(res)
 }

@@ -21,10 +21,7 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 	var before sim.Time
 	for _, v := range seen {
 		at := sim.Time(v.At)
-		// A standstill that needs no fault is not the one that a fault causes.
-		if v.Property == checker.Liveness && w.config.Faults != nil && len(w.config.Faults()) == 0 {
-			v = renamed(v, "without faults")
-		}
+		v = w.Named(v)
 		if v.Rule == replicasDiffer { // the wrong answers since the server last agreed are likely to come from its state
 			at = max(before, w.inspector.states.since[v.Mark])
 		}
@@ -38,6 +35,15 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 		ordered = append(ordered, d.Violation)
 	}
 	return ordered
+}
+
+// Named returns a violation of the run with the name that Conclude would give it now.
+func (w *Workload) Named(v checker.Violation) checker.Violation {
+	// A standstill that needs no fault is not the one that a fault causes.
+	if v.Property == checker.Liveness && w.config.Faults != nil && len(w.config.Faults()) == 0 {
+		return renamed(v, "without faults")
+	}
+	return v
 }
 
 // happened returns the time of a violation in the history. A built-in model names the wrong answer first. The judge of

@@ -1,0 +1,69 @@
+//go:build linux && amd64
+
+package cluster
+
+import (
+	"errors"
+	"reflect"
+	"strings"
+	"testing"
+
+	"raftsim/internal/evidence"
+	"raftsim/internal/sweep"
+	"raftsim/scenarios"
+)
+
+func TestUpgradeIsBuiltAtItsFirstUse(t *testing.T) {
+	sweep.Costly(t, "builds programs")
+	open := func(text string, defers bool) *System {
+		s := &System{file: mustParse(t, text)}
+		if defers {
+			s.DeferUpgrades()
+		}
+		if err := s.Compile(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	whole, late := open(testFile, false), open(testFile, true)
+	for _, line := range []string{"", "upgrade #0 = at 400ms for 10ms forward"} {
+		if got, want := play(t, late, line), play(t, whole, line); got.Digest != want.Digest || got.record.Build != whole.build {
+			t.Errorf("%q has another run, or the build %s and not %s", line, got.record.Build, whole.build)
+		}
+	}
+	broken := open(strings.Replace(testFile, `tags = ["second"]`, `package = "./missing"`, 1), true)
+	play(t, broken).ends(t, "", "")
+	if err := broken.prepareRun(broken.makeMixed(1)); err == nil || !strings.Contains(err.Error(), "missing") {
+		t.Errorf("got %v for an upgrade that does not build", err)
+	}
+}
+
+func TestControlIsRemembered(t *testing.T) {
+	s := systemOf(t, "")
+	s.others = new(otherVariants)
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	refuse := func() (*scenarios.Result, error) { return nil, errors.New("a further run") }
+	s.ControlResult(func() (*scenarios.Result, error) { return &scenarios.Result{Verdict: scenarios.Inconclusive}, nil })
+	first, err := s.ControlResult(func() (*scenarios.Result, error) {
+		return scenarios.NewRunner(catalogueOf(t, s)).Run(s.ControlCase(), scenarios.RunOptions{})
+	})
+	if err != nil || JudgeControl(first).Result != evidence.Noticed {
+		t.Fatalf("got %v, %v", first, err)
+	}
+	if again, err := s.ControlResult(refuse); err != nil || !reflect.DeepEqual(again.Violations, first.Violations) {
+		t.Errorf("the violations are not remembered: %v", err)
+	}
+	for name, change := range map[string]func(*System){
+		"programs":  func(s *System) { s.build = "other" },
+		"arguments": func(s *System) { s.serverArgs = []string{"no-sync"} },
+		"file":      func(s *System) { s.file.Timeout++ },
+		"coverage":  func(s *System) { s.Cover("") },
+	} {
+		other := systemOf(t, "")
+		other.others = s.others
+		change(other)
+		if _, err := other.ControlResult(refuse); err == nil {
+			t.Errorf("the result survives a change of the %s", name)
+		}
+	}
+}

@@ -1,0 +1,73 @@
+package cluster
+
+// Most seed files have no upgrade, so their commands compile the second builds of the servers only at the first need.
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"raftsim/internal/servers/build"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/nemesis"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// DeferUpgrades makes Compile leave out the builds for upgrades. A case that may upgrade compiles them, and so does
+// Catalogue.BuildOf, whose hash includes them. Description.Build lacks them. Call it after Cover and StopAt.
+func (s *System) DeferUpgrades() {
+	version := s.file.Choices[clusterfile.FlagUpgrade]
+	needsSettling := version != "" && build.ReleaseOf(version) == nil // see settleVersions
+	if s.file.Upgrades() && !needsSettling && !s.isObserved() {
+		s.deferred = sync.OnceValues(s.compileUpgrades)
+	}
+}
+
+// isObserved reports whether a debugger or a coverage profile sees the runs.
+func (s *System) isObserved() bool { return s.stop != nil || s.file.UnderTest()[0].Builds[0].Cover }
+
+// compileUpgrades returns a copy of the system with all builds. The other programs stay the same, even after an edit.
+func (s *System) compileUpgrades() (*System, error) {
+	whole := *s
+	whole.deferred, whole.binaries = nil, maps.Clone(s.binaries)
+	for _, r := range s.file.Roles {
+		for _, source := range r.Builds[1:] {
+			b, err := whole.compile(context.Background(), r.Name, source)
+			if err != nil {
+				return s, fmt.Errorf("%s:%d: %s: %w", s.file.Path, r.Line, r.Name, err)
+			}
+			whole.binaries[r] = append(slices.Clip(whole.binaries[r]), b)
+		}
+	}
+	whole.build = whole.hashOfBuild()
+	return &whole, nil
+}
+
+// withUpgrades returns the system with all builds, or s and an error.
+func (s *System) withUpgrades() (*System, error) {
+	if s.deferred == nil {
+		return s, nil
+	}
+	return s.deferred()
+}
+
+// forFaults returns a system with the builds that the faults of a case can start.
+func (s *System) forFaults(noisy bool, lines []sim.Disturbance) (*System, error) {
+	isUpgrade := func(d sim.Disturbance) bool { return d.Key.Purpose() == nemesis.PurposeUpgrade }
+	if noisy || slices.ContainsFunc(lines, isUpgrade) {
+		return s.withUpgrades()
+	}
+	return s, nil
+}
+
+// prepareRun is a scenarios.Description.PrepareRun.
+func (s *System) prepareRun(c *scenarios.Case) error {
+	s, err := s.forFaults(c.Base.Noisy, c.Overrides)
+	if err == nil {
+		_, err = s.inVariant(variantOf(c.Options.Run.Runtime, c.Options.Run.Revision))
+	}
+	return err
+}
