@@ -10,6 +10,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/evidence"
+	"raftsim/internal/flat"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
@@ -41,13 +42,13 @@ func (s *System) ControlCase() *scenarios.Case {
 // ControlResult returns the result of ControlCase, before known violations are accepted. It calls run unless the cache has
 // that result. The cache keeps only a loss that the checkers have noticed, because a slow machine can cause other results.
 func (s *System) ControlResult(run func() (*scenarios.Result, error)) (*scenarios.Result, error) {
-	entry := entryOf[scenarios.Result](s, "control")
+	entry := entryOf[[]byte](s, "control") // a result has unexported fields, which only package flat keeps
 	if earlier := entry.Load(); earlier != nil {
-		return earlier, nil
+		return flat.Decode[scenarios.Result](*earlier)
 	}
 	res, err := run()
 	if err == nil && JudgeControl(res).Result == evidence.Noticed {
-		entry.Save(res)
+		entry.Save(new(flat.Encode(res)))
 	}
 	return res, err
 }

@@ -50,8 +50,8 @@ func TestControlIsRemembered(t *testing.T) {
 	if err != nil || JudgeControl(first).Result != evidence.Noticed {
 		t.Fatalf("got %v, %v", first, err)
 	}
-	if again, err := s.ControlResult(refuse); err != nil || !reflect.DeepEqual(again.Violations, first.Violations) {
-		t.Errorf("the violations are not remembered: %v", err)
+	if again, err := s.ControlResult(refuse); err != nil || !reflect.DeepEqual(again, first) {
+		t.Errorf("the result is not remembered: %v", err)
 	}
 	for name, change := range map[string]func(*System){
 		"programs":  func(s *System) { s.build = "other" },

@@ -3,12 +3,15 @@
 package command
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/cluster"
+	"raftsim/scenarios"
 )
 
 // judgingClient asks lateServer. Its argument selects what its judge looks at.
@@ -112,6 +115,32 @@ func TestJudgeThatAcceptsAllEarnsNoPass(t *testing.T) {
 	command(t, cli.ExitInconclusive, campaign, "inconclusive: "+gap)
 	edit("cluster.toml", "operations =", "unjudged =")
 	command(t, cli.ExitPass, campaign)
+}
+
+func TestPassedTrialIsRemembered(t *testing.T) {
+	enterJudgingClient(t)
+	useJudge("get")
+	command(t, cli.ExitPass, "campaign mixed --seeds 1 --workers 1")
+	isRemembered := func() bool {
+		system, err := cluster.Open("cluster.toml", nil)
+		if err == nil {
+			err = system.Compile(t.Context())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		refuse := func(*scenarios.Case, scenarios.RunOptions) (*scenarios.Result, error) {
+			return nil, errors.New("a further run")
+		}
+		return system.TryJudge(refuse).Objected > 0
+	}
+	if !isRemembered() {
+		t.Error("the trial runs again")
+	}
+	edit("client/main.go", "//assert", "println()")
+	if isRemembered() {
+		t.Error("the trial counts for another client")
+	}
 }
 
 func TestFindingOfAServersAssertionIsOnlyGone(t *testing.T) {
