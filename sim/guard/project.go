@@ -196,7 +196,7 @@ var rooms = []room{
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
 		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/grpcclient", "internal/servers/build", "internal/servers/bundle",
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
-		"internal/servers/cache",
+		"internal/servers/cache", "internal/flat",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
 	}},
 	{name: "internal/servers/gotest", floor: 6, below: 6, imports: []string{
