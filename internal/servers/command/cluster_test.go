@@ -52,7 +52,7 @@ func TestStartRuns(t *testing.T) {
 func TestJobsOfAClusterRunMixed(t *testing.T) {
 	t.Chdir(t.TempDir())
 	simrun(t, cli.ExitPass, "init cluster")
-	simrun(t, cli.ExitPass, "--cluster . init ci github --source https://example.com/raftsim.git", "scenarios  mixed\n")
+	simrun(t, cli.ExitPass, "init ci github --source https://example.com/raftsim.git", "scenarios  mixed\n")
 }
 
 // Without --cluster, simrun tests the built-in Raft, and says so.

@@ -132,7 +132,8 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 	}
 	// The report of a store needs the flags only for its commands, so it also works beside a wrong file.
 	needsFile := r.Command.Name() != "report" || s.forCluster != ""
-	if path == "" && s.wasm != nil && isFile(clusterfile.FileName) && needsFile {
+	takesFileHere := s.wasm != nil || r.Command.Name() == "init"
+	if path == "" && takesFileHere && isFile(clusterfile.FileName) && needsFile {
 		path = clusterfile.FileName
 	}
 	switch {
