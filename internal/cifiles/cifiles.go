@@ -67,6 +67,15 @@ is not green, because it finds no store of earlier nights.
 
 The nights test the code in the image, so push a new one after each change.
 `,
+	}, {
+		Name: "slurm", maxShards: 1000, maxTime: 20 * time.Hour, // the default MaxArraySize is 1001
+		files: []file{script, {"ci/simrun-slurm.sh", "slurm.sh"}},
+		next: `In the top folder, which all workers must see, start the first night:
+
+  sh ci/simrun.sh build && SIMRUN_MAY_BE_FIRST=true sh ci/simrun-slurm.sh
+
+Let cron start the later nights, without that variable.
+`,
 	}}
 }
 
@@ -77,6 +86,7 @@ type Job struct {
 	Shards    int
 	Time      time.Duration // of each shard
 	Cluster   bool          // the program tests real servers, so it has the flag --race
+	NoBundle  bool          // it compiles a system that a bundle cannot hold, such as a WebAssembly program
 }
 
 const (
@@ -103,7 +113,7 @@ func (e Engine) Write(folder string, j Job) (text string, err error) {
 	missing := make(map[file]string)
 	for _, f := range e.files {
 		template, _ := templates.ReadFile("templates/" + f.template)
-		content := values.Replace(strings.ReplaceAll(string(template), "\r\n", "\n"))
+		content := values.Replace(j.selectLines(strings.ReplaceAll(string(template), "\r\n", "\n")))
 		switch old, err := os.ReadFile(filepath.Join(p.root, f.path)); {
 		case errors.Is(err, os.ErrNotExist):
 			missing[f] = content
@@ -137,6 +147,22 @@ func (e Engine) Write(folder string, j Job) (text string, err error) {
 	return text + fmt.Sprintf("Try the job for a change here:\n\n  %s build && %[1]s change try\n\n%s", try, e.next), nil
 }
 
+// selectLines keeps the lines of a template that begin with @WITH_GO@, or those with @WITHOUT_GO@. The workers of a
+// cluster have no Go. Other workers compile the program that runs in their pages.
+func (j Job) selectLines(template string) string {
+	keep, drop := "@WITH_GO@", "@WITHOUT_GO@"
+	if j.Cluster {
+		keep, drop = drop, keep
+	}
+	var text strings.Builder
+	for line := range strings.Lines(template) {
+		if !strings.HasPrefix(line, drop) {
+			text.WriteString(strings.TrimPrefix(line, keep))
+		}
+	}
+	return text.String()
+}
+
 // values returns the texts for the names between two @ in the templates.
 func (j Job) values(p *place) *strings.Replacer {
 	shards := make([]string, j.Shards)
@@ -146,7 +172,13 @@ func (j Job) values(p *place) *strings.Replacer {
 	minutes := int((j.Time + spareTime + time.Minute - 1) / time.Minute)
 	night, raceNight := j.split(j.Time)
 	change, raceChange := j.split(min(j.Time, changeTime))
+	bundleFlags := ""
+	if slices.Contains(j.Arguments, "--race") { // a bundle remembers the other flags
+		bundleFlags = " --race"
+	}
 	return strings.NewReplacer(
+		"@BUNDLED@", strconv.FormatBool(!j.NoBundle), "@BUNDLE_FLAGS@", bundleFlags,
+		"@PROGRAM@", path.Join(p.folder, "simrun-ci", j.Name),
 		"@FOLDER@", campaign.Quoted("./"+strings.TrimPrefix(p.folder+"/", "./")), "@WORK@", path.Join(p.folder, "simrun-ci"),
 		"@NAME@", campaign.Quoted(j.Name), "@BUILD@", p.build, "@CALL@", p.call, "@GO@", j.Go,
 		"@SCENARIOS@", campaign.Quoted(strings.Join(j.Scenarios, " ")),

@@ -28,12 +28,12 @@ func newInit(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init ci " + strings.Join(engines, "|"),
 		Short: "Write the files for a search in CI, each night and for each change",
-		Long: `Write the files with which GitHub Actions, GitLab CI or Kubernetes runs this
-program. Each night, several shards search for bugs. Then one job merges their
-results into a store, which it keeps for the next night, and writes a report.
+		Long: `Write the files with which GitHub Actions, GitLab CI, Kubernetes or Slurm
+runs this program. Each night, several shards search one build for bugs. Then
+one job merges their results into a store, and writes a report.
 For each change, a short job replays the stored cases and runs new seeds.
 
-The jobs run in the current folder, and read known.toml there if it exists. If
+The jobs run in the current folder, with its cluster.toml and known.toml. If
 the program has scenarios of its own, the jobs leave out the built-in ones. You
 can change all this in ci/simrun.sh. The command overwrites no file.`,
 		Args: cobra.ArbitraryArgs,
@@ -74,12 +74,10 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	job.Go, _, _ = strings.Cut(strings.ReplaceAll(job.Go, " ", "-"), "-")
 	job.Scenarios = a.ownScenarios()
 	job.Cluster = a.subject.Setup != nil
+	job.NoBundle = a.needs && !job.Cluster
 	text, err := engine.Write(".", job)
 	if err != nil {
 		return err
-	}
-	if a.subject.Unused != "" {
-		wrap(a.err, a.name+": ", "  ", "these jobs test "+a.tested(a.cat.Names(false)...))
 	}
 	_, err = io.WriteString(a.out, text)
 	return a.wrote(err)

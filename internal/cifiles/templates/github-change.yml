@@ -18,14 +18,23 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: "@GO@"
-          cache-dependency-path: "**/go.sum"
+          cache: false # it would not save what later commits compile
+      - uses: actions/cache/restore@v5
+        with:
+          path: |
+            ~/go/pkg/mod
+            ~/.cache/go-build
+          key: simrun-go-${{ github.sha }}
+          restore-keys: simrun-go-
       - run: sh ci/simrun.sh build
+        env:
+          SIMRUN_GIT_LOGIN: ${{ secrets.SIMRUN_GIT_LOGIN }} # for private modules
       - uses: actions/cache/restore@v5
         with:
           path: "@WORK@/store"
           key: simrun-store-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: simrun-store-
-      - run: sh ci/simrun.sh change "$GITHUB_SHA"
+      - run: exec sh ci/simrun.sh change "$GITHUB_SHA"
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

@@ -15,26 +15,72 @@ env:
   NIGHT: ${{ github.run_id }} # it stays the same if you run a job again
 
 jobs:
-  shard:
+  build:
     runs-on: ubuntu-latest
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [@SHARD_LIST@]
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
           go-version: "@GO@"
-          cache-dependency-path: "**/go.sum"
+          cache: false # it would not save what later commits compile
+      - uses: actions/cache@v5
+        with:
+          path: |
+            ~/go/pkg/mod
+            ~/.cache/go-build
+          key: simrun-go-${{ github.sha }}
+          restore-keys: simrun-go-
       - run: sh ci/simrun.sh build
+        env:
+          SIMRUN_GIT_LOGIN: ${{ secrets.SIMRUN_GIT_LOGIN }} # for private modules
+      - uses: actions/upload-artifact@v7
+        if: always() # if a server does not compile, the report still needs the program
+        with:
+          name: simrun-bundle
+          path: |
+            @WORK@/bundle.tar.gz
+            @PROGRAM@
+          overwrite: true
+          retention-days: 7
+
+  shard:
+    needs: build
+    continue-on-error: true
+    runs-on: ubuntu-latest
+    strategy: &shards
+      fail-fast: false
+      matrix:
+        shard: [@SHARD_LIST@]
+    steps: &search
+      - uses: actions/checkout@v6
+@WITH_GO@      - uses: actions/setup-go@v6
+@WITH_GO@        with:
+@WITH_GO@          go-version: "@GO@"
+@WITH_GO@          cache: false # it would not save what later commits compile
+@WITH_GO@      - uses: actions/cache/restore@v5
+@WITH_GO@        with:
+@WITH_GO@          path: |
+@WITH_GO@            ~/go/pkg/mod
+@WITH_GO@            ~/.cache/go-build
+@WITH_GO@          key: simrun-go-${{ github.sha }}
+@WITH_GO@          restore-keys: simrun-go-
+      - uses: actions/download-artifact@v8
+        with:
+          name: simrun-bundle
+          path: "@WORK@"
+      - uses: actions/download-artifact@v8 # of an earlier attempt, if there was one
+        with:
+          pattern: simrun-shard-${{ matrix.shard }}
+          path: "@WORK@/shards"
+          merge-multiple: true
       - uses: actions/cache/restore@v5
         with:
           path: "@WORK@/store"
           key: simrun-store-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: simrun-store-
       # Findings do not fail this step. The job "report" has the verdict.
-      - run: sh ci/simrun.sh shard "$NIGHT" "$SHARD" "$SHARDS"
+      - run: exec sh ci/simrun.sh shard "$NIGHT" "$SHARD" "$SHARDS"
         timeout-minutes: @LIMIT_MINUTES@
         env:
           SHARD: ${{ matrix.shard }}
@@ -47,18 +93,24 @@ jobs:
           overwrite: true
           retention-days: 7
 
-  report:
+  # GitHub does not retry a lost runner, so each shard starts once more. If it has ended, it makes no new runs.
+  retry:
     needs: shard
+    runs-on: ubuntu-latest
+    strategy: *shards
+    steps: *search
+
+  report:
+    needs: retry
     if: always()
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-      - uses: actions/setup-go@v6
+      - uses: actions/download-artifact@v8
         with:
-          go-version: "@GO@"
-          cache-dependency-path: "**/go.sum"
-      - run: sh ci/simrun.sh program
+          name: simrun-bundle
+          path: "@WORK@"
       - uses: actions/cache/restore@v5
         with:
           path: "@WORK@/store"

@@ -9,6 +9,12 @@ metadata:
   generateName: simrun-change-
 spec:
   backoffLimit: 0
+  podFailurePolicy:
+    rules:
+      - action: Ignore # an evicted pod starts again
+        onPodConditions:
+          - type: DisruptionTarget
+            status: "True"
   activeDeadlineSeconds: 2400
   ttlSecondsAfterFinished: 604800
   template:

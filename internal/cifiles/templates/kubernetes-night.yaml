@@ -1,5 +1,6 @@
 # Searches for bugs each night, on Kubernetes 1.29 or newer. The settings and the steps are in
 # ci/simrun.sh. The volume has the store in /data/store, and the last report in /data/report.
+# A night keeps its first bundle in /data/bundles, so a pod with a newer image still tests the same code.
 
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -39,6 +40,7 @@ spec:
       template:
         spec:
           restartPolicy: Never
+          terminationGracePeriodSeconds: 120 # for the last runs and their checkpoint
           nodeSelector: # the architecture of the image; runs on another one prove no fix
             kubernetes.io/arch: amd64
           securityContext: # with that of the container, it meets the Pod Security Standard "restricted"

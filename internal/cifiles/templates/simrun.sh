@@ -1,18 +1,23 @@
 #!/bin/sh
 # The steps of the jobs that search for bugs. "simrun init ci" wrote this file, and you may edit it.
 #
-#     sh ci/simrun.sh build               build the program, and all that its campaigns would download and compile
+#     sh ci/simrun.sh build               build the program, and the bundle for the workers
 #     sh ci/simrun.sh program             build only the program, which is enough for report
+#     sh ci/simrun.sh pin NIGHT           keep the bundle and known.toml for a night; the first shard also does so
 #     sh ci/simrun.sh shard NIGHT I N     run shard I of N, or resume it
+#     sh ci/simrun.sh watch NIGHT         report what the shards have saved so far
 #     sh ci/simrun.sh wait NIGHT N LIMIT  wait until N shards have ended, for at most LIMIT seconds
 #     sh ci/simrun.sh report NIGHT        merge the shards into the store, prune it, and report
 #     sh ci/simrun.sh change NAME         replay the stored cases and run new seeds, on a copy of the store
 #
 # NIGHT and NAME are words of letters, digits and "-". They select the seeds, so a job that runs again
 # tests the same seeds. The exit codes of report and change are those of "simrun report".
+# After exit code 75 (object storage has failed) or one above 128 (a signal), run the step again.
 #
 #     SIMRUN_FLAGS              more flags for each campaign
-#     SIMRUN_DATA               another folder for the store, the shards and the report
+#     SIMRUN_DATA               another folder for the store, the bundles, the shards and the report
+#     SIMRUN_REMOTE             rclone also keeps those here, like s3:bucket/simrun, so workers need no shared folder
+#     SIMRUN_GIT_LOGIN          a secret for private repositories, https://USER:TOKEN@HOST; also set "private" below
 #     SIMRUN_WORK               another folder for the store and the report of change
 #     SIMRUN_MAY_BE_FIRST=true  a night without a store of earlier nights can be green
 #     SIMRUN_NUMBER             the number of the night: report notices if the store lacks the one before
@@ -28,20 +33,45 @@ race_night_time=@RACE_TIME@
 race_change_time=@RACE_CHANGE_TIME@
 scenarios=@SCENARIOS@ # empty: all that a campaign runs by default
 known=known.toml # the list of known violations, if this file exists
+private= # private modules, as in GOPRIVATE: git.example.com/team
+bundled=@BUNDLED@ # false: each worker needs Go and the source
+bundle_days=7 # how long the bundle of a night is kept
 
 program=simrun-ci/@NAME@
+bundle=simrun-ci/bundle.tar.gz
 data=${SIMRUN_DATA:-simrun-ci}
+work=${SIMRUN_WORK:-simrun-ci}
+remote=${SIMRUN_REMOTE:-}
+shard_name= # of the shard that this step runs
+unpacked= # the folder of the bundle that this step uses
+
+[ -z "$private" ] || export GOPRIVATE="$private"
+if [ -n "${SIMRUN_GIT_LOGIN:-}" ]; then # variables keep the secret out of files, and so out of caches and images
+	login=${SIMRUN_GIT_LOGIN%/}/ n=${GIT_CONFIG_COUNT:-0}
+	export "GIT_CONFIG_KEY_$n=url.$login.insteadOf" "GIT_CONFIG_VALUE_$n=${login%%://*}://${login##*@}"
+	export GIT_CONFIG_COUNT=$((n + 1))
+fi
 
 build_program() {
 	# All shards need the same program, so it must not depend on the path or on the files of the job.
 	mkdir -p simrun-ci
 	echo '*' >simrun-ci/.gitignore
+	rm -f "$bundle" "$program" # after a failed build, no night may test the older code
 	GOFLAGS="-trimpath $(go env GOFLAGS)"
 	export GOFLAGS
 @BUILD@
 }
 
-simrun() { @CALL@ "$@"; }
+from_source() { exec env @CALL@ "$@"; }
+
+# become_simrun replaces its shell, so that signals reach the program.
+become_simrun() {
+	[ -z "$unpacked" ] || exec "$unpacked/simrun" --bundle "$unpacked"@BUNDLE_FLAGS@ "$@"
+	[ -x "$program" ] || chmod +x "$program" # an artifact can lose the mode
+	from_source "$@"
+}
+
+simrun() (become_simrun "$@")
 
 # A store would take the build with the race detector for a change of the servers. So that build has a store and a
 # report of its own, each in the folder "race" of the usual one. Commands for that store need the flag.
@@ -50,7 +80,12 @@ with_race() { simrun --race "$@"; }
 build() {
 	(build_program)
 	compile simrun
-	[ -z "$race_night_time$race_change_time" ] || compile with_race
+	builder=simrun
+	if [ -n "$race_night_time$race_change_time" ]; then
+		builder=with_race
+		compile with_race
+	fi
+	! "$bundled" || "$builder" bundle -o "$bundle"
 }
 
 # compile COMMAND runs a shard without seeds.
@@ -58,6 +93,101 @@ compile() {
 	rm -rf simrun-ci/build
 	# shellcheck disable=SC2086 # both variables are lists of words
 	"$1" campaign $scenarios --store simrun-ci/build/store --out simrun-ci/build/out --pages ${SIMRUN_FLAGS:-} --seeds 1 --shard 2/2 --quiet >/dev/null
+}
+
+# storage ARGUMENT... runs rclone. Its exit codes must not pass for verdicts.
+storage() { rclone "$@" || storage_failed; }
+
+# if_stored ARGUMENT... does the same, and accepts a folder that does not exist.
+if_stored() { rclone "$@" || [ $? -eq 3 ] || storage_failed; }
+
+storage_failed() {
+	say error "rclone has failed. Check that it is installed, and can read and write SIMRUN_REMOTE."
+	exit 75
+}
+
+# download NAME FOLDER FLAG... adds the files of a remote folder to a local one.
+download() {
+	[ -n "$remote" ] || return 0
+	from=$remote/$1
+	shift
+	if_stored copy --size-only "$from" "$@"
+}
+
+# files STORE TEST... lists the complete files that pass the tests of find.
+files() (
+	cd "$1" || exit
+	shift
+	find . -type f ! -name '*.part' "$@" | cut -c 3-
+)
+
+# upload_shard sends the new files of this shard. A checkpoint needs the files that were written before it,
+# so checkpoints are listed first, and sent last.
+upload_shard() (
+	checkpoints=$(files "$folder.store" -name 'shard-*')
+	for names in "$(files "$folder.store" ! -name 'shard-*')" "$checkpoints"; do
+		printf %s "$names" | grep -vxFf "$folder.sent" >"$folder.new" || continue
+		storage copy --no-traverse --files-from-raw "$folder.new" "$folder.store" "$remote/$shard_name.store"
+		cat "$folder.new" >>"$folder.sent"
+	done
+)
+
+# unpack FILE FOLDER
+unpack() {
+	mkdir -p "$2"
+	tar -xzf "$1" -C "$2" || {
+		say error "The bundle cannot be unpacked. Build it again, and start a new night."
+		exit 2
+	}
+}
+
+# use_night NIGHT [BUNDLE] selects the bundle and the known.toml of a night. If the night has none, it gets BUNDLE.
+# Without any bundle, the step uses the program and the source.
+use_night() {
+	pinned=$data/bundles/$1
+	[ -d "$pinned" ] || pin "$1" "${2:-}"
+	if [ ! -d "$pinned" ]; then
+		[ ! -f "$program" ] || return 0
+		echo "the night $1 has no bundle: check its name, or run sh ci/simrun.sh build" >&2
+		exit 2
+	fi
+	if [ -f "$bundle" ] && ! cmp -s "$bundle" "$pinned/bundle.tar.gz"; then
+		say warning "The night $1 keeps its first bundle. To test this build, start a night with another name."
+	fi
+	unpacked=$pinned/files known=$pinned/known.toml
+}
+
+pin() {
+	mkdir -p "$data/bundles"
+	draft=$(mktemp -d "$data/bundles/draft.XXXXXX")/$1
+	mkdir "$draft"
+	if [ -f "$2" ]; then
+		cp "$2" "$draft/bundle.tar.gz"
+		if [ -f "$known" ]; then cat "$known"; fi >"$draft/known.toml"
+		[ -z "$remote" ] || storage copy --ignore-existing "$draft" "$remote/bundles/$1"
+	fi
+	[ -z "$remote" ] || if_stored copy --ignore-times "$remote/bundles/$1" "$draft"
+	if [ -f "$draft/bundle.tar.gz" ]; then
+		unpack "$draft/bundle.tar.gz" "$draft/files"
+		mv "$draft" "$data/bundles/" 2>/dev/null || [ -d "$pinned" ] # among several shards, the first one wins
+	fi
+	rm -rf "${draft%/*}"
+}
+
+# supervise ARGUMENT... runs the program, and passes signals on, so that it writes a checkpoint. Meanwhile it uploads a shard.
+supervise() {
+	stopped=false status=0
+	become_simrun "$@" &
+	child=$!
+	trap 'stopped=true; kill -TERM "$child" 2>/dev/null || true' INT TERM
+	if [ -n "$remote" ] && [ -n "$shard_name" ]; then
+		while sleep 1 && kill -0 "$child" 2>/dev/null; do upload_shard || true; done &
+	fi
+	wait "$child" || status=$?
+	until wait; do :; done # a signal ends a wait early
+	trap 'exit 143' INT TERM
+	! "$stopped" || status=143
+	return "$status"
 }
 
 # campaign STORE NIGHT FLAG... runs the seeds that follow from NIGHT and the build.
@@ -68,7 +198,7 @@ campaign() {
 	touch -c "${XDG_CACHE_HOME:-${HOME:-}/.cache}"/raftsim/native-module-* 2>/dev/null || true
 	[ ! -f "$known" ] || set -- --known "$known" "$@"
 	# shellcheck disable=SC2086 # both variables are lists of words
-	simrun campaign $scenarios --store "$into" --night "$night" --seeds random --out "$into.out" --pages "$@" ${SIMRUN_FLAGS:-}
+	supervise campaign $scenarios --store "$into" --night "$night" --seeds random --out "$into.out" --pages "$@" ${SIMRUN_FLAGS:-}
 }
 
 # race_campaign STORE NIGHT TIME FLAG... does nothing if TIME is empty.
@@ -91,11 +221,9 @@ has_store() { [ -n "$(ls "$1" 2>/dev/null)" ]; }
 # copy_store FOLDER adds the files of the store to a folder.
 copy_store() {
 	mkdir -p "$1"
-	if has_store "$data/store"; then
-		cp -R "$data/store/." "$1"
-	else
-		say warning "There is no store of earlier nights, so this job replays no stored case."
-	fi
+	! has_store "$data/store" || cp -R "$data/store/." "$1"
+	download store "$1"
+	has_store "$1" || say warning "There is no store of earlier nights, so this job replays no stored case."
 }
 
 # say warning|error TEXT prints a line that stands out.
@@ -109,22 +237,61 @@ say() {
 }
 
 shard() {
-	folder=$data/shards/$1/$2
+	use_night "$1" "$bundle"
+	shard_name=shards/$1/$2
+	folder=$data/$shard_name
 	rm -f "$folder.ended"
+	[ -z "$remote" ] || if_stored delete "$remote/shards/$1" --include "/$2.ended"
 	if [ ! -d "$folder.store" ]; then
+		rm -rf "$folder.copy"
 		copy_store "$folder.copy"
+		download "$shard_name.store" "$folder.copy"
+		files "$folder.copy" >"$folder.sent"
 		mv "$folder.copy" "$folder.store"
 	fi
+	echo .gitignore >>"$folder.sent" # some versions of grep need at least one pattern
 	code=0
 	recorded campaign "$folder.store" "$1" --shard "$2/$3" --time "$night_time" || code=$?
 	[ "$code" -ne 0 ] || recorded race_campaign "$folder.store" "$1" "$race_night_time" --shard "$2/$3" || code=$?
-	[ "$code" -gt 128 ] || : >"$folder.ended" # after a signal, the engine may start the shard again
+	[ -z "$remote" ] || upload_shard
+	[ "$code" -le 128 ] || return "$code" # after a signal, the engine may start the shard again
+	: >"$folder.ended"
+	[ -z "$remote" ] || storage copy "$folder.ended" "$remote/shards/$1"
 	return "$code"
+}
+
+watch_night() {
+	night=$1 code=0
+	use_night "$night"
+	copies=$work/watch # a download must not write into a running shard
+	rm -rf "$copies"
+	mkdir -p "$copies/empty"
+	download store "$copies/store"
+	download "shards/$night" "$copies/$night"
+	watch_part "" simrun
+	if [ -n "$race_night_time" ]; then
+		usual=$code
+		printf '\nWith the race detector:\n\n'
+		watch_part /race with_race
+		case $usual in 0 | 3) ;; *) code=$usual ;; esac
+	fi
+	return "$code"
+}
+
+# watch_part PART COMMAND reports on the usual stores, for an empty PART, or on those in /race.
+watch_part() {
+	part=$1
+	set -- "$2" report "$copies/empty"
+	for folder in "$data/store" "$data/shards/$night"/*.store "$copies/store" "$copies/$night"/*.store; do
+		! has_store "$folder$part" || set -- "$@" "$folder$part"
+	done
+	"$@" --night "$night" || code=$?
 }
 
 wait_for_shards() {
 	left=$3 i=1
 	while [ "$i" -le "$2" ]; do
+		[ -f "$data/shards/$1/$i.ended" ] || (download "shards/$1" "$data/shards/$1" --include '/*.ended') || true
 		if [ -f "$data/shards/$1/$i.ended" ]; then
 			i=$((i + 1))
 		elif [ "$left" -gt 0 ]; then
@@ -173,8 +340,36 @@ merge() {
 	esac
 }
 
+# upload_store sends the store. Then it deletes only those remote files that this job has read and pruned.
+upload_store() {
+	storage copy --size-only --exclude '*.part' "$data/store" "$remote/store"
+	while read -r name; do
+		[ -f "$data/store/$name" ] || echo "$name"
+	done <"$data/store.before" >"$data/store.pruned"
+	[ ! -s "$data/store.pruned" ] || storage delete --files-from-raw "$data/store.pruned" "$remote/store"
+}
+
+# remove_earlier deletes the shards of other nights, which are merged, and old bundles.
+remove_earlier() {
+	for folder in "$data"/shards/*; do
+		if [ -d "$folder" ] && [ "$folder" != "$data/shards/$night" ]; then
+			[ -z "$remote" ] || if_stored delete "$remote/shards/${folder##*/}"
+			rm -rf "$folder"
+		fi
+	done
+	find "$data/bundles" -mindepth 1 -maxdepth 1 -mtime "+$bundle_days" ! -name "$night" -exec rm -rf {} +
+	[ -z "$remote" ] || if_stored delete --min-age "${bundle_days}d" --exclude "/$night/**" "$remote/bundles"
+}
+
 report() {
 	night=$1 code=0 failed=0 copied=true not_first=true
+	use_night "$night" "$bundle"
+	if [ -n "$remote" ]; then
+		mkdir -p "$data/store"
+		download store "$data/store"
+		download shards "$data/shards"
+		files "$data/store" >"$data/store.before"
+	fi
 	if [ "${SIMRUN_MAY_BE_FIRST:-}" = true ]; then
 		not_first=false
 		has_store "$data/store" || has_store "$rescued" ||
@@ -184,13 +379,11 @@ report() {
 	if "$copied" && [ -n "$race_night_time" ]; then
 		merge /race
 	fi
-	if "$copied"; then
-		for folder in "$data"/shards/*; do # a volume still has the shards of earlier nights
-			[ "$folder" = "$data/shards/$night" ] || rm -rf "$folder"
-		done
-	fi
+	[ -z "$remote" ] || upload_store
+	! "$copied" || remove_earlier
 	publish "$data/store" "$night" "$data/report" simrun
 	[ -z "$race_night_time" ] || publish_race "$data/store" "$night" "$data/report"
+	[ -z "$remote" ] || storage copy "$data/report" "$remote/report"
 	if grep -qs '^ *"store_lost": true' "$data/report/report.json"; then
 		say error "THE STORE WAS LOST, unless this is the first night. To bring it back, commit a copy, like the one in an earlier artifact, as ci/simrun-store for one night."
 	elif grep -qs '^ *"nights_lost"' "$data/report/report.json"; then
@@ -201,8 +394,12 @@ report() {
 }
 
 change() {
-	code=0 failed=0 work=${SIMRUN_WORK:-simrun-ci}
-	rm -rf "$work/change"
+	code=0 failed=0
+	rm -rf "$work/change" "$work/change.bundle"
+	if [ ! -f "$program" ] && [ -f "$bundle" ]; then # in a checkout, the source may be newer than the bundle
+		unpacked=$work/change.bundle
+		unpack "$bundle" "$unpacked"
+	fi
 	copy_store "$work/change"
 	recorded campaign "$work/change" "change-$1" --time "$change_time" || failed=$?
 	publish "$work/change" "change-$1" "$work/report" simrun
@@ -215,16 +412,24 @@ change() {
 }
 
 usage() {
-	echo "usage: sh ci/simrun.sh build | program | shard NIGHT I N | wait NIGHT N LIMIT | report NIGHT | change NAME" >&2
+	echo "usage: sh ci/simrun.sh build | program | pin NIGHT | shard NIGHT I N | watch NIGHT | wait NIGHT N LIMIT | report NIGHT | change NAME" >&2
 	exit 2
 }
 
 for word in "$@"; do
 	case $word in '' | *[!A-Za-z0-9-]*) usage ;; esac
 done
+case $remote in *://*)
+	echo "SIMRUN_REMOTE must be a path of rclone, like s3:bucket/simrun, and not a URL" >&2
+	exit 2
+	;;
+esac
+trap 'exit 143' INT TERM # the first process of a container ignores a signal without a handler
 case ${1:-}/$# in
 build/1) build ;;
 program/1) build_program ;;
+pin/2) use_night "$2" "$bundle" ;;
+watch/2) watch_night "$2" ;;
 shard/4) shard "$2" "$3" "$4" ;;
 wait/4) wait_for_shards "$2" "$3" "$4" ;;
 report/2) report "$2" ;;

@@ -12,11 +12,11 @@ import (
 func TestInitCI(t *testing.T) {
 	t.Setenv("PATH", "") // so a build would fail
 	for arguments, want := range map[string]string{
-		"":                  `{ "$program" "$@"; }`,
-		"--server-arg=-x":   `{ "$program" --server-arg=-x "$@"; }`,
-		"--cluster other":   `{ "$program" --cluster other "$@"; }`,
-		"--program sim/src": `{ "$program" --program sim/src "$@"; }`,
-		"--program .":       `{ "$program" --program . "$@"; }`,
+		"":                  `{ exec env "$program" "$@"; }`,
+		"--server-arg=-x":   `{ exec env "$program" --server-arg=-x "$@"; }`,
+		"--cluster other":   `{ exec env "$program" --cluster other "$@"; }`,
+		"--program sim/src": `{ exec env "$program" --program sim/src "$@"; }`,
+		"--program .":       `{ exec env "$program" --program . "$@"; }`,
 	} {
 		t.Chdir(t.TempDir())
 		must(0, os.Mkdir(".git", 0o777))
