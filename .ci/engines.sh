@@ -178,7 +178,7 @@ night_on_slurm() {
 	grep -E '[1-9][0-9]* runs?' "$state/watch.log"
 	exits 1 wait "$night"
 	test -f "$state/home/w2/shards/one/$lost.ended"
-	grep -i resum "simrun-ci/logs/one-$lost.log"
+	tr -s " \n" " " <"simrun-ci/logs/one-$lost.log" | grep -oE "goes on after [1-9][0-9]* runs?"
 	rclone copy s3:bucket/ci "$state/kept"
 	has_planted_bug "$state/kept/report" "$seeds"
 	has_planted_bug "$state/kept/report/race" "$seeds"

@@ -14,12 +14,12 @@ import (
 
 type gitlabJob struct {
 	Extends      string
-	BeforeScript []string `yaml:"before_script"`
+	Needs        []string
 	Script       []string
 	Dependencies []string
 	Parallel     int
 	Rules        []struct{ When string }
-	Cache        struct {
+	Cache        []struct {
 		Key, Policy, When string
 		Paths             []string
 	}
@@ -44,7 +44,7 @@ func (g *gitlab) night() *machine {
 	g.decode("ci/simrun.gitlab-ci.yml", &jobs)
 	g.pipeline++
 	g.artifacts = map[string]string{}
-	failed := false
+	failed := g.job("simrun-build", 0).code != 0
 	for i := 1; i <= jobs["simrun-shard"].Parallel; i++ {
 		failed = g.dies(i) || g.job("simrun-shard", i).code != 0 || failed
 	}
@@ -63,12 +63,15 @@ func (g *gitlab) job(name string, index int) *machine {
 	var jobs map[string]gitlabJob
 	g.decode("ci/simrun.gitlab-ci.yml", &jobs)
 	job, m := jobs[name], g.machine()
-	base := jobs[job.Extends]
-	key, stored := base.Cache.Key, base.Cache.Paths[0]
+	if job.Cache == nil {
+		job.Cache = jobs[job.Extends].Cache
+	}
+	cache := job.Cache[0]
+	key, stored := cache.Key, cache.Paths[0]
 	if folder, ok := g.caches[key]; ok {
 		copyFiles(folder, m.path(stored))
 	}
-	for _, before := range job.Dependencies {
+	for _, before := range slices.Concat(job.Needs, job.Dependencies) {
 		if folder, ok := g.artifacts[before]; ok {
 			copyFiles(folder, m.home)
 		}
@@ -78,15 +81,12 @@ func (g *gitlab) job(name string, index int) *machine {
 	if index > 0 {
 		variables["CI_NODE_INDEX"] = strconv.Itoa(index)
 	}
-	if job.BeforeScript == nil {
-		job.BeforeScript = base.BeforeScript
-	}
-	for _, line := range append(job.BeforeScript, job.Script...) {
+	for _, line := range job.Script {
 		if m.run(line, variables) != 0 {
 			break
 		}
 	}
-	if cmp.Or(job.Cache.Policy, base.Cache.Policy) != "pull" && applies(job.Cache.When, m.code != 0) {
+	if cache.Policy != "pull" && applies(cache.When, m.code != 0) {
 		g.caches[key] = g.TempDir()
 		copyFiles(m.path(stored), g.caches[key])
 	}

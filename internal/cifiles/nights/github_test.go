@@ -20,6 +20,7 @@ type workflow struct {
 
 type githubJob struct {
 	Needs, If string
+	MayFail   bool `yaml:"continue-on-error"`
 	Strategy  struct {
 		FailFast *bool `yaml:"fail-fast"`
 		Matrix   struct{ Shard []int }
@@ -51,14 +52,20 @@ func (g *github) again(shards ...int) *machine {
 	var w workflow
 	g.decode(".github/workflows/simrun-night.yml", &w)
 	g.attempt++
-	shard, report := w.Jobs["shard"], w.Jobs["report"]
-	if len(w.Jobs) != 2 || report.Needs != "shard" || shard.Strategy.FailFast == nil || *shard.Strategy.FailFast {
-		g.Fatal("the workflow needs shards that do not end each other, and then a report")
+	shard, retry, report := w.Jobs["shard"], w.Jobs["retry"], w.Jobs["report"]
+	ordered := len(w.Jobs) == 4 && shard.Needs == "build" && retry.Needs == "shard" && report.Needs == "retry"
+	if !ordered || !shard.MayFail || shard.Strategy.FailFast == nil || *shard.Strategy.FailFast {
+		g.Fatal("the workflow needs a build, shards that do not end each other, their retries, and then a report")
+	}
+	if g.attempt == 1 && g.job(w, w.Jobs["build"], 0).code != 0 {
+		g.Fatal("the build has failed")
 	}
 	failed := false
-	for _, i := range shard.Strategy.Matrix.Shard {
-		if slices.Contains(shards, i) {
-			failed = g.dies(i) || g.job(w, shard, i).code != 0 || failed
+	for _, job := range []githubJob{shard, retry} {
+		for _, i := range job.Strategy.Matrix.Shard {
+			if slices.Contains(shards, i) && (g.dies(i) || g.job(w, job, i).code != 0) {
+				failed = failed || !job.MayFail
+			}
 		}
 	}
 	if !holds(report.If, failed) {
@@ -91,6 +98,7 @@ var expression = regexp.MustCompile(`\$\{\{ (.*?) \}\}`)
 func (g *github) job(w workflow, job githubJob, shard int) *machine {
 	context := map[string]any{
 		"github.run_id": 21000000000 + g.run, "github.run_attempt": g.attempt, "github.run_number == 1": g.run == 1,
+		"github.sha": "0a1b", "secrets.SIMRUN_GIT_LOGIN": "",
 		"github.run_number": g.run, "matrix.shard": shard, "strategy.job-total": len(job.Strategy.Matrix.Shard),
 	}
 	expand := func(lists ...map[string]string) map[string]string {
@@ -127,7 +135,7 @@ func (g *github) job(w workflow, job githubJob, shard int) *machine {
 
 func (g *github) act(m *machine, action string, with map[string]string) {
 	switch action {
-	case "actions/checkout", "actions/setup-go":
+	case "actions/checkout", "actions/setup-go", "actions/cache": // the machines share the caches of Go
 	case "actions/cache/restore":
 		for _, prefix := range []string{with["key"], with["restore-keys"]} {
 			for _, c := range slices.Backward(g.caches) {
@@ -159,7 +167,7 @@ func (g *github) act(m *machine, action string, with map[string]string) {
 		}
 	case "actions/download-artifact":
 		for name, folder := range g.artifacts {
-			if must(path.Match(with["pattern"], name)) && must(strconv.ParseBool(with["merge-multiple"])) {
+			if name == with["name"] || must(path.Match(with["pattern"], name)) && must(strconv.ParseBool(with["merge-multiple"])) {
 				copyFiles(folder, m.path(with["path"]))
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -115,6 +116,11 @@ func TestFiveNightsOnGitHub(t *testing.T) {
 	g.list(b)
 	g.plant("take")
 	g.search("201-245")
+	starts := 0
+	g.dies = func(int) bool { // the first runner is lost, and its retry makes the night complete
+		starts++
+		return starts == 1
+	}
 	const calm = `"take known and listed" "put fixed"`
 	morning(g.night(), want{code: 0, nights: 3, runs: 45, findings: calm})
 
@@ -205,7 +211,7 @@ func TestKubernetes(t *testing.T) {
 	dockerfile := read(image.path("ci/simrun.Dockerfile"))
 	cron.Spec.Job.checkRestricted(t, dockerfile)
 	change.checkRestricted(t, dockerfile)
-	for line := range strings.Lines(dockerfile) {
+	for line := range strings.Lines(regexp.MustCompile(`--mount=\S+ \\\n`).ReplaceAllString(dockerfile, "")) {
 		if command, ok := strings.CutPrefix(line, "RUN "); ok && image.run(command, nil) != 0 {
 			t.Fatal(&image.log)
 		}

@@ -15,7 +15,7 @@
 # After exit code 75 (object storage has failed) or one above 128 (a signal), run the step again.
 #
 #     SIMRUN_FLAGS              more flags for each campaign
-#     SIMRUN_DATA               another folder for the store, the bundles, the shards and the report
+#     SIMRUN_DATA               another folder for the store, the bundles, the shards and the report; the same path on each worker
 #     SIMRUN_REMOTE             rclone also keeps those here, like s3:bucket/simrun, so workers need no shared folder
 #     SIMRUN_GIT_LOGIN          a secret for private repositories, https://USER:TOKEN@HOST; also set "private" below
 #     SIMRUN_WORK               another folder for the store and the report of change
@@ -176,10 +176,11 @@ pin() {
 
 # supervise ARGUMENT... runs the program, and passes signals on, so that it writes a checkpoint. Meanwhile it uploads a shard.
 supervise() {
-	stopped=false status=0
+	stopped=false status=0 child=''
+	trap 'stopped=true; kill -TERM "$child" 2>/dev/null || true' INT TERM
 	become_simrun "$@" &
 	child=$!
-	trap 'stopped=true; kill -TERM "$child" 2>/dev/null || true' INT TERM
+	! "$stopped" || kill -TERM "$child"
 	if [ -n "$remote" ] && [ -n "$shard_name" ]; then
 		while sleep 1 && kill -0 "$child" 2>/dev/null; do upload_shard || true; done &
 	fi

@@ -1,0 +1,63 @@
+//go:build unix
+
+package cifiles
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// shell runs commands beside the script, and returns their output. Among them, "pack TEXT" writes a bundle whose
+// program runs that text.
+func shell(t *testing.T, commands string) string {
+	t.Helper()
+	root := repository(t, "go.mod", "module shop\n")
+	if _, err := Engines()[0].Write(root, shopJob()); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command("sh", "-c", `mkdir bin simrun-ci
+		program() { printf '#!/bin/sh\n%s\n' "$2" >bin/$1; chmod +x bin/$1; }
+		pack() { program simrun "$1"; tar -czf simrun-ci/bundle.tar.gz -C bin simrun; }
+		step() { sh ci/simrun.sh "$@"; echo "$1: $?"; }
+		`+commands)
+	cmd.Dir, cmd.Env = root, []string{"PATH=" + filepath.Join(root, "bin") + ":" + os.Getenv("PATH")}
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return string(out)
+}
+
+func TestNightKeepsItsBundle(t *testing.T) {
+	out := shell(t, `pack 'echo old $2 $(cat $2/../known.toml)'; echo first >known.toml; step pin a
+		pack 'echo new $2'; echo second >known.toml; step shard a 1 1; step shard b 1 1`)
+	contains(t, out, "old simrun-ci/bundles/a/files first\n", "keeps its first bundle", "new simrun-ci/bundles/b/files\n")
+}
+
+func TestFailedBuildLeavesNoOlderBundle(t *testing.T) {
+	contains(t, shell(t, `pack true; program go false; step build; step shard a 1 1`), "build: 1\n", "has no bundle", "shard: 2\n")
+}
+
+func TestShardPassesSIGTERMOn(t *testing.T) {
+	out := shell(t, `pack 'trap "echo saved; exit 130" TERM; kill $PPID; for i in $(seq 100); do sleep 0.1; done'
+		step shard a 1 1; test ! -e simrun-ci/shards/a/1.ended`)
+	contains(t, out, "saved\nshard: 143\n")
+}
+
+func TestFailedUploadIsNoVerdict(t *testing.T) {
+	out := shell(t, `pack 'touch $5/shard-1.dat'; program rclone 'test "$2" != --no-traverse'
+		export SIMRUN_REMOTE=s3:bucket; step shard a 1 1; test ! -e simrun-ci/shards/a/1.ended`)
+	contains(t, out, "shard: 75\n")
+}
+
+func TestLoginReachesOnlyGit(t *testing.T) {
+	out := shell(t, `program go 'git ls-remote --get-url https://git.example.test/a | tr a-z A-Z'
+		export SIMRUN_GIT_LOGIN=https://me:sesame@git.example.test; step program; ! grep -r sesame .`)
+	contains(t, out, "HTTPS://ME:SESAME@GIT.EXAMPLE.TEST/A\n")
+	if strings.Contains(out, "sesame") {
+		t.Errorf("the script prints the secret:\n%s", out)
+	}
+}
