@@ -152,7 +152,7 @@ as_user() {
 
 # has_uploaded_runs SHARD looks for a checkpoint with runs in the files of the S3 server.
 has_uploaded_runs() {
-	{ "$state/../simrun" report "$state/s3/bucket/ci/shards/one/$1.store" --format json || true; } | jq -e '.store.plans[0].runs > 0'
+	{ "$state/../simrun" report "$state/s3/bucket/ci/shards/one/$1.store" --format json || true; } | jq -en 'input.store.plans[0].runs > 0'
 }
 
 night_on_slurm() {

@@ -282,10 +282,11 @@ watch_night() {
 # watch_part PART COMMAND reports on the usual stores, for an empty PART, or on those in /race.
 watch_part() {
 	part=$1
-	set -- "$2" report "$copies/empty"
+	set -- "$2" report
 	for folder in "$data/store" "$data/shards/$night"/*.store "$copies/store" "$copies/$night"/*.store; do
 		! has_store "$folder$part" || set -- "$@" "$folder$part"
 	done
+	[ $# -gt 2 ] || set -- "$@" "$copies/empty"
 	"$@" --night "$night" || code=$?
 }
 
