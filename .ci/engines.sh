@@ -15,8 +15,8 @@ stage_slurm() {
 
 stage_gitlab() {
 	can_isolate "jobs of GitLab" || return 0
-	if ! command -v npm >/dev/null || ! from_debian rsync jq; then
-		skip "jobs of GitLab" "they need Debian and npm"
+	if ! has_new_node || ! from_debian rsync jq; then
+		skip "jobs of GitLab" "they need Debian, and Node.js 22 or micromamba"
 		return
 	fi
 	npm install --silent --ignore-scripts --prefix "$work/npm" gitlab-ci-local@4.75.1
@@ -48,6 +48,12 @@ from_debian() {
 	dpkg --status "$@" &>/dev/null && return
 	grep -qsx ID=debian /etc/os-release || return
 	{ apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"; } >/dev/null || exit
+}
+
+# has_new_node puts Node.js 22 into the PATH, unless that or a newer one is there. gitlab-ci-local needs it.
+has_new_node() {
+	node -e 'process.exit(parseInt(process.versions.node) < 22 ? 1 : 0)' 2>/dev/null && return
+	from_conda new-node 'nodejs>=22' && PATH=$work/conda-new-node/bin:$PATH
 }
 
 # faulty_project ENGINE enters a new repository with jobs, and with a server that loses writes. $state is a folder for the engine.
@@ -96,7 +102,7 @@ exits() {
 
 # has_planted_bug FOLDER RUNS checks the report of a complete night.
 has_planted_bug() {
-	jq -c '.store | {runs: [.plans[].runs], findings: [.findings[].identity], reasons}' "$1/report.json"
+	jq -c '.store | {runs: [.plans[].runs], findings: [.findings[].identity]}' "$1/report.json"
 	jq -e --argjson runs "$2" '.store | [.plans[].runs] == [$runs] and any(.findings[]; .identity | test("lost"))' "$1/report.json"
 	grep -q "$commit" "$1/report.md"
 }
@@ -183,6 +189,25 @@ night_on_slurm() {
 	has_planted_bug "$state/kept/report" "$seeds"
 	has_planted_bug "$state/kept/report/race" "$seeds"
 	exits 1 "$state/../simrun" report "$state/kept/store" >/dev/null
+	next_night_on_slurm
+}
+
+# next_night_on_slurm begins with only the store in S3, and kills a campaign, but not its worker.
+next_night_on_slurm() {
+	local night campaign='^[^ ]*/simrun .* campaign .* --shard 1/2'
+	cp simrun-ci/bundles/one/bundle.tar.gz simrun-ci
+	rm -rf "$state"/home/w? "$state/kept"
+	SIMRUN_MAY_BE_FIRST=false SIMRUN_FLAGS+=" --seeds 1-20" as_user sh ci/simrun-slurm.sh two &>"$state/night.log" &
+	night=$!
+	eventually pgrep -f "$campaign"
+	kill -KILL "$(pgrep --oldest -f "$campaign")"
+	exits 1 wait "$night"
+	rclone copy s3:bucket/ci "$state/kept"
+	has_planted_bug "$state/kept/report" 20
+	has_planted_bug "$state/kept/report/race" 20
+	jq -e '.store.nights | length == 2' "$state/kept/report/report.json"
+	diff -r "$state/kept/store" "$state/home/w2/store"
+	test ! -e "$state/kept/shards/one"
 }
 
 # pipeline SOURCE ID runs the jobs in shells, each in its own copy of the project. They use the Go caches of this machine.
