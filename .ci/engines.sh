@@ -213,9 +213,9 @@ next_night_on_slurm() {
 # pipeline SOURCE ID runs the jobs in shells, each in its own copy of the project. They use the Go caches of this machine.
 pipeline() {
 	gitlab-ci-local --shell-isolation --force-shell-executor --no-artifacts-to-source --home "$state" \
-		--variable CI_PIPELINE_SOURCE="$1" CI_PIPELINE_ID="$2" CI_DEFAULT_BRANCH=main \
-		GOCACHE="$(go env GOCACHE)" GOMODCACHE="$(go env GOMODCACHE)" \
-		SIMRUN_FLAGS="--seeds 8-9 --workers 1 --shrink 0 --hang 5m" &>"$state/pipeline-$2.log"
+		--variable CI_PIPELINE_SOURCE="$1" --variable CI_PIPELINE_ID="$2" --variable CI_DEFAULT_BRANCH=main \
+		--variable GOCACHE="$(go env GOCACHE)" --variable GOMODCACHE="$(go env GOMODCACHE)" \
+		--variable SIMRUN_FLAGS="--seeds 8-9 --workers 1 --shrink 0 --hang 5m" &>"$state/pipeline-$2.log"
 }
 
 nights_on_gitlab() {

@@ -110,6 +110,7 @@ type kubernetesJob struct {
 			Spec struct {
 				Security   security `yaml:"securityContext"`
 				Volumes    []map[string]any
+				Grace      int            `yaml:"terminationGracePeriodSeconds"`
 				Others     map[string]any `yaml:",inline"`
 				Containers []struct {
 					Security security `yaml:"securityContext"`
