@@ -32,6 +32,7 @@ var guides = map[string]guide{
 	},
 	"reference/command.md": {isShort: true, replace: []string{"1-2000", "1-2", "--stop-at", "--seeds 1 --stop-at"}},
 	"ci/continuous-integration.md": {
+		leftOut: map[string]string{"simrun.sh watch": "it needs a running night and S3, which .ci/nightly slurm has"},
 		prepare: repository + commit,
 		replace: []string{"30m", "2s"},
 		before: map[string]string{
