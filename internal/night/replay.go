@@ -20,6 +20,8 @@ type Replayed struct {
 	store.Replay
 	// Stored is the case that shows the finding with this build. If none does, it is the replayed case.
 	Stored store.Case
+	// Unbuilt says that the case is intact, but that its programs are missing, as those of runtime 1 are in a bundle.
+	Unbuilt bool
 
 	made     *scenarios.Case
 	before   scenarios.Share   // of the seed file
@@ -105,6 +107,7 @@ func (s *Shard) recall(replay store.Replay, cases []store.Case) Replayed {
 	r := Replayed{Replay: replay}
 	if at := slices.IndexFunc(cases, func(c store.Case) bool { return c.ID == replay.Case }); at >= 0 {
 		r.Stored = cases[at]
+		r.Unbuilt = r.Outcome == store.Unreadable && s.try(r.Stored).Unbuilt
 	}
 	if r.Finding() != "" && (r.Outcome != store.Reproduced || r.Stored.ID == "") {
 		if live := s.liveCase(r.Finding()); live != nil {
@@ -163,6 +166,7 @@ func (s *Shard) replay(r *Replayed) error {
 	}
 	build, err := s.config.Catalogue.BuildOf(file.Case)
 	if err != nil {
+		r.Unbuilt = true
 		return err
 	}
 	replayed, err := s.run(file)

@@ -84,3 +84,28 @@ func git(dir string, args ...string) (string, error) {
 	out, err := c.Output()
 	return string(out), err
 }
+
+// Untracked returns those of some files below a folder that git does not track, such as ignored ones. A folder without
+// tracked files stands for its content. The result is nil outside a repository.
+func Untracked(dir string, files []string) (names []string) {
+	listed, err := git(dir, "ls-files", "-z", "--recurse-submodules")
+	if err != nil {
+		return nil
+	}
+	tracked := map[string]bool{".": true}
+	for name := range strings.SplitSeq(listed, "\x00") {
+		for ; !tracked[name]; name = path.Dir(name) {
+			tracked[name] = true
+		}
+	}
+	for _, name := range files {
+		for !tracked[path.Dir(name)] {
+			name = path.Dir(name)
+		}
+		if !tracked[name] {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

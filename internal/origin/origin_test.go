@@ -3,6 +3,7 @@ package origin
 import (
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 )
@@ -53,6 +54,19 @@ func TestCheckouts(t *testing.T) {
 		want(dir, commit, false)
 	}
 	want("main/ignored", "", false)
+	if got := Untracked("main", []string{"a b.txt", "ignored/a.go", "ignored/b/c", ".env"}); strings.Join(got, " ") != ".env ignored" {
+		t.Errorf("untracked: %q", got)
+	}
+	write("module a\ngo 1.26\nrequire b v0.0.0\nreplace b => ../../shallow\n", "main/ignored/go.mod")
+	write("module b\n", "shallow/go.mod")
+	replaces := &debug.BuildInfo{Deps: []*debug.Module{{Path: "b", Replace: &debug.Module{Version: noVersion}}}}
+	if !hasChangedModule(replaces, "main/ignored") {
+		t.Error("a change of a replaced module does not count")
+	}
+	write("go.mod", "shallow/.git/info/exclude")
+	if hasChangedModule(replaces, "main/ignored") {
+		t.Error("a replaced module without changes counts")
+	}
 	write("new", "tree/a b.txt", "shallow/new/a.go")
 	want("tree", commit, true)
 	want("shallow", commit, true)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"debug/buildinfo"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
@@ -30,8 +31,36 @@ func OfBinary(file, dir string) Origin {
 	o := Of(dir)
 	if info, err := buildinfo.ReadFile(file); err == nil {
 		o.Go = info.GoVersion
+		o.Changed = o.Changed || o.Commit != "" && hasChangedModule(info, dir)
 	}
 	return o
+}
+
+// hasChangedModule reports whether a line replace or use has given a program a module from a checkout with changes.
+func hasChangedModule(info *debug.BuildInfo, dir string) bool {
+	var local []string
+	for _, m := range info.Deps {
+		if m.Path != ownModule && cmp.Or(m.Replace, m).Version == noVersion {
+			local = append(local, m.Path)
+		}
+	}
+	if len(local) == 0 {
+		return false
+	}
+	list := exec.Command("go", append([]string{"list", "-m", "-e", "-f", "{{.Dir}}"}, local...)...)
+	list.Dir = dir
+	list.Env = append(list.Environ(), "GOFLAGS=-buildvcs=false", "GOPROXY=off")
+	folders, _ := list.Output() // an origin has only what is known
+	top, _ := git(dir, "rev-parse", "--show-toplevel")
+	for folder := range strings.SplitSeq(string(folders), "\n") {
+		if folder == "" {
+			continue
+		}
+		if other, _ := git(folder, "rev-parse", "--show-toplevel"); other != top && Of(folder).Changed {
+			return true
+		}
+	}
+	return false
 }
 
 // OfProgram returns the origin of this program, for a system that is compiled into it.

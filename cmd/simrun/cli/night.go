@@ -203,6 +203,9 @@ func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed er
 			a.code = ExitViolation
 		}
 	}
+	if a.code == ExitPass && n.lacksBuild() {
+		a.code = ExitInconclusive
+	}
 	if n.NotDeterministic() && a.code == ExitViolation {
 		a.code = ExitNotDeterministic
 	}
@@ -223,6 +226,8 @@ func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed er
 		err = n.End(a.code, failed.Error())
 	case a.code == ExitInconclusive && n.flags.lacksControl():
 		err = n.End(a.code, "--require-control: no control was noticed")
+	case a.code == ExitInconclusive && n.lacksBuild():
+		err = n.End(a.code, unbuiltWords)
 	default:
 		err = n.End(0, "")
 	}
@@ -231,4 +236,14 @@ func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed er
 		return storeFailure(err)
 	}
 	return failed
+}
+
+const unbuiltWords = "a stored case of an open finding has no build: run the night from source"
+
+// lacksBuild reports whether a case that may still fail has not run. Further cases and those of fixed findings do not
+// count, because no night carries them over to a newer runtime.
+func (n *storedCampaign) lacksBuild() bool {
+	return slices.ContainsFunc(n.replayed, func(r night.Replayed) bool {
+		return r.Unbuilt && !r.Stored.IsFurther() && n.state(r.Identity) != string(store.BackAgain)
+	})
 }

@@ -155,6 +155,9 @@ func (n *storedCampaign) words(s *campaign.Summary) string {
 	if stored := len(n.counting(s)); stored > 0 {
 		text = fmt.Sprintf("%s only in stored cases; %s", counted(uint64(stored), "finding"), text)
 	}
+	if n.app.code == ExitInconclusive && n.lacksBuild() {
+		text = "inconclusive, because " + unbuiltWords + "; " + text
+	}
 	if n.unstored {
 		return "the store could not be written, after " + text
 	}

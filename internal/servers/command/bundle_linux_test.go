@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/store"
 )
 
 const bundleSecret = "a-secret-of-the-build-machine"
@@ -105,6 +106,19 @@ func (w worker) findsTheSame(line, flagsOfSource string) {
 	w.refuses("replay old.seed", "runtime 1")
 }
 
+// lacksBuildOfStoredCase stores the case of runtime 1 that findsTheSame has written. No night may pass without its run.
+func (w worker) lacksBuildOfStoredCase() {
+	const campaign = "campaign calm --seeds 1-2 --store older --night "
+	w.run(cli.ExitPass, campaign+"n1")
+	old := store.Case{Identity: "APP/old", Night: "n1", Scenario: "mixed"}
+	must(0, must(store.Open(w.work+"/older")).AddCase(&old, []byte(textOf(w.work+"/old.seed")), nil))
+	tool(w.T, true, "chmod", "-R", "a+rwX", w.work+"/older")
+	for _, night := range []string{"n2", "n2", "n3"} {
+		w.run(cli.ExitInconclusive, campaign+night, "runtime 1", "has no build")
+		w.run(cli.ExitInconclusive, "report older")
+	}
+}
+
 func bundleOfServers(t *testing.T, maker string) {
 	t.Chdir(t.TempDir())
 	simrun(t, cli.ExitPass, "init cluster")
@@ -117,6 +131,7 @@ func bundleOfServers(t *testing.T, maker string) {
 	const flags = "--cluster . --setting cache=false"
 	w := newWorker(t, maker, flags+" --cover c.out")
 	w.findsTheSame("campaign mixed --seeds 1-6", flags)
+	w.lacksBuildOfStoredCase()
 	simrun(t, cli.ExitPass, "run calm --cover c.out "+flags)
 	w.run(cli.ExitPass, "run calm --cover c.out")
 	if textOf("c.out") != textOf(w.work+"/c.out") {
@@ -158,4 +173,6 @@ func bundleOfTests(t *testing.T, maker string) {
 	w.refuses("campaign", "use the command test")
 	simrun(t, cli.ExitPass, "bundle --list "+w.top+"/b.tgz", "program child", "/src/a/a_test.go")
 	simrun(t, cli.ExitUsage, "bundle -o b --env TOKEN ./...", "no variables")
+	tool(t, true, "sh", "-ec", "rm -r .git; git init -q; echo .env | tee .env >.gitignore")
+	simrun(t, cli.ExitPass, "bundle -o b ./ab", `has ".env", which git does not track`)
 }

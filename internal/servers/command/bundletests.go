@@ -57,14 +57,21 @@ func (s *source) packTests(cmd *cobra.Command, w *bundle.Writer) error {
 	}
 	module := &gotest.Module{Own: outputFiles()}
 	module.Omitted, _ = os.Stat(w.Path) // it need not exist
+	var untracked []string
 	for _, p := range packages {
 		for _, flags.Race = range slices.Compact([]bool{false, all.Race}) {
-			packed, err := packPackage(&gotest.System{Package: p, Flags: flags, Module: module}, w, cmd.ErrOrStderr())
+			system := &gotest.System{Package: p, Flags: flags, Module: module}
+			packed, err := packPackage(system, w, cmd.ErrOrStderr())
 			if err != nil {
 				return &subject.BuildError{Err: err}
 			}
 			all.Packages = append(all.Packages, packed)
+			untracked = append(untracked, system.Untracked()...)
 		}
+	}
+	slices.Sort(untracked)
+	for _, name := range slices.Compact(untracked) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the bundle has %q, which git does not track: move it away if it is secret\n", name)
 	}
 	w.Subject = "the Go tests of " + strings.Join(all.Patterns, " ")
 	if given := flags.Given(); len(given) > 0 {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 
+	"raftsim/internal/origin"
 	"raftsim/internal/servers/bundle"
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/native"
@@ -77,6 +78,17 @@ func (s *System) Pack(w *bundle.Writer) (bundle.Hash, error) {
 		p.Files = append(p.Files, packed)
 	}
 	return w.AddJSON("list of the files for "+s.Package.Name+race, p), nil
+}
+
+// Untracked returns origin.Untracked for the files that Pack adds.
+func (s *System) Untracked() []string {
+	var names []string
+	for _, f := range s.module.files {
+		if name, ok := strings.CutPrefix(f.Name, "/src/"); ok && len(f.Content) > 0 {
+			names = append(names, name)
+		}
+	}
+	return origin.Untracked(s.Package.Root, names)
 }
 
 // unpack is Compile for a bundle.
