@@ -60,7 +60,7 @@ func TestCheckouts(t *testing.T) {
 	write("module a\ngo 1.26\nrequire b v0.0.0\nreplace b => ../../shallow\n", "main/ignored/go.mod")
 	write("module b\n", "shallow/go.mod")
 	replaces := &debug.BuildInfo{Deps: []*debug.Module{{Path: "b", Replace: &debug.Module{Version: noVersion}}}}
-	if !hasChangedModule(replaces, "main/ignored") {
+	if !hasChangedModule(replaces, "main/ignored") || !hasChangedModule(&debug.BuildInfo{Path: "a.test"}, "main/ignored") {
 		t.Error("a change of a replaced module does not count")
 	}
 	write("go.mod", "shallow/.git/info/exclude")

@@ -44,16 +44,20 @@ func hasChangedModule(info *debug.BuildInfo, dir string) bool {
 			local = append(local, m.Path)
 		}
 	}
+	if strings.HasSuffix(info.Path, ".test") { // it lists no dependencies
+		local = []string{"all"}
+	}
 	if len(local) == 0 {
 		return false
 	}
-	list := exec.Command("go", append([]string{"list", "-m", "-e", "-f", "{{.Dir}}"}, local...)...)
+	const folderIfLocal = `{{if and (ne .Path "` + ownModule + `") (not (or .Replace .).Version)}}{{.Dir}}{{end}}`
+	list := exec.Command("go", append([]string{"list", "-m", "-e", "-f", folderIfLocal}, local...)...)
 	list.Dir = dir
 	list.Env = append(list.Environ(), "GOFLAGS=-buildvcs=false", "GOPROXY=off")
 	folders, _ := list.Output() // an origin has only what is known
 	top, _ := git(dir, "rev-parse", "--show-toplevel")
 	for folder := range strings.SplitSeq(string(folders), "\n") {
-		if folder == "" {
+		if folder == "" || folder == dir {
 			continue
 		}
 		if other, _ := git(folder, "rev-parse", "--show-toplevel"); other != top && Of(folder).Changed {
