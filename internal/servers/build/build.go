@@ -20,6 +20,7 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/cache"
+	"raftsim/internal/servers/cpuid"
 	"raftsim/internal/servers/native/overlay"
 	"raftsim/internal/servers/native/overlay/runtime1"
 	"raftsim/internal/servers/program"
@@ -47,6 +48,8 @@ type Source struct {
 	Runtime1       bool     // build with the overlay of older cases
 	OuterGodebug   bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
 	Env            []string // for the go command
+	// Binary is the path of a finished program in the folder Image. Nothing is built from Package then.
+	Binary, Image string
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
 	Progress func(Progress)
 }
@@ -56,6 +59,9 @@ type Source struct {
 func Program(ctx context.Context, s Source) (*program.Executable, error) {
 	if err := s.checkArchitecture(runtime.GOARCH); err != nil {
 		return nil, err
+	}
+	if s.Binary != "" {
+		return loaderFor(ctx, s)
 	}
 	dir, err := filepath.Abs(s.Dir)
 	if err != nil {
@@ -74,8 +80,14 @@ func Program(ctx context.Context, s Source) (*program.Executable, error) {
 	if s.Race {
 		s.Tags = append(slices.Clip(s.Tags), "race")
 	}
+	if s.hasCgo() {
+		s.Tags = append(slices.Clip(s.Tags), "netgo", "osusergo")
+		s.Env = append(slices.Clip(s.Env), "CGO_ENABLED=1")
+	}
 	return newBuilder(ctx, s, dir).buildIfChanged()
 }
+
+func (s Source) hasCgo() bool { return slices.Contains(s.Tags, "cgo") }
 
 // build asks the go command for the program.
 func (b *builder) build() (*program.Executable, error) {
@@ -184,7 +196,7 @@ func (b *builder) selectInputs() error {
 func (b *builder) overlay() (string, error) {
 	var err error
 	var changed map[string]string
-	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, ClockTakesTime: b.source.ClockTakesTime}
+	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, Cgo: b.source.hasCgo(), ClockTakesTime: b.source.ClockTakesTime}
 	if b.source.Runtime1 {
 		changed, err = runtime1.Files(b.root, options.Test)
 	} else {
@@ -267,13 +279,18 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	linker := fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug) + godebug
 	if s.Race {
 		linker += overlay.RaceLinkerFlags
+	} else if s.hasCgo() {
+		linker += overlay.CgoLinkerFlags
 	}
 	b.flags = append(b.flags, "-trimpath", linker, "-tags="+strings.Join(s.Tags, ","), "-overlay", replaced)
 	if s.Progress != nil {
 		args = append(args, "-v")
 	}
 	args = slices.Concat(args, b.flags, []string{"-o", output, s.Package})
-	withC, _ := b.packagesWithC() // the compiler says better what is wrong
+	var withC []withC
+	if !s.hasCgo() {
+		withC, _ = b.packagesWithC() // the compiler says better what is wrong
+	}
 	if err := refuseCgo(withC); err != nil {
 		return nil, err
 	}
@@ -283,6 +300,11 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	}
 	if s.Race {
 		if err := dropLoader(output); err != nil {
+			return nil, err
+		}
+	}
+	if s.hasCgo() {
+		if err := cpuid.Hide(output); err != nil {
 			return nil, err
 		}
 	}

@@ -116,7 +116,7 @@ var laterFields = []string{
 	"File.Steps", "File.Certifies", "Role.NewMemberArgs", "Request.Version", "Table.GRPC", "Table.StaleReads", "Table.Values", "Table.Certificate",
 	"Table.PrivateKey", "Table.Step", "Table.Operator",
 	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
-	"Role.LeadsTerm", "Role.LeadsWith",
+	"Role.LeadsTerm", "Role.LeadsWith", "Step.Binary",
 }
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.

@@ -9,12 +9,16 @@ import (
 type Binary struct {
 	program.Executable
 	Coverage *coverage.Program // gets the counters of each process that ends; nil for a program without counters
+	image    *image            // nil for a program in Go
 }
 
 // Open prepares a program for its runs. It fails if this machine cannot run guests.
 func Open(e *program.Executable) (*Binary, error) {
 	if err := Supported(); err != nil {
 		return nil, err
+	}
+	if e.Binary != "" {
+		return openImage(e)
 	}
 	if e.CoverFolders == nil {
 		return &Binary{Executable: *e}, nil

@@ -16,6 +16,8 @@ type Executable struct {
 	CoverFolders map[string]string
 	// Assertions has the names of those assertions of the Antithesis SDK that some run must reach.
 	Assertions []string
+	// Binary is the path of a finished program in Image. Path is then its loader.
+	Binary, Image string
 }
 
 // Scripts returns the files with the first commands for gdb and for Delve. Only a debug build has them.
