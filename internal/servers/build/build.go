@@ -20,7 +20,6 @@ import (
 	"strings"
 
 	"raftsim/internal/servers/cache"
-	"raftsim/internal/servers/cpuid"
 	"raftsim/internal/servers/native/overlay"
 	"raftsim/internal/servers/native/overlay/runtime1"
 	"raftsim/internal/servers/program"
@@ -41,6 +40,8 @@ type Source struct {
 	Cover          bool
 	CoverPackages  string
 	Tags           []string
+	Cgo            bool     // compile the files with C too, and link statically
+	LinkerFlags    []string // for the C linker; see CheckLinkerFlags
 	Test           bool     // build the tests of the package
 	Child          bool     // build a program that tests start
 	Race           bool     // build with Go's race detector, which runtime 1 lacks
@@ -57,7 +58,7 @@ type Source struct {
 // Program compiles a program for the simulator. If nothing has changed, it returns the last one (see stamp.go).
 // Several processes may build at the same time.
 func Program(ctx context.Context, s Source) (*program.Executable, error) {
-	if err := s.checkArchitecture(runtime.GOARCH); err != nil {
+	if err := cmp.Or(s.checkC(runtime.GOARCH), s.checkArchitecture(runtime.GOARCH)); err != nil {
 		return nil, err
 	}
 	if s.Binary != "" {
@@ -80,14 +81,13 @@ func Program(ctx context.Context, s Source) (*program.Executable, error) {
 	if s.Race {
 		s.Tags = append(slices.Clip(s.Tags), "race")
 	}
-	if s.hasCgo() {
-		s.Tags = append(slices.Clip(s.Tags), "netgo", "osusergo")
-		s.Env = append(slices.Clip(s.Env), "CGO_ENABLED=1")
+	built, err := newBuilder(ctx, s, dir).buildIfChanged()
+	if needsCgo(err) && slices.Contains(s.Tags, "cgo") { // the tag changes no build that works without C
+		s.Cgo = true
+		return Program(ctx, s)
 	}
-	return newBuilder(ctx, s, dir).buildIfChanged()
+	return built, err
 }
-
-func (s Source) hasCgo() bool { return slices.Contains(s.Tags, "cgo") }
 
 // build asks the go command for the program.
 func (b *builder) build() (*program.Executable, error) {
@@ -121,6 +121,10 @@ type builder struct {
 const ownFlags = "-buildvcs=false"
 
 func newBuilder(ctx context.Context, s Source, dir string) *builder {
+	if s.Cgo {
+		s.Tags = slices.Concat(s.Tags, CgoTags())
+		s.Env = append(slices.Clip(s.Env), "CGO_ENABLED=1")
+	}
 	return &builder{ctx: ctx, source: s, dir: dir, program: "go", env: append([]string{
 		"GOOS=linux", "GOARCH=" + runtime.GOARCH, "GOAMD64=v1", "GOARM64=v8.0", "CGO_ENABLED=0", "GOFLAGS=" + ownFlags, "GOFIPS140=off"}, s.Env...)}
 }
@@ -196,7 +200,7 @@ func (b *builder) selectInputs() error {
 func (b *builder) overlay() (string, error) {
 	var err error
 	var changed map[string]string
-	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, Cgo: b.source.hasCgo(), ClockTakesTime: b.source.ClockTakesTime}
+	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, Cgo: b.source.Cgo, ClockTakesTime: b.source.ClockTakesTime}
 	if b.source.Runtime1 {
 		changed, err = runtime1.Files(b.root, options.Test)
 	} else {
@@ -266,6 +270,8 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	args := []string{"test", "-c", "-vet=off"}
 	if !s.Test {
 		args = []string{"build"}
+	}
+	if !s.Test && !s.Cgo { // the go command does not see that a C library has changed
 		_ = os.Link(last, output) // without it, the go command links again
 	}
 	if s.Cover {
@@ -279,34 +285,22 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	linker := fmt.Sprintf("-ldflags=-w=%v -checklinkname=0", !s.Debug) + godebug
 	if s.Race {
 		linker += overlay.RaceLinkerFlags
-	} else if s.hasCgo() {
-		linker += overlay.CgoLinkerFlags
+	} else if s.Cgo {
+		linker += s.cgoLinkerFlags()
 	}
 	b.flags = append(b.flags, "-trimpath", linker, "-tags="+strings.Join(s.Tags, ","), "-overlay", replaced)
 	if s.Progress != nil {
 		args = append(args, "-v")
 	}
 	args = slices.Concat(args, b.flags, []string{"-o", output, s.Package})
-	var withC []withC
-	if !s.hasCgo() {
-		withC, _ = b.packagesWithC() // the compiler says better what is wrong
+	var tools program.CTools
+	if s.Cgo {
+		tools, err = b.compileWithC(args, output)
+	} else {
+		err = b.compileWithoutC(args, output)
 	}
-	if err := refuseCgo(withC); err != nil {
+	if err != nil {
 		return nil, err
-	}
-	b.compilesTests = s.Test
-	if _, err := b.run(args...); err != nil {
-		return nil, b.explain(err, withC)
-	}
-	if s.Race {
-		if err := dropLoader(output); err != nil {
-			return nil, err
-		}
-	}
-	if s.hasCgo() {
-		if err := cpuid.Hide(output); err != nil {
-			return nil, err
-		}
 	}
 	hash, err := hashOfProgram(output)
 	if err != nil {
@@ -318,7 +312,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	}
 	cache.Hold(kept)
 	binary := &program.Executable{
-		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs,
+		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs, C: tools,
 		Zones: filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
 	}
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {
@@ -331,6 +325,22 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 		binary.CoverFolders, err = b.packageFolders()
 	}
 	return binary, errors.Join(err, os.Rename(output, last), b.readVersion(binary), b.findAssertions(binary))
+}
+
+// compileWithoutC runs the go command with these arguments, which make the file output.
+func (b *builder) compileWithoutC(args []string, output string) error {
+	withC, _ := b.packagesWithC() // the compiler says better what is wrong
+	if err := refuseCgo(withC); err != nil {
+		return err
+	}
+	b.compilesTests = b.source.Test
+	if _, err := b.run(args...); err != nil {
+		return b.explain(err, withC)
+	}
+	if b.source.Race {
+		return dropLoader(output)
+	}
+	return nil
 }
 
 // covered returns the patterns of the packages that get counters.

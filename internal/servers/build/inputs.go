@@ -19,9 +19,11 @@ func Inputs(ctx context.Context, s Source) ([]string, error) {
 	if err := b.selectModules(); err != nil {
 		return nil, err
 	}
-	const names = `{{if .Module}}{{if or .Module.Main .Module.Replace}}{{println .Dir}}{{println .Module.GoMod}}` +
-		`{{range .GoFiles}}{{$.Dir}}/{{println .}}{{end}}{{range .SFiles}}{{$.Dir}}/{{println .}}{{end}}` +
-		`{{range .EmbedFiles}}{{$.Dir}}/{{println .}}{{end}}{{end}}{{end}}`
+	names := `{{if .Module}}{{if or .Module.Main .Module.Replace}}{{println .Dir}}{{println .Module.GoMod}}`
+	for _, kind := range [...]string{"Go", "S", "Embed", "Cgo", "C", "CXX", "H"} {
+		names += `{{range .` + kind + `Files}}{{$.Dir}}/{{println .}}{{end}}`
+	}
+	names += `{{end}}{{end}}`
 	all, err := b.list(false, names, "-deps", cmp.Or(s.Package, "."))
 	slices.Sort(all)
 	return slices.Compact(all), err
@@ -29,9 +31,9 @@ func Inputs(ctx context.Context, s Source) ([]string, error) {
 
 // Dependency is a package outside the standard library.
 type Dependency struct {
-	ImportPath, Dir              string
-	Module                       struct{ Path, Version, GoMod string }
-	GoFiles, EmbedFiles, Imports []string
+	ImportPath, Dir                        string
+	Module                                 struct{ Path, Version, GoMod string }
+	GoFiles, CgoFiles, EmbedFiles, Imports []string
 }
 
 // Dependencies returns the packages from which Program makes a program.
@@ -40,8 +42,8 @@ func Dependencies(ctx context.Context, s Source) ([]Dependency, error) {
 	if err := b.selectModules(); err != nil {
 		return nil, err
 	}
-	text, err := b.run("list", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(s.Tags, ","),
-		"-json=ImportPath,Dir,Module,GoFiles,EmbedFiles,Imports", cmp.Or(s.Package, "."))
+	text, err := b.run("list", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(b.source.Tags, ","),
+		"-json=ImportPath,Dir,Module,GoFiles,CgoFiles,EmbedFiles,Imports", cmp.Or(s.Package, "."))
 	var all []Dependency
 	for packages := json.NewDecoder(strings.NewReader(text)); err == nil && packages.More(); {
 		var d Dependency

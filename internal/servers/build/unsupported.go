@@ -1,6 +1,11 @@
 package build
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+
+	"raftsim/internal/servers/cpuid"
+)
 
 // UnsupportedError says that a source needs something that a build for the simulator does not have.
 type UnsupportedError struct {
@@ -24,11 +29,37 @@ func (e *UnsupportedError) Error() string {
 		return "real servers and Go tests need Go 1.26 or 1.27, and this is " + e.Name +
 			"; choose one of them with GOTOOLCHAIN"
 	case Cgo:
-		return "the package " + e.Name + " needs cgo, which the simulator does not have; " +
-			"choose a replacement in pure Go, for example with a build tag"
+		return "the package " + e.Name + adviceForCgo + "choose a replacement in pure Go with a build tag"
 	}
-	return "the file " + e.Name + " needs cgo, which the simulator does not have; " +
-		"give its package a replacement in pure Go, in a file with //go:build !cgo"
+	return "the file " + e.Name + adviceForCgo + "add a replacement in a file with //go:build !cgo"
+}
+
+const adviceForCgo = " needs cgo: set cgo = true in its table of cluster.toml, give --cgo to the command test, or "
+
+func needsCgo(err error) bool {
+	e, ok := errors.AsType[*UnsupportedError](err)
+	return ok && (e.Feature == Cgo || e.Feature == CgoFile)
+}
+
+// checkC refuses what programs with cgo and binaries cannot have.
+func (s Source) checkC(goarch string) error {
+	what := "a program with cgo"
+	if s.Binary != "" {
+		what = "a binary"
+	} else if !s.Cgo {
+		return nil
+	}
+	switch {
+	case goarch != "amd64":
+		return fmt.Errorf("%s needs linux/amd64, because the simulator cannot switch between C threads on %s", what, goarch)
+	case s.Race:
+		return fmt.Errorf("%s cannot run with --race, because the race detector does not see C threads: leave the flag out", what)
+	case s.Cover:
+		return fmt.Errorf("%s cannot run with --cover, because only Go code has counters: leave the flag out", what)
+	case s.Runtime1:
+		return fmt.Errorf("%s cannot run a case of runtime 1, which has no C threads: find a new case with a campaign", what)
+	}
+	return cpuid.Supported()
 }
 
 func (s Source) checkArchitecture(goarch string) error {

@@ -114,7 +114,7 @@ var reportFields = []string{"Role.LeadsUntil", "verb.notJudged", "File.Named", "
 // laterFields count only if they are set, so that a file without their keys has the hash that earlier releases gave it.
 var laterFields = []string{
 	"File.Steps", "File.Certifies", "Role.NewMemberArgs", "Request.Version", "Table.GRPC", "Table.StaleReads", "Table.Values", "Table.Certificate",
-	"Table.PrivateKey", "Table.Step", "Table.Operator",
+	"Role.Memory", "Table.PrivateKey", "Table.Step", "Table.Operator",
 	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
 	"Role.LeadsTerm", "Role.LeadsWith", "Step.Binary",
 }

@@ -236,6 +236,7 @@ func (n *node) processConfig(l *life) native.Config {
 		Devices:     func(path string) linux.Description { return w.workload.Open(n.Proc, path) },
 		Alive:       func() bool { return n.Death == stage.Alive },
 		HidesKernel: w.hidesKernel,
+		Memory:      n.role.Memory,
 		LastBoot:    n.lastBoot,
 		Phase:       time.Duration(n.Proc) * phasesApart % time.Microsecond,
 	}

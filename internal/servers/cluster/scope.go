@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/requests"
 )
 
@@ -74,6 +75,9 @@ func addSetting(s clusterfile.Setting, scope map[string]int64) {
 
 // addRole counts the keys of a table. It leaves out the name of the table, which changes no run.
 func addRole(r *clusterfile.Role, scope map[string]int64) {
+	if r.Memory != 0 { // more memory hides a leak
+		scope["memory"] += native.UsualMemory - r.Memory
+	}
 	demands := map[string]bool{
 		"ready.port": r.ReadyPort != 0, "ready.log": r.ReadyLog != "", "leads": r.LeadsLog != "",
 		"leads with ${term}": r.LogsTerm(), "leads without ${group}": r.LogsTerm() && !r.LogsGroup(), "leads.with": r.LeadsWith != "",

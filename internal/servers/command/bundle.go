@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -28,9 +29,13 @@ func (s *source) extendBundle(cmd *cobra.Command) {
 	cmd.Args = cobra.ArbitraryArgs
 	var all pflag.FlagSet
 	s.packedFlags.Add(&all)
-	cmd.Flags().AddFlag(all.Lookup("tags"))
-	cmd.Flags().AddFlag(all.Lookup("clock-takes-time"))
+	for _, name := range testBuildFlags {
+		cmd.Flags().AddFlag(all.Lookup(name))
+	}
 }
+
+// testBuildFlags are the flags of the command test that a bundle fixes.
+var testBuildFlags = []string{"tags", "cgo", "linker-flags", "clock-takes-time"}
 
 // Pack implements subject.Source.
 func (s *source) Pack(cmd *cobra.Command, w *bundle.Writer) error {
@@ -40,8 +45,8 @@ func (s *source) Pack(cmd *cobra.Command, w *bundle.Writer) error {
 		return errors.New("a bundle has no variables: give --env to the command test that uses it")
 	case cmd.Flags().NArg() > 0:
 		return s.packTests(cmd, w)
-	case changed("tags"), changed("clock-takes-time"):
-		return errors.New("--tags and --clock-takes-time are for Go tests: name their packages, like ./...")
+	case slices.ContainsFunc(testBuildFlags, changed):
+		return errors.New("--cgo, --linker-flags, --tags and --clock-takes-time are for Go tests: name their packages, like ./...")
 	}
 	if err := s.flags.check(cmd); err != nil {
 		return err

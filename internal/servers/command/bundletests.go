@@ -26,6 +26,8 @@ type packedTests struct {
 	Patterns             []string
 	Tags                 []string
 	Race, ClockTakesTime bool
+	Cgo                  bool
+	LinkerFlags          string
 	Packages             []packedPackage
 
 	bundle *bundle.Bundle
@@ -42,13 +44,14 @@ type packedPackage struct {
 }
 
 func (s *source) packTests(cmd *cobra.Command, w *bundle.Writer) error {
-	if err := refuseInherited(cmd, "a bundle of Go tests", "format", "race"); err != nil {
+	if err := cmp.Or(refuseInherited(cmd, "a bundle of Go tests", "format", "race"), s.packedFlags.Check()); err != nil {
 		return err
 	}
 	flags := s.packedFlags
 	all := packedTests{Patterns: cmd.Flags().Args(), Tags: flags.BuildTags(), ClockTakesTime: flags.ClockTakesTime}
+	all.Cgo, all.LinkerFlags = flags.Cgo, flags.LinkerFlags
 	all.Race, _ = cmd.Flags().GetBool("race")
-	packages, untested, err := listPackages("", all.Tags, all.Patterns)
+	packages, untested, err := listPackages("", flags, all.Patterns)
 	if err == nil {
 		err = (&testCommand{flags: flags}).compileUntested(context.Background(), untested)
 	}
@@ -86,7 +89,7 @@ func packPackage(s *gotest.System, w *bundle.Writer, notices io.Writer) (packedP
 	folder, _ := filepath.Rel(here, s.Package.Path)
 	var notes strings.Builder
 	both := io.MultiWriter(&notes, notices)
-	files, err := nativeEngine.filesOf(s.Package, constraintTags(s.Flags), both)
+	files, err := nativeFilesOf(s.Package, s.Flags, both)
 	p := packedPackage{Name: s.Package.Name, Folder: folder, Race: s.Flags.Race, LeftOut: len(files.leftOut), Notes: notes.String()}
 	if err != nil || !files.hasTests {
 		return p, err
@@ -120,6 +123,10 @@ func (all *packedTests) find(flags gotest.Flags, patterns []string) (found []pac
 		return nil, bundle.Lacks("--race")
 	case flags.ClockTakesTime != all.ClockTakesTime:
 		return nil, bundle.Lacks(fmt.Sprint("--clock-takes-time=", flags.ClockTakesTime))
+	case flags.Cgo != all.Cgo:
+		return nil, bundle.Lacks(fmt.Sprint("--cgo=", flags.Cgo))
+	case flags.LinkerFlags != all.LinkerFlags:
+		return nil, bundle.Lacks(fmt.Sprintf("--linker-flags=%q", flags.LinkerFlags))
 	case !slices.Equal(set(flags.BuildTags()), set(all.Tags)):
 		return nil, bundle.Lacks(fmt.Sprintf("--tags=%q", flags.Tags))
 	}
@@ -165,6 +172,12 @@ func (t *testCommand) bundledPackages() (tested []*testedPackage, err error) {
 	}
 	if !t.cmd.Flags().Changed("clock-takes-time") {
 		t.flags.ClockTakesTime = all.ClockTakesTime
+	}
+	if !t.cmd.Flags().Changed("cgo") {
+		t.flags.Cgo = all.Cgo
+	}
+	if !t.cmd.Flags().Changed("linker-flags") {
+		t.flags.LinkerFlags = all.LinkerFlags
 	}
 	patterns := t.cmd.Flags().Args()
 	if len(patterns) == 0 {

@@ -30,7 +30,7 @@ func (s *source) Help(cmd *cobra.Command) (h subject.Help) {
 		h.Example("Pack the real servers of ./cluster.toml.", "bundle -o bundle.tar.gz --cluster .")
 		h.Example("Pack Go tests, with and without the race detector.", "bundle -o bundle.tar.gz --race ./...")
 		h.Group(servers, slices.Concat(search, coverage)...)
-		h.Group("Go tests", "tags", "clock-takes-time")
+		h.Group("Go tests", testBuildFlags...)
 		return h
 	case "cluster":
 		h.Example("Describe the server of this module.", "init cluster")
@@ -68,7 +68,8 @@ func (s *source) testHelp() (h subject.Help) {
 		h.Group("Both engines", wasmFlags...)
 	}
 	h.Example("Search for five minutes in one test, with the race detector.", "test . -run TestVote -race --time 5m"+engine)
-	h.Group("Tests"+condition, "run", "skip", "short", "tags", "env", "parallel", "cpu", "shuffle", "timeout", "clock-takes-time", "user", "bundle")
+	h.Group("Tests"+condition, "run", "skip", "short", "tags", "cgo", "linker-flags", "memory",
+		"env", "parallel", "cpu", "shuffle", "timeout", "clock-takes-time", "user", "bundle")
 	h.Group("Runs"+condition, "runs", "seed", "time", "shard", "max-delay", "workers", "put-last", "hang", "failfast")
 	h.Group("Verdict"+condition, "race", "leaks", "known", "allow-timing", "may-skip")
 	h.Group("Output"+condition, "out", "shrink", "json", "format", "verbose")

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -22,8 +23,6 @@ import (
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
-
-var nativeEngine = Engine{GOOS: "linux", GOARCH: runtime.GOARCH, Target: "linux/" + runtime.GOARCH + " without cgo"}
 
 // runNative makes a campaign, in which each package is a scenario.
 func (t *testCommand) runNative() error {
@@ -66,7 +65,7 @@ func (t *testCommand) testedPackages() (tested []*testedPackage, untested []stri
 	}
 	packages, untested, err := t.packages()
 	for _, p := range packages {
-		files, err := nativeEngine.filesOf(p, constraintTags(t.flags), t.cmd.ErrOrStderr())
+		files, err := nativeFilesOf(p, t.flags, t.cmd.ErrOrStderr())
 		if err != nil {
 			return nil, nil, err
 		}
@@ -77,12 +76,13 @@ func (t *testCommand) testedPackages() (tested []*testedPackage, untested []stri
 	return tested, untested, err
 }
 
-// constraintTags returns the tags that build constraints see.
-func constraintTags(flags gotest.Flags) []string {
-	if flags.Race {
-		return append(flags.BuildTags(), "race")
+// nativeFilesOf is Engine.filesOf for the simulated Linux.
+func nativeFilesOf(p Package, flags gotest.Flags, notes io.Writer) (files, error) {
+	engine := Engine{GOOS: "linux", GOARCH: runtime.GOARCH, Target: "linux/" + runtime.GOARCH}
+	if !flags.Cgo {
+		engine.Target += " without cgo"
 	}
-	return flags.BuildTags()
+	return engine.filesOf(p, flags.ConstraintTags(), notes)
 }
 
 // runTests makes the campaign.
@@ -199,9 +199,9 @@ func (s *source) findTests(m remembered, name string, flags gotest.Flags) (*gote
 	if s.bundle.Path != "" {
 		return s.findBundledTests(name, flags)
 	}
-	packages, _, err := listPackages("", flags.BuildTags(), []string{name})
+	packages, _, err := listPackages("", flags, []string{name})
 	if err != nil {
-		packages, _, _ = listPackages(filepath.Dir(m.file), flags.BuildTags(), []string{name})
+		packages, _, _ = listPackages(filepath.Dir(m.file), flags, []string{name})
 	}
 	if !slices.ContainsFunc(packages, func(p Package) bool { return p.Name == name }) {
 		return nil, fmt.Errorf("the file is for the tests of %s: run the command in a folder of their module", name)

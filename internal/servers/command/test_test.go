@@ -17,7 +17,7 @@ import (
 // Folders can have blanks in their names.
 func TestTestedDirectories(t *testing.T) {
 	folder := enterModule(t, map[string]string{"a_test.go": "package mine\n", "b/b_test.go": "package b\n"})
-	all, _, err := listPackages("", nil, []string{"./..."})
+	all, _, err := listPackages("", gotest.Flags{}, []string{"./..."})
 	if want := []Package{{Name: "mine", Path: folder, Root: folder}, {Name: "mine/b", Path: filepath.Join(folder, "b"), Root: folder}}; err != nil || !slices.Equal(all, want) {
 		t.Errorf("%q, %v", all, err)
 	}

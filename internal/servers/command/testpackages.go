@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/servers/gotest"
 	"raftsim/internal/subject"
 )
 
@@ -20,7 +21,7 @@ import (
 func (t *testCommand) packages() (tested []Package, untested []string, err error) {
 	defer t.status.Begin("", "listing the packages, and downloading their modules").End()
 	patterns := t.cmd.Flags().Args()
-	if tested, untested, err = listPackages("", t.flags.BuildTags(), patterns); err != nil {
+	if tested, untested, err = listPackages("", t.flags, patterns); err != nil {
 		return nil, nil, &packageError{name: cmp.Or(strings.Join(patterns, " "), "."), err: err}
 	}
 	return tested, untested, nil
@@ -32,7 +33,7 @@ func (t *testCommand) compileUntested(ctx context.Context, names []string) error
 		return nil
 	}
 	defer t.status.Begin("", "building the packages without tests").End()
-	if _, err := runGo(ctx, "", t.flags.BuildTags(), slices.Concat([]string{"build", "-buildvcs=false", "-o", os.DevNull}, names)...); err != nil {
+	if _, err := runGo(ctx, "", t.flags, slices.Concat([]string{"build", "-buildvcs=false", "-o", os.DevNull}, names)...); err != nil {
 		broken := slices.IndexFunc(names, func(name string) bool { return strings.Contains(err.Error(), "# "+name+"\n") })
 		return &packageError{name: names[max(broken, 0)], err: err}
 	}
@@ -66,12 +67,12 @@ func (t *testCommand) buildFailed(err error) error {
 
 // listPackages returns the packages that some patterns name in a folder. At least one must have tests. others has the import
 // paths of those without.
-func listPackages(folder string, tags, patterns []string) (tested []Package, others []string, err error) {
+func listPackages(folder string, flags gotest.Flags, patterns []string) (tested []Package, others []string, err error) {
 	const format = "{{.ImportPath}}\t{{.Dir}}\t{{with .Module}}{{.Dir}}{{end}}\t{{if or .TestGoFiles .XTestGoFiles}}tests{{end}}"
 	if len(patterns) == 0 {
 		patterns = []string{"."}
 	}
-	output, err := runGo(context.Background(), folder, tags, append([]string{"list", "-f", format, "--"}, patterns...)...)
+	output, err := runGo(context.Background(), folder, flags, append([]string{"list", "-f", format, "--"}, patterns...)...)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -94,8 +95,11 @@ func listPackages(folder string, tags, patterns []string) (tested []Package, oth
 }
 
 // runGo returns the output of a go command for this machine.
-func runGo(ctx context.Context, folder string, tags []string, args ...string) (string, error) {
-	c := exec.CommandContext(ctx, "go", slices.Insert(args, 1, "-tags="+strings.Join(tags, ","))...)
+func runGo(ctx context.Context, folder string, flags gotest.Flags, args ...string) (string, error) {
+	c := exec.CommandContext(ctx, "go", slices.Insert(args, 1, "-tags="+strings.Join(flags.BuildTags(), ","))...)
+	if flags.Cgo { // otherwise a missing compiler would hide packages
+		c.Env = append(os.Environ(), "CGO_ENABLED=1")
+	}
 	var said bytes.Buffer
 	c.Dir, c.Stderr = folder, &said
 	output, err := c.Output()

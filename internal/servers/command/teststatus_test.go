@@ -26,7 +26,7 @@ func TestPermittedTimingFailureIsNotAnnounced(t *testing.T) {
 	enterModule(t, map[string]string{
 		"store.go": textOf("testdata/classes/store.go"), "store_test.go": textOf("testdata/classes/store_test.go"),
 	})
-	packages, _, err := listPackages("", nil, nil)
+	packages, _, err := listPackages("", gotest.Flags{}, nil)
 	must(0, err)
 	system := &gotest.System{Package: packages[0], Flags: usualDelays}
 	system.Flags.AllowTiming, system.Flags.Run, system.Flags.Timeout = true, "TimingSleep|TestOrder", time.Minute

@@ -113,10 +113,7 @@ var plainTest = regexp.MustCompile(`^(Test|Fuzz)($|\P{Ll})`)
 // builtTests returns the tests, fuzz tests and examples of the package that are in the build.
 func (m *moduleCopy) builtTests(flags *Flags) (tests []string) {
 	target := build.Default
-	target.CgoEnabled, target.BuildTags = false, flags.BuildTags()
-	if flags.Race {
-		target.BuildTags = append(target.BuildTags, "race")
-	}
+	target.CgoEnabled, target.BuildTags = false, flags.ConstraintTags()
 	target.OpenFile = func(name string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(m.sources[name])), nil }
 	for _, name := range slices.Sorted(maps.Keys(m.sources)) {
 		isBuilt, _ := target.MatchFile("", name) // the build has reported errors

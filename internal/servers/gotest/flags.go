@@ -12,6 +12,9 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"raftsim/internal/servers/build"
+	"raftsim/internal/servers/native"
 )
 
 // Flags are the flags that change a run, so seed files remember them.
@@ -26,6 +29,9 @@ type Flags struct {
 	CPU             int    // the processors that tests see; 0 is the default
 	Shuffle         string // off, on, or a number
 	Tags            string
+	Cgo             bool
+	LinkerFlags     string        // separated by spaces
+	Memory          string        // like 4GiB; "" is the default
 	Timeout         time.Duration // of virtual time; 0 for no limit
 	MaxDelay        time.Duration
 	Env             []string // NAME=VALUE, or NAME before Check
@@ -59,6 +65,9 @@ func (f *Flags) Add(set *pflag.FlagSet) {
 	set.IntVar(&f.CPU, "cpu", usualCPU, "one `number` up to 32, which runtime.NumCPU and GOMAXPROCS give; goroutines still take turns")
 	set.StringVar(&f.Shuffle, "shuffle", noShuffle, "the `order` of the tests: off, on for one that the seed draws, or a number")
 	set.StringVar(&f.Tags, "tags", "", "build with these `tags`, separated by commas")
+	set.BoolVar(&f.Cgo, "cgo", false, "build with cgo, and link statically")
+	set.StringVar(&f.LinkerFlags, "linker-flags", "", "with --cgo, give the C linker these `flags`, separated by spaces")
+	set.StringVar(&f.Memory, "memory", "", "let each process map this `size` for writing (default 2GiB)")
 	set.DurationVar(&f.Timeout, "timeout", usualTimeout, "virtual time after which a run is stuck; 0 for no limit")
 	set.DurationVar(&f.MaxDelay, "max-delay", usualDelay, "the longest delay of a goroutine; 0 for no delays")
 	set.BoolVar(&f.AllowTiming, "allow-timing", false, "let a failure pass if experiments show that delays outlast a sleep or timeout of its test")
@@ -82,6 +91,15 @@ func (f *Flags) Check() error {
 	}
 	if f.MaxDelay < 0 || f.MaxDelay > LongestDelay {
 		return fmt.Errorf("--max-delay: must be 0 to %v", LongestDelay)
+	}
+	if f.LinkerFlags != "" && !f.Cgo {
+		return errors.New("--linker-flags is for the C linker, so it needs --cgo")
+	}
+	if err := build.CheckLinkerFlags(strings.Fields(f.LinkerFlags)); err != nil {
+		return fmt.Errorf("--linker-flags: %w", err)
+	}
+	if _, err := native.ParseMemory(f.Memory); err != nil && f.Memory != "" {
+		return fmt.Errorf("--memory: %w", err)
 	}
 	if f.Parallel < 1 {
 		return errors.New("--parallel: must be 1 or more")
@@ -115,6 +133,23 @@ func (f *Flags) Check() error {
 
 // BuildTags returns the single tags.
 func (f *Flags) BuildTags() []string { return strings.Fields(strings.ReplaceAll(f.Tags, ",", " ")) }
+
+// ConstraintTags returns the tags that build constraints see.
+func (f *Flags) ConstraintTags() []string {
+	tags := f.BuildTags()
+	if f.Race {
+		tags = append(tags, "race")
+	}
+	if f.Cgo {
+		tags = append(tags, build.CgoTags()...)
+	}
+	return tags
+}
+
+func (f *Flags) memoryLimit() int64 {
+	size, _ := native.ParseMemory(f.Memory) // Check has refused wrong values
+	return cmp.Or(size, native.UsualMemory)
+}
 
 // Limit returns the virtual time at which a run ends, also in TestMain. Before it, at their own timeout, the tests print
 // where each goroutine waits.

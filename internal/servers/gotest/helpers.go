@@ -33,11 +33,8 @@ func (s *System) modulePath() string {
 }
 
 func (s *System) otherPackages() (otherPackages, error) {
-	tags := s.Flags.BuildTags()
-	if s.Flags.Race {
-		tags = append(slices.Clip(tags), "race")
-	}
-	all, err := build.Dependencies(context.Background(), build.Source{Dir: s.Package.Path, Test: true, Tags: tags})
+	source := build.Source{Dir: s.Package.Path, Test: true, Tags: s.Flags.ConstraintTags(), Cgo: s.hasC()}
+	all, err := build.Dependencies(context.Background(), source)
 	others := otherPackages{}
 	for _, d := range all {
 		if d.Module.Path != s.modulePath() {
@@ -54,7 +51,7 @@ func (others otherPackages) testCode(helpers map[string]bool) (files []native.Fi
 		if !helpers[folder] && !slices.Contains(d.Imports, "testing") {
 			continue
 		}
-		for _, name := range slices.Concat(d.GoFiles, d.EmbedFiles) {
+		for _, name := range slices.Concat(d.GoFiles, d.CgoFiles, d.EmbedFiles) {
 			content, _ := os.ReadFile(filepath.Join(d.Dir, name)) // the compiler has just read it
 			files = append(files, native.File{Name: path.Join(folder, name), Content: content})
 		}

@@ -41,6 +41,7 @@ var (
 func (s *System) compilePrograms(ctx context.Context) {
 	s.programs = nil
 	code := newModuleCode(s.Package, s.Flags.BuildTags())
+	code.context.CgoEnabled = s.hasC()
 	own := code.packageIn(s.Package.Path)
 	if code.read(s.Package.Path, slices.Concat(own.GoFiles, own.TestGoFiles, own.XTestGoFiles)); !code.starts {
 		return
@@ -109,6 +110,7 @@ func newModuleCode(p Package, tags []string) *moduleCode {
 
 func (c *moduleCode) packageIn(folder string) *gobuild.Package {
 	p, _ := c.context.ImportDir(folder, 0)
+	p.GoFiles = append(p.GoFiles, p.CgoFiles...)
 	return p
 }
 
@@ -174,8 +176,13 @@ func (c *moduleCode) mainsIn(folder, name string) (all []mainProgram) {
 // sourceIn returns what the tests and their children have in common.
 func (s *System) sourceIn(folder string) build.Source {
 	f := &s.Flags
-	return build.Source{Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Runtime1: s.Runtime1, Tags: f.BuildTags(), Progress: s.Progress}
+	return build.Source{
+		Dir: folder, Race: f.Race, ClockTakesTime: f.ClockTakesTime, Runtime1: s.Runtime1, Tags: f.BuildTags(), Progress: s.Progress,
+		Cgo: f.Cgo, LinkerFlags: strings.Fields(f.LinkerFlags),
+	}
 }
+
+func (s *System) hasC() bool { return s.binary != nil && s.binary.HasC() }
 
 func buildAndOpen(ctx context.Context, source build.Source) (*native.Binary, error) {
 	if err := native.Supported(); err != nil {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"raftsim/internal/servers/native"
 )
 
 // Scope returns how much runs can show with the flags, in the form of store.Scope. Tests can disturb each other, so each
@@ -34,6 +36,12 @@ func (s *System) Scope() map[string]int64 {
 	}
 	if f.User { // each of the two users has failures that the other cannot show
 		scope["--user"], scope["tests as root"] = 1, -1
+	}
+	if f.Cgo { // each of the two builds has files that the other lacks
+		scope["--cgo"], scope["tests without cgo"] = 1, -1
+	}
+	if f.memoryLimit() != native.UsualMemory { // more memory hides a leak
+		scope["--memory"] = native.UsualMemory - f.memoryLimit()
 	}
 	if f.AllowTiming {
 		scope["--allow-timing"] = -1

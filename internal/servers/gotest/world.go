@@ -288,6 +288,7 @@ func (w *world) program() (native.Alone, *native.Binary) {
 		Limit: w.flags.Limit(), Patience: patience, Output: w, Programs: s.programs, Scheduler: w.delays, Watcher: w, Race: w.findRace, Again: w.again,
 	}
 	alone.Processors = int(w.stage.Fates.Ask(sim.MakeKey(purposeProcessors, sim.Subject{}), 0, 0).N)
+	alone.Memory = w.flags.memoryLimit()
 	alone.Date = w.date()
 	w.setUpKernel(&alone)
 	alone.Stop = func() bool {

@@ -31,6 +31,7 @@ type Alone struct {
 	Files    []File   // besides those of package system
 	Limit    time.Duration
 	Patience time.Duration // see Config
+	Memory   int64         // see Config
 	Output   io.Writer
 
 	Revision int        // the option run.revision
@@ -230,7 +231,7 @@ func (m *loneMachine) assemble(a Alone) error {
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Stop: a.Stop, Digest: k.Digest(),
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
-		Output: func(b []byte) { _, _ = a.Output.Write(b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited,
+		Output: func(b []byte) { _, _ = a.Output.Write(b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
 		Files: files.New(files.Config{
 			Disk: m.disk, Alias: a.Alias, User: a.User, Homes: []string{"/data/", "/src/"}, Limited: a.Limited,
 			Now: func() int64 { return a.date() + int64(k.Now()) },

@@ -8,6 +8,7 @@ type Executable struct {
 	Hash     string // SHA-256 of the file, in hex
 	Zones    string // the path of the zoneinfo.zip of its Go toolchain
 	Runtime1 bool   // it has the overlay of older cases
+	C        CTools `json:",omitzero"` // zero for a program without C
 	// TwoGodebugs says that the GODEBUG defaults of its source depend on the option run.revision.
 	TwoGodebugs bool
 	// Module is the module under test. In a local folder, its Version is "" unless the user has named one.
@@ -19,6 +20,12 @@ type Executable struct {
 	// Binary is the path of a finished program in Image. Path is then its loader.
 	Binary, Image string
 }
+
+// CTools names the versions of the C compiler and of the C library, for people.
+type CTools struct{ Compiler, Libc string }
+
+// HasC reports whether the program runs code that is not Go: it has cgo, or it loads a binary.
+func (e *Executable) HasC() bool { return e.C != CTools{} }
 
 // Scripts returns the files with the first commands for gdb and for Delve. Only a debug build has them.
 func (e *Executable) Scripts() (gdb, delve string) { return e.Path + ".gdb", e.Path + ".dlv" }
