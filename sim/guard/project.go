@@ -174,15 +174,16 @@ var rooms = []room{
 	{name: "internal/servers/native/overlay/runtime1", floor: 6, imports: []string{"internal/servers/native/abi", "internal/servers/native/overlay"}},
 	{name: "internal/servers/native/symbols", floor: 6, imports: []string{"internal/servers/native/abi"}},
 	{name: "internal/servers/program", floor: 6},
+	{name: "internal/servers/image", floor: 6, imports: []string{"internal/servers/linux"}},
 	{name: "internal/servers/bundle", floor: 6, imports: []string{"internal/origin", "internal/servers/program", "sim"}},
 	{name: "internal/servers/build", floor: 6, imports: []string{
 		"internal/servers/cache", "internal/servers/native/overlay", "internal/servers/native/overlay/runtime1",
-		"internal/servers/program", "internal/servers/toolchain",
+		"internal/servers/program", "internal/servers/toolchain", "internal/servers/image", "internal/servers/linux",
 	}},
 	{name: "internal/servers/native", floor: 6, below: 5, imports: []string{
 		"internal/servers/coverage", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/native/abi", "internal/servers/native/overlay",
-		"internal/servers/program", "internal/servers/native/symbols", "scenarios",
+		"internal/servers/program", "internal/servers/native/symbols", "internal/servers/image", "scenarios",
 	}},
 	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/servers/build", "internal/servers/requests", "sim"}},
 	{name: "internal/servers/clusterfile", floor: 6, below: 5, imports: []string{
@@ -196,7 +197,7 @@ var rooms = []room{
 	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
 		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/grpcclient", "internal/servers/build", "internal/servers/bundle",
 		"internal/servers/coverage", "internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
-		"internal/servers/cache", "internal/flat",
+		"internal/servers/cache", "internal/servers/image", "internal/flat",
 		"internal/servers/linux/system", "internal/servers/logs", "internal/servers/native", "internal/servers/requests", "internal/servers/workload",
 	}},
 	{name: "internal/servers/gotest", floor: 6, below: 6, imports: []string{

@@ -2,14 +2,63 @@ package build
 
 import (
 	"context"
+	"crypto/sha256"
 	_ "embed"
-	"path/filepath"
+	"errors"
+	"fmt"
+	"runtime"
 
+	"raftsim/internal/servers/image"
 	"raftsim/internal/servers/program"
 )
 
 //go:embed imageloader.go.txt
 var imageLoader string
+
+// packBinary returns the loader with the files of a finished program.
+func packBinary(ctx context.Context, s Source) (*program.Executable, error) {
+	switch {
+	case runtime.GOOS != "linux" || runtime.GOARCH != "amd64":
+		return nil, fmt.Errorf("a binary runs only on linux/amd64, and this machine is %s/%s", runtime.GOOS, runtime.GOARCH)
+	case s.Race || s.Cover:
+		return nil, errors.New("--race and --cover need the compiler of Go, and a binary is already compiled: leave the flag out")
+	case s.Runtime1:
+		return nil, errors.New("a case of runtime 1 is for servers in Go, and cannot run a binary")
+	}
+	collection, err := s.collect()
+	if err != nil {
+		return nil, err
+	}
+	e, err := loaderFor(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	files, err := archiveOf(collection)
+	if err != nil {
+		return nil, err
+	}
+	e.Binary, e.Image, e.Module = collection.Program, files.Path, ""
+	e.Hash = fmt.Sprintf("%x", sha256.Sum256(fmt.Appendln(nil, e.Hash, e.Binary, files.Hash)))
+	return e, nil
+}
+
+func (s Source) collect() (*image.Collection, error) {
+	return image.Collect(image.Source{Dir: s.Dir, Binary: s.Binary, Root: s.Image, Include: s.Include, LibraryPath: s.LibraryPath})
+}
+
+// inputsOfBinary is Inputs.
+func inputsOfBinary(s Source) (names []string, err error) {
+	collection, err := s.collect()
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range collection.Files() {
+		if f.From != "" && (!f.Info.IsDir() || f.IsWhole) {
+			names = append(names, f.From)
+		}
+	}
+	return names, nil
+}
 
 // loaderFor builds the program that starts a binary.
 func loaderFor(ctx context.Context, s Source) (*program.Executable, error) {
@@ -21,6 +70,5 @@ func loaderFor(ctx context.Context, s Source) (*program.Executable, error) {
 	if err != nil {
 		return nil, err
 	}
-	e.Binary, e.Image = s.Binary, filepath.Join(s.Dir, s.Image)
 	return e, nil
 }

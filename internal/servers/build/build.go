@@ -49,8 +49,9 @@ type Source struct {
 	Runtime1       bool     // build with the overlay of older cases
 	OuterGodebug   bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
 	Env            []string // for the go command
-	// Binary is the path of a finished program in the folder Image. Nothing is built from Package then.
-	Binary, Image string
+	// Binary names a finished program in place of Package. image.Source explains these fields.
+	Binary, Image, LibraryPath string
+	Include                    []string
 	// Progress is called now and then while the go command has much to download or compile. It may be nil.
 	Progress func(Progress)
 }
@@ -62,7 +63,7 @@ func Program(ctx context.Context, s Source) (*program.Executable, error) {
 		return nil, err
 	}
 	if s.Binary != "" {
-		return loaderFor(ctx, s)
+		return packBinary(ctx, s)
 	}
 	dir, err := filepath.Abs(s.Dir)
 	if err != nil {

@@ -12,6 +12,9 @@ import (
 // Inputs returns the files and folders from which Program makes a program, without those of the standard library
 // and of downloaded modules.
 func Inputs(ctx context.Context, s Source) ([]string, error) {
+	if s.Binary != "" {
+		return inputsOfBinary(s)
+	}
 	if s.Version != "" && s.Module == "" {
 		return nil, nil
 	}
@@ -38,6 +41,9 @@ type Dependency struct {
 
 // Dependencies returns the packages from which Program makes a program.
 func Dependencies(ctx context.Context, s Source) ([]Dependency, error) {
+	if s.Binary != "" {
+		return nil, nil
+	}
 	b := newBuilder(ctx, s, s.Dir)
 	if err := b.selectModules(); err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ type Program struct {
 	Executable program.Executable
 	Code       Hash
 	Zones      Hash // "" if the toolchain lacks the file
+	Image      Hash // "" for a program in Go
 }
 
 // AddProgram adds a program, and the files that its runs read.
@@ -19,7 +20,10 @@ func (w *Writer) AddProgram(name string, e program.Executable) Program {
 	if _, err := os.Stat(e.Zones); err == nil {
 		p.Zones = w.addFile(File{Name: "zoneinfo.zip"}, e.Zones)
 	}
-	p.Executable.Path, p.Executable.Zones = "", ""
+	if e.Image != "" {
+		p.Image = w.addFile(File{Name: "files of " + e.Binary}, e.Image)
+	}
+	p.Executable.Path, p.Executable.Zones, p.Executable.Image = "", "", ""
 	return p
 }
 
@@ -29,6 +33,9 @@ func (b *Bundle) Executable(p Program) *program.Executable {
 	e.Path = b.Path(p.Code)
 	if p.Zones != "" {
 		e.Zones = b.Path(p.Zones)
+	}
+	if p.Image != "" {
+		e.Image = b.Path(p.Image)
 	}
 	return &e
 }

@@ -104,7 +104,7 @@ func (s *System) Permits(p sim.Purpose) bool {
 // have the effects of choices.
 var placeFields = []string{
 	"File.captures", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
-	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds",
+	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Step.Binary",
 	"Request.Enums", // only the spelling of some of Request.Rules
 }
 
@@ -116,7 +116,7 @@ var laterFields = []string{
 	"File.Steps", "File.Certifies", "Role.NewMemberArgs", "Request.Version", "Table.GRPC", "Table.StaleReads", "Table.Values", "Table.Certificate",
 	"Role.Memory", "Table.PrivateKey", "Table.Step", "Table.Operator",
 	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
-	"Role.LeadsTerm", "Role.LeadsWith", "Step.Binary",
+	"Role.LeadsTerm", "Role.LeadsWith",
 }
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.

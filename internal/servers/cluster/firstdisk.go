@@ -4,9 +4,11 @@ package cluster
 // files that it has written.
 
 import (
+	"errors"
 	"fmt"
 	"hash/fnv"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftsim/internal/servers/clusterfile"
@@ -59,7 +61,8 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 	case exit.Err != nil:
 		return exit.Err
 	case !s.Accepts(exit, output.String()):
-		return fmt.Errorf("%q", failureOfCommand(exit, output.String()))
+		failure := strconv.Quote(failureOfCommand(exit, output.String()))
+		return errors.New(strings.Join(nonEmpty(failure, w.system.includeAdvice(w.programs.binaryOf(s, n))), ". "))
 	case unkept != nil:
 		return unkept
 	default:

@@ -22,8 +22,14 @@ import (
 // that passes, it only quotes the answers that fit no rule of the file, if they are many, and inspections that all fail.
 func Advice(r *record.Record) []string { return advice(r, clusterfile.FileName) }
 
-// Advice is the function Advice with the name of the system's file.
-func (s *System) Advice(r *record.Record) []string { return advice(r, s.file.Name()) }
+// Advice is the function Advice with the name of the system's file, and with the files that its binaries lack.
+func (s *System) Advice(r *record.Record) []string {
+	all := advice(r, s.file.Name())
+	if len(r.Findings) > 0 {
+		all = append(all, nonEmpty(s.missingFiles())...)
+	}
+	return all
+}
 
 func advice(r *record.Record, file string) []string {
 	if len(r.Findings) == 0 {

@@ -31,6 +31,9 @@ func (s *System) WithServersFrom(folder func(string) (string, error)) (*System, 
 			if source.Version != "" && source.Module == "" || !slices.Contains(f.Servers, r) {
 				continue
 			}
+			if source.Binary != "" {
+				return nil, fmt.Errorf("%s:%d: %s: raftsim cannot build a binary from another commit", f.Path, r.Line, r.Name)
+			}
 			moved := &source.Dir
 			if source.Checkout != "" {
 				moved = &source.Checkout

@@ -1,7 +1,69 @@
 package clusterfile
 
-var (
-	keyBinary        = declare(serverKeys, "binary", aText(), about{doc: "A finished program.", example: `"/usr/bin/redis-server"`})
-	keyImage         = declare(serverKeys, "image", aText(), about{doc: "The folder with its files.", example: `"image"`})
-	keyCommandBinary = declare(commandKeys, "binary", aText(), about{doc: "A finished program.", example: `"/usr/bin/ovsdb-tool"`})
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/servers/build"
 )
+
+var (
+	binaryKeys = new(keySet) // of a server, its upgrade, and a command
+
+	keyBinary = declare(binaryKeys, "binary", aTrimmedText(), about{
+		doc:     "A program that is not written in Go, in place of `package`: a path, or a name on the PATH. Experimental.",
+		example: `"/usr/sbin/ovsdb-server"`,
+	})
+	keyInclude = declare(binaryKeys, "include", aList(), about{
+		doc: "Further files and folders of this machine for `binary`, read-only. Relative ones appear in `/app`. " +
+			"Without the key, an upgrade or a step has those of its server.",
+		example: `["/usr/share/openvswitch"]`,
+	})
+	keyImage = declare(binaryKeys, "image", aTrimmedText(), about{
+		doc:     "The folder of an unpacked container image. `binary` is then a path inside it.",
+		example: `"rootfs"`,
+	})
+)
+
+// readBinary changes a source by those keys.
+func readBinary(t table, s *build.Source) {
+	if t.has(keyPackage.name) {
+		s.Binary, s.Image, s.Include = "", "", nil
+	}
+	s.Binary, s.Image = keyBinary.readOr(t, s.Binary), keyImage.readOr(t, s.Image)
+	if keyInclude.in(t) {
+		s.Include = keyInclude.read(t)
+	}
+	if slices.ContainsFunc(s.Include, func(name string) bool { return strings.TrimSpace(name) == "" }) {
+		keyInclude.fail(t, "must list files or folders, like %s", keyInclude.example)
+	}
+	if s.Binary == "" {
+		for _, k := range binaryKeys.keys {
+			if k.in(t) {
+				k.fail(t, "needs a program, like binary = %s", keyBinary.example)
+			}
+		}
+		return
+	}
+	for _, k := range append(slices.Clip(sourceKeys.keys), keyModule.declaration, keyRequire.declaration) {
+		if k.in(t) && k != keyDir.declaration {
+			k.fail(t, "is for a program in Go, and not for a binary: delete one of the two keys")
+		}
+	}
+	*s = build.Source{Dir: s.Dir, Binary: s.Binary, Image: s.Image, Include: s.Include, LibraryPath: s.LibraryPath}
+	if folders, ok := keyEnv.read(t).values["LD_LIBRARY_PATH"].(string); ok {
+		s.LibraryPath = folders
+	}
+}
+
+// readBinaryOfStep returns the source of a command that has one of those keys, or nil.
+func (f *File) readBinaryOfStep(t table, s *Step) *build.Source {
+	most := slices.Max(f.ServerCounts())
+	first := f.FirstFor(s, most)
+	if first == 0 || !slices.ContainsFunc(binaryKeys.keys, func(k *declaration) bool { return k.in(t) }) {
+		return nil
+	}
+	source := f.RoleOf(first, most).Builds[0]
+	readBinary(t, &source)
+	return &source
+}

@@ -252,6 +252,8 @@ func (f *File) chooseBuild(flag, value string) error {
 		source.Version, source.Checkout, source.CountsAs = "", "", ""
 		r.InheritsVersion = false
 		switch {
+		case source.Binary != "":
+			return fmt.Errorf("%s:%d: raftsim does not build a binary: name the other one with the key binary or upgrade", f.Path, r.Line)
 		case flag == FlagCheckout && own:
 			source.Dir = value
 		case flag == FlagCheckout:

@@ -1,7 +1,11 @@
 package native
 
 import (
+	"slices"
+	"sync"
+
 	"raftsim/internal/servers/coverage"
+	"raftsim/internal/servers/image"
 	"raftsim/internal/servers/program"
 )
 
@@ -9,7 +13,7 @@ import (
 type Binary struct {
 	program.Executable
 	Coverage *coverage.Program // gets the counters of each process that ends; nil for a program without counters
-	image    *image            // nil for a program in Go
+	image    *openedImage      // nil for a program in Go
 }
 
 // Open prepares a program for its runs. It fails if this machine cannot run guests.
@@ -28,4 +32,43 @@ func Open(e *program.Executable) (*Binary, error) {
 		return nil, err
 	}
 	return &Binary{Executable: *e, Coverage: counters}, nil
+}
+
+// openedImage has the files of a program that is not built from Go.
+type openedImage struct {
+	*image.Image
+	program string // through no link
+
+	lock   sync.Mutex
+	missed []string // the newest is last
+}
+
+func openImage(e *program.Executable) (*Binary, error) {
+	m, err := image.Open(e.Image)
+	if err != nil {
+		return nil, err
+	}
+	name, _ := image.Resolve(e.Binary, true, m.Look)
+	return &Binary{Executable: *e, image: &openedImage{Image: m, program: name}}, nil
+}
+
+func (m *openedImage) miss(name string) {
+	const mostMissed = 1000
+	m.lock.Lock()
+	defer m.lock.Unlock()
+	if len(m.missed) < mostMissed && !slices.Contains(m.missed, name) {
+		m.missed = append(m.missed, name)
+	}
+}
+
+// Missed returns paths that the processes of a binary have not found in any run so far, the newest first.
+func (b *Binary) Missed() []string {
+	if b.image == nil {
+		return nil
+	}
+	b.image.lock.Lock()
+	defer b.image.lock.Unlock()
+	all := slices.Clone(b.image.missed)
+	slices.Reverse(all)
+	return all
 }

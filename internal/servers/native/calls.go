@@ -127,7 +127,9 @@ func onOpen(serve func(*Process, *call, *open) int64) handler {
 // onFile is onOpen for files. Devices accept the call without an effect, and all others refuse it.
 func onFile(refusal linux.Errno, serve func(*Process, *call, *files.File) int64) handler {
 	return onOpen(func(p *Process, c *call, o *open) int64 {
-		switch {
+		switch f, inImage := o.Description.(*imageFile); {
+		case inImage:
+			return f.serve(c)
 		case o.file != nil:
 			return serve(p, c, o.file)
 		case refusal != linux.ENOTDIR && o.Stat().Mode&linux.ModeType == linux.ModeDevice:

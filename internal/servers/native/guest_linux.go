@@ -55,16 +55,20 @@ func newGuest() (*guest, error) {
 //
 // Linux sends the signal of Pdeathsig when the parent thread ends. So each guest has a thread of its own, which
 // lasts until end.
-func (g *guest) start(path string) error {
+func (g *guest) start(b *Binary) error {
+	const closed = ^uintptr(0)
+	descriptors := []uintptr{closed, closed, closed, abi.SimMemoryFD: uintptr(g.memory)}
+	if b.image != nil {
+		descriptors = append(descriptors, b.image.Archive.Fd()) // as overlay.ImageFD
+	}
 	started, dead, ended := make(chan error), make(chan struct{}), make(chan struct{})
 	g.dead, g.ended = dead, ended
 	go func() {
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		const closed = ^uintptr(0)
-		pid, err := syscall.ForkExec(path, []string{path}, &syscall.ProcAttr{
+		pid, err := syscall.ForkExec(b.Path, []string{b.Path}, &syscall.ProcAttr{
 			Dir:   "/",
-			Files: []uintptr{closed, closed, closed, abi.SimMemoryFD: uintptr(g.memory)},
+			Files: descriptors,
 			// In a group of its own, the guest does not get the terminal's signals.
 			Sys: &syscall.SysProcAttr{Pdeathsig: unix.SIGKILL, Setpgid: true},
 		})

@@ -23,7 +23,7 @@ type guest struct {
 }
 
 func newGuest() (*guest, error)            { return nil, Supported() }
-func (*guest) start(string) error          { return Supported() }
+func (*guest) start(*Binary) error         { return Supported() }
 func (*guest) pass()                       {}
 func (*guest) await(time.Duration) Limit   { return Lost }
 func (*guest) interrupt()                  {}

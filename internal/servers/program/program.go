@@ -17,7 +17,7 @@ type Executable struct {
 	CoverFolders map[string]string
 	// Assertions has the names of those assertions of the Antithesis SDK that some run must reach.
 	Assertions []string
-	// Binary is the path of a finished program in Image. Path is then its loader.
+	// Binary is the path of a finished program in the archive Image. Path is then its loader, and Hash covers all three.
 	Binary, Image string
 }
 
