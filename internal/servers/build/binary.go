@@ -66,9 +66,5 @@ func loaderFor(ctx context.Context, s Source) (*program.Executable, error) {
 	if err != nil {
 		return nil, err
 	}
-	e, err := Program(ctx, Source{Dir: dir, Tags: []string{"cgo"}, Env: []string{"GOWORK=off"}, Progress: s.Progress})
-	if err != nil {
-		return nil, err
-	}
-	return e, nil
+	return Program(ctx, Source{Dir: dir, Tags: []string{"cgo"}, Env: []string{"GOWORK=off"}, Progress: s.Progress})
 }

@@ -56,7 +56,7 @@ For gRPC, write codes in place of statuses: ~missing = ["NotFound"]~ or ~["NOT_F
 	{title: "Faults", sets: []*keySet{faultKeys}, text: "The keys of ~[faults]~. See also [the lengths and rates of faults](../servers/tune-faults.md)."},
 	{title: "Disk", sets: []*keySet{diskKeys}, text: "The keys of ~[disk]~. See also [the simulated Linux](simulated-linux.md)."},
 	{title: "Steps", sets: []*keySet{stepKeys, requestStepKeys, commandKeys},
-		text: `A [~[[step]]~](../servers/steps.md) is a command, with ~args~ or ~package~, or a request.
+		text: `A [~[[step]]~](../servers/steps.md) is a command, with ~args~, ~package~ or [~binary~](#servers), or a request.
 A request has the keys of [a client's request](#requests) except ~base64~, ~version~ and ~missing~, with the placeholders of the server, such as ~${address}~.
 It has the [protocol and port](#clients-with-requests) of the first client with requests, unless the step has its own. It has none of that client's headers and rules.`},
 	{title: "Operator", sets: []*keySet{operatorKeys},
@@ -161,6 +161,8 @@ func surroundings(set *keySet, d *declaration) (start, lastTable string) {
 		return whole + own, step + "request = 'GET /'\n"
 	case stepKeys, commandKeys:
 		return whole, step + "args = ['a']\n"
+	case binaryKeys:
+		return whole, "[[server]]\nbinary = 'a'\n"
 	case operatorKeys:
 		return whole + own, "[operator]\nremove = 'DELETE /${name}'\nadd = 'PUT /${name}'\n"
 	case settingKeys:
