@@ -28,12 +28,52 @@ const panicCode = 2
 // linesOfAnExit is how many of the last lines can have a part of may_exit.
 const linesOfAnExit = 10
 
-// endingOf reads the output of a program that has ended. age and timeout are those of logs.CauseOf.
-func endingOf(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
-	how := fmt.Sprintf("exit code %d", exit.Code)
-	if exit.Signal != 0 {
-		how = fmt.Sprintf("signal %d", exit.Signal)
+// ending reads the output of the process, which has ended.
+func (n *node) ending(exit native.Exit) ending {
+	output, timeout := n.life.output.lost+string(n.life.output.tail), n.world.file.Timeout
+	if n.world.programs.binaries[n.role][n.build].HasC() {
+		if crash := logs.SignalCrash(int(exit.Signal), output, n.ageOfLine, timeout); crash != nil {
+			return foreignCrash(exit, crash)
+		}
 	}
+	if n.isBinary() {
+		return endingOfBinary(exit, output, n.ageOfLine, timeout)
+	}
+	return endingOf(exit, output, n.ageOfLine, timeout)
+}
+
+func (n *node) isBinary() bool { return n.role.Builds[n.build].Binary != "" }
+
+// endingOfBinary is endingOf for a binary that no signal has crashed.
+func endingOfBinary(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
+	if crash := logs.Crash(output); exit.Code == panicCode && crash != nil && crash.Stack != "" {
+		return endingOf(exit, output, age, timeout) // of the loader
+	}
+	entries := logs.ForeignEntries(output)
+	cause := logs.ForeignCauseOf(entries, age, timeout)
+	if crash := cause.Uncaught(); crash != nil && exit.Code != 0 && age(cause.Later) <= timeout {
+		return foreignCrash(exit, crash)
+	}
+	e := exitWith(cause, entries, howOf(exit), strings.Split(strings.TrimSpace(output), "\n"), age, timeout)
+	e.formerMark = ""
+	return e
+}
+
+func foreignCrash(exit native.Exit, crash *logs.Panic) ending {
+	text := "the program ended with " + howOf(exit) + ": " + firstLineOf(*crash)
+	return ending{rule: "program-ended", text: text, mark: crash.Mark, reason: crash.Text, stack: crash.Stack, panic: crash}
+}
+
+func howOf(exit native.Exit) string {
+	if exit.Signal != 0 {
+		return fmt.Sprintf("signal %d", exit.Signal)
+	}
+	return fmt.Sprintf("exit code %d", exit.Code)
+}
+
+// endingOf reads the output of a Go program that has ended. age and timeout are those of logs.CauseOf.
+func endingOf(exit native.Exit, output string, age func(later int) time.Duration, timeout time.Duration) ending {
+	how := howOf(exit)
 	e := ending{rule: "program-ended"}
 	if exit.Code == panicCode || exit.Signal != 0 {
 		e.panic = logs.Crash(output)
@@ -47,13 +87,18 @@ func endingOf(exit native.Exit, output string, age func(later int) time.Duration
 		return e
 	}
 	lines := strings.Split(strings.TrimSpace(output), "\n")
-	last := dump.LastWords(complaint(lines))
-	e.formerMark, e.lastLines = strings.TrimSpace(how+" "+formerMark("", last)), lines[max(0, len(lines)-linesOfAnExit):]
 	entries := logs.Entries(output)
 	if line := complaint(lines); line != lines[len(lines)-1] {
 		entries = logs.Entries(line)
 	}
-	cause := logs.CauseOf(entries, age, timeout)
+	return exitWith(logs.CauseOf(entries, age, timeout), entries, how, lines, age, timeout)
+}
+
+// exitWith returns an ending without a panic. cause is one of the entries, or nil.
+func exitWith(cause *logs.Cause, entries []logs.Entry, how string, lines []string, age func(later int) time.Duration, timeout time.Duration) ending {
+	e := ending{rule: "program-ended"}
+	last := dump.LastWords(complaint(lines))
+	e.formerMark, e.lastLines = strings.TrimSpace(how+" "+formerMark("", last)), lines[max(0, len(lines)-linesOfAnExit):]
 	if cause == nil {
 		e.mark, e.reason = how+" for an unknown reason", how+": "+briefly(last)
 		e.text = "the program ended with " + e.reason + ". Its log does not say why, so an entry for this finding would be broad: it would hide each such exit"
@@ -71,6 +116,9 @@ func endingOf(exit native.Exit, output string, age func(later int) time.Duration
 	count := cause.Later + 1
 	for !cause.Grave && count < linesOfAnExit && age(count) == age(cause.Later) {
 		count++
+	}
+	if cause.HasTrace() {
+		e.lastLines = lines // its stack alone may have more than linesOfAnExit
 	}
 	e.lastLines = e.lastLines[max(0, len(e.lastLines)-count):]
 	return e

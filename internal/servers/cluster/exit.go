@@ -39,7 +39,7 @@ func whereabouts(stacks string) string {
 func (n *node) exited(exit native.Exit) {
 	w, l := n.world, n.life
 	n.endLine()
-	e := endingOf(exit, l.output.lost+string(l.output.tail), n.ageOfLine, w.file.Timeout)
+	e := n.ending(exit)
 	if l.gaveUp != "" && e.panic == nil {
 		e = gaveUpWith(l.gaveUp)
 	}

@@ -38,19 +38,15 @@ var (
 	timeOfDay = regexp.MustCompile(`\d\d:\d\d:\d\d|"(ts|time|timestamp)":`)
 )
 
-// recovered returns the panics in the new lines of the files. The last line of a log waits for its end, unless the process is over.
+// recovered returns the panics in the new lines of the files.
 func (all *textFiles) recovered(isOver bool) (panics, unclear []logs.Panic) {
 	for i := range *all {
 		f := &(*all)[i]
-		isLog, end := logName.MatchString(f.name), len(f.unjudged)
-		if isLog && !isOver && end < longestOpenLine {
-			end = bytes.LastIndexByte(f.unjudged, '\n') + 1
-		}
-		text := f.unjudged[:end]
-		f.unjudged = f.unjudged[end:]
+		text := f.takeFresh(isOver)
 		if !logs.MayHavePanic(text) {
 			continue
 		}
+		isLog := logName.MatchString(f.name)
 		told, denied := logs.Recovered(string(text))
 		unclear = append(unclear, denied...)
 		for _, p := range told {
@@ -62,8 +58,23 @@ func (all *textFiles) recovered(isOver bool) (panics, unclear []logs.Panic) {
 			}
 		}
 	}
-	*all = slices.DeleteFunc(*all, func(f textFile) bool { return len(f.unjudged) == 0 })
+	all.dropRead()
 	return panics, unclear
+}
+
+// takeFresh returns the new text. The last line of a log waits for its end, unless the process is over.
+func (f *textFile) takeFresh(isOver bool) []byte {
+	end := len(f.unjudged)
+	if logName.MatchString(f.name) && !isOver && end < longestOpenLine {
+		end = bytes.LastIndexByte(f.unjudged, '\n') + 1
+	}
+	text := f.unjudged[:end]
+	f.unjudged = f.unjudged[end:]
+	return text
+}
+
+func (all *textFiles) dropRead() {
+	*all = slices.DeleteFunc(*all, func(f textFile) bool { return len(f.unjudged) == 0 })
 }
 
 // longestOpenLine is in bytes.

@@ -15,12 +15,19 @@ import (
 
 // recovery says until when a line of a log may be about a recovered panic. Much correct code recovers panics, so neither the
 // fact nor unclear words count alone.
-type recovery struct{ toldUntil sim.Time }
+type recovery struct {
+	toldUntil sim.Time
+	suspects  []suspectText // only of a binary
+}
 
 // judgeRecovered judges the panics that a server has logged since the last call. end is how the server has just ended, or nil.
 // A panic that has led to that end becomes a part of it.
 func (n *node) judgeRecovered(end *ending) {
 	if n.isClient() {
+		return
+	}
+	if n.isBinary() {
+		n.checkUncaught(end)
 		return
 	}
 	w, crashed := n.world, end != nil && end.panic != nil
@@ -47,11 +54,7 @@ func (n *node) judgeRecovered(end *ending) {
 		}
 	}
 	for i, p := range panics {
-		first, _, _ := strings.Cut(p.Text, "\n")
-		first = briefly(first)
-		if p.File != "" {
-			first += " (in " + p.File + ")"
-		}
+		first := firstLineOf(p)
 		switch {
 		case crashed && strings.Contains(end.panic.Text, p.Text): // the program has logged it, and has panicked again
 		case !p.OfRuntime() && n.role.MayRecover.Covers(p.Text):
@@ -76,6 +79,15 @@ func (n *node) judgeRecovered(end *ending) {
 	}
 }
 
+func firstLineOf(p logs.Panic) string {
+	first, _, _ := strings.Cut(p.Text, "\n")
+	first = briefly(first)
+	if p.File != "" {
+		first += " (in " + p.File + ")"
+	}
+	return first
+}
+
 // doubtPanic makes the run inconclusive, unless may_recover declares the line.
 func (n *node) doubtPanic(p logs.Panic) {
 	if n.world.doubt != "" || n.role.MayRecover.Covers(p.Text) {
@@ -85,10 +97,16 @@ func (n *node) doubtPanic(p logs.Panic) {
 		"If it does so on purpose, add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), briefly(p.Text), p.Declaration())
 }
 
-// recovered returns the recovered panics in the lines that are new since the last call. crashed says that the output ends with a crash.
-func (o *output) recovered(crashed bool) (panics, unclear []logs.Panic) {
+// takeFresh returns the whole lines that are new since the last call.
+func (o *output) takeFresh() []byte {
 	fresh := o.tail[max(0, len(o.tail)-o.unjudged) : len(o.tail)-min(o.open, o.unjudged)]
 	o.unjudged = min(o.open, o.unjudged)
+	return fresh
+}
+
+// recovered returns the recovered panics in the lines that are new since the last call. crashed says that the output ends with a crash.
+func (o *output) recovered(crashed bool) (panics, unclear []logs.Panic) {
+	fresh := o.takeFresh()
 	if !logs.MayHavePanic(fresh) {
 		return nil, nil
 	}

@@ -1,5 +1,6 @@
 // Package logs reads what servers write: why one has exited, and which panics it has recovered. It knows the text and the
-// JSON of log, slog, zap, zerolog, logrus, hclog and klog. The result names a finding, so it has no times, addresses or ids.
+// JSON of log, slog, zap, zerolog, logrus, hclog and klog, and the traces of other languages.
+// The result names a finding, so it has no times, addresses or ids.
 package logs
 
 import (
@@ -43,6 +44,9 @@ type Entry struct {
 	Later int    // the number of lines that follow its first one
 	Stack string // the stack that it has or that follows it, without the line "goroutine"
 
+	foreign bool // see ForeignEntries
+	trace   *Trace
+
 	// The rest is set by parse.
 	level    level
 	message  string
@@ -51,7 +55,12 @@ type Entry struct {
 }
 
 // words returns the message and the error without their values: "server failed: the log has a gap".
-func (e *Entry) words() string { return joined(Words(e.message), Words(e.err)) }
+func (e *Entry) words() string {
+	if e.trace != nil {
+		return e.trace.Mark
+	}
+	return joined(Words(e.message), Words(e.err))
+}
 
 // WordsOfLine returns the message and the error of a line without their values.
 func WordsOfLine(line string) string {
@@ -86,9 +95,13 @@ var (
 // WithoutColours returns a text without the codes that colour it on a terminal.
 func WithoutColours(text string) string { return colour.ReplaceAllString(text, "") }
 
+func linesOf(output string) []string {
+	return strings.Split(strings.TrimSuffix(WithoutColours(output), "\n"), "\n")
+}
+
 // Entries returns the entries of an output, oldest first.
 func Entries(output string) []Entry {
-	lines := strings.Split(strings.TrimSuffix(WithoutColours(output), "\n"), "\n")
+	lines := linesOf(output)
 	var all []Entry
 	for i, line := range lines {
 		line = strings.TrimRight(line, "\r")
@@ -100,7 +113,7 @@ func Entries(output string) []Entry {
 			all = append(all, Entry{Later: len(lines) - 1 - i, Stack: line + "\n"})
 		case isStack:
 			all[len(all)-1].Stack = extend(all[len(all)-1].Stack, line+"\n")
-		case len(all) > 0 && strings.TrimLeft(line, " \t") != line:
+		case len(all) > 0 && isIndented(line):
 			all[len(all)-1].Line = extend(all[len(all)-1].Line, " "+strings.TrimSpace(line))
 		default:
 			all = append(all, Entry{Line: line, Later: len(lines) - 1 - i})
@@ -124,6 +137,10 @@ const tagWithin = 64
 
 // parse takes the level, the message and the errors from the line. It is slow, so call it only for lines of interest.
 func (e *Entry) parse() {
+	if e.trace != nil {
+		e.err = e.Line
+		return
+	}
 	text, fields := fieldsOf(e.Line)
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		switch value := fields[key]; {
@@ -137,6 +154,9 @@ func (e *Entry) parse() {
 			e.err += " " + e.takeStack(value)
 			e.hasPanic = e.hasPanic || key == "panic" && value != "" && !isSetting.MatchString(value)
 		}
+	}
+	if e.level == noLevel && e.foreign {
+		text = e.takeForeignLevel(text)
 	}
 	if e.level == noLevel {
 		text = e.takeTag(text)

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/servers/dump"
 )
 
-// Panic is a panic or a fatal error of Go.
+// Panic is a panic or a fatal error of Go, or a like failure in another language.
 type Panic struct {
 	Text  string // its message, and the lines of the log that have that message
 	Mark  string // the words of its message, and the first functions of its stack
@@ -18,16 +18,18 @@ type Panic struct {
 	// Overlooked says that commit 2b2c81b5 took its line for an ordinary one. An exit after it had another mark then.
 	Overlooked bool
 	File       string // that has it; "" for the standard output and error
+
+	ofRuntime bool // of another language
 }
 
 // runtimeError matches the messages of the runtime and of package sync. Not all begin with "runtime error", and JSON can lose all text.
 var runtimeError = regexp.MustCompile(`runtime error: |nil pointer dereference|integer divide by zero|"panic":\{\}|assignment to entry in nil map|(close of|send on) (closed|nil) channel|interface conversion: |` +
 	`makechan: size out of range|called using nil \*|panic called with nil argument|sync: (negative WaitGroup|WaitGroup (is reused|misuse))`)
 
-// OfRuntime reports whether Go has raised the panic, and not the program. No program plans to end in that way.
+// OfRuntime reports whether the runtime has raised the panic, and not the program. No program plans to end in that way.
 func (p *Panic) OfRuntime() bool {
 	inDeferredCall := strings.Contains(p.Text, "\n\tfatal error: ")
-	return strings.HasPrefix(p.Text, "fatal error: ") || inDeferredCall || runtimeError.MatchString(p.Text)
+	return p.ofRuntime || strings.HasPrefix(p.Text, "fatal error: ") || inDeferredCall || runtimeError.MatchString(p.Text)
 }
 
 // HasTextOfGo is OfRuntime for text that may be anything. The words "runtime error" alone are not enough.

@@ -1,0 +1,82 @@
+package cluster
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/internal/servers/logs"
+	"raftsim/scenarios/stage"
+)
+
+// suspectText is a part of a binary's log that may have an uncaught exception. It waits for a timeout, because a runtime writes
+// a trace in many turns, and because the exception may yet end the whole program.
+type suspectText struct {
+	file string // "" for the standard output and error
+	text []byte
+	due  int64 // on the clock of diskTrouble.now
+	grew bool  // in this turn
+}
+
+// checkUncaught is judgeRecovered for a binary. An exception that ends only a thread counts like a recovered panic.
+func (n *node) checkUncaught(end *ending) {
+	l, isOver := n.life, end != nil || n.Death != stage.Alive || n.world.stopped
+	n.collectSuspect("", l.output.takeFresh())
+	for i := range l.textFiles {
+		n.collectSuspect(l.textFiles[i].name, l.textFiles[i].takeFresh(isOver))
+	}
+	l.textFiles.dropRead()
+	waiting := l.recovery.suspects[:0]
+	for _, s := range l.recovery.suspects {
+		if !isOver && len(s.text) < outputKept && (s.grew || l.trouble.now(n) < s.due) {
+			s.grew = false
+			waiting = append(waiting, s)
+			continue
+		}
+		for _, t := range logs.Traces(string(s.text)) {
+			t.File = s.file
+			if isOfCrash := end != nil && end.panic != nil && end.panic.Mark == t.Mark; !isOfCrash {
+				n.checkTrace(t)
+			}
+		}
+	}
+	l.recovery.suspects = waiting
+}
+
+func (n *node) collectSuspect(file string, fresh []byte) {
+	if len(fresh) == 0 {
+		return
+	}
+	r := &n.life.recovery
+	if at := slices.IndexFunc(r.suspects, func(s suspectText) bool { return s.file == file }); at >= 0 {
+		r.suspects[at].text, r.suspects[at].grew = append(r.suspects[at].text, fresh...), true
+	} else if logs.MayHaveUncaught(fresh) {
+		r.suspects = append(r.suspects, suspectText{file: file, text: bytes.Clone(fresh), due: n.life.trouble.limit(n)})
+	}
+}
+
+func (n *node) checkTrace(t logs.Trace) {
+	w := n.world
+	root, _, _ := strings.Cut(t.Text, "\n")
+	first := firstLineOf(t.Panic)
+	mayBeCovered := !t.OfRuntime() || t.Ends == logs.EndsUnknown
+	switch {
+	case t.Ends == logs.EndsNothing:
+	case mayBeCovered && n.role.MayRecover.Covers(t.Text):
+		w.stage.Exempt(checker.ExemptExitAllowed)
+		w.note(n.Proc, kind.Told, "goes on after a failure, which may_recover permits: "+first)
+	case t.Ends == logs.EndsThread:
+		text := "a thread of the program failed: " + first
+		if mayBeCovered {
+			text += ". If it does so on purpose, see the key may_recover"
+		}
+		w.note(n.Proc, kind.Panicked, "has lost a thread: "+first, "reason", first, "stack", t.Stack, "mark", 1)
+		n.findCrash(ending{rule: "program-panicked", text: text, mark: t.Mark, stack: t.Stack})
+	case w.doubt == "":
+		w.doubt = fmt.Sprintf("the main thread of %s may have ended with %.200q. If it catches that exception, "+
+			"add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), first, logs.SteadyPart(root))
+	}
+}

@@ -1,0 +1,119 @@
+package logs
+
+// This file explains the end of a foreign program, which is one with code that is not Go.
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+var (
+	// foreignLevel matches a level anywhere in a line, because the long name of a thread may come first.
+	foreignLevel = regexp.MustCompile(`\b(TRACE|DEBUG|DBG|INFO|NOTICE|WARN|WARNING|ERR|ERROR|SEVERE|CRITICAL|FATAL|EMER)\b`)
+	otherLevels  = map[string]level{"SEVERE": failure, "EMER": fatal}
+	leaves       = regexp.MustCompile(`(?i)\b(exit|halt|terminat|abort|shutt)ing\b`)
+)
+
+// ForeignEntries is Entries for a foreign program. A trace belongs to the warning or error before it, or else is an entry.
+func ForeignEntries(output string) (all []Entry) {
+	lines, next := linesOf(output), 0
+	addUntil := func(end int) {
+		for _, e := range Entries(strings.Join(lines[next:end], "\n") + "\n") {
+			e.Later, e.foreign = e.Later+len(lines)-end, true
+			all = append(all, e)
+		}
+	}
+	for _, t := range tracesIn(lines) {
+		addUntil(t.first)
+		root, _, _ := strings.Cut(t.Text, "\n")
+		e := Entry{Line: root, Later: len(lines) - 1 - t.first, Stack: t.Stack, trace: &t}
+		if last := len(all) - 1; last >= 0 && all[last].trace == nil && t.Ends == EndsNothing {
+			before := all[last]
+			before.parse()
+			if before.level >= warning {
+				e.Later, e.level, all = before.Later, before.level, all[:last]
+			}
+		}
+		all, next = append(all, e), t.end
+	}
+	addUntil(len(lines))
+	return all
+}
+
+// takeForeignLevel sets the level, and returns the text after it.
+func (e *Entry) takeForeignLevel(text string) string {
+	if at := foreignLevel.FindStringIndex(text); at != nil {
+		name := text[at[0]:at[1]]
+		e.level, text = cmp.Or(levelOf(name), otherLevels[name]), text[at[1]:]
+	}
+	return strings.NewReplacer("|", " ", ":", ": ").Replace(text)
+}
+
+// ForeignCauseOf is CauseOf for ForeignEntries. Many programs log an exception, and then the same last words for each
+// failure. The exception is then the cause.
+func ForeignCauseOf(entries []Entry, age func(later int) time.Duration, timeout time.Duration) *Cause {
+	c := CauseOf(entries, age, timeout)
+	if c == nil || c.trace != nil {
+		return c
+	}
+	within := instant
+	if leaves.MatchString(c.Mark) && !complains.MatchString(c.Mark) {
+		within = timeout
+	}
+	for _, e := range slices.Backward(entries) {
+		if e.trace != nil && !e.isRoutine() && age(e.Later) <= age(c.Later)+within {
+			return &Cause{Entry: e, Mark: e.trace.Mark, Grave: true}
+		}
+	}
+	return c
+}
+
+// Uncaught returns the trace of a cause, unless the program has caught it. The cause may be nil.
+func (c *Cause) Uncaught() *Panic {
+	if c == nil || c.trace == nil || c.trace.Ends == EndsNothing {
+		return nil
+	}
+	return &c.trace.Panic
+}
+
+// HasTrace reports whether the entry has a trace of a foreign program.
+func (e *Entry) HasTrace() bool { return e.trace != nil }
+
+const abort = "SIGABRT"
+
+// crashSignals are the signals with which a program crashes, by their numbers on Linux.
+var crashSignals = map[int]string{4: "SIGILL", 5: "SIGTRAP", 6: abort, 7: "SIGBUS", 8: "SIGFPE", 11: "SIGSEGV"}
+
+// signalReport matches how the Go runtime begins its report of a signal in C code.
+var signalReport = regexp.MustCompile(`(?m)^(SIG[A-Z]+): .*\nPC=`)
+
+// SignalCrash returns the crash of a foreign program by a signal, or nil. number is the signal that has ended it, or 0.
+// Only an abort is on purpose, so only then does the log explain it.
+func SignalCrash(number int, output string, age func(later int) time.Duration, timeout time.Duration) *Panic {
+	name, report := crashSignals[number], ""
+	if at := signalReport.FindStringSubmatchIndex(output); at != nil {
+		name, output, report = output[at[2]:at[3]], output[:at[0]], output[at[0]:]
+	}
+	if name == "" {
+		return nil
+	}
+	_, stack, _ := strings.Cut(report, "\ngoroutine ")
+	_, frames, _ := strings.Cut(stack, "\n")
+	p := &Panic{Text: name, Mark: withPlace(name, frames), Stack: report, ofRuntime: name != abort}
+	if p.ofRuntime {
+		return p
+	}
+	reported := strings.Count(report, "\n")
+	cause := ForeignCauseOf(ForeignEntries(output), func(later int) time.Duration { return age(later + reported) }, timeout)
+	if trace := cause.Uncaught(); trace != nil {
+		trace.Stack = cmp.Or(report, trace.Stack)
+		return trace
+	}
+	if cause != nil && !cause.isRoutine() {
+		p.Text, p.Mark = joined(name, cause.Line), joined(name, cause.Mark)
+	}
+	return p
+}
