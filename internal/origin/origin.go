@@ -16,6 +16,7 @@ type Origin struct {
 	Module  string `json:"module,omitempty"` // PATH@VERSION of a downloaded server; Commit is then that of its cluster.toml
 	Go      string `json:"go,omitempty"`
 	Raftsim string `json:"raftsim,omitempty"`
+	Native
 }
 
 const (
@@ -47,6 +48,11 @@ func (o Origin) String() string {
 	if o.Raftsim != "" {
 		parts = append(parts, "raftsim "+o.Raftsim)
 	}
+	for _, f := range o.fields() {
+		if *f.value != "" {
+			parts = append(parts, f.word+" "+*f.value)
+		}
+	}
 	return sim.Printable(strings.Join(parts, ", "))
 }
 
@@ -68,6 +74,8 @@ func Parse(line string) (o Origin) {
 			o.Raftsim = rest
 		case strings.HasPrefix(word, "go"):
 			o.Go = part
+		default:
+			o.set(word, rest)
 		}
 	}
 	return o
@@ -101,7 +109,7 @@ func OfScenarios(cat *scenarios.Catalogue, names ...string) Origin {
 		}
 		switch system, compiles := s.Protocol.(compiler); {
 		case Bundled != nil:
-			return *Bundled
+			return Bundled.onThisMachine()
 		case !compiles && cat.Build(name) != "": // it hosts a program, whose commit is not that of this one
 			return Origin{Raftsim: raftsimVersion()}
 		case !compiles:

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -208,6 +209,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 		c.Workers = int(max(total, 1))
 	}
 	t := &team{config: c, cores: cores, total: total, least: c.least(), turns: c.round(), begun: time.Now(), results: make(chan result, 4*c.Workers)}
+	t.repeaters = repeatersOf(&t.config)
 	t.today = t.begun
 	t.interrupted = ctx.Err
 	ctx, t.cancel = context.WithCancel(ctx)
@@ -314,6 +316,9 @@ type team struct {
 	cancel   context.CancelFunc
 	// interrupted is Err of the caller's context. A system can see its end before the context of the workers does.
 	interrupted func() error
+
+	repeaters []repeater // by position in Config.Scenarios
+	repeating sync.Map   // the names of the scenarios whose run a worker has begun to repeat
 
 	// A resumed campaign has used time before, and its first start decides which known entries have expired.
 	before    time.Duration

@@ -23,7 +23,12 @@ type RunError struct {
 	Err      error
 }
 
-func (e *RunError) Error() string { return fmt.Sprintf("%s, seed %d: %v", e.Scenario, e.Seed, e.Err) }
+func (e *RunError) Error() string {
+	if diverged, ok := e.Err.(*DivergedError); ok { // it names the run itself
+		return diverged.Error()
+	}
+	return fmt.Sprintf("%s, seed %d: %v", e.Scenario, e.Seed, e.Err)
+}
 
 // Unwrap returns Err.
 func (e *RunError) Unwrap() error { return e.Err }

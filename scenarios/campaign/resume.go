@@ -47,6 +47,7 @@ const (
 	kindPanic
 	kindHang
 	kindBroken
+	kindDiverged
 )
 
 func saveError(scenario string, seed uint64, err error) savedError {
@@ -57,6 +58,8 @@ func saveError(scenario string, seed uint64, err error) savedError {
 		e.Kind, e.Hang = kindHang, *h
 	} else if b, ok := errors.AsType[*scenarios.BrokenError](err); ok {
 		e.Kind, e.Text = kindBroken, b.Problem
+	} else if d, ok := errors.AsType[*DivergedError](err); ok {
+		e.Kind, e.Text = kindDiverged, d.Cause
 	}
 	return e
 }
@@ -67,6 +70,8 @@ func (e *savedError) err() error {
 		return &PanicError{Value: e.Text, Stack: e.Stack}
 	case kindHang:
 		return &e.Hang
+	case kindDiverged:
+		return &DivergedError{Scenario: e.Scenario, Seed: e.Seed, Cause: e.Text}
 	case kindBroken:
 		return &scenarios.BrokenError{Problem: e.Text}
 	}
@@ -154,7 +159,7 @@ func (c *collector) resume() error {
 	t.next.Store(st.Next)
 	t.before, t.today = st.Used, time.Unix(st.Today, 0)
 	t.stop.Store(st.Complete || s.Stopped || s.Failed >= errorsMost ||
-		slices.ContainsFunc(st.Failures, func(e savedError) bool { return e.Kind == kindMistake }))
+		slices.ContainsFunc(st.Failures, func(e savedError) bool { return e.Kind == kindMistake || e.Kind == kindDiverged }))
 	return nil
 }
 

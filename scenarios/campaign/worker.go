@@ -59,6 +59,9 @@ func (w *worker) work(ctx context.Context) {
 		if !w.run.CompareAndSwap(index+1, 0) {
 			return // the collector has reported the run and started another worker
 		}
+		if r.err == nil {
+			r.err = t.checkRepeat(ctx, r)
+		}
 		if r.err != nil && r.err.refused() == nil {
 			// A failed run may have left the runner in an invalid state.
 			runner = scenarios.NewRunner(t.config.Catalogue)

@@ -130,7 +130,7 @@ var rooms = []room{
 	{name: "scenarios/measure", floor: 6, below: 6},
 	{name: "scenarios/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign"}},
 	{name: "internal/status", floor: 5, imports: []string{"sim"}},
-	{name: "internal/origin", floor: 5, imports: []string{"sim", "scenarios"}},
+	{name: "internal/origin", floor: 5, imports: []string{"internal/servers/program", "sim", "scenarios"}},
 	{name: "internal/summary", floor: 5, imports: []string{"checker", "internal/evidence"}},
 	{name: "scenarios/shrink", floor: 6, below: 6},
 	{name: "scenarios/bisect", floor: 6, below: 6, imports: []string{"scenarios/shrink"}},
@@ -171,14 +171,15 @@ var rooms = []room{
 	{name: "internal/servers/toolchain", floor: 6, imports: []string{"internal/servers/cache"}},
 	{name: "internal/servers/native/abi", floor: 6},
 	{name: "internal/servers/native/overlay", floor: 6, imports: []string{"internal/servers/native/abi"}},
+	{name: "internal/servers/cpuid", floor: 6, imports: []string{"internal/servers/native/overlay"}},
 	{name: "internal/servers/native/overlay/runtime1", floor: 6, imports: []string{"internal/servers/native/abi", "internal/servers/native/overlay"}},
 	{name: "internal/servers/native/symbols", floor: 6, imports: []string{"internal/servers/native/abi"}},
-	{name: "internal/servers/program", floor: 6},
+	{name: "internal/servers/program", floor: 0},
 	{name: "internal/servers/image", floor: 6, imports: []string{"internal/servers/linux"}},
 	{name: "internal/servers/bundle", floor: 6, imports: []string{"internal/origin", "internal/servers/program", "sim"}},
 	{name: "internal/servers/build", floor: 6, imports: []string{
 		"internal/servers/cache", "internal/servers/native/overlay", "internal/servers/native/overlay/runtime1",
-		"internal/servers/program", "internal/servers/toolchain", "internal/servers/image", "internal/servers/linux",
+		"internal/servers/program", "internal/servers/toolchain", "internal/servers/cpuid", "internal/servers/image", "internal/servers/linux",
 	}},
 	{name: "internal/servers/native", floor: 6, below: 5, imports: []string{
 		"internal/servers/coverage", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
@@ -202,7 +203,7 @@ var rooms = []room{
 	}},
 	{name: "internal/servers/gotest", floor: 6, below: 6, imports: []string{
 		"internal/servers/dump", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/logs", "internal/servers/native",
-		"internal/servers/native/overlay", "internal/servers/native/abi", "internal/servers/build", "internal/servers/bundle",
+		"internal/servers/native/overlay", "internal/servers/native/abi", "internal/servers/build", "internal/servers/bundle", "internal/servers/cache",
 	}},
 
 	{name: "cmd/simrun/cli", floor: 7, below: 7},

@@ -217,7 +217,9 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	show.clear()
 	mistake := failed != nil && !campaign.Internal(failed) && !isUnstored(failed)
 	a.code = campaignCode(s, f)
-	if mistake {
+	if errors.As(failed, new(*campaign.DivergedError)) {
+		a.code = ExitNotDeterministic
+	} else if mistake {
 		a.code = ExitUsage
 	} else if failed != nil {
 		a.code = ExitInternal

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"slices"
+	"strings"
 
 	"raftsim/internal/origin"
 	"raftsim/scenarios"
@@ -21,11 +22,15 @@ func (a *app) originWords(names ...string) string {
 // otherOrigin returns a sentence if a seed file is from other source or tools than this build.
 func (a *app) otherOrigin(file *scenarios.SeedFile, r *campaign.Replayed) []string {
 	then, now := origin.OfSeedFile(file), a.origin(file.Case.Scenario)
-	isKeptCase := a.several && a.code == ExitPass // it is always from an older commit
+	isKeptCase := a.several && a.code == ExitPass && then.Native == now.Native // it is always from an older commit
 	switch {
 	case then == origin.Origin{}, isKeptCase:
 	case then != now:
-		return []string{"The file is from " + then.Short() + ". This build is from " + now.Short() + "."}
+		text := "The file is from " + then.Short() + ". This build is from " + now.Short() + "."
+		if parts := then.Differences(now.Native); len(parts) > 0 {
+			text += " They differ in " + strings.Join(parts, " and ") + ", which can change the run."
+		}
+		return []string{text}
 	case then.Changed && !r.SameDigest && !r.Unstated:
 		return []string{"The file and this build are from " + now.Short() + ", but their changes can differ."}
 	}

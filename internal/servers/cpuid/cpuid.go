@@ -1,4 +1,5 @@
-// Package cpuid hides the real processor from C code.
+// Package cpuid hides the real processor from C code. Otherwise that code would choose its instructions by the processor,
+// and take real random numbers from it. The package also checks that this machine can run C threads.
 package cpuid
 
 import (
@@ -7,108 +8,140 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
-	"os/exec"
-	"regexp"
 	"slices"
-	"strconv"
+
+	"golang.org/x/arch/x86/x86asm"
 
 	"raftsim/internal/servers/native/overlay"
 )
 
-var lineWithCPUID = regexp.MustCompile(`(?m)^ *([0-9a-f]+):\s+0f a2\s+cpuid`)
-
-// Hide replaces each CPUID in the C code of a program. Otherwise C would choose its code by the real processor, and
-// take real random numbers from it. Only a disassembler can tell that instruction from a part of another.
+// Hide replaces each CPUID in the C code of a program that was built with cgo.
 func Hide(program string) error {
 	data, err := os.ReadFile(program)
 	if err != nil {
 		return err
 	}
-	file, err := elf.NewFile(bytes.NewReader(data))
-	if err != nil {
-		return nil // the caller says that it is not a program
-	}
-	symbols, err := file.Symbols()
-	if err != nil {
-		return err
-	}
-	address, changed := map[string]uint64{}, false
-	for _, s := range symbols {
-		address[s.Name] = s.Value
-	}
-	for _, s := range symbols {
-		isGo := address["runtime.text"] <= s.Value && s.Value < address["runtime.etext"]
-		if isGo || elf.ST_TYPE(s.Info) != elf.STT_FUNC || s.Size == 0 {
-			continue
-		}
-		home := file.Sections[s.Section]
-		offset := home.Offset + s.Value - home.Addr
-		code := data[offset : offset+s.Size]
-		if !bytes.Contains(code, []byte{0x0f, 0xa2}) {
-			continue
-		}
-		listing, err := exec.Command("objdump", "-D", "-bbinary", "-mi386:x86-64",
-			fmt.Sprint("--start-address=", offset), fmt.Sprint("--stop-address=", offset+s.Size), program).Output()
-		if err != nil {
-			return fmt.Errorf("a build with cgo needs objdump: %w", err)
-		}
-		for _, line := range lineWithCPUID.FindAllSubmatch(listing, -1) {
-			at, _ := strconv.ParseUint(string(line[1]), 16, 64)
-			copy(data[at:], overlay.CPUID)
-			changed = true
-		}
-	}
-	if !changed { // an older program, which may be running
-		return nil
+	if err := hide(data, true); err != nil {
+		return fmt.Errorf("%s: %w", program, err)
 	}
 	return os.WriteFile(program, data, 0)
 }
 
-// HideIn is Hide for a file without symbols. The table for unwinding says where its functions begin.
-func HideIn(data []byte) error {
+// HideIn replaces each CPUID in a program or library for amd64, which needs no symbols. It leaves other files unchanged.
+func HideIn(data []byte) error { return hide(data, false) }
+
+const opcode = "\x0f\xa2"
+
+func hide(data []byte, keepsGo bool) error {
 	file, err := elf.NewFile(bytes.NewReader(data))
-	if err != nil || file.Section(".text") == nil {
+	if err != nil || file.Machine != elf.EM_X86_64 || file.Type == elf.ET_REL {
 		return nil
 	}
-	text, starts := file.Section(".text"), []int{0}
-	if table := file.Section(".eh_frame_hdr"); table != nil {
-		for at := table.Offset + 12; at+8 <= table.Offset+table.Size; at += 8 {
-			starts = append(starts, int(table.Addr-text.Addr)+int(int32(binary.LittleEndian.Uint32(data[at:]))))
-		}
-	}
-	starts = append(starts, int(text.Size))
-	slices.Sort(starts)
-	code, origin := data[text.Offset:][:text.Size], map[uint64]int{}
-	var suspects []byte
-	for i, from := range starts[:len(starts)-1] {
-		if from < 0 || starts[i+1] > len(code) {
+	for _, section := range file.Sections {
+		if section.Type != elf.SHT_PROGBITS || section.Flags&elf.SHF_EXECINSTR == 0 {
 			continue
 		}
-		if last := bytes.LastIndex(code[from:starts[i+1]], []byte{0x0f, 0xa2}); last >= 0 {
-			for at := range last + 1 {
-				if code[from+at+1] == 0xa2 {
-					origin[uint64(len(suspects)+at)] = from + at
-				}
+		if size := uint64(len(data)); section.Offset > size || section.Size > size-section.Offset {
+			return fmt.Errorf("the file ends before its section %q does", section.Name)
+		}
+		code := data[section.Offset:][:section.Size]
+		if !bytes.Contains(code, []byte(opcode)) {
+			continue
+		}
+		f := functionsOf(file, section)
+		for i, start := range f.bounds[:len(f.bounds)-1] {
+			if isGo := f.goStart <= start && start < f.goEnd; !isGo || !keepsGo {
+				hideInFunction(code[start:f.bounds[i+1]])
 			}
-			suspects = append(append(suspects, code[from:from+last+2]...), bytes.Repeat([]byte{0x90}, 16)...)
 		}
 	}
-	if suspects == nil {
+	return nil
+}
+
+// functions has offsets in a section.
+type functions struct {
+	bounds         []uint64 // sorted: the start of each known function, and both ends of the section
+	goStart, goEnd uint64
+}
+
+func functionsOf(file *elf.File, section *elf.Section) functions {
+	f := functions{bounds: []uint64{0, section.Size}}
+	for _, address := range unwoundFunctions(file) {
+		f.bounds = append(f.bounds, address-section.Addr)
+	}
+	symbols, _ := file.Symbols() // a file may lack each table
+	exported, _ := file.DynamicSymbols()
+	for _, s := range append(symbols, exported...) {
+		offset := s.Value - section.Addr
+		switch {
+		case s.Name == "runtime.text":
+			f.goStart = offset
+		case s.Name == "runtime.etext":
+			f.goEnd = offset
+		case elf.ST_TYPE(s.Info) != elf.STT_FUNC:
+			continue
+		}
+		f.bounds = append(f.bounds, offset)
+	}
+	f.bounds = slices.DeleteFunc(f.bounds, func(offset uint64) bool { return offset > section.Size })
+	slices.Sort(f.bounds)
+	return f
+}
+
+// unwoundFunctions returns the addresses in the table for unwinding stacks, which stripped files keep.
+func unwoundFunctions(file *elf.File) (addresses []uint64) {
+	// Linkers write version 1, with signed offsets of 4 bytes from the start of the table.
+	const usualFormat, headerSize, rowSize = "\x01\x1b\x03\x3b", 12, 8
+	section := file.Section(".eh_frame_hdr")
+	if section == nil {
 		return nil
 	}
-	scratch, err := os.CreateTemp("", "code")
-	if err != nil {
-		return err
+	table, err := section.Data()
+	if err != nil || !bytes.HasPrefix(table, []byte(usualFormat)) {
+		return nil
 	}
-	defer os.Remove(scratch.Name())
-	defer scratch.Close()
-	if _, err := scratch.Write(suspects); err != nil {
-		return err
+	for at := headerSize; at+rowSize <= len(table); at += rowSize {
+		addresses = append(addresses, section.Addr+uint64(int32(binary.LittleEndian.Uint32(table[at:]))))
 	}
-	listing, err := exec.Command("objdump", "-D", "-bbinary", "-mi386:x86-64", scratch.Name()).Output()
-	for _, line := range lineWithCPUID.FindAllSubmatch(listing, -1) {
-		at, _ := strconv.ParseUint(string(line[1]), 16, 64)
-		copy(code[origin[at]:], overlay.CPUID)
+	return addresses
+}
+
+// trustAfter is the number of valid instructions that must follow unknown bytes. Assembly code keeps tables between its
+// functions, which must not change. About one in ten instructions is invalid there.
+const trustAfter = 64
+
+// hideInFunction decodes the code, because the opcode can also be a part of another instruction.
+func hideInFunction(code []byte) {
+	doubt := 0
+	for at := 0; ; {
+		distance := bytes.Index(code[min(at, len(code)):], []byte(opcode))
+		if distance < 0 {
+			return
+		}
+		for suspect := at + distance; at <= suspect; {
+			length := lengthOf(code[at:])
+			if at == suspect && doubt <= 0 {
+				copy(code[at:], overlay.CPUID)
+			}
+			if doubt--; length == 0 {
+				doubt = trustAfter
+			}
+			at += max(length, 1)
+		}
 	}
-	return err
+}
+
+// lengthOf returns the length of the first instruction, or 0 if it is unknown.
+func lengthOf(code []byte) int {
+	const endbr64, longest, mode = "\xf3\x0f\x1e\xfa", 15, 64
+	if bytes.HasPrefix(code, []byte(endbr64)) { // the decoder lacks it, and it begins many functions
+		return len(endbr64)
+	}
+	var whole [longest]byte
+	copy(whole[:], code)
+	instruction, err := x86asm.Decode(whole[:], mode)
+	if err != nil || instruction.Op == 0 {
+		return 0
+	}
+	return instruction.Len
 }

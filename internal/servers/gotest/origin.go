@@ -4,6 +4,8 @@ import (
 	"cmp"
 
 	"raftsim/internal/origin"
+	"raftsim/internal/servers/cache"
+	"raftsim/scenarios"
 )
 
 // Origin returns the origin of the tests, at the time of Compile.
@@ -21,4 +23,17 @@ func (s *System) readOrigin() {
 		m.origin, m.originRoot = origin.OfBinary(s.binary.Path, s.Package.Root), s.Package.Root
 	}
 	s.origin = m.origin
+	s.origin.Native = origin.NativeOf(&s.binary.Executable)
+}
+
+// NeedsRepeat asks a campaign to repeat a run, if a new build has cgo.
+func (s *System) NeedsRepeat(*scenarios.Result) bool {
+	return s.hasC() && s.repeatEntry().Load() == nil
+}
+
+// Repeated records that the two runs were equal.
+func (s *System) Repeated() { s.repeatEntry().Save(new(true)) }
+
+func (s *System) repeatEntry() cache.Entry[bool] {
+	return cache.EntryOf[bool]("repeated", s.build(), s.Flags, s.origin.Native)
 }

@@ -198,7 +198,7 @@ func (e *LimitError) Error() string {
 	case Hang:
 		return "the program did not answer for " + e.Amount + " of real time; check whether its process was stopped"
 	case Memory:
-		return "the program needs more than " + e.Amount + " of memory; make its caches smaller, or look for a leak"
+		return "the program needs more than " + e.Amount + " of memory; make its caches smaller, or look for a leak; the key memory, or --memory for tests, sets the limit"
 	}
 	return "the real process of the program ended unexpectedly (" + e.Amount + "); check whether this machine has enough memory"
 }

@@ -1,0 +1,58 @@
+//go:build linux && amd64
+
+package build
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func wantLine(t *testing.T, err error, part string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), part) || strings.Contains(err.Error(), "\n") {
+		t.Errorf("got %v, want one line with %q", err, part)
+	}
+}
+
+func TestCgoRefusals(t *testing.T) {
+	wantLine(t, Source{Cgo: true}.checkC("arm64"), "needs linux/amd64")
+	wantLine(t, Source{Cgo: true, Race: true}.checkC("amd64"), "cgo cannot run with --race")
+	wantLine(t, Source{Binary: "db", Cover: true}.checkC("amd64"), "a binary cannot run with --cover")
+	wantLine(t, Source{Cgo: true, Runtime1: true}.checkC("amd64"), "runtime 1")
+	wantLine(t, CheckLinkerFlags([]string{"-lz' -X 'a"}), "without spaces or quotes")
+	check(t, Source{Race: true}.checkC("arm64"))
+}
+
+func TestCgoToolsAndLibraries(t *testing.T) {
+	const main = "package main\n\n// %s\n// int answer(void);\nimport \"C\"\n\nfunc main() { print(C.answer()) }\n"
+	dir := folderWith(t, map[string]string{
+		"go.mod": hello["go.mod"], "main.go": fmt.Sprintf(main, ""),
+		"library/main.go": fmt.Sprintf(main, "#cgo LDFLAGS: -labsent"), "config/main.go": fmt.Sprintf(main, "#cgo pkg-config: absent"),
+		"plus/main.go": fmt.Sprintf(main, ""), "plus/a.cc": "",
+	})
+	ownCache(t)
+	for want, s := range map[string]Source{
+		"install the package gcc":        {Env: []string{"CC=absent"}},
+		"install the package g++":        {Env: []string{"CXX=absent"}, Package: "./plus"},
+		"install the package pkg-config": {Env: []string{"PKG_CONFIG=absent"}, Package: "./config"},
+		"libabsent-dev":                  {Package: "./library"},
+		"static library libmine.a":       {LinkerFlags: []string{"-lmine"}},
+		"linker_flags":                   {},
+	} {
+		s.Dir, s.Cgo = dir, true
+		_, err := Program(t.Context(), s)
+		wantLine(t, err, want)
+	}
+	source := filepath.Join(t.TempDir(), "answer.c")
+	for _, want := range []string{"1", "2"} { // only the library changes
+		check(t, os.WriteFile(source, []byte("int answer(void) { return "+want+"; }"), 0o644))
+		check(t, exec.Command(goEnv(t, "CC"), "-c", "-o", source+".o", source).Run())
+		if got := outputOf(t, mustBuild(t, Source{Dir: dir, Cgo: true, LinkerFlags: []string{source + ".o"}})); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
