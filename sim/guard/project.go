@@ -182,7 +182,7 @@ var rooms = []room{
 		"internal/servers/program", "internal/servers/toolchain", "internal/servers/cpuid", "internal/servers/image", "internal/servers/linux",
 	}},
 	{name: "internal/servers/native", floor: 6, below: 5, imports: []string{
-		"internal/servers/coverage", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
+		"internal/servers/cpuid", "internal/servers/coverage", "internal/servers/linux", "internal/servers/linux/files", "internal/servers/linux/sockets",
 		"internal/servers/linux/system", "internal/servers/native/abi", "internal/servers/native/overlay",
 		"internal/servers/program", "internal/servers/native/symbols", "internal/servers/image", "scenarios",
 	}},

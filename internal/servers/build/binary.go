@@ -4,9 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	_ "embed"
-	"errors"
 	"fmt"
-	"runtime"
 
 	"raftsim/internal/servers/image"
 	"raftsim/internal/servers/program"
@@ -17,14 +15,6 @@ var imageLoader string
 
 // packBinary returns the loader with the files of a finished program.
 func packBinary(ctx context.Context, s Source) (*program.Executable, error) {
-	switch {
-	case runtime.GOOS != "linux" || runtime.GOARCH != "amd64":
-		return nil, fmt.Errorf("a binary runs only on linux/amd64, and this machine is %s/%s", runtime.GOOS, runtime.GOARCH)
-	case s.Race || s.Cover:
-		return nil, errors.New("--race and --cover need the compiler of Go, and a binary is already compiled: leave the flag out")
-	case s.Runtime1:
-		return nil, errors.New("a case of runtime 1 is for servers in Go, and cannot run a binary")
-	}
 	collection, err := s.collect()
 	if err != nil {
 		return nil, err
@@ -66,5 +56,5 @@ func loaderFor(ctx context.Context, s Source) (*program.Executable, error) {
 	if err != nil {
 		return nil, err
 	}
-	return Program(ctx, Source{Dir: dir, Tags: []string{"cgo"}, Env: []string{"GOWORK=off"}, Progress: s.Progress})
+	return Program(ctx, Source{Dir: dir, Cgo: true, Env: []string{"GOWORK=off"}, Progress: s.Progress})
 }

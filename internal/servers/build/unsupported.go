@@ -3,6 +3,7 @@ package build
 import (
 	"errors"
 	"fmt"
+	"runtime"
 
 	"raftsim/internal/servers/cpuid"
 )
@@ -50,8 +51,8 @@ func (s Source) checkC(goarch string) error {
 		return nil
 	}
 	switch {
-	case goarch != "amd64":
-		return fmt.Errorf("%s needs linux/amd64, because the simulator cannot switch between C threads on %s", what, goarch)
+	case runtime.GOOS != "linux" || goarch != "amd64":
+		return fmt.Errorf("%s needs linux/amd64, because the simulator cannot switch between C threads on %s/%s", what, runtime.GOOS, goarch)
 	case s.Race:
 		return fmt.Errorf("%s cannot run with --race, because the race detector does not see C threads: leave the flag out", what)
 	case s.Cover:

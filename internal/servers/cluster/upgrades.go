@@ -20,8 +20,11 @@ import (
 // Catalogue.BuildOf, whose hash includes them. Description.Build lacks them. Call it after Cover and StopAt.
 func (s *System) DeferUpgrades() {
 	version := s.file.Choices[clusterfile.FlagUpgrade]
-	needsSettling := version != "" && build.ReleaseOf(version) == nil // see settleVersions
-	if s.file.Upgrades() && !needsSettling && !s.isObserved() {
+	needsSettling := version != "" && build.ReleaseOf(version) == nil               // see settleVersions
+	upgradesC := slices.ContainsFunc(s.file.Roles, func(r *clusterfile.Role) bool { // the origin describes these builds
+		return slices.ContainsFunc(r.Builds[1:], func(b build.Source) bool { return b.Cgo || b.Binary != "" })
+	})
+	if s.file.Upgrades() && !needsSettling && !upgradesC && !s.isObserved() {
 		s.deferred = sync.OnceValues(s.compileUpgrades)
 	}
 }

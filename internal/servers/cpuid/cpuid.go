@@ -123,12 +123,23 @@ func hideInFunction(code []byte) {
 			if at == suspect && doubt <= 0 {
 				copy(code[at:], overlay.CPUID)
 			}
-			if doubt--; length == 0 {
+			switch {
+			case length == 0:
 				doubt = trustAfter
+			case isTypical(code[at:]):
+				doubt = 0
+			default:
+				doubt--
 			}
 			at += max(length, 1)
 		}
 	}
+}
+
+// isTypical reports whether the first instruction is common before a CPUID, and rare in a table.
+func isTypical(code []byte) bool {
+	const clearEAX, padding = "\x31\xc0", "\x0f\x1f"
+	return bytes.HasPrefix(code, []byte(clearEAX)) || bytes.HasPrefix(bytes.TrimLeft(code, "\x66\x2e"), []byte(padding))
 }
 
 // lengthOf returns the length of the first instruction, or 0 if it is unknown.

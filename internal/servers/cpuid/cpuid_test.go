@@ -17,6 +17,7 @@ func TestOnlyInstructionsChange(t *testing.T) {
 		"in a constant":      "\xb8\x0f\xa2\x00\x00?",
 		"in two":             "\xb0\x0f\xa2",
 		"in a table":         "\xc3" + invalid + nop + opcode,
+		"after padding":      invalid + "\x66\x0f\x1f\x44\x00\x00?",
 		"long after a table": invalid + strings.Repeat(nop, trustAfter) + "?",
 	} {
 		code := []byte(strings.ReplaceAll(pattern, "?", opcode))

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"raftsim/internal/servers/coverage"
+	"raftsim/internal/servers/cpuid"
 	"raftsim/internal/servers/image"
 	"raftsim/internal/servers/program"
 )
@@ -20,6 +21,11 @@ type Binary struct {
 func Open(e *program.Executable) (*Binary, error) {
 	if err := Supported(); err != nil {
 		return nil, err
+	}
+	if e.HasC() { // a bundle may be from another machine
+		if err := cpuid.Supported(); err != nil {
+			return nil, err
+		}
 	}
 	if e.Binary != "" {
 		return openImage(e)
