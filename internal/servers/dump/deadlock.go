@@ -52,6 +52,9 @@ type Goroutines []*Goroutine
 
 const waitsForReaders, leakedState = "sync.RWMutex.Lock", " (leaked)"
 
+// These are the states of a goroutine whose thread of C waits at a futex. The thread that it joins counts as a holder.
+const threadLocks, threadJoins, threadWaits, threadWaitsTimed = "C.Mutex.Lock", "C.join", "C.wait", "C.timedwait"
+
 // ReadGoroutines reads the stacks of one native process, with the blocks about waits and holders that follow them.
 func ReadGoroutines(text string) (all Goroutines) {
 	text, _, _ = strings.Cut(text, "\nprocess ")
@@ -218,6 +221,13 @@ func (all Goroutines) Explain(first ...*Goroutine) string {
 			queue = append(queue, c...)
 		}
 	}
+	if slices.ContainsFunc(first, (*Goroutine).waitsForThread) { // any thread could end such a wait
+		for _, g := range all {
+			if g.Test == first[0].Test && (g.waitsForThread() || g.State == threadLocks) {
+				queue = append(queue, g)
+			}
+		}
+	}
 	var told []*Goroutine
 	var sentences []string
 	for len(queue) > 0 && len(sentences) < mostSentences {
@@ -239,6 +249,8 @@ func (all Goroutines) Explain(first ...*Goroutine) string {
 	return strings.Join(sentences, "; ")
 }
 
+func (g *Goroutine) waitsForThread() bool { return g.State == threadWaits || g.State == threadJoins }
+
 // waitsFor follows the holders that sentence names.
 func (g *Goroutine) waitsFor(other *Goroutine) bool {
 	var passed []*Goroutine
@@ -252,7 +264,16 @@ func (g *Goroutine) name() string {
 	if g.IsTest && g.ID != 1 {
 		return fmt.Sprintf("goroutine %d (the test)", g.ID)
 	}
-	return fmt.Sprint("goroutine ", g.ID)
+	return g.noun() + " " + strconv.Itoa(g.ID)
+}
+
+// noun is "thread" if all own code of a goroutine is outside Go. g may be nil.
+func (g *Goroutine) noun() string {
+	isInGo := func(f Frame) bool { return f.isOwn() && !f.isC() }
+	if g != nil && slices.ContainsFunc(g.Stack, Frame.isC) && !slices.ContainsFunc(g.Stack, isInGo) {
+		return "thread"
+	}
+	return "goroutine"
 }
 
 // sentence says what a goroutine waits for.
@@ -262,6 +283,9 @@ func (g *Goroutine) sentence() (text string, holder *Goroutine) {
 		return text, nil
 	}
 	h := g.worstHold()
+	if g.State == threadJoins {
+		return text, h.by
+	}
 	took := "has taken it"
 	switch {
 	case h.reads:
@@ -275,7 +299,7 @@ func (g *Goroutine) sentence() (text string, holder *Goroutine) {
 	case g:
 		return fmt.Sprintf("%s, and %s itself in %v", text, took, h.stack), g
 	}
-	return fmt.Sprintf("%s, and goroutine %d %s in %v", text, h.id, took, h.stack), h.by
+	return fmt.Sprintf("%s, and %s %d %s in %v", text, h.by.noun(), h.id, took, h.stack), h.by
 }
 
 // Wait says what a goroutine waits for, and where: "waits for a lock in kv.(*Store).Put (store.go:31)".
@@ -292,6 +316,8 @@ func (g *Goroutine) verb() string {
 		"chan send (nil chan)": "sends on a nil channel", "chan receive (nil chan)": "receives from a nil channel",
 		"select": "waits at a select", "select (no cases)": "waits at an empty select", "sleep": "sleeps", "IO wait": "waits for input or output",
 		"sync.WaitGroup.Wait": "waits for a WaitGroup", "sync.Cond.Wait": "waits for a sync.Cond", "runnable": "runs", "running": "runs",
+		threadLocks: "waits for a lock", threadJoins: "waits for the end of a thread",
+		threadWaits: "waits for another thread", threadWaitsTimed: "waits for another thread or a timeout",
 	}[g.State]
 	if !has {
 		return "has the state [" + g.State + "]"

@@ -62,7 +62,7 @@ func (g goroutines) rank() int {
 	switch {
 	case isUnusual(g.state):
 		return 0
-	case g.state == "IO wait", g.state == "sleep":
+	case g.state == "IO wait", g.state == "sleep", g.state == threadWaitsTimed:
 		return 2
 	}
 	return 1

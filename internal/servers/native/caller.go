@@ -7,7 +7,7 @@ import (
 )
 
 // wrappers are the packages that make system calls for others.
-var wrappers = []string{"runtime", "syscall", "internal/runtime/syscall/linux", "golang.org/x/sys/unix", "os", "os/exec"}
+var wrappers = []string{"runtime", "pthread", "syscall", "internal/runtime/syscall/linux", "golang.org/x/sys/unix", "os", "os/exec"}
 
 // lack ends a process whose current call needs something that the simulator does not have.
 func (p *Process) lack(feature Feature, name string) int64 {
@@ -26,7 +26,11 @@ const mostFrames = 32
 func (p *Process) returnAddresses() []uint64 {
 	const largestStack = 1 << 30
 	h := p.guest.header
-	addresses := []uint64{le.Uint64(p.fetch(h.Stack, 8))}
+	addresses := p.callersInC()
+	if p.binary.image != nil { // the rest is the loader
+		return addresses
+	}
+	addresses = append(addresses, le.Uint64(p.fetch(h.Stack, 8)))
 	below, frame := h.Stack, h.Frame
 	for len(addresses) < mostFrames && below < frame && frame-below < largestStack {
 		saved := p.fetch(frame, 16)

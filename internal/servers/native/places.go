@@ -17,7 +17,7 @@ import (
 )
 
 // Place is where a goroutine is about to take a lock, use a channel or call the disk. It consists of the two
-// innermost callers outside the standard library.
+// innermost callers outside the standard library, or of a few more in C.
 type Place struct {
 	// ID is a hash of the two calls, as symbols.Table.Key names them.
 	ID   uint64
@@ -82,6 +82,12 @@ func (p *Process) atPlace(c *call) int64 {
 
 // placeAt returns nil for a place at which no goroutine may stand still, and if it has ended the process.
 func (p *Process) placeAt(at frames) *Place {
+	if p.binary.image != nil && p.code.inTable(at.callers[0]) == at.callers[0] { // the loader has no places
+		return nil
+	}
+	for i, address := range at.callers {
+		at.callers[i] = p.code.inTable(address)
+	}
 	place, err := placesOf(p.binary).find(p.binary, at)
 	if err != nil {
 		p.end(Exit{Err: fmt.Errorf("the symbols of %s cannot be read: %w", p.binary.Path, err)})
@@ -103,6 +109,7 @@ type places struct {
 	lines   *gosym.Table // only for runtime 1
 	modules []string
 	known   map[frames]*Place
+	objects map[objectKey]*symbols.Object
 
 	ownModules []string            // the main module, and the one under test
 	writers    []Writer            // nil until they are needed
@@ -147,7 +154,8 @@ func (ps *places) read(b *Binary) error {
 	if err != nil {
 		return err
 	}
-	ps.modules = []string{"main", cmp.Or(info.Main.Path, "main")}
+	ps.modules = []string{"main", cmp.Or(info.Main.Path, "main"), symbols.PackageC}
+	ps.objects = map[objectKey]*symbols.Object{}
 	ps.ownModules = []string{info.Main.Path, b.Module}
 	ps.stacks = map[string][]string{}
 	for _, m := range info.Deps {
@@ -216,7 +224,7 @@ func (ps *places) nameAmong(at frames, isOwn func(pkg string) bool) *Place {
 	if len(own) == 0 {
 		own = standard
 	}
-	const named = 2
+	named := namedFrames(own, at.disk)
 	if at := slices.IndexFunc(own, func(f symbols.Frame) bool { return !strings.Contains(f.File, "@v") }); at >= named && place.Package != "" {
 		place.Caller = nameOfFrame(own[at])
 	}
@@ -231,8 +239,19 @@ func (ps *places) nameAmong(at frames, isOwn func(pkg string) bool) *Place {
 	return place
 }
 
+// namedFrames returns how many callers make a place. C programs wrap their locks, and have layers around the disk.
+func namedFrames(callers []symbols.Frame, disk bool) int {
+	switch {
+	case len(callers) == 0 || !callers[0].IsC():
+		return 2
+	case disk:
+		return 4
+	}
+	return ownFrames
+}
+
 func nameOfFrame(f symbols.Frame) string {
-	return fmt.Sprintf("%s (%s:%d)", shortName(f.Function), path.Base(f.File), f.Line)
+	return fmt.Sprintf("%s (%s:%s)", shortName(f.Function), path.Base(f.File), f.Position())
 }
 
 func (ps *places) hash(callers []symbols.Frame) uint64 {
@@ -255,7 +274,7 @@ func (b *Binary) Lacks(place string) string {
 	function, _, _ := strings.Cut(place, " (")
 	function = symbols.WithoutNumbers(function)
 	table, err := symbols.Open(b.Path)
-	if function == "" || err != nil {
+	if function == "" || err != nil || b.image != nil { // only a run shows which libraries a binary loads
 		return ""
 	}
 	for _, name := range table.Names() {

@@ -37,6 +37,8 @@ const patienceAfterExit = 5 * time.Second
 func (p *Process) report(c *call) int64 {
 	text, kind, watcher := c.in[0], c.Args[2], p.config.Watcher
 	switch {
+	case isAboutC(c):
+		return p.tellAboutC(c)
 	case kind == abi.SimRacePiece:
 		p.takeRacePiece(text)
 	case kind == abi.SimDetectorEnds:

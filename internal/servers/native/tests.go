@@ -80,7 +80,7 @@ func (o Operation) Verb() string {
 		abi.SimClose: "closes a channel", abi.SimSelect: "enters a select", abi.SimWaitGroup: "changes a WaitGroup",
 		abi.SimSystemCall: "makes a system call", abi.SimStart: "starts a goroutine", abi.SimStarted: "has started a goroutine",
 		abi.SimAtomic: "uses an atomic variable", abi.SimAwait: "waits for a sync.Cond", abi.SimWake: "signals a sync.Cond",
-		abi.SimWakes: "ends a sleep or reaches a timeout",
+		abi.SimWakes: "ends a sleep or reaches a timeout", abi.SimThreadWaits: "waits for another thread", abi.SimThreadWakes: "wakes another thread",
 	}[o]
 }
 

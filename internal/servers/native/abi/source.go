@@ -23,3 +23,8 @@ var ReportSource string
 //
 //go:embed tests.go
 var TestSource string
+
+// CSource is the text of c.go.
+//
+//go:embed c.go
+var CSource string

@@ -14,6 +14,7 @@ import (
 type Frame struct {
 	Function, File string
 	Line           int
+	Offset         uint64 // in place of the line for C: that of the return address in its function
 
 	body, callee body // callee has no name if the innermost call is indirect
 }
@@ -24,6 +25,9 @@ func (t *Table) Frames(addresses []uint64) (all [][]Frame) {
 	for _, after := range addresses {
 		i := t.find(after - 1)
 		if i < 0 {
+			if f, _, ok := t.FrameOfC(after); ok {
+				all = append(all, []Frame{f})
+			}
 			continue
 		}
 		if all == nil {
@@ -77,6 +81,9 @@ func (t *Table) NameAt(pc uint64) string {
 // Key names a call without its line: by its function, its callee, and the number of earlier lines there that call the same. So
 // it outlasts comments, inlining, and new calls of other functions.
 func (t *Table) Key(f Frame) string {
+	if f.IsC() { // its key outlasts only edits of other functions
+		return fmt.Sprintln(f.Function, f.Offset)
+	}
 	caller, callee := t.keyOf(f.body), t.calleeKey(f.body, call{line: int32(f.Line), callee: f.callee})
 	var earlier []int32
 	for _, b := range t.relatives(f.body) {

@@ -1,0 +1,19 @@
+// This program runs threads.c with cgo.
+package main
+
+// #cgo CFLAGS: -DWITH_GO
+// int run(char *name);
+import "C"
+
+import (
+	"os"
+	"runtime"
+)
+
+func main() { os.Exit(int(C.run(C.CString(os.Args[1])))) }
+
+//export inGo
+func inGo() {
+	text := make([]byte, 4096)
+	os.Stdout.Write(text[:runtime.Stack(text, false)])
+}

@@ -1,0 +1,99 @@
+#define _GNU_SOURCE
+#include <assert.h>
+#include <fcntl.h>
+#include <fenv.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+#define NAMED static __attribute__((noinline, optimize("no-optimize-sibling-calls")))
+
+static pthread_mutex_t a = PTHREAD_MUTEX_INITIALIZER, b = PTHREAD_MUTEX_INITIALIZER;
+static pthread_rwlock_t rw = PTHREAD_RWLOCK_INITIALIZER;
+static pthread_spinlock_t spinning;
+static volatile int counter;
+
+NAMED void both(void *f(void *), void *g(void *)) {
+	pthread_t x, y;
+	pthread_create(&x, 0, f, (void *)0);
+	pthread_create(&y, 0, g, (void *)1);
+	pthread_join(x, 0);
+	pthread_join(y, 0);
+}
+
+NAMED void *add(void *p) {
+	pthread_mutex_lock(&a); int n = counter; pthread_mutex_unlock(&a);
+	pthread_mutex_lock(&a); counter = n + 1; pthread_mutex_unlock(&a);
+	return p;
+}
+
+NAMED void *forward(void *p) { pthread_mutex_lock(&b); usleep(9000); pthread_rwlock_rdlock(&rw); return p; }
+NAMED void *backward(void *p) { pthread_rwlock_wrlock(&rw); usleep(9000); pthread_mutex_lock(&b); return p; }
+
+NAMED void flush(int fd) { fsync(fd); }
+NAMED void save_vote(int fd) { write(fd, "v", 1); flush(fd); }
+NAMED void save_entry(int fd) { write(fd, "e", 1); flush(fd); }
+
+NAMED void *keep(void *p) {
+	assert(fegetround() == FE_TOWARDZERO); // of the parent
+	int mode = p ? FE_UPWARD : FE_DOWNWARD;
+	fesetround(mode);
+	if (p) feraiseexcept(FE_OVERFLOW);
+	unsigned mxcsr = __builtin_ia32_stmxcsr();
+	long in[4] = {1, 2, 3, mode}, out[4], call = SYS_nanosleep;
+	struct timespec pause = {0, 9000000};
+	__asm__ volatile("vmovdqu %2, %%ymm7; syscall; vmovdqu %%ymm7, %0"
+		: "=m"(out), "+a"(call) : "m"(in), "D"(&pause), "S"(0) : "rcx", "r11", "xmm7", "memory");
+	add(p);
+	assert(!memcmp(in, out, sizeof in));
+	assert(fegetround() == mode && __builtin_ia32_stmxcsr() == mxcsr && !fetestexcept(FE_OVERFLOW) == !p);
+	return p;
+}
+
+NAMED void *count(void *p) {
+	pthread_spin_lock(&spinning);
+	for (; counter < 6; counter++) usleep(5000);
+	pthread_spin_unlock(&spinning);
+	return p;
+}
+
+NAMED void *spin(void *p) {
+	struct timespec ts;
+	struct timeval tv;
+	while (counter < 1) sched_yield();
+	while (counter < 2) clock_gettime(CLOCK_MONOTONIC, &ts);
+	while (counter < 3) gettimeofday(&tv, 0);
+	while (counter < 4) time(0);
+	while (counter < 5) { pthread_mutex_lock(&a); pthread_mutex_unlock(&a); }
+	pthread_spin_lock(&spinning);
+	while (clock() < 100) {}
+	assert(time(0) == tv.tv_sec && clock_gettime(CLOCK_BOOTTIME, &ts) == 0);
+	return p;
+}
+
+NAMED void crash(void) { *(volatile int *)8 = 1; }
+NAMED void lack(void) { syscall(SYS_kexec_load); }
+
+void inGo(void);
+
+int run(char *name) {
+	if (!strcmp(name, "add")) both(add, add);
+	if (!strcmp(name, "deadlock")) both(forward, backward);
+	if (!strcmp(name, "save")) { int fd = creat("log", 0600); save_vote(fd); save_entry(fd); }
+	if (!strcmp(name, "keep")) { fesetround(FE_TOWARDZERO); both(keep, keep); }
+	if (!strcmp(name, "spin")) { pthread_spin_init(&spinning, 0); both(count, spin); }
+	if (!strcmp(name, "crash")) crash();
+	if (!strcmp(name, "lack")) lack();
+#ifdef WITH_GO
+	if (!strcmp(name, "callback")) inGo();
+#endif
+	return counter;
+}
+
+#ifndef WITH_GO
+int main(int n, char **args) { return run(args[1]); }
+#endif
