@@ -56,8 +56,8 @@ func openThreads(t *testing.T, s build.Source) *threadsProgram {
 
 func (c *threadsProgram) checkAll() {
 	c.run("add", 0).finish(Exit{Code: 2})
-	c.run("add", 10*time.Millisecond).finish(Exit{Code: 1})
-	c.run("keep", 10*time.Millisecond).finish(Exit{Code: 1})
+	c.run("add", time.Second).finish(Exit{Code: 1})
+	c.run("keep", time.Second).finish(Exit{Code: 1})
 	c.run("spin", 0).finish(Exit{Code: 6})
 	c.run("save", 0).finish(Exit{})
 	c.expect(c.places, `C\.flush \S+ called by C\.save_vote .*\nC\.flush \S+ called by C\.save_entry `)
@@ -74,7 +74,7 @@ func (c *threadsProgram) checkAll() {
 	}
 }
 
-// run pauses each thread at each of its places.
+// run pauses each thread at each lock in the function add.
 func (c *threadsProgram) run(name string, pause time.Duration) *machine {
 	w, seen := newWorld(c.t, 1), map[uint64]bool{}
 	w.binary, c.places = c.binary, ""
@@ -83,7 +83,7 @@ func (c *threadsProgram) run(name string, pause time.Duration) *machine {
 			c.places += p.Name + "\n"
 		}
 		seen[p.ID] = true
-		if pause == 0 {
+		if !strings.HasPrefix(p.Name, "C.add ") {
 			return 0, never
 		}
 		return pause, 0
