@@ -46,6 +46,7 @@ func TestEachWeakerKeyNarrowsTheScope(t *testing.T) {
 		{more: `client: inspect = "state"`},
 		{more: `client: count = 9`},
 		{less: `server: may_exit = true`},
+		{less: `server: memory = "4GiB"`},
 		{less: `server: may_exit = ["lost its lease"]`},
 		{less: `server: may_recover = true`},
 		{less: `server: restart = false`},

@@ -161,6 +161,8 @@ func surroundings(set *keySet, d *declaration) (start, lastTable string) {
 		return whole + own, step + "request = 'GET /'\n"
 	case stepKeys, commandKeys:
 		return whole, step + "args = ['a']\n"
+	case sourceKeys:
+		return whole, server + "cgo = true\n"
 	case binaryKeys:
 		return whole, "[[server]]\nbinary = 'a'\n"
 	case operatorKeys:
