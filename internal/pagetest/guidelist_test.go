@@ -76,6 +76,12 @@ var guides = map[string]guide{
 		before:  map[string]string{"replay": "mkdir -p testdata/simrun && cp simrun-out/*.seed testdata/simrun"},
 		exits:   map[string]int{"simrun ": 1},
 	},
+	"servers/binaries.md": {
+		needs:   "gcc",
+		prepare: `mkdir demo && d=$PWD/demo && (cd internal/servers/cluster/testdata/binary && sh make.sh "$d")`,
+		folder:  "demo",
+		before:  map[string]string{"init cluster": "mv cluster.toml finished.toml", "run calm": "mv finished.toml cluster.toml"},
+	},
 	"raft/wan.md":                    {replace: []string{"sdpaxos", "sdpaxos --seeds 1-20"}},
 	"raft/your-own-state-machine.md": {folder: "docs/counter", replace: []string{"10m", "10x"}},
 

@@ -28,7 +28,7 @@ import (
 //go:embed start
 var start embed.FS
 
-// ownFile is the cluster.toml for the user's own server. Its verbs stand for the package, a comment on the others,
+// ownFile is the cluster.toml for the user's own server. Its verbs stand for the key and the name of the program, a comment,
 // and the key leads.
 //
 //go:embed own.toml.txt
@@ -39,6 +39,7 @@ func addInitCluster(parent *cobra.Command) {
 	parent.Short = "Write a cluster.toml for your servers, or the jobs for CI"
 	parent.Long = "init cluster writes a cluster.toml, for your server or for a sample.\n\n" + strings.Replace(parent.Long, "Write", "init ci writes", 1)
 	var sample bool
+	var binary string
 	cmd := &cobra.Command{
 		Use:   "cluster [FOLDER]",
 		Short: "Write a cluster.toml for your server, or for a sample",
@@ -59,6 +60,9 @@ It also writes cluster.schema.json for your editor. It overwrites no file.`,
 				return err
 			}
 			folder := cmp.Or(strings.Join(args, ""), ".")
+			if cmd.Flags().Changed("binary") {
+				return initBinary(cmd, folder, binary)
+			}
 			if mains := mainPackages(folder); len(mains) > 0 && !sample {
 				return initOwn(cmd, folder, mains)
 			}
@@ -66,6 +70,8 @@ It also writes cluster.schema.json for your editor. It overwrites no file.`,
 		},
 	}
 	cmd.Flags().BoolVar(&sample, "sample", false, "name the sample server, also in a module with a main package")
+	cmd.Flags().StringVar(&binary, "binary", "", "name this `PROGRAM`, a server that is not written in Go")
+	cmd.MarkFlagsMutuallyExclusive("sample", "binary")
 	parent.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) {
 		refused := *f
 		refused.Hidden = true
@@ -96,19 +102,25 @@ For your own server, run init cluster in the root of its module.
 	return err
 }
 
-// initOwn writes a file for the first of some main packages. It also writes the module sim: other protocols than HTTP, gRPC and
-// Redis need its client, and scripts of users rely on it.
+// initOwn writes a file for the first of some main packages.
 func initOwn(cmd *cobra.Command, folder string, mains []string) error {
-	file, module := filepath.Join(folder, clusterfile.FileName), filepath.Join(folder, "sim")
-	if err := mustBeNew(file); err != nil {
-		return err
-	}
 	const mostOthers = 5
 	others := ""
 	if len(mains) > 1 {
 		others = " # CHANGE if the server is another one: " + sim.Printable(strings.Join(mains[1:min(len(mains), 1+mostOthers)], " "))
 	}
-	if err := os.WriteFile(file, fmt.Appendf(nil, ownFile, mains[0], others, leadsLines(filepath.Join(folder, mains[0]))), 0o666); err != nil {
+	leads := leadsLines(filepath.Join(folder, mains[0]))
+	return writeOwn(cmd, folder, mains[0], fmt.Appendf(nil, ownFile, "package", mains[0], others, leads))
+}
+
+// writeOwn writes the file for a server of the user. It also writes the module sim: other protocols than HTTP, gRPC and
+// Redis need its client, and scripts of users rely on it.
+func writeOwn(cmd *cobra.Command, folder, server string, content []byte) error {
+	file, module := filepath.Join(folder, clusterfile.FileName), filepath.Join(folder, "sim")
+	if err := mustBeNew(file); err != nil {
+		return err
+	}
+	if err := os.WriteFile(file, content, 0o666); err != nil {
 		return err
 	}
 	err := writeSchema(folder)
@@ -116,7 +128,7 @@ func initOwn(cmd *cobra.Command, folder string, mains []string) error {
 		return err
 	}
 	text := fmt.Sprintf("wrote %s with the server %s\nChange the lines that say CHANGE, and then try a run without faults:\n\n  %s --cluster %s run calm\n",
-		file, mains[0], cmd.Root().Annotations[subject.Program], campaign.Quoted(folder))
+		file, server, cmd.Root().Annotations[subject.Program], campaign.Quoted(folder))
 	if mustBeNew(module) == nil {
 		if err := copyStart("start/sim", module); err != nil {
 			return err

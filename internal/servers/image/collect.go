@@ -78,8 +78,12 @@ func Collect(s Source) (*Collection, error) {
 	}
 	c.useRoot(root)
 	c.Program = c.findProgram(s)
+	shown := c.Program
+	if within(shown, ownFolder) {
+		shown = s.Binary
+	}
 	if err := c.addProgram(s); err != nil {
-		return nil, fmt.Errorf("binary: %q %w", s.Binary, err)
+		return nil, fmt.Errorf("binary: %q %w", shown, err)
 	}
 	return c, nil
 }
@@ -88,6 +92,9 @@ func Collect(s Source) (*Collection, error) {
 func (c *Collection) Files() []*File {
 	return slices.SortedFunc(maps.Values(c.files), func(a, b *File) int { return cmp.Compare(a.Path, b.Path) })
 }
+
+// UsesDir reports whether a file comes from a path below Source.Dir.
+func (c *Collection) UsesDir() bool { return c.usesDir }
 
 func (c *Collection) useRoot(root string) {
 	c.root, c.listed = root, map[string]bool{}

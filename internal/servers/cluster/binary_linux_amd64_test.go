@@ -1,0 +1,57 @@
+package cluster
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/sweep"
+)
+
+// serverInC builds testdata/binary in a new folder, with some texts of its file replaced.
+func serverInC(t *testing.T, replace ...string) *System {
+	t.Helper()
+	sweep.Costly(t, "builds programs")
+	dir := t.TempDir()
+	script := exec.Command("sh", "make.sh", dir)
+	script.Dir = "testdata/binary"
+	if out, err := script.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	name := filepath.Join(dir, clusterfile.FileName)
+	text, _ := os.ReadFile(name)
+	f, err := clusterfile.Parse(name, []byte(strings.NewReplacer(replace...).Replace(string(text))), faultsOfFiles())
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &System{file: f}
+	if err := s.Compile(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestBinaryLosesWritesOnlyWithoutSyncs(t *testing.T) {
+	faults := []string{"blackout #0 = at 700ms for 100ms side n1", "blackout #1 = at 1300ms for 100ms side n1"}
+	here, there := serverInC(t), serverInC(t)
+	first := play(t, here, faults...)
+	first.ends(t, "", "")
+	if play(t, there, faults...).Digest != first.Digest || here.Programs() != there.Programs() {
+		t.Error("a copy in another folder has another run or another hash")
+	}
+	play(t, serverInC(t, `"sync"`, `"lazy"`), faults...).ends(t, "LIN/not-linearizable", "")
+}
+
+func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
+	const want = `to include: "share"`
+	s := serverInC(t, `["share"]`, "[]")
+	if advice := strings.Join(s.Advice(play(t, s).record), "\n"); !strings.Contains(advice, want) {
+		t.Errorf("for a server: %s", advice)
+	}
+	if _, err := tryRun(t, serverInC(t, `"share", `, "")); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("for a step: %v", err)
+	}
+}

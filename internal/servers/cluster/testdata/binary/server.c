@@ -1,0 +1,73 @@
+// A server for GET /KEY and PUT /KEY=VALUE, with one file for each key. With the argument "check", it tests its image.
+#define _GNU_SOURCE
+#include <assert.h>
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+int port(void); // in a library
+
+static int count(const char *folder, const char *name) {
+	int n = 0;
+	DIR *d = opendir(folder);
+	for (struct dirent *e; (e = readdir(d));) n += !strcmp(e->d_name, name);
+	closedir(d);
+	return n;
+}
+
+static void check(void) {
+	struct stat s;
+	assert(count("/", "app") == 1 && count("/", "data") == 1 && count("/", "usr") == 1 && count("/", "..") == 1);
+	assert(count("/app/share", "link") == 1 && count("/app", "secret") == 0);
+	assert(!lstat("/app/share/link", &s) && S_ISLNK(s.st_mode));
+	assert(!strcmp(realpath("../../app/share/link", 0), "/app/etc/text"));
+	assert(!strcmp(realpath("/proc/self/exe", 0), "/app/bin/server"));
+	assert(open("/app/share/link", O_RDWR) < 0 && errno == EROFS);
+	assert(creat("/app/share/new", 0600) < 0 && errno == EROFS);
+	assert(unlink("/app/etc/text") < 0 && errno == EROFS);
+	assert(truncate("/app/share/link", 0) < 0 && errno == EROFS);
+	assert(mkdir("/app/share", 0700) < 0 && errno == EEXIST);
+	assert(open("/app/etc/text/", O_RDONLY) < 0 && errno == ENOTDIR);
+	assert(open("/app/share/loop", O_RDONLY) < 0 && errno == ELOOP);
+	assert(open("/app/share/../secret", O_RDONLY) < 0 && errno == ENOENT);
+	assert(!chdir("/app/share") && !strcmp(getcwd(0, 0), "/app/share"));
+	int fd = open("link", O_RDONLY);
+	char *own = mmap(0, 5, PROT_READ | PROT_WRITE, MAP_PRIVATE, fd, 0), *shared = mmap(0, 5, PROT_READ, MAP_SHARED, fd, 0);
+	own[0] = 'j';
+	assert(!strcmp(own, "jello") && !strcmp(shared, "hello") && mprotect(shared, 5, PROT_WRITE) < 0);
+	assert(creat("/app/volume/new", 0600) >= 0);
+}
+
+static void serve(int client, int syncs) {
+	char request[1024] = "", key[64], value[64] = "", response[256];
+	int fd = -1;
+	read(client, request, sizeof request - 1);
+	if (sscanf(request, "PUT /%63[^=]=%63s", key, value) == 2) {
+		fd = creat("draft", 0600);
+		if (write(fd, value, strlen(value)) != strlen(value) || (syncs && fsync(fd)) || rename("draft", key)) exit(1);
+	} else if (sscanf(request, "GET /%63s", key) == 1 && (fd = open(key, O_RDONLY)) >= 0) {
+		read(fd, value, sizeof value - 1);
+	}
+	if (syncs) sync();
+	const char *form = "HTTP/1.0 %d -\r\nContent-Length: %zu\r\n\r\n%s";
+	send(client, response, sprintf(response, form, *value ? 200 : 404, strlen(value), value), MSG_NOSIGNAL);
+	close(fd);
+	close(client);
+}
+
+int main(int argc, char **argv) {
+	if (access("/app/share", R_OK)) return 1;
+	if (!strcmp(argv[1], "check")) return check(), 0;
+	int listener = socket(AF_INET, SOCK_STREAM, 0), on = 1;
+	struct sockaddr_in address = {AF_INET, htons(port())};
+	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+	assert(!bind(listener, (void *)&address, sizeof address) && !listen(listener, 16));
+	for (;;) serve(accept(listener, 0, 0), !strcmp(argv[1], "sync"));
+}
