@@ -32,6 +32,7 @@ const (
 	EROFS           Errno = 30
 	EMLINK          Errno = 31
 	EPIPE           Errno = 32
+	EDOM            Errno = 33
 	ERANGE          Errno = 34
 	EDEADLK         Errno = 35
 	ENAMETOOLONG    Errno = 36

@@ -25,6 +25,17 @@ type Pollable interface {
 	Watch(changed func())
 }
 
+// These are the events of poll(2) and epoll(7).
+const (
+	POLLIN     = 1
+	POLLOUT    = 4
+	POLLERR    = 8
+	POLLHUP    = 0x10
+	POLLRDNORM = 0x40
+	POLLWRNORM = 0x100
+	POLLRDHUP  = 0x2000
+)
+
 // Stat describes a file, as struct stat does.
 type Stat struct {
 	Inode    uint64

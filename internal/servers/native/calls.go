@@ -20,10 +20,13 @@ const (
 	sysWrite       = 1
 	sysPoll        = 7
 	sysReadv       = 19
+	sysNanosleep   = 35
 	sysSocket      = 41
 	sysConnect     = 42
 	sysSendto      = 44
 	sysRecvfrom    = 45
+	sysSendmsg     = 46
+	sysRecvmsg     = 47
 	sysBind        = 49
 	sysGetsockname = 51
 	sysFdatasync   = 75
@@ -31,6 +34,7 @@ const (
 	sysPrctl       = 157
 	sysExitGroup   = 231
 	sysLinkat      = 265
+	sysPselect     = 270
 	sysDup3        = 292
 )
 
@@ -44,6 +48,8 @@ func kindOf(letter byte) byte {
 		return abi.SimNumber
 	case 'i': // int
 		return abi.SimSized + 4
+	case 'w': // a word, such as a sigset_t
+		return abi.SimSized + 8
 	case 'e': // struct epoll_event
 		return abi.SimSized + byte(arch.epollEvent)
 	case 't': // struct timespec
@@ -72,6 +78,12 @@ func (r *callRow) folded() int { return len(strings.TrimRight(r.kinds, "u")) }
 
 // calls has all calls by their numbers. A call that is not here ends the process with an *UnsupportedError.
 var calls = callTable{
+	abi.SimThreadBegins: {kinds: "n", serve: onThread((*Process).beginThread)},
+	abi.SimThreadEnds:   {serve: onThread((*Process).endThread)},
+	abi.SimTakeSignal:   {kinds: "n", serve: onThread((*Process).takeSignal)},
+	abi.SimBeginHandler: {kinds: "nn", serve: onThread((*Process).beginHandler)},
+	abi.SimEndHandler:   {kinds: "n", serve: onThread((*Process).endHandler)},
+
 	abi.SimBoot:     {kinds: "n"},
 	abi.SimFiltered: {kinds: "n"},
 	abi.SimWait:     {kinds: "n", serve: (*Process).wait},

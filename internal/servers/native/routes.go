@@ -39,8 +39,57 @@ func (p *Process) routesCall(c *call, r *routes) int64 {
 		clear(name[4:]) // the kernel has sent it
 		p.putSized(c.Args[4], c.Args[5], c.in[0], name)
 		return n
+	case sysSendmsg, sysRecvmsg:
+		if !p.revised() || len(c.in[0]) == 0 {
+			break
+		}
+		if c.Number == sysSendmsg {
+			return outcome(r.Write(p.gather(c.in[0])))
+		}
+		clear(name[4:])
+		return p.receiveRoutes(c, r, name)
 	}
 	return failure(linux.EOPNOTSUPP)
+}
+
+// receiveRoutes is recvmsg(2).
+func (p *Process) receiveRoutes(c *call, r *routes, sender []byte) int64 {
+	m, at, flags := c.in[0], c.Args[1], c.int(2)
+	if len(r.answer) == 0 {
+		return wouldBlock
+	}
+	parts, b := p.vector(word(m, messageVector), word(m, messageVectorLength))
+	n, cut := copy(b, r.answer), int64(0)
+	p.scatter(parts, b[:n])
+	if n < len(r.answer) {
+		cut = sockets.MSG_TRUNC
+	}
+	p.putSized(word(m, messageName), at+8*messageNameLength, m[8*messageNameLength:], sender)
+	p.putWords(at+8*messageControlLength, 0, cut)
+	if flags&sockets.MSG_TRUNC != 0 {
+		n = len(r.answer)
+	}
+	if flags&sockets.MSG_PEEK == 0 {
+		r.answer = nil
+	}
+	return int64(n)
+}
+
+type networkInterface struct {
+	name               string
+	hardware           uint16
+	flags, mtu, prefix uint32
+	ip                 [4]byte
+	mac                [6]byte
+}
+
+// interfacesAt returns those of the machine with an address. Their indexes begin at 1.
+func interfacesAt(address netip.Addr) []networkInterface {
+	ip := address.As4()
+	return []networkInterface{
+		{"lo", 772, 0x49, 65536, 8, [4]byte{127, 0, 0, 1}, [6]byte{}},
+		{"eth0", 1, 0x1043, 1500, system.NetworkBits, ip, [6]byte{2, 0, ip[0], ip[1], ip[2], ip[3]}},
+	}
 }
 
 // Write takes a request.
@@ -54,17 +103,7 @@ func (r *routes) Write(request []byte) (int, linux.Errno) {
 		r.answer = le.AppendUint16(le.AppendUint16(le.AppendUint32(r.answer, uint32(16+len(body))), kind), multipart)
 		r.answer = append(le.AppendUint32(append(r.answer, request[8:12]...), netlinkPort), body...)
 	}
-	ip := r.address.As4()
-	for i, face := range []struct {
-		name               string
-		hardware           uint16
-		flags, mtu, prefix uint32
-		ip                 [4]byte
-		mac                [6]byte
-	}{
-		{"lo", 772, 0x49, 65536, 8, [4]byte{127, 0, 0, 1}, [6]byte{}},
-		{"eth0", 1, 0x1043, 1500, system.NetworkBits, ip, [6]byte{2, 0, ip[0], ip[1], ip[2], ip[3]}},
-	} {
+	for i, face := range interfacesAt(r.address) {
 		index := uint32(i + 1)
 		switch kind, family := le.Uint16(request[4:]), request[16]; {
 		case kind == getLinks: // struct ifinfomsg; IFLA_ADDRESS, IFLA_IFNAME, IFLA_MTU

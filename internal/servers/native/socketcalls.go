@@ -1,13 +1,22 @@
 package native
 
 import (
+	"cmp"
 	"net/netip"
 
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/sockets"
 )
 
-const msgDontWait = 0x40
+// These are flags of send(2) and recv(2).
+const (
+	msgUrgent     = 1
+	msgDontWait   = 0x40
+	msgWaitAll    = 0x100
+	msgErrorQueue = 0x2000
+	msgNoSignal   = 0x4000
+	msgFastOpen   = 0x20000000
+)
 
 // socketFlags returns the flags of a new socket. SOCK_NONBLOCK and SOCK_CLOEXEC have the numbers of open(2).
 func socketFlags(flags int) int { return linux.O_RDWR | flags&linux.O_NONBLOCK }
@@ -75,18 +84,27 @@ func (p *Process) connect(c *call, o *open) int64 {
 		if _, write := o.socket.Ready(); write { // on loopback the answer is there already
 			return p.connect(c, o)
 		}
-		errno = linux.EAGAIN
+		if result := p.block(c, o, sockets.Sending, wouldBlock); result != wouldBlock {
+			return result
+		}
+		errno = linux.EINPROGRESS // at the timeout
+	case errno == linux.EAGAIN && o.blocks() && p.revised(): // the listener of a Unix socket is full
+		return p.waitToTransfer(c, &p.anything, o.timeout(sockets.Sending))
 	case again && errno == linux.EISCONN:
 		errno = 0
 	}
-	return p.block(c, o, failure(errno))
+	return p.block(c, o, sockets.Sending, failure(errno))
 }
 
 // accept is accept(2) and accept4(2).
 func (p *Process) accept(c *call, o *open) int64 {
 	s, errno := o.socket.Accept()
 	if errno != 0 {
-		return p.block(c, o, failure(errno))
+		// After a shutdown, block returns 0.
+		return cmp.Or(p.block(c, o, sockets.Receiving, failure(errno)), failure(linux.EINVAL))
+	}
+	if !s.IsTCP() && p.revised() {
+		p.retry(&p.anything) // see connect
 	}
 	p.putAddress(c.Args[1], c.Args[2], c.in[0], s.Accepted())
 	return p.install(p.newOpen(s, socketFlags(c.int(3))), 0, c.int(3))
@@ -142,11 +160,25 @@ func (p *Process) send(c *call, o *open, source netip.Addr, b, address []byte, f
 			return failure(errno)
 		}
 	}
-	n := outcome(o.socket.SendFrom(source, b, to))
-	if o.full = o.full || n < int64(len(b)); flags&msgDontWait != 0 {
+	var n int64
+	switch waits := flags&msgDontWait == 0; {
+	case flags&msgUrgent != 0 && p.revised():
+		return p.lackPart(c, "with MSG_OOB")
+	case flags&msgFastOpen != 0 && p.revised(): // as with tcp_fastopen = 0
+		return failure(linux.EOPNOTSUPP)
+	case waits && (len(address) == 0 || o.socket.IsTCP()) && p.writesAll(o, b):
+		n = p.writeAll(c, o, b)
+	default:
+		n = outcome(o.socket.SendFrom(source, b, to))
+		o.full = o.full || n < int64(len(b))
+		if waits {
+			n = p.block(c, o, sockets.Sending, n)
+		}
+	}
+	if flags&msgNoSignal != 0 {
 		return n
 	}
-	return p.block(c, o, n)
+	return p.signalBrokenPipe(o, n)
 }
 
 // These are the words of struct msghdr.
@@ -188,14 +220,12 @@ func (p *Process) sendWith(c *call, o *open, flags int) int64 {
 		return failure(linux.EFAULT)
 	}
 	source, errno := o.socket.SourceIn(p.fetch(word(m, messageControl), word(m, messageControlLength)))
-	if errno != 0 {
+	if errno == linux.EOPNOTSUPP && p.thread != nil {
+		return p.lackPart(c, "with a control message such as SCM_RIGHTS")
+	} else if errno != 0 {
 		return failure(errno)
 	}
-	parts, b := p.vector(word(m, messageVector), word(m, messageVectorLength))
-	b = b[:0]
-	for _, part := range parts {
-		b = append(b, p.fetch(part[0], part[1])...)
-	}
+	b := p.gather(m)
 	var address []byte
 	if at := word(m, messageName); at != 0 {
 		address = p.fetch(at, int64(int32(word(m, messageNameLength))))
@@ -203,10 +233,35 @@ func (p *Process) sendWith(c *call, o *open, flags int) int64 {
 	return p.send(c, o, source, b, address, flags)
 }
 
+// gather returns the bytes of a struct msghdr.
+func (p *Process) gather(m []byte) []byte {
+	parts, b := p.vector(word(m, messageVector), word(m, messageVectorLength))
+	b = b[:0]
+	for _, part := range parts {
+		b = append(b, p.fetch(part[0], part[1])...)
+	}
+	return b
+}
+
 func (p *Process) receive(c *call, o *open, b []byte, flags int) (n int64, from sockets.Address, cut bool) {
+	if !p.revised() {
+		flags &= sockets.MSG_PEEK | msgDontWait
+	}
+	switch {
+	case flags&msgUrgent != 0 && o.isStream(): // no urgent data has arrived
+		return failure(linux.EINVAL), from, false
+	case flags&msgErrorQueue != 0:
+		return wouldBlock, from, false
+	case flags&(msgWaitAll|msgDontWait) == msgWaitAll && o.blocks() && o.isStream():
+		return p.receiveAll(c, o, b, flags), from, false
+	}
+	whole := o.socket.NextMessage()
 	count, from, cut, errno := o.socket.ReceiveFrom(b, flags)
+	if cut && flags&sockets.MSG_TRUNC != 0 {
+		count = whole
+	}
 	if n = outcome(count, errno); flags&msgDontWait == 0 {
-		n = p.block(c, o, n)
+		n = p.block(c, o, sockets.Receiving, n)
 	}
 	return n, from, cut
 }

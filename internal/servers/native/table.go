@@ -8,7 +8,9 @@ import (
 // These are the levels that several rows have.
 var (
 	full          = level{support: Full}
-	inAndOut      = partial("only readable and writable")
+	onlyC         = partial("only from C code")
+	noCPUTimers   = partial("timers of CPU time never fire")
+	notForGo      = level{support: Partial, note: "ENOSYS for Go code", hasFallback: true}
 	commonOptions = partial("the common options")
 	noControl     = partial("no control messages but IP_PKTINFO and IPV6_PKTINFO")
 	oneProcess    = partial("the machine has no other process")
@@ -27,7 +29,7 @@ var systemCalls = []callRow{
 	{"close", "n", onOpen((*Process).close), full},
 	{"fstat", "nn", onOpen(func(p *Process, c *call, o *open) int64 { return p.putStat(c.Args[1], o.Stat()) }), full},
 	{"lseek", "nnn", onOpen((*Process).seek), full},
-	{"ioctl", "nnn", onOpen((*Process).ioctl), partial("FIONBIO, and FIONREAD of sockets")},
+	{"ioctl", "nnn", onOpen((*Process).ioctl), partial("FIONBIO, FIONREAD, FIOCLEX, SIOCOUTQ, and reading the interfaces")},
 	{"pread64", "nnnn", onOpen((*Process).readAt), full},
 	{"pwrite64", "nbnn", onOpen((*Process).writeAt), full},
 	{"readv", "nnn", onOpen((*Process).readVector), full},
@@ -35,11 +37,11 @@ var systemCalls = []callRow{
 	{"pipe", "n", (*Process).pipe, full},
 	{"dup", "n", onOpen(func(p *Process, _ *call, o *open) int64 { return p.install(o, 0, 0) }), full},
 	{"dup2", "nn", onOpen((*Process).duplicateTo), full},
-	{"fcntl", "nnn", onOpen((*Process).fcntl), partial("duplicates, flags and locks")},
+	{"fcntl", "nnn", onOpen((*Process).fcntl), partial("duplicates, flags, locks, and the size of a pipe")},
 	{"epoll_create", "", (*Process).epollCreate, full},
-	{"epoll_wait", "nnnn", onOpen((*Process).epollWait), inAndOut},
+	{"epoll_wait", "nnnn", onOpen((*Process).epollWait), full},
 	{"epoll_ctl", "nnne", (*Process).epollControl, full},
-	{"epoll_pwait", "nnnn", onOpen((*Process).epollWait), inAndOut},
+	{"epoll_pwait", "nnnnu", withMask(4, onOpen((*Process).epollWait)), full},
 	{"eventfd2", "nn", (*Process).eventfd, full},
 	{"eventfd", "n", (*Process).eventfd, full},
 	{"epoll_create1", "n", (*Process).epollCreate, full},
@@ -47,8 +49,11 @@ var systemCalls = []callRow{
 	{"pipe2", "nn", (*Process).pipe, full},
 	{"preadv", "nnnn", onOpen((*Process).readVector), full},
 	{"pwritev", "nvnn", onOpen((*Process).writeAt), full},
-	{"poll", "nnn", (*Process).poll, inAndOut},
-	{"ppoll", "nnt", (*Process).poll, inAndOut},
+	{"poll", "nnn", (*Process).poll, full},
+	{"ppoll", "nntu", withMask(3, (*Process).poll), full},
+	{"select", "nnnnt", (*Process).selectReady, full},
+	{"pselect6", "nnnntn", withMask(5, (*Process).selectReady), full},
+	{"sendfile", "uuuu", byLanguage(onOpen((*Process).sendFile), fails(linux.ENOSYS)), notForGo},
 
 	// Open files.
 	{"mmap", "nnnnnn", (*Process).mapFile, partial("stores reach the file only at a read, a sync, munmap or exit; no SIGBUS")},
@@ -139,11 +144,37 @@ var systemCalls = []callRow{
 	{"getsockopt", "nnnni", onSocket((*Process).option), commonOptions},
 	{"accept4", "nnin", onSocket((*Process).accept), full},
 
+	// Signals. For Go code, the guest answers the first two itself.
+	{"rt_sigaction", "nn", onThread((*Process).setAction), partial("a handler of C code runs at its thread's next system call")},
+	{"rt_sigprocmask", "nwn", onThread((*Process).changeMask), partial("no effect in Go code")},
+	{"rt_sigpending", "n", onThread((*Process).listPending), onlyC},
+	{"rt_sigsuspend", "n", onThread(withMask(0, (*Process).pause)), onlyC},
+	{"rt_sigtimedwait", "nnt", onThread((*Process).awaitSignal), onlyC},
+	{"pause", "", onThread((*Process).pause), onlyC},
+	{"tkill", "nn", onThread((*Process).sendSignal), onlyC},
+	{"rt_sigqueueinfo", "nnn", onThread((*Process).sendSignal), onlyC},
+	{"rt_tgsigqueueinfo", "nnnn", onThread((*Process).sendSignal), onlyC},
+	{"signalfd", "nnn", onThread((*Process).signalfd), onlyC},
+	{"signalfd4", "nnnn", onThread((*Process).signalfd), onlyC},
+
+	// Timers.
+	{"alarm", "n", (*Process).alarm, full},
+	{"getitimer", "nn", (*Process).useIntervalTimer, full},
+	{"setitimer", "uuu", (*Process).useIntervalTimer, noCPUTimers},
+	{"timer_create", "uuu", byLanguage((*Process).createTimer, fails(linux.ENOSYS)), notForGo},
+	{"timer_settime", "nnnn", onTimer((*Process).timerSetTime), noCPUTimers},
+	{"timer_gettime", "nn", onTimer((*Process).timerGetTime), full},
+	{"timer_getoverrun", "n", onTimer(func(_ *Process, _ *call, t *timer) int64 { return t.overruns }), full},
+	{"timer_delete", "n", onTimer((*Process).deleteTimer), full},
+	{"timerfd_create", "nn", (*Process).createTimerFile, full},
+	{"timerfd_settime", "nnnn", onTimerFile((*Process).timerSetTime), partial("no TFD_TIMER_CANCEL_ON_SET")},
+	{"timerfd_gettime", "nn", onTimerFile((*Process).timerGetTime), full},
+
 	// Time, the process and the machine.
-	{"nanosleep", "t", func(p *Process, c *call) int64 { return p.sleep(c, c.in[0]) }, full},
+	{"nanosleep", "tu", byLanguage((*Process).sleepThread, func(p *Process, c *call) int64 { return p.sleep(c, c.in[0]) }), full},
 	{"clone clone3 fork vfork", "", (*Process).exec, level{}},
 	{"execve", "s", (*Process).exec, level{}},
-	{"kill", "nn", (*Process).kill, oneProcess},
+	{"kill", "nn", byLanguage((*Process).sendSignal, (*Process).kill), oneProcess},
 	{"uname", "n", (*Process).uname, full},
 	{"gettimeofday", "n", func(p *Process, c *call) int64 {
 		return p.putWords(c.Args[0], (p.now+p.wall)/1e9, (p.now+p.wall)%1e9/1e3)
@@ -158,9 +189,9 @@ var systemCalls = []callRow{
 	{"sched_getaffinity", "nnn", func(p *Process, c *call) int64 { return p.putWords(c.Args[2], 1<<max(p.config.Processors, 1)-1) + 8 }, fixed("one processor; tests get those of -cpu")},
 	{"clock_gettime", "nn", (*Process).clock, full},
 	{"clock_getres", "nn", func(p *Process, c *call) int64 { return p.putWords(c.Args[1], 0, 1) }, full},
-	{"clock_nanosleep", "nnt", (*Process).clockSleep, full},
+	{"clock_nanosleep", "nntu", byLanguage((*Process).sleepThread, (*Process).clockSleep), full},
 	{"exit_group", "n", func(p *Process, c *call) int64 { return p.end(Exit{Code: c.int(0) & 255}) }, full},
-	{"tgkill", "nnn", (*Process).killThread, oneProcess},
+	{"tgkill", "nnn", byLanguage((*Process).sendSignal, (*Process).killThread), oneProcess},
 	{"prlimit64", "nnnn", func(p *Process, c *call) int64 { return p.limit(c.int(1), c.Args[2], c.Args[3]) }, openFiles},
 	{"times", "n", func(p *Process, c *call) int64 { return p.putWords(c.Args[0], 0, 0, 0, 0) + p.now/1e7 }, oneProcessor},
 	{"getpgid getpgrp getsid setsid", "", func(p *Process, _ *call) int64 { return p.pid() }, fixed("")},
@@ -171,24 +202,29 @@ var systemCalls = []callRow{
 	{"setresuid setresgid", "uuu", setIDs(3), oneUser},
 	{"setgroups", "", func(p *Process, c *call) int64 { return p.onlyForRoot(c, linux.EPERM) }, oneUser},
 	{"setpriority", "uuu", (*Process).setPriority, fixed("")},
+	{"prctl", "uu", byLanguage((*Process).prctl, fails(linux.EINVAL)), partial("thread names and common settings, from C code")},
+	{"getcpu", "nn", zeroesAt(0, 1), oneProcessor},
+	{"sched_getparam", "nn", zeroesAt(1), fixed("")},
+	{"sched_get_priority_min", "n", priorityBound(1), full},
+	{"sched_get_priority_max", "n", priorityBound(99), full},
 
 	// Calls with one result.
 	{"getgroups", "", returns(0), oneUser},
-	{"mlock mlock2 munlock mlockall munlockall sched_setaffinity setitimer", "", returns(0), fixed("")},
+	{"mlock mlock2 munlock mlockall munlockall sched_setaffinity sched_setparam", "", returns(0), fixed("")},
 	{"setpgid ioprio_get ioprio_set sched_getscheduler sched_setscheduler", "", returns(0), fixed("")},
 	{"getppid", "", returns(1), fixed("")},
 	{"getpriority", "", returns(20), fixed("")},
-	{"sendfile copy_file_range pidfd_open pidfd_send_signal timer_create", "", fails(linux.ENOSYS), optional("ENOSYS")},
-	{"statx openat2 io_uring_setup", "", fails(linux.ENOSYS), refused("ENOSYS")},
+	{"copy_file_range pidfd_open pidfd_send_signal rseq", "", fails(linux.ENOSYS), optional("ENOSYS")},
+	{"statx openat2 io_uring_setup io_setup capget capset pkey_alloc userfaultfd sched_getattr sched_setattr", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"membarrier memfd_create close_range preadv2 pwritev2 epoll_pwait2 fanotify_init", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"bpf perf_event_open seccomp landlock_create_ruleset get_mempolicy set_mempolicy mbind", "", fails(linux.ENOSYS), refused("ENOSYS")},
 	{"splice", "", fails(linux.EINVAL), optional("EINVAL")},
-	{"prctl", "u", fails(linux.EINVAL), refused("EINVAL")},
 	{"wait4 waitid", "", fails(linux.ECHILD), refused("ECHILD")},
 	{"setxattr lsetxattr fsetxattr getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr", "", fails(linux.EOPNOTSUPP), refused("EOPNOTSUPP")},
 	{"removexattr lremovexattr fremovexattr name_to_handle_at", "", fails(linux.EOPNOTSUPP), refused("EOPNOTSUPP")},
 
 	// The guest answers these itself.
-	{"getpid gettid getrandom sched_yield mprotect", "", nil, full},
-	{"madvise rt_sigaction rt_sigprocmask sigaltstack arch_prctl", "", nil, partial("as the Go runtime uses them")},
+	{"getpid gettid getrandom sched_yield mprotect sigaltstack", "", nil, full},
+	{"madvise", "", nil, partial("only MADV_DONTNEED has an effect")},
+	{"arch_prctl", "", nil, partial("only ARCH_SET_FS")},
 }

@@ -57,15 +57,6 @@ func (p *Process) await(c *call, result int64, start func(done func(linux.Errno)
 	return outcome(result, errno)
 }
 
-// block turns EAGAIN into a wait if the description blocks. The call is made again after each change.
-func (p *Process) block(c *call, o *open, result int64) int64 {
-	if result != failure(linux.EAGAIN) || o.flags&linux.O_NONBLOCK != 0 || o.pollable == nil {
-		return result
-	}
-	o.blocked = append(o.blocked, c.Caller)
-	return later
-}
-
 // sleeper is a call that returns 0 at a time.
 type sleeper struct {
 	caller, until int64
@@ -74,6 +65,8 @@ type sleeper struct {
 }
 
 func (p *Process) wakeSleepers() {
+	p.fireTimers()
+	p.timeOutCalls()
 	p.sleepers = slices.DeleteFunc(p.sleepers, func(s sleeper) bool {
 		if s.until > p.now {
 			return false
@@ -95,11 +88,11 @@ func (p *Process) sleep(c *call, length []byte) int64 {
 	if len(length) < 16 {
 		return failure(linux.EFAULT)
 	}
-	seconds, nanoseconds := word(length, 0), word(length, 1)
-	if seconds < 0 || nanoseconds < 0 || nanoseconds >= 1e9 {
-		return failure(linux.EINVAL)
+	timeout, errno := timeoutIn(length, nanoseconds)
+	if errno != 0 {
+		return failure(errno)
 	}
-	until := p.now + min(seconds, 1<<32)*1e9 + nanoseconds
+	until := p.now + timeout
 	if c.Caller == 0 { // nothing else can run, so the clock may as well run ahead
 		p.now = until
 		return 0

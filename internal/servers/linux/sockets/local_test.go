@@ -72,7 +72,7 @@ func TestAReadWakesTheWriterOfAFullBuffer(t *testing.T) {
 func TestAPipeDoesNotSplitASmallWrite(t *testing.T) {
 	w := calm(t)
 	_, pipe := Pipe()
-	pipe.Write(make([]byte, pipeCapacity-2))
+	pipe.Write(make([]byte, PipeCapacity-2))
 	w.write(pipe, "abc", linux.EAGAIN)
 	w.write(pipe, "ab", 0)
 }

@@ -28,6 +28,8 @@ const (
 	optionOnlyIPv6
 	optionPacketInfo
 	optionPacketInfo6
+	optionReceiveTimeout // both in milliseconds
+	optionSendTimeout
 	// Programs can set and read these, but they change nothing: segments and acknowledgements always leave at once,
 	// the network has neither routers nor broadcasts, and their control messages do not arrive.
 	optionNoDelay
@@ -213,6 +215,9 @@ func ruleOf(level, name int) (_ rule, known bool) {
 
 // SetOption is setsockopt(2).
 func (k *Socket) SetOption(level, name int, value []byte) linux.Errno {
+	if d, ok := k.timeoutNamed(level, name); ok {
+		return k.setTimeout(d, value)
+	}
 	r, known := ruleOf(level, name)
 	switch {
 	case k.family == AF_UNIX && level != levelSocket:
@@ -266,6 +271,9 @@ func (k *Socket) Option(level, name int, value []byte) (int, linux.Errno) {
 	}
 	if level == levelSocket && name == soPeerCred && k.stack.config.Revised {
 		return copy(value, k.peerCredentials()), 0
+	}
+	if d, ok := k.timeoutNamed(level, name); ok {
+		return copy(value, k.timeval(d)), 0
 	}
 	var n int32
 	if r, known := ruleOf(level, name); known {

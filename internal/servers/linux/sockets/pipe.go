@@ -4,7 +4,7 @@ import "raftsim/internal/servers/linux"
 
 // These are the sizes of pipe(7).
 const (
-	pipeCapacity = 64 << 10
+	PipeCapacity = 64 << 10
 	pipeAtomic   = 4096 // a write of at most this size is never split
 )
 
@@ -24,7 +24,7 @@ func Pipe() (read, write linux.Pollable) {
 	return r, r.other
 }
 
-func (e *pipeEnd) room() int { return pipeCapacity - e.content.size() }
+func (e *pipeEnd) room() int { return PipeCapacity - e.content.size() }
 
 // Read implements linux.Description.
 func (e *pipeEnd) Read(p []byte) (int, linux.Errno) {
@@ -67,6 +67,17 @@ func (e *pipeEnd) Ready() (read, write bool) {
 	}
 	return e.other.closed || e.content.size() > 0, false
 }
+
+// Events returns the events of poll(2).
+func (e *pipeEnd) Events() uint32 {
+	if e.writes {
+		return eventIf(e.room() >= pipeAtomic, linux.POLLOUT) | eventIf(e.other.closed, linux.POLLERR)
+	}
+	return eventIf(e.content.size() > 0, linux.POLLIN) | eventIf(e.other.closed, linux.POLLHUP)
+}
+
+// Unread is FIONREAD.
+func (e *pipeEnd) Unread() int { return e.content.size() }
 
 // Stat implements linux.Description.
 func (e *pipeEnd) Stat() linux.Stat { return linux.Stat{Mode: linux.ModePipe | 0o600, Links: 1} }

@@ -27,7 +27,7 @@ type Config struct {
 	Label func(kind uint8, number uint64) network.Label
 	// SlowLoopback sends TCP segments within the machine through the network, too. So they take time.
 	SlowLoopback bool
-	// Revised adds what older cases must not see: IPv6, drawn ports, control messages and SO_PEERCRED.
+	// Revised adds what older cases must not see: IPv6, drawn ports, control messages, timeouts and SO_PEERCRED.
 	Revised bool
 	Limited linux.LimitationListener
 }

@@ -39,6 +39,13 @@ func (u *udp) bind(a Address) linux.Errno { return u.stack.udpPorts.bind(&u.Sock
 func (u *udp) listen() linux.Errno { return linux.EOPNOTSUPP }
 
 func (u *udp) connect(a Address) linux.Errno {
+	if a.Family == AF_UNSPEC && u.stack.config.Revised { // getaddrinfo disconnects in this way
+		u.peer = netip.AddrPort{}
+		if !u.keepsAddress {
+			u.forgetAddress()
+		}
+		return 0
+	}
 	if !u.stack.udpPorts.ensure(&u.Socket) {
 		return linux.EAGAIN
 	}
@@ -156,7 +163,7 @@ func (u *udp) receive(p []byte, peek bool) (n int, from Address, cut bool, err l
 		return 0, Address{}, false, u.takeError(linux.EAGAIN)
 	}
 	first := u.received.bytes()
-	size := int(binary.LittleEndian.Uint16(first[2*endpointSize:]))
+	size := u.firstSize()
 	n, from = copy(p, first[datagramHead:][:size]), u.address(decodeEndpoint(first))
 	u.destination = decodeEndpoint(first[endpointSize:]).Addr()
 	if !peek {
@@ -164,6 +171,10 @@ func (u *udp) receive(p []byte, peek bool) (n int, from Address, cut bool, err l
 		u.datagrams--
 	}
 	return n, from, n < size, 0
+}
+
+func (u *udp) firstSize() int {
+	return int(binary.LittleEndian.Uint16(u.received.bytes()[2*endpointSize:]))
 }
 
 func (u *udp) ready() (read, write bool) { return u.err != 0 || u.datagrams > 0, true }

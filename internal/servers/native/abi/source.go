@@ -19,6 +19,11 @@ var Source string
 //go:embed reports.go
 var ReportSource string
 
+// SignalSource is the text of signals.go.
+//
+//go:embed signals.go
+var SignalSource string
+
 // TestSource is the text of tests.go.
 //
 //go:embed tests.go
