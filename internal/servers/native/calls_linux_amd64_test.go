@@ -1,0 +1,83 @@
+package native
+
+import (
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"raftsim/internal/servers/build"
+	"raftsim/internal/sweep"
+)
+
+// A C program prints the same on the real kernel, as a binary in the simulator, and there as a part of a Go program.
+func TestCallsOfCAreThoseOfLinux(t *testing.T) {
+	sweep.Costly(t, "builds programs")
+	program := filepath.Join(t.TempDir(), "calls")
+	compile := exec.Command("gcc", "-w", "-DALONE", "-static", "-pthread", "-o", program, "testdata/calls/calls.c")
+	if out, err := compile.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	const common = "transfers timeouts hangups interruptions masks timers frames machine"
+	t.Run("binary", func(t *testing.T) { compareCalls(t, program, build.Source{Binary: program}, common+" process") })
+	t.Run("cgo", func(t *testing.T) { compareCalls(t, program, build.Source{Dir: "testdata/calls", Cgo: true}, common) })
+}
+
+func compareCalls(t *testing.T, program string, source build.Source, parts string) {
+	binary, err := buildAndOpen(t.Context(), source)
+	check(t, err)
+	start := func(t *testing.T, seed uint64, part string) *machine {
+		w := newWorld(t, seed)
+		w.binary = binary
+		return w.n1.start(part)
+	}
+	for part := range strings.FieldsSeq(parts) {
+		t.Run(part, func(t *testing.T) {
+			want, exit := onRealKernel(t, program, part)
+			var digests []string
+			for _, seed := range []uint64{1, 1, 2, 3} {
+				m := start(t, seed, part)
+				if diff := cmp.Diff(want, m.finish(exit)); diff != "" {
+					t.Fatalf("seed %d (-real +simulated):\n%s", seed, diff)
+				}
+				digests = append(digests, fmt.Sprint(*m.config.Digest))
+			}
+			if digests[0] != digests[1] {
+				t.Error("one seed gives two runs")
+			}
+		})
+	}
+	t.Run("a missing part has a name", func(t *testing.T) {
+		m := start(t, 1, "urgent")
+		m.w.pass(time.Second)
+		if got := fmt.Sprint(m.process.Exit().Err); !strings.Contains(got, "sendto with MSG_OOB") {
+			t.Error(got)
+		}
+	})
+	t.Run("an operator's signal reaches the handler", func(t *testing.T) {
+		m := start(t, 1, "stopped")
+		m.w.pass(time.Second)
+		m.process.Signal(SIGTERM)
+		m.poke()
+		m.finish(Exit{})
+	})
+}
+
+func onRealKernel(t *testing.T, program, part string) (string, Exit) {
+	command := exec.Command(program, part)
+	command.Dir = t.TempDir()
+	out, err := command.CombinedOutput()
+	if len(out) == 0 {
+		t.Fatalf("the program prints nothing: %v", err)
+	}
+	if status := command.ProcessState.Sys().(syscall.WaitStatus); status.Signaled() {
+		return string(out), Exit{Signal: Signal(status.Signal())}
+	}
+	check(t, err)
+	return string(out), Exit{}
+}
