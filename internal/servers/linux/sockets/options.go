@@ -57,6 +57,7 @@ const (
 	optionWindowClamp
 	optionLingerAfterClose
 	optionHops
+	optionMulticastHops // Java sets it on each UDP socket
 	optionDiscoverMTU6
 	optionReceiveErrors6
 	optionReceiveHops
@@ -145,6 +146,7 @@ var rules = [...]rule{
 	{level: levelTCP, name: 16, option: optionThinTimeouts, flag: true},
 	{level: levelTCP, name: 30, option: optionFastOpenConnect, flag: true, ignored: "TCP_FASTOPEN_CONNECT"},
 	{level: levelIPv6, name: 16, option: optionHops, lowest: -1, highest: 255, ignored: "IPV6_UNICAST_HOPS"},
+	{level: levelIPv6, name: 18, option: optionMulticastHops, lowest: -1, highest: 255},
 	{level: levelIPv6, name: 23, option: optionDiscoverMTU6, highest: 5, ignored: "IPV6_MTU_DISCOVER"},
 	{level: levelIPv6, name: 25, option: optionReceiveErrors6, flag: true, ignored: "IPV6_RECVERR"},
 	{level: levelIPv6, name: ipv6Only, option: optionOnlyIPv6, flag: true},
@@ -165,6 +167,7 @@ func defaults(family, kind int) [optionsEnd]int32 {
 	values := [optionsEnd]int32{
 		optionSendBuffer: usualBuffer, optionReceiveBuffer: usualBuffer, optionTimeToLive: 64, optionHops: 64, optionDiscoverMTU6: 1,
 		optionKeepIdle: 7200, optionKeepInterval: 75, optionKeepCount: 9, optionSynCount: 6, optionQuickAck: 1, optionDiscoverMTU: 1,
+		optionMulticastHops: 1,
 	}
 	if family != AF_UNIX && kind == SOCK_STREAM {
 		values[optionSendBuffer], values[optionReceiveBuffer] = tcpSendBuffer, tcpReceiveBuffer
