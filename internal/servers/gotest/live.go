@@ -20,7 +20,7 @@ type live struct {
 
 func (w *world) newLive() live {
 	name := w.system.Package.Name
-	l := live{where: name + ", again for a failure"}
+	l := live{where: name + ", again for a check"}
 	if listener, ok := w.config.Bounds.Stop.(scenarios.TestListener); ok {
 		l.listener, l.where = listener, fmt.Sprintf("%s, seed %d", name, w.config.Seed)
 	}
