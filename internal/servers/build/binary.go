@@ -6,6 +6,7 @@ import (
 	_ "embed"
 	"fmt"
 
+	"raftsim/internal/servers/cache"
 	"raftsim/internal/servers/image"
 	"raftsim/internal/servers/program"
 )
@@ -56,5 +57,28 @@ func loaderFor(ctx context.Context, s Source) (*program.Executable, error) {
 	if err != nil {
 		return nil, err
 	}
-	return Program(ctx, Source{Dir: dir, Cgo: true, Env: []string{"GOWORK=off"}, Progress: s.Progress})
+	source := Source{Dir: dir, Cgo: true, Env: []string{"GOWORK=off"}, Progress: s.Progress}
+	entry := newBuilder(ctx, source, dir).loaderEntry()
+	if last := entry.Load(); last != nil && hold(last.Path, last.Zones) {
+		return last, nil
+	}
+	loader, err := Program(ctx, source)
+	if err == nil {
+		entry.Save(loader)
+	}
+	return loader, err
+}
+
+// loaderEntry stands in for a stamp, which builds with cgo lack. The loader depends only on raftsim and the tools.
+func (b *builder) loaderEntry() (entry cache.Entry[program.Executable]) {
+	var settings map[string]string
+	if b.runJSON(&settings, "env", "-json") != nil {
+		return entry
+	}
+	delete(settings, "GOGCCFLAGS") // it names a temporary folder
+	tools, err := cToolchain{builder: b, CC: settings["CC"]}.versions()
+	if err != nil {
+		return entry
+	}
+	return cache.EntryOf[program.Executable]("loader", settings, tools)
 }
