@@ -62,7 +62,7 @@ func (n *node) runAlone(s *clusterfile.Step) error {
 		return exit.Err
 	case !s.Accepts(exit, output.String()):
 		failure := strconv.Quote(failureOfCommand(exit, output.String()))
-		return errors.New(strings.Join(nonEmpty(failure, w.system.includeAdvice(w.programs.binaryOf(s, n))), ". "))
+		return errors.New(strings.Join(nonEmpty(failure, w.system.startAdvice(w.programs.binaryOf(s, n))), ". "))
 	case unkept != nil:
 		return unkept
 	default:

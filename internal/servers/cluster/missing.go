@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -10,7 +11,7 @@ import (
 	"raftsim/internal/servers/native"
 )
 
-// missingFiles is includeAdvice for all servers and steps.
+// missingFiles is startAdvice for all servers and steps.
 func (s *System) missingFiles() string {
 	var all []*native.Binary
 	for _, r := range s.file.Roles {
@@ -21,7 +22,21 @@ func (s *System) missingFiles() string {
 			all = append(all, b)
 		}
 	}
-	return s.includeAdvice(all...)
+	return s.startAdvice(all...)
+}
+
+// startAdvice says what binaries that do not start may lack, or returns "".
+func (s *System) startAdvice(binaries ...*native.Binary) string {
+	var refused []string
+	for _, b := range binaries {
+		refused = append(refused, b.Refused()...)
+	}
+	advice := s.includeAdvice(binaries...)
+	if refused != nil {
+		slices.Sort(refused)
+		advice += " The simulator refused these calls, which many programs can do without: " + strings.Join(slices.Compact(refused), ", ") + "."
+	}
+	return strings.TrimSpace(advice)
 }
 
 // includeAdvice names files that binaries have looked for in vain, or returns "". It depends on this machine, so it

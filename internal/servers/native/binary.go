@@ -15,6 +15,7 @@ type Binary struct {
 	program.Executable
 	Coverage *coverage.Program // gets the counters of each process that ends; nil for a program without counters
 	image    *openedImage      // nil for a program in Go
+	refusals refusals
 }
 
 // Open prepares a program for its runs. It fails if this machine cannot run guests.

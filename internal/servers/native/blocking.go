@@ -123,6 +123,9 @@ func (p *Process) endCall(c *call, result int64) {
 		p.blockedCalls = slices.DeleteFunc(p.blockedCalls, func(b blockedCall) bool { return b.caller == c.Caller })
 	}
 	if p.thread != nil {
+		if result < 0 {
+			p.noteRefusal(c, linux.Errno(-result))
+		}
 		p.signalHeader().Signalled = p.hasSignal(p.thread)
 		p.thread = nil
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -57,6 +58,9 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 		m.w.pass(time.Second)
 		if got := fmt.Sprint(m.process.Exit().Err); !strings.Contains(got, "sendto with MSG_OOB") {
 			t.Error(got)
+		}
+		if got := binary.Refused(); !slices.Contains(got, "io_uring_setup") {
+			t.Errorf("refused: %v", got)
 		}
 	})
 	t.Run("an operator's signal reaches the handler", func(t *testing.T) {

@@ -21,6 +21,7 @@
 #include <sys/prctl.h>
 #include <sys/sendfile.h>
 #include <sys/signalfd.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -271,7 +272,7 @@ static void machine(void) {
 }
 
 // These two parts run only in the simulator.
-static void urgent(void) { tcp(), send(s[0], "x", 1, MSG_OOB); }
+static void urgent(void) { syscall(SYS_io_uring_setup, 0, 0), tcp(), send(s[0], "x", 1, MSG_OOB); }
 static void stopped(void) { handle(SIGTERM, 0); while (!count) sleep(1); }
 
 void run(const char *name) {

@@ -1,0 +1,48 @@
+package native
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"raftsim/internal/servers/linux"
+)
+
+// refusals names the calls of C code that have failed only in the simulator. Most programs go on without them.
+type refusals struct {
+	lock  sync.Mutex
+	names []string
+}
+
+// noteRefusal follows a call of C code that has failed.
+func (p *Process) noteRefusal(c *call, errno linux.Errno) {
+	const mostNames = 16
+	var name string
+	switch level := p.table()[c.Number].level; {
+	case level.support == Refused && !level.hasFallback && errno != linux.ECHILD:
+		name = nameOf(c.Number)
+	case errno == linux.ENOPROTOOPT:
+		name = fmt.Sprintf("%s (option %d of level %d)", nameOf(c.Number), c.int(2), c.int(1))
+	case c.Number == sysPrctl:
+		name = fmt.Sprintf("prctl (option %d)", c.int(0))
+	case c.Number == sysSocket && errno != linux.EMFILE:
+		name = fmt.Sprintf("socket (family %d, protocol %d)", c.int(0), c.int(2))
+	case level.support == Partial && errno == linux.EOPNOTSUPP:
+		name = fmt.Sprintf("%s (%s)", nameOf(c.Number), level.note)
+	default:
+		return
+	}
+	r := &p.binary.refusals
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	if len(r.names) < mostNames && !slices.Contains(r.names, name) {
+		r.names = append(r.names, name)
+	}
+}
+
+// Refused returns the calls that the simulator has refused to the program's C code in any run so far.
+func (b *Binary) Refused() []string {
+	b.refusals.lock.Lock()
+	defer b.refusals.lock.Unlock()
+	return slices.Clone(b.refusals.names)
+}
