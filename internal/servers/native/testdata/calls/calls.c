@@ -262,6 +262,9 @@ static void machine(void) {
 	SHOW(prctl(PR_SET_DUMPABLE, 0)), SHOW(prctl(PR_GET_DUMPABLE));
 	SHOW(sched_get_priority_max(SCHED_OTHER)), SHOW(sched_getcpu() >= 0);
 	pipe(s), SHOW(ioctl(s[0], FIOCLEX)), SHOW(fcntl(s[0], F_GETFD)), SHOW(fcntl(s[0], F_GETPIPE_SZ));
+	clockid_t clock;
+	struct timespec used;
+	pthread_getcpuclockid(first, &clock), clock_gettime(clock, &used), SHOW(used.tv_sec < 100);
 	SHOW(if_nametoindex("lo") > 0);
 	struct ifaddrs *all;
 	SHOW(getifaddrs(&all));
