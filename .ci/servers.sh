@@ -27,7 +27,7 @@ replay_servers() {
 	else
 		skip "replays as another user" "they need root and setpriv"
 	fi
-	for name in ${RAFTSIM_SERVERS:-$(basename -a "${examples[@]}")}; do
+	for name in ${RAFTSIM_SERVERS:-$(examples_in_go)}; do
 		if [ "$name" = etcd ]; then
 			with_memory || failed=1
 		else
@@ -50,6 +50,9 @@ replay_servers() {
 	echo "    $total replays are equal"
 	return "$failed"
 }
+
+# The stage packages runs the other examples.
+examples_in_go() { grep -L '^binary = ' "${examples[@]/%/cluster.toml}" | xargs dirname | xargs basename -a; }
 
 copy_examples() {
 	mkdir "$1"

@@ -101,17 +101,17 @@ full_tests() { RAFTSIM_FULL=1 RAFTSIM_NIGHTLY=0 RAPID_SEED=1073741824 go test -t
 # has_browser fails, and notes a skipped check, if the tests cannot open pages. With CI=true, it first tries to install Chromium.
 has_browser() {
 	if [ "${CI:-}" = true ] && ! command -v chromium >/dev/null; then
-		install_chromium &>"$work/installation" || tail -n 5 "$work/installation"
+		install_packages chromium &>"$work/installation" || tail -n 5 "$work/installation"
 	fi
 	command -v chromium >/dev/null && return
 	skip "tests in a browser" "chromium is not installed; with CI=true, this script installs it as root on Debian"
 	return 1
 }
 
-install_chromium() {
+install_packages() {
 	[ "$(id -u)" = 0 ] && grep -qsx ID=debian /etc/os-release || return
 	apt-get update
-	DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends chromium
+	DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"
 }
 
 # has_native WHAT fails, and notes a skipped check, if real servers cannot run here.

@@ -2,9 +2,7 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -38,12 +36,12 @@ type bug struct {
 	Sign             []sign
 }
 
-// readSystems reads all examples in a folder.
+// readSystems reads the examples in a folder that have a list of bugs.
 func readSystems(examples string) (all []*system, err error) {
 	entries, err := os.ReadDir(examples)
 	for _, e := range entries {
 		s := &system{name: e.Name(), release: e.Name(), dir: filepath.Join(examples, e.Name())}
-		if _, missing := os.Stat(filepath.Join(s.dir, "cluster.toml")); missing != nil {
+		if _, missing := os.Stat(filepath.Join(s.dir, "bugs.toml")); missing != nil {
 			continue
 		}
 		if err := s.readBugs(); err != nil {
@@ -52,7 +50,7 @@ func readSystems(examples string) (all []*system, err error) {
 		all = append(all, s)
 	}
 	if len(all) == 0 {
-		err = fmt.Errorf("no folder in %s has a cluster.toml: name the examples with --examples", examples)
+		err = fmt.Errorf("no folder in %s has a bugs.toml: name the examples with --examples", examples)
 	}
 	return all, err
 }
@@ -60,9 +58,7 @@ func readSystems(examples string) (all []*system, err error) {
 func (s *system) readBugs() error {
 	name := filepath.Join(s.dir, "bugs.toml")
 	data, err := os.ReadFile(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	} else if err != nil {
+	if err != nil {
 		return err
 	}
 	text, err := scenarios.DecodeText(name, data)

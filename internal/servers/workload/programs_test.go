@@ -80,10 +80,11 @@ func TestExamples(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(filepath.Dir(file)), func(t *testing.T) {
-			if _, err := cluster.LoadFile(file); err != nil {
+			f, err := cluster.LoadFile(file)
+			if err != nil {
 				t.Fatal(err)
 			}
-			if !sweep.Long() {
+			if !sweep.Long() || f.Servers[0].Builds[0].Binary != "" { // the stage packages of .ci/nightly installs and runs those
 				return
 			}
 			run := runnerOf(t, file)

@@ -1,0 +1,7 @@
+module raftsim/scenarios/hosted/examples/ovsdb
+
+go 1.26.0
+
+require raftsim/scenarios/hosted/simclient v0.0.0
+
+replace raftsim/scenarios/hosted/simclient => ../../simclient
