@@ -74,7 +74,9 @@ The nights test the code in the image, so push a new one after each change.
 
   sh ci/simrun.sh build && SIMRUN_MAY_BE_FIRST=true sh ci/simrun-slurm.sh
 
-Let cron start the later nights, without that variable.
+Let cron start the later nights there:
+
+  git pull --ff-only && sh ci/simrun.sh build && sh ci/simrun-slurm.sh
 `,
 	}}
 }

@@ -37,6 +37,20 @@ func TestNightKeepsItsBundle(t *testing.T) {
 	contains(t, out, "old simrun-ci/bundles/a/files first\n", "keeps its first bundle", "new simrun-ci/bundles/b/files\n")
 }
 
+func TestNewBuildCannotStartUnderAnOldName(t *testing.T) {
+	out := shell(t, `pack old; step pin a; step pin a; pack new; step pin a; rm simrun-ci/bundle.tar.gz; step pin a`)
+	contains(t, out, "pin: 0\npin: 0\n", "the name a is taken", "pin: 2\npin: 0\n")
+}
+
+func TestNewNightNeedsABuildOfItsCommit(t *testing.T) {
+	out := shell(t, `eval "$(grep ^program= ci/simrun.sh)"
+		program builder 'tar -czf simrun-ci/bundle.tar.gz -C bin git'; program go "cp $PWD/bin/builder $PWD/$program"
+		program git 'echo one'; step build; step pin a
+		program git 'echo two'; step pin a; step pin b; step build; step pin b
+		program git 'echo three'; pack elsewhere; step pin c`)
+	contains(t, out, "build: 0\npin: 0\npin: 0\nthe last build is not from", "pin: 2\nbuild: 0\npin: 0\npin: 0\n")
+}
+
 func TestFailedBuildLeavesNoOlderBundle(t *testing.T) {
 	contains(t, shell(t, `pack true; program go false; step build; step shard a 1 1`), "build: 1\n", "has no bundle", "shard: 2\n")
 }

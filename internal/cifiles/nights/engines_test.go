@@ -166,7 +166,8 @@ func pod(image *machine, job kubernetesJob, name, volume string, variables map[s
 	all := map[string]string{"GOPROXY": "off"}
 	for _, v := range c.Env {
 		switch all[v.Name] = v.Value; {
-		case v.From.Field.Path == "metadata.labels['batch.kubernetes.io/job-name']":
+		case v.From.Field.Path == "metadata.labels['batch.kubernetes.io/job-name']",
+			v.From.Field.Path == "metadata.labels['batch.kubernetes.io/controller-uid']":
 			all[v.Name] = name
 		case v.Value == c.Mounts[0].Path:
 			all[v.Name] = volume

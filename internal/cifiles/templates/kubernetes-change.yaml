@@ -32,6 +32,7 @@ spec:
       containers:
         - name: simrun
           image: registry.example.com/simrun:latest
+          imagePullPolicy: Always # a node can have an older image with the same tag
           command: [sh, -c, 'exec sh ci/simrun.sh change "$JOB"']
           env:
             - name: JOB

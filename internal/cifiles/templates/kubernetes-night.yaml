@@ -53,6 +53,7 @@ spec:
           containers:
             - name: simrun
               image: registry.example.com/simrun:latest # built from ci/simrun.Dockerfile
+              imagePullPolicy: Always # a node can have an older image with the same tag
               command:
                 - sh
                 - -c
@@ -63,10 +64,10 @@ spec:
                   sh ci/simrun.sh wait "$NIGHT" "$SHARDS" "$WAIT_SECONDS"
                   exec sh ci/simrun.sh report "$NIGHT"
               env:
-                - name: NIGHT
+                - name: NIGHT # the job's UID: a later job with the same name must not get this bundle
                   valueFrom:
                     fieldRef:
-                      fieldPath: metadata.labels['batch.kubernetes.io/job-name']
+                      fieldPath: metadata.labels['batch.kubernetes.io/controller-uid']
                 - { name: SHARDS, value: "@SHARDS@" }
                 - { name: WAIT_SECONDS, value: "@LIMIT_SECONDS@" }
                 - { name: SIMRUN_DATA, value: /data }

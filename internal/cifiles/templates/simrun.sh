@@ -39,6 +39,7 @@ bundle_days=7 # how long the bundle of a night is kept
 
 program=simrun-ci/@NAME@
 bundle=simrun-ci/bundle.tar.gz
+built=simrun-ci/built.txt # the checksum and the commit of the last build
 data=${SIMRUN_DATA:-simrun-ci}
 work=${SIMRUN_WORK:-simrun-ci}
 remote=${SIMRUN_REMOTE:-}
@@ -86,7 +87,12 @@ build() {
 		compile with_race
 	fi
 	! "$bundled" || "$builder" bundle -o "$bundle"
+	echo "$(build_sum) $(commit)" >"$built"
 }
+
+build_sum() { cat "$program" "$bundle" 2>/dev/null | cksum | tr ' ' -; }
+
+commit() { git rev-parse --verify HEAD 2>/dev/null || true; }
 
 # compile COMMAND runs a shard without seeds.
 compile() {
@@ -151,10 +157,33 @@ use_night() {
 		echo "the night $1 has no bundle: check its name, or run sh ci/simrun.sh build" >&2
 		exit 2
 	fi
-	if [ -f "$bundle" ] && ! cmp -s "$bundle" "$pinned/bundle.tar.gz"; then
+	if has_other_bundle; then
 		say warning "The night $1 keeps its first bundle. To test this build, start a night with another name."
 	fi
 	unpacked=$pinned/files known=$pinned/known.toml
+}
+
+has_other_bundle() { [ -d "$pinned" ] && [ -f "$bundle" ] && ! cmp -s "$bundle" "$pinned/bundle.tar.gz"; }
+
+# start_night NIGHT refuses older code, whose verdict would pass for that of the new code.
+start_night() {
+	[ -d "$data/bundles/$1" ] || check_commit
+	use_night "$1" "$bundle"
+	if has_other_bundle; then
+		echo "the name $1 is taken: choose another one, or delete $PWD/$bundle to resume that night" >&2
+		exit 2
+	fi
+}
+
+check_commit() {
+	[ -f "$built" ] || return 0
+	read -r sum old <"$built"
+	[ "$sum" = "$(build_sum)" ] || return 0 # the bundle was built elsewhere
+	new=$(commit)
+	if [ -n "$new" ] && [ "$new" != "$old" ]; then
+		echo "the last build is not from the current commit: run sh ci/simrun.sh build" >&2
+		exit 2
+	fi
 }
 
 pin() {
@@ -430,7 +459,7 @@ trap 'exit 143' INT TERM # the first process of a container ignores a signal wit
 case ${1:-}/$# in
 build/1) build ;;
 program/1) build_program ;;
-pin/2) use_night "$2" "$bundle" ;;
+pin/2) start_night "$2" ;;
 watch/2) watch_night "$2" ;;
 shard/4) shard "$2" "$3" "$4" ;;
 wait/4) wait_for_shards "$2" "$3" "$4" ;;
