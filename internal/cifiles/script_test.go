@@ -51,6 +51,12 @@ func TestNewNightNeedsABuildOfItsCommit(t *testing.T) {
 	contains(t, out, "build: 0\npin: 0\npin: 0\nthe last build is not from", "pin: 2\nbuild: 0\npin: 0\npin: 0\n")
 }
 
+func TestGreenRaceReportIsNotTheLastLine(t *testing.T) {
+	out := shell(t, `sed -i.old 's/^race_night_time=.*/race_night_time=1s/' ci/simrun.sh
+		pack 'test $3 = --race && echo green'; step pin a; step watch a; step report a`)
+	contains(t, out, "is not green.\nwatch: 1\n", "is not green.\nreport: 1\n")
+}
+
 func TestFailedBuildLeavesNoOlderBundle(t *testing.T) {
 	contains(t, shell(t, `pack true; program go false; step build; step shard a 1 1`), "build: 1\n", "has no bundle", "shard: 2\n")
 }

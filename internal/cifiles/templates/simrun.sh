@@ -303,7 +303,7 @@ watch_night() {
 		usual=$code
 		printf '\nWith the race detector:\n\n'
 		watch_part /race with_race
-		case $usual in 0 | 3) ;; *) code=$usual ;; esac
+		join_verdicts
 	fi
 	return "$code"
 }
@@ -347,12 +347,18 @@ publish() {
 	"$4" report "$1" --night "$2" --format "$format" || code=$?
 }
 
-# publish_race STORE NIGHT FOLDER follows publish, and keeps the graver exit code.
+# publish_race STORE NIGHT FOLDER follows publish.
 publish_race() {
 	usual=$code
 	printf '\nWith the race detector:\n\n' | tee -a "${GITHUB_STEP_SUMMARY:-/dev/null}"
 	publish "$1/race" "$2" "$3/race" with_race
+	join_verdicts
+}
+
+# join_verdicts keeps the graver of usual and code. The last line must not say green if only the second report is.
+join_verdicts() {
 	case $usual in 0 | 3) ;; *) code=$usual ;; esac
+	[ "$usual" -eq 0 ] || printf '\nWithout the race detector, the report above is not green.\n'
 }
 
 # merge PART FLAG... merges and prunes the usual store, for an empty PART, or that in /race. It sets failed after an error.
