@@ -92,7 +92,11 @@ build() {
 
 build_sum() { cat "$program" "$bundle" 2>/dev/null | cksum | tr ' ' -; }
 
-commit() { git rev-parse --verify HEAD 2>/dev/null || true; }
+# commit prints the commit and a checksum of the edits since then, or nothing outside a repository.
+commit() {
+	head=$(git rev-parse --verify HEAD 2>/dev/null) || return 0
+	echo "$head $(git diff HEAD | cksum)"
+}
 
 # compile COMMAND runs a shard without seeds.
 compile() {
@@ -181,7 +185,7 @@ check_commit() {
 	[ "$sum" = "$(build_sum)" ] || return 0 # the bundle was built elsewhere
 	new=$(commit)
 	if [ -n "$new" ] && [ "$new" != "$old" ]; then
-		echo "the last build is not from the current commit: run sh ci/simrun.sh build" >&2
+		echo "the last build is not from the current commit and its edits: run sh ci/simrun.sh build" >&2
 		exit 2
 	fi
 }

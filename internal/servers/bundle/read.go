@@ -261,3 +261,13 @@ func (a *archiveReader) readFile(name string, f File) error {
 	}
 	return cmp.Or(f.check(copyAndHash(to, a.entries)), to.Close())
 }
+
+// AroundProgram returns the folder of the unpacked bundle that has this program, or "".
+func AroundProgram() string {
+	program, _ := os.Executable() // without it, the name does not fit
+	folder := filepath.Dir(program)
+	if _, err := os.Stat(filepath.Join(folder, manifestName)); err != nil || filepath.Base(program) != commandName {
+		return ""
+	}
+	return folder
+}

@@ -41,7 +41,7 @@ func (s *source) Pack(cmd *cobra.Command, w *bundle.Writer) error {
 	case cmd.Flags().NArg() > 0:
 		return s.packTests(cmd, w)
 	case changed("tags"), changed("clock-takes-time"):
-		return errors.New("--tags and --clock-takes-time are for Go tests: name their packages, like ./...")
+		return errors.New("--tags and --clock-takes-time are for Go tests: name their packages, like ./... for all")
 	}
 	if err := s.flags.check(cmd); err != nil {
 		return err

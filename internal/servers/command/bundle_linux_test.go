@@ -34,6 +34,7 @@ func TestBundles(t *testing.T) {
 		t.Chdir(t.TempDir())
 		w := newWorker(t, maker, "")
 		w.run(cli.ExitPass, "run calm")
+		tool(t, false, w.top+"/simrun", "run", "calm") // it lacks --bundle
 		w.refuses("test", "give their packages")
 		w.refuses("run calm --race", "make one with --cluster")
 		w.refuses("run calm --bundle=", "must be another path")

@@ -143,6 +143,8 @@ func (s *source) Open(r subject.Request) (*subject.Subject, error) {
 		return nil, s.needsCluster()
 	case s.wasm != nil:
 		return s.openProgram(r, ".")
+	case makesRuns(r.Command) && bundle.AroundProgram() != "": // a pass of the built-in Raft would be taken for one of the bundle
+		return nil, fmt.Errorf("this program is part of a bundle: add --bundle %s", bundle.AroundProgram())
 	case isFile(clusterfile.FileName) && r.SeedFile == "":
 		return &subject.Subject{Unused: "for the servers of cluster.toml, add --cluster ."}, nil
 	}
