@@ -39,6 +39,7 @@ bundle_days=7 # how long the bundle of a night is kept
 
 program=simrun-ci/@NAME@
 bundle=simrun-ci/bundle.tar.gz
+built=simrun-ci/built.txt # the checksum and the commit of the last build
 data=${SIMRUN_DATA:-simrun-ci}
 work=${SIMRUN_WORK:-simrun-ci}
 remote=${SIMRUN_REMOTE:-}
@@ -86,6 +87,15 @@ build() {
 		compile with_race
 	fi
 	! "$bundled" || "$builder" bundle -o "$bundle"
+	echo "$(build_sum) $(commit)" >"$built"
+}
+
+build_sum() { cat "$program" "$bundle" 2>/dev/null | cksum | tr ' ' -; }
+
+# commit prints the commit and a checksum of the edits since then, or nothing outside a repository.
+commit() {
+	head=$(git rev-parse --verify HEAD 2>/dev/null) || return 0
+	echo "$head $(git diff HEAD | cksum)"
 }
 
 # compile COMMAND runs a shard without seeds.
@@ -151,10 +161,33 @@ use_night() {
 		echo "the night $1 has no bundle: check its name, or run sh ci/simrun.sh build" >&2
 		exit 2
 	fi
-	if [ -f "$bundle" ] && ! cmp -s "$bundle" "$pinned/bundle.tar.gz"; then
+	if has_other_bundle; then
 		say warning "The night $1 keeps its first bundle. To test this build, start a night with another name."
 	fi
 	unpacked=$pinned/files known=$pinned/known.toml
+}
+
+has_other_bundle() { [ -d "$pinned" ] && [ -f "$bundle" ] && ! cmp -s "$bundle" "$pinned/bundle.tar.gz"; }
+
+# start_night NIGHT refuses older code, whose verdict would pass for that of the new code.
+start_night() {
+	[ -d "$data/bundles/$1" ] || check_commit
+	use_night "$1" "$bundle"
+	if has_other_bundle; then
+		echo "the name $1 is taken: choose another one, or delete $PWD/$bundle to resume that night" >&2
+		exit 2
+	fi
+}
+
+check_commit() {
+	[ -f "$built" ] || return 0
+	read -r sum old <"$built"
+	[ "$sum" = "$(build_sum)" ] || return 0 # the bundle was built elsewhere
+	new=$(commit)
+	if [ -n "$new" ] && [ "$new" != "$old" ]; then
+		echo "the last build is not from the current commit and its edits: run sh ci/simrun.sh build" >&2
+		exit 2
+	fi
 }
 
 pin() {
@@ -274,7 +307,7 @@ watch_night() {
 		usual=$code
 		printf '\nWith the race detector:\n\n'
 		watch_part /race with_race
-		case $usual in 0 | 3) ;; *) code=$usual ;; esac
+		join_verdicts
 	fi
 	return "$code"
 }
@@ -318,12 +351,18 @@ publish() {
 	"$4" report "$1" --night "$2" --format "$format" || code=$?
 }
 
-# publish_race STORE NIGHT FOLDER follows publish, and keeps the graver exit code.
+# publish_race STORE NIGHT FOLDER follows publish.
 publish_race() {
 	usual=$code
 	printf '\nWith the race detector:\n\n' | tee -a "${GITHUB_STEP_SUMMARY:-/dev/null}"
 	publish "$1/race" "$2" "$3/race" with_race
+	join_verdicts
+}
+
+# join_verdicts keeps the graver of usual and code. The last line must not say green if only the second report is.
+join_verdicts() {
 	case $usual in 0 | 3) ;; *) code=$usual ;; esac
+	[ "$usual" -eq 0 ] || printf '\nWithout the race detector, the report above is not green.\n'
 }
 
 # merge PART FLAG... merges and prunes the usual store, for an empty PART, or that in /race. It sets failed after an error.
@@ -430,7 +469,7 @@ trap 'exit 143' INT TERM # the first process of a container ignores a signal wit
 case ${1:-}/$# in
 build/1) build ;;
 program/1) build_program ;;
-pin/2) use_night "$2" "$bundle" ;;
+pin/2) start_night "$2" ;;
 watch/2) watch_night "$2" ;;
 shard/4) shard "$2" "$3" "$4" ;;
 wait/4) wait_for_shards "$2" "$3" "$4" ;;

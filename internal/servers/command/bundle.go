@@ -46,7 +46,7 @@ func (s *source) Pack(cmd *cobra.Command, w *bundle.Writer) error {
 	case cmd.Flags().NArg() > 0:
 		return s.packTests(cmd, w)
 	case slices.ContainsFunc(testBuildFlags, changed):
-		return errors.New("--cgo, --linker-flags, --tags and --clock-takes-time are for Go tests: name their packages, like ./...")
+		return errors.New("--cgo, --linker-flags, --tags and --clock-takes-time are for Go tests: name their packages, like ./... for all")
 	}
 	if err := s.flags.check(cmd); err != nil {
 		return err
