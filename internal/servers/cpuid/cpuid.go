@@ -7,6 +7,7 @@ import (
 	"debug/elf"
 	"encoding/binary"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 
@@ -37,10 +38,7 @@ func hide(data []byte, keepsGo bool) error {
 	if err != nil || file.Machine != elf.EM_X86_64 || file.Type == elf.ET_REL {
 		return nil
 	}
-	for _, section := range file.Sections {
-		if section.Type != elf.SHT_PROGBITS || section.Flags&elf.SHF_EXECINSTR == 0 {
-			continue
-		}
+	for _, section := range codeOf(file) {
 		if size := uint64(len(data)); section.Offset > size || section.Size > size-section.Offset {
 			return fmt.Errorf("the file ends before its section %q does", section.Name)
 		}
@@ -58,13 +56,28 @@ func hide(data []byte, keepsGo bool) error {
 	return nil
 }
 
+// codeOf returns the sections with code. If a file has none, its executable segments take their place.
+func codeOf(file *elf.File) (code []elf.SectionHeader) {
+	for _, s := range file.Sections {
+		if s.Type == elf.SHT_PROGBITS && s.Flags&elf.SHF_EXECINSTR != 0 {
+			code = append(code, s.SectionHeader)
+		}
+	}
+	for _, p := range file.Progs {
+		if len(file.Sections) == 0 && p.Type == elf.PT_LOAD && p.Flags&elf.PF_X != 0 {
+			code = append(code, elf.SectionHeader{Name: ".text", Addr: p.Vaddr, Offset: p.Off, Size: p.Filesz})
+		}
+	}
+	return code
+}
+
 // functions has offsets in a section.
 type functions struct {
 	bounds         []uint64 // sorted: the start of each known function, and both ends of the section
 	goStart, goEnd uint64
 }
 
-func functionsOf(file *elf.File, section *elf.Section) functions {
+func functionsOf(file *elf.File, section elf.SectionHeader) functions {
 	f := functions{bounds: []uint64{0, section.Size}}
 	for _, address := range unwoundFunctions(file) {
 		f.bounds = append(f.bounds, address-section.Addr)
@@ -92,16 +105,16 @@ func functionsOf(file *elf.File, section *elf.Section) functions {
 func unwoundFunctions(file *elf.File) (addresses []uint64) {
 	// Linkers write version 1, with signed offsets of 4 bytes from the start of the table.
 	const usualFormat, headerSize, rowSize = "\x01\x1b\x03\x3b", 12, 8
-	section := file.Section(".eh_frame_hdr")
-	if section == nil {
+	i := slices.IndexFunc(file.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_GNU_EH_FRAME })
+	if i < 0 {
 		return nil
 	}
-	table, err := section.Data()
+	table, err := io.ReadAll(file.Progs[i].Open())
 	if err != nil || !bytes.HasPrefix(table, []byte(usualFormat)) {
 		return nil
 	}
 	for at := headerSize; at+rowSize <= len(table); at += rowSize {
-		addresses = append(addresses, section.Addr+uint64(int32(binary.LittleEndian.Uint32(table[at:]))))
+		addresses = append(addresses, file.Progs[i].Vaddr+uint64(int32(binary.LittleEndian.Uint32(table[at:]))))
 	}
 	return addresses
 }

@@ -1,6 +1,7 @@
 package cpuid
 
 import (
+	"debug/elf"
 	"encoding/binary"
 	"strings"
 	"testing"
@@ -33,5 +34,16 @@ func TestKernelWithoutFSBase(t *testing.T) {
 		if permitsFSBase(vector) != want {
 			t.Errorf("%v: want %v", words, want)
 		}
+	}
+}
+
+func TestFileWithoutSections(t *testing.T) {
+	header := elf.Header64{Type: uint16(elf.ET_EXEC), Machine: uint16(elf.EM_X86_64), Version: 1, Phoff: 64, Phentsize: 56, Phnum: 1}
+	copy(header.Ident[:], elf.ELFMAG+"\x02\x01\x01")
+	data, _ := binary.Append(nil, binary.LittleEndian, header)
+	data, _ = binary.Append(data, binary.LittleEndian, elf.Prog64{Type: uint32(elf.PT_LOAD), Flags: uint32(elf.PF_X), Off: 120, Filesz: 2})
+	data = append(data, opcode+opcode...)
+	if err := HideIn(data); err != nil || !strings.HasSuffix(string(data), overlay.CPUID+opcode) {
+		t.Errorf("%v: % x", err, data)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/internal/servers/native/abi"
 )
@@ -30,6 +31,9 @@ type blockedCall struct {
 	timedOut bool
 	sent     int64
 	received []byte // with MSG_WAITALL
+
+	onWallClock bool   // a step of that clock moves until
+	cancel      func() // ends its wait for a file lock, or nil
 }
 
 // revised reports whether calls have the corrections that would move older cases.
@@ -115,6 +119,9 @@ func (p *Process) beginCall(c *call) {
 	if c.Predicted == 0 {
 		p.thread = p.callingThread()
 		p.fireTimers()
+		if b := p.progress(c); b != nil && b.cancel != nil {
+			b.cancel()
+		}
 	}
 }
 
@@ -148,6 +155,24 @@ func (p *Process) waitToTransfer(c *call, o *open, timeout int64) int64 {
 	result := p.waitFor(c, o, timeout, wouldBlock)
 	if result == interrupted && timeout == noTimeout {
 		return restartable
+	}
+	return result
+}
+
+// awaitLock is await for a file lock. A signal interrupts a thread of C, so that thread asks again when it has the lock.
+func (p *Process) awaitLock(c *call, f *files.File, take func(done func(linux.Errno)) linux.Errno) int64 {
+	if p.thread == nil {
+		return p.await(c, 0, take)
+	}
+	granted := new(open)
+	if errno := take(func(linux.Errno) { p.retry(granted) }); errno != linux.Later {
+		return failure(errno)
+	}
+	cancel, result := f.LastWait(), p.waitToTransfer(c, granted, noTimeout)
+	if result == later {
+		p.progress(c).cancel = cancel
+	} else {
+		cancel()
 	}
 	return result
 }

@@ -35,6 +35,7 @@ const (
 	sysExitGroup   = 231
 	sysLinkat      = 265
 	sysPselect     = 270
+	sysPpoll       = 271
 	sysDup3        = 292
 )
 
@@ -79,7 +80,7 @@ func (r *callRow) folded() int { return len(strings.TrimRight(r.kinds, "u")) }
 // calls has all calls by their numbers. A call that is not here ends the process with an *UnsupportedError.
 var calls = callTable{
 	abi.SimThreadBegins: {kinds: "n", serve: onThread((*Process).beginThread)},
-	abi.SimThreadEnds:   {serve: onThread((*Process).endThread)},
+	abi.SimThreadEnds:   {kinds: "n", serve: onThread((*Process).endThread)},
 	abi.SimTakeSignal:   {kinds: "n", serve: onThread((*Process).takeSignal)},
 	abi.SimBeginHandler: {kinds: "nn", serve: onThread((*Process).beginHandler)},
 	abi.SimEndHandler:   {kinds: "n", serve: onThread((*Process).endHandler)},

@@ -24,8 +24,8 @@ func TestCallsOfCAreThoseOfLinux(t *testing.T) {
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	const common = "transfers timeouts hangups interruptions masks timers frames machine"
-	t.Run("binary", func(t *testing.T) { compareCalls(t, program, build.Source{Binary: program}, common+" process") })
+	const common = "transfers timeouts hangups interruptions masks timers frames machine locks"
+	t.Run("binary", func(t *testing.T) { compareCalls(t, program, build.Source{Binary: program}, common+" process last") })
 	t.Run("cgo", func(t *testing.T) { compareCalls(t, program, build.Source{Dir: "testdata/calls", Cgo: true}, common) })
 }
 
@@ -35,6 +35,9 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 	start := func(t *testing.T, seed uint64, part string) *machine {
 		w := newWorld(t, seed)
 		w.binary = binary
+		if part == "bare" {
+			w.n1.config.Patience = time.Second / 2
+		}
 		return w.n1.start(part)
 	}
 	for part := range strings.FieldsSeq(parts) {
@@ -54,15 +57,23 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 		})
 	}
 	t.Run("a missing part has a name", func(t *testing.T) {
-		m := start(t, 1, "urgent")
-		m.w.pass(time.Second)
-		if got := fmt.Sprint(m.process.Exit().Err); !strings.Contains(got, "sendto with MSG_OOB") {
-			t.Error(got)
+		for part, want := range map[string]string{
+			"urgent": "sendto with MSG_OOB", "profile": "setitimer with CPU time", "inherit": "futex with priority inheritance",
+			"change": "FUTEX_WAKE_OP", "bare": "cannot preempt C", "grow": "needs more than",
+		} {
+			m := start(t, 1, part)
+			m.w.pass(time.Second)
+			if got := fmt.Sprint(m.process.Exit().Err); !strings.Contains(got, want) {
+				t.Errorf("%s: %s", part, got)
+			}
 		}
 		if got := binary.Refused(); !slices.Contains(got, "io_uring_setup") {
 			t.Errorf("refused: %v", got)
 		}
 	})
+	for _, part := range []string{"sleeps", "waits"} {
+		t.Run(part+" for the wall clock", func(t *testing.T) { checkClockSteps(t, start(t, 1, part)) })
+	}
 	t.Run("an operator's signal reaches the handler", func(t *testing.T) {
 		m := start(t, 1, "stopped")
 		m.w.pass(time.Second)
@@ -70,6 +81,17 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 		m.poke()
 		m.finish(Exit{})
 	})
+}
+
+func checkClockSteps(t *testing.T, m *machine) {
+	m.w.pass(time.Second)
+	for _, m.step = range []time.Duration{-time.Hour, time.Hour} {
+		m.poke()
+		m.w.pass(time.Minute)
+		if waits := m.process.alive(); waits != (m.step < 0) {
+			t.Errorf("after a step of %v, it waits: %v", m.step, waits)
+		}
+	}
 }
 
 func onRealKernel(t *testing.T, program, part string) (string, Exit) {

@@ -22,12 +22,25 @@ func afterPlace(file func(*Process, *call) string, serve handler) handler {
 	}
 }
 
+// afterPlaceInC is afterPlace for a call that has no place in Go code.
+func afterPlaceInC(file func(*Process, *call) string, serve handler) handler {
+	return byLanguage(afterPlace(file, serve), serve)
+}
+
+func noPath(*Process, *call) string         { return "" }
 func firstPath(_ *Process, c *call) string  { return string(c.in[0]) }
 func secondPath(_ *Process, c *call) string { return string(c.in[1]) }
 
 func openedPath(p *Process, c *call) string {
 	if o := p.open(c.int(0)); o != nil {
 		return o.path
+	}
+	return ""
+}
+
+func mappedPath(p *Process, c *call) string {
+	if m := p.mappingAt(c.Args[0]); m != nil {
+		return m.path
 	}
 	return ""
 }

@@ -118,3 +118,15 @@ func pipeSize(o *open, grows bool) int64 {
 	}
 	return sockets.PipeCapacity
 }
+
+// lackFutex gets the operations of futex(2) that the guest does not serve.
+func (p *Process) lackFutex(c *call) int64 {
+	const operationBits, wakeAndChange, lock, unlock, tryLock, waitForRequeue, requeue, lock2 = 127, 5, 6, 7, 8, 11, 12, 13
+	switch c.int(1) & operationBits {
+	case wakeAndChange:
+		return p.lackPart(c, "with FUTEX_WAKE_OP")
+	case lock, unlock, tryLock, waitForRequeue, requeue, lock2:
+		return p.lackPart(c, "with priority inheritance (PTHREAD_PRIO_INHERIT)")
+	}
+	return p.lack(SystemCall, nameOf(c.Number))
+}

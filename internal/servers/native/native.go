@@ -178,6 +178,7 @@ type LimitError struct {
 	Limit  Limit
 	Amount string // the limit, with its unit
 	Stacks string // of the goroutines, if the guest could still print them
+	HasC   bool   // the program is a binary, or uses cgo
 }
 
 // Limit is a kind of limit.
@@ -194,6 +195,11 @@ const (
 func (e *LimitError) Error() string {
 	switch e.Limit {
 	case Spin:
+		if e.HasC {
+			return "the program computed for " + e.Amount + " of real CPU time without a pause. The simulator cannot preempt C or other native code: " +
+				"it runs no other thread and no signal handler during a loop without a system call, a lock or a look at the clock, but Linux does. " +
+				"So this is a false alarm if the loop waits for one of them: call sched_yield in it, or runtime.Gosched in Go"
+		}
 		return "the program computed for " + e.Amount + " of real CPU time without a pause. The simulator runs no timer and no other goroutine during a loop without a lock, a channel or an atomic variable, but real Go does. So this is a false alarm if the loop waits for one of them: call runtime.Gosched in it"
 	case Hang:
 		return "the program did not answer for " + e.Amount + " of real time; check whether its process was stopped"

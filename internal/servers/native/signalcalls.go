@@ -70,6 +70,9 @@ func withMask(argument int, serve handler) handler {
 			p.setMask(signalSet(p.fetchWord(at)))
 		}
 		result := serve(p, c)
+		if polls := c.Number == sysPpoll || c.Number == sysPselect; polls && result == 0 && t.hasCallMask && p.hasSignal(t) {
+			return interrupted // also with a timeout of 0
+		}
 		if result != later && result != interrupted {
 			p.dropCallMask()
 		}

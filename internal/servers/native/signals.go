@@ -103,12 +103,16 @@ func (p *Process) beginThread(c *call) int64 {
 	return 0
 }
 
-func (p *Process) endThread(*call) int64 {
+func (p *Process) endThread(c *call) int64 {
 	p.threads = slices.DeleteFunc(p.threads, func(t *thread) bool { return t == p.thread })
+	if len(p.threads) == 0 && !p.isGoProgram() {
+		return p.end(Exit{Code: c.int(0) & 255})
+	}
 	p.dropSignals(func(s pendingSignal) bool { return s.target == p.thread })
 	return p.setMask(^signalSet(0))
 }
 
+func (p *Process) hasC() bool        { return p.code.goroutineAt != 0 }
 func (p *Process) isGoProgram() bool { return p.binary.image == nil }
 
 // raise sends a signal.

@@ -9,7 +9,7 @@ import (
 var (
 	full          = level{support: Full}
 	onlyC         = partial("only from C code")
-	noCPUTimers   = partial("timers of CPU time never fire")
+	noCPUTimers   = partial("no timers of CPU time; in Go code they never fire")
 	notForGo      = level{support: Partial, note: "ENOSYS for Go code", hasFallback: true}
 	commonOptions = partial("the common options")
 	noControl     = partial("no control messages but IP_PKTINFO and IPV6_PKTINFO")
@@ -59,7 +59,7 @@ var systemCalls = []callRow{
 	{"mmap", "nnnnnn", (*Process).mapFile, partial("stores reach the file only at a read, a sync, munmap or exit; no SIGBUS")},
 	{"munmap", "nn", (*Process).unmapFiles, full},
 	{"mremap", "nnnn", (*Process).remapFile, partial("grows only with MREMAP_MAYMOVE")},
-	{"msync", "nnn", (*Process).syncMapping, full},
+	{"msync", "nnn", afterPlaceInC(mappedPath, (*Process).syncMapping), full},
 	{"mincore", "nnn", (*Process).residentPages, fixed("all pages are in memory")},
 	{"flock", "nn", onFile(linux.EINVAL, (*Process).flock), full},
 	{"fsync", "n", afterPlace(openedPath, onFile(linux.EINVAL, (*Process).sync)), full},
@@ -69,17 +69,17 @@ var systemCalls = []callRow{
 	{"fchmod", "nn", onFile(0, func(_ *Process, c *call, f *files.File) int64 { return failure(f.Chmod(uint32(c.Args[1]))) }), full},
 	{"fchown", "nuu", onOpen(func(p *Process, c *call, _ *open) int64 { return p.changeIDs(c, c.Args[1:3]) }), noOwners},
 	{"fstatfs", "nn", onOpen(func(p *Process, c *call, _ *open) int64 { return p.statfs(c) }), full},
-	{"sync", "", (*Process).syncAll, full},
+	{"sync", "", afterPlaceInC(noPath, (*Process).syncAll), full},
 	{"getdents getdents64", "nnn", onOpen((*Process).readDirectory), full},
-	{"fallocate", "nnnn", onFile(linux.ESPIPE, func(_ *Process, c *call, f *files.File) int64 {
+	{"fallocate", "nnnn", afterPlaceInC(openedPath, onFile(linux.ESPIPE, func(_ *Process, c *call, f *files.File) int64 {
 		return failure(f.Allocate(c.int(1), c.Args[2], c.Args[3]))
-	}), partial("no modes that move bytes")},
-	{"syncfs", "n", onOpen(func(p *Process, c *call, _ *open) int64 { return p.syncAll(c) }), full},
-	{"sync_file_range", "u", (*Process).advise, fixed("it makes nothing durable")},
+	})), partial("no modes that move bytes")},
+	{"syncfs", "n", afterPlaceInC(openedPath, onOpen(func(p *Process, c *call, _ *open) int64 { return p.syncAll(c) })), full},
+	{"sync_file_range", "u", afterPlaceInC(openedPath, (*Process).advise), fixed("it makes nothing durable")},
 	{"fadvise64 readahead", "u", (*Process).advise, fixed("")},
 
 	// Paths.
-	{"truncate", "sn", noteWrite(onPath((*Process).truncate)), full},
+	{"truncate", "sn", afterPlaceInC(firstPath, noteWrite(onPath((*Process).truncate))), full},
 	{"getcwd", "nn", (*Process).workingDirectory, full},
 	{"chdir", "s", onPath((*Process).changeDirectory), full},
 	{"umask", "n", func(p *Process, c *call) int64 { return int64(p.config.Files.Umask(uint32(c.Args[0]))) }, full},
@@ -90,13 +90,13 @@ var systemCalls = []callRow{
 	{"newfstatat", "nsnn", (*Process).statAt, full},
 	{"unlinkat", "nsn", afterPlace(firstPath, onPathAt((*Process).unlink)), full},
 	{"renameat", "nsns", afterPlace(secondPath, onPathAt((*Process).renameOrLink)), full},
-	{"linkat", "nsnsn", onPathAt((*Process).renameOrLink), full},
+	{"linkat", "nsnsn", afterPlaceInC(secondPath, onPathAt((*Process).renameOrLink)), full},
 	{"symlinkat", "sns", (*Process).symlink, full},
 	{"readlinkat", "nsnn", onPathAt((*Process).readlink), full},
 	{"fchmodat", "nsn", onPathAt((*Process).chmod), full},
 	{"faccessat", "nsn", onPathAt((*Process).access), full},
 	{"utimensat", "nsTn", (*Process).setTimes, full},
-	{"renameat2", "nsnsn", noteWrite(onPathAt((*Process).renameOrLink)), full},
+	{"renameat2", "nsnsn", afterPlaceInC(secondPath, noteWrite(onPathAt((*Process).renameOrLink))), full},
 	{"faccessat2", "nsnn", onPathAt((*Process).access), full},
 	{"fchmodat2", "nsnn", onPathAt((*Process).chmod), full},
 	{"inotify_init", "", (*Process).newNotifier, full},
@@ -145,7 +145,7 @@ var systemCalls = []callRow{
 	{"accept4", "nnin", onSocket((*Process).accept), full},
 
 	// Signals. For Go code, the guest answers the first two itself.
-	{"rt_sigaction", "nn", onThread((*Process).setAction), partial("a handler of C code runs at its thread's next system call")},
+	{"rt_sigaction", "nn", onThread((*Process).setAction), partial("a handler of C code runs at its thread's next system call, lock or look at the clock")},
 	{"rt_sigprocmask", "nwn", onThread((*Process).changeMask), partial("no effect in Go code")},
 	{"rt_sigpending", "n", onThread((*Process).listPending), onlyC},
 	{"rt_sigsuspend", "n", onThread(withMask(0, (*Process).pause)), onlyC},
@@ -203,6 +203,7 @@ var systemCalls = []callRow{
 	{"setgroups", "", func(p *Process, c *call) int64 { return p.onlyForRoot(c, linux.EPERM) }, oneUser},
 	{"setpriority", "uuu", (*Process).setPriority, fixed("")},
 	{"prctl", "uu", byLanguage((*Process).prctl, fails(linux.EINVAL)), partial("thread names and common settings, from C code")},
+	{"futex", "uu", (*Process).lackFutex, partial("only from C code; no priority inheritance, no FUTEX_WAKE_OP")},
 	{"getcpu", "nn", zeroesAt(0, 1), oneProcessor},
 	{"sched_getparam", "nn", zeroesAt(1), fixed("")},
 	{"sched_get_priority_min", "n", priorityBound(1), full},

@@ -1,11 +1,12 @@
 package native
 
-// This file has alarm, setitimer, timer_create and timerfd. A process uses no CPU time, so timers of that never fire.
+// This file has alarm, setitimer, timer_create and timerfd. A process uses no CPU time, so C code cannot start a timer of that.
 
 import (
 	"slices"
 
 	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/native/abi"
 )
 
 // These are the units of the second word of a struct timespec and of a struct timeval.
@@ -76,14 +77,42 @@ func (p *Process) sleepThread(c *call) int64 {
 		return failure(linux.EINVAL)
 	case length == noTimeout:
 		return failure(linux.EFAULT)
+	case clock == processorClock:
+		return p.lackPart(c, "with CPU time")
 	case flags&absoluteTime != 0:
 		length, restAt = length-p.timeOn(clock), 0
 	}
 	result := p.waitFor(c, &p.nothing, max(length, 1), 0) // also the shortest sleep lets other threads run
 	if result == interrupted {
 		p.putTime(restAt, p.timeLeft(c, length), nanoseconds)
+	} else if result == later {
+		p.progress(c).onWallClock = clock == wallClock && flags&absoluteTime != 0
 	}
 	return result
+}
+
+// missesStep reports whether the wall clock has stepped since the last turn, and a wait may depend on that.
+func (p *Process) missesStep() bool {
+	if !p.hasC() && !slices.ContainsFunc(p.timers, func(t *timer) bool { return t.dueOn == wallClock }) {
+		return false
+	}
+	monotonic, wall := p.config.Clock()
+	return wall-monotonic-uptime != p.wall
+}
+
+// setWall moves the waits for a time of the wall clock.
+func (p *Process) setWall(wall int64) {
+	step := wall - p.wall
+	p.wall = wall
+	if step == 0 || !p.hasC() {
+		return
+	}
+	for i := range p.blockedCalls {
+		if b := &p.blockedCalls[i]; b.onWallClock && !b.timedOut {
+			b.until -= step
+		}
+	}
+	p.events = append(p.events, abi.SimEvent{Kind: abi.SimClockSteps})
 }
 
 type timer struct {
@@ -148,6 +177,9 @@ func (p *Process) setTimer(t *timer, flags int, wanted, old, unit int64) int64 {
 	value, badValue := timeoutIn(raw[16:], unit)
 	if badInterval != 0 || badValue != 0 {
 		return failure(linux.EINVAL)
+	}
+	if t.clock == processorClock && value != 0 && p.thread != nil {
+		return p.lackPart(&p.call, "with CPU time")
 	}
 	p.putTimer(t, old, unit)
 	p.startTimer(t, flags, value, interval)

@@ -70,7 +70,7 @@ type FS struct {
 
 	life    uint64 // rises when a process ends, which closes its files
 	process int64  // that makes the calls
-	waiting []waiter
+	waiting []*waiter
 	buffer  []byte
 	large   bool // a file has come near a limit of its size
 }

@@ -170,14 +170,25 @@ func (f *File) take(l lock, done func(linux.Errno)) linux.Errno {
 		return linux.EAGAIN
 	}
 	f.users++ // a waiting call keeps its description
-	f.fs.waiting = append(f.fs.waiting, waiter{f, l, done})
+	f.fs.waiting = append(f.fs.waiting, &waiter{f, l, done})
 	return linux.Later
+}
+
+// LastWait follows a call for a lock that has returned Later. cancel ends that wait without the lock, unless it has ended.
+func (f *File) LastWait() (cancel func()) {
+	w := f.fs.waiting[len(f.fs.waiting)-1]
+	return func() {
+		if i := slices.Index(f.fs.waiting, w); i >= 0 {
+			f.fs.waiting = slices.Delete(f.fs.waiting, i, i+1)
+			f.unused()
+		}
+	}
 }
 
 // wake gives waiting calls their locks, the oldest first.
 func (fs *FS) wake() {
 	for {
-		i := slices.IndexFunc(fs.waiting, func(w waiter) bool { return w.file.inode.conflict(w.lock) == nil })
+		i := slices.IndexFunc(fs.waiting, func(w *waiter) bool { return w.file.inode.conflict(w.lock) == nil })
 		if i < 0 {
 			return
 		}

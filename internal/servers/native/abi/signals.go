@@ -6,7 +6,7 @@ package abi
 // These calls have numbers that Linux leaves free.
 const (
 	SimThreadBegins = 400 + iota // (id of the new thread), which inherits the caller's mask
-	SimThreadEnds                // ()
+	SimThreadEnds                // (exit code)
 	SimTakeSignal                // (address of a siginfo_t); the result is the signal whose handler must run, or 0
 	SimBeginHandler              // (signals to block, address for the mask that holds after the handler)
 	SimEndHandler                // (that mask)
@@ -14,6 +14,9 @@ const (
 
 // SimInterrupt is the event for a thread that must call SimTakeSignal. Data is its id, or 0 for any idle thread.
 const SimInterrupt = 16
+
+// SimClockSteps is the event for a step of the wall clock.
+const SimClockSteps = SimInterrupt + 1
 
 // SimRestart is the error number of an interrupted call that SA_RESTART repeats. Without that flag it becomes EINTR.
 const SimRestart = 512

@@ -16,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -179,6 +180,25 @@ static void interruptions(void) {
 	done = 1, join(sender);
 }
 
+static void *unlockFile(void *unused) {
+	while (count < 3) usleep(1000);
+	flock(s[0], LOCK_UN);
+	return 0;
+}
+
+static void locks(void) {
+	struct flock whole = {F_WRLCK};
+	for (int i = 0; i < 2; i++) s[i] = creat("lock", 0600);
+	flock(s[0], LOCK_EX), fcntl(s[0], F_OFD_SETLK, &whole), handle(SIGUSR1, 0);
+	pthread_t sender = start(pester);
+	SHOW(flock(s[1], LOCK_EX)), SHOW(fcntl(s[1], F_OFD_SETLKW, &whole));
+	flock(s[0], LOCK_UN), SHOW(flock(s[0], LOCK_EX | LOCK_NB));
+	handle(SIGUSR1, SA_RESTART), start(unlockFile), SHOW(flock(s[1], LOCK_EX));
+	for (count = 0; !count;) time(0);
+	for (count = 0; !count;) __builtin_ia32_rdtsc();
+	done = 1, join(sender);
+}
+
 static void *awaitTerm(void *unused) { return (void *)(long)sigwaitinfo(only(SIGTERM), 0); }
 
 static void masks(void) {
@@ -189,6 +209,8 @@ static void masks(void) {
 	SHOW(sigsuspend(only(SIGHUP))), SHOW(count), SHOW(code), SHOW(blocked), SHOW(isBlocked(SIGUSR1));
 	raise(SIGUSR1), SHOW(ppoll(0, 0, 0, only(SIGHUP)));
 	raise(SIGUSR1), SHOW(pselect(0, 0, 0, 0, 0, only(SIGHUP)));
+	raise(SIGUSR1), SHOW(ppoll(0, 0, &now, only(SIGHUP))), SHOW(count);
+	raise(SIGUSR1), SHOW(pselect(0, 0, 0, 0, &now, only(SIGHUP))), SHOW(count);
 	SHOW(ppoll(0, 0, &moment, only(SIGHUP))), SHOW(isBlocked(SIGHUP));
 	raise(SIGUSR1), signal(SIGUSR1, SIG_IGN), SHOW(sigtimedwait(only(SIGUSR1), 0, &moment));
 	handle(SIGRTMIN, 0), sigprocmask(SIG_BLOCK, only(SIGRTMIN), 0);
@@ -240,7 +262,7 @@ static char *page;
 static pthread_mutex_t robust;
 static void jump(int signal) { siglongjmp(back, signal); }
 static void permit(int signal) { blocked = isBlocked(signal), mprotect(page, 1, PROT_WRITE); }
-static void *abandon(void *unused) { pthread_mutex_lock(&robust); return 0; }
+static void *abandon(void *unused) { pthread_mutex_lock(&robust), sem_post(&semaphore), usleep(5000); return 0; }
 
 static void frames(void) {
 	page = mmap(0, 1, PROT_NONE, MAP_PRIVATE | MAP_ANON, -1, 0);
@@ -255,6 +277,8 @@ static void frames(void) {
 	pthread_mutexattr_t kind;
 	pthread_mutexattr_init(&kind), pthread_mutexattr_setrobust(&kind, PTHREAD_MUTEX_ROBUST), pthread_mutex_init(&robust, &kind);
 	join(start(abandon)), SHOW(pthread_mutex_lock(&robust));
+	pthread_mutex_consistent(&robust), pthread_mutex_unlock(&robust), sem_wait(&semaphore);
+	start(abandon), sem_wait(&semaphore), SHOW(pthread_mutex_lock(&robust));
 }
 
 static void machine(void) {
@@ -262,6 +286,9 @@ static void machine(void) {
 	SHOW(prctl(PR_SET_DUMPABLE, 0)), SHOW(prctl(PR_GET_DUMPABLE));
 	SHOW(sched_get_priority_max(SCHED_OTHER)), SHOW(sched_getcpu() >= 0);
 	pipe(s), SHOW(ioctl(s[0], FIOCLEX)), SHOW(fcntl(s[0], F_GETFD)), SHOW(fcntl(s[0], F_GETPIPE_SZ));
+	char *heap = mmap(0, 1 << 28, PROT_NONE, MAP_PRIVATE | MAP_ANON, -1, 0);
+	for (int i = 0; i < 100; i++) count += mmap(heap + (i % 7 << 20), 1 << 27, PROT_WRITE, MAP_PRIVATE | MAP_ANON | MAP_FIXED, -1, 0) != MAP_FAILED;
+	SHOW(count);
 	clockid_t clock;
 	struct timespec used;
 	pthread_getcpuclockid(first, &clock), clock_gettime(clock, &used), SHOW(used.tv_sec < 100);
@@ -274,7 +301,16 @@ static void machine(void) {
 	}
 }
 
-// These two parts run only in the simulator.
+static void last(void) { puts("the last thread ends"), syscall(SYS_exit, 0); }
+
+// These parts run only in the simulator.
+static void profile(void) { setitimer(ITIMER_PROF, &(struct itimerval){{0}, {1}}, 0); }
+static void inherit(void) { syscall(SYS_futex, &count, 6, 0, 0); }
+static void change(void) { syscall(SYS_futex, &count, 5, 0, 0, &code, 0); }
+static void bare(void) { while (!count) {} }
+static void grow(void) { for (;;) mmap(mmap(0, 1 << 28, 0, MAP_PRIVATE | MAP_ANON, -1, 0), 1 << 28, PROT_WRITE, MAP_PRIVATE | MAP_ANON | MAP_FIXED, -1, 0); }
+static void sleeps(void) { clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &(struct timespec){time(0) + 10}, 0); }
+static void waits(void) { sem_timedwait(&semaphore, &(struct timespec){time(0) + 10}); }
 static void urgent(void) { syscall(SYS_io_uring_setup, 0, 0), tcp(), send(s[0], "x", 1, MSG_OOB); }
 static void stopped(void) { handle(SIGTERM, 0); while (!count) sleep(1); }
 
@@ -282,7 +318,8 @@ void run(const char *name) {
 	setvbuf(stdout, 0, _IOLBF, 0), sem_init(&semaphore, 0, 0), first = pthread_self();
 #define PART(f) if (!strcmp(name, #f)) f();
 	PART(transfers) PART(timeouts) PART(hangups) PART(interruptions) PART(masks) PART(process)
-	PART(timers) PART(frames) PART(machine) PART(urgent) PART(stopped)
+	PART(timers) PART(frames) PART(machine) PART(urgent) PART(stopped) PART(locks) PART(last)
+	PART(profile) PART(inherit) PART(change) PART(bare) PART(grow) PART(sleeps) PART(waits)
 }
 
 #ifdef ALONE

@@ -3,8 +3,10 @@
 #include <fcntl.h>
 #include <fenv.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
@@ -75,6 +77,17 @@ NAMED void *spin(void *p) {
 	return p;
 }
 
+NAMED void ring(int signal) { counter = signal; }
+NAMED void await_alarm(void) {
+	signal(SIGALRM, ring), ualarm(3000, 0);
+	while (!counter) { pthread_mutex_lock(&a); pthread_mutex_unlock(&a); }
+}
+
+NAMED void publish(int fd) {
+	fallocate(fd, 0, 0, 9), msync(mmap(0, 9, PROT_WRITE, MAP_SHARED, fd, 0), 9, MS_SYNC), sync_file_range(fd, 0, 0, 0);
+	link("a", "b"), renameat2(AT_FDCWD, "b", AT_FDCWD, "c", RENAME_NOREPLACE), truncate("c", 1), syncfs(fd), sync();
+}
+
 NAMED void crash(void) { *(volatile int *)8 = 1; }
 NAMED void lack(void) { syscall(SYS_kexec_load); }
 
@@ -86,6 +99,8 @@ int run(char *name) {
 	if (!strcmp(name, "save")) { int fd = creat("log", 0600); save_vote(fd); save_entry(fd); }
 	if (!strcmp(name, "keep")) { fesetround(FE_TOWARDZERO); both(keep, keep); }
 	if (!strcmp(name, "spin")) { pthread_spin_init(&spinning, 0); both(count, spin); }
+	if (!strcmp(name, "alarm")) await_alarm();
+	if (!strcmp(name, "publish")) publish(open("a", O_RDWR | O_CREAT, 0600));
 	if (!strcmp(name, "crash")) crash();
 	if (!strcmp(name, "lack")) lack();
 #ifdef WITH_GO
