@@ -113,7 +113,7 @@ func (p *Process) tellAboutC(c *call) int64 {
 		if len(p.code.hooks) > 0 {
 			hook := p.code.hooks[0]
 			p.code.hooks = p.code.hooks[1:]
-			p.putWords(to, int64(hook.Kind), int64(hook.Value), int64(hook.Base))
+			p.putWords(to, int64(hook.Kind), int64(hook.Value), int64(hook.Base), int64(hook.First))
 			return 1
 		}
 	}

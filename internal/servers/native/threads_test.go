@@ -26,6 +26,7 @@ func TestThreadsWithCgo(t *testing.T) {
 func TestThreadsOfABinary(t *testing.T) {
 	sweep.Costly(t, "builds programs")
 	openThreads(t, compileThreads(t)).checkAll()
+	openThreads(t, compileThreads(t, "-static")).checkAll()
 
 	stripped := openThreads(t, compileThreads(t, "-s", "-no-pie"))
 	stripped.run("save", 0).finish(Exit{})

@@ -34,6 +34,8 @@ type SimHook struct {
 	Kind  uint64
 	Value uint64 // the address of the value of the symbol
 	Base  uint64 // the dynamic linker adds it to that value
+	// First is not 0 in a static program. It is the length of the first instruction, and Value is the address of that.
+	First uint64
 }
 
 // These are the positions of the registers for SimUnwinding among the first words of a thread.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/ianlancetaylor/demangle"
+	"golang.org/x/arch/x86/x86asm"
 
 	"raftsim/internal/servers/native/abi"
 )
@@ -52,6 +53,8 @@ func (t *Table) Add(name string, content io.ReaderAt) *Object {
 	if standardLibrary.MatchString(name) {
 		o.library = extent{to: 1 << originShift}
 		o.Hooks = hooksIn(f, dynamic)
+	} else if needed, _ := f.ImportedLibraries(); len(needed) == 0 {
+		o.Hooks = o.staticHooks(content)
 	}
 	return o
 }
@@ -86,7 +89,7 @@ func (t *Table) add(name string, f *elf.File, all []elf.Symbol) *Object {
 func hooksIn(f *elf.File, dynamic []elf.Symbol) (hooks []abi.SimHook) {
 	const atValue = 8
 	for i, s := range dynamic {
-		kind := slices.IndexFunc(abi.Hooked[:], func(names []string) bool { return slices.Contains(names, s.Name) })
+		kind := kindOfHook(s.Name)
 		isOtherSpinLock := kind == abi.SimHookSpinLock && !strings.HasPrefix(s.Version, "GLIBC")
 		if kind >= 0 && !isOtherSpinLock && s.Section != elf.SHN_UNDEF && elf.ST_TYPE(s.Info) == elf.STT_FUNC {
 			entry := f.SectionByType(elf.SHT_DYNSYM).Addr + uint64(i+1)*elf.Sym64Size
@@ -94,6 +97,45 @@ func hooksIn(f *elf.File, dynamic []elf.Symbol) (hooks []abi.SimHook) {
 		}
 	}
 	return hooks
+}
+
+func kindOfHook(name string) int {
+	return slices.IndexFunc(abi.Hooked[:], func(names []string) bool { return slices.Contains(names, name) })
+}
+
+func (o *Object) staticHooks(content io.ReaderAt) (hooks []abi.SimHook) {
+	hasGlibc := o.library != extent{}
+	for _, s := range o.symbols {
+		kind := kindOfHook(s.name)
+		if kind < 0 || kind == abi.SimHookSpinLock && !hasGlibc {
+			continue
+		}
+		if length := o.movableAt(content, s.from); length > 0 {
+			hooks = append(hooks, abi.SimHook{Kind: uint64(kind), Value: s.from, First: uint64(length)})
+		}
+	}
+	return hooks
+}
+
+// movableAt returns the length of an instruction if it also works at another address, and otherwise 0.
+func (o *Object) movableAt(content io.ReaderAt, address uint64) int {
+	const endbr64, longest, mode = "\xf3\x0f\x1e\xfa", 15, 64
+	i := slices.IndexFunc(o.segments, func(s elf.ProgHeader) bool { return address-s.Vaddr < s.Filesz })
+	if i < 0 {
+		return 0
+	}
+	code := make([]byte, longest)
+	if _, err := content.ReadAt(code, int64(address-o.segments[i].Vaddr+o.segments[i].Off)); err != nil {
+		return 0
+	}
+	if strings.HasPrefix(string(code), endbr64) { // the decoder lacks it
+		return len(endbr64)
+	}
+	instruction, err := x86asm.Decode(code, mode)
+	if err != nil || instruction.Op == 0 || instruction.PCRel != 0 {
+		return 0
+	}
+	return instruction.Len
 }
 
 // AddressOf returns the address that the file gives to the start of a range of its bytes, or false if no code begins in that range.
