@@ -155,8 +155,8 @@ type Violation struct {
 	// Tests has the Go tests that began before the violation, because each may have left its cause. "TestA TestB/3" means
 	// TestA, and TestB with three subtests. "TestB/3+skips" has further subtests that skip. Tests that skip are left out.
 	Tests string `json:"-"`
-	// Limitations has a line for each kind of thing that the simulated kernel ignored or refused during a failing Go test.
-	// It is not part of the identity.
+	// Limitations has a line for each kind of thing that the simulated kernel ignored or refused during a failing Go test,
+	// or before the crash of a server with C. It is not part of the identity.
 	Limitations string `json:"-"`
 }
 

@@ -88,6 +88,7 @@ type Job struct {
 	Shards    int
 	Time      time.Duration // of each shard
 	Cluster   bool          // the program tests real servers, so it has the flag --race
+	HasC      bool          // a server has cgo or is a binary, so --race is refused
 	NoBundle  bool          // it compiles a system that a bundle cannot hold, such as a WebAssembly program
 }
 
@@ -195,7 +196,7 @@ func (j Job) values(p *place) *strings.Replacer {
 func (j Job) split(whole time.Duration) (usual, race string) {
 	hasChosen := slices.Contains(j.Arguments, "--race") || slices.Contains(j.Arguments, "--race=false")
 	part := whole / raceShare
-	if !j.Cluster || hasChosen || part == 0 {
+	if !j.Cluster || j.HasC || hasChosen || part == 0 {
 		return short(whole), ""
 	}
 	return short(whole - part), short(part)

@@ -8,6 +8,9 @@ package evidence
 type Counts struct {
 	// WithRace counts the runs of servers or tests that had the race detector.
 	WithRace uint64 `json:"runs_with_race_detector,omitempty"`
+	// WithC counts those with cgo or a binary, and WithBinary only the latter.
+	WithC      uint64 `json:"runs_with_c,omitempty"`
+	WithBinary uint64 `json:"runs_with_binary,omitempty"`
 
 	// These count runs of real servers.
 	Runs        uint64 `json:"runs,omitempty"`
@@ -137,10 +140,15 @@ func (q *Quote) Keep(other Quote) {
 	}
 }
 
+// HadFaults reports whether a run of real servers had a fault.
+func (c *Counts) HadFaults() bool { return c.Struck+c.Disturbed > 0 }
+
 // Add adds other to c. It is commutative and associative. Afterwards c shares no memory with other.
 func (c *Counts) Add(other *Counts) {
 	c.addUnreached(other)
 	c.WithRace += other.WithRace
+	c.WithC += other.WithC
+	c.WithBinary += other.WithBinary
 	c.Runs += other.Runs
 	c.ManyServers += other.ManyServers
 	c.Formed += other.Formed

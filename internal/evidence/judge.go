@@ -264,7 +264,9 @@ func sentenceOfServers(c *Counts) string {
 		faults := fmt.Sprintf("%s of faults took effect in the formed cluster in %d of %s", counted(uint64(len(struck)), "kind"), c.Struck, counted(runs, "run"))
 		parts = []string{faults, parts[0], counted(c.ReadBack, "write") + " read back after a fault"}
 	}
-	if _, struck := c.DiskCalls.names(); len(c.DiskCalls) > 0 {
+	if _, struck := c.DiskCalls.names(); len(c.DiskCalls) > 0 && c.WithBinary > 0 { // the points of interpreted code merge
+		parts = append(parts, counted(uint64(len(struck)), "crash point")+" covered")
+	} else if len(c.DiskCalls) > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %s covered", len(struck), counted(uint64(len(c.DiskCalls)), "crash point")))
 	}
 	if c.WatchedLeader > 0 && c.ManyServers > 0 {

@@ -72,7 +72,9 @@ func (v *Verdict) judgeUnreached(c *Counts) {
 	if more := len(ranked) - len(names); more > 0 {
 		text += fmt.Sprintf(" and %d more", more)
 	}
-	v.Off = append(v.Off, Gap{
-		Name: "unreached", Text: text, Help: "lower the server's thresholds in args; --cover lists all unreached code",
-	})
+	help := "lower the server's thresholds in args"
+	if c.WithC == 0 {
+		help += "; --cover lists all unreached code"
+	}
+	v.Off = append(v.Off, Gap{Name: "unreached", Text: text, Help: help})
 }

@@ -69,3 +69,17 @@ func TestEachExemptionShows(t *testing.T) {
 		}
 	}
 }
+
+func TestAPassOfABinaryClaimsLess(t *testing.T) {
+	counts := evidence.Counts{Runs: 1, WithC: 1, WithBinary: 1, Unreached: []evidence.Unreached{{Function: "save"}}}
+	counts.DiskCalls.Add("sync", 1)
+	s := Summary{Evidence: evidence.Judge(&counts)}
+	got := strings.Join(slices.Concat(s.tested(), s.unchecked()), "; ")
+	for part, want := range map[string]bool{
+		"data races": true, "atomics": true, "gives_up": true, "--race": false, "--cover": false, "covered: 1 of": false,
+	} {
+		if strings.Contains(got, part) != want {
+			t.Errorf("%q in %s", part, got)
+		}
+	}
+}

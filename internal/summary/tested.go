@@ -35,7 +35,11 @@ func ofServers(c *evidence.Counts) (items []string) {
 	addIf(hasFaults, fmt.Sprintf("injected %s of faults in %s", counted(c.Faults.Occurred(), "kind"), counted(c.Struck, "run")))
 	addIf(true, fmt.Sprintf("%d of %s got a response", c.Answered.Sum(), counted(c.Asked.Sum(), "operation")))
 	addIf(hasFaults, counted(c.ReadBack, "write")+" read back after a fault")
-	addIf(len(c.DiskCalls) > 0, fmt.Sprintf("crash points covered: %d of %d", c.DiskCalls.Occurred(), len(c.DiskCalls)))
+	points := fmt.Sprint("crash points covered: ", c.DiskCalls.Occurred())
+	if c.WithBinary == 0 { // the points of interpreted code merge, so their number is unknown
+		points += fmt.Sprint(" of ", len(c.DiskCalls))
+	}
+	addIf(len(c.DiskCalls) > 0, points)
 	addIf(c.WatchedLeader > 0 && c.ManyServers > 0, counted(c.LeaderChanges, "leader change"))
 	addIf(len(c.LoggedTerms) > 0, counted(c.CheckedTerms, "term")+" checked")
 	addIf(c.WithUpgrade > 0, fmt.Sprintf("%d of %s started the new build", c.Upgraded, counted(c.WithUpgrade, "run")))

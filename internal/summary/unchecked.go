@@ -15,7 +15,9 @@ func (s *Summary) unchecked() (items []string) {
 		if v.Counts.Runs > 0 && v.Counts.WithFaults+v.Counts.Disturbed == 0 {
 			items = append(items, "any fault (scenario mixed)")
 		}
-		if v.Counts.WithRace == 0 {
+		if v.Counts.WithC > 0 {
+			items = append(items, uncheckedInC(&v.Counts)...)
+		} else if v.Counts.WithRace == 0 {
 			items = append(items, "data races (--race)")
 		}
 		if s.Exemptions.Has(checker.ExemptOnlyAfterFaults) {
@@ -36,6 +38,18 @@ func (s *Summary) unchecked() (items []string) {
 		}
 	}
 	return slices.Concat(items, s.Unchecked, s.exempt())
+}
+
+// uncheckedInC returns what the simulator does not search or see in code that is not Go.
+func uncheckedInC(c *evidence.Counts) []string {
+	items := []string{"data races", "thread switches at atomics and between system calls"}
+	if c.Runs > 0 {
+		items = append(items, "threads that die without a standard trace (set gives_up)")
+	}
+	if c.WithBinary > 0 {
+		items = append(items, "each crash point of interpreted code")
+	}
+	return items
 }
 
 // exempt names each exemption.

@@ -318,7 +318,7 @@ type team struct {
 	interrupted func() error
 
 	repeaters []repeater // by position in Config.Scenarios
-	repeating sync.Map   // the names of the scenarios whose run a worker has begun to repeat
+	repeating sync.Map   // each kindOfRun that a worker has begun to repeat
 
 	// A resumed campaign has used time before, and its first start decides which known entries have expired.
 	before    time.Duration

@@ -12,10 +12,16 @@ import (
 
 // repeater is a protocol whose programs can have such code.
 type repeater interface {
-	// NeedsRepeat reports whether the build still needs the check, and this run suits it.
+	// NeedsRepeat reports whether the build still needs the check for runs like this one.
 	NeedsRepeat(*scenarios.Result) bool
 	// Repeated records that the build has passed the check.
-	Repeated()
+	Repeated(*scenarios.Result)
+}
+
+// kindOfRun names the runs of which a campaign repeats at most one.
+type kindOfRun struct {
+	scenario  string
+	hadFaults bool
 }
 
 const causeInC = "code that is not Go asks the real processor, as RDRAND does, or reads memory that it has not initialized"
@@ -28,12 +34,12 @@ func (t *team) checkRepeat(ctx context.Context, r result) *RunError {
 	if system == nil || r.result == nil || r.isPreview || t.confirms(r.result) || !system.NeedsRepeat(r.result) {
 		return nil
 	}
-	if _, isTaken := t.repeating.LoadOrStore(name, true); isTaken {
+	if _, isTaken := t.repeating.LoadOrStore(kindOfRun{name, r.result.Evidence.HadFaults()}, true); isTaken {
 		return nil
 	}
 	switch err := t.repeat(ctx, name, seed, r.result); {
 	case err == nil:
-		system.Repeated()
+		system.Repeated(r.result)
 	case errors.As(err, new(*sim.StoppedError)):
 	default:
 		return &RunError{Scenario: name, Seed: seed, Err: err}

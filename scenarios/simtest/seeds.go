@@ -125,7 +125,8 @@ const hangsMost = 2
 // without those in known.
 func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, known *campaign.Known) (problems []string) {
 	seen := make(map[string]bool)
-	ofRule := make(map[string]int) // findings that were reported
+	ofRule := make(map[string]int)  // findings that were reported
+	repeated := make(map[bool]bool) // by whether the run had faults
 	runner := scenarios.NewRunner(cat)
 	undecided, first := uint64(0), ""
 	hangs, now, limit := 0, time.Now(), newLimit(t, s.hang)
@@ -153,6 +154,12 @@ func seeds(t testing.TB, cat *scenarios.Catalogue, name string, s settings, know
 			}
 			runner = scenarios.NewRunner(cat)
 			continue
+		}
+		if hadFaults := res.Evidence.HadFaults(); !repeated[hadFaults] {
+			repeated[hadFaults] = true
+			if err := checkRepeat(cat, c, res, limit); err != nil {
+				return append(problems, err.Error())
+			}
 		}
 		known.Accept(name, res, now)
 		made.Add(res)

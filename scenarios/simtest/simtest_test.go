@@ -343,3 +343,27 @@ func TestKnownViolations(t *testing.T) {
 		t.Errorf("problems %q", problems)
 	}
 }
+
+type withC struct {
+	scenarios.Protocol
+	repeats int
+}
+
+func (p *withC) NeedsRepeat(*scenarios.Result) bool { return true }
+func (p *withC) Repeated(*scenarios.Result)         { p.repeats++ }
+
+func TestARunWithCIsRepeated(t *testing.T) {
+	register, _ := builtin(t).Lookup("register")
+	p := &withC{Protocol: register.Protocol}
+	cat, err := scenarios.NewCatalogue(scenarios.Scenario{Name: "own", Make: register.Make, Protocol: p})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if problems := seeds(t, cat, "own", settings{seed: 1, runs: 2}, nil); problems != nil || p.repeats != 1 {
+		t.Errorf("%d repeats: %q", p.repeats, problems)
+	}
+	c, _ := cat.Case("own", 1)
+	if checkRepeat(cat, c, new(scenarios.Result), newLimit(t, 0)) == nil {
+		t.Error("another run counts as the same")
+	}
+}

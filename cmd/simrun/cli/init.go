@@ -74,6 +74,7 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	job.Go, _, _ = strings.Cut(strings.ReplaceAll(job.Go, " ", "-"), "-")
 	job.Scenarios = a.ownScenarios()
 	job.Cluster = a.subject.Setup != nil
+	job.HasC = slices.ContainsFunc(a.cat.Names(false), a.hasC)
 	job.NoBundle = a.needs && !job.Cluster
 	text, err := engine.Write(".", job)
 	if err != nil {
@@ -81,6 +82,16 @@ func (a *app) initCI(engine cifiles.Engine, job cifiles.Job) error {
 	}
 	_, err = io.WriteString(a.out, text)
 	return a.wrote(err)
+}
+
+// hasC reports whether a scenario has a server with cgo, or a binary.
+func (a *app) hasC(scenario string) bool {
+	s, err := a.cat.Lookup(scenario)
+	if err != nil {
+		return false
+	}
+	system, ok := s.Protocol.(interface{ HasC() bool })
+	return ok && system.HasC()
 }
 
 // pseudoVersion is how Go names a commit without a tag.

@@ -41,21 +41,54 @@ func (s Source) cgoLinkerFlags() string {
 // compileWithC is compileWithoutC for a build with cgo.
 func (b *builder) compileWithC(args []string, output string) (program.CTools, error) {
 	c := cToolchain{builder: b}
-	if err := b.runJSON(&c, "env", "-json", "CC", "CXX", "PKG_CONFIG", "CGO_LDFLAGS"); err != nil {
+	if err := b.runJSON(&c, "env", "-json", "CC", "CXX", "PKG_CONFIG", "CGO_LDFLAGS", "CGO_CPPFLAGS", "CGO_CFLAGS", "CGO_CXXFLAGS"); err != nil {
 		return program.CTools{}, err
 	}
 	tools, err := c.versions()
 	if err != nil {
 		return tools, err
 	}
-	if err := c.checkLibraries(); err != nil {
+	packages, err := b.cPackages()
+	if err != nil {
 		return tools, err
 	}
+	if err := c.checkLibraries(packages); err != nil {
+		return tools, err
+	}
+	args = slices.Insert(args, len(args)-1, c.headerFlags(packages)...) // before the package
 	b.compilesTests = b.source.Test
 	if _, err := b.run(args...); err != nil {
 		return tools, b.explain(explainUndefined(err), nil)
 	}
 	return tools, cpuid.Hide(output)
+}
+
+// cPackage is what go list says about the C code of a package.
+type cPackage struct {
+	ImportPath, Dir                     string
+	Standard                            bool
+	Error                               *struct{}
+	CgoFiles, CFiles, CXXFiles, SFiles  []string
+	CgoCPPFLAGS, CgoCFLAGS, CgoCXXFLAGS []string
+	CgoLDFLAGS, CgoPkgConfig            []string
+}
+
+// cPackages leaves out packages with errors, because the compiler says better what is wrong.
+func (b *builder) cPackages() (all []cPackage, err error) {
+	const fields = "-json=ImportPath,Dir,Standard,Error,CgoFiles,CFiles,CXXFiles,SFiles," +
+		"CgoCPPFLAGS,CgoCFLAGS,CgoCXXFLAGS,CgoLDFLAGS,CgoPkgConfig"
+	s := b.source
+	text, _ := b.run("list", "-e", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(s.Tags, ","), fields, s.Package)
+	for packages := json.NewDecoder(strings.NewReader(text)); packages.More(); {
+		var p cPackage
+		if err := packages.Decode(&p); err != nil {
+			return nil, err
+		}
+		if p.Error == nil {
+			all = append(all, p)
+		}
+	}
+	return all, nil
 }
 
 // These match the messages of the GNU and LLVM linkers.
@@ -78,6 +111,10 @@ type cToolchain struct {
 	CC, CXX   string
 	PkgConfig string `json:"PKG_CONFIG"`
 	Flags     string `json:"CGO_LDFLAGS"`
+	CPPFlags  string `json:"CGO_CPPFLAGS"`
+	CFlags    string `json:"CGO_CFLAGS"`
+	CXXFlags  string `json:"CGO_CXXFLAGS"`
+	dir       string // where the tools run, if not in the folder of the build
 }
 
 var settingWord = regexp.MustCompile(`"[^"]*"|'[^']*'|\S+`)
@@ -95,7 +132,7 @@ func wordsOf(setting string) []string {
 func (c cToolchain) run(tool, input string, args ...string) (string, error) {
 	words := append(wordsOf(tool), args...)
 	command := exec.CommandContext(c.builder.ctx, words[0], words[1:]...)
-	command.Dir, command.Stdin = c.builder.dir, strings.NewReader(input)
+	command.Dir, command.Stdin = cmp.Or(c.dir, c.builder.dir), strings.NewReader(input)
 	command.Env = slices.Concat(command.Environ(), c.builder.env, []string{"LC_ALL=C"})
 	output, err := command.CombinedOutput()
 	return strings.TrimSpace(string(output)), err
@@ -132,8 +169,8 @@ func (c cToolchain) versions() (tools program.CTools, err error) {
 }
 
 // checkLibraries names the static libraries that the linker does not find. It leaves other errors to the build.
-func (c cToolchain) checkLibraries() error {
-	flags, err := c.linkerFlags()
+func (c cToolchain) checkLibraries(packages []cPackage) error {
+	flags, err := c.linkerFlags(packages)
 	if err != nil {
 		return err
 	}
@@ -144,7 +181,7 @@ func (c cToolchain) checkLibraries() error {
 	defer os.RemoveAll(scratch)
 	flags = append([]string{"-static", "-o", filepath.Join(scratch, "empty"), "-xc", "-", "-xnone"}, flags...)
 	said, _ := c.run(c.CC, "int main(void) { return 0; }\n", flags...)
-	var files, packages []string
+	var files, toInstall []string
 	for _, match := range missingLibrary.FindAllStringSubmatch(said, -1) {
 		name := strings.TrimSuffix(match[1], ".a")
 		if name == "c" {
@@ -152,14 +189,14 @@ func (c cToolchain) checkLibraries() error {
 		}
 		if file := "lib" + name + ".a"; !slices.Contains(files, file) {
 			files = append(files, file)
-			packages = append(packages, debianPackage(name))
+			toInstall = append(toInstall, debianPackage(name))
 		}
 	}
 	if files == nil {
 		return nil
 	}
 	return c.missing("the static library "+strings.Join(files, " and "),
-		"it (on Debian, try "+strings.Join(slices.Compact(packages), " and ")+"), or name its folder with the linker flag -L")
+		"it (on Debian, try "+strings.Join(slices.Compact(toInstall), " and ")+"), or name its folder with the linker flag -L")
 }
 
 // debianPackage returns the likely package of a library.
@@ -169,15 +206,9 @@ func debianPackage(library string) string {
 }
 
 // linkerFlags returns the flags of all packages and of the user. It checks the further tools that packages need.
-func (c cToolchain) linkerFlags() ([]string, error) {
+func (c cToolchain) linkerFlags(packages []cPackage) ([]string, error) {
 	s, flags := c.builder.source, wordsOf(c.Flags)
-	text, _ := c.builder.run("list", "-e", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(s.Tags, ","),
-		"-json=CgoLDFLAGS,CgoPkgConfig,CXXFiles", s.Package) // the compiler says better what is wrong
-	for packages := json.NewDecoder(strings.NewReader(text)); packages.More(); {
-		var p struct{ CgoLDFLAGS, CgoPkgConfig, CXXFiles []string }
-		if err := packages.Decode(&p); err != nil {
-			return nil, err
-		}
+	for _, p := range packages {
 		if len(p.CXXFiles) > 0 {
 			if _, err := c.run(c.CXX, "", "--version"); err != nil {
 				return nil, c.missing("the C++ compiler "+c.CXX, "the package g++, or set CXX")

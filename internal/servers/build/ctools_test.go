@@ -56,3 +56,22 @@ func TestCgoToolsAndLibraries(t *testing.T) {
 		}
 	}
 }
+
+func TestCgoSeesHeadersOutsideThePackage(t *testing.T) {
+	dir := folderWith(t, map[string]string{
+		"go.mod": hello["go.mod"], "inc/a b.h": "#define A 1", "inc/c.h": "int c = 1;", "db/c.c": `#include "../inc/c.h"`,
+		"db/main.go": "package main\n\n// #cgo CFLAGS: -I ../inc\n// #include <a b.h>\n// extern int c;\nimport \"C\"\n\n" +
+			"func main() { print(C.A, C.c) }\n",
+	})
+	ownCache(t)
+	s := Source{Dir: dir, Package: "./db", Cgo: true}
+	if first := mustBuild(t, s); first.Hash != mustBuild(t, s).Hash {
+		t.Error("the program has changed without an edit")
+	}
+	for _, edit := range []struct{ name, text, want string }{{"a b.h", "#define A 2", "21"}, {"c.h", "int c = 2;", "22"}} {
+		check(t, os.WriteFile(filepath.Join(dir, "inc", edit.name), []byte(edit.text), 0o644))
+		if got := outputOf(t, mustBuild(t, s)); got != edit.want {
+			t.Errorf("got %q, want %q", got, edit.want)
+		}
+	}
+}

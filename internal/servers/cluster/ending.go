@@ -31,7 +31,7 @@ const linesOfAnExit = 10
 // ending reads the output of the process, which has ended.
 func (n *node) ending(exit native.Exit) ending {
 	output, timeout := n.life.output.lost+string(n.life.output.tail), n.world.file.Timeout
-	if n.world.programs.binaries[n.role][n.build].HasC() {
+	if n.life.process.HasC() {
 		if crash := logs.SignalCrash(int(exit.Signal), output, n.ageOfLine, timeout); crash != nil {
 			return foreignCrash(exit, crash)
 		}

@@ -25,6 +25,15 @@ func (w *world) evidence() evidence.Counts {
 		WatchedLeader: evidence.One(w.file.LogsLeader()), HadLeader: evidence.One(w.hasHadLeader), LeaderChanges: w.leaders.changes,
 	}
 	c.WithRace = evidence.One(w.file.Choices[clusterfile.FlagRace] == "true")
+	for _, n := range w.nodes {
+		if n.isClient() {
+			continue
+		}
+		for _, b := range w.programs.binaries[n.role] {
+			c.WithC |= evidence.One(b.HasC())
+			c.WithBinary |= evidence.One(b.Binary != "")
+		}
+	}
 	begun := w.struckFamilies()
 	for i, count := range w.felt() {
 		name, struck := nemesis.Families[i].Name, formed && count > w.struckBefore[i]

@@ -127,6 +127,9 @@ func (n *node) findCrash(e ending) {
 	}
 	v.Mark = e.mark
 	v.Fingerprint.Calls = e.calls()
+	if refused := n.life.process.Refused(); refused != nil {
+		v.Limitations = "the simulator refused these calls of the process: " + strings.Join(refused, ", ") + "\n"
+	}
 	if n.isClient() {
 		v.Detail = stage.NameOf(n.Proc) + ": " + e.text
 	} else {

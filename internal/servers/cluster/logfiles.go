@@ -62,14 +62,18 @@ func (all *textFiles) recovered(isOver bool) (panics, unclear []logs.Panic) {
 	return panics, unclear
 }
 
-// takeFresh returns the new text. The last line of a log waits for its end, unless the process is over.
-func (f *textFile) takeFresh(isOver bool) []byte {
+// fresh returns the new text. The last line of a log waits for its end, unless the process is over.
+func (f *textFile) fresh(isOver bool) []byte {
 	end := len(f.unjudged)
 	if logName.MatchString(f.name) && !isOver && end < longestOpenLine {
 		end = bytes.LastIndexByte(f.unjudged, '\n') + 1
 	}
-	text := f.unjudged[:end]
-	f.unjudged = f.unjudged[end:]
+	return f.unjudged[:end]
+}
+
+func (f *textFile) takeFresh(isOver bool) []byte {
+	text := f.fresh(isOver)
+	f.unjudged = f.unjudged[len(text):]
 	return text
 }
 

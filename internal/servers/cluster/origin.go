@@ -3,9 +3,11 @@ package cluster
 import (
 	"cmp"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"raftsim/internal/origin"
+	"raftsim/internal/servers/cache"
 	"raftsim/internal/servers/program"
 	"raftsim/scenarios"
 )
@@ -42,11 +44,29 @@ func (s *System) executables() (all []*program.Executable) {
 	return all
 }
 
-// NeedsRepeat asks a campaign to repeat a run with faults, if a new build has code that is not Go.
+// HasC reports whether the file gives a server cgo or a binary. It needs no build.
+func (s *System) HasC() bool {
+	for _, r := range s.file.Roles {
+		for _, source := range r.Builds {
+			if (source.Cgo || source.Binary != "") && !slices.Contains(s.file.Clients, r) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// NeedsRepeat asks a campaign to repeat a run with faults and one without, if a new build has code that is not Go.
 func (s *System) NeedsRepeat(res *scenarios.Result) bool {
-	hadFaults := res.Evidence.Struck+res.Evidence.Disturbed > 0
-	return hadFaults && s.origin.Native != origin.Native{} && entryOf[bool](s, "repeated").Load() == nil
+	return s.origin.Native != origin.Native{} && s.repeatEntry(res).Load() == nil
 }
 
 // Repeated records that the two runs were equal.
-func (s *System) Repeated() { entryOf[bool](s, "repeated").Save(new(true)) }
+func (s *System) Repeated(res *scenarios.Result) { s.repeatEntry(res).Save(new(true)) }
+
+func (s *System) repeatEntry(res *scenarios.Result) cache.Entry[bool] {
+	if res.Evidence.HadFaults() {
+		return entryOf[bool](s, "repeated")
+	}
+	return entryOf[bool](s, "repeated-calm")
+}

@@ -17,7 +17,7 @@ import (
 // fact nor unclear words count alone.
 type recovery struct {
 	toldUntil sim.Time
-	suspects  []suspectText // only of a binary
+	suspects  []suspectText // only of a program with C
 }
 
 // judgeRecovered judges the panics that a server has logged since the last call. end is how the server has just ended, or nil.
@@ -26,8 +26,10 @@ func (n *node) judgeRecovered(end *ending) {
 	if n.isClient() {
 		return
 	}
-	if n.isBinary() {
+	if n.life.process.HasC() {
 		n.checkUncaught(end)
+	}
+	if n.isBinary() {
 		return
 	}
 	w, crashed := n.world, end != nil && end.panic != nil
@@ -97,9 +99,13 @@ func (n *node) doubtPanic(p logs.Panic) {
 		"If it does so on purpose, add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), briefly(p.Text), p.Declaration())
 }
 
-// takeFresh returns the whole lines that are new since the last call.
+// fresh returns the whole lines that are new since the last takeFresh.
+func (o *output) fresh() []byte {
+	return o.tail[max(0, len(o.tail)-o.unjudged) : len(o.tail)-min(o.open, o.unjudged)]
+}
+
 func (o *output) takeFresh() []byte {
-	fresh := o.tail[max(0, len(o.tail)-o.unjudged) : len(o.tail)-min(o.open, o.unjudged)]
+	fresh := o.fresh()
 	o.unjudged = min(o.open, o.unjudged)
 	return fresh
 }

@@ -12,7 +12,7 @@ import (
 	"raftsim/scenarios/stage"
 )
 
-// suspectText is a part of a binary's log that may have an uncaught exception. It waits for a timeout, because a runtime writes
+// suspectText is a part of a log that may have an uncaught exception. It waits for a timeout, because a runtime writes
 // a trace in many turns, and because the exception may yet end the whole program.
 type suspectText struct {
 	file string // "" for the standard output and error
@@ -21,12 +21,16 @@ type suspectText struct {
 	grew bool  // in this turn
 }
 
-// checkUncaught is judgeRecovered for a binary. An exception that ends only a thread counts like a recovered panic.
+// checkUncaught is judgeRecovered for code that is not Go. An exception that ends only a thread counts like a recovered panic.
 func (n *node) checkUncaught(end *ending) {
 	l, isOver := n.life, end != nil || n.Death != stage.Alive || n.world.stopped
-	n.collectSuspect("", l.output.takeFresh())
+	ofOutput, ofFile := (*output).takeFresh, (*textFile).takeFresh
+	if !n.isBinary() { // the check for panics of Go takes the text afterwards
+		ofOutput, ofFile = (*output).fresh, (*textFile).fresh
+	}
+	n.collectSuspect("", ofOutput(&l.output))
 	for i := range l.textFiles {
-		n.collectSuspect(l.textFiles[i].name, l.textFiles[i].takeFresh(isOver))
+		n.collectSuspect(l.textFiles[i].name, ofFile(&l.textFiles[i], isOver))
 	}
 	l.textFiles.dropRead()
 	waiting := l.recovery.suspects[:0]

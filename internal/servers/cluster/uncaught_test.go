@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -55,6 +56,10 @@ func TestEndsOfBinaries(t *testing.T) {
 
 func TestWhatATraceEnds(t *testing.T) {
 	for output, want := range map[string]logs.Reach{
+		`{"message":"Uncaught exception","stack_trace":` + strconv.Quote(javaChain) + "}": logs.EndsThread,
+		`{"event":` + strconv.Quote("Exception in thread a:\n"+pythonInner) + "}":         logs.EndsThread,
+		`{"level":"ERROR","message":"Thread a died","thrown":{"name":"db.Gap"}}`:          logs.EndsThread,
+
 		`Exception in thread "sync" ` + javaChain:             logs.EndsThread,
 		"ERROR Uncaught exception in sync\n" + javaChain:      logs.EndsThread,
 		"ERROR Unexpected exception\n" + javaChain:            logs.EndsNothing,
@@ -68,5 +73,13 @@ func TestWhatATraceEnds(t *testing.T) {
 		if len(got) != 1 || got[0].Ends != want || logs.MayHaveUncaught([]byte(first)) != (want != logs.EndsNothing) {
 			t.Errorf("%s: %+v", output, got)
 		}
+	}
+}
+
+func TestJSONWithoutAnUncaughtException(t *testing.T) {
+	output := `{"level":"INFO","message":"set a handler for uncaught exceptions"}` + "\n" +
+		`{"level":"ERROR","message":"a request failed","exc_info":` + strconv.Quote(pythonInner) + "}"
+	if got := logs.Traces(output); got != nil {
+		t.Errorf("%+v", got)
 	}
 }

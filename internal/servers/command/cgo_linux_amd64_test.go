@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
@@ -56,10 +58,38 @@ func TestCgoSQLite(t *testing.T) {
 	simrun(t, cli.ExitViolation, campaign+"OFF --seeds 1-5", "LIN/")
 	simrun(t, cli.ExitPass, campaign+"FULL --seeds 1-20")
 	simrun(t, cli.ExitNotDeterministic, campaign+"FULL --server-arg random --seeds 1-5", "RDRAND")
+	simrun(t, cli.ExitViolation, campaign+"FULL --server-arg rust --seeds 1-1", "panic: gap, in log.rs")
 
 	edit("cluster.toml", "1GiB", "1GB")
 	simrun(t, cli.ExitUsage, "--cluster . run calm", "cluster.toml:7", "like 4GiB")
 	edit("cluster.toml", "1GB", "1GiB")
 	edit("cluster.toml", "cgo = true", "")
 	simrun(t, cli.ExitUsage, "--cluster . run calm", "cluster.toml:6", "needs cgo = true")
+}
+
+func TestReportsAboutABinary(t *testing.T) {
+	buildsServers(t)
+	source := must(filepath.Abs("../cluster/testdata/binary"))
+	script := exec.Command("sh", "make.sh", enterModule(t, map[string]string{}))
+	script.Dir = source
+	must(script.Output())
+	const campaign = "--cluster . campaign calm --shrink 0 --workers 1 --seeds 1-2"
+	simrun(t, cli.ExitPass, campaign, "atomics", "gives_up")
+	edit("cluster.toml", `"sync"`, `"random"`)
+	simrun(t, cli.ExitNotDeterministic, campaign, "RDRAND")
+	edit("cluster.toml", `"random"`, `"refused"`)
+	const note = "note: the simulator refused these calls of the process: socket (family 17"
+	simrun(t, cli.ExitViolation, campaign, note)
+	must(0, os.WriteFile("share/new", nil, 0o644))
+	simrun(t, cli.ExitViolation, "--cluster . replay "+must(filepath.Glob("simrun-out/*.seed"))[0], note, "differ in the files")
+}
+
+func TestCIForCgoHasNoRaceCampaign(t *testing.T) {
+	enterCopy(t, "sqlite")
+	must(exec.Command("git", "init").Output())
+	simrun(t, cli.ExitPass, "--cluster . init ci github --source https://example.com/raftsim.git")
+	line := string(must(exec.Command("grep", "-rhoE", "^race_night_time=[^ ]*", ".").Output()))
+	if strings.ContainsAny(line, "123456789") {
+		t.Error(line)
+	}
 }

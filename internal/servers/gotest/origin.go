@@ -32,7 +32,7 @@ func (s *System) NeedsRepeat(*scenarios.Result) bool {
 }
 
 // Repeated records that the two runs were equal.
-func (s *System) Repeated() { s.repeatEntry().Save(new(true)) }
+func (s *System) Repeated(*scenarios.Result) { s.repeatEntry().Save(new(true)) }
 
 func (s *System) repeatEntry() cache.Entry[bool] {
 	return cache.EntryOf[bool]("repeated", s.build(), s.Flags, s.origin.Native)

@@ -256,6 +256,7 @@ func (w *world) outcome() *runs.Outcome {
 	}
 	o.Evidence.Tests.Add(name, counts.Failed+min(counts.Passed, w.agenda.provenPasses()))
 	o.Evidence.WithRace = evidence.One(w.system.Flags.Race)
+	o.Evidence.WithC = evidence.One(w.system.hasC())
 	o.Evidence.WholeSuites = evidence.One(w.agenda.hasWholeSuite)
 	o.Evidence.Passed = w.agenda.passed(w.system.Scenario().Name)
 	w.countSkips(&o.Evidence)

@@ -50,6 +50,7 @@ type Collection struct {
 	usesDir bool            // ownFolder shows it
 	root    string          // the folder of this machine from which other new files come
 	listed  map[string]bool // the folders of that root whose files are collected
+	denied  string          // the last file that look could not read
 }
 
 // Collect finds the files of a source. It runs no program.
@@ -152,7 +153,11 @@ func (c *Collection) include(name string) error {
 
 // addTree adds a file or a folder, and all that its links lead to.
 func (c *Collection) addTree(name string) error {
+	c.denied = ""
 	f := c.add(name)
+	if c.denied != "" {
+		return unreadable(c.denied)
+	}
 	if c.bytes > mostBytes || len(c.files) > mostFiles {
 		return fmt.Errorf("a binary can have at most %d GiB in %d files: name only the folders that it needs", mostBytes>>30, mostFiles)
 	}
@@ -163,7 +168,10 @@ func (c *Collection) addTree(name string) error {
 		return nil
 	}
 	c.listed[f.Path], f.IsWhole = true, true
-	entries, _ := os.ReadDir(c.origin(f.Path)) // the user's own server could not read it either
+	entries, err := os.ReadDir(c.origin(f.Path))
+	if err != nil {
+		return unreadable(c.origin(f.Path))
+	}
 	for _, e := range entries {
 		if e.Name() == ".git" {
 			continue
@@ -173,6 +181,10 @@ func (c *Collection) addTree(name string) error {
 		}
 	}
 	return nil
+}
+
+func unreadable(name string) error {
+	return fmt.Errorf("you cannot read %q, so the server would run without it: make it readable, or leave it out", name)
 }
 
 // find returns the file that a path leads to, or nil.
@@ -210,6 +222,9 @@ func (c *Collection) look(name string) *File {
 	}
 	from := c.origin(name)
 	info, err := os.Lstat(from)
+	if errors.Is(err, fs.ErrPermission) {
+		c.denied = from
+	}
 	if err != nil {
 		return nil
 	}
@@ -219,7 +234,10 @@ func (c *Collection) look(name string) *File {
 		f.Mode = linux.ModeDirectory | 0o755
 	case mode.Type() == fs.ModeSymlink:
 		f.Mode, f.Target = linux.ModeLink|0o777, c.targetOf(f)
-	case !mode.IsRegular() || !isReadable(from):
+	case !mode.IsRegular():
+		return nil
+	case !isReadable(from):
+		c.denied = from
 		return nil
 	case mode&0o111 != 0:
 		f.Mode, f.Size = linux.ModeFile|0o555, info.Size()

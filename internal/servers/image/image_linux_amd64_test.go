@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
+	"syscall"
 	"testing"
 
 	"raftsim/internal/sweep"
@@ -96,4 +98,14 @@ func TestTimesOnlyDecideWhetherPythonCachesAreValid(t *testing.T) {
 	if bytes.Contains(archive("2", "1"), valid) {
 		t.Error("a stale cache has become valid")
 	}
+}
+
+func TestUnreadableFilesAreRefused(t *testing.T) {
+	const nobody = 65534
+	dir := prepared(t, "mkdir -p a b/folder; touch a/file; chmod 0 a/file b/folder; chmod 755 . .. a b")
+	runtime.LockOSThread()       // the thread ends with the test
+	_ = syscall.Setfsuid(nobody) // only root needs it
+	defer syscall.Setfsuid(os.Getuid())
+	refused(t, Source{Dir: dir, Binary: "sh", Include: []string{"a"}}, `a/file", so`)
+	refused(t, Source{Dir: dir, Binary: "sh", Include: []string{"b"}}, `b/folder", so`)
 }

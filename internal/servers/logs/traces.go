@@ -5,6 +5,7 @@ package logs
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -32,8 +33,8 @@ func Traces(output string) []Trace { return tracesIn(linesOf(output)) }
 
 func tracesIn(lines []string) (all []Trace) {
 	for at := 0; at < len(lines); at++ {
-		if t := cmp.Or(javaTrace(lines, at), pythonTrace(lines, at), rustTrace(lines, at), cTrace(lines, at)); t != nil {
-			t.first, t.Stack = at, strings.Join(lines[at:t.end], "\n")
+		if t := cmp.Or(jsonTrace(lines, at), javaTrace(lines, at), pythonTrace(lines, at), rustTrace(lines, at), cTrace(lines, at)); t != nil {
+			t.first, t.Stack = at, cmp.Or(t.Stack, strings.Join(lines[at:t.end], "\n"))
 			t.Text += "\n" + strings.Join(slices.DeleteFunc(slices.Clone(lines[at:t.end]), isIndented), "\n")
 			all, at = append(all, *t), t.end-1
 		}
@@ -60,6 +61,38 @@ var uncaught = regexp.MustCompile(`^Exception (ignored )?in thread |^future: <Ta
 func MayHaveUncaught(output []byte) bool {
 	parts := []string{"in thread ", "Task finished", "ncaught", " died", pythonHead, "panicked at "}
 	return slices.ContainsFunc(parts, func(part string) bool { return bytes.Contains(output, []byte(part)) })
+}
+
+// jsonTrace reads an uncaught failure in the fields of a line of JSON.
+func jsonTrace(lines []string, at int) *Trace {
+	line := lines[at]
+	if !strings.Contains(line, `{"`) || !MayHaveUncaught([]byte(line)) {
+		return nil
+	}
+	_, fields := fieldsOf(line)
+	values, announcement := slices.Sorted(maps.Values(fields)), ""
+	for _, value := range values {
+		if first, _, _ := strings.Cut(value, "\n"); uncaught.MatchString(first) {
+			announcement = first
+		}
+	}
+	for _, value := range values {
+		for _, t := range Traces(value) {
+			if announcement != "" {
+				t.Ends = EndsThread
+			}
+			if t.Ends != EndsNothing {
+				t.end = at + 1
+				return &t
+			}
+		}
+	}
+	e := Entry{Line: line} // its stack may be a list, or be missing
+	e.parse()
+	if announcement == "" || e.level < failure && strings.TrimSpace(e.err) == "" {
+		return nil
+	}
+	return &Trace{Panic: Panic{Text: announcement, Mark: joined(Words(announcement), Words(e.err))}, Ends: EndsThread, end: at + 1}
 }
 
 var (

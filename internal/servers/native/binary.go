@@ -79,3 +79,6 @@ func (b *Binary) Missed() []string {
 	slices.Reverse(all)
 	return all
 }
+
+// HasC is that of the program.
+func (p *Process) HasC() bool { return p.binary.HasC() }

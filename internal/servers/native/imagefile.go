@@ -67,7 +67,9 @@ func (f *imageFile) seek(offset int64, whence int) int64 {
 }
 
 // mapAt is mapFile. The guest maps the archive itself, so all processes share its pages.
-func (f *imageFile) mapAt(m *mapping) int64 {
+func (f *imageFile) mapAt(m *mapping, flags int64) int64 {
+	const denyWrite = 0x800 // the dynamic loader maps past the end with this flag, and then replaces that part
+	passesEnd := m.offset+m.size > (f.Size+4095)&^4095
 	switch {
 	case f.Type() != linux.ModeFile:
 		return failure(linux.ENODEV)
@@ -75,8 +77,42 @@ func (f *imageFile) mapAt(m *mapping) int64 {
 		return failure(linux.EACCES)
 	case m.offset < 0 || m.offset%4096 != 0 || m.offset > mirrorSize:
 		return failure(linux.EINVAL)
+	case m.offset > mirrorSize-m.size:
+		return failure(linux.ENOMEM)
+	case passesEnd && flags&denyWrite == 0: // the archive has the next file there
+		return f.sharedCopy() + m.offset
 	}
 	return overlay.InImage + f.Offset + m.offset
+}
+
+// sharedCopy returns the offset of a copy in the shared memory. Zeros follow it, as they follow a file of the disk.
+func (f *imageFile) sharedCopy() int64 {
+	p := f.p
+	if p.imageCopies == nil {
+		p.imageCopies = map[*image.Node]int64{}
+	}
+	if p.imageCopies[f.Node] == 0 {
+		p.mirrors++
+		p.imageCopies[f.Node] = p.mirrors * mirrorSize
+		content := make([]byte, f.Size)
+		f.readAt(content, 0)
+		p.check(p.guest.writeAt(content, p.imageCopies[f.Node]))
+	}
+	return p.imageCopies[f.Node]
+}
+
+// lock sets or tests a record lock. Nobody can open the file for writing, so no locks conflict.
+func (f *imageFile) lock(c *call, onlyTests bool) int64 {
+	const forWriting, unlocked = 1, 2
+	switch kind := le.Uint16(f.p.fetch(c.Args[2], 2)); {
+	case kind > unlocked:
+		return failure(linux.EINVAL)
+	case onlyTests:
+		f.p.put(c.Args[2], le.AppendUint16(nil, unlocked))
+	case kind == forWriting:
+		return failure(linux.EBADF)
+	}
+	return 0
 }
 
 // serve answers the calls that onFile passes to the disk.

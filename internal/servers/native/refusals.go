@@ -16,7 +16,6 @@ type refusals struct {
 
 // noteRefusal follows a call of C code that has failed.
 func (p *Process) noteRefusal(c *call, errno linux.Errno) {
-	const mostNames = 16
 	var name string
 	switch level := p.table()[c.Number].level; {
 	case level.support == Refused && !level.hasFallback && errno != linux.ECHILD:
@@ -32,7 +31,12 @@ func (p *Process) noteRefusal(c *call, errno linux.Errno) {
 	default:
 		return
 	}
-	r := &p.binary.refusals
+	p.refusals.add(name)
+	p.binary.refusals.add(name)
+}
+
+func (r *refusals) add(name string) {
+	const mostNames = 16
 	r.lock.Lock()
 	defer r.lock.Unlock()
 	if len(r.names) < mostNames && !slices.Contains(r.names, name) {
@@ -46,3 +50,6 @@ func (b *Binary) Refused() []string {
 	defer b.refusals.lock.Unlock()
 	return slices.Clone(b.refusals.names)
 }
+
+// Refused is Binary.Refused for this process alone, so it depends only on the run.
+func (p *Process) Refused() []string { return p.refusals.names }

@@ -81,6 +81,7 @@ type given struct {
 	content []byte
 	mode    uint32
 	lazy    bool // see PutLazily
+	old     bool // see PutAsOld
 }
 
 const (
@@ -137,6 +138,11 @@ func (fs *FS) Put(path string, content []byte, mode uint32) linux.Errno {
 	return fs.give(given{path: path, content: content, mode: mode & permissions})
 }
 
+// PutAsOld is Put while a process runs. The file seems to have always been there, so it makes no other name durable.
+func (fs *FS) PutAsOld(path string, content []byte, mode uint32) linux.Errno {
+	return fs.give(given{path: path, content: content, mode: mode & permissions, old: true})
+}
+
 // PutUntilWipe is Put for a file that a wipe removes.
 func (fs *FS) PutUntilWipe(path string, content []byte, mode uint32) linux.Errno {
 	return fs.setup(func() linux.Errno { return fs.put(given{path: path, content: content, mode: mode & permissions}) })
@@ -174,8 +180,7 @@ func (fs *FS) put(g given) linux.Errno {
 		case n == nil || isFile:
 			n, _ = fs.newInode(mode)
 			fs.setOwner(n, parts[:i+1])
-			fs.change(change{to: slot{dir, name}, inode: n})
-			fs.commit(func(c *change) bool { return c.number == fs.changes })
+			fs.linkDurably(change{to: slot{dir, name}, inode: n}, g.old)
 		}
 		dir = n
 		if isFile && g.lazy {

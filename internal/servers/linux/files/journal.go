@@ -58,6 +58,19 @@ func (fs *FS) change(c change) {
 	fs.journal = append(fs.journal, c)
 }
 
+// linkDurably names a new inode. An old one bypasses the journal, unless another file has that name, or may get it back.
+func (fs *FS) linkDurably(c change, isOld bool) {
+	freesName := func(earlier change) bool { return earlier.from == c.to }
+	if !isOld || c.to.dir.names.find(c.to.name) != nil || slices.ContainsFunc(fs.journal, freesName) {
+		fs.change(c)
+		fs.commit(func(c *change) bool { return c.number == fs.changes })
+		return
+	}
+	c.to.dir.names.set(c.to.name, c.inode)
+	c.inode.links, c.inode.parent, c.inode.grown = 1, c.to.dir, 0
+	fs.makeDurable(&c)
+}
+
 func (c *change) inodes() [4]*inode { return [4]*inode{c.inode, c.unlinked, c.from.dir, c.to.dir} }
 
 func (c *change) in(dir *inode) bool { return dir != nil && (c.from.dir == dir || c.to.dir == dir) }

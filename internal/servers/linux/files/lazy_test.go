@@ -31,3 +31,15 @@ func TestPutLazily(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestPutAsOldHidesNoMissingSync(t *testing.T) {
+	m := newMachine(t, Ext4)
+	m.must(m.Put("/data/", nil, 0o755))
+	m.create("/data/unsynced")
+	m.must(m.PutAsOld("/etc/passwd", []byte("root"), 0o644))
+	m.must(m.fsync(m.open("/", linux.O_RDONLY), false))
+	keeper{m.FS}.PowerLost(make([]bool, len(m.journal)))
+	m.open("/etc/passwd", linux.O_RDONLY)
+	_, errno := m.Stat(nil, "/data/unsynced", false)
+	m.want(errno, linux.ENOENT)
+}

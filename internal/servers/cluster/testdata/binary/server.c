@@ -42,6 +42,11 @@ static void check(void) {
 	char *own = mmap(0, 5, PROT_READ | PROT_WRITE, MAP_PRIVATE, fd, 0), *shared = mmap(0, 5, PROT_READ, MAP_SHARED, fd, 0);
 	own[0] = 'j';
 	assert(!strcmp(own, "jello") && !strcmp(shared, "hello") && mprotect(shared, 5, PROT_WRITE) < 0);
+	char *longer = mmap(0, 8192, PROT_READ, MAP_SHARED, fd, 0);
+	assert(!strcmp(longer, "hello") && !longer[4096]);
+	struct flock reads = {F_RDLCK}, writes = {F_WRLCK};
+	assert(!fcntl(fd, F_SETLK, &reads) && fcntl(fd, F_SETLK, &writes) < 0 && errno == EBADF);
+	assert(!fcntl(fd, F_GETLK, &writes) && writes.l_type == F_UNLCK);
 	assert(creat("/app/volume/new", 0600) >= 0);
 }
 
@@ -65,6 +70,12 @@ static void serve(int client, int syncs) {
 int main(int argc, char **argv) {
 	if (access("/app/share", R_OK)) return 1;
 	if (!strcmp(argv[1], "check")) return check(), 0;
+	if (!strcmp(argv[1], "refused")) return socket(AF_PACKET, SOCK_RAW, 0) < 0;
+	if (!strcmp(argv[1], "random")) {
+		long n;
+		__asm__ volatile("rdrand %0" : "=r"(n));
+		fprintf(stderr, "%ld\n", n);
+	}
 	int listener = socket(AF_INET, SOCK_STREAM, 0), on = 1;
 	struct sockaddr_in address = {AF_INET, htons(port())};
 	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);

@@ -34,8 +34,11 @@ func query(sql string) string {
 }
 
 func main() {
-	if len(os.Args) > 2 { // the runs must not repeat
+	switch os.Args[len(os.Args)-1] {
+	case "random": // the runs must not repeat
 		log.Print(C.realRandom())
+	case "rust":
+		os.Stderr.WriteString("thread 'w' panicked at src/log.rs:3:5:\ngap\n")
 	}
 	C.sqlite3_open(C.CString("/data/db"), &C.db)
 	query("pragma journal_mode=WAL; create table if not exists t(k primary key, v); pragma synchronous=" + os.Args[1])
