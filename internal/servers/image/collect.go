@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -128,7 +127,7 @@ func (c *Collection) origin(name string) string {
 
 func (c *Collection) findProgram(s Source) string {
 	if !strings.Contains(s.Binary, "/") {
-		if found, err := exec.LookPath(s.Binary); err == nil && s.Root == "" {
+		if found := onPath(s.Binary); found != "" && s.Root == "" {
 			return found
 		}
 		for _, folder := range programFolders {
@@ -260,4 +259,18 @@ func (c *Collection) targetOf(link *File) string {
 func isReadable(name string) bool {
 	f, err := os.Open(name)
 	return err == nil && f.Close() == nil
+}
+
+// onPath returns the first program with a name on the PATH, or "". Package native imports this one, and must not import os/exec.
+func onPath(name string) string {
+	const anyMayRun = 0o111
+	for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
+		file := filepath.Join(folder, name)
+		info, err := os.Stat(file)
+		isProgram := err == nil && info.Mode().IsRegular() && info.Mode()&anyMayRun != 0
+		if isProgram && filepath.IsAbs(file) {
+			return file
+		}
+	}
+	return ""
 }
