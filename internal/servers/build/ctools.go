@@ -4,6 +4,7 @@ package build
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -21,6 +22,18 @@ import (
 
 // CgoTags returns the tags that a build with cgo adds. A static C library cannot look up hosts and users, so Go does that.
 func CgoTags() []string { return []string{"cgo", "netgo", "osusergo"} }
+
+// HasC reports whether a program runs code that is not Go. With only the tag cgo, it builds the program to find out.
+func (s Source) HasC(ctx context.Context) bool {
+	if s.Cgo || s.Binary != "" {
+		return true
+	}
+	if !slices.Contains(s.Tags, "cgo") {
+		return false
+	}
+	built, err := Program(ctx, s)
+	return err != nil || built.HasC()
+}
 
 // CheckLinkerFlags refuses flags that the go command would split.
 func CheckLinkerFlags(flags []string) error {
@@ -40,8 +53,8 @@ func (s Source) cgoLinkerFlags() string {
 
 // compileWithC is compileWithoutC for a build with cgo.
 func (b *builder) compileWithC(args []string, output string) (program.CTools, error) {
-	c := cToolchain{builder: b}
-	if err := b.runJSON(&c, "env", "-json", "CC", "CXX", "PKG_CONFIG", "CGO_LDFLAGS", "CGO_CPPFLAGS", "CGO_CFLAGS", "CGO_CXXFLAGS"); err != nil {
+	c, err := b.cToolchain()
+	if err != nil {
 		return program.CTools{}, err
 	}
 	tools, err := c.versions()
@@ -69,16 +82,18 @@ type cPackage struct {
 	Standard                            bool
 	Error                               *struct{}
 	CgoFiles, CFiles, CXXFiles, SFiles  []string
+	MFiles, FFiles                      []string
+	Module                              struct{ Dir string }
 	CgoCPPFLAGS, CgoCFLAGS, CgoCXXFLAGS []string
 	CgoLDFLAGS, CgoPkgConfig            []string
 }
 
 // cPackages leaves out packages with errors, because the compiler says better what is wrong.
 func (b *builder) cPackages() (all []cPackage, err error) {
-	const fields = "-json=ImportPath,Dir,Standard,Error,CgoFiles,CFiles,CXXFiles,SFiles," +
+	const fields = "-json=ImportPath,Dir,Standard,Error,CgoFiles,CFiles,CXXFiles,SFiles,MFiles,FFiles,Module," +
 		"CgoCPPFLAGS,CgoCFLAGS,CgoCXXFLAGS,CgoLDFLAGS,CgoPkgConfig"
 	s := b.source
-	text, _ := b.run("list", "-e", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(s.Tags, ","), fields, s.Package)
+	text, _ := b.run("list", "-e", "-deps", fmt.Sprint("-test=", s.Test), "-tags="+strings.Join(s.Tags, ","), fields, cmp.Or(s.Package, "."))
 	for packages := json.NewDecoder(strings.NewReader(text)); packages.More(); {
 		var p cPackage
 		if err := packages.Decode(&p); err != nil {
@@ -115,6 +130,12 @@ type cToolchain struct {
 	CFlags    string `json:"CGO_CFLAGS"`
 	CXXFlags  string `json:"CGO_CXXFLAGS"`
 	dir       string // where the tools run, if not in the folder of the build
+}
+
+func (b *builder) cToolchain() (cToolchain, error) {
+	c := cToolchain{builder: b}
+	err := b.runJSON(&c, "env", "-json", "CC", "CXX", "PKG_CONFIG", "CGO_LDFLAGS", "CGO_CPPFLAGS", "CGO_CFLAGS", "CGO_CXXFLAGS")
+	return c, err
 }
 
 var settingWord = regexp.MustCompile(`"[^"]*"|'[^']*'|\S+`)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -72,6 +73,32 @@ func TestCgoSeesHeadersOutsideThePackage(t *testing.T) {
 		check(t, os.WriteFile(filepath.Join(dir, "inc", edit.name), []byte(edit.text), 0o644))
 		if got := outputOf(t, mustBuild(t, s)); got != edit.want {
 			t.Errorf("got %q, want %q", got, edit.want)
+		}
+	}
+}
+
+func TestCgoSeesEachIncludedFile(t *testing.T) {
+	for _, code := range []string{
+		"#include \"../inc/n\"",
+		"#cgo CFLAGS: -Wp,-DON\n#ifdef ON\n#include \"../inc/n\"\n#endif",
+		"#cgo CFLAGS: -I${SRCDIR}/../inc\n" + `__asm__(".incbin \"n\"");`,
+	} {
+		dir := folderWith(t, map[string]string{
+			"go.mod": hello["go.mod"], "inc/n": "int a;", "db/main.go": "package main\n\n/*\n" + code + "\n*/\nimport \"C\"\n",
+		})
+		s, file := Source{Dir: dir, Package: "./db", Cgo: true}, filepath.Join(dir, "inc/n")
+		names, err := Inputs(t.Context(), s)
+		if !slices.ContainsFunc(names, func(name string) bool { return filepath.Clean(name) == file }) {
+			t.Errorf("%s: the inputs are %v, %v", code, names, err)
+		}
+		c, err := newBuilder(t.Context(), s, dir).cToolchain()
+		check(t, err)
+		packages, err := c.builder.cPackages()
+		check(t, err)
+		before := c.headerFlags(packages)
+		check(t, os.WriteFile(file, []byte("int b;"), 0o644))
+		if slices.Equal(before, c.headerFlags(packages)) {
+			t.Errorf("%s: an edit compiles nothing", code)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func (c cToolchain) headerFlags(packages []cPackage) (flags []string) {
 			continue
 		}
 		sum := sha256.New()
-		if c.writeHeaders(sum, p) != nil { // compile it again; the compiler says better what is wrong
+		if _, isComplete := c.writeHeaders(sum, p); !isComplete { // compile it again
 			fmt.Fprint(sum, rand.Text())
 		}
 		name, _, _ := strings.Cut(p.ImportPath, " ") // as in "db [db.test]"
@@ -37,69 +37,94 @@ func (c cToolchain) headerFlags(packages []cPackage) (flags []string) {
 
 var (
 	// preprocessorFlag matches the flags that can choose a header, and cannot run code.
-	preprocessorFlag = regexp.MustCompile(`^-(([IDU]|isystem|iquote|idirafter|include|isysroot|-sysroot=)[^@-].*|(O|m|-?std|fopenmp)[\w=+.-]*)$`)
-	flagsWithValue   = []string{"-I", "-D", "-U", "-isystem", "-iquote", "-idirafter", "-include", "-isysroot"}
-	makeWord         = regexp.MustCompile(`(\\ |\S)+`)
-	makeEscapes      = strings.NewReplacer(`\ `, " ", `\#`, "#", "$$", "$")
-	cgoDirective     = regexp.MustCompile(`(?m)^[ \t]*#cgo\s.*`)
+	preprocessorFlag = regexp.MustCompile(`^-(([IDU]|isystem|iquote|idirafter|include|isysroot|-sysroot=)[^@-].*|(O|m|-?std|fopenmp|fvisibility)[\w=+.-]*|f[\w-]+)$`)
+	// neutralFlag matches flags that choose no file.
+	neutralFlag = regexp.MustCompile(`^-(W[^,]*|w|g[\w-]*|pthread|pipe|pedantic.*)$`)
+	// assemblerInput matches the directives with which the assembler reads a file.
+	assemblerInput = regexp.MustCompile(`(?i)incbin|\.include\b`)
+	flagsWithValue = []string{"-I", "-D", "-U", "-isystem", "-iquote", "-idirafter", "-include", "-isysroot"}
+	makeWord       = regexp.MustCompile(`(\\ |\S)+`)
+	makeEscapes    = strings.NewReplacer(`\ `, " ", `\#`, "#", "$$", "$")
+	cgoDirective   = regexp.MustCompile(`(?m)^[ \t]*#cgo\s.*`)
 )
 
 // writeHeaders writes the content of each file that the preprocessor reads for a package.
-func (c cToolchain) writeHeaders(w io.Writer, p cPackage) error {
+// It returns their names, and whether the compiler surely reads no others.
+func (c cToolchain) writeHeaders(w io.Writer, p cPackage) (names []string, isComplete bool) {
 	scratch, err := os.MkdirTemp("", "raftsim-headers")
 	if err != nil {
-		return err
+		return nil, false
 	}
 	defer os.RemoveAll(scratch)
-	preambles, err := writePreambles(scratch, p)
-	if err != nil {
-		return err
-	}
-	c.dir = p.Dir
-	common := slices.Concat([]string{"-M", "-MG", "-w", "-pthread", "-I.", "-I" + scratch},
-		wordsOf(c.CPPFlags), preprocessorFlags(p.CgoCPPFLAGS), c.configuredHeaders(p))
-	rules, err := c.run(c.CC, "", slices.Concat(common, wordsOf(c.CFlags), preprocessorFlags(p.CgoCFLAGS), preambles, p.CFiles, p.SFiles)...)
-	if err == nil && len(p.CXXFiles) > 0 {
-		var more string
-		more, err = c.run(c.CXX, "", slices.Concat(common, wordsOf(c.CXXFlags), preprocessorFlags(p.CgoCXXFLAGS), p.CXXFiles)...)
-		rules += "\n" + more
-	}
+	rules, isComplete := c.makeRules(scratch, p)
 	seen := map[string]bool{}
-	for _, word := range makeWord.FindAllString(rules, -1) {
+	for _, word := range append(makeWord.FindAllString(rules, -1), p.SFiles...) { // a .s file has no rule
 		name := makeEscapes.Replace(word)
 		if !filepath.IsAbs(name) {
 			name = p.Dir + "/" + name // Join would be wrong for ".." after a link
 		}
-		if !seen[name] {
-			seen[name] = true
-			content, _ := os.ReadFile(name) // a target is no file
-			_, _ = w.Write(content)
+		if seen[name] {
+			continue
+		}
+		seen[name] = true
+		content, err := os.ReadFile(name) // a target is no file
+		_, _ = w.Write(content)
+		isComplete = isComplete && !assemblerInput.Match(content)
+		if err == nil && !strings.HasPrefix(name, scratch) {
+			names = append(names, name)
 		}
 	}
-	return err
+	return names, isComplete
 }
 
-// configuredHeaders asks pkg-config for the flags of the preprocessor.
-func (c cToolchain) configuredHeaders(p cPackage) []string {
+// makeRules asks the preprocessor which files it reads. It leaves errors to the build.
+func (c cToolchain) makeRules(scratch string, p cPackage) (rules string, isComplete bool) {
+	preambles, err := writePreambles(scratch, p)
+	c.dir = p.Dir
+	configured, isComplete := c.configuredHeaders(p)
+	isComplete = isComplete && err == nil && len(p.MFiles)+len(p.FFiles) == 0
+	ask := func(tool, setting string, flags, files []string) {
+		common, knowsCommon := preprocessorFlags(slices.Concat(p.CgoCPPFLAGS, configured))
+		own, knowsOwn := preprocessorFlags(flags)
+		args := slices.Concat([]string{"-M", "-MG", "-w", "-fPIC", "-pthread", "-I.", "-I" + scratch},
+			wordsOf(c.CPPFlags), common, wordsOf(setting), own)
+		more, err := c.run(tool, "", slices.Concat(args, files)...)
+		rules += "\n" + more
+		isComplete = isComplete && err == nil && knowsCommon && knowsOwn && !slices.ContainsFunc(args, assemblerInput.MatchString)
+	}
+	ask(c.CC, c.CFlags, p.CgoCFLAGS, slices.Concat(preambles, p.CFiles, p.SFiles))
+	if len(p.CXXFiles) > 0 {
+		ask(c.CXX, c.CXXFlags, p.CgoCXXFLAGS, p.CXXFiles)
+	}
+	return rules, isComplete
+}
+
+// configuredHeaders asks pkg-config for the flags of the compiler. It passes no options on.
+func (c cToolchain) configuredHeaders(p cPackage) (flags []string, isComplete bool) {
 	names := slices.DeleteFunc(slices.Clone(p.CgoPkgConfig), func(name string) bool { return strings.HasPrefix(name, "-") })
 	if len(names) == 0 {
-		return nil
+		return nil, true
 	}
-	flags, _ := c.run(c.PkgConfig, "", append([]string{"--cflags", "--"}, names...)...) // the build reports an error
-	return preprocessorFlags(wordsOf(flags))
+	text, err := c.run(c.PkgConfig, "", append([]string{"--cflags", "--"}, names...)...)
+	return wordsOf(text), err == nil && len(names) == len(p.CgoPkgConfig)
 }
 
-// preprocessorFlags is like libraryFlags.
-func preprocessorFlags(flags []string) (kept []string) {
-	for i, flag := range flags {
+// preprocessorFlags is like libraryFlags. It also reports whether it has left out only flags that choose no file.
+func preprocessorFlags(flags []string) (kept []string, knowsAll bool) {
+	knowsAll = true
+	for i := 0; i < len(flags); i++ {
+		flag := flags[i]
 		if slices.Contains(flagsWithValue, flag) && i+1 < len(flags) {
-			flag += flags[i+1]
+			i++
+			flag += flags[i]
 		}
 		if preprocessorFlag.MatchString(flag) {
 			kept = append(kept, flag)
+		} else if !neutralFlag.MatchString(flag) {
+			knowsAll = false
 		}
 	}
-	return kept
+	return kept, knowsAll
 }
 
 // writePreambles makes a C file for each Go file with C, and the header that cgo gives to the other C files.

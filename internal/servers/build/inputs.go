@@ -5,6 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -18,6 +21,7 @@ func Inputs(ctx context.Context, s Source) ([]string, error) {
 	if s.Version != "" && s.Module == "" {
 		return nil, nil
 	}
+	s.Cgo = s.HasC(ctx)
 	b := newBuilder(ctx, s, s.Dir)
 	if err := b.selectModules(); err != nil {
 		return nil, err
@@ -28,8 +32,39 @@ func Inputs(ctx context.Context, s Source) ([]string, error) {
 	}
 	names += `{{end}}{{end}}`
 	all, err := b.list(false, names, "-deps", cmp.Or(s.Package, "."))
+	if s.Cgo && err == nil {
+		all, err = b.appendHeaders(all)
+	}
 	slices.Sort(all)
 	return slices.Compact(all), err
+}
+
+// appendHeaders adds the files that the C code of the listed folders includes. In doubt, it adds the whole module.
+func (b *builder) appendHeaders(all []string) ([]string, error) {
+	c, err := b.cToolchain()
+	if err != nil {
+		return nil, err
+	}
+	packages, err := b.cPackages()
+	for _, p := range packages {
+		if len(p.CgoFiles) == 0 || !slices.Contains(all, p.Dir) {
+			continue
+		}
+		names, isComplete := c.writeHeaders(io.Discard, p)
+		all = append(all, names...)
+		if isComplete {
+			continue
+		}
+		_ = filepath.WalkDir(p.Module.Dir, func(name string, _ os.DirEntry, _ error) error {
+			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
+				all = append(all, name)
+			} else if err == nil && info.Name() == ".git" {
+				return filepath.SkipDir
+			}
+			return nil
+		})
+	}
+	return all, err
 }
 
 // Dependency is a package outside the standard library.

@@ -55,3 +55,12 @@ func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
 		t.Errorf("for a step: %v", err)
 	}
 }
+
+func TestBinaryCannotMapPastTheEndOfItsFiles(t *testing.T) {
+	for _, how := range []string{`"long"`, `"denywrite"`, `"grow"`} {
+		_, err := tryRun(t, serverInC(t, `"check"`, how))
+		if err == nil || !strings.Contains(err.Error(), "past the end of the read-only file /app/etc/text") {
+			t.Errorf("%s: %v", how, err)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"context"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -44,11 +45,11 @@ func (s *System) executables() (all []*program.Executable) {
 	return all
 }
 
-// HasC reports whether the file gives a server cgo or a binary. It needs no build.
+// HasC reports whether the file gives a server cgo or a binary.
 func (s *System) HasC() bool {
 	for _, r := range s.file.Roles {
 		for _, source := range r.Builds {
-			if (source.Cgo || source.Binary != "") && !slices.Contains(s.file.Clients, r) {
+			if !slices.Contains(s.file.Clients, r) && source.HasC(context.Background()) {
 				return true
 			}
 		}

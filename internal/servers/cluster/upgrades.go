@@ -22,7 +22,7 @@ func (s *System) DeferUpgrades() {
 	version := s.file.Choices[clusterfile.FlagUpgrade]
 	needsSettling := version != "" && build.ReleaseOf(version) == nil               // see settleVersions
 	upgradesC := slices.ContainsFunc(s.file.Roles, func(r *clusterfile.Role) bool { // the origin describes these builds
-		return slices.ContainsFunc(r.Builds[1:], func(b build.Source) bool { return b.Cgo || b.Binary != "" })
+		return slices.ContainsFunc(r.Builds[1:], func(b build.Source) bool { return b.HasC(context.Background()) })
 	})
 	if s.file.Upgrades() && !needsSettling && !upgradesC && !s.isObserved() {
 		s.deferred = sync.OnceValues(s.compileUpgrades)

@@ -85,7 +85,13 @@ func TestReportsAboutABinary(t *testing.T) {
 }
 
 func TestCIForCgoHasNoRaceCampaign(t *testing.T) {
+	t.Run("key", func(t *testing.T) { wantNoRaceCampaign(t, "cgo = true") })
+	t.Run("tag", func(t *testing.T) { wantNoRaceCampaign(t, `tags = ["cgo"]`) })
+}
+
+func wantNoRaceCampaign(t *testing.T, setting string) {
 	enterCopy(t, "sqlite")
+	must(exec.Command("sed", "-i", "/^linker_flags/d; s/^cgo = true/"+setting+"/", "cluster.toml").Output())
 	must(exec.Command("git", "init").Output())
 	simrun(t, cli.ExitPass, "--cluster . init ci github --source https://example.com/raftsim.git")
 	line := string(must(exec.Command("grep", "-rhoE", "^race_night_time=[^ ]*", ".").Output()))

@@ -1,8 +1,10 @@
 package native
 
 import (
+	"debug/elf"
 	"io"
 	"path"
+	"slices"
 
 	"raftsim/internal/servers/image"
 	"raftsim/internal/servers/linux"
@@ -67,9 +69,9 @@ func (f *imageFile) seek(offset int64, whence int) int64 {
 }
 
 // mapAt is mapFile. The guest maps the archive itself, so all processes share its pages.
-func (f *imageFile) mapAt(m *mapping, flags int64) int64 {
-	const denyWrite = 0x800 // the dynamic loader maps past the end with this flag, and then replaces that part
-	passesEnd := m.offset+m.size > (f.Size+4095)&^4095
+// The archive has the next file where Linux would fault, so a mapping past the end is refused.
+func (f *imageFile) mapAt(c *call, m *mapping) int64 {
+	room := wholePages(f.Size) - m.offset
 	switch {
 	case f.Type() != linux.ModeFile:
 		return failure(linux.ENODEV)
@@ -79,26 +81,56 @@ func (f *imageFile) mapAt(m *mapping, flags int64) int64 {
 		return failure(linux.EINVAL)
 	case m.offset > mirrorSize-m.size:
 		return failure(linux.ENOMEM)
-	case passesEnd && flags&denyWrite == 0: // the archive has the next file there
-		return f.sharedCopy() + m.offset
+	case m.size > room && !f.isSpanOfSegments(m):
+		return f.p.lackPart(c, pastTheEnd+f.Path)
 	}
+	f.p.imageMappings = append(f.p.imageMappings, imageMapping{at: m.at, size: m.size, room: room, path: f.Path})
 	return overlay.InImage + f.Offset + m.offset
 }
 
-// sharedCopy returns the offset of a copy in the shared memory. Zeros follow it, as they follow a file of the disk.
-func (f *imageFile) sharedCopy() int64 {
-	p := f.p
-	if p.imageCopies == nil {
-		p.imageCopies = map[*image.Node]int64{}
+const pastTheEnd = "past the end of the read-only file "
+
+func wholePages(size int64) int64 { return (size + 4095) &^ 4095 }
+
+// isSpanOfSegments reports whether a mapping covers exactly the segments of a complete ELF file. A dynamic loader
+// reserves their addresses that way, and then replaces all but the first.
+func (f *imageFile) isSpanOfSegments(m *mapping) bool {
+	object, err := elf.NewFile(io.NewSectionReader(f.p.binary.image.Archive, f.Offset, f.Size))
+	if err != nil {
+		return false
 	}
-	if p.imageCopies[f.Node] == 0 {
-		p.mirrors++
-		p.imageCopies[f.Node] = p.mirrors * mirrorSize
-		content := make([]byte, f.Size)
-		f.readAt(content, 0)
-		p.check(p.guest.writeAt(content, p.imageCopies[f.Node]))
+	segments := slices.DeleteFunc(object.Progs, func(s *elf.Prog) bool { return s.Type != elf.PT_LOAD })
+	isCut := func(s *elf.Prog) bool { return s.Filesz > 0 && s.Off+s.Filesz > uint64(f.Size) }
+	if len(segments) == 0 || slices.ContainsFunc(segments, isCut) {
+		return false
 	}
-	return p.imageCopies[f.Node]
+	first, last := segments[0], segments[len(segments)-1]
+	span := int64(last.Vaddr + last.Memsz - first.Vaddr&^4095)
+	return m.offset == int64(first.Off&^4095) && m.size == wholePages(span)
+}
+
+// imageMapping is a range of the guest's addresses that shows a file of the image.
+type imageMapping struct {
+	at, size int64
+	room     int64 // from at to the end of the file's last page
+	path     string
+}
+
+// remapImage is remapFile for the image. A later mapping hides an earlier one.
+func (p *Process) remapImage(c *call) int64 {
+	from, oldSize, size, to := c.Args[0], c.Args[1], c.Args[2], c.Args[3]
+	for _, m := range slices.Backward(p.imageMappings) {
+		if from < m.at || m.at+m.size <= from {
+			continue
+		}
+		room := m.room - (from - m.at)
+		if size > max(room, oldSize) {
+			return p.lackPart(c, pastTheEnd+m.path)
+		}
+		p.imageMappings = append(p.imageMappings, imageMapping{at: to, size: size, room: room, path: m.path})
+		break
+	}
+	return 0
 }
 
 // lock sets or tests a record lock. Nobody can open the file for writing, so no locks conflict.

@@ -42,13 +42,16 @@ static void check(void) {
 	char *own = mmap(0, 5, PROT_READ | PROT_WRITE, MAP_PRIVATE, fd, 0), *shared = mmap(0, 5, PROT_READ, MAP_SHARED, fd, 0);
 	own[0] = 'j';
 	assert(!strcmp(own, "jello") && !strcmp(shared, "hello") && mprotect(shared, 5, PROT_WRITE) < 0);
-	char *longer = mmap(0, 8192, PROT_READ, MAP_SHARED, fd, 0);
-	assert(!strcmp(longer, "hello") && !longer[4096]);
 	struct flock reads = {F_RDLCK}, writes = {F_WRLCK};
 	assert(!fcntl(fd, F_SETLK, &reads) && fcntl(fd, F_SETLK, &writes) < 0 && errno == EBADF);
 	assert(!fcntl(fd, F_GETLK, &writes) && writes.l_type == F_UNLCK);
+	assert(rmdir("/app/volume") < 0 && errno == EBUSY && rmdir("../volume/") < 0 && errno == EBUSY);
+	assert(rename("/app/volume", "/moved") < 0 && errno == EBUSY && rename("/app", "/moved") < 0 && errno == EBUSY);
+	assert(!mkdir("/app/volume/own", 0700) && !rmdir("/app/volume/own"));
 	assert(creat("/app/volume/new", 0600) >= 0);
 }
+
+static void *map(int size, int flags) { return mmap(0, size, PROT_READ, MAP_PRIVATE | flags, open("/app/share/link", O_RDONLY), 0); }
 
 static void serve(int client, int syncs) {
 	char request[1024] = "", key[64], value[64] = "", response[256];
@@ -70,6 +73,9 @@ static void serve(int client, int syncs) {
 int main(int argc, char **argv) {
 	if (access("/app/share", R_OK)) return 1;
 	if (!strcmp(argv[1], "check")) return check(), 0;
+	if (!strcmp(argv[1], "long")) return !map(8192, 0);
+	if (!strcmp(argv[1], "denywrite")) return !map(8192, MAP_DENYWRITE);
+	if (!strcmp(argv[1], "grow")) return !mremap(map(5, 0), 5, 8192, MREMAP_MAYMOVE);
 	if (!strcmp(argv[1], "refused")) return socket(AF_PACKET, SOCK_RAW, 0) < 0;
 	if (!strcmp(argv[1], "random")) {
 		long n;
