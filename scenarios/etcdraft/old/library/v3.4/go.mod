@@ -7,9 +7,4 @@ require (
 	raftsim v0.0.0
 )
 
-require (
-	github.com/gogo/protobuf v1.2.1 // indirect
-	github.com/golang/protobuf v1.3.2 // indirect
-)
-
 replace raftsim => ../../../../..

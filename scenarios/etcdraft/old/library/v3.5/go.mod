@@ -7,10 +7,4 @@ require (
 	raftsim v0.0.0
 )
 
-require (
-	github.com/gogo/protobuf v1.3.2 // indirect
-	github.com/golang/protobuf v1.5.4 // indirect
-	google.golang.org/protobuf v1.36.12 // indirect
-)
-
 replace raftsim => ../../../../..
