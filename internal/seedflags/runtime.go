@@ -14,7 +14,7 @@ const (
 	RevisionOfGodebug  = 1 // a release has its own GODEBUG defaults
 	RevisionOfRemoval  = 1 // the operator wipes a disk only after a confirmed removal
 	RevisionOfAddition = 2 // the operator checks its first add with the request find
-	RevisionOfSockets  = 2 // the kernel has socket files, and all of sockets.Config.Revised
+	RevisionOfSockets  = 2 // the kernel has socket files, ranges of msync, and all of sockets.Config.Revised
 	RevisionOfPath     = 2 // Go tests have a PATH
 	NewestRevision     = 2
 )

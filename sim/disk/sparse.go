@@ -125,6 +125,28 @@ func (f Sparse) GiveBack() { f.disk.giveBack(f.node) }
 // Sync begins a sync of the bytes and the size.
 func (f Sparse) Sync(t vfs.Ticket) { f.disk.submit(t, f.node, nil) }
 
+// Span is the bytes [From, To) of a file.
+type Span struct{ From, To int64 }
+
+// SyncSpans is Sync for the size and some bytes. The others stay unsynced.
+func (f Sparse) SyncSpans(t vfs.Ticket, spans []Span) {
+	n := f.node
+	var inside extents
+	outside := n.dirty
+	for _, s := range spans {
+		from, to := n.packed(s.From), n.packed(s.To)
+		var rest extents
+		for _, r := range outside {
+			inside = inside.add(max(r.from, from), min(r.to, to))
+			rest = rest.add(r.from, min(r.to, from)).add(max(r.from, to), r.to)
+		}
+		outside = rest
+	}
+	n.dirty = inside
+	f.Sync(t)
+	n.dirty = outside
+}
+
 // store fills the holes in a range with zeros.
 func (f Sparse) store(from, to int64) error {
 	n, unit := f.node, max(block, f.disk.sector)

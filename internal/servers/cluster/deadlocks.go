@@ -13,13 +13,15 @@ import (
 // longWait is that for a lock which a standstill is worth naming.
 const longWait = time.Second
 
+const aDeadlock = "a deadlock: "
+
 // locksIn says who holds the locks for which goroutines wait in a standstill, or returns "".
 func locksIn(stacks string) string {
 	all := dump.ReadGoroutines(stacks)
 	isBrief := func(g *dump.Goroutine) bool { return !g.WaitsForLock() || g.Waited < longWait }
 	for _, c := range all.Cycles() {
 		if !slices.ContainsFunc(c, isBrief) {
-			return "a deadlock: " + all.Explain(c[0])
+			return aDeadlock + all.Explain(c[0])
 		}
 	}
 	waiting := slices.DeleteFunc(slices.Clone(all), isBrief)

@@ -19,6 +19,7 @@ type ending struct {
 	mark, formerMark string // of that violation; see checker.Violation.Former
 	reason, stack    string
 	panic            *logs.Panic // nil if no panic has led to it
+	bySignal         bool        // C code has crashed or aborted
 	lastLines        []string    // those that may have a part of may_exit
 }
 
@@ -33,7 +34,9 @@ func (n *node) ending(exit native.Exit) ending {
 	output, timeout := n.life.output.lost+string(n.life.output.tail), n.world.file.Timeout
 	if n.life.process.HasC() {
 		if crash := logs.SignalCrash(int(exit.Signal), output, n.ageOfLine, timeout); crash != nil {
-			return foreignCrash(exit, crash)
+			e := foreignCrash(exit, crash)
+			e.bySignal = true
+			return e
 		}
 	}
 	if n.isBinary() {

@@ -112,7 +112,11 @@ func (n *node) exited(exit native.Exit) {
 func (n *node) accuse(e ending) {
 	w := n.world
 	first, _, _ := strings.Cut(e.reason, "\n")
-	w.note(n.Proc, kind.Panicked, "ends by itself: "+first, "reason", e.reason, "stack", e.stack, "mark", 1)
+	fields := []any{"reason", e.reason, "stack", e.stack, "mark", 1}
+	if e.bySignal {
+		fields = append(fields, fieldCrashed, 1)
+	}
+	w.note(n.Proc, kind.Panicked, "ends by itself: "+first, fields...)
 	n.findCrash(e)
 	w.counts.Panics++
 	n.Panics++

@@ -25,7 +25,7 @@ func Advice(r *record.Record) []string { return advice(r, clusterfile.FileName) 
 // Advice is the function Advice with the name of the system's file, and with the files that its binaries lack.
 func (s *System) Advice(r *record.Record) []string {
 	all := advice(r, s.file.Name())
-	if len(r.Findings) > 0 {
+	if len(r.Findings) > 0 && mayLackFiles(r) {
 		all = append(all, nonEmpty(s.missingFiles())...)
 	}
 	return all
@@ -34,6 +34,9 @@ func (s *System) Advice(r *record.Record) []string {
 func advice(r *record.Record, file string) []string {
 	if len(r.Findings) == 0 {
 		return nonEmpty(unruledAnswers(r, file), failedInspections(r, file), unseenLeader(r, file))
+	}
+	if isDeadlock(r) || isCrashOfC(r) {
+		return nil
 	}
 	// Each of these explains what the later ones would find.
 	if cause := cmp.Or(exitOf(r), closedPort(r)); cause != "" {
@@ -51,6 +54,27 @@ func advice(r *record.Record, file string) []string {
 		all = append(all, `A read returned an old value. If the servers do not promise linearizable reads, write reads = "stale" or "monotonic" under [workload].`)
 	}
 	return nonEmpty(all...)
+}
+
+// fieldCrashed is 1 in the event of an ending by a signal of C code.
+const fieldCrashed = "crashed"
+
+func isCrashOfC(r *record.Record) bool {
+	events := r.Findings[0].Contradicts
+	return r.Findings[0].Rule == "program-ended" && len(events) > 0 && r.Event(events[0]).Int(fieldCrashed) != 0
+}
+
+func isDeadlock(r *record.Record) bool {
+	return strings.Contains(r.Findings[0].Detail, " has "+aDeadlock)
+}
+
+// mayLackFiles is also true for a crash before the first response, because programs abort when a file is missing.
+func mayLackFiles(r *record.Record) bool {
+	if isCrashOfC(r) {
+		crash := r.Event(r.Findings[0].Contradicts[0])
+		return !slices.ContainsFunc(r.Events, func(e record.Event) bool { return e.Kind == kind.Completed && e.At <= crash.At })
+	}
+	return !isDeadlock(r)
 }
 
 func nonEmpty(texts ...string) []string {

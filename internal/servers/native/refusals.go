@@ -31,6 +31,10 @@ func (p *Process) noteRefusal(c *call, errno linux.Errno) {
 	default:
 		return
 	}
+	p.addRefusal(name)
+}
+
+func (p *Process) addRefusal(name string) {
 	p.refusals.add(name)
 	p.binary.refusals.add(name)
 }

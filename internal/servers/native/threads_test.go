@@ -20,6 +20,7 @@ func TestThreadsWithCgo(t *testing.T) {
 	sweep.Costly(t, "builds programs")
 	c := openThreads(t, build.Source{Dir: "testdata/threads", Cgo: true})
 	c.checkAll()
+	c.run("locked", 0).finish(Exit{Code: 3})
 	c.expect(c.run("callback", 0).output.String(), `(?s)main\.inGo.*\nC\.run\(.*\nmain\.main`)
 }
 
@@ -61,6 +62,8 @@ func (c *threadsProgram) checkAll() {
 	c.run("keep", time.Second).finish(Exit{Code: 1})
 	c.run("spin", 0).finish(Exit{Code: 6})
 	c.run("alarm", 0).finish(Exit{Code: int(sigAlarm)})
+	c.run("handler", 0).finish(Exit{Code: 2})
+	c.checkMemory()
 	c.run("publish", 0).finish(Exit{})
 	c.expect(c.places, `(C\.publish .*\n){8}`)
 	c.run("save", 0).finish(Exit{})
@@ -76,6 +79,20 @@ func (c *threadsProgram) checkAll() {
 	if !all[0].IsStuck() {
 		c.t.Errorf("the main thread is not stuck:\n%s", stacks)
 	}
+}
+
+func (c *threadsProgram) checkMemory() {
+	for name, keptPages := range map[string]int{"msync": 0b0110, "msync and sync": 0b1111} {
+		m := c.run(name, 0)
+		m.finish(Exit{})
+		m.disk.PowerLoss()
+		m.start(name).finish(Exit{Code: keptPages})
+	}
+	c.run("protect and free", 0).finish(Exit{})
+	c.expect(fmt.Sprint(c.run("protect", 0).process.Exit().Err), `2048 MiB`)
+	m := c.run("claim", 0)
+	m.finish(Exit{})
+	c.expect(fmt.Sprint(m.process.Refused()), `MAP_FIXED_NOREPLACE`)
 }
 
 // run pauses each thread at each lock in the function add.

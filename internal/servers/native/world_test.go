@@ -37,6 +37,7 @@ type machine struct {
 	w       *world
 	id      sim.ProcID
 	config  Config
+	disk    *disk.Disk
 	process *Process
 	output  strings.Builder
 	alarm   sim.Alarm
@@ -71,12 +72,13 @@ func check(t testing.TB, err error) {
 
 func (w *world) add(id sim.ProcID, seed uint64) *machine {
 	m, k := &machine{w: w, id: id}, &w.run.Kernel
+	m.disk = disk.New(k, id, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond})
 	m.config = Config{
 		Dir: "/data", Hostname: fmt.Sprint("n", id), Env: []string{"A=b"}, Seed: seed, Shuffle: true, Digest: k.Digest(),
 		Clock:  func() (int64, int64) { return int64(k.Now()), int64(k.Now().Add(m.step)) + 1_798_761_600e9 },
 		Output: func(b []byte) { m.output.Write(b) },
 		Files: files.New(files.Config{
-			Disk: disk.New(k, id, disk.Options{EventKind: stage.EventSync, SyncLatency: time.Millisecond}), Now: func() int64 { return int64(k.Now()) },
+			Disk: m.disk, Now: func() int64 { return int64(k.Now()) },
 			Moment: func(op files.Op) bool { return m.moment == nil || m.moment(op) },
 		}),
 		Sockets: sockets.New(sockets.Config{

@@ -99,7 +99,7 @@ func TestStoresOfAMappingAreDurableAfterItsSync(t *testing.T) {
 	m.must(errno)
 	f.Close()
 	m.must(mapping.Store([]byte("new and beyond the end"), 0))
-	m.must(m.wait(mapping.Sync))
+	m.must(m.wait(func(done func(linux.Errno)) linux.Errno { return mapping.Sync(nil, done) }))
 	m.must(mapping.Store([]byte("N"), 0))
 	m.disk.PowerLoss()
 	equal(t, m.tree(), "f=new")

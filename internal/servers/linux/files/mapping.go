@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/internal/servers/linux"
+	"raftsim/sim/disk"
 )
 
 // Mirror is memory that shows a file. It begins empty.
@@ -81,12 +82,12 @@ func (m *Mapping) Store(p []byte, off int64) linux.Errno {
 	return 0
 }
 
-// Sync is msync(2) with MS_SYNC, for the whole file. It returns Later.
-func (m *Mapping) Sync(done func(linux.Errno)) linux.Errno {
+// Sync is msync(2) with MS_SYNC, for some spans of the file, or for all of it with nil. It returns Later.
+func (m *Mapping) Sync(spans []disk.Span, done func(linux.Errno)) linux.Errno {
 	if !m.open() {
 		return linux.EBADF
 	}
-	return m.file.fs.sync(m.file.inode, true, done)
+	return m.file.fs.sync(m.file.inode, true, done, spans...)
 }
 
 // Close ends the mapping.

@@ -6,12 +6,14 @@ import (
 
 	"raftsim/internal/servers/linux"
 	"raftsim/raft/vfs"
+	"raftsim/sim/disk"
 )
 
 // syncing is a sync under way.
 type syncing struct {
 	ticket vfs.Ticket
-	file   *inode // whose bytes it writes, or nil
+	file   *inode      // whose bytes it writes, or nil
+	spans  []disk.Span // of those bytes; nil for all
 	// It makes the changes of names up to this number durable: those in dir, or all if dir is nil.
 	upTo  uint64
 	dir   *inode
@@ -52,11 +54,11 @@ func (fs *FS) Sync(done func(linux.Errno)) linux.Errno {
 	return linux.Later
 }
 
-func (fs *FS) sync(n *inode, dataOnly bool, done func(linux.Errno)) linux.Errno {
+func (fs *FS) sync(n *inode, dataOnly bool, done func(linux.Errno), spans ...disk.Span) linux.Errno {
 	if !fs.survives(OpSync) {
 		return linux.EIO
 	}
-	s := syncing{file: n, done: done}
+	s := syncing{file: n, spans: spans, done: done}
 	switch ext4 := fs.config.Model == Ext4; {
 	case n.isDirectory() && ext4:
 		s.file, s.upTo = nil, n.touched
@@ -89,6 +91,8 @@ func (fs *FS) begin(s syncing) {
 		fs.config.Disk.SyncNames(s.ticket)
 	case s.flush:
 		s.file.data.Flush(s.ticket)
+	case s.spans != nil:
+		s.file.data.SyncSpans(s.ticket, s.spans)
 	default:
 		s.file.dirty = false
 		s.file.data.Sync(s.ticket)

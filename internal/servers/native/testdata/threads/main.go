@@ -8,9 +8,19 @@ import "C"
 import (
 	"os"
 	"runtime"
+	"time"
 )
 
-func main() { os.Exit(int(C.run(C.CString(os.Args[1])))) }
+func main() {
+	for i := 0; i < 3 && os.Args[1] == "locked"; i++ {
+		go func() {
+			runtime.LockOSThread()
+			C.run(C.CString("local"))
+		}()
+		time.Sleep(time.Second)
+	}
+	os.Exit(int(C.run(C.CString(os.Args[1]))))
+}
 
 //export inGo
 func inGo() {

@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include <assert.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <fenv.h>
 #include <pthread.h>
@@ -88,6 +89,46 @@ NAMED void publish(int fd) {
 	link("a", "b"), renameat2(AT_FDCWD, "b", AT_FDCWD, "c", RENAME_NOREPLACE), truncate("c", 1), syncfs(fd), sync();
 }
 
+NAMED void unlock(int signal) { if (++counter == 2) pthread_spin_unlock(&spinning); else ualarm(3000, 0); }
+NAMED void await_handler(void) {
+	signal(SIGALRM, unlock), ualarm(3000, 0);
+	pthread_spin_init(&spinning, 0), pthread_spin_lock(&spinning), pthread_spin_lock(&spinning);
+}
+
+enum { PAGE = 4096, GIB = 1 << 30, ANONYMOUS = MAP_PRIVATE | MAP_ANONYMOUS };
+
+// It returns one bit for each page that an earlier run has left.
+NAMED void sync_part(int fd, int syncs_rest) {
+	ftruncate(fd, 9 * PAGE), sync();
+	char *p = mmap(0, 4 * PAGE, PROT_WRITE, MAP_SHARED, fd, 2 * PAGE);
+	for (int i = 0; i < 4; i++) counter |= p[i * PAGE + 9] << i, p[i * PAGE + 9] = 1;
+	assert(msync(p + 1, 1, MS_SYNC) < 0 && errno == EINVAL && !msync(p, 0, MS_SYNC));
+	assert(!msync(mmap(0, 9 * PAGE, PROT_READ, MAP_PRIVATE, fd, 0), 9 * PAGE, MS_SYNC));
+	assert(!msync(p + PAGE, PAGE + 1, MS_SYNC));
+	if (syncs_rest) sync();
+}
+
+NAMED void *rest(void *p) { sleep(1); return p; }
+NAMED void protect(int frees) {
+	pthread_t t;
+	for (int i = 0; frees && i < 300; i++) assert(!pthread_create(&t, 0, rest, 0));
+	for (int i = 0; i < 4; i++) {
+		char *p = mmap(0, GIB, i % 2 ? PROT_READ : PROT_NONE, ANONYMOUS, -1, 0);
+		assert(!mprotect(p + PAGE, GIB / 2, PROT_WRITE) && !mprotect(p, GIB, PROT_WRITE));
+		if (frees) i < 2 ? munmap(p, GIB) : mprotect(p, GIB, PROT_NONE);
+	}
+}
+
+NAMED char *claim(char *p) { return mmap(p, PAGE, PROT_WRITE, ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0); }
+NAMED void claim_twice(char *p) { assert(!munmap(p, PAGE) && claim(p) == p && claim(p) == MAP_FAILED && errno == EEXIST); }
+NAMED void claim_all(void) {
+	claim_twice(mmap(0, PAGE, PROT_NONE, ANONYMOUS, -1, 0)), claim_twice((char *)GIB);
+	assert(claim((char *)(0x7fL << 40)) == MAP_FAILED && errno == ENOMEM);
+}
+
+NAMED void destroy(void *p) { counter++; }
+NAMED void set_local(void) { pthread_key_t key; pthread_key_create(&key, destroy), pthread_setspecific(key, &a); }
+
 NAMED void crash(void) { *(volatile int *)8 = 1; }
 NAMED void lack(void) { syscall(SYS_kexec_load); }
 
@@ -101,6 +142,11 @@ int run(char *name) {
 	if (!strcmp(name, "spin")) { pthread_spin_init(&spinning, 0); both(count, spin); }
 	if (!strcmp(name, "alarm")) await_alarm();
 	if (!strcmp(name, "publish")) publish(open("a", O_RDWR | O_CREAT, 0600));
+	if (!strcmp(name, "handler")) await_handler();
+	if (!strncmp(name, "msync", 5)) sync_part(open("a", O_RDWR | O_CREAT, 0600), name[5]);
+	if (!strncmp(name, "protect", 7)) protect(name[7]);
+	if (!strcmp(name, "claim")) claim_all();
+	if (!strcmp(name, "local")) set_local();
 	if (!strcmp(name, "crash")) crash();
 	if (!strcmp(name, "lack")) lack();
 #ifdef WITH_GO
