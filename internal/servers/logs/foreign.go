@@ -88,7 +88,7 @@ const abort = "SIGABRT"
 var crashSignals = map[int]string{4: "SIGILL", 5: "SIGTRAP", 6: abort, 7: "SIGBUS", 8: "SIGFPE", 11: "SIGSEGV"}
 
 // signalReport matches how the Go runtime begins its report of a signal in C code.
-var signalReport = regexp.MustCompile(`(SIG[A-Z]+): .*(\nPC=| in C code: addr=)`)
+var signalReport = regexp.MustCompile(`(?:fatal error: )?(SIG[A-Z]+): .*(\nPC=| in C code: addr=|C code has called abort)`)
 
 // SignalCrash returns the crash of a foreign program by a signal, or nil. number is the signal that has ended it, or 0.
 // Only an abort is on purpose, so only then does the log explain it.
