@@ -108,7 +108,11 @@ func (k *keyHistory) violation(r *recorded.Refusal) checker.Violation {
 	if w.plan.weak() && wrong.isRead() {
 		return k.neverHad(r)
 	}
-	v := contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), k.evidence(r))
+	named := k.evidence(r)
+	if r.Unwritten == nil {
+		named = k.provingOldRead(named)
+	}
+	v := contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), named)
 	switch {
 	case r.Unwritten != nil && r.Unwritten.Present && wrong.verb.does != readsLog:
 		v.Mark += " saw a value that no client wrote"
@@ -122,7 +126,7 @@ func (k *keyHistory) violation(r *recorded.Refusal) checker.Violation {
 	return v
 }
 
-// evidence returns the operations that contradict each other. The first one has the wrong answer.
+// evidence returns the operation with the wrong answer, and then those that most likely contradict it.
 func (k *keyHistory) evidence(r *recorded.Refusal) []*operation {
 	w := k.workload
 	wrong := w.history[r.Misfit.Line]
