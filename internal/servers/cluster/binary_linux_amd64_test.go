@@ -56,10 +56,10 @@ func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
 	}
 }
 
-func TestBinaryCannotMapPastTheEndOfItsFiles(t *testing.T) {
+func TestBinaryFaultsPastTheEndOfItsFiles(t *testing.T) {
 	for _, how := range []string{`"long"`, `"denywrite"`, `"grow"`} {
 		_, err := tryRun(t, serverInC(t, `"check"`, how))
-		if err == nil || !strings.Contains(err.Error(), "past the end of the read-only file /app/etc/text") {
+		if err == nil || !strings.Contains(err.Error(), "SIGBUS") {
 			t.Errorf("%s: %v", how, err)
 		}
 	}

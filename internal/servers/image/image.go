@@ -1,7 +1,7 @@
 // Package image collects the files of a binary: the program, its libraries, and the folders that the user names.
 //
 // It writes them into one archive, whose bytes depend only on their paths and contents. Runs read only that archive, so
-// no path of a guest reaches the real machine. Each content begins at a page, so all guests map it without a copy.
+// no path of a guest reaches the real machine. Each content begins at a page.
 // A list of the nodes in JSON follows the contents, and the last eight bytes are the offset of that list.
 package image
 

@@ -24,6 +24,7 @@ var amd64 = architecture{
 	audit:     0xc000003e,
 	gateSize:  16,
 	sigreturn: 15,
-	// futex, mmap, mprotect, munmap, rt_sigaction, pwrite64 (of the shared memory), mremap, madvise, sigaltstack, arch_prctl, exit_group
-	realCalls: []uint64{202, 9, 10, 11, 13, 18, 25, 28, 131, 158, 231},
+	// futex, mmap, mprotect, munmap, rt_sigaction, pwrite64 (of the shared memory), mremap, madvise, sigaltstack, arch_prctl, exit_group,
+	// and recvmsg and close (of the files that the host sends)
+	realCalls: []uint64{202, 9, 10, 11, 13, 18, 25, 28, 131, 158, 231, 47, 3},
 }

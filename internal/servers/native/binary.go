@@ -44,7 +44,8 @@ func Open(e *program.Executable) (*Binary, error) {
 // openedImage has the files of a program that is not built from Go.
 type openedImage struct {
 	*image.Image
-	program string // through no link
+	program string   // through no link
+	copies  sync.Map // by *image.Node; see realCopy
 
 	lock   sync.Mutex
 	missed []string // the newest is last

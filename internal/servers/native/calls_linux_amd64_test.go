@@ -24,7 +24,7 @@ func TestCallsOfCAreThoseOfLinux(t *testing.T) {
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	const common = "transfers timeouts hangups interruptions masks timers frames machine locks"
+	const common = "transfers timeouts hangups interruptions masks timers frames machine locks addresses ends"
 	t.Run("binary", func(t *testing.T) { compareCalls(t, program, build.Source{Binary: program}, common+" process last") })
 	t.Run("cgo", func(t *testing.T) { compareCalls(t, program, build.Source{Dir: "testdata/calls", Cgo: true}, common) })
 }
@@ -60,6 +60,7 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 		for part, want := range map[string]string{
 			"urgent": "sendto with MSG_OOB", "profile": "setitimer with CPU time", "inherit": "futex with priority inheritance",
 			"change": "FUTEX_WAKE_OP", "bare": "cannot preempt C", "grow": "needs more than",
+			"hinted": "needs more than",
 		} {
 			m := start(t, 1, part)
 			m.w.pass(time.Second)

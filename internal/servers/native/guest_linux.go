@@ -23,28 +23,32 @@ import (
 // acquires them, so plain accesses are safe in the weak memory order of arm64 too.
 type guest struct {
 	header   *abi.SimHeader
-	mapped   []byte // the header
-	memory   int    // a sparse file in memory: the header, and then the mirrors of mapped files
+	mapped   []byte     // the header
+	memory   memoryFile // the header, and then the mirrors of a guest without a channel
 	pid      int
 	coverage *coverage.Program // gets the counters of the process at its end; may be nil
 	cpu      int               // to which it is pinned, plus 1
 	dead     chan struct{}     // closed when it has died. It stays a zombie until end, so that its pid stays its own.
 	ended    chan struct{}     // closed by end
 	stop     func() bool       // see Config.Stop
+
+	channel    int // a socket that leads to simChannelFD, in a build with cgo
+	hasChannel bool
+	mirrors    []memoryFile // that are open
 }
 
 // newGuest makes the shared memory.
 func newGuest() (*guest, error) {
-	fd, err := unix.MemfdCreate("guest", unix.MFD_CLOEXEC)
+	memory, err := newMemoryFile()
 	if err != nil {
 		return nil, err
 	}
-	g := &guest{memory: fd}
-	if err = unix.Ftruncate(fd, sharedSize); err == nil {
-		g.mapped, err = unix.Mmap(fd, 0, int(unsafe.Sizeof(*g.header)), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	g := &guest{memory: memory}
+	if err = memory.resize(sharedSize); err == nil {
+		g.mapped, err = unix.Mmap(int(memory), 0, int(unsafe.Sizeof(*g.header)), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 	}
 	if err != nil {
-		unix.Close(fd)
+		memory.close()
 		return nil, err
 	}
 	g.header = (*abi.SimHeader)(unsafe.Pointer(&g.mapped[0]))
@@ -58,8 +62,13 @@ func newGuest() (*guest, error) {
 func (g *guest) start(b *Binary) error {
 	const closed = ^uintptr(0)
 	descriptors := []uintptr{closed, closed, closed, abi.SimMemoryFD: uintptr(g.memory)}
-	if b.image != nil {
-		descriptors = append(descriptors, b.image.Archive.Fd()) // as overlay.ImageFD
+	if b.HasC() {
+		end, err := g.openChannel()
+		if err != nil {
+			return err
+		}
+		defer unix.Close(end)
+		descriptors = append(descriptors, uintptr(end))
 	}
 	started, dead, ended := make(chan error), make(chan struct{}), make(chan struct{})
 	g.dead, g.ended = dead, ended
@@ -154,8 +163,14 @@ func (g *guest) end() string {
 		close(g.ended)
 	}
 	_ = unix.Munmap(g.mapped)
-	unix.Close(g.memory)
-	g.header, g.mapped = nil, nil
+	g.memory.close()
+	for _, f := range g.mirrors {
+		f.close()
+	}
+	if g.hasChannel {
+		unix.Close(g.channel)
+	}
+	g.header, g.mapped, g.mirrors = nil, nil, nil
 	return how
 }
 
@@ -174,33 +189,14 @@ func (g *guest) kill() string {
 	return fmt.Sprint("exit code ", status.ExitStatus())
 }
 
-func (g *guest) writeAt(p []byte, off int64) error {
-	for len(p) > 0 {
-		n, err := unix.Pwrite(g.memory, p, off)
-		if err != nil {
-			return err
-		}
-		p, off = p[n:], off+int64(n)
-	}
-	return nil
+// openChannel returns the guest's end of a new channel.
+func (g *guest) openChannel() (int, error) {
+	ends, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
+	g.channel, g.hasChannel = ends[0], err == nil
+	return ends[1], err
 }
 
-func (g *guest) readAt(p []byte, off int64) error {
-	_, err := unix.Pread(g.memory, p, off)
-	return err
-}
-
-// nextData returns the first offset from off on that is in no hole of the shared memory, or its size.
-func (g *guest) nextData(off int64) int64 {
-	switch next, err := unix.Seek(g.memory, off, unix.SEEK_DATA); err {
-	case nil:
-		return next
-	case unix.ENXIO:
-		return sharedSize
-	}
-	return off
-}
-
-func (g *guest) erase(off, length int64) error {
-	return unix.Fallocate(g.memory, unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, off, length)
+// send passes a file to a guest that is about to map it.
+func (g *guest) send(f memoryFile) error {
+	return unix.Sendmsg(g.channel, []byte{0}, unix.UnixRights(int(f)), nil, 0)
 }

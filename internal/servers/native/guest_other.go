@@ -20,19 +20,31 @@ type guest struct {
 	pid      int
 	coverage *coverage.Program // gets the counters of the process at its end; may be nil
 	stop     func() bool
+
+	memory     memoryFile
+	hasChannel bool
+	mirrors    []memoryFile
 }
 
-func newGuest() (*guest, error)            { return nil, Supported() }
-func (*guest) start(*Binary) error         { return Supported() }
-func (*guest) pass()                       {}
-func (*guest) await(time.Duration) Limit   { return Lost }
-func (*guest) interrupt()                  {}
-func (*guest) end() string                 { return "" }
-func (*guest) writeAt([]byte, int64) error { return Supported() }
-func (*guest) readAt([]byte, int64) error  { return Supported() }
-func (*guest) nextData(off int64) int64    { return off }
-func (*guest) erase(int64, int64) error    { return Supported() }
-func (*guest) kill() string                { return "" }
+func newGuest() (*guest, error)          { return nil, Supported() }
+func (*guest) start(*Binary) error       { return Supported() }
+func (*guest) pass()                     {}
+func (*guest) await(time.Duration) Limit { return Lost }
+func (*guest) interrupt()                {}
+func (*guest) end() string               { return "" }
+func (*guest) send(memoryFile) error     { return Supported() }
+func (*guest) kill() string              { return "" }
+
+type memoryFile int
+
+func newMemoryFile() (memoryFile, error)       { return 0, Supported() }
+func (memoryFile) close()                      {}
+func (memoryFile) resize(int64) error          { return Supported() }
+func (memoryFile) seal() error                 { return Supported() }
+func (memoryFile) writeAt([]byte, int64) error { return Supported() }
+func (memoryFile) readAt([]byte, int64) error  { return Supported() }
+func (memoryFile) nextData(off int64) int64    { return off }
+func (memoryFile) erase(int64, int64) error    { return Supported() }
 
 type pin struct{}
 

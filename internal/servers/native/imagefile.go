@@ -1,15 +1,14 @@
 package native
 
 import (
-	"debug/elf"
 	"io"
 	"path"
-	"slices"
+	"runtime"
+	"sync"
 
 	"raftsim/internal/servers/image"
 	"raftsim/internal/servers/linux"
 	"raftsim/internal/servers/linux/files"
-	"raftsim/internal/servers/native/overlay"
 )
 
 // imageFile is an open file or folder of an image.
@@ -68,10 +67,8 @@ func (f *imageFile) seek(offset int64, whence int) int64 {
 	return f.at
 }
 
-// mapAt is mapFile. The guest maps the archive itself, so all processes share its pages.
-// The archive has the next file where Linux would fault, so a mapping past the end is refused.
-func (f *imageFile) mapAt(c *call, m *mapping) int64 {
-	room := wholePages(f.Size) - m.offset
+// mapAt is mapFile.
+func (f *imageFile) mapAt(m *mapping) int64 {
 	switch {
 	case f.Type() != linux.ModeFile:
 		return failure(linux.ENODEV)
@@ -81,56 +78,43 @@ func (f *imageFile) mapAt(c *call, m *mapping) int64 {
 		return failure(linux.EINVAL)
 	case m.offset > mirrorSize-m.size:
 		return failure(linux.ENOMEM)
-	case m.size > room && !f.isSpanOfSegments(m):
-		return f.p.lackPart(c, pastTheEnd+f.Path)
 	}
-	f.p.imageMappings = append(f.p.imageMappings, imageMapping{at: m.at, size: m.size, room: room, path: f.Path})
-	return overlay.InImage + f.Offset + m.offset
+	memory, err := f.realCopy()
+	if err == nil {
+		err = f.p.guest.send(memory)
+	}
+	f.p.check(err)
+	return m.offset
 }
 
-const pastTheEnd = "past the end of the read-only file "
-
-func wholePages(size int64) int64 { return (size + 4095) &^ 4095 }
-
-// isSpanOfSegments reports whether a mapping covers exactly the segments of a complete ELF file. A dynamic loader
-// reserves their addresses that way, and then replaces all but the first.
-func (f *imageFile) isSpanOfSegments(m *mapping) bool {
-	object, err := elf.NewFile(io.NewSectionReader(f.p.binary.image.Archive, f.Offset, f.Size))
-	if err != nil {
-		return false
-	}
-	segments := slices.DeleteFunc(object.Progs, func(s *elf.Prog) bool { return s.Type != elf.PT_LOAD })
-	isCut := func(s *elf.Prog) bool { return s.Filesz > 0 && s.Off+s.Filesz > uint64(f.Size) }
-	if len(segments) == 0 || slices.ContainsFunc(segments, isCut) {
-		return false
-	}
-	first, last := segments[0], segments[len(segments)-1]
-	span := int64(last.Vaddr + last.Memsz - first.Vaddr&^4095)
-	return m.offset == int64(first.Off&^4095) && m.size == wholePages(span)
-}
-
-// imageMapping is a range of the guest's addresses that shows a file of the image.
-type imageMapping struct {
-	at, size int64
-	room     int64 // from at to the end of the file's last page
-	path     string
-}
-
-// remapImage is remapFile for the image. A later mapping hides an earlier one.
-func (p *Process) remapImage(c *call) int64 {
-	from, oldSize, size, to := c.Args[0], c.Args[1], c.Args[2], c.Args[3]
-	for _, m := range slices.Backward(p.imageMappings) {
-		if from < m.at || m.at+m.size <= from {
-			continue
+// realCopy returns a read-only file that ends where this one does. All processes share it.
+func (f *imageFile) realCopy() (memoryFile, error) {
+	owner := f.p.binary.image
+	once, _ := owner.copies.LoadOrStore(f.Node, sync.OnceValues(func() (memoryFile, error) {
+		memory, err := newMemoryFile()
+		if err != nil {
+			return 0, err
 		}
-		room := m.room - (from - m.at)
-		if size > max(room, oldSize) {
-			return p.lackPart(c, pastTheEnd+m.path)
+		runtime.AddCleanup(owner, memoryFile.close, memory)
+		return memory, memory.fill(io.NewSectionReader(owner.Archive, f.Offset, f.Size))
+	}))
+	return once.(func() (memoryFile, error))()
+}
+
+// fill gives the file its final content.
+func (f memoryFile) fill(content *io.SectionReader) error {
+	const piece = 1 << 18
+	buffer := make([]byte, piece)
+	for at := int64(0); at < content.Size(); at += piece {
+		b := buffer[:min(piece, content.Size()-at)]
+		if _, err := content.ReadAt(b, at); err != nil {
+			return err
 		}
-		p.imageMappings = append(p.imageMappings, imageMapping{at: to, size: size, room: room, path: m.path})
-		break
+		if err := f.writeAt(b, at); err != nil {
+			return err
+		}
 	}
-	return 0
+	return f.seal()
 }
 
 // lock sets or tests a record lock. Nobody can open the file for writing, so no locks conflict.

@@ -56,7 +56,7 @@ var systemCalls = []callRow{
 	{"sendfile", "uuuu", byLanguage(onOpen((*Process).sendFile), fails(linux.ENOSYS)), notForGo},
 
 	// Open files.
-	{"mmap", "nnnnnn", (*Process).mapFile, partial("stores reach the file only at a read, a sync, munmap or exit; no SIGBUS")},
+	{"mmap", "nnnnnn", (*Process).mapFile, partial("stores reach the file only at a read, a sync, munmap or exit; SIGBUS only with C")},
 	{"munmap", "nn", (*Process).unmapFiles, full},
 	{"mremap", "nnnn", (*Process).remapFile, partial("grows only with MREMAP_MAYMOVE")},
 	{"msync", "nnn", afterPlaceInC(mappedPath, (*Process).syncMapping), full},

@@ -42,6 +42,7 @@ static void check(void) {
 	char *own = mmap(0, 5, PROT_READ | PROT_WRITE, MAP_PRIVATE, fd, 0), *shared = mmap(0, 5, PROT_READ, MAP_SHARED, fd, 0);
 	own[0] = 'j';
 	assert(!strcmp(own, "jello") && !strcmp(shared, "hello") && mprotect(shared, 5, PROT_WRITE) < 0);
+	assert(!strcmp(mmap(0, 8192, PROT_READ, MAP_SHARED, fd, 0), "hello"));
 	struct flock reads = {F_RDLCK}, writes = {F_WRLCK};
 	assert(!fcntl(fd, F_SETLK, &reads) && fcntl(fd, F_SETLK, &writes) < 0 && errno == EBADF);
 	assert(!fcntl(fd, F_GETLK, &writes) && writes.l_type == F_UNLCK);
@@ -51,7 +52,7 @@ static void check(void) {
 	assert(creat("/app/volume/new", 0600) >= 0);
 }
 
-static void *map(int size, int flags) { return mmap(0, size, PROT_READ, MAP_PRIVATE | flags, open("/app/share/link", O_RDONLY), 0); }
+static char *map(int size, int flags) { return mmap(0, size, PROT_READ, MAP_PRIVATE | flags, open("/app/share/link", O_RDONLY), 0); }
 
 static void serve(int client, int syncs) {
 	char request[1024] = "", key[64], value[64] = "", response[256];
@@ -73,9 +74,9 @@ static void serve(int client, int syncs) {
 int main(int argc, char **argv) {
 	if (access("/app/share", R_OK)) return 1;
 	if (!strcmp(argv[1], "check")) return check(), 0;
-	if (!strcmp(argv[1], "long")) return !map(8192, 0);
-	if (!strcmp(argv[1], "denywrite")) return !map(8192, MAP_DENYWRITE);
-	if (!strcmp(argv[1], "grow")) return !mremap(map(5, 0), 5, 8192, MREMAP_MAYMOVE);
+	if (!strcmp(argv[1], "long")) return map(8192, 0)[4096];
+	if (!strcmp(argv[1], "denywrite")) return map(8192, MAP_DENYWRITE)[4096];
+	if (!strcmp(argv[1], "grow")) return ((char *)mremap(map(5, 0), 5, 8192, MREMAP_MAYMOVE))[4096];
 	if (!strcmp(argv[1], "refused")) return socket(AF_PACKET, SOCK_RAW, 0) < 0;
 	if (!strcmp(argv[1], "random")) {
 		long n;

@@ -301,6 +301,47 @@ static void machine(void) {
 	}
 }
 
+enum { PAGE = 4096, RW = PROT_READ | PROT_WRITE };
+static char *place(void *hint, long size, int flags) { return mmap(hint, size, RW, MAP_PRIVATE | MAP_ANON | flags, -1, 0); }
+static int isLow(char *p) { return (unsigned long)p < 1UL << 31; }
+
+static void addresses(void) {
+	char *hints[] = {(char *)0x50000000, (char *)(1L << 32), (char *)(0x3fL << 40)}, *p;
+	for (int i = 0; i < 3; i++) {
+		SHOW((p = place(hints[i], 2 * PAGE, 0)) == hints[i]), *p = 7;
+		SHOW(*place(p, PAGE, 0)), SHOW((long)place(p, PAGE, MAP_FIXED_NOREPLACE));
+		SHOW(munmap(p + PAGE, PAGE)), SHOW(place(p + PAGE, PAGE, 0) == p + PAGE);
+		SHOW(mremap(p, 2 * PAGE, PAGE, 0) == p), SHOW(*(char *)mremap(p, PAGE, 9 * PAGE, MREMAP_MAYMOVE));
+	}
+	long reserved[] = {0x60000000, 0x48L << 40, 0x4cL << 40, 0x57L << 40, -PAGE}; // by the simulator
+	for (int i = 0; i < 5; i++) SHOW(*(p = place((char *)reserved[i], PAGE, 0))), munmap(p, PAGE);
+	SHOW(isLow(mmap(0, PAGE, RW, MAP_SHARED | MAP_32BIT, open("file", O_RDWR | O_CREAT, 0600), 0)));
+	for (int i = 0; i < 50; i++) count += isLow(p = place(0, 1 << 27, MAP_32BIT)) && !(*p)++, munmap(p + PAGE, (1 << 27) - PAGE);
+	SHOW(count), SHOW(isLow(place((char *)(1L << 40), 1, MAP_32BIT))), SHOW((long)place(0, 3L << 29, MAP_32BIT));
+}
+
+// These return 1000 plus the signal if the access faults.
+static int load(volatile char *p) { int signal = sigsetjmp(back, 1); return signal ? 1000 + signal : *p; }
+static int store(volatile char *p) { int signal = sigsetjmp(back, 1); return signal ? 1000 + signal : (*p = 1); }
+
+static void ends(void) {
+	signal(SIGBUS, jump), signal(SIGSEGV, jump);
+	for (int kind = MAP_SHARED; kind <= MAP_PRIVATE; kind++) {
+		int fd = open("file", O_RDWR | O_CREAT | O_TRUNC, 0600);
+		char *p = mmap(0, 4 * PAGE, RW, kind, fd, 0);
+		SHOW(load(p)), write(fd, "a", 1), SHOW(load(p)), SHOW(load(p + PAGE - 1)), SHOW(store(p + PAGE));
+		pwrite(fd, "b", 1, PAGE), SHOW(load(p + PAGE)), SHOW(store(p + PAGE)), SHOW(load(p + 2 * PAGE));
+		pread(fd, small, 1, PAGE), SHOW(*small);
+		ftruncate(fd, PAGE), SHOW(load(p + PAGE)), SHOW(msync(p, 4 * PAGE, MS_SYNC));
+		posix_fallocate(fd, 0, 5 * PAGE), SHOW(load(p + PAGE));
+		p = mremap(p, 4 * PAGE, 8 * PAGE, MREMAP_MAYMOVE), SHOW(load(p + 4 * PAGE)), SHOW(load(p + 5 * PAGE));
+		mprotect(p, 8 * PAGE, PROT_READ), SHOW(load(p + 5 * PAGE)), SHOW(store(p + 5 * PAGE));
+		close(fd), truncate("file", 0), SHOW(load(p)), munmap(p, 8 * PAGE);
+		fd = open("file", O_RDWR), p = mmap(0, 1L << 36, PROT_READ, kind, fd, PAGE); // as LMDB does
+		pwrite(fd, "c", 1, PAGE), SHOW(load(p)), SHOW(load(p + PAGE));
+	}
+}
+
 static void last(void) { puts("the last thread ends"), syscall(SYS_exit, 0); }
 
 // These parts run only in the simulator.
@@ -309,6 +350,7 @@ static void inherit(void) { syscall(SYS_futex, &count, 6, 0, 0); }
 static void change(void) { syscall(SYS_futex, &count, 5, 0, 0, &code, 0); }
 static void bare(void) { while (!count) {} }
 static void grow(void) { for (;;) mmap(mmap(0, 1 << 28, 0, MAP_PRIVATE | MAP_ANON, -1, 0), 1 << 28, PROT_WRITE, MAP_PRIVATE | MAP_ANON | MAP_FIXED, -1, 0); }
+static void hinted(void) { for (long i = 1; i < 9; i++) place((char *)(i << 40), 1 << 30, 0); }
 static void sleeps(void) { clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &(struct timespec){time(0) + 10}, 0); }
 static void waits(void) { sem_timedwait(&semaphore, &(struct timespec){time(0) + 10}); }
 static void urgent(void) { syscall(SYS_io_uring_setup, 0, 0), tcp(), send(s[0], "x", 1, MSG_OOB); }
@@ -319,6 +361,7 @@ void run(const char *name) {
 #define PART(f) if (!strcmp(name, #f)) f();
 	PART(transfers) PART(timeouts) PART(hangups) PART(interruptions) PART(masks) PART(process)
 	PART(timers) PART(frames) PART(machine) PART(urgent) PART(stopped) PART(locks) PART(last)
+	PART(addresses) PART(ends) PART(hinted)
 	PART(profile) PART(inherit) PART(change) PART(bare) PART(grow) PART(sleeps) PART(waits)
 }
 
