@@ -65,13 +65,13 @@ const interfaceNameSize, interfaceRequestSize = 16, 40
 // askInterface answers the requests of netdevice(7) that only read.
 func (p *Process) askInterface(c *call) int64 {
 	const name, list, flags, address, broadcast, netmask = 0x8910, 0x8912, 0x8913, 0x8915, 0x8919, 0x891b
-	const mtu, hardware, index = 0x8921, 0x8927, 0x8933
+	const mtu, hardware, index, ethtool = 0x8921, 0x8927, 0x8933, 0x8946
 	all, request, at := interfacesAt(p.config.Sockets.Address()), c.int(1), c.Args[2]
 	switch {
 	case request == list:
 		return p.listInterfaces(at, all)
 	case slices.Contains([]int{name, flags, address, broadcast, netmask, mtu, hardware, index}, request):
-	case p.thread != nil:
+	case p.thread != nil && request != ethtool: // real drivers may lack that one too
 		return p.lackPart(c, fmt.Sprintf("with the request %#x", request))
 	default:
 		return failure(linux.EOPNOTSUPP)
