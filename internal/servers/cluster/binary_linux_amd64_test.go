@@ -58,9 +58,6 @@ func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
 
 func TestBinaryFaultsPastTheEndOfItsFiles(t *testing.T) {
 	for _, how := range []string{`"long"`, `"denywrite"`, `"grow"`} {
-		_, err := tryRun(t, serverInC(t, `"check"`, how))
-		if err == nil || !strings.Contains(err.Error(), "SIGBUS") {
-			t.Errorf("%s: %v", how, err)
-		}
+		play(t, serverInC(t, `"sync"`, how)).ends(t, "CRASH/program-ended", "SIGBUS")
 	}
 }

@@ -6,6 +6,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
+#include <linux/ethtool.h>
+#include <linux/sockios.h>
 #include <net/if.h>
 #include <poll.h>
 #include <pthread.h>
@@ -293,6 +295,7 @@ static void machine(void) {
 	struct timespec used;
 	pthread_getcpuclockid(first, &clock), clock_gettime(clock, &used), SHOW(used.tv_sec < 100);
 	SHOW(if_nametoindex("lo") > 0);
+	SHOW(ioctl(socket(AF_INET, SOCK_DGRAM, 0), SIOCETHTOOL, &(struct ifreq){.ifr_name = "lo", .ifr_data = (void *)(int[64]){ETHTOOL_GDRVINFO}}));
 	struct ifaddrs *all;
 	SHOW(getifaddrs(&all));
 	for (; all; all = all->ifa_next) {
