@@ -93,7 +93,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptNoAnswerInFaults: {"no-answer-in-faults", "responses during the faults", "the first response came after they had ended"},
 	ExemptExitOnDiskError:  {"exit-on-disk-error", "an exit of the program", "its disk had just failed a sync or a read"},
 	ExemptDamagedServer:    {"damaged-server", "the exits and the progress of one server", "it has read corrupted data from its disk"},
-	ExemptExitAllowed:      {"exit-allowed", "an exit of the program, or a panic that it has recovered", "may_exit or may_recover of cluster.toml permits it, or the server was still joining"},
+	ExemptExitAllowed:      {"exit-allowed", "some exits or recovered panics", "may_exit or may_recover of cluster.toml permits those, or the server was still joining"},
 	ExemptIgnoredAssertion: {"ignored-assertion", "a failed assertion", "cluster.toml has it in ignored_assertions"},
 	ExemptOnlyErrors:       {"only-errors", "one kind of operation", "it got only errors, and cluster.toml demands no response to it"},
 	ExemptLeftOutByJudge:   {"left-out-by-judge", "a promise", "the checker of the client program called simclient.Exempt; the record of the run has its reason"},

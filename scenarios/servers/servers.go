@@ -46,7 +46,10 @@ func tellTestCache(names []string) error {
 		if below, err := filepath.Rel(real, name); err == nil {
 			name = below
 		}
-		_, _ = os.Stat(here + string(filepath.Separator) + name)
+		name = here + string(filepath.Separator) + name
+		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() == 0 {
+			_, _ = os.ReadFile(name) // it may be the empty file with which package build turns the cache off
+		}
 	}
 	return err
 }

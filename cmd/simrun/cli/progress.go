@@ -107,6 +107,9 @@ func progressLine(p campaign.Progress, limit time.Duration, width int) string {
 		fmt.Sprintf("%s: %s runs, %s", clock, runs, violations),
 		fmt.Sprintf("%s runs, %s", runs, violations),
 	}
+	if p.Runs == 0 { // the speed is unknown
+		texts = texts[1:]
+	}
 	if p.Shrinking > 0 {
 		kinds, most := counted(uint64(p.Shrinking), "kind"), (p.ShrinkMost + time.Second - 1).Truncate(time.Second).String()
 		if p.ShrinkRuns > 0 {

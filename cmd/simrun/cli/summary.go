@@ -297,6 +297,9 @@ func rate(n uint64, d time.Duration) string {
 		return "?"
 	}
 	r := float64(n) / d.Seconds()
+	if r < 0.1 {
+		return fmt.Sprintf("%.2g", r)
+	}
 	if r < 100 {
 		return fmt.Sprintf("%.1f", r)
 	}

@@ -247,12 +247,23 @@ func (t *lineTracer) releaseLog() {
 func (t *lineTracer) Write(text []byte) (int, error) {
 	t.lock.Lock()
 	defer t.lock.Unlock()
-	if t.logged {
-		for line := range bytes.Lines(text) {
-			fmt.Fprintf(t.w, "> %s %s %s\n", t.event.At, t.names(nil, t.event.To), sim.Printable(string(bytes.TrimRight(line, "\n"))))
-		}
+	for line := range bytes.Lines(text) {
+		t.writeLog(t.event.To, string(bytes.TrimRight(line, "\n")))
 	}
 	return len(text), nil
+}
+
+// Logged takes a line of a real server or client.
+func (t *lineTracer) Logged(who sim.ProcID, line string) {
+	t.lock.Lock()
+	defer t.lock.Unlock()
+	t.writeLog(who, line)
+}
+
+func (t *lineTracer) writeLog(who sim.ProcID, line string) {
+	if t.logged {
+		fmt.Fprintf(t.w, "> %s %s %s\n", t.event.At, t.names(nil, who), sim.Printable(line))
+	}
 }
 
 // waiter writes nothing of a run, and waits before a step.

@@ -68,7 +68,7 @@ func (b *builder) compileWithC(args []string, output string) (program.CTools, er
 	if err := c.checkLibraries(packages); err != nil {
 		return tools, err
 	}
-	args = slices.Insert(args, len(args)-1, c.headerFlags(packages)...) // before the package
+	args = c.withHeaderFlags(args, packages)
 	b.compilesTests = b.source.Test
 	if _, err := b.run(args...); err != nil {
 		return tools, b.explain(explainUndefined(err), nil)

@@ -77,6 +77,22 @@ func TestCgoSeesHeadersOutsideThePackage(t *testing.T) {
 	}
 }
 
+func TestCgoThatCompilesEachTimeKeepsItsHash(t *testing.T) {
+	dir := folderWith(t, map[string]string{
+		"go.mod": hello["go.mod"], "inc/a.h": "#define A 1",
+		"main.go": "package main\n\n// #cgo CFLAGS: -Wp,-DON\n// #include \"inc/a.h\"\nimport \"C\"\n\nfunc main() { print(C.A) }\n",
+	})
+	ownCache(t)
+	s := Source{Dir: dir, Cgo: true}
+	if first := mustBuild(t, s); first.Hash != mustBuild(t, s).Hash {
+		t.Error("the program has changed without an edit")
+	}
+	check(t, os.WriteFile(filepath.Join(dir, "inc/a.h"), []byte("#define A 2"), 0o644))
+	if got := outputOf(t, mustBuild(t, s)); got != "2" {
+		t.Errorf("got %q after an edit", got)
+	}
+}
+
 func TestCgoSeesEachIncludedFile(t *testing.T) {
 	for _, code := range []string{
 		"#include \"../inc/n\"",
@@ -88,16 +104,20 @@ func TestCgoSeesEachIncludedFile(t *testing.T) {
 		})
 		s, file := Source{Dir: dir, Package: "./db", Cgo: true}, filepath.Join(dir, "inc/n")
 		names, err := Inputs(t.Context(), s)
-		if !slices.ContainsFunc(names, func(name string) bool { return filepath.Clean(name) == file }) {
+		want := file
+		if strings.HasPrefix(code, "#cgo") {
+			want, _ = futureFile()
+		}
+		if !slices.ContainsFunc(names, func(name string) bool { return filepath.Clean(name) == want }) {
 			t.Errorf("%s: the inputs are %v, %v", code, names, err)
 		}
 		c, err := newBuilder(t.Context(), s, dir).cToolchain()
 		check(t, err)
 		packages, err := c.builder.cPackages()
 		check(t, err)
-		before := c.headerFlags(packages)
+		before, _ := c.headerFlags(packages)
 		check(t, os.WriteFile(file, []byte("int b;"), 0o644))
-		if slices.Equal(before, c.headerFlags(packages)) {
+		if after, _ := c.headerFlags(packages); slices.Equal(before, after) {
 			t.Errorf("%s: an edit compiles nothing", code)
 		}
 	}

@@ -19,8 +19,8 @@ import (
 	"strings"
 )
 
-// headerFlags returns those flags for the go command.
-func (c cToolchain) headerFlags(packages []cPackage) (flags []string) {
+// headerFlags returns those flags for the go command, and whether one is random.
+func (c cToolchain) headerFlags(packages []cPackage) (flags []string, isRandom bool) {
 	for _, p := range packages {
 		if p.Standard || len(p.CgoFiles) == 0 {
 			continue
@@ -28,11 +28,23 @@ func (c cToolchain) headerFlags(packages []cPackage) (flags []string) {
 		sum := sha256.New()
 		if _, isComplete := c.writeHeaders(sum, p); !isComplete { // compile it again
 			fmt.Fprint(sum, rand.Text())
+			isRandom = true
 		}
 		name, _, _ := strings.Cut(p.ImportPath, " ") // as in "db [db.test]"
 		flags = append(flags, fmt.Sprintf("-gcflags=%s=-env=RAFTSIM_HEADERS=%x", name, sum.Sum(nil)))
 	}
-	return flags
+	return flags, isRandom
+}
+
+// withHeaderFlags adds them to the arguments of a build. A random flag must not change the program, which would have it
+// in two places: in the build ID, and in the build information, which quotes the last -gcflags.
+func (c cToolchain) withHeaderFlags(args []string, packages []cPackage) []string {
+	flags, isRandom := c.headerFlags(packages)
+	if isRandom {
+		linker := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "-ldflags=") })
+		flags = append(flags, args[linker]+" -buildid=", "-gcflags=no.such/package=")
+	}
+	return slices.Insert(args, len(args)-1, flags...) // before the package
 }
 
 var (

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Inputs returns the files and folders from which Program makes a program, without those of the standard library
@@ -39,7 +40,7 @@ func Inputs(ctx context.Context, s Source) ([]string, error) {
 	return slices.Compact(all), err
 }
 
-// appendHeaders adds the files that the C code of the listed folders includes. In doubt, it adds the whole module.
+// appendHeaders adds the files that the C code of the listed folders includes. In doubt, it adds futureFile.
 func (b *builder) appendHeaders(all []string) ([]string, error) {
 	c, err := b.cToolchain()
 	if err != nil {
@@ -55,16 +56,26 @@ func (b *builder) appendHeaders(all []string) ([]string, error) {
 		if isComplete {
 			continue
 		}
-		_ = filepath.WalkDir(p.Module.Dir, func(name string, _ os.DirEntry, _ error) error {
-			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
-				all = append(all, name)
-			} else if err == nil && info.Name() == ".git" {
-				return filepath.SkipDir
-			}
-			return nil
-		})
+		name, err := futureFile()
+		return append(all, name), err
 	}
 	return all, err
+}
+
+// futureFile returns a file whose time of change lies ahead. It stands for unknown inputs: go test does not cache the
+// result of a test that opens it.
+func futureFile() (string, error) {
+	dir, err := folder("future")
+	if err != nil {
+		return "", err
+	}
+	name := filepath.Join(dir, "unknown-inputs")
+	file, err := os.OpenFile(name, os.O_CREATE, 0o644)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	return name, os.Chtimes(name, time.Time{}, time.Now().AddDate(1, 0, 0))
 }
 
 // Dependency is a package outside the standard library.

@@ -6,9 +6,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/sweep"
+	"raftsim/scenarios"
+	"raftsim/sim"
 )
 
 // serverInC builds testdata/binary in a new folder, with some texts of its file replaced.
@@ -53,6 +56,23 @@ func TestBinaryNamesTheFilesThatItLacks(t *testing.T) {
 	}
 	if _, err := tryRun(t, serverInC(t, `"share", `, "")); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("for a step: %v", err)
+	}
+}
+
+type tracedLog struct{ lines []string }
+
+func (*tracedLog) Step(uint64, sim.Event, []byte, uint64) {}
+func (l *tracedLog) Logged(_ sim.ProcID, line string)     { l.lines = append(l.lines, line) }
+
+func TestTraceHasTheLogOfAFailedStart(t *testing.T) {
+	s, log := serverInC(t, `["share"]`, "[]"), new(tracedLog)
+	cat := catalogueOf(t, s)
+	file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, time.Second)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := scenarios.NewRunner(cat).Run(file.Case, scenarios.RunOptions{Tracer: log}); err != nil || log.lines == nil {
+		t.Errorf("the trace has %q: %v", log.lines, err)
 	}
 }
 

@@ -151,6 +151,11 @@ func (n *node) endLine() {
 	}
 }
 
+// logTracer is a sim.Tracer that also shows what programs write.
+type logTracer interface {
+	Logged(who sim.ProcID, line string)
+}
+
 // noteLine takes the open line. The lines of a panic are routine, because the event of the panic has
 // them, too.
 func (n *node) noteLine(l *life) {
@@ -161,6 +166,8 @@ func (n *node) noteLine(l *life) {
 	o.lines++
 	if w.config.Narrator != nil {
 		w.tell(n.Proc, "writes: %s", logs.WithoutColours(string(line)))
+	} else if t, ok := w.config.Tracer.(logTracer); ok {
+		t.Logged(n.Proc, logs.WithoutColours(string(line)))
 	}
 	if e := w.stage.Events; e != nil {
 		text, routine := readable(logs.WithoutColours(string(line)))

@@ -240,7 +240,12 @@ func (t *diskTrouble) skip(n *node, length time.Duration) {
 
 // synced completes a sync of the disk.
 func (n *node) synced(payload uint32) {
-	if n.files.Completed(payload); n.Death != stage.Alive {
+	before := n.files.SyncErrors()
+	n.files.Completed(payload)
+	if n.files.SyncErrors() > before {
+		n.world.tell(n.Proc, "gets an injected disk error from a sync")
+	}
+	if n.Death != stage.Alive {
 		n.bury()
 	}
 }

@@ -146,6 +146,8 @@ func (e *Entry) parse() {
 		switch value := fields[key]; {
 		case key == "level", key == "lvl", key == "l", key == "log.level", key == "severity":
 			e.level = levelOf(value)
+		case key == "s" && e.foreign && levelOf(value) != noLevel: // zap has the stack there
+			e.level = levelOf(value)
 		case key == "msg", key == "message", key == "m":
 			e.message = value
 		case key == "stack", key == "stacktrace", key == "s":

@@ -107,13 +107,13 @@ func SignalCrash(number int, output string, age func(later int) time.Duration, t
 		return p
 	}
 	reported := strings.Count(report, "\n")
-	cause := ForeignCauseOf(ForeignEntries(output), func(later int) time.Duration { return age(later + reported) }, timeout)
-	if trace := cause.Uncaught(); trace != nil {
+	entries, ageInLog := ForeignEntries(output), func(later int) time.Duration { return age(later + reported) }
+	p.ofRuntime = hasRuntimeFailure(entries, ageInLog, timeout)
+	if trace := ForeignCauseOf(entries, ageInLog, timeout).Uncaught(); trace != nil {
+		trace.ofRuntime = trace.ofRuntime || p.ofRuntime
 		trace.Stack = cmp.Or(report, trace.Stack)
 		return trace
 	}
-	if cause != nil && !cause.isRoutine() {
-		p.Text, p.Mark = joined(name, cause.Line), joined(name, cause.Mark)
-	}
+	p.explainAbort(output, ageInLog, timeout)
 	return p
 }
