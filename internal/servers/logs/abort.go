@@ -94,13 +94,13 @@ func reasonsOf(e Entry, before []Entry) (reasons []Entry) {
 
 func (e *Entry) thread() string { return cmp.Or(e.field("ctx"), e.field("thread", "thread_name")) }
 
-// wordsWithDetails adds the condition of an assertion, and the message of a library that the entry wraps.
+// wordsWithDetails adds the condition of an assertion, and the message and error of a library that the entry wraps.
 func (e *Entry) wordsWithDetails() string {
 	words, inner := e.words(), Words(strings.ReplaceAll(e.field("msg", "message"), ":", " "))
 	if strings.Contains(words, inner) {
 		inner = ""
 	}
-	return joined(words, inner, Shortened(e.field("expr", "expression", "condition")))
+	return joined(words, inner, Words(e.field("error_str", "strerror")), Shortened(e.field("expr", "expression", "condition")))
 }
 
 // field returns the value of the first field with one of these names, at any depth.
