@@ -72,7 +72,7 @@ static void serve(int client, int syncs) {
 }
 
 int main(int argc, char **argv) {
-	if (access("/app/share", R_OK)) return 1;
+	if (access("/app/share", R_OK)) return perror("share"), 1;
 	if (!strcmp(argv[1], "check")) return check(), 0;
 	if (!strcmp(argv[1], "long")) return map(8192, 0)[4096];
 	if (!strcmp(argv[1], "denywrite")) return map(8192, MAP_DENYWRITE)[4096];
