@@ -98,7 +98,11 @@ func exitOf(r *record.Record) string {
 	}
 	e := r.Event(f.Contradicts[0])
 	line, _, _ := strings.Cut(e.Str("reason"), "\n")
-	text := fmt.Sprintf("%s ended with %.200q. Check its args, env and files; its disk has the empty folder /data.", e.Proc, line)
+	const mostBytes = 200
+	if len(line) > mostBytes {
+		line = line[:strings.LastIndexAny(line[:mostBytes], " ,")+1] + "..."
+	}
+	text := fmt.Sprintf("%s ended with %q. Check its args, env and files; its disk has the empty folder /data.", e.Proc, line)
 	if r.Servers > 1 {
 		text += " " + joinAdvice
 	}
