@@ -57,6 +57,7 @@ var systemCalls = []callRow{
 
 	// Open files.
 	{"mmap", "nnnnnn", (*Process).mapFile, partial("stores reach the file only at a read, a sync, munmap or exit; SIGBUS only with C")},
+	{"mprotect", "nnn", (*Process).protectFiles, partial("stores reach a file that Go code has mapped only if mmap has allowed them")},
 	{"munmap", "nn", (*Process).unmapFiles, full},
 	{"mremap", "nnnn", (*Process).remapFile, partial("grows only with MREMAP_MAYMOVE")},
 	{"msync", "nnn", afterPlaceInC(mappedPath, (*Process).syncMapping), full},
@@ -225,7 +226,7 @@ var systemCalls = []callRow{
 	{"removexattr lremovexattr fremovexattr name_to_handle_at", "", fails(linux.EOPNOTSUPP), refused("EOPNOTSUPP")},
 
 	// The guest answers these itself.
-	{"getpid gettid getrandom sched_yield mprotect sigaltstack", "", nil, full},
+	{"getpid gettid getrandom sched_yield sigaltstack", "", nil, full},
 	{"madvise", "", nil, partial("only MADV_DONTNEED has an effect")},
 	{"arch_prctl", "", nil, partial("only ARCH_SET_FS")},
 }

@@ -59,6 +59,9 @@ func (m *Mapping) Copy() *Mapping {
 	return &Mapping{file: m.file}
 }
 
+// MayStore reports whether the file was opened for writing.
+func (m *Mapping) MayStore() bool { return m.file.may(linux.O_WRONLY) }
+
 func (m *Mapping) open() bool { return !m.closed && m.file.life == m.file.fs.life }
 
 // Store takes the memory of a writable mapping at an offset, and writes the blocks that differ from the file.

@@ -342,6 +342,12 @@ static void ends(void) {
 		close(fd), truncate("file", 0), SHOW(load(p)), munmap(p, 8 * PAGE);
 		fd = open("file", O_RDWR), p = mmap(0, 1L << 36, PROT_READ, kind, fd, PAGE); // as LMDB does
 		pwrite(fd, "c", 1, PAGE), SHOW(load(p)), SHOW(load(p + PAGE));
+		SHOW(mprotect(p, PAGE, RW));
+		SHOW(store(p));
+		pread(fd, small, 1, PAGE);
+		SHOW(*small);
+		p = mmap(0, PAGE, PROT_READ, kind, open("file", O_RDONLY), 0);
+		SHOW(mprotect(p, PAGE, RW));
 	}
 }
 
