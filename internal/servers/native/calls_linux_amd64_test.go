@@ -72,6 +72,15 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 			t.Errorf("refused: %v", got)
 		}
 	})
+	t.Run("a handler that ends the program hides no fault", func(t *testing.T) {
+		for part, want := range map[string]bool{"aborts": true, "exits": true, "recovers": false} {
+			m := start(t, 1, part)
+			m.w.pass(time.Second)
+			if out := m.finish(m.process.Exit()); strings.Contains(out, "SIGSEGV") != want {
+				t.Errorf("%s: %.300s", part, out)
+			}
+		}
+	})
 	for _, part := range []string{"sleeps", "waits"} {
 		t.Run(part+" for the wall clock", func(t *testing.T) { checkClockSteps(t, start(t, 1, part)) })
 	}

@@ -363,6 +363,17 @@ static void hinted(void) { for (long i = 1; i < 9; i++) place((char *)(i << 40),
 static void sleeps(void) { clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &(struct timespec){time(0) + 10}, 0); }
 static void waits(void) { sem_timedwait(&semaphore, &(struct timespec){time(0) + 10}); }
 static void urgent(void) { syscall(SYS_io_uring_setup, 0, 0), tcp(), send(s[0], "x", 1, MSG_OOB); }
+static void faultWith(void (*handler)(int)) {
+	signal(SIGSEGV, handler);
+	*(volatile char *)8 = 1;
+}
+static void aborts(void) { faultWith((void (*)(int))abort); }
+static void exits(void) { faultWith(_exit); }
+static void recovers(void) {
+	signal(SIGSEGV, jump);
+	load((char *)8);
+	abort();
+}
 static void stopped(void) { handle(SIGTERM, 0); while (!count) sleep(1); }
 
 void run(const char *name) {
@@ -370,7 +381,7 @@ void run(const char *name) {
 #define PART(f) if (!strcmp(name, #f)) f();
 	PART(transfers) PART(timeouts) PART(hangups) PART(interruptions) PART(masks) PART(process)
 	PART(timers) PART(frames) PART(machine) PART(urgent) PART(stopped) PART(locks) PART(last)
-	PART(addresses) PART(ends) PART(hinted)
+	PART(addresses) PART(ends) PART(hinted) PART(aborts) PART(exits) PART(recovers)
 	PART(profile) PART(inherit) PART(change) PART(bare) PART(grow) PART(sleeps) PART(waits)
 }
 
