@@ -15,7 +15,7 @@ type Binary struct {
 	program.Executable
 	Coverage *coverage.Program // gets the counters of each process that ends; nil for a program without counters
 	image    *openedImage      // nil for a program in Go
-	refusals refusals
+	refusals *refusals
 }
 
 // Open prepares a program for its runs. It fails if this machine cannot run guests.
@@ -32,13 +32,13 @@ func Open(e *program.Executable) (*Binary, error) {
 		return openImage(e)
 	}
 	if e.CoverFolders == nil {
-		return &Binary{Executable: *e}, nil
+		return &Binary{Executable: *e, refusals: new(refusals)}, nil
 	}
 	counters, err := coverage.Open(e.Path, e.CoverFolders)
 	if err != nil {
 		return nil, err
 	}
-	return &Binary{Executable: *e, Coverage: counters}, nil
+	return &Binary{Executable: *e, refusals: new(refusals), Coverage: counters}, nil
 }
 
 // openedImage has the files of a program that is not built from Go.
@@ -57,7 +57,7 @@ func openImage(e *program.Executable) (*Binary, error) {
 		return nil, err
 	}
 	name, _ := image.Resolve(e.Binary, true, m.Look)
-	return &Binary{Executable: *e, image: &openedImage{Image: m, program: name}}, nil
+	return &Binary{Executable: *e, refusals: new(refusals), image: &openedImage{Image: m, program: name}}, nil
 }
 
 func (m *openedImage) miss(name string) {
