@@ -2,7 +2,6 @@ package origin
 
 import (
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"runtime"
@@ -72,17 +71,6 @@ func isOutput(name string) bool {
 	has := func(part string) bool { return strings.Contains("/"+name, part) }
 	places := []string{"/simrun-out/", "/simrun-ci/", "/simrun-store-", "/nights/night-"}
 	return path.Ext(name) == ".seed" || slices.ContainsFunc(places, has)
-}
-
-func git(dir string, args ...string) (string, error) {
-	c := exec.Command("git", append([]string{"--no-optional-locks"}, args...)...)
-	c.Dir = dir
-	c.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool { // in a hook, these name another repository
-		name, _, _ := strings.Cut(variable, "=")
-		return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR"}, name)
-	})
-	out, err := c.Output()
-	return string(out), err
 }
 
 // Untracked returns those of some files below a folder that git does not track, such as ignored ones. A folder without

@@ -2,11 +2,12 @@ package origin
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"os"
 	"strings"
 	"sync"
+
+	"github.com/cespare/xxhash/v2"
 
 	"raftsim/internal/servers/program"
 	"raftsim/sim"
@@ -32,7 +33,7 @@ func NativeOf(programs ...*program.Executable) (n Native) {
 		}
 	}
 	if hashes != nil {
-		n.Files = fmt.Sprintf("%.6x", sha256.Sum256(hashes))
+		n.Files = fmt.Sprintf("%016x", xxhash.Sum64(hashes))
 	}
 	return n
 }
