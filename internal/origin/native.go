@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"strings"
-	"sync"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -85,7 +84,7 @@ func (o Origin) onThisMachine() Origin {
 }
 
 // processor has numbers too, because virtual machines give many models one name.
-var processor = sync.OnceValue(func() string {
+func processor() string {
 	text, _ := os.ReadFile("/proc/cpuinfo") // an origin has only what is known
 	first, _, _ := strings.Cut(string(text), "\n\n")
 	values := map[string]string{}
@@ -94,4 +93,4 @@ var processor = sync.OnceValue(func() string {
 		values[strings.TrimSpace(key)] = asPart(value)
 	}
 	return fmt.Sprintf("%s (family %s model %s)", cmp.Or(values["model name"], unknown), values["cpu family"], values["model"])
-})
+}

@@ -26,10 +26,17 @@ func OfProgram() Origin {
 	if Bundled != nil {
 		return *Bundled
 	}
-	return ofProgram()
+	own.once.Do(func() { own.origin = readProgram() })
+	return own.origin
 }
 
-var ofProgram = sync.OnceValue(func() Origin {
+// own keeps the result of readProgram. sync.OnceValue would link that function into each page.
+var own struct {
+	once   sync.Once
+	origin Origin
+}
+
+func readProgram() Origin {
 	o := Origin{Commit: Release.Commit, Go: runtime.Version(), Raftsim: raftsimVersion()}
 	info, ok := debug.ReadBuildInfo()
 	if !ok || o.Commit != "" {
@@ -53,7 +60,7 @@ var ofProgram = sync.OnceValue(func() Origin {
 		}
 	}
 	return o
-})
+}
 
 // isJustBuilt reports whether go run or go test has started this program. They record no commit. Any other program may
 // be older than the checkout.
