@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -91,6 +92,7 @@ func (n *node) exited(exit native.Exit) {
 		if exemption == checker.ExemptExitAllowed && !n.mayRetry() {
 			n.doubtPlannedExit(e)
 		}
+		w.doubt = cmp.Or(w.doubt, n.doubtOfAbort(e, exemption))
 		if exemption == checker.ExemptDamagedServer {
 			n.Panics++ // the damage stays, so the supervisor gives up at some time
 		}
@@ -163,6 +165,16 @@ func (n *node) exemption(e ending) (checker.Exemption, bool) {
 		return checker.ExemptExitOnDiskError, true
 	}
 	return checker.ExemptExitAllowed, planned && n.role.MayExit.Covers(strings.Join(e.lastLines, "\n"))
+}
+
+// doubtOfAbort says why a run is inconclusive if only a guess links an abort to an error of the disk. Otherwise it returns "".
+func (n *node) doubtOfAbort(e ending, exemption checker.Exemption) string {
+	isGuess := e.panic != nil && e.panic.Bare != "" && exemption != checker.ExemptDamagedServer
+	if !isGuess || n.role.MayExit.Covers(e.panic.Bare) {
+		return ""
+	}
+	return fmt.Sprintf("%s logged an error of its disk, and then aborted without a reason. If it does so on purpose, add %q to may_exit",
+		stage.NameOf(n.Proc), e.panic.Bare)
 }
 
 // doubtPlannedExit makes the run inconclusive if the server went on after the line that may_exit declares. A later line

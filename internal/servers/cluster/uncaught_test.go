@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/checker"
+	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
 )
@@ -81,5 +83,16 @@ func TestJSONWithoutAnUncaughtException(t *testing.T) {
 		`{"level":"ERROR","message":"a request failed","exc_info":` + strconv.Quote(pythonInner) + "}"
 	if got := logs.Traces(output); got != nil {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestAGuessedReasonExcusesNoAbort(t *testing.T) {
+	const output = `{"level":"error","msg":"sync: Input/output error"}` + "\n" + `{"level":"fatal","msg":"Fatal assertion"}` + "\n"
+	e := ending{panic: logs.SignalCrash(6, output, func(int) time.Duration { return 0 }, time.Second)}
+	for declared, want := range map[string]bool{"no peer": true, "Fatal assertion": false} {
+		n := &node{role: &clusterfile.Role{MayExit: clusterfile.Permission{Parts: []string{declared}}}}
+		if doubt := n.doubtOfAbort(e, checker.ExemptExitOnDiskError); (doubt != "") != want {
+			t.Errorf("with may_exit %q: %q", declared, doubt)
+		}
 	}
 }

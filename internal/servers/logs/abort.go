@@ -46,6 +46,7 @@ func (p *Panic) explainAbort(output string, age func(later int) time.Duration, t
 	}
 	p.Text = joined(abort, e.Line)
 	if reasons := reasonsOf(e, entries[:at]); len(reasons) > 0 {
+		p.Bare = e.message
 		p.Mark = joined(p.Mark, reasons[0].wordsWithDetails())
 		for _, reason := range reasons {
 			p.Text += "\n" + reason.Line

@@ -18,6 +18,8 @@ type Panic struct {
 	// Overlooked says that commit 2b2c81b5 took its line for an ordinary one. An exit after it had another mark then.
 	Overlooked bool
 	File       string // that has it; "" for the standard output and error
+	// Bare is the message of an abort that gives no reason. Text then also has the errors before it, which is a guess.
+	Bare string
 
 	ofRuntime bool // of another language
 }
