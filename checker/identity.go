@@ -19,7 +19,8 @@ func (v Violation) Identity() string {
 
 // HasIdentity reports whether a violation has an identity, or had it in an earlier version.
 func (v Violation) HasIdentity(identity string) bool {
-	return identity == v.Identity() || identity != "" && (identity == v.Former || identity == v.Previous)
+	isOlder := identity != "" && (identity == v.Former || identity == v.Previous)
+	return isOlder || identity == v.Identity()
 }
 
 // SplitIdentity returns the signature and the mark of an identity.

@@ -250,7 +250,8 @@ func want(t *testing.T, n int) {
 	c.Source = tree(t, map[string]string{"go.mod": "module raftsim\n\ngo 1.24\n", "p/a.go": "package p\n\nconst three = 3\n", "p/a_test.go": test})
 	tried := 0
 	c.Progress = func(line string) {
-		if t.Log(line); strings.HasPrefix(line, "self-check: ") {
+		t.Log(line)
+		if strings.HasPrefix(line, "self-check: ") {
 			tried++
 		}
 	}

@@ -79,7 +79,7 @@ func (c cToolchain) writeHeaders(w io.Writer, p cPackage) (names []string, isCom
 			continue
 		}
 		seen[name] = true
-		content, err := os.ReadFile(name) // a target is no file
+		content, err := os.ReadFile(name) // a target is not a file
 		_, _ = w.Write(content)
 		isComplete = isComplete && !assemblerInput.Match(content)
 		if err == nil && !strings.HasPrefix(name, scratch) {
@@ -102,7 +102,8 @@ func (c cToolchain) makeRules(scratch string, p cPackage) (rules string, isCompl
 			wordsOf(c.CPPFlags), common, wordsOf(setting), own)
 		more, err := c.run(tool, "", slices.Concat(args, files)...)
 		rules += "\n" + more
-		isComplete = isComplete && err == nil && knowsCommon && knowsOwn && !slices.ContainsFunc(args, assemblerInput.MatchString)
+		knowsFlags := knowsCommon && knowsOwn && !slices.ContainsFunc(args, assemblerInput.MatchString)
+		isComplete = isComplete && err == nil && knowsFlags
 	}
 	ask(c.CC, c.CFlags, p.CgoCFLAGS, slices.Concat(preambles, p.CFiles, p.SFiles))
 	if len(p.CXXFiles) > 0 {

@@ -32,7 +32,8 @@ func TestExplanationOfAnOwnJudge(t *testing.T) {
 		t.Fatal(err)
 	}
 	var page strings.Builder
-	if e.Write(&page, explain.TextOptions{}); !strings.Contains(page.String(), "has the response to c1#2") ||
+	e.Write(&page, explain.TextOptions{})
+	if !strings.Contains(page.String(), "has the response to c1#2") ||
 		!slices.Contains(e.Needs, `At 0.007349 c1 begins c1#2 at n1: put k0 c1-2; the response at 0.013699 is "c1-2".`) {
 		t.Error(page.String())
 	}

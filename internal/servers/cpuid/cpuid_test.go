@@ -22,7 +22,8 @@ func TestOnlyInstructionsChange(t *testing.T) {
 		"long after a table": invalid + strings.Repeat(nop, trustAfter) + "?",
 	} {
 		code := []byte(strings.ReplaceAll(pattern, "?", opcode))
-		if hideInFunction(code); string(code) != strings.ReplaceAll(pattern, "?", overlay.CPUID) {
+		hideInFunction(code)
+		if string(code) != strings.ReplaceAll(pattern, "?", overlay.CPUID) {
 			t.Errorf("%s: got % x", name, code)
 		}
 	}
