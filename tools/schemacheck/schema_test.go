@@ -39,6 +39,7 @@ func TestClusterFilesOfTheRepositoryAreValid(t *testing.T) {
 	const leastFiles = 15
 	schema, files, found := compile(), os.DirFS(root), 0
 	hasServers := regexp.MustCompile(`(?m)^\[\[?server\]`)
+	asInitCluster := strings.NewReplacer("%s = %q%s", `package = "./cmd/node"`, "\n%s\n", "\nleads = { log = 'leads' }\n")
 	must(0, fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(strings.TrimSuffix(name, ".txt"), ".toml") {
 			return err
@@ -48,8 +49,7 @@ func TestClusterFilesOfTheRepositoryAreValid(t *testing.T) {
 			return nil
 		}
 		found++
-		text = strings.NewReplacer("%q%s", `"./cmd/node"`, "\n%s\n", "\nleads = { log = 'leads' }\n").Replace(text) // as init cluster does
-		if err := schema.Validate(asJSON(text)); err != nil {
+		if err := schema.Validate(asJSON(asInitCluster.Replace(text))); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		return nil
