@@ -16,6 +16,7 @@ type Binary struct {
 	Coverage *coverage.Program // gets the counters of each process that ends; nil for a program without counters
 	image    *openedImage      // nil for a program in Go
 	refusals *refusals
+	use      memoryUse
 }
 
 // Open prepares a program for its runs. It fails if this machine cannot run guests.

@@ -85,6 +85,8 @@ var calls = callTable{
 	abi.SimBeginHandler: {kinds: "nn", serve: onThread((*Process).beginHandler)},
 	abi.SimEndHandler:   {kinds: "n", serve: onThread((*Process).endHandler)},
 
+	abi.SimBadBuffer: {kinds: "n", serve: func(p *Process, c *call) int64 { return p.refuseBuffer(c.Args[0]) }},
+
 	abi.SimBoot:     {kinds: "n"},
 	abi.SimFiltered: {kinds: "n"},
 	abi.SimWait:     {kinds: "n", serve: (*Process).wait},

@@ -56,11 +56,17 @@ func compareCalls(t *testing.T, program string, source build.Source, parts strin
 			}
 		})
 	}
+	if source.Cgo {
+		if got := start(t, 1, "go").finish(Exit{}); got != "true true kept\n" {
+			t.Errorf("the mappings of Go code: %q", got)
+		}
+	}
 	t.Run("a missing part has a name", func(t *testing.T) {
 		for part, want := range map[string]string{
 			"urgent": "sendto with MSG_OOB", "profile": "setitimer with CPU time", "inherit": "futex with priority inheritance",
 			"change": "FUTEX_WAKE_OP", "bare": "cannot preempt C", "grow": "needs more than",
-			"hinted": "needs more than",
+			"hinted": "needs more than", "copies": "needs more than", "stacks": "needs more than",
+			"source": "write with a buffer", "target": "read with a buffer",
 		} {
 			m := start(t, 1, part)
 			m.w.pass(time.Second)

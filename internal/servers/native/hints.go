@@ -100,7 +100,7 @@ func (p *Process) hintOfFile(o *open, hint *abi.SimHint) {
 		return
 	}
 	if m := p.mirrorOf(o.Stat().Inode); m != nil {
-		if o.flags&linux.O_APPEND != 0 || m.hasOwnFile() { // the guest lacks the offset, or the descriptor
+		if o.flags&linux.O_APPEND != 0 || m.hasOwnFile() || m.isWatched() { // the guest lacks the offset, descriptor or size
 			return
 		}
 		hint.Mirror = m.base

@@ -21,3 +21,7 @@ func ParseMemory(text string) (int64, error) {
 	}
 	return 0, fmt.Errorf("%q must be a whole number of MiB or GiB from %dMiB to %dGiB, like 4GiB", text, least>>20, most>>30)
 }
+
+func (p *Process) memoryError() *LimitError {
+	return &LimitError{Limit: Memory, Amount: fmt.Sprint(p.config.Memory>>20, " MiB")}
+}

@@ -13,8 +13,7 @@
 // that reads CPUID, RDTSC or RDRAND, or system registers of arm64, see the real processor.
 //
 // [Calls] lists the system calls. The host sees stores in a writable mapping only before a read or a
-// sync of the file, and when the mapping or the process ends. A mapping has zeros after the end of its file, where
-// Linux sends SIGBUS.
+// sync of the file, and when the mapping or the process ends.
 package native
 
 import (
@@ -89,7 +88,7 @@ type Config struct {
 
 	// Patience is how much real CPU time a guest may use without a system call. 0 means 10 seconds.
 	Patience time.Duration
-	// Memory is how many bytes a guest may map for writing, besides files. 0 means 2 GiB.
+	// Memory is how many bytes a guest may map for writing, besides shared files. 0 means 2 GiB.
 	Memory int64
 
 	// Debug, if not nil, lets debuggers attach. It gets the id of the real process before each turn, until it
@@ -145,6 +144,8 @@ const (
 	Emulation
 	PageSize
 	Addresses
+	BadBuffer
+	RecoveredFault
 )
 
 // containerCommand works in sh and in PowerShell. Its volumes keep Go's caches and the installed command between runs.
@@ -167,6 +168,10 @@ func (e *UnsupportedError) Error() string {
 		return "the kernel refuses the seccomp filter that keeps servers from real files and networks (" + e.Name + "); use a machine or container that allows seccomp"
 	case ForeignProgram:
 		return "the program starts another program (" + e.Name + "), but tests can start only the Go programs of their module. The path must end with the name of one main package or file, and so must a string in the code"
+	case BadBuffer:
+		return "the program calls " + e.Name + " with a buffer at a bad address, such as past the end of a mapped file; Linux returns EFAULT or a short count, which the simulator cannot do"
+	case RecoveredFault:
+		return "the program makes an " + e.Name + "; it may recover from that SIGBUS with debug.SetPanicOnFault, which works only in a build with cgo"
 	case Exec:
 		return "the program starts another program (" + e.Name + "), which the simulator cannot do; switch that off, or run the other program as a process of the cluster"
 	}

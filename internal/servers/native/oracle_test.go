@@ -3,13 +3,16 @@
 package native
 
 import (
+	"fmt"
 	"net"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"raftsim/internal/servers/build"
 	"raftsim/internal/sweep"
 )
 
@@ -20,7 +23,8 @@ func TestSameAsTheRealKernel(t *testing.T) {
 	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, "./testdata/guest").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	modes := []string{"remap", "proc", "notify", "listings", "batches", "refusals", "local", "pktinfo"}
+	t.Run("past", func(t *testing.T) { compareFaults(t, program) })
+	modes := []string{"remap", "gaps", "proc", "notify", "listings", "batches", "refusals", "local", "pktinfo"}
 	if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
 		l.Close()
 		modes = append(modes, "pktinfo6")
@@ -47,5 +51,41 @@ func TestSameAsTheRealKernel(t *testing.T) {
 				t.Errorf("the program prints only %q", out)
 			}
 		})
+	}
+}
+
+func compareFaults(t *testing.T, program string) {
+	const bus = "mapped, in the page at offset 8192 of 5 bytes\n{0 7 <nil>}"
+	for part, want := range map[string]struct{ real, simulated string }{
+		"load":    {real: "SIGBUS", simulated: bus},
+		"store":   {real: "SIGBUS", simulated: bus},
+		"write":   {real: "bad address", simulated: "write with a buffer"},
+		"read":    {real: "bad address", simulated: "read with a buffer"},
+		"protect": {real: "goes on", simulated: "mprotect with PROT_WRITE"},
+		"private": {real: "goes on", simulated: "needs more than"},
+	} {
+		command := exec.Command(program, "past", part)
+		command.Dir = t.TempDir()
+		if out, _ := command.CombinedOutput(); !strings.Contains(string(out), want.real) {
+			t.Errorf("%s on the real kernel: %s", part, out)
+		}
+		if got := outputAndExit(newWorld(t, 1).n1.start("past", part)); !strings.Contains(got, want.simulated) {
+			t.Errorf("%s: %s", part, got)
+		}
+	}
+}
+
+func outputAndExit(m *machine) string {
+	m.w.pass(time.Second)
+	return fmt.Sprint(m.output.String(), m.process.Exit())
+}
+
+func TestProgramThatProtectsAndRecovers(t *testing.T) {
+	w := newWorld(t, 1)
+	var err error
+	w.binary, err = buildAndOpen(t.Context(), build.Source{Dir: "testdata/protect"})
+	check(t, err)
+	if got := outputAndExit(w.n1.start()); !strings.HasPrefix(got, "kept\n") || !strings.Contains(got, "SetPanicOnFault") {
+		t.Error(got)
 	}
 }

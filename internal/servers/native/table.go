@@ -56,8 +56,8 @@ var systemCalls = []callRow{
 	{"sendfile", "uuuu", byLanguage(onOpen((*Process).sendFile), fails(linux.ENOSYS)), notForGo},
 
 	// Open files.
-	{"mmap", "nnnnnn", (*Process).mapFile, partial("stores reach the file only at a read, a sync, munmap or exit; SIGBUS only with C")},
-	{"mprotect", "nnn", (*Process).protectFiles, partial("stores reach a file that Go code has mapped only if mmap has allowed them")},
+	{"mmap", "nnnnnn", (*Process).mapFile, partial("stores reach the file only at a read, a sync, munmap or exit")},
+	{"mprotect", "nnn", (*Process).protectFiles, partial("without cgo, only the function Mprotect makes a shared file writable")},
 	{"munmap", "nn", (*Process).unmapFiles, full},
 	{"mremap", "nnnn", (*Process).remapFile, partial("grows only with MREMAP_MAYMOVE")},
 	{"msync", "nnn", afterPlaceInC(mappedPath, (*Process).syncMapping), full},

@@ -27,3 +27,6 @@ type SimSignalHeader struct {
 	Thread    int64 // the id of the C thread that waits for the host's answer, or 0
 	Signalled bool  // a part of that answer: the thread must call SimTakeSignal
 }
+
+// SimBadBuffer is a call (number): the guest has got a fault while it copied a buffer of that call.
+const SimBadBuffer = SimThreadBegins - 1

@@ -348,6 +348,9 @@ static void ends(void) {
 		SHOW(*small);
 		p = mmap(0, PAGE, PROT_READ, kind, open("file", O_RDONLY), 0);
 		SHOW(mprotect(p, PAGE, RW));
+		p = mmap(0, 2 * PAGE, RW, kind, fd, 0), munmap(p + PAGE, PAGE);
+		SHOW(msync(p, 2 * PAGE, MS_SYNC)), SHOW(msync(p, PAGE, MS_SYNC)), SHOW(msync(0, 1, MS_ASYNC));
+		SHOW(msync(place(0, PAGE, 0), PAGE, MS_SYNC));
 	}
 }
 
@@ -360,6 +363,12 @@ static void change(void) { syscall(SYS_futex, &count, 5, 0, 0, &code, 0); }
 static void bare(void) { while (!count) {} }
 static void grow(void) { for (;;) mmap(mmap(0, 1 << 28, 0, MAP_PRIVATE | MAP_ANON, -1, 0), 1 << 28, PROT_WRITE, MAP_PRIVATE | MAP_ANON | MAP_FIXED, -1, 0); }
 static void hinted(void) { for (long i = 1; i < 9; i++) place((char *)(i << 40), 1 << 30, 0); }
+static char *emptyFile(long size) { return mmap(0, size, RW, MAP_PRIVATE, open("file", O_RDWR | O_CREAT, 0600), 0); }
+static void copies(void) { emptyFile(3L << 30); }
+static void source(void) { write(1, emptyFile(1), 1); }
+static void target(void) { read(open("/dev/zero", O_RDONLY), emptyFile(1), 1); }
+static void *descend(void *p) { volatile char frame[1 << 20]; frame[0] = 1, sleep(9); return p; }
+static void stacks(void) { place(0, 1900L << 20, 0); for (int i = 0; i < 200; i++) start(descend); sleep(9); }
 static void sleeps(void) { clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &(struct timespec){time(0) + 10}, 0); }
 static void waits(void) { sem_timedwait(&semaphore, &(struct timespec){time(0) + 10}); }
 static void urgent(void) { syscall(SYS_io_uring_setup, 0, 0), tcp(), send(s[0], "x", 1, MSG_OOB); }
@@ -382,6 +391,7 @@ void run(const char *name) {
 	PART(transfers) PART(timeouts) PART(hangups) PART(interruptions) PART(masks) PART(process)
 	PART(timers) PART(frames) PART(machine) PART(urgent) PART(stopped) PART(locks) PART(last)
 	PART(addresses) PART(ends) PART(hinted) PART(aborts) PART(exits) PART(recovers)
+	PART(copies) PART(source) PART(target) PART(stacks)
 	PART(profile) PART(inherit) PART(change) PART(bare) PART(grow) PART(sleeps) PART(waits)
 }
 
