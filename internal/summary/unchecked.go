@@ -43,7 +43,9 @@ func (s *Summary) unchecked() (items []string) {
 // uncheckedInC returns what the simulator does not search or see in code that is not Go.
 func uncheckedInC(c *evidence.Counts) []string {
 	items := []string{"data races", "thread switches at atomics and between system calls"}
-	if c.Runs > 0 {
+	if c.Runs > 0 && c.WithBinary > 0 {
+		items = append(items, "threads that die silently, and failed tasks whose thread goes on (set gives_up)")
+	} else if c.Runs > 0 {
 		items = append(items, "threads that die without a standard trace (set gives_up)")
 	}
 	if c.WithBinary > 0 {

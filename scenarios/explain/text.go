@@ -140,7 +140,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		p.block(func(w io.Writer) { lastLines(w, e.LastLines, o.All) })
 	}
 	if standstill {
-		p.list("Where goroutines wait", e.Stack)
+		p.list(titleOfWaits(e.Stack), e.Stack)
 	}
 	p.list("What its files lost", e.Losses)
 	if !e.real {
@@ -328,4 +328,11 @@ func wrap(w io.Writer, first, rest, text string) {
 		line, column, empty = line+string(word), column+len(word), false
 	}
 	fmt.Fprintln(w, strings.TrimRight(line, " "))
+}
+
+func titleOfWaits(groups []string) string {
+	if slices.ContainsFunc(groups, func(group string) bool { return strings.Contains(group, " goroutine") }) {
+		return "Where goroutines wait"
+	}
+	return "Where threads wait"
 }

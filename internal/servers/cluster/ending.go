@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"fmt"
+	"hash/crc32"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,9 +19,11 @@ type ending struct {
 	rule, text       string // of the violation, if nothing excuses it
 	mark, formerMark string // of that violation; see checker.Violation.Former
 	reason, stack    string
-	panic            *logs.Panic // nil if no panic has led to it
-	bySignal         bool        // C code has crashed or aborted
-	lastLines        []string    // those that may have a part of may_exit
+	panic            *logs.Panic   // nil if no panic has led to it
+	bySignal         bool          // C code has crashed or aborted
+	isForeign        bool          // the panic is not one of Go
+	caught           []logs.Report // the traces of a binary that may have led to it
+	lastLines        []string      // those that may have a part of may_exit
 }
 
 // panicCode is the exit code of a Go program after a panic or a fatal error.
@@ -36,6 +39,7 @@ func (n *node) ending(exit native.Exit) ending {
 		if crash := logs.SignalCrash(int(exit.Signal), output, n.ageOfLine, timeout); crash != nil {
 			e := foreignCrash(exit, crash)
 			e.bySignal = true
+			e.addAbort(n.life.process.Abort())
 			return e
 		}
 	}
@@ -43,6 +47,22 @@ func (n *node) ending(exit native.Exit) ending {
 		return endingOfBinary(exit, output, n.ageOfLine, timeout)
 	}
 	return endingOf(exit, output, n.ageOfLine, timeout)
+}
+
+// addAbort adds who has called abort. A mark has no numbers of the message, so the call site keeps two aborts apart.
+func (e *ending) addAbort(a native.Abort) {
+	if a.IsByLibc() {
+		e.panic.BlameRuntime()
+		return // a corrupted heap can show at any call
+	}
+	if a == nil || e.panic.HasLine {
+		return
+	}
+	site := strings.Join(a.Site(), ", called by ")
+	e.mark += fmt.Sprintf(", call site %08x", crc32.ChecksumIEEE(fmt.Append(nil, site, e.panic.IDs)))
+	if site != "" {
+		e.text += ". It aborted in " + site
+	}
 }
 
 func (n *node) isBinary() bool { return n.role.Builds[n.build].Binary != "" }
@@ -59,12 +79,15 @@ func endingOfBinary(exit native.Exit, output string, age func(later int) time.Du
 	}
 	e := exitWith(cause, entries, howOf(exit), strings.Split(strings.TrimSpace(output), "\n"), age, timeout)
 	e.formerMark = ""
+	if cause != nil && cause.HasTrace() && age(cause.Later) > timeout { // threads.check adds the later ones
+		e.caught = []logs.Report{cause.Report()}
+	}
 	return e
 }
 
 func foreignCrash(exit native.Exit, crash *logs.Panic) ending {
 	text := "the program ended with " + howOf(exit) + ": " + firstLineOf(*crash)
-	return ending{rule: "program-ended", text: text, mark: crash.Mark, reason: crash.Text, stack: crash.Stack, panic: crash}
+	return ending{rule: "program-ended", text: text, mark: crash.Mark, reason: crash.Text, stack: crash.Stack, panic: crash, isForeign: true}
 }
 
 func howOf(exit native.Exit) string {

@@ -92,7 +92,10 @@ func (n *node) exited(exit native.Exit) {
 		if exemption == checker.ExemptExitAllowed && !n.mayRetry() {
 			n.doubtPlannedExit(e)
 		}
-		w.doubt = cmp.Or(w.doubt, n.doubtOfAbort(e, exemption))
+		if exemption != checker.ExemptExitAllowed {
+			w.doubt = cmp.Or(w.doubt, n.doubtOfCrash(e))
+			n.doubtLastTraces(e)
+		}
 		if exemption == checker.ExemptDamagedServer {
 			n.Panics++ // the damage stays, so the supervisor gives up at some time
 		}
@@ -159,22 +162,42 @@ func (n *node) exemption(e ending) (checker.Exemption, bool) {
 		return checker.ExemptDamagedServer, true
 	case n.retired && planned:
 		return checker.ExemptRetiredServer, true
-	case explains(t.fullUntil, "no space left on device"):
+	case explains(t.fullUntil, textOfENOSPC):
 		return checker.ExemptExitOnFullDisk, true
-	case explains(t.errorUntil, "input/output error"):
+	case explains(t.errorUntil, textOfEIO):
 		return checker.ExemptExitOnDiskError, true
 	}
 	return checker.ExemptExitAllowed, planned && n.role.MayExit.Covers(strings.Join(e.lastLines, "\n"))
 }
 
-// doubtOfAbort says why a run is inconclusive if only a guess links an abort to an error of the disk. Otherwise it returns "".
-func (n *node) doubtOfAbort(e ending, exemption checker.Exemption) string {
-	isGuess := e.panic != nil && e.panic.Bare != "" && exemption != checker.ExemptDamagedServer
-	if !isGuess || n.role.MayExit.Covers(e.panic.Bare) {
+const textOfENOSPC, textOfEIO = "no space left on device", "input/output error"
+
+// isNamedBy reports whether the root cause of a failure has an error that the disk has given within the timeout.
+func (t *diskTrouble) isNamedBy(p *logs.Panic) bool {
+	names := func(until int64, text string) bool {
+		return t.awake < until && strings.Contains(strings.ToLower(p.Root()), text)
+	}
+	return names(t.fullUntil, textOfENOSPC) || names(t.errorUntil, textOfEIO)
+}
+
+// doubtOfCrash says why a run is inconclusive although a fault of the disk may excuse a crash. Otherwise it returns "".
+// Outside Go, no list has all runtime errors.
+func (n *node) doubtOfCrash(e ending) string {
+	if !e.isForeign || n.life.trouble.isNamedBy(e.panic) || n.role.MayExit.Covers(e.panic.Root()+"\n"+e.mark) {
 		return ""
 	}
-	return fmt.Sprintf("%s logged an error of its disk, and then aborted without a reason. If it does so on purpose, add %q to may_exit",
-		stage.NameOf(n.Proc), e.panic.Bare)
+	return fmt.Sprintf("%s crashed after a fault of its disk, and did not name that fault. If it does so on purpose, add %q to may_exit",
+		stage.NameOf(n.Proc), e.mark)
+}
+
+// doubtLastTraces is doubtOfCrash for the exceptions that a binary has caught before its exit. It asks
+// for may_recover, because may_exit would also excuse that exit without a fault.
+func (n *node) doubtLastTraces(e ending) {
+	for _, r := range e.caught {
+		if !n.life.trouble.isNamedBy(&r.Trace.Panic) && !n.role.MayExit.Covers(r.Text()) {
+			n.doubtReport(r)
+		}
+	}
 }
 
 // doubtPlannedExit makes the run inconclusive if the server went on after the line that may_exit declares. A later line

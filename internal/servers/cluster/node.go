@@ -83,6 +83,7 @@ type life struct {
 
 	recovery     recovery
 	textFiles    textFiles
+	threads      *threads        // nil unless it is a server from a binary
 	kindsOfLines map[uint64]uint // see noteKindOfLine
 }
 
@@ -252,6 +253,9 @@ func (n *node) processConfig(l *life) native.Config {
 		}
 		c.Written = w.written
 		c.FileWritten = l.textFiles.written
+		if n.isBinary() {
+			n.watchThreads(l, &c)
+		}
 		c.Patience = cmp.Or(c.Patience, serverPatience)
 		if n.role.Builds[0].Race {
 			c.Race, c.Patience = n.findRace, c.Patience*slowdownOfRace

@@ -259,7 +259,7 @@ func (w *world) noteStandstill() {
 			continue
 		}
 		n.sockets.NoteWaits(func(id sim.ProcID) *sockets.Stack { return w.node(id).sockets })
-		text := "runs, and all its goroutines wait"
+		text := n.inOwnTerms("runs, and all its goroutines wait")
 		if n.life.process.Ahead() > 0 {
 			text = "works"
 		} else if !n.life.ready {
@@ -268,6 +268,14 @@ func (w *world) noteStandstill() {
 		if why := locksIn(stacks); why != "" {
 			text += ". It has " + why
 		}
-		e.Add(n.Proc, kind.Waits, text, "for", "", "stack", dump.GroupStacks(stacks))
+		e.Add(n.Proc, kind.Waits, text, "for", "", "stack", n.inOwnTerms(dump.GroupStacks(stacks)))
 	}
+}
+
+// inOwnTerms calls the goroutines of a binary threads.
+func (n *node) inOwnTerms(text string) string {
+	if n.isBinary() {
+		return strings.ReplaceAll(text, " goroutine", " thread")
+	}
+	return text
 }

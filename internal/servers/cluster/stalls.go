@@ -34,7 +34,7 @@ func (n *node) atPlace(p *native.Place) (length time.Duration, again int64) {
 	}
 	if s.First {
 		w.queue(s.Faults)
-		text := fmt.Sprintf("has a goroutine that is paused for %s in %s", sentences.Roughly(s.Length), p.Name)
+		text := fmt.Sprintf("has a %s that is paused for %s in %s", native.NounAt(p.Name), sentences.Roughly(s.Length), p.Name)
 		w.note(n.Proc, kindGoroutine, text, "place", p.Name, "for", int64(s.Length))
 		if s.Length > w.file.Timeout/longStall {
 			w.workload.Cue(n.Proc, false)
@@ -62,7 +62,7 @@ func (n *node) noteStalled() {
 		if s.until < n.world.stage.Kernel.Now() {
 			continue
 		}
-		n.world.note(n.Proc, kindStalledAtEnd, "ends while a goroutine is paused in "+s.place.Name, "place", s.place.Name)
+		n.world.note(n.Proc, kindStalledAtEnd, "ends while a "+native.NounAt(s.place.Name)+" is paused in "+s.place.Name, "place", s.place.Name)
 		n.world.nemesis.EndedAt(s.place, n.Death)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/internal/servers/clusterfile"
+	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
@@ -228,8 +229,9 @@ func (w *world) stepExited(exit native.Exit) {
 
 func failureOfCommand(exit native.Exit, output string) string {
 	const lastLetters = 200
-	letters := []rune(output)
-	return fmt.Sprintf("exit code %d after: %s", exit.Code, string(letters[max(0, len(letters)-lastLetters):]))
+	signal, output := logs.ReportedSignal(output)
+	how, letters := cmp.Or(signal, howOf(exit)), []rune(output)
+	return fmt.Sprintf("%s after: %s", how, string(letters[max(0, len(letters)-lastLetters):]))
 }
 
 // cutAttempt ends a process that has not come to its end.

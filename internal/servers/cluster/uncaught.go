@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
@@ -48,6 +47,9 @@ func (n *node) checkUncaught(end *ending) {
 		}
 	}
 	l.recovery.suspects = waiting
+	if l.threads != nil {
+		l.threads.check(end, isOver)
+	}
 }
 
 func (n *node) collectSuspect(file string, fresh []byte) {
@@ -64,7 +66,6 @@ func (n *node) collectSuspect(file string, fresh []byte) {
 
 func (n *node) checkTrace(t logs.Trace) {
 	w := n.world
-	root, _, _ := strings.Cut(t.Text, "\n")
 	first := firstLineOf(t.Panic)
 	mayBeCovered := !t.OfRuntime() || t.Ends == logs.EndsUnknown
 	switch {
@@ -81,6 +82,6 @@ func (n *node) checkTrace(t logs.Trace) {
 		n.findCrash(ending{rule: "program-panicked", text: text, mark: t.Mark, stack: t.Stack})
 	case w.doubt == "":
 		w.doubt = fmt.Sprintf("the main thread of %s may have ended with %.200q. If it catches that exception, "+
-			"add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), first, logs.SteadyPart(root))
+			"add may_recover = [%q] to [[server]]", stage.NameOf(n.Proc), first, logs.SteadyPart(t.Root()))
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/checker"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
@@ -33,10 +32,10 @@ func TestEndsOfBinaries(t *testing.T) {
 		{0, pythonInner + "\nThe above exception was the direct cause of the following exception:\n\n" + pythonOuter, "ValueError: bytes, in db.load"},
 		{0, pythonInner + "\nDuring handling of the above exception, another exception occurred:\n\n" + pythonOuter, "OSError: bad, in db.<module>"},
 		{0, "ERROR:root:failed\n" + pythonInner, "exit code 1: ValueError: bytes, in db.load"},
-		{0, "thread 'main' panicked at src/log.rs:3:5:\ngap at 7\nnote: run with `RUST_BACKTRACE=1`\n", "panic: gap at, in log.rs"},
-		{6, "thread 'w' panicked at 'gap at 8', src/log.rs:3:5\n", "panic: gap at, in log.rs"},
-		{6, "db: log.c:3: append: Assertion `n > 0' failed.\n", "assertion failed: n > 0, in append"},
-		{6, "db: log.cc:3: void Log::add(int): Assertion `n > 0' failed.\n", "assertion failed: n > 0, in Log::add"},
+		{0, "thread 'main' panicked at src/log.rs:3:5:\ngap at 7\nnote: run with `RUST_BACKTRACE=1`\n", "panic: gap at, in log.rs:3"},
+		{6, "thread 'w' panicked at 'gap at 8', src/log.rs:3:5\n", "panic: gap at, in log.rs:3"},
+		{6, "db: log.c:3: append: Assertion `n > 0' failed.\n", "assertion failed: n > 0, in append:3"},
+		{6, "db: log.cc:3: void Log::add(int): Assertion `n > 0' failed.\n", "assertion failed: n > 0, in Log::add:3"},
 		{6, "terminate called after throwing an instance of 'std::range_error'\n  what():  gap 7\n", "std::range_error: gap"},
 		{6, "2027-01-01T00:00:01Z|00007|util|EMER|assertion ok failed in run()\n", "SIGABRT: assertion ok failed in run"},
 		{0, "double free\nSIGABRT: abort\nPC=0x1 m=0\n", "SIGABRT: double free"},
@@ -88,10 +87,11 @@ func TestJSONWithoutAnUncaughtException(t *testing.T) {
 
 func TestAGuessedReasonExcusesNoAbort(t *testing.T) {
 	const output = `{"level":"error","msg":"sync: Input/output error"}` + "\n" + `{"level":"fatal","msg":"Fatal assertion"}` + "\n"
-	e := ending{panic: logs.SignalCrash(6, output, func(int) time.Duration { return 0 }, time.Second)}
+	e := foreignCrash(native.Exit{}, logs.SignalCrash(6, output, func(int) time.Duration { return 0 }, time.Second))
 	for declared, want := range map[string]bool{"no peer": true, "Fatal assertion": false} {
 		n := &node{role: &clusterfile.Role{MayExit: clusterfile.Permission{Parts: []string{declared}}}}
-		if doubt := n.doubtOfAbort(e, checker.ExemptExitOnDiskError); (doubt != "") != want {
+		n.life = &life{trouble: diskTrouble{errorUntil: 1}}
+		if doubt := n.doubtOfCrash(e); (doubt != "") != want {
 			t.Errorf("with may_exit %q: %q", declared, doubt)
 		}
 	}

@@ -53,6 +53,7 @@ type run struct {
 	steps        steps
 	cutOff       string // why the run has no verdict
 	doubt        string // the first line of a log that only the user can call harmless, with advice
+	undeclared   undeclared
 	window       window
 	control      control
 	leaders      leaders
@@ -273,7 +274,7 @@ func (w *world) conclude() *runs.Outcome {
 	w.adviseOnCas(o.Violations)
 	w.adviseOnRemove(o.Violations)
 	w.addFingerprints(o)
-	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed(), w.doubt)
+	o.Evidence, o.CutOff = w.evidence(), cmp.Or(w.cutOff, o.CutOff, w.neverFormed(), w.doubt, w.undeclared.doubt())
 	w.concludeElections(&o.Evidence)
 	w.exemptProgress()
 	if w.system.twoGodebugs && w.programs.outerGodebug {

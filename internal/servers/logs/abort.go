@@ -19,6 +19,9 @@ var (
 		`^[-*= ]*(\w+ ){0,2}(back|stack ?)trace[-*=: ]*$`)
 	// withoutReason matches a message that says only that the program ends.
 	withoutReason = regexp.MustCompile(`(?i)^\W*((fatal|error|assertion|panic|abort(ed|ing)?|exiting|now)\b\W*)+$`)
+	// idOfAbort matches a line of the source, and the id of an assertion or a message. It does not match "assertion 5 < 7".
+	idOfAbort = regexp.MustCompile(`(?i)\w\.(c|cc|cpp|cxx|h|hpp|rs)(:|\W+line\W+)\d+|\b(msg|message|assert(ion)?)[ _]?id\W+\d+|` +
+		`\bassert(ion)? #?\d+($|[:"]| [a-z])`)
 	// runtimeFailure matches what precedes an abort by the C library, or by the handler of another crash.
 	runtimeFailure = regexp.MustCompile(`(?i)\b(SIG(SEGV|BUS|ILL|FPE)|signal:? (4|7|8|11)|seg(mentation )?fault|bus error|` +
 		`illegal instruction|floating.point exception|double free|(smashing|overflow) detected)\b|` +
@@ -44,9 +47,8 @@ func (p *Panic) explainAbort(output string, age func(later int) time.Duration, t
 		p.Text = abort + ", some time after its last error"
 		return
 	}
-	p.Text = joined(abort, e.Line)
+	p.Text, p.IDs = joined(abort, e.Line), idOfAbort.FindAllString(e.Line, -1)
 	if reasons := reasonsOf(e, entries[:at]); len(reasons) > 0 {
-		p.Bare = e.message
 		p.Mark = joined(p.Mark, reasons[0].wordsWithDetails())
 		for _, reason := range reasons {
 			p.Text += "\n" + reason.Line

@@ -90,12 +90,20 @@ var crashSignals = map[int]string{4: "SIGILL", 5: "SIGTRAP", 6: abort, 7: "SIGBU
 // signalReport matches how the Go runtime begins its report of a signal in C code.
 var signalReport = regexp.MustCompile(`(?:fatal error: )?(SIG[A-Z]+): .*(\nPC=| in C code: addr=|C code has called abort)`)
 
+// ReportedSignal returns the signal in C code that an output reports, or "", and the output before that report.
+func ReportedSignal(output string) (name, before string) {
+	if at := signalReport.FindStringSubmatchIndex(output); at != nil {
+		return output[at[2]:at[3]], output[:at[0]]
+	}
+	return "", output
+}
+
 // SignalCrash returns the crash of a foreign program by a signal, or nil. number is the signal that has ended it, or 0.
 // Only an abort is on purpose, so only then does the log explain it.
 func SignalCrash(number int, output string, age func(later int) time.Duration, timeout time.Duration) *Panic {
 	name, report := crashSignals[number], ""
-	if at := signalReport.FindStringSubmatchIndex(output); at != nil {
-		name, output, report = output[at[2]:at[3]], output[:at[0]], output[at[0]:]
+	if reported, before := ReportedSignal(output); reported != "" {
+		name, output, report = reported, before, output[len(before):]
 	}
 	if name == "" {
 		return nil

@@ -18,8 +18,10 @@ type Panic struct {
 	// Overlooked says that commit 2b2c81b5 took its line for an ordinary one. An exit after it had another mark then.
 	Overlooked bool
 	File       string // that has it; "" for the standard output and error
-	// Bare is the message of an abort that gives no reason. Text then also has the errors before it, which is a guess.
-	Bare string
+	// IDs has the ids and source lines in the message of an abort.
+	IDs []string
+	// HasLine says that the mark has a line of the source.
+	HasLine bool
 
 	ofRuntime bool // of another language
 }
@@ -32,6 +34,15 @@ var runtimeError = regexp.MustCompile(`runtime error: |nil pointer dereference|i
 func (p *Panic) OfRuntime() bool {
 	inDeferredCall := strings.Contains(p.Text, "\n\tfatal error: ")
 	return p.ofRuntime || strings.HasPrefix(p.Text, "fatal error: ") || inDeferredCall || runtimeError.MatchString(p.Text)
+}
+
+// BlameRuntime makes OfRuntime true.
+func (p *Panic) BlameRuntime() { p.ofRuntime = true }
+
+// Root returns the first line of the text. That of a trace is its root cause.
+func (p *Panic) Root() string {
+	root, _, _ := strings.Cut(p.Text, "\n")
+	return root
 }
 
 // HasTextOfGo is OfRuntime for text that may be anything. The words "runtime error" alone are not enough.

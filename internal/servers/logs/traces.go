@@ -55,6 +55,7 @@ func lineAt(lines []string, at int) string {
 func inPlace(words, place string) string { return strings.TrimSuffix(words+", in "+place, ", in ") }
 
 // uncaught matches the line before a trace with which a runtime or a handler announces the end of a thread or a task.
+// A task can fail while its thread goes on, so the ends of threads do not replace these words.
 var uncaught = regexp.MustCompile(`^Exception (ignored )?in thread |^future: <Task finished|\b[Uu]ncaught\b|\bThread .* died$`)
 
 // MayHaveUncaught is a quick test for the first line of a trace that may end a thread, or for the line before it.
@@ -199,7 +200,7 @@ func (t *Trace) followChain(lines []string) {
 
 var (
 	// rustHead has the message before Rust 1.73, and the file. Later, the message has the next line.
-	rustHead    = regexp.MustCompile(`\bpanicked at (?:'(.*)', (\S+?):\d+:\d+|'(.*)|(\S+?):\d+:\d+:?(.*))`)
+	rustHead    = regexp.MustCompile(`\bpanicked at (?:'(.*)', (\S+?:\d+):\d+|'(.*)|(\S+?:\d+):\d+:?(.*))`)
 	rustTail    = regexp.MustCompile(`^(\s|stack backtrace:|note: )`)
 	rustRuntime = regexp.MustCompile(`^(index out of bounds|range (start|end) index|attempt to .*(overflow|zero))`)
 )
@@ -220,18 +221,19 @@ func rustTrace(lines []string, at int) *Trace {
 	_, file := path.Split(head[2] + head[4])
 	words := Words(strings.NewReplacer("::", ".", "{", " ", "}", " ").Replace(message)) // errors are structures
 	t.Panic = Panic{Text: "panic: " + message, Mark: inPlace(joined("panic", words), file), ofRuntime: rustRuntime.MatchString(message)}
+	t.HasLine = file != ""
 	return t
 }
 
 var (
-	glibcAssertion = regexp.MustCompile(`:\d+: (?:[^(]*[ *&])?([^\s(]+)(?:\(.*)?: Assertion .(.*)' failed\.$`)
+	glibcAssertion = regexp.MustCompile(`(:\d+): (?:[^(]*[ *&])?([^\s(]+)(?:\(.*)?: Assertion .(.*)' failed\.$`)
 	cppException   = regexp.MustCompile(`^terminate called after throwing an instance of '(.*)'$`)
 )
 
 func cTrace(lines []string, at int) *Trace {
 	if found := glibcAssertion.FindStringSubmatch(lines[at]); found != nil {
-		mark := inPlace("assertion failed: "+Shortened(found[2]), found[1]) // source code has no values of a run
-		return &Trace{Panic: Panic{Text: lines[at], Mark: mark}, Ends: EndsThread, end: at + 1}
+		mark := inPlace("assertion failed: "+Shortened(found[3]), found[2]+found[1]) // source code has no values of a run
+		return &Trace{Panic: Panic{Text: lines[at], Mark: mark, HasLine: true}, Ends: EndsThread, end: at + 1}
 	}
 	found := cppException.FindStringSubmatch(lines[at])
 	if found == nil {

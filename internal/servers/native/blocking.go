@@ -116,6 +116,9 @@ func (p *Process) nextTimeout() int64 {
 
 // beginCall and endCall surround each attempt of a call.
 func (p *Process) beginCall(c *call) {
+	if p.config.Threads != nil {
+		p.watchThread(c)
+	}
 	if c.Predicted == 0 {
 		p.thread = p.callingThread()
 		p.fireTimers()

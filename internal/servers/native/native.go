@@ -74,6 +74,8 @@ type Config struct {
 	// FileWritten gets what the program writes to a file of the disk, with the path by which it has opened the file. It
 	// must not keep the bytes, and may be nil.
 	FileWritten func(path string, b []byte)
+	// Threads may be nil.
+	Threads ThreadWatcher
 	// Written gets the Writer.Name of each function that is on the stack of a write to the disk. It may be nil.
 	Written map[string]bool
 	// Devices opens a path below /dev that the engine does not know, or returns nil.

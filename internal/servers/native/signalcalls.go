@@ -143,6 +143,9 @@ func (p *Process) sendSignal(c *call) int64 {
 	case s.signal == SIGKILL:
 		p.end(Exit{Signal: SIGKILL})
 	case s.signal != 0:
+		if s.signal == sigAbort && p.abort == nil {
+			p.noteAbort()
+		}
 		p.raise(s)
 	}
 	return 0

@@ -41,6 +41,7 @@ type signalState struct {
 	pending          []pendingSignal // the lowest signal first, and of those the oldest
 	signalFiles      []*signalFile
 	settings         map[int]int64 // of prctl
+	abort            Abort
 }
 
 type thread struct {

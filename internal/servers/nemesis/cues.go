@@ -9,6 +9,7 @@ package nemesis
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/faults"
@@ -262,7 +263,8 @@ func aimedSpec() sim.Spec {
 func atCueWords(d sim.Disturbance, name string) string {
 	s := d.Key.Subject()
 	server := stage.NameOf(s.A)
-	return aimedWords(d, fmt.Sprintf(cueRows()[int(s.Kind)%len(cueRows())].words, server, name), server)
+	words := strings.Replace(cueRows()[int(s.Kind)%len(cueRows())].words, "goroutine", native.NounAt(name), 1)
+	return aimedWords(d, fmt.Sprintf(words, server, name), server)
 }
 
 // HashStart is the hash of no text.

@@ -168,7 +168,7 @@ func stallSpec() sim.Spec {
 }
 
 func stallWords(d sim.Disturbance, place string) string {
-	text := fmt.Sprintf("a goroutine of %s is paused for %s in %s", stage.NameOf(d.Key.Subject().A), lengthOf(d), place)
+	text := fmt.Sprintf("a %s of %s is paused for %s in %s", native.NounAt(place), stage.NameOf(d.Key.Subject().A), lengthOf(d), place)
 	if d.Value.N > 0 {
 		text += fmt.Sprintf(", up to %d times", d.Value.N+1)
 	}

@@ -24,7 +24,7 @@ func TestFailuresOfABinary(t *testing.T) {
 		t.Fatalf("%v: %s", err, output)
 	}
 	for mode, want := range map[string][]string{
-		"assert":   {"program-ended: assertion failed: count == 0, in main"},
+		"assert":   {"program-ended: assertion failed: count == 0, in main:9"},
 		"null":     {"program-ended: SIGSEGV, in C.main"},
 		"main":     {"program-ended: db.Gap: main, in db.Log.load"},
 		"thread":   {"program-panicked: db.Gap: thread, in db.Log.load"},

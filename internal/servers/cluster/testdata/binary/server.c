@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,6 +55,27 @@ static void check(void) {
 
 static char *map(int size, int flags) { return mmap(0, size, PROT_READ, MAP_PRIVATE | flags, open("/app/share/link", O_RDONLY), 0); }
 
+static void *say(void *text) { return fputs(text, stderr), NULL; }
+static void *say_and_stay(void *text) { return say(text), pause(), NULL; }
+static void die(const char *text) { fputs(text, stderr), abort(); }
+
+// fail writes a text in the way that how names. With "full-" before that, it first waits for a full disk.
+static void fail(const char *how, char *text) {
+	pthread_t t;
+	if (!strncmp(how, "full-", 5)) {
+		if (!access("filler", F_OK)) return;
+		for (int fd = creat("filler", 0600); write(fd, (char[4096]){0}, 4096) > 0;) fsync(fd), usleep(1000);
+		how += 5;
+	}
+	if (!strcmp(how, "ends")) pthread_create(&t, 0, say, text);
+	if (!strcmp(how, "async")) pthread_create(&t, 0, say, ""), usleep(80000);
+	if (!strcmp(how, "async") || !strcmp(how, "stays")) pthread_create(&t, 0, say_and_stay, text);
+	if (!strcmp(how, "exits")) say(text), exit(1);
+	if (!strcmp(how, "aborts")) die(text);
+	if (!strcmp(how, "aborts-elsewhere")) die(text);
+	if (!strcmp(how, "frees")) say(text), close(2), free((char *)calloc(1, 64) + 16);
+}
+
 static void serve(int client, int syncs) {
 	char request[1024] = "", key[64], value[64] = "", response[256];
 	int fd = -1;
@@ -83,6 +105,7 @@ int main(int argc, char **argv) {
 		__asm__ volatile("rdrand %0" : "=r"(n));
 		fprintf(stderr, "%ld\n", n);
 	}
+	if (argc == 4) fail(argv[2], argv[3]);
 	int listener = socket(AF_INET, SOCK_STREAM, 0), on = 1;
 	struct sockaddr_in address = {AF_INET, htons(port())};
 	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);

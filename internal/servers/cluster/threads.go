@@ -1,0 +1,196 @@
+package cluster
+
+// This file finds the threads of a binary that die in a handler of the program, whatever its words are. A thread that
+// catches an exception, logs it and returns makes the same calls. So the user must declare that.
+
+import (
+	"bytes"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/servers/logs"
+	"raftsim/internal/servers/native"
+	"raftsim/scenarios/stage"
+)
+
+// threads is the native.ThreadWatcher of a life. Its times are those of diskTrouble.now.
+type threads struct {
+	node   *node
+	living map[int64]*thread
+	ended  []*thread // the oldest first
+	bursts []*burst  // that are not yet checked, the oldest first
+}
+
+type thread struct {
+	socketCalls int
+	lastBursts  map[string]*burst // by their files
+	hasEnded    bool
+	end         int64
+}
+
+// burst is what a thread has written to one file without a pause, and without using a socket in between.
+type burst struct {
+	writer      *thread
+	file        string // "" for the standard output and error
+	text        []byte // nil after its check
+	first, last int64
+	socketCalls int // of the writer, before it
+}
+
+// burstGap is the longest pause within a burst.
+const burstGap = int64(50 * time.Millisecond)
+
+func (n *node) watchThreads(l *life, c *native.Config) {
+	l.threads = &threads{node: n, living: map[int64]*thread{}}
+	c.Threads = l.threads
+	c.Output = func(b []byte) {
+		l.threads.written("", b)
+		n.written(l, b)
+	}
+	c.FileWritten = func(name string, b []byte) {
+		l.threads.written(name, b)
+		l.textFiles.written(name, b)
+	}
+}
+
+func (ts *threads) now() int64 { return ts.node.life.trouble.now(ts.node) }
+
+func (ts *threads) current() *thread {
+	id := ts.node.life.process.Caller()
+	if ts.living[id] == nil {
+		ts.living[id] = &thread{lastBursts: map[string]*burst{}}
+	}
+	return ts.living[id]
+}
+
+func (ts *threads) UsesSocket() { ts.current().socketCalls++ }
+
+func (ts *threads) Ends() {
+	t := ts.current()
+	t.hasEnded, t.end = true, ts.now()
+	ts.ended = append(ts.ended, t)
+	delete(ts.living, ts.node.life.process.Caller())
+}
+
+func (ts *threads) written(file string, text []byte) {
+	if !ts.node.up() || len(text) == 0 || bytes.IndexByte(text, 0) >= 0 {
+		return
+	}
+	t, now := ts.current(), ts.now()
+	b := t.lastBursts[file]
+	if b == nil || !b.goesOnWith(text, now) {
+		b = &burst{writer: t, file: file, first: now, socketCalls: t.socketCalls}
+		t.lastBursts[file] = b
+		ts.bursts = append(ts.bursts, b)
+	}
+	b.text, b.last = append(b.text, text...), now
+}
+
+func (b *burst) goesOnWith(text []byte, now int64) bool {
+	if b.text == nil || len(b.text) > outputKept {
+		return false
+	}
+	isInEntry := b.text[len(b.text)-1] != '\n' || text[0] == ' ' || text[0] == '\t'
+	return isInEntry || now-b.last <= burstGap && b.socketCalls == b.writer.socketCalls
+}
+
+// check checks the bursts that are a timeout old, or all if the process is over. end is that of judgeRecovered.
+func (ts *threads) check(end *ending, isOver bool) {
+	timeout, now := int64(ts.node.world.file.Timeout), ts.now()
+	for len(ts.bursts) > 0 && (isOver || now-ts.bursts[0].last > timeout) {
+		ts.checkBurst(ts.bursts[0], end)
+		if end != nil {
+			end.caught = append(end.caught, ts.bursts[0].caught()...)
+		}
+		ts.bursts[0].text = nil
+		ts.bursts = ts.bursts[1:]
+	}
+	oldest := now
+	if len(ts.bursts) > 0 {
+		oldest = ts.bursts[0].first
+	}
+	for len(ts.ended) > 0 && ts.ended[0].end < oldest-timeout {
+		ts.ended = ts.ended[1:]
+	}
+}
+
+func (ts *threads) checkBurst(b *burst, end *ending) {
+	n, writer, timeout := ts.node, b.writer, int64(ts.node.world.file.Timeout)
+	writerEnds := writer.hasEnded && writer.end-b.last <= timeout
+	isForOther := slices.ContainsFunc(ts.ended, func(t *thread) bool { return b.mayBeFor(t, timeout) })
+	if !writerEnds && !isForOther {
+		return
+	}
+	reports := logs.Reports(string(b.text))
+	isLastWork := writerEnds && b.socketCalls == writer.socketCalls
+	linesCount := b.isInLog() && !slices.ContainsFunc(reports, isUncaught)
+	for _, r := range reports {
+		switch {
+		case isUncaught(r): // checkTrace gets it
+		case r.Trace == nil:
+			isSuspectError := r.IsError && (writerEnds || writer.socketCalls == 0)
+			if linesCount && (isLastWork || isSuspectError) {
+				n.doubtReport(r)
+			}
+		case end != nil && strings.HasSuffix(end.mark, r.Trace.Mark): // the exit has its own check
+		case isLastWork && r.Trace.OfRuntime() && !n.role.MayRecover.Covers(r.Text()):
+			r.Trace.Ends, r.Trace.File = logs.EndsThread, b.file
+			n.checkTrace(*r.Trace)
+		default:
+			n.doubtReport(r)
+		}
+	}
+}
+
+func (b *burst) caught() []logs.Report {
+	return slices.DeleteFunc(logs.Reports(string(b.text)), func(r logs.Report) bool { return r.Trace == nil || isUncaught(r) })
+}
+
+func isUncaught(r logs.Report) bool { return r.Trace != nil && r.Trace.Ends != logs.EndsNothing }
+
+// mayBeFor reports whether an asynchronous logger may have written a burst for a thread that has ended.
+func (b *burst) mayBeFor(t *thread, timeout int64) bool {
+	isNear := b.first-timeout <= t.end && t.end <= b.last+burstGap
+	bothLogForThemselves := t.lastBursts[b.file] != nil && b.writer.socketCalls > 0
+	return isNear && !bothLogForThemselves
+}
+
+func (b *burst) isInLog() bool {
+	hasEntries := !dataName.MatchString(path.Base(b.file)) || timeOfDay.Match(b.text)
+	return b.file == "" || logName.MatchString(b.file) && hasEntries
+}
+
+// undeclared has what may_recover lacks in a run. One message has it all, so that one edit is enough.
+type undeclared struct {
+	first string // who wrote what
+	parts []string
+}
+
+// doubtReport makes the run inconclusive, unless may_recover declares the report.
+func (n *node) doubtReport(r logs.Report) {
+	const mostParts = 20
+	if n.role.MayRecover.Covers(r.Text()) {
+		n.world.stage.Exempt(checker.ExemptExitAllowed)
+		return
+	}
+	u, part := &n.world.undeclared, strconv.Quote(r.Declaration())
+	if u.first == "" {
+		u.first = fmt.Sprintf("a thread of %s ended near %.300q", stage.NameOf(n.Proc), strings.TrimSpace(r.Text()))
+	}
+	if len(u.parts) < mostParts && !slices.Contains(u.parts, part) {
+		u.parts = append(u.parts, part)
+	}
+}
+
+func (u undeclared) doubt() string {
+	if u.first == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s, and may have failed. If the server expects each of these, add may_recover = [%s] to [[server]]",
+		u.first, strings.Join(u.parts, ", "))
+}

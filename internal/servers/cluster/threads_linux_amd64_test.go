@@ -1,0 +1,75 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// failInC runs the function fail of the server in C. key is a further line of [[server]].
+func failInC(t *testing.T, how, text, key string) trial {
+	t.Helper()
+	s := serverInC(t, `["sync"]`, fmt.Sprintf("['sync', %q, %q]\n%s", how, text, key))
+	if strings.HasPrefix(how, "full-") {
+		return play(t, s, "no-space n1 #4 = after 0 for 10ms")
+	}
+	return play(t, s)
+}
+
+const (
+	noSpace     = "FATAL No space left on device\n"
+	javaFrame   = "\n\tat db.Log.run(Log.java:3)\n"
+	unlisted    = "INFO hoppla\njava.util.ConcurrentModificationException" + javaFrame
+	nullPointer = "INFO hoppla\njava.lang.NullPointerException" + javaFrame
+)
+
+func TestUnclearFailuresNeedADeclaration(t *testing.T) {
+	chain := strings.Replace(pythonInner, "0 bytes\n", noSpace, 1) +
+		"\nDuring handling of the above exception, another exception occurred:\n\n" + pythonOuter
+	advice := regexp.MustCompile(`add (may_recover = .*) to \[\[|add (".*") to may_exit`)
+	for _, c := range [][2]string{
+		{"ends", unlisted}, {"async", unlisted}, {"async", nullPointer}, {"ends", "worker 7 kaputt\n"},
+		{"async", `{"level":"info","trace":` + strconv.Quote(pythonInner) + "}\n"},
+		{"full-exits", unlisted}, {"full-exits", chain},
+	} {
+		r := failInC(t, c[0], c[1], "")
+		found := advice.FindStringSubmatch(r.Undecided)
+		if found == nil || r.Signature != "" {
+			t.Errorf("%q: %q, %v", c, r.Undecided, r.Violations)
+			continue
+		}
+		failInC(t, c[0], c[1], found[1]+"\nmay_exit = ["+cmp.Or(found[2], "'other'")+"]").ends(t, "", "")
+	}
+}
+
+func TestClearFailuresNeedNoDeclaration(t *testing.T) {
+	failInC(t, "stays", nullPointer, "").ends(t, "", "")
+	failInC(t, "ends", nullPointer, "may_recover = ['hoppla']").ends(t, "CRASH/program-panicked", "NullPointer")
+	failInC(t, "full-aborts", noSpace, "").ends(t, "", "")
+	failInC(t, "full-frees", noSpace, "").ends(t, "CRASH/program-ended", "SIGABRT")
+	failInC(t, "ends", "INFO done\n", "").ends(t, "", "")
+}
+
+func TestCallSitesNameAborts(t *testing.T) {
+	name := func(how, text string) string {
+		v, _ := failInC(t, how, text, "").Primary()
+		return v.Identity()
+	}
+	const text = "FATAL gap at 5 msgid=1\n"
+	first := name("aborts", text)
+	if other := name("aborts", "FATAL gap at 6 msgid=1\n"); other != first {
+		t.Errorf("a value gives %q and %q", first, other)
+	}
+	if first == name("aborts-elsewhere", text) || first == name("aborts", "FATAL gap at 5 msgid=2\n") {
+		t.Errorf("two aborts share %q", first)
+	}
+}
+
+func TestAStepNamesItsSignal(t *testing.T) {
+	if _, err := tryRun(t, serverInC(t, `"check"`, `"long"`)); err == nil || !strings.Contains(err.Error(), "SIGBUS after") {
+		t.Error(err)
+	}
+}
