@@ -77,6 +77,7 @@ var rooms = []room{
 	{name: "internal/kind", floor: 0, deterministic: true},
 	{name: "internal/panicstack", floor: 0, deterministic: true},
 	{name: "internal/seedflags", floor: 0, deterministic: true},
+	{name: "internal/txn", floor: 0, deterministic: true},
 
 	{name: "raft", floor: 1, deterministic: true, imports: []string{"raft/quorum"}},
 	{name: "raft/front", floor: 1, deterministic: true, imports: []string{"raft/client"}},
@@ -118,7 +119,7 @@ var rooms = []room{
 
 	{name: "scenarios", floor: 5, deterministic: true, below: 5},
 
-	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker"}},
+	{name: "checker/recorded", floor: 6, imports: []string{"sim", "checker", "internal/txn"}},
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/recordfile", "internal/flat"}},
 	{name: "internal/morning", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/shrink"}},
 	{name: "internal/subject", floor: 6, imports: []string{"sim", "internal/servers/bundle", "internal/evidence", "internal/status", "internal/summary", "scenarios", "scenarios/campaign", "scenarios/record"}},
