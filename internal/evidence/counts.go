@@ -83,6 +83,10 @@ type Counts struct {
 	Compared        ByName `json:"compared,omitempty"`
 	InspectionError Quote  `json:"inspection_error,omitzero"`
 
+	// Checked has what the checks beside the model have checked, by a noun in the singular: "position".
+	Checked ByName `json:"checked,omitempty"`
+	Needs   []Need `json:"needs,omitempty"`
+
 	// These are for the trial of the judge of a client program. Falsified has the false histories that it got, by the operation
 	// whose records were false. Objected counts the operations for which it objected to one. It accepted all those of Ignored, and
 	// of IgnoredReads: the operation that reads the state after the faults.
@@ -189,6 +193,10 @@ func (c *Counts) Add(other *Counts) {
 	c.OperatorError.Keep(other.OperatorError)
 	c.Compared.merge(other.Compared)
 	c.InspectionError.Keep(other.InspectionError)
+	c.Checked.merge(other.Checked)
+	for _, n := range other.Needs {
+		c.AddNeed(n)
+	}
 	c.Falsified.merge(other.Falsified)
 	c.Objected += other.Objected
 	c.Ignored.merge(other.Ignored)

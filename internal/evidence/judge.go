@@ -63,6 +63,7 @@ func Judge(c *Counts) *Verdict {
 		v.judgeTerms(c)
 		v.judgeMembers(c)
 		v.judgeReplicas(c)
+		v.judgeNeeds(c)
 		v.judgeTrial(c)
 		v.Off = checksThatAreOff(c)
 		v.judgeUnreached(c)
@@ -284,7 +285,7 @@ func sentenceOfServers(c *Counts) string {
 	if len(c.Compared) > 0 {
 		parts = append(parts, counted(c.Compared.Sum(), "state")+" of replicas compared")
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(append(parts, c.CheckedItems()...), "; ")
 }
 
 func list(names []string) string { return strings.Join(names, ", ") }

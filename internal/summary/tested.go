@@ -45,7 +45,7 @@ func ofServers(c *evidence.Counts) (items []string) {
 	addIf(c.WithUpgrade > 0, fmt.Sprintf("%d of %s started the new build", c.Upgraded, counted(c.WithUpgrade, "run")))
 	addIf(c.WithOperator > 0, counted(c.Replaced, "member")+" replaced")
 	addIf(len(c.Compared) > 0, counted(c.Compared.Sum(), "state")+" of replicas compared")
-	return items
+	return append(items, c.CheckedItems()...)
 }
 
 func counted(n uint64, noun string) string {

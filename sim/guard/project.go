@@ -163,7 +163,7 @@ var rooms = []room{
 	{name: "internal/servers/linux/files", floor: 6, deterministic: true, imports: []string{"internal/servers/linux", "raft/vfs", "sim/disk"}},
 	{name: "internal/servers/linux/sockets", floor: 6, deterministic: true, below: 5, imports: []string{"internal/servers/linux"}},
 	{name: "internal/servers/linux/system", floor: 6, deterministic: true},
-	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{"internal/servers/linux", "internal/servers/logs", "checker/recorded"}},
+	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{"internal/servers/linux", "internal/servers/logs", "internal/servers/requests", "checker/recorded"}},
 	{name: "internal/servers/requests", floor: 6},
 	{name: "internal/servers/cache", floor: 6},
 	{name: "internal/servers/coverage", floor: 6},

@@ -105,6 +105,7 @@ func (s *System) Permits(p sim.Purpose) bool {
 var placeFields = []string{
 	"File.captures", "File.Operator", "RequestClient.file", "RequestClient.ofServer", "RequestClient.Types", "Step.Line",
 	"File.Path", "File.Choices", "File.faults", "Role.Line", "Role.Builds", "Step.Binary",
+	"RequestClient.optional", "RequestClient.unjudged", // the plan has them
 	"Request.Enums", // only the spelling of some of Request.Rules
 }
 
@@ -117,6 +118,7 @@ var laterFields = []string{
 	"Role.Memory", "Table.PrivateKey", "Table.Step", "Table.Operator",
 	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
 	"Role.LeadsTerm", "Role.LeadsWith",
+	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions",
 }
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 
 	"raftsim/checker"
@@ -21,6 +20,7 @@ func (n *node) installRequests() {
 	t, all := n.tableOf(c, n.asks), c.Requests()
 	if n.Proc == workload.Inspector {
 		t.Operations = map[string]requests.Request{clusterfile.KeyInspect: n.role.Inspection.Request}
+		t.Extended = false
 		all = append(all, n.role.Inspection.Request)
 	}
 	if c.Operator == nil {
@@ -70,8 +70,7 @@ func (n *node) valuesOf(c *clusterfile.RequestClient, all ...requests.Request) m
 }
 
 func (n *node) putTable(c *clusterfile.RequestClient, t requests.Table) {
-	text, _ := json.Marshal(t) // the type allows no error
-	files := []system.File{{Path: requests.TablePath, Text: string(text), Mode: 0o600}}
+	files := []system.File{{Path: requests.TablePath, Text: t.Text(), Mode: 0o600}}
 	if c.GRPC {
 		files = append(files, system.File{Path: grpcclient.TypesPath, Text: n.world.system.types[c.Types], Mode: 0o600})
 	}

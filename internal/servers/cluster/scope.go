@@ -96,6 +96,7 @@ func addRole(r *clusterfile.Role, scope map[string]int64) {
 	if r.Requests != nil {
 		for name, request := range r.Requests.Operations {
 			demands[answerRules(name, request)] = true
+			addExtras(name, request.Extras, demands)
 		}
 		for _, request := range r.Requests.Requests() {
 			for _, enum := range request.Enums { // a reply can have this spelling as a value
@@ -107,6 +108,7 @@ func addRole(r *clusterfile.Role, scope map[string]int64) {
 		}
 		if create := r.Requests.Create; create != nil {
 			demands[answerRules("create", *create)] = true
+			addExtras("create", create.Extras, demands)
 		}
 	}
 	for name, has := range demands {
@@ -118,6 +120,13 @@ func addRole(r *clusterfile.Role, scope map[string]int64) {
 		if has {
 			scope[name]--
 		}
+	}
+}
+
+// addExtras adds each of these keys that a request has.
+func addExtras(operation string, extras requests.Extras, demands map[string]bool) {
+	for field, value := range reflect.ValueOf(extras).Fields() {
+		demands[fmt.Sprintf("%s of %s (%08x)", field.Name, operation, crc32.ChecksumIEEE([]byte(spell(value))))] = !value.IsZero()
 	}
 }
 

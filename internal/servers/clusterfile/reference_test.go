@@ -45,7 +45,7 @@ See also [what is checked](../servers/what-is-checked.md) and [rolling upgrades]
 	{title: "Clients with requests", sets: []*keySet{portKeys, tlsKeys, grpcKeys, requestClientKeys, headerKeys},
 		text: `A ~[[client]]~ without Go needs one of ~http~, ~https~, ~redis~ and [~grpc~](../servers/grpc.md).
 It also needs a [request](#requests) for each of its operations, under the name of that operation: ~compact = "POST /compact"~, or ~get = "GET ${key}"~ for Redis.`},
-	{title: "Requests", sets: []*keySet{requestKeys, resultKeys},
+	{title: "Requests", sets: []*keySet{requestKeys, resultKeys, extraKeys},
 		text: `A request is a text such as ~"GET /kv/${key}"~, or a table with these keys and those for [responses](#responses).`},
 	{title: "Responses", sets: []*keySet{ruleKeys}, text: `These keys list statuses and parts of responses.
 Put them into one request, or into ~[[client]]~ or ~[operator]~ for all requests. Text counts before the status. If two texts match, the upper row counts.
@@ -57,7 +57,7 @@ For gRPC, write codes in place of statuses: ~missing = ["NotFound"]~ or ~["NOT_F
 	{title: "Disk", sets: []*keySet{diskKeys}, text: "The keys of ~[disk]~. See also [the simulated Linux](simulated-linux.md)."},
 	{title: "Steps", sets: []*keySet{stepKeys, requestStepKeys, commandKeys},
 		text: `A [~[[step]]~](../servers/steps.md) is a command, with ~args~, ~package~ or [~binary~](#servers), or a request.
-A request has the keys of [a client's request](#requests) except ~base64~, ~version~ and ~missing~, with the placeholders of the server, such as ~${address}~.
+A request has the keys of [a client's request](#requests) up to ~json~, and those for responses except ~missing~, with the placeholders of the server, such as ~${address}~.
 It has the [protocol and port](#clients-with-requests) of the first client with requests, unless the step has its own. It has none of that client's headers and rules.`},
 	{title: "Operator", sets: []*keySet{operatorKeys},
 		text: `[~[operator]~](../servers/membership.md) needs one of ~remove~, ~transfer~ and ~snapshot~.
@@ -153,6 +153,8 @@ func surroundings(set *keySet, d *declaration) (start, lastTable string) {
 		return top + master + load + goClient, "[client.formed]\nanswer = 'get'\n"
 	case inspectKeys, requestKeys, resultKeys:
 		return whole + own, "[client.inspect]\nrequest = 'GET /'\nposition = 'a'\ndigest = 'b'\n"
+	case extraKeys:
+		return whole + "positions = 'store'\n[[client]]\nhttp = 1\noperations = ['delete']\n", "[client.delete]\nrequest = 'DELETE /${key}'\n"
 	case portKeys:
 		return whole, step + "request = 'GET /'\n"
 	case grpcKeys:

@@ -27,6 +27,8 @@ type RequestClient struct {
 	file *File
 	// ofServer says that the requests have the placeholders of a server, and not those of an operation.
 	ofServer bool
+	// These are the names of the operations that the model lacks, or has only on demand.
+	unjudged, optional []string
 }
 
 var (
@@ -81,6 +83,7 @@ func hasRequests(t table) bool { return len(protocolsOf(t)) > 0 }
 func operationNames(file, client table) []string {
 	load := keyWorkload.read(file)
 	all := slices.Concat(slices.Collect(maps.Keys(workload.OperationsOf(modelOf(file)))),
+		slices.Collect(maps.Keys(optionalOperations(file))),
 		load.table(keyOperations.name).keys(), load.table(keyUnjudged.name).keys(),
 		keyReserved.read(client), keyClientFinal.read(client))
 	slices.Sort(all)
@@ -197,16 +200,22 @@ func (f *File) readRequestClient(file, t table) *RequestClient {
 	requestClientForm.checkWithProtocol(t, names...)
 	keys := namesOf(slices.Concat(nameKeys.keys, orderKeys.keys, clientKeys.keys))
 	answers := workload.OperationsOf(modelOf(file))
+	optional := optionalOperations(file)
+	maps.Copy(answers, optional)
+	c.optional = slices.Sorted(maps.Keys(optional))
 	for _, name := range names {
+		if _, isJudged := answers[name]; !isJudged {
+			c.unjudged = append(c.unjudged, name)
+		}
 		if t.has(name) && (name == KeyInspect || name == KeyFormed || !slices.Contains(keys, name)) {
-			c.Operations[name] = c.readRequest(t, name, t.value(name), resultOf(name, answers))
+			c.Operations[name] = c.readOperation(t, name, resultOf(name, answers))
 		}
 	}
 	if keyCreate.in(t) && !slices.Contains(names, keyCreate.name) {
 		if !t.has("cas") && !c.Operations["put"].HasVersion() && !c.Operations["write"].HasVersion() {
 			keyCreate.fail(t, "replaces the request for cas if that expects no value: add cas")
 		}
-		create := c.readRequest(t, keyCreate.name, keyCreate.read(t), requests.Truth)
+		create := c.readOperation(t, keyCreate.name, requests.Truth)
 		c.Create = &create
 	}
 	for _, value := range keySetup.read(t) {
@@ -259,7 +268,7 @@ func elementsOf(value any) (all []any) {
 var (
 	requestKeys = new(keySet)
 	resultKeys  = new(keySet) // a step lacks these
-	requestForm = requestFormWith("request-table")
+	requestForm = requestFormWith("request-table", extraKeys)
 
 	keyRequest = declare(requestKeys, "request", aTextOrList(), about{
 		doc: "Required. A method and a path, or a command of Redis. Write a list if an argument has spaces. For gRPC, " +
@@ -323,7 +332,7 @@ func requestTable(client table, key string, value any) table {
 // readRequest reads such a value.
 func (c *RequestClient) readRequest(client table, key string, value any, result requests.Result) requests.Request {
 	t := requestTable(client, key, value)
-	requestForm.check(t)
+	requestFormWith(requestForm.name).check(t)
 	return c.requestIn(t, client, key, result)
 }
 
@@ -362,7 +371,9 @@ func (c *RequestClient) requestIn(t, client table, key string, result requests.R
 	if !c.ofServer {
 		trial.Proc = stage.ClientBase + 1
 	}
-	values, err := c.ValuesOf(trial, r)
+	values := c.sampleInputs(key)
+	captured, err := c.ValuesOf(trial, r)
+	maps.Copy(values, captured)
 	if err == nil {
 		err = c.Check(r, values)
 	}
@@ -442,6 +453,9 @@ func (f *File) requestedOperations(model string, clients []table) (weights map[s
 		if weights == nil {
 			weights = make(map[string]int)
 			for name := range workload.OperationsOf(model) {
+				weights[name] = 1
+			}
+			for _, name := range f.optionalOperations() {
 				weights[name] = 1
 			}
 		}

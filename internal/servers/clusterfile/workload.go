@@ -143,7 +143,8 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 		Model: model, Reads: readsOf(t), Operations: operations, Unjudged: keyUnjudged.read(t), Final: keyFinal.read(t),
 		Keys: int(keyKeys.read(t)), Pause: keyPause.read(t), Timeout: keyOperationTimeout.read(t),
 		Milestones: keyMilestones.read(t), IgnoredAssertions: keyIgnoredAssertions.read(t),
-		Always: always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),
+		Positions: keyPositions.read(t),
+		Always:    always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),
 	}.Plan()
 	if wrong := new(workload.SettingError); errors.As(err, &wrong) {
 		if wrong.Client > 0 && wrong.Client <= len(clients) {

@@ -129,10 +129,15 @@ func (k *knownList) get(t *testing.T, c cell) string {
 
 // campaign runs the command line for a cell.
 func (c cell) campaign(t *testing.T, known string, flags ...string) result {
-	folder := t.TempDir()
 	store, err := filepath.Abs("testdata/store")
 	check(t, err)
-	check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), []byte(c.file(store)), 0o644))
+	return campaignOf(t, c.bug.name, c.file(store), known, flags...)
+}
+
+// campaignOf runs it for the texts of a cluster.toml and a known.toml.
+func campaignOf(t *testing.T, bug, file, known string, flags ...string) result {
+	folder := t.TempDir()
+	check(t, os.WriteFile(filepath.Join(folder, "cluster.toml"), []byte(file), 0o644))
 	check(t, os.WriteFile(filepath.Join(folder, "known.toml"), []byte(known), 0o644))
 	args := []string{
 		"campaign", "mixed", "--cluster", folder, "--known", filepath.Join(folder, "known.toml"), "--out", filepath.Join(folder, "out"),
@@ -140,12 +145,12 @@ func (c cell) campaign(t *testing.T, known string, flags ...string) result {
 	}
 	var stdout, stderr bytes.Buffer
 	code := command.MainWithoutSeedFiles(append(args, flags...), &stdout, &stderr)
-	r := result{inputs: c.file(store) + "\n" + known}
-	err = json.Unmarshal(stdout.Bytes(), &r.Report)
+	r := result{inputs: file + "\n" + known}
+	err := json.Unmarshal(stdout.Bytes(), &r.Report)
 	if err != nil || r.Campaign == nil || r.ExitCode != code {
 		t.Fatalf("exit code %d without its report: %s\n%s", code, &stderr, r.inputs)
 	}
-	t.Logf("%s: exit code %d after %d runs: %q", c.bug.name, code, r.Campaign.Runs, r.findings())
+	t.Logf("%s: exit code %d after %d runs: %q", bug, code, r.Campaign.Runs, r.findings())
 	return r
 }
 

@@ -25,14 +25,15 @@ var errTooLong error = OwnError{errors.New("the answer is longer than 1 MiB")}
 
 // answer is what a server has sent.
 type answer struct {
-	status   int      // as Rule.Status; 0 for Redis
-	location *url.URL // of HTTP, or nil
-	host     string   // with location: the header Host for it
-	failed   bool     // the protocol calls it an error
-	null     bool     // of Redis
-	text     string   // the elements of an array of Redis are lines
-	wire     string   // see Reply.Wire
-	notOK    bool     // see Reply.NotOK
+	status   int          // as Rule.Status; 0 for Redis
+	location *url.URL     // of HTTP, or nil
+	header   *http.Header // nil without HTTP
+	host     string       // with location: the header Host for it
+	failed   bool         // the protocol calls it an error
+	null     bool         // of Redis
+	text     string       // the elements of an array of Redis are lines
+	wire     string       // see Reply.Wire
+	notOK    bool         // see Reply.NotOK
 }
 
 func (a answer) String() string {

@@ -31,7 +31,8 @@ type report struct {
 	Operator   bool       `json:",omitempty"` // the report is that of the operator
 	Attempts   []attempt  `json:",omitempty"` // of the operator
 
-	last answer // the zero value if none has come
+	last    answer // the zero value if none has come
+	results Results
 }
 
 // client carries out operations, one at a time.
@@ -127,6 +128,7 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 			if r.Version != "" {
 				c.noteVersion(r, op, &end)
 			}
+			r.notePositions(op, &end)
 			return end
 		}
 	}

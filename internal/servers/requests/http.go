@@ -107,6 +107,7 @@ func exchangeHTTP(c net.Conn, request *http.Request) (answer, error) {
 		body, err = decode(body, response.Header.Get("Content-Encoding"))
 	}
 	a := answer{status: response.StatusCode, failed: response.StatusCode >= http.StatusMultipleChoices, text: strings.TrimSpace(string(body))}
+	a.header = &response.Header
 	a.location, _ = response.Location() // nil if it has none
 	if a.location != nil {
 		written, _ := url.Parse(response.Header.Get("Location")) // Location has parsed it

@@ -84,6 +84,7 @@ type operation struct {
 
 	settings, values map[string]string
 	version          string // of Old
+	inputs           Inputs
 }
 
 func (op operation) isRead() bool { return op.Name == "get" || op.Name == "read" }

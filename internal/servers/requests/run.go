@@ -33,7 +33,7 @@ func Run(caller Caller) error {
 	if err != nil {
 		return err
 	}
-	if err := json.Unmarshal(text, &c.Table); err != nil {
+	if err := c.parse(text); err != nil {
 		return err
 	}
 	if c.Step != nil {
@@ -61,10 +61,13 @@ func Run(caller Caller) error {
 			return err
 		}
 		m = message{Version: version, report: report{Is: "next"}}
-		if r.Op != nil {
-			m.report = c.carryOut(*r.Op, time.Now().Add(r.Timeout))
-		} else {
+		switch {
+		case r.Op == nil:
 			time.Sleep(r.Wait)
+		case c.Extended:
+			m.report = c.carryOutExtended(*r.Op, time.Now().Add(r.Timeout), out, in)
+		default:
+			m.report = c.carryOut(*r.Op, time.Now().Add(r.Timeout))
 		}
 	}
 }

@@ -34,6 +34,7 @@ type Table struct {
 	Trusting bool `json:",omitempty"`
 	// ChecksAdd lets the operator check its first add by name with the request find. Older cases lack it.
 	ChecksAdd bool `json:",omitempty"`
+	Extended  bool `json:"-"` // see extras.go
 }
 
 // Server is a server of the run.
@@ -55,7 +56,8 @@ type Request struct {
 	Rules   []Rule // of two that fit equally, the first one counts
 	Version string `json:",omitempty"` // like Field, for the version of the value
 	// Enums has each rule for a code of gRPC again, with the spelling of the file as its Part. A reply can have it as a value.
-	Enums []Rule `json:",omitempty"`
+	Enums  []Rule `json:",omitempty"`
+	Extras Extras `json:"-"`
 }
 
 // Result is what an operation must return to the model.

@@ -234,6 +234,7 @@ func (c *client) begin() *op {
 		client: c.id, verb: &w.plan.verbs[c.next.verb], key: c.next.key, asked: c.next.server, line: c.next.line,
 		began: w.now(), beganStep: w.config.Run.Kernel.Steps(), call: w.events, faultsAtCall: w.faults(),
 	}
+	w.chooseInputs(o)
 	c.current, c.planned = o, false
 	w.history = append(w.history, o)
 	w.counts.operations.Invoked++

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/internal/servers/linux"
+	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -109,14 +110,15 @@ type message struct {
 type redirect struct{ Server, Answer, Location string }
 
 type reply struct {
-	Servers   []string      `json:",omitempty"`
-	Faults    []string      `json:",omitempty"`
-	Op        *op           `json:",omitempty"`
-	Timeout   time.Duration `json:",omitempty"`
-	Wait      time.Duration `json:",omitempty"`
-	Judge     bool          `json:",omitempty"`
-	History   []record      `json:",omitempty"`
-	Positions []involved    `json:",omitempty"`
+	Servers   []string         `json:",omitempty"`
+	Faults    []string         `json:",omitempty"`
+	Op        *op              `json:",omitempty"`
+	Timeout   time.Duration    `json:",omitempty"`
+	Wait      time.Duration    `json:",omitempty"`
+	Judge     bool             `json:",omitempty"`
+	History   []record         `json:",omitempty"`
+	Positions []involved       `json:",omitempty"`
+	Inputs    *requests.Inputs `json:",omitempty"`
 }
 
 type op struct {
@@ -178,6 +180,11 @@ func (d *device) handle(m *message) reply {
 		return reply{}
 	case m.Is == "mistake":
 		w.misuse(d.proc, "%.300s", sim.Printable(m.Text))
+	case m.Is == "inputs", m.Is == "results":
+		if c == nil {
+			return reply{}
+		}
+		return c.exchangeExtras(m)
 	case d.proc == Inspector:
 		return w.inspect(m)
 	case m.Is == "run":

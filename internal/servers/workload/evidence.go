@@ -53,6 +53,7 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 	c.CalmError, c.ReadBack = calmErrors.commonest(), w.readBack()
 	c.OperatorError = w.operatorErrors.commonest()
 	w.addComparisons(c)
+	w.addExtraEvidence(c)
 }
 
 // valueText matches the value of an operation.

@@ -31,6 +31,7 @@ func (w *Workload) judge() workload.Judgement {
 	}
 	w.explainMissing(w.rounds.violations)
 	j.Violations, found.Undecided = append(j.Violations, w.rounds.violations...), distinct(append(found.Undecided, w.rounds.undecided...))
+	j.Violations = w.judgeExtras(j.Violations)
 	slices.SortStableFunc(j.Violations, func(a, b checker.Violation) int { return int(a.Step) - int(b.Step) })
 	j.Violations = append(j.Violations, w.verdict...)
 	if j.Inconclusive = uint64(len(found.Undecided)); j.Inconclusive > 0 {

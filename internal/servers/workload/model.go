@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/recorded"
+	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )
 
@@ -81,6 +82,9 @@ type operation struct {
 	seen     string   // the answer of reads
 	list     []string // of readsLog
 	did      bool     // of swaps, acquires and releases
+
+	inputs  requests.Inputs
+	results requests.Results // also without an answer
 }
 
 func (o *operation) name() string { return fmt.Sprintf("%s#%d", o.Client, o.Number) }

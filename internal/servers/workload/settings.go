@@ -15,6 +15,8 @@ type Settings struct {
 	Model string `toml:"model"`
 	// Reads is what the servers promise about reads: linearizable, monotonic or stale. "" is the first.
 	Reads string `toml:"reads"`
+	// Positions says what the positions in responses count for: store, key or key-until-delete.
+	Positions string `toml:"positions"`
 	// Operations has the weight of each operation. Without it, all those of the model have the same.
 	Operations map[string]int `toml:"operations"`
 	// Unjudged has the weights of further operations, which change nothing that the model sees. With the model own, the judge
@@ -70,7 +72,8 @@ type Plan struct {
 	Pause, Timeout time.Duration
 
 	model      string
-	reads      string       // the promise
+	reads      string // the promise
+	positions  string
 	verbs      []verb       // by name
 	kinds      []clientKind // of c1, c2, ...
 	final      []int        // positions in verbs
@@ -87,6 +90,7 @@ type verb struct {
 	seldom    bool
 	reserved  bool // only clients whose table names it do it
 	notJudged bool // it is in Settings.Unjudged, or only in ClientSettings.Final
+	optional  bool // see OptionalOperationsOf; the checker of single keys sees only what does says
 }
 
 const (
@@ -100,7 +104,7 @@ func (s Settings) Plan() (*Plan, error) {
 	p := &Plan{
 		Keys: cmp.Or(s.Keys, 3), Pause: cmp.Or(s.Pause, 100*time.Millisecond), Timeout: cmp.Or(s.Timeout, time.Second),
 		model: strings.ToLower(strings.TrimSpace(s.Model)), milestones: s.Milestones, ignored: s.IgnoredAssertions,
-		reads: cmp.Or(s.Reads, linearizable),
+		reads: cmp.Or(s.Reads, linearizable), positions: s.Positions,
 	}
 	if p.model == "register" && s.Keys == 0 {
 		p.Keys = 1
@@ -153,6 +157,9 @@ func (p *Plan) addVerbs(s *Settings) *SettingError {
 		for _, name := range slices.Sorted(maps.Keys(table.weights)) {
 			weight, at := table.weights[name], position(known, name)
 			v := verb{name: name, weight: uint64(weight), notJudged: table.key == "unjudged"}
+			_, isOptional := OptionalOperationsOf(p.model)[name]
+			v.optional = isOptional && !v.notJudged
+			isOfModel := at >= 0 || v.optional
 			switch {
 			case !validName(name):
 				return wrong(table.key, "has %q: a name consists of a-z, 0-9, '-' and '_'", name)
@@ -160,7 +167,7 @@ func (p *Plan) addVerbs(s *Settings) *SettingError {
 				return wrong(table.key, "gives %s the weight %d: it must be from 1 to %d", name, weight, maxWeight)
 			case table.key == "unjudged" && (at >= 0 || position(p.verbs, name) >= 0):
 				return wrong(table.key, "has %s, which the model checks: it belongs into operations only", name)
-			case table.key == "operations" && p.model != ownModel && at < 0:
+			case table.key == "operations" && p.model != ownModel && !isOfModel:
 				return wrong(table.key, "has %s, but the model %s has only %s; an operation that changes nothing for the model belongs into unjudged", name, p.model, names(known))
 			case len(p.verbs) == maxVerbs:
 				return wrong(table.key, "has too many operations: a workload has at most %d", maxVerbs)

@@ -1,0 +1,43 @@
+package evidence
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Need is something without which a check has nothing to check, such as a response with a position. Its texts are those of
+// the [Gap] for runs that have never met it, so they are the same in all runs.
+type Need struct {
+	Name string `json:"name"`
+	Text string `json:"text"`
+	Help string `json:"help,omitempty"`
+	Met  uint64 `json:"met"`
+}
+
+// AddNeed adds to the count of a need.
+func (c *Counts) AddNeed(n Need) {
+	at, found := slices.BinarySearchFunc(c.Needs, n, func(a, b Need) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Text, b.Text), cmp.Compare(a.Help, b.Help))
+	})
+	if found {
+		c.Needs[at].Met += n.Met
+	} else {
+		c.Needs = slices.Insert(c.Needs, at, n)
+	}
+}
+
+func (v *Verdict) judgeNeeds(c *Counts) {
+	for _, n := range c.Needs {
+		if n.Met == 0 {
+			v.missing(Gap{Name: n.Name, Text: n.Text, Help: n.Help})
+		}
+	}
+}
+
+// CheckedItems returns Checked for people: "12 positions checked".
+func (c *Counts) CheckedItems() (items []string) {
+	for _, checked := range c.Checked {
+		items = append(items, counted(checked.Count, checked.Name)+" checked")
+	}
+	return items
+}
