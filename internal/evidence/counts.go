@@ -113,6 +113,9 @@ type Counts struct {
 	Unpassed ByName `json:"unpassed,omitempty"`
 	// NotBegun counts the runs with each [EarlyExit]. A sum has only the first MostSkipped.
 	NotBegun ByName `json:"not_begun,omitempty"`
+
+	// WithUnwatchedEnd counts the runs in which the real kernel hid accesses past the end of a mapped file.
+	WithUnwatchedEnd uint64 `json:"runs_with_unwatched_file_end,omitempty"`
 }
 
 // MostSkipped bounds Counts.Skipped, because reasons can differ in each run.
@@ -183,6 +186,7 @@ func (c *Counts) Add(other *Counts) {
 	c.LoneTerms += other.LoneTerms
 	c.WithOperator += other.WithOperator
 	c.Replaced += other.Replaced
+	c.WithUnwatchedEnd += other.WithUnwatchedEnd
 	c.WithoutFind += other.WithoutFind
 	c.Unconfirmed += other.Unconfirmed
 	c.Operated.merge(other.Operated)

@@ -29,6 +29,9 @@ func (s *Summary) unchecked() (items []string) {
 		if v.Counts.WithoutFind > 0 {
 			items = append(items, "that the member list changes (add find to [operator])")
 		}
+		if v.Counts.WithUnwatchedEnd > 0 {
+			items = append(items, "accesses past the end of a mapped file (set cgo = true, or the kernel's shmem_enabled to never)")
+		}
 		gaps := v.Off
 		if !s.Failed {
 			gaps = slices.Concat(gaps, v.Thin)
@@ -44,7 +47,7 @@ func (s *Summary) unchecked() (items []string) {
 func uncheckedInC(c *evidence.Counts) []string {
 	items := []string{"data races", "thread switches at atomics and between system calls"}
 	if c.Runs > 0 && c.WithBinary > 0 {
-		items = append(items, "threads that die silently, and failed tasks whose thread goes on (set gives_up)")
+		items = append(items, "threads that die without a warning or trace, and failed tasks whose thread goes on (set gives_up)")
 	} else if c.Runs > 0 {
 		items = append(items, "threads that die without a standard trace (set gives_up)")
 	}

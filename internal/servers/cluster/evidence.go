@@ -61,6 +61,7 @@ func (w *world) evidence() evidence.Counts {
 	c.WithOperator, c.Replaced = evidence.One(w.mayReplace()), w.counts.rejoined
 	c.Unconfirmed = w.counts.unconfirmed
 	c.WithoutFind = evidence.One(w.mayReplace() && !w.readsMembers())
+	c.WithUnwatchedEnd = evidence.One(w.unwatchedEnd)
 	c.DiskCalls = w.nemesis.CrashPoints()
 	c.Unreached = w.unreached()
 	w.workload.AddEvidence(&c)

@@ -259,6 +259,15 @@ func (t *diskTrouble) note(n *node) {
 // limit returns until when an error of this instant explains an exit.
 func (t *diskTrouble) limit(n *node) int64 { return t.now(n) + int64(n.world.file.Timeout) }
 
+// extend lets the errors that explain an exit now do so for longer.
+func (t *diskTrouble) extend(by int64) {
+	for _, until := range [...]*int64{&t.fullUntil, &t.errorUntil} {
+		if t.awake < *until {
+			*until += by
+		}
+	}
+}
+
 // now returns the time that the process has had.
 func (t *diskTrouble) now(n *node) int64 {
 	if now := n.world.stage.Kernel.Now(); n.held == 0 && now > t.last {

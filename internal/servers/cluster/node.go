@@ -280,6 +280,7 @@ func (n *node) run() {
 			w.stage.Kernel.AllowStep()
 		}
 		n.life.trouble.note(n)
+		w.unwatchedEnd = w.unwatchedEnd || n.life.process.HasUnwatchedEnd()
 		switch {
 		case n.Death != stage.Alive:
 			n.bury()
@@ -287,7 +288,7 @@ func (n *node) run() {
 			w.stepExited(n.life.process.Exit())
 		case !goesOn:
 			n.exited(n.life.process.Exit())
-		case n.life.gaveUp != "":
+		case n.life.gaveUp != "" && !n.mayWriteTrace():
 			n.exited(native.Exit{})
 		default:
 			if !n.life.output.crashing {
@@ -313,15 +314,18 @@ func (n *node) mayRun() bool {
 
 // setAlarm wakes the node when its program is due.
 func (n *node) setAlarm() {
-	k := &n.world.stage.Kernel
-	if !n.mayRun() {
-		return
+	if n.mayRun() {
+		n.Alarm.Set(&n.world.stage.Kernel, n.Proc, stage.EventTimer, n.nextTurn())
 	}
-	at := k.Now()
+}
+
+// nextTurn returns when the program is due, unless something wakes it earlier.
+func (n *node) nextTurn() sim.Time {
+	now := n.world.stage.Kernel.Now()
 	if p := n.life.process; !p.Due() {
-		at = n.clock.When(at, p.Deadline())
+		return n.clock.When(now, p.Deadline())
 	}
-	n.Alarm.Set(k, n.Proc, stage.EventTimer, at)
+	return now
 }
 
 func (n *node) checkReady() {

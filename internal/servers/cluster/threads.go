@@ -24,6 +24,8 @@ type threads struct {
 	living map[int64]*thread
 	ended  []*thread // the oldest first
 	bursts []*burst  // that are not yet checked, the oldest first
+	// traceUntil is when a server that has given up must have written its trace, or 0.
+	traceUntil int64
 }
 
 type thread struct {
@@ -145,6 +147,24 @@ func (ts *threads) checkBurst(b *burst, end *ending) {
 			n.doubtReport(r)
 		}
 	}
+}
+
+// mayWriteTrace reports whether a binary that has given up gets another turn. A fault may excuse its end, but not the
+// trace that follows the line of gives_up.
+func (n *node) mayWriteTrace() bool {
+	l := n.life
+	if l.threads == nil {
+		return false
+	}
+	if l.threads.traceUntil == 0 {
+		if _, excused := n.exemption(gaveUpWith(l.gaveUp)); !excused {
+			return false
+		}
+		l.threads.traceUntil = l.trouble.now(n) + burstGap
+		l.trouble.extend(burstGap)
+	}
+	left := l.threads.traceUntil - l.trouble.now(n)
+	return int64(n.nextTurn()-n.world.stage.Kernel.Now()) < left
 }
 
 func (b *burst) caught() []logs.Report {

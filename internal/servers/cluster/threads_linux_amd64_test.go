@@ -53,6 +53,15 @@ func TestClearFailuresNeedNoDeclaration(t *testing.T) {
 	failInC(t, "ends", "INFO done\n", "").ends(t, "", "")
 }
 
+func TestAFaultDoesNotExcuseTheTraceAfterGivingUp(t *testing.T) {
+	const key = "gives_up = ['giving up']"
+	if r := failInC(t, "full-gives-up", nullPointer, key); !strings.Contains(r.Undecided, "NullPointer") {
+		t.Errorf("%q, %v", r.Undecided, r.Violations)
+	}
+	failInC(t, "full-gives-up", noSpace, key).ends(t, "", "")
+	failInC(t, "gives-up", noSpace, key).ends(t, "CRASH/program-ended", "giving up")
+}
+
 func TestCallSitesNameAborts(t *testing.T) {
 	name := func(how, text string) string {
 		v, _ := failInC(t, how, text, "").Primary()

@@ -54,6 +54,7 @@ type run struct {
 	cutOff       string // why the run has no verdict
 	doubt        string // the first line of a log that only the user can call harmless, with advice
 	undeclared   undeclared
+	unwatchedEnd bool // of a mapped file, in any process
 	window       window
 	control      control
 	leaders      leaders

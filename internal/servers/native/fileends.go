@@ -29,6 +29,7 @@ func (p *Process) watchEnds() {
 		case hasExactHoles():
 			p.pastEnd = append(p.pastEnd, m)
 		default:
+			p.hasUnwatchedEnd = true
 			p.config.Limited.Note(linux.RefusedCall, "mmap (SIGBUS, which needs shared memory without huge pages)")
 		}
 	}
@@ -36,6 +37,9 @@ func (p *Process) watchEnds() {
 		p.touchFiles()
 	}
 }
+
+// HasUnwatchedEnd reports whether the process could touch such a page unseen, because the real kernel hides the holes.
+func (p *Process) HasUnwatchedEnd() bool { return p.hasUnwatchedEnd }
 
 // isWatched reports whether a predicted write could hide an access past the end, or look like one.
 func (m *mirror) isWatched() bool {

@@ -70,6 +70,7 @@ static void fail(const char *how, char *text) {
 	if (!strcmp(how, "ends")) pthread_create(&t, 0, say, text);
 	if (!strcmp(how, "async")) pthread_create(&t, 0, say, ""), usleep(80000);
 	if (!strcmp(how, "async") || !strcmp(how, "stays")) pthread_create(&t, 0, say_and_stay, text);
+	if (!strcmp(how, "gives-up")) say("giving up\n"), usleep(5000), say(text), pause();
 	if (!strcmp(how, "exits")) say(text), exit(1);
 	if (!strcmp(how, "aborts")) die(text);
 	if (!strcmp(how, "aborts-elsewhere")) die(text);
