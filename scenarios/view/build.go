@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,7 +17,7 @@ import (
 
 // Program is a command that runs in a browser.
 type Program struct {
-	Packed []byte // WebAssembly, compressed with gzip
+	Packed []byte // WebAssembly, compressed with gzip; Build and Shipped reorder its bytes first
 	Loader []byte // wasm_exec.js of the Go version that compiled it
 }
 
@@ -31,7 +32,27 @@ func Shipped(command string) *Program {
 	if err != nil {
 		return nil
 	}
+	if smaller, err := repacked(packed); err == nil { // a page takes both forms
+		packed = smaller
+	}
 	return &Program{Packed: packed, Loader: loader}
+}
+
+// repacked turns a module that is only compressed into the smaller form.
+func repacked(compressed []byte) ([]byte, error) {
+	r, err := gzip.NewReader(bytes.NewReader(compressed))
+	if err != nil {
+		return nil, err
+	}
+	module, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	cache, err := cacheFolder()
+	if err != nil {
+		return nil, err
+	}
+	return packed(module, filepath.Join(cache, "release"))
 }
 
 // Build compiles a command for the browser. pkg is the import path of its main package, and dirs are
@@ -94,17 +115,18 @@ func build(ctx context.Context, goCommand, cache, pkg, dir string) (*Program, er
 	if p.Loader, err = os.ReadFile(filepath.Join(root, "lib", "wasm", "wasm_exec.js")); err != nil {
 		return nil, err
 	}
-	p.Packed, err = packed(wasm)
-	return p, err
-}
-
-// packed returns the compressed content of a file. It keeps the result beside the file, with the hash
-// of the content in its header.
-func packed(path string) ([]byte, error) {
-	content, err := os.ReadFile(path)
+	content, err := os.ReadFile(wasm)
 	if err != nil {
 		return nil, err
 	}
+	p.Packed, err = packed(content, wasm)
+	return p, err
+}
+
+// packed returns a module, split and compressed. It keeps the result in path.gz, with the hash of the
+// content in its header.
+func packed(module []byte, path string) ([]byte, error) {
+	content := split(module)
 	hash := fmt.Sprintf("%016x", xxhash.Sum64(content))
 	if old, err := os.ReadFile(path + ".gz"); err == nil {
 		if r, err := gzip.NewReader(bytes.NewReader(old)); err == nil && r.Comment == hash {

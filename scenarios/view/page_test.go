@@ -278,7 +278,9 @@ func TestSize(t *testing.T) {
 	sweep.Costly(t, "builds the program for browsers")
 	text, err := os.ReadFile(strings.TrimPrefix(write(t, &view.Page{Title: "size", Request: guest.Request{Servers: 3}}), "file://"))
 	must(t, err)
-	if size := compressedSize(t, text); size > 3_500_000 {
+	size := compressedSize(t, text)
+	t.Logf("%d bytes", size)
+	if size > 3_500_000 {
 		t.Errorf("a page has %d bytes when compressed, more than 3,500,000", size)
 	}
 }
