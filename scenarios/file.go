@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -48,6 +49,7 @@ type Expect struct {
 	Similar Share
 	// Architecture is the GOARCH of the run, for real servers and Go tests. Files of older programs have none.
 	Architecture string
+	Logs         LogNotes
 }
 
 // caseFile is case.toml. Seeds are strings, because TOML's integers end at 2^63.
@@ -184,7 +186,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 			expect = fmt.Appendf(expect, "%s %s\n", findingComment, sim.Printable(f.Expect.Identity))
 		}
 		expect = appendTests(expect, f.Expect.Tests)
-		for _, c := range f.Expect.Similar.comments() {
+		for _, c := range append(f.Expect.Similar.comments(), f.Expect.Logs.comments()...) {
 			expect = c.appendTo(expect, "\n")
 		}
 		sections = append(sections, txtar.File{Name: sectionExpect, Data: expect})
@@ -423,7 +425,7 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 	at := p.first[sectionExpect] - 1
 	for line := range strings.Lines(p.text[sectionExpect]) {
 		at++
-		if err := e.Similar.read(line); err != nil {
+		if err := cmp.Or(e.Similar.read(line), e.Logs.read(line)); err != nil {
 			return e, p.fail(at, "%v, or delete the line", err)
 		}
 		if name, ok := strings.CutPrefix(strings.TrimSpace(line), architectureComment); ok {

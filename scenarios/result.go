@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/evidence"
+	"raftsim/internal/fingerprint"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -84,8 +85,10 @@ type Result struct {
 	Output   []byte        // of Go tests, if the command wants it
 	// Evidence says what a run of real servers or of Go tests has tested.
 	Evidence evidence.Counts
-	// Logged has the kinds of log lines of real servers, one on each line.
+	// Logged has the templates of log lines of real servers, one on each line.
 	Logged string
+	// Lines has the first line of each kind that real servers have logged. It is nil for other systems.
+	Lines []fingerprint.Line
 }
 
 // Missed returns the number of overrides that found no subject.
@@ -148,7 +151,7 @@ func newResult(o *world.Outcome, whole time.Duration) (*Result, error) {
 		Violations: o.Violations, Observed: o.Observed, Digest: o.Digest, Steps: o.Steps, Virtual: o.End, Stages: o.Judgement.Stages,
 		Counts: o.Counts, Own: o.Own, Fates: o.Fates, Recorded: o.Recorded, Hits: o.Hits, Untried: o.Untried, Evidence: o.Evidence, Logged: o.Logged,
 		Open: o.Judgement.Inconclusive, Undecided: o.Judgement.Undecided, Exemptions: o.Exemptions,
-		InOrder: o.InOrder, EndedEarly: o.EndedEarly, Output: o.Output,
+		InOrder: o.InOrder, EndedEarly: o.EndedEarly, Output: o.Output, Lines: o.Lines,
 	}
 	unanswered := o.Unanswered
 	if asked := &o.Counts.Operations; unanswered == "" && asked.Invoked > 0 && asked.Completed == 0 {

@@ -132,7 +132,8 @@ func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 	defer s.keeping.Unlock()
 	identity := sim.Printable(k.Identity)
 	stored := slices.ContainsFunc(s.store.CasesOf(identity), func(c store.Case) bool {
-		return c.IsFurther() && c.Build.Programs == s.plan.Build.Programs && fingerprint.Alike(*c.Fingerprint, f)
+		isAlike := c.IsFurther() && c.Build.Programs == s.plan.Build.Programs && fingerprint.Alike(*c.Fingerprint, f)
+		return isAlike && (c.Lost != "" || !k.IsOriginal)
 	})
 	if stored {
 		return nil
@@ -143,6 +144,9 @@ func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 		return nil
 	}
 	further := store.Case{Identity: identity, Set: s.config.Set, Fingerprint: &f}
+	if k.IsOriginal {
+		further.Lost = k.Differs
+	}
 	return s.add(&liveCase{Case: further, made: made}, k.Result)
 }
 
@@ -240,12 +244,14 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	if c.similar.Runs > 0 {
 		text = c.similar.Into(text)
 	}
+	notes := s.logNotes()
+	text, c.Passing = notes.Into(text), notes.Counts().Runs
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
 	c.Origin = origin.OfScenarios(cat, c.Scenario).String()
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
 	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(c.Identity, *c.made, res)
 	if !hangs(c.Identity) && !c.IsFurther() {
-		c.Explanation = s.explanation(c, v)
+		c.Explanation = s.explanation(c, v.Identity())
 	}
 	for _, command := range hints.Finding(ownName, ownName) {
 		if command.What != "go test" { // it would look for the file in the folder of its package
@@ -288,7 +294,7 @@ func sizeOf(c *liveCase, res *scenarios.Result) uint64 {
 const longestExplanation = 64 << 10
 
 // explanation returns the text of the command explain, or "" if the run cannot be explained.
-func (s *Shard) explanation(c *liveCase, v checker.Violation) string {
+func (s *Shard) explanation(c *liveCase, identity string) string {
 	cat := s.config.Catalogue
 	if cat.CheckRepeats(c.Scenario, "explain") != nil {
 		return ""
@@ -298,7 +304,8 @@ func (s *Shard) explanation(c *liveCase, v checker.Violation) string {
 		s.omit(PartExplanation, c.Identity, err)
 		return ""
 	}
-	e, err := explain.FromRecord(rec, v.Identity())
+	campaign.AddNotes(rec, s.logNotes())
+	e, err := explain.FromRecord(rec, identity)
 	if err != nil {
 		s.omit(PartExplanation, c.Identity, err)
 		return ""

@@ -49,6 +49,9 @@ func (s *Shard) Complete() error {
 	}
 	slices.Sort(identities)
 	for _, identity := range slices.Compact(identities) {
+		if err := s.renewNotes(identity); err != nil {
+			return err
+		}
 		if identity != "" && s.Page != nil && s.ctx.Err() == nil {
 			if err := s.addPage(identity); err != nil {
 				return err

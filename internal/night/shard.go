@@ -68,6 +68,7 @@ type Shard struct {
 
 	counting sync.Mutex
 	tally    store.Tally // without counters
+	notes    scenarios.LogNotes
 
 	keeping   sync.Mutex
 	live      map[string]*liveCase // by identity; nil: no stored case shows it
@@ -194,6 +195,9 @@ func (s *Shard) Resume() ([]byte, time.Duration) { return s.state, s.Every }
 // Save implements campaign.Journal.
 func (s *Shard) Save(c *campaign.Checkpoint) error {
 	s.begun = true
+	s.counting.Lock()
+	s.notes = c.Logs
+	s.counting.Unlock()
 	s.last.Next, s.last.Used, s.last.State = c.Next, c.Used, pack(c.State)
 	for _, k := range c.Summary.Kept {
 		if diverged, ok := errors.AsType[*campaign.DivergedError](k.Problem); ok && s.last.Code == 0 {

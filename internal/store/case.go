@@ -33,6 +33,9 @@ type Case struct {
 	From string `json:"carried_from,omitempty"`
 	// Fingerprint is nil unless the case was stored for it. Such a further case is a whole run without an explanation.
 	Fingerprint *fingerprint.Fingerprint `json:"fingerprint,omitempty"`
+	// Lost says which rare log lines of a further case the small case lacks.
+	Lost    string `json:"lost,omitempty"`
+	Passing uint64 `json:"passing,omitempty"` // the runs whose log lines the seed file counts
 
 	// AddCase sets the rest. The paths are relative to the store, with slashes.
 	ID   string `json:"id"`             // hash of the seed file
@@ -101,7 +104,7 @@ func (s *Store) Cases(night string) (cases []Case, skipped []Skipped) {
 			}
 		}
 		for _, c := range b.runs {
-			if !slices.ContainsFunc(cases[first:], c.isRunOf) {
+			if c.Lost != "" || !slices.ContainsFunc(cases[first:], c.isRunOf) {
 				cases = append(cases, c.Case)
 			}
 		}
@@ -150,7 +153,10 @@ func smallerFirst(a, b storedCase) int {
 }
 
 func sortCases(all []storedCase) {
-	slices.SortFunc(all, func(a, b storedCase) int { return cmp.Or(smallerFirst(a, b), strings.Compare(a.record, b.record)) })
+	slices.SortFunc(all, func(a, b storedCase) int {
+		knowsMore := cmp.Or(trueFirst(a.Lost != "", b.Lost != ""), cmp.Compare(b.Passing, a.Passing))
+		return cmp.Or(smallerFirst(a, b), knowsMore, strings.Compare(a.record, b.record))
+	})
 }
 
 func trueFirst(a, b bool) int {
@@ -253,7 +259,11 @@ func (s shelf) add(cases []storedCase) {
 	}
 	for _, c := range slices.Backward(cases) { // of two that are alike, the later night wins, and then the smaller case
 		if b := s[c.Identity]; c.whole && c.IsFurther() {
-			b.runs = fingerprint.Choose(append([]storedCase{c}, b.runs...), func(c storedCase) fingerprint.Fingerprint { return *c.Fingerprint })
+			at := 0
+			if c.Lost == "" && len(b.runs) > 0 && b.runs[0].Lost != "" {
+				at = 1 // Choose keeps the first one
+			}
+			b.runs = fingerprint.Choose(slices.Insert(b.runs, at, c), func(c storedCase) fingerprint.Fingerprint { return *c.Fingerprint })
 			s[c.Identity] = b
 		}
 	}

@@ -212,14 +212,17 @@ func (m *memory) findings(last *Night, renamed bool) (all []Finding) {
 	return all
 }
 
-// further returns the runs that still show a finding, apart from those from which its other cases come.
+// further returns the runs that still show a finding, apart from those from which its other cases come,
+// unless these have lost their rare log lines.
 func (m *memory) further(f *Finding, runs []storedCase) (all []FurtherCase) {
-	if len(runs) < 2 {
-		return nil
-	}
 	own := slices.IndexFunc(runs, func(c storedCase) bool { return c.isRunOf(*f.Case) })
 	for i, c := range runs {
-		if i == own || m.silent[c.ID] || slices.ContainsFunc(f.Others, c.isRunOf) {
+		if c.Lost != "" && !m.silent[c.ID] {
+			all = append(all, FurtherCase{Case: c.Case, Differs: c.Lost})
+			continue
+		}
+		isOwn := i == own || len(runs) == 1
+		if isOwn || m.silent[c.ID] || slices.ContainsFunc(f.Others, c.isRunOf) {
 			continue
 		}
 		other := own

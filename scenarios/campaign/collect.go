@@ -46,6 +46,8 @@ type collector struct {
 	hits  [][]hit // by position in Findings: its first run, and those with other fingerprints; see further.go
 	usual fingerprint.Usual
 
+	passing fingerprint.Passing // see rare.go
+
 	levels map[string]int // by identity: see queueMilder
 
 	// The rest is for Config.Journal.
@@ -168,7 +170,9 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 		t.config.Progress(c.progress())
 	}
 	c.save()
+	c.keepOriginals()
 	c.keepFurther(ctx)
+	c.renewAllNotes()
 	return c.result()
 }
 
@@ -388,6 +392,7 @@ func (c *collector) sum(r result) {
 		s.Listed = append(s.Listed, run)
 	}
 	c.note(run, res)
+	c.countLines(run, res)
 	if res.Verdict == scenarios.Pass && res.Logged != "" {
 		c.usual.Add(res.Logged)
 	}
@@ -443,6 +448,7 @@ func (c *collector) keep(k Kept) {
 		return o.Identity != k.Identity && !o.Inherited && k.Repeats(o)
 	})
 	c.summary.Kept = append(c.summary.Kept, k)
+	c.renewNotes(k)
 	if c.lose(k.unsaved); k.unsaved == nil {
 		k.unsaved = c.save()
 	}
@@ -475,6 +481,7 @@ func (c *collector) shrunk(ctx context.Context, k Kept) {
 	at := slices.IndexFunc(c.summary.Kept, func(o Kept) bool { return o.Run == k.Run })
 	k.Diagnosis = c.summary.Kept[at].Diagnosis // a later run may have changed it
 	c.summary.Kept[at] = k
+	c.renewNotes(k)
 	tell := c.team.config.Shrunk
 	if k.Shrunk == nil {
 		tell = c.team.config.Unshrunk

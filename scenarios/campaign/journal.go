@@ -37,6 +37,7 @@ type Checkpoint struct {
 	Next    uint64        // index of the next run
 	Used    time.Duration // also by the campaigns that this one has resumed
 	State   []byte
+	Logs    scenarios.LogNotes // for seed files
 }
 
 // Shown is a finding of one run.
@@ -112,7 +113,8 @@ func (c *collector) save() error {
 		return nil
 	}
 	used := c.team.used()
-	err := c.journal.Save(&Checkpoint{Summary: c.summary, Next: c.next, Used: used, State: c.state(used)})
+	logs := scenarios.LogNotes{Passing: c.passing.String()}
+	err := c.journal.Save(&Checkpoint{Summary: c.summary, Next: c.next, Used: used, State: c.state(used), Logs: logs})
 	c.saved, c.savedNext = time.Now(), c.next
 	c.lose(err)
 	return err

@@ -29,6 +29,8 @@ type Kept struct {
 	Earlier string
 	// Differs: in Summary.Further: what tells the run from the first one of its finding.
 	Differs string
+	// IsOriginal: in Summary.Further: it is the first run, and Differs has its rare log lines that the small case lacks.
+	IsOriginal bool
 	// Diagnosis has the class of a failure of a Go test. Repeated: an earlier finding has its cause, see Repeats.
 	Diagnosis summary.Diagnosis
 	Repeated  bool

@@ -45,6 +45,7 @@ func WriteSmallest(cat *scenarios.Catalogue, found []*shrink.Result, path string
 		case errors.As(err, new(*HangError)): // each further one could take as long
 			return "", nil, nil, err
 		case shows:
+			f.small.Recorded = f.recorded
 			path, err = f.write(path, force)
 			return path, &f.small, f.recorded, err
 		case err != nil:

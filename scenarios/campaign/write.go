@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"raftsim/scenarios"
 )
 
 // ErrDiffers reports that a file exists with different content.
@@ -100,9 +102,10 @@ func WriteNew(dir, stem string, data func(path string) ([]byte, error)) (path st
 }
 
 // machinePart returns the sections after the text for people. It ignores changes that editors make
-// at the ends of lines and of the file.
+// at the ends of lines and of the file, and the notes about other runs.
 func machinePart(data []byte) []byte {
 	var all, part []byte
+	data = scenarios.LogNotes{}.Into(data)
 	for line := range bytes.Lines(bytes.TrimPrefix(data, []byte("\xef\xbb\xbf"))) {
 		line = bytes.TrimRight(line, " \t\r\n")
 		all = append(append(all, line...), '\n')

@@ -47,6 +47,8 @@ type Explanation struct {
 	LastLines []Event
 	// LeftOut says which events the record lacks; "" if it is whole.
 	LeftOut string
+	// Rare has the log lines that passing runs lack. It is nil without logs of real servers.
+	Rare *Rare
 
 	drawsLogs bool // Servers is a picture of logs
 	real      bool // the servers are those of a cluster.toml
@@ -153,6 +155,7 @@ func FromRecord(r *record.Record, signature string) (*Explanation, error) {
 		e.Stack, e.Stopped = h.goroutines(), h.stopped()
 		e.Waits, e.Errors, e.LastLines = h.waits(), h.errors(), h.lastLines(h.servers(), linesAtStandstill)
 	}
+	e.Rare = h.rare(e)
 	return e, nil
 }
 

@@ -123,6 +123,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		e.writeNeeds(p)
 	}
 	e.writeOperations(p)
+	e.Rare.write(p)
 	e.writeElections(p)
 	standstill, logs := e.Violation.Property == checker.Liveness, hasLogs(e.Events)
 	if !standstill {

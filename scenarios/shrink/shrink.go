@@ -59,6 +59,8 @@ type Result struct {
 	Identity string // of the violation that the case shows
 	// Similar is the result of CountSimilar for the case. The search does not set it: campaigns and the command do.
 	Similar scenarios.Share
+	// Recorded is the run of the case. Only campaign.WriteSmallest sets it.
+	Recorded *scenarios.Result
 }
 
 // ErrPasses says that the run of a case breaks no rule, or not the one that was asked for.

@@ -3,6 +3,7 @@ package world
 import (
 	"raftsim/checker"
 	"raftsim/internal/evidence"
+	"raftsim/internal/fingerprint"
 	"raftsim/raft/client"
 	"raftsim/scenarios/watch"
 	"raftsim/scenarios/workload"
@@ -39,8 +40,10 @@ type Outcome struct {
 	Output     []byte // of Go tests, if the command wants it
 	// Evidence says what a run of real servers or of Go tests has tested.
 	Evidence evidence.Counts
-	// Logged has the kinds of log lines of real servers, one on each line.
+	// Logged has the templates of log lines of real servers, one on each line.
 	Logged string
+	// Lines has the first line of each kind that real servers have logged. It is nil for other systems.
+	Lines []fingerprint.Line
 }
 
 // applicationFailure returns the error of the application's own code, or nil. After such an error

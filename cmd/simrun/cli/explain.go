@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -27,6 +28,7 @@ const violationCodes = "Exit codes: 0 the run shows the violation, 3 it does not
 func newExplain(a *app) *cobra.Command {
 	var all bool
 	var hang time.Duration
+	var passing uint64
 	cmd := &cobra.Command{
 		Use:   "explain FILE",
 		Short: "Explain why the run of a seed file breaks a rule",
@@ -39,10 +41,11 @@ all events.
 
 ` + violationCodes,
 		Args: exactly(1, "a seed file or a record"),
-		RunE: func(_ *cobra.Command, args []string) error { return a.explainFile(args[0], all, hang) },
+		RunE: func(_ *cobra.Command, args []string) error { return a.explainFile(args[0], all, hang, passing) },
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "show every event that can have influenced the violation")
 	cmd.Flags().DurationVar(&hang, "hang", campaign.DefaultHang, "give up the run after this long; 0 for no limit")
+	addPassingFlag(cmd, &passing)
 	return cmd
 }
 
@@ -54,8 +57,11 @@ type explained struct {
 	saved     bool   // the file is a record, and not a seed file
 }
 
-func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
+func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (explained, error) {
 	if recordfile.Is(path) {
+		if passing > 0 {
+			return explained{}, fmt.Errorf("%s: a record has no programs to run, so --passing needs the seed file", path)
+		}
 		r, err := recordfile.Read(path)
 		return explained{Record: r, saved: true, cutShort: err == nil && r.CutShort}, err
 	}
@@ -66,7 +72,14 @@ func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
 	if err := a.cat.CheckRepeats(file.Case.Scenario, "explain"); err != nil {
 		return explained{}, err
 	}
+	notes, err := a.logNotes(context.Background(), file, passing, a.hangFor(file, hang))
+	if err != nil {
+		return explained{}, err
+	}
 	r, err := campaign.GuardedRecord(a.cat, file.Case, nil, a.hangFor(file, hang))
+	if err == nil {
+		campaign.AddNotes(r, notes)
+	}
 	name := file.Expect.Signature
 	breaksRule := func(f record.Finding) bool { return strings.HasPrefix(f.Identity(), name) && name != "" }
 	if err == nil && slices.ContainsFunc(r.Findings, func(f record.Finding) bool { return f.Identity() == file.Expect.Identity }) {
@@ -77,11 +90,11 @@ func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
 	return explained{Record: r, signature: name, cutShort: campaign.CutShort(file)}, err
 }
 
-func (a *app) explainFile(path string, all bool, hang time.Duration) error {
+func (a *app) explainFile(path string, all bool, hang time.Duration, passing uint64) error {
 	if err := positive("hang", hang); err != nil {
 		return err
 	}
-	run, err := a.runToExplain(path, hang)
+	run, err := a.runToExplain(path, hang, passing)
 	if err != nil {
 		return err
 	}

@@ -25,6 +25,8 @@ type ExplainReport struct {
 	Errors     []string          `json:"errors,omitempty"`     // that clients got at a standstill, counted
 	LastLines  []EventReport     `json:"last_lines,omitempty"` // of the logs, at a crash or a standstill
 	LeftOut    string            `json:"left_out,omitempty"`   // which events the record of a long run lacks
+
+	Rare *rareReport `json:"rare,omitempty"` // the log lines that passing runs lack
 }
 
 // EventReport is an action of a process, or a disturbance.
@@ -59,6 +61,7 @@ func explainReport(s *record.Summary, e *explain.Explanation) *Report {
 		Broken: append([]string{}, e.Broken...), Servers: e.Servers, Key: eventReports(e.Key), Why: e.Why, Stack: e.Stack,
 		Losses: e.Losses, Waits: e.Waits, Errors: e.Errors, LastLines: eventReports(e.LastLines), LeftOut: e.LeftOut,
 	}
+	r.Rare = rareReportOf(e.Rare)
 	for _, o := range e.Operations {
 		r.Operations = append(r.Operations, operationReport{
 			Name: o.Name, What: o.What, Answer: o.Answer, BeganNS: int64(o.Began), EndedNS: timeOrNever(o.Ended),

@@ -46,6 +46,7 @@ func (p *pager) pageOf(c *scenarios.Case, text []byte, name string) (html []byte
 	if err != nil {
 		return nil, "", err
 	}
+	campaign.AddNotes(rec, scenarios.LogNotesIn(string(text)))
 	page, program := recordPage(rec, p.missing), p.program
 	if err := p.cat.CheckRepeats(c.Scenario, "the page"); err != nil {
 		page.Missing, program = err.Error(), nil

@@ -28,6 +28,7 @@ func (a *app) namedRecord(cmd *cobra.Command, name, seed string, set []string, w
 	if err != nil {
 		return nil, err
 	}
+	campaign.AddNotes(r, scenarios.LogNotesIn(string(text)))
 	r.CutShort = campaign.CutShort(&scenarios.SeedFile{Human: string(text)})
 	if a.needs || !a.cat.IsBuiltin(c.Scenario) {
 		r.Command = a.program()

@@ -131,6 +131,8 @@ type ShrinkReport struct {
 	After    SizeReport `json:"after"`
 	// Similar says how many similar runs of the small case fail, for real servers and Go tests.
 	Similar scenarios.Share `json:"similar,omitzero"`
+	// Lost names the original and its rare log lines, if the command shrink has lost them.
+	Lost string `json:"lost,omitempty"`
 }
 
 // SizeReport counts the parts of a case.

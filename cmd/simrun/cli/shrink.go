@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -25,6 +26,7 @@ type shrinkFlags struct {
 	fewest  string
 	workers int
 	runs    uint64
+	passing uint64
 	hang    time.Duration
 	force   bool
 }
@@ -62,6 +64,7 @@ number, unless --force is given.
 	flags.Uint64Var(&f.runs, "runs", 0, "end the search after this many runs; 0 for no limit")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up if the run of FILE takes longer (exit code 70); 0 for no limit")
 	flags.BoolVar(&f.force, "force", false, "replace a file with other content")
+	addPassingFlag(cmd, &f.passing)
 	return cmd
 }
 
@@ -107,6 +110,10 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	if identity != "" && !strings.HasPrefix(identity, f.rule) { // an earlier version gave it another rule
 		f.rule, _ = checker.SplitIdentity(identity)
 	}
+	notes, err := a.logNotes(ctx, file, f.passing, f.hang)
+	if err != nil {
+		return err
+	}
 	var found []*shrink.Result
 	last := ""
 	res, err := shrink.Do(ctx, shrink.Config{
@@ -128,8 +135,8 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 		return err
 	}
 	campaign.CountSimilar(ctx, shrink.Config{Catalogue: a.cat, Workers: f.workers}, res)
-	var recorded *scenarios.Result
-	f.out, res, recorded, err = campaign.WriteSmallest(a.cat, append(found, res), f.out, f.force, a.hints(res.Case.Scenario), f.hang)
+	from := original{path: path, run: first, notes: notes}
+	res, err = a.writeSmallest(&from, append(found, res), f)
 	done()
 	if errors.Is(err, campaign.ErrNotReplayed) {
 		return &failure{ExitNotDeterministic, fmt.Errorf("%s: %w", path, err)}
@@ -139,9 +146,48 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	if ctx.Err() != nil {
 		a.code = ExitInterrupted
 	}
+	return a.reportShrunk(&from, res, f)
+}
+
+// original is the seed file that is shrunk.
+type original struct {
+	path  string
+	run   *scenarios.Result
+	notes scenarios.LogNotes
+}
+
+// lost returns the LogNotes.Lost of a small case.
+func (o *original) lost(small *scenarios.Result, identity string) string {
+	return campaign.LostNote(o.path, campaign.LostLines(o.notes.Counts(), o.run, small, identity))
+}
+
+func (o *original) isAt(path string) bool {
+	own, _ := os.Stat(o.path)
+	other, _ := os.Stat(path)
+	return os.SameFile(own, other) // false after an error
+}
+
+// writeSmallest writes the small case with its notes, and sets f.out. A case that has lost the rare log lines of the
+// original does not replace that.
+func (a *app) writeSmallest(from *original, found []*shrink.Result, f *shrinkFlags) (res *shrink.Result, err error) {
+	res = found[len(found)-1]
+	if f.force && from.notes.Passing != "" && from.isAt(f.out) {
+		small, err := campaign.Record(a.cat, res.Case, f.hang)
+		f.force = err == nil && from.lost(small, res.Identity) == ""
+	}
+	f.out, res, _, err = campaign.WriteSmallest(a.cat, found, f.out, f.force, a.hints(res.Case.Scenario), f.hang)
+	if err != nil {
+		return nil, err
+	}
+	from.notes.Lost = cmp.Or(from.lost(res.Recorded, res.Identity), from.notes.Lost)
+	return res, campaign.WriteNotes(f.out, from.notes)
+}
+
+func (a *app) reportShrunk(from *original, res *shrink.Result, f *shrinkFlags) error {
 	if a.json() {
-		r := runReport(res.Case, recorded, nil)
+		r := runReport(res.Case, res.Recorded, nil)
 		r.File, r.Shrunk, r.Problem = f.out, shrinkReport(res), campaign.RefutedSentence(res)
+		r.Shrunk.Lost = from.notes.Lost
 		r.Tested = a.tested(res.Case.Scenario)
 		r.Origin = a.origin(res.Case.Scenario)
 		return a.writeJSON("shrink", r)
@@ -152,7 +198,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	}
 	w := bufio.NewWriter(a.out)
 	fmt.Fprintf(w, "%s: %s\n", f.out, res.Identity)
-	a.writeViolations(w, recorded, res.Identity)
+	a.writeViolations(w, res.Recorded, res.Identity)
 	writeTested(w, "  ", a.tested(res.Case.Scenario))
 	wrap(w, "  before: ", "    ", res.Before.String())
 	wrap(w, "  after:  ", "    ", res.After.String()+fmt.Sprintf(" (%s)", counted(res.Runs, "run")))
@@ -161,6 +207,11 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	}
 	if refuted := campaign.RefutedSentence(res); refuted != "" {
 		wrap(w, "  ", "  ", refuted)
+	}
+	if from.notes.Lost != "" {
+		wrap(w, "  ", "    ", "keep both cases, because this may be another bug than "+sim.Printable(from.notes.Lost))
+	} else if from.notes.Passing == "" && len(from.run.Lines) > len(res.Recorded.Lines) {
+		fmt.Fprintln(w, "  it lacks some log lines of the original: --passing 10 tells if they are rare")
 	}
 	if !res.Whole {
 		writeCommands(w, "  ", []campaign.Command{a.goOnShrinking(f.out)})

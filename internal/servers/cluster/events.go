@@ -164,6 +164,7 @@ func (n *node) noteLine(l *life) {
 	o.open = 0
 	o.times[o.lines%len(o.times)] = l.trouble.now(n)
 	o.lines++
+	like := n.countLine(l, line)
 	if w.config.Narrator != nil {
 		w.tell(n.Proc, "writes: %s", logs.WithoutColours(string(line)))
 	} else if t, ok := w.config.Tracer.(logTracer); ok {
@@ -174,9 +175,9 @@ func (n *node) noteLine(l *life) {
 		if o.dumping = o.dumping || strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: "); o.dumping {
 			e.Add(n.Proc, kind.Log, text, "mark", -1)
 		} else if routine {
-			e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1)
+			e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1, "like", int64(like))
 		} else {
-			e.Add(n.Proc, kind.Log, text)
+			e.Add(n.Proc, kind.Log, text, "like", int64(like))
 		}
 	}
 	if !n.isClient() {

@@ -16,6 +16,8 @@ import (
 type traces struct {
 	lines      []firstLine // in their order
 	seen       map[kindOfLine]bool
+	kinds      []fingerprint.Line // see countLine
+	hasKind    map[uint32]bool
 	stacks     map[sim.ProcID]string // in a standstill
 	standstill uint64                // its step
 }
@@ -75,6 +77,7 @@ func (e *ending) calls() string {
 // addFingerprints completes the fingerprints of the violations of a run, and says what it has logged.
 func (w *world) addFingerprints(o *runs.Outcome) {
 	o.Logged = w.traces.templates(func(firstLine) bool { return true })
+	o.Lines = w.traces.linesOfRun(len(o.Violations) > 0)
 	for i := range o.Violations {
 		v := &o.Violations[i]
 		first := v.Against.Operations[0]

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
@@ -25,14 +26,15 @@ type world struct {
 	faults.Basic
 	stage.Links
 
-	system   *System
-	file     *clusterfile.File
-	model    files.Model
-	worker   *native.Worker
-	stage    stage.Run
-	values   []string // of the settings
-	onExt4   *world   // see judgeModel
-	onlyExt4 bool     // it is that world
+	system    *System
+	file      *clusterfile.File
+	model     files.Model
+	lineKinds logs.Kinds
+	worker    *native.Worker
+	stage     stage.Run
+	values    []string // of the settings
+	onExt4    *world   // see judgeModel
+	onlyExt4  bool     // it is that world
 
 	run
 }

@@ -22,7 +22,9 @@ var (
 
 // Words returns a message without its values, which are structures, ids, and words with digits or signs.
 // Of a path it keeps the names without digits.
-func Words(message string) string {
+func Words(message string) string { return Shortened(strings.Join(wordsIn(message), " ")) }
+
+func wordsIn(message string) []string {
 	for shorter := ""; shorter != message; { // values can be nested
 		shorter, message = message, value.ReplaceAllString(message, " ")
 	}
@@ -38,7 +40,7 @@ func Words(message string) string {
 			}
 		}
 	}
-	return Shortened(strings.Join(words, " "))
+	return words
 }
 
 // unsteady matches a number other than 0 with its word, and the characters that need an escape in quotes.
