@@ -3,6 +3,7 @@ package campaign
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"math/bits"
@@ -149,6 +150,8 @@ func CountPassing(ctx context.Context, cat *scenarios.Catalogue, c *scenarios.Ca
 		}
 		res, err := GuardedBy(runner, made, scenarios.RunOptions{NoRemarks: true}, hang)
 		switch {
+		case errors.As(err, new(*HangError)):
+			runner = scenarios.NewRunner(cat)
 		case err != nil:
 			return "", err
 		case res.Lines == nil:

@@ -1,0 +1,109 @@
+package cli
+
+import (
+	"bytes"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/checker"
+	"raftsim/internal/fingerprint"
+	"raftsim/internal/kind"
+	"raftsim/scenarios"
+	"raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// logging is a protocol that fails in each case with an override. With so many of them, it first logs a rare line.
+type logging struct {
+	scenarios.Protocol
+	rareFrom int
+}
+
+func (p logging) NewWorld() scenarios.World     { return p }
+func (logging) Describe() scenarios.Description { return scenarios.Description{Records: true} }
+
+func (p logging) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+	o := &world.Outcome{Recorded: c.Overrides, Hits: slices.Repeat([]uint32{1}, len(c.Overrides))}
+	log := func(like uint32, text string) {
+		o.Lines = append(o.Lines, fingerprint.Line{Kind: like, Text: text})
+		if c.Events != nil {
+			c.Events.Add(1, kind.Log, text, "like", int64(like))
+		}
+	}
+	log(1, "starts")
+	if len(c.Overrides) >= p.rareFrom {
+		log(2, "skips a block")
+	}
+	if len(c.Overrides) > 0 {
+		log(3, "the bug struck")
+		o.Violations = []checker.Violation{{Property: checker.Crash, Rule: "leak", Detail: "the bug struck"}}
+	}
+	return o, nil
+}
+
+// withLogs returns a catalogue with the scenario "logging". Only its first seed fails.
+func withLogs(t *testing.T, rareFrom int) *scenarios.Catalogue {
+	s := withLeak(t, 0, nil).Scenarios()[0]
+	cat, err := scenarios.NewCatalogue(scenarios.Scenario{
+		Name: "logging", Protocol: logging{Protocol: s.Protocol, rareFrom: rareFrom},
+		Make: func(seed uint64) *scenarios.Case {
+			c := s.Make(seed)
+			if seed != 1 {
+				c.Overrides = nil
+			}
+			return c
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	return cat
+}
+
+const (
+	loggingCampaign = "campaign logging --seeds 1-12 --workers 1 --store store"
+	loggingFile     = "simrun-out/logging-CRASH-leak-1.seed"
+)
+
+func TestRareLinesOfTheFirstRun(t *testing.T) {
+	const rare = "skips a block (1 time here, in 0 passing runs)"
+	cat := withLogs(t, 1)
+	out := says(t, cat, ExitViolation, "shrunk to", loggingCampaign)
+	out += says(t, cat, ExitPass, "after:", "shrink "+loggingFile)
+	out += says(t, cat, ExitPass, rare, "explain "+loggingFile)
+	if strings.Contains(out, "another bug") || strings.Count(out, " here, in ") != 1 {
+		t.Errorf("one line is rare, and the small case has it:\n%s", out)
+	}
+	says(t, cat, ExitPass, "", "export --record -o saved "+loggingFile)
+	says(t, cat, ExitPass, "compared with 11 passing runs", "explain saved")
+	says(t, cat, ExitUsage, "needs the seed file", "explain saved --passing 2")
+	says(t, cat, ExitViolation, rare, "report store --format json")
+
+	text, err := os.ReadFile(loggingFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string][]byte{
+		"old.seed": scenarios.LogNotes{}.Into(text), "bad.seed": bytes.Replace(text, []byte("runs: 11;"), []byte("runs: 1;"), 1),
+	} {
+		if err := os.WriteFile(name, text, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	says(t, cat, ExitPass, "with --passing 10", "explain old.seed")
+	says(t, cat, ExitPass, rare, "explain old.seed --passing 2")
+	says(t, cat, ExitUsage, "or delete the line", "explain bad.seed")
+}
+
+func TestRareLinesThatASmallCaseLoses(t *testing.T) {
+	const lost = `has lost its rare log lines (compared with 11 passing runs): "skips a block"`
+	cat := withLogs(t, 4)
+	says(t, cat, ExitViolation, lost, loggingCampaign)
+	says(t, cat, ExitViolation, "has lost its rare log lines", "report store --format json")
+	says(t, cat, ExitPass, lost, "explain simrun-out/logging-CRASH-leak-1-small.seed")
+	says(t, cat, ExitPass, lost, "shrink --force -o "+loggingFile+" "+loggingFile)
+	says(t, cat, ExitPass, "skips a block (1 time", "explain "+loggingFile)
+}
