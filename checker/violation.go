@@ -141,7 +141,7 @@ type Violation struct {
 	// Former is the identity that commit 42a42530 gave this violation, or "" if that is the same. Lists, stores and
 	// seed files of that time have it. Several findings can have one former identity.
 	Former string
-	// Previous is like Former, for commit 7ad81bb7. Only Go tests have one.
+	// Previous is like Former, for commit 7ad81bb7. Go tests have one, and wrong responses after a wiped disk.
 	Previous string `json:",omitempty"`
 	// Message is the text of a Go test's failure for people, with its line and without its test. It is printable.
 	Message string `json:"-"`

@@ -30,11 +30,12 @@ const (
 	// DiskLoss: a power loss has changed a file. Its cause is the event Ended. Values: file, had and
 	// has (its bytes before and after; -1 if it does not exist), [damaged] (bytes that differ within has),
 	// [from] and [to] (the offsets around the lost bytes), [written] and [last-written] (when these were written),
-	// [synced] (when the file was last synced), [sync-failed] (a time), [holds] (a list of clients' values in the lost bytes).
+	// [synced] (when the file was last synced), [sync-failed] (a time), [syncing] and [mapped] (1 if a sync was under way,
+	// and for stores to a mapping), [holds] (a list of clients' values that the file no longer has), [keys] (one for each).
 	DiskLoss = "disk-loss"
 	// DiskCorrupted: a fault has changed synced bytes of a file, or made them unreadable. Values: as for DiskLoss.
 	DiskCorrupted = "disk-corrupted"
-	// DiskWiped: the machine gets an empty disk. Values: files and bytes (that it has lost).
+	// DiskWiped: the machine gets an empty disk. Values: files and bytes (that it has lost), [holds], [keys].
 	DiskWiped = "disk-wiped"
 	// Violation: a judge finds a rule broken. Values: rule (the signature).
 	Violation = "violation"

@@ -170,7 +170,7 @@ func (s *Shard) enter(night string, seeds campaign.Range) bool {
 func (s *Shard) restore() (err error) {
 	s.last = *s.Resumed
 	before := &s.Resumed.Tally
-	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Former: before.Former})
+	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Former: before.Former, Formers: before.Formers})
 	if len(s.last.State) > 0 {
 		s.state, err = unpack(s.last.State)
 	}
@@ -259,7 +259,8 @@ func (s *Shard) State(identity string) store.State {
 	earlier := s.earlier()
 	s.counting.Lock()
 	defer s.counting.Unlock()
-	switch cmp.Or(earlier[identity], earlier[s.tally.Former[identity]]) {
+	former := s.tally.FormerOf(identity, func(name string) bool { return earlier[name] != "" })
+	switch cmp.Or(earlier[identity], earlier[former]) {
 	case "":
 		return store.New
 	case store.Fixed, store.Gone:

@@ -61,6 +61,9 @@ func (s *Shard) noteFormer(v checker.Violation) {
 	if former := cmp.Or(v.Previous, v.Former); former != "" {
 		s.tally.Add(&store.Tally{Former: map[string]string{nameOf(v): former}})
 	}
+	if v.Previous != "" && v.Former != "" && v.Property != checker.Test {
+		s.tally.Add(&store.Tally{Formers: map[string][]string{nameOf(v): {v.Former, v.Previous}}})
+	}
 }
 
 // noteFormers is noteFormer for the violations of a run that Count has not got.

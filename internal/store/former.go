@@ -7,11 +7,30 @@ import (
 )
 
 // formerNames returns the identities that earlier versions gave to the findings of a night.
-func (c *contents) formerNames() (former map[string]string) {
+func (c *contents) formerNames(tracks map[string]*track) map[string]string {
+	var all Tally
 	for _, p := range c.plans {
-		combine(&former, p.Tally.Former, func(a, b string) string { return max(a, b) })
+		all.Add(&Tally{Former: p.Tally.Former, Formers: p.Tally.Formers})
 	}
-	return former
+	for identity := range all.Former {
+		all.Former[identity] = all.FormerOf(identity, func(name string) bool { return tracks[name] != nil })
+	}
+	return all.Former
+}
+
+// FormerOf returns a former identity of a finding that earlier nights have shown, or else its newest one, or "".
+func (t *Tally) FormerOf(identity string, wasShown func(string) bool) string {
+	newest, all := t.Former[identity], t.Formers[identity]
+	if at := slices.IndexFunc(all, wasShown); at >= 0 && !wasShown(newest) {
+		return all[at]
+	}
+	return newest
+}
+
+func sortedUnion(a, b []string) []string {
+	all := slices.Concat(a, b)
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // newTrack returns the track of a finding that no earlier night has shown. It goes on with the past of its former identity,

@@ -14,12 +14,17 @@ func TestFormerIdentities(t *testing.T) {
 			c.Tally.Add(&Tally{Former: map[string]string{identity: old}})
 		}
 	}
+	twice := func(c *Checkpoint) {
+		c.show(a, "calm", 10, "")
+		c.Tally.Add(&Tally{Former: map[string]string{a: b}, Formers: map[string][]string{a: {b, old}}})
+	}
 	nothing := func(*Checkpoint) {}
 	for want, nights := range map[string][]change{
 		"known a":             {shows(old, 10), renamed(a)},
 		"new b, fixed a":      {shows(old, 10), renamed(a), renamed(b)}, // each night has other programs
 		"known b, not seen a": {shows(old, 10), renamed(a), func(c *Checkpoint) { build("build2")(c); renamed(b)(c) }},
 		"back again a":        {shows(old, 10), nothing, renamed(a)},
+		"new c, known a":      {shows(old, 10), func(c *Checkpoint) { twice(c); c.show("CRASH/ended: c", "calm", 10, "") }},
 		"new a":               {nothing, renamed(a)},
 		"known old, fixed a":  {shows(old, 10), renamed(a), shows(old, 10)}, // an old version has made the last night
 	} {

@@ -99,7 +99,7 @@ type sight struct {
 func (m *memory) add(i int, c *contents) (counting []Finding) {
 	m.shelf.add(c.cases)
 	clear(m.accepted)
-	seen, former := make(map[string][]sight), c.formerNames()
+	seen, former := make(map[string][]sight), c.formerNames(m.tracks)
 	for _, s := range c.sights() {
 		seen[s.Identity] = append(seen[s.Identity], s)
 		if m.tracks[s.Identity] == nil {

@@ -18,12 +18,13 @@ type Tally struct {
 	Digest    uint64     `json:"digest"`
 	Sightings []Sighting `json:"-"`
 	// The rest is by name, over all scenarios.
-	Counters map[string]uint64 `json:"-"`                // sums; a situation that was not reached has 0
-	Peaks    map[string]uint64 `json:"peaks,omitempty"`  // counters that are a maximum
-	Asked    map[string]uint64 `json:"-"`                // by counter of a fault: how often it could have struck
-	Exempt   map[string]uint64 `json:"exempt,omitempty"` // by exemption: runs that used it
-	Also     map[string]uint64 `json:"also,omitempty"`   // by identity: failing runs that had it, and count for another finding
-	Former   map[string]string `json:"former,omitempty"` // by identity: its name in the nights of earlier versions
+	Counters map[string]uint64   `json:"-"`                 // sums; a situation that was not reached has 0
+	Peaks    map[string]uint64   `json:"peaks,omitempty"`   // counters that are a maximum
+	Asked    map[string]uint64   `json:"-"`                 // by counter of a fault: how often it could have struck
+	Exempt   map[string]uint64   `json:"exempt,omitempty"`  // by exemption: runs that used it
+	Also     map[string]uint64   `json:"also,omitempty"`    // by identity: failing runs that had it, and count for another finding
+	Former   map[string]string   `json:"former,omitempty"`  // by identity: its name in the nights of earlier versions
+	Formers  map[string][]string `json:"formers,omitempty"` // by identity: all such names, sorted, if it has had several
 	// Together splits Also by the finding for which the runs count. Its keys come from [Pair].
 	Together map[string]uint64 `json:"together,omitempty"`
 	// Setup has the violation of a failed run without faults before a campaign: by identity, the advice.
@@ -94,6 +95,7 @@ func (t *Tally) Add(other *Tally) {
 	combine(&t.Also, other.Also, plus)
 	combine(&t.Together, other.Together, plus)
 	combine(&t.Setup, other.Setup, func(a, b string) string { return max(a, b) })
+	combine(&t.Formers, other.Formers, sortedUnion)
 	combine(&t.Former, other.Former, func(a, b string) string { return max(a, b) })
 	combine(&t.Peaks, other.Peaks, func(a, b uint64) uint64 { return max(a, b) })
 	for _, s := range other.Sightings {

@@ -28,6 +28,7 @@ type Machine struct {
 	Downtime time.Duration // with Death: how long the server stays down
 	Panics   int
 	Delayed  uint64 // messages that found the machine paused
+	LastEnd  uint64 // the number of the event with which the last process ended
 
 	restart      uint32 // number of the newest restart; earlier ones are ignored
 	paused       int
@@ -141,35 +142,33 @@ func (m *Machine) EndProcess() { m.EndProcessAs("") }
 
 // EndProcessAs is EndProcess with other words for its event, unless they are "".
 func (m *Machine) EndProcessAs(words string) {
-	var ended uint64
 	if m.Run.Events != nil {
 		how := [...][2]string{
 			Alive: {"crash", "ends"}, Crashed: {"crash", "crashes"}, PowerLost: {"power", "loses power"}, Panicked: {"panic", "panics"},
 			Halted: {"halt", "halts"}, Removed: {"removal", "is taken out of service"},
 		}[m.Death]
-		ended = m.Run.Events.Add(m.Proc, kind.Ended, cmp.Or(words, how[1]), "how", how[0], "mark", 1)
+		m.LastEnd = m.Run.Events.Add(m.Proc, kind.Ended, cmp.Or(words, how[1]), "how", how[0], "mark", 1)
 	}
 	switch {
 	case m.Death != PowerLost:
 		m.Disk.Crash()
-	case m.Run.Events == nil:
+	case m.Run.Events == nil || m.Disk.Watched():
 		m.Disk.PowerLoss()
 	default:
-		m.recordPowerLoss(ended)
+		m.recordPowerLoss()
 	}
 	m.Death = Alive
 	m.CancelRestart()
 }
 
-// recordPowerLoss cuts the power of the disk, and writes what each file loses. ended is the event that
-// causes it.
-func (m *Machine) recordPowerLoss(ended uint64) {
+// recordPowerLoss cuts the power of the disk, and writes what each file loses.
+func (m *Machine) recordPowerLoss() {
 	m.Disk.PowerLossTold(m.Path, func(file, text string, had, has, damaged int) {
 		values := []any{"file", file, "had", had, "has", has}
 		if damaged > 0 {
 			values = append(values, "damaged", damaged)
 		}
-		m.Run.Events.AddEffect(ended, m.Proc, kind.DiskLoss, text, values...)
+		m.Run.Events.AddEffect(m.LastEnd, m.Proc, kind.DiskLoss, text, values...)
 	})
 }
 

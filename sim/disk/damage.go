@@ -33,7 +33,7 @@ func (d *Disk) rot(n *node, from int64, bits uint64) {
 		shown[count] = n.shownByte(from+count) ^ byte(bits>>(8*count))
 		count++
 	}
-	n.mark(from, from+count, shown[:count])
+	d.corrupt(n, extent{from, from + count}, shown[:count], "bits are flipped")
 	d.stats.Rotted++
 }
 
@@ -51,7 +51,7 @@ func (d *Disk) Unreadable(file uint32, thousandth int64) bool {
 func (d *Disk) spoil(n *node, thousandth int64) {
 	size := int64(len(n.durable))
 	from := place(thousandth, (size+d.sector-1)/d.sector) * d.sector
-	n.mark(from, min(from+d.sector, size), nil)
+	d.corrupt(n, extent{from, min(from+d.sector, size)}, nil, "reads fail")
 	d.stats.Unreadable++
 }
 
@@ -198,14 +198,14 @@ func (d *Disk) applyMisled(c *change, m misled) {
 	for _, r := range c.ranges {
 		a, b := max(from, r.from), min(to, r.to)
 		if a < b && !bytes.Equal(old[a-from:b-from], n.durable[a:b]) {
-			n.mark(a, b, old[a-from:b-from])
+			d.corrupt(n, extent{a, b}, old[a-from:b-from], "a sync has succeeded without writing there")
 			lost = true
 		}
 	}
 	switch {
 	case m.astray:
 		end := min(target+to-from, int64(len(n.durable)))
-		n.mark(target, end, n.durable[from:from+end-target])
+		d.corrupt(n, extent{target, end}, n.durable[from:from+end-target], "a sync has written another sector there")
 		d.stats.Misdirected++
 	case lost:
 		d.stats.LostWrites++

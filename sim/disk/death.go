@@ -16,6 +16,14 @@ func (d *Disk) Crash() {
 // survive. It asks first about the syncs under way (Landed), then about the changes of names
 // (Names), then about each file (Torn). It costs O(size of the files).
 func (d *Disk) PowerLoss() {
+	if d.Watched() {
+		d.comparePowerLoss(nil, d.report)
+	} else {
+		d.losePower()
+	}
+}
+
+func (d *Disk) losePower() {
 	d.die()
 	d.stats.PowerLosses++
 	d.changes.note(nil)
@@ -44,6 +52,9 @@ func (d *Disk) PowerLoss() {
 
 // Wipe ends the process and empties the disk: names, bytes, damage and syncs under way.
 func (d *Disk) Wipe() {
+	if d.Watched() {
+		d.report(d.wipeLoss())
+	}
 	d.die()
 	d.stats.Wipes++
 	d.stats.SyncsLost += d.pending.lose()

@@ -124,7 +124,8 @@ type Disk struct {
 	promises Promises
 	made     uint64 // number of the last Sparse file
 
-	stats Stats
+	stats  Stats
+	report func(Loss) // see Watch
 }
 
 // New returns an empty disk whose completions go to process owner.
@@ -158,6 +159,7 @@ func (d *Disk) Reset(o Options) {
 	d.syncing = asksUnknown
 	d.keeper, d.promises, d.made = nil, Promises{}, 0
 	d.stats, d.idle = Stats{}, 0
+	d.report = nil
 }
 
 // spareMax bounds the number of removed files whose memory is kept. A log that is never cut has
@@ -189,6 +191,7 @@ func (d *Disk) newNode() *node {
 	} else {
 		n = new(node)
 	}
+	n.past = past{synced: Never, failed: Never}
 	d.files = append(d.files, n)
 	return n
 }

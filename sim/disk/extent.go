@@ -1,6 +1,9 @@
 package disk
 
-import "slices"
+import (
+	"slices"
+	"sort"
+)
 
 // extent is a range of bytes [from, to) of a file.
 type extent struct{ from, to int64 }
@@ -17,6 +20,9 @@ func (x extents) add(from, to int64) extents {
 	if n := len(x); n > 0 && from >= x[n-1].from && from <= x[n-1].to {
 		x[n-1].to = max(x[n-1].to, to)
 		return x
+	}
+	if n := len(x); n > 0 && from > x[n-1].to {
+		return append(x, extent{from, to})
 	}
 	i := 0
 	for i < len(x) && x[i].to < from {
@@ -53,4 +59,10 @@ func (x extents) holds(off int64) bool {
 		}
 	}
 	return false
+}
+
+// overlapping returns the part x[first:end] of the ranges that share a byte with r.
+func (x extents) overlapping(r extent) (first, end int) {
+	first = sort.Search(len(x), func(i int) bool { return x[i].to > r.from })
+	return first, sort.Search(len(x), func(i int) bool { return x[i].from >= r.to })
 }

@@ -13,56 +13,103 @@ import (
 // after, or -1 if the name does not exist. damaged is the number of bytes that both have and that differ.
 // text says what happened, with the machine as its subject.
 func (d *Disk) PowerLossTold(path func(name string) string, tell func(file, text string, had, has, damaged int)) {
+	d.comparePowerLoss(path, func(l Loss) { tell(l.File, l.Text, l.Had, l.Has, l.Damaged) })
+}
+
+// comparison has the names before and after a power loss, and the files before it.
+type comparison struct {
+	old, now names
+	files    map[*node]oldFile
+	path     func(name string) string
+}
+
+type oldFile struct {
+	version
+	past    past
+	syncing bool
+}
+
+// comparePowerLoss cuts the power, and reports each name that has changed.
+func (d *Disk) comparePowerLoss(path func(name string) string, report func(Loss)) {
 	if path == nil {
 		path = func(name string) string { return name }
 	}
-	old := d.listing()
-	content := make(map[*node][]byte, len(old))
+	c := comparison{old: d.listing(), files: map[*node]oldFile{}, path: path}
 	var all []string
-	for _, e := range old {
-		content[e.node], all = slices.Clone(e.node.view), append(all, e.name)
+	for _, e := range c.old {
+		f := oldFile{version: e.node.version(), past: e.node.past, syncing: d.isSyncing(e.node)}
+		f.data = slices.Clone(f.data)
+		c.files[e.node] = f
+		all = append(all, e.name)
 	}
-	d.PowerLoss()
-	now := d.listing()
-	for _, e := range now {
+	d.losePower()
+	c.now = d.listing()
+	for _, e := range c.now {
 		all = append(all, e.name)
 	}
 	slices.Sort(all)
 	for _, name := range slices.Compact(all) {
-		file, before, after := path(name), old.node(name), now.node(name)
-		had, has := -1, -1
-		if before != nil {
-			had = int(before.unpacked(int64(len(content[before]))))
-		}
-		if after != nil {
-			has = int(after.unpacked(int64(len(after.view))))
-		}
-		switch {
-		case after == nil:
-			text := fmt.Sprintf("loses %s%s: its directory was not synced after it got this name", file, sizeText(had))
-			if parent := parentOf(name); old.node(parent) != now.node(parent) {
-				text = fmt.Sprintf("loses %s%s together with its directory", file, sizeText(had))
-			} else if other := now.nameOf(before, old); other != "" {
-				text = fmt.Sprintf("loses the name %s: the rename from %s is undone, because its directory was not synced", file, path(other))
-			}
-			tell(file, text, had, has, 0)
-		case before == nil:
-			undone := "its removal"
-			if other := old.nameOf(after, now); other != "" {
-				undone = "the rename to " + path(other)
-			}
-			tell(file, fmt.Sprintf("has %s%s again: %s is undone, because its directory was not synced", file, sizeText(has), undone), had, has, 0)
-		default:
-			diff := differenceOf(content[before], after.view)
-			diff.first = int(after.unpacked(int64(diff.first)+1)) - 1
-			if before != after {
-				tell(file, fmt.Sprintf("has an older %s again, of %s in place of %d: its directory was not synced after the file was replaced",
-					file, bytesText(has), had), had, has, diff.count)
-			} else if diff.count > 0 || had != has {
-				tell(file, diff.text(file, had, has), had, has, diff.count)
-			}
+		if l, changed := c.lossOf(name); changed {
+			report(l)
 		}
 	}
+	for _, e := range c.now {
+		e.node.past.forget(differenceOf(c.files[e.node].version, e.node.version()).lost)
+	}
+}
+
+func (c *comparison) lossOf(name string) (l Loss, changed bool) {
+	before, after := c.old.node(name), c.now.node(name)
+	old, now := c.files[before], after.version()
+	if before == nil {
+		old = oldFile{version: before.version(), past: past{synced: Never}}
+	}
+	diff := differenceOf(old.version, now)
+	l = Loss{File: c.path(name), Had: int(old.size), Has: int(now.size), Damaged: diff.count}
+	switch {
+	case before != after:
+		l.Text = c.nameText(name, l.Had, l.Has)
+	case diff.count > 0 || l.Had != l.Has:
+		l.Text = diff.text(l.File, l.Had, l.Has)
+	default:
+		return l, false
+	}
+	if before != after && c.now.holds(before) {
+		now = before.version()
+		diff = differenceOf(old.version, now)
+		if len(diff.lost) > 0 {
+			l.Text += "; it also " + diff.text(c.path(c.now.nameOf(before, nil)), l.Had, int(now.size))
+		}
+	}
+	if len(diff.lost) > 0 {
+		l.Lost = Span{From: diff.lost[0].from, To: diff.lost[len(diff.lost)-1].to}
+	}
+	l.Before, l.After = old.data, now.data
+	l.Times = old.past.timesOf(diff.lost)
+	l.Syncing = old.syncing
+	return l, true
+}
+
+// nameText says why a name is gone, is back, or belongs to another file.
+func (c *comparison) nameText(name string, had, has int) string {
+	file, before, after := c.path(name), c.old.node(name), c.now.node(name)
+	switch parent := parentOf(name); {
+	case before == nil:
+		undone := "its removal"
+		if other := c.old.nameOf(after, c.now); other != "" {
+			undone = "the rename to " + c.path(other)
+		}
+		return fmt.Sprintf("has %s%s again: %s is undone, because its directory was not synced", file, sizeText(has), undone)
+	case after != nil:
+		return fmt.Sprintf("has an older %s again, of %s in place of %d: its directory was not synced after the file was replaced",
+			file, bytesText(has), had)
+	case c.old.node(parent) != c.now.node(parent):
+		return fmt.Sprintf("loses %s%s together with its directory", file, sizeText(had))
+	}
+	if other := c.now.nameOf(before, c.old); other != "" {
+		return fmt.Sprintf("loses the name %s: the rename from %s is undone, because its directory was not synced", file, c.path(other))
+	}
+	return fmt.Sprintf("loses %s%s: its directory was not synced after it got this name", file, sizeText(had))
 }
 
 // parentOf returns the directory in a path of a Keeper, with its slash. A flat name has none.
@@ -86,26 +133,6 @@ func (s names) nameOf(n *node, other names) string {
 	return ""
 }
 
-// difference describes the bytes that differ between two contents of a file.
-type difference struct {
-	count, first int
-	zeros        bool // the later content has zeros in all these places
-}
-
-func differenceOf(had, has []byte) difference {
-	d := difference{zeros: true}
-	for i := range min(len(had), len(has)) {
-		if had[i] == has[i] {
-			continue
-		}
-		if d.count++; d.count == 1 {
-			d.first = i
-		}
-		d.zeros = d.zeros && has[i] == 0
-	}
-	return d
-}
-
 // text says how the content of a file has changed.
 func (d difference) text(file string, had, has int) string {
 	switch {
@@ -117,7 +144,7 @@ func (d difference) text(file string, had, has int) string {
 		if had != has {
 			size = fmt.Sprintf("its size goes from %d to %s", had, bytesText(has))
 		}
-		return fmt.Sprintf("has %s in %s of %s, from offset %d on, where a write was not synced; %s", found, bytesText(d.count), file, d.first, size)
+		return fmt.Sprintf("has %s in %s of %s, from offset %d on, where a write was not synced; %s", found, bytesText(d.count), file, d.lost[0].from, size)
 	case has > had:
 		return fmt.Sprintf("has the last %s of %s again: the truncation to %s was not synced", bytesText(has-had), file, bytesText(had))
 	case had-has == 1:

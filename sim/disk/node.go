@@ -31,6 +31,8 @@ type node struct {
 	number     uint64 // of a Sparse file, from 1
 	writeBacks uint32 // how often WriteBack has asked about it
 
+	past past // it has writes only on a watched disk
+
 	opened  int  // number of open handles of the current process
 	touched bool // set by Disk.touch
 	exposed bool // set by Disk.expose

@@ -3,6 +3,7 @@ package disk
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"raftsim/raft/vfs"
 	"raftsim/sim"
@@ -26,7 +27,7 @@ type pendingSync struct {
 	lost        bool   // a power loss took it, or it landed in one: its event has no effect
 	void        uint32 // queued events without effect, because a stall has delayed the sync
 	number      uint64 // from 1, in the order of submission
-	due         sim.Time
+	began, due  sim.Time
 	ticket      vfs.Ticket
 	incarnation uint32
 	err         error  // reported to the process
@@ -46,6 +47,11 @@ const (
 
 // writes reports whether p will still make bytes of a file durable.
 func (p *pendingSync) writes() bool { return p.taken && !p.lost && p.effect == effectFile }
+
+// isSyncing reports whether a sync under way will write n.
+func (d *Disk) isSyncing(n *node) bool {
+	return slices.ContainsFunc(d.pending.slots, func(p pendingSync) bool { return p.writes() && p.change.node == n })
+}
 
 func (t *pendingTable) reset() {
 	t.free = t.free[:0]
@@ -122,14 +128,17 @@ func (d *Disk) submit(t vfs.Ticket, n *node, err error) {
 	}
 	slot, p := d.pending.take()
 	p.ticket, p.incarnation, p.err = t, d.incarnation, err
+	p.began = d.kernel.Now()
 	switch {
 	case err != nil:
 	case f.fails && n != nil:
 		n.capture(&p.change) // the system forgets it
 		p.err, n.forgot = ErrSyncFailed, true
+		n.past.failed = p.began
 	case n != nil && n.unfitted:
 		n.capture(&p.change)
 		n.unfitted, n.forgot = false, true
+		n.past.failed = p.began
 		p.err = noSpace{}
 		d.stats.NoSpace++
 	case f.fails: // a later sync writes the changes of names
@@ -160,6 +169,7 @@ func (d *Disk) syncNow(n *node) {
 		return
 	}
 	d.changes.note(n)
+	n.past.synced = d.kernel.Now()
 	n.capture(&d.scratch)
 	d.scratch.apply()
 }
@@ -214,6 +224,7 @@ func (d *Disk) take(p *pendingSync) {
 	switch p.effect {
 	case effectFile:
 		d.changes.note(p.change.node)
+		p.change.node.past.synced = p.began
 		if p.misled.lost {
 			d.applyMisled(&p.change, p.misled)
 		} else {

@@ -86,6 +86,9 @@ func (f Sparse) WriteAt(p []byte, off int64) (int, error) {
 			d.stats.Operations++
 			d.stats.BytesWritten += uint64(len(p))
 		}
+		if d.Watched() && !d.setup {
+			n.past.writes = append(n.past.writes, pastWrite{extent: extent{off, off + int64(len(p))}, at: d.kernel.Now()})
+		}
 	}
 	if len(p) < asked {
 		return len(p), ErrNoSpace
@@ -99,6 +102,9 @@ func (f Sparse) Truncate(size int64) error {
 		if err := f.store(size-1, size); err != nil {
 			return err
 		}
+	}
+	if f.disk.Watched() && size < f.Size() {
+		f.node.past.truncate(size)
 	}
 	f.node.truncate(f.node.packed(size))
 	return nil

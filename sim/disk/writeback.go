@@ -27,8 +27,7 @@ func DrawEarlySize(w *sim.Words) sim.Value { return sim.Value{N: max(1, w.Betwee
 // while a sync of the file is under way, or after one has failed.
 func (f Sparse) WriteBack(size int64) {
 	d, n, fates := f.disk, f.node, f.disk.kernel.Fates()
-	syncing := func(p pendingSync) bool { return p.writes() && p.change.node == n }
-	if !fates.Active(EarlySize) && !fates.Active(EarlyPages) || n.forgot || slices.ContainsFunc(d.pending.slots, syncing) {
+	if !fates.Active(EarlySize) && !fates.Active(EarlyPages) || n.forgot || d.isSyncing(n) {
 		return
 	}
 	key := sim.MakeKey(EarlySize, sim.Subject{A: d.owner, Epoch: n.number, Ordinal: n.writeBacks})

@@ -40,11 +40,11 @@ func (w *world) tell(who sim.ProcID, format string, args ...any) {
 	if w.config.Narrator == nil {
 		return
 	}
-	name, micros := "!", w.stage.Kernel.Now()/1000
+	name := "!"
 	if who != 0 {
 		name = stage.NameOf(who)
 	}
-	w.config.Narrator.Tell(fmt.Appendf(nil, "%3d.%06d  %-11s %s", micros/1_000_000, micros%1_000_000, name, fmt.Sprintf(format, args...)))
+	w.config.Narrator.Tell(fmt.Appendf(nil, "%10s  %-11s %s", storyTime(w.stage.Kernel.Now()), name, fmt.Sprintf(format, args...)))
 }
 
 // find adds a violation that contradicts an earlier event.
@@ -101,6 +101,7 @@ type output struct {
 	open    int    // so many of them belong to a line without an end
 	dumping bool   // the Go runtime writes the stacks of a panic
 
+	repeats     storyRepeats
 	interrupted bool // a panic ends the open line
 
 	crashing bool // like dumping, but a line of the program does not set it
@@ -149,6 +150,7 @@ func (n *node) endLine() {
 	if n.life.output.open > 0 {
 		n.noteLine(n.life)
 	}
+	n.world.tellFolded(n.Proc, &n.life.output.repeats)
 }
 
 // logTracer is a sim.Tracer that also shows what programs write.
@@ -166,7 +168,7 @@ func (n *node) noteLine(l *life) {
 	o.lines++
 	like := n.countLine(l, line)
 	if w.config.Narrator != nil {
-		w.tell(n.Proc, "writes: %s", logs.WithoutColours(string(line)))
+		w.tellLine(n.Proc, &o.repeats, logs.WithoutColours(string(line)))
 	} else if t, ok := w.config.Tracer.(logTracer); ok {
 		t.Logged(n.Proc, logs.WithoutColours(string(line)))
 	}

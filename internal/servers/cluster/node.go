@@ -106,6 +106,9 @@ const phasesApart = 13 * time.Nanosecond
 func (w *world) addNode(id sim.ProcID) {
 	n := &node{world: w, role: w.file.RoleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: w.file.Date - uptime + int64(id)*apart}
 	n.Machine.Reset(&w.stage, id, w.config.Disk)
+	if w.stage.Events != nil || w.config.Narrator != nil {
+		n.Disk.Watch(n.noteLoss)
+	}
 	n.files = files.New(files.Config{
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },
 	})

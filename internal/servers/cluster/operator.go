@@ -135,6 +135,7 @@ func (n *node) replace(args []string) {
 	w.noteMembers()
 	n.kill(stage.Removed, 0)
 	n.Disk.Wipe()
+	w.workload.DiskWiped()
 	n.wasReplaced = true
 	n.files.SetModel(w.model)
 	w.prepareDisks(n)

@@ -250,6 +250,7 @@ func (w *world) stop() {
 	w.stopped = true
 	for _, n := range w.nodes {
 		if n.up() {
+			w.tellFolded(n.Proc, &n.life.output.repeats)
 			n.judgeRecovered(nil)
 			n.sockets.PowerLost() // so that nothing is sent any more
 			n.life.process.Kill()

@@ -40,6 +40,18 @@ type harm struct {
 	kind    harmKind
 	verb    string
 	restart restart
+	wiped   bool // a server has got an empty disk; this only changes the mark
+}
+
+// when returns the end of a mark.
+func (h harm) when() string {
+	switch {
+	case !h.wiped:
+		return h.restart.String()
+	case h.restart == afterPowerLoss:
+		return "after a power loss and a disk replacement"
+	}
+	return "after a disk replacement"
 }
 
 const lostMark = "a write was lost "
@@ -59,17 +71,17 @@ func (h harm) mark() string {
 	case oldValue:
 		return h.verb + " saw an old value"
 	case missedWrite:
-		return h.verb + " missed a write " + h.restart.String()
+		return h.verb + " missed a write " + h.when()
 	case lackingWrite:
 		return "one server lacks a write"
 	case lostWrite:
-		return lostMark + h.restart.String()
+		return lostMark + h.when()
 	case droppedDelete:
 		return h.verb + " saw a delete that had no effect"
 	case wrongSuccess:
-		return h.verb + " succeeded " + h.restart.String()
+		return h.verb + " succeeded " + h.when()
 	case wrongRefusal:
-		return h.verb + " was refused " + h.restart.String()
+		return h.verb + " was refused " + h.when()
 	case inventedValue:
 		return h.verb + " saw a value that no client wrote to its key"
 	case refusedValue:
@@ -85,8 +97,15 @@ func (h harm) mark() string {
 // among returns the harm that names h in a run with these harms. An answer that proves little counts for a harm
 // that the run has proved, so that one bug gets few names. After a restart it never counts as an old read.
 func (h harm) among(all []harm) harm {
-	old, lost := harm{kind: oldValue, verb: h.verb}, harm{kind: lostWrite, restart: h.restart}
-	isLost := slices.Contains(all, lost) || slices.Contains(all, harm{kind: missedAtLast, verb: h.verb, restart: h.restart}) && !slices.Contains(all, old)
+	old, lost := harm{kind: oldValue, verb: h.verb}, harm{kind: lostWrite, restart: h.restart, wiped: h.wiped}
+	isProved := func(lost harm) bool {
+		atLast := harm{kind: missedAtLast, verb: h.verb, restart: lost.restart, wiped: lost.wiped}
+		return slices.Contains(all, lost) || slices.Contains(all, atLast) && !slices.Contains(all, old)
+	}
+	if !isProved(lost) {
+		lost.wiped = !lost.wiped
+	}
+	isLost := isProved(lost)
 	switch h.kind {
 	case missedWrite, missedAtLast:
 		if isLost {
@@ -123,7 +142,7 @@ func (k *keyHistory) harmOf(o *operation) harm {
 
 // wrongCondition names a cas or an operation on a lock. shown is the answer that tells its outcome.
 func (k *keyHistory) wrongCondition(o, shown *operation) harm {
-	h := harm{kind: wrongSuccess, verb: o.Name, restart: k.workload.restartBetween(k.lastChange(o), shown)}
+	h := k.workload.between(harm{kind: wrongSuccess, verb: o.Name}, k.lastChange(o), shown)
 	if o.refused() {
 		h.kind = wrongRefusal
 	} else if o.verb.does == swaps && o.Old != "" && k.writers[o.Old] == nil {
@@ -161,7 +180,7 @@ func (k *keyHistory) wrongLog(read *operation) harm {
 	h := harm{kind: wrongOrder, verb: read.Name}
 	for _, write := range slices.Backward(lacking) {
 		if !k.returns(write, read) {
-			return harm{kind: lostWrite, restart: k.workload.restartBetween(write, read)}
+			return k.workload.between(harm{kind: lostWrite}, write, read)
 		} else if k.certainAt[write.Value] < newest {
 			h.kind = skippedAppend
 		}
@@ -199,7 +218,17 @@ func (h harm) named(v checker.Violation) checker.Violation {
 	case h.kind == droppedValue: // it has a rule of its own
 		return v
 	case h.kind == lostWrite && v.Rule == writeLost:
-		return renamed(v, h.restart.String())
+		return h.renamed(v, harm.when)
 	}
-	return renamed(v, h.mark())
+	return h.renamed(v, harm.mark)
+}
+
+// renamed gives a violation a mark of h. The previous version knew nothing of wipes.
+func (h harm) renamed(v checker.Violation, mark func(harm) string) checker.Violation {
+	named := renamed(v, mark(h))
+	h.wiped = false
+	if previous := renamed(v, mark(h)); previous.Mark != named.Mark {
+		named.Previous = previous.Identity()
+	}
+	return named
 }

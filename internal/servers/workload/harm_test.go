@@ -153,3 +153,39 @@ func TestFrequentOldReadsHaveOneMark(t *testing.T) {
 		t.Errorf("%+v", j)
 	}
 }
+
+// A wipe changes the mark. The violation still has both names that it had without the wipe.
+func TestLossAfterAWipeKeepsItsOlderNames(t *testing.T) {
+	const put, last = "c1 put k0 ok; ", "c2 GET k0 nothing; c3 GET k0 nothing; c2 GET k0 nothing"
+	const wiped = "after a disk replacement"
+	for _, c := range []struct{ model, reads, script, marks string }{
+		{"kv", "", put + "kill; wipe; " + last, lostMark + wiped},
+		{"kv", "", "kill; " + put + "wipe; " + last, lostMark + wiped},
+		{"kv", "", put + "power; wipe; " + last, lostMark + "after a power loss and a disk replacement"},
+		{"kv", "", "wipe; " + put + "kill; " + last, lostMark + "after a restart"},
+		{"kv", "", put + "kill; c2 get k0 nothing; wipe; " + last, lostMark + "after a restart"},
+		{"kv", "", put + "kill; wipe; c2 get k0 nothing; c1 put k0 ok", "get missed a write " + wiped},
+		{"kv", monotonic, put + "c2 get k0 c1-1; kill; wipe; c2 get k0 nothing", wiped},
+		{"log", "", "c1 append k0 ok; kill; wipe; c2 READ k0 nothing", lostMark + wiped},
+		{"lock", "", "c1 acquire k0 ok; kill; wipe; c3 acquire k0 ok", "acquire succeeded " + wiped},
+	} {
+		check := func(script string) []checker.Violation {
+			w := scripted(t, Settings{Model: c.model, Reads: c.reads}, 3)
+			play(w, script)
+			return w.judge().Violations
+		}
+		now, old := check(c.script), check(strings.ReplaceAll(c.script, "wipe; ", ""))[0]
+		if marksOf(now) != c.marks || !now[0].HasIdentity(old.Identity()) || now[0].Former != old.Former {
+			t.Errorf("%s: got %q, formerly %q and %q; want %q", c.script, marksOf(now), now[0].Previous, now[0].Former, c.marks)
+		}
+	}
+}
+
+func TestWritesOnlyIn(t *testing.T) {
+	w := scripted(t, Settings{Model: "kv"}, 2)
+	play(w, "c1 put k0 ok; c1 put k1 ok; c1 get k0 c1-1; c2 put k0 ok")
+	keys, values := w.WritesOnlyIn([]byte("c2-17 c1-1c1-2 c1-3 c9-9"), []byte("c1-1c1-"))
+	if got := strings.Join(append(keys, values...), " "); got != "k1 k0 c1-2 c2-1" {
+		t.Error(got)
+	}
+}

@@ -79,8 +79,9 @@ func (w *Workload) judgeKeys(found *recorded.Judgement) (all []checker.Violation
 	for _, answers := range wrong {
 		named := map[string]bool{}
 		for _, a := range answers {
-			if v := a.harm.among(harms).named(a.violation); !named[v.Identity()] {
-				all, named[v.Identity()] = append(all, v), true
+			v := a.harm.among(harms).named(a.violation)
+			if names := v.Identity() + v.Previous; !named[names] { // an old seed file can expect each previous name
+				all, named[names] = append(all, v), true
 			}
 		}
 	}

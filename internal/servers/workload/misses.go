@@ -18,8 +18,7 @@ func (k *keyHistory) missOf(o *operation) harm {
 	w, write := k.workload, k.lastChange(o)
 	h := harm{kind: missedWrite, verb: w.plan.verbs[w.plan.final[0]].name}
 	if !o.isRead() || write == nil {
-		h.restart = w.restartBetween(write, o)
-		return h
+		return w.between(h, write, o)
 	}
 	repeats := func(last *operation) bool { return last.hasAnswerOf(o) && k.lastChange(last) == write }
 	if slices.ContainsFunc(k.lacking, func(last *operation) bool { return last.endedAt == o.endedAt && repeats(last) }) {
@@ -36,7 +35,7 @@ func (k *keyHistory) missOf(o *operation) harm {
 	since := k.lastSighting(write, o)
 	same := slices.DeleteFunc(k.readsAfter(since), func(other *operation) bool { return !other.hasAnswerOf(o) })
 	first := slices.MinFunc(append(same, o), byAnswer)
-	h.restart = w.restartBetween(since, first)
+	h = w.between(h, since, first)
 	if !slices.ContainsFunc(k.lasting, repeats) {
 		return h
 	}
@@ -59,10 +58,16 @@ func (k *keyHistory) hasFailedDelete(write, read *operation) bool {
 // lossBefore names the loss that a read shows. Another server can show the write after the restart that dooms it.
 func (k *keyHistory) lossBefore(read *operation) harm {
 	w, write := k.workload, k.lastChange(read)
+	var last *operation
 	if seen := k.sightingsOfUnanswered(write, read); len(seen) > 0 {
-		return harm{kind: lostWrite, restart: cmp.Or(w.restartBetween(seen[len(seen)-1], read), w.restartBetween(seen[0], read))}
+		write, last = seen[0], seen[len(seen)-1]
+	} else {
+		last = k.lastSighting(write, read)
 	}
-	return harm{kind: lostWrite, restart: cmp.Or(w.restartBetween(k.lastSighting(write, read), read), w.restartBetween(write, read))}
+	if h := w.between(harm{kind: lostWrite}, last, read); h.restart != noRestart {
+		return h
+	}
+	return w.between(harm{kind: lostWrite}, write, read)
 }
 
 // lastingMisses returns a final read for each state that all servers have shown after the faults, and that lacks a write.

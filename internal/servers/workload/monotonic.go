@@ -25,11 +25,11 @@ func (k *keyHistory) readsBack() (all []checker.Violation, decided bool) {
 			return nil, false
 		}
 	}
-	named := map[restart]bool{}
+	named := map[harm]bool{}
 	for at := first; at >= 0 && at < len(changes); at++ {
 		c := changes[at]
-		if restart := k.workload.restartBetween(c.before, c.read); !named[restart] && (at == first || k.goesBack(c)) {
-			all, named[restart] = append(all, renamed(wentBack(ops, changes[:at+1]), restart.String())), true
+		if h := k.workload.between(harm{}, c.before, c.read); !named[h] && (at == first || k.goesBack(c)) {
+			all, named[h] = append(all, h.renamed(wentBack(ops, changes[:at+1]), harm.when)), true
 		}
 	}
 	return all, true

@@ -193,7 +193,10 @@ func TestWeakJudgesAgreeWithTheirTwin(t *testing.T) {
 func play(w *Workload, script string) {
 	for line := range strings.SplitSeq(script, ";") {
 		words := strings.Fields(line)
-		if len(words) == 1 {
+		if words[0] == "wipe" {
+			w.DiskWiped()
+			continue
+		} else if len(words) == 1 {
 			w.ServerEnds(words[0] == "power")
 			continue
 		}

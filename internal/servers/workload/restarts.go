@@ -37,11 +37,25 @@ func (w *Workload) ServerEnds(powerLost bool) {
 // restartBetween looks from the call of one operation to the answer of another. If from is nil, it looks from the beginning.
 func (w *Workload) restartBetween(from, to *operation) (worst restart) {
 	for _, end := range w.ends {
-		if (from == nil || from.call <= end.after) && end.after < to.ret {
+		if isBetween(end.after, from, to) {
 			worst = max(worst, end.restart)
 		}
 	}
 	return worst
+}
+
+// DiskWiped tells the checkers that a server has got an empty disk.
+func (w *Workload) DiskWiped() { w.wipes = append(w.wipes, w.events) }
+
+// between returns h with the ends of servers and the wipes between two operations, as restartBetween counts them.
+func (w *Workload) between(h harm, from, to *operation) harm {
+	h.restart = w.restartBetween(from, to)
+	h.wiped = slices.ContainsFunc(w.wipes, func(after int64) bool { return isBetween(after, from, to) })
+	return h
+}
+
+func isBetween(after int64, from, to *operation) bool {
+	return (from == nil || from.call <= after) && after < to.ret
 }
 
 // UnreadEnds counts the ends of servers that could have lost an acknowledged write, and after which no read has shown one from before.

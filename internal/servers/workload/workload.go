@@ -106,6 +106,7 @@ type Workload struct {
 	settledAt      sim.Time // since then no client waits for another one; see planFinal
 	rounds         rounds
 	ends           []serverEnd
+	wipes          []int64 // of disks, each like serverEnd.after
 	asking         *client // see Draw
 	closed         bool
 	unchecked      string // why the model could not check a response

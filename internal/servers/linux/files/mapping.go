@@ -79,6 +79,7 @@ func (m *Mapping) Store(p []byte, off int64) linux.Errno {
 			if errno := fs.writeAll(n, part, off); errno != 0 {
 				return errno
 			}
+			n.data.NoteMapped()
 		}
 		p, off = p[len(part):], off+int64(len(part))
 	}

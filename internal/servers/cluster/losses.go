@@ -1,0 +1,100 @@
+package cluster
+
+import (
+	"fmt"
+	"strings"
+
+	"raftsim/internal/kind"
+	"raftsim/sim"
+	"raftsim/sim/disk"
+)
+
+// lossEvent is the event of a disk.Loss.
+type lossEvent struct {
+	clauses []string
+	values  []any // see record.Writer.Add
+}
+
+func (e *lossEvent) add(clause string, values ...any) {
+	e.clauses = append(e.clauses, clause)
+	e.values = append(e.values, values...)
+}
+
+// noteLoss puts a loss of the disk into the story and the record.
+func (n *node) noteLoss(l disk.Loss) {
+	w := n.world
+	var e lossEvent
+	if l.Cause == disk.ByWipe {
+		e.add(l.Text, "files", l.Files, "bytes", l.Had, "mark", 1)
+	} else {
+		e.add(l.Text, "file", l.File, "had", l.Had, "has", l.Has)
+	}
+	if l.Damaged > 0 {
+		e.values = append(e.values, "damaged", l.Damaged)
+	}
+	if l.Lost.From < l.Lost.To {
+		e.values = append(e.values, "from", l.Lost.From, "to", l.Lost.To)
+		e.addTimes(l.Times)
+	}
+	e.addWrites(w.workload.WritesOnlyIn(l.Before, l.After))
+	text := strings.Join(e.clauses, "; ")
+	switch l.Cause {
+	case disk.ByWipe:
+		w.note(n.Proc, kind.DiskWiped, text, e.values...)
+	case disk.ByCorruption:
+		w.note(n.Proc, kind.DiskCorrupted, text, e.values...)
+	default:
+		w.tell(n.Proc, "%s", text)
+		if events := w.stage.Events; events != nil {
+			events.AddEffect(n.LastEnd, n.Proc, kind.DiskLoss, text, e.values...)
+		}
+	}
+}
+
+func (e *lossEvent) addTimes(t disk.Times) {
+	if t.FirstWrite != disk.Never {
+		when := "at " + storyTime(t.FirstWrite)
+		if storyTime(t.LastWrite) != storyTime(t.FirstWrite) {
+			when = "from " + storyTime(t.FirstWrite) + " to " + storyTime(t.LastWrite)
+		}
+		e.add("the lost bytes were written "+when, "written", t.FirstWrite, "last-written", t.LastWrite)
+	}
+	if t.Mapped {
+		e.add("it loses stores to mapped pages", "mapped", true)
+	}
+	if t.SyncFailed != disk.Never {
+		e.add("a sync failed at "+storyTime(t.SyncFailed), "sync-failed", t.SyncFailed)
+	}
+	if t.Synced != disk.Never {
+		e.add("the file was last synced at "+storyTime(t.Synced), "synced", t.Synced)
+	} else {
+		e.add("the file was never synced")
+	}
+	if t.Syncing {
+		e.add("a sync was under way", "syncing", true)
+	}
+}
+
+// addWrites names the newest values in the text, and all in the event's values.
+func (e *lossEvent) addWrites(keys, values []string) {
+	const mostNamed = 4
+	if len(values) == 0 {
+		return
+	}
+	earlier := max(0, len(values)-mostNamed)
+	var named []string
+	for i := earlier; i < len(values); i++ {
+		named = append(named, keys[i]+"="+values[i])
+	}
+	text := "the lost bytes held " + strings.Join(named, ", ")
+	if earlier > 0 {
+		text += fmt.Sprintf(" and %d more", earlier)
+	}
+	e.add(text, "holds", values, "keys", keys)
+}
+
+// storyTime returns a time in seconds, as the lines of a story begin with it.
+func storyTime(t sim.Time) string {
+	micros := t / 1000
+	return fmt.Sprintf("%d.%06d", micros/1_000_000, micros%1_000_000)
+}
