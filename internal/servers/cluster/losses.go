@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 
@@ -35,6 +36,9 @@ func (n *node) noteLoss(l disk.Loss) {
 	if l.Lost.From < l.Lost.To {
 		e.values = append(e.values, "from", l.Lost.From, "to", l.Lost.To)
 		e.addTimes(l.Times)
+		if len(bytes.TrimLeft(l.Before, "\x00")) == 0 { // it was preallocated
+			e.add("it had only zeros")
+		}
 	}
 	e.addWrites(w.workload.WritesOnlyIn(l.Before, l.After))
 	text := strings.Join(e.clauses, "; ")
