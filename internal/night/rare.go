@@ -13,22 +13,37 @@ func (s *Shard) logNotes() scenarios.LogNotes {
 	return s.notes
 }
 
-// renewNotes stores this night's case of a finding again, if the number of passing runs has more than doubled since.
+// renewNotes stores the best cases of a finding again, if they are from this night, and the number of passing runs has
+// more than doubled since. Only the explanation of the live case is worth another run.
 func (s *Shard) renewNotes(identity string) error {
-	live, notes := s.live[identity], s.logNotes()
+	notes := s.logNotes()
 	runs := notes.Counts().Runs
-	isOwn := live != nil && live.ID != "" && live.Night == s.Night
-	if !isOwn || runs <= 2*live.Passing || hangs(identity) {
+	if runs == 0 || hangs(identity) {
 		return nil
 	}
-	text, err := s.store.ReadFile(live.File)
-	if err != nil {
-		s.omit(PartOldCase, identity, err)
-		return nil
+	seen := make(map[string]bool) // by needs
+	for _, stored := range s.store.CasesOf(identity) {
+		c, isBest := &stored, !seen[stored.Needs.String()]
+		seen[c.Needs.String()] = true
+		isOwn := c.Night == s.Night && c.Build == s.plan.Build
+		if !isBest || !isOwn || runs <= 2*c.Passing {
+			continue
+		}
+		text, err := s.store.ReadFile(c.File)
+		if err != nil {
+			s.omit(PartOldCase, identity, err)
+			continue
+		}
+		if live := s.live[identity]; live != nil && live.ID == c.ID {
+			c = &live.Case
+			if c.Explanation != "" && s.ctx.Err() == nil {
+				c.Explanation = cmp.Or(s.explanation(live, identity), c.Explanation)
+			}
+		}
+		c.Passing = runs
+		if err := s.store.AddCase(c, notes.Into(text), nil); err != nil {
+			return unwritten(err)
+		}
 	}
-	live.Passing = runs
-	if s.ctx.Err() == nil {
-		live.Explanation = cmp.Or(s.explanation(live, identity), live.Explanation)
-	}
-	return unwritten(s.store.AddCase(&live.Case, notes.Into(text), nil))
+	return nil
 }

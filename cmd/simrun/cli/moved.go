@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -78,6 +79,7 @@ func (a *app) findMoved(path string, file *scenarios.SeedFile, r *campaign.Repla
 	if errors.Is(err, campaign.ErrNotReplayed) {
 		return "", &failure{ExitNotDeterministic, fmt.Errorf("%s: %w", path, err)}
 	}
+	err = cmp.Or(err, campaign.WriteNotes(written, file.Expect.Logs))
 	if res != nil {
 		if r.SimilarRun() != nil && r.Outcome != campaign.Moved {
 			f.known.Accept(found.Case.Scenario, res, time.Now())

@@ -360,7 +360,7 @@ func (a *app) writeExplicit(file *scenarios.SeedFile, f *replayFlags) error {
 	if err != nil {
 		return err
 	}
-	return campaign.WriteFile(f.explicit, text, f.force)
+	return campaign.WriteFile(f.explicit, file.Expect.Logs.Into(text), f.force)
 }
 
 // explicitLacks says why the file of --explicit tests less than the original, or returns "".
