@@ -180,6 +180,9 @@ func (k *Kernel) SkipDigest() { k.undigested = true }
 // Stop ends Run after the current step.
 func (k *Kernel) Stop() { k.stopped = true }
 
+// WasStopped reports whether Stop has ended the last Run.
+func (k *Kernel) WasStopped() bool { return k.stopped }
+
 // Exceed ends Run after the current step with a *BoundError. Call it when the run would have to
 // keep more than limit of something; what names it.
 func (k *Kernel) Exceed(what string, limit uint64) { k.full = BoundError{Bound: what, Limit: limit} }

@@ -19,7 +19,7 @@ import (
 var frontPages = []string{
 	"README.md", "docs/start/first-failure.md", "docs/servers/real-servers.md", "docs/tests/flaky-tests.md",
 	"docs/servers/passing.md", "docs/tests/races.md", "docs/start/how-it-works.md",
-	"docs/servers/tune-faults.md", "docs/servers/search.md", "docs/servers/write-faults.md",
+	"docs/servers/tune-faults.md", "docs/servers/search.md", "docs/servers/write-faults.md", "docs/failures/folders.md",
 }
 
 func TestFrontPagesHaveNoOtherCommands(t *testing.T) {
@@ -58,7 +58,7 @@ func TestCommandsOfTheFrontPages(t *testing.T) {
 
 // leftOut says why this process does not run a command, or is "".
 func leftOut(command string) string {
-	etcd := strings.Contains(command, "examples/etcd")
+	etcd := strings.Contains(command, "examples/etcd") || strings.Contains(command, "bbolt")
 	realServers := etcd || strings.Contains(command, "demo") || strings.HasPrefix(command, "simrun ")
 	switch {
 	case strings.HasPrefix(command, "go test ./... "):

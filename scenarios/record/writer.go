@@ -26,6 +26,8 @@ type Writer struct {
 	Limit int
 	// Stream is called with each new event, which is valid during the call. It may be nil.
 	Stream func(*Event)
+	// Observer is for package stage. It may be nil.
+	Observer Observer
 
 	record Record
 	number uint64
@@ -39,6 +41,12 @@ type Writer struct {
 	logSize    int // the part of size that log lines have
 	keepsPast  bool
 	keepsAfter sim.Time
+}
+
+// Observer reads the state of a run at times of its choice. It must not change the run.
+type Observer interface {
+	Next() sim.Time // sim.Never if it wants no further call
+	Observe()       // follows all events up to and including that time
 }
 
 // Name returns the name of a process: "n1". Process 0 is the run itself, and has the name "".

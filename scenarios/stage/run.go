@@ -116,7 +116,7 @@ func (r *Run) RunUntil(until sim.Time) error {
 	if r.ended { // at time 0, before the first step
 		return nil
 	}
-	err := r.Kernel.Run(until)
+	err := r.runObserved(until)
 	bound, reached := err.(*sim.BoundError)
 	switch {
 	case !reached:
@@ -127,6 +127,17 @@ func (r *Run) RunUntil(until sim.Time) error {
 		r.Unfinished = bound
 	}
 	return nil
+}
+
+// runObserved is Kernel.Run, with a break at each time of the record's observer.
+func (r *Run) runObserved(until sim.Time) error {
+	for r.Events != nil && r.Events.Observer != nil && r.Events.Observer.Next() < until {
+		if err := r.Kernel.Run(r.Events.Observer.Next()); err != nil || r.Kernel.WasStopped() {
+			return err
+		}
+		r.Events.Observer.Observe()
+	}
+	return r.Kernel.Run(until)
 }
 
 // EndAt makes each run end at the first violation with this signature or identity. An empty signature never

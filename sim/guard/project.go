@@ -84,6 +84,7 @@ var rooms = []room{
 	{name: "network", floor: 1, deterministic: true, imports: []string{"sim"}},
 	{name: "sim/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},
 	{name: "scenarios/record", floor: 1, deterministic: true, imports: []string{"sim", "checker", "internal/kind"}},
+	{name: "internal/snapshot", floor: 4, imports: []string{"sim", "scenarios/record", "internal/kind"}},
 	{name: "internal/faultname", floor: 1, imports: []string{"sim"}},
 	{name: "faults", floor: 1, deterministic: true, imports: []string{"sim"}},
 

@@ -32,6 +32,8 @@ type exportFlags struct {
 	seed    string
 	set     []string
 	out     string
+	folder  string
+	at      []string
 	pkg     string
 	catalog string
 	force   bool
@@ -42,10 +44,14 @@ type exportFlags struct {
 func newExport(a *app) *cobra.Command {
 	var f exportFlags
 	cmd := &cobra.Command{
-		Use:   "export FILE|SCENARIO --go|--record|--perfetto|--shiviz|--jepsen",
-		Short: "Write a run as a Go test, as a record, or for Perfetto, ShiViz or Jepsen",
+		Use:   "export FILE|SCENARIO --go|--record|--folder DIR|--perfetto|--shiviz|--jepsen",
+		Short: "Write a run as a Go test, a record or a folder, or for other tools",
 		Long: `explain, view and export read a record without the program that made it. FILE
 may be a record, except for --go.
+
+--folder makes a folder in DIR for each time, and replaces nothing. Write times
+as explain prints them: before:4.620000 is just before a fault at that time, and
+after:4.620000 or 4.620000 is just after it.
 
 The Go test contains the seed file. It fails as long as the run breaks a rule.
 Shrink the file first: then the test is short and stays valid when the code
@@ -65,6 +71,8 @@ violation (see replay).`
 	flags := cmd.Flags()
 	flags.BoolVar(&f.golang, "go", false, "a Go test that replays a seed file")
 	flags.BoolVar(&f.record, "record", false, "all events of the run, as JSON Lines")
+	flags.StringVar(&f.folder, "folder", "", "the history, and each server's log, files and goroutines, in `DIR`")
+	flags.StringArrayVar(&f.at, "at", []string{"end"}, "virtual `TIMES` for --folder, like before:4.62,after:4.62")
 	flags.BoolVar(&f.perfetto, "perfetto", false, "a trace for ui.perfetto.dev or chrome://tracing, as JSON")
 	flags.BoolVar(&f.shiviz, "shiviz", false, "a log with vector clocks for ShiViz")
 	flags.BoolVar(&f.jepsen, "jepsen", false, "the history of the clients, as EDN")
@@ -80,13 +88,19 @@ violation (see replay).`
 
 func (a *app) export(cmd *cobra.Command, name string, f *exportFlags) error {
 	formats := 0
-	for _, chosen := range [...]bool{f.golang, f.record, f.perfetto, f.shiviz, f.jepsen} {
+	for _, chosen := range [...]bool{f.golang, f.record, f.folder != "", f.perfetto, f.shiviz, f.jepsen} {
 		if chosen {
 			formats++
 		}
 	}
 	if formats != 1 {
-		return errors.New("export needs the flag --go, --record, --perfetto, --shiviz or --jepsen, and only one of them")
+		return errors.New("export needs the flag --go, --record, --folder, --perfetto, --shiviz or --jepsen, and only one of them")
+	}
+	if f.folder != "" {
+		return a.exportFolder(cmd, name, f)
+	}
+	if cmd.Flags().Changed("at") {
+		return errors.New("--at needs --folder")
 	}
 	_, err := os.Stat(filepath.Dir(f.out))
 	makesFolder := f.golang && errors.Is(err, os.ErrNotExist)
@@ -137,9 +151,7 @@ func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) ([]byte
 	if err != nil {
 		return nil, err
 	}
-	if rec.Dropped > 0 {
-		fmt.Fprintf(a.err, "%s: the run is too long for a record, which leaves out %d events: it is whole from %v to %v\n", a.name, rec.Dropped, rec.WholeFrom, rec.WholeUntil)
-	}
+	a.noteDropped(rec)
 	var b bytes.Buffer
 	if f.record {
 		err = recordfile.Write(&b, rec)
@@ -157,6 +169,12 @@ func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) ([]byte
 		}
 	}
 	return b.Bytes(), err
+}
+
+func (a *app) noteDropped(rec *record.Record) {
+	if rec.Dropped > 0 {
+		fmt.Fprintf(a.err, "%s: the run is too long for a record, which leaves out %d events: it is whole from %v to %v\n", a.name, rec.Dropped, rec.WholeFrom, rec.WholeUntil)
+	}
 }
 
 // exportTest returns the source of a test that replays a seed file.

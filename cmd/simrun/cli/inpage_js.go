@@ -28,3 +28,6 @@ func newReport(*app) *cobra.Command { return new(cobra.Command) }
 
 // newInit replaces init.go, which would add the files for CI to each page.
 func newInit(*app) *cobra.Command { return new(cobra.Command) }
+
+// exportFolder replaces exportfolder.go, because a page has no disk.
+func (*app) exportFolder(*cobra.Command, string, *exportFlags) error { return nil }

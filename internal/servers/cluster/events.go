@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
+	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -180,6 +181,9 @@ func (n *node) noteLine(l *life) {
 			e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1, "like", int64(like))
 		} else {
 			e.Add(n.Proc, kind.Log, text, "like", int64(like))
+		}
+		if collector := snapshot.Of(e); collector != nil {
+			collector.SetText(logs.WithoutColours(string(line)))
 		}
 	}
 	if !n.isClient() {

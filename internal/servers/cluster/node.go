@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -114,7 +115,7 @@ func (w *world) addNode(id sim.ProcID) {
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
-		Revised: w.config.Revision >= seedflags.RevisionOfSockets,
+		Revised: w.config.Revision >= seedflags.RevisionOfSockets, Received: n.responseListener(),
 	})
 	w.stage.Host(id, n)
 	w.nodes = append(w.nodes, n)
@@ -384,6 +385,7 @@ func (n *node) bury() {
 	}
 	n.life.process.Kill()
 	n.life = nil
+	snapshot.Of(w.stage.Events).ProcessEnds(n.Proc, n.copyFiles)
 	n.files.ProcessEnded()
 	if n.runsSteps() { // the step has an event of its own
 		n.Disk.Crash()

@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
@@ -102,6 +103,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 			n.installRequests()
 		}
 	}
+	snapshot.Of(w.stage.Events).Watch(w.copyServers)
 	w.openWindow()
 	w.startWaiting()
 	if err := cmp.Or(w.play(), w.err, w.workload.Mistake()); err != nil {
@@ -246,6 +248,7 @@ func (w *world) fail(who sim.ProcID, err error) {
 func (w *world) stop() {
 	if w.stage.Events != nil {
 		w.noteStates()
+		snapshot.Of(w.stage.Events).ProgramEnds()
 	}
 	w.stopped = true
 	for _, n := range w.nodes {

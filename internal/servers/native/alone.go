@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/servers/linux/files"
 	"raftsim/internal/servers/linux/sockets"
 	"raftsim/internal/servers/linux/system"
+	"raftsim/internal/snapshot"
 	"raftsim/network"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -155,6 +156,7 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (Exit, error) {
 		remains.NumberFrom(remains.lastInode)
 		m.config.Sockets.SeedPorts(a.Seed)
 		m.family, m.err, m.over = family{programs: programs}, nil, false
+		snapshot.Of(run.Events).Watch(func() []snapshot.Machine { return m.copyState(remains) })
 		if err := m.family.add(new(member), worker, b, m.config); err != nil {
 			return Exit{}, err
 		}
@@ -197,6 +199,7 @@ func (m *loneMachine) runToEnd(a Alone) (exit Exit, err error) {
 	if !m.over {
 		err = m.run.RunUntil(limit)
 	}
+	snapshot.Of(m.run.Events).ProgramEnds()
 	if !m.over && !m.run.Ended() && m.run.Unfinished == nil && err == nil {
 		fmt.Fprint(a.Output, m.family.stacks())
 		return Exit{Err: ErrStuck}, nil

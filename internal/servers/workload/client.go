@@ -280,6 +280,7 @@ func (c *client) complete(m *message) {
 			values = append(values, "advice", m.Advice)
 		}
 		w.note(c.proc, kind.Completed, fmt.Sprintf("has the response to %s%s: %s", o.name(), o.fromAnother(), o.answerText()), values...)
+		w.keepWhole(o, m)
 	}
 	if !w.serves {
 		if w.serves = true; w.config.Serves != nil {
@@ -326,6 +327,7 @@ func (c *client) abandon(how outcome, m *message) {
 			values = append(values, "source", "client")
 		}
 		w.note(c.proc, kind.Failed, fmt.Sprintf("gets an error for %s at %s: %.200s", o.name(), o.endedAt, reason), values...)
+		w.keepWhole(o, m)
 		w.note(c.proc, kind.Abandoned, fmt.Sprintf("gives up %s: %s", o.name(), means), "number", o.Number)
 	}
 	w.judgeProgress(o, len(m.Options) == 0 && !m.OwnError)

@@ -1,0 +1,86 @@
+//go:build !js
+
+package cli
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/snapshot"
+	"raftsim/scenarios/campaign"
+)
+
+// exportFolder writes a folder for each time of --at.
+func (a *app) exportFolder(cmd *cobra.Command, name string, f *exportFlags) error {
+	for _, flag := range [...]string{"out", "force", "package", "catalogue"} {
+		if cmd.Flags().Changed(flag) {
+			return fmt.Errorf("--folder only makes new folders: leave out --%s", flag)
+		}
+	}
+	var moments []snapshot.Moment
+	for text := range strings.SplitSeq(strings.Join(f.at, ","), ",") {
+		m, err := snapshot.ParseMoment(text)
+		if err != nil {
+			return fmt.Errorf("--at %w", err)
+		}
+		moments = append(moments, m)
+	}
+	collector := snapshot.NewCollector(moments...)
+	if err := collector.Check(f.folder); err != nil {
+		return err
+	}
+	rec, err := a.namedRecord(cmd, name, f.seed, f.set, collector.Events)
+	if err != nil {
+		return err
+	}
+	folders, err := collector.Write(f.folder, rec)
+	if err != nil {
+		return err
+	}
+	a.noteDropped(rec)
+	if len(folders[0].Machines) == 0 {
+		fmt.Fprintf(a.err, "%s: files, goroutines and whole responses need a seed file of real servers or Go tests\n", a.name)
+	}
+	_, err = io.WriteString(a.out, describeFolders(folders))
+	return a.wrote(err)
+}
+
+// describeFolders returns a line for each folder, and the commands that help next.
+func describeFolders(folders []snapshot.Folder) (text string) {
+	for _, f := range folders {
+		var parts []string
+		for _, m := range f.Machines {
+			parts = append(parts, m.Name+" "+m.Status)
+		}
+		line := f.Path
+		if len(parts) > 0 {
+			line += ": " + strings.Join(parts, ", ")
+		}
+		if f.HasNotes {
+			line += "; the file notes says how the copy differs"
+		}
+		text += line + "\n"
+	}
+	first, last := folders[0], folders[len(folders)-1]
+	text += fmt.Sprintf("\nall lines in order: sort %s/events %[1]s/history", argumentFor(last))
+	if last.HasLogs {
+		text += fmt.Sprintf(" %s/*/log", argumentFor(last))
+	}
+	if len(last.Machines) > 0 {
+		text += fmt.Sprintf("\nfiles and stacks:   ls -R %s/*/files %[1]s/*/goroutines", argumentFor(last))
+	}
+	if len(folders) > 1 {
+		text += fmt.Sprintf("\nchanged files:      diff -rq %s %s", argumentFor(first), argumentFor(last))
+	}
+	return text + "\n"
+}
+
+func argumentFor(f snapshot.Folder) string {
+	if strings.HasPrefix(f.Path, "-") {
+		return campaign.Quoted("./" + f.Path)
+	}
+	return campaign.Quoted(f.Path)
+}

@@ -1,0 +1,29 @@
+package workload
+
+import (
+	"fmt"
+
+	"raftsim/internal/snapshot"
+)
+
+// keepWhole follows the event that ends an operation. It gives an exported history all that the client has reported.
+func (w *Workload) keepWhole(o *operation, m *message) {
+	collector := snapshot.Of(w.config.Run.Events)
+	if collector == nil {
+		return
+	}
+	text := fmt.Sprintf("gets an error for %s (%s) at %s: %s", o.name(), o.what(), o.endedAt, m.Text)
+	if o.outcome == answered {
+		text = fmt.Sprintf("has the response to %s (%s) from %s: %s", o.name(), o.what(), o.endedAt, o.answer)
+		if m.Text != "" {
+			text += "; error: " + m.Text
+		}
+	}
+	if o.tried != nil {
+		text += "; it tried " + string(o.tried)
+	}
+	if m.Response != "" {
+		text += "; response: " + m.Response
+	}
+	collector.SetText(text)
+}
