@@ -109,8 +109,8 @@ func TestJudgingOnKeepsTheFirstWrongAnswer(t *testing.T) {
 			if j.Inconclusive > 0 || (first == nil) != (len(j.Violations) == 0) {
 				r.Fatalf("the checker refuses %+v; the judge says %+v", first, j)
 			}
-			if first != nil && !j.Violations[0].HasIdentity(k.violation(first).Identity()) {
-				r.Fatalf("the first wrong answer is %v; the judge says %+v", k.violation(first), j)
+			if first != nil && !j.Violations[0].HasIdentity(k.violation(first, false).Identity()) {
+				r.Fatalf("the first wrong answer is %v; the judge says %+v", k.violation(first, false), j)
 			}
 			if len(j.Violations) > 1 {
 				several++

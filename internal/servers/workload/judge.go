@@ -98,7 +98,7 @@ func (w *Workload) keyNames() []string {
 }
 
 // violation returns the violation of an answer that fits into no order, with the identity of earlier versions.
-func (k *keyHistory) violation(r *recorded.Refusal) checker.Violation {
+func (k *keyHistory) violation(r *recorded.Refusal, weak bool) checker.Violation {
 	w := k.workload
 	wrong := w.history[r.Misfit.Line]
 	for _, value := range k.ops[r.Misfit.Line].values() {
@@ -109,10 +109,7 @@ func (k *keyHistory) violation(r *recorded.Refusal) checker.Violation {
 	if w.plan.weak() && wrong.isRead() {
 		return k.neverHad(r)
 	}
-	named := k.evidence(r)
-	if r.Unwritten == nil {
-		named = k.provingOldRead(named)
-	}
+	named := k.proof(r, weak)
 	v := contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), named)
 	switch {
 	case r.Unwritten != nil && r.Unwritten.Present && wrong.verb.does != readsLog:

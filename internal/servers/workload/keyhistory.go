@@ -84,7 +84,7 @@ func (k *keyHistory) judge() {
 		return
 	}
 	// Stored cases name the first wrong answer, and judgeWrites may take it away.
-	firstAnswer := wrongAnswer{at: first.Misfit.Line, violation: k.violation(first)}
+	firstAnswer := wrongAnswer{at: first.Misfit.Line, violation: k.violation(first, false)}
 	k.judgeWrites()
 	k.lasting, k.lacking = k.lastingMisses(), k.missesOfOneServer()
 	if at := slices.IndexFunc(k.wrong, func(a wrongAnswer) bool { return a.at == firstAnswer.at }); at >= 0 {
@@ -109,7 +109,7 @@ func (k *keyHistory) judgeOn(weak bool, name func(*operation) harm, excuse func(
 		if r == nil {
 			return
 		}
-		a := wrongAnswer{at: r.Misfit.Line, harm: name(k.ops[r.Misfit.Line]), violation: k.violation(r)}
+		a := wrongAnswer{at: r.Misfit.Line, harm: name(k.ops[r.Misfit.Line]), violation: k.violation(r, weak)}
 		k.wrong = append(k.wrong, a)
 		excuse(a)
 	}

@@ -67,7 +67,7 @@ func (o *operation) newestWrite(writers map[string]*operation) (call int64) {
 
 // neverHad returns the violation of a read that may be old, but whose answer fits into no order of the writes.
 func (k *keyHistory) neverHad(r *recorded.Refusal) checker.Violation {
-	named := k.evidence(r)
+	named := k.proof(r, true)
 	wrong := named[0]
 	if lost := k.firstLost(r); lost != nil {
 		return unmarked(checker.Durability, writeLost, fmt.Sprintf("%s lacks the value of %s, but has that of a later append", wrong.name(), lost.name()), named)
