@@ -153,7 +153,12 @@ func (h *history) key() (all []Event) {
 	if small {
 		take(faults, nil, func(e *record.Event) bool { return e.Kind == kind.Fault })
 	}
-	take(1, involved, func(e *record.Event) bool { return e.Kind == kind.DiskLoss })
+	take(1, nil, func(e *record.Event) bool { return e.Kind == kind.DiskWiped })
+	if len(h.damages) > 0 {
+		take(1, nil, func(e *record.Event) bool { return e.Number == h.damages[0] })
+	} else {
+		take(1, involved, isDamage)
+	}
 	take(take(milestones, involved, milestone), nil, milestone)
 	if answer := h.newest(func(e *record.Event) bool {
 		return wrong && e.Kind == kind.Handled && e.Number < h.shows.Number && operationOf(e) == operationOf(h.shows) && e.Proc == cmp.Or(h.shows.Str("server"), e.Proc)

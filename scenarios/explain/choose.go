@@ -89,6 +89,16 @@ func (c *choice) take(most int, fits func(*Event) bool) {
 	}
 }
 
+// takeFrom chooses the first events from a position on that fit.
+func (c *choice) takeFrom(from, most int, fits func(*Event) bool) {
+	for i := from; i < len(c.events) && most > 0; i++ {
+		if fits(&c.events[i]) {
+			c.add(i)
+			most--
+		}
+	}
+}
+
 func (c *choice) add(i int) {
 	if c.left > 0 && !c.chosen[i] {
 		c.chosen[i] = true
@@ -103,7 +113,7 @@ func (c *choice) rare(e *Event) bool { return e.Disturbance && c.struck[e.fault]
 // choose returns the rows of the diagram: all events if they are few or if all is set, else those
 // that say most about the violation.
 func (e *Explanation) choose(all bool) (rows []row) {
-	distance, logs := maxRepeatDistance, hasLogs(e.Events)
+	distance, logs := maxRepeatDistance, e.real || hasLogs(e.Events)
 	if e.Violation.Property == checker.Liveness && !logs {
 		distance = len(e.Events)
 	}
@@ -136,7 +146,7 @@ func (e *Explanation) choose(all bool) (rows []row) {
 			// The judge does not say what the wrong answer contradicts, so any earlier answer may be that.
 			c.take(2*maxRowsSubject, func(e *Event) bool { return e.operation && !e.failed && !e.server })
 		}
-		c.takeWithLogs(&e.odd)
+		c.takeWithLogs(&e.odd, e.Shrunk || !e.real)
 	default:
 		c.takeKey(e.Key)
 		c.takeActions(&e.Violation)

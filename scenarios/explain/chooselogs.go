@@ -1,16 +1,15 @@
 package explain
 
 import (
-	"cmp"
-	"maps"
 	"math/bits"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// These are the largest numbers of log lines of the odd servers, and of all other lines.
-const maxOddLines, maxOtherLines = 26, 8
+// These are the largest numbers of log lines: of the odd servers, of those among them with a name from the violation,
+// and of all other lines.
+const maxOddLines, maxNamedLines, maxOtherLines = 26, 16, 6
 
 var (
 	// aboutState matches log lines on the data of a server and on its role.
@@ -18,8 +17,6 @@ var (
 		`catch.?up|became (leader|follower)|to leader$|new .*leader|step.?down|(index|rev|revision|commit|seq|sequence|applied)\W+\d`)
 	// aboutLinks matches those on connections, which each cut and each restart brings.
 	aboutLinks = regexp.MustCompile(`(?i)connect|\bdial|\btcp\b|\brid:|remote peer|peer became|listen`)
-	// identifier matches a name with a hyphen and a digit, such as c1-5 or S-R3F-nwlz.
-	identifier = regexp.MustCompile(`\b[A-Za-z]+\d\w*(-\w+)+|\b[A-Z]+(-\w*\d\w*)(-\w+)*`)
 	// alarming matches the levels above a warning.
 	alarming = regexp.MustCompile(`(?i)^\W*(err|error|fatal|ftl|panic)\b`)
 )
@@ -40,7 +37,7 @@ func withoutEnds(events []Event) (all []Event) {
 			i--
 		}
 		if e.end && i >= 0 && all[i].At == e.At {
-			all[i].life = true
+			all[i].life, all[i].end = true, true
 		} else {
 			all = append(all, e)
 		}
@@ -49,21 +46,64 @@ func withoutEnds(events []Event) (all []Event) {
 }
 
 // takeWithLogs chooses the events of a program that writes log lines. The lines say why its servers act, so they get most rows.
-func (c *choice) takeWithLogs(o *odd) {
+func (c *choice) takeWithLogs(o *odd, fewFaults bool) {
 	c.take(2*maxRowsSubject, func(e *Event) bool { return e.server && e.of.number > 0 })
-	c.take(maxNeeds, c.rare)
-	c.take(2*maxRowsStruck, func(e *Event) bool { return e.life && o.has(e) })
-	c.take(maxRowsStruck, func(e *Event) bool { return e.mark > 0 && !e.Log })
-	c.take(maxRowsStruck/2, func(e *Event) bool {
-		return e.server && e.mark == 0 && !e.Log && !e.Disturbance && !e.operation && !e.life && o.has(e)
-	})
+	if fewFaults {
+		c.takeFaults(o)
+	} else {
+		c.takeFirstFaults(o)
+	}
 	c.take(1, func(e *Event) bool { return e.failed && e.At >= max(o.since, o.serves) })
 	for _, moment := range c.events {
 		if moment.server && (moment.Breaks || moment.Contradicted) { // the last lines before it
 			c.take(3, func(e *Event) bool { return e.Log && e.At <= moment.At && slices.Equal(e.Procs, moment.Procs) })
 		}
 	}
-	c.markSubjects(o)
+	c.takeDamages()
+	c.takeWipes(o)
+	c.takeLines(o)
+	c.takeEnds()
+}
+
+// takeFaults chooses the faults of a small case, and what they do to servers.
+func (c *choice) takeFaults(o *odd) {
+	ranked := slices.ContainsFunc(c.events, func(e Event) bool { return e.loss && e.matters })
+	c.take(maxNeeds, c.rare)
+	c.take(2*maxRowsStruck, func(e *Event) bool { return e.life && !(e.loss && ranked) && o.has(e) })
+	c.take(maxRowsStruck, func(e *Event) bool { return e.mark > 0 && !e.Log && !e.loss })
+	c.take(maxRowsStruck/2, func(e *Event) bool {
+		return e.server && e.mark == 0 && !e.Log && !e.Disturbance && !e.operation && !e.life && o.has(e)
+	})
+}
+
+// takeFirstFaults chooses, among many faults, those that follow the harm, and the last ones of the odd servers.
+func (c *choice) takeFirstFaults(o *odd) {
+	const first, last = 3, 2
+	c.takeFrom(0, first, func(e *Event) bool { return e.lasts && o.has(e) })
+	c.takeFrom(0, first, func(e *Event) bool { return e.end && o.has(e) })
+	c.take(last, func(e *Event) bool { return e.life && !e.loss && slices.ContainsFunc(e.Procs, o.names) })
+	c.take(1, func(e *Event) bool { return e.mark > 0 && len(e.Procs) == 0 && !e.Disturbance })
+}
+
+// takeEnds adds the last end of a server before each of its lines and losses. Else two lives would look like one.
+func (c *choice) takeEnds() {
+	ends := make(map[string]int)
+	for i := range c.events {
+		e := &c.events[i]
+		for _, proc := range e.Procs {
+			at, ended := ends[proc]
+			if e.end {
+				ends[proc] = i
+			} else if ended && c.chosen[i] && (e.Log || e.loss) {
+				c.add(at)
+			}
+		}
+	}
+}
+
+// takeLines chooses the log lines that say most. Each one makes those of its statement say less.
+func (c *choice) takeLines(o *odd) {
+	const mostNamedCost, mostOddCost, mostOtherCost, anyCost = 6, 3, 0, 100
 	costs := c.costsOfLines(o)
 	var lines []int
 	for i := range slices.Backward(c.events) {
@@ -71,51 +111,53 @@ func (c *choice) takeWithLogs(o *odd) {
 			lines = append(lines, i)
 		}
 	}
-	slices.SortStableFunc(lines, func(a, b int) int { return cmp.Compare(costs[a], costs[b]) })
-	const mostOddCost, mostOtherCost = 3, 0
-	own, others, writer := 0, 0, make(map[string]string) // by text
-	for _, i := range lines {
-		e := &c.events[i]
-		if writer[e.Text] = cmp.Or(writer[e.Text], e.Procs[0]); writer[e.Text] != e.Procs[0] {
-			continue
+	take := func(most, mostCost int, fits func(*Event) bool) (taken int) {
+		for ; taken < most; taken++ {
+			best, least := -1, mostCost+1
+			for _, i := range lines {
+				if costs[i] < least && fits(&c.events[i]) {
+					best, least = i, costs[i]
+				}
+			}
+			if best < 0 {
+				break
+			}
+			line := &c.events[best]
+			c.add(c.firstLike(best, o))
+			lines = slices.DeleteFunc(lines, func(i int) bool { return c.events[i].repeats(line) })
+			for _, i := range lines {
+				costs[i] += btoi(c.events[i].same == line.same)
+			}
 		}
-		// If a program writes little, each of its lines may matter.
-		if has := o.has(e); has && own < maxOddLines && (costs[i] <= mostOddCost || own < maxOddLines/3) {
-			c.add(i)
-			own++
-		} else if !has && others < maxOtherLines && costs[i] <= mostOtherCost {
-			c.add(i)
-			others++
-		}
+		return taken
 	}
+	own := take(maxNamedLines, mostNamedCost, func(e *Event) bool { return e.matters && o.has(e) })
+	own += take(maxOddLines-own, mostOddCost, o.has)
+	take(maxOddLines/3-own, anyCost, o.has) // if a program writes little, each of its lines may matter
+	take(maxOtherLines, mostOtherCost, func(e *Event) bool { return !o.has(e) })
 }
 
-// markSubjects marks the log lines with a name from the violation, such as that of a stream. A name that stands in such a
-// line counts too, unless the servers use it from their start.
-func (c *choice) markSubjects(o *odd) {
-	subjects, early := make(map[string]bool), make(map[string]bool)
-	add := func(to map[string]bool, text string) {
-		for _, name := range identifier.FindAllString(text, -1) {
-			to[name] = !early[name] || to[name]
+// repeats reports whether a log line adds nothing to another one. About a named thing, each server has its say.
+func (e *Event) repeats(line *Event) bool {
+	return e.Text == line.Text && (!e.matters || slices.Equal(e.Procs, line.Procs))
+}
+
+// firstLike returns the position at which a server first wrote the line at position i, since the story began and
+// since that statement last said something else. That line then counts its repetitions.
+func (c *choice) firstLike(i int, o *odd) int {
+	line, first, times := c.events[i], i, c.events[i].Times
+	for k := i - 1; k >= 0 && c.events[k].At >= o.since && !c.chosen[first]; k-- {
+		e := &c.events[k]
+		if e.statement() != line.statement() || e.foreign != line.foreign {
+			continue
 		}
-	}
-	hasSubject := func(e *Event) bool {
-		return e.Log && slices.ContainsFunc(identifier.FindAllString(e.Text, -1), func(name string) bool { return subjects[name] })
-	}
-	for i := 0; i < len(c.events) && c.events[i].At < o.serves/2; i++ {
-		add(early, c.events[i].Text)
-	}
-	add(subjects, o.detail)
-	related := maps.Clone(subjects)
-	for i := range c.events {
-		if hasSubject(&c.events[i]) {
-			add(related, c.events[i].Text)
+		if e.Text != line.Text {
+			break
 		}
+		first, times = k, times+1+e.Times
 	}
-	subjects = related
-	for i := range c.events {
-		c.events[i].subject = c.events[i].subject || hasSubject(&c.events[i])
-	}
+	c.events[first].Times, c.events[first].until = times, max(line.At, line.until)
+	return first
 }
 
 // costsOfLines returns how little each log line says, by its position. Of the lines of one statement in one life of a
@@ -127,6 +169,7 @@ func (c *choice) costsOfLines(o *odd) map[int]int {
 		life      int
 		odd       bool
 		subject   bool
+		foreign   bool
 	}
 	uses, lives := make(map[inLife]use), make(map[string]int)
 	atStart, writers := make(map[string]bool), make(map[string][]string) // by shape
@@ -138,7 +181,7 @@ func (c *choice) costsOfLines(o *odd) map[int]int {
 		if !e.Log || !e.server {
 			continue
 		}
-		key := inLife{e.statement(), lives[e.Procs[0]], o.has(e), e.subject}
+		key := inLife{e.statement(), lives[e.Procs[0]], o.has(e), e.subject || e.matters, e.foreign}
 		u, known := uses[key]
 		if !known {
 			u.first = i
@@ -158,7 +201,8 @@ func (c *choice) costsOfLines(o *odd) map[int]int {
 			cost := bits.Len(uint(u.count))/2 + btoi(len(writers[e.same]) > 1) + 2*btoi(i != u.last)
 			cost += 4*btoi(atStart[e.same]) + 4*btoi(e.At < o.serves) + 4*btoi(aboutLinks.MatchString(message))
 			cost += btoi(key.life < lives[key.statement[0]]) + btoi(e.mark < 0) + btoi(!strings.ContainsFunc(message, isDigit))
-			costs[i] = cost - 3*btoi(aboutState.MatchString(message)) - 3*btoi(alarming.MatchString(message)) - 3*btoi(e.subject)
+			cost += 5 * btoi(e.foreign)
+			costs[i] = cost - 3*btoi(aboutState.MatchString(message)) - 3*btoi(alarming.MatchString(message)) - 3*btoi(key.subject)
 		}
 	}
 	return costs

@@ -23,7 +23,7 @@ func (h *history) stack() []string {
 	if e.Int("race") == 1 {
 		return titledStacks(e.Str("stack"))
 	}
-	return frames(e.Str("stack"))
+	return frames(runningFirst(e.Str("stack")))
 }
 
 // titledStacks returns a line for each of several stacks.

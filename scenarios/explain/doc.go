@@ -11,5 +11,6 @@
 // find repetitions. Of a program's log lines, the numbers in them count too.
 //
 // For real servers, the text follows the odd server (odd.go): the one that an inspection has found to differ, or else
-// those that faults have struck. Their log lines are ranked by rules of thumb, which also read words (chooselogs.go).
+// those that faults have struck. It begins at the harm (harm.go), and follows the names in the violation through the logs of
+// all servers (names.go). Lost files (disks.go) and log lines are ranked by rules of thumb, which also read words (chooselogs.go).
 package explain

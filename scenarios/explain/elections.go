@@ -53,7 +53,7 @@ func (h *history) tenures(last Event) (all []tenure) {
 
 func (h *history) belongsToElections(e *record.Event) bool {
 	switch e.Kind {
-	case kind.Led:
+	case kind.Led, kind.DiskWiped:
 		return true
 	case kind.Ended:
 		return h.isServer(e.Proc)
@@ -89,7 +89,7 @@ func (e *Explanation) writeElections(p *page) {
 func (t tenure) write(w io.Writer, all bool) {
 	skipped := 0
 	for i, e := range t {
-		if !all && i > 0 && i < len(t)-maxFaultsOfALeader && !decides(e) {
+		if !all && i > 0 && i < len(t)-maxFaultsOfALeader && !decides(e) && !e.wipe {
 			skipped++
 			continue
 		}

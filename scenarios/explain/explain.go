@@ -38,6 +38,7 @@ type Explanation struct {
 	// At a standstill, it says where the goroutines of programs wait.
 	Stack []string
 	// Losses says for a crash what the last power loss took from which file, and which write failed last.
+	// For a user's checker, it has what the servers that it names lost after the operations that it names.
 	Losses []string
 	// Waits says for a standstill which process waits for which one. Errors counts the errors that clients got.
 	Waits, Errors []string
@@ -50,10 +51,21 @@ type Explanation struct {
 	// Rare has the log lines that passing runs lack. It is nil without logs of real servers.
 	Rare *Rare
 
-	drawsLogs bool // Servers is a picture of logs
-	real      bool // the servers are those of a cluster.toml
-	odd       odd
-	tenures   []tenure
+	// Story has the events that the text shows for real servers, in order. Its main part begins at Since.
+	Story []Event
+	Since sim.Time
+	// Names has the names in the violation that servers log, and the other names of the same things.
+	Names []string
+	// Followed has the events with the words that were passed to Following, and the ends of their processes.
+	Followed []Event
+
+	rows       []row    // of Story
+	followed   []string // the words of Followed
+	goroutines []goroutines
+	drawsLogs  bool // Servers is a picture of logs
+	real       bool // the servers are those of a cluster.toml
+	odd        odd
+	tenures    []tenure
 }
 
 // Event is an action of a process, or a disturbance, at one point in virtual time.
@@ -94,6 +106,11 @@ type traits struct {
 	failed     bool        // an attempt of a client fails
 	end        bool        // a process ends
 	loss       bool        // a power loss changes a file
+	wipe       bool        // a server gets an empty disk
+	leads      bool        // a server becomes the leader
+	lasts      bool        // a fault of servers or links, and not of one message or file
+	matters    bool        // a lost file that findDamages has found, or a log line with a name from the violation
+	foreign    bool        // a log line with only other names
 	operation  bool        // it belongs to an operation of a client
 	subject    bool        // it is about the entry or an operation that the violation names
 }
@@ -116,6 +133,11 @@ func Explain(cat *scenarios.Catalogue, c *scenarios.Case, signature string) (*Ex
 
 // FromRecord is Explain for the record of a run.
 func FromRecord(r *record.Record, signature string) (*Explanation, error) {
+	return Following(r, signature, nil)
+}
+
+// Following is FromRecord, and also collects the events that have one of some words, in upper or lower case.
+func Following(r *record.Record, signature string, words []string) (*Explanation, error) {
 	at := slices.IndexFunc(r.Findings, func(f record.Finding) bool {
 		return signature == "" || f.Signature() == signature || f.HasIdentity(signature)
 	})
@@ -134,6 +156,12 @@ func FromRecord(r *record.Record, signature string) (*Explanation, error) {
 	e.Operations, e.Why = h.operations()
 	h.findPast()
 	h.findNumbers(e.Operations)
+	h.findNames()
+	e.odd, e.real, e.Names = h.findOdd(e.Operations, e.Shrunk), r.System == realServers, h.names
+	h.beginAtHarm(&e.odd, e.Shrunk)
+	if e.real {
+		h.findDamages(&e.odd, e.Operations)
+	}
 	e.Past, e.Events, e.Needs = h.steps(), h.events(), h.needs(e.Shrunk)
 	last := h.breaking()
 	e.Events, e.Broken = append(e.Events, last), h.broken(&last)
@@ -142,21 +170,36 @@ func FromRecord(r *record.Record, signature string) (*Explanation, error) {
 	}
 	e.Key = append(h.key(), last)
 	e.tenures = h.tenures(last)
-	e.odd, e.real = h.findOdd(e.Operations, e.Shrunk), r.System == realServers
+	e.addDetails(h, last)
+	if e.real {
+		e.tellStory()
+	}
+	if len(words) > 0 {
+		e.Followed, e.followed = h.follow(words)
+	}
+	return e, nil
+}
+
+// addDetails adds the parts that only some kinds of violations have.
+func (e *Explanation) addDetails(h *history, last Event) {
+	f := h.finding
 	switch {
 	case f.Property == checker.Test:
 		e.Needs, e.Stack, e.LastLines = h.testNeeds(), h.testStacks(), h.testLog(e.Shrunk)
 	case h.shows.Kind == kind.Completed && len(e.Operations) > 0:
 		e.Servers, e.drawsLogs = h.states()
+		e.Losses = h.laterDamages(e.Operations)
 	case f.Property == checker.Crash:
 		e.Stack, e.Losses, e.LastLines = h.stack(), h.losses(), h.lastLines(last.Procs, linesBeforeCrash)
-	case f.Property == checker.Liveness:
+	case f.Property == checker.Liveness, f.Property == checker.Bound && e.real:
 		e.Servers, e.drawsLogs = h.states()
-		e.Stack, e.Stopped = h.goroutines(), h.stopped()
+		e.goroutines, e.Stopped = h.goroutines(), h.stopped()
+		for _, g := range e.goroutines {
+			e.Stack = append(e.Stack, g.String())
+		}
 		e.Waits, e.Errors, e.LastLines = h.waits(), h.errors(), h.lastLines(h.servers(), linesAtStandstill)
 	}
 	e.Rare = h.rare(e)
-	return e, nil
 }
 
 func leftOut(s *record.Summary) string {

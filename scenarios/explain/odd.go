@@ -18,14 +18,13 @@ type odd struct {
 	servers []string
 	since   sim.Time
 	when    string   // that time in words: "the first fault"
-	detail  string   // of the violation
 	serves  sim.Time // the end of the first starts: a client has an answer, or a fault strikes
 }
 
 // findOdd returns the server that an inspection has found to differ. Without one, it returns the servers of the
 // violation that a fault has struck, from that fault on. In a shrunk case each fault counts, else only the last one.
 func (h *history) findOdd(operations []Operation, shrunk bool) odd {
-	o := odd{when: "the start", detail: h.finding.Detail, serves: h.shows.At}
+	o := odd{when: "the start", serves: h.shows.At}
 	var struck []*record.Event
 	for i := range h.before {
 		e := &h.before[i]
@@ -110,13 +109,13 @@ func (o *odd) names(server string) bool { return slices.Contains(o.servers, serv
 
 // has reports whether an event belongs to the part about the odd servers. Of other servers, that has all but the log.
 func (o *odd) has(e *Event) bool {
-	return e.Breaks || e.At >= o.since && (!e.Log || slices.ContainsFunc(e.Procs, o.names))
+	return e.Breaks || e.At >= o.since && (!e.Log || e.matters || slices.ContainsFunc(e.Procs, o.names))
 }
 
 // writeOdd writes the events of the odd servers, and then a few others.
 func (e *Explanation) writeOdd(p *page) {
 	o := &e.odd
-	rows := e.choose(false)
+	rows := e.rows
 	others := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return o.has(&r.Event) || r.operation && r.Contradicted })
 	own := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return !o.has(&r.Event) })
 	who := sentences.List(o.servers)
@@ -128,6 +127,9 @@ func (e *Explanation) writeOdd(p *page) {
 		head += ", at " + seconds(o.since)
 	}
 	p.head(head)
+	if len(e.Names) > 0 {
+		p.paragraph("  ", "This follows "+sentences.List(e.Names)+" through the logs and files of all servers.")
+	}
 	p.events(rows, own, true)
 	if len(others) > 0 {
 		p.head("What else led to it")

@@ -23,6 +23,9 @@ type history struct {
 	numbers []string       // that make a log line one about the violation
 	named   []operationID  // the operations that contradict each other
 	tie     bool           // it is not known which of two answers is wrong
+	words   *vocabulary
+	names   []string // of the things that the violation is about
+	damages []uint64 // the numbers of the events of findDamages
 }
 
 func newHistory(r *record.Record, f *record.Finding) *history {
@@ -192,7 +195,7 @@ func (h *history) events() (all []Event) {
 
 func joins(e *record.Event) bool {
 	switch e.Kind {
-	case kind.Log, kind.Fault, kind.Invoked, kind.Completed, kind.Abandoned:
+	case kind.Log, kind.Fault, kind.DiskWiped, kind.Invoked, kind.Completed, kind.Abandoned:
 		return false
 	}
 	return e.Str("file") == "" && !isRedirect(e)
@@ -206,6 +209,7 @@ func (e *Event) add(next *Event) {
 	e.Contradicted = e.Contradicted || next.Contradicted
 	e.mark, e.life, e.subject = max(e.mark, next.mark), e.life || next.life, e.subject || next.subject
 	e.operation, e.end = e.operation && next.operation, false
+	e.leads = e.leads || next.leads
 }
 
 // late is the time after which a message is so old that a reader should know it.
@@ -227,15 +231,20 @@ func (h *history) event(e *record.Event) Event {
 	switch e.Kind {
 	case kind.Fault:
 		one.Text += h.endsEarly(e)
+		one.lasts = len(h.struckBy(e)) > 0 && (e.Int("timed") == 1 || e.Int("for") > 0)
 		one.Disturbance, one.Procs, one.fault = true, e.Strs("strikes"), e.Str("name")
 		one.server = len(one.Procs) > 0 && !slices.ContainsFunc(one.Procs, func(name string) bool { return !h.isServer(name) })
 		return one
-	case kind.Started, kind.Ended, kind.Panicked, kind.DiskLoss:
-		one.life, one.end, one.loss = true, e.Kind == kind.Ended, e.Kind == kind.DiskLoss
-		one.name = one.loss && min(e.Int("had"), e.Int("has")) < 0
+	case kind.Started, kind.Ended, kind.Panicked, kind.DiskWiped:
+		one.life, one.end, one.wipe = true, e.Kind == kind.Ended, e.Kind == kind.DiskWiped
+	case kind.DiskLoss, kind.DiskCorrupted:
+		one.life, one.loss, one.matters = true, true, slices.Contains(h.damages, e.Number)
+		one.name = len(h.damages) == 0 && min(e.Int("had"), e.Int("has")) < 0
+	case kind.Led:
+		one.leads = true
 	case kind.Log:
 		one.Text = withoutTime(one.Text)
-		one.same = shape(one.Text)
+		one.same, one.matters, one.foreign = shape(one.Text), mentions(one.Text, h.names...), h.isForeign(one.Text)
 	case kind.Resumed, "goroutine": // the fault has said that a goroutine stands still
 		one.mark = -1
 	case kind.Failed:

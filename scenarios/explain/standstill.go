@@ -59,44 +59,6 @@ func (h *history) firstUnanswered() (first *record.Event) {
 	return first
 }
 
-// goroutines says where the goroutines of programs wait. The record has the most suspicious ones of each
-// process first. They keep that order, and the processes in which something hangs come first.
-func (h *history) goroutines() (all []string) {
-	type group struct {
-		procs []string
-		text  string
-		rank  int
-	}
-	var groups []group
-	for i := range h.Events {
-		e := &h.Events[i]
-		if e.Kind != kind.Waits || e.At != h.shows.At || e.Str("stack") == "" {
-			continue
-		}
-		for rank, stack := range strings.Split(e.Str("stack"), "\n\n") {
-			if e.Int("mark") < 0 { // nothing is known to hang there
-				rank += len(h.Events)
-			}
-			head, _, _ := strings.Cut(stack, "\n")
-			own := frames(stack)
-			for len(own) > 1 && slices.Contains([]string{"sync", "net", "os", "io", "bufio", "time"}, own[0][:max(0, strings.IndexByte(own[0], '.'))]) {
-				own = own[1:]
-			}
-			text := sim.Printable(head) + " " + strings.Join(own[:min(len(own), 2)], ", from ")
-			if at := slices.IndexFunc(groups, func(g group) bool { return g.text == text }); at < 0 {
-				groups = append(groups, group{[]string{e.Proc}, text, rank})
-			} else if !slices.Contains(groups[at].procs, e.Proc) {
-				groups[at].procs = append(groups[at].procs, e.Proc)
-			}
-		}
-	}
-	slices.SortStableFunc(groups, func(a, b group) int { return a.rank - b.rank })
-	for _, g := range groups {
-		all = append(all, strings.Join(g.procs, ",")+": "+g.text)
-	}
-	return all
-}
-
 // errors counts the failed attempts of clients by server and error, the most frequent first. If the faults
 // have ended, only later attempts count.
 func (h *history) errors() (all []string) {

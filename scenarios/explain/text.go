@@ -23,6 +23,7 @@ type TextOptions struct {
 	CutShort bool   // the case comes from a search for a smaller case that did not finish
 	Shrink   string // the command that shrinks the case; "" for none
 	View     string // the command that shows the run in the browser; "" for none
+	Follow   string // the command that follows a word through the logs; "" for none
 }
 
 // page writes the parts of a text, plain or as Markdown.
@@ -117,6 +118,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	}
 	if e.Violation.Property == checker.Test {
 		e.writeTests(p)
+		e.writeFollowed(p)
 		return
 	}
 	if e.real {
@@ -125,11 +127,11 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	e.writeOperations(p)
 	e.Rare.write(p)
 	e.writeElections(p)
-	standstill, logs := e.Violation.Property == checker.Liveness, hasLogs(e.Events)
+	standstill, logs := e.Violation.Property == checker.Liveness || len(e.goroutines) > 0, e.real || hasLogs(e.Events)
 	if !standstill {
 		p.list("The stack", e.Stack)
 	}
-	hasOddPart := e.real && logs && !o.All
+	hasOddPart := e.real && !o.All
 	if hasOddPart {
 		e.writeOdd(p)
 	}
@@ -140,10 +142,12 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		p.head("The last distinct log lines")
 		p.block(func(w io.Writer) { lastLines(w, e.LastLines, o.All) })
 	}
-	if standstill {
-		p.list(titleOfWaits(e.Stack), e.Stack)
+	e.writeGoroutines(p)
+	if e.Violation.Rule == ownJudge {
+		p.list("What was lost later, before the checker ran", e.Losses)
+	} else if !hasOddPart {
+		p.list("What its files lost", e.Losses)
 	}
-	p.list("What its files lost", e.Losses)
 	if !e.real {
 		e.writeNeeds(p)
 	}
@@ -152,6 +156,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		rows := e.choose(o.All)
 		p.events(rows, rows, logs)
 	}
+	e.writeFollowed(p)
 	p.head("What was promised")
 	p.paragraph("  ", e.Promise)
 	p.head("Which step broke it")
@@ -159,6 +164,10 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		if sentence != e.Why {
 			p.paragraph("  ", sentence)
 		}
+	}
+	if o.Follow != "" && logs {
+		p.head("Follow another word through all logs")
+		fmt.Fprintf(w, "    %s\n", o.Follow)
 	}
 	if o.View != "" {
 		p.head("See it in the browser")
@@ -261,7 +270,7 @@ func (e *Explanation) writeServers(p *page) {
 	if slices.ContainsFunc(e.Events, func(e Event) bool { return e.tie }) {
 		head = "The servers when the last of these responses arrived"
 	}
-	if e.Violation.Property == checker.Liveness {
+	if e.Violation.Property == checker.Liveness || e.Violation.Property == checker.Bound {
 		head = "The servers at the end of the run"
 	}
 	if !e.drawsLogs {

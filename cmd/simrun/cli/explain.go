@@ -27,6 +27,7 @@ const violationCodes = "Exit codes: 0 the run shows the violation, 3 it does not
 
 func newExplain(a *app) *cobra.Command {
 	var all bool
+	var follow []string
 	var hang time.Duration
 	var passing uint64
 	cmd := &cobra.Command{
@@ -41,9 +42,10 @@ all events.
 
 ` + violationCodes,
 		Args: exactly(1, "a seed file or a record"),
-		RunE: func(_ *cobra.Command, args []string) error { return a.explainFile(args[0], all, hang, passing) },
+		RunE: func(_ *cobra.Command, args []string) error { return a.explainFile(args[0], all, follow, hang, passing) },
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "show every event that can have influenced the violation")
+	cmd.Flags().StringArrayVar(&follow, "follow", nil, "also show the log lines and events with this `WORD`; repeatable")
 	cmd.Flags().DurationVar(&hang, "hang", campaign.DefaultHang, "give up the run after this long; 0 for no limit")
 	addPassingFlag(cmd, &passing)
 	return cmd
@@ -90,7 +92,10 @@ func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (exp
 	return explained{Record: r, signature: name, cutShort: campaign.CutShort(file)}, err
 }
 
-func (a *app) explainFile(path string, all bool, hang time.Duration, passing uint64) error {
+func (a *app) explainFile(path string, all bool, follow []string, hang time.Duration, passing uint64) error {
+	if slices.ContainsFunc(follow, func(word string) bool { return strings.TrimSpace(word) == "" }) {
+		return errors.New("--follow needs a word, such as the name of a key")
+	}
 	if err := positive("hang", hang); err != nil {
 		return err
 	}
@@ -98,9 +103,9 @@ func (a *app) explainFile(path string, all bool, hang time.Duration, passing uin
 	if err != nil {
 		return err
 	}
-	e, err := explain.FromRecord(run.Record, run.signature)
+	e, err := explain.Following(run.Record, run.signature, follow)
 	if errors.Is(err, explain.ErrPasses) && run.signature != "" { // another rule may be broken now
-		if e, err = explain.FromRecord(run.Record, ""); err == nil {
+		if e, err = explain.Following(run.Record, "", follow); err == nil {
 			wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not break %s any more; this is about %s", path, run.signature, e.Violation.Signature()))
 		}
 	}
@@ -132,7 +137,7 @@ func (a *app) explainFile(path string, all bool, hang time.Duration, passing uin
 		o.Shrink = command("shrink")
 	}
 	if !o.Markdown {
-		o.View = command("view")
+		o.View, o.Follow = command("view"), command("explain --follow WORD")
 	}
 	w := bufio.NewWriter(a.out)
 	e.Write(w, o)

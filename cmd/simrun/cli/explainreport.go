@@ -27,6 +27,10 @@ type ExplainReport struct {
 	LeftOut    string            `json:"left_out,omitempty"`   // which events the record of a long run lacks
 
 	Rare *rareReport `json:"rare,omitempty"` // the log lines that passing runs lack
+	Story    []EventReport `json:"story,omitempty"`    // the events that the text shows for real servers
+	SinceNS  int64         `json:"since_ns,omitempty"` // where the main part of the story begins
+	Names    []string      `json:"names,omitempty"`    // that the story follows through the logs
+	Followed []EventReport `json:"followed,omitempty"` // the events with a word of --follow
 }
 
 // EventReport is an action of a process, or a disturbance.
@@ -60,6 +64,7 @@ func explainReport(s *record.Summary, e *explain.Explanation) *Report {
 		Shrunk: e.Shrunk, Needs: append([]string{}, e.Needs...), Events: eventReports(e.Events), Promise: e.Promise,
 		Broken: append([]string{}, e.Broken...), Servers: e.Servers, Key: eventReports(e.Key), Why: e.Why, Stack: e.Stack,
 		Losses: e.Losses, Waits: e.Waits, Errors: e.Errors, LastLines: eventReports(e.LastLines), LeftOut: e.LeftOut,
+		Story: eventReports(e.Story), SinceNS: int64(e.Since), Names: e.Names, Followed: eventReports(e.Followed),
 	}
 	r.Rare = rareReportOf(e.Rare)
 	for _, o := range e.Operations {

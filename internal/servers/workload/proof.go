@@ -48,9 +48,11 @@ func (k *keyHistory) proof(r *recorded.Refusal, weak bool) []*operation {
 		for _, at := range slices.Backward(s.smallest(part)) {
 			named = append(named, history[at])
 		}
-		if s.left > 0 {
-			return k.withExpected(distinct(named))
+		named = distinct(named)
+		if s.left > 0 && slices.ContainsFunc(named, func(o *operation) bool { return !slices.Contains(likely, o) }) {
+			return k.withExpected(named)
 		}
+		break
 	}
 	return likely
 }

@@ -1,0 +1,138 @@
+package explain
+
+import (
+	"math/bits"
+	"path"
+	"regexp"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+const (
+	maxDamages = 6 // lost or corrupted files in a story
+	maxWipes   = 3
+	maxVotes   = 3 // log lines of a wiped server
+)
+
+// aboutVotes matches the log lines of a server that takes part in an election.
+var aboutVotes = regexp.MustCompile(`(?i)vot(e\b|ed|ing|e_?re)`)
+
+func isDamage(e *record.Event) bool { return e.Kind == kind.DiskLoss || e.Kind == kind.DiskCorrupted }
+
+// findDamages finds the lost and corrupted files that most likely matter, the most likely one first.
+func (h *history) findDamages(o *odd, operations []Operation) {
+	var all []*record.Event
+	times, goneAt := make(map[string]int), make(map[string]sim.Time) // by server and file
+	for i := range h.before {
+		e := &h.before[i]
+		if !isDamage(e) || !h.past[i] {
+			continue
+		}
+		file := e.Proc + path.Clean(e.Str("file"))
+		times[e.Proc+e.Str("file")]++
+		if min(e.Int("had"), e.Int("has")) < 0 {
+			goneAt[file] = e.At
+		}
+		if goneAt[path.Dir(file)] != e.At { // else its directory stands for it
+			all = append(all, e)
+		}
+	}
+	costs := make([]int, len(all))
+	for i, e := range all {
+		// A server has survived a loss that happens again and again.
+		costs[i] = bits.Len(uint(times[e.Proc+e.Str("file")])) + h.costOfDamage(e, o, operations)
+	}
+	for range min(len(all), maxDamages) {
+		best := slices.Index(costs, slices.Min(costs))
+		taken := all[best]
+		h.damages = append(h.damages, taken.Number)
+		all, costs = slices.Delete(all, best, best+1), slices.Delete(costs, best, best+1)
+		for i, e := range all {
+			isAlike := path.Base(e.Str("file")) == path.Base(taken.Str("file"))
+			costs[i] += btoi(isAlike) + btoi(isAlike && e.Proc == taken.Proc)
+		}
+	}
+}
+
+// costOfDamage returns how little a lost or corrupted file has to do with the violation.
+func (h *history) costOfDamage(e *record.Event, o *odd, operations []Operation) int {
+	file, detail := e.Str("file"), h.finding.Detail
+	first, last := sim.Time(e.Int("written")), sim.Time(e.Int("last-written"))
+	isTheirWrite := slices.ContainsFunc(operations, func(op Operation) bool {
+		return op.Ended < e.At && first <= op.Ended && op.Began <= max(first, last)
+	})
+	isElsewhere := !o.names(e.Proc) || h.finding.Property == checker.Crash && e.Proc != h.actor()
+	against := 3*btoi(e.At < o.since) + 3*btoi(isElsewhere) + 3*btoi(h.isForeign(path.Dir(file)))
+	named := 6*btoi(mentions(detail, file)) + 2*btoi(mentions(detail, path.Base(file))) + 4*btoi(mentions(file, h.names...))
+	return against - named - 6*btoi(mentions(detail, e.Strs("holds")...)) - 3*btoi(isTheirWrite)
+}
+
+// laterDamages returns the next lost or corrupted files of the servers that a user's checker names. That checker reads
+// the whole history, so its evidence can be newer than the operations that it names.
+func (h *history) laterDamages(operations []Operation) (all []string) {
+	if h.finding.Rule != ownJudge {
+		return nil
+	}
+	words := ownWords(&h.finding.Violation, operations)
+	for i := len(h.before); i < len(h.Events) && len(all) < maxDamages/2; i++ {
+		if e := &h.Events[i]; isDamage(e) && mentions(words, e.Proc) {
+			all = append(all, fmt.Sprintf("At %s %s %s.", seconds(e.At), e.Proc, sim.Printable(e.Text)))
+		}
+	}
+	return all
+}
+
+// takeDamages chooses the files of findDamages. The last one of each power loss counts the others.
+func (c *choice) takeDamages() {
+	c.take(maxDamages, func(e *Event) bool { return e.loss && e.matters })
+	for i := range c.events {
+		e := &c.events[i]
+		if !e.loss || c.chosen[i] {
+			continue
+		}
+		shown := -1
+		for k := c.firstAt(i); k < len(c.events) && c.events[k].At == e.At; k++ {
+			if c.chosen[k] && c.events[k].loss && slices.Equal(c.events[k].Procs, e.Procs) {
+				shown = k
+			}
+		}
+		if shown >= 0 {
+			c.events[shown].files++
+		}
+	}
+}
+
+// firstAt returns the position of the first event that has the time of the one at position i.
+func (c *choice) firstAt(i int) int {
+	for i > 0 && c.events[i-1].At == c.events[i].At {
+		i--
+	}
+	return i
+}
+
+// takeWipes chooses the first wiped disks since the harm, and the last one before it. Such a server has forgotten
+// its log and its vote, so it adds what the server then logs about votes, and the next leader.
+func (c *choice) takeWipes(o *odd) {
+	c.take(1, func(e *Event) bool { return e.wipe && e.At < o.since })
+	c.takeFrom(0, maxWipes, func(e *Event) bool { return e.wipe && e.At >= o.since })
+	c.take(1, func(e *Event) bool { return e.wipe })
+	for i, wipe := range c.events {
+		if !wipe.wipe || !c.chosen[i] {
+			continue
+		}
+		var shapes []string
+		for k := i; k < len(c.events) && len(shapes) < maxVotes; k++ {
+			e := &c.events[k]
+			isNew := e.Log && slices.Contains(e.Procs, wipe.Procs[0]) && !slices.Contains(shapes, e.same)
+			if isNew && !e.foreign && aboutVotes.MatchString(e.Text) {
+				e.matters, shapes = true, append(shapes, e.same)
+				c.add(k)
+			}
+		}
+		c.takeFrom(i, 1, func(e *Event) bool { return e.leads })
+	}
+}
