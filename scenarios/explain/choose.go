@@ -141,12 +141,16 @@ func (e *Explanation) choose(all bool) (rows []row) {
 			c.chosen[i] = true
 		}
 	case logs:
-		c.takeKey(e.Key)
+		fewFaults, key := e.Shrunk || !e.real, e.Key
+		if !fewFaults { // the newest of many faults say little
+			key = nil
+		}
+		c.takeKey(key)
 		if e.Violation.Property == checker.Linearizability && len(e.Operations) < 2 {
 			// The judge does not say what the wrong answer contradicts, so any earlier answer may be that.
 			c.take(2*maxRowsSubject, func(e *Event) bool { return e.operation && !e.failed && !e.server })
 		}
-		c.takeWithLogs(&e.odd, e.Shrunk || !e.real)
+		c.takeWithLogs(&e.odd, fewFaults)
 	default:
 		c.takeKey(e.Key)
 		c.takeActions(&e.Violation)

@@ -76,9 +76,11 @@ func (c *choice) takeFaults(o *odd) {
 	})
 }
 
-// takeFirstFaults chooses, among many faults, those that follow the harm, and the last ones of the odd servers.
+// takeFirstFaults chooses, among many faults, those around the harm, and the last ones of the odd servers.
 func (c *choice) takeFirstFaults(o *odd) {
 	const first, last = 3, 2
+	c.take(last, func(e *Event) bool { return e.lasts && !o.has(e) })
+	c.take(1, func(e *Event) bool { return e.lasts && o.has(e) })
 	c.takeFrom(0, first, func(e *Event) bool { return e.lasts && o.has(e) })
 	c.takeFrom(0, first, func(e *Event) bool { return e.end && o.has(e) })
 	c.take(last, func(e *Event) bool { return e.life && !e.loss && slices.ContainsFunc(e.Procs, o.names) })
@@ -103,7 +105,7 @@ func (c *choice) takeEnds() {
 
 // takeLines chooses the log lines that say most. Each one makes those of its statement say less.
 func (c *choice) takeLines(o *odd) {
-	const mostNamedCost, mostOddCost, mostOtherCost, anyCost = 6, 3, 0, 100
+	const mostNamedCost, mostOddCost, mostOtherCost, anyCost = 3, 3, 0, 100
 	costs := c.costsOfLines(o)
 	var lines []int
 	for i := range slices.Backward(c.events) {
@@ -126,7 +128,7 @@ func (c *choice) takeLines(o *odd) {
 			c.add(c.firstLike(best, o))
 			lines = slices.DeleteFunc(lines, func(i int) bool { return c.events[i].repeats(line) })
 			for _, i := range lines {
-				costs[i] += btoi(c.events[i].same == line.same)
+				costs[i] += 2 * btoi(c.events[i].beginning() == line.beginning())
 			}
 		}
 		return taken
@@ -135,6 +137,12 @@ func (c *choice) takeLines(o *odd) {
 	own += take(maxOddLines-own, mostOddCost, o.has)
 	take(maxOddLines/3-own, anyCost, o.has) // if a program writes little, each of its lines may matter
 	take(maxOtherLines, mostOtherCost, func(e *Event) bool { return !o.has(e) })
+}
+
+// beginning returns the first words of the shape of a log line. Later ones may be random names.
+func (e *Event) beginning() string {
+	const most = 40 // bytes
+	return e.same[:min(len(e.same), most)]
 }
 
 // repeats reports whether a log line adds nothing to another one. About a named thing, each server has its say.
@@ -201,7 +209,7 @@ func (c *choice) costsOfLines(o *odd) map[int]int {
 			cost := bits.Len(uint(u.count))/2 + btoi(len(writers[e.same]) > 1) + 2*btoi(i != u.last)
 			cost += 4*btoi(atStart[e.same]) + 4*btoi(e.At < o.serves) + 4*btoi(aboutLinks.MatchString(message))
 			cost += btoi(key.life < lives[key.statement[0]]) + btoi(e.mark < 0) + btoi(!strings.ContainsFunc(message, isDigit))
-			cost += 5 * btoi(e.foreign)
+			cost += 6 * btoi(e.foreign)
 			costs[i] = cost - 3*btoi(aboutState.MatchString(message)) - 3*btoi(alarming.MatchString(message)) - 3*btoi(key.subject)
 		}
 	}

@@ -1,6 +1,8 @@
 package explain
 
 import (
+	"fmt"
+	"math"
 	"math/bits"
 	"path"
 	"regexp"
@@ -46,8 +48,14 @@ func (h *history) findDamages(o *odd, operations []Operation) {
 		// A server has survived a loss that happens again and again.
 		costs[i] = bits.Len(uint(times[e.Proc+e.Str("file")])) + h.costOfDamage(e, o, operations)
 	}
+	const farBehind = 8
+	most := math.MaxInt
 	for range min(len(all), maxDamages) {
 		best := slices.Index(costs, slices.Min(costs))
+		if costs[best] >= most {
+			break
+		}
+		most = min(most, costs[best]+farBehind)
 		taken := all[best]
 		h.damages = append(h.damages, taken.Number)
 		all, costs = slices.Delete(all, best, best+1), slices.Delete(costs, best, best+1)

@@ -156,7 +156,7 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	e.Operations, e.Why = h.operations()
 	h.findPast()
 	h.findNumbers(e.Operations)
-	h.findNames()
+	h.findNames(e.Operations)
 	e.odd, e.real, e.Names = h.findOdd(e.Operations, e.Shrunk), r.System == realServers, h.names
 	h.beginAtHarm(&e.odd, e.Shrunk)
 	if e.real {

@@ -120,7 +120,7 @@ func (g *goroutines) place() string {
 		return ""
 	}
 	_, place, _ := strings.Cut(g.frames[0], " ")
-	return strings.Trim(place, "()")
+	return path.Base(strings.Trim(place, "()"))
 }
 
 // runningFirst returns a traceback from the goroutine on that ran. At a limit, the runtime may write others before it.

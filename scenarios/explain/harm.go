@@ -24,6 +24,10 @@ func (h *history) harm() *record.Event {
 
 // beginAtHarm lets the story begin no later than the harm. In a case that is not shrunk, any server can have done it.
 func (h *history) beginAtHarm(o *odd, shrunk bool) {
+	served := slices.IndexFunc(h.before, func(e record.Event) bool { return e.Kind == kind.Completed })
+	if !shrunk && served >= 0 { // random faults also interrupt the first starts
+		o.serves = h.before[served].At
+	}
 	harm := h.harm()
 	if harm == nil {
 		return

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode"
 
+	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/internal/sentences"
 	"raftsim/sim"
@@ -54,20 +55,41 @@ func (h *history) vocabulary() *vocabulary {
 }
 
 // findNames finds the names in the violation that servers use, and those that they lead to.
-func (h *history) findNames() {
+func (h *history) findNames(operations []Operation) {
 	h.words = h.vocabulary()
-	detail, _ := sentences.CutCaseNote(h.finding.Detail)
-	for _, word := range wordsOf(detail) {
-		if !slices.Contains(h.names, word) && h.words.isName(word) {
-			h.names = append(h.names, word)
+	detail, _ := sentences.CutCaseNote(ownWords(&h.finding.Violation, operations))
+	for _, field := range slices.DeleteFunc(strings.Fields(detail), isImportPath) {
+		for _, word := range wordsOf(field) {
+			if !slices.Contains(h.names, word) && h.words.isName(word) {
+				h.names = append(h.names, word)
+			}
 		}
 	}
 	h.names = h.words.withRelated(h.names)
 }
 
+// ownWords returns the detail of a violation, without the list of operations that follows the words of a user's checker.
+func ownWords(v *checker.Violation, operations []Operation) string {
+	if v.Rule != ownJudge || len(operations) == 0 {
+		return v.Detail
+	}
+	at := strings.LastIndex(v.Detail, ": "+operations[0].Name+" ")
+	if at < 0 || !strings.Contains(v.Detail[at:], " -> ") {
+		return v.Detail
+	}
+	_, note := sentences.CutCaseNote(v.Detail)
+	return v.Detail[:at] + note
+}
+
+func isImportPath(field string) bool {
+	host, _, isPath := strings.Cut(field, "/")
+	return isPath && strings.Contains(host, ".") && !strings.ContainsAny(host, `"=`)
+}
+
 // isName reports whether servers use a word as a name. An ordinary word is one if they mostly write it as a value.
 func (v *vocabulary) isName(word string) bool {
-	if v.common[word] || !v.isIdentifier(word) && (len(word) < 3 || isDigit(rune(word[0]))) {
+	isOrdinary := len(word) >= 3 && unicode.IsLetter(rune(word[0])) && !v.common[word]
+	if !isOrdinary && !v.isIdentifier(word) {
 		return false
 	}
 	uses, values := 0, 0
@@ -91,14 +113,14 @@ func isValue(before, after string) bool {
 	return last == '=' || closes && !isAlphanumeric(rune(last))
 }
 
-// isIdentifier reports whether a word has letters and digits, and is not an amount such as 20ms, or an address.
+// isIdentifier reports whether a word has letters and digits, and is not an amount such as 20ms, a date or an address.
 func (v *vocabulary) isIdentifier(word string) bool {
 	const longestAmount = 8
-	if v.common[word] || strings.HasPrefix(word, "0x") {
+	isLongHex := len(word) > longestAmount && strings.Trim(word, "0123456789abcdefABCDEF-") == ""
+	if v.common[word] || isDigit(rune(word[0])) && !isLongHex {
 		return false
 	}
-	isAmount := isDigit(rune(word[0])) && len(word) <= longestAmount
-	return !isAmount && strings.ContainsFunc(word, isDigit) && strings.ContainsFunc(word, unicode.IsLetter)
+	return strings.ContainsFunc(word, isDigit) && strings.ContainsFunc(word, unicode.IsLetter)
 }
 
 // withRelated adds the other names of the same things. So the name of a stream leads to that of its Raft group.

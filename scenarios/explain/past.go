@@ -182,7 +182,7 @@ func (h *history) events() (all []Event) {
 			continue
 		}
 		one := h.event(e)
-		if before != nil && before.Proc == e.Proc && sameStep(before, e) && joins(before) && joins(e) &&
+		if before != nil && before.Proc == e.Proc && sameStep(before, e) && h.joins(before) && h.joins(e) &&
 			(before.Kind != e.Kind || !one.Contradicted && !all[len(all)-1].Contradicted) { // a long list must not hide it
 			all[len(all)-1].add(&one)
 		} else {
@@ -193,8 +193,10 @@ func (h *history) events() (all []Event) {
 	return all
 }
 
-func joins(e *record.Event) bool {
+func (h *history) joins(e *record.Event) bool {
 	switch e.Kind {
+	case kind.Ended:
+		return h.System != realServers
 	case kind.Log, kind.Fault, kind.DiskWiped, kind.Invoked, kind.Completed, kind.Abandoned:
 		return false
 	}

@@ -102,11 +102,8 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		_, note := sentences.CutCaseNote(broken.Detail)
 		broken.Detail = fmt.Sprintf("%s, %s, has a wrong response%s", e.Operations[at].Name, p.short(e.Operations[at].What, Width), note)
 	}
-	if e.real && len(e.Operations) > 0 { // they follow, with their times
-		if at := strings.LastIndex(broken.Detail, ": "+e.Operations[0].Name+" "+e.Operations[0].What+" -> "); at >= 0 && broken.Rule == ownJudge {
-			_, note := sentences.CutCaseNote(broken.Detail)
-			broken.Detail = broken.Detail[:at] + note
-		}
+	if e.real { // the operations follow, with their times
+		broken.Detail = ownWords(&broken, e.Operations)
 	}
 	p.paragraph("  ", campaign.ViolationLine(broken))
 	if broken.Limitations != "" {
@@ -126,7 +123,6 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	}
 	e.writeOperations(p)
 	e.Rare.write(p)
-	e.writeElections(p)
 	standstill, logs := e.Violation.Property == checker.Liveness || len(e.goroutines) > 0, e.real || hasLogs(e.Events)
 	if !standstill {
 		p.list("The stack", e.Stack)
@@ -135,6 +131,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	if hasOddPart {
 		e.writeOdd(p)
 	}
+	e.writeElections(p)
 	p.list("Who waits for whom", e.Waits)
 	e.writeServers(p)
 	p.list("The errors that clients got", e.Errors)

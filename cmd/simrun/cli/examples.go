@@ -87,6 +87,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 		h.Group("Output", "out", "force", "format")
 	case "explain":
 		h.Example("Explain a shrunk case.", "explain bug-small.seed")
+		h.Example("Add what all servers log about a name.", "explain bug-small.seed --follow orders")
 		h.Example("Write the same for an issue tracker, with the seed file at the end.", "explain bug-small.seed --format markdown")
 		h.Group("Run", "hang")
 		h.Group("Output", "all", "format")

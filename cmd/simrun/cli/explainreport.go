@@ -26,7 +26,7 @@ type ExplainReport struct {
 	LastLines  []EventReport     `json:"last_lines,omitempty"` // of the logs, at a crash or a standstill
 	LeftOut    string            `json:"left_out,omitempty"`   // which events the record of a long run lacks
 
-	Rare *rareReport `json:"rare,omitempty"` // the log lines that passing runs lack
+	Rare     *rareReport   `json:"rare,omitempty"`     // the log lines that passing runs lack
 	Story    []EventReport `json:"story,omitempty"`    // the events that the text shows for real servers
 	SinceNS  int64         `json:"since_ns,omitempty"` // where the main part of the story begins
 	Names    []string      `json:"names,omitempty"`    // that the story follows through the logs
