@@ -37,7 +37,7 @@ func withoutEnds(events []Event) (all []Event) {
 			i--
 		}
 		if e.end && i >= 0 && all[i].At == e.At {
-			all[i].life, all[i].end = true, true
+			all[i].life, all[i].end, all[i].effect = true, true, e.Text
 		} else {
 			all = append(all, e)
 		}
@@ -79,9 +79,9 @@ func (c *choice) takeFaults(o *odd) {
 // takeFirstFaults chooses, among many faults, those around the harm, and the last ones of the odd servers.
 func (c *choice) takeFirstFaults(o *odd) {
 	const first, last = 3, 2
-	c.take(last, func(e *Event) bool { return e.lasts && !o.has(e) })
-	c.take(1, func(e *Event) bool { return e.lasts && o.has(e) })
-	c.takeFrom(0, first, func(e *Event) bool { return e.lasts && o.has(e) })
+	c.take(last, func(e *Event) bool { return e.major && !o.has(e) })
+	c.take(last, func(e *Event) bool { return e.major && o.has(e) })
+	c.takeFrom(0, first, func(e *Event) bool { return e.major && o.has(e) })
 	c.takeFrom(0, first, func(e *Event) bool { return e.end && o.has(e) })
 	c.take(last, func(e *Event) bool { return e.life && !e.loss && slices.ContainsFunc(e.Procs, o.names) })
 	c.take(1, func(e *Event) bool { return e.mark > 0 && len(e.Procs) == 0 && !e.Disturbance })
@@ -96,11 +96,19 @@ func (c *choice) takeEnds() {
 			at, ended := ends[proc]
 			if e.end {
 				ends[proc] = i
-			} else if ended && c.chosen[i] && (e.Log || e.loss) {
-				c.add(at)
+			} else if ended && c.chosen[i] && (e.Log || e.life) {
+				c.addBriefly(at)
 			}
 		}
 	}
+}
+
+// addBriefly adds the end of a server without the long words of its fault.
+func (c *choice) addBriefly(i int) {
+	if e := &c.events[i]; !c.chosen[i] && e.Disturbance && len(e.Procs) == 1 {
+		e.Text = e.Procs[0] + " " + e.effect
+	}
+	c.add(i)
 }
 
 // takeLines chooses the log lines that say most. Each one makes those of its statement say less.

@@ -58,7 +58,7 @@ func (h *history) belongsToElections(e *record.Event) bool {
 	case kind.Ended:
 		return h.isServer(e.Proc)
 	case kind.Fault:
-		return e.Int("message") == 0 && e.Str("class") == sim.ClassFault.String()
+		return e.Int("message") == 0 && e.Str("class") == sim.ClassFault.String() && !h.detailsPowerLoss(e)
 	case kind.Completed:
 		return slices.Contains(h.named, operationOf(e))
 	}

@@ -108,7 +108,8 @@ type traits struct {
 	loss       bool        // a power loss changes a file
 	wipe       bool        // a server gets an empty disk
 	leads      bool        // a server becomes the leader
-	lasts      bool        // a fault of servers or links, and not of one message or file
+	effect     string      // of a fault that ends a process: "is killed"
+	major      bool        // a fault of servers or links, and not of one message or file
 	matters    bool        // a lost file that findDamages has found, or a log line with a name from the violation
 	foreign    bool        // a log line with only other names
 	operation  bool        // it belongs to an operation of a client

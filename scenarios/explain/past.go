@@ -233,7 +233,7 @@ func (h *history) event(e *record.Event) Event {
 	switch e.Kind {
 	case kind.Fault:
 		one.Text += h.endsEarly(e)
-		one.lasts = len(h.struckBy(e)) > 0 && (e.Int("timed") == 1 || e.Int("for") > 0)
+		one.major = len(h.struckBy(e)) > 0 && !h.detailsPowerLoss(e)
 		one.Disturbance, one.Procs, one.fault = true, e.Strs("strikes"), e.Str("name")
 		one.server = len(one.Procs) > 0 && !slices.ContainsFunc(one.Procs, func(name string) bool { return !h.isServer(name) })
 		return one
@@ -264,6 +264,16 @@ func (h *history) event(e *record.Event) Event {
 		}
 	}
 	return one
+}
+
+// detailsPowerLoss reports whether a fault only says what the power loss before it does to a file.
+func (h *history) detailsPowerLoss(fault *record.Event) bool {
+	for i := h.Index(fault.Number); i >= 0 && h.Events[i].At == fault.At; i-- {
+		if e := &h.Events[i]; e.Kind == kind.Ended && slices.Contains(fault.Strs("strikes"), e.Proc) {
+			return true
+		}
+	}
+	return false
 }
 
 // isSubject reports whether an event is about the entry or an operation that the violation names.
