@@ -101,6 +101,7 @@ func (s *Scenario) check(o *Options) error {
 type Catalogue struct {
 	scenarios    []Scenario
 	vocabularies []*sim.Vocabulary
+	observer     RunObserver // may be nil
 }
 
 // NewCatalogue returns a catalogue, or an error that names the invalid scenario. If an application

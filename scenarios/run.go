@@ -94,6 +94,10 @@ func (r *Runner) run(c *Case, o RunOptions, events *record.Writer) (*Result, err
 		cfg.Narrator = printing{o.Narrator}
 	}
 	cfg.Pace.RecordCalm = o.Record && o.RecordCalm
+	if observer := r.catalogue.observer; observer != nil {
+		observer.BeginRun()
+		cfg.BeginRemarkRun = observer.BeginRemarkRun
+	}
 	outcome, err := r.worldOf(s).Run(v, cfg)
 	if errors.As(err, new(*workload.ApplicationError)) {
 		return nil, err

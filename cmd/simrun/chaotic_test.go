@@ -107,7 +107,7 @@ func TestAFindingShowsEachOfItsNeeds(t *testing.T) {
 		}
 		var out bytes.Buffer
 		cli.MainOf(system(nil), cli.Options{Name: "sim"}, []string{"report", p.store()}, &out, &out)
-		if text := out.String(); strings.Count(text, "smallest reproduction: ") != 2 || len(p.files("case-*")) != 3 {
+		if text := out.String(); strings.Count(text, "smallest reproduction: ") != 2 || len(p.files("case-*")) != 4 {
 			t.Errorf("nights %v have the cases %v and the report:\n%s", nights, p.files("case-*"), text)
 		}
 	}

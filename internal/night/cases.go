@@ -9,6 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/fingerprint"
 	"raftsim/internal/origin"
+	"raftsim/internal/sentences"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -23,6 +24,10 @@ type liveCase struct {
 	made    *scenarios.Case
 	similar scenarios.Share // of made; zero until it is counted
 	moved   bool            // it is similar to a case of another build
+
+	isUnconfirmed bool   // it is stored without any further run
+	isMeasured    bool   // the campaign has spent all its time for similar runs
+	remark        string // on the case from which a search has begun, see sentences.CaseNote
 }
 
 // search is store.Case.Search: what a report says about the search that has found the case.
@@ -83,7 +88,7 @@ func (s *Shard) Keep(k campaign.Kept) error {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
 	if k.Shrunk != nil {
-		return s.keepSmaller(identity, "", k.Shrunk)
+		return s.keepSmaller(s.smallCaseOf(k), k.Shrunk)
 	}
 	if !s.counts[identity] {
 		s.counts[identity] = true
@@ -91,13 +96,39 @@ func (s *Shard) Keep(k campaign.Kept) error {
 	}
 	// A finding that is ahead of slower runs is not in the next checkpoint, so only a case can tell of it.
 	counted := slices.ContainsFunc(s.sightings(), func(o store.Sighting) bool { return o.Identity == identity && o.Known == "" })
+	if k.Unconfirmed {
+		return s.keepUnconfirmed(identity, k, !counted)
+	}
 	return s.keepFirst(store.Sighting{Identity: identity, Scenario: k.Scenario, Seed: k.Seed}, k, !counted)
+}
+
+// keepUnconfirmed is keepFirst without any run. Such a case has no similar runs, so it never shows a fix.
+func (s *Shard) keepUnconfirmed(identity string, k campaign.Kept, always bool) error {
+	shows := func(c store.Case) bool {
+		if r := s.tried[c.ID]; r != nil {
+			return !c.IsFurther() && r.Outcome == store.Reproduced && r.Known == ""
+		}
+		return !c.IsFurther() && c.Build == s.plan.Build && c.Known == ""
+	}
+	stored := s.store.CasesOf(identity)
+	if !always && slices.ContainsFunc(stored, shows) {
+		return nil
+	}
+	first := &liveCase{Case: store.Case{Identity: identity, Set: s.config.Set}, made: k.Written.Case, isUnconfirmed: true}
+	err := s.add(first, k.Written.Result)
+	if first.ID != "" && len(stored) == 0 {
+		s.live[identity] = first
+	}
+	return err
 }
 
 // keepFirst stores the case of a seed, if always is set or if no stored case shows its finding. k is zero if
 // the campaign has not recorded the run.
 func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error {
 	live := s.liveCase(f.Identity)
+	if live != nil && live.Size >= unconfirmedSize && k.Written.Case != nil {
+		live = nil
+	}
 	if live != nil && live.ID == "" {
 		live.Known = f.Known
 		if err := s.add(live, nil); err != nil {
@@ -113,8 +144,9 @@ func (s *Shard) keepFirst(f store.Sighting, k campaign.Kept, always bool) error 
 		return nil // the checkpoint has the seed
 	}
 	first := &liveCase{Case: store.Case{Identity: f.Identity, Set: s.config.Set, Known: f.Known}, made: made}
+	first.isMeasured = k.Written.Case != nil && s.isShared(f.Scenario)
 	res := k.Result
-	if w := k.Written; w.Similar.Runs > 0 { // the campaign has done the work of measure
+	if w := k.Written; w.Similar.Runs > 0 || first.isMeasured { // the campaign has done the work of measure
 		if v, _ := w.Result.Primary(); nameOf(v) == f.Identity {
 			first.made, first.similar, res = w.Case, w.Similar, w.Result
 		}
@@ -147,14 +179,32 @@ func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 	if k.IsOriginal {
 		further.Lost = k.Differs
 	}
-	return s.add(&liveCase{Case: further, made: made}, k.Result)
+	return s.add(&liveCase{Case: further, made: made, isUnconfirmed: k.Unconfirmed}, k.Result)
+}
+
+// isShared reports whether the campaign bounds the time for the findings of a scenario.
+func (s *Shard) isShared(scenario string) bool {
+	system, _ := s.config.Catalogue.Describe(scenario) // an unknown scenario is not chaotic
+	return s.config.Time > 0 && system.Chaotic
+}
+
+// smallCaseOf returns what keepSmaller needs besides the result of the search.
+func (s *Shard) smallCaseOf(k campaign.Kept) *liveCase {
+	small := &liveCase{Case: store.Case{Identity: sim.Printable(k.Identity)}, isMeasured: s.isShared(k.Scenario)}
+	if v, fails := k.Result.Primary(); fails && k.Shrunk.Case.Seed == k.Seed {
+		_, small.remark = sentences.CutCaseNote(v.Detail)
+	}
+	return small
 }
 
 // keepSmaller stores the result of a search, unless the store has a case that is as good and needs nothing else.
-func (s *Shard) keepSmaller(identity, known string, r *shrink.Result) error {
+func (s *Shard) keepSmaller(small *liveCase, r *shrink.Result) error {
+	identity := small.Identity
 	live := s.liveCase(identity)
 	worse := live != nil && (live.Shrunk || !r.Whole && len(live.Search) > 0 && len(live.made.Overrides) <= len(r.Case.Overrides))
-	small := &liveCase{Case: store.Case{Identity: identity, Set: s.config.Set, Known: known, Shrunk: r.Whole}, made: r.Case, similar: r.Similar}
+	small.Set, small.made, small.similar = s.config.Set, r.Case, r.Similar
+	lacksSimilar := small.isMeasured && r.Similar.Runs == 0 && shrink.Reseeds(s.config.Catalogue, r.Case.Scenario)
+	small.Shrunk = r.Whole && !lacksSimilar // otherwise the next night goes on
 	small.SizeWords = r.After.String()
 	small.Search, _ = json.Marshal(search{Runs: r.Runs, Before: r.Before, After: r.After, Refuted: r.Refuted}) // numbers cannot fail
 	if worse && !s.lacks(identity, s.needs(small)) {
@@ -247,10 +297,13 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	notes := s.logNotes()
 	text, c.Passing = notes.Into(text), notes.Counts().Runs
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
+	if _, own := sentences.CutCaseNote(v.Detail); own == "" && c.remark != "" {
+		c.Detail += " Before shrinking:" + c.remark
+	}
 	c.Origin = origin.OfScenarios(cat, c.Scenario).String()
 	c.Size, c.Explanation, c.Commands = sizeOf(c, res), "", nil
-	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(c.Identity, *c.made, res)
-	if !hangs(c.Identity) && !c.IsFurther() {
+	c.Needs, c.Stuck = s.needs(c), !c.IsFurther() && v.Property == checker.Crash && s.stuck(c, res)
+	if !hangs(c.Identity) && !c.IsFurther() && !c.isUnconfirmed {
 		c.Explanation = s.explanation(c, v.Identity())
 	}
 	for _, command := range hints.Finding(ownName, ownName) {
@@ -262,12 +315,13 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 }
 
 // stuck reports whether a case ends in a standstill. If its run has ended early, it makes the whole one.
-func (s *Shard) stuck(identity string, c scenarios.Case, res *scenarios.Result) bool {
+func (s *Shard) stuck(live *liveCase, res *scenarios.Result) bool {
 	var err error
-	if res.EndedEarly {
+	if res.EndedEarly && !live.isUnconfirmed {
+		c := *live.made
 		c.Options.Run.EarlyEnd = false
 		res, err = campaign.Guarded(s.config.Catalogue, &c, scenarios.RunOptions{}, s.config.Hang)
-		s.omit(PartLiveness, identity, err)
+		s.omit(PartLiveness, live.Identity, err)
 	}
 	return err == nil && slices.ContainsFunc(res.Violations, func(v checker.Violation) bool { return v.Property == checker.Liveness })
 }
@@ -275,10 +329,14 @@ func (s *Shard) stuck(identity string, c scenarios.Case, res *scenarios.Result) 
 // hangs reports whether a finding is a run without an end. Each further run of it would take as long.
 func hangs(identity string) bool { return identity == new(campaign.HangError).Result().Identity() }
 
+const (
+	rank            = 1_000_000_000
+	unconfirmedSize = 2*rank + rank/2 // the least one
+)
+
 // sizeOf orders the cases of a finding: those of finished searches are first, then those of other searches. Among
 // these, a case with fewer lines is smaller. Further cases are last.
 func sizeOf(c *liveCase, res *scenarios.Result) uint64 {
-	const rank = 1_000_000_000
 	switch {
 	case c.Shrunk:
 		return uint64(len(c.made.Overrides))
@@ -286,6 +344,8 @@ func sizeOf(c *liveCase, res *scenarios.Result) uint64 {
 		return rank + uint64(len(c.made.Overrides))
 	case c.IsFurther():
 		return 3*rank + res.Steps
+	case c.isUnconfirmed:
+		return unconfirmedSize + res.Steps
 	}
 	return 2*rank + res.Steps
 }

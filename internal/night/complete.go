@@ -103,7 +103,7 @@ func (s *Shard) keepHidden(f store.Sighting) error {
 	if r == nil || s.ctx.Err() != nil {
 		return nil
 	}
-	return s.keepSmaller(f.Identity, f.Known, r)
+	return s.keepSmaller(&liveCase{Case: store.Case{Identity: f.Identity, Known: f.Known}}, r)
 }
 
 // addPage gives a finding a page, unless one of its cases has one.

@@ -37,7 +37,9 @@ func TestCaseThatCannotBeStoredIsReportedOnce(t *testing.T) {
 	}{
 		{"first case", "missing", func(s *Shard) error { return s.Keep(kept) }},
 		{"further case", "missing", func(s *Shard) error { return s.KeepFurther(kept, fingerprint.Fingerprint{}) }},
-		{"run fails", "missing", func(s *Shard) error { return s.keepSmaller(identity, "", &shrink.Result{Case: unknown}) }},
+		{"run fails", "missing", func(s *Shard) error {
+			return s.keepSmaller(&liveCase{Case: store.Case{Identity: identity}}, &shrink.Result{Case: unknown})
+		}},
 		{"text fails", "missing", func(s *Shard) error {
 			return s.add(&liveCase{Case: store.Case{Identity: identity}, made: unknown}, crash)
 		}},

@@ -189,6 +189,9 @@ func (s *Shard) Build() store.Build { return s.plan.Build }
 // Path returns the path of a file of the store.
 func (s *Shard) Path(name string) string { return s.store.Path(name) }
 
+// UseCatalogue lets the campaign count the runs of the shard.
+func (s *Shard) UseCatalogue(cat *scenarios.Catalogue) { s.config.Catalogue = cat }
+
 // Resume implements campaign.Journal.
 func (s *Shard) Resume() ([]byte, time.Duration) { return s.state, s.Every }
 

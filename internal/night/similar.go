@@ -111,6 +111,9 @@ func (s *Shard) carryOver(r *Replayed) error {
 // that share. v is its finding in the run res. measure returns the run of the new form.
 func (s *Shard) measure(c *liveCase, res *scenarios.Result, v checker.Violation) *scenarios.Result {
 	cat := s.config.Catalogue
+	if c.isUnconfirmed || c.isMeasured {
+		return res
+	}
 	if c.similar.Runs > 0 || hangs(c.Identity) || !shrink.Reseeds(cat, c.made.Scenario) {
 		return res
 	}

@@ -25,7 +25,7 @@ type Config struct {
 	Seeds     Range    // of every scenario
 	Shard     Shard    // the part of Seeds to run; the zero value runs all
 	// Time: start no new runs after this time; at least one is made; 0: no limit. If Seeds has no end, the
-	// scenarios then share the runs by their weights.
+	// scenarios then share the runs by their weights. Work on findings gets about a fifth of it while seeds are left.
 	Time    time.Duration
 	Workers int      // 0: one per core
 	Set     []string // assignments of options, in the format of scenarios.Options.Set
@@ -59,13 +59,16 @@ type Config struct {
 	// Found is called for each kind of violation after its file was written, on the goroutine of
 	// Progress. It may be nil.
 	Found func(Kept)
-	Hints func(scenario string) Hints // returns the commands for the seed files; may be nil
+	// Confirmed is called on that goroutine after the second run of a finding that Found got with Kept.Unconfirmed. It
+	// may be nil.
+	Confirmed func(Kept)
+	Hints     func(scenario string) Hints // returns the commands for the seed files; may be nil
 
 	// Shrink is the longest time to look for a smaller case of each kind of violation. It needs
 	// Out. 0: do not look.
 	Shrink time.Duration
 	// ShrinkRuns replaces Shrink for systems with scenarios.Description.Chaotic, unless it is 0. A search makes at most so
-	// many runs, so a busy machine finds the same case. It uses several workers, and ends when Time is over. For real
+	// many runs, so a busy machine finds the same case. It uses several workers, and ends with its part of Time. For real
 	// servers and Go tests, a fifth of either limit is for the similar runs of the smaller case: see shrink.CountSimilar.
 	ShrinkRuns uint64
 	// Shrunk is called for each smaller case after it was written, or after writing it has failed
@@ -76,6 +79,9 @@ type Config struct {
 	Unshrunk func(Kept)
 
 	Journal Journal // saves the campaign, and resumes it; may be nil
+
+	costly  map[string]bool // the scenarios of real servers
+	counter *runCounter     // nil without such a scenario
 }
 
 // Progress is the progress of a campaign.
@@ -135,6 +141,8 @@ type Summary struct {
 	Refused    Refused
 	// Withdrawn has a run for each failure whose test needs the tests of Config.PutLast, as an experiment has shown.
 	Withdrawn []Run
+	// ByPurpose counts the runs of real servers that this call of Do has begun.
+	ByPurpose RunCounts
 
 	catalogue *scenarios.Catalogue
 }
@@ -209,6 +217,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 		c.Workers = int(max(total, 1))
 	}
 	t := &team{config: c, cores: cores, total: total, least: c.least(), turns: c.round(), begun: time.Now(), results: make(chan result, 4*c.Workers)}
+	t.describeSystems()
 	t.repeaters = repeatersOf(&t.config)
 	t.today = t.begun
 	t.interrupted = ctx.Err
@@ -220,7 +229,7 @@ func Do(ctx context.Context, c Config) (*Summary, error) {
 		return collector.summary, err
 	}
 	if first := &collector.summary.Totals[0].Evidence; total > 0 && collector.summary.Runs == 0 && len(first.Falsified) == 0 {
-		first.Add(new(TryJudge(ctx, c.Catalogue, c.Scenarios[0], c.Hang)))
+		first.Add(new(TryJudge(ctx, t.config.catalogueFor(ForChecks), c.Scenarios[0], c.Hang)))
 	}
 	collector.save()
 	t.awake = newAwake(t.begun, t.watchEvery())
@@ -308,6 +317,7 @@ type team struct {
 	deadline time.Time
 	workers  []*worker
 	builds   builds
+	slots    slots
 	last     lastRuns
 	results  chan result
 	next     atomic.Uint64 // index of the next run to hand out
@@ -326,6 +336,28 @@ type team struct {
 	saveEvery time.Duration // longest time between two checkpoints; 0 without a journal
 }
 
+// describeSystems prepares what only systems with real processes need.
+func (t *team) describeSystems() {
+	c := &t.config
+	c.costly = map[string]bool{}
+	for _, name := range c.Scenarios {
+		system, _ := c.Catalogue.Describe(name) // the first run reports the error
+		if system.Chaotic {
+			c.counter = new(runCounter)
+		}
+		if system.Chaotic || system.Traits.RunsTests {
+			t.slots = make(slots, t.cores)
+		}
+	}
+	for _, s := range c.Catalogue.Scenarios() { // a store can have cases of all of them
+		system, _ := c.Catalogue.Describe(s.Name)
+		c.costly[s.Name] = system.Chaotic
+	}
+	if journal, ok := c.Journal.(runningJournal); ok {
+		journal.UseCatalogue(c.catalogueFor(ForStore))
+	}
+}
+
 // used returns the time that the campaign has taken, also before it was resumed.
 func (t *team) used() time.Duration { return t.before + time.Since(t.begun) }
 
@@ -334,6 +366,7 @@ type result struct {
 	index  uint64
 	result *scenarios.Result
 	err    *RunError
+	took   time.Duration
 	left   bool // the worker makes no more runs; all other fields are empty
 
 	// These are for Go tests, see putlast.go.

@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -34,9 +33,8 @@ type collector struct {
 	queue   []found // findings for the keeper
 	keeping bool    // the keeper is busy
 
-	shrinker  *shrinker // nil if no case is shrunk
-	large     []Kept    // findings for the shrinker
-	later     []Kept    // further searches, which wait for those, see later.go
+	shrinker  *shrinker // nil without seed files
+	large     []Kept    // findings for the shrinker, and the further searches of later.go
 	shrinking bool      // the shrinker is busy
 	current   Kept      // with this finding
 	began     time.Time // when the current search for a smaller case began
@@ -47,6 +45,9 @@ type collector struct {
 	usual fingerprint.Usual
 
 	passing fingerprint.Passing // see rare.go
+
+	spent    time.Duration    // see share
+	cheapest map[string]found // by identity: see noteCost
 
 	levels map[string]int // by identity: see queueMilder
 
@@ -76,6 +77,7 @@ func newCollector(ctx context.Context, t *team) *collector {
 	c := &collector{
 		team: t, pending: make(map[uint64]result), kinds: make(map[string]int), working: t.config.Workers, journal: t.config.Journal,
 		levels:   make(map[string]int),
+		cheapest: make(map[string]found),
 		previews: newPreviews(),
 		summary: &Summary{
 			Scenarios: t.config.Scenarios, Seeds: t.config.Seeds, Shard: t.config.Shard, Workers: t.config.Workers,
@@ -83,9 +85,9 @@ func newCollector(ctx context.Context, t *team) *collector {
 		},
 	}
 	if t.config.Out != "" || t.config.Found != nil {
-		c.keeper = newKeeper(ctx, &t.config)
+		c.keeper = newKeeper(ctx, t)
 	}
-	if t.config.Out != "" && (t.config.Shrink > 0 || t.config.ShrinkRuns > 0) {
+	if t.config.Out != "" {
 		c.shrinker = newShrinker(ctx, t)
 	}
 	return c
@@ -105,25 +107,24 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 	watch := time.NewTicker(t.watchEvery())
 	defer watch.Stop()
 	reported := t.begun
-	for c.working > 0 || c.keeping || len(c.queue) > 0 || c.shrinking || len(c.large)+len(c.later) > 0 {
+	for c.working > 0 || c.keeping || len(c.queue) > 0 || c.shrinking || len(c.large) > 0 {
 		var in chan found
 		var next found
 		var out chan Kept
 		if c.keeper != nil {
 			out = c.keeper.out
-			if len(c.queue) > 0 && !c.keeping {
+			if c.mayKeep() {
 				in, next = c.keeper.in, c.queue[c.nextToKeep()]
 			}
 		}
-		var shrink, shrunk chan Kept
+		var shrink, confirmed, shrunk chan Kept
 		var large Kept
-		searches := c.nextSearches()
 		if c.shrinker != nil {
-			shrunk = c.shrinker.out
-			if len(*searches) > 0 && !c.shrinking {
-				shrink, large = c.shrinker.in, (*searches)[0]
-				large.searched, large.workers = slices.Contains(c.searched, large.Identity), c.searchWorkers()
-			}
+			confirmed, shrunk = c.shrinker.confirmed, c.shrinker.out
+		}
+		search, limit := c.nextSearch()
+		if search >= 0 {
+			shrink, large = c.shrinker.in, c.searchAt(search, limit)
 		}
 		select {
 		case r := <-t.results:
@@ -139,6 +140,7 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 			c.queue, c.keeping = slices.Delete(c.queue, at, at+1), true
 		case kept := <-out:
 			c.keeping = false
+			c.spent += kept.took
 			if kept.postponed != nil {
 				c.queue = append(c.queue, *kept.postponed)
 			} else if kept.isMilder {
@@ -147,9 +149,12 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 				c.keep(kept)
 			}
 		case shrink <- large:
-			*searches = (*searches)[1:]
+			c.large = slices.Delete(c.large, search, search+1)
 			c.shrinking, c.current, c.began = true, large, time.Now()
+		case kept := <-confirmed:
+			c.confirmed(kept)
 		case kept := <-shrunk:
+			c.spent += kept.took
 			c.shrinking = false
 			c.shrunk(ctx, kept)
 		case <-interrupted: // the process may be killed before the current runs end
@@ -180,6 +185,8 @@ func (c *collector) collect(ctx context.Context) (*Summary, error) {
 func (c *collector) result() (*Summary, error) {
 	t, s := c.team, c.summary
 	s.correctClasses()
+	c.nameCheaperRuns()
+	s.ByPurpose = t.config.counter.counts()
 	s.Wall = t.used()
 	s.Digest = c.digest.Sum()
 	s.Interrupted = t.cut.Load() && min(c.next, s.Runs+s.Refused.Count) < t.total
@@ -224,6 +231,7 @@ func (c *collector) watch(ctx context.Context, now time.Duration) {
 		if c.hanging++; c.hanging >= hangingMost {
 			t.stop.Store(true)
 		}
+		t.slots.give(1)
 		t.workers[i] = &worker{team: t}
 		go t.workers[i].work(ctx)
 	}
@@ -401,7 +409,9 @@ func (c *collector) sum(r result) {
 	}
 	s.countAlso(run, res)
 	for _, f := range c.team.config.findingsOf(run, res) {
+		f.took = r.took
 		c.countFinding(f)
+		c.noteCost(f)
 	}
 }
 
@@ -459,9 +469,9 @@ func (c *collector) keep(k Kept) {
 	if c.team.config.Found != nil {
 		c.team.config.Found(k)
 	}
-	if c.shrinker.canShrink(k) && !k.Inherited {
+	needsSecondRun := k.Unconfirmed && k.Problem == nil
+	if needsSecondRun || c.shrinker.canShrink(k) && !k.Inherited {
 		c.large = append(c.large, k)
-		slices.SortStableFunc(c.large, func(a, b Kept) int { return cmp.Compare(a.Diagnosis.Class, b.Diagnosis.Class) })
 	}
 }
 
@@ -472,7 +482,7 @@ func (c *collector) shrunk(ctx context.Context, k Kept) {
 	if c.lose(k.unsaved); k.later {
 		return
 	}
-	if !cut && !k.searched {
+	if !cut && !k.searched && !k.Unconfirmed {
 		c.searched = append(c.searched, k.Identity)
 	}
 	if k.Shrunk != nil && k.Shrunk.Case.Seed != k.Seed { // the case is from the journal
@@ -480,6 +490,7 @@ func (c *collector) shrunk(ctx context.Context, k Kept) {
 	}
 	at := slices.IndexFunc(c.summary.Kept, func(o Kept) bool { return o.Run == k.Run })
 	k.Diagnosis = c.summary.Kept[at].Diagnosis // a later run may have changed it
+	k.Problem = c.summary.Kept[at].Problem
 	c.summary.Kept[at] = k
 	c.renewNotes(k)
 	tell := c.team.config.Shrunk
@@ -500,10 +511,10 @@ func (c *collector) progress() Progress {
 		Runs: c.summary.Runs, Total: total, Violations: c.summary.Verdicts[scenarios.Violation],
 		Virtual: c.virtual, Wall: c.team.used(), Waiting: uint64(len(c.pending) + len(c.previews.byIndex)),
 	}
-	if c.working > 0 {
+	if config := &c.team.config; c.working > 0 || config.Shrink == 0 && config.ShrinkRuns == 0 {
 		return p
 	}
-	config, searches := &c.team.config, slices.Concat(c.large, c.later)
+	config, searches := &c.team.config, slices.Clone(c.large)
 	if c.shrinking {
 		if searches = append(searches, c.current); !config.CountsRuns(c.current.Scenario) {
 			p.ShrinkMost = -min(time.Since(c.began), config.Shrink)

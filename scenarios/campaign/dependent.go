@@ -56,7 +56,15 @@ func (k *keeper) keepInherited(f found, test string) Kept {
 	if kept.Problem != nil || k.config.Out == "" {
 		return kept
 	}
-	return k.write(kept)
+	return k.config.write(kept)
+}
+
+// mayKeep reports whether the keeper gets a finding now. Only its experiments with Go tests can take much time.
+func (c *collector) mayKeep() bool {
+	if c.keeping || len(c.queue) == 0 {
+		return false
+	}
+	return c.team.config.diagnoserOf(c.queue[0].Scenario) == nil || c.hasRoomFor(0)
 }
 
 // nextToKeep returns a position in the queue.

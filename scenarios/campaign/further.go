@@ -53,7 +53,9 @@ func (c *collector) keepFurther(ctx context.Context) {
 		}
 		for i, h := range fingerprint.Choose(hits, c.split) { // later runs may have made some lines usual
 			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result, Differs: c.split(h).Beside(c.split(hits[0]))}
-			if i > 0 && config.Out != "" {
+			k.Unconfirmed = config.isShared(h.Run.Scenario) && ctx.Err() != nil
+			hasFile := slices.ContainsFunc(c.summary.Kept, func(o Kept) bool { return o.IsCheaper && o.Run == h.Run })
+			if i > 0 && config.Out != "" && !hasFile {
 				k.File, k.Problem = config.writeFurther(ctx, h)
 				c.summary.Further = append(c.summary.Further, k)
 			}
@@ -69,7 +71,7 @@ func (c *Config) writeFurther(ctx context.Context, h hit) (file string, err erro
 	if err != nil {
 		return "", err
 	}
-	file, err = Written{Case: made, Result: &h.Result}.Lasting(ctx, c.Catalogue, c.Hang).Keep(c.Catalogue, c.Out, c.hints(h.Run.Scenario))
+	file, err = Written{Case: made, Result: &h.Result}.Lasting(ctx, c.catalogueFor(ForPinning), c.Hang).Keep(c.Catalogue, c.Out, c.hints(h.Run.Scenario))
 	if err != nil {
 		return "", &WriteError{Folder: c.Out, Err: err}
 	}

@@ -32,9 +32,11 @@ func human(traits scenarios.Traits, v *sim.Vocabulary, c *scenarios.Case, res *s
 	for _, cmd := range h.File(file) {
 		fmt.Fprintf(&b, "  %-10s %s\n", cmd.What+":", cmd.Line)
 	}
-	fmt.Fprintf(&b, "\nWritten by %s\n", ReadBuild())
+	fmt.Fprintf(&b, "\n%s %s\n", writtenBy, ReadBuild())
 	return b.String()
 }
+
+const writtenBy = "Written by"
 
 // outcomeSentence returns a sentence about the result of a run.
 func outcomeSentence(res *scenarios.Result) string {

@@ -9,12 +9,11 @@ import (
 	"raftsim/internal/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
-	"raftsim/sim"
 )
 
 // Kept is a finding with its seed file. The campaign runs the case again to record it, and then
 // writes the file. Problem has the first failure of these steps. The finding is valid even if they
-// fail.
+// fail. For real servers, the file comes first: see Unconfirmed.
 type Kept struct {
 	Finding
 	Result *scenarios.Result // of the recorded run, or of the first run if the second one failed
@@ -36,6 +35,10 @@ type Kept struct {
 	Repeated  bool
 	// Inherited: an earlier failure of its run has its cause, and its test has not failed alone. It is not shrunk.
 	Inherited bool
+	// Unconfirmed: the finding is one of real servers, and has had no further run. Its file replays, but cannot show a fix.
+	Unconfirmed bool
+	// IsCheaper: the campaign has worked on this run, because it is shorter than the first one of its finding.
+	IsCheaper bool
 
 	// Small: the seed file of the smallest case with the same violation; "" if there is none.
 	Small  string
@@ -54,7 +57,13 @@ type Kept struct {
 	isAlone            bool // Written has only the failing test
 	unsearched         bool // an interrupt or other searches have left no time for its search
 
-	postponed *found // if not nil, the keeper has only handed this back
+	// These times are sums over the workers.
+	limit   time.Duration // for the shrinker, if Config.isShared
+	took    time.Duration // in the keeper or the shrinker
+	cheaper *found        // may be nil
+
+	replaces  *Written // the first form of Written, after a second run
+	postponed *found   // if not nil, the keeper has only handed this back
 }
 
 // keeper records findings while the workers continue.
@@ -75,10 +84,12 @@ type found struct {
 	isBehind bool // another failure of a Go test names the run
 	isMilder bool // see queueMilder
 
-	isPostponed bool // see dependent.go
+	took        time.Duration // by the run, or 0
+	isPostponed bool          // see dependent.go
 }
 
-func newKeeper(ctx context.Context, c *Config) *keeper {
+func newKeeper(ctx context.Context, t *team) *keeper {
+	c := &t.config
 	k := &keeper{ctx: ctx, config: c, in: make(chan found), out: make(chan Kept), classes: map[string]summary.Class{}}
 	if c.Out != "" && c.Journal == nil { // a journal knows better, and the files may be from this campaign
 		entries, _ := os.ReadDir(c.Out) // it need not exist
@@ -88,7 +99,16 @@ func newKeeper(ctx context.Context, c *Config) *keeper {
 	}
 	go func() {
 		for f := range k.in {
-			k.out <- k.take(f)
+			needed := 1
+			if c.savesAtOnce(f.Scenario) {
+				needed = 0
+			}
+			t.slots.take(needed)
+			began := time.Now()
+			kept := k.take(f)
+			kept.took = time.Since(began)
+			t.slots.give(needed)
+			k.out <- kept
 		}
 	}()
 	return k
@@ -104,20 +124,14 @@ func (k *keeper) keep(f found) Kept {
 		kept.Problem = err
 		return kept
 	}
+	if c.savesAtOnce(f.Scenario) && f.Signature != signatureOfHang {
+		return c.saveAtOnce(kept, made)
+	}
 	var alone *scenarios.Case
 	kept.Diagnosis, alone = k.diagnose(f, made)
 	k.classes[f.Identity] = kept.Diagnosis.Class
 	if f.Signature != signatureOfHang && !f.isBehind {
-		again, diverged, err := Confirm(c.Catalogue, made, f.result, c.Hang)
-		switch {
-		case k.ctx.Err() != nil && errors.As(err, new(*sim.StoppedError)): // after an interrupt, the first run is enough
-		case err != nil:
-			kept.Problem = err // the second run failed; use the result of the first
-		case diverged != nil:
-			kept.Result, kept.Problem = again, diverged
-		default:
-			kept.Result = again
-		}
+		c.repeatRun(k.ctx, &kept, made) // after an interrupt, the first run is enough
 	}
 	if c.Out == "" {
 		return kept
@@ -126,12 +140,11 @@ func (k *keeper) keep(f found) Kept {
 	if kept.Problem == nil && f.Signature != signatureOfHang {
 		kept.Written, kept.isAlone = k.caseOf(kept, alone)
 	}
-	return k.write(kept)
+	return c.write(kept)
 }
 
 // write makes the seed file of Kept.Written.
-func (k *keeper) write(kept Kept) Kept {
-	c := k.config
+func (c *Config) write(kept Kept) Kept {
 	file, err := kept.Written.Keep(c.Catalogue, c.Out, c.hints(kept.Scenario))
 	if err != nil {
 		kept.Problem = errors.Join(kept.Problem, &WriteError{Folder: c.Out, Err: err})
@@ -141,9 +154,8 @@ func (k *keeper) write(kept Kept) Kept {
 	return kept
 }
 
-func (k *keeper) lasting(w Written) Written {
-	c := k.config
-	return w.Lasting(k.ctx, c.Catalogue, c.Hang).Counted(k.ctx, c.Catalogue, FewSimilar, c.Hang)
+func (c *Config) lasting(ctx context.Context, w Written) Written {
+	return w.Lasting(ctx, c.catalogueFor(ForPinning), c.Hang).Counted(ctx, c.catalogueFor(ForSimilar), FewSimilar, c.Hang)
 }
 
 func (c *Config) hints(scenario string) Hints {

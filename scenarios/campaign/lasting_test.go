@@ -44,8 +44,8 @@ func (w reseededWorld) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, e
 	return o, err
 }
 
-// keptOf returns the finding of a campaign of one seed.
-func keptOf(t *testing.T, shrinkRuns uint64, fails func(world.Config) bool) Kept {
+// reseededConfig returns a campaign of one seed.
+func reseededConfig(t *testing.T, fails func(world.Config) bool) Config {
 	t.Helper()
 	all := scenarios.Builtin()
 	register := all[slices.IndexFunc(all, func(s scenarios.Scenario) bool { return s.Name == "register" })]
@@ -54,9 +54,15 @@ func keptOf(t *testing.T, shrinkRuns uint64, fails func(world.Config) bool) Kept
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := Do(t.Context(), Config{
-		Catalogue: cat, Scenarios: []string{"register"}, Seeds: Range{First: 1, Last: 1}, Workers: 1, Out: t.TempDir(), ShrinkRuns: shrinkRuns,
-	})
+	return Config{Catalogue: cat, Scenarios: []string{"register"}, Seeds: Range{First: 1, Last: 1}, Workers: 1, Out: t.TempDir()}
+}
+
+// keptOf returns the finding of that campaign.
+func keptOf(t *testing.T, shrinkRuns uint64, fails func(world.Config) bool) Kept {
+	t.Helper()
+	c := reseededConfig(t, fails)
+	c.ShrinkRuns = shrinkRuns
+	s, err := Do(t.Context(), c)
 	if err != nil || len(s.Kept) != 1 || s.Kept[0].Problem != nil {
 		t.Fatalf("%v, %+v", err, s)
 	}

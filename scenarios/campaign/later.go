@@ -8,7 +8,7 @@ import (
 )
 
 // CaseJournal is a Journal that can ask for further searches, if they count runs (Config.ShrinkRuns). They wait for the
-// searches of new findings. Only Journal.Keep gets their results.
+// searches of new findings that are as harmful. Only Journal.Keep gets their results.
 type CaseJournal interface {
 	Journal
 	// Unfinished returns the cases of earlier campaigns whose search has not begun or not finished. The result of a search
@@ -47,16 +47,8 @@ func (c *collector) queueStored() {
 func (c *collector) queueLater(k Kept) {
 	if c.caseJournal() != nil && k.Count <= hitsSeen && k.Signature != signatureOfHang && c.team.config.CountsRuns(k.Scenario) {
 		k.later = true
-		c.later = append(c.later, k)
+		c.large = append(c.large, k)
 	}
-}
-
-// nextSearches returns the queue from which the shrinker takes its next search.
-func (c *collector) nextSearches() *[]Kept {
-	if len(c.large) > 0 || len(c.queue) > 0 || c.keeping {
-		return &c.large
-	}
-	return &c.later
 }
 
 // shrinkLater makes a further search, if it is still needed.
@@ -82,6 +74,6 @@ func (s *shrinker) lacks(k Kept) bool {
 	if err != nil {
 		return false
 	}
-	recorded, err := Guarded(c.Catalogue, made, scenarios.RunOptions{Record: true, RecordCalm: true}, c.Hang)
+	recorded, err := Guarded(c.catalogueFor(ForShrinking), made, scenarios.RunOptions{Record: true, RecordCalm: true}, c.Hang)
 	return err == nil && c.Journal.(CaseJournal).Lacks(k.Run, recorded)
 }

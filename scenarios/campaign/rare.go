@@ -76,6 +76,7 @@ func (c *collector) keepOriginals() {
 			continue
 		}
 		original := Kept{Finding: k.Finding, Result: k.Result, File: k.File, Differs: lost, IsOriginal: true}
+		original.Unconfirmed = c.team.config.isShared(k.Scenario) && c.team.hasLessTimeThan(0)
 		c.summary.Further = append(c.summary.Further, original)
 		if journal != nil && c.unsaved == nil {
 			c.lose(journal.KeepFurther(original, c.split(hit{Result: *k.Result})))

@@ -31,7 +31,7 @@ func (t *team) checkRepeat(ctx context.Context, r result) *RunError {
 	k, seed := t.at(r.index)
 	name := t.config.Scenarios[k]
 	system := t.repeaters[k]
-	if system == nil || r.result == nil || r.isPreview || t.confirms(r.result) || !system.NeedsRepeat(r.result) {
+	if system == nil || r.result == nil || r.isPreview || t.confirms(name, r.result) || !system.NeedsRepeat(r.result) {
 		return nil
 	}
 	if _, isTaken := t.repeating.LoadOrStore(kindOfRun{name, r.result.Evidence.HadFaults()}, true); isTaken {
@@ -59,12 +59,15 @@ func repeatersOf(c *Config) []repeater {
 }
 
 // confirms reports whether the keeper repeats a run with the finding of this one anyway.
-func (t *team) confirms(res *scenarios.Result) bool {
+func (t *team) confirms(scenario string, res *scenarios.Result) bool {
+	if t.config.isShared(scenario) {
+		return false
+	}
 	return res.Verdict == scenarios.Violation && t.config.Out != "" && len(t.config.Known.Entries()) == 0
 }
 
 func (t *team) repeat(ctx context.Context, name string, seed uint64, first *scenarios.Result) error {
-	cat, hang := t.config.Catalogue, t.config.Hang
+	cat, hang := t.config.catalogueFor(ForChecks), t.config.Hang
 	c, err := Case(cat, name, seed, t.config.options(name))
 	if err != nil {
 		return err

@@ -18,24 +18,23 @@ import (
 
 // shrinker looks for smaller cases of findings, one at a time, while the workers continue.
 type shrinker struct {
-	ctx    context.Context
-	team   *team
-	config *Config
-	in     chan Kept
-	out    chan Kept
-	hits   map[string]int                  // by identity: the searches of later hits
-	spent  map[summary.Class]time.Duration // see Kept.sharesTime
+	ctx       context.Context
+	team      *team
+	config    *Config
+	in        chan Kept
+	out       chan Kept
+	confirmed chan Kept                       // gets a finding with Kept.Unconfirmed after its second run, before out does
+	hits      map[string]int                  // by identity: the searches of later hits
+	spent     map[summary.Class]time.Duration // see Kept.sharesTime
 }
 
 func newShrinker(ctx context.Context, t *team) *shrinker {
 	s := &shrinker{ctx: ctx, team: t, config: &t.config, in: make(chan Kept), out: make(chan Kept), hits: map[string]int{}}
+	s.confirmed = make(chan Kept)
 	s.spent = map[summary.Class]time.Duration{}
 	go func() {
 		for k := range s.in {
-			if k = s.shrink(k); k.Shrunk != nil {
-				k = s.config.journal(k)
-			}
-			s.out <- k
+			s.out <- s.work(k)
 		}
 	}()
 	return s
@@ -55,8 +54,8 @@ func (s *shrinker) canShrink(k Kept) bool {
 // searchWorkers returns the workers of a search that begins now. It takes only half of them if the runs of the
 // campaign may outlast it.
 func (c *collector) searchWorkers() int {
-	if t := c.team; c.working > 0 && t.total-c.next > t.config.ShrinkRuns {
-		return (t.cores + 1) / 2
+	if c.hasManySeedsLeft() {
+		return (c.team.cores + 1) / 2
 	}
 	return c.team.cores
 }
@@ -74,6 +73,12 @@ func (s *shrinker) shrink(k Kept) Kept {
 	if k.unsearched {
 		return k
 	}
+	if c.CountsRuns(k.Scenario) {
+		limit = 0
+	}
+	if c.isShared(k.Scenario) {
+		limit = min(cmp.Or(limit, math.MaxInt64), s.timeLeft(k, k.workers))
+	}
 	whole, config, cancel := s.limited(k, limit)
 	defer cancel()
 	ctx, count, cancel := s.reserveCount(whole, &config, k.Scenario, limit)
@@ -87,7 +92,7 @@ func (s *shrinker) shrink(k Kept) Kept {
 	write := func(found []*shrink.Result) {
 		if len(found) > 0 {
 			found[len(found)-1] = count(found[len(found)-1])
-			k.Small, k.Shrunk, k.Unkept = writeBeside(c.Catalogue, found, k.File, c.hints(found[0].Case.Scenario), c.Hang)
+			k.Small, k.Shrunk, k.Unkept = writeBeside(config.Catalogue, found, k.File, c.hints(found[0].Case.Scenario), c.Hang)
 		}
 	}
 	if write(s.fromJournal(ctx, config, k)); k.Shrunk == nil && !k.searched {
@@ -103,35 +108,33 @@ func (s *shrinker) shrink(k Kept) Kept {
 // runs also ends if no run has ended for the time of Config.Hang.
 func (s *shrinker) limited(k Kept, limit time.Duration) (context.Context, shrink.Config, context.CancelFunc) {
 	c := s.config
-	config := shrink.Config{Catalogue: c.Catalogue, Signature: k.Signature, Identity: k.Identity, Workers: 1, Known: func(*scenarios.Result) {}}
+	config := shrink.Config{Signature: k.Signature, Identity: k.Identity, Workers: 1, Known: func(*scenarios.Result) {}}
+	config.Catalogue = c.catalogueFor(ForShrinking)
 	if !c.CountsRuns(k.Scenario) {
 		ctx, cancel := context.WithTimeout(s.ctx, limit)
 		return ctx, config, cancel
 	}
-	left := time.Duration(math.MaxInt64)
-	hang := cmp.Or(c.Hang, left)
-	if c.Time > 0 {
-		left = time.Until(s.team.deadline)
-	}
-	ctx, cancel := context.WithTimeout(s.ctx, left)
+	hang := cmp.Or(c.Hang, math.MaxInt64)
+	ctx, cancel := withLimit(s.ctx, limit)
 	watch := time.AfterFunc(hang, cancel)
 	config.Runs, config.Workers = c.ShrinkRuns, k.workers
 	config.Known = func(*scenarios.Result) { watch.Reset(hang) }
 	return ctx, config, func() { watch.Stop(); cancel() }
 }
 
-// reserveCount takes a fifth of the runs or of the time from a search, if its case will need the share of its similar runs. It
+// reserveCount takes a fifth of the runs and of the time from a search, if its case will need the share of its similar runs. It
 // returns the context of the search, and a function that returns a result with that share.
 func (s *shrinker) reserveCount(whole context.Context, search *shrink.Config, scenario string, all time.Duration) (context.Context, func(*shrink.Result) *shrink.Result, context.CancelFunc) {
 	const parts = 5
-	config, limit := *search, time.Duration(0)
+	config, limit := *search, all-all/parts
+	config.Catalogue = s.config.catalogueFor(ForSimilar)
 	switch config.Runs = min(shrink.CountedRuns, search.Runs/parts); {
 	case !shrink.Reseeds(config.Catalogue, scenario):
-		config.Runs = 0
+		config.Runs, limit = 0, 0
 	case search.Runs > 0:
 		search.Runs -= config.Runs
 	default:
-		config.Runs, limit = shrink.CountedRuns, all-all/parts
+		config.Runs = shrink.CountedRuns
 	}
 	ctx, cancel := withLimit(whole, limit)
 	return ctx, func(r *shrink.Result) *shrink.Result {
@@ -142,6 +145,21 @@ func (s *shrinker) reserveCount(whole context.Context, search *shrink.Config, sc
 		CountSimilar(whole, config, &counted)
 		return &counted
 	}, cancel
+}
+
+// SplitRuns divides the runs of the command shrink between its search and the similar runs of the result. Both get at
+// least one, and 0 means no limit.
+func SplitRuns(cat *scenarios.Catalogue, scenario string, runs uint64) (search, similar uint64) {
+	const (
+		parts  = 5
+		around = 4 // two runs before the search, and two for the file
+	)
+	if runs == 0 || !shrink.Reseeds(cat, scenario) {
+		return runs, 0
+	}
+	similar = min(max(runs/parts, 1), shrink.CountedRuns)
+	starts := similar + 1 // short runs that measure when a cluster forms
+	return runs - min(around+similar+starts, runs-1), similar
 }
 
 // of returns the configuration for a case. The search neither begins nor ends with a known violation.

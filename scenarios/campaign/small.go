@@ -81,7 +81,7 @@ func (f *smallFile) replay(path string, hang time.Duration) (shows bool, err err
 	if err != nil {
 		return false, err
 	}
-	r, err := Replay(f.cat, file, scenarios.RunOptions{}, hang)
+	r, err := Replay(f.cat, file, scenarios.RunOptions{NoRemarks: true}, hang)
 	return err == nil && r.Outcome == Reproduced, err
 }
 

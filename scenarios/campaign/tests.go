@@ -116,13 +116,13 @@ func (k *keeper) caseOf(kept Kept, alone *scenarios.Case) (w Written, isAlone bo
 			if kept.isBehind && kept.Diagnosis.Class == summary.Timing { // it is rarely kept as a test, so it need not outlast edits
 				return w, true
 			}
-			return k.lasting(w), true
+			return c.lasting(k.ctx, w), true
 		}
 	}
 	if kept.isBehind { // a run can have many such failures
 		return kept.Written.Lasting(k.ctx, c.Catalogue, c.Hang), false
 	}
-	return k.lasting(kept.Written), false
+	return c.lasting(k.ctx, kept.Written), false
 }
 
 // queueMilder asks for the class of a further run of a finding, if it has shorter delays than those before. An assertion that

@@ -41,16 +41,21 @@ const abandoned = math.MaxUint64
 // work makes runs until there are none left. Then it tells the collector that it leaves.
 func (w *worker) work(ctx context.Context) {
 	t := w.team
-	runner := scenarios.NewRunner(t.config.Catalogue)
+	runner := scenarios.NewRunner(t.config.catalogueFor(ForSeeds))
 	w.name = goroutineName()
 	for {
+		t.slots.take(1)
 		j, ok := t.take(ctx)
 		if !ok {
+			t.slots.give(1)
 			t.results <- result{left: true}
 			return
 		}
 		index := j.index
-		if scenario, _ := t.at(index); !t.builds.await(scenario) {
+		scenario, _ := t.at(index)
+		isBuilt := t.awaitBuild(scenario)
+		if !isBuilt {
+			t.slots.give(1)
 			continue
 		}
 		w.since.Store(int64(t.awake.at(time.Now())))
@@ -59,12 +64,14 @@ func (w *worker) work(ctx context.Context) {
 		if !w.run.CompareAndSwap(index+1, 0) {
 			return // the collector has reported the run and started another worker
 		}
+		r.took = t.awake.at(time.Now()) - time.Duration(w.since.Load())
 		if r.err == nil {
 			r.err = t.checkRepeat(ctx, r)
 		}
+		t.slots.give(1)
 		if r.err != nil && r.err.refused() == nil {
 			// A failed run may have left the runner in an invalid state.
-			runner = scenarios.NewRunner(t.config.Catalogue)
+			runner = scenarios.NewRunner(t.config.catalogueFor(ForSeeds))
 		}
 		last := lastRunOf(r) // before the collector changes the result
 		t.results <- r
@@ -88,6 +95,7 @@ func (w *worker) makeOrEnd(ctx context.Context, runner *scenarios.Runner, j job)
 			return
 		}
 		w.team.results <- result{index: index, err: &RunError{Scenario: c.Scenarios[k], Seed: seed, Err: errEnded}}
+		w.team.slots.give(1)
 		go w.work(ctx)
 	}()
 	res, err := w.make(ctx, runner, index)

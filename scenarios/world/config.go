@@ -90,11 +90,13 @@ type Config struct {
 	Watch     watch.Selection
 	// Subjects is told each subject that the run asks about, and its content. It may be nil.
 	Subjects  sim.SubjectListener
-	NoDigest  bool         // the digest of the run means nothing
-	Until     string       // signature of the violation that ends the run; "" for no such end
-	Similar   bool         // see scenarios.RunOptions
-	NoRemarks bool         // the same
-	Expected  ViolationSet // the same
+	NoDigest  bool   // the digest of the run means nothing
+	Until     string // signature of the violation that ends the run; "" for no such end
+	Similar   bool   // see scenarios.RunOptions
+	NoRemarks bool   // the same
+	// BeginRemarkRun is that of scenarios.RunObserver, or nil.
+	BeginRemarkRun func() bool
+	Expected       ViolationSet // the same
 }
 
 // ViolationSet selects violations, such as the known ones.

@@ -70,7 +70,7 @@ func newCampaign(a *app) *cobra.Command {
 		Long: `Without names, all scenarios run except the stories, those that fail on purpose,
 harm and long-faults. Each finding gets a seed file at once, and then a smaller
 case beside it. The findings and the digest do not depend on the number of
-workers, unless --time ends the campaign.
+workers, unless --time is given.
 
 --known reads a list of the violations that do not count:
 
@@ -116,7 +116,7 @@ did not end.`,
 	flags.StringSliceVar(&f.stopAt, "stop-at", nil, "end the campaign at the first run that breaks one of these `properties` or rules, like ES,LIN/not-linearizable (see list --rules)")
 	flags.StringArrayVar(&f.set, "set", nil, "change an option in every run, `KEY=VALUE`; may be repeated; seeds whose other options contradict it are left out")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up a run that takes longer, and go on (exit code 70); 0 for no limit")
-	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each finding; 0 for no search; without this flag, real servers get 100 runs for each, within --time")
+	flags.DurationVar(&f.shrink, "shrink", 10*time.Second, "search this long for a smaller case of each finding; 0 for no search; without this flag, real servers get 100 runs for each, within a fifth of --time")
 	flags.BoolVar(&f.pages, "pages", false, "also write the page of view for each finding (4 MB each)")
 	flags.BoolVar(&f.requireControl, "require-control", false, "for real servers: exit with 3 unless the self-check detects its deliberate data loss")
 	f.store.add(cmd)
@@ -172,6 +172,7 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 	f.config.Progress, f.config.Every = show.update, show.every
 	f.config.Found = func(k campaign.Kept) {
 		if a.format == formatGitHub {
+			k.Unconfirmed = false // that work may follow
 			finding := a.findingReport(k, f.set)
 			finding.State = f.night.state(k.Identity)
 			show.clear()
@@ -181,6 +182,13 @@ func (a *app) campaign(names []string, f *campaignFlags) error {
 		var text strings.Builder
 		a.writeFinding(&text, k, f)
 		show.find(text.String())
+	}
+	f.config.Confirmed = func(k campaign.Kept) {
+		var text strings.Builder
+		a.writeConfirmed(&text, k, f.set)
+		if a.format != formatGitHub && text.Len() > 0 {
+			show.find(text.String())
+		}
 	}
 	f.config.Shrunk = func(k campaign.Kept) {
 		if a.format == formatGitHub {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -28,12 +27,7 @@ func (a *app) writeFinding(w io.Writer, k campaign.Kept, f *campaignFlags) {
 	if k.Earlier != "" {
 		wrapWords(w, "  ", "    ", []string{"found before:", k.Earlier})
 	}
-	if diverged := (*campaign.DivergedError)(nil); errors.As(k.Problem, &diverged) {
-		writeDiverged(w, diverged)
-	}
-	for _, problem := range problems(k.Problem) {
-		wrap(w, "  ", "  ", problem)
-	}
+	writeProblems(w, k.Problem)
 	commands := a.commands(k, f.set)
 	writeCommands(w, "  ", commands[:1])
 	if view := slices.IndexFunc(commands, func(c campaign.Command) bool { return c.What == "view" }); view > 0 && f.shrink == 0 {
@@ -162,7 +156,9 @@ func (a *app) commands(k campaign.Kept, set []string) []campaign.Command {
 		return h.Seed(k.Scenario, k.Seed, set)
 	}
 	commands := h.Finding(k.File, k.Small)
-	if k.CutShort {
+	if k.Unconfirmed {
+		commands = append(commands, a.workLeft(k))
+	} else if k.CutShort {
 		commands = append(commands, a.goOnShrinking(cmp.Or(k.Small, k.File)))
 	}
 	return commands

@@ -61,7 +61,7 @@ number, unless --force is given.
 	flags.StringVar(&f.rule, "rule", "", "the broken `RULE` to keep, like LC/missing-commitment (default: the signature of the run)")
 	flags.StringVar(&f.fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances (faults), or deliveries (the messages that arrive before the violation)")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
-	flags.Uint64Var(&f.runs, "runs", 0, "end the search after this many runs; 0 for no limit")
+	flags.Uint64Var(&f.runs, "runs", 0, "end the search after this many runs, including the similar runs; 0 for no limit")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up if the run of FILE takes longer (exit code 70); 0 for no limit")
 	flags.BoolVar(&f.force, "force", false, "replace a file with other content")
 	addPassingFlag(cmd, &f.passing)
@@ -100,7 +100,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	defer done()
 	interrupted := &failure{ExitInterrupted, fmt.Errorf("%s: interrupted during the first run: nothing was written", path)}
 	f.hang = a.hangFor(file, f.hang)
-	first, err := campaign.Guarded(a.cat, file.Case, scenarios.RunOptions{Stop: untilDone{ctx}}, f.hang)
+	first, err := campaign.Guarded(a.cat, file.Case, scenarios.RunOptions{Stop: untilDone{ctx}, NoRemarks: true}, f.hang)
 	if ctx.Err() != nil {
 		return interrupted
 	} else if err != nil {
@@ -114,10 +114,12 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	if err != nil {
 		return err
 	}
+	searchRuns, similarRuns := campaign.SplitRuns(a.cat, file.Case.Scenario, f.runs)
 	var found []*shrink.Result
 	last := ""
 	res, err := shrink.Do(ctx, shrink.Config{
-		Catalogue: a.cat, Case: file.Case, Signature: f.rule, Identity: identity, Workers: f.workers, Runs: f.runs, Fewest: measure,
+		Catalogue: campaign.WithoutRemarks(a.cat), Case: file.Case, Signature: f.rule, Identity: identity,
+		Workers: f.workers, Runs: searchRuns, Fewest: measure,
 		Improved: func(r *shrink.Result) {
 			found = append(found, r)
 			if text := r.After.String(); text != last {
@@ -134,7 +136,7 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 	case err != nil:
 		return err
 	}
-	campaign.CountSimilar(ctx, shrink.Config{Catalogue: a.cat, Workers: f.workers}, res)
+	campaign.CountSimilar(ctx, shrink.Config{Catalogue: a.cat, Workers: f.workers, Runs: similarRuns}, res)
 	from := original{path: path, run: first, notes: notes}
 	res, err = a.writeSmallest(&from, append(found, res), f)
 	done()

@@ -103,6 +103,9 @@ func (a *app) findingDetails(s *campaign.Summary, finding entry, f *campaignFlag
 	if also := countedFindings(s.Besides(finding.Identity)); len(also) > 0 && a.subject.Reporter == nil { // there they are findings
 		wrap(w, "  ", "    ", alsoWords(also))
 	}
+	if finding.Unconfirmed && finding.File != "" {
+		writeCommands(w, "  ", []campaign.Command{a.workLeft(finding.Kept)})
+	}
 	if page := f.written[finding.File]; page != "" {
 		wrapWords(w, "  ", "    ", []string{"page:", page})
 	}
@@ -284,6 +287,7 @@ func writeCampaign(w io.Writer, s *campaign.Summary) {
 		}
 		wrap(w, "  ", "    ", "by scenario: "+strings.Join(shares, ", "))
 	}
+	writePurposes(w, s.ByPurpose)
 	fmt.Fprintf(w, "  digest %s\n", scenarios.FormatDigest(s.Digest))
 	steps, virtual := s.Work()
 	fmt.Fprintf(w, "  speed %s runs/s, %s virtual s/s, %s steps/s with %d workers in %s\n", rate(s.Runs, s.Wall),

@@ -26,6 +26,10 @@ func (w *world) judgeModel(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) er
 	if w.model == files.Ext4 && !w.laterPOSIX || len(o.Violations) == 0 || o.Counts.PowerLosses+o.Counts.Disk.NoSpace == 0 || c.Until != "" || c.NoRemarks || w.overLimit {
 		return nil
 	}
+	isWanted := c.BeginRemarkRun == nil || c.BeginRemarkRun()
+	if !isWanted {
+		return nil
+	}
 	if w.onExt4 == nil {
 		w.onExt4 = &world{system: w.system, file: w.file, model: files.Ext4, onlyExt4: true, worker: w.worker}
 	}

@@ -1,0 +1,60 @@
+package cli
+
+// This file tells of the work that a campaign has done on its findings of real servers, and of the work that it has left.
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"raftsim/internal/sentences"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+// writeConfirmed tells what the second run of a finding has added. It writes nothing if there is no news.
+func (a *app) writeConfirmed(w io.Writer, k campaign.Kept, set []string) {
+	v, _ := k.Result.Primary()
+	_, note := sentences.CutCaseNote(v.Detail)
+	if note == "" && k.Problem == nil && !k.IsCheaper {
+		return
+	}
+	what := "second run of"
+	if k.IsCheaper {
+		what = "its shortest run so far is"
+	}
+	wrap(w, "", "  ", fmt.Sprintf("%s, %s %s seed %s%s", k.Identity, what, k.Scenario, scenarios.FormatSeed(k.Seed), note))
+	writeProblems(w, k.Problem)
+	if k.IsCheaper {
+		writeCommands(w, "  ", a.commands(k, set)[:1])
+	}
+	fmt.Fprintln(w)
+}
+
+// writeProblems says what went wrong when a finding was kept.
+func writeProblems(w io.Writer, err error) {
+	diverged, _ := errors.AsType[*campaign.DivergedError](err)
+	writeDiverged(w, diverged)
+	for _, problem := range problems(err) {
+		wrap(w, "  ", "  ", problem)
+	}
+}
+
+// workLeft is the command for a finding that has only the seed file of its first run.
+func (a *app) workLeft(k campaign.Kept) campaign.Command {
+	return campaign.Command{What: "not confirmed or shrunk", Line: a.goOnShrinking(k.File).Line}
+}
+
+// writePurposes counts the runs of real servers by their purpose.
+func writePurposes(w io.Writer, runs campaign.RunCounts) {
+	var parts []string
+	for p, n := range runs {
+		if n > 0 {
+			parts = append(parts, fmt.Sprintf("%v %d", campaign.Purpose(p), n))
+		}
+	}
+	if len(parts) > 0 {
+		wrap(w, "  ", "    ", "runs by purpose: "+strings.Join(parts, ", "))
+	}
+}

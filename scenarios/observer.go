@@ -1,0 +1,17 @@
+package scenarios
+
+// RunObserver hears of each run of a catalogue. It must be safe for concurrent use.
+type RunObserver interface {
+	// BeginRun is called before a run.
+	BeginRun()
+	// BeginRemarkRun is called before the further run that a remark needs, see RunOptions.NoRemarks. If it returns
+	// false, that run and its remark are left out.
+	BeginRemarkRun() bool
+}
+
+// Observed returns a catalogue with the same scenarios, whose runs have o as their only observer.
+func (c *Catalogue) Observed(o RunObserver) *Catalogue {
+	observed := *c
+	observed.observer = o
+	return &observed
+}
