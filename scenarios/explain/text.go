@@ -24,6 +24,7 @@ type TextOptions struct {
 	Shrink   string // the command that shrinks the case; "" for none
 	View     string // the command that shows the run in the browser; "" for none
 	Follow   string // the command that follows a word through the logs; "" for none
+	Export   string // the command that writes the logs and files of real servers, without --at; "" for none
 }
 
 // page writes the parts of a text, plain or as Markdown.
@@ -162,13 +163,27 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 			p.paragraph("  ", sentence)
 		}
 	}
-	if o.Follow != "" && logs {
-		p.head("Follow another word through all logs")
-		fmt.Fprintf(w, "    %s\n", o.Follow)
+	e.writeCommands(p, logs)
+}
+
+// writeCommands writes the commands that help next.
+func (e *Explanation) writeCommands(p *page, logs bool) {
+	command := func(head, line string) {
+		p.head(head)
+		fmt.Fprintf(p, "    %s\n", line)
 	}
-	if o.View != "" {
-		p.head("See it in the browser")
-		fmt.Fprintf(w, "    %s\n", o.View)
+	if p.Follow != "" && logs {
+		command("Follow another word through all logs", p.Follow)
+	}
+	if p.Export != "" && e.real {
+		line := p.Export
+		if at := slices.IndexFunc(e.Key, func(e Event) bool { return e.loss || e.wipe }); at >= 0 {
+			line += fmt.Sprintf(" \\\n        --at before:%s,after:%[1]s", seconds(e.Key[at].At))
+		}
+		command("Get the whole logs, files and responses", line)
+	}
+	if p.View != "" {
+		command("See it in the browser", p.View)
 	}
 }
 

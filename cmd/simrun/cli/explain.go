@@ -139,6 +139,9 @@ func (a *app) explainFile(path string, all bool, follow []string, hang time.Dura
 	if !o.Markdown {
 		o.View, o.Follow = command("view"), command("explain --follow WORD")
 	}
+	if !o.Markdown && !run.saved {
+		o.Export = command("export --folder run")
+	}
 	w := bufio.NewWriter(a.out)
 	e.Write(w, o)
 	if o.Markdown {
