@@ -35,6 +35,10 @@ type page struct {
 }
 
 func (p *page) head(text string) {
+	if sections, ok := p.Writer.(*sectionList); ok {
+		sections.begin(text)
+		return
+	}
 	if p.begun {
 		fmt.Fprintln(p)
 	}
