@@ -50,8 +50,8 @@ func (p *Page) HTML(program *Program) ([]byte, error) {
 		Broken *guest.Broken `json:"broken"`
 	}{Page: p}
 	if p.Record != nil && len(p.Record.Findings) > 0 {
-		f := &p.Record.Findings[0]
-		first.Broken = &guest.Broken{Signature: f.Signature(), Promise: f.Promise}
+		broken := guest.BrokenBy(p.Record, &p.Record.Findings[0])
+		first.Broken = &broken
 	}
 	var saved []byte
 	if program == nil {

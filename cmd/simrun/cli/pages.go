@@ -47,6 +47,11 @@ func (p *pager) pageOf(c *scenarios.Case, text []byte, name string) (html []byte
 		return nil, "", err
 	}
 	campaign.AddNotes(rec, scenarios.LogNotesIn(string(text)))
+	file, err := p.cat.ParseSeedFile(name, text)
+	if err != nil {
+		return nil, "", err
+	}
+	guest.Focus(rec, file)
 	page, program := recordPage(rec, p.missing), p.program
 	if err := p.cat.CheckRepeats(c.Scenario, "the page"); err != nil {
 		page.Missing, program = err.Error(), nil

@@ -94,6 +94,13 @@ func (g *Guest) answer(q *Request) (err error) {
 	if err != nil {
 		return err
 	}
+	if q.File != "" {
+		file, err := g.catalogue.ParseSeedFile(q.Name, []byte(q.File))
+		if err != nil {
+			return err
+		}
+		Focus(rec, file)
+	}
 	done := summary(rec)
 	if err := done.addCase(c, v, res); err != nil {
 		return err

@@ -42,6 +42,7 @@ type Done struct {
 // Broken is a broken rule. The first one names the run.
 type Broken struct {
 	Signature string `json:"signature"`
+	Harm      string `json:"harm"` // the headline: "a write was lost after a restart"
 	Promise   string `json:"promise"`
 	Detail    string `json:"detail"`
 	At        int64  `json:"at"`
@@ -63,6 +64,10 @@ type Why struct {
 	Shows       uint64     `json:"shows"`
 	// Stopped is when the answers stopped at a standstill, or 0.
 	Stopped int64 `json:"stopped"`
+	// Cause is the position in Key of the most likely cause.
+	Cause int `json:"cause"`
+	// Sections has the whole text of the command explain.
+	Sections []explain.Section `json:"sections"`
 }
 
 // WhyEvent is an event in the causal past.
@@ -83,12 +88,14 @@ func Play(rec *record.Record, send func(message string)) {
 func (g *Guest) conclude(id int, rec *record.Record, done *Done) {
 	if e, err := explain.FromRecord(rec, ""); err == nil {
 		f := &rec.Findings[0]
+		e.Shrunk = e.Shrunk && !rec.CutShort
 		if last := e.Key[len(e.Key)-1]; last.Number > f.Shows && len(last.Procs) > 0 { // the last of several answers shows it
 			done.Broken[0].At, done.Broken[0].Proc = int64(last.At), last.Procs[0]
 		}
 		g.tell(id, "why", Why{
 			Needs: e.Needs, Broken: e.Broken, Steps: e.Past, Events: whyEvents(e.Events), Key: whyEvents(e.Key),
 			Contradicts: f.Contradicts, Shows: f.Shows, Stopped: int64(e.Stopped),
+			Cause: causeOf(rec, e), Sections: e.Sections(explain.TextOptions{CutShort: rec.CutShort}),
 		})
 	} else if len(rec.Findings) > 0 {
 		g.tell(id, "why", Why{Broken: []string{sim.Printable(err.Error())}})
@@ -118,10 +125,7 @@ func summary(rec *record.Record) *Done {
 		Dropped: rec.Dropped, WholeFrom: int64(rec.WholeFrom), WholeUntil: int64(rec.WholeUntil),
 	}
 	for _, f := range rec.Findings {
-		b := Broken{Signature: f.Signature(), Promise: f.Promise, Detail: sim.Printable(f.Detail), At: cmp.Or(f.At, d.End), Server: f.Node, Step: f.Step}
-		if e := rec.Event(f.Shows); e != nil {
-			b.At, b.Proc = int64(e.At), e.Proc
-		}
+		b := BrokenBy(rec, &f)
 		d.Signature, d.Broken = cmp.Or(d.Signature, b.Signature), append(d.Broken, b)
 	}
 	return d

@@ -1,22 +1,5 @@
-// "Why it broke": the key events of a violation, and the one that shows its cause best.
+// "Why it broke": the key events of a violation, and the text of the command explain.
 "use strict";
-
-// causeOf returns the event that "Show the cause" goes to, or undefined. For a wrong answer, the server gives
-// that answer there. Otherwise it is the key event that the violation contradicts, or the last thing that
-// happened to the process that broke the rule.
-function causeOf(run) {
-  const [broken] = run.done.broken;
-  const wrong = run.contradicting().find((o) => o.client === broken.proc && o.end === broken.at);
-  if (wrong) {
-    const e = run.answerTo(wrong) || { number: wrong.events.at(-1), at: wrong.end, proc: wrong.client };
-    return { ...e, procs: [e.proc], listed: run.why.key.find((key) => key.number === wrong.events.at(-1)) };
-  }
-  const before = run.why.key.filter((e) => e.at < broken.at);
-  const ofClient = (e) => run.roles.get(e.procs?.[0]) === "client";
-  const ofServers = before.filter((e) => !ofClient(e));
-  return ofServers.findLast((e) => run.contradicted.has(e.number)) || ofServers.findLast((e) => e.procs?.includes(broken.proc)) ||
-    ofServers.at(-1) || before.at(-1) || run.why.key[0];
-}
 
 // causeStretch returns the stretch of time that has some times, the violation, and the operations that it names.
 function causeStretch(run, ...times) {
@@ -30,19 +13,45 @@ function causeStretch(run, ...times) {
 function drawWhy(run, time, chosen, show) {
   $("reason").hidden = !run.done || !run.why;
   if ($("reason").hidden) return;
-  const { key, broken, needs } = run.why;
+  const { key, broken, sections } = run.why;
   if (outdated($("why"), run.why)) {
-    const [b] = run.done.broken;
     const paragraphs = (texts) => (texts || []).map((text) => html("p", {}, clipped(text, LIST.letters)));
-    $("cause").hidden = key.length === 0;
+    $("cause").hidden = $("read").hidden = key.length === 0;
     $("why").replaceChildren(
       html("ol", {}, ...key.map((e, i) => html("li", {}, html("button", { onclick: () => show(e), title: clipped(e.text, 400) },
         html("i", {}, String(i + 1)), html("time", {}, decimal(e.at, 3)), html("span", {}, ...subjectOf(run, e), clipped(e.text, 400)))))),
       ...paragraphs(broken),
-      html("details", {}, html("summary", {}, "The checker's words, and what the failure needs"), ...paragraphs([b.detail]),
-        html("ul", {}, ...(needs || []).slice(0, 30).map((need) => html("li", {}, need)))));
+      ...(sections || []).map((section) => sectionOf(run, section)));
   }
-  key.forEach((e, i) => $("why").firstChild.children[i].classList.toggle("current", chosen?.at === time ? e === (chosen.listed || chosen) : e.at === time));
+  key.forEach((e, i) => $("why").firstChild.children[i].classList.toggle("current", chosen?.at === time ? e === chosen : e.at === time));
+}
+
+// sectionOf returns a section of the explanation. Its text is hidden until the reader opens the explanation.
+function sectionOf(run, { head, text }) {
+  const open = () => {
+    showExplanation(true);
+    section.scrollIntoView({ block: "start" });
+  };
+  const section = html("section", {}, html("h3", {}, html("button", { onclick: open }, head)), html("pre", {}, ...withTimes(run, text)));
+  return section;
+}
+
+// withTimes returns the parts of a text, with a button for each time of the run.
+function withTimes(run, text) {
+  return text.split(/((?<![\w.:=])\d+\.\d{6}\b)/).map((part, i) => {
+    const at = Math.round(Number(part) * 1e9);
+    if (i % 2 === 0 || at > run.now) return part;
+    // The text cuts off nanoseconds.
+    const exact = () => Math.max(at, ...[run.moments, run.lines].map((rows) => newest(rows, at + 999)?.at ?? 0));
+    return html("button", { onclick: () => jump(exact()) }, part);
+  });
+}
+
+// showExplanation changes between the key events and the whole text, which needs a wider panel.
+function showExplanation(whole) {
+  $("reason").classList.toggle("whole", whole);
+  $("read").textContent = whole ? "Key events" : "Explain";
+  $("why").scrollTop = 0;
 }
 
 // subjectOf returns the process that acts in a key event. Faults, and some judges, name it themselves.

@@ -21,7 +21,8 @@ function play() {
 const ACTIONS = {
   play, back: () => step(-1), forward: () => step(1),
   election: () => next(shown().elections), fault: () => next(shown().faults),
-  broke: () => showBroken(shown()), cause: () => showKeyEvent(causeOf(shown())),
+  broke: () => showBroken(shown()), cause: () => showKeyEvent(shown().why.key[shown().why.cause]),
+  read: () => showExplanation(!$("reason").classList.contains("whole")),
   more: () => $("other").showModal(), save, link,
 };
 for (const [id, action] of Object.entries(ACTIONS)) $(id).addEventListener("click", action);

@@ -30,8 +30,10 @@ function say(text, bad) {
   $("verdict").className = bad ? "bad" : "";
 }
 
-// nameRule names the broken rule beside the title. kept says that a changed run breaks none.
+// nameRule names the harm and the broken rule beside the title. kept says that a changed run breaks none.
 function nameRule(broken, kept = false) {
+  $("harm").hidden = !broken;
+  $("harm").textContent = $("harm").title = clipped(broken?.harm ?? "", LIST.letters);
   $("rule").hidden = !broken && !kept;
   $("rule").className = kept ? "kept" : "";
   $("rule").textContent = $("rule").title = broken ? "\u2716 " + broken.signature : kept ? "\u2714 No rule is broken" : "";

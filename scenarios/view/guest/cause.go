@@ -1,0 +1,69 @@
+package guest
+
+import (
+	"slices"
+
+	"raftsim/internal/kind"
+	"raftsim/scenarios/explain"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+// eventTest says whether an event is of some sort.
+type eventTest func(*record.Event) bool
+
+// causeOf guesses which key event has caused the violation, and returns its position. It takes the newest event
+// that passes the earliest test. Events of clients are only symptoms.
+func causeOf(rec *record.Record, x *explain.Explanation) int {
+	last := len(x.Key) - 1
+	tests := []eventTest{func(e *record.Event) bool { return slices.Contains(rec.Findings[0].Contradicts, e.Number) }}
+	if wrong := rec.Event(x.Key[last].Number); wrong != nil && wrong.Kind == kind.Completed {
+		tests = append(tests, causesOfResponse(wrong, x.Operations)...)
+	}
+	tests = append(tests,
+		func(e *record.Event) bool { return e.At < x.Key[last].At && affects(e, x.Key[last].Procs...) },
+		func(*record.Event) bool { return true })
+	for _, fits := range tests {
+		for i, key := range slices.Backward(x.Key[:last]) {
+			e := rec.Event(key.Number)
+			if e != nil && !isOfClient(rec, e) && fits(e) {
+				return i
+			}
+		}
+	}
+	return last
+}
+
+// causesOfResponse returns the tests for the cause of a wrong response, the most likely one first.
+func causesOfResponse(wrong *record.Event, named []explain.Operation) []eventTest {
+	began := wrong.At
+	for _, o := range named {
+		began = min(began, o.Began)
+	}
+	meanwhile := func(kinds ...string) eventTest {
+		return func(e *record.Event) bool {
+			return slices.Contains(kinds, e.Kind) && e.At+sim.Time(e.Int("for")) >= began
+		}
+	}
+	fault := meanwhile(kind.Fault)
+	return []eventTest{
+		meanwhile(kind.DiskWiped),
+		meanwhile(kind.DiskLoss, kind.DiskCorrupted),
+		func(e *record.Event) bool { return fault(e) && affects(e, wrong.Str("server")) },
+		fault,
+		func(e *record.Event) bool {
+			return slices.Contains([]string{kind.DiskWiped, kind.DiskLoss, kind.DiskCorrupted, kind.Fault}, e.Kind)
+		},
+	}
+}
+
+func affects(e *record.Event, procs ...string) bool {
+	return slices.ContainsFunc(procs, func(name string) bool {
+		return name != "" && (name == e.Proc || slices.Contains(e.Strs("strikes"), name))
+	})
+}
+
+func isOfClient(rec *record.Record, e *record.Event) bool {
+	isClient := func(p record.Process) bool { return p.Name == e.Proc && p.Role == "client" }
+	return e.Kind != kind.Fault && slices.ContainsFunc(rec.Processes, isClient)
+}

@@ -1,0 +1,62 @@
+package guest
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/sentences"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/scenarios/record"
+	"raftsim/sim"
+)
+
+// Focus prepares the record of a seed file's run for a page. It puts the finding first that the file expects,
+// because the command explain is about that one too.
+func Focus(rec *record.Record, file *scenarios.SeedFile) {
+	rec.CutShort = campaign.CutShort(file)
+	at := slices.IndexFunc(rec.Findings, func(f record.Finding) bool { return f.Identity() == file.Expect.Identity })
+	if at < 0 {
+		at = slices.IndexFunc(rec.Findings, func(f record.Finding) bool { return f.Signature() == file.Expect.Signature })
+	}
+	if at > 0 {
+		expected := rec.Findings[at]
+		copy(rec.Findings[1:], rec.Findings[:at])
+		rec.Findings[0] = expected
+	}
+}
+
+// BrokenBy describes a finding of a record for a page.
+func BrokenBy(rec *record.Record, f *record.Finding) Broken {
+	b := Broken{
+		Signature: f.Signature(), Promise: f.Promise, Detail: sim.Printable(f.Detail),
+		At: cmp.Or(f.At, int64(rec.End)), Server: f.Node, Step: f.Step,
+	}
+	if e := rec.Event(f.Shows); e != nil {
+		b.At, b.Proc = int64(e.At), e.Proc
+	}
+	b.Harm = sim.Printable(harmOf(&f.Violation, b.Proc))
+	return b
+}
+
+// harmOf says what has gone wrong. Most checkers say that in the detail. The built-in checkers of responses list
+// operations there, and name the harm in the rule or the mark.
+func harmOf(v *checker.Violation, proc string) string {
+	detail, _ := sentences.CutCaseNote(v.Detail)
+	detail = cmp.Or(detail, v.Signature())
+	switch {
+	case v.Rule == "write-lost":
+		return "a write was lost"
+	case v.Rule == "not-linearizable" && strings.Contains(v.Mark, " "): // a single word only names the operation
+		return v.Mark
+	case v.Rule == "not-linearizable":
+		return "a client got a wrong response"
+	case v.Node == 0 || proc == "" || strings.HasPrefix(detail, proc+" "):
+		return detail
+	case v.Property == checker.Crash:
+		return proc + " failed: " + detail
+	}
+	return proc + ": " + detail
+}
