@@ -73,6 +73,7 @@ func TestCauseOfMutant(t *testing.T) {
 	c.Shows(".log:nth-of-type(3) .in-snapshot", "502")
 	c.Shows("#picked .new", "snapshot0 → 502")
 	c.Shows("#picked p.differs", "n3 has a new snapshot, and the same members as before. "+others)
+	screenshot(t, c, "raft")
 	if c.Run("document.documentElement.scrollHeight") != "900" {
 		t.Error("the page does not fit into the window")
 	}
@@ -130,12 +131,13 @@ func TestCauseOfHostedAnswer(t *testing.T) {
 		c.Shows(".operation-text.contradicts", "get k0 → (empty), from n1")
 		c.Click(browsertest.MiddleOf("#cause"))
 	}
-	// The cause is where n1 gives the wrong answer. The red dot is there too, and not where c1 gets the answer.
+	t.Log(c.Run("$('why').firstChild.innerText + original.why.cause"))
+	c.Shows("#why .current", "power")
+	// The red dot is where n1 gives the wrong answer, and not where c1 gets it.
+	c.Run("jump(original.answerTo(original.contradicting().find((o) => o.end === original.done.broken[0].at)).at); draw()")
 	c.Shows("#events .current", "answers c1#24: (empty)")
-	c.Shows("#why .current", "c1 has the answer to c1#24")
-	c.Shows(".server.picked", "n1")
 	if c.Run("time < original.done.broken[0].at") != "true" {
-		t.Error("the cause is not before the client has its answer")
+		t.Error("the server does not answer before the client has its answer")
 	}
 	if line, dot := c.Run(`document.querySelector(".answers").getAttribute("d")`), c.Run("`L${panes[0].diagram.x(time)} ${panes[0].diagram.lanes.get('n1').y}m`"); !strings.Contains(line, dot) {
 		t.Errorf("the lines to the answers are %s, without a dot at %s", line, dot)
@@ -210,7 +212,7 @@ func TestForeignRecord(t *testing.T) {
 
 	c.Click(browsertest.MiddleOf(".server"))
 	c.Shows("#picked dd", "4611686018427387905")
-	for _, selector := range []string{"#title", "#rule", "#verdict", "#picked dd", "#lines li", "#events li", ".server"} {
+	for _, selector := range []string{"#harm", "#why pre", "#title", "#rule", "#verdict", "#picked dd", "#lines li", "#events li", ".server"} {
 		c.Shows(selector, "</script><script>window.harmed")
 	}
 	for _, what := range []string{"{ message: original.messages[0] }", "{ client: original.named('client')[0] }"} {

@@ -1,0 +1,109 @@
+package guest_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"raftsim/checker"
+	"raftsim/internal/kind"
+	"raftsim/scenarios"
+	"raftsim/scenarios/explain"
+	"raftsim/scenarios/record"
+	"raftsim/scenarios/view/guest"
+	"raftsim/sim"
+)
+
+// lostWrite returns a record in which a server has an event of one kind after a write. Many faults and restarts
+// follow, and then a read that misses the write.
+func lostWrite(cause string) *record.Record {
+	const server, client = 1, 101
+	w := &record.Writer{Vocabulary: new(sim.Vocabulary)}
+	w.AddProcess(server, "server")
+	w.AddProcess(client, "client")
+	name := w.Name(server)
+	w.Begin(1, 1e9, 0, client, kind.Step, "")
+	w.Add(client, kind.Invoked, "begins", "client", "c1", "number", 1, "what", "put k0 1")
+	w.Add(client, kind.Completed, "has written", "client", "c1", "number", 1, "server", name)
+	w.Begin(2, 2e9, 0, server, kind.Step, "")
+	w.Add(server, cause, cause)
+	w.Begin(3, 3e9, 0, server, kind.Step, "")
+	for range 5 {
+		w.Add(0, kind.Fault, kind.Fault, "strikes", []string{name}, "timed", 1)
+		w.Add(server, kind.Started, "starts again", "mark", 1)
+	}
+	w.Begin(4, 4e9, 0, client, kind.Step, "")
+	w.Add(client, kind.Invoked, "begins", "client", "c1", "number", 2, "what", "get k0")
+	w.Begin(5, 5e9, 0, server, kind.Step, "")
+	sent := w.Add(server, kind.Sent, "", "to", w.Name(client))
+	w.Begin(6, 6e9, sent, client, kind.Delivered, "", "from", name)
+	w.Add(client, kind.Completed, "reads nothing", "client", "c1", "number", 2, "server", name)
+	v := checker.Violation{Property: checker.Linearizability, Step: 6, Against: checker.Evidence{}.With(1, 2).With(1, 1)}
+	return w.Finish(record.Summary{Verdict: "violation", Steps: 6, End: 6e9, Findings: []record.Finding{{Violation: v}}})
+}
+
+func whyOf(t *testing.T, rec *record.Record) guest.Why {
+	var all struct{ Why guest.Why }
+	guest.Play(rec, func(text string) {
+		if err := json.Unmarshal([]byte(text), &all); err != nil {
+			t.Fatal(err)
+		}
+	})
+	return all.Why
+}
+
+func TestCauseIsNotTheWrongRead(t *testing.T) {
+	for _, cause := range []string{kind.DiskWiped, kind.DiskLoss, kind.DiskCorrupted, kind.Fault} {
+		why := whyOf(t, lostWrite(cause))
+		if why.Key[why.Cause].Text != cause {
+			t.Errorf("%s: the cause is at %d of %+v", cause, why.Cause, why.Key)
+		}
+	}
+}
+
+func TestSectionsHaveTheTextOfExplain(t *testing.T) {
+	rec := lostWrite(kind.DiskWiped)
+	e, err := explain.FromRecord(rec, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var want strings.Builder
+	e.Write(&want, explain.TextOptions{})
+	var got []string
+	for _, s := range whyOf(t, rec).Sections {
+		got = append(got, s.Head+"\n"+s.Text)
+	}
+	if strings.Join(got, "\n") != want.String() {
+		t.Errorf("the page gets %q, but explain writes\n%s", got, &want)
+	}
+}
+
+func TestHarm(t *testing.T) {
+	for want, v := range map[string]checker.Violation{
+		"a write was lost after a restart": {Rule: "not-linearizable", Mark: "a write was lost after a restart"},
+		"a write was lost":                 {Rule: "write-lost", Mark: "after a restart"},
+		"a client got a wrong response":    {Rule: "not-linearizable", Mark: "get"},
+		"the sum is 99":                    {Rule: "own-judge", Mark: "the promise sum", Detail: "the sum is 99"},
+	} {
+		got := guest.BrokenBy(new(record.Record), &record.Finding{Violation: v, Promise: "A definition."})
+		if got.Harm != want {
+			t.Errorf("the headline is %q, want %q", got.Harm, want)
+		}
+	}
+}
+
+func TestFocusOnExpectedFinding(t *testing.T) {
+	a, b, c := checker.Violation{Rule: "x", Mark: "a"}, checker.Violation{Rule: "y", Mark: "b"}, checker.Violation{Rule: "y", Mark: "c"}
+	for want, expect := range map[string]scenarios.Expect{
+		"abc": {},
+		"bac": {Signature: c.Signature()},
+		"cab": {Signature: c.Signature(), Identity: c.Identity()},
+	} {
+		all := []record.Finding{{Violation: a}, {Violation: b}, {Violation: c}}
+		guest.Focus(&record.Record{Summary: record.Summary{Findings: all}}, &scenarios.SeedFile{Expect: expect})
+		got := all[0].Mark + all[1].Mark + all[2].Mark
+		if got != want {
+			t.Errorf("the order is %s, want %s", got, want)
+		}
+	}
+}
