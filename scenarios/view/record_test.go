@@ -131,8 +131,7 @@ func TestCauseOfHostedAnswer(t *testing.T) {
 		c.Shows(".operation-text.contradicts", "get k0 → (empty), from n1")
 		c.Click(browsertest.MiddleOf("#cause"))
 	}
-	t.Log(c.Run("$('why').firstChild.innerText + original.why.cause"))
-	c.Shows("#why .current", "power")
+	c.Shows("#why .current", "n1 loses power")
 	// The red dot is where n1 gives the wrong answer, and not where c1 gets it.
 	c.Run("jump(original.answerTo(original.contradicting().find((o) => o.end === original.done.broken[0].at)).at); draw()")
 	c.Shows("#events .current", "answers c1#24: (empty)")
@@ -212,7 +211,7 @@ func TestForeignRecord(t *testing.T) {
 
 	c.Click(browsertest.MiddleOf(".server"))
 	c.Shows("#picked dd", "4611686018427387905")
-	for _, selector := range []string{"#harm", "#why pre", "#title", "#rule", "#verdict", "#picked dd", "#lines li", "#events li", ".server"} {
+	for _, selector := range []string{"#harm", "#title", "#rule", "#verdict", "#picked dd", "#lines li", "#events li", ".server"} {
 		c.Shows(selector, "</script><script>window.harmed")
 	}
 	for _, what := range []string{"{ message: original.messages[0] }", "{ client: original.named('client')[0] }"} {
@@ -221,6 +220,8 @@ func TestForeignRecord(t *testing.T) {
 	}
 	c.Run(`$("printed").querySelector("input").value = "needle"; redraw()`)
 	c.Shows("#lines mark", "needle")
+	c.Click(browsertest.MiddleOf("#read"))
+	c.Shows("#why pre", "</script><script>window.harmed")
 	if c.Run("document.querySelectorAll('img').length + (window.harmed ? 1 : 0)") != "0" || c.Run("document.documentElement.scrollWidth") != "1440" {
 		t.Error("text of a run has become markup, or widens the page")
 	}

@@ -13,20 +13,23 @@ import (
 type eventTest func(*record.Event) bool
 
 // causeOf guesses which key event has caused the violation, and returns its position. It takes the newest event
-// that passes the earliest test. Events of clients are only symptoms.
+// that passes the earliest test. Events of clients, and those at the time of the violation, are only symptoms.
 func causeOf(rec *record.Record, x *explain.Explanation) int {
 	last := len(x.Key) - 1
 	tests := []eventTest{func(e *record.Event) bool { return slices.Contains(rec.Findings[0].Contradicts, e.Number) }}
 	if wrong := rec.Event(x.Key[last].Number); wrong != nil && wrong.Kind == kind.Completed {
-		tests = append(tests, causesOfResponse(wrong, x.Operations)...)
+		tests = append(tests, causesOfResponse(rec, wrong, x.Operations)...)
 	}
 	tests = append(tests,
-		func(e *record.Event) bool { return e.At < x.Key[last].At && affects(e, x.Key[last].Procs...) },
+		func(e *record.Event) bool { return affects(e, x.Key[last].Procs...) },
 		func(*record.Event) bool { return true })
 	for _, fits := range tests {
 		for i, key := range slices.Backward(x.Key[:last]) {
 			e := rec.Event(key.Number)
-			if e != nil && !isOfClient(rec, e) && fits(e) {
+			if e == nil || e.At >= x.Key[last].At || isOfClient(rec, e) {
+				continue
+			}
+			if fits(e) {
 				return i
 			}
 		}
@@ -35,7 +38,7 @@ func causeOf(rec *record.Record, x *explain.Explanation) int {
 }
 
 // causesOfResponse returns the tests for the cause of a wrong response, the most likely one first.
-func causesOfResponse(wrong *record.Event, named []explain.Operation) []eventTest {
+func causesOfResponse(rec *record.Record, wrong *record.Event, named []explain.Operation) []eventTest {
 	began := wrong.At
 	for _, o := range named {
 		began = min(began, o.Began)
@@ -49,12 +52,20 @@ func causesOfResponse(wrong *record.Event, named []explain.Operation) []eventTes
 	return []eventTest{
 		meanwhile(kind.DiskWiped),
 		meanwhile(kind.DiskLoss, kind.DiskCorrupted),
+		func(e *record.Event) bool { return fault(e) && endsServer(rec, e) },
 		func(e *record.Event) bool { return fault(e) && affects(e, wrong.Str("server")) },
 		fault,
 		func(e *record.Event) bool {
 			return slices.Contains([]string{kind.DiskWiped, kind.DiskLoss, kind.DiskCorrupted, kind.Fault}, e.Kind)
 		},
 	}
+}
+
+// endsServer reports whether a server ends when a fault is injected, and so loses its memory.
+func endsServer(rec *record.Record, fault *record.Event) bool {
+	return slices.ContainsFunc(rec.Events, func(e record.Event) bool {
+		return e.At == fault.At && e.Kind == kind.Ended && affects(fault, e.Proc)
+	})
 }
 
 func affects(e *record.Event, procs ...string) bool {

@@ -53,6 +53,9 @@ func harmOf(v *checker.Violation, proc string) string {
 		return v.Mark
 	case v.Rule == "not-linearizable":
 		return "a client got a wrong response"
+	case v.Rule == "own-judge":
+		_, said, _ := strings.Cut(detail, " says that ")
+		return cmp.Or(said, detail)
 	case v.Node == 0 || proc == "" || strings.HasPrefix(detail, proc+" "):
 		return detail
 	case v.Property == checker.Crash:
