@@ -101,7 +101,7 @@ func TestDownAndLeads(t *testing.T) {
 	c := play(t, saved(t, "etcd-unshrunk"))
 	c.Run("stretch = { from: 0, span: original.now, held: true }; goTo(original.now / 2); draw()")
 	c.Shows(".lanes .legend", "down")
-	c.Shows(".lanes .legend", "leads")
+	c.Shows(".life-text", "leads")
 	screenshot(t, c, "down-and-leads")
 	inBothSchemes(c, func(scheme string) {
 		alike := c.Run(`[undefined, 1, 2, 3, 4, 5, 6, 7, 8].map(termClass).filter((term) => {

@@ -24,6 +24,7 @@ function drawWhy(run, time, chosen, show) {
       ...(sections || []).map((section) => sectionOf(run, section)));
   }
   key.forEach((e, i) => $("why").firstChild.children[i].classList.toggle("current", chosen?.at === time ? e === chosen : e.at === time));
+  if (outdated($("cause"), chosen) && chosen && !PHONE.matches) $("why").querySelector(".current")?.scrollIntoView({ block: "nearest" });
 }
 
 // sectionOf returns a section of the explanation. Its text is hidden until the reader opens the explanation.

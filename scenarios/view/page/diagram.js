@@ -168,8 +168,7 @@ class Diagram {
     for (const [a, b, look, state] of periods(run.states.get(name), from, to, (s) => lookOf(s) + (s.leads ? " " + termClass(s.term) : ""))) {
       if (look === "is-up") continue;
       this.paths.add("life " + look, line(a, b));
-      const [sample] = look.split(" ");
-      this.used.set(sample, { "is-leader": "leads", "is-down": "down", "is-paused": "paused" }[sample]);
+      if (!look.includes("is-leader")) this.used.set(look.split(" ")[0], state.status === "paused" ? "paused" : "down");
       // A server can end again as soon as it starts.
       const begins = [Math.max(a, from), ...(run.ends.get(name) || []).map((e) => e.at).filter((at) => at > Math.max(a, from) && at < b)];
       begins.forEach((at, i) => {
