@@ -16,9 +16,13 @@ import (
 
 // lostWrite returns a record in which a server has an event of one kind after a write. Many faults and restarts
 // follow, and then a read that misses the write.
-func lostWrite(cause string) *record.Record {
+func lostWrite(t *testing.T, cause string) *record.Record {
 	const server, client = 1, 101
-	w := &record.Writer{Vocabulary: new(sim.Vocabulary)}
+	names, err := sim.NewVocabulary([]sim.ProcName{{Prefix: "c", Base: client - 1, First: client, Last: client}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := &record.Writer{Vocabulary: names}
 	w.AddProcess(server, "server")
 	w.AddProcess(client, "client")
 	name := w.Name(server)
@@ -54,7 +58,7 @@ func whyOf(t *testing.T, rec *record.Record) guest.Why {
 
 func TestCauseIsNotTheWrongRead(t *testing.T) {
 	for _, cause := range []string{kind.DiskWiped, kind.DiskLoss, kind.DiskCorrupted, kind.Fault} {
-		why := whyOf(t, lostWrite(cause))
+		why := whyOf(t, lostWrite(t, cause))
 		if why.Key[why.Cause].Text != cause {
 			t.Errorf("%s: the cause is at %d of %+v", cause, why.Cause, why.Key)
 		}
@@ -62,7 +66,7 @@ func TestCauseIsNotTheWrongRead(t *testing.T) {
 }
 
 func TestSectionsHaveTheTextOfExplain(t *testing.T) {
-	rec := lostWrite(kind.DiskWiped)
+	rec := lostWrite(t, kind.DiskWiped)
 	e, err := explain.FromRecord(rec, "")
 	if err != nil {
 		t.Fatal(err)
