@@ -85,7 +85,7 @@ func TestLostWrite(t *testing.T) {
 	c := play(t, rec)
 	c.Shows("h1 #harm", "a write was lost")
 	c.Click(browsertest.MiddleOf("#cause"))
-	c.Shows("#why .current", "empty disk")
+	c.Shows("#why .current", "n1 has its disk wiped")
 	c.Shows(".server.picked", "n1")
 	screenshot(t, c, "lost-write")
 	c.Press("Escape")

@@ -2,6 +2,7 @@ package guest
 
 import (
 	"slices"
+	"strings"
 
 	"raftsim/internal/kind"
 	"raftsim/scenarios/explain"
@@ -40,18 +41,23 @@ func causeOf(rec *record.Record, x *explain.Explanation) int {
 // causesOfResponse returns the tests for the cause of a wrong response, the most likely one first.
 func causesOfResponse(rec *record.Record, wrong *record.Event, named []explain.Operation) []eventTest {
 	began := wrong.At
+	var servers, words []string
 	for _, o := range named {
 		began = min(began, o.Began)
+		servers = append(servers, o.Servers...)
+		words = append(words, strings.Fields(o.What)...)
 	}
 	meanwhile := func(kinds ...string) eventTest {
 		return func(e *record.Event) bool {
 			return slices.Contains(kinds, e.Kind) && e.At+sim.Time(e.Int("for")) >= began
 		}
 	}
-	fault := meanwhile(kind.Fault)
+	fault, loss := meanwhile(kind.Fault), meanwhile(kind.DiskWiped, kind.DiskLoss, kind.DiskCorrupted)
+	isNamed := func(value string) bool { return slices.Contains(words, value) }
 	return []eventTest{
-		meanwhile(kind.DiskWiped),
-		meanwhile(kind.DiskLoss, kind.DiskCorrupted),
+		func(e *record.Event) bool { return loss(e) && slices.ContainsFunc(e.Strs("holds"), isNamed) },
+		func(e *record.Event) bool { return loss(e) && affects(e, servers...) },
+		loss,
 		func(e *record.Event) bool { return fault(e) && endsServer(rec, e) },
 		func(e *record.Event) bool { return fault(e) && affects(e, wrong.Str("server")) },
 		fault,

@@ -23,7 +23,7 @@ function drawWhy(run, time, chosen, show) {
       ...paragraphs(broken),
       ...(sections || []).map((section) => sectionOf(run, section)));
   }
-  key.forEach((e, i) => $("why").firstChild.children[i].classList.toggle("current", chosen?.at === time ? e === chosen : e.at === time));
+  key.forEach((e, i) => $("why").firstChild.children[i].classList.toggle("current", chosen?.at === time ? e.number === chosen.number : e.at === time));
   if (outdated($("cause"), chosen) && chosen && !PHONE.matches) $("why").querySelector(".current")?.scrollIntoView({ block: "nearest" });
 }
 

@@ -18,10 +18,15 @@ function play() {
   redraw();
 }
 
+function showCause() {
+  showExplanation(false);
+  showKeyEvent({ ...shown().why.key[shown().why.cause] }); // a new choice, so that the list scrolls to it again
+}
+
 const ACTIONS = {
   play, back: () => step(-1), forward: () => step(1),
   election: () => next(shown().elections), fault: () => next(shown().faults),
-  broke: () => showBroken(shown()), cause: () => showKeyEvent(shown().why.key[shown().why.cause]),
+  broke: () => showBroken(shown()), cause: showCause,
   read: () => showExplanation(!$("reason").classList.contains("whole")),
   more: () => $("other").showModal(), save, link,
 };
