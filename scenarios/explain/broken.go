@@ -148,16 +148,17 @@ func (h *history) key() (all []Event) {
 	milestone := func(e *record.Event) bool {
 		return e.Int("mark") > 0 && !slices.Contains([]string{kind.Ended, kind.DiskLoss, kind.Panicked}, e.Kind) && (e.Kind != kind.Started && !wrong || e.At >= firstStarts)
 	}
-	milestones := take(keyMilestones, []string{h.actor()}, milestone)
-	faults := take(take(keyFaults, involved, fault), nil, fault)
-	if small {
-		take(faults, nil, func(e *record.Event) bool { return e.Kind == kind.Fault })
-	}
-	take(1, nil, func(e *record.Event) bool { return e.Kind == kind.DiskWiped })
+	wiped := func(e *record.Event) bool { return e.Kind == kind.DiskWiped }
+	take(take(1, involved, wiped), nil, wiped)
 	if len(h.damages) > 0 {
 		take(1, nil, func(e *record.Event) bool { return e.Number == h.damages[0] })
 	} else {
 		take(1, involved, isDamage)
+	}
+	milestones := take(keyMilestones, []string{h.actor()}, milestone)
+	faults := take(take(keyFaults, involved, fault), nil, fault)
+	if small {
+		take(faults, nil, func(e *record.Event) bool { return e.Kind == kind.Fault })
 	}
 	take(take(milestones, involved, milestone), nil, milestone)
 	if answer := h.newest(func(e *record.Event) bool {
