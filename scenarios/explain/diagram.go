@@ -133,7 +133,8 @@ func timeline(w io.Writer, rows []row, whole bool) {
 		if i > 0 && rows[i-1].At == r.At && rows[i-1].Sent == r.Sent {
 			r.Sent = 0
 		}
-		if !whole && !r.Breaks && !r.Disturbance {
+		isOurs := r.Breaks || r.Disturbance || r.loss
+		if !whole && !isOurs {
 			r.Text = clipped(r.Text, maxLogLine)
 		}
 		wrap(w, fmt.Sprintf("%10s %-2s ", seconds(r.At), procs), strings.Repeat(" ", 16), r.words(r.Procs))
