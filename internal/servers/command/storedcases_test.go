@@ -19,12 +19,17 @@ func TestStoreMeasuresAFix(t *testing.T) {
 	edit(serverFile, syncs, syncsNot)
 	const night = "--cluster . --faults power campaign mixed --store store --night "
 	simrun(t, cli.ExitViolation, night+"1 --seeds 1-20 --stop-at LIN")
-	measured := 0
+	measured, random := 0, 0
 	for _, name := range must(filepath.Glob("store/nights/*/seed-*")) {
 		text := textOf(name)
-		if measured += len(shareLine.FindAllString(text, -1)); !strings.Contains(text, "base = \"calm\"\n") {
-			t.Errorf("want a calm base:\n%s", text)
+		if strings.Contains(text, "base = \"calm\"\n") {
+			measured += len(shareLine.FindAllString(text, -1))
+		} else {
+			random++
 		}
+	}
+	if random != 1 {
+		t.Errorf("%d cases have no calm base, want only the one that was saved at once", random)
 	}
 	if measured < 2 {
 		t.Errorf("%d cases have a share, want the whole run and the small case", measured)
