@@ -72,11 +72,11 @@ func (h *history) rare(x *Explanation) *Rare {
 
 // weightOfRare is a fingerprint.Harm.Weight.
 func (h *history) weightOfRare(e *record.Event, x *Explanation) (weight int) {
-	const ofServer, ofSubject, ofConsequence = 1, 3, -3
+	const ofServer, ofSubject, ofConsequence = 1, 2, -3
 	if x.odd.names(e.Proc) {
 		weight += ofServer
 	}
-	if h.isSubject(e) {
+	if h.isSubject(e) || mentions(e.Text, h.names...) {
 		weight += ofSubject
 	}
 	if x.Stopped > 0 && e.At > max(x.Stopped, h.FaultsEnd) {
