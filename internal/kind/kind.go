@@ -61,7 +61,7 @@ const (
 	// Waits: at a standstill, the process waits for another one. Values: for (a process; "" if it is
 	// not known), [since] (a time), [stack]. The text says for what.
 	Waits = "waits"
-	// Log: the program writes a line. The text is that line.
+	// Log: the program writes a line. The text is that line. Values: [like] (equal for lines of one kind).
 	Log = "log"
 	// State: the state of a process from now on. The text is its short form: "leads term 3". Values:
 	// status (up, down, paused, gone or spare), [kind] (the name of its table in cluster.toml), and any others. Tools draw these if they are there:
