@@ -3,7 +3,6 @@ package fingerprint
 import (
 	"slices"
 	"strings"
-	"unicode"
 )
 
 // Harm is what the choice of rare lines needs of a violation.
@@ -60,11 +59,11 @@ func (l Line) repeats(ofCrash []string) bool {
 	return all > 0 && 4*own <= all
 }
 
-// wordsOf returns the words of a text that have only letters, apart from the punctuation of a sentence.
+// wordsOf returns the words of a text without their punctuation. It leaves out values and tags.
 func wordsOf(text string) (words []string) {
 	for w := range strings.FieldsSeq(text) {
 		w = strings.Trim(w, `.,:;"'`)
-		if w != "" && !strings.ContainsFunc(w, func(r rune) bool { return !unicode.IsLetter(r) }) {
+		if w != "" && !strings.ContainsAny(w, "0123456789=/|()[]{}") {
 			words = append(words, w)
 		}
 	}
