@@ -91,7 +91,11 @@ func (e *Explanation) writeGoroutines(p *page) {
 	if len(e.goroutines) == 0 {
 		return
 	}
-	p.head("Where goroutines wait")
+	if strings.Contains(e.goroutines[0].head, " thread") {
+		p.head("Where threads wait")
+	} else {
+		p.head("Where goroutines wait")
+	}
 	p.block(func(w io.Writer) {
 		var places []string
 		left := 0

@@ -355,10 +355,3 @@ func wrap(w io.Writer, first, rest, text string) {
 	}
 	fmt.Fprintln(w, strings.TrimRight(line, " "))
 }
-
-func titleOfWaits(groups []string) string {
-	if slices.ContainsFunc(groups, func(group string) bool { return strings.Contains(group, " goroutine") }) {
-		return "Where goroutines wait"
-	}
-	return "Where threads wait"
-}
