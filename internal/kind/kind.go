@@ -28,8 +28,15 @@ const (
 	Paused  = "paused"
 	Resumed = "resumed"
 	// DiskLoss: a power loss has changed a file. Its cause is the event Ended. Values: file, had and
-	// has (its bytes before and after; -1 if it does not exist), [damaged] (bytes that differ within has).
+	// has (its bytes before and after; -1 if it does not exist), [damaged] (bytes that differ within has),
+	// [from] and [to] (the offsets around the lost bytes), [written] and [last-written] (when these were written),
+	// [synced] (when the file was last synced), [sync-failed] (a time), [syncing] and [mapped] (1 if a sync was under way,
+	// and for stores to a mapping), [holds] (a list of clients' values that the file no longer has), [keys] (one for each).
 	DiskLoss = "disk-loss"
+	// DiskCorrupted: a fault has changed synced bytes of a file, or made them unreadable. Values: as for DiskLoss.
+	DiskCorrupted = "disk-corrupted"
+	// DiskWiped: the machine gets an empty disk. Values: files and bytes (that it has lost), [holds], [keys].
+	DiskWiped = "disk-wiped"
 	// Violation: a judge finds a rule broken. Values: rule (the signature).
 	Violation = "violation"
 )
@@ -54,7 +61,7 @@ const (
 	// Waits: at a standstill, the process waits for another one. Values: for (a process; "" if it is
 	// not known), [since] (a time), [stack]. The text says for what.
 	Waits = "waits"
-	// Log: the program writes a line. The text is that line.
+	// Log: the program writes a line. The text is that line. Values: [like] (equal for lines of one kind).
 	Log = "log"
 	// State: the state of a process from now on. The text is its short form: "leads term 3". Values:
 	// status (up, down, paused, gone or spare), [kind] (the name of its table in cluster.toml), and any others. Tools draw these if they are there:

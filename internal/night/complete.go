@@ -49,6 +49,9 @@ func (s *Shard) Complete() error {
 	}
 	slices.Sort(identities)
 	for _, identity := range slices.Compact(identities) {
+		if err := s.renewNotes(identity); err != nil {
+			return err
+		}
 		if identity != "" && s.Page != nil && s.ctx.Err() == nil {
 			if err := s.addPage(identity); err != nil {
 				return err
@@ -100,7 +103,7 @@ func (s *Shard) keepHidden(f store.Sighting) error {
 	if r == nil || s.ctx.Err() != nil {
 		return nil
 	}
-	return s.keepSmaller(f.Identity, f.Known, r)
+	return s.keepSmaller(&liveCase{Case: store.Case{Identity: f.Identity, Known: f.Known}}, r)
 }
 
 // addPage gives a finding a page, unless one of its cases has one.

@@ -68,6 +68,7 @@ type Shard struct {
 
 	counting sync.Mutex
 	tally    store.Tally // without counters
+	notes    scenarios.LogNotes
 
 	keeping   sync.Mutex
 	live      map[string]*liveCase // by identity; nil: no stored case shows it
@@ -169,7 +170,7 @@ func (s *Shard) enter(night string, seeds campaign.Range) bool {
 func (s *Shard) restore() (err error) {
 	s.last = *s.Resumed
 	before := &s.Resumed.Tally
-	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Former: before.Former})
+	s.tally.Add(&store.Tally{Scenarios: before.Scenarios, Digest: before.Digest, Sightings: before.Sightings, Former: before.Former, Formers: before.Formers})
 	if len(s.last.State) > 0 {
 		s.state, err = unpack(s.last.State)
 	}
@@ -188,12 +189,18 @@ func (s *Shard) Build() store.Build { return s.plan.Build }
 // Path returns the path of a file of the store.
 func (s *Shard) Path(name string) string { return s.store.Path(name) }
 
+// UseCatalogue lets the campaign count the runs of the shard.
+func (s *Shard) UseCatalogue(cat *scenarios.Catalogue) { s.config.Catalogue = cat }
+
 // Resume implements campaign.Journal.
 func (s *Shard) Resume() ([]byte, time.Duration) { return s.state, s.Every }
 
 // Save implements campaign.Journal.
 func (s *Shard) Save(c *campaign.Checkpoint) error {
 	s.begun = true
+	s.counting.Lock()
+	s.notes = c.Logs
+	s.counting.Unlock()
 	s.last.Next, s.last.Used, s.last.State = c.Next, c.Used, pack(c.State)
 	for _, k := range c.Summary.Kept {
 		if diverged, ok := errors.AsType[*campaign.DivergedError](k.Problem); ok && s.last.Code == 0 {
@@ -255,7 +262,8 @@ func (s *Shard) State(identity string) store.State {
 	earlier := s.earlier()
 	s.counting.Lock()
 	defer s.counting.Unlock()
-	switch cmp.Or(earlier[identity], earlier[s.tally.Former[identity]]) {
+	former := s.tally.FormerOf(identity, func(name string) bool { return earlier[name] != "" })
+	switch cmp.Or(earlier[identity], earlier[former]) {
 	case "":
 		return store.New
 	case store.Fixed, store.Gone:

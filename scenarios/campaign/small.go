@@ -45,6 +45,7 @@ func WriteSmallest(cat *scenarios.Catalogue, found []*shrink.Result, path string
 		case errors.As(err, new(*HangError)): // each further one could take as long
 			return "", nil, nil, err
 		case shows:
+			f.small.Recorded = f.recorded
 			path, err = f.write(path, force)
 			return path, &f.small, f.recorded, err
 		case err != nil:
@@ -80,7 +81,7 @@ func (f *smallFile) replay(path string, hang time.Duration) (shows bool, err err
 	if err != nil {
 		return false, err
 	}
-	r, err := Replay(f.cat, file, scenarios.RunOptions{}, hang)
+	r, err := Replay(f.cat, file, scenarios.RunOptions{NoRemarks: true}, hang)
 	return err == nil && r.Outcome == Reproduced, err
 }
 

@@ -23,6 +23,8 @@ type TextOptions struct {
 	CutShort bool   // the case comes from a search for a smaller case that did not finish
 	Shrink   string // the command that shrinks the case; "" for none
 	View     string // the command that shows the run in the browser; "" for none
+	Follow   string // the command that follows a word through the logs; "" for none
+	Export   string // the command that writes the logs and files of real servers, without --at; "" for none
 }
 
 // page writes the parts of a text, plain or as Markdown.
@@ -33,6 +35,10 @@ type page struct {
 }
 
 func (p *page) head(text string) {
+	if sections, ok := p.Writer.(*sectionList); ok {
+		sections.begin(text)
+		return
+	}
 	if p.begun {
 		fmt.Fprintln(p)
 	}
@@ -101,11 +107,8 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		_, note := sentences.CutCaseNote(broken.Detail)
 		broken.Detail = fmt.Sprintf("%s, %s, has a wrong response%s", e.Operations[at].Name, p.short(e.Operations[at].What, Width), note)
 	}
-	if e.real && len(e.Operations) > 0 { // they follow, with their times
-		if at := strings.LastIndex(broken.Detail, ": "+e.Operations[0].Name+" "+e.Operations[0].What+" -> "); at >= 0 && broken.Rule == ownJudge {
-			_, note := sentences.CutCaseNote(broken.Detail)
-			broken.Detail = broken.Detail[:at] + note
-		}
+	if e.real { // the operations follow, with their times
+		broken.Detail = ownWords(&broken, e.Operations)
 	}
 	p.paragraph("  ", campaign.ViolationLine(broken))
 	if broken.Limitations != "" {
@@ -117,21 +120,23 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	}
 	if e.Violation.Property == checker.Test {
 		e.writeTests(p)
+		e.writeFollowed(p)
 		return
 	}
 	if e.real {
 		e.writeNeeds(p)
 	}
 	e.writeOperations(p)
-	e.writeElections(p)
-	standstill, logs := e.Violation.Property == checker.Liveness, hasLogs(e.Events)
+	e.Rare.write(p)
+	standstill, logs := e.Violation.Property == checker.Liveness || len(e.goroutines) > 0, e.real || hasLogs(e.Events)
 	if !standstill {
 		p.list("The stack", e.Stack)
 	}
-	hasOddPart := e.real && logs && !o.All
+	hasOddPart := e.real && !o.All
 	if hasOddPart {
 		e.writeOdd(p)
 	}
+	e.writeElections(p)
 	p.list("Who waits for whom", e.Waits)
 	e.writeServers(p)
 	p.list("The errors that clients got", e.Errors)
@@ -139,10 +144,12 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		p.head("The last distinct log lines")
 		p.block(func(w io.Writer) { lastLines(w, e.LastLines, o.All) })
 	}
-	if standstill {
-		p.list(titleOfWaits(e.Stack), e.Stack)
+	e.writeGoroutines(p)
+	if e.Violation.Rule == ownJudge {
+		p.list("What was lost later, before the checker ran", e.Losses)
+	} else if !hasOddPart {
+		p.list("What its files lost", e.Losses)
 	}
-	p.list("What its files lost", e.Losses)
 	if !e.real {
 		e.writeNeeds(p)
 	}
@@ -151,6 +158,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		rows := e.choose(o.All)
 		p.events(rows, rows, logs)
 	}
+	e.writeFollowed(p)
 	p.head("What was promised")
 	p.paragraph("  ", e.Promise)
 	p.head("Which step broke it")
@@ -159,9 +167,27 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 			p.paragraph("  ", sentence)
 		}
 	}
-	if o.View != "" {
-		p.head("See it in the browser")
-		fmt.Fprintf(w, "    %s\n", o.View)
+	e.writeCommands(p, logs)
+}
+
+// writeCommands writes the commands that help next.
+func (e *Explanation) writeCommands(p *page, logs bool) {
+	command := func(head, line string) {
+		p.head(head)
+		fmt.Fprintf(p, "    %s\n", line)
+	}
+	if p.Follow != "" && logs {
+		command("Follow another word through all logs", p.Follow)
+	}
+	if p.Export != "" && e.real {
+		line := p.Export
+		if at := slices.IndexFunc(e.Key, func(e Event) bool { return e.loss || e.wipe }); at >= 0 {
+			line += fmt.Sprintf(" \\\n        --at before:%s,after:%[1]s", seconds(e.Key[at].At))
+		}
+		command("Get the whole logs, files and responses", line)
+	}
+	if p.View != "" {
+		command("See it in the browser", p.View)
 	}
 }
 
@@ -260,7 +286,7 @@ func (e *Explanation) writeServers(p *page) {
 	if slices.ContainsFunc(e.Events, func(e Event) bool { return e.tie }) {
 		head = "The servers when the last of these responses arrived"
 	}
-	if e.Violation.Property == checker.Liveness {
+	if e.Violation.Property == checker.Liveness || e.Violation.Property == checker.Bound {
 		head = "The servers at the end of the run"
 	}
 	if !e.drawsLogs {
@@ -328,11 +354,4 @@ func wrap(w io.Writer, first, rest, text string) {
 		line, column, empty = line+string(word), column+len(word), false
 	}
 	fmt.Fprintln(w, strings.TrimRight(line, " "))
-}
-
-func titleOfWaits(groups []string) string {
-	if slices.ContainsFunc(groups, func(group string) bool { return strings.Contains(group, " goroutine") }) {
-		return "Where goroutines wait"
-	}
-	return "Where threads wait"
 }

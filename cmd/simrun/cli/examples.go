@@ -87,6 +87,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 		h.Group("Output", "out", "force", "format")
 	case "explain":
 		h.Example("Explain a shrunk case.", "explain bug-small.seed")
+		h.Example("Add what all servers log about a name.", "explain bug-small.seed --follow orders")
 		h.Example("Write the same for an issue tracker, with the seed file at the end.", "explain bug-small.seed --format markdown")
 		h.Group("Run", "hang")
 		h.Group("Output", "all", "format")
@@ -106,8 +107,9 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 	case "export":
 		h.Example("Keep a failure as a Go test.", "export bug-small.seed --go -o bug_test.go")
 		h.Example("Write one seed of a scenario as a trace.", "export "+scenario+" --seed 7 --perfetto -o trace.json")
-		h.Group("Formats", "go", "record", "perfetto", "shiviz", "jepsen")
-		h.Group("Run", "seed", "set")
+		h.Example("Get logs and files just before and after a fault.", "export bug-small.seed --folder run --at before:0.1,after:0.1")
+		h.Group("Formats", "go", "record", "folder", "perfetto", "shiviz", "jepsen")
+		h.Group("Run", "seed", "set", "at")
 		h.Group("Output", "out", "force", "package", "catalogue")
 	}
 	return h

@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -26,7 +27,9 @@ const violationCodes = "Exit codes: 0 the run shows the violation, 3 it does not
 
 func newExplain(a *app) *cobra.Command {
 	var all bool
+	var follow []string
 	var hang time.Duration
+	var passing uint64
 	cmd := &cobra.Command{
 		Use:   "explain FILE",
 		Short: "Explain why the run of a seed file breaks a rule",
@@ -39,10 +42,12 @@ all events.
 
 ` + violationCodes,
 		Args: exactly(1, "a seed file or a record"),
-		RunE: func(_ *cobra.Command, args []string) error { return a.explainFile(args[0], all, hang) },
+		RunE: func(_ *cobra.Command, args []string) error { return a.explainFile(args[0], all, follow, hang, passing) },
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "show every event that can have influenced the violation")
+	cmd.Flags().StringArrayVar(&follow, "follow", nil, "also show the log lines and events with this `WORD`; repeatable")
 	cmd.Flags().DurationVar(&hang, "hang", campaign.DefaultHang, "give up the run after this long; 0 for no limit")
+	addPassingFlag(cmd, &passing)
 	return cmd
 }
 
@@ -54,8 +59,11 @@ type explained struct {
 	saved     bool   // the file is a record, and not a seed file
 }
 
-func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
+func (a *app) runToExplain(path string, hang time.Duration, passing uint64) (explained, error) {
 	if recordfile.Is(path) {
+		if passing > 0 {
+			return explained{}, fmt.Errorf("%s: a record has no programs to run, so --passing needs the seed file", path)
+		}
 		r, err := recordfile.Read(path)
 		return explained{Record: r, saved: true, cutShort: err == nil && r.CutShort}, err
 	}
@@ -66,7 +74,14 @@ func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
 	if err := a.cat.CheckRepeats(file.Case.Scenario, "explain"); err != nil {
 		return explained{}, err
 	}
+	notes, err := a.logNotes(context.Background(), file, passing, a.hangFor(file, hang))
+	if err != nil {
+		return explained{}, err
+	}
 	r, err := campaign.GuardedRecord(a.cat, file.Case, nil, a.hangFor(file, hang))
+	if err == nil {
+		campaign.AddNotes(r, notes)
+	}
 	name := file.Expect.Signature
 	breaksRule := func(f record.Finding) bool { return strings.HasPrefix(f.Identity(), name) && name != "" }
 	if err == nil && slices.ContainsFunc(r.Findings, func(f record.Finding) bool { return f.Identity() == file.Expect.Identity }) {
@@ -77,17 +92,20 @@ func (a *app) runToExplain(path string, hang time.Duration) (explained, error) {
 	return explained{Record: r, signature: name, cutShort: campaign.CutShort(file)}, err
 }
 
-func (a *app) explainFile(path string, all bool, hang time.Duration) error {
+func (a *app) explainFile(path string, all bool, follow []string, hang time.Duration, passing uint64) error {
+	if slices.ContainsFunc(follow, func(word string) bool { return strings.TrimSpace(word) == "" }) {
+		return errors.New("--follow needs a word, such as the name of a key")
+	}
 	if err := positive("hang", hang); err != nil {
 		return err
 	}
-	run, err := a.runToExplain(path, hang)
+	run, err := a.runToExplain(path, hang, passing)
 	if err != nil {
 		return err
 	}
-	e, err := explain.FromRecord(run.Record, run.signature)
+	e, err := explain.Following(run.Record, run.signature, follow)
 	if errors.Is(err, explain.ErrPasses) && run.signature != "" { // another rule may be broken now
-		if e, err = explain.FromRecord(run.Record, ""); err == nil {
+		if e, err = explain.Following(run.Record, "", follow); err == nil {
 			wrap(a.err, a.name+": ", "  ", fmt.Sprintf("%s: the run does not break %s any more; this is about %s", path, run.signature, e.Violation.Signature()))
 		}
 	}
@@ -119,7 +137,10 @@ func (a *app) explainFile(path string, all bool, hang time.Duration) error {
 		o.Shrink = command("shrink")
 	}
 	if !o.Markdown {
-		o.View = command("view")
+		o.View, o.Follow = command("view"), command("explain --follow WORD")
+	}
+	if !o.Markdown && !run.saved {
+		o.Export = command("export --folder run")
 	}
 	w := bufio.NewWriter(a.out)
 	e.Write(w, o)

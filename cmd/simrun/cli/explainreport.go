@@ -25,6 +25,12 @@ type ExplainReport struct {
 	Errors     []string          `json:"errors,omitempty"`     // that clients got at a standstill, counted
 	LastLines  []EventReport     `json:"last_lines,omitempty"` // of the logs, at a crash or a standstill
 	LeftOut    string            `json:"left_out,omitempty"`   // which events the record of a long run lacks
+
+	Rare     *rareReport   `json:"rare,omitempty"`     // the log lines that passing runs lack
+	Story    []EventReport `json:"story,omitempty"`    // the events that the text shows for real servers
+	SinceNS  int64         `json:"since_ns,omitempty"` // where the main part of the story begins
+	Names    []string      `json:"names,omitempty"`    // that the story follows through the logs
+	Followed []EventReport `json:"followed,omitempty"` // the events with a word of --follow
 }
 
 // EventReport is an action of a process, or a disturbance.
@@ -58,7 +64,9 @@ func explainReport(s *record.Summary, e *explain.Explanation) *Report {
 		Shrunk: e.Shrunk, Needs: append([]string{}, e.Needs...), Events: eventReports(e.Events), Promise: e.Promise,
 		Broken: append([]string{}, e.Broken...), Servers: e.Servers, Key: eventReports(e.Key), Why: e.Why, Stack: e.Stack,
 		Losses: e.Losses, Waits: e.Waits, Errors: e.Errors, LastLines: eventReports(e.LastLines), LeftOut: e.LeftOut,
+		Story: eventReports(e.Story), SinceNS: int64(e.Since), Names: e.Names, Followed: eventReports(e.Followed),
 	}
+	r.Rare = rareReportOf(e.Rare)
 	for _, o := range e.Operations {
 		r.Operations = append(r.Operations, operationReport{
 			Name: o.Name, What: o.What, Answer: o.Answer, BeganNS: int64(o.Began), EndedNS: timeOrNever(o.Ended),

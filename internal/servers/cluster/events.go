@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/dump"
 	"raftsim/internal/servers/logs"
+	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -40,11 +41,11 @@ func (w *world) tell(who sim.ProcID, format string, args ...any) {
 	if w.config.Narrator == nil {
 		return
 	}
-	name, micros := "!", w.stage.Kernel.Now()/1000
+	name := "!"
 	if who != 0 {
 		name = stage.NameOf(who)
 	}
-	w.config.Narrator.Tell(fmt.Appendf(nil, "%3d.%06d  %-11s %s", micros/1_000_000, micros%1_000_000, name, fmt.Sprintf(format, args...)))
+	w.config.Narrator.Tell(fmt.Appendf(nil, "%10s  %-11s %s", storyTime(w.stage.Kernel.Now()), name, fmt.Sprintf(format, args...)))
 }
 
 // find adds a violation that contradicts an earlier event.
@@ -101,6 +102,7 @@ type output struct {
 	open    int    // so many of them belong to a line without an end
 	dumping bool   // the Go runtime writes the stacks of a panic
 
+	repeats     storyRepeats
 	interrupted bool // a panic ends the open line
 
 	crashing bool // like dumping, but a line of the program does not set it
@@ -149,6 +151,7 @@ func (n *node) endLine() {
 	if n.life.output.open > 0 {
 		n.noteLine(n.life)
 	}
+	n.world.tellFolded(n.Proc, &n.life.output.repeats)
 }
 
 // logTracer is a sim.Tracer that also shows what programs write.
@@ -164,8 +167,9 @@ func (n *node) noteLine(l *life) {
 	o.open = 0
 	o.times[o.lines%len(o.times)] = l.trouble.now(n)
 	o.lines++
+	like := n.countLine(l, line)
 	if w.config.Narrator != nil {
-		w.tell(n.Proc, "writes: %s", logs.WithoutColours(string(line)))
+		w.tellLine(n.Proc, &o.repeats, logs.WithoutColours(string(line)))
 	} else if t, ok := w.config.Tracer.(logTracer); ok {
 		t.Logged(n.Proc, logs.WithoutColours(string(line)))
 	}
@@ -174,9 +178,12 @@ func (n *node) noteLine(l *life) {
 		if o.dumping = o.dumping || strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: "); o.dumping {
 			e.Add(n.Proc, kind.Log, text, "mark", -1)
 		} else if routine {
-			e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1)
+			e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1, "like", int64(like))
 		} else {
-			e.Add(n.Proc, kind.Log, text)
+			e.Add(n.Proc, kind.Log, text, "like", int64(like))
+		}
+		if collector := snapshot.Of(e); collector != nil {
+			collector.SetText(logs.WithoutColours(string(line)))
 		}
 	}
 	if !n.isClient() {

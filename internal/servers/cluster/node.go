@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -106,12 +107,15 @@ const phasesApart = 13 * time.Nanosecond
 func (w *world) addNode(id sim.ProcID) {
 	n := &node{world: w, role: w.file.RoleOf(id, w.config.Servers), clock: localclock.StartingAt(uptime), booted: w.file.Date - uptime + int64(id)*apart}
 	n.Machine.Reset(&w.stage, id, w.config.Disk)
+	if w.stage.Events != nil || w.config.Narrator != nil {
+		n.Disk.Watch(n.noteLoss)
+	}
 	n.files = files.New(files.Config{
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
-		Revised: w.config.Revision >= seedflags.RevisionOfSockets,
+		Revised: w.config.Revision >= seedflags.RevisionOfSockets, Received: n.responseListener(),
 	})
 	w.stage.Host(id, n)
 	w.nodes = append(w.nodes, n)
@@ -381,6 +385,7 @@ func (n *node) bury() {
 	}
 	n.life.process.Kill()
 	n.life = nil
+	snapshot.Of(w.stage.Events).ProcessEnds(n.Proc, n.copyFiles)
 	n.files.ProcessEnded()
 	if n.runsSteps() { // the step has an event of its own
 		n.Disk.Crash()

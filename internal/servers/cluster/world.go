@@ -12,9 +12,11 @@ import (
 	"raftsim/internal/sentences"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/servers/logs"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
@@ -25,14 +27,15 @@ type world struct {
 	faults.Basic
 	stage.Links
 
-	system   *System
-	file     *clusterfile.File
-	model    files.Model
-	worker   *native.Worker
-	stage    stage.Run
-	values   []string // of the settings
-	onExt4   *world   // see judgeModel
-	onlyExt4 bool     // it is that world
+	system    *System
+	file      *clusterfile.File
+	model     files.Model
+	lineKinds logs.Kinds
+	worker    *native.Worker
+	stage     stage.Run
+	values    []string // of the settings
+	onExt4    *world   // see judgeModel
+	onlyExt4  bool     // it is that world
 
 	run
 }
@@ -100,6 +103,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 			n.installRequests()
 		}
 	}
+	snapshot.Of(w.stage.Events).Watch(w.copyServers)
 	w.openWindow()
 	w.startWaiting()
 	if err := cmp.Or(w.play(), w.err, w.workload.Mistake()); err != nil {
@@ -244,10 +248,12 @@ func (w *world) fail(who sim.ProcID, err error) {
 func (w *world) stop() {
 	if w.stage.Events != nil {
 		w.noteStates()
+		snapshot.Of(w.stage.Events).ProgramEnds()
 	}
 	w.stopped = true
 	for _, n := range w.nodes {
 		if n.up() {
+			w.tellFolded(n.Proc, &n.life.output.repeats)
 			n.judgeRecovered(nil)
 			n.sockets.PowerLost() // so that nothing is sent any more
 			n.life.process.Kill()

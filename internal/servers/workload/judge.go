@@ -80,8 +80,9 @@ func (w *Workload) judgeKeys(found *recorded.Judgement) (all []checker.Violation
 	for _, answers := range wrong {
 		named := map[string]bool{}
 		for _, a := range answers {
-			if v := a.harm.among(harms).named(a.violation); !named[v.Identity()] {
-				all, named[v.Identity()] = append(all, v), true
+			v := a.harm.among(harms).named(a.violation)
+			if names := v.Identity() + v.Previous; !named[names] { // an old seed file can expect each previous name
+				all, named[names] = append(all, v), true
 			}
 		}
 	}
@@ -98,7 +99,7 @@ func (w *Workload) keyNames() []string {
 }
 
 // violation returns the violation of an answer that fits into no order, with the identity of earlier versions.
-func (k *keyHistory) violation(r *recorded.Refusal) checker.Violation {
+func (k *keyHistory) violation(r *recorded.Refusal, weak bool) checker.Violation {
 	w := k.workload
 	wrong := w.history[r.Misfit.Line]
 	for _, value := range k.ops[r.Misfit.Line].values() {
@@ -109,10 +110,7 @@ func (k *keyHistory) violation(r *recorded.Refusal) checker.Violation {
 	if w.plan.weak() && wrong.isRead() {
 		return k.neverHad(r)
 	}
-	named := k.evidence(r)
-	if r.Unwritten == nil {
-		named = k.provingOldRead(named)
-	}
+	named := k.proof(r, weak)
 	v := contradiction("not-linearizable", fmt.Sprintf("%s has no legal order once %s returned", wrong.Key, wrong.name()), named)
 	switch {
 	case r.Unwritten != nil && r.Unwritten.Present && wrong.verb.does != readsLog:
