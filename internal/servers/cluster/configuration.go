@@ -118,7 +118,7 @@ var laterFields = []string{
 	"Role.Memory", "Table.PrivateKey", "Table.Step", "Table.Operator",
 	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
 	"Role.LeadsTerm", "Role.LeadsWith",
-	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions",
+	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions", "clientKind.positions",
 }
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.

@@ -249,6 +249,9 @@ func (n *node) processConfig(l *life) native.Config {
 	if n.lives > 1 && !n.runsSteps() && w.switches.NewID(n.Proc, n.lives, w.stage.Kernel.Now()) {
 		c.Restarts = n.lives - 1
 	}
+	if n.role.Requests.SendsVersions() {
+		c.Note = func(text string) { w.workload.TakeVersion(n.Proc, text) }
+	}
 	arguments := n.role.Args
 	if !n.isClient() {
 		arguments, c.AtPlace = slices.Concat(arguments, w.system.serverArgs), n.atPlace

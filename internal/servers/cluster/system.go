@@ -16,6 +16,7 @@ import (
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
+	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
@@ -217,6 +218,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.Liveness, Name: "server-not-ready", Doc: "After the faults each server gets ready, as cluster.toml defines it; one did not."},
 		{Property: checker.ElectionSafety, Name: ruleTwoLeaders},
 		{Property: checker.Linearizability, Name: "not-linearizable"},
+		{Property: checker.Linearizability, Name: workload.WrongPosition, Doc: "Each revision, offset, id or fencing token has one write, and they rise with real time; two responses contradict that."},
 		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
 		{Property: checker.Linearizability, Name: "own-judge", Doc: "The responses keep each promise that the checker of the client program checks. The violation names the broken promise, and says how."},
 		{Property: checker.SessionOrder, Name: "stale-read-of-no-state"},

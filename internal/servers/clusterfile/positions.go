@@ -2,6 +2,8 @@ package clusterfile
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 
 	"raftsim/internal/servers/requests"
@@ -26,8 +28,12 @@ var (
 func (c *RequestClient) readPositions(t table, operation string, r *requests.Request) {
 	r.Extras.Position = c.readPlace(t, keyOwnPosition)
 	r.Extras.CurrentPosition = c.readPlace(t, keyCurrentPosition)
-	if operation == workload.Next && c.isOptional(operation) {
-		r.Extras.Position = cmp.Or(r.Extras.Position, r.Field, ".")
+	if operation != workload.Next || !c.isOptional(operation) || keyOwnPosition.in(t) {
+		return
+	}
+	r.Extras.Position, r.Field = cmp.Or(r.Field, "."), ""
+	if c.GRPC && !keyJSON.in(t) {
+		keyOwnPosition.fail(t, `must name the field of the response that has the id, like position = "id"`)
 	}
 }
 
@@ -45,4 +51,45 @@ func (c *RequestClient) readPlace(t table, k key[string]) string {
 		c.Types.usePath(place)
 	}
 	return place
+}
+
+// positionRequests returns what the requests of a client do with positions. c may be nil.
+func (c *RequestClient) positionRequests(load, client table) (p workload.PositionRequests) {
+	if c == nil {
+		return p
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Operations)) {
+		r := c.Operations[name]
+		fields := positionFields(name, r)
+		p.Fields = append(p.Fields, fields...)
+		sends := slices.Contains(r.Placeholders(), workload.RecentPosition)
+		if sends {
+			p.Senders = append(p.Senders, name)
+		}
+		usesCreate := c.Create != nil && (name == "cas" || r.HasVersion())
+		switch {
+		case name == workload.Next && c.isOptional(name) && !slices.Contains(r.Placeholders(), "key"):
+			p.SharesIDs = true
+		case (sends || fields != nil) && !keyPositions.in(load):
+			client.fail(name, `has a position, so [workload] must say what that counts for: add positions = "store" or "key"`)
+		case usesCreate && len(fields) != len(positionFields(name, *c.Create)):
+			keyCreate.fail(client, "replaces %s, so both or neither must have the keys position and current_position", name)
+		}
+	}
+	return p
+}
+
+func positionFields(operation string, r requests.Request) (all []workload.PositionField) {
+	if place := r.Extras.Position; place != "" {
+		all = append(all, workload.PositionField{Operation: operation, Place: place})
+	}
+	if place := r.Extras.CurrentPosition; place != "" {
+		all = append(all, workload.PositionField{Operation: operation, Place: place, IsCurrent: true})
+	}
+	return all
+}
+
+// SendsVersions reports whether a request has ${version}. c may be nil.
+func (c *RequestClient) SendsVersions() bool {
+	return c != nil && slices.ContainsFunc(writesByVersion, func(name string) bool { return c.Operations[name].HasVersion() })
 }

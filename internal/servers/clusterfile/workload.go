@@ -118,11 +118,14 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 	clientRoles := slices.Compact(slices.Clone(f.Clients))
 	for i, c := range clients {
 		var formed Formed
+		var positions workload.PositionRequests
 		if i < len(clientRoles) { // it is not after an error
 			formed = clientRoles[i].Formed
+			positions = clientRoles[i].Requests.positionRequests(t, c)
 		}
 		kinds = append(kinds, workload.ClientSettings{
 			Formed:     formed.answer(),
+			Positions:  positions,
 			Count:      keyClientCount.read(c)[0],
 			Operations: keyReserved.read(c), Final: keyClientFinal.read(c), Pause: keyClientPause.read(c),
 		})
@@ -143,7 +146,7 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 		Model: model, Reads: readsOf(t), Operations: operations, Unjudged: keyUnjudged.read(t), Final: keyFinal.read(t),
 		Keys: int(keyKeys.read(t)), Pause: keyPause.read(t), Timeout: keyOperationTimeout.read(t),
 		Milestones: keyMilestones.read(t), IgnoredAssertions: keyIgnoredAssertions.read(t),
-		Positions: keyPositions.read(t),
+		Positions: strings.ToLower(strings.TrimSpace(keyPositions.read(t))),
 		Always:    always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),
 	}.Plan()
 	if wrong := new(workload.SettingError); errors.As(err, &wrong) {

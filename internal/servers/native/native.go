@@ -59,6 +59,8 @@ type Config struct {
 	Watcher   Watcher // it may be nil
 	// Race gets each report of a program that was built with build.Source.Race. It may be nil.
 	Race func(report string)
+	// Note gets the texts that the client of package requests reports outside of virtual time. It may be nil.
+	Note func(text string)
 	// Limited hears of the calls that the simulator ignores or refuses. Files and Sockets have their own.
 	Limited linux.LimitationListener
 

@@ -33,10 +33,17 @@ var ErrDeadlock = errors.New("deadlock")
 // patienceAfterExit takes the place of Config.Patience after Watcher.Exits.
 const patienceAfterExit = 5 * time.Second
 
+// kindOfNote is the kind of report for Config.Note. The runtime does not send it, so package abi lacks it.
+const kindOfNote = 64
+
 // report serves abi.SimReport.
 func (p *Process) report(c *call) int64 {
 	text, kind, watcher := c.in[0], c.Args[2], p.config.Watcher
 	switch {
+	case kind == kindOfNote:
+		if p.config.Note != nil {
+			p.config.Note(string(text))
+		}
 	case isAboutC(c):
 		return p.tellAboutC(c)
 	case kind == abi.SimRacePiece:

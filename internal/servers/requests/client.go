@@ -48,6 +48,7 @@ type client struct {
 	operating     operating
 	final         bool                               // the faults have ended
 	order         func(action string, server Server) // tells the simulator what an operator does to a machine
+	note          func(text string)                  // tells it a version; nil outside the simulator
 }
 
 // carryOut does an operation. It returns by the deadline.

@@ -2,7 +2,7 @@ package requests
 
 import "embed"
 
-//go:embed extras.go positions.go
+//go:embed extras.go note_linux.go positions.go
 //go:embed answer.go client.go grpc.go http.go operator.go placeholders.go redirect.go redis.go run.go step.go table.go usual.go versions.go
 var files embed.FS
 

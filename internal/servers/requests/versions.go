@@ -26,6 +26,9 @@ func (c *client) noteVersion(r Request, op operation, end *report) {
 	case end.Is != answered || end.Answer == false || value == "":
 	case len(versions) == 1 && versions[0] != "":
 		c.versions[value] = versions[0]
+		if c.note != nil {
+			c.note(value + " " + versions[0])
+		}
 		c.readsVersions = c.readsVersions || r.Result == Value
 	case r.Result == Value && r.hasField(end.last) && op.Final && !c.readsVersions:
 		end.Is, end.Answer, end.Text = failed, nil, end.Server+" answers "+end.last.String()

@@ -276,11 +276,11 @@ func (c *client) complete(m *message) {
 	if w.listens() {
 		c.noteRedirects(o, m.Redirects)
 		c.noteAttempts(o, m)
-		values := []any{"number", o.Number, "answer", o.answerText(), "server", o.endedAt}
+		values := []any{"number", o.Number, "answer", o.answerText() + o.positionText(), "server", o.endedAt}
 		if m.Advice != "" {
 			values = append(values, "advice", m.Advice)
 		}
-		w.note(c.proc, kind.Completed, fmt.Sprintf("has the response to %s%s: %s", o.name(), o.fromAnother(), o.answerText()), values...)
+		w.note(c.proc, kind.Completed, fmt.Sprintf("has the response to %s%s: %s", o.name(), o.fromAnother(), o.answerText()+o.positionText()), values...)
 		w.keepWhole(o, m)
 	}
 	if !w.serves {

@@ -61,9 +61,11 @@ func (c *client) exchangeExtras(m *message) reply {
 
 // judgeExtras returns the violations of the model with those of the further checks. A check may drop those that it explains.
 func (w *Workload) judgeExtras(all []checker.Violation) []checker.Violation {
+	all = w.judgePositions(all)
 	return all
 }
 
 // addExtraEvidence adds what the further checks had to check.
 func (w *Workload) addExtraEvidence(c *evidence.Counts) {
+	w.addPositionEvidence(c)
 }

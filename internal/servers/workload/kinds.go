@@ -17,6 +17,8 @@ type ClientSettings struct {
 	Final  []string
 	Pause  time.Duration // 0: that of the run
 	Formed FormedAnswer
+
+	Positions PositionRequests
 }
 
 // clientKind is the plan of some clients. The numbers are positions in Plan.verbs.
@@ -25,6 +27,8 @@ type clientKind struct {
 	final  []int
 	pause  time.Duration
 	formed FormedAnswer
+
+	positions PositionRequests
 }
 
 // kindOf returns the plan of a client.
@@ -87,7 +91,7 @@ func (p *Plan) addKinds(s *Settings) *SettingError {
 		return wrong("operations", "is in every table of clients: one table must lack it, so that its clients do the first and the final operations").ofClient(0)
 	}
 	for i, c := range s.Clients {
-		k := clientKind{pause: c.Pause, formed: c.Formed}
+		k := clientKind{pause: c.Pause, formed: c.Formed, positions: c.Positions}
 		for _, name := range c.Operations {
 			at := position(p.verbs, name)
 			if slices.Contains(p.final, at) {

@@ -2,8 +2,12 @@ package workload
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
+
+	"raftsim/internal/evidence"
+	"raftsim/sim"
 )
 
 // Next is the optional operation that takes an id.
@@ -51,4 +55,142 @@ func (w *Workload) chooseRecentPosition(o *operation) {
 		chosen = recent[int(o.Draw/choices)%len(recent)]
 	}
 	o.setInput(RecentPosition, strconv.FormatUint(chosen, 10))
+	if slices.Contains(w.plan.kindOf(o.client).positions.Senders, o.Name) {
+		o.details = fmt.Sprintf(" (position=%d)", chosen)
+	}
+}
+
+// PositionRequests is what the requests of a client do with positions.
+type PositionRequests struct {
+	Fields    []PositionField
+	Senders   []string // the operations that send RecentPosition
+	SharesIDs bool     // the request for Next has no key
+}
+
+// PositionField is the place of a position in the responses to an operation.
+type PositionField struct {
+	Operation, Place string
+	IsCurrent        bool
+}
+
+func (f PositionField) in(o *operation) *uint64 {
+	if f.IsCurrent {
+		return o.results.CurrentPosition
+	}
+	return o.results.Position
+}
+
+// planPositions checks Settings.Positions. It gives Next to every run, because one without ids is inconclusive.
+func (p *Plan) planPositions() *SettingError {
+	if at := position(p.verbs, Next); p.has(Next) {
+		p.verbs[at].always = !p.verbs[at].seldom
+	}
+	switch {
+	case !slices.Contains([]string{"", ofStore, ofKey, ofKeyTilDelete}, p.positions):
+		return wrong("positions", "must be store, key or key-until-delete, not %q", p.positions)
+	case p.positions != "" && p.model == ownModel:
+		return wrong("positions", "is only for the models kv, register, log and lock: remove it for the model own")
+	}
+	return nil
+}
+
+func (p *Plan) countsIDsByKey() bool {
+	isShared := slices.ContainsFunc(p.kinds, func(k clientKind) bool { return k.positions.SharesIDs })
+	return p.positions != "" && p.positions != ofStore && !isShared
+}
+
+func (p *Plan) nounOf(kind counterKind) string {
+	switch {
+	case kind == ofIDs:
+		return "id"
+	case kind == ofVersions:
+		return "version"
+	case p.model == lockModel:
+		return "fencing token"
+	case p.model == "log":
+		return "offset"
+	}
+	return "revision"
+}
+
+// writtenValues returns the values that the operation writes if it takes effect.
+func (o *operation) writtenValues() []string { return distinct([]string{o.written()}) }
+
+// writtenKeys returns the keys of a write.
+func (o *operation) writtenKeys() []string { return []string{o.Key} }
+
+// positionText returns the words that follow the answer, if it has positions.
+func (o *operation) positionText() (text string) {
+	if p := o.results.Position; p != nil {
+		text = fmt.Sprint(", position ", *p)
+	}
+	if p := o.results.CurrentPosition; p != nil {
+		text += fmt.Sprint(", current position ", *p)
+	}
+	return text
+}
+
+// hasPositions reports whether the run should have positions other than ids. A Go client can report them without the key positions.
+func (w *Workload) hasPositions() bool {
+	return w.plan.positions != "" && !w.plan.has(Next) || slices.ContainsFunc(w.history, func(o *operation) bool {
+		return o.results.Position != nil && !o.is(Next) || o.results.CurrentPosition != nil
+	})
+}
+
+// fieldsDueIn returns the positions that the response to an operation must have.
+func (w *Workload) fieldsDueIn(o *operation) (due []PositionField) {
+	mustName := w.claims.writeOf(o) != nil || o.outcome == answered && (o.verb.does == unjudged || o.did)
+	for _, f := range w.plan.kindOf(o.client).positions.Fields {
+		if mustName && f.Operation == o.Name {
+			due = append(due, f)
+		}
+	}
+	return due
+}
+
+// noteLackingPositions makes the run inconclusive if the position of a write is lacking. Only the first write of a key may
+// lack it, because some servers leave out a 0.
+func (w *Workload) noteLackingPositions() {
+	firstAt := map[counter]int64{}
+	for _, o := range w.history {
+		write, of := w.claims.writeOf(o), counter{key: o.Key}
+		if write == nil {
+			continue
+		}
+		if o.is(Next) {
+			of.kind = ofIDs
+		}
+		firstAt[of] = cmp.Or(firstAt[of], o.ret)
+		for _, f := range w.fieldsDueIn(o) {
+			if f.in(o) == nil && firstAt[of] < write.call && w.unchecked == "" {
+				w.unchecked = fmt.Sprintf("%s got %#q from %s, which has no position at %q. Correct that request in %s",
+					o.Name, sim.Printable(o.response), o.endedAt, f.Place, w.config.File)
+			}
+		}
+	}
+}
+
+func (w *Workload) addPositionEvidence(c *evidence.Counts) {
+	if w.claims == nil {
+		return
+	}
+	add := func(kind counterKind, help string) {
+		noun, count := w.plan.nounOf(kind), w.claims.compared(kind)
+		c.Checked.Add(noun, count)
+		c.AddNeed(evidence.Need{Name: "no-position", Text: "no two " + noun + "s were compared", Help: help, Met: count})
+	}
+	if w.hasPositions() {
+		add(ofPositions, "give the writes of a built-in model the key position, or call op.Position in a Go client")
+	}
+	if w.plan.has(Next) {
+		add(ofIDs, "check the request next, or call op.Position in a Go client")
+	}
+	for _, o := range w.history {
+		for _, f := range w.fieldsDueIn(o) {
+			c.AddNeed(evidence.Need{
+				Name: "no-position", Text: fmt.Sprintf("no response to %s had a position at %q", f.Operation, f.Place),
+				Help: "name a field with a whole number from 0", Met: evidence.One(f.in(o) != nil),
+			})
+		}
+	}
 }

@@ -13,6 +13,12 @@ func (p *Plan) Scope() map[string]int64 {
 	}
 	for _, v := range p.verbs {
 		scope["operation "+v.name] = v.frequency()
+		if v.optional {
+			scope["check of "+v.name] = 1
+		}
+	}
+	if p.positions != "" {
+		scope["workload.positions"] = int64(slices.Index([]string{"", ofKeyTilDelete, ofKey, ofStore}, p.positions))
 	}
 	for _, at := range p.final {
 		scope["final "+p.verbs[at].name] = 1

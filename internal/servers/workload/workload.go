@@ -128,6 +128,9 @@ type Workload struct {
 	once     []onceKey
 	answerAt sim.Time // the last one
 
+	versions []seenVersion
+	claims   *claims // nil until judgePositions has had something to check
+
 	agreements agreements
 	inspector  inspector
 	outages    [progressVerbs]outage

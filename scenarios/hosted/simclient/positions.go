@@ -10,8 +10,9 @@ func (op Op) Position(n uint64) { op.report(struct{ Position uint64 }{n}) }
 func (op Op) CurrentPosition(n uint64) { op.report(struct{ CurrentPosition uint64 }{n}) }
 
 // RecentPosition is for an unjudged operation, such as a compaction. It returns a position that a client has reported:
-// often the newest one, or that of a delete. It returns 0 before the first one.
+// often the newest one, or that of a delete. It returns 0 before the first one, and without the key positions.
 func (op Op) RecentPosition() uint64 {
 	n, _ := strconv.ParseUint(op.input("position"), 10, 64)
+	op.notes.add("position=" + strconv.FormatUint(n, 10))
 	return n
 }

@@ -1,0 +1,86 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// addWithPositions adds an operation like "put k0 a 1 2 p5": a name, a key, values or "-", the call, and the return or 0.
+// Then come its position (p), its current position (c), its version (v), the value that it expects (o), or "refused".
+func (w *Workload) addWithPositions(line string) {
+	o := &operation{op: op{Client: "c1", Number: uint64(len(w.history) + 1)}, client: 1}
+	fmt.Sscan(line, &o.Name, &o.Key, &o.Value, &o.call, &o.ret)
+	o.verb, o.Value = &w.plan.verbs[position(w.plan.verbs, o.Name)], strings.Trim(o.Value, "-")
+	if o.ret > 0 {
+		o.outcome = answered
+	}
+	switch o.verb.does {
+	case reads:
+		o.seen = o.Value
+	case readsLog:
+		o.list = strings.Split(o.Value, "")
+	case swaps, acquires, releases:
+		o.did = !strings.Contains(line, "refused")
+	}
+	for _, word := range strings.Fields(line)[5:] {
+		switch number, _ := strconv.ParseUint(word[1:], 10, 64); word[0] {
+		case 'p':
+			o.results.Position = &number
+		case 'c':
+			o.results.CurrentPosition = &number
+		case 'v':
+			w.versions = append(w.versions, seenVersion{by: o, value: o.Value, version: word})
+		case 'o':
+			o.Old = word[1:]
+		}
+	}
+	w.history, w.events = append(w.history, o), max(w.events, o.call, o.ret)
+}
+
+func TestMeaningsOfPositions(t *testing.T) {
+	const twice, back = "one revision was given twice", "the revision went back"
+	for _, c := range []struct{ model, positions, reads, history, want string }{
+		{history: "put k0 a 1 3 p1; put k1 b 2 4 p1", want: twice},
+		{history: "put k0 a 1 3 p1; put k1 b 2 4 p1", positions: ofKey},
+		{history: "put k0 a 1 2 p1; put k1 b 3 4 p7; get k0 a 5 6 p1 c9"},
+		{history: "put k0 a 1 2 p1; put k1 b 3 4 p7; get k0 a 5 6 p1 c1", want: back},
+		{history: "put k0 a 1 2 p1; put k1 b 3 4 p7; get k0 a 5 6 p1 c1", reads: stale},
+		{history: "put k0 a 1 2 p1; put k1 b 3 4 p7; get k0 a 5 6 p7", want: "a value changed its revision"},
+		{history: "put k0 a 1 2 p1; put k0 b 3 4 p2; get k0 a 5 6 p1 c1; get k0 b 7 8", want: "get saw an old value"},
+		{history: "put k0 a 1 3 p1; put k0 b 2 4 p2; get k0 a 5 6", want: "writes are not in the order of their revisions"},
+		{history: "put k0 a 1 0; put k0 b 2 3 p1; get k0 a 4 5 p2"},
+		{history: "put k0 a 1 0; put k0 b 2 3 p1; get k0 a 4 5 p1", want: twice},
+		{history: "put k0 a 1 2 p1; cas k0 b 3 4 p1 refused; delete k1 - 5 6 p1; get k1 - 7 8 p0"},
+		{history: "put k0 a 1 2 p1; delete k0 - 3 4 p1", want: twice},
+		{history: "put k0 a 1 2 p1; delete k0 - 3 5 p2; delete k0 - 4 6 p2"},
+		{history: "put k0 a 1 2 p2; delete k0 - 3 4; put k0 b 5 6 p1", positions: ofKey, want: back},
+		{history: "put k0 a 1 2 p2; delete k0 - 3 4; put k0 b 5 6 p1", positions: ofKeyTilDelete},
+		{history: "delete k0 - 1 2; put k0 a 3 4 p2; put k0 b 5 6 p1", positions: ofKeyTilDelete, want: back},
+		{history: "put k0 a 1 2 v1; delete k0 - 3 4; put k0 b 5 6 v1; put k1 c 7 8 v1"},
+		{history: "delete k0 - 1 0; put k0 a 2 3 v1; put k0 b 4 5 v1"},
+		{history: "put k0 a 1 2 v9; put k0 b 3 4 v1; get k0 b 5 6 v2"},
+		{history: "put k0 a 1 2 v1; put k0 b 3 4 v1; cas k0 c 5 6 oa", want: "one version was given twice"},
+		{model: "log", history: "read k0 - 1 2 c0; append k0 a 3 4 p0; append k0 b 5 6 p1; read k0 ab 7 8 p1"},
+		{
+			model: "log", history: "append k0 a 1 3 p1; append k0 b 2 4 p0; append k0 c 5 6 p2; read k0 abc 7 8",
+			want: "writes are not in the order of their offsets",
+		},
+		{model: lockModel, history: "acquire k0 - 1 2 p2; acquire k0 - 3 4 p2 refused; release k0 - 5 6 p2; acquire k0 - 7 8 p3"},
+		{model: lockModel, history: "acquire k0 - 1 2 p2; release k0 - 3 4; acquire k0 - 5 6 p1", want: "the fencing token went back"},
+	} {
+		b := newBench(t, Settings{Model: cmp.Or(c.model, "kv"), Positions: cmp.Or(c.positions, ofStore), Reads: c.reads})
+		for line := range strings.SplitSeq(c.history, "; ") {
+			b.addWithPositions(line)
+		}
+		var marks []string
+		for _, v := range b.Workload.judge().Violations {
+			marks = append(marks, strings.TrimSuffix(v.Mark, " without a restart"))
+		}
+		if got := strings.Join(marks, "; "); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}

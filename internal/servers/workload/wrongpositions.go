@@ -1,0 +1,122 @@
+package workload
+
+// One wrong counter contradicts many responses. So a run names only its worst conflict across a restart, and its worst
+// one without a restart. It does so once for ids, and once for all other numbers.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/positions"
+)
+
+// WrongPosition is the rule for positions, ids and versions.
+const WrongPosition = "wrong-position"
+
+// judgePositions adds the violations of that rule to those of the model.
+func (w *Workload) judgePositions(ofModel []checker.Violation) []checker.Violation {
+	if !w.hasPositions() && !w.plan.has(Next) && len(w.versions) == 0 {
+		return ofModel
+	}
+	w.claims = w.collectClaims()
+	w.addVersions()
+	w.noteLackingPositions()
+	conflicts := w.claims.conflicts()
+	for _, o := range w.history {
+		if o.isRead() {
+			conflicts = append(conflicts, w.claims.disorderIn(o)...)
+		}
+	}
+	slices.SortStableFunc(conflicts, func(a, b conflict) int {
+		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.harm, b.harm), cmp.Compare(a.wrong.by.ret, b.wrong.by.ret))
+	})
+	type class struct {
+		isID    bool
+		restart restart
+	}
+	var found []checker.Violation
+	named := map[class]bool{}
+	if len(conflicts) > 0 && conflicts[0].kind <= ofVersions {
+		ofModel, found = w.blameVersions(ofModel, w.violationOf(conflicts[0]))
+		named[class{restart: w.restartIn(conflicts[0])}] = len(found) > 0
+	}
+	for _, c := range conflicts {
+		of := class{isID: c.kind == ofIDs, restart: w.restartIn(c)}
+		isLegal := c.kind == ofVersions && c.harm == positions.Changed // a read may name the version of the store
+		isNamed := named[of] || slices.ContainsFunc(ofModel, func(v checker.Violation) bool { return w.explains(v, c) })
+		if !isLegal && !isNamed {
+			found = append(found, w.violationOf(c))
+			named[of] = true
+		}
+	}
+	return append(ofModel, found...)
+}
+
+// explains reports whether a violation of the model is the likely cause of a conflict. A server that loses a write gives
+// its position again, and an old read has an old position.
+func (w *Workload) explains(v checker.Violation, c conflict) bool {
+	isAboutRead := c.kind == ofValues || c.wrong.Write == 0 && c.wrong.by.isRead()
+	isAfterRestart := strings.Contains(v.Mark, "after a ") // see harm.when
+	if isAfterRestart {
+		return c.kind == ofValues || w.restartIn(c) != noRestart
+	}
+	return isAboutRead || IsLoss(v)
+}
+
+func (w *Workload) restartIn(c conflict) restart {
+	first := slices.MinFunc(c.operations(), func(a, b *operation) int { return cmp.Compare(a.call, b.call) })
+	return min(w.restartBetween(first, &operation{ret: c.wrong.by.latestEffect()}), afterRestart)
+}
+
+func (c conflict) operations() []*operation {
+	return distinct([]*operation{c.wrong.by, c.earlier.by, c.wrong.write, c.earlier.write})
+}
+
+func (w *Workload) violationOf(c conflict) checker.Violation {
+	noun := w.plan.nounOf(c.kind)
+	says := func(one claim) string {
+		number := fmt.Sprint(one.Position)
+		if c.kind == ofVersions {
+			number = fmt.Sprintf("%.60q", w.versions[one.Position].version)
+		}
+		if one.write != nil && one.write != one.by {
+			return fmt.Sprintf("%s saw the value of %s with the %s %s", one.by.name(), one.write.name(), noun, number)
+		}
+		return fmt.Sprintf("%s got the %s %s", one.by.name(), noun, number)
+	}
+	v := contradiction(WrongPosition, says(c.earlier)+", and then "+says(c.wrong), c.operations())
+	switch {
+	case c.kind == ofValues:
+		v.Mark = "writes are not in the order of their " + noun + "s"
+	case c.harm == positions.Repeated:
+		v.Mark = "one " + noun + " was given twice"
+	case c.harm == positions.Fell:
+		v.Mark = "the " + noun + " went back"
+	default:
+		v.Mark = "a value changed its " + noun
+	}
+	v.Mark += " " + w.restartIn(c).String()
+	if w.restartIn(c) == noRestart {
+		v.Detail += withAdvice(w.adviceOn(c))
+	}
+	return v
+}
+
+// adviceOn names the mistake in cluster.toml that would give such a conflict with a correct server, or returns "".
+func (w *Workload) adviceOn(c conflict) string {
+	first := cmp.Or(c.earlier.write, c.earlier.by)
+	isBetween := func(d *operation) bool { return first.call < d.latestEffect() && d.call < c.wrong.by.ret }
+	switch {
+	case c.kind != ofPositions:
+	case c.wrong.by.isRead() && c.wrong.Write != 0, c.earlier.by.isRead() && c.earlier.Write != 0:
+		return "If the read names the position of the store, and not that of its value, report it as current_position"
+	case c.wrong.by.Key != c.earlier.by.Key && w.plan.positions == ofStore:
+		return `If each key counts for itself, set positions = "key" under [workload]`
+	case w.plan.positions != ofStore && slices.ContainsFunc(w.claims.deletes[first.Key], isBetween):
+		return `If a key counts anew after a delete, set positions = "key-until-delete" under [workload]`
+	}
+	return ""
+}
