@@ -7,6 +7,11 @@ import (
 
 func TestPositions(t *testing.T) {
 	const load = "positions = 'store'\nunjudged = { trim = 1 }\n"
+	const narrowed = `model = "kv"
+positions = "store"
+operations = { get = 1, put = 1, delete = 1 }
+unjudged = { trim = 4 }
+always = ["delete", "trim"]`
 	for name, p := range map[string]promised{
 		"file": {requests: requestsWithPositions + "next = 'POST /next'\ntrim = 'POST /trim?at=${position}'", workload: load},
 		"go":   {workload: load + "model = 'kv'\noperations = { get = 1, put = 1, delete = 1, next = 1 }"},
@@ -15,6 +20,8 @@ func TestPositions(t *testing.T) {
 			p.mustPass(t, "revision")
 			p.mustFail(t, "revision-back", "LIN/wrong-position: one revision was given twice after a restart")
 			p.mustFail(t, "id-forgotten", "LIN/wrong-position: one id was given twice after a restart")
+			p.requests = strings.NewReplacer("next =", "#", "cas =", "#").Replace(p.requests)
+			p.workload, p.faults = narrowed, `"kill"`
 			p.mustFail(t, "trim-forgets-delete", "LIN/wrong-position")
 		})
 	}

@@ -36,7 +36,7 @@ func (w *Workload) chooseRecentPosition(o *operation) {
 		other := w.history[at]
 		position := cmp.Or(other.results.CurrentPosition, other.results.Position)
 		sharesPositions := !other.is(Next) && (w.plan.positions == ofStore || other.key == o.key)
-		if position == nil || !sharesPositions {
+		if position == nil || !sharesPositions || other.outcome != answered {
 			continue
 		}
 		newest = max(newest, *position)

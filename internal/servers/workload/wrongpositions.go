@@ -33,6 +33,11 @@ func (w *Workload) judgePositions(ofModel []checker.Violation) []checker.Violati
 	slices.SortStableFunc(conflicts, func(a, b conflict) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.harm, b.harm), cmp.Compare(a.wrong.by.ret, b.wrong.by.ret))
 	})
+	return w.withConflicts(ofModel, conflicts)
+}
+
+// withConflicts adds a violation for the first conflict of each class.
+func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []conflict) []checker.Violation {
 	type class struct {
 		isID    bool
 		restart restart
@@ -43,11 +48,22 @@ func (w *Workload) judgePositions(ofModel []checker.Violation) []checker.Violati
 		ofModel, found = w.blameVersions(ofModel, w.violationOf(conflicts[0]))
 		named[class{restart: w.restartIn(conflicts[0])}] = len(found) > 0
 	}
+	conflicts = slices.DeleteFunc(conflicts, func(c conflict) bool { // a read may name the version of the store
+		return c.kind == ofVersions && c.harm == positions.Changed
+	})
+	brokenAt := map[bool]int64{} // by isID: the first repetition across a restart, which explains later conflicts
+	for _, c := range conflicts {
+		isID, at := c.kind == ofIDs, c.wrong.by.ret
+		if c.harm == positions.Repeated && w.restartIn(c) != noRestart {
+			brokenAt[isID] = min(at, cmp.Or(brokenAt[isID], at))
+		}
+	}
 	for _, c := range conflicts {
 		of := class{isID: c.kind == ofIDs, restart: w.restartIn(c)}
-		isLegal := c.kind == ofVersions && c.harm == positions.Changed // a read may name the version of the store
+		since, isBroken := brokenAt[of.isID]
+		follows := isBroken && of.restart == noRestart && since <= c.wrong.by.ret
 		isNamed := named[of] || slices.ContainsFunc(ofModel, func(v checker.Violation) bool { return w.explains(v, c) })
-		if !isLegal && !isNamed {
+		if !follows && !isNamed {
 			found = append(found, w.violationOf(c))
 			named[of] = true
 		}
