@@ -88,7 +88,7 @@ func (b *builder) begin(e *entry, start moment) (*Operation, error) {
 		if other := modelOf(e.verb); other != "" {
 			text += fmt.Sprintf(", or --model %s", other)
 		} else if e.verb == "txn" {
-			text += "; transactions have no model"
+			text += ", or --model txn"
 		}
 		return nil, &problem{e.line, text}
 	case b.model == Lock && e.client == "":

@@ -28,4 +28,6 @@
 //
 // A step that can read the file in two ways takes the way of its [Choice] in [Options], or else the
 // one that fits the file. It records a [Reading]. So does a step that leaves out a field.
+//
+// Histories of transactions take a shorter way (transactions.go), which never holds the whole file.
 package recorded

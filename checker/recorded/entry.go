@@ -27,45 +27,9 @@ const exampleLine = `{"client": 1, "op": "write", "value": 5, "start": 10, "end"
 // names are those of an operation in JSON lines.
 var names = []string{"client", "op", "key", "value", "old", "ok", "found", "error", "start", "end"}
 
-// addValues adds the maps of JSON or EDN. Lists may stand around them.
+// addValues adds the maps of JSON or EDN.
 func (b *builder) addValues(text string) error {
-	r := reader{text: text, line: 1}
-	var open []int // lines of the lists that are not closed
-	for {
-		more, err := r.skip()
-		if err != nil {
-			return err
-		}
-		if !more {
-			break
-		}
-		switch line, c := r.line, text[r.at]; {
-		case c == '{':
-			fields, err := r.readOperation()
-			if err == nil {
-				err = b.addMap(line, fields, r.json)
-			}
-			if err != nil {
-				return err
-			}
-		case c == '[' || c == '(':
-			r.at, open = r.at+1, append(open, line)
-		case c == ']' || c == ')':
-			r.at, open = r.at+1, open[:max(0, len(open)-1)]
-		case c == '#' && !r.comes("#{"):
-			r.word() // the name of a record, like #jepsen.history.Op
-		default:
-			v, err := r.read()
-			if err != nil {
-				return err
-			}
-			return problemAt(line, "%s is not an operation: write a line like %s", shortened(v.plain()), exampleLine)
-		}
-	}
-	if len(open) > 0 {
-		b.remark(open[0], "the list that begins here does not end. The file may be cut off.")
-	}
-	return nil
+	return b.eachMap(&stream{reader: reader{text: text, line: 1}, example: exampleLine}, b.addMap)
 }
 
 func (b *builder) addMap(line int, fields []value, json bool) error {

@@ -62,26 +62,31 @@ func (o Options) Read(path string, model Model) (*History, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
-	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		return nil, fmt.Errorf("%s: is a directory: name the file of a history, like history.edn", path)
-	}
 	data, err := os.ReadFile(path)
 	if err != nil {
-		var why *os.PathError
-		if errors.As(err, &why) {
-			err = why.Err
-		}
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, inFile(path, err)
 	}
 	h, err := o.Parse(data, model)
-	var p *problem
-	switch {
-	case errors.As(err, &p) && p.line > 0:
-		return nil, fmt.Errorf("%s:%d: %w", path, p.line, err)
-	case err != nil:
-		return nil, fmt.Errorf("%s: %w", path, err)
+	if err != nil {
+		return nil, inFile(path, err)
 	}
 	return h, nil
+}
+
+// inFile adds the file and the line to an error.
+func inFile(path string, err error) error {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return fmt.Errorf("%s: is a directory: name the file of a history, like history.edn", path)
+	}
+	var why *os.PathError
+	if errors.As(err, &why) {
+		err = why.Err
+	}
+	var p *problem
+	if errors.As(err, &p) && p.line > 0 {
+		return fmt.Errorf("%s:%d: %w", path, p.line, err)
+	}
+	return fmt.Errorf("%s: %w", path, err)
 }
 
 // Parse is like the function [Parse], with these options.

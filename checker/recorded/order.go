@@ -84,7 +84,7 @@ func (b *builder) chooseOrder() (string, error) {
 	}
 	d := b.disagreement()
 	way := byLines
-	if !d.backwards && (d.contradiction || d.back && !d.interleaved && !b.indexed) {
+	if d.favoursTimes(b.indexed) {
 		way = byTimes
 	}
 	if way = b.options.way(orderChoice, way); d.line != 0 {
@@ -100,6 +100,11 @@ type disagreement struct {
 	contradiction bool // each says that another one of two operations came first
 	backwards     bool // an operation ends before it starts: the times are useless
 	interleaved   bool // an event stands between the two events of an operation
+}
+
+func (d disagreement) favoursTimes(indexed bool) bool {
+	writtenLater := d.back && !d.interleaved && !indexed
+	return !d.backwards && (d.contradiction || writtenLater)
 }
 
 func (b *builder) disagreement() (d disagreement) {

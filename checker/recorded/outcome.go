@@ -142,7 +142,7 @@ func (b *builder) takeAnswer(o *Operation) error {
 	s := o.said
 	asked := s.value
 	if isReadOfTransaction(asked) {
-		return problemAt(o.Line, "the %s is a transaction, and transactions have no model: each operation must have one key and one value", o.Verb)
+		return problemAt(o.Line, "the %s is a transaction: use --model txn", o.Verb)
 	}
 	if s.value = nil; o.Outcome == checker.OutcomeUnknown {
 		return nil

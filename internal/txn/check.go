@@ -30,7 +30,7 @@ type Result struct {
 	Exact bool // there is an anomaly, or the search found a legal order
 }
 
-// Check checks the history. The search gives up after the given number of steps, of about 20 ns each.
+// Check checks the history. A search gives up after the given number of steps; a million decide most short histories.
 func (h *History) Check(level Level, steps uint64) Result {
 	c := &check{History: h, level: level}
 	c.result.Keys = len(h.keys)

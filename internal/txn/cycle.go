@@ -16,14 +16,19 @@ func (c *check) findCycle() {
 	if len(s.cyclic) == 0 {
 		return
 	}
-	var found Anomaly
+	found := Anomaly{Type: CyclicVersions}
 	for _, v := range views {
 		s.find(c, v)
 		if len(s.cyclic) == 0 {
 			continue
 		}
-		found = anomalyOf(c.shortestCycle(s))
-		if found.Type != CyclicVersions { // else a later view may show the read that is to blame
+		a := anomalyOf(c.shortestCycle(s))
+		if found.Type == CyclicVersions || len(a.Cycle) < len(found.Cycle) {
+			found = a
+		}
+		// An inferred edge may stand for a dependency that a later view shows directly.
+		indirect := v.kinds == dataEdges && slices.ContainsFunc(a.Cycle, func(e Edge) bool { return e.Inferred })
+		if !indirect && found.Type != CyclicVersions {
 			break
 		}
 	}
@@ -55,7 +60,7 @@ type hop struct {
 // shortestCycle searches from each transaction on a cycle. Only the first search is unbounded, which keeps the time
 // linear. A cycle with a missed write is preferred, since it shows the read that is to blame.
 func (c *check) shortestCycle(s *components) []Edge {
-	const sharedWork, leastWork, shortest = 20_000_000, 200, 2
+	const sharedWork, leastWork, shortest = 5_000_000, 100, 2
 	f := cycleSearch{check: c, components: s, visited: make([]int32, len(s.label))}
 	slices.Sort(s.cyclic)
 	f.byRead = s.kinds&(1<<ReadWrite) != 0

@@ -9,11 +9,15 @@ import "slices"
 //
 // Each such order adds edges, from which more can follow. These bounds keep the time linear.
 const (
-	inferRounds  = 4
+	inferRounds  = 5
 	nearVersions = 8   // a step is compared with so many versions before it
 	nearStates   = 256 // paths are known between states that are so close in the sorted order
 	nearEdges    = 16  // of the node of a version
 )
+
+// The second rule starts late, and at first follows the sorted order. A cycle then shows the read that is to blame,
+// and not only two orders of writes.
+const readsRound, reorderRound = 1, 2
 
 type inference struct {
 	*check
@@ -21,6 +25,9 @@ type inference struct {
 	reach   []reach // by state of a transaction
 	latest  []int32 // by key: the last version so far in the sorted order
 	earlier []int32 // by version: the one before it in that order
+
+	round     int
+	postponed bool // this round has left work for the next one
 }
 
 // reach says to which states a state leads.
@@ -33,16 +40,17 @@ type reach struct {
 // infer adds edges until the components have a cycle, or nothing more follows.
 func (c *check) infer(s *components) {
 	n := inference{check: c, components: s, reach: make([]reach, len(c.txns)<<s.split), earlier: nones(len(c.versions))}
-	for round := 0; round < inferRounds && len(s.cyclic) == 0; round++ {
+	for ; n.round < inferRounds && len(s.cyclic) == 0; n.round++ {
 		edges := c.edges.len
+		n.postponed = n.round < readsRound
 		n.findReach()
-		n.orderNear(round > 0) // a cycle that needs only the first rule is easier to follow
-		if round == 1 {
+		n.orderNear(n.round >= readsRound)
+		if n.round == readsRound {
 			n.orderSessions()
 		}
 		if c.edges.len > edges {
 			s.find(c, s.view)
-		} else if round > 0 {
+		} else if !n.postponed {
 			return
 		}
 	}
@@ -105,6 +113,8 @@ func (n *inference) writtenBefore(a, b int32) bool {
 	return n.leads(n.begin(n.writer(a)), n.commit(n.writer(b)))
 }
 
+func (n *inference) position(v int32) int32 { return n.reach[n.commit(n.writer(v))].position }
+
 // orderNear applies the rules to each step and the versions shortly before it.
 func (n *inference) orderNear(reads bool) {
 	n.latest = nones(len(n.keys))
@@ -145,6 +155,8 @@ func (n *inference) orderRead(reader, b int32) {
 		case n.writtenBefore(a, b) || !n.leads(n.commit(n.writer(a)), reader):
 		case n.writtenBefore(b, a): // the read is stale
 			n.order(b, a)
+		case n.round < reorderRound && n.position(a) < n.position(b):
+			n.postponed = true
 		default:
 			n.order(a, b)
 		}

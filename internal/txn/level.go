@@ -57,4 +57,15 @@ func (l Level) RealTime() bool { return l == StrictSerializable || l == StrictSn
 // Sessions reports whether the level orders only the transactions of each client by their times.
 func (l Level) Sessions() bool { return l == SessionSerializable || l == SessionSnapshot }
 
+// strict returns the level with real time, if there is one.
+func (l Level) strict() Level {
+	switch {
+	case l == ReadCommitted:
+		return l
+	case l.snapshots():
+		return StrictSnapshot
+	}
+	return StrictSerializable
+}
+
 func (l Level) snapshots() bool { return l >= StrictSnapshot && l <= Snapshot }

@@ -24,6 +24,12 @@ func (c *check) searchOrder(steps uint64) {
 	all := c.candidates()
 	s := c.newSearch(all, budget)
 	c.result.Exact = s.run()
+	if !c.result.Exact && s.budget < 0 && c.level.strict() != c.level {
+		// Many systems keep more than they promise, and real time leaves far fewer orders.
+		strict := *c
+		strict.level = c.level.strict()
+		c.result.Exact = strict.newSearch(all, budget).run()
+	}
 	if c.result.Exact || s.budget < 0 {
 		return
 	}

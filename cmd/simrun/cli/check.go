@@ -4,20 +4,22 @@ import (
 	"bufio"
 	"fmt"
 	"runtime/debug"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
 	"raftsim/checker/recorded"
 	"raftsim/internal/recordfile"
+	"raftsim/internal/txn"
 	"raftsim/sim"
 )
 
 func newCheck(a *app) *cobra.Command {
-	var model string
+	var model, isolation string
 	var steps uint64
 	cmd := &cobra.Command{
-		Use:   "check FILE --model register|kv|lock",
+		Use:   "check FILE --model register|kv|lock|txn",
 		Short: "Check a history that another program has recorded",
 		Long: `Check whether a history is linearizable: whether one order of the operations
 explains every response and respects real time.
@@ -39,6 +41,10 @@ The models and their operations:
   register  read, write, cas
   kv        get, put, delete, cas, append; each with a key
   lock      acquire, release; each with a client
+  txn       Jepsen's transactions; also named list-append and rw-register
+
+For transactions, --isolation is read-committed, snapshot or serializable. The
+last two may begin with session- or strict-. Elle's names for them work too.
 
 The command also reads the histories of Jepsen and Maelstrom: history.edn,
 history.txt, a whole jepsen.log, and the same events as JSON.
@@ -46,7 +52,7 @@ history.txt, a whole jepsen.log, and the same events as JSON.
 Some files can be read in more than one way. The report then says which way it
 took, and names the flag for the other one.
 
-Exit codes: 0 linearizable, 1 not linearizable, 2 mistake in the command line or
+Exit codes: 0 no violation, 1 violation, 2 mistake in the command line or
 in FILE, 3 undecided, or no read or cas has a response.`,
 		Args: exactly(1, "the file of a history"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -56,10 +62,21 @@ in FILE, 3 undecided, or no read or cas has a response.`,
 					options[c.Name] = flag.Value.String()
 				}
 			}
+			if err := checkModelName(model); err != nil {
+				return err
+			}
+			defer debug.SetGCPercent(debug.SetGCPercent(40)) // long histories would take twice the memory
+			if slices.Contains(recorded.TransactionModels(), recorded.Model(model)) {
+				return a.checkTransactions(args[0], model, isolation, steps, options)
+			}
+			if cmd.Flags().Changed("isolation") {
+				return fmt.Errorf("--isolation needs --model txn: the model %s has no transactions", model)
+			}
 			return a.check(args[0], model, steps, options)
 		},
 	}
-	cmd.Flags().StringVar(&model, "model", "", "type of the object that the clients used: register, kv or lock")
+	cmd.Flags().StringVar(&model, "model", "", "type of the object that the clients used: register, kv, lock or txn")
+	cmd.Flags().StringVar(&isolation, "isolation", txn.StrictSerializable.String(), "the `level` that transactions must have")
 	cmd.Flags().Uint64Var(&steps, "steps", recorded.DefaultSteps, "give up the search for an order after this many steps")
 	for _, c := range recorded.Choices() {
 		if c.Ways == nil {
@@ -82,6 +99,8 @@ type CheckReport struct {
 	Refused    []RefusalReport    `json:"refused"`   // keys whose history is not linearizable
 	Undecided  []string           `json:"undecided"` // keys that need more steps
 	Readings   []recorded.Reading `json:"readings"`  // how the file was read where it can be read in another way
+
+	Transactions *TransactionsReport `json:"transactions,omitempty"` // with it, the first two verdicts are valid and invalid
 }
 
 // RefusalReport says why the history of a key is not linearizable.
@@ -101,9 +120,9 @@ type RecordedReport struct {
 	Text    string `json:"text"`
 }
 
-func (a *app) check(path, model string, steps uint64, options recorded.Options) error {
+func checkModelName(model string) error {
 	var names []string
-	for _, m := range recorded.Models() {
+	for _, m := range append(recorded.Models(), recorded.TransactionModels()...) {
 		names = append(names, string(m))
 	}
 	switch near := sim.Nearest(model, names); {
@@ -114,7 +133,10 @@ func (a *app) check(path, model string, steps uint64, options recorded.Options) 
 	case near != model:
 		return fmt.Errorf("--model %q: must be one of %s", model, list(names))
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(40)) // long histories would take twice the memory
+	return nil
+}
+
+func (a *app) check(path, model string, steps uint64, options recorded.Options) error {
 	h, err := options.Read(path, recorded.Model(model))
 	if err != nil && recordfile.Is(path) {
 		return fmt.Errorf("%s: it is a record, and check needs a history: export --jepsen writes one", path)

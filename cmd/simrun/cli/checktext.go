@@ -38,10 +38,14 @@ func writeJudgement(w io.Writer, h *recorded.History, j *recorded.Judgement, ver
 		fmt.Fprintln(w)
 		wrap(w, "", "", fmt.Sprintf("The search gave up after %d steps. Values that are written only once need no search. --steps %d looks further.", steps, max(10*steps, recorded.DefaultSteps)))
 	}
-	if len(j.Readings) > 0 {
+	writeReadings(w, j.Readings)
+}
+
+func writeReadings(w io.Writer, readings []recorded.Reading) {
+	if len(readings) > 0 {
 		fmt.Fprintln(w, "\nHow the file was read:")
 	}
-	for _, r := range j.Readings {
+	for _, r := range readings {
 		place := ""
 		if r.Places > 1 {
 			place = fmt.Sprintf("Line %d and %d more: ", r.Line, r.Places-1)
