@@ -2,7 +2,6 @@ package txn
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -20,21 +19,21 @@ const (
 	ReadCommitted // each read sees the state after any earlier commit
 )
 
-// levelNames has the name of each level, and then those of Elle. Without predicates, Adya's repeatable read is serializable.
-var levelNames = [...][]string{
+// levelNames has the name of each level, and that of Elle. Without predicates, Adya's repeatable read is serializable.
+var levelNames = [...]struct{ own, elle string }{
 	StrictSerializable:  {"strict-serializable", "strong-serializable"},
 	SessionSerializable: {"session-serializable", "strong-session-serializable"},
 	Serializable:        {"serializable", "repeatable-read"},
 	StrictSnapshot:      {"strict-snapshot", "strong-snapshot-isolation"},
 	SessionSnapshot:     {"session-snapshot", "strong-session-snapshot-isolation"},
 	Snapshot:            {"snapshot", "snapshot-isolation"},
-	ReadCommitted:       {"read-committed"},
+	ReadCommitted:       {"read-committed", "read-committed"},
 }
 
 // LevelNames returns the name of each level.
 func LevelNames() (names []string) {
 	for _, all := range levelNames {
-		names = append(names, all[0])
+		names = append(names, all.own)
 	}
 	return names
 }
@@ -42,14 +41,14 @@ func LevelNames() (names []string) {
 // ParseLevel returns the level with a name. It also takes the names of Elle.
 func ParseLevel(name string) (Level, error) {
 	for level, names := range levelNames {
-		if slices.Contains(names, name) {
+		if name == names.own || name == names.elle {
 			return Level(level), nil
 		}
 	}
 	return 0, fmt.Errorf("must be one of %s", strings.Join(LevelNames(), ", "))
 }
 
-func (l Level) String() string { return levelNames[l][0] }
+func (l Level) String() string { return levelNames[l].own }
 
 // RealTime reports whether the level orders transactions by their times.
 func (l Level) RealTime() bool { return l == StrictSerializable || l == StrictSnapshot }
