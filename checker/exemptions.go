@@ -56,6 +56,7 @@ const (
 	ExemptQuietRecovery
 	ExemptOtherGodebug
 	ExemptTiming
+	ExemptLeaseClocks
 	exemptionEnd
 )
 
@@ -104,6 +105,7 @@ var exemptions = [exemptionEnd]struct{ name, subject, reason string }{
 	ExemptQuietRecovery:    {"quiet-recovery", "a panic that a server has recovered", "its log does not report a panic, and correct code can recover on purpose"},
 	ExemptOtherGodebug:     {"other-godebug", "the release with its own GODEBUG defaults", "the seed file lacks the option run.revision = 1"},
 	ExemptTiming:           {"allow-timing", "a failed assertion of a Go test", "delays outlasted its sleep or timeout, and --allow-timing permits that"},
+	ExemptLeaseClocks:      {"lease-clocks", "the end of some leases", "a lease may be shorter by as much as the clocks of the servers gained or differed during it"},
 }
 
 // String returns the name of the exemption, which does not change: "no-pre-vote".

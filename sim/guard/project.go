@@ -82,6 +82,7 @@ var rooms = []room{
 
 	{name: "raft", floor: 1, deterministic: true, imports: []string{"raft/quorum"}},
 	{name: "raft/front", floor: 1, deterministic: true, imports: []string{"raft/client"}},
+	{name: "internal/leases", floor: 2, deterministic: true, imports: []string{"sim", "internal/localclock"}},
 	{name: "internal/localclock", floor: 1, deterministic: true, imports: []string{"sim"}},
 	{name: "network", floor: 1, deterministic: true, imports: []string{"sim"}},
 	{name: "sim/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},

@@ -62,6 +62,7 @@ func (w *world) strike(d sim.Disturbance) {
 		w.node(d.Key.Subject().A).reset(d.Value.N)
 	case nemesis.PurposeWallStep:
 		w.node(d.Key.Subject().A).booted += d.Value.N
+		w.noteClocks()
 	case nemesis.PurposeUpgrade:
 		w.rolling.active, w.rolling.down, w.rolling.build = true, down, 0
 		if d.Value.N == nemesis.UpgradeForward {
@@ -124,12 +125,14 @@ func (w *world) Resume(id sim.ProcID) {
 func (w *world) Suspend(id sim.ProcID) {
 	n := w.node(id)
 	n.clock.Stop(w.stage.Kernel.Now())
+	w.noteClocks()
 	n.Pause()
 }
 
 func (w *world) Wake(id sim.ProcID) {
 	n := w.node(id)
 	n.clock.Start(w.stage.Kernel.Now())
+	w.noteClocks()
 	n.Resume()
 	w.unsettle(0)
 	n.wake()
@@ -138,12 +141,14 @@ func (w *world) Wake(id sim.ProcID) {
 func (w *world) SetClockRate(id sim.ProcID, ppm int64) {
 	n := w.node(id)
 	n.clock.SetRate(w.stage.Kernel.Now(), ppm)
+	w.noteClocks()
 	n.setAlarm()
 }
 
 func (w *world) StepClock(id sim.ProcID, by time.Duration) {
 	n := w.node(id)
 	n.clock.Step(w.stage.Kernel.Now(), int64(by))
+	w.noteClocks()
 	n.setAlarm()
 }
 

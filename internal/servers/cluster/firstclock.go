@@ -18,6 +18,7 @@ func (w *world) setClocks(schedule int64) {
 		return
 	}
 	w.clocksAreSet = true
+	defer w.noteClocks()
 	if !w.switches.DrawnClock {
 		return
 	}

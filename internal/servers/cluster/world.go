@@ -196,6 +196,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	w.addStepMachine()
 	load.Inspection = w.addInspector()
 	load.Control = w.switches.Control
+	load.Recovery = rules{w}.recovery()
 	w.nemesis.ShapeLoad(&load)
 	w.workload = f.Plan.New(load)
 	if e := w.stage.Events; e != nil {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"time"
 
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
@@ -22,6 +23,9 @@ func (c *RequestClient) readExtras(t table, operation string, r *requests.Reques
 // sampleInputs returns the placeholders of requests.Inputs that the request for an operation can have, with sample values.
 func (c *RequestClient) sampleInputs(operation string) map[string]string {
 	all := map[string]string{}
+	if operation == "acquire" || operation == workload.Renew {
+		all = workload.TTLInputs(time.Second)
+	}
 	if slices.Contains(c.unjudged, operation) {
 		all[workload.RecentPosition] = "1"
 	}

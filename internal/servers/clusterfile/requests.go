@@ -472,6 +472,8 @@ func (f *File) checkRequests(model string, clients []table) {
 			for _, name := range f.Plan.OperationsOfClient(uint64(first + 1)) {
 				r, has := c.Operations[name]
 				_, judged := workload.OperationsOf(model)[name]
+				judged = judged || name == workload.Renew && c.isOptional(name)
+				f.checkTTL(t, name, r)
 				if !has {
 					t.failAt(t.line, `this client needs a request for the operation %s, like %s`, name, c.example(name))
 				} else if judged && f.Plan.Keys > 1 && !strings.Contains(textOf(r), "${key}") {

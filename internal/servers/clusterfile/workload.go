@@ -145,6 +145,7 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 	f.Plan, err = workload.Settings{
 		Model: model, Reads: readsOf(t), Operations: operations, Unjudged: keyUnjudged.read(t), Final: keyFinal.read(t),
 		Keys: int(keyKeys.read(t)), Pause: keyPause.read(t), Timeout: keyOperationTimeout.read(t),
+		TTL: keyTTL.read(t), AlwaysExpires: keyAlwaysExpires.read(t),
 		Milestones: keyMilestones.read(t), IgnoredAssertions: keyIgnoredAssertions.read(t),
 		Positions: strings.ToLower(strings.TrimSpace(keyPositions.read(t))),
 		Always:    always, Seldom: keySeldom.read(t), Clients: append(kinds, operator...),

@@ -26,6 +26,8 @@ type choice struct {
 	// These are not part of its number.
 	only string  // see simclient.Op.Only
 	line sim.Key // that has chosen it, if any
+
+	isExtra bool // it is in the last phase, but the client does not owe it
 }
 
 const (

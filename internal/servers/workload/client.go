@@ -270,7 +270,7 @@ func (c *client) complete(m *message) {
 	if value, known := o.leaves(); known {
 		c.known[o.key] = value
 	}
-	if o.Final {
+	if o.Final && !c.next.isExtra {
 		c.pay(o)
 	}
 	if w.listens() {

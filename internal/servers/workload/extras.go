@@ -17,6 +17,9 @@ import (
 func OptionalOperationsOf(model string) map[string]Answer {
 	all := map[string]Answer{}
 	model = strings.ToLower(strings.TrimSpace(model))
+	if model == lockModel {
+		all[Renew] = TruthAnswer
+	}
 	if verbsOf(model) != nil {
 		all[Next] = AnyAnswer
 	}
@@ -33,6 +36,7 @@ func (p *Plan) has(name string) bool {
 
 // chooseInputs sets the inputs of an operation that begins. They depend only on its line, and on the history so far.
 func (w *Workload) chooseInputs(o *operation) {
+	w.chooseTTL(o)
 	w.chooseRecentPosition(o)
 }
 
@@ -61,11 +65,13 @@ func (c *client) exchangeExtras(m *message) reply {
 
 // judgeExtras returns the violations of the model with those of the further checks. A check may drop those that it explains.
 func (w *Workload) judgeExtras(all []checker.Violation) []checker.Violation {
+	all = w.judgeLeases(all)
 	all = w.judgePositions(all)
 	return all
 }
 
 // addExtraEvidence adds what the further checks had to check.
 func (w *Workload) addExtraEvidence(c *evidence.Counts) {
+	w.addLeaseEvidence(c)
 	w.addPositionEvidence(c)
 }

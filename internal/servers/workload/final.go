@@ -21,6 +21,10 @@ func (c *client) planFinal() {
 		c.planRound()
 		return
 	}
+	isBusy := w.plan.alwaysExpires && c.planExpiry()
+	if isBusy {
+		return
+	}
 	if c.kind.only == nil {
 		reads := keys * len(servers)
 		for ; c.paid < reads; c.paid++ {
@@ -45,7 +49,10 @@ func (c *client) planFinal() {
 			return
 		}
 	}
-	c.finished, c.beginAt = true, sim.Never
+	isBusy = c.planExpiry()
+	if !isBusy {
+		c.finished, c.beginAt = true, sim.Never
+	}
 }
 
 // keyToRepeat returns the key for an operation that has got only errors. One that needs another request if its key has no

@@ -18,11 +18,15 @@ import (
 
 // judge judges the history with the built-in model, and adds the verdict of the client's own judge.
 func (w *Workload) judge() workload.Judgement {
-	found, err := historyOf(w.history, w.plan.weak()).Judge(w.budget())
+	found, err := historyOf(w.withoutLeases(), w.plan.weak()).Judge(w.budget())
 	if err != nil {
 		return workload.Judgement{Contradiction: err.Error()}
 	}
 	j := workload.Judgement{Stages: workload.Stages{Parts: uint64(found.Keys), OperationsJudged: uint64(found.Operations), PorcupineSteps: found.Steps}}
+	for _, ops := range w.locks() {
+		j.Stages.Parts++
+		j.Stages.OperationsJudged += uint64(len(ops))
+	}
 	var harms []harm
 	j.Violations, harms, found.Undecided = w.judgeKeys(found)
 	isExplained := w.explainMissing(j.Violations)

@@ -29,6 +29,7 @@ const (
 	releases
 	appends
 	readsLog
+	renews
 )
 
 // verbsOf returns the operations of a built-in model, or nil. The first two are the final ones.
@@ -123,7 +124,7 @@ func (o *operation) takeAnswer(answer []byte) (needs string) {
 		if json.Unmarshal(o.answer, &o.list) != nil {
 			return "all values as a []string"
 		}
-	case swaps, acquires, releases:
+	case swaps, acquires, releases, renews:
 		if string(o.answer) == "null" || json.Unmarshal(o.answer, &o.did) != nil {
 			return "a bool that says whether it took effect"
 		}
@@ -149,7 +150,7 @@ func (o *operation) answerText() string {
 }
 
 func (o *operation) refused() bool {
-	return o.outcome == answered && !o.did && (o.verb.does == swaps || o.verb.does == acquires || o.verb.does == releases)
+	return o.outcome == answered && !o.did && (o.verb.does == swaps || o.asksForLease() || o.verb.does == releases)
 }
 
 // isRead reports whether the operation is a read with an answer.

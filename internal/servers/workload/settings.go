@@ -35,6 +35,10 @@ type Settings struct {
 	Keys    int           `toml:"keys"`
 	Pause   time.Duration `toml:"pause"`
 	Timeout time.Duration `toml:"timeout"`
+	// TTL is the least time that a lock is held; with 0 it never expires. AlwaysExpires demands an end also of the
+	// leases that have met faults.
+	TTL           time.Duration `toml:"ttl"`
+	AlwaysExpires bool          `toml:"always_expires"`
 	// Milestones are counted by name.
 	Milestones []string `toml:"milestones"`
 	// IgnoredAssertions are the names of assertions whose failure is no violation.
@@ -70,6 +74,9 @@ type Plan struct {
 	// Keys, Pause and Timeout are those of the settings, or their defaults.
 	Keys           int
 	Pause, Timeout time.Duration
+
+	TTL           time.Duration // see Settings
+	alwaysExpires bool
 
 	model      string
 	reads      string // the promise
@@ -136,7 +143,7 @@ func (s Settings) Plan() (*Plan, error) {
 	if err := p.chooseFinal(&s); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s), p.planPositions()); err != nil {
+	if err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s), p.planPositions(), p.planLeases(&s)); err != nil {
 		return nil, err
 	}
 	return p, nil

@@ -133,7 +133,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed, w.config.Wide))
 	}
 	if !w.config.Forms {
-		return c.draw(words)
+		return c.holdingLease(words, c.draw(words))
 	}
 	v, isDue := c.drawOnce()
 	if !isDue {
@@ -151,7 +151,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	case w.config.Control:
 		return c.rest()
 	default:
-		v = w.sparingOnceKeys(c.draw(words))
+		v = w.sparingOnceKeys(c.holdingLease(words, c.draw(words)))
 	}
 	if w.config.Waits() && c.habits.weight > 0 && c.kind.only == nil {
 		return w.thinnedWhileForming(v)

@@ -26,6 +26,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/leases"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -44,6 +45,8 @@ type Config struct {
 	Pace    workload.Pace // Pause, Listed and RecordCalm count
 	Timeout time.Duration // of an operation
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
+	// Recovery is the time that the last phase may take.
+	Recovery time.Duration
 	// Thinning multiplies the drawn pauses of the clients whose table has no pause; 0 is 1.
 	Thinning int64
 	// Beat is the time between two volleys of these clients. With 0, each has its own pace.
@@ -130,6 +133,9 @@ type Workload struct {
 
 	versions []seenVersion
 	claims   *claims // nil until judgePositions has had something to check
+
+	clocks leases.Clocks
+	expiry expiry
 
 	agreements agreements
 	inspector  inspector

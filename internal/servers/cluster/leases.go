@@ -1,0 +1,15 @@
+package cluster
+
+import "raftsim/internal/leases"
+
+// noteClocks tells the checker of leases how the clocks of the servers run from now on.
+func (w *world) noteClocks() {
+	if w.file.Plan.TTL == 0 {
+		return
+	}
+	var all []leases.Clock
+	for _, n := range w.servers() {
+		all = append(all, leases.Clock{Clock: n.clock, Booted: n.booted})
+	}
+	w.workload.SetClocks(all)
+}

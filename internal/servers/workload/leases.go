@@ -1,0 +1,256 @@
+package workload
+
+// With Settings.TTL, package leases checks the locks in place of the checker of single keys.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/evidence"
+	"raftsim/internal/leases"
+	"raftsim/sim"
+)
+
+// Renew is the optional operation that lets the lease of its client begin again.
+const Renew = "renew"
+
+// These are the rules for leases.
+const (
+	LeaseEndedEarly = "lease-ended-early"
+	LeaseNeverEnds  = "lease-never-ends"
+)
+
+// TTLInputs returns the placeholders for a ttl. It leaves out a unit in which that is not a whole number.
+func TTLInputs(ttl time.Duration) map[string]string {
+	all := map[string]string{}
+	if ttl == 0 {
+		return all
+	}
+	all["ttl"] = ttl.String()
+	if ttl%time.Millisecond == 0 {
+		all["ttl_ms"] = fmt.Sprint(ttl.Milliseconds())
+	}
+	if ttl%time.Second == 0 {
+		all["ttl_s"] = fmt.Sprint(int64(ttl / time.Second))
+	}
+	return all
+}
+
+func (p *Plan) planLeases(s *Settings) *SettingError {
+	p.TTL, p.alwaysExpires = s.TTL, s.AlwaysExpires
+	switch {
+	case p.TTL != 0 && p.model != lockModel:
+		return wrong("ttl", "is only for the model lock: remove it for the model %s", p.model)
+	case p.TTL == 0 && (p.has(Renew) || p.alwaysExpires):
+		return wrong("ttl", `is needed for renew and always_expires: add the time that a lease lasts, like ttl = "2s"`)
+	case p.has(Renew):
+		v := &p.verbs[position(p.verbs, Renew)]
+		v.does, v.always = renews, !v.seldom
+	}
+	return nil
+}
+
+func (w *Workload) chooseTTL(o *operation) {
+	if w.plan.TTL > 0 {
+		o.inputs.Values = TTLInputs(w.plan.TTL)
+	}
+}
+
+// SetClocks takes the clocks of all servers, at the start and after each change.
+func (w *Workload) SetClocks(servers []leases.Clock) {
+	w.clocks = append(w.clocks, leases.Period{Since: w.now(), Servers: servers})
+}
+
+func (o *operation) asksForLease() bool { return o.verb.does == acquires || o.verb.does == renews }
+
+func (o *operation) gotLease() bool { return o.did && o.asksForLease() }
+
+func (w *Workload) earliestEnd(lease *operation) sim.Time {
+	return w.clocks.EarliestEnd(lease.began, w.plan.TTL)
+}
+
+// withoutLeases returns the history for the checker of single keys.
+func (w *Workload) withoutLeases() []*operation {
+	if w.plan.TTL > 0 {
+		return nil
+	}
+	return w.history
+}
+
+// locks returns the operations of each lock that expires, except those without effect.
+func (w *Workload) locks() [][]*operation {
+	if w.plan.TTL == 0 {
+		return nil
+	}
+	all := make([][]*operation, w.config.Keys)
+	for _, o := range w.history {
+		if o.verb.does != unjudged && o.outcome != failed {
+			all[o.key] = append(all[o.key], o)
+		}
+	}
+	return all
+}
+
+// judgeLeases adds the first violation with each identity.
+func (w *Workload) judgeLeases(all []checker.Violation) []checker.Violation {
+	for _, ops := range w.locks() {
+		conflicts, decided := leases.Check(w.leaseHistory(ops), w.budget())
+		if !decided {
+			w.unchecked = fmt.Sprintf("the search for a legal order of %s gave up: use fewer clients", ops[0].Key)
+		}
+		for _, c := range conflicts {
+			v := w.leaseViolation(ops, c)
+			if !slices.ContainsFunc(all, func(other checker.Violation) bool { return other.Identity() == v.Identity() }) {
+				all = append(all, v)
+			}
+		}
+	}
+	needsNoRestart := func(v checker.Violation) bool { return v.Rule == LeaseEndedEarly && v.Mark == noRestart.String() }
+	switch {
+	case w.plan.TTL == 0:
+	case w.config.Control && !w.leaseOutlastsFaults():
+		w.unchecked = "the lease could expire before the servers were back"
+	case !w.config.Control && slices.ContainsFunc(all, needsNoRestart): // that explains the other early ends
+		all = slices.DeleteFunc(all, func(v checker.Violation) bool { return v.Rule == LeaseEndedEarly && !needsNoRestart(v) })
+	}
+	return all
+}
+
+func (w *Workload) leaseHistory(ops []*operation) []leases.Operation {
+	const usualOffset = 10 * time.Microsecond // wall clocks differ by less than this without a fault
+	verbs := map[effect]leases.Verb{acquires: leases.Acquire, releases: leases.Release, renews: leases.Renew}
+	all := make([]leases.Operation, len(ops))
+	for i, o := range ops {
+		all[i] = leases.Operation{
+			Verb: verbs[o.verb.does], Client: int(o.client), Call: o.call, Return: o.ret,
+			Refused: o.refused(), Ended: o.ended, Until: w.earliestEnd(o),
+		}
+		if o.gotLease() && all[i].Until < o.began.Add(w.plan.TTL-usualOffset) {
+			w.config.Run.Exempt(checker.ExemptLeaseClocks)
+		}
+	}
+	return all
+}
+
+func (w *Workload) leaseViolation(ops []*operation, c leases.Conflict) checker.Violation {
+	o := ops[c.Wrong]
+	if c.Lease == leases.NoLease {
+		return w.wrongHolder(o, ops[:c.Wrong])
+	}
+	lease := ops[c.Lease]
+	since := func(at sim.Time) time.Duration { return time.Duration(at - lease.began).Round(time.Microsecond) }
+	text := fmt.Sprintf("%s shows that the lease of %s had ended %v after its call, but ttl is %v",
+		o.name(), lease.name(), since(o.ended), w.plan.TTL)
+	if least := since(w.earliestEnd(lease)); least < w.plan.TTL {
+		text += fmt.Sprintf(" (%v with the clocks of this run)", least)
+	}
+	v := contradiction(LeaseEndedEarly, text, []*operation{o, lease})
+	v.Mark = w.between(harm{}, lease, o).when()
+	if o.client == lease.client && o.verb.does == acquires {
+		v.Detail += withAdvice("The server must refuse acquire also for the holder")
+	}
+	return v
+}
+
+// wrongHolder returns the violation of a response that the end of a lease cannot explain.
+func (w *Workload) wrongHolder(o *operation, earlier []*operation) checker.Violation {
+	var change *operation
+	for _, other := range earlier {
+		if other.did {
+			change = other
+		}
+	}
+	h := harm{kind: wrongSuccess, verb: o.Name}
+	if o.refused() {
+		h.kind = wrongRefusal
+	}
+	text := fmt.Sprintf("%s has no legal order once %s returned", o.Key, o.name())
+	v := contradiction("not-linearizable", text, distinct([]*operation{o, change}))
+	v.Mark = w.between(h, change, o).mark()
+	return v
+}
+
+// leaseOutlastsFaults reports whether the last holder has had a final response in time. Only then must the self-check see a loss.
+func (w *Workload) leaseOutlastsFaults() bool {
+	var lease *operation
+	for _, o := range w.locks()[heldKey] {
+		if o.gotLease() && !o.Final {
+			lease = o
+		}
+		if o.Final && lease != nil && o.client == lease.client {
+			return o.outcome == answered && o.ended < w.earliestEnd(lease)
+		}
+	}
+	return false
+}
+
+// leaseCounts counts leases.
+type leaseCounts struct {
+	contended uint64 // another client was refused in their last quarter, when a success would have been a violation
+	renewed   uint64 // those of them that would have ended without a renew
+	expired   uint64
+}
+
+func (w *Workload) countLeases(ops []*operation, n *leaseCounts) {
+	ttl := w.plan.TTL
+	var lease, acquired, counted *operation
+	for _, o := range ops {
+		switch {
+		case o.did && o.verb.does == acquires:
+			n.expired += evidence.One(lease != nil && o.began >= lease.ended && !isReleased(lease, o, ops))
+			lease, acquired = o, o
+		case o.gotLease():
+			lease, acquired = o, cmp.Or(acquired, o)
+		case lease == counted, o.client == lease.client:
+		case o.verb.does == acquires && o.refused():
+			isLate := o.began >= lease.began.Add(ttl-ttl/4) && o.ended < w.earliestEnd(lease)
+			if isLate && !isReleased(lease, o, ops) {
+				counted = lease
+				n.contended++
+				n.renewed += evidence.One(o.began > acquired.ended.Add(ttl))
+			}
+		}
+	}
+}
+
+// isReleased reports whether the holder may have released a lease by the end of another operation.
+func isReleased(lease, by *operation, ops []*operation) bool {
+	return slices.ContainsFunc(ops, func(o *operation) bool {
+		mayRelease := o.verb.does == releases && o.client == lease.client && !o.refused()
+		return mayRelease && lease.call < o.latestEffect() && o.call < by.ret
+	})
+}
+
+func (w *Workload) addLeaseEvidence(c *evidence.Counts) {
+	if w.plan.TTL == 0 {
+		return
+	}
+	var n leaseCounts
+	for _, ops := range w.locks() {
+		w.countLeases(ops, &n)
+	}
+	c.Checked.Add("lease", n.contended)
+	c.AddNeed(evidence.Need{
+		Name: "no-lease", Text: "no other client asked for a lock in the last quarter of its lease", Met: n.contended,
+		Help: "use two clients or more, and a ttl well above the time of a request and below half of window under [faults]",
+	})
+	c.AddNeed(evidence.Need{
+		Name: "no-expiry", Text: "no lease expired", Met: n.expired,
+		Help: "lower ttl, or raise recovery under [faults] to five times ttl",
+	})
+	if w.plan.has(Renew) {
+		c.AddNeed(evidence.Need{
+			Name: "no-renewal", Text: "no other client asked for a lock late in a renewed lease", Met: n.renewed,
+			Help: "run more seeds, with a ttl below half of window under [faults]",
+		})
+	}
+	if w.plan.alwaysExpires {
+		c.AddNeed(evidence.Need{
+			Name: "no-expiry", Text: "no run had the time to check always_expires", Met: evidence.One(w.expiry.since > 0),
+			Help: "lower ttl, or raise recovery under [faults] to five times ttl",
+		})
+	}
+}
