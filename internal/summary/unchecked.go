@@ -100,6 +100,7 @@ var excuses = map[checker.Exemption]string{
 	checker.ExemptLostVotes:        "terms after a wiped or corrupted disk",
 	checker.ExemptExitAllowed:      "permitted exits (while joining, may_exit, may_recover)",
 	checker.ExemptQuietRecovery:    "panics that a server recovered and did not log as such",
+	checker.ExemptLeaseClocks:      "the time that clock faults took from a lease",
 	checker.ExemptIgnoredAssertion: "ignored_assertions",
 }
 

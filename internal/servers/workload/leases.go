@@ -177,10 +177,11 @@ func (w *Workload) wrongHolder(o *operation, earlier []*operation) checker.Viola
 func (w *Workload) leaseOutlastsFaults() bool {
 	var lease *operation
 	for _, o := range w.locks()[heldKey] {
-		if o.gotLease() && !o.Final {
+		if o.gotLease() && o.ended <= w.finalAt {
 			lease = o
 		}
-		if o.Final && lease != nil && o.client == lease.client {
+		isLast := o.Final || o.outcome == unknown
+		if isLast && lease != nil && o.client == lease.client {
 			return o.outcome == answered && o.ended < w.earliestEnd(lease)
 		}
 	}

@@ -40,7 +40,8 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 // Named returns a violation of the run with the name that Conclude would give it now.
 func (w *Workload) Named(v checker.Violation) checker.Violation {
 	// A standstill that needs no fault is not the one that a fault causes.
-	if v.Property == checker.Liveness && w.config.Faults != nil && len(w.config.Faults()) == 0 {
+	isStandstill := v.Property == checker.Liveness && v.Rule != LeaseNeverEnds
+	if isStandstill && w.config.Faults != nil && len(w.config.Faults()) == 0 {
 		return renamed(v, "without faults")
 	}
 	return v
