@@ -76,6 +76,7 @@ var rooms = []room{
 	{name: "internal/fingerprint", floor: 0, deterministic: true},
 	{name: "internal/kind", floor: 0, deterministic: true},
 	{name: "internal/panicstack", floor: 0, deterministic: true},
+	{name: "internal/watches", floor: 0, deterministic: true},
 	{name: "internal/positions", floor: 0, deterministic: true},
 	{name: "internal/seedflags", floor: 0, deterministic: true},
 	{name: "internal/txn", floor: 0, deterministic: true},

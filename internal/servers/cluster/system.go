@@ -221,6 +221,7 @@ func ownRules() []checker.Rule {
 		{Property: checker.ElectionSafety, Name: ruleTwoLeaders},
 		{Property: checker.Linearizability, Name: "not-linearizable"},
 		{Property: checker.Linearizability, Name: workload.WrongPosition, Doc: "Each revision, offset, id or fencing token has one write, and they rise with real time; two responses contradict that."},
+		{Property: checker.Linearizability, Name: workload.WrongWatch, Doc: "A watch gets each change from its start on, once and in order, and no other event."},
 		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
 		{Property: checker.Linearizability, Name: "own-judge", Doc: "The responses keep each promise that the checker of the client program checks. The violation names the broken promise, and says how."},
 		{Property: checker.SessionOrder, Name: "stale-read-of-no-state"},

@@ -17,6 +17,7 @@ var extraKeys = new(keySet)
 
 // readExtras reads them from the table of the request for an operation.
 func (c *RequestClient) readExtras(t table, operation string, r *requests.Request) {
+	c.readWatch(t, operation, r)
 	c.readPositions(t, operation, r)
 }
 
@@ -25,6 +26,9 @@ func (c *RequestClient) sampleInputs(operation string) map[string]string {
 	all := map[string]string{}
 	if operation == "acquire" || operation == workload.Renew {
 		all = workload.TTLInputs(time.Second)
+	}
+	if c.isWatch(operation) {
+		all[requests.From], all[requests.After] = "2", "1"
 	}
 	if slices.Contains(c.unjudged, operation) {
 		all[workload.RecentPosition] = "1"

@@ -47,6 +47,7 @@ See also [what is checked](../servers/what-is-checked.md) and [rolling upgrades]
 It also needs a [request](#requests) for each of its operations, under the name of that operation: ~compact = "POST /compact"~, or ~get = "GET ${key}"~ for Redis.`},
 	{title: "Requests", sets: []*keySet{requestKeys, resultKeys, extraKeys},
 		text: `A request is a text such as ~"GET /kv/${key}"~, or a table with these keys and those for [responses](#responses).`},
+	{title: "Watches", sets: []*keySet{watchKeys}, text: "Further keys of [the request ~watch~](../servers/watches.md)."},
 	{title: "Responses", sets: []*keySet{ruleKeys}, text: `These keys list statuses and parts of responses.
 Put them into one request, or into ~[[client]]~ or ~[operator]~ for all requests. Text counts before the status. If two texts match, the upper row counts.
 For gRPC, write codes in place of statuses: ~missing = ["NotFound"]~ or ~["NOT_FOUND"]~.`},
@@ -157,6 +158,9 @@ func surroundings(set *keySet, d *declaration) (start, lastTable string) {
 		return whole + own, "[client.inspect]\nrequest = 'GET /'\nposition = 'a'\ndigest = 'b'\n"
 	case extraKeys:
 		return whole + "positions = 'store'\n[[client]]\nhttp = 1\noperations = ['delete']\n", "[client.delete]\nrequest = 'DELETE /${key}'\n"
+	case watchKeys:
+		return whole + "positions = 'store'\noperations = { get = 1, put = 1, watch = 1 }\n[[client]]\nhttp = 1\noperations = ['watch']\n",
+			"[client.watch]\nrequest = 'GET /${key}/${from}'\nevent_value = 'v'\nevent_position = 'p'\n"
 	case portKeys:
 		return whole, step + "request = 'GET /'\n"
 	case grpcKeys:

@@ -268,7 +268,7 @@ func elementsOf(value any) (all []any) {
 var (
 	requestKeys = new(keySet)
 	resultKeys  = new(keySet) // a step lacks these
-	requestForm = requestFormWith("request-table", extraKeys)
+	requestForm = requestFormWith("request-table", extraKeys, watchKeys)
 
 	keyRequest = declare(requestKeys, "request", aTextOrList(), about{
 		doc: "Required. A method and a path, or a command of Redis. Write a list if an argument has spaces. For gRPC, " +

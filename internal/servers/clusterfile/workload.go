@@ -122,6 +122,7 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 		if i < len(clientRoles) { // it is not after an error
 			formed = clientRoles[i].Formed
 			positions = clientRoles[i].Requests.positionRequests(t, c)
+			clientRoles[i].Requests.checkWatch(t, c)
 		}
 		kinds = append(kinds, workload.ClientSettings{
 			Formed:     formed.answer(),

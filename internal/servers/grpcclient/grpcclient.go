@@ -53,6 +53,7 @@ type Call struct {
 	Method, Body string
 	Paths        [][]string // of fields of its answer
 	IsText       bool       // the first of them is compared as it is, so it must not have bytes
+	IsWatch      bool       // they begin at one message of a stream
 }
 
 // Mistake is a request that does not fit the types.

@@ -49,6 +49,7 @@ type client struct {
 	final         bool                               // the faults have ended
 	order         func(action string, server Server) // tells the simulator what an operator does to a machine
 	note          func(text string)                  // tells it a version; nil outside the simulator
+	closeWatch    [2]func()                          // by WatchInputs.Slot
 }
 
 // carryOut does an operation. It returns by the deadline.
@@ -66,6 +67,8 @@ func (c *client) carryOut(op operation, deadline time.Time) report {
 		}
 	}
 	switch {
+	case op.inputs.Watch != nil:
+		return c.watch(op, deadline)
 	case c.Operator != nil:
 		c.operating.attempts = nil
 		end := c.operate(op, deadline)
@@ -212,11 +215,15 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 		}
 		connection = secure
 	}
+	if op.stream != nil {
+		release := op.stream.hold(connection)
+		defer release()
+	}
 	if c.Redis {
 		return c.exchangeRedis(connection, r, op, at)
 	}
 	if c.GRPC {
-		return c.exchangeGRPC(connection, r, op, host, deadline)
+		return c.exchangeGRPC(connection, r, op, at, deadline)
 	}
 	request, err := httpRequest(r, op, host)
 	if err != nil {
@@ -224,6 +231,10 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 	}
 	if at.location != nil {
 		request.URL, request.Host = at.location, at.host
+	}
+	if op.stream != nil {
+		a, err = op.stream.exchangeHTTP(connection, request, at.Name)
+		return a, true, err
 	}
 	a, err = exchangeHTTP(connection, request)
 	return a, true, err

@@ -12,12 +12,14 @@ import (
 
 // Extras has such keys of a request.
 type Extras struct {
+	Events *EventFields `json:",omitempty"` // of a watch
 	// Position and CurrentPosition say where the response has these numbers: see answer.numberAt.
 	Position, CurrentPosition string `json:",omitempty"`
 }
 
 // Inputs is what the simulator has chosen for an operation, beyond simclient.Op.
 type Inputs struct {
+	Watch  *WatchInputs      `json:",omitempty"`
 	Values map[string]string `json:",omitempty"` // of further placeholders, without their braces
 }
 

@@ -19,6 +19,8 @@ type Call struct {
 	Host, Method, Body string
 	Metadata           map[string]string
 	Deadline           time.Time
+	// Each is nil, or takes each message as it arrives, and reports whether the call goes on.
+	Each func(Reply) bool
 }
 
 // Reply is the end of a Call. With Err, the client has no status of the server.
@@ -113,16 +115,22 @@ func callOf(r Request, op operation) (call Call, err error) {
 }
 
 // exchangeGRPC is exchange on an open connection.
-func (c *client) exchangeGRPC(connection net.Conn, r Request, op operation, host string, deadline time.Time) (a answer, sent bool, err error) {
+func (c *client) exchangeGRPC(connection net.Conn, r Request, op operation, at target, deadline time.Time) (a answer, sent bool, err error) {
 	call, err := callOf(r, op)
 	if err != nil {
 		return a, false, OwnError{err}
 	}
-	call.Host, call.Deadline = host, deadline
+	call.Host, call.Deadline = net.JoinHostPort(at.Address, at.Port), deadline
+	if op.stream != nil {
+		return op.stream.exchangeGRPC(c.caller, connection, call, at.Name)
+	}
 	reply := c.caller(connection, call)
 	if len(reply.Text) > maxAnswerBytes {
 		return a, true, errTooLong
 	}
-	a = answer{status: FirstCode + reply.Code, failed: reply.Code != 0, text: reply.Text, wire: reply.Wire, notOK: reply.NotOK}
-	return a, reply.Sent, reply.Err
+	return reply.answer(), reply.Sent, reply.Err
+}
+
+func (reply Reply) answer() answer {
+	return answer{status: FirstCode + reply.Code, failed: reply.Code != 0, text: reply.Text, wire: reply.Wire, notOK: reply.NotOK}
 }

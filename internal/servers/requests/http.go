@@ -93,6 +93,15 @@ func inJSON(text string) string {
 
 // exchangeHTTP sends a request, and reads the answer.
 func exchangeHTTP(c net.Conn, request *http.Request) (answer, error) {
+	response, err := send(c, request)
+	if err != nil {
+		return answer{}, err
+	}
+	return answerOf(response, request)
+}
+
+// send returns the response to a request, without reading its body.
+func send(c net.Conn, request *http.Request) (*http.Response, error) {
 	sendErr := request.Write(c) // a server may answer before it has read all
 	in := bufio.NewReader(c)
 	response, err := http.ReadResponse(in, request)
@@ -100,8 +109,12 @@ func exchangeHTTP(c net.Conn, request *http.Request) (answer, error) {
 		response, err = http.ReadResponse(in, request)
 	}
 	if err != nil {
-		return answer{}, errors.Join(sendErr, err)
+		return nil, errors.Join(sendErr, err)
 	}
+	return response, nil
+}
+
+func answerOf(response *http.Response, request *http.Request) (answer, error) {
 	body, err := readAll(response.Body)
 	if err == nil && len(body) > 0 {
 		body, err = decode(body, response.Header.Get("Content-Encoding"))

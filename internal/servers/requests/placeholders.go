@@ -85,6 +85,7 @@ type operation struct {
 	settings, values map[string]string
 	version          string // of Old
 	inputs           Inputs
+	stream           *stream // of a watch
 }
 
 func (op operation) isRead() bool { return op.Name == "get" || op.Name == "read" }

@@ -41,6 +41,8 @@ type client struct {
 	round    []choice       // with weak reads: what it still has to do in this round
 	waits    bool           // for the others to end that round
 
+	watcher watcher
+
 	failures   int // since the last answer, and since the faults ended
 	lastError  string
 	lastAdvice string     // see message.Advice
@@ -81,6 +83,9 @@ func (c *client) instruct() reply {
 	}
 	if w.closed {
 		return reply{Wait: longestSleep}
+	}
+	if c.finished && c.lagsWithWatch() && w.owing() == nil {
+		c.planCatchUp()
 	}
 	c.endPauseAtCue()
 	if c.beginAt > w.now() {

@@ -178,6 +178,9 @@ func (d *device) handle(m *message) reply {
 	case m.Is == "milestone":
 		w.milestone(d.proc, m.Name)
 		return reply{}
+	case m.Is == "watched":
+		w.takeWatched(d.proc, m)
+		return reply{}
 	case m.Is == "mistake":
 		w.misuse(d.proc, "%.300s", sim.Printable(m.Text))
 	case m.Is == "inputs", m.Is == "results":

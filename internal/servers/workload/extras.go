@@ -20,6 +20,9 @@ func OptionalOperationsOf(model string) map[string]Answer {
 	if model == lockModel {
 		all[Renew] = TruthAnswer
 	}
+	if model == "kv" {
+		all[Watch] = AnyAnswer
+	}
 	if verbsOf(model) != nil {
 		all[Next] = AnyAnswer
 	}
@@ -37,6 +40,7 @@ func (p *Plan) has(name string) bool {
 // chooseInputs sets the inputs of an operation that begins. They depend only on its line, and on the history so far.
 func (w *Workload) chooseInputs(o *operation) {
 	w.chooseTTL(o)
+	w.chooseWatch(o)
 	w.chooseRecentPosition(o)
 }
 
@@ -67,6 +71,7 @@ func (c *client) exchangeExtras(m *message) reply {
 func (w *Workload) judgeExtras(all []checker.Violation) []checker.Violation {
 	all = w.judgeLeases(all)
 	all = w.judgePositions(all)
+	all = w.judgeWatches(all)
 	return all
 }
 
@@ -74,4 +79,5 @@ func (w *Workload) judgeExtras(all []checker.Violation) []checker.Violation {
 func (w *Workload) addExtraEvidence(c *evidence.Counts) {
 	w.addLeaseEvidence(c)
 	w.addPositionEvidence(c)
+	w.addWatchEvidence(c)
 }

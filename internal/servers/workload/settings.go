@@ -143,7 +143,7 @@ func (s Settings) Plan() (*Plan, error) {
 	if err := p.chooseFinal(&s); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s), p.planPositions(), p.planLeases(&s)); err != nil {
+	if err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s), p.planPositions(), p.planLeases(&s), p.planWatches()); err != nil {
 		return nil, err
 	}
 	return p, nil

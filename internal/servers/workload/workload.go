@@ -137,6 +137,7 @@ type Workload struct {
 	clocks leases.Clocks
 	expiry expiry
 
+	watching   watching
 	agreements agreements
 	inspector  inspector
 	outages    [progressVerbs]outage
@@ -196,7 +197,8 @@ func (w *Workload) BeginFinal() {
 
 // Done reports whether the clients have done all that they owe after the faults.
 func (w *Workload) Done() bool {
-	return w.owing() == nil && (w.judging == noJudge || w.judging == judged)
+	hasVerdict := w.judging == noJudge || w.judging == judged
+	return w.owing() == nil && w.lagging() == nil && hasVerdict
 }
 
 // Close lets no further operation begin. It reports whether the judge of the client program still has to give
@@ -246,6 +248,9 @@ const stuckAfter = 5 * time.Second
 // client program is to blame, it sets Mistake instead. If the clients only lack time, the run has no verdict.
 func (w *Workload) Overdue(when string) {
 	c := w.owing()
+	if c == nil {
+		w.watchesOverdue(when)
+	}
 	if c == nil || w.mistake != nil {
 		return // Conclude notices a judge that has not answered
 	}

@@ -21,6 +21,7 @@ type call struct {
 	Method, Body string
 	Paths        [][]string
 	IsText       bool
+	IsWatch      bool
 }
 
 type mistake struct {
@@ -60,7 +61,7 @@ func checkCall(all []protoreflect.MethodDescriptor, c call, types *dynamicpb.Typ
 		return &mistake{Problem: fmt.Sprintf("the body does not fit %s: %s", method.Input().Name(), problem)}
 	}
 	for i, path := range c.Paths {
-		if m := checkPath(method.Output(), method.IsStreamingServer(), path, c.IsText && i == 0); m != nil {
+		if m := checkPath(method.Output(), method.IsStreamingServer() && !c.IsWatch, path, c.IsText && i == 0); m != nil {
 			return m
 		}
 	}

@@ -82,11 +82,11 @@ func (c *caller) call(connection net.Conn, call requests.Call) requests.Reply {
 	defer channel.Close()
 	ctx, cancel := context.WithDeadline(metadata.NewOutgoingContext(context.Background(), metadata.New(call.Metadata)), call.Deadline)
 	defer cancel()
-	messages, err := c.exchange(ctx, channel, method, request)
+	messages, err := c.exchange(ctx, channel, method, request, call.Each)
 	var reply requests.Reply
 	if err != nil {
 		reply = p.failure(err)
-	} else {
+	} else if call.Each == nil {
 		reply = c.decode(method, messages)
 	}
 	reply.Sent = p.sent.Load()
@@ -98,14 +98,18 @@ func ownError(format string, args ...any) error {
 }
 
 // exchange sends one message, and returns all that come back. The library neither decodes nor counts them, because its
-// errors would look like a status of the server.
-func (c *caller) exchange(ctx context.Context, channel *grpc.ClientConn, method protoreflect.MethodDescriptor, request proto.Message) (messages [][]byte, err error) {
+// errors would look like a status of the server. A watch has each, which takes the messages instead.
+func (c *caller) exchange(ctx context.Context, channel *grpc.ClientConn, method protoreflect.MethodDescriptor, request proto.Message,
+	each func(requests.Reply) bool) (messages [][]byte, err error) {
 	kind := &grpc.StreamDesc{ClientStreams: method.IsStreamingClient(), ServerStreams: true}
 	stream, err := channel.NewStream(ctx, kind, "/"+methods.NameOf(method), grpc.ForceCodec(rawReplies{}))
 	if err != nil {
 		return nil, err
 	}
 	_ = stream.SendMsg(request) // RecvMsg has the error
+	if each != nil {
+		return nil, c.watch(stream, method, each)
+	}
 	_ = stream.CloseSend()
 	for len(messages) <= mostMessages {
 		var message []byte
@@ -117,6 +121,22 @@ func (c *caller) exchange(ctx context.Context, channel *grpc.ClientConn, method 
 		messages = append(messages, message)
 	}
 	return nil, ownError("the stream has more than %d messages", mostMessages)
+}
+
+// watch leaves a bidirectional stream open for sending, because a server may end the watch otherwise.
+func (c *caller) watch(stream grpc.ClientStream, method protoreflect.MethodDescriptor, each func(requests.Reply) bool) error {
+	for {
+		var message []byte
+		if err := stream.RecvMsg(&message); err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		reply := c.decodeAll(method, [][]byte{message})
+		if reply.Err != nil || !each(reply) {
+			return reply.Err
+		}
+	}
 }
 
 // rawReplies is an encoding.Codec. Without a name, it keeps the usual content type.
@@ -135,6 +155,15 @@ func (c *caller) decode(method protoreflect.MethodDescriptor, messages [][]byte)
 	if len(messages) != 1 && !method.IsStreamingServer() {
 		return requests.Reply{Err: fmt.Errorf("the response has %d messages in place of one", len(messages))}
 	}
+	reply = c.decodeAll(method, messages)
+	if method.IsStreamingServer() {
+		reply.Text, reply.Wire = "["+reply.Text+"]", "["+reply.Wire+"]"
+	}
+	return reply
+}
+
+// decodeAll joins the JSON of messages with commas.
+func (c *caller) decodeAll(method protoreflect.MethodDescriptor, messages [][]byte) (reply requests.Reply) {
 	var texts, wires []string
 	for _, raw := range messages {
 		message := dynamicpb.NewMessage(method.Output())
@@ -150,9 +179,6 @@ func (c *caller) decode(method protoreflect.MethodDescriptor, messages [][]byte)
 		reply.NotOK = reply.NotOK || isNotOK(message)
 	}
 	reply.Text, reply.Wire = strings.Join(texts, ","), strings.Join(wires, ",")
-	if method.IsStreamingServer() {
-		reply.Text, reply.Wire = "["+reply.Text+"]", "["+reply.Wire+"]"
-	}
 	return reply
 }
 

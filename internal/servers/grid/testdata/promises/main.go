@@ -97,6 +97,7 @@ func commit(written map[string]string) {
 	check(json.NewEncoder(wal).Encode(c))
 	check(wal.Sync())
 	apply(c)
+	changed.Broadcast()
 }
 
 func apply(c change) {

@@ -1,0 +1,101 @@
+package clusterfile
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/servers/requests"
+	"raftsim/internal/servers/workload"
+)
+
+var (
+	watchKeys = new(keySet)
+
+	keyEvents = declare(watchKeys, "events", aTrimmedText(), about{
+		doc: "The field of a message with its list of events.", example: `"result.events"`, otherwise: "the whole message",
+	})
+	keyEventKey = declare(watchKeys, "event_key", aTrimmedText(), about{
+		doc: "The field of an event with its key.", example: `"kv.key"`, otherwise: "the `${key}` of the request",
+	})
+	keyEventValue = declare(watchKeys, "event_value", aTrimmedText(), about{
+		doc: "Required. The field with its value.", example: `"kv.value"`,
+	})
+	keyEventPosition = declare(watchKeys, "event_position", aTrimmedText(), about{
+		doc: "Required. The field with its position.", example: `"sse:id"`,
+	})
+	keyDeleted = declare(watchKeys, "deleted", aTrimmedText(), about{
+		doc: "A text in each delete, or its type as a server-sent event.", example: `"DELETED"`, otherwise: "a delete has no value",
+	})
+	keyKeyPrefix = declare(watchKeys, "key_prefix", aText(), about{
+		doc: "The text before `${key}` in the keys of events.", example: `"/test/"`,
+	})
+	_ = declare(watchKeys, string(requests.Compacted), aRule(), about{
+		doc: "Such a response or message refuses a compacted position.", example: "[410]",
+	})
+)
+
+func (c *RequestClient) isWatch(operation string) bool {
+	return operation == workload.Watch && c.isOptional(operation)
+}
+
+func (c *RequestClient) readWatch(t table, operation string, r *requests.Request) {
+	if !c.isWatch(operation) {
+		refuseKeys(t, "is only for the operation watch of the model kv, if that is not under unjudged", watchKeys.keys...)
+		return
+	}
+	refuseKeys(t, "is not for a watch: name its fields with events, event_key, event_value and event_position",
+		append([]*declaration{keyJSON.declaration, keyValueVersion.declaration}, extraKeys.keys...)...)
+	sent := r.Placeholders()
+	fields := &requests.EventFields{
+		List: keyEvents.read(t), Key: keyEventKey.read(t), Value: keyEventValue.read(t), Position: keyEventPosition.read(t),
+		Deleted: keyDeleted.read(t), KeyPrefix: keyKeyPrefix.read(t), OneKey: slices.Contains(sent, "key"),
+	}
+	r.Extras.Events = fields
+	r.Rules = append(c.readRules(t, requests.Compacted), r.Rules...)
+	switch {
+	case c.Redis:
+		keyRequest.fail(t, "a watch needs HTTP, gRPC or a client in Go")
+	case !slices.Contains(sent, requests.From) && !slices.Contains(sent, requests.After):
+		keyRequest.fail(t, "must send ${from}, the first position that the watch wants, or ${after}, the one before it")
+	case fields.Key == "" && !fields.OneKey:
+		keyEventKey.fail(t, `must name the field of an event that has its key, like "key", unless the request sends ${key}`)
+	case fields.Value == "":
+		keyEventValue.fail(t, `must name the field of an event that has its value, like "value"`)
+	case fields.Position == "":
+		keyEventPosition.fail(t, `must name the field of an event that has its position, like "revision"`)
+	case c.GRPC && t.err == nil:
+		c.Types.useEvents(fields)
+	}
+}
+
+func refuseKeys(t table, why string, keys ...*declaration) {
+	for _, d := range keys {
+		if d.in(t) {
+			d.fail(t, "%s", why)
+		}
+	}
+}
+
+// useEvents adds the fields of events to the last request.
+func (types *Types) useEvents(fields *requests.EventFields) {
+	types.Wanted.Calls[len(types.Wanted.Calls)-1].IsWatch = true
+	for _, place := range []string{fields.Key, fields.Value, fields.Position} {
+		path, isOfMessage := strings.CutPrefix(place, requests.MessagePrefix)
+		if !isOfMessage && fields.List != "" {
+			path = fields.List + ".0." + path
+		}
+		types.usePath(path)
+	}
+}
+
+// checkWatch refuses a watch of all keys whose positions count for each key. c may be nil.
+func (c *RequestClient) checkWatch(load, client table) {
+	if c == nil {
+		return
+	}
+	fields := c.Operations[workload.Watch].Extras.Events
+	isOfStore := strings.EqualFold(strings.TrimSpace(keyPositions.read(load)), "store")
+	if fields != nil && !fields.OneKey && !isOfStore {
+		client.fail(workload.Watch, `watches all keys, so [workload] needs positions = "store"; for one key, send ${key}`)
+	}
+}

@@ -1,0 +1,45 @@
+package grid
+
+import (
+	"strings"
+	"fmt"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+)
+
+const eventFields = "event_key = 'Key'\nevent_value = 'Value'\nevent_position = 'Revision'"
+
+func watching(query, fields string) promised {
+	return promised{
+		requests: requestsWithPositions + "compact = 'POST /compact?at=${position}'\n" +
+			"[client.watch]\ncompacted = [410]\nrequest = 'GET /watch?" + query + "'\n" + fields,
+		workload: "positions = 'store'\nunjudged = { compact = 1 }",
+	}
+}
+
+func TestWatches(t *testing.T) {
+	for name, p := range map[string]promised{
+		"lines":          watching("from=${from}", eventFields),
+		"long polling":   watching("as=poll&after=${after}", eventFields),
+		"SSE of one key": watching("as=sse&k=${key}&from=${from}", "event_value = 'Value'\nevent_position = 'sse:id'"),
+		"Go":             {workload: watching("", "").workload + "\nmodel = 'kv'\noperations = { get = 1, put = 1, delete = 1, watch = 1 }"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p.mustPass(t, "watch event")
+			p.mustFail(t, "watch-drops-delete", "LIN/wrong-watch: a watch missed a delete")
+			p.mustFail(t, "watch-repeats", "LIN/wrong-watch: a watch got an event twice")
+			p.mustFail(t, "watch-holds-last", "LIN/wrong-watch: a watch did not catch up")
+		})
+	}
+}
+
+func TestWatchesThatShowNothing(t *testing.T) {
+	watching("as=refusal&from=${from}", eventFields).mustLack(t, "refused each watch")
+	for _, field := range []string{"Key", "Value", "Revision"} {
+		r := watching("from=${from}", strings.Replace(eventFields, field, "misspelt", 1)).campaign(t, "none", "--seeds", "1")
+		if r.ExitCode != cli.ExitInconclusive || !strings.Contains(fmt.Sprint(r), "event_") {
+			t.Errorf("without the field %s: got %v", field, r)
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package requests
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"time"
+)
+
+// hold keeps a connection open until the stream is closed. Call release at the end of the exchange.
+func (s *stream) hold(connection net.Conn) (release func() bool) {
+	_ = connection.SetDeadline(time.Time{}) // it is open
+	return context.AfterFunc(s.ctx, func() { connection.Close() })
+}
+
+// exchangeGRPC returns the message that has ended the stream, or else its status.
+func (s *stream) exchangeGRPC(caller Caller, connection net.Conn, call Call, server string) (a answer, sent bool, err error) {
+	const longerThanAnyRun = 1000 * time.Hour
+	goesOn := true
+	call.Deadline = time.Now().Add(longerThanAnyRun)
+	call.Each = func(message Reply) bool {
+		a = message.answer()
+		goesOn, err = s.take(server, a, nil)
+		return goesOn
+	}
+	end := caller(connection, call)
+	if !goesOn {
+		return a, true, err
+	}
+	return end.answer(), end.Sent, end.Err
+}
+
+// exchangeHTTP returns the last message. The body has documents of JSON, or server-sent events.
+func (s *stream) exchangeHTTP(connection net.Conn, request *http.Request, server string) (answer, error) {
+	request.Header.Del("Accept-Encoding")
+	response, err := send(connection, request)
+	if err != nil {
+		return answer{}, err
+	}
+	if response.StatusCode >= http.StatusMultipleChoices {
+		return answerOf(response, request)
+	}
+	a := answer{status: response.StatusCode, header: &response.Header}
+	if response.ContentLength < 0 && s.request.meaning(a) == Success {
+		s.endOperation(report{Is: answered, Server: server})
+	}
+	next := documentsOf(response.Body)
+	if strings.HasPrefix(response.Header.Get("Content-Type"), "text/event-stream") {
+		next = serverSentEventsOf(response.Body)
+	}
+	for {
+		text, lines, err := next()
+		if _, isPlainText := errors.AsType[*json.SyntaxError](err); isPlainText {
+			return s.endWithText(a, text)
+		}
+		if err == io.EOF {
+			return a, nil
+		}
+		if err != nil {
+			return a, err
+		}
+		a.text = text
+		goesOn, err := s.take(server, a, lines)
+		if !goesOn {
+			return a, err
+		}
+	}
+}
+
+// endWithText takes the rest of a body that is not JSON. It needs a rule, because it could hide events.
+func (s *stream) endWithText(a answer, text string) (answer, error) {
+	a.text = strings.TrimSpace(text)
+	if means := s.request.meaning(a); means == Success || means == "" {
+		return a, OwnError{fmt.Errorf("the message %.140q is not JSON: if it is an error, list a part of it under error", a.text)}
+	}
+	return a, nil
+}
+
+// messageReader returns the next whole message, and its lines if it is a server-sent event.
+type messageReader func() (text string, lines map[string]string, err error)
+
+func documentsOf(body io.Reader) messageReader {
+	in := json.NewDecoder(body)
+	return func() (string, map[string]string, error) {
+		var document json.RawMessage
+		err := in.Decode(&document)
+		if err != nil {
+			document, _ = io.ReadAll(in.Buffered()) // it is in memory
+		}
+		return string(document), nil, err
+	}
+}
+
+func serverSentEventsOf(body io.Reader) messageReader {
+	in := bufio.NewReader(body)
+	return func() (string, map[string]string, error) {
+		var data []string
+		lines := map[string]string{}
+		for {
+			line, err := in.ReadString('\n')
+			line = strings.TrimRight(line, "\r\n")
+			name, value, _ := strings.Cut(line, ":")
+			value = strings.TrimPrefix(value, " ")
+			switch {
+			case err != nil:
+				return "", nil, err
+			case line == "" && data != nil:
+				return strings.Join(data, "\n"), lines, nil
+			case line == "":
+				clear(lines)
+			case name == "data":
+				data = append(data, value)
+			default:
+				lines[name] = value
+			}
+		}
+	}
+}

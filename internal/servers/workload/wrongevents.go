@@ -1,0 +1,192 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/evidence"
+	"raftsim/internal/watches"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
+)
+
+// WrongWatch is the rule for the events of watches.
+const WrongWatch = "wrong-watch"
+
+// judgeWatches adds at most one violation. Events cannot be right if the servers have lost writes or positions.
+func (w *Workload) judgeWatches(all []checker.Violation) []checker.Violation {
+	explains := func(v checker.Violation) bool { return IsLoss(v) || v.Rule == WrongPosition }
+	if !w.plan.has(Watch) || w.claims == nil || slices.ContainsFunc(all, explains) {
+		return all
+	}
+	scopes := []string{""}
+	if w.plan.positions == ofKey {
+		scopes = w.keyNames()
+	}
+	var found checker.Violation
+	for _, scope := range scopes {
+		found = cmp.Or(found, w.judgeStreams(scope, len(all) == 0 && !w.plan.weak()))
+	}
+	found = cmp.Or(found, w.overdueViolation())
+	switch {
+	case found.Rule == "":
+	case w.understandsEvents():
+		return append(all, found)
+	default:
+		w.unchecked = cmp.Or(w.unchecked, fmt.Sprintf("no watch got an event with the key and the value of a write. "+
+			"Check events, event_key, event_value, key_prefix and base64 in %s, or the calls of Watch.Event. A watch got %#q",
+			w.config.File, sim.Printable(cmp.Or(w.watching.sample, w.watching.streams[0].end))))
+	}
+	return all
+}
+
+// understandsEvents reports whether an event shows that the client reads the right fields.
+func (w *Workload) understandsEvents() bool {
+	return slices.ContainsFunc(w.watching.streams, func(s *stream) bool {
+		return slices.ContainsFunc(s.Events, func(e watches.Event) bool { return w.claims.writers[e.Value] != nil })
+	})
+}
+
+// judgeStreams checks the watches of one key, or all with "". It returns the zero value if they are right.
+func (w *Workload) judgeStreams(scope string, trustsReads bool) checker.Violation {
+	var streams []*stream
+	var plain []watches.Stream
+	for _, s := range w.watching.streams {
+		if len(s.Events) > 0 && (scope == "" || s.Key == scope) {
+			streams = append(streams, s)
+			plain = append(plain, s.Stream)
+			w.watching.checked += uint64(len(s.Events))
+		}
+	}
+	var sources []*operation
+	var operations []watches.Operation
+	readAt := w.firstReads()
+	for _, o := range w.history {
+		for _, one := range w.watchedParts(o, readAt[o]) {
+			isOfScope := scope == "" || one.Key == scope
+			if isOfScope && (trustsReads || !one.OnlyReads) {
+				sources = append(sources, o)
+				operations = append(operations, one)
+			}
+		}
+	}
+	if p := watches.Check(operations, plain); p != nil {
+		return wrongEvent(p, streams, sources)
+	}
+	return checker.Violation{}
+}
+
+// firstReads returns, for each write, when a read of its value has first returned.
+func (w *Workload) firstReads() map[*operation]int64 {
+	first := map[*operation]int64{}
+	for _, o := range w.history {
+		if write := w.claims.writeOf(o); write != nil && o.isRead() {
+			first[write] = min(o.ret, cmp.Or(first[write], o.ret))
+		}
+	}
+	return first
+}
+
+// watchedParts returns an operation for package watches, once for each key. readAt is 0 if no read has seen its value.
+func (w *Workload) watchedParts(o *operation, readAt int64) (all []watches.Operation) {
+	one := watches.Operation{Key: o.Key, Values: o.writtenValues(), Call: o.call, Return: cmp.Or(o.ret, readAt, watches.Never)}
+	switch {
+	case o.outcome == failed, o.refused():
+	case o.isRead() && o.seen == "":
+		one.OnlyReads = true
+		all = append(all, one)
+	case o.verb.does == deletes:
+		one.Changes = w.claims.real[o]
+		if o.outcome == answered && o.results.Position != nil {
+			one.Position = *o.results.Position
+		}
+		all = append(all, one)
+	case len(one.Values) > 0:
+		one.Changes = one.Return != watches.Never
+		for _, key := range distinct(o.writtenKeys()) {
+			one.Key, one.Position = key, w.claims.placed[placedWrite{write: o, key: key}].Position
+			all = append(all, one)
+		}
+	}
+	return all
+}
+
+func wrongEvent(p *watches.Problem, streams []*stream, sources []*operation) checker.Violation {
+	s := streams[p.Stream]
+	e := s.Events[p.Event]
+	text := s.name() + " got " + eventText(e.Key, e.Value, e.Position)
+	if p.Event > 0 {
+		before := s.Events[p.Event-1]
+		text += " after " + eventText(before.Key, before.Value, before.Position)
+	}
+	if p.Key != "" {
+		text += fmt.Sprintf(", but not the change of %s at %d", p.Key, p.Low)
+	}
+	if p.High > p.Low {
+		text += fmt.Sprintf(" to %d", p.High)
+	}
+	named := []*operation{s.by}
+	if p.Operation != watches.None {
+		named = append(named, sources[p.Operation])
+	}
+	if p.Witness != watches.None && p.Witness != p.Stream {
+		named = append(named, streams[p.Witness].by)
+		text += ", unlike " + streams[p.Witness].name()
+	}
+	v := contradiction(WrongWatch, text, named)
+	v.Step = s.steps[p.Event]
+	v.Mark = "a watch " + [...]string{
+		watches.Repeated: "got an event twice", watches.Disordered: "got events out of order",
+		watches.Unwanted: "got an event that it did not ask for", watches.Invented: "got an event that no client caused",
+		watches.Misplaced: "got an event with a wrong position", watches.MissedWrite: "missed a write", watches.MissedDelete: "missed a delete",
+	}[p.Harm]
+	switch {
+	case p.Harm == watches.MissedWrite && p.High == s.From:
+		v.Detail += withAdvice("If the server starts after the position of the request, send ${after} in place of ${from}")
+	case p.Harm == watches.Unwanted && e.Position == s.From-1:
+		v.Detail += withAdvice("If the server starts at the position of the request, send ${from} in place of ${after}")
+	}
+	return v
+}
+
+func (s *stream) name() string {
+	return fmt.Sprintf("the watch %s of %s from %d at %s", s.by.name(), cmp.Or(s.Key, "all keys"), s.From, cmp.Or(s.by.endedAt, s.by.Server))
+}
+
+func (w *Workload) overdueViolation() (v checker.Violation) {
+	late := w.watching.overdue
+	if late == nil {
+		return v
+	}
+	s, owed := late.stream, w.owedTo(late.stream)
+	if owed == nil { // the event has come while the run was closing
+		return v
+	}
+	v = contradiction(WrongWatch, fmt.Sprintf("%s lacks the event of %s %s", s.name(), owed.name(), late.when), []*operation{s.by, owed})
+	v.Mark, v.Step = "a watch did not catch up", w.config.Run.Kernel.Steps()
+	if last := cmp.Or(s.end, s.message); last != "" {
+		v.Detail += fmt.Sprintf(". It last got %.200q. If that refuses a compacted position, list it under compacted", last)
+	}
+	return v
+}
+
+func (w *Workload) addWatchEvidence(c *evidence.Counts) {
+	if !w.plan.has(Watch) {
+		return
+	}
+	need := func(text string, met uint64) {
+		const help = "give put a position, and check the fields of watch and its key compacted"
+		c.AddNeed(evidence.Need{Name: "no-watch-event", Text: text, Help: help, Met: met})
+	}
+	c.Checked.Add("watch event", w.watching.checked)
+	var caughtUp uint64
+	for i := range w.clients {
+		for _, r := range w.clients[i].watcher.results {
+			caughtUp += evidence.One(r.caughtUp)
+			need(stage.NameOf(r.server)+" refused each watch after the faults", evidence.One(r.caughtUp))
+		}
+	}
+	need("no watch caught up after the faults", caughtUp)
+}
