@@ -26,6 +26,16 @@ type Account struct {
 	Weak bool
 }
 
+// IsTransaction reports whether Asked and Answer are lists of steps, each with "r" or "w", a key and a value.
+func (a Account) IsTransaction() bool {
+	steps, _ := a.Asked.([]any)
+	if a.Verb != "txn" || len(steps) == 0 {
+		return false
+	}
+	first, _ := steps[0].([]any)
+	return len(first) == 3 && (first[0] == "r" || first[0] == "w")
+}
+
 // Accounts returns the operations of h by order of invocation. A delete writes a value of its own, and
 // a key that was never written has the value nil. The functions return the text for a word of a value,
 // and for the id of a delete.

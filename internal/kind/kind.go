@@ -76,6 +76,8 @@ const (
 	// seen (when it showed that state), since (when it last agreed with another server; 0 if it never did), others
 	// (a list of processes), theirs (their digest), odd (1 if it is the odd one; 0 if the others may as well be).
 	Differed = "differed"
+	// Anomaly: a sentence of the proof that transactions violate their isolation level. Values: name (the mark of the finding).
+	Anomaly = "anomaly"
 	// Passes: a goroutine of a Go test passes a place during a delay. Values: line (of that delay), place, object (the address of
 	// its lock or channel, or 0), near (1 in the package of the delay), own (1 for the delayed goroutine, also after the delay),
 	// wakes (1 if a sleep or a timeout of a test ends).

@@ -52,6 +52,8 @@ func contradiction(accounts []checker.Account, named []operationID) *conflict {
 			changes[one.key] = append(changes[one.key], one)
 		}
 		switch {
+		case a.IsTransaction():
+			return nil
 		case a.Failed:
 		case one == nil:
 			return nil // not a map of keys

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
@@ -167,7 +168,7 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	last := h.breaking()
 	e.Events, e.Broken = append(e.Events, last), h.broken(&last)
 	if e.Why != "" {
-		e.Broken = append(e.Broken, e.Why)
+		e.Broken = append(e.Broken, strings.Split(e.Why, "\n")...)
 	}
 	e.Key = append(h.key(), last)
 	e.tenures = h.tenures(last)

@@ -63,6 +63,7 @@ func (h *history) operations() (all []Operation, why string) {
 			why = found.why
 		}
 	}
+	why = cmp.Or(why, h.cycle())
 	if h.finding.Rule == ownJudge && h.System == realServers {
 		h.findTie()
 	}
@@ -73,6 +74,17 @@ func (h *history) operations() (all []Operation, why string) {
 	}
 	slices.SortStableFunc(all, func(a, b Operation) int { return cmp.Compare(a.Began, b.Began) })
 	return all, why
+}
+
+// cycle returns the proof of an anomaly of transactions, with a line for each dependency, or "".
+func (h *history) cycle() string {
+	var lines []string
+	for i := range h.Events {
+		if e := &h.Events[i]; e.Kind == kind.Anomaly && e.Str("name") == h.finding.Mark {
+			lines = append(lines, sim.Printable(e.Text))
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // findTie is for a judge that names several answers. Damage between two of them can make either one wrong, so the violation

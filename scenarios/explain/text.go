@@ -163,7 +163,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	p.paragraph("  ", e.Promise)
 	p.head("Which step broke it")
 	for _, sentence := range e.Broken {
-		if sentence != e.Why {
+		if !strings.Contains(e.Why, sentence) {
 			p.paragraph("  ", sentence)
 		}
 	}
@@ -275,8 +275,8 @@ func (e *Explanation) writeOperations(p *page) {
 			wrap(w, fmt.Sprintf("%10s %10s  ", seconds(o.Began), ended), strings.Repeat(" ", 25), text)
 		}
 	})
-	if e.Why != "" {
-		p.paragraph("  ", e.Why)
+	for line := range strings.Lines(e.Why) {
+		p.paragraph("  ", strings.TrimSpace(line))
 	}
 }
 

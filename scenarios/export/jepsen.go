@@ -63,8 +63,9 @@ type event struct {
 func events(r *explain.Recording) (all []event) {
 	times := timesOf(r)
 	clients := uint64(1)
-	for i := range r.Accounts {
-		a := &r.Accounts[i]
+	accounts := asTransactions(r.Accounts)
+	for i := range accounts {
+		a := &accounts[i]
 		clients = max(clients, a.Client)
 		if a.Weak {
 			continue
@@ -129,6 +130,8 @@ func appendEDN(dst []byte, value any) []byte {
 		return append(dst, ']')
 	case bool, int, int8, int16, int32, int64, uint8, uint16, uint32, uint64, uint:
 		return fmt.Append(dst, v)
+	case stepName:
+		return append(append(dst, ':'), keyword(string(v))...)
 	case []byte:
 		value = string(v)
 	}

@@ -118,7 +118,7 @@ var laterFields = []string{
 	"Role.Memory", "Table.PrivateKey", "Table.Step", "Table.Operator",
 	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
 	"Plan.TTL", "Plan.alwaysExpires",
-	"Role.LeadsTerm", "Role.LeadsWith",
+	"Plan.isolation", "Role.LeadsTerm", "Role.LeadsWith",
 	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions", "clientKind.positions",
 }
 

@@ -46,7 +46,7 @@ func advice(r *record.Record, file string) []string {
 	all := []string{apart, cmp.Or(failedOperations(r), unruledAnswers(r, file)), failedInspections(r, file)}
 	switch value, isRead := wrongRead(r); {
 	case !isRead, strings.Contains(r.Findings[0].Detail, workload.CheckThePath), hasAdvisedAnswer(r):
-	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return valueOf(a.Asked) == value }):
+	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return writes(a, value) }):
 		all = append(all, fmt.Sprintf("A read returned %.100q, which no client wrote. If the value is a field of that response, name the field with json. "+
 			"If the response means that the key has no value, list it under missing. If it is an error, list it under error.", value))
 	case apart != "": // servers that are apart keep no promise
@@ -276,4 +276,15 @@ func commonestError(r *record.Record, counts func(*record.Event) bool) (commones
 		}
 	}
 	return commonest, most
+}
+
+// writes reports whether an operation, or a step of its transaction, asks to write a value.
+func writes(a checker.Account, value string) bool {
+	if !a.IsTransaction() {
+		return valueOf(a.Asked) == value
+	}
+	return slices.ContainsFunc(a.Asked.([]any), func(element any) bool {
+		step, _ := element.([]any)
+		return slices.Contains(step, any(value))
+	})
 }

@@ -223,6 +223,8 @@ func ownRules() []checker.Rule {
 		{Property: checker.Linearizability, Name: workload.WrongPosition, Doc: "Each revision, offset, id or fencing token has one write, and they rise with real time; two responses contradict that."},
 		{Property: checker.Linearizability, Name: workload.WrongWatch, Doc: "A watch gets each change from its start on, once and in order, and no other event."},
 		{Property: checker.Linearizability, Name: "dropped-took-effect", Doc: "An operation that its client reports as without effect has none; another operation saw its value."},
+		{Property: checker.Linearizability, Name: workload.NotIsolated, Doc: "Transactions keep the isolation level of cluster.toml; their reads show an anomaly that it forbids."},
+		{Property: checker.Linearizability, Name: workload.WrongListing, Doc: "A listing has each key at most once, and only what clients wrote; one had a further row."},
 		{Property: checker.Linearizability, Name: "own-judge", Doc: "The responses keep each promise that the checker of the client program checks. The violation names the broken promise, and says how."},
 		{Property: checker.SessionOrder, Name: "stale-read-of-no-state"},
 		{Property: checker.SessionOrder, Name: "read-went-back", Doc: "A client never reads an older state of a key than it has read before; it did."},

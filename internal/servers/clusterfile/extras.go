@@ -18,6 +18,7 @@ var extraKeys = new(keySet)
 // readExtras reads them from the table of the request for an operation.
 func (c *RequestClient) readExtras(t table, operation string, r *requests.Request) {
 	c.readWatch(t, operation, r)
+	c.readTransaction(t, operation, r)
 	c.readPositions(t, operation, r)
 }
 
@@ -30,6 +31,7 @@ func (c *RequestClient) sampleInputs(operation string) map[string]string {
 	if c.isWatch(operation) {
 		all[requests.From], all[requests.After] = "2", "1"
 	}
+	c.addTransactionSamples(operation, all)
 	if slices.Contains(c.unjudged, operation) {
 		all[workload.RecentPosition] = "1"
 	}

@@ -476,7 +476,7 @@ func (f *File) checkRequests(model string, clients []table) {
 				f.checkTTL(t, name, r)
 				if !has {
 					t.failAt(t.line, `this client needs a request for the operation %s, like %s`, name, c.example(name))
-				} else if judged && f.Plan.Keys > 1 && !strings.Contains(textOf(r), "${key}") {
+				} else if judged && f.Plan.Keys > 1 && !usesKey(r) {
 					t.fail(name, "must send ${key}; for a server without keys, write keys = 1 under [workload]")
 				}
 			}

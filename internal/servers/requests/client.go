@@ -78,6 +78,9 @@ func (c *client) carryOut(op operation, deadline time.Time) report {
 		return c.ask(*c.Create, op, deadline)
 	case op.Name == "cas" && c.Operations["cas"].HasVersion():
 		return c.swapByVersion(op, deadline)
+	case c.Operations[op.Name].Extras.ReadsInTransaction:
+		r := c.Operations[op.Name]
+		return r.readInTransaction(op, c.ask(r, op, deadline))
 	case c.Operations[op.Name].HasVersion():
 		return c.writeByVersion(op, deadline)
 	}

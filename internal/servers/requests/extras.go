@@ -12,19 +12,26 @@ import (
 
 // Extras has such keys of a request.
 type Extras struct {
-	Events *EventFields `json:",omitempty"` // of a watch
+	Events             *EventFields `json:",omitempty"` // of a watch
+	ReadsInTransaction bool         `json:",omitempty"` // it is a scan or a get-put
+	RowKey, RowValue   string       `json:",omitempty"` // paths in each row of a scan
+
 	// Position and CurrentPosition say where the response has these numbers: see answer.numberAt.
 	Position, CurrentPosition string `json:",omitempty"`
 }
 
 // Inputs is what the simulator has chosen for an operation, beyond simclient.Op.
 type Inputs struct {
-	Watch  *WatchInputs      `json:",omitempty"`
+	Watch *WatchInputs `json:",omitempty"`
+	Steps []Access     `json:",omitempty"` // of a txn
+
 	Values map[string]string `json:",omitempty"` // of further placeholders, without their braces
 }
 
 // Results is what a client reports about an operation, beyond its answer.
 type Results struct {
+	Steps []Access `json:",omitempty"` // that replace those of Inputs
+
 	Position        *uint64 `json:",omitempty"` // of the write, or of the value that was read
 	CurrentPosition *uint64 `json:",omitempty"` // that the server had reached
 }

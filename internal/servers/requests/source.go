@@ -4,7 +4,7 @@ import "embed"
 
 //go:embed extras.go note_linux.go positions.go
 //go:embed answer.go client.go grpc.go http.go operator.go placeholders.go redirect.go redis.go run.go step.go table.go usual.go versions.go
-//go:embed streams.go watches.go
+//go:embed streams.go transactions.go watches.go
 var files embed.FS
 
 const mainFile = `package main

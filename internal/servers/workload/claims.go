@@ -63,6 +63,11 @@ func (w *Workload) collectClaims() *claims {
 		for _, value := range o.writtenValues() {
 			c.writers[value] = o
 		}
+		for _, s := range o.steps {
+			if s.Write && s.Value == "" {
+				c.deletes[s.Key] = append(c.deletes[s.Key], o)
+			}
+		}
 		if o.verb.does == deletes {
 			c.deletes[o.Key] = append(c.deletes[o.Key], o)
 		}
@@ -141,6 +146,9 @@ func (c *claims) addResponse(o *operation) {
 		c.addWrite(claimAbout(write, o, *position), o.Key)
 	}
 	mayBeOld := o.verb.does == unjudged && len(o.writtenValues()) == 0 || o.isRead() && c.plan.weak()
+	if o.is(Scan) {
+		mayBeOld = !c.plan.isolation.RealTime()
+	}
 	switch current := o.results.CurrentPosition; {
 	case current == nil:
 	case mayBeOld:

@@ -257,7 +257,11 @@ func (c *client) complete(m *message) {
 	w, o, answer := c.workload, c.current, m.Answer
 	o.endedAt = cmp.Or(m.Server, o.Server)
 	w.takeOptions(o, m)
-	if problem := o.takeAnswer(answer); problem != "" {
+	problem := o.takeAnswer(answer)
+	if o.verb.isTransaction() {
+		problem = c.takeReads(o)
+	}
+	if problem != "" {
 		w.misuse(c.proc, "answers %s with %.60s, but the model %s needs %s", o.Name, answer, w.plan.model, problem)
 		return
 	}

@@ -37,7 +37,7 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 		if got {
 			c.AnsweredBy.Add(o.endedAt, 1)
 			c.InFaults += evidence.One(!o.Final && o.faultsAtCall > 0)
-			wrote := o.written() != "" && !o.refused()
+			wrote := len(o.writtenValues()) > 0 && !o.refused()
 			c.Writes += evidence.One(wrote)
 			c.WritesAtRisk += evidence.One(wrote && o.faultsAtEnd < faults)
 		}

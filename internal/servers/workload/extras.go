@@ -17,6 +17,9 @@ import (
 func OptionalOperationsOf(model string) map[string]Answer {
 	all := map[string]Answer{}
 	model = strings.ToLower(strings.TrimSpace(model))
+	if model == "kv" {
+		all = map[string]Answer{Scan: ListAnswer, PutBoth: AnyAnswer, GetPut: ValueAnswer, Txn: AnyAnswer}
+	}
 	if model == lockModel {
 		all[Renew] = TruthAnswer
 	}
@@ -41,6 +44,7 @@ func (p *Plan) has(name string) bool {
 func (w *Workload) chooseInputs(o *operation) {
 	w.chooseTTL(o)
 	w.chooseWatch(o)
+	w.chooseSteps(o)
 	w.chooseRecentPosition(o)
 }
 
@@ -63,6 +67,7 @@ func (c *client) exchangeExtras(m *message) reply {
 		if err := json.Unmarshal(m.Answer, &o.results); err != nil {
 			c.workload.misuse(c.proc, "reports results of %s that this simrun cannot read: %v", o.Name, err)
 		}
+		c.takeOwnSteps(o)
 	}
 	return reply{}
 }
@@ -78,6 +83,7 @@ func (w *Workload) judgeExtras(all []checker.Violation) []checker.Violation {
 // addExtraEvidence adds what the further checks had to check.
 func (w *Workload) addExtraEvidence(c *evidence.Counts) {
 	w.addLeaseEvidence(c)
+	w.addTransactionEvidence(c)
 	w.addPositionEvidence(c)
 	w.addWatchEvidence(c)
 }

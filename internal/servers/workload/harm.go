@@ -41,6 +41,8 @@ type harm struct {
 	verb    string
 	restart restart
 	wiped   bool // a server has got an empty disk; this only changes the mark
+
+	unlisted bool // a scan has no row for the key
 }
 
 // when returns the end of a mark.
@@ -69,6 +71,9 @@ func IsWrongCas(v checker.Violation) bool {
 func (h harm) mark() string {
 	switch h.kind {
 	case oldValue:
+		if h.unlisted {
+			return "scan lacks a key"
+		}
 		return h.verb + " saw an old value"
 	case missedWrite:
 		return h.verb + " missed a write " + h.when()
@@ -97,9 +102,10 @@ func (h harm) mark() string {
 // among returns the harm that names h in a run with these harms. An answer that proves little counts for a harm
 // that the run has proved, so that one bug gets few names. After a restart it never counts as an old read.
 func (h harm) among(all []harm) harm {
-	old, lost := harm{kind: oldValue, verb: h.verb}, harm{kind: lostWrite, restart: h.restart, wiped: h.wiped}
+	old := harm{kind: oldValue, verb: h.verb, unlisted: h.unlisted}
+	lost := harm{kind: lostWrite, restart: h.restart, wiped: h.wiped}
 	isProved := func(lost harm) bool {
-		atLast := harm{kind: missedAtLast, verb: h.verb, restart: lost.restart, wiped: lost.wiped}
+		atLast := harm{kind: missedAtLast, verb: h.verb, restart: lost.restart, wiped: lost.wiped, unlisted: h.unlisted}
 		return slices.Contains(all, lost) || slices.Contains(all, atLast) && !slices.Contains(all, old)
 	}
 	if !isProved(lost) {

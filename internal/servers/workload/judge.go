@@ -18,7 +18,8 @@ import (
 
 // judge judges the history with the built-in model, and adds the verdict of the client's own judge.
 func (w *Workload) judge() workload.Judgement {
-	found, err := historyOf(w.withoutLeases(), w.plan.weak()).Judge(w.budget())
+	parts := w.inParts()
+	found, err := historyOf(parts.withoutLeases(), w.plan.weak()).Judge(w.budget())
 	if err != nil {
 		return workload.Judgement{Contradiction: err.Error()}
 	}
@@ -28,13 +29,15 @@ func (w *Workload) judge() workload.Judgement {
 		j.Stages.OperationsJudged += uint64(len(ops))
 	}
 	var harms []harm
-	j.Violations, harms, found.Undecided = w.judgeKeys(found)
-	isExplained := w.explainMissing(j.Violations)
+	j.Violations, harms, found.Undecided = parts.judgeKeys(found)
+	isExplained := parts.explainMissing(j.Violations)
 	if !isExplained && !w.mayBeLoss(harms) && !slices.ContainsFunc(j.Violations, w.hasAdvice) {
-		w.advise(j.Violations)
+		parts.advise(j.Violations)
 	}
 	w.explainMissing(w.rounds.violations)
 	j.Violations, found.Undecided = append(j.Violations, w.rounds.violations...), distinct(append(found.Undecided, w.rounds.undecided...))
+	anomalies, undecided := w.judgeTransactions(parts.wrongKeys)
+	j.Violations, found.Undecided = append(j.Violations, anomalies...), append(found.Undecided, undecided...)
 	j.Violations = w.judgeExtras(j.Violations)
 	slices.SortStableFunc(j.Violations, func(a, b checker.Violation) int { return int(a.Step) - int(b.Step) })
 	j.Violations = append(j.Violations, w.verdict...)
@@ -77,6 +80,9 @@ func (w *Workload) judgeKeys(found *recorded.Judgement) (all []checker.Violation
 		}
 		slices.SortStableFunc(k.wrong, func(a, b wrongAnswer) int { return byAnswer(w.history[a.at], w.history[b.at]) })
 		wrong = append(wrong, k.wrong)
+		if len(k.wrong) > 0 {
+			w.wrongKeys = append(w.wrongKeys, key)
+		}
 		for _, a := range k.wrong {
 			harms = append(harms, a.harm)
 		}
@@ -188,6 +194,7 @@ func contradiction(rule, text string, named []*operation) checker.Violation {
 	if len(named) == 0 {
 		return v
 	}
+	named = wholeOperations(named)
 	named = named[:min(len(named), len(v.Against.Operations))]
 	v.Mark = named[0].Name
 	v.Step = max(named[0].beganStep, named[0].endedStep)

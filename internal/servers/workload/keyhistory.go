@@ -39,6 +39,7 @@ type wrongAnswer struct {
 }
 
 func (w *Workload) keyHistory(key string, steps uint64) *keyHistory {
+	w = w.inParts()
 	k := &keyHistory{
 		workload: w, ops: make([]*operation, len(w.history)), steps: steps,
 		writers: map[string]*operation{}, certainAt: map[string]int64{}, lastShown: map[string]int64{}, lost: map[string]harm{},

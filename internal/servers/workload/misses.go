@@ -17,6 +17,9 @@ const readsOfALoss = 6
 func (k *keyHistory) missOf(o *operation) harm {
 	w, write := k.workload, k.lastChange(o)
 	h := harm{kind: missedWrite, verb: w.plan.verbs[w.plan.final[0]].name}
+	if o.whole != nil {
+		h.verb, h.unlisted = o.Name, o.whole.is(Scan) && o.seen == ""
+	}
 	if !o.isRead() || write == nil {
 		return w.between(h, write, o)
 	}

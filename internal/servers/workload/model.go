@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -84,6 +85,10 @@ type operation struct {
 	list     []string // of readsLog
 	did      bool     // of swaps, acquires and releases
 
+	transaction
+	whole    *operation // the transaction that it is a part of, or nil
+	mayBeOld bool       // it is such a read, and the level is not strict
+
 	inputs  requests.Inputs
 	results requests.Results // also without an answer
 }
@@ -100,6 +105,9 @@ func (o *operation) fromAnother() string {
 
 // what returns the operation in words: "put k0 c1-17".
 func (o *operation) what() string {
+	if t := cmp.Or(o.whole, o); t.verb.isTransaction() {
+		return t.transactionText()
+	}
 	text := o.Name + " " + o.Key
 	switch o.verb.does {
 	case writes, appends:
@@ -134,6 +142,9 @@ func (o *operation) takeAnswer(answer []byte) (needs string) {
 
 // answerText returns the answer in words.
 func (o *operation) answerText() string {
+	if t := cmp.Or(o.whole, o); t.verb.isTransaction() {
+		return t.readsText()
+	}
 	switch does := o.verb.does; {
 	case does == reads:
 		return recorded.Show(content(o.seen))
@@ -222,7 +233,7 @@ func (o *operation) attempt() checker.Attempt {
 func (w *Workload) Accounts() []checker.Account {
 	var all []checker.Account
 	for _, o := range w.history {
-		if o.verb.does != unjudged || w.plan.model == ownModel {
+		if o.verb.does != unjudged || o.verb.isTransaction() || w.plan.model == ownModel {
 			a := o.account()
 			a.Weak = w.plan.weak() && (o.verb.does == reads || o.verb.does == readsLog)
 			all = append(all, a)
@@ -235,6 +246,11 @@ func (o *operation) account() checker.Account {
 	a := checker.Account{Client: o.client, Seq: o.Number, Begun: o.beganStep, Ended: checker.NoReturn, Call: uint64(o.call), Verb: o.Name, Refused: o.refused()}
 	if a.Failed = o.outcome == failed; o.outcome != unknown {
 		a.Ended, a.Return = o.endedStep, uint64(o.ret)
+	}
+	if o.verb.isTransaction() {
+		a.Verb = Txn
+		a.Asked, a.Answer = o.accountOfSteps()
+		return a
 	}
 	orNil := func(value string) any {
 		if value == "" {

@@ -12,7 +12,7 @@ import (
 // readsBack returns a violation for each mark with which the reads of the key go back for a client. The checker must
 // have accepted the history with stale reads.
 func (k *keyHistory) readsBack() (all []checker.Violation, decided bool) {
-	ops := slices.DeleteFunc(k.operations(), func(o *operation) bool { return o.outcome == failed })
+	ops := slices.DeleteFunc(k.operations(), func(o *operation) bool { return o.outcome == failed || o.whole != nil && o.isRead() })
 	changes := changesIn(ops)
 	verdict := func(last int) checker.Verdict { return newSearch(ops, changes[:last+1], k.steps).verdict() }
 	// The states of a log are prefixes of each other, so only a value needs a search.

@@ -3,11 +3,12 @@ package workload
 import "regexp"
 
 // valueForm matches the value of an operation, and any digits that happen to follow it.
-var valueForm = regexp.MustCompile(`c\d{1,4}-\d{1,10}`)
+var valueForm = regexp.MustCompile(`c\d{1,4}-\d{1,10}(-\d)?`)
 
 // WritesOnlyIn returns the written values that one content of a file has and a later one lacks, each with its key,
 // the oldest first. It is a hint for people: it misses values that a server has encoded or compressed.
 func (w *Workload) WritesOnlyIn(before, after []byte) (keys, values []string) {
+	w = w.inParts()
 	written := map[string]bool{}
 	for _, o := range w.history {
 		written[o.written()] = true

@@ -21,6 +21,9 @@ func (w *Workload) takeOptions(o *operation, m *message) {
 	if len(options) > 0 {
 		o.details = fmt.Sprintf(" (%s)", joined(options, ", "))
 	}
+	if o.is(Txn) {
+		o.details += " " + o.stepsText()
+	}
 	if len(m.Requests) > 0 && !slices.Equal(m.Requests, []string{o.what()}) {
 		o.details += ": " + joined(m.Requests, "; ")
 	}

@@ -114,10 +114,26 @@ func (p *Plan) nounOf(kind counterKind) string {
 }
 
 // writtenValues returns the values that the operation writes if it takes effect.
-func (o *operation) writtenValues() []string { return distinct([]string{o.written()}) }
+func (o *operation) writtenValues() []string {
+	values := []string{o.written()}
+	for _, s := range o.lastWrites() {
+		values = append(values, s.Value)
+	}
+	return distinct(values)
+}
 
-// writtenKeys returns the keys of a write.
-func (o *operation) writtenKeys() []string { return []string{o.Key} }
+// writtenKeys returns the keys of a write. Those of a transaction belong to its writtenValues.
+func (o *operation) writtenKeys() (keys []string) {
+	if !o.verb.isTransaction() {
+		return []string{o.Key}
+	}
+	for _, s := range o.lastWrites() {
+		if s.Value != "" {
+			keys = append(keys, s.Key)
+		}
+	}
+	return keys
+}
 
 // positionText returns the words that follow the answer, if it has positions.
 func (o *operation) positionText() (text string) {

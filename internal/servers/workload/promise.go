@@ -38,15 +38,17 @@ func historyOf(ops []*operation, weak bool) *recorded.History {
 			continue
 		}
 		h.Operations = append(h.Operations, recorded.Operation{Attempt: o.attempt(), Key: o.Key, Line: i})
-		if weak && o.written() != "" && !o.refused() {
+		if o.written() != "" && !o.refused() {
 			writers[o.Value] = o
 		}
 	}
 	for i := range h.Operations {
 		a := &h.Operations[i]
-		if o := ops[a.Line]; weak && o.isRead() && a.Seen.Present {
+		o := ops[a.Line]
+		mayBeOld := o.mayBeOld || weak && o.isRead()
+		if mayBeOld && a.Seen.Present {
 			a.Invoke = o.newestWrite(writers)
-		} else if weak && o.isRead() {
+		} else if mayBeOld {
 			a.Invoke, a.Return = beginning, beginning
 		}
 	}
@@ -142,6 +144,10 @@ func (w *Workload) advise(violations []checker.Violation) {
 		kept = fmt.Sprintf("%q or %s", monotonic, kept)
 	}
 	for i := range violations {
+		if w.isAboutPart(violations[i]) {
+			violations[i].Detail += withAdvice("If transactions may read an old state, set isolation to a level that is not strict")
+			continue
+		}
 		violations[i].Detail += WeakerReads + kept + " under [workload]"
 	}
 }

@@ -71,7 +71,7 @@ func (w *Workload) UnreadEnds() (count uint64) {
 	written := map[state]int64{}
 	var first int64 // the end of the first write
 	var spans []span
-	for _, o := range w.history {
+	for _, o := range w.inParts().history {
 		switch does := o.verb.does; {
 		case o.outcome != answered, o.refused():
 		case o.written() != "" || does == deletes && first > 0:

@@ -26,6 +26,7 @@ func (p *Plan) Scope() map[string]int64 {
 	if p.alwaysExpires {
 		scope["workload.always_expires"] = 1
 	}
+	p.addIsolationScope(scope)
 	for _, at := range p.final {
 		scope["final "+p.verbs[at].name] = 1
 	}

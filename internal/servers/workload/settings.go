@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"raftsim/internal/txn"
 )
 
 // Settings is the table [workload] of cluster.toml.
@@ -15,6 +17,8 @@ type Settings struct {
 	Model string `toml:"model"`
 	// Reads is what the servers promise about reads: linearizable, monotonic or stale. "" is the first.
 	Reads string `toml:"reads"`
+	// Isolation is the level of transactions: see txn.ParseLevel. "" is the strictest.
+	Isolation string `toml:"isolation"`
 	// Positions says what the positions in responses count for: store, key or key-until-delete.
 	Positions string `toml:"positions"`
 	// Operations has the weight of each operation. Without it, all those of the model have the same.
@@ -79,6 +83,7 @@ type Plan struct {
 	alwaysExpires bool
 
 	model      string
+	isolation  txn.Level
 	reads      string // the promise
 	positions  string
 	verbs      []verb       // by name
@@ -143,7 +148,7 @@ func (s Settings) Plan() (*Plan, error) {
 	if err := p.chooseFinal(&s); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s), p.planPositions(), p.planLeases(&s), p.planWatches()); err != nil {
+	if err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s), p.planPositions(), p.planTransactions(s.Isolation), p.planLeases(&s), p.planWatches()); err != nil {
 		return nil, err
 	}
 	return p, nil

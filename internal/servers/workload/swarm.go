@@ -195,7 +195,7 @@ func (c *client) draw(words *sim.Words) sim.Value {
 	chosen.draw = w.narrowed(chosen)
 	chosen.server = c.avoidDown(words, chosen.server)
 	if w.config.Beat > 0 && c.kind.pause == 0 {
-		return c.drawInVolley(words, chosen)
+		return c.orConflict(words, c.drawInVolley(words, chosen))
 	}
 	turn := Turn{At: sim.Never}
 	if w.config.NextTurn != nil {
@@ -212,7 +212,7 @@ func (c *client) draw(words *sim.Words) sim.Value {
 	case h.follows && !atTurn:
 		pause = c.drawCued(words, &chosen, pause)
 	}
-	return sim.Value{N: chosen.number(), For: pause}
+	return c.orConflict(words, sim.Value{N: chosen.number(), For: pause})
 }
 
 // avoidDown mostly replaces a server that is down by one that runs, because a refused connection tests little.

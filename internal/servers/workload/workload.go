@@ -134,8 +134,10 @@ type Workload struct {
 	versions []seenVersion
 	claims   *claims // nil until judgePositions has had something to check
 
-	clocks leases.Clocks
-	expiry expiry
+	clocks    leases.Clocks
+	expiry    expiry
+	isInParts bool     // see inParts
+	wrongKeys []string // in which judgeKeys has found a wrong response
 
 	watching   watching
 	agreements agreements

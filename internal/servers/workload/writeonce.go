@@ -30,6 +30,9 @@ func (w *Workload) planOnceKeys() {
 	if !w.plan.WritesValues() || c.Control || keysRest {
 		count = 0
 	}
+	if w.plan.hasTransactions() {
+		count = min(count, w.transactionKeys()-w.plan.fewestKeys())
+	}
 	w.once = make([]onceKey, count)
 	if count > 1 {
 		w.once[1].due = sim.Time(words.Between(0, int64(c.Window)*3/4))
@@ -67,6 +70,8 @@ func (w *Workload) noteOnce(o *operation) {
 func (w *Workload) sparingOnceKeys(v sim.Value) sim.Value {
 	chosen := choiceOf(v.N)
 	switch does := w.plan.verbs[chosen.verb].does; {
+	case w.plan.verbs[chosen.verb].isTransaction():
+		chosen = w.onBusyKeys(chosen)
 	case chosen.key < w.busyKeys(), does == unjudged, does == reads, does == readsLog:
 	case w.busyKeys() == 0:
 		chosen.verb = w.plan.final[0]

@@ -1,0 +1,91 @@
+package clusterfile
+
+import (
+	"slices"
+
+	"raftsim/internal/servers/requests"
+	"raftsim/internal/servers/workload"
+	"raftsim/internal/txn"
+)
+
+var (
+	keyIsolation = declare(workloadKeys, "isolation", aWordOfWorkload(txn.LevelNames()...), about{
+		doc:     "The isolation level of [transactions and listings](../servers/transactions.md).",
+		example: `"snapshot"`, otherwise: "`\"strict-serializable\"`",
+	})
+	keyRowValue = declare(extraKeys, "row_value", aTrimmedText(), about{
+		doc:     "Only for `scan`: the field of each row that has the value.",
+		example: `"value"`, otherwise: "the whole row",
+	})
+	keyRowKey = declare(extraKeys, "row_key", aTrimmedText(), about{
+		doc:     "Only with `row_value`: the field of each row that ends with the key.",
+		example: `"key"`,
+	})
+)
+
+// placeholdersOfTransaction returns those that the request for an operation must send.
+func (c *RequestClient) placeholdersOfTransaction(operation string) []string {
+	switch {
+	case !c.isOptional(operation):
+	case operation == workload.PutBoth:
+		return []string{"key", "value", workload.OtherKey, workload.OtherValue}
+	case operation == workload.GetPut:
+		return []string{"key", "value", workload.OtherKey}
+	}
+	return nil
+}
+
+func (c *RequestClient) addTransactionSamples(operation string, samples map[string]string) {
+	for name, sample := range map[string]string{workload.OtherKey: "k0", workload.OtherValue: "c1-1"} {
+		if slices.Contains(c.placeholdersOfTransaction(operation), name) {
+			samples[name] = sample
+		}
+	}
+}
+
+func (c *RequestClient) readTransaction(t table, operation string, r *requests.Request) {
+	is := func(name string) bool { return operation == name && c.isOptional(name) }
+	for _, name := range c.placeholdersOfTransaction(operation) {
+		if !slices.Contains(r.Placeholders(), name) {
+			keyRequest.fail(t, "must send ${%s}, in its request, body or headers", name)
+		}
+	}
+	r.Extras.ReadsInTransaction = is(workload.Scan) || is(workload.GetPut)
+	r.Extras.RowKey, r.Extras.RowValue = keyRowKey.read(t), keyRowValue.read(t)
+	switch {
+	case is(workload.Txn):
+		keyRequest.fail(t, "txn needs a client in Go: write the requests scan, put-both and get-put")
+	case keyRowValue.in(t) && !is(workload.Scan):
+		keyRowValue.fail(t, "is only for the operation scan of the model kv: remove it")
+	case keyRowKey.in(t) && r.Extras.RowValue == "":
+		keyRowKey.fail(t, `needs the field with the value too, like row_value = "value"`)
+	case !c.GRPC || !r.Extras.ReadsInTransaction:
+	case r.Field == "":
+		keyJSON.fail(t, `must name the field of the response that has the result, like json = "values"`)
+	default:
+		c.Types.useRead(*r)
+	}
+}
+
+// useRead adds the fields of a scan or a get-put to the last request.
+func (types *Types) useRead(r requests.Request) {
+	if len(types.Wanted.Calls) == 0 {
+		return
+	}
+	last := &types.Wanted.Calls[len(types.Wanted.Calls)-1]
+	last.IsText = !r.Base64
+	if r.Extras.RowKey != "" {
+		types.usePath(r.Field + ".0." + r.Extras.RowKey)
+	}
+	if r.Extras.RowValue != "" {
+		last.Paths[0] = requests.PartsOf(r.Field + ".0." + r.Extras.RowValue)
+	}
+}
+
+// usesKey reports whether a request sends its key, or selects it from a listing.
+func usesKey(r requests.Request) bool {
+	if r.Result != requests.Value && r.Result != requests.List {
+		r.Field = ""
+	}
+	return slices.Contains(r.Placeholders(), "key")
+}

@@ -1,0 +1,28 @@
+package clusterfile
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestMistakesWithTransactions(t *testing.T) {
+	const start = "version = 1\n[[server]]\npackage = '.'\n[[client]]\nhttp = 1\nput = 'PUT /${key}/${value}'\n" +
+		"get = { request = 'GET /', json = 'rows[key=${key}].value' }\n"
+	for end, want := range map[string]string{
+		"scan = 'GET /'": "",
+		"txn = 'GET /'\n[workload]\nunjudged = { txn = 1 }": "",
+		"txn = 'GET /'": "needs a client in Go",
+		"put-both = 'PUT /${key}/${value}/${other}'":         "must send ${other_value}",
+		"delete = 'DELETE /${key}/${other}'":                 "${other} is unknown",
+		"delete = { request = 'DELETE /', json = '${key}' }": "must send ${key}",
+		"scan = { request = 'GET /', row_key = 'k' }":        "like row_value",
+		"scan = 'GET /'\n[workload]\nkeys = 1":               "at least 2",
+		"scan = 'GET /'\n[workload]\nisolation = 'acid'":     "must be one of",
+		"[workload]\nisolation = 'snapshot'":                 "one of the operations",
+	} {
+		_, err := Parse(FileName, []byte(start+end), testFaults)
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", end, err, want)
+		}
+	}
+}

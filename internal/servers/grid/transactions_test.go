@@ -1,0 +1,49 @@
+package grid
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/sweep"
+)
+
+const requestsWithTransactions = requestsWithPositions + `
+scan = { request = "GET /scan", row_key = "Key", row_value = "Value" }
+put-both = { request = "POST /put-both?k=${key}&v=${value}&k2=${other}&v2=${other_value}", position = "Revision" }
+get-put = { request = "POST /get-put?from=${other}&k=${key}&v=${value}", json = "Steps.0.Value", position = "Revision" }
+`
+
+func TestTransactionsFromAFile(t *testing.T) {
+	p := promised{requests: requestsWithTransactions, workload: "positions = 'store'"}
+	p.mustPass(t, "transaction")
+	p.mustFail(t, "write-skew", "LIN/not-isolated: write skew")
+	p.mustFail(t, "read-skew", "LIN/not-isolated: read skew")
+	p.mustFail(t, "short-list", "LIN/not-linearizable: scan lacks a key")
+}
+
+func TestTransactionsFromGo(t *testing.T) {
+	p := promised{workload: "model = 'kv'\noperations = { get = 1, put = 1, delete = 1, txn = 3 }"}
+	p.mustPass(t, "transaction")
+	p.mustFail(t, "write-skew", "LIN/not-isolated: write skew")
+	p.mustFail(t, "abort-writes", "LIN/not-isolated: aborted read")
+}
+
+func TestTransactionsPassAtTheLevelOfTheServer(t *testing.T) {
+	for _, c := range []struct{ bug, level string }{
+		{"write-skew", "strict-snapshot"}, {"write-skew", "snapshot"}, {"old-snapshot", "serializable"}, {"read-skew", "read-committed"},
+	} {
+		p := promised{requests: requestsWithTransactions, workload: fmt.Sprintf("positions = 'store'\nisolation = %q", c.level)}
+		r := p.campaign(t, c.bug, "--seeds", fmt.Sprint("1-", sweep.Size(12, 300)))
+		if r.ExitCode != cli.ExitPass {
+			t.Errorf("%v: want a pass; got %v", c, r)
+		}
+	}
+}
+
+func TestTransactionsThatReadNothingAreInconclusive(t *testing.T) {
+	requests := strings.Replace(requestsWithTransactions, `"Steps.0.Value"`, `"Steps.0.Valeu", missing = [200]`, 1)
+	p := promised{requests: requests, workload: "positions = 'store'\nisolation = 'read-committed'"}
+	p.mustLack(t, "no get-put read a value")
+}

@@ -1,0 +1,195 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/evidence"
+	"raftsim/internal/kind"
+	"raftsim/internal/txn"
+	"raftsim/sim"
+)
+
+// These are the rules for transactions.
+const (
+	NotIsolated  = "not-isolated"
+	WrongListing = "wrong-listing"
+)
+
+// judgeTransactions checks the isolation level. wrongKeys have a violation already, which would come again as an anomaly.
+func (w *Workload) judgeTransactions(wrongKeys []string) (all []checker.Violation, undecided []string) {
+	if !w.plan.hasTransactions() {
+		return nil, nil
+	}
+	all = w.wrongListings()
+	h, err := w.transactions(wrongKeys)
+	if err != nil {
+		w.unchecked = cmp.Or(w.unchecked, err.Error())
+		return all, nil
+	}
+	keeps := func(level txn.Level) bool {
+		result := h.Check(level, adviceSteps)
+		return result.Exact && len(result.Anomalies) == 0
+	}
+	if keeps(txn.StrictSerializable) { // it implies each level, and its search is the shortest
+		return all, nil
+	}
+	result := h.Check(w.plan.isolation, w.budget())
+	for _, a := range result.Anomalies {
+		all = append(all, w.anomalyViolation(&a, keeps(txn.StrictSnapshot)))
+	}
+	if !result.Exact && result.Ambiguous > 0 {
+		undecided = []string{"the transactions"}
+	}
+	return all, undecided
+}
+
+// transactions returns the history for package txn. An ID is a position in Workload.history.
+func (w *Workload) transactions(wrongKeys []string) (*txn.History, error) {
+	h, dirty := new(txn.History), w.dirtyValues()
+	outcomes := [...]txn.Outcome{unknown: txn.Unknown, answered: txn.Committed, failed: txn.Aborted}
+	for at, o := range w.history {
+		t := txn.Transaction{ID: at, Client: int(o.client), Start: o.call, End: o.ret, Outcome: outcomes[o.outcome]}
+		if o.verb.does == reads && w.plan.weak() { // neither time nor its session makes it follow a write
+			t.Start, t.Client = beginning, -1-at
+		}
+		for i, s := range o.checkedSteps() {
+			isOwn := s.Kind == txn.Write || o.verb.isTransaction() && writesKey(o.steps[:i], s.Key)
+			isDirty := s.Kind == txn.Read && dirty[s.Value.Text]
+			if isOwn || isDirty || !slices.Contains(wrongKeys, s.Key) {
+				t.Steps = append(t.Steps, s)
+			}
+		}
+		if len(t.Steps) == 0 {
+			continue
+		}
+		if err := h.Add(t); err != nil {
+			return nil, err
+		}
+	}
+	return h, nil
+}
+
+// checkedSteps returns any operation as a transaction.
+func (o *operation) checkedSteps() (all []txn.Step) {
+	add := func(kind txn.StepKind, key, value string) {
+		all = append(all, txn.Step{Kind: kind, Key: key, Value: txn.Value{Present: value != "", Text: value}})
+	}
+	switch does := o.verb.does; {
+	case does == reads:
+		add(txn.Read, o.Key, o.seen)
+	case o.refused():
+		add(txn.Differs, o.Key, o.Old)
+	case does == swaps:
+		add(txn.Expect, o.Key, o.Old)
+		add(txn.Write, o.Key, o.Value)
+	case does == writes, does == deletes:
+		add(txn.Write, o.Key, o.written())
+	}
+	for _, s := range o.steps {
+		if s.Write {
+			add(txn.Write, s.Key, s.Value)
+		} else {
+			add(txn.Read, s.Key, s.Value)
+		}
+	}
+	return all
+}
+
+// anomalyViolation also adds the cycle to the record.
+func (w *Workload) anomalyViolation(a *txn.Anomaly, keepsSnapshots bool) checker.Violation {
+	var named []*operation
+	for _, id := range a.Transactions {
+		named = append(named, w.history[id])
+	}
+	if a.Cycle != nil || a.Type == txn.NoOrder { // the last response completes the contradiction
+		named = distinct(slices.Insert(named, 0, slices.MaxFunc(named, byAnswer)))
+	}
+	mark, advice := markOfAnomaly(a), ""
+	if keepsSnapshots { // only write skew tells the two levels apart
+		mark = txn.G2Item.String()
+		advice = `If the server promises only snapshot isolation, set isolation = "strict-snapshot" under [workload]`
+	}
+	sentences := slices.Insert(a.Explain(func(id int) string { return w.history[id].name() }), 0,
+		fmt.Sprintf("The level %s forbids this: %s.", w.plan.isolation, mark))
+	if events := w.config.Run.Events; events != nil {
+		for _, sentence := range sentences {
+			events.Add(0, kind.Anomaly, sentence, "name", mark)
+		}
+	}
+	v := contradiction(NotIsolated, fmt.Sprintf("%.1000s The operations", sim.Printable(strings.Join(sentences[1:], " "))), named)
+	v.Mark = mark
+	v.Detail += withAdvice(advice)
+	return v
+}
+
+// markOfAnomaly does not say whether a cycle needs real time, because that differs between the runs of one bug.
+// But a missed write on a single key is a stale read.
+func markOfAnomaly(a *txn.Anomaly) string {
+	var keys []string
+	for _, e := range a.Cycle {
+		keys = append(keys, e.Key)
+	}
+	if a.Type == txn.GSingle && len(distinct(keys)) == 1 {
+		return a.Name()
+	}
+	return a.Type.String()
+}
+
+// wrongListings returns the first scan that repeats a key, and the first one with a foreign key.
+func (w *Workload) wrongListings() []checker.Violation {
+	var repeated, foreign checker.Violation
+	for _, o := range w.history {
+		if len(o.repeated) > 0 && repeated.Rule == "" {
+			repeated = contradiction(WrongListing, fmt.Sprintf("%s lists %.60q twice", o.name(), o.repeated[0].Key), []*operation{o})
+			repeated.Mark = "scan repeats a key"
+		}
+		if len(o.foreign) > 0 && foreign.Rule == "" {
+			text := fmt.Sprintf("%s lists %.60q, which no client wrote", o.name(), cmp.Or(o.foreign[0].Key, o.foreign[0].Value))
+			foreign = contradiction(WrongListing, text, []*operation{o})
+			foreign.Mark = "scan has a row that no client wrote"
+			foreign.Detail += withAdvice("If the server has keys of its own, let scan ask only for those of the clients")
+		}
+	}
+	return distinct([]checker.Violation{repeated, foreign})
+}
+
+// addTransactionEvidence demands a value from each kind that reads, since a weak level allows reads that are always empty.
+func (w *Workload) addTransactionEvidence(c *evidence.Counts) {
+	hasValue := func(s access) bool { return s.Value != "" }
+	for _, v := range w.plan.verbs {
+		if !v.isTransaction() || v.weight == 0 {
+			continue
+		}
+		var committed, observed uint64
+		for _, o := range w.history {
+			if o.is(v.name) && o.outcome == answered {
+				committed++
+				observed += evidence.One(slices.ContainsFunc(o.firstReads(), hasValue))
+			}
+		}
+		c.Checked.Add("transaction", committed)
+		need := evidence.Need{
+			Name: "no-transaction", Text: "no " + v.name + " read a value", Met: observed,
+			Help: "check its request and the key json, or what the Go client returns",
+		}
+		if v.name == PutBoth {
+			need.Text, need.Met = "no put-both committed", committed
+		}
+		c.AddNeed(need)
+	}
+}
+
+// addIsolationScope has two entries, because the levels have no total order.
+func (p *Plan) addIsolationScope(scope map[string]int64) {
+	if !p.hasTransactions() {
+		return
+	}
+	count := func(holds bool) int64 { return int64(evidence.One(holds)) }
+	level := p.isolation
+	scope["workload.isolation"] = 1 + count(level <= txn.Snapshot) + count(level <= txn.Serializable)
+	scope["order in workload.isolation"] = 1 + count(level.Sessions()) + 2*count(level.RealTime())
+}

@@ -1,0 +1,325 @@
+package workload
+
+// A transaction is an operation with a list of reads and writes. This file makes that list from its line and its response.
+// conflicts.go lets transactions meet, parts.go shows them to the checker of single keys, and isolation.go checks them whole.
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftsim/checker/recorded"
+	"raftsim/internal/servers/requests"
+	"raftsim/internal/txn"
+	"raftsim/sim"
+)
+
+// These optional operations of the model kv are transactions.
+const (
+	Scan    = "scan"
+	PutBoth = "put-both"
+	GetPut  = "get-put"
+	Txn     = "txn"
+)
+
+// These are their placeholders.
+const (
+	OtherKey   = "other"
+	OtherValue = "other_value"
+)
+
+type access = requests.Access
+
+// transaction is what only such an operation has.
+type transaction struct {
+	steps             []access
+	repeated, foreign []requests.Row // of a scan
+}
+
+func (v verb) isTransaction() bool {
+	return v.optional && slices.Contains([]string{Scan, PutBoth, GetPut, Txn}, v.name)
+}
+
+func (p *Plan) hasTransactions() bool { return slices.ContainsFunc(p.verbs, verb.isTransaction) }
+
+// fewestKeys returns the number of keys that a run needs.
+func (p *Plan) fewestKeys() int {
+	if p.hasTransactions() {
+		return 2
+	}
+	return 1
+}
+
+// planTransactions checks Settings.Isolation. It gives the transactions to every run, since an anomaly needs several kinds.
+func (p *Plan) planTransactions(isolation string) *SettingError {
+	var err error
+	p.isolation, err = txn.ParseLevel(cmp.Or(isolation, txn.StrictSerializable.String()))
+	switch {
+	case err != nil:
+		return wrong("isolation", "%v, not %q", err, isolation)
+	case isolation != "" && !p.hasTransactions():
+		return wrong("isolation", "needs the model kv with one of the operations scan, put-both, get-put and txn")
+	case p.Keys < p.fewestKeys():
+		return wrong("keys", "must be at least %d for transactions and listings", p.fewestKeys())
+	}
+	for at, v := range p.verbs {
+		if v.isTransaction() {
+			p.verbs[at].always = !v.seldom
+		}
+	}
+	return nil
+}
+
+func keyName(key int) string { return "k" + strconv.Itoa(key) }
+
+// transactionKeys is more than Config.Keys if a case has only one key.
+func (w *Workload) transactionKeys() int { return max(w.config.Keys, w.plan.fewestKeys()) }
+
+// The draw of a transaction has its other key, and the shape of a txn. Each further shape is a random list.
+const (
+	shapeGetPut = iota
+	shapePutBoth
+	shapeGetBoth
+	shapeUpdate
+	shapes = 1 << 8
+)
+
+func drawOfTransaction(other int, shape uint32) uint32 { return uint32(other)*shapes + shape%shapes }
+
+// otherKey returns the second key of a transaction. With the draw 0, k0 and k1 have each other.
+func (w *Workload) otherKey(key int, draw uint32) int {
+	switch other := int(draw/shapes) % w.transactionKeys(); {
+	case other != key:
+		return other
+	case key == 0:
+		return 1
+	}
+	return 0
+}
+
+// chooseSteps sets the inputs of a transaction.
+func (w *Workload) chooseSteps(o *operation) {
+	if !o.verb.isTransaction() || o.is(Scan) {
+		return
+	}
+	switch o.Name {
+	case GetPut:
+		o.steps = w.stepsOfShape(o, shapeGetPut)
+	case PutBoth:
+		o.steps = w.stepsOfShape(o, shapePutBoth)
+	default:
+		o.steps = w.stepsOfShape(o, o.Draw%shapes)
+		o.inputs.Steps = o.steps
+	}
+	o.setInput(OtherKey, keyName(w.otherKey(o.key, o.Draw)))
+	o.setInput(OtherValue, o.furtherValue(1))
+}
+
+func (o *operation) furtherValue(number int) string { return fmt.Sprint(o.Value, "-", number) }
+
+func (w *Workload) stepsOfShape(o *operation, shape uint32) (steps []access) {
+	other, put := keyName(w.otherKey(o.key, o.Draw)), access{Write: true, Key: o.Key, Value: o.Value}
+	switch shape {
+	case shapeGetPut:
+		return []access{{Key: other}, put}
+	case shapePutBoth:
+		return []access{put, {Write: true, Key: other, Value: o.furtherValue(1)}}
+	case shapeGetBoth:
+		return []access{{Key: o.Key}, {Key: other}}
+	case shapeUpdate:
+		return []access{{Key: o.Key}, put}
+	}
+	words := sim.KnobWords(uint64(shape), "steps")
+	for i := range oneOf(&words, 2, 3, 4, 6) {
+		step := access{Write: words.Below(2) == 0, Key: oneOf(&words, o.Key, other)}
+		switch isRare := words.Below(6) == 0; {
+		case !step.Write && isRare:
+			step.Key = keyName(int(words.Below(uint64(w.transactionKeys()))))
+		case !step.Write, isRare && position(w.plan.verbs, "delete") >= 0:
+		default:
+			step.Value = o.furtherValue(i + 1)
+		}
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+// takeOwnSteps takes the list of simclient.Op.SetSteps, if the results have one.
+func (c *client) takeOwnSteps(o *operation) {
+	if o.results.Steps == nil {
+		return
+	}
+	if !o.is(Txn) {
+		c.workload.misuse(c.proc, "calls SetSteps in %s: only the operation txn of the model kv has steps", o.Name)
+		return
+	}
+	o.steps, o.results.Steps = o.results.Steps, nil
+	used := map[string]bool{}
+	for _, s := range writesAmong(o.steps) {
+		isNew := strings.HasPrefix(s.Value+"-", o.Value+"-") && !used[s.Value]
+		if s.Key == "" || s.Value != "" && !isNew {
+			c.workload.misuse(c.proc, `writes %.60q to the key %.60q: each write needs a key and a new value, like op.Value+"-1"`,
+				s.Value, s.Key)
+		}
+		used[s.Value] = true
+	}
+}
+
+func writesAmong(steps []access) []access {
+	return slices.DeleteFunc(slices.Clone(steps), func(s access) bool { return !s.Write })
+}
+
+// takeReads is takeAnswer for a transaction.
+func (c *client) takeReads(o *operation) (needs string) {
+	switch {
+	case o.is(GetPut):
+		if err := json.Unmarshal(o.answer, &o.steps[0].Value); err != nil {
+			return "the value of the other key as a string, or nil if there is none"
+		}
+	case o.is(Scan):
+		rows, err := rowsOf(o.answer)
+		if err != nil {
+			return "a []simclient.Row, a map[string]string, or all values as a []string"
+		}
+		c.workload.takeRows(o, rows)
+	case o.is(Txn):
+		var steps []access
+		err := json.Unmarshal(o.answer, &steps)
+		isList := err == nil && len(steps) > 0 && !slices.ContainsFunc(steps, func(s access) bool { return s.Key == "" })
+		if !isList || !slices.Equal(writesAmong(steps), writesAmong(o.steps)) {
+			return "the list of op.Steps or op.SetSteps, with the values of its reads"
+		}
+		o.steps = steps
+	}
+	for _, s := range o.steps {
+		c.known[numberAfter("k", s.Key)] = s.Value
+	}
+	return ""
+}
+
+func rowsOf(answer []byte) (rows []requests.Row, err error) {
+	var values []string
+	if err := json.Unmarshal(answer, &values); err == nil {
+		for _, value := range values {
+			rows = append(rows, requests.Row{Value: value})
+		}
+		return rows, nil
+	}
+	var byKey map[string]string
+	if err := json.Unmarshal(answer, &byKey); err == nil {
+		for _, key := range slices.Sorted(maps.Keys(byKey)) {
+			rows = append(rows, requests.Row{Key: key, Value: byKey[key]})
+		}
+		return rows, nil
+	}
+	err = json.Unmarshal(answer, &rows)
+	return rows, err
+}
+
+// takeRows turns a listing into a read of each key.
+func (w *Workload) takeRows(o *operation, rows []requests.Row) {
+	for key := range w.transactionKeys() {
+		o.steps = append(o.steps, access{Key: keyName(key)})
+	}
+	for _, row := range rows {
+		if row.Value == "" {
+			continue
+		}
+		key := w.keyOfValue(row.Value)
+		isAsWritten := key != "" && strings.HasSuffix(cmp.Or(row.Key, key), key)
+		if !isAsWritten {
+			key = row.Key[max(0, strings.LastIndexByte(row.Key, 'k')):]
+		}
+		switch at := slices.IndexFunc(o.steps, func(s access) bool { return s.Key == key }); {
+		case at < 0 && isAsWritten: // a key of SetSteps
+			o.steps = append(o.steps, access{Key: key, Value: row.Value})
+		case at < 0:
+			o.foreign = append(o.foreign, row)
+		case o.steps[at].Value != "":
+			o.repeated = append(o.repeated, requests.Row{Key: key, Value: row.Value})
+		default:
+			o.steps[at].Value = row.Value
+		}
+	}
+}
+
+// keyOfValue returns the key to which a client has tried to write a value, or "".
+func (w *Workload) keyOfValue(value string) string {
+	for _, o := range slices.Backward(w.history) {
+		if o.written() == value {
+			return o.Key
+		}
+		for _, s := range o.steps {
+			if s.Write && s.Value == value {
+				return s.Key
+			}
+		}
+	}
+	return ""
+}
+
+// transactionText is operation.what. The steps of a txn are known only at its end.
+func (o *operation) transactionText() string {
+	if o.is(Scan) || o.is(Txn) {
+		return o.Name
+	}
+	return o.Name + " " + o.stepsText()
+}
+
+// stepsText returns the steps in words: "[get k1, put k0 c1-17]".
+func (o *operation) stepsText() string {
+	var all []string
+	for _, s := range o.steps {
+		switch {
+		case !s.Write:
+			all = append(all, "get "+s.Key)
+		case s.Value == "":
+			all = append(all, "delete "+s.Key)
+		default:
+			all = append(all, "put "+s.Key+" "+s.Value)
+		}
+	}
+	return "[" + joined(all, ", ") + "]"
+}
+
+// readsText is operation.answerText: "k0=c1-17, k1=nothing".
+func (o *operation) readsText() string {
+	var all []string
+	for _, s := range o.steps {
+		if !s.Write {
+			all = append(all, s.Key+"="+recorded.Show(content(s.Value)))
+		}
+	}
+	for _, row := range slices.Concat(o.repeated, o.foreign) {
+		all = append(all, cmp.Or(row.Key, "?")+"="+recorded.Show(content(row.Value)))
+	}
+	return cmp.Or(joined(all, ", "), "ok")
+}
+
+// accountOfSteps returns the steps as checker.Account has them. A wrong row becomes the read of a key without writes.
+func (o *operation) accountOfSteps() (asked, answer []any) {
+	steps := slices.Clone(o.steps)
+	for i, row := range slices.Concat(o.repeated, o.foreign) {
+		steps = append(steps, access{Key: fmt.Sprintf("extra row %d %s", i+1, row.Key), Value: row.Value})
+	}
+	if len(steps) == 0 { // a scan without a response
+		steps = []access{{Key: o.Key}}
+	}
+	for _, s := range steps {
+		var value any
+		if s.Value != "" {
+			value = s.Value
+		}
+		before, after := []any{"r", s.Key, nil}, []any{"r", s.Key, value}
+		if s.Write {
+			after[0] = "w"
+			before = after
+		}
+		asked, answer = append(asked, before), append(answer, after)
+	}
+	return asked, answer
+}
