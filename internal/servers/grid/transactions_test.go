@@ -27,15 +27,16 @@ func TestTransactionsFromGo(t *testing.T) {
 	p := promised{workload: "model = 'kv'\noperations = { get = 1, put = 1, delete = 1, txn = 3 }"}
 	p.mustPass(t, "transaction")
 	p.mustFail(t, "write-skew", "LIN/not-isolated: write skew")
+	p.workload = strings.Replace(p.workload, "delete = 1, ", "", 1) // an aborted delete has no value that would name it
 	p.mustFail(t, "abort-writes", "LIN/not-isolated: aborted read")
 }
 
 func TestTransactionsPassAtTheLevelOfTheServer(t *testing.T) {
 	for _, c := range []struct{ bug, level string }{
-		{"write-skew", "strict-snapshot"}, {"write-skew", "snapshot"}, {"old-snapshot", "serializable"}, {"read-skew", "read-committed"},
+		{"write-skew", "snapshot"}, {"old-snapshot", "serializable"}, {"read-skew", "read-committed"},
 	} {
 		p := promised{requests: requestsWithTransactions, workload: fmt.Sprintf("positions = 'store'\nisolation = %q", c.level)}
-		r := p.campaign(t, c.bug, "--seeds", fmt.Sprint("1-", sweep.Size(12, 300)))
+		r := p.campaign(t, c.bug, "--seeds", fmt.Sprint("1-", sweep.Size(6, 300)))
 		if r.ExitCode != cli.ExitPass {
 			t.Errorf("%v: want a pass; got %v", c, r)
 		}

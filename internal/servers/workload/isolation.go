@@ -25,21 +25,13 @@ func (w *Workload) judgeTransactions(wrongKeys []string) (all []checker.Violatio
 		return nil, nil
 	}
 	all = w.wrongListings()
-	h, err := w.transactions(wrongKeys)
-	if err != nil {
-		w.unchecked = cmp.Or(w.unchecked, err.Error())
+	history := w.transactions(wrongKeys)
+	if w.hasPlainOrder(history) {
 		return all, nil
 	}
-	keeps := func(level txn.Level) bool {
-		result := h.Check(level, adviceSteps)
-		return result.Exact && len(result.Anomalies) == 0
-	}
-	if keeps(txn.StrictSerializable) { // it implies each level, and its search is the shortest
-		return all, nil
-	}
-	result := h.Check(w.plan.isolation, w.budget())
+	result := w.checkLevel(history, w.plan.isolation, w.budget())
 	for _, a := range result.Anomalies {
-		all = append(all, w.anomalyViolation(&a, keeps(txn.StrictSnapshot)))
+		all = append(all, w.anomalyViolation(&a, w.keeps(history, txn.StrictSnapshot)))
 	}
 	if !result.Exact && result.Ambiguous > 0 {
 		undecided = []string{"the transactions"}
@@ -47,9 +39,60 @@ func (w *Workload) judgeTransactions(wrongKeys []string) (all []checker.Violatio
 	return all, undecided
 }
 
+func (w *Workload) checkLevel(history []txn.Transaction, level txn.Level, steps uint64) txn.Result {
+	var h txn.History
+	for _, t := range history {
+		if err := h.Add(t); err != nil {
+			w.unchecked = cmp.Or(w.unchecked, err.Error())
+			return txn.Result{}
+		}
+	}
+	return h.Check(level, steps)
+}
+
+// keeps reports whether a short search finds a legal order.
+func (w *Workload) keeps(history []txn.Transaction, level txn.Level) bool {
+	result := w.checkLevel(history, level, adviceSteps)
+	return result.Exact && len(result.Anomalies) == 0
+}
+
+// hasPlainOrder looks for a legal order near that of real time, where the search is short. Such an order also proves a level
+// that ignores times. So it lets transactions begin with the newest write that they saw: first those that only read, then all.
+func (w *Workload) hasPlainOrder(history []txn.Transaction) bool {
+	level, strict := w.plan.isolation, txn.StrictSerializable
+	if level.RealTime() || level == txn.ReadCommitted {
+		return false
+	}
+	if level > txn.Serializable {
+		strict = txn.StrictSnapshot
+	}
+	if level.Sessions() {
+		return w.keeps(history, strict)
+	}
+	onlyReads := func(o *operation) bool { return len(writesAmong(o.steps)) == 0 }
+	return w.keeps(w.begunEarlier(history, onlyReads), strict) ||
+		w.keeps(w.begunEarlier(history, func(*operation) bool { return true }), strict)
+}
+
+func (w *Workload) begunEarlier(history []txn.Transaction, moves func(*operation) bool) []txn.Transaction {
+	history = slices.Clone(history)
+	writtenAt := map[string]int64{}
+	for i, t := range history {
+		o := w.history[t.ID]
+		if reads := o.firstReads(); len(reads) > 0 && moves(o) {
+			newest := slices.MaxFunc(reads, func(a, b access) int { return cmp.Compare(writtenAt[a.Value], writtenAt[b.Value]) })
+			history[i].Start = writtenAt[newest.Value]
+		}
+		for _, value := range o.writtenValues() {
+			writtenAt[value] = o.call
+		}
+	}
+	return history
+}
+
 // transactions returns the history for package txn. An ID is a position in Workload.history.
-func (w *Workload) transactions(wrongKeys []string) (*txn.History, error) {
-	h, dirty := new(txn.History), w.dirtyValues()
+func (w *Workload) transactions(wrongKeys []string) (all []txn.Transaction) {
+	dirty := w.dirtyValues()
 	outcomes := [...]txn.Outcome{unknown: txn.Unknown, answered: txn.Committed, failed: txn.Aborted}
 	for at, o := range w.history {
 		t := txn.Transaction{ID: at, Client: int(o.client), Start: o.call, End: o.ret, Outcome: outcomes[o.outcome]}
@@ -63,14 +106,11 @@ func (w *Workload) transactions(wrongKeys []string) (*txn.History, error) {
 				t.Steps = append(t.Steps, s)
 			}
 		}
-		if len(t.Steps) == 0 {
-			continue
-		}
-		if err := h.Add(t); err != nil {
-			return nil, err
+		if len(t.Steps) > 0 {
+			all = append(all, t)
 		}
 	}
-	return h, nil
+	return all
 }
 
 // checkedSteps returns any operation as a transaction.
