@@ -21,11 +21,11 @@ type keyValue struct{ key, value string }
 type place struct {
 	key      string
 	position uint64
+	isDelete bool
 }
 
 type change struct {
 	place
-	isDelete      bool
 	operation     int   // None for a delete that only events show
 	stream, event int   // that has shown it first; None after a response
 	doneAt        int64 // it had happened by then
@@ -41,7 +41,7 @@ func newLog(operations []Operation, streams []Stream) *log {
 			l.writers[keyValue{key: o.Key, value: value}] = at
 		}
 		if o.Changes && o.Position > 0 {
-			l.add(&change{place: place{o.Key, o.Position}, isDelete: len(o.Values) == 0, operation: at, stream: None})
+			l.add(&change{place: place{o.Key, o.Position, len(o.Values) == 0}, operation: at, stream: None})
 		}
 	}
 	return l
@@ -67,15 +67,18 @@ func (l *log) writerOf(e Event) int {
 func (l *log) addEvents() *Problem {
 	for stream, s := range l.streams {
 		for event, e := range s.Events {
-			c := change{place: place{e.Key, e.Position}, isDelete: e.Value == "", operation: l.writerOf(e), stream: stream, event: event}
+			c := change{place: place{e.Key, e.Position, e.Value == ""}, operation: l.writerOf(e), stream: stream, event: event}
+			if other := l.opposite(c); other != nil {
+				return c.contradicts(other)
+			}
 			switch known := l.byPlace[c.place]; {
 			case !c.isDelete && (c.operation == None || e.At < l.operations[c.operation].Call):
 				return problem(Invented, stream, event)
-			case known != nil && !known.agreesWith(c):
+			case known != nil && !c.isDelete && known.operation != c.operation:
 				return c.contradicts(known)
 			case known != nil:
 			case !c.isDelete && l.positions[c.operation] > 0:
-				return c.contradicts(l.byPlace[place{e.Key, l.positions[c.operation]}])
+				return c.contradicts(l.byPlace[place{e.Key, l.positions[c.operation], false}])
 			default:
 				l.add(new(c))
 			}
@@ -86,8 +89,17 @@ func (l *log) addEvents() *Problem {
 	return nil
 }
 
-func (c change) agreesWith(other change) bool {
-	return c.isDelete && other.isDelete || c.operation == other.operation
+// opposite returns a delete at the place of a write, or the reverse, unless one transaction does both. It may return nil.
+func (l *log) opposite(c change) *change {
+	other := l.byPlace[place{c.key, c.position, !c.isDelete}]
+	write := c.operation
+	if other != nil && c.isDelete {
+		write = other.operation
+	}
+	if write == None || l.operations[write].AlsoDeletes {
+		return nil
+	}
+	return other
 }
 
 func (c change) contradicts(known *change) *Problem {

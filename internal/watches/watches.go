@@ -18,11 +18,12 @@ const Never = math.MaxInt64
 // Operation is what one operation has done to one key, or has seen of it.
 type Operation struct {
 	Key          string
-	Values       []string // that only this operation writes; none for a delete
+	Values       []string // that only this operation writes, in their order; none for a delete
 	Call, Return int64
 	Position     uint64 // 0 if no response names it
 	Changes      bool   // it has certainly changed the key
 	OnlyReads    bool   // it has found no value
+	AlsoDeletes  bool   // its transaction deletes the key too, which is another Operation
 }
 
 // Event is a change that a client has received at a time. The value "" is a delete.
@@ -100,6 +101,7 @@ func (s Stream) disorder(index int) *Problem {
 		case e.Position < s.From, !s.covers(e.Key):
 			return problem(Unwanted, index, at)
 		}
+		delete(seen, Event{Key: e.Key, Position: e.Position}) // a transaction can delete the key again
 		seen[e] = true
 	}
 	return nil
@@ -166,9 +168,15 @@ func (l *log) eventAfterGap(s Stream, d demand) int {
 		case e.Position > d.high:
 			return at
 		case e.Key != d.key:
-		case d.isDelete && e.Value == "", !d.isDelete && l.writerOf(e) == d.operation:
+		case d.isDelete && e.Value == "", !d.isDelete && l.shows(e, d.operation):
 			return None
 		}
 	}
 	return None
+}
+
+// shows reports whether an event is that of a write. If the write changes the key, only its last value counts.
+func (l *log) shows(e Event, write int) bool {
+	o := l.operations[write]
+	return l.writerOf(e) == write && (!o.Changes || e.Value == o.Values[len(o.Values)-1])
 }

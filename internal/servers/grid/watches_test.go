@@ -1,8 +1,8 @@
 package grid
 
 import (
-	"strings"
 	"fmt"
+	"strings"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
@@ -32,6 +32,15 @@ func TestWatches(t *testing.T) {
 			p.mustFail(t, "watch-holds-last", "LIN/wrong-watch: a watch did not catch up")
 		})
 	}
+}
+
+func TestAStreamThatStalls(t *testing.T) {
+	watching("from=${from}", eventFields).mustFail(t, "watch-stalls", "LIN/wrong-watch: a watch did not catch up")
+}
+
+func TestEventsOfTransactions(t *testing.T) {
+	p := promised{workload: "model = 'kv'\npositions = 'store'\noperations = { get = 1, put = 1, delete = 1, watch = 1, txn = 8 }"}
+	p.mustPass(t, "watch event")
 }
 
 func TestWatchesThatShowNothing(t *testing.T) {

@@ -211,6 +211,9 @@ func (c *client) exchange(r Request, op operation, at target, deadline time.Time
 	if c.Operator != nil {               // so that the kernel does not send a request long after its time
 		_ = connection.(*net.TCPConn).SetLinger(0)
 	}
+	if op.stream != nil {
+		keepAlive(connection.(*net.TCPConn))
+	}
 	if c.usesTLS(at) {
 		secure := tls.Client(connection, c.configOfTLS())
 		if err := secure.Handshake(); err != nil {

@@ -13,6 +13,13 @@ import (
 	"time"
 )
 
+// keepAlive lets the client learn that the server has lost a connection. The connection still outlasts a long partition.
+func keepAlive(connection *net.TCPConn) {
+	const mostProbes = 127 // of Linux
+	config := net.KeepAliveConfig{Enable: true, Idle: time.Second, Interval: time.Second, Count: mostProbes}
+	_ = connection.SetKeepAliveConfig(config) // it is open
+}
+
 // hold keeps a connection open until the stream is closed. Call release at the end of the exchange.
 func (s *stream) hold(connection net.Conn) (release func() bool) {
 	_ = connection.SetDeadline(time.Time{}) // it is open

@@ -53,6 +53,7 @@ type Event struct {
 
 // Watched is what a client reports about a stream, at any time.
 type Watched struct {
+	KeepsAlive          bool // a dead connection ends the stream
 	OneKey              bool
 	Events              []Event
 	Message             string // the start of the one with these events, if any
@@ -84,7 +85,7 @@ func (c *client) watch(op operation, deadline time.Time) report {
 	s.ctx, c.closeWatch[in.Slot] = context.WithCancel(context.Background())
 	out, replies := json.NewEncoder(device), json.NewDecoder(device)
 	s.tell = func(w Watched) { // Run sees any error of the device
-		w.OneKey = s.request.Extras.Events.OneKey
+		w.OneKey, w.KeepsAlive = s.request.Extras.Events.OneKey, true
 		_ = out.Encode(struct {
 			message
 			Calls []int

@@ -146,8 +146,8 @@ func (w *Workload) isConnected(s *stream) bool {
 			return false
 		}
 	}
-	if w.faults() == 0 && len(w.ends) == 0 {
-		return s.by.outcome == answered
+	if s.keepsAlive || w.faults() == 0 && len(w.ends) == 0 {
+		return s.by.outcome == answered || len(s.Events) > 0
 	}
 	return len(s.Events) > 0 && slices.ContainsFunc(w.history, func(o *operation) bool {
 		return o.Final && o.Value == s.Events[len(s.Events)-1].Value
@@ -165,6 +165,10 @@ func (w *Workload) watchesOverdue(when string) {
 		s = c.watcher.slots[briefSlot]
 	}
 	hadTime := s != nil && c.watcher.since > 0 && w.now()-max(c.watcher.since, s.heardAt) >= (w.now()-w.finalAt)/4
+	// TCP can wait as long as the faults have lasted before it sends again, and keep-alive needs a second.
+	if hadTime && !s.by.Final && w.faults() > 0 {
+		hadTime = w.now()-w.finalAt > (w.finalAt - s.by.began).Add(time.Second)
+	}
 	if hadTime && w.owedTo(s) != nil {
 		w.watching.overdue = &overdue{stream: s, when: when}
 		return

@@ -28,13 +28,14 @@ const (
 // stream is what a watch has received. It keeps only the events of the workload's keys.
 type stream struct {
 	watches.Stream
-	by        *operation
-	steps     []uint64 // of the events
-	last      uint64   // their highest position
-	heardAt   sim.Time // of the last one
-	message   string   // the last one
-	end       string   // the error; "" while it is open
-	compacted bool
+	by         *operation
+	steps      []uint64 // of the events
+	last       uint64   // their highest position
+	heardAt    sim.Time // of the last one
+	message    string   // the last one
+	end        string   // the error; "" while it is open
+	compacted  bool
+	keepsAlive bool
 }
 
 // watching is the state of all watches of a run.
@@ -99,13 +100,14 @@ func (c *client) scopeOf(key string) string {
 
 // newestWrite returns the acknowledged write of a value with the highest position. The key "" stands for all.
 func (w *Workload) newestWrite(key string) (write *operation, position uint64) {
+	isWatched := func(name string) bool { return name == key || key == "" && w.hasKey(name) }
 	for _, o := range slices.Backward(w.history) {
 		at := o.results.Position
 		if at == nil || *at <= position {
 			continue
 		}
 		hasWritten := o.outcome == answered && !o.refused() && len(o.writtenValues()) > 0
-		if hasWritten && (key == "" || slices.Contains(o.writtenKeys(), key)) {
+		if hasWritten && slices.ContainsFunc(o.writtenKeys(), isWatched) {
 			write, position = o, *at
 		}
 	}
@@ -180,6 +182,7 @@ func (w *Workload) takeWatched(who sim.ProcID, m *message) {
 	case s.Key == "" && w.plan.positions != ofStore:
 		w.misuse(who, `watches all keys: set positions = "store" under [workload], or use simclient.WatchKey`)
 	}
+	s.keepsAlive = got.KeepsAlive
 	s.message = cmp.Or(got.Message, s.message)
 	if len(got.Message) > len(w.watching.sample) {
 		w.watching.sample = got.Message
@@ -211,10 +214,15 @@ func (c *client) streamOf(numbers []int64) *stream {
 	return nil
 }
 
+// hasKey reports whether a key is one of those that the simulator chooses.
+func (w *Workload) hasKey(name string) bool {
+	key := numberAfter("k", name)
+	return key >= 0 && key < w.transactionKeys()
+}
+
 func (w *Workload) addEvent(s *stream, e requests.Event) {
 	const mostOfOperation = 64 // a longer stream has a wrong event already
-	key := numberAfter("k", e.Key)
-	if key < 0 || key >= w.config.Keys || len(s.Events) > mostOfOperation*len(w.history) {
+	if !w.hasKey(e.Key) || len(s.Events) > mostOfOperation*len(w.history) {
 		return
 	}
 	s.Events = append(s.Events, watches.Event{Key: e.Key, Value: e.Value, Position: e.Position, At: w.events})

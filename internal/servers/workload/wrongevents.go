@@ -3,6 +3,7 @@ package workload
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"raftsim/checker"
@@ -17,7 +18,9 @@ const WrongWatch = "wrong-watch"
 
 // judgeWatches adds at most one violation. Events cannot be right if the servers have lost writes or positions.
 func (w *Workload) judgeWatches(all []checker.Violation) []checker.Violation {
-	explains := func(v checker.Violation) bool { return IsLoss(v) || v.Rule == WrongPosition }
+	explains := func(v checker.Violation) bool {
+		return IsLoss(v) || v.Rule == WrongPosition || v.Rule == "dropped-took-effect"
+	}
 	if !w.plan.has(Watch) || w.claims == nil || slices.ContainsFunc(all, explains) {
 		return all
 	}
@@ -89,26 +92,50 @@ func (w *Workload) firstReads() map[*operation]int64 {
 	return first
 }
 
-// watchedParts returns an operation for package watches, once for each key. readAt is 0 if no read has seen its value.
+// watchedParts returns an operation for package watches. readAt is 0 if no read has seen its value.
 func (w *Workload) watchedParts(o *operation, readAt int64) (all []watches.Operation) {
-	one := watches.Operation{Key: o.Key, Values: o.writtenValues(), Call: o.call, Return: cmp.Or(o.ret, readAt, watches.Never)}
+	whole := watches.Operation{Key: o.Key, Call: o.call, Return: cmp.Or(o.ret, readAt, watches.Never)}
+	steps := writesAmong(o.steps)
 	switch {
 	case o.outcome == failed, o.refused():
+		return nil
 	case o.isRead() && o.seen == "":
-		one.OnlyReads = true
-		all = append(all, one)
-	case o.verb.does == deletes:
-		one.Changes = w.claims.real[o]
-		if o.outcome == answered && o.results.Position != nil {
-			one.Position = *o.results.Position
+		whole.OnlyReads = true
+		return append(all, whole)
+	case o.verb.does == deletes, o.written() != "":
+		steps = []access{{Key: o.Key, Value: o.written()}}
+	}
+	if o.outcome == answered && o.results.Position != nil {
+		whole.Position = *o.results.Position
+	}
+	values := map[string][]string{}
+	for _, s := range steps {
+		values[s.Key] = append(values[s.Key], s.Value)
+	}
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		if w.hasKey(key) {
+			whole.Key = key
+			all = append(all, w.partsOfKey(o, whole, values[key])...)
 		}
-		all = append(all, one)
-	case len(one.Values) > 0:
-		one.Changes = one.Return != watches.Never
-		for _, key := range distinct(o.writtenKeys()) {
-			one.Key, one.Position = key, w.claims.placed[placedWrite{write: o, key: key}].Position
-			all = append(all, one)
-		}
+	}
+	return all
+}
+
+// partsOfKey returns the write and the delete among the values that an operation gives to a key. Only the last owes an event.
+func (w *Workload) partsOfKey(o *operation, whole watches.Operation, values []string) (all []watches.Operation) {
+	write, removal := whole, whole
+	write.Values, write.AlsoDeletes = distinct(values), slices.Contains(values, "")
+	write.Position = cmp.Or(whole.Position, w.claims.placed[placedWrite{write: o, key: whole.Key}].Position)
+	removal.Changes = w.claims.real[o]
+	if values[len(values)-1] != "" {
+		write.Changes = whole.Return != watches.Never
+		removal.Return = watches.Never
+	}
+	if len(write.Values) > 0 {
+		all = append(all, write)
+	}
+	if write.AlsoDeletes {
+		all = append(all, removal)
 	}
 	return all
 }
@@ -122,7 +149,11 @@ func wrongEvent(p *watches.Problem, streams []*stream, sources []*operation) che
 		text += " after " + eventText(before.Key, before.Value, before.Position)
 	}
 	if p.Key != "" {
-		text += fmt.Sprintf(", but not the change of %s at %d", p.Key, p.Low)
+		noun := "write"
+		if p.Harm == watches.MissedDelete {
+			noun = "delete"
+		}
+		text += fmt.Sprintf(", but not the %s of %s at %d", noun, p.Key, p.Low)
 	}
 	if p.High > p.Low {
 		text += fmt.Sprintf(" to %d", p.High)

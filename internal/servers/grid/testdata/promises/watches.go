@@ -65,6 +65,9 @@ func serveWatch(w http.ResponseWriter, r *http.Request) {
 		}
 		events := awaitEvents(arg("k"), from)
 		from = events[len(events)-1].Revision + 1
+		if bug == "watch-stalls" && len(events) == 1 && from == 12 {
+			select {}
+		}
 		if bug == "watch-repeats" && from%16 == 0 {
 			events = append(events, events...)
 		}
