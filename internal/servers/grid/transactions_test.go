@@ -2,10 +2,12 @@ package grid
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/servers/command"
 	"raftsim/internal/sweep"
 )
 
@@ -47,4 +49,28 @@ func TestTransactionsThatReadNothingAreInconclusive(t *testing.T) {
 	requests := strings.Replace(requestsWithTransactions, `"Steps.0.Value"`, `"Steps.0.Valeu", missing = [200]`, 1)
 	p := promised{requests: requests, workload: "positions = 'store'\nisolation = 'read-committed'"}
 	p.mustLack(t, "no get-put read a value")
+}
+
+func TestTransactionsInARecord(t *testing.T) {
+	out := t.TempDir()
+	p := promised{requests: requestsWithTransactions, workload: "positions = 'store'"}
+	p.campaign(t, "write-skew", "--seeds", "1-100", "--stop-at", "LIN/not-isolated", "--out", out)
+	seeds, _ := filepath.Glob(filepath.Join(out, "*.seed"))
+	clusters, _ := filepath.Glob(filepath.Join(out, "..", "*", "cluster.toml"))
+	if len(seeds) == 0 || len(clusters) != 1 {
+		t.Fatalf("got the files %v and %v", seeds, clusters)
+	}
+	prints := func(want string, args ...string) {
+		var text strings.Builder
+		code := command.MainWithoutSeedFiles(args, &text, &text)
+		if code > cli.ExitViolation || !strings.Contains("\n"+text.String(), want) {
+			t.Fatalf("%v: want %q; got exit code %d and %s", args, want, code, &text)
+		}
+	}
+	record, history := filepath.Join(out, "run.record"), filepath.Join(out, "run.edn")
+	prints("", "export", seeds[0], "--cluster", clusters[0], "--record", "-o", record)
+	prints("forbids this: write skew (G2-item).\n  c", "explain", record)
+	prints("", "export", record, "--jepsen", "-o", history)
+	prints("write skew", "check", history, "--model", "rw-register", "--isolation", "strict-serializable")
+	prints("\nstrict-snapshot: ", "check", history, "--model", "rw-register", "--isolation", "strict-snapshot")
 }

@@ -18,13 +18,10 @@ func OptionalOperationsOf(model string) map[string]Answer {
 	all := map[string]Answer{}
 	model = strings.ToLower(strings.TrimSpace(model))
 	if model == "kv" {
-		all = map[string]Answer{Scan: ListAnswer, PutBoth: AnyAnswer, GetPut: ValueAnswer, Txn: AnyAnswer}
+		all = map[string]Answer{Scan: ListAnswer, PutBoth: AnyAnswer, GetPut: ValueAnswer, Txn: AnyAnswer, Watch: AnyAnswer}
 	}
 	if model == lockModel {
 		all[Renew] = TruthAnswer
-	}
-	if model == "kv" {
-		all[Watch] = AnyAnswer
 	}
 	if verbsOf(model) != nil {
 		all[Next] = AnyAnswer
