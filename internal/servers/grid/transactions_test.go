@@ -26,10 +26,10 @@ func TestTransactionsFromAFile(t *testing.T) {
 }
 
 func TestTransactionsFromGo(t *testing.T) {
-	p := promised{workload: "model = 'kv'\noperations = { get = 1, put = 1, delete = 1, txn = 3 }"}
+	p := promised{workload: "model = 'kv'\npositions = 'store'\noperations = { get = 1, put = 1, delete = 1, watch = 1, txn = 3 }"}
 	p.mustPass(t, "transaction")
 	p.mustFail(t, "write-skew", "LIN/not-isolated: write skew")
-	p.workload = strings.Replace(p.workload, "delete = 1, ", "", 1) // an aborted delete has no value that would name it
+	p.workload = strings.Replace(p.workload, "delete = 1, watch = 1, ", "", 1) // an aborted delete has no value that would name it
 	p.mustFail(t, "abort-writes", "LIN/not-isolated: aborted read")
 }
 
@@ -54,11 +54,10 @@ func TestTransactionsThatReadNothingAreInconclusive(t *testing.T) {
 func TestTransactionsInARecord(t *testing.T) {
 	out := t.TempDir()
 	p := promised{requests: requestsWithTransactions, workload: "positions = 'store'"}
-	p.campaign(t, "write-skew", "--seeds", "1-100", "--stop-at", "LIN/not-isolated", "--out", out)
-	seeds, _ := filepath.Glob(filepath.Join(out, "*.seed"))
+	p.campaign(t, "write-skew", "--seeds", "1")
 	clusters, _ := filepath.Glob(filepath.Join(out, "..", "*", "cluster.toml"))
-	if len(seeds) == 0 || len(clusters) != 1 {
-		t.Fatalf("got the files %v and %v", seeds, clusters)
+	if len(clusters) != 1 {
+		t.Fatalf("want the file of the campaign; got %v", clusters)
 	}
 	prints := func(want string, args ...string) {
 		var text strings.Builder
@@ -68,7 +67,7 @@ func TestTransactionsInARecord(t *testing.T) {
 		}
 	}
 	record, history := filepath.Join(out, "run.record"), filepath.Join(out, "run.edn")
-	prints("", "export", seeds[0], "--cluster", clusters[0], "--record", "-o", record)
+	prints("", "export", "mixed", "--seed", "1", "--cluster", clusters[0], "--record", "-o", record)
 	prints("forbids this: write skew (G2-item).\n  c", "explain", record)
 	prints("", "export", record, "--jepsen", "-o", history)
 	prints("write skew", "check", history, "--model", "rw-register", "--isolation", "strict-serializable")

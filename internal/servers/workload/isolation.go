@@ -148,13 +148,20 @@ func (w *Workload) anomalyViolation(a *txn.Anomaly, keepsSnapshots bool) checker
 	if a.Cycle != nil || a.Type == txn.NoOrder { // the last response completes the contradiction
 		named = distinct(slices.Insert(named, 0, slices.MaxFunc(named, byAnswer)))
 	}
-	mark, advice := markOfAnomaly(a), ""
+	mark, advice := w.markOfAnomaly(a), ""
 	if keepsSnapshots { // only write skew tells the two levels apart
 		mark = txn.G2Item.String()
 		advice = `If the server promises only snapshot isolation, set isolation = "strict-snapshot" under [workload]`
 	}
 	sentences := slices.Insert(a.Explain(func(id int) string { return w.history[id].name() }), 0,
 		fmt.Sprintf("The level %s forbids this: %s.", w.plan.isolation, mark))
+	for _, e := range a.Cycle {
+		if writer := w.overlappingWriter(e); writer != nil {
+			named = distinct(append(named, writer))
+			sentences = append(sentences, fmt.Sprintf("%s wrote %s, and other dependencies put it before %s.",
+				writer.name(), e.Value, w.history[e.To].name()))
+		}
+	}
 	if events := w.config.Run.Events; events != nil {
 		for _, sentence := range sentences {
 			events.Add(0, kind.Anomaly, sentence, "name", mark)
@@ -166,14 +173,26 @@ func (w *Workload) anomalyViolation(a *txn.Anomaly, keepsSnapshots bool) checker
 	return v
 }
 
+// overlappingWriter returns the writer of the older value of an edge, unless values or times show that it came first.
+// That transaction may be the one to blame.
+func (w *Workload) overlappingWriter(e txn.Edge) *operation {
+	for _, o := range w.history {
+		if e.Inferred && o.latestEffect() > w.history[e.To].call && slices.Contains(o.writtenValues(), e.Value.Text) {
+			return o
+		}
+	}
+	return nil
+}
+
 // markOfAnomaly does not say whether a cycle needs real time, because that differs between the runs of one bug.
-// But a missed write on a single key is a stale read.
-func markOfAnomaly(a *txn.Anomaly) string {
+// But a missed write on a single key is a stale read, unless the checker of that key has ruled one out.
+func (w *Workload) markOfAnomaly(a *txn.Anomaly) string {
 	var keys []string
 	for _, e := range a.Cycle {
 		keys = append(keys, e.Key)
 	}
-	if a.Type == txn.GSingle && len(distinct(keys)) == 1 {
+	mayBeStale := w.plan.weak() || !w.plan.isolation.RealTime()
+	if a.Type == txn.GSingle && mayBeStale && len(distinct(keys)) == 1 {
 		return a.Name()
 	}
 	return a.Type.String()

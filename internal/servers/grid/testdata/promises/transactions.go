@@ -35,6 +35,9 @@ func init() {
 		text, _ := json.Marshal(steps)
 		var done committed
 		err := call(ctx, op, "txn?steps="+url.QueryEscape(string(text)), &done)
+		if err == nil {
+			op.Position(done.Revision)
+		}
 		return done.Steps, err
 	}
 }
