@@ -78,7 +78,7 @@ func Read(path string) (*record.Record, error) {
 	switch {
 	case err != nil:
 	case !info.Mode().IsRegular():
-		err = errors.New("it is no file: name a record")
+		err = errors.New("it is not a file: name a record")
 	case info.Size() > maxBytes:
 		err = errors.New("not a record: it has more than 1 GiB")
 	default:

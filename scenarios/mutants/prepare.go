@@ -139,7 +139,7 @@ func (s *scorer) addRequirement(r *Requirement, patches []string) error {
 	p := s.mutants[len(s.mutants)-1].patch
 	property, _, _ := strings.Cut(r.Judge.Signature, "/")
 	if p.Test != r.Judge.Test || property != "" && !slices.Contains(p.judges(), property) && !slices.Contains(p.judges(), r.Judge.Signature) {
-		return fail("%s is the judge, but the header of %s names %s", r.Judge, r.Patch, cmp.Or(strings.Join(p.judges(), ", "), p.Test.String()))
+		return fail("%s is the checker, but the header of %s names %s", r.Judge, r.Patch, cmp.Or(strings.Join(p.judges(), ", "), p.Test.String()))
 	}
 	return nil
 }

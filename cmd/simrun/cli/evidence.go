@@ -46,9 +46,9 @@ func (f *campaignFlags) controlWords(s *campaign.Summary) string {
 	switch {
 	case s.Verdicts[scenarios.Violation] > 0:
 	case f.lacksControl():
-		return "; but inconclusive, because no control was noticed"
+		return "; but inconclusive, because the self-check did not pass"
 	case f.control != nil && f.control.Result == evidence.Missed:
-		return "; but the judges missed the control"
+		return "; but the checkers missed the data loss of the self-check"
 	}
 	return ""
 }

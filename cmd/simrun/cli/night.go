@@ -225,7 +225,7 @@ func (n *storedCampaign) end(ctx context.Context, s *campaign.Summary, failed er
 	case failed != nil:
 		err = n.End(a.code, failed.Error())
 	case a.code == ExitInconclusive && n.flags.lacksControl():
-		err = n.End(a.code, "--require-control: no control was noticed")
+		err = n.End(a.code, "--require-control: the self-check did not pass")
 	case a.code == ExitInconclusive && n.lacksBuild():
 		err = n.End(a.code, unbuiltWords)
 	default:

@@ -245,7 +245,7 @@ func (a *app) runsWords(s *campaign.Summary, out string) string {
 	case s.Runs == 0:
 		return text + "nothing is known"
 	case violations == 0 && undecided == 0 && evidenceOf(s).Lacks():
-		return text + "no violation, but inconclusive: a check had nothing to judge"
+		return text + "no violation, but inconclusive: a check had no evidence"
 	case violations == 0 && undecided == 0 && slices.ContainsFunc(s.Known, func(u campaign.KnownUse) bool { return u.Runs > 0 }):
 		return text + "all pass, apart from known violations"
 	case violations == 0 && undecided == 0 && len(timingNotes(s)) > 0:

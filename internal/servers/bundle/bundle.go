@@ -135,7 +135,7 @@ func Lacks(flag string) error {
 }
 
 func damaged(format string, values ...any) error {
-	return fmt.Errorf("the bundle is damaged (%s): copy it again, or make a new one", fmt.Sprintf(format, values...))
+	return fmt.Errorf("the bundle is corrupted (%s): copy it again, or make a new one", fmt.Sprintf(format, values...))
 }
 
 func hashOf(content []byte) Hash { return Hash(fmt.Sprintf("%x", sha256.Sum256(content))) }

@@ -191,9 +191,9 @@ func TestControl(t *testing.T) {
 		}
 	}
 	command(t, cli.ExitPass, "campaign mixed --seeds 1 --require-control")
-	command(t, cli.ExitPass, "campaign mixed --seeds 1 --ignore LIN", "all pass; but the judges missed the control")
-	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --ignore LIN --require-control --store store", "no control was noticed")
-	simrun(t, cli.ExitInconclusive, "report store", "no control was noticed")
+	command(t, cli.ExitPass, "campaign mixed --seeds 1 --ignore LIN", "all pass; but the checkers missed the data loss of the self-check")
+	command(t, cli.ExitInconclusive, "campaign mixed --seeds 1 --ignore LIN --require-control --store store", "the self-check did not pass")
+	simrun(t, cli.ExitInconclusive, "report store", "the self-check did not pass")
 	useFile("#client", `formed = { request = "GET /nope" }`)
 	if r := reportOf("campaign mixed --seeds 1"); r.Control.Result != evidence.CouldNotTell {
 		t.Errorf("a cluster that never forms has the control %+v", r.Control)

@@ -32,7 +32,7 @@ func keyOfSeed() sim.Key { return sim.MakeKey(purposeSchedule, sim.Subject{}) }
 func specs() []sim.Spec {
 	return []sim.Spec{{
 		Purpose: purposeDelay, Name: "delay", Fault: true, Fields: sim.FieldEpoch | sim.FieldOrdinal, Value: native.PlaceFormat{ValueFormat: sim.DelayFormat{}},
-		Doc: "a goroutine stands still; t is a hash of the test and the place in the code, # counts its passages, and ~ is a hash of the function",
+		Doc: "a goroutine is paused; t is a hash of the test and the place in the code, # counts its passages, and ~ is a hash of the function",
 	}, {
 		Purpose: purposeOnly, Name: "only-test", Class: sim.ClassSetting, Value: nameFormat{}, Doc: "the other tests do not run",
 	}, {
@@ -41,7 +41,7 @@ func specs() []sim.Spec {
 		Purpose: purposeProcessors, Name: "processors", Class: sim.ClassSetting, Value: sim.CountFormat{}, Doc: "the tests see this many processors, and not one",
 	}, {
 		Purpose: purposeClock, Name: "clock-within", Class: sim.ClassSetting, Value: sim.DelayFormat{},
-		Doc: "the schedule draws the time of day at the start, up to so long after midnight",
+		Doc: "the schedule chooses the time of day at the start, up to so long after midnight",
 	}, {
 		Purpose: purposeWithout, Name: "without-tests", Class: sim.ClassSetting, Value: namesFormat{}, Doc: "these tests do not run",
 	}}

@@ -63,7 +63,7 @@ func (f *Flags) Add(set *pflag.FlagSet) {
 	set.BoolVar(&f.User, "user", false, "run the tests as an ordinary user and not as root, so that file permissions hold")
 	set.IntVar(&f.Parallel, "parallel", usualParallel, "run at most this `number` of tests with t.Parallel at once")
 	set.IntVar(&f.CPU, "cpu", usualCPU, "one `number` up to 32, which runtime.NumCPU and GOMAXPROCS give; goroutines still take turns")
-	set.StringVar(&f.Shuffle, "shuffle", noShuffle, "the `order` of the tests: off, on for one that the seed draws, or a number")
+	set.StringVar(&f.Shuffle, "shuffle", noShuffle, "the `order` of the tests: off, on for one that the seed chooses, or a number")
 	set.StringVar(&f.Tags, "tags", "", "build with these `tags`, separated by commas")
 	set.BoolVar(&f.Cgo, "cgo", false, "build with cgo, and link statically")
 	set.StringVar(&f.LinkerFlags, "linker-flags", "", "with --cgo, give the C linker these `flags`, separated by spaces")

@@ -61,7 +61,7 @@ func Open(name string) (*Image, error) {
 	nodes, err := readList(archive)
 	if err != nil {
 		archive.Close()
-		return nil, fmt.Errorf("%s is damaged (%w): delete it", name, err)
+		return nil, fmt.Errorf("%s is corrupted (%w): delete it", name, err)
 	}
 	m := &Image{Archive: archive, Nodes: make(map[string]*Node, len(nodes))}
 	for _, n := range nodes {
