@@ -148,18 +148,21 @@ func (s *shrinker) reserveCount(whole context.Context, search *shrink.Config, sc
 }
 
 // SplitRuns divides the runs of the command shrink between its search and the similar runs of the result. Both get at
-// least one, and 0 means no limit.
+// least one, which takes 10 runs in all. 0 means no limit. The search must have one worker, because it does not count the
+// tries that further workers make in vain.
 func SplitRuns(cat *scenarios.Catalogue, scenario string, runs uint64) (search, similar uint64) {
 	const (
 		parts  = 5
-		around = 4 // two runs before the search, and two for the file
+		around = 6 // two runs before the search, and up to four for the file
+		least  = around + 4
 	)
 	if runs == 0 || !shrink.Reseeds(cat, scenario) {
 		return runs, 0
 	}
-	similar = min(max(runs/parts, 1), shrink.CountedRuns)
+	runs = max(runs, least)
+	similar = min(runs/parts, 1+(runs-least)/2, shrink.CountedRuns)
 	starts := similar + 1 // short runs that measure when a cluster forms
-	return runs - min(around+similar+starts, runs-1), similar
+	return runs - around - similar - starts, similar
 }
 
 // of returns the configuration for a case. The search neither begins nor ends with a known violation.

@@ -82,7 +82,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 		h.Group("Output", "story", "trace", "format", "verbose", "quiet")
 	case "shrink":
 		h.Example("Write bug-small.seed.", "shrink bug.seed")
-		h.Example("Make at most 500 runs.", "shrink bug.seed --runs 500 -o small.seed")
+		h.Example("Try at most 500 cases.", "shrink bug.seed --runs 500 -o small.seed")
 		h.Group("Search", "rule", "fewest", "runs", "workers", "hang")
 		h.Group("Output", "out", "force", "format")
 	case "explain":

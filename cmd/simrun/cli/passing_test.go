@@ -2,9 +2,11 @@ package cli
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"raftsim/checker"
@@ -19,12 +21,25 @@ import (
 type logging struct {
 	scenarios.Protocol
 	rareFrom int
+	runs     *atomic.Int64 // if not nil, it is described like real servers
 }
 
-func (p logging) NewWorld() scenarios.World     { return p }
-func (logging) Describe() scenarios.Description { return scenarios.Description{Records: true} }
+func (p logging) NewWorld() scenarios.World { return p }
+
+func (p logging) Describe() scenarios.Description {
+	return scenarios.Description{Records: true, Chaotic: p.runs != nil}
+}
+
+func (p logging) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
+	return p.Protocol.NewVocabulary(append(extra, sim.Spec{
+		Purpose: 85, Name: "schedule", Class: sim.ClassTiming, Fields: sim.FieldA | sim.FieldEpoch, Value: sim.CountFormat{}, Doc: "a seed",
+	})...)
+}
 
 func (p logging) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+	if p.runs != nil {
+		p.runs.Add(1)
+	}
 	o := &world.Outcome{Recorded: c.Overrides, Hits: slices.Repeat([]uint32{1}, len(c.Overrides))}
 	log := func(like uint32, text string) {
 		o.Lines = append(o.Lines, fingerprint.Line{Kind: like, Text: text})
@@ -44,10 +59,10 @@ func (p logging) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) 
 }
 
 // withLogs returns a catalogue with the scenario "logging". Only its first seed fails.
-func withLogs(t *testing.T, rareFrom int) *scenarios.Catalogue {
+func withLogs(t *testing.T, rareFrom int, runs *atomic.Int64) *scenarios.Catalogue {
 	s := withLeak(t, 0, nil).Scenarios()[0]
 	cat, err := scenarios.NewCatalogue(scenarios.Scenario{
-		Name: "logging", Protocol: logging{Protocol: s.Protocol, rareFrom: rareFrom},
+		Name: "logging", Protocol: logging{Protocol: s.Protocol, rareFrom: rareFrom, runs: runs},
 		Make: func(seed uint64) *scenarios.Case {
 			c := s.Make(seed)
 			if seed != 1 {
@@ -70,7 +85,7 @@ const (
 
 func TestRareLinesOfTheFirstRun(t *testing.T) {
 	const rare = "skips a block (1 time here, in 0 passing runs)"
-	cat := withLogs(t, 1)
+	cat := withLogs(t, 1, nil)
 	out := says(t, cat, ExitViolation, "shrunk to", loggingCampaign)
 	out += says(t, cat, ExitPass, "after:", "shrink "+loggingFile)
 	out += says(t, cat, ExitPass, rare, "explain "+loggingFile)
@@ -100,10 +115,27 @@ func TestRareLinesOfTheFirstRun(t *testing.T) {
 
 func TestRareLinesThatASmallCaseLoses(t *testing.T) {
 	const lost = `has lost its rare log lines (compared with 11 passing runs): "skips a block"`
-	cat := withLogs(t, 4)
+	cat := withLogs(t, 4, nil)
 	says(t, cat, ExitViolation, lost, loggingCampaign)
 	says(t, cat, ExitViolation, "has lost its rare log lines", "report store --format json")
 	says(t, cat, ExitPass, lost, "explain simrun-out/logging-CRASH-leak-1-small.seed")
 	says(t, cat, ExitPass, lost, "shrink --force -o "+loggingFile+" "+loggingFile)
 	says(t, cat, ExitPass, "skips a block (1 time", "explain "+loggingFile)
+}
+
+func TestShrinkStaysWithinItsRuns(t *testing.T) {
+	var runs atomic.Int64
+	cat := withLogs(t, 4, &runs)
+	says(t, cat, ExitViolation, "", loggingCampaign+" --shrink 0")
+	for most := int64(10); most <= 25; most++ {
+		var made []int64
+		for _, workers := range []int{1, 8} {
+			runs.Store(0)
+			says(t, cat, ExitPass, "after:", fmt.Sprintf("shrink %s --force --runs %d --workers %d", loggingFile, most, workers))
+			made = append(made, runs.Load())
+		}
+		if made[0] > most || made[0] != made[1] {
+			t.Errorf("--runs %d has made %v runs", most, made)
+		}
+	}
 }

@@ -61,7 +61,7 @@ number, unless --force is given.
 	flags.StringVar(&f.rule, "rule", "", "the broken `RULE` to keep, like LC/missing-commitment (default: the signature of the run)")
 	flags.StringVar(&f.fewest, "fewest", fewestDisturbances, "`WHAT` to minimise: disturbances (faults), or deliveries (the messages that arrive before the violation)")
 	flags.IntVar(&f.workers, "workers", 0, "number of parallel runs; 0 for one per core")
-	flags.Uint64Var(&f.runs, "runs", 0, "end the search after this many runs, including the similar runs; 0 for no limit")
+	flags.Uint64Var(&f.runs, "runs", 0, "try at most this many cases, one at a time; for real servers and Go tests, which need 10, all runs count except those of --passing; 0 for no limit")
 	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up if the run of FILE takes longer (exit code 70); 0 for no limit")
 	flags.BoolVar(&f.force, "force", false, "replace a file with other content")
 	addPassingFlag(cmd, &f.passing)
@@ -115,11 +115,15 @@ func (a *app) shrink(path string, f *shrinkFlags) error {
 		return err
 	}
 	searchRuns, similarRuns := campaign.SplitRuns(a.cat, file.Case.Scenario, f.runs)
+	searchWorkers := f.workers
+	if f.runs > 0 {
+		searchWorkers = 1
+	}
 	var found []*shrink.Result
 	last := ""
 	res, err := shrink.Do(ctx, shrink.Config{
 		Catalogue: campaign.WithoutRemarks(a.cat), Case: file.Case, Signature: f.rule, Identity: identity,
-		Workers: f.workers, Runs: searchRuns, Fewest: measure,
+		Workers: searchWorkers, Runs: searchRuns, Fewest: measure,
 		Improved: func(r *shrink.Result) {
 			found = append(found, r)
 			if text := r.After.String(); text != last {
@@ -174,7 +178,7 @@ func (o *original) isAt(path string) bool {
 func (a *app) writeSmallest(from *original, found []*shrink.Result, f *shrinkFlags) (res *shrink.Result, err error) {
 	res = found[len(found)-1]
 	if f.force && from.notes.Passing != "" && from.isAt(f.out) {
-		small, err := campaign.Record(a.cat, res.Case, f.hang)
+		small, err := campaign.Record(campaign.WithoutRemarks(a.cat), res.Case, f.hang)
 		f.force = err == nil && from.lost(small, res.Identity) == ""
 	}
 	f.out, res, _, err = campaign.WriteSmallest(a.cat, found, f.out, f.force, a.hints(res.Case.Scenario), f.hang)
