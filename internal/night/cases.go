@@ -170,7 +170,11 @@ func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 	if stored {
 		return nil
 	}
-	made, err := campaign.CaseOfRun(s.config.Catalogue, k.Run, s.config.Set, k.Result)
+	var err error
+	made := k.Written.Case
+	if made == nil {
+		made, err = campaign.CaseOfRun(s.config.Catalogue, k.Run, s.config.Set, k.Result)
+	}
 	if err != nil {
 		s.omit(PartCase, identity, err)
 		return nil
@@ -183,9 +187,11 @@ func (s *Shard) KeepFurther(k campaign.Kept, f fingerprint.Fingerprint) error {
 }
 
 // isShared reports whether the campaign bounds the time for the findings of a scenario.
-func (s *Shard) isShared(scenario string) bool {
+func (s *Shard) isShared(scenario string) bool { return s.config.Time > 0 && s.isChaotic(scenario) }
+
+func (s *Shard) isChaotic(scenario string) bool {
 	system, _ := s.config.Catalogue.Describe(scenario) // an unknown scenario is not chaotic
-	return s.config.Time > 0 && system.Chaotic
+	return system.Chaotic
 }
 
 // smallCaseOf returns what keepSmaller needs besides the result of the search.
@@ -210,7 +216,7 @@ func (s *Shard) keepSmaller(small *liveCase, r *shrink.Result) error {
 	if worse && !s.lacks(identity, s.needs(small)) {
 		return nil
 	}
-	err := s.add(small, nil)
+	err := s.add(small, r.Recorded)
 	if small.ID != "" && !worse {
 		s.live[identity] = small
 	}
@@ -229,19 +235,38 @@ func (s *Shard) Smallest(identity string) (r *shrink.Result, goOn bool) {
 	return live.result(identity), live.Night != s.Night || live.moved
 }
 
+// Searched tells the campaign whether a finding has a stored case from a search, and one from a finished search.
+func (s *Shard) Searched(identity string) (hasBegun, hasFinished bool) {
+	s.keeping.Lock()
+	defer s.keeping.Unlock()
+	for _, c := range s.store.CasesOf(sim.Printable(identity)) {
+		if r := s.tried[c.ID]; r != nil && !r.Counts() {
+			continue // it may be a case of another bug
+		}
+		hasBegun = hasBegun || len(c.Search) > 0
+		hasFinished = hasFinished || c.Shrunk
+	}
+	return hasBegun, hasFinished
+}
+
 // Unfinished implements campaign.CaseJournal. It has the findings that count in the replays.
 func (s *Shard) Unfinished() (all []*shrink.Result) {
 	s.keeping.Lock()
 	defer s.keeping.Unlock()
 	var identities []string
 	for _, r := range s.last.Replays {
-		if replayed := (Replayed{Replay: r}); replayed.Counts() && s.config.CountsRuns(r.Scenario) {
+		if replayed := (Replayed{Replay: r}); replayed.Counts() && s.isChaotic(r.Scenario) {
 			identities = append(identities, replayed.Finding())
 		}
 	}
 	slices.Sort(identities)
 	for _, identity := range slices.Compact(identities) {
-		if live := s.liveCase(identity); live != nil && !live.Shrunk && (live.Night != s.Night || live.moved || len(live.Search) == 0) {
+		live := s.liveCase(identity)
+		if live == nil || live.Shrunk {
+			continue
+		}
+		goesOn := s.config.ShrinkRuns > 0 && (live.Night != s.Night || live.moved)
+		if goesOn || len(live.Search) == 0 {
 			all = append(all, live.result(identity))
 		}
 	}

@@ -45,6 +45,7 @@ type collector struct {
 	usual fingerprint.Usual
 
 	passing fingerprint.Passing // see rare.go
+	later   []Kept              // the results of further searches, for keepOriginals
 
 	spent    time.Duration    // see share
 	cheapest map[string]found // by identity: see noteCost
@@ -479,7 +480,11 @@ func (c *collector) keep(k Kept) {
 func (c *collector) shrunk(ctx context.Context, k Kept) {
 	cut := ctx.Err() != nil && (k.Shrunk == nil || !k.Shrunk.Whole)
 	c.summary.ShrinkCut = c.summary.ShrinkCut || cut
-	if c.lose(k.unsaved); k.later {
+	c.lose(k.unsaved)
+	if k.later {
+		if k.Shrunk != nil {
+			c.later = append(c.later, k)
+		}
 		return
 	}
 	if !cut && !k.searched && !k.Unconfirmed {

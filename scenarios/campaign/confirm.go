@@ -24,6 +24,7 @@ func (c *Config) savesAtOnce(scenario string) bool { return c.costly[scenario] &
 // saveAtOnce writes the seed file of a finding from the run that has found it.
 func (c *Config) saveAtOnce(k Kept, made *scenarios.Case) Kept {
 	k.Unconfirmed, k.Written = true, Written{Case: made, Result: new(essence(k.Result))}
+	k.stage = c.stageOf(k.Run)
 	k.File = c.replacementOf(k.Written)
 	if k.File != "" {
 		return k
@@ -39,7 +40,7 @@ func (s *shrinker) work(k Kept) Kept {
 	if isLate || k.Unconfirmed && s.ctx.Err() != nil {
 		k.unsearched = true
 		k.Unconfirmed = k.Unconfirmed && !k.searched
-		return k
+		return s.repeatLate(k)
 	}
 	s.team.slots.take(1)
 	defer s.team.slots.give(1)
@@ -67,6 +68,27 @@ func (s *shrinker) work(k Kept) Kept {
 		k = c.journal(k)
 	}
 	k.took += time.Since(began) * time.Duration(k.workers)
+	return k
+}
+
+// lateParts divides Config.Time. The runs of repeatLate begin within one such part.
+const lateParts = 50
+
+// repeatLate makes only the second run of a finding that has got no time, to notice a server that is not deterministic.
+// The first such finding always gets that run.
+func (s *shrinker) repeatLate(k Kept) Kept {
+	if !k.Unconfirmed || s.ctx.Err() != nil || s.late > s.config.Time/lateParts {
+		return k
+	}
+	s.team.slots.take(1)
+	defer s.team.slots.give(1)
+	began := time.Now()
+	s.config.repeatRun(s.ctx, &k, k.Written.Case)
+	s.late += time.Since(began)
+	if k.Problem != nil {
+		k.Unconfirmed = false
+		s.confirmed <- k
+	}
 	return k
 }
 

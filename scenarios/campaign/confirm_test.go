@@ -45,7 +45,7 @@ func TestAFindingWithoutTimeHasAFileThatReplays(t *testing.T) {
 	c.Time, c.ShrinkRuns = time.Nanosecond, 10
 	s := summaryOfCampaign(t, c)
 	file, err := Read(c.Catalogue, s.Kept[0].File)
-	if err != nil || !s.Kept[0].Unconfirmed || s.ByPurpose != (RunCounts{ForSeeds: 1}) {
+	if err != nil || !s.Kept[0].Unconfirmed || s.ByPurpose != (RunCounts{ForSeeds: 1, ForConfirming: 1, ForExt4: 1}) {
 		t.Fatalf("%v, runs %v", err, s.ByPurpose)
 	}
 	r, err := Replay(c.Catalogue, file, scenarios.RunOptions{}, 0)
@@ -81,8 +81,11 @@ func TestOneWorkerMakesOneRunAtATime(t *testing.T) {
 
 func TestASecondRunThatDiffersIsReported(t *testing.T) {
 	c := reseededConfig(t, func(c world.Config) bool { return !c.Record })
-	if k := summaryOfCampaign(t, c).Kept[0]; !errors.As(k.Problem, new(*DivergedError)) {
-		t.Errorf("the problem is %v", k.Problem)
+	for _, c.Time = range []time.Duration{0, time.Nanosecond} {
+		k := summaryOfCampaign(t, c).Kept[0]
+		if !errors.As(k.Problem, new(*DivergedError)) {
+			t.Errorf("time %v: the problem is %v", c.Time, k.Problem)
+		}
 	}
 }
 

@@ -35,7 +35,7 @@ type Kept struct {
 	Repeated  bool
 	// Inherited: an earlier failure of its run has its cause, and its test has not failed alone. It is not shrunk.
 	Inherited bool
-	// Unconfirmed: the finding is one of real servers, and has had no further run. Its file replays, but cannot show a fix.
+	// Unconfirmed: the finding is one of real servers, and its file is from the first run. That replays, but cannot show a fix.
 	Unconfirmed bool
 	// IsCheaper: the campaign has worked on this run, because it is shorter than the first one of its finding.
 	IsCheaper bool
@@ -53,9 +53,10 @@ type Kept struct {
 	later    bool           // it is for a further search, see CaseJournal
 	stored   *shrink.Result // with which that search begins; nil: with the run
 
-	isBehind, isMilder bool // see found
-	isAlone            bool // Written has only the failing test
-	unsearched         bool // an interrupt or other searches have left no time for its search
+	isBehind, isMilder bool        // see found
+	stage              searchStage // in earlier campaigns
+	isAlone            bool        // Written has only the failing test
+	unsearched         bool        // an interrupt or other searches have left no time for its search
 
 	// These times are sums over the workers.
 	limit   time.Duration // for the shrinker, if Config.isShared

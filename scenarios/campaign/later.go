@@ -7,7 +7,7 @@ import (
 	"raftsim/scenarios/shrink"
 )
 
-// CaseJournal is a Journal that can ask for further searches, if they count runs (Config.ShrinkRuns). They wait for the
+// CaseJournal is a Journal that can ask for further searches of real servers. They wait for the
 // searches of new findings that are as harmful. Only Journal.Keep gets their results.
 type CaseJournal interface {
 	Journal
@@ -25,9 +25,40 @@ const (
 	hitsSearched = 2
 )
 
+// searchStage says how far the searches for a small case of a finding have come.
+type searchStage uint8
+
+const (
+	notBegun searchStage = iota
+	begun
+	finished
+)
+
+// searchJournal is a Journal that knows this without a run.
+type searchJournal interface {
+	Searched(identity string) (hasBegun, hasFinished bool)
+}
+
+func (c *Config) stageOf(run Run) searchStage {
+	journal, ok := c.Journal.(searchJournal)
+	if !ok || !c.isShared(run.Scenario) {
+		return notBegun
+	}
+	hasBegun, hasFinished := journal.Searched(run.Identity)
+	switch {
+	case hasFinished:
+		return finished
+	case hasBegun:
+		return begun
+	}
+	return notBegun
+}
+
 // caseJournal returns the journal if the campaign makes further searches for it, or else nil.
 func (c *collector) caseJournal() CaseJournal {
-	if journal, ok := c.team.config.Journal.(CaseJournal); ok && c.shrinker != nil && c.team.config.ShrinkRuns > 0 {
+	config := &c.team.config
+	searches := config.ShrinkRuns > 0 || config.Shrink > 0
+	if journal, ok := config.Journal.(CaseJournal); ok && c.shrinker != nil && searches {
 		return journal
 	}
 	return nil
@@ -38,14 +69,18 @@ func (c *collector) queueStored() {
 	if journal := c.caseJournal(); journal != nil {
 		for _, r := range journal.Unfinished() {
 			run := Run{Scenario: r.Case.Scenario, Seed: r.Case.Seed, Verdict: scenarios.Violation, Signature: r.Signature, Identity: r.Identity}
-			c.queueLater(Kept{Finding: Finding{Run: run}, Result: new(scenarios.Result), stored: r})
+			k := Kept{Finding: Finding{Run: run}, Result: new(scenarios.Result), stored: r, stage: c.team.config.stageOf(run)}
+			c.queueLater(k)
 		}
 	}
 }
 
 // queueLater adds a stored case, or a run of a finding whose small case is from another run.
 func (c *collector) queueLater(k Kept) {
-	if c.caseJournal() != nil && k.Count <= hitsSeen && k.Signature != signatureOfHang && c.team.config.CountsRuns(k.Scenario) {
+	if c.caseJournal() == nil || k.Count > hitsSeen || k.Signature == signatureOfHang {
+		return
+	}
+	if k.stored != nil || c.team.config.CountsRuns(k.Scenario) {
 		k.later = true
 		c.large = append(c.large, k)
 	}
@@ -65,6 +100,24 @@ func (s *shrinker) shrinkLater(ctx context.Context, config shrink.Config, k Kept
 	if len(found) > 0 {
 		k.Shrunk = found[len(found)-1]
 	}
+	return k
+}
+
+// withLogs adds the runs whose log lines keepOriginals compares after a further search.
+func (s *shrinker) withLogs(k Kept) Kept {
+	if s.ctx.Err() != nil {
+		return k
+	}
+	cat, hang := s.config.catalogueFor(ForStore), s.config.Hang
+	if k.stored != nil {
+		original, err := Record(cat, k.stored.Case, hang)
+		if err != nil {
+			return k
+		}
+		k.Result = namedAfter(original, k.Identity)
+		k.Written = Written{Case: k.stored.Case, Result: k.Result}
+	}
+	k.Shrunk.Recorded, _ = Record(cat, k.Shrunk.Case, hang) // the journal tries again, and reports the error
 	return k
 }
 

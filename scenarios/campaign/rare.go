@@ -70,14 +70,18 @@ func (c *collector) lostLines(k Kept) string {
 // keepOriginals makes a further case of each run whose small case has lost its rare lines.
 func (c *collector) keepOriginals() {
 	journal, _ := c.journal.(furtherJournal)
-	for _, k := range c.summary.Kept {
+	for _, k := range slices.Concat(c.summary.Kept, c.later) {
 		lost := c.lostLines(k)
 		if lost == "" {
 			continue
 		}
 		original := Kept{Finding: k.Finding, Result: k.Result, File: k.File, Differs: lost, IsOriginal: true}
 		original.Unconfirmed = c.team.config.isShared(k.Scenario) && c.team.hasLessTimeThan(0)
-		c.summary.Further = append(c.summary.Further, original)
+		if k.later { // only the journal has its files
+			original.Written = k.Written
+		} else {
+			c.summary.Further = append(c.summary.Further, original)
+		}
 		if journal != nil && c.unsaved == nil {
 			c.lose(journal.KeepFurther(original, c.split(hit{Result: *k.Result})))
 		}

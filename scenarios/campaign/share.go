@@ -34,6 +34,7 @@ type request struct {
 	harm   summary.Harm
 	run    time.Duration // of one run
 	wanted time.Duration // estimate for all the work
+	stage  searchStage
 }
 
 func (s share) size() time.Duration { return s.whole / shareParts }
@@ -41,7 +42,8 @@ func (s share) size() time.Duration { return s.whole / shareParts }
 // limit returns the most time that a request gets while seeds are left, or 0 if the rest of the share is too small.
 func (s share) limit(r request) time.Duration {
 	left, least := min(s.size()-s.spent, s.whole-s.elapsed), confirmingRuns*r.run
-	if r.harm != summary.WrongData && s.elapsed < s.whole/100*latePercent {
+	isMinor := r.harm != summary.WrongData || r.stage != notBegun
+	if isMinor && s.elapsed < s.whole/100*latePercent {
 		left, least = s.size()/minorParts-s.spent, max(least, r.wanted)
 	}
 	if left < least {
@@ -81,21 +83,27 @@ func (c *collector) hasRoomFor(work time.Duration) bool {
 	return c.team.config.Time == 0 || c.working == 0 || c.spent+work <= c.share().size()
 }
 
-// byUrgency puts the worst harm first, and then the most frequent finding. Later hits of a finding are last.
-func (c *collector) byUrgency(a, b Kept) int {
-	rank := func(k Kept) int {
-		if k.later && k.stored == nil || slices.Contains(c.searched, k.Identity) {
-			return int(summary.FailedTest) + 1
-		}
-		return int(summary.HarmOf(k.Identity))
+// stage returns how far the searches for a finding have come. For a later hit, they count as finished.
+func (c *collector) stage(k Kept) searchStage {
+	if k.later && k.stored == nil || slices.Contains(c.searched, k.Identity) {
+		return finished
 	}
+	return k.stage
+}
+
+// byUrgency puts the findings without any search first, because otherwise the same few would get the time of each night.
+// Then the worst harm is first, and then the most frequent finding.
+func (c *collector) byUrgency(a, b Kept) int {
 	runs := func(k Kept) uint64 {
 		if at, isFound := c.kinds[k.Identity]; isFound && k.Unconfirmed {
 			return c.summary.Findings[at].Count
 		}
 		return 0
 	}
-	return cmp.Or(cmp.Compare(a.Diagnosis.Class, b.Diagnosis.Class), cmp.Compare(rank(a), rank(b)), cmp.Compare(runs(b), runs(a)))
+	return cmp.Or(
+		cmp.Compare(a.Diagnosis.Class, b.Diagnosis.Class), cmp.Compare(c.stage(a), c.stage(b)),
+		cmp.Compare(summary.HarmOf(a.Identity), summary.HarmOf(b.Identity)), cmp.Compare(runs(b), runs(a)),
+	)
 }
 
 // nextSearch returns the position in c.large of the work that may begin now, or -1, and Kept.limit for it.
@@ -136,7 +144,7 @@ func (c *collector) hasManySeedsLeft() bool {
 
 func (c *collector) requestFor(k Kept) request {
 	config := &c.team.config
-	r := request{harm: summary.HarmOf(k.Identity), run: c.cheapest[k.Identity].took}
+	r := request{harm: summary.HarmOf(k.Identity), run: c.cheapest[k.Identity].took, stage: c.stage(k)}
 	if r.run == 0 { // its run is from an earlier process
 		r.run = max(c.share().elapsed-c.spent, 0) / time.Duration(max(c.summary.Runs, 1))
 	}

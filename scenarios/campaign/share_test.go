@@ -71,3 +71,18 @@ func TestWorstHarmIsFirstWithItsShortestRun(t *testing.T) {
 		}
 	}
 }
+
+func TestAFindingWithoutAnySearchIsFirst(t *testing.T) {
+	c := newCollector(t.Context(), &team{cores: 1, begun: time.Now(), config: Config{Time: time.Hour, costly: map[string]bool{"": true}}})
+	for identity, stage := range map[string]searchStage{"LIN/a": finished, "LIN/b": begun, "CRASH/panic": notBegun} {
+		c.large = append(c.large, Kept{Finding: Finding{Run: Run{Identity: identity}}, stage: stage})
+	}
+	c.nextSearch()
+	if c.large[0].stage != notBegun || c.large[1].stage != begun {
+		t.Errorf("first %s, then %s", c.large[0].Identity, c.large[1].Identity)
+	}
+	early := share{whole: time.Hour, spent: time.Hour / shareParts / minorParts}
+	if limit := early.limit(c.requestFor(c.large[1])); limit > 0 {
+		t.Errorf("a second search gets %v of the time that is held back", limit)
+	}
+}

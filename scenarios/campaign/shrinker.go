@@ -26,6 +26,7 @@ type shrinker struct {
 	confirmed chan Kept                       // gets a finding with Kept.Unconfirmed after its second run, before out does
 	hits      map[string]int                  // by identity: the searches of later hits
 	spent     map[summary.Class]time.Duration // see Kept.sharesTime
+	late      time.Duration                   // spent by repeatLate
 }
 
 func newShrinker(ctx context.Context, t *team) *shrinker {
@@ -86,6 +87,7 @@ func (s *shrinker) shrink(k Kept) Kept {
 	if k.later {
 		if k = s.shrinkLater(ctx, config, k); k.Shrunk != nil {
 			k.Shrunk = count(k.Shrunk)
+			k = s.withLogs(k)
 		}
 		return k
 	}

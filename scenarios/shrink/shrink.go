@@ -59,7 +59,7 @@ type Result struct {
 	Identity string // of the violation that the case shows
 	// Similar is the result of CountSimilar for the case. The search does not set it: campaigns and the command do.
 	Similar scenarios.Share
-	// Recorded is the run of the case. Only campaign.WriteSmallest sets it.
+	// Recorded is the run of the case. Only package campaign sets it.
 	Recorded *scenarios.Result
 }
 

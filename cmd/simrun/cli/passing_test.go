@@ -139,3 +139,12 @@ func TestShrinkStaysWithinItsRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterNightShrinksACaseAndComparesItsRareLines(t *testing.T) {
+	for _, limit := range []string{"", " --time 1h", " --shrink 1m"} {
+		cat := withLogs(t, 4, new(atomic.Int64))
+		says(t, cat, ExitViolation, "not confirmed or shrunk", loggingCampaign+" --night 1 --time 1ns")
+		says(t, cat, ExitViolation, "", loggingCampaign+" --night 2 --seeds 2-12"+limit)
+		says(t, cat, ExitViolation, "has lost its rare log lines", "report store --format json")
+	}
+}
