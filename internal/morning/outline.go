@@ -269,6 +269,10 @@ func (r *Report) entryLines() (all []Line) {
 			hides += fmt.Sprintf(", %d new", len(e.New))
 		}
 		l.Text = line("%s (%s) hides %s. It matched %s in this night.", name(e.Place), what, hides, count(e.Runs, "run"))
+		if e.Broad && e.Finding != "" {
+			l.Warn = true
+			l.Text += " It also covers other findings through their older name, unless you add exact = true."
+		}
 		if e.Broad {
 			l.Text += " It is broad, and can hide new bugs. List these in its place:"
 			l.Parts = hiddenParts(e)

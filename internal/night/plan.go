@@ -36,6 +36,7 @@ func planOf(c *campaign.Config, o *Options) (store.Plan, error) {
 	}
 	for _, e := range c.Known.Entries() {
 		entry := store.Entry{Place: e.Place, Rule: e.Rule, Finding: e.Finding, Scenario: e.Scenario, Detail: e.Detail, With: e.With, Reason: e.Reason}
+		entry.Exact = e.Exact
 		if !e.Expires.IsZero() {
 			entry.Expires = e.Expires.AddDate(0, 0, -1).Format(time.DateOnly)
 		}

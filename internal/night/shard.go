@@ -76,7 +76,7 @@ type Shard struct {
 	counts    map[string]bool      // by identity: a run has shown it, and no entry hides that run
 	omissions []Omission
 
-	earlier func() map[string]store.State // by identity: its state before this night
+	earlier func() map[string]store.Finding // by identity, with its state before this night
 }
 
 // WriteError says that the store could not be written.
@@ -237,7 +237,7 @@ func (s *Shard) save() error {
 	if s.Resumed != nil && s.Resumed.Ended {
 		return nil // the store has it all
 	}
-	s.last.Words = s.words
+	s.last.Words, s.last.Tally.Naming = s.words, store.NewestNaming
 	if err := s.store.Save(&s.last); err != nil {
 		return unwritten(err)
 	}
@@ -262,8 +262,12 @@ func (s *Shard) State(identity string) store.State {
 	earlier := s.earlier()
 	s.counting.Lock()
 	defer s.counting.Unlock()
-	former := s.tally.FormerOf(identity, func(name string) bool { return earlier[name] != "" })
-	switch cmp.Or(earlier[identity], earlier[former]) {
+	isPast := func(name string) bool { return earlier[name].State != "" && earlier[name].Naming < store.NewestNaming }
+	state := earlier[identity].State
+	if former := s.tally.FormerOf(identity, isPast); state == "" && isPast(former) {
+		state = earlier[former].State
+	}
+	switch state {
 	case "":
 		return store.New
 	case store.Fixed, store.Gone:
@@ -273,14 +277,15 @@ func (s *Shard) State(identity string) store.State {
 }
 
 // earlierStates looks only at earlier nights, so the answer does not depend on how far this one is.
-func (s *Shard) earlierStates() map[string]store.State {
-	states := make(map[string]store.State)
+func (s *Shard) earlierStates() map[string]store.Finding {
+	states := make(map[string]store.Finding)
 	h, err := s.store.History(store.Expect{Night: s.Night})
 	if err != nil || len(h.Nights) < 2 { // Open has checked the name of the night
 		return states
 	}
 	for _, f := range slices.Concat(h.Findings, h.Renamed) {
-		states[f.Identity] = f.Nights[len(h.Nights)-2].State
+		f.State = f.Nights[len(h.Nights)-2].State
+		states[f.Identity] = f
 	}
 	return states
 }

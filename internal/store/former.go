@@ -6,14 +6,34 @@ import (
 	"strings"
 )
 
+// NewestNaming counts the versions that have renamed findings, since stores record it.
+const NewestNaming = 1
+
+func (c *contents) naming() int {
+	oldest := NewestNaming
+	for _, p := range c.plans {
+		oldest = min(oldest, p.Tally.Naming)
+	}
+	return oldest
+}
+
+// pastOf returns the track of a former identity, or nil. An identity that is still in use is the past of another one only if
+// an earlier version has shown it.
+func (m *memory) pastOf(former string) *track {
+	if t := m.tracks[former]; t != nil && t.Naming < NewestNaming {
+		return t
+	}
+	return nil
+}
+
 // formerNames returns the identities that earlier versions gave to the findings of a night.
-func (c *contents) formerNames(tracks map[string]*track) map[string]string {
+func (m *memory) formerNames(c *contents) map[string]string {
 	var all Tally
 	for _, p := range c.plans {
 		all.Add(&Tally{Former: p.Tally.Former, Formers: p.Tally.Formers})
 	}
 	for identity := range all.Former {
-		all.Former[identity] = all.FormerOf(identity, func(name string) bool { return tracks[name] != nil })
+		all.Former[identity] = all.FormerOf(identity, func(name string) bool { return m.pastOf(name) != nil })
 	}
 	return all.Former
 }
@@ -35,11 +55,11 @@ func sortedUnion(a, b []string) []string {
 
 // newTrack returns the track of a finding that no earlier night has shown. It goes on with the past of its former identity,
 // unless the programs have changed since the first night with new names: then it may be a new bug.
-func (m *memory) newTrack(identity string, build Build, former *track) *track {
+func (m *memory) newTrack(identity string, build Build, naming int, former *track) *track {
 	rule, _, _ := strings.Cut(identity, ": ")
 	if former == nil || former.renamed && !former.upgraded[build.programs()] {
 		return &track{
-			Finding: Finding{Identity: identity, Rule: rule, Nights: make([]FindingNight, m.nights)},
+			Finding: Finding{Identity: identity, Rule: rule, Naming: naming, Nights: make([]FindingNight, m.nights)},
 			builds:  map[string]bool{}, scopes: map[string][]Scope{}, tests: map[string][]string{}, checks: map[string][]Checks{},
 		}
 	}
@@ -58,7 +78,7 @@ func (m *memory) rename(c *contents, seen map[string][]sight, former map[string]
 		m.tracks[identity].renamed = false
 	}
 	for identity, sights := range seen {
-		t := m.tracks[former[identity]]
+		t := m.pastOf(former[identity])
 		if t == nil || seen[t.Identity] != nil {
 			continue
 		}

@@ -25,6 +25,7 @@ func TestFormerIdentities(t *testing.T) {
 		"known b, not seen a": {shows(old, 10), renamed(a), func(c *Checkpoint) { build("build2")(c); renamed(b)(c) }},
 		"back again a":        {shows(old, 10), nothing, renamed(a)},
 		"new c, known a":      {shows(old, 10), func(c *Checkpoint) { twice(c); c.show("CRASH/ended: c", "calm", 10, "") }},
+		"new a, fixed old":    {func(c *Checkpoint) { shows(old, 10)(c); c.Tally.Naming = NewestNaming }, renamed(a)},
 		"new a":               {nothing, renamed(a)},
 		"known old, fixed a":  {shows(old, 10), renamed(a), shows(old, 10)}, // an old version has made the last night
 	} {

@@ -129,6 +129,8 @@ type Finding struct {
 	Others  []Case // small cases that need other things than Case
 	Further []FurtherCase
 	Replays []Replay // of its cases in the last night, and of other cases that showed it
+
+	Naming int // the Tally.Naming of its first night
 }
 
 // FurtherCase is a whole run of a finding that may show another bug than Finding.Case.

@@ -77,6 +77,7 @@ type Entry struct {
 	Place    string `json:"place"` // "known.toml:12"; it names the entry within its plan
 	Rule     string `json:"rule,omitempty"`
 	Finding  string `json:"finding,omitempty"` // an identity; "" for a broad entry
+	Exact    bool   `json:"exact,omitempty"`
 	Scenario string `json:"scenario,omitempty"`
 	Detail   string `json:"detail,omitempty"`
 	With     string `json:"with,omitempty"`

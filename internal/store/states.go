@@ -99,11 +99,11 @@ type sight struct {
 func (m *memory) add(i int, c *contents) (counting []Finding) {
 	m.shelf.add(c.cases)
 	clear(m.accepted)
-	seen, former := make(map[string][]sight), c.formerNames(m.tracks)
+	seen, former := make(map[string][]sight), m.formerNames(c)
 	for _, s := range c.sights() {
 		seen[s.Identity] = append(seen[s.Identity], s)
 		if m.tracks[s.Identity] == nil {
-			m.tracks[s.Identity] = m.newTrack(s.Identity, s.build, m.tracks[former[s.Identity]])
+			m.tracks[s.Identity] = m.newTrack(s.Identity, s.build, c.naming(), m.pastOf(former[s.Identity]))
 			m.tracks[s.Identity].hadFormer = former[s.Identity] != ""
 		}
 		if s.entry != nil {

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"raftsim/checker"
+	"raftsim/internal/sentences"
 	"raftsim/scenarios"
 )
 
@@ -96,5 +97,9 @@ func hiddenIn(uses []KnownUse, scenario string, res *scenarios.Result) (all []hi
 // KnownLines returns the entry of a file of known violations that names a finding. The user has to
 // complete its reason.
 func KnownLines(identity string) []string {
-	return []string{"[[known]]", "finding = " + strconv.Quote(asListed(identity)), `reason = "..."`}
+	lines := []string{"[[known]]", "finding = " + strconv.Quote(asListed(identity)), `reason = "..."`}
+	if sentences.EndsWithRestart(identity) {
+		lines = append(lines, "exact = true")
+	}
+	return lines
 }

@@ -23,6 +23,8 @@ func TestKnownFindingInAFile(t *testing.T) {
 		"finding = 'LIN/not-linearizable: get missed a write'\nrule = 'ES'":   `k.toml:3: the finding is of the rule LIN/not-linearizable, but the entry has rule = "ES"`,
 		"rule = 'LIN/not-linearizable: get missed a write'":                   `k.toml:3: this names a finding, not a rule: write finding = "LIN/`,
 		"finding = 'get missed a write'":                                      `k.toml:3: finding "get missed a write": must be a whole name`,
+		"rule = 'LIN'\nexact = true":                                          "k.toml:4: exact needs the key finding",
+		"exact = 'yes'":                                                       "k.toml:3: exact: must be true or false",
 		"finding = 'LIN/not-*'":                                               "must be a whole name",
 		"finding = 'LIN/not-linerizable: get missed a write'":                 `did you mean "LIN/not-linearizable"?`,
 		"findng = 'LIN/not-linearizable: get missed a write'":                 `did you mean "finding"?`,

@@ -36,7 +36,8 @@ import (
 //
 //	finding = "LIN/not-linearizable: put answered too much"
 //
-// It covers no other finding. The identity of an earlier version covers the findings that had it.
+// It covers no other finding. The identity of an earlier version covers the findings that had it, unless the
+// entry has exact = true.
 type Known struct{ entries []KnownEntry }
 
 // readsDetails reports whether an entry looks at the text of violations. k may be nil.
@@ -56,6 +57,7 @@ type KnownEntry struct {
 	Expires time.Time // end of the entry's validity; zero: none
 	Place   string    // source of the entry: "known.toml:12", "--ignore ES"
 	Finding string    // identity of the violation; "": any of Rule
+	Exact   bool      // Finding does not cover the findings that had this identity in an earlier version
 }
 
 // KnownUse counts how often an entry matched in a campaign.
@@ -275,6 +277,12 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 			*map[string]*string{
 				"rule": &e.Rule, "scenario": &e.Scenario, "reason": &e.Reason, "detail": &e.Detail, "with": &e.With, "finding": &e.Finding,
 			}[name] = strings.TrimSpace(text)
+		case "exact":
+			exact, ok := value.(bool)
+			if !ok {
+				return e, key, fmt.Errorf("%s: must be true or false, without quotes", key)
+			}
+			e.Exact = exact
 		case "expires":
 			day, ok := value.(time.Time)
 			if isText {
@@ -286,7 +294,7 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 			}
 			e.Expires = time.Date(day.Year(), day.Month(), day.Day()+1, 0, 0, 0, 0, time.UTC)
 		default:
-			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe scenario, detail, with and expires", key, didYouMean(name))
+			return e, key, fmt.Errorf("unknown key %q%s: an entry has finding or rule, reason, and maybe exact, scenario, detail, with and expires", key, didYouMean(name))
 		}
 	}
 	if e.Finding != "" {
@@ -298,6 +306,9 @@ func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, k
 	}
 	if e.Rule == "" {
 		return e, "", errors.New("the entry has no rule, like rule = \"ES/two-votes-in-term\", and no finding")
+	}
+	if e.Exact && e.Finding == "" {
+		return e, written["exact"], errors.New("exact needs the key finding in place of rule")
 	}
 	if e.Reason == "" {
 		return e, "", errors.New("the entry has no reason: say why the violation is known")
@@ -359,7 +370,7 @@ func (e *KnownEntry) nameFinding(cat *scenarios.Catalogue) error {
 
 // didYouMean suggests the key that was probably meant by a misspelt one.
 func didYouMean(key string) string {
-	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding"}); near != "" {
+	if near := sim.Nearest(key, []string{"rule", "scenario", "reason", "expires", "detail", "with", "finding", "exact"}); near != "" {
 		return fmt.Sprintf(" (did you mean %q?)", near)
 	}
 	return ""
@@ -396,6 +407,9 @@ func (e *KnownEntry) Matches(scenario string, v checker.Violation) bool {
 // namesFormer reports whether the entry has the identity that an earlier version gave to a violation. That of a
 // standstill does not count: it is still in use, for a standstill of another sort.
 func (e *KnownEntry) namesFormer(v checker.Violation) bool {
+	if e.Exact {
+		return false
+	}
 	return e.Finding == v.Former && v.Property != checker.Liveness || e.Finding == v.Previous || e.namesWithInput(v)
 }
 

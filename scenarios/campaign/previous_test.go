@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"strings"
 	"testing"
 
 	"raftsim/checker"
@@ -15,5 +16,20 @@ func TestAFindingReproducesUnderItsPreviousRule(t *testing.T) {
 		if got := outcome(want, res, 0); got != right {
 			t.Errorf("%q: got %v, want %v", previous, got, right)
 		}
+	}
+}
+
+func TestTheSuggestedEntryCoversOneHarm(t *testing.T) {
+	restart := checker.Violation{Property: checker.Linearizability, Rule: "not-linearizable", Mark: "a write was lost after a restart"}
+	wiped := restart
+	wiped.Mark, wiped.Previous = "a write was lost after a disk replacement", restart.Identity()
+	suggested := strings.Join(KnownLines(restart.Identity()), "\n")
+	var k Known
+	if err := k.Parse(builtin(t), "k.toml", []byte(strings.TrimSuffix(suggested, "exact = true")+"\n"+suggested)); err != nil {
+		t.Fatal(err)
+	}
+	old, exact := k.entries[0], k.entries[1]
+	if !old.Matches("", wiped) || exact.Matches("", wiped) || !exact.Matches("", restart) {
+		t.Errorf("entries %+v", k.entries)
 	}
 }

@@ -50,6 +50,7 @@ func writeExactEntries(w io.Writer, s *campaign.Summary) {
 		if len(entries) == 0 || u.Reason == "" { // --ignore has no reason
 			continue
 		}
+		writeOlderName(w, u, s.HiddenBy(i))
 		fmt.Fprintf(w, "%s is broad, and can hide new bugs. These entries replace it:\n", u.Place)
 		shown := entries[:min(len(entries), campaign.MaxFindingsOfARule)]
 		fmt.Fprintf(w, "  %s\n", strings.ReplaceAll(strings.Join(shown, "\n"), "\n", "\n  "))
@@ -57,4 +58,20 @@ func writeExactEntries(w io.Writer, s *campaign.Summary) {
 			fmt.Fprintf(w, "  %d more, see --format json\n", more)
 		}
 	}
+}
+
+// writeOlderName says which other findings a broad entry with the key finding covers.
+func writeOlderName(w io.Writer, u campaign.KnownUse, hidden []campaign.Finding) {
+	if u.Finding == "" {
+		return
+	}
+	var others []string
+	for _, f := range hidden {
+		if name := sim.Printable(f.Identity); name != u.Finding {
+			others = append(others, name)
+		}
+	}
+	var line briefLine
+	line.name(u.Place+" also covers, through an older name", others)
+	wrap(w, "", "  ", line[0]+". With exact = true, it does not.")
 }

@@ -32,6 +32,9 @@ func TestBroadEntriesGetTheirReplacements(t *testing.T) {
 				t.Errorf("%+v: %q", c, text.String())
 			}
 		}
+		if strings.Contains(text.String(), "through an older name") != (c.broad && c.entry.Finding != "") {
+			t.Errorf("%+v: %q", c, text.String())
+		}
 		if brief := strings.Join(briefKnown(s, nil), "; "); strings.Contains(brief, "broad entries: known.toml:1") != c.broad {
 			t.Errorf("%+v: %q", c, brief)
 		}

@@ -81,7 +81,7 @@ workers, unless --time is given.
 
 Prefer finding. An entry with rule = "LIVE/no-leader" in its place also hides
 each future bug that breaks this rule, and so does --ignore. For the keys
-scenario, detail and with, see docs/failures/known-violations.md.
+exact, scenario, detail and with, see docs/failures/known-violations.md.
 
 Exit codes: 0 pass, 1 violation, 2 a wrong flag or file or a program that does
 not build, 3 inconclusive, 4 not deterministic, 70 the harness failed or a run
