@@ -3,6 +3,8 @@ package workload
 import (
 	"cmp"
 	"slices"
+
+	"raftsim/internal/sentences"
 )
 
 // restart is the worst end of a server between two operations. It tells a loss at a kill from one at a power loss.
@@ -16,7 +18,7 @@ const (
 
 // String returns the end of a mark.
 func (r restart) String() string {
-	return [...]string{"without a restart", "after a restart", "after a power loss"}[r]
+	return [...]string{sentences.NoRestart, sentences.AfterRestart, sentences.AfterPowerLoss}[r]
 }
 
 // serverEnd is the end of a server's process.
