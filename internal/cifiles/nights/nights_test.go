@@ -232,6 +232,9 @@ func TestKubernetes(t *testing.T) {
 		t.Error("the report waits for a shard that has ended")
 	}
 
+	again := map[string]string{"JOB_COMPLETION_INDEX": strconv.Itoa(cron.Spec.Job.Spec.Completions - 1), "SIMRUN_MAY_BE_FIRST": "false"}
+	want{code: 1, nights: 1, runs: 15, findings: `"put new"`}.check(pod(image, cron.Spec.Job, "simrun-1", volume, again), volume)
+
 	before, temporary := sum(volume), t.TempDir()
 	want{code: 1, nights: 2, runs: 15, findings: `"put known"`}.check(pod(image, change, "simrun-change-x7", volume, map[string]string{"SIMRUN_WORK": temporary}), temporary)
 	if sum(volume) != before {

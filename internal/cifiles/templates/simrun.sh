@@ -411,10 +411,16 @@ report() {
 		download shards "$data/shards"
 		files "$data/store" >"$data/store.before"
 	fi
+	first=$data/shards/$night/may-be-first # so a second report of this night does not need the variable
 	if [ "${SIMRUN_MAY_BE_FIRST:-}" = true ]; then
 		not_first=false
+		mkdir -p "${first%/*}"
+		: >"$first"
+		[ -z "$remote" ] || storage copy "$first" "$remote/shards/$night"
 		has_store "$data/store" || has_store "$rescued" ||
 			say warning "There is no store of earlier nights. If this is not the first night, THE STORE WAS LOST."
+	elif [ -f "$first" ] && has_store "$data/store"; then
+		not_first=false
 	fi
 	merge "" --not-first="$not_first" --number "${SIMRUN_NUMBER:-0}"
 	if "$copied" && [ -n "$race_night_time" ]; then
