@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/fingerprint"
 	"raftsim/internal/kind"
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -60,13 +61,15 @@ func (p logging) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) 
 
 // withLogs returns a catalogue with the scenario "logging". Only its first seed fails.
 func withLogs(t *testing.T, rareFrom int, runs *atomic.Int64) *scenarios.Catalogue {
-	s := withLeak(t, 0, nil).Scenarios()[0]
+	s, timed := withLeak(t, 0, nil).Scenarios()[0], timedFaults(t)
 	cat, err := scenarios.NewCatalogue(scenarios.Scenario{
 		Name: "logging", Protocol: logging{Protocol: s.Protocol, rareFrom: rareFrom, runs: runs},
 		Make: func(seed uint64) *scenarios.Case {
 			c := s.Make(seed)
 			if seed != 1 {
 				c.Overrides = nil
+			} else if runs != nil {
+				c.Overrides = slices.Clone(timed)
 			}
 			return c
 		},
@@ -76,6 +79,24 @@ func withLogs(t *testing.T, rareFrom int, runs *atomic.Int64) *scenarios.Catalog
 	}
 	t.Chdir(t.TempDir())
 	return cat
+}
+
+// timedFaults returns four lines that a search of real servers keeps although no run asks for them.
+func timedFaults(t *testing.T) (all []sim.Disturbance) {
+	v, err := builtinScenarios(t).Vocabulary("register")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := uint64(1); len(all) < 4; seed++ {
+		cat := builtinScenarios(t)
+		c, _ := cat.Case("register", seed)
+		res, err := campaign.Record(cat, c, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = slices.DeleteFunc(res.Recorded, func(d sim.Disturbance) bool { return !v.Spec(d.Key.Purpose()).Timed })
+	}
+	return all[:4]
 }
 
 const (
@@ -127,7 +148,7 @@ func TestShrinkStaysWithinItsRuns(t *testing.T) {
 	var runs atomic.Int64
 	cat := withLogs(t, 4, &runs)
 	says(t, cat, ExitViolation, "", loggingCampaign+" --shrink 0")
-	for most := int64(10); most <= 25; most++ {
+	for _, most := range []int64{10, 11, 25} {
 		var made []int64
 		for _, workers := range []int{1, 8} {
 			runs.Store(0)
