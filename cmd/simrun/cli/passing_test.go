@@ -37,11 +37,17 @@ func (p logging) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 	})...)
 }
 
-func (p logging) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (p logging) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
 	if p.runs != nil {
 		p.runs.Add(1)
 	}
 	o := &world.Outcome{Recorded: c.Overrides, Hits: slices.Repeat([]uint32{1}, len(c.Overrides))}
+	o.Steps = 1
+	if tracer, ok := c.Tracer.(sim.DisturbanceTracer); ok && p.runs != nil {
+		for _, d := range c.Overrides {
+			tracer.Disturbed(0, []byte(v.Line(d)))
+		}
+	}
 	log := func(like uint32, text string) {
 		o.Lines = append(o.Lines, fingerprint.Line{Kind: like, Text: text})
 		if c.Events != nil {
