@@ -61,6 +61,8 @@ type Config struct {
 	Race func(report string)
 	// Limited hears of the calls that the simulator ignores or refuses. Files and Sockets have their own.
 	Limited linux.LimitationListener
+	// Response gets each decoded response that the program of package requests receives. It may be nil.
+	Response func(server string, status int, body string)
 
 	Files   *files.FS
 	Sockets *sockets.Stack

@@ -41,6 +41,7 @@ type client struct {
 	setupFails    int
 	usual         usualFields // nil until an answer to a read has had the form that the table describes
 	casCreates    bool        // a cas that expects no value has succeeded
+	reportsWhole  bool        // see reportWhole
 	caller        Caller
 	versions      map[string]string // by value
 	readsVersions bool              // an answer to a read has had the field of the key version
@@ -99,6 +100,7 @@ func (c *client) ask(r Request, op operation, deadline time.Time) report {
 	for hops := 0; ; {
 		untried = slices.DeleteFunc(untried, func(s Server) bool { return s.Name == at.Name })
 		a, sent, err := c.exchange(r, op, at, deadline)
+		c.reportWhole(at.Name, &a, err)
 		next, leadsOn := c.follow(at, a)
 		means := r.meaning(a)
 		if means == "" && leadsOn && r.moved(a, next.Name != at.Name) {

@@ -43,6 +43,7 @@ func Run(caller Caller) error {
 	if err != nil {
 		return err
 	}
+	c.reportsWhole = true
 	out, in := json.NewEncoder(device), json.NewDecoder(device)
 	m := message{Version: version, report: report{Is: "run"}, Operations: slices.Sorted(maps.Keys(c.Operations))}
 	if c.Operator != nil {

@@ -3,6 +3,7 @@ package requests
 import "embed"
 
 //go:embed answer.go client.go grpc.go http.go operator.go placeholders.go redirect.go redis.go run.go step.go table.go usual.go versions.go
+//go:embed whole_linux.go
 var files embed.FS
 
 const mainFile = `package main
