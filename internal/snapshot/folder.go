@@ -115,7 +115,7 @@ func (c *Collector) linesUntil(s snapshot, r *record.Record) map[string][]byte {
 	return texts
 }
 
-// KindReceived is the kind of an event with bytes that reach a client. Only a run with a Collector has it.
+// KindReceived is the kind of an event with a whole response to the built-in client. Only a run with a Collector has it.
 const KindReceived = "received"
 
 func fileOf(e *record.Event) string {

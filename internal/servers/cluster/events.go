@@ -103,7 +103,8 @@ type output struct {
 	dumping bool   // the Go runtime writes the stacks of a panic
 
 	repeats     storyRepeats
-	interrupted bool // a panic ends the open line
+	shown       struct{ file, line string } // the last one of showLine
+	interrupted bool                        // a panic ends the open line
 
 	crashing bool // like dumping, but a line of the program does not set it
 	unjudged int  // so many of the last bytes are new to judgeRecovered
@@ -159,33 +160,14 @@ type logTracer interface {
 	Logged(who sim.ProcID, line string)
 }
 
-// noteLine takes the open line. The lines of a panic are routine, because the event of the panic has
-// them, too.
+// noteLine takes the open line.
 func (n *node) noteLine(l *life) {
-	w, o, r := n.world, &l.output, n.role
+	o, r := &l.output, n.role
 	line := bytes.TrimRight(o.tail[len(o.tail)-o.open:], "\r\n")
 	o.open = 0
 	o.times[o.lines%len(o.times)] = l.trouble.now(n)
 	o.lines++
-	like := n.countLine(l, line)
-	if w.config.Narrator != nil {
-		w.tellLine(n.Proc, &o.repeats, logs.WithoutColours(string(line)))
-	} else if t, ok := w.config.Tracer.(logTracer); ok {
-		t.Logged(n.Proc, logs.WithoutColours(string(line)))
-	}
-	if e := w.stage.Events; e != nil {
-		text, routine := readable(logs.WithoutColours(string(line)))
-		if o.dumping = o.dumping || strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: "); o.dumping {
-			e.Add(n.Proc, kind.Log, text, "mark", -1)
-		} else if routine {
-			e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1, "like", int64(like))
-		} else {
-			e.Add(n.Proc, kind.Log, text, "like", int64(like))
-		}
-		if collector := snapshot.Of(e); collector != nil {
-			collector.SetText(logs.WithoutColours(string(line)))
-		}
-	}
+	n.showLine(l, "", line)
 	if !n.isClient() {
 		n.logged(l, line)
 		n.noteForming(line)
@@ -195,4 +177,43 @@ func (n *node) noteLine(l *life) {
 		l.gaveUp = string(line)
 	}
 	n.noteLeader(l, line, bytes.HasSuffix(o.tail, []byte("\n")) && !o.interrupted)
+}
+
+// showLine gives a log line to the tools. file is "" for the output. A line that goes to two places is shown once.
+// The lines of a panic are routine, because the event of the panic has them, too.
+func (n *node) showLine(l *life, file string, raw []byte) {
+	w, o, e := n.world, &l.output, n.world.stage.Events
+	like := n.countLine(l, raw)
+	tracer, traces := w.config.Tracer.(logTracer)
+	if w.config.Narrator == nil && !traces && e == nil {
+		return
+	}
+	line := logs.WithoutColours(string(raw))
+	if line == o.shown.line && file != o.shown.file {
+		return
+	}
+	o.shown.file, o.shown.line = file, line
+	if w.config.Narrator != nil {
+		w.tellLine(n.Proc, &o.repeats, line)
+	} else if traces {
+		tracer.Logged(n.Proc, line)
+	}
+	if e == nil {
+		return
+	}
+	text, routine := readable(line)
+	if file == "" {
+		o.dumping = o.dumping || strings.HasPrefix(text, "panic: ") || strings.HasPrefix(text, "fatal error: ")
+	}
+	switch {
+	case o.dumping:
+		e.Add(n.Proc, kind.Log, text, "mark", -1)
+	case routine:
+		e.Add(n.Proc, kind.Log, text, "mark", -1, "info", 1, "like", int64(like))
+	default:
+		e.Add(n.Proc, kind.Log, text, "like", int64(like))
+	}
+	if collector := snapshot.Of(e); collector != nil {
+		collector.SetText(line)
+	}
 }

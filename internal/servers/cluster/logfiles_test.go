@@ -3,6 +3,8 @@ package cluster
 import (
 	"strings"
 	"testing"
+
+	"raftsim/internal/kind"
 )
 
 func TestPanicsInFiles(t *testing.T) {
@@ -32,6 +34,36 @@ func TestPanicsInFiles(t *testing.T) {
 		}
 		if got := strings.Join(marks, "; "); got != c.want || len(files) > 0 {
 			t.Errorf("%s with %q: %q, and %d files wait", c.name, c.turns, got, len(files))
+		}
+	}
+}
+
+func TestLinesOfLogFiles(t *testing.T) {
+	for _, c := range []struct{ name, writes, want string }{
+		{"/data/node.log", "sta|rts\r\nserves\nopen", "starts; serves"},
+		{"/var/log/server", "00:00:01 fails\n|in main\n", "00:00:01 fails; in main"},
+		{"/data/raft.log", "00:00:01 votes\n", "00:00:01 votes"},
+		{"/data/wal.log", "SET k1 v\n", ""},
+		{"/data/log", "k1 v\n", ""},
+		{"/data/0001.log", "\x00|00:00:01\n", ""},
+		{"/data/meta.json", `{"time":1}` + "\n", ""},
+	} {
+		var lines []string
+		files := logFiles{}
+		for text := range strings.SplitSeq(c.writes, "|") {
+			files.written(c.name, []byte(text), func(line []byte) { lines = append(lines, string(line)) })
+		}
+		if got := strings.Join(lines, "; "); got != c.want {
+			t.Errorf("%s with %q has the lines %q", c.name, c.writes, got)
+		}
+	}
+}
+
+func TestLogFileIsInTheRecordOnce(t *testing.T) {
+	for _, where := range []string{"logs-to-file", "logs-twice"} {
+		lines := play(t, systemOf(t, where)).events("n1", kind.Log, "serves")
+		if len(lines) != 1 || lines[0].Int("like") == 0 {
+			t.Errorf("%s: want one line with its kind, got %v", where, lines)
 		}
 	}
 }

@@ -84,6 +84,7 @@ type life struct {
 
 	recovery     recovery
 	textFiles    textFiles
+	logFiles     logFiles
 	threads      *threads        // nil unless it is a server from a binary
 	kindsOfLines map[uint64]uint // see noteKindOfLine
 }
@@ -115,7 +116,7 @@ func (w *world) addNode(id sim.ProcID) {
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
-		Revised: w.config.Revision >= seedflags.RevisionOfSockets, Received: n.responseListener(),
+		Revised: w.config.Revision >= seedflags.RevisionOfSockets,
 	})
 	w.stage.Host(id, n)
 	w.nodes = append(w.nodes, n)
@@ -204,6 +205,7 @@ func (n *node) start() {
 	l := &life{began: w.stage.Kernel.Now(), trouble: diskTrouble{seen: n.Disk.Stats(), syncErrors: n.files.SyncErrors()}}
 	l.leaderLog = newLeaderLog(n.expand(n.role.LeadsLog), n.expand(n.role.LeadsTerm))
 	l.settles = l.trouble.limit(n)
+	l.logFiles = logFiles{}
 	l.kindsOfLines = map[uint64]uint{}
 	process, err := n.startProcess(l)
 	if err != nil {
@@ -240,6 +242,7 @@ func (n *node) processConfig(l *life) native.Config {
 		Output:      func(b []byte) { n.written(l, b) },
 		Devices:     func(path string) linux.Description { return w.workload.Open(n.Proc, path) },
 		Alive:       func() bool { return n.Death == stage.Alive },
+		Response:    n.responseListener(),
 		HidesKernel: w.hidesKernel,
 		Memory:      n.role.Memory,
 		LastBoot:    n.lastBoot,
@@ -256,7 +259,7 @@ func (n *node) processConfig(l *life) native.Config {
 			c.AtFile = n.atFile
 		}
 		c.Written = w.written
-		c.FileWritten = l.textFiles.written
+		c.FileWritten = func(name string, b []byte) { n.fileWritten(l, name, b) }
 		if n.isBinary() {
 			n.watchThreads(l, &c)
 		}
@@ -301,6 +304,7 @@ func (n *node) run() {
 			n.checkReady()
 			n.changeToPOSIX()
 		}
+		w.noteOutage()
 		w.obey()
 		w.endEarly()
 		w.endIfDone()

@@ -21,6 +21,7 @@ type majority struct {
 	lasted     bool         // some majority has worked for the time of the key
 	silent     bool         // and reads or writes had no answer in that time
 	unanswered bool         // they had none for that long while enough servers worked, with or without new faults
+	recorded   bool         // see noteOutage
 }
 
 // absence is the last time in which a server did not work, or was cut off.
@@ -133,6 +134,20 @@ func (w *world) isMajority(servers []sim.ProcID) bool {
 		}
 	}
 	return !slices.ContainsFunc(w.servers(), func(n *node) bool { return lead[n.role] <= 0 })
+}
+
+// noteOutage records what the servers wait for, in the step in which the run breaks the demand.
+func (w *world) noteOutage() {
+	isWanted := w.stage.Events != nil && w.file.Progress > 0 && !w.majority.recorded
+	if !isWanted || !w.workload.FoundOutage() {
+		return
+	}
+	w.majority.recorded = true
+	for _, n := range w.servers() {
+		if n.up() {
+			n.recordWaits(n.life.process.Stacks())
+		}
+	}
 }
 
 // exemptProgress names why the run has not demanded answers during its faults, or during the rest of them.

@@ -12,6 +12,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
+	"raftsim/scenarios/explain"
 	"raftsim/sim"
 )
 
@@ -56,6 +57,10 @@ func TestProgressDuringFaults(t *testing.T) {
 			r := playFor(t, systemOf(t, "", "count = 2\nready", "count = 3\nready", "#faults", c.key), 16*time.Second, c.lines)
 			if c.signature != "" {
 				r.ends(t, c.signature, "although a majority (n2, n3) worked")
+				e, err := explain.FromRecord(r.record, c.signature)
+				if err != nil || !strings.Contains(strings.Join(e.Stack, "\n"), "main.") {
+					t.Errorf("the explanation has no goroutines: %v", err)
+				}
 				return
 			}
 			r.ends(t, "", "")

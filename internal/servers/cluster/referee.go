@@ -255,21 +255,27 @@ func (w *world) noteStandstill() {
 		}
 		stacks := n.life.process.Stacks()
 		n.noteWaits(stacks)
-		if e == nil {
-			continue
+		if e != nil {
+			n.recordWaits(stacks)
 		}
-		n.sockets.NoteWaits(func(id sim.ProcID) *sockets.Stack { return w.node(id).sockets })
-		text := n.inOwnTerms("runs, and all its goroutines wait")
-		if n.life.process.Ahead() > 0 {
-			text = "works"
-		} else if !n.life.ready {
-			text = n.lack()
-		}
-		if why := locksIn(stacks); why != "" {
-			text += ". It has " + why
-		}
-		e.Add(n.Proc, kind.Waits, text, "for", "", "stack", n.inOwnTerms(dump.GroupStacks(stacks)))
 	}
+}
+
+// recordWaits adds the events that say what the process waits for.
+func (n *node) recordWaits(stacks string) {
+	n.sockets.NoteWaits(func(id sim.ProcID) *sockets.Stack { return n.world.node(id).sockets })
+	text := n.inOwnTerms("runs, and all its goroutines wait")
+	if n.held > 0 || n.Paused() {
+		text = "is paused"
+	} else if n.life.process.Ahead() > 0 {
+		text = "works"
+	} else if !n.life.ready {
+		text = n.lack()
+	}
+	if why := locksIn(stacks); why != "" {
+		text += ". It has " + why
+	}
+	n.world.stage.Events.Add(n.Proc, kind.Waits, text, "for", "", "stack", n.inOwnTerms(dump.GroupStacks(stacks)))
 }
 
 // inOwnTerms calls the goroutines of a binary threads.

@@ -2,9 +2,9 @@ package cluster
 
 import (
 	"raftsim/internal/servers/native"
+	"raftsim/internal/servers/requests"
 	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
-	"raftsim/sim"
 )
 
 // copyServers returns the state of each server. It does not change the run.
@@ -30,17 +30,14 @@ func (n *node) copyFiles() []snapshot.File {
 	return native.CopyFiles(n.files)
 }
 
-// responseListener returns a sockets.Config.Received, or nil. The built-in client reports only the start of a response,
-// so an exported history takes the bytes from its connections.
-func (n *node) responseListener() func(sim.ProcID, []byte) {
+// responseListener returns a native.Config.Response for an exported history, or nil.
+func (n *node) responseListener() func(server string, status int, body string) {
 	events := n.world.stage.Events
 	runsWorkload := n.isClient() && int(n.Proc-stage.ClientBase) <= n.world.config.Plan.Clients
 	if snapshot.Of(events) == nil || n.role.Requests == nil || !runsWorkload {
 		return nil
 	}
-	return func(from sim.ProcID, data []byte) {
-		if len(data) > 0 {
-			events.Add(n.Proc, snapshot.KindReceived, "receives from "+stage.NameOf(from)+": "+string(data))
-		}
+	return func(server string, status int, body string) {
+		events.Add(n.Proc, snapshot.KindReceived, "receives from "+server+": "+requests.WholeResponse(status, body))
 	}
 }

@@ -68,7 +68,7 @@ func TestSnapshotsOfABinary(t *testing.T) {
 	if read("end/n1/files/data/k0") == "" || read("end/n1/files/app/bin/server") != "" {
 		t.Error("the folder must have the data, and not the image")
 	}
-	if history := read("end/history"); !strings.Contains(history, `c1 receives from n1: HTTP/1.0 200 -\r\nContent-Length`) {
+	if history := read("end/history"); !strings.Contains(history, `c1 receives from n1: 200 c1-`) {
 		t.Error(history)
 	}
 }

@@ -56,7 +56,7 @@ func (n *node) watchThreads(l *life, c *native.Config) {
 	}
 	c.FileWritten = func(name string, b []byte) {
 		l.threads.written(name, b)
-		l.textFiles.written(name, b)
+		n.fileWritten(l, name, b)
 	}
 }
 

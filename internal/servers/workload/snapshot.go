@@ -22,8 +22,5 @@ func (w *Workload) keepWhole(o *operation, m *message) {
 	if o.tried != nil {
 		text += "; it tried " + string(o.tried)
 	}
-	if m.Response != "" {
-		text += "; response: " + m.Response
-	}
 	collector.SetText(text)
 }

@@ -22,8 +22,6 @@ type Config struct {
 	Timer uint8
 	// Sent is called at the end of each write to another machine. It may end the process. It may be nil.
 	Sent func(to sim.ProcID)
-	// Received gets the bytes of each TCP connection once, and in their order. It may be nil.
-	Received func(from sim.ProcID, data []byte)
 	// Label may be nil. It names packets in another way than the package comment says. kind is a position in Kinds.
 	// number is that of the dial among all dials of its machine, from 1, or the port to which a datagram goes.
 	Label func(kind uint8, number uint64) network.Label

@@ -183,9 +183,6 @@ func (t *tcp) deliver(p *packet) {
 		return
 	}
 	t.received.push(p.data[known:])
-	if received := t.stack.config.Received; received != nil {
-		received(t.machine, p.data[known:])
-	}
 	t.arrived = p.position + uint64(len(p.data))
 	if p.flags&flagEnd != 0 {
 		t.arrived++

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"log"
 	"maps"
 	"net"
@@ -36,6 +37,12 @@ func must[T any](v T, err error) T {
 
 func main() {
 	log.SetFlags(0)
+	if has("logs-to-file") {
+		log.SetOutput(must(os.Create("node.log")))
+	}
+	if has("logs-twice") {
+		log.SetOutput(io.MultiWriter(must(os.Create("node.log")), os.Stderr))
+	}
 	if has("tells-time") {
 		log.Print("the time is ", time.Now().UnixNano())
 	}
