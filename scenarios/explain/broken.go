@@ -149,7 +149,8 @@ func (h *history) key() (all []Event) {
 		return e.Int("mark") > 0 && !slices.Contains([]string{kind.Ended, kind.DiskLoss, kind.Panicked}, e.Kind) && (e.Kind != kind.Started && !wrong || e.At >= firstStarts)
 	}
 	wiped := func(e *record.Event) bool { return e.Kind == kind.DiskWiped }
-	take(take(1, involved, wiped), nil, wiped)
+	wipes := take(1, nil, func(e *record.Event) bool { return wiped(e) && h.event(e).matters })
+	take(take(wipes, involved, wiped), nil, wiped)
 	if len(h.damages) > 0 {
 		take(1, nil, func(e *record.Event) bool { return e.Number == h.damages[0] })
 	} else {

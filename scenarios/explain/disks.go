@@ -1,12 +1,14 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"math/bits"
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
@@ -15,7 +17,7 @@ import (
 )
 
 const (
-	maxDamages = 6 // lost or corrupted files in a story
+	maxDamages = 6 // lost or corrupted files in a story, besides that of addWarnedDamage
 	maxWipes   = 3
 	maxVotes   = 3 // log lines of a wiped server
 )
@@ -64,6 +66,43 @@ func (h *history) findDamages(o *odd, operations []Operation) {
 			costs[i] += btoi(isAlike) + btoi(isAlike && e.Proc == taken.Proc)
 		}
 	}
+	h.addWarnedDamage(all)
+}
+
+// addWarnedDamage adds the largest of the other losses in a file or directory that its server then names in a warning.
+// That finds shared data, such as a catalogue, whose name the violation lacks.
+func (h *history) addWarnedDamage(others []*record.Event) {
+	var shown []string // the parts of the chosen paths
+	warnings := make(map[string]string)
+	endOf := func(e *record.Event) string { return e.Proc + " " + seconds(e.At) }
+	for _, number := range h.damages {
+		e := h.Event(number)
+		shown = append(shown, strings.Split(e.Str("file"), "/")...)
+		warnings[endOf(e)] = h.warningsAfter(e)
+	}
+	others = slices.DeleteFunc(others, func(e *record.Event) bool {
+		isNamed := func(part string) bool {
+			return part != "" && !slices.Contains(shown, part) && mentions(warnings[endOf(e)], part)
+		}
+		return !slices.ContainsFunc(strings.Split(e.Str("file"), "/"), isNamed)
+	})
+	if len(others) > 0 {
+		bySize := func(a, b *record.Event) int { return cmp.Compare(a.Int("to")-a.Int("from"), b.Int("to")-b.Int("from")) }
+		h.damages = append(h.damages, slices.MaxFunc(others, bySize).Number)
+	}
+}
+
+// warningsAfter returns the first warnings and errors of a server after a loss.
+func (h *history) warningsAfter(loss *record.Event) string {
+	const most = 10
+	var lines []string
+	for i := h.Index(loss.Number); i < len(h.before) && len(lines) < most; i++ {
+		e := &h.before[i]
+		if e.Kind == kind.Log && e.Proc == loss.Proc && e.Int("mark") >= 0 {
+			lines = append(lines, e.Text)
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // costOfDamage returns how little a lost or corrupted file has to do with the violation.
@@ -96,7 +135,7 @@ func (h *history) laterDamages(operations []Operation) (all []string) {
 
 // takeDamages chooses the files of findDamages. The last one of each power loss counts the others.
 func (c *choice) takeDamages() {
-	c.take(maxDamages, func(e *Event) bool { return e.loss && e.matters })
+	c.take(maxDamages+1, func(e *Event) bool { return e.loss && e.matters })
 	for i := range c.events {
 		e := &c.events[i]
 		if !e.loss || c.chosen[i] {
@@ -122,11 +161,18 @@ func (c *choice) firstAt(i int) int {
 	return i
 }
 
-// takeWipes chooses the first wiped disks since the harm, and the last one before it. Such a server has forgotten
-// its log and its vote, so it adds what the server then logs about votes, and the next leader.
+// takeWipes chooses the wipes that took a value of the violation, each server's first one since the harm, and the last
+// one before it. Such a server has forgotten its log and its vote, so it adds its next lines on votes, and the next leader.
 func (c *choice) takeWipes(o *odd) {
+	c.take(maxWipes, func(e *Event) bool { return e.wipe && e.matters })
 	c.take(1, func(e *Event) bool { return e.wipe && e.At < o.since })
-	c.takeFrom(0, maxWipes, func(e *Event) bool { return e.wipe && e.At >= o.since })
+	wiped := make(map[string]bool)
+	for i, e := range c.events {
+		if e.wipe && e.At >= o.since && !wiped[e.Procs[0]] {
+			wiped[e.Procs[0]] = true
+			c.add(i)
+		}
+	}
 	c.take(1, func(e *Event) bool { return e.wipe })
 	for i, wipe := range c.events {
 		if !wipe.wipe || !c.chosen[i] {

@@ -81,9 +81,30 @@ func (e *Explanation) writeElections(p *page) {
 			}
 			writeSkipped(w, skipped, "election")
 			skipped = 0
+			if !p.All {
+				t = t.briefAfter(e.Story)
+			}
 			t.write(w, p.All)
 		}
 	})
+}
+
+// briefAfter shortens the long events that the story has already told.
+func (t tenure) briefAfter(story []Event) tenure {
+	const long, brief = 100, 58 // bytes
+	t = slices.Clone(t)
+	for i := range t {
+		e := &t[i]
+		isTold := slices.ContainsFunc(story, func(told Event) bool { return told.Number == e.Number })
+		switch {
+		case !isTold || len(e.Text) <= long:
+		case e.effect != "" && len(e.Procs) == 1:
+			e.Text = e.Procs[0] + " " + e.effect
+		default:
+			e.Text = clipped(plainJSON(e.Text), brief)
+		}
+	}
+	return t
 }
 
 func (t tenure) write(w io.Writer, all bool) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/kind"
@@ -110,7 +111,7 @@ type traits struct {
 	leads      bool        // a server becomes the leader
 	effect     string      // of a fault that ends a process: "is killed"
 	major      bool        // a fault of servers or links, and not of one message or file
-	matters    bool        // a lost file that findDamages has found, or a log line with a name from the violation
+	matters    bool        // a lost file that findDamages has found, or a wipe or log line with a name from the violation
 	foreign    bool        // a log line with only other names
 	operation  bool        // it belongs to an operation of a client
 	subject    bool        // it is about the entry or an operation that the violation names
@@ -152,6 +153,9 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	e := &Explanation{
 		Violation: f.Violation, Shrunk: shrunk(&r.Summary), LeftOut: leftOut(&r.Summary),
 		Promise: cmp.Or(f.Promise, "This rule is the scenario's own, and has no description."),
+	}
+	if f.Promise == "" && strings.HasPrefix(f.Rule, "assertion-") {
+		e.Promise = "Each assertion in the code of the programs holds."
 	}
 	h := newHistory(r, f)
 	e.Operations, e.Why = h.operations()

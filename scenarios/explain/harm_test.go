@@ -131,3 +131,24 @@ func TestNoStuckOrSpinningGoroutineIsLeftOut(t *testing.T) {
 	p.add("west", kind.Panicked, "spins", "stack", all)
 	inOrder(t, written(t, explanationOf(t, p.broken(checker.Crash, "west")), TextOptions{}), "The stack main.f20")
 }
+
+func TestWipeThatTookTheValueIsShown(t *testing.T) {
+	r := unshrunk("4711 is gone", func(p *play) {
+		for i := range 20 {
+			p.timer("east")
+			p.add("east", kind.DiskWiped, fmt.Sprint("loses disk ", i), "holds", []string{fmt.Sprint(4700 + i)})
+		}
+	})
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "east loses disk 11")
+}
+
+func TestLossThatAWarningNamesIsShown(t *testing.T) {
+	r := unshrunk("it is gone", func(p *play) {
+		p.timer("west")
+		for _, file := range strings.Fields("/h /i /j /k /l /m /n /catalogue/state") {
+			p.add("west", kind.DiskLoss, "loses "+file, "file", file, "has", -1)
+		}
+		p.log("west", "the catalogue is too short")
+	})
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "west loses /catalogue/state")
+}

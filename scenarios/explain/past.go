@@ -239,6 +239,7 @@ func (h *history) event(e *record.Event) Event {
 		return one
 	case kind.Started, kind.Ended, kind.Panicked, kind.DiskWiped:
 		one.life, one.end, one.wipe = true, e.Kind == kind.Ended, e.Kind == kind.DiskWiped
+		one.matters = one.wipe && mentions(h.finding.Detail, e.Strs("holds")...)
 	case kind.DiskLoss, kind.DiskCorrupted:
 		one.life, one.loss, one.matters = true, true, slices.Contains(h.damages, e.Number)
 		one.name = len(h.damages) == 0 && min(e.Int("had"), e.Int("has")) < 0

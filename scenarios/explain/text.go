@@ -105,6 +105,9 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 	broken := e.Violation
 	if at := slices.IndexFunc(e.Operations, func(o Operation) bool { return o.Wrong }); at >= 0 && e.Why != "" { // the operations below say it better
 		_, note := sentences.CutCaseNote(broken.Detail)
+		if e.real && strings.Contains(broken.Mark, " ") { // a single word only names the operation
+			note = ": " + broken.Mark + note
+		}
 		broken.Detail = fmt.Sprintf("%s, %s, has a wrong response%s", e.Operations[at].Name, p.short(e.Operations[at].What, Width), note)
 	}
 	if e.real { // the operations follow, with their times
@@ -288,6 +291,9 @@ func (e *Explanation) writeServers(p *page) {
 	}
 	if e.Violation.Property == checker.Liveness || e.Violation.Property == checker.Bound {
 		head = "The servers at the end of the run"
+	}
+	if e.real && e.Violation.Rule == "quorum-without-answer" {
+		head = "The servers during the outage"
 	}
 	if !e.drawsLogs {
 		p.list(head, e.Servers)

@@ -89,8 +89,8 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 		h.Example("Explain a shrunk case.", "explain bug-small.seed")
 		h.Example("Add what all servers log about a name.", "explain bug-small.seed --follow orders")
 		h.Example("Write the same for an issue tracker, with the seed file at the end.", "explain bug-small.seed --format markdown")
-		h.Group("Run", "hang")
-		h.Group("Output", "all", "format")
+		h.Group("Run", "passing", "hang")
+		h.Group("Output", "follow", "all", "format")
 	case "view":
 		h.Example("Show a failure.", "view bug-small.seed -o bug.html")
 		h.Example("Show one seed of a scenario.", "view "+scenario+" --seed 7")
@@ -109,7 +109,7 @@ func seedFileHelp(command, scenario string) (h subject.Help) {
 		h.Example("Write one seed of a scenario as a trace.", "export "+scenario+" --seed 7 --perfetto -o trace.json")
 		h.Example("Get logs and files just before and after a fault.", "export bug-small.seed --folder run --at before:0.1,after:0.1")
 		h.Group("Formats", "go", "record", "folder", "perfetto", "shiviz", "jepsen")
-		h.Group("Run", "seed", "set", "at")
+		h.Group("Run", "seed", "set", "at", "hang")
 		h.Group("Output", "out", "force", "package", "catalogue")
 	}
 	return h

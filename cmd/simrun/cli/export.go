@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/spf13/cobra"
@@ -37,6 +38,7 @@ type exportFlags struct {
 	pkg     string
 	catalog string
 	force   bool
+	hang    time.Duration
 
 	scenarios, imports string // see Call.GoScenarios
 }
@@ -82,6 +84,7 @@ violation (see replay).`
 	flags.StringVar(&f.pkg, "package", "", "`NAME` of the package of the test (default: fits the other Go files in the folder of --out, or regress)")
 	flags.StringVar(&f.catalog, "catalogue", "", "`CALL` that returns the catalogue, like catalogue(t)")
 	flags.BoolVar(&f.force, "force", false, "replace an existing file")
+	flags.DurationVar(&f.hang, "hang", campaign.DefaultHang, "give up the run after this long; 0 for no limit")
 	addSeedNames(cmd, "seed")
 	return cmd
 }
@@ -95,6 +98,9 @@ func (a *app) export(cmd *cobra.Command, name string, f *exportFlags) error {
 	}
 	if formats != 1 {
 		return errors.New("export needs the flag --go, --record, --folder, --perfetto, --shiviz or --jepsen, and only one of them")
+	}
+	if err := positive("hang", f.hang); err != nil {
+		return err
 	}
 	if f.folder != "" {
 		return a.exportFolder(cmd, name, f)
@@ -147,7 +153,7 @@ func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) ([]byte
 	if !f.record {
 		events.Limit = math.MaxInt // other tools get the whole run
 	}
-	rec, err := a.namedRecord(cmd, name, f.seed, f.set, events)
+	rec, err := a.namedRecord(cmd, name, f.seed, f.set, f.hang, events)
 	if err != nil {
 		return nil, err
 	}

@@ -32,7 +32,7 @@ func (a *app) exportFolder(cmd *cobra.Command, name string, f *exportFlags) erro
 	if err := collector.Check(f.folder); err != nil {
 		return err
 	}
-	rec, err := a.namedRecord(cmd, name, f.seed, f.set, collector.Events)
+	rec, err := a.namedRecord(cmd, name, f.seed, f.set, f.hang, collector.Events)
 	if err != nil {
 		return err
 	}

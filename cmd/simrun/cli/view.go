@@ -106,7 +106,7 @@ func (a *app) viewed(cmd *cobra.Command, args []string, f *viewFlags) (name stri
 	name = strings.TrimSuffix(filepath.Base(args[0]), filepath.Ext(args[0]))
 	_, unknown := a.cat.Lookup(args[0])
 	if unknown != nil && recordfile.Is(args[0]) {
-		rec, err := a.namedRecord(cmd, args[0], f.seed, f.set, nil)
+		rec, err := a.namedRecord(cmd, args[0], f.seed, f.set, f.hang, nil)
 		return name, func() ([]byte, string, error) {
 			page := recordPage(rec, "the page plays a saved record")
 			html, err := page.HTML(nil)

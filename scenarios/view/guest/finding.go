@@ -13,7 +13,7 @@ import (
 	"raftsim/sim"
 )
 
-// Focus prepares the record of a seed file's run for a page. It puts the finding first that the file expects,
+// Focus prepares the record of a seed file's run for a page or an export. It puts the finding first that the file expects,
 // because the command explain is about that one too.
 func Focus(rec *record.Record, file *scenarios.SeedFile) {
 	rec.CutShort = campaign.CutShort(file)
