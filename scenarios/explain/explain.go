@@ -173,7 +173,8 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	if e.Why != "" {
 		e.Broken = append(e.Broken, e.Why)
 	}
-	e.Key = append(h.key(), last)
+	repeatsLast := func(k Event) bool { return k.At == last.At && strings.Join(k.Procs, ",")+" "+k.Text == last.Text }
+	e.Key = append(slices.DeleteFunc(h.key(), repeatsLast), last)
 	e.tenures = h.tenures(last)
 	e.addDetails(h, last)
 	if e.real {

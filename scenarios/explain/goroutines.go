@@ -19,6 +19,7 @@ type goroutines struct {
 	head   string   // "9 goroutines [select]:"
 	frames []string // from the first one of the program itself
 	depth  int      // of the whole stack
+	onDisk bool     // goroutines of a server wait for I/O outside of package net
 	quiet  bool     // they belong to clients, or to processes in which nothing is known to hang
 }
 
@@ -50,6 +51,8 @@ func (h *history) goroutinesOf(e *record.Event, stack string) goroutines {
 	first := slices.IndexFunc(calls, func(frame string) bool { return !inLibrary(frame) })
 	g := goroutines{procs: []string{e.Proc}, head: sim.Printable(head), depth: len(calls)}
 	g.quiet = e.Int("mark") < 0 || !h.isServer(e.Proc) || first < 0
+	onNetwork := slices.ContainsFunc(calls, func(frame string) bool { return strings.HasPrefix(frame, "net.") })
+	g.onDisk = !g.quiet && !onNetwork && g.hasState("goroutine [IO wait", "goroutines [IO wait")
 	calls = calls[max(first, 0):]
 	for _, frame := range calls[:min(len(calls), mostFrames)] {
 		function, place, _ := strings.Cut(frame, " ")
@@ -70,7 +73,7 @@ func (g *goroutines) hasState(states ...string) bool {
 
 // isStuckOrSpins reports whether the state is one in which the goroutines of an idle program do not stay.
 func (g *goroutines) isStuckOrSpins() bool {
-	return g.hasState("running", "runnable", "Mutex", "chan send", "nil chan")
+	return g.onDisk || g.hasState("running", "runnable", "Mutex", "chan send", "nil chan")
 }
 
 // cost is low for suspicious goroutines. An idle one waits near the top of its loop, and on all servers alike.

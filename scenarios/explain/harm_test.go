@@ -116,7 +116,7 @@ func TestWipedServerShowsItsVote(t *testing.T) {
 
 func TestNoStuckOrSpinningGoroutineIsLeftOut(t *testing.T) {
 	var stacks []string
-	for i, state := range append(slices.Repeat([]string{"select", "sync.Mutex.Lock"}, 10), "running") {
+	for i, state := range append(slices.Repeat([]string{"select", "sync.Mutex.Lock"}, 10), "running", "IO wait") {
 		stacks = append(stacks, fmt.Sprintf("1 goroutine [%s]:\nmain.f%d()\n\t/a/b.go:%d", state, i, i))
 	}
 	all := strings.Join(stacks, "\n\n")
@@ -124,7 +124,7 @@ func TestNoStuckOrSpinningGoroutineIsLeftOut(t *testing.T) {
 		p := lostWrite()
 		p.add("west", kind.Waits, "works", "stack", all)
 		text := written(t, explanationOf(t, p.broken(property, "west")), TextOptions{})
-		inOrder(t, text, "Lock]: main.f19", "[running]: main.f20", "b.go:18")
+		inOrder(t, text, "Lock]: main.f19", "[running]: main.f20", "[IO wait]: main.f21", "b.go:18")
 	}
 	p := lostWrite()
 	p.timer("west")

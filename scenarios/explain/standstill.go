@@ -60,18 +60,24 @@ func (h *history) firstUnanswered() (first *record.Event) {
 }
 
 // errors counts the failed attempts of clients by server and error, the most frequent first. If the faults
-// have ended, only later attempts count.
+// have ended, only later attempts count. Else those of real servers count since the responses stopped.
 func (h *history) errors() (all []string) {
 	type tally struct {
 		last    *record.Event
 		clients []string
 		count   int
 	}
+	var since sim.Time
+	if h.FaultsEnd < h.shows.At {
+		since = h.FaultsEnd
+	} else if h.System == realServers {
+		since = h.stopped()
+	}
 	var tallies []*tally
 	byError := make(map[[2]string]*tally)
 	for i := range h.before {
 		e := &h.before[i]
-		if e.Kind != kind.Failed || e.At < h.FaultsEnd && h.FaultsEnd < h.shows.At {
+		if e.Kind != kind.Failed || e.At < since {
 			continue
 		}
 		key := [2]string{e.Str("server"), shape(e.Str("error"))}
