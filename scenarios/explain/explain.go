@@ -111,7 +111,7 @@ type traits struct {
 	leads      bool        // a server becomes the leader
 	effect     string      // of a fault that ends a process: "is killed"
 	major      bool        // a fault of servers or links, and not of one message or file
-	matters    bool        // a lost file that findDamages has found, or a log line with a name from the violation
+	matters    bool        // a lost file that findDamages has found, or a wipe or log line with a name from the violation
 	foreign    bool        // a log line with only other names
 	operation  bool        // it belongs to an operation of a client
 	subject    bool        // it is about the entry or an operation that the violation names
@@ -154,6 +154,9 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 		Violation: f.Violation, Shrunk: shrunk(&r.Summary), LeftOut: leftOut(&r.Summary),
 		Promise: cmp.Or(f.Promise, "This rule is the scenario's own, and has no description."),
 	}
+	if f.Promise == "" && strings.HasPrefix(f.Rule, "assertion-") {
+		e.Promise = "Each assertion in the code of the programs holds."
+	}
 	h := newHistory(r, f)
 	e.Operations, e.Why = h.operations()
 	h.findPast()
@@ -170,7 +173,8 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	if e.Why != "" {
 		e.Broken = append(e.Broken, strings.Split(e.Why, "\n")...)
 	}
-	e.Key = append(h.key(), last)
+	repeatsLast := func(k Event) bool { return k.At == last.At && strings.Join(k.Procs, ",")+" "+k.Text == last.Text }
+	e.Key = append(slices.DeleteFunc(h.key(), repeatsLast), last)
 	e.tenures = h.tenures(last)
 	e.addDetails(h, last)
 	if e.real {

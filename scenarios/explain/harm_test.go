@@ -116,7 +116,7 @@ func TestWipedServerShowsItsVote(t *testing.T) {
 
 func TestNoStuckOrSpinningGoroutineIsLeftOut(t *testing.T) {
 	var stacks []string
-	for i, state := range append(slices.Repeat([]string{"select", "sync.Mutex.Lock"}, 10), "running") {
+	for i, state := range append(slices.Repeat([]string{"select", "sync.Mutex.Lock"}, 10), "running", "IO wait") {
 		stacks = append(stacks, fmt.Sprintf("1 goroutine [%s]:\nmain.f%d()\n\t/a/b.go:%d", state, i, i))
 	}
 	all := strings.Join(stacks, "\n\n")
@@ -124,10 +124,31 @@ func TestNoStuckOrSpinningGoroutineIsLeftOut(t *testing.T) {
 		p := lostWrite()
 		p.add("west", kind.Waits, "works", "stack", all)
 		text := written(t, explanationOf(t, p.broken(property, "west")), TextOptions{})
-		inOrder(t, text, "Lock]: main.f19", "[running]: main.f20", "b.go:18")
+		inOrder(t, text, "Lock]: main.f19", "[running]: main.f20", "[IO wait]: main.f21", "b.go:18")
 	}
 	p := lostWrite()
 	p.timer("west")
 	p.add("west", kind.Panicked, "spins", "stack", all)
 	inOrder(t, written(t, explanationOf(t, p.broken(checker.Crash, "west")), TextOptions{}), "The stack main.f20")
+}
+
+func TestWipeThatTookTheValueIsShown(t *testing.T) {
+	r := unshrunk("4711 is gone", func(p *play) {
+		for i := range 20 {
+			p.timer("east")
+			p.add("east", kind.DiskWiped, fmt.Sprint("loses disk ", i), "holds", []string{fmt.Sprint(4700 + i)})
+		}
+	})
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "east loses disk 11")
+}
+
+func TestLossThatAWarningNamesIsShown(t *testing.T) {
+	r := unshrunk("it is gone", func(p *play) {
+		p.timer("west")
+		for _, file := range strings.Fields("/h /i /j /k /l /m /n /catalogue/state") {
+			p.add("west", kind.DiskLoss, "loses "+file, "file", file, "has", -1)
+		}
+		p.log("west", "the catalogue is too short")
+	})
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "west loses /catalogue/state")
 }

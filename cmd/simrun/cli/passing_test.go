@@ -2,15 +2,18 @@ package cli
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"raftsim/checker"
 	"raftsim/internal/fingerprint"
 	"raftsim/internal/kind"
 	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -19,13 +22,32 @@ import (
 type logging struct {
 	scenarios.Protocol
 	rareFrom int
+	runs     *atomic.Int64 // if not nil, it is described like real servers
 }
 
-func (p logging) NewWorld() scenarios.World     { return p }
-func (logging) Describe() scenarios.Description { return scenarios.Description{Records: true} }
+func (p logging) NewWorld() scenarios.World { return p }
 
-func (p logging) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+func (p logging) Describe() scenarios.Description {
+	return scenarios.Description{Records: true, Chaotic: p.runs != nil}
+}
+
+func (p logging) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
+	return p.Protocol.NewVocabulary(append(extra, sim.Spec{
+		Purpose: 85, Name: "schedule", Class: sim.ClassTiming, Fields: sim.FieldA | sim.FieldEpoch, Value: sim.CountFormat{}, Doc: "a seed",
+	})...)
+}
+
+func (p logging) Run(v *sim.Vocabulary, c world.Config) (*world.Outcome, error) {
+	if p.runs != nil {
+		p.runs.Add(1)
+	}
 	o := &world.Outcome{Recorded: c.Overrides, Hits: slices.Repeat([]uint32{1}, len(c.Overrides))}
+	o.Steps = 1
+	if tracer, ok := c.Tracer.(sim.DisturbanceTracer); ok && p.runs != nil {
+		for _, d := range c.Overrides {
+			tracer.Disturbed(0, []byte(v.Line(d)))
+		}
+	}
 	log := func(like uint32, text string) {
 		o.Lines = append(o.Lines, fingerprint.Line{Kind: like, Text: text})
 		if c.Events != nil {
@@ -44,14 +66,16 @@ func (p logging) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, error) 
 }
 
 // withLogs returns a catalogue with the scenario "logging". Only its first seed fails.
-func withLogs(t *testing.T, rareFrom int) *scenarios.Catalogue {
-	s := withLeak(t, 0, nil).Scenarios()[0]
+func withLogs(t *testing.T, rareFrom int, runs *atomic.Int64) *scenarios.Catalogue {
+	s, timed := withLeak(t, 0, nil).Scenarios()[0], timedFaults(t)
 	cat, err := scenarios.NewCatalogue(scenarios.Scenario{
-		Name: "logging", Protocol: logging{Protocol: s.Protocol, rareFrom: rareFrom},
+		Name: "logging", Protocol: logging{Protocol: s.Protocol, rareFrom: rareFrom, runs: runs},
 		Make: func(seed uint64) *scenarios.Case {
 			c := s.Make(seed)
 			if seed != 1 {
 				c.Overrides = nil
+			} else if runs != nil {
+				c.Overrides = slices.Clone(timed)
 			}
 			return c
 		},
@@ -63,6 +87,24 @@ func withLogs(t *testing.T, rareFrom int) *scenarios.Catalogue {
 	return cat
 }
 
+// timedFaults returns four lines that a search of real servers keeps although no run asks for them.
+func timedFaults(t *testing.T) (all []sim.Disturbance) {
+	v, err := builtinScenarios(t).Vocabulary("register")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := uint64(1); len(all) < 4; seed++ {
+		cat := builtinScenarios(t)
+		c, _ := cat.Case("register", seed)
+		res, err := campaign.Record(cat, c, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = slices.DeleteFunc(res.Recorded, func(d sim.Disturbance) bool { return !v.Spec(d.Key.Purpose()).Timed })
+	}
+	return all[:4]
+}
+
 const (
 	loggingCampaign = "campaign logging --seeds 1-12 --workers 1 --store store"
 	loggingFile     = "simrun-out/logging-CRASH-leak-1.seed"
@@ -70,7 +112,7 @@ const (
 
 func TestRareLinesOfTheFirstRun(t *testing.T) {
 	const rare = "skips a block (1 time here, in 0 passing runs)"
-	cat := withLogs(t, 1)
+	cat := withLogs(t, 1, nil)
 	out := says(t, cat, ExitViolation, "shrunk to", loggingCampaign)
 	out += says(t, cat, ExitPass, "after:", "shrink "+loggingFile)
 	out += says(t, cat, ExitPass, rare, "explain "+loggingFile)
@@ -100,10 +142,36 @@ func TestRareLinesOfTheFirstRun(t *testing.T) {
 
 func TestRareLinesThatASmallCaseLoses(t *testing.T) {
 	const lost = `has lost its rare log lines (compared with 11 passing runs): "skips a block"`
-	cat := withLogs(t, 4)
+	cat := withLogs(t, 4, nil)
 	says(t, cat, ExitViolation, lost, loggingCampaign)
 	says(t, cat, ExitViolation, "has lost its rare log lines", "report store --format json")
 	says(t, cat, ExitPass, lost, "explain simrun-out/logging-CRASH-leak-1-small.seed")
 	says(t, cat, ExitPass, lost, "shrink --force -o "+loggingFile+" "+loggingFile)
 	says(t, cat, ExitPass, "skips a block (1 time", "explain "+loggingFile)
+}
+
+func TestShrinkStaysWithinItsRuns(t *testing.T) {
+	var runs atomic.Int64
+	cat := withLogs(t, 4, &runs)
+	says(t, cat, ExitViolation, "", loggingCampaign+" --shrink 0")
+	for _, most := range []int64{10, 11, 25} {
+		var made []int64
+		for _, workers := range []int{1, 8} {
+			runs.Store(0)
+			says(t, cat, ExitPass, "after:", fmt.Sprintf("shrink %s --force --runs %d --workers %d", loggingFile, most, workers))
+			made = append(made, runs.Load())
+		}
+		if made[0] > most || made[0] != made[1] {
+			t.Errorf("--runs %d has made %v runs", most, made)
+		}
+	}
+}
+
+func TestALaterNightShrinksACaseAndComparesItsRareLines(t *testing.T) {
+	for _, limit := range []string{"", " --time 1h", " --shrink 1m"} {
+		cat := withLogs(t, 4, new(atomic.Int64))
+		says(t, cat, ExitViolation, "not confirmed or shrunk", loggingCampaign+" --night 1 --time 1ns")
+		says(t, cat, ExitViolation, "", loggingCampaign+" --night 2 --seeds 2-12"+limit)
+		says(t, cat, ExitViolation, "has lost its rare log lines", "report store --format json")
+	}
 }
