@@ -65,7 +65,7 @@ func Judge(c *Counts) *Verdict {
 		v.judgeReplicas(c)
 		v.judgeNeeds(c)
 		v.judgeTrial(c)
-		v.Off = checksThatAreOff(c)
+		v.Off = append(v.Off, checksThatAreOff(c)...)
 		v.judgeUnreached(c)
 	default:
 		return nil

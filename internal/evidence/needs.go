@@ -12,6 +12,8 @@ type Need struct {
 	Text string `json:"text"`
 	Help string `json:"help,omitempty"`
 	Met  uint64 `json:"met"`
+	// Optional is for a promise that the user has not declared. Its gap is in Verdict.Off, and the runs can still pass.
+	Optional bool `json:"optional,omitempty"`
 }
 
 // AddNeed adds to the count of a need.
@@ -28,8 +30,12 @@ func (c *Counts) AddNeed(n Need) {
 
 func (v *Verdict) judgeNeeds(c *Counts) {
 	for _, n := range c.Needs {
-		if n.Met == 0 {
-			v.missing(Gap{Name: n.Name, Text: n.Text, Help: n.Help})
+		switch gap := (Gap{Name: n.Name, Text: n.Text, Help: n.Help}); {
+		case n.Met > 0:
+		case n.Optional:
+			v.Off = append(v.Off, gap)
+		default:
+			v.missing(gap)
 		}
 	}
 }

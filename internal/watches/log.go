@@ -64,9 +64,22 @@ func (l *log) writerOf(e Event) int {
 	return None
 }
 
+// wrongEvent adds the events, and returns the first one that does not fit, or nil.
+func (l *log) wrongEvent() *Problem {
+	for _, find := range []func() *Problem{l.addEvents, l.checkTimes, l.matchDeletes} {
+		if p := find(); p != nil {
+			return p
+		}
+	}
+	return nil
+}
+
 func (l *log) addEvents() *Problem {
 	for stream, s := range l.streams {
 		for event, e := range s.Events {
+			if e.Kind != Change {
+				continue
+			}
 			c := change{place: place{e.Key, e.Position, e.Value == ""}, operation: l.writerOf(e), stream: stream, event: event}
 			if other := l.opposite(c); other != nil {
 				return c.contradicts(other)

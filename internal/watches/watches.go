@@ -31,6 +31,30 @@ type Event struct {
 	Key, Value string
 	Position   uint64
 	At         int64
+	Kind       Kind
+
+	index int // in the stream that Check was given
+}
+
+// Kind says what Check knows about an event.
+type Kind uint8
+
+// These are the kinds.
+const (
+	Change   Kind = iota // of a key whose operations are all in the history
+	Foreign              // of another key
+	Progress             // it has no key, and says that the stream has got all events below its position
+)
+
+// Range has the positions from Low to High.
+type Range struct{ Low, High uint64 }
+
+// Doubts has the positions that the servers are known to have lost or confused.
+type Doubts []Range
+
+// Touch reports whether one of them is from low to high.
+func (d Doubts) Touch(low, high uint64) bool {
+	return slices.ContainsFunc(d, func(r Range) bool { return r.Low <= high && low <= r.High })
 }
 
 // Stream is what one watch has received.
@@ -52,6 +76,7 @@ const (
 	Misplaced         // its write has another position, or its position has another write
 	MissedWrite       // it follows a gap
 	MissedDelete      // it follows a gap
+	Overtaken         // it follows a Progress with a higher position
 )
 
 // None stands for no index.
@@ -66,21 +91,46 @@ type Problem struct {
 	Low, High          uint64 // its possible positions
 }
 
-// Check returns the first problem of the first kind that it finds, or nil. All keys must share one counter of positions.
-// It looks for gaps last, because a wrong event of one stream would be a gap in all others.
-func Check(operations []Operation, streams []Stream) *Problem {
-	for at, s := range streams {
-		if p := s.disorder(at); p != nil {
-			return p
+// Check returns the first problem with each harm. All keys must share one counter of positions. At a position in doubt, it
+// finds only repeated writes. It looks for gaps last, and without the streams whose events cannot be trusted, because a wrong
+// event of one stream would be a gap in all others.
+func Check(operations []Operation, streams []Stream, doubts Doubts) []Problem {
+	c := check{streams: slices.Clone(streams), doubts: doubts}
+	for at := range streams {
+		c.streams[at].Events = c.orderedEvents(at)
+	}
+	operations = slices.Clone(operations)
+	for at := range operations {
+		if o := &operations[at]; o.Position > 0 && doubts.Touch(o.Position, o.Position) {
+			o.Position, o.Return, o.Changes = 0, Never, false
 		}
 	}
-	l := newLog(operations, streams)
-	for _, check := range []func() *Problem{l.addEvents, l.checkTimes, l.matchDeletes, l.findGap} {
-		if p := check(); p != nil {
-			return p
+	for {
+		l := newLog(operations, c.streams)
+		p := l.wrongEvent()
+		if p == nil {
+			c.findGaps(l)
+			return c.problems
+		}
+		p.Event = c.streams[p.Stream].Events[p.Event].index
+		c.add(p)
+		c.streams[p.Stream].Events = nil
+		if p.Witness != None {
+			c.streams[p.Witness].Events = nil
 		}
 	}
-	return nil
+}
+
+type check struct {
+	streams  []Stream
+	doubts   Doubts
+	problems []Problem
+}
+
+func (c *check) add(p *Problem) {
+	if !slices.ContainsFunc(c.problems, func(other Problem) bool { return other.Harm == p.Harm }) {
+		c.problems = append(c.problems, *p)
+	}
 }
 
 func problem(harm Harm, stream, event int) *Problem {
@@ -89,22 +139,44 @@ func problem(harm Harm, stream, event int) *Problem {
 
 func (s Stream) covers(key string) bool { return s.Key == "" || s.Key == key }
 
-func (s Stream) disorder(index int) *Problem {
-	seen := map[Event]bool{}
+// orderedEvents returns the events of a stream that the further checks can use.
+func (c *check) orderedEvents(stream int) (kept []Event) {
+	s, seen, isOrdered := c.streams[stream], map[Event]bool{}, true
 	for at, e := range s.Events {
-		e.At = 0
+		plain := Event{Key: e.Key, Value: e.Value, Position: e.Position}
+		isInDoubt := c.doubts.Touch(e.Position, e.Position)
+		e.index = at
 		switch {
-		case seen[e]:
-			return problem(Repeated, index, at)
-		case at > 0 && e.Position < s.Events[at-1].Position:
-			return problem(Disordered, index, at)
-		case e.Position < s.From, !s.covers(e.Key):
-			return problem(Unwanted, index, at)
+		case isInDoubt && e.Value == "":
+		case e.Kind == Progress:
+			if !isBehind(e, kept) {
+				kept = append(kept, e)
+			}
+		case seen[plain]:
+			c.add(problem(Repeated, stream, at))
+		case isInDoubt:
+		case isBehind(e, kept) && kept[len(kept)-1].Kind == Progress:
+			c.add(problem(Overtaken, stream, at))
+			isOrdered = false
+		case isBehind(e, kept):
+			c.add(problem(Disordered, stream, at))
+			isOrdered = false
+		case e.Kind == Change && (e.Position < s.From || !s.covers(e.Key)):
+			c.add(problem(Unwanted, stream, at))
+		default:
+			kept = append(kept, e)
 		}
 		delete(seen, Event{Key: e.Key, Position: e.Position}) // a transaction can delete the key again
-		seen[e] = true
+		seen[plain] = true
 	}
-	return nil
+	if !isOrdered {
+		return nil
+	}
+	return kept
+}
+
+func isBehind(e Event, earlier []Event) bool {
+	return len(earlier) > 0 && e.Position < earlier[len(earlier)-1].Position
 }
 
 // demand says that a key has changed at a position from low to high.
@@ -138,23 +210,22 @@ func (l *log) demands() (all []demand) {
 	return all
 }
 
-func (l *log) findGap() *Problem {
+func (c *check) findGaps(l *log) {
 	for _, d := range l.demands() {
 		for at, s := range l.streams {
 			after := l.eventAfterGap(s, d)
-			if after == None {
+			if after == None || c.doubts.Touch(d.low, d.high) {
 				continue
 			}
-			p := problem(MissedWrite, at, after)
+			p := problem(MissedWrite, at, s.Events[after].index)
 			if d.isDelete {
 				p.Harm = MissedDelete
 			}
 			p.Operation, p.Witness = d.operation, d.witness
 			p.Key, p.Low, p.High = d.key, d.low, d.high
-			return p
+			c.add(p)
 		}
 	}
-	return nil
 }
 
 // eventAfterGap returns the index of the event with which a stream has passed a demand without meeting it, or None.

@@ -102,9 +102,9 @@ func TestCheckAgreesWithAllOrders(t *testing.T) {
 		isExact := rapid.Bool().Draw(t, "exact")
 		operations, log := drawHistory(t, isExact)
 		streams := []Stream{drawStream(t, log), drawStream(t, log)}
-		found, legal := Check(operations, streams), isLegal(operations, 1, nil, streams)
-		if found != nil {
-			harms[found.Harm]++
+		found, legal := Check(operations, streams, nil), isLegal(operations, 1, nil, streams)
+		for _, p := range found {
+			harms[p.Harm]++
 		}
 		if (legal || isExact) && legal != (found == nil) {
 			t.Fatalf("got %+v for %+v and %+v", found, operations, streams)
@@ -123,10 +123,10 @@ func TestAReadShowsThatAnUnknownDeleteHasAnEvent(t *testing.T) {
 		{Key: "a", Call: 4, Return: 5, OnlyReads: true},
 	}
 	streams := []Stream{{From: 1, Events: []Event{eventOf(operations[0], 1), eventOf(operations[1], 3)}}}
-	if p := Check(operations[:3], streams); p != nil {
+	if p := Check(operations[:3], streams, nil); p != nil {
 		t.Errorf("without the read: got %+v", p)
 	}
-	if p := Check(operations, streams); p == nil || p.Harm != MissedDelete {
+	if p := Check(operations, streams, nil); len(p) != 1 || p[0].Harm != MissedDelete {
 		t.Errorf("got %+v", p)
 	}
 }

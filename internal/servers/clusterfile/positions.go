@@ -66,6 +66,9 @@ func (c *RequestClient) positionRequests(load, client table) (p workload.Positio
 		if sends {
 			p.Senders = append(p.Senders, name)
 		}
+		if r.Extras.Events != nil {
+			p.SendsAfter = slices.Contains(r.Placeholders(), requests.After)
+		}
 		usesCreate := c.Create != nil && (name == "cas" || r.HasVersion())
 		switch {
 		case name == workload.Next && c.isOptional(name) && !slices.Contains(r.Placeholders(), "key"):
@@ -89,7 +92,7 @@ func positionFields(operation string, r requests.Request) (all []workload.Positi
 	return all
 }
 
-// SendsVersions reports whether a request has ${version}. c may be nil.
+// SendsVersions reports whether cas has ${version} as its only condition. Only then must versions be unique. c may be nil.
 func (c *RequestClient) SendsVersions() bool {
-	return c != nil && slices.ContainsFunc(writesByVersion, func(name string) bool { return c.Operations[name].HasVersion() })
+	return c != nil && c.Operations["cas"].HasVersion() && !slices.Contains(c.Operations["cas"].Placeholders(), "old")
 }

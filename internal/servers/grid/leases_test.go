@@ -21,6 +21,7 @@ func TestLeases(t *testing.T) {
 	p.mustFail(t, "renew-ignored", endedEarly)
 	p.mustFail(t, "lease-forgotten", "LIN/lease-ended-early: after a")
 	p.mustFail(t, "lease-endless", "LIVE/lease-never-ends")
+	p.mustFail(t, "only-k0-expires", "LIVE/lease-never-ends")
 	p.faults = `"pause"`
 	p.mustFail(t, "release-by-any", "LIN/not-linearizable: release succeeded")
 	withTTL("1h").mustLack(t, "last quarter of its lease")
@@ -37,6 +38,13 @@ func TestLeasesOfGoClientWithClockFaults(t *testing.T) {
 	p := withTTL("200ms")
 	p.requests, p.faults = "", `"clock", "suspend"`
 	p.workload += "operations = { acquire = 1, release = 1, renew = 1 }"
+	p.mustPass(t, "lease")
+	p.mustFail(t, "lease-short", endedEarly)
+}
+
+func TestLeasesWithTheClocksOfSeveralServers(t *testing.T) {
+	p := withTTL("200ms")
+	p.server, p.faults = "count = 3", `"clock", "suspend"`
 	p.mustPass(t, "lease")
 	p.mustFail(t, "lease-short", endedEarly)
 }

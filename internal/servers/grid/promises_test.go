@@ -18,6 +18,9 @@ type promised struct {
 	requests string // lines of [[client]]; "" selects the Go client
 	workload string // lines of [workload]
 	faults   string // the elements of survives, if they are not the usual ones
+	server   string // lines of [[server]]
+	env      string // a variable that the Go client has
+	isGRPC   bool
 }
 
 const requestsWithPositions = `
@@ -55,8 +58,14 @@ func (p promised) campaign(t *testing.T, bug string, flags ...string) result {
 	if p.requests == "" {
 		client = program + "\nargs = [\"client\"]"
 	}
+	if p.env != "" {
+		client += "\nenv." + p.env + " = 'true'"
+	}
+	if p.isGRPC {
+		client = fmt.Sprintf("grpc = 8000\ntypes = [%q]\n%s", filepath.Join(folder, "kv.proto"), p.requests)
+	}
 	faults := cmp.Or(p.faults, `"kill", "power", "pause", "messages", "reset", "goroutine", "aimed"`)
-	return campaignOf(t, bug, fmt.Sprintf(promisedFile, program, bug, client, p.workload, faults), "", flags...)
+	return campaignOf(t, bug, fmt.Sprintf(promisedFile, program+"\n"+p.server, bug, client, p.workload, faults), "", flags...)
 }
 
 // mustFail wants a run among 100 whose only finding begins with an identity.

@@ -10,6 +10,8 @@ import (
 
 const eventFields = "event_key = 'Key'\nevent_value = 'Value'\nevent_position = 'Revision'"
 
+const watchesFromGo = "\nmodel = 'kv'\noperations = { get = 1, put = 1, delete = 1, watch = 1 }"
+
 func watching(query, fields string) promised {
 	return promised{
 		requests: requestsWithPositions + "compact = 'POST /compact?at=${position}'\n" +
@@ -23,7 +25,8 @@ func TestWatches(t *testing.T) {
 		"lines":          watching("from=${from}", eventFields),
 		"long polling":   watching("as=poll&after=${after}", eventFields),
 		"SSE of one key": watching("as=sse&k=${key}&from=${from}", "event_value = 'Value'\nevent_position = 'sse:id'"),
-		"Go":             {workload: watching("", "").workload + "\nmodel = 'kv'\noperations = { get = 1, put = 1, delete = 1, watch = 1 }"},
+		"Go":             {workload: watching("", "").workload + watchesFromGo},
+		"Go by key":      {workload: "positions = 'key'\nunjudged = { compact = 1 }" + watchesFromGo, env: "ONE_KEY"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p.mustPass(t, "watch event")
@@ -36,6 +39,29 @@ func TestWatches(t *testing.T) {
 
 func TestAStreamThatStalls(t *testing.T) {
 	watching("from=${from}", eventFields).mustFail(t, "watch-stalls", "LIN/wrong-watch: a watch did not catch up")
+	p := promised{workload: "positions = 'store'" + watchesFromGo, env: "KEEPS_ALIVE", faults: `"pause"`}
+	p.mustPass(t, "watch event")
+	p.mustFail(t, "watch-stalls", "LIN/wrong-watch: a watch did not catch up")
+}
+
+func TestWatchesOverGRPC(t *testing.T) {
+	for _, method := range []string{"Watch", "WatchBothWays"} {
+		p := promised{isGRPC: true, workload: "positions = 'store'", requests: `
+get = { request = "Get", body = '{"key": "${key}"}', json = "value" }
+put = { request = "Put", body = '{"key": "${key}", "value": "${value}"}', position = "revision" }
+[client.watch]
+body = '{"revision": "${from}"}'
+request = "` + method + "\"\n" + strings.ToLower(eventFields)}
+		p.mustPass(t, "watch event")
+		p.mustFail(t, "watch-holds-last", "LIN/wrong-watch: a watch did not catch up")
+	}
+}
+
+func TestRefusalOfTheNewestPosition(t *testing.T) {
+	r := watching("from=${from}", eventFields).campaign(t, "watch-refuses-newest", "--seeds", "1-3")
+	if r.ExitCode != cli.ExitInconclusive || !strings.Contains(fmt.Sprint(r), "refused at the newest position") {
+		t.Errorf("got %v", r)
+	}
 }
 
 func TestEventsOfTransactions(t *testing.T) {

@@ -56,7 +56,8 @@ type Watched struct {
 	KeepsAlive          bool // a dead connection ends the stream
 	OneKey              bool
 	Events              []Event
-	Message             string // the start of the one with these events, if any
+	Progress            uint64 `json:",omitempty"` // the stream has got all events up to this position
+	Message             string // the one with these events, if any
 	End                 string // the error that has ended the stream
 	Compacted, OwnError bool
 }
@@ -144,7 +145,7 @@ func (s *stream) take(server string, a answer, lines map[string]string) (goesOn 
 		return false, nil
 	}
 	elements, _ := valuesAt(a.text, s.request.Extras.Events.List)
-	w := Watched{Message: a.String()}
+	w := Watched{Message: cmp.Or(a.wire, a.text)}
 	for _, element := range elements {
 		e, isEvent, err := s.eventIn(element, a.text, lines)
 		if err != nil {

@@ -84,9 +84,14 @@ func (c *client) planCatchUp() {
 		state.task++
 		state.refusals, state.since, state.attempt = fromLasting, w.now(), state.slots[briefSlot]
 	}
-	if s := state.slots[lastingSlot]; !w.isConnected(s) || w.owedTo(s) == nil {
-		state.ended, c.beginAt = true, sim.Never
+	switch s := state.slots[lastingSlot]; {
+	case s == nil, s.end != "", w.owedTo(s) == nil:
+	case w.isConnected(s):
+		return
+	case !s.keepsAlive:
+		w.watching.excusesSilence = true
 	}
+	state.ended, c.beginAt = true, sim.Never
 }
 
 func (c *client) hasFinalWatch() bool {
@@ -136,11 +141,8 @@ func (w *Workload) owedTo(s *stream) *operation {
 	return nil
 }
 
-// isConnected reports whether a stream is open, and no fault can have ended its connection without a sign. s may be nil.
+// isConnected reports whether no fault can have ended the connection of an open stream without a sign.
 func (w *Workload) isConnected(s *stream) bool {
-	if s == nil || s.end != "" {
-		return false
-	}
 	for _, server := range w.config.Servers {
 		if stage.NameOf(server) == s.by.endedAt && w.gone(server) {
 			return false
@@ -149,9 +151,7 @@ func (w *Workload) isConnected(s *stream) bool {
 	if s.keepsAlive || w.faults() == 0 && len(w.ends) == 0 {
 		return s.by.outcome == answered || len(s.Events) > 0
 	}
-	return len(s.Events) > 0 && slices.ContainsFunc(w.history, func(o *operation) bool {
-		return o.Final && o.Value == s.Events[len(s.Events)-1].Value
-	})
+	return slices.ContainsFunc(w.history, func(o *operation) bool { return o.Final && o.Value == s.value })
 }
 
 // watchesOverdue is Overdue for clients that owe nothing else. A watch must have been silent for a quarter of the last phase.

@@ -93,13 +93,24 @@ func (o *operation) latestEffect() int64 { return cmp.Or(o.ret, math.MaxInt64) }
 // findsValue reports whether a delete follows a write that no other delete can have removed. Otherwise it may take no position.
 func (c *claims) findsValue(o *operation, earlier []*operation) bool {
 	for _, write := range slices.Backward(earlier) {
-		if write.Key == o.Key && c.writers[write.written()] == write && write.latestEffect() < o.call {
+		givesValue := c.writeOf(write) == write && len(write.writtenValues()) > 0
+		if givesValue && write.ret < o.call && slices.Contains(write.writtenKeys(), o.Key) {
 			return !slices.ContainsFunc(c.deletes[o.Key], func(other *operation) bool {
-				return other != o && other.call < o.ret && write.call < other.latestEffect()
+				return other != o && other.call < o.ret && c.mayRemove(other, write)
 			})
 		}
 	}
 	return false
+}
+
+// mayRemove reports whether the time and the position of a delete let it follow a write.
+func (c *claims) mayRemove(removal, write *operation) bool {
+	at, written := removal.results.Position, write.results.Position
+	areKnown := at != nil && written != nil && removal.outcome == answered
+	if areKnown && c.plan.positions != ofKeyTilDelete && *at <= *written {
+		return false
+	}
+	return write.call < removal.latestEffect()
 }
 
 // writeOf returns the write whose position the response to an operation names, or nil.
@@ -196,9 +207,14 @@ func (c *claims) addRead(o *operation) {
 	}
 }
 
-// add leaves out a claim that may be from before or after a delete, if that lets its counter begin again.
+// beginsAgain reports whether a delete lets a counter do so.
+func (c *claims) beginsAgain(name counter) bool {
+	return name.kind == ofVersions || name.kind != ofIDs && c.plan.positions == ofKeyTilDelete
+}
+
+// add leaves out a claim that may be from before or after an acknowledged delete, if that lets its counter begin again.
 func (c *claims) add(to counter, one claim) {
-	if to.kind == ofVersions || to.kind != ofIDs && c.plan.positions == ofKeyTilDelete {
+	if c.beginsAgain(to) {
 		until := one.by.latestEffect()
 		if one.Write != 0 {
 			until = min(until, one.write.latestEffect())
@@ -206,7 +222,7 @@ func (c *claims) add(to counter, one claim) {
 		for _, d := range c.deletes[to.key] {
 			if d.latestEffect() < one.Call {
 				to.life++
-			} else if d.call < until {
+			} else if d.outcome == answered && d.call < until {
 				return
 			}
 		}
@@ -219,25 +235,63 @@ func (c *claims) add(to counter, one claim) {
 
 // conflict is a positions.Conflict with its claims.
 type conflict struct {
-	kind           counterKind
+	counter
 	harm           positions.Harm
 	wrong, earlier claim
 }
 
+// conflicts lets each delete with an unknown outcome excuse one new beginning of a counter.
 func (c *claims) conflicts() (all []conflict) {
+	used := map[counterKind][]placedWrite{}
 	for _, name := range c.counters {
-		of := c.of[name]
-		plain := make([]positions.Claim, len(of))
-		for i := range of {
-			plain[i] = of[i].Claim
+		left := c.of[name]
+		found := conflictsAmong(name, left)
+		for len(found) > 0 {
+			first := found[0]
+			excuse := c.excuseOf(first, used[name.kind])
+			if excuse.write == nil {
+				all, found = append(all, first), found[1:]
+				continue
+			}
+			used[name.kind] = append(used[name.kind], excuse)
+			left = slices.DeleteFunc(slices.Clone(left), first.mayPrecede)
+			found = conflictsAmong(name, left)
 		}
-		check := positions.Check
-		if name.kind == ofVersions {
-			check = positions.CheckUnordered
+	}
+	return all
+}
+
+// mayPrecede reports whether a claim can be from before the new beginning that a conflict shows.
+func (c conflict) mayPrecede(one claim) bool {
+	showsIt := one == c.wrong && c.earlier.Return < c.wrong.Call
+	return one.Call <= c.wrong.Return && !showsIt
+}
+
+// excuseOf returns the last such delete that began in time for a conflict, or the zero value.
+func (c *claims) excuseOf(found conflict, used []placedWrite) placedWrite {
+	if !c.beginsAgain(found.counter) || found.harm == positions.Changed {
+		return placedWrite{}
+	}
+	for _, d := range slices.Backward(c.deletes[found.key]) {
+		excuse := placedWrite{write: d, key: found.key}
+		if d.outcome != answered && d.call < found.wrong.Return && !slices.Contains(used, excuse) {
+			return excuse
 		}
-		for _, found := range check(plain) {
-			all = append(all, conflict{kind: name.kind, harm: found.Harm, wrong: of[found.Wrong], earlier: of[found.Earlier]})
-		}
+	}
+	return placedWrite{}
+}
+
+func conflictsAmong(name counter, of []claim) (all []conflict) {
+	plain := make([]positions.Claim, len(of))
+	for i := range of {
+		plain[i] = of[i].Claim
+	}
+	check := positions.Check
+	if name.kind == ofVersions {
+		check = positions.CheckUnordered
+	}
+	for _, found := range check(plain) {
+		all = append(all, conflict{counter: name, harm: found.Harm, wrong: of[found.Wrong], earlier: of[found.Earlier]})
 	}
 	return all
 }
@@ -251,7 +305,7 @@ func (c *claims) disorderIn(read *operation) []conflict {
 		case next.by == nil:
 		case next.Position < last.Position:
 			next.by = read
-			return []conflict{{kind: ofValues, harm: positions.Fell, wrong: next, earlier: last}}
+			return []conflict{{counter: counter{kind: ofValues, key: read.Key}, harm: positions.Fell, wrong: next, earlier: last}}
 		default:
 			last = next
 		}

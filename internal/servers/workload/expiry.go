@@ -92,13 +92,14 @@ func (w *Workload) isRenewed(lease *operation) bool {
 	return words.Below(2) == 0
 }
 
-// expiry is the part of the last phase in which the clients ask for heldKey, and never release it, until they have got it twice.
+// expiry is the part of the last phase in which the clients ask for each lock, and never release it, until they have got it twice.
 // It follows the final operations, which release all locks. With Settings.AlwaysExpires it comes before them.
 type expiry struct {
-	ready  []*client
-	since  sim.Time // 0 until all clients are ready
-	first  int      // position in the history
-	isOver bool
+	ready      []*client
+	since      sim.Time // 0 until all clients are ready
+	first      int      // position in the history
+	isOver     bool
+	isComplete bool // it has seen a lease of each lock expire
 }
 
 // planExpiry reports whether that part still keeps the client busy.
@@ -114,8 +115,10 @@ func (c *client) planExpiry() bool {
 		e.since, e.first = w.now().Add(retryPause), len(w.history)
 	}
 	deadline := w.finalAt.Add(recovery * 2 / 3)
+	key, isComplete := w.keyForExpiry()
 	switch {
-	case w.hasSeenExpiry(), w.now() >= deadline:
+	case isComplete, w.now() >= deadline:
+		e.isComplete = isComplete
 		w.endExpiry()
 		return false
 	case e.since == 0, c.kind.only != nil:
@@ -126,33 +129,54 @@ func (c *client) planExpiry() bool {
 	if pause == 0 {
 		pause = max(ttl, time.Duration(w.now()-e.since)) / 8
 	}
-	c.next = c.inTurn(w.plan.firstWrite(), heldKey, 0)
+	if key != heldKey {
+		pause = 0
+	}
+	c.next = c.inTurn(w.plan.firstWrite(), key, 0)
 	c.next.isExtra = true
 	c.beginAt = min(deadline, max(c.beginAt, e.since, w.now().Add(pause)))
 	return true
 }
 
-func (w *Workload) hasSeenExpiry() bool {
-	got := 0
-	for _, o := range w.history[w.expiry.first:] {
+// keyForExpiry returns the lock to ask for. The clients contend for heldKey, and ask for the others only now and then.
+func (w *Workload) keyForExpiry() (key int, isComplete bool) {
+	const leasesOfLock = 2
+	e := &w.expiry
+	if e.since == 0 {
+		return heldKey, false
+	}
+	got, dueAt := make([]int, w.config.Keys), make([]sim.Time, w.config.Keys)
+	for _, o := range w.history[e.first:] {
+		dueAt[o.key] = o.began.Add(max(w.plan.TTL, time.Duration(o.began-e.since)) / 8)
 		if o.gotLease() {
-			got++
+			got[o.key]++
 		}
 	}
-	return w.expiry.since > 0 && got >= 2
+	for other := range got {
+		if got[other] < leasesOfLock && dueAt[other] <= min(w.now(), dueAt[key]) {
+			key = other
+		}
+	}
+	return key, slices.Min(got) >= leasesOfLock
 }
 
-// endExpiry adds a violation if the servers have refused the lock for too long. They may begin a lease again at an election,
-// and look for expired ones only now and then. So they get a quarter of the recovery beyond the ttl, from their first refusal on.
 func (w *Workload) endExpiry() {
-	e := &w.expiry
-	e.isOver = true
+	w.expiry.isOver = true
 	if w.plan.alwaysExpires {
 		w.settledAt = w.now()
 	}
+	for _, ops := range w.locks() {
+		w.judgeExpiry(ops)
+	}
+}
+
+// judgeExpiry adds a violation if the servers have refused a lock for too long. They may begin a lease again at an election,
+// and look for expired ones only now and then. So they get a quarter of the recovery beyond the ttl, from their first refusal on.
+func (w *Workload) judgeExpiry(ops []*operation) {
+	e := &w.expiry
 	var lease, first, last *operation // these two are refusals
 	var leaseAt sim.Time
-	for _, o := range w.locks()[heldKey] {
+	for _, o := range ops {
 		switch {
 		case o.gotLease():
 			lease, leaseAt, first = o, o.began, nil

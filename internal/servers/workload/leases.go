@@ -94,8 +94,15 @@ func (w *Workload) locks() [][]*operation {
 	return all
 }
 
-// judgeLeases adds the first violation with each identity.
+// judgeLeases adds the first violation with each identity. An early end without a restart explains those after one
+// whose leases have lasted at least as long.
 func (w *Workload) judgeLeases(all []checker.Violation) []checker.Violation {
+	type earlyEnd struct {
+		violation checker.Violation
+		lasted    sim.Time
+	}
+	var afterRestarts []earlyEnd
+	shortest := sim.Never // of the leases that ended early without a restart
 	for _, ops := range w.locks() {
 		conflicts, decided := leases.Check(w.leaseHistory(ops), w.budget())
 		if !decided {
@@ -103,18 +110,24 @@ func (w *Workload) judgeLeases(all []checker.Violation) []checker.Violation {
 		}
 		for _, c := range conflicts {
 			v := w.leaseViolation(ops, c)
-			if !slices.ContainsFunc(all, func(other checker.Violation) bool { return other.Identity() == v.Identity() }) {
-				all = append(all, v)
+			if c.Lease != leases.NoLease && !w.config.Control {
+				lasted := ops[c.Wrong].ended - ops[c.Lease].began
+				if v.Mark != noRestart.String() {
+					afterRestarts = append(afterRestarts, earlyEnd{violation: v, lasted: lasted})
+					continue
+				}
+				shortest = min(shortest, lasted)
 			}
+			all = withNew(all, v)
 		}
 	}
-	needsNoRestart := func(v checker.Violation) bool { return v.Rule == LeaseEndedEarly && v.Mark == noRestart.String() }
-	switch {
-	case w.plan.TTL == 0:
-	case w.config.Control && !w.leaseOutlastsFaults():
+	for _, end := range afterRestarts {
+		if end.lasted < shortest {
+			all = withNew(all, end.violation)
+		}
+	}
+	if w.plan.TTL > 0 && w.config.Control && !w.leaseOutlastsFaults() {
 		w.unchecked = "the lease could expire before the servers were back"
-	case !w.config.Control && slices.ContainsFunc(all, needsNoRestart): // that explains the other early ends
-		all = slices.DeleteFunc(all, func(v checker.Violation) bool { return v.Rule == LeaseEndedEarly && !needsNoRestart(v) })
 	}
 	return all
 }
@@ -221,6 +234,7 @@ func (w *Workload) countLeases(ops []*operation, n *leaseCounts) {
 func isReleased(lease, by *operation, ops []*operation) bool {
 	return slices.ContainsFunc(ops, func(o *operation) bool {
 		mayRelease := o.verb.does == releases && o.client == lease.client && !o.refused()
+		mayRelease = mayRelease && o.Key == lease.Key && o.outcome != failed
 		return mayRelease && lease.call < o.latestEffect() && o.call < by.ret
 	})
 }
@@ -248,9 +262,13 @@ func (w *Workload) addLeaseEvidence(c *evidence.Counts) {
 			Help: "run more seeds, with a ttl below half of window under [faults]",
 		})
 	}
+	c.AddNeed(evidence.Need{
+		Name: "no-expiry", Text: "that leases from the time of the faults expire", Help: "set always_expires",
+		Met: evidence.One(w.plan.alwaysExpires), Optional: true,
+	})
 	if w.plan.alwaysExpires {
 		c.AddNeed(evidence.Need{
-			Name: "no-expiry", Text: "no run had the time to check always_expires", Met: evidence.One(w.expiry.since > 0),
+			Name: "no-expiry", Text: "no run had the time to check always_expires", Met: evidence.One(w.expiry.isComplete),
 			Help: "lower ttl, or raise recovery under [faults] to five times ttl",
 		})
 	}

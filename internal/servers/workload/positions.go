@@ -62,9 +62,10 @@ func (w *Workload) chooseRecentPosition(o *operation) {
 
 // PositionRequests is what the requests of a client do with positions.
 type PositionRequests struct {
-	Fields    []PositionField
-	Senders   []string // the operations that send RecentPosition
-	SharesIDs bool     // the request for Next has no key
+	Fields     []PositionField
+	Senders    []string // the operations that send RecentPosition
+	SharesIDs  bool     // the request for Next has no key
+	SendsAfter bool     // the request for Watch names the position before its start
 }
 
 // PositionField is the place of a position in the responses to an operation.
@@ -167,6 +168,16 @@ func (w *Workload) fieldsDueIn(o *operation) (due []PositionField) {
 // noteLackingPositions makes the run inconclusive if the position of a write is lacking. Only the first write of a key may
 // lack it, because some servers leave out a 0.
 func (w *Workload) noteLackingPositions() {
+	type source struct {
+		client uint64
+		name   string
+	}
+	reports := map[source]bool{}
+	for _, o := range w.history {
+		if o.results.Position != nil {
+			reports[source{client: o.client, name: o.Name}] = true
+		}
+	}
 	firstAt := map[counter]int64{}
 	for _, o := range w.history {
 		write, of := w.claims.writeOf(o), counter{key: o.Key}
@@ -177,11 +188,17 @@ func (w *Workload) noteLackingPositions() {
 			of.kind = ofIDs
 		}
 		firstAt[of] = cmp.Or(firstAt[of], o.ret)
+		if write.call <= firstAt[of] {
+			continue
+		}
 		for _, f := range w.fieldsDueIn(o) {
-			if f.in(o) == nil && firstAt[of] < write.call && w.unchecked == "" {
+			if f.in(o) == nil && w.unchecked == "" {
 				w.unchecked = fmt.Sprintf("%s got %#q from %s, which has no position at %q. Correct that request in %s",
 					o.Name, sim.Printable(o.response), o.endedAt, f.Place, w.config.File)
 			}
+		}
+		if o.results.Position == nil && reports[source{client: o.client, name: o.Name}] && w.unchecked == "" {
+			w.unchecked = fmt.Sprintf("%s (%s) has no position, unlike others of its client: call op.Position after each success", o.name(), o.what())
 		}
 	}
 }
@@ -195,13 +212,20 @@ func (w *Workload) addPositionEvidence(c *evidence.Counts) {
 		c.Checked.Add(noun, count)
 		c.AddNeed(evidence.Need{Name: "no-position", Text: "no two " + noun + "s were compared", Help: help, Met: count})
 	}
-	if w.hasPositions() {
+	hasPositions := w.hasPositions()
+	if hasPositions {
 		add(ofPositions, "give the writes of a built-in model the key position, or call op.Position in a Go client")
 	}
 	if w.plan.has(Next) {
 		add(ofIDs, "check the request next, or call op.Position in a Go client")
 	}
 	for _, o := range w.history {
+		if hasPositions && w.claims.writeOf(o) == o {
+			c.AddNeed(evidence.Need{
+				Name: "no-position", Text: "the positions of " + o.Name, Help: "add position, or call op.Position",
+				Met: evidence.One(o.results.Position != nil), Optional: true,
+			})
+		}
 		for _, f := range w.fieldsDueIn(o) {
 			c.AddNeed(evidence.Need{
 				Name: "no-position", Text: fmt.Sprintf("no response to %s had a position at %q", f.Operation, f.Place),

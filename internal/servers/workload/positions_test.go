@@ -6,11 +6,18 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"raftsim/sim"
 )
 
 // addWithPositions adds an operation like "put k0 a 1 2 p5": a name, a key, values or "-", the call, and the return or 0.
 // Then come its position (p), its current position (c), its version (v), the value that it expects (o), or "refused".
+// It can also name its server (n) and its client (u). The line "restart" ends a server.
 func (w *Workload) addWithPositions(line string) {
+	if line == "restart" {
+		w.ServerEnds(false)
+		return
+	}
 	o := &operation{op: op{Client: "c1", Number: uint64(len(w.history) + 1)}, client: 1}
 	fmt.Sscan(line, &o.Name, &o.Key, &o.Value, &o.call, &o.ret)
 	o.verb, o.Value = &w.plan.verbs[position(w.plan.verbs, o.Name)], strings.Trim(o.Value, "-")
@@ -33,10 +40,15 @@ func (w *Workload) addWithPositions(line string) {
 			o.results.CurrentPosition = &number
 		case 'v':
 			w.versions = append(w.versions, seenVersion{by: o, value: o.Value, version: word})
+		case 'n':
+			o.endedAt = word
+		case 'u':
+			o.Client, o.client = word, number
 		case 'o':
 			o.Old = word[1:]
 		}
 	}
+	o.began, o.ended = sim.Time(o.call), sim.Time(o.ret)
 	w.history, w.events = append(w.history, o), max(w.events, o.call, o.ret)
 }
 
@@ -63,6 +75,23 @@ func TestMeaningsOfPositions(t *testing.T) {
 		{history: "delete k0 - 1 0; put k0 a 2 3 v1; put k0 b 4 5 v1"},
 		{history: "put k0 a 1 2 v9; put k0 b 3 4 v1; get k0 b 5 6 v2"},
 		{history: "put k0 a 1 2 v1; put k0 b 3 4 v1; cas k0 c 5 6 oa", want: "one version was given twice"},
+		{history: "put k0 a 1 2 v1 n1; put k0 b 3 4 v1 n2"},
+		{history: "delete k0 - 1 0; put k0 a 2 3 v1; put k0 b 4 5 v1; put k0 c 6 7 v2; put k0 d 8 9 v2", want: "one version was given twice"},
+		{history: "delete k0 - 1 0; put k0 a 2 3 p5; put k0 b 4 5 p1; put k0 c 6 7 p2", positions: ofKeyTilDelete},
+		{history: "delete k0 - 1 0; put k0 a 2 3 p5; put k0 b 4 5 p2; put k0 c 6 7 p1", positions: ofKeyTilDelete, want: back},
+		{history: "put k0 a 1 2 p1; delete k0 - 3 5 p1; delete k0 - 4 6 p1", want: twice},
+		{history: "put k0 a 1 2 p1; restart; get k0 - 3 4; put k1 b 5 6 p1", want: "get missed a write after a restart"},
+		{
+			history: "put k1 b 1 2 p1; put k0 a 3 4 p2; restart; get k0 - 5 6; put k2 c 7 8 p1; get k1 b 9 10",
+			want:    "get missed a write after a restart; one revision was given twice after a restart",
+		},
+		{
+			history: "put k0 a 1 2 p1; restart; get k0 - 3 4; put k1 b 5 6 p2; restart; put k1 c 7 8 p2",
+			want:    "get missed a write after a restart; one revision was given twice after a restart",
+		},
+		{history: "put k0 a 1 2 p1; restart; put k1 b 3 4 p1; put k1 c 5 6 p2; put k1 d 7 8 p2", want: twice + " after a restart; " + twice},
+		{model: lockModel, history: "acquire k0 - 1 3 p1; acquire k0 - 2 6 p2 u2; release k0 - 4 5"},
+		{model: lockModel, history: "acquire k0 - 1 3 p2; acquire k0 - 2 6 p1 u2; release k0 - 4 5", want: "the fencing token went back"},
 		{model: "log", history: "read k0 - 1 2 c0; append k0 a 3 4 p0; append k0 b 5 6 p1; read k0 ab 7 8 p1"},
 		{
 			model: "log", history: "append k0 a 1 3 p1; append k0 b 2 4 p0; append k0 c 5 6 p2; read k0 abc 7 8",
@@ -72,15 +101,31 @@ func TestMeaningsOfPositions(t *testing.T) {
 		{model: lockModel, history: "acquire k0 - 1 2 p2; release k0 - 3 4; acquire k0 - 5 6 p1", want: "the fencing token went back"},
 	} {
 		b := newBench(t, Settings{Model: cmp.Or(c.model, "kv"), Positions: cmp.Or(c.positions, ofStore), Reads: c.reads})
-		for line := range strings.SplitSeq(c.history, "; ") {
-			b.addWithPositions(line)
-		}
-		var marks []string
-		for _, v := range b.Workload.judge().Violations {
-			marks = append(marks, strings.TrimSuffix(v.Mark, " without a restart"))
-		}
-		if got := strings.Join(marks, "; "); got != c.want {
+		b.addHistory(c.history)
+		if got := b.judgedMarks(); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
+	}
+}
+
+func (w *Workload) addHistory(lines string) {
+	for line := range strings.SplitSeq(lines, "; ") {
+		w.addWithPositions(line)
+	}
+}
+
+func (w *Workload) judgedMarks() string {
+	var marks []string
+	for _, v := range w.judge().Violations {
+		marks = append(marks, strings.TrimSuffix(v.Mark, " without a restart"))
+	}
+	return strings.Join(marks, "; ")
+}
+
+func TestGoClientThatOmitsAPosition(t *testing.T) {
+	b := newBench(t, Settings{Model: "kv", Positions: ofStore})
+	b.addHistory("put k0 a 1 2 p1; put k0 b 3 4")
+	if got := b.judgedMarks(); got != "" || !strings.Contains(b.unchecked, "op.Position") {
+		t.Errorf("got %q and %q", got, b.unchecked)
 	}
 }

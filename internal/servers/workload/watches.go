@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/kind"
 	"raftsim/internal/servers/requests"
+	"raftsim/internal/snapshot"
 	"raftsim/internal/watches"
 	"raftsim/sim"
 )
@@ -25,17 +26,22 @@ const (
 	briefSlot
 )
 
-// stream is what a watch has received. It keeps only the events of the workload's keys.
+// stream is what a watch has received.
 type stream struct {
 	watches.Stream
 	by         *operation
 	steps      []uint64 // of the events
+	changes    uint64   // the number of those of the workload's keys
+	value      string   // of the last of these
 	last       uint64   // their highest position
 	heardAt    sim.Time // of the last one
 	message    string   // the last one
 	end        string   // the error; "" while it is open
 	compacted  bool
 	keepsAlive bool
+
+	operationsAtEnd int
+	faultsAtEnd     uint64
 }
 
 // watching is the state of all watches of a run.
@@ -44,6 +50,10 @@ type watching struct {
 	sample  string   // a message, if possible with events
 	overdue *overdue // nil unless a watch has not caught up
 	checked uint64   // events
+
+	hasProgress    bool
+	compactsItself bool // a server has refused a position that no client has compacted
+	excusesSilence bool // of a stream whose connection may be dead
 }
 
 // watcher is that of one client.
@@ -83,6 +93,9 @@ func (w *Workload) chooseWatch(o *operation) {
 		in.From = c.recentStart(o)
 	}
 	in.From = max(in.From, 1)
+	if c.kind.positions.SendsAfter { // many servers read 0 as "now"
+		in.From = max(in.From, 2)
+	}
 	s := &stream{Stream: watches.Stream{From: in.From}, by: o}
 	c.watcher.slots[in.Slot] = s
 	w.watching.streams = append(w.watching.streams, s)
@@ -182,12 +195,12 @@ func (w *Workload) takeWatched(who sim.ProcID, m *message) {
 	case s.Key == "" && w.plan.positions != ofStore:
 		w.misuse(who, `watches all keys: set positions = "store" under [workload], or use simclient.WatchKey`)
 	}
-	s.keepsAlive = got.KeepsAlive
+	s.keepsAlive = s.keepsAlive || got.KeepsAlive
 	s.message = cmp.Or(got.Message, s.message)
 	if len(got.Message) > len(w.watching.sample) {
 		w.watching.sample = got.Message
 	}
-	for _, e := range got.Events {
+	for _, e := range w.eventsOf(got) {
 		w.addEvent(s, e)
 	}
 	if got.OwnError {
@@ -195,6 +208,7 @@ func (w *Workload) takeWatched(who sim.ProcID, m *message) {
 	}
 	if got.End != "" {
 		s.end, s.compacted = got.End, got.Compacted
+		s.operationsAtEnd, s.faultsAtEnd = len(w.history), w.faults()
 	}
 	if w.listens() {
 		c.noteWatched(s.by, got)
@@ -220,20 +234,42 @@ func (w *Workload) hasKey(name string) bool {
 	return key >= 0 && key < w.transactionKeys()
 }
 
-func (w *Workload) addEvent(s *stream, e requests.Event) {
-	const mostOfOperation = 64 // a longer stream has a wrong event already
-	if !w.hasKey(e.Key) || len(s.Events) > mostOfOperation*len(w.history) {
+func (w *Workload) eventsOf(got requests.Watched) (all []watches.Event) {
+	for _, e := range got.Events {
+		event := watches.Event{Key: e.Key, Value: e.Value, Position: e.Position, At: w.events}
+		if !w.hasKey(e.Key) {
+			event.Kind = watches.Foreign
+		}
+		all = append(all, event)
+	}
+	if got.Progress > 0 {
+		all = append(all, watches.Event{Kind: watches.Progress, Position: got.Progress + 1})
+	}
+	return all
+}
+
+func (w *Workload) addEvent(s *stream, e watches.Event) {
+	const mostOfOperation = 64 // a stream with more changes has a wrong one already
+	most := mostOfOperation * len(w.history)
+	switch {
+	case e.Kind == watches.Change && s.changes <= uint64(most):
+		s.changes++
+		s.value, s.last, s.heardAt = e.Value, max(s.last, e.Position), w.now()
+	case len(s.Events) > most:
+		return
+	case e.Kind == watches.Progress:
+		w.watching.hasProgress = true
+	case w.plan.positions != ofStore, e.Key == "", e.Position == 0: // it has no place in the order of the stream
 		return
 	}
-	s.Events = append(s.Events, watches.Event{Key: e.Key, Value: e.Value, Position: e.Position, At: w.events})
+	s.Events = append(s.Events, e)
 	s.steps = append(s.steps, w.config.Run.Kernel.Steps())
-	s.last, s.heardAt = max(s.last, e.Position), w.now()
 }
 
 func (c *client) noteWatched(o *operation, got requests.Watched) {
 	var all []string
-	for _, e := range got.Events {
-		all = append(all, eventText(e.Key, e.Value, e.Position))
+	for _, e := range c.workload.eventsOf(got) {
+		all = append(all, eventText(e))
 	}
 	if got.End != "" {
 		all = append(all, "its end: "+got.End)
@@ -242,11 +278,17 @@ func (c *client) noteWatched(o *operation, got requests.Watched) {
 		text := fmt.Sprintf("gets from the watch %s: %s", o.name(), joined(all, ", "))
 		c.workload.note(c.proc, kind.Told, text, "number", o.Number, "mark", -1)
 	}
+	if whole := cmp.Or(got.Message, strings.Join(all, ", ")); whole != "" && snapshot.Of(c.workload.config.Run.Events) != nil {
+		c.workload.note(c.proc, snapshot.KindReceived, fmt.Sprintf("gets from the watch %s: %s", o.name(), whole))
+	}
 }
 
-func eventText(key, value string, position uint64) string {
-	if value == "" {
-		return fmt.Sprintf("the delete of %s at %d", key, position)
+func eventText(e watches.Event) string {
+	switch {
+	case e.Kind == watches.Progress:
+		return fmt.Sprint("a progress notification at ", e.Position-1)
+	case e.Value == "":
+		return fmt.Sprintf("the delete of %.60s at %d", sim.Printable(e.Key), e.Position)
 	}
-	return fmt.Sprintf("%s = %.60q at %d", key, value, position)
+	return fmt.Sprintf("%.60s = %.60q at %d", sim.Printable(e.Key), e.Value, e.Position)
 }

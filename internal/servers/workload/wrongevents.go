@@ -16,30 +16,27 @@ import (
 // WrongWatch is the rule for the events of watches.
 const WrongWatch = "wrong-watch"
 
-// judgeWatches adds at most one violation. Events cannot be right if the servers have lost writes or positions.
+// judgeWatches adds a violation for each harm that the other violations do not explain.
 func (w *Workload) judgeWatches(all []checker.Violation) []checker.Violation {
-	explains := func(v checker.Violation) bool {
-		return IsLoss(v) || v.Rule == WrongPosition || v.Rule == "dropped-took-effect"
-	}
-	if !w.plan.has(Watch) || w.claims == nil || slices.ContainsFunc(all, explains) {
+	if !w.plan.has(Watch) || w.claims == nil {
 		return all
 	}
+	w.judgeRefusals()
 	scopes := []string{""}
 	if w.plan.positions == ofKey {
 		scopes = w.keyNames()
 	}
-	var found checker.Violation
+	var found []checker.Violation
 	for _, scope := range scopes {
-		found = cmp.Or(found, w.judgeStreams(scope, len(all) == 0 && !w.plan.weak()))
+		found = withNew(found, w.judgeStreams(scope, all)...)
 	}
-	found = cmp.Or(found, w.overdueViolation())
 	switch {
-	case found.Rule == "":
+	case found == nil:
 	case w.understandsEvents():
-		return append(all, found)
+		return append(all, found...)
 	default:
 		w.unchecked = cmp.Or(w.unchecked, fmt.Sprintf("no watch got an event with the key and the value of a write. "+
-			"Check events, event_key, event_value, key_prefix and base64 in %s, or the calls of Watch.Event. A watch got %#q",
+			"Check events, event_key, event_value, key_prefix and base64 in %s, or the calls of Watch.Event. A watch got %#.200q",
 			w.config.File, sim.Printable(cmp.Or(w.watching.sample, w.watching.streams[0].end))))
 	}
 	return all
@@ -48,37 +45,53 @@ func (w *Workload) judgeWatches(all []checker.Violation) []checker.Violation {
 // understandsEvents reports whether an event shows that the client reads the right fields.
 func (w *Workload) understandsEvents() bool {
 	return slices.ContainsFunc(w.watching.streams, func(s *stream) bool {
-		return slices.ContainsFunc(s.Events, func(e watches.Event) bool { return w.claims.writers[e.Value] != nil })
+		return slices.ContainsFunc(s.Events, func(e watches.Event) bool { return e.Kind == watches.Change && w.claims.writers[e.Value] != nil })
 	})
 }
 
-// judgeStreams checks the watches of one key, or all with "". It returns the zero value if they are right.
-func (w *Workload) judgeStreams(scope string, trustsReads bool) checker.Violation {
+// withNew adds the violations whose identities a list lacks.
+func withNew(all []checker.Violation, more ...checker.Violation) []checker.Violation {
+	for _, v := range more {
+		if !slices.ContainsFunc(all, func(other checker.Violation) bool { return other.Identity() == v.Identity() }) {
+			all = append(all, v)
+		}
+	}
+	return all
+}
+
+// judgeStreams checks the watches of one key, or all with "".
+func (w *Workload) judgeStreams(scope string, others []checker.Violation) (found []checker.Violation) {
 	var streams []*stream
 	var plain []watches.Stream
 	for _, s := range w.watching.streams {
 		if len(s.Events) > 0 && (scope == "" || s.Key == scope) {
 			streams = append(streams, s)
 			plain = append(plain, s.Stream)
-			w.watching.checked += uint64(len(s.Events))
+			w.watching.checked += s.changes
 		}
 	}
 	var sources []*operation
 	var operations []watches.Operation
-	readAt := w.firstReads()
+	readAt, causes := w.firstReads(), w.causesOf(others)
+	distrustsErrors := slices.ContainsFunc(others, func(v checker.Violation) bool { return v.Rule == "dropped-took-effect" })
 	for _, o := range w.history {
+		if o.outcome == failed && !distrustsErrors {
+			continue
+		}
 		for _, one := range w.watchedParts(o, readAt[o]) {
 			isOfScope := scope == "" || one.Key == scope
+			trustsReads := !w.plan.weak() && !slices.ContainsFunc(causes, func(c cause) bool { return slices.Contains(c.keys, one.Key) })
 			if isOfScope && (trustsReads || !one.OnlyReads) {
 				sources = append(sources, o)
 				operations = append(operations, one)
 			}
 		}
 	}
-	if p := watches.Check(operations, plain); p != nil {
-		return wrongEvent(p, streams, sources)
+	doubts := w.doubtsIn(scope, causes)
+	for _, p := range watches.Check(operations, plain, doubts) {
+		found = append(found, wrongEvent(p, streams, sources))
 	}
-	return checker.Violation{}
+	return append(found, w.overdueViolations(scope, doubts)...)
 }
 
 // firstReads returns, for each write, when a read of its value has first returned.
@@ -95,9 +108,12 @@ func (w *Workload) firstReads() map[*operation]int64 {
 // watchedParts returns an operation for package watches. readAt is 0 if no read has seen its value.
 func (w *Workload) watchedParts(o *operation, readAt int64) (all []watches.Operation) {
 	whole := watches.Operation{Key: o.Key, Call: o.call, Return: cmp.Or(o.ret, readAt, watches.Never)}
+	if o.outcome == failed {
+		whole.Return = watches.Never
+	}
 	steps := writesAmong(o.steps)
 	switch {
-	case o.outcome == failed, o.refused():
+	case o.refused():
 		return nil
 	case o.isRead() && o.seen == "":
 		whole.OnlyReads = true
@@ -140,13 +156,12 @@ func (w *Workload) partsOfKey(o *operation, whole watches.Operation, values []st
 	return all
 }
 
-func wrongEvent(p *watches.Problem, streams []*stream, sources []*operation) checker.Violation {
+func wrongEvent(p watches.Problem, streams []*stream, sources []*operation) checker.Violation {
 	s := streams[p.Stream]
 	e := s.Events[p.Event]
-	text := s.name() + " got " + eventText(e.Key, e.Value, e.Position)
+	text := s.name() + " got " + eventText(e)
 	if p.Event > 0 {
-		before := s.Events[p.Event-1]
-		text += " after " + eventText(before.Key, before.Value, before.Position)
+		text += " after " + eventText(s.Events[p.Event-1])
 	}
 	if p.Key != "" {
 		noun := "write"
@@ -172,6 +187,7 @@ func wrongEvent(p *watches.Problem, streams []*stream, sources []*operation) che
 		watches.Repeated: "got an event twice", watches.Disordered: "got events out of order",
 		watches.Unwanted: "got an event that it did not ask for", watches.Invented: "got an event that no client caused",
 		watches.Misplaced: "got an event with a wrong position", watches.MissedWrite: "missed a write", watches.MissedDelete: "missed a delete",
+		watches.Overtaken: "got a progress notification too early",
 	}[p.Harm]
 	switch {
 	case p.Harm == watches.MissedWrite && p.High == s.From:
@@ -186,21 +202,22 @@ func (s *stream) name() string {
 	return fmt.Sprintf("the watch %s of %s from %d at %s", s.by.name(), cmp.Or(s.Key, "all keys"), s.From, cmp.Or(s.by.endedAt, s.by.Server))
 }
 
-func (w *Workload) overdueViolation() (v checker.Violation) {
+func (w *Workload) overdueViolations(scope string, doubts watches.Doubts) []checker.Violation {
 	late := w.watching.overdue
-	if late == nil {
-		return v
+	if late == nil || scope != "" && late.stream.Key != scope {
+		return nil
 	}
 	s, owed := late.stream, w.owedTo(late.stream)
-	if owed == nil { // the event has come while the run was closing
-		return v
+	_, newest := w.newestWrite(s.Key)
+	if owed == nil || doubts.Touch(newest, newest) { // the event can come while the run is closing
+		return nil
 	}
-	v = contradiction(WrongWatch, fmt.Sprintf("%s lacks the event of %s %s", s.name(), owed.name(), late.when), []*operation{s.by, owed})
+	v := contradiction(WrongWatch, fmt.Sprintf("%s lacks the event of %s %s", s.name(), owed.name(), late.when), []*operation{s.by, owed})
 	v.Mark, v.Step = "a watch did not catch up", w.config.Run.Kernel.Steps()
 	if last := cmp.Or(s.end, s.message); last != "" {
 		v.Detail += fmt.Sprintf(". It last got %.200q. If that refuses a compacted position, list it under compacted", last)
 	}
-	return v
+	return []checker.Violation{v}
 }
 
 func (w *Workload) addWatchEvidence(c *evidence.Counts) {
@@ -219,5 +236,15 @@ func (w *Workload) addWatchEvidence(c *evidence.Counts) {
 			need(stage.NameOf(r.server)+" refused each watch after the faults", evidence.One(r.caughtUp))
 		}
 	}
-	need("no watch caught up after the faults", caughtUp)
+	need("no watch caught up after the faults", min(caughtUp, w.watching.checked))
+	optional := func(text, help string, met bool) {
+		c.AddNeed(evidence.Need{Name: "watch-promise", Text: text, Help: help, Met: evidence.One(met), Optional: true})
+	}
+	optional("progress notifications", "call Watch.Progress in a Go client", w.watching.hasProgress)
+	if w.watching.compactsItself {
+		optional("refusals of old positions that no client has compacted", "", false)
+	}
+	if w.watching.excusesSilence {
+		optional("watches that stay silent after a fault", "call Watch.KeepsAlive", false)
+	}
 }

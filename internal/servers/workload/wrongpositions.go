@@ -1,13 +1,13 @@
 package workload
 
 // One wrong counter contradicts many responses. So a run names only its worst conflict across a restart, and its worst
-// one without a restart. It does so once for ids, and once for all other numbers.
+// one without a restart. It does so once for ids, and once for all other numbers. A wrong counter does not change the position
+// of a value without a restart, so that has a violation of its own.
 
 import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/positions"
@@ -29,6 +29,7 @@ func (w *Workload) judgePositions(ofModel []checker.Violation) []checker.Violati
 		if o.isRead() {
 			conflicts = append(conflicts, w.claims.disorderIn(o)...)
 		}
+		conflicts = append(conflicts, w.overtakersOf(o)...)
 	}
 	slices.SortStableFunc(conflicts, func(a, b conflict) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.harm, b.harm), cmp.Compare(a.wrong.by.ret, b.wrong.by.ret))
@@ -39,8 +40,8 @@ func (w *Workload) judgePositions(ofModel []checker.Violation) []checker.Violati
 // withConflicts adds a violation for the first conflict of each class.
 func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []conflict) []checker.Violation {
 	type class struct {
-		isID    bool
-		restart restart
+		isID, isChange bool
+		restart        restart
 	}
 	var found []checker.Violation
 	named := map[class]bool{}
@@ -48,8 +49,8 @@ func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []confli
 		ofModel, found = w.blameVersions(ofModel, w.violationOf(conflicts[0]))
 		named[class{restart: w.restartIn(conflicts[0])}] = len(found) > 0
 	}
-	conflicts = slices.DeleteFunc(conflicts, func(c conflict) bool { // a read may name the version of the store
-		return c.kind == ofVersions && c.harm == positions.Changed
+	conflicts = slices.DeleteFunc(conflicts, func(c conflict) bool { // a read may name the version of the store, or of its server
+		return c.kind == ofVersions && (c.harm == positions.Changed || !c.isOfOneServer())
 	})
 	brokenAt := map[bool]int64{} // by isID: the first repetition across a restart, which explains later conflicts
 	for _, c := range conflicts {
@@ -58,12 +59,16 @@ func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []confli
 			brokenAt[isID] = min(at, cmp.Or(brokenAt[isID], at))
 		}
 	}
+	causes := w.causesOf(ofModel)
 	for _, c := range conflicts {
 		of := class{isID: c.kind == ofIDs, restart: w.restartIn(c)}
+		of.isChange = c.harm == positions.Changed && of.restart == noRestart
 		since, isBroken := brokenAt[of.isID]
-		follows := isBroken && of.restart == noRestart && since <= c.wrong.by.ret
-		isNamed := named[of] || slices.ContainsFunc(ofModel, func(v checker.Violation) bool { return w.explains(v, c) })
-		if !follows && !isNamed {
+		isLater := isBroken && of.restart == noRestart && since <= c.wrong.by.ret
+		if named[of] || isLater && c.mayMixCounters() {
+			continue
+		}
+		if !slices.ContainsFunc(causes, func(by cause) bool { return w.explains(by, c) }) {
 			found = append(found, w.violationOf(c))
 			named[of] = true
 		}
@@ -71,20 +76,42 @@ func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []confli
 	return append(ofModel, found...)
 }
 
-// explains reports whether a violation of the model is the likely cause of a conflict. A server that loses a write gives
-// its position again, and an old read has an old position.
-func (w *Workload) explains(v checker.Violation, c conflict) bool {
-	isAboutRead := c.kind == ofValues || c.wrong.Write == 0 && c.wrong.by.isRead()
-	isAfterRestart := strings.Contains(v.Mark, "after a ") // see harm.when
-	if isAfterRestart {
-		return c.kind == ofValues || w.restartIn(c) != noRestart
+// overtakersOf returns the conflicts of an acquire with those that got the lock while it waited, and yet got a higher token.
+func (w *Workload) overtakersOf(o *operation) (all []conflict) {
+	own := w.claims.placed[placedWrite{write: o, key: o.Key}]
+	if o.verb.does != acquires || own.by == nil {
+		return nil
 	}
-	return isAboutRead || IsLoss(v)
+	lock := counter{kind: ofValues, key: o.Key}
+	for _, other := range w.claims.of[lock] {
+		overtakes := o.call < other.Return && other.Return < o.ret && other.Position > own.Position
+		if !overtakes {
+			continue
+		}
+		mayHaveExpired := w.plan.TTL > 0 && w.earliestEnd(o) <= other.by.ended
+		if !mayHaveExpired && !isReleased(o, other.by, w.history) {
+			all = append(all, conflict{counter: lock, harm: positions.Fell, wrong: own, earlier: other})
+		}
+	}
+	return all
 }
 
+func (c conflict) isOfOneServer() bool {
+	return !slices.ContainsFunc(c.operations(), func(o *operation) bool {
+		namesNumber := c.kind == ofValues || o == c.earlier.by
+		return namesNumber && o.endedAt != c.wrong.by.endedAt
+	})
+}
+
+// mayMixCounters reports whether one number of a conflict can be from before a restart, or from another server.
+func (c conflict) mayMixCounters() bool { return c.earlier.write == nil || !c.isOfOneServer() }
+
 func (w *Workload) restartIn(c conflict) restart {
-	first := slices.MinFunc(c.operations(), func(a, b *operation) int { return cmp.Compare(a.call, b.call) })
-	return min(w.restartBetween(first, &operation{ret: c.wrong.by.latestEffect()}), afterRestart)
+	return min(w.restartBetween(c.first(), &operation{ret: c.wrong.by.latestEffect()}), afterRestart)
+}
+
+func (c conflict) first() *operation {
+	return slices.MinFunc(c.operations(), func(a, b *operation) int { return cmp.Compare(a.call, b.call) })
 }
 
 func (c conflict) operations() []*operation {
@@ -105,7 +132,7 @@ func (w *Workload) violationOf(c conflict) checker.Violation {
 	}
 	v := contradiction(WrongPosition, says(c.earlier)+", and then "+says(c.wrong), c.operations())
 	switch {
-	case c.kind == ofValues:
+	case c.kind == ofValues && w.plan.model != lockModel:
 		v.Mark = "writes are not in the order of their " + noun + "s"
 	case c.harm == positions.Repeated:
 		v.Mark = "one " + noun + " was given twice"

@@ -36,6 +36,13 @@ func (w *Watch) Event(key, value string, position uint64) {
 	w.Accepted()
 }
 
+// Progress reports a progress notification: the server says that it has sent all events up to a position.
+func (w *Watch) Progress(position uint64) { w.tell(watched{Progress: position}) }
+
+// KeepsAlive says that the function notices a dead connection within a second, for example by TCP keep-alive.
+// Its stream must then catch up after a fault, or end with an error.
+func (w *Watch) KeepsAlive() { w.tell(watched{KeepsAlive: true}) }
+
 // Accepted lets the client begin its next operation before the first event.
 func (w *Watch) Accepted() { w.endOperation(nil) }
 
@@ -56,6 +63,8 @@ type event struct {
 
 type watched struct {
 	OneKey, Compacted bool
+	KeepsAlive        bool
+	Progress          uint64
 	Events            []event
 	End               string
 }

@@ -26,7 +26,9 @@ func init() {
 var leasedHere = map[string]bool{}
 
 func serveLock(verb string, arg args) int {
-	key, holder := arg("k"), holderOf(arg("k"))
+	now := time.Now().UnixNano()
+	fmt.Sscan(arg("now"), &now)
+	key, holder := arg("k"), holderOf(arg("k"), now)
 	ttl, _ := time.ParseDuration(arg("ttl"))
 	if bug == "lease-short" {
 		ttl -= ttl / 8
@@ -38,18 +40,29 @@ func serveLock(verb string, arg args) int {
 		return http.StatusPreconditionFailed
 	case verb == "acquire" || bug != "renew-ignored":
 		leasedHere[key] = true
-		commit(map[string]string{key: fmt.Sprint(arg("v"), " ", time.Now().Add(ttl).UnixNano())})
+		commit(map[string]string{key: fmt.Sprint(arg("v"), " ", now+int64(ttl))})
 	}
 	return http.StatusOK
 }
 
-func holderOf(key string) (holder string) {
+func holderOf(key string, now int64) (holder string) {
 	var end int64
 	fmt.Sscan(values[key], &holder, &end)
 	switch {
 	case bug == "lease-endless", bug == "timer-forgotten" && !leasedHere[key]:
-	case time.Now().UnixNano() >= end, bug == "lease-forgotten" && !leasedHere[key]:
+	case bug == "only-k0-expires" && key != "k0":
+	case now >= end, bug == "lease-forgotten" && !leasedHere[key]:
 		return ""
 	}
 	return holder
+}
+
+// forwardWithClock lets n1 serve a request by the wall clock of this server.
+func forwardWithClock(w http.ResponseWriter, r *http.Request) {
+	path := fmt.Sprint(r.RequestURI[1:], "&now=", time.Now().UnixNano())
+	if err := call(r.Context(), simclient.Op{Server: "n1"}, path, new(any)); err == errRefused {
+		w.WriteHeader(http.StatusPreconditionFailed)
+	} else if err != nil {
+		w.WriteHeader(http.StatusBadGateway)
+	}
 }

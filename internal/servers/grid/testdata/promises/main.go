@@ -54,7 +54,13 @@ func main() {
 		}
 		return put(arg)
 	})
-	log.Fatal(http.ListenAndServe(":8000", nil))
+	s := http.Server{Addr: ":8000", Protocols: new(http.Protocols)}
+	s.Protocols.SetHTTP1(true)
+	s.Protocols.SetUnencryptedHTTP2(true)
+	if name, _ := os.Hostname(); name != "n1" {
+		s.Handler = http.HandlerFunc(forwardWithClock)
+	}
+	log.Fatal(s.ListenAndServe())
 }
 
 // args returns a parameter of the request.

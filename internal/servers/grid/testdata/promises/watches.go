@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"os"
 	"slices"
 	"strconv"
 	"sync"
@@ -21,6 +22,8 @@ type event struct {
 var (
 	changed   = sync.NewCond(&mu)
 	compacted uint64
+
+	watchesOneKey = os.Getenv("ONE_KEY") != ""
 )
 
 func init() {
@@ -33,26 +36,44 @@ func init() {
 	operations["compact"] = func(ctx context.Context, op simclient.Op) (any, error) {
 		return nil, call(ctx, op, fmt.Sprint("compact?at=", op.RecentPosition()), new(any))
 	}
-	operations["watch"] = simclient.WatchAll(func(ctx context.Context, w *simclient.Watch) error {
-		var events []event
-		err := call(ctx, w.Op, fmt.Sprint("watch?as=poll&from=", w.From), &events)
-		if err == errRefused {
-			return simclient.Compacted(err)
-		}
-		for _, e := range events {
-			w.Event(e.Key, e.Value, e.Revision)
-		}
-		return err
-	})
+	operations["watch"] = simclient.WatchAll(pollEvents)
+	if watchesOneKey {
+		operations["watch"] = simclient.WatchKey(pollEvents)
+	}
+}
+
+func pollEvents(ctx context.Context, w *simclient.Watch) error {
+	path := fmt.Sprint("watch?as=poll&from=", w.From)
+	if watchesOneKey {
+		path += "&k=" + w.Key
+	}
+	if os.Getenv("KEEPS_ALIVE") != "" {
+		w.KeepsAlive()
+	}
+	var events []event
+	err := call(ctx, w.Op, path, &events)
+	if err == errRefused {
+		return simclient.Compacted(err)
+	}
+	for _, e := range events {
+		w.Event(e.Key, e.Value, e.Revision)
+	}
+	if err == nil {
+		w.Progress(events[len(events)-1].Revision)
+	}
+	return err
 }
 
 func serveWatch(w http.ResponseWriter, r *http.Request) {
 	arg := r.URL.Query().Get
 	from, _ := strconv.ParseUint(arg("from")+arg("after"), 10, 64)
+	if arg("after") == "0" {
+		from = revision
+	}
 	if arg("after") != "" {
 		from++
 	}
-	if from < compacted || arg("as") == "refusal" {
+	if from < compacted || arg("as") == "refusal" || bug == "watch-refuses-newest" && from == revision {
 		w.WriteHeader(http.StatusGone)
 		return
 	}

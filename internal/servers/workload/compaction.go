@@ -1,0 +1,58 @@
+package workload
+
+// A server may compact by itself, so no refusal of a position is certainly wrong. But a server that refuses even its newest
+// position escapes the check of its events.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// judgeRefusals makes such a run inconclusive.
+func (w *Workload) judgeRefusals() {
+	for _, s := range w.watching.streams {
+		if !s.compacted {
+			continue
+		}
+		wanted, earlier := max(s.From, s.last+1), w.history[:s.operationsAtEnd]
+		newest := w.firstAtNewestPosition(s.Key, earlier)
+		if newest == nil || slices.ContainsFunc(earlier, func(o *operation) bool { return o.mayCompact(wanted, newest) }) {
+			continue
+		}
+		serverHasIt := newest.ret < s.by.call && (s.by.Final || newest.endedAt == s.by.endedAt)
+		isUndisturbed := newest.faultsAtCall == s.faultsAtEnd && w.restartBetween(newest, s.by) == noRestart
+		if wanted < *newest.results.Position || !serverHasIt || !isUndisturbed {
+			w.watching.compactsItself = true
+			continue
+		}
+		w.unchecked = cmp.Or(w.unchecked, fmt.Sprintf("%s was refused at the newest position, which no client has compacted: %.200q. "+
+			"Correct the server or the key compacted, or let the server keep more events", s.name(), s.end))
+	}
+}
+
+// firstAtNewestPosition returns the first operation that names the highest position of a key's counter, or nil.
+func (w *Workload) firstAtNewestPosition(key string, ops []*operation) (first *operation) {
+	for _, o := range ops {
+		sharesCounter := !o.is(Next) && (w.plan.positions == ofStore || slices.Contains(o.writtenKeys(), key))
+		if o.outcome != answered || o.results.Position == nil || !sharesCounter {
+			continue
+		}
+		if first == nil || *o.results.Position > *first.results.Position {
+			first = o
+		}
+	}
+	return first
+}
+
+// mayCompact reports whether an operation can have removed a position. Any unjudged one may be a compaction.
+func (o *operation) mayCompact(position uint64, newest *operation) bool {
+	switch {
+	case o.verb.does != unjudged, o.verb.optional, o.outcome == failed:
+		return false
+	case strings.Contains(o.details, RecentPosition+"="):
+		return position <= o.sentPosition()
+	}
+	return position < *newest.results.Position || newest.call < o.latestEffect()
+}
