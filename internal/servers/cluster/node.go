@@ -242,7 +242,7 @@ func (n *node) processConfig(l *life) native.Config {
 		Output:      func(b []byte) { n.written(l, b) },
 		Devices:     func(path string) linux.Description { return w.workload.Open(n.Proc, path) },
 		Alive:       func() bool { return n.Death == stage.Alive },
-		Response:    n.responseListener(),
+		Note:        n.noteListener(),
 		HidesKernel: w.hidesKernel,
 		Memory:      n.role.Memory,
 		LastBoot:    n.lastBoot,
@@ -251,9 +251,6 @@ func (n *node) processConfig(l *life) native.Config {
 	// Libraries seed random numbers with the process id. So a stored case without this line keeps the id, and its run.
 	if n.lives > 1 && !n.runsSteps() && w.switches.NewID(n.Proc, n.lives, w.stage.Kernel.Now()) {
 		c.Restarts = n.lives - 1
-	}
-	if n.role.Requests.SendsVersions() {
-		c.Note = func(text string) { w.workload.TakeVersion(n.Proc, text) }
 	}
 	arguments := n.role.Args
 	if !n.isClient() {

@@ -30,14 +30,26 @@ func (n *node) copyFiles() []snapshot.File {
 	return native.CopyFiles(n.files)
 }
 
-// responseListener returns a native.Config.Response for an exported history, or nil.
-func (n *node) responseListener() func(server string, status int, body string) {
-	events := n.world.stage.Events
-	runsWorkload := n.isClient() && int(n.Proc-stage.ClientBase) <= n.world.config.Plan.Clients
-	if snapshot.Of(events) == nil || n.role.Requests == nil || !runsWorkload {
+// noteListener returns a native.Config.Note, or nil. Only an exported history wants the responses.
+func (n *node) noteListener() func(topic, status int, text string) bool {
+	if n.role.Requests == nil {
 		return nil
 	}
-	return func(server string, status int, body string) {
-		events.Add(n.Proc, snapshot.KindReceived, "receives from "+server+": "+requests.WholeResponse(status, body))
+	events := n.world.stage.Events
+	runsWorkload := n.isClient() && int(n.Proc-stage.ClientBase) <= n.world.config.Plan.Clients
+	sendsVersions := n.role.Requests.SendsVersions()
+	var server string
+	return func(topic, status int, text string) bool {
+		switch topic := requests.Topic(topic); {
+		case topic == requests.TopicVersion && sendsVersions:
+			n.world.workload.TakeVersion(n.Proc, text)
+		case snapshot.Of(events) == nil || !runsWorkload:
+			return false
+		case topic == requests.TopicResponder:
+			server = text
+		case topic == requests.TopicResponse:
+			events.Add(n.Proc, snapshot.KindReceived, "receives from "+server+": "+requests.WholeResponse(status, text))
+		}
+		return true
 	}
 }

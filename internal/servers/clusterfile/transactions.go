@@ -2,6 +2,7 @@ package clusterfile
 
 import (
 	"slices"
+	"strings"
 
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
@@ -51,6 +52,9 @@ func (c *RequestClient) readTransaction(t table, operation string, r *requests.R
 		}
 	}
 	r.Extras.ReadsInTransaction = is(workload.Scan) || is(workload.GetPut)
+	if commands := r.Multi(); c.Redis && commands != nil {
+		checkMulti(t, operation, commands)
+	}
 	r.Extras.RowKey, r.Extras.RowValue = keyRowKey.read(t), keyRowValue.read(t)
 	switch {
 	case is(workload.Txn):
@@ -64,6 +68,19 @@ func (c *RequestClient) readTransaction(t table, operation string, r *requests.R
 		keyJSON.fail(t, `must name the field of the response that has the result, like json = "values"`)
 	default:
 		c.Types.useRead(*r)
+	}
+}
+
+func checkMulti(t table, operation string, commands [][]string) {
+	const example = `"MULTI; GET ${other}; SET ${key} ${value}; EXEC"`
+	last := strings.Join(commands[len(commands)-1], " ")
+	switch {
+	case !slices.Contains([]string{workload.Scan, workload.PutBoth, workload.GetPut}, operation):
+		keyRequest.fail(t, "MULTI is only for scan, put-both and get-put: write one command")
+	case len(commands[0]) > 1 || !strings.EqualFold(last, "EXEC"):
+		keyRequest.fail(t, `must have "; " between its commands and end with EXEC, like %s`, example)
+	case operation == workload.GetPut && !slices.Contains(requests.Request{Words: commands[1]}.Placeholders(), workload.OtherKey):
+		keyRequest.fail(t, "must read ${other} first, like %s", example)
 	}
 }
 

@@ -26,3 +26,19 @@ func TestMistakesWithTransactions(t *testing.T) {
 		}
 	}
 }
+
+func TestMistakesWithMulti(t *testing.T) {
+	const start = "version = 1\n[[server]]\npackage = '.'\n[[client]]\nredis = 1\nput = 'SET ${key} ${value}'\nget = 'GET ${key}'\n"
+	for end, want := range map[string]string{
+		"scan = 'multi ; GET k0; GET k1; exec;'":                     "",
+		"scan = 'MULTI GET k0 EXEC'":                                 "between its commands",
+		"scan = 'MULTI; GET k0'":                                     "end with EXEC",
+		"delete = 'MULTI; DEL ${key}; EXEC'":                         "only for scan",
+		"get-put = 'MULTI; SET ${key} ${value}; GET ${other}; EXEC'": "read ${other} first",
+	} {
+		_, err := Parse(FileName, []byte(start+end), testFaults)
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", end, err, want)
+		}
+	}
+}

@@ -60,11 +60,9 @@ type Config struct {
 	// Race gets each report of a program that was built with build.Source.Race. It may be nil.
 	Race func(report string)
 	// Note gets the texts that the client of package requests reports outside of virtual time. It may be nil.
-	Note func(text string)
+	Note func(topic, number int, text string) (wanted bool)
 	// Limited hears of the calls that the simulator ignores or refuses. Files and Sockets have their own.
 	Limited linux.LimitationListener
-	// Response gets each decoded response that the program of package requests receives. It may be nil.
-	Response func(server string, status int, body string)
 
 	Files   *files.FS
 	Sockets *sockets.Stack

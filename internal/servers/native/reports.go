@@ -41,15 +41,14 @@ func (p *Process) report(c *call) int64 {
 	text, kind, watcher := c.in[0], c.Args[2], p.config.Watcher
 	switch {
 	case kind == kindOfNote:
-		if p.config.Note != nil {
-			p.config.Note(string(text))
+		wanted := p.config.Note != nil && p.config.Note(c.int(3), c.int(4), string(text))
+		if wanted {
+			return 1
 		}
 	case isAboutC(c):
 		return p.tellAboutC(c)
 	case kind == abi.SimRacePiece:
 		p.takeRacePiece(text)
-	case kind == kindOfResponder, kind == kindOfResponse:
-		return p.takeResponse(c)
 	case kind == abi.SimDetectorEnds:
 		p.end(Exit{Err: fmt.Errorf("the race detector has failed: %.300s", strings.Join(strings.Fields(string(p.race)), " "))})
 	case watcher == nil || p.config.member.child != nil:
@@ -86,20 +85,4 @@ func (p *Process) takeRacePiece(piece []byte) {
 		p.config.Race(string(p.race))
 	}
 	p.race = nil
-}
-
-// These kinds of reports come from package requests: the name of a server, and then its response.
-const kindOfResponder, kindOfResponse = 65, 66
-
-// takeResponse returns 1 if the program should go on with these reports.
-func (p *Process) takeResponse(c *call) int64 {
-	switch {
-	case p.config.Response == nil:
-		return 0
-	case c.Args[2] == kindOfResponder:
-		p.responder = string(c.in[0])
-	default:
-		p.config.Response(p.responder, c.int(3), string(c.in[0]))
-	}
-	return 1
 }

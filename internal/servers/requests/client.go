@@ -43,13 +43,13 @@ type client struct {
 	usual         usualFields // nil until an answer to a read has had the form that the table describes
 	casCreates    bool        // a cas that expects no value has succeeded
 	reportsWhole  bool        // see reportWhole
+	isSimulated   bool        // it can send notes
 	caller        Caller
 	versions      map[string]string // by value
 	readsVersions bool              // an answer to a read has had the field of the key version
 	operating     operating
 	final         bool                               // the faults have ended
 	order         func(action string, server Server) // tells the simulator what an operator does to a machine
-	note          func(text string)                  // tells it a version; nil outside the simulator
 	closeWatch    [2]func()                          // by WatchInputs.Slot
 }
 

@@ -5,8 +5,10 @@ import (
 	"unsafe"
 )
 
-// note gives a text to native.Config.Note. Unlike a message to the device, that takes no virtual time, and so moves no run.
-func note(text string) {
+// note calls native.Config.Note.
+func note(topic Topic, number int, text string) (wanted bool) {
 	const simReport, kindOfNote = 509, 64 // as in the packages abi and native
-	_, _, _ = syscall.RawSyscall(simReport, uintptr(unsafe.Pointer(unsafe.StringData(text))), uintptr(len(text)), kindOfNote)
+	result, _, _ := syscall.RawSyscall6(simReport,
+		uintptr(unsafe.Pointer(unsafe.StringData(text))), uintptr(len(text)), kindOfNote, uintptr(topic), uintptr(number), 0)
+	return result == 1
 }

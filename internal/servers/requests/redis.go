@@ -55,7 +55,11 @@ func (c *client) exchangeRedis(connection net.Conn, r Request, op operation, at 
 			return a, false, fmt.Errorf("setup: %w", err)
 		}
 	}
-	a, err = send(r)
+	if r.Multi() != nil {
+		a, err = r.sendMulti(send)
+	} else {
+		a, err = send(r)
+	}
 	return a, true, err
 }
 

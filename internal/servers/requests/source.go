@@ -2,9 +2,9 @@ package requests
 
 import "embed"
 
-//go:embed extras.go note_linux.go positions.go
+//go:embed extras.go multi.go note.go note_linux.go positions.go
 //go:embed answer.go client.go grpc.go http.go operator.go placeholders.go redirect.go redis.go run.go step.go table.go usual.go versions.go
-//go:embed streams.go transactions.go watches.go whole_linux.go
+//go:embed streams.go transactions.go watches.go
 var files embed.FS
 
 const mainFile = `package main

@@ -1,6 +1,7 @@
 package requests
 
 import (
+	"bufio"
 	"fmt"
 	"strings"
 	"testing"
@@ -24,6 +25,24 @@ func TestRowsOfListings(t *testing.T) {
 		c.request.Result = List
 		if got := fmt.Sprint(c.request.rowsIn(c.listing)); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %s", c.listing, got, c.want)
+		}
+	}
+}
+
+func TestMulti(t *testing.T) {
+	const queued = "+OK\n+QUEUED\n+QUEUED\n"
+	r := Request{Words: Words("MULTI; GET a; SET b c; EXEC"), Result: Value}
+	for responses, want := range map[string]answer{
+		queued + "*2\n+x\n+OK\n":  {text: "x"},
+		queued + "*2\n$-1\n+OK\n": {},
+		queued + "*2\n+x\n-OOM\n": {text: "OOM", failed: true},
+		queued + "*-1\n":          {text: "EXEC returned nil", failed: true},
+		"-LOADING\n":              {text: "LOADING", failed: true},
+	} {
+		in := bufio.NewReader(strings.NewReader(responses))
+		got, err := r.sendMulti(func(Request) (answer, error) { return readRedis(in) })
+		if err != nil || got != want {
+			t.Errorf("%q: got %v, %v", responses, got, err)
 		}
 	}
 }

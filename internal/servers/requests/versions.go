@@ -26,8 +26,8 @@ func (c *client) noteVersion(r Request, op operation, end *report) {
 	case end.Is != answered || end.Answer == false || value == "":
 	case len(versions) == 1 && versions[0] != "":
 		c.versions[value] = versions[0]
-		if c.note != nil {
-			c.note(value + " " + versions[0])
+		if c.isSimulated {
+			note(TopicVersion, 0, value+" "+versions[0])
 		}
 		c.readsVersions = c.readsVersions || r.Result == Value
 	case r.Result == Value && r.hasField(end.last) && op.Final && !c.readsVersions:

@@ -1,0 +1,23 @@
+package requests
+
+// Topic says what a note to the simulator contains. Unlike a message to the device, a note takes no virtual time and
+// allocates nothing, so it moves no run.
+type Topic int
+
+const (
+	TopicVersion   Topic = iota // a value, a space, and its version
+	TopicResponder              // the server of the next response
+	TopicResponse               // its number is the status
+)
+
+// reportWhole notes a response, as long as the simulator wants them.
+func (c *client) reportWhole(server string, a *answer, err error) {
+	if err != nil || !c.reportsWhole {
+		return
+	}
+	text := a.text
+	if a.null {
+		text = "nil"
+	}
+	c.reportsWhole = note(TopicResponder, 0, server) && note(TopicResponse, a.status, text)
+}
