@@ -1,22 +1,40 @@
 package recorded
 
 import (
-	"bytes"
 	"encoding/binary"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 )
 
-// decoded returns the text of a file. Windows marks the encoding with the first bytes.
-func decoded(data []byte) string {
-	var order binary.ByteOrder
+// textOf returns the text of a file.
+func textOf(data []byte) string {
+	text := decoded(data)
+	if endsLinesWithCR(text) {
+		return strings.ReplaceAll(text, "\r", "\n")
+	}
+	return text
+}
+
+// endsLinesWithCR reports whether a text is from an old program for the Mac.
+func endsLinesWithCR(text string) bool {
+	return !strings.Contains(text, "\n") && strings.Contains(text, "\r")
+}
+
+// byteOrderOf returns nil unless a file is UTF-16. Windows marks that with the first bytes.
+func byteOrderOf(head string) binary.ByteOrder {
 	switch {
-	case bytes.HasPrefix(data, []byte("\xff\xfe")):
-		order = binary.LittleEndian
-	case bytes.HasPrefix(data, []byte("\xfe\xff")):
-		order = binary.BigEndian
-	default:
+	case strings.HasPrefix(head, "\xff\xfe"):
+		return binary.LittleEndian
+	case strings.HasPrefix(head, "\xfe\xff"):
+		return binary.BigEndian
+	}
+	return nil
+}
+
+func decoded(data []byte) string {
+	order := byteOrderOf(string(data[:min(2, len(data))]))
+	if order == nil {
 		return strings.TrimPrefix(string(data), byteOrderMark)
 	}
 	units := make([]uint16, len(data)/2-1)

@@ -94,16 +94,13 @@ func (o Options) Parse(data []byte, model Model) (*History, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
-	text := decoded(data)
-	if !strings.Contains(text, "\n") {
-		text = strings.ReplaceAll(text, "\r", "\n") // as old programs for the Mac end lines
-	}
+	text := textOf(data)
 	b := newBuilder(model, o)
 	b.ops = make([]Operation, 0, strings.Count(text, "\n")/2+1)
 	err := cmp.Or(checkEncoding(text), b.addValues(text))
 	if err != nil && b.entries == 0 && isLog(text) {
 		b = newBuilder(model, o)
-		err = b.addLog(text)
+		err = b.addLog(text, b.addEvent)
 	} else if err != nil && b.entries == 0 && strings.Contains(text, "jepsen.core") {
 		err = problemAt(0, "this log of Jepsen has no events: name the history.edn of the test, if it has one")
 	}

@@ -15,7 +15,7 @@ var (
 	damagedEvent = regexp.MustCompile(`\t:(` + eventWords + `)\b|(^|\s)\d+ +(:\S+ +)?:(` + eventWords + `)\b[^,]*$`)
 )
 
-const eventWords = "invoke|ok|fail|info|read|write|cas|get|put|delete|append|acquire|release"
+const eventWords = "invoke|ok|fail|info|read|write|cas|get|put|delete|append|acquire|release|txn"
 
 // eventIn finds the event in a line of a log. The maps that Jepsen prints with the options and the
 // analysis of a test have the same words, but in brackets or after a keyword.
@@ -62,7 +62,7 @@ func (e *logEvent) isEvent(tab bool) bool {
 	if strings.Count(around, "{") != strings.Count(around, "}") || strings.Count(around, `"`)%2 != 0 {
 		return false
 	}
-	known := modelOf(strings.ToLower(strings.Trim(e.verb, ":"))) != ""
+	known := modelOf(strings.ToLower(strings.Trim(e.verb, ":"))) != "" || e.verb == ":txn"
 	return known || isPlainInteger(e.process) && e.kind == "invoke" && e.verb[0] == ':'
 }
 
@@ -89,7 +89,7 @@ func beginsAnalysis(line string, events bool) bool {
 }
 
 // addLog adds the events of a text log. It may have the output of several tests.
-func (b *builder) addLog(text string) error {
+func (b *builder) addLog(text string, add func(*entry) error) error {
 	number, events, analysis := 0, false, false
 	for line := range strings.Lines(text) {
 		number++
@@ -110,7 +110,7 @@ func (b *builder) addLog(text string) error {
 			b.remark(number, "the analysis of Jepsen repeats an event. It is left out.")
 		default:
 			events, analysis = true, false
-			if err := b.addLogged(number, &e); err != nil {
+			if err := addLogged(number, &e, add); err != nil {
 				return err
 			}
 		}
@@ -125,7 +125,7 @@ func continuesColumn(after string) bool {
 	return after != "" && strings.IndexByte("\t:[{", after[0]) < 0
 }
 
-func (b *builder) addLogged(line int, logged *logEvent) error {
+func addLogged(line int, logged *logEvent, add func(*entry) error) error {
 	e := entry{line: line, kind: logged.kind, client: strings.Trim(logged.process, ":"), verb: strings.ToLower(strings.Trim(logged.verb, `:"`))}
 	r := reader{text: strings.TrimSpace(logged.rest), line: line}
 	if r.space() && !isNemesis(e.client, e.verb) {
@@ -142,5 +142,5 @@ func (b *builder) addLogged(line int, logged *logEvent) error {
 			return problemAt(line, "the value %s is not complete EDN: complete or delete the line", shortened(r.text))
 		}
 	}
-	return b.addEvent(&e)
+	return add(&e)
 }

@@ -37,7 +37,7 @@ const (
 
 var errTooLarge = fmt.Errorf("a history of transactions may have at most %d GiB: record a shorter one", largestFile>>30)
 
-// CheckTransactions checks a file with Jepsen's transactions, in EDN or JSON, against an isolation level.
+// CheckTransactions checks a file with Jepsen's transactions against an isolation level.
 func (o Options) CheckTransactions(path string, model Model, isolation string, steps uint64) (*Transactions, error) {
 	level, err := txn.ParseLevel(isolation)
 	if err != nil {
@@ -85,33 +85,38 @@ func (b *txnBuilder) readFile(path string) error {
 		return errTooLarge
 	}
 	limited := &io.LimitedReader{R: file, N: largestFile + 1} // a pipe has no size
-	s := &stream{reader: reader{line: 1}, rest: limited, example: exampleTransaction}
-	if err := s.extend(); err != nil {
-		return err
-	}
-	head := s.text
-	err = b.eachMap(s, b.addMap)
+	err = b.read(limited)
 	switch {
 	case limited.N == 0:
 		return errTooLarge
-	case err != nil && b.entries == 0:
-		return cmp.Or(otherFormat(head), err)
 	case err != nil:
 		return err
 	}
 	return b.finish()
 }
 
-// otherFormat names the format of a file that does not begin with an event, if it can.
-func otherFormat(head string) error {
-	switch {
-	case strings.HasPrefix(head, "\xff\xfe"), strings.HasPrefix(head, "\xfe\xff"):
-		return errors.New("this is UTF-16: save the file as UTF-8 text")
-	case isLog(head):
-		return errors.New("this is a log, but transactions must be EDN or JSON: name the history.edn of the test")
+// read takes EDN and JSON in UTF-8 block by block, and any other file as a whole.
+func (b *txnBuilder) read(file io.Reader) error {
+	s := &stream{reader: reader{line: 1}, rest: file, example: exampleTransaction}
+	if err := s.extend(); err != nil {
+		return err
 	}
-	firstLine, _, _ := strings.Cut(head, "\n")
-	return checkEncoding(firstLine)
+	if byteOrderOf(s.text) == nil && !endsLinesWithCR(s.text) {
+		if err := b.eachMap(s, b.addMap); err == nil || b.entries > 0 {
+			return err
+		}
+	}
+	data, err := io.ReadAll(io.MultiReader(strings.NewReader(s.text), file)) // the stream drops no text before its first map
+	if err != nil {
+		return err
+	}
+	text := textOf(data)
+	s = &stream{reader: reader{text: text, line: 1}, example: exampleTransaction}
+	err = cmp.Or(checkEncoding(text), b.eachMap(s, b.addMap))
+	if err == nil || b.entries > 0 || !isLog(text) {
+		return err
+	}
+	return b.addLog(text, func(e *entry) error { return b.addEntry(e, false) })
 }
 
 func (b *txnBuilder) finish() error {
@@ -147,7 +152,23 @@ func (b *txnBuilder) chooseValues(json bool) error {
 
 func (b *txnBuilder) addMap(line int, fields []value, json bool) error {
 	e, err := b.entryOf(line, fields)
-	if err == nil && b.entries == 0 {
+	if err != nil {
+		return err
+	}
+	return b.addEntry(&e, json)
+}
+
+// inTest keeps the keys and the clients of several tests in one log apart.
+func (b *txnBuilder) inTest(name string) string {
+	if b.test == 0 {
+		return name
+	}
+	return fmt.Sprintf("%s of test %d", name, b.test+1)
+}
+
+func (b *txnBuilder) addEntry(e *entry, json bool) (err error) {
+	line := e.line
+	if b.entries == 0 {
 		err = b.chooseValues(json)
 	}
 	b.entries++
@@ -162,20 +183,20 @@ func (b *txnBuilder) addMap(line int, fields []value, json bool) error {
 		return problemAt(line, "the event has no process, which --isolation %s needs: add the number of the client", b.level)
 	case e.key != nil:
 		return problemAt(line, "the event has a key, but each step must name its own, as in %s", exampleTransaction)
-	case e.refused:
+	case e.refused && !e.refusesCas():
 		b.unjudged(line, "ok")
 	}
 	b.events++
-	b.noteOtherFields(&e)
-	client, known := b.clients[e.client]
+	b.noteOtherFields(e)
+	client, known := b.clients[b.inTest(e.client)]
 	if !known {
 		client = len(b.clients)
-		b.clients[strings.Clone(e.client)] = client
+		b.clients[strings.Clone(b.inTest(e.client))] = client
 	}
 	if e.kind == "invoke" {
-		return b.begin(client, &e)
+		return b.begin(client, e)
 	}
-	return b.complete(client, &e)
+	return b.complete(client, e)
 }
 
 func (b *txnBuilder) begin(client int, e *entry) (err error) {
@@ -207,6 +228,9 @@ func (b *txnBuilder) complete(client int, e *entry) error {
 		return problemAt(e.line, "the transaction has not begun: its process needs an event with the type invoke before this one")
 	}
 	delete(b.open, client)
+	if e.refusesCas() {
+		return b.addRefusal(t, e)
+	}
 	t.Outcome = b.outcomeOf(e)
 	if t.Outcome == txn.Committed {
 		steps, err := b.stepsOf(e)
@@ -225,6 +249,26 @@ func (b *txnBuilder) complete(client int, e *entry) error {
 	}
 	t.ID = e.line
 	return b.add(t)
+}
+
+// casTransaction is the operation of an exported cas. Its steps are the expected read, and the write.
+const casTransaction = "cas-txn"
+
+func (e *entry) refusesCas() bool { return e.verb == casTransaction && e.kind == "fail" && e.refused }
+
+// addRefusal adds a cas that found another value: its write has aborted, but its read counts.
+func (b *txnBuilder) addRefusal(t txn.Transaction, e *entry) (err error) {
+	if len(t.Steps) == 0 || t.Steps[0].Kind != txn.Expect {
+		return problemAt(e.line, "the invocation in line %d must be a %s too", t.ID, casTransaction)
+	}
+	t.ID, t.Outcome = e.line, txn.Aborted
+	if err := b.add(t); err != nil {
+		return err
+	}
+	t.Outcome, t.Steps = txn.Committed, t.Steps[:1]
+	t.Steps[0].Kind = txn.Differs
+	t.End, err = b.timeOf(t.Client, e)
+	return cmp.Or(err, b.add(t))
 }
 
 func sameRequest(a, b txn.Step) bool {
@@ -261,6 +305,12 @@ func (b *txnBuilder) stepsOf(e *entry) ([]txn.Step, error) {
 			return nil, problemAt(e.line, "the step %s %v", shortened(v.notation(b.compare)), err)
 		}
 	}
+	if e.verb == casTransaction {
+		if len(steps) != 2 || steps[0].Kind != txn.Read || steps[1].Kind != txn.Write {
+			return nil, problemAt(e.line, "a %s must have the expected read and a write, like [[:r :x 1] [:w :x 2]]", e.verb)
+		}
+		steps[0].Kind = txn.Expect
+	}
 	return steps, nil
 }
 
@@ -271,7 +321,7 @@ func (b *txnBuilder) readStep(v *value, s *txn.Step) error {
 		return errors.New("must have an operation, a key and a value, like [:r :x nil]")
 	}
 	kind, known := stepKinds[v.list[0].name()]
-	s.Kind, s.Key = kind, v.list[1].notation(b.compare)
+	s.Kind, s.Key = kind, b.inTest(v.list[1].notation(b.compare))
 	switch content := &v.list[2]; {
 	case !known:
 		return errors.New("must begin with r, w or append")

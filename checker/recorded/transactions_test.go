@@ -70,6 +70,35 @@ func TestTransactionsOfLongFile(t *testing.T) {
 	}
 }
 
+func TestFormsOfTransactions(t *testing.T) {
+	const log = "0\t:invoke\t:txn\t[[:w :x 1]]\n0\t:ok\t:txn\t[[:w :x 1]]\n1\t:invoke\t:txn\t[[:r :x nil]]\n1\t:ok\t:txn\t[[:r :x nil]]\n"
+	edn := "; a comment\n" + strings.NewReplacer(
+		"0\t", "{:process 0 :type ", "1\t", "{:process 1 :type ", ":txn", ":value", "\n", "}\n").Replace(log)
+	utf16 := func(text string) string { return "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00" }
+	const setup = "INFO jepsen.core - Running test\n"
+	for name, c := range map[string]struct {
+		text string
+		line int // of the stale read
+	}{
+		"UTF-16":          {utf16(edn), 5},
+		"CR":              {strings.ReplaceAll(edn, "\n", "\r"), 5},
+		"log":             {log, 4},
+		"log in UTF-16":   {utf16(log), 4},
+		"log with spaces": {strings.ReplaceAll(log, "\t", "  "), 4},
+		"long setup":      {strings.Repeat(setup, 10_000) + log, 10_004},
+		"two tests":       {"0\t:invoke\t:txn\t[[:w :x nil]]\n" + setup + log, 6},
+	} {
+		path := filepath.Join(t.TempDir(), "history")
+		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		got, err := Options{}.CheckTransactions(path, Txn, "strict-serializable", DefaultSteps)
+		if err != nil || len(got.Anomalies) != 1 || got.Anomalies[0].Transactions[0] != c.line {
+			t.Errorf("%s: got %+v, %v", name, got, err)
+		}
+	}
+}
+
 func TestBlockMayEndAnywhere(t *testing.T) {
 	const text = "[#a.Op{:a \"ä}\\u00e4\\\"\" :b \\} :c #<x>} ; {:no 1}\n#_{:no 2} ^:m {\"a\": [12, null]}\n\ufeff{:z #{1}}]"
 	read := func(cut int) (all []string) {

@@ -26,6 +26,7 @@ type Result struct {
 	Reads     int // of committed transactions; without any, nothing was checked
 	Observed  int // of them, those that returned a value of another transaction
 	Ambiguous int // reads that fit several writes or deletes; only the search checks them
+	Refusals  int // steps of the kind Differs; the same holds for them
 
 	Exact bool // there is an anomaly, or the search found a legal order
 }

@@ -43,6 +43,8 @@ func TestNames(t *testing.T) {
 		{ReadCommitted, "wx1 ry1; wy1 rx1", "G1c [0 1]"},
 		{ReadCommitted, "rx1 wx1", "future-read [0]"},
 		{ReadCommitted, "wx1 rx", "internal [0]"},
+		{ReadCommitted, "failed wx1; wx; dx", "no-order [2]"},
+		{ReadCommitted, "? wx1; dx; dx1", ""},
 		{Snapshot, "wx1; rx rx1", "P2 [1]"},
 		{Snapshot, "rx wx1; rx wx2", "P4 [0 1]"},
 		{Snapshot, "? ex wx1; ex wx2; rx1", "P4 [0 1]"},

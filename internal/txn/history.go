@@ -44,7 +44,7 @@ const (
 	Read    StepKind = iota // no value also stands for an empty list
 	Write                   // values may repeat, but then only the search may be able to check their reads
 	Expect                  // a read that also counts if a transaction with an unknown outcome took effect
-	Differs                 // a read of any other value; only the search checks it, and not for ReadCommitted
+	Differs                 // a read of any other value; only the search checks it
 	Append                  // of an item that no other step appends to this key
 	ReadList
 )

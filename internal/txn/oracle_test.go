@@ -75,7 +75,7 @@ func canCommit(level Level, t Transaction, rest, done []Transaction, states []st
 func readsFit(level Level, t Transaction, states []store) bool {
 	for i, s := range t.Steps {
 		counts := s.Kind == Expect || t.Outcome == Committed && !s.Kind.writes()
-		if !counts || s.Kind == Differs && level == ReadCommitted {
+		if !counts {
 			continue
 		}
 		visible := states

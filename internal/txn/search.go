@@ -93,7 +93,6 @@ func (c *check) candidate(t int32, written []int32) candidate {
 			if s.kind == Append && (c.versions[v].before != none || c.level == ReadCommitted) {
 				result.reads = append(result.reads, step{key: s.key, value: c.versions[c.older(v)].value})
 			}
-		case s.kind == Differs && c.level == ReadCommitted:
 		case own == none || c.writer(own) != t:
 			result.reads = append(result.reads, s)
 		case !s.fits(c.versions[own].value): // it cannot commit: no state fits this step
@@ -116,6 +115,7 @@ type search struct {
 	state   []int32 // by key: its value
 	locked  []bool  // by key: a writer has begun
 	existed []bool  // by value, for ReadCommitted
+	changed []bool  // by key, for ReadCommitted: it has had another value than its initial one
 	readers []int32 // by value: effective transactions that need it, and have not begun
 	writers []int32 // by value: candidates in the ring that write it
 	undo    []int32 // overwritten values
@@ -132,6 +132,7 @@ func (c *check) newSearch(all []candidate, budget int64) *search {
 		check: c, all: all, budget: budget, dead: map[uint64]bool{},
 		next: make([]int, len(all)+1), begun: make([]bool, len(all)), locked: make([]bool, len(c.keys)),
 		existed: make([]bool, values), readers: make([]int32, values), writers: make([]int32, values),
+		changed: make([]bool, len(c.keys)),
 	}
 	for i := range c.keys {
 		s.state = append(s.state, c.keys[i].initial)
@@ -212,7 +213,7 @@ func (s *search) run() bool {
 func (s *search) canBegin(i int) bool {
 	t := &s.all[i]
 	if s.level == ReadCommitted {
-		return !slices.ContainsFunc(t.reads, func(r step) bool { return !s.existed[r.value] })
+		return !slices.ContainsFunc(t.reads, s.neverFitted)
 	}
 	if slices.ContainsFunc(t.reads, func(r step) bool { return !r.fits(s.state[r.key]) }) {
 		return false
@@ -224,6 +225,14 @@ func (s *search) canBegin(i int) bool {
 		}
 	}
 	return !slices.ContainsFunc(t.writes, func(w step) bool { return s.locked[w.key] })
+}
+
+// neverFitted reports whether no state so far explains a read.
+func (s *search) neverFitted(r step) bool {
+	if r.kind == Differs {
+		return r.value == s.keys[r.key].initial && !s.changed[r.key]
+	}
+	return !s.existed[r.value]
 }
 
 // advance begins or commits the candidate after another one, runs the rest, and takes the step back.
@@ -260,6 +269,7 @@ func (s *search) commit(before int) bool {
 		s.undo = append(s.undo, s.state[w.key])
 		s.hash ^= hashOf(hashValue, s.state[w.key]) ^ hashOf(hashValue, w.value)
 		s.state[w.key], s.existed[w.value] = w.value, true
+		s.changed[w.key] = s.changed[w.key] || w.value != s.keys[w.key].initial
 	}
 	found := s.run()
 	for j, w := range t.writes {

@@ -135,6 +135,7 @@ func (c *check) resolveReads(t int32, lastStep []int32) {
 		again := last >= txn.from && last < i
 		switch {
 		case s.kind == Differs:
+			c.result.Refusals++
 		case s.kind.writes():
 			lastStep[s.key] = i
 		case again && c.steps.at(last).kind.writes():

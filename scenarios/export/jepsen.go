@@ -39,6 +39,8 @@ func Jepsen(w io.Writer, r *explain.Recording) error {
 		out.Write(appendEDN(nil, value))
 		if e.kind == "fail" && e.account.Shown {
 			fmt.Fprintf(out, ", :ok false, :found %s", appendEDN(nil, e.account.Found))
+		} else if e.kind == "fail" && e.account.Refused && e.account.Verb == casTransaction {
+			out.WriteString(", :ok false")
 		}
 		if e.kind == "fail" && e.account.Failed {
 			out.WriteString(", :error :no-effect")

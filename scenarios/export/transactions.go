@@ -7,6 +7,9 @@ import (
 	"raftsim/checker"
 )
 
+// casTransaction tells "simrun check" that the read of a transaction is its condition.
+const casTransaction = "cas-txn"
+
 // stepName is a keyword of EDN.
 type stepName string
 
@@ -18,6 +21,9 @@ func asTransactions(all []checker.Account) []checker.Account {
 	all = slices.Clone(all)
 	for i, a := range all {
 		all[i].Verb, all[i].Asked, all[i].Answer = "txn", stepsOf(a.Verb, a.Asked), stepsOf(a.Verb, a.Answer)
+		if a.Verb == "cas" {
+			all[i].Verb = casTransaction
+		}
 	}
 	return all
 }

@@ -138,10 +138,8 @@ func checkModelName(model string) error {
 
 func (a *app) check(path, model string, steps uint64, options recorded.Options) error {
 	h, err := options.Read(path, recorded.Model(model))
-	if err != nil && recordfile.Is(path) {
-		return fmt.Errorf("%s: it is a record, and check needs a history: export --jepsen writes one", path)
-	} else if err != nil {
-		return err
+	if err != nil {
+		return orRecord(path, err)
 	}
 	j, err := h.Judge(steps)
 	if err != nil {
@@ -175,6 +173,14 @@ func (a *app) check(path, model string, steps uint64, options recorded.Options) 
 		})
 	}
 	return a.writeJSON("check", &Report{Verdict: verdict, Check: r, Counts: map[string]uint64{"operations": uint64(j.Operations), "keys": uint64(j.Keys), "steps": j.Steps}})
+}
+
+// orRecord replaces the error for a file that is a record.
+func orRecord(path string, err error) error {
+	if recordfile.Is(path) {
+		return fmt.Errorf("%s: it is a record, and check needs a history: export --jepsen writes one", path)
+	}
+	return err
 }
 
 func recordedReports(h *recorded.History, ops ...*recorded.Operation) []RecordedReport {

@@ -42,7 +42,7 @@ type EdgeReport struct {
 func (a *app) checkTransactions(path, model, isolation string, steps uint64, options recorded.Options) error {
 	t, err := options.CheckTransactions(path, recorded.Model(model), isolation, steps)
 	if err != nil {
-		return err
+		return orRecord(path, err)
 	}
 	r := &CheckReport{
 		Model: model, Operations: t.Committed + t.Unknown, Answered: t.Committed, Failed: t.Aborted, Keys: t.Keys,
@@ -89,6 +89,8 @@ func transactionsVerdict(r *txn.Result) (verdict, note string) {
 	case r.Ambiguous > 0:
 		reads := counted(uint64(r.Ambiguous), "read")
 		return "undecided", "Several writes could explain " + reads + ": write each value only once. " + search
+	case r.Refusals > 0:
+		return "undecided", "Only a search can check a refused cas. " + search
 	}
 	return validTransactions, "The known dependencies show no anomaly, which is not a proof. " + search
 }
