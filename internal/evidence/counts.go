@@ -86,6 +86,8 @@ type Counts struct {
 	// Checked has what the checks beside the model have checked, by a noun in the singular: "position".
 	Checked ByName `json:"checked,omitempty"`
 	Needs   []Need `json:"needs,omitempty"`
+	// WithoutOrder counts the runs in which the search for a legal order of the transactions gave up.
+	WithoutOrder uint64 `json:"runs_without_transaction_order,omitempty"`
 
 	// These are for the trial of the judge of a client program. Falsified has the false histories that it got, by the operation
 	// whose records were false. Objected counts the operations for which it objected to one. It accepted all those of Ignored, and
@@ -191,6 +193,7 @@ func (c *Counts) Add(other *Counts) {
 	c.WithOperator += other.WithOperator
 	c.Replaced += other.Replaced
 	c.WithUnwatchedEnd += other.WithUnwatchedEnd
+	c.WithoutOrder += other.WithoutOrder
 	c.WithoutFind += other.WithoutFind
 	c.Unconfirmed += other.Unconfirmed
 	c.Operated.merge(other.Operated)

@@ -83,3 +83,12 @@ func TestAPassOfABinaryClaimsLess(t *testing.T) {
 		}
 	}
 }
+
+func TestRunsWithoutAnOrderOfTransactionsShow(t *testing.T) {
+	counts := evidence.Counts{Runs: 1, WithoutOrder: 1}
+	counts.Add(&evidence.Counts{Runs: 1, WithoutOrder: 1})
+	s := Summary{Evidence: evidence.Judge(&counts)}
+	if got := strings.Join(s.unchecked(), "; "); !strings.Contains(got, "in 2 runs, anomalies") {
+		t.Error(got)
+	}
+}

@@ -32,6 +32,9 @@ func (s *Summary) unchecked() (items []string) {
 		if v.Counts.WithUnwatchedEnd > 0 {
 			items = append(items, "accesses past the end of a mapped file (set cgo = true, or the kernel's shmem_enabled to never)")
 		}
+		if runs := v.Counts.WithoutOrder; runs > 0 {
+			items = append(items, "in "+counted(runs, "run")+", anomalies that only the exact search finds (it gave up: raise pause)")
+		}
 		gaps := v.Off
 		if !s.Failed {
 			gaps = slices.Concat(gaps, v.Thin)

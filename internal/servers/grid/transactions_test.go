@@ -36,6 +36,7 @@ func TestTransactionsFromGo(t *testing.T) {
 func TestTransactionsPassAtTheLevelOfTheServer(t *testing.T) {
 	for _, c := range []struct{ bug, level string }{
 		{"write-skew", "snapshot"}, {"old-snapshot", "serializable"}, {"read-skew", "read-committed"},
+		{"none", "session-serializable"}, {"write-skew", "session-snapshot"},
 	} {
 		p := promised{requests: requestsWithTransactions, workload: fmt.Sprintf("positions = 'store'\nisolation = %q", c.level)}
 		r := p.campaign(t, c.bug, "--seeds", fmt.Sprint("1-", sweep.Size(6, 300)))

@@ -19,24 +19,57 @@ const (
 	WrongListing = "wrong-listing"
 )
 
-// judgeTransactions checks the isolation level. wrongKeys have a violation already, which would come again as an anomaly.
-func (w *Workload) judgeTransactions(wrongKeys []string) (all []checker.Violation, undecided []string) {
+// judgeTransactions checks the isolation level. If it cannot decide, it says why.
+// It goes on without the reads of each anomaly, so that a known anomaly does not hide another one.
+func (w *Workload) judgeTransactions(parts *Workload) (all []checker.Violation, undecided string) {
 	if !w.plan.hasTransactions() {
-		return nil, nil
+		return nil, ""
 	}
+	const tooMany = "too many responses are wrong to check the other transactions"
 	all = w.wrongListings()
-	history := w.transactions(wrongKeys)
-	if w.hasPlainOrder(history) {
-		return all, nil
+	wrong, isComplete := parts.wrongReads()
+	if !isComplete {
+		return all, tooMany
 	}
-	result := w.checkLevel(history, w.plan.isolation, w.budget())
-	for _, a := range result.Anomalies {
-		all = append(all, w.anomalyViolation(&a, w.keeps(history, txn.StrictSnapshot)))
+	history := w.transactions(wrong)
+	for range mostWrongReads {
+		result := w.checkIsolation(history)
+		if len(result.Anomalies) == 0 {
+			w.lacksOrder = !result.Exact
+			return all, whyUndecided(&result)
+		}
+		keepsSnapshots := w.keeps(history, txn.StrictSnapshot)
+		for _, a := range result.Anomalies {
+			mark := w.markOfAnomaly(&a, keepsSnapshots)
+			if !slices.ContainsFunc(all, func(v checker.Violation) bool { return v.Mark == mark }) {
+				all = append(all, w.anomalyViolation(&a, mark, keepsSnapshots))
+			}
+		}
+		if keepsSnapshots || result.Anomalies[0].Type == txn.NoOrder { // the search gives all that remains one name
+			return all, ""
+		}
+		dropReadsOf(&result.Anomalies[0], history)
 	}
-	if !result.Exact && result.Ambiguous > 0 {
-		undecided = []string{"the transactions"}
+	return all, tooMany
+}
+
+// checkIsolation tries the cheap checks first.
+func (w *Workload) checkIsolation(history []txn.Transaction) txn.Result {
+	result := w.checkLevel(history, w.plan.isolation, 0)
+	result.Exact = result.Exact || w.hasPlainOrder(history)
+	if result.Exact {
+		return result
 	}
-	return all, undecided
+	return w.checkLevel(history, w.plan.isolation, w.budget())
+}
+
+// whyUndecided returns "" if the search or the dependencies have checked each read.
+func whyUndecided(r *txn.Result) string {
+	if r.Exact || r.Ambiguous == 0 {
+		return ""
+	}
+	return "the search for a legal order of the transactions gave up, and reads of missing keys fit several deletes. " +
+		"Remove the operation delete, or raise pause under [workload]"
 }
 
 func (w *Workload) checkLevel(history []txn.Transaction, level txn.Level, steps uint64) txn.Result {
@@ -70,18 +103,25 @@ func (w *Workload) hasPlainOrder(history []txn.Transaction) bool {
 		return w.keeps(history, strict)
 	}
 	onlyReads := func(o *operation) bool { return len(writesAmong(o.steps)) == 0 }
-	return w.keeps(w.begunEarlier(history, onlyReads), strict) ||
-		w.keeps(w.begunEarlier(history, func(*operation) bool { return true }), strict)
+	for _, lag := range []int64{w.events, 16, 32, 64, 256} { // a read of a missing key does not say how old it is
+		for _, moves := range []func(*operation) bool{onlyReads, func(*operation) bool { return true }} {
+			if w.keeps(w.begunEarlier(history, moves, lag), strict) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
-func (w *Workload) begunEarlier(history []txn.Transaction, moves func(*operation) bool) []txn.Transaction {
+// begunEarlier moves starts by at most lag events.
+func (w *Workload) begunEarlier(history []txn.Transaction, moves func(*operation) bool, lag int64) []txn.Transaction {
 	history = slices.Clone(history)
 	writtenAt := map[string]int64{}
 	for i, t := range history {
 		o := w.history[t.ID]
 		if reads := o.firstReads(); len(reads) > 0 && moves(o) {
 			newest := slices.MaxFunc(reads, func(a, b access) int { return cmp.Compare(writtenAt[a.Value], writtenAt[b.Value]) })
-			history[i].Start = writtenAt[newest.Value]
+			history[i].Start = max(writtenAt[newest.Value], o.call-lag)
 		}
 		for _, value := range o.writtenValues() {
 			writtenAt[value] = o.call
@@ -90,9 +130,8 @@ func (w *Workload) begunEarlier(history []txn.Transaction, moves func(*operation
 	return history
 }
 
-// transactions returns the history for package txn. An ID is a position in Workload.history.
-func (w *Workload) transactions(wrongKeys []string) (all []txn.Transaction) {
-	dirty := w.dirtyValues()
+// transactions returns the history for package txn, without the wrong reads. An ID is a position in Workload.history.
+func (w *Workload) transactions(wrong map[readOfKey]bool) (all []txn.Transaction) {
 	outcomes := [...]txn.Outcome{unknown: txn.Unknown, answered: txn.Committed, failed: txn.Aborted}
 	for at, o := range w.history {
 		t := txn.Transaction{ID: at, Client: int(o.client), Start: o.call, End: o.ret, Outcome: outcomes[o.outcome]}
@@ -101,8 +140,7 @@ func (w *Workload) transactions(wrongKeys []string) (all []txn.Transaction) {
 		}
 		for i, s := range o.checkedSteps() {
 			isOwn := s.Kind == txn.Write || o.verb.isTransaction() && writesKey(o.steps[:i], s.Key)
-			isDirty := s.Kind == txn.Read && dirty[s.Value.Text]
-			if isOwn || isDirty || !slices.Contains(wrongKeys, s.Key) {
+			if isOwn || !wrong[readOfKey{call: o.call, key: s.Key, value: s.Value.Text}] {
 				t.Steps = append(t.Steps, s)
 			}
 		}
@@ -140,7 +178,7 @@ func (o *operation) checkedSteps() (all []txn.Step) {
 }
 
 // anomalyViolation also adds the cycle to the record.
-func (w *Workload) anomalyViolation(a *txn.Anomaly, keepsSnapshots bool) checker.Violation {
+func (w *Workload) anomalyViolation(a *txn.Anomaly, mark string, keepsSnapshots bool) checker.Violation {
 	var named []*operation
 	for _, id := range a.Transactions {
 		named = append(named, w.history[id])
@@ -148,9 +186,8 @@ func (w *Workload) anomalyViolation(a *txn.Anomaly, keepsSnapshots bool) checker
 	if a.Cycle != nil || a.Type == txn.NoOrder { // the last response completes the contradiction
 		named = distinct(slices.Insert(named, 0, slices.MaxFunc(named, byAnswer)))
 	}
-	mark, advice := w.markOfAnomaly(a), ""
-	if keepsSnapshots { // only write skew tells the two levels apart
-		mark = txn.G2Item.String()
+	var advice string
+	if keepsSnapshots {
 		advice = `If the server promises only snapshot isolation, set isolation = "strict-snapshot" under [workload]`
 	}
 	sentences := slices.Insert(a.Explain(func(id int) string { return w.history[id].name() }), 0,
@@ -167,7 +204,8 @@ func (w *Workload) anomalyViolation(a *txn.Anomaly, keepsSnapshots bool) checker
 			events.Add(0, kind.Anomaly, sentence, "name", mark)
 		}
 	}
-	v := contradiction(NotIsolated, fmt.Sprintf("%.1000s The operations", sim.Printable(strings.Join(sentences[1:], " "))), named)
+	cycle := sim.Printable(strings.Join(sentences[1:], " "))
+	v := contradiction(NotIsolated, fmt.Sprintf("%s: %.1000s The operations", mark, cycle), named)
 	v.Mark = mark
 	v.Detail += withAdvice(advice)
 	return v
@@ -186,7 +224,10 @@ func (w *Workload) overlappingWriter(e txn.Edge) *operation {
 
 // markOfAnomaly does not say whether a cycle needs real time, because that differs between the runs of one bug.
 // But a missed write on a single key is a stale read, unless the checker of that key has ruled one out.
-func (w *Workload) markOfAnomaly(a *txn.Anomaly) string {
+func (w *Workload) markOfAnomaly(a *txn.Anomaly, keepsSnapshots bool) string {
+	if keepsSnapshots { // only write skew tells the two levels apart
+		return txn.G2Item.String()
+	}
 	var keys []string
 	for _, e := range a.Cycle {
 		keys = append(keys, e.Key)
@@ -218,6 +259,7 @@ func (w *Workload) wrongListings() []checker.Violation {
 
 // addTransactionEvidence demands a value from each kind that reads, since a weak level allows reads that are always empty.
 func (w *Workload) addTransactionEvidence(c *evidence.Counts) {
+	c.WithoutOrder = evidence.One(w.lacksOrder)
 	hasValue := func(s access) bool { return s.Value != "" }
 	for _, v := range w.plan.verbs {
 		if !v.isTransaction() || v.weight == 0 {

@@ -5,7 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/evidence"
 	"raftsim/internal/servers/requests"
+	"raftsim/sim"
 )
 
 // addTransaction adds an operation like "txn 1 2 k0=a k1<b": a name, the call, the return or 0, reads, writes, and perhaps "aborted".
@@ -25,6 +27,8 @@ func (w *Workload) addTransaction(line string) {
 			rows = append(rows, requests.Row{Key: word[:at], Value: word[at+1:]})
 		case o.is(Txn):
 			o.steps = append(o.steps, access{Write: word[at] == '<', Key: word[:at], Value: word[at+1:]})
+		case o.Name == "cas": // it is refused
+			o.Key, o.Old, o.Value = word[:at], word[at+1:], "new"
 		default:
 			o.Key, o.key, o.seen = word[:at], numberAfter("k", word[:at]), word[at+1:]
 		}
@@ -57,13 +61,24 @@ func TestLevelsOfTransactions(t *testing.T) {
 		{history: "txn 3 4 k0<c; scan 5 6 =a =b", reads: stale, want: "stale read (G-single-realtime)"},
 		{history: "txn 3 4 k0<c; scan 5 6 =c =b; get 7 8 k0=a", reads: monotonic},
 		{history: "get 3 4 k1=", level: "read-committed", want: "get saw an old value"},
+		{history: skew + "; get 7 8 k0=a", want: "get saw an old value; write skew (G2-item)"},
+		{history: skew + "; txn 7 8 k0=a", want: "txn saw an old value; write skew (G2-item)"},
+		{history: skew + "; txn 7 8 k0<e aborted; get 9 10 k0=e", want: "aborted read (G1a); write skew (G2-item)"},
+		{history: skew + "; txn 7 9 k0<e k1<f; scan 8 10 =d =f", want: "read skew (G-single); write skew (G2-item)"},
+		{history: "txn 3 4 k0<c; txn 5 6 k0=a k0=a", want: "txn saw an old value"},
+		{history: "txn 3 4 k0<c; scan 5 6 =a =b", level: "session-snapshot", want: "stale read (G-single-process)"},
+		{history: "txn 3 0 k0<c; scan 5 6 =a =b; scan 7 8 =c =b", level: "session-serializable"},
+		{history: "txn 3 4 own<c; scan 5 6 =a =b", want: "scan lacks a key"},
+		{history: "txn 3 4 own<c k0<d; scan 5 6 =d =b", level: "snapshot", want: "read skew (G-single)"},
+		{history: "txn 3 6 own<c; scan 4 5 =a =b; scan 7 8 =a =b /t/own=c"},
+		{history: "cas 3 4 k0=a", level: "read-committed", want: "cas was refused without a restart"},
 		{history: "scan 3 4 =a", want: "scan lacks a key"},
 		{history: "txn 3 4 k1<; scan 5 6 /t/k0=a"},
 		{history: "scan 3 4 =a =b =a", want: "scan repeats a key"},
 		{history: "scan 3 4 k0=a k1=b x=a", want: "scan has a row that no client wrote"},
 		{history: "scan 3 4 k0=a k1=a", level: "snapshot", want: "scan saw a value that no client wrote to its key"},
 	} {
-		operations := map[string]int{"get": 1, "put": 1, Scan: 1, Txn: 1}
+		operations := map[string]int{"get": 1, "put": 1, "cas": 1, Scan: 1, Txn: 1}
 		b := newBench(t, Settings{Model: "kv", Isolation: c.level, Reads: c.reads, Operations: operations})
 		for line := range strings.SplitSeq("txn 1 2 k0<a k1<b; "+c.history, "; ") {
 			b.addTransaction(line)
@@ -75,6 +90,67 @@ func TestLevelsOfTransactions(t *testing.T) {
 		}
 		if got := strings.Join(marks, "; ") + j.Undecided + j.Contradiction; got != c.want {
 			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestTransactionsWhoseSearchGivesUp(t *testing.T) {
+	for read, isUndecided := range map[string]bool{"k0=a": false, "k0=": true} {
+		b := newBench(t, Settings{Model: "kv", Operations: map[string]int{"get": 1, "put": 1, Txn: 1}})
+		b.Workload.config.Budget = 1
+		for _, line := range []string{"txn 1 4 k0<a", "txn 2 5 k0<", "txn 3 6 " + read} {
+			b.addTransaction(line)
+		}
+		_, why := b.judgeTransactions(b.inParts())
+		var c evidence.Counts
+		b.addTransactionEvidence(&c)
+		if c.WithoutOrder != 1 || strings.Contains(why, "Remove the operation delete") != isUndecided {
+			t.Errorf("%s: got %d runs and %q", read, c.WithoutOrder, why)
+		}
+	}
+}
+
+// addOldSnapshots adds the history of a correct store with snapshot isolation, whose snapshots lag behind.
+func (w *Workload) addOldSnapshots(seed uint64, deletes bool) {
+	const keys, clients = 3, 3
+	words := sim.KnobWords(seed, "store")
+	states := [][keys]string{{}}
+	var seen [clients]int
+	var written [keys]int
+	for i := range 300 {
+		client, key, other := words.Below(clients), words.Below(keys), words.Below(keys)
+		seen[client] = max(seen[client], len(states)-1-int(words.Below(5)))
+		if !w.plan.isolation.Sessions() {
+			seen[client] = max(0, len(states)-1-int(words.Below(5)))
+		}
+		view, value := states[seen[client]], fmt.Sprint("v", i)
+		if deletes && words.Below(4) == 0 {
+			value = ""
+		}
+		steps := oneOf(&words, "", fmt.Sprintf("k%d=%s ", other, view[other])) + fmt.Sprintf("k%d<%s", key, value)
+		switch {
+		case words.Below(3) == 0:
+			steps = fmt.Sprintf("k0=%s k1=%s k2=%s", view[0], view[1], view[2])
+		case written[key] > seen[client]:
+			steps += " aborted"
+		default:
+			next := states[len(states)-1]
+			next[key], written[key], seen[client] = value, len(states), len(states)
+			states = append(states, next)
+		}
+		w.addTransaction(fmt.Sprintf("txn %d %d %s", 2*i+1, 2*i+2, steps))
+		w.history[i].client = client + 1
+	}
+}
+
+func TestTransactionsOnOldSnapshotsPass(t *testing.T) {
+	for _, level := range []string{"session-snapshot", "snapshot", "read-committed"} {
+		for seed := range uint64(10) {
+			b := newBench(t, Settings{Model: "kv", Isolation: level, Operations: map[string]int{"get": 1, "put": 1, Txn: 1}})
+			b.addOldSnapshots(seed, seed%2 == 1)
+			if j := b.Workload.judge(); len(j.Violations) > 0 || b.lacksOrder {
+				t.Errorf("%s, seed %d: got %v, %q", level, seed, j.Violations, j.Undecided)
+			}
 		}
 	}
 }

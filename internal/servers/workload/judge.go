@@ -34,15 +34,20 @@ func (w *Workload) judge() workload.Judgement {
 	if !isExplained && !w.mayBeLoss(harms) && !slices.ContainsFunc(j.Violations, w.hasAdvice) {
 		parts.advise(j.Violations)
 	}
+	w.adviseOnRefusals(j.Violations)
 	w.explainMissing(w.rounds.violations)
 	j.Violations, found.Undecided = append(j.Violations, w.rounds.violations...), distinct(append(found.Undecided, w.rounds.undecided...))
-	anomalies, undecided := w.judgeTransactions(parts.wrongKeys)
-	j.Violations, found.Undecided = append(j.Violations, anomalies...), append(found.Undecided, undecided...)
+	anomalies, undecided := w.judgeTransactions(parts)
+	j.Violations = append(j.Violations, anomalies...)
 	j.Violations = w.judgeExtras(j.Violations)
 	slices.SortStableFunc(j.Violations, func(a, b checker.Violation) int { return int(a.Step) - int(b.Step) })
 	j.Violations = append(j.Violations, w.verdict...)
 	if j.Inconclusive = uint64(len(found.Undecided)); j.Inconclusive > 0 {
 		j.Undecided = fmt.Sprintf("the search for a legal order of %s gave up after %d steps", strings.Join(found.Undecided, ", "), found.Steps)
+	}
+	if undecided != "" {
+		j.Inconclusive++
+		j.Undecided = undecided
 	}
 	if len(w.undecided) > 0 {
 		j.Inconclusive += uint64(len(w.undecided))

@@ -62,6 +62,18 @@ func (w *Workload) isAboutPart(v checker.Violation) bool {
 	})
 }
 
+// adviseOnRefusals is for servers whose cas is a transaction on an old snapshot. The level alone must not allow that:
+// other servers have old listings and a linearizable cas, and would pass with any refusal.
+func (w *Workload) adviseOnRefusals(violations []checker.Violation) {
+	mark := harm{kind: wrongRefusal, verb: "cas"}.mark()
+	for i, v := range violations {
+		if v.Mark == mark && !w.plan.isolation.RealTime() {
+			violations[i].Detail += withAdvice("A cas must be linearizable at each level. If it may compare an old state, " +
+				"list its refusal under no_effect, or return simclient.NoEffect")
+		}
+	}
+}
+
 // firstReads returns the reads of a committed transaction that are its first steps on their keys.
 func (o *operation) firstReads() (all []access) {
 	touched := map[string]bool{}

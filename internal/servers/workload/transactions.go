@@ -196,7 +196,9 @@ func (c *client) takeReads(o *operation) (needs string) {
 		o.steps = steps
 	}
 	for _, s := range o.steps {
-		c.known[numberAfter("k", s.Key)] = s.Value
+		if key := numberAfter("k", s.Key); keyName(key) == s.Key {
+			c.known[key] = s.Value
+		}
 	}
 	return ""
 }
@@ -222,8 +224,8 @@ func rowsOf(answer []byte) (rows []requests.Row, err error) {
 
 // takeRows turns a listing into a read of each key.
 func (w *Workload) takeRows(o *operation, rows []requests.Row) {
-	for key := range w.transactionKeys() {
-		o.steps = append(o.steps, access{Key: keyName(key)})
+	for _, key := range w.listedKeys() {
+		o.steps = append(o.steps, access{Key: key})
 	}
 	for _, row := range rows {
 		if row.Value == "" {
@@ -235,8 +237,6 @@ func (w *Workload) takeRows(o *operation, rows []requests.Row) {
 			key = row.Key[max(0, strings.LastIndexByte(row.Key, 'k')):]
 		}
 		switch at := slices.IndexFunc(o.steps, func(s access) bool { return s.Key == key }); {
-		case at < 0 && isAsWritten: // a key of SetSteps
-			o.steps = append(o.steps, access{Key: key, Value: row.Value})
 		case at < 0:
 			o.foreign = append(o.foreign, row)
 		case o.steps[at].Value != "":
@@ -245,6 +245,21 @@ func (w *Workload) takeRows(o *operation, rows []requests.Row) {
 			o.steps[at].Value = row.Value
 		}
 	}
+}
+
+// listedKeys returns the keys of the run, and those that clients have tried to write with SetSteps.
+func (w *Workload) listedKeys() (all []string) {
+	for key := range w.transactionKeys() {
+		all = append(all, keyName(key))
+	}
+	for _, o := range w.history {
+		for _, s := range o.steps {
+			if s.Write && !slices.Contains(all, s.Key) {
+				all = append(all, s.Key)
+			}
+		}
+	}
+	return all
 }
 
 // keyOfValue returns the key to which a client has tried to write a value, or "".

@@ -134,10 +134,11 @@ type Workload struct {
 	versions []seenVersion
 	claims   *claims // nil until judgePositions has had something to check
 
-	clocks    leases.Clocks
-	expiry    expiry
-	isInParts bool     // see inParts
-	wrongKeys []string // in which judgeKeys has found a wrong response
+	clocks     leases.Clocks
+	expiry     expiry
+	isInParts  bool     // see inParts
+	wrongKeys  []string // in which judgeKeys has found a wrong response
+	lacksOrder bool     // the search for a legal order of the transactions gave up
 
 	watching   watching
 	agreements agreements

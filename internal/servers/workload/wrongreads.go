@@ -1,0 +1,78 @@
+package workload
+
+// A wrong read that has its finding must not come again under another name. But all other reads must still be checked,
+// or a known entry for that finding would hide other bugs. Fewer reads never make a history illegal.
+
+import (
+	"slices"
+
+	"raftsim/internal/txn"
+)
+
+// mostWrongReads bounds the checks of one key, and those of the transactions.
+const mostWrongReads = 1000
+
+// readOfKey is a read of the operation with a call, or the condition of a cas.
+type readOfKey struct {
+	call       int64
+	key, value string
+}
+
+// wrongReads returns reads without which each of wrongKeys is linearizable. The workload must be in parts.
+// keyHistory.judge takes back far more: each read that would get the same mark if it were wrong.
+func (w *Workload) wrongReads() (wrong map[readOfKey]bool, isComplete bool) {
+	wrong = map[readOfKey]bool{}
+	for _, key := range w.wrongKeys {
+		k := w.keyHistory(key, w.budget())
+		for count := 0; ; count++ {
+			r := k.refusal(historyOf(k.ops, w.plan.weak()))
+			if k.undecided || count == mostWrongReads {
+				return nil, false
+			}
+			if r == nil {
+				break
+			}
+			wrong[k.takeBack(r.Misfit.Line)] = true
+		}
+	}
+	return wrong, true
+}
+
+// takeBack leaves out one read or condition, and returns it.
+func (k *keyHistory) takeBack(at int) readOfKey {
+	o := k.ops[at]
+	if o.isRead() {
+		k.ops[at] = nil
+		return readOfKey{call: o.call, key: o.Key, value: o.seen}
+	}
+	k.ops[at] = o.withoutCondition()
+	return readOfKey{call: o.call, key: o.Key, value: o.Old}
+}
+
+// dropReadsOf removes the reads that show an anomaly. A cycle of blind writes rests on the reads of their keys.
+func dropReadsOf(a *txn.Anomaly, history []txn.Transaction) {
+	isPart := func(id int, s txn.Step) bool {
+		if a.Cycle == nil {
+			return id == a.Transactions[0] && s.Key == a.Key && s.Value == a.Value
+		}
+		return slices.Contains(a.Transactions, id)
+	}
+	seesCycle := func(_ int, s txn.Step) bool {
+		return slices.ContainsFunc(a.Cycle, func(e txn.Edge) bool {
+			return e.Key == s.Key && (e.Value == s.Value || e.Newer == s.Value)
+		})
+	}
+	sharesKey := func(_ int, s txn.Step) bool {
+		return slices.ContainsFunc(a.Cycle, func(e txn.Edge) bool { return e.Key == s.Key })
+	}
+	for _, shows := range []func(int, txn.Step) bool{isPart, seesCycle, sharesKey} {
+		dropped := 0
+		for i, t := range history {
+			history[i].Steps = slices.DeleteFunc(t.Steps, func(s txn.Step) bool { return s.Kind != txn.Write && shows(t.ID, s) })
+			dropped += len(t.Steps) - len(history[i].Steps)
+		}
+		if dropped > 0 {
+			return
+		}
+	}
+}
