@@ -33,15 +33,15 @@ var ErrDeadlock = errors.New("deadlock")
 // patienceAfterExit takes the place of Config.Patience after Watcher.Exits.
 const patienceAfterExit = 5 * time.Second
 
-// kindOfNote is the kind of report for Config.Note. The runtime does not send it, so package abi lacks it.
+// kindOfNote plus a topic is the kind of report for Config.Note. The runtime does not send it, so package abi lacks it.
 const kindOfNote = 64
 
 // report serves abi.SimReport.
 func (p *Process) report(c *call) int64 {
 	text, kind, watcher := c.in[0], c.Args[2], p.config.Watcher
 	switch {
-	case kind == kindOfNote:
-		wanted := p.config.Note != nil && p.config.Note(c.int(3), c.int(4), string(text))
+	case kind >= kindOfNote:
+		wanted := p.config.Note != nil && p.config.Note(int(kind-kindOfNote), c.int(3), string(text))
 		if wanted {
 			return 1
 		}
