@@ -91,7 +91,8 @@ func (p *Process) frameOfC(address uint64) (f symbols.Frame, rule abi.SimRule, o
 }
 
 func isAboutC(c *call) bool {
-	return c.Number == abi.SimReport && c.Args[2] >= abi.SimAsksForRule && len(c.in[0]) == 8
+	hasKind := c.Args[2] >= abi.SimAsksForRule && c.Args[2] < kindOfNote
+	return c.Number == abi.SimReport && hasKind && len(c.in[0]) == 8
 }
 
 // tellAboutC serves the calls for which isAboutC holds.
