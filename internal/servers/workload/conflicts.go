@@ -14,7 +14,8 @@ import (
 // orConflict replaces a drawn operation that would begin after the next of these times.
 func (c *client) orConflict(words *sim.Words, drawn sim.Value) sim.Value {
 	w := c.workload
-	if !w.plan.hasTransactions() || c.failures > 2 || c.kind.pause != 0 {
+	drawsTransactions := slices.ContainsFunc([]string{Scan, PutBoth, GetPut, Txn}, w.plan.draws)
+	if !drawsTransactions || c.failures > 2 || c.kind.pause != 0 {
 		return drawn
 	}
 	run := sim.KnobWords(w.config.Seed, "conflicts")

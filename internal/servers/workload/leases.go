@@ -256,7 +256,7 @@ func (w *Workload) addLeaseEvidence(c *evidence.Counts) {
 		Name: "no-expiry", Text: "no lease expired", Met: n.expired,
 		Help: "lower ttl, or raise recovery under [faults] to five times ttl",
 	})
-	if w.plan.has(Renew) {
+	if w.plan.draws(Renew) {
 		c.AddNeed(evidence.Need{
 			Name: "no-renewal", Text: "no other client asked for a lock late in a renewed lease", Met: n.renewed,
 			Help: "run more seeds, with a ttl below half of window under [faults]",

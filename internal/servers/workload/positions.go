@@ -216,7 +216,7 @@ func (w *Workload) addPositionEvidence(c *evidence.Counts) {
 	if hasPositions {
 		add(ofPositions, "give the writes of a built-in model the key position, or call op.Position in a Go client")
 	}
-	if w.plan.has(Next) {
+	if w.plan.draws(Next) {
 		add(ofIDs, "check the request next, or call op.Position in a Go client")
 	}
 	for _, o := range w.history {

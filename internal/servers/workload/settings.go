@@ -99,6 +99,7 @@ type verb struct {
 	does      effect
 	weight    uint64
 	always    bool // every seed has it
+	listed    bool // it is in Settings.Always
 	seldom    bool
 	reserved  bool // only clients whose table names it do it
 	notJudged bool // it is in Settings.Unjudged, or only in ClientSettings.Final
@@ -207,7 +208,7 @@ func (p *Plan) markFrequencies(s *Settings) *SettingError {
 		if at < 0 {
 			return wrong("always", "has %s, but there are only the operations %s", name, names(p.verbs))
 		}
-		p.verbs[at].always = true
+		p.verbs[at].always, p.verbs[at].listed = true, true
 	}
 	if p.model != ownModel {
 		p.verbs[p.final[1]].always = true

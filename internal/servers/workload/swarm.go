@@ -30,6 +30,11 @@ type habits struct {
 // Narrow gives every run the named operations and those of Settings.Always, all with one weight, and no others.
 // Call it before the first run.
 func (p *Plan) Narrow(operations []string) error {
+	for at, v := range p.verbs {
+		if v.optional {
+			p.verbs[at].always = v.listed
+		}
+	}
 	for _, name := range operations {
 		at := position(p.verbs, name)
 		if at < 0 {
@@ -44,6 +49,11 @@ func (p *Plan) Narrow(operations []string) error {
 		}
 	}
 	return nil
+}
+
+// draws reports whether the plan has an optional operation, and Narrow has kept it.
+func (p *Plan) draws(name string) bool {
+	return p.has(name) && p.verbs[position(p.verbs, name)].weight > 0
 }
 
 // drawWeights returns the weight of each verb in the runs of a seed. It is 0 for those that they lack.

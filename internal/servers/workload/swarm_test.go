@@ -236,6 +236,18 @@ func TestNarrowedRunsHaveExactlyTheirOperations(t *testing.T) {
 	}
 }
 
+func TestNarrowingLeavesOutOptionalOperations(t *testing.T) {
+	operations := map[string]int{"get": 1, "put": 1, Scan: 1, PutBoth: 1, GetPut: 1, Watch: 1, Next: 1}
+	p := newBench(t, Settings{Model: "kv", Positions: ofStore, Operations: operations, Always: []string{Scan}}).plan
+	if err := p.Narrow([]string{GetPut}); err != nil {
+		t.Fatal(err)
+	}
+	drawn := slices.DeleteFunc(slices.Clone(p.verbs), func(v verb) bool { return v.weight == 0 })
+	if got := names(drawn); got != "get-put, put, scan" {
+		t.Errorf("the runs have %s", got)
+	}
+}
+
 func TestWideSeedsFeedLightOperations(t *testing.T) {
 	b := newBench(t, Settings{Model: "kv", Operations: map[string]int{"get": 100, "put": 100, "delete": 1}})
 	for seed := range uint64(50) {
