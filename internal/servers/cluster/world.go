@@ -136,7 +136,8 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	case w.system.binaries == nil:
 		return errors.New("the programs are not compiled")
 	case f.Lineup(c.Servers) == nil:
-		return fmt.Errorf("cluster.nodes is %d: it must be %s, as in %s", c.Servers, f.ServerCountWords(), f.Path)
+		return fmt.Errorf("cluster.nodes is %d: it must be %s, as in %s; the key count can list several numbers",
+			c.Servers, f.ServerCountWords(), f.Path)
 	case c.Plan.Clients < 1 || c.Plan.Clients > len(f.Clients):
 		return fmt.Errorf("workload.clients is %d: it must be 1 to %d, as in %s", c.Plan.Clients, len(f.Clients), f.Path)
 	case !f.Plan.CanServe(c.Plan.Clients):
