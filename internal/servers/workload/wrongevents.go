@@ -89,7 +89,7 @@ func (w *Workload) judgeStreams(scope string, others []checker.Violation) (found
 	}
 	doubts := w.doubtsIn(scope, causes)
 	for _, p := range watches.Check(operations, plain, doubts) {
-		found = append(found, wrongEvent(p, streams, sources))
+		found = append(found, w.wrongEvent(p, streams, sources))
 	}
 	return append(found, w.overdueViolations(scope, doubts)...)
 }
@@ -156,7 +156,7 @@ func (w *Workload) partsOfKey(o *operation, whole watches.Operation, values []st
 	return all
 }
 
-func wrongEvent(p watches.Problem, streams []*stream, sources []*operation) checker.Violation {
+func (w *Workload) wrongEvent(p watches.Problem, streams []*stream, sources []*operation) checker.Violation {
 	s := streams[p.Stream]
 	e := s.Events[p.Event]
 	text := s.name() + " got " + eventText(e)
@@ -180,6 +180,12 @@ func wrongEvent(p watches.Problem, streams []*stream, sources []*operation) chec
 	if p.Witness != watches.None && p.Witness != p.Stream {
 		named = append(named, streams[p.Witness].by)
 		text += ", unlike " + streams[p.Witness].name()
+	}
+	compaction := slices.IndexFunc(w.history, func(o *operation) bool { return o.call <= e.At && o.sentPosition() >= max(p.Low, 1) })
+	if p.Key != "" && compaction >= 0 {
+		o := w.history[compaction]
+		named = append(named, o)
+		text += fmt.Sprintf(", after %s with the position %d", o.Name, o.sentPosition())
 	}
 	v := contradiction(WrongWatch, text, named)
 	v.Step = s.steps[p.Event]
