@@ -31,6 +31,7 @@ type bug struct {
 	Flags            []string
 	Effort           string
 	Case, Origin     string
+	Cases            map[string]string // the origin of each further seed file
 	Missed, Why      string
 	Further, Control bool
 	Sign             []sign
@@ -126,7 +127,7 @@ func (s *system) problemOf(b *bug) string {
 		return fmt.Sprintf("%s: the case %s does not exist", b.ID, b.Case)
 	case b.Case != "" && !slices.Contains(origins, b.Origin):
 		return b.ID + ": " + originRule
-	case b.Case != "" && len(b.Sign) == 0:
+	case (b.Case != "" || len(b.Cases) > 0) && len(b.Sign) == 0:
 		return b.ID + ": a bug with a case needs a [[bug.sign]]"
 	case slices.ContainsFunc(b.Flags, func(flag string) bool {
 		return strings.HasPrefix(flag, clusterfile.FlagVersion) || strings.HasPrefix(flag, clusterfile.FlagCheckout)
@@ -139,7 +140,7 @@ func (s *system) problemOf(b *bug) string {
 			return fmt.Sprintf("%s: it would share the campaigns %s with %s: give both the same version and flags, or let them differ in a letter", b.ID, t.name(), other.ID)
 		}
 	}
-	return t.problemOfSigns(b.ID, b.Sign)
+	return cmp.Or(s.problemOfCases(b.ID, b.Cases), t.problemOfSigns(b.ID, b.Sign))
 }
 
 // problemOfSigns is that of the target's subject, for a row with a name.

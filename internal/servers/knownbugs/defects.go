@@ -52,19 +52,36 @@ func (s *system) problemOfDefect(d *defect) string {
 	case slices.ContainsFunc(d.Sign, func(s sign) bool { return s.Cause != "" }):
 		return d.Text + ": only the sign of a bug can have a cause; use order"
 	}
-	for _, name := range slices.Sorted(maps.Keys(d.Cases)) {
-		if _, missing := os.Stat(filepath.Join(s.dir, name)); missing != nil {
-			return fmt.Sprintf("%s: the case %s does not exist", d.Text, name)
-		} else if !slices.Contains(origins, d.Cases[name]) {
-			return d.Text + ": " + originRule
-		}
-	}
-	return target{system: s, version: today}.problemOfSigns(d.Text, d.Sign)
+	return cmp.Or(s.problemOfCases(d.Text, d.Cases), target{system: s, version: today}.problemOfSigns(d.Text, d.Sign))
 }
 
-// rows returns the bugs, and each case of a defect as a bug with the name of its text.
+func (s *system) problemOfCases(row string, cases map[string]string) string {
+	for _, name := range slices.Sorted(maps.Keys(cases)) {
+		if _, missing := os.Stat(filepath.Join(s.dir, name)); missing != nil {
+			return fmt.Sprintf("%s: the case %s does not exist", row, name)
+		} else if !slices.Contains(origins, cases[name]) {
+			return row + ": " + originRule
+		}
+	}
+	return ""
+}
+
+// bugRows returns each bug, and a copy of it for each further case.
+func (s *system) bugRows() (all []*bug) {
+	for _, b := range s.bugs {
+		all = append(all, b)
+		for _, name := range slices.Sorted(maps.Keys(b.Cases)) {
+			further := *b
+			further.Case, further.Origin = name, b.Cases[name]
+			all = append(all, &further)
+		}
+	}
+	return all
+}
+
+// rows returns bugRows, and each case of a defect as a bug with the name of its text.
 func (s *system) rows() []*bug {
-	all := slices.Clone(s.bugs)
+	all := s.bugRows()
 	for _, d := range s.defects {
 		for _, name := range slices.Sorted(maps.Keys(d.Cases)) {
 			all = append(all, &bug{ID: strings.TrimSuffix(filepath.Base(d.Text), ".md"), Version: today, Case: name, Origin: d.Cases[name], Sign: d.Sign})

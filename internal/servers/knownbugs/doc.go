@@ -80,6 +80,7 @@
 //	control = false               # true for documented behaviour that must fail; it is not counted
 //	case = "bugs/E2.seed"         # a run that shows it; a bug that is found must have one
 //	origin = "edited"             # of the case: "search" (also if shrunk), "narrowed" by find, "edited" from a hit, or "prepared"
+//	# cases = { "bugs/E2-grpc.seed" = "search" }  # further cases, each with its origin; the tables do not count them
 //	# missed = "search"           # if it is not found: "workload", "fault", "judge" or "search"
 //	why = "..."                   # the mechanism, or the cause of the miss
 //	[[bug.sign]]                  # a run is a hit if one sign fits

@@ -141,7 +141,7 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 	case "compare":
 		return true, o.compare(out)
 	case "check":
-		return o.eachCase(ctx, out, func(s *system) []*bug { return s.bugs }, o.check)
+		return o.eachCase(ctx, out, (*system).bugRows, o.check)
 	case "replay":
 		if o.renew && filepath.IsAbs(o.examples) {
 			return false, errors.New("--renew writes the paths into the files, so --examples must be a relative path")
@@ -195,7 +195,7 @@ func (o *options) do(ctx context.Context, command string, out io.Writer) (ok boo
 func (o *options) idle(command, word string) string {
 	one := options{systems: o.systems, only: []string{word}}
 	hasCase := func(s *system) bool {
-		rows := s.bugs
+		rows := s.bugRows()
 		if command == "replay" {
 			rows = s.rows()
 		}

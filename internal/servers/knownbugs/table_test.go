@@ -123,6 +123,7 @@ func TestWrongRows(t *testing.T) {
 		{`missed = "judge"`, "", "bugs.toml:2: M: a bug that is found has the key case"},
 		{`"judge"`, `"luck"`, "missed must be workload, fault, judge or search"},
 		{`missed = "judge"`, `case = "M.seed"`, "the case M.seed does not exist"},
+		{`"no judge"`, "'x'\ncases = { 'Y.seed' = 'search' }\n[[bug.sign]]\nrule = 'LIN/own-judge'", "M: the case Y.seed does not exist"},
 		{`why =`, "cause =", "bugs.toml:7: the key bug.cause is unknown"},
 		{`"no judge"`, `"x"` + missedBug, "bugs.toml:8: M is the id of an earlier bug"},
 		{`"no judge"`, "'x'\nflags = ['--faults', 'luck']", `M: --faults: "luck" is unknown`},
