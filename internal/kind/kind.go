@@ -31,7 +31,8 @@ const (
 	// has (its bytes before and after; -1 if it does not exist), [damaged] (bytes that differ within has),
 	// [from] and [to] (the offsets around the lost bytes), [written] and [last-written] (when these were written),
 	// [synced] (when the file was last synced), [sync-failed] (a time), [syncing] and [mapped] (1 if a sync was under way,
-	// and for stores to a mapping), [holds] (a list of clients' values that the file no longer has), [keys] (one for each).
+	// and for stores to a mapping), [holds] (a list of clients' values that the file no longer has), [keys] (one for each),
+	// [reverted] (1 if the damaged bytes only bring back the previous contents of the file).
 	DiskLoss = "disk-loss"
 	// DiskCorrupted: a fault has changed synced bytes of a file, or made them unreadable. Values: as for DiskLoss.
 	DiskCorrupted = "disk-corrupted"
@@ -88,6 +89,7 @@ const (
 	// Situation: a rare situation occurs. Values: name. The text describes it.
 	Situation = "situation"
 	// Told: anything else. A redirect that a client has followed has the values number, server and redirect.
+	// After the fault of a failed sync, the value unsynced names its file.
 	Told = "told"
 )
 

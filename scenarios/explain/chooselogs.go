@@ -59,6 +59,14 @@ func (c *choice) takeWithLogs(o *odd, fewFaults bool) {
 			c.take(3, func(e *Event) bool { return e.Log && e.At <= moment.At && slices.Equal(e.Procs, moment.Procs) })
 		}
 	}
+	for _, server := range o.servers { // the end of its last pause
+		for i, e := range slices.Backward(c.events) {
+			if e.resumes && o.has(&e) && slices.Contains(e.Procs, server) {
+				c.add(i)
+				break
+			}
+		}
+	}
 	c.takeDamages()
 	c.takeWipes(o)
 	c.takeLines(o)
@@ -143,7 +151,10 @@ func (c *choice) takeLines(o *odd) {
 	}
 	own := take(maxNamedLines, mostNamedCost, func(e *Event) bool { return e.matters && o.has(e) })
 	own += take(maxOddLines-own, mostOddCost, o.has)
-	take(maxOddLines/3-own, anyCost, o.has) // if a program writes little, each of its lines may matter
+	take(maxOddLines/3-own, anyCost, o.has)             // if a program writes little, each of its lines may matter
+	if last := c.events[len(c.events)-1]; last.server { // it may have handled what another server has just sent
+		take(maxOtherLines/2, mostOddCost, func(e *Event) bool { return !o.has(e) && e.At >= last.At-late })
+	}
 	take(maxOtherLines, mostOtherCost, func(e *Event) bool { return !o.has(e) })
 }
 

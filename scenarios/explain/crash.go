@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/checker"
 	"raftsim/internal/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -92,4 +93,12 @@ func (h *history) losses() (all []string) {
 		}
 	}
 	return append(all, failed[max(0, len(failed)-3):]...)
+}
+
+func isAssertion(v *checker.Violation) bool { return strings.HasPrefix(v.Rule, "assertion-") }
+
+// serverAsserts reports whether a real server has failed an assertion. Its goroutine has gone on by the end of that step,
+// so only another run can show the stacks that matter.
+func (e *Explanation) serverAsserts() bool {
+	return e.real && isAssertion(&e.Violation) && e.Violation.Node != 0
 }

@@ -190,3 +190,33 @@ func (c *choice) takeWipes(o *odd) {
 		c.takeFrom(i, 1, func(e *Event) bool { return e.leads })
 	}
 }
+
+// fileOfSync returns words to append to the fault of a failed sync.
+func (h *history) fileOfSync(fault *record.Event) string {
+	next := h.Event(fault.Number + 1)
+	if next == nil || next.Str("unsynced") == "" {
+		return ""
+	}
+	return "; it is a sync of " + sim.Printable(next.Str("unsynced"))
+}
+
+// exportTimes returns the values of --at that show the cause: around the likeliest loss, and before a failed assertion.
+// If that loss is older than the story, a later power loss may matter more, even one that takes no bytes.
+func (e *Explanation) exportTimes() (all []string) {
+	around := func(at sim.Time) []string { return []string{"before:" + seconds(at), "after:" + seconds(at)} }
+	var loss Event
+	if at := slices.IndexFunc(e.Key, func(k Event) bool { return k.loss || k.wipe }); at >= 0 {
+		loss = e.Key[at]
+		all = around(loss.At)
+	}
+	power := slices.IndexFunc(e.Events, func(p Event) bool { return p.power && p.At >= e.Since })
+	isSuspect := loss.torn || loss.wipe || mentions(loss.Text, e.Names...)
+	isOld := loss.At < e.Since && !isSuspect
+	if power >= 0 && (all == nil || isOld) {
+		all = around(e.Events[power].At)
+	}
+	if e.serverAsserts() {
+		all = append(all, "before:"+seconds(sim.Time(e.Violation.At)))
+	}
+	return all
+}

@@ -62,6 +62,7 @@ type Explanation struct {
 
 	rows       []row    // of Story
 	followed   []string // the words of Followed
+	origins    []string // see history.origins
 	goroutines []goroutines
 	drawsLogs  bool // Servers is a picture of logs
 	real       bool // the servers are those of a cluster.toml
@@ -107,6 +108,9 @@ type traits struct {
 	failed     bool        // an attempt of a client fails
 	end        bool        // a process ends
 	loss       bool        // a power loss changes a file
+	torn       bool        // a file has other bytes, and not just its previous contents
+	power      bool        // a machine loses power
+	resumes    bool        // a pause ends
 	wipe       bool        // a server gets an empty disk
 	leads      bool        // a server becomes the leader
 	effect     string      // of a fault that ends a process: "is killed"
@@ -154,7 +158,7 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 		Violation: f.Violation, Shrunk: shrunk(&r.Summary), LeftOut: leftOut(&r.Summary),
 		Promise: cmp.Or(f.Promise, "This rule is the scenario's own, and has no description."),
 	}
-	if f.Promise == "" && strings.HasPrefix(f.Rule, "assertion-") {
+	if f.Promise == "" && isAssertion(&f.Violation) {
 		e.Promise = "Each assertion in the code of the programs holds."
 	}
 	h := newHistory(r, f)
@@ -178,6 +182,7 @@ func Following(r *record.Record, signature string, words []string) (*Explanation
 	e.tenures = h.tenures(last)
 	e.addDetails(h, last)
 	if e.real {
+		e.origins = h.origins(e.Operations)
 		e.tellStory()
 	}
 	if len(words) > 0 {

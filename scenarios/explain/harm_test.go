@@ -152,3 +152,59 @@ func TestLossThatAWarningNamesIsShown(t *testing.T) {
 	})
 	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "west loses /catalogue/state")
 }
+
+func TestExportIsAtTheLossThatMatters(t *testing.T) {
+	for damaged, want := range [][]string{
+		{"What else led to it", "loses /old", "--at before:0.100000,after:0.100000"},
+		{"Earlier damage", "loses /old", "since c1#1 began", "--at before:0.001000,after:0.001000"},
+	} {
+		p := newPlay()
+		p.System, p.Noisy = realServers, true
+		p.timer("west")
+		p.add("west", kind.DiskLoss, "loses /old", "file", "/old", "damaged", damaged)
+		p.operation(1, 1, "west", "write", "4711")
+		p.now = 99e6
+		p.timer("west")
+		p.add("west", kind.Ended, "loses power", "how", "power")
+		p.operation(2, 1, "west", "read", "")
+		r := p.judged([2]uint64{2, 1}, [2]uint64{1, 1})
+		inOrder(t, written(t, explanationOf(t, r), TextOptions{Export: "export"}), want...)
+	}
+}
+
+func TestOriginAdviceAndFormerLeaderAreShown(t *testing.T) {
+	r := unshrunk("v7 is back: c1#1 set -> ok [step 1, 2]. Check the operator", func(p *play) {
+		p.operation(1, 2, "west", "write", "v7")
+		p.add("east", kind.Led, "leads")
+		p.add("west", kind.Link, "", "to", "east", "cut", 1)
+		p.add("east", kind.State, "runs")
+	})
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "v7 is back. Check the operator", "v7: at", "c1#2",
+		"east runs, cut off from west", "may still act as leader")
+}
+
+func TestLineOfALoopPrecedesTheAdvice(t *testing.T) {
+	p := lostWrite()
+	p.routine()
+	r := p.broken(checker.Bound, "west")
+	r.Findings[0].Detail = "it works. If no loop spins, raise work"
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "it works. The logs have", "got heartbeat", "raise work")
+}
+
+func TestFaultsBeforeAnAssertion(t *testing.T) {
+	p := newPlay()
+	p.System = realServers
+	for _, text := range []string{"a pause", "a failed sync"} {
+		p.timer("west")
+		p.add("", kind.Fault, text+" in a.f (a.go:1), called by a.g (a.go:2)", "strikes", []string{"west"})
+	}
+	p.add("west", kind.Told, "fails to sync /wal", "unsynced", "/wal", "mark", -1)
+	for range 2 {
+		p.timer("west")
+		p.add("west", kind.Resumed, "goes on")
+	}
+	r := p.broken(checker.Crash, "west")
+	r.Findings[0].Rule, r.Findings[0].Node = "assertion-a", 2
+	inOrder(t, written(t, explanationOf(t, r), TextOptions{Export: "export"}),
+		"a.go:1 (as above); it is a sync of /wal", "0.004000 west goes on", "--at before:", "n2/goroutines")
+}

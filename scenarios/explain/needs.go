@@ -117,7 +117,7 @@ func (h *history) faults() (all []record.Event) {
 		if text := given[e.Str("line")]; text != "" {
 			e.Text = text
 		}
-		e.Text += h.endsEarly(&e)
+		e.Text += h.fileOfSync(&e) + h.endsEarly(&e)
 		if e.Int("timed") == 0 {
 			e.At = 0
 		} else if e.Int("for") == 0 && len(e.Strs("strikes")) == 1 && (i+1 == len(h.Events) || h.Events[i+1].Cause != e.Number) {
@@ -134,8 +134,14 @@ func (h *history) endsEarly(fault *record.Event) string {
 	if fault.At >= h.FaultsEnd || due <= h.FaultsEnd || fault.Int("message") == 1 {
 		return ""
 	}
+	struck := fault.Strs("strikes")
 	for i := h.Index(fault.Number) + 1; i < len(h.Events) && h.Events[i].At < due; i++ {
-		if e := &h.Events[i]; e.At >= h.FaultsEnd && (e.Kind == kind.Started || e.Kind == kind.Resumed) && slices.Contains(fault.Strs("strikes"), e.Proc) {
+		e := &h.Events[i]
+		if len(struck) == 0 && e.At == fault.At && e.Kind != kind.Fault {
+			struck = h.struckBy(e)
+		}
+		isBack := e.Kind == kind.Started || e.Kind == kind.Resumed
+		if e.At >= h.FaultsEnd && isBack && slices.Contains(struck, e.Proc) {
 			return fmt.Sprintf("; the end of all faults, at %v, cuts that short", h.FaultsEnd)
 		}
 	}

@@ -118,6 +118,12 @@ func (e *Explanation) writeOdd(p *page) {
 	rows := e.rows
 	others := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return o.has(&r.Event) || r.operation && r.Contradicted })
 	own := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return !o.has(&r.Event) })
+	torn := slices.DeleteFunc(slices.Clone(others), func(r row) bool { return !r.torn })
+	others = slices.DeleteFunc(others, func(r row) bool { return r.torn })
+	if len(torn) > 0 {
+		p.head("Earlier damage that may still be in a file")
+		p.events(nil, torn, true)
+	}
 	who := sentences.List(o.servers)
 	if len(o.servers) > 2 {
 		who = "the servers"

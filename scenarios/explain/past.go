@@ -181,6 +181,9 @@ func (h *history) events() (all []Event) {
 		if !h.past[i] || !tells(e) || isViolation || e.Kind == kind.Started && e.At < firstStarts && !ended[e.Proc] {
 			continue
 		}
+		if h.staysPaused(i) {
+			continue
+		}
 		one := h.event(e)
 		if before != nil && before.Proc == e.Proc && sameStep(before, e) && h.joins(before) && h.joins(e) &&
 			(before.Kind != e.Kind || !one.Contradicted && !all[len(all)-1].Contradicted) { // a long list must not hide it
@@ -193,9 +196,22 @@ func (h *history) events() (all []Event) {
 	return all
 }
 
+// staysPaused reports whether the event at position i ends only one of several pauses of a real server.
+func (h *history) staysPaused(i int) bool {
+	e := &h.Events[i]
+	if e.Kind != kind.Resumed || h.System != realServers {
+		return false
+	}
+	later := h.Events[i+1:]
+	next := slices.IndexFunc(later, func(l record.Event) bool {
+		return l.Proc == e.Proc && slices.Contains([]string{kind.State, kind.Paused, kind.Resumed}, l.Kind)
+	})
+	return next >= 0 && later[next].Kind == kind.Resumed
+}
+
 func (h *history) joins(e *record.Event) bool {
 	switch e.Kind {
-	case kind.Ended:
+	case kind.Ended, kind.Resumed:
 		return h.System != realServers
 	case kind.Log, kind.Fault, kind.DiskWiped, kind.Invoked, kind.Completed, kind.Abandoned:
 		return false
@@ -232,16 +248,18 @@ func (h *history) event(e *record.Event) Event {
 	}
 	switch e.Kind {
 	case kind.Fault:
-		one.Text += h.endsEarly(e)
+		one.Text += h.fileOfSync(e) + h.endsEarly(e)
 		one.major = len(h.struckBy(e)) > 0 && !h.detailsPowerLoss(e)
 		one.Disturbance, one.Procs, one.fault = true, e.Strs("strikes"), e.Str("name")
 		one.server = len(one.Procs) > 0 && !slices.ContainsFunc(one.Procs, func(name string) bool { return !h.isServer(name) })
 		return one
 	case kind.Started, kind.Ended, kind.Panicked, kind.DiskWiped:
 		one.life, one.end, one.wipe = true, e.Kind == kind.Ended, e.Kind == kind.DiskWiped
+		one.power = e.Str("how") == "power"
 		one.matters = one.wipe && mentions(h.finding.Detail, e.Strs("holds")...)
 	case kind.DiskLoss, kind.DiskCorrupted:
 		one.life, one.loss, one.matters = true, true, slices.Contains(h.damages, e.Number)
+		one.torn = e.Int("damaged") > 0 && e.Int("reverted") == 0
 		one.name = len(h.damages) == 0 && min(e.Int("had"), e.Int("has")) < 0
 	case kind.Led:
 		one.leads = true
@@ -249,7 +267,7 @@ func (h *history) event(e *record.Event) Event {
 		one.Text = withoutTime(one.Text)
 		one.same, one.matters, one.foreign = shape(one.Text), mentions(one.Text, h.names...), h.isForeign(one.Text)
 	case kind.Resumed, "goroutine": // the fault has said that a goroutine stands still
-		one.mark = -1
+		one.mark, one.resumes = -1, e.Kind == kind.Resumed
 	case kind.Failed:
 		one.operation, one.failed, one.mark = true, true, -1
 	case kind.Invoked, kind.Handled, kind.Completed, kind.Abandoned:

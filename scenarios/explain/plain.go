@@ -11,6 +11,8 @@ var (
 	field = regexp.MustCompile(` ([\w.-]+)=("(?:[^"\\]|\\.)*"|\S*)`)
 	// ownID matches a field in which a server names itself.
 	ownID = regexp.MustCompile(` (?:local|self)[\w.-]*(?i:id)="?(\w{8,})`)
+	// calledPlace matches the file and line of a goroutine's pause, and then its callers and the file that it uses.
+	calledPlace = regexp.MustCompile(`\S+ \((\S+:\d+)\)(?:, called by \S+ \(\S+:\d+\))+(?:, with the file [^\s,;]+)?`)
 	// quotedWord matches a string of JSON that needs no quotes.
 	quotedWord = regexp.MustCompile(`"([\w/.+*-]+)"`)
 )
@@ -58,4 +60,21 @@ func plainJSON(text string) string {
 	}
 	spaced := strings.NewReplacer(`,"`, `, "`, `},{`, `}, {`).Replace(text[at:])
 	return text[:at] + quotedWord.ReplaceAllString(spaced, "$1")
+}
+
+// withShortPlaces returns rows in which a fault has only the file and line of a place that an earlier one has named.
+func (p *page) withShortPlaces(rows []row) []row {
+	rows = slices.Clone(rows)
+	for i, r := range rows {
+		found := calledPlace.FindStringSubmatch(r.Text)
+		if p.All || !r.Disturbance || found == nil {
+			continue
+		}
+		whole, line := found[0], found[1]
+		if p.places[line] == whole {
+			rows[i].Text = strings.Replace(r.Text, whole, line+" (as above)", 1)
+		}
+		p.places[line] = whole
+	}
+	return rows
 }

@@ -127,9 +127,34 @@ func (h *history) states() (lines []string, drawn bool) {
 			lines = append(lines, drawLog(s, max(first, last-maxEntries+1, 1), last, wide))
 			continue
 		}
-		lines = append(lines, s.Proc+" "+sim.Printable(cmp.Or(s.Text, s.Str("status"))))
+		lines = append(lines, s.Proc+" "+sim.Printable(cmp.Or(s.Text, s.Str("status")))+h.cutsOf(s))
 	}
 	return lines, last > 0
+}
+
+// cutsOf returns words to append to the state of a real server that does not hear some others. A leader among those
+// may not know of its successor.
+func (h *history) cutsOf(state *record.Event) string {
+	var others []string
+	var since sim.Time
+	for _, other := range h.servers() {
+		link := h.newest(func(e *record.Event) bool { return e.Kind == kind.Link && e.Proc == other && e.Str("to") == state.Proc })
+		if link != nil && link.Int("cut") == 1 {
+			others, since = append(others, other), max(since, link.At)
+		}
+	}
+	if len(others) == 0 || h.System != realServers {
+		return ""
+	}
+	text := fmt.Sprintf(", cut off from %s since %s", sentences.List(others), seconds(since))
+	role := h.newest(func(e *record.Event) bool {
+		return e.Proc == state.Proc && slices.Contains([]string{kind.Led, kind.SteppedDown, kind.Ended}, e.Kind)
+	})
+	led := h.newest(func(e *record.Event) bool { return e.Kind == kind.Led && e.At <= since })
+	if role != nil && role == led && state.Str("role") != "leader" {
+		text += "; it led then, and may still act as leader"
+	}
+	return text
 }
 
 // drawLog returns the row of a server: "n1   t2   leads  1 1 2|2".

@@ -31,7 +31,8 @@ type TextOptions struct {
 type page struct {
 	io.Writer
 	TextOptions
-	begun bool
+	begun  bool
+	places map[string]string // see withShortPlaces
 }
 
 func (p *page) head(text string) {
@@ -100,19 +101,10 @@ func (p *page) short(text string, most int) string {
 
 // Write writes the explanation.
 func (e *Explanation) Write(w io.Writer, o TextOptions) {
-	p := &page{Writer: w, TextOptions: o}
+	p := &page{Writer: w, TextOptions: o, places: make(map[string]string)}
 	p.head("What broke")
 	broken := e.Violation
-	if at := slices.IndexFunc(e.Operations, func(o Operation) bool { return o.Wrong }); at >= 0 && e.Why != "" { // the operations below say it better
-		_, note := sentences.CutCaseNote(broken.Detail)
-		if e.real && strings.Contains(broken.Mark, " ") { // a single word only names the operation
-			note = ": " + broken.Mark + note
-		}
-		broken.Detail = fmt.Sprintf("%s, %s, has a wrong response%s", e.Operations[at].Name, p.short(e.Operations[at].What, Width), note)
-	}
-	if e.real { // the operations follow, with their times
-		broken.Detail = ownWords(&broken, e.Operations)
-	}
+	broken.Detail = e.headline(p)
 	p.paragraph("  ", campaign.ViolationLine(broken))
 	if broken.Limitations != "" {
 		p.block(func(w io.Writer) { fmt.Fprint(w, broken.Notes("  ")) }) // a note can have a flag to copy, so it keeps one line
@@ -130,6 +122,7 @@ func (e *Explanation) Write(w io.Writer, o TextOptions) {
 		e.writeNeeds(p)
 	}
 	e.writeOperations(p)
+	p.list("The first operations with the values that it names", e.origins)
 	e.Rare.write(p)
 	standstill, logs := e.Violation.Property == checker.Liveness || len(e.goroutines) > 0, e.real || hasLogs(e.Events)
 	if !standstill {
@@ -184,10 +177,14 @@ func (e *Explanation) writeCommands(p *page, logs bool) {
 	}
 	if p.Export != "" && e.real {
 		line := p.Export
-		if at := slices.IndexFunc(e.Key, func(e Event) bool { return e.loss || e.wipe }); at >= 0 {
-			line += fmt.Sprintf(" \\\n        --at before:%s,after:%[1]s", seconds(e.Key[at].At))
+		if times := e.exportTimes(); len(times) > 0 {
+			line += " \\\n        --at " + strings.Join(times, ",")
 		}
 		command("Get the whole logs, files and responses", line)
+		if e.serverAsserts() {
+			p.paragraph("  ", fmt.Sprintf("The stacks just before the assertion are then in before-%s/n%d/goroutines.",
+				seconds(sim.Time(e.Violation.At)), e.Violation.Node))
+		}
 	}
 	if p.View != "" {
 		command("See it in the browser", p.View)
@@ -202,7 +199,7 @@ func (p *page) events(explained, rows []row, logs bool) {
 			fmt.Fprintln(w)
 		}
 		if logs {
-			timeline(w, rows, p.All)
+			timeline(w, p.withShortPlaces(rows), p.All)
 		} else {
 			diagram(w, rows, p.All)
 		}

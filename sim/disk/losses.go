@@ -1,6 +1,7 @@
 package disk
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,6 +26,7 @@ type comparison struct {
 
 type oldFile struct {
 	version
+	durable []byte
 	past    past
 	syncing bool
 }
@@ -38,7 +40,7 @@ func (d *Disk) comparePowerLoss(path func(name string) string, report func(Loss)
 	var all []string
 	for _, e := range c.old {
 		f := oldFile{version: e.node.version(), past: e.node.past, syncing: d.isSyncing(e.node)}
-		f.data = slices.Clone(f.data)
+		f.data, f.durable = slices.Clone(f.data), slices.Clone(e.node.durable)
 		c.files[e.node] = f
 		all = append(all, e.name)
 	}
@@ -71,6 +73,7 @@ func (c *comparison) lossOf(name string) (l Loss, changed bool) {
 		l.Text = c.nameText(name, l.Had, l.Has)
 	case diff.count > 0 || l.Had != l.Has:
 		l.Text = diff.text(l.File, l.Had, l.Has)
+		l.Reverted = diff.count > 0 && bytes.Equal(old.durable, now.data)
 	default:
 		return l, false
 	}

@@ -61,3 +61,16 @@ func TestPowerLossTold(t *testing.T) {
 		})
 	}
 }
+
+func TestWatchTellsARevertedFileFromATornOne(t *testing.T) {
+	for torn, want := range map[string]bool{"calm": true, "hole 500": false} {
+		b := newBench(t, Options{SectorSize: 16}, "torn n1 t1 #0 = "+torn)
+		var got Loss
+		b.disk.Watch(func(l Loss) { got = l })
+		b.write(b.durable("log", strings.Repeat("a", 24)), strings.Repeat("b", 44), 20)
+		b.disk.PowerLoss()
+		if got.Damaged == 0 || got.Reverted != want {
+			t.Errorf("%s: %+v", torn, got)
+		}
+	}
+}

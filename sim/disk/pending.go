@@ -126,6 +126,9 @@ func (d *Disk) submit(t vfs.Ticket, n *node, err error) {
 	if err == nil {
 		f = d.askSync()
 	}
+	if f.fails {
+		d.noteFailedSync(n)
+	}
 	slot, p := d.pending.take()
 	p.ticket, p.incarnation, p.err = t, d.incarnation, err
 	p.began = d.kernel.Now()

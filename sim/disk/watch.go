@@ -29,6 +29,7 @@ type Loss struct {
 	Text     string // a sentence with the machine as its subject
 	Had, Has int    // the sizes before and after; -1 if the name does not exist
 	Damaged  int    // the number of bytes that differ below both sizes
+	Reverted bool   // these bytes are not torn: the whole file is what was durable before the power loss
 
 	// The other fields follow the file, if it survives with another name.
 	Before, After []byte // the contents without holes; valid during the call
@@ -48,6 +49,20 @@ type Times struct {
 // Watch makes the disk report each loss, until Reset. That does not change the run. The disk then remembers the
 // time of each write, and copies all files at a power loss.
 func (d *Disk) Watch(report func(Loss)) { d.report = report }
+
+// WatchFailedSyncs makes the disk name the file of each sync that SyncFails strikes, until Reset.
+func (d *Disk) WatchFailedSyncs(report func(file string)) { d.reportSync = report }
+
+// noteFailedSync takes nil for a sync of names.
+func (d *Disk) noteFailedSync(n *node) {
+	switch {
+	case d.reportSync == nil:
+	case n == nil:
+		d.reportSync("a directory")
+	default:
+		d.reportSync(cmp.Or(d.listing().nameOf(n, nil), "a removed file"))
+	}
+}
 
 // Watched reports whether Watch is in effect.
 func (d *Disk) Watched() bool { return d.report != nil }

@@ -30,6 +30,9 @@ func (n *node) noteLoss(l disk.Loss) {
 	} else {
 		e.add(l.Text, "file", l.File, "had", l.Had, "has", l.Has)
 	}
+	if l.Reverted {
+		e.add("nothing is torn: the file has exactly its previous contents again", "reverted", true)
+	}
 	if l.Damaged > 0 {
 		e.values = append(e.values, "damaged", l.Damaged)
 	}
@@ -53,6 +56,11 @@ func (n *node) noteLoss(l disk.Loss) {
 			events.AddEffect(n.LastEnd, n.Proc, kind.DiskLoss, text, e.values...)
 		}
 	}
+}
+
+// noteFailedSync follows the fault, which only has the number of the sync.
+func (n *node) noteFailedSync(file string) {
+	n.world.note(n.Proc, kind.Told, "fails to sync "+file, "unsynced", file, "mark", -1)
 }
 
 func (e *lossEvent) addTimes(t disk.Times) {

@@ -110,6 +110,7 @@ func (w *world) addNode(id sim.ProcID) {
 	n.Machine.Reset(&w.stage, id, w.config.Disk)
 	if w.stage.Events != nil || w.config.Narrator != nil {
 		n.Disk.Watch(n.noteLoss)
+		n.Disk.WatchFailedSyncs(n.noteFailedSync)
 	}
 	n.files = files.New(files.Config{
 		Disk: n.Disk, Model: w.model, Now: func() int64 { return n.booted + n.now() }, Moment: func(op files.Op) bool { return n.survives(nemesis.Moment(op)) },

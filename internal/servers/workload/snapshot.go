@@ -14,7 +14,11 @@ func (w *Workload) keepWhole(o *operation, m *message) {
 	}
 	text := fmt.Sprintf("gets an error for %s (%s) at %s: %s", o.name(), o.what(), o.endedAt, m.Text)
 	if o.outcome == answered {
-		text = fmt.Sprintf("has the response to %s (%s) from %s: %s", o.name(), o.what(), o.endedAt, o.answer)
+		answer := string(o.answer)
+		if answer == "null" {
+			answer = o.answerText()
+		}
+		text = fmt.Sprintf("has the response to %s (%s) from %s: %s", o.name(), o.what(), o.endedAt, answer)
 		if m.Text != "" {
 			text += "; error: " + m.Text
 		}
