@@ -20,10 +20,16 @@ func (l Links) Servers() []sim.ProcID { return l.run.Servers }
 func (l Links) Clients() []sim.ProcID { return l.run.Clients }
 
 // Block implements faults.World.
-func (l Links) Block(from, to sim.ProcID) { l.run.Network.Block(from, to) }
+func (l Links) Block(from, to sim.ProcID) {
+	l.noteChange()
+	l.run.Network.Block(from, to)
+}
 
 // Unblock implements faults.World.
-func (l Links) Unblock(from, to sim.ProcID) { l.run.Network.Unblock(from, to) }
+func (l Links) Unblock(from, to sim.ProcID) {
+	l.noteChange()
+	l.run.Network.Unblock(from, to)
+}
 
 // Hold holds back what a server sends to other servers within a time. It arrives after a longer
 // time.
@@ -48,3 +54,10 @@ func (l Links) ScheduleHeal(at sim.Time, slot uint32) {
 
 // Look implements sim.World.
 func (l Links) Look(slot uint32) { l.run.Engine.Look(slot) }
+
+// noteChange lets the record look at the links after this step, which may be that of a server.
+func (l Links) noteChange() {
+	if l.run.recorder != nil {
+		l.run.recorder.linksMoved = true
+	}
+}
