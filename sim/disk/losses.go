@@ -29,6 +29,7 @@ type oldFile struct {
 	durable []byte
 	past    past
 	syncing bool
+	forgot  bool // after a failed sync, the durable bytes may have a gap
 }
 
 // comparePowerLoss cuts the power, and reports each name that has changed.
@@ -39,7 +40,7 @@ func (d *Disk) comparePowerLoss(path func(name string) string, report func(Loss)
 	c := comparison{old: d.listing(), files: map[*node]oldFile{}, path: path}
 	var all []string
 	for _, e := range c.old {
-		f := oldFile{version: e.node.version(), past: e.node.past, syncing: d.isSyncing(e.node)}
+		f := oldFile{version: e.node.version(), past: e.node.past, syncing: d.isSyncing(e.node), forgot: e.node.forgot}
 		f.data, f.durable = slices.Clone(f.data), slices.Clone(e.node.durable)
 		c.files[e.node] = f
 		all = append(all, e.name)
@@ -73,7 +74,7 @@ func (c *comparison) lossOf(name string) (l Loss, changed bool) {
 		l.Text = c.nameText(name, l.Had, l.Has)
 	case diff.count > 0 || l.Had != l.Has:
 		l.Text = diff.text(l.File, l.Had, l.Has)
-		l.Reverted = diff.count > 0 && bytes.Equal(old.durable, now.data)
+		l.Reverted = diff.count > 0 && !old.forgot && bytes.Equal(old.durable, now.data)
 	default:
 		return l, false
 	}
