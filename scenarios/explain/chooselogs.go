@@ -29,6 +29,8 @@ func (e *Event) statement() [2]string {
 	return [2]string{e.Procs[0], e.same}
 }
 
+func (e *Event) beginsEntry() bool { return e.Log && !e.continues }
+
 // withoutEnds leaves out that a process ends, if the disturbance before it has said so.
 func withoutEnds(events []Event) (all []Event) {
 	for _, e := range events {
@@ -56,7 +58,9 @@ func (c *choice) takeWithLogs(o *odd, fewFaults bool) {
 	c.take(1, func(e *Event) bool { return e.failed && e.At >= max(o.since, o.serves) })
 	for _, moment := range c.events {
 		if moment.server && (moment.Breaks || moment.Contradicted) { // the last lines before it
-			c.take(3, func(e *Event) bool { return e.Log && e.At <= moment.At && slices.Equal(e.Procs, moment.Procs) })
+			c.take(3, func(e *Event) bool {
+				return e.beginsEntry() && e.At <= moment.At && slices.Equal(e.Procs, moment.Procs)
+			})
 		}
 	}
 	for _, server := range o.servers { // the end of its last pause
@@ -205,7 +209,7 @@ func (c *choice) costsOfLines(o *odd) map[int]int {
 		if e.life && len(e.Procs) > 0 {
 			lives[e.Procs[0]]++
 		}
-		if !e.Log || !e.server {
+		if !e.beginsEntry() || !e.server {
 			continue
 		}
 		key := inLife{e.statement(), lives[e.Procs[0]], o.has(e), e.subject || e.matters, e.foreign}

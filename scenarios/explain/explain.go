@@ -117,6 +117,7 @@ type traits struct {
 	major      bool        // a fault of servers or links, and not of one message or file
 	matters    bool        // a lost file that findDamages has found, or a wipe or log line with a name from the violation
 	foreign    bool        // a log line with only other names
+	continues  bool        // an indented log line without a kind of its own, such as a frame of a stack
 	operation  bool        // it belongs to an operation of a client
 	subject    bool        // it is about the entry or an operation that the violation names
 }

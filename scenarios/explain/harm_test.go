@@ -53,6 +53,18 @@ func TestStoryBeginsAtTheHarm(t *testing.T) {
 	}
 }
 
+func TestFramesOfAStackTakeNoRows(t *testing.T) {
+	e := explanationOf(t, unshrunk("it is gone", func(p *play) {
+		p.timer("west")
+		p.log("west", "java.io.IOException: the snapshot is corrupt")
+		p.log("west", "    at db.Snapshot.restore(Snapshot.java:3)")
+	}))
+	if text := written(t, e, TextOptions{}); !strings.Contains(text, "IOException") || strings.Contains(text, "Snapshot.java") {
+		t.Error(text)
+	}
+	inOrder(t, written(t, e, TextOptions{All: true}), "IOException", "Snapshot.java")
+}
+
 func TestLaterLossOfANamedServerIsShown(t *testing.T) {
 	r := lostWrite().judged([2]uint64{1, 2})
 	r.Findings[0].Detail = "west has another revision 2"

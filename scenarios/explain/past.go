@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/checker"
@@ -264,6 +265,7 @@ func (h *history) event(e *record.Event) Event {
 	case kind.Led:
 		one.leads = true
 	case kind.Log:
+		one.continues = e.Int("like") == 0 && strings.IndexAny(e.Text, " \t") == 0
 		one.Text = withoutTime(one.Text)
 		one.same, one.matters, one.foreign = shape(one.Text), mentions(one.Text, h.names...), h.isForeign(one.Text)
 	case kind.Resumed, "goroutine": // the fault has said that a goroutine stands still
