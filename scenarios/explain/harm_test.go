@@ -57,7 +57,7 @@ func TestFramesOfAStackTakeNoRows(t *testing.T) {
 	e := explanationOf(t, unshrunk("it is gone", func(p *play) {
 		p.timer("west")
 		p.log("west", "java.io.IOException: the snapshot is corrupt")
-		p.log("west", "    at db.Snapshot.restore(Snapshot.java:3)")
+		p.add("west", kind.Log, "    at db.Snapshot.restore(Snapshot.java:3)")
 	}))
 	if text := written(t, e, TextOptions{}); !strings.Contains(text, "IOException") || strings.Contains(text, "Snapshot.java") {
 		t.Error(text)

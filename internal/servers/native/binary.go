@@ -16,7 +16,7 @@ type Binary struct {
 	Coverage *coverage.Program // gets the counters of each process that ends; nil for a program without counters
 	image    *openedImage      // nil for a program in Go
 	refusals *refusals
-	use      memoryUse
+	use      *memoryUse
 }
 
 // Open prepares a program for its runs. It fails if this machine cannot run guests.
@@ -33,13 +33,13 @@ func Open(e *program.Executable) (*Binary, error) {
 		return openImage(e)
 	}
 	if e.CoverFolders == nil {
-		return &Binary{Executable: *e, refusals: new(refusals)}, nil
+		return &Binary{Executable: *e, refusals: new(refusals), use: new(memoryUse)}, nil
 	}
 	counters, err := coverage.Open(e.Path, e.CoverFolders)
 	if err != nil {
 		return nil, err
 	}
-	return &Binary{Executable: *e, refusals: new(refusals), Coverage: counters}, nil
+	return &Binary{Executable: *e, refusals: new(refusals), use: new(memoryUse), Coverage: counters}, nil
 }
 
 // openedImage has the files of a program that is not built from Go.
@@ -58,7 +58,7 @@ func openImage(e *program.Executable) (*Binary, error) {
 		return nil, err
 	}
 	name, _ := image.Resolve(e.Binary, true, m.Look)
-	return &Binary{Executable: *e, refusals: new(refusals), image: &openedImage{Image: m, program: name}}, nil
+	return &Binary{Executable: *e, refusals: new(refusals), use: new(memoryUse), image: &openedImage{Image: m, program: name}}, nil
 }
 
 func (m *openedImage) miss(name string) {

@@ -47,7 +47,7 @@ func (b *Binary) memoryUse() *memoryUse {
 		b.use.mayRecover = mayHave("runtime/debug.setPanicOnFault")
 		b.use.mayProtect = mayHave("syscall.Mprotect") || mayHave("/unix.Mprotect")
 	})
-	return &b.use
+	return b.use
 }
 
 // functionTable has the names of all functions of a Go program, also of inlined ones. It is empty after an error.
