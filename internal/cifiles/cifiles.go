@@ -147,7 +147,7 @@ func (e Engine) Write(folder string, j Job) (text string, err error) {
 	try := "sh " + campaign.Quoted(p.shown(script.path))
 	text += fmt.Sprintf("\nprogram    %s\nscenarios  %s\nshards     %d, of %s\nknown      known.toml in this folder, if it exists\n\n", j.Package, which, j.Shards, each)
 	text += p.outsideAdvice()
-	return text + fmt.Sprintf("Try the job for a change here:\n\n  %s build && %[1]s change try\n\n%s", try, e.next), nil
+	return text + fmt.Sprintf("Try a short night here:\n\n  %s build && %[1]s try 1\n\n%s", try, e.next), nil
 }
 
 // selectLines keeps the lines of a template that begin with @WITH_GO@, or those with @WITHOUT_GO@. The workers of a

@@ -89,7 +89,7 @@ func TestFindsTheModule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	contains(t, text, "wrote ../ci/simrun.sh", "a module from ../../raftsim,",
+	contains(t, text, "wrote ../ci/simrun.sh", "../tools/go.mod takes a module from ../../raftsim,",
 		"\n  go -C ../tools mod edit -replace raftsim=git.example.com/team/raftsim.git@VERSION\n  go -C ../tools mod tidy\n")
 	if n := strings.Count(text, "a module from"); n != 1 {
 		t.Errorf("%d warnings:\n%s", n, text)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -173,7 +174,8 @@ func (p *place) outsideAdvice() string {
 		in = " -C " + campaign.Quoted(p.module)
 	}
 	for _, r := range p.outside {
-		text += fmt.Sprintf("A job cannot build this yet: go.mod takes a module from %s,\nwhich is outside of the repository.\n", r.folder)
+		text += fmt.Sprintf("A job cannot build this yet: %s takes a module from %s,\nwhich is outside of the repository.\n",
+			path.Join(p.module, "go.mod"), r.folder)
 		remote := "git.example.com/team/REPOSITORY.git"
 		if name, _, _ := strings.Cut(r.module, "@"); strings.HasPrefix(name+"/", "raftsim/") {
 			remote = "git.example.com/team/raftsim.git" + strings.TrimPrefix(name, "raftsim")

@@ -57,6 +57,12 @@ func TestGreenRaceReportIsNotTheLastLine(t *testing.T) {
 	contains(t, out, "is not green.\nwatch: 1\n", "is not green.\nreport: 1\n")
 }
 
+func TestTrialNightHasItsOwnStore(t *testing.T) {
+	out := shell(t, `pack 'echo "$@"; test $3 != report'; program rclone false
+		export SIMRUN_DATA=real SIMRUN_REMOTE=s3:bucket; step try a; test ! -e real`)
+	contains(t, out, "--shard 1/1 --time 2m", "report simrun-ci/try/store --night a", "try: 1\n")
+}
+
 func TestFailedBuildLeavesNoOlderBundle(t *testing.T) {
 	contains(t, shell(t, `pack true; program go false; step build; step shard a 1 1`), "build: 1\n", "has no bundle", "shard: 2\n")
 }

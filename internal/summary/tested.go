@@ -17,7 +17,7 @@ func (s *Summary) tested() (items []string) {
 		items = append(items, counted(v.Counts.Tests.Sum(), "completed test")+", over all seeds")
 	}
 	if s.Evidence != nil && s.Evidence.Counts.WithRace > 0 {
-		items = append(items, "data races in "+counted(s.Evidence.Counts.WithRace, "run"))
+		items = append(items, counted(s.Evidence.Counts.WithRace, "run")+" with the race detector")
 	}
 	if s.SelfCheck != nil && s.SelfCheck.Result == evidence.Noticed {
 		items = append(items, "self-check passed: deliberate data loss was detected")

@@ -53,6 +53,7 @@ func (c *collector) keepFurther(ctx context.Context) {
 		}
 		for i, h := range fingerprint.Choose(hits, c.split) { // later runs may have made some lines usual
 			k := Kept{Finding: Finding{Run: h.Run, Count: 1}, Result: &h.Result, Differs: c.split(h).Beside(c.split(hits[0]))}
+			k.MayBeUsual = c.summary.cannotTellApart(h.fingerprint(), hits[0].fingerprint())
 			k.Unconfirmed = config.isShared(h.Run.Scenario) && ctx.Err() != nil
 			hasFile := slices.ContainsFunc(c.summary.Kept, func(o Kept) bool { return o.IsCheaper && o.Run == h.Run })
 			if i > 0 && config.Out != "" && !hasFile {
@@ -64,6 +65,12 @@ func (c *collector) keepFurther(ctx context.Context) {
 			}
 		}
 	}
+}
+
+// cannotTellApart reports whether two fingerprints differ only in log lines, while no run has passed. Each line then
+// looks rare, also one that follows any fault.
+func (s *Summary) cannotTellApart(a, b fingerprint.Fingerprint) bool {
+	return s.Verdicts[scenarios.Pass] == 0 && a.Calls == b.Calls && a.Operation == b.Operation
 }
 
 func (c *Config) writeFurther(ctx context.Context, h hit) (file string, err error) {

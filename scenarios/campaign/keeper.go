@@ -28,6 +28,8 @@ type Kept struct {
 	Earlier string
 	// Differs: in Summary.Further: what tells the run from the first one of its finding.
 	Differs string
+	// MayBeUsual: in Summary.Further: only log lines differ, and no passing run tells whether they are rare.
+	MayBeUsual bool
 	// IsOriginal: in Summary.Further: it is the first run, and Differs has its rare log lines that the small case lacks.
 	IsOriginal bool
 	// Diagnosis has the class of a failure of a Go test. Repeated: an earlier finding has its cause, see Repeats.

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -17,6 +18,8 @@ type furtherCase struct {
 	Detail   string `json:"detail"`
 	File     string `json:"file"` // "" if it could not be written
 	Problem  string `json:"problem,omitempty"`
+
+	mayBeUsual bool // see campaign.Kept
 }
 
 func furtherCases(s *campaign.Summary, f campaign.Finding) (all []furtherCase) {
@@ -27,7 +30,7 @@ func furtherCases(s *campaign.Summary, f campaign.Finding) (all []furtherCase) {
 		v, _ := k.Result.Primary()
 		c := furtherCase{
 			Scenario: k.Scenario, Seed: scenarios.FormatSeed(k.Seed), Differs: sim.Printable(k.Differs),
-			Detail: campaign.ViolationLine(v), File: k.File,
+			Detail: campaign.ViolationLine(v), File: k.File, mayBeUsual: k.MayBeUsual,
 		}
 		if k.Problem != nil {
 			c.Problem = k.Problem.Error()
@@ -39,13 +42,22 @@ func furtherCases(s *campaign.Summary, f campaign.Finding) (all []furtherCase) {
 
 // writeFurther names the further cases of a finding.
 func writeFurther(w io.Writer, cases []furtherCase) {
+	var usual []string
 	for _, c := range cases {
+		if c.mayBeUsual && c.File != "" {
+			usual = append(usual, c.File)
+			continue
+		}
 		wrap(w, "  ", "    ", fmt.Sprintf("seed %s may be another bug: %s", c.Seed, c.Differs))
 		if c.File == "" {
 			wrap(w, "    ", "    ", c.Problem)
 		} else {
 			fmt.Fprintf(w, "    %s\n", c.File)
 		}
+	}
+	if len(usual) > 0 {
+		wrap(w, "  ", "    ", "further cases with other log lines (no run has passed, so these lines may be usual):")
+		fmt.Fprintf(w, "    %s\n", strings.Join(usual, "\n    "))
 	}
 }
 

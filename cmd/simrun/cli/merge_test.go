@@ -45,7 +45,7 @@ func TestMergeAndPrune(t *testing.T) {
 		{"merge new gone --out new --night today --shards 3", 3, []string{"0 new files", "night today: 0 runs, not green all 3 shards of night today are missing"}},
 		{"merge new --out new --format json", 3, []string{`"exit_code": 3`, `"night": "today"`, `"reasons": [ "all 3 shards`}},
 		{"merge gone --out first --night today", 3, []string{"no shard of night today has written a result"}},
-		{"prune old", 0, []string{"notes.txt", "3 nights: wrote 0 sums, deleted 0 files"}},
+		{"prune old", 0, []string{"notes.txt", "findings of 3 nights, deleted 0 outdated files"}},
 		{"prune new --keep 1 --format json", 0, []string{`"nights": 4`, `"new_sums": 1`, `"deleted_files": 1`}},
 		{"merge new old --out new --night 997", 1, []string{"1 new file night 997: 150 runs"}},
 	} {

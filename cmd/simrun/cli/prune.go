@@ -14,7 +14,7 @@ func newPrune(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "prune STORE",
 		Short: "Make a store smaller, and keep its totals and findings",
-		Long: `Delete the checkpoints that newer ones have replaced. The last --keep nights stay whole. Older nights get one sum in place of their shards. Of their cases, each finding keeps its smallest, its latest, and one with a page. Totals, findings and their states stay the same.
+		Long: `Delete the checkpoints that newer ones have replaced. The last --keep nights stay whole. Older nights keep only the totals of their shards. Of their cases, each finding keeps its smallest, its latest, and one with a page. Totals, findings and their states stay the same.
 
 No other command deletes files of a store. A file that cannot be read is named, and stays. Merge the stores of a night before you prune them.`,
 		Args: exactly(1, "one store"),
@@ -48,6 +48,7 @@ func (a *app) prune(dir string, keep int) error {
 	r := pruneReport{Command: "prune", Nights: p.Nights, Sums: p.Summed, Deleted: p.Deleted, Bytes: p.Bytes, Skipped: skippedFiles(p.Skipped)}
 	return a.writeStoreResult(r, func(w io.Writer) {
 		writeSkipped(w, r.Skipped)
-		fmt.Fprintf(w, "%s: wrote %s, deleted %s of %d kB\n", counted(uint64(r.Nights), "night"), counted(uint64(r.Sums), "sum"), counted(uint64(r.Deleted), "file"), (r.Bytes+999)/1000)
+		fmt.Fprintf(w, "pruned the store: kept the totals and findings of %s, deleted %s (%d kB)\n",
+			counted(uint64(r.Nights), "night"), counted(uint64(r.Deleted), "outdated file"), (r.Bytes+999)/1000)
 	})
 }

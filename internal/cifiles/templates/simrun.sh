@@ -9,9 +9,10 @@
 #     sh ci/simrun.sh wait NIGHT N LIMIT  wait until N shards have ended, for at most LIMIT seconds
 #     sh ci/simrun.sh report NIGHT        merge the shards into the store, prune it, and report
 #     sh ci/simrun.sh change NAME         replay the stored cases and run new seeds, on a copy of the store
+#     sh ci/simrun.sh try NIGHT           run and report a short night on this machine, in simrun-ci/try
 #
 # NIGHT and NAME are words of letters, digits and "-". They select the seeds, so a job that runs again
-# tests the same seeds. The exit codes of report and change are those of "simrun report".
+# tests the same seeds. The exit codes of report, change and try are those of "simrun report".
 # After exit code 75 (object storage has failed) or one above 128 (a signal), run the step again.
 #
 #     SIMRUN_FLAGS              more flags for each campaign
@@ -458,8 +459,17 @@ change() {
 	return "$code"
 }
 
+# try_night leaves the store of the real nights alone, and takes as long as the job for a change.
+try_night() {
+	data=simrun-ci/try remote='' SIMRUN_MAY_BE_FIRST=true SIMRUN_NUMBER=0
+	night_time=$change_time race_night_time=$race_change_time
+	start_night "$1"
+	shard "$1" 1 1
+	report "$1"
+}
+
 usage() {
-	echo "usage: sh ci/simrun.sh build | program | pin NIGHT | shard NIGHT I N | watch NIGHT | wait NIGHT N LIMIT | report NIGHT | change NAME" >&2
+	echo "usage: sh ci/simrun.sh build | program | pin NIGHT | shard NIGHT I N | watch NIGHT | wait NIGHT N LIMIT | report NIGHT | change NAME | try NIGHT" >&2
 	exit 2
 }
 
@@ -481,5 +491,6 @@ shard/4) shard "$2" "$3" "$4" ;;
 wait/4) wait_for_shards "$2" "$3" "$4" ;;
 report/2) report "$2" ;;
 change/2) change "$2" ;;
+try/2) try_night "$2" ;;
 *) usage ;;
 esac

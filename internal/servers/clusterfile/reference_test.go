@@ -58,7 +58,7 @@ For gRPC, write codes in place of statuses: ~missing = ["NotFound"]~ or ~["NOT_F
 	{title: "Disk", sets: []*keySet{diskKeys}, text: "The keys of ~[disk]~. See also [the simulated Linux](simulated-linux.md)."},
 	{title: "Steps", sets: []*keySet{stepKeys, requestStepKeys, commandKeys},
 		text: `A [~[[step]]~](../servers/steps.md) is a command, with ~args~, ~package~ or [~binary~](#servers), or a request.
-A request has the keys of [a client's request](#requests) up to ~json~, and those for responses except ~missing~, with the placeholders of the server, such as ~${address}~.
+A request has [the keys](#requests) ~request~, ~body~, ~headers~ and ~json~, and those for responses except ~missing~. It can use the placeholders of the server, such as ~${address}~.
 It has the [protocol and port](#clients-with-requests) of the first client with requests, unless the step has its own. It has none of that client's headers and rules.`},
 	{title: "Operator", sets: []*keySet{operatorKeys},
 		text: `[~[operator]~](../servers/membership.md) needs one of ~remove~, ~transfer~ and ~snapshot~.

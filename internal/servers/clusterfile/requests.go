@@ -285,7 +285,7 @@ var (
 		example: `{ X-Client = "${client}" }`,
 	})
 	keyJSON = declare(requestKeys, "json", aTrimmedText(), about{
-		doc: "The field of the response that has the result. `\"rows[key=${key}].value\"` selects an element by its " +
+		doc: "The field of the response that has the result. Its name can be `${key}`. `\"rows[key=${key}].value\"` selects an element by its " +
 			"content, and `\\.` is a dot in a name. With gRPC, each read needs it, with the names of the `.proto` " +
 			"file. A stream is a list of its messages, so `\"0.value\"` is in the first one.",
 		example: `"kvs.0.value"`, otherwise: "the whole body",

@@ -127,6 +127,9 @@ func writeOwn(cmd *cobra.Command, folder, server string, content []byte) error {
 	if err != nil {
 		return err
 	}
+	if server == "." {
+		server = "in the same folder"
+	}
 	text := fmt.Sprintf("wrote %s with the server %s\nChange the lines that say CHANGE, and then try a run without faults:\n\n  %s --cluster %s run calm\n",
 		file, server, cmd.Root().Annotations[subject.Program], campaign.Quoted(folder))
 	if mustBeNew(module) == nil {
