@@ -56,6 +56,14 @@ func (l Level) RealTime() bool { return l == StrictSerializable || l == StrictSn
 // Sessions reports whether the level orders only the transactions of each client by their times.
 func (l Level) Sessions() bool { return l == SessionSerializable || l == SessionSnapshot }
 
+// Weaker returns the next level of serializable, snapshot and read committed. The first step keeps real time or sessions.
+func (l Level) Weaker() Level {
+	if l <= Serializable {
+		return l - StrictSerializable + StrictSnapshot
+	}
+	return ReadCommitted
+}
+
 // strict returns the level with real time, if there is one.
 func (l Level) strict() Level {
 	switch {

@@ -92,10 +92,10 @@ type Problem struct {
 }
 
 // Check returns the first problem with each harm. All keys must share one counter of positions. At a position in doubt, it
-// finds only repeated writes. It looks for gaps last, and without the streams whose events cannot be trusted, because a wrong
-// event of one stream would be a gap in all others.
+// finds only repeated writes, and events without a cause. It looks for gaps last, and without the streams whose events
+// cannot be trusted, because a wrong event of one stream would be a gap in all others.
 func Check(operations []Operation, streams []Stream, doubts Doubts) []Problem {
-	c := check{streams: slices.Clone(streams), doubts: doubts}
+	c := check{operations: operations, streams: slices.Clone(streams), doubts: doubts}
 	for at := range streams {
 		c.streams[at].Events = c.orderedEvents(at)
 	}
@@ -122,9 +122,10 @@ func Check(operations []Operation, streams []Stream, doubts Doubts) []Problem {
 }
 
 type check struct {
-	streams  []Stream
-	doubts   Doubts
-	problems []Problem
+	operations []Operation
+	streams    []Stream
+	doubts     Doubts
+	problems   []Problem
 }
 
 func (c *check) add(p *Problem) {
@@ -147,6 +148,10 @@ func (c *check) orderedEvents(stream int) (kept []Event) {
 		isInDoubt := c.doubts.Touch(e.Position, e.Position)
 		e.index = at
 		switch {
+		case isInDoubt && e.Kind == Change && !s.covers(e.Key):
+			c.add(problem(Unwanted, stream, at))
+		case isInDoubt && e.Kind == Change && !slices.ContainsFunc(c.operations, e.canComeFrom):
+			c.add(problem(Invented, stream, at))
 		case isInDoubt && e.Value == "":
 		case e.Kind == Progress:
 			if !isBehind(e, kept) {
@@ -173,6 +178,14 @@ func (c *check) orderedEvents(stream int) (kept []Event) {
 		return nil
 	}
 	return kept
+}
+
+// canComeFrom reports whether an operation explains a change at any position.
+func (e Event) canComeFrom(o Operation) bool {
+	if o.Key != e.Key || o.OnlyReads || e.At < o.Call {
+		return false
+	}
+	return slices.Contains(o.Values, e.Value) || e.Value == "" && len(o.Values) == 0
 }
 
 func isBehind(e Event, earlier []Event) bool {

@@ -130,3 +130,17 @@ func TestAReadShowsThatAnUnknownDeleteHasAnEvent(t *testing.T) {
 		t.Errorf("got %+v", p)
 	}
 }
+
+func TestEventsInDoubtNeedACause(t *testing.T) {
+	operations := []Operation{{Key: "a", Values: []string{"x"}, Call: 2, Return: 3}, {Key: "a", Call: 5, Return: Never}}
+	for e, isInvented := range map[Event]bool{
+		{Key: "a", Value: "x", At: 4}: false, {Key: "a", At: 6}: false,
+		{Key: "a", Value: "y", At: 4}: true, {Key: "b", Value: "x", At: 4}: true, {Key: "a", At: 4}: true,
+	} {
+		e.Position = 1
+		p := Check(operations, []Stream{{From: 1, Events: []Event{e}}}, Doubts{{Low: 1, High: 1}})
+		if (p != nil) != isInvented || isInvented && p[0].Harm != Invented {
+			t.Errorf("%+v: got %+v", e, p)
+		}
+	}
+}

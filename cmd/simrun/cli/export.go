@@ -170,11 +170,25 @@ func (a *app) exportRun(cmd *cobra.Command, name string, f *exportFlags) ([]byte
 	case f.shiviz:
 		err = export.ShiViz(&b, run)
 	default:
+		a.noteWeakReads(rec)
 		if err = export.Jepsen(&b, run); err != nil {
 			err = fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	return b.Bytes(), err
+}
+
+func (a *app) noteWeakReads(rec *record.Record) {
+	var weak uint64
+	for _, account := range rec.Accounts {
+		if account.Weak {
+			weak++
+		}
+	}
+	if weak > 0 {
+		fmt.Fprintf(a.err, "%s: the history leaves out %s that may return old values, so a check of it can miss a violation of the run\n",
+			a.name, counted(weak, "read"))
+	}
 }
 
 func (a *app) noteDropped(rec *record.Record) {

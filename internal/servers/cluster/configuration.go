@@ -119,7 +119,7 @@ var laterFields = []string{
 	"Role.Inspection", "File.LaterPOSIX", "File.Progress", "Role.Formed", "clientKind.formed",
 	"Plan.TTL", "Plan.alwaysExpires",
 	"Plan.isolation", "Role.LeadsTerm", "Role.LeadsWith",
-	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions", "clientKind.positions",
+	"Table.Extended", "Request.Extras", "verb.optional", "Plan.positions", "clientKind.positions", "clientKind.scanned",
 }
 
 // spell returns a text that differs if the values differ. It follows pointers, so the value must have no cycle.

@@ -71,6 +71,18 @@ func (c *RequestClient) readTransaction(t table, operation string, r *requests.R
 	}
 }
 
+// scannedKeys returns the keys of a scan with MGET, whose values Redis sends in that order. c may be nil.
+func (c *RequestClient) scannedKeys() []string {
+	if c == nil || !c.Redis || !c.isOptional(workload.Scan) {
+		return nil
+	}
+	r := c.Operations[workload.Scan]
+	if len(r.Words) == 0 || !strings.EqualFold(r.Words[0], "MGET") || len(r.Placeholders()) > 0 {
+		return nil
+	}
+	return r.Words[1:]
+}
+
 func checkMulti(t table, operation string, commands [][]string) {
 	const example = `"MULTI; GET ${other}; SET ${key} ${value}; EXEC"`
 	last := strings.Join(commands[len(commands)-1], " ")

@@ -42,3 +42,16 @@ func TestMistakesWithMulti(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyMGETShowsTheOrderOfKeys(t *testing.T) {
+	const start = "version = 1\n[[server]]\npackage = '.'\n[[client]]\nredis = 1\nput = 'SET ${key} ${value}'\nget = 'GET ${key}'\n"
+	for request, want := range map[string]string{"mget k1 k0": "k1 k0", "MGET ${key} k0": "", "SUNION k0 k1": ""} {
+		f, err := Parse(FileName, []byte(start+"scan = '"+request+"'"), testFaults)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(f.Clients[0].Requests.scannedKeys(), " "); got != want {
+			t.Errorf("%s: got %q", request, got)
+		}
+	}
+}

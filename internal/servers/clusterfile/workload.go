@@ -118,15 +118,18 @@ func (f *File) readWorkload(t table, model string, clients []table, operator []w
 	clientRoles := slices.Compact(slices.Clone(f.Clients))
 	for i, c := range clients {
 		var formed Formed
+		var scanned []string
 		var positions workload.PositionRequests
 		if i < len(clientRoles) { // it is not after an error
 			formed = clientRoles[i].Formed
 			positions = clientRoles[i].Requests.positionRequests(t, c)
+			scanned = clientRoles[i].Requests.scannedKeys()
 			clientRoles[i].Requests.checkWatch(t, c)
 		}
 		kinds = append(kinds, workload.ClientSettings{
 			Formed:     formed.answer(),
 			Positions:  positions,
+			Scanned:    scanned,
 			Count:      keyClientCount.read(c)[0],
 			Operations: keyReserved.read(c), Final: keyClientFinal.read(c), Pause: keyClientPause.read(c),
 		})

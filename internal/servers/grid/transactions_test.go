@@ -74,3 +74,8 @@ func TestTransactionsInARecord(t *testing.T) {
 	prints("write skew", "check", history, "--model", "rw-register", "--isolation", "strict-serializable")
 	prints("\nstrict-snapshot: ", "check", history, "--model", "rw-register", "--isolation", "strict-snapshot")
 }
+
+func TestScansMustCatchUp(t *testing.T) {
+	p := promised{requests: requestsWithTransactions, workload: "positions = 'store'\nisolation = 'read-committed'"}
+	p.mustFail(t, "unlisted-key", "LIN/wrong-listing: scan did not catch up")
+}

@@ -42,6 +42,7 @@ type client struct {
 	waits    bool           // for the others to end that round
 
 	watcher watcher
+	scans   finalScans
 
 	failures   int // since the last answer, and since the faults ended
 	lastError  string
@@ -86,6 +87,9 @@ func (c *client) instruct() reply {
 	}
 	if c.finished && c.lagsWithWatch() && w.owing() == nil {
 		c.planCatchUp()
+	}
+	if c.owesScan() && !c.lagsWithWatch() && w.owing() == nil {
+		c.planScan()
 	}
 	c.endPauseAtCue()
 	if c.beginAt > w.now() {
@@ -298,6 +302,7 @@ func (c *client) complete(m *message) {
 		}
 	}
 	c.noteForming(o)
+	c.takeFinalScan(o)
 }
 
 // abandon ends the current operation without an answer.
@@ -309,6 +314,7 @@ func (c *client) abandon(how outcome, m *message) {
 	o.outcome, o.ended, o.reason, c.current = how, w.now(), fmt.Sprintf("%.500s", reason), nil
 	o.faultsAtEnd, o.advice = w.faults(), m.Advice
 	c.takeError(o, m)
+	c.takeFinalScan(o)
 	c.failures++
 	c.lastError, c.lastAdvice = reason, m.Advice
 	if o.Final {

@@ -11,14 +11,22 @@ import (
 )
 
 // judgeRefusals makes such a run inconclusive.
-func (w *Workload) judgeRefusals() {
+func (w *Workload) judgeRefusals(scopes []string) {
+	isConfused := map[string]bool{} // by scope
+	for _, scope := range scopes {
+		isConfused[scope] = w.doubtsIn(scope, nil) != nil
+	}
 	for _, s := range w.watching.streams {
 		if !s.compacted {
 			continue
 		}
 		wanted, earlier := max(s.From, s.last+1), w.history[:s.operationsAtEnd]
 		newest := w.firstAtNewestPosition(s.Key, earlier)
-		if newest == nil || slices.ContainsFunc(earlier, func(o *operation) bool { return o.mayCompact(wanted, newest) }) {
+		lowest := wanted
+		if isConfused[""] || isConfused[s.Key] { // after a counter went back, any compaction can be above its newest position
+			lowest = 0
+		}
+		if newest == nil || slices.ContainsFunc(earlier, func(o *operation) bool { return o.mayCompact(lowest, newest) }) {
 			continue
 		}
 		serverHasIt := newest.ret < s.by.call && (s.by.Final || newest.endedAt == s.by.endedAt)

@@ -19,38 +19,75 @@ const (
 	WrongListing = "wrong-listing"
 )
 
+const tooMany = "too many responses are wrong to check the other transactions"
+
 // judgeTransactions checks the isolation level. If it cannot decide, it says why.
-// It goes on without the reads of each anomaly, so that a known anomaly does not hide another one.
 func (w *Workload) judgeTransactions(parts *Workload) (all []checker.Violation, undecided string) {
 	if !w.plan.hasTransactions() {
 		return nil, ""
 	}
-	const tooMany = "too many responses are wrong to check the other transactions"
 	all = w.wrongListings()
 	wrong, isComplete := parts.wrongReads()
 	if !isComplete {
 		return all, tooMany
 	}
-	history := w.transactions(wrong)
-	for range mostWrongReads {
+	anomalies, undecided := w.addAnomalies(nil, w.transactions(wrong), txn.ReadWrite)
+	if anomalies != nil && undecided == "" { // two cycles can share a read, so now break each one at its other reads
+		anomalies, undecided = w.addAnomalies(anomalies, w.transactions(wrong), txn.WriteRead)
+	}
+	return append(all, anomalies...), undecided
+}
+
+// addAnomalies goes on without some reads of each anomaly, so that a known anomaly does not hide another one.
+func (w *Workload) addAnomalies(all []checker.Violation, history []txn.Transaction, cut txn.EdgeKind) (_ []checker.Violation, undecided string) {
+	const mostSearches = 16
+	for checks, searches := 0, 0; checks < mostWrongReads && searches < mostSearches; checks++ {
 		result := w.checkIsolation(history)
 		if len(result.Anomalies) == 0 {
-			w.lacksOrder = !result.Exact
+			w.lacksOrder = w.lacksOrder || !result.Exact
 			return all, whyUndecided(&result)
 		}
 		keepsSnapshots := w.keeps(history, txn.StrictSnapshot)
-		for _, a := range result.Anomalies {
-			mark := w.markOfAnomaly(&a, keepsSnapshots)
+		for i := range result.Anomalies {
+			a := &result.Anomalies[i]
+			mark := w.markOfAnomaly(a, keepsSnapshots)
+			if a.Type == txn.NoOrder && !keepsSnapshots {
+				*a, mark = w.worstWithoutOrder(*a, history)
+				searches++
+			}
 			if !slices.ContainsFunc(all, func(v checker.Violation) bool { return v.Mark == mark }) {
-				all = append(all, w.anomalyViolation(&a, mark, keepsSnapshots))
+				all = append(all, w.anomalyViolation(a, mark, keepsSnapshots))
 			}
 		}
-		if keepsSnapshots || result.Anomalies[0].Type == txn.NoOrder { // the search gives all that remains one name
+		if keepsSnapshots { // all that remains is write skew
 			return all, ""
 		}
-		dropReadsOf(&result.Anomalies[0], history)
+		dropReadsOf(&result.Anomalies[0], history, cut)
 	}
 	return all, tooMany
+}
+
+// worstWithoutOrder is for an anomaly that only the search shows. It returns that of the weakest level that the history
+// is known to break, and a mark with that level and the kind of reads.
+func (w *Workload) worstWithoutOrder(a txn.Anomaly, history []txn.Transaction) (worst txn.Anomaly, mark string) {
+	level := w.plan.isolation
+	for level != txn.ReadCommitted {
+		found := w.checkLevel(history, level.Weaker(), w.budget()).Anomalies
+		if found == nil {
+			break
+		}
+		a, level = found[0], level.Weaker()
+	}
+	subject := "the reads of several transactions break"
+	switch {
+	case a.Type != txn.NoOrder:
+		return a, w.markOfAnomaly(&a, false)
+	case slices.ContainsFunc(a.Transactions, func(id int) bool { return w.history[id].refused() }):
+		subject = "a refused cas breaks"
+	case len(a.Transactions) == 1:
+		subject = "the reads of one transaction break"
+	}
+	return a, fmt.Sprintf("%s %s (%s)", subject, level, a.Code())
 }
 
 // checkIsolation tries the cheap checks first.
@@ -259,6 +296,7 @@ func (w *Workload) wrongListings() []checker.Violation {
 
 // addTransactionEvidence demands a value from each kind that reads, since a weak level allows reads that are always empty.
 func (w *Workload) addTransactionEvidence(c *evidence.Counts) {
+	w.addListingEvidence(c)
 	c.WithoutOrder = evidence.One(w.lacksOrder)
 	hasValue := func(s access) bool { return s.Value != "" }
 	for _, v := range w.plan.verbs {

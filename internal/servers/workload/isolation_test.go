@@ -2,11 +2,14 @@ package workload
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"raftsim/internal/evidence"
 	"raftsim/internal/servers/requests"
+	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
 
@@ -40,6 +43,7 @@ func (w *Workload) addTransaction(line string) {
 }
 
 func TestLevelsOfTransactions(t *testing.T) {
+	const both, deleted = "read skew (G-single); write skew (G2-item)", "txn 3 0 k0< k1<; txn 4 0 k0< k1<; "
 	const skew = "txn 3 5 k0=a k1<c; txn 4 6 k1=b k0<d"
 	for _, c := range []struct{ level, reads, history, want string }{
 		{history: skew, want: "write skew (G2-item)"},
@@ -72,6 +76,11 @@ func TestLevelsOfTransactions(t *testing.T) {
 		{history: "txn 3 4 own<c k0<d; scan 5 6 =d =b", level: "snapshot", want: "read skew (G-single)"},
 		{history: "txn 3 6 own<c; scan 4 5 =a =b; scan 7 8 =a =b /t/own=c"},
 		{history: "cas 3 4 k0=a", level: "read-committed", want: "cas was refused without a restart"},
+		{history: "txn 3 8 k2<e k3<f; txn 4 7 k2= k3=f k0=a k1<c; txn 5 6 k1=b k0<d", want: both},
+		{history: "txn 3 8 k2<e k3<f; txn 4 7 k2= k3=f k1<c; txn 5 6 k1=b k2<d", want: both},
+		{history: deleted + "scan 5 6 =a", want: "the reads of one transaction break strict-snapshot (no-order)"},
+		{history: deleted + "get 5 6 k1=; get 7 8 k0=a", want: "the reads of several transactions break strict-snapshot (no-order)"},
+		{history: deleted + "cas 5 6 k1=b; get 7 8 k0=a", want: "a refused cas breaks strict-snapshot (no-order)"},
 		{history: "scan 3 4 =a", want: "scan lacks a key"},
 		{history: "txn 3 4 k1<; scan 5 6 /t/k0=a"},
 		{history: "scan 3 4 =a =b =a", want: "scan repeats a key"},
@@ -150,6 +159,65 @@ func TestTransactionsOnOldSnapshotsPass(t *testing.T) {
 			b.addOldSnapshots(seed, seed%2 == 1)
 			if j := b.Workload.judge(); len(j.Violations) > 0 || b.lacksOrder {
 				t.Errorf("%s, seed %d: got %v, %q", level, seed, j.Violations, j.Undecided)
+			}
+		}
+	}
+}
+
+func TestViolationSaysIfTheLevelAloneAllowsIt(t *testing.T) {
+	for level, allows := range map[string]bool{"serializable": true, "session-serializable": false, "strict-snapshot": false} {
+		b := newBench(t, Settings{Model: "kv", Isolation: level, Operations: map[string]int{"get": 1, "put": 1, Txn: 1}})
+		for _, line := range []string{"txn 1 2 k0<a", "txn 3 4 k0<b", "get 5 6 k0=a"} {
+			b.addTransaction(line)
+		}
+		if v := b.Workload.judge().Violations; len(v) != 1 || strings.Contains(v[0].Detail, "alone would allow") != allows {
+			t.Errorf("%s: got %v", level, v)
+		}
+	}
+}
+
+// playScans runs a correct store, whose scans return the values of k0 and k1 after a change.
+func (b *bench) playScans(change func(values []string)) *world.Outcome {
+	s := newStore()
+	return b.play(func(o op) message {
+		if o.Name != Scan {
+			return s.serve(o)
+		}
+		values := []string{s.values["k0"], s.values["k1"]}
+		change(values)
+		return ok(values)
+	})
+}
+
+func TestScansWithSwappedValues(t *testing.T) {
+	for _, keys := range [][]string{nil, {"t:k0", "t:k1"}, {"k1", "k0"}} {
+		b := newBench(t, Settings{
+			Model: "kv", Keys: 2, Operations: map[string]int{"get": 1, "put": 1, Scan: 1}, Clients: []ClientSettings{{Count: 2, Scanned: keys}},
+		})
+		o := b.playScans(slices.Reverse)
+		var c evidence.Counts
+		b.addListingEvidence(&c)
+		if (len(o.Violations) > 0) != slices.Contains(keys, "t:k0") || c.Needs[0].Met != evidence.One(keys != nil) {
+			t.Errorf("%v: got %v and %v", keys, o.Violations, c.Needs)
+		}
+	}
+}
+
+func TestScansConverge(t *testing.T) {
+	for _, reads := range []string{linearizable, stale} {
+		for until, passes := range map[time.Duration]bool{3 * benchWindow: true, time.Hour: false} {
+			b := newBench(t, Settings{
+				Model: "kv", Keys: 2, Reads: reads, Isolation: "read-committed", Operations: map[string]int{"get": 1, "put": 1, Scan: 1},
+			})
+			o := b.playScans(func(values []string) {
+				if b.now() < sim.Time(until) {
+					values[1] = ""
+				}
+			})
+			if passes {
+				wantPass(t, b, o)
+			} else {
+				wantViolation(t, o, "LIN/wrong-listing", "lacks the last write of k1")
 			}
 		}
 	}

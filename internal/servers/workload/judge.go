@@ -37,6 +37,7 @@ func (w *Workload) judge() workload.Judgement {
 	w.adviseOnRefusals(j.Violations)
 	w.explainMissing(w.rounds.violations)
 	j.Violations, found.Undecided = append(j.Violations, w.rounds.violations...), distinct(append(found.Undecided, w.rounds.undecided...))
+	w.adviseOnLevel(j.Violations)
 	anomalies, undecided := w.judgeTransactions(parts)
 	j.Violations = append(j.Violations, anomalies...)
 	j.Violations = w.judgeExtras(j.Violations)

@@ -19,6 +19,7 @@ type ClientSettings struct {
 	Formed FormedAnswer
 
 	Positions PositionRequests
+	Scanned   []string // the keys of Scan in the order of its values, if the request shows that
 }
 
 // clientKind is the plan of some clients. The numbers are positions in Plan.verbs.
@@ -29,6 +30,7 @@ type clientKind struct {
 	formed FormedAnswer
 
 	positions PositionRequests
+	scanned   []string
 }
 
 // kindOf returns the plan of a client.
@@ -91,7 +93,7 @@ func (p *Plan) addKinds(s *Settings) *SettingError {
 		return wrong("operations", "is in every table of clients: one table must lack it, so that its clients do the first and the final operations").ofClient(0)
 	}
 	for i, c := range s.Clients {
-		k := clientKind{pause: c.Pause, formed: c.Formed, positions: c.Positions}
+		k := clientKind{pause: c.Pause, formed: c.Formed, positions: c.Positions, scanned: c.Scanned}
 		for _, name := range c.Operations {
 			at := position(p.verbs, name)
 			if slices.Contains(p.final, at) {

@@ -5,6 +5,7 @@ package workload
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"raftsim/checker"
@@ -71,6 +72,24 @@ func (w *Workload) adviseOnRefusals(violations []checker.Violation) {
 			violations[i].Detail += withAdvice("A cas must be linearizable at each level. If it may compare an old state, " +
 				"list its refusal under no_effect, or return simclient.NoEffect")
 		}
+	}
+}
+
+// adviseOnLevel tells the violations of single keys from those of the level, which may order writes against real time.
+func (w *Workload) adviseOnLevel(violations []checker.Violation) {
+	if len(violations) == 0 || w.plan.isolation.RealTime() {
+		return
+	}
+	result, allows := w.checkLevel(w.transactions(nil), w.plan.isolation, adviceSteps), "would allow"
+	if result.Anomalies != nil {
+		return
+	}
+	if !result.Exact {
+		allows = "may allow"
+	}
+	for i := range violations {
+		violations[i].Detail += withAdvice(fmt.Sprintf("The level %s alone %s this. But at each level, the writes of a key "+
+			"must be linearizable, and get must follow the key reads", w.plan.isolation, allows))
 	}
 }
 

@@ -129,3 +129,18 @@ func TestGoClientThatOmitsAPosition(t *testing.T) {
 		t.Errorf("got %q and %q", got, b.unchecked)
 	}
 }
+
+func TestRefusalAfterTheRevisionWentBack(t *testing.T) {
+	for second, hasVerdict := range map[string]bool{"p1": true, "p3": false} {
+		b := newBench(t, Settings{
+			Model: "kv", Positions: ofStore, Operations: map[string]int{"get": 1, "put": 1, Watch: 1}, Unjudged: map[string]int{"compact": 1},
+		})
+		for _, line := range []string{"put k0 a 1 2 p2", "put k0 b 3 4 " + second, "compact k0 - 5 6", "put k0 c 7 8 p4", "watch k0 - 9 10"} {
+			b.addWithPositions(line)
+		}
+		b.watching.streams = []*stream{{by: b.history[4], last: 3, compacted: true, operationsAtEnd: 5}}
+		if j := b.Workload.judge(); (b.unchecked == "") != hasVerdict || (j.Violations != nil) != hasVerdict {
+			t.Errorf("%s: got %q and %v", second, b.unchecked, j.Violations)
+		}
+	}
+}

@@ -38,6 +38,7 @@ type access = requests.Access
 type transaction struct {
 	steps             []access
 	repeated, foreign []requests.Row // of a scan
+	namesKeys         bool           // a row has both a key and a value
 }
 
 func (v verb) isTransaction() bool {
@@ -185,6 +186,7 @@ func (c *client) takeReads(o *operation) (needs string) {
 		if err != nil {
 			return "a []simclient.Row, a map[string]string, or all values as a []string"
 		}
+		nameRows(rows, c.kind.scanned)
 		c.workload.takeRows(o, rows)
 	case o.is(Txn):
 		var steps []access
@@ -231,6 +233,7 @@ func (w *Workload) takeRows(o *operation, rows []requests.Row) {
 		if row.Value == "" {
 			continue
 		}
+		o.namesKeys = o.namesKeys || row.Key != ""
 		key := w.keyOfValue(row.Value)
 		isAsWritten := key != "" && strings.HasSuffix(cmp.Or(row.Key, key), key)
 		if !isAsWritten {

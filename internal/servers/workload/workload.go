@@ -201,7 +201,10 @@ func (w *Workload) BeginFinal() {
 // Done reports whether the clients have done all that they owe after the faults.
 func (w *Workload) Done() bool {
 	hasVerdict := w.judging == noJudge || w.judging == judged
-	return w.owing() == nil && w.lagging() == nil && hasVerdict
+	if w.owing() != nil || !hasVerdict {
+		return false
+	}
+	return w.lagging() == nil && !w.owesScans()
 }
 
 // Close lets no further operation begin. It reports whether the judge of the client program still has to give
@@ -253,6 +256,7 @@ func (w *Workload) Overdue(when string) {
 	c := w.owing()
 	if c == nil {
 		w.watchesOverdue(when)
+		w.scansOverdue(when)
 	}
 	if c == nil || w.mistake != nil {
 		return // Conclude notices a judge that has not answered

@@ -21,11 +21,11 @@ func (w *Workload) judgeWatches(all []checker.Violation) []checker.Violation {
 	if !w.plan.has(Watch) || w.claims == nil {
 		return all
 	}
-	w.judgeRefusals()
 	scopes := []string{""}
 	if w.plan.positions == ofKey {
 		scopes = w.keyNames()
 	}
+	w.judgeRefusals(scopes)
 	var found []checker.Violation
 	for _, scope := range scopes {
 		found = withNew(found, w.judgeStreams(scope, all)...)

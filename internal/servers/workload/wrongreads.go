@@ -49,13 +49,30 @@ func (k *keyHistory) takeBack(at int) readOfKey {
 	return readOfKey{call: o.call, key: o.Key, value: o.Old}
 }
 
-// dropReadsOf removes the reads that show an anomaly. A cycle of blind writes rests on the reads of their keys.
-func dropReadsOf(a *txn.Anomaly, history []txn.Transaction) {
+// dropReadsOf removes few of the reads that show an anomaly: if possible, only those of its edges of the kind cut.
+// A cycle of blind writes rests on the reads of their keys.
+func dropReadsOf(a *txn.Anomaly, history []txn.Transaction, cut txn.EdgeKind) {
+	makes := func(kind txn.EdgeKind) func(int, txn.Step) bool {
+		return func(id int, s txn.Step) bool {
+			return slices.ContainsFunc(a.Cycle, func(e txn.Edge) bool {
+				reader := e.From
+				if kind == txn.WriteRead {
+					reader = e.To
+				}
+				isSameRead := reader == id && e.Key == s.Key && e.Value == s.Value
+				return e.Kind == kind && isSameRead
+			})
+		}
+	}
 	isPart := func(id int, s txn.Step) bool {
-		if a.Cycle == nil {
+		if a.Cycle == nil && a.Type != txn.NoOrder {
 			return id == a.Transactions[0] && s.Key == a.Key && s.Value == a.Value
 		}
 		return slices.Contains(a.Transactions, id)
+	}
+	needsSearch := func(id int, s txn.Step) bool {
+		namesNoWrite := s.Kind == txn.Differs || !s.Value.Present
+		return a.Type == txn.NoOrder && namesNoWrite && isPart(id, s)
 	}
 	seesCycle := func(_ int, s txn.Step) bool {
 		return slices.ContainsFunc(a.Cycle, func(e txn.Edge) bool {
@@ -65,7 +82,9 @@ func dropReadsOf(a *txn.Anomaly, history []txn.Transaction) {
 	sharesKey := func(_ int, s txn.Step) bool {
 		return slices.ContainsFunc(a.Cycle, func(e txn.Edge) bool { return e.Key == s.Key })
 	}
-	for _, shows := range []func(int, txn.Step) bool{isPart, seesCycle, sharesKey} {
+	for _, shows := range []func(int, txn.Step) bool{
+		makes(cut), makes(txn.ReadWrite), makes(txn.WriteRead), needsSearch, isPart, seesCycle, sharesKey,
+	} {
 		dropped := 0
 		for i, t := range history {
 			history[i].Steps = slices.DeleteFunc(t.Steps, func(s txn.Step) bool { return s.Kind != txn.Write && shows(t.ID, s) })

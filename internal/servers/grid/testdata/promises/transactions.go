@@ -69,12 +69,20 @@ func transact(steps ...step) (any, int) {
 	return committed{Steps: steps, Revision: revision}, status
 }
 
+var scannedChanges int
+
 func scan(args) (any, int) {
 	view := maps.Clone(values)
 	switch bug {
 	case "read-skew":
 		view = values
+	case "unlisted-key":
+		delete(view, "k1")
 	case "old-snapshot":
+		if len(changes) == scannedChanges { // an idle server catches up
+			break
+		}
+		scannedChanges = len(changes)
 		clear(view)
 		for _, c := range changes[:max(0, len(changes)-3)] {
 			maps.Copy(view, c.Values)
