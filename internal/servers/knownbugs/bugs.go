@@ -35,6 +35,7 @@ type bug struct {
 	Missed, Why      string
 	Further, Control bool
 	Sign             []sign
+	CaseSign         []sign `toml:"case_sign"` // further signs, only for Cases
 }
 
 // readSystems reads the examples in a folder that have a list of bugs.
@@ -140,7 +141,7 @@ func (s *system) problemOf(b *bug) string {
 			return fmt.Sprintf("%s: it would share the campaigns %s with %s: give both the same version and flags, or let them differ in a letter", b.ID, t.name(), other.ID)
 		}
 	}
-	return cmp.Or(s.problemOfCases(b.ID, b.Cases), t.problemOfSigns(b.ID, b.Sign))
+	return cmp.Or(s.problemOfCases(b.ID, b.Cases), t.problemOfSigns(b.ID, slices.Concat(b.Sign, b.CaseSign)))
 }
 
 // problemOfSigns is that of the target's subject, for a row with a name.

@@ -73,6 +73,7 @@ func (s *system) bugRows() (all []*bug) {
 		for _, name := range slices.Sorted(maps.Keys(b.Cases)) {
 			further := *b
 			further.Case, further.Origin = name, b.Cases[name]
+			further.Sign = slices.Concat(b.Sign, b.CaseSign)
 			all = append(all, &further)
 		}
 	}

@@ -81,6 +81,7 @@
 //	case = "bugs/E2.seed"         # a run that shows it; a bug that is found must have one
 //	origin = "edited"             # of the case: "search" (also if shrunk), "narrowed" by find, "edited" from a hit, or "prepared"
 //	# cases = { "bugs/E2-grpc.seed" = "search" }  # further cases, each with its origin; the tables do not count them
+//	#                               # they may also fit a [[bug.case_sign]], which campaigns do not use
 //	# missed = "search"           # if it is not found: "workload", "fault", "judge" or "search"
 //	why = "..."                   # the mechanism, or the cause of the miss
 //	[[bug.sign]]                  # a run is a hit if one sign fits

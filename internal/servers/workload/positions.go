@@ -198,7 +198,7 @@ func (w *Workload) noteLackingPositions() {
 			}
 		}
 		if o.results.Position == nil && reports[source{client: o.client, name: o.Name}] && w.unchecked == "" {
-			w.unchecked = fmt.Sprintf("%s (%s) has no position, unlike others of its client: call op.Position after each success", o.name(), o.what())
+			w.unchecked = fmt.Sprintf("%s (%s) has no position, unlike others of its client: call simclient.Position after each success", o.name(), o.what())
 		}
 	}
 }
@@ -214,15 +214,15 @@ func (w *Workload) addPositionEvidence(c *evidence.Counts) {
 	}
 	hasPositions := w.hasPositions()
 	if hasPositions {
-		add(ofPositions, "give the writes of a built-in model the key position, or call op.Position in a Go client")
+		add(ofPositions, "give the writes of a built-in model the key position, or call simclient.Position in a Go client")
 	}
 	if w.plan.draws(Next) {
-		add(ofIDs, "check the request next, or call op.Position in a Go client")
+		add(ofIDs, "check the request next, or call simclient.Position in a Go client")
 	}
 	for _, o := range w.history {
 		if hasPositions && w.claims.writeOf(o) == o {
 			c.AddNeed(evidence.Need{
-				Name: "no-position", Text: "the positions of " + o.Name, Help: "add position, or call op.Position",
+				Name: "no-position", Text: "the positions of " + o.Name, Help: "add position, or call simclient.Position",
 				Met: evidence.One(o.results.Position != nil), Optional: true,
 			})
 		}

@@ -125,7 +125,7 @@ func (w *Workload) judgedMarks() string {
 func TestGoClientThatOmitsAPosition(t *testing.T) {
 	b := newBench(t, Settings{Model: "kv", Positions: ofStore})
 	b.addHistory("put k0 a 1 2 p1; put k0 b 3 4")
-	if got := b.judgedMarks(); got != "" || !strings.Contains(b.unchecked, "op.Position") {
+	if got := b.judgedMarks(); got != "" || !strings.Contains(b.unchecked, "simclient.Position") {
 		t.Errorf("got %q and %q", got, b.unchecked)
 	}
 }

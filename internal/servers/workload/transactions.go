@@ -149,7 +149,7 @@ func (w *Workload) stepsOfShape(o *operation, shape uint32) (steps []access) {
 	return steps
 }
 
-// takeOwnSteps takes the list of simclient.Op.SetSteps, if the results have one.
+// takeOwnSteps takes the list of simclient.SetSteps, if the results have one.
 func (c *client) takeOwnSteps(o *operation) {
 	if o.results.Steps == nil {
 		return
@@ -193,7 +193,7 @@ func (c *client) takeReads(o *operation) (needs string) {
 		err := json.Unmarshal(o.answer, &steps)
 		isList := err == nil && len(steps) > 0 && !slices.ContainsFunc(steps, func(s access) bool { return s.Key == "" })
 		if !isList || !slices.Equal(writesAmong(steps), writesAmong(o.steps)) {
-			return "the list of op.Steps or op.SetSteps, with the values of its reads"
+			return "the list of simclient.Steps or simclient.SetSteps, with the values of its reads"
 		}
 		o.steps = steps
 	}

@@ -1,11 +1,12 @@
 package simclient
 
 // Further inputs and results of an operation have messages of their own, so that programs without them keep their runs.
+// They are functions, because a new method of Op moves the addresses in each program, and so its digests.
 
 import "encoding/json"
 
 // inputs fills a struct with what the simulator has chosen for the operation. It does nothing after the operation has ended.
-func (op Op) inputs(into any) {
+func inputs(op Op, into any) {
 	if op.notes == nil {
 		return
 	}
@@ -18,14 +19,14 @@ func (op Op) inputs(into any) {
 }
 
 // input returns the value that a placeholder would have in a request of cluster.toml, or "".
-func (op Op) input(placeholder string) string {
+func input(op Op, placeholder string) string {
 	var in struct{ Values map[string]string }
-	op.inputs(&in)
+	inputs(op, &in)
 	return in.Values[placeholder]
 }
 
 // report sets some results of the operation to the fields of a struct. It does nothing after the operation has ended.
-func (op Op) report(results any) {
+func report(op Op, results any) {
 	if op.notes == nil {
 		return
 	}

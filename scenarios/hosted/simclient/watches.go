@@ -73,7 +73,7 @@ func watchWith(f WatchFunc, oneKey bool) Func {
 	var closeSlot [2]context.CancelFunc
 	return func(ctx context.Context, op Op) (any, error) {
 		var in struct{ Watch struct{ From, Slot uint64 } }
-		op.inputs(&in)
+		inputs(op, &in)
 		if closeEarlier := closeSlot[in.Watch.Slot]; closeEarlier != nil {
 			closeEarlier()
 		}

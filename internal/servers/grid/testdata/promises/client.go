@@ -15,8 +15,8 @@ var operations = map[string]simclient.Func{
 	"get": func(ctx context.Context, op simclient.Op) (any, error) {
 		var r row
 		err := call(ctx, op, "get?k="+op.Key, &r)
-		op.Position(r.Modified)
-		op.CurrentPosition(r.Revision)
+		simclient.Position(op, r.Modified)
+		simclient.CurrentPosition(op, r.Revision)
 		return r.Value, err
 	},
 	"put": func(ctx context.Context, op simclient.Op) (any, error) {
@@ -33,7 +33,7 @@ func write(ctx context.Context, op simclient.Op, path string) error {
 	var r row
 	err := call(ctx, op, path, &r)
 	if err == nil {
-		op.Position(r.Revision)
+		simclient.Position(op, r.Revision)
 	}
 	return err
 }

@@ -13,7 +13,7 @@ func init() {
 	for _, verb := range []string{"acquire", "release", "renew"} {
 		handle(verb, func(arg args) (any, int) { return nil, serveLock(verb, arg) })
 		operations[verb] = func(ctx context.Context, op simclient.Op) (any, error) {
-			err := call(ctx, op, fmt.Sprintf("%s?k=%s&v=%s&ttl=%v", verb, op.Key, op.Client, op.TTL()), new(any))
+			err := call(ctx, op, fmt.Sprintf("%s?k=%s&v=%s&ttl=%v", verb, op.Key, op.Client, simclient.TTL(op)), new(any))
 			if err == errRefused {
 				return false, nil
 			}

@@ -42,11 +42,11 @@ func init() {
 	operations["next"] = func(ctx context.Context, op simclient.Op) (any, error) {
 		var id uint64
 		err := call(ctx, op, "next", &id)
-		op.Position(id)
+		simclient.Position(op, id)
 		return nil, err
 	}
 	operations["trim"] = func(ctx context.Context, op simclient.Op) (any, error) {
-		return nil, call(ctx, op, fmt.Sprint("trim?at=", op.RecentPosition()), new(any))
+		return nil, call(ctx, op, fmt.Sprint("trim?at=", simclient.RecentPosition(op)), new(any))
 	}
 }
 

@@ -26,17 +26,17 @@ func init() {
 		return transact(steps...)
 	})
 	operations["txn"] = func(ctx context.Context, op simclient.Op) (any, error) {
-		steps := op.Steps()
+		steps := simclient.Steps(op)
 		if op.Number%4 == 0 {
-			other, value := op.Other()
+			other, value := simclient.Other(op)
 			steps = []step{{Key: other}, {Key: "own"}, {Write: true, Key: "own", Value: value}}
-			op.SetSteps(steps)
+			simclient.SetSteps(op, steps)
 		}
 		text, _ := json.Marshal(steps)
 		var done committed
 		err := call(ctx, op, "txn?steps="+url.QueryEscape(string(text)), &done)
 		if err == nil {
-			op.Position(done.Revision)
+			simclient.Position(op, done.Revision)
 		}
 		return done.Steps, err
 	}

@@ -34,7 +34,7 @@ func init() {
 	})
 	http.HandleFunc("/watch", serveWatch)
 	operations["compact"] = func(ctx context.Context, op simclient.Op) (any, error) {
-		return nil, call(ctx, op, fmt.Sprint("compact?at=", op.RecentPosition()), new(any))
+		return nil, call(ctx, op, fmt.Sprint("compact?at=", simclient.RecentPosition(op)), new(any))
 	}
 	operations["watch"] = simclient.WatchAll(pollEvents)
 	if watchesOneKey {
