@@ -31,7 +31,8 @@ func (t *team) checkRepeat(ctx context.Context, r result) *RunError {
 	k, seed := t.at(r.index)
 	name := t.config.Scenarios[k]
 	system := t.repeaters[k]
-	if system == nil || r.result == nil || r.isPreview || t.confirms(name, r.result) || !system.NeedsRepeat(r.result) {
+	cannotRepeat := system == nil || r.result == nil || r.isPreview
+	if cannotRepeat || t.confirms(name, r.result) || !system.NeedsRepeat(r.result) {
 		return nil
 	}
 	if _, isTaken := t.repeating.LoadOrStore(kindOfRun{name, r.result.Evidence.HadFaults()}, true); isTaken {

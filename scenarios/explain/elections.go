@@ -110,7 +110,9 @@ func (t tenure) briefAfter(story []Event) tenure {
 func (t tenure) write(w io.Writer, all bool) {
 	skipped := 0
 	for i, e := range t {
-		if !all && i > 0 && i < len(t)-maxFaultsOfALeader && !decides(e) && !e.wipe {
+		isEarly := i > 0 && i < len(t)-maxFaultsOfALeader
+		mustShow := all || decides(e) || e.wipe
+		if isEarly && !mustShow {
 			skipped++
 			continue
 		}

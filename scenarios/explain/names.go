@@ -183,7 +183,10 @@ func indexOfName(text, name string) int { return indexBetween(text, name, isAlph
 
 // indexBetween returns the first position of a part in a text at which it splits no run of some characters, or -1.
 func indexBetween(text, part string, inRun func(rune) bool) int {
-	splits := func(at int) bool { return at > 0 && at < len(text) && inRun(rune(text[at-1])) && inRun(rune(text[at])) }
+	splits := func(at int) bool {
+		isInside := at > 0 && at < len(text)
+		return isInside && inRun(rune(text[at-1])) && inRun(rune(text[at]))
+	}
 	for from := 0; part != ""; from++ {
 		at := strings.Index(text[from:], part)
 		if at < 0 {

@@ -109,7 +109,8 @@ func (o *odd) names(server string) bool { return slices.Contains(o.servers, serv
 
 // has reports whether an event belongs to the part about the odd servers. Of other servers, that has all but the log.
 func (o *odd) has(e *Event) bool {
-	return e.Breaks || e.At >= o.since && (!e.Log || e.matters || slices.ContainsFunc(e.Procs, o.names))
+	isRelevant := !e.Log || e.matters || slices.ContainsFunc(e.Procs, o.names)
+	return e.Breaks || e.At >= o.since && isRelevant
 }
 
 // writeOdd writes the events of the odd servers, and then a few others.

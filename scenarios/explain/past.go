@@ -186,7 +186,8 @@ func (h *history) events() (all []Event) {
 			continue
 		}
 		one := h.event(e)
-		if before != nil && before.Proc == e.Proc && sameStep(before, e) && h.joins(before) && h.joins(e) &&
+		isSameAction := before != nil && before.Proc == e.Proc && sameStep(before, e)
+		if isSameAction && h.joins(before) && h.joins(e) &&
 			(before.Kind != e.Kind || !one.Contradicted && !all[len(all)-1].Contradicted) { // a long list must not hide it
 			all[len(all)-1].add(&one)
 		} else {

@@ -27,7 +27,8 @@ func DrawEarlySize(w *sim.Words) sim.Value { return sim.Value{N: max(1, w.Betwee
 // while a sync of the file is under way, or after one has failed.
 func (f Sparse) WriteBack(size int64) {
 	d, n, fates := f.disk, f.node, f.disk.kernel.Fates()
-	if !fates.Active(EarlySize) && !fates.Active(EarlyPages) || n.forgot || d.isSyncing(n) {
+	writesEarly := fates.Active(EarlySize) || fates.Active(EarlyPages)
+	if !writesEarly || n.forgot || d.isSyncing(n) {
 		return
 	}
 	key := sim.MakeKey(EarlySize, sim.Subject{A: d.owner, Epoch: n.number, Ordinal: n.writeBacks})

@@ -85,7 +85,8 @@ func (p *Process) checkQueuedBuffers() {
 	const read, mostVectors = 0, 1024
 	h, c := p.guest.header, &p.call
 	for at := int64(0); at < h.Queued; {
-		if at = c.read(h, at); at < 0 || uint64(c.Number) >= abi.SimCalls {
+		at = c.read(h, at)
+		if at < 0 || uint64(c.Number) >= abi.SimCalls {
 			return
 		}
 		if c.Number == read && c.Predicted != 0 {

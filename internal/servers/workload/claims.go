@@ -156,7 +156,8 @@ func (c *claims) addResponse(o *operation) {
 	default:
 		c.addWrite(claimAbout(write, o, *position), o.Key)
 	}
-	mayBeOld := o.verb.does == unjudged && len(o.writtenValues()) == 0 || o.isRead() && c.plan.weak()
+	hasNoKnownEffect := o.verb.does == unjudged && len(o.writtenValues()) == 0
+	mayBeOld := hasNoKnownEffect || o.isRead() && c.plan.weak()
 	if o.is(Scan) {
 		mayBeOld = !c.plan.isolation.RealTime()
 	}

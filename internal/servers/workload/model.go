@@ -161,7 +161,8 @@ func (o *operation) answerText() string {
 }
 
 func (o *operation) refused() bool {
-	return o.outcome == answered && !o.did && (o.verb.does == swaps || o.asksForLease() || o.verb.does == releases)
+	hasCondition := o.verb.does == swaps || o.asksForLease() || o.verb.does == releases
+	return o.outcome == answered && !o.did && hasCondition
 }
 
 // isRead reports whether the operation is a read with an answer.

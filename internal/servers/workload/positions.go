@@ -156,7 +156,8 @@ func (w *Workload) hasPositions() bool {
 
 // fieldsDueIn returns the positions that the response to an operation must have.
 func (w *Workload) fieldsDueIn(o *operation) (due []PositionField) {
-	mustName := w.claims.writeOf(o) != nil || o.outcome == answered && (o.verb.does == unjudged || o.did)
+	hasSucceeded := o.outcome == answered && (o.verb.does == unjudged || o.did)
+	mustName := w.claims.writeOf(o) != nil || hasSucceeded
 	for _, f := range w.plan.kindOf(o.client).positions.Fields {
 		if mustName && f.Operation == o.Name {
 			due = append(due, f)

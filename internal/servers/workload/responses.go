@@ -32,7 +32,8 @@ func (c *client) takeError(o *operation, m *message) {
 		why = fmt.Sprintf("%s got %s from %s, a success without its result. List a part of that response under error or missing in %s",
 			o.Name, sim.Printable(m.Response), o.endedAt, w.config.File)
 	}
-	if isChecked := o.verb.does != unjudged || o.verb.optional || w.plan.model == ownModel; isChecked && !m.Operator {
+	isChecked := o.verb.does != unjudged || o.verb.optional || w.plan.model == ownModel
+	if isChecked && !m.Operator {
 		w.unchecked = cmp.Or(w.unchecked, why)
 	}
 }
