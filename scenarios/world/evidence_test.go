@@ -86,7 +86,7 @@ func TestViolationsNameWhatTheyContradict(t *testing.T) {
 		{"reads are answered from what is committed here", 1, []rule{{"LIN/read-behind-commit", `; index (\d+)`, `n\d commits $1/`}}},
 		{"learners count as voters", 1, []rule{{"CFG/left-otherwise", `entry (\d+) makes`, `n\d appends $1/t\d+ \(members`}}},
 		{"entries are applied before they are committed", 3, []rule{
-			{"LIN/not-linearizable", `once (c\d+#\d+) returned: (c\d+#\d+)`, `[^|]*$2\) \|[^|]*answer: $2 [^|]*\|[^|]*$1\) \|[^|]*answer: $1 [^|]*$$`},
+			{"LIN/not-linearizable", `once (c\d+#\d+) returned: (c\d+#\d+)`, `[^|]*$2\) \|[^|]*response: $2 [^|]*\|[^|]*$1\) \|[^|]*response: $1 [^|]*$$`},
 		}},
 	} {
 		rec := recordOfBug(t, c.bug, c.seed)

@@ -6,10 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
+	"raftsim/scenarios"
 )
 
 var shareLine = regexp.MustCompile(`# similar runs that fail: .*\n`)
@@ -47,6 +49,9 @@ func TestStoreCarriesItsCasesOver(t *testing.T) {
 	const night = "--cluster . --faults power campaign calm --seeds 1 --shrink 0 --format json --store "
 	simrun(t, cli.ExitViolation, night+"store --night 2", `"outcome": "reproduced"`)
 	carried := must(filepath.Glob("store/nights/night-2/seed-*"))
+	carried = slices.DeleteFunc(carried, func(name string) bool { // the night replaces that form once a run has passed
+		return scenarios.LogNotesIn(textOf(name)).Passing == ""
+	})
 	if len(carried) != 1 || !strings.Contains(textOf(carried[0]), "runtime = 2") || !shareLine.MatchString(textOf(carried[0])) {
 		t.Fatalf("want one case with runtime 2 and a share: %v", carried)
 	}

@@ -165,6 +165,7 @@ func TestPlain(t *testing.T) { if os.Getenv("VARIANT") == "plain" { t.Error("wro
 `,
 	})
 	must(0, os.WriteFile("go.work", []byte("go 1.24\nuse .\nuse ./fork\n"), 0o644)) // go.mod does not name Ginkgo
+	t.Setenv("GOWORK", "")
 	compileOnce(t)
 	const note = "simrun does not know this version of Ginkgo"
 	simrun(t, cli.ExitViolation, "test --shrink 0 --env VARIANT=spec", "note: "+note)
@@ -187,6 +188,7 @@ func Example() {
 `,
 	})
 	must(0, os.WriteFile("go.work", []byte("go 1.24\nuse .\nuse ./runner\n"), 0o644))
+	t.Setenv("GOWORK", "")
 	compileOnce(t)
 	simrun(t, cli.ExitInconclusive, withKnown(t, "suite"), "one failure can hide others")
 	late := withKnown(t, "late")
