@@ -151,7 +151,9 @@ func TestLimits(t *testing.T) {
 func TestNoGuestOutlivesItsHost(t *testing.T) {
 	const variable = "RAFTSIM_TEST_GUEST"
 	if path := os.Getenv(variable); path != "" {
-		buildGuest = func() (*Binary, error) { return &Binary{Executable: program.Executable{Path: path}, use: new(memoryUse)}, nil }
+		buildGuest = func() (*Binary, error) {
+			return &Binary{Executable: program.Executable{Path: path}, use: new(memoryUse)}, nil
+		}
 		w := newWorld(t, 1)
 		w.n2.config.Patience = time.Hour
 		fmt.Println(w.n1.start("sleep").process.guest.pid, w.n2.start("spin").process.guest.pid)

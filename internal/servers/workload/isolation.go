@@ -62,6 +62,7 @@ func (w *Workload) addAnomalies(all []checker.Violation, history []txn.Transacti
 		if keepsSnapshots { // all that remains is write skew
 			return all, ""
 		}
+		w.hasAnomaly = true
 		dropReadsOf(&result.Anomalies[0], history, cut)
 	}
 	return all, tooMany
@@ -298,6 +299,11 @@ func (w *Workload) wrongListings() []checker.Violation {
 func (w *Workload) addTransactionEvidence(c *evidence.Counts) {
 	w.addListingEvidence(c)
 	c.WithoutOrder = evidence.One(w.lacksOrder)
+	if w.hasAnomaly {
+		c.AddNeed(evidence.Need{
+			Name: "shared-reads", Text: "further anomalies that share reads with a found one", Help: "fix that one", Optional: true,
+		})
+	}
 	hasValue := func(s access) bool { return s.Value != "" }
 	for _, v := range w.plan.verbs {
 		if !v.isTransaction() || v.weight == 0 {

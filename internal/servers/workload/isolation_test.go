@@ -197,8 +197,33 @@ func TestScansWithSwappedValues(t *testing.T) {
 		o := b.playScans(slices.Reverse)
 		var c evidence.Counts
 		b.addListingEvidence(&c)
-		if (len(o.Violations) > 0) != slices.Contains(keys, "t:k0") || c.Needs[0].Met != evidence.One(keys != nil) {
+		if (len(o.Violations) > 0) != slices.Contains(keys, "t:k0") || (len(c.Needs) > 0) != (keys == nil) {
 			t.Errorf("%v: got %v and %v", keys, o.Violations, c.Needs)
+		}
+	}
+}
+
+func TestUncheckedPartsOfTransactionsAreNamed(t *testing.T) {
+	for history, want := range map[string]string{
+		"scan 3 4 k0=a k1=b":                           "",
+		"scan 3 4 k0=a k1=b; txn 5 6 k1<; scan 7 8 =a": "listed-keys",
+		"txn 3 5 k0<c k1<d; scan 4 6 k0=a k1=d":        "shared-reads",
+	} {
+		b := newBench(t, Settings{Model: "kv", Operations: map[string]int{"get": 1, "put": 1, Scan: 1, Txn: 1}})
+		for line := range strings.SplitSeq("txn 1 2 k0<a k1<b; "+history, "; ") {
+			b.addTransaction(line)
+		}
+		b.Workload.judge()
+		var c evidence.Counts
+		b.addTransactionEvidence(&c)
+		got := ""
+		for _, need := range c.Needs {
+			if need.Optional && need.Met == 0 {
+				got += need.Name
+			}
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", history, got, want)
 		}
 	}
 }

@@ -126,10 +126,10 @@ func nameRows(rows []requests.Row, keys []string) {
 }
 
 func (w *Workload) addListingEvidence(c *evidence.Counts) {
-	if w.plan.has(Scan) {
+	if slices.ContainsFunc(w.history, func(o *operation) bool { return o.hasBareValue }) {
 		c.AddNeed(evidence.Need{
-			Name: "listed-keys", Text: "swapped keys in listings", Help: "set row_key for scan, or Row.Key in Go", Optional: true,
-			Met: evidence.One(slices.ContainsFunc(w.history, func(o *operation) bool { return o.namesKeys })),
+			Name: "listed-keys", Text: "swapped keys in listings that have only values",
+			Help: "set row_key for scan, or Row.Key in Go", Optional: true,
 		})
 	}
 }

@@ -38,7 +38,7 @@ type access = requests.Access
 type transaction struct {
 	steps             []access
 	repeated, foreign []requests.Row // of a scan
-	namesKeys         bool           // a row has both a key and a value
+	hasBareValue      bool           // a row has a value without a key
 }
 
 func (v verb) isTransaction() bool {
@@ -233,7 +233,7 @@ func (w *Workload) takeRows(o *operation, rows []requests.Row) {
 		if row.Value == "" {
 			continue
 		}
-		o.namesKeys = o.namesKeys || row.Key != ""
+		o.hasBareValue = o.hasBareValue || row.Key == ""
 		key := w.keyOfValue(row.Value)
 		isAsWritten := key != "" && strings.HasSuffix(cmp.Or(row.Key, key), key)
 		if !isAsWritten {

@@ -138,6 +138,7 @@ type Workload struct {
 	expiry     expiry
 	isInParts  bool     // see inParts
 	wrongKeys  []string // in which judgeKeys has found a wrong response
+	hasAnomaly bool     // the check of transactions went on without the reads of one
 	lacksOrder bool     // the search for a legal order of the transactions gave up
 
 	watching   watching
