@@ -21,6 +21,7 @@ type ending struct {
 	reason, stack    string
 	panic            *logs.Panic   // nil if no panic has led to it
 	bySignal         bool          // C code has crashed or aborted
+	mayBeByLibc      bool          // an abort whose caller is unknown
 	isForeign        bool          // the panic is not one of Go
 	caught           []logs.Report // the traces of a binary that may have led to it
 	lastLines        []string      // those that may have a part of may_exit
@@ -55,6 +56,7 @@ func (e *ending) addAbort(a native.Abort) {
 		e.panic.BlameRuntime()
 		return // a corrupted heap can show at any call
 	}
+	e.mayBeByLibc = !a.HasCaller()
 	if a == nil || e.panic.HasLine {
 		return
 	}

@@ -183,10 +183,14 @@ func (t *diskTrouble) isNamedBy(p *logs.Panic) bool {
 // doubtOfCrash says why a run is inconclusive although a fault of the disk may excuse a crash. Otherwise it returns "".
 // Outside Go, no list has all runtime errors.
 func (n *node) doubtOfCrash(e ending) string {
-	if !e.isForeign || n.life.trouble.isNamedBy(e.panic) || n.role.MayExit.Covers(e.panic.Root()+"\n"+e.mark) {
+	if !e.isForeign {
 		return ""
 	}
-	return fmt.Sprintf("%s crashed after a fault of its disk, and did not name that fault. If it does so on purpose, add %q to may_exit",
+	isExplained := !e.mayBeByLibc && n.life.trouble.isNamedBy(e.panic)
+	if isExplained || n.role.MayExit.Covers(e.panic.Root()+"\n"+e.mark) {
+		return ""
+	}
+	return fmt.Sprintf("%s crashed after a fault of its disk, perhaps for another reason. If it does so on purpose, add %q to may_exit",
 		stage.NameOf(n.Proc), e.mark)
 }
 

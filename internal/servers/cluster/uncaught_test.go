@@ -96,3 +96,15 @@ func TestAGuessedReasonExcusesNoAbort(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAbortWithAnUnknownCallerNeedsADeclaration(t *testing.T) {
+	for function, want := range map[string]bool{"C.db+0x10": true, "runtime.C.abort": false} {
+		crash := logs.SignalCrash(6, "FATAL Input/output error\n", func(int) time.Duration { return 0 }, time.Second)
+		e := foreignCrash(native.Exit{}, crash)
+		e.addAbort(native.Abort{{Function: function}, {Function: "C.db+0x20"}})
+		n := &node{role: &clusterfile.Role{}, life: &life{trouble: diskTrouble{errorUntil: 1}}}
+		if doubt := n.doubtOfCrash(e); (doubt != "") != want {
+			t.Errorf("in %s: %q", function, doubt)
+		}
+	}
+}

@@ -43,7 +43,8 @@ func TestInitNamesTheServerOfTheModule(t *testing.T) {
 	}
 	simrun(t, cli.ExitUsage, "init cluster", "cluster.toml exists")
 	simrun(t, cli.ExitPass, "init cluster cmd/bench --sample", "a server and a client")
-	if simrun(t, cli.ExitPass, "init cluster cmd/node", "with the server in the same folder\n"); isFile("cmd/node/sim/go.mod") {
+	simrun(t, cli.ExitPass, "init cluster cmd/node", "with the server in the same folder\n")
+	if isFile("cmd/node/sim/go.mod") {
 		t.Error("the command has written into the user's folder sim")
 	}
 	if help := simrun(t, cli.ExitPass, "init cluster --help", "--sample"); strings.Contains(help, "--format") || strings.Contains(help, "--faults") {

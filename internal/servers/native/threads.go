@@ -49,6 +49,11 @@ func (p *Process) noteAbort() {
 
 const inLibrary = "runtime." + symbols.PackageC + "."
 
+// HasCaller reports whether the stack tells the C library from the program. That of a stripped static binary does not.
+func (a Abort) HasCaller() bool {
+	return slices.ContainsFunc(a, func(f symbols.Frame) bool { return strings.HasPrefix(f.Function, inLibrary) })
+}
+
 // IsByLibc reports whether the C library has called abort for a reason of its own, such as a corrupted heap.
 func (a Abort) IsByLibc() bool {
 	at := slices.IndexFunc(a, func(f symbols.Frame) bool { return f.Function == inLibrary+"abort" })
