@@ -10,7 +10,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
-modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/cifiles/nights docs/counter)
+modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
 examples=(scenarios/hosted/examples/*/) # modules whose servers take minutes to build; only .ci/nightly starts those
 
 # run_stages [NAME...] runs the named stages, or all in $stages, also after one has failed. It ends with a table.
@@ -94,7 +94,7 @@ in_modules() {
 	return "$code"
 }
 
-# full_tests ARGUMENT... runs the short forms of tests, with the costly ones: see internal/sweep. The seed is that of internal/fixed,
+# full_tests ARGUMENT... runs the short forms of tests, with the costly ones: see internal/dev/testlevel. The seed is that of internal/dev/fixedseed,
 # which docs/counter cannot import.
 full_tests() { RAFTSIM_FULL=1 RAFTSIM_NIGHTLY=0 RAPID_SEED=1073741824 go test -timeout="$test_limit" "$@"; }
 
@@ -170,7 +170,7 @@ on_32_bits() {
 		return
 	fi
 	packages=$(go list ./sim/... ./raft/... ./network/... ./faults/... ./checker/... \
-		./scenarios ./scenarios/{ledger,stage,watch,workload,world} ./scenarios/register/... ./internal/paxos/... ./internal/servers/linux/... | grep -v '/guard$')
+		./scenarios ./scenarios/{ledger,stage,watch,workload,world} ./scenarios/register/... ./internal/paxos/... ./internal/engine/linux/... | grep -v '/guard$')
 	# shellcheck disable=SC2086 # one word per package
 	CGO_ENABLED=0 GOARCH=$arch go test -timeout="$2" $packages
 	CGO_ENABLED=0 GOARCH=$arch build simrun-32

@@ -9,7 +9,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // apply is a second implementation of what an attempt does. It returns the content after it, and
@@ -156,7 +156,7 @@ func (a *Attempt) text() string {
 // TestAttemptsAgree compares the verdicts of the fast path, the search, Porcupine and a search
 // through all orders.
 func TestAttemptsAgree(t *testing.T) {
-	histories := sweep.Size(10_000, 100_000)
+	histories := testlevel.Size(10_000, 100_000)
 	seed := uint64(0)
 	c := &chance{next: func() uint64 { seed++; return seed }}
 	kinds := [][]OpKind{
@@ -223,8 +223,8 @@ func TestAttemptsAgree(t *testing.T) {
 
 // TestLongerAttemptsAgree compares verdicts on histories that are too long to try all orders.
 func TestLongerAttemptsAgree(t *testing.T) {
-	sweep.Costly(t, "judges many histories")
-	histories := sweep.Size(250, 4_000)
+	testlevel.Costly(t, "judges many histories")
+	histories := testlevel.Size(250, 4_000)
 	seed := uint64(1 << 34)
 	c := &chance{next: func() uint64 { seed++; return seed }}
 	kinds := [][]OpKind{

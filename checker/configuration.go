@@ -3,7 +3,7 @@ package checker
 import (
 	"slices"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 )
 
 // Configuration says which servers vote and which only receive the log. The order of ids does not

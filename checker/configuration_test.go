@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 )
 
 // In this state, n1 leads three servers, and its first entry is committed. So it may change the
@@ -284,7 +284,7 @@ func TestDisjointQuorumsEqualsTryingAll(t *testing.T) {
 			none++
 		}
 	}
-	fixed.Check(t, 100, property)
+	fixedseed.Check(t, 100, property)
 	if found < 20 || none < 20 {
 		t.Fatalf("%d disjoint, %d not", found, none)
 	}

@@ -1,6 +1,6 @@
 package checker
 
-import "raftsim/internal/kind"
+import "raftsim/internal/run/kind"
 
 // With returns e with one more operation. It leaves out an operation of client 0, one that e has, and one
 // for which e has no room.

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 )
 
 func TestSessionRules(t *testing.T) {
@@ -153,7 +153,7 @@ func TestExecutionsEqualList(t *testing.T) {
 			t.Fatalf("node 3 deviates at %d of %v without a violation: %v", wrong, list, c.Findings.All())
 		}
 	}
-	fixed.Check(t, 100, property)
+	fixedseed.Check(t, 100, property)
 	if departed < 30 {
 		t.Fatalf("node 3 deviates in %d of 100", departed)
 	}

@@ -3,7 +3,7 @@ package checker
 import (
 	"slices"
 
-	"raftsim/internal/wronganswer"
+	"raftsim/internal/check/wronganswer"
 )
 
 // This file makes the marks of wrong answers. It runs only after a violation.

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // miniature is a Raft without messages. Each action is one atomic exchange, drawn at random. It
@@ -556,7 +556,7 @@ func TestBrokenProtocolIsFound(t *testing.T) {
 				commits >= 3000 && changes >= 200 && snapshots >= 500
 		}
 		for seed := range uint64(600) {
-			if !sweep.Long() && enough() {
+			if !testlevel.Long() && enough() {
 				break
 			}
 			seed = mix(seed, uint64(bad))

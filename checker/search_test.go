@@ -3,7 +3,7 @@ package checker
 import (
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // If its budget does not reach the end of a history, a search leaves out the operations that it
@@ -13,7 +13,7 @@ func TestSearchLeavesOutWhatItCannotReach(t *testing.T) {
 	var c Checker
 	var h History
 	left, illegal := 0, 0
-	seeds, enough := uint64(sweep.Size(60, 300)), sweep.Size(200, 1000)
+	seeds, enough := uint64(testlevel.Size(60, 300)), testlevel.Size(200, 1000)
 	for set, kinds := range kindSets() {
 		for seed := range seeds {
 			seed = mix(seed, uint64(set))

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/internal/fingerprint"
+	"raftsim/internal/crash/fingerprint"
 )
 
 // Property is the property that a violation broke.

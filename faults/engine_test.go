@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/sim"
 )
 
@@ -526,7 +526,7 @@ func TestReplay(t *testing.T) {
 		}
 		counts.Add(noisy.total())
 	}
-	fixed.Check(t, 30, property)
+	fixedseed.Check(t, 30, property)
 	if aimed < 50 || again == 0 {
 		t.Errorf("%d aims ever struck, %d times something followed", aimed, again)
 	}
@@ -541,7 +541,7 @@ func TestReplay(t *testing.T) {
 		}
 	}
 	if !t.Failed() {
-		fixed.Explore(t, 15, property)
+		fixedseed.Explore(t, 15, property)
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "raftsim/internal/fixed" // fixes the draws of rapid
+	_ "raftsim/internal/dev/fixedseed" // fixes the draws of rapid
 )
 
 // confChaos is the test of chaos_test.go with changes of the membership, transfers of leadership,

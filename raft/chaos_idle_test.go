@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // After any faults, a cluster comes to rest without any request of a client: every member has the
 // whole log of the leader, and nothing is left to do. A member whose log was damaged has it again.
 func TestConfChaosComesToRest(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	led, damaged := 0, 0
 	for seed := range uint64(250) {
 		choose := choices(seed)

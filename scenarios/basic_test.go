@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios/world"
@@ -41,7 +41,7 @@ func (e essential) ConfState(index uint64) raft.ConfState         { return e.bas
 
 // The basic scenarios ask nothing of a core that server.Basic lacks, and it passes them.
 func TestBasicScenarios(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat, err := NewCatalogue(Basic(newEssential)...)
 	if err != nil {
@@ -72,7 +72,7 @@ func TestBasicScenarios(t *testing.T) {
 
 // A run does not use features that a core lacks, and reports what it left out.
 func TestWithoutAbilities(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat, err := NewCatalogue(With(newEssential, server.Abilities{})...)
 	if err != nil {

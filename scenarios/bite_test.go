@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -231,10 +231,10 @@ func TestEveryFaultBites(t *testing.T) {
 	tried := make(map[string]bool)
 	for _, b := range bites() {
 		name, _, _ := strings.Cut(b.fault, " ")
-		if tried[name] && !sweep.Full() { // go test tries one line of each kind of fault
+		if tried[name] && !testlevel.Full() { // go test tries one line of each kind of fault
 			continue
 		}
-		b.brief = tried[name] && !sweep.Long() // RAFTSIM_FULL=1 makes all runs for that line only
+		b.brief = tried[name] && !testlevel.Long() // RAFTSIM_FULL=1 makes all runs for that line only
 		tried[name] = true
 		for _, problem := range b.complaints(t, cat, r) {
 			t.Errorf("%s: %s", b.fault, problem)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/raft/server/servertest"
@@ -85,7 +85,7 @@ func (s *synchronous) work(now int64) {
 // with a single server. The judges only note that a leader is silent while its disk
 // hangs.
 func TestBlocking(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	servertest.CheckCore(t, newSynchronous(false), server.Abilities{})
 	if found := servertest.Mistakes(newSynchronous(true), server.Abilities{}); len(found) != 1 || !strings.Contains(found[0], "no HardState had this vote") {

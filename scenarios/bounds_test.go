@@ -10,7 +10,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
@@ -87,7 +87,7 @@ func TestOptionsStayWithinTheBoundsOfRaft(t *testing.T) {
 // A calm run breaks no rule with any valid value of an option. The bounds of the run itself are an
 // exception.
 func TestCalmRunsAtTheBoundsOfOptions(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := builtin(t)
 	r := NewRunner(cat)
 	accepted(t, cat, func(key string, cases []*Case) {

@@ -1,7 +1,7 @@
 package scenarios
 
 import (
-	"raftsim/internal/seedflags"
+	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 	"slices"
 	"time"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -104,7 +104,7 @@ func TestMakeThatFails(t *testing.T) {
 
 // A case is a function of its seed, differs from seed to seed, and can be run as the options say.
 func TestCasesOfSeeds(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	for _, name := range cat.Names(true) {

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // Costs change the speed of a run, and not its guarantees. Random runs pass with each cost and with
 // all of them. The costs have an effect, and the recorded disturbances repeat the run.
 func TestCostsUnderSwarm(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)

@@ -10,7 +10,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
@@ -83,9 +83,9 @@ func counterScenario(forgetful bool) scenarios.Scenario {
 
 // A state machine and a checker model of a user's own take the place of the map's in any scenario.
 func TestOwnApplication(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
-	seeds := sweep.Size(4, 15)
+	seeds := testlevel.Size(4, 15)
 	for _, forgetful := range []bool{false, true} {
 		cat, err := scenarios.NewCatalogue(counterScenario(forgetful))
 		if err != nil {
@@ -152,7 +152,7 @@ func TestOwnApplicationIsTold(t *testing.T) {
 
 // The scenarios of the house take a user's application, too: those that replicate the map.
 func TestOwnApplicationInBuiltin(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	var own []scenarios.Scenario
 	for _, s := range scenarios.Builtin() {
 		if s.Application == nil && s.Protocol == nil && !s.Story && !s.Unsafe {
@@ -212,7 +212,7 @@ func TestOwnCommandsFitTheLimits(t *testing.T) {
 // log. It checks each answer against the guarantee of its kind. So the user's model also detects a
 // core that confirms reads with its own commit index.
 func TestOwnReads(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	for _, hasty := range []bool{false, true} {
 		s := counterScenario(false)

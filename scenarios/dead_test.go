@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"
@@ -84,7 +84,7 @@ func drawStrainedCase(t *testing.T, cat *Catalogue, number uint64) (c *Case, com
 // No options let a Raft pass that cannot do what the correct Raft does with them. A Raft that commits
 // nothing does not pass even if all its violations are known.
 func TestDeadRafts(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	var dead []Scenario
 	for _, d := range deadRafts {
 		dead = append(dead, Scenario{Name: d.name, Doc: "a dead Raft", Make: makeCalm, NewCore: func(cfg raft.Config, now int64, in raft.InitialState) (server.Core, error) {
@@ -93,7 +93,7 @@ func TestDeadRafts(t *testing.T) {
 		}})
 	}
 	cat, runner := builtinRunner(t, dead...)
-	sets, verdicts := sweep.Size(20, 500), make([][Violation + 1]int, len(deadRafts))
+	sets, verdicts := testlevel.Size(20, 500), make([][Violation + 1]int, len(deadRafts))
 	tried := func(i int) int { return verdicts[i][Pass] + verdicts[i][Inconclusive] + verdicts[i][Violation] }
 	for number := uint64(1); tried(0) < sets || tried(1) < sets || tried(2) < sets; number++ {
 		c, what := drawStrainedCase(t, cat, number)

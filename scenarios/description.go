@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/fieldtags"
+	"raftsim/internal/run/fieldtags"
 	"raftsim/sim"
 )
 

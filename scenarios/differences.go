@@ -1,6 +1,6 @@
 package scenarios
 
-import "raftsim/internal/fieldtags"
+import "raftsim/internal/run/fieldtags"
 
 // Difference is an option whose value differs from its default. Both values are TOML, as
 // Options.Set accepts them.

@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 )
 
 // The record of a user's application shows the first answer that its model refuses, and what decides it.
 func TestOwnModelNamesTheWrongAnswer(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(counterScenario(true))
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // exemptRuns are runs of the correct Raft, with all exemptions that they use. The runs that use an
@@ -98,7 +98,7 @@ func TestRunsNameTheirExemptions(t *testing.T) {
 	cat := unthemed(t)
 	runner := NewRunner(cat)
 	for _, tc := range exemptRuns {
-		if tc.long && !sweep.Long() {
+		if tc.long && !testlevel.Long() {
 			continue
 		}
 		res, err := runner.Run(caseWith(t, cat, tc.scenario, tc.seed, tc.set), RunOptions{})
@@ -148,7 +148,7 @@ func TestSlowClustersWithoutAnswersAreInconclusive(t *testing.T) {
 // In long-faults, the judge of progress is on for most of the faults.
 func TestLongFaultsAreJudged(t *testing.T) {
 	cat, runner := builtinRunner(t)
-	for seed := range uint64(sweep.Size(10, 300)) {
+	for seed := range uint64(testlevel.Size(10, 300)) {
 		res, err := runner.Run(caseWith(t, cat, "long-faults", seed, ""), RunOptions{})
 		if err != nil {
 			t.Fatal(err)

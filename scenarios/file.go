@@ -11,7 +11,7 @@ import (
 	"github.com/BurntSushi/toml"
 	"golang.org/x/tools/txtar"
 
-	"raftsim/internal/seedflags"
+	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
 

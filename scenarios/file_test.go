@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/sim"
 )
 
@@ -132,7 +132,7 @@ func TestSeedFileByHand(t *testing.T) {
 func TestSeedFileRoundTrip(t *testing.T) {
 	cat := builtin(t)
 	r := NewRunner(cat)
-	fixed.Explore(t, 30, func(rt *rapid.T) {
+	fixedseed.Explore(t, 30, func(rt *rapid.T) {
 		name := rapid.SampledFrom(cat.Names(true)).Draw(rt, "scenario")
 		c, err := cat.Case(name, rapid.Uint64().Draw(rt, "seed"))
 		if err != nil {

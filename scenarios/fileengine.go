@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/seedflags"
+	"raftsim/internal/run/seedflags"
 )
 
 // engineOf returns what runs with a value of workload.application, and the command for its files. They are ""

@@ -9,7 +9,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftsim/internal/fieldtags"
+	"raftsim/internal/run/fieldtags"
 
 	"raftsim/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios/world"
@@ -136,7 +136,7 @@ func leaseReads(n int) (lines []string) {
 // A fault reveals a mistake: with it, the judges find a violation in some of the seeds, and without
 // it in none. The core without the mistake is silent in both.
 func TestHarshFaultsRevealMistakes(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	for _, tc := range []struct {
 		name    string
@@ -249,7 +249,7 @@ func TestHarshFaultsRevealMistakes(t *testing.T) {
 					last = few(10, 3)
 				}
 				// The short form ends when it has found the mistake.
-				for seed := uint64(1); seed <= last && (sweep.Long() || found[true] == 0); seed++ {
+				for seed := uint64(1); seed <= last && (testlevel.Long() || found[true] == 0); seed++ {
 					c := calmCase(t, cat, tc.change, append(tc.calm[:len(tc.calm):len(tc.calm)], lines...)...)
 					c.ListedOperations = len(tc.calm) > 0 && strings.HasPrefix(tc.calm[0], "op ")
 					c.Base = Base{Noisy: true, Seed: seed}

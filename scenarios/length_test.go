@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
@@ -17,7 +17,7 @@ import (
 // If a run without violations needs more steps than allowed, it is inconclusive. The report names
 // the option to change, and a value that is large enough.
 func TestRunThatNeedsMoreSteps(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := builtin(t)
 	r := NewRunner(cat)
 	for _, name := range []string{"mixed", "register"} {

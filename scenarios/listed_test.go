@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -27,7 +27,7 @@ func operationsOf(v *sim.Vocabulary, all []sim.Disturbance, client string) (line
 // deletes the operation; without the key, as in files of earlier versions, another operation takes
 // its place.
 func TestDeletedOperations(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := builtin(t)
 	for _, name := range []string{"calm", "mixed", "locks", "register", "epaxos", "sdpaxos", "routing"} {
 		t.Run(name, func(t *testing.T) {

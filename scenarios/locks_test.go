@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // The lock service keeps its promises in every run, each run is its own record, and everything that
 // can happen to locks happens.
 func TestLocks(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	runner := NewRunner(cat)

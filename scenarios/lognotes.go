@@ -3,7 +3,7 @@ package scenarios
 import (
 	"strings"
 
-	"raftsim/internal/fingerprint"
+	"raftsim/internal/crash/fingerprint"
 	"raftsim/sim"
 )
 

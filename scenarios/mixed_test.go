@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/server"
 )
 
@@ -98,7 +98,7 @@ func TestThemesLeaveOutWhatACoreLacks(t *testing.T) {
 
 // Random changes of the membership leave a majority beside the servers whose disks may be damaged.
 func TestChangesLeaveRoomForDamage(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat, runner := builtinRunner(t)
 	v, err := cat.Vocabulary("damage")
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/faults"
-	"raftsim/internal/fixed"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/fixedseed"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )
@@ -292,7 +292,7 @@ func TestMemberships(t *testing.T) {
 // Validate accepts only options that can be run without a panic or an error. Invalid options are
 // refused before the run starts.
 func TestOptionsThatValidateRun(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := builtin(t)
 	r := NewRunner(cat)
 	ran := 0
@@ -380,7 +380,7 @@ func TestOptionsThatValidateRun(t *testing.T) {
 			}
 		}
 	}
-	fixed.Check(t, 50, property)
+	fixedseed.Check(t, 50, property)
 	if ran < 10 {
 		t.Fatalf("%d cases ran", ran)
 	}

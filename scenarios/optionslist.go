@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/fieldtags"
+	"raftsim/internal/run/fieldtags"
 )
 
 // Option is one option: its key, its default as TOML, and its documentation.

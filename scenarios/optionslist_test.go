@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"raftsim/internal/fieldtags"
+	"raftsim/internal/run/fieldtags"
 )
 
 // Every option has a doc tag of one sentence, which takes at most two lines of 80 columns. A doc

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/seedflags"
+	"raftsim/internal/run/seedflags"
 )
 
 // RunLimits has the lengths and limits of a run.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/client"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
@@ -29,10 +29,10 @@ func (l *load) Operation(o world.Metered) {
 // until they offer twice the best throughput. The cluster must keep its first leader, and 80 % of this
 // throughput. With -v, the test prints the figures of docs/evidence/figures.md.
 func TestOverload(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	const seconds = 20
 	cat, runner := builtinRunner(t)
-	for _, seed := range []uint64{1, 201, 202, 203, 204, 205, 206, 207, 208, 209, 210}[:sweep.Size(1, 11)] {
+	for _, seed := range []uint64{1, 201, 202, 203, 204, 205, 206, 207, 208, 209, 210}[:testlevel.Size(1, 11)] {
 		best, last, shed := 0, load{}, uint64(0)
 		for pause := 4000; last.offered <= 2*best && pause > 10; pause -= pause / 5 {
 			c := caseWith(t, cat, "calm", seed, fmt.Sprintf(

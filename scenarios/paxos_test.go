@@ -8,18 +8,18 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/sentences"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/report/sentences"
 	"raftsim/sim"
 )
 
 // In runs of EPaxos and SDPaxos every fault strikes, everything that they count happens, and nothing breaks.
 func TestPaxosSurvivesItsFaults(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	// These branches need thousands of runs. Package internal/paxos has a prepared case for each.
 	rare := []string{"epaxos_obstacle_committed", "epaxos_obstacle_waits"}
 	seeds := uint64(300)
-	if sweep.Long() {
+	if testlevel.Long() {
 		rare, seeds = nil, 20_000
 	}
 	for _, name := range []string{"epaxos", "sdpaxos"} {

@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/faults"
-	"raftsim/internal/fixed"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/fixedseed"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/network"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -276,7 +276,7 @@ func clipped(a, b sim.Value) bool { return a.For != b.For && a.At == b.At && a.N
 // depend on the number of servers. Only sides are limited to the existing processes, and an
 // operator asks only for possible changes.
 func TestAnotherServerChangesNoAnswer(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)
@@ -368,7 +368,7 @@ func recordedRuns(t testing.TB, cat *Catalogue, seeds uint64) (runs []recordedRu
 // Any subset of the recorded disturbances is a case. It runs without a panic, the disturbances
 // whose subjects exist take effect, and the result names the others. Shrinking depends on this.
 func TestPartOfRecordIsCase(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := builtin(t)
 	runs := recordedRuns(t, cat, few(6, 3))
 	r := NewRunner(cat)
@@ -432,19 +432,19 @@ func TestPartOfRecordIsCase(t *testing.T) {
 		}
 		check(rt, run, kept)
 	}
-	fixed.Check(t, int(few(10, 5)), half)
+	fixedseed.Check(t, int(few(10, 5)), half)
 	if missed < int(few(100, 50)) {
 		t.Fatalf("%d overrides without a subject: the reports of missed ones were hardly tried", missed)
 	}
-	t.Run("all but one", func(t *testing.T) { fixed.Explore(t, 15, allButOne) })
-	t.Run("half", func(t *testing.T) { fixed.Explore(t, 15, half) })
+	t.Run("all but one", func(t *testing.T) { fixedseed.Explore(t, 15, allButOne) })
+	t.Run("half", func(t *testing.T) { fixedseed.Explore(t, 15, half) })
 }
 
 // Every declared purpose is asked about in some built-in scenario. Damage of disks, clocks that exceed
 // the bound of leases, and the faults of harsh and membership have their own scenarios. Faults that change bytes during a write or
 // read need explicit disturbances.
 func TestEveryPurposeHappens(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)
@@ -477,7 +477,7 @@ func TestEveryPurposeHappens(t *testing.T) {
 		var departed [256]uint64
 		missing := func(s *sim.Spec) bool { return happensIn(s.Purpose, name) && departed[s.Purpose] == 0 }
 		for seed := uint64(1); seed <= seeds; seed++ {
-			if !sweep.Long() && !slices.ContainsFunc(v.Specs(), missing) {
+			if !testlevel.Long() && !slices.ContainsFunc(v.Specs(), missing) {
 				break
 			}
 			res := mustRun(t, r, shortCase(t, cat, name, seed))

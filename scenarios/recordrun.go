@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/fingerprint"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/mutants"
@@ -32,7 +32,7 @@ type place struct{ scenario, set string }
 // The statements about scenarios in REQUIREMENTS.md are true: the runs pass, and the event of each
 // row occurs in them. In the calm world it does not, unless the row says so.
 func TestRequirementsHappen(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := catalogue(t)
 	all := requirements(t)
 	said := make(map[place][]string) // to happen
@@ -74,7 +74,7 @@ func countsOf(t *testing.T, cat *scenarios.Catalogue, at place, names []string) 
 		t.Fatal(err)
 	}
 	counts := make(map[string]uint64)
-	block := uint64(sweep.Size(1, 5))
+	block := uint64(testlevel.Size(1, 5))
 	for first := uint64(1); first < requirementSeeds; first += block {
 		seeds := campaign.Range{First: first, Last: first + block - 1}
 		if s.Story {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/fingerprint"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/crash/fingerprint"
 	"raftsim/raft/client"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/client"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
@@ -49,7 +49,7 @@ func TestStrategies(t *testing.T) {
 // of every kind are answered, and some sequential ones have to wait; members are learnt of in all
 // ways there are.
 func TestEveryWayIsTaken(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/sim"
 )
 
@@ -27,7 +27,7 @@ func mustCase(t testing.TB, cat *Catalogue, name string, seed uint64) *Case {
 }
 
 // few returns the number of cases of a sweep: all in its long form, else short.
-func few(all, short uint64) uint64 { return uint64(sweep.Size(int(short), int(all))) }
+func few(all, short uint64) uint64 { return uint64(testlevel.Size(int(short), int(all))) }
 
 // A run, its record replayed over a calm base, and its record laid over its own noise, are the same
 // run.
@@ -40,7 +40,7 @@ func TestRecordedRunIsTheRun(t *testing.T) {
 			r := NewRunner(cat)
 			for seed := uint64(1); seed <= few(8, 1); seed++ {
 				c := mustCase(t, cat, name, seed)
-				if !sweep.Long() {
+				if !testlevel.Long() {
 					c = shortCase(t, cat, name, seed)
 				}
 				sameAsItsRecord(t, cat, r, c)

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/simtest"
 )
@@ -25,7 +25,7 @@ func catalogue(t testing.TB) *scenarios.Catalogue {
 //
 // The short form runs only a few, unless their number is given.
 func TestSeeds(t *testing.T) {
-	if !sweep.Long() && os.Getenv("SIM_RUNS") == "" {
+	if !testlevel.Long() && os.Getenv("SIM_RUNS") == "" {
 		t.Setenv("SIM_RUNS", "2") // -sim.runs goes before it
 	}
 	cat := catalogue(t)

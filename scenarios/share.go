@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 )
 
 // Share says how many of some similar runs of a case show its finding. The zero value says that they were not counted.

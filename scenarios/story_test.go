@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios/world"
 )
 
@@ -159,7 +159,7 @@ func TestWrongStories(t *testing.T) {
 
 // A narrator does not change a run.
 func TestAnyRunCanBeTold(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)

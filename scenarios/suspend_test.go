@@ -6,7 +6,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
 )
@@ -29,7 +29,7 @@ func staleLeaderCase(t *testing.T, cat *Catalogue, seed uint64, fault string) *C
 // no server can avoid. That is out of contract, and no violation. If its clock went on, it must
 // notice that its lease has ended. A follower that was suspended breaks no lease.
 func TestLeaseReadsOfALeaderThatStoodStill(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	cat := builtin(t)
 	r := NewRunner(cat)

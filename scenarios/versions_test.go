@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -61,7 +61,7 @@ func (c *laterCounter) Restore(b []byte) error {
 // violation if the versions agree, and one if they do not. Where all servers have version 2, its
 // mistakes are invisible.
 func TestTwoVersionsOfAStateMachine(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	for _, tc := range []struct {
 		name string
@@ -88,7 +88,7 @@ func TestTwoVersionsOfAStateMachine(t *testing.T) {
 			runner, found, upgrades := scenarios.NewRunner(cat), 0, uint64(0)
 			// The short form ends after three seeds, or as soon as it has seen what it expects.
 			seen := func() bool { return !mixed || upgrades > 0 && (tc.want == "" || found > 0) }
-			for seed := uint64(1); seed <= 12 && (sweep.Long() || seed <= 3 || !seen()); seed++ {
+			for seed := uint64(1); seed <= 12 && (testlevel.Long() || seed <= 3 || !seen()); seed++ {
 				c, err := cat.Case("counter", seed)
 				if err != nil {
 					t.Fatal(err)

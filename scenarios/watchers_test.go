@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios/watch"
 	"raftsim/sim"
 )
@@ -18,7 +18,7 @@ func (d *digests) Step(_ uint64, _ sim.Event, _ []byte, digest uint64) { *d = ap
 // Runs of all scenarios have the same course with all watchers, with some, and without any.
 // Only all watchers together end a run early. Watchers that are left out make the others find nothing new.
 func TestWatchersChangeNoRun(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := builtin(t)
 	names := cat.Names(true)
 	runs := int(few(200, 14))

@@ -5,14 +5,14 @@ import (
 	"regexp"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // If each scenario finds its bugs in a time that is inverse to its share, the geometric mean of all these times is
 // lowest when the shares are in proportion to the numbers of the bugs. Each scenario counts for four more, because it
 // may find bugs that were never planted. Steps stand for CPU time, because they are the same on every machine.
 func TestWeightsFollowTheScoreboard(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	page, err := os.ReadFile("../docs/evidence/scoreboard.md")
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 )
 
 func TestMaskLines(t *testing.T) {
@@ -125,7 +125,7 @@ func TestMasksBite(t *testing.T) {
 			t.Fatalf("the masks changed an override to %+v", got)
 		}
 	}
-	fixed.Check(t, 100, property)
+	fixedseed.Check(t, 100, property)
 	if silenced < 50 || spared < 50 {
 		t.Fatalf("%d silenced, %d spared: the test must have both", silenced, spared)
 	}

@@ -9,11 +9,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // replaySeeds returns the number of seeds to replay.
-func replaySeeds() int { return sweep.Size(60, 300) }
+func replaySeeds() int { return testlevel.Size(60, 300) }
 
 func (r toyResult) compare(t rapid.TB, what string, got toyResult) {
 	t.Helper()

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/checker"
-	_ "raftsim/internal/fixed" // fixes the draws of rapid
+	_ "raftsim/internal/dev/fixedseed" // fixes the draws of rapid
 )
 
 // pool has different values, in EDN and in JSON. The first one is no value.

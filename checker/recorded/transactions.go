@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/txn"
+	"raftsim/internal/check/txn"
 )
 
 // The models of transactions. Txn allows both lists and registers.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // kill starts a campaign in a process of its own, and kills it after it has printed a text and the store has so many
@@ -44,7 +44,7 @@ func (p place) kill(flags string, gate uint64, text string, runs uint64) {
 }
 
 func TestTwentyKillsChangeNothing(t *testing.T) {
-	sweep.Costly(t, "starts and kills twenty processes")
+	testlevel.Costly(t, "starts and kills twenty processes")
 	p, calm := newPlace(t), newPlace(t)
 	flags := "--night 1 --build a --seeds 1-60" + newPlace(t).known(fmt.Sprintf("finding = %q", bugThree))
 	var saved uint64

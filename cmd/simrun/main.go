@@ -7,7 +7,7 @@ package main
 import (
 	"os"
 
-	"raftsim/internal/servers/command"
+	"raftsim/internal/command"
 )
 
 func main() { os.Exit(command.Main(nil, os.Args[1:], os.Stdout, os.Stderr)) }

@@ -19,7 +19,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 }
 
 // TestScripts runs testdata/script. $CI is the folder docs/ci. The conditions [full] and [long] are the
-// levels of package sweep. Besides the commands of testscript there are
+// levels of package testlevel. Besides the commands of testscript there are
 //
 //	exits CODE COMMAND...    run a command that must end with this exit code
 //	lines FILE N             stdout, stderr or a file has so many lines
@@ -53,7 +53,7 @@ func TestScripts(t *testing.T) {
 			return err
 		},
 		Condition: func(name string) (bool, error) {
-			holds, known := map[string]bool{"full": sweep.Full(), "long": sweep.Long()}[name]
+			holds, known := map[string]bool{"full": testlevel.Full(), "long": testlevel.Long()}[name]
 			if !known {
 				return false, fmt.Errorf("unknown condition %q", name)
 			}

@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	_ "raftsim/internal/fixed" // fixes the draws of rapid
+	_ "raftsim/internal/dev/fixedseed" // fixes the draws of rapid
 )
 
 func TestMessagesDecodeAsTheyWere(t *testing.T) {

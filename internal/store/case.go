@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/fingerprint"
+	"raftsim/internal/crash/fingerprint"
 )
 
 // Case describes a seed file that shows a finding.

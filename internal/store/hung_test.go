@@ -3,7 +3,7 @@ package store
 import (
 	"testing"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 )
 
 func TestAHangNeedsAPassOfItsTest(t *testing.T) {

@@ -10,14 +10,14 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "raftsim/internal/fixed" // fixes the draws of rapid
-	"raftsim/internal/sweep"
+	_ "raftsim/internal/dev/fixedseed" // fixes the draws of rapid
+	"raftsim/internal/dev/testlevel"
 )
 
 // TestMain makes few cases of each property, because they write many files.
 func TestMain(m *testing.M) {
 	checks := "25"
-	if sweep.Long() {
+	if testlevel.Long() {
 		checks = "500"
 	}
 	for name, value := range map[string]string{"rapid.checks": checks, "rapid.nofailfile": "true"} {
@@ -90,7 +90,7 @@ func TestMergeDoesNotDependOnOrderOrDuplicates(t *testing.T) {
 }
 
 func TestPruneKeepsTheHistory(t *testing.T) {
-	sweep.Costly(t, "writes many files")
+	testlevel.Costly(t, "writes many files")
 	rapid.Check(t, func(t *rapid.T) {
 		s := newStore(t)
 		merged(t, s, Expect{}, drawStores(t)...)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 )
 
 // confidence is -ln(0.01). A finding with the rate p stays away from confidence/p runs with a

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 )
 
 // Tally has the sums of runs. [Tally.Add] is commutative and associative, so the tallies of shards

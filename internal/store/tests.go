@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 )
 
 const ruleOfHang = "BOUND/run-without-end"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 )
 
 // These are the exit codes of simrun.

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/raft/client"
 	"raftsim/raft/statemachine"
 )
@@ -269,7 +269,7 @@ func TestExactlyOnce(t *testing.T) {
 			expired += int(n.Expired)
 		}
 	}
-	fixed.Check(t, 100, property)
+	fixedseed.Check(t, 100, property)
 	if completed < 300 || unknown < 50 || expired < 5 {
 		t.Fatalf("%d operations completed, %d given up, %d lost their session: too few to mean anything", completed, unknown, expired)
 	}
@@ -279,7 +279,7 @@ func TestExactlyOnce(t *testing.T) {
 // X01: the test detects servers that execute a command again for every copy.
 func TestExactlyOnceBites(t *testing.T) {
 	found := 0
-	fixed.Check(t, 40, func(t *rapid.T) {
+	fixedseed.Check(t, 40, func(t *rapid.T) {
 		if _, err := play(t, true); err != nil {
 			found++
 		}

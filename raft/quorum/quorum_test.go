@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "raftsim/internal/fixed" // fixes the draws of rapid
+	_ "raftsim/internal/dev/fixedseed" // fixes the draws of rapid
 )
 
 // acks is an AckedIndexer for tests; a missing voter has acknowledged nothing.

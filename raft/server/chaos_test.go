@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
 )
@@ -468,7 +468,7 @@ const (
 
 // Acknowledged writes are never lost, and reads see them.
 func TestAcknowledgedWritesSurvive(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	var sum totals
 	for seed := range uint64(stormSeeds) {
 		s := newStorm(t, seed, stormConfig{core: NewRaft})

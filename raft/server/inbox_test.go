@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "raftsim/internal/fixed" // fixes the draws of rapid
+	_ "raftsim/internal/dev/fixedseed" // fixes the draws of rapid
 	"raftsim/raft/server"
 )
 

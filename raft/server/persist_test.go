@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/vfs"
@@ -288,7 +288,7 @@ func mustPanic(t *testing.T, with string, f func()) {
 // A record of the log has at most 256 MiB. A core may hand out more at once: the limit of package
 // raft (MaxBytesPerWrite) can be larger, and other cores may have none.
 func TestWriteLargerThanARecord(t *testing.T) {
-	sweep.Costly(t, "writes many megabytes")
+	testlevel.Costly(t, "writes many megabytes")
 	r := newRig(t, 1, 3)
 	core := r.scripted()
 	r.running()

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/raft/statemachine"
 	"raftsim/raft/statemachine/statemachinetest"
 )
@@ -119,7 +119,7 @@ func TestSessionsAgainstModel(t *testing.T) {
 			relay = handOver(t, s, relay)
 		}
 	}
-	fixed.Check(t, 50, property)
+	fixedseed.Check(t, 50, property)
 	for status := statemachine.StatusNoop; status <= statemachine.StatusExpired; status++ {
 		if seen[status] < 10 {
 			t.Errorf("%d entries were %v", seen[status], status)
@@ -215,7 +215,7 @@ func TestExactlyOnce(t *testing.T) {
 // check detects that.
 func TestExactlyOnceBites(t *testing.T) {
 	found := 0
-	fixed.Check(t, 20, func(t *rapid.T) {
+	fixedseed.Check(t, 20, func(t *rapid.T) {
 		m := new(executions)
 		if checkExactlyOnce(t, func(index uint64, e *statemachine.Envelope) {
 			if e.Kind == statemachine.EnvelopeCommand {

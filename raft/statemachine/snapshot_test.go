@@ -9,7 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/raft/statemachine"
 )
 
@@ -289,7 +289,7 @@ func TestHostileSnapshots(t *testing.T) {
 		}
 		checkHostileSnapshot(t, b)
 	}
-	fixed.Check(t, 100, property)
+	fixedseed.Check(t, 100, property)
 	if accepted < 20 {
 		t.Fatalf("%d snapshots accepted", accepted)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	_ "raftsim/internal/fixed" // fixes the draws of rapid
-	"raftsim/internal/sweep"
+	_ "raftsim/internal/dev/fixedseed" // fixes the draws of rapid
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/vfs"
 )
@@ -284,7 +284,7 @@ func TestMissingBytesAreTold(t *testing.T) {
 // does not count as damage.
 func TestTornTailIsCutOff(t *testing.T) {
 	behind := []int{0, 1, 4, 96, 512} // number of zeros after the torn record
-	if !sweep.Long() {
+	if !testlevel.Long() {
 		behind = []int{0, 96}
 	}
 	segmentSizes(t, func(t *testing.T, size int64) {

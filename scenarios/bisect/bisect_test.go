@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // program is a command whose replay prints the content that the file OUTCOME had when it was built.
@@ -124,7 +124,7 @@ func repository(t *testing.T, outcomes []string) (module string, commits []strin
 }
 
 func TestFind(t *testing.T) {
-	sweep.Costly(t, "builds a program for each commit")
+	testlevel.Costly(t, "builds a program for each commit")
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("no git")
 	}
@@ -155,7 +155,7 @@ func TestFind(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			build := once
-			if sweep.Long() || tc.name == "another violation at the good commit" {
+			if testlevel.Long() || tc.name == "another violation at the good commit" {
 				build = goBuild
 			}
 			module, commits := repository(t, tc.outcomes)

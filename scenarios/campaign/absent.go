@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

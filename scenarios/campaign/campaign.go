@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/faultname"
+	"raftsim/internal/report/faultname"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"raftsim/faults"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -52,7 +52,7 @@ var ignoreMachine = []cmp.Option{
 
 // The result of a campaign depends only on its seeds.
 func TestSameForAnyNumberOfWorkers(t *testing.T) {
-	seeds := uint64(sweep.Size(4, 8))
+	seeds := uint64(testlevel.Size(4, 8))
 	c := Config{
 		Catalogue: builtin(t), Scenarios: []string{"mixed", "canary", "calm"}, Seeds: Range{5, 4 + seeds}, Workers: 1, KeepRuns: 7,
 		Set: short,
@@ -64,7 +64,7 @@ func TestSameForAnyNumberOfWorkers(t *testing.T) {
 	if first := one.Findings[0]; first.Scenario != "canary" || first.Seed != 5 {
 		t.Errorf("the first finding is of %s seed %d, want canary 5", first.Scenario, first.Seed)
 	}
-	for _, workers := range []int{100, 2, 4}[:sweep.Size(2, 3)] {
+	for _, workers := range []int{100, 2, 4}[:testlevel.Size(2, 3)] {
 		c.Workers = workers
 		if diff := cmp.Diff(one, do(t, c), ignoreMachine...); diff != "" {
 			t.Errorf("with %d workers the campaign is another one (-1 worker +%d):\n%s", workers, workers, diff)

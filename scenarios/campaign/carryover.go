@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/seedflags"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/fingerprint"
-	"raftsim/internal/summary"
+	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

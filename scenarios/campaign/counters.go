@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/faultname"
-	"raftsim/internal/kind"
+	"raftsim/internal/report/faultname"
+	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
 )
 
 // take returns the keeper's result for a finding, or asks to get that finding again later.

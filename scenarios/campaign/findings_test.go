@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
@@ -82,7 +82,7 @@ func TestSmallerCaseWithoutAFile(t *testing.T) {
 // A run that does not end is a finding with a seed file, and the campaign continues. This holds for
 // a run with endless events, and for one that never returns.
 func TestHangingRunsAreFindings(t *testing.T) {
-	if sweep.Long() {
+	if testlevel.Long() {
 		hangingRunsAreFindings(t) // the clock of synctest would stand still during the busy run
 		return
 	}
@@ -90,7 +90,7 @@ func TestHangingRunsAreFindings(t *testing.T) {
 }
 
 func hangingRunsAreFindings(t *testing.T) {
-	hanging := uint64(sweep.Size(1, 2)) // the busy run keeps a core busy until it is stopped
+	hanging := uint64(testlevel.Size(1, 2)) // the busy run keeps a core busy until it is stopped
 	base := scenarios.Builtin()[0].Make
 	block := make(chan struct{})
 	defer close(block)
@@ -101,7 +101,7 @@ func hangingRunsAreFindings(t *testing.T) {
 		if seed == 2 {
 			c.Options.Cluster.Nodes = 7
 		}
-		if seed == 3 && sweep.Long() {
+		if seed == 3 && testlevel.Long() {
 			c.Options.Run.Window = 10 * time.Hour
 			c.Options.Run.MaxSteps = 1 << 40
 		}

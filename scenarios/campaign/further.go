@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"raftsim/internal/fingerprint"
+	"raftsim/internal/crash/fingerprint"
 	"raftsim/scenarios"
 )
 

@@ -3,7 +3,7 @@ package campaign
 import (
 	"testing"
 
-	"raftsim/internal/fingerprint"
+	"raftsim/internal/crash/fingerprint"
 	"raftsim/scenarios"
 )
 

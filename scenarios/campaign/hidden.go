@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"raftsim/checker"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios"
 )
 

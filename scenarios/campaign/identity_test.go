@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -99,7 +99,7 @@ func (p roomy) Describe() scenarios.Description {
 }
 
 func TestFindingsOfARuleAreLimited(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	checkLimitOfFindings(t, 0, MaxFindingsOfARule)
 	checkLimitOfFindings(t, 10, 10)
 }

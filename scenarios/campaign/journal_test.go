@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/flat"
+	"raftsim/internal/store/plaindata"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 	"raftsim/scenarios/world"
@@ -138,12 +138,12 @@ func TestResumeHasOnlyTheTimeThatIsLeft(t *testing.T) {
 	if _, err := Do(ctx, c); err != nil {
 		t.Fatal(err)
 	}
-	st, err := flat.Decode[state](n.state)
+	st, err := plaindata.Decode[state](n.state)
 	if err != nil {
 		t.Fatal(err)
 	}
 	st.Used = c.Time
-	n.state = flat.Encode(st)
+	n.state = plaindata.Encode(st)
 	if s, err := Do(t.Context(), c); err != nil || s.Runs != 1 || s.Wall < c.Time {
 		t.Errorf("%d runs in %v, %v; want only the first", s.Runs, s.Wall, err)
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/origin"
+	"raftsim/internal/run/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"

@@ -13,8 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/sweep"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/server"
 	"raftsim/scenarios"
 	"raftsim/scenarios/world"
@@ -278,12 +278,12 @@ func TestCountersAreExplained(t *testing.T) {
 // The counters of a campaign show the damage to disks, each kind of it, and what servers have read
 // of it.
 func TestDamageIsCounted(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := builtin(t)
 	missing := []string{
 		"fault_damage", "fault_wipe", "places_rotted", "sectors_made_unreadable", "sectors_not_written", "sectors_misdirected", "disks_emptied",
 		"damaged_reads",
-	}[:sweep.Size(3, 8)] // the others are rare
+	}[:testlevel.Size(3, 8)] // the others are rare
 	for seed := uint64(44); seed < 500 && len(missing) > 0; seed += 5 {
 		s := do(t, Config{Catalogue: cat, Scenarios: []string{"damage"}, Seeds: Range{seed, seed + 4}})
 		for _, c := range s.Counters() {

@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 )

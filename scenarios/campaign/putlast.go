@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 )
 

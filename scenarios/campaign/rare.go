@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/fingerprint"
+	"raftsim/internal/crash/fingerprint"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 )
 
 // The first run of a campaign has no remarks. Its second run must not look like another one.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/recordfile"
+	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/fingerprint"
-	"raftsim/internal/flat"
+	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/store/plaindata"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -99,7 +99,7 @@ func (c *collector) state(used time.Duration) []byte {
 	}
 	plain := &st.Summary
 	plain.Failures, plain.Refused.First, plain.Known, plain.Kept, plain.catalogue = nil, nil, nil, nil, nil
-	return flat.Encode(&st)
+	return plaindata.Encode(&st)
 }
 
 // essence returns the part of a finding's result that its report and its seed file need.
@@ -128,7 +128,7 @@ func (c *collector) resume() error {
 	if data, t.saveEvery = t.config.Journal.Resume(); data == nil {
 		return nil
 	}
-	st, err := flat.Decode[state](data)
+	st, err := plaindata.Decode[state](data)
 	if err == nil && !st.fits(c.summary) {
 		err = errors.New("it is from another campaign")
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
 )
 
 // share is the state of that fifth. All its times are sums over the workers.

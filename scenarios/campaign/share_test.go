@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 )
 

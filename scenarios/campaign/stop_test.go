@@ -11,7 +11,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -20,12 +20,12 @@ import (
 // A campaign that waits for a property ends at the first run that breaks it, and notes every rule
 // that runs broke; one that waits for something else makes all its runs.
 func TestStopAt(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	runs := uint64(sweep.Size(3, 8))
+	runs := uint64(testlevel.Size(3, 8))
 	c := Config{Catalogue: cat, Scenarios: []string{"canary"}, Seeds: Range{1, runs}, Workers: 3}
 	all, err := Do(context.Background(), c)
 	if err != nil {
@@ -90,7 +90,7 @@ func (m *forgetful) Hash() uint64 { return m.touched }
 // A lost update has one name, whether or not clients happened to see answers that another order
 // explains. A seed file or a script with the name of former releases means the same.
 func TestLostUpdateHasOneName(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := catalogue(t, scenarios.Scenario{Name: "forgetful", Make: scenarios.MakeMixed, Application: &workload.Custom{
 		AppName: "forgetful",
 		Machine: func() statemachine.StateMachine { return new(forgetful) },
@@ -107,7 +107,7 @@ func TestLostUpdateHasOneName(t *testing.T) {
 			},
 		}),
 	}})
-	runs := uint64(sweep.Size(4, 20))
+	runs := uint64(testlevel.Size(4, 20))
 	c := Config{Catalogue: cat, Scenarios: []string{"forgetful"}, Seeds: Range{1, runs}}
 	s := do(t, c)
 	if len(s.Findings) != 1 || s.Findings[0].Signature != "LIN/not-linearizable" || s.Findings[0].Count < runs*3/4 {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

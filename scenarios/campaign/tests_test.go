@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
 )
 
 func TestNoSearchIsClaimedWithoutTime(t *testing.T) {

@@ -3,8 +3,8 @@ package campaign
 import (
 	"slices"
 
-	"raftsim/internal/evidence"
-	"raftsim/internal/kind"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"

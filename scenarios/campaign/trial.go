@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -92,7 +92,7 @@ func moodyScenario(part string) scenarios.Scenario {
 
 // The report names the difference between two runs, and the code that is the likely cause.
 func TestDivergedNamesTheCause(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	for _, tc := range []struct {
 		part  string
 		seed  uint64

@@ -7,7 +7,7 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"raftsim/internal/origin"
+	"raftsim/internal/run/origin"
 	"raftsim/scenarios"
 )
 

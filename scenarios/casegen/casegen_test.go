@@ -14,8 +14,8 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/checker"
-	"raftsim/internal/fixed"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/fixedseed"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
@@ -36,7 +36,7 @@ func FuzzMixed(f *testing.F) { Fuzz(f, builtin(f), "mixed") }
 // Any selection of faults, operations and options of a run is a case, and breaks no rule.
 func TestDrawnCasesPass(t *testing.T) {
 	cat := builtin(t)
-	fixed.Check(t, sweep.Size(15, 100), func(t *rapid.T) {
+	fixedseed.Check(t, testlevel.Size(15, 100), func(t *rapid.T) {
 		c, err := Bytes(cat, "mixed", rapid.SliceOfN(rapid.Byte(), 2, 200).Draw(t, "data"))
 		if err != nil {
 			t.Fatal(err)
@@ -46,10 +46,10 @@ func TestDrawnCasesPass(t *testing.T) {
 }
 
 func TestRapidDrawsWholeRunsOfAllSeeds(t *testing.T) {
-	cat, cases := builtin(t), sweep.Size(25, 200)
+	cat, cases := builtin(t), testlevel.Size(25, 200)
 	var large, whole int
 	seeds := make(map[uint64]bool)
-	fixed.Check(t, cases, func(t *rapid.T) {
+	fixedseed.Check(t, cases, func(t *rapid.T) {
 		c := Rapid(t, cat, "mixed")
 		if seeds[c.Seed] = true; c.Seed >= 1<<24 {
 			large++
@@ -109,7 +109,7 @@ func TestInconclusiveRunsDoNotPass(t *testing.T) {
 		test       func(*recorder)
 	}{
 		{"one run", ".seed", func(r *recorder) { Run(r, cat, c) }},
-		{"rapid", ".seed", func(r *recorder) { fixed.Check(r, 20, func(t *rapid.T) { Run(t, cat, c) }) }},
+		{"rapid", ".seed", func(r *recorder) { fixedseed.Check(r, 20, func(t *rapid.T) { Run(t, cat, c) }) }},
 		{"the first input of the fuzzer", "skipped: ", func(r *recorder) { fuzzer.fuzz(r, cat, "endless", nil) }},
 		{"its second input", ".seed", func(r *recorder) { fuzzer.fuzz(r, cat, "endless", []byte{1}) }},
 	} {
@@ -172,7 +172,7 @@ func failureOf(t *testing.T, test func(*recorder)) string {
 
 // rapid shrinks a run whose disks lie to a small one with the same finding. It leaves one seed file.
 func TestRapidShrinksRuns(t *testing.T) {
-	sweep.Costly(t, "replays a failing run many times")
+	testlevel.Costly(t, "replays a failing run many times")
 	dir := t.TempDir()
 	t.Setenv("SIM_OUT", dir)
 	cat := builtin(t)
@@ -184,23 +184,23 @@ func TestRapidShrinksRuns(t *testing.T) {
 	var last *scenarios.Case
 	small := func() bool { return len(last.Overrides) <= 3 && len(unusual(last)) <= 3 }
 	text := failureOf(t, func(r *recorder) {
-		fixed.Check(r, 20, func(t *rapid.T) {
+		fixedseed.Check(r, 20, func(t *rapid.T) {
 			last = Rapid(t, cat, "canary")
 			// The short form ends with the first small failure. rapid would use all its time to look on.
-			if !sweep.Long() && small() && last.Options.Disk.LyingSync && record(t, cat, last).Verdict == scenarios.Violation {
+			if !testlevel.Long() && small() && last.Options.Disk.LyingSync && record(t, cat, last).Verdict == scenarios.Violation {
 				Run(r, cat, last)
 			}
 			Run(t, cat, last)
 		})
 	})
 	want := ".seed"
-	if sweep.Long() {
+	if testlevel.Long() {
 		want = "ES/term-went-back"
 	}
 	if !strings.Contains(text, want) || !small() || !last.Options.Disk.LyingSync {
 		t.Fatalf("seed %d, %d overrides, options %v\n%s", last.Seed, len(last.Overrides), unusual(last), text)
 	}
-	if files, err := os.ReadDir(dir); err != nil || len(files) > sweep.Size(2, 1) {
+	if files, err := os.ReadDir(dir); err != nil || len(files) > testlevel.Size(2, 1) {
 		t.Errorf("seed files: %v, %v", files, err)
 	}
 }
@@ -223,7 +223,7 @@ func TestRapidKeepsTheFinding(t *testing.T) {
 	}
 	var windows []time.Duration
 	failureOf(t, func(r *recorder) {
-		fixed.Check(r, 20, func(t *rapid.T) {
+		fixedseed.Check(r, 20, func(t *rapid.T) {
 			c, _ := cat.Case("two", 1)
 			c.Options.Run.Window = time.Duration(1+drawBits(t, 6)) * time.Second
 			windows = append(windows, c.Options.Run.Window)

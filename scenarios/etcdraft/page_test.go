@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/pagetest"
+	"raftsim/internal/dev/pagetest"
 )
 
 // TestPage runs the commands that the README has for this folder.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/simtest"
@@ -20,7 +20,7 @@ type numbered struct {
 // runs are the first seeds of each scenario.
 func runs(cat *scenarios.Catalogue) (list []numbered) {
 	for _, name := range cat.Names(false) {
-		for seed := range uint64(sweep.Size(4, 15)) {
+		for seed := range uint64(testlevel.Size(4, 15)) {
 			list = append(list, numbered{name, seed + 1})
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 )
 
 // Servers write what they decide at the level info. Such a line must outweigh the lines of every start, and warnings that

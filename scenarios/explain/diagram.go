@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 )
 
 // minTextWidth is the least room for the text of an event. With more servers than leave that, the

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

@@ -1,7 +1,7 @@
 package explain
 
 import (
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/sim"
 )
 

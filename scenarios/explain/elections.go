@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 )
 
 func TestElectionsAroundAWriteAndItsLoss(t *testing.T) {

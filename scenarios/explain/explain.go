@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 )
 
 // follow returns all events of the run that have one of the user's words, or a name that they lead to. Before each one

@@ -8,7 +8,7 @@ import (
 	"sort"
 	"strings"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

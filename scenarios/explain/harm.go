@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 )
 
 // headline returns the detail of the violation, without the operations that follow it with their times.

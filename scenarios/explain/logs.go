@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 )
 
 // These are the numbers of distinct log lines in Explanation.LastLines, for each server.

@@ -6,8 +6,8 @@ import (
 	"unicode"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 

@@ -8,9 +8,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"raftsim/internal/faultname"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/faultname"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

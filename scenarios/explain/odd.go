@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

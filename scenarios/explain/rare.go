@@ -5,9 +5,9 @@ import (
 	"io"
 	"slices"
 
-	"raftsim/internal/fingerprint"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"raftsim/checker"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -77,7 +77,7 @@ func each(t *testing.T, f func(t *testing.T, r *explain.Recording, written *byte
 		t.Run(run.scenario, func(t *testing.T) {
 			t.Parallel()
 			var set []string
-			if !sweep.Long() && (run.scenario == "membership" || run.scenario == "locks") {
+			if !testlevel.Long() && (run.scenario == "membership" || run.scenario == "locks") {
 				set = []string{"run.window=4s"}
 			}
 			f(t, record(t, run.scenario, run.seed, set...), new(bytes.Buffer))

@@ -11,7 +11,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/recorded"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/explain"
 	"raftsim/scenarios/export"
@@ -64,10 +64,10 @@ func TestJepsen(t *testing.T) {
 // TestSameVerdict judges exported histories with the reader of recorded histories. It must refuse the
 // same keys as the judge of the run, and no others but those that the run left undecided.
 func TestSameVerdict(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Parallel()
 	verdicts := make(map[checker.Verdict]int)
-	for seed := range uint64(sweep.Size(10, 200)) {
+	for seed := range uint64(testlevel.Size(10, 200)) {
 		scenario := "canary"
 		if seed%4 == 1 {
 			scenario = "mixed" // these pass

@@ -3,7 +3,7 @@ package hosted
 import (
 	"testing"
 
-	"raftsim/internal/conformance"
+	"raftsim/internal/dev/conformance"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 )

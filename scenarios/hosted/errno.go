@@ -1,7 +1,7 @@
 package hosted
 
 import (
-	"raftsim/internal/servers/linux"
+	"raftsim/internal/engine/linux"
 	"raftsim/scenarios/hosted/wasi"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/dump"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

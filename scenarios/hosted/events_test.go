@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/logs"
 	"raftsim/sim"
 )
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/internal/servers/linux"
-	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/files"
 	"raftsim/scenarios/hosted/wasi"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/engine/linux/sockets"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )

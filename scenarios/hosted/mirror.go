@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"raftsim/internal/servers/linux"
-	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/files"
 )
 
 // mirror copies files of the real machine to the disk when a process first looks for them. It never

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/engine/linux/sockets"
 	"raftsim/network"
 	"raftsim/sim"
 )

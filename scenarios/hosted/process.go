@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/linux"
-	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -6,9 +6,9 @@ import (
 	"net/netip"
 	"slices"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/linux"
-	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/hosted/wasi"
 )
 

@@ -3,10 +3,10 @@ package hosted
 import (
 	"fmt"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
-	"raftsim/internal/servers/dump"
-	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 

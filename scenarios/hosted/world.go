@@ -6,7 +6,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/engine/linux/files"
 	"raftsim/network"
 	"raftsim/scenarios/hosted/wasi"
 	"raftsim/scenarios/stage"

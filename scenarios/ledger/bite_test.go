@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/checker"
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/raft"
 	"raftsim/raft/storage"
 	"raftsim/sim"
@@ -162,7 +162,7 @@ func TestFailedSyncs(t *testing.T) {
 		}
 		failures += h.disk.Stats().SyncsFailed
 	}
-	fixed.Check(t, 50, property)
+	fixedseed.Check(t, 50, property)
 	if failures < 20 {
 		t.Fatalf("%d syncs failed", failures)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 const milli = int64(time.Millisecond)
@@ -18,7 +18,7 @@ const milli = int64(time.Millisecond)
 func table(t *testing.T, name string) *Table {
 	t.Helper()
 	length := window
-	if !sweep.Long() && name != "blocking" {
+	if !testlevel.Long() && name != "blocking" {
 		length = 1250 * time.Millisecond
 	}
 	m, err := makeTable(name, 1, length, PaperSites())
@@ -83,7 +83,7 @@ func TestOptimisationsGain(t *testing.T) {
 }
 
 func TestReads(t *testing.T) {
-	sweep.Costly(t, "measures a whole table")
+	testlevel.Costly(t, "measures a whole table")
 	t.Parallel()
 	m := table(t, "reads")
 	// A lease, and a state that may be old, cost the way to the server and back; a read index a
@@ -107,7 +107,7 @@ func TestReads(t *testing.T) {
 
 // An operation that cannot reach a majority blocks all later ones in the log, for any key.
 func TestBlocking(t *testing.T) {
-	sweep.Costly(t, "measures a whole table")
+	testlevel.Costly(t, "measures a whole table")
 	t.Parallel()
 	m := table(t, "blocking")
 	for row, cut := range map[string]int64{
@@ -136,7 +136,7 @@ func TestQueue(t *testing.T) {
 // After the leader's crash, no client is served for about an election timeout, however clients look
 // for the next leader. Redirects and forwards occur only in the rows that use them.
 func TestLeader(t *testing.T) {
-	sweep.Costly(t, "measures a whole table")
+	testlevel.Costly(t, "measures a whole table")
 	t.Parallel()
 	m := table(t, "leader")
 	for _, r := range m.Rows {
@@ -153,7 +153,7 @@ func TestLeader(t *testing.T) {
 	if m.Value("servers redirect", "redirects") == 0 || m.Value("followers forward", "redirects") != 0 {
 		t.Error("redirects are not where they belong")
 	}
-	if sweep.Long() {
+	if testlevel.Long() {
 		sameAgain(t, m)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -24,7 +24,7 @@ var paperOnce = sync.OnceValues(func() (*Table, error) { return Make(WAN, 1) })
 // paperTable returns the table wan of the built-in sites.
 func paperTable(t *testing.T) *Table {
 	t.Helper()
-	sweep.Costly(t, "measures all protocols at all sites")
+	testlevel.Costly(t, "measures all protocols at all sites")
 	m, err := paperOnce()
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +120,7 @@ func TestAdviceOfThePage(t *testing.T) {
 
 // Three sites of a user, whose names look like markup. A majority is the nearest other site.
 func TestOwnSites(t *testing.T) {
-	sweep.Costly(t, "measures a whole table")
+	testlevel.Costly(t, "measures a whole table")
 	t.Parallel()
 	const name = `<b>R&D "1"</b>`
 	sites, err := ParseSites("own.csv", []byte("\tB\t東京\n"+name+"\t4\t10\nB\t\t12\n"))

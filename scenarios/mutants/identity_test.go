@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/mutants"
@@ -97,7 +97,7 @@ func (b *plantedBug) mostOfARule() (most int) {
 func TestIdentitiesTellBugsApart(t *testing.T) {
 	first := *identitySeed * 1000
 	own := bugsOfPantry(t, first)
-	if !sweep.Long() {
+	if !testlevel.Long() {
 		for i, a := range own[:3] {
 			if !a.measure(t, 6) || a.mostOfARule() > 1 {
 				t.Fatalf("%s has the findings %q", a.name, a.failures)

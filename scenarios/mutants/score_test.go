@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 func source(t *testing.T) string {
@@ -33,7 +33,7 @@ func source(t *testing.T) string {
 // their findings or their number of runs, also on a slow machine.
 func config(t *testing.T) Config {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -120,7 +120,7 @@ func TestEditsApply(t *testing.T) {
 // Only the long form builds the whole program.
 func TestMutantIsCaught(t *testing.T) {
 	c, changed, controlRuns := tinyConfig(t, tree(t, tiny), tinyDiff(`"calm"`)), "p/a.go", uint64(7)
-	if sweep.Long() {
+	if testlevel.Long() {
 		c, changed, controlRuns = config(t), "raft/election.go", ControlRuns
 		c.Patches = []string{filepath.Join(c.Source, "testdata", "mutants", "E25.patch")}
 	}
@@ -190,7 +190,7 @@ source: s
  	switch {
 `
 	c := config(t)
-	if !sweep.Long() {
+	if !testlevel.Long() {
 		c.Source = tree(t, map[string]string{
 			"go.mod":                "module raftsim\n\ngo 1.24\n",
 			"raft/quorum/quorum.go": "package quorum\n\nfunc majority(m []int) int {\n\tneed := len(m)/2 + 1\n\tswitch {\n\t}\n\treturn need\n}\n",
@@ -488,7 +488,7 @@ func TestMissedBugHasItsGoTest(t *testing.T) {
 	if _, err := prepare(c); err != nil {
 		t.Fatal(err)
 	}
-	if sweep.Long() {
+	if testlevel.Long() {
 		if r, err := Score(context.Background(), c); err != nil || !r.OK() {
 			t.Errorf("%+v, %v", r, err)
 		}

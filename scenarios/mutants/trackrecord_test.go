@@ -14,7 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/mutants"
 	"raftsim/scenarios/mutants/combine"
@@ -133,7 +133,7 @@ func TestTrackRecordGuardsItsFixes(t *testing.T) {
 	if i := slices.Index(contains, false); i >= 0 {
 		t.Fatalf("%s.patch does not fit into the program: it may only change bodies of functions, and add functions and fields", names[i])
 	}
-	if !sweep.Long() {
+	if !testlevel.Long() {
 		return
 	}
 	program := build(t, append(changes, mutants.Change{Name: "cmd/simrun/main.go", Content: []byte(answersOnly)}))

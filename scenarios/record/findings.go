@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 

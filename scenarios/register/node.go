@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/panicstack"
+	"raftsim/internal/crash/panicstack"
+	"raftsim/internal/run/kind"
 	"raftsim/network"
 	"raftsim/scenarios/register/abd"
 	"raftsim/scenarios/stage"

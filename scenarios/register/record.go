@@ -5,7 +5,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/register/abd"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -6,7 +6,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/register/abd"
 	"raftsim/scenarios/stage"
 )

@@ -3,7 +3,7 @@ package register
 import (
 	"fmt"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/register/abd"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -7,14 +7,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
 // The bug needs no fault, but only one in four of the runs that differ from the first one shows it.
 func TestChaoticCaseShrinks(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := catalogue(t, 4, 0)
 	c, err := cat.Case("counter", 3)
 	if err != nil {

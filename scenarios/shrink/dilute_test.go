@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -27,7 +27,7 @@ func searchOf(t *testing.T, c *scenarios.Case, signature string, workers int) *s
 
 // A dilution has a half to a sixteenth of the late messages, and some have longer delays.
 func TestDilutionsHaveFewerAndLongerDelays(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	c := lateCanary(t)
 	c.Options.Network.Late = sim.Ratio{Num: 4, Den: 5}
 	s := searchOf(t, c, "ES/term-went-back", 1)
@@ -58,7 +58,7 @@ func TestDilutionsHaveFewerAndLongerDelays(t *testing.T) {
 
 // dilute leaves few faults of messages, and the same case with any number of workers.
 func TestDiluteLeavesFewLines(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	one, three := searchOf(t, lateCanary(t), "ES/term-went-back", 1), searchOf(t, lateCanary(t), "ES/term-went-back", 3)
 	before := len(one.keysOf(ofMessage))
 	one.dilute()
@@ -73,7 +73,7 @@ func TestDiluteLeavesFewLines(t *testing.T) {
 
 // The search does not write down a very long run whose violation comes early. It does if that comes late.
 func TestLongRunIsCutAfterItsViolation(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	for strikes, cut := range map[time.Duration]bool{time.Second / 2: true, 4 * time.Second: false} {
 		c := caseOf(t, "canary", 3)
 		c.Options.Run.Window, c.Overrides[0].Value.At = 16*time.Second, int64(strikes)

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/fieldtags"
+	"raftsim/internal/run/fieldtags"
 	"raftsim/scenarios"
 )
 

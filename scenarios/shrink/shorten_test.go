@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -22,7 +22,7 @@ func lateCanary(t *testing.T) *scenarios.Case {
 
 // A few candidates make a long run with a late violation short, with any number of workers.
 func TestLateViolationComesEarly(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	const rule = "ES/term-went-back"
 	s := begun(t, lateCanary(t), rule)
 	run := func(c *scenarios.Case) *scenarios.Result {

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/workload"
@@ -93,10 +93,10 @@ func TestShrinksToWhatTheBugNeeds(t *testing.T) {
 // Of two bugs, the one that was asked for is kept, and the small case is free of the other one if
 // it can be.
 func TestStaysWithItsBug(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := catalogue(t, 4, 9)
 	for _, signature := range []string{"LIN/not-linearizable", "CRASH/panic-counter-the-value-is-too-large"} {
-		res := shrunk(t, cat, 3, signature, 2, uint64(sweep.Size(100, 0)))
+		res := shrunk(t, cat, 3, signature, 2, uint64(testlevel.Size(100, 0)))
 		run, err := scenarios.NewRunner(cat).Run(res.Case, scenarios.RunOptions{})
 		if err != nil {
 			t.Fatal(err)
@@ -133,7 +133,7 @@ func TestEnds(t *testing.T) {
 
 // Shrinking a small case again gives the same case.
 func TestShrinkingTwiceChangesNothing(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)
@@ -143,7 +143,7 @@ func TestShrinkingTwiceChangesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	rules := []string{"ES/term-went-back", "LM/entry-differs"}
-	for _, rule := range rules[:sweep.Size(1, 2)] {
+	for _, rule := range rules[:testlevel.Size(1, 2)] {
 		once, err := Do(context.Background(), Config{Catalogue: cat, Case: c, Signature: rule})
 		if err != nil {
 			t.Fatal(err)
@@ -162,7 +162,7 @@ func TestShrinkingTwiceChangesNothing(t *testing.T) {
 // bug does not need are lost. The result is the same with one worker and with two, and when it is
 // shrunk again.
 func TestFewestDeliveries(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)
@@ -175,7 +175,7 @@ func TestFewestDeliveries(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	runs := uint64(sweep.Size(300, 0)) // the long form makes whole searches
+	runs := uint64(testlevel.Size(300, 0)) // the long form makes whole searches
 	fewest := func(c *scenarios.Case, workers int) *Result {
 		t.Helper()
 		res, err := Do(context.Background(), Config{Catalogue: cat, Case: c, Signature: "ES/two-votes-in-term", Fewest: Deliveries, Workers: workers, Runs: runs})
@@ -185,13 +185,13 @@ func TestFewestDeliveries(t *testing.T) {
 		return res
 	}
 	one := fewest(c, 1)
-	if n := one.After.Deliveries; n == 0 || n > sweep.Size(50, 4) || whole.Counts.Network.Delivered < 1000 {
+	if n := one.After.Deliveries; n == 0 || n > testlevel.Size(50, 4) || whole.Counts.Network.Delivered < 1000 {
 		t.Errorf("%d deliveries of %d", n, whole.Counts.Network.Delivered)
 	}
 	if diff := cmp.Diff(one, fewest(c, 2)); diff != "" {
 		t.Errorf("with two workers (-one +two):\n%s", diff)
 	}
-	if !sweep.Long() {
+	if !testlevel.Long() {
 		return
 	}
 	if diff := cmp.Diff(one.Case, fewest(one.Case, 2).Case); diff != "" {
@@ -201,7 +201,7 @@ func TestFewestDeliveries(t *testing.T) {
 
 // A search for the fewest deliveries that is ended early returns a case that still shows the bug.
 func TestFewestDeliveriesEnds(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat, err := scenarios.NewCatalogue(scenarios.Builtin()...)
 	if err != nil {
 		t.Fatal(err)
@@ -210,7 +210,7 @@ func TestFewestDeliveriesEnds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, runs := range []uint64{1, 20, 100, 2000}[:sweep.Size(2, 4)] {
+	for _, runs := range []uint64{1, 20, 100, 2000}[:testlevel.Size(2, 4)] {
 		res, err := Do(context.Background(), Config{Catalogue: cat, Case: c, Signature: "ES/two-votes-in-term", Fewest: Deliveries, Runs: runs})
 		if err != nil {
 			t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/faultname"
+	"raftsim/internal/report/faultname"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

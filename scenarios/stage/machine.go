@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 	"raftsim/sim/disk"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/network"
 	"raftsim/scenarios/record"
 	"raftsim/sim"

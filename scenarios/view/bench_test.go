@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/browsertest"
+	"raftsim/internal/dev/browsertest"
 	"raftsim/scenarios/view"
 	"raftsim/scenarios/view/guest"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/browsertest"
+	"raftsim/internal/dev/browsertest"
 	"raftsim/scenarios"
 	"raftsim/scenarios/explain"
 	"raftsim/scenarios/record"

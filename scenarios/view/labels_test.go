@@ -3,7 +3,7 @@ package view_test
 import (
 	"testing"
 
-	"raftsim/internal/browsertest"
+	"raftsim/internal/dev/browsertest"
 )
 
 // overlaps is a script that lists the texts of the diagram and of the overview that cover each other. Each letter of a

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"testing"
 
-	"raftsim/internal/browsertest"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/browsertest"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/view"
 	"raftsim/scenarios/view/guest"
@@ -25,7 +25,7 @@ var program = sync.OnceValues(func() (*view.Program, error) {
 
 func browser(t *testing.T) *browsertest.Chromium {
 	t.Helper()
-	sweep.Costly(t, "drives a browser")
+	testlevel.Costly(t, "drives a browser")
 	return browsertest.New(t)
 }
 
@@ -275,7 +275,7 @@ func TestText(t *testing.T) {
 // TestSize keeps pages small enough for artifacts and mail. Most of a page is the program: packages
 // that it does not need, such as parsers of Go, belong behind the constant inPage of package cli.
 func TestSize(t *testing.T) {
-	sweep.Costly(t, "builds the program for browsers")
+	testlevel.Costly(t, "builds the program for browsers")
 	text, err := os.ReadFile(strings.TrimPrefix(write(t, &view.Page{Title: "size", Request: guest.Request{Servers: 3}}), "file://"))
 	must(t, err)
 	size := compressedSize(t, text)

@@ -12,10 +12,10 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/browsertest"
-	"raftsim/internal/kind"
-	"raftsim/internal/recordfile"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/browsertest"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios/record"
 	"raftsim/scenarios/view"
 	"raftsim/scenarios/view/guest"
@@ -50,7 +50,7 @@ func play(t *testing.T, rec *record.Record) *browsertest.Chromium {
 func TestCauseOfMutant(t *testing.T) {
 	var c *browsertest.Chromium
 	others := "At index 502, n1 had members n1 n2 n3 n4."
-	if sweep.Long() {
+	if testlevel.Long() {
 		c = browser(t)
 		c.Open(writeWith(t, &view.Page{Title: "N04", Request: guest.Request{Scenario: "mixed", Seed: "116"}}, withN04(t)), 1440, 900, false)
 		c.Wait("document.querySelector('.server.broken')")

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 

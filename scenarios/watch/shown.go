@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"raftsim/faults"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/sim"
 )

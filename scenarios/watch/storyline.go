@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"fmt"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/sim"
 )

@@ -3,7 +3,7 @@ package watch
 import (
 	"fmt"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/scenarios/stage"

@@ -2,7 +2,7 @@ package watch
 
 import (
 	"raftsim/faults"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/scenarios/stage"
 )

@@ -1,7 +1,7 @@
 package watch
 
 import (
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"

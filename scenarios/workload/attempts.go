@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft/client"
 	"raftsim/scenarios/record"
 	"raftsim/sim"

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/checker"
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/raft/client"
 	"raftsim/raft/statemachine/lock"
 	"raftsim/sim"
@@ -188,7 +188,7 @@ func (p *lockPlay) answeredAt(e checker.Evidence, i int) uint64 {
 // everything that can happen to locks. The model is a simple and slow version of the machine.
 func TestLockMachineAgainstModel(t *testing.T) {
 	var all LockCounts
-	fixed.Check(t, 100, func(t *rapid.T) {
+	fixedseed.Check(t, 100, func(t *rapid.T) {
 		p := newLockPlay(t)
 		for range 150 {
 			p.step(t)
@@ -277,7 +277,7 @@ func TestLockJudgesBite(t *testing.T) {
 		}},
 	} {
 		tampered, caught := 0, 0
-		fixed.Check(t, 60, func(t *rapid.T) {
+		fixedseed.Check(t, 60, func(t *rapid.T) {
 			p := newLockPlay(t)
 			p.tamper, ghosts = tc.tamper, ghosts[:0]
 			for n := 0; n < 150 && !p.tampered; n++ {

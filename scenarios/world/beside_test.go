@@ -280,9 +280,9 @@ func TestBugsBesideExemptionsAreFound(t *testing.T) {
 
 // besideElsewhere names the exemptions of other engines, by the package that plants bugs beside them.
 var besideElsewhere = map[string]string{
-	"internal/servers/command": "allow-timing",
-	"internal/servers/grid":    "lease-clocks",
-	"scenarios/hosted":         "exit-on-full-disk hung-server no-elected no-applied no-restored no-answer-in-faults",
+	"internal/command":  "allow-timing",
+	"internal/dev/grid": "lease-clocks",
+	"scenarios/hosted":  "exit-on-full-disk hung-server no-elected no-applied no-restored no-answer-in-faults",
 	"internal/servers/cluster": "exit-on-full-disk exit-on-disk-error damaged-server exit-allowed ignored-assertion only-errors " +
 		"left-out-by-judge retired-server unknown-term lost-votes no-inspections quiet-recovery other-godebug",
 }

@@ -8,7 +8,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/raft/server"
 	"raftsim/raft/storage"

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"slices"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"

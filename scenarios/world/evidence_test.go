@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -59,7 +59,7 @@ func contradicts(t *testing.T, rec *record.Record, signature, detail, want strin
 }
 
 func TestViolationsNameWhatTheyContradict(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	type rule struct{ signature, detail, want string }
 	for _, c := range []struct {
 		bug   string

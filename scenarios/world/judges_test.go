@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/server"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
@@ -120,7 +120,7 @@ var complete = server.AllAbilities()
 // the core breaks.
 func TestWrongCoresAreFoundOut(t *testing.T) {
 	for i, w := range buggyCoreCases() {
-		if !sweep.Full() && i%3 != 0 {
+		if !testlevel.Full() && i%3 != 0 {
 			continue
 		}
 		t.Run(w.name, func(t *testing.T) {
@@ -135,7 +135,7 @@ func TestWrongCoresAreFoundOut(t *testing.T) {
 // equals that of the core alone.
 func TestRightCoreIsLeftAlone(t *testing.T) {
 	plain, wrapped := newSeedSearch(t, scenarios.Scenario{}), newSeedSearch(t, scenarios.Scenario{NewCore: bug{}.newCore})
-	for seed := uint64(1); seed <= uint64(sweep.Size(10, 40)); seed++ {
+	for seed := uint64(1); seed <= uint64(testlevel.Size(10, 40)); seed++ {
 		want, got := plain.run(seed), wrapped.run(seed)
 		if got.Verdict == scenarios.Violation || got.Digest != want.Digest || got.Steps != want.Steps {
 			t.Errorf("seed %d: %v %s, digest %x in %d steps; without a wrapper %x in %d",

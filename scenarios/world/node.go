@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/internal/localclock"
+	"raftsim/internal/run/localclock"
 	"raftsim/raft"
 	"raftsim/raft/client"
 	"raftsim/raft/server"

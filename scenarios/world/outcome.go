@@ -2,8 +2,8 @@ package world
 
 import (
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/fingerprint"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/crash/fingerprint"
 	"raftsim/raft/client"
 	"raftsim/scenarios/watch"
 	"raftsim/scenarios/workload"

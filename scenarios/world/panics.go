@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/panicstack"
+	"raftsim/internal/crash/panicstack"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"

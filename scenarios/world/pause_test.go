@@ -2,7 +2,7 @@ package world
 
 import (
 	"fmt"
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/scenarios/stage"
 	"slices"
 	"testing"
@@ -182,7 +182,7 @@ func TestPausedServersAreNotAsked(t *testing.T) {
 // With any pauses, every event that arrives at a paused machine is handled later, once, and in
 // order.
 func TestPausesLoseNothing(t *testing.T) {
-	fixed.Explore(t, 25, func(rt *rapid.T) {
+	fixedseed.Explore(t, 25, func(rt *rapid.T) {
 		var faults []string
 		for i := range rapid.IntRange(1, 6).Draw(rt, "pauses") {
 			faults = append(faults, fmt.Sprintf("pause n%d #%d = at %dms for %dms", rapid.IntRange(1, 3).Draw(rt, "who"), i,

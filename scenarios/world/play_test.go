@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/localclock"
+	"raftsim/internal/run/localclock"
 	"raftsim/network"
 	"raftsim/raft"
 	"raftsim/raft/client"

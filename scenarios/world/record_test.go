@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/scenarios/watch"

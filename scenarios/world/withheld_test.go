@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
-	"raftsim/internal/fixed"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/fixedseed"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -50,7 +50,7 @@ func countUnwritten(p *play) (leading, following *int) {
 // It is not a violation if entries were not handed out for writing. The judges count them as part
 // of a leader's log, and ignore them on a follower.
 func TestWithheldAppendsAreNoFinding(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	for _, pending := range []int{0, 1, 2} {
 		for _, decode := range []bool{true, false} {
 			for _, parallel := range []bool{true, false} {
@@ -70,7 +70,7 @@ func TestWithheldAppendsAreNoFinding(t *testing.T) {
 
 // Nor are they if the leader dies, is deposed, or hands over, at any instant.
 func TestWithheldAppendsAreLostWell(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	withheld := 0
 	property := func(rt *rapid.T) {
 		at := time.Duration(rapid.Int64Range(int64(150*ms), int64(600*ms)).Draw(rt, "at"))
@@ -91,11 +91,11 @@ func TestWithheldAppendsAreLostWell(t *testing.T) {
 		p.runCleanly()
 		withheld += *leading
 	}
-	fixed.Check(t, 20, property)
+	fixedseed.Check(t, 20, property)
 	if withheld < 1000 {
 		t.Fatalf("something was kept back at %d steps", withheld)
 	}
-	fixed.Explore(t, 5, property)
+	fixedseed.Explore(t, 5, property)
 }
 
 // With asynchronous application, committed entries are applied exactly the configured delay after

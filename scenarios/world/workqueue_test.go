@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/network"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -87,7 +87,7 @@ func TestApplierIsBusyInsteadOfTheServer(t *testing.T) {
 
 // With costs, all guarantees still hold, and a run equals its recording.
 func TestCostsUnderFaults(t *testing.T) {
-	fixed.Explore(t, 25, func(rt *rapid.T) {
+	fixedseed.Explore(t, 25, func(rt *rapid.T) {
 		var faults []string
 		for id := range rapid.IntRange(0, 3).Draw(rt, "crashes") {
 			faults = append(faults, fmt.Sprintf("crash-at n%d #0 = at %dms for 100ms", id+1, rapid.IntRange(0, 700).Draw(rt, "crash")))

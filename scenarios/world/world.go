@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"raftsim/faults"
-	"raftsim/internal/localclock"
+	"raftsim/internal/run/localclock"
 	"raftsim/network"
 	"raftsim/raft"
 	"raftsim/raft/server"

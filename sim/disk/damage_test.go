@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/raft/vfs"
 )
 
@@ -477,7 +477,7 @@ func TestDamageEqualsTwin(t *testing.T) {
 		stats := b.disk.Stats()
 		reached.Add(&stats)
 	}
-	fixed.Check(t, 100, property)
+	fixedseed.Check(t, 100, property)
 	if min(reached.Rotted, reached.Unreadable, reached.LostWrites, reached.Misdirected, reached.DamagedReads, reached.UnreadableReads) < 10 {
 		t.Fatalf("counts %+v", reached)
 	}

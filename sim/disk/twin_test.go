@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/raft/vfs"
 	"raftsim/sim"
 )
@@ -376,7 +376,7 @@ func TestDiskEqualsTwin(t *testing.T) {
 		stats := b.disk.Stats()
 		reached.Add(&stats)
 	}
-	fixed.Check(t, 100, property)
+	fixedseed.Check(t, 100, property)
 	for name, count := range map[string]uint64{
 		"lost and kept": min(reached.BytesLost, reached.BytesKept), "torn sectors": reached.TornSectors, "holes": reached.Holes,
 		"sizes apart": reached.SizesApart, "filled": reached.BytesFilled, "names": min(reached.NamesLost, reached.NamesKept),

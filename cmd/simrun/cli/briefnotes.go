@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/origin"
-	"raftsim/internal/servers/bundle"
+	"raftsim/internal/bundle"
+	"raftsim/internal/run/origin"
 	"raftsim/sim"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/evidence"
-	"raftsim/internal/subject"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/command/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"

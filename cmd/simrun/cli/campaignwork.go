@@ -8,7 +8,7 @@ import (
 	"io"
 	"strings"
 
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )

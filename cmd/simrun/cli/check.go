@@ -10,8 +10,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/recorded"
-	"raftsim/internal/recordfile"
-	"raftsim/internal/txn"
+	"raftsim/internal/check/txn"
+	"raftsim/internal/run/recordfile"
 	"raftsim/sim"
 )
 

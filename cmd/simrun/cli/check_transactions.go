@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"raftsim/checker/recorded"
-	"raftsim/internal/txn"
+	"raftsim/internal/check/txn"
 	"raftsim/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )

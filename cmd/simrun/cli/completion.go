@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/subject"
+	"raftsim/internal/command/subject"
 	"raftsim/scenarios/measure"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )

@@ -15,8 +15,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/origin"
-	"raftsim/internal/recordfile"
+	"raftsim/internal/run/origin"
+	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/explain"
 	"raftsim/scenarios/record"

@@ -18,7 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/recordfile"
+	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/explain"

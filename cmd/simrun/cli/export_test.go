@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"raftsim/internal/origin"
+	"raftsim/internal/run/origin"
 )
 
 // A seed file is copied into issues and tests with all its sections. They can have any order.

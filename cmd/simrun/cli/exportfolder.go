@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/snapshot"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios/campaign"
 )
 
@@ -20,15 +20,15 @@ func (a *app) exportFolder(cmd *cobra.Command, name string, f *exportFlags) erro
 			return fmt.Errorf("--folder only makes new folders: leave out --%s", flag)
 		}
 	}
-	var moments []snapshot.Moment
+	var moments []machinecopy.Moment
 	for text := range strings.SplitSeq(strings.Join(f.at, ","), ",") {
-		m, err := snapshot.ParseMoment(text)
+		m, err := machinecopy.ParseMoment(text)
 		if err != nil {
 			return fmt.Errorf("--at %w", err)
 		}
 		moments = append(moments, m)
 	}
-	collector := snapshot.NewCollector(moments...)
+	collector := machinecopy.NewCollector(moments...)
 	if err := collector.Check(f.folder); err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (a *app) exportFolder(cmd *cobra.Command, name string, f *exportFlags) erro
 }
 
 // describeFolders returns a line for each folder, and the commands that help next.
-func describeFolders(folders []snapshot.Folder) (text string) {
+func describeFolders(folders []machinecopy.Folder) (text string) {
 	for _, f := range folders {
 		var parts []string
 		for _, m := range f.Machines {
@@ -78,7 +78,7 @@ func describeFolders(folders []snapshot.Folder) (text string) {
 	return text + "\n"
 }
 
-func argumentFor(f snapshot.Folder) string {
+func argumentFor(f machinecopy.Folder) string {
 	if strings.HasPrefix(f.Path, "-") {
 		return campaign.Quoted("./" + f.Path)
 	}

@@ -1,7 +1,7 @@
 package cli
 
 import (
-	"raftsim/internal/faultname"
+	"raftsim/internal/report/faultname"
 	"raftsim/scenarios/campaign"
 )
 

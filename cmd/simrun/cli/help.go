@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/subject"
+	"raftsim/internal/command/subject"
 )
 
 // writeHelp writes the help of a command. It replaces cobra's, which has examples after the description, and flags in no groups.

@@ -12,7 +12,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -107,7 +107,7 @@ func writeKnown(t *testing.T, name, entry string) {
 
 // Night 1 has a bug in put, night 2 also one in take, and night 3 only that one.
 func TestTwoBugsOfOneRule(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	t.Chdir(t.TempDir())
 	writeKnown(t, "finding.toml", "finding = "+strconv.Quote(putFinding))
 	writeKnown(t, "rule.toml", `rule = "LIN/not-linearizable"`)

@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/cifiles"
+	"raftsim/internal/command/cifiles"
 	"raftsim/scenarios/campaign"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
-	"raftsim/internal/faultname"
+	"raftsim/internal/report/faultname"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )

@@ -16,8 +16,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/servers/bundle"
-	"raftsim/internal/subject"
+	"raftsim/internal/bundle"
+	"raftsim/internal/command/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"

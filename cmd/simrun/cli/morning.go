@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/morning"
+	"raftsim/internal/report/nightreport"
 	"raftsim/internal/store"
 	"raftsim/scenarios/campaign"
 )
@@ -107,7 +107,7 @@ func isStore(dir string) bool {
 
 func (a *app) reportStores(dirs []string, f *morningFlags) error {
 	var stores []*store.Store
-	var place *morning.Place
+	var place *nightreport.Place
 	for _, dir := range slices.Backward(dirs) { // links prefer the first store
 		s, err := store.Open(dir)
 		if err != nil {
@@ -118,13 +118,13 @@ func (a *app) reportStores(dirs []string, f *morningFlags) error {
 			return err
 		}
 		stores = append(stores, s)
-		place = &morning.Place{Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Call: a.program(), Next: place}
+		place = &nightreport.Place{Store: dir, Files: s.Files(), From: filepath.Dir(f.out), Call: a.program(), Next: place}
 	}
 	h, err := store.HistoryOf(stores, f.expect)
 	if err != nil {
 		return err
 	}
-	m := morning.New(h, *place)
+	m := nightreport.New(h, *place)
 	o := m.Outline()
 	a.code = o.Code
 	if f.finding != "" {
@@ -147,7 +147,7 @@ func (a *app) reportStores(dirs []string, f *morningFlags) error {
 }
 
 // writeMorning writes the report in the format that was asked for. inFile says that its folder is known.
-func (a *app) writeMorning(m *morning.Report, o *morning.Outline, inFile bool) error {
+func (a *app) writeMorning(m *nightreport.Report, o *nightreport.Outline, inFile bool) error {
 	switch a.format {
 	case formatText:
 		return a.writeMorningText(m, o)
@@ -183,7 +183,7 @@ func (a *app) writeMorning(m *morning.Report, o *morning.Outline, inFile bool) e
 }
 
 // morningChecks returns a check for the shards and runs of the night, and one for each finding.
-func morningChecks(m *morning.Report, o *morning.Outline) (all []check) {
+func morningChecks(m *nightreport.Report, o *nightreport.Outline) (all []check) {
 	for i := range m.Findings {
 		f := &m.Findings[i]
 		c := f.Card(true)
@@ -222,7 +222,7 @@ func morningChecks(m *morning.Report, o *morning.Outline) (all []check) {
 }
 
 // morningNotes returns the lists of a report as lines.
-func morningNotes(o *morning.Outline) []string {
+func morningNotes(o *nightreport.Outline) []string {
 	notes := []string{o.Summary}
 	for _, list := range slices.Concat(o.Causes, o.Lists) {
 		for _, l := range list.Lines {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/morning"
+	"raftsim/internal/report/nightreport"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 )
@@ -134,7 +134,7 @@ func TestEachFormatNamesWhatWasLost(t *testing.T) {
 func TestReportAsJSON(t *testing.T) {
 	threeNights(t)
 	out, _, _ := reportOf("store", "--format", formatJSON)
-	var m morning.Report
+	var m nightreport.Report
 	r := Report{Store: &m}
 	if err := json.Unmarshal([]byte(out), &r); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/morning"
+	"raftsim/internal/report/nightreport"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
 )
@@ -18,7 +18,7 @@ import (
 const screenLines = 24
 
 // writeMorningText writes the report about a night for a terminal.
-func (a *app) writeMorningText(m *morning.Report, o *morning.Outline) error {
+func (a *app) writeMorningText(m *nightreport.Report, o *nightreport.Outline) error {
 	s := m.Summary(o, partLines)
 	s.Verdict = a.verdictLines(o.Headline())
 	w := new(strings.Builder)
@@ -53,7 +53,7 @@ func partLines(parts []string) string {
 	return text.String()
 }
 
-func (a *app) writeLists(w io.Writer, lists []morning.List) {
+func (a *app) writeLists(w io.Writer, lists []nightreport.List) {
 	for i, section := range lists {
 		if i == 0 || a.verbose {
 			fmt.Fprintln(w)
@@ -67,28 +67,28 @@ func (a *app) writeLists(w io.Writer, lists []morning.List) {
 }
 
 // writeOnlyFinding writes the card of a finding if no other counts, because the report then has room for it.
-func (a *app) writeOnlyFinding(w io.Writer, groups []morning.Group) {
-	var cards []morning.Card
+func (a *app) writeOnlyFinding(w io.Writer, groups []nightreport.Group) {
+	var cards []nightreport.Card
 	for _, g := range groups {
 		cards = append(cards, g.Cards...)
 	}
-	if cards = slices.DeleteFunc(cards, func(c morning.Card) bool { return !c.Counts }); len(cards) == 1 {
+	if cards = slices.DeleteFunc(cards, func(c nightreport.Card) bool { return !c.Counts }); len(cards) == 1 {
 		fmt.Fprintln(w)
 		a.writeCard(w, &cards[0])
 	}
 }
 
 // writeWarnings writes the lines of the lists on which the reader should act.
-func (a *app) writeWarnings(w io.Writer, lists []morning.List) {
+func (a *app) writeWarnings(w io.Writer, lists []nightreport.List) {
 	for _, section := range lists {
-		warnings := slices.DeleteFunc(slices.Clone(section.Lines), func(l morning.Line) bool { return !l.Warn })
+		warnings := slices.DeleteFunc(slices.Clone(section.Lines), func(l nightreport.Line) bool { return !l.Warn })
 		if len(warnings) > 0 && section.ID != "evidence" { // the summary has that
-			a.writeLists(w, []morning.List{{Title: section.Title, Lines: warnings}})
+			a.writeLists(w, []nightreport.List{{Title: section.Title, Lines: warnings}})
 		}
 	}
 }
 
-func (a *app) writeGroups(w io.Writer, groups []morning.Group) {
+func (a *app) writeGroups(w io.Writer, groups []nightreport.Group) {
 	for _, g := range groups {
 		fmt.Fprintf(w, "\n== %s\n", g.Title)
 		for i := range g.Cards {
@@ -105,18 +105,18 @@ func (a *app) writeGroups(w io.Writer, groups []morning.Group) {
 }
 
 // writeNamed writes the details of the findings whose identity contains a text.
-func (a *app) writeNamed(m *morning.Report, text string) error {
+func (a *app) writeNamed(m *nightreport.Report, text string) error {
 	g := m.Named(text)
 	if len(g.Cards) == 0 {
 		return fmt.Errorf("no finding has %q in its name: report -v lists them", text)
 	}
 	g.Title = fmt.Sprintf("Findings with %q (%d)", text, len(g.Cards))
 	w := bufio.NewWriter(a.out)
-	a.writeGroups(w, []morning.Group{g})
+	a.writeGroups(w, []nightreport.Group{g})
 	return a.wrote(w.Flush())
 }
 
-func (a *app) writeCard(w io.Writer, c *morning.Card) {
+func (a *app) writeCard(w io.Writer, c *nightreport.Card) {
 	title := c.Title
 	if c.Counts {
 		title = a.paint(red, title)
@@ -142,7 +142,7 @@ func (a *app) writeCard(w io.Writer, c *morning.Card) {
 }
 
 // writeExplanations comes after all findings, because one explanation fills a screen.
-func writeExplanations(w io.Writer, groups []morning.Group) {
+func writeExplanations(w io.Writer, groups []nightreport.Group) {
 	for _, g := range groups {
 		for _, c := range g.Cards {
 			if len(c.Explanation) > 0 {

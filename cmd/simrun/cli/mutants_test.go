@@ -11,7 +11,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 )
 
@@ -45,7 +45,7 @@ func TestMutantsHelpFitsTheTerminal(t *testing.T) {
 
 // The exit code and the report tell a patch that does not compile from a bug that is not caught.
 func TestMutantsExitCodes(t *testing.T) {
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)

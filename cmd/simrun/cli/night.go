@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/night"
+	"raftsim/internal/command/subject"
 	"raftsim/internal/store"
-	"raftsim/internal/subject"
+	"raftsim/internal/store/night"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/night"
 	"raftsim/internal/store"
+	"raftsim/internal/store/night"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"

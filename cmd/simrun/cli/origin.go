@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/origin"
+	"raftsim/internal/run/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/fingerprint"
-	"raftsim/internal/kind"
+	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/world"

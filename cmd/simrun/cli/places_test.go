@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 )
 
@@ -46,7 +46,7 @@ func twins(t *testing.T) *scenarios.Catalogue {
 
 // A campaign of several scenarios says of each kind of violation where it occurred, and how often.
 func TestFindingsByScenario(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	cat := twins(t)
 	summary := filepath.Join(t.TempDir(), "summary.md")
 	t.Setenv("GITHUB_STEP_SUMMARY", summary)

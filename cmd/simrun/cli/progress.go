@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/term"
 
-	"raftsim/internal/status"
+	"raftsim/internal/report/status"
 	"raftsim/scenarios/campaign"
 )
 

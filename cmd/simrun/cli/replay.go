@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
-	"raftsim/internal/origin"
+	"raftsim/internal/run/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/shrink"

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/origin"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/origin"
 	"raftsim/scenarios"
 	"raftsim/scenarios/bisect"
 	"raftsim/scenarios/campaign"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/subject"
+	"raftsim/internal/command/subject"
 	"raftsim/sim"
 )
 

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/recordfile"
-	"raftsim/internal/seedflags"
-	"raftsim/internal/subject"
+	"raftsim/internal/command/subject"
+	"raftsim/internal/run/recordfile"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 )
 

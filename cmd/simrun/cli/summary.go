@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/summary"
+	"raftsim/internal/report/summary"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"

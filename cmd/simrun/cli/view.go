@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/recordfile"
+	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/view"

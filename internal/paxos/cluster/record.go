@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
 	"raftsim/internal/paxos"
 	"raftsim/internal/paxos/sdpaxos"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

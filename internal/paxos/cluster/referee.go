@@ -6,8 +6,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/kind"
 	"raftsim/internal/paxos"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

@@ -3,7 +3,7 @@ package cluster
 import (
 	"fmt"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/watch"

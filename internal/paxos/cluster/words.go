@@ -7,7 +7,7 @@ import (
 	"raftsim/faults"
 	"raftsim/internal/paxos"
 	"raftsim/internal/paxos/server"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/network"
 	"raftsim/sim"
 )

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -17,7 +17,7 @@ import (
 // serverInC builds testdata/binary in a new folder, with some texts of its file replaced.
 func serverInC(t *testing.T, replace ...string) *System {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	dir := t.TempDir()
 	script := exec.Command("sh", "make.sh", dir)
 	script.Dir = "testdata/binary"

@@ -11,11 +11,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"raftsim/internal/servers/build"
-	"raftsim/internal/servers/bundle"
+	"raftsim/internal/bundle"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
-	"raftsim/internal/servers/native"
 )
 
 type supplier interface {

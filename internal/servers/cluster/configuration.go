@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/servers/cache"
+	"raftsim/internal/engine/cache"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/network"
 	"raftsim/sim"

@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/flat"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
+	"raftsim/internal/store/plaindata"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
@@ -42,13 +42,13 @@ func (s *System) ControlCase() *scenarios.Case {
 // ControlResult returns the result of ControlCase, before known violations are accepted. It calls run unless the cache has
 // that result. The cache keeps only a loss that the checkers have noticed, because a slow machine can cause other results.
 func (s *System) ControlResult(run func() (*scenarios.Result, error)) (*scenarios.Result, error) {
-	entry := entryOf[[]byte](s, "control") // a result has unexported fields, which only package flat keeps
+	entry := entryOf[[]byte](s, "control") // a result has unexported fields, which only package plaindata keeps
 	if earlier := entry.Load(); earlier != nil {
-		return flat.Decode[scenarios.Result](*earlier)
+		return plaindata.Decode[scenarios.Result](*earlier)
 	}
 	res, err := run()
 	if err == nil && JudgeControl(res).Result == evidence.Noticed {
-		entry.Save(new(flat.Encode(res)))
+		entry.Save(new(plaindata.Encode(res)))
 	}
 	return res, err
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/nemesis"
-	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 )
@@ -17,7 +17,7 @@ import (
 // twoFiles returns a cluster of testdata/twofiles that permits one kind of crash.
 func twoFiles(t *testing.T, count, crash string, arguments ...string) *System {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	s := &System{serverArgs: arguments, file: mustParse(t, fmt.Sprintf(`version = 1
 [[server]]
 dir = "testdata/twofiles"

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/servers/dump"
+	"raftsim/internal/crash/dump"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"

@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/kind"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/evidence"
-	"raftsim/internal/kind"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 )
 

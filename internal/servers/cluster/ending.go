@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/servers/dump"
-	"raftsim/internal/servers/logs"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/engine/native"
 )
 
 // ending is how a program has ended by itself.

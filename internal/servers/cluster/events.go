@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/dump"
-	"raftsim/internal/servers/logs"
-	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -213,7 +213,7 @@ func (n *node) showLine(l *life, file string, raw []byte) {
 	default:
 		e.Add(n.Proc, kind.Log, text, "like", int64(like))
 	}
-	if collector := snapshot.Of(e); collector != nil {
+	if collector := machinecopy.Of(e); collector != nil {
 		collector.SetText(line)
 	}
 }

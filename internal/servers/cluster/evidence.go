@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"raftsim/faults"
-	"raftsim/internal/evidence"
-	"raftsim/internal/servers/build"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/engine/program"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
-	"raftsim/internal/servers/program"
 )
 
 // gapsOf returns the lines about the faults that a system cannot test.

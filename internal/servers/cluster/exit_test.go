@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/conformance"
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/dev/conformance"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 )

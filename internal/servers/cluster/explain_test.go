@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/explain"
 )

@@ -18,10 +18,10 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/kind"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/linux/files"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

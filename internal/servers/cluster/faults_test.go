@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/evidence"
-	"raftsim/internal/kind"
-	"raftsim/internal/sweep"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -183,7 +183,7 @@ func TestRollingUpgrade(t *testing.T) {
 func TestMixed(t *testing.T) {
 	cat := catalogueOf(t, systemOf(t, "slow-start", "#faults", "except = ['rot', 'suspend']"))
 	runner, early := scenarios.NewRunner(cat), 0
-	seeds := sweep.Size(12, 300)
+	seeds := testlevel.Size(12, 300)
 	for seed := range uint64(seeds) {
 		c, err := cat.Case("mixed", seed+1)
 		if err != nil {
@@ -218,7 +218,7 @@ func TestMixed(t *testing.T) {
 			t.Fatalf("seed %d does not repeat: %v", seed+1, err)
 		}
 	}
-	if early > seeds/4 || early == 0 && sweep.Long() {
+	if early > seeds/4 || early == 0 && testlevel.Long() {
 		t.Errorf("%d of %d runs have faults before the first answer", early, seeds)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/fingerprint"
-	"raftsim/internal/servers/dump"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/crash/fingerprint"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )

@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/system"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/linux"
-	"raftsim/internal/servers/linux/system"
-	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
 )
 

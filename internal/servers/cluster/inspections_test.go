@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 )
 
@@ -49,7 +49,7 @@ recovery = "3s"
 
 func replicas(t *testing.T, arguments string, replace ...string) *System {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	s := &System{file: mustParse(t, strings.NewReplacer(replace...).Replace(replicaFile)), serverArgs: strings.Fields(arguments)}
 	if err := s.Compile(context.Background()); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

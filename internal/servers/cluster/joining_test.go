@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
-	"raftsim/internal/sweep"
 )
 
 // joinerBinaries has the server and the client of joinerFile, after the first test that needs them.
@@ -19,7 +19,7 @@ var joinerBinaries [][]*native.Binary
 // joiners returns joinerFile with some texts replaced. Its servers get these further arguments.
 func joiners(t *testing.T, arguments string, replace ...string) *System {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	if joinerBinaries == nil {
 		s := &System{file: mustParse(t, joinerFile)}
 		if err := s.Compile(t.Context()); err != nil {

@@ -3,7 +3,7 @@ package cluster
 import (
 	"time"
 
-	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/engine/linux/sockets"
 	"raftsim/sim"
 )
 

@@ -4,7 +4,7 @@ package cluster
 // all others. So with the model ext4-then-posix, one mixed run in four has a line that makes the names of each
 // server durable once it has started, and gives it the model posix from then on.
 
-import "raftsim/internal/servers/linux/files"
+import "raftsim/internal/engine/linux/files"
 
 // changeToPOSIX is called after each turn. A server has started if it is ready, has run for a timeout, and the cluster serves.
 func (n *node) changeToPOSIX() {

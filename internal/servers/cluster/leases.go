@@ -1,6 +1,6 @@
 package cluster
 
-import "raftsim/internal/leases"
+import "raftsim/internal/check/leases"
 
 // noteClocks tells the checker of leases how the clocks of the servers run from now on.
 func (w *world) noteClocks() {

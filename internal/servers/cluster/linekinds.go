@@ -1,8 +1,8 @@
 package cluster
 
 import (
-	"raftsim/internal/fingerprint"
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/fingerprint"
+	"raftsim/internal/crash/logs"
 	"raftsim/sim"
 )
 

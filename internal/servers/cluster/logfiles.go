@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/logs"
 )
 
 // textFile is a file of the disk to which a server has written text. It may be its log.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 )
 
 func TestPanicsInFiles(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 	"raftsim/sim/disk"
 )

@@ -3,9 +3,9 @@ package cluster
 import (
 	"fmt"
 
+	"raftsim/internal/engine/linux/system"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/linux/system"
-	"raftsim/internal/servers/native"
 	"raftsim/scenarios/stage"
 )
 

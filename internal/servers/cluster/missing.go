@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/internal/servers/image"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/image"
+	"raftsim/internal/engine/native"
 )
 
 // missingFiles is startAdvice for all servers and steps.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/sentences"
-	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/report/sentences"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )

@@ -7,18 +7,18 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/localclock"
-	"raftsim/internal/seedflags"
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/engine/linux/system"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/run/localclock"
+	"raftsim/internal/run/machinecopy"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/linux"
-	"raftsim/internal/servers/linux/files"
-	"raftsim/internal/servers/linux/sockets"
-	"raftsim/internal/servers/linux/system"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
-	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )
@@ -390,7 +390,7 @@ func (n *node) bury() {
 	}
 	n.life.process.Kill()
 	n.life = nil
-	snapshot.Of(w.stage.Events).ProcessEnds(n.Proc, n.copyFiles)
+	machinecopy.Of(w.stage.Events).ProcessEnds(n.Proc, n.copyFiles)
 	n.files.ProcessEnded()
 	if n.runsSteps() { // the step has an event of its own
 		n.Disk.Crash()

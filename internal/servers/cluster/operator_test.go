@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 )
@@ -107,7 +107,7 @@ func TestDamageAmongFewMembers(t *testing.T) {
 
 func TestOperatorsRepeat(t *testing.T) {
 	s := withOperator(t, "locks", "count = 2\nready", "count = [3, 1, 5]\nready")
-	compareVariants(t, s, sweep.Size(1, 15), sweep.Size(2, 6), "replacements")
+	compareVariants(t, s, testlevel.Size(1, 15), testlevel.Size(2, 6), "replacements")
 }
 
 // shrink keeps to a promise, although another one is broken in all runs. It also lowers the number of servers.

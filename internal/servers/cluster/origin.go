@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/origin"
-	"raftsim/internal/servers/cache"
-	"raftsim/internal/servers/program"
+	"raftsim/internal/engine/cache"
+	"raftsim/internal/engine/program"
+	"raftsim/internal/run/origin"
 	"raftsim/scenarios"
 )
 

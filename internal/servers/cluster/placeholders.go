@@ -3,7 +3,7 @@ package cluster
 import (
 	"fmt"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 	"raftsim/internal/servers/clusterfile"
 )
 

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/dump"
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/kind"
 )
 
 const ruleRace = "data-race"

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/dump"
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/dump"
-	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

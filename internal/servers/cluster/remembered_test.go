@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/seedflags"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/engine/program"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
-	"raftsim/internal/servers/program"
 )
 
 // A seed file keeps each argument as it is.

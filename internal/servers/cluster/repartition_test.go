@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -59,5 +59,5 @@ func compareVariants(t *testing.T, system *System, seeds, variants int, wanted .
 }
 
 func TestRunsRepeat(t *testing.T) {
-	compareVariants(t, systemOf(t, "mapped locks"), sweep.Size(1, 20), sweep.Size(2, 6), "kills", "power losses", "sigterms", "goroutine_pauses")
+	compareVariants(t, systemOf(t, "mapped locks"), testlevel.Size(1, 20), testlevel.Size(2, 6), "kills", "power losses", "sigterms", "goroutine_pauses")
 }

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/seedflags"
+	"raftsim/internal/engine/linux/system"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
-	"raftsim/internal/servers/linux/system"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"

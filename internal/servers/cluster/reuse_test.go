@@ -8,13 +8,13 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/evidence"
-	"raftsim/internal/sweep"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 )
 
 func TestUpgradeIsBuiltAtItsFirstUse(t *testing.T) {
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	open := func(text string, defers bool) *System {
 		s := &System{file: mustParse(t, text)}
 		if defers {

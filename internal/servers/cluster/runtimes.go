@@ -7,9 +7,9 @@ import (
 	"slices"
 	"sync"
 
-	"raftsim/internal/seedflags"
-	"raftsim/internal/servers/build"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"

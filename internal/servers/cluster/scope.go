@@ -7,9 +7,9 @@ import (
 	"reflect"
 	"strings"
 
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/linux/files"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/requests"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/engine/native"
+	"raftsim/internal/engine/program"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
-	"raftsim/internal/servers/program"
 	"raftsim/internal/servers/requests"
 )
 

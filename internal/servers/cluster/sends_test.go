@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/record"

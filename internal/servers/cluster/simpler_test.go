@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"

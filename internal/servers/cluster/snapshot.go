@@ -1,16 +1,16 @@
 package cluster
 
 import (
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 )
 
 // copyServers returns the state of each server. It does not change the run.
-func (w *world) copyServers() (all []snapshot.Machine) {
+func (w *world) copyServers() (all []machinecopy.Machine) {
 	for _, n := range w.servers() {
-		m := snapshot.Machine{Name: stage.NameOf(n.Proc), Status: "is down", Files: n.copyFiles()}
+		m := machinecopy.Machine{Name: stage.NameOf(n.Proc), Status: "is down", Files: n.copyFiles()}
 		if n.up() {
 			o := &n.life.output
 			m.Status, m.Goroutines, m.OpenLine = "runs", n.life.process.CopyStacks(), string(o.tail[len(o.tail)-o.open:])
@@ -23,7 +23,7 @@ func (w *world) copyServers() (all []snapshot.Machine) {
 	return all
 }
 
-func (n *node) copyFiles() []snapshot.File {
+func (n *node) copyFiles() []machinecopy.File {
 	if n.up() {
 		return native.CopyFiles(n.files, n.life.process)
 	}
@@ -43,12 +43,12 @@ func (n *node) noteListener() func(topic, status int, text string) bool {
 		switch topic := requests.Topic(topic); {
 		case topic == requests.TopicVersion && sendsVersions:
 			n.world.workload.TakeVersion(n.Proc, text)
-		case snapshot.Of(events) == nil || !runsWorkload:
+		case machinecopy.Of(events) == nil || !runsWorkload:
 			return false
 		case topic == requests.TopicResponder:
 			server = text
 		case topic == requests.TopicResponse:
-			events.Add(n.Proc, snapshot.KindReceived, "receives from "+server+": "+requests.WholeResponse(status, text))
+			events.Add(n.Proc, machinecopy.KindReceived, "receives from "+server+": "+requests.WholeResponse(status, text))
 		}
 		return true
 	}

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/snapshot"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
 // exported writes many folders of the run of plain, and checks that the run stays the same. It returns a reader of their files.
-func exported(t *testing.T, s *System, plain trial, moments ...snapshot.Moment) func(name string) string {
+func exported(t *testing.T, s *System, plain trial, moments ...machinecopy.Moment) func(name string) string {
 	t.Helper()
 	cat, dir := catalogueOf(t, s), t.TempDir()
 	file, err := cat.ParseSeedFile("test.seed", []byte(plain.record.Case))
@@ -21,9 +21,9 @@ func exported(t *testing.T, s *System, plain trial, moments ...snapshot.Moment) 
 		t.Fatal(err)
 	}
 	for at := sim.Time(0); at < plain.record.End; at = at.Add(50 * ms) {
-		moments = append(moments, snapshot.Moment{At: at}, snapshot.Moment{At: at, Before: true})
+		moments = append(moments, machinecopy.Moment{At: at}, machinecopy.Moment{At: at, Before: true})
 	}
-	c := snapshot.NewCollector(append(moments, snapshot.Moment{At: sim.Never})...)
+	c := machinecopy.NewCollector(append(moments, machinecopy.Moment{At: sim.Never})...)
 	rec, _, err := scenarios.NewRunner(cat).Record(file.Case, c.Events, nil)
 	if err != nil || rec.Digest != plain.Digest {
 		t.Fatalf("the snapshots change the run: %v", err)
@@ -41,10 +41,10 @@ func TestSnapshotsAroundACrashPoint(t *testing.T) {
 	s := systemOf(t, "locks")
 	plain := play(t, s, "power n1 sync t1 #4 = for 100ms", "pause n2 #0 = at 300ms for 300ms")
 	loss := plain.first(t, "n1", kind.DiskLoss, "/data/log")
-	before, _ := snapshot.ParseMoment("before:" + loss.At.String())
-	after, _ := snapshot.ParseMoment(loss.At.String())
+	before, _ := machinecopy.ParseMoment("before:" + loss.At.String())
+	after, _ := machinecopy.ParseMoment(loss.At.String())
 	read := exported(t, s, plain, before, after)
-	for m, want := range map[snapshot.Moment]int64{before: loss.Int("had"), after: loss.Int("has")} {
+	for m, want := range map[machinecopy.Moment]int64{before: loss.Int("had"), after: loss.Int("has")} {
 		if got := read(m.Folder() + "/n1/files/data/log"); int64(len(got)) != want {
 			t.Errorf("%s: the file has %q, want %d bytes", m.Folder(), got, want)
 		}

@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/coverage"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/coverage"
-	"raftsim/internal/servers/native"
 )
 
 // WithServersFrom returns the system with its servers built in other folders, such as those of an old commit. The

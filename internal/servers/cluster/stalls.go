@@ -5,8 +5,8 @@ import (
 	"math"
 	"time"
 
-	"raftsim/internal/sentences"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/report/sentences"
 	"raftsim/sim"
 )
 

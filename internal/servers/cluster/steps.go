@@ -14,10 +14,10 @@ import (
 	"unicode"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/logs"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

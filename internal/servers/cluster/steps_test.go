@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
 )
 
 // toolBinary is testdata/joiner/tool, after the first test that needs it.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"

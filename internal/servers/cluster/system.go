@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/origin"
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/origin"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/servers/logs"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/engine/native"
 	"raftsim/scenarios/stage"
 )
 

@@ -1,7 +1,7 @@
 package cluster
 
 import (
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"

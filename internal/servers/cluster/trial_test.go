@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
-	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 )
@@ -60,7 +60,7 @@ var compiled = sync.OnceValues(func() ([]*native.Binary, error) {
 // systemOf returns testFile with some texts replaced. Its servers make these mistakes.
 func systemOf(t *testing.T, mistakes string, replace ...string) *System {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	binaries, err := compiled()
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

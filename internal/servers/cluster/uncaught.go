@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 )
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/logs"
-	"raftsim/internal/servers/native"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/evidence"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/engine/native"
 )
 
 // unreached returns evidence.Counts.Unreached. It covers all kinds and builds of servers, also those that this run has not

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sync"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"

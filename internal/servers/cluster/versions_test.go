@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/native"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/kind"
 )
 
 // An upgrade and its rollback change the arguments and the files of a server.
@@ -29,7 +29,7 @@ func TestTextsFollowTheBuild(t *testing.T) {
 
 // The two sources differ in their words, so only a build can tell.
 func TestCoverageDoesNotHideAnUpgradeToTheSameProgram(t *testing.T) {
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	for upgrade, same := range map[string]bool{`package = "program"`: true, `tags = ["second"]`: false} {
 		s := &System{file: mustParse(t, strings.Replace(testFile, `tags = ["second"]`, upgrade, 1))}
 		s.Cover("")

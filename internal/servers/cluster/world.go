@@ -9,14 +9,14 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
-	"raftsim/internal/sentences"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/linux/files"
-	"raftsim/internal/servers/logs"
-	"raftsim/internal/servers/native"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
-	"raftsim/internal/snapshot"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
@@ -103,7 +103,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 			n.installRequests()
 		}
 	}
-	snapshot.Of(w.stage.Events).Watch(w.copyServers)
+	machinecopy.Of(w.stage.Events).Watch(w.copyServers)
 	w.openWindow()
 	w.startWaiting()
 	if err := cmp.Or(w.play(), w.err, w.workload.Mistake()); err != nil {
@@ -250,7 +250,7 @@ func (w *world) fail(who sim.ProcID, err error) {
 func (w *world) stop() {
 	if w.stage.Events != nil {
 		w.noteStates()
-		snapshot.Of(w.stage.Events).ProgramEnds()
+		machinecopy.Of(w.stage.Events).ProgramEnds()
 	}
 	w.stopped = true
 	for _, n := range w.nodes {

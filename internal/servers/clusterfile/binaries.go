@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 )
 
 var (

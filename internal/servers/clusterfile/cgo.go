@@ -1,8 +1,8 @@
 package clusterfile
 
 import (
-	"raftsim/internal/servers/build"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
 )
 
 // readCgo reads the keys for C code. An upgrade inherits them.

@@ -13,7 +13,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 	"raftsim/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 )
 
 const threeKinds = `version = 1

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/engine/linux/files"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
 )

@@ -12,8 +12,8 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"raftsim/internal/servers/build"
-	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/linux/files"
 	"raftsim/scenarios"
 )
 

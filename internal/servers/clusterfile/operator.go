@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
 )

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/logs"
 )
 
 // These placeholders of the key leads capture a part of a log line.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"unicode"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/txn"
 	"raftsim/internal/servers/requests"
 	"raftsim/internal/servers/workload"
-	"raftsim/internal/txn"
 )
 
 var (

@@ -16,7 +16,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 )
 
 var descriptorName = regexp.MustCompile(`^(file_\w+_rawDesc|fileDescriptor\w*)$`)

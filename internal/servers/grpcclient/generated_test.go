@@ -9,8 +9,8 @@ import (
 	"os/exec"
 	"testing"
 
-	"raftsim/internal/servers/build"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/engine/build"
 )
 
 func TestDescriptorsOfEachGenerator(t *testing.T) {
@@ -35,7 +35,7 @@ func f() { var fileDescriptor = "no" }`, zipped.Bytes())
 
 // The go command leaves the folder of that module out of ./..., so no other check sees it.
 func TestProgramsPassVet(t *testing.T) {
-	sweep.Costly(t, "builds grpc-go")
+	testlevel.Costly(t, "builds grpc-go")
 	dir, err := build.WriteModule(Source())
 	if err != nil {
 		t.Fatal(err)

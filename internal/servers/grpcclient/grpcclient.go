@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/servers/build"
+	"raftsim/internal/engine/build"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/sim"
 )

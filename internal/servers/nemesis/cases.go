@@ -3,7 +3,7 @@ package nemesis
 import (
 	"slices"
 
-	"raftsim/internal/seedflags"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/sim"

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"raftsim/faults"
-	"raftsim/internal/evidence"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/engine/native"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/native"
 )
 
 func TestKindOfFile(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

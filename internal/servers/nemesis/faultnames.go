@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/faultname"
+	"raftsim/internal/report/faultname"
 	"raftsim/network"
 	"raftsim/sim"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/faultname"
+	"raftsim/internal/report/faultname"
 	"raftsim/sim"
 )
 

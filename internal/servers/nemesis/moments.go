@@ -3,7 +3,7 @@ package nemesis
 import (
 	"fmt"
 
-	"raftsim/internal/servers/linux/files"
+	"raftsim/internal/engine/linux/files"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

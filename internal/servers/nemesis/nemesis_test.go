@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/native"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	runs "raftsim/scenarios/world"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/seedflags"
+	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/sentences"
-	"raftsim/internal/servers/linux/sockets"
+	"raftsim/internal/engine/linux/sockets"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 	"raftsim/sim/disk"

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/native"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

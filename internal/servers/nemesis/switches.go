@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/seedflags"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/world"
 	"raftsim/sim"

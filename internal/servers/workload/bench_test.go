@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/servers/linux"
+	"raftsim/internal/engine/linux"
 	"raftsim/network"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/positions"
-	"raftsim/internal/watches"
+	"raftsim/internal/check/positions"
+	"raftsim/internal/check/watches"
 )
 
 // cause is a violation that may explain others.

@@ -8,7 +8,7 @@ import (
 	"math"
 	"slices"
 
-	"raftsim/internal/positions"
+	"raftsim/internal/check/positions"
 )
 
 // counter names the numbers that must fit together.

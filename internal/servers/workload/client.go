@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

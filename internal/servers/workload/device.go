@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/servers/linux"
+	"raftsim/internal/engine/linux"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

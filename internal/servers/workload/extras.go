@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 )
 
 // OptionalOperationsOf returns the operations that a built-in model has only if Settings.Operations names them. Anywhere

@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"raftsim/checker"
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/sim"
 )
 
@@ -101,7 +101,7 @@ func TestWrongAnswerHidesNoLossInTheRounds(t *testing.T) {
 func TestJudgingOnKeepsTheFirstWrongAnswer(t *testing.T) {
 	for _, s := range []Settings{{Model: "kv"}, {Model: "log"}, {Model: "kv", Reads: stale}, {Model: "log", Reads: stale}} {
 		empty, several := scripted(t, s, 3), 0
-		fixed.Check(t, 200, func(r *rapid.T) {
+		fixedseed.Check(t, 200, func(r *rapid.T) {
 			w := empty.plan.New(empty.config)
 			drawHistory(r, w)
 			k := w.keyHistory("k0", w.budget())

@@ -14,7 +14,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

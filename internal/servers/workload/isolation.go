@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/kind"
-	"raftsim/internal/txn"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/txn"
+	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/servers/requests"
 	"raftsim/scenarios/world"
 	"raftsim/sim"

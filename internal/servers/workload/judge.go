@@ -10,8 +10,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/recorded"
-	"raftsim/internal/kind"
-	"raftsim/internal/servers/logs"
+	"raftsim/internal/crash/logs"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/workload"
 	"raftsim/sim"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/leases"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/leases"
 	"raftsim/sim"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/servers/requests"
 	"raftsim/sim"
 )

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	runs "raftsim/scenarios/record"
 	"raftsim/sim"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 	"raftsim/sim"
 )
 

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/servers/cluster"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/sweep"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/world"
@@ -24,7 +24,7 @@ import (
 // violations in the known.toml of an example do not count.
 func runnerOf(t *testing.T, folder string, serverArgs ...string) func(scenario string, seed uint64) *scenarios.Result {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -84,7 +84,7 @@ func TestExamples(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !sweep.Long() || f.Servers[0].Builds[0].Binary != "" { // the stage packages of .ci/nightly installs and runs those
+			if !testlevel.Long() || f.Servers[0].Builds[0].Binary != "" { // the stage packages of .ci/nightly installs and runs those
 				return
 			}
 			run := runnerOf(t, file)
@@ -146,7 +146,7 @@ func replicasWith(t *testing.T, variant, reads string) func(scenario string, see
 func TestProgramsThatKeepAWeakerPromise(t *testing.T) {
 	for _, promise := range []string{"stale", "monotonic"} {
 		run := replicasWith(t, promise, promise)
-		for seed := range uint64(sweep.Size(10, 200)) {
+		for seed := range uint64(testlevel.Size(10, 200)) {
 			if r := run("mixed", seed+1); r.Verdict != scenarios.Pass {
 				t.Errorf("%s, seed %d: violations %v, undecided %q", promise, seed+1, r.Violations, r.Undecided)
 			}

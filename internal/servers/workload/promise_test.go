@@ -9,8 +9,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/fixedseed"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/sim"
 )
 
@@ -178,13 +178,13 @@ func TestWeakJudgesAgreeWithTheirTwin(t *testing.T) {
 				seen["end "+v.Rule]++
 			}
 		}
-		fixed.Check(t, 400, property)
+		fixedseed.Check(t, 400, property)
 		for _, verdict := range []string{"pass", "read-went-back", "stale-read-of-no-state", "end ", "end write-lost"} {
 			if seen[verdict] < 10 {
 				t.Errorf("%s: too few cases of %q: %v", model, verdict, seen)
 			}
 		}
-		fixed.Explore(t, 10, property)
+		fixedseed.Explore(t, 10, property)
 	}
 }
 
@@ -323,7 +323,7 @@ func longHistory(w *Workload, seed uint64) {
 }
 
 func TestLongHistoriesGetAVerdict(t *testing.T) {
-	for seed := range uint64(sweep.Size(1, 20)) {
+	for seed := range uint64(testlevel.Size(1, 20)) {
 		w := scripted(t, Settings{Model: "kv", Reads: monotonic, Keys: 1}, 5)
 		longHistory(w, seed)
 		if j := w.judge(); len(j.Violations) > 0 || j.Inconclusive > 0 {

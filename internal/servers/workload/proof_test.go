@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 )
 
 func TestNamedOperationsProveAnOldRead(t *testing.T) {
@@ -48,7 +48,7 @@ func TestContradictingOperationIsNamed(t *testing.T) {
 func TestNoPartOfALegalHistoryIsAProof(t *testing.T) {
 	for _, model := range []string{"kv", "log"} {
 		empty := scripted(t, Settings{Model: model}, 3)
-		fixed.Check(t, 300, func(r *rapid.T) {
+		fixedseed.Check(t, 300, func(r *rapid.T) {
 			w := empty.plan.New(empty.config)
 			drawHistory(r, w)
 			k := w.keyHistory("k0", w.budget())

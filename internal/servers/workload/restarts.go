@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 )
 
 // restart is the worst end of a server between two operations. It tells a loss at a kill from one at a power loss.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/txn"
+	"raftsim/internal/check/txn"
 )
 
 // Settings is the table [workload] of cluster.toml.

@@ -3,12 +3,12 @@ package workload
 import (
 	"fmt"
 
-	"raftsim/internal/snapshot"
+	"raftsim/internal/run/machinecopy"
 )
 
 // keepWhole follows the event that ends an operation. It gives an exported history all that the client has reported.
 func (w *Workload) keepWhole(o *operation, m *message) {
-	collector := snapshot.Of(w.config.Run.Events)
+	collector := machinecopy.Of(w.config.Run.Events)
 	if collector == nil {
 		return
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

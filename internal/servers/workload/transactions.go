@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"raftsim/checker/recorded"
+	"raftsim/internal/check/txn"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/txn"
 	"raftsim/sim"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/evidence"
+	"raftsim/internal/check/evidence"
 )
 
 // Trial has what some runs have shown about a judge. They must not run at the same time.

@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 func TestFailuresOfABinary(t *testing.T) {
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/failing")); err != nil {
 		t.Fatal(err)

@@ -11,10 +11,10 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/check/watches"
+	"raftsim/internal/run/kind"
+	"raftsim/internal/run/machinecopy"
 	"raftsim/internal/servers/requests"
-	"raftsim/internal/snapshot"
-	"raftsim/internal/watches"
 	"raftsim/sim"
 )
 
@@ -278,8 +278,8 @@ func (c *client) noteWatched(o *operation, got requests.Watched) {
 		text := fmt.Sprintf("gets from the watch %s: %s", o.name(), joined(all, ", "))
 		c.workload.note(c.proc, kind.Told, text, "number", o.Number, "mark", -1)
 	}
-	if whole := cmp.Or(got.Message, strings.Join(all, ", ")); whole != "" && snapshot.Of(c.workload.config.Run.Events) != nil {
-		c.workload.note(c.proc, snapshot.KindReceived, fmt.Sprintf("gets from the watch %s: %s", o.name(), whole))
+	if whole := cmp.Or(got.Message, strings.Join(all, ", ")); whole != "" && machinecopy.Of(c.workload.config.Run.Events) != nil {
+		c.workload.note(c.proc, machinecopy.KindReceived, fmt.Sprintf("gets from the watch %s: %s", o.name(), whole))
 	}
 }
 

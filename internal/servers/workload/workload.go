@@ -26,7 +26,7 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/leases"
+	"raftsim/internal/check/leases"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"

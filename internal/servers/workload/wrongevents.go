@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/evidence"
-	"raftsim/internal/watches"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/check/watches"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/internal/positions"
+	"raftsim/internal/check/positions"
 )
 
 // WrongPosition is the rule for positions, ids and versions.

@@ -6,7 +6,7 @@ package workload
 import (
 	"slices"
 
-	"raftsim/internal/txn"
+	"raftsim/internal/check/txn"
 )
 
 // mostWrongReads bounds the checks of one key, and those of the transactions.

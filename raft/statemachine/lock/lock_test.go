@@ -11,7 +11,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 	"pgregory.net/rapid"
 
-	_ "raftsim/internal/fixed" // fixes the draws of rapid
+	_ "raftsim/internal/dev/fixedseed" // fixes the draws of rapid
 	"raftsim/raft/statemachine"
 	"raftsim/raft/statemachine/statemachinetest"
 )

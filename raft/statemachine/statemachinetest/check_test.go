@@ -12,7 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"raftsim/internal/fixed"
+	"raftsim/internal/dev/fixedseed"
 	"raftsim/raft/statemachine"
 )
 
@@ -468,7 +468,7 @@ func TestCheck(t *testing.T) {
 	}
 	for _, bad := range badMachines() {
 		r := &recorder{TB: t}
-		r.run(func(r *recorder) { fixed.Draws(100, func() { Check(r, bad.new, commands) }) })
+		r.run(func(r *recorder) { fixedseed.Draws(100, func() { Check(r, bad.new, commands) }) })
 		if !r.failed {
 			t.Errorf("a machine that %s passes", bad.name)
 		}

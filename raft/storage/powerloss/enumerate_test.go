@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/raft/vfs"
 )
 
 // A bounded part of the enumeration: a few short workloads. Together they do everything a workload
 // can do.
 func TestPowerLosses(t *testing.T) {
-	states, perPoint := sweep.Size(2000, 10000), sweep.Size(5, 25)
+	states, perPoint := testlevel.Size(2000, 10000), testlevel.Size(5, 25)
 	var total Report
 	for seed, size := range []int64{600, 1, 600, 1 << 20, 300, 1, 300} {
 		r, err := Enumerate(Options{Seed: uint64(seed), Operations: 100, SegmentBytes: size, PerPoint: perPoint})
@@ -38,7 +38,7 @@ func TestPowerLosses(t *testing.T) {
 }
 
 func TestSameOptionsSameReport(t *testing.T) {
-	sweep.Costly(t, "enumerates power losses twice")
+	testlevel.Costly(t, "enumerates power losses twice")
 	o := Options{Seed: 7, Operations: 25, Sector: 128}
 	first, err := Enumerate(o)
 	if err != nil {
@@ -150,7 +150,7 @@ var errMedium = errors.New("medium error")
 // What a file system may do without breaking a promise is survived: more syncs than asked for,
 // writes in pieces.
 func TestKindFileSystems(t *testing.T) {
-	sweep.Costly(t, "enumerates the power losses of several file systems")
+	testlevel.Costly(t, "enumerates the power losses of several file systems")
 	for _, tt := range []struct {
 		name string
 		v    variant

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"testing"
 
-	"raftsim/internal/pagetest"
+	"raftsim/internal/dev/pagetest"
 )
 
 // manySeeds matches campaigns of 50 seeds or more.

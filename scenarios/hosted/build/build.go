@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"raftsim/internal/servers/toolchain"
+	"raftsim/internal/engine/toolchain"
 	"raftsim/scenarios/hosted/overlay"
 )
 

@@ -1,7 +1,7 @@
 // Package cache keeps folders with files that save time, and deletes those that are no longer used.
 package cache
 
-import "raftsim/internal/servers/cache"
+import "raftsim/internal/engine/cache"
 
 // Unused is the time after which an unused folder is deleted. The go command has the same rule for its
 // build cache.

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/pagetest"
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/pagetest"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/hosted"
@@ -54,7 +54,7 @@ func TestCasesFailUntilPatched(t *testing.T) {
 	for _, d := range defects {
 		d.check(t, cat, r, d.rule)
 	}
-	for together := range slices.Chunk(defects, sweep.Size(len(defects), 1)) {
+	for together := range slices.Chunk(defects, testlevel.Size(len(defects), 1)) {
 		cat, r := runnerOf(t, compile(t, "-modfile", patched(t, together)))
 		for _, d := range together {
 			d.check(t, cat, r, "")

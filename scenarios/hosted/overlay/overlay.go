@@ -31,7 +31,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/servers/cache"
+	"raftsim/internal/engine/cache"
 )
 
 //go:embed streams.go.txt

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"raftsim/cmd/simrun/cli"
-	"raftsim/internal/servers/native"
+	"raftsim/internal/engine/native"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted"
 )

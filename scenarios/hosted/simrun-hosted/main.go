@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/servers/command"
-	"raftsim/internal/subject"
+	"raftsim/internal/command"
+	"raftsim/internal/command/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/hosted"
 	"raftsim/scenarios/hosted/build"

@@ -3,7 +3,7 @@ package wasi
 import (
 	"encoding/binary"
 
-	"raftsim/internal/servers/linux"
+	"raftsim/internal/engine/linux"
 )
 
 func fdClose(i *Instance, a []uint64) Errno {

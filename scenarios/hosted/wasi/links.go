@@ -1,6 +1,6 @@
 package wasi
 
-import "raftsim/internal/servers/linux"
+import "raftsim/internal/engine/linux"
 
 // fuller is what an instance uses of a System. A System may have all of these methods: then it has links and times
 // of files, and OpenFile takes the place of Open.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios/mutants/probe"
 )
 
@@ -114,7 +114,7 @@ func tree(t *testing.T, files map[string]string) string {
 
 func config(t *testing.T, root string) Config {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -252,7 +252,7 @@ func TestResume(t *testing.T) {
 	if excused == 0 || again.CountExcused("p") != excused || again.Count("", NotSeen)+excused != want.Count("", NotSeen) {
 		t.Errorf("%d excused, %d counted", excused, again.CountExcused("p"))
 	}
-	if !sweep.Long() {
+	if !testlevel.Long() {
 		return
 	}
 	// A larger budget is another question, but a caught mutant stays caught.

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 // small is a source tree that builds in a moment. A run with an odd seed breaks the rule that Run
@@ -69,7 +69,7 @@ var bugs = map[string]string{
 
 func config(t *testing.T) Config {
 	t.Helper()
-	sweep.Costly(t, "builds programs")
+	testlevel.Costly(t, "builds programs")
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
 		t.Fatal(err)

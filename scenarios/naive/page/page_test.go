@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 )
 
 func read(t *testing.T, path string) string {
@@ -157,7 +157,7 @@ func TestCommandsOfThePage(t *testing.T) {
 		t.Run(fmt.Sprintf("%d mended/%s", s.mended, strings.Join(s.args, " ")), func(t *testing.T) {
 			args := s.args
 			if args[0] == "campaign" {
-				if !sweep.Long() {
+				if !testlevel.Long() {
 					args = s.namedRunOnly()
 				}
 				args = append(args, "--shrink", "0") // the page leaves out the smaller cases

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/explain"
 	"raftsim/scenarios/record"
 	"raftsim/sim"

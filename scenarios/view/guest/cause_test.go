@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios"
 	"raftsim/scenarios/explain"
 	"raftsim/scenarios/record"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/sentences"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftsim/internal/sweep"
+	"raftsim/internal/dev/testlevel"
 	"raftsim/scenarios"
 	"raftsim/scenarios/view/guest"
 )
@@ -79,7 +79,7 @@ func conversation(t *testing.T) func(guest.Request) message {
 
 // TestSameDigest shows that watching a run for a picture does not change it.
 func TestSameDigest(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	ask := conversation(t)
 	cat, _ := scenarios.NewCatalogue(scenarios.Builtin()...)
 	for _, name := range []string{"mixed", "register", "membership", "split-vote", "harsh"} {
@@ -217,7 +217,7 @@ func TestWhy(t *testing.T) {
 
 // TestUnexpectedFailure explains a long run that was expected to pass, and so has kept too few events.
 func TestUnexpectedFailure(t *testing.T) {
-	sweep.Costly(t, "makes many runs")
+	testlevel.Costly(t, "makes many runs")
 	ask := conversation(t)
 	q := guest.Request{Scenario: "canary", Seed: "1", Set: []string{"run.window=8s"}}
 	got := ask(q)

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"raftsim/internal/kind"
+	"raftsim/internal/run/kind"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"raftsim/internal/servers/cache"
+	"raftsim/internal/engine/cache"
 )
 
 // Folder returns the folder for the machine code of a program, or nothing if it cannot be kept.

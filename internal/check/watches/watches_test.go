@@ -1,0 +1,146 @@
+package watches
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"raftsim/internal/dev/fixedseed"
+)
+
+const slots = 5
+
+// isLegal tries each order of the operations, with a position for each. log has the events so far.
+func isLegal(left []Operation, position uint64, log []Event, streams []Stream) bool {
+	if position > slots {
+		isOwed := slices.ContainsFunc(left, func(o Operation) bool { return o.Return != Never })
+		return !isOwed && !slices.ContainsFunc(streams, func(s Stream) bool {
+			all := eventsFor(s, log)
+			return len(all) < len(s.Events) || !slices.Equal(all[:len(s.Events)], s.Events)
+		})
+	}
+	for at, o := range left {
+		mustWait := slices.ContainsFunc(left, func(other Operation) bool { return other.Return < o.Call })
+		if mustWait || o.Position != 0 && o.Position != position {
+			continue
+		}
+		rest := slices.Delete(slices.Clone(left), at, at+1)
+		if !changes(o, log) && isLegal(rest, position+1, log, streams) {
+			return true
+		}
+		if isLegal(rest, position+1, append(slices.Clone(log), eventOf(o, position)), streams) {
+			return true
+		}
+	}
+	return isLegal(left, position+1, log, streams)
+}
+
+func changes(o Operation, log []Event) bool {
+	earlier := eventsFor(Stream{Key: o.Key}, log)
+	return o.Values != nil || len(earlier) > 0 && earlier[len(earlier)-1].Value != ""
+}
+
+func eventOf(o Operation, position uint64) Event {
+	return Event{Key: o.Key, Value: append(o.Values, "")[0], Position: position, At: 100}
+}
+
+func eventsFor(s Stream, log []Event) []Event {
+	return slices.DeleteFunc(slices.Clone(log), func(e Event) bool { return e.Position < s.From || !s.covers(e.Key) })
+}
+
+// drawHistory returns a legal one. Unless it is exact, some operations lack their position or their outcome.
+func drawHistory(t *rapid.T, isExact bool) (all []Operation, log []Event) {
+	for at := range int64(slots - 1) {
+		o := Operation{Key: rapid.SampledFrom([]string{"a", "b"}).Draw(t, "key"), Position: uint64(at + 1)}
+		o.Call, o.Return = 4*at-rapid.Int64Range(0, 5).Draw(t, "before"), 4*at+rapid.Int64Range(0, 5).Draw(t, "after")
+		if rapid.Bool().Draw(t, "puts") {
+			o.Values = []string{fmt.Sprint(at)}
+		}
+		o.Changes = changes(o, log)
+		if o.Changes {
+			log = append(log, eventOf(o, o.Position))
+		}
+		switch lack := rapid.IntRange(0, 3).Draw(t, "lack"); {
+		case isExact:
+		case lack == 0:
+			o.Position, o.Return, o.Changes = 0, Never, false
+		case lack == 1:
+			o.Position, o.Changes = 0, o.Values != nil
+		default:
+			o.Changes = o.Values != nil
+		}
+		all = append(all, o)
+	}
+	return all, log
+}
+
+func drawStream(t *rapid.T, log []Event) Stream {
+	s := Stream{Key: rapid.SampledFrom([]string{"", "a"}).Draw(t, "key"), From: rapid.Uint64Range(1, 3).Draw(t, "from")}
+	s.Events = eventsFor(s, log)
+	if len(s.Events) == 0 {
+		return s
+	}
+	switch at := rapid.IntRange(0, len(s.Events)-1).Draw(t, "at"); rapid.IntRange(0, 8).Draw(t, "damage") {
+	case 1:
+		s.Events = slices.Delete(s.Events, at, at+1)
+	case 2:
+		s.Events = slices.Insert(s.Events, at, rapid.SampledFrom(log).Draw(t, "further"))
+	case 3:
+		s.Events[at].Position = rapid.Uint64Range(1, slots).Draw(t, "position")
+	case 4:
+		s.Events[at].Value = rapid.SampledFrom([]string{"", "0", "1"}).Draw(t, "value")
+	}
+	return s
+}
+
+// Check never refuses a legal history. If each response has its position, it also refuses each other one.
+func TestCheckAgreesWithAllOrders(t *testing.T) {
+	harms := map[Harm]int{}
+	fixedseed.Check(t, 10_000, func(t *rapid.T) {
+		isExact := rapid.Bool().Draw(t, "exact")
+		operations, log := drawHistory(t, isExact)
+		streams := []Stream{drawStream(t, log), drawStream(t, log)}
+		found, legal := Check(operations, streams, nil), isLegal(operations, 1, nil, streams)
+		for _, p := range found {
+			harms[p.Harm]++
+		}
+		if (legal || isExact) && legal != (found == nil) {
+			t.Fatalf("got %+v for %+v and %+v", found, operations, streams)
+		}
+	})
+	if len(harms) != int(MissedDelete)+1 {
+		t.Errorf("only these harms were found: %v", harms)
+	}
+}
+
+func TestAReadShowsThatAnUnknownDeleteHasAnEvent(t *testing.T) {
+	operations := []Operation{
+		{Key: "a", Values: []string{"x"}, Call: 1, Return: 2, Position: 1, Changes: true},
+		{Key: "a", Values: []string{"y"}, Call: 6, Return: 7, Position: 3, Changes: true},
+		{Key: "a", Call: 3, Return: Never},
+		{Key: "a", Call: 4, Return: 5, OnlyReads: true},
+	}
+	streams := []Stream{{From: 1, Events: []Event{eventOf(operations[0], 1), eventOf(operations[1], 3)}}}
+	if p := Check(operations[:3], streams, nil); p != nil {
+		t.Errorf("without the read: got %+v", p)
+	}
+	if p := Check(operations, streams, nil); len(p) != 1 || p[0].Harm != MissedDelete {
+		t.Errorf("got %+v", p)
+	}
+}
+
+func TestEventsInDoubtNeedACause(t *testing.T) {
+	operations := []Operation{{Key: "a", Values: []string{"x"}, Call: 2, Return: 3}, {Key: "a", Call: 5, Return: Never}}
+	for e, isInvented := range map[Event]bool{
+		{Key: "a", Value: "x", At: 4}: false, {Key: "a", At: 6}: false,
+		{Key: "a", Value: "y", At: 4}: true, {Key: "b", Value: "x", At: 4}: true, {Key: "a", At: 4}: true,
+	} {
+		e.Position = 1
+		p := Check(operations, []Stream{{From: 1, Events: []Event{e}}}, Doubts{{Low: 1, High: 1}})
+		if (p != nil) != isInvented || isInvented && p[0].Harm != Invented {
+			t.Errorf("%+v: got %+v", e, p)
+		}
+	}
+}

@@ -1,0 +1,159 @@
+package command
+
+import (
+	"cmp"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/cmd/simrun/cli"
+	"raftsim/internal/bundle"
+	"raftsim/internal/command/subject"
+	"raftsim/scenarios"
+)
+
+// helpPage is the help of one command.
+type helpPage struct {
+	command string // "init cluster", or "" for the program
+	text    string
+	wasm    *WebAssembly // nil for simrun
+}
+
+// helpPages returns the helps of all commands of simrun and simrun-hosted.
+func helpPages(t *testing.T) (all []helpPage) {
+	noProgram := func(string, bool) (*subject.Subject, error) { return new(subject.Subject), nil }
+	for _, wasm := range []*WebAssembly{nil, {Open: noProgram}} {
+		var visit func(cmd *cobra.Command)
+		visit = func(cmd *cobra.Command) {
+			page := helpPage{command: strings.TrimSpace(strings.TrimPrefix(cmd.CommandPath(), "simrun")), wasm: wasm}
+			var text strings.Builder
+			if code := page.run(nil, page.command+" --help", &text, &text); code != cli.ExitPass {
+				t.Fatalf("%s --help: exit code %d\n%s", page.command, code, &text)
+			}
+			page.text = text.String()
+			all = append(all, page)
+			for _, sub := range cmd.Commands() {
+				visit(sub)
+			}
+		}
+		var root *cobra.Command
+		helpPage{wasm: wasm}.run(func(r *cobra.Command) { root = r }, "version", io.Discard, io.Discard)
+		visit(root)
+	}
+	return all
+}
+
+// changedSource lets a test see and change the commands.
+type changedSource struct {
+	*source
+	change func(root *cobra.Command)
+}
+
+func (s changedSource) Extend(root *cobra.Command, given *bundle.Flag, run func(subject.Campaign) error) {
+	s.source.Extend(root, given, run)
+	if s.change != nil {
+		s.change(root)
+	}
+}
+
+var builtinCatalogue = sync.OnceValue(func() *scenarios.Catalogue { return must(scenarios.NewCatalogue(scenarios.Builtin()...)) })
+
+// run runs a command line in the program of the page. change may be nil.
+func (p helpPage) run(change func(root *cobra.Command), line string, stdout, stderr io.Writer) int {
+	options := cli.Options{Name: "simrun", Source: changedSource{source: newSource(p.wasm), change: change}}
+	return cli.MainOf(builtinCatalogue(), options, strings.Fields(line), stdout, stderr)
+}
+
+// onlyParse makes the commands end after they have checked their arguments and flags, and have found their subject.
+func onlyParse(cmd *cobra.Command) {
+	if parseAndRun := cmd.RunE; cmd.DisableFlagParsing {
+		cmd.RunE = func(cmd *cobra.Command, args []string) error { return parseAndRun(cmd, append(args, "--help")) }
+	} else {
+		cmd.RunE = func(*cobra.Command, []string) error { return nil }
+	}
+	for _, sub := range cmd.Commands() {
+		onlyParse(sub)
+	}
+}
+
+func TestHelpsBeginWithExamplesThatParse(t *testing.T) {
+	enterReleased(t)
+	for _, page := range helpPages(t) {
+		paragraphs := strings.Split(strings.ReplaceAll(page.text, "\\\n", ""), "\n\n")
+		examples := regexp.MustCompile(`(?m)^  simrun (.*)$`).FindAllStringSubmatch(paragraphs[1], -1)
+		if !strings.HasPrefix(paragraphs[1], "Examples:\n") || len(examples) == 0 {
+			t.Errorf("%s: the help does not begin with examples:\n%s", page.command, page.text)
+		}
+		for _, example := range examples {
+			var complaint strings.Builder
+			if code := page.run(onlyParse, example[1], io.Discard, &complaint); code != cli.ExitPass || !strings.HasPrefix(example[1], page.command) {
+				t.Errorf("%s: the example %q has exit code %d: %s", page.command, example[1], code, &complaint)
+			}
+		}
+		if wide := regexp.MustCompile(`.{81,}`).FindString(page.text); wide != "" {
+			t.Errorf("%s: a line is too wide: %s", page.command, wide)
+		}
+	}
+}
+
+// Each of these commands checks all its flags. Most then fail at once, because PATH lacks the go command.
+var linesForFlags = map[string]string{
+	"": "--version", "init": "init ci github --cluster .", "init cluster": "init cluster demo", "test": "test --native",
+	"campaign": "campaign calm --cluster .", "run": "run calm --cluster .", "list": "list --cluster .",
+	"replay": "replay lost.seed", "shrink": "shrink lost.seed", "explain": "explain lost.seed", "view": "view lost.seed",
+	"likelihood": "likelihood lost.seed", "bisect": "bisect lost.seed --good HEAD", "export": "export lost.seed",
+	"report": "report missing", "merge": "merge missing --out merged", "prune": "prune missing",
+	"check": "check missing --model kv", "measure": "measure missing", "powerloss": "powerloss --sector 0",
+}
+
+// refusal matches the errors about a flag that no value and no other flag can mend.
+var refusal = regexp.MustCompile(`unknown (shorthand )?flag|takes no --|is for the command|needs the command|does not work with [a-z]|has only text`)
+
+// listedFlag matches the name of a flag in a help, and the word for its value.
+var listedFlag = regexp.MustCompile(`(?m)^  (?:-\w, |    )(--[\w-]+)(?: (\S+))?  `)
+
+// complaintAbout gives a flag to the command of the page, and returns what that writes to stderr.
+func (p helpPage) complaintAbout(flag, valueWord string) string {
+	values := map[string]string{"--cluster": ".", "--format": "json", "duration": "1s", "NAME=VALUE": "A=b", "PROCESS@TIME": "n1@1s"}
+	line := cmp.Or(linesForFlags[p.command], p.command)
+	if flag == "--env" {
+		line = strings.Replace(line, "lost.seed", "tests.seed", 1)
+	}
+	if valueWord != "" {
+		flag += "=" + cmp.Or(values[flag], values[valueWord], "1")
+	}
+	var complaint strings.Builder
+	p.run(nil, line+" "+flag, io.Discard, &complaint)
+	return complaint.String()
+}
+
+func TestHelpsListOnlyFlagsThatAreTaken(t *testing.T) {
+	enterReleased(t)
+	t.Setenv("PATH", "") // so no command builds a program
+	ofTests := strings.Replace(string(must(os.ReadFile("lost.seed"))), "--faults=power", "--package=mine", 1)
+	must(0, os.WriteFile("tests.seed", []byte(ofTests), 0o644))
+	pages := helpPages(t)
+	for _, page := range pages {
+		if page.wasm != nil && page.command != "test" {
+			continue // only --program is new there
+		}
+		for _, flag := range listedFlag.FindAllStringSubmatch(page.text, -1) {
+			if complaint := page.complaintAbout(flag[1], flag[2]); refusal.MatchString(complaint) {
+				t.Errorf("%s: the help lists %s: %s", page.command, flag[1], complaint)
+			}
+		}
+	}
+	// The test must notice a flag that is refused.
+	for command, flag := range map[string]string{"campaign": "--env", "shrink": "--debug", "test": "--faults", "powerloss": "--cluster"} {
+		page := pages[slices.IndexFunc(pages, func(p helpPage) bool { return p.command == command })]
+		if complaint := page.complaintAbout(flag, "NAME=VALUE"); !refusal.MatchString(complaint) {
+			t.Errorf("%s %s is not seen as refused: %s", command, flag, complaint)
+		}
+	}
+}

@@ -1,0 +1,111 @@
+package command
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/command/subject"
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
+	"raftsim/scenarios"
+	"raftsim/scenarios/servers"
+)
+
+// run is simrun-hosted without its second engine. So ./cluster.toml needs no flag.
+func run(args []string, stdout, stderr io.Writer) int {
+	missing := func(string, bool) (*subject.Subject, error) {
+		return nil, errors.New("these tests have no WebAssembly")
+	}
+	return Main(&WebAssembly{Open: missing}, args, stdout, stderr)
+}
+
+func runSimrun(args []string, stdout, stderr io.Writer) int { return Main(nil, args, stdout, stderr) }
+
+// command runs simrun-hosted, which must end with this exit code and write these parts.
+func command(t *testing.T, code int, line string, parts ...string) string {
+	t.Helper()
+	return outputOf(t, run, code, line, parts)
+}
+
+// simrun is command for simrun.
+func simrun(t *testing.T, code int, line string, parts ...string) string {
+	t.Helper()
+	return outputOf(t, runSimrun, code, line, parts)
+}
+
+// outputOf looks for the parts also across the ends of wrapped lines.
+func outputOf(t *testing.T, program func([]string, io.Writer, io.Writer) int, code int, line string, parts []string) string {
+	t.Helper()
+	var out strings.Builder
+	got := program(strings.Fields(line), &out, &out)
+	text := out.String() + strings.Join(strings.Fields(strings.ReplaceAll(out.String(), "\\\n", "")), " ")
+	for _, part := range append(parts, "") {
+		if got != code || !strings.Contains(text, part) {
+			t.Fatalf("%s: exit code %d, want %d and %q\n%s", line, got, code, part, &out)
+		}
+	}
+	return out.String()
+}
+
+// buildsServers skips a test where real servers cannot run, and unless costly tests are asked for.
+func buildsServers(t *testing.T) {
+	t.Helper()
+	testlevel.Costly(t, "builds servers")
+	if err := native.Supported(); err != nil {
+		t.Skip(err)
+	}
+}
+
+// needsSimulatedLinux skips a test if this platform, kernel or version of Go cannot run the servers in a folder.
+func needsSimulatedLinux(t *testing.T, folder string) {
+	t.Helper()
+	all, err := servers.Scenarios(t.Context(), folder)
+	if err == nil {
+		cat := must(scenarios.NewCatalogue(all...))
+		_, err = scenarios.NewRunner(cat).Run(must(cat.Case("calm", 1)), scenarios.RunOptions{})
+	}
+	lacks, ok := errors.AsType[*native.UnsupportedError](err)
+	badMachine := ok && slices.Contains([]native.Feature{native.Platform, native.Processor, native.Filter}, lacks.Feature)
+	unbuilt, ok := errors.AsType[*build.UnsupportedError](err)
+	if badMachine || ok && unbuilt.Feature == build.GoVersion {
+		t.Skip(err)
+	}
+	must(0, err)
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func edit(name, old, with string) {
+	must(0, os.WriteFile(name, []byte(strings.Replace(string(must(os.ReadFile(name))), old, with, 1)), 0o644))
+}
+
+// enterModule writes a module with these files, and makes its folder the working directory.
+func enterModule(t *testing.T, files map[string]string) (folder string) {
+	t.Helper()
+	folder = filepath.Join(t.TempDir(), "my code")
+	files["go.mod"] = "module mine\n\ngo 1.24\n"
+	for name, text := range files {
+		path := filepath.Join(folder, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Chdir(folder)
+	return folder
+}
+
+func textOf(name string) string { return string(must(os.ReadFile(name))) }

@@ -1,0 +1,38 @@
+package command
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/engine/image"
+)
+
+const includeLine = `
+# include = ["/usr/share/myserver"] # further files that it reads, such as a JDK; raftsim collects its libraries`
+
+// initBinary writes a file for a finished program.
+func initBinary(cmd *cobra.Command, folder, binary string) error {
+	found, err := image.Collect(image.Source{Binary: binary})
+	if err != nil {
+		return err
+	}
+	if isOnPath := !strings.Contains(binary, "/") && !found.UsesDir(); !isOnPath && !filepath.IsAbs(binary) {
+		from, _ := filepath.Abs(folder) // Collect has found the working directory
+		to, _ := filepath.Abs(binary)
+		if binary, err = filepath.Rel(from, to); err != nil {
+			return err
+		}
+		if filepath.IsLocal(binary) {
+			binary = "./" + binary
+		}
+	}
+	if err := os.MkdirAll(folder, 0o777); err != nil {
+		return err
+	}
+	const leads = `# leads = { log = "became leader" } # so that faults aim at the leader`
+	return writeOwn(cmd, folder, binary, fmt.Appendf(nil, ownFile, "binary", binary, includeLine, leads))
+}

@@ -1,0 +1,103 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/gotest"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/report/summary"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// Found implements subject.Reporter.
+func (r *testReport) Found(w io.Writer, k campaign.Kept, usual string) {
+	p := r.packages[k.Scenario]
+	if k.Problem != nil || k.File == "" {
+		r.print(w, p, usual)
+		return
+	}
+	if k.Inherited { // the summary counts it
+		return
+	}
+	v, _ := k.Result.Primary()
+	text := fmt.Sprintf("FAIL  %s  seed %d: %s\n", p.Package.Name, k.Seed, cmp.Or(gotest.TestOf(v), v.Detail))
+	if k.Signature == new(campaign.HangError).Result().Signature { // another run would not end either
+		r.print(w, p, text+"    repeat: "+r.command("replay", k.File)+"\n")
+		return
+	}
+	kept, err := p.Keep(k.Written.Case, k.Identity, strings.TrimSuffix(k.File, ".seed"), r.campaign.Hang)
+	if k.Repeated {
+		kept.Excerpt = "the same cause as a failure above"
+	} else if k.Follows != "" {
+		kept.Excerpt = ""
+	}
+	text += r.quoted(kept.Excerpt)
+	isAlike := func(known checker.Violation) bool { return known.Identity() == v.Identity() } // the excerpt may show that one
+	if v.Rule != "failed" || kept.Excerpt == "" || slices.ContainsFunc(k.Result.Known, isAlike) {
+		text += "    " + v.Detail + "\n"
+	}
+	text += v.Notes("    ")
+	if time.Duration(v.At) >= r.flags.Timeout && r.flags.Timeout > time.Minute {
+		text += "    Each run with this failure lasts until the timeout. With a lower -timeout, the search and shrink are faster.\n" +
+			"    If the tests only sleep that long, give a higher -timeout: it is for all tests of the package together.\n"
+	}
+	if k.Diagnosis.Class == summary.Timing { // the summary has the others, which later seeds often change
+		text += "    " + k.Diagnosis.String() + "\n"
+	}
+	text += "    finding: " + k.Identity + "\n"
+	if errors.As(err, new(*sim.StoppedError)) {
+		text += "    an interrupt or --hang has cut the log short\n"
+	} else if err != nil {
+		text += fmt.Sprintf("    the log and the files are not whole: %v\n", err)
+	} else {
+		text += "    log:    " + kept.Log + "\n"
+	}
+	if kept.Files > 0 {
+		text += fmt.Sprintf("    files:  %s (%d)\n", kept.Folder, kept.Files)
+	}
+	r.print(w, p, text+"    repeat: "+r.command("replay", k.File)+"\n")
+}
+
+// quoted returns the lines of an excerpt. Its stacks can fill many screens.
+func (r *testReport) quoted(excerpt string) (text string) {
+	const mostLines = 60
+	lines := slices.Collect(strings.Lines(excerpt))
+	for i, line := range lines {
+		if i == mostLines && !r.verbose && !r.json {
+			return text + fmt.Sprintf("    | ... -v shows %s\n", sentences.Counted(len(lines)-i, "more line"))
+		}
+		text += "    | " + sim.Printable(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")) + "\n"
+	}
+	return text
+}
+
+func (r *testReport) command(name, file string) string {
+	return r.program() + " " + name + " " + campaign.Quoted(file)
+}
+
+// Shrunk implements subject.Reporter.
+func (r *testReport) Shrunk(w io.Writer, k campaign.Kept, usual string) {
+	p := r.packages[k.Scenario]
+	if k.Small == "" || k.Unkept != nil {
+		r.print(w, p, usual)
+		return
+	}
+	needs := "needs no delay"
+	if n := k.Shrunk.After.Faults; n > 0 {
+		needs = fmt.Sprintf("needs %s of at most %s", sentences.Counted(n, "delay"), sentences.Roughly(gotest.LongestDelayIn(k.Shrunk.Case.Overrides)))
+	}
+	next := "    explain: " + r.command("explain", k.Small)
+	if !k.Shrunk.Whole {
+		needs, next = "so far "+needs, "    go on:   "+r.command("shrink", k.Small)+"\n"+next
+	}
+	test := cmp.Or(k.Diagnosis.Test, "in no single test")
+	r.print(w, p, fmt.Sprintf("small %s  seed %d: %s: the failure %s\n%s\n", p.Package.Name, k.Seed, test, needs, next))
+}

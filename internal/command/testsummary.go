@@ -1,0 +1,161 @@
+package command
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/check/evidence"
+	"raftsim/internal/gotest"
+	"raftsim/internal/report/sentences"
+	"raftsim/internal/report/summary"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// Ended implements subject.Reporter.
+func (r *testReport) Ended(w io.Writer, s *campaign.Summary, notes string, last *summary.Summary) {
+	if r.json && r.campaign.Random { // stderr has not got it
+		notes = fmt.Sprintf("chosen: --seeds %s\n", s.Seeds) + notes
+	}
+	for i, scenario := range s.Scenarios {
+		p, totals := r.packages[scenario], &s.Totals[i]
+		r.print(w, p, notes)
+		notes = ""
+		runs, virtual, failures := totals.Runs, time.Duration(totals.Virtual), totals.Failing
+		runs, failures = runs-totals.SecondRuns, failures-totals.SecondFailures
+		ended, left := totals.Evidence.Tests.Sum(), totals.Evidence.TestsLeft.Sum()
+		withheld, _ := totals.Evidence.Withheld()
+		end, word := testEvent{Action: "pass", Elapsed: s.Wall.Seconds()}, "ok  "
+		if !last.Passed && !last.Failed && !r.json { // the command as a whole is not ok
+			word = "done"
+		}
+		text := fmt.Sprintf("%s, %v of virtual time", sentences.Counted(int(runs), "seed"), virtual.Round(time.Millisecond))
+		switch {
+		case failures > 0:
+			end.Action, word, text = "fail", "FAIL", fmt.Sprintf("%d of %d seeds fail", failures, runs)
+		case left > 0, len(withheld) > 0, len(totals.Evidence.NotBegun) > 0, campaign.Exceeds(p.undecided, runs, sim.Ratio{Num: 1, Den: 100}):
+			end.Action, word, text = "fail", "open", "inconclusive after "+text
+		case s.Empty():
+			end.Action, word, text = "skip", "none", fmt.Sprintf("no test ran: shard %s gets no seed of %s, so raise -count to %d", s.Shard, s.Seeds, s.Shard.Count)
+		case runs == 0 && !s.Stopped:
+			end.Action, word, text = "fail", "open", "inconclusive: no seed ran"
+		case ended == 0:
+			end.Action, word, text = "skip", "none", "no test ran"
+		case p.last.Passed > 0:
+			text += fmt.Sprintf("; %d passed", p.last.Passed)
+		}
+		if p.last.Skipped > 0 {
+			text += fmt.Sprintf("; %d skipped", p.last.Skipped)
+		}
+		if p.leftOut > 0 {
+			text += fmt.Sprintf("; files left out: %d", p.leftOut)
+		}
+		if ended+left > 0 {
+			text += fmt.Sprintf("; tests run to their end: %d", ended)
+		}
+		if left > 0 {
+			text += fmt.Sprintf(" of %d", ended+left)
+		}
+		r.print(w, p, fmt.Sprintf("%s  %s  %s\n%s", word, p.Package.Name, text, p.left))
+		r.skippedTests(w, p, totals.Evidence.Skipped)
+		r.leaks(w, p, totals.Evidence.Leaked)
+		r.classEvents(w, p, s)
+		r.event(w, p, end)
+	}
+	if !r.json {
+		last.Unchecked = r.unchecked(s)
+		fmt.Fprint(w, last)
+	}
+}
+
+// unchecked names what other flags would test.
+func (r *testReport) unchecked(s *campaign.Summary) (all []string) {
+	if !r.flags.Leaks {
+		all = append(all, "goroutine leaks (--leaks)")
+	}
+	all = append(all, fmt.Sprintf("goroutine delays above %v (--max-delay)", r.flags.MaxDelay))
+	skipped := 0
+	var idle []string
+	for i, scenario := range s.Scenarios {
+		p := r.packages[scenario]
+		skipped += int(p.last.Skipped)
+		if s.Totals[i].Evidence.WholeSuites > 0 {
+			all = append(all, "whether each spec of "+p.Package.Name+" ran (its suite of Ginkgo is one test)")
+		}
+		if s.Totals[i].Evidence.Tests.Sum() == 0 {
+			idle = append(idle, p.Package.Name)
+		}
+	}
+	if len(idle) > 0 {
+		all = append(all, "packages in which no test ran: "+strings.Join(idle, ", "))
+	}
+	if skipped > 0 {
+		all = append(all, sentences.Counted(skipped, "skipped test"))
+	}
+	return all
+}
+
+// skippedTests names the first tests that have skipped, each with one reason.
+func (r *testReport) skippedTests(w io.Writer, p *testedPackage, skips evidence.ByName) {
+	const mostNamed = 3
+	var named []string
+	for _, skip := range skips {
+		_, text, _ := strings.Cut(skip.Name, " ")
+		test, _, _ := strings.Cut(text, ": ")
+		if slices.Contains(named, test) {
+			continue
+		}
+		if len(named) == mostNamed {
+			r.print(w, p, "    -v shows the other skipped tests\n")
+			return
+		}
+		named = append(named, test)
+		r.print(w, p, "    skipped "+sim.Printable(text)+"\n")
+	}
+}
+
+// leaks names the first places of goroutines that can never go on, unless those are failures.
+func (r *testReport) leaks(w io.Writer, p *testedPackage, leaks evidence.ByName) {
+	const mostNamed = 5
+	if r.flags.Leaks || len(leaks) == 0 {
+		return
+	}
+	r.print(w, p, "    note: the tests leave goroutines that can never go on; with --leaks, each place is a failure\n")
+	var waits []string
+	lines, tests := map[string]string{}, map[string]int{} // by wait
+	for _, leak := range leaks {
+		_, text, _ := strings.Cut(leak.Name, " ")
+		wait := strings.TrimPrefix(text, gotest.TestOf(checker.Violation{Detail: text})+": ")
+		if tests[wait] == 0 {
+			waits = append(waits, wait)
+			lines[wait] = fmt.Sprintf("    in %s: %s", sentences.Counted(int(leak.Count), "seed"), sim.Printable(text))
+		}
+		tests[wait]++
+	}
+	for _, wait := range waits[:min(len(waits), mostNamed)] {
+		if tests[wait] > 1 {
+			lines[wait] += "; also in " + sentences.Counted(tests[wait]-1, "other test")
+		}
+		r.print(w, p, lines[wait]+"\n")
+	}
+	if len(leaks) >= evidence.MostLeaks {
+		r.print(w, p, "    the list is full, so there may be further tests and places\n")
+	} else if more := len(waits) - mostNamed; more > 0 {
+		r.print(w, p, fmt.Sprintf("    and at %s\n", sentences.Counted(more, "further place")))
+	}
+}
+
+// classEvents gives the classes to the readers of -json, which get no summary.
+func (r *testReport) classEvents(w io.Writer, p *testedPackage, s *campaign.Summary) {
+	for _, k := range s.Kept {
+		isCurrent := slices.ContainsFunc(s.Findings, func(f campaign.Finding) bool { return f.Run == k.Run })
+		if r.json && isCurrent && r.packages[k.Scenario] == p {
+			text := fmt.Sprintf("    %s\n        %v\n", k.Identity, k.Diagnosis)
+			r.event(w, p, testEvent{Action: "output", Output: text, Finding: k.Identity, Class: k.Diagnosis.Class.String()})
+		}
+	}
+}

@@ -1,0 +1,91 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/engine/native"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+)
+
+func enterRoot(t *testing.T) {
+	testlevel.Costly(t, "it builds the servers of the benchmark")
+	if err := native.Supported(); err != nil {
+		t.Skip(err)
+	}
+	t.Chdir("../../..")
+}
+
+func TestEachPlantedBugDoesHarm(t *testing.T) {
+	enterRoot(t)
+	for _, s := range allSuites() {
+		t.Run(s.name, func(t *testing.T) {
+			file := must(s.load(t.Context()))
+			server := must(buildSubject(t.Context(), file))
+			role, args := file.Roles[0], file.Roles[0].Args
+			for _, bug := range s.bugs[1:] {
+				t.Run(bug, func(t *testing.T) {
+					written := must(campaign.Read(server.catalogue, filepath.Join(benchData, "cases", s.name, bug+".seed")))
+					runWith := func(bug string) *scenarios.Result {
+						role.Args = append(args, "-bug="+bug) // to open the suite for each bug would cost more than all runs
+						return must(server.run(written.Case, scenarios.RunOptions{NoRemarks: true})).result
+					}
+					if r := runWith(bug); len(r.Violations) == 0 {
+						t.Error("the case does not show the bug")
+					} else {
+						t.Log(r.Violations[0].Identity())
+					}
+					if r := runWith(noBug); r.Verdict != scenarios.Pass {
+						t.Errorf("without the bug: %v %v", r.Verdict, r.Violations)
+					}
+				})
+			}
+		})
+	}
+}
+
+func TestBenchGuardsCounts(t *testing.T) {
+	enterRoot(t)
+	counts := filepath.Join(t.TempDir(), "counts.txt")
+	line := "bench none --seeds 1 --counts " + counts
+	command(t, 0, line+" --rewrite")
+	command(t, 0, line)
+	must(0, os.WriteFile(counts, []byte("classic-none: 1 of 1 runs fail with --seeds 1\n"), 0o644))
+	command(t, 1, line, "FAIL  classic-none: 0 of 1 runs fail", "has 1 of 1")
+}
+
+func TestBenchRefusesBadInput(t *testing.T) {
+	command(t, 2, "bench members/vote", "must name a suite or a planted bug")
+	command(t, 2, "bench --seeds 5-", "have an end")
+	command(t, 2, "bench --save", "needs --store")
+	command(t, 2, "bench --rewrite", "needs --counts")
+	command(t, 2, "bench --counts nowhere", "--rewrite writes the file")
+}
+
+func TestScores(t *testing.T) {
+	t.Chdir(t.TempDir())
+	var out strings.Builder
+	table := newScores("classic", &out)
+	for store, labels := range map[string]map[uint64][]string{"old": {}, "new": {7: {"LIN/a"}, 9: {"DUR/b"}}} {
+		h := allSuites()[0].hunt(store, "vote")
+		h.FirstSeed, h.Runs, h.Labels = 1, 3, labels
+		h.Made = []madeRun{{Seed: 2, Profile: "plain", CPU: 30}, {Seed: 7, Profile: "plain", CPU: 30}, {Seed: 9, Profile: "sweep", CPU: 60}}
+		must(0, (&options{store: store}).keep(h, nil))
+		table.writeRow(store, h)
+	}
+	table.writeSums()
+	out.WriteString(command(t, 0, "compare --store old --with new vote"))
+	for _, want := range []string{
+		"new 3 2 1.00 ± 0.71 7 plain 1/2, sweep 1/1", "classic: 1 of 2 found in 4.0 CPU minutes",
+		"vote 0 of 3 0.00 ± 0.50 2 of 3 1.00 ± 0.71", "old: 0 of 1 found", "new: 1 of 1 found",
+	} {
+		if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
+			t.Errorf("want %q in %s", want, &out)
+		}
+	}
+	command(t, 2, "compare --store old --with new classic", "lacks the runs to compare")
+}

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftsim/internal/servers/cluster"
+	"raftsim/internal/servers/clusterfile"
+	"raftsim/scenarios"
+)
+
+// benchData has the files of the benchmark.
+const benchData = "internal/dev/knownbugs/testdata"
+
+// noBug is the name of the server of a suite without a planted bug.
+const noBug = "none"
+
+// suite is a server with planted bugs. Its flag -bug switches one on.
+type suite struct {
+	name      string
+	file      string // in benchData
+	bugs      []string
+	isLibrary bool // see library.go
+}
+
+func allSuites() []suite {
+	return []suite{
+		{name: "classic", file: "classic/cluster.toml", bugs: []string{
+			noBug, "cas", "earlyack", "ignore", "index", "localread", "longlog", "merge", "noop", "noprev",
+			"oldsnap", "oldterm", "overcommit", "rename", "staleack", "stalevote", "term", "truncate", "vote",
+		}},
+		{name: "members", file: "classic/members.toml", bugs: []string{noBug, "bootstrap", "earlychange", "half", "snapmembers"}},
+		{name: "library", file: "library.toml", bugs: libraryBugs(), isLibrary: true},
+	}
+}
+
+// selectSuites returns the suites with only the bugs that words name: SUITE, SUITE/BUG, or BUG of the first suite that has it.
+func selectSuites(words []string) ([]suite, error) {
+	all := allSuites()
+	if len(words) == 0 {
+		return all, nil
+	}
+	named := make(map[string][]string)
+	for _, word := range words {
+		at := slices.IndexFunc(all, func(s suite) bool { return s.bugsNamed(word) != nil })
+		if at < 0 {
+			return nil, fmt.Errorf("%q must name a suite or a planted bug, like classic, vote or members/none", word)
+		}
+		named[all[at].name] = append(named[all[at].name], all[at].bugsNamed(word)...)
+	}
+	for i, s := range all {
+		all[i].bugs = slices.DeleteFunc(s.bugs, func(bug string) bool { return !slices.Contains(named[s.name], bug) })
+	}
+	return slices.DeleteFunc(all, func(s suite) bool { return len(s.bugs) == 0 }), nil
+}
+
+func (s suite) bugsNamed(word string) []string {
+	if word == s.name {
+		return s.bugs
+	}
+	if bug := strings.TrimPrefix(word, s.name+"/"); slices.Contains(s.bugs, bug) {
+		return []string{bug}
+	}
+	return nil
+}
+
+// open builds the server, and switches a bug on.
+func (s suite) open(ctx context.Context, bug string) (*subject, error) {
+	file, err := s.load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return buildSubject(ctx, file, "-bug="+bug)
+}
+
+func (s suite) load(ctx context.Context) (*clusterfile.File, error) {
+	file, err := cluster.LoadFile(filepath.Join(benchData, s.file))
+	if err != nil || !s.isLibrary {
+		return file, err
+	}
+	edited, err := editLibrary(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return file, file.Choose(clusterfile.Choices{clusterfile.FlagCheckout: edited})
+}
+
+func buildSubject(ctx context.Context, file *clusterfile.File, serverArgs ...string) (*subject, error) {
+	system, err := cluster.NewSystem(file, serverArgs...)
+	if err != nil {
+		return nil, err
+	}
+	if err := system.Compile(ctx); err != nil {
+		return nil, err
+	}
+	system.RememberPath(file.Path)
+	catalogue, err := scenarios.NewCatalogue(system.Scenarios()...)
+	return &subject{system: system, catalogue: catalogue}, err
+}
+
+// hunt returns the campaign for a bug, before its first run.
+func (s suite) hunt(store, bug string) *hunt {
+	h := &hunt{dir: filepath.Join(store, s.name+"-"+bug)}
+	h.forget()
+	return h
+}

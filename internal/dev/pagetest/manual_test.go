@@ -1,0 +1,141 @@
+package pagetest
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/dev/testlevel"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/servers/cluster"
+)
+
+// These pages are followed from top to bottom, as a reader does, in a copy of the repository.
+var frontPages = []string{
+	"README.md", "docs/start/first-failure.md", "docs/servers/real-servers.md", "docs/tests/flaky-tests.md",
+	"docs/servers/passing.md", "docs/tests/races.md", "docs/start/how-it-works.md",
+	"docs/servers/tune-faults.md", "docs/servers/search.md", "docs/servers/write-faults.md", "docs/failures/folders.md",
+}
+
+func TestFrontPagesHaveNoOtherCommands(t *testing.T) {
+	for _, name := range frontPages {
+		_, p := load(t, name)
+		if len(p.commands) == 0 {
+			t.Errorf("%s has no command", name)
+		}
+		for _, problem := range p.stray {
+			t.Errorf("no test runs %s:%s", name, problem)
+		}
+	}
+}
+
+func TestCommandsOfTheFrontPages(t *testing.T) {
+	testlevel.Costly(t, "builds programs")
+	for _, name := range frontPages {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			root, p := load(t, name)
+			var r *reader
+			for _, c := range p.commands {
+				if reason := leftOut(c.text); reason != "" {
+					t.Logf("%s:%d: %s: %s", name, c.line, c.text, reason)
+					continue
+				}
+				if r == nil {
+					r = newReader(t, root)
+				}
+				if err := r.follow(c); err != nil {
+					t.Fatalf("%s:%d: %s\n%v", name, c.line, c.text, err)
+				}
+			}
+		})
+	}
+}
+
+// leftOut says why this process does not run a command, or is "".
+func leftOut(command string) string {
+	etcd := strings.Contains(command, "examples/etcd") || strings.Contains(command, "bbolt")
+	realServers := etcd || strings.Contains(command, "demo") || strings.HasPrefix(command, "simrun ")
+	switch {
+	case strings.HasPrefix(command, "go test ./... "):
+		return ".ci/run runs it"
+	case realServers && native.Supported() != nil:
+		return native.Supported().Error()
+	case realServers && !strings.HasPrefix(runtime.Version(), "go1.26"):
+		return "the page shows the runs of servers that Go 1.26 has built"
+	case etcd && !testlevel.Long():
+		return ".ci/nightly runs it"
+	}
+	return ""
+}
+
+// reader has a copy of the repository, and simrun in its PATH.
+type reader struct {
+	root string
+	env  []string
+}
+
+func newReader(t *testing.T, root string) *reader {
+	t.Helper()
+	r, bin := &reader{root: t.TempDir()}, t.TempDir()
+	if err := os.CopyFS(r.root, sources{os.DirFS(root)}); err != nil {
+		t.Fatal(err)
+	}
+	// With -trimpath, Go's cache serves every copy.
+	r.env = append(os.Environ(), "GOFLAGS=-trimpath -buildvcs=false", "GOWORK=off", "GOBIN="+bin,
+		"GIT_CEILING_DIRECTORIES="+filepath.Dir(r.root), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	if err := r.follow(command{text: "go install ./cmd/simrun"}); err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// follow runs a command. One without a stated result must succeed.
+func (r *reader) follow(c command) error {
+	shell := exec.Command("sh", "-c", c.text)
+	shell.Dir, shell.Env = filepath.Join(r.root, c.folder), r.env
+	output, err := shell.CombinedOutput()
+	if c.result == "" && err == nil {
+		return nil
+	}
+	return c.compare(string(output))
+}
+
+// sources is a repository without hidden files other than .ci, and without what the commands of the manual leave in it.
+type sources struct{ fs.FS }
+
+func (s sources) ReadDir(name string) ([]fs.DirEntry, error) {
+	entries, err := fs.ReadDir(s.FS, name)
+	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool {
+		return e.Name()[0] == '.' && e.Name() != ".ci" || slices.Contains([]string{"simrun-out", "demo", "dist", "bin"}, e.Name())
+	}), err
+}
+
+// The README has a whole cluster.toml, and two pages have the files that their commands run.
+func TestListingsOfTheFrontPages(t *testing.T) {
+	root, readme := load(t, "README.md")
+	file := filepath.Join(t.TempDir(), "cluster.toml")
+	if err := os.WriteFile(file, []byte(readme.listings["toml"][0]), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := cluster.LoadFile(file); err != nil {
+		t.Error(err)
+	}
+	for _, shown := range []struct{ page, language, file string }{
+		{page: "docs/servers/real-servers.md", language: "toml", file: "scenarios/hosted/examples/hashicorp/http.toml"},
+		{page: "docs/servers/write-faults.md", language: "txtar", file: "docs/servers/incident.seed"},
+	} {
+		text, err := os.ReadFile(filepath.Join(root, shown.file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, p := load(t, shown.page)
+		if listing := p.listings[shown.language][0]; strings.TrimSpace(listing) != strings.TrimSpace(string(text)) {
+			t.Errorf("%s does not have the text of %s, but:\n%s", shown.page, shown.file, listing)
+		}
+	}
+}

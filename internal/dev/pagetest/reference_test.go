@@ -1,0 +1,53 @@
+package pagetest
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftsim/internal/servers/cluster"
+)
+
+// Other tests run the code of the page: the starter of docs/servers/real-servers.md, and an example of package simclient.
+func TestListingsOfTheClient(t *testing.T) {
+	compareListings(t, "docs/servers/write-a-client.md", 2, "internal/command/start/sim/client/main.go.txt", "scenarios/hosted/simclient/example_test.go")
+}
+
+// Only its first listing is a whole function.
+func TestListingOfTheContract(t *testing.T) {
+	compareListings(t, "docs/raft/your-own-state-machine.md", 2, "docs/counter/contract_test.go")
+}
+
+// compareListings demands that a page has so many listings of Go, and that the first ones are parts of these files.
+func compareListings(t *testing.T, name string, count int, files ...string) {
+	t.Helper()
+	root, p := load(t, name)
+	if len(p.listings["go"]) != count {
+		t.Fatalf("the page has %d listings of Go, and this test knows %d", len(p.listings["go"]), count)
+	}
+	for i, file := range files {
+		source, err := os.ReadFile(filepath.Join(root, file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if listing := p.listings["go"][i]; !strings.Contains(string(source), listing) {
+			t.Errorf("%s does not have this listing of the page:\n%s", file, listing)
+		}
+	}
+}
+
+// The first listing is a whole cluster.toml, and the second adds settings to it.
+func TestListingsOfTheClusterFile(t *testing.T) {
+	_, p := load(t, "docs/servers/cluster-toml.md")
+	whole, settings := p.listings["toml"][0], p.listings["toml"][1]
+	for _, content := range []string{whole, whole + settings} {
+		file := filepath.Join(t.TempDir(), "cluster.toml")
+		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := cluster.LoadFile(file); err != nil {
+			t.Errorf("%v\n%s", err, content)
+		}
+	}
+}

@@ -1,0 +1,33 @@
+// Package testlevel tells a test how much to do. Only tests import it. There are three levels:
+//
+//	go test            the short forms, without the tests that build programs or drive a browser
+//	RAFTSIM_FULL=1     the short forms of all tests: .ci/nightly full, and .ci/run for real servers and the browser
+//	RAFTSIM_NIGHTLY=1  the long forms of all tests: .ci/nightly test grid
+package testlevel
+
+import (
+	"os"
+	"testing"
+)
+
+// Full reports whether the costly tests run too. They do if RAFTSIM_FULL is 1, or if [Long].
+func Full() bool { return os.Getenv("RAFTSIM_FULL") == "1" || Long() }
+
+// Costly skips the test unless [Full], and also with -short. The reason completes "this test", as in "builds programs".
+func Costly(t testing.TB, reason string) {
+	t.Helper()
+	if !Full() || testing.Short() {
+		t.Skipf("this test %s: RAFTSIM_FULL=1 go test runs it", reason)
+	}
+}
+
+// Long reports whether tests make their long sweeps. They do if RAFTSIM_NIGHTLY is 1.
+func Long() bool { return os.Getenv("RAFTSIM_NIGHTLY") == "1" }
+
+// Size returns the number of seeds, cases or rounds of a sweep: long if [Long], else short.
+func Size(short, long int) int {
+	if Long() {
+		return long
+	}
+	return short
+}

@@ -1,0 +1,64 @@
+package native
+
+import (
+	"slices"
+
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/sockets"
+)
+
+// pid returns the id of the process, which is also that of its session. The group of a server has the same id.
+func (p *Process) pid() int64 {
+	const lowest, step, count = 100, 37, 900
+	if m := p.config.member; m != nil {
+		return m.id
+	}
+	return lowest + int64(p.config.Restarts%count*step%count)
+}
+
+func (p *Process) user() linux.User { return p.config.Files.User() }
+
+// useSockets tells the sockets that this process makes the next calls.
+func (p *Process) useSockets() {
+	p.config.Sockets.UseNames(socketFiles{p})
+	p.config.Sockets.ActFor(sockets.Credentials{PID: uint32(p.pid()), User: p.user()})
+}
+
+// userThrice is getresuid(2) and getresgid(2).
+func (p *Process) userThrice(c *call) int64 {
+	for _, at := range c.Args[:3] {
+		p.putInt(at, int(p.user()))
+	}
+	return 0
+}
+
+// setIDs makes a handler for a call like setuid(2) with so many arguments.
+func setIDs(count int) handler {
+	return func(p *Process, c *call) int64 { return p.changeIDs(c, c.Args[:count]) }
+}
+
+// changeIDs answers a call that gives a file or the process these users or groups. It changes nothing.
+func (p *Process) changeIDs(c *call, ids []int64) int64 {
+	const unchanged = -1
+	if !slices.ContainsFunc(ids, func(id int64) bool { return int32(id) != unchanged && linux.User(id) != p.user() }) {
+		return 0
+	}
+	return p.onlyForRoot(c, linux.EPERM)
+}
+
+// setPriority is setpriority(2). It changes nothing.
+func (p *Process) setPriority(c *call) int64 {
+	if nice := int32(c.Args[2]); nice < 0 {
+		return p.onlyForRoot(c, linux.EACCES)
+	}
+	return 0
+}
+
+// onlyForRoot ignores a privileged call of root, and refuses that of an ordinary user.
+func (p *Process) onlyForRoot(c *call, refusal linux.Errno) int64 {
+	if p.user() != linux.Root {
+		return failure(refusal)
+	}
+	p.config.Limited.Note(linux.IgnoredCall, nameOf(c.Number))
+	return 0
+}

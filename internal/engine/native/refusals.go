@@ -1,0 +1,59 @@
+package native
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"raftsim/internal/engine/linux"
+)
+
+// refusals names the calls of C code that have failed only in the simulator. Most programs go on without them.
+type refusals struct {
+	lock  sync.Mutex
+	names []string
+}
+
+// noteRefusal follows a call of C code that has failed.
+func (p *Process) noteRefusal(c *call, errno linux.Errno) {
+	var name string
+	switch level := p.table()[c.Number].level; {
+	case level.support == Refused && !level.hasFallback && errno != linux.ECHILD:
+		name = nameOf(c.Number)
+	case errno == linux.ENOPROTOOPT:
+		name = fmt.Sprintf("%s (option %d of level %d)", nameOf(c.Number), c.int(2), c.int(1))
+	case c.Number == sysPrctl:
+		name = fmt.Sprintf("prctl (option %d)", c.int(0))
+	case c.Number == sysSocket && errno != linux.EMFILE:
+		name = fmt.Sprintf("socket (family %d, protocol %d)", c.int(0), c.int(2))
+	case level.support == Partial && errno == linux.EOPNOTSUPP:
+		name = fmt.Sprintf("%s (%s)", nameOf(c.Number), level.note)
+	default:
+		return
+	}
+	p.addRefusal(name)
+}
+
+func (p *Process) addRefusal(name string) {
+	p.refusals.add(name)
+	p.binary.refusals.add(name)
+}
+
+func (r *refusals) add(name string) {
+	const mostNames = 16
+	r.lock.Lock()
+	defer r.lock.Unlock()
+	if len(r.names) < mostNames && !slices.Contains(r.names, name) {
+		r.names = append(r.names, name)
+	}
+}
+
+// Refused returns the calls that the simulator has refused to the program's C code in any run so far.
+func (b *Binary) Refused() []string {
+	b.refusals.lock.Lock()
+	defer b.refusals.lock.Unlock()
+	return slices.Clone(b.refusals.names)
+}
+
+// Refused is Binary.Refused for this process alone, so it depends only on the run.
+func (p *Process) Refused() []string { return p.refusals.names }

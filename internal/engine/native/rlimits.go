@@ -1,0 +1,33 @@
+package native
+
+import (
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/system"
+)
+
+// limit is prlimit(2). It sets the limit at the address wanted, and writes the former one to the address old. Each may be 0.
+func (p *Process) limit(resource int, wanted, old int64) int64 {
+	if resource < 0 || resource >= len(p.limits) {
+		return failure(linux.EINVAL)
+	}
+	former := p.limits[resource]
+	if wanted != 0 {
+		const size = 16
+		raw := p.fetch(wanted, size)
+		l := system.Limit{Soft: uint64(word(raw, 0)), Hard: uint64(word(raw, 1))}
+		switch {
+		case l.Soft > l.Hard:
+			return failure(linux.EINVAL)
+		case resource == system.OpenFiles && l.Hard > system.MostOpenFiles, l.Hard > former.Hard && p.user() != linux.Root:
+			return failure(linux.EPERM)
+		}
+		if resource != system.OpenFiles && l.Soft < former.Soft {
+			p.config.Limited.Note(linux.IgnoredCall, "setrlimit")
+		}
+		p.limits[resource] = l
+	}
+	return p.putWords(old, int64(former.Soft), int64(former.Hard))
+}
+
+// maxDescriptors returns the lowest number that a new descriptor cannot have.
+func (p *Process) maxDescriptors() int { return int(p.limits[system.OpenFiles].Soft) }

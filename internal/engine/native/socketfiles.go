@@ -1,0 +1,40 @@
+package native
+
+import (
+	"cmp"
+
+	"raftsim/internal/engine/linux"
+)
+
+// socketFiles implements sockets.Names. As on Linux, a socket file outlasts its process, and the path is taken until a
+// program removes it. In older cases it is an empty regular file.
+type socketFiles struct{ p *Process }
+
+func (s socketFiles) Create(path string) (uint64, linux.Errno) {
+	s.p.unpack(place{s.p.directory, path})
+	at, errno := s.p.resolve(place{s.p.directory, path}, false)
+	if errno = cmp.Or(errno, s.p.refusesName(at)); errno != 0 {
+		return 0, errno
+	}
+	path = at.path
+	if s.p.config.Sockets.Revised() {
+		return s.p.config.Files.MakeSocket(s.p.directory, path)
+	}
+	f, errno := s.p.config.Files.Open(s.p.directory, path, linux.O_CREAT|linux.O_EXCL, 0o777)
+	if errno != 0 {
+		return 0, errno
+	}
+	defer f.Close()
+	return f.Stat().Inode, 0
+}
+
+func (s socketFiles) Find(path string) (uint64, linux.Errno) {
+	const write = 2
+	at, _ := s.p.resolve(place{s.p.directory, path}, true)
+	path = at.path
+	stat, errno := s.p.config.Files.Stat(s.p.directory, path, true)
+	if errno == 0 {
+		errno = s.p.config.Files.Access(s.p.directory, path, true, write)
+	}
+	return stat.Inode, errno
+}

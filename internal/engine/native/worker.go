@@ -1,0 +1,232 @@
+package native
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"raftsim/internal/engine/abi"
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/linux/system"
+	"raftsim/sim"
+)
+
+// These say how much virtual time a guest uses, in nanoseconds. In runtime 2, only a long loop pays for looks and switches.
+const (
+	lookCost   = 1000 // to read the clock
+	callCost   = 1000
+	switchCost = 100  // to run another goroutine
+	slice      = 1e6  // a turn ends at the next switch after this time
+	uptime     = 1e12 // is added to the monotonic clock, because 0 means "never" to the runtime
+
+	testCallCost, testSwitchCost = 20_000, 1000 // with Config.Scheduler; a place then costs as much as a look at the clock
+)
+
+const (
+	hangFactor = 30
+	endless    = 365 * 24 * time.Hour // the patience with a guest that a debugger may stop
+)
+
+// advice is MADV_HUGEPAGE.
+const advice = 14
+
+// Worker runs the guests of one world, one at a time. Workers only agree on their CPUs. While a worker has guests, it
+// locks the goroutine that runs them to its thread, and that thread to a CPU.
+type Worker struct{ *crew }
+
+// crew is what must be freed when a worker is no longer reachable.
+type crew struct {
+	guests []*guest
+	pin    pin
+}
+
+// NewWorker returns a worker without guests.
+func NewWorker() *Worker {
+	w := &Worker{new(crew)}
+	runtime.AddCleanup(w, (*crew).close, w.crew)
+	return w
+}
+
+// Close ends all guests of the worker, and does not touch their files and sockets. Their processes count as
+// killed. The worker can then start others. A function of a Config must not call Close.
+func (w *Worker) Close() { w.close() }
+
+func (c *crew) close() {
+	for len(c.guests) > 0 {
+		c.dismiss(c.guests[0])
+	}
+}
+
+func (c *crew) dismiss(g *guest) (how string) {
+	if i := slices.Index(c.guests, g); i >= 0 {
+		c.guests = slices.Delete(c.guests, i, i+1)
+		g.coverage.Collect(g.pid)
+		how = g.end()
+	}
+	if len(c.guests) == 0 {
+		c.pin.release()
+	}
+	return how
+}
+
+// Start makes a process, which is due at once. It runs no code of the program.
+func (w *Worker) Start(b *Binary, c Config) (*Process, error) { return w.start(b, c, filter) }
+
+func (w *Worker) start(b *Binary, c Config, filter filterFunc) (*Process, error) {
+	if err := Supported(); err != nil {
+		return nil, err
+	}
+	if c.Files == nil || c.Sockets == nil || c.Clock == nil {
+		return nil, errors.New("native.Config needs Files, Sockets and Clock")
+	}
+	if len(c.Args) == 0 {
+		c.Args = []string{"program"}
+	}
+	if b.image != nil {
+		c.Args = append([]string{b.Binary}, c.Args[1:]...)
+	}
+	c.Digest = cmp.Or(c.Digest, new(sim.Digest))
+	c.Patience, c.Memory = cmp.Or(c.Patience, 10*time.Second), cmp.Or(c.Memory, UsualMemory)
+	g, err := newGuest()
+	if err != nil {
+		return nil, fmt.Errorf("the memory of a guest cannot be made: %w", err)
+	}
+	w.guests = append(w.guests, g)
+	p := &Process{config: c, worker: w, guest: g, binary: b, state: held, limits: system.FirstLimits()}
+	p.random.Seed(c.Seed, 0x6e6174697665)
+	if err = p.describe(); err == nil {
+		g.coverage = b.Coverage
+		err = w.boot(g, b, c.Patience, filter)
+	}
+	if err == nil {
+		g.stop = c.Stop
+		err = p.openFirst()
+	}
+	if err != nil {
+		w.dismiss(g)
+		return nil, err
+	}
+	return p, nil
+}
+
+// describe fills the header.
+func (p *Process) describe() error {
+	h, c := p.guest.header, &p.config
+	all := append(slices.Clip(c.Args), c.Env...)
+	text := strings.Join(all, "\x00")
+	if len(all) > abi.SimMaxVector || len(text) >= len(h.Strings) || strings.Count(text, "\x00") >= len(all) {
+		return fmt.Errorf("arguments and environment must be at most %d strings of %d KiB in all, without zero bytes", abi.SimMaxVector, len(h.Strings)>>10)
+	}
+	copy(h.Strings[:], text)
+	h.Magic, h.Argc, h.Envc, h.Memory = abi.SimMagic, int64(len(c.Args)), int64(len(c.Env)), c.Memory
+	h.Seed = [2]uint64{p.random.Uint64(), p.random.Uint64()}
+	h.LookCost, h.CallCost, h.SwitchCost, h.Slice = lookCost, callCost, switchCost, slice
+	if c.Scheduler != nil {
+		h.CallCost, h.SwitchCost = testCallCost, testSwitchCost
+	}
+	h.Advice, h.PID, h.Phase = advice, p.pid(), int64(c.Phase)
+	if c.Shuffle {
+		h.Shuffle = 1
+	}
+	if c.Debug != nil {
+		h.Traceable = 1
+	}
+	for number, call := range p.table() {
+		for i, kind := range []byte(call.kinds) {
+			h.Kinds[number][i] = kindOf(kind)
+		}
+	}
+	return nil
+}
+
+// boot starts the real process, and returns when the filter is in force.
+func (c *crew) boot(g *guest, b *Binary, patience time.Duration, filter filterFunc) error {
+	h := g.header
+	if err := g.start(b); err != nil {
+		return fmt.Errorf("%s does not start: %w", b.Path, err)
+	}
+	first := callAt(h, 0)
+	if g.await(patience) != 0 || first.Number != abi.SimBoot {
+		return fmt.Errorf("%s is not a program that was built for the simulator", b.Path)
+	}
+	h.FilterLength = int64(copy(h.Filter[:], filter(uint64(first.Args[0]))))
+	h.Queued = 0
+	if c.switchTo(g, patience) != 0 || first.Number != abi.SimFiltered {
+		return &UnsupportedError{Filter, "the process has died"}
+	}
+	if first.Args[0] != 0 {
+		return &UnsupportedError{Filter, syscall.Errno(-first.Args[0]).Error()}
+	}
+	return nil
+}
+
+// switchTo gives the turn to a real process, and waits for it. It returns 0, or the limit at which it has given up.
+func (c *crew) switchTo(g *guest, patience time.Duration) Limit {
+	c.pin.follow(g)
+	g.pass()
+	return g.await(patience)
+}
+
+// openFirst opens the working directory and the standard descriptors.
+func (p *Process) openFirst() error {
+	dir, errno := p.config.Files.Enter(nil, cmp.Or(p.config.Dir, "/"))
+	if errno != 0 {
+		return fmt.Errorf("the working directory %s does not exist on the simulated machine", p.config.Dir)
+	}
+	p.directory = dir
+	p.useSockets()
+	p.install(p.newOpen(device{}, linux.O_RDONLY), 0, 0)
+	output := p.newOpen(console{p.config.Output}, linux.O_WRONLY)
+	p.install(output, 0, 0)
+	if p.config.ErrorOutput != nil {
+		output = p.newOpen(console{p.config.ErrorOutput}, linux.O_WRONLY)
+	}
+	p.install(output, 0, 0)
+	return nil
+}
+
+type filterFunc func(gate uint64) []uint64
+
+// filter returns the seccomp program of a guest whose only real system call is shortly after gate. That instruction
+// may make a few calls, none of which opens a file or a socket. All other calls raise SIGSYS, whose
+// handler sends them to the host.
+func filter(gate uint64) []uint64 {
+	const (
+		load, equal, above, atLeast, finish = 0x20, 0x15, 0x25, 0x35, 0x06
+		number, architecture, low, high     = 0, 4, 8, 12 // in struct seccomp_data
+		kill, trap, allow                   = 0x80000000, 0x30000, 0x7fff0000
+	)
+	var program []uint64
+	add := func(code, value uint64, yes, no int) {
+		program = append(program, code|uint64(yes)<<16|uint64(no)<<24|value<<32)
+	}
+	// require ends with a verdict unless a comparison has the wanted result.
+	require := func(code, value uint64, wanted bool, verdict uint64) {
+		if wanted {
+			add(code, value, 1, 0)
+		} else {
+			add(code, value, 0, 1)
+		}
+		add(finish, verdict, 0, 0)
+	}
+	add(load, architecture, 0, 0)
+	require(equal, arch.audit, true, kill)
+	add(load, number, 0, 0)
+	require(equal, arch.sigreturn, false, allow)
+	add(load, high, 0, 0)
+	require(equal, gate>>32, true, trap)
+	add(load, low, 0, 0)
+	require(atLeast, gate&0xffffffff, true, trap)
+	require(above, gate&0xffffffff+arch.gateSize, false, trap)
+	add(load, number, 0, 0)
+	for _, n := range arch.realCalls {
+		require(equal, n, false, allow)
+	}
+	add(finish, kill, 0, 0)
+	return program
+}

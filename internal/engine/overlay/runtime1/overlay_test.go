@@ -1,0 +1,23 @@
+package runtime1
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"testing"
+	"unsafe"
+
+	"raftsim/internal/engine/abi"
+	"raftsim/internal/engine/overlay"
+)
+
+// Each byte of the overlay is in the digests of old cases.
+func TestTheOverlayStaysAsItIs(t *testing.T) {
+	own := fmt.Sprintln(abiSource, testsABISource, gate, kernel, places, predict, scheduler, tests, start, failures, bareFail, testDeclarations, insertions, replacements,
+		overlay.BareLine, overlay.OutlivedLine, overlay.OnlyThis, overlay.FailureLine, overlay.SimShows, overlay.SimPanics, abi.SimStarted, abi.SimFrames)
+	if got := fmt.Sprintf("%x", sha256.Sum256([]byte(own)))[:16]; got != "7771096e393f1421" {
+		t.Errorf("the hash is %s", got)
+	}
+	if size := unsafe.Offsetof(abi.SimHeader{}.Phase); size != 61_020_896 {
+		t.Errorf("the fields that runtime 1 knows have %d bytes", size)
+	}
+}

@@ -1,0 +1,88 @@
+package overlay
+
+import (
+	"fmt"
+	"strings"
+
+	"raftsim/internal/engine/abi"
+)
+
+const (
+	// BareLine is followed by the name of a test, the file and line at which it calls Fail or FailNow, that method, and the goroutine.
+	BareLine = "\x16=== BARE "
+	// OutlivedLine comes after a panic that has ended only its goroutine.
+	OutlivedLine = "\x16=== OUTLIVED\n"
+	// OnlyThis ends a pattern of -test.skip that matches the test a, and not its sibling a/b.
+	OnlyThis = `$\z`
+	// FramedOutput is the flag with which the host starts the tests. With it, the default of -test.parallel is UsualParallel.
+	FramedOutput, UsualParallel = "-test.v=test2json", 8
+)
+
+// These are further kinds of abi.SimPlace.
+const (
+	SimShows  = abi.SimBeginsTest + 1 + iota // the frames hold output; the third argument is its length
+	SimPanics                                // a goroutine panics that does not run a test; with the result 1, the program goes on
+)
+
+// FailureLine is followed by the name of a test. It comes before the message with which that test fails.
+const FailureLine = "\x16=== FAILS "
+
+// noteOnAllocations follows a count above 0. With CompilerFlags, such a function costs more for the compiler.
+const noteOnAllocations = "raftsim: AllocsPerRun can count more than in go test: functions that call sync/atomic or math/bits are inlined less often\n"
+
+// addTests makes the changes that only Go tests get. There are more places, and the host hears when a test begins or fails.
+func (l *library) addTests() {
+	l.files["runtime/simtests.go"] = textOf("tests.go")
+	l.declarePlaces("net", "os")
+	l.declare("simtests.go", []string{"testing"}, "simBeginTest()", "simCountsAllocations(change int)", "simLookAtTimeout()", "simAside(int32)")
+	l.files["runtime/simdeadlocks.go"] = textOf("deadlocks.go")
+	l.addPrograms()
+	l.addFailures()
+	l.insert(
+		place("sync/waitgroup.go", "func (wg *WaitGroup) Add(", "wg", abi.SimWaitGroup),
+		place("net/net.go", "func (c *conn) Write(", "c", abi.SimSystemCall),
+		place("os/file.go", "func (f *File) Write(", "f", abi.SimSystemCall),
+		place("os/file.go", "func (f *File) WriteAt(", "f", abi.SimSystemCall),
+		change{"testing/allocs.go", "func AllocsPerRun(", fmt.Sprintf("simCountsAllocations(1); defer func() { if simCountsAllocations(-1); avg > 0 { simShow(%q) } }()", noteOnAllocations)},
+		change{"testing/testing.go", "m.timer = time.AfterFunc(*timeout, ", "simLookAtTimeout()"},
+		change{"runtime/debug.go", "func GOMAXPROCS(", "if NumCPU() > 1 { return simShowProcessors(n) }"},
+		change{"runtime/debug.go", "func SetDefaultGOMAXPROCS(", "if NumCPU() > 1 { simShownProcessors = NumCPU(); return }"},
+		change{"runtime/mgc.go", "sg.c.setUntraceable()", "sg.elem.setUntraceable()"},
+		change{"runtime/mgcmark.go", "func scanstack(", "simKeepElements(gp, gcw)"},
+		change{"runtime/mgcmark.go", "spw := (*specialWeakHandle)(unsafe.Pointer(sp))", "simKeepWeak(s.base()+uintptr(sp.offset), gcw)"},
+		change{"runtime/proc.go", "func runExitHooks(", "defer simBeforeExit(code)"},
+		change{"testing/testing.go", "func tRunner(", "if t.level == 1 { simBeginTest() }"},
+	)
+	for _, method := range []string{"Error", "Errorf", "Fatal", "Fatalf"} {
+		l.insert(change{"testing/testing.go", "func (c *common) " + method + "(", fmt.Sprintf("if c.chatty != nil { print(%q + c.name + \"\\n\") }", FailureLine)})
+	}
+	usualParallel := fmt.Sprintf("if slices.Contains(os.Args, %q) { *parallel = %d }", FramedOutput, UsualParallel)
+	l.replace(after("testing/testing.go", `tests in parallel")`, "; "+usualParallel))
+	const unlock = "func (m *Mutex) Unlock() {"
+	l.replace(change{"internal/sync/mutex.go", unlock, unlock + " m.unlock(); " + callAt("m", abi.SimUnlocked) + " }\nfunc (m *Mutex) unlock() {"})
+}
+
+// addFailures keeps one failure from hiding another.
+func (l *library) addFailures() {
+	l.files["runtime/simfailures.go"] = textOf("failures.go") + fmt.Sprintf("\nconst simShows, simPanics, simOutlivedLine = %d, %d, %q\n", SimShows, SimPanics, OutlivedLine)
+	l.files["testing/simbarefail.go"] = textOf("barefail.go") + fmt.Sprintf("\nconst simBareLine = %q\n", BareLine)
+	l.files["testing/simspecs.go"] = textOf("specs.go") + fmt.Sprintf("\nconst simOnlyThis = %q\n", OnlyThis)
+	const fatal = "func fatalpanic(msgs *_panic) {\n\tpc := sys.GetCallerPC()\n\tsp := sys.GetCallerSP()"
+	const matches = "return true, len(name) < len(m)"
+	l.replace(
+		change{"runtime/panic.go", fatal, fatal + "; simOutlive(msgs, pc, sp)"},
+		change{"testing/testing.go", "\tt.Fail()\n", "\tt.common.Fail()\n"},
+		before("testing/testing.go", `if p.lastName == "" {`, "simShowWriter()"),
+		change{"testing/match.go", matches, fmt.Sprintf("if len(m) > 0 && len(name) > len(m) && strings.HasSuffix(m[len(m)-1], %q) { return false, false }; %s", OnlyThis, matches)},
+	)
+}
+
+// addPrograms lets tests start programs. The host decides what a name means that is not in the PATH.
+func (l *library) addPrograms() {
+	l.files["syscall/simstart.go"] = textOf("start.go")
+	l.files["syscall/simtestsabi.go"] = strings.Replace(abi.TestSource, "package abi", "package syscall\n\nconst SimAtDisk, SimFrames = "+fmt.Sprint(abi.SimAtDisk, ", ", abi.SimFrames), 1)
+	l.replace(
+		change{"syscall/exec_unix.go", "return 0, Exec(argv0, nil, nil)", "return simStartProgram(argv0, argv, attr)"},
+		change{"os/exec/exec.go", "syscall.Exec(c.Path, nil, nil)", "if errors.Is(c.Err, ErrNotFound) { c.Err = nil }"},
+	)
+}

@@ -1,0 +1,139 @@
+package gotest
+
+// A bundle has all results of Compile. Its files are exactly those of the simulated machine.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"raftsim/internal/bundle"
+	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/origin"
+)
+
+// Bundled is one build of the tests of a package in a bundle.
+type Bundled struct {
+	Bundle *bundle.Bundle
+	Build  bundle.Hash // the result of Pack
+
+	checks map[string]string
+}
+
+type packedBuild struct {
+	Tests    bundle.Program
+	Children []packedChild
+	Files    []packedFile
+	Tested   string
+	Hash     uint64
+	Alias    files.Alias
+	Checks   map[string]string
+	Notes    string
+}
+
+type packedChild struct {
+	Name, Folder string
+	Program      bundle.Program
+	Error        string
+}
+
+type packedFile struct {
+	Name    []byte      // it need not be UTF-8
+	Content bundle.Hash // "" for a folder
+	Mode    uint32
+}
+
+// Pack adds the compiled tests to a bundle.
+func (s *System) Pack(w *bundle.Writer) (bundle.Hash, error) {
+	checks, err := s.Checks()
+	if err != nil {
+		return "", err
+	}
+	race := ""
+	if s.Flags.Race {
+		race = " --race"
+	}
+	var notes strings.Builder
+	s.noteLimits(&notes)
+	m := &s.module
+	p := packedBuild{Tested: m.tested, Hash: m.hash, Alias: m.alias, Checks: checks, Notes: notes.String()}
+	p.Tests = w.AddProgram("tests of "+s.Package.Name+race, s.binary.Executable)
+	for _, program := range s.programs {
+		child := packedChild{Name: program.Name, Folder: program.Folder}
+		if program.Err != nil {
+			child.Error = program.Err.Error()
+		} else {
+			child.Program = w.AddProgram("program "+program.Name+race, program.Binary.Executable)
+		}
+		p.Children = append(p.Children, child)
+	}
+	for _, f := range m.files {
+		packed := packedFile{Name: []byte(f.Name), Mode: f.Mode}
+		if !strings.HasSuffix(f.Name, "/") {
+			packed.Content = w.Add(f.Name, f.Content)
+		}
+		p.Files = append(p.Files, packed)
+	}
+	return w.AddJSON("list of the files for "+s.Package.Name+race, p), nil
+}
+
+// Untracked returns origin.Untracked for the files that Pack adds.
+func (s *System) Untracked() []string {
+	var names []string
+	for _, f := range s.module.files {
+		if name, ok := strings.CutPrefix(f.Name, "/src/"); ok && len(f.Content) > 0 {
+			names = append(names, name)
+		}
+	}
+	return origin.Untracked(s.Package.Root, names)
+}
+
+// unpack is Compile for a bundle.
+func (s *System) unpack(notes io.Writer) (err error) {
+	if s.Runtime1 {
+		return bundle.ErrRuntime1
+	}
+	b, p := s.Bundled.Bundle, new(packedBuild)
+	if err := b.ReadJSON(s.Bundled.Build, p); err != nil {
+		return err
+	}
+	if s.binary, err = native.Open(b.Executable(p.Tests)); err != nil {
+		return err
+	}
+	if err := s.unpackModule(p); err != nil {
+		return err
+	}
+	s.programs = nil
+	for _, child := range p.Children {
+		program := native.Program{Name: child.Name, Folder: child.Folder, Err: errors.New(child.Error)}
+		if child.Error == "" {
+			program.Binary, program.Err = native.Open(b.Executable(child.Program))
+		}
+		s.programs = append(s.programs, program)
+	}
+	s.Bundled.checks = p.Checks
+	fmt.Fprint(notes, p.Notes)
+	s.finishCompile()
+	return nil
+}
+
+func (s *System) unpackModule(p *packedBuild) error {
+	shared := cmp.Or(s.Module, new(Module))
+	s.module = moduleCopy{name: s.Package.Name, tested: p.Tested, hash: p.Hash, alias: p.Alias, sources: map[string][]byte{}}
+	for _, packed := range p.Files {
+		f := native.File{Name: string(packed.Name), Mode: packed.Mode}
+		if packed.Content != "" {
+			c, err := shared.read(s.Bundled.Bundle.Path(packed.Content))
+			if err != nil {
+				return err
+			}
+			f.Content = c.bytes
+		}
+		s.module.put(f)
+	}
+	s.module.skips = indexSkips(s.module.files)
+	return nil
+}

@@ -1,0 +1,335 @@
+package gotest
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/crash/dump"
+	"raftsim/internal/crash/logs"
+	"raftsim/sim"
+)
+
+const ruleFailed, rulePanicked, ruleExited, ruleStuck = "failed", "panicked", "exited", "stuck"
+
+// TestOf returns the test or subtest that has a violation, or "".
+func TestOf(v checker.Violation) string {
+	if test, _, _ := strings.Cut(v.Detail, ": "); !strings.Contains(test, " ") {
+		return test
+	}
+	return ""
+}
+
+// judge finds the failures in the output of one start of the program. Each failing assertion is one.
+type judge struct {
+	Lines
+	world *world
+	begun string // the last top-level test
+	none  bool   // --run has selected no test, or no subtest
+	// rechecks: the tests have their results. This start only shows what TestMain and the goroutines of passed tests do.
+	rechecks bool
+	watch    watch
+	hasRace  bool
+	suite    suite
+	order    *order
+	found    string // the identity of the last violation
+
+	tail          []string            // the last lines since that test began
+	last          Line                // the last one that is not empty
+	afterEnd      string              // the last one after the last test
+	results       []Line              // of the tests that have ended
+	failed        map[string]bool     // tests with a failure, also one of a subtest
+	open          []string            // tests that have begun, and not ended
+	running       []string            // those that have not paused
+	falling       map[string][]string // by top-level test: its last subtest that failed, and those around it that failed since
+	ended         bool                // the last test has
+	message       *message            // that a failing test is writing
+	silent        string              // a test that has failed without a call, as an example does, unless a panic follows
+	beforeSilence Line
+	afterSilence  []string // the lines of that test after its result
+	bare          *bareCall
+	since         map[string]sinceFailure // by test
+	said          map[string]string       // by test: its last message
+}
+
+func newJudge(w *world) *judge {
+	j := &judge{world: w, failed: map[string]bool{}, falling: map[string][]string{}, since: map[string]sinceFailure{}, said: map[string]string{}}
+	j.Take = j.take
+	return j
+}
+
+// message is the call of t.Error, t.Fatal or their like.
+type message struct {
+	test  string
+	lines []string
+	began moment // its end shows only at the next line, which can come much later
+	order *snapshot
+}
+
+// moment is a step of a run with its time. The zero value is the current one.
+type moment struct {
+	step uint64
+	at   int64
+}
+
+const (
+	tailLines    = 5000 // hold the stacks of a panic
+	excerptLines = 15
+)
+
+// logged matches the first line of a message of package testing.
+var logged = regexp.MustCompile(`^ {4}(\S+\.go):(\d+): ?(.*)`)
+
+func (j *judge) take(l Line) {
+	if l.Action != actionName {
+		j.endBare(l)
+	}
+	if m := j.message; m != nil {
+		switch first := len(m.lines) == 0; {
+		case first && l.Test == m.test && logged.MatchString(l.Text), !first && strings.HasPrefix(l.Text, "        "):
+			m.lines = append(m.lines, l.Text)
+		case !first, l.Action == "fail":
+			j.endMessage()
+		}
+	}
+	j.follow(l)
+	j.noteMessage(l)
+	if l.Hidden() {
+		return
+	}
+	if strings.TrimSpace(l.Text) != "" {
+		j.last = l
+		if l.Action == "" && j.message == nil {
+			j.since[l.Test] = j.since[l.Test].with(l)
+		}
+		if j.ended {
+			j.afterEnd = l.Text
+		}
+	}
+	if j.silent != "" && l.Test == j.silent && l.Action == "" && len(j.afterSilence) < tailLines {
+		j.afterSilence = append(j.afterSilence, l.Text)
+	}
+	j.tail = append(j.tail, l.Text)
+	if len(j.tail) >= 2*tailLines && len(j.tail)%tailLines == 0 {
+		j.trimTail()
+	}
+	j.world.logged(withoutColours(l.Text))
+}
+
+// trimTail drops old lines. The stacks of a crash can be far longer than the tail, and their start says what has happened.
+func (j *judge) trimTail() {
+	const longestStack, mostLines = 300, 40 * tailLines
+	switch end := len(j.tail); {
+	case !slices.ContainsFunc(j.tail[end-longestStack:], isHeadOfStack):
+		j.tail = slices.Delete(j.tail, 0, end-tailLines)
+	case end >= mostLines:
+		j.tail = slices.Delete(j.tail, end/2, end-tailLines)
+	}
+}
+
+func isHeadOfStack(line string) bool { return strings.HasPrefix(line, "goroutine ") }
+
+// follow notes what a line says about the tests.
+func (j *judge) follow(l Line) {
+	if l.isOfSpecs() {
+		j.followSpec(l)
+		return
+	}
+	switch l.Action {
+	case "":
+		j.none = j.none || l.Text == "testing: warning: no tests to run" && len(j.running) == 0
+		return
+	case actionName:
+		j.ended = j.ended || l.Text == "PASS" || l.Text == "FAIL"
+		return
+	case ActionAttr, ActionCut:
+		return
+	case actionFails:
+		j.endMessage()
+		j.fail(l.Test)
+		j.message = &message{test: l.Test, began: j.world.now(), order: cmp.Or(j.suite.broken, j.order.now())}
+		return
+	case actionBare:
+		j.endMessage()
+		j.beginBare(l)
+		return
+	case actionOutlived:
+		j.findOutlived()
+		return
+	case "run":
+		j.begin(l.Test)
+		return
+	case "cont":
+		j.endSilence()
+		j.running = append(j.running, l.Test)
+		return
+	case "fail":
+		j.fall(l.Test)
+	}
+	isMeant := func(test string) bool { return test == l.Test }
+	j.running = slices.DeleteFunc(j.running, isMeant)
+	if l.Action != "pause" {
+		j.open = slices.DeleteFunc(j.open, isMeant)
+		j.results = append(j.results, l)
+		delete(j.since, l.Test)
+	}
+}
+
+func (j *judge) begin(test string) {
+	j.endSilence()
+	j.open = append(j.open, test)
+	j.running = append(j.running, test)
+	delete(j.falling, topLevel(test))
+	if topLevel(test) == test {
+		j.begun, j.tail, j.ended, j.afterEnd = test, j.tail[:0], false, ""
+		j.world.begun = append(j.world.begun, test)
+		j.suite.broken = nil
+		j.order.begin()
+	}
+}
+
+// fall takes the result of a test that has failed.
+func (j *judge) fall(test string) {
+	chain := j.falling[topLevel(test)]
+	if len(chain) > 0 && !isInside(chain[len(chain)-1], test) {
+		chain = nil
+	}
+	j.falling[topLevel(test)] = append(chain, test)
+	if !j.failed[test] {
+		j.endSilence()
+		j.fail(test)
+		j.silent, j.beforeSilence, j.afterSilence = test, j.last, nil
+	}
+}
+
+// fail notes a failure in a test, and in the tests around it.
+func (j *judge) fail(test string) {
+	for name := range withOuter(test) {
+		j.failed[name] = true
+	}
+}
+
+// current returns the test that runs, or "" if there is none or several run in parallel.
+func (j *judge) current() string {
+	if tests := innermost(j.running, j.running); len(tests) == 1 {
+		return tests[0]
+	}
+	return ""
+}
+
+func (j *judge) endMessage() {
+	m := j.message
+	if j.message = nil; m == nil {
+		return
+	}
+	f := failure{rule: ruleFailed, test: m.test, text: "it fails", mark: m.test, former: m.test, began: m.began, order: m.order}
+	if len(m.lines) > 0 {
+		f.text = strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
+		j.since[m.test] = sinceFailure{at: siteOf(m.lines[0])}
+		if j.hasRace && siteOf(m.lines[0]).file == "testing.go" && strings.HasSuffix(f.text, raceMessage) {
+			return
+		}
+		now, former := j.world.system.module.assertionOf(j.world.withoutInputs(m.lines))
+		f.mark, f.former = m.test+": "+now, m.test+": "+former
+	}
+	j.find(f)
+}
+
+func (j *judge) endSilence() {
+	test := j.silent
+	if test == "" {
+		return
+	}
+	j.silent = ""
+	f := failure{rule: ruleFailed, test: test, text: "it fails without a message", mark: test, former: test}
+	if l := j.beforeSilence; l.Action == "" && l.Test == test { // a helper may print in place of t.Error
+		f.text = "it fails after: " + strings.TrimSpace(l.Text)
+		f.mark = joined(test, wordsOf(l.Text))
+	}
+	f.message = wrongOutputIn(j.afterSilence)
+	if got := outputOfExample(j.afterSilence); f.message != "" {
+		f.previous, f.mark = f.mark, joined(test, wordsOf("got "+got))
+	}
+	j.find(f)
+}
+
+// failure is a violation as the output shows it.
+type failure struct {
+	rule, test, text string
+	message          string // for people, if text lacks a part
+	mark, former     string // see marks.go
+	previous         string // the mark for checker.Violation.Previous, or ""
+	formerRule       string // if it is not rule
+	stacks           string // replace those in the log
+	isGrouped        bool   // they have the form of dump.GroupStacks
+	calls            string // for the fingerprint
+	cause            string // see causeOf
+	began            moment
+	order            *snapshot // nil for the current one
+	goroutine        uint64    // of a panic
+	isBeside         bool      // it is of a goroutine that does not run a test
+}
+
+// shown returns the checker.Violation.Message.
+func (f failure) shown() string {
+	const mostShown = 400
+	words := strings.Fields(withoutColours(cmp.Or(f.message, f.text)))
+	return sim.Printable(shortened(strings.Join(words, " "), mostShown))
+}
+
+// mostBytes bounds the text of a failure.
+const mostBytes = 1000
+
+func shortened(text string, bytes int) string {
+	if len(text) <= bytes {
+		return text
+	}
+	return strings.ToValidUTF8(text[:bytes], "") + " ..."
+}
+
+// find adds a violation, and keeps the end of the log before it.
+func (j *judge) find(f failure) {
+	if j.rechecks && !j.ended && !f.isBeside {
+		return
+	}
+	f = j.suite.rename(f)
+	if note := j.suite.noteOn(f.test); note != "" && f.rule != ruleRace {
+		j.giveUp(note)
+	}
+	f.cause = causeOf(f, j.world.system.Package.Name)
+	f.text = shortened(f.text, mostBytes)
+	lines, calls := j.tail, f.calls
+	if f.rule == rulePanicked {
+		calls = dump.Calls(f.stacks)
+		f.message = strings.TrimSuffix(f.text+", in "+dump.LineOfPanic(f.stacks), ", in ")
+	}
+	if f.stacks != "" && !f.isGrouped {
+		if at := slices.IndexFunc(lines, isHeadOfStack); at >= 0 {
+			lines = lines[:at]
+		}
+		f.stacks = dump.GroupStacks(f.stacks)
+	}
+	excerpt := strings.TrimRight(strings.Join(lines[max(0, len(lines)-excerptLines):], "\n")+"\n"+f.stacks, "\n")
+	v := checker.Violation{Property: checker.Test, Rule: f.rule, Detail: cmp.Or(f.test, "in no single test") + ": " + f.text}
+	when := cmp.Or(f.began, j.world.now())
+	v.Step, v.At = when.step, when.at
+	v.Mark = logs.Shortened(f.mark)
+	v.Fingerprint.Calls = calls
+	v.Message = f.shown()
+	v.Cause = f.cause
+	if f.rule != rulePanicked { // that mark has the function, with its package
+		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
+	}
+	if f.rule != rulePanicked && (!isOfGoroutines(v) || f.formerRule != "") {
+		v.Former = formerIdentity(f)
+	}
+	v.Previous = j.previousIdentity(f)
+	if f.order == nil {
+		f.order = j.order.beforePanic(f.goroutine)
+	}
+	j.order.tell(f.order, v.Detail)
+	j.found = v.Identity()
+	j.world.find(v, withoutColours(excerpt), f.stacks)
+}

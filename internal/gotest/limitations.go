@@ -1,0 +1,131 @@
+package gotest
+
+// A test can fail because the simulated kernel lacks something. So a failure names all that the kernel has ignored or refused
+// during its test. The kernel cannot tell parallel tests apart, nor whether a limitation is the cause.
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/linux"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/run/seedflags"
+	"raftsim/sim"
+)
+
+var limitationTexts = [linux.LimitationKinds]string{
+	linux.IgnoredOption:  "the simulator ignored socket options: %s",
+	linux.RefusedOption:  "the simulator refused socket options: %s",
+	linux.RefusedSocket:  "the simulator has only TCP, UDP and Unix sockets, and refused %s",
+	linux.IgnoredCall:    "the simulator ignored system calls: %s",
+	linux.RefusedCall:    "the simulator refused system calls: %s",
+	linux.NoMulticast:    "the simulator has no multicast or broadcast, and refused %s",
+	linux.NoDNS:          "the simulator has no DNS, and did not find %s",
+	linux.NoNetwork:      "the simulator has no outside network, and refused %s",
+	linux.NoService:      "the simulator has no services such as syslog or Docker, and did not find %s",
+	linux.NoProgram:      "the simulator has only the programs of the module, and did not find %s",
+	linux.NoFile:         "the simulator lacks files of the system: %s",
+	linux.RootPermission: "only root passes the permission check of %s; --user runs the tests as an ordinary user",
+}
+
+// mostSubjects bounds the subjects of one kind that a failure names.
+const mostSubjects = 3
+
+// limitations has the first subjects of each kind.
+type limitations map[limitationKey][]limitationSubject
+
+type limitationKey struct {
+	start int    // of the program
+	test  string // the innermost one, or "" outside the tests
+	kind  linux.LimitationKind
+}
+
+type limitationSubject struct {
+	name string
+	step uint64
+}
+
+// setUpKernel gives the machine of a run its revision and its user, and listens for limitations.
+func (w *world) setUpKernel(a *native.Alone) {
+	w.limitations = limitations{}
+	a.Revision, a.Limited = w.config.Revision, w.noteLimitation
+	if w.flags.User {
+		a.User = linux.OrdinaryUser
+	}
+	if a.Revision >= seedflags.RevisionOfPath { // without it, exec.LookPath does not ask the kernel
+		a.Env = append(slices.Clip(a.Env), "PATH=/usr/bin")
+	}
+}
+
+func (w *world) noteLimitation(l linux.Limitation) {
+	tests := innermost(w.output.running, w.output.running)
+	if len(tests) == 0 {
+		tests = []string{""}
+	}
+	for _, test := range tests {
+		key := limitationKey{start: w.agenda.starts, test: test, kind: l.Kind}
+		known := w.limitations[key]
+		if len(known) < mostSubjects && !slices.ContainsFunc(known, func(s limitationSubject) bool { return s.name == l.Subject }) {
+			w.limitations[key] = append(known, limitationSubject{name: l.Subject, step: w.stage.Kernel.Steps()})
+		}
+	}
+}
+
+// limitationsOf returns checker.Violation.Limitations for a violation of the current start.
+func (w *world) limitationsOf(v checker.Violation) (text string) {
+	test := TestOf(v)
+	isMeant := func(other string) bool {
+		if test == "" {
+			return other == "" || slices.Contains(w.output.running, other)
+		}
+		return other == test || isInside(test, other) || isInside(other, test)
+	}
+	var byKind [linux.LimitationKinds][]string
+	for key, subjects := range w.limitations {
+		for _, s := range subjects {
+			if key.start == w.agenda.starts && s.step <= v.Step && isMeant(key.test) {
+				byKind[key.kind] = append(byKind[key.kind], sim.Printable(s.name))
+			}
+		}
+	}
+	for kind, names := range byKind {
+		if len(names) == 0 {
+			continue
+		}
+		slices.Sort(names)
+		names = slices.Compact(names)
+		text += fmt.Sprintf(limitationTexts[kind], strings.Join(names[:min(len(names), mostSubjects)], ", "))
+		if linux.LimitationKind(kind) == linux.NoProgram && test != "" {
+			text += w.adviceToSkip([]string{test})
+		}
+		text += "\n"
+	}
+	if note := w.output.suite.noteOn(test); note != "" {
+		text += note + "\n"
+	}
+	return text
+}
+
+// refusedTests returns the tests that have ended the program because the simulator lacks something, such as another program.
+func (a *agenda) refusedTests() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(a.tests)), func(test string) bool { return !a.tests[test].culprit || a.tests[test].ended })
+}
+
+// adviceToSkip returns the end of a sentence with a flag for a shell, or "" for no tests. The flag includes the user's own.
+func (w *world) adviceToSkip(tests []string) string {
+	if len(tests) == 0 {
+		return ""
+	}
+	var alternatives []string
+	for _, test := range tests {
+		alternatives = append(alternatives, "^"+strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^")+"$")
+	}
+	if w.system.Flags.Skip != "" {
+		alternatives = append(alternatives, w.system.Flags.Skip)
+	}
+	return "; run the other tests with -skip '" + strings.ReplaceAll(strings.Join(alternatives, "|"), "'", `'\''`) + "'"
+}

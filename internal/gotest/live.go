@@ -1,0 +1,70 @@
+package gotest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/report/status"
+	"raftsim/scenarios"
+)
+
+// live tells the user and the caller what a run does, while it lasts. It never changes the run.
+type live struct {
+	task     *status.Task
+	listener scenarios.TestListener // nil unless the run is one of a campaign's seeds
+	where    string
+	running  []string
+}
+
+func (w *world) newLive() live {
+	name := w.system.Package.Name
+	l := live{where: name + ", again for a check"}
+	if listener, ok := w.config.Bounds.Stop.(scenarios.TestListener); ok {
+		l.listener, l.where = listener, fmt.Sprintf("%s, seed %d", name, w.config.Seed)
+	}
+	l.task = w.system.Status.Begin(name, l.where)
+	return l
+}
+
+// follow takes the tests that run now.
+func (l *live) follow(running []string) {
+	if slices.Equal(l.running, running) {
+		return
+	}
+	l.running = append(l.running[:0], running...)
+	if l.listener != nil {
+		l.listener.Running(running)
+	}
+	if len(running) == 0 {
+		l.task.Set(l.where)
+		return
+	}
+	l.task.Set(shortened(strings.Join(innermost(running, running), ", "), mostNameBytes) + " of " + l.where)
+}
+
+const mostNameBytes = 200
+
+func (l *live) failed(v checker.Violation) {
+	if l.listener != nil {
+		l.listener.Failed(v)
+	}
+}
+
+// failing tells of a failure that the judge adds only at the next line of output, which can come minutes later.
+func (l *live) failing(j *judge) {
+	f := failure{rule: ruleFailed}
+	switch m := j.message; {
+	case l.listener == nil:
+		return
+	case m != nil && len(m.lines) > 0 && len(m.lines) <= excerptLines && !j.hasRace:
+		f.test, f.text = m.test, strings.Join(strings.Fields(strings.Join(m.lines, " ")), " ")
+	case j.bare != nil:
+		f.test, f.text = j.bare.test, "it fails"
+	default:
+		return
+	}
+	detail, cause := shortened(f.test+": "+f.text, mostBytes), causeOf(f, j.world.system.Package.Name)
+	l.failed(checker.Violation{Property: checker.Test, Rule: ruleFailed, Detail: detail, Cause: cause})
+}

@@ -1,0 +1,230 @@
+// Package gotest runs the unchanged tests of a Go package as a scenario, so that they get seed files, shrinking and
+// campaigns. The tests are one native process without faults. Their only disturbances are delays of goroutines:
+//
+//	delay t2874411907 #4 ~5c1f0e2a = 3ms in kv.(*Store).Put (store.go:31)
+//
+// That line makes the fifth passage of a place in one test take 3 ms longer.
+package gotest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/build"
+	"raftsim/internal/engine/native"
+	"raftsim/internal/report/status"
+	"raftsim/internal/run/origin"
+	"raftsim/internal/run/seedflags"
+	"raftsim/scenarios"
+	"raftsim/scenarios/stage"
+	runs "raftsim/scenarios/world"
+	"raftsim/sim"
+)
+
+// Package is a package with tests: its import path, its folder, and the folder of its module.
+type Package struct{ Name, Path, Root string }
+
+// System is the tests of a package. It implements scenarios.Protocol.
+type System struct {
+	Package Package
+	Flags   Flags
+	// Verbose gives each result the output of its run.
+	Verbose bool
+	// Stop makes the first run wait for a debugger. It may be nil.
+	Stop *Stop
+	// Halt stops each run, whichever caller has begun it. It may be nil.
+	Halt sim.Stopper
+	// Progress is called during a long build. It may be nil.
+	Progress func(build.Progress)
+	// Status shows the tests of each run. It may be nil.
+	Status *status.Board
+	// Module is shared by the systems of one command. It may be nil.
+	Module *Module
+	// Runtime1 makes Compile build for runtime 1, and not for the newest one.
+	Runtime1 bool
+	// Bundled makes Compile read a bundle, and not the source. It may be nil.
+	Bundled *Bundled
+
+	other       func() (*System, error) // see runtimes.go; nil before Compile
+	hash        atomic.Value            // a string, after Compile; runs of other packages may ask for it before
+	hasTestMain bool
+	origin      origin.Origin
+	binary      *native.Binary
+	module      moduleCopy
+	programs    []native.Program
+}
+
+// Stop is the time from which a run waits for a debugger, before the next turn of the tests.
+type Stop struct {
+	At   time.Duration
+	Wait func(at time.Duration, pid int, program *native.Binary)
+
+	binary         *native.Binary // with debug information
+	taken, reached atomic.Bool
+}
+
+// Missed reports whether the first run has ended without the stop.
+func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
+
+// Compile builds the tests, and reads the files of their module. It writes what limits them to notes.
+func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
+	if s.Bundled != nil {
+		return s.unpack(notes)
+	}
+	source := s.sourceIn(s.Package.Path)
+	source.Test = true
+	if s.binary, err = buildAndOpen(ctx, source); err != nil {
+		return err
+	}
+	if source.Debug = true; s.Stop != nil {
+		if s.Stop.binary, err = buildAndOpen(ctx, source); err != nil {
+			return err
+		}
+	}
+	if ignored := build.IgnoredFlags(ctx); ignored != "" {
+		fmt.Fprintf(notes, "note  %s  %s\n", s.Package.Name, ignored)
+	}
+	s.module, err = copyModule(s.Package, cmp.Or(s.Module, new(Module)))
+	s.noteLimits(notes)
+	s.compilePrograms(ctx)
+	s.finishCompile()
+	return err
+}
+
+func (s *System) finishCompile() {
+	s.hasTestMain = s.module.hasTestMain()
+	s.readOrigin()
+	s.planOther()
+	s.hash.Store(s.buildHash())
+}
+
+// noteLimits names the files that tests cannot read.
+func (s *System) noteLimits(notes io.Writer) {
+	if len(s.module.leftOut) > 0 {
+		fmt.Fprintf(notes, "note  %s  tests can read %d MiB of their module; files beyond that: %d, such as %s\n",
+			s.Package.Name, ModuleRoom>>20, len(s.module.leftOut), s.module.leftOut[0])
+	}
+	if len(s.module.lostLinks) > 0 {
+		fmt.Fprintf(notes, "note  %s  tests cannot follow links to a folder above the link, or to one with more than %d files; such links: %d, such as %s\n",
+			s.Package.Name, mostLinked, len(s.module.lostLinks), s.module.lostLinks[0])
+	}
+}
+
+// Scenario returns the scenario of the tests. Its name is the import path, with two dashes for a slash.
+func (s *System) Scenario() scenarios.Scenario {
+	name := strings.NewReplacer("/", "--", "~", "-", "+", "-").Replace(s.Package.Name)
+	return scenarios.Scenario{Name: name, Doc: "the tests of " + s.Package.Name, Protocol: s, Make: makeCase}
+}
+
+func makeCase(seed uint64) *scenarios.Case {
+	o := scenarios.Defaults()
+	o.Run.Runtime, o.Run.Revision = seedflags.NewestRuntime, seedflags.NewestRevision
+	clock := sim.Disturbance{Key: keyOfClock(), Value: sim.Value{For: int64(usualClockSpan)}}
+	return &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}, Overrides: []sim.Disturbance{clock}}
+}
+
+// Name implements scenarios.Protocol.
+func (*System) Name() string { return seedflags.GoTest }
+
+// ImportPath names the package in a summary.
+func (s *System) ImportPath() string { return s.Package.Name }
+
+// Take implements scenarios.Protocol.
+func (*System) Take(o *scenarios.Options) {
+	o.Workload.Application, o.Run.MaxSteps, o.Run.Runtime, o.Run.Revision = "", 0, 0, 0
+}
+
+// NewVocabulary implements scenarios.Protocol.
+func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
+	machine := native.AloneSpecs()
+	for i := range machine { // they never strike, so reports shall not miss them among the faults
+		machine[i].Fault, machine[i].Class = false, sim.ClassTiming
+	}
+	return sim.NewVocabulary(stage.ProcNames(), slices.Concat(machine, specs(), extra)...)
+}
+
+// CheckDisturbance implements scenarios.Protocol.
+func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, _ *scenarios.Options) error {
+	switch p := d.Key.Purpose(); {
+	case !slices.ContainsFunc(specs(), func(own sim.Spec) bool { return own.Purpose == p }):
+		return fmt.Errorf("tests have no line %s: they have delay, only-test, without-tests, schedule, processors and clock-within", v.Spec(p).Name)
+	case p == purposeProcessors && (d.Value.N < 0 || d.Value.N > mostCPU):
+		return fmt.Errorf("tests can have at most %d processors", mostCPU)
+	case p == purposeClock && time.Duration(d.Value.For) > longestClockSpan:
+		return fmt.Errorf("clock-within must be at most %v", longestClockSpan)
+	case p == purposeDelay && time.Duration(d.Value.For) > LongestDelay:
+		return fmt.Errorf("a delay must be at most %v", LongestDelay)
+	}
+	return nil
+}
+
+// Counters implements scenarios.Protocol.
+func (*System) Counters() []runs.OwnCount { return Counts{}.own() }
+
+// NewWorld implements scenarios.Protocol.
+func (s *System) NewWorld() scenarios.World { return &world{system: s} }
+
+// Describe implements scenarios.Describer.
+func (s *System) Describe() scenarios.Description {
+	const findingsOfARule = 32 // each message is one
+	d := scenarios.Description{Records: true, Flags: s.Flags.remembered(s.Package.Name), FindingsOfARule: findingsOfARule, Rules: []checker.Rule{
+		{Property: checker.Test, Name: ruleFailed, Doc: "Each test passes; one has failed."},
+		{Property: checker.Test, Name: rulePanicked, Doc: "No test panics; one did."},
+		{Property: checker.Test, Name: ruleExited, Doc: "The program of the tests ends only after the last one, with the exit code 0; it did not."},
+		{Property: checker.Test, Name: ruleStuck, Doc: "The tests end within their limits of virtual time, of CPU time without a pause, and of memory; they did not."},
+		{Property: checker.Test, Name: ruleDeadlock, Doc: "Goroutines do not wait for each other's locks for ever; some did."},
+		{Property: checker.Test, Name: ruleLeak, Doc: "With --leaks, each goroutine that the tests leave can go on; one cannot."},
+		{Property: checker.Test, Name: ruleRace, Doc: "With -race, no two goroutines use a variable without an order, unless both only read; two did."},
+	}}
+	d.Build, d.Prepare, d.CarryOver, d.Lacks = s.build(), s.prepare, carryOver, s.lacks
+	d.Traits = scenarios.Traits{RunsTests: true, ExplainsHangs: true}
+	d.Delays = &scenarios.Delays{Seed: keyOfSeed(), Longest: s.Flags.MaxDelay, Narrow: s.onlyTestOf}
+	return d
+}
+
+// build is "" before Compile.
+func (s *System) build() string {
+	if s.hash.Load() == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s+%08x", s.Programs(), hashOf(s.Flags.remembered(s.Package.Name)))
+}
+
+// Programs returns a hash of the tests and their programs, for a store.
+func (s *System) Programs() string { return s.hash.Load().(string)[:16] }
+
+// Configuration returns a hash of the flags and of the files that the tests can read, for a store.
+func (s *System) Configuration() string {
+	flags := append(s.Flags.remembered(s.Package.Name), s.Flags.MaySkip...)
+	return fmt.Sprintf("%08x%016x", hashOf(flags), s.module.hash)
+}
+
+// Permits reports for a store whether seeds draw a fault.
+func (s *System) Permits(sim.Purpose) bool { return s.Flags.MaxDelay > 0 }
+
+// Counts has the numbers of a run. Tests include their subtests.
+type Counts struct{ Passed, Failed, Skipped, Delays uint64 }
+
+func (c Counts) own() []runs.OwnCount {
+	return []runs.OwnCount{
+		{Group: "tests", Name: "tests_passed", Count: c.Passed, Doc: "tests and subtests that have passed"},
+		{Group: "tests", Name: "tests_failed", Count: c.Failed, Doc: "tests and subtests that have failed"},
+		{Group: "tests", Name: "tests_skipped", Count: c.Skipped, Doc: "tests and subtests that were skipped"},
+		{Group: "tests", Name: "delays", Count: c.Delays, Doc: "times that a goroutine was delayed"},
+	}
+}
+
+// CountsOf reads the own counters of a result, or of several.
+func CountsOf(own []runs.OwnCount) Counts {
+	if len(own) == 0 { // no run has ended
+		return Counts{}
+	}
+	return Counts{Passed: own[0].Count, Failed: own[1].Count, Skipped: own[2].Count, Delays: own[3].Count}
+}

@@ -1,0 +1,137 @@
+// Package summary writes the last lines of the commands campaign, test and report. They have one order: the findings, what
+// was tested, what was not checked, the next command, and the verdict.
+package summary
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"raftsim/checker"
+	"raftsim/internal/check/evidence"
+)
+
+// Summary has the result of many runs. Its texts must be printable.
+type Summary struct {
+	Findings []Finding // in any order
+	Notes    []string  // sentences about stores, and about runs without a verdict
+	Lines    []string  // notes that are not wrapped: lists of known violations, warnings, and commands
+
+	Subject    string            // "the servers of cluster.toml"
+	Origin     string            // of its build, or ""
+	Evidence   *evidence.Verdict // nil for Raft cores
+	SelfCheck  *evidence.Control // nil without such a run
+	Facts      []string          // what else was tested
+	Exemptions checker.Exemptions
+	Unchecked  []string // what else was not checked
+
+	Next    string // a command for a shell, or ""
+	Verdict string // whole lines
+	Passed  bool   // the exit code is 0
+	Failed  bool   // runs have violations, which often cause the gaps in their evidence
+}
+
+// NextTitle stands before Summary.Next.
+const NextTitle = "next: "
+
+// Finding is a kind of violation, or several with one probable cause.
+type Finding struct {
+	Harm    Harm
+	Class   Class
+	Runs    uint64
+	Text    string // its name, and how often it occurred
+	Details string // whole lines
+}
+
+// Compare puts the worst finding first.
+func (f Finding) Compare(other Finding) int {
+	return cmp.Or(cmp.Compare(f.Class, other.Class), cmp.Compare(f.Harm, other.Harm), cmp.Compare(other.Runs, f.Runs))
+}
+
+const (
+	usualWidth = 80
+	passLines  = 10 // a pass gets wider lines until it has at most so many
+)
+
+// String returns the lines.
+func (s *Summary) String() string {
+	const widthStep, widest = 10, 1000
+	text := s.inWidth(usualWidth)
+	for width := usualWidth; s.Passed && strings.Count(text, "\n") > passLines && width < widest; {
+		width += widthStep
+		text = s.inWidth(width)
+	}
+	return text
+}
+
+func (s *Summary) inWidth(width int) string {
+	p := &page{width: width}
+	findings := slices.SortedStableFunc(slices.Values(s.Findings), Finding.Compare)
+	for i, f := range findings {
+		if i == 0 || f.heading() != findings[i-1].heading() {
+			p.line("== " + f.heading())
+		}
+		p.paragraph("", f.Text)
+		p.WriteString(f.Details)
+	}
+	if len(findings) > 0 {
+		p.line("")
+	}
+	for _, note := range s.Notes {
+		p.paragraph("", note)
+	}
+	for _, line := range s.Lines {
+		p.line(line)
+	}
+	p.paragraph("origin: ", s.Origin)
+	p.paragraph("tested: ", s.tested()...)
+	p.paragraph("not checked: ", s.unchecked()...)
+	for _, problem := range s.problems() {
+		p.line(problem) // it may have a flag to copy
+	}
+	if s.Next != "" {
+		p.line(NextTitle + s.Next)
+	} else if s.Evidence.Lacks() && !s.Failed {
+		p.line(NextTitle + "make that change, and repeat the command")
+	}
+	p.WriteString(s.Verdict)
+	return p.String()
+}
+
+// page collects lines of a width.
+type page struct {
+	strings.Builder
+	width int
+}
+
+func (p *page) line(text string) { p.WriteString(text + "\n") }
+
+// paragraph writes items with semicolons between them. It breaks only an item that is longer than a line.
+func (p *page) paragraph(title string, items ...string) {
+	const indent = "  "
+	var pieces []string
+	for i, item := range items {
+		if i < len(items)-1 {
+			item += ";"
+		}
+		if i == 0 || utf8.RuneCountInString(indent+item) > p.width {
+			pieces = append(pieces, strings.Fields(item)...)
+		} else {
+			pieces = append(pieces, item)
+		}
+	}
+	if len(pieces) == 0 {
+		return
+	}
+	line := title + pieces[0]
+	for _, piece := range pieces[1:] {
+		if utf8.RuneCountInString(line+" "+piece) > p.width {
+			p.line(line)
+			line = indent + piece
+		} else {
+			line += " " + piece
+		}
+	}
+	p.line(line)
+}

@@ -1,0 +1,125 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/check/evidence"
+)
+
+// unchecked returns what the runs say nothing about. Brackets have the flag or the key that changes that.
+func (s *Summary) unchecked() (items []string) {
+	if v := s.Evidence; v != nil {
+		if v.Counts.Runs > 0 && v.Counts.WithFaults+v.Counts.Disturbed == 0 {
+			items = append(items, "any fault (scenario mixed)")
+		}
+		if v.Counts.WithC > 0 {
+			items = append(items, uncheckedInC(&v.Counts)...)
+		} else if v.Counts.WithRace == 0 {
+			items = append(items, "data races (--race)")
+		}
+		if s.Exemptions.Has(checker.ExemptOnlyAfterFaults) {
+			items = append(items, "availability during faults (set progress in cluster.toml)")
+		}
+		if v.Counts.ManyServers > 0 && v.Counts.WithOperator == 0 {
+			items = append(items, "member replacement (add [operator])")
+		}
+		if v.Counts.WithoutFind > 0 {
+			items = append(items, "that the member list changes (add find to [operator])")
+		}
+		if v.Counts.WithUnwatchedEnd > 0 {
+			items = append(items, "accesses past the end of a mapped file (set cgo = true, or the kernel's shmem_enabled to never)")
+		}
+		if runs := v.Counts.WithoutOrder; runs > 0 {
+			items = append(items, "in "+counted(runs, "run")+", anomalies that only the exact search finds (it gave up: raise pause)")
+		}
+		gaps := v.Off
+		if !s.Failed {
+			gaps = slices.Concat(gaps, v.Thin)
+		}
+		for _, gap := range gaps {
+			items = append(items, gap.Brief())
+		}
+	}
+	return slices.Concat(items, s.Unchecked, s.exempt())
+}
+
+// uncheckedInC returns what the simulator does not search or see in code that is not Go.
+func uncheckedInC(c *evidence.Counts) []string {
+	items := []string{"data races", "thread switches at atomics and between system calls"}
+	if c.Runs > 0 && c.WithBinary > 0 {
+		items = append(items, "threads that die without a warning or trace, and failed tasks whose thread goes on (set gives_up)")
+	} else if c.Runs > 0 {
+		items = append(items, "threads that die without a standard trace (set gives_up)")
+	}
+	if c.WithBinary > 0 {
+		items = append(items, "each crash point of interpreted code")
+	}
+	return items
+}
+
+// exempt names each exemption.
+func (s *Summary) exempt() (items []string) {
+	var byDesign, ofLiveness []string
+	for e := range s.Exemptions.All() {
+		switch {
+		case e == checker.ExemptOnlyAfterFaults && s.Evidence != nil:
+		case excuses[e] != "":
+			byDesign = append(byDesign, excuses[e])
+		case s.Evidence != nil:
+			items = append(items, "in some runs, "+e.Subject()+" ("+e.Reason()+")")
+		case slices.Contains(liveness, e):
+			ofLiveness = append(ofLiveness, e.String())
+		default:
+			items = append(items, e.Subject()+" ("+e.String()+")")
+		}
+	}
+	if len(ofLiveness) > 0 {
+		items = append(items, "liveness in parts of some runs (-v explains: "+strings.Join(ofLiveness, ", ")+")")
+	}
+	if len(byDesign) > 0 {
+		items = append(items, "exempt by design: "+strings.Join(byDesign, ", "))
+	}
+	return items
+}
+
+// liveness has the exemptions from rules about progress that the seeds of Raft cores choose. Most campaigns have several.
+var liveness = []checker.Exemption{
+	checker.ExemptNoPreVote, checker.ExemptShortFaults, checker.ExemptIdleClients, checker.ExemptChangingMembers,
+	checker.ExemptSlowInFaults, checker.ExemptLossyLinks, checker.ExemptLossyForwarding, checker.ExemptSlowLeader,
+	checker.ExemptSlowAnswers, checker.ExemptSlowSnapshots, checker.ExemptSlowCatchUp, checker.ExemptFewPlaces,
+	checker.ExemptOverload, checker.ExemptLostReads, checker.ExemptMajorityLost, checker.ExemptShortTimeout,
+}
+
+// excuses has the exemptions for what a correct server may do, and for what the user has permitted.
+var excuses = map[checker.Exemption]string{
+	checker.ExemptExitOnFullDisk:   "exits on a full disk",
+	checker.ExemptExitOnDiskError:  "exits after a disk error",
+	checker.ExemptDamagedServer:    "a server with corrupted data",
+	checker.ExemptHungServer:       "a server whose disk hangs",
+	checker.ExemptRetiredServer:    "a removed server",
+	checker.ExemptLostVotes:        "terms after a wiped or corrupted disk",
+	checker.ExemptExitAllowed:      "permitted exits (while joining, may_exit, may_recover)",
+	checker.ExemptQuietRecovery:    "panics that a server recovered and did not log as such",
+	checker.ExemptLeaseClocks:      "the time that clock faults took from a lease",
+	checker.ExemptIgnoredAssertion: "ignored_assertions",
+}
+
+// problems returns what the user must change before a pass can be trusted.
+func (s *Summary) problems() (lines []string) {
+	switch c := s.SelfCheck; {
+	case c == nil:
+	case c.Result == evidence.Missed:
+		lines = append(lines, "self-check FAILED: deliberate data loss was not detected: "+c.Why)
+	case c.Result == evidence.CouldNotTell:
+		lines = append(lines, "self-check: could not tell whether data loss is detected: "+c.Why)
+	}
+	if s.Evidence != nil && !s.Failed {
+		for _, gap := range s.Evidence.Missing {
+			lines = append(lines, "inconclusive: "+cmp.Or(gap.Short, gap.String()))
+		}
+	}
+	return lines
+}

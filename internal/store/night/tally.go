@@ -1,0 +1,171 @@
+package night
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/report/faultname"
+	"raftsim/internal/store"
+	"raftsim/scenarios"
+	"raftsim/scenarios/campaign"
+	"raftsim/sim"
+)
+
+// Count implements campaign.Journal.
+func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	if s.tally.Scenarios == nil {
+		s.tally.Scenarios = make(map[string]store.Runs)
+	}
+	runs := s.tally.Scenarios[run.Scenario]
+	switch {
+	case err != nil && errors.As(err, new(*campaign.RefusedError)):
+		runs.Refused++
+	case err != nil:
+		runs.Failed++
+	case run.Verdict == scenarios.Violation:
+		runs.Violated++
+	case run.Verdict == scenarios.Inconclusive:
+		runs.Inconclusive++
+	default:
+		runs.Passed++
+		if run.Exemptions.Has(checker.ExemptMajorityLost) || slices.ContainsFunc(shown, func(f campaign.Shown) bool { return store.CutsShort(f.Violation.Identity()) }) {
+			runs.CutShort++
+		}
+	}
+	if s.tally.Scenarios[run.Scenario] = runs; err != nil {
+		return
+	}
+	var d sim.Digest
+	d.Bytes([]byte(run.Scenario))
+	d.Word(run.Seed)
+	d.Word(run.Digest)
+	s.tally.Digest += d.Sum()
+	for i, f := range shown {
+		identity := nameOf(f.Violation)
+		s.noteFormer(f.Violation)
+		if !slices.ContainsFunc(shown[:i], func(o campaign.Shown) bool { return nameOf(o.Violation) == identity }) {
+			s.tally.See(store.Sighting{Identity: identity, Scenario: run.Scenario, Known: f.Known, Runs: 1, Seed: run.Seed, Detail: campaign.ViolationLine(f.Violation)})
+		}
+	}
+}
+
+// nameOf returns the identity of a violation as the store has it. A user's rule can contain any bytes.
+func nameOf(v checker.Violation) string { return sim.Printable(v.Identity()) }
+
+// noteFormer lets the store find the past of a finding that earlier versions named differently. The caller holds s.counting.
+func (s *Shard) noteFormer(v checker.Violation) {
+	if former := cmp.Or(v.Previous, v.Former); former != "" {
+		s.tally.Add(&store.Tally{Former: map[string]string{nameOf(v): former}})
+	}
+	if v.Previous != "" && v.Former != "" && v.Property != checker.Test {
+		s.tally.Add(&store.Tally{Formers: map[string][]string{nameOf(v): {v.Former, v.Previous}}})
+	}
+}
+
+// noteFormers is noteFormer for the violations of a run that Count has not got.
+func (s *Shard) noteFormers(res *scenarios.Result) {
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	for _, v := range res.Violations {
+		s.noteFormer(v)
+	}
+}
+
+// sightings returns what the runs have shown until now.
+func (s *Shard) sightings() []store.Sighting {
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	return slices.Clone(s.tally.Sightings)
+}
+
+// Digest returns the digest of the shard's runs. Those of all shards add up to that of the night.
+func (s *Shard) Digest() uint64 {
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	return s.tally.Digest
+}
+
+// longestQueue is the only counter that is a maximum.
+const longestQueue = "messages_longest_queue"
+
+// tallyOf returns the tally of the runs until now, with the counters of their summary.
+func (s *Shard) tallyOf(summary *campaign.Summary) (store.Tally, error) {
+	t := store.Tally{Counters: map[string]uint64{}, Peaks: map[string]uint64{}, Asked: map[string]uint64{}, Exempt: map[string]uint64{}}
+	for i := range summary.Totals {
+		totals := &summary.Totals[i]
+		if totals.Runs == 0 {
+			continue // it would have the counters of Raft, whatever its protocol is
+		}
+		t.Evidence.Add(&totals.Evidence)
+		v, err := s.config.Catalogue.Vocabulary(summary.Scenarios[i])
+		if err != nil {
+			return t, err
+		}
+		for _, c := range totals.Counters(v) {
+			if c.Name == longestQueue {
+				t.Peaks[c.Name] = max(t.Peaks[c.Name], c.Count)
+			} else {
+				t.Counters[c.Name] += c.Count
+			}
+		}
+		for _, k := range totals.FaultKinds(v) {
+			t.Asked[faultname.Counter(k.Name)] += k.Asked
+		}
+	}
+	for _, a := range summary.Also {
+		other := sim.Printable(a.Identity)
+		pair := store.Pair(sim.Printable(a.Besides), other)
+		t.Add(&store.Tally{Also: map[string]uint64{other: a.Count}, Together: map[string]uint64{pair: a.Count}})
+	}
+	exempt := summary.Exempt()
+	for e := range checker.AllExemptions.All() {
+		if exempt[e] > 0 {
+			t.Exempt[e.String()] = exempt[e]
+		}
+	}
+	s.counting.Lock()
+	defer s.counting.Unlock()
+	t.Add(&s.tally)
+	t.Add(&store.Tally{Setup: s.Setup, Control: s.Control})
+	if f := s.SetupRun; f.Runs > 0 && !slices.ContainsFunc(t.Sightings, func(o store.Sighting) bool { return o.Identity == f.Identity && o.Known == "" }) {
+		t.See(f)
+	}
+	return t, nil
+}
+
+// faultWords has the labels of the faults of real servers, and names those that they may get. A few runs do not
+// draw all of them.
+func faultWords(cat *scenarios.Catalogue) (words []store.Word) {
+	for _, s := range cat.Scenarios() {
+		servers, ok := s.Protocol.(configured)
+		v, err := cat.Vocabulary(s.Name)
+		if !ok || err != nil { // wordsOf has that error
+			continue
+		}
+		for _, spec := range v.Specs() {
+			if spec.Label != "" {
+				words = append(words, store.Word{Name: faultname.Counter(spec.Name), Group: store.GroupLabels, Doc: spec.Label})
+			}
+			if servers.Permits(spec.Purpose) {
+				words = append(words, store.Word{Name: faultname.Counter(spec.Name), Group: store.GroupPermitted})
+			}
+		}
+	}
+	return words
+}
+
+// wordsOf describes all counters and exemptions.
+func wordsOf(cat *scenarios.Catalogue) (words []store.Word, err error) {
+	counters, err := campaign.ListCounters(cat)
+	for _, c := range counters {
+		words = append(words, store.Word{Name: c.Name, Group: c.Group, Doc: c.Doc})
+	}
+	for e := range checker.AllExemptions.All() {
+		words = append(words, store.Word{Name: e.String(), Group: store.GroupExemptions, Doc: e.Subject() + " not checked: " + e.Reason()})
+	}
+	return append(words, faultWords(cat)...), err
+}
