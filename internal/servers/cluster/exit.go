@@ -51,17 +51,17 @@ func (n *node) exited(exit native.Exit) {
 	}
 	var limit *native.LimitError
 	switch exemption, excused := n.exemption(e); {
-	case w.workload.Judges(n.Proc) && errors.As(exit.Err, &limit) && (limit.Limit == native.Spin || limit.Limit == native.Memory):
+	case w.workload.Own.Judges(n.Proc) && errors.As(exit.Err, &limit) && (limit.Limit == native.Spin || limit.Limit == native.Memory):
 		used := limit.Amount + " of real CPU time"
 		if limit.Limit == native.Memory {
 			used = limit.Amount + " of memory"
 		}
-		w.workload.JudgeExceeds(used)
+		w.workload.Own.JudgeExceeds(used)
 		w.overLimit = true
 		w.stage.End()
-	case w.workload.Judges(n.Proc) && exit.Err == nil && w.workload.TakeEndOfJudge():
+	case w.workload.Own.Judges(n.Proc) && exit.Err == nil && w.workload.Own.TakeEndOfJudge():
 		n.Downtime, l.isOnTrial = time.Millisecond, true
-	case w.workload.Judges(n.Proc): // without a verdict, nothing is known about the servers
+	case w.workload.Own.Judges(n.Proc): // without a verdict, nothing is known about the servers
 		if errors.As(exit.Err, &limit) {
 			e.text = limit.Error() + whereabouts(limit.Stacks)
 		} else if exit.Err != nil {

@@ -82,7 +82,7 @@ func (w *world) requested(server sim.ProcID, operation string) {
 func (n *node) recovers(step nemesis.Recovery) {
 	w := n.world
 	w.unsettle(0)
-	w.workload.InspectSoon()
+	w.workload.Replicas.InspectSoon()
 	if step != nemesis.RecoveryStart {
 		w.workload.Cue(n.Proc, true)
 	}

@@ -53,11 +53,11 @@ func (w *world) workingMajority() ([]sim.ProcID, sim.Time) {
 	m, now := &w.majority, w.stage.Kernel.Now()
 	if m.servers != nil && !w.faultsEnded && now >= m.since.Add(w.file.Progress) {
 		m.lasted = true
-		m.silent = m.silent || now > w.workload.LastProgress().Add(w.file.Progress)
+		m.silent = m.silent || now > w.workload.Progress.LastProgress().Add(w.file.Progress)
 	}
 	if m.servers == nil {
 		m.formed = now
-	} else if !w.faultsEnded && now > max(m.formed, w.workload.LastProgress()).Add(w.file.Progress) {
+	} else if !w.faultsEnded && now > max(m.formed, w.workload.Progress.LastProgress()).Add(w.file.Progress) {
 		m.unanswered = true
 	}
 	var servers []sim.ProcID
@@ -139,7 +139,7 @@ func (w *world) isMajority(servers []sim.ProcID) bool {
 // noteOutage records what the servers wait for, in the step in which the run breaks the demand.
 func (w *world) noteOutage() {
 	isWanted := w.stage.Events != nil && w.file.Progress > 0 && !w.majority.recorded
-	if !isWanted || !w.workload.FoundOutage() {
+	if !isWanted || !w.workload.Progress.FoundOutage() {
 		return
 	}
 	w.majority.recorded = true
@@ -152,7 +152,7 @@ func (w *world) noteOutage() {
 
 // exemptProgress names why the run has not demanded answers during its faults, or during the rest of them.
 func (w *world) exemptProgress() {
-	if w.majority.silent && !w.workload.FoundOutage() {
+	if w.majority.silent && !w.workload.Progress.FoundOutage() {
 		w.stage.Exempt(checker.ExemptIdleClients)
 	}
 	switch {

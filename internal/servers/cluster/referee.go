@@ -71,7 +71,7 @@ func (r rules) Deadline(number int) {
 	lineIsOptional := number >= looks && r.workload.Done()
 	late := slices.IndexFunc(r.servers(), func(n *node) bool { return n.isLate() && !(lineIsOptional && n.lacksOnlyLine()) })
 	if late < 0 && r.workload.Done() {
-		if number < looks && (slices.ContainsFunc(r.servers(), (*node).hasJustStarted) || r.awaitsLateHarm() || r.workload.InspectsLast()) {
+		if number < looks && (slices.ContainsFunc(r.servers(), (*node).hasJustStarted) || r.awaitsLateHarm() || r.workload.Replicas.InspectsLast()) {
 			return
 		}
 		r.stage.End()
@@ -88,11 +88,11 @@ func (r rules) Deadline(number int) {
 	if when := fmt.Sprintf("%v after all faults ended", r.recovery()); r.majorityLost() {
 		r.stage.Exempt(checker.ExemptMajorityLost)
 	} else if r.judgeSteps(when) {
-		r.workload.JudgeOpenKeys(when)
+		r.workload.Keys.JudgeOpenKeys(when)
 	} else if late >= 0 {
 		n := r.nodes[late]
 		r.find(checker.Liveness, "server-not-ready", n.Proc, fmt.Sprintf("%s %s %s%s", stage.NameOf(n.Proc), n.lack(), when, n.readyHint()), checker.Evidence{Kind: kind.Started, Node: uint64(n.Proc)})
-		r.workload.JudgeOpenKeys(when)
+		r.workload.Keys.JudgeOpenKeys(when)
 	} else if begun {
 		r.workload.Overdue(when)
 	} else {
@@ -118,7 +118,7 @@ func (w *world) endIfDone() {
 	waits := slices.ContainsFunc(w.servers(), func(n *node) bool {
 		return !n.begun || n.isLate() || n.hasJustStarted()
 	})
-	if !waits && !w.awaitsLateHarm() && !w.workload.InspectsLast() {
+	if !waits && !w.awaitsLateHarm() && !w.workload.Replicas.InspectsLast() {
 		w.stage.End()
 	}
 }
@@ -160,7 +160,7 @@ func (w *world) limitWork() {
 	var sum time.Duration
 	busiest := w.nodes[0]
 	for _, n := range w.nodes {
-		if answers != w.answers || w.workload.Judges(n.Proc) {
+		if answers != w.answers || w.workload.Own.Judges(n.Proc) {
 			n.worked = 0
 		}
 		if sum += n.worked; n.worked > busiest.worked {

@@ -42,7 +42,7 @@ func (n *node) noteListener() func(topic, status int, text string) bool {
 	return func(topic, status int, text string) bool {
 		switch topic := requests.Topic(topic); {
 		case topic == requests.TopicVersion && sendsVersions:
-			n.world.workload.TakeVersion(n.Proc, text)
+			n.world.workload.Positions.TakeVersion(n.Proc, text)
 		case machinecopy.Of(events) == nil || !runsWorkload:
 			return false
 		case topic == requests.TopicResponder:

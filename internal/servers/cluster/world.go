@@ -109,7 +109,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	if err := cmp.Or(w.play(), w.err, w.workload.Mistake()); err != nil {
 		return nil, err
 	}
-	w.workload.EndInspections()
+	w.workload.Replicas.EndInspections()
 	o := w.conclude()
 	w.switchOff(&o.Fates)
 	if w.switches.Control {

@@ -20,7 +20,7 @@ func TestAdviceOnCredentials(t *testing.T) {
 		{"n1 answers 403 not the leader", `add redirect = ["not the leader"] to [[client]]`, false},
 		{"n1 answers 401 a rule covers it", "", false},
 	} {
-		got := new(Workload).adviceOf(new(operation), &message{Text: c.text, Advice: c.advice})
+		got := new(runState).adviceOf(new(operation), &message{Text: c.text, Advice: c.advice})
 		if c.replaced != strings.Contains(got, "headers") || !c.replaced && got != c.advice {
 			t.Errorf("%s: got %q", c.text, got)
 		}
@@ -29,7 +29,7 @@ func TestAdviceOnCredentials(t *testing.T) {
 
 func TestAdviceIfOnlySomeServersRefuse(t *testing.T) {
 	get, put := new(verb), new(verb)
-	w := &Workload{history: []*operation{{verb: get, endedAt: "n1", outcome: answered}, {verb: put, endedAt: "n1", outcome: failed}}}
+	w := &runState{history: []*operation{{verb: get, endedAt: "n1", outcome: answered}, {verb: put, endedAt: "n1", outcome: failed}}}
 	for _, c := range []struct {
 		verb       *verb
 		text, want string
@@ -53,7 +53,7 @@ func TestAdviceOnAnswersThatCanFollowAWrite(t *testing.T) {
 		"Unavailable: leader changed": true, "Internal: x": true, "DeadlineExceeded: x": true, "ERR leadership lost": true,
 		"400 bad key": false, "429": false, "InvalidArgument: x": false, "LOADING wait": false,
 	} {
-		got := new(Workload).adviceOf(new(operation), &message{Text: "n1 answers " + answer, Advice: advice})
+		got := new(runState).adviceOf(new(operation), &message{Text: "n1 answers " + answer, Advice: advice})
 		if canFollow && (strings.Contains(got, "effect") || !strings.Contains(got, `add error = ["x"]`) || !strings.Contains(got, "under redirect")) || !canFollow && got != advice {
 			t.Errorf("%s: got %q", answer, got)
 		}

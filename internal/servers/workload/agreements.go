@@ -23,16 +23,16 @@ type agreements struct {
 }
 
 // agree takes a call of simclient.Agree.
-func (w *Workload) agree(who sim.ProcID, name, subject, value string) {
-	a := &w.agreements
+func (ch *assertionCheck) agree(who sim.ProcID, name, subject, value string) {
+	a := &ch.agreements
 	if a.first == nil {
 		a.first, a.broken = map[topic]agreement{}, map[string]bool{}
 	}
 	switch first, said := a.first[topic{name, subject}]; {
 	case !said:
-		a.first[topic{name, subject}] = agreement{value, who, w.config.Run.Kernel.Steps()}
+		a.first[topic{name, subject}] = agreement{value, who, ch.config.Run.Kernel.Steps()}
 	case first.value != value && !a.broken[name]:
 		a.broken[name] = true
-		w.assertion(who, name, fmt.Sprintf("for %.80s it has %.160q, but %s had %.160q at step %d", subject, value, stage.NameOf(first.who), first.value, first.step))
+		ch.assertion(who, name, fmt.Sprintf("for %.80s it has %.160q, but %s had %.160q at step %d", subject, value, stage.NameOf(first.who), first.value, first.step))
 	}
 }

@@ -17,57 +17,82 @@ import (
 	"raftsim/sim"
 )
 
+// assertionCheck takes the assertions and milestones of all programs, those of the Antithesis SDK included.
+type assertionCheck struct {
+	idleCheck
+	own        *ownCheck
+	agreements agreements
+}
+
+func newAssertionCheck(base idleCheck, earlier []check) check {
+	return &assertionCheck{idleCheck: base, own: checkOf[*ownCheck](earlier)}
+}
+
+func (ch *assertionCheck) takeMessage(who sim.ProcID, m *message) bool {
+	switch {
+	case m.Is == "assertion":
+		ch.assertion(who, m.Name, m.Text)
+	case m.Is == "agree" && len(m.Args) == 2:
+		ch.agree(who, m.Name, m.Args[0], m.Args[1])
+	case m.Is == "milestone":
+		ch.milestone(who, m.Name)
+	default:
+		return false
+	}
+	return true
+}
+
 // assertion takes an assertion that has failed. Its name makes the rule, which has only some of its words,
 // and the mark. So a campaign tells failed assertions apart.
-func (w *Workload) assertion(who sim.ProcID, name, details string) {
+func (ch *assertionCheck) assertion(who sim.ProcID, name, details string) {
 	text := fmt.Sprintf("fails the assertion %.200q", name)
 	if details != "" {
 		text += fmt.Sprintf(": %.500s", details)
 	}
-	if slices.Contains(w.plan.ignored, name) {
-		w.counts.ignored++
-		w.config.Run.Exempt(checker.ExemptIgnoredAssertion)
-		w.note(who, kind.Told, text+" ("+w.config.File+" says to ignore it)")
+	if slices.Contains(ch.plan.ignored, name) {
+		ch.counts.ignored++
+		ch.config.Run.Exempt(checker.ExemptIgnoredAssertion)
+		ch.note(who, kind.Told, text+" ("+ch.config.File+" says to ignore it)")
 		return
 	}
-	w.note(who, kind.Told, text, "mark", 1)
-	if w.config.Trial != nil && w.Judges(who) {
-		w.trial.verdict += text
+	ch.note(who, kind.Told, text, "mark", 1)
+	if ch.config.Trial != nil && ch.own.Judges(who) {
+		ch.own.trial.verdict += text
 		return
 	}
-	v := w.violation(checker.Crash, "assertion-"+cmp.Or(slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
+	v := ch.violation(checker.Crash, "assertion-"+cmp.Or(slug(name), "without-name"), 0, stage.NameOf(who)+" "+text)
 	if name != "" {
 		v.Former, v.Mark = v.Identity(), logs.Shortened(name)
 	}
 	if id := int(who) - int(stage.ClientBase); id < 1 {
 		v.Node = uint64(who)
-	} else if id <= len(w.clients) && w.clients[id-1].current != nil {
-		v.Against = v.Against.With(uint64(id), w.clients[id-1].begun)
+	} else if id <= len(ch.clients) && ch.clients[id-1].current != nil {
+		v.Against = v.Against.With(uint64(id), ch.clients[id-1].begun)
 	}
-	w.config.Run.Findings.Add(v)
+	ch.config.Run.Findings.Add(v)
 }
 
 // mostAssertions bounds the counters of a program that puts values into names.
 const mostAssertions = 1000
 
 // noteAssertion counts an assertion that some run must meet.
-func (w *Workload) noteAssertion(name string, met bool) {
-	if w.counts.met == nil {
-		w.counts.met = make(map[string]bool)
+func (ch *assertionCheck) noteAssertion(name string, met bool) {
+	if ch.counts.met == nil {
+		ch.counts.met = make(map[string]bool)
 	}
-	if before, known := w.counts.met[name]; known || len(w.counts.met) < mostAssertions {
-		w.counts.met[name] = before || met
+	if before, known := ch.counts.met[name]; known || len(ch.counts.met) < mostAssertions {
+		ch.counts.met[name] = before || met
 	}
 }
 
 // assertionCounters returns a counter for each assertion, which is 1 if the run has met it.
-func (w *Workload) assertionCounters() (all []world.OwnCount) {
-	for _, name := range w.config.Assertions {
-		w.noteAssertion(name, false)
+func (ch *assertionCheck) assertionCounters() (all []world.OwnCount) {
+	for _, name := range ch.config.Assertions {
+		ch.noteAssertion(name, false)
 	}
-	for _, name := range slices.Sorted(maps.Keys(w.counts.met)) {
+	for _, name := range slices.Sorted(maps.Keys(ch.counts.met)) {
 		c := world.OwnCount{Group: kind.GroupAssertions, Name: kind.AssertionPrefix + sim.Printable(logs.Shortened(name)), Doc: "runs that reached the assertion, or in which a Sometimes was true"}
-		if w.counts.met[name] {
+		if ch.counts.met[name] {
 			c.Count = 1
 		}
 		all = append(all, c)
@@ -75,15 +100,15 @@ func (w *Workload) assertionCounters() (all []world.OwnCount) {
 	return all
 }
 
-func (w *Workload) milestone(who sim.ProcID, name string) {
-	if w.counts.milestones++; w.config.Reached != nil {
-		w.config.Reached(who, name)
+func (ch *assertionCheck) milestone(who sim.ProcID, name string) {
+	if ch.counts.milestones++; ch.config.Reached != nil {
+		ch.config.Reached(who, name)
 	}
-	if at := slices.Index(w.plan.milestones, name); at >= 0 {
-		w.counts.named[at]++
+	if at := slices.Index(ch.plan.milestones, name); at >= 0 {
+		ch.counts.named[at]++
 	}
-	if w.listens() {
-		w.note(who, kind.Situation, fmt.Sprintf("reaches the milestone %.200q", name), "name", slug(name))
+	if ch.listens() {
+		ch.note(who, kind.Situation, fmt.Sprintf("reaches the milestone %.200q", name), "name", slug(name))
 	}
 }
 
@@ -96,7 +121,7 @@ func counterName(milestone string) string {
 const cgoAssertion = "Go application under test compiled with CGO enabled"
 
 // antithesis takes a line of the Antithesis SDK. Its other lines, such as events, mean nothing here.
-func (w *Workload) antithesis(who sim.ProcID, line []byte) {
+func (ch *assertionCheck) antithesis(who sim.ProcID, line []byte) {
 	var l struct {
 		Assert struct {
 			ID, Message    string
@@ -115,7 +140,7 @@ func (w *Workload) antithesis(who sim.ProcID, line []byte) {
 	}
 	name := cmp.Or(a.Message, a.ID)
 	if a.Type == "Always" || a.Type == "Sometimes" || a.Type == "Reachable" {
-		w.noteAssertion(name, a.Hit && (a.Condition || a.Type != "Sometimes"))
+		ch.noteAssertion(name, a.Hit && (a.Condition || a.Type != "Sometimes"))
 	}
 	switch {
 	case !a.Hit: // a catalogue of the SDK's instrumentor
@@ -124,8 +149,8 @@ func (w *Workload) antithesis(who sim.ProcID, line []byte) {
 		if len(a.Details) > 0 && string(a.Details) != "null" {
 			details += ", " + string(a.Details)
 		}
-		w.assertion(who, name, details)
+		ch.assertion(who, name, details)
 	case a.Type == "Reachable", a.Condition && a.Type == "Sometimes":
-		w.milestone(who, name)
+		ch.milestone(who, name)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"raftsim/sim"
 )
 
-// catchUp says how far a client is with that.
+// catchUp is the progress of one client through its final watches.
 type catchUp struct {
 	task     int      // the number of its final watches that are over
 	refusals int      // of this one, for compacted positions
@@ -40,79 +40,72 @@ const (
 	fromNewest
 )
 
-// lagsWithWatch reports whether the client still has to catch up.
-func (c *client) lagsWithWatch() bool {
-	p := c.workload.plan
-	return p.has(Watch) && !c.watcher.ended && p.chooses(c.kind, position(p.verbs, Watch))
+func (ch *watchCheck) lags(c *client) bool {
+	p := ch.plan
+	return p.has(Watch) && !ch.of(c).ended && p.chooses(c.kind, position(p.verbs, Watch))
 }
 
-// lagging returns the first such client, or nil.
-func (w *Workload) lagging() *client {
-	for i := range w.clients {
-		if c := &w.clients[i]; c.lagsWithWatch() {
-			return c
-		}
-	}
-	return nil
-}
-
-func (c *client) finalStart(key string) uint64 {
-	switch c.watcher.refusals {
+func (ch *watchCheck) finalStart(c *client, key string) uint64 {
+	switch ch.of(c).refusals {
 	case fromBeginning:
 		return 1
 	case fromLasting:
-		return c.resumeAt(key)
+		return ch.resumeAt(c, key)
 	}
-	_, newest := c.workload.newestWrite(c.scopeOf(key))
+	_, newest := ch.newestWrite(ch.scopeOf(c, key))
 	return newest
 }
 
-// planCatchUp chooses the next final watch, or a short wait.
-func (c *client) planCatchUp() {
-	const betweenLooks = 20 * time.Millisecond
-	w, state := c.workload, &c.watcher
-	if state.since == 0 {
-		state.since, state.attempt = w.now(), state.slots[briefSlot]
+// planFinal chooses the next final watch, or a short wait.
+func (ch *watchCheck) planFinal(c *client, part finalPart) bool {
+	if part != catchingUp || !ch.lags(c) {
+		return false
 	}
-	c.beginAt = w.now().Add(min(longestSleep, betweenLooks+time.Duration(w.now()-state.since)))
-	for c.hasFinalWatch() {
+	const betweenLooks = 20 * time.Millisecond
+	state := ch.of(c)
+	if state.since == 0 {
+		state.since, state.attempt = ch.now(), state.slots[briefSlot]
+	}
+	c.beginAt = ch.now().Add(min(longestSleep, betweenLooks+time.Duration(ch.now()-state.since)))
+	for ch.hasFinalWatch(c) {
 		turn := int(c.id) + state.task
-		c.next = choice{verb: position(w.plan.verbs, Watch), key: turn % w.config.Keys, server: c.servers[turn%len(c.servers)]}
-		if !c.endsFinalWatch() {
-			return
+		c.next = choice{verb: position(ch.plan.verbs, Watch), key: turn % ch.config.Keys, server: c.servers[turn%len(c.servers)]}
+		if !ch.endsFinalWatch(c) {
+			return true
 		}
 		state.task++
-		state.refusals, state.since, state.attempt = fromLasting, w.now(), state.slots[briefSlot]
+		state.refusals, state.since, state.attempt = fromLasting, ch.now(), state.slots[briefSlot]
 	}
 	switch s := state.slots[lastingSlot]; {
-	case s == nil, s.end != "", w.owedTo(s) == nil:
-	case w.isConnected(s):
-		return
+	case s == nil, s.end != "", ch.owedTo(s) == nil:
+	case ch.isConnected(s):
+		return true
 	case !s.keepsAlive:
-		w.watching.excusesSilence = true
+		ch.excusesSilence = true
 	}
 	state.ended, c.beginAt = true, sim.Never
+	return false
 }
 
-func (c *client) hasFinalWatch() bool {
-	return c.watcher.task < len(c.servers) || c.watcher.oneKey && c.watcher.task < c.workload.config.Keys
+func (ch *watchCheck) hasFinalWatch(c *client) bool {
+	return ch.of(c).task < len(c.servers) || ch.of(c).oneKey && ch.of(c).task < ch.config.Keys
 }
 
 // endsFinalWatch reports whether the client is done with the watch c.next. Otherwise it may let an attempt begin now.
-func (c *client) endsFinalWatch() bool {
-	w, state := c.workload, &c.watcher
-	write, _ := w.newestWrite(c.scopeOf(fmt.Sprint("k", c.next.key)))
+func (ch *watchCheck) endsFinalWatch(c *client) bool {
+	state := ch.of(c)
+	write, _ := ch.newestWrite(ch.scopeOf(c, fmt.Sprint("k", c.next.key)))
 	switch s := state.slots[briefSlot]; {
-	case write == nil, w.gone(c.next.server), w.unchecked != "":
+	case write == nil, ch.gone(c.next.server), ch.unchecked != "":
 		return true
 	case s == state.attempt:
-		c.beginAt = w.now()
-	case w.owedTo(s) == nil, s.compacted && state.refusals == fromNewest:
-		state.results = append(state.results, taskResult{server: c.next.server, caughtUp: w.owedTo(s) == nil})
+		c.beginAt = ch.now()
+	case ch.owedTo(s) == nil, s.compacted && state.refusals == fromNewest:
+		state.results = append(state.results, taskResult{server: c.next.server, caughtUp: ch.owedTo(s) == nil})
 		return true
 	case s.compacted:
 		state.refusals++
-		state.attempt, c.beginAt = s, w.now()
+		state.attempt, c.beginAt = s, ch.now()
 	case s.end != "", s.by.outcome != answered:
 		state.attempt = s
 	}
@@ -120,8 +113,8 @@ func (c *client) endsFinalWatch() bool {
 }
 
 // owedTo returns the newest write, or a delete after it, if a stream lacks that event. Otherwise it returns nil.
-func (w *Workload) owedTo(s *stream) *operation {
-	write, newest := w.newestWrite(s.Key)
+func (ch *watchCheck) owedTo(s *stream) *operation {
+	write, newest := ch.newestWrite(s.Key)
 	switch {
 	case write == nil, newest < s.From:
 		return nil
@@ -130,7 +123,7 @@ func (w *Workload) owedTo(s *stream) *operation {
 	case s.last > newest:
 		return nil
 	}
-	for _, o := range w.history {
+	for _, o := range ch.history {
 		isDelete := o.verb.does == deletes && o.outcome == answered
 		isWatched := o.Key == s.Key || s.Key == "" && slices.Contains(write.writtenKeys(), o.Key)
 		isLater := write.ret < o.call || o.results.Position != nil && *o.results.Position > newest
@@ -142,36 +135,36 @@ func (w *Workload) owedTo(s *stream) *operation {
 }
 
 // isConnected reports whether no fault can have ended the connection of an open stream without a sign.
-func (w *Workload) isConnected(s *stream) bool {
-	for _, server := range w.config.Servers {
-		if stage.NameOf(server) == s.by.endedAt && w.gone(server) {
+func (ch *watchCheck) isConnected(s *stream) bool {
+	for _, server := range ch.config.Servers {
+		if stage.NameOf(server) == s.by.endedAt && ch.gone(server) {
 			return false
 		}
 	}
-	if s.keepsAlive || w.faults() == 0 && len(w.ends) == 0 {
+	if s.keepsAlive || ch.faults() == 0 && len(ch.ends) == 0 {
 		return s.by.outcome == answered || len(s.Events) > 0
 	}
-	return slices.ContainsFunc(w.history, func(o *operation) bool { return o.Final && o.Value == s.value })
+	return slices.ContainsFunc(ch.history, func(o *operation) bool { return o.Final && o.Value == s.value })
 }
 
-// watchesOverdue is Overdue for clients that owe nothing else. A watch must have been silent for a quarter of the last phase.
-func (w *Workload) watchesOverdue(when string) {
-	c := w.lagging()
+// overdue blames a watch only if it has been silent for a quarter of the last phase.
+func (ch *watchCheck) overdue(when string) {
+	c := ch.firstLagging(ch)
 	if c == nil {
 		return
 	}
-	s := c.watcher.slots[lastingSlot]
-	if c.hasFinalWatch() {
-		s = c.watcher.slots[briefSlot]
+	s := ch.of(c).slots[lastingSlot]
+	if ch.hasFinalWatch(c) {
+		s = ch.of(c).slots[briefSlot]
 	}
-	hadTime := s != nil && c.watcher.since > 0 && w.now()-max(c.watcher.since, s.heardAt) >= (w.now()-w.finalAt)/4
+	hadTime := s != nil && ch.of(c).since > 0 && ch.now()-max(ch.of(c).since, s.heardAt) >= (ch.now()-ch.finalAt)/4
 	// TCP can wait as long as the faults have lasted before it sends again, and keep-alive needs a second.
-	if hadTime && !s.by.Final && w.faults() > 0 {
-		hadTime = w.now()-w.finalAt > (w.finalAt - s.by.began).Add(time.Second)
+	if hadTime && !s.by.Final && ch.faults() > 0 {
+		hadTime = ch.now()-ch.finalAt > (ch.finalAt - s.by.began).Add(time.Second)
 	}
-	if hadTime && w.owedTo(s) != nil {
-		w.watching.overdue = &overdue{stream: s, when: when}
+	if hadTime && ch.owedTo(s) != nil {
+		ch.late = &overdue{stream: s, when: when}
 		return
 	}
-	w.cutOff = fmt.Sprintf("the watches had too little time to catch up %s: raise recovery under [faults]", when)
+	ch.cutOff = fmt.Sprintf("the watches had too little time to catch up %s: raise recovery under [faults]", when)
 }

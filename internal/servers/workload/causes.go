@@ -21,13 +21,13 @@ type cause struct {
 	isLoss bool  // the servers may have gone back to an older state
 }
 
-func (w *Workload) causesOf(violations []checker.Violation) (all []cause) {
+func (run *runState) causesOf(violations []checker.Violation) (all []cause) {
 	for _, v := range violations {
 		if v.Rule == WrongPosition {
 			continue
 		}
 		c := cause{isLoss: IsLoss(v) || strings.Contains(v.Mark, "after a ")} // see harm.when
-		for _, o := range w.history {
+		for _, o := range run.history {
 			for _, named := range v.Against.Operations {
 				if o.client == named.Client && o.Number == named.Seq {
 					c.named = append(c.named, o)
@@ -45,35 +45,35 @@ func (w *Workload) causesOf(violations []checker.Violation) (all []cause) {
 
 // explains reports whether a conflict follows from a cause. An old read has an old position. A server that loses a write
 // gives its position again, and a delete then finds no value.
-func (w *Workload) explains(by cause, c conflict) bool {
+func (ch *positionCheck) explains(by cause, c conflict) bool {
 	wrong := c.wrong.by
 	isAboutRead := c.kind == ofValues || c.wrong.Write == 0 && wrong.isRead()
 	dependsOnValue := isAboutRead || by.isLoss && wrong.verb.does == deletes
 	switch {
 	case dependsOnValue && slices.Contains(by.keys, cmp.Or(c.key, wrong.Key)):
 		return true
-	case !by.isLoss, w.outlasts(c.earlier.write, wrong):
+	case !by.isLoss, ch.outlasts(c.earlier.write, wrong):
 		return false
 	}
 	since, until := &operation{call: max(by.named[0].call, c.first().call)}, &operation{ret: min(by.until, wrong.ret)}
-	if w.restartBetween(by.named[0], &operation{ret: by.until}) == noRestart {
+	if ch.restartBetween(by.named[0], &operation{ret: by.until}) == noRestart {
 		return since.call < until.ret
 	}
-	return w.restartBetween(since, until) != noRestart
+	return ch.restartBetween(since, until) != noRestart
 }
 
 // outlasts reports whether a read shows that the servers still had a write after another operation. write may be nil.
-func (w *Workload) outlasts(write, other *operation) bool {
-	return write != nil && slices.ContainsFunc(w.history, func(o *operation) bool {
-		return o.call >= other.call && o.isRead() && w.claims.writeOf(o) == write
+func (ch *positionCheck) outlasts(write, other *operation) bool {
+	return write != nil && slices.ContainsFunc(ch.history, func(o *operation) bool {
+		return o.call >= other.call && o.isRead() && ch.claims.writeOf(o) == write
 	})
 }
 
 // doubtsIn returns the positions of one key, or of all with "", whose events cannot be right.
-func (w *Workload) doubtsIn(scope string, causes []cause) (all watches.Doubts) {
-	for _, c := range w.claims.conflicts() {
+func (ch *positionCheck) doubtsIn(scope string, causes []cause) (all watches.Doubts) {
+	for _, c := range ch.claims.conflicts() {
 		isOfRead := c.wrong.Write == 0 || c.harm == positions.Changed
-		movesWrites := !isOfRead || w.restartIn(c) != noRestart
+		movesWrites := !isOfRead || ch.restartIn(c) != noRestart
 		if c.kind == ofPositions && c.key == scope && movesWrites {
 			a, b := c.wrong.Position, c.earlier.Position
 			all = append(all, watches.Range{Low: min(a, b), High: max(a, b)})

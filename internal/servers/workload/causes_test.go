@@ -38,9 +38,9 @@ func TestWhatExplainsWrongEvents(t *testing.T) {
 			if e.Key == "" {
 				got = requests.Watched{Progress: e.Position}
 			}
-			b.addEvent(s, b.eventsOf(got)[0])
+			checkOf[*watchCheck](b.checks).addEvent(s, checkOf[*watchCheck](b.checks).eventsOf(got)[0])
 		}
-		b.watching.streams = []*stream{s}
+		checkOf[*watchCheck](b.checks).streams = []*stream{s}
 		if got := b.judgedMarks(); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}

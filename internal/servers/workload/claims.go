@@ -51,12 +51,12 @@ type placedWrite struct {
 	key   string
 }
 
-func (w *Workload) collectClaims() *claims {
+func (ch *positionCheck) collectClaims() *claims {
 	c := &claims{
-		plan: w.plan, of: map[counter][]claim{}, writers: map[string]*operation{}, deletes: map[string][]*operation{},
+		plan: ch.plan, of: map[counter][]claim{}, writers: map[string]*operation{}, deletes: map[string][]*operation{},
 		placed: map[placedWrite]claim{}, real: map[*operation]bool{},
 	}
-	for _, o := range w.history {
+	for _, o := range ch.history {
 		if o.outcome == failed || o.refused() {
 			continue
 		}
@@ -72,16 +72,16 @@ func (w *Workload) collectClaims() *claims {
 			c.deletes[o.Key] = append(c.deletes[o.Key], o)
 		}
 	}
-	for at, o := range w.history {
+	for at, o := range ch.history {
 		if o.outcome != answered {
 			continue
 		}
 		if o.verb.does == deletes {
-			c.real[o] = c.findsValue(o, w.history[:at])
+			c.real[o] = c.findsValue(o, ch.history[:at])
 		}
 		c.addResponse(o)
 	}
-	for _, o := range w.history {
+	for _, o := range ch.history {
 		c.addRead(o)
 	}
 	return c

@@ -38,11 +38,6 @@ type client struct {
 	paid     int            // the other final operations that were answered
 	finished bool           // these are all
 	served   time.Duration  // what the answered final operations have taken
-	round    []choice       // with weak reads: what it still has to do in this round
-	waits    bool           // for the others to end that round
-
-	watcher watcher
-	scans   finalScans
 
 	failures   int // since the last answer, and since the faults ended
 	lastError  string
@@ -75,21 +70,16 @@ func (c *client) instruct() reply {
 	if !c.planned || c.probing && w.serves {
 		c.plan()
 	}
-	if c.id == 1 && w.judging == judgeWaits && (w.closed || w.owing() == nil) {
-		if history, ok := w.nextHistory(); ok {
-			w.judging = judgeRuns
+	if c.id == 1 && (w.closed || w.owing() == nil) {
+		if history, isDue := w.Own.beginJudging(); isDue {
 			return reply{Judge: true, History: history}
 		}
-		w.judging = judged
 	}
 	if w.closed {
 		return reply{Wait: longestSleep}
 	}
-	if c.finished && c.lagsWithWatch() && w.owing() == nil {
-		c.planCatchUp()
-	}
-	if c.owesScan() && !c.lagsWithWatch() && w.owing() == nil {
-		c.planScan()
+	if w.owing() == nil {
+		c.planPart(catchingUp)
 	}
 	c.endPauseAtCue()
 	if c.beginAt > w.now() {
@@ -142,7 +132,7 @@ func (c *client) askFates() {
 	}
 	key := sim.MakeKey(PurposeOperation, sim.Subject{A: c.proc, Epoch: c.asked})
 	if p := w.config.Progress; p != nil { // a look can change the verdict, so a recorded case must look as often as its seed
-		w.working, _ = p.Majority()
+		w.Progress.working, _ = p.Majority()
 	}
 	var v sim.Value
 	if w.asking = c; fates.Active(PurposeOperation) {
@@ -204,14 +194,14 @@ var errorForNoEffect = strings.NewReplacer("add no_effect = ", "add error = ", "
 
 // adviceOf returns the advice for an error. These rules are not in the client's program, because an edit there can move stored cases.
 // Runs depend on whether an error has advice, but not on its words.
-func (w *Workload) adviceOf(o *operation, m *message) string {
+func (run *runState) adviceOf(o *operation, m *message) string {
 	login := refusedLogin.FindStringSubmatch(m.Text)
 	answeredElsewhere := func(other *operation) bool {
 		return other.outcome == answered && other.verb == o.verb && other.endedAt != o.endedAt
 	}
 	switch {
 	case m.Advice == "", strings.Contains(m.Advice, "redirect = "):
-	case login != nil && login[1] == "" && forbidden[login[2]] != "" && slices.ContainsFunc(w.history, answeredElsewhere):
+	case login != nil && login[1] == "" && forbidden[login[2]] != "" && slices.ContainsFunc(run.history, answeredElsewhere):
 		return fmt.Sprintf("Another server has answered %s. If this answer always means that another server must be asked, add redirect = [%s] to [[client]]", o.Name, forbidden[login[2]])
 	case login != nil:
 		return "The server does not let this client in. Give [[client]] the credentials: with the key headers, or as a request of the key setup"
@@ -243,7 +233,9 @@ func (c *client) begin() *op {
 		client: c.id, verb: &w.plan.verbs[c.next.verb], key: c.next.key, asked: c.next.server, line: c.next.line,
 		began: w.now(), beganStep: w.config.Run.Kernel.Steps(), call: w.events, faultsAtCall: w.faults(),
 	}
-	w.chooseInputs(o)
+	for _, ch := range w.checks {
+		ch.begin(o)
+	}
 	c.current, c.planned = o, false
 	w.history = append(w.history, o)
 	w.counts.operations.Invoked++
@@ -262,8 +254,8 @@ func (c *client) complete(m *message) {
 	o.endedAt = cmp.Or(m.Server, o.Server)
 	w.takeOptions(o, m)
 	problem := o.takeAnswer(answer)
-	if o.verb.isTransaction() {
-		problem = c.takeReads(o)
+	for _, ch := range w.checks {
+		problem = cmp.Or(problem, ch.takeAnswer(c, o))
 	}
 	if problem != "" {
 		w.misuse(c.proc, "answers %s with %.60s, but the model %s needs %s", o.Name, answer, w.plan.model, problem)
@@ -279,7 +271,9 @@ func (c *client) complete(m *message) {
 	w.noteVolley(o)
 	w.counts.operations.Completed++
 	w.noteRecent(c.next)
-	w.judgeProgress(o, len(m.Options) == 0)
+	for _, ch := range w.checks {
+		ch.end(c, o, m)
+	}
 	if value, known := o.leaves(); known {
 		c.known[o.key] = value
 	}
@@ -302,7 +296,6 @@ func (c *client) complete(m *message) {
 		}
 	}
 	c.noteForming(o)
-	c.takeFinalScan(o)
 }
 
 // abandon ends the current operation without an answer.
@@ -314,7 +307,6 @@ func (c *client) abandon(how outcome, m *message) {
 	o.outcome, o.ended, o.reason, c.current = how, w.now(), fmt.Sprintf("%.500s", reason), nil
 	o.faultsAtEnd, o.advice = w.faults(), m.Advice
 	c.takeError(o, m)
-	c.takeFinalScan(o)
 	c.failures++
 	c.lastError, c.lastAdvice = reason, m.Advice
 	if o.Final {
@@ -346,7 +338,9 @@ func (c *client) abandon(how outcome, m *message) {
 		w.keepWhole(o, m)
 		w.note(c.proc, kind.Abandoned, fmt.Sprintf("gives up %s: %s", o.name(), means), "number", o.Number)
 	}
-	w.judgeProgress(o, len(m.Options) == 0 && !m.OwnError)
+	for _, ch := range w.checks {
+		ch.end(c, o, m)
+	}
 }
 
 // noteRedirects notes the redirects of an operation. The client reports them only at its end.

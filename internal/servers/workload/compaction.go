@@ -11,17 +11,17 @@ import (
 )
 
 // judgeRefusals makes such a run inconclusive.
-func (w *Workload) judgeRefusals(scopes []string) {
+func (ch *watchCheck) judgeRefusals(scopes []string) {
 	isConfused := map[string]bool{} // by scope
 	for _, scope := range scopes {
-		isConfused[scope] = w.doubtsIn(scope, nil) != nil
+		isConfused[scope] = ch.positions.doubtsIn(scope, nil) != nil
 	}
-	for _, s := range w.watching.streams {
+	for _, s := range ch.streams {
 		if !s.compacted {
 			continue
 		}
-		wanted, earlier := max(s.From, s.last+1), w.history[:s.operationsAtEnd]
-		newest := w.firstAtNewestPosition(s.Key, earlier)
+		wanted, earlier := max(s.From, s.last+1), ch.history[:s.operationsAtEnd]
+		newest := ch.firstAtNewestPosition(s.Key, earlier)
 		lowest := wanted
 		if isConfused[""] || isConfused[s.Key] { // after a counter went back, any compaction can be above its newest position
 			lowest = 0
@@ -30,20 +30,20 @@ func (w *Workload) judgeRefusals(scopes []string) {
 			continue
 		}
 		serverHasIt := newest.ret < s.by.call && (s.by.Final || newest.endedAt == s.by.endedAt)
-		isUndisturbed := newest.faultsAtCall == s.faultsAtEnd && w.restartBetween(newest, s.by) == noRestart
+		isUndisturbed := newest.faultsAtCall == s.faultsAtEnd && ch.restartBetween(newest, s.by) == noRestart
 		if wanted < *newest.results.Position || !serverHasIt || !isUndisturbed {
-			w.watching.compactsItself = true
+			ch.compactsItself = true
 			continue
 		}
-		w.unchecked = cmp.Or(w.unchecked, fmt.Sprintf("%s was refused at the newest position, which no client has compacted: %.200q. "+
+		ch.unchecked = cmp.Or(ch.unchecked, fmt.Sprintf("%s was refused at the newest position, which no client has compacted: %.200q. "+
 			"Correct the server or the key compacted, or let the server keep more events", s.name(), s.end))
 	}
 }
 
 // firstAtNewestPosition returns the first operation that names the highest position of a key's counter, or nil.
-func (w *Workload) firstAtNewestPosition(key string, ops []*operation) (first *operation) {
+func (ch *watchCheck) firstAtNewestPosition(key string, ops []*operation) (first *operation) {
 	for _, o := range ops {
-		sharesCounter := !o.is(Next) && (w.plan.positions == ofStore || slices.Contains(o.writtenKeys(), key))
+		sharesCounter := !o.is(Next) && (ch.plan.positions == ofStore || slices.Contains(o.writtenKeys(), key))
 		if o.outcome != answered || o.results.Position == nil || !sharesCounter {
 			continue
 		}

@@ -11,25 +11,37 @@ import (
 	"raftsim/sim"
 )
 
+// redraw lets transactions meet, and keeps them away from the keys that are written once.
+func (ch *transactionCheck) redraw(c *client, words *sim.Words, drawn sim.Value, isOrdinary bool) sim.Value {
+	if isOrdinary {
+		drawn = ch.orConflict(c, words, drawn)
+	}
+	if chosen := choiceOf(drawn.N); ch.config.Forms && ch.plan.verbs[chosen.verb].isTransaction() {
+		chosen.key %= ch.busyKeys()
+		chosen.draw = drawOfTransaction(ch.otherKey(chosen.key, chosen.draw)%ch.busyKeys(), chosen.draw)
+		drawn.N = chosen.number()
+	}
+	return drawn
+}
+
 // orConflict replaces a drawn operation that would begin after the next of these times.
-func (c *client) orConflict(words *sim.Words, drawn sim.Value) sim.Value {
-	w := c.workload
-	drawsTransactions := slices.ContainsFunc([]string{Scan, PutBoth, GetPut, Txn}, w.plan.draws)
+func (ch *transactionCheck) orConflict(c *client, words *sim.Words, drawn sim.Value) sim.Value {
+	drawsTransactions := slices.ContainsFunc([]string{Scan, PutBoth, GetPut, Txn}, ch.plan.draws)
 	if !drawsTransactions || c.failures > 2 || c.kind.pause != 0 {
 		return drawn
 	}
-	run := sim.KnobWords(w.config.Seed, "conflicts")
-	pause := cmp.Or(int64(w.config.Beat), int64(w.config.Pace.Pause)*max(1, w.config.Thinning))
+	run := sim.KnobWords(ch.config.Seed, "conflicts")
+	pause := cmp.Or(int64(ch.config.Beat), int64(ch.config.Pace.Pause)*max(1, ch.config.Thinning))
 	period := pause * oneOf[int64](&run, 0, 2, 2, 4, 8)
 	if period == 0 {
 		return drawn
 	}
-	beat := int64(w.now())/period + 1
-	if max(drawn.At, int64(w.now())+drawn.For) < beat*period {
+	beat := int64(ch.now())/period + 1
+	if max(drawn.At, int64(ch.now())+drawn.For) < beat*period {
 		return drawn
 	}
-	together := sim.KeyedWords(w.config.Seed, sim.MakeKey(PurposeOperation, sim.Subject{Epoch: uint64(beat), Ordinal: 2}))
-	chosen, takesPart := c.partInConflict(words, &together, choiceOf(drawn.N))
+	together := sim.KeyedWords(ch.config.Seed, sim.MakeKey(PurposeOperation, sim.Subject{Epoch: uint64(beat), Ordinal: 2}))
+	chosen, takesPart := ch.partInConflict(c, words, &together, choiceOf(drawn.N))
 	if !takesPart {
 		return drawn
 	}
@@ -38,10 +50,9 @@ func (c *client) orConflict(words *sim.Words, drawn sim.Value) sim.Value {
 }
 
 // partInConflict chooses the client's operation. All clients get the same words from together.
-func (c *client) partInConflict(words, together *sim.Words, chosen choice) (_ choice, takesPart bool) {
-	w := c.workload
-	key := int(together.Below(uint64(w.busyKeys())))
-	other := w.otherKey(key, drawOfTransaction(int(together.Below(uint64(w.busyKeys()))), 0))
+func (ch *transactionCheck) partInConflict(c *client, words, together *sim.Words, chosen choice) (_ choice, takesPart bool) {
+	key := int(together.Below(uint64(ch.busyKeys())))
+	other := ch.otherKey(key, drawOfTransaction(int(together.Below(uint64(ch.busyKeys()))), 0))
 	isFirst := (c.id+together.Below(2))%2 == 0
 	const writeSkew, readSkew, lostUpdate, anyAnomaly = 0, 1, 2, 3
 	var shape uint32
@@ -81,11 +92,4 @@ func (c *client) verbsAmong(names ...string) (all []int) {
 		}
 	}
 	return all
-}
-
-// onBusyKeys is sparingOnceKeys for a transaction.
-func (w *Workload) onBusyKeys(chosen choice) choice {
-	chosen.key %= w.busyKeys()
-	chosen.draw = drawOfTransaction(w.otherKey(chosen.key, chosen.draw)%w.busyKeys(), chosen.draw)
-	return chosen
 }

@@ -30,7 +30,7 @@ func (w *Workload) Open(proc sim.ProcID, path string) linux.Description {
 	case clientPath:
 		d.take = d.answer
 	case antithesisPath:
-		d.take = func(line []byte) { w.antithesis(proc, line) }
+		d.take = func(line []byte) { checkOf[*assertionCheck](w.checks).antithesis(proc, line) }
 	default:
 		return nil
 	}
@@ -153,7 +153,12 @@ func (d *device) answer(line []byte) {
 func (d *device) handle(m *message) reply {
 	w, c := d.workload, d.client
 	busy := c != nil && c.current != nil
-	judges := c != nil && c.id == 1 && w.judging == judgeRuns
+	judges := c != nil && w.Own.Judges(c.proc)
+	for _, ch := range w.checks {
+		if ch.takeMessage(d.proc, m) {
+			return reply{}
+		}
+	}
 	switch {
 	case m.Is == "servers":
 		return reply{Servers: hostNames(w.config.Servers)}
@@ -166,21 +171,6 @@ func (d *device) handle(m *message) reply {
 	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart, Stop, Rejoin, Rejoined, Presumed}, Action(m.Is)):
 		w.order(d.proc, m)
 		return reply{}
-	case m.Is == "exempt":
-		w.exempt(d.proc, m.Text)
-		return reply{}
-	case m.Is == "assertion":
-		w.assertion(d.proc, m.Name, m.Text)
-		return reply{}
-	case m.Is == "agree" && len(m.Args) == 2:
-		w.agree(d.proc, m.Name, m.Args[0], m.Args[1])
-		return reply{}
-	case m.Is == "milestone":
-		w.milestone(d.proc, m.Name)
-		return reply{}
-	case m.Is == "watched":
-		w.takeWatched(d.proc, m)
-		return reply{}
 	case m.Is == "mistake":
 		w.misuse(d.proc, "%.300s", sim.Printable(m.Text))
 	case m.Is == "inputs", m.Is == "results":
@@ -189,7 +179,7 @@ func (d *device) handle(m *message) reply {
 		}
 		return c.exchangeExtras(m)
 	case d.proc == Inspector:
-		return w.inspect(m)
+		return w.Replicas.inspect(m)
 	case m.Is == "run":
 		d.run(m)
 	case m.Is == "ok" && busy:
@@ -200,12 +190,9 @@ func (d *device) handle(m *message) reply {
 		c.current.tried = m.Answer
 		c.abandon(unknown, m)
 	case (m.Is == "accepted" || m.Is == "rejected" || m.Is == "undecided") && judges:
-		if w.takeVerdict(m); m.More {
+		w.Own.takeVerdict(m)
+		if m.More {
 			return reply{}
-		}
-		w.judging = judged
-		if w.config.Trial != nil {
-			w.judging = judgeWaits
 		}
 	case m.Is != "next" || c == nil || busy:
 		w.misuse(d.proc, "writes %.40q to %s out of turn: only package simclient may use this device", m.Is, clientPath)
@@ -241,13 +228,6 @@ func (d *device) run(m *message) {
 		if d.client, c.ran = c, true; c.current != nil {
 			c.abandon(unknown, &message{Text: "the process of the client has ended"})
 		}
-		if id == 1 && m.Judge && w.judging != judged {
-			w.judging = judgeWaits
-		} else if id > 1 && m.Judge {
-			w.unheard = d.proc
-		}
-		if w.unheard != 0 && w.clients[0].ran && w.judging == noJudge {
-			w.misuse(w.unheard, "has a Judge, but only that of c1 is called, and c1 has none: make this kind the first [[client]] of %s", w.config.File)
-		}
+		w.Own.takeStart(c, m.Judge)
 	}
 }

@@ -52,17 +52,18 @@ func (w *Workload) AddEvidence(c *evidence.Counts) {
 	}
 	c.CalmError, c.ReadBack = calmErrors.commonest(), w.readBack()
 	c.OperatorError = w.operatorErrors.commonest()
-	w.addComparisons(c)
-	w.addExtraEvidence(c)
+	for _, ch := range w.checks {
+		ch.addEvidence(c)
+	}
 }
 
 // valueText matches the value of an operation.
 var valueText = regexp.MustCompile(`^c\d+-\d+`)
 
 // readBack counts the acknowledged operations whose value is in the answer to one that began after a later fault.
-func (w *Workload) readBack() (count uint64) {
+func (run *runState) readBack() (count uint64) {
 	unread := make(map[string]*operation)
-	for _, o := range w.history {
+	for _, o := range run.history {
 		if o.outcome != answered {
 			continue
 		}
@@ -76,37 +77,6 @@ func (w *Workload) readBack() (count uint64) {
 		unread[o.Value] = o
 	}
 	return count
-}
-
-// addComparisons counts the states that had a counterpart: that of another server, or any later one of the only server. All servers
-// begin with the same state, so a state counts only if its position and its digest differ from those of the first one.
-func (w *Workload) addComparisons(c *evidence.Counts) {
-	i, how := &w.inspector, w.config.Inspection
-	if how == nil {
-		return
-	}
-	servers := slices.DeleteFunc(slices.Clone(w.config.Servers), func(server sim.ProcID) bool { return !how.Covers(server) })
-	for _, server := range servers {
-		if !w.gone(server) {
-			c.Compared.Add(stage.NameOf(server), 0)
-		}
-	}
-	for _, s := range i.states.all {
-		first := i.states.all[0]
-		hasCounterpart := len(servers) == 1 || slices.ContainsFunc(i.states.byPlace[s.place()], func(other sighting) bool { return other.server != s.server })
-		if hasCounterpart && s.place() != first.place() && s.Digest != first.Digest {
-			c.Compared.Add(stage.NameOf(s.server), 1)
-		}
-	}
-	c.InspectionError = i.errors.commonest()
-}
-
-// withoutInspections says why a run that has come to its last inspection has no verdict, or returns "".
-func (w *Workload) withoutInspections() string {
-	if i := &w.inspector; i.last && i.asked > 0 && w.counts.inspections == 0 {
-		return "no inspection got a state, so the servers were not compared. Correct the key inspect of " + w.config.File + ". An inspection failed " + i.errors.commonest().Text
-	}
-	return ""
 }
 
 // errorCounts counts errors by their text without digits. The zero value is ready to use.
@@ -130,10 +100,10 @@ func (e errorCounts) commonest() (q evidence.Quote) {
 
 // HasChangedSince reports whether the acknowledged operations before the final ones leave another state than they had
 // left at a time. With the model own, any final operation but the first one is a write.
-func (w *Workload) HasChangedSince(at sim.Time) bool {
+func (run *runState) HasChangedSince(at sim.Time) bool {
 	then, now := make(map[int]string), make(map[int]string)
-	for _, o := range w.history {
-		reads := o.verb == &w.plan.verbs[w.plan.final[0]] && w.plan.model != lockModel && len(w.plan.final) > 1
+	for _, o := range run.history {
+		reads := o.verb == &run.plan.verbs[run.plan.final[0]] && run.plan.model != lockModel && len(run.plan.final) > 1
 		if o.outcome != answered || o.Final || o.refused() || reads {
 			continue
 		}
@@ -153,9 +123,9 @@ func (w *Workload) HasChangedSince(at sim.Time) bool {
 
 // Outlived reports whether a value that was written after a time and before a step is in the answer to a later operation.
 // It counts only the answers of some clients.
-func (w *Workload) Outlived(after sim.Time, step uint64, counts func(client sim.ProcID) bool) bool {
+func (run *runState) Outlived(after sim.Time, step uint64, counts func(client sim.ProcID) bool) bool {
 	var values []string
-	for _, o := range w.history {
+	for _, o := range run.history {
 		switch {
 		case o.outcome != answered:
 		case o.began > after && o.endedStep < step && o.written() != "":

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/sim"
@@ -9,50 +10,24 @@ import (
 
 // planFinal chooses the first operation that the client still owes.
 func (c *client) planFinal() {
-	w := c.workload
-	keys, servers, final := w.config.Keys, c.servers, w.plan.final
-	if c.settles() {
-		c.next = c.inTurn(c.kind.final[c.settled], int(c.id)%keys, 0)
-		return
-	} else if w.settling() != nil {
+	switch w := c.workload; {
+	case c.settles():
+		c.next = c.inTurn(c.kind.final[c.settled], int(c.id)%w.config.Keys, 0)
+	case w.settling() != nil:
 		c.planned, c.beginAt = false, w.now().Add(retryPause)
-		return
-	} else if w.plan.weak() {
-		c.planRound()
-		return
-	}
-	isBusy := w.plan.alwaysExpires && c.planExpiry()
-	if isBusy {
-		return
-	}
-	if c.kind.only == nil {
-		reads := keys * len(servers)
-		for ; c.paid < reads; c.paid++ {
-			c.next = choice{verb: final[0], key: c.paid % keys, server: servers[(int(c.id)-1+c.paid/keys)%len(servers)]}
-			// A server that owes no answers is asked until it fails, because its answers must be right.
-			if c.failedAt != c.next.server || !w.gone(c.next.server) {
-				return
-			}
-		}
-		if at := c.paid - reads + 1; at < len(final) {
-			c.next = c.inTurn(final[at], int(c.id)%keys, 0)
-			return
-		} else if c.paid < c.finalOperations() {
-			c.next = c.inTurn(final[0], int(c.id)%keys, 1) // another server must show what the client has written
-			return
-		}
-	}
-	// An operation that only gets errors has an unknown outcome each time, so the model would accept it.
-	for at := range w.plan.verbs {
-		if o := w.neverAnswered(at); o != nil && o.client == c.id && o.verb.does != unjudged {
-			c.next = c.inTurn(at, c.keyToRepeat(o), 0)
-			return
-		}
-	}
-	isBusy = c.planExpiry()
-	if !isBusy {
+	case !slices.ContainsFunc([]finalPart{beforeReads, finalReads, afterReads}, c.planPart):
 		c.finished, c.beginAt = true, sim.Never
 	}
+}
+
+// planPart lets the checks choose the next operation, the last row first. It reports whether one of them keeps the client busy.
+func (c *client) planPart(part finalPart) bool {
+	for _, ch := range slices.Backward(c.workload.checks) {
+		if ch.planFinal(c, part) {
+			return true
+		}
+	}
+	return false
 }
 
 // keyToRepeat returns the key for an operation that has got only errors. One that needs another request if its key has no
@@ -67,11 +42,6 @@ func (c *client) keyToRepeat(o *operation) int {
 // inTurn returns an operation that goes to the next server after each failure.
 func (c *client) inTurn(verb, key, shift int) choice {
 	return choice{verb: verb, key: key, server: c.servers[(int(c.id)-1+shift+c.failures)%len(c.servers)]}
-}
-
-// gone reports whether a server owes no answers.
-func (w *Workload) gone(server sim.ProcID) bool {
-	return server != 0 && w.config.Gone != nil && w.config.Gone(server)
 }
 
 // finalOperations returns how many the client does for the table [workload].
@@ -102,7 +72,6 @@ func (c *client) pay(o *operation) {
 	w := c.workload
 	if !c.settles() {
 		c.paid, c.served = c.paid+1, c.served+time.Duration(w.now()-o.began)
-		c.round = c.round[min(1, len(c.round)):]
 	} else if c.settled++; w.settling() == nil {
 		w.settledAt = w.now()
 	}

@@ -148,7 +148,7 @@ func (k *keyHistory) harmOf(o *operation) harm {
 
 // wrongCondition names a cas or an operation on a lock. shown is the answer that tells its outcome.
 func (k *keyHistory) wrongCondition(o, shown *operation) harm {
-	h := k.workload.between(harm{kind: wrongSuccess, verb: o.Name}, k.lastChange(o), shown)
+	h := k.run.between(harm{kind: wrongSuccess, verb: o.Name}, k.lastChange(o), shown)
 	if o.refused() {
 		h.kind = wrongRefusal
 	} else if o.verb.does == swaps && o.Old != "" && k.writers[o.Old] == nil {
@@ -186,7 +186,7 @@ func (k *keyHistory) wrongLog(read *operation) harm {
 	h := harm{kind: wrongOrder, verb: read.Name}
 	for _, write := range slices.Backward(lacking) {
 		if !k.returns(write, read) {
-			return k.workload.between(harm{kind: lostWrite}, write, read)
+			return k.run.between(harm{kind: lostWrite}, write, read)
 		} else if k.certainAt[write.Value] < newest {
 			h.kind = skippedAppend
 		}

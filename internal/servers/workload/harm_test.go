@@ -91,7 +91,7 @@ func TestWrongAnswerHidesNoLossInTheRounds(t *testing.T) {
 	for _, wrong := range []string{"c2 get k0 x", "c2 cas k0 ok"} {
 		w := scripted(t, Settings{Model: "kv", Reads: stale}, 2)
 		play(w, "c1 put k0 ok; "+wrong+"; power; c2 get k0 nothing")
-		if v := w.compare(w.history[2:]); v.Identity() != "DUR/write-lost: after a power loss" || v.Former != "DUR/write-lost" {
+		if v := w.Keys.compare(w.history[2:]); v.Identity() != "DUR/write-lost: after a power loss" || v.Former != "DUR/write-lost" {
 			t.Errorf("%s: %+v", wrong, v)
 		}
 	}

@@ -37,7 +37,9 @@ type Inspection struct {
 // looksPerRound is how often the inspector asks for work within Inspection.Every. That also limits the further rounds.
 const looksPerRound = 5
 
-type inspector struct {
+// replicaCheck drives the inspector, and compares the states that it gets.
+type replicaCheck struct {
+	idleCheck
 	asked  uint64
 	queue  []sim.ProcID // the rest of the round
 	server sim.ProcID   // that it asks now, or 0
@@ -48,76 +50,76 @@ type inspector struct {
 	errors errorCounts
 }
 
+func newReplicaCheck(base idleCheck, _ []check) check { return &replicaCheck{idleCheck: base} }
+
 // InspectSoon asks for a round, because something has happened that can damage a server.
-func (w *Workload) InspectSoon() { w.inspector.due = 0 }
+func (ch *replicaCheck) InspectSoon() { ch.due = 0 }
 
 // InspectsLast is for the time after Done. The first call asks for a last round. It reports whether that has yet to end.
-func (w *Workload) InspectsLast() bool {
-	i := &w.inspector
-	if !i.last {
-		i.last, i.due = true, 0
+func (ch *replicaCheck) InspectsLast() bool {
+	if !ch.last {
+		ch.last, ch.due = true, 0
 	}
-	return w.config.Inspection != nil && (i.due == 0 || i.server != 0)
+	return ch.config.Inspection != nil && (ch.due == 0 || ch.server != 0)
 }
 
 // inspect takes a message of simclient.Run from the inspector, and returns what that does next.
-func (w *Workload) inspect(m *message) reply {
-	i, how := &w.inspector, w.config.Inspection
+func (ch *replicaCheck) inspect(m *message) reply {
+	how := ch.config.Inspection
 	if m.Is == "run" && !slices.Contains(m.Operations, how.Operation) {
-		w.misuse(Inspector, "has no function for the operation %s: add one, or correct the key inspect of %s", how.Operation, w.config.File)
+		ch.misuse(Inspector, "has no function for the operation %s: add one, or correct the key inspect of %s", how.Operation, ch.config.File)
 	}
-	if i.server != 0 {
-		w.takeInspection(m)
-		i.server = 0
-	} else if w.serves && w.now() >= i.due {
-		i.queue, i.due = w.config.Servers, w.now().Add(how.Every)
-		if w.final {
-			i.due = sim.Never
+	if ch.server != 0 {
+		ch.takeInspection(m)
+		ch.server = 0
+	} else if ch.serves && ch.now() >= ch.due {
+		ch.queue, ch.due = ch.config.Servers, ch.now().Add(how.Every)
+		if ch.final {
+			ch.due = sim.Never
 		}
 	}
-	for len(i.queue) > 0 {
-		server := i.queue[0]
-		i.queue = i.queue[1:]
+	for len(ch.queue) > 0 {
+		server := ch.queue[0]
+		ch.queue = ch.queue[1:]
 		if life := how.Life(server); life > 0 {
-			i.server, i.life = server, life
-			i.asked++
+			ch.server, ch.life = server, life
+			ch.asked++
 			name := stage.NameOf(Inspector)
-			next := op{Client: name, Number: i.asked, Name: how.Operation, Server: stage.NameOf(server), Key: "k0", Value: fmt.Sprint(name, "-", i.asked), Final: w.final}
-			return reply{Op: &next, Timeout: min(w.config.Timeout, how.Every/2)}
+			next := op{Client: name, Number: ch.asked, Name: how.Operation, Server: stage.NameOf(server), Key: "k0", Value: fmt.Sprint(name, "-", ch.asked), Final: ch.final}
+			return reply{Op: &next, Timeout: min(ch.config.Timeout, how.Every/2)}
 		}
 	}
 	if m.Is != "next" {
-		w.judgeStates()
+		ch.judgeStates()
 	}
 	return reply{Wait: how.Every / looksPerRound}
 }
 
 // takeInspection takes the end of an inspection. An error is no violation, because the server may be starting.
-func (w *Workload) takeInspection(m *message) {
-	i := &w.inspector
-	all, err := w.statesIn(m)
+func (ch *replicaCheck) takeInspection(m *message) {
+	all, err := ch.statesIn(m)
 	if err != nil {
-		i.errors.add(err.Error(), fmt.Sprintf("at %s: %.300v", stage.NameOf(i.server), err))
-		w.note(i.server, kind.Inspected, fmt.Sprintf("does not show its state: %.200v", err), "error", fmt.Sprintf("%.200v", err), "mark", -1)
+		ch.errors.add(err.Error(), fmt.Sprintf("at %s: %.300v", stage.NameOf(ch.server), err))
+		ch.note(ch.server, kind.Inspected, fmt.Sprintf("does not show its state: %.200v", err), "error", fmt.Sprintf("%.200v", err), "mark", -1)
 		return
 	}
-	w.counts.inspections++
-	w.involve(w.config.Inspection.Operation, stage.NameOf(i.server), m.Positions)
+	ch.counts.inspections++
+	ch.involve(ch.config.Inspection.Operation, stage.NameOf(ch.server), m.Positions)
 	for _, s := range all {
-		i.states.add(sighting{State: s, server: i.server, life: i.life, at: w.now()})
-		if w.listens() {
+		ch.states.add(sighting{State: s, server: ch.server, life: ch.life, at: ch.now()})
+		if ch.listens() {
 			digest := fmt.Sprintf("%.200s", s.Digest)
-			w.note(i.server, kind.Inspected, fmt.Sprintf("has %q at %s", digest, s.place()), "part", s.Part, "position", s.Position, "digest", digest, "mark", -1)
+			ch.note(ch.server, kind.Inspected, fmt.Sprintf("has %q at %s", digest, s.place()), "part", s.Part, "position", s.Position, "digest", digest, "mark", -1)
 		}
 	}
 }
 
-func (w *Workload) statesIn(m *message) ([]State, error) {
-	how := w.config.Inspection
+func (ch *replicaCheck) statesIn(m *message) ([]State, error) {
+	how := ch.config.Inspection
 	switch {
 	case m.Is != "ok":
 		return nil, errors.New(cmp.Or(m.Text, "the process of the inspector has ended"))
-	case m.Server != "" && m.Server != stage.NameOf(w.inspector.server):
+	case m.Server != "" && m.Server != stage.NameOf(ch.server):
 		return nil, fmt.Errorf("it has sent the request to %s", m.Server)
 	case how.Read != nil:
 		var text string
@@ -127,7 +129,7 @@ func (w *Workload) statesIn(m *message) ([]State, error) {
 	}
 	all, err := parseStates(m.Answer)
 	if err != nil {
-		w.misuse(Inspector, "answers %s with %.60s, but the key inspect needs a simclient.State, or a list of them", how.Operation, m.Answer)
+		ch.misuse(Inspector, "answers %s with %.60s, but the key inspect needs a simclient.State, or a list of them", how.Operation, m.Answer)
 	}
 	return all, err
 }

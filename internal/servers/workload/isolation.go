@@ -21,48 +21,58 @@ const (
 
 const tooMany = "too many responses are wrong to check the other transactions"
 
-// judgeTransactions checks the isolation level. If it cannot decide, it says why.
-func (w *Workload) judgeTransactions(parts *Workload) (all []checker.Violation, undecided string) {
-	if !w.plan.hasTransactions() {
-		return nil, ""
+func (ch *transactionCheck) judge(j *verdict) {
+	if !ch.plan.hasTransactions() {
+		return
 	}
-	all = w.wrongListings()
-	wrong, isComplete := parts.wrongReads()
+	ch.adviseOnLevel(j.Violations)
+	anomalies, undecided := ch.judgeTransactions(j.wrongKeys)
+	j.Violations = append(j.Violations, anomalies...)
+	if undecided != "" {
+		j.Inconclusive++
+		j.Undecided = undecided
+	}
+}
+
+// judgeTransactions checks the isolation level. If it cannot decide, it says why.
+func (ch *transactionCheck) judgeTransactions(wrongKeys []string) (all []checker.Violation, undecided string) {
+	all = ch.wrongListings()
+	wrong, isComplete := ch.wrongReads(wrongKeys)
 	if !isComplete {
 		return all, tooMany
 	}
-	anomalies, undecided := w.addAnomalies(nil, w.transactions(wrong), txn.ReadWrite)
+	anomalies, undecided := ch.addAnomalies(nil, ch.transactions(wrong), txn.ReadWrite)
 	if anomalies != nil && undecided == "" { // two cycles can share a read, so now break each one at its other reads
-		anomalies, undecided = w.addAnomalies(anomalies, w.transactions(wrong), txn.WriteRead)
+		anomalies, undecided = ch.addAnomalies(anomalies, ch.transactions(wrong), txn.WriteRead)
 	}
 	return append(all, anomalies...), undecided
 }
 
 // addAnomalies goes on without some reads of each anomaly, so that a known anomaly does not hide another one.
-func (w *Workload) addAnomalies(all []checker.Violation, history []txn.Transaction, cut txn.EdgeKind) (_ []checker.Violation, undecided string) {
+func (ch *transactionCheck) addAnomalies(all []checker.Violation, history []txn.Transaction, cut txn.EdgeKind) (_ []checker.Violation, undecided string) {
 	const mostSearches = 16
 	for checks, searches := 0, 0; checks < mostWrongReads && searches < mostSearches; checks++ {
-		result := w.checkIsolation(history)
+		result := ch.checkIsolation(history)
 		if len(result.Anomalies) == 0 {
-			w.lacksOrder = w.lacksOrder || !result.Exact
+			ch.lacksOrder = ch.lacksOrder || !result.Exact
 			return all, whyUndecided(&result)
 		}
-		keepsSnapshots := w.keeps(history, txn.StrictSnapshot)
+		keepsSnapshots := ch.keeps(history, txn.StrictSnapshot)
 		for i := range result.Anomalies {
 			a := &result.Anomalies[i]
-			mark := w.markOfAnomaly(a, keepsSnapshots)
+			mark := ch.markOfAnomaly(a, keepsSnapshots)
 			if a.Type == txn.NoOrder && !keepsSnapshots {
-				*a, mark = w.worstWithoutOrder(*a, history)
+				*a, mark = ch.worstWithoutOrder(*a, history)
 				searches++
 			}
 			if !slices.ContainsFunc(all, func(v checker.Violation) bool { return v.Mark == mark }) {
-				all = append(all, w.anomalyViolation(a, mark, keepsSnapshots))
+				all = append(all, ch.anomalyViolation(a, mark, keepsSnapshots))
 			}
 		}
 		if keepsSnapshots { // all that remains is write skew
 			return all, ""
 		}
-		w.hasAnomaly = true
+		ch.hasAnomaly = true
 		dropReadsOf(&result.Anomalies[0], history, cut)
 	}
 	return all, tooMany
@@ -70,10 +80,10 @@ func (w *Workload) addAnomalies(all []checker.Violation, history []txn.Transacti
 
 // worstWithoutOrder is for an anomaly that only the search shows. It returns that of the weakest level that the history
 // is known to break, and a mark with that level and the kind of reads.
-func (w *Workload) worstWithoutOrder(a txn.Anomaly, history []txn.Transaction) (worst txn.Anomaly, mark string) {
-	level := w.plan.isolation
+func (ch *transactionCheck) worstWithoutOrder(a txn.Anomaly, history []txn.Transaction) (worst txn.Anomaly, mark string) {
+	level := ch.plan.isolation
 	for level != txn.ReadCommitted {
-		found := w.checkLevel(history, level.Weaker(), w.budget()).Anomalies
+		found := ch.checkLevel(history, level.Weaker(), ch.budget()).Anomalies
 		if found == nil {
 			break
 		}
@@ -82,8 +92,8 @@ func (w *Workload) worstWithoutOrder(a txn.Anomaly, history []txn.Transaction) (
 	subject := "the reads of several transactions break"
 	switch {
 	case a.Type != txn.NoOrder:
-		return a, w.markOfAnomaly(&a, false)
-	case slices.ContainsFunc(a.Transactions, func(id int) bool { return w.history[id].refused() }):
+		return a, ch.markOfAnomaly(&a, false)
+	case slices.ContainsFunc(a.Transactions, func(id int) bool { return ch.history[id].refused() }):
 		subject = "a refused cas breaks"
 	case len(a.Transactions) == 1:
 		subject = "the reads of one transaction break"
@@ -92,13 +102,13 @@ func (w *Workload) worstWithoutOrder(a txn.Anomaly, history []txn.Transaction) (
 }
 
 // checkIsolation tries the cheap checks first.
-func (w *Workload) checkIsolation(history []txn.Transaction) txn.Result {
-	result := w.checkLevel(history, w.plan.isolation, 0)
-	result.Exact = result.Exact || w.hasPlainOrder(history)
+func (ch *transactionCheck) checkIsolation(history []txn.Transaction) txn.Result {
+	result := ch.checkLevel(history, ch.plan.isolation, 0)
+	result.Exact = result.Exact || ch.hasPlainOrder(history)
 	if result.Exact {
 		return result
 	}
-	return w.checkLevel(history, w.plan.isolation, w.budget())
+	return ch.checkLevel(history, ch.plan.isolation, ch.budget())
 }
 
 // whyUndecided returns "" if the search or the dependencies have checked each read.
@@ -110,11 +120,11 @@ func whyUndecided(r *txn.Result) string {
 		"Remove the operation delete, or raise pause under [workload]"
 }
 
-func (w *Workload) checkLevel(history []txn.Transaction, level txn.Level, steps uint64) txn.Result {
+func (ch *transactionCheck) checkLevel(history []txn.Transaction, level txn.Level, steps uint64) txn.Result {
 	var h txn.History
 	for _, t := range history {
 		if err := h.Add(t); err != nil {
-			w.unchecked = cmp.Or(w.unchecked, err.Error())
+			ch.unchecked = cmp.Or(ch.unchecked, err.Error())
 			return txn.Result{}
 		}
 	}
@@ -122,15 +132,15 @@ func (w *Workload) checkLevel(history []txn.Transaction, level txn.Level, steps 
 }
 
 // keeps reports whether a short search finds a legal order.
-func (w *Workload) keeps(history []txn.Transaction, level txn.Level) bool {
-	result := w.checkLevel(history, level, adviceSteps)
+func (ch *transactionCheck) keeps(history []txn.Transaction, level txn.Level) bool {
+	result := ch.checkLevel(history, level, adviceSteps)
 	return result.Exact && len(result.Anomalies) == 0
 }
 
 // hasPlainOrder looks for a legal order near that of real time, where the search is short. Such an order also proves a level
 // that ignores times. So it lets transactions begin with the newest write that they saw: first those that only read, then all.
-func (w *Workload) hasPlainOrder(history []txn.Transaction) bool {
-	level, strict := w.plan.isolation, txn.StrictSerializable
+func (ch *transactionCheck) hasPlainOrder(history []txn.Transaction) bool {
+	level, strict := ch.plan.isolation, txn.StrictSerializable
 	if level.RealTime() || level == txn.ReadCommitted {
 		return false
 	}
@@ -138,12 +148,12 @@ func (w *Workload) hasPlainOrder(history []txn.Transaction) bool {
 		strict = txn.StrictSnapshot
 	}
 	if level.Sessions() {
-		return w.keeps(history, strict)
+		return ch.keeps(history, strict)
 	}
 	onlyReads := func(o *operation) bool { return len(writesAmong(o.steps)) == 0 }
-	for _, lag := range []int64{w.events, 16, 32, 64, 256} { // a read of a missing key does not say how old it is
+	for _, lag := range []int64{ch.events, 16, 32, 64, 256} { // a read of a missing key does not say how old it is
 		for _, moves := range []func(*operation) bool{onlyReads, func(*operation) bool { return true }} {
-			if w.keeps(w.begunEarlier(history, moves, lag), strict) {
+			if ch.keeps(ch.begunEarlier(history, moves, lag), strict) {
 				return true
 			}
 		}
@@ -152,11 +162,11 @@ func (w *Workload) hasPlainOrder(history []txn.Transaction) bool {
 }
 
 // begunEarlier moves starts by at most lag events.
-func (w *Workload) begunEarlier(history []txn.Transaction, moves func(*operation) bool, lag int64) []txn.Transaction {
+func (ch *transactionCheck) begunEarlier(history []txn.Transaction, moves func(*operation) bool, lag int64) []txn.Transaction {
 	history = slices.Clone(history)
 	writtenAt := map[string]int64{}
 	for i, t := range history {
-		o := w.history[t.ID]
+		o := ch.history[t.ID]
 		if reads := o.firstReads(); len(reads) > 0 && moves(o) {
 			newest := slices.MaxFunc(reads, func(a, b access) int { return cmp.Compare(writtenAt[a.Value], writtenAt[b.Value]) })
 			history[i].Start = max(writtenAt[newest.Value], o.call-lag)
@@ -168,12 +178,12 @@ func (w *Workload) begunEarlier(history []txn.Transaction, moves func(*operation
 	return history
 }
 
-// transactions returns the history for package txn, without the wrong reads. An ID is a position in Workload.history.
-func (w *Workload) transactions(wrong map[readOfKey]bool) (all []txn.Transaction) {
+// transactions returns the history for package txn, without the wrong reads. An ID is a position in runState.history.
+func (ch *transactionCheck) transactions(wrong map[readOfKey]bool) (all []txn.Transaction) {
 	outcomes := [...]txn.Outcome{unknown: txn.Unknown, answered: txn.Committed, failed: txn.Aborted}
-	for at, o := range w.history {
+	for at, o := range ch.history {
 		t := txn.Transaction{ID: at, Client: int(o.client), Start: o.call, End: o.ret, Outcome: outcomes[o.outcome]}
-		if o.verb.does == reads && w.plan.weak() { // neither time nor its session makes it follow a write
+		if o.verb.does == reads && ch.plan.weak() { // neither time nor its session makes it follow a write
 			t.Start, t.Client = beginning, -1-at
 		}
 		for i, s := range o.checkedSteps() {
@@ -216,10 +226,10 @@ func (o *operation) checkedSteps() (all []txn.Step) {
 }
 
 // anomalyViolation also adds the cycle to the record.
-func (w *Workload) anomalyViolation(a *txn.Anomaly, mark string, keepsSnapshots bool) checker.Violation {
+func (ch *transactionCheck) anomalyViolation(a *txn.Anomaly, mark string, keepsSnapshots bool) checker.Violation {
 	var named []*operation
 	for _, id := range a.Transactions {
-		named = append(named, w.history[id])
+		named = append(named, ch.history[id])
 	}
 	if a.Cycle != nil || a.Type == txn.NoOrder { // the last response completes the contradiction
 		named = distinct(slices.Insert(named, 0, slices.MaxFunc(named, byAnswer)))
@@ -228,16 +238,16 @@ func (w *Workload) anomalyViolation(a *txn.Anomaly, mark string, keepsSnapshots 
 	if keepsSnapshots {
 		advice = `If the server promises only snapshot isolation, set isolation = "strict-snapshot" under [workload]`
 	}
-	sentences := slices.Insert(a.Explain(func(id int) string { return w.history[id].name() }), 0,
-		fmt.Sprintf("The level %s forbids this: %s.", w.plan.isolation, mark))
+	sentences := slices.Insert(a.Explain(func(id int) string { return ch.history[id].name() }), 0,
+		fmt.Sprintf("The level %s forbids this: %s.", ch.plan.isolation, mark))
 	for _, e := range a.Cycle {
-		if writer := w.overlappingWriter(e); writer != nil {
+		if writer := ch.overlappingWriter(e); writer != nil {
 			named = distinct(append(named, writer))
 			sentences = append(sentences, fmt.Sprintf("%s wrote %s, and other dependencies put it before %s.",
-				writer.name(), e.Value, w.history[e.To].name()))
+				writer.name(), e.Value, ch.history[e.To].name()))
 		}
 	}
-	if events := w.config.Run.Events; events != nil {
+	if events := ch.config.Run.Events; events != nil {
 		for _, sentence := range sentences {
 			events.Add(0, kind.Anomaly, sentence, "name", mark)
 		}
@@ -251,9 +261,9 @@ func (w *Workload) anomalyViolation(a *txn.Anomaly, mark string, keepsSnapshots 
 
 // overlappingWriter returns the writer of the older value of an edge, unless values or times show that it came first.
 // That transaction may be the one to blame.
-func (w *Workload) overlappingWriter(e txn.Edge) *operation {
-	for _, o := range w.history {
-		if e.Inferred && o.latestEffect() > w.history[e.To].call && slices.Contains(o.writtenValues(), e.Value.Text) {
+func (ch *transactionCheck) overlappingWriter(e txn.Edge) *operation {
+	for _, o := range ch.history {
+		if e.Inferred && o.latestEffect() > ch.history[e.To].call && slices.Contains(o.writtenValues(), e.Value.Text) {
 			return o
 		}
 	}
@@ -262,7 +272,7 @@ func (w *Workload) overlappingWriter(e txn.Edge) *operation {
 
 // markOfAnomaly does not say whether a cycle needs real time, because that differs between the runs of one bug.
 // But a missed write on a single key is a stale read, unless the checker of that key has ruled one out.
-func (w *Workload) markOfAnomaly(a *txn.Anomaly, keepsSnapshots bool) string {
+func (ch *transactionCheck) markOfAnomaly(a *txn.Anomaly, keepsSnapshots bool) string {
 	if keepsSnapshots { // only write skew tells the two levels apart
 		return txn.G2Item.String()
 	}
@@ -270,7 +280,7 @@ func (w *Workload) markOfAnomaly(a *txn.Anomaly, keepsSnapshots bool) string {
 	for _, e := range a.Cycle {
 		keys = append(keys, e.Key)
 	}
-	mayBeStale := w.plan.weak() || !w.plan.isolation.RealTime()
+	mayBeStale := ch.plan.weak() || !ch.plan.isolation.RealTime()
 	if a.Type == txn.GSingle && mayBeStale && len(distinct(keys)) == 1 {
 		return a.Name()
 	}
@@ -278,9 +288,9 @@ func (w *Workload) markOfAnomaly(a *txn.Anomaly, keepsSnapshots bool) string {
 }
 
 // wrongListings returns the first scan that repeats a key, and the first one with a foreign key.
-func (w *Workload) wrongListings() []checker.Violation {
+func (ch *transactionCheck) wrongListings() []checker.Violation {
 	var repeated, foreign checker.Violation
-	for _, o := range w.history {
+	for _, o := range ch.history {
 		if len(o.repeated) > 0 && repeated.Rule == "" {
 			repeated = contradiction(WrongListing, fmt.Sprintf("%s lists %.60q twice", o.name(), o.repeated[0].Key), []*operation{o})
 			repeated.Mark = "scan repeats a key"
@@ -295,22 +305,22 @@ func (w *Workload) wrongListings() []checker.Violation {
 	return distinct([]checker.Violation{repeated, foreign})
 }
 
-// addTransactionEvidence demands a value from each kind that reads, since a weak level allows reads that are always empty.
-func (w *Workload) addTransactionEvidence(c *evidence.Counts) {
-	w.addListingEvidence(c)
-	c.WithoutOrder = evidence.One(w.lacksOrder)
-	if w.hasAnomaly {
+// addEvidence demands a value from each kind that reads, since a weak level allows reads that are always empty.
+func (ch *transactionCheck) addEvidence(c *evidence.Counts) {
+	ch.addListingEvidence(c)
+	c.WithoutOrder = evidence.One(ch.lacksOrder)
+	if ch.hasAnomaly {
 		c.AddNeed(evidence.Need{
 			Name: "shared-reads", Text: "further anomalies that share reads with a found one", Help: "fix that one", Optional: true,
 		})
 	}
 	hasValue := func(s access) bool { return s.Value != "" }
-	for _, v := range w.plan.verbs {
+	for _, v := range ch.plan.verbs {
 		if !v.isTransaction() || v.weight == 0 {
 			continue
 		}
 		var committed, observed uint64
-		for _, o := range w.history {
+		for _, o := range ch.history {
 			if o.is(v.name) && o.outcome == answered {
 				committed++
 				observed += evidence.One(slices.ContainsFunc(o.firstReads(), hasValue))

@@ -37,7 +37,7 @@ func (w *Workload) addTransaction(line string) {
 		}
 	}
 	if o.is(Scan) {
-		w.takeRows(o, rows)
+		checkOf[*transactionCheck](w.checks).takeRows(o, rows)
 	}
 	w.history, w.events = append(w.history, o), max(w.events, o.call, o.ret)
 }
@@ -110,9 +110,9 @@ func TestTransactionsWhoseSearchGivesUp(t *testing.T) {
 		for _, line := range []string{"txn 1 4 k0<a", "txn 2 5 k0<", "txn 3 6 " + read} {
 			b.addTransaction(line)
 		}
-		_, why := b.judgeTransactions(b.inParts())
+		_, why := checkOf[*transactionCheck](b.checks).judgeTransactions(nil)
 		var c evidence.Counts
-		b.addTransactionEvidence(&c)
+		checkOf[*transactionCheck](b.checks).addEvidence(&c)
 		if c.WithoutOrder != 1 || strings.Contains(why, "Remove the operation delete") != isUndecided {
 			t.Errorf("%s: got %d runs and %q", read, c.WithoutOrder, why)
 		}
@@ -157,7 +157,7 @@ func TestTransactionsOnOldSnapshotsPass(t *testing.T) {
 		for seed := range uint64(10) {
 			b := newBench(t, Settings{Model: "kv", Isolation: level, Operations: map[string]int{"get": 1, "put": 1, Txn: 1}})
 			b.addOldSnapshots(seed, seed%2 == 1)
-			if j := b.Workload.judge(); len(j.Violations) > 0 || b.lacksOrder {
+			if j := b.Workload.judge(); len(j.Violations) > 0 || checkOf[*transactionCheck](b.checks).lacksOrder {
 				t.Errorf("%s, seed %d: got %v, %q", level, seed, j.Violations, j.Undecided)
 			}
 		}
@@ -196,7 +196,7 @@ func TestScansWithSwappedValues(t *testing.T) {
 		})
 		o := b.playScans(slices.Reverse)
 		var c evidence.Counts
-		b.addListingEvidence(&c)
+		checkOf[*transactionCheck](b.checks).addListingEvidence(&c)
 		if (len(o.Violations) > 0) != slices.Contains(keys, "t:k0") || (len(c.Needs) > 0) != (keys == nil) {
 			t.Errorf("%v: got %v and %v", keys, o.Violations, c.Needs)
 		}
@@ -215,7 +215,7 @@ func TestUncheckedPartsOfTransactionsAreNamed(t *testing.T) {
 		}
 		b.Workload.judge()
 		var c evidence.Counts
-		b.addTransactionEvidence(&c)
+		checkOf[*transactionCheck](b.checks).addEvidence(&c)
 		got := ""
 		for _, need := range c.Needs {
 			if need.Optional && need.Met == 0 {

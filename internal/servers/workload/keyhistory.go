@@ -14,8 +14,8 @@ import (
 
 // keyHistory is the history of one key, without the demands that its wrong answers have broken.
 type keyHistory struct {
-	workload  *Workload
-	ops       []*operation // by position in Workload.history: nil, the operation, or a copy that demands less
+	run       *runState
+	ops       []*operation // by position in runState.history: nil, the operation, or a copy that demands less
 	steps     uint64       // that its searches may still make
 	undecided bool
 	wrong     []wrongAnswer
@@ -33,19 +33,19 @@ type keyHistory struct {
 
 // wrongAnswer is an answer that the checker has refused. Its violation has the identity of earlier versions.
 type wrongAnswer struct {
-	at        int // position in Workload.history
+	at        int // position in runState.history
 	harm      harm
 	violation checker.Violation
 }
 
-func (w *Workload) keyHistory(key string, steps uint64) *keyHistory {
-	w = w.inParts()
+func (run *runState) keyHistory(key string, steps uint64) *keyHistory {
+	run = run.inParts()
 	k := &keyHistory{
-		workload: w, ops: make([]*operation, len(w.history)), steps: steps,
+		run: run, ops: make([]*operation, len(run.history)), steps: steps,
 		writers: map[string]*operation{}, certainAt: map[string]int64{}, lastShown: map[string]int64{}, lost: map[string]harm{},
 	}
 	isCertain := func(value string, at int64) { k.certainAt[value] = min(at, cmp.Or(k.certainAt[value], at)) }
-	for i, o := range w.history {
+	for i, o := range run.history {
 		if o.Key != key || o.verb.does == unjudged {
 			continue
 		}
@@ -76,7 +76,7 @@ func (k *keyHistory) operations() []*operation {
 
 // judge finds a wrong answer for each harm of the key.
 func (k *keyHistory) judge() {
-	if k.workload.plan.weak() {
+	if k.run.plan.weak() {
 		k.judgeWrites()
 		return
 	}
@@ -91,7 +91,7 @@ func (k *keyHistory) judge() {
 	if at := slices.IndexFunc(k.wrong, func(a wrongAnswer) bool { return a.at == firstAnswer.at }); at >= 0 {
 		k.wrong[at].violation = firstAnswer.violation
 	} else {
-		firstAnswer.harm = k.missOf(k.workload.history[firstAnswer.at])
+		firstAnswer.harm = k.missOf(k.run.history[firstAnswer.at])
 		k.wrong = append(k.wrong, firstAnswer)
 	}
 	k.judgeOn(false, k.missOf, k.excuseMiss)
@@ -140,7 +140,7 @@ func (k *keyHistory) missedBy(read *operation) *recorded.Refusal {
 	}
 	h := historyOf(k.ops, true)
 	fresh := recorded.Operation{Attempt: k.ops[at].attempt(), Key: read.Key, Line: at}
-	fresh.Return = k.workload.events + 1
+	fresh.Return = k.run.events + 1
 	h.Operations = append(h.Operations, fresh)
 	if r := k.refusal(h); r != nil && r.Misfit.Return == fresh.Return {
 		return r
@@ -231,7 +231,7 @@ func (k *keyHistory) forget(isGone func(value string) bool) {
 
 // admit lets the failed or the refused writes take effect whose values reads have shown.
 func (k *keyHistory) admit(kind harmKind) {
-	for at, o := range k.workload.history {
+	for at, o := range k.run.history {
 		denied := kind == droppedValue && o.outcome == failed || kind == refusedValue && o.refused()
 		if _, shown := k.lastShown[o.Value]; shown && denied && k.writers[o.Value] == o {
 			open := *o

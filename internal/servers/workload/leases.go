@@ -1,7 +1,5 @@
 package workload
 
-// With Settings.TTL, package leases checks the locks in place of the checker of single keys.
-
 import (
 	"cmp"
 	"fmt"
@@ -22,6 +20,30 @@ const (
 	LeaseEndedEarly = "lease-ended-early"
 	LeaseNeverEnds  = "lease-never-ends"
 )
+
+// leaseCheck checks the locks in place of keyCheck, if they have a Settings.TTL.
+type leaseCheck struct {
+	idleCheck
+	expiry expiry
+}
+
+func newLeaseCheck(base idleCheck, _ []check) check { return &leaseCheck{idleCheck: base} }
+
+func leaseOperations(model string) map[string]Answer {
+	if model != lockModel {
+		return nil
+	}
+	return map[string]Answer{Renew: TruthAnswer}
+}
+
+func (p *Plan) addLeaseScope(scope map[string]int64) {
+	if p.TTL > 0 { // a shorter one demands less, and a longer one expires less often
+		scope["workload.ttl "+p.TTL.String()] = -1
+	}
+	if p.alwaysExpires {
+		scope["workload.always_expires"] = 1
+	}
+}
 
 // TTLInputs returns the placeholders for a ttl. It leaves out a unit in which that is not a whole number.
 func TTLInputs(ttl time.Duration) map[string]string {
@@ -53,40 +75,32 @@ func (p *Plan) planLeases(s *Settings) *SettingError {
 	return nil
 }
 
-func (w *Workload) chooseTTL(o *operation) {
-	if w.plan.TTL > 0 {
-		o.inputs.Values = TTLInputs(w.plan.TTL)
+func (ch *leaseCheck) begin(o *operation) {
+	if ch.plan.TTL > 0 {
+		o.inputs.Values = TTLInputs(ch.plan.TTL)
 	}
 }
 
 // SetClocks takes the clocks of all servers, at the start and after each change.
-func (w *Workload) SetClocks(servers []leases.Clock) {
-	w.clocks = append(w.clocks, leases.Period{Since: w.now(), Servers: servers})
+func (run *runState) SetClocks(servers []leases.Clock) {
+	run.clocks = append(run.clocks, leases.Period{Since: run.now(), Servers: servers})
 }
 
 func (o *operation) asksForLease() bool { return o.verb.does == acquires || o.verb.does == renews }
 
 func (o *operation) gotLease() bool { return o.did && o.asksForLease() }
 
-func (w *Workload) earliestEnd(lease *operation) sim.Time {
-	return w.clocks.EarliestEnd(lease.began, w.plan.TTL)
-}
-
-// withoutLeases returns the history for the checker of single keys.
-func (w *Workload) withoutLeases() []*operation {
-	if w.plan.TTL > 0 {
-		return nil
-	}
-	return w.history
+func (run *runState) earliestEnd(lease *operation) sim.Time {
+	return run.clocks.EarliestEnd(lease.began, run.plan.TTL)
 }
 
 // locks returns the operations of each lock that expires, except those without effect.
-func (w *Workload) locks() [][]*operation {
-	if w.plan.TTL == 0 {
+func (ch *leaseCheck) locks() [][]*operation {
+	if ch.plan.TTL == 0 {
 		return nil
 	}
-	all := make([][]*operation, w.config.Keys)
-	for _, o := range w.history {
+	all := make([][]*operation, ch.config.Keys)
+	for _, o := range ch.history {
 		if o.verb.does != unjudged && o.outcome != failed {
 			all[o.key] = append(all[o.key], o)
 		}
@@ -94,23 +108,25 @@ func (w *Workload) locks() [][]*operation {
 	return all
 }
 
-// judgeLeases adds the first violation with each identity. An early end without a restart explains those after one
+// judge adds the first violation with each identity. An early end without a restart explains those after one
 // whose leases have lasted at least as long.
-func (w *Workload) judgeLeases(all []checker.Violation) []checker.Violation {
+func (ch *leaseCheck) judge(j *verdict) {
 	type earlyEnd struct {
 		violation checker.Violation
 		lasted    sim.Time
 	}
 	var afterRestarts []earlyEnd
 	shortest := sim.Never // of the leases that ended early without a restart
-	for _, ops := range w.locks() {
-		conflicts, decided := leases.Check(w.leaseHistory(ops), w.budget())
+	for _, ops := range ch.locks() {
+		j.Stages.Parts++
+		j.Stages.OperationsJudged += uint64(len(ops))
+		conflicts, decided := leases.Check(ch.leaseHistory(ops), ch.budget())
 		if !decided {
-			w.unchecked = fmt.Sprintf("the search for a legal order of %s gave up: use fewer clients", ops[0].Key)
+			ch.unchecked = fmt.Sprintf("the search for a legal order of %s gave up: use fewer clients", ops[0].Key)
 		}
 		for _, c := range conflicts {
-			v := w.leaseViolation(ops, c)
-			if c.Lease != leases.NoLease && !w.config.Control {
+			v := ch.leaseViolation(ops, c)
+			if c.Lease != leases.NoLease && !ch.config.Control {
 				lasted := ops[c.Wrong].ended - ops[c.Lease].began
 				if v.Mark != noRestart.String() {
 					afterRestarts = append(afterRestarts, earlyEnd{violation: v, lasted: lasted})
@@ -118,50 +134,49 @@ func (w *Workload) judgeLeases(all []checker.Violation) []checker.Violation {
 				}
 				shortest = min(shortest, lasted)
 			}
-			all = withNew(all, v)
+			j.Violations = withNew(j.Violations, v)
 		}
 	}
 	for _, end := range afterRestarts {
 		if end.lasted < shortest {
-			all = withNew(all, end.violation)
+			j.Violations = withNew(j.Violations, end.violation)
 		}
 	}
-	if w.plan.TTL > 0 && w.config.Control && !w.leaseOutlastsFaults() {
-		w.unchecked = "the lease could expire before the servers were back"
+	if ch.plan.TTL > 0 && ch.config.Control && !ch.leaseOutlastsFaults() {
+		ch.unchecked = "the lease could expire before the servers were back"
 	}
-	return all
 }
 
-func (w *Workload) leaseHistory(ops []*operation) []leases.Operation {
+func (ch *leaseCheck) leaseHistory(ops []*operation) []leases.Operation {
 	const usualOffset = 10 * time.Microsecond // wall clocks differ by less than this without a fault
 	verbs := map[effect]leases.Verb{acquires: leases.Acquire, releases: leases.Release, renews: leases.Renew}
 	all := make([]leases.Operation, len(ops))
 	for i, o := range ops {
 		all[i] = leases.Operation{
 			Verb: verbs[o.verb.does], Client: int(o.client), Call: o.call, Return: o.ret,
-			Refused: o.refused(), Ended: o.ended, Until: w.earliestEnd(o),
+			Refused: o.refused(), Ended: o.ended, Until: ch.earliestEnd(o),
 		}
-		if o.gotLease() && all[i].Until < o.began.Add(w.plan.TTL-usualOffset) {
-			w.config.Run.Exempt(checker.ExemptLeaseClocks)
+		if o.gotLease() && all[i].Until < o.began.Add(ch.plan.TTL-usualOffset) {
+			ch.config.Run.Exempt(checker.ExemptLeaseClocks)
 		}
 	}
 	return all
 }
 
-func (w *Workload) leaseViolation(ops []*operation, c leases.Conflict) checker.Violation {
+func (ch *leaseCheck) leaseViolation(ops []*operation, c leases.Conflict) checker.Violation {
 	o := ops[c.Wrong]
 	if c.Lease == leases.NoLease {
-		return w.wrongHolder(o, ops[:c.Wrong])
+		return ch.wrongHolder(o, ops[:c.Wrong])
 	}
 	lease := ops[c.Lease]
 	since := func(at sim.Time) time.Duration { return time.Duration(at - lease.began).Round(time.Microsecond) }
 	text := fmt.Sprintf("%s shows that the lease of %s had ended %v after its call, but ttl is %v",
-		o.name(), lease.name(), since(o.ended), w.plan.TTL)
-	if least := since(w.earliestEnd(lease)); least < w.plan.TTL {
+		o.name(), lease.name(), since(o.ended), ch.plan.TTL)
+	if least := since(ch.earliestEnd(lease)); least < ch.plan.TTL {
 		text += fmt.Sprintf(" (%v with the clocks of this run)", least)
 	}
 	v := contradiction(LeaseEndedEarly, text, []*operation{o, lease})
-	v.Mark = w.between(harm{}, lease, o).when()
+	v.Mark = ch.between(harm{}, lease, o).when()
 	if o.client == lease.client && o.verb.does == acquires {
 		v.Detail += withAdvice("The server must refuse acquire also for the holder")
 	}
@@ -169,7 +184,7 @@ func (w *Workload) leaseViolation(ops []*operation, c leases.Conflict) checker.V
 }
 
 // wrongHolder returns the violation of a response that the end of a lease cannot explain.
-func (w *Workload) wrongHolder(o *operation, earlier []*operation) checker.Violation {
+func (ch *leaseCheck) wrongHolder(o *operation, earlier []*operation) checker.Violation {
 	var change *operation
 	for _, other := range earlier {
 		if other.did {
@@ -182,20 +197,20 @@ func (w *Workload) wrongHolder(o *operation, earlier []*operation) checker.Viola
 	}
 	text := fmt.Sprintf("%s has no legal order once %s returned", o.Key, o.name())
 	v := contradiction("not-linearizable", text, distinct([]*operation{o, change}))
-	v.Mark = w.between(h, change, o).mark()
+	v.Mark = ch.between(h, change, o).mark()
 	return v
 }
 
 // leaseOutlastsFaults reports whether the last holder has had a final response in time. Only then must the self-check see a loss.
-func (w *Workload) leaseOutlastsFaults() bool {
+func (ch *leaseCheck) leaseOutlastsFaults() bool {
 	var lease *operation
-	for _, o := range w.locks()[heldKey] {
-		if o.gotLease() && o.ended <= w.finalAt {
+	for _, o := range ch.locks()[heldKey] {
+		if o.gotLease() && o.ended <= ch.finalAt {
 			lease = o
 		}
 		isLast := o.Final || o.outcome == unknown
 		if isLast && lease != nil && o.client == lease.client {
-			return o.outcome == answered && o.ended < w.earliestEnd(lease)
+			return o.outcome == answered && o.ended < ch.earliestEnd(lease)
 		}
 	}
 	return false
@@ -208,8 +223,8 @@ type leaseCounts struct {
 	expired   uint64
 }
 
-func (w *Workload) countLeases(ops []*operation, n *leaseCounts) {
-	ttl := w.plan.TTL
+func (ch *leaseCheck) countLeases(ops []*operation, n *leaseCounts) {
+	ttl := ch.plan.TTL
 	var lease, acquired, counted *operation
 	for _, o := range ops {
 		switch {
@@ -220,7 +235,7 @@ func (w *Workload) countLeases(ops []*operation, n *leaseCounts) {
 			lease, acquired = o, cmp.Or(acquired, o)
 		case lease == counted, o.client == lease.client:
 		case o.verb.does == acquires && o.refused():
-			isLate := o.began >= lease.began.Add(ttl-ttl/4) && o.ended < w.earliestEnd(lease)
+			isLate := o.began >= lease.began.Add(ttl-ttl/4) && o.ended < ch.earliestEnd(lease)
 			if isLate && !isReleased(lease, o, ops) {
 				counted = lease
 				n.contended++
@@ -239,13 +254,13 @@ func isReleased(lease, by *operation, ops []*operation) bool {
 	})
 }
 
-func (w *Workload) addLeaseEvidence(c *evidence.Counts) {
-	if w.plan.TTL == 0 {
+func (ch *leaseCheck) addEvidence(c *evidence.Counts) {
+	if ch.plan.TTL == 0 {
 		return
 	}
 	var n leaseCounts
-	for _, ops := range w.locks() {
-		w.countLeases(ops, &n)
+	for _, ops := range ch.locks() {
+		ch.countLeases(ops, &n)
 	}
 	c.Checked.Add("lease", n.contended)
 	c.AddNeed(evidence.Need{
@@ -256,7 +271,7 @@ func (w *Workload) addLeaseEvidence(c *evidence.Counts) {
 		Name: "no-expiry", Text: "no lease expired", Met: n.expired,
 		Help: "lower ttl, or raise recovery under [faults] to five times ttl",
 	})
-	if w.plan.draws(Renew) {
+	if ch.plan.draws(Renew) {
 		c.AddNeed(evidence.Need{
 			Name: "no-renewal", Text: "no other client asked for a lock late in a renewed lease", Met: n.renewed,
 			Help: "run more seeds, with a ttl below half of window under [faults]",
@@ -264,11 +279,11 @@ func (w *Workload) addLeaseEvidence(c *evidence.Counts) {
 	}
 	c.AddNeed(evidence.Need{
 		Name: "no-expiry", Text: "that leases from the time of the faults expire", Help: "set always_expires",
-		Met: evidence.One(w.plan.alwaysExpires), Optional: true,
+		Met: evidence.One(ch.plan.alwaysExpires), Optional: true,
 	})
-	if w.plan.alwaysExpires {
+	if ch.plan.alwaysExpires {
 		c.AddNeed(evidence.Need{
-			Name: "no-expiry", Text: "no run had the time to check always_expires", Met: evidence.One(w.expiry.isComplete),
+			Name: "no-expiry", Text: "no run had the time to check always_expires", Met: evidence.One(ch.expiry.isComplete),
 			Help: "lower ttl, or raise recovery under [faults] to five times ttl",
 		})
 	}

@@ -15,7 +15,7 @@ import (
 	"raftsim/sim"
 )
 
-// finalScans says how far a client is with that.
+// finalScans is the progress of one client through its final scans.
 type finalScans struct {
 	done          int // servers
 	since, nextAt sim.Time
@@ -23,54 +23,49 @@ type finalScans struct {
 	answeredAt    sim.Time
 }
 
-func (c *client) owesScan() bool {
-	p := c.workload.plan
+func (ch *transactionCheck) lags(c *client) bool {
+	p := ch.plan
 	mayBeOld := !p.isolation.RealTime() && p.has(Scan) && p.chooses(c.kind, position(p.verbs, Scan))
-	return mayBeOld && c.scans.done < len(c.servers) && !c.workload.config.Control
+	return mayBeOld && ch.scans[c.id-1].done < len(c.servers) && !ch.config.Control
 }
 
-func (w *Workload) owesScans() bool {
-	for i := range w.clients {
-		if w.clients[i].owesScan() {
+func (ch *transactionCheck) planFinal(c *client, part finalPart) bool {
+	if part != catchingUp || !ch.lags(c) {
+		return false
+	}
+	s := &ch.scans[c.id-1]
+	s.since, c.beginAt = cmp.Or(s.since, ch.now()), sim.Never
+	for ; ch.lags(c); s.done++ {
+		if server := c.servers[s.done]; !ch.gone(server) && !ch.lacksMajority() {
+			c.next, c.beginAt = choice{verb: position(ch.plan.verbs, Scan), server: server, isExtra: true}, s.nextAt
 			return true
 		}
 	}
 	return false
 }
 
-func (c *client) planScan() {
-	w, s := c.workload, &c.scans
-	s.since, c.beginAt = cmp.Or(s.since, w.now()), sim.Never
-	for ; c.owesScan(); s.done++ {
-		if server := c.servers[s.done]; !w.gone(server) && !w.lacksMajority() {
-			c.next, c.beginAt = choice{verb: position(w.plan.verbs, Scan), server: server, isExtra: true}, s.nextAt
-			return
-		}
-	}
-}
-
-// takeFinalScan takes any operation that has ended.
-func (c *client) takeFinalScan(o *operation) {
+// end goes on to the next server if a final scan has the newest state.
+func (ch *transactionCheck) end(c *client, o *operation, _ *message) {
 	const pausesOfScans = 8 // like pausesOfRounds
-	w, s := c.workload, &c.scans
+	s := &ch.scans[c.id-1]
 	if s.since == 0 || !o.is(Scan) {
 		return
 	}
 	if o.outcome == answered {
-		s.missed, s.answeredAt = w.missedByScan(o), w.now()
+		s.missed, s.answeredAt = ch.missedByScan(o), ch.now()
 		if s.missed.Rule == "" {
 			s.done++
 			return
 		}
 	}
-	s.nextAt = w.now().Add(max(retryPause, time.Duration(w.now()-s.since)/pausesOfScans))
+	s.nextAt = ch.now().Add(max(retryPause, time.Duration(ch.now()-s.since)/pausesOfScans))
 }
 
 // missedByScan returns the zero value if a scan can have seen the newest state. What get misses too has its own finding.
-func (w *Workload) missedByScan(scan *operation) (v checker.Violation) {
+func (ch *transactionCheck) missedByScan(scan *operation) (v checker.Violation) {
 	lastGet := map[string]*operation{}
-	for _, o := range w.history {
-		if o.isRead() && !w.gone(o.asked) {
+	for _, o := range ch.history {
+		if o.isRead() && !ch.gone(o.asked) {
 			lastGet[o.Key] = o
 		}
 	}
@@ -79,11 +74,11 @@ func (w *Workload) missedByScan(scan *operation) (v checker.Violation) {
 		if get != nil && get.seen == s.Value {
 			continue
 		}
-		k := w.keyHistory(s.Key, w.budget())
+		k := ch.keyHistory(s.Key, ch.budget())
 		k.judgeWrites()
-		r := k.missedBy(w.partOf(scan, s))
+		r := k.missedBy(ch.partOf(scan, s))
 		if k.undecided {
-			w.rounds.undecided = append(w.rounds.undecided, s.Key)
+			ch.undecidedKeys = append(ch.undecidedKeys, s.Key)
 		}
 		if r == nil {
 			continue
@@ -96,23 +91,23 @@ func (w *Workload) missedByScan(scan *operation) (v checker.Violation) {
 	return v
 }
 
-// scansOverdue is Overdue for clients that owe only scans. It demands the same times as JudgeOpenKeys.
-func (w *Workload) scansOverdue(when string) {
+// overdue demands the same times as JudgeOpenKeys.
+func (ch *transactionCheck) overdue(when string) {
 	var cutOff string
-	for i := range w.clients {
-		c, phase := &w.clients[i], w.now()-w.finalAt
-		hadTime := w.now()-c.scans.since >= phase/2 && w.now()-c.scans.answeredAt <= phase/4
-		switch v := c.scans.missed; {
-		case !c.owesScan():
+	for i := range ch.clients {
+		c, phase := &ch.clients[i], ch.now()-ch.finalAt
+		hadTime := ch.now()-ch.scans[c.id-1].since >= phase/2 && ch.now()-ch.scans[c.id-1].answeredAt <= phase/4
+		switch v := ch.scans[c.id-1].missed; {
+		case !ch.lags(c):
 		case hadTime && v.Rule != "":
 			v.Detail += ". The server still gave this response " + when
-			w.config.Run.Findings.Add(v)
+			ch.config.Run.Findings.Add(v)
 			return
 		default:
 			cutOff = fmt.Sprintf("no scan of %s had the newest state %s: raise recovery under [faults]. %s", c.name(), when, c.failuresText())
 		}
 	}
-	w.cutOff = cmp.Or(w.cutOff, cutOff)
+	ch.cutOff = cmp.Or(ch.cutOff, cutOff)
 }
 
 // nameRows gives values the keys of the request. The client drops missing values, so only a full listing shows their places.
@@ -125,8 +120,8 @@ func nameRows(rows []requests.Row, keys []string) {
 	}
 }
 
-func (w *Workload) addListingEvidence(c *evidence.Counts) {
-	if slices.ContainsFunc(w.history, func(o *operation) bool { return o.hasBareValue }) {
+func (ch *transactionCheck) addListingEvidence(c *evidence.Counts) {
+	if slices.ContainsFunc(ch.history, func(o *operation) bool { return o.hasBareValue }) {
 		c.AddNeed(evidence.Need{
 			Name: "listed-keys", Text: "swapped keys in listings that have only values",
 			Help: "set row_key for scan, or Row.Key in Go", Optional: true,

@@ -15,7 +15,7 @@ const readsOfALoss = 6
 // missOf names an answer that is only wrong because reads must not be old. It can be that of a cas which
 // contradicts an earlier read.
 func (k *keyHistory) missOf(o *operation) harm {
-	w, write := k.workload, k.lastChange(o)
+	w, write := k.run, k.lastChange(o)
 	h := harm{kind: missedWrite, verb: w.plan.verbs[w.plan.final[0]].name}
 	if o.whole != nil {
 		h.verb, h.unlisted = o.Name, o.whole.is(Scan) && o.seen == ""
@@ -60,7 +60,7 @@ func (k *keyHistory) hasFailedDelete(write, read *operation) bool {
 
 // lossBefore names the loss that a read shows. Another server can show the write after the restart that dooms it.
 func (k *keyHistory) lossBefore(read *operation) harm {
-	w, write := k.workload, k.lastChange(read)
+	w, write := k.run, k.lastChange(read)
 	var last *operation
 	if seen := k.sightingsOfUnanswered(write, read); len(seen) > 0 {
 		write, last = seen[0], seen[len(seen)-1]
@@ -105,7 +105,7 @@ func (k *keyHistory) missesOfOneServer() (all []*operation) {
 		there := slices.DeleteFunc(k.readsAfter(write), func(o *operation) bool { return o.endedAt != last.endedAt || k.lastChange(o) != write })
 		there = there[max(0, len(there)-readsOfALoss):]
 		stays := len(there) == readsOfALoss && !slices.ContainsFunc(there, func(o *operation) bool { return !o.hasAnswerOf(last) })
-		if stays && k.returns(write, there[0]) && k.workload.hasPassed(write, last) {
+		if stays && k.returns(write, there[0]) && k.run.hasPassed(write, last) {
 			all = append(all, last)
 		}
 	}
@@ -113,9 +113,9 @@ func (k *keyHistory) missesOfOneServer() (all []*operation) {
 }
 
 // hasPassed reports whether the server of a read has shown a later write before, on any key.
-func (w *Workload) hasPassed(write, read *operation) bool {
+func (run *runState) hasPassed(write, read *operation) bool {
 	later := map[string]bool{}
-	for _, o := range w.history {
+	for _, o := range run.history {
 		later[o.Value] = o.call > write.ret
 		if o.isRead() && o.endedAt == read.endedAt && o.ret < read.call && slices.ContainsFunc(o.values(), func(value string) bool { return later[value] }) {
 			return true

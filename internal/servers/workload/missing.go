@@ -13,11 +13,11 @@ const CheckThePath = ", which the key missing covers: check the method and the p
 
 // explainMissing adds to some violations that an operation has only got errors that mean "missing", also for a key with a
 // value. The rule missing = [404] gives a wrong path that meaning. It reports whether there is such an operation.
-func (w *Workload) explainMissing(violations []checker.Violation) bool {
+func (ch *keyCheck) explainMissing(violations []checker.Violation) bool {
 	works := make(map[string]bool) // by the name of an operation
 	hasValue := make(map[int]bool) // by key: after its last write
 	var doubted []*operation
-	for _, o := range w.history {
+	for _, o := range ch.history {
 		switch {
 		case o.outcome != answered:
 		case o.reason == "":

@@ -231,12 +231,12 @@ func (o *operation) attempt() checker.Attempt {
 }
 
 // Accounts implements workload.Accountant. It leaves out operations that a built-in model does not judge.
-func (w *Workload) Accounts() []checker.Account {
+func (run *runState) Accounts() []checker.Account {
 	var all []checker.Account
-	for _, o := range w.history {
-		if o.verb.does != unjudged || o.verb.isTransaction() || w.plan.model == ownModel {
+	for _, o := range run.history {
+		if o.verb.does != unjudged || o.verb.isTransaction() || run.plan.model == ownModel {
 			a := o.account()
-			a.Weak = w.plan.weak() && (o.verb.does == reads || o.verb.does == readsLog)
+			a.Weak = run.plan.weak() && (o.verb.does == reads || o.verb.does == readsLog)
 			all = append(all, a)
 		}
 	}

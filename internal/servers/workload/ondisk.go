@@ -7,14 +7,14 @@ var valueForm = regexp.MustCompile(`c\d{1,4}-\d{1,10}(-\d)?`)
 
 // WritesOnlyIn returns the written values that one content of a file has and a later one lacks, each with its key,
 // the oldest first. It is a hint for people: it misses values that a server has encoded or compressed.
-func (w *Workload) WritesOnlyIn(before, after []byte) (keys, values []string) {
-	w = w.inParts()
+func (run *runState) WritesOnlyIn(before, after []byte) (keys, values []string) {
+	run = run.inParts()
 	written := map[string]bool{}
-	for _, o := range w.history {
+	for _, o := range run.history {
 		written[o.written()] = true
 	}
 	had, has := valuesIn(before, written), valuesIn(after, written)
-	for _, o := range w.history {
+	for _, o := range run.history {
 		if value := o.written(); had[value] && !has[value] {
 			keys, values = append(keys, o.Key), append(values, value)
 		}

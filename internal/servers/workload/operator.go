@@ -47,7 +47,7 @@ func (w *Workload) order(who sim.ProcID, m *message) {
 		if action != Restart && action != Stop {
 			w.retired[at] = action == Retire
 		}
-		w.InspectSoon()
+		w.Replicas.InspectSoon()
 		w.orders = append(w.orders, Order{Action: action, Client: who, Server: server, Args: m.Args})
 	}
 }

@@ -23,7 +23,7 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 		at := sim.Time(v.At)
 		v = w.Named(v)
 		if v.Rule == replicasDiffer { // the wrong answers since the server last agreed are likely to come from its state
-			at = max(before, w.inspector.states.since[v.Mark])
+			at = max(before, w.Replicas.states.since[v.Mark])
 		}
 		all, before = append(all, dated{Violation: v, at: at}), at
 	}
@@ -38,10 +38,10 @@ func (w *Workload) inOrder(seen, judged []checker.Violation) (ordered []checker.
 }
 
 // Named returns a violation of the run with the name that Conclude would give it now.
-func (w *Workload) Named(v checker.Violation) checker.Violation {
+func (run *runState) Named(v checker.Violation) checker.Violation {
 	// A standstill that needs no fault is not the one that a fault causes.
 	isStandstill := v.Property == checker.Liveness && v.Rule != LeaseNeverEnds
-	if isStandstill && w.config.Faults != nil && len(w.config.Faults()) == 0 {
+	if isStandstill && run.config.Faults != nil && len(run.config.Faults()) == 0 {
 		return renamed(v, "without faults")
 	}
 	return v
@@ -49,15 +49,15 @@ func (w *Workload) Named(v checker.Violation) checker.Violation {
 
 // happened returns the time of a violation in the history. A built-in model names the wrong answer first. The judge of
 // a client may not know which answer is wrong, so its contradiction exists once all its operations have ended.
-func (w *Workload) happened(v checker.Violation) (at sim.Time) {
+func (run *runState) happened(v checker.Violation) (at sim.Time) {
 	named := v.Against.Operations[:]
 	if v.Rule != ownJudge {
 		named = named[:1]
 	}
-	for _, o := range w.history {
+	for _, o := range run.history {
 		if slices.Contains(named, struct{ Client, Seq uint64 }{Client: o.client, Seq: o.Number}) {
 			at = max(at, o.began, o.ended)
 		}
 	}
-	return cmp.Or(at, w.now())
+	return cmp.Or(at, run.now())
 }

@@ -11,34 +11,34 @@ import (
 	"raftsim/checker"
 )
 
-// inParts returns a copy of the workload for the checker, whose history has the parts in place of the transactions.
+// inParts returns a copy of the run for the checker, whose history has the parts in place of the transactions.
 // It lacks dirty reads, which isolation.go names.
-func (w *Workload) inParts() *Workload {
-	if w.isInParts || !w.plan.hasTransactions() {
-		return w
+func (run *runState) inParts() *runState {
+	if run.isInParts || !run.plan.hasTransactions() {
+		return run
 	}
-	split, dirty := *w, w.dirtyValues()
+	split, dirty := *run, run.dirtyValues()
 	split.history, split.isInParts = nil, true
-	for _, o := range w.history {
+	for _, o := range run.history {
 		if !o.verb.isTransaction() {
 			split.history = append(split.history, o)
 		}
 		for _, s := range slices.Concat(o.firstReads(), o.lastWrites()) {
-			split.history = append(split.history, w.partOf(o, s))
+			split.history = append(split.history, run.partOf(o, s))
 		}
 	}
 	split.history = slices.DeleteFunc(split.history, func(o *operation) bool { return dirty[o.seen] })
 	return &split
 }
 
-func (w *Workload) partOf(o *operation, s access) *operation {
+func (run *runState) partOf(o *operation, s access) *operation {
 	part := *o
 	part.whole, part.transaction = o, transaction{}
 	part.Key, part.key, part.Value = s.Key, numberAfter("k", s.Key), s.Value
 	part.verb = &verb{name: o.Name, does: writes}
 	if !s.Write {
 		part.verb.does, part.seen, part.Value = reads, s.Value, ""
-		part.mayBeOld = !w.plan.isolation.RealTime()
+		part.mayBeOld = !run.plan.isolation.RealTime()
 	} else if s.Value == "" {
 		part.verb.does = deletes
 	}
@@ -56,19 +56,19 @@ func wholeOperations(parts []*operation) (all []*operation) {
 }
 
 // isAboutPart reports whether the wrong response of a violation is that of a transaction.
-func (w *Workload) isAboutPart(v checker.Violation) bool {
+func (ch *keyCheck) isAboutPart(v checker.Violation) bool {
 	wrong := v.Against.Operations[0]
-	return slices.ContainsFunc(w.history, func(o *operation) bool {
+	return slices.ContainsFunc(ch.history, func(o *operation) bool {
 		return o.whole != nil && o.client == wrong.Client && o.Number == wrong.Seq
 	})
 }
 
 // adviseOnRefusals is for servers whose cas is a transaction on an old snapshot. The level alone must not allow that:
 // other servers have old listings and a linearizable cas, and would pass with any refusal.
-func (w *Workload) adviseOnRefusals(violations []checker.Violation) {
+func (ch *keyCheck) adviseOnRefusals(violations []checker.Violation) {
 	mark := harm{kind: wrongRefusal, verb: "cas"}.mark()
 	for i, v := range violations {
-		if v.Mark == mark && !w.plan.isolation.RealTime() {
+		if v.Mark == mark && !ch.plan.isolation.RealTime() {
 			violations[i].Detail += withAdvice("A cas must be linearizable at each level. If it may compare an old state, " +
 				"list its refusal under no_effect, or return simclient.NoEffect")
 		}
@@ -76,11 +76,11 @@ func (w *Workload) adviseOnRefusals(violations []checker.Violation) {
 }
 
 // adviseOnLevel tells the violations of single keys from those of the level, which may order writes against real time.
-func (w *Workload) adviseOnLevel(violations []checker.Violation) {
-	if len(violations) == 0 || w.plan.isolation.RealTime() {
+func (ch *transactionCheck) adviseOnLevel(violations []checker.Violation) {
+	if len(violations) == 0 || ch.plan.isolation.RealTime() {
 		return
 	}
-	result, allows := w.checkLevel(w.transactions(nil), w.plan.isolation, adviceSteps), "would allow"
+	result, allows := ch.checkLevel(ch.transactions(nil), ch.plan.isolation, adviceSteps), "would allow"
 	if result.Anomalies != nil {
 		return
 	}
@@ -89,7 +89,7 @@ func (w *Workload) adviseOnLevel(violations []checker.Violation) {
 	}
 	for i := range violations {
 		violations[i].Detail += withAdvice(fmt.Sprintf("The level %s alone %s this. But at each level, the writes of a key "+
-			"must be linearizable, and get must follow the key reads", w.plan.isolation, allows))
+			"must be linearizable, and get must follow the key reads", ch.plan.isolation, allows))
 	}
 }
 
@@ -120,9 +120,9 @@ func writesKey(steps []access, key string) bool {
 }
 
 // dirtyValues returns the values whose transactions have aborted, or have overwritten them.
-func (w *Workload) dirtyValues() map[string]bool {
+func (run *runState) dirtyValues() map[string]bool {
 	dirty := map[string]bool{}
-	for _, o := range w.history {
+	for _, o := range run.history {
 		for i, s := range o.steps {
 			if s.Write && s.Value != "" {
 				dirty[s.Value] = o.outcome == failed || writesKey(o.steps[i+1:], s.Key)

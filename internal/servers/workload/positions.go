@@ -20,22 +20,44 @@ const (
 	ofKeyTilDelete = "key-until-delete"
 )
 
-// RecentPosition is the placeholder that chooseRecentPosition sets.
+// positionCheck checks the numbers in responses: revisions, offsets, ids, fencing tokens and versions.
+type positionCheck struct {
+	idleCheck
+	versions []seenVersion
+	claims   *claims // nil until judge has had something to check
+}
+
+func newPositionCheck(base idleCheck, _ []check) check { return &positionCheck{idleCheck: base} }
+
+func positionOperations(model string) map[string]Answer {
+	if verbsOf(model) == nil {
+		return nil
+	}
+	return map[string]Answer{Next: AnyAnswer}
+}
+
+func (p *Plan) addPositionScope(scope map[string]int64) {
+	if p.positions != "" {
+		scope["workload.positions"] = int64(slices.Index([]string{"", ofKeyTilDelete, ofKey, ofStore}, p.positions))
+	}
+}
+
+// RecentPosition is the placeholder that positionCheck.begin sets.
 const RecentPosition = "position"
 
-// chooseRecentPosition gives an unjudged operation, such as a compaction, a position that a response has named. The plainest
+// begin gives an unjudged operation, such as a compaction, a position that a response has named. The plainest
 // choice is the newest one. The others are that of the last delete, and one of the last few.
-func (w *Workload) chooseRecentPosition(o *operation) {
-	if w.plan.positions == "" || o.verb.does != unjudged || o.verb.optional {
+func (ch *positionCheck) begin(o *operation) {
+	if ch.plan.positions == "" || o.verb.does != unjudged || o.verb.optional {
 		return
 	}
 	const choices, mostRecent = 4, 8
 	var recent []uint64
 	var newest, deleted uint64
-	for at := len(w.history) - 1; at >= 0 && len(recent) < mostRecent; at-- {
-		other := w.history[at]
+	for at := len(ch.history) - 1; at >= 0 && len(recent) < mostRecent; at-- {
+		other := ch.history[at]
 		position := cmp.Or(other.results.CurrentPosition, other.results.Position)
-		sharesPositions := !other.is(Next) && (w.plan.positions == ofStore || other.key == o.key)
+		sharesPositions := !other.is(Next) && (ch.plan.positions == ofStore || other.key == o.key)
 		if position == nil || !sharesPositions || other.outcome != answered {
 			continue
 		}
@@ -55,7 +77,7 @@ func (w *Workload) chooseRecentPosition(o *operation) {
 		chosen = recent[int(o.Draw/choices)%len(recent)]
 	}
 	o.setInput(RecentPosition, strconv.FormatUint(chosen, 10))
-	if slices.Contains(w.plan.kindOf(o.client).positions.Senders, o.Name) {
+	if slices.Contains(ch.plan.kindOf(o.client).positions.Senders, o.Name) {
 		o.details = fmt.Sprintf(" (position=%d)", chosen)
 	}
 }
@@ -82,7 +104,7 @@ func (f PositionField) in(o *operation) *uint64 {
 }
 
 // planPositions checks Settings.Positions. It gives Next to every run, because one without ids is inconclusive.
-func (p *Plan) planPositions() *SettingError {
+func (p *Plan) planPositions(*Settings) *SettingError {
 	if at := position(p.verbs, Next); p.has(Next) {
 		p.verbs[at].always = !p.verbs[at].seldom
 	}
@@ -148,17 +170,17 @@ func (o *operation) positionText() (text string) {
 }
 
 // hasPositions reports whether the run should have positions other than ids. A Go client can report them without the key positions.
-func (w *Workload) hasPositions() bool {
-	return w.plan.positions != "" && !w.plan.has(Next) || slices.ContainsFunc(w.history, func(o *operation) bool {
+func (ch *positionCheck) hasPositions() bool {
+	return ch.plan.positions != "" && !ch.plan.has(Next) || slices.ContainsFunc(ch.history, func(o *operation) bool {
 		return o.results.Position != nil && !o.is(Next) || o.results.CurrentPosition != nil
 	})
 }
 
 // fieldsDueIn returns the positions that the response to an operation must have.
-func (w *Workload) fieldsDueIn(o *operation) (due []PositionField) {
+func (ch *positionCheck) fieldsDueIn(o *operation) (due []PositionField) {
 	hasSucceeded := o.outcome == answered && (o.verb.does == unjudged || o.did)
-	mustName := w.claims.writeOf(o) != nil || hasSucceeded
-	for _, f := range w.plan.kindOf(o.client).positions.Fields {
+	mustName := ch.claims.writeOf(o) != nil || hasSucceeded
+	for _, f := range ch.plan.kindOf(o.client).positions.Fields {
 		if mustName && f.Operation == o.Name {
 			due = append(due, f)
 		}
@@ -168,20 +190,20 @@ func (w *Workload) fieldsDueIn(o *operation) (due []PositionField) {
 
 // noteLackingPositions makes the run inconclusive if the position of a write is lacking. Only the first write of a key may
 // lack it, because some servers leave out a 0.
-func (w *Workload) noteLackingPositions() {
+func (ch *positionCheck) noteLackingPositions() {
 	type source struct {
 		client uint64
 		name   string
 	}
 	reports := map[source]bool{}
-	for _, o := range w.history {
+	for _, o := range ch.history {
 		if o.results.Position != nil {
 			reports[source{client: o.client, name: o.Name}] = true
 		}
 	}
 	firstAt := map[counter]int64{}
-	for _, o := range w.history {
-		write, of := w.claims.writeOf(o), counter{key: o.Key}
+	for _, o := range ch.history {
+		write, of := ch.claims.writeOf(o), counter{key: o.Key}
 		if write == nil {
 			continue
 		}
@@ -192,42 +214,42 @@ func (w *Workload) noteLackingPositions() {
 		if write.call <= firstAt[of] {
 			continue
 		}
-		for _, f := range w.fieldsDueIn(o) {
-			if f.in(o) == nil && w.unchecked == "" {
-				w.unchecked = fmt.Sprintf("%s got %#q from %s, which has no position at %q. Correct that request in %s",
-					o.Name, sim.Printable(o.response), o.endedAt, f.Place, w.config.File)
+		for _, f := range ch.fieldsDueIn(o) {
+			if f.in(o) == nil && ch.unchecked == "" {
+				ch.unchecked = fmt.Sprintf("%s got %#q from %s, which has no position at %q. Correct that request in %s",
+					o.Name, sim.Printable(o.response), o.endedAt, f.Place, ch.config.File)
 			}
 		}
-		if o.results.Position == nil && reports[source{client: o.client, name: o.Name}] && w.unchecked == "" {
-			w.unchecked = fmt.Sprintf("%s (%s) has no position, unlike others of its client: call simclient.Position after each success", o.name(), o.what())
+		if o.results.Position == nil && reports[source{client: o.client, name: o.Name}] && ch.unchecked == "" {
+			ch.unchecked = fmt.Sprintf("%s (%s) has no position, unlike others of its client: call simclient.Position after each success", o.name(), o.what())
 		}
 	}
 }
 
-func (w *Workload) addPositionEvidence(c *evidence.Counts) {
-	if w.claims == nil {
+func (ch *positionCheck) addEvidence(c *evidence.Counts) {
+	if ch.claims == nil {
 		return
 	}
 	add := func(kind counterKind, help string) {
-		noun, count := w.plan.nounOf(kind), w.claims.compared(kind)
+		noun, count := ch.plan.nounOf(kind), ch.claims.compared(kind)
 		c.Checked.Add(noun, count)
 		c.AddNeed(evidence.Need{Name: "no-position", Text: "no two " + noun + "s were compared", Help: help, Met: count})
 	}
-	hasPositions := w.hasPositions()
+	hasPositions := ch.hasPositions()
 	if hasPositions {
 		add(ofPositions, "give the writes of a built-in model the key position, or call simclient.Position in a Go client")
 	}
-	if w.plan.draws(Next) {
+	if ch.plan.draws(Next) {
 		add(ofIDs, "check the request next, or call simclient.Position in a Go client")
 	}
-	for _, o := range w.history {
-		if hasPositions && w.claims.writeOf(o) == o {
+	for _, o := range ch.history {
+		if hasPositions && ch.claims.writeOf(o) == o {
 			c.AddNeed(evidence.Need{
 				Name: "no-position", Text: "the positions of " + o.Name, Help: "add position, or call simclient.Position",
 				Met: evidence.One(o.results.Position != nil), Optional: true,
 			})
 		}
-		for _, f := range w.fieldsDueIn(o) {
+		for _, f := range ch.fieldsDueIn(o) {
 			c.AddNeed(evidence.Need{
 				Name: "no-position", Text: fmt.Sprintf("no response to %s had a position at %q", f.Operation, f.Place),
 				Help: "name a field with a whole number from 0", Met: evidence.One(f.in(o) != nil),

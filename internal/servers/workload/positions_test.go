@@ -39,7 +39,7 @@ func (w *Workload) addWithPositions(line string) {
 		case 'c':
 			o.results.CurrentPosition = &number
 		case 'v':
-			w.versions = append(w.versions, seenVersion{by: o, value: o.Value, version: word})
+			w.Positions.versions = append(w.Positions.versions, seenVersion{by: o, value: o.Value, version: word})
 		case 'n':
 			o.endedAt = word
 		case 'u':
@@ -138,7 +138,7 @@ func TestRefusalAfterTheRevisionWentBack(t *testing.T) {
 		for _, line := range []string{"put k0 a 1 2 p2", "put k0 b 3 4 " + second, "compact k0 - 5 6", "put k0 c 7 8 p4", "watch k0 - 9 10"} {
 			b.addWithPositions(line)
 		}
-		b.watching.streams = []*stream{{by: b.history[4], last: 3, compacted: true, operationsAtEnd: 5}}
+		checkOf[*watchCheck](b.checks).streams = []*stream{{by: b.history[4], last: 3, compacted: true, operationsAtEnd: 5}}
 		if j := b.Workload.judge(); (b.unchecked == "") != hasVerdict || (j.Violations != nil) != hasVerdict {
 			t.Errorf("%s: got %q and %v", second, b.unchecked, j.Violations)
 		}

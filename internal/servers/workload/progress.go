@@ -33,25 +33,35 @@ const (
 	gapsOfOutage  = 4 // an outage ends if no client tries for this part of Progress.Within
 )
 
-// judgeProgress takes an operation that has ended.
-func (w *Workload) judgeProgress(o *operation, plain bool) {
-	demand := w.config.Progress
-	if demand == nil || w.final || !w.serves {
+// progressCheck checks Config.Progress.
+type progressCheck struct {
+	idleCheck
+	outages    [progressVerbs]outage
+	answeredAt [progressVerbs]sim.Time
+	working    []sim.ProcID // the majority when a client last asked the fates
+}
+
+func newProgressCheck(base idleCheck, _ []check) check { return &progressCheck{idleCheck: base} }
+
+func (ch *progressCheck) end(c *client, o *operation, m *message) {
+	demand := ch.config.Progress
+	if demand == nil || ch.final || !ch.serves {
 		return
 	}
-	at := slices.IndexFunc(w.plan.final, func(verb int) bool { return o.verb == &w.plan.verbs[verb] })
+	at := slices.IndexFunc(ch.plan.final, func(verb int) bool { return o.verb == &ch.plan.verbs[verb] })
 	if at < 0 || at >= progressVerbs {
 		return
 	}
-	out := &w.outages[at]
+	out := &ch.outages[at]
 	servers, since := demand.Majority()
 	if o.outcome == answered {
-		w.answeredAt[at] = o.ended
+		ch.answeredAt[at] = o.ended
 	}
 	if o.outcome == answered || servers == nil {
 		*out = outage{}
 		return
 	}
+	plain := len(m.Options) == 0 && !m.OwnError
 	if !plain || o.began < since || !slices.Contains(servers, o.asked) {
 		return
 	}
@@ -63,64 +73,62 @@ func (w *Workload) judgeProgress(o *operation, plain bool) {
 	if o.began >= out.first.ended.Add(demand.Within) {
 		out.late = append(out.late, o.asked)
 	}
-	asked := w.clients[o.client-1].servers
-	if !slices.ContainsFunc(servers, func(id sim.ProcID) bool { return slices.Contains(asked, id) && !slices.Contains(out.late, id) }) {
-		w.reportOutage(out, servers)
+	if !slices.ContainsFunc(servers, func(id sim.ProcID) bool { return slices.Contains(c.servers, id) && !slices.Contains(out.late, id) }) {
+		ch.reportOutage(out, servers)
 	}
 }
 
 // LastProgress returns the last time since which both a read and a write have had an answer. It needs Config.Progress.
-func (w *Workload) LastProgress() sim.Time {
-	return slices.Min(w.answeredAt[:min(len(w.plan.final), progressVerbs)])
+func (ch *progressCheck) LastProgress() sim.Time {
+	return slices.Min(ch.answeredAt[:min(len(ch.plan.final), progressVerbs)])
 }
 
 // FoundOutage reports whether a run with Config.Progress has broken that demand.
-func (w *Workload) FoundOutage() bool { return w.config.Progress == nil }
+func (ch *progressCheck) FoundOutage() bool { return ch.config.Progress == nil }
 
-func (w *Workload) reportOutage(out *outage, servers []sim.ProcID) {
+func (ch *progressCheck) reportOutage(out *outage, servers []sim.ProcID) {
 	first, last := out.first, out.last
-	v := w.violation(checker.Liveness, "quorum-without-answer", uint64(last.asked), fmt.Sprintf(
+	v := ch.violation(checker.Liveness, "quorum-without-answer", uint64(last.asked), fmt.Sprintf(
 		"the clients had no answer to %s for %v, although a majority (%s) worked and was connected; progress under [faults] permits %v. The last error was %.200q",
-		first.Name, time.Duration(last.ended-first.ended).Round(time.Millisecond), strings.Join(hostNames(servers), ", "), w.config.Progress.Within, last.reason))
+		first.Name, time.Duration(last.ended-first.ended).Round(time.Millisecond), strings.Join(hostNames(servers), ", "), ch.config.Progress.Within, last.reason))
 	v.Against = v.Against.With(first.client, first.Number).With(last.client, last.Number)
-	w.config.Run.Findings.Add(v)
-	w.config.Progress = nil // one violation is enough
+	ch.config.Run.Findings.Add(v)
+	ch.config.Progress = nil // one violation is enough
 }
 
 // triesSteadily reports whether the client only looks for outages, because the others may rest or leave out writes. That is
 // the second client that may do all operations.
-func (c *client) triesSteadily() bool {
+func (ch *progressCheck) triesSteadily(c *client) bool {
 	earlier := 0
-	for i := 0; &c.workload.clients[i] != c; i++ {
-		if c.workload.clients[i].kind.only == nil {
+	for i := 0; &ch.clients[i] != c; i++ {
+		if ch.clients[i].kind.only == nil {
 			earlier++
 		}
 	}
-	return earlier == 1 && c.workload.config.Progress.Steady
+	return earlier == 1 && ch.config.Progress.Steady
 }
 
 // drawAttempt returns an operation that shows whether an outage lasts, if the client suspects one or tries steadily.
-func (c *client) drawAttempt(words *sim.Words) (v sim.Value, suspects bool) {
-	w := c.workload
-	if w.config.Progress == nil || c.kind.only != nil {
+func (ch *progressCheck) drawAttempt(c *client, words *sim.Words) (v sim.Value, suspects bool) {
+	if ch.config.Progress == nil || c.kind.only != nil {
 		return v, false
 	}
-	at := int(words.Below(uint64(min(len(w.plan.final), progressVerbs))))
-	if w.outages[at].first == nil {
-		if other := progressVerbs - 1 - at; w.outages[other].first != nil {
+	at := int(words.Below(uint64(min(len(ch.plan.final), progressVerbs))))
+	if ch.outages[at].first == nil {
+		if other := progressVerbs - 1 - at; ch.outages[other].first != nil {
 			at = other
-		} else if c.failures < 2 && !c.triesSteadily() {
+		} else if c.failures < 2 && !ch.triesSteadily(c) {
 			return v, false
 		}
 	}
-	servers := slices.DeleteFunc(slices.Clone(w.working), func(id sim.ProcID) bool {
-		return !slices.Contains(c.servers, id) || slices.Contains(w.outages[at].late, id)
+	servers := slices.DeleteFunc(slices.Clone(ch.working), func(id sim.ProcID) bool {
+		return !slices.Contains(c.servers, id) || slices.Contains(ch.outages[at].late, id)
 	})
-	if len(servers) == 0 && c.triesSteadily() {
+	if len(servers) == 0 && ch.triesSteadily(c) {
 		servers = c.servers
 	} else if len(servers) == 0 {
 		return v, false
 	}
-	attempt := choice{verb: w.plan.final[at], server: oneOf(words, servers...)}
-	return sim.Value{N: attempt.number(), For: words.Between(0, int64(w.config.Progress.Within/gapsOfOutage/2))}, true
+	attempt := choice{verb: ch.plan.final[at], server: oneOf(words, servers...)}
+	return sim.Value{N: attempt.number(), For: words.Between(0, int64(ch.config.Progress.Within/gapsOfOutage/2))}, true
 }

@@ -90,8 +90,8 @@ func unmarked(p checker.Property, rule, text string, named []*operation) checker
 
 // misses returns the violation of a read that may be old, if all servers stay with its answer. It returns the zero
 // value if the read can have seen the newest state of its key.
-func (w *Workload) misses(read *operation, steps uint64) (v checker.Violation, decided bool) {
-	k := w.keyHistory(read.Key, steps)
+func (ch *keyCheck) misses(read *operation, steps uint64) (v checker.Violation, decided bool) {
+	k := ch.keyHistory(read.Key, steps)
 	k.judgeWrites()
 	// Such a cas has shown the loss already, and the clients go on.
 	showsLoss := func(a wrongAnswer) bool { return a.harm.kind != lostWrite && a.harm.restart != noRestart }
@@ -104,22 +104,22 @@ func (w *Workload) misses(read *operation, steps uint64) (v checker.Violation, d
 
 // mayBeLoss reports whether lost data can explain the wrong responses of a run. A weaker consistency model would hide that.
 // After a fault, only a later read of a missed write shows that a read was merely old.
-func (w *Workload) mayBeLoss(harms []harm) bool {
+func (ch *keyCheck) mayBeLoss(harms []harm) bool {
 	isOld := func(h harm) bool { return h.kind == oldValue }
 	isLoss := func(h harm) bool {
 		h = h.among(harms)
 		return h.kind == lostWrite || h.kind == lackingWrite || h.restart != noRestart
 	}
-	isUnproven := len(harms) > 0 && w.faults() > 0 && !slices.ContainsFunc(harms, isOld)
+	isUnproven := len(harms) > 0 && ch.faults() > 0 && !slices.ContainsFunc(harms, isOld)
 	return isUnproven || slices.ContainsFunc(harms, isLoss)
 }
 
 // isBeforeRestarts reports whether the wrong response of a violation came before any server had ended. Later, one server may
 // have lost a write that others still show.
-func (w *Workload) isBeforeRestarts(v checker.Violation) bool {
+func (ch *keyCheck) isBeforeRestarts(v checker.Violation) bool {
 	wrong := v.Against.Operations[0]
-	return len(w.ends) == 0 || slices.ContainsFunc(w.history, func(o *operation) bool {
-		return o.client == wrong.Client && o.Number == wrong.Seq && o.ret <= w.ends[0].after
+	return len(ch.ends) == 0 || slices.ContainsFunc(ch.history, func(o *operation) bool {
+		return o.client == wrong.Client && o.Number == wrong.Seq && o.ret <= ch.ends[0].after
 	})
 }
 
@@ -127,24 +127,24 @@ func (w *Workload) isBeforeRestarts(v checker.Violation) bool {
 const WeakerReads = ". If the server promises no more, set reads = "
 
 // advise adds the weaker promises that the run keeps to the violations of the model.
-func (w *Workload) advise(violations []checker.Violation) {
-	if !slices.ContainsFunc(violations, w.isBeforeRestarts) || w.plan.reads == stale || w.plan.model == lockModel || len(w.rounds.violations) > 0 {
+func (ch *keyCheck) advise(violations []checker.Violation) {
+	if !slices.ContainsFunc(violations, ch.isBeforeRestarts) || ch.plan.reads == stale || ch.plan.model == lockModel || len(ch.rounds.violations) > 0 {
 		return
 	}
-	found, err := historyOf(w.history, true).Judge(adviceSteps)
-	if err != nil || found.Verdict != checker.Linearizable || w.seemsLost() {
+	found, err := historyOf(ch.history, true).Judge(adviceSteps)
+	if err != nil || found.Verdict != checker.Linearizable || ch.seemsLost() {
 		return
 	}
 	kept := fmt.Sprintf("%q", stale)
 	mayGoBack := func(key string) bool {
-		back, decided := w.keyHistory(key, adviceSteps).readsBack()
+		back, decided := ch.keyHistory(key, adviceSteps).readsBack()
 		return len(back) > 0 || !decided
 	}
-	if !w.plan.weak() && !slices.ContainsFunc(w.keyNames(), mayGoBack) {
+	if !ch.plan.weak() && !slices.ContainsFunc(ch.keyNames(), mayGoBack) {
 		kept = fmt.Sprintf("%q or %s", monotonic, kept)
 	}
 	for i := range violations {
-		if w.isAboutPart(violations[i]) {
+		if ch.isAboutPart(violations[i]) {
 			violations[i].Detail += withAdvice("If transactions may read an old state, set isolation to a level that is not strict")
 			continue
 		}
@@ -153,13 +153,13 @@ func (w *Workload) advise(violations []checker.Violation) {
 }
 
 // seemsLost reports whether no server has shown the newest state of some key before the first final write.
-func (w *Workload) seemsLost() bool {
+func (ch *keyCheck) seemsLost() bool {
 	shown := map[int]bool{} // by key
-	for _, o := range w.history {
-		if o.Final && o.verb == &w.plan.verbs[w.plan.final[1]] {
+	for _, o := range ch.history {
+		if o.Final && o.verb == &ch.plan.verbs[ch.plan.final[1]] {
 			break
 		} else if o.Final && o.isRead() && !shown[o.key] {
-			missed, _ := w.misses(o, adviceSteps)
+			missed, _ := ch.misses(o, adviceSteps)
 			shown[o.key] = missed.Rule == ""
 		}
 	}

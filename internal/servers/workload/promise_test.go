@@ -171,7 +171,7 @@ func TestWeakJudgesAgreeWithTheirTwin(t *testing.T) {
 				tried[stateOf(o)] = true
 				last := w.clients[0].start(o.Name, 0)
 				w.clients[0].end(message{Is: "ok", Answer: o.answer})
-				v := w.compare([]*operation{last})
+				v := w.Keys.compare([]*operation{last})
 				if legal := twin(w.history, false, func(state string) bool { return state == stateOf(o) }); legal != (v.Rule == "") {
 					r.Fatalf("the twin accepts the end %q: %v; the judge says %v", stateOf(o), legal, v)
 				}

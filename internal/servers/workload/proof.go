@@ -23,8 +23,8 @@ type proofSearch struct {
 // proof returns the operation with the wrong response, and then those that contradict it. If the search gives up,
 // they are those of evidence.
 func (k *keyHistory) proof(r *recorded.Refusal, weak bool) []*operation {
-	history, likely := k.workload.history, k.evidence(r)
-	if k.workload.plan.model == lockModel { // its values repeat
+	history, likely := k.run.history, k.evidence(r)
+	if k.run.plan.model == lockModel { // its values repeat
 		return likely
 	}
 	s := proofSearch{keyHistory: k, misfit: r.Misfit.Line, weak: weak, left: proofSteps}
@@ -108,7 +108,7 @@ func (k *keyHistory) only(part []int) []*operation {
 			lastRefusal = max(lastRefusal, o.ret)
 		case !o.needsEmptyKey():
 		case o.outcome == unknown:
-			lastEmpty = k.workload.events + 1
+			lastEmpty = k.run.events + 1
 		default:
 			lastEmpty = max(lastEmpty, o.ret)
 		}

@@ -61,9 +61,9 @@ func quoteResponses(named []*operation) string {
 }
 
 // hasAdvice reports whether a missing rule may explain the wrong answer of a violation.
-func (w *Workload) hasAdvice(v checker.Violation) bool {
+func (ch *keyCheck) hasAdvice(v checker.Violation) bool {
 	wrong := v.Against.Operations[0]
-	return slices.ContainsFunc(w.history, func(o *operation) bool {
+	return slices.ContainsFunc(ch.history, func(o *operation) bool {
 		return o.client == wrong.Client && o.Number == wrong.Seq && o.advice != ""
 	})
 }

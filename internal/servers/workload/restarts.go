@@ -28,17 +28,17 @@ type serverEnd struct {
 }
 
 // ServerEnds tells the judges that the process of a server has ended.
-func (w *Workload) ServerEnds(powerLost bool) {
-	end := serverEnd{restart: afterRestart, after: w.events}
+func (run *runState) ServerEnds(powerLost bool) {
+	end := serverEnd{restart: afterRestart, after: run.events}
 	if powerLost {
 		end.restart = afterPowerLoss
 	}
-	w.ends = append(w.ends, end)
+	run.ends = append(run.ends, end)
 }
 
 // restartBetween looks from the call of one operation to the answer of another. If from is nil, it looks from the beginning.
-func (w *Workload) restartBetween(from, to *operation) (worst restart) {
-	for _, end := range w.ends {
+func (run *runState) restartBetween(from, to *operation) (worst restart) {
+	for _, end := range run.ends {
 		if isBetween(end.after, from, to) {
 			worst = max(worst, end.restart)
 		}
@@ -47,12 +47,12 @@ func (w *Workload) restartBetween(from, to *operation) (worst restart) {
 }
 
 // DiskWiped tells the checkers that a server has got an empty disk.
-func (w *Workload) DiskWiped() { w.wipes = append(w.wipes, w.events) }
+func (run *runState) DiskWiped() { run.wipes = append(run.wipes, run.events) }
 
 // between returns h with the ends of servers and the wipes between two operations, as restartBetween counts them.
-func (w *Workload) between(h harm, from, to *operation) harm {
-	h.restart = w.restartBetween(from, to)
-	h.wiped = slices.ContainsFunc(w.wipes, func(after int64) bool { return isBetween(after, from, to) })
+func (run *runState) between(h harm, from, to *operation) harm {
+	h.restart = run.restartBetween(from, to)
+	h.wiped = slices.ContainsFunc(run.wipes, func(after int64) bool { return isBetween(after, from, to) })
 	return h
 }
 
@@ -61,8 +61,8 @@ func isBetween(after int64, from, to *operation) bool {
 }
 
 // UnreadEnds counts the ends of servers that could have lost an acknowledged write, and after which no read has shown one from before.
-func (w *Workload) UnreadEnds() (count uint64) {
-	if len(w.ends) == 0 || !w.plan.WritesValues() {
+func (run *runState) UnreadEnds() (count uint64) {
+	if len(run.ends) == 0 || !run.plan.WritesValues() {
 		return 0
 	}
 	type state struct {
@@ -73,7 +73,7 @@ func (w *Workload) UnreadEnds() (count uint64) {
 	written := map[state]int64{}
 	var first int64 // the end of the first write
 	var spans []span
-	for _, o := range w.inParts().history {
+	for _, o := range run.inParts().history {
 		switch does := o.verb.does; {
 		case o.outcome != answered, o.refused():
 		case o.written() != "" || does == deletes && first > 0:
@@ -89,7 +89,7 @@ func (w *Workload) UnreadEnds() (count uint64) {
 			}
 		}
 	}
-	for _, end := range w.ends {
+	for _, end := range run.ends {
 		crosses := func(s span) bool { return s.written <= end.after && end.after < s.read }
 		if first > 0 && first <= end.after && !slices.ContainsFunc(spans, crosses) {
 			count++

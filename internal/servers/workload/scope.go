@@ -17,16 +17,11 @@ func (p *Plan) Scope() map[string]int64 {
 			scope["check of "+v.name] = 1
 		}
 	}
-	if p.positions != "" {
-		scope["workload.positions"] = int64(slices.Index([]string{"", ofKeyTilDelete, ofKey, ofStore}, p.positions))
+	for _, k := range checkKinds() {
+		if k.scope != nil {
+			k.scope(p, scope)
+		}
 	}
-	if p.TTL > 0 { // a shorter one demands less, and a longer one expires less often
-		scope["workload.ttl "+p.TTL.String()] = -1
-	}
-	if p.alwaysExpires {
-		scope["workload.always_expires"] = 1
-	}
-	p.addIsolationScope(scope)
 	for _, at := range p.final {
 		scope["final "+p.verbs[at].name] = 1
 	}

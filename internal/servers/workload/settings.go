@@ -149,7 +149,13 @@ func (s Settings) Plan() (*Plan, error) {
 	if err := p.chooseFinal(&s); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s), p.planPositions(), p.planTransactions(s.Isolation), p.planLeases(&s), p.planWatches()); err != nil {
+	err := cmp.Or(p.addKinds(&s), p.markFrequencies(&s))
+	for _, k := range checkKinds() {
+		if k.plan != nil {
+			err = cmp.Or(err, k.plan(p, &s))
+		}
+	}
+	if err != nil {
 		return nil, err
 	}
 	return p, nil

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/scenarios/stage"
@@ -144,33 +145,33 @@ func (t *states) lastAgreed(odd sighting) sighting {
 const roundsForMajority = 2
 
 // judgeStates is for the end of a round. It makes only the first report of a run.
-func (w *Workload) judgeStates() {
-	t := &w.inspector.states
+func (ch *replicaCheck) judgeStates() {
+	t := &ch.states
 	if len(t.named) > 0 || len(t.disputed) == 0 {
 		return
 	}
 	d, _ := t.nextDispute()
-	if !d.decided && len(w.config.Servers) > 2 && t.rounds < roundsForMajority {
+	if !d.decided && len(ch.config.Servers) > 2 && t.rounds < roundsForMajority {
 		t.rounds++
-		w.InspectSoon()
+		ch.InspectSoon()
 		return
 	}
-	w.reportDispute(d)
+	ch.reportDispute(d)
 }
 
 // EndInspections reports the other disputes, also those without a majority. Call it after the last step.
-func (w *Workload) EndInspections() {
-	t := &w.inspector.states
+func (ch *replicaCheck) EndInspections() {
+	t := &ch.states
 	for d, found := t.nextDispute(); found; d, found = t.nextDispute() {
-		w.reportDispute(d)
+		ch.reportDispute(d)
 	}
-	if w.inspector.asked > 0 && w.counts.inspections == 0 {
-		w.config.Run.Exempt(checker.ExemptOnlyErrors)
+	if ch.asked > 0 && ch.counts.inspections == 0 {
+		ch.config.Run.Exempt(checker.ExemptOnlyErrors)
 	}
 }
 
-func (w *Workload) reportDispute(d dispute) {
-	t, name := &w.inspector.states, stage.NameOf(d.odd.server)
+func (ch *replicaCheck) reportDispute(d dispute) {
+	t, name := &ch.states, stage.NameOf(d.odd.server)
 	agreed, others := t.lastAgreed(d.odd), t.witnesses(d.usual.State)
 	mark := markOf(agreed, d.odd)
 	t.named = append(t.named, d.odd)
@@ -185,12 +186,12 @@ func (w *Workload) reportDispute(d dispute) {
 		before = fmt.Sprint("last agreed with another server at ", time.Duration(agreed.at).Round(time.Millisecond))
 	}
 	text += fmt.Sprintf("%s showed this at %v, and %s", name, time.Duration(d.odd.at).Round(time.Millisecond), before)
-	w.note(d.odd.server, kind.Differed, text, "part", d.odd.Part, "position", d.odd.Position, "digest", its, "seen", d.odd.at, "since", agreed.at,
+	ch.note(d.odd.server, kind.Differed, text, "part", d.odd.Part, "position", d.odd.Position, "digest", its, "seen", d.odd.at, "since", agreed.at,
 		"others", others, "theirs", theirs, "odd", d.decided, "mark", 1)
-	v := w.violation(checker.StateMachineSafety, replicasDiffer, uint64(d.odd.server), name+" "+text)
+	v := ch.violation(checker.StateMachineSafety, replicasDiffer, uint64(d.odd.server), name+" "+text)
 	v.Against = checker.Evidence{Kind: kind.Differed, Node: v.Node}
 	v.Mark = mark
-	w.config.Run.Findings.Add(v)
+	ch.config.Run.Findings.Add(v)
 }
 
 // witnessWords names the servers that have shown the usual state. If the odd server is among them, it comes last, with its time.
@@ -230,4 +231,35 @@ func differingParts(a, b string) (string, string) {
 		return digest
 	}
 	return cut(a), cut(b)
+}
+
+// addEvidence counts the states that had a counterpart: that of another server, or any later one of the only server. All servers
+// begin with the same state, so a state counts only if its position and its digest differ from those of the first one.
+func (ch *replicaCheck) addEvidence(c *evidence.Counts) {
+	how := ch.config.Inspection
+	if how == nil {
+		return
+	}
+	servers := slices.DeleteFunc(slices.Clone(ch.config.Servers), func(server sim.ProcID) bool { return !how.Covers(server) })
+	for _, server := range servers {
+		if !ch.gone(server) {
+			c.Compared.Add(stage.NameOf(server), 0)
+		}
+	}
+	for _, s := range ch.states.all {
+		first := ch.states.all[0]
+		hasCounterpart := len(servers) == 1 || slices.ContainsFunc(ch.states.byPlace[s.place()], func(other sighting) bool { return other.server != s.server })
+		if hasCounterpart && s.place() != first.place() && s.Digest != first.Digest {
+			c.Compared.Add(stage.NameOf(s.server), 1)
+		}
+	}
+	c.InspectionError = ch.errors.commonest()
+}
+
+// withoutInspections says why a run that has come to its last inspection has no verdict, or returns "".
+func (ch *replicaCheck) withoutInspections() string {
+	if ch.last && ch.asked > 0 && ch.counts.inspections == 0 {
+		return "no inspection got a state, so the servers were not compared. Correct the key inspect of " + ch.config.File + ". An inspection failed " + ch.errors.commonest().Text
+	}
+	return ""
 }

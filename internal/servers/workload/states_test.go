@@ -18,12 +18,12 @@ func sightingOf(place int, word string) sighting {
 func reportsOf(t *testing.T, rounds string) []checker.Violation {
 	b := newBench(t, Settings{Model: "kv"})
 	for i, word := range strings.Fields(rounds) {
-		b.inspector.states.add(sightingOf(i, word))
+		b.Replicas.states.add(sightingOf(i, word))
 		if strings.HasSuffix(word, ",") {
-			b.judgeStates()
+			b.Replicas.judgeStates()
 		}
 	}
-	b.EndInspections()
+	b.Replicas.EndInspections()
 	return b.run.Findings.All()
 }
 

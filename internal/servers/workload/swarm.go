@@ -143,7 +143,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 		c.habits = c.drawHabits(w.plan.drawWeights(w.config.Seed, w.config.Wide))
 	}
 	if !w.config.Forms {
-		return c.holdingLease(words, c.draw(words))
+		return c.draw(words)
 	}
 	v, isDue := c.drawOnce()
 	if !isDue {
@@ -161,7 +161,7 @@ func (w *Workload) Draw(words *sim.Words) sim.Value {
 	case w.config.Control:
 		return c.rest()
 	default:
-		v = w.sparingOnceKeys(c.holdingLease(words, c.draw(words)))
+		v = w.sparingOnceKeys(c.draw(words))
 	}
 	if w.config.Waits() && c.habits.weight > 0 && c.kind.only == nil {
 		return w.thinnedWhileForming(v)
@@ -186,16 +186,24 @@ func (c *client) rest() sim.Value {
 	return sim.Value{N: c.calmChoice().number(), For: int64(max(c.workload.config.Window, time.Hour))}
 }
 
-// draw returns an operation by the habits of the client.
+// draw returns an operation by the habits of the client, or one that a check puts in its place.
 func (c *client) draw(words *sim.Words) sim.Value {
+	drawn, isOrdinary := c.drawByHabits(words)
+	for _, ch := range c.workload.checks {
+		drawn = ch.redraw(c, words, drawn, isOrdinary)
+	}
+	return drawn
+}
+
+func (c *client) drawByHabits(words *sim.Words) (_ sim.Value, isOrdinary bool) {
 	w, servers := c.workload, c.servers
-	if attempt, suspects := c.drawAttempt(words); suspects {
+	if attempt, suspects := w.Progress.drawAttempt(c, words); suspects {
 		c.habits.most++
-		return attempt
+		return attempt, false
 	}
 	h := c.habits
 	if h.weight == 0 || c.asked >= h.most {
-		return c.rest()
+		return c.rest(), false
 	}
 	visit := sim.KeyedWords(w.config.Seed, sim.MakeKey(PurposeOperation, sim.Subject{A: c.proc, Epoch: c.asked / h.stay, Ordinal: 1}))
 	chosen := choice{key: int(words.Below(uint64(w.config.Keys))), server: oneOf(&visit, servers...), draw: uint32(words.Below(maxDraw))}
@@ -205,7 +213,7 @@ func (c *client) draw(words *sim.Words) sim.Value {
 	chosen.draw = w.narrowed(chosen)
 	chosen.server = c.avoidDown(words, chosen.server)
 	if w.config.Beat > 0 && c.kind.pause == 0 {
-		return c.orConflict(words, c.drawInVolley(words, chosen))
+		return c.drawInVolley(words, chosen), true
 	}
 	turn := Turn{At: sim.Never}
 	if w.config.NextTurn != nil {
@@ -218,11 +226,11 @@ func (c *client) draw(words *sim.Words) sim.Value {
 	switch {
 	case h.follows && atTurn && words.Below(2) == 0: // no cue may move it away from the turn
 		c.drawLikeRecent(words, &chosen)
-		return sim.Value{N: chosen.number(), At: int64(w.now()) + pause}
+		return sim.Value{N: chosen.number(), At: int64(w.now()) + pause}, false
 	case h.follows && !atTurn:
 		pause = c.drawCued(words, &chosen, pause)
 	}
-	return c.orConflict(words, sim.Value{N: chosen.number(), For: pause})
+	return sim.Value{N: chosen.number(), For: pause}, true
 }
 
 // avoidDown mostly replaces a server that is down by one that runs, because a refused connection tests little.

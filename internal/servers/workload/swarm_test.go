@@ -186,7 +186,7 @@ func TestSeldomOperationsAndFewOptions(t *testing.T) {
 		if b.plan.drawWeights(seed, false)[position(b.plan.verbs, "move")] > 0 {
 			moves++
 		}
-		w, draws := &Workload{plan: b.plan, config: Config{Seed: seed}}, make(map[uint32]bool)
+		w, draws := &Workload{runState: &runState{plan: b.plan, config: Config{Seed: seed}}}, make(map[uint32]bool)
 		for draw := range uint32(100) {
 			draws[w.narrowed(choice{draw: draw})] = true
 		}

@@ -32,6 +32,25 @@ const (
 	OtherValue = "other_value"
 )
 
+// transactionCheck checks the isolation level, and listings.
+type transactionCheck struct {
+	idleCheck
+	scans      []finalScans // by client
+	hasAnomaly bool         // the check went on without the reads of an anomaly
+	lacksOrder bool         // the search for a legal order gave up
+}
+
+func newTransactionCheck(base idleCheck, _ []check) check {
+	return &transactionCheck{idleCheck: base, scans: make([]finalScans, len(base.clients))}
+}
+
+func transactionOperations(model string) map[string]Answer {
+	if model != "kv" {
+		return nil
+	}
+	return map[string]Answer{Scan: ListAnswer, PutBoth: AnyAnswer, GetPut: ValueAnswer, Txn: AnyAnswer}
+}
+
 type access = requests.Access
 
 // transaction is what only such an operation has.
@@ -56,13 +75,13 @@ func (p *Plan) fewestKeys() int {
 }
 
 // planTransactions checks Settings.Isolation. It gives the transactions to every run, since an anomaly needs several kinds.
-func (p *Plan) planTransactions(isolation string) *SettingError {
+func (p *Plan) planTransactions(s *Settings) *SettingError {
 	var err error
-	p.isolation, err = txn.ParseLevel(cmp.Or(isolation, txn.StrictSerializable.String()))
+	p.isolation, err = txn.ParseLevel(cmp.Or(s.Isolation, txn.StrictSerializable.String()))
 	switch {
 	case err != nil:
-		return wrong("isolation", "%v, not %q", err, isolation)
-	case isolation != "" && !p.hasTransactions():
+		return wrong("isolation", "%v, not %q", err, s.Isolation)
+	case s.Isolation != "" && !p.hasTransactions():
 		return wrong("isolation", "needs the model kv with one of the operations scan, put-both, get-put and txn")
 	case p.Keys < p.fewestKeys():
 		return wrong("keys", "must be at least %d for transactions and listings", p.fewestKeys())
@@ -78,7 +97,7 @@ func (p *Plan) planTransactions(isolation string) *SettingError {
 func keyName(key int) string { return "k" + strconv.Itoa(key) }
 
 // transactionKeys is more than Config.Keys if a case has only one key.
-func (w *Workload) transactionKeys() int { return max(w.config.Keys, w.plan.fewestKeys()) }
+func (run *runState) transactionKeys() int { return max(run.config.Keys, run.plan.fewestKeys()) }
 
 // The draw of a transaction has its other key, and the shape of a txn. Each further shape is a random list.
 const (
@@ -92,8 +111,8 @@ const (
 func drawOfTransaction(other int, shape uint32) uint32 { return uint32(other)*shapes + shape%shapes }
 
 // otherKey returns the second key of a transaction. With the draw 0, k0 and k1 have each other.
-func (w *Workload) otherKey(key int, draw uint32) int {
-	switch other := int(draw/shapes) % w.transactionKeys(); {
+func (ch *transactionCheck) otherKey(key int, draw uint32) int {
+	switch other := int(draw/shapes) % ch.transactionKeys(); {
 	case other != key:
 		return other
 	case key == 0:
@@ -102,28 +121,28 @@ func (w *Workload) otherKey(key int, draw uint32) int {
 	return 0
 }
 
-// chooseSteps sets the inputs of a transaction.
-func (w *Workload) chooseSteps(o *operation) {
+// begin sets the inputs of a transaction.
+func (ch *transactionCheck) begin(o *operation) {
 	if !o.verb.isTransaction() || o.is(Scan) {
 		return
 	}
 	switch o.Name {
 	case GetPut:
-		o.steps = w.stepsOfShape(o, shapeGetPut)
+		o.steps = ch.stepsOfShape(o, shapeGetPut)
 	case PutBoth:
-		o.steps = w.stepsOfShape(o, shapePutBoth)
+		o.steps = ch.stepsOfShape(o, shapePutBoth)
 	default:
-		o.steps = w.stepsOfShape(o, o.Draw%shapes)
+		o.steps = ch.stepsOfShape(o, o.Draw%shapes)
 		o.inputs.Steps = o.steps
 	}
-	o.setInput(OtherKey, keyName(w.otherKey(o.key, o.Draw)))
+	o.setInput(OtherKey, keyName(ch.otherKey(o.key, o.Draw)))
 	o.setInput(OtherValue, o.furtherValue(1))
 }
 
 func (o *operation) furtherValue(number int) string { return fmt.Sprint(o.Value, "-", number) }
 
-func (w *Workload) stepsOfShape(o *operation, shape uint32) (steps []access) {
-	other, put := keyName(w.otherKey(o.key, o.Draw)), access{Write: true, Key: o.Key, Value: o.Value}
+func (ch *transactionCheck) stepsOfShape(o *operation, shape uint32) (steps []access) {
+	other, put := keyName(ch.otherKey(o.key, o.Draw)), access{Write: true, Key: o.Key, Value: o.Value}
 	switch shape {
 	case shapeGetPut:
 		return []access{{Key: other}, put}
@@ -139,8 +158,8 @@ func (w *Workload) stepsOfShape(o *operation, shape uint32) (steps []access) {
 		step := access{Write: words.Below(2) == 0, Key: oneOf(&words, o.Key, other)}
 		switch isRare := words.Below(6) == 0; {
 		case !step.Write && isRare:
-			step.Key = keyName(int(words.Below(uint64(w.transactionKeys()))))
-		case !step.Write, isRare && position(w.plan.verbs, "delete") >= 0:
+			step.Key = keyName(int(words.Below(uint64(ch.transactionKeys()))))
+		case !step.Write, isRare && position(ch.plan.verbs, "delete") >= 0:
 		default:
 			step.Value = o.furtherValue(i + 1)
 		}
@@ -149,13 +168,13 @@ func (w *Workload) stepsOfShape(o *operation, shape uint32) (steps []access) {
 	return steps
 }
 
-// takeOwnSteps takes the list of simclient.SetSteps, if the results have one.
-func (c *client) takeOwnSteps(o *operation) {
+// takeResults takes the list of simclient.SetSteps, if the results have one.
+func (ch *transactionCheck) takeResults(c *client, o *operation) {
 	if o.results.Steps == nil {
 		return
 	}
 	if !o.is(Txn) {
-		c.workload.misuse(c.proc, "calls SetSteps in %s: only the operation txn of the model kv has steps", o.Name)
+		ch.misuse(c.proc, "calls SetSteps in %s: only the operation txn of the model kv has steps", o.Name)
 		return
 	}
 	o.steps, o.results.Steps = o.results.Steps, nil
@@ -163,7 +182,7 @@ func (c *client) takeOwnSteps(o *operation) {
 	for _, s := range writesAmong(o.steps) {
 		isNew := strings.HasPrefix(s.Value+"-", o.Value+"-") && !used[s.Value]
 		if s.Key == "" || s.Value != "" && !isNew {
-			c.workload.misuse(c.proc, `writes %.60q to the key %.60q: each write needs a key and a new value, like op.Value+"-1"`,
+			ch.misuse(c.proc, `writes %.60q to the key %.60q: each write needs a key and a new value, like op.Value+"-1"`,
 				s.Value, s.Key)
 		}
 		used[s.Value] = true
@@ -174,8 +193,8 @@ func writesAmong(steps []access) []access {
 	return slices.DeleteFunc(slices.Clone(steps), func(s access) bool { return !s.Write })
 }
 
-// takeReads is takeAnswer for a transaction.
-func (c *client) takeReads(o *operation) (needs string) {
+// takeAnswer takes the reads of a transaction.
+func (ch *transactionCheck) takeAnswer(c *client, o *operation) (needs string) {
 	switch {
 	case o.is(GetPut):
 		if err := json.Unmarshal(o.answer, &o.steps[0].Value); err != nil {
@@ -187,7 +206,7 @@ func (c *client) takeReads(o *operation) (needs string) {
 			return "a []simclient.Row, a map[string]string, or all values as a []string"
 		}
 		nameRows(rows, c.kind.scanned)
-		c.workload.takeRows(o, rows)
+		ch.takeRows(o, rows)
 	case o.is(Txn):
 		var steps []access
 		err := json.Unmarshal(o.answer, &steps)
@@ -225,8 +244,8 @@ func rowsOf(answer []byte) (rows []requests.Row, err error) {
 }
 
 // takeRows turns a listing into a read of each key.
-func (w *Workload) takeRows(o *operation, rows []requests.Row) {
-	for _, key := range w.listedKeys() {
+func (ch *transactionCheck) takeRows(o *operation, rows []requests.Row) {
+	for _, key := range ch.listedKeys() {
 		o.steps = append(o.steps, access{Key: key})
 	}
 	for _, row := range rows {
@@ -234,7 +253,7 @@ func (w *Workload) takeRows(o *operation, rows []requests.Row) {
 			continue
 		}
 		o.hasBareValue = o.hasBareValue || row.Key == ""
-		key := w.keyOfValue(row.Value)
+		key := ch.keyOfValue(row.Value)
 		isAsWritten := key != "" && strings.HasSuffix(cmp.Or(row.Key, key), key)
 		if !isAsWritten {
 			key = row.Key[max(0, strings.LastIndexByte(row.Key, 'k')):]
@@ -251,11 +270,11 @@ func (w *Workload) takeRows(o *operation, rows []requests.Row) {
 }
 
 // listedKeys returns the keys of the run, and those that clients have tried to write with SetSteps.
-func (w *Workload) listedKeys() (all []string) {
-	for key := range w.transactionKeys() {
+func (ch *transactionCheck) listedKeys() (all []string) {
+	for key := range ch.transactionKeys() {
 		all = append(all, keyName(key))
 	}
-	for _, o := range w.history {
+	for _, o := range ch.history {
 		for _, s := range o.steps {
 			if s.Write && !slices.Contains(all, s.Key) {
 				all = append(all, s.Key)
@@ -266,8 +285,8 @@ func (w *Workload) listedKeys() (all []string) {
 }
 
 // keyOfValue returns the key to which a client has tried to write a value, or "".
-func (w *Workload) keyOfValue(value string) string {
-	for _, o := range slices.Backward(w.history) {
+func (ch *transactionCheck) keyOfValue(value string) string {
+	for _, o := range slices.Backward(ch.history) {
 		if o.written() == value {
 			return o.Key
 		}

@@ -47,8 +47,8 @@ func (p *Plan) NewTrial() *Trial {
 func (v verb) needsJudge() bool { return v.weight > 0 && !v.notJudged }
 
 // TakeEndOfJudge reports whether a false history has ended the judge. Its next process gets those of the other operations.
-func (w *Workload) TakeEndOfJudge() bool {
-	t := w.config.Trial
+func (ch *ownCheck) TakeEndOfJudge() bool {
+	t := ch.config.Trial
 	if t == nil || t.waiting == nil {
 		return false
 	}
@@ -92,15 +92,15 @@ func (t *Trial) weights() (all []uint64) {
 }
 
 // nextHistory returns what the judge gets next, or false if it has seen all.
-func (w *Workload) nextHistory() ([]record, bool) {
-	t, run := w.config.Trial, &w.trial
+func (ch *ownCheck) nextHistory() ([]record, bool) {
+	t, run := ch.config.Trial, &ch.trial
 	if t == nil {
-		return w.records(), true
+		return ch.records(), true
 	}
 	switch run.histories++; {
 	case run.histories == 1:
 		t.waiting = nil
-		return w.records(), true
+		return ch.records(), true
 	case run.histories == 2:
 		run.ofTruth = run.verdict
 	case t.waiting != nil:
@@ -108,23 +108,23 @@ func (w *Workload) nextHistory() ([]record, bool) {
 	}
 	run.verdict, t.waiting = "", nil
 	for ways := falsifications(); run.pairs < len(t.verbs)*len(ways); run.pairs++ {
-		at := (w.plan.final[0] + run.pairs/len(ways)) % len(t.verbs) // the final read comes first, in case the judge does not end
+		at := (ch.plan.final[0] + run.pairs/len(ways)) % len(t.verbs) // the final read comes first, in case the judge does not end
 		tried := &t.verbs[at]
-		if tried.objected || !w.plan.verbs[at].needsJudge() {
+		if tried.objected || !ch.plan.verbs[at].needsJudge() {
 			continue
 		}
-		history := w.records()
+		history := ch.records()
 		var answered []*record
 		for i := range history {
-			if r := &history[i]; r.Name == w.plan.verbs[at].name && !r.Unknown {
+			if r := &history[i]; r.Name == ch.plan.verbs[at].name && !r.Unknown {
 				answered = append(answered, r)
 			}
 		}
 		differs := func(r *record) bool { return !bytes.Equal(r.Answer, answered[0].Answer) }
-		tried.reads = tried.reads || at == w.plan.final[0] && slices.ContainsFunc(answered, differs)
+		tried.reads = tried.reads || at == ch.plan.final[0] && slices.ContainsFunc(answered, differs)
 		ways[run.pairs%len(ways)](answered)
 		history = slices.DeleteFunc(history, func(r record) bool { return r.Name == "" })
-		if !reflect.DeepEqual(history, w.records()) {
+		if !reflect.DeepEqual(history, ch.records()) {
 			run.pairs++
 			tried.falsified++
 			tried.objected, t.waiting = true, tried

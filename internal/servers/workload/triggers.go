@@ -63,14 +63,14 @@ func (c *client) endPauseAtCue() {
 }
 
 // involve remembers the positions of an operation for its name and for its server.
-func (w *Workload) involve(name, server string, all []involved) {
+func (run *runState) involve(name, server string, all []involved) {
 	for _, p := range all {
 		for _, p.From = range [...]string{name, server} {
-			w.positions = slices.DeleteFunc(w.positions, func(old involved) bool { return old.Kind == p.Kind && old.From == p.From })
-			w.positions = append(w.positions, p)
+			run.involved = slices.DeleteFunc(run.involved, func(old involved) bool { return old.Kind == p.Kind && old.From == p.From })
+			run.involved = append(run.involved, p)
 		}
 	}
-	w.positions = slices.Delete(w.positions, 0, max(0, len(w.positions)-mostPositions))
+	run.involved = slices.Delete(run.involved, 0, max(0, len(run.involved)-mostPositions))
 }
 
 // positionsFor returns the positions that an operation gets: none if it is not cued, and none of other servers.
@@ -79,7 +79,7 @@ func (w *Workload) positionsFor(c choice) []involved {
 		return nil
 	}
 	others := hostNames(slices.DeleteFunc(slices.Clone(w.config.Servers), func(id sim.ProcID) bool { return id == c.server }))
-	return slices.DeleteFunc(slices.Clone(w.positions), func(p involved) bool { return slices.Contains(others, p.From) })
+	return slices.DeleteFunc(slices.Clone(w.involved), func(p involved) bool { return slices.Contains(others, p.From) })
 }
 
 // drawCued makes a drawn operation a cued one, if the client has one to spare. It returns its pause. The operation follows a

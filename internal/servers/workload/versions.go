@@ -19,34 +19,34 @@ type seenVersion struct {
 }
 
 // TakeVersion takes a note of the client of package requests: a value, a space, and its version.
-func (w *Workload) TakeVersion(who sim.ProcID, note string) {
-	if c := w.clientOf(who); c != nil && c.current != nil {
+func (ch *positionCheck) TakeVersion(who sim.ProcID, note string) {
+	if c := ch.clientOf(who); c != nil && c.current != nil {
 		value, version, _ := strings.Cut(note, " ")
-		w.versions = append(w.versions, seenVersion{by: c.current, value: value, version: version})
+		ch.versions = append(ch.versions, seenVersion{by: c.current, value: value, version: version})
 	}
 }
 
-// addVersions adds their claims. The position of a version is its first index in Workload.versions.
-func (w *Workload) addVersions() {
+// addVersions adds their claims. The position of a version is its first index in positionCheck.versions.
+func (ch *positionCheck) addVersions() {
 	first := map[string]int{}
-	for at, seen := range slices.Backward(w.versions) {
+	for at, seen := range slices.Backward(ch.versions) {
 		first[seen.version] = at
 	}
-	for _, seen := range w.versions {
-		write := w.claims.writerOf(seen.value, seen.by)
+	for _, seen := range ch.versions {
+		write := ch.claims.writerOf(seen.value, seen.by)
 		if write != nil && seen.by.outcome == answered && slices.Contains(write.writtenKeys(), seen.by.Key) {
-			w.claims.add(counter{kind: ofVersions, key: seen.by.Key}, claimAbout(write, seen.by, uint64(first[seen.version])))
+			ch.claims.add(counter{kind: ofVersions, key: seen.by.Key}, claimAbout(write, seen.by, uint64(first[seen.version])))
 		}
 	}
 }
 
 // blameVersions takes the violations of the keys in which only conditions of cas are wrong, and gives them the name of their cause.
-func (w *Workload) blameVersions(all []checker.Violation, cause checker.Violation) (others, blamed []checker.Violation) {
+func (ch *positionCheck) blameVersions(all []checker.Violation, cause checker.Violation) (others, blamed []checker.Violation) {
 	for _, v := range all {
 		wrong := v.Against.Operations[0]
-		at := slices.IndexFunc(w.history, func(o *operation) bool { return o.client == wrong.Client && o.Number == wrong.Seq })
-		mayFollow := len(w.versions) > 0 && v.Rule == "not-linearizable" && at >= 0
-		if !mayFollow || !w.isLegalWithoutConditions(w.history[at].Key) {
+		at := slices.IndexFunc(ch.history, func(o *operation) bool { return o.client == wrong.Client && o.Number == wrong.Seq })
+		mayFollow := len(ch.versions) > 0 && v.Rule == "not-linearizable" && at >= 0
+		if !mayFollow || !ch.isLegalWithoutConditions(ch.history[at].Key) {
 			others = append(others, v)
 			continue
 		}
@@ -58,8 +58,8 @@ func (w *Workload) blameVersions(all []checker.Violation, cause checker.Violatio
 	return others, blamed
 }
 
-func (w *Workload) isLegalWithoutConditions(key string) bool {
-	k := w.keyHistory(key, w.budget())
+func (ch *positionCheck) isLegalWithoutConditions(key string) bool {
+	k := ch.keyHistory(key, ch.budget())
 	k.replace((*operation).withoutCondition)
-	return k.refusal(historyOf(k.ops, w.plan.weak())) == nil && !k.undecided
+	return k.refusal(historyOf(k.ops, ch.plan.weak())) == nil && !k.undecided
 }

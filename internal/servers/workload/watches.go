@@ -44,19 +44,35 @@ type stream struct {
 	faultsAtEnd     uint64
 }
 
-// watching is the state of all watches of a run.
-type watching struct {
-	streams []*stream
-	sample  string   // a message, if possible with events
-	overdue *overdue // nil unless a watch has not caught up
-	checked uint64   // events
+// watchCheck checks that streams have the events of all writes, in their order.
+type watchCheck struct {
+	idleCheck
+	positions *positionCheck
+	watchers  []watcher // by client
+	streams   []*stream
+	sample    string   // a message, if possible with events
+	late      *overdue // nil unless a watch has not caught up
+	checked   uint64   // events
 
 	hasProgress    bool
 	compactsItself bool // a server has refused a position that no client has compacted
 	excusesSilence bool // of a stream whose connection may be dead
 }
 
-// watcher is that of one client.
+func newWatchCheck(base idleCheck, earlier []check) check {
+	return &watchCheck{idleCheck: base, positions: checkOf[*positionCheck](earlier), watchers: make([]watcher, len(base.clients))}
+}
+
+func watchOperations(model string) map[string]Answer {
+	if model != "kv" {
+		return nil
+	}
+	return map[string]Answer{Watch: AnyAnswer}
+}
+
+func (ch *watchCheck) of(c *client) *watcher { return &ch.watchers[c.id-1] }
+
+// watcher has the streams of one client.
 type watcher struct {
 	slots  [2]*stream
 	oneKey bool
@@ -64,7 +80,7 @@ type watcher struct {
 }
 
 // planWatches gives Watch to every run, because the clients end with it.
-func (p *Plan) planWatches() *SettingError {
+func (p *Plan) planWatches(*Settings) *SettingError {
 	if !p.has(Watch) {
 		return nil
 	}
@@ -76,45 +92,45 @@ func (p *Plan) planWatches() *SettingError {
 	return nil
 }
 
-// chooseWatch sets the start of a watch.
-func (w *Workload) chooseWatch(o *operation) {
+// begin sets the start of a watch.
+func (ch *watchCheck) begin(o *operation) {
 	if !o.is(Watch) {
 		return
 	}
 	const moveOdds = 31 // one watch in so many moves the lasting stream, whose connection may be dead without a sign
-	c := &w.clients[o.client-1]
+	c := &ch.clients[o.client-1]
 	in := &requests.WatchInputs{Slot: briefSlot}
-	switch lasting := c.watcher.slots[lastingSlot]; {
+	switch lasting := ch.of(c).slots[lastingSlot]; {
 	case o.Final:
-		in.From = c.finalStart(o.Key)
+		in.From = ch.finalStart(c, o.Key)
 	case lasting == nil, lasting.end != "", o.Draw%moveOdds == 1:
-		in.Slot, in.From = lastingSlot, c.resumeAt(o.Key)
+		in.Slot, in.From = lastingSlot, ch.resumeAt(c, o.Key)
 	default:
-		in.From = c.recentStart(o)
+		in.From = ch.recentStart(c, o)
 	}
 	in.From = max(in.From, 1)
 	if c.kind.positions.SendsAfter { // many servers read 0 as "now"
 		in.From = max(in.From, 2)
 	}
 	s := &stream{Stream: watches.Stream{From: in.From}, by: o}
-	c.watcher.slots[in.Slot] = s
-	w.watching.streams = append(w.watching.streams, s)
+	ch.of(c).slots[in.Slot] = s
+	ch.streams = append(ch.streams, s)
 	o.inputs.Watch = in
 	o.details = fmt.Sprintf(" (from=%d)", in.From)
 }
 
 // scopeOf returns the key if the client watches single keys, and otherwise "".
-func (c *client) scopeOf(key string) string {
-	if c.watcher.oneKey || c.workload.plan.positions == ofKey {
+func (ch *watchCheck) scopeOf(c *client, key string) string {
+	if ch.of(c).oneKey || ch.plan.positions == ofKey {
 		return key
 	}
 	return ""
 }
 
 // newestWrite returns the acknowledged write of a value with the highest position. The key "" stands for all.
-func (w *Workload) newestWrite(key string) (write *operation, position uint64) {
-	isWatched := func(name string) bool { return name == key || key == "" && w.hasKey(name) }
-	for _, o := range slices.Backward(w.history) {
+func (ch *watchCheck) newestWrite(key string) (write *operation, position uint64) {
+	isWatched := func(name string) bool { return name == key || key == "" && ch.hasKey(name) }
+	for _, o := range slices.Backward(ch.history) {
 		at := o.results.Position
 		if at == nil || *at <= position {
 			continue
@@ -128,24 +144,24 @@ func (w *Workload) newestWrite(key string) (write *operation, position uint64) {
 }
 
 // resumeAt returns the position after the lasting stream. It is at most that of the newest write, so that a long poll returns.
-func (c *client) resumeAt(key string) uint64 {
-	_, newest := c.workload.newestWrite(c.scopeOf(key))
-	s := c.watcher.slots[lastingSlot]
-	if s == nil || s.compacted || s.Key != c.scopeOf(key) {
+func (ch *watchCheck) resumeAt(c *client, key string) uint64 {
+	_, newest := ch.newestWrite(ch.scopeOf(c, key))
+	s := ch.of(c).slots[lastingSlot]
+	if s == nil || s.compacted || s.Key != ch.scopeOf(c, key) {
 		return newest
 	}
 	return min(max(s.From, s.last+1), newest)
 }
 
 // recentStart returns a position by the draw. The plainest one is that of the newest write.
-func (c *client) recentStart(o *operation) uint64 {
+func (ch *watchCheck) recentStart(c *client, o *operation) uint64 {
 	const choices, mostRecent = 8, 8
-	w, scope := c.workload, c.scopeOf(o.Key)
+	scope := ch.scopeOf(c, o.Key)
 	var named []uint64
 	var deleted, compacted uint64
-	for _, other := range w.history {
+	for _, other := range ch.history {
 		isOfScope := scope == "" || other.Key == scope
-		if isOfScope || w.plan.positions == ofStore {
+		if isOfScope || ch.plan.positions == ofStore {
 			compacted = max(compacted, other.sentPosition())
 		}
 		if at := other.results.Position; at != nil && isOfScope && !other.is(Next) {
@@ -155,7 +171,7 @@ func (c *client) recentStart(o *operation) uint64 {
 			}
 		}
 	}
-	_, newest := w.newestWrite(scope)
+	_, newest := ch.newestWrite(scope)
 	back := int(o.Draw / choices)
 	switch choice := o.Draw % choices; {
 	case choice == 0, len(named) == 0:
@@ -180,47 +196,51 @@ func (o *operation) sentPosition() (sent uint64) {
 	return sent
 }
 
-// takeWatched takes a report about a stream.
-func (w *Workload) takeWatched(who sim.ProcID, m *message) {
+// takeMessage takes a report about a stream.
+func (ch *watchCheck) takeMessage(who sim.ProcID, m *message) bool {
+	if m.Is != "watched" {
+		return false
+	}
 	var got requests.Watched
 	err := json.Unmarshal(m.Answer, &got)
-	c := w.clientOf(who)
-	s := c.streamOf(m.Calls)
+	c := ch.clientOf(who)
+	s := ch.streamOf(c, m.Calls)
 	switch {
 	case err != nil || s == nil:
-		w.misuse(who, "reports events outside of the operation watch: list that in workload.operations of %s", w.config.File)
-		return
+		ch.misuse(who, "reports events outside of the operation watch: list that in workload.operations of %s", ch.config.File)
+		return true
 	case got.OneKey:
-		s.Key, c.watcher.oneKey = s.by.Key, true
-	case s.Key == "" && w.plan.positions != ofStore:
-		w.misuse(who, `watches all keys: set positions = "store" under [workload], or use simclient.WatchKey`)
+		s.Key, ch.of(c).oneKey = s.by.Key, true
+	case s.Key == "" && ch.plan.positions != ofStore:
+		ch.misuse(who, `watches all keys: set positions = "store" under [workload], or use simclient.WatchKey`)
 	}
 	s.keepsAlive = s.keepsAlive || got.KeepsAlive
 	s.message = cmp.Or(got.Message, s.message)
-	if len(got.Message) > len(w.watching.sample) {
-		w.watching.sample = got.Message
+	if len(got.Message) > len(ch.sample) {
+		ch.sample = got.Message
 	}
-	for _, e := range w.eventsOf(got) {
-		w.addEvent(s, e)
+	for _, e := range ch.eventsOf(got) {
+		ch.addEvent(s, e)
 	}
 	if got.OwnError {
-		w.unchecked = cmp.Or(w.unchecked, "raftsim's client cannot do watch: "+sim.Printable(got.End))
+		ch.unchecked = cmp.Or(ch.unchecked, "raftsim's client cannot do watch: "+sim.Printable(got.End))
 	}
 	if got.End != "" {
 		s.end, s.compacted = got.End, got.Compacted
-		s.operationsAtEnd, s.faultsAtEnd = len(w.history), w.faults()
+		s.operationsAtEnd, s.faultsAtEnd = len(ch.history), ch.faults()
 	}
-	if w.listens() {
-		c.noteWatched(s.by, got)
+	if ch.listens() {
+		ch.noteWatched(c, s.by, got)
 	}
+	return true
 }
 
 // streamOf returns the stream of the operation that a message names, or nil. c may be nil.
-func (c *client) streamOf(numbers []int64) *stream {
+func (ch *watchCheck) streamOf(c *client, numbers []int64) *stream {
 	if c == nil || len(numbers) != 1 {
 		return nil
 	}
-	for _, s := range slices.Backward(c.workload.watching.streams) {
+	for _, s := range slices.Backward(ch.streams) {
 		if s.by.client == c.id && s.by.Number == uint64(numbers[0]) {
 			return s
 		}
@@ -229,15 +249,15 @@ func (c *client) streamOf(numbers []int64) *stream {
 }
 
 // hasKey reports whether a key is one of those that the simulator chooses.
-func (w *Workload) hasKey(name string) bool {
+func (run *runState) hasKey(name string) bool {
 	key := numberAfter("k", name)
-	return key >= 0 && key < w.transactionKeys()
+	return key >= 0 && key < run.transactionKeys()
 }
 
-func (w *Workload) eventsOf(got requests.Watched) (all []watches.Event) {
+func (ch *watchCheck) eventsOf(got requests.Watched) (all []watches.Event) {
 	for _, e := range got.Events {
-		event := watches.Event{Key: e.Key, Value: e.Value, Position: e.Position, At: w.events}
-		if !w.hasKey(e.Key) {
+		event := watches.Event{Key: e.Key, Value: e.Value, Position: e.Position, At: ch.events}
+		if !ch.hasKey(e.Key) {
 			event.Kind = watches.Foreign
 		}
 		all = append(all, event)
@@ -248,27 +268,27 @@ func (w *Workload) eventsOf(got requests.Watched) (all []watches.Event) {
 	return all
 }
 
-func (w *Workload) addEvent(s *stream, e watches.Event) {
+func (ch *watchCheck) addEvent(s *stream, e watches.Event) {
 	const mostOfOperation = 64 // a stream with more changes has a wrong one already
-	most := mostOfOperation * len(w.history)
+	most := mostOfOperation * len(ch.history)
 	switch {
 	case e.Kind == watches.Change && s.changes <= uint64(most):
 		s.changes++
-		s.value, s.last, s.heardAt = e.Value, max(s.last, e.Position), w.now()
+		s.value, s.last, s.heardAt = e.Value, max(s.last, e.Position), ch.now()
 	case len(s.Events) > most:
 		return
 	case e.Kind == watches.Progress:
-		w.watching.hasProgress = true
-	case w.plan.positions != ofStore, e.Key == "", e.Position == 0: // it has no place in the order of the stream
+		ch.hasProgress = true
+	case ch.plan.positions != ofStore, e.Key == "", e.Position == 0: // it has no place in the order of the stream
 		return
 	}
 	s.Events = append(s.Events, e)
-	s.steps = append(s.steps, w.config.Run.Kernel.Steps())
+	s.steps = append(s.steps, ch.config.Run.Kernel.Steps())
 }
 
-func (c *client) noteWatched(o *operation, got requests.Watched) {
+func (ch *watchCheck) noteWatched(c *client, o *operation, got requests.Watched) {
 	var all []string
-	for _, e := range c.workload.eventsOf(got) {
+	for _, e := range ch.eventsOf(got) {
 		all = append(all, eventText(e))
 	}
 	if got.End != "" {
@@ -276,10 +296,10 @@ func (c *client) noteWatched(o *operation, got requests.Watched) {
 	}
 	if len(all) > 0 {
 		text := fmt.Sprintf("gets from the watch %s: %s", o.name(), joined(all, ", "))
-		c.workload.note(c.proc, kind.Told, text, "number", o.Number, "mark", -1)
+		ch.note(c.proc, kind.Told, text, "number", o.Number, "mark", -1)
 	}
-	if whole := cmp.Or(got.Message, strings.Join(all, ", ")); whole != "" && machinecopy.Of(c.workload.config.Run.Events) != nil {
-		c.workload.note(c.proc, machinecopy.KindReceived, fmt.Sprintf("gets from the watch %s: %s", o.name(), whole))
+	if whole := cmp.Or(got.Message, strings.Join(all, ", ")); whole != "" && machinecopy.Of(ch.config.Run.Events) != nil {
+		ch.note(c.proc, machinecopy.KindReceived, fmt.Sprintf("gets from the watch %s: %s", o.name(), whole))
 	}
 }
 

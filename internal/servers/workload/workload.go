@@ -1,6 +1,6 @@
 // Package workload is the simulator's end of package simclient. It chooses the operations of client
-// programs, keeps their history, and judges it. It also takes the assertions and milestones of all
-// programs, those of the Antithesis SDK included.
+// programs, keeps their history, and checks it. A [Workload] drives the clients. Each check has a type of
+// its own, and a row in checks.go.
 //
 // A client goes through three phases:
 //
@@ -26,7 +26,6 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/check/leases"
 	"raftsim/scenarios/stage"
 	"raftsim/scenarios/workload"
 	"raftsim/scenarios/world"
@@ -96,67 +95,34 @@ type Turn struct {
 	Server sim.ProcID // that comes back, or 0
 }
 
-// Workload is the workload of one run.
+// Workload drives the clients of one run, and tells the checks what they do.
 type Workload struct {
-	plan           *Plan
-	config         Config
-	clients        []client
-	history        []*operation // by invocation
-	events         int64        // beginnings and ends of operations so far
-	serves         bool
-	final          bool
-	finalAt        sim.Time
-	settledAt      sim.Time // since then no client waits for another one; see planFinal
-	rounds         rounds
-	ends           []serverEnd
-	wipes          []int64 // of disks, each like serverEnd.after
+	*runState
+	checks []check // in the order of checkKinds
+
+	// These checks also take calls from outside the interface check.
+	Keys      *keyCheck
+	Positions *positionCheck
+	Replicas  *replicaCheck
+	Progress  *progressCheck
+	Own       *ownCheck
+
 	asking         *client // see Draw
 	closed         bool
-	unchecked      string // why the model could not check a response
 	operatorErrors errorCounts
-	cutOff         string // why the run has no verdict, although no program is wrong
-	judging        judging
-	unheard        sim.ProcID          // a client with a judge that is not the first one
-	verdict        []checker.Violation // of the client's own judge
-	undecided      []string            // what that judge could not decide
-	exempted       []string            // what judges have left out
-	retired        []bool              // by position in Config.Servers
 	orders         []Order
-	counts         counts
-	mistake        error
-
-	trial    trialRun
-	forming  forming
-	readAt   map[int]int // with Config.Beat: Leaders.Changes at the last read of each key
-	once     []onceKey
-	answerAt sim.Time // the last one
-
-	versions []seenVersion
-	claims   *claims // nil until judgePositions has had something to check
-
-	clocks     leases.Clocks
-	expiry     expiry
-	isInParts  bool     // see inParts
-	wrongKeys  []string // in which judgeKeys has found a wrong response
-	hasAnomaly bool     // the check of transactions went on without the reads of one
-	lacksOrder bool     // the search for a legal order of the transactions gave up
-
-	watching   watching
-	agreements agreements
-	inspector  inspector
-	outages    [progressVerbs]outage
-	working    []sim.ProcID // the majority when a client last asked the fates
-	answeredAt [progressVerbs]sim.Time
-
-	cues      map[sim.ProcID]cue
-	recent    []choice   // the last answered operation of each of the last verbs
-	positions []involved // the newest last
+	forming        forming
+	readAt         map[int]int // with Config.Beat: Leaders.Changes at the last read of each key
+	answerAt       sim.Time    // the last one
+	cues           map[sim.ProcID]cue
+	recent         []choice // the last answered operation of each of the last verbs
 }
 
 // New returns the workload of a run. Call it after the Reset of c.Run.
 func (p *Plan) New(c Config) *Workload {
-	w := &Workload{plan: p, config: c, clients: make([]client, c.Clients), retired: make([]bool, len(c.Servers))}
-	w.cues = make(map[sim.ProcID]cue)
+	run := &runState{plan: p, config: c, clients: make([]client, c.Clients), retired: make([]bool, len(c.Servers))}
+	w := &Workload{runState: run, cues: make(map[sim.ProcID]cue)}
+	w.startChecks()
 	w.counts.named = make([]uint64, len(p.milestones))
 	for i := range w.clients {
 		w.clients[i].reset(w, i+1)
@@ -168,32 +134,13 @@ func (p *Plan) New(c Config) *Workload {
 	return w
 }
 
-func (w *Workload) now() sim.Time { return w.config.Run.Kernel.Now() }
-
-// clientOf returns the client on a machine, or nil.
-func (w *Workload) clientOf(who sim.ProcID) *client {
-	if id := int(who) - int(stage.ClientBase); id >= 1 && id <= len(w.clients) {
-		return &w.clients[id-1]
-	}
-	return nil
-}
-
-// Serves reports whether a client has had an answer.
-func (w *Workload) Serves() bool { return w.serves }
-
-// HasAnswered reports whether a client has had an answer from a server.
-func (w *Workload) HasAnswered(server sim.ProcID) bool {
-	name := stage.NameOf(server)
-	return slices.ContainsFunc(w.history, func(o *operation) bool { return o.outcome == answered && o.endedAt == name })
-}
-
 // BeginFinal tells the clients that all faults have ended. Further calls do nothing.
 func (w *Workload) BeginFinal() {
 	if w.final {
 		return
 	}
 	w.final, w.finalAt = true, w.now()
-	w.InspectSoon()
+	w.Replicas.InspectSoon()
 	for i := range w.clients {
 		w.clients[i].planned, w.clients[i].failures = false, 0
 	}
@@ -201,18 +148,15 @@ func (w *Workload) BeginFinal() {
 
 // Done reports whether the clients have done all that they owe after the faults.
 func (w *Workload) Done() bool {
-	hasVerdict := w.judging == noJudge || w.judging == judged
-	if w.owing() != nil || !hasVerdict {
-		return false
-	}
-	return w.lagging() == nil && !w.owesScans()
+	isBusy := func(ch check) bool { return w.firstLagging(ch) != nil }
+	return w.owing() == nil && !w.Own.owesVerdict() && !slices.ContainsFunc(w.checks, isBusy)
 }
 
 // Close lets no further operation begin. It reports whether the judge of the client program still has to give
 // its verdict. The first client calls that judge within ClosingTime.
 func (w *Workload) Close() bool {
 	w.closed = true
-	return w.mistake == nil && (w.judging == judgeWaits || w.judging == judgeRuns)
+	return w.mistake == nil && w.Own.owesVerdict()
 }
 
 // ClosingTime returns how long a client may need to end its operation.
@@ -224,29 +168,6 @@ func (w *Workload) Answers() uint64 { return w.counts.operations.Completed }
 // LastAnswer returns the time of the last answer to a client.
 func (w *Workload) LastAnswer() sim.Time { return w.answerAt }
 
-// faults returns the number of faults so far.
-func (w *Workload) faults() uint64 {
-	if w.config.Struck == nil {
-		return 0
-	}
-	return w.config.Struck()
-}
-
-// Judges reports whether a process is in its Client.Judge.
-func (w *Workload) Judges(who sim.ProcID) bool {
-	return w.judging == judgeRuns && who == w.clients[0].proc
-}
-
-// owing returns the first client that still owes an answer, or nil.
-func (w *Workload) owing() *client {
-	for i := range w.clients {
-		if c := &w.clients[i]; !c.finished {
-			return c
-		}
-	}
-	return nil
-}
-
 // stuckAfter is the time that an operation may outlast its context.
 const stuckAfter = 5 * time.Second
 
@@ -256,8 +177,9 @@ const stuckAfter = 5 * time.Second
 func (w *Workload) Overdue(when string) {
 	c := w.owing()
 	if c == nil {
-		w.watchesOverdue(when)
-		w.scansOverdue(when)
+		for _, ch := range w.checks {
+			ch.overdue(when)
+		}
 	}
 	if c == nil || w.mistake != nil {
 		return // Conclude notices a judge that has not answered
@@ -266,7 +188,7 @@ func (w *Workload) Overdue(when string) {
 		c = &w.clients[at]
 	}
 	if w.plan.weak() && w.final && w.serves {
-		if c = w.roundsOverdue(when); c == nil {
+		if c = w.Keys.roundsOverdue(when); c == nil {
 			return
 		}
 	}
@@ -289,21 +211,6 @@ func (w *Workload) Overdue(when string) {
 	}
 }
 
-func (w *Workload) violation(p checker.Property, rule string, node uint64, detail string) checker.Violation {
-	return checker.Violation{Property: p, Rule: rule, Step: w.config.Run.Kernel.Steps(), At: int64(w.now()), Node: node, Detail: detail}
-}
-
-// Mistake says how a program misuses package simclient, or is nil. The workload has then ended the run,
-// which has no outcome.
-func (w *Workload) Mistake() error { return w.mistake }
-
-func (w *Workload) misuse(who sim.ProcID, format string, args ...any) {
-	if w.mistake == nil {
-		w.mistake = fmt.Errorf("the program of %s %s", stage.NameOf(who), fmt.Sprintf(format, args...))
-		w.config.Run.End()
-	}
-}
-
 // Conclude judges the history. It sets Judgement, Broken, Unanswered, CutOff and Counts.Operations, and adds
 // to Violations and Own. It puts the violations in the order in which they happened, and may add an exemption to the run.
 // So call it after the world has set Violations, Counts and Own, and before it reads the exemptions.
@@ -317,49 +224,9 @@ func (w *Workload) Conclude(o *world.Outcome) {
 	o.Broken = o.Judgement.Contradiction
 	o.Violations = w.inOrder(o.Violations, o.Judgement.Violations)
 	o.InOrder = true
-	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), cmp.Or(w.cutOff, w.unchecked, w.withoutInspections())
-	o.Own = slices.Concat(o.Own, w.plan.counters(&w.counts), w.assertionCounters())
+	o.Counts.Operations, o.Unanswered, o.CutOff = w.counts.operations, w.unanswered(), cmp.Or(w.cutOff, w.unchecked, w.Replicas.withoutInspections())
+	o.Own = slices.Concat(o.Own, w.plan.counters(&w.counts), checkOf[*assertionCheck](w.checks).assertionCounters())
 }
-
-// neverAnswered returns the first operation with a verb, unless a client has had an answer to one with that verb.
-func (w *Workload) neverAnswered(verb int) (first *operation) {
-	for _, o := range w.history {
-		if o.verb != &w.plan.verbs[verb] {
-			continue
-		} else if o.outcome == answered {
-			return nil
-		}
-		first = cmp.Or(first, o)
-	}
-	return first
-}
-
-// unanswered names an operation that every run needs an answer to, and that got none.
-func (w *Workload) unanswered() string {
-	if !w.serves {
-		return "operation"
-	}
-	for _, at := range w.plan.final {
-		v := &w.plan.verbs[at]
-		if !slices.ContainsFunc(w.history, func(o *operation) bool { return o.verb == v && o.outcome == answered }) {
-			return v.name
-		}
-	}
-	return ""
-}
-
-// note adds an event to the record, and tells it to the narrator. Test listens before, to save the text.
-func (w *Workload) note(who sim.ProcID, kind, text string, values ...any) (event uint64) {
-	if e := w.config.Run.Events; e != nil {
-		event = e.Add(who, kind, text, values...)
-	}
-	if w.config.Tell != nil {
-		w.config.Tell(who, "%s", sim.Printable(text))
-	}
-	return event
-}
-
-func (w *Workload) listens() bool { return w.config.Run.Events != nil || w.config.Tell != nil }
 
 // counts counts the events of a run.
 type counts struct {

@@ -255,10 +255,10 @@ func TestNamesCountWhole(t *testing.T) {
 	names := []string{twelve, twelve + " in its log", twelve + " in its snapshot", "任期不会倒退", "日志没有空洞", "term <= index", "term >= index", strings.Repeat("x", 300) + "!", strings.Repeat("x", 300) + "?"}
 	b := newBench(t, Settings{Model: "kv"})
 	for _, name := range names {
-		b.assertion(1, name, "")
-		b.reject(name, "", nil)
+		checkOf[*assertionCheck](b.checks).assertion(1, name, "")
+		b.Own.reject(name, "", nil)
 	}
-	all := slices.Concat(b.run.Findings.All(), b.verdict)
+	all := slices.Concat(b.run.Findings.All(), b.Own.verdict)
 	for i, v := range all {
 		if v.Former == "" || slices.ContainsFunc(all, func(o checker.Violation) bool { return o != all[i] && o.HasIdentity(v.Identity()) }) {
 			t.Errorf("%q, formerly %q, also names another violation", v.Identity(), v.Former)

@@ -43,7 +43,7 @@ func (w *Workload) planOnceKeys() {
 func (p *Plan) WritesValues() bool { return p.model != ownModel && p.model != lockModel }
 
 // busyKeys returns the number of the other keys, which come first.
-func (w *Workload) busyKeys() int { return w.config.Keys - len(w.once) }
+func (run *runState) busyKeys() int { return run.config.Keys - len(run.once) }
 
 // drawOnce returns the write of a key whose time has come, if the client makes it.
 func (c *client) drawOnce() (v sim.Value, has bool) {
@@ -70,8 +70,6 @@ func (w *Workload) noteOnce(o *operation) {
 func (w *Workload) sparingOnceKeys(v sim.Value) sim.Value {
 	chosen := choiceOf(v.N)
 	switch does := w.plan.verbs[chosen.verb].does; {
-	case w.plan.verbs[chosen.verb].isTransaction():
-		chosen = w.onBusyKeys(chosen)
 	case chosen.key < w.busyKeys(), does == unjudged, does == reads, does == readsLog:
 	case w.busyKeys() == 0:
 		chosen.verb = w.plan.final[0]

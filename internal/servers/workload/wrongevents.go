@@ -16,36 +16,37 @@ import (
 // WrongWatch is the rule for the events of watches.
 const WrongWatch = "wrong-watch"
 
-// judgeWatches adds a violation for each harm that the other violations do not explain.
-func (w *Workload) judgeWatches(all []checker.Violation) []checker.Violation {
-	if !w.plan.has(Watch) || w.claims == nil {
-		return all
+// judge adds a violation for each harm that the other violations do not explain.
+func (ch *watchCheck) judge(j *verdict) {
+	if !ch.plan.has(Watch) || ch.positions.claims == nil {
+		return
 	}
 	scopes := []string{""}
-	if w.plan.positions == ofKey {
-		scopes = w.keyNames()
+	if ch.plan.positions == ofKey {
+		scopes = ch.keyNames()
 	}
-	w.judgeRefusals(scopes)
+	ch.judgeRefusals(scopes)
 	var found []checker.Violation
 	for _, scope := range scopes {
-		found = withNew(found, w.judgeStreams(scope, all)...)
+		found = withNew(found, ch.judgeStreams(scope, j.Violations)...)
 	}
 	switch {
 	case found == nil:
-	case w.understandsEvents():
-		return append(all, found...)
+	case ch.understandsEvents():
+		j.Violations = append(j.Violations, found...)
 	default:
-		w.unchecked = cmp.Or(w.unchecked, fmt.Sprintf("no watch got an event with the key and the value of a write. "+
+		ch.unchecked = cmp.Or(ch.unchecked, fmt.Sprintf("no watch got an event with the key and the value of a write. "+
 			"Check events, event_key, event_value, key_prefix and base64 in %s, or the calls of Watch.Event. A watch got %#.200q",
-			w.config.File, sim.Printable(cmp.Or(w.watching.sample, w.watching.streams[0].end))))
+			ch.config.File, sim.Printable(cmp.Or(ch.sample, ch.streams[0].end))))
 	}
-	return all
 }
 
 // understandsEvents reports whether an event shows that the client reads the right fields.
-func (w *Workload) understandsEvents() bool {
-	return slices.ContainsFunc(w.watching.streams, func(s *stream) bool {
-		return slices.ContainsFunc(s.Events, func(e watches.Event) bool { return e.Kind == watches.Change && w.claims.writers[e.Value] != nil })
+func (ch *watchCheck) understandsEvents() bool {
+	return slices.ContainsFunc(ch.streams, func(s *stream) bool {
+		return slices.ContainsFunc(s.Events, func(e watches.Event) bool {
+			return e.Kind == watches.Change && ch.positions.claims.writers[e.Value] != nil
+		})
 	})
 }
 
@@ -60,45 +61,45 @@ func withNew(all []checker.Violation, more ...checker.Violation) []checker.Viola
 }
 
 // judgeStreams checks the watches of one key, or all with "".
-func (w *Workload) judgeStreams(scope string, others []checker.Violation) (found []checker.Violation) {
+func (ch *watchCheck) judgeStreams(scope string, others []checker.Violation) (found []checker.Violation) {
 	var streams []*stream
 	var plain []watches.Stream
-	for _, s := range w.watching.streams {
+	for _, s := range ch.streams {
 		if len(s.Events) > 0 && (scope == "" || s.Key == scope) {
 			streams = append(streams, s)
 			plain = append(plain, s.Stream)
-			w.watching.checked += s.changes
+			ch.checked += s.changes
 		}
 	}
 	var sources []*operation
 	var operations []watches.Operation
-	readAt, causes := w.firstReads(), w.causesOf(others)
+	readAt, causes := ch.firstReads(), ch.causesOf(others)
 	distrustsErrors := slices.ContainsFunc(others, func(v checker.Violation) bool { return v.Rule == "dropped-took-effect" })
-	for _, o := range w.history {
+	for _, o := range ch.history {
 		if o.outcome == failed && !distrustsErrors {
 			continue
 		}
-		for _, one := range w.watchedParts(o, readAt[o]) {
+		for _, one := range ch.watchedParts(o, readAt[o]) {
 			isOfScope := scope == "" || one.Key == scope
-			trustsReads := !w.plan.weak() && !slices.ContainsFunc(causes, func(c cause) bool { return slices.Contains(c.keys, one.Key) })
+			trustsReads := !ch.plan.weak() && !slices.ContainsFunc(causes, func(c cause) bool { return slices.Contains(c.keys, one.Key) })
 			if isOfScope && (trustsReads || !one.OnlyReads) {
 				sources = append(sources, o)
 				operations = append(operations, one)
 			}
 		}
 	}
-	doubts := w.doubtsIn(scope, causes)
+	doubts := ch.positions.doubtsIn(scope, causes)
 	for _, p := range watches.Check(operations, plain, doubts) {
-		found = append(found, w.wrongEvent(p, streams, sources))
+		found = append(found, ch.wrongEvent(p, streams, sources))
 	}
-	return append(found, w.overdueViolations(scope, doubts)...)
+	return append(found, ch.overdueViolations(scope, doubts)...)
 }
 
 // firstReads returns, for each write, when a read of its value has first returned.
-func (w *Workload) firstReads() map[*operation]int64 {
+func (ch *watchCheck) firstReads() map[*operation]int64 {
 	first := map[*operation]int64{}
-	for _, o := range w.history {
-		if write := w.claims.writeOf(o); write != nil && o.isRead() {
+	for _, o := range ch.history {
+		if write := ch.positions.claims.writeOf(o); write != nil && o.isRead() {
 			first[write] = min(o.ret, cmp.Or(first[write], o.ret))
 		}
 	}
@@ -106,7 +107,7 @@ func (w *Workload) firstReads() map[*operation]int64 {
 }
 
 // watchedParts returns an operation for package watches. readAt is 0 if no read has seen its value.
-func (w *Workload) watchedParts(o *operation, readAt int64) (all []watches.Operation) {
+func (ch *watchCheck) watchedParts(o *operation, readAt int64) (all []watches.Operation) {
 	whole := watches.Operation{Key: o.Key, Call: o.call, Return: cmp.Or(o.ret, readAt, watches.Never)}
 	if o.outcome == failed {
 		whole.Return = watches.Never
@@ -129,20 +130,20 @@ func (w *Workload) watchedParts(o *operation, readAt int64) (all []watches.Opera
 		values[s.Key] = append(values[s.Key], s.Value)
 	}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if w.hasKey(key) {
+		if ch.hasKey(key) {
 			whole.Key = key
-			all = append(all, w.partsOfKey(o, whole, values[key])...)
+			all = append(all, ch.partsOfKey(o, whole, values[key])...)
 		}
 	}
 	return all
 }
 
 // partsOfKey returns the write and the delete among the values that an operation gives to a key. Only the last owes an event.
-func (w *Workload) partsOfKey(o *operation, whole watches.Operation, values []string) (all []watches.Operation) {
+func (ch *watchCheck) partsOfKey(o *operation, whole watches.Operation, values []string) (all []watches.Operation) {
 	write, removal := whole, whole
 	write.Values, write.AlsoDeletes = distinct(values), slices.Contains(values, "")
-	write.Position = cmp.Or(whole.Position, w.claims.placed[placedWrite{write: o, key: whole.Key}].Position)
-	removal.Changes = w.claims.real[o]
+	write.Position = cmp.Or(whole.Position, ch.positions.claims.placed[placedWrite{write: o, key: whole.Key}].Position)
+	removal.Changes = ch.positions.claims.real[o]
 	if values[len(values)-1] != "" {
 		write.Changes = whole.Return != watches.Never
 		removal.Return = watches.Never
@@ -156,7 +157,7 @@ func (w *Workload) partsOfKey(o *operation, whole watches.Operation, values []st
 	return all
 }
 
-func (w *Workload) wrongEvent(p watches.Problem, streams []*stream, sources []*operation) checker.Violation {
+func (ch *watchCheck) wrongEvent(p watches.Problem, streams []*stream, sources []*operation) checker.Violation {
 	s := streams[p.Stream]
 	e := s.Events[p.Event]
 	text := s.name() + " got " + eventText(e)
@@ -181,9 +182,9 @@ func (w *Workload) wrongEvent(p watches.Problem, streams []*stream, sources []*o
 		named = append(named, streams[p.Witness].by)
 		text += ", unlike " + streams[p.Witness].name()
 	}
-	compaction := slices.IndexFunc(w.history, func(o *operation) bool { return o.call <= e.At && o.sentPosition() >= max(p.Low, 1) })
+	compaction := slices.IndexFunc(ch.history, func(o *operation) bool { return o.call <= e.At && o.sentPosition() >= max(p.Low, 1) })
 	if p.Key != "" && compaction >= 0 {
-		o := w.history[compaction]
+		o := ch.history[compaction]
 		named = append(named, o)
 		text += fmt.Sprintf(", after %s with the position %d", o.Name, o.sentPosition())
 	}
@@ -208,49 +209,49 @@ func (s *stream) name() string {
 	return fmt.Sprintf("the watch %s of %s from %d at %s", s.by.name(), cmp.Or(s.Key, "all keys"), s.From, cmp.Or(s.by.endedAt, s.by.Server))
 }
 
-func (w *Workload) overdueViolations(scope string, doubts watches.Doubts) []checker.Violation {
-	late := w.watching.overdue
+func (ch *watchCheck) overdueViolations(scope string, doubts watches.Doubts) []checker.Violation {
+	late := ch.late
 	if late == nil || scope != "" && late.stream.Key != scope {
 		return nil
 	}
-	s, owed := late.stream, w.owedTo(late.stream)
-	_, newest := w.newestWrite(s.Key)
+	s, owed := late.stream, ch.owedTo(late.stream)
+	_, newest := ch.newestWrite(s.Key)
 	if owed == nil || doubts.Touch(newest, newest) { // the event can come while the run is closing
 		return nil
 	}
 	v := contradiction(WrongWatch, fmt.Sprintf("%s lacks the event of %s %s", s.name(), owed.name(), late.when), []*operation{s.by, owed})
-	v.Mark, v.Step = "a watch did not catch up", w.config.Run.Kernel.Steps()
+	v.Mark, v.Step = "a watch did not catch up", ch.config.Run.Kernel.Steps()
 	if last := cmp.Or(s.end, s.message); last != "" {
 		v.Detail += fmt.Sprintf(". It last got %.200q. If that refuses a compacted position, list it under compacted", last)
 	}
 	return []checker.Violation{v}
 }
 
-func (w *Workload) addWatchEvidence(c *evidence.Counts) {
-	if !w.plan.has(Watch) {
+func (ch *watchCheck) addEvidence(c *evidence.Counts) {
+	if !ch.plan.has(Watch) {
 		return
 	}
 	need := func(text string, met uint64) {
 		const help = "give put a position, and check the fields of watch and its key compacted"
 		c.AddNeed(evidence.Need{Name: "no-watch-event", Text: text, Help: help, Met: met})
 	}
-	c.Checked.Add("watch event", w.watching.checked)
+	c.Checked.Add("watch event", ch.checked)
 	var caughtUp uint64
-	for i := range w.clients {
-		for _, r := range w.clients[i].watcher.results {
+	for i := range ch.clients {
+		for _, r := range ch.watchers[i].results {
 			caughtUp += evidence.One(r.caughtUp)
 			need(stage.NameOf(r.server)+" refused each watch after the faults", evidence.One(r.caughtUp))
 		}
 	}
-	need("no watch caught up after the faults", min(caughtUp, w.watching.checked))
+	need("no watch caught up after the faults", min(caughtUp, ch.checked))
 	optional := func(text, help string, met bool) {
 		c.AddNeed(evidence.Need{Name: "watch-promise", Text: text, Help: help, Met: evidence.One(met), Optional: true})
 	}
-	optional("progress notifications", "call Watch.Progress in a Go client", w.watching.hasProgress)
-	if w.watching.compactsItself {
+	optional("progress notifications", "call Watch.Progress in a Go client", ch.hasProgress)
+	if ch.compactsItself {
 		optional("refusals of old positions that no client has compacted", "", false)
 	}
-	if w.watching.excusesSilence {
+	if ch.excusesSilence {
 		optional("watches that stay silent after a fault", "call Watch.KeepsAlive", false)
 	}
 }

@@ -16,29 +16,28 @@ import (
 // WrongPosition is the rule for positions, ids and versions.
 const WrongPosition = "wrong-position"
 
-// judgePositions adds the violations of that rule to those of the model.
-func (w *Workload) judgePositions(ofModel []checker.Violation) []checker.Violation {
-	if !w.hasPositions() && !w.plan.has(Next) && len(w.versions) == 0 {
-		return ofModel
+func (ch *positionCheck) judge(j *verdict) {
+	if !ch.hasPositions() && !ch.plan.has(Next) && len(ch.versions) == 0 {
+		return
 	}
-	w.claims = w.collectClaims()
-	w.addVersions()
-	w.noteLackingPositions()
-	conflicts := w.claims.conflicts()
-	for _, o := range w.history {
+	ch.claims = ch.collectClaims()
+	ch.addVersions()
+	ch.noteLackingPositions()
+	conflicts := ch.claims.conflicts()
+	for _, o := range ch.history {
 		if o.isRead() {
-			conflicts = append(conflicts, w.claims.disorderIn(o)...)
+			conflicts = append(conflicts, ch.claims.disorderIn(o)...)
 		}
-		conflicts = append(conflicts, w.overtakersOf(o)...)
+		conflicts = append(conflicts, ch.overtakersOf(o)...)
 	}
 	slices.SortStableFunc(conflicts, func(a, b conflict) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.harm, b.harm), cmp.Compare(a.wrong.by.ret, b.wrong.by.ret))
 	})
-	return w.withConflicts(ofModel, conflicts)
+	j.Violations = ch.withConflicts(j.Violations, conflicts)
 }
 
 // withConflicts adds a violation for the first conflict of each class.
-func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []conflict) []checker.Violation {
+func (ch *positionCheck) withConflicts(ofModel []checker.Violation, conflicts []conflict) []checker.Violation {
 	type class struct {
 		isID, isChange bool
 		restart        restart
@@ -46,8 +45,8 @@ func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []confli
 	var found []checker.Violation
 	named := map[class]bool{}
 	if len(conflicts) > 0 && conflicts[0].kind <= ofVersions {
-		ofModel, found = w.blameVersions(ofModel, w.violationOf(conflicts[0]))
-		named[class{restart: w.restartIn(conflicts[0])}] = len(found) > 0
+		ofModel, found = ch.blameVersions(ofModel, ch.violationOf(conflicts[0]))
+		named[class{restart: ch.restartIn(conflicts[0])}] = len(found) > 0
 	}
 	conflicts = slices.DeleteFunc(conflicts, func(c conflict) bool { // a read may name the version of the store, or of its server
 		return c.kind == ofVersions && (c.harm == positions.Changed || !c.isOfOneServer())
@@ -55,21 +54,21 @@ func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []confli
 	brokenAt := map[bool]int64{} // by isID: the first repetition across a restart, which explains later conflicts
 	for _, c := range conflicts {
 		isID, at := c.kind == ofIDs, c.wrong.by.ret
-		if c.harm == positions.Repeated && w.restartIn(c) != noRestart {
+		if c.harm == positions.Repeated && ch.restartIn(c) != noRestart {
 			brokenAt[isID] = min(at, cmp.Or(brokenAt[isID], at))
 		}
 	}
-	causes := w.causesOf(ofModel)
+	causes := ch.causesOf(ofModel)
 	for _, c := range conflicts {
-		of := class{isID: c.kind == ofIDs, restart: w.restartIn(c)}
+		of := class{isID: c.kind == ofIDs, restart: ch.restartIn(c)}
 		of.isChange = c.harm == positions.Changed && of.restart == noRestart
 		since, isBroken := brokenAt[of.isID]
 		isLater := isBroken && of.restart == noRestart && since <= c.wrong.by.ret
 		if named[of] || isLater && c.mayMixCounters() {
 			continue
 		}
-		if !slices.ContainsFunc(causes, func(by cause) bool { return w.explains(by, c) }) {
-			found = append(found, w.violationOf(c))
+		if !slices.ContainsFunc(causes, func(by cause) bool { return ch.explains(by, c) }) {
+			found = append(found, ch.violationOf(c))
 			named[of] = true
 		}
 	}
@@ -77,19 +76,19 @@ func (w *Workload) withConflicts(ofModel []checker.Violation, conflicts []confli
 }
 
 // overtakersOf returns the conflicts of an acquire with those that got the lock while it waited, and yet got a higher token.
-func (w *Workload) overtakersOf(o *operation) (all []conflict) {
-	own := w.claims.placed[placedWrite{write: o, key: o.Key}]
+func (ch *positionCheck) overtakersOf(o *operation) (all []conflict) {
+	own := ch.claims.placed[placedWrite{write: o, key: o.Key}]
 	if o.verb.does != acquires || own.by == nil {
 		return nil
 	}
 	lock := counter{kind: ofValues, key: o.Key}
-	for _, other := range w.claims.of[lock] {
+	for _, other := range ch.claims.of[lock] {
 		overtakes := o.call < other.Return && other.Return < o.ret && other.Position > own.Position
 		if !overtakes {
 			continue
 		}
-		mayHaveExpired := w.plan.TTL > 0 && w.earliestEnd(o) <= other.by.ended
-		if !mayHaveExpired && !isReleased(o, other.by, w.history) {
+		mayHaveExpired := ch.plan.TTL > 0 && ch.earliestEnd(o) <= other.by.ended
+		if !mayHaveExpired && !isReleased(o, other.by, ch.history) {
 			all = append(all, conflict{counter: lock, harm: positions.Fell, wrong: own, earlier: other})
 		}
 	}
@@ -106,8 +105,8 @@ func (c conflict) isOfOneServer() bool {
 // mayMixCounters reports whether one number of a conflict can be from before a restart, or from another server.
 func (c conflict) mayMixCounters() bool { return c.earlier.write == nil || !c.isOfOneServer() }
 
-func (w *Workload) restartIn(c conflict) restart {
-	return min(w.restartBetween(c.first(), &operation{ret: c.wrong.by.latestEffect()}), afterRestart)
+func (ch *positionCheck) restartIn(c conflict) restart {
+	return min(ch.restartBetween(c.first(), &operation{ret: c.wrong.by.latestEffect()}), afterRestart)
 }
 
 func (c conflict) first() *operation {
@@ -118,12 +117,12 @@ func (c conflict) operations() []*operation {
 	return distinct([]*operation{c.wrong.by, c.earlier.by, c.wrong.write, c.earlier.write})
 }
 
-func (w *Workload) violationOf(c conflict) checker.Violation {
-	noun := w.plan.nounOf(c.kind)
+func (ch *positionCheck) violationOf(c conflict) checker.Violation {
+	noun := ch.plan.nounOf(c.kind)
 	says := func(one claim) string {
 		number := fmt.Sprint(one.Position)
 		if c.kind == ofVersions {
-			number = fmt.Sprintf("%.60q", w.versions[one.Position].version)
+			number = fmt.Sprintf("%.60q", ch.versions[one.Position].version)
 		}
 		if one.write != nil && one.write != one.by {
 			return fmt.Sprintf("%s saw the value of %s with the %s %s", one.by.name(), one.write.name(), noun, number)
@@ -132,7 +131,7 @@ func (w *Workload) violationOf(c conflict) checker.Violation {
 	}
 	v := contradiction(WrongPosition, says(c.earlier)+", and then "+says(c.wrong), c.operations())
 	switch {
-	case c.kind == ofValues && w.plan.model != lockModel:
+	case c.kind == ofValues && ch.plan.model != lockModel:
 		v.Mark = "writes are not in the order of their " + noun + "s"
 	case c.harm == positions.Repeated:
 		v.Mark = "one " + noun + " was given twice"
@@ -141,24 +140,24 @@ func (w *Workload) violationOf(c conflict) checker.Violation {
 	default:
 		v.Mark = "a value changed its " + noun
 	}
-	v.Mark += " " + w.restartIn(c).String()
-	if w.restartIn(c) == noRestart {
-		v.Detail += withAdvice(w.adviceOn(c))
+	v.Mark += " " + ch.restartIn(c).String()
+	if ch.restartIn(c) == noRestart {
+		v.Detail += withAdvice(ch.adviceOn(c))
 	}
 	return v
 }
 
 // adviceOn names the mistake in cluster.toml that would give such a conflict with a correct server, or returns "".
-func (w *Workload) adviceOn(c conflict) string {
+func (ch *positionCheck) adviceOn(c conflict) string {
 	first := cmp.Or(c.earlier.write, c.earlier.by)
 	isBetween := func(d *operation) bool { return first.call < d.latestEffect() && d.call < c.wrong.by.ret }
 	switch {
 	case c.kind != ofPositions:
 	case c.wrong.by.isRead() && c.wrong.Write != 0, c.earlier.by.isRead() && c.earlier.Write != 0:
 		return "If the read names the position of the store, and not that of its value, report it as current_position"
-	case c.wrong.by.Key != c.earlier.by.Key && w.plan.positions == ofStore:
+	case c.wrong.by.Key != c.earlier.by.Key && ch.plan.positions == ofStore:
 		return `If each key counts for itself, set positions = "key" under [workload]`
-	case w.plan.positions != ofStore && slices.ContainsFunc(w.claims.deletes[first.Key], isBetween):
+	case ch.plan.positions != ofStore && slices.ContainsFunc(ch.claims.deletes[first.Key], isBetween):
 		return `If a key counts anew after a delete, set positions = "key-until-delete" under [workload]`
 	}
 	return ""

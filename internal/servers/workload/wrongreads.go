@@ -18,14 +18,14 @@ type readOfKey struct {
 	key, value string
 }
 
-// wrongReads returns reads without which each of wrongKeys is linearizable. The workload must be in parts.
+// wrongReads returns reads without which each of wrongKeys is linearizable.
 // keyHistory.judge takes back far more: each read that would get the same mark if it were wrong.
-func (w *Workload) wrongReads() (wrong map[readOfKey]bool, isComplete bool) {
+func (ch *transactionCheck) wrongReads(wrongKeys []string) (wrong map[readOfKey]bool, isComplete bool) {
 	wrong = map[readOfKey]bool{}
-	for _, key := range w.wrongKeys {
-		k := w.keyHistory(key, w.budget())
+	for _, key := range wrongKeys {
+		k := ch.keyHistory(key, ch.budget())
 		for count := 0; ; count++ {
-			r := k.refusal(historyOf(k.ops, w.plan.weak()))
+			r := k.refusal(historyOf(k.ops, ch.plan.weak()))
 			if k.undecided || count == mostWrongReads {
 				return nil, false
 			}
