@@ -11,6 +11,7 @@ import (
 	"github.com/BurntSushi/toml"
 	"golang.org/x/tools/txtar"
 
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
@@ -159,9 +160,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	if keys != nil {
-		head = withOptions(string(head), keys)
-	}
+	head = withOptions(string(head), c.Options.Run.withVersions(keys))
 	if f.Expect.Verdict == Unstated { // such a file has no section expect
 		head = append(appendTests(nil, f.Expect.Tests), head...)
 	}
@@ -295,6 +294,10 @@ func (p *fileParser) parseCase(cat *Catalogue) (*Case, error) {
 	cf := caseFile{Options: Defaults()}
 	if err := p.decode(sectionCase, &cf); err != nil {
 		return nil, err
+	}
+	if implied := behaviour.Implied(cf.Run.Behaviour); implied.Version != 0 { // it gives two options other defaults
+		cf.Run.Runtime, cf.Run.Revision = implied.Runtime, implied.Revision
+		_ = p.decode(sectionCase, &cf) // the first call has found no error
 	}
 	for _, required := range [...]struct{ key, value, example string }{
 		{"scenario", cf.Scenario, "mixed"}, {"seed", string(cf.Seed), "42"}, {"base", cf.Base, "calm"},

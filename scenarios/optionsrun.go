@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"raftsim/faults"
-	"raftsim/internal/run/seedflags"
+	"raftsim/internal/run/behaviour"
 )
 
 // RunLimits has the lengths and limits of a run.
@@ -20,6 +20,7 @@ type RunLimits struct {
 	DecodeDisks      bool          `toml:"decode_disks" doc:"checkers decode the bytes on disk to decide what is durable"`
 	Runtime          int           `toml:"runtime" doc:"the version of raftsim's changes to Go's runtime, for real servers and Go tests: 1 or 2; 0 means 1"`
 	Revision         int           `toml:"revision" doc:"a number below the newest keeps the run of an older case of real servers or Go tests, without later corrections of the simulator"`
+	Behaviour        int           `toml:"behaviour" doc:"the version of the simulator and its search, with which a case of real servers or Go tests keeps its run; in a seed file it implies runtime and revision"`
 }
 
 // stepsMax is the upper limit of max_steps and similar options. A negative number in a file is
@@ -36,12 +37,13 @@ func (o *Options) validateRun() error {
 		return bad("run.absent", "%v: must name servers", r.Absent)
 	case r.MaxSteps == 0 || r.MaxSteps > stepsMax || r.MaxInstantSteps == 0 || r.MaxInstantSteps > stepsMax:
 		return bad("run.max_steps", "max_steps and max_instant_steps must be 1 to 2^62")
-	case r.Revision < 0 || r.Revision > seedflags.NewestRevision:
-		return bad("run.revision", "%d: must be 0 to %d; a higher one needs a newer simrun", r.Revision, seedflags.NewestRevision)
-	case r.Runtime < 0 || r.Runtime > seedflags.NewestRuntime:
-		return bad("run.runtime", "%d: must be 1 or %d; a higher one needs a newer simrun", r.Runtime, seedflags.NewestRuntime)
 	case r.SearchSteps > stepsMax:
 		return bad("run.search_steps", "must be 0 to 2^62")
+	}
+	for _, v := range r.versions() {
+		if err := behaviour.Check(int64(v.value), int64(v.last)); err != nil {
+			return bad(v.key, "%v", err)
+		}
 	}
 	return limit{"run.liveness_timeouts", int64(r.LivenessTimeouts), "", 2, 10_000}.check()
 }

@@ -22,7 +22,7 @@ func (raftProtocol) Describe() Description {
 
 // Take implements Protocol. Raft uses all options.
 func (raftProtocol) Take(o *Options) {
-	*o = Options{Run: RunLimits{Runtime: o.Run.Runtime, Revision: o.Run.Revision}}
+	*o = Options{Run: RunLimits{Runtime: o.Run.Runtime, Revision: o.Run.Revision, Behaviour: o.Run.Behaviour}}
 }
 
 // NewVocabulary implements Protocol.

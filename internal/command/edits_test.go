@@ -77,7 +77,7 @@ func TestEditsKeepTheFailureOfAServer(t *testing.T) {
 		simrun(t, cli.ExitViolation, "--cluster . campaign mixed --workers 1 --shrink 0 --stop-at LIN --seeds "+seeds)
 	}
 	simrun(t, cli.ExitPass, "shrink "+must(filepath.Glob("simrun-out/*.seed"))[0])
-	if small := must(filepath.Glob("simrun-out/*-small.seed"))[0]; !strings.Contains(string(must(os.ReadFile(small))), "runtime = 2") {
+	if small := must(filepath.Glob("simrun-out/*-small.seed"))[0]; !strings.Contains(string(must(os.ReadFile(small))), "\nbehaviour = ") {
 		t.Error("shrinking has changed the runtime")
 	}
 	sameAfterEdits(t, "simrun-out/*.seed", func() { editHarmlessly("sim/server/main.go", "main") })

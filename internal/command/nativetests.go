@@ -19,6 +19,7 @@ import (
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/gotest"
+	"raftsim/internal/run/carryover"
 	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -214,7 +215,8 @@ func (s *source) newTests(r subject.Request, m remembered, name string, flags go
 	if err != nil {
 		return nil, m.refuse("--package="+name, err)
 	}
-	system.Flags, system.Runtime1 = flags, seedflags.IsForRuntime1(m.text)
+	system.Flags = flags
+	system.Runtime1 = carryover.BehaviourIn(m.text, system.Scenario()).Runtime1
 	if !r.Runs {
 		return system, nil
 	}

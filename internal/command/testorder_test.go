@@ -25,7 +25,7 @@ func TestProgramsGetTheFlagsOfGoTest(t *testing.T) {
 	const test = "test --shrink 0 -run "
 	out := simrun(t, cli.ExitViolation, test+"Flags", "set: test.paniconexit0 test.run test.timeout test.v.")
 	replay := commandIn(t, out, "replay")
-	edit(strings.Fields(replay)[1], "revision = 2", "revision = 0")
+	edit(strings.Fields(replay)[1], "\nbehaviour = ", "\nrevision = 0\nbehaviour = ")
 	simrun(t, cli.ExitViolation, replay, "test.parallel test.run test.short test.skip")
 	simrun(t, cli.ExitViolation, test+"Flags -short -parallel 2", "test.parallel test.run test.short test.timeout")
 	simrun(t, cli.ExitPass, test+"EightAtOnce -cpu 1")

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"raftsim/internal/engine/overlay"
-	"raftsim/internal/run/seedflags"
 )
 
 // arguments returns those of a start that leaves out some tests. Like go test, it passes no flag that only has its default:
@@ -15,7 +14,7 @@ func (w *world) arguments(skip string) []string {
 	flags := w.flags
 	flags.Skip = skip
 	all := append(flags.Arguments(), overlay.FramedOutput, "-test.paniconexit0", parallelFlag(cmp.Or(flags.Parallel, usualParallel)))
-	if w.config.Revision >= seedflags.RevisionOfTestFlags && !w.programs.Runtime1 {
+	if w.config.Behaviour.FewTestFlags && !w.programs.Runtime1 {
 		all = slices.DeleteFunc(all, hasDefault)
 	}
 	switch flags.Shuffle {

@@ -13,7 +13,6 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/engine/linux"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
 
@@ -52,11 +51,11 @@ type limitationSubject struct {
 // setUpKernel gives the machine of a run its revision and its user, and listens for limitations.
 func (w *world) setUpKernel(a *native.Alone) {
 	w.limitations = limitations{}
-	a.Revision, a.Limited = w.config.Revision, w.noteLimitation
+	a.RevisedSockets, a.Limited = w.config.Behaviour.RevisedSockets, w.noteLimitation
 	if w.flags.User {
 		a.User = linux.OrdinaryUser
 	}
-	if a.Revision >= seedflags.RevisionOfPath { // without it, exec.LookPath does not ask the kernel
+	if w.config.Behaviour.TestsHavePath { // without it, exec.LookPath does not ask the kernel
 		a.Env = append(slices.Clip(a.Env), "PATH=/usr/bin")
 	}
 }

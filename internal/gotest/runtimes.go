@@ -7,7 +7,8 @@ import (
 	"io"
 	"sync"
 
-	"raftsim/internal/engine/native"
+	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/carryover"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -18,9 +19,9 @@ func (s *System) planOther() {
 	s.other = sync.OnceValues(func() (*System, error) { return other, other.Compile(context.Background(), io.Discard) })
 }
 
-// inRuntime returns the system for a value of the option run.runtime.
-func (s *System) inRuntime(option int) (*System, error) {
-	if native.IsRuntime1(option) == s.Runtime1 || s.other == nil {
+// inRuntime returns the system for the runtime of a case.
+func (s *System) inRuntime(b behaviour.Behaviour) (*System, error) {
+	if b.Runtime1 == s.Runtime1 || s.other == nil {
 		return s, nil
 	}
 	return s.other()
@@ -28,7 +29,7 @@ func (s *System) inRuntime(option int) (*System, error) {
 
 // prepare is a scenarios.Description.Prepare.
 func (s *System) prepare(c *scenarios.Case) (string, error) {
-	programs, err := s.inRuntime(c.Options.Run.Runtime)
+	programs, err := s.inRuntime(c.Behaviour())
 	if err != nil {
 		return "", err
 	}
@@ -36,12 +37,12 @@ func (s *System) prepare(c *scenarios.Case) (string, error) {
 }
 
 func carryOver(r *scenarios.Runner, c *scenarios.Case) (*scenarios.Case, error) {
-	return native.CarryOver(r, c, func(k sim.Key) bool { return k.Purpose() == purposeDelay })
+	return carryover.ToRuntime2(r, c, func(k sim.Key) bool { return k.Purpose() == purposeDelay })
 }
 
-// rename tells a native.Renaming of the delay of the current passage.
+// rename tells a carryover.Renaming of the delay of the current passage.
 func (s *scheduler) rename(d sim.Disturbance) {
-	renamed, ok := s.world.config.Subjects.(native.Renaming)
+	renamed, ok := s.world.config.Subjects.(carryover.Renaming)
 	if !ok {
 		return
 	}

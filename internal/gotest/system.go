@@ -20,6 +20,7 @@ import (
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/report/status"
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/run/seedflags"
 	"raftsim/scenarios"
@@ -125,7 +126,7 @@ func (s *System) Scenario() scenarios.Scenario {
 
 func makeCase(seed uint64) *scenarios.Case {
 	o := scenarios.Defaults()
-	o.Run.Runtime, o.Run.Revision = seedflags.NewestRuntime, seedflags.NewestRevision
+	o.Run.Behaviour, o.Run.Runtime, o.Run.Revision = behaviour.Newest, behaviour.LastRuntime, behaviour.LastRevision
 	clock := sim.Disturbance{Key: keyOfClock(), Value: sim.Value{For: int64(usualClockSpan)}}
 	return &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: seed}, Overrides: []sim.Disturbance{clock}}
 }
@@ -138,7 +139,7 @@ func (s *System) ImportPath() string { return s.Package.Name }
 
 // Take implements scenarios.Protocol.
 func (*System) Take(o *scenarios.Options) {
-	o.Workload.Application, o.Run.MaxSteps, o.Run.Runtime, o.Run.Revision = "", 0, 0, 0
+	o.Workload.Application, o.Run.MaxSteps, o.Run.Runtime, o.Run.Revision, o.Run.Behaviour = "", 0, 0, 0, 0
 }
 
 // NewVocabulary implements scenarios.Protocol.

@@ -69,7 +69,7 @@ type world struct {
 // Run implements scenarios.World.
 func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	var err error
-	if w.programs, err = w.system.inRuntime(c.Runtime); err != nil {
+	if w.programs, err = w.system.inRuntime(c.Behaviour); err != nil {
 		return nil, err
 	}
 	w.config, w.agenda, w.output = c, newAgenda(w.system.hasTestMain), newJudge(w)

@@ -3,7 +3,13 @@ package store
 // A newer runtime gives real servers and Go tests other hashes, although their source is the same. A store cannot tell that from
 // a fix in the same night. So the first builds with that runtime have the bugs of the last builds with the older one.
 
-import "slices"
+import (
+	"slices"
+
+	"raftsim/internal/run/behaviour"
+)
+
+func (b Build) hasRuntime1() bool { return behaviour.Of(behaviour.Keys{Runtime: b.Runtime}).Runtime1 }
 
 // followRuntime takes a night, before its runs count. sights are those of the finding.
 func (t *track) followRuntime(c *contents, sights []sight) {
@@ -17,7 +23,7 @@ func (t *track) followRuntime(c *contents, sights []sight) {
 	}
 	var older, has bool
 	for _, p := range c.plans {
-		if p.Build.Runtime == 0 && p.Build.programs() != "" {
+		if p.Build.hasRuntime1() && p.Build.programs() != "" {
 			older = older || tests(p)
 			has = has || t.isIn(p.Build) || slices.ContainsFunc(sights, func(s sight) bool { return s.build == p.Build })
 		}
@@ -27,7 +33,7 @@ func (t *track) followRuntime(c *contents, sights []sight) {
 	}
 	newer := false
 	for _, p := range c.plans {
-		if p.Build.Runtime > 0 && p.Build.Architecture == "" && t.inRuntime1 { // no other architecture has runtime 1
+		if !p.Build.hasRuntime1() && p.Build.Architecture == "" && t.inRuntime1 { // no other architecture has runtime 1
 			t.blame(p.Build)
 			t.UpgradedIn, newer = c.night, newer || tests(p)
 		}

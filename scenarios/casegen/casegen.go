@@ -23,6 +23,7 @@ import (
 	"strings"
 	"sync"
 
+	"raftsim/internal/run/behaviour"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -30,7 +31,7 @@ import (
 // unusual returns the options of a whole run that a part of it may do without.
 func unusual(whole *scenarios.Case) []scenarios.Difference {
 	return slices.DeleteFunc(whole.Options.Differences(), func(d scenarios.Difference) bool {
-		return named(d.Key) || d.Key == "run.runtime" || d.Key == "run.revision"
+		return named(d.Key) || behaviour.IsOption(d.Key)
 	})
 }
 

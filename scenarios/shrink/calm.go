@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/run/behaviour"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -65,7 +66,7 @@ func (s *search) brokenAt() (time.Duration, times) {
 // say how large or how long it is, and how its programs are built.
 func (s *search) unusual() []scenarios.Difference {
 	return slices.DeleteFunc(s.best.Options.Differences(), func(d scenarios.Difference) bool {
-		return slices.Contains([]string{"cluster.nodes", "workload.clients", "workload.keys", "workload.application", "run.window", "run.runtime", "run.revision"}, d.Key)
+		return slices.Contains([]string{"cluster.nodes", "workload.clients", "workload.keys", "workload.application", "run.window"}, d.Key) || behaviour.IsOption(d.Key)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/faults"
+	"raftsim/internal/run/behaviour"
 	"raftsim/network"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -70,10 +71,9 @@ type Config struct {
 	EarlyEnd bool          // the liveness phase ends as soon as its demands are met
 	// A minority that stays down for half of the liveness phase, unless it may be needed.
 	Absent faults.Side
-	// The option run.runtime, for real servers and Go tests.
-	Runtime int
-	// The option run.revision, for real servers.
-	Revision int
+	// The options run.runtime and run.revision, and what all versions in the case mean for real servers and Go tests.
+	Runtime, Revision int
+	Behaviour         behaviour.Behaviour
 
 	Noisy     bool
 	Seed      uint64

@@ -15,7 +15,6 @@ import (
 	"raftsim/internal/engine/linux/sockets"
 	"raftsim/internal/engine/linux/system"
 	"raftsim/internal/run/machinecopy"
-	"raftsim/internal/run/seedflags"
 	"raftsim/network"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -35,9 +34,9 @@ type Alone struct {
 	Memory   int64         // see Config
 	Output   io.Writer
 
-	Revision int        // the option run.revision
-	User     linux.User // owns /data and /src
-	Limited  linux.LimitationListener
+	RevisedSockets bool       // see sockets.Config.Revised
+	User           linux.User // owns /data and /src
+	Limited        linux.LimitationListener
 
 	ErrorOutput func([]byte)        // see Config
 	Hostname    string              // "" is n1
@@ -241,7 +240,7 @@ func (m *loneMachine) assemble(a Alone) error {
 		}),
 		Sockets: sockets.New(sockets.Config{
 			Run: m.run, Proc: loneID, Address: address, Timer: loneSockets,
-			Revised: a.Revision >= seedflags.RevisionOfSockets, Limited: a.Limited,
+			Revised: a.RevisedSockets, Limited: a.Limited,
 			Locate: func(ip netip.Addr) sim.ProcID {
 				if ip == address {
 					return loneID

@@ -16,7 +16,6 @@ import (
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/build"
-	"raftsim/internal/run/seedflags"
 )
 
 // suite is the short tests of a package, which run inside the simulator.
@@ -177,7 +176,7 @@ func (s suite) moduleFiles(t *testing.T, binary *Binary, test string) (files []F
 func inside(t *testing.T, binary *Binary, seed uint64, files []File, args ...string) (string, Exit) {
 	var output strings.Builder
 	exit, _, err := Alone{Seed: seed, Args: args, Files: files, Limit: 11 * time.Minute, Patience: time.Minute, Output: &output,
-		Revision: seedflags.NewestRevision}.Run(binary)
+		RevisedSockets: true}.Run(binary)
 	check(t, err)
 	return output.String(), exit
 }

@@ -9,7 +9,7 @@ type Executable struct {
 	Zones    string // the path of the zoneinfo.zip of its Go toolchain
 	Runtime1 bool   // it has the overlay of older cases
 	C        CTools `json:",omitzero"` // zero for a program without C
-	// TwoGodebugs says that the GODEBUG defaults of its source depend on the option run.revision.
+	// TwoGodebugs says that the GODEBUG defaults of its source depend on behaviour.Behaviour.OwnGodebug.
 	TwoGodebugs bool
 	// Module is the module under test. In a local folder, its Version is "" unless the user has named one.
 	Module, Version string

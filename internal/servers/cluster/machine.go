@@ -42,8 +42,8 @@ func (n *node) reboot() {
 	}
 }
 
-// lastBoot is a native.Config.LastBoot. Each seed has the line new-boot. Many servers read the uptime for their metrics,
-// so a stored case without that line keeps the first boot, and its run.
+// lastBoot is a native.Config.LastBoot. Many servers read the uptime for their metrics,
+// so a stored case from before new boots keeps the first boot, and its run.
 func (n *node) lastBoot() native.Boot {
 	if n.boot.Number == 0 || !n.world.switches.NewBoot() {
 		return native.Boot{}

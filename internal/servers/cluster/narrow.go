@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
@@ -22,7 +23,7 @@ func (s *System) Draws() string {
 }
 
 // SearchVersion returns the version of the search with which the seeds draw.
-func (*System) SearchVersion() int { return nemesis.NewestVersion }
+func (*System) SearchVersion() int { return behaviour.LastSearch }
 
 // FlagsLike returns the flags that permit only the kinds of faults and operations that a case lists. The faults may be aimed.
 func (s *System) FlagsLike(c *scenarios.Case) []string {

@@ -15,7 +15,6 @@ import (
 	"raftsim/internal/run/kind"
 	"raftsim/internal/run/localclock"
 	"raftsim/internal/run/machinecopy"
-	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/internal/servers/workload"
@@ -117,7 +116,7 @@ func (w *world) addNode(id sim.ProcID) {
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
-		Revised: w.config.Revision >= seedflags.RevisionOfSockets,
+		Revised: w.switches.RevisedSockets,
 	})
 	w.stage.Host(id, n)
 	w.nodes = append(w.nodes, n)

@@ -6,7 +6,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/engine/linux/system"
-	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/internal/servers/grpcclient"
 	"raftsim/internal/servers/requests"
@@ -26,8 +25,8 @@ func (n *node) installRequests() {
 	if c.Operator == nil {
 		t.Values = n.valuesOf(c, all...)
 	} else {
-		t.Trusting = w.config.Revision < seedflags.RevisionOfRemoval
-		t.ChecksAdd = c.Operator.Find != nil && w.config.Revision >= seedflags.RevisionOfAddition
+		t.Trusting = !w.switches.ConfirmsRemoval
+		t.ChecksAdd = c.Operator.Find != nil && w.switches.ChecksAddition
 		for i, s := range w.servers() {
 			t.Servers[i].Values = s.valuesOf(c, all...)
 		}

@@ -9,7 +9,8 @@ import (
 
 	"raftsim/internal/engine/build"
 	"raftsim/internal/engine/native"
-	"raftsim/internal/run/seedflags"
+	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/carryover"
 	"raftsim/internal/servers/nemesis"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -18,9 +19,8 @@ import (
 // variant has what the options of a case change in its programs. New cases have the zero value.
 type variant struct{ runtime1, outerGodebug bool }
 
-// variantOf takes the options run.runtime and run.revision.
-func variantOf(runtime, revision int) variant {
-	return variant{runtime1: native.IsRuntime1(runtime), outerGodebug: revision < seedflags.RevisionOfGodebug}
+func variantOf(b behaviour.Behaviour) variant {
+	return variant{runtime1: b.Runtime1, outerGodebug: !b.OwnGodebug}
 }
 
 func (v variant) apply(source build.Source) build.Source {
@@ -30,7 +30,7 @@ func (v variant) apply(source build.Source) build.Source {
 
 // PreferVariantOf makes Compile build the programs for the text of a seed file, and not those for new cases.
 func (s *System) PreferVariantOf(text string) {
-	s.variant = variant{runtime1: seedflags.IsForRuntime1(text), outerGodebug: !seedflags.HasOwnGodebug(text)}
+	s.variant = variantOf(carryover.BehaviourIn(text, s.Scenarios()...))
 }
 
 // otherVariants has the further systems.
@@ -85,17 +85,17 @@ func (s *System) prepare(c *scenarios.Case) (string, error) {
 	if err != nil {
 		return s.build, err // it differs from each whole build, so a pass needs similar runs
 	}
-	s, err = s.inVariant(variantOf(c.Options.Run.Runtime, c.Options.Run.Revision))
+	s, err = s.inVariant(variantOf(c.Behaviour()))
 	return s.build, err
 }
 
 func carryOver(r *scenarios.Runner, c *scenarios.Case) (*scenarios.Case, error) {
-	return native.CarryOver(r, c, nemesis.NamesPlace)
+	return carryover.ToRuntime2(r, c, nemesis.NamesPlace)
 }
 
-// rename tells a native.Renaming of the stall at a place, and of the faults that are aimed at it.
+// rename tells a carryover.Renaming of the stall at a place, and of the faults that are aimed at it.
 func (w *world) rename(stall sim.Key, old *native.Place) {
-	renamed, ok := w.config.Subjects.(native.Renaming)
+	renamed, ok := w.config.Subjects.(carryover.Renaming)
 	if !ok {
 		return
 	}

@@ -152,7 +152,7 @@ func (*System) Name() string { return "native" }
 // Take implements scenarios.Protocol. It names each option that runs use, so they refuse a new option of another system.
 func (*System) Take(o *scenarios.Options) {
 	w, n, d, f, r := &o.Workload, &o.Network, &o.Disk, &o.Faults, &o.Run
-	zero(&o.Cluster.Nodes, &w.Clients, &w.Keys, &n.Hold, &n.Queue, &d.SectorSize, &r.LivenessTimeouts, &r.Revision)
+	zero(&o.Cluster.Nodes, &w.Clients, &w.Keys, &n.Hold, &n.Queue, &d.SectorSize, &r.LivenessTimeouts, &r.Revision, &r.Behaviour)
 	zero(&w.Application, &n.RoundTrips)
 	zero(&n.FIFO, &d.LyingSync, &r.EarlyEnd)
 	zero(&n.Bandwidth, &d.FullBytes, &f.ClockDrift, &f.RateMax)
@@ -256,6 +256,7 @@ func ownOptions(f *clusterfile.File) []scenarios.Option {
 		{Key: "workload.keys", Default: fmt.Sprint(f.Plan.Keys), Doc: "keys, 1 to 1000; each seed chooses at most as many as cluster.toml has"},
 		{Key: "workload.pause", Default: quoted(calm.Workload.Pause)},
 		{Key: "run.window", Default: quoted(calm.Run.Window)},
+		{Key: "run.behaviour", Default: fmt.Sprint(calm.Run.Behaviour)},
 		{Key: "run.runtime", Default: fmt.Sprint(calm.Run.Runtime)},
 		{Key: "run.revision", Default: fmt.Sprint(calm.Run.Revision)},
 		{Key: "workload.clients", Default: fmt.Sprint(calm.Workload.Clients), Doc: "clients, at most as many as cluster.toml has"},
@@ -289,7 +290,7 @@ func (s *System) Profile(seed uint64) string {
 
 // drawn implements scenarios.Description.Drawn.
 func (s *System) drawn(c *scenarios.Case) (lines []string) {
-	d := nemesis.Of(s.file, c.Seed, nemesis.WayIn(c.Overrides))
+	d := nemesis.Of(s.file, c.Seed, nemesis.WayIn(c.Behaviour(), c.Overrides))
 	if c.Options.Faults.Timeout > 0 {
 		lines = d.Lines()
 	}

@@ -70,7 +70,7 @@ func (s *System) forFaults(noisy bool, lines []sim.Disturbance) (*System, error)
 func (s *System) prepareRun(c *scenarios.Case) error {
 	s, err := s.forFaults(c.Base.Noisy, c.Overrides)
 	if err == nil {
-		_, err = s.inVariant(variantOf(c.Options.Run.Runtime, c.Options.Run.Revision))
+		_, err = s.inVariant(variantOf(c.Behaviour()))
 	}
 	return err
 }

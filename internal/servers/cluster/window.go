@@ -3,7 +3,7 @@ package cluster
 // Faults that strike before a cluster has formed test only its start. So the fault window of a drawn case waits. The
 // cluster has formed when it has answered a read and a write, and meets the keys formed of its file.
 //
-// Only a case with the line "formed" has these rules, so that earlier cases keep their runs.
+// Only a case with Behaviour.Formed has these rules, so that earlier cases keep their runs.
 
 import (
 	"fmt"

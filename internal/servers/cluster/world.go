@@ -150,7 +150,7 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 		return err
 	}
 	w.system = system
-	programs, err := w.system.inVariant(variantOf(c.Runtime, c.Revision))
+	programs, err := w.system.inVariant(variantOf(c.Behaviour))
 	if err != nil {
 		return err
 	}

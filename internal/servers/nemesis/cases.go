@@ -3,7 +3,6 @@ package nemesis
 import (
 	"slices"
 
-	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -11,7 +10,7 @@ import (
 
 // CalmCase returns the case of a seed without faults.
 func CalmCase(f *clusterfile.File, seed uint64) *scenarios.Case {
-	d := Of(f, seed, Way{Triggers: true, Formed: true})
+	d := Of(f, seed, Way{})
 	return d.caseWith(d.Calm())
 }
 
@@ -39,16 +38,11 @@ func MixedCase(f *clusterfile.File, seed uint64) *scenarios.Case {
 }
 
 func (d *Draw) caseWith(o scenarios.Options) *scenarios.Case {
-	c := &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: uint64(d.knobs)}, Overrides: drawnLines(d.Way)}
+	c := &scenarios.Case{Options: o, Base: scenarios.Base{Noisy: true, Seed: uint64(d.knobs)}, Overrides: d.lines()}
 	if d.file.Inspector() != nil {
 		c.Overrides = append(c.Overrides, switchLine(purposeInspections))
 	}
 	return c
-}
-
-// drawnLines returns the lines that each new case has. Older seed files lack some, and so keep their runs.
-func drawnLines(way Way) []sim.Disturbance {
-	return append(way.lines(), switchLine(seedflags.PurposeWindowWaits), switchLine(purposeDrawnClock))
 }
 
 // SetLike gives a drawn case the settings and the numbers of servers and keys of another case, and at most twice its window.
@@ -56,13 +50,13 @@ func SetLike(f *clusterfile.File, c, other *scenarios.Case) {
 	o := &c.Options
 	o.Cluster.Nodes = other.Options.Cluster.Nodes
 	if o.Faults.Damageable != 0 { // it is a minority of the drawn number of servers
-		d := Of(f, c.Seed, WayIn(c.Overrides))
+		d := Of(f, c.Seed, WayIn(c.Behaviour(), c.Overrides))
 		d.Servers = o.Cluster.Nodes
 		drawn := d.Mixed().Faults
 		o.Faults.Damageable, o.Faults.Damage = drawn.Damageable, drawn.Damage
 	}
 	o.Workload.Keys = other.Options.Workload.Keys
-	way := WayIn(c.Overrides)
+	way := WayIn(c.Behaviour(), c.Overrides)
 	lone := slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !Permits(f, d.Key.Purpose()) })
 	if len(lone) == 0 { // a single long fault needs its window
 		o.Run.Window = min(o.Run.Window, 2*other.Options.Run.Window)
@@ -81,6 +75,6 @@ func SetLike(f *clusterfile.File, c, other *scenarios.Case) {
 			c.Overrides = append(c.Overrides, d)
 		}
 	}
-	c.Overrides = slices.Concat(c.Overrides, lone, drawnLines(way))
+	c.Overrides = slices.Concat(c.Overrides, lone, way.lines())
 	sim.SortDisturbances(c.Overrides)
 }

@@ -96,10 +96,10 @@ func (n *Nemesis) EndedAt(p *native.Place, cause stage.DeathCause) {
 	}
 }
 
-// CrashPoints returns the crash points that the servers have reached, with the crashes at each. From version 2 of the search on,
+// CrashPoints returns the crash points that the servers have reached, with the crashes at each. With BroadSweep,
 // only runs that know the files count, or a campaign would list each place once more without a file.
 func (n *Nemesis) CrashPoints() evidence.ByName {
-	if n.crashPoints.byFile || n.draw.Version < 2 && Permits(n.file, faults.PurposePowerAt) {
+	if n.crashPoints.byFile || !n.draw.BroadSweep && Permits(n.file, faults.PurposePowerAt) {
 		return n.crashPoints.crashes
 	}
 	return nil

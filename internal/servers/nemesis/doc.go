@@ -8,7 +8,7 @@
 // hides the effects of the others in all runs.
 //
 // A seed file that a campaign has not shrunk repeats these choices. So a choice must keep its name and its range, and a
-// change of the search raises [NewestVersion].
+// change of the search needs a field in package behaviour.
 //
 // A wide run has most operations, with like weights. A third of the others have only about three, mostly the heavy ones. In half of the runs, most
 // operations repeat a few sets of options. Each client is up to 4 times as fast or 16 times as slow as

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/sim"
 )
@@ -24,7 +25,7 @@ func WayOf(f *clusterfile.File, seed uint64) Way {
 	if k.elects(f) {
 		wide, sweeps = true, false
 	}
-	return Way{Version: NewestVersion, Triggers: true, Formed: true, Wide: wide, Sweep: sweeps}
+	return Way{Behaviour: behaviour.Current(), Wide: wide, Sweep: sweeps}
 }
 
 // Draw is what a seed has drawn.

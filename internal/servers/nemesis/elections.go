@@ -130,7 +130,7 @@ func (c termChooser) lastWrite() actions {
 	case 3, 4: // an old message must not undo a newer one
 		return atResponse | lagLeader | c.onceIn(2, swapFollowers) | c.stop()
 	case 5:
-		if c.draw.Version == 2 { // for its stored cases; this finds no bug of the benchmark
+		if c.draw.StallsFollower { // for its stored cases; this finds no bug of the benchmark
 			return atResponse | healCut | stallFollower | c.restart()
 		}
 	case 6, 7:

@@ -29,18 +29,18 @@ const (
 	purposeNewID
 	purposeKernelFiles
 	purposeInspections
-	purposeTriggers
+	_ // behaviour.PurposeTriggers
 	purposeLaterPOSIX
 	purposeNoPlaces
 	purposeNewBoot
 	_ // seedflags.PurposeWindowWaits
 	_ // seedflags.PurposeWindowWaited
-	purposeFormed
+	_ // behaviour.PurposeFormed
 	purposeControl
 	purposeWide
 	purposeSweep
-	purposeDrawnClock
-	purposeSearch
+	_ // behaviour.PurposeDrawnClock
+	_ // behaviour.PurposeSearch
 )
 
 // Package faults has the numbers from 112 on.

@@ -53,7 +53,7 @@ type Nemesis struct {
 func New(f *clusterfile.File, c runs.Config, fates *sim.Fates, cluster Cluster) *Nemesis {
 	n := &Nemesis{
 		file: f, config: c, cluster: cluster, fates: fates, servers: ServerIDs(c.Servers), own: ownFaults(),
-		draw:   Of(f, c.Seed, WayIn(c.Overrides)),
+		draw:   Of(f, c.Seed, WayIn(c.Behaviour, c.Overrides)),
 		waited: time.Duration(valueIn(c.Overrides, seedflags.PurposeWindowWaited).For),
 		sends:  sends{senders: map[sim.Key]sim.ProcID{}},
 	}
@@ -109,7 +109,7 @@ func (n *Nemesis) Listed() (all []sim.Disturbance) {
 	return all
 }
 
-// Formed is the event of a cluster that has formed. Only version 1 of the search needs the most kinds of lines that a
+// Formed is the event of a cluster that has formed. Only a case without SureFaults needs the most kinds of lines that a
 // server has logged.
 func (n *Nemesis) Formed(kindsOfLines int) {
 	n.formedAt = n.cluster.Now()

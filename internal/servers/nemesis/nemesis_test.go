@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/native"
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
@@ -66,7 +67,7 @@ func runOf(t *testing.T, f *clusterfile.File, c *scenarios.Case, lines ...string
 		c.Overrides = append(c.Overrides, d)
 	}
 	r, o := &fakeRun{vocabulary: v}, &c.Options
-	config := runs.Config{Noisy: c.Base.Noisy, Seed: c.Base.Seed, Overrides: c.Overrides, Servers: o.Cluster.Nodes, Window: o.Run.Window, Faults: o.Faults}
+	config := runs.Config{Noisy: c.Base.Noisy, Seed: c.Base.Seed, Overrides: c.Overrides, Servers: o.Cluster.Nodes, Window: o.Run.Window, Faults: o.Faults, Behaviour: c.Behaviour()}
 	r.Nemesis = New(f, config, new(sim.Fates), r)
 	check(t, r.fates.Reset(sim.FatesConfig{
 		Vocabulary: v, Noisy: config.Noisy, Seed: config.Seed, Overrides: c.Overrides, CloseAt: sim.Time(config.Window), Record: true,
@@ -165,8 +166,8 @@ func TestRecordedCaseKeepsItsSwitches(t *testing.T) {
 }
 
 func TestNewerSearchIsRefused(t *testing.T) {
-	for version, known := range map[int64]bool{NewestVersion: true, NewestVersion + 1: false, -1: false} {
-		if err := checkVersion(sim.Disturbance{Key: keyOf(purposeSearch), Value: sim.Value{N: version}}); (err == nil) != known {
+	for version, known := range map[int64]bool{behaviour.LastSearch: true, behaviour.LastSearch + 1: false, -1: false} {
+		if err := checkVersion(sim.Disturbance{Key: keyOf(behaviour.PurposeSearch), Value: sim.Value{N: version}}); (err == nil) != known {
 			t.Errorf("version %d: %v", version, err)
 		}
 	}

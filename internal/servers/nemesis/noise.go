@@ -177,7 +177,7 @@ func (n *Nemesis) proposalFor(p sim.Purpose) *sim.Value {
 		return &n.next.fails
 	case p == disk.Torn:
 		return &n.next.torn
-	case p == disk.NoSpace && n.draw.Version >= 2 && !n.config.Full.Chance.Zero():
+	case p == disk.NoSpace && n.draw.SureFaults && !n.config.Full.Chance.Zero():
 		return &n.next.full
 	case p == faults.PurposePowerAt:
 		return &n.question.Value

@@ -60,7 +60,7 @@ var (
 		Name: "majorities", Focus: FocusMajorities, doc: "one bare majority works, and then another one that shares a single server with it",
 		needsOne: []string{"partition", "pause", "kill"},
 	}
-	// electionsProfile takes its share first, from version 2 on.
+	// electionsProfile takes its share first, with Way.Elections.
 	electionsProfile = Profile{
 		Name: "elections", Focus: FocusElections, doc: "one leader after the other is deposed in the middle of its work",
 		needsAll: []string{"aimed"}, needsOne: []string{"partition", "kill", "power", "pause"},
@@ -103,10 +103,10 @@ func (p Profile) with(s shape) Profile {
 // profile draws the profile of a seed.
 func (k knobs) profile(f *clusterfile.File, way Way) Profile {
 	switch {
-	case way.Version >= 2 && k.elects(f):
+	case way.Elections && k.elects(f):
 		return electionsProfile
 	case way.Sweep:
-		return sweepOf(way.Version)
+		return sweepOf(way)
 	case way.Triggers && k.between("storm of requests", 0, 99) < requests.percent:
 		return requests
 	}

@@ -25,13 +25,13 @@ func (d *Draw) chooses(f Family) bool {
 		percent = percent * d.breadth / 100
 	}
 	switch {
-	case d.Version >= 2 && f.Name == "upgrade":
+	case d.EarlyUpgrades && f.Name == "upgrade":
 		percent = 90
 	case d.Focus == FocusElections && f.Name == "torn":
 		percent = 50
 	case d.Focus == FocusElections: // it plans its own faults
 		percent = 0
-	case d.Version >= 2 && f.Name == inTurn[uint64(d.knobs)%uint64(len(inTurn))]:
+	case d.FamiliesInTurn && f.Name == inTurn[uint64(d.knobs)%uint64(len(inTurn))]:
 		percent = 100
 	case d.Focus == FocusMajorities && f.Name == "rot":
 		percent = 75

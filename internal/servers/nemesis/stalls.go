@@ -117,7 +117,7 @@ func (n *Nemesis) drawStall(words *sim.Words) sim.Value {
 		return sim.Value{}
 	}
 	name := ""
-	if !native.IsRuntime1(n.config.Runtime) {
+	if !n.draw.Runtime1 {
 		name = n.cues.place.Name
 	}
 	if n.focus == FocusPlaces {

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	fewKindsOfLines = 8 // in version 1, only servers that have logged fewer get these faults
+	fewKindsOfLines = 8 // without Way.SureFaults, only servers that have logged fewer get these faults
 	sureSyncs       = 4
 	longestBurst    = 8 // of the syncs that belong to one piece of work
 	sureStalls      = 8
@@ -37,7 +37,7 @@ func (n *Nemesis) beginSureFaults(kindsOfLines int) {
 	if !n.plans {
 		return
 	}
-	if n.draw.Version == 1 {
+	if !n.draw.SureFaults {
 		n.sure.on = kindsOfLines < fewKindsOfLines
 		return
 	}
@@ -75,7 +75,7 @@ func (n *Nemesis) interruptSync(server sim.ProcID) []sim.Disturbance {
 	}
 	// The first sync after a given time is mostly the first of a burst. A server with syncs to spare gets later ones too.
 	spare := min(s.counted.syncs/(s.syncs+1)/2, longestBurst)
-	if n.draw.Version >= 2 && s.passed < words.Between(0, spare) {
+	if n.draw.SureFaults && s.passed < words.Between(0, spare) {
 		s.passed++
 		return nil
 	}
@@ -102,10 +102,10 @@ func (n *Nemesis) drawSureStall(words *sim.Words) sim.Value {
 		return sim.Value{}
 	}
 	s.counted.places++
-	if n.draw.Version == 1 && (s.stalls == sureStalls || words.Below(2) == 0) {
+	if !n.draw.SureFaults && (s.stalls == sureStalls || words.Below(2) == 0) {
 		return sim.Value{}
 	}
-	if n.draw.Version >= 2 && words.Between(1, sureStalls+s.counted.places) > sureStalls*3/4 {
+	if n.draw.SureFaults && words.Between(1, sureStalls+s.counted.places) > sureStalls*3/4 {
 		return sim.Value{}
 	}
 	s.stalls++

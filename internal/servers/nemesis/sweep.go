@@ -17,10 +17,10 @@ const (
 	oddsOfSteadyCall = 24
 )
 
-// sweepOf returns the profile in a version of the search.
-func sweepOf(version int64) Profile {
+// sweepOf returns the profile of a case with Way.Sweep.
+func sweepOf(way Way) Profile {
 	p := sweep
-	if version < 2 {
+	if !way.BroadSweep {
 		p.needsOne = []string{"power"}
 	}
 	return p
@@ -30,10 +30,10 @@ func sweepOf(version int64) Profile {
 // some, each server crashes at the same crash points.
 
 func (d *Draw) sweepsFewest() bool {
-	return d.Focus == FocusDisk && d.Version >= 2 && d.onceIn("fewest servers", 4)
+	return d.Focus == FocusDisk && d.BroadSweep && d.onceIn("fewest servers", 4)
 }
 
-func (d *Draw) sweepsTogether() bool { return d.Version >= 2 && d.onceIn("sweep together", 3) }
+func (d *Draw) sweepsTogether() bool { return d.BroadSweep && d.onceIn("sweep together", 3) }
 
 // drawStallAtDisk draws the fate of the crash point that is asked about. With sweepsTogether, all servers get that of the first one.
 func (n *Nemesis) drawStallAtDisk(words *sim.Words) sim.Value {
@@ -76,7 +76,7 @@ func (n *Nemesis) drawAfterStallAtDisk(words *sim.Words) sim.Value {
 	switch choice := words.Below(6); {
 	case choice == 0:
 		a.delay = drawDelay(words, k.Timeout)
-	case choice == 1, choice == 2 && n.draw.Version >= 2: // a power loss can undo a harmful step that a kill keeps
+	case choice == 1, choice == 2 && n.draw.BroadSweep: // a power loss can undo a harmful step that a kill keeps
 		if Permits(n.file, faults.PurposeCrashAt) {
 			a.blow = blowKill
 		}

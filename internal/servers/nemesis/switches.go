@@ -1,28 +1,23 @@
 package nemesis
 
-// A stored case must keep its run when the search or the simulated machine changes. Lines such as "triggers = yes" say which
-// of the early changes a case has. Their list is closed: a later change of the search raises NewestVersion.
+// Lines such as "wide = yes" record choices of a seed about its whole run. Package behaviour reads the lines of older cases
+// that stand for a version.
 
 import (
 	"fmt"
 	"slices"
 	"time"
 
-	"raftsim/internal/engine/native"
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/seedflags"
 	"raftsim/sim"
 )
 
-// NewestVersion is the version of the search that new cases have. A case without the line "search" has version 1.
-const NewestVersion = 3
-
-// Way has the lines that decide what a seed chooses.
+// Way decides what a seed chooses.
 type Way struct {
-	Version  int64 // of the search
-	Triggers bool  // rare events trigger operations, operations trigger faults, and a run ends when its verdict is clear
-	Wide     bool  // most operations, with like weights, and at most fewServers
-	Sweep    bool  // the profile is sweep
-	Formed   bool  // faults begin when the cluster has formed, and the run ends a timeout after its last response
+	behaviour.Behaviour
+	Wide  bool // most operations, with like weights, and at most fewServers
+	Sweep bool // the profile is sweep
 }
 
 // Switches has all such lines of a run.
@@ -35,54 +30,41 @@ type Switches struct {
 	ByFile      bool          // each kind of file at a call of the disk is a place of its own
 	Inspections bool          // a further client compares the states of the servers
 	LaterPOSIX  bool          // each disk gets the model posix once its server has started
-	DrawnClock  bool          // the wall clocks begin at a random nanosecond
 	Control     bool          // all disks go back at the end of the window, for the self-check
 
 	fates                *sim.Fates
 	kernelFiles, newBoot *bool // nil until a process needs it
 }
 
-// WayIn returns the way that the lines of a case select. The noise needs it before the fates can be asked.
-func WayIn(lines []sim.Disturbance) Way {
-	has := func(p sim.Purpose) bool { return slices.Contains(lines, switchLine(p)) }
-	return Way{
-		Version:  max(valueIn(lines, purposeSearch).N, 1),
-		Triggers: has(purposeTriggers), Wide: has(purposeWide), Sweep: has(purposeSweep), Formed: has(purposeFormed),
-	}
+// WayIn returns the way of a case. The noise needs it before the fates can be asked.
+func WayIn(b behaviour.Behaviour, lines []sim.Disturbance) Way {
+	return Way{Behaviour: b, Wide: slices.Contains(lines, switchLine(purposeWide)), Sweep: slices.Contains(lines, switchLine(purposeSweep))}
 }
 
-// lines is the inverse of WayIn.
+// lines returns the lines that each new case with this way has.
 func (w Way) lines() (all []sim.Disturbance) {
-	add := func(p sim.Purpose, wanted bool) {
-		if wanted {
-			all = append(all, switchLine(p))
-		}
+	if w.Wide {
+		all = append(all, switchLine(purposeWide))
 	}
-	add(purposeTriggers, w.Triggers)
-	add(purposeFormed, w.Formed)
-	add(purposeWide, w.Wide)
-	add(purposeSweep, w.Sweep)
-	if w.Version > 1 {
-		all = append(all, sim.Disturbance{Key: keyOf(purposeSearch), Value: sim.Value{N: w.Version}})
+	if w.Sweep {
+		all = append(all, switchLine(purposeSweep))
 	}
-	return all
+	return append(all, switchLine(seedflags.PurposeWindowWaits))
 }
 
 // ReadSwitches asks the fates about the switches, which puts them into a recorded case. Call it once, before the first event.
 func (n *Nemesis) ReadSwitches() Switches {
 	s := Switches{Way: n.draw.Way, Waited: n.waited, fates: n.fates}
-	for _, line := range s.lines() {
-		s.ask(line.Key.Purpose())
-	}
-	if s.Waited > 0 {
-		s.ask(seedflags.PurposeWindowWaited)
+	for _, p := range []sim.Purpose{behaviour.PurposeTriggers, behaviour.PurposeFormed, behaviour.PurposeDrawnClock, behaviour.PurposeSearch, purposeWide, purposeSweep, seedflags.PurposeWindowWaited} {
+		if n.isListed(keyOf(p)) {
+			s.ask(p)
+		}
 	}
 	s.Waits = s.ask(seedflags.PurposeWindowWaits)
 	s.Early = s.ask(purposeEarly)
 	s.Inspections = n.file.Inspector() != nil && s.ask(purposeInspections)
 	s.LaterPOSIX = n.file.LaterPOSIX && s.ask(purposeLaterPOSIX)
-	s.DrawnClock = s.ask(purposeDrawnClock)
-	s.ByFile = s.Sweep && s.Version >= 2 && !native.IsRuntime1(n.config.Runtime)
+	s.ByFile = s.Sweep && s.BroadSweep && !s.Runtime1
 	n.crashPoints.byFile = s.ByFile
 	s.Control = s.ask(purposeControl)
 
@@ -93,17 +75,19 @@ func (n *Nemesis) ReadSwitches() Switches {
 	return s
 }
 
-// The noise turns the next three on. A run asks at the first need, so that a recorded case has only those that matter.
+// Without WholeMachine, the noise turns the next three on. A run asks at the first need, so a recorded case has only those that matter.
 
 // KernelFiles reports whether the machines have routes, and all files of /proc and /sys.
-func (s *Switches) KernelFiles() bool { return s.askOnce(&s.kernelFiles, purposeKernelFiles) }
+func (s *Switches) KernelFiles() bool {
+	return s.WholeMachine || s.askOnce(&s.kernelFiles, purposeKernelFiles)
+}
 
 // NewBoot reports whether a power loss changes boot_id and the uptime.
-func (s *Switches) NewBoot() bool { return s.askOnce(&s.newBoot, purposeNewBoot) }
+func (s *Switches) NewBoot() bool { return s.WholeMachine || s.askOnce(&s.newBoot, purposeNewBoot) }
 
 // NewID reports whether a process that starts again has a new id. Call it once for each life.
 func (s *Switches) NewID(machine sim.ProcID, life uint64, now sim.Time) bool {
-	return !s.fates.Ask(sim.MakeKey(purposeNewID, sim.Subject{A: machine, Epoch: life}), now, 0).Calm()
+	return s.WholeMachine || !s.fates.Ask(sim.MakeKey(purposeNewID, sim.Subject{A: machine, Epoch: life}), now, 0).Calm()
 }
 
 func (s *Switches) askOnce(answer **bool, p sim.Purpose) bool {
@@ -132,10 +116,10 @@ func valueIn(lines []sim.Disturbance, p sim.Purpose) sim.Value {
 
 // checkVersion returns an error if a line names a version of the search that this program lacks.
 func checkVersion(d sim.Disturbance) error {
-	if d.Key.Purpose() == purposeSearch && (d.Value.N < 0 || d.Value.N > NewestVersion) {
-		return fmt.Errorf("the version of the search must be 1 to %d; a higher one needs a newer simrun", NewestVersion)
+	if d.Key.Purpose() != behaviour.PurposeSearch {
+		return nil
 	}
-	return nil
+	return behaviour.Check(d.Value.N, behaviour.LastSearch)
 }
 
 func switchSpecs() []sim.Spec {
@@ -149,16 +133,16 @@ func switchSpecs() []sim.Spec {
 		flag(purposeKernelFiles, "kernel-files", sim.ClassTiming, "the machines have routes, /proc and /sys"),
 		flag(purposeNewBoot, "new-boot", sim.ClassTiming, "a power loss changes boot_id and the uptime"),
 		flag(purposeInspections, "inspections", sim.ClassSetting, "the client c31 compares the states of the servers"),
-		flag(purposeTriggers, "triggers", sim.ClassTiming, "the seed chooses operations at rare events"),
+		flag(behaviour.PurposeTriggers, "triggers", sim.ClassTiming, "the seed chooses operations at rare events"),
 		flag(purposeWide, "wide", sim.ClassTiming, "the seed chooses most operations"),
 		flag(purposeSweep, "sweep", sim.ClassTiming, "the seed aims at disk calls"),
 		flag(purposeLaterPOSIX, "later-posix", sim.ClassSetting, "the disks have the model posix after the start"),
 		flag(purposeNoPlaces, "no-places", sim.ClassTiming, "the servers do not report their places"),
-		flag(purposeFormed, "formed", sim.ClassTiming, "the faults wait until the cluster has formed"),
+		flag(behaviour.PurposeFormed, "formed", sim.ClassTiming, "the faults wait until the cluster has formed"),
 		flag(seedflags.PurposeWindowWaits, "window-waits", sim.ClassTiming, "the window begins when the cluster has formed"),
 		flag(purposeControl, "control", sim.ClassSetting, "all disks go back to an earlier moment"),
 		flag(purposeEarly, "early", sim.ClassSetting, "faults can be injected before the cluster serves"),
-		flag(purposeDrawnClock, "drawn-clock", sim.ClassTiming, "the wall clocks begin at a random nanosecond"),
+		flag(behaviour.PurposeDrawnClock, "drawn-clock", sim.ClassTiming, "the wall clocks begin at a random nanosecond"),
 		{
 			Purpose: purposeNewID, Name: "new-id", Class: sim.ClassTiming, Fields: ofLife, Value: sim.FlagFormat{},
 			Doc: "a process that starts again has a new id", Words: lifeWords("has a new process id"),
@@ -167,7 +151,7 @@ func switchSpecs() []sim.Spec {
 			Doc:   "the window has waited so long for the cluster, and ends that much after run.window",
 			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string { return "the window begins after " + lengthOf(d) },
 		}, {
-			Purpose: purposeSearch, Name: "search", Class: sim.ClassTiming, Value: sim.CountFormat{},
+			Purpose: behaviour.PurposeSearch, Name: "search", Class: sim.ClassTiming, Value: sim.CountFormat{},
 			Doc: "the version of the search with which the seed chooses",
 			Words: func(_ *sim.Vocabulary, d sim.Disturbance) string {
 				return fmt.Sprint("the search has version ", d.Value.N)

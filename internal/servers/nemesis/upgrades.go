@@ -29,7 +29,7 @@ func (n *Nemesis) upgradeNoise() sim.Noise {
 	if !n.file.Upgrades() {
 		return sim.Noise{}
 	}
-	if n.draw.Version >= 2 {
+	if n.draw.EarlyUpgrades {
 		return always(n.drawUpgrade)
 	}
 	return sim.Noise{Chance: sim.Ratio{Num: 3, Den: 4}, Draw: func(words *sim.Words) sim.Value {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/origin"
-	"raftsim/internal/run/seedflags"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
@@ -123,7 +123,7 @@ func buildOf(cat *scenarios.Catalogue, o *Options) (store.Build, error) {
 		}
 		if cluster, ok := s.Protocol.(configured); ok {
 			files, servers = append(files, cluster.Configuration()), append(servers, cluster.Programs())
-			b.Runtime = seedflags.NewestRuntime
+			b.Runtime = behaviour.LastRuntime
 		}
 		if cluster, ok := s.Protocol.(served); ok {
 			withoutClients = append(withoutClients, cluster.Servers())

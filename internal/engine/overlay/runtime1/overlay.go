@@ -1,4 +1,4 @@
-// Package runtime1 is the overlay of the cases without the option run.runtime = 2. Any change of what Files returns would
+// Package runtime1 is the overlay of the cases with behaviour.Behaviour.Runtime1. Any change of what Files returns would
 // give those cases other runs, so it gets no features. It has its own copy of package abi. Package overlay describes the changes.
 package runtime1
 

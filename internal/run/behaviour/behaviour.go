@@ -1,0 +1,126 @@
+// Package behaviour says what the simulator does in a case of real servers or Go tests. A stored case must keep its run when the
+// simulator or the search changes, so each case has a version: the option run.behaviour. Older seed files have three other
+// numbers and some lines in its place. [Of] maps all of them to named fields, and no other code compares these numbers.
+//
+// A change that would move stored cases gets a field, which the newest version turns on. If a release has that version
+// already, raise [Newest] first. So the number rises at most once between two releases.
+package behaviour
+
+import (
+	"fmt"
+
+	"raftsim/sim"
+)
+
+// Newest is the version of new cases. Version 1 is what commit 57fe1b96 does.
+const Newest = 1
+
+// Each version from 1 on has these values of the older numbers, unless the case names others.
+const (
+	LastRuntime  = 2
+	LastRevision = 2
+	LastSearch   = 3
+)
+
+// These are the purposes of the older lines, such as "triggers = yes", in the vocabulary of real servers.
+const (
+	PurposeTriggers   sim.Purpose = 99
+	PurposeFormed     sim.Purpose = 105
+	PurposeDrawnClock sim.Purpose = 109
+	PurposeSearch     sim.Purpose = 110
+)
+
+// Keys has all that a case says about its behaviour.
+type Keys struct {
+	Version, Runtime, Revision int               // the options of the table run
+	Lines                      []sim.Disturbance // the overrides of a case of real servers
+	IsCalm                     bool              // the scenario is calm, which keeps the first search
+}
+
+// Behaviour has the changes that a case gets.
+type Behaviour struct {
+	Version int // only to give it to another case
+
+	// The programs and their machines.
+	Runtime1       bool // the programs have the first overlay of Go's runtime
+	OwnGodebug     bool // a release has its own GODEBUG defaults
+	RevisedSockets bool // the kernel has socket files, ranges of msync, and all of sockets.Config.Revised
+	WholeMachine   bool // routes, /proc, /sys, new process ids and new boot ids need no line of the case
+	DrawnClock     bool // the wall clocks begin at a random nanosecond
+	TestsHavePath  bool // Go tests have a PATH
+	FewTestFlags   bool // Go tests get no flags that only have their defaults
+
+	// The course of a run.
+	ConfirmsRemoval bool // the operator wipes a disk only after a confirmed removal
+	ChecksAddition  bool // the operator checks its first add with the request find
+	Triggers        bool // rare events trigger operations, operations trigger faults, and a run ends when its verdict is clear
+	Formed          bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
+
+	// The search.
+	Elections      bool // some seeds have the profile elections
+	StallsFollower bool // that profile also pauses a goroutine of a follower
+	FamiliesInTurn bool // successive seeds take turns with the rare families of faults
+	EarlyUpgrades  bool // most seeds upgrade the servers, and do so early
+	SureFaults     bool // half of the seeds of any server get the faults of nemesis/surefaults.go
+	BroadSweep     bool // the profile sweep tells kinds of files apart, kills servers, and can hit all at one crash point
+}
+
+// Of returns the behaviour of a case.
+func Of(k Keys) Behaviour {
+	line := func(p sim.Purpose) int64 {
+		for _, d := range k.Lines {
+			if d.Key.Purpose() == p {
+				return d.Value.N
+			}
+		}
+		return 0
+	}
+	search := line(PurposeSearch)
+	if search == 0 && k.Version >= 1 && !k.IsCalm {
+		search = LastSearch
+	}
+	return Behaviour{
+		Version:         k.Version,
+		Runtime1:        k.Runtime < 2,
+		OwnGodebug:      k.Revision >= 1,
+		ConfirmsRemoval: k.Revision >= 1,
+		ChecksAddition:  k.Revision >= 2,
+		RevisedSockets:  k.Revision >= 2,
+		TestsHavePath:   k.Revision >= 2,
+		FewTestFlags:    k.Revision >= 2,
+		Elections:       search >= 2,
+		FamiliesInTurn:  search >= 2,
+		EarlyUpgrades:   search >= 2,
+		SureFaults:      search >= 2,
+		BroadSweep:      search >= 2,
+		StallsFollower:  search == 2,
+		Triggers:        k.Version >= 1 || line(PurposeTriggers) != 0,
+		Formed:          k.Version >= 1 || line(PurposeFormed) != 0,
+		DrawnClock:      k.Version >= 1 || line(PurposeDrawnClock) != 0,
+		WholeMachine:    k.Version >= 1,
+	}
+}
+
+// Implied returns the keys of a case that names only its version.
+func Implied(version int) Keys {
+	if version == 0 {
+		return Keys{}
+	}
+	return Keys{Version: version, Runtime: LastRuntime, Revision: LastRevision}
+}
+
+// Current returns the behaviour of new cases with faults.
+func Current() Behaviour { return Of(Implied(Newest)) }
+
+// IsOption reports whether an option selects the behaviour. Tools that simplify a case must leave it alone.
+func IsOption(key string) bool {
+	return key == "run.behaviour" || key == "run.runtime" || key == "run.revision"
+}
+
+// Check returns an error if this program lacks a version of a case. last is the highest that it has.
+func Check(version, last int64) error {
+	if version < 0 || version > last {
+		return fmt.Errorf("%d: must be 0 to %d; a higher one needs a newer simrun", version, last)
+	}
+	return nil
+}

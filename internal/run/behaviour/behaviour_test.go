@@ -1,0 +1,48 @@
+package behaviour
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"raftsim/sim"
+)
+
+func lineOf(p sim.Purpose, n int64) sim.Disturbance {
+	return sim.Disturbance{Key: sim.MakeKey(p, sim.Subject{}), Value: sim.Value{N: n}}
+}
+
+// Stored cases have these keys, so no row may change, and a new field must be false in each.
+func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
+	switches := []sim.Disturbance{lineOf(PurposeTriggers, 1), lineOf(PurposeFormed, 1), lineOf(PurposeDrawnClock, 1)}
+	calm := Behaviour{
+		OwnGodebug: true, RevisedSockets: true, DrawnClock: true, TestsHavePath: true, FewTestFlags: true,
+		ConfirmsRemoval: true, ChecksAddition: true, Triggers: true, Formed: true,
+	}
+	search3 := calm
+	search3.Elections, search3.FamiliesInTurn, search3.EarlyUpgrades, search3.SureFaults, search3.BroadSweep = true, true, true, true, true
+	search2 := search3
+	search2.StallsFollower = true
+	asVersion1 := func(b Behaviour) Behaviour {
+		b.Version, b.WholeMachine = 1, true
+		return b
+	}
+	for _, c := range []struct {
+		keys Keys
+		want Behaviour
+	}{
+		{Keys{}, Behaviour{Runtime1: true}},
+		{Keys{Runtime: 1, Lines: switches[:1]}, Behaviour{Runtime1: true, Triggers: true}},
+		{Keys{Runtime: 2}, Behaviour{}},
+		{Keys{Runtime: 2, Revision: 1}, Behaviour{OwnGodebug: true, ConfirmsRemoval: true}},
+		{Keys{Runtime: 2, Revision: 2, Lines: switches}, calm},
+		{Keys{Runtime: 2, Revision: 2, Lines: append(switches, lineOf(PurposeSearch, 2))}, search2},
+		{Keys{Runtime: 2, Revision: 2, Lines: append(switches, lineOf(PurposeSearch, 3))}, search3},
+		{Implied(1), asVersion1(search3)},
+		{Keys{Version: 1, Runtime: 2, Revision: 2, IsCalm: true}, asVersion1(calm)},
+	} {
+		if diff := cmp.Diff(c.want, Of(c.keys)); diff != "" {
+			t.Errorf("%+v (-want +got):\n%s", c.keys, diff)
+		}
+	}
+}
