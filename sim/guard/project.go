@@ -1,6 +1,9 @@
 package guard
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Project returns the patterns of raftsim's deterministic packages, and the rules for all its
 // packages. Enter a new package here.
@@ -28,13 +31,12 @@ func Project() (patterns []string, rules Rules) {
 		Layers:            map[string][]string{},
 	}
 	for _, r := range rooms {
-		below := slices.Clone(r.imports)
+		rules.Layers[r.name] = nil
 		for _, other := range rooms {
-			if other.floor < r.below && !(r.readsRecords && slices.Contains(ofRaft, other.name)) {
-				below = append(below, other.name)
+			if r.mayImport(other) {
+				rules.Layers[r.name] = append(rules.Layers[r.name], other.name)
 			}
 		}
-		rules.Layers[r.name] = below
 		if r.deterministic {
 			patterns = append(patterns, "./"+r.name)
 		}
@@ -53,8 +55,40 @@ type room struct {
 	floor         int
 	deterministic bool
 	below         int      // every package on a floor under this one
-	imports       []string // and these
+	imports       []string // and these; "FOLDER/..." stands for all packages in a folder
 	readsRecords  bool     // it works for every system, so it imports none of ofRaft
+}
+
+func (r room) mayImport(other room) bool {
+	for _, l := range layers {
+		if under(l.folder, other.name) && !under(l.folder, r.name) && !matches(l.users, r.name) {
+			return false
+		}
+	}
+	isBelow := other.floor < r.below && !(r.readsRecords && slices.Contains(ofRaft, other.name))
+	return isBelow || matches(r.imports, other.name)
+}
+
+func matches(patterns []string, name string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		folder, isTree := strings.CutSuffix(pattern, "/...")
+		return pattern == name || isTree && under(folder, name)
+	})
+}
+
+// layers lists the only packages outside a folder that may import it, whatever their rows say. ARCHITECTURE.md has the picture.
+var layers = []struct {
+	folder string
+	users  []string
+}{
+	{folder: "internal/dev"},
+	{folder: "internal/command", users: []string{"cmd/..."}},
+	{folder: "internal/gotest", users: []string{"internal/command"}},
+	{folder: "internal/servers", users: []string{"internal/command", "internal/dev/...", "scenarios/servers"}},
+	{folder: "internal/engine", users: []string{
+		"internal/servers/...", "internal/gotest", "internal/command", "internal/dev/...",
+		"internal/bundle", "internal/run/origin", // their rows permit only package program, which is plain data
+	}},
 }
 
 var ofRaft = []string{"raft", "raft/server", "scenarios/watch"}
@@ -164,54 +198,44 @@ var rooms = []room{
 	// import it.
 	{name: "raft/vfs/osfs", floor: 6, imports: []string{"raft/vfs"}},
 
-	// These run real servers. The packages of the simulated Linux also serve WebAssembly programs.
-	{name: "internal/engine/linux", floor: 6, deterministic: true},
-	{name: "internal/engine/linux/files", floor: 6, deterministic: true, imports: []string{"internal/engine/linux", "raft/vfs", "sim/disk"}},
-	{name: "internal/engine/linux/sockets", floor: 6, deterministic: true, below: 5, imports: []string{"internal/engine/linux"}},
-	{name: "internal/engine/linux/system", floor: 6, deterministic: true},
-	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{"internal/engine/linux", "internal/crash/logs", "internal/servers/requests", "checker/recorded"}},
-	{name: "internal/servers/requests", floor: 6},
-	{name: "internal/engine/cache", floor: 6},
-	{name: "internal/engine/coverage", floor: 6},
 	{name: "internal/crash/dump", floor: 6, imports: []string{"internal/crash/panicstack"}},
 	{name: "internal/crash/logs", floor: 6, imports: []string{"internal/crash/dump"}},
-	{name: "internal/engine/toolchain", floor: 6, imports: []string{"internal/engine/cache"}},
-	{name: "internal/engine/abi", floor: 6},
-	{name: "internal/engine/overlay", floor: 6, imports: []string{"internal/engine/abi"}},
-	{name: "internal/engine/cpuid", floor: 6, imports: []string{"internal/engine/overlay"}},
-	{name: "internal/engine/overlay/runtime1", floor: 6, imports: []string{"internal/engine/abi", "internal/engine/overlay"}},
-	{name: "internal/engine/symbols", floor: 6, imports: []string{"internal/engine/abi"}},
-	{name: "internal/engine/program", floor: 0},
-	{name: "internal/engine/image", floor: 6, imports: []string{"internal/engine/linux"}},
 	{name: "internal/bundle", floor: 6, imports: []string{"internal/run/origin", "internal/engine/program", "sim"}},
-	{name: "internal/engine/build", floor: 6, imports: []string{
-		"internal/engine/cache", "internal/engine/overlay", "internal/engine/overlay/runtime1",
-		"internal/engine/program", "internal/engine/toolchain", "internal/engine/cpuid", "internal/engine/image", "internal/engine/linux",
+
+	// The engine runs programs on the simulated Linux, which also serves WebAssembly programs. Package native never builds one.
+	{name: "internal/engine/linux", floor: 5, deterministic: true},
+	{name: "internal/engine/linux/files", floor: 5, deterministic: true, imports: []string{"internal/engine/linux", "raft/vfs", "sim/disk"}},
+	{name: "internal/engine/linux/sockets", floor: 5, deterministic: true, below: 4, imports: []string{"internal/engine/linux", "internal/report/sentences"}},
+	{name: "internal/engine/linux/system", floor: 5, deterministic: true},
+	{name: "internal/engine/program", floor: 5},
+	{name: "internal/engine/cache", floor: 5},
+	{name: "internal/engine/coverage", floor: 5},
+	{name: "internal/engine/abi", floor: 5},
+	{name: "internal/engine/toolchain", floor: 5, imports: []string{"internal/engine/cache"}},
+	{name: "internal/engine/symbols", floor: 5, imports: []string{"internal/engine/abi"}},
+	{name: "internal/engine/overlay", floor: 5, imports: []string{"internal/engine/abi"}},
+	{name: "internal/engine/overlay/runtime1", floor: 5, imports: []string{"internal/engine/abi", "internal/engine/overlay"}},
+	{name: "internal/engine/cpuid", floor: 5, imports: []string{"internal/engine/overlay"}},
+	{name: "internal/engine/image", floor: 5, imports: []string{"internal/engine/linux"}},
+	{name: "internal/engine/build", floor: 5, imports: []string{
+		"internal/engine/cache", "internal/engine/overlay/...", "internal/engine/program", "internal/engine/toolchain",
+		"internal/engine/cpuid", "internal/engine/image", "internal/engine/linux",
 	}},
-	{name: "internal/engine/native", floor: 6, below: 5, imports: []string{
-		"internal/engine/cpuid", "internal/engine/coverage", "internal/engine/linux", "internal/engine/linux/files", "internal/engine/linux/sockets",
-		"internal/engine/linux/system", "internal/engine/abi", "internal/engine/overlay",
-		"internal/engine/program", "internal/engine/symbols", "internal/engine/image", "scenarios",
+	{name: "internal/engine/native", floor: 5, below: 4, imports: []string{
+		"internal/engine/cpuid", "internal/engine/coverage", "internal/engine/linux/...", "internal/engine/abi", "internal/engine/overlay",
+		"internal/engine/program", "internal/engine/symbols", "internal/engine/image", "internal/run/machinecopy",
 	}},
+
+	// These are the two systems on the engine.
+	{name: "internal/servers/requests", floor: 6},
+	{name: "internal/servers/workload", floor: 6, below: 5, imports: []string{"internal/engine/linux", "internal/crash/logs", "internal/servers/requests", "checker/recorded"}},
 	{name: "internal/servers/grpcclient", floor: 6, imports: []string{"internal/engine/build", "internal/servers/requests", "sim"}},
-	{name: "internal/servers/clusterfile", floor: 6, below: 5, imports: []string{
-		"internal/servers/grpcclient", "internal/engine/build", "internal/crash/logs",
-		"internal/engine/linux/files", "internal/engine/linux/system", "internal/engine/native", "internal/servers/requests", "internal/servers/workload", "scenarios",
-	}},
+	{name: "internal/servers/clusterfile", floor: 6, below: 6, imports: []string{"internal/servers/grpcclient", "internal/servers/requests", "internal/servers/workload", "internal/crash/logs"}},
 	{name: "internal/servers/nemesis", floor: 6, below: 5, imports: []string{
-		"internal/servers/clusterfile", "internal/engine/linux/files", "internal/engine/linux/sockets", "internal/engine/native",
-		"internal/servers/workload", "scenarios",
+		"internal/servers/clusterfile", "internal/servers/workload", "internal/engine/linux/...", "internal/engine/native", "scenarios",
 	}},
-	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{
-		"internal/servers/clusterfile", "internal/servers/nemesis", "internal/servers/grpcclient", "internal/engine/build", "internal/bundle",
-		"internal/engine/coverage", "internal/crash/dump", "internal/engine/linux", "internal/engine/linux/files", "internal/engine/linux/sockets",
-		"internal/engine/cache", "internal/engine/image", "internal/store/plaindata",
-		"internal/engine/linux/system", "internal/crash/logs", "internal/engine/native", "internal/servers/requests", "internal/servers/workload",
-	}},
-	{name: "internal/gotest", floor: 6, below: 6, imports: []string{
-		"internal/crash/dump", "internal/engine/linux", "internal/engine/linux/files", "internal/crash/logs", "internal/engine/native",
-		"internal/engine/overlay", "internal/engine/abi", "internal/engine/build", "internal/bundle", "internal/engine/cache",
-	}},
+	{name: "internal/servers/cluster", floor: 6, below: 6, imports: []string{"internal/servers/...", "internal/crash/...", "internal/bundle", "internal/store/plaindata"}},
+	{name: "internal/gotest", floor: 6, below: 6, imports: []string{"internal/crash/...", "internal/bundle"}},
 
 	{name: "cmd/simrun/cli", floor: 7, below: 7},
 	{name: "cmd/simrun", floor: 7, below: 7, imports: []string{"cmd/simrun/cli", "internal/command"}},

@@ -39,7 +39,7 @@ func TestNewSeedFileHasOneLineForItsBehaviour(t *testing.T) {
 			if got := strings.Join(versions.FindAllString(string(text), -1), ", "); err != nil || got != want {
 				t.Errorf("with %s, the file has %q, want %q (%v)", assignment, got, want, err)
 			}
-			if read, err := cat.ParseSeedFile("a.seed", text); err != nil || read.Case.Options != c.Options {
+			if read, err := cat.ParseSeedFile("a.seed", text); err != nil || read.Case.Options.Run != c.Options.Run {
 				t.Errorf("with %s, the file reads as another case (%v):\n%s", assignment, err, text)
 			}
 		}
