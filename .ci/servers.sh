@@ -1,4 +1,4 @@
-# The stage servers of .ci/nightly. It makes runs of each example of real servers, and replays them under three conditions:
+# The stage servers of .ci/checks.sh. It makes runs of each example of real servers, and replays them under three conditions:
 #
 #     busy     on one worker, which shares its CPU with two busy threads
 #     folder   from a copy in another folder, which builds the programs again

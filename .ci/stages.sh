@@ -1,4 +1,4 @@
-# What .ci/run and .ci/nightly share. They read this file in the root of the repository.
+# What .ci/run, .ci/prerelease and .ci/nightly share. They read this file in the root of the repository.
 #
 # The stage NAME is the function stage_NAME. Each stage runs in a shell of its own, and ends at its first command that fails.
 # It must not depend on other stages, because a user can select it alone.
@@ -11,7 +11,22 @@ trap 'rm -rf "$work"' EXIT
 
 # The folders of the modules that have packages. Each has the path raftsim/FOLDER, except the example docs/counter.
 modules=(. scenarios/etcdraft scenarios/etcdraft/old scenarios/hosted scenarios/hosted/hashicorp scenarios/hosted/simclient internal/command/cifiles/nights docs/counter)
-examples=(scenarios/hosted/examples/*/) # modules whose servers take minutes to build; only .ci/nightly starts those
+examples=(scenarios/hosted/examples/*/) # modules whose servers take minutes to build; .ci/run does not start those
+
+passes= # the folder with a file for each stage that has passed; empty if the script remembers nothing
+
+# remember_passes SCRIPT lets run_stages leave out the stages that have passed for this commit, with this Go.
+remember_passes() {
+	if ! checked_commit=$(git rev-parse --quiet --verify HEAD 2>/dev/null) || ! is_checked_commit; then
+		echo "$0: these checks are for one commit, so they need a git checkout without changes: see git status" >&2
+		exit 2
+	fi
+	passes=$(git rev-parse --absolute-git-dir)/raftsim-passed/$checked_commit/$1-$(go env GOVERSION GOOS GOARCH | paste -sd- -)
+	mkdir -p "$passes"
+	echo "commit $checked_commit; to repeat the stages that have passed, delete $passes"
+}
+
+is_checked_commit() { [ "$(git rev-parse HEAD)" = "$checked_commit" ] && [ -z "$(git status --porcelain --untracked-files=normal)" ]; }
 
 # run_stages [NAME...] runs the named stages, or all in $stages, also after one has failed. It ends with a table.
 run_stages() {
@@ -28,7 +43,10 @@ run_stages() {
 	touch "$work/skipped"
 	trap 'interrupted=1' INT TERM
 	for name in "$@"; do
-		if [ -n "$interrupted" ]; then
+		if [ -n "$passes" ] && [ -e "$passes/$name" ]; then
+			echo "$name 0 0 0 passed earlier" >>"$work/table"
+			continue
+		elif [ -n "$interrupted" ]; then
 			echo "$name 0 0 0 not run" >>"$work/table"
 			failed+=("$name")
 			continue
@@ -41,12 +59,16 @@ run_stages() {
 		set -e
 		if [ -n "$interrupted" ]; then
 			result="FAILED: ended by a signal or the time limit"
+		elif [ -n "$passes" ] && ! is_checked_commit; then
+			result="FAILED: the checkout has changed"
+			interrupted=1
 		elif [ "$code" -ne 0 ]; then
 			result="FAILED with exit code $code"
 		elif [ "$(wc -l <"$work/skipped")" != "$skips" ]; then
 			result="skipped a check"
 		else
 			result=passed
+			[ -z "$passes" ] || touch "$passes/$name"
 		fi
 		[[ $result != FAILED* ]] || failed+=("$name")
 		echo "    $result"
@@ -58,6 +80,9 @@ run_stages() {
 	if [ ${#failed[@]} -gt 0 ]; then
 		echo "FAILED after ${SECONDS}s. To repeat: $0 ${failed[*]}"
 		exit 1
+	elif [ -n "$passes" ] && [ -s "$work/skipped" ]; then
+		echo "INCOMPLETE after ${SECONDS}s: install what the skipped checks need, and run $0 again"
+		exit 3
 	fi
 	echo "PASSED in ${SECONDS}s"
 }
@@ -106,6 +131,12 @@ has_browser() {
 	command -v chromium >/dev/null && return
 	skip "tests in a browser" "chromium is not installed; with CI=true, this script installs it as root on Debian"
 	return 1
+}
+
+# install_c_tools provides what the tests of cgo need, with CI=true. These tests name what is still missing.
+install_c_tools() {
+	[ "${CI:-}" = true ] || return 0
+	command -v gcc >/dev/null && [ -e /usr/include/sqlite3.h ] || install_packages gcc libc6-dev libsqlite3-dev || true
 }
 
 install_packages() {

@@ -1,5 +1,8 @@
 // Package command adds real servers to the command line of package cli: the flag --cluster and its companions, init cluster,
 // and test. simrun and simrun-hosted both consist of it.
+//
+// It is a source of package subject: after parsing, cli asks it what the command tests. Programs are compiled only when runs
+// follow. The folder start has a copy of package simclient, which the tests renew with -rewrite.
 package command
 
 import (

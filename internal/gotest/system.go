@@ -4,6 +4,10 @@
 //	delay t2874411907 #4 ~5c1f0e2a = 3ms in kv.(*Store).Put (store.go:31)
 //
 // That line makes the fifth passage of a place in one test take 3 ms longer.
+//
+// delays.go chooses the delays, and judge.go reads the output. After an early end, agenda.go starts the program again with the
+// remaining tests; only the first start is in the digest. classes.go sorts the failures by experiment. Calls about places, races
+// and locks take no virtual time and stay out of the digest, so a record can have more passages than a plain run.
 package gotest
 
 import (

@@ -100,7 +100,7 @@ type Progress struct {
 	ShrinkRuns uint64
 }
 
-// Summary is the result of a campaign.
+// Summary is the result of a campaign. Checkpoints store it, so a new field must be plain data, or be handled in resume.go.
 type Summary struct {
 	Scenarios   []string
 	Seeds       Range

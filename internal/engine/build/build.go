@@ -1,5 +1,6 @@
 // Package build turns Go source into programs for the simulator. It selects the modules, runs the go command with the
 // changed runtime of package overlay, and keeps the results in the user's cache. Package native runs them.
+// stamp.go skips unchanged builds, so each new input of a build belongs in its key, or in watched.go.
 package build
 
 import (

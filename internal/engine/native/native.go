@@ -14,6 +14,15 @@
 //
 // [Calls] lists the system calls. The host sees stores in a writable mapping only before a read or a
 // sync of the file, and when the mapping or the process ends.
+//
+// A worker keeps the host and its guests on one CPU. A guest predicts the results of common calls (hints.go), which saves
+// switches; the host makes these calls later, and checks each result.
+//
+// A guest on arm64 translates its calls to those of amd64, and computes the same hashes for its maps, so a case runs on both.
+// Emulation cannot test the memory order of arm64: guest_linux.go has the rule for shared words.
+//
+// A finished binary runs inside a loader with cgo (package build), and image.go shows its files behind the disk. A guest with C
+// gets a real file in memory for each mapping, so the real kernel raises SIGBUS past its end. For pure Go, fileends.go does that.
 package native
 
 import (

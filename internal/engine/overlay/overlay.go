@@ -8,6 +8,8 @@
 //   - No random choice depends on an earlier one (random.go.txt), also for the order of goroutines (order.go.txt).
 //   - Goroutines can stand still before locks, channel operations, atomics and calls of the disk (places.go.txt).
 //   - The runtime knows who holds a lock (locks.go.txt), and tests look for deadlocks (deadlocks.go.txt).
+//   - Names depend on neither lines nor inlining (names.go.txt), so a case survives harmless edits.
+//   - With cgo, each C thread is a coroutine that a goroutine drives (cthreads.go.txt), and its locks are places (cplaces.go.txt).
 //
 // A change must not move stored cases. It may add code and fields, because no choice depends on an address or a line.
 // It must not add a paid system call, a choice, or a switch of goroutines. Each change compiles all guests again.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"go/format"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -42,18 +43,32 @@ func TestSourcesAreFormatted(t *testing.T) {
 	}))
 }
 
-// Together, the two builds have each file for the architecture of this machine.
+// Together, these builds have each file for the architecture of this machine.
 func TestVetFindsNothing(t *testing.T) {
 	testlevel.Costly(t, "compiles the standard library")
 	if runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
 		t.Skip("the overlay needs amd64 or arm64")
 	}
-	t.Run("servers", func(t *testing.T) { vet(t, Options{}) })
-	t.Run("tests", func(t *testing.T) { vet(t, Options{Test: true, Race: true}, "-tags=race") })
+	vetted := slices.Concat(vet(t, Options{}), vet(t, Options{Test: true, Race: true}, "-tags=race"))
+	if runtime.GOARCH != "amd64" {
+		return // it has no cgo
+	}
+	vetted = append(vetted, vet(t, Options{Cgo: true}, "runtime/cgo")...)
+	sources, err := filepath.Glob("*.go.txt")
+	check(t, err)
+	for _, name := range sources {
+		text, err := os.ReadFile(name)
+		check(t, err)
+		longest := slices.MaxFunc(strings.Split(string(text), "\n"), func(a, b string) int { return len(a) - len(b) })
+		isVetted := slices.ContainsFunc(vetted, func(file string) bool { return strings.Contains(file, longest) })
+		if !isVetted && !strings.Contains(name, "arm64") && !strings.HasPrefix(name, "ginkgo") { // Ginkgo is not in the library
+			t.Errorf("no vetted build has %s", name)
+		}
+	}
 }
 
-// vet checks the packages that get new files. It compiles with the flags of guests, so that Go's cache serves both.
-func vet(t *testing.T, o Options, flags ...string) {
+// vet checks the packages that get new files, and returns all changed files. It compiles with the flags of guests, so that Go's cache serves both.
+func vet(t *testing.T, o Options, flags ...string) (texts []string) {
 	folder := t.TempDir()
 	tools, err := toolchain.Find(func(args ...string) (string, error) {
 		output, err := exec.Command("go", args...).Output()
@@ -87,12 +102,16 @@ func vet(t *testing.T, o Options, flags ...string) {
 
 	// The runtime turns integers into pointers, and the overlay replaces a function by inserting a return before its body.
 	args := []string{"vet", "-unsafeptr=false", "-unreachable=false", "-trimpath", "-overlay", listFile}
-	command := exec.Command(tools.Program, slices.Concat(args, flags, CompilerFlags(tools.Root, o), packages)...)
+	command := exec.Command(tools.Program, slices.Concat(args, CompilerFlags(tools.Root, o), flags, packages)...)
 	command.Env = slices.Concat(command.Environ(), tools.Env, []string{"GOOS=linux", "CGO_ENABLED=0"})
+	if o.Cgo {
+		command.Env = append(command.Env, "CGO_ENABLED=1")
+	}
 	output, err := command.CombinedOutput()
 	if err != nil {
 		t.Errorf("go vet: %v\n%s", err, output)
 	}
+	return slices.Collect(maps.Values(files))
 }
 
 func check(t *testing.T, err error) {
