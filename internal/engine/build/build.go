@@ -22,7 +22,6 @@ import (
 
 	"raftsim/internal/engine/cache"
 	"raftsim/internal/engine/overlay"
-	"raftsim/internal/engine/overlay/runtime1"
 	"raftsim/internal/engine/program"
 	"raftsim/internal/engine/toolchain"
 )
@@ -204,7 +203,7 @@ func (b *builder) overlay() (string, error) {
 	var changed map[string]string
 	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, Cgo: b.source.Cgo, ClockTakesTime: b.source.ClockTakesTime}
 	if b.source.Runtime1 {
-		changed, err = runtime1.Files(b.root, options.Test)
+		changed, err = overlay.Files1(b.root, options.Test)
 	} else {
 		b.flags = append(b.flags, overlay.CompilerFlags(b.root, options)...)
 		changed, err = overlay.Files(b.root, options)

@@ -1,6 +1,7 @@
 package overlay
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path"
@@ -24,9 +25,7 @@ func (l *library) read(name string) string {
 		return text
 	}
 	text, err := os.ReadFile(filepath.Join(l.source, name))
-	if l.err == nil {
-		l.err = err
-	}
+	l.err = cmp.Or(l.err, err)
 	return string(text)
 }
 

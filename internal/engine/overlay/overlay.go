@@ -1,5 +1,5 @@
 // Package overlay changes the Go standard library for native guests. The changes are for `go build -overlay`,
-// so the installed library stays as it is. This is runtime 2; package runtime1 has the changes for older cases.
+// so the installed library stays as it is. This is runtime 2; runtime1.go has the changes for older cases.
 //
 //   - Each system call becomes a call of a small kernel inside the guest (kernel.go.txt), which asks the host.
 //   - The runtime has one thread. No signal preempts a goroutine, and LockOSThread does nothing.
@@ -28,7 +28,7 @@ import (
 	"raftsim/internal/engine/abi"
 )
 
-//go:embed *.txt
+//go:embed *.txt runtime1/*.txt
 var texts embed.FS
 
 func textOf(name string) string {
