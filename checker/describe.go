@@ -1,24 +1,19 @@
 package checker
 
-import "strconv"
+import (
+	"fmt"
+	"strconv"
+)
 
 // Describe appends one line about an operation: "c2#14 get k3 -> v:1f [step 120, 164]".
 func (h *History) Describe(dst []byte, o *Operation) []byte {
-	dst = append(dst, 'c')
-	dst = strconv.AppendUint(dst, o.Client, 10)
-	dst = append(dst, '#')
-	dst = strconv.AppendUint(dst, o.Seq, 10)
-	dst = append(dst, ' ')
-	dst = append(dst, o.Kind.String()...)
-	dst = append(dst, " k"...)
-	dst = strconv.AppendUint(dst, o.Key, 10)
+	dst = fmt.Appendf(dst, "c%d#%d %s k%d", o.Client, o.Seq, o.Kind, o.Key)
 	switch o.Kind {
 	case OpPut:
 		dst = append(dst, ' ')
 		dst = h.describeState(dst, o.Written, o.wrote)
 	case OpAppend:
-		dst = append(dst, " +"...)
-		dst = strconv.AppendUint(dst, o.Written, 16)
+		dst = fmt.Appendf(dst, " +%x", o.Written)
 	case OpDelete:
 		dst = append(dst, " leaving "...)
 		dst = h.describeState(dst, o.Written, o.wrote)
@@ -43,23 +38,16 @@ func (h *History) Describe(dst []byte, o *Operation) []byte {
 		dst = append(dst, "ok"...)
 	}
 	if o.Read != ReadLogged && o.ret != 0 {
-		dst = append(dst, " ("...)
-		dst = append(dst, o.Read.String()...)
-		dst = append(dst, " at index "...)
-		dst = strconv.AppendUint(dst, o.ReadAt, 10)
+		dst = fmt.Appendf(dst, " (%s at index %d", o.Read, o.ReadAt)
 		if o.OutOfContract {
 			dst = append(dst, ", out of contract"...)
 		}
 		dst = append(dst, ')')
 	}
-	dst = append(dst, " [step "...)
-	dst = strconv.AppendUint(dst, o.Invoke, 10)
 	if o.ret == 0 {
-		return append(dst, ", ...]"...)
+		return fmt.Appendf(dst, " [step %d, ...]", o.Invoke)
 	}
-	dst = append(dst, ", "...)
-	dst = strconv.AppendUint(dst, o.Return, 10)
-	return append(dst, ']')
+	return fmt.Appendf(dst, " [step %d, %d]", o.Invoke, o.Return)
 }
 
 // wordsShown is the number of words at the end of a value that a line shows.
@@ -79,9 +67,7 @@ func (h *History) describeState(dst []byte, cell uint64, s span) []byte {
 	}
 	dst = append(dst, "v:"...)
 	if hidden := len(words) - wordsShown; hidden > 0 {
-		dst = append(dst, '(')
-		dst = strconv.AppendInt(dst, int64(hidden), 10)
-		dst = append(dst, ")."...)
+		dst = fmt.Appendf(dst, "(%d).", hidden)
 		words = words[hidden:]
 	}
 	for i, word := range words {

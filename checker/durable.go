@@ -86,30 +86,11 @@ func (c *Cluster) judgeVotes(n *nodePicture, node, term uint64) {
 	if !c.WatchDisks {
 		return
 	}
-	b := &c.configurations
-	m := b.kept[n.conf]
-	for i, half := range [2]span{m.voters, m.outgoing} {
-		if i == 1 && half.count == 0 {
-			break
-		}
-		votes := 0
-		for _, voter := range b.ids(half) {
-			if c.votedFor(voter, term, node) {
-				votes++
-			}
-		}
-		if all := int(half.count); 2*votes <= all {
-			without := make([]string, 0, all)
-			for _, voter := range b.ids(half) {
-				if !c.votedFor(voter, term, node) {
-					without = append(without, fmt.Sprintf("n%d", voter))
-				}
-			}
-			c.reportAgainst(voteOf(node, term, node),
-				ElectionSafety, "elected-without-quorum", node, "term %d: elected with the votes of %d of %d voters of %s, without those of %s",
-				term, votes, all, b.text(n.conf), strings.Join(without, ", "))
-			return
-		}
+	voted := func(voter uint64) bool { return c.votedFor(voter, term, node) }
+	if all, without, lacks := c.lacksQuorum(n, voted); lacks {
+		c.reportAgainst(voteOf(node, term, node),
+			ElectionSafety, "elected-without-quorum", node, "term %d: elected with the votes of %d of %d voters of %s, without those of %s",
+			term, all-len(without), all, c.configurations.text(n.conf), strings.Join(without, ", "))
 	}
 }
 
@@ -140,32 +121,41 @@ func (c *Cluster) judgeQuorum(n *nodePicture, node, index uint64) {
 	if !c.WatchDisks {
 		return
 	}
+	id := c.entries.entryAt(&n.log, index)
+	holds := func(voter uint64) bool {
+		return voter < uint64(len(c.nodes)) && c.nodes[voter].known && c.stored(&c.nodes[voter], index, id)
+	}
+	if all, without, lacks := c.lacksQuorum(n, holds); lacks {
+		c.reportAgainst(entryOf(index, c.entries.nodes[id].term),
+			LeaderCompleteness, "commit-without-quorum", node, "index %d is committed; it is on the disks of %d of %d voters of %s, not on those of %s",
+			index, all-len(without), all, c.configurations.text(n.conf), strings.Join(without, ", "))
+	}
+}
+
+// lacksQuorum finds a half of a node's configuration in which no majority agrees. It returns its size, and the voters that do not agree.
+func (c *Cluster) lacksQuorum(n *nodePicture, agrees func(voter uint64) bool) (all int, without []string, lacks bool) {
 	b := &c.configurations
 	m := b.kept[n.conf]
-	id := c.entries.entryAt(&n.log, index)
 	for i, half := range [2]span{m.voters, m.outgoing} {
 		if i == 1 && half.count == 0 {
 			break
 		}
-		holders := 0
+		agreed := 0
 		for _, voter := range b.ids(half) {
-			if voter < uint64(len(c.nodes)) && c.nodes[voter].known && c.stored(&c.nodes[voter], index, id) {
-				holders++
+			if agrees(voter) {
+				agreed++
 			}
 		}
-		if all := int(half.count); 2*holders <= all {
-			without := make([]string, 0, all)
+		if all = int(half.count); 2*agreed <= all {
 			for _, voter := range b.ids(half) {
-				if voter >= uint64(len(c.nodes)) || !c.nodes[voter].known || !c.stored(&c.nodes[voter], index, id) {
+				if !agrees(voter) {
 					without = append(without, fmt.Sprintf("n%d", voter))
 				}
 			}
-			c.reportAgainst(entryOf(index, c.entries.nodes[id].term),
-				LeaderCompleteness, "commit-without-quorum", node, "index %d is committed; it is on the disks of %d of %d voters of %s, not on those of %s",
-				index, holders, all, b.text(n.conf), strings.Join(without, ", "))
-			return
+			return all, without, true
 		}
 	}
+	return 0, nil, false
 }
 
 // stored reports whether a leader may count the node among the servers that have the entry id at

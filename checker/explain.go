@@ -1,8 +1,8 @@
 package checker
 
 import (
+	"fmt"
 	"slices"
-	"strconv"
 )
 
 // operationsShown is the largest number of operations that an explanation lists.
@@ -67,13 +67,7 @@ func (s *story) shortestPrefix() {
 	}
 	s.culprit = returns[high]
 	s.until = s.h.ops[s.culprit].ret
-	var kept []int32
-	for _, at := range s.ops {
-		if s.h.ops[at].call < s.until {
-			kept = append(kept, at)
-		}
-	}
-	s.ops = kept
+	s.ops = slices.DeleteFunc(slices.Clone(s.ops), func(at int32) bool { return s.h.ops[at].call >= s.until })
 }
 
 // takeOutClusters removes whole clusters. A cluster is a value with all operations that read it,
@@ -82,10 +76,8 @@ func (s *story) shortestPrefix() {
 // illegal, it shows the fault of the whole history. Values that grow by appends have no such simple
 // relation, so they stay.
 func (s *story) takeOutClusters() {
-	for _, at := range s.ops {
-		if s.h.ops[at].Kind == OpAppend {
-			return
-		}
+	if slices.ContainsFunc(s.ops, func(at int32) bool { return s.h.ops[at].Kind == OpAppend }) {
+		return
 	}
 	clusters := s.clusters()
 	for size := (len(clusters) + 1) / 2; size > 0 && len(clusters) > 1; size /= 2 {
@@ -168,18 +160,10 @@ func (s *story) takeOutReads() {
 // lists the remaining operations by invocation.
 func (s *story) tell() string {
 	culprit := &s.h.ops[s.culprit]
-	line := []byte("k")
-	line = strconv.AppendUint(line, culprit.Key, 10)
-	line = append(line, " has no legal order once c"...)
-	line = strconv.AppendUint(line, culprit.Client, 10)
-	line = append(line, '#')
-	line = strconv.AppendUint(line, culprit.Seq, 10)
-	line = append(line, " returned: "...)
+	line := fmt.Appendf(nil, "k%d has no legal order once c%d#%d returned: ", culprit.Key, culprit.Client, culprit.Seq)
 	shown := s.ops
 	if hidden := len(shown) - operationsShown; hidden > 0 {
-		line = append(line, '(')
-		line = strconv.AppendInt(line, int64(hidden), 10)
-		line = append(line, " earlier); "...)
+		line = fmt.Appendf(line, "(%d earlier); ", hidden)
 		shown = shown[hidden:]
 	}
 	for i, at := range shown {

@@ -19,17 +19,9 @@ const (
 
 // String returns the name used in reports.
 func (k OpKind) String() string {
-	switch k {
-	case OpGet:
-		return "get"
-	case OpPut:
-		return "put"
-	case OpDelete:
-		return "delete"
-	case OpCAS:
-		return "cas"
-	case OpAppend:
-		return "append"
+	names := [...]string{OpGet: "get", OpPut: "put", OpDelete: "delete", OpCAS: "cas", OpAppend: "append"}
+	if int(k) < len(names) {
+		return names[k]
 	}
 	return fmt.Sprintf("op(%d)", uint8(k))
 }
@@ -49,15 +41,9 @@ const (
 
 // String returns the name used in reports.
 func (k ReadKind) String() string {
-	switch k {
-	case ReadLogged:
-		return "logged"
-	case ReadCurrent:
-		return "current"
-	case ReadStale:
-		return "stale"
-	case ReadSequential:
-		return "sequential"
+	names := [...]string{ReadLogged: "logged", ReadCurrent: "current", ReadStale: "stale", ReadSequential: "sequential"}
+	if int(k) < len(names) {
+		return names[k]
 	}
 	return fmt.Sprintf("read(%d)", uint8(k))
 }

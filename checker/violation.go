@@ -2,6 +2,7 @@ package checker
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/internal/crash/fingerprint"
@@ -34,84 +35,38 @@ const (
 	propertyCount
 )
 
+var propertyTexts = [...]struct{ code, name string }{
+	PropertyNone:        {"NONE", "no property"},
+	ElectionSafety:      {"ES", "election safety"},
+	LeaderAppendOnly:    {"LAO", "leader append-only"},
+	LogMatching:         {"LM", "log matching"},
+	LeaderCompleteness:  {"LC", "leader completeness"},
+	StateMachineSafety:  {"SMS", "state machine safety"},
+	Linearizability:     {"LIN", "linearizability"},
+	ExactlyOnce:         {"EO", "exactly-once"},
+	Durability:          {"DUR", "durability"},
+	Liveness:            {"LIVE", "liveness"},
+	Crash:               {"CRASH", "crash"},
+	Bound:               {"BOUND", "bound"},
+	ConfigurationSafety: {"CFG", "configuration safety"},
+	SessionOrder:        {"SESS", "session order"},
+	LockSafety:          {"LOCK", "lock safety"},
+	Routing:             {"ROUTE", "request routing"},
+	Test:                {"TEST", "a Go test"},
+}
+
 // String returns the short code used in signatures, "ES".
 func (p Property) String() string {
-	switch p {
-	case PropertyNone:
-		return "NONE"
-	case ElectionSafety:
-		return "ES"
-	case LeaderAppendOnly:
-		return "LAO"
-	case LogMatching:
-		return "LM"
-	case LeaderCompleteness:
-		return "LC"
-	case StateMachineSafety:
-		return "SMS"
-	case Linearizability:
-		return "LIN"
-	case ExactlyOnce:
-		return "EO"
-	case Durability:
-		return "DUR"
-	case Liveness:
-		return "LIVE"
-	case Crash:
-		return "CRASH"
-	case Bound:
-		return "BOUND"
-	case ConfigurationSafety:
-		return "CFG"
-	case SessionOrder:
-		return "SESS"
-	case LockSafety:
-		return "LOCK"
-	case Routing:
-		return "ROUTE"
-	case Test:
-		return "TEST"
+	if int(p) < len(propertyTexts) {
+		return propertyTexts[p].code
 	}
 	return fmt.Sprintf("PROPERTY(%d)", uint8(p))
 }
 
 // Name returns the name in words, "election safety".
 func (p Property) Name() string {
-	switch p {
-	case PropertyNone:
-		return "no property"
-	case ElectionSafety:
-		return "election safety"
-	case LeaderAppendOnly:
-		return "leader append-only"
-	case LogMatching:
-		return "log matching"
-	case LeaderCompleteness:
-		return "leader completeness"
-	case StateMachineSafety:
-		return "state machine safety"
-	case Linearizability:
-		return "linearizability"
-	case ExactlyOnce:
-		return "exactly-once"
-	case Durability:
-		return "durability"
-	case Liveness:
-		return "liveness"
-	case Crash:
-		return "crash"
-	case Bound:
-		return "bound"
-	case ConfigurationSafety:
-		return "configuration safety"
-	case SessionOrder:
-		return "session order"
-	case LockSafety:
-		return "lock safety"
-	case Routing:
-		return "request routing"
-	case Test:
-		return "a Go test"
+	if int(p) < len(propertyTexts) {
+		return propertyTexts[p].name
 	}
 	return p.String()
 }
@@ -374,10 +329,5 @@ func (f *Findings) Total() uint64 { return f.total }
 
 // Has reports whether a violation with this signature was stored.
 func (f *Findings) Has(signature string) bool {
-	for i := range f.kept {
-		if f.kept[i].Signature() == signature {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(f.kept, func(v Violation) bool { return v.Signature() == signature })
 }

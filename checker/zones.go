@@ -244,10 +244,7 @@ func (z *zones) guess() bool {
 
 // emptied returns a slice of n zeros, in the memory of an old one if that is large enough.
 func emptied[T any](old []T, n int) []T {
-	if cap(old) < n {
-		return make([]T, n)
-	}
-	old = old[:n]
+	old = slices.Grow(old[:0], n)[:n]
 	clear(old)
 	return old
 }

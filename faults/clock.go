@@ -131,9 +131,6 @@ func (errorFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f errorFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	number, unit := strings.CutSuffix(p.next(), errorUnit)
 	n, err := strconv.ParseInt(number, 10, 64)
@@ -157,9 +154,6 @@ func (stepFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f stepFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	v := sim.Value{At: p.at()}
 	p.want("by")
@@ -202,9 +196,6 @@ func appendRate(dst []byte, ppm int64) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f rateFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	v := sim.Value{At: p.at(), For: p.length()}
 	number, times := strings.CutSuffix(p.next(), "x")

@@ -186,9 +186,6 @@ func (f damageFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f damageFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	v := sim.Value{At: p.at()}
 	if len(p.words) > 0 && p.words[0] == "for" {

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -16,7 +17,7 @@ func (c Choice) Describe() string {
 		order = " in order"
 	}
 	if c.Faultless {
-		return fmt.Sprintf("swarm %s: no faults, messages%s", c.Profile, orElse(order, " in any order"))
+		return fmt.Sprintf("swarm %s: no faults, messages%s", c.Profile, cmp.Or(order, " in any order"))
 	}
 	density := "dense"
 	if m.Sparse {
@@ -94,11 +95,4 @@ func (l list) String() string {
 		return " off"
 	}
 	return " on (" + strings.Join(l, ", ") + ")"
-}
-
-func orElse(text, other string) string {
-	if text == "" {
-		return other
-	}
-	return text
 }

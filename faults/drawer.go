@@ -17,9 +17,7 @@ func ratio(num, den uint64) sim.Ratio {
 	if num == 0 {
 		return sim.Ratio{}
 	}
-	if num > den {
-		num = den
-	}
+	num = min(num, den)
 	a, b := num, den
 	for b != 0 {
 		a, b = b, a%b

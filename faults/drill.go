@@ -88,9 +88,6 @@ func (drillFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f drillFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	at := p.at()
 	p.want("from")

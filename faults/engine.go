@@ -210,19 +210,10 @@ func (e *Engine) exists(key sim.Key) bool {
 func (e *Engine) takesPart(id sim.ProcID) bool {
 	return e.isServer(id) || e.isClient(id) || e.isFront(id)
 }
-func (e *Engine) isServer(id sim.ProcID) bool       { return contains(e.world.Servers(), id) }
-func (e *Engine) isClient(id sim.ProcID) bool       { return contains(e.world.Clients(), id) }
-func (e *Engine) isFront(id sim.ProcID) bool        { return contains(e.world.Fronts(), id) }
+func (e *Engine) isServer(id sim.ProcID) bool       { return slices.Contains(e.world.Servers(), id) }
+func (e *Engine) isClient(id sim.ProcID) bool       { return slices.Contains(e.world.Clients(), id) }
+func (e *Engine) isFront(id sim.ProcID) bool        { return slices.Contains(e.world.Fronts(), id) }
 func (e *Engine) isServerOrNone(id sim.ProcID) bool { return id == 0 || e.isServer(id) }
-
-func contains(ids []sim.ProcID, id sim.ProcID) bool {
-	for _, other := range ids {
-		if other == id {
-			return true
-		}
-	}
-	return false
-}
 
 func (e *Engine) layOut(key sim.Key) {
 	v := e.kernel.Fates().Ask(key, e.kernel.Now(), 0)

@@ -80,9 +80,6 @@ func appendJoint(dst []byte, joint bool) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f membersFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	at := sim.Time(p.at())
 	p.want("to")
@@ -114,9 +111,6 @@ func (transferFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f transferFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	at := sim.Time(p.at())
 	p.want("to")

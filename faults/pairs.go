@@ -19,11 +19,9 @@ const (
 	pairStallPower     = 3 // the disks of all members hang, and then a majority loses power
 )
 
-func pairWords() (words []string) {
-	for _, pair := range pairs {
-		words = append(words, pair)
-	}
-	return words
+func pairWords() []string {
+	words := pairs
+	return words[:]
 }
 
 // pairLooks is how often a pair looks for its event, T/100 apart.

@@ -21,11 +21,9 @@ const (
 	shapeGradual = 2 // two halves, whose links fail one after the other and return one after the other
 )
 
-func shapeWords() (words []string) {
-	for _, shape := range shapes {
-		words = append(words, shape)
-	}
-	return words
+func shapeWords() []string {
+	words := shapes
+	return words[:]
 }
 
 // partition lays the cuts of a partition.

@@ -60,9 +60,6 @@ func (f pickFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f pickFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	v := sim.Value{At: p.at(), For: p.length()}
 	choice, pick := p.choice(f.choices), p.number(picksMax-1)

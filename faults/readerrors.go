@@ -113,9 +113,6 @@ func (readErrorsFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f readErrorsFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	v := sim.Value{At: p.at(), For: p.length()}
 	r := ReadErrors{Stop: int64(p.choice(stops()))}

@@ -69,20 +69,14 @@ func lengthFormat() sim.ValueFormat { return sim.SpanFormat{NoTime: true} }
 
 // directionFormat ends with the way in which a process is isolated: "at 1.2s for 300ms both".
 func directionFormat() sim.ValueFormat {
-	var words []string
-	for _, way := range directions {
-		words = append(words, way)
-	}
-	return sim.SpanFormat{Choices: words}
+	words := directions
+	return sim.SpanFormat{Choices: words[:]}
 }
 
 // roleFormat ends with a role: "at 1.2s for 300ms leader".
 func roleFormat() sim.ValueFormat {
-	var words []string
-	for _, role := range roles {
-		words = append(words, role)
-	}
-	return sim.SpanFormat{Choices: words}
+	words := roles
+	return sim.SpanFormat{Choices: words[:]}
 }
 
 // roleAndDirectionFormat ends with both: "at 1.2s for 300ms leader-both".
@@ -98,9 +92,6 @@ func roleAndDirectionFormat() sim.ValueFormat {
 
 // changeFormat holds a change of the membership: "at 1.2s for 300ms replace 417 joint".
 func changeFormat() sim.ValueFormat {
-	var words []string
-	for _, word := range changes {
-		words = append(words, word)
-	}
-	return pickFormat{choices: words, joint: true}
+	words := changes
+	return pickFormat{choices: words[:], joint: true}
 }

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/sim"
@@ -134,9 +135,7 @@ func Swarm(c SwarmConfig) Choice {
 	budget := d.shareEvents(c.Profile, out.Events, k.Damageable)
 	out.drawOperations(c, d, &budget)
 	k.ClockDrift = c.ClockDrift
-	if k.ClockDrift == 0 {
-		k.ClockDrift = defaultDrift
-	}
+	k.ClockDrift = cmp.Or(k.ClockDrift, defaultDrift)
 	if c.Profile == ProfileClocks || (c.Profile == ProfileMixed || c.Profile == ProfileHarsh) && c.TimeProof && d.chance("clock-faults", 20) {
 		disturbClocks(d, &budget)
 	}

@@ -2,6 +2,7 @@ package faults
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -62,14 +63,9 @@ func (p *valueReader) measure(word string) int64 {
 
 // choice reads one of words and returns its position.
 func (p *valueReader) choice(words []string) int64 {
-	w := p.next()
-	for i, word := range words {
-		if word == w {
-			return int64(i)
-		}
-	}
-	p.bad = true
-	return 0
+	i := slices.Index(words, p.next())
+	p.bad = p.bad || i < 0
+	return int64(max(i, 0))
 }
 
 // number reads a decimal number up to most.
@@ -86,8 +82,11 @@ func (p *valueReader) servers() Side {
 	return s
 }
 
-// end returns v, or an error with the form of f if a word did not fit or is left over.
+// end returns v, or an error with the form of f if a word did not fit or is left over. Every format also accepts "calm".
 func (p *valueReader) end(text string, f sim.ValueFormat, v sim.Value) (sim.Value, error) {
+	if text == calmWord {
+		return sim.Value{}, nil
+	}
 	if p.bad || len(p.words) > 0 {
 		return sim.Value{}, fmt.Errorf("value %q: must be %s, or calm", text, f.Form())
 	}
@@ -118,9 +117,6 @@ func (instantFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f instantFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	return p.end(text, f, sim.Value{At: p.at(), N: 1})
 }
@@ -142,9 +138,6 @@ func (f measureFormat) Append(dst []byte, v sim.Value) []byte {
 
 // Parse implements sim.ValueFormat.
 func (f measureFormat) Parse(text string) (sim.Value, error) {
-	if text == calmWord {
-		return sim.Value{}, nil
-	}
 	p := readValue(text)
 	return p.end(text, f, sim.Value{At: p.at(), For: p.length(), N: p.measure(f.word)})
 }

@@ -1,6 +1,7 @@
 package recorded
 
 import (
+	"cmp"
 	"fmt"
 
 	"raftsim/checker"
@@ -53,9 +54,7 @@ func (b *builder) guessKeys() (way string, line int) {
 		switch o, s := &b.ops[i], b.ops[i].said; {
 		case s.key != nil, isKeyedTriple(o, s.value):
 		case hasKey(o, s.value):
-			if line == 0 {
-				line = o.Line
-			}
+			line = cmp.Or(line, o.Line)
 			keyedCAS = keyedCAS || o.Verb == "cas" && s.value.list[0].isScalar()
 		case o.Kind == checker.OpGet && s.value.isNothing() && (s.ending != endedOK || s.answer.isPair()):
 			bareRead = true
