@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"raftsim/sim"
+	"raftsim/internal/report/sentences"
 )
 
 // fileText returns the text of a file that any editor may have saved. It removes a byte-order mark
@@ -84,19 +84,5 @@ func foreignByte(text string) (line int, problem string) {
 
 // printableLines is sim.Printable for text with several lines, which may contain tabs.
 func printableLines(text string) string {
-	var b []byte
-	text = strings.ReplaceAll(text, "\r\n", "\n")
-	for text != "" {
-		end := strings.IndexAny(text, "\n\t")
-		if end < 0 {
-			end = len(text)
-		}
-		b = sim.AppendPrintable(b, text[:end])
-		if end < len(text) {
-			b = append(b, text[end])
-			end++
-		}
-		text = text[end:]
-	}
-	return string(b)
+	return sentences.PrintableLines(strings.ReplaceAll(text, "\r\n", "\n"))
 }

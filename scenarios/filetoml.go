@@ -347,8 +347,7 @@ func wanted(key string) string {
 
 // tomlProblem splits an error of the TOML decoder into the line, from 1, and the problem.
 func tomlProblem(err error) (line int, problem string) {
-	var pe toml.ParseError
-	if errors.As(err, &pe) {
+	if pe, ok := errors.AsType[toml.ParseError](err); ok {
 		return max(pe.Position.Line, 1), pe.Message
 	}
 	// The decoder reports values of a wrong type only as text: toml: line 24 (last key

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/faults"
@@ -42,9 +43,7 @@ func makeHarm(seed uint64) *Case {
 	o.Workload.readMuch(k)
 	lay(k, &o, t)
 	f.Window = o.Run.Window
-	if o.Network.LateMean == 0 {
-		o.Network.LateMean = t / 10
-	}
+	o.Network.LateMean = cmp.Or(o.Network.LateMean, t/10)
 	return noisy(seed, o)
 }
 

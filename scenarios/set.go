@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,10 +25,7 @@ func (o *Options) Set(assignment string) error {
 	keys := optionKeys()
 	at := slices.IndexFunc(keys, func(known string) bool { return strings.EqualFold(known, key) })
 	if at < 0 {
-		hint := suggestKey(key)
-		if hint == "" {
-			hint = ": simrun list --options shows all options"
-		}
+		hint := cmp.Or(suggestKey(key), ": simrun list --options shows all options")
 		return fmt.Errorf("--set %s: unknown option %q%s", assignment, key, hint)
 	}
 	// The value may be TOML, or text without its quotes. Try both on copies, so that a failure

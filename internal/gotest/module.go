@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -114,12 +115,7 @@ func (m *moduleCopy) aliasOf(p Package) files.Alias {
 var testMain = regexp.MustCompile(`(?m)^func TestMain\(`)
 
 func (m *moduleCopy) hasTestMain() bool {
-	for _, text := range m.sources {
-		if testMain.Match(text) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Collect(maps.Values(m.sources)), testMain.Match)
 }
 
 // inside returns the path that a real file has on the machine.

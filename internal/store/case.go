@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/crash/fingerprint"
 )
 
@@ -160,13 +161,7 @@ func sortCases(all []storedCase) {
 }
 
 func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
+	return cmp.Compare(evidence.One(b), evidence.One(a))
 }
 
 // cases returns the cases of the night that matter, smallest first. Among cases with the same

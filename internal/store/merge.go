@@ -3,6 +3,8 @@ package store
 import (
 	"cmp"
 	"errors"
+
+	"raftsim/internal/check/evidence"
 )
 
 // Merged says what [Store.Merge] did.
@@ -58,7 +60,7 @@ func (s *Store) Merge(from []*Store, e Expect) (*Merged, error) {
 	}
 	if last := h.Last(); last != nil {
 		if n := m.countLost(last.Name); n > 0 {
-			last.Verdict.addf(codeIncomplete, "%s of the merged stores could not be read", counted(n, "file"))
+			last.Verdict.addf(codeIncomplete, "%s of the merged stores could not be read", evidence.Counted(n, "file"))
 		}
 	}
 	return &Merged{Copied: m.copied, Skipped: sortSkipped(m.skipped), History: h}, nil

@@ -138,10 +138,8 @@ func isChecksum(s string) bool {
 // newestFirst orders checkpoints by plan and shard, and puts the newest of each shard first. More
 // runs win over an end, so that a second writer cannot hide a finding that the first has reported.
 func newestFirst(a, b file) int {
-	if c := cmp.Or(strings.Compare(a.plan, b.plan), cmp.Compare(a.shard, b.shard), cmp.Compare(b.next, a.next)); c != 0 {
-		return c
-	}
-	return cmp.Or(cmp.Compare(b.ended, a.ended), cmp.Compare(b.replays, a.replays), cmp.Compare(b.used, a.used), strings.Compare(a.name, b.name))
+	return cmp.Or(strings.Compare(a.plan, b.plan), cmp.Compare(a.shard, b.shard), cmp.Compare(b.next, a.next),
+		cmp.Compare(b.ended, a.ended), cmp.Compare(b.replays, a.replays), cmp.Compare(b.used, a.used), strings.Compare(a.name, b.name))
 }
 
 // CheckNight refuses a name that a night cannot have.

@@ -108,10 +108,7 @@ func (t *Tally) Add(other *Tally) {
 // See adds a sighting. It keeps the sightings sorted by identity, scenario and entry.
 func (t *Tally) See(s Sighting) {
 	at, found := slices.BinarySearchFunc(t.Sightings, s, func(a, b Sighting) int {
-		if c := strings.Compare(a.Identity, b.Identity); c != 0 {
-			return c
-		}
-		return cmp.Or(strings.Compare(a.Scenario, b.Scenario), strings.Compare(a.Known, b.Known))
+		return cmp.Or(strings.Compare(a.Identity, b.Identity), strings.Compare(a.Scenario, b.Scenario), strings.Compare(a.Known, b.Known))
 	})
 	if !found {
 		t.Sightings = slices.Insert(t.Sightings, at, s)

@@ -45,12 +45,12 @@ func judge(n *Night, findings []Finding, skipped int) (v Verdict) {
 		v.addf(codeIncomplete, "the store has no night before %s: unless this is the first night, it was lost, and all findings count as new", n.Name)
 	}
 	if n.Gap > 0 {
-		v.addf(codeIncomplete, "the store lacks %s right before night %s, with all findings: the store was not saved then, or no report was made", counted(n.Gap, "night"), n.Name)
+		v.addf(codeIncomplete, "the store lacks %s right before night %s, with all findings: the store was not saved then, or no report was made", evidence.Counted(n.Gap, "night"), n.Name)
 	}
 	switch {
 	case n.Absent == 0:
 	case len(n.Plans) > 0:
-		v.addf(codeIncomplete, "no campaign of night %s has %s", n.Name, counted(n.Absent, "shard"))
+		v.addf(codeIncomplete, "no campaign of night %s has %s", n.Name, evidence.Counted(n.Absent, "shard"))
 	case n.Absent == 1:
 		v.addf(codeIncomplete, "no shard of night %s has written a result", n.Name)
 	default:
@@ -59,12 +59,12 @@ func judge(n *Night, findings []Finding, skipped int) (v Verdict) {
 	for i := range n.Plans {
 		p, of := &n.Plans[i], ""
 		if len(n.Plans) > 1 {
-			of = fmt.Sprintf(" (seeds %s of %s, build %s)", p.Seeds, counted(len(p.Scenarios), "scenario"), p.Build)
+			of = fmt.Sprintf(" (seeds %s of %s, build %s)", p.Seeds, evidence.Counted(len(p.Scenarios), "scenario"), p.Build)
 		}
 		p.judge(&v, of)
 	}
 	if skipped > 0 {
-		v.addf(codeIncomplete, "%s could not be read", counted(skipped, "file"))
+		v.addf(codeIncomplete, "%s could not be read", evidence.Counted(skipped, "file"))
 	}
 	return v
 }
@@ -100,12 +100,12 @@ func (p *PlanResult) judge(v *Verdict, of string) {
 		if slices.Reverse(shards); len(shards) > 0 {
 			v.addf(code, "%s failed%s: %s", p.shards(shards, "has", "have"), of, first.Problem)
 		} else if code == codeInternal && runs.Failed > 0 {
-			v.addf(code, "the harness failed in %s%s", counted(runs.Failed, "run"), of)
+			v.addf(code, "the harness failed in %s%s", evidence.Counted(runs.Failed, "run"), of)
 		}
 	}
 	switch {
 	case p.Inconclusive.exceededBy(runs.Inconclusive, runs.Judged()):
-		v.addf(codeIncomplete, "%d of %s are inconclusive%s", runs.Inconclusive, counted(runs.Judged(), "run"), of)
+		v.addf(codeIncomplete, "%d of %s are inconclusive%s", runs.Inconclusive, evidence.Counted(runs.Judged(), "run"), of)
 	case runs.Passed == 0 && runs.Violated == 0 && len(p.Missing)+len(p.Unfinished)+len(p.Failures) == 0:
 		v.addf(codeIncomplete, "no run has passed%s", of)
 	}
@@ -141,11 +141,4 @@ func (f Fraction) exceededBy(part, whole uint64) bool {
 	high, low := bits.Mul64(part, max(f.Den, 1))
 	limitHigh, limitLow := bits.Mul64(f.Num, whole)
 	return high > limitHigh || high == limitHigh && low > limitLow
-}
-
-func counted[N int | uint64](n N, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

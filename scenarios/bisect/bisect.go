@@ -4,6 +4,7 @@
 package bisect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,9 +61,7 @@ func find(ctx context.Context, c Config, build builder) (r *Result, err error) {
 	if err := s.leaveCheckout(); err != nil {
 		return nil, err
 	}
-	if c.Bad == "" {
-		c.Bad = "HEAD"
-	}
+	c.Bad = cmp.Or(c.Bad, "HEAD")
 	if c.File, err = filepath.Abs(c.File); err != nil {
 		return nil, err
 	}
@@ -180,8 +179,7 @@ func (s *search) run() (*Result, error) {
 		var got outcome
 		if got, err = s.try(); err == nil {
 			text, err = s.git(s.tree, "bisect", got.mark())
-			var failed *gitError
-			if errors.As(err, &failed) && strings.Contains(failed.output, onlySkipped) {
+			if failed, ok := errors.AsType[*gitError](err); ok && strings.Contains(failed.output, onlySkipped) {
 				text, err = failed.output, nil // git exits with 2 then
 			}
 		}

@@ -3,6 +3,7 @@ package campaign
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -335,12 +336,7 @@ func (c *collector) addRest() {
 	}
 	c.save()
 	c.journal = nil
-	var rest []uint64
-	for index := range c.pending {
-		rest = append(rest, index)
-	}
-	slices.Sort(rest)
-	for _, index := range rest {
+	for _, index := range slices.Sorted(maps.Keys(c.pending)) {
 		c.sumSeed(c.pending[index])
 	}
 	clear(c.pending)

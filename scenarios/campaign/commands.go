@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -25,10 +26,7 @@ type Hints struct {
 
 // call returns the beginning of each command that starts the program.
 func (h Hints) call() string {
-	if h.Call != "" {
-		return h.Call
-	}
-	return Program(h.Program)
+	return cmp.Or(h.Call, Program(h.Program))
 }
 
 // HintsFor returns the hints for a scenario. program is the running command. test is the Go test

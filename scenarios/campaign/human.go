@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
 	"raftsim/sim"
@@ -94,18 +95,18 @@ func caseSentence(traits scenarios.Traits, v *sim.Vocabulary, c *scenarios.Case,
 		base = "the noise of seed " + scenarios.FormatSeed(c.Base.Seed)
 	}
 	text := fmt.Sprintf("Case: scenario %s, seed %s: %s and %s, %s of faults, %s", c.Scenario, scenarios.FormatSeed(c.Seed),
-		plural(c.Options.Cluster.Nodes, "server"), plural(c.Options.Workload.Clients, "client"), c.Options.Run.Window, base)
+		evidence.Counted(c.Options.Cluster.Nodes, "server"), evidence.Counted(c.Options.Workload.Clients, "client"), c.Options.Run.Window, base)
 	if traits.RunsTests {
 		text = fmt.Sprintf("Case: the Go tests of %s, seed %s: %s", c.Scenario, scenarios.FormatSeed(c.Seed), base)
 	}
 	if n := len(c.Overrides); n > 0 {
-		text += " and " + plural(n, "override")
+		text += " and " + evidence.Counted(n, "override")
 	}
 	if res.Virtual == 0 && res.Recorded == nil { // the result is only the essence of a run, or that of a hang
 		return text + "."
 	}
 	disturbances, kinds := disturbed(v, res.Recorded)
-	text += ". What happened: " + plural(disturbances, "fault")
+	text += ". What happened: " + evidence.Counted(disturbances, "fault")
 	if len(kinds) > 0 {
 		text += " (" + strings.Join(kinds, ", ") + ")"
 	}
@@ -131,13 +132,6 @@ func disturbed(v *sim.Vocabulary, recorded []sim.Disturbance) (total int, kinds 
 		kinds = append(kinds, fmt.Sprintf("%d %s", counts[s.Purpose], s.Name))
 	}
 	return total, kinds
-}
-
-func plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // paragraph writes text in lines of about 120 characters. It indents all lines except the first, so

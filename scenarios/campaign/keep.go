@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -79,10 +80,7 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 // Stem returns the name of a case's seed file without its extension:
 // "mixed-LC-missing-commitment-42".
 func Stem(c *scenarios.Case, res *scenarios.Result) string {
-	what := res.Verdict.String()
-	if res.Signature != "" {
-		what = res.Signature
-	}
+	what := cmp.Or(res.Signature, res.Verdict.String())
 	return plainName(c.Scenario+"-"+what) + "-" + scenarios.FormatSeed(c.Seed)
 }
 

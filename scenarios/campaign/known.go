@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"reflect"
 	"regexp"
@@ -205,8 +206,7 @@ func (k *Known) Parse(cat *scenarios.Catalogue, name string, data []byte) error 
 	}
 	meta, err := toml.Decode(text, &file)
 	if err != nil {
-		var pe toml.ParseError
-		if errors.As(err, &pe) {
+		if pe, ok := errors.AsType[toml.ParseError](err); ok {
 			line := strings.Split(text+"\n", "\n")[max(pe.Position.Line, 1)-1]
 			if key, value, _ := strings.Cut(line, "="); strings.EqualFold(strings.TrimSpace(key), "expires") {
 				value, _, _ = strings.Cut(value, "#")
@@ -253,11 +253,7 @@ func lineInTable(text string, at int, key string) int {
 // knownEntry converts one table of a file. If it fails, key is the invalid key, or "" if the error
 // is about the whole entry.
 func knownEntry(cat *scenarios.Catalogue, table map[string]any) (e KnownEntry, key string, err error) {
-	keys := make([]string, 0, len(table))
-	for key := range table {
-		keys = append(keys, key)
-	}
-	slices.Sort(keys)
+	keys := slices.Sorted(maps.Keys(table))
 	written := make(map[string]string) // the spelling of the keys in the file
 	for _, key := range keys {
 		if other, twice := written[strings.ToLower(key)]; twice {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/crash/fingerprint"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
@@ -108,7 +109,7 @@ func LostLines(p *fingerprint.Passing, original, small *scenarios.Result, identi
 		lost[i] = fmt.Sprintf(`"%.160s"`, line)
 	}
 	return fmt.Sprintf("the small case has lost its rare log lines (compared with %s): %s",
-		plural(int(p.Runs), "passing run"), strings.Join(lost, ", "))
+		evidence.Counted(int(p.Runs), "passing run"), strings.Join(lost, ", "))
 }
 
 // LostNote returns LogNotes.Lost for a result of LostLines.

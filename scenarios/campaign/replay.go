@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/recordfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
@@ -34,25 +35,19 @@ const (
 
 // String returns the outcome in words.
 func (o Outcome) String() string {
-	switch o {
-	case AsRecorded:
-		return "passes, as recorded"
-	case Reproduced:
-		return "reproduced"
-	case PassesNow:
-		return "passes now"
-	case Different:
-		return "different violation"
-	case NotReached:
-		return "no longer reaches it"
-	case Undecided:
-		return "undecided"
-	case Moved:
-		return "moved"
-	case Another:
-		return "the same rule, but another finding"
-	case CannotTell:
-		return "cannot tell"
+	names := [...]string{
+		AsRecorded: "passes, as recorded",
+		Reproduced: "reproduced",
+		PassesNow:  "passes now",
+		Different:  "different violation",
+		NotReached: "no longer reaches it",
+		Undecided:  "undecided",
+		Moved:      "moved",
+		Another:    "the same rule, but another finding",
+		CannotTell: "cannot tell",
+	}
+	if int(o) < len(names) {
+		return names[o]
 	}
 	return fmt.Sprintf("outcome %d", uint8(o))
 }
@@ -107,7 +102,7 @@ func (r *Replayed) String() string {
 
 // Summary is String with the shares of similar runs, or the number of faults that found no subject, if the run passes.
 func (r *Replayed) Summary() string {
-	missed := fmt.Sprintf("%d of %s had no effect", r.Missed, plural(r.Faults, "fault"))
+	missed := fmt.Sprintf("%d of %s had no effect", r.Missed, evidence.Counted(r.Faults, "fault"))
 	switch {
 	case r.Similar != nil && (r.Outcome == PassesNow || r.Outcome == CannotTell):
 		return fmt.Sprintf("%v (%v)", r, r.Similar)

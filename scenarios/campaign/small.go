@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 	"raftsim/scenarios/shrink"
 	"raftsim/sim"
@@ -137,5 +138,5 @@ func RefutedSentence(r *shrink.Result) string {
 	if r == nil || r.Refuted == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s showed the violation in the search, but not in a replay from scratch: %s", plural(r.Refuted, "smaller case"), stateOutlives)
+	return fmt.Sprintf("%s showed the violation in the search, but not in a replay from scratch: %s", evidence.Counted(r.Refuted, "smaller case"), stateOutlives)
 }

@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -46,9 +47,7 @@ func writeFile(path string, data []byte, force bool) error {
 	if err == nil {
 		err = temp.Sync()
 	}
-	if e := temp.Close(); err == nil {
-		err = e
-	}
+	err = cmp.Or(err, temp.Close())
 	if err == nil {
 		err = os.Chmod(temp.Name(), 0o644)
 	}

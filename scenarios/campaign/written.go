@@ -3,6 +3,7 @@ package campaign
 import (
 	"fmt"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 )
 
@@ -13,7 +14,7 @@ func (r *Replayed) untested(traits scenarios.Traits, futile int) string {
 	missed := min(r.Missed+futile, r.Faults)
 	switch {
 	case traits.NeedsMostFaults && missed*tolerated > r.Faults, missed > 0 && missed == r.Faults:
-		text := fmt.Sprintf("%d of %s had no effect", missed, plural(r.Faults, "fault"))
+		text := fmt.Sprintf("%d of %s had no effect", missed, evidence.Counted(r.Faults, "fault"))
 		if r.futile != "" {
 			text += ": " + r.futile
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/report/sentences"
 )
 
@@ -157,12 +158,7 @@ func lastLines(w io.Writer, lines []Event, whole bool) {
 	timeline(w, rows, whole)
 }
 
-func btoi(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}
+func btoi(b bool) int { return int(evidence.One(b)) }
 
 // words is the text of a row. It names the processes that have no column.
 func (r *row) words(names []string) string {

@@ -2,6 +2,7 @@ package export
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -75,9 +76,7 @@ type trace struct {
 
 func (t *trace) add(e traceEvent) {
 	text, err := json.Marshal(&e)
-	if t.err == nil {
-		t.err = err
-	}
+	t.err = cmp.Or(t.err, err)
 	if t.events++; t.events > 1 {
 		t.w.WriteByte(',')
 	}
@@ -231,9 +230,7 @@ func (t *trace) steps(r *explain.Recording) {
 		}
 		free[m.Proc] = step.from + stepTime
 		name, arguments := m.Told, map[string]any{}
-		if name == "" {
-			name = m.Line
-		}
+		name = cmp.Or(name, m.Line)
 		if m.Step != 0 {
 			byStep[m.Step] = step
 			if arguments["step"] = m.Step; m.Told != "" {

@@ -2,6 +2,7 @@ package export
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -45,10 +46,7 @@ func ShiViz(w io.Writer, r *explain.Recording) error {
 			}
 		}
 		for _, v := range m.Breaks {
-			host := m.Proc
-			if host == "" {
-				host = judges
-			}
+			host := cmp.Or(m.Proc, judges)
 			l.event(m, host, "THIS BREAKS THE RULE: "+v.Signature()+": "+v.Detail)
 		}
 		if m.Step != 0 {

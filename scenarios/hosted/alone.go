@@ -59,9 +59,7 @@ func (p *Program) RunAlone(a Alone) (code uint32, took time.Duration, err error)
 	n := w.nodes[0]
 	n.start()
 	n.run()
-	if a.Limit == 0 {
-		a.Limit = time.Hour
-	}
+	a.Limit = cmp.Or(a.Limit, time.Hour)
 	if w.exit == nil {
 		if err := w.stage.RunUntil(sim.Time(a.Limit)); err != nil {
 			return 0, 0, err

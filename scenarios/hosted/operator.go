@@ -125,24 +125,11 @@ func (w *World) ask(id sim.ProcID, request string) bool {
 // request. The program writes the number of a membership that is in force.
 type console struct {
 	process *process
-	arrived []byte
+	inbox
 }
 
 // Info implements wasi.Descriptor.
 func (c *console) Info() wasi.Info { return wasi.Info{Kind: wasi.KindStream} }
-
-// Ready implements wasi.Descriptor.
-func (c *console) Ready(write bool) bool { return write || len(c.arrived) > 0 }
-
-// Read implements wasi.Descriptor.
-func (c *console) Read(p []byte) (int, wasi.Errno) {
-	if len(c.arrived) == 0 {
-		return 0, wasi.ErrAgain
-	}
-	n := copy(p, c.arrived)
-	c.arrived = c.arrived[n:]
-	return n, 0
-}
 
 // Write implements wasi.Descriptor.
 func (c *console) Write(p []byte) (int, wasi.Errno) {

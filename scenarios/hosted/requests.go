@@ -60,26 +60,13 @@ func appendFrame(dst []byte, client, number uint64, parts ...[]byte) []byte {
 // requests is the descriptor from which a program reads requests, and to which it writes replies.
 type requests struct {
 	process *process
-	arrived []byte
+	inbox
 	partial []byte // of a reply that the program has not written in full
 	open    int    // requests without a reply
 }
 
 // Info implements wasi.Descriptor.
 func (r *requests) Info() wasi.Info { return wasi.Info{Kind: wasi.KindStream} }
-
-// Ready implements wasi.Descriptor.
-func (r *requests) Ready(write bool) bool { return write || len(r.arrived) > 0 }
-
-// Read implements wasi.Descriptor.
-func (r *requests) Read(p []byte) (int, wasi.Errno) {
-	if len(r.arrived) == 0 {
-		return 0, wasi.ErrAgain
-	}
-	n := copy(p, r.arrived)
-	r.arrived = r.arrived[n:]
-	return n, 0
-}
 
 // Write implements wasi.Descriptor.
 func (r *requests) Write(p []byte) (int, wasi.Errno) {
@@ -186,3 +173,19 @@ func (r reports) Write(p []byte) (int, wasi.Errno) {
 
 // Close implements wasi.Descriptor.
 func (reports) Close() {}
+
+// inbox is the side of a descriptor from which a program reads.
+type inbox struct{ arrived []byte }
+
+// Ready implements wasi.Descriptor.
+func (b *inbox) Ready(write bool) bool { return write || len(b.arrived) > 0 }
+
+// Read implements wasi.Descriptor.
+func (b *inbox) Read(p []byte) (int, wasi.Errno) {
+	if len(b.arrived) == 0 {
+		return 0, wasi.ErrAgain
+	}
+	n := copy(p, b.arrived)
+	b.arrived = b.arrived[n:]
+	return n, 0
+}

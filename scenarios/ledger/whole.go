@@ -89,7 +89,6 @@ func (h *header) names(s *segment) bool {
 const (
 	refusedEmpty      = "no valid header"
 	refusedMember     = "a segment is another member's"
-	refusedOrder      = "a record does not follow from the log before it"
 	refusedType       = "an entry has an unknown type"
 	refusedTerm       = "the term is older than the snapshot or the log"
 	refusedNothing    = "the beginning of the log is missing, and there is no snapshot"

@@ -11,6 +11,7 @@
 package likelihood
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,12 +74,8 @@ func Measure(ctx context.Context, c Config) (*Result, error) {
 		return nil, err
 	}
 	c.Points, c.Runs = max(c.Points, 0), max(c.Runs, 0)
-	if c.Points == 0 {
-		c.Points = 20
-	}
-	if c.Runs == 0 {
-		c.Runs = 20
-	}
+	c.Points = cmp.Or(c.Points, 20)
+	c.Runs = cmp.Or(c.Runs, 20)
 	if c.Workers <= 0 {
 		c.Workers = runtime.GOMAXPROCS(0)
 	}

@@ -1,6 +1,7 @@
 package mutants
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -44,10 +45,7 @@ type Judge struct {
 }
 
 func (j Judge) String() string {
-	if j.Signature != "" {
-		return j.Signature
-	}
-	return j.Test.String()
+	return cmp.Or(j.Signature, j.Test.String())
 }
 
 // Test is a Go test of the tree.

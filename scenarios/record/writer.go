@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -208,9 +209,7 @@ func (w *Writer) Finish(s Summary) *Record {
 	w.Clock, w.after, w.step, w.cause, w.at = nil, nil, 0, 0, max(w.at, s.End)
 	r := &w.record
 	s.Processes, s.Dropped, s.WholeFrom, s.WholeUntil = r.Processes, r.Dropped, r.WholeFrom, r.WholeUntil
-	if s.WholeUntil == 0 {
-		s.WholeUntil = w.at
-	}
+	s.WholeUntil = cmp.Or(s.WholeUntil, w.at)
 	r.Summary = s
 	r.Findings = slices.Clone(s.Findings)
 	for i := range r.Findings {

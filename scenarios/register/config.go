@@ -73,12 +73,7 @@ const (
 // vocabulary has only the faults that a register must survive.
 func NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 	specs := network.Specs(abd.KindNames())
-	for _, s := range faults.Specs(abd.MomentNames()) {
-		if survived(s.Purpose) {
-			specs = append(specs, s)
-		}
-	}
-	for _, s := range disk.Specs() {
+	for _, s := range append(faults.Specs(abd.MomentNames()), disk.Specs()...) {
 		if survived(s.Purpose) {
 			specs = append(specs, s)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/crash/panicstack"
+	"raftsim/internal/run/eventtext"
 	"raftsim/internal/run/kind"
 	"raftsim/network"
 	"raftsim/scenarios/register/abd"
@@ -245,22 +246,10 @@ func (n *node) Fold(ev sim.Event, d *sim.Digest) {
 // Describe implements sim.Process.
 func (n *node) Describe(ev sim.Event, dst []byte) []byte {
 	dst = fmt.Appendf(dst, "n%d ", n.Proc)
-	switch ev.Kind {
-	case stage.EventMessage:
+	if ev.Kind == stage.EventMessage {
 		dst = n.world.describePacket(ev.Payload, dst)
-	case stage.EventSync:
-		dst = append(dst, "sync done"...)
-		if done, ok := n.Disk.Pending(ev.Payload); ok && done.Err != nil {
-			dst = fmt.Appendf(dst, ": %v", done.Err)
-		}
-	case stage.EventRestart:
-		dst = append(dst, "restart"...)
 	}
-	described := len(dst)
-	if dst = n.AppendRemarks(dst, ev); ev.Kind == stage.EventMessage && len(dst) == described {
-		dst = n.world.stage.Network.AppendLoss(dst, ev.Payload)
-	}
-	return dst
+	return eventtext.Append(dst, &n.Machine, ev)
 }
 
 // foldState adds the final state of the replica and its disk to the digest.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/internal/run/behaviour"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -88,12 +89,7 @@ func (s *search) calmOptions() {
 	})
 }
 
-func boolean(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}
+func boolean(b bool) int { return int(evidence.One(b)) }
 
 // simplifyValues rounds times and lengths to one digit where the bug allows it, else to two or
 // three: all at once, then one by one.

@@ -65,12 +65,7 @@ func (s *search) deleteLines() {
 // thin deletes as many as it can of the overrides that about picks. It begins with later terms,
 // which matter less.
 func (s *search) thin(about func(*sim.Disturbance) bool) {
-	var lines []sim.Key
-	for i := range s.best.Overrides {
-		if d := &s.best.Overrides[i]; about(d) {
-			lines = append(lines, d.Key)
-		}
-	}
+	lines := s.keysOf(about)
 	slices.SortStableFunc(lines, func(a, b sim.Key) int {
 		return cmp.Or(cmp.Compare(b.Subject().Epoch, a.Subject().Epoch), cmp.Compare(b.Subject().Ordinal, a.Subject().Ordinal))
 	})

@@ -30,6 +30,7 @@
 package simtest
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -96,10 +97,7 @@ func (f *Flags) settings() (settings, error) {
 			return s, fmt.Errorf("-sim.runs or SIM_RUNS: %q is not a number above 0", text)
 		}
 	}
-	share := given(f.maxInconclusive, "SIM_MAX_INCONCLUSIVE")
-	if share == "" {
-		share = defaultShare
-	}
+	share := cmp.Or(given(f.maxInconclusive, "SIM_MAX_INCONCLUSIVE"), defaultShare)
 	if s.share, err = sim.ParseRatio(share); err != nil {
 		return s, fmt.Errorf("-sim.max-inconclusive or SIM_MAX_INCONCLUSIVE: %w", err)
 	}

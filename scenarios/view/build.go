@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
+
+	"raftsim/internal/run/realfile"
 )
 
 // Program is a command that runs in a browser.
@@ -145,23 +147,7 @@ func packed(module []byte, path string) ([]byte, error) {
 	if err := w.Close(); err != nil {
 		return nil, err
 	}
-	return b.Bytes(), replaceFile(path+".gz", b.Bytes())
-}
-
-// replaceFile writes a file under a temporary name first, so that it is never there in part.
-func replaceFile(path string, content []byte) error {
-	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		os.Remove(f.Name())
-	}
-	return err
+	return b.Bytes(), realfile.Replace(path+".gz", b.Bytes())
 }
 
 func cacheFolder() (string, error) {

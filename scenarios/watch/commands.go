@@ -43,12 +43,7 @@ type waitingCommand struct {
 func (c *waitingCommand) doubt() { c.sure, c.taken, c.index = false, false, 0 }
 
 func (l *waitingCommands) find(id operationID) int {
-	for i := range l.list {
-		if l.list[i].id == id {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(l.list, func(c waitingCommand) bool { return c.id == id })
 }
 
 // others returns how many operations besides this one may have a place, and how many are sure to.

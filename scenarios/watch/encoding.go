@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/checker"
+	"raftsim/internal/check/evidence"
 	"raftsim/raft"
 )
 
@@ -21,7 +22,7 @@ type encodingJudge struct {
 
 // isNew reports whether no message like m was compared yet, and notes that one is.
 func (j *encodingJudge) isNew(m *raft.Message, size int) bool {
-	flags := bit(m.Reject) | bit(m.Transfer)<<1 | bit(m.Abstaining)<<2 | bit(m.Patient)<<3 | bit(m.Quiet)<<4
+	flags := evidence.One(m.Reject) | evidence.One(m.Transfer)<<1 | evidence.One(m.Abstaining)<<2 | evidence.One(m.Patient)<<3 | evidence.One(m.Quiet)<<4
 	like := (uint64(m.Type)<<5|flags)*997 + uint64(size)
 	word, bit := like/64%uint64(len(j.seen)), uint64(1)<<(like%64)
 	if j.seen[word]&bit != 0 {
@@ -29,13 +30,6 @@ func (j *encodingJudge) isNew(m *raft.Message, size int) bool {
 	}
 	j.seen[word] |= bit
 	return true
-}
-
-func bit(set bool) uint64 {
-	if set {
-		return 1
-	}
-	return 0
 }
 
 // judgeEncoding compares a message that leaves the server with its encoding. The receiver reports an

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"fmt"
 
 	"raftsim/checker"
@@ -289,10 +290,7 @@ func (n *Server) judgeRepeat(f *follower, m *raft.Message) (idle bool) {
 // maxWaiting returns a number of appends that no leader sends without an answer. It allows for a few
 // more than the limit, because the leader begins anew when the membership changes.
 func (n *Server) maxWaiting() int {
-	limit := n.watcher.config.Raft.MaxInflight
-	if limit == 0 {
-		limit = 256
-	}
+	limit := cmp.Or(n.watcher.config.Raft.MaxInflight, 256)
 	return limit + 16
 }
 

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"fmt"
 
 	"raftsim/checker"
@@ -77,9 +78,7 @@ func (n *Server) judgeJoint() {
 		return
 	}
 	now := n.watcher.run.Now()
-	if n.jointSince == 0 {
-		n.jointSince = now
-	}
+	n.jointSince = cmp.Or(n.jointSince, now)
 	if since := max(n.jointSince, n.health.since); n.host.Paused() || now <= since.Add(n.timeouts(jointTimeouts)) {
 		return
 	}

@@ -2,6 +2,7 @@ package watch
 
 import (
 	"fmt"
+	"slices"
 
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -30,12 +31,7 @@ type waitingRead struct {
 }
 
 func (l *waitingReads) find(id operationID) int {
-	for i := range l.list {
-		if l.list[i].id == id {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(l.list, func(r waitingRead) bool { return r.id == id })
 }
 
 func (l *waitingReads) remove(i int) { l.list = append(l.list[:i], l.list[i+1:]...) }

@@ -1,6 +1,8 @@
 package watch
 
 import (
+	"slices"
+
 	"raftsim/raft/client"
 	"raftsim/sim"
 )
@@ -52,10 +54,8 @@ func (n *Server) readArrived(r *client.Request) {
 	if len(n.openReads) == maxOpenReads {
 		return
 	}
-	for i := range n.openReads {
-		if n.openReads[i].client == r.Client && n.openReads[i].seq == r.Seq {
-			return
-		}
+	if slices.ContainsFunc(n.openReads, func(o openRead) bool { return o.client == r.Client && o.seq == r.Seq }) {
+		return
 	}
 	n.openReads = append(n.openReads, openRead{r.Client, r.Seq, asked.floor, asked.elected, r.Read == client.ReadLease, n.watcher.run.Now()})
 }

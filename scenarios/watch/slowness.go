@@ -31,12 +31,7 @@ func (w *Watcher) outOfLuck(cl Client) bool {
 	if !w.config.Slowness.Turns || busy == 0 || w.run.Now() > busy.Add(askedServers*timeout) {
 		return false
 	}
-	for _, other := range w.clients {
-		if other.Wrote() {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(w.clients, Client.Wrote)
 }
 
 // catchesUp reports whether a server that has applied nothing new is about to: it writes entries,

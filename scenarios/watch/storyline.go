@@ -3,6 +3,8 @@ package watch
 import (
 	"bytes"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/run/kind"
@@ -65,7 +67,7 @@ func (s *story) addSends() {
 	}
 	to := s.sends.to
 	s.sends.to = nil
-	s.appendClause(s.log(s.proc).entriesAs(kind.Replicated, s.sends.first, s.sends.last), "sends %s to %s", s.log(s.proc).indexText(s.sends.first, s.sends.last), joined(to))
+	s.appendClause(s.log(s.proc).entriesAs(kind.Replicated, s.sends.first, s.sends.last), "sends %s to %s", s.log(s.proc).indexText(s.sends.first, s.sends.last), strings.Join(to, ", "))
 	s.sends.to = to[:0]
 }
 
@@ -75,10 +77,8 @@ func (s *story) addSituation(n *Server, what Situation) {
 		return
 	}
 	s.startLine(n.proc)
-	for _, m := range s.situations {
-		if m == what {
-			return
-		}
+	if slices.Contains(s.situations, what) {
+		return
 	}
 	s.situations = append(s.situations, what)
 	if s.record != nil {

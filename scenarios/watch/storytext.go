@@ -3,6 +3,7 @@ package watch
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"raftsim/raft"
 	"raftsim/raft/statemachine"
@@ -52,15 +53,5 @@ func serversText(ids []uint64) string {
 	for _, id := range ids {
 		names = append(names, fmt.Sprintf("n%d", id))
 	}
-	return joined(names)
-}
-
-func joined(words []string) (text string) {
-	for i, w := range words {
-		if i > 0 {
-			text += ", "
-		}
-		text += w
-	}
-	return text
+	return strings.Join(names, ", ")
 }

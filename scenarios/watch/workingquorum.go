@@ -114,12 +114,8 @@ func (w *Watcher) isUndisturbed(quorum faults.Side, since sim.Time) bool {
 
 // reached reports whether all links between the askers and a server have worked since a time.
 func (w *Watcher) reached(askers []sim.ProcID, server sim.ProcID, since sim.Time) bool {
-	for _, asker := range askers {
-		if !w.linked(asker, server, since) {
-			return false
-		}
-	}
-	return true
+	isCutOff := func(asker sim.ProcID) bool { return !w.linked(asker, server, since) }
+	return !slices.ContainsFunc(askers, isCutOff)
 }
 
 func (w *Watcher) linked(a, b sim.ProcID, since sim.Time) bool {

@@ -3,9 +3,11 @@ package workload
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/raft/client"
 	"raftsim/raft/statemachine"
 )
 
@@ -124,10 +126,6 @@ func (c *Choice) check() error {
 
 // readsLike reports whether the text ends like that of a read outside the log.
 func (c *Choice) readsLike() bool {
-	for _, read := range ways() {
-		if strings.HasSuffix(c.Text, suffix(read)) {
-			return true
-		}
-	}
-	return false
+	all := ways()
+	return slices.ContainsFunc(all[:], func(read client.ReadKind) bool { return strings.HasSuffix(c.Text, suffix(read)) })
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/run/eventtext"
 	"raftsim/internal/run/localclock"
 	"raftsim/raft"
 	"raftsim/raft/client"
@@ -268,25 +269,12 @@ func (n *node) Describe(ev sim.Event, dst []byte) []byte {
 	switch ev.Kind {
 	case stage.EventMessage:
 		dst = n.world.describePacket(ev.Payload, dst)
-	case stage.EventTimer:
-		dst = append(dst, "timer"...)
-	case stage.EventSync:
-		dst = append(dst, "sync done"...)
-		if done, ok := n.Disk.Pending(ev.Payload); ok && done.Err != nil {
-			dst = fmt.Appendf(dst, ": %v", done.Err)
-		}
 	case evApply:
 		dst = append(dst, "applies"...)
 	case evFree:
 		dst = append(dst, "is free"...)
-	case stage.EventRestart:
-		dst = append(dst, "restart"...)
 	}
-	described := len(dst)
-	if dst = n.AppendRemarks(dst, ev); ev.Kind == stage.EventMessage && len(dst) == described {
-		dst = n.world.stage.Network.AppendLoss(dst, ev.Payload)
-	}
-	return dst
+	return eventtext.Append(dst, &n.Machine, ev)
 }
 
 // foldState adds the final state of the server and its disk to d.

@@ -1,6 +1,8 @@
 package world
 
 import (
+	"slices"
+
 	"raftsim/faults"
 	"raftsim/network"
 	"raftsim/raft"
@@ -43,11 +45,7 @@ func MessageKinds() []string {
 // NewVocabulary returns the vocabulary of runs with this application. extra adds purposes of the
 // user.
 func NewVocabulary(app workload.Application, extra ...sim.Spec) (*sim.Vocabulary, error) {
-	specs := network.Specs(MessageKinds())
-	specs = append(specs, faults.Specs(server.MomentNames())...)
-	specs = append(specs, disk.Specs()...)
-	specs = append(specs, workload.Specs(app)...)
-	specs = append(specs, restartSpecs(app)...)
+	specs := slices.Concat(network.Specs(MessageKinds()), faults.Specs(server.MomentNames()), disk.Specs(), workload.Specs(app), restartSpecs(app))
 	specs = append(specs, sim.Spec{
 		Purpose: PurposeElection, Name: "election", Class: sim.ClassTiming, Doc: "an election timeout is this much above its minimum",
 		Fields: sim.FieldA | sim.FieldEpoch | sim.FieldOrdinal, Value: sim.DelayFormat{},

@@ -3,6 +3,7 @@ package disk
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"raftsim/sim"
 )
@@ -81,12 +82,7 @@ func (d *Disk) Repair() {
 
 // Damaged reports whether any byte of a durable file is damaged.
 func (d *Disk) Damaged() bool {
-	for i := range d.durable {
-		if len(d.durable[i].node.marks) > 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(d.durable, func(e nameEntry) bool { return len(e.node.marks) > 0 })
 }
 
 // Damageable calls add for each file that Rot and Unreadable can strike, in the order of their numbers. The name is

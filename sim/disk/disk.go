@@ -60,6 +60,7 @@
 package disk
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -142,9 +143,7 @@ func (d *Disk) Reset(o Options) {
 	if o.SyncLatency < 0 || o.SyncPerByte < 0 {
 		panic(fmt.Sprintf("disk: sync latency %v, or %v per byte, of process %d is negative", o.SyncLatency, o.SyncPerByte, d.owner))
 	}
-	if o.SectorSize == 0 {
-		o.SectorSize = SectorSize
-	}
+	o.SectorSize = cmp.Or(o.SectorSize, SectorSize)
 	if s := o.SectorSize; s < 16 || s > 1<<16 || s&(s-1) != 0 {
 		panic(fmt.Sprintf("disk: sectors of %d bytes of process %d: must be a power of two from 16 to 65536", s, d.owner))
 	}

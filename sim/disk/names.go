@@ -24,12 +24,7 @@ func (s names) find(name string) (int, bool) {
 }
 
 func (s names) holds(n *node) bool {
-	for i := range s {
-		if s[i].node == n {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(s, func(e nameEntry) bool { return e.node == n })
 }
 
 // apply makes a change of names. low is the position of the first entry that may have changed.

@@ -2,6 +2,7 @@ package disk
 
 import (
 	"errors"
+	"slices"
 
 	"raftsim/raft/vfs"
 	"raftsim/sim"
@@ -37,12 +38,7 @@ func (d *Disk) FailReadsAt(file uint32, thousandth int64, until sim.Time) bool {
 }
 
 func (d *Disk) addReadError(e readError) {
-	left := d.readErrors[:0]
-	for _, old := range d.readErrors {
-		if old.until > d.kernel.Now() {
-			left = append(left, old)
-		}
-	}
+	left := slices.DeleteFunc(d.readErrors, func(old readError) bool { return old.until <= d.kernel.Now() })
 	d.readErrors = append(left, e)
 }
 

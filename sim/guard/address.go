@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/constant"
 	"go/types"
+	"slices"
 	"strings"
 )
 
@@ -87,10 +88,5 @@ const maxDepth = 8
 // hasText reports whether fmt calls a method for the text of a value.
 func hasText(t types.Type) bool {
 	methods := types.NewMethodSet(t)
-	for _, name := range []string{"Error", "String", "Format"} {
-		if methods.Lookup(nil, name) != nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc([]string{"Error", "String", "Format"}, func(name string) bool { return methods.Lookup(nil, name) != nil })
 }

@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -98,18 +99,14 @@ func list(root string, patterns []string) ([]listed, error) {
 		return nil, fmt.Errorf("guard: go list: %w\n%s", err, bytes.TrimSpace(stderr.Bytes()))
 	}
 	var all []listed
-	matched := false
-	for decoder := json.NewDecoder(bytes.NewReader(stdout)); ; {
+	for decoder := json.NewDecoder(bytes.NewReader(stdout)); decoder.More(); {
 		var l listed
-		if err := decoder.Decode(&l); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
+		if err := decoder.Decode(&l); err != nil {
 			return nil, fmt.Errorf("guard: output of go list: %w", err)
 		}
-		matched = matched || !l.DepOnly
 		all = append(all, l)
 	}
-	if !matched {
+	if !slices.ContainsFunc(all, func(l listed) bool { return !l.DepOnly }) {
 		return nil, fmt.Errorf("guard: %q matches no package", patterns)
 	}
 	return all, nil

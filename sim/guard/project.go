@@ -30,6 +30,12 @@ func Project() (patterns []string, rules Rules) {
 		SingleFileImports: map[string]string{noiseGenerator: "sim/noise.go"},
 		Layers:            map[string][]string{},
 	}
+	var rooms []room
+	for _, r := range table {
+		for _, r.name = range strings.Fields(r.name) {
+			rooms = append(rooms, r)
+		}
+	}
 	for _, r := range rooms {
 		rules.Layers[r.name] = nil
 		for _, other := range rooms {
@@ -96,36 +102,23 @@ var ofRaft = []string{"raft", "raft/server", "scenarios/watch"}
 // testTool is above all other floors: only tests may import such a package.
 const testTool = 99
 
-var rooms = []room{
+// In table, packages with equal rules share a row. Spaces separate their names.
+var table = []room{
 	{name: "sim", floor: 0, deterministic: true},
-	{name: "raft/quorum", floor: 0, deterministic: true},
-	{name: "raft/vfs", floor: 0, deterministic: true},
-	{name: "raft/statemachine", floor: 0, deterministic: true},
-	{name: "raft/statemachine/lock", floor: 0, deterministic: true},
-	{name: "raft/client", floor: 0, deterministic: true},
+	{name: "raft/quorum raft/vfs raft/statemachine raft/statemachine/lock raft/client", floor: 0, deterministic: true},
 	{name: "checker", floor: 0, deterministic: true, imports: []string{"internal/crash/fingerprint", "internal/run/kind", "internal/check/wronganswer"}},
-	{name: "internal/check/wronganswer", floor: 0, deterministic: true},
-	{name: "internal/run/fieldtags", floor: 0, deterministic: true},
-	{name: "internal/check/evidence", floor: 0, deterministic: true},
-	{name: "internal/crash/fingerprint", floor: 0, deterministic: true},
-	{name: "internal/run/kind", floor: 0, deterministic: true},
-	{name: "internal/crash/panicstack", floor: 0, deterministic: true},
-	{name: "internal/check/watches", floor: 0, deterministic: true},
-	{name: "internal/check/positions", floor: 0, deterministic: true},
-	{name: "internal/run/seedflags", floor: 0, deterministic: true},
-	{name: "internal/check/txn", floor: 0, deterministic: true},
+	{name: "internal/check/wronganswer internal/check/evidence internal/check/watches internal/check/positions internal/check/txn", floor: 0, deterministic: true},
+	{name: "internal/run/fieldtags internal/run/kind internal/run/seedflags", floor: 0, deterministic: true},
+	{name: "internal/crash/fingerprint internal/crash/panicstack", floor: 0, deterministic: true},
 
 	{name: "raft", floor: 1, deterministic: true, imports: []string{"raft/quorum"}},
 	{name: "raft/front", floor: 1, deterministic: true, imports: []string{"raft/client"}},
 	{name: "internal/check/leases", floor: 2, deterministic: true, imports: []string{"sim", "internal/run/localclock"}},
-	{name: "internal/run/behaviour", floor: 1, deterministic: true, imports: []string{"sim"}},
-	{name: "internal/run/localclock", floor: 1, deterministic: true, imports: []string{"sim"}},
-	{name: "network", floor: 1, deterministic: true, imports: []string{"sim"}},
+	{name: "internal/run/behaviour internal/run/localclock network faults", floor: 1, deterministic: true, imports: []string{"sim"}},
 	{name: "sim/disk", floor: 1, deterministic: true, imports: []string{"sim", "raft/vfs"}},
 	{name: "scenarios/record", floor: 1, deterministic: true, imports: []string{"sim", "checker", "internal/run/kind"}},
 	{name: "internal/run/machinecopy", floor: 4, imports: []string{"sim", "scenarios/record", "internal/run/kind"}},
 	{name: "internal/report/faultname", floor: 1, imports: []string{"sim"}},
-	{name: "faults", floor: 1, deterministic: true, imports: []string{"sim"}},
 
 	{name: "raft/storage", floor: 2, deterministic: true, imports: []string{"raft", "raft/vfs"}},
 
@@ -136,8 +129,9 @@ var rooms = []room{
 	// This is another protocol. Of Raft it may import only the interface of file systems.
 	{name: "scenarios/register/abd", floor: 1, deterministic: true, imports: []string{"raft/vfs"}},
 	{name: "scenarios/stage", floor: 2, deterministic: true, imports: []string{"sim", "sim/disk", "network", "faults", "checker", "scenarios/record", "internal/run/kind"}},
+	{name: "internal/run/eventtext", floor: 2, deterministic: true, imports: []string{"sim", "scenarios/stage"}},
 	{name: "scenarios/register", floor: 2, deterministic: true, imports: []string{
-		"sim", "sim/disk", "network", "faults", "checker", "scenarios/record", "internal/run/kind", "internal/crash/panicstack", "scenarios/stage", "scenarios/register/abd",
+		"sim", "sim/disk", "network", "faults", "checker", "scenarios/record", "internal/run/kind", "internal/crash/panicstack", "scenarios/stage", "scenarios/register/abd", "internal/run/eventtext",
 	}},
 
 	// This judge reads the bytes on disks, and must not use the package that wrote them.
@@ -162,26 +156,22 @@ var rooms = []room{
 	{name: "scenarios/campaign", floor: 6, below: 6, imports: []string{"scenarios/shrink", "internal/run/recordfile", "internal/store/plaindata"}},
 	{name: "internal/report/nightreport", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/shrink"}},
 	{name: "internal/command/subject", floor: 6, imports: []string{"sim", "internal/bundle", "internal/check/evidence", "internal/report/status", "internal/report/summary", "scenarios", "scenarios/campaign", "scenarios/record"}},
-	{name: "internal/run/recordfile", floor: 6, below: 6},
+	{name: "internal/run/recordfile scenarios/measure scenarios/shrink scenarios/likelihood scenarios/mutants/results", floor: 6, below: 6},
 	{name: "internal/command/cifiles", floor: 6, imports: []string{"scenarios/campaign"}},
 	{name: "internal/store", floor: 6, imports: []string{"internal/run/behaviour", "internal/check/evidence", "internal/crash/fingerprint"}},
 	{name: "internal/store/plaindata", floor: 6},
 	{name: "internal/store/night", floor: 6, below: 6, imports: []string{"internal/store", "scenarios/campaign", "scenarios/explain", "scenarios/shrink"}},
-	{name: "scenarios/measure", floor: 6, below: 6},
 	{name: "scenarios/explain", floor: 6, below: 6, readsRecords: true, imports: []string{"scenarios/campaign"}},
 	{name: "internal/report/status", floor: 5, imports: []string{"sim"}},
+	{name: "internal/run/realfile", floor: 5},
 	{name: "internal/run/origin", floor: 5, imports: []string{"internal/engine/program", "sim", "scenarios"}},
 	{name: "internal/run/carryover", floor: 5, below: 2, imports: []string{"scenarios"}},
 	{name: "internal/report/summary", floor: 5, imports: []string{"checker", "internal/check/evidence"}},
-	{name: "scenarios/shrink", floor: 6, below: 6},
 	{name: "scenarios/bisect", floor: 6, below: 6, imports: []string{"scenarios/shrink"}},
-	{name: "scenarios/casegen", floor: 6, below: 6, imports: []string{"scenarios/campaign"}},
-	{name: "scenarios/likelihood", floor: 6, below: 6},
-	{name: "scenarios/mutants", floor: 6, below: 6, imports: []string{"scenarios/campaign"}},
+	{name: "scenarios/casegen scenarios/mutants", floor: 6, below: 6, imports: []string{"scenarios/campaign"}},
 	{name: "scenarios/mutants/planted", floor: 6}, // linked into mutated programs, below everything else
 	{name: "scenarios/mutants/derive", floor: 6, imports: []string{"scenarios/mutants/planted"}},
 	{name: "scenarios/mutants/probe", floor: 6, below: 6, imports: []string{"scenarios/campaign", "scenarios/mutants/planted"}},
-	{name: "scenarios/mutants/results", floor: 6, below: 6},
 	{name: "scenarios/mutants/auto", floor: 6, below: 6, imports: []string{
 		"scenarios/mutants", "scenarios/mutants/planted", "scenarios/mutants/derive", "scenarios/mutants/probe", "scenarios/mutants/results",
 	}},
@@ -203,22 +193,16 @@ var rooms = []room{
 	{name: "internal/bundle", floor: 6, imports: []string{"internal/run/origin", "internal/engine/program", "sim"}},
 
 	// The engine runs programs on the simulated Linux, which also serves WebAssembly programs. Package native never builds one.
-	{name: "internal/engine/linux", floor: 5, deterministic: true},
+	{name: "internal/engine/linux internal/engine/linux/system", floor: 5, deterministic: true},
 	{name: "internal/engine/linux/files", floor: 5, deterministic: true, imports: []string{"internal/engine/linux", "raft/vfs", "sim/disk"}},
 	{name: "internal/engine/linux/sockets", floor: 5, deterministic: true, below: 4, imports: []string{"internal/engine/linux", "internal/report/sentences"}},
-	{name: "internal/engine/linux/system", floor: 5, deterministic: true},
-	{name: "internal/engine/program", floor: 5},
-	{name: "internal/engine/cache", floor: 5},
-	{name: "internal/engine/coverage", floor: 5},
-	{name: "internal/engine/abi", floor: 5},
+	{name: "internal/engine/program internal/engine/cache internal/engine/coverage internal/engine/abi", floor: 5},
 	{name: "internal/engine/toolchain", floor: 5, imports: []string{"internal/engine/cache"}},
-	{name: "internal/engine/symbols", floor: 5, imports: []string{"internal/engine/abi"}},
-	{name: "internal/engine/overlay", floor: 5, imports: []string{"internal/engine/abi"}},
-	{name: "internal/engine/overlay/runtime1", floor: 5, imports: []string{"internal/engine/abi", "internal/engine/overlay"}},
+	{name: "internal/engine/symbols internal/engine/overlay", floor: 5, imports: []string{"internal/engine/abi"}},
 	{name: "internal/engine/cpuid", floor: 5, imports: []string{"internal/engine/overlay"}},
 	{name: "internal/engine/image", floor: 5, imports: []string{"internal/engine/linux"}},
 	{name: "internal/engine/build", floor: 5, imports: []string{
-		"internal/engine/cache", "internal/engine/overlay/...", "internal/engine/program", "internal/engine/toolchain",
+		"internal/engine/cache", "internal/engine/overlay", "internal/engine/program", "internal/engine/toolchain",
 		"internal/engine/cpuid", "internal/engine/image", "internal/engine/linux",
 	}},
 	{name: "internal/engine/native", floor: 5, below: 4, imports: []string{
@@ -239,19 +223,14 @@ var rooms = []room{
 
 	{name: "cmd/simrun/cli", floor: 7, below: 7},
 	{name: "cmd/simrun", floor: 7, below: 7, imports: []string{"cmd/simrun/cli", "internal/command"}},
-	{name: "internal/command", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
+	{name: "internal/command internal/dev/knownbugs", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
 	{name: "scenarios/servers", floor: 7, imports: []string{"scenarios", "internal/servers/cluster"}},
-	{name: "internal/dev/knownbugs", floor: 7, below: 7, imports: []string{"cmd/simrun/cli"}},
 	// The example of docs/raft/your-own-raft.md is copied out of this module.
 	{name: "scenarios/naive", floor: 7, imports: []string{"raft", "raft/server", "scenarios", "cmd/simrun/cli"}},
 
-	{name: "sim/guard", floor: testTool},
-	{name: "internal/dev/fixedseed", floor: testTool, imports: []string{"internal/dev/testlevel"}},
-	{name: "internal/dev/testlevel", floor: testTool},
-	{name: "internal/dev/browsertest", floor: testTool},
+	{name: "sim/guard internal/dev/testlevel internal/dev/browsertest internal/dev/grid", floor: testTool},
+	{name: "internal/dev/fixedseed internal/dev/pagetest", floor: testTool, imports: []string{"internal/dev/testlevel"}},
 	{name: "internal/dev/conformance", floor: testTool, below: 7, imports: []string{"cmd/simrun/cli"}},
-	{name: "internal/dev/pagetest", floor: testTool, imports: []string{"internal/dev/testlevel"}},
-	{name: "internal/dev/grid", floor: testTool},
 	{name: "raft/vfs/vfstest", floor: testTool, imports: []string{"raft/vfs"}},
 	{name: "raft/storage/powerloss", floor: 3, deterministic: true, imports: []string{"raft", "raft/vfs", "raft/storage"}},
 	{name: "raft/storage/storagetest", floor: testTool, imports: []string{"raft/vfs", "raft/storage/powerloss"}},

@@ -105,22 +105,13 @@ func anyTerm(t types.Type, holds func(types.Type) bool) bool {
 	case *types.TypeParam:
 		return anyTerm(t.Constraint(), holds)
 	case *types.Union:
-		for term := range t.Terms() {
-			if anyTerm(term.Type(), holds) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(slices.Collect(t.Terms()), func(term *types.Term) bool { return anyTerm(term.Type(), holds) })
 	}
 	if holds(t) {
 		return true
 	}
 	if i, ok := t.Underlying().(*types.Interface); ok {
-		for embedded := range i.EmbeddedTypes() {
-			if anyTerm(embedded, holds) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(slices.Collect(i.EmbeddedTypes()), func(embedded types.Type) bool { return anyTerm(embedded, holds) })
 	}
 	return false
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -84,10 +85,7 @@ func (p *pager) writePages(kept []campaign.Kept) (map[string]string, error) {
 	var failed error
 	defer p.busy(firstSilence, "writing the pages of "+counted(uint64(len(kept)), "finding"))()
 	for _, k := range kept {
-		source := k.Small
-		if source == "" {
-			source = k.File
-		}
+		source := cmp.Or(k.Small, k.File)
 		if source == "" {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/scenarios/campaign"
 )
 
@@ -116,9 +117,4 @@ func shellWords(command string) (words []string) {
 
 func list(words []string) string { return strings.Join(words, ", ") }
 
-func counted(n uint64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
+func counted(n uint64, noun string) string { return evidence.Counted(n, noun) }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -71,9 +72,7 @@ func (a *app) view(cmd *cobra.Command, args []string, f *viewFlags) error {
 	if err != nil {
 		return err
 	}
-	if f.out == "" {
-		f.out = name + ".html"
-	}
+	f.out = cmp.Or(f.out, name+".html")
 	if err := checkTarget("--out", f.out); err != nil {
 		return err
 	}

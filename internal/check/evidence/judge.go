@@ -253,7 +253,7 @@ func (v *Verdict) judgeTrial(c *Counts) {
 
 // sentenceOfServers gives the counts that apply.
 func sentenceOfServers(c *Counts) string {
-	parts := []string{fmt.Sprintf("%d of %s were answered", c.Answered.Sum(), counted(c.Asked.Sum(), "operation"))}
+	parts := []string{fmt.Sprintf("%d of %s were answered", c.Answered.Sum(), Counted(c.Asked.Sum(), "operation"))}
 	runs := c.WithFaults
 	if c.Disturbed > 0 { // --set applies to all runs
 		runs = c.Runs
@@ -262,35 +262,36 @@ func sentenceOfServers(c *Counts) string {
 		parts = slices.Insert(parts, 0, "no run had faults")
 	} else {
 		_, struck := c.Faults.names()
-		faults := fmt.Sprintf("%s of faults took effect in the formed cluster in %d of %s", counted(uint64(len(struck)), "kind"), c.Struck, counted(runs, "run"))
-		parts = []string{faults, parts[0], counted(c.ReadBack, "write") + " read back after a fault"}
+		faults := fmt.Sprintf("%s of faults took effect in the formed cluster in %d of %s", Counted(uint64(len(struck)), "kind"), c.Struck, Counted(runs, "run"))
+		parts = []string{faults, parts[0], Counted(c.ReadBack, "write") + " read back after a fault"}
 	}
 	if _, struck := c.DiskCalls.names(); len(c.DiskCalls) > 0 && c.WithBinary > 0 { // the points of interpreted code merge
-		parts = append(parts, counted(uint64(len(struck)), "crash point")+" covered")
+		parts = append(parts, Counted(uint64(len(struck)), "crash point")+" covered")
 	} else if len(c.DiskCalls) > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s covered", len(struck), counted(uint64(len(c.DiskCalls)), "crash point")))
+		parts = append(parts, fmt.Sprintf("%d of %s covered", len(struck), Counted(uint64(len(c.DiskCalls)), "crash point")))
 	}
 	if c.WatchedLeader > 0 && c.ManyServers > 0 {
-		parts = append(parts, counted(c.LeaderChanges, "change")+" of the leader")
+		parts = append(parts, Counted(c.LeaderChanges, "change")+" of the leader")
 	}
 	if len(c.LoggedTerms) > 0 {
-		parts = append(parts, counted(c.CheckedTerms, "term")+" checked")
+		parts = append(parts, Counted(c.CheckedTerms, "term")+" checked")
 	}
 	if c.WithUpgrade > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s started the new build", c.Upgraded, counted(c.WithUpgrade, "run")))
+		parts = append(parts, fmt.Sprintf("%d of %s started the new build", c.Upgraded, Counted(c.WithUpgrade, "run")))
 	}
 	if c.WithOperator > 0 {
-		parts = append(parts, counted(c.Replaced, "member")+" replaced")
+		parts = append(parts, Counted(c.Replaced, "member")+" replaced")
 	}
 	if len(c.Compared) > 0 {
-		parts = append(parts, counted(c.Compared.Sum(), "state")+" of replicas compared")
+		parts = append(parts, Counted(c.Compared.Sum(), "state")+" of replicas compared")
 	}
 	return strings.Join(append(parts, c.CheckedItems()...), "; ")
 }
 
 func list(names []string) string { return strings.Join(names, ", ") }
 
-func counted(n uint64, noun string) string {
+// Counted returns "1 run" or "3 runs".
+func Counted[N int | uint64](n N, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}

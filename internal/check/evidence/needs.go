@@ -43,7 +43,7 @@ func (v *Verdict) judgeNeeds(c *Counts) {
 // CheckedItems returns Checked for people: "12 positions checked".
 func (c *Counts) CheckedItems() (items []string) {
 	for _, checked := range c.Checked {
-		items = append(items, counted(checked.Count, checked.Name)+" checked")
+		items = append(items, Counted(checked.Count, checked.Name)+" checked")
 	}
 	return items
 }

@@ -8,7 +8,7 @@ import (
 
 func (v *Verdict) judgeTests(c *Counts) {
 	idle, tested := c.Tests.names()
-	v.Sentence = fmt.Sprintf("%s of %s ran to their end, over all seeds", counted(c.Tests.Sum(), "test"), counted(uint64(len(tested)), "package"))
+	v.Sentence = fmt.Sprintf("%s of %s ran to their end, over all seeds", Counted(c.Tests.Sum(), "test"), Counted(uint64(len(tested)), "package"))
 	if len(idle) > 0 && len(tested) > 0 {
 		v.Sentence += "; no test ran in " + list(idle)
 	}

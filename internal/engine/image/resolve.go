@@ -2,6 +2,7 @@ package image
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"raftsim/internal/engine/linux"
@@ -47,12 +48,7 @@ func Resolve(name string, follow bool, look Lookup) (string, linux.Errno) {
 
 // within reports whether a clean path is one of some folders, or lies below one.
 func within(name string, folders ...string) bool {
-	for _, folder := range folders {
-		if strings.HasPrefix(name+"/", strings.TrimSuffix(folder, "/")+"/") {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(name+"/", strings.TrimSuffix(folder, "/")+"/") })
 }
 
 func isOfKernel(name string) bool { return within(name, "/proc", "/sys", "/dev") }

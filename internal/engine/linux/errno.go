@@ -19,7 +19,6 @@ const (
 	EFAULT          Errno = 14
 	EBUSY           Errno = 16
 	EEXIST          Errno = 17
-	EXDEV           Errno = 18
 	ENODEV          Errno = 19
 	ENOTDIR         Errno = 20
 	EISDIR          Errno = 21
@@ -34,12 +33,10 @@ const (
 	EPIPE           Errno = 32
 	EDOM            Errno = 33
 	ERANGE          Errno = 34
-	EDEADLK         Errno = 35
 	ENAMETOOLONG    Errno = 36
 	ENOSYS          Errno = 38
 	ENOTEMPTY       Errno = 39
 	ELOOP           Errno = 40
-	ENODATA         Errno = 61
 	EOVERFLOW       Errno = 75
 	ENOTSOCK        Errno = 88
 	EDESTADDRREQ    Errno = 89
@@ -55,7 +52,6 @@ const (
 	ENETUNREACH     Errno = 101
 	ECONNABORTED    Errno = 103
 	ECONNRESET      Errno = 104
-	ENOBUFS         Errno = 105
 	EISCONN         Errno = 106
 	ENOTCONN        Errno = 107
 	ETIMEDOUT       Errno = 110

@@ -32,7 +32,6 @@ const (
 	POLLERR    = 8
 	POLLHUP    = 0x10
 	POLLRDNORM = 0x40
-	POLLWRNORM = 0x100
 	POLLRDHUP  = 0x2000
 )
 

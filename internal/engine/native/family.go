@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -34,9 +35,7 @@ const firstPID = 100
 func (f *family) add(m *member, w *Worker, b *Binary, c Config) (err error) {
 	f.lastPID = max(f.lastPID+1, firstPID)
 	m.family, m.id, c.member = f, f.lastPID, m
-	if m.group == 0 {
-		m.group = m.id
-	}
+	m.group = cmp.Or(m.group, m.id)
 	if m.Process, err = w.Start(b, c); err != nil {
 		return err
 	}

@@ -131,8 +131,6 @@ type Signal int
 
 // These are the signals that an operator sends.
 const (
-	SIGHUP  Signal = 1
-	SIGINT  Signal = 2
 	SIGKILL Signal = 9
 	SIGTERM Signal = 15
 )

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/check/evidence"
 	"raftsim/raft/server"
 	"raftsim/sim"
 )
@@ -220,12 +221,7 @@ func List(words []string) string {
 }
 
 // Counted returns "1 server" or "3 servers".
-func Counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
+func Counted(n int, noun string) string { return evidence.Counted(n, noun) }
 
 // drill describes the value of a drill: "at 2s from n1,n3 backup second interrupted 3".
 func drill(value string) string {
@@ -243,4 +239,16 @@ func drill(value string) string {
 		text += "; the first attempt is interrupted at its wait number " + wait + " for the disk"
 	}
 	return text
+}
+
+// PrintableLines quotes what a terminal would not print as text. It keeps line ends and tabs.
+func PrintableLines(text string) string {
+	var b []byte
+	for {
+		end := strings.IndexAny(text, "\n\t")
+		if end < 0 {
+			return string(sim.AppendPrintable(b, text))
+		}
+		b, text = append(sim.AppendPrintable(b, text[:end]), text[end]), text[end+1:]
+	}
 }

@@ -14,10 +14,10 @@ func (s *Summary) tested() (items []string) {
 	if v := s.Evidence; v != nil && v.Counts.Runs > 0 {
 		items = append(items, ofServers(&v.Counts)...)
 	} else if v != nil {
-		items = append(items, counted(v.Counts.Tests.Sum(), "completed test")+", over all seeds")
+		items = append(items, evidence.Counted(v.Counts.Tests.Sum(), "completed test")+", over all seeds")
 	}
 	if s.Evidence != nil && s.Evidence.Counts.WithRace > 0 {
-		items = append(items, counted(s.Evidence.Counts.WithRace, "run")+" with the race detector")
+		items = append(items, evidence.Counted(s.Evidence.Counts.WithRace, "run")+" with the race detector")
 	}
 	if s.SelfCheck != nil && s.SelfCheck.Result == evidence.Noticed {
 		items = append(items, "self-check passed: deliberate data loss was detected")
@@ -32,25 +32,18 @@ func ofServers(c *evidence.Counts) (items []string) {
 		}
 	}
 	hasFaults := c.WithFaults+c.Disturbed > 0
-	addIf(hasFaults, fmt.Sprintf("injected %s of faults in %s", counted(c.Faults.Occurred(), "kind"), counted(c.Struck, "run")))
-	addIf(true, fmt.Sprintf("%d of %s got a response", c.Answered.Sum(), counted(c.Asked.Sum(), "operation")))
-	addIf(hasFaults, counted(c.ReadBack, "write")+" read back after a fault")
+	addIf(hasFaults, fmt.Sprintf("injected %s of faults in %s", evidence.Counted(c.Faults.Occurred(), "kind"), evidence.Counted(c.Struck, "run")))
+	addIf(true, fmt.Sprintf("%d of %s got a response", c.Answered.Sum(), evidence.Counted(c.Asked.Sum(), "operation")))
+	addIf(hasFaults, evidence.Counted(c.ReadBack, "write")+" read back after a fault")
 	points := fmt.Sprint("crash points covered: ", c.DiskCalls.Occurred())
 	if c.WithBinary == 0 { // the points of interpreted code merge, so their number is unknown
 		points += fmt.Sprint(" of ", len(c.DiskCalls))
 	}
 	addIf(len(c.DiskCalls) > 0, points)
-	addIf(c.WatchedLeader > 0 && c.ManyServers > 0, counted(c.LeaderChanges, "leader change"))
-	addIf(len(c.LoggedTerms) > 0, counted(c.CheckedTerms, "term")+" checked")
-	addIf(c.WithUpgrade > 0, fmt.Sprintf("%d of %s started the new build", c.Upgraded, counted(c.WithUpgrade, "run")))
-	addIf(c.WithOperator > 0, counted(c.Replaced, "member")+" replaced")
-	addIf(len(c.Compared) > 0, counted(c.Compared.Sum(), "state")+" of replicas compared")
+	addIf(c.WatchedLeader > 0 && c.ManyServers > 0, evidence.Counted(c.LeaderChanges, "leader change"))
+	addIf(len(c.LoggedTerms) > 0, evidence.Counted(c.CheckedTerms, "term")+" checked")
+	addIf(c.WithUpgrade > 0, fmt.Sprintf("%d of %s started the new build", c.Upgraded, evidence.Counted(c.WithUpgrade, "run")))
+	addIf(c.WithOperator > 0, evidence.Counted(c.Replaced, "member")+" replaced")
+	addIf(len(c.Compared) > 0, evidence.Counted(c.Compared.Sum(), "state")+" of replicas compared")
 	return append(items, c.CheckedItems()...)
-}
-
-func counted(n uint64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

@@ -33,7 +33,7 @@ func (s *Summary) unchecked() (items []string) {
 			items = append(items, "accesses past the end of a mapped file (set cgo = true, or the kernel's shmem_enabled to never)")
 		}
 		if runs := v.Counts.WithoutOrder; runs > 0 {
-			items = append(items, "in "+counted(runs, "run")+", anomalies that only the exact search finds (it gave up: raise pause)")
+			items = append(items, "in "+evidence.Counted(runs, "run")+", anomalies that only the exact search finds (it gave up: raise pause)")
 		}
 		gaps := v.Off
 		if !s.Failed {

@@ -10,9 +10,9 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
-	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
@@ -160,7 +160,7 @@ func valueOf(raw any) (is any, ok bool) {
 	case nil:
 		return nil, true
 	case string:
-		return printableLines(v), true
+		return sentences.PrintableLines(v), true
 	case json.Number:
 		n, err := v.Int64()
 		return n, err == nil
@@ -187,18 +187,6 @@ func valueOf(raw any) (is any, ok bool) {
 		}
 	}
 	return nil, false
-}
-
-// printableLines quotes what a terminal would not print as text. It keeps line ends and tabs.
-func printableLines(text string) string {
-	var b []byte
-	for {
-		end := strings.IndexAny(text, "\n\t")
-		if end < 0 {
-			return string(sim.AppendPrintable(b, text))
-		}
-		b, text = append(sim.AppendPrintable(b, text[:end]), text[end]), text[end+1:]
-	}
 }
 
 // stored returns a value of an account as JSON can hold it. A value of a user's type becomes its text.

@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"raftsim/checker"
+	"raftsim/internal/report/sentences"
 	"raftsim/scenarios"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
@@ -223,7 +224,7 @@ func decode(line string, into any) error {
 func (h *header) summary() (record.Summary, error) {
 	text := sim.Printable
 	s := record.Summary{
-		System: text(h.System), Build: text(h.Build), Scenario: text(h.Scenario), Seed: h.Seed, Case: printableLines(h.Case),
+		System: text(h.System), Build: text(h.Build), Scenario: text(h.Scenario), Seed: h.Seed, Case: sentences.PrintableLines(h.Case),
 		CutShort: h.CutShort, Command: text(h.Command),
 		Noisy: h.Noisy, ListedOperations: h.ListedOperations, Servers: h.Servers, Spares: h.Spares, Clients: h.Clients,
 		Verdict: h.Verdict, Undecided: text(h.Undecided), Steps: h.Steps, FaultsEnd: sim.Time(h.FaultsEnd), End: sim.Time(h.End),

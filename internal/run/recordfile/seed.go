@@ -3,10 +3,10 @@ package recordfile
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 
+	"raftsim/internal/run/realfile"
 	"raftsim/scenarios"
 )
 
@@ -15,7 +15,7 @@ const maxSeedBytes = 64 << 20
 
 // ReadSeedFile returns the bytes of a seed file, and refuses a record. It reads the file once, so it may be a pipe.
 func ReadSeedFile(path string) ([]byte, error) {
-	data, err := readUpTo(path, maxSeedBytes+1)
+	data, err := realfile.ReadUpTo(path, maxSeedBytes+1)
 	info, _ := os.Stat(path)
 	reason, _ := errors.AsType[*fs.PathError](err)
 	var problem string
@@ -32,13 +32,4 @@ func ReadSeedFile(path string) ([]byte, error) {
 		return data, err
 	}
 	return nil, &scenarios.FileError{File: path, Problem: problem}
-}
-
-func readUpTo(path string, bytes int64) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, bytes))
 }

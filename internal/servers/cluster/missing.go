@@ -12,8 +12,9 @@ import (
 )
 
 // missingFiles is startAdvice for all servers and steps.
-func (s *System) missingFiles() string {
-	var all []*native.Binary
+func (s *System) missingFiles() string { return s.startAdvice(s.allBinaries()...) }
+
+func (s *System) allBinaries() (all []*native.Binary) {
 	for _, r := range s.file.Roles {
 		all = append(all, s.binaries[r]...)
 	}
@@ -22,7 +23,7 @@ func (s *System) missingFiles() string {
 			all = append(all, b)
 		}
 	}
-	return s.startAdvice(all...)
+	return all
 }
 
 // startAdvice says what binaries that do not start may lack, or returns "".

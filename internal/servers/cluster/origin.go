@@ -32,15 +32,8 @@ func (s *System) readOrigin() {
 
 // executables returns the compiled programs, in the order of the file.
 func (s *System) executables() (all []*program.Executable) {
-	for _, r := range s.file.Roles {
-		for _, b := range s.binaries[r] {
-			all = append(all, &b.Executable)
-		}
-	}
-	for _, step := range s.file.Steps {
-		if b := s.stepBinaries[step]; b != nil {
-			all = append(all, &b.Executable)
-		}
+	for _, b := range s.allBinaries() {
+		all = append(all, &b.Executable)
 	}
 	return all
 }

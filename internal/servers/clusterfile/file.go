@@ -5,7 +5,6 @@ package clusterfile
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/linux/files"
+	"raftsim/internal/run/realfile"
 	"raftsim/internal/servers/workload"
 	"raftsim/scenarios"
 )
@@ -66,22 +66,11 @@ func Load(name string, faults Faults) (*File, error) {
 	if info, err := os.Stat(name); err == nil && info.IsDir() {
 		name = filepath.Join(name, FileName)
 	}
-	data, err := readStart(name)
-	var reason *fs.PathError
-	if errors.As(err, &reason) {
+	data, err := realfile.ReadUpTo(name, maxEncodedBytes+1) // enough to see that it is too large, also in UTF-16
+	if reason, ok := errors.AsType[*fs.PathError](err); ok {
 		return nil, &scenarios.FileError{File: name, Problem: fmt.Sprintf("%v: `simrun init cluster` writes a %s", reason.Err, FileName)}
 	}
 	return Parse(name, data, faults)
-}
-
-// readStart returns enough of a file to see that it is too large, also in UTF-16.
-func readStart(name string) ([]byte, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, maxEncodedBytes+1))
 }
 
 var (

@@ -23,7 +23,6 @@ import (
 	_ "embed"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -32,6 +31,7 @@ import (
 	"strings"
 
 	"raftsim/internal/engine/cache"
+	"raftsim/internal/run/realfile"
 )
 
 //go:embed streams.go.txt
@@ -290,16 +290,5 @@ func replaceFile(name string, content []byte) error {
 	if old, err := os.ReadFile(name); err == nil && bytes.Equal(old, content) {
 		return nil
 	}
-	f, err := os.CreateTemp(filepath.Dir(name), "new")
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), name)
-	}
-	if err != nil {
-		os.Remove(f.Name())
-	}
-	return err
+	return realfile.Replace(name, content)
 }

@@ -94,11 +94,7 @@ func fdRead(i *Instance, a []uint64) Errno {
 	}
 	read := func([]byte) (int, Errno) { return 0, 0 }
 	if f, err := h.file(); err == 0 {
-		read = func(p []byte) (int, Errno) {
-			n, err := f.ReadAt(p, h.position)
-			h.position += int64(n)
-			return n, err
-		}
+		read = advancing(f.ReadAt, &h.position)
 	} else if err == ErrIsDir {
 		return err
 	} else if h.open != nil {
@@ -122,11 +118,7 @@ func fdWrite(i *Instance, a []uint64) Errno {
 		if h.appends {
 			h.position = f.Info().Size
 		}
-		write = func(p []byte) (int, Errno) {
-			n, err := f.WriteAt(p, h.position)
-			h.position += int64(n)
-			return n, err
-		}
+		write = advancing(f.WriteAt, &h.position)
 	} else if err == ErrIsDir {
 		return err
 	} else if h.open != nil {
@@ -143,11 +135,7 @@ func fdPread(i *Instance, a []uint64) Errno {
 		return err
 	}
 	at := int64(a[3])
-	n, err := i.vectors(a[1], a[2], func(p []byte) (int, Errno) {
-		n, err := f.ReadAt(p, at)
-		at += int64(n)
-		return n, err
-	})
+	n, err := i.vectors(a[1], a[2], advancing(f.ReadAt, &at))
 	i.memory.WriteUint32Le(uint32(a[4]), n)
 	return err
 }
@@ -162,11 +150,7 @@ func fdPwrite(i *Instance, a []uint64) Errno {
 		return ErrUnsupport
 	}
 	at := int64(a[3])
-	n, err := i.vectors(a[1], a[2], func(p []byte) (int, Errno) {
-		n, err := f.WriteAt(p, at)
-		at += int64(n)
-		return n, err
-	})
+	n, err := i.vectors(a[1], a[2], advancing(f.WriteAt, &at))
 	i.memory.WriteUint32Le(uint32(a[4]), n)
 	return err
 }
@@ -323,4 +307,13 @@ func control(d Descriptor, call int, argument int64) (int64, Errno) {
 		return c.Control(call, argument)
 	}
 	return 0, ErrUnsupport
+}
+
+// advancing returns a read or write that begins at a position, and moves it.
+func advancing(transfer func([]byte, int64) (int, Errno), position *int64) func([]byte) (int, Errno) {
+	return func(p []byte) (int, Errno) {
+		n, err := transfer(p, *position)
+		*position += int64(n)
+		return n, err
+	}
 }

@@ -158,13 +158,5 @@ func (r *Record) sameAnswer(recorded, x *exchange, data []byte) bool {
 	if x.rare == nil || recorded.rare == nil {
 		return x.rare == recorded.rare
 	}
-	if x.rare.info != recorded.rare.info || x.rare.to != recorded.rare.to || len(x.rare.entries) != len(recorded.rare.entries) {
-		return false
-	}
-	for n, e := range x.rare.entries {
-		if e != recorded.rare.entries[n] {
-			return false
-		}
-	}
-	return true
+	return x.rare.info == recorded.rare.info && x.rare.to == recorded.rare.to && slices.Equal(x.rare.entries, recorded.rare.entries)
 }

@@ -86,15 +86,14 @@ func list(ctx context.Context, golang Command, packages []string) (all []listed,
 	if err != nil {
 		return nil, fmt.Errorf("the packages do not compile: %w: %s", err, strings.Join(strings.Fields(complaint.String()), " "))
 	}
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
+	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
 		var l listed
-		if err := d.Decode(&l); errors.Is(err, io.EOF) {
-			return all, nil
-		} else if err != nil {
+		if err := d.Decode(&l); err != nil {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
 		all = append(all, l)
 	}
+	return all, nil
 }
 
 // checker type-checks a package.
