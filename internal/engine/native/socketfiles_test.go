@@ -21,7 +21,7 @@ func TestTheFileOfAUnixSocketOutlastsItsProcess(t *testing.T) {
 func TestIPv6MovesNoTime(t *testing.T) {
 	listen := func(revision int) []string {
 		var output strings.Builder
-		_, _, err := Alone{Args: []string{"listen"}, Revision: revision, Limit: time.Minute, Output: &output}.Run(newWorld(t, 1).binary)
+		_, _, err := Alone{Args: []string{"listen"}, RevisedSockets: revision == 2, Limit: time.Minute, Output: &output}.Run(newWorld(t, 1).binary)
 		check(t, err)
 		return strings.Fields(output.String())
 	}
