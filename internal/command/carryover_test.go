@@ -39,7 +39,7 @@ func TestGoTestsAreCarriedOver(t *testing.T) {
 	}
 	head, _, _ := strings.Cut(textOf(strings.TrimPrefix(commandIn(t, simrun(t, cli.ExitViolation, "test -count=100 -failfast --shrink 0"), "replay"), "replay ")), "-- overrides")
 	for seed, code := 1, cli.ExitPass; code == cli.ExitPass; seed++ {
-		noisy := strings.NewReplacer("runtime = 2", "", `base = "calm"`, fmt.Sprintf(`base = "noise %d"`, seed)).Replace(head)
+		noisy := strings.NewReplacer("\nbehaviour = ", "\n# behaviour = ", `base = "calm"`, fmt.Sprintf(`base = "noise %d"`, seed)).Replace(head)
 		must(0, os.WriteFile("old.seed", []byte(noisy+"-- overrides --\n"), 0o600))
 		code = runSimrun([]string{"replay", "old.seed"}, io.Discard, io.Discard)
 	}

@@ -55,6 +55,7 @@ type Behaviour struct {
 	ChecksAddition  bool // the operator checks its first add with the request find
 	Triggers        bool // rare events trigger operations, operations trigger faults, and a run ends when its verdict is clear
 	Formed          bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
+	MaySkipForming  bool // a case with listed operations has a verdict without those that show a formed cluster
 
 	// The search.
 	Elections      bool // some seeds have the profile elections
@@ -97,6 +98,7 @@ func Of(k Keys) Behaviour {
 		Triggers:        k.Version >= 1 || line(PurposeTriggers) != 0,
 		Formed:          k.Version >= 1 || line(PurposeFormed) != 0,
 		DrawnClock:      k.Version >= 1 || line(PurposeDrawnClock) != 0,
+		MaySkipForming:  k.Version >= 1,
 		WholeMachine:    k.Version >= 1,
 	}
 }

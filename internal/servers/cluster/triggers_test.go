@@ -3,7 +3,6 @@
 package cluster
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -39,7 +38,10 @@ func TestOnlyTheLineDrawsTriggers(t *testing.T) {
 		var lines strings.Builder
 		for seed := range uint64(15) {
 			c, _ := cat.Case("mixed", seed)
-			c.Overrides = slices.DeleteFunc(c.Overrides, func(d sim.Disturbance) bool { return !keep && d.Key.Purpose() == purposeNamed("triggers") })
+			c.Options.Run.Behaviour = 0
+			if keep {
+				c.Overrides = append(c.Overrides, sim.Disturbance{Key: sim.MakeKey(purposeNamed("triggers"), sim.Subject{}), Value: sim.Value{N: 1}})
+			}
 			res, err := scenarios.NewRunner(cat).Run(c, scenarios.RunOptions{Record: true})
 			if err != nil {
 				t.Fatal(err)

@@ -147,6 +147,9 @@ func (w *world) neverFormed() string {
 	if !w.switches.Formed || w.switches.Early || !w.faultsEnded || s.formed() && !s.formedLate || w.config.Window <= w.recovery() {
 		return ""
 	}
+	if w.switches.MaySkipForming && w.workload.LeavesOutForming() {
+		return ""
+	}
 	text := fmt.Sprintf("the cluster had not formed after %v, so no fault met it", w.config.Window)
 	n := w.lacksLine()
 	switch {
