@@ -48,7 +48,7 @@ stage_release() {
 	"$program" --cluster . campaign mixed --seeds 1-3
 }
 
-# stage_full runs the short forms of all tests. .ci/run has only a part of the costly ones.
+# stage_full runs the short forms of all tests. Unlike .ci/run, it follows all tutorials of the manual.
 stage_full() {
 	install_c_tools
 	has_browser || true

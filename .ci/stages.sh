@@ -119,9 +119,29 @@ in_modules() {
 	return "$code"
 }
 
-# full_tests ARGUMENT... runs the short forms of tests, with the costly ones: see internal/dev/testlevel. The seed is that of internal/dev/fixedseed,
-# which docs/counter cannot import.
-full_tests() { RAFTSIM_FULL=1 RAFTSIM_NIGHTLY=0 RAPID_SEED=1073741824 go test -timeout="$test_limit" "$@"; }
+# as_full COMMAND... selects the short forms of tests, with the costly ones: see internal/dev/testlevel. The seed is that of
+# internal/dev/fixedseed, which docs/counter cannot import.
+as_full() { RAFTSIM_FULL=1 RAFTSIM_NIGHTLY=0 RAPID_SEED=1073741824 "$@"; }
+
+# full_tests ARGUMENT... runs these tests. Go's cache of results would not notice a change in a program that a test builds.
+full_tests() { as_full go test -count=1 -vet=off -timeout="$test_limit" "$@"; }
+
+# in_processes PACKAGE is full_tests for tests that cannot share a process, because they change its folder. It runs one on
+# each core. All use one binary, so they share the programs that it keeps in the user's cache.
+in_processes() {
+	local binary=$work/${1##*/}.test names
+	go test -c -vet=off -o "$binary" "$1"
+	cd "$1"
+	names=$("$binary" -test.list '^(Test|Example|Fuzz)' | grep .)
+	as_full xargs -n 1 -P "$(getconf _NPROCESSORS_ONLN)" "$BASH" -c '
+		if output=$("$0" -test.paniconexit0 -test.timeout="$1" -test.run="^$2\$" 2>&1); then
+			[ "$SECONDS" -lt 30 ] || echo "    $2 took ${SECONDS}s"
+		else
+			printf "FAIL %s\n%s\n" "$2" "$output"
+			exit 1
+		fi' "$binary" "$test_limit" <<<"$names"
+	echo "    $(wc -w <<<"$names") tests of $1"
+}
 
 # has_browser fails, and notes a skipped check, if the tests cannot open pages. With CI=true, it first tries to install Chromium.
 has_browser() {

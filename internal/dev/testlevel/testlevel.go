@@ -1,8 +1,8 @@
 // Package testlevel tells a test how much to do. Only tests import it. There are three levels:
 //
 //	go test            the short forms, without the tests that build programs or drive a browser
-//	RAFTSIM_FULL=1     the short forms of all tests: .ci/nightly full, and .ci/run for real servers and the browser
-//	RAFTSIM_NIGHTLY=1  the long forms of all tests: .ci/nightly test grid
+//	RAFTSIM_FULL=1     the short forms of all tests: .ci/run
+//	RAFTSIM_NIGHTLY=1  the long forms of all tests: .ci/prerelease and .ci/nightly
 package testlevel
 
 import (
