@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/run/behaviour"
 	"raftsim/internal/run/fieldtags"
 	"raftsim/sim"
 )
@@ -178,6 +179,9 @@ func (c *Catalogue) Describe(name string) (Description, error) {
 			o.Doc = cmp.Or(named.Doc, o.Doc)
 			if named.Default != "" && named.Default != o.Default {
 				o.Default, o.Doc = named.Default, o.Doc+"; a seed file without it has "+o.Default
+				if behaviour.IsOption(o.Key) && o.Key != "run.behaviour" {
+					o.Doc += ", unless it has run.behaviour"
+				}
 			}
 			d.Options = append(d.Options, o)
 		}

@@ -2,8 +2,8 @@
 // simulator or the search changes, so each case has a version: the option run.behaviour. Older seed files have three other
 // numbers and some lines in its place. [Of] maps all of them to named fields, and no other code compares these numbers.
 //
-// A change that would move stored cases gets a field, which the newest version turns on. If a release has that version
-// already, raise [Newest] first. So the number rises at most once between two releases.
+// A change that would move stored cases gets a field, which the newest version turns on. If a released commit writes that
+// version into its seed files, raise [Newest] first. So the number rises at most once between two releases.
 package behaviour
 
 import (
@@ -12,7 +12,7 @@ import (
 	"raftsim/sim"
 )
 
-// Newest is the version of new cases. Version 1 is what commit 57fe1b96 does.
+// Newest is the version of new cases. With version 1, seeds have the runs that they had in commit 57fe1b96.
 const Newest = 1
 
 // Each version from 1 on has these values of the older numbers, unless the case names others.
@@ -55,7 +55,6 @@ type Behaviour struct {
 	ChecksAddition  bool // the operator checks its first add with the request find
 	Triggers        bool // rare events trigger operations, operations trigger faults, and a run ends when its verdict is clear
 	Formed          bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
-	MaySkipForming  bool // a case with listed operations has a verdict without those that show a formed cluster
 
 	// The search.
 	Elections      bool // some seeds have the profile elections
@@ -96,9 +95,8 @@ func Of(k Keys) Behaviour {
 		BroadSweep:      search >= 2,
 		StallsFollower:  search == 2,
 		Triggers:        k.Version >= 1 || line(PurposeTriggers) != 0,
-		Formed:          k.Version >= 1 || line(PurposeFormed) != 0,
+		Formed:          line(PurposeFormed) != 0, // no version implies it, because a small case may have no acknowledged write
 		DrawnClock:      k.Version >= 1 || line(PurposeDrawnClock) != 0,
-		MaySkipForming:  k.Version >= 1,
 		WholeMachine:    k.Version >= 1,
 	}
 }

@@ -24,7 +24,7 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 	search2 := search3
 	search2.StallsFollower = true
 	asVersion1 := func(b Behaviour) Behaviour {
-		b.Version, b.WholeMachine, b.MaySkipForming = 1, true, true
+		b.Version, b.WholeMachine, b.Formed = 1, true, false
 		return b
 	}
 	for _, c := range []struct {

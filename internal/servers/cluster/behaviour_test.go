@@ -23,7 +23,7 @@ func uncompiled(t *testing.T) *System {
 
 func TestNewSeedFileHasOneLineForItsBehaviour(t *testing.T) {
 	cat := catalogueOf(t, uncompiled(t))
-	versions := regexp.MustCompile(`(?m)^(behaviour|runtime|revision|search|triggers|formed|drawn-clock) = .*`)
+	versions := regexp.MustCompile(`(?m)^(behaviour|runtime|revision|search|triggers|drawn-clock) = .*`)
 	newest := fmt.Sprint("behaviour = ", behaviour.Newest)
 	for assignment, want := range map[string]string{
 		"workload.keys=2": newest,
@@ -68,14 +68,11 @@ func TestProgramsFollowTheParsedSeedFile(t *testing.T) {
 	}
 }
 
-// A small case for a crash may have no write left. After the fix it must pass, also if its window is longer than the recovery.
+// A small case for a crash may have no acknowledged write. After the fix it must pass, and its fault must count, also if its window is longer than the recovery.
 func TestCaseWithoutAWriteHasAVerdict(t *testing.T) {
 	s := systemOf(t, "")
 	cat := catalogueOf(t, s)
-	for lines, want := range map[string]scenarios.Verdict{
-		"crash-at n1 #0 = at 1s for 100ms":                               scenarios.Pass,
-		"crash-at n1 #0 = at 1s for 2s\nop c1 t0 = put k0 at n1 from 2s": scenarios.Inconclusive, // it has tried, and failed
-	} {
+	for _, lines := range []string{"crash-at n1 #0 = at 1s for 100ms", "crash-at n1 #0 = at 1s for 2s\nop c1 t0 = put k0 at n1 from 2s"} {
 		file, err := cat.ParseSeedFile("test.seed", []byte(seedFile(s, 30*time.Second, lines)))
 		if err != nil {
 			t.Fatal(err)
@@ -85,8 +82,8 @@ func TestCaseWithoutAWriteHasAVerdict(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if res.Verdict != want {
-			t.Errorf("%s: %v, want %v", lines, res.Verdict, want)
+		if res.Verdict != scenarios.Pass || res.Evidence.Struck != 1 {
+			t.Errorf("%s: %v, with %d runs whose fault counts", lines, res.Verdict, res.Evidence.Struck)
 		}
 	}
 }

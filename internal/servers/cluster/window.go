@@ -3,7 +3,8 @@ package cluster
 // Faults that strike before a cluster has formed test only its start. So the fault window of a drawn case waits. The
 // cluster has formed when it has answered a read and a write, and meets the keys formed of its file.
 //
-// Only a case with Behaviour.Formed has these rules, so that earlier cases keep their runs.
+// Only a case with the line "formed" has these rules. Each seed has that line. A written or shrunk case may lack it, and then
+// needs no acknowledged write: its cluster counts as formed at the first response.
 
 import (
 	"fmt"
@@ -145,9 +146,6 @@ func (n *node) noteForming(line []byte) {
 func (w *world) neverFormed() string {
 	s := &w.window
 	if !w.switches.Formed || w.switches.Early || !w.faultsEnded || s.formed() && !s.formedLate || w.config.Window <= w.recovery() {
-		return ""
-	}
-	if w.switches.MaySkipForming && w.workload.LeavesOutForming() {
 		return ""
 	}
 	text := fmt.Sprintf("the cluster had not formed after %v, so no fault met it", w.config.Window)

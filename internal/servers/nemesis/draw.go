@@ -25,7 +25,9 @@ func WayOf(f *clusterfile.File, seed uint64) Way {
 	if k.elects(f) {
 		wide, sweeps = true, false
 	}
-	return Way{Behaviour: behaviour.Current(), Wide: wide, Sweep: sweeps}
+	way := Way{Behaviour: behaviour.Current(), Wide: wide, Sweep: sweeps}
+	way.Formed = true
+	return way
 }
 
 // Draw is what a seed has drawn.

@@ -49,7 +49,7 @@ func (w Way) lines() (all []sim.Disturbance) {
 	if w.Sweep {
 		all = append(all, switchLine(purposeSweep))
 	}
-	return append(all, switchLine(seedflags.PurposeWindowWaits))
+	return append(all, switchLine(behaviour.PurposeFormed), switchLine(seedflags.PurposeWindowWaits))
 }
 
 // ReadSwitches asks the fates about the switches, which puts them into a recorded case. Call it once, before the first event.

@@ -40,25 +40,6 @@ func (p *Plan) firstWrite() int { return p.final[min(1, len(p.final)-1)] }
 // Formed reports whether the clients have had all answers that the faults wait for.
 func (w *Workload) Formed() bool { return w.forming.written && len(w.forming.lacking) == 0 }
 
-// LeavesOutForming reports whether the case lists its operations, and has none with which Formed could have become true
-// before the faults ended. Shrinking deletes those that a failure does not need.
-func (w *Workload) LeavesOutForming() bool {
-	isLeftOut := func(name string, server sim.ProcID) bool {
-		return !slices.ContainsFunc(w.history, func(o *operation) bool {
-			isAtServer := server == 0 || o.asked == server
-			return !o.Final && o.Name == name && isAtServer
-		})
-	}
-	lacks := isLeftOut(w.plan.verbs[w.plan.firstWrite()].name, 0)
-	if c := w.forming.asker; c != nil {
-		formed := c.kind.formed
-		isUnasked := func(server sim.ProcID) bool { return isLeftOut(formed.Operation, server) }
-		lacks = lacks || isUnasked(0) || formed.Each && slices.ContainsFunc(c.servers, isUnasked)
-	}
-	servedInTime := w.serves && w.forming.since < w.finalAt
-	return w.config.Pace.Listed && servedInTime && lacks
-}
-
 // LackToForm says why Formed is false.
 func (w *Workload) LackToForm() string {
 	f := &w.forming
