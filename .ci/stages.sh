@@ -23,7 +23,7 @@ remember_passes() {
 	fi
 	passes=$(git rev-parse --absolute-git-dir)/raftsim-passed/$checked_commit/$1-$(go env GOVERSION GOOS GOARCH | paste -sd- -)
 	mkdir -p "$passes"
-	echo "commit $checked_commit; to repeat the stages that have passed, delete $passes"
+	echo "commit $checked_commit; to repeat the stages that have passed, delete ${passes%/*}"
 }
 
 is_checked_commit() { [ "$(git rev-parse HEAD)" = "$checked_commit" ] && [ -z "$(git status --porcelain --untracked-files=normal)" ]; }
