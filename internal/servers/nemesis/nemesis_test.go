@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/behaviour"
+	"raftsim/internal/run/seedflags"
 	"raftsim/internal/servers/clusterfile"
 	"raftsim/scenarios"
 	"raftsim/scenarios/stage"
@@ -67,6 +68,7 @@ func runOf(t *testing.T, f *clusterfile.File, c *scenarios.Case, lines ...string
 		c.Overrides = append(c.Overrides, d)
 	}
 	r, o := &fakeRun{vocabulary: v}, &c.Options
+	o.Workload.Application = seedflags.RealServers // as a catalogue does
 	config := runs.Config{Noisy: c.Base.Noisy, Seed: c.Base.Seed, Overrides: c.Overrides, Servers: o.Cluster.Nodes, Window: o.Run.Window, Faults: o.Faults, Behaviour: c.Behaviour()}
 	r.Nemesis = New(f, config, new(sim.Fates), r)
 	check(t, r.fates.Reset(sim.FatesConfig{
