@@ -53,8 +53,9 @@ type Behaviour struct {
 	// The course of a run.
 	ConfirmsRemoval bool // the operator wipes a disk only after a confirmed removal
 	ChecksAddition  bool // the operator checks its first add with the request find
-	Triggers        bool // rare events trigger operations, operations trigger faults, and a run ends when its verdict is clear
+	Triggers        bool // rare events trigger operations, operations trigger faults, and a run waits for a server that has just started
 	Formed          bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
+	EndsAtOnce      bool // a run can end after any turn of a process, and not only at a look of the referee
 
 	// The search.
 	Elections      bool // some seeds have the profile elections
@@ -96,6 +97,7 @@ func Of(k Keys) Behaviour {
 		StallsFollower:  search == 2,
 		Triggers:        k.Version >= 1 || line(PurposeTriggers) != 0,
 		Formed:          line(PurposeFormed) != 0, // no version implies it, because a small case may have no acknowledged write
+		EndsAtOnce:      k.Version >= 1 && line(PurposeFormed) != 0 || line(PurposeTriggers) != 0,
 		DrawnClock:      k.Version >= 1 || line(PurposeDrawnClock) != 0,
 		WholeMachine:    k.Version >= 1,
 	}
@@ -109,7 +111,7 @@ func Implied(version int) Keys {
 	return Keys{Version: version, Runtime: LastRuntime, Revision: LastRevision}
 }
 
-// Current returns the behaviour of new cases with faults.
+// Current returns the behaviour of a case that names only the newest version.
 func Current() Behaviour { return Of(Implied(Newest)) }
 
 // IsOption reports whether an option selects the behaviour. Tools that simplify a case must leave it alone.

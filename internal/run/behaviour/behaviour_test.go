@@ -17,14 +17,14 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 	switches := []sim.Disturbance{lineOf(PurposeTriggers, 1), lineOf(PurposeFormed, 1), lineOf(PurposeDrawnClock, 1)}
 	calm := Behaviour{
 		OwnGodebug: true, RevisedSockets: true, DrawnClock: true, TestsHavePath: true, FewTestFlags: true,
-		ConfirmsRemoval: true, ChecksAddition: true, Triggers: true, Formed: true,
+		ConfirmsRemoval: true, ChecksAddition: true, Triggers: true, EndsAtOnce: true, Formed: true,
 	}
 	search3 := calm
 	search3.Elections, search3.FamiliesInTurn, search3.EarlyUpgrades, search3.SureFaults, search3.BroadSweep = true, true, true, true, true
 	search2 := search3
 	search2.StallsFollower = true
 	asVersion1 := func(b Behaviour) Behaviour {
-		b.Version, b.WholeMachine, b.Formed = 1, true, false
+		b.Version, b.WholeMachine, b.Formed, b.EndsAtOnce = 1, true, false, false
 		return b
 	}
 	for _, c := range []struct {
@@ -32,7 +32,7 @@ func TestReleasedKeysKeepTheirMeaning(t *testing.T) {
 		want Behaviour
 	}{
 		{Keys{}, Behaviour{Runtime1: true}},
-		{Keys{Runtime: 1, Lines: switches[:1]}, Behaviour{Runtime1: true, Triggers: true}},
+		{Keys{Runtime: 1, Lines: switches[:1]}, Behaviour{Runtime1: true, Triggers: true, EndsAtOnce: true}},
 		{Keys{Runtime: 2}, Behaviour{}},
 		{Keys{Runtime: 2, Revision: 1}, Behaviour{OwnGodebug: true, ConfirmsRemoval: true}},
 		{Keys{Runtime: 2, Revision: 2, Lines: switches}, calm},

@@ -112,7 +112,7 @@ func (n *node) hasJustStarted() bool {
 
 // endIfDone ends a run that has met all demands, without waiting for the next look.
 func (w *world) endIfDone() {
-	if !w.faultsEnded || !w.switches.Triggers || w.closing || !w.workload.Done() {
+	if !w.faultsEnded || !w.switches.EndsAtOnce || w.closing || !w.workload.Done() {
 		return
 	}
 	waits := slices.ContainsFunc(w.servers(), func(n *node) bool {

@@ -25,9 +25,9 @@ func WayOf(f *clusterfile.File, seed uint64) Way {
 	if k.elects(f) {
 		wide, sweeps = true, false
 	}
-	way := Way{Behaviour: behaviour.Current(), Wide: wide, Sweep: sweeps}
-	way.Formed = true
-	return way
+	keys := behaviour.Implied(behaviour.Newest)
+	keys.Lines = Way{}.lines()
+	return Way{Behaviour: behaviour.Of(keys), Wide: wide, Sweep: sweeps}
 }
 
 // Draw is what a seed has drawn.
