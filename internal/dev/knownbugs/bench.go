@@ -102,7 +102,7 @@ func (o *options) benchBug(ctx context.Context, s suite, bug string, seeds campa
 			continue
 		}
 		before := cpuSeconds()
-		r, err := server.runCheaply(seed, o.bench.inspect)
+		r, err := server.runCheaply(seed, o.bench.inspect || s.inspects)
 		if err := cmp.Or(ctx.Err(), err); err != nil {
 			return nil, fmt.Errorf("seed %d: %w", seed, err)
 		}

@@ -3,11 +3,13 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"raftsim/internal/dev/testlevel"
 	"raftsim/internal/engine/native"
+	"raftsim/internal/servers/cluster"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )
@@ -22,7 +24,7 @@ func enterRoot(t *testing.T) {
 
 func TestEachPlantedBugDoesHarm(t *testing.T) {
 	enterRoot(t)
-	for _, s := range allSuites() {
+	for _, s := range raftSuites() {
 		t.Run(s.name, func(t *testing.T) {
 			file := must(s.load(t.Context()))
 			server := must(buildSubject(t.Context(), file))
@@ -45,6 +47,27 @@ func TestEachPlantedBugDoesHarm(t *testing.T) {
 				})
 			}
 		})
+	}
+}
+
+// Each of these cases names its own cluster file and thresholds. The short form has one mistake of each application.
+func TestEachMistakeOfAnApplicationDoesHarm(t *testing.T) {
+	enterRoot(t)
+	for _, s := range must(selectSuites([]string{"hkv", "ekv"})) {
+		for _, bug := range s.bugs[1:testlevel.Size(2, len(s.bugs))] {
+			name := filepath.Join(benchData, "cases", s.name, bug+".seed")
+			files, flags := cluster.TakeFlag(flagsIn(name), cluster.FlagCluster)
+			args, _ := cluster.TakeFlag(flags, cluster.FlagServerArg)
+			verdictWith := func(args []string) scenarios.Verdict {
+				server := must(buildSubject(t.Context(), must(cluster.LoadFile(files[0])), args...))
+				return must(server.run(must(campaign.Read(server.catalogue, name)).Case, scenarios.RunOptions{NoRemarks: true})).result.Verdict
+			}
+			with := verdictWith(args)
+			without := verdictWith(slices.DeleteFunc(args, func(arg string) bool { return arg == "-bug="+bug }))
+			if with != scenarios.Violation || without != scenarios.Pass {
+				t.Errorf("%s: %v with the mistake, and %v without it", name, with, without)
+			}
+		}
 	}
 }
 

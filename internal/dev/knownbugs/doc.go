@@ -25,11 +25,14 @@
 //
 // # The benchmark
 //
-// The command bench measures the search on classic bugs of Raft. It has three suites:
+// The command bench measures the search on planted bugs. It has these suites:
 //
 //   - classic: 18 bugs of a small server without assertions. testdata/classic/bugs.go describes them.
 //   - members: 4 bugs of membership changes in that server, with an operator.
 //   - library: 8 edits of hashicorp/raft, in the server of its example with the assertions off. library.go describes them.
+//   - hkv and ekv: 9 and 7 mistakes of applications on hashicorp/raft and on etcd's Raft, with their shipped settings. Each
+//     has a bugs.go in testdata.
+//   - hkv-advised and ekv-advised: the same, with the keys that the summary of a campaign advises.
 //
 // Name suites, or bugs like vote and library/vote. The bug "none" is the server without a planted bug.
 //
@@ -42,17 +45,17 @@
 // their rate per CPU minute with one standard deviation, the first failing seed, and their profiles. With -v, it lists the findings.
 // The counts repeat exactly, and the rates depend on the machine. bench does not resume, and has no use for --time and --budget.
 //
-// If the correct server of classic or members fails, bench exits with code 1. The library has defects of its own. So its run does
+// If the correct server of a suite other than library fails, bench exits with code 1. The library has defects of its own. So its run does
 // not count if the known.toml of the example has a violation of it, or if the seed also fails without the edit. An edit can still
 // lead a run to such a defect: the row "none" shows how frequent they are. --inspect does not change that suite.
 //
-// With --counts FILE, bench exits with code 1 if a count differs from that file. .ci/nightly uses testdata/counts.txt.
+// With --counts FILE, bench exits with code 1 if a count differs from that file. .ci/nightly uses testdata/counts.txt for the first three suites.
 // After a change of the search, run the command of that stage with --rewrite, and review the difference.
 //
-// testdata/cases has a written case for each bug, which passes without the bug. In these cases the clocks run at a tenth of their
-// speed, so a server starts an election only when its clock jumps. simrun replays those of classic and members. This runs all:
+// testdata/cases has a case for each bug, which passes without the bug. In those of the first three suites, the clocks run at a tenth of their
+// speed, so a server starts an election only when its clock jumps. simrun replays all but those of library. This runs all:
 //
-//	RAFTSIM_FULL=1 go test ./internal/dev/knownbugs -run EachPlantedBug -v
+//	RAFTSIM_NIGHTLY=1 go test ./internal/dev/knownbugs -run DoesHarm -v
 //
 // # Stored cases
 //

@@ -24,9 +24,25 @@ type suite struct {
 	file      string // in benchData
 	bugs      []string
 	isLibrary bool // see library.go
+	inspects  bool // also without --inspect
 }
 
-func allSuites() []suite {
+func allSuites() []suite { return slices.Concat(raftSuites(), applicationSuites()) }
+
+// applicationSuites have their mistakes in the code around a Raft library.
+func applicationSuites() []suite {
+	hkv := []string{noBug, "clock", "livesnap", "lostrefused", "memstable", "merge", "nobarrier", "precheck", "retry", "wipeboot"}
+	ekv := []string{noBug, "confstate", "indexfirst", "noreport", "readnowait", "reuseid", "sendfirst", "votesync"}
+	return []suite{
+		{name: "hkv", file: "hkv/cluster.toml", bugs: hkv},
+		{name: "ekv", file: "ekv/cluster.toml", bugs: ekv},
+		{name: "hkv-advised", file: "hkv/advised.toml", bugs: slices.Clone(hkv), inspects: true},
+		{name: "ekv-advised", file: "ekv/advised.toml", bugs: slices.Clone(ekv), inspects: true},
+	}
+}
+
+// raftSuites have their bugs in Raft itself.
+func raftSuites() []suite {
 	return []suite{
 		{name: "classic", file: "classic/cluster.toml", bugs: []string{
 			noBug, "cas", "earlyack", "ignore", "index", "localread", "longlog", "merge", "noop", "noprev",
