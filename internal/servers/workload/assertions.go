@@ -101,7 +101,8 @@ func (ch *assertionCheck) assertionCounters() (all []world.OwnCount) {
 }
 
 func (ch *assertionCheck) milestone(who sim.ProcID, name string) {
-	if ch.counts.milestones++; ch.config.Reached != nil {
+	ch.counts.milestones++
+	if ch.config.Reached != nil {
 		ch.config.Reached(who, name)
 	}
 	if at := slices.Index(ch.plan.milestones, name); at >= 0 {
