@@ -100,9 +100,11 @@ type Violation struct {
 	Previous string `json:",omitempty"`
 	// Earlier is like Former, for commit 57fe1b96. Its rule can be another one. Even an exact entry for it covers the violation.
 	Earlier string `json:",omitempty"`
-	// Harm says what a wrong response of real servers shows.
+	// Harm says what a violation of real servers shows.
 	Harm Harm `json:",omitzero"`
-	// Test is the Go test or subtest that has failed, or "".
+	// Parts has the pieces of Detail that tools need alone.
+	Parts Parts `json:",omitzero"`
+	// Test is the Go test or subtest that has failed, or "". If a run does not end, spaces separate the tests that it is in.
 	Test string `json:",omitempty"`
 	// Message is the text of a Go test's failure for people, with its line and without its test. It is printable.
 	Message string `json:"-"`
@@ -121,9 +123,27 @@ type Violation struct {
 	Limitations string `json:"-"`
 }
 
-// Harm has the facts behind the mark of a wrong response.
+// Parts has pieces of the Detail of a violation, each as it stands there, or "".
+type Parts struct {
+	Operations string `json:"operations,omitempty"` // the list of the clients' operations, with its colon
+	Advice     string `json:"advice,omitempty"`     // on a key of cluster.toml that may be wrong
+	OnCase     string `json:"on_case,omitempty"`    // a remark on the whole case, at the very end
+	Failure    string `json:"failure,omitempty"`    // all that follows the name of a Go test
+	Line       string `json:"line,omitempty"`       // of the failing call in that test: "a_test.go:12"
+}
+
+// WithoutRemark returns the violation without Parts.OnCase.
+func (v Violation) WithoutRemark() Violation {
+	v.Detail = strings.TrimSuffix(v.Detail, v.Parts.OnCase)
+	v.Parts.OnCase = ""
+	return v
+}
+
+// Harm has the facts behind the mark and the detail of a violation.
 type Harm struct {
 	LostWrite    bool `json:",omitempty"` // an acknowledged write is gone for good
+	OldRead      bool `json:",omitempty"` // a weaker promise for reads would permit the run
+	Deadlock     bool `json:",omitempty"` // goroutines of a server wait for each other
 	WrongCas     bool `json:",omitempty"` // a cas has succeeded or was refused wrongly
 	AfterRestart bool `json:",omitempty"` // a server has restarted or got an empty disk in between, so it may be back at an older state
 }

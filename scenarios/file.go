@@ -109,14 +109,14 @@ func appendTests(section []byte, tests string) []byte {
 	return fmt.Appendf(section, "%s %s\n", testsComment, sim.Printable(tests))
 }
 
-// testsIn returns the Expect.Tests of a section.
-func testsIn(section string) (tests string) {
+// commentIn returns the rest of the last line of a section that has a beginning, or "".
+func commentIn(section, beginning string) (value string) {
 	for line := range strings.Lines(section) {
-		if rest, ok := strings.CutPrefix(strings.TrimSpace(line), testsComment); ok {
-			tests = strings.TrimSpace(rest)
+		if rest, ok := strings.CutPrefix(strings.TrimSpace(line), beginning); ok {
+			value = strings.TrimSpace(rest)
 		}
 	}
-	return tests
+	return value
 }
 
 // similarComment begins the line with Expect.Similar. Each architecture reads and writes only its own line, because a bug can be
@@ -165,8 +165,9 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		return nil, err
 	}
 	head = withOptions(string(head), c.Options.Run.withVersions(keys))
+	failing := comment{name: testComment, value: sim.Printable(f.Expect.Test)}
 	if f.Expect.Verdict == Unstated { // such a file has no section expect
-		head = append(appendTests(nil, f.Expect.Tests), head...)
+		head = append(appendTests(failing.appendTo(nil, "\n"), f.Expect.Tests), head...)
 	}
 	head = append(comment{name: coreComment, value: f.Core}.appendTo(seedflags.Append(nil, flags), "\n"), head...)
 	var overrides []byte
@@ -188,7 +189,7 @@ func (f *SeedFile) format(v *sim.Vocabulary, keys, flags []string) ([]byte, erro
 		if f.Expect.Identity != "" {
 			expect = fmt.Appendf(expect, "%s %s\n", findingComment, sim.Printable(f.Expect.Identity))
 		}
-		expect = comment{name: testComment, value: sim.Printable(f.Expect.Test)}.appendTo(expect, "\n")
+		expect = failing.appendTo(expect, "\n")
 		expect = appendTests(expect, f.Expect.Tests)
 		for _, c := range append(f.Expect.Similar.comments(), f.Expect.Logs.comments()...) {
 			expect = c.appendTo(expect, "\n")
@@ -266,7 +267,8 @@ func (cat *Catalogue) ParseSeedFile(name string, data []byte) (*SeedFile, error)
 		return nil, err
 	}
 	if !expects {
-		f.Expect.Tests = testsIn(p.text[sectionCase])
+		f.Expect.Test = commentIn(p.text[sectionCase], testComment)
+		f.Expect.Tests = commentIn(p.text[sectionCase], testsComment)
 		return f, nil
 	}
 	if f.Expect, err = p.parseExpect(); err != nil {
@@ -439,16 +441,14 @@ func (p *fileParser) parseExpect() (e Expect, err error) {
 		if name, ok := strings.CutPrefix(strings.TrimSpace(line), architectureComment); ok {
 			e.Architecture = sim.Printable(strings.TrimSpace(name))
 		}
-		if name, ok := strings.CutPrefix(strings.TrimSpace(line), testComment); ok {
-			e.Test = strings.TrimSpace(name)
-		}
 		// After a person has changed the signature, the comment is out of date.
 		identity, ok := strings.CutPrefix(strings.TrimSpace(line), findingComment)
 		if identity = strings.TrimSpace(identity); ok && e.Signature != "" && (identity == e.Signature || strings.HasPrefix(identity, e.Signature+": ")) {
 			e.Identity = identity
 		}
 	}
-	e.Tests = testsIn(p.text[sectionExpect])
+	e.Test = commentIn(p.text[sectionExpect], testComment)
+	e.Tests = commentIn(p.text[sectionExpect], testsComment)
 	return e, nil
 }
 

@@ -176,6 +176,8 @@ func (r *Result) judge() {
 	for _, list := range [...][]checker.Violation{r.Violations, r.Observed} {
 		for i := range list {
 			list[i].Detail, list[i].Test = sim.Printable(list[i].Detail), sim.Printable(list[i].Test)
+			list[i].Parts.Operations = sim.Printable(list[i].Parts.Operations)
+			list[i].Parts.OnCase = sim.Printable(list[i].Parts.OnCase)
 			list[i].Mark = strings.Join(strings.Fields(sim.Printable(list[i].Mark)), " ")
 		}
 	}

@@ -4,6 +4,7 @@ package scenarios
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"raftsim/internal/check/evidence"
@@ -18,15 +19,15 @@ const coreComment = "# core:"
 // These are the names of cores without a package.
 const builtinCore, unnamedCore = "built-in", "own"
 
-// core returns the package of the function NewCore, or one of the two other names. It returns "" for another protocol.
+// core returns the name of the function NewCore, or one of the two other names. It returns "" for another protocol.
 func (s *Scenario) core() string {
 	switch {
 	case s.Protocol != nil:
 		return ""
-	case s.NewCore == nil, corename.PackageOf(s.NewCore) == corename.PackageOf(server.NewRaft):
+	case s.NewCore == nil, corename.Of(s.NewCore) == corename.Of(server.NewRaft):
 		return builtinCore
 	}
-	return cmp.Or(corename.PackageOf(s.NewCore), unnamedCore)
+	return cmp.Or(corename.Of(s.NewCore), unnamedCore)
 }
 
 // Tested returns the subject and the promises of a scenario, for replays and stores. identity is that of a finding, or "".
@@ -35,8 +36,8 @@ func (s *Scenario) Tested(identity string) *evidence.Tested {
 		return system.Tested(identity)
 	}
 	t := new(evidence.Tested)
-	if core := s.core(); core != "" {
-		t.AddSubject(core)
+	for _, name := range namesOf(s.core()) {
+		t.AddSubject(name)
 	}
 	return t
 }
@@ -64,9 +65,16 @@ func (p *fileParser) checkCore(s *Scenario, f *SeedFile) error {
 	return nil
 }
 
-func mayBeSameCore(a, b string) bool {
-	bothAreOwn := a != builtinCore && b != builtinCore
-	return a == b || bothAreOwn && (a == unnamedCore || b == unnamedCore)
+// namesOf returns the name of a core, and the less exact ones that fit it too.
+func namesOf(core string) []string {
+	if at := strings.LastIndexByte(core, '.'); at >= 0 {
+		return []string{core, core[:at], unnamedCore}
+	}
+	return strings.Fields(core)
+}
+
+func mayBeSameCore(recorded, now string) bool {
+	return slices.Contains(namesOf(now), recorded) || now == unnamedCore && recorded != builtinCore
 }
 
 func coreWords(core string) string {
@@ -76,7 +84,7 @@ func coreWords(core string) string {
 	case unnamedCore:
 		return "a Raft core of its own"
 	}
-	return "the Raft core of " + sim.Printable(core)
+	return "the Raft core " + sim.Printable(core)
 }
 
 // Command returns the command that the part for people gives for a replay, or a description if it gives none. It is only for messages.

@@ -73,6 +73,7 @@ type StoppedError struct {
 	Steps uint64 // steps made before the stop
 	At    Time
 	Where string // what the system under test was running; "" if unknown
+	Test  string // the Go tests that were running, as in checker.Violation.Test
 	Tests string // the Go tests that had begun, as in checker.Violation.Tests
 }
 

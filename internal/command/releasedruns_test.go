@@ -73,3 +73,16 @@ func TestReleasedIdentitiesLeadToTheNewOnes(t *testing.T) {
 	simrun(t, cli.ExitViolation, campaign+"--seeds 1 --setting missing=журнал --store other", "also in these runs: CRASH/program-ended: exit code 1: cannot go on: no журнал (1, first seed 1)")
 	simrun(t, cli.ExitViolation, "report other", "Other violations of the failing runs", "no журнал, in 1 run")
 }
+
+// Each case is from a campaign that its release passed with that known list.
+func TestReleasedKnownListsStayGreen(t *testing.T) {
+	buildsServers(t)
+	t.Chdir("testdata/greenlists")
+	for _, release := range []string{"7ad81bb7", "57fe1b96"} {
+		for _, bug := range []string{"no-sync", "ignores-errors", "unsynced-header"} {
+			replay := "replay " + release + "/" + bug + ".seed"
+			simrun(t, cli.ExitViolation, replay)
+			simrun(t, cli.ExitPass, replay+" --known "+bug+".toml")
+		}
+	}
+}

@@ -76,9 +76,7 @@ func keyOf(scenario string, v checker.Violation) string {
 	if v.Rule != "failed" {
 		return scenario + " " + v.Identity()
 	}
-	_, message, _ := strings.Cut(v.Detail, ": ")
-	place, _, _ := strings.Cut(message, " ")
-	return scenario + " " + test + " " + place
+	return scenario + " " + test + " " + v.Parts.Line
 }
 
 // Failed implements campaign.TestWatcher.

@@ -264,6 +264,17 @@ type failure struct {
 	isBeside         bool      // it is of a goroutine that does not run a test
 }
 
+// violation returns the part of its violation that needs nothing else of the run.
+func (f failure) violation() checker.Violation {
+	v := checker.Violation{Property: checker.Test, Rule: f.rule, Test: f.test, Cause: f.cause}
+	v.Parts.Failure = f.text
+	v.Detail = cmp.Or(f.test, "in no single test") + ": " + f.text
+	if call := logged.FindStringSubmatch("    " + f.text); call != nil {
+		v.Parts.Line = call[1] + ":" + call[2]
+	}
+	return v
+}
+
 // shown returns the checker.Violation.Message.
 func (f failure) shown() string {
 	const mostShown = 400
@@ -304,13 +315,12 @@ func (j *judge) find(f failure) {
 		f.stacks = dump.GroupStacks(f.stacks)
 	}
 	excerpt := strings.TrimRight(strings.Join(lines[max(0, len(lines)-excerptLines):], "\n")+"\n"+f.stacks, "\n")
-	v := checker.Violation{Property: checker.Test, Rule: f.rule, Test: f.test, Detail: cmp.Or(f.test, "in no single test") + ": " + f.text}
+	v := f.violation()
 	when := cmp.Or(f.began, j.world.now())
 	v.Step, v.At = when.step, when.at
 	v.Mark = logs.Shortened(f.mark)
 	v.Fingerprint.Calls = calls
 	v.Message = f.shown()
-	v.Cause = f.cause
 	if f.rule != rulePanicked { // that mark has the function, with its package
 		v.Mark = inPackage(v.Mark, j.world.system.Package.Name)
 	}

@@ -65,6 +65,7 @@ func (l *live) failing(j *judge) {
 	default:
 		return
 	}
-	detail, cause := shortened(f.test+": "+f.text, mostBytes), causeOf(f, j.world.system.Package.Name)
-	l.failed(checker.Violation{Property: checker.Test, Rule: ruleFailed, Test: f.test, Detail: detail, Cause: cause})
+	f.cause = causeOf(f, j.world.system.Package.Name)
+	f.text = shortened(f.text, mostBytes)
+	l.failed(f.violation())
 }

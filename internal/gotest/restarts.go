@@ -133,12 +133,11 @@ func (r *restarts) admitsUnsuspected(j *judge, v checker.Violation, earlier []ch
 	for test := range r.leftOut {
 		isUnsure = isUnsure || !culprits[test]
 	}
-	_, text, _ := strings.Cut(v.Detail, ": ")
 	for _, old := range earlier {
 		if old.Rule != v.Rule || v.Rule != ruleExited && v.Rule != ruleStuck {
 			continue
 		}
-		if strings.HasSuffix(old.Detail, ": "+text) { // an exit or a timeout is named after any test that runs
+		if old.Parts.Failure == v.Parts.Failure { // an exit or a timeout is named after any test that runs
 			return false
 		}
 		isUnsure = true

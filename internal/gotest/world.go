@@ -121,8 +121,9 @@ func (w *world) mayExempt(rule string) bool { return rule == ruleFailed && len(w
 // stoppedAt returns the error of a run that the caller has stopped.
 func (w *world) stoppedAt(exit native.Exit) error {
 	where := w.output.whereAt(exit) + w.output.failedBefore()
+	running := strings.Join(innermost(w.output.running, w.output.running), " ")
 	w.agenda.note(w.output, ending{})
-	return &sim.StoppedError{Steps: w.stage.Kernel.Steps(), At: w.stage.Kernel.Now(), Where: where, Tests: w.agenda.listed(w.begun)}
+	return &sim.StoppedError{Steps: w.stage.Kernel.Steps(), At: w.stage.Kernel.Now(), Where: where, Test: running, Tests: w.agenda.listed(w.begun)}
 }
 
 // Write takes the output of the program.

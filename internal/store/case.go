@@ -23,6 +23,7 @@ type Case struct {
 	Known       string    `json:"known,omitempty"` // Place of the entry that accepted it; "": it counts
 	Size        uint64    `json:"size"`            // a smaller case has a smaller size, for example its steps
 	Shrunk      bool      `json:"shrunk"`          // the search for a smaller case has finished
+	Test        string    `json:"test,omitempty"`  // checker.Violation.Test
 	Detail      string    `json:"detail"`          // the violation's sentence
 	Explanation string    `json:"explanation,omitempty"`
 	Commands    []Command `json:"commands,omitempty"`

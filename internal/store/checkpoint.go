@@ -35,6 +35,7 @@ type Replay struct {
 	Outcome  Outcome `json:"outcome"`
 	Shows    string  `json:"shows,omitempty"`  // with Another: the identity that the case shows now
 	Known    string  `json:"known,omitempty"`  // Place of the entry that accepts what the case shows
+	Test     string  `json:"test,omitempty"`   // checker.Violation.Test
 	Detail   string  `json:"detail,omitempty"` // the violation's sentence, the error, or why Go tests are undecided
 	// SamePrograms says that the case is from the real servers of this build. It is the only sign of that
 	// in older stores, which have no Build.Programs.

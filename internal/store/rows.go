@@ -38,15 +38,15 @@ func (p *part) appendTables(data []byte) []byte {
 	}
 	data = append(data, '\n')
 	for _, s := range t.Sightings {
-		data = appendRow(data, []uint64{s.Runs, s.Seed}, s.Identity, s.Scenario, s.Known, s.Detail)
+		data = appendRow(data, []uint64{s.Runs, s.Seed}, withTest([]string{s.Identity, s.Scenario, s.Known, s.Detail}, s.Test)...)
 	}
 	data = append(data, '\n')
 	for _, r := range p.Replays {
 		fields := []string{r.Case, r.Identity, r.Scenario, string(r.Outcome), r.Shows, r.Known, r.Detail, strconv.FormatBool(r.SamePrograms)}
-		if s := r.Similar; s != (Similar{}) {
+		if s := r.Similar; s != (Similar{}) || r.Test != "" {
 			fields = append(fields, strconv.Itoa(s.Before.Failed), strconv.Itoa(s.Before.Runs), strconv.Itoa(s.Now.Failed), strconv.Itoa(s.Now.Runs))
 		}
-		data = appendRow(data, nil, fields...)
+		data = appendRow(data, nil, withTest(fields, r.Test)...)
 	}
 	data = append(data, '\n')
 	for _, counts := range []map[string]uint64{t.Counters, t.Asked} {
@@ -56,6 +56,13 @@ func (p *part) appendTables(data []byte) []byte {
 		data = append(data, '\n')
 	}
 	return data
+}
+
+func withTest(fields []string, test string) []string {
+	if test == "" {
+		return fields
+	}
+	return append(fields, test)
 }
 
 // readTables is the inverse of appendTables. It returns what follows the tables.
@@ -71,13 +78,13 @@ func (p *part) readTables(data []byte) (rest []byte, err error) {
 		p.Tally.Scenarios[name] = r
 	}
 	for in.table(); in.row(); {
-		s := Sighting{Runs: in.number(), Seed: in.number(), Identity: in.text(), Scenario: in.text(), Known: in.text(), Detail: in.text()}
+		s := Sighting{Runs: in.number(), Seed: in.number(), Identity: in.text(), Scenario: in.text(), Known: in.text(), Detail: in.text(), Test: in.text()}
 		p.Tally.Sightings = append(p.Tally.Sightings, s)
 	}
 	for in.table(); in.row(); {
 		p.Replays = append(p.Replays, Replay{
 			Case: in.text(), Identity: in.text(), Scenario: in.text(), Outcome: Outcome(in.text()), Shows: in.text(), Known: in.text(), Detail: in.text(),
-			SamePrograms: in.text() == "true", Similar: Similar{Before: in.share(), Now: in.share()},
+			SamePrograms: in.text() == "true", Similar: Similar{Before: in.share(), Now: in.share()}, Test: in.text(),
 		})
 	}
 	p.counters, p.asked = in.counts(p.counters), in.counts(p.asked)

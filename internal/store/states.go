@@ -182,7 +182,7 @@ func (c *contents) sights() (all []sight) {
 		}
 		for _, r := range p.Replays {
 			if identity := r.shown(); identity != "" {
-				s := Sighting{Identity: identity, Scenario: r.Scenario, Detail: r.Detail}
+				s := Sighting{Identity: identity, Scenario: r.Scenario, Detail: r.Detail, Test: r.Test}
 				all = append(all, sight{Sighting: s, build: p.Build, set: p.Set, scope: p.Scopes[r.Scenario], passed: p.Tally.Evidence.Passed, entry: p.entry(r.Known), replay: true})
 			}
 		}
@@ -195,7 +195,7 @@ func (c *contents) sights() (all []sight) {
 		if at := slices.IndexFunc(c.plans, func(p *planFiles) bool { return p.Build == k.Build }); at >= 0 {
 			plan = &c.plans[at].Plan
 		}
-		s := Sighting{Identity: k.Identity, Scenario: k.Scenario, Seed: k.Seed, Detail: k.Detail}
+		s := Sighting{Identity: k.Identity, Scenario: k.Scenario, Seed: k.Seed, Detail: k.Detail, Test: k.Test}
 		all = append(all, sight{Sighting: s, build: k.Build, set: k.Set, scope: plan.Scopes[k.Scenario], entry: plan.entry(k.Known)})
 	}
 	return all

@@ -74,6 +74,7 @@ type Sighting struct {
 	Known    string `json:"known,omitempty"` // Place of the entry that accepted it; "": it counts
 	Runs     uint64 `json:"runs"`
 	Seed     uint64 `json:"seed"`             // the lowest
+	Test     string `json:"test,omitempty"`   // checker.Violation.Test
 	Detail   string `json:"detail,omitempty"` // the violation's sentence in the run of Seed
 }
 
@@ -119,7 +120,7 @@ func (t *Tally) See(s Sighting) {
 	old := &t.Sightings[at]
 	old.Runs = plus(old.Runs, s.Runs)
 	if s.Seed < old.Seed || s.Seed == old.Seed && s.Detail < old.Detail {
-		old.Seed, old.Detail = s.Seed, s.Detail
+		old.Seed, old.Detail, old.Test = s.Seed, s.Detail, s.Test
 	}
 }
 

@@ -3,6 +3,7 @@ package store
 // A finding of a Go test also stays away if that test is skipped, renamed or deleted. So a run is clean only if the test has passed.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -32,18 +33,12 @@ func (t *track) noteTests(sights []sight) {
 // tests returns the test of a sighting, as in evidence.Counts.Passed. Unless that test has failed by its own call or does not
 // end, each other test may have left the cause, so they count too.
 func (s *sight) tests() (names []string) {
-	if s.Identity == ruleOfHang {
-		for _, test := range evidence.HungTests(s.Detail) {
-			names = append(names, s.Scenario+" "+test)
-		}
-		return names
+	for test := range strings.FieldsSeq(cmp.Or(s.Test, s.olderTest())) {
+		names = append(names, s.Scenario+" "+test)
 	}
-	parts := strings.SplitN(s.Detail, ": ", 3) // the rule with its time, the test, and its message
-	if len(parts) == 3 && !strings.Contains(parts[1], " ") {
-		names = append(names, s.Scenario+" "+parts[1])
-		if strings.HasPrefix(s.Identity, "TEST/failed") || strings.HasPrefix(s.Identity, "TEST/stuck") {
-			return names
-		}
+	isOwnFailure := names != nil && (evidence.Rules{"TEST/failed", "TEST/stuck"}).Match(s.Identity)
+	if isOwnFailure || s.Identity == ruleOfHang {
+		return names
 	}
 	for _, c := range s.passed {
 		if test, its := strings.CutPrefix(c.Name, s.Scenario+" "); its && c.Count > 0 && !strings.Contains(test, "/") {
@@ -67,4 +62,16 @@ func (t *track) withoutTests(scenario string, runs uint64, passed evidence.ByNam
 		}
 	}
 	return most, lacking
+}
+
+// olderTest returns the Test of a sighting from commit 57fe1b96 or earlier, which has only its sentence.
+func (s *Sighting) olderTest() string {
+	if s.Identity == ruleOfHang {
+		return strings.Join(evidence.HungTests(s.Detail), " ")
+	}
+	parts := strings.SplitN(s.Detail, ": ", 3) // the rule with its time, the test, and its message
+	if len(parts) < 3 || strings.Contains(parts[1], " ") {
+		return ""
+	}
+	return parts[1]
 }

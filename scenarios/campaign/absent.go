@@ -78,7 +78,7 @@ var (
 // failedTests returns the Go test or subtest whose failure a seed file records, or those in which its run did not end.
 func failedTests(f *scenarios.SeedFile) []string {
 	if f.Expect.Test != "" {
-		return []string{f.Expect.Test}
+		return strings.Fields(f.Expect.Test)
 	}
 	human := strings.Join(strings.Fields(f.Human), " ")
 	if f.Expect.Verdict == scenarios.Unstated {

@@ -44,15 +44,15 @@ func (e *PanicError) Error() string { return fmt.Sprintf("the harness panicked: 
 // HangError reports a run that did not end. Go cannot kill its goroutine, so only the end of the
 // process ends it.
 type HangError struct {
-	After   time.Duration
-	Where   string   // the function that was running; "" if unknown
-	Steps   uint64   // steps before the run was stopped; 0 if it could not be stopped
-	Reached sim.Time // virtual time when the run was stopped
-	tests   string   // sim.StoppedError.Tests
+	After       time.Duration
+	Where       string   // the function that was running; "" if unknown
+	Steps       uint64   // steps before the run was stopped; 0 if it could not be stopped
+	Reached     sim.Time // virtual time when the run was stopped
+	test, tests string   // see sim.StoppedError
 }
 
 func hangOf(stopped *sim.StoppedError, after time.Duration) *HangError {
-	return &HangError{After: after, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At, tests: stopped.Tests}
+	return &HangError{After: after, Where: stopped.Where, Steps: stopped.Steps, Reached: stopped.At, test: stopped.Test, tests: stopped.Tests}
 }
 
 func (e *HangError) Error() string {
@@ -68,7 +68,7 @@ func (e *HangError) Error() string {
 
 // Result returns the result that stands for the run: a violation of BOUND/run-without-end.
 func (e *HangError) Result() *scenarios.Result {
-	v := checker.Violation{Property: checker.Bound, Rule: "run-without-end", Detail: e.Error(), Tests: e.tests}
+	v := checker.Violation{Property: checker.Bound, Rule: "run-without-end", Detail: e.Error(), Test: e.test, Tests: e.tests}
 	return &scenarios.Result{Verdict: scenarios.Violation, Signature: v.Signature(), Violations: []checker.Violation{v}}
 }
 

@@ -71,7 +71,7 @@ func (w Written) Text(cat *scenarios.Catalogue, file string, h Hints) ([]byte, e
 	}
 	if res.Signature == signatureOfHang {
 		// The run did not end, so there is no result to compare with.
-		expect = scenarios.Expect{Verdict: scenarios.Unstated, Tests: expect.Tests}
+		expect = scenarios.Expect{Verdict: scenarios.Unstated, Test: expect.Test, Tests: expect.Tests}
 	}
 	f := scenarios.SeedFile{Human: human(cat.Traits(c.Scenario), v, c, res, file, h), Case: c, Expect: expect}
 	f.Human += origin.Title + origin.OfScenarios(cat, c.Scenario).String() + "\n"

@@ -6,16 +6,23 @@ import (
 	"fmt"
 	"strings"
 
+	"raftsim/internal/run/corename"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
 
-// DoubtOfCore says why the passing run of an older file may have had another Raft core than the recorded one, or returns "".
+// DoubtOfCore says why the passing run of a file may have had another Raft core than the recorded one, or returns "".
 // isOther means that the file speaks for another core.
 func DoubtOfCore(cat *scenarios.Catalogue, f *scenarios.SeedFile) (doubt string, isOther bool) {
 	s, err := cat.Lookup(f.Case.Scenario)
-	if err != nil || s.Protocol != nil || f.Core != "" {
+	if err != nil || s.Protocol != nil {
 		return "", false
+	}
+	if f.Core != "" {
+		if f.Expect.Verdict == scenarios.Violation && !isNamedCore(s, f) {
+			doubt = "Check that this program has the core that failed. raftsim can compare cores only if NewCore is a named function, and not a closure."
+		}
+		return doubt, false
 	}
 	_, writer, _ := strings.Cut(f.Human, "\n"+writtenBy)
 	writer, _, _ = strings.Cut(writer, "\n")
@@ -30,4 +37,9 @@ func DoubtOfCore(cat *scenarios.Catalogue, f *scenarios.SeedFile) (doubt string,
 		return "", false
 	}
 	return "This older file does not name its Raft core, so check that this program has the core that failed.", false
+}
+
+// isNamedCore is for a file that the reader has accepted.
+func isNamedCore(s *scenarios.Scenario, f *scenarios.SeedFile) bool {
+	return f.Core == "built-in" || f.Core == corename.Of(s.NewCore)
 }

@@ -54,14 +54,23 @@ func (r *Replayed) Recheck(ctx context.Context, f *scenarios.SeedFile, c shrink.
 	return nil
 }
 
-// RecheckFile is [shrink.Recheck] for a seed file. An older file does not record its promises. If the first part of its
-// build is still the same, only an edit of cluster.toml can have hidden its finding, so that counts as a weaker promise.
+// RecheckFile is [shrink.Recheck] for a seed file. An older file has only a hash of its cluster.toml in place of its promises.
+// If that hash has changed, each key counts as weaker that could demand more. With the same programs, any key does.
 func RecheckFile(ctx context.Context, c shrink.Config, f *scenarios.SeedFile) (*shrink.Comparison, error) {
 	now, err := shrink.Recheck(ctx, c, f.Expect.Similar)
+	if now == nil || !now.HasUnknownPromises() {
+		return now, err
+	}
 	build, _ := c.Catalogue.BuildOf(f.Case) // the runs have reported an error
-	programs, _, _ := strings.Cut(build, "+")
-	if now != nil && now.HasUnknownPromises() && strings.HasPrefix(f.Expect.Program, programs+"+") {
-		now.Weaker = []string{"perhaps a key of cluster.toml, because the programs are the same"}
+	programs, keys, _ := strings.Cut(build, "+")
+	oldPrograms, oldKeys, _ := strings.Cut(f.Expect.Program, "+")
+	scenario, _ := c.Catalogue.Lookup(f.Case.Scenario)
+	switch {
+	case keys == oldKeys:
+	case programs == oldPrograms:
+		now.Weaker = []string{"any key, because the programs are the same"}
+	default:
+		now.Weaker = scenario.Tested(c.Identity).LooseFor(c.Signature)
 	}
 	return now, err
 }

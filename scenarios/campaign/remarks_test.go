@@ -4,13 +4,12 @@ import (
 	"testing"
 
 	"raftsim/checker"
-	"raftsim/internal/report/sentences"
 )
 
 // The first run of a campaign has no remarks. Its second run must not look like another one.
 func TestARemarkMakesNoOtherViolation(t *testing.T) {
 	first := []checker.Violation{{Rule: "lost", Detail: "k0 is lost"}}
-	if !listsViolation(first, checker.Violation{Rule: "lost", Detail: "k0 is lost" + sentences.CaseNote + "needs posix)"}) {
+	if !listsViolation(first, checker.Violation{Rule: "lost", Detail: "k0 is lost (needs posix)", Parts: checker.Parts{OnCase: " (needs posix)"}}) {
 		t.Error("a violation with a remark is taken for another one")
 	}
 	if listsViolation(first, checker.Violation{Rule: "lost", Detail: "k1 is lost"}) {

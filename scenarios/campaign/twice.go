@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/internal/report/sentences"
 	"raftsim/scenarios"
 	"raftsim/sim"
 )
@@ -106,11 +105,9 @@ func Confirm(cat *scenarios.Catalogue, c *scenarios.Case, first *scenarios.Resul
 // listsViolation reports whether a list has a violation. A checkpoint keeps no repetitions, and a first run may lack
 // remarks, so these do not count.
 func listsViolation(list []checker.Violation, v checker.Violation) bool {
-	v.Detail, _ = sentences.CutCaseNote(v.Detail)
 	return slices.ContainsFunc(list, func(other checker.Violation) bool {
 		other.Repeats = v.Repeats
-		other.Detail, _ = sentences.CutCaseNote(other.Detail)
-		return other == v
+		return other.WithoutRemark() == v.WithoutRemark()
 	})
 }
 

@@ -22,7 +22,7 @@ func (h *history) breaking() Event {
 	last := h.event(&shows)
 	last.Breaks, last.Contradicted, last.tie = true, false, h.tie
 	if shows.Kind == kind.Violation {
-		detail, _ := sentences.CutCaseNote(h.finding.Detail) // "What broke" has the note
+		detail := h.finding.WithoutRemark().Detail // "What broke" has the note
 		last.Text = strings.TrimRight(sim.Printable(detail), ".")
 	}
 	if h.afterRun() {

@@ -191,6 +191,7 @@ func TestOriginAdviceAndFormerLeaderAreShown(t *testing.T) {
 		p.add("west", kind.Link, "", "to", "east", "cut", 1)
 		p.add("east", kind.State, "runs")
 	})
+	r.Findings[0].Parts.Operations = ": c1#1 set -> ok [step 1, 2]"
 	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "v7 is back. Check the operator", "v7: at", "c1#2",
 		"east runs, cut off from west", "may still act as leader")
 }
@@ -200,6 +201,7 @@ func TestLineOfALoopPrecedesTheAdvice(t *testing.T) {
 	p.routine()
 	r := p.broken(checker.Bound, "west")
 	r.Findings[0].Detail = "it works. If no loop spins, raise work"
+	r.Findings[0].Parts.Advice = ". If no loop spins, raise work"
 	inOrder(t, written(t, explanationOf(t, r), TextOptions{}), "it works. The logs have", "got heartbeat", "raise work")
 }
 

@@ -2,22 +2,19 @@ package explain
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/report/sentences"
 )
 
 // headline returns the detail of the violation, without the operations that follow it with their times.
 func (e *Explanation) headline(p *page) string {
-	v := e.Violation
-	var advice, note string
-	v.Detail, note = sentences.CutCaseNote(v.Detail)
-	if e.real {
-		v.Detail, advice = cutAdvice(v.Detail)
-		v.Detail = ownWords(&v, e.Operations)
+	v := e.Violation.WithoutRemark()
+	before, advice := aroundOperations(v)
+	v.Detail = before
+	if v.Rule != ownJudge || len(e.Operations) == 0 {
+		v.Detail += v.Parts.Operations
 	}
 	if at := slices.IndexFunc(e.Operations, func(o Operation) bool { return o.Wrong }); at >= 0 && e.Why != "" {
 		v.Detail = fmt.Sprintf("%s, %s, has a wrong response", e.Operations[at].Name, p.short(e.Operations[at].What, Width))
@@ -29,19 +26,17 @@ func (e *Explanation) headline(p *page) string {
 		v.Detail += fmt.Sprintf(". The logs have %d lines like this one of %s: %q",
 			line.Times+1, line.Procs[0], p.short(line.Text, maxLogLine))
 	}
-	return v.Detail + advice + note
+	return v.Detail + advice + e.Violation.Parts.OnCase
 }
 
-var nextSentence = regexp.MustCompile(`\. [A-Z]`)
-
-// cutAdvice cuts off the sentences that follow a violation and its list of operations.
-func cutAdvice(detail string) (rest, advice string) {
-	from := max(0, strings.LastIndex(detail, " [step "))
-	at := nextSentence.FindStringIndex(detail[from:])
-	if at == nil {
-		return detail, ""
+// aroundOperations returns the detail of a violation before and after its list of operations. Without one, only the advice comes after.
+func aroundOperations(v checker.Violation) (before, after string) {
+	if v.Parts.Operations == "" {
+		before = strings.TrimSuffix(v.Detail, v.Parts.Advice)
+		return before, v.Detail[len(before):]
 	}
-	return detail[:from+at[0]], detail[from+at[0]:]
+	before, after, _ = strings.Cut(v.Detail, v.Parts.Operations)
+	return before, after
 }
 
 // lineOfLoop returns the log line that a server repeats most in endless work, or nil. It prefers a rare line.

@@ -6,7 +6,6 @@ import (
 	"unicode"
 
 	"raftsim/checker"
-	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/sim"
 )
@@ -57,8 +56,7 @@ func (h *history) vocabulary() *vocabulary {
 // findNames finds the names in the violation that servers use, and those that they lead to.
 func (h *history) findNames(operations []Operation) {
 	h.words = h.vocabulary()
-	detail, _ := sentences.CutCaseNote(ownWords(&h.finding.Violation, operations))
-	for _, field := range slices.DeleteFunc(strings.Fields(detail), isImportPath) {
+	for _, field := range slices.DeleteFunc(strings.Fields(ownWords(&h.finding.Violation, operations)), isImportPath) {
 		for _, word := range wordsOf(field) {
 			if !slices.Contains(h.names, word) && h.words.isName(word) {
 				h.names = append(h.names, word)
@@ -71,14 +69,10 @@ func (h *history) findNames(operations []Operation) {
 // ownWords returns the detail of a violation, without the list of operations that follows the words of a user's checker.
 func ownWords(v *checker.Violation, operations []Operation) string {
 	if v.Rule != ownJudge || len(operations) == 0 {
-		return v.Detail
+		return v.WithoutRemark().Detail
 	}
-	at := strings.LastIndex(v.Detail, ": "+operations[0].Name+" ")
-	if at < 0 || !strings.Contains(v.Detail[at:], " -> ") {
-		return v.Detail
-	}
-	_, note := sentences.CutCaseNote(v.Detail)
-	return v.Detail[:at] + note
+	words, _ := aroundOperations(v.WithoutRemark())
+	return words
 }
 
 func isImportPath(field string) bool {

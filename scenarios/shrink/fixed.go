@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/check/evidence"
 	"raftsim/scenarios"
 	"raftsim/sim"
+	"raftsim/sim/disk"
 )
 
 // These are numbers of similar runs.
@@ -171,6 +172,7 @@ func (c *Comparison) HasUnknownPromises() bool { return c.Promises != "" && c.be
 // compare makes the runs that CountSimilar has made with the other build.
 func (s *similar) compare(now *Comparison) error {
 	struck, needed := make([]bool, len(s.from.Overrides)), now.Needed()
+	withoutSubject := ofUnsynced()
 	err := s.each(int(min(s.config.Runs, math.MaxInt32)), s.draw, func(r *similarRun) bool {
 		s.keepViolation(now, r)
 		switch lacked := r.evidence.Lacks(now.before().Work, s.config.Signature); {
@@ -186,14 +188,13 @@ func (s *similar) compare(now *Comparison) error {
 		case slices.ContainsFunc(r.known, s.mayHide):
 			now.Unclear++
 			now.Hidden++
-		case now.HasUnknownPromises() && s.mayExcuse(r):
-			now.Unclear++
 		case lacked != nil:
 			now.Unclear++
 			now.Lacked = now.Lacked.Joined(lacked)
 			now.Unmet = now.Lacked.Facts()
 		default:
 			now.Now.Runs++
+			withoutSubject = slices.DeleteFunc(withoutSubject, func(p sim.Purpose) bool { return slices.Contains(r.askedDisks, p) })
 			for i, origin := range r.origins {
 				if origin >= 0 && r.hits[i] > 0 {
 					struck[origin] = true
@@ -206,22 +207,22 @@ func (s *similar) compare(now *Comparison) error {
 		return needed == 0 || !isHopeless && !isEnough
 	})
 	if now.Found == nil && now.Now.Runs > 0 {
+		for i, d := range s.from.Overrides {
+			struck[i] = struck[i] || s.delays == nil && slices.Contains(withoutSubject, d.Key.Purpose())
+		}
 		now.Idle = s.idle(struck)
 	}
 	return err
 }
+
+// ofUnsynced returns the faults that say which unsynced changes survive a power loss. A fix that syncs all leaves them no subject.
+func ofUnsynced() []sim.Purpose { return []sim.Purpose{disk.Torn, disk.Names} }
 
 // mayHide reports whether a run with a known violation can lack the finding although its bug is there. Without progress, no
 // client reads the data, and one crash can come before another.
 func (s *similar) mayHide(known checker.Violation) bool {
 	isCrash := strings.HasPrefix(s.config.Signature, "CRASH/")
 	return known.Property == checker.Liveness || known.Property == checker.Crash && isCrash
-}
-
-// mayExcuse reports whether a key of cluster.toml has permitted something in a run that may be the finding.
-func (s *similar) mayExcuse(r *similarRun) bool {
-	isPermitted := r.exemptions.Has(checker.ExemptExitAllowed) || r.exemptions.Has(checker.ExemptIgnoredAssertion)
-	return isPermitted && strings.HasPrefix(s.config.Signature, "CRASH/")
 }
 
 // IsUndecided reports whether too many runs were inconclusive.

@@ -103,8 +103,8 @@ type similarRun struct {
 	undecided  string // why the run has no verdict
 	passes     bool
 	evidence   evidence.Counts
-	exemptions checker.Exemptions
-	fromStart  bool // its times do not follow the forming of its cluster
+	askedDisks []sim.Purpose // those of ofUnsynced that had a subject
+	fromStart  bool          // its times do not follow the forming of its cluster
 	err        error
 }
 
@@ -142,7 +142,8 @@ func (s *similar) run(worker int, r *similarRun) {
 	}
 	counting := c.counting(res)
 	r.hits, r.passes, r.evidence = res.Hits, counting.Verdict == scenarios.Pass, res.Evidence
-	r.known, r.exemptions = counting.Known, res.Exemptions
+	r.known = counting.Known
+	r.askedDisks = slices.DeleteFunc(ofUnsynced(), func(p sim.Purpose) bool { return res.Fates[p].Asked == 0 })
 	if counting.Verdict == scenarios.Inconclusive {
 		r.undecided = cmp.Or(res.Undecided, "its history is too hard to check")
 	}

@@ -51,6 +51,12 @@ func SeedFile(t testing.TB, cat *scenarios.Catalogue, text string) {
 	if r.Missed > 0 {
 		t.Logf("%d of %d recorded faults had no effect: the code has changed since the file was written", r.Missed, r.Faults)
 	}
+	if len(r.Idle) > 0 {
+		t.Logf("these recorded faults changed nothing: %q", r.Idle)
+	}
+	if doubt, _ := campaign.DoubtOfCore(cat, f); doubt != "" && r.Outcome == campaign.PassesNow {
+		t.Log(doubt)
+	}
 	reseeds := shrink.Reseeds(cat, f.Case.Scenario)
 	isKept := f.Expect.Verdict == scenarios.Violation && r.Result.Verdict == scenarios.Pass
 	switch {
@@ -81,7 +87,8 @@ func knownFor(t testing.TB, cat *scenarios.Catalogue, f *scenarios.SeedFile) *ca
 func trySimilarRuns(t testing.TB, cat *scenarios.Catalogue, known *campaign.Known, f *scenarios.SeedFile, l limit) {
 	t.Helper()
 	switch {
-	case f.Expect.Verdict != scenarios.Violation || !cat.OtherBuild(f):
+	case f.Expect.Verdict != scenarios.Violation:
+	case f.Core == "" && !cat.OtherBuild(f): // the file of a core names no build
 	case shrink.Reseeds(cat, f.Case.Scenario):
 		recheck(t, known.SearchOf(cat, f), f, l)
 	case len(f.Case.Overrides) > 0:

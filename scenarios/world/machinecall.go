@@ -2,9 +2,9 @@ package world
 
 import (
 	"fmt"
-	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/run/kind"
 	"raftsim/raft/statemachine"
 	"raftsim/scenarios/workload"
 )
@@ -120,7 +120,8 @@ func (w *World) adviseOnStates(violations []checker.Violation) {
 	for i := range violations {
 		v := &violations[i]
 		likely := map[string]string{"SMS/state-differs": "Apply or Restore", "SMS/snapshot-differs": "AppendSnapshot or Restore"}[v.Signature()]
-		if likely != "" && strings.Contains(v.Detail, "hashes to") { // else the log is to blame
+		contradictsLog := v.Against.Kind == kind.Committed
+		if likely != "" && !contradictsLog {
 			v.Detail += "; the likely cause is " + likely + " of the state machine: test it with statemachinetest.Check"
 		}
 	}

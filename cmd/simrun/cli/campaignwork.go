@@ -8,7 +8,6 @@ import (
 	"io"
 	"strings"
 
-	"raftsim/internal/report/sentences"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 )
@@ -16,7 +15,7 @@ import (
 // writeConfirmed tells what the second run of a finding has added. It writes nothing if there is no news.
 func (a *app) writeConfirmed(w io.Writer, k campaign.Kept, set []string) {
 	v, _ := k.Result.Primary()
-	_, note := sentences.CutCaseNote(v.Detail)
+	note := v.Parts.OnCase
 	if note == "" && k.Problem == nil && !k.IsCheaper {
 		return
 	}

@@ -23,14 +23,19 @@ func TestAFileOfAnotherCoreShowsNoFix(t *testing.T) {
 		Human: "\n  reproduce: ./mine replay a.seed\n\nWritten by simrun (devel), raftsim v1.0.0, seed files version 1",
 		Case:  c, Expect: scenarios.Expect{Verdict: scenarios.Violation, Signature: "ES/two-leaders-in-term"},
 	})
-	const line = "# core: raftsim/cmd/simrun/cli\n"
-	for name, core := range map[string]string{"new.seed": line, "other.seed": "# core: example.org/raft\r\n", "old.seed": ""} {
+	const line = "# core: raftsim/cmd/simrun/cli.newOwnCore\n"
+	for name, core := range map[string]string{
+		"new.seed": line, "other.seed": "# core: example.org/raft\r\n", "old.seed": "",
+		"sibling.seed": "# core: raftsim/cmd/simrun/cli.newOther\n", "closure.seed": "# core: own\n",
+	} {
 		if err != nil || os.WriteFile(name, []byte(strings.Replace(string(text), line, core, 1)), 0o600) != nil {
 			t.Fatal(name, err)
 		}
 	}
 	says(t, own, ExitPass, "passes now", "replay --search 0 new.seed")
-	says(t, own, ExitUsage, "the Raft core of example.org/raft", "replay other.seed")
+	says(t, own, ExitUsage, "the Raft core example.org/raft", "replay other.seed")
+	says(t, own, ExitUsage, "cli.newOther", "replay sibling.seed")
+	says(t, own, ExitPass, "Check that this program has the core", "replay --search 0 closure.seed")
 	says(t, builtin, ExitUsage, "use ./mine,", "replay new.seed")
 	says(t, builtin, ExitUsage, "use ./mine,", "explain new.seed")
 

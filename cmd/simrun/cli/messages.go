@@ -6,7 +6,6 @@ package cli
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +23,7 @@ type testMessages struct {
 
 // messages are those of one finding.
 type messages struct {
+	start string // of their texts: the test and its line, which changes while the bug stays
 	runs  uint64
 	texts map[string]uint64 // runs by checker.Violation.Detail; at most mostMessages
 }
@@ -34,29 +34,26 @@ const (
 	mostDetails, mostQuoted = 8, 3
 )
 
-// testAndLine matches the beginning of the detail of a failure. The line changes while the bug stays.
-var testAndLine = regexp.MustCompile(`^\S+: \S+\.go:\d+: `)
-
 func (t *testMessages) add(res *scenarios.Result) {
 	t.counting = addMessages(t.counting, res.Violations)
 	t.known = addMessages(t.known, res.Known)
 }
 
 func addMessages(all map[string]*messages, violations []checker.Violation) map[string]*messages {
+	if all == nil {
+		all = map[string]*messages{}
+	}
 	ofRun := map[string][]string{}
 	for _, v := range violations {
-		if v.Signature() == "TEST/failed" && testAndLine.MatchString(v.Detail) {
+		if v.Signature() == "TEST/failed" && v.Parts.Line != "" {
+			if all[v.Identity()] == nil {
+				all[v.Identity()] = &messages{start: v.Test + ": " + v.Parts.Line + ": ", texts: map[string]uint64{}}
+			}
 			texts := strings.Split(v.Detail+"\x00"+v.Repeats, "\x00")
 			ofRun[v.Identity()] = append(ofRun[v.Identity()], texts...)
 		}
 	}
-	if all == nil {
-		all = map[string]*messages{}
-	}
 	for identity, texts := range ofRun {
-		if all[identity] == nil {
-			all[identity] = &messages{texts: map[string]uint64{}}
-		}
 		m := all[identity]
 		m.runs++
 		slices.Sort(texts)
@@ -76,7 +73,7 @@ func (t *testMessages) knownLines(identity string) (lines []string) {
 		return plain
 	}
 	for _, text := range slices.Sorted(maps.Keys(m.texts)) {
-		detail := testAndLine.ReplaceAllString(text, "")
+		detail := strings.TrimPrefix(text, m.start)
 		if m.texts[text] < m.runs || strings.Contains(identity, `"`+detail+`"`) || detail == "" {
 			return plain
 		}
@@ -98,7 +95,7 @@ func (t *testMessages) hiddenNotes(s *campaign.Summary) (notes []string) {
 		var quoted []string
 		for _, text := range slices.Sorted(maps.Keys(m.texts)) {
 			if strings.Contains(text, entry.Detail) {
-				quoted = appendNew(quoted, strconv.Quote(sim.Printable(testAndLine.ReplaceAllString(text, ""))))
+				quoted = appendNew(quoted, strconv.Quote(sim.Printable(strings.TrimPrefix(text, m.start))))
 			}
 		}
 		if len(quoted) < 2 {

@@ -120,6 +120,10 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		}
 		return []string{"The file's own run lacks the finding now. " + other + " has it."}
 	}
+	hasOther := r.Outcome == campaign.Another || r.Outcome == campaign.Different
+	if hasOther && s != nil && len(s.Weaker) > 0 {
+		return []string{weakerText(s)}
+	}
 	if r.SimilarRun() != nil {
 		return []string{"The file's own run has no violation, but a similar run has this one. An edit can rename a bug. " +
 			"If this is another bug, list it in a file for --known."}
@@ -128,7 +132,7 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		return []string{doubt}
 	}
 	hasSimilarRuns := s != nil && s.Now.Runs+s.Unclear > 0
-	if hasSimilarRuns && (r.Outcome == campaign.Another || r.Outcome == campaign.Different) {
+	if hasSimilarRuns && hasOther {
 		return []string{"No similar run has the recorded finding. If this is another bug, list it in a file for --known, to confirm the fix."}
 	}
 	if s == nil || r.Outcome != campaign.CannotTell && r.Outcome != campaign.PassesNow {
@@ -143,12 +147,9 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		all = append(all, fmt.Sprintf("The finding is also absent from %s with longer and shorter times.", counted(fresh, "run")))
 	}
 	switch needed := s.Needed(); {
-	case r.Outcome == campaign.PassesNow && s.HasUnknownPromises():
-		all = append(all, "This older file does not record the promises of its cluster.toml, so they were not compared. --measure on a build with the bug adds them.")
 	case r.Outcome == campaign.PassesNow:
 	case len(s.Weaker) > 0:
-		all = append(all, fmt.Sprintf("These runs have another subject, or demand less than the failing ones: %s. If you intend that, "+
-			"the file's section expect needs this line in place of the old one: # promises: %s", sim.Printable(strings.Join(s.Weaker, ", ")), s.Promises))
+		all = append(all, weakerText(s))
 	case s.IsUndecided():
 		all = append(all, fmt.Sprintf("Inconclusive: %s. In the first, %s.", counted(uint64(s.Undecided), "similar run"), sim.Printable(s.Why)))
 	case s.OtherStart:
@@ -174,6 +175,16 @@ func (a *app) doubts(file *scenarios.SeedFile, r *campaign.Replayed) (all []stri
 		all = append(all, "Similar runs have other random numbers. If the failure needs a rare input, put that input into an ordinary test, in place of this file.")
 	}
 	return all
+}
+
+func weakerText(s *shrink.Comparison) string {
+	format := "These runs have another subject, or demand less than the failing ones: %s. If you intend that, " +
+		"the file's section expect needs this line in place of the old one: # promises: %s"
+	if s.HasUnknownPromises() {
+		format = "This older file does not record its promises, and cluster.toml has changed. Check that you have not weakened these keys: %s. " +
+			"Then add this line to the file's section expect: # promises: %s"
+	}
+	return fmt.Sprintf(format, sim.Printable(strings.Join(s.Weaker, ", ")), s.Promises)
 }
 
 // knownInReplay names the violations that --known has hidden in the run of a file, and in its similar runs.

@@ -2,7 +2,7 @@ package evidence
 
 import "strings"
 
-// HungTests returns the Go tests in which a run did not end. Such a run has no result, so seed files and stores have only a text:
+// HungTests returns the Go tests in which a run did not end. Seed files and stores of commit 57fe1b96 and earlier have only a text:
 //
 //	the run did not end within 5s; it is in TestA, TestB/x, at m.loop (a_test.go:8)
 func HungTests(text string) (tests []string) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Need is something without which a check has nothing to check, such as a response with a position. Its texts are those of
+// Need is a kind of [Work] without which a check has nothing to check, such as a response with a position. Its texts are those of
 // the [Gap] for runs that have never met it, so they are the same in all runs.
 type Need struct {
 	Name string `json:"name"`

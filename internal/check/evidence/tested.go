@@ -13,7 +13,10 @@ import (
 type Tested struct {
 	// Demands names the subject, its promises and the reach of the search, in the order of the names.
 	Demands []Demand
-	Work    Work
+	// Work says what the checks had to check. A check adds its own kinds of work with Counts.AddNeed.
+	Work Work
+	// loose has the keys that demand less than they could, apart from those with a negative level.
+	loose []Demand
 }
 
 // Demand is one thing that runs do or demand. A higher level can show more, and a missing name has the level 0. So a fault
@@ -52,6 +55,23 @@ func (t *Tested) AddPromise(rules Rules, name string, level int64) {
 	} else if level != 0 {
 		t.Demands = slices.Insert(t.Demands, at, Demand{Name: name, Level: level, Rules: rules})
 	}
+}
+
+// NoteLoose names a key if another value of it would demand more of some rules.
+func (t *Tested) NoteLoose(rules Rules, name string, isLoose bool) {
+	if isLoose {
+		t.loose = append(t.loose, Demand{Name: name, Level: -1, Rules: rules})
+	}
+}
+
+// LooseFor returns the keys with which an unknown earlier record may have demanded more of a rule.
+func (t *Tested) LooseFor(signature string) (names []string) {
+	for _, d := range slices.Concat(t.Demands, t.loose) {
+		if d.Level < 0 && d.Rules.Match(signature) {
+			names = append(names, d.Name)
+		}
+	}
+	return names
 }
 
 func (t *Tested) search(name string) (at int, found bool) {

@@ -8,11 +8,11 @@ import (
 )
 
 // Work says what a run has given its checks to do. A name is an event like "failover", an operation with a response like
-// "response:get", or in the result of Counts.Lacks the signature of a rule. Each count is 1, except for the acknowledged
+// "response:get", a Need like "evidence:position", or in the result of Counts.Lacks the signature of a rule. Each count is 1, except for the acknowledged
 // bulk writes, because a threshold of the server may need nearly all of them.
 type Work ByName
 
-const bulkWrites, responsePrefix = "bulk-writes", "response:"
+const bulkWrites, responsePrefix, needPrefix = "bulk-writes", "response:", "evidence:"
 
 // events has the names of Work that are the same for all systems. The order of the first eight is that of the bits of Facts.
 func (c *Counts) events() []Count {
@@ -39,6 +39,9 @@ func (c *Counts) Work() (w Work) {
 	}
 	for _, operation := range c.Answered {
 		w.raise(responsePrefix+operation.Name, min(operation.Count, 1))
+	}
+	for _, n := range c.Needs {
+		w.raise(needPrefix+strings.TrimPrefix(n.Name, "no-"), One(n.Met > 0 && !n.Optional))
 	}
 	w.raise(bulkWrites, c.Snapshots.BulkWrites)
 	return w
@@ -126,7 +129,7 @@ func ParseWork(text string) (w Work, err error) {
 		switch writes, err := strconv.ParseUint(digits, 10, 32); {
 		case isCount && err == nil:
 			w.raise(bulkWrites, writes)
-		case slices.Contains(eventNames(), word), strings.HasPrefix(word, responsePrefix):
+		case slices.Contains(eventNames(), word), strings.HasPrefix(word, responsePrefix), strings.HasPrefix(word, needPrefix):
 			w.raise(word, 1)
 		default:
 			return nil, fmt.Errorf("%q: must be one of %s, or like %sget or %s=12000", word, list(eventNames()), responsePrefix, bulkWrites)

@@ -120,6 +120,15 @@ func TestNoIdleOrWeakerCheckShowsAFix(t *testing.T) {
 				write(name, row.weaker)
 			}
 			row.recheck(t, seedFile, "weaker", false)
+
+			text, err := os.ReadFile(seedFile)
+			check(t, err)
+			check(t, os.WriteFile(seedFile, bytes.ReplaceAll(text, []byte("# promises"), []byte("# not in older files")), 0o644))
+			replay(t, seedFile, "weaker, with an older file", false)
+			if name == "keys" { // no key could demand more here
+				write("fixed", [2]string{})
+				replay(t, seedFile, "fixed, with an older file", true)
+			}
 		})
 	}
 }
@@ -150,9 +159,7 @@ func (r idleRow) find(t *testing.T) string {
 
 // recheck replays the file, and makes a second night in a copy of the store.
 func (r idleRow) recheck(t *testing.T, seedFile, store string, isFix bool) {
-	if code, out := simrunLine("replay --workers 1 --hang 0 --search 8 " + seedFile); (code == cli.ExitPass) != isFix {
-		t.Errorf("%s: replay ends with code %d:\n%s", store, code, out)
-	}
+	replay(t, seedFile, store, isFix)
 	check(t, os.CopyFS(store, os.DirFS("store")))
 	cases, _ := filepath.Glob(store + "/nights/*/case-*")
 	for _, name := range cases { // the replay stands for these, so the new runs alone must decide
@@ -180,4 +187,10 @@ func (r idleRow) recheck(t *testing.T, seedFile, store string, isFix bool) {
 		return
 	}
 	t.Errorf("%s: the store has lost the finding", store)
+}
+
+func replay(t *testing.T, seedFile, edit string, isFix bool) {
+	if code, out := simrunLine("replay --workers 1 --hang 0 --search 8 " + seedFile); (code == cli.ExitPass) != isFix {
+		t.Errorf("%s: replay ends with code %d:\n%s", edit, code, out)
+	}
 }

@@ -13,7 +13,10 @@ import (
 )
 
 // Newest is the version of new cases.
-const Newest = 2
+const Newest = 3
+
+// NewestSearch is the last version that has changed which faults the seeds of real servers get.
+const NewestSearch = 2
 
 // Each version from 1 on has these values of the older numbers, unless the case names others.
 const (
@@ -59,6 +62,7 @@ type Behaviour struct {
 	Formed          bool // faults begin when the cluster has formed, and the run ends a timeout after its last response
 	CleanLines      bool // the keys ready, leads and formed, and the search, see log lines without their colours
 	Rereads         bool // a client whose final reads miss a write waits, and reads again
+	WritesToReread  bool // before that, it makes one write
 	EndsAtOnce      bool // a run can end after any turn of a process, and not only at a look of the referee
 
 	// The search.
@@ -108,6 +112,7 @@ func Of(k Keys) Behaviour {
 		MapsCache:       k.Version >= 2,
 		CleanLines:      k.Version >= 2,
 		Rereads:         k.Version >= 2,
+		WritesToReread:  k.Version >= 3,
 		SnapshotHooks:   k.Version >= 2,
 		WritePoints:     k.Version >= 2,
 		Snapshots:       k.Version >= 2,

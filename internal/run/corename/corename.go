@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// PackageOf returns the import path of the package that declares a function. It is the same in a command and in its tests.
+// Of returns the name of a function with its import path: "example.org/raft.NewCore". It is the same in a command and in its tests.
 // It returns "" for a closure or a method, because the compiler names an inlined closure after its caller.
-func PackageOf[F any](function F) string {
+func Of[F any](function F) string {
 	name := runtime.FuncForPC(reflect.ValueOf(function).Pointer()).Name()
 	name = strings.ReplaceAll(name, "[...]", "") // of a generic function
 	folderEnd := strings.LastIndexByte(name, '/') + 1
@@ -22,5 +22,5 @@ func PackageOf[F any](function F) string {
 	if strings.Contains(rest, ".") || path == "main" || path == "command-line-arguments" {
 		return ""
 	}
-	return strings.TrimSuffix(path, "_test")
+	return strings.TrimSuffix(path, "_test") + "." + rest
 }

@@ -13,32 +13,30 @@ import (
 // longWait is that for a lock which a standstill is worth naming.
 const longWait = time.Second
 
-const aDeadlock = "a deadlock: "
-
 // locksIn says who holds the locks for which goroutines wait in a standstill, or returns "".
-func locksIn(stacks string) string {
+func locksIn(stacks string) (text string, isDeadlock bool) {
 	all := dump.ReadGoroutines(stacks)
 	isBrief := func(g *dump.Goroutine) bool { return !g.WaitsForLock() || g.Waited < longWait }
 	for _, c := range all.Cycles() {
 		if !slices.ContainsFunc(c, isBrief) {
-			return aDeadlock + all.Explain(c[0])
+			return "a deadlock: " + all.Explain(c[0]), true
 		}
 	}
 	waiting := slices.DeleteFunc(slices.Clone(all), isBrief)
 	if len(waiting) == 0 {
-		return ""
+		return "", false
 	}
-	return "a long wait for a lock: " + all.Explain(slices.MaxFunc(waiting, func(a, b *dump.Goroutine) int { return int(a.Waited - b.Waited) }))
+	return "a long wait for a lock: " + all.Explain(slices.MaxFunc(waiting, func(a, b *dump.Goroutine) int { return int(a.Waited - b.Waited) })), false
 }
 
 // locksInStandstill returns a sentence about the first server that has such a wait, or "".
-func (w *world) locksInStandstill() string {
+func (w *world) locksInStandstill() (text string, isDeadlock bool) {
 	for _, n := range w.servers() {
-		if text := locksIn(w.traces.stacks[n.Proc]); text != "" {
-			return stage.NameOf(n.Proc) + " has " + text
+		if text, isDeadlock := locksIn(w.traces.stacks[n.Proc]); text != "" {
+			return stage.NameOf(n.Proc) + " has " + text, isDeadlock
 		}
 	}
-	return ""
+	return "", false
 }
 
 // waitOfOperation is workload.Config.WaitOf.

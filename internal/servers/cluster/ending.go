@@ -177,12 +177,14 @@ func exitWith(cause *logs.Cause, entries []logs.Entry, how string, lines []strin
 	return e
 }
 
+const givesUpMark = "gave up: "
+
 // gaveUpWith returns the ending of a program that has written a line with a part of gives_up.
 func gaveUpWith(line string) ending {
 	text := briefly(line)
 	return ending{
 		rule: "program-ended", text: "the program gave up: " + text, reason: "it gave up: " + text,
-		mark: "gave up: " + logs.WordsOfLine(line), formerMark: formerMark("gave up: ", line), lastLines: []string{line},
+		mark: givesUpMark + logs.WordsOfLine(line), formerMark: formerMark(givesUpMark, line), lastLines: []string{line},
 	}
 }
 

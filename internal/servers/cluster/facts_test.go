@@ -46,7 +46,7 @@ package = "."
 		lines = append(lines, fmt.Sprintf("op c1 t%d = put k0 at n1 after 200ms", i))
 	}
 	cat := catalogueOf(t, s)
-	text := strings.Replace(seedFile(s, time.Second, lines...), "runtime = 2", "behaviour = 2", 1)
+	text := strings.Replace(seedFile(s, time.Second, lines...), "runtime = 2", "behaviour = 3", 1)
 	file, err := cat.ParseSeedFile("test.seed", []byte(text))
 	if err != nil {
 		t.Fatal(err)
@@ -120,6 +120,7 @@ func TestTheDiskNamesALoss(t *testing.T) {
 		{quirk: "forgets-counter", lines: lossOfPower, identity: repeated},
 		{quirk: "syncs-late-and-forgets-counter", lines: lossOfPower, identity: repeated},
 		{quirk: "ignores-errors", lines: failedSync + "\n" + latePowerLoss, identity: lost + "failed sync and a power loss", earlier: lost + "power loss"},
+		{quirk: "replay-at-write", lines: latePowerLoss, identity: "LIN/not-linearizable: get saw an old value"},
 		{quirk: "late-replay", lines: lateKill, identity: "LIN/not-linearizable: get saw an old value"},
 	} {
 		r := styled(t, "-quirk="+c.quirk, "", c.lines)

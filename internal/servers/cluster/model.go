@@ -7,7 +7,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/engine/linux/files"
-	"raftsim/internal/report/sentences"
 	runs "raftsim/scenarios/world"
 	"raftsim/sim"
 )
@@ -15,9 +14,9 @@ import (
 // One of these ends the text of a violation that the disk model posix may have caused. The run with ext4 can
 // take another course, so a mistake that it does not show may well show on ext4 in another case.
 const (
-	needsPOSIX  = sentences.CaseNote + `needs the disk model posix: with ext4 it does not break this rule. Other cases may: to find out, run a campaign with model = "ext4" under [disk] in cluster.toml)`
-	otherOnExt4 = sentences.CaseNote + `needs the disk model posix for this finding: with ext4 it gives another one, %q)`
-	alsoOnExt4  = sentences.CaseNote + `does not need the disk model posix: with ext4 it breaks this rule, too)`
+	needsPOSIX  = ` (this case needs the disk model posix: with ext4 it does not break this rule. Other cases may: to find out, run a campaign with model = "ext4" under [disk] in cluster.toml)`
+	otherOnExt4 = ` (this case needs the disk model posix for this finding: with ext4 it gives another one, %q)`
+	alsoOnExt4  = ` (this case does not need the disk model posix: with ext4 it breaks this rule, too)`
 )
 
 // judgeModel makes a failing run again on ext4, and adds the result to each violation. The models differ only
@@ -42,7 +41,8 @@ func (w *world) judgeModel(v *sim.Vocabulary, c runs.Config, o *runs.Outcome) er
 	decided := other.Unfinished == nil && other.Judgement.Inconclusive == 0
 	for i := range o.Violations {
 		found := &o.Violations[i]
-		found.Detail += noteOnModel(*found, other.Violations, decided)
+		found.Parts.OnCase = noteOnModel(*found, other.Violations, decided)
+		found.Detail += found.Parts.OnCase
 	}
 	return nil
 }

@@ -180,9 +180,13 @@ func (w *world) limitWork() {
 		server = busiest.Proc
 	}
 	w.noteStandstill()
-	w.find(checker.Bound, "busy-without-answers", server, fmt.Sprintf(
-		"the programs have worked for %v of virtual time, and no client got an answer meanwhile; %s did %d%% of that work. If no loop spins there, raise work under [faults] in %s",
-		w.file.Work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, w.file.Name()), checker.Evidence{Kind: kind.Started, Node: uint64(server)})
+	v := checker.Violation{Property: checker.Bound, Rule: "busy-without-answers", Node: uint64(server)}
+	v.Step, v.At = w.stage.Kernel.Steps(), int64(w.stage.Kernel.Now())
+	v.Against = checker.Evidence{Kind: kind.Started, Node: v.Node}
+	v.Parts.Advice = ". If no loop spins there, raise work under [faults] in " + w.file.Name()
+	v.Detail = fmt.Sprintf("the programs have worked for %v of virtual time, and no client got an answer meanwhile; %s did %d%% of that work%s",
+		w.file.Work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, v.Parts.Advice)
+	w.stage.Findings.Add(v)
 	w.finish()
 }
 
@@ -277,7 +281,7 @@ func (n *node) recordWaits(stacks string) {
 	} else if !n.life.ready {
 		text = n.lack()
 	}
-	if why := locksIn(stacks); why != "" {
+	if why, _ := locksIn(stacks); why != "" {
 		text += ". It has " + why
 	}
 	n.world.stage.Events.Add(n.Proc, kind.Waits, text, "for", "", "stack", n.inOwnTerms(dump.GroupStacks(stacks)))

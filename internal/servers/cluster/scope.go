@@ -33,6 +33,10 @@ func (s *System) Tested(identity string) *evidence.Tested {
 	if f.Progress > 0 { // any limit is more than none
 		t.AddPromise(evidence.Rules{"LIVE/quorum-without-answer"}, "faults.progress", math.MaxInt64-int64(f.Progress))
 	}
+	t.NoteLoose(evidence.Rules{"CRASH/" + ruleRace}, clusterfile.FlagRace, f.Choices[clusterfile.FlagRace] != "true")
+	t.NoteLoose(evidence.Rules{"LIN/dropped-took-effect"}, "no_effect", true)
+	t.NoteLoose(evidence.Rules{"CRASH/program-ended"}, "gives_up", strings.Contains(identity, givesUpMark))
+	t.NoteLoose(evidence.AllRules(), "disk.model", f.Disk != files.POSIX && !f.LaterPOSIX)
 	for _, r := range f.Roles {
 		addRole(r, t)
 		if identity == "LIVE/server-not-ready" && r.ReadyLog != "" { // another line may come earlier

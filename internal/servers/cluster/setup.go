@@ -13,7 +13,6 @@ import (
 	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/kind"
 	"raftsim/internal/servers/clusterfile"
-	"raftsim/internal/servers/workload"
 	"raftsim/scenarios/record"
 	"raftsim/sim"
 )
@@ -35,7 +34,7 @@ func advice(r *record.Record, file string) []string {
 	if len(r.Findings) == 0 {
 		return nonEmpty(unruledAnswers(r, file), failedInspections(r, file), unseenLeader(r, file))
 	}
-	if isDeadlock(r) || isCrashOfC(r) {
+	if r.Findings[0].Harm.Deadlock || isCrashOfC(r) {
 		return nil
 	}
 	// Each of these explains what the later ones would find.
@@ -45,12 +44,12 @@ func advice(r *record.Record, file string) []string {
 	apart := serversApart(r)
 	all := []string{apart, cmp.Or(failedOperations(r), unruledAnswers(r, file)), failedInspections(r, file)}
 	switch value, isRead := wrongRead(r); {
-	case !isRead, strings.Contains(r.Findings[0].Detail, workload.CheckThePath), hasAdvisedAnswer(r):
+	case !isRead, r.Findings[0].Parts.Advice != "":
 	case value != "" && !slices.ContainsFunc(r.Accounts, func(a checker.Account) bool { return writes(a, value) }):
 		all = append(all, fmt.Sprintf("A read returned %.100q, which no client wrote. If the value is a field of that response, name the field with json. "+
 			"If the response means that the key has no value, list it under missing. If it is an error, list it under error.", value))
 	case apart != "": // servers that are apart keep no promise
-	case r.Findings[0].Rule == "not-linearizable" && strings.Contains(r.Findings[0].Detail, workload.WeakerReads):
+	case r.Findings[0].Rule == "not-linearizable" && r.Findings[0].Harm.OldRead:
 		all = append(all, `A read returned an old value. If the servers do not promise linearizable reads, write reads = "stale" or "monotonic" under [workload].`)
 	}
 	return nonEmpty(all...)
@@ -64,17 +63,13 @@ func isCrashOfC(r *record.Record) bool {
 	return r.Findings[0].Rule == "program-ended" && len(events) > 0 && r.Event(events[0]).Int(fieldCrashed) != 0
 }
 
-func isDeadlock(r *record.Record) bool {
-	return strings.Contains(r.Findings[0].Detail, " has "+aDeadlock)
-}
-
 // mayLackFiles is also true for a crash before the first response, because programs abort when a file is missing.
 func mayLackFiles(r *record.Record) bool {
 	if isCrashOfC(r) {
 		crash := r.Event(r.Findings[0].Contradicts[0])
 		return !slices.ContainsFunc(r.Events, func(e record.Event) bool { return e.Kind == kind.Completed && e.At <= crash.At })
 	}
-	return !isDeadlock(r)
+	return !r.Findings[0].Harm.Deadlock
 }
 
 func nonEmpty(texts ...string) []string {
@@ -190,13 +185,6 @@ func wrongRead(r *record.Record) (value string, isRead bool) {
 		return "", false
 	}
 	return valueOf(r.Accounts[at].Answer), true
-}
-
-// hasAdvisedAnswer reports whether the first finding already has advice on the response of its wrong operation.
-func hasAdvisedAnswer(r *record.Record) bool {
-	return slices.ContainsFunc(r.Events, func(e record.Event) bool {
-		return e.Kind == kind.Completed && e.Str("advice") != "" && strings.Contains(r.Findings[0].Detail, e.Str("advice"))
-	})
 }
 
 // failedOperations quotes the commonest error after the window, if the clients lack answers.

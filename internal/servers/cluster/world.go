@@ -200,7 +200,8 @@ func (w *world) assemble(v *sim.Vocabulary, c runs.Config) error {
 	load.Inspection = w.addInspector()
 	load.Bulk = w.bulkConfig()
 	load.Control = w.switches.Control
-	load.Recovery, load.Rereads = rules{w}.recovery(), w.switches.Rereads
+	load.Recovery = rules{w}.recovery()
+	load.Rereads, load.WritesToReread = w.switches.Rereads, w.switches.WritesToReread
 	w.nemesis.ShapeLoad(&load)
 	w.workload = f.Plan.New(load)
 	if e := w.stage.Events; e != nil {

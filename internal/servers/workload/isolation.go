@@ -347,6 +347,7 @@ func (p *Plan) isolationPromises(t *evidence.Tested) {
 	level := p.isolation
 	t.AddPromise(RulesOfResponses(), "workload.isolation", 1+count(level <= txn.Snapshot)+count(level <= txn.Serializable))
 	t.AddPromise(RulesOfResponses(), "order in workload.isolation", 1+count(level.Sessions())+2*count(level.RealTime()))
+	t.NoteLoose(evidence.Rules{"LIN/"}, "workload.isolation", level > txn.Serializable || !level.RealTime())
 }
 
 func (ch *transactionCheck) hadWork(*evidence.Counts) bool {

@@ -40,8 +40,8 @@ func (ch *keyCheck) planFinal(c *client, part finalPart) bool {
 				return true
 			}
 		}
-		if c.paid == reads && ch.rereads(c) {
-			return ch.planFinal(c, part)
+		if c.paid == reads && ch.planRereads(c) {
+			return true
 		}
 		if at := c.paid - reads + 1; at < len(final) {
 			c.next = c.inTurn(final[at], int(c.id)%keys, 0)
@@ -235,7 +235,12 @@ func contradiction(rule, text string, named []*operation) checker.Violation {
 		}
 		lines = append(lines, fmt.Sprintf("%s %s -> %s", o.name(), o.what(), end))
 	}
-	v.Detail += ": " + strings.Join(lines, "; ") + quoteResponses(named)
+	v.Parts.Operations = ": " + strings.Join(lines, "; ")
+	v.Detail += v.Parts.Operations
+	if quotes := quoteResponses(named); quotes != "" {
+		v.Parts.Advice = withAdvice(named[0].advice)
+		v.Detail += quotes + v.Parts.Advice
+	}
 	return v
 }
 

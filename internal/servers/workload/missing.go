@@ -8,9 +8,6 @@ import (
 	"raftsim/sim"
 )
 
-// CheckThePath ends the sentence of explainMissing.
-const CheckThePath = ", which the key missing covers: check the method and the path of that request"
-
 // explainMissing adds to some violations that an operation has only got errors that mean "missing", also for a key with a
 // value. The rule missing = [404] gives a wrong path that meaning. It reports whether there is such an operation.
 func (ch *keyCheck) explainMissing(violations []checker.Violation) bool {
@@ -32,7 +29,10 @@ func (ch *keyCheck) explainMissing(violations []checker.Violation) bool {
 		return false
 	}
 	for i := range violations {
-		violations[i].Detail += fmt.Sprintf(". Each %s got %s%s", doubted[at].Name, sim.Printable(doubted[at].reason), CheckThePath)
+		v := &violations[i]
+		v.Parts.Advice = fmt.Sprintf(". Each %s got %s, which the key missing covers: check the method and the path of that request",
+			doubted[at].Name, sim.Printable(doubted[at].reason))
+		v.Detail += v.Parts.Advice
 	}
 	return true
 }

@@ -39,6 +39,7 @@ func positionOperations(model string) map[string]Answer {
 func (p *Plan) positionPromises(t *evidence.Tested) {
 	if p.positions != "" {
 		t.AddPromise(RulesOfResponses(), "workload.positions", int64(slices.Index([]string{"", ofKeyTilDelete, ofKey, ofStore}, p.positions)))
+		t.NoteLoose(evidence.Rules{"LIN/" + WrongPosition, "LIN/" + WrongWatch}, "workload.positions", p.positions != ofStore)
 	}
 }
 

@@ -123,9 +123,6 @@ func (ch *keyCheck) isBeforeRestarts(v checker.Violation) bool {
 	})
 }
 
-// WeakerReads is in the text of a violation that old reads can explain.
-const WeakerReads = ". If the server promises no more, set reads = "
-
 // advise adds the weaker promises that the run keeps to the violations of the model.
 func (ch *keyCheck) advise(violations []checker.Violation) {
 	if !slices.ContainsFunc(violations, ch.isBeforeRestarts) || ch.plan.reads == stale || ch.plan.model == lockModel || len(ch.rounds.violations) > 0 {
@@ -148,7 +145,8 @@ func (ch *keyCheck) advise(violations []checker.Violation) {
 			violations[i].Detail += withAdvice("If transactions may read an old state, set isolation to a level that is not strict")
 			continue
 		}
-		violations[i].Detail += WeakerReads + kept + " under [workload]"
+		violations[i].Harm.OldRead = true
+		violations[i].Detail += ". If the server promises no more, set reads = " + kept + " under [workload]"
 	}
 }
 

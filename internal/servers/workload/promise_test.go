@@ -370,11 +370,11 @@ func TestNoWeakerReadsForWhatMayBeALoss(t *testing.T) {
 		w := scripted(t, Settings{Model: "kv"}, 3)
 		w.config.Struck = func() uint64 { return 1 }
 		play(w, script)
-		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, WeakerReads) != advises {
+		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "set reads = ") != advises {
 			t.Errorf("%s: %s", script, detail)
 		}
 		w.ends = []serverEnd{{restart: afterRestart}}
-		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, WeakerReads) {
+		if detail := w.judge().Violations[0].Detail; strings.Contains(detail, "set reads = ") {
 			t.Errorf("%s, after a restart: %s", script, detail)
 		}
 	}

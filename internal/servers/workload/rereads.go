@@ -1,32 +1,44 @@
 package workload
 
-// A server may apply its log only some time after its start. The final writes would then overwrite a write that is only late, and
-// it would count as lost. So a client whose final reads miss a write at all servers waits for a third of the recovery, and reads again.
+// A server may apply its log only some time after its start, or only with a new entry of its term. The final writes would then
+// overwrite a write that is only late, and it would count as lost. So a client whose final reads miss a write at all servers
+// writes another key, waits for a third of the recovery, and reads again.
 
 import (
-	"maps"
 	"slices"
 )
 
-// rereads is for a client that has made its final reads. It reports whether they begin again.
-func (ch *keyCheck) rereads(c *client) bool {
+// planRereads is for a client that has made its final reads. It reports false if they need not begin again.
+func (ch *keyCheck) planRereads(c *client) bool {
 	const partOfRecovery = 3
 	due := ch.finalAt.Add(ch.config.Recovery / partOfRecovery)
 	if !ch.config.Rereads || ch.now() >= due {
 		return false
 	}
 	history := ch.inParts().history
-	isShown := map[string]bool{} // by key: a server has its newest state
+	isMissed, hasWritten := make([]bool, ch.config.Keys), false
+	isRead := make([]bool, ch.config.Keys)
 	for _, o := range history {
-		if o.Final && o.client == c.id && o.isRead() {
-			isShown[o.Key] = isShown[o.Key] || !missesAWrite(o, history)
+		switch {
+		case !o.Final, o.client != c.id, o.key >= len(isMissed):
+		case o.isRead():
+			isMissed[o.key] = (isMissed[o.key] || !isRead[o.key]) && missesAWrite(o, history)
+			isRead[o.key] = true
+		case o.outcome == answered:
+			hasWritten = hasWritten || o.written() != ""
 		}
 	}
-	if !slices.Contains(slices.Collect(maps.Values(isShown)), false) {
+	if !slices.Contains(isMissed, true) {
 		return false
 	}
+	keepsAMiss := len(isMissed) > 1 || ch.plan.verbs[ch.plan.firstWrite()].does == appends
+	if ch.config.WritesToReread && keepsAMiss && !hasWritten {
+		c.next = c.inTurn(ch.plan.firstWrite(), max(0, slices.Index(isMissed, false)), 0)
+		c.next.isExtra = true
+		return true
+	}
 	c.paid, c.beginAt, ch.rereadAt = 0, due, due
-	return true
+	return ch.planFinal(c, finalReads)
 }
 
 // missesAWrite is a quick test. It reports true only for a read that is certainly wrong.

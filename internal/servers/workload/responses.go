@@ -57,7 +57,7 @@ func quoteResponses(named []*operation) string {
 	if quotes == nil {
 		return ""
 	}
-	return ". " + strings.Join(quotes, "; ") + withAdvice(named[0].advice)
+	return ". " + strings.Join(quotes, "; ")
 }
 
 // hasAdvice reports whether a missing rule may explain the wrong answer of a violation.

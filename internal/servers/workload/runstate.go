@@ -34,7 +34,7 @@ type runState struct {
 	ends      []serverEnd
 	disks     diskFacts
 	foundLoss bool     // see evidence.Counts.WithLoss
-	rereadAt  sim.Time // see keyCheck.rereads
+	rereadAt  sim.Time // see keyCheck.planRereads
 	wipes     []int64  // of disks, each like serverEnd.after
 	retired   []bool   // by position in Config.Servers
 	clocks    leases.Clocks

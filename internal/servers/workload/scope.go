@@ -33,6 +33,8 @@ func RulesOfResponses() evidence.Rules {
 
 func (p *Plan) readPromises(t *evidence.Tested) {
 	t.AddPromise(RulesOfResponses(), "workload.reads", int64(slices.Index([]string{stale, monotonic, linearizable}, p.reads)))
+	t.NoteLoose(evidence.Rules{"LIN/"}, "workload.reads", p.reads != linearizable)
+	t.NoteLoose(evidence.Rules{"SESS/read-went-back"}, "workload.reads", p.reads == stale)
 }
 
 func (p *Plan) assertionPromises(t *evidence.Tested) {

@@ -39,7 +39,8 @@ func (run *runState) adviseOnLimits(all []checker.Violation) {
 		isOutage, skipped := v.Rule == "no-progress", time.Duration(run.withJumps(run.now())-run.now())
 		o := run.numbered(v.Against.Operations[0].Client, v.Against.Operations[0].Seq)
 		seesNothing := o != nil && o.isRead() && len(o.values()) == 0 && run.withJumps(o.ended) > o.ended
-		if skipped > 0 && (seesNothing || isOutage) {
+		mayHaveExpired := seesNothing && !v.Harm.AfterRestart
+		if skipped > 0 && (mayHaveExpired || isOutage) {
 			all[i].Detail += withAdvice(fmt.Sprintf("The run has skipped %v, which fires slow timers. If values or logins expire that soon on purpose, lower time_jump under [snapshots]", skipped))
 		}
 		if keys := len(run.Bulk.keys.all); isOutage && run.Bulk.Works() {

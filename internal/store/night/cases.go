@@ -8,7 +8,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/crash/fingerprint"
-	"raftsim/internal/report/sentences"
 	"raftsim/internal/run/origin"
 	"raftsim/internal/store"
 	"raftsim/scenarios"
@@ -27,7 +26,7 @@ type liveCase struct {
 
 	isUnconfirmed bool   // it is stored without any further run
 	isMeasured    bool   // the campaign has spent all its time for similar runs
-	remark        string // on the case from which a search has begun, see sentences.CaseNote
+	remark        string // on the case from which a search has begun, see checker.Parts.OnCase
 }
 
 // search is store.Case.Search: what a report says about the search that has found the case.
@@ -198,7 +197,7 @@ func (s *Shard) isChaotic(scenario string) bool {
 func (s *Shard) smallCaseOf(k campaign.Kept) *liveCase {
 	small := &liveCase{Case: store.Case{Identity: sim.Printable(k.Identity)}, isMeasured: s.isShared(k.Scenario)}
 	if v, fails := k.Result.Primary(); fails && k.Shrunk.Case.Seed == k.Seed {
-		_, small.remark = sentences.CutCaseNote(v.Detail)
+		small.remark = v.Parts.OnCase
 	}
 	return small
 }
@@ -322,7 +321,8 @@ func (s *Shard) add(c *liveCase, res *scenarios.Result) (err error) {
 	notes := s.logNotes()
 	text, c.Passing = notes.Into(text), notes.Counts().Runs
 	c.Night, c.Build, c.Scenario, c.Seed, c.Detail = s.Night, s.plan.Build, c.made.Scenario, c.made.Seed, campaign.ViolationLine(v)
-	if _, own := sentences.CutCaseNote(v.Detail); own == "" && c.remark != "" {
+	c.Test = v.Test
+	if v.Parts.OnCase == "" && c.remark != "" {
 		c.Detail += " Before shrinking:" + c.remark
 	}
 	c.Origin = origin.OfScenarios(cat, c.Scenario).String()

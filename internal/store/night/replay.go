@@ -195,12 +195,14 @@ func (s *Shard) replay(r *Replayed) error {
 	shown := s.findings(r.Scenario, r.result)
 	switch at := slices.IndexFunc(shown, func(f campaign.Shown) bool { return nameOf(f.Violation) == r.Identity }); {
 	case same && at >= 0 && shown[at].Known != "":
-		if r.Known, r.Detail = shown[at].Known, campaign.ViolationLine(shown[at].Violation); shown[0].Known == "" {
+		r.Known = shown[at].Known
+		r.describe(shown[at].Violation)
+		if shown[0].Known == "" {
 			r.counting = &shown[0]
 		}
 	case same && len(shown) > 0 && (at >= 0 || shown[0].Known == "" && !s.accepts(r)):
 		v, _ := violationOf(r.result, r.Identity)
-		r.Detail = campaign.ViolationLine(v)
+		r.describe(v)
 	case len(shown) > 0:
 		r.shows(shown[0])
 	case replayed.Outcome == campaign.Undecided && runsTests:
@@ -238,7 +240,8 @@ func (s *Shard) beginsKnown(scenario string, res *scenarios.Result) bool {
 
 // shows makes r the result of a case that shows another finding than its own.
 func (r *Replayed) shows(f campaign.Shown) {
-	r.Outcome, r.Shows, r.Known, r.Detail = store.Another, nameOf(f.Violation), f.Known, campaign.ViolationLine(f.Violation)
+	r.Outcome, r.Shows, r.Known = store.Another, nameOf(f.Violation), f.Known
+	r.describe(f.Violation)
 }
 
 // findings returns the findings of a run, as a campaign counts them. It leaves the result unchanged.
@@ -295,3 +298,7 @@ type stopper struct{ ctx context.Context }
 
 // Stopped implements sim.Stopper.
 func (s stopper) Stopped() bool { return s.ctx.Err() != nil }
+
+func (r *Replayed) describe(v checker.Violation) {
+	r.Detail, r.Test = campaign.ViolationLine(v), v.Test
+}

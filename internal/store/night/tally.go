@@ -48,7 +48,10 @@ func (s *Shard) Count(run campaign.Run, shown []campaign.Shown, err error) {
 		identity := nameOf(f.Violation)
 		s.noteFormer(f.Violation)
 		if !slices.ContainsFunc(shown[:i], func(o campaign.Shown) bool { return nameOf(o.Violation) == identity }) {
-			s.tally.See(store.Sighting{Identity: identity, Scenario: run.Scenario, Known: f.Known, Runs: 1, Seed: run.Seed, Detail: campaign.ViolationLine(f.Violation)})
+			s.tally.See(store.Sighting{
+				Identity: identity, Scenario: run.Scenario, Known: f.Known, Runs: 1, Seed: run.Seed,
+				Detail: campaign.ViolationLine(f.Violation), Test: f.Violation.Test,
+			})
 		}
 	}
 }

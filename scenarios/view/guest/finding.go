@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"raftsim/checker"
-	"raftsim/internal/report/sentences"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/scenarios/record"
@@ -44,8 +43,7 @@ func BrokenBy(rec *record.Record, f *record.Finding) Broken {
 // harmOf says what has gone wrong. Most checkers say that in the detail. The built-in checkers of responses list
 // operations there, and name the harm in the rule or the mark.
 func harmOf(v *checker.Violation, proc string) string {
-	detail, _ := sentences.CutCaseNote(v.Detail)
-	detail = cmp.Or(detail, v.Signature())
+	detail := cmp.Or(v.WithoutRemark().Detail, v.Signature())
 	switch {
 	case v.Rule == "write-lost":
 		return "a write was lost"

@@ -25,6 +25,7 @@ var (
 	revision int
 	newest   = map[string]record{}
 	applied  = make(chan struct{})
+	written  = make(chan struct{}, 1000)
 )
 
 type record struct {
@@ -96,6 +97,9 @@ func replay() {
 	if *quirk == "late-replay" && len(old) > 0 {
 		time.Sleep(700 * time.Millisecond)
 	}
+	if *quirk == "replay-at-write" {
+		<-written
+	}
 	mu.Lock()
 	defer mu.Unlock()
 	for in, r := json.NewDecoder(bytes.NewReader(old)), (record{}); in.Decode(&r) == nil; {
@@ -109,11 +113,18 @@ func replay() {
 
 func serve(w http.ResponseWriter, r *http.Request) {
 	key, value := r.FormValue("k"), r.FormValue("v")
-	if value != "" || *quirk != "late-replay" {
+	if value != "" && *quirk == "replay-at-write" {
+		written <- struct{}{}
+	}
+	if value != "" || !strings.Contains(*quirk, "replay") {
 		<-applied
 	}
 	mu.Lock()
 	defer mu.Unlock()
+	if r.Form.Has("if") && r.FormValue("if") != fmt.Sprint(newest[key].Revision) {
+		w.WriteHeader(http.StatusConflict)
+		return
+	}
 	if value != "" {
 		revision++
 		newest[key] = record{Key: key, Value: value, Revision: revision}
