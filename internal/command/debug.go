@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 	"strings"
 	"time"
 
@@ -14,16 +15,18 @@ import (
 	"raftsim/internal/engine/native"
 	"raftsim/internal/gotest"
 	"raftsim/internal/servers/cluster"
+	"raftsim/scenarios/stage"
+	"raftsim/sim"
 )
 
 // keyboard has the line with which the user lets a stopped run go on.
 var keyboard io.Reader = os.Stdin
 
-// debugging is the flag --debug.
+// debugging is the flag --debug, and --stop-at of a replay with real processes.
 type debugging struct {
 	place string // such as n2@1.5s
 	out   io.Writer
-	stop  interface{ Missed() bool }
+	stop  *native.Stop
 }
 
 // check refuses a command that cannot wait, and lifts the limit of real time for a run.
@@ -39,36 +42,62 @@ func (d *debugging) check(cmd *cobra.Command) error {
 	return cmd.Flags().Set("hang", "0")
 }
 
-// prepare makes the first run of a system stop.
-func (d *debugging) prepare(cmd *cobra.Command, system *cluster.System) error {
-	if d.place == "" {
-		return nil
+// newStop returns nil if the command line asks for none. at is the time of --debug.
+func (d *debugging) newStop(cmd *cobra.Command, at string) (stop *native.Stop, ok bool) {
+	stopsAtStep := cmd.Name() == "replay" && cmd.Flags().Changed("stop-at")
+	if d.place == "" && !stopsAtStep {
+		return nil, true
 	}
-	d.out = cmd.ErrOrStderr()
-	stop, err := system.StopAt(d.place)
-	if err != nil {
+	if d.stop == nil {
+		d.out, d.stop = cmd.ErrOrStderr(), &native.Stop{Wait: d.wait}
+	}
+	if d.place == "" {
+		return d.stop, true
+	}
+	if _, err := strconv.ParseFloat(at, 64); err == nil { // as explain prints it
+		at += "s"
+	}
+	since, err := time.ParseDuration(at)
+	d.stop.At = sim.Time(since)
+	d.stop.Arm()
+	return d.stop, err == nil && since >= 0
+}
+
+// prepare lets a run of real servers stop.
+func (d *debugging) prepare(cmd *cobra.Command, system *cluster.System) error {
+	name, at, _ := strings.Cut(strings.ToLower(strings.TrimSpace(d.place)), "@")
+	stop, ok := d.newStop(cmd, at)
+	if !ok {
+		return fmt.Errorf("--debug: %q must be a process and a virtual time, like n2@1.5s", d.place)
+	}
+	if err := system.StopAt(name, stop); err != nil {
 		return fmt.Errorf("--debug: %w", err)
 	}
-	stop.Wait, d.stop = d.wait, stop
 	return nil
 }
 
 // prepareTests is prepare for Go tests, whose process is n1.
 func (d *debugging) prepareTests(cmd *cobra.Command, system *gotest.System) error {
-	if d.place == "" {
-		return nil
-	}
-	at, err := time.ParseDuration(strings.TrimPrefix(d.place, "n1@"))
-	if err != nil || at < 0 {
+	stop, ok := d.newStop(cmd, strings.TrimPrefix(d.place, "n1@"))
+	if !ok {
 		return fmt.Errorf("--debug: %q must be a virtual time, like 1.5s", d.place)
 	}
-	system.Stop = &gotest.Stop{At: at, Wait: d.wait}
-	d.place, d.out, d.stop = "n1@"+at.String(), cmd.ErrOrStderr(), system.Stop
+	system.Stop = stop
 	return nil
 }
 
-func (d *debugging) wait(at time.Duration, pid int, program *native.Binary) {
-	name, _, _ := strings.Cut(d.place, "@")
+// StopBefore implements subject.Debugger.
+func (s *source) StopBefore(step uint64, server sim.ProcID) bool {
+	stop := s.debug.stop
+	if stop != nil {
+		stop.Step, stop.Proc = step, server
+		stop.Arm()
+	}
+	return stop != nil
+}
+
+func (d *debugging) wait(proc sim.ProcID, at time.Duration, pid int, program *native.Binary) {
+	name := stage.NameOf(proc)
 	gdb, delve := program.Scripts()
 	quoted := func(path string) string { return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'" }
 	fmt.Fprintf(d.out, `%s is process %d. It waits for its turn at %v. In another terminal, run one of these:
@@ -83,7 +112,9 @@ Set breakpoints there, and continue. Then press Enter here.
 
 // report says if the run has not stopped.
 func (d *debugging) report(cmd *cobra.Command) {
-	if d.stop != nil && d.stop.Missed() {
+	if d.stop.Missed() && d.place == "" {
+		fmt.Fprintf(d.out, "%s: --stop-at: the run did not stop, because no process has a turn from that step on: give an earlier step, or use --debug\n", cmd.Root().Name())
+	} else if d.stop.Missed() {
 		fmt.Fprintf(d.out, "%s: --debug %s: the run did not stop, because that process has no turn at or after that time\n", cmd.Root().Name(), d.place)
 	}
 }

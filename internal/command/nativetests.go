@@ -92,7 +92,8 @@ func (t *testCommand) runTests(tests *subject.Subject, report *testReport, build
 	defer live.abandon()
 	tests.Reporter = live
 	c := t.campaignSettings()
-	c.Status, c.Tests, c.Build = t.status, live, builds.all
+	c.Status, c.Tests = t.status, live
+	c.Build, c.BuildRest = builds.all, builds.rest
 	c.Open = func(r subject.Request) (*subject.Subject, error) {
 		if r.Runs {
 			return tests, builds.beforeRuns()

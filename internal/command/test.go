@@ -112,12 +112,16 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 	flags.DurationVar(&t.campaign.Time, "time", 0, "start no new seed after this long; without --runs, only this ends the command")
 	flags.DurationVar(&t.campaign.Shrink, "shrink", usualShrink, "search this long for a smaller case of each failure; 0 for no search")
 	flags.DurationVar(&t.campaign.Hang, "hang", 0, "give up a run that takes longer, and go on with the other tests (exit code 70); 0 for no limit")
-	flags.DurationVar(&t.campaign.PutLast, "put-last", usualPutLast, "if a test takes longer, the others get all their seeds first; 0 keeps the order")
+	flags.DurationVar(&t.campaign.PutLast, "put-last", usualPutLast, "if a test takes more CPU time, the others get all their seeds first; 0 keeps the order")
 	flags.BoolVarP(&t.verbose, "verbose", "v", false, "print the whole output of each run")
 	flags.BoolVar(&t.json, "json", false, "print the events of go test -json")
 	for _, idle := range idleFlags {
 		flags.String(idle.name, idle.values[0], "")
 		flags.Lookup(idle.name).Hidden = true
+	}
+	for _, name := range [...]string{"fullpath", "paniconexit0"} { // editors pass these; no verdict depends on them
+		flags.Bool(name, false, "")
+		flags.Lookup(name).Hidden = true
 	}
 	ofCampaign, _, _ := root.Find([]string{"campaign"})
 	for _, name := range [...]string{"workers", "out", "shard", "known", "store", "night", "build", "checkpoint"} {
@@ -132,12 +136,13 @@ func newTest(root *cobra.Command, s *source, run func(subject.Campaign) error) *
 	return t.cmd
 }
 
-// parse lets flags have one dash, as those of go test do.
+// parse lets flags have one dash and the prefix "test.", as those of go test do.
 func (t *testCommand) parse(args []string) error {
 	var words []string
 	isValue := false
 	for i, word := range args {
-		name, _, joined := strings.Cut(strings.TrimLeft(word, "-"), "=")
+		bare := strings.TrimPrefix(strings.TrimLeft(word, "-"), "test.")
+		name, _, joined := strings.Cut(bare, "=")
 		isFlag := !isValue && strings.HasPrefix(word, "-") && name != ""
 		if isFlag && name == "args" {
 			t.flags.Args = args[i+1:]
@@ -147,7 +152,10 @@ func (t *testCommand) parse(args []string) error {
 			return fmt.Errorf("%s does not support -%s: %s", t.cmd.CommandPath(), name, why)
 		}
 		if isFlag {
-			word = "--" + strings.TrimLeft(word, "-")
+			word = "--" + bare
+		}
+		if isFlag && bare == "v=test2json" {
+			word = "--v"
 		}
 		flag := t.cmd.Flag(name)
 		isValue = isFlag && !joined && flag != nil && flag.NoOptDefVal == ""

@@ -28,7 +28,10 @@ func (e *packageError) Unwrap() error { return e.err }
 // beforeRuns builds the first package. A store needs all of them, because their hashes name its build.
 func (b *testBuilds) beforeRuns() error {
 	if b.cmd.Flags().Changed("store") {
-		return b.all(context.Background(), func(int) {})
+		if err := b.all(context.Background(), func(int) {}); err != nil {
+			return err
+		}
+		return b.rest(context.Background()) // a night must not begin if it cannot pass
 	}
 	return b.compile(context.Background(), 0)
 }
@@ -41,6 +44,11 @@ func (b *testBuilds) all(ctx context.Context, ready func(scenario int)) error {
 		}
 		ready(i)
 	}
+	return nil
+}
+
+// rest is a campaign.Config.BuildRest.
+func (b *testBuilds) rest(ctx context.Context) error {
 	untested := b.untested
 	b.untested = nil
 	return b.compileUntested(ctx, untested)

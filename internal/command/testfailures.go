@@ -91,8 +91,13 @@ func (r *testReport) Shrunk(w io.Writer, k campaign.Kept, usual string) {
 		return
 	}
 	needs := "needs no delay"
-	if n := k.Shrunk.After.Faults; n > 0 {
-		needs = fmt.Sprintf("needs %s of at most %s", sentences.Counted(n, "delay"), sentences.Roughly(gotest.LongestDelayIn(k.Shrunk.Case.Overrides)))
+	lines := k.Shrunk.Case.Overrides
+	yields := len(lines) - len(slices.DeleteFunc(slices.Clone(lines), gotest.IsYield))
+	if n := k.Shrunk.After.Faults - yields; n > 0 {
+		needs = fmt.Sprintf("needs %s of at most %s", sentences.Counted(n, "delay"), sentences.Roughly(gotest.LongestDelayIn(lines)))
+	}
+	if yields > 0 {
+		needs += ", and " + sentences.Counted(yields, "yield")
 	}
 	next := "    explain: " + r.command("explain", k.Small)
 	if !k.Shrunk.Whole {

@@ -56,13 +56,19 @@ func causeOfWait(g *dump.Goroutine) string {
 	return "stuck at " + at.File + ":" + at.Line
 }
 
-// Predecessor returns the identity of the first failed assertion in the test of a later one, or "". all are those of its run.
+// Predecessor returns the identity of the first failure in the test of a later one, or "". all are those of its run. A crash
+// also follows from a failure in a subtest, or in the test around it. A data race has its own evidence, and follows from nothing.
 func (*System) Predecessor(v checker.Violation, all []checker.Violation) string {
-	first := all[slices.IndexFunc(all, func(o checker.Violation) bool { return o.Rule == v.Rule && o.Test == v.Test })]
-	if v.Rule != ruleFailed || first.Identity() == v.Identity() {
-		return ""
+	for _, o := range all {
+		isRelated := v.Rule != ruleFailed && (isInside(o.Test, v.Test) || isInside(v.Test, o.Test))
+		switch {
+		case o.Identity() == v.Identity(), v.Rule == ruleRace, v.Test == "":
+			return ""
+		case o.Rule != ruleRace && (o.Test == v.Test || isRelated):
+			return o.Identity()
+		}
 	}
-	return first.Identity()
+	return ""
 }
 
 // NeedsOtherTests reports whether a case lacks a failed assertion if only its test runs. That also holds after an interrupt.

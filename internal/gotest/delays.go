@@ -31,8 +31,8 @@ func keyOfSeed() sim.Key { return sim.MakeKey(purposeSchedule, sim.Subject{}) }
 
 func specs() []sim.Spec {
 	return []sim.Spec{{
-		Purpose: purposeDelay, Name: "delay", Fault: true, Fields: sim.FieldEpoch | sim.FieldOrdinal, Value: native.PlaceFormat{ValueFormat: sim.DelayFormat{}},
-		Doc: "a goroutine is paused; t is a hash of the test and the place in the code, # counts its passages, and ~ is a hash of the function",
+		Purpose: purposeDelay, Name: "delay", Fault: true, Fields: sim.FieldEpoch | sim.FieldOrdinal, Value: native.PlaceFormat{ValueFormat: pauseFormat{}},
+		Doc: "a goroutine is paused, or yields; t is a hash of the test and the place in the code, # counts its passages, and ~ is a hash of the function",
 	}, {
 		Purpose: purposeOnly, Name: "only-test", Class: sim.ClassSetting, Value: nameFormat{}, Doc: "the other tests do not run",
 	}, {
@@ -86,6 +86,7 @@ type plan struct {
 	// A plan has one of these. With passages, one in so many passages of each place has a delay. With places, one in so
 	// many places has a single delay.
 	passages, places uint64
+	yields           bool // see yields.go
 }
 
 // planOf draws the plan of a seed. The more delays it has, the shorter they are, so that few timeouts of tests expire.
@@ -138,11 +139,12 @@ type scheduler struct {
 	plan    plan
 	given   map[uint64][]uint64 // the passages in the lines of the case, by site
 	taken   map[uint64]bool     // the ids of sites
-	length  int64               // that the noise gives to the passage that the fates are asked about
+	drawn   sim.Value           // that the noise gives to the passage that the fates are asked about
 	passage native.Passage      // that one
 	site    *site               // its place
 	count   uint64
 
+	observer *observer        // nil without a record
 	injected map[sim.Key]bool // the delays; nil unless the run exempts timing failures
 
 	*scope   // of the current passage
@@ -154,6 +156,7 @@ func newScheduler(w *world) *scheduler {
 	s := &scheduler{world: w, given: map[uint64][]uint64{}, taken: map[uint64]bool{}, scopes: map[*native.Child]*scope{nil: {}}}
 	if longest := w.system.Flags.MaxDelay; w.config.Noisy && longest > 0 {
 		s.plan = planOf(w.config.Seed, longest)
+		s.plan.yields = s.plan.longest > 0 && w.config.Behaviour.Yields
 	}
 	if w.system.Flags.exemptsTiming() && w.trace == nil {
 		s.injected = map[sim.Key]bool{}
@@ -182,16 +185,19 @@ func (s *scheduler) noise(p sim.Purpose) sim.Noise {
 }
 
 func (s *scheduler) drawDelay(*sim.Words) sim.Value {
-	if s.length == 0 || s.world.programs.Runtime1 {
-		return sim.Value{For: s.length}
+	v := s.drawn
+	if !v.Calm() && !s.world.programs.Runtime1 {
+		v.Text = s.site.name
 	}
-	return sim.Value{For: s.length, Text: s.site.name}
+	return v
 }
 
 // Passes implements native.Scheduler.
 func (s *scheduler) Passes(p native.Passage) native.Answer {
 	s.scope = s.scopes[p.Child]
-	s.noteOrder(p)
+	if s.followsOrder() {
+		s.observer.Acts(p)
+	}
 	if s.countdowns[p.Counter].left > 0 {
 		return s.passesForTrace(p)
 	}
@@ -207,9 +213,12 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 		at = s.newSite(p.Place)
 		s.sites[key] = at
 	}
-	if s.length = 0; at.passage == at.drawn {
-		s.length = at.words.Between(1, max(1, s.plan.longest.Microseconds())) * int64(time.Microsecond)
+	s.drawn = sim.Value{}
+	if at.passage == at.drawn {
+		s.drawn.For = at.words.Between(1, max(1, s.plan.longest.Microseconds())) * int64(time.Microsecond)
 		at.drawn = s.nextDrawn(at, at.passage+1)
+	} else if s.yieldsAt(p.Place, at.passage) {
+		s.drawn.N = s.drawYield(at)
 	}
 	s.passage, s.site = p, at
 	line := sim.Disturbance{Key: sim.MakeKey(purposeDelay, sim.Subject{Epoch: at.id, Ordinal: uint32(at.passage)})}
@@ -221,7 +230,7 @@ func (s *scheduler) Passes(p native.Passage) native.Answer {
 	if at.passage = at.drawn; len(at.given) > 0 {
 		at.passage = min(at.passage, at.given[0])
 	}
-	if s.followsOrder() && passed < mostHeard {
+	if s.yieldsAt(p.Place, passed+1) || s.followsOrder() && passed < mostHeard {
 		at.passage = passed + 1
 	}
 	if answer.Unheard = none; at.passage < mostPassages {
@@ -280,6 +289,12 @@ func hashOf(parts ...any) uint64 {
 func (s *scheduler) ask(at *site, d sim.Disturbance) native.Answer {
 	if d.Value = s.world.stage.Fates.Ask(d.Key, s.world.stage.Kernel.Now(), at.function); d.Value.Calm() {
 		return native.Answer{}
+	}
+	if IsYield(d) {
+		if s.passage.Place.Operation == native.Starts {
+			return native.Answer{}
+		}
+		return native.Answer{Yield: d.Value.N, Follow: s.tell(d)}
 	}
 	s.count++
 	if s.injected != nil {

@@ -44,7 +44,8 @@ func (e *experiment) reproduce(c *scenarios.Case, empty trace, accepts func(*tra
 	return t, alone
 }
 
-func isDelay(d sim.Disturbance) bool { return d.Key.Purpose() == purposeDelay }
+// isDelay is false for a yield. Yields take no time, so all experiments keep them.
+func isDelay(d sim.Disturbance) bool { return d.Key.Purpose() == purposeDelay && !IsYield(d) }
 
 // narrowed returns a case in which only the test of the failure runs, or nil.
 func (e *experiment) narrowed(c *scenarios.Case) *scenarios.Case {
@@ -57,8 +58,9 @@ func (e *experiment) narrowed(c *scenarios.Case) *scenarios.Case {
 
 func withLines(from *scenarios.Case, lines ...sim.Disturbance) *scenarios.Case {
 	c := *from
-	c.Overrides = slices.Concat(c.Overrides, lines)
-	sim.SortDisturbances(c.Overrides)
+	c.Overrides = slices.Concat(lines, c.Overrides)
+	slices.SortStableFunc(c.Overrides, func(a, b sim.Disturbance) int { return a.Key.Compare(b.Key) })
+	c.Overrides = slices.CompactFunc(c.Overrides, func(a, b sim.Disturbance) bool { return a.Key == b.Key }) // a delay replaces a yield
 	return &c
 }
 

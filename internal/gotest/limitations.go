@@ -51,6 +51,7 @@ type limitationSubject struct {
 // setUpKernel gives the machine of a run its revision and its user, and listens for limitations.
 func (w *world) setUpKernel(a *native.Alone) {
 	w.limitations = limitations{}
+	a.EvenPorts, a.KnowsPackages = w.config.Behaviour.EvenPorts, w.config.Behaviour.KnowsPackages
 	a.RevisedSockets, a.Limited = w.config.Behaviour.RevisedSockets, w.noteLimitation
 	if w.flags.User {
 		a.User = linux.OrdinaryUser

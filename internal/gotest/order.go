@@ -1,21 +1,17 @@
 package gotest
 
-// In a run without delays, only the order of goroutines can be the cause of a failure. Two goroutines have an order where they
-// use one lock or channel. So the record gets the last such uses before each failure, and the first one that comes too late.
+// The record gets the last pairs of conflicting operations before each failure, and the first operation that comes too late.
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 
 	"raftsim/internal/engine/abi"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/run/kind"
-	"raftsim/scenarios/record"
 )
 
 const (
-	// mostHeard bounds the passages of one place that a record hears of, so that a hot loop costs little.
+	// mostHeard bounds the passages of one place that a record of runtime 1 hears of, so that a hot loop costs little.
 	mostHeard = 1 << 15
 	// A failure gets so many of the last pairs that the test begins, that it ends, and that it has no part in.
 	pairsFromTest, pairsToTest, otherPairs = 3, 1, 2
@@ -24,37 +20,21 @@ const (
 	mostWaiting = 8
 )
 
-// inProcess is the number of a goroutine, or the address of a lock or channel.
-type inProcess struct {
-	child *native.Child
-	id    uint64
-}
+// pair has two conflicting operations of two goroutines.
+type pair [2]*visit
 
-// visit is a passage with its number in the order.
-type visit struct {
-	native.Passage
-	number  int
-	process string // see scope
-	isTest  bool
-}
-
-func (v visit) goroutine() inProcess { return inProcess{child: v.Child, id: v.Goroutine} }
-func (v visit) object() inProcess    { return inProcess{child: v.Child, id: v.Object} }
-func (v visit) String() string       { return wordsOfPassage(v.Passage, v.process) }
-
-// pair has two uses of a lock or channel in a row, by two goroutines.
-type pair [2]visit
-
-// order follows the passages of a test. It is nil unless the run has a record and no delays.
+// order follows the visits of a test. It is nil unless the run has a record.
 type order struct {
-	events  *record.Writer
-	callers map[*native.Place]native.Callers
-	count   int
+	observer *observer
+	count    int
 
-	first                    map[inProcess]visit // by goroutine
-	last                     map[inProcess]visit // by lock or channel
+	first                    map[inProcess]*visit // by goroutine
+	last, lastChange         map[inProcess]*visit // by object
+	unsettled                *visit               // the newest one, which may still take its default
 	fromTest, toTest, others []pair
-	places                   []visit
+	places                   []*visit
+	channels                 map[inProcess]*channel
+	choices                  [][]*visit           // a select with several ready cases, and what has made them ready
 	panics                   map[uint64]*snapshot // by goroutine, while it runs its deferred calls
 	waiting                  []*snapshot
 }
@@ -62,15 +42,16 @@ type order struct {
 // snapshot is the order at a failure.
 type snapshot struct {
 	number int // of the last visit before it
-	before []visit
+	before []*visit
+	texts  []string // of those visits
 	late   string
 	reason string // the detail of the violation, once that is known
 	// These say that the clean-up may have started or woken a goroutine.
 	hasStarted, hasWoken bool
 }
 
-func newOrder(events *record.Writer) *order {
-	o := &order{events: events, callers: map[*native.Place]native.Callers{}, first: map[inProcess]visit{}}
+func newOrder(of *observer) *order {
+	o := &order{observer: of, first: map[inProcess]*visit{}}
 	o.begin()
 	return o
 }
@@ -79,32 +60,44 @@ func newOrder(events *record.Writer) *order {
 func (o *order) begin() {
 	if o != nil {
 		*o = order{
-			events: o.events, callers: o.callers, count: o.count, first: o.first,
-			last: map[inProcess]visit{}, panics: map[uint64]*snapshot{},
+			observer: o.observer, count: o.count, first: o.first, channels: map[inProcess]*channel{},
+			last: map[inProcess]*visit{}, lastChange: map[inProcess]*visit{}, panics: map[uint64]*snapshot{},
 		}
 	}
 }
 
-// note takes a passage.
-func (o *order) note(p native.Passage, process string) {
-	if o == nil {
-		return
-	}
-	callers, isKnown := o.callers[p.Place]
-	if !isKnown {
-		callers = p.Place.Callers()
-		o.callers[p.Place] = callers
-	}
+// note takes a visit that begins.
+func (o *order) note(v *visit) {
+	o.settle()
 	switch {
-	case p.Child != nil:
-	case callers.Panicking:
-		o.panics[p.Goroutine] = o.beforePanic(p.Goroutine)
-	case callers.Whole: // it has recovered
-		delete(o.panics, p.Goroutine)
+	case v.Child != nil:
+	case v.callers.Panicking:
+		o.panics[v.Goroutine] = o.beforePanic(v.Goroutine)
+	case v.callers.Whole: // it has recovered
+		delete(o.panics, v.Goroutine)
 	}
-	if callers.InMainModule && showsOrder(p.Place) {
-		o.count++
-		o.add(visit{Passage: p, number: o.count, process: process, isTest: runsTest(p)})
+	if v.callers.InMainModule && showsOrder(v.Place) {
+		o.unsettled = v
+	}
+	if v.cases == nil || len(o.waiting) > 0 { // after a failure, no further visit may come
+		o.settle()
+	}
+}
+
+// choose takes the end of a select. One that has waited comes after the operation that has woken it.
+func (o *order) choose(v *visit, position int) {
+	v.chosen = position
+	hasWaited := v.number > 0 && v.Place.Operation == native.Selects
+	o.settle()
+	if hasWaited {
+		o.add(v)
+	}
+}
+
+func (o *order) settle() {
+	if v := o.unsettled; v != nil {
+		o.unsettled = nil
+		o.add(v)
 	}
 }
 
@@ -116,17 +109,32 @@ func showsOrder(p *native.Place) bool {
 	return isOwn(p) && p.Operation != native.Unlocked && p.Operation != abi.SimStarted
 }
 
-func (o *order) add(v visit) {
+func (o *order) add(v *visit) {
+	o.count++
+	v.number = o.count
 	if _, has := o.first[v.goroutine()]; !has {
 		o.first[v.goroutine()] = v
 	}
-	if !o.callers[v.Place].InOtherModule { // or else they would be those of the failing assertion
-		o.places = withLatest(o.places, v, lastPlaces, func(old visit) bool { return old.Place.Name == v.Place.Name })
+	isLoad := v.callers.Commutes && v.Place.Operation == native.Atomic
+	if !v.callers.InOtherModule && !isLoad { // in another module, they would be those of the failing assertion
+		o.places = withLatest(o.places, v, lastPlaces, func(old *visit) bool { return old.Place.Name == v.Place.Name })
 	}
-	if earlier, has := o.last[v.object()]; has && v.Object != 0 && earlier.Goroutine != v.Goroutine {
-		o.addPair(pair{earlier, v})
+	for _, a := range o.observer.accessesOf(v) {
+		if a.object == 0 || a.isIdle {
+			continue
+		}
+		object := v.inItsProcess(a.object)
+		earlier := o.lastChange[object]
+		if a.changes {
+			earlier = o.last[object]
+			o.lastChange[object] = v
+		}
+		o.last[object] = v
+		if earlier != nil && earlier.Goroutine != v.Goroutine {
+			o.addPair(pair{earlier, v})
+		}
 	}
-	o.last[v.object()] = v
+	o.useChannels(v)
 	for _, s := range o.waiting {
 		s.hasStarted = s.hasStarted || v.Place.Operation == native.Starts
 		s.hasWoken = s.hasWoken || v.Place.Operation != abi.SimLock && v.Place.Operation != abi.SimReceive
@@ -146,9 +154,9 @@ func (o *order) addPair(p pair) {
 	for _, s := range o.waiting {
 		hadNotBegun := o.first[p[1].goroutine()].number > s.number
 		isOfCleanUp := p[1].isTest || s.hasStarted || s.hasWoken && !hadNotBegun
-		followsShown := slices.ContainsFunc(s.before, func(v visit) bool { return v.number == p[0].number })
+		followsShown := slices.Contains(s.before, p[0])
 		if s.late == "" && followsShown && !isOfCleanUp {
-			s.late = p[1].String()
+			s.late = o.observer.wordsOfVisit(p[1])
 			o.tell(s, s.reason)
 		}
 	}
@@ -165,21 +173,26 @@ func (o *order) now() *snapshot {
 	if o == nil {
 		return nil
 	}
-	visits, oldest := slices.Clone(o.places), o.count
+	o.settle()
+	visits := slices.Clone(o.places)
 	for _, p := range slices.Concat(o.fromTest, o.toTest, o.others) {
 		visits = append(visits, p[:]...)
 	}
-	shown := map[int]visit{}
+	visits = inOrder(visits)
 	for _, v := range visits {
-		shown[v.number], oldest = v, min(oldest, v.number)
-	}
-	for _, v := range visits {
-		if first := o.first[v.goroutine()]; first.number > oldest {
-			shown[first.number] = first
+		if first := o.first[v.goroutine()]; first.number > visits[0].number && !first.callers.Commutes {
+			visits = append(visits, first)
 		}
 	}
-	s := &snapshot{number: o.count}
-	s.before = slices.SortedFunc(maps.Values(shown), func(a, b visit) int { return cmp.Compare(a.number, b.number) })
+	left := o.leftBehind()
+	s := &snapshot{number: o.count, before: inOrder(slices.Concat(visits, slices.Concat(left...), slices.Concat(o.choices...)))}
+	for _, v := range s.before {
+		text := o.observer.wordsOfVisit(v)
+		if slices.ContainsFunc(left, func(one []*visit) bool { return one[0] == v }) {
+			text += ", and no goroutine receives that value"
+		}
+		s.texts = append(s.texts, text)
+	}
 	o.waiting = append(o.waiting[max(0, len(o.waiting)-mostWaiting+1):], s)
 	return s
 }
@@ -198,9 +211,5 @@ func (o *order) tell(s *snapshot, reason string) {
 		return
 	}
 	s.reason = reason
-	var before []string
-	for _, v := range s.before {
-		before = append(before, v.String())
-	}
-	o.events.Add(machine, kind.Order, "", "reason", reason, "passages", s.number, "before", before, "late", s.late)
+	o.observer.world.stage.Events.Add(machine, kind.Order, "", "reason", reason, "passages", s.number, "before", s.texts, "late", s.late)
 }

@@ -13,18 +13,31 @@ import (
 	"raftsim/sim"
 )
 
-// planOther prepares the system of the other runtime.
+// variant has what the behaviour of a case changes in its programs.
+type variant struct{ runtime1, guessesPackages bool }
+
+// planOther prepares the systems of the other variants.
 func (s *System) planOther() {
-	other := &System{Package: s.Package, Flags: s.Flags, Progress: s.Progress, Module: s.Module, Bundled: s.Bundled, Runtime1: !s.Runtime1}
-	s.other = sync.OnceValues(func() (*System, error) { return other, other.Compile(context.Background(), io.Discard) })
+	s.others = map[variant]func() (*System, error){}
+	for _, v := range []variant{{}, {runtime1: true}, {guessesPackages: true}} {
+		other := &System{
+			Package: s.Package, Flags: s.Flags, Progress: s.Progress, Module: s.Module, Bundled: s.Bundled, Stop: s.Stop,
+			Runtime1: v.runtime1, guessesPackages: v.guessesPackages,
+		}
+		s.others[v] = sync.OnceValues(func() (*System, error) { return other, other.Compile(context.Background(), io.Discard) })
+	}
 }
 
-// inRuntime returns the system for the runtime of a case.
+// inRuntime returns the system for the variant of a case.
 func (s *System) inRuntime(b behaviour.Behaviour) (*System, error) {
-	if b.Runtime1 == s.Runtime1 || s.other == nil {
+	if s.others == nil {
 		return s, nil
 	}
-	return s.other()
+	v := variant{runtime1: b.Runtime1, guessesPackages: s.binary.HasLookalikes && !b.KnowsPackages && !b.Runtime1}
+	if v == (variant{runtime1: s.Runtime1, guessesPackages: s.guessesPackages}) {
+		return s, nil
+	}
+	return s.others[v]()
 }
 
 // prepare is a scenarios.Description.Prepare.

@@ -42,8 +42,8 @@ type System struct {
 	Flags   Flags
 	// Verbose gives each result the output of its run.
 	Verbose bool
-	// Stop makes the first run wait for a debugger. It may be nil.
-	Stop *Stop
+	// Stop makes a run wait for a debugger. It may be nil.
+	Stop *native.Stop
 	// Halt stops each run, whichever caller has begun it. It may be nil.
 	Halt sim.Stopper
 	// Progress is called during a long build. It may be nil.
@@ -57,26 +57,15 @@ type System struct {
 	// Bundled makes Compile read a bundle, and not the source. It may be nil.
 	Bundled *Bundled
 
-	other       func() (*System, error) // see runtimes.go; nil before Compile
-	hash        atomic.Value            // a string, after Compile; runs of other packages may ask for it before
-	hasTestMain bool
-	origin      origin.Origin
-	binary      *native.Binary
-	module      moduleCopy
-	programs    []native.Program
+	guessesPackages bool                                // see build.Source
+	others          map[variant]func() (*System, error) // see runtimes.go; nil before Compile
+	hash            atomic.Value                        // a string, after Compile; runs of other packages may ask for it before
+	hasTestMain     bool
+	origin          origin.Origin
+	binary          *native.Binary
+	module          moduleCopy
+	programs        []native.Program
 }
-
-// Stop is the time from which a run waits for a debugger, before the next turn of the tests.
-type Stop struct {
-	At   time.Duration
-	Wait func(at time.Duration, pid int, program *native.Binary)
-
-	binary         *native.Binary // with debug information
-	taken, reached atomic.Bool
-}
-
-// Missed reports whether the first run has ended without the stop.
-func (s *Stop) Missed() bool { return s.taken.Load() && !s.reached.Load() }
 
 // Compile builds the tests, and reads the files of their module. It writes what limits them to notes.
 func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
@@ -84,14 +73,9 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 		return s.unpack(notes)
 	}
 	source := s.sourceIn(s.Package.Path)
-	source.Test = true
+	source.Test, source.Debug = true, s.Stop != nil
 	if s.binary, err = buildAndOpen(ctx, source); err != nil {
 		return err
-	}
-	if source.Debug = true; s.Stop != nil {
-		if s.Stop.binary, err = buildAndOpen(ctx, source); err != nil {
-			return err
-		}
 	}
 	if ignored := build.IgnoredFlags(ctx); ignored != "" {
 		fmt.Fprintf(notes, "note  %s  %s\n", s.Package.Name, ignored)
@@ -156,8 +140,10 @@ func (*System) NewVocabulary(extra ...sim.Spec) (*sim.Vocabulary, error) {
 }
 
 // CheckDisturbance implements scenarios.Protocol.
-func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, _ *scenarios.Options) error {
+func (*System) CheckDisturbance(v *sim.Vocabulary, d sim.Disturbance, o *scenarios.Options) error {
 	switch p := d.Key.Purpose(); {
+	case IsYield(d) && o.Run.Runtime < behaviour.LastRuntime:
+		return fmt.Errorf("a yield needs run.behaviour = %d", behaviour.Newest)
 	case !slices.ContainsFunc(specs(), func(own sim.Spec) bool { return own.Purpose == p }):
 		return fmt.Errorf("tests have no line %s: they have delay, only-test, without-tests, schedule, processors and clock-within", v.Spec(p).Name)
 	case p == purposeProcessors && (d.Value.N < 0 || d.Value.N > mostCPU):

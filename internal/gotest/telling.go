@@ -18,13 +18,20 @@ import (
 // followed is a delay whose overtakers the record gets.
 type followed struct {
 	line, pkg string
+	goroutine uint64 // 0 for a new one, until its first passage
+	isOver    bool
+	own       int // how many visits of that goroutine the record has
 	seen      map[use]bool
 }
 
-// use is a place with one of its locks or channels.
+// These bound the visits in a record for one delay.
+const mostOwn, mostOthers = 32, 4000
+
+// use is a place with one of its objects, and the case that it has taken.
 type use struct {
 	place  *native.Place
 	object uint64
+	chosen int
 }
 
 // tell tells of the delay of the current passage. It reports whether the process shall follow it.
@@ -36,29 +43,27 @@ func (s *scheduler) tell(d sim.Disturbance) bool {
 	if w.stage.Events == nil || len(s.followed) == native.MostFollowed {
 		return false
 	}
-	s.followed = append(s.followed, followed{line: w.stage.Vocabulary.Line(d), pkg: p.Place.Package, seen: map[use]bool{}})
-	if p.Place.Operation != native.Unlocked {
-		s.Follows(p, len(s.followed)-1, true)
+	f := followed{line: w.stage.Vocabulary.Line(d), pkg: p.Place.Package, seen: map[use]bool{}}
+	if p.Place.Operation != native.Starts {
+		f.goroutine = p.Goroutine
+		s.observer.tellVisit(&f, s.observer.visitOf(p), true) // the run may end during the delay
 	}
+	s.followed = append(s.followed, f)
 	return true
 }
 
-// followsOrder reports whether the run has a record and no delays; see order.go.
+// followsOrder is for runtime 1, which reports no operations. Without delays, its passages stand for them.
 func (s *scheduler) followsOrder() bool {
-	return s.world.stage.Events != nil && s.plan == (plan{}) && len(s.given) == 0
-}
-
-func (s *scheduler) noteOrder(p native.Passage) {
-	j := s.world.output
-	if j.order == nil && s.followsOrder() {
-		j.order = newOrder(s.world.stage.Events)
-	}
-	j.order.note(p, s.process)
+	hasDelays := s.plan != (plan{}) || len(s.given) > 0
+	return s.observer != nil && s.world.programs.Runtime1 && !hasDelays
 }
 
 // wordsOf is a record.Writer.Words for the delay of the current passage.
 func (s *scheduler) wordsOf(d sim.Disturbance) string {
 	p, length := s.passage, sentences.Roughly(time.Duration(d.Value.For))
+	if IsYield(d) {
+		return fmt.Sprintf("%s yields %s, in %s", goroutineOf(p, s.process), p.Place.Operation.When(), wordsOfPlace(p.Place))
+	}
 	if p.Place.Operation == native.Starts {
 		return fmt.Sprintf("a new goroutine%s waits %s before it begins; goroutine %d has started it in %s", s.process, length, p.Goroutine, wordsOfPlace(p.Place))
 	}
@@ -85,10 +90,6 @@ func wordsOfPlace(p *native.Place) string {
 	return module + nameOf(p)
 }
 
-func wordsOfPassage(p native.Passage, process string) string {
-	return goroutineOf(p, process) + " " + p.Place.Operation.Verb() + " in " + wordsOfPlace(p.Place)
-}
-
 func goroutineOf(p native.Passage, process string) string {
 	if runsTest(p) {
 		return fmt.Sprintf("goroutine %d%s (the test)", p.Goroutine, process)
@@ -98,14 +99,47 @@ func goroutineOf(p native.Passage, process string) string {
 
 func runsTest(p native.Passage) bool { return strings.HasPrefix(p.Function(), "testing.") }
 
-// Follows implements native.Scheduler. The record gets the first use of each place with each object.
+// Follows implements native.Scheduler. Only this tells of the end of a sleep, and which goroutine has begun late.
 func (s *scheduler) Follows(p native.Passage, delay int, own bool) {
-	s.scope = s.scopes[p.Child]
-	f, key := &s.followed[delay], use{place: p.Place, object: p.Object}
-	if !isOwn(p.Place) || f.seen[key] && !own {
+	f := &s.scopes[p.Child].followed[delay]
+	if own && f.goroutine == 0 {
+		f.goroutine, f.isOver = p.Goroutine, true
+	}
+	if p.Place.Operation == native.Wakes || s.world.programs.Runtime1 {
+		s.observer.tellVisit(f, s.observer.visitOf(p), own)
+	}
+}
+
+// noteOvertaking gives a visit to the delays that last, and to those of its own goroutine.
+func (o *observer) noteOvertaking(v *visit) {
+	all := o.scopes[v.Child].followed
+	for i := range all {
+		switch f := &all[i]; {
+		case f.goroutine == v.Goroutine:
+			f.isOver = true
+			o.tellVisit(f, v, true)
+		case !f.isOver:
+			o.tellVisit(f, v, false)
+		}
+	}
+}
+
+// tellVisit writes an event for each object of a visit. Of the other goroutines, the record gets only the first use of its kind.
+func (o *observer) tellVisit(f *followed, v *visit, own bool) {
+	isFull := own && f.own == mostOwn || !own && len(f.seen) >= mostOthers
+	if isFull || !showsOrder(v.Place) {
 		return
 	}
-	f.seen[key] = f.seen[key] || !own
-	s.world.stage.Events.Add(machine, kind.Passes, wordsOfPassage(p, s.process),
-		"line", f.line, "place", p.Place.Name, "object", p.Object, "own", own, "near", p.Place.Package == f.pkg, "wakes", p.Place.Operation == native.Wakes, "mark", -1)
+	if own {
+		f.own++
+	}
+	for _, a := range o.accessesOf(v) {
+		key := use{place: v.Place, object: a.object, chosen: v.chosen}
+		if f.seen[key] && !own {
+			continue
+		}
+		f.seen[key] = f.seen[key] || !own
+		o.world.stage.Events.Add(machine, kind.Passes, o.wordsOfVisit(v), "line", f.line, "place", v.Place.Name, "object", a.object, "reads", !a.changes,
+			"own", own, "near", v.Place.Package == f.pkg, "wakes", v.Place.Operation == native.Wakes, "mark", -1)
+	}
 }

@@ -57,6 +57,7 @@ func (p passage) resumes() time.Duration {
 }
 
 func (p passage) delayedBy(length time.Duration) passage {
+	p.line.Value.N = 0
 	p.line.Value.For = int64(max(length.Truncate(time.Microsecond), time.Microsecond))
 	return p
 }

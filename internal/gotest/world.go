@@ -88,6 +88,7 @@ func (w *world) Run(v *sim.Vocabulary, c runs.Config) (*runs.Outcome, error) {
 	}
 	if w.stage.Events != nil {
 		w.stage.Events.Words = w.delays.wordsOf
+		w.delays.observer = newObserver(w.delays)
 	}
 	w.seed = uint64(w.stage.Fates.Ask(keyOfSeed(), 0, 0).N)
 	w.clockSpan = w.stage.Fates.Ask(keyOfClock(), 0, 0).For
@@ -304,18 +305,20 @@ func (w *world) program() (native.Alone, *native.Binary) {
 	if w.trace != nil {
 		alone.Scheduler = tracer{w.delays}
 	}
-	if s.Stop == nil || s.Stop.taken.Swap(true) {
-		return alone, s.binary
+	if w.delays.observer != nil {
+		alone.Observer = w.delays.observer
 	}
-	alone.Debug = func(pid int) bool {
-		now := time.Duration(w.stage.Kernel.Now())
-		if now >= s.Stop.At && !s.Stop.reached.Load() {
-			s.Stop.reached.Store(true)
-			s.Stop.Wait(now, pid, s.Stop.binary)
-		}
-		return now >= s.Stop.At
+	if meter, ok := w.config.Bounds.Stop.(workMeter); ok {
+		alone.Worker = native.NewWorker()
+		meter.MeasureWith(alone.Worker.Used)
 	}
-	return alone, s.Stop.binary
+	alone.Debug = s.Stop.Take().For(&w.stage.Kernel, machine, s.binary)
+	return alone, s.binary
+}
+
+// workMeter is a scenarios.TestListener that wants the CPU time of the tests.
+type workMeter interface {
+	MeasureWith(used func() time.Duration)
 }
 
 func (w *world) tell(who, text string) {

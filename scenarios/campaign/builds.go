@@ -9,6 +9,7 @@ import (
 type builds struct {
 	ready []chan struct{} // by scenario; closed when it can run
 	ended chan struct{}
+	rest  func() error // may be nil
 	// These are set before ended is closed.
 	took time.Duration
 	err  error
@@ -17,6 +18,9 @@ type builds struct {
 func (t *team) startBuilds(ctx context.Context) {
 	b := &t.builds
 	b.ended = make(chan struct{})
+	if rest := t.config.BuildRest; rest != nil {
+		b.rest = func() error { return rest(ctx) }
+	}
 	if t.config.Build == nil {
 		close(b.ended)
 		return
@@ -68,6 +72,9 @@ func (c *collector) endBuilds() error {
 		t.cancel()
 	}
 	<-t.builds.ended
+	if t.builds.err == nil && t.builds.rest != nil {
+		t.builds.err = t.builds.rest()
+	}
 	switch {
 	case t.builds.err == nil, c.summary.Stopped:
 		return nil

@@ -38,6 +38,8 @@ type Config struct {
 	// Build compiles the programs beside the runs, and calls ready with each position in Scenarios. Time begins when it
 	// returns, and its error ends the campaign. It may be nil.
 	Build func(ctx context.Context, ready func(scenario int)) error
+	// BuildRest compiles what no run needs, after all runs. Its error is that of the campaign. It may be nil.
+	BuildRest func(context.Context) error
 	// StopAt has properties ("ES") and rules ("ES/two-votes-in-term"). The campaign ends with the
 	// first run that breaks one of them.
 	StopAt   []string

@@ -5,6 +5,7 @@ package campaign
 
 import (
 	"slices"
+	"time"
 
 	"raftsim/checker"
 	"raftsim/internal/report/summary"
@@ -64,7 +65,18 @@ func (c *collector) mayKeep() bool {
 	if c.keeping || len(c.queue) == 0 {
 		return false
 	}
-	return c.team.config.diagnoserOf(c.queue[0].Scenario) == nil || c.hasRoomFor(0)
+	next := c.queue[c.nextToKeep()]
+	return c.team.config.diagnoserOf(next.Scenario) == nil || c.hasRoomFor(0) && c.seedsHaveHadTheirPart(runsOfChecks*next.took)
+}
+
+// runsOfChecks is about what the class and the seed file of a failing Go test take.
+const runsOfChecks = 20
+
+// seedsHaveHadTheirPart reports whether so much work on a failing Go test may begin. It need not wait for the slow tests.
+func (c *collector) seedsHaveHadTheirPart(work time.Duration) bool {
+	const unnoticed = time.Second
+	isSearchOver := c.working == 0 || c.team.last.haveBegun.Load()
+	return isSearchOver || c.spent+work < unnoticed || c.share().isDue(work)
 }
 
 // nextToKeep returns a position in the queue.

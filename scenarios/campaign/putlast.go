@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"raftsim/checker"
 	"raftsim/internal/check/evidence"
@@ -34,7 +35,12 @@ type lastRuns struct {
 	heavy   map[string][]string // the tests, by scenario
 	waiting []*lastRun
 	probes  probes
+
+	haveBegun atomic.Bool
+	cleared   sync.Map // of testOf: tests that are not put last, although a run was stopped in them
 }
+
+type testOf struct{ scenario, name string }
 
 type lastRun struct {
 	index    uint64
@@ -116,6 +122,7 @@ func (t *team) takeLast() (j job, ok bool) {
 		return job{}, false
 	}
 	l.waiting = l.waiting[1:]
+	l.haveBegun.Store(true)
 	if watcher := t.config.Tests; watcher != nil {
 		scenario, _ := t.at(j.index)
 		watcher.BeginsLast(t.config.Scenarios[scenario])

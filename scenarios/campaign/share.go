@@ -115,7 +115,8 @@ func (c *collector) nextSearch() (at int, limit time.Duration) {
 	t, first := c.team, &c.large[0]
 	switch {
 	case !t.config.costly[first.Scenario]:
-		if !c.hasRoomFor(t.config.Shrink) {
+		holdsUpSeeds := t.config.diagnoserOf(first.Scenario) != nil && !c.seedsHaveHadTheirPart(t.config.Shrink)
+		if holdsUpSeeds || !c.hasRoomFor(t.config.Shrink) {
 			return -1, 0
 		}
 		return 0, 0

@@ -1,7 +1,7 @@
 package campaign
 
 // One Go test can keep all later ones from running. So a worker stops such a run, and makes another one whose case leaves
-// that test out. Real time chooses that case, but the case alone decides its run.
+// that test out. CPU time chooses that case, but the case alone decides its run.
 
 import (
 	"context"
@@ -46,18 +46,21 @@ type testRuns struct {
 
 // attempt is the state of the current run.
 type attempt struct {
-	limit   time.Duration // of one test; 0 for no limit
-	isProbe bool          // its failures do not count
-	without string        // see Run
-	running []runningTest // the oldest is first
-	begun   []string      // the top-level tests
-	stopped time.Time     // zero unless a limit has stopped the run
-	hangs   bool          // that limit is Config.Hang
+	limit      time.Duration        // of the CPU time during one test; 0 for no limit
+	used       func() time.Duration // returns the CPU time of the run, or its real time if the protocol does not tell
+	usedAtStop time.Duration
+	isProbe    bool          // its failures do not count
+	without    string        // see Run
+	running    []runningTest // the oldest is first
+	begun      []string      // the top-level tests
+	stopped    time.Time     // zero unless a limit has stopped the run
+	hangs      bool          // that limit is Config.Hang
 }
 
 type runningTest struct {
-	name  string
-	since time.Time
+	name       string
+	since      time.Time
+	usedBefore time.Duration
 }
 
 // make returns the result of the seed, or its preview. last is nil unless the seed has had a preview.
@@ -70,12 +73,20 @@ func (r *testRuns) make(last *lastRun) result {
 	}
 	made, wasStopped := r.run("", heavy, limit), false
 	for !r.stopped.IsZero() && !r.hangs {
-		wasStopped = true
-		culprits := r.culprits(heavy, limit)
-		if len(culprits) == 0 { // the program does not obey -test.skip
+		stoppedIn, suspects := r.running, r.suspects(heavy, limit)
+		if len(suspects) == 0 { // the program does not obey -test.skip
 			return result{index: r.index, isPreview: true, needsWhole: true}
 		}
-		heavy = t.addHeavy(r.scenario, culprits)
+		mayBeAll := len(t.config.Scenarios) == 1 && len(r.begun) == 1 && len(heavy) == 0
+		culprits := r.slowAlone(suspects, heavy, limit)
+		if len(culprits) > 0 && !(mayBeAll && r.leavesNothing(culprits)) {
+			wasStopped = true
+			heavy = t.addHeavy(r.scenario, culprits)
+			stoppedIn = nil
+		}
+		for _, test := range stoppedIn {
+			t.last.cleared.Store(testOf{scenario: r.scenario, name: test.name}, true)
+		}
 		made = r.run("", heavy, limit)
 	}
 	switch {
@@ -97,7 +108,12 @@ func (r *testRuns) afterHang() *result {
 	var made result
 	for r.hangs {
 		begun := r.begun
-		culprits := r.culprits(without, r.worker.team.config.Hang)
+		hang := r.worker.team.config.Hang
+		suspects := r.suspects(without, hang)
+		culprits := r.slowAlone(suspects, without, hang)
+		if len(culprits) == 0 { // the later tests can run only without them
+			culprits = suspects
+		}
 		if len(culprits) == 0 { // many tests have shared the time
 			culprits = except(begun, without...)
 		}
@@ -113,29 +129,40 @@ func (r *testRuns) afterHang() *result {
 	return &made
 }
 
-// culprits returns the innermost tests that have taken much of a limit in the stopped run. A parallel test may only have
-// waited for the others, so each of those runs alone.
-func (r *testRuns) culprits(without []string, limit time.Duration) []string {
-	var suspects []string
+// leavesNothing reports whether a run has no tests but these. It stops soon after another one has begun.
+func (r *testRuns) leavesNothing(tests []string) bool {
+	r.isExperiment = true
+	defer func() { r.isExperiment = false }()
+	r.run("", tests, time.Nanosecond)
+	return len(r.begun) == 0
+}
+
+// suspects returns the innermost tests that have taken much of a limit in the stopped run.
+func (r *testRuns) suspects(without []string, limit time.Duration) (suspects []string) {
 	for _, test := range r.running {
 		isLeftOut := slices.Contains(without, test.name) // and still runs, as a spec of Ginkgo does
-		if !isLeftOut && r.stopped.Sub(test.since) >= limit/2 {
+		took := r.usedAtStop - test.usedBefore
+		if r.hangs {
+			took = r.stopped.Sub(test.since)
+		}
+		if !isLeftOut && took >= limit/2 {
 			suspects = slices.DeleteFunc(suspects, func(outer string) bool { return strings.HasPrefix(test.name, outer+"/") })
 			suspects = append(suspects, test.name)
 		}
 	}
+	return suspects
+}
+
+// slowAlone lets each of several suspects run alone, because a parallel test may only have waited for the others.
+func (r *testRuns) slowAlone(suspects, without []string, limit time.Duration) (slow []string) {
 	if len(suspects) < 2 {
 		return suspects
 	}
-	var slow []string
 	for _, test := range suspects {
 		r.run(test, slices.Concat(without, except(suspects, test)), limit/2)
 		if !r.stopped.IsZero() {
 			slow = append(slow, test)
 		}
-	}
-	if len(slow) == 0 {
-		return suspects
 	}
 	return slow
 }
@@ -147,6 +174,8 @@ func except(tests []string, others ...string) []string {
 func (r *testRuns) run(only string, without []string, limit time.Duration) result {
 	t, c := r.worker.team, &r.worker.team.config
 	r.attempt = attempt{limit: limit, isProbe: only != "" || r.isExperiment, without: strings.Join(without, " ")}
+	began := time.Now()
+	r.used = func() time.Duration { return time.Since(began) }
 	r.worker.since.Store(int64(t.awake.at(time.Now())))
 	res, err := protect(func() (*scenarios.Result, error) {
 		made, err := Case(c.Catalogue, r.scenario, r.seed, c.Set)
@@ -174,12 +203,26 @@ func (r *testRuns) Stopped() bool {
 	if w.late.Load() == r.index+1 { // the request may be for an earlier run of this seed
 		r.hangs = w.team.awake.at(time.Now())-time.Duration(w.since.Load()) > w.team.config.Hang
 	}
-	isHeavy := r.limit > 0 && len(r.running) > 0 && time.Since(r.running[0].since) > r.limit
-	if r.hangs || isHeavy && r.ctx.Err() == nil {
-		r.stopped = time.Now()
+	if r.hangs || r.isHeavy() && r.ctx.Err() == nil {
+		r.stopped, r.usedAtStop = time.Now(), r.used()
 	}
 	return !r.stopped.IsZero()
 }
+
+func (r *testRuns) isHeavy() bool {
+	for _, test := range r.running {
+		if r.limit == 0 || time.Since(test.since) <= r.limit { // that clock is cheaper, and never behind
+			return false
+		}
+		if _, isCleared := r.worker.team.last.cleared.Load(testOf{scenario: r.scenario, name: test.name}); !isCleared {
+			return r.used()-test.usedBefore > r.limit
+		}
+	}
+	return false
+}
+
+// MeasureWith is called by Go tests at the start of a run.
+func (r *testRuns) MeasureWith(used func() time.Duration) { r.used = used }
 
 // Running implements scenarios.TestListener.
 func (r *testRuns) Running(tests []string) {
@@ -191,7 +234,7 @@ func (r *testRuns) Running(tests []string) {
 		if slices.ContainsFunc(r.running, func(old runningTest) bool { return old.name == test }) {
 			continue
 		}
-		r.running = append(r.running, runningTest{name: test, since: time.Now()})
+		r.running = append(r.running, runningTest{name: test, since: time.Now(), usedBefore: r.used()})
 		if !strings.Contains(test, "/") && !slices.Contains(r.begun, test) {
 			r.begun = append(r.begun, test)
 		}

@@ -198,6 +198,14 @@ func (s *Summary) correctClasses() {
 			d.Class, d.Reason = summary.Order, "it needs no long delay, and some seeds pass"
 		}
 	}
+	for _, f := range s.Findings { // no experiment has shown that a crash is more than a consequence
+		first := slices.IndexFunc(s.Kept, func(k Kept) bool { return k.Identity == f.Follows })
+		later := slices.IndexFunc(s.Kept, func(k Kept) bool { return k.Identity == f.Identity && k.Diagnosis.Class == summary.Crash })
+		if first >= 0 && later >= 0 {
+			d := &s.Kept[later].Diagnosis
+			d.Class, d.Reason = s.Kept[first].Diagnosis.Class, "in each of its runs, the test has failed before"
+		}
+	}
 }
 
 // sharesTime reports whether the search for a smaller case shares Config.Shrink with others of its class. A first try of Go

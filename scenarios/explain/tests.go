@@ -21,19 +21,28 @@ const overtakers = 4
 func (h *history) testNeeds() (all []string) {
 	var delays []record.Event
 	var longest time.Duration
+	yields := 0
 	for _, e := range h.before {
 		if e.Kind == kind.Fault {
 			delays, longest = append(delays, e), max(longest, time.Duration(e.Int("for")))
+			yields += btoi(e.Int("for") == 0)
 		}
 	}
 	switch {
 	case len(delays) == 0:
 		return []string{"No delay. The test fails always, or with the random numbers and the order of goroutines of this seed. A goroutine also loses its turn after a millisecond of work." + h.testOrder()}
 	case len(delays) > maxNeeds:
-		return []string{fmt.Sprintf("%d delays of goroutines, of at most %s.", len(delays), sentences.Roughly(longest))}
+		text := fmt.Sprintf("%s of goroutines, of at most %s", sentences.Counted(len(delays)-yields, "delay"), sentences.Roughly(longest))
+		if yields > 0 {
+			text += ", and " + sentences.Counted(yields, "yield")
+		}
+		return []string{text + "." + h.testOrder()}
 	}
 	for _, e := range delays {
 		all = append(all, fmt.Sprintf("At %s %s. %s", seconds(e.At), sim.Printable(e.Text), h.overtaking(e.Str("line"))))
+	}
+	if order := h.testOrder(); order != "" {
+		all = append(all, "The order of goroutines of this seed."+order)
 	}
 	return all
 }
@@ -50,7 +59,7 @@ func (h *history) testOrder() string {
 	if order == nil || len(order.Strs("before")) == 0 {
 		return h.firstPassages()
 	}
-	text := " These are the last uses of shared locks and channels, and the last other places, in their order:"
+	text := " These are the last conflicting operations, and the last other places, in their order:"
 	for _, passage := range order.Strs("before") {
 		text += "\n" + sim.Printable(passage) + ";"
 	}
@@ -77,17 +86,18 @@ func (h *history) firstPassages() string {
 		strings.Join(texts[max(0, len(texts)-most):], "; ") + "."
 }
 
-// overtaking names the sleeps of tests that ended during the delay of a line. It also says what others did meanwhile: at the next lock
-// or channel of the delayed goroutine that they have used, or else last in its package, or last at all.
+// overtaking says which operations during the delay of a line conflict with the next ones of its goroutine, and names the sleeps
+// of tests that ended. Without a conflict, a plain variable may be the cause, so it says how far the other goroutines have come.
 func (h *history) overtaking(line string) string {
 	var own, others, wakes []record.Event
-	for _, e := range h.before {
+	for i, e := range h.Events {
 		switch {
 		case e.Kind != kind.Passes || e.Str("line") != line:
-		case e.Int("wakes") == 1:
-			wakes = append(wakes, e)
 		case e.Int("own") == 1:
 			own = append(own, e)
+		case i >= len(h.before):
+		case e.Int("wakes") == 1:
+			wakes = append(wakes, e)
 		default:
 			others = append(others, e)
 		}
@@ -96,23 +106,52 @@ func (h *history) overtaking(line string) string {
 	if len(wakes) > 0 {
 		texts = append(texts, "During that wait, "+passages(wakes, func(*record.Event) bool { return true }))
 	}
-	for _, next := range own {
-		if same := passages(others, func(e *record.Event) bool { return e.Int("object") == next.Int("object") }); same != "" && next.Int("object") != 0 {
-			return strings.Join(slices.Insert(texts, 0, "Meanwhile, at the lock or channel that it uses next: "+same), " ")
-		}
+	if conflicts := conflictsOf(own, others); conflicts != nil {
+		return strings.Join(append(conflicts, texts...), " ")
 	}
+	others = slices.DeleteFunc(others, func(e record.Event) bool { return e.Int("reads") == 1 })
 	if len(others) > 0 {
 		near := passages(others, func(e *record.Event) bool { return e.Int("near") == 1 })
-		texts = append(texts, "Meanwhile, at other locks or channels: "+cmp.Or(near, passages(others, func(*record.Event) bool { return true })))
+		texts = append(texts, "Nothing meanwhile conflicts with its next operations. The other goroutines come this far: "+cmp.Or(near, passages(others, func(*record.Event) bool { return true })))
 	}
-	return cmp.Or(strings.Join(texts, " "), "No other goroutine passes a place meanwhile.")
+	return cmp.Or(strings.Join(texts, " "), "No other goroutine changes a lock, a channel or an atomic variable meanwhile.")
+}
+
+// conflictsOf has a text for each of the first few places of a delayed goroutine at which others have overtaken it.
+func conflictsOf(own, others []record.Event) (texts []string) {
+	const most = 3
+	for isNext := true; len(own) > 0 && len(texts) < most; isNext = false {
+		end := 1 // a select has an event for each case, before and after its choice
+		for end < len(own) && own[end].Str("place") == own[0].Str("place") {
+			end++
+		}
+		conflicts := func(other *record.Event) bool {
+			return other.Int("object") != 0 && slices.ContainsFunc(own[:end], func(e record.Event) bool {
+				return e.Int("object") == other.Int("object") && e.Int("reads")+other.Int("reads") < 2
+			})
+		}
+		same, late := passages(others, conflicts), sim.Printable(own[end-1].Text)
+		if same != "" && isNext {
+			texts = append(texts, "\nMeanwhile, at the lock, channel or variable that it uses next: "+same+" Then "+late+".")
+		} else if same != "" {
+			texts = append(texts, "\nMeanwhile, at one that it uses later: "+same+" Then "+late+".")
+		}
+		others = slices.DeleteFunc(slices.Clone(others), func(e record.Event) bool { return conflicts(&e) })
+		own = own[end:]
+	}
+	return texts
 }
 
 // passages names the last events that fit, one for each place, or returns "".
 func passages(events []record.Event, fit func(*record.Event) bool) string {
 	var places, texts []string
 	for i := range events {
-		if e := &events[i]; fit(e) && !slices.Contains(places, e.Str("place")) {
+		e := &events[i]
+		switch at := slices.Index(places, e.Str("place")); {
+		case !fit(e):
+		case at >= 0: // a select has made its choice by now
+			texts[at] = sim.Printable(e.Text)
+		default:
 			places, texts = append(places, e.Str("place")), append(texts, sim.Printable(e.Text))
 		}
 	}

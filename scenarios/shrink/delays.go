@@ -27,6 +27,7 @@ func (a *asked) Asked(k sim.Key, _ sim.Time, _ uint64) { *a = append(*a, k) }
 // fewestDelays is fewestDisturbances for such a system.
 func (s *search) fewestDelays() {
 	s.first(1, func(int) *scenarios.Case { return s.narrowed(s.best) })
+	s.keepOneKind()
 	for found := true; found && !s.over(); {
 		s.cutAfterCause()
 		delays, words := s.struckDelays(), sim.KnobWords(s.runs, "shrink.delays")
@@ -47,6 +48,21 @@ func (s *search) fewestDelays() {
 		for _, key := range keys {
 			s.shortenDelays([]sim.Key{key})
 		}
+	}
+}
+
+// keepOneKind tries the best case without its yields, which take no time, and then with only these.
+func (s *search) keepOneKind() {
+	var delays, yields []sim.Disturbance
+	for _, d := range s.struckDelays() {
+		if d.Value.For > 0 {
+			delays = append(delays, d)
+		} else {
+			yields = append(yields, d)
+		}
+	}
+	if from, kinds := s.best, [][]sim.Disturbance{delays, yields}; delays != nil && yields != nil {
+		s.first(len(kinds), func(i int) *scenarios.Case { return s.withDelays(from, kinds[i]) })
 	}
 }
 

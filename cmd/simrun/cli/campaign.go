@@ -332,7 +332,7 @@ func (a *app) checkCampaign(names []string, f *campaignFlags) (err error) {
 	f.config = campaign.Config{
 		Catalogue: a.cat, Scenarios: names, Seeds: seeds, Shard: shard, Time: f.time, Workers: f.workers, Set: f.set, Hang: f.hang,
 		StopAt: f.stopAt, KeepRuns: listedRuns, Known: known, Out: f.out, Hints: a.hints, Shrink: f.shrink, ShrinkRuns: f.shrinkRuns,
-		PutLast: f.source.PutLast, Tests: f.source.Tests, Build: f.source.Build,
+		PutLast: f.source.PutLast, Tests: f.source.Tests, Build: f.source.Build, BuildRest: f.source.BuildRest,
 	}
 	if a.subject.NoSeedFiles {
 		f.config.Out = ""

@@ -128,11 +128,27 @@ func MainOf(cat *scenarios.Catalogue, o Options, args []string, stdout, stderr i
 func typed(path, name string) string {
 	switch {
 	case strings.Contains(path, "go-build"):
-		return "go run " + mainPackage()
+		parent, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", os.Getppid())) // only Linux has it
+		return "go run " + modFileFlag(strings.Split(string(parent), "\x00")) + mainPackage()
 	case path == filepath.Base(path):
 		return name
 	}
 	return path
+}
+
+// modFileFlag returns the flag -modfile of the command line of go run or go tool with a space after it, or "".
+func modFileFlag(words []string) string {
+	for i, word := range words {
+		name, file, isJoined := strings.Cut(word, "=")
+		if name != "-modfile" && name != "--modfile" {
+			continue
+		}
+		if !isJoined && i+1 < len(words) {
+			file = words[i+1]
+		}
+		return "-modfile=" + campaign.Quoted(file) + " "
+	}
+	return ""
 }
 
 // program returns how the program is called in a command to paste.

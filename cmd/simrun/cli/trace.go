@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/command/subject"
 	"raftsim/scenarios"
 	"raftsim/scenarios/campaign"
 	"raftsim/sim"
@@ -42,6 +43,12 @@ func (a *app) listen(c *scenarios.Case, trace, story bool, stopAt, rule string, 
 	if err != nil {
 		t.releaseLog()
 		return nil, err
+	}
+	if d, ok := a.source.(subject.Debugger); ok && t.waitAt > 0 {
+		stopsProgram := d.StopBefore(t.waitAt, t.waitIn)
+		if stopsProgram {
+			t.waitAt = 0
+		}
 	}
 	switch {
 	case trace:
@@ -91,7 +98,8 @@ type lineTracer struct {
 	logged bool      // lines that the code under test logs are written
 	unlog  func()    // gives the log package its output back; nil if it has it
 
-	waitAt uint64 // the step before which the run waits for a debugger; 0 for none
+	waitIn sim.ProcID // the server of the violation at waitAt, or 0
+	waitAt uint64     // the step before which the run waits for a debugger; 0 for none
 	input  io.Reader
 	notes  io.Writer
 }
@@ -291,7 +299,8 @@ func (t *lineTracer) stopBefore(step, rule string) (err error) {
 		return errors.New("--stop-at violation: the run breaks no rule")
 	default:
 		at := slices.IndexFunc(t.broken, func(v checker.Violation) bool { return v.Signature() == checker.CurrentSignature(rule) })
-		t.waitAt = t.broken[max(at, 0)].Step
+		v := t.broken[max(at, 0)]
+		t.waitAt, t.waitIn = v.Step, sim.ProcID(v.Node)
 	}
 	return nil
 }

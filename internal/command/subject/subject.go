@@ -34,6 +34,13 @@ type Source interface {
 	Finish(*cobra.Command) error
 }
 
+// Debugger is a Source whose runs can have real processes.
+type Debugger interface {
+	// StopBefore lets the next run wait before the first turn of a server from a step on, or of any process with 0. It reports
+	// false if the subject has no real processes.
+	StopBefore(step uint64, server sim.ProcID) bool
+}
+
 // Request is what a command knows when it needs its scenarios.
 type Request struct {
 	Command *cobra.Command
@@ -55,9 +62,10 @@ type Campaign struct {
 	Quiet              bool
 	Status             *status.Board // shows the progress
 	// These are as in campaign.Config.
-	PutLast time.Duration
-	Tests   campaign.TestWatcher
-	Build   func(ctx context.Context, ready func(scenario int)) error
+	PutLast   time.Duration
+	Tests     campaign.TestWatcher
+	Build     func(ctx context.Context, ready func(scenario int)) error
+	BuildRest func(context.Context) error
 }
 
 // Subject is what a command tests.

@@ -38,3 +38,8 @@ var CSource string
 //
 //go:embed raft.go
 var RaftSource string
+
+// ActSource is the text of acts.go.
+//
+//go:embed acts.go
+var ActSource string

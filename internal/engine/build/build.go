@@ -30,26 +30,27 @@ import (
 type Source struct {
 	Dir     string // where the go command runs
 	Package string // a path such as ./server, or an import path; "" is the package in Dir
-	Debug   bool   // add debug information, and write the scripts for debuggers
+	Debug   bool   // add debug information, do not optimize local packages or the module under test, and write the scripts for debuggers
 	// The module under test is Module, or else that of Package. At most one of Version and Checkout replaces what the
 	// go.mod of Dir says about it. Without Module, Package is then built outside the module of Dir.
 	Module, Version, Checkout string
 	Require                   []string // MODULE@VERSION: with Version or Checkout, the lowest versions of dependencies
 	CountsAs                  string   // the version that code in a local folder stands for, or ""
 	// Cover builds with Go's coverage of CoverPackages, which are patterns with commas. "" is the module under test.
-	Cover          bool
-	CoverPackages  string
-	Tags           []string
-	Cgo            bool     // compile the files with C too, and link statically
-	LinkerFlags    []string // for the C linker; see CheckLinkerFlags
-	Test           bool     // build the tests of the package
-	Child          bool     // build a program that tests start
-	Race           bool     // build with Go's race detector, which runtime 1 lacks
-	ClockTakesTime bool     // each look at the clock takes a microsecond, as it always does in runtime 1
-	Runtime1       bool     // build with the overlay of older cases
-	OuterGodebug   bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
-	RaftHooks      bool     // the known Raft libraries report their snapshots, except in tests and in runtime 1
-	Env            []string // for the go command
+	Cover           bool
+	CoverPackages   string
+	Tags            []string
+	Cgo             bool     // compile the files with C too, and link statically
+	LinkerFlags     []string // for the C linker; see CheckLinkerFlags
+	Test            bool     // build the tests of the package
+	Child           bool     // build a program that tests start
+	Race            bool     // build with Go's race detector, which runtime 1 lacks
+	ClockTakesTime  bool     // each look at the clock takes a microsecond, as it always does in runtime 1
+	Runtime1        bool     // build with the overlay of older cases
+	OuterGodebug    bool     // a release gets the GODEBUG defaults of older cases, and not its own; see godebug.go
+	GuessesPackages bool     // as in older cases, a package such as database/kv counts as a part of the standard library
+	RaftHooks       bool     // the known Raft libraries report their snapshots, except in tests and in runtime 1
+	Env             []string // for the go command
 	// Binary names a finished program in place of Package. image.Source explains these fields.
 	Binary, Image, LibraryPath string
 	Include                    []string
@@ -109,6 +110,7 @@ func (b *builder) build() (*program.Executable, error) {
 
 // buildWith builds the program with changes in some of its packages.
 func (b *builder) buildWith(changes []changedPackage, all []Dependency) (*program.Executable, error) {
+	b.listPackages(all)
 	files, err := b.filesWith(changes, all)
 	if err != nil {
 		return nil, err
@@ -123,6 +125,7 @@ func (b *builder) buildWith(changes []changedPackage, all []Dependency) (*progra
 // builder runs the go command for one Source.
 type builder struct {
 	ctx          context.Context
+	packages     packageList
 	source       Source
 	dir, program string
 	env          []string
@@ -221,6 +224,10 @@ func (b *builder) overlay(files map[string]string) (string, error) {
 	var err error
 	var changed map[string]string
 	options := overlay.Options{Test: b.source.Test || b.source.Child, Race: b.source.Race, Cgo: b.source.Cgo, ClockTakesTime: b.source.ClockTakesTime}
+	options.Unoptimized = b.packages.unoptimized
+	if !b.source.GuessesPackages {
+		options.Lookalikes = b.packages.lookalikes
+	}
 	if b.source.Runtime1 {
 		changed, err = overlay.Files1(b.root, options.Test)
 	} else {
@@ -335,6 +342,7 @@ func (b *builder) link(replaced string) (*program.Executable, error) {
 	cache.Hold(kept)
 	binary := &program.Executable{
 		Path: filepath.Join(kept, "guest"), Hash: hash, Runtime1: s.Runtime1, TwoGodebugs: twoGodebugs, C: tools,
+		Packages: b.packages.isLocal, HasLookalikes: len(b.packages.lookalikes) > 0,
 		Zones: filepath.Join(b.root, "lib", "time", "zoneinfo.zip"),
 	}
 	if err := os.Link(output, binary.Path); err != nil && !errors.Is(err, os.ErrExist) {

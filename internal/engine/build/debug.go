@@ -14,7 +14,7 @@ import (
 // writeScripts tells debuggers where the source files are. The binary has only the paths of their modules.
 func (b *builder) writeScripts(binary *program.Executable) error {
 	const format = "{{with .Module}}{{if .Dir}}{{.Path}}{{with .Version}}@{{.}}{{end}} {{.Dir}}{{end}}{{end}}"
-	modules, err := b.list(false, format, "-deps", b.source.Package)
+	modules, err := b.list(false, format, "-deps", fmt.Sprint("-test=", b.source.Test), b.source.Package)
 	if err != nil {
 		return err
 	}

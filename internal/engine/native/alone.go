@@ -34,6 +34,8 @@ type Alone struct {
 	Memory   int64         // see Config
 	Output   io.Writer
 
+	EvenPorts      bool       // see sockets.Config
+	KnowsPackages  bool       // see Config
 	RevisedSockets bool       // see sockets.Config.Revised
 	User           linux.User // owns /data and /src
 	Limited        linux.LimitationListener
@@ -46,6 +48,8 @@ type Alone struct {
 	Alias       files.Alias         // of a folder among Files
 	Programs    []Program           // that tests can start, besides their own
 	Scheduler   Scheduler           // may be nil
+	Observer    Observer            // may be nil
+	Worker      *Worker             // nil for a new one
 	Watcher     Watcher             // may be nil
 	Race        func(report string) // see Config
 	Debug       func(pid int) bool  // see Config
@@ -147,7 +151,10 @@ func (a Alone) RunOn(run *stage.Run, b *Binary) (Exit, error) {
 	if err := m.assemble(a); err != nil {
 		return Exit{}, err
 	}
-	worker := NewWorker()
+	worker := a.Worker
+	if worker == nil {
+		worker = NewWorker()
+	}
 	defer worker.Close()
 	programs := append(slices.Clip(a.Programs), Program{Name: path.Base(lonePath), Folder: path.Dir(lonePath), Binary: b})
 	for start := uint64(1); ; start++ {
@@ -232,6 +239,7 @@ func (m *loneMachine) assemble(a Alone) error {
 	m.config = Config{
 		Args: append([]string{lonePath}, a.Args...), Env: append(slices.Clip(a.Env), "HOME=/data"), Dir: cmp.Or(a.Dir, "/data"), Hostname: cmp.Or(a.Hostname, "n1"),
 		Seed: a.Seed, Shuffle: true, Processors: a.Processors, Patience: a.Patience, Scheduler: a.Scheduler, Watcher: a.Watcher, Race: a.Race, Debug: a.Debug, Stop: a.Stop, Digest: k.Digest(),
+		Observer: a.Observer, KnowsPackages: a.KnowsPackages,
 		Clock:  func() (monotonic, wall int64) { return int64(k.Now()), a.date() + int64(k.Now()) },
 		Output: func(b []byte) { _, _ = a.Output.Write(b) }, ErrorOutput: a.ErrorOutput, Limited: a.Limited, Memory: a.Memory,
 		Files: files.New(files.Config{
@@ -240,7 +248,7 @@ func (m *loneMachine) assemble(a Alone) error {
 		}),
 		Sockets: sockets.New(sockets.Config{
 			Run: m.run, Proc: loneID, Address: address, Timer: loneSockets,
-			Revised: a.RevisedSockets, Limited: a.Limited,
+			Revised: a.RevisedSockets, EvenPorts: a.EvenPorts, Limited: a.Limited,
 			Locate: func(ip netip.Addr) sim.ProcID {
 				if ip == address {
 					return loneID

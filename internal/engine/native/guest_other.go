@@ -28,6 +28,7 @@ type guest struct {
 
 func newGuest() (*guest, error)          { return nil, Supported() }
 func (*guest) start(*Binary) error       { return Supported() }
+func (*guest) used() time.Duration       { return 0 }
 func (*guest) pass()                     {}
 func (*guest) await(time.Duration) Limit { return Lost }
 func (*guest) interrupt()                {}

@@ -45,6 +45,10 @@ type Config struct {
 	// Restarts is how many processes the machine has had before. The first one has the id 100, and the next 899
 	// have other ids of three digits.
 	Restarts uint64
+	// KnowsPackages takes the owner of a place from program.Executable.Packages, and not from the path of its package.
+	KnowsPackages bool
+	// Observer may be nil. It needs a Scheduler.
+	Observer Observer
 	// HidesKernel is called when the process asks for routes, or uses a file of /proc or /sys that is not a basic one. With
 	// true, those are missing. It may be nil.
 	HidesKernel func() bool

@@ -89,6 +89,7 @@ func (p *Process) placeAt(at frames) *Place {
 	for i, address := range at.callers {
 		at.callers[i] = p.code.inTable(address)
 	}
+	at.knowsPackages = p.config.KnowsPackages
 	place, err := placesOf(p.binary).find(p.binary, at)
 	if err != nil {
 		p.end(Exit{Err: fmt.Errorf("the symbols of %s cannot be read: %w", p.binary.Path, err)})
@@ -98,19 +99,21 @@ func (p *Process) placeAt(at frames) *Place {
 
 // frames are the return addresses of a goroutine, from the innermost one on. Those that it lacks are 0.
 type frames struct {
-	callers      [abi.SimFrames]uint64
-	disk, writes bool
-	operation    Operation
+	callers       [abi.SimFrames]uint64
+	disk, writes  bool
+	operation     Operation
+	knowsPackages bool // see Config
 }
 
 // places names the places of one binary. All workers share it.
 type places struct {
-	mu      sync.Mutex
-	symbols *symbols.Table
-	lines   *gosym.Table // only for runtime 1
-	modules []string
-	known   map[frames]*Place
-	objects map[objectKey]*symbols.Object
+	mu       sync.Mutex
+	symbols  *symbols.Table
+	lines    *gosym.Table // only for runtime 1
+	modules  []string
+	packages map[string]bool // see program.Executable
+	known    map[frames]*Place
+	objects  map[objectKey]*symbols.Object
 
 	ownModules []string               // the main module, and the one under test
 	writers    []Writer               // nil until they are needed
@@ -156,6 +159,7 @@ func (ps *places) read(b *Binary) error {
 		return err
 	}
 	ps.modules = []string{"main", cmp.Or(info.Main.Path, "main"), symbols.PackageC}
+	ps.packages = b.Packages
 	ps.objects = map[objectKey]*symbols.Object{}
 	ps.ownModules = []string{info.Main.Path, b.Module}
 	ps.stacks = map[string][]writeStep{}
@@ -183,16 +187,41 @@ const (
 // name returns nil for no place. A test binary of Go 1.26 does not list its dependencies. There a place belongs to the main module if
 // that is near, and otherwise to any module.
 func (ps *places) name(at frames) *Place {
-	if place := ps.nameAmong(at, ps.inModule); place == nil || place.Direct {
+	isOwn := ps.looksLikeModule
+	if at.knowsPackages {
+		isOwn = ps.inAnyModule
+	}
+	isNear := func(pkg string) bool { return ps.inModule(pkg) && isOwn(pkg) }
+	if place := ps.nameAmong(at, isNear); place == nil || place.Direct {
 		return place
 	}
-	return ps.nameAmong(at, ps.inAnyModule)
+	return ps.nameAmong(at, isOwn)
 }
 
+// inAnyModule guesses only for a program that is not from a module.
 func (ps *places) inAnyModule(pkg string) bool {
+	if len(ps.packages) == 0 {
+		return ps.looksLikeModule(pkg)
+	}
+	_, isListed := ps.packages[importPathOf(pkg)]
+	return isListed || pkg == "main" || pkg == symbols.PackageC
+}
+
+// isOfRelease reports whether a frame is in a dependency whose source is not in a local folder.
+func (ps *places) isOfRelease(f symbols.Frame) bool {
+	module, version, hasVersion := strings.Cut(path.Dir(f.File), "@")
+	_, folder, _ := strings.Cut(version, "/")
+	return hasVersion && !ps.packages[path.Join(module, folder)]
+}
+
+// looksLikeModule is the guess of older cases.
+func (ps *places) looksLikeModule(pkg string) bool {
 	host, _, _ := strings.Cut(pkg, "/")
 	return ps.inModule(pkg) || strings.Contains(host, ".")
 }
+
+// importPathOf undoes how the linker writes the last dot of a path.
+func importPathOf(pkg string) string { return strings.ReplaceAll(pkg, "%2e", ".") }
 
 func (ps *places) nameAmong(at frames, isOwn func(pkg string) bool) *Place {
 	var own, standard []symbols.Frame
@@ -226,7 +255,7 @@ func (ps *places) nameAmong(at frames, isOwn func(pkg string) bool) *Place {
 		own = standard
 	}
 	named := namedFrames(own, at.disk)
-	if at := slices.IndexFunc(own, func(f symbols.Frame) bool { return !strings.Contains(f.File, "@v") }); at >= named && place.Package != "" {
+	if at := slices.IndexFunc(own, func(f symbols.Frame) bool { return !ps.isOfRelease(f) }); at >= named && place.Package != "" {
 		place.Caller = nameOfFrame(own[at])
 	}
 	if own = own[:min(len(own), named)]; len(own) == 0 {
@@ -309,7 +338,7 @@ func shortName(function string) string {
 }
 
 func (ps *places) inModule(pkg string) bool {
-	pkg = strings.ReplaceAll(pkg, "%2e", ".") // as the linker writes the last dot of a path
+	pkg = importPathOf(pkg)
 	for _, m := range ps.modules {
 		if rest, ok := strings.CutPrefix(pkg, m); ok && (rest == "" || rest == "_test" || rest[0] == '/') {
 			return true

@@ -30,6 +30,7 @@ type DeepScheduler interface{ WantsAllCallers() bool }
 // Answer says what happens at a passage.
 type Answer struct {
 	Delay   time.Duration
+	Yield   int64 // in place of a delay: the new rank of the goroutine, from 1 to abi.SimLastRank
 	Unheard int64 // so many passages of the place follow without a call
 	Follow  bool  // for at most MostFollowed delays; it does not change the run
 }
@@ -100,7 +101,13 @@ func (p *Process) inTest(c *call) int64 {
 		clear(p.counters)
 		seed := s.BeginsTest(child)
 		p.config.Sockets.SeedPorts(seed)
+		if p.config.Observer != nil {
+			p.putWords(c.Args[2], 1)
+		}
 		return int64(seed >> 1) // a negative result is an error number
+	case abi.SimOffers, abi.SimIsReady, abi.SimChooses:
+		p.config.Observer.Selects(selectStepOf(c, child))
+		return 0
 	case overlay.SimShows:
 		if child == nil {
 			p.config.Output(words[:min(uint64(c.Args[2]), uint64(len(words)))])
@@ -123,6 +130,12 @@ func (p *Process) inTest(c *call) int64 {
 		Place: p.placeAt(at), Child: child, Goroutine: uint64(word(words, abi.SimWordGoroutine)), Object: uint64(word(words, abi.SimWordObject)),
 		start: uint64(word(words, abi.SimWordFunction)), places: placesOf(p.binary), At: time.Duration(p.now - uptime),
 	}
+	if c.Args[1] == abi.SimActs {
+		if passage.Place != nil {
+			p.config.Observer.Acts(passage)
+		}
+		return 0
+	}
 	if c.Args[1] == abi.SimFollows {
 		if passage.Place != nil {
 			s.Follows(passage, int(c.Args[2]/2), c.Args[2]%2 == 1)
@@ -141,10 +154,15 @@ func (p *Process) inTest(c *call) int64 {
 		}
 		answer = s.Passes(passage)
 	}
-	if p.putWords(c.Args[2], answer.Unheard); answer.Follow {
-		return int64(answer.Delay) | abi.SimFollow
+	p.putWords(c.Args[2], answer.Unheard)
+	result := int64(answer.Delay)
+	if answer.Yield > 0 {
+		result = answer.Yield | abi.SimYields
 	}
-	return int64(answer.Delay)
+	if answer.Follow {
+		result |= abi.SimFollow
+	}
+	return result
 }
 
 // counterOf returns the address at which the guest counts the passages of a place. Several chains of callers can be

@@ -43,6 +43,7 @@ type Worker struct{ *crew }
 type crew struct {
 	guests []*guest
 	pin    pin
+	used   time.Duration // by the guests that have ended
 }
 
 // NewWorker returns a worker without guests.
@@ -66,12 +67,22 @@ func (c *crew) dismiss(g *guest) (how string) {
 	if i := slices.Index(c.guests, g); i >= 0 {
 		c.guests = slices.Delete(c.guests, i, i+1)
 		g.coverage.Collect(g.pid)
+		c.used += g.used()
 		how = g.end()
 	}
 	if len(c.guests) == 0 {
 		c.pin.release()
 	}
 	return how
+}
+
+// Used returns the CPU time of all its processes so far.
+func (w *Worker) Used() time.Duration {
+	sum := w.used
+	for _, g := range w.guests {
+		sum += g.used()
+	}
+	return sum
 }
 
 // Start makes a process, which is due at once. It runs no code of the program.

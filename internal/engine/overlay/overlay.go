@@ -23,6 +23,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 
 	"raftsim/internal/engine/abi"
@@ -113,6 +114,10 @@ type Options struct {
 	Test bool // for Go tests, and the programs that they start
 	Race bool // with Go's race detector
 	Cgo  bool // with C code
+	// Lookalikes are the packages of modules whose paths begin like those of the library, such as database/kv.
+	Lookalikes []string
+	// Unoptimized are the packages whose variables a debugger must read.
+	Unoptimized []string
 	// ClockTakesTime makes each look at the clock take a tick, so a further one moves the run.
 	ClockTakesTime bool
 }
@@ -139,7 +144,7 @@ func Files(goroot string, o Options) (map[string]string, error) {
 	l.declare("simrandom.go", []string{"internal/runtime/maps"}, "simMapOffset(uint32) uint64")
 	l.declare("simrandom.go", []string{"crypto/internal/sysrand"}, "simFill([]byte)")
 	l.shareSeedOfMaps()
-	l.listPackages()
+	l.listPackages(o.Lookalikes)
 	l.addPlaces()
 	l.addHolders()
 	if o.Race {
@@ -194,7 +199,10 @@ func (l *library) shareSeedOfMaps() {
 }
 
 // listPackages tells the runtime which packages are those of the library.
-func (l *library) listPackages() {
+func (l *library) listPackages(lookalikes []string) {
+	for _, pkg := range lookalikes {
+		l.insert(change{"runtime/simnames.go", "func simOwnerOf(", fmt.Sprintf("if pkg == %q { return simProgram }", pkg)})
+	}
 	tops, err := standardFolders(l.source)
 	l.err = cmp.Or(l.err, err)
 	const function = "\nfunc simIsStandard(top string) bool {\n\tswitch top {\n\tcase \"%s\":\n\t\treturn true\n\t}\n\treturn false\n}\n"
@@ -210,4 +218,13 @@ func standardFolders(source string) (tops []string, err error) {
 		}
 	}
 	return tops, err
+}
+
+// LookalikesAmong returns the Options.Lookalikes among some packages of modules.
+func LookalikesAmong(goroot string, packages []string) []string {
+	tops, _ := standardFolders(filepath.Join(goroot, "src")) // Files reports the error
+	return slices.DeleteFunc(slices.Clone(packages), func(pkg string) bool {
+		top, _, _ := strings.Cut(pkg, "/")
+		return !slices.Contains(tops, top)
+	})
 }

@@ -18,10 +18,17 @@ func CompilerFlags(goroot string, o Options) []string {
 	if o.Race {
 		common = "-race "
 	}
-	flags := []string{"-gcflags=all=" + common + "-d=ssa/intrinsics/off"}
+	ofModules := common + "-d=ssa/intrinsics/off"
+	flags := []string{"-gcflags=all=" + ofModules}
 	tops, _ := standardFolders(filepath.Join(goroot, "src")) // Files reports the error
 	for _, top := range tops {                               // go test of Go 1.27 misses the pattern std
 		flags = append(flags, "-gcflags="+top+"/...="+strings.TrimSpace(common))
+	}
+	for _, pkg := range o.Lookalikes {
+		flags = append(flags, "-gcflags="+pkg+"="+ofModules)
+	}
+	for _, pkg := range o.Unoptimized { // without inlining, places would have other callers, so there is no -l
+		flags = append(flags, "-gcflags="+pkg+"=-N "+ofModules)
 	}
 	return flags
 }

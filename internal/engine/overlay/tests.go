@@ -38,6 +38,8 @@ func (l *library) addTests() {
 	l.files["runtime/simdeadlocks.go"] = textOf("deadlocks.go")
 	l.addPrograms()
 	l.addFailures()
+	l.addYields()
+	l.addActs()
 	l.insert(
 		place("sync/waitgroup.go", "func (wg *WaitGroup) Add(", "wg", abi.SimWaitGroup),
 		place("net/net.go", "func (c *conn) Write(", "c", abi.SimSystemCall),
@@ -84,5 +86,32 @@ func (l *library) addPrograms() {
 	l.replace(
 		change{"syscall/exec_unix.go", "return 0, Exec(argv0, nil, nil)", "return simStartProgram(argv0, argv, attr)"},
 		change{"os/exec/exec.go", "syscall.Exec(c.Path, nil, nil)", "if errors.Is(c.Err, ErrNotFound) { c.Err = nil }"},
+	)
+}
+
+func (l *library) addYields() {
+	const order, delays = "runtime/simorder.go", "if gp := getg(); length > 0 {"
+	l.files["runtime/simyields.go"] = textOf("yields.go")
+	l.replace(
+		change{"runtime/simplaces.go", delays, "if length&SimYields != 0 { simYield(length &^ SimYields) } else " + delays},
+		change{order, "case s.system && simCollecting:", "case simYieldRank > 0: simRankYield(&s.simReadiness, slice); case s.system && simCollecting:"},
+		before(order, "gp := simReadyHeap.ptr()", "if simRedraw != 0 { simDrawAgain() }"),
+	)
+}
+
+// addActs reports the operations of goroutines, for a record.
+func (l *library) addActs() {
+	const selects, channels, pc = "runtime/select.go", "runtime/chan.go", "sys.GetCallerPC()"
+	const triesSend, triesReceive = "chansend(c, elem, false, " + pc + ")", "chanrecv(c, elem, false)"
+	const tellsCases, tellsTry = "simTellCases(" + pc + ", cas0, nsends, nrecvs, ", "; simTellTry(" + pc + ", c, selected); return"
+	l.files["runtime/simacts.go"] = textOf("acts.go")
+	l.files["runtime/simactsabi.go"] = strings.Replace(abi.ActSource, "package abi", "package runtime", 1)
+	l.replace(
+		after("runtime/simplaces.go", "simStandStill(simPass(p, first, kind, object, operation))", "; simTellAct(p, first, kind, object, operation)"),
+		before(selects, callAt("nil", abi.SimSelect), tellsCases+"false)"),
+		before(selects, "var casi int", tellsCases+"true)"),
+		before(selects, "return casi, recvOK", "simTellChoice("+pc+", casi)"),
+		change{channels, "return " + triesSend, "selected = " + triesSend + tellsTry},
+		change{channels, "return " + triesReceive, "selected, received = " + triesReceive + tellsTry},
 	)
 }

@@ -11,6 +11,10 @@ type Executable struct {
 	C        CTools `json:",omitzero"` // zero for a program without C
 	// TwoGodebugs says that the GODEBUG defaults of its source depend on behaviour.Behaviour.OwnGodebug.
 	TwoGodebugs bool
+	// Packages has each Go package outside the standard library. It says whether its source is in a local folder, and not in a release.
+	Packages map[string]bool `json:",omitempty"`
+	// HasLookalikes says that the program depends on build.Source.GuessesPackages.
+	HasLookalikes bool `json:",omitempty"`
 	// Module is the module under test. In a local folder, its Version is "" unless the user has named one.
 	Module, Version string
 	// CoverFolders has the source folder of each package, by import path. It is nil without coverage counters.

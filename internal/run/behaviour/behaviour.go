@@ -53,6 +53,8 @@ type Behaviour struct {
 	TestsHavePath  bool // Go tests have a PATH
 	FewTestFlags   bool // Go tests get no flags that only have their defaults
 	MapsCache      bool // the fault read-error does not fail mmap
+	EvenPorts      bool // a drawn port for UDP can be even
+	KnowsPackages  bool // the build says which packages are not of the standard library; older cases guess that from their paths
 	SnapshotHooks  bool // the known Raft libraries report their snapshots
 
 	// The course of a run.
@@ -73,6 +75,7 @@ type Behaviour struct {
 	SureFaults     bool // half of the seeds of any server get the faults of nemesis/surefaults.go
 	BroadSweep     bool // the profile sweep tells kinds of files apart, kills servers, and can hit all at one crash point
 	WritePoints    bool // a write to a file is a crash point
+	Yields         bool // goroutines of Go tests yield at the first passages of each place
 	Snapshots      bool // seeds have bulk writes and time jumps, and aim at snapshots and at forwarded requests
 }
 
@@ -113,6 +116,9 @@ func Of(k Keys) Behaviour {
 		CleanLines:      k.Version >= 2,
 		Rereads:         k.Version >= 2,
 		WritesToReread:  k.Version >= 3,
+		EvenPorts:       k.Version >= 3,
+		KnowsPackages:   k.Version >= 3,
+		Yields:          k.Version >= 3 && k.Runtime >= 2,
 		SnapshotHooks:   k.Version >= 2,
 		WritePoints:     k.Version >= 2,
 		Snapshots:       k.Version >= 2,

@@ -163,10 +163,10 @@ func (p *packer) program(ctx context.Context, name string, source build.Source) 
 	for _, hooks := range []bool{source.RaftHooks, b.Hooked} {
 		same := source
 		same.RaftHooks = hooks
-		p.Programs[keyOf(same)] = packed
-		if !b.TwoGodebugs {
-			same.OuterGodebug = !same.OuterGodebug
-			p.Programs[keyOf(same)] = packed
+		for _, same.OuterGodebug = range valuesOf(source.OuterGodebug, b.TwoGodebugs) {
+			for _, same.GuessesPackages = range valuesOf(source.GuessesPackages, b.HasLookalikes) {
+				p.Programs[keyOf(same)] = packed
+			}
 		}
 	}
 	return b, nil
@@ -237,4 +237,12 @@ func (b *Bundled) lacks(s build.Source) error {
 	}
 	return fmt.Errorf("the bundle has no build of %s: it has %s; use those flags, or make another bundle",
 		cmp.Or(s.Version, "the folder "+cmp.Or(s.Checkout, s.Dir)), b.bundle.Subject)
+}
+
+// valuesOf returns the values of a field of a source that give one program.
+func valuesOf(field, matters bool) []bool {
+	if matters {
+		return []bool{field}
+	}
+	return []bool{false, true}
 }

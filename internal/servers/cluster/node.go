@@ -121,7 +121,7 @@ func (w *world) addNode(id sim.ProcID) *node {
 	})
 	n.sockets = sockets.New(sockets.Config{
 		Run: &w.stage, Proc: id, Address: clusterfile.AddressOf(id), Locate: w.locate, Timer: eventSockets, Sent: n.sent,
-		Revised: w.switches.RevisedSockets,
+		Revised: w.switches.RevisedSockets, EvenPorts: w.switches.EvenPorts,
 	})
 	w.stage.Host(id, n)
 	w.nodes = append(w.nodes, n)
@@ -247,15 +247,16 @@ func (n *node) processConfig(l *life) native.Config {
 	c := native.Config{
 		Args: []string{path.Join("/usr/bin", n.role.Name)}, Dir: "/data", Hostname: name, Seed: random.Next(), Shuffle: schedule != 0,
 		Files: n.files, Sockets: n.sockets, Digest: w.stage.Kernel.Digest(), Patience: w.system.patience,
-		Clock:       func() (monotonic, wall int64) { now := n.now(); return now, n.booted + now },
-		Output:      func(b []byte) { n.written(l, b) },
-		Devices:     func(path string) linux.Description { return w.workload.Open(n.Proc, path) },
-		Alive:       func() bool { return n.Death == stage.Alive },
-		Note:        n.noteListener(),
-		HidesKernel: w.hidesKernel,
-		Memory:      n.role.Memory,
-		LastBoot:    n.lastBoot,
-		Phase:       time.Duration(n.Proc) * phasesApart % time.Microsecond,
+		Clock:         func() (monotonic, wall int64) { now := n.now(); return now, n.booted + now },
+		Output:        func(b []byte) { n.written(l, b) },
+		Devices:       func(path string) linux.Description { return w.workload.Open(n.Proc, path) },
+		Alive:         func() bool { return n.Death == stage.Alive },
+		Note:          n.noteListener(),
+		KnowsPackages: w.switches.KnowsPackages,
+		HidesKernel:   w.hidesKernel,
+		Memory:        n.role.Memory,
+		LastBoot:      n.lastBoot,
+		Phase:         time.Duration(n.Proc) * phasesApart % time.Microsecond,
 	}
 	// Libraries seed random numbers with the process id. So a stored case without this line keeps the id, and its run.
 	if n.lives > 1 && !n.runsSteps() && w.switches.NewID(n.Proc, n.lives, w.stage.Kernel.Now()) {

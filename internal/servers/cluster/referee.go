@@ -181,12 +181,11 @@ func (w *world) limitWork() {
 	}
 	w.noteStandstill()
 	v := checker.Violation{Property: checker.Bound, Rule: "busy-without-answers", Node: uint64(server)}
-	v.Step, v.At = w.stage.Kernel.Steps(), int64(w.stage.Kernel.Now())
 	v.Against = checker.Evidence{Kind: kind.Started, Node: v.Node}
 	v.Parts.Advice = ". If no loop spins there, raise work under [faults] in " + w.file.Name()
 	v.Detail = fmt.Sprintf("the programs have worked for %v of virtual time, and no client got an answer meanwhile; %s did %d%% of that work%s",
 		w.file.Work, stage.NameOf(busiest.Proc), 100*busiest.worked/sum, v.Parts.Advice)
-	w.stage.Findings.Add(v)
+	w.add(v)
 	w.finish()
 }
 

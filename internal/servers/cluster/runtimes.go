@@ -18,14 +18,15 @@ import (
 )
 
 // variant has what the options of a case change in its programs. New cases have the zero value.
-type variant struct{ runtime1, outerGodebug, unhooked bool }
+type variant struct{ runtime1, outerGodebug, unhooked, guessesPackages bool }
 
 func variantOf(b behaviour.Behaviour) variant {
-	return variant{runtime1: b.Runtime1, outerGodebug: !b.OwnGodebug, unhooked: !b.SnapshotHooks}
+	return variant{runtime1: b.Runtime1, outerGodebug: !b.OwnGodebug, unhooked: !b.SnapshotHooks, guessesPackages: !b.KnowsPackages}
 }
 
 func (v variant) apply(source build.Source) build.Source {
 	source.Runtime1, source.OuterGodebug = v.runtime1, v.outerGodebug
+	source.GuessesPackages = v.guessesPackages
 	source.RaftHooks = source.RaftHooks && !v.unhooked
 	return source
 }
@@ -57,6 +58,9 @@ func (s *System) inVariant(v variant) (*System, error) {
 	if !s.twoGodebugs {
 		v.outerGodebug = s.outerGodebug
 	}
+	if !s.hasLookalikes {
+		v.guessesPackages = s.guessesPackages
+	}
 	if hooksChangeNothing := !s.unhooked && !s.hasHooks; hooksChangeNothing {
 		v.unhooked = false
 	}
@@ -71,7 +75,7 @@ func (s *System) inVariant(v variant) (*System, error) {
 		}
 	}
 	other := &System{Progress: s.Progress, file: s.file, serverArgs: s.serverArgs, patience: s.patience, types: s.types, variant: v}
-	other.supplier = s.supplier
+	other.supplier, other.stop = s.supplier, s.stop
 	err := other.compilePrograms(context.Background())
 	s.others.all = append(s.others.all, otherVariant{other, err})
 	return other, err

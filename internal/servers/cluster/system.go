@@ -40,12 +40,13 @@ type System struct {
 	build        string
 	origin       origin.Origin
 	patience     time.Duration // see native.Config; only tests set it
-	stop         *Stop         // nil without a debugger
+	stop         *native.Stop  // nil without a debugger
 
-	variant                    // of binaries
-	twoGodebugs bool           // some program depends on variant.outerGodebug
-	hasHooks    bool           // some program has hooks in a Raft library
-	others      *otherVariants // nil before Compile
+	variant                      // of binaries
+	twoGodebugs   bool           // some program depends on variant.outerGodebug
+	hasLookalikes bool           // some program depends on variant.guessesPackages
+	hasHooks      bool           // some program has hooks in a Raft library
+	others        *otherVariants // nil before Compile
 
 	deferred func() (*System, error) // if not nil, binaries lacks the upgrades; see DeferUpgrades
 }
@@ -80,9 +81,6 @@ func (s *System) Compile(ctx context.Context) error {
 	s.settleVersions()
 	s.readOrigin()
 	s.others = new(otherVariants)
-	if s.stop != nil {
-		return s.stop.compile(ctx, s.file, s.variant)
-	}
 	return nil
 }
 
@@ -98,6 +96,7 @@ func (s *System) compilePrograms(ctx context.Context) error {
 			}
 		}
 		for _, source := range r.Builds {
+			source.Debug = s.mayStop(r)
 			b, err := s.compile(ctx, r.Name, withHooks(f, r, source))
 			if err != nil {
 				return fmt.Errorf("%s:%d: %s: %w", f.Path, r.Line, r.Name, err)

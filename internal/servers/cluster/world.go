@@ -25,6 +25,7 @@ import (
 
 // world runs cases, one at a time. It implements scenarios.World.
 type world struct {
+	debugStop *native.Stop // nil unless this run waits for a debugger
 	faults.Basic
 	stage.Links
 

@@ -80,7 +80,7 @@ func (ps *ports) take(k *Socket, a netip.AddrPort) bool {
 		ps.add(k, a)
 		return true
 	}
-	if port, ok := k.stack.drawPort(); ok {
+	if port, ok := k.stack.drawPort(ps); ok {
 		ps.add(k, netip.AddrPortFrom(a.Addr(), port))
 		return true
 	}
@@ -91,9 +91,9 @@ func (ps *ports) take(k *Socket, a netip.AddrPort) bool {
 // packet has the port of its listener.
 func (s *Stack) SeedPorts(seed uint64) { s.portWords = sim.KnobWords(seed, "ephemeral ports") }
 
-// drawPort returns a port that is free for TCP and UDP. As on Linux, it is odd. Programs close such a port and bind it
+// drawPort returns a port that is free for TCP and UDP. As on Linux, one for TCP is odd. Programs close such a port and bind it
 // later, so no other socket gets it for a long time.
-func (s *Stack) drawPort() (port uint16, ok bool) {
+func (s *Stack) drawPort(of *ports) (port uint16, ok bool) {
 	const tries, mostReserved = 16, 4096
 	if !s.config.Revised {
 		return 0, false
@@ -102,7 +102,10 @@ func (s *Stack) drawPort() (port uint16, ok bool) {
 		s.reserved = make(map[uint16]bool)
 	}
 	for range tries {
-		port = uint16(firstEphemeral+s.portWords.Below(ephemerals)) | 1
+		port = uint16(firstEphemeral + s.portWords.Below(ephemerals))
+		if of != &s.udpPorts || !s.config.EvenPorts {
+			port |= 1
+		}
 		if !s.reserved[port] && len(s.tcpPorts.holders[port]) == 0 && len(s.udpPorts.holders[port]) == 0 {
 			s.reserved[port] = true
 			return port, true

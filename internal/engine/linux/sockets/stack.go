@@ -27,6 +27,8 @@ type Config struct {
 	Label func(kind uint8, number uint64) network.Label
 	// SlowLoopback sends TCP segments within the machine through the network, too. So they take time.
 	SlowLoopback bool
+	// EvenPorts lets a drawn port for UDP be even, as on Linux.
+	EvenPorts bool
 	// Revised adds what older cases must not see: IPv6, drawn ports, control messages, timeouts and SO_PEERCRED.
 	Revised bool
 	Limited linux.LimitationListener

@@ -1,0 +1,32 @@
+package build
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"raftsim/internal/engine/overlay"
+)
+
+// packageList is what the go command says about the packages of a program outside the standard library.
+type packageList struct {
+	isLocal                 map[string]bool
+	lookalikes, unoptimized []string // see overlay.Options
+}
+
+// listPackages takes the dependencies, or nil if they are not known yet.
+func (b *builder) listPackages(all []Dependency) {
+	if all == nil {
+		all, _ = b.dependencies() // the compiler says better what is wrong
+	}
+	s, l := b.source, packageList{isLocal: map[string]bool{}}
+	for _, d := range all {
+		l.isLocal[d.ImportPath] = d.Module.release() == ""
+		isUnderTest := d.Module.Path == s.Module || strings.HasPrefix(s.Package+"/", d.Module.Path+"/")
+		if s.Debug && (isUnderTest || l.isLocal[d.ImportPath]) {
+			l.unoptimized = append(l.unoptimized, d.ImportPath)
+		}
+	}
+	l.lookalikes = overlay.LookalikesAmong(b.root, slices.Sorted(maps.Keys(l.isLocal)))
+	b.packages = l
+}
