@@ -1,6 +1,6 @@
 # The finite checks that take too long for .ci/run. .ci/prerelease makes them with fixed seeds, and .ci/nightly with new ones.
 
-checks=(cross release full test grid kill ext4 32bit wasm race arm64 servers packages findings scripts bench cifiles slurm gitlab kubernetes)
+checks=(cross release full test grid kill ext4 32bit wasm race arm64 servers gotools packages findings scripts bench cifiles slurm gitlab kubernetes)
 test_limit=2h # of each package
 seeds=${RAFTSIM_DIGEST_SEEDS:-1000}
 
@@ -66,6 +66,15 @@ stage_test() {
 stage_grid() {
 	has_native "the grid" || return 0
 	go test -timeout="$test_limit" -run '^TestGrid$' ./internal/dev/grid
+}
+
+# stage_gotools uses the command test with Delve and with gotestsum.
+stage_gotools() {
+	has_native "Delve and gotestsum" || return 0
+	build simrun
+	GOBIN=$work go install github.com/go-delve/delve/cmd/dlv@v1.27.2
+	GOBIN=$work go install gotest.tools/gotestsum@v1.13.0
+	RAFTSIM_GO_TOOLS=$work go test -timeout=20m -run '^(TestDelve|TestGotestsum)' ./internal/command
 }
 
 stage_kill() { RAFTSIM_KILL_ROUNDS=${RAFTSIM_KILL_ROUNDS:-100} go test -timeout="$test_limit" ./raft/server -run TestKilledMembers; }

@@ -106,6 +106,7 @@ func (d *debugging) wait(proc sim.ProcID, at time.Duration, pid int, program *na
   gdb -p %[2]d -x %[5]s
 
 Set breakpoints there, and continue. Then press Enter here.
+This build is not optimized, so its run has another digest.
 `, name, pid, at, quoted(delve), quoted(gdb))
 	_, _ = bufio.NewReader(keyboard).ReadString('\n') // the end of the input lets the run go on too
 }

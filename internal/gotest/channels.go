@@ -1,22 +1,25 @@
 package gotest
 
-// A select can cause a failure long before that shows: it takes one of two ready cases, or it leaves a value behind.
+// A select can cause a failure long before that shows: it takes one of two ready cases, it leaves a value behind, or
+// another goroutine takes its value.
 
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"raftsim/internal/engine/native"
 )
 
-// A failure gets so many of the last selects with a choice, and of the last values that a select has left behind.
-const lastChoices, lastLeft = 3, 3
+// A failure gets so many of the last ones of each kind.
+const lastChoices, lastLeft, lastRivals = 3, 3, 2
 
 // channel is what the visits of a test say about one channel.
 type channel struct {
 	unreceived int      // sends less receives
 	sent       *visit   // the last send
 	filled     *visit   // the last send or close
+	receiver   *visit   // the last one that has received from it, or has tried to
 	passedOver []*visit // the last select that could receive from it and took another case, and what had filled that case
 }
 
@@ -33,6 +36,7 @@ func (o *order) useChannels(v *visit) {
 	if v.Place.Operation == native.Closes {
 		o.channelOf(v, v.Object).filled = v
 	}
+	o.noteReceiver(v)
 	if len(v.cases) == 0 || v.chosen == stillWaits {
 		return
 	}
@@ -44,7 +48,6 @@ func (o *order) useChannels(v *visit) {
 			ch.sent, ch.filled = v, v
 		} else {
 			ch.unreceived--
-			ch.passedOver = nil
 			why = append(why, ch.filled)
 		}
 	}
@@ -65,6 +68,48 @@ func (o *order) useChannels(v *visit) {
 		isSame := func(old []*visit) bool { return old[0].Place == v.Place && old[0].chosen == v.chosen }
 		o.choices = withLatest(o.choices, slices.Concat(why, rivals), lastChoices, isSame)
 	}
+}
+
+// noteReceiver looks for two places of two goroutines that want the values of one channel.
+func (o *order) noteReceiver(v *visit) {
+	for i, c := range v.cases {
+		if c.sends || c.channel == 0 {
+			continue
+		}
+		ch := o.channelOf(v, c.channel)
+		other := ch.receiver
+		ch.receiver, ch.passedOver = v, nil
+		isRival := other != nil && other.Goroutine != v.Goroutine && other.callers.Line != v.callers.Line
+		if isRival && i == v.chosen && ch.unreceived > 0 {
+			o.rivals = withLatest(o.rivals, []*visit{ch.sent, v, other}, lastRivals, func(old []*visit) bool { return old[1].Place == v.Place })
+		}
+	}
+}
+
+// channelTexts has a sentence for each of the last facts of these kinds.
+func (o *order) channelTexts() (all []string) {
+	words, isTold := o.observer.wordsOfVisit, map[*visit]bool{}
+	inWords := func(visits []*visit) string {
+		var texts []string
+		for _, v := range inOrder(slices.Clone(visits)) {
+			texts = append(texts, words(v))
+			isTold[v] = true
+		}
+		return strings.Join(texts, "; ")
+	}
+	for _, left := range o.leftBehind() {
+		all = append(all, "No goroutine receives this value: "+inWords(left[:1])+". Its receiver goes another way: "+inWords(left[1:]))
+	}
+	for _, choice := range o.choices {
+		if !isTold[choice[0]] {
+			all = append(all, "A select has several ready cases: "+inWords(choice))
+		}
+	}
+	for _, r := range o.rivals {
+		other := goroutineOf(r[2].Passage, r[2].process) + " in " + wordsOfPlace(r[2].Place)
+		all = append(all, "A channel has two receivers: "+inWords(r[:2])+". So that value does not reach "+other)
+	}
+	return all
 }
 
 // leftBehind returns the last sends whose values still wait. The select that has passed over that channel follows each.

@@ -35,17 +35,19 @@ type order struct {
 	places                   []*visit
 	channels                 map[inProcess]*channel
 	choices                  [][]*visit           // a select with several ready cases, and what has made them ready
+	rivals                   [][]*visit           // a send, its receive, and another receiver
 	panics                   map[uint64]*snapshot // by goroutine, while it runs its deferred calls
 	waiting                  []*snapshot
 }
 
 // snapshot is the order at a failure.
 type snapshot struct {
-	number int // of the last visit before it
-	before []*visit
-	texts  []string // of those visits
-	late   string
-	reason string // the detail of the violation, once that is known
+	number   int // of the last visit before it
+	before   []*visit
+	texts    []string // of those visits
+	channels []string // see channelTexts
+	late     string
+	reason   string // the detail of the violation, once that is known
 	// These say that the clean-up may have started or woken a goroutine.
 	hasStarted, hasWoken bool
 }
@@ -92,6 +94,14 @@ func (o *order) choose(v *visit, position int) {
 	if hasWaited {
 		o.add(v)
 	}
+}
+
+// begun counts the visits so far.
+func (o *order) begun() int {
+	if o.unsettled != nil {
+		return o.count + 1
+	}
+	return o.count
 }
 
 func (o *order) settle() {
@@ -184,14 +194,9 @@ func (o *order) now() *snapshot {
 			visits = append(visits, first)
 		}
 	}
-	left := o.leftBehind()
-	s := &snapshot{number: o.count, before: inOrder(slices.Concat(visits, slices.Concat(left...), slices.Concat(o.choices...)))}
+	s := &snapshot{number: o.count, before: inOrder(visits), channels: o.channelTexts()}
 	for _, v := range s.before {
-		text := o.observer.wordsOfVisit(v)
-		if slices.ContainsFunc(left, func(one []*visit) bool { return one[0] == v }) {
-			text += ", and no goroutine receives that value"
-		}
-		s.texts = append(s.texts, text)
+		s.texts = append(s.texts, o.observer.wordsOfVisit(v))
 	}
 	o.waiting = append(o.waiting[max(0, len(o.waiting)-mostWaiting+1):], s)
 	return s
@@ -211,5 +216,5 @@ func (o *order) tell(s *snapshot, reason string) {
 		return
 	}
 	s.reason = reason
-	o.observer.world.stage.Events.Add(machine, kind.Order, "", "reason", reason, "passages", s.number, "before", s.texts, "late", s.late)
+	o.observer.world.stage.Events.Add(machine, kind.Order, "", "reason", reason, "passages", s.number, "before", s.texts, "channels", s.channels, "late", s.late)
 }

@@ -110,6 +110,16 @@ func (o *observer) Selects(step native.SelectStep) {
 	}
 }
 
+// MakesChannel implements native.Observer.
+func (o *observer) MakesChannel(child *native.Child, address uint64) {
+	old, order := inProcess{child: child, id: address}, o.order()
+	order.settle()
+	delete(o.isSent, old)
+	delete(order.channels, old)
+	delete(order.last, old)
+	delete(order.lastChange, old)
+}
+
 func (o *observer) order() *order {
 	j := o.world.output
 	if j.order == nil {

@@ -69,6 +69,7 @@ type Explanation struct {
 	real       bool // the servers are those of a cluster.toml
 	odd        odd
 	tenures    []tenure
+	channels   []string // of a Go test
 }
 
 // Event is an action of a process, or a disturbance, at one point in virtual time.
@@ -200,6 +201,7 @@ func (e *Explanation) addDetails(h *history, last Event) {
 	switch {
 	case f.Property == checker.Test:
 		e.Needs, e.Stack, e.LastLines = h.testNeeds(), h.testStacks(), h.testLog(e.Shrunk)
+		e.channels = h.testChannels()
 	case h.shows.Kind == kind.Completed && len(e.Operations) > 0:
 		e.Servers, e.drawsLogs = h.states()
 		e.Losses = h.laterDamages(e.Operations)

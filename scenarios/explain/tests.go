@@ -47,15 +47,30 @@ func (h *history) testNeeds() (all []string) {
 	return all
 }
 
-// testOrder returns the order of goroutines before a failure, with a line for each passage, or "". A failure can repeat, and its first time counts.
-func (h *history) testOrder() string {
-	var order *record.Event
+// orderAtFailure returns nil for an older record. A failure can repeat, and its first time counts.
+func (h *history) orderAtFailure() (order *record.Event) {
 	for i := range h.Events {
 		e := &h.Events[i]
 		if e.Kind == kind.Order && e.Str("reason") == h.finding.Detail && (order == nil || e.Int("passages") == order.Int("passages")) {
 			order = e
 		}
 	}
+	return order
+}
+
+// testChannels returns what selects have decided before a failure.
+func (h *history) testChannels() (all []string) {
+	if order := h.orderAtFailure(); order != nil {
+		for _, text := range order.Strs("channels") {
+			all = append(all, sim.Printable(text)+".")
+		}
+	}
+	return all
+}
+
+// testOrder returns the order of goroutines before a failure, with a line for each passage, or "".
+func (h *history) testOrder() string {
+	order := h.orderAtFailure()
 	if order == nil || len(order.Strs("before")) == 0 {
 		return h.firstPassages()
 	}
@@ -90,12 +105,13 @@ func (h *history) firstPassages() string {
 // of tests that ended. Without a conflict, a plain variable may be the cause, so it says how far the other goroutines have come.
 func (h *history) overtaking(line string) string {
 	var own, others, wakes []record.Event
+	failure := h.orderAtFailure()
 	for i, e := range h.Events {
 		switch {
 		case e.Kind != kind.Passes || e.Str("line") != line:
 		case e.Int("own") == 1:
 			own = append(own, e)
-		case i >= len(h.before):
+		case i >= len(h.before), failure != nil && e.Int("passages") > failure.Int("passages"):
 		case e.Int("wakes") == 1:
 			wakes = append(wakes, e)
 		default:
@@ -104,7 +120,7 @@ func (h *history) overtaking(line string) string {
 	}
 	var texts []string
 	if len(wakes) > 0 {
-		texts = append(texts, "During that wait, "+passages(wakes, func(*record.Event) bool { return true }))
+		texts = append(texts, "\nDuring that wait, "+passages(wakes, func(*record.Event) bool { return true }))
 	}
 	if conflicts := conflictsOf(own, others); conflicts != nil {
 		return strings.Join(append(conflicts, texts...), " ")
@@ -187,6 +203,14 @@ func (e *Explanation) writeTests(p *page) {
 	const lastLines = 20
 	p.list("Where goroutines are", e.Stack)
 	e.writeNeeds(p)
+	if e.channels != nil {
+		p.head("What happened at channels, which need not be the cause")
+		p.block(func(w io.Writer) {
+			for _, text := range e.channels {
+				wrap(w, "  - ", "    ", text)
+			}
+		})
+	}
 	lines, head := e.LastLines, "The log and the delays"
 	if left := len(lines) - lastLines; left > 0 && !p.All {
 		earlier := slices.DeleteFunc(slices.Clone(lines[:left]), func(l Event) bool { return l.Log })

@@ -1,6 +1,9 @@
 package disk
 
-import "bytes"
+import (
+	"bytes"
+	"slices"
+)
 
 // FileState compares a file with what is durable of it. The contents lack their holes, and are valid until the disk changes.
 type FileState struct {
@@ -33,4 +36,11 @@ func (n *node) hasForgottenBytes() bool {
 		at = dirty.to
 	}
 	return differs(at, size)
+}
+
+// HasUnsyncedBytes reports whether a power loss could change the content of a file. Cost: O(files).
+func (d *Disk) HasUnsyncedBytes() bool {
+	return d.lastDone > d.kernel.Now() || slices.ContainsFunc(d.files, func(n *node) bool {
+		return n.forgot || len(n.dirty) > 0 || len(n.view) != len(n.durable)
+	})
 }

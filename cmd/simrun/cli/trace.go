@@ -44,7 +44,7 @@ func (a *app) listen(c *scenarios.Case, trace, story bool, stopAt, rule string, 
 		t.releaseLog()
 		return nil, err
 	}
-	if d, ok := a.source.(subject.Debugger); ok && t.waitAt > 0 {
+	if d, ok := a.source.(subject.Debugger); ok && stopAt != "" {
 		stopsProgram := d.StopBefore(t.waitAt, t.waitIn)
 		if stopsProgram {
 			t.waitAt = 0

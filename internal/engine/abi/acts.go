@@ -11,6 +11,7 @@ const (
 	SimOffers              // its next select has a case; the third argument is the position, perhaps with SimCaseSends
 	SimIsReady             // that select could take the case at this position at once
 	SimChooses             // it has taken a case; the third argument is 1 + the position, or 0 for the default
+	SimMakes               // it has made a channel, perhaps at the address of an old one
 )
 
 // SimMostCases bounds the reported cases of one select.

@@ -13,6 +13,8 @@ type Observer interface {
 	Acts(Passage)
 	// Selects is called for each step of a select. A select with one case and a default reports only that it takes the default.
 	Selects(SelectStep)
+	// MakesChannel gets the address of a new channel.
+	MakesChannel(child *Child, address uint64)
 }
 
 // SelectStep is a fact about one case of the current select of a goroutine.

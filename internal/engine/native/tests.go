@@ -108,6 +108,9 @@ func (p *Process) inTest(c *call) int64 {
 	case abi.SimOffers, abi.SimIsReady, abi.SimChooses:
 		p.config.Observer.Selects(selectStepOf(c, child))
 		return 0
+	case abi.SimMakes:
+		p.config.Observer.MakesChannel(child, uint64(word(words, abi.SimWordObject)))
+		return 0
 	case overlay.SimShows:
 		if child == nil {
 			p.config.Output(words[:min(uint64(c.Args[2]), uint64(len(words)))])

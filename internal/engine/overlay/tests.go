@@ -111,6 +111,7 @@ func (l *library) addActs() {
 		before(selects, callAt("nil", abi.SimSelect), tellsCases+"false)"),
 		before(selects, "var casi int", tellsCases+"true)"),
 		before(selects, "return casi, recvOK", "simTellChoice("+pc+", casi)"),
+		before(channels, "c.dataqsiz = uint(size)", "simTellChannel("+pc+", c)"),
 		change{channels, "return " + triesSend, "selected = " + triesSend + tellsTry},
 		change{channels, "return " + triesReceive, "selected, received = " + triesReceive + tellsTry},
 	)

@@ -120,6 +120,7 @@ func TestTheDiskNamesALoss(t *testing.T) {
 		{quirk: "forgets-counter", lines: lossOfPower, identity: repeated},
 		{quirk: "syncs-late-and-forgets-counter", lines: lossOfPower, identity: repeated},
 		{quirk: "ignores-errors", lines: failedSync + "\n" + latePowerLoss, identity: lost + "failed sync and a power loss", earlier: lost + "power loss"},
+		{quirk: "ignores-log", lines: latePowerLoss, identity: lost + "power loss, in spite of a sync", earlier: lost + "power loss"},
 		{quirk: "replay-at-write", lines: latePowerLoss, identity: "LIN/not-linearizable: get saw an old value"},
 		{quirk: "late-replay", lines: lateKill, identity: "LIN/not-linearizable: get saw an old value"},
 	} {

@@ -18,13 +18,15 @@ import (
 	"raftsim/internal/crash/logs"
 	"raftsim/internal/engine/native"
 	"raftsim/internal/servers/workload"
+	"raftsim/sim"
 	"raftsim/sim/disk"
 )
 
 // hitFiles is what a server's machine remembers across its lives.
 type hitFiles struct {
-	writers map[uint64]*native.Stack // by inode: the last open for writing
-	all     []hitFile                // the oldest first
+	writers    map[uint64]*native.Stack // by inode: the last open for writing
+	firstOpens map[uint64]sim.Time      // by inode
+	all        []hitFile                // the oldest first
 }
 
 // hitFile is a file that a power loss has broken.
@@ -46,9 +48,13 @@ const (
 	lostForgotten fileLoss = "a failed sync and a power loss broke a file"
 )
 
-func (h *hitFiles) opensToWrite(inode uint64, calls *native.Stack) {
+func (n *node) opensToWrite(inode uint64, calls *native.Stack) {
+	h := &n.hit
 	if h.writers == nil {
-		h.writers = map[uint64]*native.Stack{}
+		h.writers, h.firstOpens = map[uint64]*native.Stack{}, map[uint64]sim.Time{}
+	}
+	if _, isKnown := h.firstOpens[inode]; !isKnown {
+		h.firstOpens[inode] = n.world.stage.Kernel.Now()
 	}
 	h.writers[inode] = calls
 }
@@ -73,9 +79,7 @@ func (n *node) filesAtRisk() (all []fileAtRisk) {
 		if s.Forgotten {
 			f.loss, f.whole = lostForgotten, 0
 		}
-		if f.loss != "" {
-			f.content = xxhash.Sum64(s.Content)
-		}
+		f.content = xxhash.Sum64(s.Content)
 		all = append(all, f)
 	}
 	return all
@@ -84,8 +88,12 @@ func (n *node) filesAtRisk() (all []fileAtRisk) {
 // notePowerLoss compares the files with those before the power loss. A file that is back at its last synced state is not broken.
 func (n *node) notePowerLoss(before []fileAtRisk) (lost workload.DiskLoss) {
 	now := n.Disk.FileStates()
+	lost.OldestFile = sim.Never
 	for _, f := range before {
 		content, exists := contentOf(f.name, now)
+		if !exists || f.loss == "" && xxhash.Sum64(content) != f.content {
+			lost.OldestFile = min(lost.OldestFile, n.hit.firstOpens[f.inode])
+		}
 		switch {
 		case !exists:
 			f.loss = lostFile

@@ -268,7 +268,7 @@ func (n *node) processConfig(l *life) native.Config {
 		if w.switches.ByFile {
 			c.AtFile, c.WritePlaces = n.atFile, w.switches.WritePoints
 		}
-		c.Written, c.OpensToWrite = w.written, n.hit.opensToWrite
+		c.Written, c.OpensToWrite = w.written, n.opensToWrite
 		n.raft.node, c.Raft = n, &n.raft
 		c.FileWritten = func(name string, b []byte) { n.fileWritten(l, name, b) }
 		if n.isBinary() {

@@ -267,6 +267,7 @@ func (c *client) complete(m *message) {
 	o.faultsAtEnd, w.answerAt = w.faults(), w.now()
 	o.response, o.advice = m.Response, m.Advice
 	c.ownError = ""
+	w.lookAtDisks()
 	w.noteOnce(o)
 	w.noteVolley(o)
 	w.counts.operations.Completed++

@@ -14,18 +14,23 @@ import (
 type DiskLoss struct {
 	Data      bool // any bytes or names
 	Forgotten bool // bytes that a failed sync had left in the cache
+	// OldestFile is the first open of the oldest file that has lost its name, or sim.Never.
+	OldestFile sim.Time
 }
 
 // diskFacts has the events of all disks. Their positions are like serverEnd.after.
 type diskFacts struct {
-	syncs    map[sim.ProcID][]int64 // that have succeeded
-	failedAt map[sim.ProcID]int64   // the first failed sync since the last power loss
-	losses   []dataLoss
+	syncs       map[sim.ProcID][]int64 // that have succeeded
+	failedAt    map[sim.ProcID]int64   // the first failed sync since the last power loss
+	losses      []dataLoss
+	powerLosses []dataLoss              // also those that took nothing
+	syncedAt    map[sim.ProcID]sim.Time // the last response at which all its bytes were durable
 }
 
 type dataLoss struct {
 	DiskLoss
 	after, failedAt int64
+	keptUntil       sim.Time           // it took no change from before this time
 	syncs           map[sim.ProcID]int // how many of diskFacts.syncs came before it
 }
 
@@ -49,14 +54,46 @@ func (run *runState) DiskLoses(server sim.ProcID, lost DiskLoss) {
 	d := &run.disks
 	failedAt, hasFailed := d.failedAt[server]
 	lost.Forgotten = lost.Forgotten && hasFailed
+	l := dataLoss{DiskLoss: lost, after: run.events, failedAt: failedAt, keptUntil: lost.OldestFile, syncs: map[sim.ProcID]int{}}
+	for _, id := range run.config.Servers {
+		l.syncs[id] = len(d.syncs[id])
+	}
 	if lost.Data {
-		l := dataLoss{DiskLoss: lost, after: run.events, failedAt: failedAt, syncs: map[sim.ProcID]int{}}
-		for _, id := range run.config.Servers {
-			l.syncs[id] = len(d.syncs[id])
-		}
+		l.keptUntil = min(l.keptUntil, d.syncedAt[server])
 		d.losses = append(d.losses, l)
 	}
+	d.powerLosses = append(d.powerLosses, l)
 	delete(d.failedAt, server)
+}
+
+// lookAtDisks is called at each response.
+func (run *runState) lookAtDisks() {
+	d := &run.disks
+	if d.syncedAt == nil {
+		d.syncedAt = map[sim.ProcID]sim.Time{}
+	}
+	for _, server := range run.config.Servers {
+		if run.config.IsSynced != nil && run.config.IsSynced(server) {
+			d.syncedAt[server] = run.now()
+		}
+	}
+}
+
+// wasDurable reports whether no missing sync of a write explains that a read misses it. A majority had synced before each power
+// loss between them, and none of these took a change from before the write's response.
+func (run *runState) wasDurable(write, read *operation) bool {
+	if write == nil || write.ended == 0 {
+		return false
+	}
+	between := slices.DeleteFunc(slices.Clone(run.disks.powerLosses), func(l dataLoss) bool { return !isBetween(l.after, write, read) })
+	return len(between) > 0 && !slices.ContainsFunc(between, func(l dataLoss) bool { return l.keptUntil < write.ended || run.wasUnsynced(write, l) })
+}
+
+// lossOf names the loss of a write that was last seen by since.
+func (run *runState) lossOf(write, since, read *operation) harm {
+	h := run.between(harm{kind: lostWrite}, since, read)
+	h.wasDurable = h.restart == afterPowerLoss && run.wasDurable(write, read)
+	return h
 }
 
 // needsFailedSync reports whether a power loss between two operations took bytes whose sync had failed before the first one ended.

@@ -41,6 +41,7 @@ type harm struct {
 	restart    restart
 	wiped      bool // a server has got an empty disk; this only changes the mark
 	failedSync bool // a power loss took bytes whose sync had failed; this only changes the mark
+	wasDurable bool // see runState.wasDurable; this only changes the mark
 
 	unlisted bool // a scan has no row for the key
 }
@@ -50,6 +51,8 @@ func (h harm) when() string {
 	switch {
 	case h.failedSync && !h.wiped:
 		return "after a failed sync and a power loss"
+	case h.wasDurable && !h.wiped:
+		return h.restart.String() + ", in spite of a sync"
 	case !h.wiped:
 		return h.restart.String()
 	case h.restart == afterPowerLoss:
@@ -105,9 +108,10 @@ func (h harm) mark() string {
 func (h harm) among(all []harm) harm {
 	old := harm{kind: oldValue, verb: h.verb, unlisted: h.unlisted}
 	lost := harm{kind: lostWrite, restart: h.restart, wiped: h.wiped}
+	mayLackSync := slices.ContainsFunc(all, func(o harm) bool { return o.kind == lostWrite && o.restart == afterPowerLoss && !o.wasDurable })
 	all = slices.Clone(all)
 	for i := range all {
-		all[i].failedSync = false
+		all[i].failedSync, all[i].wasDurable = false, false
 	}
 	isProved := func(lost harm) bool {
 		atLast := harm{kind: missedAtLast, verb: h.verb, restart: lost.restart, wiped: lost.wiped, unlisted: h.unlisted}
@@ -117,7 +121,7 @@ func (h harm) among(all []harm) harm {
 		lost.wiped = !lost.wiped
 	}
 	isLost := isProved(lost)
-	lost.failedSync = h.failedSync
+	lost.failedSync, lost.wasDurable = h.failedSync, h.restart == afterPowerLoss && !mayLackSync
 	switch h.kind {
 	case missedWrite, missedAtLast:
 		if isLost {
@@ -192,7 +196,7 @@ func (k *keyHistory) wrongLog(read *operation) harm {
 	h := harm{kind: wrongOrder, verb: read.Name}
 	for _, write := range slices.Backward(lacking) {
 		if !k.returns(write, read) {
-			return k.run.between(harm{kind: lostWrite}, write, read)
+			return k.run.lossOf(write, write, read)
 		} else if k.certainAt[write.Value] < newest {
 			h.kind = skippedAppend
 		}
@@ -235,11 +239,11 @@ func (h harm) named(v checker.Violation) checker.Violation {
 	return h.renamed(v, harm.mark)
 }
 
-// renamed gives a violation a mark of h. The previous version knew nothing of wipes, and the earlier one nothing of failed syncs.
+// renamed gives a violation a mark of h. The previous version knew nothing of wipes, and the earlier one nothing of syncs.
 func (h harm) renamed(v checker.Violation, mark func(harm) string) checker.Violation {
 	named := renamed(v, mark(h))
 	named.Harm = h.facts()
-	h.failedSync = false
+	h.failedSync, h.wasDurable = false, false
 	earlier := renamed(v, mark(h))
 	if earlier.Mark != named.Mark {
 		named.Earlier = earlier.Identity()

@@ -67,10 +67,10 @@ func (k *keyHistory) lossBefore(read *operation) harm {
 	} else {
 		last = k.lastSighting(write, read)
 	}
-	if h := w.between(harm{kind: lostWrite}, last, read); h.restart != noRestart {
+	if h := w.lossOf(write, last, read); h.restart != noRestart {
 		return h
 	}
-	return w.between(harm{kind: lostWrite}, write, read)
+	return w.lossOf(write, write, read)
 }
 
 // lastingMisses returns a final read for each state that all servers have shown after the faults, and that lacks a write.

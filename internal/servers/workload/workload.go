@@ -46,7 +46,8 @@ type Config struct {
 	Budget  uint64        // steps of the search for a legal order; 0 is recorded.DefaultSteps
 	// Recovery is the time that the last phase may take.
 	Recovery                time.Duration
-	Rereads, WritesToReread bool // see behaviour.Behaviour
+	IsSynced                func(server sim.ProcID) bool // whether all bytes on its disk are durable; it may be nil
+	Rereads, WritesToReread bool                         // see behaviour.Behaviour
 	// Thinning multiplies the drawn pauses of the clients whose table has no pause; 0 is 1.
 	Thinning int64
 	// Beat is the time between two volleys of these clients. With 0, each has its own pace.

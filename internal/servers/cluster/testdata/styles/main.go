@@ -94,6 +94,9 @@ func create(file string, syncs bool) {
 
 func replay() {
 	old, _ := os.ReadFile("wal")
+	if *quirk == "ignores-log" {
+		old = nil
+	}
 	if *quirk == "late-replay" && len(old) > 0 {
 		time.Sleep(700 * time.Millisecond)
 	}
@@ -135,7 +138,9 @@ func serve(w http.ResponseWriter, r *http.Request) {
 
 func store(r record) {
 	check(json.NewEncoder(wal).Encode(r))
-	check(os.WriteFile("status", []byte(r.Value), 0o600)) // so each power loss takes some bytes
+	if *quirk != "ignores-log" {
+		check(os.WriteFile("status", []byte(r.Value), 0o600)) // so each power loss takes some bytes
+	}
 	switch {
 	case *quirk == "no-sync":
 	case *quirk == "syncs-late-and-forgets-counter":
