@@ -166,7 +166,7 @@ func TestFromFlakyTestToItsFix(t *testing.T) {
 	if kept := must(filepath.Glob(stem + "-files/*")); len(kept) != 1 {
 		t.Errorf("the test has written one file, but these are kept: %q", kept)
 	}
-	simrun(t, cli.ExitPass, "explain "+small, "µs ", "in mine.vote (a_test.go:1", "at the lock or channel that it uses next: goroutine ", `DEBUG is a\b`)
+	simrun(t, cli.ExitPass, "explain "+small, "µs ", "in mine.vote (a_test.go:1", "at the lock, channel or variable that it uses next: goroutine ", `DEBUG is a\b`)
 	simrun(t, cli.ExitViolation, "replay --story --env DEBUG=loud "+small, "DEBUG is loud", " waits ", "--env=DEBUG=loud replay")
 	simrun(t, cli.ExitViolation, "replay --explicit lines.seed "+whole, "this is the same run")
 

@@ -25,6 +25,7 @@ type slowPackages struct {
 	runs   []string                              // that have ended
 	fails  func(seed uint64, withBulk bool) bool // of a
 	skips  bool                                  // TestLater, unless it fails
+	works  func(lines string) bool               // whether TestBulk takes CPU time; nil for always
 	inBulk func() error                          // after the limit
 }
 
@@ -44,6 +45,9 @@ func (p slowPackage) Run(_ *sim.Vocabulary, c world.Config) (*world.Outcome, err
 	}
 	withBulk := name == "a" && !strings.HasSuffix(lines, "TestBulk")
 	if listener, ok := c.Bounds.Stop.(scenarios.TestListener); ok && withBulk {
+		if p.all.works != nil && !p.all.works(lines) {
+			listener.(interface{ MeasureWith(func() time.Duration) }).MeasureWith(func() time.Duration { return 0 })
+		}
 		listener.Running([]string{"TestIdle", "TestBulk"})
 		time.Sleep(2 * p.all.config.PutLast)
 		if listener.Stopped() || p.all.inBulk() != nil {
@@ -176,5 +180,28 @@ func TestFirstPackageRunsBeforeTheOthersAreBuilt(t *testing.T) {
 		if _, err := campaign.Do(t.Context(), p.config); err != broken || slices.Contains(p.runs, "b1") != (built == 2) {
 			t.Errorf("%d built: %v, runs %q", built, err, p.runs)
 		}
+	}
+}
+
+func TestOnlyItsOwnWorkMakesATestSlow(t *testing.T) {
+	for name, works := range map[string]func(string) bool{
+		"on a busy machine":   func(string) bool { return false },
+		"only beside another": func(lines string) bool { return lines == "" },
+	} {
+		p := newSlowPackages()
+		p.works = works
+		must(campaign.Do(t.Context(), p.config))
+		if !strings.HasSuffix(strings.Join(p.runs, ","), "a1,b1,a2,b2") {
+			t.Errorf("%s: %q", name, p.runs)
+		}
+	}
+}
+
+func TestPackagesWithoutTestsAreBuiltLast(t *testing.T) {
+	p := newSlowPackages()
+	p.config.PutLast = 0
+	p.config.BuildRest = func(context.Context) error { return fmt.Errorf("broken after %d runs", len(p.runs)) }
+	if _, err := campaign.Do(t.Context(), p.config); fmt.Sprint(err) != "broken after 4 runs" {
+		t.Error(err)
 	}
 }

@@ -23,6 +23,12 @@ type channel struct {
 	passedOver []*visit // the last select that could receive from it and took another case, and what had filled that case
 }
 
+// hasLostItsReceiver is false for a semaphore, whose sender receives.
+func (ch *channel) hasLostItsReceiver() bool {
+	r := ch.receiver
+	return ch.passedOver != nil || r != nil && r.chosen != stillWaits && r.Goroutine != ch.sent.Goroutine
+}
+
 func (o *order) channelOf(v *visit, address uint64) *channel {
 	key := v.inItsProcess(address)
 	if o.channels[key] == nil {
@@ -98,7 +104,7 @@ func (o *order) channelTexts() (all []string) {
 		return strings.Join(texts, "; ")
 	}
 	for _, left := range o.leftBehind() {
-		all = append(all, "No goroutine receives this value: "+inWords(left[:1])+". Its receiver goes another way: "+inWords(left[1:]))
+		all = append(all, "No goroutine receives this value: "+inWords(left[:1])+". Its receiver has last done this: "+inWords(left[1:]))
 	}
 	for _, choice := range o.choices {
 		if !isTold[choice[0]] {
@@ -112,18 +118,18 @@ func (o *order) channelTexts() (all []string) {
 	return all
 }
 
-// leftBehind returns the last sends whose values still wait. The select that has passed over that channel follows each.
+// leftBehind returns the last sends whose values still wait. The last visit of its receiver follows each.
 func (o *order) leftBehind() (all [][]*visit) {
 	var left []*channel
 	for _, ch := range o.channels {
-		if ch.unreceived > 0 && ch.passedOver != nil {
+		if ch.unreceived > 0 && ch.hasLostItsReceiver() {
 			left = append(left, ch)
 		}
 	}
 	slices.SortFunc(left, func(a, b *channel) int { return cmp.Compare(a.sent.number, b.sent.number) })
 	for _, ch := range left {
 		isSame := func(old []*visit) bool { return old[0].Place == ch.sent.Place }
-		all = withLatest(all, append([]*visit{ch.sent}, ch.passedOver...), lastLeft, isSame)
+		all = withLatest(all, append([]*visit{ch.sent, ch.receiver}, ch.passedOver...), lastLeft, isSame)
 	}
 	return all
 }

@@ -41,6 +41,8 @@ func (o *observer) verbOf(v *visit) string {
 		return "writes an atomic variable"
 	case operation == native.Locks && v.callers.Commutes:
 		return "takes a read lock"
+	case v.Place.Library == "context":
+		return v.Place.Operation.Verb() + " of a context"
 	case v.chosen == choseDefault:
 		return "takes the default of a select"
 	case operation == native.Selects && v.chosen != stillWaits:

@@ -74,7 +74,7 @@ func (h *history) testOrder() string {
 	if order == nil || len(order.Strs("before")) == 0 {
 		return h.firstPassages()
 	}
-	text := " These are the last conflicting operations, and the last other places, in their order:"
+	text := " These are the last conflicting operations, and the last two before the failure, in their order:"
 	for _, passage := range order.Strs("before") {
 		text += "\n" + sim.Printable(passage) + ";"
 	}
@@ -150,7 +150,7 @@ func conflictsOf(own, others []record.Event) (texts []string) {
 		if same != "" && isNext {
 			texts = append(texts, "\nMeanwhile, at the lock, channel or variable that it uses next: "+same+" Then "+late+".")
 		} else if same != "" {
-			texts = append(texts, "\nMeanwhile, at one that it uses later: "+same+" Then "+late+".")
+			texts = append(texts, "\nMeanwhile, at a lock, channel or variable that it uses later: "+same+" Then "+late+".")
 		}
 		others = slices.DeleteFunc(slices.Clone(others), func(e record.Event) bool { return conflicts(&e) })
 		own = own[end:]
@@ -175,7 +175,7 @@ func passages(events []record.Event, fit func(*record.Event) bool) string {
 		return ""
 	}
 	if more := len(texts) - overtakers; more > 0 {
-		texts = append([]string{"others pass " + sentences.Counted(more, "place")}, texts[more:]...)
+		texts = append([]string{sentences.Counted(more, "earlier operation") + " left out"}, texts[more:]...)
 	}
 	return strings.Join(texts, "; ") + "."
 }

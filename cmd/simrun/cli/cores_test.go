@@ -51,3 +51,13 @@ func TestTheNextCommandKeepsValuesThatLookLikeFlags(t *testing.T) {
 		says(t, cat, ExitPass, "campaign calm "+kept+" --seeds random", "campaign --seeds 1 calm "+kept)
 	}
 }
+
+func TestCommandsKeepTheModFileOfGoTool(t *testing.T) {
+	for line, want := range map[string]string{
+		"go tool simrun test": "", "go tool -modfile=sim.mod simrun": "-modfile=sim.mod ", "go tool --modfile sim.mod simrun": "-modfile=sim.mod ",
+	} {
+		if got := modFileFlag(strings.Fields(line)); got != want {
+			t.Errorf("%s: got %q", line, got)
+		}
+	}
+}
