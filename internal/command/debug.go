@@ -22,6 +22,9 @@ import (
 // keyboard has the line with which the user lets a stopped run go on.
 var keyboard io.Reader = os.Stdin
 
+// keepsOptimizations is a variable of the environment.
+const keepsOptimizations = "SIMRUN_DEBUG_OPTIMIZED"
+
 // debugging is the flag --debug, and --stop-at of a replay with real processes.
 type debugging struct {
 	place string // such as n2@1.5s
@@ -44,23 +47,26 @@ func (d *debugging) check(cmd *cobra.Command) error {
 
 // newStop returns nil if the command line asks for none. at is the time of --debug.
 func (d *debugging) newStop(cmd *cobra.Command, at string) (stop *native.Stop, ok bool) {
-	stopsAtStep := cmd.Name() == "replay" && cmd.Flags().Changed("stop-at")
-	if d.place == "" && !stopsAtStep {
-		return nil, true
-	}
-	if d.stop == nil {
-		d.out, d.stop = cmd.ErrOrStderr(), &native.Stop{Wait: d.wait}
-	}
-	if d.place == "" {
-		return d.stop, true
-	}
 	if _, err := strconv.ParseFloat(at, 64); err == nil { // as explain prints it
 		at += "s"
 	}
 	since, err := time.ParseDuration(at)
-	d.stop.At = sim.Time(since)
-	d.stop.Arm()
-	return d.stop, err == nil && since >= 0
+	if d.place != "" && (err != nil || since < 0) {
+		return nil, false
+	}
+	stopsAtStep := cmd.Name() == "replay" && cmd.Flags().Changed("stop-at")
+	if d.place == "" && !stopsAtStep {
+		return nil, true
+	}
+	_ = cmd.Flags().Set("search", "0") // this build must not confirm a fix; the command run has no such flag
+	if d.stop == nil {
+		d.out, d.stop = cmd.ErrOrStderr(), &native.Stop{Wait: d.wait, IsOptimized: os.Getenv(keepsOptimizations) != ""}
+	}
+	if d.place != "" {
+		d.stop.At = sim.Time(since)
+		d.stop.Arm()
+	}
+	return d.stop, true
 }
 
 // prepare lets a run of real servers stop.
@@ -106,13 +112,15 @@ func (d *debugging) wait(proc sim.ProcID, at time.Duration, pid int, program *na
   gdb -p %[2]d -x %[5]s
 
 Set breakpoints there, and continue. Then press Enter here.
-This build is not optimized, so its run has another digest.
 `, name, pid, at, quoted(delve), quoted(gdb))
 	_, _ = bufio.NewReader(keyboard).ReadString('\n') // the end of the input lets the run go on too
 }
 
 // report says if the run has not stopped.
 func (d *debugging) report(cmd *cobra.Command) {
+	if d.stop.WantsVariables() {
+		fmt.Fprintf(d.out, "note: the build for a debugger is not optimized, so its digest differs. If it loses the failure, set %s=1\n", keepsOptimizations)
+	}
 	if d.stop.Missed() && d.place == "" {
 		fmt.Fprintf(d.out, "%s: --stop-at: the run did not stop, because no process has a turn from that step on: give an earlier step, or use --debug\n", cmd.Root().Name())
 	} else if d.stop.Missed() {

@@ -191,7 +191,8 @@ func TestOnlyItsOwnWorkMakesATestSlow(t *testing.T) {
 		p := newSlowPackages()
 		p.works = works
 		must(campaign.Do(t.Context(), p.config))
-		if !strings.HasSuffix(strings.Join(p.runs, ","), "a1,b1,a2,b2") {
+		whole := slices.DeleteFunc(slices.Clone(p.runs), func(run string) bool { return strings.Contains(run, " ") })
+		if !slices.Equal(whole, []string{"a1", "b1", "a2", "b2"}) {
 			t.Errorf("%s: %q", name, p.runs)
 		}
 	}

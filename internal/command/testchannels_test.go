@@ -41,7 +41,7 @@ func TestAYieldLosesAnUpdate(t *testing.T) {
 func TestExplainKnowsSelects(t *testing.T) {
 	enterChannels(t)
 	simrun(t, cli.ExitPass, "explain "+smallCaseOf(t, "-run Stop"),
-		"No goroutine receives this value", "takes the case `<-stop` of a select", "not the ready case `<-requests`")
+		"The record has no receive of this value", "takes the case `<-stop` of a select", "not the ready case `<-requests`")
 	out := simrun(t, cli.ExitPass, "explain "+smallCaseOf(t, "-run Signal"), "takes the default of a select in mine.notify")
 	if strings.Contains(out, "loadSetting") {
 		t.Errorf("two loads do not conflict:\n%s", out)
@@ -83,4 +83,12 @@ func Twice() int64 {
 		edit(file, "\nbehaviour = ", "\nbehaviour = 2 # ") // an older case has no such places
 		simrun(t, cli.ExitInconclusive, "replay --search 0 "+file)
 	}
+}
+
+func TestABuildForADebuggerConfirmsNoFix(t *testing.T) {
+	enterChannels(t)
+	file := smallCaseOf(t, "-run Sum")
+	edit("a_test.go", "n.Store(n.Load() + 1)", "n.Add(1)")
+	simrun(t, cli.ExitPass, "replay "+file, "passes now")
+	simrun(t, cli.ExitInconclusive, "replay --debug 1h "+file, "not optimized")
 }

@@ -104,7 +104,7 @@ func (o *order) channelTexts() (all []string) {
 		return strings.Join(texts, "; ")
 	}
 	for _, left := range o.leftBehind() {
-		all = append(all, "No goroutine receives this value: "+inWords(left[:1])+". Its receiver has last done this: "+inWords(left[1:]))
+		all = append(all, "The record has no receive of this value: "+inWords(left[:1])+". Its receiver has last done this: "+inWords(left[1:]))
 	}
 	for _, choice := range o.choices {
 		if !isTold[choice[0]] {

@@ -80,6 +80,10 @@ func (o *order) note(v *visit) {
 	}
 	if v.callers.InMainModule && showsOrder(v.Place) {
 		o.unsettled = v
+	} else {
+		for _, c := range v.cases { // the count of its values is no longer right
+			delete(o.channels, v.inItsProcess(c.channel))
+		}
 	}
 	if v.cases == nil || len(o.waiting) > 0 { // after a failure, no further visit may come
 		o.settle()

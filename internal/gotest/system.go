@@ -74,6 +74,7 @@ func (s *System) Compile(ctx context.Context, notes io.Writer) (err error) {
 	}
 	source := s.sourceIn(s.Package.Path)
 	source.Test, source.Debug = true, s.Stop != nil
+	source.Unoptimized = s.Stop.WantsVariables()
 	if s.binary, err = buildAndOpen(ctx, source); err != nil {
 		return err
 	}

@@ -37,6 +37,8 @@ func (o *observer) verbOf(v *visit) string {
 	switch operation := v.Place.Operation; {
 	case operation == native.Atomic && v.callers.Commutes:
 		return "reads an atomic variable"
+	case v.callers.Compares:
+		return "tries to swap an atomic variable"
 	case operation == native.Atomic:
 		return "writes an atomic variable"
 	case operation == native.Locks && v.callers.Commutes:

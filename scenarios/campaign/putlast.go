@@ -37,7 +37,7 @@ type lastRuns struct {
 	probes  probes
 
 	haveBegun atomic.Bool
-	cleared   sync.Map // of testOf: tests that are not put last, although a run was stopped in them
+	limits    sync.Map // a time.Duration by testOf; see raisedLimit
 }
 
 type testOf struct{ scenario, name string }

@@ -84,8 +84,9 @@ func (r *testRuns) make(last *lastRun) result {
 			heavy = t.addHeavy(r.scenario, culprits)
 			stoppedIn = nil
 		}
+		r.isProbe = false
 		for _, test := range stoppedIn {
-			t.last.cleared.Store(testOf{scenario: r.scenario, name: test.name}, true)
+			t.last.limits.Store(testOf{scenario: r.scenario, name: test.name}, raisedLimit*r.limitOf(test, limit))
 		}
 		made = r.run("", heavy, limit)
 	}
@@ -214,11 +215,21 @@ func (r *testRuns) isHeavy() bool {
 		if r.limit == 0 || time.Since(test.since) <= r.limit { // that clock is cheaper, and never behind
 			return false
 		}
-		if _, isCleared := r.worker.team.last.cleared.Load(testOf{scenario: r.scenario, name: test.name}); !isCleared {
-			return r.used()-test.usedBefore > r.limit
+		if r.used()-test.usedBefore > r.limitOf(test, r.limit) {
+			return true
 		}
 	}
 	return false
+}
+
+// raisedLimit multiplies the limit of a test in which a run was stopped in vain. Another seed may still make it endless.
+const raisedLimit = 8
+
+func (r *testRuns) limitOf(test runningTest, usual time.Duration) time.Duration {
+	if raised, ok := r.worker.team.last.limits.Load(testOf{scenario: r.scenario, name: test.name}); ok && !r.isProbe {
+		return raised.(time.Duration)
+	}
+	return usual
 }
 
 // MeasureWith is called by Go tests at the start of a run.

@@ -28,9 +28,10 @@ import (
 
 // Source names a main package.
 type Source struct {
-	Dir     string // where the go command runs
-	Package string // a path such as ./server, or an import path; "" is the package in Dir
-	Debug   bool   // add debug information, do not optimize local packages or the module under test, and write the scripts for debuggers
+	Dir         string // where the go command runs
+	Package     string // a path such as ./server, or an import path; "" is the package in Dir
+	Debug       bool   // add debug information, and write the scripts for debuggers
+	Unoptimized bool   // with Debug: for local packages and the module under test
 	// The module under test is Module, or else that of Package. At most one of Version and Checkout replaces what the
 	// go.mod of Dir says about it. Without Module, Package is then built outside the module of Dir.
 	Module, Version, Checkout string

@@ -23,7 +23,7 @@ func (b *builder) listPackages(all []Dependency) {
 	for _, d := range all {
 		l.isLocal[d.ImportPath] = d.Module.release() == ""
 		isUnderTest := d.Module.Path == s.Module || strings.HasPrefix(s.Package+"/", d.Module.Path+"/")
-		if s.Debug && (isUnderTest || l.isLocal[d.ImportPath]) {
+		if s.Unoptimized && (isUnderTest || l.isLocal[d.ImportPath]) {
 			l.unoptimized = append(l.unoptimized, d.ImportPath)
 		}
 	}

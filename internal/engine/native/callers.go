@@ -2,6 +2,7 @@ package native
 
 import (
 	"slices"
+	"strings"
 )
 
 // Callers is what the few known callers of a place say about its goroutine.
@@ -11,6 +12,7 @@ type Callers struct {
 	InOtherModule bool   // the innermost one outside the standard library is
 	Panicking     bool   // a panic runs the deferred calls
 	Commutes      bool   // the operation is a load, a read lock or WaitGroup.Done
+	Compares      bool   // the operation is a CompareAndSwap
 	File          string // of the innermost one
 	Line          int
 	Whole         bool // they are the whole stack
@@ -24,6 +26,7 @@ func (p *Place) Callers() (c Callers) {
 		if i == 0 {
 			c.File, c.Line = f.File, f.Line
 			c.Commutes = commutes(f.Callee()) || commutes(f.Function)
+			c.Compares = strings.Contains(f.Callee(), "CompareAndSwap")
 		}
 		pkg := packageOf(f.Function)
 		if c.Package == "" && p.from.inAnyModule(pkg) {

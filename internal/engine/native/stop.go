@@ -10,9 +10,10 @@ import (
 // Stop makes one run wait for a debugger, before the first turn of a process that fits. From there on, that process has no
 // limit of real time.
 type Stop struct {
-	Proc sim.ProcID // 0 for any
-	At   sim.Time
-	Step uint64
+	Proc        sim.ProcID // 0 for any
+	At          sim.Time
+	Step        uint64
+	IsOptimized bool // the program is built as without a stop, so a debugger misses some variables
 	// Wait returns when the run may go on. pid is the real process.
 	Wait func(proc sim.ProcID, at time.Duration, pid int, program *Binary)
 
@@ -53,3 +54,6 @@ func (s *Stop) For(k *sim.Kernel, proc sim.ProcID, program *Binary) func(pid int
 		return isFirst
 	}
 }
+
+// WantsVariables reports whether the program must be built without optimizations. s may be nil.
+func (s *Stop) WantsVariables() bool { return s != nil && !s.IsOptimized }

@@ -20,10 +20,13 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftsim/internal/engine/abi"
@@ -200,8 +203,9 @@ func (l *library) shareSeedOfMaps() {
 
 // listPackages tells the runtime which packages are those of the library.
 func (l *library) listPackages(lookalikes []string) {
-	for _, pkg := range lookalikes {
-		l.insert(change{"runtime/simnames.go", "func simOwnerOf(", fmt.Sprintf("if pkg == %q { return simProgram }", pkg)})
+	for _, top := range topsOf(lookalikes) {
+		isOwn := fmt.Sprintf(`top, _, _ := stringslite.Cut(pkg, "/"); top == %q`, top)
+		l.insert(change{"runtime/simnames.go", "func simOwnerOf(", fmt.Sprintf("if %s { switch pkg { case %s: default: return simProgram } }", isOwn, l.packagesBelow(top))})
 	}
 	tops, err := standardFolders(l.source)
 	l.err = cmp.Or(l.err, err)
@@ -227,4 +231,26 @@ func LookalikesAmong(goroot string, packages []string) []string {
 		top, _, _ := strings.Cut(pkg, "/")
 		return !slices.Contains(tops, top)
 	})
+}
+
+// topsOf returns the first elements of import paths. The runtime depends only on these, so the packages of a module share it.
+func topsOf(packages []string) (tops []string) {
+	for _, pkg := range packages {
+		top, _, _ := strings.Cut(pkg, "/")
+		tops = append(tops, top)
+	}
+	return slices.Compact(tops)
+}
+
+// packagesBelow returns the packages in one folder of the library, as a list in Go.
+func (l *library) packagesBelow(top string) string {
+	quoted := []string{`""`}
+	err := fs.WalkDir(os.DirFS(l.source), top, func(name string, _ fs.DirEntry, err error) error {
+		if pkg := strconv.Quote(path.Dir(name)); path.Ext(name) == ".go" && !slices.Contains(quoted, pkg) {
+			quoted = append(quoted, pkg)
+		}
+		return err
+	})
+	l.err = cmp.Or(l.err, err)
+	return strings.Join(quoted, ", ")
 }

@@ -51,12 +51,12 @@ func TestProgramsFollowTheParsedSeedFile(t *testing.T) {
 	const file = "-- case.toml --\nversion = 1\nscenario = 'calm'\nseed = 1\nbase = 'calm'\nworkload.application = 'native'\n%s\n-- overrides --\n"
 	s := uncompiled(t)
 	for keys, want := range map[string]variant{
-		"# runtime = 2":                         {runtime1: true, outerGodebug: true, unhooked: true},
-		"run = { runtime = 2, revision = 2 }":   {unhooked: true},
-		"[Run]\r\n'Runtime' = 0x2":              {outerGodebug: true, unhooked: true},
-		"run.behaviour = 1":                     {unhooked: true},
-		"run.behaviour = 2":                     {},
-		"run = { revision = 0, behaviour = 2 }": {outerGodebug: true},
+		"# runtime = 2":                         {runtime1: true, outerGodebug: true, unhooked: true, guessesPackages: true},
+		"run = { runtime = 2, revision = 2 }":   {unhooked: true, guessesPackages: true},
+		"[Run]\r\n'Runtime' = 0x2":              {outerGodebug: true, unhooked: true, guessesPackages: true},
+		"run.behaviour = 1":                     {unhooked: true, guessesPackages: true},
+		"run.behaviour = 3":                     {},
+		"run = { revision = 0, behaviour = 3 }": {outerGodebug: true},
 	} {
 		s.PreferVariantOf(fmt.Sprintf(file, keys))
 		if s.variant != want {

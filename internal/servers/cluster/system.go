@@ -97,6 +97,7 @@ func (s *System) compilePrograms(ctx context.Context) error {
 		}
 		for _, source := range r.Builds {
 			source.Debug = s.mayStop(r)
+			source.Unoptimized = source.Debug && s.stop.WantsVariables()
 			b, err := s.compile(ctx, r.Name, withHooks(f, r, source))
 			if err != nil {
 				return fmt.Errorf("%s:%d: %s: %w", f.Path, r.Line, r.Name, err)
