@@ -90,7 +90,7 @@ var (
 	keyServers = declare(fileKeys, "server", tablesOf(serverForm), about{
 		doc: "Required. One `[[server]]` for each kind of server.",
 	})
-	keyClients = declare(fileKeys, "client", tablesOf(requestClientForm, goClientForm), about{
+	keyClients = declare(fileKeys, "client", tablesOf(requestClientForm, programClientForm), about{
 		doc: "Required. One `[[client]]` for each kind of client.",
 	})
 	keySettings = declare(fileKeys, "settings", namedTables(settingForm), about{

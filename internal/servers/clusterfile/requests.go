@@ -110,8 +110,8 @@ func (f *File) readProtocol(t table) (c *RequestClient) {
 	c = &RequestClient{file: f, Table: requests.Table{
 		Redis: keyRedis.in(t), GRPC: keyGRPC.in(t), TLS: keyTLS.readOr(t, keyHTTPS.in(t)), Operations: map[string]requests.Request{}, Settings: map[string]string{},
 	}}
-	if keyPackage.in(t) || len(protocolsOf(t)) > 1 {
-		t.fail(protocol, "a client has only one of the keys package, http, https, redis and grpc: give each its own [[client]] with a name")
+	if keyPackage.in(t) || keyBinary.in(t) || len(protocolsOf(t)) > 1 {
+		t.fail(protocol, "a client has only one of the keys package, binary, http, https, redis and grpc: give each its own [[client]] with a name")
 	}
 	for _, s := range f.Settings {
 		c.Settings[s.Name] = s.Value(0)

@@ -143,7 +143,7 @@ func (f *form) schema() schema {
 func onlyBuiltInOperations() (condition, demand *schema) {
 	load := schema{Properties: map[string]schema{keyUnjudged.name: {refusesAll: true}, keyModel.name: {Enum: builtInModels}}}
 	known := schema{Enum: slices.Sorted(maps.Keys(requestClientForm.schema().Properties))}
-	exempt := havingOneOf(keyPackage.declaration, keyReserved.declaration, keyClientFinal.declaration)
+	exempt := havingOneOf(keyPackage.declaration, keyBinary.declaration, keyReserved.declaration, keyClientFinal.declaration)
 	client := schema{If: &exempt, Else: &schema{Names: &known}}
 	condition = &schema{Properties: map[string]schema{keyWorkload.name: load}}
 	demand = &schema{Properties: map[string]schema{keyClients.name: eachTable(client)}}

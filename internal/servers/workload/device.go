@@ -2,6 +2,7 @@ package workload
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -45,6 +46,8 @@ type device struct {
 	in, out  []byte
 	client   *client     // after the process has called simclient.Run
 	bulk     *bulkClient // likewise
+
+	responder responder
 }
 
 // Write implements linux.Description.
@@ -142,7 +145,11 @@ func (d *device) answer(line []byte) {
 	} else if m.Version != version {
 		w.misuse(d.proc, "has a package simclient of another release: use the one that came with this simrun")
 	} else if w.mistake == nil {
+		m.Server = cmp.Or(m.Server, d.responder.server)
 		r = d.handle(&m)
+	}
+	if r.Op != nil {
+		d.responder = responder{operation: r.Op.Number}
 	}
 	if w.mistake != nil {
 		// The program sleeps until the run has ended. If it got an error, its exit would look like a failure.
@@ -172,8 +179,11 @@ func (d *device) handle(m *message) reply {
 	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart, Stop, Rejoin, Rejoined, Presumed}, Action(m.Is)):
 		w.order(d.proc, m)
 		return reply{}
+	case m.Is == "responded":
+		d.takeResponder(m)
+		return reply{}
 	case m.Is == "mistake":
-		w.misuse(d.proc, "%.300s", sim.Printable(m.Text))
+		w.misuse(d.proc, "%.500s", sim.Printable(m.Text))
 	case IsBulkClient(d.proc):
 		return w.Bulk.serve(d, m)
 	case m.Is == "inputs", m.Is == "results":
