@@ -159,6 +159,24 @@ install_c_tools() {
 	command -v gcc >/dev/null && [ -e /usr/include/sqlite3.h ] || install_packages gcc libc6-dev libsqlite3-dev || true
 }
 
+# install_python provides the interpreter for the tests of clients, with CI=true. Without one, it notes a skipped check.
+install_python() {
+	if [ "${CI:-}" = true ] && ! /usr/bin/python3 -c 'import json' 2>/dev/null; then
+		install_packages python3 || true
+	fi
+	command -v python3 >/dev/null || skip "clients in Python" "python3 is not installed"
+}
+
+# has_python_linters fails, and notes a skipped check, without ruff and mypy. Debian 12 has no ruff, so CI=true takes both from conda-forge.
+has_python_linters() {
+	if [ "${CI:-}" = true ] && command -v micromamba >/dev/null; then
+		micromamba create --quiet --yes --prefix "$work/linters" --channel conda-forge ruff=0.16 mypy=2.3 && PATH=$work/linters/bin:$PATH
+	fi
+	ruff --version 2>/dev/null && mypy --version 2>/dev/null && return
+	skip "ruff and mypy" "they are not installed; with CI=true, this script installs them with micromamba"
+	return 1
+}
+
 install_packages() {
 	[ "$(id -u)" = 0 ] && grep -qsx ID=debian /etc/os-release || return
 	apt-get update

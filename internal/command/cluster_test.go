@@ -12,7 +12,7 @@ import (
 	"raftsim/cmd/simrun/cli"
 )
 
-var rewrite = flag.Bool("rewrite", false, "copy the module simclient into the folder start")
+var rewrite = flag.Bool("rewrite", false, "copy the module simclient into the folders start and python")
 
 func TestCopyOfSimclient(t *testing.T) {
 	var want []string
@@ -21,7 +21,12 @@ func TestCopyOfSimclient(t *testing.T) {
 			continue
 		}
 		copied, content := filepath.Join("start", "sim", "simclient", filepath.Base(name)+".txt"), must(os.ReadFile(name))
-		if want = append(want, copied); *rewrite {
+		if filepath.Ext(name) == ".py" {
+			copied = filepath.Join("python", filepath.Base(copied))
+		} else {
+			want = append(want, copied)
+		}
+		if *rewrite {
 			must(0, os.WriteFile(copied, content, 0o644))
 		} else if has, _ := os.ReadFile(copied); string(has) != string(content) {
 			t.Errorf("%s differs from %s: run this test with -rewrite", copied, name)

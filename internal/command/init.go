@@ -39,7 +39,7 @@ func addInitCluster(parent *cobra.Command) {
 	parent.Short = "Write a cluster.toml for your servers, or the jobs for CI"
 	parent.Long = "init cluster writes a cluster.toml, for your server or for a sample.\n\n" + strings.Replace(parent.Long, "Write", "init ci writes", 1)
 	var sample bool
-	var binary string
+	var binary, language string
 	cmd := &cobra.Command{
 		Use:   "cluster [FOLDER]",
 		Short: "Write a cluster.toml for your server, or for a sample",
@@ -47,6 +47,7 @@ func addInitCluster(parent *cobra.Command) {
 packages there, the file names the likeliest server, and has clients for HTTP.
 Otherwise it names a sample server and a Go client, which run as they are.
 Both are in the module sim, which the command writes in either case.
+With --client python, the file names the client sim/client.py.
 It also writes cluster.schema.json for your editor. It overwrites no file.`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
@@ -60,17 +61,24 @@ It also writes cluster.schema.json for your editor. It overwrites no file.`,
 				return err
 			}
 			folder := cmp.Or(strings.Join(args, ""), ".")
+			withOwn, withSample := writeOwn, initSample
+			if language == "python" {
+				withOwn, withSample = writeOwnWithPython, initSampleWithPython
+			} else if language != "go" {
+				return fmt.Errorf("--client %q: must be go or python; for other languages, see docs/reference/client-messages.md of raftsim", language)
+			}
 			if cmd.Flags().Changed("binary") {
-				return initBinary(cmd, folder, binary)
+				return initBinary(cmd, folder, binary, withOwn)
 			}
 			if mains := mainPackages(folder); len(mains) > 0 && !sample {
-				return initOwn(cmd, folder, mains)
+				return initOwn(cmd, folder, mains, withOwn)
 			}
-			return initSample(cmd, folder)
+			return withSample(cmd, folder)
 		},
 	}
 	cmd.Flags().BoolVar(&sample, "sample", false, "name the sample server, also in a module with a main package")
 	cmd.Flags().StringVar(&binary, "binary", "", "name this `PROGRAM`, a server that is not written in Go")
+	cmd.Flags().StringVar(&language, "client", "go", "the `LANGUAGE` of the client in sim: go or python")
 	cmd.MarkFlagsMutuallyExclusive("sample", "binary")
 	parent.Root().PersistentFlags().VisitAll(func(f *pflag.Flag) {
 		refused := *f
@@ -89,11 +97,15 @@ func initSample(cmd *cobra.Command, folder string) error {
 	if err := copyStart("start", folder); err != nil {
 		return err
 	}
-	err := writeSchema(folder)
-	if err != nil {
+	if err := writeSchema(folder); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), `wrote %s, and a server and a client in %s. Run them:
+	return announceSample(cmd, folder)
+}
+
+func announceSample(cmd *cobra.Command, folder string) error {
+	file, module := filepath.Join(folder, clusterfile.FileName), filepath.Join(folder, "sim")
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), `wrote %s, and a server and a client in %s. Run them:
 
   %s --cluster %s campaign mixed --seeds 1-20
 
@@ -102,15 +114,18 @@ For your own server, run init cluster in the root of its module.
 	return err
 }
 
+// ownWriter is writeOwn or writeOwnWithPython.
+type ownWriter func(cmd *cobra.Command, folder, server string, content []byte) error
+
 // initOwn writes a file for the first of some main packages.
-func initOwn(cmd *cobra.Command, folder string, mains []string) error {
+func initOwn(cmd *cobra.Command, folder string, mains []string, write ownWriter) error {
 	const mostOthers = 5
 	others := ""
 	if len(mains) > 1 {
 		others = " # CHANGE if the server is another one: " + sim.Printable(strings.Join(mains[1:min(len(mains), 1+mostOthers)], " "))
 	}
 	leads := leadsLines(filepath.Join(folder, mains[0]))
-	return writeOwn(cmd, folder, mains[0], fmt.Appendf(nil, ownFile, "package", mains[0], others, leads))
+	return write(cmd, folder, mains[0], fmt.Appendf(nil, ownFile, "package", mains[0], others, leads))
 }
 
 // writeOwn writes the file for a server of the user. It also writes the module sim: other protocols than HTTP, gRPC and
@@ -154,11 +169,13 @@ func writeSchema(folder string) error {
 	return os.WriteFile(path, clusterfile.Schema(nemesis.FaultNames()), 0o666)
 }
 
+// versionOfSim is the version of Go in the go.mod of the module sim.
+const versionOfSim = "1.26"
+
 var goLine = regexp.MustCompile(`(?m)^go\s+(\S+)`)
 
 // writeWorkspace lets the client in the folder sim import the module of the server, with that module's dependencies.
 func writeWorkspace(folder, sim string) error {
-	const versionOfSim = "1.26"
 	up := ".."
 	for _, above := range foldersAbove(filepath.Join(folder, "go.mod")) {
 		if text, err := os.ReadFile(filepath.Join(above, "go.mod")); err == nil {

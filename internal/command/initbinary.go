@@ -15,7 +15,7 @@ const includeLine = `
 # include = ["/usr/share/myserver"] # further files that it reads, such as a JDK; raftsim collects its libraries`
 
 // initBinary writes a file for a finished program.
-func initBinary(cmd *cobra.Command, folder, binary string) error {
+func initBinary(cmd *cobra.Command, folder, binary string, write ownWriter) error {
 	found, err := image.Collect(image.Source{Binary: binary})
 	if err != nil {
 		return err
@@ -34,5 +34,5 @@ func initBinary(cmd *cobra.Command, folder, binary string) error {
 		return err
 	}
 	const leads = `# leads = { log = "became leader" } # so that faults aim at the leader`
-	return writeOwn(cmd, folder, binary, fmt.Appendf(nil, ownFile, "binary", binary, includeLine, leads))
+	return write(cmd, folder, binary, fmt.Appendf(nil, ownFile, "binary", binary, includeLine, leads))
 }

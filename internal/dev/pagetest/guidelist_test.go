@@ -40,6 +40,7 @@ var guides = map[string]guide{
 			"go test":      "cd docs/counter",
 		},
 	},
+	"servers/python-client.md": {},
 	"failures/edits.md": {
 		prepare: fixedBug,
 		replace: []string{"FILE", lostFile},

@@ -63,6 +63,10 @@ func (n *node) exited(exit native.Exit) {
 		w.stage.End()
 	case w.workload.Own.Judges(n.Proc) && exit.Err == nil && w.workload.Own.TakeEndOfJudge():
 		n.Downtime, l.isOnTrial = time.Millisecond, true
+	case n.isBinaryClient() && limit != nil:
+		w.fail(n.Proc, limit)
+	case n.isBinaryClient() && exit.Err == nil:
+		w.fail(n.Proc, n.errorOfClient(exit))
 	case w.workload.Own.Judges(n.Proc): // without a verdict, nothing is known about the servers
 		if errors.As(exit.Err, &limit) {
 			e.text = limit.Error() + whereabouts(limit.Stacks)

@@ -486,7 +486,7 @@ func (f *File) checkRequests(model string, clients []table) {
 				}
 			}
 			if first == 0 && len(workload.OperationsOf(model)) == 0 {
-				t.failAt(t.line, "the model own needs the checker of a Go client: make that the first [[client]], or choose another model")
+				t.failAt(t.line, "the model own needs the checker of a client program: make that the first [[client]], or choose another model")
 			}
 		}
 		first += keyClientCount.read(t)[0]

@@ -58,7 +58,7 @@ func (c *RequestClient) readTransaction(t table, operation string, r *requests.R
 	r.Extras.RowKey, r.Extras.RowValue = keyRowKey.read(t), keyRowValue.read(t)
 	switch {
 	case is(workload.Txn):
-		keyRequest.fail(t, "txn needs a client in Go: write the requests scan, put-both and get-put")
+		keyRequest.fail(t, "txn needs a client program: write the requests scan, put-both and get-put")
 	case keyRowValue.in(t) && !is(workload.Scan):
 		keyRowValue.fail(t, "is only for the operation scan of the model kv: remove it")
 	case keyRowKey.in(t) && r.Extras.RowValue == "":

@@ -11,7 +11,7 @@ func TestMistakesWithTransactions(t *testing.T) {
 	for end, want := range map[string]string{
 		"scan = 'GET /'": "",
 		"txn = 'GET /'\n[workload]\nunjudged = { txn = 1 }": "",
-		"txn = 'GET /'": "needs a client in Go",
+		"txn = 'GET /'": "needs a client program",
 		"put-both = 'PUT /${key}/${value}/${other}'":         "must send ${other_value}",
 		"delete = 'DELETE /${key}/${other}'":                 "${other} is unknown",
 		"delete = { request = 'DELETE /', json = '${key}' }": "must send ${key}",

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"time"
 
@@ -47,7 +48,9 @@ type device struct {
 	client   *client     // after the process has called simclient.Run
 	bulk     *bulkClient // likewise
 
-	responder responder
+	lines       int  // that the process has written
+	owesOutcome bool // of an operation
+	responder   responder
 }
 
 // Write implements linux.Description.
@@ -84,7 +87,7 @@ func (d *device) Stat() linux.Stat { return linux.Stat{Mode: linux.ModeDevice | 
 // the machine goes on where this one has ended.
 func (d *device) Close() {}
 
-// message, reply and op are those of package simclient.
+// message, reply and op are specified in docs/reference/client-messages.md.
 type message struct {
 	Version    int
 	Is         string
@@ -98,9 +101,9 @@ type message struct {
 	More       bool
 	Args       []string
 	Positions  []involved
+	Server     string // the last one that an operation has asked
 
 	// Only the client of package requests sets these, at the end of an operation.
-	Server string // the last one that it has asked
 	Advice string // a sentence on the key of cluster.toml that would cover the answer; "" if one does
 
 	Redirects []redirect // those that it has followed
@@ -137,25 +140,46 @@ type op struct {
 // answer takes a message, and prepares the reply.
 func (d *device) answer(line []byte) {
 	w := d.workload
-	var r reply
-	if m, err := parseMessage(line); err != nil || m.Version == 0 {
-		w.misuse(d.proc, "writes %.40q to %s: only package simclient may use this device", line, clientPath)
-	} else if m.Version == 1 && w.mistake == nil {
-		r = d.handleVersion1(&m)
-	} else if m.Version != version {
-		w.misuse(d.proc, "has a package simclient of another release: use the one that came with this simrun")
-	} else if w.mistake == nil {
-		m.Server = cmp.Or(m.Server, d.responder.server)
-		r = d.handle(&m)
-	}
-	if r.Op != nil {
-		d.responder = responder{operation: r.Op.Number}
+	d.lines++
+	r, err := d.replyTo(line)
+	if err != nil {
+		w.misuse(d.proc, "writes %#.120q to %s as its line %d: %.200v. See %s", line, clientPath, d.lines, err, formatPage)
 	}
 	if w.mistake != nil {
 		// The program sleeps until the run has ended. If it got an error, its exit would look like a failure.
 		r = reply{Wait: time.Hour}
 	}
 	d.out = append(r.appendTo(d.out), '\n')
+}
+
+// replyTo returns an error if the line is not a right message.
+func (d *device) replyTo(line []byte) (reply, error) {
+	m, err := parseMessage(line)
+	switch {
+	case d.workload.mistake != nil:
+		return reply{}, nil
+	case m.Version > version:
+		return reply{}, fmt.Errorf("that is the format of another release: use Version %d, or the simclient that came with this simrun", version)
+	case err != nil:
+		return reply{}, err
+	case m.Version == 1:
+		return d.handleVersion1(&m), nil
+	case m.Version != version:
+		return reply{}, fmt.Errorf(`each message needs "Version":%d`, version)
+	}
+	if err := d.checkFormat(&m); err != nil {
+		return reply{}, err
+	}
+	if server := cmp.Or(m.Server, d.responder.server); server != "" {
+		m.Server = d.serverNamed(server)
+	}
+	r := d.handle(&m)
+	if r.Op != nil {
+		d.owesOutcome, d.responder = true, responder{operation: r.Op.Number}
+	} else if r.Wait != 0 || r.Judge {
+		d.owesOutcome = false
+	}
+	return r, nil
 }
 
 func (d *device) handle(m *message) reply {
@@ -176,12 +200,14 @@ func (d *device) handle(m *message) reply {
 		return reply{}
 	case m.Is == "faults":
 		return reply{Faults: w.config.Faults()}
-	case slices.Contains([]Action{Retire, Reinstate, Replace, Restart, Stop, Rejoin, Rejoined, Presumed}, Action(m.Is)):
+	case isAction(m.Is):
 		w.order(d.proc, m)
 		return reply{}
 	case m.Is == "responded":
 		d.takeResponder(m)
 		return reply{}
+	case m.Is == "mistake" && IsBulkClient(d.proc):
+		w.misuse(d.proc, "%.500s. This client makes bulk writes to further keys: bulk_writes = 0 under [snapshots] turns them off", sim.Printable(m.Text))
 	case m.Is == "mistake":
 		w.misuse(d.proc, "%.500s", sim.Printable(m.Text))
 	case IsBulkClient(d.proc):
@@ -208,7 +234,7 @@ func (d *device) handle(m *message) reply {
 			return reply{}
 		}
 	case m.Is != "next" || c == nil || busy:
-		w.misuse(d.proc, "writes %.40q to %s out of turn: only package simclient may use this device", m.Is, clientPath)
+		w.misuse(d.proc, "writes %.40q to %s out of turn, as its line %d. See %s", m.Is, clientPath, d.lines, formatPage)
 	}
 	if w.mistake != nil {
 		return reply{}
@@ -235,7 +261,7 @@ func (d *device) run(m *message) {
 	case missing >= 0:
 		w.misuse(d.proc, "has no function for the operation %s: add one, or list only the others in workload.operations of %s", w.plan.verbs[missing].name, w.config.File)
 	case id == 1 && w.plan.model == ownModel && !m.Judge:
-		w.misuse(d.proc, "has no Judge, so nothing would check the model own: set Judge in simclient.Client")
+		w.misuse(d.proc, "has no Judge, so nothing would check the model own: set Judge in simclient.Client, or pass judge to simclient.run")
 	default:
 		c := &w.clients[id-1]
 		if d.client, c.ran = c, true; c.current != nil {

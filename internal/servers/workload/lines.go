@@ -23,7 +23,10 @@ func parseMessage(line []byte) (message, error) {
 		}
 	}
 	var m message
-	err := json.Unmarshal(line, &m)
+	err := decodeStrictly(line, &m)
+	if err != nil && m.Version == 1 { // only raftsim's own code writes that version
+		err = json.Unmarshal(line, &m)
+	}
 	return m, err
 }
 

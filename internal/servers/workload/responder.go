@@ -18,9 +18,8 @@ type responder struct {
 
 // takeResponder takes a message "responded". It ignores one that a thread sends after its operation.
 func (d *device) takeResponder(m *message) {
-	server := d.serverNamed(m.Name)
 	if len(m.Calls) == 0 || slices.Contains(m.Calls, int64(d.responder.operation)) {
-		d.responder.server = server
+		d.responder.server = m.Name
 	}
 }
 

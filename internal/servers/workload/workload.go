@@ -267,5 +267,5 @@ func (w *Workload) adviceForStuck(c *client) string {
 			return wait + ". So " + advice + ", or call it in a goroutine and return when the context ends"
 		}
 	}
-	return advice
+	return advice + ", or give each of its calls the timeout of the operation"
 }

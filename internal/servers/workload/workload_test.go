@@ -298,7 +298,7 @@ func TestMisuseIsNoViolation(t *testing.T) {
 		"c1 answers read with 17, but the model":        func(b *bench) { b.play(func(op) message { return ok(17) }) },
 		"answers cas with null, but the model":          func(b *bench) { b.play(func(op) message { return ok(nil) }) },
 		"out of turn":                                   func(b *bench) { b.send(b.Open(c1, clientPath), ok(1)) },
-		`writes "hello" to /dev/raftsim`:                func(b *bench) { b.Open(c1, clientPath).Write([]byte("hello\n")) },
+		"writes `hello` to /dev/raftsim":                func(b *bench) { b.Open(c1, clientPath).Write([]byte("hello\n")) },
 		"another release":                               func(b *bench) { b.Open(c1, clientPath).Write([]byte(`{"Version":3}` + "\n")) },
 		"more than 8 MiB":                               func(b *bench) { b.Open(c1, clientPath).Write(make([]byte, maxLine+1)) },
 		"c2 has a Judge, but only that of c1": func(b *bench) {

@@ -71,7 +71,7 @@ class Op:
         self.old: str = op["Old"]  # the value that a cas expects; "" for a missing key
         self.final: bool = op["Final"]  # all faults have ended
         self.timeout: float = reply["Timeout"] / _SECOND
-        self._deadline = time.monotonic() + self.timeout
+        self._deadline: float = time.monotonic() + self.timeout
         self._draw: int = op.get("Draw", 0)
         self._only: str = op.get("Only", "")
         self._notes: dict[str, list[str]] = {}
