@@ -62,3 +62,24 @@ func TestMistakeOfPythonClientIsNotAFinding(t *testing.T) {
 		simrun(t, cli.ExitUsage, "--cluster . run calm", "c1", want)
 	}
 }
+
+func TestPythonClientMakesBulkWritesAcrossATimeJump(t *testing.T) {
+	enterPythonSample(t)
+	must(0, os.WriteFile("bulk.seed", []byte(`-- case.toml --
+version = 1
+scenario = "calm"
+seed = 1
+base = "calm"
+cluster.nodes = 1
+workload.clients = 1
+workload.application = "native"
+run.window = "4s"
+run.behaviour = 3
+-- overrides --
+bulk #0 = at 1s 40 writes over 2s
+time-jump #0 = at 2s by 5m
+`), 0o644))
+	simrun(t, cli.ExitPass, "--cluster . replay bulk.seed")
+	edit("sim/client.py", `    ask(op, f"put `, `    ask(op, f"{'get' if op.key > 'w1020' else 'put'} `)
+	simrun(t, cli.ExitViolation, "--cluster . replay bulk.seed", "LIN/")
+}
